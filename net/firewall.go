@@ -13,8 +13,9 @@ func (n *Network) ResetConns(a, b string) error {
 }
 
 // ForgetConns makes all connections between two hosts half-open, as a firewall on the way does when
-// it loses its table: from now on their packets are lost silently. New connections work. Heal does
-// not repair the old ones.
+// it loses its table: from now on their packets are lost silently. Heal does not repair them. New
+// connections work, and so do those that are still being dialled: the firewall learns of them from
+// their next SYN.
 func (n *Network) ForgetConns(a, b string) error {
 	return n.betweenHosts(a, b, func(c *tcpConn) {
 		event := n.beginFault("forget " + c.subject())

@@ -82,13 +82,29 @@ func (n *Network) arriveSyn(p *packet) {
 		return
 	}
 	l := b.tcp
-	if len(l.queue)+len(l.half) >= l.backlog {
+	if l.full() {
 		n.lose(p, h, LostToBacklog, trace.None)
 		return
 	}
 	n.recordDelivery(p)
 	l.answer(dialler, p)
 	n.freePacket(p)
+}
+
+// full reports whether the backlog has no room for another connection. A handshake holds a place
+// only until its answer has to be sent again. So clients that can't be reached don't lock others
+// out, as with the SYN cookies of Linux.
+func (l *tcpListener) full() bool {
+	room := l.backlog - len(l.queue)
+	if len(l.half) < room {
+		return false
+	}
+	for _, c := range l.half {
+		if c.retries == 0 {
+			room--
+		}
+	}
+	return room <= 0
 }
 
 // answer makes the accepting end of a connection.

@@ -288,6 +288,7 @@ func (c *tcpConn) writable() bool {
 
 // sendSyn asks for a connection.
 func (c *tcpConn) sendSyn() {
+	c.forgotten = false // a firewall learns of a connection from its SYN
 	c.net.send(c.packet(segmentSyn, 0, 0))
 	c.needTimer()
 }

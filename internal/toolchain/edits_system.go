@@ -62,7 +62,7 @@ func systemEdits() []edit {
 		{file: "net/ipsock.go", decl: "supportsIPv6", op: atEntry, text: "if runtime_simHosted() { return true }"},
 		{file: "net/ipsock.go", decl: "supportsIPv4map", op: atEntry, text: "if runtime_simHosted() { return true }"},
 		{file: "net/mptcpsock_linux.go", decl: "supportsMultipathTCP", op: atEntry, text: "if runtime_simHosted() { return false }"},
-		{file: "net/net.go", decl: "listenerBacklog", op: atEntry, text: "if runtime_simHosted() { return syscall.SOMAXCONN }"},
+		{file: "net/net.go", decl: "listenerBacklog", op: atEntry, text: "if runtime_simHosted() { return 4096 }"}, // a node's net.core.somaxconn
 		{file: "net/lookup.go", decl: "(*Resolver).lookupIPAddr", op: atEntry, text: "if r.simResolves() { return simLookupIPAddr(ctx, network, host) }"},
 		{file: "net/lookup_unix.go", decl: "(*Resolver).lookupHost", op: atEntry, text: "if r.simResolves() { return simLookupHost(ctx, host) }"},
 		{file: "net/lookup_unix.go", decl: "(*Resolver).lookupPort", op: atEntry, text: "if runtime_simHosted() { return simLookupPort(network, service) }"},
