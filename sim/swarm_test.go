@@ -84,6 +84,22 @@ func TestZeroStorm(t *testing.T) {
 	}
 }
 
+// Some storms do nothing but restart processes.
+func TestStormsHaveThemes(t *testing.T) {
+	themed := 0
+	sim.Config{Runs: 60}.Test(t, func(w *sim.World) {
+		newBench(w)
+		w.Inject(sim.Storm{Without: []string{"disk-model"}})
+		w.Run(20 * time.Second)
+		if slices.Equal(slices.Sorted(slices.Values(sim.Struck(w))), []string{"crash", "kill", "stop"}) {
+			themed++
+		}
+	})
+	if themed < 2 || themed > 15 {
+		t.Errorf("%d of 60 storms have restarts alone; want about a tenth", themed)
+	}
+}
+
 func TestFaultPointsFireInStorms(t *testing.T) {
 	fired, worlds := 0, 0
 	world := func(w *sim.World) {

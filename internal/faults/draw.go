@@ -151,6 +151,9 @@ func (g *generator) amount(f *Fault, k *Kind, r *prng.Stream) {
 // finds what one at a random time rarely does.
 func (g *generator) moment(f *Fault, k *Kind, r *prng.Stream) {
 	aim, event := r.Chance(1, 4), moments[r.IntN(len(moments))]
+	if g.moments != nil {
+		aim, event = r.Chance(1, 2), g.moments[r.IntN(len(g.moments))]
+	}
 	nth := 1 + int(math.Floor(r.ExpFloat64()))
 	victims := f.Victims()
 	if aim && k.Layer == Process && k.Amount.Unit == None && len(victims) > 0 && victims[0][0] != '@' {

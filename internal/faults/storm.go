@@ -98,6 +98,8 @@ type generator struct {
 	length float64 // mean seconds of a fault
 	budget budget
 
+	moments []string // of its theme
+
 	n     uint64        // of the next fault
 	next  time.Duration // when it begins
 	until time.Duration // up to where faults were drawn
@@ -123,6 +125,7 @@ func (in *Injector) generator(s Storm, call int) *generator {
 	r := g.key.Name("swarm").Stream()
 	g.kinds = s.swarm(r)
 	g.every, g.length = logUniform(r, 0.1, 5), logUniform(r, 0.05, 8)
+	g.drawTheme()
 	if s.Every > 0 {
 		g.every = s.Every.Seconds()
 	}

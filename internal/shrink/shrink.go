@@ -88,6 +88,7 @@ func (s *Search) Run(c plan.Case) (best plan.Case, finished bool) {
 		s.faults(otherLuck)
 		s.merge(otherLuck)
 		s.operations(otherLuck)
+		s.untie()
 		s.schedule()
 		s.weaken()
 		s.shorten()

@@ -95,6 +95,25 @@ func (s *Search) merged(keep, drop int) []plan.Case {
 	return out
 }
 
+// untie takes away an operation that only causes the event at which a fault begins. The fault then
+// begins at a time instead.
+func (s *Search) untie() {
+	for i := 0; i < len(s.best.Faults) && len(s.best.Ops) <= 2*fewOps; i++ {
+		f := s.best.Faults[i]
+		if f.When.Nth == 0 || f.Spec().Layer == faults.Point {
+			continue
+		}
+		var candidates []plan.Case
+		for j := range s.best.Ops {
+			c := s.best.Clone()
+			c.Faults[i].When = faults.When{At: f.When.At}
+			c.Ops = slices.Delete(c.Ops, j, j+1)
+			candidates = append(candidates, c)
+		}
+		s.try(candidates)
+	}
+}
+
 // shorten tries for each fault to last less long.
 func (s *Search) shorten() {
 	s.each(func(f faults.Fault) []faults.Fault {

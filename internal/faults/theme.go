@@ -1,0 +1,58 @@
+package faults
+
+import "slices"
+
+// A theme is a few kinds of faults that work on the same weak spot. Many bugs need two or three of
+// them close together, which a mix of all kinds seldom brings.
+type theme struct {
+	kinds []string
+	// A world draws the mean time between faults, and their mean length, from these ranges of seconds.
+	every, length [2]float64
+	// moments are the events at which half of the faults of processes begin; nil means the usual ones.
+	moments []string
+}
+
+var themes = []theme{
+	{ // Disks and power: a machine fails in the middle of writing.
+		kinds: []string{"crash", "io-error", "disk-full", "slow-disk", "fsync-error", "lost-sync"},
+		every: [2]float64{0.1, 2}, length: [2]float64{0.01, 1},
+		moments: []string{"write", "write", "sync", "rename", "send"},
+	},
+	{ // Restarts: a process is back before its peers notice, and may fail again while it recovers.
+		kinds: []string{"crash", "kill", "stop", "upgrade"},
+		every: [2]float64{0.1, 1}, length: [2]float64{0.002, 0.2},
+		moments: []string{"open", "write", "send", "send", "deliver"},
+	},
+	{ // Membership and partitions: they last long enough for an election.
+		kinds: []string{"partition", "isolate", "cut", "ring", "bridge", "move", "wipe"},
+		every: [2]float64{0.5, 4}, length: [2]float64{1, 8},
+	},
+	{ // Clocks: they go wrong or stand still, also on a node that is cut off.
+		kinds: []string{"drift", "jump", "strobe", "suspend", "pause", "partition"},
+		every: [2]float64{0.2, 3}, length: [2]float64{0.5, 8},
+	},
+	{ // Overload: everything arrives, but after its time-out.
+		kinds: []string{"pause", "slow", "clog", "swizzle", "delay", "bandwidth", "slow-disk"},
+		every: [2]float64{0.2, 3}, length: [2]float64{0.3, 5},
+	},
+}
+
+// drawTheme gives half of the storms a theme. A storm that names its kinds gets none.
+func (g *generator) drawTheme() {
+	r := g.key.Name("theme").Stream()
+	if g.storm.Kinds != nil || r.Chance(1, 2) {
+		return
+	}
+	t := themes[r.IntN(len(themes))]
+	var on []weighted
+	for _, k := range kinds {
+		if weight := 1 << r.IntN(3); slices.Contains(t.kinds, k.Name) && g.storm.has(k) {
+			on = append(on, weighted{k, weight})
+		}
+	}
+	if len(on) == 0 {
+		return
+	}
+	g.kinds, g.moments = on, t.moments
+	g.every, g.length = logUniform(r, t.every[0], t.every[1]), logUniform(r, t.length[0], t.length[1])
+}
