@@ -56,6 +56,8 @@ type Network struct {
 	forTimers  alarm
 	wire       sync.WaitGroup // its two goroutines
 	lastSerial uint64         // of addresses
+
+	details [128][]trace.Attr // of recent departures, by size: their events share them
 }
 
 func init() {
@@ -231,7 +233,7 @@ func (n *Network) settle() {
 // is locked.
 func (n *Network) now() time.Duration {
 	if n.clock < 0 {
-		n.clock = kernel.WorldTime().Sub(n.start)
+		n.clock = kernel.Since(n.start)
 	}
 	return n.clock
 }

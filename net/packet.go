@@ -22,7 +22,6 @@ type flow struct {
 	socket   *udpConn       // that sends them, or that messages about a closed port are for
 	group    bool           // they go to a group or to all
 
-	detail []trace.Attr // of the last event of a departure; most packets have the same
 }
 
 type packetKind uint8
@@ -115,7 +114,7 @@ func (p *packet) subject() string {
 }
 
 func (p *packet) makeName() string {
-	b := make([]byte, 0, len(p.flow.name)+12)
+	b := make([]byte, 0, 96) // on the stack
 	b = append(b, p.flow.name...)
 	b = append(b, '/')
 	b = strconv.AppendUint(b, p.number, 10)
@@ -127,12 +126,12 @@ func (n *Network) recordSend(p *packet) {
 	if n.log == nil || !p.recorded() {
 		return
 	}
-	f := p.flow
-	if len(f.detail) == 0 || f.detail[0].Text != packetNames[p.kind] || f.detail[1].Number != int64(p.size) {
-		f.detail = []trace.Attr{packetDetails[p.kind][0], trace.Number("bytes", int64(p.size))}
+	detail := &n.details[uint(p.size)%uint(len(n.details))]
+	if d := *detail; d == nil || d[0].Text != packetNames[p.kind] || d[1].Number != int64(p.size) {
+		*detail = []trace.Attr{packetDetails[p.kind][0], trace.Number("bytes", int64(p.size))}
 	}
 	p.sent = n.log.Append(trace.Event{
-		Kind: trace.Send, Node: f.link.from.name, Subject: p.subject(), Cause: trace.None, Detail: f.detail,
+		Kind: trace.Send, Node: p.flow.link.from.name, Subject: p.subject(), Cause: trace.None, Detail: *detail,
 	})
 	n.attachPayload(p)
 }

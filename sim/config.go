@@ -13,8 +13,13 @@ import (
 type Strategy uint8
 
 const (
-	Random = Strategy(kernel.Random) // random priorities and random yields; the default
-	FIFO   = Strategy(kernel.FIFO)   // the order in which goroutines became able to run
+	Random         = Strategy(kernel.Random)         // the default: each world draws one below, but not FIFO
+	POS            = Strategy(kernel.POS)            // a random priority for each turn
+	PCT            = Strategy(kernel.PCT)            // priorities that last, and drop now and then
+	FewPreemptions = Strategy(kernel.FewPreemptions) // one goroutine stands still while the others run
+	RandomWalk     = Strategy(kernel.RandomWalk)     // a random speed for each goroutine
+	RoundRobin     = Strategy(kernel.RoundRobin)     // goroutines start together and keep in step
+	FIFO           = Strategy(kernel.FIFO)           // first come, first served, without preemption
 )
 
 // String returns the name of the strategy.
@@ -90,8 +95,8 @@ func (c Config) validate() (Config, error) {
 	if c.Parallel < 0 {
 		return c, fmt.Errorf("Config.Parallel is %d; want the number of worlds that run at a time, or 0 for one", c.Parallel)
 	}
-	if c.Strategy != Random && c.Strategy != FIFO {
-		return c, fmt.Errorf("Config.Strategy is %v; want sim.Random or sim.FIFO", c.Strategy)
+	if c.Strategy > RandomWalk {
+		return c, fmt.Errorf("Config.Strategy is %v; want one of the constants of package sim, such as sim.Random", c.Strategy)
 	}
 	if options.Runs > 0 && !(c.Planted && options.Runs < c.Runs) {
 		c.Runs = options.Runs

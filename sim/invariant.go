@@ -52,13 +52,18 @@ func (w *World) watchIdle() {
 }
 
 func (w *World) checkInvariants(all []invariant) {
-	for _, inv := range all {
-		w.guard(inv.what, func() {
-			if err := inv.check(); err != nil {
-				w.failAt(inv.name, err.Error(), nil, inv.at)
-				kernel.Stop()
-			}
-		})
+	var inv *invariant
+	defer func() {
+		if r := recover(); r != nil {
+			w.panicIn(inv.what, r)
+		}
+	}()
+	for i := range all {
+		inv = &all[i]
+		if err := inv.check(); err != nil {
+			w.failAt(inv.name, err.Error(), nil, inv.at)
+			kernel.Stop()
+		}
 	}
 }
 

@@ -343,3 +343,14 @@ func TestForgottenLocks(t *testing.T) {
 		}
 	})
 }
+
+// An invariant that loses its turn is checked once for each moment all the same, so time goes on.
+func TestInvariantThatYields(t *testing.T) {
+	sim.Test(t, func(w *sim.World) {
+		w.Invariant("yields", func() error {
+			runtime.Gosched()
+			return nil
+		})
+		w.Run(time.Second)
+	})
+}

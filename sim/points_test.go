@@ -16,7 +16,7 @@ import (
 )
 
 // visitPoint has nodes a and b come to a fault point, in turn and ten times each, and returns the
-// visits at which it fires, as "a3".
+// visits at which it fires, as "a3". The visits are a millisecond apart, so it needs exact times.
 func visitPoint(w *sim.World, until func(round int)) []string {
 	var fired []string
 	for i, name := range []string{"a", "b"} {
@@ -50,7 +50,7 @@ func TestFaultPointsFireAsPlanned(t *testing.T) {
 		{sim.Plan{"fire point at 3rd visit of a", "fire point at 8th visit of a"}, 5, []string{"a3"}},
 		{sim.Plan{"pause a at 20s"}, 0, nil},
 	} {
-		sim.Config{Runs: 20}.Test(t, func(w *sim.World) {
+		sim.Config{Runs: 20, ExactTime: true}.Test(t, func(w *sim.World) {
 			fired := visitPoint(w, func(round int) {
 				switch round {
 				case 1:
@@ -78,7 +78,7 @@ func TestFaultPointsFireWhileAStormLasts(t *testing.T) {
 		{sim.Storm{Without: []string{"fire"}}, false},
 	} {
 		early, late := 0, 0
-		sim.Config{Runs: 100}.Test(t, func(w *sim.World) {
+		sim.Config{Runs: 100, ExactTime: true}.Test(t, func(w *sim.World) {
 			fired := visitPoint(w, func(round int) {
 				switch round {
 				case 1:

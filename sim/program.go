@@ -146,6 +146,7 @@ func (o *outcome) report() *runner.Outcome {
 	out := &runner.Outcome{
 		Outcome: worker.Outcome{
 			Seed:       plan.Number(o.input.Seed),
+			Strategy:   o.result.Strategy,
 			Steps:      o.result.Steps,
 			Elapsed:    o.result.Elapsed,
 			Schedule:   plan.Number(o.result.Hash),

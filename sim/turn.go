@@ -36,10 +36,8 @@ func (p *program) Turn(c plan.Case, others []plan.Case) string {
 	case common < 0:
 		return surroundings
 	case common == min(len(own), len(nearest)):
-		for _, s := range p.run(c, how{maxSteps: own[len(own)-1].step}).result.Stacks {
-			if at := goesOnAt(s); s.State == late && at != "" {
-				return fmt.Sprintf("the goroutine at %s was late", at)
-			}
+		if text := p.lateAt(c, own[len(own)-1].step); text != "" {
+			return text
 		}
 		return "what is drawn at random: the order of a map, a number, or the choice of a select"
 	}
@@ -61,6 +59,9 @@ func (p *program) Turn(c plan.Case, others []plan.Case) string {
 		}
 		return fmt.Sprintf("the goroutine at %s was late", at)
 	}
+	if text := p.overtaken(c, own); text != "" {
+		return text
+	}
 	ran, other := p.placeIn(c, own, common), p.placeIn(pass, nearest, common)
 	switch ran {
 	case "":
@@ -69,6 +70,35 @@ func (p *program) Turn(c plan.Case, others []plan.Case) string {
 		return "the order in which goroutines come to " + ran
 	}
 	return fmt.Sprintf("the goroutine at %s went on before %s", ran, another(other))
+}
+
+// overtaken tells of a goroutine that was still late when a timer ended one of the last pauses among
+// the steps. It returns "" if there is none, or if the world also fails when nobody is late.
+func (p *program) overtaken(c plan.Case, steps []ownStep) string {
+	if p.run(c, how{How: runner.How{Exact: true}}).failure != nil {
+		return ""
+	}
+	const pause, most = 500 * time.Microsecond, 4
+	for i, tried := len(steps)-1, 0; i > 0 && tried < most; i-- {
+		if steps[i].at-steps[i-1].at < pause {
+			continue
+		}
+		if text := p.lateAt(c, steps[i].step); text != "" {
+			return text
+		}
+		tried++
+	}
+	return ""
+}
+
+// lateAt tells which goroutine of the program is late at a step, "" if none is.
+func (p *program) lateAt(c plan.Case, step uint64) string {
+	for _, s := range p.run(c, how{maxSteps: step}).result.Stacks {
+		if at := goesOnAt(s); s.State == late && at != "" {
+			return fmt.Sprintf("the goroutine at %s was late", at)
+		}
+	}
+	return ""
 }
 
 // another names a second goroutine by its place, if that is known.

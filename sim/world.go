@@ -174,7 +174,7 @@ func (w *World) stamp(e *trace.Event) {
 		return
 	}
 	e.Step = m.Step
-	e.At = m.At.Sub(w.start)
+	e.At = kernel.Since(w.start)
 	e.Goroutine = m.Goroutine
 	if e.Node == "" {
 		e.Node, e.Incarnation = w.dir.owner(m.Group)

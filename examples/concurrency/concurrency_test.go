@@ -55,6 +55,15 @@ func TestPrograms(t *testing.T) {
 	}
 }
 
+// TestOneStrategy keeps to one way of scheduling. By default each world draws one of these.
+func TestOneStrategy(t *testing.T) {
+	for _, s := range []sim.Strategy{sim.POS, sim.PCT, sim.FewPreemptions, sim.RandomWalk, sim.RoundRobin} {
+		t.Run(s.String(), func(t *testing.T) {
+			sim.Config{Strategy: s}.Test(t, func(w *sim.World) { withdraw(w, false) })
+		})
+	}
+}
+
 // TestAllSchedules runs each schedule of the programs that are small enough, and so proves them.
 func TestAllSchedules(t *testing.T) {
 	for _, p := range programs {

@@ -50,6 +50,16 @@ func WorldTime() time.Time {
 	return time.Now()
 }
 
+// Since is WorldTime().Sub(start), for a start that WorldTime has returned. In a world it takes a
+// fraction of the time.
+func Since(start time.Time) time.Duration {
+	_, now, ahead, _, _, ok := simStatus()
+	if !ok {
+		return time.Since(start)
+	}
+	return time.Duration(now - nano(start, ahead))
+}
+
 // Sleep is [time.Sleep] by the world's time, whatever the clock of the current goroutine's group.
 func Sleep(d time.Duration) {
 	simWorldTime(true)

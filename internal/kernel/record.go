@@ -21,8 +21,7 @@ type config struct {
 	maxSteps uint64
 	maxWait  uint64
 	maxStill uint64
-	spread   uint32
-	passOn   bool
+	strategy strategy
 	fifo     bool
 	record   bool
 	steps    []step
@@ -41,6 +40,26 @@ type config struct {
 	redraw     uint64
 	redrawFrom uint64
 }
+
+type strategy struct {
+	spread     uint32
+	longSpread uint32
+	order      order
+	passOn     bool
+	burst      bool
+	drops      uint8
+	single     bool
+	nested     bool
+}
+
+type order uint8
+
+const (
+	byChance order = iota
+	byArrival
+	byRank
+	bySpeed
+)
 
 type result struct {
 	outcome Outcome

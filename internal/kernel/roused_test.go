@@ -42,3 +42,26 @@ func TestLocksOutliveWhoWasWoken(t *testing.T) {
 		}
 	}
 }
+
+// A world may reach its limit at the step in which a goroutine is woken to take a mutex. That
+// goroutine does not have the mutex yet, so nothing may be unlocked for it.
+func TestLimitAsAMutexIsTaken(t *testing.T) {
+	for steps := range uint64(300) {
+		var mu sync.Mutex
+		kernel.Run(kernel.Config{Seed: steps, MaxSteps: 1 + steps}, func() {
+			for range 3 {
+				go func() {
+					for {
+						mu.Lock()
+						runtime.Gosched()
+						mu.Unlock()
+					}
+				}()
+			}
+			select {}
+		})
+		if !mu.TryLock() {
+			t.Fatalf("the mutex stays locked after %d steps", 1+steps)
+		}
+	}
+}

@@ -9,31 +9,6 @@ import (
 	"github.com/terrella-go/terrella/internal/prng"
 )
 
-// A Strategy decides who runs next.
-type Strategy uint8
-
-const (
-	// Random gives each goroutine a random priority for each turn and picks the best
-	// (partial order sampling), and has goroutines yield at random scheduling points:
-	// how often, from every point to every 64th on average, is drawn for each world. So is
-	// whether a goroutine that yields may be picked again at once.
-	Random Strategy = iota
-	// FIFO runs goroutines in the order in which they became able to run, and has them
-	// yield only where they wait. It is the schedule without noise.
-	FIFO
-)
-
-// String returns the strategy's name in flags and files.
-func (s Strategy) String() string {
-	switch s {
-	case Random:
-		return "random"
-	case FIFO:
-		return "fifo"
-	}
-	return fmt.Sprintf("Strategy(%d)", uint8(s))
-}
-
 // An Outcome says why a world ended. Keep in sync with package runtime.
 type Outcome uint64
 
@@ -122,20 +97,22 @@ type Config struct {
 
 // A Result tells how a world ended.
 type Result struct {
-	Outcome Outcome
-	Steps   uint64        // scheduling decisions made
-	Hash    uint64        // of all of them
-	Elapsed time.Duration // virtual time that passed
-	Created uint64        // goroutines that were started
-	Left    int           // goroutines that were there at the end, the world's function aside
-	Stacks  []Stack       // of those, with Config.Dump
-	Served  bool          // it has waited for somebody outside, or asked a timer from there: it may not run like this again
+	Outcome  Outcome
+	Strategy string        // name of the one that was drawn or given; empty if the world was steered
+	Steps    uint64        // scheduling decisions made
+	Hash     uint64        // of all of them
+	Elapsed  time.Duration // virtual time that passed
+	Created  uint64        // goroutines that were started
+	Left     int           // goroutines that were there at the end, the world's function aside
+	Stacks   []Stack       // of those, with Config.Dump
+	Served   bool          // it has waited for somebody outside, or asked a timer from there: it may not run like this again
 }
 
 // Run runs f, in a goroutine of its own, as a world. It returns when f has returned, or
 // when the world has come to another end; all goroutines of the world are then destroyed where
 // they stand. Run can't be called inside a world.
 func Run(c Config, f func()) Result {
+	c.Strategy = c.Strategy.of(c.Seed)
 	start, ahead := begins(c.Start)
 	rc := &config{
 		seed:     c.Seed,
@@ -145,8 +122,7 @@ func Run(c Config, f func()) Result {
 		maxSteps: c.MaxSteps,
 		maxWait:  c.MaxWait,
 		maxStill: c.MaxStill,
-		spread:   spread(c.Seed),
-		passOn:   passOn(c.Seed),
+		strategy: c.Strategy.tune(c.Seed),
 		fifo:     c.Strategy == FIFO,
 		note:     c.Note,
 		onPanic:  c.OnPanic,
@@ -159,7 +135,7 @@ func Run(c Config, f func()) Result {
 	}
 	if c.Steered != nil {
 		rc.steer = c.Steered.prepare()
-		rc.spread, rc.passOn, rc.fifo, c.Work = 0, false, false, false
+		rc.strategy, rc.fifo, c.Work = strategy{}, false, false
 		defer debug.SetGCPercent(debug.SetGCPercent(-1)) // an address stands for one thing
 	}
 	if c.Work && c.Strategy != FIFO {
@@ -196,6 +172,9 @@ func Run(c Config, f func()) Result {
 		Left:    res.live,
 		Served:  res.served,
 	}
+	if c.Steered == nil {
+		r.Strategy = c.Strategy.String()
+	}
 	if c.Dump && r.Outcome != Done {
 		r.Stacks = stacks(world)
 	}
@@ -205,38 +184,24 @@ func Run(c Config, f func()) Result {
 // begins returns what a world that starts at a given time begins with: nanoseconds since 1970, and
 // by how many seconds the time of day is ahead of that. Timers of the runtime know neither times
 // before 1970 nor after 2262, so for a start near these they count as if it were Epoch.
-func begins(start time.Time) (nano, ahead int64) {
+func begins(start time.Time) (since1970, ahead int64) {
 	if start.IsZero() {
 		start = Epoch
 	}
 	if y := start.Year(); y < 1971 || y > 2100 {
 		ahead = start.Unix() - Epoch.Unix()
 	}
-	return (start.Unix()-ahead)*int64(time.Second) + int64(start.Nanosecond()), ahead
+	return nano(start, ahead), ahead
 }
 
 // Nano returns what the runtime counts as the time t of the current world.
 func Nano(t time.Time) int64 {
 	_, _, ahead, _, _, _ := simStatus()
+	return nano(t, ahead)
+}
+
+func nano(t time.Time, ahead int64) int64 {
 	return (t.Unix()-ahead)*int64(time.Second) + int64(t.Nanosecond())
-}
-
-// spread draws how rarely the goroutines of a world yield: between two yields lie from 0 up
-// to so many scheduling points. Short programs need the small numbers for their bugs
-// to show, long ones some of the large ones to get anywhere.
-func spread(seed uint64) uint32 {
-	return spreads[prng.Seed(seed).Name("spread").Uint64()%uint64(len(spreads))]
-}
-
-var spreads = [...]uint32{2, 2, 2, 3, 4, 6, 8, 32}
-
-// passOn draws whether a goroutine of the world that yields waits until another of its group has run,
-// if there is one that can. Priorities alone have a goroutine that waits for its turn wait longer and
-// longer (it would have been picked else), and one that yields often go on: long runs, which some bugs
-// need. Most show after a few changes of turn at the right places (Musuvathi and Qadeer, PLDI 2007),
-// and three worlds in four spend no yield on anything else.
-func passOn(seed uint64) bool {
-	return prng.Seed(seed).Name("pass on").Uint64()%4 != 0
 }
 
 // work draws how much virtual time the turns of goroutines take in a world, at most, how seldom one
@@ -244,13 +209,12 @@ func passOn(seed uint64) bool {
 // microsecond; a goroutine whose thread loses its processor is back after some milliseconds, on a
 // busy machine after a tenth of a second.
 func work(seed uint64) (pace uint32, seldom uint64, reach int64) {
-	draw := func(what string, n int) int { return int(prng.Seed(seed).Name(what).Uint64() % uint64(n)) }
-	pace = [...]uint32{0, 400, 2_000, 10_000}[draw("pace", 4)]
-	if draw("late", 2) == 0 {
+	pace = draw[uint32](seed, "pace", 0, 400, 2_000, 10_000)
+	if !draw(seed, "late", false, true) {
 		return pace, 0, 0
 	}
-	seldom = [...]uint64{3, 15, 63, 1023}[draw("seldom", 4)]
-	reach = int64([...]time.Duration{100 * time.Microsecond, time.Millisecond, 10 * time.Millisecond, 100 * time.Millisecond}[draw("reach", 4)])
+	seldom = draw[uint64](seed, "seldom", 3, 15, 63, 1023)
+	reach = int64(draw(seed, "reach", 100*time.Microsecond, time.Millisecond, 10*time.Millisecond, 100*time.Millisecond))
 	return pace, seldom, reach
 }
 

@@ -82,6 +82,7 @@ type Found struct {
 	Step     uint64   `json:"step"`
 	Time     Duration `json:"time"`
 	Node     string   `json:"node,omitempty"`
+	Strategy string   `json:"strategy,omitempty"` // of the scheduler; it follows from the plan
 	Schedule Number   `json:"schedule_hash"`
 	Events   Number   `json:"event_hash"`
 }

@@ -71,7 +71,8 @@ func (r *Runner) file(f *failure) *plan.File {
 
 func foundAt(o *Outcome) plan.Found {
 	f := o.Failure
-	return plan.Found{Step: f.Step, Time: plan.Duration(f.At), Node: f.Node, Schedule: o.Schedule, Events: o.Events}
+	return plan.Found{Step: f.Step, Time: plan.Duration(f.At), Node: f.Node,
+		Strategy: o.Strategy, Schedule: o.Schedule, Events: o.Events}
 }
 
 func versions() plan.Versions {

@@ -315,6 +315,7 @@ type sum struct {
 	skipped          int
 	judged, answered int            // verdicts on histories, and operations of histories that got an answer
 	faults           map[string]int // by kind
+	strategies       map[string]int // worlds, by the name of their strategy
 }
 
 // fold extends a hash of a sequence by one more number.
@@ -335,6 +336,12 @@ func (r *Runner) count(s *sum, o *Outcome) {
 		s.skipped++
 	}
 	s.judged, s.answered = s.judged+o.Judged, s.answered+o.Answered
+	if o.Strategy != "" {
+		if s.strategies == nil {
+			s.strategies = make(map[string]int)
+		}
+		s.strategies[o.Strategy]++
+	}
 	for kind, n := range o.Faults {
 		if s.faults == nil {
 			s.faults = make(map[string]int)
@@ -361,6 +368,10 @@ func (r *Runner) summary(s *sum, real time.Duration) {
 	if s.skipped > 0 {
 		fmt.Fprintf(out, "sim: %s: %s skipped\n", r.t.Name(), source.Count(s.skipped, "world"))
 	}
+	if s.worlds > 1 && len(s.strategies) > 0 {
+		fmt.Fprintf(out, "sim: %s: a sample of schedules: %s; to try more, add -sim.runs=%d\n",
+			r.t.Name(), byFrequency(s.strategies), 10*s.worlds)
+	}
 	if len(s.faults) > 0 {
 		fmt.Fprintf(out, "sim: %s: %s\n", r.t.Name(), tried(s.faults))
 	}
@@ -372,21 +383,26 @@ func (r *Runner) summary(s *sum, real time.Duration) {
 	}
 }
 
-// tried says which kinds of faults have struck, the most frequent first, and which have not.
-func tried(struck map[string]int) string {
-	kinds := slices.SortedFunc(maps.Keys(struck), func(a, b string) int {
-		return cmp.Or(cmp.Compare(struck[b], struck[a]), cmp.Compare(a, b))
+// byFrequency lists names with their counts, the most frequent first.
+func byFrequency(counts map[string]int) string {
+	names := slices.SortedFunc(maps.Keys(counts), func(a, b string) int {
+		return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a, b))
 	})
-	var some, none []string
-	for _, k := range kinds {
-		some = append(some, fmt.Sprint(struck[k], " ", k))
+	for i, name := range names {
+		names[i] = fmt.Sprint(counts[name], " ", name)
 	}
+	return strings.Join(names, ", ")
+}
+
+// tried says which kinds of faults have struck, and which have not.
+func tried(struck map[string]int) string {
+	var none []string
 	for _, k := range faults.Kinds() {
 		if struck[k.Name] == 0 && !k.Storm.OnRequest && !k.Setting && k.Layer != faults.Point {
 			none = append(none, k.Name)
 		}
 	}
-	text := "faults: " + strings.Join(some, ", ")
+	text := "faults: " + byFrequency(struck)
 	if len(none) > 0 {
 		text += "; not tried: " + strings.Join(none, ", ")
 	}

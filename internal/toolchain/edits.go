@@ -100,7 +100,7 @@ var edits = slices.Concat([]edit{
 	{file: "runtime/time.go", decl: "timeSleep", op: replace, anchor: "now = bubble.now", text: "now = simNano(gp)"},
 	{file: "runtime/time.go", decl: "(*timer).unlockAndRun", op: replace, anchor: "delay := now - t.when", text: "delay := simLate(t, now)"},
 	{file: "runtime/time.go", decl: "(*timer).unlockAndRun", op: replace, anchor: "next = t.when + t.period*(1+delay/t.period)", text: "next = simTick(t, now, delay)"},
-	{file: "runtime/time.go", decl: "(*timer).maybeRunChan", op: after, anchor: "now = getg().bubble.now", text: "; simRefresh(t, getg().bubble)"},
+	{file: "runtime/time.go", decl: "(*timer).maybeRunChan", op: replace, anchor: "now = getg().bubble.now", text: "now = simPolled(t, getg().bubble)"},
 	{file: "runtime/time.go", decl: "(*timer).maybeAdd", op: after, anchor: `t.trace("maybeAdd")`, text: "; if t.isFake { simRefresh(t, getg().bubble) }"},
 	{file: "time/time.go", decl: "Now", op: replace, anchor: "mono -= startNano", text: "if mono < 0 { mono = ^mono } else { mono -= startNano }"},
 

@@ -143,6 +143,8 @@ type Outcome struct {
 	Elapsed  time.Duration `json:"elapsed"`  // virtual
 	Schedule plan.Number   `json:"schedule"` // hash of all scheduling decisions
 	Events   plan.Number   `json:"events"`   // hash of all events
+	// Strategy names the way in which goroutines were scheduled.
+	Strategy string `json:"strategy,omitempty"`
 	// Failure is nil if the world passed.
 	Failure *Failure `json:"failure,omitempty"`
 	// Divergence says where two runs of the world differ. It is empty if they do not, or there was

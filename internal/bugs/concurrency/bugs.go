@@ -53,7 +53,7 @@ const (
 // All returns the corpus.
 func All() []Bug {
 	return slices.Concat(lockBugs, waitBugs, channelBugs, mixedBugs, sharedBugs, orderBugs, staleBugs, closureBugs,
-		libraryBugs, messageBugs, timeBugs, memoryBugs)
+		libraryBugs, messageBugs, timeBugs, memoryBugs, unevenBugs)
 }
 
 // guarded is a value with a mutex of its own.

@@ -262,7 +262,12 @@ func TestPacketIsLost(t *testing.T) {
 func TestComparesTimes(t *testing.T) {
 	sim.Test(t, func(w *sim.World) {
 		begun := time.Now()
-		time.Sleep(time.Minute)
+		woken := make(chan bool)
+		go func() {
+			time.Sleep(time.Minute)
+			close(woken)
+		}()
+		<-woken
 		if took := time.Since(begun); took != time.Minute {
 			w.Errorf("a minute has taken %v", took)
 		}

@@ -38,7 +38,7 @@ func synctest_simBubble(begin bool) (left int) {
 		sec, nsec, _ := simNow(gp)
 		const start = 946684800 // midnight UTC 2000-01-01
 		w.bubble = simBubble{on: true, shift: (start-sec)*1e9 - int64(nsec), from: w.created, began: b.now, work: *k, maxTime: w.maxTime}
-		k.exact, k.seldom, k.owed = true, 0, 0
+		k.exact, k.seldom, k.owed, k.brief = true, 0, 0, simBrief{}
 		w.maxTime = maxWhen - 1
 		return 0
 	}

@@ -38,6 +38,9 @@ func simMutexFrame(fp uintptr) uintptr {
 //go:nosplit
 func internal_sync_simLock(m unsafe.Pointer) {
 	gp := getg()
+	if gp.sim.nheld > 0 {
+		simNesting(gp)
+	}
 	gp.sim.what, gp.sim.how = uintptr(m), simTake
 	gp.sim.points--
 	if gp.sim.points < 0 {
@@ -139,6 +142,9 @@ func internal_sync_simHandOver(m unsafe.Pointer) {
 //go:linkname sync_simRLock sync.runtime_simRLock
 //go:nosplit
 func sync_simRLock(rw unsafe.Pointer) {
+	if gp := getg(); gp.sim.nheld > 0 {
+		simNesting(gp)
+	}
 	simPointAt(rw, simRead)
 	fp := getfp()
 	if !raceenabled && fp != 0 {

@@ -23,8 +23,7 @@ type simConfig struct {
 	maxSteps uint64 // 0: no limit
 	maxWait  uint64 // 0: no limit
 	maxStill uint64 // 0: no limit
-	spread   uint32
-	passOn   bool
+	strategy simStrategy
 	fifo     bool
 	record   bool
 	steps    []simStep // room for the record
@@ -68,17 +67,17 @@ func simNew(c *simConfig) unsafe.Pointer {
 	w.on = true
 	w.seed = c.seed
 	w.fifo = c.fifo
-	w.spread = c.spread
+	w.strategy = c.strategy
 	w.redraw, w.redrawFrom = c.redraw, c.redrawFrom
 	if w.redrawFrom == 0 {
 		w.luck = w.redraw
 	}
-	w.passOn = c.passOn
 	w.steer = c.steer
 	if w.steer != nil {
 		atomic.Store(&simTries, 1) // all schedules have the same steps
 	}
 	w.work = simWork{exact: c.exact, pace: c.pace, seldom: c.seldom, reach: c.reach}
+	w.rest()
 	w.maxSteps = c.maxSteps
 	if w.maxSteps == 0 {
 		w.maxSteps = ^uint64(0)

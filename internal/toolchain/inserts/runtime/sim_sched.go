@@ -35,6 +35,9 @@ func simInherit(newg, creator *g) {
 	s.hosted = w.groups[s.group].hosted
 	s.steered = w.steer != nil
 	newg.simDelta, newg.simTests = w.groups[s.group].delta, w.groups[s.group].tests
+	if w.strategy.burst {
+		creator.sim.points = max(creator.sim.points, simBurst)
+	}
 	w.adopt(newg)
 }
 
@@ -98,13 +101,12 @@ func (grp *simGroup) remove(gp *g) {
 // One lock or one map more during a turn changes the rest of that turn at most.
 func simTurn(w *simWorld, gp *g) {
 	s := &gp.sim
-	s.roused = false
 	s.epoch++
 	r := simMix((s.key ^ w.luck) + uint64(s.epoch)*0xd1342543de82ef95)
 	s.rand = r
 	points := int32(1<<31 - 1)
 	if !w.fifo {
-		points = int32(uint64(uint32(r>>7)) * uint64(w.spread) >> 32)
+		points = int32(uint64(uint32(r>>7)) * uint64(w.strategy.spread) >> 32)
 	}
 	if s.hold > 0 {
 		s.pointsHeld = points
@@ -312,6 +314,9 @@ func (w *simWorld) pick() *g {
 		if w.remote.Load() != 0 {
 			w.takeRemote()
 		}
+		if w.work.brief.left > 0 {
+			w.withhold(b)
+		}
 		if w.work.owed != 0 || w.work.late != 0 {
 			b.now += w.work.owed
 			w.work.owed = 0
@@ -368,6 +373,7 @@ func (w *simWorld) pick() *g {
 				simRaceAcquire(gp, w.afterIdle())
 			}
 		}
+		gp.sim.roused = false // not before: a limit may end the world before gp takes its lock
 		return gp
 	}
 	ready(w.host, 0, true)
@@ -453,7 +459,7 @@ func (w *simWorld) idle(b *synctestBubble) (outside bool) {
 	}
 	next := simNextTimer(&b.timers)
 	if late && (next == 0 || next > w.work.until) {
-		b.now = max(b.now, w.work.until) // pass goes on from here
+		w.work.awaitLate(b)
 		return false
 	}
 	if next == 0 || next == maxWhen { // of a clock that stands still
@@ -476,6 +482,11 @@ func (w *simWorld) idle(b *synctestBubble) (outside bool) {
 		b.now = next
 		w.moved = w.step
 		w.work.alone = 0
+		if late {
+			w.work.brief = simBrief{} // a timer overtakes a goroutine
+		} else {
+			w.rest()
+		}
 	}
 	w.idled = false
 	b.timers.check(b.now, b)
@@ -516,7 +527,8 @@ func simYield(w *simWorld, gp *g) {
 	w.left(gp)
 	w.raceLeft(gp)
 	w.yield(gp)
-	w.idled = false
+	// What the simulator does at a moment of idleness makes no new one, however often it yields.
+	w.idled = w.idled && w.groups[gp.sim.group].hidden
 	simNext(w)
 }
 

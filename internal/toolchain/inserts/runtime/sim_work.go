@@ -12,6 +12,7 @@ type simWork struct {
 	turns uint64 // so far
 	alone uint64 // turns of goroutines that nobody else could have had, since time last moved
 	reads uint32 // how often the clock was read in this turn
+	brief simBrief
 
 	seldom uint64 // a goroutine is late in one of so many turns, plus 1; a power of two less 1. 0: never
 	reach  int64  // by up to so many nanoseconds
@@ -32,22 +33,34 @@ const simUnrested = 4
 // follows: there, work takes time only where somebody is late.
 const simShort = 2000
 
+// simOwnTurn is how many scheduling points the simulator's own goroutines pass before they yield.
+// To interrupt them more often would cost time and show nothing about the program.
+const simOwnTurn = 256
+
 // take notes what gp's turn, which begins, will take. Whoever does nothing but try again sees time
 // pass faster and faster: what it waits for may need a timer.
 func (w *simWorld) take(gp *g) {
 	k := &w.work
 	k.reads = 0
 	if w.groups[gp.sim.group].hidden {
+		if w.steer == nil && gp.sim.hold == 0 {
+			gp.sim.points = max(gp.sim.points, simOwnTurn)
+		}
 		return
 	}
 	if k.turns++; k.turns == simShort {
-		w.spread *= 4
+		w.strategy.spread = w.strategy.longSpread
 		k.pace = 0
 	}
 	if k.exact {
 		return
 	}
 	k.owed += int64(uint64(uint32(gp.sim.rand>>11)) * uint64(k.pace) >> 32)
+	if k.brief.left > 0 {
+		if k.brief.left--; k.brief.left == 0 {
+			k.show(gp.bubble)
+		}
+	}
 	if still := w.step - w.moved + k.alone; still > simPatience {
 		k.owed += 1000 << min((still-simPatience)>>14, 30)
 	}
@@ -88,7 +101,7 @@ func (w *simWorld) retain(gp *g) bool {
 		return false // count steps
 	}
 	w.take(gp)
-	now := gp.bubble.now + k.owed
+	now := gp.bubble.now + k.owed + k.brief.unseen
 	if k.late != 0 && k.until <= now {
 		return false
 	}
@@ -115,7 +128,7 @@ func (w *simWorld) delay(b *synctestBubble, gp *g) bool {
 	if k.late != 0 || b.now < k.rest || w.groups[gp.sim.group].hidden {
 		return false
 	}
-	d := 1 + k.reach>>(simMix(w.picked)%8)
+	d := 1 + k.reach>>(simMix(w.picked%(1<<simChanceBits))%8)
 	k.until = b.now + d
 	k.times++
 	if k.times > simUnrested {
@@ -126,6 +139,16 @@ func (w *simWorld) delay(b *synctestBubble, gp *g) bool {
 	return true
 }
 
+// awaitLate is called when nothing happens until the goroutine that is late comes back. Then pass
+// puts it into the queue.
+func (k *simWork) awaitLate(b *synctestBubble) {
+	if k.brief.left > 0 {
+		k.brief.unseen = max(k.brief.unseen, k.until-b.now)
+		k.until = b.now
+	}
+	b.now = max(b.now, k.until)
+}
+
 // simReading is what a test takes at least from one look at the clock to the next. Many compare the
 // two times.
 const simReading = 40
@@ -134,6 +157,9 @@ const simReading = 40
 func (w *simWorld) read(b *synctestBubble) {
 	if w.bubble.on {
 		return
+	}
+	if w.work.brief.left > 0 {
+		w.readBriefly(getg())
 	}
 	if getg().simTests != 0 {
 		b.now += simReading

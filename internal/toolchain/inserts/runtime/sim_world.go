@@ -19,10 +19,9 @@ type simWorld struct {
 	on bool // this bubble is a world; immutable
 
 	// Set before the world begins.
-	seed       uint64    // root key of goroutines' decisions
-	fifo       bool      // strategy: first in, first out, and no scheduling points
-	spread     uint32    // scheduling points between yields are uniform over [0, spread)
-	passOn     bool      // a goroutine that yields waits until another of its group has run
+	seed       uint64 // root key of goroutines' decisions
+	fifo       bool   // no scheduling points, and timers of one instant fire in the order in which they were set
+	strategy   simStrategy
 	maxSteps   uint64    // end the world after so many steps
 	maxWait    uint64    // end the world when its function has waited for so many steps, but not for time
 	checkAt    uint64    // step at which that is looked at
@@ -45,6 +44,8 @@ type simWorld struct {
 	gap     bool       // the first one has been taken out, and the next that comes takes its place; see settle
 	order   uint64     // number of entries ever pushed
 	picked  uint64     // priority of the latest one that was picked
+	rested  uint64     // what order was when the world was last at rest
+	walked  uint64     // simBySpeed: the latest place that was picked
 	step    uint64     // scheduling decisions made
 	hash    uint64     // of all decisions
 	last    uint64     // state in which the latest turn ended
@@ -135,6 +136,7 @@ type simG struct {
 	numbered      uint32 // objects it was the first to use as a key of a map
 	apartNumbered uint32 // the same while apart is above 0
 	epoch         uint32 // times it was given the turn
+	drops         uint32 // simByRank: times it went behind all others
 	group         uint32 // index into simWorld.groups
 	roused        bool   // was woken to take a lock, and has not run since
 	handed        bool   // hands a mutex over, and is still in its Unlock
@@ -144,6 +146,7 @@ type simG struct {
 	foreign       bool   // waits for a sync.Cond that was made outside
 	walks         bool   // puts the keys of a map in order
 	late          bool   // is late, or was when it was last picked
+	nests         bool   // yields with one lock held, before it takes another; see simNesting
 	steered       bool   // its world is
 	how           uint32 // what it is about to do, to what; see simPointAt
 	wantsHow      uint32 // what it is about to wait for; see waitsFirst
@@ -154,7 +157,8 @@ type simG struct {
 	key           uint64  // identity: from the seed, its creator's key and its number there
 	rand          uint64  // state of its random numbers
 	queued        uint64  // how many came into the queue before it; for one that is in there
-	apartRand     uint64  // the same while apart is above 0
+	dropped       uint64  // simByRank: simWorld.order when it last went behind all others
+	apartRand     uint64  // rand while apart is above 0
 	apartKey      uint64  // inside a sync.Once that is a package-level variable: follows from which it is
 	num           uint64  // number in the world's order of creation, from 1
 	parked        uint32  // where the log has its latest stack, plus 1
@@ -196,6 +200,9 @@ type simGroup struct {
 	aside  guintptr   // could run, but has yielded, and waits for the next of the group to be picked
 	past   *uint64    // address, for the race detector, of all that its goroutines did
 	held   []guintptr // can run, but the group is frozen; in order of arrival
+
+	stopped uint64 // number of the goroutine that has dropped last; see simStrategy.single
+	calm    int32  // turns until another one may
 
 	clock    *simClock // what package time shows; nil is the world's time
 	clockSet uint32    // times it was set
@@ -243,8 +250,7 @@ const simGolden = 0x9e3779b97f4a7c15
 
 // push enters gp into the queue. Its place is decided by its own key and the number of turns it
 // has had, not by a stream that all goroutines share: who runs before whom stays the same when
-// an unrelated goroutine comes or goes. Picking the smallest of independent random
-// priorities, drawn anew for each turn, is partial order sampling (Yuan, Yang and Gu 2018).
+// an unrelated goroutine comes or goes.
 //
 // There is always room: adopt has made it. Like all that may run when the collector
 // must not be disturbed, push has no write barriers.
@@ -266,10 +272,9 @@ func (w *simWorld) push(gp *g) {
 	w.order++
 	var e simEntry
 	e.gp.set(gp)
-	if w.fifo {
-		e.prio = gp.sim.queued
-	} else {
-		e.prio = simMix(gp.sim.key ^ w.luck ^ uint64(gp.sim.epoch+1)*simGolden)
+	e.prio = simMix(gp.sim.key ^ w.luck ^ uint64(gp.sim.epoch+1)*simGolden)
+	if w.strategy.order != simByChance {
+		e.prio = w.priority(gp, e.prio)
 	}
 	if w.gap {
 		w.gap = false
@@ -322,7 +327,7 @@ func (w *simWorld) settle() {
 // on, it waits aside until another goroutine of its group is picked, if there is one in the queue.
 // Other groups don't count: what they do must not change the order within this one.
 func (w *simWorld) yield(gp *g) {
-	if grp := &w.groups[gp.sim.group]; w.passOn && grp.ready > 0 {
+	if grp := &w.groups[gp.sim.group]; w.strategy.passOn && grp.ready > 0 {
 		grp.aside.set(gp)
 		return
 	}
