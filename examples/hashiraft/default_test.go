@@ -19,7 +19,7 @@ const allLogs = 1 << 16
 // when it can't write down its term, so the disks work. The servers are far from each other, as on
 // three continents: elections take a while. With HASHIRAFT_FORGET_VOTES=1 it finds the bug. Time is
 // exact: a server that is late moves all elections after that, and the plan would seldom get small. With this base seed the
-// bug is found in the 26th world, and gets small within the usual time.
+// bug is found in the 394th world, and gets small within the usual time.
 func TestDefaultStorm(t *testing.T) {
 	sim.Config{Runs: 8, ExactTime: true, Seed: 52}.Test(t, func(w *sim.World) {
 		if err := w.Net().SetLinks(simnet.Link{Latency: simnet.Constant(100 * time.Millisecond)}); err != nil {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/raft"
 	"github.com/terrella-go/terrella/sim"
 )
 
@@ -168,6 +169,9 @@ func (l logger) line(level, message string, args []any) {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s: %s", level, message)
 	for i := 0; i+1 < len(args); i += 2 {
+		if _, ok := args[i+1].(*raft.Raft); ok {
+			continue // its String reads an atomic value, which is a scheduling point
+		}
 		if f, ok := args[i+1].(hclog.Format); ok {
 			args[i+1] = fmt.Sprintf(f[0].(string), f[1:]...)
 		}

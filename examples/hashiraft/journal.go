@@ -48,7 +48,8 @@ func openJournal(fsys disk.FS, name string, each func(record []byte) error) (*jo
 	return j, nil
 }
 
-// recover reads the records and cuts off what follows the last whole one.
+// recover reads the records and cuts off what follows the last whole one. It syncs them: a process
+// that was killed may have left records that can be read and are not on the disk yet.
 func (j *journal) recover(each func([]byte) error) error {
 	info, err := j.file.Stat()
 	if err != nil {
@@ -69,7 +70,7 @@ func (j *journal) recover(each func([]byte) error) error {
 		j.end += recordHeader + int64(len(record))
 		j.sum = sum
 	}
-	if j.end == info.Size() {
+	if info.Size() == 0 {
 		return nil
 	}
 	if err := j.file.Truncate(j.end); err != nil {

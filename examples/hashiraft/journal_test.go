@@ -53,6 +53,23 @@ func TestJournalLeftOver(t *testing.T) {
 	}
 }
 
+// TestJournalKeepsWhatItHasRead: a process ends between a write and its sync. The next one reads the
+// record and may acknowledge it, so a power failure must not take it any more.
+func TestJournalKeepsWhatItHasRead(t *testing.T) {
+	d := disk.New(disk.Options{})
+	j, _ := reopen(t, &failingFS{FS: d, left: 4})
+	if err := j.append([]byte("one")); !errors.Is(err, errPower) {
+		t.Fatalf("append returned %v without a sync", err)
+	}
+	d = d.CrashProcess()
+	reopen(t, d)
+	for after := range d.CrashStates() {
+		if _, got := reopen(t, after); !slices.Equal(got, []string{"one"}) {
+			t.Fatalf("the records are %q after a power failure", got)
+		}
+	}
+}
+
 // TestJournalCutsOff: records behind a damaged one do not come back when it is written again.
 func TestJournalCutsOff(t *testing.T) {
 	d := disk.New(disk.Options{})
