@@ -85,7 +85,9 @@ func (c *chooser) weigh(d *deed, seen int) int {
 	case Operation:
 		if slices.Contains(c.suspects, d.First) {
 			d.Wrong = d.First == c.suspects[len(c.suspects)-1]
-			d.Result = cmp.Or(c.said(d.Text), d.Result)
+			if d.Result == "done" { // the record holds no value
+				d.Result = cmp.Or(c.said(d.Text), d.Result)
+			}
 			return pinned + 1
 		}
 		weight = -4

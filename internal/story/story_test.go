@@ -80,6 +80,24 @@ func TestNoAnswer(t *testing.T) {
 	}
 }
 
+// Operations that look alike keep their own results, whichever of them the message quotes.
+func TestReadsKeepTheirResults(t *testing.T) {
+	l := newScript()
+	var calls []uint64
+	for _, value := range []string{"2", "1"} {
+		l.at += time.Second
+		call := l.Add(trace.Call, "client", "operation")
+		l.Attach(call, trace.AttachedInput, []byte("read()"))
+		l.Attach(l.AddCaused(call, trace.Return, "client", "operation"), trace.AttachedOutput, []byte(value))
+		calls = append(calls, call)
+	}
+	l.Attach(calls[1], trace.AttachedFinding, fmt.Appendf(nil, `{"suspects":[%d,%d]}`, calls[0], calls[1]))
+	want(t, Of(l.fail("stale read: read() -> 1"), Known{}),
+		"1s client read() → 2",
+		"2s client read() → 1",
+		"2s ✗ the test fails")
+}
+
 // A name that was not synced before the power failed is the story, not the packets around it.
 func TestLostInACrash(t *testing.T) {
 	l := newScript()
