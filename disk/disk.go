@@ -213,6 +213,9 @@ func (d *Disk) begin(op Op, name string, size int) (outcome, error) {
 		return o, syscall.EROFS
 	}
 	if d.world.Spare != nil && op&(OpRead|OpStat|OpReadDir) == 0 {
+		if op == OpRename { // it makes data known, as a message does
+			d.st.syncSome(&d.spared)
+		}
 		d.spared.own, d.spared.others = d.world.Spare()
 		d.spared.since = d.st.seq
 	}

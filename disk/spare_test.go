@@ -9,10 +9,10 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks"
 )
 
-// What is to be spared is durable as soon as the machine sends something, and not before. The rest
-// is lost as ever.
+// What is to be spared is durable as soon as the machine sends or renames something, and not before.
+// The rest is lost as ever.
 func TestSpared(t *testing.T) {
-	survives := func(own, others, sends bool) (first, second bool) {
+	survives := func(own, others, sends, renames bool) (first, second bool) {
 		first, second = true, true
 		for seed := range uint64(40) {
 			d := disk.New(disk.Options{Seed: seed})
@@ -30,6 +30,9 @@ func TestSpared(t *testing.T) {
 			if sends {
 				hooks.Sends(d)
 			}
+			if renames {
+				d.Rename("second", "second")
+			}
 			after := d.Crash()
 			has := func(name string) bool {
 				f, err := after.OpenFile(name, os.O_RDONLY, 0)
@@ -44,15 +47,16 @@ func TestSpared(t *testing.T) {
 		return first, second
 	}
 	for _, test := range []struct {
-		own, others, sends bool
-		first, second      bool
+		own, others, sends, renames bool
+		first, second               bool
 	}{
 		{sends: true},
 		{own: true},
+		{own: true, renames: true, second: true},
 		{own: true, sends: true, second: true},
 		{own: true, others: true, sends: true, first: true, second: true},
 	} {
-		if first, second := survives(test.own, test.others, test.sends); first != test.first || second != test.second {
+		if first, second := survives(test.own, test.others, test.sends, test.renames); first != test.first || second != test.second {
 			t.Errorf("%+v: they survive each crash: %t, %t", test, first, second)
 		}
 	}

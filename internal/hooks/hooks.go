@@ -35,7 +35,8 @@ type Disk struct {
 	Node string     // the machine that it belongs to, in events
 	Weak Weakness
 	// Spare, unless it is nil, says whether what the current goroutine is about to change will be durable
-	// when the machine sends its next data, and whether all others' changes will. It must not use the disk.
+	// when the machine next sends data or renames a file, and whether all others' changes will. It must
+	// not use the disk.
 	Spare func() (own, others bool)
 }
 

@@ -42,7 +42,7 @@ const (
 	Swap              // a statement and the next one run in the other order
 	Edge              // a comparison takes equal values the other way
 	Whole             // nothing else runs during a function, unless it waits
-	Sync              // what a line changes on a disk is durable before the machine sends anything
+	Sync              // what a line changes on a disk is durable before the machine sends or renames anything
 	SyncAll           // and so is all else
 	Wake              // a condition variable's Signal wakes all goroutines that wait, as Broadcast does
 	changeBits = 4

@@ -18,7 +18,7 @@ var changes = map[mutants.Change]string{
 	mutants.Swap:    "if this came after the next statement",
 	mutants.Edge:    "if this comparison took equal values the other way",
 	mutants.Whole:   "if nothing else ran during this function",
-	mutants.Sync:    "if this were on the disk before the process sends anything",
+	mutants.Sync:    "if this were on the disk before the process sends or renames anything",
 	mutants.SyncAll: "if all files were synced after this",
 	mutants.Wake:    "if this woke all goroutines that wait",
 }

@@ -88,6 +88,21 @@ func TestSearchDoesNotDependOnCores(t *testing.T) {
 	}
 }
 
+// A failure is minimized also if its plan, once it is given, fails in other schedules only.
+func TestSearchBeginsInAnotherSchedule(t *testing.T) {
+	p := new(fake)
+	_, f := minimizeWith(t, 1, func(c plan.Case, h How) *Outcome {
+		o := p.Run(c, h)
+		if c.Luck == 0 {
+			o.Failure = nil
+		}
+		return o
+	})
+	if n := len(f.smallest.Case.Faults); n != 2 {
+		t.Errorf("%d faults are left; want 2", n)
+	}
+}
+
 // A search is done again, in this process alone, if worlds of others are not the same each time.
 func TestSearchGivesUpOthers(t *testing.T) {
 	want, _ := minimizeWith(t, 1, new(fake).Run)

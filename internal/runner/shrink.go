@@ -228,8 +228,13 @@ func (s *search) minimize(f *failure, start plan.Case) {
 		}
 		return false
 	}
-	if s.runner.late() || !fails(start) {
-		return // what was drawn is not all that it takes; the seed alone shows it
+	// Now and then a plan that is given has another schedule than it had when it was drawn.
+	const schedules = 32
+	for tried := 1; s.runner.late() || !fails(start); tried++ {
+		if tried == schedules {
+			return // what was drawn is not all that it takes; the seed alone shows it
+		}
+		start.Luck++
 	}
 	s.within = true
 	s.within = fails(start) // unless a file, written by hand, is more than a storm to begin with
