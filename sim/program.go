@@ -50,9 +50,12 @@ func (p *program) Run(c plan.Case, h runner.How) *runner.Outcome {
 
 // run runs the world of a case and judges how it ended.
 func (p *program) run(c plan.Case, h how) *outcome {
-	keep := 0
-	if h.Record {
+	keep := maxLastEvents
+	switch {
+	case h.Record:
 		keep = trace.KeepAll
+	case h.Steps != nil || h.Compare != nil: // two runs are compared, and their events may be
+		keep = trace.DefaultKeep
 	}
 	w := newWorld(c, p.t, p.config.Start, keep)
 	w.exact = p.config.ExactTime || h.Exact
