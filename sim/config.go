@@ -13,7 +13,7 @@ import (
 type Strategy uint8
 
 const (
-	Random         = Strategy(kernel.Random)         // the default: each world draws one below, but not FIFO
+	Random         = Strategy(kernel.Random)         // the default: each world draws one of the next five
 	POS            = Strategy(kernel.POS)            // a random priority for each turn
 	PCT            = Strategy(kernel.PCT)            // priorities that last, and drop now and then
 	FewPreemptions = Strategy(kernel.FewPreemptions) // one goroutine stands still while the others run

@@ -54,7 +54,7 @@ func (p *program) run(c plan.Case, h how) *outcome {
 	switch {
 	case h.Record:
 		keep = trace.KeepAll
-	case h.Steps != nil || h.Compare != nil: // two runs are compared, and their events may be
+	case h.Steps != nil: // two runs are compared
 		keep = trace.DefaultKeep
 	}
 	w := newWorld(c, p.t, p.config.Start, keep)

@@ -59,11 +59,11 @@ func ratio(b *testing.B, first, second func() time.Duration) float64 {
 //	go test -run xxx -bench Shrink -benchtime 5x ./internal/runner
 func BenchmarkShrink(b *testing.B) {
 	for _, f := range []struct{ program, test, bug, seed string }{
-		{"register", "TestRegister", "REGISTER_BUG=1", "0x3e96281d9cea1a58"},
+		{"register", "TestRegister", "REGISTER_BUG=1", "0x244c04ed76ee2462"},
 		{"twophase", "TestTwoPhase", "TWOPHASE_BUG=1", "0x479af3985c0bf42b"},
-		{"queue", "TestQueue", "QUEUE_BUG=1", "0xa31d879f962913c7"},
-		{"deposed", "TestDeposed", "DEPOSED_BUG=1", "0x6c880cfa6f7473c7"},
-		{"hashiraft", "TestHashiRaft", "HASHIRAFT_FORGET_VOTES=1", "0x48bf24e7a8241c49"},
+		{"queue", "TestQueue", "QUEUE_BUG=1", "0x1a4178c0021f6d"},
+		{"deposed", "TestDeposed", "DEPOSED_BUG=1", "0xf9ad4388a833505d"},
+		{"hashiraft", "TestHashiRaft", "HASHIRAFT_FORGET_VOTES=1", "0x955464b9cafd826c"},
 	} {
 		b.Run(f.program, func(b *testing.B) {
 			run := build(b, f.program)
