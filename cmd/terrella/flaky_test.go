@@ -28,7 +28,7 @@ func TestFlakyTestsAreFound(t *testing.T) {
 		"TestSleep":   {flaky.Late, "was late"},
 		"TestPorts":   {flaky.Flaky, "gives a port that was closed"},
 		"TestNames":   {flaky.Flaky, "the order of a map"},
-		"TestSignal":  {flaky.Late, "(shop.TestSignal) went on before"},
+		"TestSignal":  {flaky.Late, "(shop.TestSignal.func1) was late"},
 		"TestFill":    {flaky.Steady, ""},
 		"TestStock":   {flaky.Dependent, ""},
 		"TestZone":    {flaky.Flaky, "the time zone of the machine is"},
