@@ -37,6 +37,10 @@ type recipe[S, In, Out any] struct {
 // and then answers nonsense, or takes effect too late or too early.
 func (rc *recipe[S, In, Out]) history(r *prng.Stream) []Operation[In, Out] {
 	n := 2 + r.IntN(5)
+	unknownOneIn := uint64(6)
+	if r.Chance(1, 4) { // as in a storm
+		n, unknownOneIn = n+1, 2
+	}
 	clients := 1 + r.IntN(4)
 	type pending struct{ op, effect int }
 	ops := make([]Operation[In, Out], 0, n)
@@ -96,7 +100,7 @@ func (rc *recipe[S, In, Out]) history(r *prng.Stream) []Operation[In, Out] {
 			}
 			o := &ops[i]
 			switch {
-			case r.Chance(1, 6):
+			case r.Chance(1, unknownOneIn):
 				o.Outcome = OutcomeUnknown
 				o.Pending = r.Chance(1, 2)
 			case r.Chance(1, 20):

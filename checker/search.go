@@ -19,6 +19,8 @@ import (
 //     which the search never steps back costs no memory.
 //   - Operations of unknown outcome come last, and not at all where they would change nothing. Of
 //     several with the same input, the earliest goes first.
+//   - No operation follows one of unknown outcome if it would end in the same state without that
+//     one. So writes that timed out take no exponential search.
 //   - Of operations with the same input and output, the one that returned first goes first. So a
 //     counter that many clients increment takes no exponential search.
 
@@ -250,6 +252,9 @@ func (s *search[S, In, Out]) try(op int32, phase int) bool {
 	if !ok || phase == tryUnknown && s.m.Equal(state, s.state) {
 		return false
 	}
+	if phase != tryReads && s.overwrites(o, state) {
+		return false
+	}
 	f := frame[S]{s.state, s.stateHash, op, s.pos, s.hashed, phase == tryReads}
 	s.linearize(op)
 	var hash uint64
@@ -265,6 +270,20 @@ func (s *search[S, In, Out]) try(op int32, phase int) bool {
 	s.frames = append(s.frames, f)
 	s.deepest = max(s.deepest, len(s.frames))
 	return true
+}
+
+// overwrites reports whether the last operation need not have happened, and o ends in the same
+// state without it. An order with the fewest operations has no such pair.
+func (s *search[S, In, Out]) overwrites(o *Operation[In, Out], after S) bool {
+	if !s.present[tryUnknown] || len(s.frames) == 0 {
+		return false
+	}
+	last := &s.frames[len(s.frames)-1]
+	if s.kind(last.op) != tryUnknown {
+		return false
+	}
+	without, ok := s.m.Step(last.state, o.In, o.known())
+	return ok && s.m.Equal(without, after)
 }
 
 func (s *search[S, In, Out]) linearize(op int32) {
