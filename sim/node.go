@@ -69,7 +69,8 @@ const stopGrace = 10 * time.Second
 
 // Node adds a machine and calls boot on it in a new goroutine, now and after each restart. Other
 // nodes dial it by its name. The context ends when the node is asked to stop. Goroutines that boot
-// starts belong to the node. An error that boot returns before that fails the world.
+// starts belong to the node. An error that boot returns before that fails the world. Boot may
+// begin before Node returns, so set what it reads first.
 func (w *World) Node(name string, boot func(context.Context, *Node) error) *Node {
 	if boot == nil {
 		w.Fatalf("sim: node %q has no boot function", name)

@@ -29,7 +29,7 @@ func benchmarkCluster(b *testing.B, load func(*cluster)) {
 			if err := w.Net().SetLinks(simnet.Link{Latency: simnet.Constant(time.Millisecond)}); err != nil {
 				w.Fatal(err)
 			}
-			c := newCluster(w, 3)
+			c := newCluster(w, 3, Config{})
 			load(c)
 			w.Run(5 * time.Second) // there is a leader
 			began := cpuTime()

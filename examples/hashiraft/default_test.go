@@ -25,8 +25,7 @@ func TestDefaultStorm(t *testing.T) {
 		if err := w.Net().SetLinks(simnet.Link{Latency: simnet.Constant(100 * time.Millisecond)}); err != nil {
 			w.Fatal(err)
 		}
-		c := newCluster(w, 3+2*w.Rand("cluster").IntN(2))
-		c.trailing = allLogs
+		c := newCluster(w, 3+2*w.Rand("cluster").IntN(2), Config{TrailingLogs: allLogs})
 		pauses := rapid.IntRange(100, 5000)
 		var writers []*writer
 		for i := range 3 {

@@ -25,7 +25,7 @@ const (
 // (in one of some thousand worlds); with HASHIRAFT_LOG=1 a failure shows what raft logged.
 func TestHashiRaft(t *testing.T) {
 	sim.Test(t, func(w *sim.World) {
-		c := newCluster(w, 3+2*w.Rand("cluster").IntN(2))
+		c := newCluster(w, 3+2*w.Rand("cluster").IntN(2), Config{})
 		var writers []*writer
 		for i := range 3 {
 			writers = append(writers, c.write(fmt.Sprintf("register%d", i), 50*time.Millisecond))
@@ -47,14 +47,11 @@ type cluster struct {
 	names  []string
 	nodes  []*sim.Node
 	safety *safety
-	// trailing is Config.TrailingLogs.
-	trailing uint64
-	// fastHeartbeats is Config.FastHeartbeats.
-	fastHeartbeats bool
 }
 
-func newCluster(w *sim.World, size int) *cluster {
-	c := &cluster{w: w, safety: watch(w, size), fastHeartbeats: os.Getenv("HASHIRAFT_FAST_HEARTBEATS") != ""}
+// newCluster starts servers. They take TrailingLogs and FastHeartbeats from settings.
+func newCluster(w *sim.World, size int, settings Config) *cluster {
+	c := &cluster{w: w, safety: watch(w, size)}
 	for i := range size {
 		c.names = append(c.names, string(rune('a'+i)))
 	}
@@ -67,9 +64,9 @@ func newCluster(w *sim.World, size int) *cluster {
 				Disk:           n.Disk(),
 				Logger:         worldLogger(n),
 				Observer:       c.safety.witness(i, n),
-				TrailingLogs:   c.trailing,
+				TrailingLogs:   settings.TrailingLogs,
 				ForgetVotes:    forgetVotes,
-				FastHeartbeats: c.fastHeartbeats,
+				FastHeartbeats: settings.FastHeartbeats || fastHeartbeats,
 			})
 		}))
 	}
@@ -137,10 +134,11 @@ func (wr *writer) check() error {
 	return nil
 }
 
-// These are read here, since nodes have an environment of their own. forgetVotes plants a bug.
+// These are read here, since nodes have an environment of their own. The first two turn bugs on.
 var (
-	forgetVotes = os.Getenv("HASHIRAFT_FORGET_VOTES") != ""
-	logged      = os.Getenv("HASHIRAFT_LOG") != ""
+	forgetVotes    = os.Getenv("HASHIRAFT_FORGET_VOTES") != ""
+	fastHeartbeats = os.Getenv("HASHIRAFT_FAST_HEARTBEATS") != ""
+	logged         = os.Getenv("HASHIRAFT_LOG") != ""
 )
 
 // worldLogger returns a logger that logs to the node's world, or none.

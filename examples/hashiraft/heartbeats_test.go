@@ -21,14 +21,12 @@ func TestFastHeartbeats(t *testing.T) {
 }
 
 // pausedLeaders returns the world of TestPausedLeaders.
-func pausedLeaders(fastHeartbeats bool) func(*sim.World) {
+func pausedLeaders(fast bool) func(*sim.World) {
 	return func(w *sim.World) {
 		if err := w.Net().SetLinks(simnet.Link{Latency: simnet.Constant(time.Millisecond)}); err != nil {
 			w.Fatal(err)
 		}
-		c := newCluster(w, 3)
-		c.trailing = allLogs
-		c.fastHeartbeats = c.fastHeartbeats || fastHeartbeats
+		c := newCluster(w, 3, Config{TrailingLogs: allLogs, FastHeartbeats: fast})
 		var writers []*writer
 		for i := range 10 {
 			writers = append(writers, c.write(fmt.Sprintf("register%d", i), 150*time.Millisecond))
