@@ -119,7 +119,7 @@ func (t *table) number(n int) string {
 
 // sum says how many of the bugs are found, and how soon.
 func (t *table) sum() error {
-	if len(t.bugs) == 0 {
+	if len(t.bugs)+t.passed+len(t.broken) == 0 {
 		return errors.New("there is no such test with Config.Planted")
 	}
 	soon, all := 0, 0
@@ -131,9 +131,10 @@ func (t *table) sum() error {
 			all++
 		}
 	}
-	n := len(t.bugs)
-	fmt.Printf("\n%d bugs: %d (%d %%) are found within 50 worlds in the median, %d (%d %%) from each base seed within %d\n", n, soon, 100*soon/n, all, 100*all/n, t.within)
-	t.sumExplained()
+	if n := len(t.bugs); n > 0 {
+		fmt.Printf("\n%d bugs: %d (%d %%) are found within 50 worlds in the median, %d (%d %%) from each base seed within %d\n", n, soon, 100*soon/n, all, 100*all/n, t.within)
+		t.sumExplained()
+	}
 	if t.passed > 0 {
 		fmt.Printf("%d tests without a bug pass %d worlds each\n", t.passed, t.repaired)
 	}

@@ -59,12 +59,15 @@ func (t *table) pass(ctx context.Context, s *search) error {
 	if err != nil {
 		return err
 	}
+	before := len(t.broken)
 	for _, f := range found {
 		if f.after > 0 {
 			t.broken = append(t.broken, fmt.Sprintf("%s: seed 0x%x", s.name, f.seed))
 			fmt.Printf("%-64s has no bug, and fails at seed 0x%x\n", s.name, f.seed)
-			return nil
 		}
+	}
+	if len(t.broken) > before {
+		return nil
 	}
 	t.passed++
 	fmt.Printf("%-64s has no bug, and passes %d worlds\n", s.name, t.repaired)
