@@ -109,3 +109,30 @@ func TestPollingEnds(t *testing.T) {
 		return true
 	})
 }
+
+// After a long pause, a goroutine that first waits for a disk can overtake a main loop.
+func TestSomebodyIsLateAfterALongPause(t *testing.T) {
+	overtaken := func(pause time.Duration) int {
+		return worldsWhere(t, func() bool {
+			g, work, done := kernel.NewGroup(), make(chan int, 1), make(chan string, 2)
+			defer g.Kill()
+			g.Go(1, func() {
+				takeTurns(3000) // so that this is no short program
+				done <- "ready"
+				<-work
+				done <- "loop"
+			})
+			<-done
+			time.Sleep(time.Second)
+			g.Freeze()
+			work <- 1
+			time.Sleep(pause)
+			g.Thaw()
+			time.AfterFunc(2*time.Millisecond, func() { done <- "disk" })
+			return <-done == "disk"
+		})
+	}
+	if short, long := overtaken(time.Millisecond), overtaken(2*time.Second); short > 50 || long < 150 {
+		t.Errorf("the loop is overtaken in %d of 500 worlds after a short pause, and in %d after a long one", short, long)
+	}
+}

@@ -29,10 +29,10 @@ func simGo(group uint32, key uint64, f func()) {
 	own := gp.sim
 	gp.sim.group = group
 	gp.sim.key = simMix(w.seed ^ key)
-	gp.sim.spawned = 0
+	gp.sim.spawned, gp.sim.apart = 0, 0
 	gp.sim.hold++ // the go statement is a scheduling point
 	go f()
-	gp.sim.group, gp.sim.key, gp.sim.spawned = own.group, own.key, own.spawned
+	gp.sim.group, gp.sim.key, gp.sim.spawned, gp.sim.apart = own.group, own.key, own.spawned, own.apart
 	gp.sim.hold--
 }
 
@@ -122,7 +122,7 @@ func simFreeze(group uint32) {
 	waiting := w.withdraw(group)
 	grp.held = make([]guintptr, len(waiting), grp.count+1)
 	copy(grp.held, waiting)
-	grp.frozen = true
+	grp.frozen, grp.since = true, getg().bubble.now
 }
 
 func simThaw(group uint32) {
@@ -137,6 +137,9 @@ func simThaw(group uint32) {
 	}
 	grp.held = nil
 	w.idled = false
+	if gp := getg(); gp.bubble.now-grp.since >= simLongPause && !w.fifo {
+		w.work.waking = grp.wake(gp.sim.rand, gp.bubble.now)
+	}
 }
 
 // simDestroy ends gp, which waits or could run, and takes it out of all it waits for.

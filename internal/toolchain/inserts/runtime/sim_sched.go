@@ -335,6 +335,9 @@ func (w *simWorld) pick() *g {
 			}
 			continue
 		}
+		if w.work.waking.turns != 0 && w.work.oversleeps(b, gp) {
+			continue
+		}
 		if w.work.seldom != 0 && (w.picked&w.work.seldom == 0 || gp.sim.late || w.work.due) && w.delay(b, gp) {
 			continue
 		}

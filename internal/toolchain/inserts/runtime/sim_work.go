@@ -21,6 +21,7 @@ type simWork struct {
 	rest   int64  // nobody is late before that time
 	times  uint32 // how often somebody was
 	due    bool   // whoever comes next is late
+	waking simWaking
 }
 
 // simUnrested is how often a goroutine may be late right after another. After that, at most a part
@@ -134,6 +135,52 @@ func (w *simWorld) delay(b *synctestBubble, gp *g) bool {
 	if k.times > simUnrested {
 		k.rest = k.until + 3*d + d*d/1e6 // long delays are rarer
 	}
+	k.late.set(gp)
+	gp.sim.late = true
+	return true
+}
+
+// A simWaking is a group that goes on after a long pause. All its threads want a processor at once,
+// so one of its goroutines is late. Otherwise a goroutine that has to wait for a disk first would
+// hardly ever win a race then.
+type simWaking struct {
+	num   uint64 // of the goroutine
+	turns uint32 // of that goroutine, until the one that is late
+	until int64  // when it is back
+}
+
+// A pause is long from simLongPause on. Whoever is late after it is back within simOversleep.
+const (
+	simLongPause = 1e9
+	simOversleep = 10e6
+)
+
+// wake draws which goroutine of the group is late. One that has had many turns, such as a main
+// loop, is more likely.
+func (grp *simGroup) wake(rand uint64, now int64) simWaking {
+	waking := simWaking{turns: 1 + uint32(simMix(rand)%2), until: now + simOversleep}
+	least := ^uint64(0)
+	for gp := grp.first.ptr(); gp != nil; gp = gp.sim.next.ptr() {
+		if lot := simMix(gp.sim.key^rand) / (1 + uint64(gp.sim.epoch)); lot < least {
+			least, waking.num = lot, gp.sim.num
+		}
+	}
+	return waking
+}
+
+// oversleeps is like delay, for a group that is waking.
+func (k *simWork) oversleeps(b *synctestBubble, gp *g) bool {
+	if k.exact || b.now >= k.waking.until {
+		k.waking.turns = 0
+		return false
+	}
+	if gp.sim.num != k.waking.num {
+		return false
+	}
+	if k.waking.turns--; k.waking.turns > 0 || k.late != 0 {
+		return false
+	}
+	k.until = k.waking.until
 	k.late.set(gp)
 	gp.sim.late = true
 	return true

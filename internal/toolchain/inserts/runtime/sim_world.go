@@ -200,6 +200,7 @@ type simGroup struct {
 	aside  guintptr   // could run, but has yielded, and waits for the next of the group to be picked
 	past   *uint64    // address, for the race detector, of all that its goroutines did
 	held   []guintptr // can run, but the group is frozen; in order of arrival
+	since  int64      // when it was frozen
 
 	stopped uint64 // number of the goroutine that has dropped last; see simStrategy.single
 	calm    int32  // turns until another one may
