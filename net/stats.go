@@ -82,6 +82,18 @@ func (n *Network) Stats() LinkStats {
 	return s
 }
 
+func (n *Network) packetsSent() map[string]int64 {
+	n.lock()
+	defer n.unlock()
+	sent := make(map[string]int64)
+	for _, l := range n.links { // sums do not depend on the order
+		if l.from != l.to {
+			sent[l.from.name] += int64(l.stats.Sent.Packets)
+		}
+	}
+	return sent
+}
+
 // inFlight follows from the other counts. A test compares it with the packets under way.
 func (l *link) inFlight() Count {
 	c := l.stats.Sent

@@ -3,6 +3,7 @@ package faults
 import (
 	"math"
 	"slices"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/prng"
 )
@@ -16,16 +17,21 @@ func (g *generator) draw() (Fault, bool) {
 	return f, f.Validate() == nil && g.budget.admit(&f)
 }
 
+// within shortens a fault that begins next, so that it ends with the storm at the latest.
+func (g *generator) within(length time.Duration) time.Duration {
+	if g.end > 0 {
+		return min(length, max(g.end-g.next, 1))
+	}
+	return length
+}
+
 // fault draws a fault. All of it follows from its number.
 func (g *generator) fault() Fault {
 	r := g.key.Name("fault").Num(g.n).Stream()
 	k := g.pick(r)
 	f := Fault{Kind: k.Name, Inject: g.call, When: When{At: g.next}}
 	if !k.Instant {
-		f.For = round(g.length * min(r.ExpFloat64(), 6))
-		if g.end > 0 {
-			f.For = min(f.For, max(g.end-g.next, 1))
-		}
+		f.For = g.within(round(g.length * min(r.ExpFloat64(), 6)))
 	}
 	switch k.Victims {
 	case Nodes:
@@ -151,8 +157,8 @@ func (g *generator) amount(f *Fault, k *Kind, r *prng.Stream) {
 // finds what one at a random time rarely does.
 func (g *generator) moment(f *Fault, k *Kind, r *prng.Stream) {
 	aim, event := r.Chance(1, 4), moments[r.IntN(len(moments))]
-	if g.moments != nil {
-		aim, event = r.Chance(1, 2), g.moments[r.IntN(len(g.moments))]
+	if own := g.theme.moments; own != nil {
+		aim, event = r.Chance(1, 2), own[r.IntN(len(own))]
 	}
 	nth := 1 + int(math.Floor(r.ExpFloat64()))
 	victims := f.Victims()

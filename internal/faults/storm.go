@@ -70,11 +70,15 @@ func (in *Injector) Begin(s Storm, call int) error {
 	if len(g.kinds) == 0 {
 		return nil
 	}
+	healed := in.healed
+	if g.theme.relay {
+		in.cluster.Go(g.key.Name("relay"), func() { g.relay(healed) })
+		return nil
+	}
 	more, err := g.window()
 	if err != nil || !more {
 		return err
 	}
-	healed := in.healed
 	in.cluster.Go(g.key.Name("windows"), func() {
 		for more && Wait(g.until-window/2-in.now(), healed) {
 			var err error
@@ -97,8 +101,7 @@ type generator struct {
 	every  float64 // mean seconds between faults
 	length float64 // mean seconds of a fault
 	budget budget
-
-	moments []string // of its theme
+	theme  theme // zero if it has none
 
 	n     uint64        // of the next fault
 	next  time.Duration // when it begins

@@ -10,6 +10,8 @@ type theme struct {
 	every, length [2]float64
 	// moments are the events at which half of the faults of processes begin; nil means the usual ones.
 	moments []string
+	// relay says that faults follow each other; see failovers.
+	relay bool
 }
 
 var themes = []theme{
@@ -37,13 +39,19 @@ var themes = []theme{
 	},
 }
 
-// drawTheme gives half of the storms a theme. A storm that names its kinds gets none.
+// drawTheme gives half of the storms one of the themes, and one in eight failovers. A storm that
+// names its kinds gets no theme.
 func (g *generator) drawTheme() {
 	r := g.key.Name("theme").Stream()
-	if g.storm.Kinds != nil || r.Chance(1, 2) {
+	var t theme
+	switch {
+	case g.storm.Kinds != nil:
 		return
+	case !r.Chance(1, 2):
+		t = themes[r.IntN(len(themes))]
+	case r.Chance(1, 4) && len(g.names) > 1:
+		t = failovers
 	}
-	t := themes[r.IntN(len(themes))]
 	var on []weighted
 	for _, k := range kinds {
 		if weight := 1 << r.IntN(3); slices.Contains(t.kinds, k.Name) && g.storm.has(k) {
@@ -53,6 +61,6 @@ func (g *generator) drawTheme() {
 	if len(on) == 0 {
 		return
 	}
-	g.kinds, g.moments = on, t.moments
+	g.kinds, g.theme = on, t
 	g.every, g.length = logUniform(r, t.every[0], t.every[1]), logUniform(r, t.length[0], t.length[1])
 }

@@ -25,6 +25,9 @@ type Network struct {
 // SetNetwork connects a *simnet.Network, which has no hosts yet, to its world.
 var SetNetwork func(network any, to Network)
 
+// PacketsSent returns how many packets the hosts of a *simnet.Network have sent to others, by name.
+var PacketsSent func(network any) map[string]int64
+
 // ReusePorts has a *simnet.Host give the lowest port that is free to who asks for any: it may just
 // have been closed.
 var ReusePorts func(host any)

@@ -1,0 +1,94 @@
+package faults
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/hooks"
+)
+
+// failovers is a theme whose faults follow each other, as in a relay. The leader stands still for
+// long enough to be replaced. It returns with old beliefs, often just when its successor leaves and
+// clients look for somebody to ask.
+var failovers = theme{
+	kinds: []string{"suspend", "pause"},
+	every: [2]float64{0.5, 2}, length: [2]float64{1.5, 5},
+	relay: true,
+}
+
+// A relay watches the traffic from watchFrom to watchUntil before each fault. So a plan names the
+// victims, and a replay does not have to find them again.
+const (
+	watchFrom  = 300 * time.Millisecond
+	watchUntil = time.Millisecond
+)
+
+// relay draws and schedules one failover after the other, until the storm is over.
+func (g *generator) relay(healed <-chan struct{}) {
+	for g.end == 0 || g.next < g.end {
+		leader, ok := g.busiest(healed)
+		if !ok {
+			return
+		}
+		for _, f := range g.failover(leader) {
+			if !g.budget.admit(&f) {
+				break
+			}
+			if err := g.in.Add(f); err != nil {
+				g.in.cluster.Fail(fmt.Errorf("a storm drew a fault that cannot be: %w", err))
+			}
+		}
+	}
+}
+
+// busiest returns the node that sends most packets just before the next fault, which is usually the
+// leader. The name is empty if none sends any. It returns false if all is healed before.
+func (g *generator) busiest(healed <-chan struct{}) (busiest string, ok bool) {
+	var sent [2]map[string]int64
+	for i, ahead := range []time.Duration{watchFrom, watchUntil} {
+		if !Wait(g.next-ahead-g.in.now(), healed) {
+			return "", false
+		}
+		sent[i] = hooks.PacketsSent(g.in.cluster.Net())
+	}
+	most := int64(0)
+	for _, name := range g.names {
+		if n := sent[1][name] - sent[0][name]; n > most {
+			busiest, most = name, n
+		}
+	}
+	return busiest, true
+}
+
+// failover draws the next fault of a relay. Half of them come with a partition, which keeps the news
+// from the victim until after its return.
+func (g *generator) failover(leader string) []Fault {
+	r := g.key.Name("failover").Num(g.n).Stream()
+	k := g.pick(r)
+	victim := g.victims(k, r)[0]
+	if r.Chance(7, 8) && leader != "" && victim[0] != '@' {
+		victim = leader
+	}
+	f := Fault{Kind: k.Name, Inject: g.call, When: When{At: g.next}, Groups: [][]string{{victim}}}
+	f.For = g.within(round(g.length * (0.5 + r.Float64())))
+	list := []Fault{f}
+
+	others := slices.DeleteFunc(slices.Clone(g.names), func(name string) bool { return name == victim })
+	cut := Fault{Kind: "partition", Inject: g.call, When: f.When, Groups: [][]string{{victim}, others}}
+	cut.For = g.within(f.For + round(g.length*r.Float64()))
+	if r.Chance(1, 2) && !f.aimed() && g.storm.has(cut.Spec()) {
+		list = append(list, cut)
+	}
+
+	g.n++
+	switch {
+	case g.storm.Every > 0: // the test has chosen the pace
+		g.next += g.gap()
+	case r.Chance(1, 2):
+		g.next += f.For + round(0) // the least gap: a tie would leave the order open
+	default:
+		g.next += f.For + g.gap()
+	}
+	return list
+}
