@@ -29,10 +29,18 @@ const (
 // the storms are over messages flow again.
 //
 // With GRPC_SKIP_SYNC=1 the server has a bug that it finds.
-func TestStorms(t *testing.T) {
+func TestStorms(t *testing.T) { storms(t, sim.Config{Runs: 16}) }
+
+// TestNoSync has that bug. Its worlds have to find it.
+func TestNoSync(t *testing.T) { storms(t, sim.Config{Planted: true, Runs: 200}) }
+
+func storms(t *testing.T, c sim.Config) {
+	t.Helper()
 	var sent, held, followed int
-	sim.Config{Runs: 16}.Test(t, func(w *sim.World) {
-		server := w.Node("server", boot)
+	c.Test(t, func(w *sim.World) {
+		server := w.Node("server", func(ctx context.Context, n *sim.Node) error {
+			return boot(ctx, n, skipSync || c.Planted)
+		})
 		r := &record{sent: map[string]uint64{}, held: map[string]uint64{}}
 		w.Invariant("followers get each message once, in order", r.check)
 		var clients []*sim.Node
@@ -69,7 +77,7 @@ func TestStorms(t *testing.T) {
 var skipSync = os.Getenv("GRPC_SKIP_SYNC") != ""
 
 // boot is the server's node.
-func boot(ctx context.Context, n *sim.Node) error {
+func boot(ctx context.Context, n *sim.Node, skipSync bool) error {
 	listener, err := n.Net().Listen("tcp", ":443")
 	if err != nil {
 		return err

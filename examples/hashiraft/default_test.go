@@ -15,17 +15,26 @@ import (
 // found": issue 697 of hashicorp/raft), and with a snapshot every 64 entries storms find that first.
 const allLogs = 1 << 16
 
-// TestDefaultStorm is TestHashiRaft with the library's own storm, whose plan shrinks. Raft panics
-// when it can't write down its term, so the disks work. The servers are far from each other, as on
+// TestDefaultStorm is TestHashiRaft with the library's own storm, whose plan shrinks.
+// The servers are far from each other, as on
 // three continents: elections take a while. With HASHIRAFT_FORGET_VOTES=1 it finds the bug. Time is
 // exact: a server that is late moves all elections after that, and the plan would seldom get small. With this base seed the
 // bug is found in the 394th world, and gets small within the usual time.
 func TestDefaultStorm(t *testing.T) {
-	sim.Config{Runs: 8, ExactTime: true, Seed: 52}.Test(t, func(w *sim.World) {
+	sim.Config{Runs: 8, ExactTime: true, Seed: 52}.Test(t, farApart(false))
+}
+
+// TestForgetfulVoters has the bug of [Config.ForgetVotes]. The default storm has to find it.
+func TestForgetfulVoters(t *testing.T) {
+	sim.Config{Planted: true, Runs: 1000}.Test(t, farApart(true))
+}
+
+func farApart(forget bool) func(*sim.World) {
+	return func(w *sim.World) {
 		if err := w.Net().SetLinks(simnet.Link{Latency: simnet.Constant(100 * time.Millisecond)}); err != nil {
 			w.Fatal(err)
 		}
-		c := newCluster(w, 3+2*w.Rand("cluster").IntN(2), Config{TrailingLogs: allLogs})
+		c := newCluster(w, 3+2*w.Rand("cluster").IntN(2), Config{TrailingLogs: allLogs, ForgetVotes: forget})
 		pauses := rapid.IntRange(100, 5000)
 		var writers []*writer
 		for i := range 3 {
@@ -33,14 +42,21 @@ func TestDefaultStorm(t *testing.T) {
 				return time.Duration(sim.Draw(w, pauses, "pause in ms")) * time.Millisecond
 			}))
 		}
-		w.Inject(sim.Storm{Without: []string{"io-error", "disk-full"}})
-		w.Run(stormTime)
-		w.Heal()
-		for _, wr := range writers {
-			w.Eventually(healTime, "acknowledged writes are there: "+wr.register, wr.check)
-		}
-		w.Eventually(healTime, "the servers agree", c.agree)
-	})
+		c.weather(writers)
+	}
+}
+
+// weather takes the cluster through the default storm, and checks it afterwards. Raft panics when it
+// can't write down its term, so the disks work.
+func (c *cluster) weather(writers []*writer) {
+	w := c.w
+	w.Inject(sim.Storm{Without: []string{"io-error", "disk-full"}})
+	w.Run(stormTime)
+	w.Heal()
+	for _, wr := range writers {
+		w.Eventually(healTime, "acknowledged writes are there: "+wr.register, wr.check)
+	}
+	w.Eventually(healTime, "the servers agree", c.agree)
 }
 
 // Each fault moves the elections that follow. So minimizing is a matter of luck; see the seed of TestDefaultStorm.

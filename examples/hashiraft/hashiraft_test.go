@@ -49,7 +49,7 @@ type cluster struct {
 	safety *safety
 }
 
-// newCluster starts servers. They take TrailingLogs and FastHeartbeats from settings.
+// newCluster starts servers. They take TrailingLogs and their bugs from settings.
 func newCluster(w *sim.World, size int, settings Config) *cluster {
 	c := &cluster{w: w, safety: watch(w, size)}
 	for i := range size {
@@ -65,7 +65,7 @@ func newCluster(w *sim.World, size int, settings Config) *cluster {
 				Logger:         worldLogger(n),
 				Observer:       c.safety.witness(i, n),
 				TrailingLogs:   settings.TrailingLogs,
-				ForgetVotes:    forgetVotes,
+				ForgetVotes:    settings.ForgetVotes || forgetVotes,
 				FastHeartbeats: settings.FastHeartbeats || fastHeartbeats,
 			})
 		}))

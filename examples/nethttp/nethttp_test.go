@@ -28,10 +28,18 @@ const (
 //
 // With NETHTTP_SKIP_SYNC=1 the server has a bug that it finds; with NETHTTP_LOG=1 a failure shows what
 // net/http logged.
-func TestStorms(t *testing.T) {
+func TestStorms(t *testing.T) { storms(t, sim.Config{Runs: 16}) }
+
+// TestNoSync has that bug. Its worlds have to find it.
+func TestNoSync(t *testing.T) { storms(t, sim.Config{Planted: true, Runs: 200}) }
+
+func storms(t *testing.T, c sim.Config) {
+	t.Helper()
 	var tried, counted int
-	sim.Config{Runs: 16}.Test(t, func(w *sim.World) {
-		server := w.Node("server", boot)
+	c.Test(t, func(w *sim.World) {
+		server := w.Node("server", func(ctx context.Context, n *sim.Node) error {
+			return boot(ctx, n, skipSync || c.Planted)
+		})
 		l := newLedger()
 		w.Invariant("each acknowledged increment counts once", l.once)
 		var clients []*sim.Node
@@ -66,7 +74,7 @@ var (
 )
 
 // boot is the server's node.
-func boot(ctx context.Context, n *sim.Node) error {
+func boot(ctx context.Context, n *sim.Node, skipSync bool) error {
 	listener, err := n.Net().Listen("tcp", ":443")
 	if err != nil {
 		return err
