@@ -6,6 +6,7 @@ import (
 	"github.com/terrella-go/terrella/clock"
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/faults"
+	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/prng"
 	simnet "github.com/terrella-go/terrella/net"
 )
@@ -24,6 +25,8 @@ func (c cluster) Go(key prng.Key, f func()) { c.system.Go(key, f) }
 func (c cluster) Fail(err error) { c.Fatalf("sim: %v", err) }
 
 func (c cluster) WhenIdle(f func()) { c.whenIdle(f) }
+
+func (c cluster) PacketsSent() map[string]int64 { return hooks.PacketsSent(c.net) }
 
 func (c cluster) Role(name string) (holders func() []string) {
 	r, ok := c.roles[name]

@@ -48,6 +48,7 @@ var programs = []program{
 var slow = []program{
 	{"real/bolt", "examples/real/bolt", "TestBolt"},
 	{"real/etcd", "examples/real/etcd", "TestPuts"},
+	{"real/etcdraft", "examples/real/etcdraft", "TestQuorumReads"},
 	{"real/gossip", "examples/real/gossip", "TestMembers"},
 	{"real/kubernetes", "examples/real/kubernetes", "TestLeaders"},
 	{"real/nats", "examples/real/nats", "TestStream"},

@@ -29,6 +29,8 @@ type Cluster interface {
 	Clock(machine string) *clock.Skewed
 	// Net returns the network.
 	Net() *simnet.Network
+	// PacketsSent returns how many packets each machine has sent to others.
+	PacketsSent() map[string]int64
 	// Version returns a function that upgrades a machine to a version, nil if there is none of that
 	// name.
 	Version(name string) (upgrade func(machine string))

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"time"
-
-	"github.com/terrella-go/terrella/internal/hooks"
 )
 
 // failovers is a theme whose faults follow each other, as in a relay. The leader stands still for
@@ -50,7 +48,7 @@ func (g *generator) busiest(healed <-chan struct{}) (busiest string, ok bool) {
 		if !Wait(g.next-ahead-g.in.now(), healed) {
 			return "", false
 		}
-		sent[i] = hooks.PacketsSent(g.in.cluster.Net())
+		sent[i] = g.in.cluster.PacketsSent()
 	}
 	most := int64(0)
 	for _, name := range g.names {

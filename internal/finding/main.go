@@ -2,7 +2,7 @@
 // purpose, with default settings, and how well the reports explain them. Run it from the module's
 // root:
 //
-//	go run ./internal/finding                         # all packages that have tests with Config.Planted
+//	go run ./internal/finding                         # internal/bugs and the examples
 //	go run ./internal/finding ./internal/bugs/...     # these packages
 //	go run ./internal/finding -explain=5 ./examples/outbox
 //
@@ -55,7 +55,7 @@ func run(ctx context.Context, s *settings, patterns []string) error {
 		return errors.New("-starts and -within are at least 1")
 	}
 	if len(patterns) == 0 {
-		patterns = []string{"./..."}
+		patterns = []string{"./internal/bugs/...", "./examples/..."}
 	}
 	culprits, err := readCulprits(filepath.Join("internal", "finding", "culprits.txt"))
 	if err != nil {
