@@ -11,17 +11,16 @@ import (
 	"pgregory.net/rapid"
 )
 
-// allLogs is more than a world's entries. A server whose log is ahead of a snapshot that it is sent panics in raft 1.8.0 ("log not
-// found": issue 697 of hashicorp/raft), and with a snapshot every 64 entries storms find that first.
+// allLogs is more than a world's entries. A server whose log is ahead of a snapshot that it is sent panics in raft 1.8.0, or asks
+// for that snapshot for ever (issue 697 of hashicorp/raft). With a snapshot every 64 entries storms find that first.
 const allLogs = 1 << 16
 
-// TestDefaultStorm is TestHashiRaft with the library's own storm, whose plan shrinks.
-// The servers are far from each other, as on
-// three continents: elections take a while. With HASHIRAFT_FORGET_VOTES=1 it finds the bug. Time is
-// exact: a server that is late moves all elections after that, and the plan would seldom get small. With this base seed the
-// bug is found in the 394th world, and gets small within the usual time.
+// TestDefaultStorm is TestHashiRaft with the library's own storm, whose plan shrinks. With
+// HASHIRAFT_FORGET_VOTES=1 it finds the bug. Time is exact: a server that is late moves all elections
+// after that, and the plan would seldom get small. The base seed is a lucky one: the bug is found
+// early, and gets small within the usual time.
 func TestDefaultStorm(t *testing.T) {
-	sim.Config{Runs: 8, ExactTime: true, Seed: 52}.Test(t, farApart(false))
+	sim.Config{Runs: 8, ExactTime: true, Seed: 7}.Test(t, farApart(false))
 }
 
 // TestForgetfulVoters has the bug of [Config.ForgetVotes]. The default storm has to find it.
@@ -29,6 +28,7 @@ func TestForgetfulVoters(t *testing.T) {
 	sim.Config{Planted: true, Runs: 1000}.Test(t, farApart(true))
 }
 
+// farApart returns a world whose servers are as on three continents: elections take a while.
 func farApart(forget bool) func(*sim.World) {
 	return func(w *sim.World) {
 		if err := w.Net().SetLinks(simnet.Link{Latency: simnet.Constant(100 * time.Millisecond)}); err != nil {
