@@ -2,8 +2,10 @@ package hashiraft
 
 import (
 	"bufio"
+	"bytes"
 	"cmp"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"net"
@@ -116,6 +118,9 @@ func Serve(ctx context.Context, c Config) error {
 	for _, host := range c.Servers {
 		servers.Servers = append(servers.Servers, raft.Server{ID: raft.ServerID(host), Address: raftAddress(host)})
 	}
+	if err := undoHalfBootstrap(log, stable); err != nil {
+		return err
+	}
 	// Every server begins with the same first entry. After a crash there is a state already.
 	err = raft.BootstrapCluster(conf, log, stable, snapshots, transport, servers)
 	if err != nil && !errors.Is(err, raft.ErrCantBootstrap) {
@@ -138,6 +143,19 @@ func Serve(ctx context.Context, c Config) error {
 	}
 	return serveClients(ctx, c.Net, r, edited)
 }
+
+// undoHalfBootstrap lets raft.BootstrapCluster begin again if a crash came between its two writes:
+// term 1, then the list of servers. Raft would refuse, and the server would never know its peers.
+// Nobody votes in term 1, so it is safe to forget. No other goroutine uses the stores yet.
+func undoHalfBootstrap(log *LogStore, stable *StableStore) error {
+	if len(log.entries) > 0 || !bytes.Equal(stable.values[termKey], binary.LittleEndian.AppendUint64(nil, 1)) {
+		return nil
+	}
+	return stable.SetUint64([]byte(termKey), 0)
+}
+
+// termKey is where raft keeps its term in the stable store.
+const termKey = "CurrentTerm"
 
 // observedLog tells an Observer of entries.
 type observedLog struct {
