@@ -2,6 +2,7 @@ package kernel_test
 
 import (
 	"flag"
+	"fmt"
 	"math/bits"
 	"runtime"
 	"slices"
@@ -189,34 +190,46 @@ func BenchmarkEmptyWorld(b *testing.B) {
 	})
 }
 
-// yields returns a function that has a world make n decisions with so many goroutines runnable, each of
-// which yields in each turn.
-func yields(goroutines int) func(n int) { return yieldsAfter(goroutines, func(int) {}) }
-
-// yieldsAfter is yields with something done in each turn.
-func yieldsAfter(goroutines int, inTurn func(left int)) func(n int) {
+// yields returns a function in which so many goroutines yield n times in all. They call inTurn before
+// each time. The function needs a world or a single processor.
+func yields(goroutines int, inTurn func(left int)) func(n int) {
 	return func(n int) {
-		kernel.Run(kernel.Config{Seed: 1}, func() {
-			var wg sync.WaitGroup
-			left := n
-			for range goroutines {
-				wg.Go(func() {
-					for left > 0 {
-						left--
-						inTurn(left)
-						runtime.Gosched()
-					}
-				})
-			}
-			wg.Wait()
-		})
+		var wg sync.WaitGroup
+		left := n
+		for range goroutines {
+			wg.Go(func() {
+				for left > 0 {
+					left--
+					inTurn(left)
+					runtime.Gosched()
+				}
+			})
+		}
+		wg.Wait()
 	}
 }
 
+// withStrategy returns a function that runs f in a world, with the next seed each time.
+func withStrategy(s kernel.Strategy, f func(n int)) func(n int) {
+	c := kernel.Config{Strategy: s}
+	return func(n int) {
+		c.Seed++
+		kernel.Run(c, func() { f(n) })
+	}
+}
+
+// BenchmarkDecision measures a decision of each strategy among 10 and 1,000 goroutines, against
+// runtime.Gosched on one processor outside of worlds.
 func BenchmarkDecision(b *testing.B) {
-	b.Run("10", func(b *testing.B) { yields(10)(b.N) })
-	b.Run("1000", func(b *testing.B) { yields(1000)(b.N) })
-	b.Run("1000-to-10", func(b *testing.B) { compare(b, "x-10", 200_000, yields(1000), yields(10)) })
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	for s := kernel.FIFO; s <= kernel.RandomWalk; s++ {
+		for _, goroutines := range []int{10, 1000} {
+			native := yields(goroutines, func(int) {})
+			b.Run(fmt.Sprintf("%v/%d", s, goroutines), func(b *testing.B) {
+				compare(b, "x-native", 200_000, withStrategy(s, native), native)
+			})
+		}
+	}
 }
 
 // BenchmarkHashing reports what a decision's part of the schedule hash costs, as a share of the
@@ -225,9 +238,9 @@ func BenchmarkDecision(b *testing.B) {
 // not counted.
 func BenchmarkHashing(b *testing.B) {
 	var state struct{ hash, last, now uint64 }
-	hashed := yieldsAfter(10, func(left int) {
+	hashed := yields(10, func(left int) {
 		state.hash = bits.RotateLeft64((state.hash^state.last^uint64(left))*0x9e3779b97f4a7c15, 29) ^ state.now
 	})
-	plain := yieldsAfter(10, func(left int) { state.last = uint64(left) })
-	compare(b, "with-to-without", 200_000, hashed, plain)
+	plain := yields(10, func(left int) { state.last = uint64(left) })
+	compare(b, "with-to-without", 200_000, withStrategy(kernel.POS, hashed), withStrategy(kernel.POS, plain))
 }

@@ -32,7 +32,7 @@ func (w *simWorld) withhold(b *synctestBubble) {
 	k := &w.work
 	k.brief.unseen += k.owed
 	k.owed = 0
-	if len(w.queue) == 0 && k.late == 0 {
+	if w.empty() && k.late == 0 {
 		k.brief.unseen = 0 // the work is over
 	}
 	k.brief.next = simNextTimer(&b.timers)

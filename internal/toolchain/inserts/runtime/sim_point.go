@@ -85,7 +85,7 @@ func simPointSlow(gp *g) {
 		gp.sim.points = 0 // at the next point
 		return
 	}
-	if len(w.queue) == 0 && w.retain(gp) {
+	if w.empty() && w.retain(gp) {
 		return
 	}
 	mcall(simPoint_m)

@@ -165,7 +165,7 @@ func simEnd(p unsafe.Pointer) {
 		w.release(uint32(i))
 	}
 	w.over = true
-	w.queue, w.gap = nil, false
+	w.heap, w.gap, w.line = nil, false, simLine{}
 	w.poolLocal = nil
 	w.numbers = simNumbers{}
 	w.pinned = nil

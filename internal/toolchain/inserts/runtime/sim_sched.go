@@ -58,10 +58,10 @@ func (w *simWorld) adopt(newg *g) {
 	w.created++
 	newg.sim.num = w.created
 	w.live++
-	if cap(w.queue) < w.live {
-		queue := make([]simEntry, len(w.queue), 2*w.live)
-		copy(queue, w.queue)
-		w.queue = queue
+	if cap(w.heap) < w.live {
+		heap := make([]simEntry, len(w.heap), 2*w.live)
+		copy(heap, w.heap)
+		w.heap = heap
 	}
 	w.groups[newg.sim.group].add(newg)
 	simTurn(w, newg)
@@ -394,30 +394,6 @@ func (w *simWorld) goesOn() bool {
 	w.mainEpoch = main.sim.epoch
 	w.checkAt = min(w.maxSteps, w.step+w.maxWait)
 	return true
-}
-
-// A goroutine that could run keeps its place in the queue, those that come back to it draw theirs
-// anew: who has drawn a place far behind may wait for as many turns as one over a small number, and
-// others that wait for it, by trying again and again, would never end. So after simPatience steps
-// in which time has not moved, every simRelief-th turn goes to who has waited longest.
-const (
-	simPatience = 10_000
-	simRelief   = 64
-)
-
-// relieve puts the goroutine that has been in the queue for longest at its head.
-func (w *simWorld) relieve() {
-	w.settle()
-	oldest := 0
-	for i := range w.queue {
-		if w.queue[i].gp.ptr().sim.queued < w.queue[oldest].gp.ptr().sim.queued {
-			oldest = i
-		}
-	}
-	if len(w.queue) > 0 {
-		w.queue[oldest].prio = 0
-		w.up(oldest)
-	}
 }
 
 // simHashStep extends the schedule hash by one decision: the state in which the turn before ended,

@@ -83,7 +83,7 @@ func (w *simWorld) simSteered(gp *g) {
 	if how == simGive {
 		s.wants = 0
 	}
-	if len(w.queue) > 0 {
+	if len(w.heap) > 0 {
 		mcall(simPoint_m)
 	} else {
 		simTurn(w, gp)
@@ -121,11 +121,11 @@ func (s *simG) waitsFirst() bool {
 // schedule need not go on.
 func (w *simWorld) popSteered() *g {
 	s := w.steer
-	if len(w.queue) == 0 {
+	if len(w.heap) == 0 {
 		return nil
 	}
 	step := len(s.ran)
-	if step == cap(s.ran) || len(s.could)+len(w.queue) > cap(s.could) {
+	if step == cap(s.ran) || len(s.could)+len(w.heap) > cap(s.could) {
 		s.full = true
 	}
 	if s.full {
@@ -134,14 +134,14 @@ func (w *simWorld) popSteered() *g {
 	if step >= len(s.script) {
 		w.stir(uint32(step) - 1)
 	}
-	for i := range w.queue {
-		if gp := w.queue[i].gp.ptr(); w.groups[gp.sim.group].hidden {
+	for i := range w.heap {
+		if gp := w.heap[i].gp.ptr(); w.groups[gp.sim.group].hidden {
 			return w.remove(i) // the simulator's own work is done at once
 		}
 	}
 	best, free, asleep := -1, false, false
-	for i := range w.queue {
-		gp := w.queue[i].gp.ptr()
+	for i := range w.heap {
+		gp := w.heap[i].gp.ptr()
 		if gp.sim.waitsFirst() {
 			continue
 		}
@@ -157,7 +157,7 @@ func (w *simWorld) popSteered() *g {
 		case s.sleeps(uint32(gp.sim.num)):
 			asleep = true
 			s.could[n].how = 1
-		case best < 0 || gp == w.turn.ptr() || w.queue[best].gp != w.turn && gp.sim.num < w.queue[best].gp.ptr().sim.num:
+		case best < 0 || gp == w.turn.ptr() || w.heap[best].gp != w.turn && gp.sim.num < w.heap[best].gp.ptr().sim.num:
 			best = i // go on with the same one, if that is possible
 		}
 	}
@@ -183,14 +183,13 @@ func (w *simWorld) popSteered() *g {
 
 // remove takes an entry out of the middle of the queue.
 func (w *simWorld) remove(i int) *g {
-	gp := w.queue[i].gp.ptr()
-	last := len(w.queue) - 1
-	moved := w.queue[last]
-	w.queue = w.queue[:last]
+	gp := w.heap[i].gp.ptr()
+	last := len(w.heap) - 1
+	moved := w.heap[last]
+	w.heap = w.heap[:last]
 	if i < last {
-		w.queue[i] = moved
-		w.down(i)
-		w.up(i)
+		w.down(i, moved)
+		w.up(i, w.heap[i])
 	}
 	w.groups[gp.sim.group].ready--
 	return gp
@@ -209,7 +208,7 @@ func (s *simSteer) sleeps(num uint32) bool {
 func (w *simWorld) stir(step uint32) {
 	s := w.steer
 	for i := len(s.did) - 1; i >= 0 && s.did[i].step == step; i-- {
-		for _, e := range w.queue {
+		for _, e := range w.heap {
 			gp := e.gp.ptr()
 			if !simDepend(simTouch{how: gp.sim.wantsHow, what: gp.sim.wants}, s.did[i]) {
 				continue

@@ -38,7 +38,7 @@ func (w *simWorld) priority(gp *g, chance uint64) uint64 {
 	var place uint64
 	switch w.strategy.order {
 	case simByArrival:
-		place = s.queued
+		place = w.order - 1 // gp is the latest
 	case simByRank:
 		place = w.rank(s, chance)
 	case simBySpeed:

@@ -40,7 +40,8 @@ type simWorld struct {
 	beginning bool           // their packages are being initialized
 	inits     uint32         // group of what their init functions have started; 0 if there are no such variables
 
-	queue   []simEntry // goroutines that can run: a heap, smallest first
+	line    simLine    // one part of the queue
+	heap    []simEntry // the other part, smallest first
 	gap     bool       // the first one has been taken out, and the next that comes takes its place; see settle
 	order   uint64     // number of entries ever pushed
 	picked  uint64     // priority of the latest one that was picked
@@ -152,16 +153,16 @@ type simG struct {
 	wantsHow      uint32 // what it is about to wait for; see waitsFirst
 	what          uintptr
 	wants         uintptr
-	counter       uintptr // of the wait group that it is about to wait for
-	hosted        bool    // a simulated machine answers its system calls
-	key           uint64  // identity: from the seed, its creator's key and its number there
-	rand          uint64  // state of its random numbers
-	queued        uint64  // how many came into the queue before it; for one that is in there
-	dropped       uint64  // simByRank: simWorld.order when it last went behind all others
-	apartRand     uint64  // rand while apart is above 0
-	apartKey      uint64  // inside a sync.Once that is a package-level variable: follows from which it is
-	num           uint64  // number in the world's order of creation, from 1
-	parked        uint32  // where the log has its latest stack, plus 1
+	counter       uintptr  // of the wait group that it is about to wait for
+	hosted        bool     // a simulated machine answers its system calls
+	key           uint64   // identity: from the seed, its creator's key and its number there
+	rand          uint64   // state of its random numbers
+	follower      simEntry // who stands behind it in the world's line
+	dropped       uint64   // simByRank: simWorld.order when it last went behind all others
+	apartRand     uint64   // rand while apart is above 0
+	apartKey      uint64   // inside a sync.Once that is a package-level variable: follows from which it is
+	num           uint64   // number in the world's order of creation, from 1
+	parked        uint32   // where the log has its latest stack, plus 1
 	prev          guintptr
 	next          guintptr // the group's list
 
@@ -217,15 +218,6 @@ type simGroup struct {
 	hosted  bool // its goroutines are
 }
 
-type simEntry struct {
-	prio uint64
-	gp   guintptr
-}
-
-func (a *simEntry) less(b *simEntry) bool {
-	return a.prio < b.prio || a.prio == b.prio && a.gp.ptr().sim.queued < b.gp.ptr().sim.queued
-}
-
 // simWorldOf returns the world that gp is in, or nil.
 //
 //go:nosplit
@@ -248,166 +240,3 @@ func simMix(x uint64) uint64 {
 }
 
 const simGolden = 0x9e3779b97f4a7c15
-
-// push enters gp into the queue. Its place is decided by its own key and the number of turns it
-// has had, not by a stream that all goroutines share: who runs before whom stays the same when
-// an unrelated goroutine comes or goes.
-//
-// There is always room: adopt has made it. Like all that may run when the collector
-// must not be disturbed, push has no write barriers.
-func (w *simWorld) push(gp *g) {
-	if gp.sim.waits.lock != 0 {
-		w.resume(gp)
-		gp.sim.roused = true
-		w.list(gp)
-	}
-	grp := &w.groups[gp.sim.group]
-	if grp.frozen {
-		n := len(grp.held)
-		grp.held = grp.held[:n+1]
-		grp.held[n].set(gp)
-		return
-	}
-	grp.ready++
-	gp.sim.queued = w.order
-	w.order++
-	var e simEntry
-	e.gp.set(gp)
-	e.prio = simMix(gp.sim.key ^ w.luck ^ uint64(gp.sim.epoch+1)*simGolden)
-	if w.strategy.order != simByChance {
-		e.prio = w.priority(gp, e.prio)
-	}
-	if w.gap {
-		w.gap = false
-		w.queue[0] = e
-		w.down(0)
-		return
-	}
-	n := len(w.queue)
-	w.queue = w.queue[:n+1]
-	w.queue[n] = e
-	w.up(n)
-}
-
-// pop takes the goroutine that runs next out of the queue; nil if there is none.
-func (w *simWorld) pop() *g {
-	if w.steer != nil {
-		return w.popSteered()
-	}
-	w.settle()
-	if len(w.queue) == 0 {
-		return nil
-	}
-	gp := w.queue[0].gp.ptr()
-	w.picked = w.queue[0].prio
-	if w.gap = len(w.queue) > 1; !w.gap {
-		w.queue = w.queue[:0]
-	}
-	grp := &w.groups[gp.sim.group]
-	grp.ready--
-	if yielded := grp.aside.ptr(); yielded != nil {
-		grp.aside = 0
-		w.push(yielded)
-	}
-	return gp
-}
-
-// settle closes the gap that pop has left in the queue, unless another goroutine has come since:
-// most often that is the one which had its turn. What looks at the entries comes here first.
-func (w *simWorld) settle() {
-	if w.gap {
-		w.gap = false
-		last := len(w.queue) - 1
-		w.queue[0] = w.queue[last]
-		w.queue = w.queue[:last]
-		w.down(0)
-	}
-}
-
-// yield puts gp, which gives up its turn but could go on, into the queue. If the world passes turns
-// on, it waits aside until another goroutine of its group is picked, if there is one in the queue.
-// Other groups don't count: what they do must not change the order within this one.
-func (w *simWorld) yield(gp *g) {
-	if grp := &w.groups[gp.sim.group]; w.strategy.passOn && grp.ready > 0 {
-		grp.aside.set(gp)
-		return
-	}
-	w.push(gp)
-}
-
-// The heap has four children a node: half the levels of a binary one.
-func (w *simWorld) up(i int) {
-	q := w.queue
-	e := q[i]
-	for i > 0 {
-		p := (i - 1) / 4
-		if !e.less(&q[p]) {
-			break
-		}
-		q[i] = q[p]
-		i = p
-	}
-	q[i] = e
-}
-
-func (w *simWorld) down(i int) {
-	q := w.queue
-	e := q[i]
-	for {
-		c := 4*i + 1
-		if c >= len(q) {
-			break
-		}
-		m := c
-		for j := c + 1; j < c+4 && j < len(q); j++ {
-			if q[j].less(&q[m]) {
-				m = j
-			}
-		}
-		if !q[m].less(&e) {
-			break
-		}
-		q[i] = q[m]
-		i = m
-	}
-	q[i] = e
-}
-
-// withdraw takes all goroutines of a group out of the queue, in order of arrival.
-func (w *simWorld) withdraw(group uint32) []guintptr {
-	w.settle()
-	var out []*g
-	rest := w.queue[:0]
-	for _, e := range w.queue {
-		if gp := e.gp.ptr(); gp.sim.group == group {
-			out = append(out, gp)
-		} else {
-			rest = append(rest, e)
-		}
-	}
-	w.queue = rest
-	for i := len(rest)/4 + 1; i >= 0; i-- {
-		if i < len(rest) {
-			w.down(i)
-		}
-	}
-	for i := 1; i < len(out); i++ {
-		for j := i; j > 0 && out[j].sim.queued < out[j-1].sim.queued; j-- {
-			out[j], out[j-1] = out[j-1], out[j]
-		}
-	}
-	gps := make([]guintptr, len(out), len(out)+2)
-	for i, gp := range out {
-		gps[i].set(gp)
-	}
-	grp := &w.groups[group]
-	if grp.aside != 0 {
-		gps = append(gps, grp.aside)
-	}
-	if gp := w.work.late.ptr(); gp != nil && gp.sim.group == group {
-		gps = append(gps, w.work.late)
-		w.work.late = 0
-	}
-	grp.ready, grp.aside = 0, 0
-	return gps
-}
