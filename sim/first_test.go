@@ -17,8 +17,8 @@ import (
 func greet(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "hello") }
 
 // greeted reports whether a server answers.
-func greeted(url string) bool {
-	resp, err := http.Get(url)
+func greeted(client *http.Client, url string) bool {
+	resp, err := client.Get(url)
 	if err != nil {
 		return false
 	}
@@ -39,7 +39,7 @@ func firstProgram(w *sim.World, d time.Duration) int64 {
 	}
 	w.Client(func(ctx context.Context, _ *sim.Node) {
 		for i := 0; ctx.Err() == nil; i++ {
-			if greeted("http://" + names[i%len(names)]) {
+			if greeted(http.DefaultClient, "http://"+names[i%len(names)]) {
 				answers.Add(1)
 			}
 		}

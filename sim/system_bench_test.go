@@ -6,8 +6,6 @@ import (
 	"context"
 	"io"
 	"net"
-	"net/http"
-	"net/http/httptest"
 	"os"
 	"syscall"
 	"testing"
@@ -72,36 +70,6 @@ func answerBytes(c net.Conn) error {
 			return err
 		}
 	}
-}
-
-// BenchmarkFirstProgram runs firstProgram for a virtual second each time. It reports the processor
-// time of a virtual hour, and compares a request with one over this machine's loopback.
-//
-//	go test -run xxx -bench FirstProgram -benchtime 3600x ./sim
-func BenchmarkFirstProgram(b *testing.B) {
-	var spent time.Duration
-	var answers int64
-	inTest(b, func(t *testing.T) {
-		sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
-			began := processorTime()
-			answers = firstProgram(w, time.Duration(b.N)*time.Second)
-			spent = processorTime() - began
-		})
-	})
-	server := httptest.NewServer(http.HandlerFunc(greet))
-	defer server.Close()
-	const requests = 20_000
-	began := processorTime()
-	for range requests {
-		if !greeted(server.URL) {
-			b.Fatal("the real server does not answer")
-		}
-	}
-	real := (processorTime() - began).Seconds() / requests
-	hours := float64(b.N) / 3600
-	b.ReportMetric(spent.Seconds()/hours, "cpu-s/hour")
-	b.ReportMetric(float64(answers)/hours, "requests/hour")
-	b.ReportMetric(spent.Seconds()/float64(answers)/real, "x-loopback")
 }
 
 // BenchmarkWriteSync is a write of 4 KiB and a sync, with package os and with the node's Disk.
