@@ -1,7 +1,6 @@
 package faults
 
 import (
-	"fmt"
 	"slices"
 	"time"
 )
@@ -34,7 +33,7 @@ func (g *generator) relay(healed <-chan struct{}) {
 				break
 			}
 			if err := g.in.Add(f); err != nil {
-				g.in.cluster.Fail(fmt.Errorf("a storm drew a fault that cannot be: %w", err))
+				g.fail(err)
 			}
 		}
 	}

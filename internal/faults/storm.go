@@ -83,7 +83,7 @@ func (in *Injector) Begin(s Storm, call int) error {
 		for more && Wait(g.until-window/2-in.now(), healed) {
 			var err error
 			if more, err = g.window(); err != nil {
-				in.cluster.Fail(fmt.Errorf("a storm drew a fault that cannot be: %w", err))
+				g.fail(err)
 			}
 		}
 	})
@@ -141,6 +141,11 @@ func (in *Injector) generator(s Storm, call int) *generator {
 	}
 	g.next += g.gap()
 	return g
+}
+
+// fail ends the world because a fault was refused after Begin had returned.
+func (g *generator) fail(err error) {
+	g.in.cluster.Fail(fmt.Errorf("a storm drew an invalid fault: %w", err))
 }
 
 // swarm draws which kinds of faults there are in this world, and how often each strikes.
