@@ -86,7 +86,7 @@ type bug struct {
 	explains []explained
 }
 
-// median returns the number in the middle, and at is that for other parts.
+// at returns a quantile of the worlds needed: at(0.5) is the median.
 func (b *bug) at(part float64) int {
 	sorted := slices.Sorted(slices.Values(b.needed))
 	return sorted[min(int(part*float64(len(sorted))), len(sorted)-1)]

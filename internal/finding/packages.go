@@ -104,7 +104,9 @@ func (p *testPackage) measure(ctx context.Context, t *table, work string) error 
 		return err
 	}
 	binary := filepath.Join(work, strings.ReplaceAll(filepath.ToSlash(p.dir), "/", "-")+".test")
-	if out, err := tc.Go(abs, "test", "-c", "-vet=off", "-o", binary, ".").CombinedOutput(); err != nil {
+	build := tc.Go(abs, "test", "-c", "-vet=off", "-o", binary, ".")
+	build.Env = append(build.Env, "CGO_ENABLED=0") // programs on nodes can't call C
+	if out, err := build.CombinedOutput(); err != nil {
 		return fmt.Errorf("%w:\n%s", err, out)
 	}
 	own, err := readCulprits(filepath.Join(p.dir, "culprits.txt"))
