@@ -54,6 +54,9 @@ func Exhaustive(t *testing.T, fn func(*World)) {
 			return
 		case e.TooLong:
 			t.Fatalf("sim: %s: a schedule is too long for Exhaustive: it has more than %d steps. Use sim.Test, or make the program smaller", t.Name(), kernel.MaxSteered)
+		case !more && e.Schedules == 1:
+			t.Logf("sim: %s: the only schedule passes", t.Name())
+			return
 		case !more:
 			t.Logf("sim: %s: all %d schedules pass", t.Name(), e.Schedules)
 			return

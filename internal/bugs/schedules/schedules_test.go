@@ -75,9 +75,13 @@ func TestKnownNumbers(t *testing.T) {
 	out := run(t, "^TestKnown$", true)
 	for _, p := range known {
 		name := strings.ReplaceAll(p.name, " ", "_")
-		m := regexp.MustCompile(`sim: TestKnown/` + name + `: all (\d+) schedules pass`).FindStringSubmatch(out)
-		if m == nil || m[1] != p.schedules {
-			t.Errorf("%s: %q; want %s schedules", p.name, m, p.schedules)
+		want := "all " + p.schedules + " schedules pass"
+		if p.schedules == "1" {
+			want = "the only schedule passes"
+		}
+		m := regexp.MustCompile(`sim: TestKnown/` + name + `: (.*)`).FindStringSubmatch(out)
+		if m == nil || m[1] != want {
+			t.Errorf("%s: %q; want %q", p.name, m, want)
 		}
 	}
 }
