@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/terrella-go/terrella/internal/kernel"
 )
 
 // DNS is how the name service behaves. The zero value answers correctly and at once. Addresses,
@@ -203,13 +205,8 @@ func (h *Host) question(ctx context.Context, name string) error {
 		if err := n.sleep(ctx, wait); err != nil {
 			return lookupError(name, err)
 		}
-		select {
-		case <-ctx.Done():
-			n.unlock()
-			err := ctx.Err() // it may wait for a moment: not under the lock
-			n.lock()
+		if err := n.ended(ctx); err != nil {
 			return lookupError(name, contextError(err))
-		default:
 		}
 		if !lost {
 			if chance(key, drawFail, n.dns.Fail) {
@@ -219,6 +216,26 @@ func (h *Host) question(ctx context.Context, name string) error {
 		}
 	}
 	return lookupError(name, errTimeout)
+}
+
+// ended returns the error of a context that has ended. It is called with the network locked, and
+// unlocks it meanwhile, because the methods of a context may wait. A context that has not ended costs
+// no scheduling point.
+func (n *Network) ended(ctx context.Context) error {
+	n.unlock()
+	defer n.lock()
+	done := false
+	kernel.Unmarked(0, func() {
+		select {
+		case <-ctx.Done():
+			done = true
+		default:
+		}
+	})
+	if !done {
+		return nil
+	}
+	return ctx.Err()
 }
 
 // resolve translates "host:port" to addresses of the families that a network allows. An empty host
