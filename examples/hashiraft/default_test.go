@@ -28,6 +28,9 @@ func TestForgetfulVoters(t *testing.T) {
 	sim.Config{Planted: true, Runs: 1000}.Test(t, farApart(true))
 }
 
+// TestFaithfulVoters is TestForgetfulVoters without the bug, and with the same settings.
+func TestFaithfulVoters(t *testing.T) { sim.Config{Runs: 8}.Test(t, farApart(false)) }
+
 // farApart returns a world whose servers are as on three continents: elections take a while.
 func farApart(forget bool) func(*sim.World) {
 	return func(w *sim.World) {
