@@ -28,8 +28,7 @@ type guarded struct {
 //
 // With LEASE_BUG=1 clients trust their clocks.
 func TestLease(t *testing.T) {
-	// A client that is late between its look at the clock and its use of the lock is like one that was suspended.
-	sim.Config{ExactTime: true}.Test(t, world(os.Getenv("LEASE_BUG") != ""))
+	sim.Test(t, world(os.Getenv("LEASE_BUG") != ""))
 }
 
 // world returns the world of TestLease; trust has clients trust their clocks.
@@ -95,13 +94,16 @@ func use(ctx context.Context, w *sim.World, n *sim.Node, g *guarded, trust bool)
 	for ctx.Err() == nil {
 		until, ok := c.Hold()
 		for ok {
+			// The clock is read last. No lease helps a client that is late after that: only fencing does.
+			before := g.used.Load()
 			left := c.Clock.Until(until)
 			if left <= 0 {
 				break
 			}
-			if before := g.used.Swap(grant); before > grant {
+			if before > grant {
 				w.Fatalf("two holders: %s uses the lock by grant %d, after it was used by grant %d", n.Name(), grant, before)
 			}
+			g.used.CompareAndSwap(before, grant)
 			g.by[n.Name()].Store(grant)
 			c.Clock.Sleep(max(left/2, 50*time.Microsecond))
 		}
