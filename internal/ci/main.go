@@ -71,6 +71,7 @@ func run(only, emulator string) error {
 		steps = append(steps, step{"test " + dir, func(w io.Writer) error { return goCommand(w, dir, testFlags(dir)...) }, dir == "."})
 	}
 	steps = append(steps,
+		step{name: "staticcheck", run: func(w io.Writer) error { return staticcheck(w, ".", lintBaseline) }},
 		step{name: "doctor", run: func(w io.Writer) error {
 			r, err := releases()
 			return doctor(w, r, err)
