@@ -4,11 +4,8 @@ package machine
 
 import (
 	"io"
-	"slices"
 	"syscall"
-	"time"
 
-	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
 )
 
@@ -20,16 +17,6 @@ type file interface {
 	write(b []byte) (int, error)
 	stat(*syscall.Stat_t) error
 	close()
-}
-
-// waiter is a file that goroutines wait for.
-type waiter interface {
-	Ready() (read, write, hangup, failed bool)
-	Wait(write bool, evicted *bool) hooks.Woken
-	Expired(write bool, evicted *bool) hooks.Woken
-	SetDeadline(t time.Time, read, write bool)
-	Evict(evicted *bool)
-	Watch(f func())
 }
 
 type positioned interface {
@@ -45,56 +32,7 @@ type open struct {
 	path  string // without a slash in front, if it has one
 	flags int    // of open and fcntl
 	users int
-	bells []*func() // of those who watch the file
-}
-
-// watch has f called whenever the file may have become ready. It returns what ends that.
-func (o *open) watch(f func()) (end func()) {
-	w, ok := o.file.(waiter)
-	if !ok {
-		return func() {}
-	}
-	o.bells = append(o.bells, &f)
-	w.Watch(func() {
-		for _, f := range o.bells {
-			(*f)()
-		}
-	})
-	return func() {
-		o.bells = slices.DeleteFunc(slices.Clone(o.bells), func(g *func()) bool { return g == &f })
-		if len(o.bells) == 0 {
-			w.Watch(nil)
-		}
-	}
-}
-
-// wait waits until a file is ready. It returns EAGAIN if the program does not want to wait.
-func (o *open) wait(write bool) error {
-	w, ok := o.file.(waiter)
-	if !ok || o.flags&syscall.O_NONBLOCK != 0 {
-		return syscall.EAGAIN
-	}
-	if s, ok := w.(*socket); ok && s.limits[boolean(write)] > 0 {
-		return s.waitWithin(write, s.limits[boolean(write)])
-	}
-	if w.Wait(write, nil) == hooks.IsClosed {
-		return syscall.EBADF
-	}
-	return nil
-}
-
-// patiently calls f until it no longer fails because it would have to wait.
-func (o *open) patiently(write bool, f func() (int, error)) (uintptr, error) {
-	for {
-		n, err := f()
-		if err == syscall.EAGAIN {
-			if err := o.wait(write); err != nil {
-				return 0, err
-			}
-			continue
-		}
-		return uintptr(n), err
-	}
+	bells []*bell // of those who watch the file
 }
 
 // A descriptor is a number of a process by which it knows an open file.
@@ -234,7 +172,7 @@ func read(p *Process, c *call, o *open) (uintptr, error) {
 }
 
 func write(p *Process, c *call, o *open) (uintptr, error) {
-	return o.patiently(true, func() (int, error) { return o.write(c.bytes(1, c.args[2])) })
+	return o.writeAll(func() []byte { return c.bytes(1, c.args[2]) })
 }
 
 func readVector(p *Process, c *call, o *open) (uintptr, error) {
@@ -247,7 +185,7 @@ func readVector(p *Process, c *call, o *open) (uintptr, error) {
 
 func writeVector(p *Process, c *call, o *open) (uintptr, error) {
 	data := c.vector(1, c.args[2]).join()
-	return o.patiently(true, func() (int, error) { return o.write(data) })
+	return o.writeAll(func() []byte { return data })
 }
 
 func readAt(p *Process, c *call, f positioned) (uintptr, error) {
