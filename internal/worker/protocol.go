@@ -173,6 +173,9 @@ type Outcome struct {
 	Faults map[string]int `json:"faults,omitempty"`
 	// Skipped is why the world ended by Skip; it is empty if it did not.
 	Skipped string `json:"skipped,omitempty"`
+	// Uncontrolled is the first thing that the program did and that the world could not simulate, such
+	// as starting a process. It is empty if there was none.
+	Uncontrolled string `json:"uncontrolled,omitempty"`
 	// Unused is what the world was given and had no use for, such as a fault of a node that it has
 	// not. Redrawn are given values that the program could not have drawn, so others were. Both hold
 	// sentences for people.
