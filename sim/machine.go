@@ -72,6 +72,8 @@ func (n *Node) exit(code int, reason string) {
 	}
 	switch {
 	case code == 0 || reason != "" && p.ending || n.gaveUp(err):
+	case p.ending && len(kernel.Panics()) == 0:
+		w.Logf("node %s was asked to stop: %v", n.name, err)
 	case w.panicIsCrash:
 		w.Logf("node %s: %v", n.name, err)
 		n.goDown("exit", (*simnet.Host).Kill, (*disk.Disk).CrashProcess)

@@ -92,6 +92,9 @@ func (e *RefusedError) Is(target error) bool { return target == syscall.ENOSYS }
 func (p *Process) refuse(what string) error {
 	err := &RefusedError{what}
 	if p.machine.first(what) {
+		if p.machine.Refused != nil {
+			p.machine.Refused(err)
+		}
 		p.machine.Print(fmt.Sprintf("terrella: %v; asked for by\n%s", err, callers()))
 	}
 	return err

@@ -30,6 +30,9 @@ type Machine struct {
 	Exit func(code int, reason string)
 	// Sends, if it is not nil, is called before a process sends data.
 	Sends func()
+	// Refused, if it is not nil, is called once for each thing that a program asks for and that is not
+	// simulated.
+	Refused func(err error)
 
 	mu        turn.Lock
 	told      map[string]bool // see first
