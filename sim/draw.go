@@ -100,6 +100,7 @@ type workload struct {
 	nodes map[string]*nodeWork
 	order []*nodeWork
 	ops   int
+	late  bool // a given operation was due when its client had been told to end
 }
 
 type nodeWork struct {
@@ -143,10 +144,12 @@ const maxOps = 100_000
 
 func (l *workload) begin(w *World) {
 	l.nodes = make(map[string]*nodeWork)
-	for _, op := range w.input.Ops {
-		nw := l.of(op.Node)
-		nw.input = append(nw.input, op)
-	}
+	kernel.Unmarked(0, func() {
+		for _, op := range w.input.Ops {
+			nw := l.of(op.Node)
+			nw.input = append(nw.input, op)
+		}
+	})
 }
 
 func (l *workload) of(node string) *nodeWork {
@@ -181,7 +184,8 @@ func (l *workload) next(w *World, label string) draw {
 	node := w.dir.node(name)
 	skips := w.input.Chosen && node != nil && node.client
 	l.mu.Lock()
-	nw := l.of(name)
+	var nw *nodeWork
+	kernel.Unmarked(0, func() { nw = l.of(name) }) // it is there already if operations are given
 	if nw.first == "" {
 		nw.first = label
 	}
@@ -207,11 +211,14 @@ func (l *workload) next(w *World, label string) draw {
 		<-node.done.Done()
 		runtime.Goexit()
 	}
+	late := false
 	if wait := due - w.now(); wait > 0 {
 		kernel.Sleep(wait)
+		kernel.Unmarked(0, func() { late = node.done.Err() != nil })
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	l.late = l.late || late
 	if begins {
 		nw.latest, nw.own[m.Goroutine] = op, op
 		if l.ops < maxOps {
@@ -290,6 +297,24 @@ func (d *drawRecord) value() plan.Draw {
 		out.Value = text
 	} else {
 		out.Text = fmt.Sprintf("%+v", v)
+	}
+	return out
+}
+
+// renamed tells of clients whose given operations begin with a label that they no longer begin with.
+// The values of these operations are lost.
+func (l *workload) renamed() (out []string) {
+	for _, nw := range l.order {
+		if nw.first == "" || len(nw.input) == 0 || len(nw.input[0].Draws) == 0 {
+			continue
+		}
+		label := nw.input[0].Draws[0].Label
+		drawn := func(op *opRecord) bool {
+			return slices.ContainsFunc(op.draws, func(d *drawRecord) bool { return d.label == label })
+		}
+		if len(nw.ops) > 0 && !slices.ContainsFunc(nw.ops, drawn) {
+			out = append(out, fmt.Sprintf("the operations of %s have values for %q, and it draws %q", nw.node, label, nw.first))
+		}
 	}
 	return out
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/prng"
+	"github.com/terrella-go/terrella/internal/runner"
 )
 
 // Struck returns the kinds of faults that have struck, each once.
@@ -49,7 +50,7 @@ func InjectError(t *testing.T, f Fault) string {
 	Config{Runs: 1}.Test(t, func(w *World) {
 		w.Node("a", func(context.Context, *Node) error { return nil })
 		message = "no error"
-		if err := f.inject(w, 0); err != nil {
+		if err := w.inject([]Fault{f}); err != nil {
 			message = err.Error()
 		}
 	})
@@ -114,4 +115,14 @@ func RunsWithValuesGiven(t *testing.T, config Config, every []int, fn func(*Worl
 		}
 	}
 	return drawn, given
+}
+
+// Worlds returns the seeds of a test, and a function that runs a world of it. That function also
+// returns the themes that the storms have drawn.
+func Worlds(t *testing.T, config Config, fn func(*World)) ([]uint64, func(plan.Case, runner.How) (*runner.Outcome, []string)) {
+	p, seeds := programOf(t, config, fn)
+	return seeds, func(c plan.Case, h runner.How) (*runner.Outcome, []string) {
+		o := p.run(c, how{How: h})
+		return o.report(), o.world.injector.Themes()
+	}
 }

@@ -3,7 +3,6 @@ package sim
 import (
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/faults"
@@ -12,22 +11,23 @@ import (
 
 // A Fault is what [World.Inject] takes: a [Storm], a [Plan], or a [Role] to aim faults at.
 type Fault interface {
-	// inject adds its part to what the nth call of Inject does.
-	inject(w *World, call int) error
+	// inject adds its part to what a call of Inject does.
+	inject(w *World, call *injection) error
+}
+
+// An injection is what one call of Inject is given.
+type injection struct {
+	lines  []faults.Fault
+	storms []faults.Storm
 }
 
 // A Plan is a list of faults, a line of text each, such as "crash b at 3.2s for 800ms". The file
 // docs/faults.md says how they are written.
 type Plan []string
 
-func (p Plan) inject(w *World, call int) error {
+func (p Plan) inject(_ *World, call *injection) error {
 	lines, err := faults.ParseAll(p)
-	for _, f := range lines {
-		f.Inject = call
-		if err := w.injector.Add(f); err != nil {
-			return err
-		}
-	}
+	call.lines = append(call.lines, lines...)
 	return err
 }
 
@@ -42,12 +42,18 @@ type Role struct {
 // goroutines of the world wait while holds runs, so it may read without locks. It must not block.
 func Where(name string, holds func(*Node) bool) Role { return Role{name, holds} }
 
-func (r Role) inject(w *World, _ int) error {
+func (r Role) inject(w *World, _ *injection) error {
 	if r.name == "" || r.holds == nil {
 		return errors.New("a role needs a name and a function; make it by sim.Where")
 	}
-	w.roles[r.name] = r
+	w.addRole(r)
 	return nil
+}
+
+func (w *World) addRole(r Role) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.roles[r.name] = r
 }
 
 // A Budget limits which nodes a [Storm] may harm.
@@ -103,7 +109,7 @@ func (s *Storm) plain(w *World) faults.Storm {
 	}
 	var aim []string
 	for _, r := range s.Aim {
-		w.roles[r.name] = r
+		w.addRole(r)
 		aim = append(aim, r.name)
 	}
 	return faults.Storm{
@@ -113,13 +119,18 @@ func (s *Storm) plain(w *World) faults.Storm {
 	}
 }
 
-func (s Storm) inject(w *World, call int) error { return w.injector.Begin(s.plain(w), call) }
+func (s Storm) inject(w *World, call *injection) error {
+	call.storms = append(call.storms, s.plain(w))
+	return nil
+}
 
 // Version names a boot function for upgrades: w.Inject(sim.Plan{"upgrade a b c v2 at 10s"}).
 func (w *World) Version(name string, boot func(context.Context, *Node) error) {
 	if name == "" || boot == nil {
 		w.Fatalf("sim: Version needs a name and a boot function")
 	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
 	w.versions[name] = boot
 }
 
@@ -131,55 +142,19 @@ func (w *World) Inject(list ...Fault) {
 	// The function below would bear its caller's name if this one were inlined, and be blamed for
 	// faults without sense. However many faults there are, and whether they are drawn or given,
 	// what follows comes at the same time.
-	kernel.Unmarked(w.seed, func() { w.inject(list) })
-}
-
-func (w *World) inject(list []Fault) {
-	call := w.injects
-	w.injects++
-	for _, f := range list {
-		if _, isRole := f.(Role); w.input.Given && !isRole {
-			continue
-		}
-		if err := f.inject(w, call); err != nil {
+	kernel.Unmarked(w.seed, func() {
+		if err := w.inject(list); err != nil {
 			w.Fatalf("sim: Inject: %v", err)
 		}
-	}
-	if w.input.Given {
-		w.injectGiven(call, list)
-	}
+	})
 }
 
-// injectGiven schedules the faults given for a call of Inject: those of a failure file, say.
-//
-// A search for a smaller failure moves faults and has them last longer. What fails then outside of the
-// limits of the test's storms is no failure of the system, so it ends the world in another way.
-func (w *World) injectGiven(call int, list []Fault) {
-	var storms []faults.Storm
-	within := w.within
+func (w *World) inject(list []Fault) error {
+	var call injection
 	for _, f := range list {
-		switch f := f.(type) {
-		case Role:
-		case Storm:
-			storms = append(storms, f.plain(w))
-		default:
-			within = false // what the test says itself stays as it is
+		if err := f.inject(w, &call); err != nil {
+			return err
 		}
 	}
-	given := slices.DeleteFunc(slices.Clone(w.input.Faults), func(f faults.Fault) bool {
-		return f.Inject != call
-	})
-	if within {
-		var outside []faults.Fault
-		// The schedule is the same without this check, as in a replay.
-		kernel.Unmarked(w.seed, func() { outside = w.injector.Outside(given, storms, call) })
-		if len(outside) > 0 {
-			w.Fatalf("sim: no storm of this test could draw %s", outside[0])
-		}
-	}
-	for _, f := range given {
-		if err := w.injector.Add(f); err != nil {
-			w.misfits = append(w.misfits, "a fault makes no sense: "+err.Error())
-		}
-	}
+	return w.injector.Inject(call.lines, call.storms)
 }

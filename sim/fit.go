@@ -10,7 +10,10 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/worker"
 	"pgregory.net/rapid"
 )
 
@@ -69,6 +72,36 @@ func (w *World) redrawn(why string) {
 	})
 }
 
+// mostMet limits the faults for which a failure file has the events that they met.
+const mostMet = 16
+
+// tellFit adds to the outcome of a world what its faults have met, and how they go with the test.
+func (w *World) tellFit(o *worker.Outcome) {
+	in := w.injector
+	for _, a := range in.Begun() {
+		if len(a.Met) > 0 && o.Failure != nil && a.Began <= o.Failure.At {
+			o.Met = append(o.Met, plan.MetOf(a.Fault, a.Began, a.Met))
+		}
+	}
+	o.Met = o.Met[max(len(o.Met)-mostMet, 0):]
+	if !w.checksInput {
+		return
+	}
+	o.Fit = worker.Fit{Scripted: in.Scripted(), Points: in.Points()}
+	o.Fit.Exceeded = w.input.Given && in.Exceeded() || w.work.late
+	waits := func(f *faults.Fault) bool { return f.When.Nth > 0 && f.When.Event != faults.Visit }
+	for i := range w.input.Faults {
+		if waits(&w.input.Faults[i]) {
+			o.Fit.Missed++
+		}
+	}
+	for _, a := range in.Begun() {
+		if w.input.Given && waits(&a.Fault) {
+			o.Fit.Missed--
+		}
+	}
+}
+
 // unused returns what the world was given and had no use for: faults that strike nobody, operations of
 // clients that are not there. The world has ended.
 func (w *World) unused() (out []string) {
@@ -82,8 +115,8 @@ func (w *World) unused() (out []string) {
 	}
 	for i := range w.input.Faults {
 		f := &w.input.Faults[i]
-		if f.Inject >= w.injects {
-			out = append(out, fmt.Sprintf("the fault %q is of call %d of Inject, and the test makes %d", f, f.Inject+1, w.injects))
+		if calls := w.injector.Calls(); f.Inject >= calls {
+			out = append(out, fmt.Sprintf("the fault %q is of call %d of Inject, and the test makes %d", f, f.Inject+1, calls))
 			continue
 		}
 		for _, name := range f.Nodes() {
@@ -100,5 +133,8 @@ func (w *World) unused() (out []string) {
 			out = append(out, fmt.Sprintf("there are operations of the client %s, and the nodes are %v", missing, names))
 		}
 	}
-	return append(out, w.misfits...)
+	for _, err := range w.injector.Misfits() {
+		out = append(out, "a fault makes no sense: "+err.Error())
+	}
+	return append(out, w.work.renamed()...)
 }

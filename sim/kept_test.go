@@ -30,17 +30,20 @@ func TestKeptFailuresThatNoLongerFit(t *testing.T) {
 		code    int
 		want    string
 	}{
-		{"repaired", 0, "no longer fails: the program has changed since the failure was recorded, and 96 runs with other schedules, and faults at other times, pass as well"},
+		{"repaired", 0, "no longer fails: the program has changed since the failure was recorded, and "},
 		{"type", 0, "is no string"},
 		{"range", 0, "is none that IntRange(0, 40) draws"},
 		{"choice", 0, "is none that SampledFrom(3 int) draws"},
 		{"name", 1, "names server, and the nodes are [store client1]"},
+		{"label", 1, `the operations of client1 have values for "order", and it draws "size"`},
 		{"clients", 1, "there are operations of the client client1, and the nodes are [server]"},
 	} {
 		t.Run(test.changed, func(t *testing.T) {
 			out, code := replayPlanted(t, []string{"CHANGED=" + test.changed}, "-test.run=^TestOrders$", "-sim.dir="+dir, "-sim.runs=1", "-test.v")
 			wantAll(t, out, test.want)
-			if code != test.code || strings.Contains(out, "failed again") || test.changed != "repaired" && strings.Contains(out, "no longer fails") {
+			// The bug is still there, and new seeds find it.
+			again := test.changed == "name" || test.changed == "label"
+			if code != test.code || strings.Contains(out, "failed again") != again || test.changed != "repaired" && strings.Contains(out, "no longer fails") {
 				t.Errorf("exit code %d, want %d:\n%s", code, test.code, out)
 			}
 		})

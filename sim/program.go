@@ -59,7 +59,8 @@ func (p *program) run(c plan.Case, h how) *outcome {
 	}
 	w := newWorld(c, p.t, p.config.Start, keep)
 	w.exact = p.config.ExactTime || h.Exact
-	w.panicIsCrash, w.within, w.checksInput = p.config.PanicIsCrash, h.Within, h.Check
+	w.panicIsCrash, w.checksInput = p.config.PanicIsCrash, h.Check
+	w.injector.Within, w.injector.Meet = h.Within, h.Meet
 	w.breakAt, w.unwanted = h.breakAt, h.Stop
 	strategy := kernel.Strategy(p.config.Strategy)
 	if c.FIFO {
@@ -178,6 +179,7 @@ func (o *outcome) report() *runner.Outcome {
 	if o.failure == nil {
 		out.Unused = w.unused()
 	}
+	w.tellFit(&out.Outcome)
 	for _, a := range w.injector.Begun() {
 		if out.Faults == nil {
 			out.Faults = make(map[string]int)

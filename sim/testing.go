@@ -88,8 +88,11 @@ func (w *World) skipReason() string {
 
 // finishTest runs what the test's function has left to the end of the test.
 func (w *World) finishTest() {
-	if w.t != nil {
-		finishT(w.t)
+	w.mu.Lock()
+	t := w.t
+	w.mu.Unlock()
+	if t != nil {
+		finishT(t)
 	}
 }
 

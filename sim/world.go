@@ -48,8 +48,6 @@ type World struct {
 
 	exact        bool // Config.ExactTime
 	panicIsCrash bool // Config.PanicIsCrash
-	within       bool // the faults given are tried by a search
-	injects      int  // calls of Inject so far
 	roles        map[string]Role
 	versions     map[string]func(context.Context, *Node) error
 	system       kernel.Group // the simulator's own goroutines
@@ -77,7 +75,6 @@ type World struct {
 	skipped       bool
 	checksInput   bool     // see runner.How.Check
 	redraws       []string // values of the input that were drawn again
-	misfits       []string // faults of the input that make no sense
 	completed     bool     // the test's function has returned
 	surroundings  string   // see surround
 	failure       *failure
@@ -102,7 +99,7 @@ func newWorld(input plan.Case, outer *testing.T, start time.Time, keep int) *Wor
 		w.places = newPlaces()
 	}
 	w.injector = faults.NewInjector(cluster{w}, w.key, w.log)
-	w.injector.Given = input.Given
+	w.injector.Given, w.injector.Plan = input.Given, input.Faults
 	return w
 }
 
@@ -299,7 +296,10 @@ func (w *World) addLine(text string) {
 	}
 	w.log.Add(trace.LogLine, "", text)
 	m, _ := kernel.Now()
-	if w.completed && m.Group == 0 && m.Goroutine > 1 {
+	w.mu.Lock()
+	completed := w.completed
+	w.mu.Unlock()
+	if completed && m.Group == 0 && m.Goroutine > 1 {
 		panic("a goroutine logs after " + w.test + " has completed: " + text) // as in package testing
 	}
 	who, _ := w.dir.owner(m.Group)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -41,7 +42,9 @@ func (r *replay) minimize(ctx context.Context, w *world, p *campaign.Package, q 
 		return err
 	}
 	defer os.RemoveAll(scratch)
-	k, err := minimize(ctx, p, w.test, worker.Keep{Case: w.file.Plan, Dir: scratch, Work: r.work})
+	keep := worker.Keep{Case: *cmp.Or(a.Fails, &w.file.Plan), Dir: scratch, Work: r.work}
+	keep.Worlds = w.file.Rate(plan.Seeds).Of
+	k, err := minimize(ctx, p, w.test, keep)
 	if err != nil {
 		return err
 	}

@@ -20,9 +20,9 @@ func newVerify() *cobra.Command {
 		Use:   "verify FILE",
 		Short: "Find out whether the fix of a failure holds",
 		Long: `Verify runs the failure of a file again: as it was found, with the same faults and requests in other
-schedules, and with faults and requests up to a second earlier or later. It says how many of these runs
-fail, and what that is worth: an interval for the probability of a failure, and a comparison with the time
-when the failure was found.
+schedules, with faults at the events that they met, with faults and requests moved in time, and with new
+seeds. It says how many of these runs fail, and how many did when the failure was found. It says that the
+fix holds only if so many runs would very likely have shown the failure.
 
 If the failure still occurs, the first run that shows it is written to FILE-still.json, for terrella replay.
 
@@ -52,7 +52,9 @@ type verification struct {
 		reply
 		// Holds says that no run has failed.
 		Holds bool `json:"holds"`
-		// Tallies count the runs: as it was found, in other schedules, and with faults moved in time.
+		// Conclusive says that this is very unlikely to be chance.
+		Conclusive bool `json:"conclusive"`
+		// Tallies count the runs: as it was found, and in each variation.
 		Tallies []worker.Tally `json:"tallies,omitempty"`
 		Still   string         `json:"still,omitempty"` // a new file with a run that still fails
 		Report  string         `json:"report,omitempty"`
@@ -98,7 +100,7 @@ func (v *verification) run(args []string) error {
 	if r.Report = a.Report; a.Verified == nil {
 		return &exitError{code: exitEnvironment}
 	}
-	r.Tallies = a.Verified.Tallies
+	r.Tallies, r.Conclusive = a.Verified.Tallies, a.Verified.Conclusive
 	if a.Verified.Still != "" {
 		r.Still, r.Next = still, []string{selfCommand() + " replay " + shell.File(still)}
 		fmt.Fprintf(v.out, "\nto see a run that still fails:\n  %s\n", r.Next[0])

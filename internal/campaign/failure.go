@@ -301,7 +301,7 @@ func (c *Campaign) shrink(ctx context.Context, r *group, f *failure) (small *fin
 		return nil, first
 	}
 	defer removeAll(dir)
-	q := worker.Request{Keep: &worker.Keep{Case: f.plan, Dir: dir, Work: c.config.Work}}
+	q := worker.Request{Keep: &worker.Keep{Case: f.plan, Dir: dir, Work: c.config.Work, Worlds: int(f.number) + 1}}
 	// The work is counted in worlds, not in time. A busy machine takes longer.
 	a, how := c.ask(ctx, r.target, q, c.config.Patience+10*c.config.Work)
 	failed := func(why string) {

@@ -3,6 +3,7 @@ package faults
 import (
 	"time"
 
+	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
@@ -22,6 +23,7 @@ const Visit = "visit"
 type trigger struct {
 	kind  string
 	of    string
+	named string
 	after time.Duration
 	left  int           // events to come
 	due   chan struct{} // gets a value at the last
@@ -30,7 +32,7 @@ type trigger struct {
 // watch begins to wait for the event that a fault begins at.
 func (in *Injector) watch(f *Fault) *trigger {
 	w := &f.When
-	t := &trigger{kind: w.Event, of: w.Of, after: w.At, left: w.Nth, due: make(chan struct{}, 1)}
+	t := &trigger{kind: w.Event, of: w.Of, named: w.Named, after: w.At, left: w.Nth, due: make(chan struct{}, 1)}
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	in.triggers = append(in.triggers, t)
@@ -41,6 +43,11 @@ func (in *Injector) watch(f *Fault) *trigger {
 // See is shown each event. It is called with the log locked, wherever in the world the event
 // happens.
 func (in *Injector) See(e *trace.Event) {
+	if in.Meet {
+		in.mu.Lock()
+		kernel.Unmarked(0, func() { in.history.add(e) })
+		in.mu.Unlock()
+	}
 	if in.counted.Load() == 0 {
 		return
 	}
@@ -49,6 +56,9 @@ func (in *Injector) See(e *trace.Event) {
 	kind := e.Kind.String()
 	for _, t := range in.triggers {
 		if t.left == 0 || t.kind != kind || t.of != "" && t.of != e.Node || e.At < t.after {
+			continue
+		}
+		if t.named != "" && t.named != e.Subject {
 			continue
 		}
 		if t.left--; t.left == 0 {

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"maps"
 	"slices"
 	"time"
 )
@@ -9,6 +10,7 @@ import (
 // long enough to be replaced. It returns with old beliefs, often just when its successor leaves and
 // clients look for somebody to ask.
 var failovers = theme{
+	name:  "failovers",
 	kinds: []string{"suspend", "pause"},
 	every: [2]float64{0.5, 2}, length: [2]float64{1.5, 5},
 	relay: true,
@@ -21,45 +23,33 @@ const (
 	watchUntil = time.Millisecond
 )
 
-// relay draws and schedules one failover after the other, until the storm is over.
-func (g *generator) relay(healed <-chan struct{}) {
-	for g.end == 0 || g.next < g.end {
-		leader, ok := g.busiest(healed)
-		if !ok {
-			return
-		}
-		for _, f := range g.failover(leader) {
-			if !g.budget.admit(&f) {
-				break
-			}
-			if err := g.in.Add(f); err != nil {
-				g.fail(err)
-			}
-		}
+// relay takes one step of a storm of failovers. One step begins to watch the traffic. The next draws
+// a failover for the node that has sent most since, which is usually the leader.
+func (g *generator) relay(draw bool) (list []Fault) {
+	sent := g.in.cluster.PacketsSent()
+	if g.sent == nil {
+		g.sent = make(map[string]int64)
+		maps.Copy(g.sent, sent)
+		return nil
 	}
-}
-
-// busiest returns the node that sends most packets just before the next fault, which is usually the
-// leader. The name is empty if none sends any. It returns false if all is healed before.
-func (g *generator) busiest(healed <-chan struct{}) (busiest string, ok bool) {
-	var sent [2]map[string]int64
-	for i, ahead := range []time.Duration{watchFrom, watchUntil} {
-		if !Wait(g.next-ahead-g.in.now(), healed) {
-			return "", false
-		}
-		sent[i] = g.in.cluster.PacketsSent()
-	}
-	most := int64(0)
+	leader, most := "", int64(0)
 	for _, name := range g.names {
-		if n := sent[1][name] - sent[0][name]; n > most {
-			busiest, most = name, n
+		if n := sent[name] - g.sent[name]; n > most {
+			leader, most = name, n
 		}
 	}
-	return busiest, true
+	g.sent = nil
+	for _, f := range g.failover(leader) {
+		if !draw || f.Validate() != nil || !g.budget.admit(&f) {
+			break
+		}
+		list = append(list, f)
+	}
+	return list
 }
 
 // failover draws the next fault of a relay. Half of them come with a partition, which keeps the news
-// from the victim until after its return.
+// from the victim until after its return. The time of the one after it does not depend on the leader.
 func (g *generator) failover(leader string) []Fault {
 	r := g.key.Name("failover").Num(g.n).Stream()
 	k := g.pick(r)

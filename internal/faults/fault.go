@@ -36,6 +36,10 @@ type When struct {
 	Nth int
 	// Event is the kind of event, such as sync, and Of the node that it happens on; empty is any.
 	Event, Of string
+	// Named is the subject of the event, such as the name of a file; empty is any.
+	Named string
+	// Plus is how long after the event the fault begins.
+	Plus time.Duration
 }
 
 // Spec returns the fault's kind. It panics if there is none of that name.
@@ -105,22 +109,32 @@ func (f Fault) String() string {
 	if f.Spec().Setting {
 		return b.String()
 	}
-	b.WriteString(" at ")
-	if f.When.Nth > 0 {
-		fmt.Fprintf(&b, "%s %s", ordinal(f.When.Nth), f.When.Event)
-		if f.When.Of != "" {
-			b.WriteString(" of " + quote(f.When.Of))
-		}
-		if f.When.At > 0 {
-			fmt.Fprintf(&b, " after %v", f.When.At)
-		}
-	} else {
-		b.WriteString(f.When.At.String())
-	}
+	b.WriteString(" at " + f.When.String())
 	if f.For > 0 {
 		fmt.Fprintf(&b, " for %v", f.For)
 	}
 	return b.String()
+}
+
+// String returns what follows "at" in a fault's text.
+func (w When) String() string {
+	if w.Nth == 0 {
+		return w.At.String()
+	}
+	text := ordinal(w.Nth) + " " + w.Event
+	if w.Of != "" {
+		text += " of " + quote(w.Of)
+	}
+	if w.Named != "" {
+		text += " named " + quote(w.Named)
+	}
+	if w.At > 0 {
+		text += " after " + w.At.String()
+	}
+	if w.Plus > 0 {
+		text += " plus " + w.Plus.String()
+	}
+	return text
 }
 
 // What returns the text of what happens and to whom, without when.

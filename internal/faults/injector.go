@@ -15,19 +15,26 @@ import (
 
 // An Injector starts and ends the faults of one world.
 type Injector struct {
-	// Given tells that the plan is that of a file. It may name nodes that are still to come, or
-	// that no longer exist, and fault points do not fire by themselves.
+	// Given tells that the faults are those of Plan, and that storms draw none. The plan may name
+	// nodes that are still to come, or that no longer exist.
 	Given bool
+	Plan  []Fault
+	// Within has Inject refuse a plan that the storms of the test could not have drawn.
+	Within bool
+	// Meet has each fault note the events that it meets; see Active.Met.
+	Meet bool
 
 	cluster Cluster
 	log     *trace.Log
 	key     prng.Key // of the world
 	start   time.Time
-	storms  map[int]int // so far, by the call of Inject
 
 	mu       turn.Lock
 	healed   chan struct{} // closed by Heal, which makes another
-	planned  []Fault       // in the order in which they were scheduled
+	feeds    []*feed       // one for each call of Inject
+	planned  []Fault       // in the order in which they were drawn or given
+	misfits  []error
+	history  history
 	begun    []*Active
 	active   []*Active
 	same     map[string]uint64 // faults so far, by what they do
@@ -45,7 +52,10 @@ type Active struct {
 	Groups [][]string
 	// Began and Ended are times since the start of the world. Ended is 0 while the fault lasts.
 	Began, Ended time.Duration
+	// Met says by events when the fault began, in several ways, if Injector.Meet is set.
+	Met []When
 
+	due      time.Duration // when its moment came; it may have waited for a role after that
 	injector *Injector
 	key      prng.Key // of what it decides by chance
 	healed   chan struct{}
@@ -67,15 +77,13 @@ func (a *Active) touch(where []simnet.Direction) []simnet.Direction {
 
 // NewInjector returns the injector of a world. It can be used once Start was called.
 func NewInjector(c Cluster, key prng.Key, log *trace.Log) *Injector {
-	return &Injector{
-		cluster: c, key: key, log: log, storms: make(map[int]int), same: make(map[string]uint64),
-	}
+	return &Injector{cluster: c, key: key, log: log, same: make(map[string]uint64)}
 }
 
 // Start is called inside the world when it begins.
 func (in *Injector) Start() { in.start, in.healed = kernel.WorldTime(), make(chan struct{}) }
 
-// Planned returns the faults so far, in the order in which they were scheduled.
+// Planned returns the faults so far, in the order in which they were drawn or given.
 func (in *Injector) Planned() []Fault { return in.planned }
 
 // Begun returns the faults that have begun, Active those that last.
@@ -93,32 +101,16 @@ func (in *Injector) Healed() <-chan struct{} {
 
 func (in *Injector) now() time.Duration { return kernel.WorldTime().Sub(in.start) }
 
-// Add schedules a fault.
+// schedule has a fault begin at its moment, unless healed is closed before.
 //
 // What a fault decides by chance is keyed by what it does and not by its place in the plan, and it
 // waits in a goroutine of its own. So nothing else moves when it is taken away.
-func (in *Injector) Add(f Fault) error {
-	if err := in.check(&f); err != nil {
-		return fmt.Errorf("%s: %w", f, err)
-	}
-	k := f.Spec()
+func (in *Injector) schedule(f Fault, healed chan struct{}) {
 	in.mu.Lock()
 	what := f.What()
 	key := in.key.Name("fault").Name(what).Num(in.same[what])
 	in.same[what]++
-	in.planned = append(in.planned, f)
-	if k.Setting {
-		in.models.given = append(in.models.given, f)
-	}
-	healed := in.healed
 	in.mu.Unlock()
-	switch {
-	case k.Setting:
-		return nil
-	case k.Layer == Point:
-		in.points.give(&f)
-		return nil
-	}
 	var moment *trigger
 	if f.When.Nth > 0 {
 		moment = in.watch(&f)
@@ -128,11 +120,16 @@ func (in *Injector) Add(f Fault) error {
 			in.begin(f, key, healed)
 		}
 	})
-	return nil
 }
 
-// check returns an error for victims that are not there. Roles may be announced later.
-func (in *Injector) check(f *Fault) error {
+// check returns an error for victims that are not there. Roles may be announced later, and so may
+// the nodes of a fault that is given.
+func (in *Injector) check(f *Fault, given bool) (err error) {
+	defer func() {
+		if err != nil {
+			err = fmt.Errorf("%s: %w", f, err)
+		}
+	}()
 	if err := f.Validate(); err != nil {
 		return err
 	}
@@ -142,7 +139,7 @@ func (in *Injector) check(f *Fault) error {
 	}
 	machines := in.cluster.Machines()
 	for _, name := range f.Victims() {
-		if name == "*" || name[0] == '@' || in.Given || k.Setting {
+		if name == "*" || name[0] == '@' || given || k.Setting {
 			continue // a setting has to name nodes that are still to come
 		}
 		if !slices.Contains(machines, name) {
@@ -166,7 +163,7 @@ func (in *Injector) waitFor(f *Fault, moment *trigger, healed chan struct{}) boo
 	}
 	select {
 	case <-moment.due:
-		return Wait(0, healed)
+		return Wait(f.When.Plus, healed)
 	case <-healed:
 		return false
 	}
@@ -174,13 +171,20 @@ func (in *Injector) waitFor(f *Fault, moment *trigger, healed chan struct{}) boo
 
 // begin begins a fault, waits, and ends it.
 func (in *Injector) begin(f Fault, key prng.Key, healed chan struct{}) {
+	due := f.When.At
+	if f.When.Nth > 0 {
+		due = in.now()
+	}
 	groups, ok := in.victims(&f, key, healed)
 	if !ok {
 		return
 	}
-	a := &Active{Fault: f, Groups: groups, Began: in.now(), injector: in, key: key, healed: healed}
+	a := &Active{Fault: f, Groups: groups, Began: in.now(), due: due, injector: in, key: key, healed: healed}
 	in.mu.Lock()
 	over := in.healed != healed
+	if in.Meet {
+		kernel.Unmarked(0, func() { a.Met = in.met(a) })
+	}
 	in.mu.Unlock()
 	if over {
 		return
@@ -223,7 +227,7 @@ func (in *Injector) finish(a *Active) {
 // explain attaches to an event what reports say of it.
 func (in *Injector) explain(event uint64, words func() string) {
 	if in.log.KeepsAll() {
-		in.log.Attach(event, trace.AttachedDecoded, []byte(words()))
+		kernel.Unmarked(0, func() { in.log.Attach(event, trace.AttachedDecoded, []byte(words())) })
 	}
 }
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/disk"
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/kernel"
 )
 
 // model is the kind of fault that says what a disk is like.
@@ -65,10 +65,15 @@ func (g *generator) model(node string) (Fault, bool) {
 // SetModel makes the options of a node's new disk those of its model. A model is drawn only if draw
 // is set.
 func (in *Injector) SetModel(node string, draw bool, o *disk.Options) {
+	kernel.Unmarked(0, func() { in.setModel(node, draw, o) })
+}
+
+func (in *Injector) setModel(node string, draw bool, o *disk.Options) {
 	in.mu.Lock()
 	f, known := in.models.made[node]
+	drawn := false
 	if !known {
-		f = in.models.find(node, draw)
+		f, drawn = in.models.find(node, draw)
 		if in.models.made == nil {
 			in.models.made = make(map[string]*Fault)
 		}
@@ -79,7 +84,7 @@ func (in *Injector) SetModel(node string, draw bool, o *disk.Options) {
 		return
 	}
 	if !known {
-		in.note(*f, in.record(trace.FaultBegin, trace.None, f))
+		in.note(*f, drawn)
 	}
 	if i := indexOf(fileSystems, f.Param("fs")); i >= 0 {
 		o.Personality = fileSystems[i]
@@ -97,20 +102,20 @@ func (in *Injector) SetModel(node string, draw bool, o *disk.Options) {
 
 // find returns the model of a node's disk, nil for the usual one. The last line that names the node
 // holds.
-func (m *models) find(node string, draw bool) *Fault {
+func (m *models) find(node string, draw bool) (f *Fault, drawn bool) {
 	for i := range slices.Backward(m.given) {
 		if v := m.given[i].Victims(); slices.Contains(v, node) || v[0] == "*" {
-			return &m.given[i]
+			return &m.given[i], false
 		}
 	}
 	for _, g := range m.storms {
 		if draw && slices.Contains(g.names, node) {
 			if f, ok := g.model(node); ok {
-				return &f
+				return &f, true
 			}
 		}
 	}
-	return nil
+	return nil, false
 }
 
 // milder returns models that say less, or that promise more: without each of the parameters, with a

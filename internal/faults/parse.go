@@ -164,9 +164,19 @@ func (f *Fault) parseWhen(ws []word) error {
 				take()
 				f.When.Of = take().text
 			}
+			if len(ws) > 1 && ws[0].is("named") {
+				take()
+				f.When.Named = take().text
+			}
 			if len(ws) > 0 && ws[0].is("after") {
 				take()
 				if err := parseTime(take().text, &f.When.At); err != nil {
+					return err
+				}
+			}
+			if len(ws) > 0 && ws[0].is("plus") {
+				take()
+				if err := parseTime(take().text, &f.When.Plus); err != nil {
 					return err
 				}
 			}

@@ -1,8 +1,10 @@
 package faults
 
 import (
+	"maps"
 	"slices"
 
+	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/turn"
 )
@@ -12,7 +14,8 @@ const fire = "fire"
 
 type points struct {
 	mu     turn.Lock
-	storm  bool                   // they fire by themselves
+	storms []*generator           // in which they fire by themselves
+	known  map[string]bool        // those that the program has come to, or that the test names
 	visits map[visit]int          // so far; those of no node are all visits
 	given  map[visit]map[int]bool // which fire, by lines of a plan
 }
@@ -25,9 +28,14 @@ type visit struct{ point, node string }
 const oneIn = 4
 
 // Fires is called when a node comes to a fault point. It reports whether the point fires.
-func (in *Injector) Fires(point, node string) bool {
+func (in *Injector) Fires(point, node string) (fires bool) {
+	kernel.Unmarked(0, func() { fires = in.visit(point, node) })
+	return fires
+}
+
+func (in *Injector) visit(point, node string) (fires bool) {
 	f := Fault{Kind: fire, Groups: [][]string{{point}}, When: When{Event: Visit}}
-	fires := false
+	in.points.know(point)
 	p := &in.points
 	p.mu.Lock()
 	if p.visits == nil {
@@ -42,32 +50,52 @@ func (in *Injector) Fires(point, node string) bool {
 		}
 		fires = fires || p.given[at][n]
 	}
-	storm := p.storm
+	storm, now := -1, in.now()
+	for _, g := range p.storms {
+		if g.end == 0 || now < g.end {
+			storm = g.call
+		}
+	}
 	p.mu.Unlock()
-	if !fires && storm && !in.Given {
+	drawn := false
+	if !fires && storm >= 0 {
 		key := in.key.Name("point").Name(point)
-		fires = key.Name("on").Stream().Chance(1, oneIn) &&
+		drawn = key.Name("on").Stream().Chance(1, oneIn) &&
 			key.Name(node).Num(uint64(f.When.Nth)).Stream().Chance(1, oneIn)
+		f.Inject = storm // a replay gives it with that call, after the healing of earlier ones
 	}
-	if fires {
-		in.note(f, in.record(trace.FaultBegin, trace.None, &f))
+	if fires || drawn {
+		in.note(f, drawn)
 	}
-	return fires
+	return fires || drawn
 }
 
-// note enters a fault that is over at once. If it is not in the plan it is added there.
-func (in *Injector) note(f Fault, event uint64) {
+// note records a fault that is over at once. One that was drawn is added to the plan.
+func (in *Injector) note(f Fault, drawn bool) {
+	event := in.record(trace.FaultBegin, trace.None, &f)
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	a := &Active{Fault: f, Groups: f.Groups, Began: max(in.now(), 1), event: event}
 	a.Ended = a.Began
-	if !slices.ContainsFunc(in.planned, func(p Fault) bool {
-		return p.Kind == f.Kind && p.What() == f.What() && p.When == f.When
-	}) {
+	if drawn {
 		in.planned = append(in.planned, f)
 	}
 	in.begun = append(in.begun, a)
 }
+
+// know notes that a fault point exists.
+func (p *points) know(point string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.known == nil {
+		p.known = make(map[string]bool)
+	}
+	p.known[point] = true
+}
+
+// Points returns the fault points that a world has come to, or that its test names. The world has
+// ended.
+func (in *Injector) Points() []string { return slices.Sorted(maps.Keys(in.points.known)) }
 
 // give notes that a fault point fires at a visit.
 func (p *points) give(f *Fault) {
@@ -83,16 +111,16 @@ func (p *points) give(f *Fault) {
 	p.given[at][f.When.Nth] = true
 }
 
-// begin has the points fire by themselves.
-func (p *points) begin() {
+// begin has the points fire by themselves while a storm lasts.
+func (p *points) begin(g *generator) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.storm = true
+	p.storms = append(p.storms, g)
 }
 
 // stop has no point fire any more.
 func (p *points) stop() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.storm, p.given = false, nil
+	p.storms, p.given = nil, nil
 }

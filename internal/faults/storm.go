@@ -1,7 +1,6 @@
 package faults
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -50,43 +49,28 @@ func (in *Injector) validate(s *Storm) error {
 // window is how far ahead of time faults are drawn.
 const window = 10 * time.Second
 
-// Begin begins a storm, which lasts until all is healed or its time is over. It belongs to a call
-// of Inject.
-func (in *Injector) Begin(s Storm, call int) error {
-	if err := in.validate(&s); err != nil {
+// begin begins one of the call's storms. It lasts until all is healed or its time is over.
+func (fd *feed) begin(number int) error {
+	in, s := fd.in, &fd.storms[number]
+	if err := in.validate(s); err != nil {
 		return err
 	}
-	g := in.generator(s, call)
-	if s.uses(fire) {
-		in.points.begin()
-	}
+	g := fd.generator(number)
 	if len(g.kinds) == 0 && !s.uses(model) && !s.uses(fire) {
 		return errors.New("a storm has no kind of fault left; take out Without or Kinds, or set Damage")
 	}
 	if len(g.names) == 0 {
 		return errors.New("a storm has no nodes to strike; call Inject after Node")
 	}
-	g.drawModels()
-	if len(g.kinds) == 0 {
-		return nil
-	}
-	healed := in.healed
-	if g.theme.relay {
-		in.cluster.Go(g.key.Name("relay"), func() { g.relay(healed) })
-		return nil
-	}
-	more, err := g.window()
-	if err != nil || !more {
-		return err
-	}
-	in.cluster.Go(g.key.Name("windows"), func() {
-		for more && Wait(g.until-window/2-in.now(), healed) {
-			var err error
-			if more, err = g.window(); err != nil {
-				g.fail(err)
-			}
+	if !in.Given {
+		g.drawModels()
+		if s.uses(fire) {
+			in.points.begin(g)
 		}
-	})
+	}
+	if len(g.kinds) > 0 {
+		fd.live = append(fd.live, g)
+	}
 	return nil
 }
 
@@ -103,7 +87,10 @@ type generator struct {
 	budget budget
 	theme  theme // zero if it has none
 
+	sent map[string]int64 // packets, when a relay began to watch them; nil while it does not
+
 	n     uint64        // of the next fault
+	began time.Duration // the storm
 	next  time.Duration // when it begins
 	until time.Duration // up to where faults were drawn
 	end   time.Duration // of the storm, 0 if only healing ends it
@@ -115,15 +102,13 @@ type weighted struct {
 	weight int
 }
 
-// generator returns a generator for a storm that begins now. The storms of one call of Inject draw
-// different faults.
-func (in *Injector) generator(s Storm, call int) *generator {
-	key := in.key.Name("storm").Num(uint64(call))
-	if n := in.storms[call]; n > 0 {
-		key = key.Num(uint64(n))
+// generator returns a new generator for one of the call's storms. Each draws other faults.
+func (fd *feed) generator(number int) *generator {
+	s, key := fd.storms[number], fd.in.key.Name("storm").Num(uint64(fd.call))
+	if number > 0 {
+		key = key.Num(uint64(number))
 	}
-	in.storms[call]++
-	g := &generator{in: in, storm: s, key: key, call: call, names: s.Nodes}
+	g := &generator{in: fd.in, storm: s, key: key, call: fd.call, names: s.Nodes}
 	g.budget = budget{tolerate: s.Tolerate, damage: s.Damage, all: s.Nodes}
 	r := g.key.Name("swarm").Stream()
 	g.kinds = s.swarm(r)
@@ -135,17 +120,12 @@ func (in *Injector) generator(s Storm, call int) *generator {
 	if s.Length > 0 {
 		g.length = s.Length.Seconds()
 	}
-	g.until, g.next = in.now(), in.now()
+	g.began, g.until, g.next = fd.began, fd.began, fd.began
 	if s.Duration > 0 {
-		g.end = in.now() + s.Duration
+		g.end = fd.began + s.Duration
 	}
 	g.next += g.gap()
 	return g
-}
-
-// fail ends the world because a fault was refused after Begin had returned.
-func (g *generator) fail(err error) {
-	g.in.cluster.Fail(fmt.Errorf("a storm drew an invalid fault: %w", err))
 }
 
 // swarm draws which kinds of faults there are in this world, and how often each strikes.
@@ -196,47 +176,51 @@ func round(seconds float64) time.Duration {
 	return max(time.Duration(seconds*1e4), 1) * 100 * time.Microsecond
 }
 
-// window draws and schedules the faults of the next window. It reports whether there are more to
-// come.
-func (g *generator) window() (more bool, err error) {
-	g.until += window
-	for g.next < g.until {
-		if g.end > 0 && g.next >= g.end {
-			return false, nil
-		}
-		if f, ok := g.draw(); ok {
-			if err := g.in.Add(f); err != nil {
-				return false, err
-			}
-		}
+// horizon returns the time before which the storm draws no more faults. Like wake and over, it does
+// not depend on what was drawn, nor on what happens in the world.
+func (g *generator) horizon() time.Duration {
+	if g.theme.relay {
+		return g.next
 	}
-	return true, nil
+	return g.until
 }
 
-// Outside returns the faults that one of the storms of a call of Inject could not have drawn, because they
-// exceed its time or its budget.
-func (in *Injector) Outside(list []Fault, storms []Storm, call int) (outside []Fault) {
-	list = slices.Clone(list)
-	slices.SortStableFunc(list, func(a, b Fault) int { return cmp.Compare(a.When.At, b.When.At) })
-	for _, s := range storms {
-		g := in.generator(s, call)
-		for _, f := range list {
-			if !g.admits(&f) {
-				outside = append(outside, f)
-			}
+// over reports whether the storm draws no more faults.
+func (g *generator) over() bool { return g.end > 0 && g.horizon() >= g.end }
+
+// wake returns when the storm takes its next step.
+func (g *generator) wake() time.Duration {
+	switch {
+	case !g.theme.relay:
+		return g.until - window/2
+	case g.sent == nil:
+		return g.next - watchFrom
+	}
+	return g.next - watchUntil
+}
+
+// step moves the storm on, and returns the faults that it draws if draw is set.
+func (g *generator) step(draw bool) (list []Fault) {
+	if g.theme.relay {
+		return g.relay(draw)
+	}
+	g.until += window
+	for draw && g.next < g.until && (g.end == 0 || g.next < g.end) {
+		if f, ok := g.draw(); ok {
+			list = append(list, f)
 		}
 	}
-	return outside
+	return list
 }
 
 // admits reports whether the storm could have drawn a fault, and counts it if so.
 func (g *generator) admits(f *Fault) bool {
-	if f.Spec().Setting {
-		return g.storm.uses(model)
+	if k := f.Spec(); k.Setting || k.Layer == Point {
+		return g.storm.uses(k.Name)
 	}
 	end, ends := f.End()
 	switch {
-	case f.When.At < g.until, // when it began, because it has drawn nothing
+	case f.When.At < g.began,
 		g.end > 0 && (f.When.At >= g.end || ends && end > g.end):
 		return false
 	}

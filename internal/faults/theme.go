@@ -5,6 +5,7 @@ import "slices"
 // A theme is a few kinds of faults that work on the same weak spot. Many bugs need two or three of
 // them close together, which a mix of all kinds seldom brings.
 type theme struct {
+	name  string
 	kinds []string
 	// A world draws the mean time between faults, and their mean length, from these ranges of seconds.
 	every, length [2]float64
@@ -16,27 +17,53 @@ type theme struct {
 
 var themes = []theme{
 	{ // Disks and power: a machine fails in the middle of writing.
+		name:  "disks",
 		kinds: []string{"crash", "io-error", "disk-full", "slow-disk", "fsync-error", "lost-sync"},
 		every: [2]float64{0.1, 2}, length: [2]float64{0.01, 1},
 		moments: []string{"write", "write", "sync", "rename", "send"},
 	},
 	{ // Restarts: a process is back before its peers notice, and may fail again while it recovers.
+		name:  "restarts",
 		kinds: []string{"crash", "kill", "stop", "upgrade"},
 		every: [2]float64{0.1, 1}, length: [2]float64{0.002, 0.2},
 		moments: []string{"open", "write", "send", "send", "deliver"},
 	},
 	{ // Membership and partitions: they last long enough for an election.
+		name:  "membership",
 		kinds: []string{"partition", "isolate", "cut", "ring", "bridge", "move", "wipe"},
 		every: [2]float64{0.5, 4}, length: [2]float64{1, 8},
 	},
 	{ // Clocks: they go wrong or stand still, also on a node that is cut off.
+		name:  "clocks",
 		kinds: []string{"drift", "jump", "strobe", "suspend", "pause", "partition"},
 		every: [2]float64{0.2, 3}, length: [2]float64{0.5, 8},
 	},
 	{ // Overload: everything arrives, but after its time-out.
+		name:  "overload",
 		kinds: []string{"pause", "slow", "clog", "swizzle", "delay", "bandwidth", "slow-disk"},
 		every: [2]float64{0.2, 3}, length: [2]float64{0.3, 5},
 	},
+}
+
+// Themes returns the names of all themes.
+func Themes() []string {
+	names := []string{failovers.name}
+	for _, t := range themes {
+		names = append(names, t.name)
+	}
+	return names
+}
+
+// Themes returns the names of the themes that the storms of a world have drawn. The world has ended.
+func (in *Injector) Themes() (names []string) {
+	for _, fd := range in.feeds {
+		for _, g := range fd.live {
+			if g.theme.name != "" {
+				names = append(names, g.theme.name)
+			}
+		}
+	}
+	return names
 }
 
 // drawTheme gives half of the storms one of the themes, and one in eight failovers. A storm that

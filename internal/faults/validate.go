@@ -43,7 +43,7 @@ func (f *Fault) Validate() error {
 		return fmt.Errorf("%s says nothing; want one or more of %s=", k.Name, strings.Join(k.Params, "=, "))
 	case k.Instant && f.For > 0:
 		return fmt.Errorf("%s is over at once; take out \"for %v\"", k.Name, f.For)
-	case f.For > longest || f.When.At > longest:
+	case f.For > longest || f.When.At > longest || f.When.Plus > longest:
 		return fmt.Errorf("%s is at or for more than %v, which is the limit", k.Name, longest)
 	case f.For < 0 || f.Inject < 0:
 		return fmt.Errorf("%s has a negative time or number", k.Name)
@@ -145,12 +145,14 @@ var wantParam = map[string]string{
 func (f *Fault) validateMoment(k *Kind) error {
 	w := &f.When
 	switch {
-	case w.At < 0 || w.Nth < 0:
+	case w.At < 0 || w.Nth < 0 || w.Plus < 0:
 		return fmt.Errorf("%s has a negative time or number", k.Name)
 	case k.Layer == Point && (w.Nth == 0 || w.Event != Visit):
 		return fmt.Errorf("%s wants a visit, as in \"%s before-ack at 2nd visit of b\"", k.Name, k.Name)
 	case k.Layer == Point && w.At > 0:
 		return fmt.Errorf("visits are counted from the start of the world; take out \"after %v\"", w.At)
+	case k.Layer == Point && (w.Named != "" || w.Plus > 0):
+		return fmt.Errorf("%s happens at the visit itself; take out \"named\" and \"plus\"", k.Name)
 	case w.Nth == 0 || k.Layer == Point:
 		return nil
 	case w.Event == "":

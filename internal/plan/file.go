@@ -17,8 +17,9 @@ import (
 	"github.com/terrella-go/terrella/internal/wholefile"
 )
 
-// Schema is the version of failure files that this package reads and writes.
-const Schema = 1
+// Schema is the version of failure files that this package writes. It reads all from 1 on. Version
+// 2 has added "plan_hash", "met" and "rarity", which a reader of version 1 refuses.
+const Schema = 2
 
 // A File is a failure as it is kept: what is needed to see it again, and what a reader wants to
 // know. Edited by hand it still runs; what is needed are the schema, the test and the seed.
@@ -45,6 +46,12 @@ type File struct {
 	// Odds say how often it occurs in other schedules: as the plan is, and without each of its faults.
 	Odds []Odds `json:"odds,omitempty"`
 	Plan Plan   `json:"plan"`
+	// PlanHash tells whether somebody has edited the plan; see Edited.
+	PlanHash Number `json:"plan_hash,omitempty"`
+	// Met are the events that faults of the plan have met.
+	Met []Met `json:"met,omitempty"`
+	// Rarity says how often variations of the plan failed, as far as that was measured.
+	Rarity []Rate `json:"rarity,omitempty"`
 	// Versions tell what the failure was found with.
 	Versions Versions `json:"versions"`
 	// Shrunk tells how the plan came about, Original is the plan that it came from.
@@ -200,7 +207,7 @@ func PlanOf(c Case) Plan {
 // Limits of what others have written. No search finds plans that come near them.
 const (
 	MaxFile       = 64 << 20 // bytes of a failure file
-	maxFaults     = 10_000
+	MaxFaults     = 10_000
 	maxOperations = 1_000_000
 	maxTime       = Duration(100 * 365 * 24 * time.Hour)
 )
@@ -208,8 +215,8 @@ const (
 // Case returns what a file's plan says.
 func (p *Plan) Case() (Case, error) {
 	c := Case{Seed: uint64(p.Seed), Luck: uint64(p.Luck), Script: p.Script}
-	if p.Faults != nil && len(*p.Faults) > maxFaults {
-		return c, fmt.Errorf("plan.faults has %d faults; the limit is %d", len(*p.Faults), maxFaults)
+	if p.Faults != nil && len(*p.Faults) > MaxFaults {
+		return c, fmt.Errorf("plan.faults has %d faults; the limit is %d", len(*p.Faults), MaxFaults)
 	}
 	if p.Operations != nil && len(*p.Operations) > maxOperations {
 		return c, fmt.Errorf("plan.operations has %d operations; the limit is %d", len(*p.Operations), maxOperations)
@@ -290,8 +297,8 @@ func Decode(data []byte) (*File, error) {
 	switch {
 	case head.Schema == nil:
 		return nil, errors.New(`is no failure file: it has no "schema"`)
-	case *head.Schema != Schema:
-		return nil, fmt.Errorf("has schema %d, and this version of Terrella reads schema %d: "+
+	case *head.Schema < 1 || *head.Schema > Schema:
+		return nil, fmt.Errorf("has schema %d, and this version of Terrella reads schemas 1 to %d: "+
 			"use the version that wrote it", *head.Schema, Schema)
 	}
 	d := json.NewDecoder(bytes.NewReader(data))
@@ -315,6 +322,9 @@ func Decode(data []byte) (*File, error) {
 		}
 	}
 	if _, err := f.Plan.Case(); err != nil {
+		return nil, err
+	}
+	if err := f.checkKept(); err != nil {
 		return nil, err
 	}
 	return f, nil
@@ -341,7 +351,7 @@ func explain(data []byte, err error) error {
 
 // Encode returns the contents of a failure file.
 func (f *File) Encode() ([]byte, error) {
-	f.Schema = Schema
+	f.Schema = cmp.Or(f.Schema, Schema) // a file that was read stays what it is
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)
 	e.SetEscapeHTML(false)

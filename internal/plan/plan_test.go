@@ -62,8 +62,8 @@ func TestFilesThatAreNone(t *testing.T) {
 		}
 	}
 	for _, test := range []struct{ from, to, want string }{
-		{`"schema": 1`, `"schema": 99`, "has schema 99, and this version of Terrella reads schema 1"},
-		{`"schema": 1,`, ``, `it has no "schema"`},
+		{`"schema": 2`, `"schema": 99`, "has schema 99, and this version of Terrella reads schemas 1 to 2"},
+		{`"schema": 2,`, ``, `it has no "schema"`},
 		{`"test": "TestX"`, `"test": ""`, `does not say which "test" failed`},
 		{`"crash b at 1s for 1s"`, `"crush b at 1s"`, `no kind of fault is called "crush"`},
 		{`"0x5eed"`, `"seven"`, `"seven" is no number`},

@@ -48,13 +48,19 @@ func (r *Runner) file(f *failure) *plan.File {
 		Turn:     f.turn,
 		Odds:     f.odds,
 		Plan:     plan.PlanOf(c),
+		Rarity:   f.rarity,
 		Versions: versions(),
 	}
+	if f.replayed != nil {
+		file.Met = f.replayed.Met
+	}
 	if f.smallest == f.first {
-		if !c.Given && d.Case.Given {
+		if !c.Given && d.Case.Given && !f.seedOnly && len(d.Case.Faults) <= plan.MaxFaults {
 			lines := faults.Texts(d.Case.Faults)
 			file.Plan.Faults = &lines
 		}
+	}
+	if file.PlanHash = file.Plan.Hash(); f.smallest == f.first {
 		return file
 	}
 	file.Shrunk = &plan.Shrunk{
@@ -65,6 +71,7 @@ func (r *Runner) file(f *failure) *plan.File {
 	}
 	first := f.first.Detail().Case
 	first.Chosen, first.Ops = false, nil // the seed gives them again
+	first.Given = f.first.Case.Given || !f.seedOnly && len(first.Faults) <= plan.MaxFaults
 	file.Original = &plan.Original{Message: f.first.Failure.Message, Found: foundAt(f.first), Plan: plan.PlanOf(first)}
 	return file
 }

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -8,16 +9,8 @@ import (
 
 	"github.com/terrella-go/terrella/internal/outside"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/source"
 	"github.com/terrella-go/terrella/internal/worker"
 )
-
-// A variant is one way to run a failure again. It returns the number-th case.
-type variant struct {
-	name string
-	runs int
-	make func(c plan.Case, number uint64) plan.Case
-}
 
 // serveVerify runs a failure again, as it was and in close variations, and says what that tells about a fix.
 func (r *Runner) serveVerify(q *worker.Verify) (*worker.Answer, error) {
@@ -33,114 +26,139 @@ func (r *Runner) serveVerify(q *worker.Verify) (*worker.Answer, error) {
 	if err != nil {
 		return nil, err
 	}
-	runs := q.Runs
-	if runs == 0 {
-		runs = enough(f)
-	}
-	variants := []variant{
-		{"as it was found", 1, func(c plan.Case, _ uint64) plan.Case { return c }},
-		{"in other schedules", runs, func(c plan.Case, number uint64) plan.Case {
-			c.Luck, c.FIFO = firstSeed+number, false
-			return c
-		}},
-	}
-	if len(c.Faults)+len(c.Ops) > 0 {
-		variants = append(variants, variant{"and with faults and requests moved in time", runs, nearby})
-	}
 	r.warm(c)
-	v := &worker.Verified{}
-	var other *worker.Failure
-	ran, all, failed := 0, 0, 0
-	for _, variant := range variants {
-		all += variant.runs
+	t := r.newTrial(f, c, false)
+	if len(t.base.Unused) > 0 {
+		return &worker.Answer{Verdict: worker.Misfit, Report: "sim: " + t.passing()}, nil
 	}
-	for _, variant := range variants {
-		tally := worker.Tally{Name: variant.name}
-		for number := range uint64(variant.runs) {
-			o := r.do(task{Case: variant.make(c.Clone(), number), How: How{Check: true}})
-			if len(o.Unused) > 0 && ran == 0 {
-				return &worker.Answer{Verdict: worker.Misfit, Report: "sim: " + f.passing(o, 0)}, nil
-			}
-			tally.Runs++
-			switch {
-			case f.is(o.Failure):
-				tally.Same++
-				if v.Still == "" && q.Still != "" {
-					if err := r.file(&failure{first: o, smallest: o}).WriteFile(q.Still); err != nil {
-						return nil, err
-					}
-					v.Still = q.Still
-				}
-			case o.Failure != nil:
-				tally.Other++
-				other = o.Failure
-			}
-			ran++
-			if o.Failure != nil {
-				failed++
-			}
-			at := worker.Progress{Runs: ran, Of: all, Failed: failed, Done: float64(ran) / float64(all)}
-			r.server.Answer(&worker.Answer{Progress: &at})
+	t.progress = func() {
+		at := worker.Progress{Runs: 1 + t.runs(), Of: 1}
+		for _, n := range t.tallies {
+			at.Of += max(cmp.Or(q.Runs, max(n.want, fewRuns)), n.Runs)
+			at.Failed += n.Same + n.Other
 		}
-		v.Tallies = append(v.Tallies, tally)
+		at.Done = float64(at.Runs) / float64(at.Of)
+		r.server.Answer(&worker.Answer{Progress: &at})
 	}
-	return &worker.Answer{Verified: v, Report: describeFix(r.t.Name(), f, v, other)}, nil
+	t.verify(q.Runs)
+	if t.shown().Failure == nil && len(t.unused()) > 0 {
+		return &worker.Answer{Verdict: worker.Misfit, Report: "sim: " + t.passing()}, nil
+	}
+	v := t.verified()
+	report := t.describeFix(r.t.Name(), v)
+	if o := t.shown(); f.is(o.Failure) && q.Still != "" {
+		still := &failure{first: o}
+		if rate := f.Rate(plan.Seeds); rate.Of > 0 {
+			still.rarity = []plan.Rate{rate}
+		}
+		still.repeats = r.confirmFirst(still)
+		if report += still.doubts(); !still.repeats {
+			report += "\nA second run did not fail in the same way. Something outlives the worlds."
+		} else if err := r.file(still).WriteFile(q.Still); err != nil {
+			return nil, err
+		} else {
+			v.Still = q.Still
+		}
+	}
+	return &worker.Answer{Verified: v, Report: outside.Lines(report)}, nil
 }
 
-// describeFix says how often a failure still occurs, and what that is worth.
-func describeFix(test string, f *File, v *worker.Verified, other *worker.Failure) string {
-	var b strings.Builder
-	same := func(t worker.Tally) bool { return t.Same > 0 }
+// verify runs each variation so often. With 0 it runs as many worlds as it takes to tell.
+func (t *trial) verify(runs int) {
+	if runs > 0 {
+		t.inTurn(func(n *tally) bool { return n.Runs < runs })
+		return
+	}
+	t.inTurn(func(n *tally) bool {
+		if n.Runs < fewRuns && (!n.wide || n.work < wideWork) {
+			return true
+		}
+		return t.shown().Failure == nil && t.wants(n, patience)
+	})
+	t.settle(patience * mostWork)
+}
+
+// patience is how many times the work of a replay a verification may take.
+const patience = 10
+
+// verified returns the counts of a trial.
+func (t *trial) verified() *worker.Verified {
+	first := worker.Tally{Name: "as it was found", Runs: 1}
 	switch {
-	case slices.ContainsFunc(v.Tallies, same):
-		fmt.Fprintf(&b, "%s still fails: %s\n\n", test, title(&worker.Failure{Property: f.Property, Message: f.Message}))
-	case other != nil:
-		fmt.Fprintf(&b, "%s fails in another way: %s\n\n", test, title(other))
+	case t.file.is(t.base.Failure):
+		first.Same++
+	case t.base.Failure != nil:
+		first.Other++
+	}
+	v := &worker.Verified{Tallies: []worker.Tally{first}}
+	for _, n := range t.tallies {
+		n.Before = [2]int{n.then.Fails, n.then.Of}
+		v.Tallies = append(v.Tallies, n.Tally)
+	}
+	v.Conclusive = !slices.ContainsFunc(v.Tallies, failed) && t.measurable() && t.chance() <= doubt && t.gone()
+	return v
+}
+
+func failed(n worker.Tally) bool { return n.Same+n.Other > 0 }
+
+// describeFix says how often a failure still occurs, and what that is worth.
+func (t *trial) describeFix(test string, v *worker.Verified) string {
+	var b strings.Builder
+	f := t.file
+	switch {
+	case slices.ContainsFunc(v.Tallies, func(n worker.Tally) bool { return n.Same > 0 }):
+		fmt.Fprintf(&b, "%s still fails: %s\n\n", test, title(f.failure()))
+	case slices.ContainsFunc(v.Tallies, failed):
+		fmt.Fprintf(&b, "%s fails in another way: %s\n\n", test, title(cmp.Or(t.shown().Failure, t.aside.failure())))
 	default:
 		fmt.Fprintf(&b, "%s no longer fails.\n\n", test)
 	}
-	for _, t := range v.Tallies {
-		fmt.Fprintf(&b, "    %-44s %d of %d fail", t.Name, t.Same+t.Other, t.Runs)
-		if t.Runs > 1 {
-			low, high := chance(t.Same+t.Other, t.Runs)
-			fmt.Fprintf(&b, "; the probability is %s to %s", percent(low), percent(high))
+	for _, n := range v.Tallies {
+		fmt.Fprintf(&b, "    %-41s %d of %d fail", n.Name, n.Same+n.Other, n.Runs)
+		if n.Runs > 1 {
+			low, high := chance(n.Same+n.Other, n.Runs)
+			fmt.Fprintf(&b, " (%s to %s)", percent(low), percent(high))
+		}
+		if n.Before[1] > 0 {
+			fmt.Fprintf(&b, "; %d of %d did at first", n.Before[0], n.Before[1])
 		}
 		b.WriteByte('\n')
 	}
 	b.WriteString("\nThe intervals hold with 95 % confidence.")
-	if other == nil && !slices.ContainsFunc(v.Tallies, same) {
-		b.WriteString(worth(f, v.Tallies[len(v.Tallies)-1].Runs))
+	switch {
+	case t.shown() == t.same && t.by.wide:
+		b.WriteString("\nThe runs that are close to the file pass. The bug has moved, or another bug breaks the same check.")
+	case !slices.ContainsFunc(v.Tallies, failed):
+		b.WriteString("\n" + t.worth(v) + t.besides())
 	}
-	return outside.Lines(b.String())
+	return b.String()
 }
 
-// enough returns how many runs tell whether the failure is gone: if it were as frequent as when it was
-// found, one of them would very likely show it.
-func enough(f *File) int {
-	if f.Shrunk != nil && f.Shrunk.Near[0] > 0 {
-		low, _ := chance(f.Shrunk.Near[0], f.Shrunk.Near[1])
-		return max(fewRuns, int(math.Ceil(3/low)))
+// failure returns how a world has failed, nil if there was none.
+func (o *Outcome) failure() *worker.Failure {
+	if o == nil {
+		return nil
 	}
-	return fewRuns
+	return o.Failure
 }
 
 const fewRuns = 100
 
 // worth compares runs that all pass with those of the time when the failure was found.
-func worth(f *File, runs int) string {
-	if f.Shrunk == nil || f.Shrunk.Near[1] == 0 {
-		return ""
+func (t *trial) worth(v *worker.Verified) string {
+	switch f := t.file; {
+	case v.Conclusive:
+		return t.evidence() + "\nSo this is not chance: the fix holds."
+	case f.otherDetector() != "":
+		return "That says little: " + f.otherDetector() + "."
+	case len(t.base.Redrawn) > 0:
+		return "That says little, because the program can't draw these values any more:\n    " + strings.Join(t.base.Redrawn, "\n    ")
+	case !t.measurable():
+		return t.evidence()
+	case t.enough() == 0:
+		return t.evidence() + "\nMore runs would not tell: the faults no longer meet their events."
 	}
-	fails, of := f.Shrunk.Near[0], f.Shrunk.Near[1]
-	before := fmt.Sprintf(" When the failure was found, %d of %s like the last ones failed", fails, source.Count(of, "run"))
-	low, _ := chance(fails, of)
-	switch {
-	case fails == 0:
-		return before + ".\nSo it was rare, and that it does not occur now may be chance."
-	case 3/low > float64(runs):
-		return before + fmt.Sprintf(".\nThat is too rare to be sure now: --runs %d would tell.", int(math.Ceil(3/low)))
-	}
-	return before + ".\nSo this is not chance: the fix holds."
+	return t.evidence() + fmt.Sprintf("\nThat is too rare to be sure now: --runs %d would tell.", t.enough())
 }
 
 // chance returns an interval, at 95 %, for a probability of which a of n trials are known: Wilson's

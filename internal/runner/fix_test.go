@@ -21,27 +21,88 @@ func TestChance(t *testing.T) {
 	}
 }
 
+// The probabilities are those of drawing without putting back.
+func TestAllBefore(t *testing.T) {
+	for _, tt := range []struct {
+		fails, of, later int
+		want             float64
+	}{{1, 1, 19, 0.05}, {2, 4, 1, 4. / 5 * 3 / 4}, {0, 24, 100, 1}, {8, 8, 0, 1}, {4, 4, 4, 1. / 70}} {
+		if got := allBefore(plan.Rate{Fails: tt.fails, Of: tt.of}, tt.later); math.Abs(got-tt.want) > 1e-9 {
+			t.Errorf("%+v: %v", tt, got)
+		}
+	}
+}
+
+// passedTrial returns a trial of a file in which so many runs of each variation have passed.
+func passedTrial(runs int, rarity ...plan.Rate) *trial {
+	f := &File{"x.json", &plan.File{Schema: plan.Schema, Property: "p", Found: plan.Found{Schedule: 1}, Rarity: rarity}}
+	f.Versions = versions()
+	t := &trial{file: f, base: new(Outcome), varier: new(varier)}
+	for _, id := range []plan.Variation{plan.Schedules, plan.Events, plan.Seeds} {
+		n := &tally{variation: variation{id: id}, Tally: worker.Tally{Runs: runs}, then: f.Rate(id), passed: runs}
+		t.tallies = append(t.tallies, n)
+	}
+	t.plan()
+	return t
+}
+
 // That all runs pass means something only if enough of them would have failed before.
 func TestFixIsWorth(t *testing.T) {
 	for _, tt := range []struct {
-		near [2]int
-		runs int
-		want string
+		rate       plan.Rate
+		want       string
+		verdict    worker.Verdict
+		unfinished bool
 	}{
-		{[2]int{16, 24}, 100, "the fix holds"},
-		{[2]int{1, 24}, 100, "--runs 406 would tell"},
-		{[2]int{0, 24}, 100, "may be chance"},
-		{[2]int{}, 100, "95 % confidence."},
+		{plan.Rate{In: plan.Schedules, Fails: 8, Of: 12}, "the fix holds", worker.Passes, false},
+		{plan.Rate{In: plan.Seeds, Fails: 1, Of: 24}, "--runs 456 would tell", worker.Unclear, true},
+		{plan.Rate{In: plan.Schedules, Of: 24}, "may be chance", worker.Unclear, false},
+		{plan.Rate{}, "does not say how rare", worker.Passes, false},
 	} {
-		f := &File{"x.json", &plan.File{Property: "p", Shrunk: &plan.Shrunk{Near: tt.near}}}
-		v := &worker.Verified{Tallies: []worker.Tally{{Name: "as it was found", Runs: 1}, {Name: "in other schedules", Runs: tt.runs}}}
-		got := describeFix("TestX", f, v, nil)
-		if !strings.HasPrefix(got, "TestX no longer fails.\n") || !strings.Contains(got, tt.want) || strings.Count(got, "fix holds") != strings.Count(tt.want, "fix holds") {
-			t.Errorf("%v: %s\nwant %q", tt.near, got, tt.want)
+		trial := passedTrial(100, tt.rate)
+		v := trial.verified()
+		got, holds := trial.describeFix("TestX", v), strings.Contains(tt.want, "fix holds")
+		if !strings.HasPrefix(got, "TestX no longer fails.\n") || !strings.Contains(got, tt.want) ||
+			strings.Contains(got, "fix holds") != holds || v.Conclusive != holds {
+			t.Errorf("%v: %s\nwant %q", tt.rate, got, tt.want)
 		}
-		v.Tallies[1].Same = 2
-		if got := describeFix("TestX", f, v, nil); !strings.HasPrefix(got, "TestX still fails: p") || strings.Contains(got, "fix holds") {
+		if trial.judge() != tt.verdict || trial.unfinished() != tt.unfinished {
+			t.Errorf("%v: the verdict is %s, and the test fails: %t", tt.rate, trial.judge(), trial.unfinished())
+		}
+		trial.tallies[1].Same = 2
+		got = trial.describeFix("TestX", trial.verified())
+		if !strings.HasPrefix(got, "TestX still fails: p") || strings.Contains(got, "fix holds") {
 			t.Errorf("with failures: %s", got)
+		}
+	}
+}
+
+// Runs whose faults keep their times, or never meet their events, are no evidence for a fix.
+func TestFaultsThatMissAreNoEvidence(t *testing.T) {
+	trial := passedTrial(100, plan.Rate{In: plan.Schedules, Fails: 8, Of: 8}, plan.Rate{In: plan.Events, Fails: 8, Of: 9})
+	if trial.judge() != worker.Passes {
+		t.Errorf("faults meet their events: %s", trial.passing())
+	}
+	if trial.tallies[1].passed = 0; trial.judge() != worker.Unclear || !trial.unfinished() {
+		t.Errorf("faults miss their events: %s", trial.passing())
+	}
+}
+
+// A failure is known again by its function, its line or its wording.
+func TestFailuresAreKnownAfterEdits(t *testing.T) {
+	f := &File{File: &plan.File{Message: `key "a" is 12, not 0x3f`, Site: plan.Site{Func: "p.check.func1", File: "a.go", Line: 7}}}
+	for _, tt := range []struct {
+		failure worker.Failure
+		want    bool
+	}{
+		{worker.Failure{Message: "wrong", Site: plan.Site{Func: "p.check.func2", File: "b.go", Line: 9}}, true},
+		{worker.Failure{Message: "wrong", Site: plan.Site{Func: "p.audit", File: "a.go", Line: 7}}, true},
+		{worker.Failure{Message: `key "b c" is -3, not 0xab`, Site: plan.Site{Func: "p.audit", File: "b.go", Line: 9}}, true},
+		{worker.Failure{Message: "wrong", Site: plan.Site{Func: "p.audit", File: "a.go", Line: 9}}, false},
+		{worker.Failure{Property: "deadlock", Message: f.Message, Site: f.Site}, false},
+	} {
+		if got := f.is(&tt.failure); got != tt.want {
+			t.Errorf("%+v: %t", tt.failure, got)
 		}
 	}
 }

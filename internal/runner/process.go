@@ -239,7 +239,7 @@ func dead(t task, why string) *Outcome {
 func (r *Runner) request(t task) worker.Request {
 	return worker.Request{Run: &worker.Run{
 		Case: &t.Case, Verify: t.verify, Record: t.Record, Within: t.Within, Check: t.Check, Brief: t.brief,
-		Points: t.points, Mutant: t.mutant, MaxSteps: t.MaxSteps,
+		Points: t.points, Mutant: t.mutant, MaxSteps: t.MaxSteps, Meet: t.Meet,
 	}}
 }
 

@@ -33,8 +33,10 @@ type How struct {
 	Record bool
 	// Within fails a world with faults that the storms of the test could not have drawn.
 	Within bool
-	// Check looks whether the program could have drawn the values that it is given.
+	// Check looks whether the program could have drawn the values and the faults that it is given.
 	Check bool
+	// Meet notes which events the faults meet, for Outcome.Met.
+	Meet bool
 	// Exact has work take no time, as with sim.Config.ExactTime.
 	Exact bool
 	// Steps, if it is not nil, is filled with the steps of the world. Compare, if it is not nil,

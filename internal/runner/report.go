@@ -23,14 +23,14 @@ import (
 // fails the test.
 func (r *Runner) reportFailure(i int, o *Outcome) {
 	r.t.Helper()
-	f := r.investigate(o)
+	f := r.investigate(o, r.worldsTo(i))
 	var b strings.Builder
 	fmt.Fprintf(&b, "sim: %s failed at seed %s (%d of %d)\n", r.t.Name(), FormatSeed(uint64(o.Seed)), i+1, len(r.seeds))
 	fmt.Fprintf(&b, "\n%s", describe(f.smallest, f.story))
 	if f.turn != "" && (f.story == nil || len(f.story.Events) < 2) { // else the story tells it
 		fmt.Fprintf(&b, "\nfirst difference from a world that passes: %s\n", f.turn)
 	}
-	b.WriteString(f.describeSearch())
+	b.WriteString(f.describeSearch() + f.doubts())
 	if !f.repeats {
 		fmt.Fprintf(&b, "\nA second run of the seed did not fail in the same way. Something outlives the worlds; -sim.verify shows the first step that differs.\n%s",
 			sharedState)
@@ -44,8 +44,16 @@ func (r *Runner) reportFailure(i int, o *Outcome) {
 	r.t.Fatal(b.String())
 }
 
+// worldsTo returns how many seeds it took to find a failure in the i-th world, 0 if somebody has chosen it.
+func (r *Runner) worldsTo(i int) int {
+	if r.chosen {
+		return 0
+	}
+	return i + 1
+}
+
 func (r *Runner) minimized(f *failure) string {
-	return fmt.Sprintf("sim: %s is shrunk\n\n%s%s", r.t.Name(), describe(f.smallest, f.story), f.describeSearch())
+	return fmt.Sprintf("sim: %s is shrunk\n\n%s%s", r.t.Name(), describe(f.smallest, f.story), f.describeSearch()+f.doubts())
 }
 
 // describe tells what failed and where, what happened, and all else that is known of the failure itself.

@@ -32,9 +32,11 @@ type Runner struct {
 	config  Config
 	options Options
 	seeds   []uint64
+	chosen  bool           // the seeds are not drawn
 	call    int            // of sim.Config.Test in the test, from 1
 	server  *worker.Server // nil unless this process is a worker
 	owned   bool           // this process was started for the world that it runs
+	brief   bool           // see worker.Keep
 
 	around  surroundings
 	here    sync.Mutex // held while a world runs in this process
@@ -49,7 +51,7 @@ type Runner struct {
 func New(t *testing.T, p Program, c Config, o Options) *Runner {
 	r := &Runner{t: t, program: p, config: c, options: o, server: served, call: countCall(t)}
 	if o.Seed != nil {
-		r.seeds = []uint64{*o.Seed}
+		r.seeds, r.chosen = []uint64{*o.Seed}, true
 		return r
 	}
 	key := prng.Worlds(c.Seed, t.Name())
@@ -122,7 +124,7 @@ func (r *Runner) Asked() bool { return r.server != nil || r.options.Replay != ni
 // Case runs the world of one case, and reports its failure.
 func (r *Runner) Case(c plan.Case) {
 	r.t.Helper()
-	r.seeds = []uint64{c.Seed}
+	r.seeds, r.chosen = []uint64{c.Seed}, true
 	if o := r.do(task{Case: c}); o.Failure != nil {
 		r.reportFailure(0, o)
 	}

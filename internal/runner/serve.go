@@ -63,7 +63,7 @@ func (r *Runner) serve() {
 func (r *Runner) serveRun(q *worker.Run, warm *bool) error {
 	r.server.Answer(&worker.Answer{Begun: true})
 	var tasks []task
-	how := How{Record: q.Record, Within: q.Within, Check: q.Check, Exact: q.Exact, MaxSteps: q.MaxSteps}
+	how := How{Record: q.Record, Within: q.Within, Check: q.Check, Meet: q.Meet, Exact: q.Exact, MaxSteps: q.MaxSteps}
 	if q.Case != nil {
 		how.Stop = r.server.Unwanted()
 		tasks = append(tasks, task{Case: *q.Case, How: how, verify: q.Verify})
@@ -145,17 +145,18 @@ func (r *Runner) serveReplay(q *worker.Replay) (*worker.Answer, error) {
 		text, err := r.program.Show(c, q.Step)
 		return &worker.Answer{Outcome: worker.Outcome{Seed: plan.Number(c.Seed)}, Report: text}, err
 	}
-	o := r.do(task{Case: c, How: How{Check: true}, verify: q.Verify})
-	tried := 0
-	if !q.Verify {
-		o, tried = r.elsewhere(o, f)
+	t := r.retry(f, c, q.Verify)
+	o := t.shown()
+	a := &worker.Answer{Outcome: o.Outcome, Verdict: t.judge()}
+	if o != t.base {
+		fails := plan.PlanOf(o.Case)
+		a.Fails = &fails
 	}
-	a := &worker.Answer{Outcome: o.Outcome, Verdict: f.judge(o, tried)}
 	name := r.t.Name()
 	var run *trace.Run
 	var told *story.Story
 	if o.Failure != nil && o.Divergence == "" {
-		run, told = r.tell(o, q.File, known(f.File))
+		run, told = r.tell(o, q.File, t.known())
 	}
 	switch {
 	case o.Divergence != "":
@@ -163,11 +164,11 @@ func (r *Runner) serveReplay(q *worker.Replay) (*worker.Answer, error) {
 	case o.Failure == nil && q.File == "":
 		a.Report = fmt.Sprintf("sim: %s passes at seed %s", name, FormatSeed(c.Seed))
 	case o.Failure == nil:
-		a.Report = "sim: " + f.passing(o, tried)
+		a.Report = "sim: " + t.passing()
 	case q.File == "":
 		a.Report = fmt.Sprintf("sim: %s failed at seed %s\n\n%s\nto see it again:\n%s", name, FormatSeed(c.Seed), describe(o, told), r.again(c.Seed, ""))
 	default:
-		a.Report = r.failedAgain(f, o, told) + "\nto see it again:\n" + r.again(c.Seed, f.Name)
+		a.Report = r.failedAgain(t, told) + "\nto see it again:\n" + r.again(c.Seed, f.Name)
 	}
 	if q.Trace == "" {
 		return a, nil
@@ -190,12 +191,13 @@ func (r *Runner) serveKeep(q *worker.Keep) *worker.Kept {
 	}
 	r.owned = false // with Config.Fresh each world gets another process
 	r.options.Dir, r.options.Shrink, r.config.Parallel = q.Dir, q.Work, max(q.Workers, 1)
+	r.brief = q.Brief
 	r.warm(c)
 	o := r.do(task{Case: c})
 	if o.Failure == nil {
 		return &worker.Kept{}
 	}
-	f := r.investigate(o)
+	f := r.investigate(o, q.Worlds)
 	if !f.repeats {
 		return &worker.Kept{}
 	}
@@ -205,6 +207,9 @@ func (r *Runner) serveKeep(q *worker.Keep) *worker.Kept {
 		return k
 	}
 	k.File, _ = filepath.Rel(q.Dir, filepath.FromSlash(f.name))
+	if q.Brief {
+		return k
+	}
 	base := strings.TrimSuffix(k.File, ".json")
 	k.Trace, k.Page = base+".trace", base+".html"
 	runs := r.recordBoth(f, filepath.Base(f.name)) // the folder is not where the file stays

@@ -37,14 +37,24 @@ type failure struct {
 	run      *trace.Run       // the events of the smallest; nil if it was not recorded
 	story    *story.Story     // what they tell; it may be nil
 
+	rarity   []plan.Rate
+	seedOnly bool     // the file has no faults: the seed gives them
+	replayed *Outcome // from the bytes of the file; nil if they can't be read
+	mismatch string   // how that differs from the recorded run; empty if it does not
+	notes    []string // what else the user has to know about the file
+
 	file    *plan.File
 	name    string // of the file, as -sim.replay wants it; empty if none was written
 	trouble error  // why there is no file
 }
 
-// investigate minimizes a failure, weighs it, and writes its file.
-func (r *Runner) investigate(o *Outcome) *failure {
+// investigate minimizes a failure, weighs it, and writes its file. It took so many worlds to find
+// the failure; 0 means that this is not known.
+func (r *Runner) investigate(o *Outcome, worlds int) *failure {
 	f := &failure{first: o, smallest: o}
+	if worlds > 0 {
+		f.rarity = []plan.Rate{{In: plan.Seeds, Fails: 1, Of: worlds}}
+	}
 	start := o.Detail().Case
 	if o.Case.Chosen {
 		start.Ops = o.Case.Ops
@@ -58,12 +68,7 @@ func (r *Runner) investigate(o *Outcome) *failure {
 		s.join()
 		defer func() { go s.kill() }() // one may be about to start
 	}
-	again := r.do
-	if o.Failure.Property == dataRace {
-		again = func(t task) *Outcome { return r.alone(context.Background(), t) }
-	}
-	f.repeats = sameRun(o, again(task{Case: o.Case}))
-	if !f.repeats {
+	if f.repeats = r.confirmFirst(f); !f.repeats {
 		return f
 	}
 	if minimize {
@@ -71,14 +76,18 @@ func (r *Runner) investigate(o *Outcome) *failure {
 		defer r.announce(f)()
 		began := time.Now()
 		s.minimize(f, start)
+		r.confirmSmallest(f)
 		s.weigh(f)
+		s.measure(f)
 		s.wait()
 		if source.Library() {
 			r.differ(f)
 		}
 		f.took[0] = time.Since(began)
 	}
-	r.keep(f)
+	if r.keep(f); r.brief {
+		return f
+	}
 	if minimize {
 		began := time.Now()
 		if s.explain(f); f.contrast != nil {
@@ -228,13 +237,11 @@ func (s *search) minimize(f *failure, start plan.Case) {
 		}
 		return false
 	}
-	// Now and then a plan that is given has another schedule than it had when it was drawn.
-	const schedules = 32
-	for tried := 1; s.runner.late() || !fails(start); tried++ {
-		if tried == schedules {
-			return // what was drawn is not all that it takes; the seed alone shows it
+	if s.runner.late() || !fails(start) {
+		if !s.runner.late() && s.want.Property != dataRace { // a process reports a race once
+			f.notes = append(f.notes, "The failure is not minimized: it does not occur when all that was drawn is given.")
 		}
-		start.Luck++
+		return
 	}
 	s.within = true
 	s.within = fails(start) // unless a file, written by hand, is more than a storm to begin with
@@ -244,12 +251,14 @@ func (s *search) minimize(f *failure, start plan.Case) {
 		f.search = s.newSearch()
 		best, finished := f.search.Run(start)
 		s.wait()
+		best.Until = 0
 		o := s.runner.do(task{Case: best, How: How{Within: s.within}})
 		switch {
 		case !s.broken.Load() && sameFailure(s.want, o.Failure):
 			f.smallest, f.finished, f.late = o, finished, s.runner.late()
 			return
 		case len(s.all()) == 1:
+			f.notes = append(f.notes, "The failure is not minimized: a smaller plan has failed in one run, and not in the next.")
 			return
 		}
 		// Worlds of another process are not those of this one: something outlives them.

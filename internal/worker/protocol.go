@@ -54,6 +54,8 @@ type Run struct {
 	Within bool `json:"within,omitempty"`
 	// Check looks whether the program could have drawn the values that it is given.
 	Check bool `json:"check,omitempty"`
+	// Meet notes which events the faults meet.
+	Meet bool `json:"meet,omitempty"`
 	// Verify runs each world twice. Without it one in sixteen of those with numbers is.
 	Verify bool `json:"verify,omitempty"`
 	// Exact runs the worlds as with sim.Config.ExactTime.
@@ -90,6 +92,10 @@ type Keep struct {
 	Dir string `json:"dir"`
 	// Work bounds the search for a smaller case, as -sim.shrinktime does.
 	Work time.Duration `json:"work"`
+	// Brief asks for the failure file alone, and for no search for the line that is to blame.
+	Brief bool `json:"brief,omitempty"`
+	// Worlds is how many seeds were run to find the failure. 0 means that it is not known.
+	Worlds int `json:"worlds,omitempty"`
 	// Workers is how many worlds run at a time. 0 means one.
 	Workers int `json:"workers,omitempty"`
 }
@@ -118,6 +124,8 @@ type Answer struct {
 	// Verdict and Report answer Replay. The report is for people: nothing depends on its words.
 	Verdict Verdict `json:"verdict,omitempty"`
 	Report  string  `json:"report,omitempty"`
+	// Fails is the plan that fails, if it is not the one that Replay was given.
+	Fails *plan.Plan `json:"fails,omitempty"`
 
 	Kept     *Kept     `json:"kept,omitempty"`     // answers Keep
 	Verified *Verified `json:"verified,omitempty"` // answers Verify
@@ -181,6 +189,23 @@ type Outcome struct {
 	// sentences for people.
 	Unused  []string `json:"unused,omitempty"`
 	Redrawn []string `json:"redrawn,omitempty"`
+	// Fit is set if Run.Check is.
+	Fit Fit `json:"fit,omitzero"`
+	// Met are the events that the last faults before the failure have met, if Run.Meet is set.
+	Met []plan.Met `json:"met,omitempty"`
+}
+
+// A Fit tells how the faults of a world go with its test.
+type Fit struct {
+	// Exceeded says that the faults were more than the test's storms allow, or that an operation
+	// was due after its client had been told to end.
+	Exceeded bool `json:"exceeded,omitempty"`
+	// Scripted says that the test names faults itself, in a sim.Plan.
+	Scripted bool `json:"scripted,omitempty"`
+	// Missed counts the given faults that wait for an event, and that never began.
+	Missed int `json:"missed,omitempty"`
+	// Points are the fault points that the world has come to.
+	Points []string `json:"points,omitempty"`
 }
 
 // A Failure is how a world failed.
@@ -297,6 +322,8 @@ type Kept struct {
 // Verified says how often a failure still occurs.
 type Verified struct {
 	Tallies []Tally `json:"tallies"`
+	// Conclusive says that no run has failed, and that this is very unlikely to be chance.
+	Conclusive bool `json:"conclusive,omitempty"`
 	// Still is the file of the request, if it was written.
 	Still string `json:"still,omitempty"`
 }
@@ -307,6 +334,8 @@ type Tally struct {
 	Runs  int    `json:"runs"`
 	Same  int    `json:"same"`
 	Other int    `json:"other"`
+	// Before are how many such runs failed when the failure was found, and of how many.
+	Before [2]int `json:"before,omitzero"`
 }
 
 // Source lists what the source of the package under test, and of what it imports of its module,

@@ -32,6 +32,8 @@ func TestOrders(t *testing.T) {
 					switch changed {
 					case "type":
 						size = len(sim.Draw(w, rapid.StringN(0, 5, 5), "order"))
+					case "label":
+						size = sim.Draw(w, rapid.IntRange(0, 100), "size")
 					case "range":
 						size = sim.Draw(w, rapid.IntRange(0, 40), "order")
 					case "choice":

@@ -1,0 +1,305 @@
+package runner
+
+import (
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/faults"
+	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/worker"
+)
+
+// A trial finds out whether a kept failure still occurs. It runs the file's plan, and variations of
+// it for as long as the failure's rarity calls for.
+type trial struct {
+	runner  *Runner
+	file    *File
+	edited  bool // see plan.File.Edited
+	varier  *varier
+	base    *Outcome // of the plan as the file has it
+	tallies []*tally
+	work    time.Duration
+	points  map[string]bool // fault points that any run has come to
+
+	same  *Outcome // the first variation that fails as the file says
+	by    *tally   // which it is of
+	other *Outcome // the first that fails in another way, in another schedule of the same plan
+	aside *Outcome // the first of any other variation that does
+
+	progress func() // called after each run; may be nil
+}
+
+// A tally counts the runs of one variation.
+type tally struct {
+	variation
+	worker.Tally
+	then   plan.Rate
+	want   int  // runs
+	counts bool // as evidence that the failure is gone
+	passed int  // runs that pass, and in which the failure had its chance
+	work   time.Duration
+}
+
+const (
+	// margin is how many failures the runs of a variation would show at the recorded rate. It leaves
+	// room for an edit that makes the failure several times rarer.
+	margin = 20
+	// blindRuns is how many schedules are tried if nobody knows how rare the failure is. The other
+	// variations get a quarter.
+	blindRuns = 4096
+	// doubt is the largest probability, of all runs passing by chance, at which a failure is gone.
+	doubt = 0.0501 // one in twenty, whatever rounding does
+
+	// trialWork limits the runs that a replay wants, and wideWork those of each wide variation.
+	// While there is doubt, a replay goes on up to mostWork. See Runner.cost.
+	trialWork = 30 * time.Second
+	wideWork  = 4 * time.Second
+	mostWork  = 60 * time.Second
+	// limitWork is what a world counts for that has reached a limit of real time or memory.
+	limitWork = 10 * time.Second
+
+	// alikeRuns is in how many schedules a drawn failure is tried with the kept one's kinds of faults.
+	alikeRuns = 8
+)
+
+// newTrial runs the plan of a file as it is.
+func (r *Runner) newTrial(f *File, c plan.Case, twice bool) *trial {
+	t := &trial{runner: r, file: f, edited: f.Edited(), points: make(map[string]bool)}
+	t.base = t.run(task{Case: c, verify: twice})
+	t.varier = newVarier(c, f.Met, max(t.base.Elapsed, time.Duration(f.Found.Time)))
+	for _, v := range t.varier.variations(!t.base.Fit.Scripted && !t.base.Fit.Exceeded) {
+		// Whoever edits a plan asks about that plan, and not whether any other fails.
+		if !t.edited || !v.wide {
+			t.tallies = append(t.tallies, &tally{variation: v, Tally: worker.Tally{Name: v.name}, then: f.Rate(v.id)})
+		}
+	}
+	t.plan()
+	return t
+}
+
+// plan decides how many runs each variation gets, and which of them are evidence. Faults that keep
+// their times may miss what an edit has moved. So their runs are no evidence if faults can follow
+// their events.
+func (t *trial) plan() {
+	follows := slices.ContainsFunc(t.tallies, func(n *tally) bool { return n.id == plan.Events && n.then.Fails > 0 })
+	for _, n := range t.tallies {
+		n.counts = n.then.Fails > 0 && (!follows || n.id == plan.Events || n.id == plan.Seeds)
+	}
+	for _, n := range t.tallies {
+		switch {
+		case n.then.Fails > 0:
+			n.want = int(min(margin*float64(n.then.Of)/float64(n.then.Fails), mostRuns))
+		case t.measurable():
+		case n.id == plan.Schedules:
+			n.want = blindRuns
+		default:
+			n.want = blindRuns / 4
+		}
+		n.want = max(n.want, n.least)
+	}
+}
+
+// mostRuns is more runs than anybody waits for.
+const mostRuns = 1 << 30
+
+// measurable reports whether runs can tell that the failure is gone: some variation has shown it.
+func (t *trial) measurable() bool {
+	return slices.ContainsFunc(t.tallies, func(n *tally) bool { return n.counts })
+}
+
+// retry runs the plan of a file. If that passes, it looks for the failure in variations.
+func (r *Runner) retry(f *File, c plan.Case, twice bool) *trial {
+	t := r.newTrial(f, c, twice)
+	recorded := f.Found.Schedule != 0 // else the file was written by hand
+	if t.base.Failure != nil || t.base.Divergence != "" || !recorded || f.Property == dataRace && !versions().Race {
+		t.tallies = nil
+		return t
+	}
+	t.inTurn(func(n *tally) bool { return t.same == nil && t.wants(n, 1) })
+	t.settle(mostWork)
+	return t
+}
+
+// wants reports whether a variation needs more runs, and may have them if the limits of work are
+// multiplied by patience.
+func (t *trial) wants(n *tally, patience time.Duration) bool {
+	return n.Runs < n.want && t.work < patience*trialWork && (!n.wide || n.work < patience*wideWork)
+}
+
+// inTurn runs one variation after the other, as long as more is true for any.
+func (t *trial) inTurn(more func(*tally) bool) {
+	for ran := true; ran; {
+		ran = false
+		for _, n := range t.tallies {
+			if more(n) && !t.runner.late() {
+				t.vary(n)
+				ran = true
+			}
+		}
+	}
+}
+
+// settle goes on with the variation that tells most, until there is no doubt or the work is done.
+func (t *trial) settle(work time.Duration) {
+	for t.shown().Failure == nil && t.chance() > doubt && t.work < work && !t.runner.late() {
+		var best *tally
+		most := 0.0
+		for _, n := range t.tallies {
+			if gain := n.useful() * float64(n.then.Fails) / float64(n.then.Of+n.passed); n.counts && gain > most {
+				best, most = n, gain
+			}
+		}
+		if best == nil {
+			return
+		}
+		t.vary(best)
+	}
+}
+
+func (t *trial) run(k task) *Outcome {
+	k.Check = true
+	o := t.runner.do(k)
+	t.work += time.Duration(t.runner.cost(o))
+	if o.Failure != nil && o.Failure.Machine {
+		t.work += limitWork
+	}
+	for _, point := range o.Fit.Points {
+		t.points[point] = true
+	}
+	return o
+}
+
+// vary runs the next case of a variation.
+func (t *trial) vary(n *tally) {
+	before := t.work
+	o := t.run(task{Case: n.make(uint64(n.Runs))})
+	n.Runs++
+	same := t.file.is(o.Failure)
+	if same && n.id == plan.Seeds {
+		o, same = t.narrow(o)
+	}
+	switch {
+	case exceeds(o, t.base): // the test does not promise to pass
+	case same:
+		if n.Same++; t.same == nil || t.by.wide && !n.wide {
+			t.same, t.by = o, n
+		}
+	case o.Failure != nil:
+		t.failsOtherwise(n, o)
+	case n.id != plan.Events || o.Fit.Missed == 0:
+		n.passed++
+	}
+	n.work += t.work - before
+	if t.progress != nil {
+		t.progress()
+	}
+}
+
+// exceeds reports whether a variation has left the limits of the test, which its origin keeps.
+func exceeds(o, origin *Outcome) bool { return o.Fit.Exceeded && !origin.Fit.Exceeded }
+
+func (t *trial) failsOtherwise(n *tally, o *Outcome) {
+	if !n.wide {
+		n.Other++
+	}
+	switch {
+	case n.id == plan.Schedules && t.other == nil:
+		t.other = o
+	case n.id != plan.Schedules && t.aside == nil:
+		t.aside = o
+	}
+}
+
+// narrow finds out whether a new seed fails for the kept failure's reason: another bug may break
+// the same property. It does if the kinds of faults that the file has are enough.
+func (t *trial) narrow(o *Outcome) (_ *Outcome, same bool) {
+	drawn := o.Detail().Case
+	c := t.varier.alike(drawn)
+	if len(c.Faults) == len(drawn.Faults) {
+		return o, true
+	}
+	for c.Luck = range uint64(alikeRuns) {
+		if fewer := t.run(task{Case: c}); t.file.is(fewer.Failure) {
+			fewer.Fit.Exceeded = false // a storm has drawn these faults
+			return fewer, true
+		}
+	}
+	return o, false
+}
+
+// shown returns the run that stands for the trial: the one that tells most against a fix.
+func (t *trial) shown() *Outcome {
+	switch {
+	case t.base.Failure != nil:
+	case t.same != nil:
+		return t.same
+	case t.other != nil:
+		return t.other
+	}
+	return t.base
+}
+
+// runs returns how many variations were run.
+func (t *trial) runs() (sum int) {
+	for _, n := range t.tallies {
+		sum += n.Runs
+	}
+	return sum
+}
+
+// unused returns what the file has and the program has no use for. One run may miss a fault point,
+// so only a point that no run has come to counts.
+func (t *trial) unused() []string {
+	out := slices.Clone(t.base.Unused)
+	var told []string
+	for _, f := range t.varier.Faults {
+		if f.Spec().Layer != faults.Point {
+			continue
+		}
+		if point := f.Victims()[0]; !t.points[point] && !slices.Contains(told, point) {
+			told = append(told, point)
+			out = append(out, fmt.Sprintf("the fault %q names a fault point that no run comes to; the points are %q",
+				f, slices.Sorted(maps.Keys(t.points))))
+		}
+	}
+	return out
+}
+
+// chance returns the probability that all runs pass although the failure is as frequent as when it
+// was found.
+func (t *trial) chance() float64 { return t.chanceOf(func(n *tally) int { return n.passed }) }
+
+func (t *trial) chanceOf(passed func(*tally) int) float64 {
+	p := 1.0
+	for _, n := range t.tallies {
+		if n.counts {
+			p *= allBefore(n.then, passed(n))
+		}
+	}
+	return p
+}
+
+// enough returns how many runs of each variation leave no doubt, 0 if no number does.
+func (t *trial) enough() int {
+	return sort.Search(mostRuns, func(runs int) bool {
+		return t.chanceOf(func(n *tally) int { return int(float64(runs) * n.useful()) }) <= doubt
+	}) % mostRuns
+}
+
+// useful returns the part of the runs that are evidence.
+func (n *tally) useful() float64 { return float64(n.passed) / float64(max(n.Runs, 1)) }
+
+// allBefore returns the probability that all failures lie among the earlier runs, and none among so
+// many later ones, if each run is as likely to fail. This is Fisher's exact test.
+func allBefore(then plan.Rate, later int) float64 {
+	factorial := func(n float64) float64 { // its logarithm
+		x, _ := math.Lgamma(n + 1)
+		return x
+	}
+	k, m, n := float64(then.Fails), float64(then.Of), float64(later)
+	return min(math.Exp(factorial(m)-factorial(m-k)+factorial(m+n-k)-factorial(m+n)), 1)
+}

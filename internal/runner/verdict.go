@@ -1,0 +1,210 @@
+package runner
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/shell"
+	"github.com/terrella-go/terrella/internal/source"
+	"github.com/terrella-go/terrella/internal/worker"
+)
+
+// is reports whether a failure is that of the file. An edit may rename a function, move lines or
+// reword a message, so one of them that stays is enough.
+func (f *File) is(o *worker.Failure) bool {
+	switch {
+	case o == nil || f.Property != o.Property:
+		return false
+	case f.Property != "", f.Site.Func == "", f.Site.Declared() == o.Site.Declared():
+		return true
+	case f.Site.File != "" && f.Site.File == o.Site.File && f.Site.Line == o.Site.Line:
+		return true
+	}
+	return f.Message != "" && wording(f.failure()) == wording(o)
+}
+
+func (f *File) failure() *worker.Failure {
+	return &worker.Failure{Property: f.Property, Message: f.Message}
+}
+
+// values matches what differs from run to run in a message.
+var values = regexp.MustCompile(`"[^"]*"|-?\w*\d[\w.]*`)
+
+func wording(f *worker.Failure) string { return values.ReplaceAllString(f.Title(), "#") }
+
+// judge says what has come of a trial. A run is the same as the recorded one if it fails by the
+// same property, at the same step and the same nanosecond. Its hashes may differ: they take in what
+// is said of the failure, and another version of Terrella may say it in other words.
+func (t *trial) judge() worker.Verdict {
+	f, o := t.file, t.shown()
+	recorded := f.Found.Schedule != 0 || f.Property != "" || f.Site.Func != ""
+	switch {
+	case o.Divergence != "":
+		return worker.Diverges
+	case o.Failure == nil && len(t.unused()) > 0:
+		return worker.Misfit
+	case o.Failure == nil && !t.gone():
+		return worker.Unclear
+	case o.Failure == nil:
+		return worker.Passes
+	case !recorded:
+		return worker.Same
+	case !f.is(o.Failure):
+		return worker.Different
+	case o == t.base && f.Found.Step == o.Failure.Step && time.Duration(f.Found.Time) == o.Failure.At:
+		return worker.Same
+	}
+	return worker.Changed
+}
+
+// gone reports whether it is likely that the failure does not occur any more, when no run has shown it.
+func (t *trial) gone() bool {
+	f := t.file
+	switch {
+	case f.otherDetector() != "", len(t.base.Redrawn) > 0:
+		return false
+	case f.sameSchedule(t.base), f.Found.Schedule == 0:
+		return true
+	case t.measurable():
+		return t.chance() <= doubt
+	}
+	return !t.tooRare()
+}
+
+// tooRare reports whether variations were run when the failure was found, and none of them failed.
+func (t *trial) tooRare() bool {
+	return !t.measurable() && t.file.Rate(plan.Schedules).Of+t.file.Rate(plan.Near).Of > 0
+}
+
+// unfinished reports whether the rarity of a failure calls for more runs than were made. The test
+// must not pass then. Files without a rarity are older than this rule, and don't fail a test for it.
+func (t *trial) unfinished() bool {
+	f := t.file
+	return len(f.Rarity) > 0 && t.measurable() && !t.gone() && f.otherDetector() == "" && len(t.base.Redrawn) == 0
+}
+
+// sameSchedule reports whether a run is the recorded one, step by step. Without scheduling noise
+// programs have the same schedule that differ in much.
+func (f *File) sameSchedule(o *Outcome) bool { return !o.Case.FIFO && f.Found.Schedule == o.Schedule }
+
+// what says what has changed since a failure was found, if its run is another.
+func (t *trial) what() string {
+	f := t.file
+	was, now := f.Versions, versions()
+	switch {
+	case t.edited:
+		return "the file's plan has changed"
+	case f.Schema < plan.Schema, was.Terrella != now.Terrella, was.Random != now.Random:
+		return "Terrella or the program has changed"
+	case was.Go != now.Go:
+		return fmt.Sprintf("Go (%s, now %s) or the program has changed", was.Go, now.Go)
+	}
+	return "the program has changed"
+}
+
+// passing tells what it means that no run of a trial has failed.
+func (t *trial) passing() string {
+	f := t.file
+	list := func(what []string) string { return "\n    " + strings.Join(what, "\n    ") + "\n" }
+	if unused := t.unused(); len(unused) > 0 {
+		return fmt.Sprintf("%s does not fit the program any more, so nobody knows whether the failure still occurs:%s"+
+			"Correct the file, or delete it.", f.Name, list(unused))
+	}
+	why, others := t.what()+" since the failure was recorded", ""
+	if t.runs() > 0 {
+		others = fmt.Sprintf(", and %s with other schedules and timings don't show it either", source.Count(t.runs(), "run"))
+	}
+	switch {
+	case f.otherDetector() != "":
+		why = f.otherDetector()
+	case len(t.base.Redrawn) > 0:
+		why = "it does not fit the program any more, which has drawn others in place of these values:" + list(t.base.Redrawn)
+	case f.sameSchedule(t.base):
+		why = "the run is the one that failed, step by step, so the property has changed" + others
+	case t.runs() > 0:
+		why += others + ". " + t.evidence()
+	}
+	text := f.Name + " no longer fails: " + why
+	if !t.gone() {
+		text = f.Name + " does not fail now, but the bug may still be there: " + why
+	}
+	if t.unfinished() {
+		text += "\nTo find out, run\n    terrella verify " + shell.File(f.Name) + "\nDelete the file when that says that the fix holds."
+	}
+	return text + t.besides()
+}
+
+// evidence says what it is worth that all runs have passed.
+func (t *trial) evidence() string {
+	switch {
+	case t.tooRare():
+		return "No variation failed when the failure was found, either: it is so rare that this may be chance."
+	case !t.measurable():
+		return "The file does not say how rare the failure was."
+	}
+	odds := "less than 0.1 %"
+	if p := t.chance(); p >= 0.001 {
+		odds = percent(p)
+	}
+	return "If the failure were as frequent as when it was found, the chance of that would be " + odds + "."
+}
+
+// besides tells of a variation that has failed in another way.
+func (t *trial) besides() string {
+	if t.aside == nil {
+		return ""
+	}
+	text := "\nA run with other faults or requests fails, perhaps by another bug: " + title(t.aside.Failure)
+	if !t.aside.Case.Given {
+		text += "\n    " + t.runner.again(t.aside.Case.Seed, "")
+	}
+	return text
+}
+
+// changed tells how the run that fails differs from the recorded one. A file written by hand may
+// record nothing.
+func (t *trial) changed() string {
+	f, o, verdict := t.file, t.shown(), t.judge()
+	recorded := f.Found.Schedule != 0
+	switch {
+	case verdict == worker.Same && !recorded:
+		return ""
+	case verdict == worker.Same && f.Found.Schedule == o.Schedule && f.Found.Events == o.Events:
+		return "the run is the same as when it was found: schedule and events"
+	case verdict == worker.Same && f.Found.Schedule == o.Schedule:
+		return "the run is the same as when it was found in its schedule, but its events differ"
+	case f.otherDetector() != "":
+		return f.otherDetector()
+	case verdict == worker.Different:
+		return t.what() + " since it was found, and fails in another way: it was " + strings.TrimSuffix(title(f.failure()), ":")
+	case !recorded:
+		return ""
+	}
+	text := t.what() + " since it was found, and fails still"
+	switch {
+	case o == t.base:
+		return text
+	case t.by.id == plan.Schedules:
+		return fmt.Sprintf("%s: with the same faults and operations, in another schedule (luck %d in the file's plan)", text, o.Case.Luck)
+	case t.by.wide:
+		return fmt.Sprintf("%s: %s, at seed %s.\nThe file's own plan passes: the bug has moved, or another bug breaks the same check.",
+			text, t.by.name, FormatSeed(o.Case.Seed))
+	}
+	return text + ": " + t.by.name + ", as shown above"
+}
+
+// otherDetector tells that a failure was found with the race detector and is run without it, or the
+// other way round. It returns "" if neither is so.
+func (f *File) otherDetector() string {
+	race := versions().Race
+	switch {
+	case f.Found.Schedule == 0 || f.Versions.Race == race: // a file that was written by hand tells nothing
+		return ""
+	case race:
+		return "it was found without the race detector, with which the run is another: leave out -race to see it again"
+	}
+	return "it was found with the race detector, without which the run is another, and races are not seen: add -race to see it again"
+}
