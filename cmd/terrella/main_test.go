@@ -61,6 +61,9 @@ func build(dir string) error {
 	os.Setenv("GOCACHE", env.GOCACHE)
 	os.Setenv("GOMODCACHE", env.GOMODCACHE)
 	os.Setenv("GOWORK", "off")
+	// The user's settings of git, such as hooks and signatures, are not for the tests' repositories.
+	os.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
+	os.Setenv("GIT_CONFIG_NOSYSTEM", "1")
 	return nil
 }
 

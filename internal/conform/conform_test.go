@@ -27,6 +27,7 @@ func TestEnoughCases(t *testing.T) {
 func TestReal(t *testing.T) {
 	for _, c := range Cases() {
 		t.Run(c.Name, func(t *testing.T) {
+			skipIfUnmet(t, c.Name)
 			dir := t.TempDir()
 			serial := 0
 			c.Run(&Env{T: t, Server: Machine, Client: Machine, Address: "127.0.0.1", Address6: "::1",

@@ -82,7 +82,7 @@ func prepare(dir string) error {
 	if err != nil {
 		return err
 	}
-	host.env = append(host.env, "XDG_CACHE_HOME="+cache, "LocalAppData="+cache, "GOWORK=off", "GOENV=off")
+	host.env = append(host.env, "XDG_CACHE_HOME="+cache, "LocalAppData="+cache, "GOWORK=off", "GOENV=off", "GIT_CONFIG_NOSYSTEM=1")
 	return nil
 }
 

@@ -21,6 +21,7 @@ func TestNode(t *testing.T) {
 			machine := onMachineAhead(t, a.programs)
 			for _, p := range a.programs {
 				t.Run(p.String(), func(t *testing.T) {
+					skipIfUnmet(t, p)
 					if d := compare(t, p, <-machine[p.String()], a.onNode); d != "" {
 						t.Errorf("a node answers differently:\n%s", d)
 					}
@@ -66,7 +67,9 @@ func onMachineAhead(t *testing.T, programs []program) map[string]chan result {
 	next := make(chan program, len(programs))
 	for _, p := range programs {
 		results[p.String()] = make(chan result, 1)
-		next <- p
+		if unmet(p) == nil {
+			next <- p
+		}
 	}
 	close(next)
 	dir := t.TempDir()
@@ -131,7 +134,7 @@ func TestDifference(t *testing.T) {
 func TestOnlyEphemeralPortsAreHidden(t *testing.T) {
 	const given = "127.0.0.1:40000 [::1]:32768 :60999 127.0.0.1:80 10.0.0.1:8080 12:34567 x:1234567"
 	const want = "127.0.0.1:PORT [::1]:PORT :PORT 127.0.0.1:80 10.0.0.1:8080 12:PORT x:1234567"
-	if got := (life{output: []byte(given), end: "exit status 0"}).String(); got != want {
+	if got := hidePorts(given, 32768, 60999); got != want {
 		t.Errorf("%s\nwant\n%s", got, want)
 	}
 }

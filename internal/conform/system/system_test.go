@@ -99,7 +99,7 @@ func TestMain(m *testing.M) {
 	if name := os.Getenv(programVariable); name != "" {
 		os.Unsetenv(programVariable)
 		syscall.Umask(0o022)
-		place = "machine"
+		place, net.DefaultResolver = "machine", fileResolver()
 		find(name).run(os.NewFile(3, "out"))
 		os.Exit(0)
 	}
@@ -126,11 +126,12 @@ func (l life) String() string {
 	if l.end != "exit status 0" {
 		section("end", []byte(l.end))
 	}
-	return string(ephemeral.ReplaceAll(b.Bytes(), []byte("${1}PORT")))
+	first, last := hostPorts()
+	return hidePorts(b.String(), first, last)
 }
 
-// ephemeral finds ports that the system has chosen, after an address.
-var ephemeral = regexp.MustCompile(`([0-9a-f:.]*\]?:)(3[2-9]|4[0-9]|5[0-9]|60)[0-9]{3}\b`)
+// portAfterColon finds what may be a port that the system has chosen.
+var portAfterColon = regexp.MustCompile(`:[0-9]{4,5}\b`)
 
 // difference shows the lines in which two outputs differ, with a few before them. It is empty if
 // there are none.

@@ -83,7 +83,7 @@ func tcpRefused(out io.Writer) {
 		op.Temporary())
 	_, err = net.DialTimeout("tcp4", address, time.Minute)
 	report(out, "dial with a time-out", err)
-	_, err = net.Dial("tcp", "localhost:1")
+	_, err = net.Dial("tcp4", "localhost:1") // /etc/hosts decides whether it has an IPv6 address
 	report(out, "by name", err)
 }
 
@@ -267,7 +267,11 @@ func tcpWildcard(out io.Writer) {
 	fmt.Fprintln(out, l.Addr(), l.Addr().Network())
 	port := l.Addr().(*net.TCPAddr).Port
 	for _, host := range []string{"127.0.0.1", "::1", "127.0.0.9", "", "localhost", "0.0.0.0", "::"} {
-		c, err := net.Dial("tcp", net.JoinHostPort(host, fmt.Sprint(port)))
+		network := "tcp"
+		if host == "localhost" {
+			network = "tcp4" // /etc/hosts decides whether it has an IPv6 address
+		}
+		c, err := net.Dial(network, net.JoinHostPort(host, fmt.Sprint(port)))
 		report(out, host, err)
 		s := must(l.Accept())
 		fmt.Fprintln(out, c.RemoteAddr(), s.LocalAddr(), len(s.RemoteAddr().(*net.TCPAddr).IP))
