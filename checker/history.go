@@ -61,6 +61,9 @@ type record[In, Out any] struct {
 // or its goroutine ends, the operation stays pending. Two goroutines must not use the same client
 // number at the same time.
 func (h *History[In, Out]) Do(client int, in In, f func() (Out, error)) (Out, error) {
+	if checkerclock.Record != nil {
+		checkerclock.Record.Uses(h, h.ids.Load() == 0)
+	}
 	r := &record[In, Out]{op: Operation[In, Out]{ID: int(h.ids.Add(1) - 1), Client: client, In: in}}
 	r.op.Call = h.stamp()
 	h.push(r)

@@ -27,12 +27,13 @@ func (w *World) Invariant(name string, check func() error) {
 func (w *World) watchIdle() {
 	w.mu.Lock()
 	first := !w.watching
-	w.watching = true
+	if first {
+		w.watching, w.lastCheck = true, make(chan struct{})
+	}
 	w.mu.Unlock()
 	if !first {
 		return
 	}
-	w.lastCheck = make(chan struct{})
 	w.goSystem("invariants", func() {
 		for {
 			kernel.WaitIdle()

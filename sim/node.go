@@ -44,6 +44,7 @@ type Node struct {
 	process     handle
 	jobs        uint64 // calls of do
 	faults      faultState
+	refusal     error // see noteRefusal
 }
 
 // A handle is what a process is controlled by.
@@ -69,8 +70,9 @@ const stopGrace = 10 * time.Second
 
 // Node adds a machine and calls boot on it in a new goroutine, now and after each restart. Other
 // nodes dial it by its name. The context ends when the node is asked to stop. Goroutines that boot
-// starts belong to the node. An error that boot returns before that fails the world. Boot may
-// begin before Node returns, so set what it reads first.
+// starts belong to the node. An error that boot returns before that fails the world. One that it
+// returns afterwards is only logged, so it may end with return server.Serve(l). Boot may begin
+// before Node returns, so set what it reads first.
 func (w *World) Node(name string, boot func(context.Context, *Node) error) *Node {
 	if boot == nil {
 		w.Fatalf("sim: node %q has no boot function", name)
@@ -116,8 +118,7 @@ func (w *World) Client(run func(context.Context, *Node)) *Node {
 	w.clients++
 	name, ctx := fmt.Sprintf("client%d", w.clients), w.clientContext
 	w.mu.Unlock()
-	n := w.newNode(name)
-	n.client, n.done = true, ctx
+	n := w.addNode(&Node{name: name, client: true, done: ctx})
 	n.boot = func(own context.Context, n *Node) error {
 		own, cancel := context.WithCancel(own)
 		context.AfterFunc(ctx, cancel)
@@ -128,8 +129,12 @@ func (w *World) Client(run func(context.Context, *Node)) *Node {
 	return n
 }
 
-func (w *World) newNode(name string) *Node {
-	n := &Node{world: w, name: name, args: []string{name}, key: w.key.Name("node").Name(name), clock: w.newClock()}
+func (w *World) newNode(name string) *Node { return w.addNode(&Node{name: name}) }
+
+// addNode completes a node that has its name, and enters it in the directory.
+func (w *World) addNode(n *Node) *Node {
+	name := n.name
+	n.world, n.args, n.key, n.clock = w, []string{name}, w.key.Name("node").Name(name), w.newClock()
 	if !w.dir.add(n) {
 		w.Fatalf("sim: two nodes are called %q; names are unique in a world", name)
 	}
@@ -138,39 +143,66 @@ func (w *World) newNode(name string) *Node {
 		w.Fatalf("sim: node %q: %v", name, err)
 	}
 	n.host = host
-	n.machine = w.newMachine(n)
+	// Faults can find the node by now, so they must not run before it has a process.
+	kernel.Unmarked(0, func() { n.machine = w.newMachine(n) })
+	n.machine.Refused = n.noteRefusal
 	return n
 }
 
-// start runs the boot function in a new group of goroutines.
-func (n *Node) start(kind trace.Kind) {
-	w := n.world
+// noteRefusal keeps the first thing that the node's programs asked for and that is not simulated.
+func (n *Node) noteRefusal(err error) {
+	n.world.dir.mu.Lock()
+	defer n.world.dir.mu.Unlock()
+	if n.refusal == nil {
+		n.refusal = err
+	}
+}
+
+// newProcess gives the node a process that has no goroutine yet. The context is the boot function's.
+func (n *Node) newProcess() (context.Context, handle) {
 	group := kernel.NewGroup()
 	hooks.GovernTime(n.clock, group)
 	system := n.machine.NewProcess()
 	group.SetProcess(system, machine.Hosted)
 	group.NewVariables(n.tests, n.args...)
 	ctx, cancel := context.WithCancel(context.Background())
-	done, killed := make(chan struct{}), make(chan struct{})
-	w.dir.mu.Lock()
+	p := handle{group, cancel, make(chan struct{}), system, make(chan struct{}), false}
+	n.world.dir.mu.Lock()
+	defer n.world.dir.mu.Unlock()
 	n.state, n.paused = running, false
 	n.faults.processBegins()
-	n.process = handle{group, cancel, done, system, killed, false}
+	n.process = p
+	return ctx, p
+}
+
+// start runs the boot function in a new group of goroutines.
+func (n *Node) start(kind trace.Kind) {
+	w := n.world
+	var ctx context.Context
+	var p handle
+	kernel.Unmarked(0, func() { ctx, p = n.newProcess() })
+	w.dir.mu.Lock()
 	boot, incarnation := n.boot, n.incarnation
 	w.dir.mu.Unlock()
-	w.dir.own(group, n)
+	w.dir.own(p.group, n)
 	w.log.Add(kind, n.name, n.name)
-	group.Go(n.key.Num(uint64(incarnation)), func() {
+	p.group.Go(n.key.Num(uint64(incarnation)), func() {
 		labelGoroutine(n.name)
 		var err error
 		w.guard("node "+n.name, func() { w.initialize(); err = boot(ctx, n) })
-		if err != nil && !(ctx.Err() != nil && errors.Is(err, ctx.Err())) && !n.gaveUp(err) {
+		switch {
+		case err == nil:
+		case ctx.Err() != nil:
+			if !errors.Is(err, ctx.Err()) {
+				w.Logf("node %s was asked to stop, and returned: %v", n.name, err)
+			}
+		case !n.gaveUp(err):
 			w.fail("", fmt.Sprintf("node %s returned an error: %v", n.name, err), nil)
 			kernel.Stop()
 		}
 		w.log.Add(trace.Exit, n.name, n.name)
 		n.become(exited)
-		close(done)
+		close(p.exited)
 	})
 }
 
@@ -341,7 +373,7 @@ func (n *Node) Stop() {
 	grace := time.NewTimer(stopGrace)
 	select {
 	case <-p.exited:
-		n.world.obeyed++
+		n.world.increment(&n.world.obeyed)
 	case <-grace.C:
 		n.world.Logf("node %s did not stop within %v and is killed", n.name, stopGrace)
 	}

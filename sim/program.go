@@ -105,7 +105,9 @@ func (p *program) run(c plan.Case, h how) *outcome {
 		w.begin()
 		w.initialize()
 		o.returned = w.guard("the test's function", func() { p.fn(w); w.finishTest() })
+		w.mu.Lock()
 		w.completed = o.returned
+		w.mu.Unlock()
 		w.holdInvariants()
 		if !p.config.AllowLeaks {
 			w.refuseLeaks()
@@ -149,19 +151,20 @@ func (o *outcome) report() *runner.Outcome {
 	w := o.world
 	out := &runner.Outcome{
 		Outcome: worker.Outcome{
-			Seed:       plan.Number(o.input.Seed),
-			Strategy:   o.result.Strategy,
-			Steps:      o.result.Steps,
-			Elapsed:    o.result.Elapsed,
-			Schedule:   plan.Number(o.result.Hash),
-			Events:     plan.Number(w.log.Hash()),
-			Recoveries: w.recoveries,
-			Weakened:   w.weakened.uses,
-			Skipped:    w.skipReason(),
-			Obeyed:     w.obeyed,
-			Answered:   w.answered,
-			Judged:     w.judged,
-			Redrawn:    w.redraws,
+			Seed:         plan.Number(o.input.Seed),
+			Strategy:     o.result.Strategy,
+			Steps:        o.result.Steps,
+			Elapsed:      o.result.Elapsed,
+			Schedule:     plan.Number(o.result.Hash),
+			Events:       plan.Number(w.log.Hash()),
+			Recoveries:   w.recoveries,
+			Weakened:     w.weakened.uses,
+			Skipped:      w.skipReason(),
+			Obeyed:       w.obeyed,
+			Uncontrolled: o.uncontrolled(),
+			Answered:     w.answered,
+			Judged:       w.judged,
+			Redrawn:      w.redraws,
 		},
 		Case:   o.input,
 		Served: o.result.Served,
@@ -194,6 +197,19 @@ func (o *outcome) report() *runner.Outcome {
 		out.Checks = append(out.Checks, worker.Check{Kind: id.kind.String(), Name: id.name, Reached: n.reached, Held: n.held})
 	}
 	return out
+}
+
+// uncontrolled returns the first thing of a world that it could not simulate, "" if there was none.
+func (o *outcome) uncontrolled() string {
+	for _, n := range o.world.dir.all() {
+		if n.refusal != nil {
+			return n.refusal.Error()
+		}
+	}
+	if o.result.Served {
+		return "it uses a channel or a timer that was made outside of the world"
+	}
+	return ""
 }
 
 // upToMachine reports whether where a world ended depends on the machine.

@@ -122,15 +122,19 @@ func init() { checkerclock.Record, checkerclock.Working = operations{}, kernel.W
 // operations records what clients do through a checker's histories.
 type operations struct{}
 
+// Uses implements [checkerclock.Recorder].
+func (operations) Uses(history any, empty bool) {
+	if w := current(); w != nil && !w.recorder.owns(history, empty) {
+		w.fail("", "a checker.History is used that began outside of this world: "+
+			"make a new one for each world, in the test's function", nil)
+	}
+}
+
 // Called implements [checkerclock.Recorder].
 func (operations) Called(history any, id, client int, in any) uint64 {
 	w := current()
 	if w == nil {
 		return trace.None
-	}
-	if !w.recorder.owns(history, id) {
-		w.fail("", "a checker.History is used that began outside of this world: "+
-			"make a new one for each world, in the test's function", nil)
 	}
 	n := w.log.Add(trace.Call, "", fmt.Sprintf("operation %d", id), trace.Number("client", int64(client)))
 	if w.log.KeepsAll() {
@@ -143,10 +147,10 @@ func (operations) Called(history any, id, client int, in any) uint64 {
 }
 
 // owns reports whether a history, of which an operation is called, began in this world.
-func (r *recorder) owns(history any, id int) bool {
+func (r *recorder) owns(history any, empty bool) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if id == 0 {
+	if empty {
 		r.begun = append(r.begun, history)
 	}
 	return slices.Contains(r.begun, history)
@@ -159,7 +163,7 @@ func (operations) Returned(call uint64, id int, outcome string, out any, err str
 		return
 	}
 	if outcome == "ok" {
-		w.answered++
+		w.increment(&w.answered)
 	}
 	if call == trace.None {
 		return
@@ -183,13 +187,21 @@ func (operations) Judged(history any, explain func() (suspects, order []int), an
 	if w == nil {
 		return
 	}
-	w.judged++
+	w.increment(&w.judged)
 	if !w.log.KeepsAll() {
 		return
 	}
 	w.recorder.mu.Lock()
 	w.recorder.verdicts = append(w.recorder.verdicts, judgement{history, w.log.Len() - 1, explain, answer})
 	w.recorder.mu.Unlock()
+}
+
+// increment adds one to a counter of the world. Only one goroutine runs at a time, but the race
+// detector does not know that.
+func (w *World) increment(counter *int) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	*counter++
 }
 
 // attach adds to a run what waited for its end.

@@ -16,6 +16,8 @@ var Working func()
 // A Recorder keeps operations and verdicts with the events of a world. Its methods must not be
 // scheduling points.
 type Recorder interface {
+	// Uses is told of a history before an operation gets its ID, and whether it has none so far.
+	Uses(history any, empty bool)
 	// Called is told of a call before it is made. It returns what Returned gets.
 	Called(history any, id, client int, in any) uint64
 	// Returned is told what became of a call.
