@@ -60,6 +60,12 @@ func (c Config) Existing(t *testing.T, test func(*testing.T)) {
 		})
 		kernel.Group(0).Hide() // a test that looks for leaks must not find this goroutine
 		<-n.present().exited
+		w.mu.Lock()
+		ran := w.t != nil // package testing asks for it when it runs tests
+		w.mu.Unlock()
+		if !ran {
+			w.T().Skip("the process ends before it runs any test")
+		}
 	})
 }
 

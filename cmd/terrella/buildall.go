@@ -22,6 +22,17 @@ import (
 func buildAll(
 	ctx context.Context, patterns []string, match func(test string) bool, o buildOptions, dir string,
 ) ([]*campaign.Package, error) {
+	b, err := buildPackages(ctx, patterns, match, o, dir)
+	if err != nil {
+		return nil, err
+	}
+	return b.built, nil
+}
+
+// buildPackages is buildAll for callers that need to know more of the build.
+func buildPackages(
+	ctx context.Context, patterns []string, match func(test string) bool, o buildOptions, dir string,
+) (*builder, error) {
 	home, err := os.Getwd()
 	if err != nil {
 		return nil, environment(err)
@@ -38,7 +49,8 @@ func buildAll(
 	if err != nil {
 		return nil, err
 	}
-	b := builder{limit: make(chan struct{}, runtime.NumCPU()), dir: dir, discover: campaign.Discover, variant: o.variant()}
+	b := &builder{limit: make(chan struct{}, runtime.NumCPU()), dir: dir, discover: campaign.Discover, variant: o.variant()}
+	b.homes = make(map[*campaign.Package]string)
 	if o.existing {
 		b.discover = campaign.DiscoverExisting
 	}
@@ -65,7 +77,7 @@ func buildAll(
 		return nil, environment(b.err)
 	}
 	slices.SortFunc(b.built, func(a, b *campaign.Package) int { return strings.Compare(a.Path, b.Path) })
-	return b.built, nil
+	return b, nil
 }
 
 // A builder builds several packages at a time.
@@ -80,6 +92,7 @@ type builder struct {
 	mu    sync.Mutex
 	found int // packages
 	built []*campaign.Package
+	homes map[*campaign.Package]string // where the go command has run for each
 	err   error
 }
 
@@ -120,6 +133,7 @@ func (b *builder) packages(ctx context.Context, tc *toolchain, flags, patterns [
 			b.mu.Lock()
 			defer b.mu.Unlock()
 			b.built = append(b.built, p)
+			b.homes[p] = tc.dir
 		})
 	}
 }

@@ -30,6 +30,7 @@ type flakyVerb struct {
 	seed            uint64
 	verbose, keep   bool
 	build           buildOptions
+	env             []string // the user's own, for go test
 	out, err        io.Writer
 	result          struct {
 		reply
@@ -47,14 +48,15 @@ each with another schedule. It reports the tests that fail in some worlds and pa
 and the line that repeats the failure. Neither the tests nor their module change.
 
 In each world the test binary runs on a machine of its own, TestMain included. Its disk holds the package's folder
-and the testdata folders of the module; its network is the loopback.
+and the testdata folders of the module; its network is the loopback. The command also runs go test on the real
+machine, and compares: no test is called steady that fails there, and none broken that passes there.
 
 A test is reported as one of these:
   flaky      the order of goroutines decides whether it passes, or what it finds on the machine: a time zone, say
   late       it fails if a goroutine is late by up to 100 ms, as on a busy machine, and not otherwise
   dependent  it fails alone, and passes after other tests of its package
   broken     it fails in all worlds, and outside of them
-  unfit      it can't run in a world, and the reason: it starts a process, say
+  unfit      worlds can't judge it, and the reason: it starts a process, say
 
 Exit codes: 0, no test is flaky, late, dependent or broken; 1, some are; 2, wrong flags; 3, a package can't be built.`,
 		Example: `  terrella flaky ./...
@@ -96,10 +98,12 @@ func (f *flakyVerb) main(patterns []string) error {
 		return err
 	}
 	defer os.RemoveAll(work)
-	packages, err := buildAll(ctx, patterns, match, f.build, work)
+	f.env = os.Environ() // before the build sets GODEBUG for the worlds
+	built, err := buildPackages(ctx, patterns, match, f.build, work)
 	if err != nil {
 		return err
 	}
+	packages := built.built
 	if len(packages) == 0 {
 		return environment(errors.New("there is no test to run: tests that use package sim run in worlds already, by terrella test"))
 	}
@@ -107,7 +111,7 @@ func (f *flakyVerb) main(patterns []string) error {
 	judged.of.Store(int64(tests(packages)))
 	told := screen.watch(judged.status)
 	verdicts := make(map[flaky.Verdict]int)
-	for r := range f.results(ctx, packages) {
+	for r := range f.results(ctx, built) {
 		if ctx.Err() != nil {
 			break
 		}
@@ -117,6 +121,9 @@ func (f *flakyVerb) main(patterns []string) error {
 		if err := f.print(r); err != nil {
 			return environment(err)
 		}
+	}
+	told()
+	for _, r := range f.result.Tests { // not before: go test would find the new files
 		if f.keep && r.File != "" {
 			in := slices.IndexFunc(packages, func(p *campaign.Package) bool { return p.Path == r.Package })
 			if err := keepTest(f.err, packages[in].Dir, r); err != nil {
@@ -124,7 +131,6 @@ func (f *flakyVerb) main(patterns []string) error {
 			}
 		}
 	}
-	told()
 	f.summary(verdicts)
 	switch {
 	case ctx.Err() != nil:
@@ -161,7 +167,7 @@ func (f *flakyVerb) interrupted(ctx context.Context, packages []*campaign.Packag
 }
 
 // results judges all tests, several at a time, and yields them in order.
-func (f *flakyVerb) results(ctx context.Context, packages []*campaign.Package) func(func(*flaky.Result) bool) {
+func (f *flakyVerb) results(ctx context.Context, built *builder) func(func(*flaky.Result) bool) {
 	return func(yield func(*flaky.Result) bool) {
 		var wait sync.WaitGroup
 		defer wait.Wait()
@@ -173,9 +179,11 @@ func (f *flakyVerb) results(ctx context.Context, packages []*campaign.Package) f
 			done  chan *flaky.Result
 		}
 		var order []job
-		for _, p := range packages {
+		topLevel, _, _ := strings.Cut(f.run, "/") // worlds run all subtests
+		for _, p := range built.built {
 			j := &flaky.Judge{
 				Package: p, Runs: f.runs, Limit: f.limit, Patience: f.patience, Seed: f.seed, Work: f.shrink, Out: f.folder,
+				Run: topLevel, GoTest: nativeTest(built.homes[p], p.Path, f.env, f.build.flags()),
 			}
 			for _, test := range p.Tests {
 				order = append(order, job{j, test, make(chan *flaky.Result, 1)})
@@ -200,7 +208,9 @@ func (f *flakyVerb) results(ctx context.Context, packages []*campaign.Package) f
 			})
 		}
 		for _, j := range order {
-			if !yield(<-j.done) {
+			r := <-j.done
+			j.judge.Confirm(ctx, r) // the workers go on meanwhile
+			if !yield(r) {
 				return
 			}
 		}

@@ -4,12 +4,10 @@
 package existing
 
 import (
-	"os"
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/patched"
 	"github.com/terrella-go/terrella/internal/source"
-	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
 )
 
@@ -17,9 +15,7 @@ import (
 var instead = patched.Func("testing.simInstead", func(func([]testing.InternalTest) []testing.InternalTest) {})
 
 func init() {
-	plain := os.Getenv(worker.Plain) != ""
-	os.Unsetenv(worker.Plain) // for processes that the tests start
-	if source.Library() && !plain {
+	if source.Library() {
 		instead(inWorlds)
 	}
 }

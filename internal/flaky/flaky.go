@@ -6,12 +6,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/campaign"
@@ -23,7 +21,7 @@ import (
 type Verdict string
 
 const (
-	// Steady means that the test has passed in all worlds.
+	// Steady means that the test has passed in all worlds, which simulated all that it did.
 	Steady Verdict = "steady"
 	// Skipped means that the test skips itself.
 	Skipped Verdict = "skipped"
@@ -36,7 +34,8 @@ const (
 	Dependent Verdict = "dependent"
 	// Broken means that the test fails in all worlds, and outside of them.
 	Broken Verdict = "broken"
-	// Unfit means that the test fails in all worlds and passes outside of them, or that it can't be judged.
+	// Unfit means that worlds can't judge the test: it does something that they don't simulate, or it
+	// fares otherwise in all of them than under go test.
 	Unfit Verdict = "unfit"
 )
 
@@ -68,9 +67,9 @@ type Result struct {
 }
 
 // Kept reports whether the test has the verdict in worlds that it has outside of them: in the calm
-// one, or in all.
+// one, or in all. An unfit test has none.
 func (r *Result) Kept() bool {
-	return r.Calm || r.Verdict != Unfit && r.Verdict != Flaky && r.Verdict != Late
+	return r.Verdict != Unfit && (r.Calm || r.Verdict != Flaky && r.Verdict != Late)
 }
 
 // A Judge says how tests of one package are judged.
@@ -87,32 +86,39 @@ type Judge struct {
 	Work time.Duration
 	// Out is the folder for failures.
 	Out string
+	// Run is the pattern of the tests that are judged, as for go test -run.
+	Run string
+	// GoTest returns the command go test for the package, with more flags.
+	GoTest func(ctx context.Context, flags ...string) *exec.Cmd
 
-	once sync.Once
-	all  string // what all tests together print without worlds
-}
-
-// together runs all tests without worlds, once.
-func (j *Judge) together(ctx context.Context) (out string, err error) {
-	j.once.Do(func() { j.all, err = j.plain(ctx, ".") })
-	return j.all, err
+	native native
 }
 
 // enough is how many worlds tell how often a test fails.
 const enough = 50
 
-// Test judges a test.
+// fifo is the plan of the worlds in which goroutines run in the order in which they became ready.
+var fifo = plan.Plan{Schedule: "fifo"}
+
+// Test judges a test by its worlds. The result is final after [Judge.Confirm].
 func (w *Worker) Test(ctx context.Context, test string) *Result {
 	r := &Result{Package: w.Package.Path, Test: test}
+	w.uncontrolled = ""
 	usual := w.worlds(ctx, test, false, w.Runs, nil)
-	r.Worlds, r.Failed, r.Took = usual.count, usual.failed, usual.took()
-	calm := w.worlds(ctx, test, true, 1, &plan.Plan{Schedule: "fifo"})
+	calm := w.worlds(ctx, test, true, 1, &fifo)
 	r.Calm = calm.count == 1 && calm.failed == 0
-	first := usual.first
-	if first == nil && !r.Calm {
-		first = calm.first
+	failing := plan.Plan{}
+	if usual.first != nil {
+		failing.Seed = usual.first.Seed
+	} else if calm.failed > 0 && usual.err == nil {
+		// No real machine works in no time, but one may well have this schedule.
+		if ordered := w.worlds(ctx, test, false, 1, &fifo); ordered.failed > 0 {
+			usual.add(ordered.first)
+			failing = fifo
+		}
 	}
-	if first != nil {
+	r.Worlds, r.Failed, r.Took = usual.count, usual.failed, usual.took()
+	if first := cmp.Or(usual.first, calm.first); first != nil {
 		r.Message, r.Site = strings.TrimPrefix(first.Failure.Property+": "+first.Failure.Message, ": "), first.Failure.Site
 	}
 	switch {
@@ -122,17 +128,22 @@ func (w *Worker) Test(ctx context.Context, test string) *Result {
 		r.Verdict, r.Why = Unfit, usual.err.Error()
 	case usual.differs != "":
 		r.Verdict, r.Why = Unfit, "two runs of one seed differ: "+usual.differs
+	case usual.failed == 0 && usual.skips == usual.count:
+		r.Verdict, r.Why = Skipped, usual.skipped
 	case usual.failed == 0:
 		r.Verdict = Steady
-		if usual.skipped != "" {
-			r.Verdict, r.Why = Skipped, usual.skipped
-		}
 	case usual.failed < usual.count || r.Calm:
 		r.Verdict = w.kind(ctx, test, usual, r.Calm)
-		w.keep(ctx, test, usual.first, r)
+		if w.uncontrolled == "" {
+			w.keep(ctx, test, failing, r)
+		}
 	default:
 		r.Verdict, r.Why = w.outside(ctx, test)
-		r.Why = cmp.Or(r.Why, usual.reason())
+		r.Why = cmp.Or(r.Why, w.uncontrolled, usual.first.Failure.Message)
+		return r // go test has had the last word
+	}
+	if w.uncontrolled != "" && r.Verdict != Unfit {
+		r.Verdict, r.Why = Unfit, w.uncontrolled
 	}
 	return r
 }
@@ -155,49 +166,9 @@ func (j *Judge) program() worker.Program {
 	return p
 }
 
-// outside runs a test without worlds, and tells what that makes of one that fails in all worlds.
-func (j *Judge) outside(ctx context.Context, test string) (v Verdict, why string) {
-	out, err := j.plain(ctx, "^"+test+"$")
-	switch failed := strings.Contains(out, "--- FAIL: "+test+" "); { // TestMain may forgive it
-	case err == nil && !failed:
-		return Unfit, ""
-	case errors.Is(err, context.DeadlineExceeded):
-		return Unfit, fmt.Sprintf("it takes more than %v outside of worlds, too", j.Patience)
-	}
-	if all, _ := j.together(ctx); strings.Contains(all, "--- PASS: "+test+" ") {
-		return Dependent, "it passes after the other tests of its package, and fails alone: " + firstFailure(out)
-	}
-	return Broken, "outside of worlds: " + firstFailure(out)
-}
-
-// plain runs the tests that a pattern matches without worlds, and returns what they print.
-func (j *Judge) plain(ctx context.Context, pattern string) (out string, err error) {
-	ctx, cancel := context.WithTimeout(ctx, j.Patience)
-	defer cancel()
-	cmd := exec.CommandContext(ctx, j.Package.Binary, "-test.v", "-test.run="+pattern)
-	cmd.Dir, cmd.WaitDelay = j.Package.Dir, time.Second
-	cmd.Env = append(os.Environ(), worker.Plain+"=1")
-	text, err := cmd.CombinedOutput()
-	if ctx.Err() != nil {
-		err = ctx.Err()
-	}
-	return string(text), err
-}
-
-// firstFailure returns the first line of a test's output that tells what failed.
-func firstFailure(out string) string {
-	lines := strings.Split(out, "\n")
-	for _, line := range lines {
-		if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "--- ") && !strings.HasPrefix(line, "=== ") {
-			return line
-		}
-	}
-	return "it fails"
-}
-
 // keep minimizes a failure, and leaves its files in the folder for them.
-func (j *Judge) keep(ctx context.Context, test string, a *worker.Answer, r *Result) {
-	if a == nil || j.Out == "" {
+func (j *Judge) keep(ctx context.Context, test string, failing plan.Plan, r *Result) {
+	if j.Out == "" {
 		return
 	}
 	dir := filepath.Join(j.Out, filepath.FromSlash(j.Package.Path), test)
@@ -211,7 +182,7 @@ func (j *Judge) keep(ctx context.Context, test string, a *worker.Answer, r *Resu
 	}
 	program := j.program()
 	answer, err := program.Ask(ctx, test, worker.Request{Keep: &worker.Keep{
-		Case: plan.Plan{Seed: a.Seed}, Dir: dir, Work: j.Work}}, nil)
+		Case: failing, Dir: dir, Work: j.Work}}, nil)
 	if err == nil && !answer.Kept.Repeats {
 		err = errors.New("a second run of the seed did not fail in the same way")
 	}

@@ -1,6 +1,7 @@
 package flaky
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,15 +21,17 @@ type Worker struct {
 	*Judge
 	process *worker.Process
 	at      string // the test that it has reached
+	// uncontrolled is the first thing that any world of the present test could not simulate.
+	uncontrolled string
 }
 
 // A tally is what came of some worlds of a test.
 type tally struct {
 	count, failed int
+	skips         int
 	first         *worker.Answer // that failed
 	skipped       string         // why, in one of them
 	differs       string         // where two runs of a seed differ
-	log           []string       // of the first that failed
 	ran           time.Duration
 	err           error // why there are no worlds, or no more
 }
@@ -104,6 +107,7 @@ func (w *Worker) worlds(ctx context.Context, test string, exact bool, n int, one
 				return t
 			}
 			t.add(a)
+			w.uncontrolled = cmp.Or(w.uncontrolled, uncontrolled(a))
 			if a.Spent {
 				w.End()
 				return t
@@ -119,7 +123,7 @@ func (t *tally) add(a *worker.Answer) {
 		t.differs = a.Divergence
 	}
 	if a.Skipped != "" {
-		t.skipped = a.Skipped
+		t.skips, t.skipped = t.skips+1, a.Skipped
 	}
 	if a.Failure == nil {
 		return
@@ -127,21 +131,17 @@ func (t *tally) add(a *worker.Answer) {
 	t.failed++
 	if t.first == nil {
 		t.first = a
-		if a.Detail != nil {
-			t.log = a.Detail.Log
-		}
 	}
 }
 
-// reason returns why the test can't run in worlds, as far as the log of a world tells.
-func (t *tally) reason() string {
-	for _, line := range t.log {
-		if strings.Contains(line, "refused") || strings.Contains(line, "not simulated") {
-			return strings.TrimSpace(line)
-		}
-	}
-	if t.first != nil {
-		return t.first.Failure.Message
+// uncontrolled returns what a world could not simulate, or which limit of the real machine has ended
+// it. It is empty if neither has happened.
+func uncontrolled(a *worker.Answer) string {
+	switch f := a.Failure; {
+	case a.Uncontrolled != "":
+		return a.Uncontrolled
+	case f != nil && f.Machine && f.Ended == plan.ByLimit:
+		return "a world has reached a limit that depends on the machine: " + f.Title()
 	}
 	return ""
 }

@@ -65,7 +65,7 @@ var rules = []rule{
 	{"sim/internal/hook", nil, "production code imports it"},
 	{"internal/runner", []string{"internal/faults", "internal/kernel", "internal/mutants", "internal/outside", "internal/plan", "internal/prng", "internal/races", "internal/reexec", "internal/shell", "internal/shrink", "internal/source", "internal/story", "internal/toolchain", "internal/trace", "internal/viewer", "internal/wholefile", "internal/worker"}, "it is given a function that runs a world, and knows nothing of what is in one"},
 	{"sim", []string{"clock", "net", "disk", "checker", "internal"}, "it puts a world together"},
-	{"internal/existing", []string{"internal/patched", "internal/source", "internal/worker", "sim"}, "it is linked into the tests of others"},
+	{"internal/existing", []string{"internal/patched", "internal/source", "sim"}, "it is linked into the tests of others"},
 	{"internal/flaky", []string{"internal/campaign", "internal/plan", "internal/worker"}, "it runs processes, and no world"},
 	{"cmd", []string{"sim", "checker", "clock", "net", "disk", "internal"}, "it is the top"},
 	{"internal/exact", []string{"internal/toolchain", "internal/plan", "internal/worker"}, "it builds and compares tests"},

@@ -16,9 +16,6 @@ type Config struct {
 	Base plan.Number `json:"base"`
 }
 
-// Plain is an environment variable. If it is set, tests that terrella flaky has built run without worlds.
-const Plain = "TERRELLA_PLAIN"
-
 // A Request has one of its fields set.
 type Request struct {
 	Run    *Run    `json:"run,omitempty"`

@@ -13,6 +13,19 @@ import (
 	"time"
 )
 
+var stock []string
+
+func TestFill(t *testing.T) {
+	stock = append(stock, "apple")
+}
+
+// It needs what TestFill has left.
+func TestStock(t *testing.T) {
+	if len(stock) == 0 {
+		t.Error("the stock is empty")
+	}
+}
+
 // The sleep is too short on a busy machine.
 func TestSleep(t *testing.T) {
 	q := NewQueue()
@@ -71,19 +84,6 @@ func TestSignal(t *testing.T) {
 	time.Sleep(time.Millisecond)
 	ready.Signal()
 	<-done
-}
-
-var stock []string
-
-func TestFill(t *testing.T) {
-	stock = append(stock, "apple")
-}
-
-// It needs what TestFill has left.
-func TestStock(t *testing.T) {
-	if len(stock) == 0 {
-		t.Error("the stock is empty")
-	}
 }
 
 // It passes where the local time is that of London.
