@@ -14,6 +14,7 @@ type piece struct {
 	begin   time.Duration // true
 	mono    time.Duration // monotonic time at begin
 	apart   time.Duration // wall minus monotonic time at begin, without strobes and leaps
+	asleep  time.Duration // how long monotonic time has stood still at begin
 	drift   int64         // parts per million
 	stopped bool
 }
@@ -41,7 +42,8 @@ func (p piece) rate() int64 {
 // from returns the piece as it goes on from a true time.
 func (p piece) from(at time.Duration) piece {
 	if p.stopped {
-		p.apart += scale(at-p.begin, million+p.drift, million) // wall time goes on
+		passed := scale(at-p.begin, million+p.drift, million) // wall time goes on
+		p.apart, p.asleep = p.apart+passed, p.asleep+passed
 	}
 	p.mono += scale(at-p.begin, p.rate(), million)
 	p.begin = at

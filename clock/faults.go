@@ -65,6 +65,21 @@ func (s *Skewed) LeapSecond(at time.Time) {
 	s.change(func() { s.leaps = append(s.leaps, leap{at.Round(0), -time.Second}) })
 }
 
+// tolerated is the error of wall time that correct leaves: ntpd steps a clock only beyond it.
+const tolerated = 128 * time.Millisecond
+
+// correct takes back what drifts and leap seconds have done to wall time.
+func (s *Skewed) correct() {
+	s.change(func() {
+		s.leaps = nil
+		s.piece = s.piece.from(s.elapsed())
+		if gained := s.piece.mono + s.piece.asleep - s.piece.begin - s.corrected; gained.Abs() > tolerated {
+			s.piece.apart -= gained
+			s.corrected += gained
+		}
+	})
+}
+
 // change changes the clock, and sets timers anew.
 func (s *Skewed) change(f func()) {
 	s.mu.Lock()

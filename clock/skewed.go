@@ -30,6 +30,8 @@ type Skewed struct {
 	zones  map[time.Duration]*time.Location
 	apart  map[*time.Location]time.Duration // how far wall time was ahead of monotonic time
 
+	corrected time.Duration // what correct has taken back of drifts
+
 	drifts  []*int64  // in force
 	strobes []*strobe // in force
 	stops   int       // in force
@@ -45,6 +47,14 @@ func init() {
 		s.group = g
 		s.group.SetClock(s.table())
 	}
+	hooks.ReadClock = func(clock any) (monotonic, stopped time.Duration) {
+		s := clock.(*Skewed)
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		p := s.piece.from(s.elapsed())
+		return p.mono, p.asleep
+	}
+	hooks.CorrectClock = func(clock any) { clock.(*Skewed).correct() }
 }
 
 // NewSkewed returns a clock whose wall time is ahead of true time by offset, or behind if offset is

@@ -1,6 +1,10 @@
 package disk
 
-import "github.com/terrella-go/terrella/internal/prng"
+import (
+	"bytes"
+
+	"github.com/terrella-go/terrella/internal/prng"
+)
 
 // A loss is something that a crash took, for the record of events.
 type loss struct {
@@ -72,7 +76,9 @@ func (s *state) closeAll(also map[uint64]bool) {
 // settle ends a crash: what is there now is what the medium holds.
 func (s *state) settle() {
 	for _, number := range sortedKeys(s.dirty) {
-		s.dropHistory(s.own(number))
+		n := s.own(number)
+		n.emptied = false
+		s.dropHistory(n)
 	}
 	s.revealDamage()
 }
@@ -104,9 +110,13 @@ func (p *plan) draw(key prng.Key) loss {
 	l := loss{path: p.n.path, size: p.n.size}
 	size := p.sizes[drawMood(key.Name("size")).choose(key.Name("length"), len(p.sizes))]
 	mood, data := drawMood(key.Name("contents")), key.Name("unit")
+	size.filled = make(map[int64]bool)
+	for _, page := range p.holes(size) {
+		size.filled[page] = mood.choose(key.Name("hole").Num(uint64(page)), 2) == 1
+	}
 	p.put(size, func(u int64, choices [][]byte) []byte {
 		i := mood.choose(data.Num(uint64(u)), len(choices))
-		if i != len(choices)-1 {
+		if !bytes.Equal(choices[i], p.s.cached(p.n, u)) {
 			l.units++
 		}
 		return choices[i]

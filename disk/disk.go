@@ -37,7 +37,8 @@ type Disk struct {
 	ops      uint64 // counts operations
 	crashes  uint64
 	spared   spared
-	next     *Disk // what a crash has left of it
+	harmed   map[kernel.Group]hooks.DiskError // the last error that a fault gave to each group
+	next     *Disk                            // what a crash has left of it
 }
 
 var _ FS = (*Disk)(nil)
@@ -48,6 +49,12 @@ func init() {
 		d.mu.Lock()
 		defer d.mu.Unlock()
 		d.world = to
+	}
+	hooks.MoveDisk = func(disk any, node string, now func() time.Time) {
+		d := disk.(*Disk)
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		d.world.Node, d.opts.Now = node, now
 	}
 	hooks.Sends = func(disk any) {
 		d := disk.(*Disk)
@@ -199,25 +206,32 @@ func (d *Disk) begin(op Op, name string, size int) (outcome, error) {
 	}
 	var o outcome
 	if len(d.faults) > 0 {
-		o = d.strike(op, name)
+		o = d.strike(op, name, ^uint16(1<<Full)) // only the operation knows whether it needs room
 	}
-	if delay := o.stall + d.latency(op, name, size); delay > 0 {
+	if delay := d.latency(op, name, size); delay > 0 || len(o.stalls) > 0 {
 		d.mu.Unlock()
+		for _, f := range o.stalls {
+			f.stall()
+		}
 		kernel.Sleep(delay)
 		d.mu.Lock()
 		if err := d.usable(); err != nil {
 			return outcome{}, err
 		}
 	}
-	if op&changing != 0 && d.suffers(ReadOnly) {
-		return o, syscall.EROFS
+	if o.err != nil {
+		d.harms(o.err)
+	}
+	if op&changing != 0 {
+		if err := d.readOnly(); err != nil {
+			return o, err
+		}
 	}
 	if d.world.Spare != nil && op&(OpRead|OpStat|OpReadDir) == 0 {
 		if op == OpRename { // it makes data known, as a message does
 			d.st.syncSome(&d.spared)
 		}
-		d.spared.own, d.spared.others = d.world.Spare()
-		d.spared.since = d.st.seq
+		d.beginSpared()
 	}
 	return o, nil
 }
@@ -230,7 +244,7 @@ func (d *Disk) usable() error {
 	case d.st == nil:
 		return ErrCrashed
 	case d.suffers(Vanish):
-		return syscall.EIO
+		return d.harms(syscall.EIO)
 	}
 	return nil
 }

@@ -26,8 +26,10 @@
 // # Promises of all file systems
 //
 // After a sync of a file, its contents, size and permission bits are durable. After a sync of a
-// directory, its entries are: which names there are, and to which files they lead. Without a sync,
-// a crash may leave
+// directory, its entries are: which names there are, and to which files they lead. On a node,
+// fdatasync(2), O_DSYNC and msync(2) leave out the metadata that is not needed to read the data.
+// A write with O_SYNC or O_DSYNC, and msync, sync only their own blocks, unless the size of the file
+// has changed. Without a sync, a crash may leave
 //
 //   - for each written sector, any of the contents that it had since the last sync, independently
 //     of other sectors;
@@ -50,18 +52,31 @@
 // The others keep metadata in a journal. Changes of directories, truncations and permission bits
 // become durable in the order in which they were made, a rename as a whole. A sync of a file or
 // directory makes all changes up to its own last one durable. That is why most programs that forget
-// to sync a directory get away with it. A file grows when its blocks are written back, so its size
-// is not tied to the journal's order, and may be cut at any block.
+// to sync a directory get away with it. A file grows, and a hole is filled, when its blocks are
+// written back. That may be long after later changes, and may end at any block. It is never before
+// the changes that were made before the write.
 //
 //   - [Ext4Ordered]: new blocks are written before the size that covers them. In a block that the
 //     file already had, the size may come first; the bytes are zeros then. A rename that replaces a
 //     file makes the contents of the new one durable first (auto_da_alloc). A rename that replaces
-//     nothing does not.
+//     nothing does not. A file that was truncated to nothing, written and closed is durable before
+//     any later change (auto_da_alloc too).
 //   - [Ext4Writeback]: sizes may come without data, and new blocks may show stale data.
 //   - [XFS]: the last block of the file has been written if the size says so. Blocks before it may
 //     be zeros, never stale data. A rename makes no contents durable.
 //
+// On Ext4Ordered and XFS, a block that fills a hole is there as a whole or not at all. What a
+// truncation has cut off a block does not come back.
+//
+// On ext4, fdatasync waits only for the last change that made the file or changed its size or its
+// blocks. So a crash may undo a later rename. On XFS it waits for the file's renames and links too.
+//
 // With [ProtectedCache] instead of [VolatileCache], blocks of 4096 bytes are never torn.
+//
+// # Directories
+//
+// [Disk.ReadDir] sorts by name. ReadDir of an open directory does not, as with [os.File]: the order
+// follows from the names and the disk's seed, like the hash order of ext4.
 //
 // # Faults
 //
@@ -71,25 +86,26 @@
 // such a sync again loses data. It has to write again, or stop.
 //
 // Of a sync that fails to write a file's contents, each [File] that has this file open is told
-// once, as on Linux since 4.13: the one whose sync it was at once, others by their next sync, or by
-// their next write if they were opened with O_SYNC. Close does not tell, and a file that is opened
-// later knows of nothing.
+// once, as on Linux since 4.13: the one whose sync it was at once, others by their next sync. A
+// write with O_SYNC is a write and a sync, with the faults and the latency of both. Close does not
+// tell, and a file that is opened later knows of nothing.
 //
 // To simulate a power failure in the middle of an operation, inject a fault with the effect
 // [Vanish] and the number of operations to Skip. Call Crash when the program has given up.
 //
 // # Limits
 //
-// All changes since the last sync may be lost, however long ago they were made. After a truncation
-// to the middle of a block, that block may have its old contents under the new size. Filled holes
-// are not ordered on ext4. Modification times are not a part of crash states. Reads do
-// not change access times. There are no owners, mandatory locks, memory maps or direct I/O. O_SYNC is
-// a sync after each write.
+// All changes since the last sync may be lost, however long ago they were made. Modification times,
+// and the room that fallocate(2) has reserved, are not a part of crash states. Ext4Ordered keeps the
+// order that ext4 documents; the mount options dioread_nolock and fast_commit are not modelled. Reads
+// do not change access times. There are no owners or mandatory locks.
 //
 // # Sources
 //
-// POSIX.1-2024, fsync and rename. Linux: Documentation/filesystems/ext4 (data=ordered,
-// data=writeback, auto_da_alloc), fsync(2), flock(2), openat2(2). Pillai and others, "All File
+// POSIX.1-2024, fsync and rename. Linux: Documentation/admin-guide/ext4.rst (data=ordered,
+// data=writeback, delalloc, auto_da_alloc), ext4_sync_file in fs/ext4/fsync.c, xfs_file_fsync in
+// fs/xfs/xfs_file.c, fsync(2), flock(2), openat2(2).
+// Pillai and others, "All File
 // Systems Are Not Created Equal" (OSDI 2014), on which operations file systems keep whole and in
 // order. Mohan and others, "Finding Crash-Consistency Bugs with Bounded Black-Box Crash Testing"
 // (OSDI 2018), to whom a rename that a crash splits is a bug of the file system. Bornholt and

@@ -18,7 +18,8 @@ func ExampleEffect() {
 	const sector = 64
 	letters := func(data []byte) string { return string(slices.Compact(bytes.Clone(data))) }
 	for _, fault := range []disk.Fault{
-		{Effect: disk.ShortWrite}, // the disk is full
+		{Effect: disk.Full},
+		{Effect: disk.ShortWrite},
 		{Effect: disk.ReadOnly},
 		{Effect: disk.Vanish},
 		{Effect: disk.LatentError},
@@ -50,6 +51,7 @@ func ExampleEffect() {
 		fmt.Printf("%-17v %-36v %-5q %q\n", fault.Effect, err, letters(data[:n]), letters(left))
 	}
 	// Output:
+	// full              write data: no space left on device  "ab"  "ab"
 	// short-write       write data: no space left on device  "Nab" "ab"
 	// read-only         write data: read-only file system    "ab"  "ab"
 	// vanish            write data: input/output error       ""    "ab"

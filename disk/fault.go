@@ -65,15 +65,19 @@ const (
 	// ReadOnly makes an operation that changes something fail with EROFS. From then on the file
 	// system is read-only, as ext4 is with errors=remount-ro.
 	ReadOnly
-	// Stall delays an operation.
+	// Stall delays an operation, but not beyond the end of the fault.
 	Stall
 	// Vanish disconnects the disk: this operation and all later ones fail with EIO.
 	Vanish
+	// Full makes an operation that needs room fail with ENOSPC: a write to a block that the file
+	// does not have, and making a directory or a link. On [Strict] a write needs room in any block
+	// that fallocate(2) has not reserved.
+	Full
 	effects
 )
 
 var effectNames = []string{"fail", "short-write", "latent-error", "bit-rot", "phantom-write",
-	"misdirected-write", "lost-sync", "read-only", "stall", "vanish"}
+	"misdirected-write", "lost-sync", "read-only", "stall", "vanish", "full"}
 
 // String returns the name of the effect.
 func (e Effect) String() string { return enumName("Effect", uint8(e), effectNames...) }
@@ -89,6 +93,8 @@ func (e Effect) ops() Op {
 		return OpSync
 	case ReadOnly:
 		return changing
+	case Full:
+		return OpWrite | OpMkdir | OpLink
 	}
 	return allOps
 }

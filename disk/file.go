@@ -6,6 +6,7 @@ import (
 	"os"
 	"syscall"
 
+	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
@@ -123,9 +124,10 @@ func (f *file) beginRead(most int, from int64) (n *inode, off int64, size int, e
 	if o.has(LatentError) || o.has(BitRot) {
 		n = f.st.own(f.number)
 		f.st.harm(n, off, there, &o)
+		f.d.harms(nil)
 	}
 	if n.unreadable(f.st.unit, off, there) {
-		return nil, 0, 0, syscall.EIO
+		return nil, 0, 0, f.d.harms(syscall.EIO)
 	}
 	f.d.logSpan(trace.Read, f.path, off, int(there))
 	return n, off, int(there), nil
@@ -134,7 +136,7 @@ func (f *file) beginRead(most int, from int64) (n *inode, off int64, size int, e
 func (f *file) Write(b []byte) (int, error) {
 	f.d.mu.Lock()
 	defer f.d.mu.Unlock()
-	n, err := f.writeAt(b, here)
+	n, err := f.writeAt(b, here, f.usual())
 	return n, f.fail("write", err)
 }
 
@@ -150,12 +152,17 @@ func (f *file) WriteAt(b []byte, off int64) (int, error) {
 	}
 	f.d.mu.Lock()
 	defer f.d.mu.Unlock()
-	n, err := f.writeAt(b, off)
+	n, err := f.writeAt(b, off, f.usual())
 	return n, f.fail("write", err)
 }
 
+// usual returns how the flags of the file have it written.
+func (f *file) usual() hooks.Write {
+	return hooks.Write{Append: f.flag&os.O_APPEND != 0, Sync: f.syncs(), Limit: maxSize}
+}
+
 // writeAt writes at an offset, or here: then it moves the file's offset along.
-func (f *file) writeAt(b []byte, off int64) (int, error) {
+func (f *file) writeAt(b []byte, off int64, how hooks.Write) (int, error) {
 	o, err := f.begin(OpWrite, len(b))
 	switch {
 	case err != nil:
@@ -166,38 +173,45 @@ func (f *file) writeAt(b []byte, off int64) (int, error) {
 		return 0, o.err
 	}
 	n := f.st.own(f.number)
-	moves := off == here
-	if moves {
+	moves, before := off == here, f.off
+	if how.Append {
+		off = n.size
+	} else if moves {
 		off = f.off
-		if f.flag&os.O_APPEND != 0 {
-			off = n.size
-		}
-	}
-	if len(b) > 0 && off > maxSize-int64(len(b)) {
-		return 0, syscall.EFBIG
 	}
 	err = o.err
+	if most := min(how.Limit, maxSize) - off; int64(len(b)) > max(most, 0) {
+		b, err = b[:max(most, 0)], syscall.EFBIG
+	}
 	if o.has(ShortWrite) {
 		b = b[:o.key.Uint64()%uint64(max(1, len(b)))]
 	}
-	if room := f.st.room(n, off, len(b)); room < len(b) {
+	if room := f.room(n, off, len(b)); room < len(b) {
 		b, err = b[:room], syscall.ENOSPC
 	}
-	if len(b) > 0 {
-		f.put(n, b, off, &o)
+	if len(b) == 0 {
+		return 0, err
 	}
-	if moves && len(b) > 0 {
-		f.off = off + int64(len(b))
+	f.put(n, b, off, &o)
+	if how.Written != nil {
+		how.Written(b, off)
 	}
-	if f.flag&os.O_SYNC != 0 && err == nil {
-		if err = f.failure(); err != nil {
+	end := off + int64(len(b))
+	if moves {
+		f.off = end
+	}
+	if how.Sync != hooks.SyncNothing {
+		if err := f.sync(how.Sync, blocksOf(off, end)); err != nil {
+			if moves && f.off == end {
+				f.off = before
+			}
 			return 0, err // although it has been written, as on Linux
 		}
 	}
 	return len(b), err
 }
 
-// put writes data for which there is room.
+// put writes data to the page cache.
 func (f *file) put(n *inode, b []byte, off int64, o *outcome) {
 	f.st.write(n, b, off)
 	n.written(f.d.now())
@@ -206,27 +220,9 @@ func (f *file) put(n *inode, b []byte, off int64, o *outcome) {
 		f.st.misplace(n, off, b, o)
 	}
 	f.d.logData(f.path, off, b)
-	if f.flag&os.O_SYNC != 0 || n.unsynced.bytes > f.st.limit {
-		f.st.sync(f.number)
+	if n.unsynced.bytes > f.st.limit {
+		f.st.sync(f.number, hooks.SyncData, everything)
 	}
-}
-
-// room returns how many of size bytes can be written.
-func (s *state) room(n *inode, off int64, size int) int {
-	if s.capacity == 0 {
-		return size
-	}
-	free := (s.capacity - s.used) / pageSize
-	for at := off; at < off+int64(size); at = (at/pageSize + 1) * pageSize {
-		if n.pages.get(at/pageSize) != nil {
-			continue
-		}
-		if free <= 0 {
-			return int(at - off)
-		}
-		free--
-	}
-	return size
 }
 
 func (f *file) Seek(offset int64, whence int) (int64, error) {
@@ -269,41 +265,6 @@ func (f *file) Truncate(size int64) error {
 	return f.fail("truncate", err)
 }
 
-func (f *file) Sync() error {
-	f.d.mu.Lock()
-	defer f.d.mu.Unlock()
-	o, err := f.begin(OpSync, 0)
-	switch {
-	case err != nil:
-	case o.refused():
-		err = o.err
-		if o.has(Fail) && !o.has(Vanish) {
-			f.st.failSync(f.number, o.key, err)
-			f.told = f.st.node(f.number).failures
-		}
-	default:
-		if !o.has(LostSync) && !f.d.skips(f.dir) {
-			f.st.sync(f.number)
-		}
-		err = f.failure()
-	}
-	if err == nil {
-		f.d.log(trace.Sync, f.path)
-	}
-	return f.fail("sync", err)
-}
-
-// failure returns the error of a sync of the same file, by whomever, that failed since this one was opened.
-// It does so once. What can be written is written all the same.
-func (f *file) failure() error {
-	n := f.st.node(f.number)
-	if n.failures == f.told {
-		return nil
-	}
-	f.told = n.failures
-	return n.failure
-}
-
 func (f *file) Stat() (fs.FileInfo, error) {
 	f.d.mu.Lock()
 	defer f.d.mu.Unlock()
@@ -334,7 +295,7 @@ func (f *file) ReadDir(n int) ([]fs.DirEntry, error) {
 		return nil, f.fail("readdirent", syscall.ENOENT) // it was removed
 	}
 	if !f.listed {
-		f.list, f.listed = f.st.list(f.st.node(f.number)), true
+		f.list, f.listed = f.st.listByHash(f.st.node(f.number)), true
 	}
 	if n > 0 && len(f.list) == 0 {
 		return nil, io.EOF
@@ -356,6 +317,7 @@ func (f *file) Close() error {
 	}
 	f.closed = true
 	f.setLock(lockNone)
+	f.st.flushEmptied(f.number)
 	f.st.closed(f.number)
 	return nil
 }

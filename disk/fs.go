@@ -48,7 +48,7 @@ type FS interface {
 	Space() (Space, error)
 }
 
-// A File is an open file or directory, like [os.File].
+// A File is an open file or directory, like [os.File]. Its ReadDir promises no order.
 type File interface {
 	fs.ReadDirFile
 	io.Writer

@@ -1,6 +1,7 @@
 package disk
 
 import (
+	"cmp"
 	"io/fs"
 	"os"
 	"path"
@@ -27,16 +28,33 @@ func init() {
 		}
 		return d.onName(OpRename, a, func(from string) error { return d.exchange(from, to) })
 	}
-	hooks.Resolve = func(disk any, name string) (string, bool, error) {
+	hooks.Rename = func(disk any, from, to string, replace bool) error {
 		d := disk.(*Disk)
-		d.mu.Lock()
-		defer d.mu.Unlock()
-		if d.st == nil {
-			return "", false, ErrCrashed
-		}
-		n, real, err := d.st.resolve(name, true)
-		return real, err == nil && n.isDir(), err
+		return d.onNames("rename", OpRename, from, to, func(from, to string) error {
+			if p, err := d.st.find(to); !replace && err == nil && p.node != nil {
+				return syscall.EEXIST
+			}
+			return d.rename(from, to, true)
+		})
 	}
+	hooks.OpenPath = func(disk any, name string) (any, error) {
+		d := disk.(*Disk)
+		var f *file
+		err := d.onName(OpStat, name, func(clean string) error {
+			n, _, err := d.st.resolve(clean, false)
+			if err == nil {
+				f = d.handle(n, name, clean, os.O_RDONLY)
+			}
+			return err
+		})
+		return f, err
+	}
+}
+
+// handle opens an inode, without asking whether that is allowed.
+func (d *Disk) handle(n *inode, name, clean string, flag int) *file {
+	d.st.opened(n.number)
+	return &file{d: d, st: d.st, number: n.number, name: name, path: clean, flag: flag, dir: n.isDir(), told: n.failures}
 }
 
 // openUnnamed makes a file without a name, as O_TMPFILE does. It is gone when it is closed, unless
@@ -52,14 +70,14 @@ func (d *Disk) openUnnamed(dir string, flag int, perm fs.FileMode) (*file, error
 			return syscall.ENOTDIR
 		case flag&(os.O_WRONLY|os.O_RDWR) == 0:
 			return syscall.EINVAL
-		case d.suffers(ReadOnly):
-			return syscall.EROFS
+		}
+		if err := cmp.Or(d.readOnly(), place{dir: parent}.mayChange()); err != nil {
+			return err
 		}
 		name := path.Join(clean, "unnamed")
 		n := d.st.add(perm&modeBits, name, d.now())
-		n.unnamed = true
-		d.st.opened(n.number)
-		f = &file{d: d, st: d.st, number: n.number, name: dir, path: name, flag: flag}
+		n.unnamed = flag&os.O_EXCL == 0
+		f = d.handle(n, dir, name, flag)
 		return nil
 	})
 	return f, err
@@ -80,11 +98,10 @@ func (d *Disk) exchange(a, b string) error {
 		return syscall.EBUSY
 	case strings.HasPrefix(a, b+"/"), strings.HasPrefix(b, a+"/"):
 		return syscall.EINVAL
-	}
-	for _, p := range []place{p, q} {
-		if err := p.mayChange(); err != nil {
-			return err
-		}
+	case p.node == q.node:
+		return nil
+	case p.mayChange() != nil || q.mayChange() != nil || !p.mayLeaveFor(q) || !q.mayLeaveFor(p):
+		return syscall.EACCES
 	}
 	d.alter(p.node, b,
 		entryChange{dir: q.dir.number, name: q.name, from: q.node.number, to: p.node.number},
@@ -99,12 +116,7 @@ func (f *file) LinkTo(name string) error {
 		if err := f.usable(); err != nil {
 			return err
 		}
-		n := f.st.own(f.number)
-		if n.links == 0 && !n.unnamed {
-			return syscall.ENOENT // a file that was removed stays so
-		}
-		n.unnamed = false
-		return f.d.linkNode(n, clean, f.path)
+		return f.d.linkNode(f.st.node(f.number), clean, f.path)
 	})
 }
 
@@ -119,8 +131,8 @@ func (f *file) Path() (name string, ok bool) {
 	if n.links == 0 {
 		return "", false
 	}
-	if at, _, err := f.st.resolve(n.path, false); err == nil && at.number == f.number {
-		return n.path, true
+	if at, real, err := f.st.resolve(n.path, false); err == nil && at.number == f.number {
+		return real, true
 	}
 	name, ok = f.st.search(f.st.node(rootNumber), "", f.number)
 	if ok {
@@ -157,8 +169,79 @@ func (f *file) Reopen(flag int) (File, error) {
 	if err := f.d.mayOpen(n, flag); err != nil {
 		return nil, err
 	}
-	f.st.opened(f.number)
-	return &file{d: f.d, st: f.st, number: f.number, name: f.name, path: f.path, flag: flag, dir: f.dir, told: n.failures}, nil
+	if flag&os.O_TRUNC != 0 {
+		if err := f.d.truncate(f.number, f.path, 0); err != nil {
+			return nil, err
+		}
+	}
+	return f.d.handle(n, f.name, f.path, flag), nil
+}
+
+// Hold opens the file again for the kernel's own use, whatever its permission bits are.
+func (f *file) Hold() (File, error) {
+	f.d.mu.Lock()
+	defer f.d.mu.Unlock()
+	if err := f.usable(); err != nil {
+		return nil, err
+	}
+	return f.d.handle(f.st.node(f.number), f.name, f.path, os.O_RDWR), nil
+}
+
+// Info describes the file as the kernel's memory does: that takes no time, and no fault strikes it.
+func (f *file) Info() (fs.FileInfo, error) {
+	f.d.mu.Lock()
+	defer f.d.mu.Unlock()
+	if err := f.usable(); err != nil {
+		return nil, err
+	}
+	return f.st.node(f.number).info(f.path), nil
+}
+
+// Target returns where the file leads, if it is a symbolic link.
+func (f *file) Target() (string, error) {
+	f.d.mu.Lock()
+	defer f.d.mu.Unlock()
+	if f.usable() != nil || f.st.node(f.number).target == "" {
+		return "", syscall.ENOENT
+	}
+	return f.st.node(f.number).target, nil
+}
+
+// Put writes at an offset, or at the file's own if off is -1. The flags of the file do not count.
+func (f *file) Put(b []byte, off int64, how hooks.Write) (int, error) {
+	f.d.mu.Lock()
+	defer f.d.mu.Unlock()
+	return f.writeAt(b, off, how)
+}
+
+// Store notes what a program has stored in mapped memory. That memory is the page cache, so a store
+// takes no time and can't fail. If there is no room for it, the next sync of each open file fails.
+func (f *file) Store(b []byte, off int64) {
+	f.d.mu.Lock()
+	defer f.d.mu.Unlock()
+	if f.usable() != nil {
+		return
+	}
+	n := f.st.own(f.number)
+	if b = b[:max(0, min(int64(len(b)), n.size-off))]; len(b) == 0 {
+		return
+	}
+	f.d.endSpared()
+	f.d.beginSpared()
+	if f.room(n, off, len(b)) < len(b) {
+		n.failures, n.failure = n.failures+1, syscall.ENOSPC
+	}
+	o := f.d.strike(OpWrite, f.path, 1<<PhantomWrite|1<<MisdirectedWrite)
+	f.put(n, b, off, &o)
+}
+
+// DropCache has a range of bytes read from the medium again, unless it waits for a sync.
+func (f *file) DropCache(off, end int64) {
+	f.d.mu.Lock()
+	defer f.d.mu.Unlock()
+	if f.usable() == nil && f.st.node(f.number).damage.any() {
+		f.st.dropCache(f.st.own(f.number), blocksOf(off, min(end, maxSize)))
+	}
 }
 
 // ReadPages reads the whole file in one operation. It calls each for what is not a hole, in order.
@@ -183,18 +266,6 @@ func (f *file) ReadPages(each func(off int64, data []byte)) error {
 		}
 	})
 	return nil
-}
-
-// SetAppend has writes go to the end of the file, or no longer.
-func (f *file) SetAppend(on bool) (before bool) {
-	f.d.mu.Lock()
-	defer f.d.mu.Unlock()
-	before = f.flag&os.O_APPEND != 0
-	f.flag &^= os.O_APPEND
-	if on {
-		f.flag |= os.O_APPEND
-	}
-	return before
 }
 
 // Chmod sets the file's permission bits.
@@ -274,12 +345,16 @@ func (d *Disk) linkNode(node *inode, to, from string) error {
 		return err
 	case p.node != nil:
 		return syscall.EEXIST
+	case p.mayChange() != nil:
+		return p.mayChange()
 	case node.isDir():
 		return syscall.EPERM
+	case node.links == 0 && !node.unnamed:
+		return syscall.ENOENT // a file that was removed stays so
+	case d.full(OpLink, to):
+		return syscall.ENOSPC
 	}
-	if err := p.mayChange(); err != nil {
-		return err
-	}
+	d.st.own(node.number).unnamed = false
 	d.alter(node, to, entryChange{dir: p.dir.number, name: p.name, to: node.number})
 	d.log(trace.Open, to, trace.Text("link", from))
 	return nil

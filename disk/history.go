@@ -10,15 +10,20 @@ type history struct {
 	ops    []contentOp
 	undo   []undo
 	arena  []byte   // old contents of single units
-	floors []uint64 // renames that carry the contents along, by number of change
+	floors []uint64 // changes that carry the contents along, by their numbers
 	bytes  int64    // remembered
 	shared bool     // the slices belong to another state too
+
+	layout  uint64          // number of the last operation that changed the size or the blocks
+	resized bool            // an operation changed the size, or took blocks away
+	synced  map[int64]int32 // the last operation that a sync of a range has made durable, by page
 }
 
 // A contentOp is a write to a file or a change of its size.
 type contentOp struct {
 	seq    uint64
 	resize bool
+	punch  bool  // it takes blocks away, and leaves the size
 	before int64 // the file's size before
 	size   int64 // the file's size afterwards
 }
@@ -52,6 +57,7 @@ func (h *history) copy() *history {
 	c.undo = c.undo[:len(c.undo):len(c.undo)]
 	c.arena = c.arena[:len(c.arena):len(c.arena)]
 	c.floors = c.floors[:len(c.floors):len(c.floors)]
+	c.synced = maps.Clone(c.synced)
 	c.shared = true
 	return &c
 }
@@ -79,6 +85,9 @@ func (s *state) begin(n *inode, op contentOp) *history {
 	s.seq++
 	op.seq, op.before = s.seq, n.size
 	h.ops = append(h.ops, op)
+	if op.resize || op.punch || op.size != op.before {
+		h.layout, h.resized = op.seq, true
+	}
 	return h
 }
 
@@ -106,13 +115,13 @@ func (s *state) writePage(n *inode, h *history, i int64, at int, data []byte) {
 	case p == nil:
 		h.add(undo{kind: undoAbsent, page: i})
 		h.bytes += int64(len(data))
-		s.used += pageSize
+		h.layout = s.seq
 		if at == 0 {
-			n.pages.set(i, s.newPage(data))
+			s.setPage(n, i, s.newPage(data))
 			return
 		}
 		p = s.newPage(nil)
-		n.pages.set(i, p)
+		s.setPage(n, i, p)
 	case at == 0 && len(data) == pageSize:
 		h.add(undo{kind: undoWhole, page: i, old: p})
 		h.bytes += pageSize
@@ -142,7 +151,15 @@ func (s *state) saveUnits(h *history, p *page, i int64, from, to int) {
 	}
 }
 
+// resize sets the size of a file. Unless the file grows, it loses the room that is reserved beyond.
 func (s *state) resize(n *inode, size int64) {
+	if size <= n.size {
+		s.reserve(n, extent{blocksOf(0, size).to, everything.to}, false)
+	}
+	if size == n.size {
+		return
+	}
+	n.emptied = n.emptied || size == 0 && s.rules.replace
 	h := s.begin(n, contentOp{resize: true, size: size})
 	if size < n.size {
 		s.cutPages(n, size, func(i int64, p *page) {
@@ -182,10 +199,7 @@ func (s *state) ownPage(n *inode, i int64) *page {
 	switch {
 	case p == nil:
 		p = s.newPage(nil)
-		n.pages.set(i, p)
-		if s.reachable(n) {
-			s.used += pageSize
-		}
+		s.setPage(n, i, p)
 	case p.owner != s.me:
 		p = s.newPage(p.buf)
 		n.pages.set(i, p)

@@ -2,11 +2,14 @@ package disk
 
 import (
 	"bytes"
+	"maps"
 	"path"
 	"slices"
 	"syscall"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/prng"
 )
 
@@ -16,6 +19,11 @@ type activeFault struct {
 	seen   int               // operations it could have struck, those to skip included
 	struck int               // operations it has struck
 	counts map[string]uint64 // operations for which a strike was drawn, by file
+
+	mu    kernel.Lock // guards what follows
+	disk  *Disk       // that has it, or had it before crashes
+	ended bool
+	woken chan struct{} // closed at the end; nil if no operation has waited for that
 }
 
 // Inject begins a fault, which lasts until end is called. Crashes don't end it. When a ReadOnly
@@ -29,7 +37,7 @@ func (d *Disk) Inject(f Fault) (end func(), err error) {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	active := &activeFault{Fault: f, key: prng.Seed(d.opts.Seed)}
+	active := &activeFault{Fault: f, key: prng.Seed(d.opts.Seed), disk: d}
 	if f.Name != "" {
 		active.key = active.key.Name("named fault").Name(f.Name)
 	} else {
@@ -37,11 +45,107 @@ func (d *Disk) Inject(f Fault) (end func(), err error) {
 		d.injected++
 	}
 	d.faults = append(d.faults, active)
-	return func() {
-		d := d.lockLatest()
+	return active.end, nil
+}
+
+func (f *activeFault) end() {
+	f.mu.Lock()
+	d, woken := f.disk, f.woken
+	f.ended, f.woken = true, nil
+	f.mu.Unlock()
+	d = d.lockLatest()
+	d.faults = slices.DeleteFunc(d.faults, func(o *activeFault) bool { return o == f })
+	d.mu.Unlock()
+	if woken != nil {
+		close(woken)
+	}
+}
+
+// stall waits for the fault's delay, or until the fault ends.
+func (f *activeFault) stall() {
+	f.mu.Lock()
+	if f.ended {
+		f.mu.Unlock()
+		return
+	}
+	if f.woken == nil {
+		f.woken = make(chan struct{})
+	}
+	woken := f.woken
+	f.mu.Unlock()
+	t := time.NewTimer(f.Delay)
+	defer t.Stop()
+	kernel.Reset(t, f.Delay) // by the world's time, not the node's
+	select {
+	case <-t.C:
+	case <-woken:
+	}
+}
+
+func init() {
+	hooks.MoveFaults = func(from, to any) {
+		a := from.(*Disk).lockLatest()
+		faults := a.faults
+		a.faults = nil
+		a.mu.Unlock()
+		b := to.(*Disk).lockLatest()
+		defer b.mu.Unlock()
+		b.faults = append(b.faults, faults...)
+		for _, f := range faults {
+			f.mu.Lock()
+			f.disk = b
+			f.mu.Unlock()
+		}
+	}
+	hooks.LastDiskError = func(disk any, g kernel.Group) (hooks.DiskError, bool) {
+		d := disk.(*Disk)
+		d.mu.Lock()
 		defer d.mu.Unlock()
-		d.faults = slices.DeleteFunc(d.faults, func(o *activeFault) bool { return o == active })
-	}, nil
+		e, ok := d.harmed[g]
+		return e, ok
+	}
+}
+
+// harms notes that a fault gives the caller an error, or damaged data if err is nil. It returns err.
+func (d *Disk) harms(err error) error {
+	if m, ok := kernel.Now(); ok {
+		if d.harmed == nil {
+			d.harmed = make(map[kernel.Group]hooks.DiskError)
+		}
+		errno, _ := err.(syscall.Errno)
+		d.harmed[m.Group] = hooks.DiskError{At: m.At, Errno: errno}
+	}
+	return err
+}
+
+// full reports whether a fault denies room to an operation that needs it.
+func (d *Disk) full(op Op, name string) bool {
+	for _, f := range d.faults {
+		if f.Effect != Full {
+			continue
+		}
+		if _, ok := f.strikes(op, name); ok {
+			d.harms(syscall.ENOSPC)
+			return true
+		}
+	}
+	return false
+}
+
+// certain reports whether the fault will strike the next operation that its effect can happen to.
+func (f *activeFault) certain() bool {
+	return f.Ops == 0 && f.Path == "" && f.seen >= f.Skip && f.Chance.Num == f.Chance.Den &&
+		(f.Times == 0 || f.struck < f.Times)
+}
+
+// readOnly returns EROFS if the file system refuses changes.
+func (d *Disk) readOnly() error {
+	for _, f := range d.faults {
+		if f.Effect == ReadOnly && (f.struck > 0 || f.certain()) {
+			return d.harms(syscall.EROFS)
+		}
+	}
+	return nil
 }
 
 // lockLatest returns the disk that d has become through crashes, locked.
@@ -81,7 +185,7 @@ func (d *Disk) SetLatency(l Latency) error {
 type outcome struct {
 	err     error
 	key     prng.Key // of the fault that struck last, for further draws
-	stall   time.Duration
+	stalls  []*activeFault
 	effects uint16 // a set of effects
 }
 
@@ -90,10 +194,13 @@ func (o *outcome) has(e Effect) bool { return o.effects&(1<<e) != 0 }
 // refused reports whether the operation does nothing.
 func (o *outcome) refused() bool { return o.has(Fail) || o.has(ReadOnly) || o.has(Vanish) }
 
-// strike returns what the faults do to an operation on a file.
-func (d *Disk) strike(op Op, name string) outcome {
+// strike returns what the faults with one of a set of effects do to an operation on a file.
+func (d *Disk) strike(op Op, name string, effects uint16) outcome {
 	var o outcome
 	for _, f := range d.faults {
+		if effects&(1<<f.Effect) == 0 {
+			continue
+		}
 		key, ok := f.strikes(op, name)
 		if !ok {
 			continue
@@ -110,7 +217,9 @@ func (d *Disk) strike(op Op, name string) outcome {
 		case Vanish:
 			o.err = syscall.EIO
 		case Stall:
-			o.stall += f.Delay
+			if f.Delay > 0 {
+				o.stalls = append(o.stalls, f)
+			}
 		}
 	}
 	return o
@@ -160,11 +269,17 @@ func (s *state) failSync(number uint64, key prng.Key, err error) {
 	if n.isDir() {
 		return // the changes stay in the journal
 	}
-	if s.rules.journaled {
-		s.commitBefore(n)
-	}
 	if n.unsynced == nil || len(n.unsynced.ops) == 0 {
 		return
+	}
+	// A sync that can't write the data does not wait for the journal. But the file keeps its size,
+	// so its truncations, and the changes before them, can't be lost any more.
+	if s.rules.journaled {
+		k := len(s.journal)
+		for k > 0 && (s.journal[k-1].kind != changeSize || s.journal[k-1].node != number) {
+			k--
+		}
+		s.forget(func(i int) bool { return i < k })
 	}
 	n.failures++
 	n.failure = err
@@ -178,8 +293,7 @@ func (s *state) failSync(number uint64, key prng.Key, err error) {
 			continue
 		}
 		chosen := choices[mood.choose(key.Num(uint64(u)), len(choices))]
-		now := n.pages.get(u*s.unit/pageSize).slice(int(u*s.unit%pageSize), int(s.unit))
-		if bytes.Equal(chosen, trimZeros(now)) {
+		if bytes.Equal(chosen, s.cached(n, u)) {
 			delete(medium, u)
 		} else {
 			medium[u] = append([]byte(nil), chosen...)
@@ -187,6 +301,11 @@ func (s *state) failSync(number uint64, key prng.Key, err error) {
 	}
 	clear(n.damage.phantom)
 	s.dropHistory(n)
+}
+
+// cached returns what reads show of a unit, without zeros at its end.
+func (s *state) cached(n *inode, u int64) []byte {
+	return trimZeros(n.pages.get(u*s.unit/pageSize).slice(int(u*s.unit%pageSize), int(s.unit)))
 }
 
 // misplace is what a phantom or misdirected write does to the sectors that it should have changed,
@@ -242,21 +361,36 @@ func (n *inode) heal(unit, off, size int64) {
 	if n.damage == nil || len(n.damage.bad) == 0 {
 		return
 	}
-	for u := off / unit; u*unit < off+size; u++ {
-		delete(n.damage.bad, u)
-	}
+	maps.DeleteFunc(n.damage.bad, func(u int64, _ bool) bool { return size > 0 && u >= off/unit && u*unit < off+size })
 }
 
 // revealDamage gives files the contents of the medium where these differ.
 func (s *state) revealDamage() {
 	for _, number := range sortedKeys(s.damaged) {
-		n := s.own(number)
-		for _, u := range sortedKeys(n.damage.medium) {
-			if limit := n.size - u*s.unit; limit > 0 {
-				s.putUnit(n, u, cut(n.damage.medium[u], int(min(limit, s.unit))))
-			}
-		}
-		clear(n.damage.medium)
-		clear(n.damage.phantom)
+		s.dropCache(s.own(number), everything)
 	}
+}
+
+// dropCache has blocks of a file read from the medium again. Pages that wait for a sync stay.
+func (s *state) dropCache(n *inode, blocks extent) {
+	if !n.damage.any() {
+		return
+	}
+	dirty := map[int64]bool{}
+	if n.unsynced != nil {
+		for _, x := range n.unsynced.undo {
+			dirty[x.page] = true
+		}
+	}
+	dropped := func(u int64) bool { return blocks.has(u*s.unit/pageSize) && !dirty[u*s.unit/pageSize] }
+	for _, u := range sortedKeys(n.damage.medium) {
+		if !dropped(u) {
+			continue
+		}
+		if limit := n.size - u*s.unit; limit > 0 {
+			s.putUnit(n, u, cut(n.damage.medium[u], int(min(limit, s.unit))))
+		}
+		delete(n.damage.medium, u)
+	}
+	maps.DeleteFunc(n.damage.phantom, func(u int64, _ bool) bool { return dropped(u) })
 }

@@ -36,6 +36,7 @@ type inode struct {
 	damage   *damage  // nil if the medium holds what the cache does
 	failures uint64   // syncs that have failed with contents to write
 	failure  error    // of the latest of them
+	emptied  bool     // it was truncated to nothing, and not closed since
 
 	// Of a directory:
 	entries map[string]uint64

@@ -16,6 +16,8 @@ type change struct {
 	parts []entryChange
 	mode  fs.FileMode // the mode before
 	tied  bool        // a crash keeps or loses it with the change before it: they are one rename
+
+	creates bool // node is new
 }
 
 type changeKind uint8
@@ -40,10 +42,11 @@ type entry struct {
 
 // alter changes entries and records it.
 func (s *state) alter(n *inode, path string, parts ...entryChange) {
+	creates := s.node(n.number).links == 0
 	for i := range parts {
 		s.point(parts[i].dir, parts[i].name, parts[i].to)
 	}
-	s.record(change{kind: changeEntries, node: n.number, isDir: n.isDir(), path: path, parts: parts})
+	s.record(change{kind: changeEntries, node: n.number, isDir: n.isDir(), path: path, parts: parts, creates: creates})
 }
 
 // tie ties the latest change to the one before it.
@@ -120,18 +123,6 @@ func (s *state) undo(c *change) {
 	case changeMode:
 		s.own(c.node).mode = c.mode
 	}
-}
-
-// sync makes an inode durable: its contents, and of its metadata what the personality promises.
-func (s *state) sync(number uint64) {
-	n := s.own(number)
-	switch {
-	case s.rules.journaled:
-		s.commitBefore(n)
-	case n.modes > 0 || n.isDir() && n.refs > 0:
-		s.commitOnly(n)
-	}
-	s.commitContents(n)
 }
 
 // commitBefore makes the journal durable up to the last change of an inode. Each write changes the

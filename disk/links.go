@@ -3,82 +3,12 @@ package disk
 import (
 	"io/fs"
 	"os"
-	"path"
-	"strings"
 	"syscall"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/trace"
 )
-
-// maxLinks is how many symbolic links Linux follows for one name.
-const maxLinks = 40
-
-// resolve returns the inode that a clean name leads to, and the name without symbolic links. With
-// last unset, a link that the name itself leads to is not followed.
-func (s *state) resolve(name string, last bool) (*inode, string, error) {
-	for range maxLinks {
-		n, next, err := s.walk(name, last)
-		if err != nil || next == "" {
-			return n, name, err
-		}
-		name = next
-	}
-	return nil, name, syscall.ELOOP
-}
-
-// walk goes down from the root along a clean name. If it comes upon a symbolic link it returns the
-// name with which to go on.
-func (s *state) walk(name string, last bool) (n *inode, next string, err error) {
-	n = s.node(rootNumber)
-	if name == "." {
-		return n, "", nil
-	}
-	for at := 0; at <= len(name); {
-		end := len(name)
-		if i := strings.IndexByte(name[at:], '/'); i >= 0 {
-			end = at + i
-		}
-		if n, err = s.child(n, name[at:end]); err != nil {
-			return nil, "", err
-		}
-		if n.target != "" && (last || end < len(name)) {
-			from := name[:at] // the folder that holds the link
-			if strings.HasPrefix(n.target, "/") {
-				from = ""
-			}
-			return nil, rooted(from + "/" + n.target + name[end:]), nil
-		}
-		at = end + 1
-	}
-	return n, "", nil
-}
-
-// follow returns the place to which the symbolic link at a clean name leads, where there may be
-// nothing, and its name.
-func (s *state) follow(name string) (place, string, error) {
-	for range maxLinks {
-		p, err := s.find(name)
-		if err != nil || p.node == nil || p.node.target == "" {
-			return p, name, err
-		}
-		from := path.Dir(name)
-		if strings.HasPrefix(p.node.target, "/") {
-			from = ""
-		}
-		name = rooted(from + "/" + p.node.target)
-	}
-	return place{}, name, syscall.ELOOP
-}
-
-// rooted returns a clean name relative to the root, which is its own parent.
-func rooted(name string) string {
-	if clean := path.Clean("/" + name); clean != "/" {
-		return clean[1:]
-	}
-	return "."
-}
 
 // Symlink makes a symbolic link. It is followed within the disk: its root is the disk's.
 func (d *Disk) Symlink(oldname, newname string) error {

@@ -1,13 +1,16 @@
 package disk
 
 import (
+	"cmp"
 	"io/fs"
 	"os"
 	"path"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/prng"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
@@ -43,8 +46,6 @@ func (d *Disk) open(name, clean string, flag int, perm fs.FileMode) (*file, erro
 	}
 	n := p.node
 	switch {
-	case n != nil && n.mode&(fs.ModeSocket|fs.ModeNamedPipe) != 0:
-		return nil, syscall.ENXIO
 	case n == nil && flag&os.O_CREATE == 0:
 		return nil, syscall.ENOENT
 	case n == nil:
@@ -53,6 +54,8 @@ func (d *Disk) open(name, clean string, flag int, perm fs.FileMode) (*file, erro
 		}
 	case flag&os.O_CREATE != 0 && flag&os.O_EXCL != 0:
 		return nil, syscall.EEXIST
+	case n.mode&(fs.ModeSocket|fs.ModeNamedPipe) != 0:
+		return nil, syscall.ENXIO
 	default:
 		if err := d.mayOpen(n, flag); err != nil {
 			return nil, err
@@ -64,14 +67,11 @@ func (d *Disk) open(name, clean string, flag int, perm fs.FileMode) (*file, erro
 	}
 	if flag&os.O_TRUNC != 0 {
 		n = d.st.own(n.number)
-		if n.size > 0 {
-			d.st.resize(n, 0)
-		}
+		d.st.resize(n, 0)
 		n.written(d.now())
 	}
-	d.st.opened(n.number)
 	d.log(trace.Open, clean)
-	return &file{d: d, st: d.st, number: n.number, name: name, path: clean, flag: flag, dir: n.isDir(), told: n.failures}, nil
+	return d.handle(n, name, clean, flag), nil
 }
 
 // mayOpen tells whether a file that exists may be opened.
@@ -83,19 +83,19 @@ func (d *Disk) mayOpen(n *inode, flag int) error {
 		return syscall.EISDIR
 	case writes && n.mode&0o200 == 0, access != os.O_WRONLY && n.mode&0o400 == 0:
 		return syscall.EACCES
-	case writes && d.suffers(ReadOnly):
-		return syscall.EROFS
+	case writes:
+		return d.readOnly()
 	}
 	return nil
 }
 
 // create makes a file or, with [fs.ModeDir], a directory.
 func (d *Disk) create(p place, clean string, mode fs.FileMode) (*inode, error) {
-	if d.suffers(ReadOnly) {
-		return nil, syscall.EROFS
-	}
-	if err := p.mayChange(); err != nil {
+	if err := cmp.Or(d.readOnly(), p.mayChange()); err != nil {
 		return nil, err
+	}
+	if mode.IsDir() && d.full(OpMkdir, clean) || mode&fs.ModeSymlink != 0 && d.full(OpLink, clean) {
+		return nil, syscall.ENOSPC
 	}
 	n := d.st.add(mode, clean, d.now())
 	d.alter(n, clean, entryChange{dir: p.dir.number, name: p.name, to: n.number})
@@ -156,6 +156,16 @@ func (s *state) list(n *inode) []fs.DirEntry {
 	return list
 }
 
+// listByHash describes the entries of a directory in the order of an open directory: by a hash of
+// their names that depends on the disk's seed, as on ext4.
+func (s *state) listByHash(n *inode) []fs.DirEntry {
+	list, key := s.list(n), prng.Seed(s.staleSeed).Name("directory order")
+	slices.SortFunc(list, func(a, b fs.DirEntry) int {
+		return cmp.Compare(key.Name(a.Name()).Uint64(), key.Name(b.Name()).Uint64())
+	})
+	return list
+}
+
 // Mkdir makes a directory. Its permission bits are perm, without a mask.
 func (d *Disk) Mkdir(name string, perm fs.FileMode) error {
 	err := d.onName(OpMkdir, name, func(clean string) error {
@@ -200,7 +210,9 @@ func (d *Disk) MkdirAll(name string, perm fs.FileMode) error {
 
 // Rename moves a file or directory. As with [os.Rename], a directory is never replaced.
 func (d *Disk) Rename(oldname, newname string) error {
-	return d.onNames("rename", OpRename, oldname, newname, d.rename)
+	return d.onNames("rename", OpRename, oldname, newname, func(from, to string) error {
+		return d.rename(from, to, false)
+	})
 }
 
 // onNames carries out an operation on two names.
@@ -219,7 +231,8 @@ func (d *Disk) onNames(op string, kind Op, oldname, newname string, f func(from,
 	return nil
 }
 
-func (d *Disk) rename(from, to string) error {
+// rename moves a file or directory. Only with overDir may it replace a directory.
+func (d *Disk) rename(from, to string, overDir bool) error {
 	if from == "." || to == "." {
 		return syscall.EBUSY
 	}
@@ -234,23 +247,36 @@ func (d *Disk) rename(from, to string) error {
 	switch {
 	case o.node == nil:
 		return syscall.ENOENT
-	case n.node != nil && n.node.isDir():
+	case n.node != nil && n.node.isDir() && !overDir:
 		return syscall.EEXIST
 	case o.node.isDir() && d.st.below(to, from):
 		return syscall.EINVAL
-	case n.node != nil && o.node.isDir():
-		return syscall.ENOTDIR
+	case n.node != nil && n.node.isDir() && d.st.below(from, to):
+		return syscall.ENOTEMPTY
 	case n.node == o.node:
 		return nil
 	}
-	for _, p := range []place{o, n} {
-		if err := p.mayChange(); err != nil {
-			return err
-		}
+	switch err := cmp.Or(o.mayChange(), n.mayChange()); {
+	case err != nil:
+		return err
+	case n.node != nil && o.node.isDir() && !n.node.isDir():
+		return syscall.ENOTDIR
+	case n.node != nil && !o.node.isDir() && n.node.isDir():
+		return syscall.EISDIR
+	case !o.mayLeaveFor(n):
+		return syscall.EACCES
+	case n.node != nil && len(n.node.entries) > 0:
+		return syscall.ENOTEMPTY
 	}
 	d.move(o, n, from, to)
 	d.log(trace.Rename, to, trace.Text("from", from))
 	return nil
+}
+
+// mayLeaveFor reports whether the permission bits of what is at p let it move to q. A directory that
+// gets another parent has its entry ".." changed.
+func (p place) mayLeaveFor(q place) bool {
+	return !p.node.isDir() || p.dir.number == q.dir.number || p.node.mode&0o200 != 0
 }
 
 // below reports whether a name is below a directory, also if symbolic links lead there.
@@ -314,7 +340,7 @@ func (d *Disk) Remove(name string) error {
 		case p.node == nil:
 			return syscall.ENOENT
 		case p.node.isDir() && len(p.node.entries) > 0:
-			return syscall.ENOTEMPTY
+			return cmp.Or(p.mayChange(), error(syscall.ENOTEMPTY))
 		}
 		return d.unlink(p, clean)
 	})
@@ -392,9 +418,7 @@ func (d *Disk) truncate(number uint64, clean string, size int64) error {
 	}
 	n := d.st.own(number)
 	n.written(d.now())
-	if size != n.size {
-		d.st.resize(n, size)
-	}
+	d.st.resize(n, size)
 	if d.world.Log != nil {
 		d.log(trace.Write, clean, trace.Number("size", size))
 	}
@@ -433,6 +457,9 @@ func (d *Disk) Space() (s Space, err error) {
 			s.Total = unlimited
 		}
 		s.Free = max(0, s.Total-d.st.used)
+		if slices.ContainsFunc(d.faults, func(f *activeFault) bool { return f.Effect == Full && f.certain() }) {
+			s.Free = 0
+		}
 		return nil
 	})
 	return s, pathError("statfs", ".", err)

@@ -156,8 +156,13 @@ type rules struct {
 	stale bool
 	// cover says which new blocks of a file have been written if its size has.
 	cover cover
-	// replace: a rename that replaces a file makes its contents durable first.
+	// replace: a rename that replaces a file makes its contents durable first. So does closing
+	// a file that was truncated to nothing, for the changes that follow.
 	replace bool
+	// logsInode: fdatasync makes all changes of the file durable, except those of its times.
+	logsInode bool
+	// copies: a write needs room even where the file has a block, as with copy-on-write.
+	copies bool
 }
 
 // A cover is what the size of a file after a crash says about its new blocks.
@@ -176,8 +181,8 @@ func (p Personality) rules() rules {
 	case Ext4Writeback:
 		return rules{journaled: true, stale: true}
 	case XFS:
-		return rules{journaled: true, cover: coverLast}
+		return rules{journaled: true, cover: coverLast, logsInode: true}
 	default:
-		return rules{stale: true}
+		return rules{stale: true, copies: true}
 	}
 }

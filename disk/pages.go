@@ -52,7 +52,9 @@ func trimZeros(b []byte) []byte {
 type table struct {
 	direct []*page
 	sparse map[int64]*page
-	count  int64
+	// reserved are blocks that take room with or without a page, in order. Forks share the slice.
+	reserved []extent
+	count    int64 // blocks that take room
 }
 
 func (t *table) get(i int64) *page {
@@ -65,6 +67,7 @@ func (t *table) get(i int64) *page {
 // set puts a page in place i; nil takes the page away.
 func (t *table) set(i int64, p *page) {
 	switch old := t.get(i); {
+	case t.isReserved(i):
 	case old == nil && p != nil:
 		t.count++
 	case old != nil && p == nil:
@@ -105,10 +108,15 @@ func (t *table) grow(i int64) {
 
 // cut takes away all pages from place i on and hands each to f, in order.
 func (t *table) cut(i int64, f func(i int64, p *page)) {
+	take := func(j int64, p *page) {
+		f(j, p)
+		if !t.isReserved(j) {
+			t.count--
+		}
+	}
 	for j := i; j < int64(len(t.direct)); j++ {
 		if p := t.direct[j]; p != nil {
-			f(j, p)
-			t.count--
+			take(j, p)
 		}
 	}
 	if i < int64(len(t.direct)) {
@@ -117,8 +125,7 @@ func (t *table) cut(i int64, f func(i int64, p *page)) {
 	}
 	for _, j := range sortedKeys(t.sparse) {
 		if j >= i {
-			f(j, t.sparse[j])
-			t.count--
+			take(j, t.sparse[j])
 			delete(t.sparse, j)
 		}
 	}
@@ -137,7 +144,7 @@ func (t *table) each(f func(i int64, p *page)) {
 }
 
 func (t *table) fork() table {
-	f := table{direct: append([]*page(nil), t.direct...), count: t.count}
+	f := table{direct: append([]*page(nil), t.direct...), reserved: t.reserved, count: t.count}
 	if len(t.sparse) > 0 {
 		f.sparse = make(map[int64]*page, len(t.sparse))
 		for i, p := range t.sparse {

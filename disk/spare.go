@@ -14,6 +14,14 @@ type spared struct {
 // A span is some changes, by their numbers.
 type span struct{ after, to uint64 }
 
+// beginSpared begins an operation that may change something.
+func (d *Disk) beginSpared() {
+	if d.world.Spare != nil {
+		d.spared.own, d.spared.others = d.world.Spare()
+		d.spared.since = d.st.seq
+	}
+}
+
 // endSpared ends the operation before this one.
 func (d *Disk) endSpared() {
 	s := &d.spared

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"hash"
 	"io/fs"
+	"slices"
 )
 
 // crashStates calls yield with each different state that a loss of power may leave, until it
@@ -70,20 +71,27 @@ func (w *walker) file(s *state, i int) bool {
 	if i == len(w.files) {
 		return w.leaf(s)
 	}
-	for k := range s.plan(s.node(w.files[i]), w.keep).sizes {
-		if !w.contents(s, i, k) {
-			return false
+	p := s.plan(s.node(w.files[i]), w.keep)
+	for _, size := range p.sizes {
+		holes := p.holes(size)
+		for pick := make([]int, len(holes)); pick != nil; pick = countUp(pick, slices.Repeat([]int{2}, len(holes))) {
+			size.filled = make(map[int64]bool)
+			for j, page := range holes {
+				size.filled[page] = pick[j] == 1
+			}
+			if !w.contents(s, i, size) {
+				return false
+			}
 		}
 	}
 	return true
 }
 
-// contents goes through the contents that file i may have with its k-th size: it counts up one
+// contents goes through the contents that file i may have with a size: it counts up one
 // choice for each unit, the last unit fastest.
-func (w *walker) contents(s *state, i, k int) bool {
+func (w *walker) contents(s *state, i int, size sizeChoice) bool {
 	n := s.node(w.files[i])
 	p := s.plan(n, w.keep)
-	size := p.sizes[k]
 	var options []int
 	for _, u := range p.units {
 		if c := len(p.choices(u, size)); c > 0 {

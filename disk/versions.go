@@ -12,6 +12,7 @@ type version struct {
 	data    []byte
 	absent  bool // the unit's page was not there
 	cleared bool // start took the page away
+	trimmed bool // start cut the file in the middle of the page
 }
 
 // versions returns what each unit held since the contents were last durable, oldest first, for all
@@ -31,7 +32,8 @@ func (s *state) versions(n *inode) map[int64][]version {
 		}
 		v.data, v.absent = data, x.kind == undoAbsent
 		all[u] = append(all[u], v)
-		next[u] = version{start: x.op, cleared: x.kind == undoWhole && h.ops[x.op].resize}
+		cuts := h.ops[x.op].resize || h.ops[x.op].punch
+		next[u] = version{start: x.op, cleared: cuts && x.kind == undoWhole, trimmed: cuts && x.kind == undoPart}
 	}
 	for i := range h.undo {
 		x := &h.undo[i]
@@ -75,7 +77,7 @@ func (k *keep) keeps(journaled bool, i int, c *change) bool {
 type plan struct {
 	s        *state
 	n        *inode
-	lo, hi   int32 // the operations after lo and before hi may have had effect
+	before   uint64 // where metadata is journaled: the first change that is lost
 	sizes    []sizeChoice
 	versions map[int64][]version
 	units    []int64 // those with versions, in order
@@ -84,10 +86,12 @@ type plan struct {
 type sizeChoice struct {
 	size int64
 	asOf int32 // the operation that made it; -1 if it was not a write
+	// filled says which holes have got their blocks. Holes that it lacks may be filled in part.
+	filled map[int64]bool
 }
 
 func (s *state) plan(n *inode, k *keep) *plan {
-	p := &plan{s: s, n: n, lo: -1, hi: int32(len(n.unsynced.ops)), versions: s.versions(n)}
+	p := &plan{s: s, n: n, before: k.before, versions: s.versions(n)}
 	p.units = sortedKeys(p.versions)
 	if s.rules.journaled {
 		p.journaledSizes(k)
@@ -104,7 +108,7 @@ func (p *plan) strictSizes() {
 	add := func(size int64, asOf int32) {
 		if !seen[size] {
 			seen[size] = true
-			p.sizes = append(p.sizes, sizeChoice{size, asOf})
+			p.sizes = append(p.sizes, sizeChoice{size: size, asOf: asOf})
 		}
 	}
 	add(h.size, -1)
@@ -121,36 +125,34 @@ func (p *plan) strictSizes() {
 
 // journaledSizes allows the size that the last change kept has left, and what writes made of it
 // since: a size grows when blocks are allocated, which is when they are written back, page by page.
+// The new size goes through the journal too, so it is lost if a change before the write is.
 func (p *plan) journaledSizes(k *keep) {
 	h := p.n.unsynced
-	base := sizeChoice{h.size, -1}
-	for i := range h.ops {
-		if op := &h.ops[i]; op.resize && op.seq < k.before {
-			base, p.lo = sizeChoice{op.size, -1}, int32(i)
-		} else if op.resize {
-			p.hi = int32(i)
-			break
+	base, lo, hi := sizeChoice{size: h.size, asOf: -1}, int32(-1), int32(0)
+	for ; int(hi) < len(h.ops) && h.ops[hi].seq < k.before; hi++ {
+		if op := &h.ops[hi]; op.resize {
+			base.size, lo = op.size, hi
 		}
 	}
-	if i := h.carried(k); i > p.lo {
-		base = sizeChoice{h.ops[i].size, i}
+	if i := h.carried(k); i > lo {
+		base = sizeChoice{size: h.ops[i].size, asOf: i}
 	}
 	p.sizes = append(p.sizes, base)
 	top := base.size
-	for i := max(p.lo, base.asOf) + 1; i < p.hi; i++ {
+	for i := max(lo, base.asOf) + 1; i < hi; i++ {
 		op := &h.ops[i]
-		if op.size <= top {
+		if op.size <= top || op.size == op.before {
 			continue
 		}
 		for b := (top/pageSize + 1) * pageSize; b < op.size; b += pageSize {
-			p.sizes = append(p.sizes, sizeChoice{b, i})
+			p.sizes = append(p.sizes, sizeChoice{size: b, asOf: i})
 		}
-		p.sizes = append(p.sizes, sizeChoice{op.size, i})
+		p.sizes = append(p.sizes, sizeChoice{size: op.size, asOf: i})
 		top = op.size
 	}
 }
 
-// carried returns the last operation whose effect a kept rename carries along, or -1.
+// carried returns the last operation whose effect a kept change carries along, or -1.
 func (h *history) carried(k *keep) int32 {
 	last := int32(-1)
 	for _, seq := range h.floors {
@@ -169,7 +171,12 @@ func (p *plan) choices(u int64, sc sizeChoice) [][]byte {
 		return nil
 	}
 	limit := int(min(p.s.unit, sc.size-start))
-	window := p.window(p.versions[u])
+	window := p.window(u)
+	if filled, ok := sc.filled[start/pageSize]; ok && filled {
+		window = window[1:]
+	} else if ok {
+		window = window[:1]
+	}
 	if p.n.damage != nil && p.n.damage.phantom[u] {
 		return [][]byte{cut(p.versions[u][0].data, limit)}
 	}
@@ -180,28 +187,50 @@ func (p *plan) choices(u int64, sc sizeChoice) [][]byte {
 			list = appendNew(list, cut(window[i].data, limit))
 		}
 	}
-	if p.s.rules.stale && allocated(window) {
+	if p.s.rules.stale && allocated(window) && !p.n.pages.isReserved(start/pageSize) {
 		list = appendNew(list, cut(p.s.stale(p.n.number, u), limit))
 	}
 	return list
 }
 
-// window leaves the versions that may be seen: those that a kept truncation has cleared are gone,
-// those after one that is not kept are in blocks that the file does not have yet.
-func (p *plan) window(vs []version) []version {
-	first, last := 0, len(vs)
-	for i := range vs {
-		if !vs[i].cleared || !p.s.rules.journaled {
-			continue
-		}
-		if vs[i].start <= p.lo {
+// window returns the versions of a unit that may be seen. Those before a sync, or before a
+// truncation that is kept, are gone. Those after a truncation or an allocation that is lost are in
+// blocks that the file does not have yet.
+func (p *plan) window(u int64) []version {
+	vs, h, rules := p.versions[u], p.n.unsynced, &p.s.rules
+	synced, isSynced := h.synced[u*p.s.unit/pageSize]
+	first := 0
+	for i := 1; i < len(vs); i++ {
+		v := &vs[i]
+		switch kept := h.ops[v.start].seq < p.before; {
+		case isSynced && v.start <= synced:
 			first = i
-		} else if vs[i].start >= p.hi {
-			last = i
-			break
+		case !rules.journaled:
+		case !kept && (v.cleared || vs[i-1].absent):
+			return vs[first:i]
+		case kept && (v.cleared || v.trimmed && rules.cover != coverNothing && !vs[first].absent):
+			first = i
 		}
 	}
-	return vs[first:last]
+	return vs[first:]
+}
+
+// holes returns the pages that a write has filled, and that a crash may leave empty in a file of the
+// given size. Where data is ordered, a hole gets its block only when all of that has been written.
+func (p *plan) holes(sc sizeChoice) (pages []int64) {
+	if p.s.rules.cover == coverNothing {
+		return nil
+	}
+	for _, u := range p.units {
+		start := u * p.s.unit
+		if start%pageSize != 0 || start >= sc.size {
+			continue
+		}
+		if w := p.window(u); len(w) > 1 && w[0].absent && p.needed(u, sc, w) <= w[0].start {
+			pages = append(pages, start/pageSize)
+		}
+	}
+	return pages
 }
 
 // needed returns the operation that unit u must show the effect of, because the file's size is

@@ -1,12 +1,16 @@
 package sim
 
 import (
+	"errors"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/terrella-go/terrella/clock"
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/prng"
 	simnet "github.com/terrella-go/terrella/net"
 )
@@ -29,7 +33,9 @@ func (c cluster) WhenIdle(f func()) { c.whenIdle(f) }
 func (c cluster) PacketsSent() map[string]int64 { return hooks.PacketsSent(c.net) }
 
 func (c cluster) Role(name string) (holders func() []string) {
+	c.mu.Lock()
 	r, ok := c.roles[name]
+	c.mu.Unlock()
 	if !ok {
 		return nil
 	}
@@ -45,7 +51,9 @@ func (c cluster) Role(name string) (holders func() []string) {
 }
 
 func (c cluster) Version(name string) (upgrade func(machine string)) {
+	c.mu.Lock()
 	boot := c.versions[name]
+	c.mu.Unlock()
 	if boot == nil {
 		return nil
 	}
@@ -58,66 +66,91 @@ func (c cluster) Version(name string) (upgrade func(machine string)) {
 	}
 }
 
-func (c cluster) Clock(machine string) *clock.Skewed { return c.dir.node(machine).clock }
+func (c cluster) Clock(machine string) *clock.Skewed {
+	n := c.dir.node(machine)
+	n.changeFaults(func(s *faultState) { s.clock = true })
+	return n.clock
+}
 
+// SwapDisk leaves the faults of the disk with the machine, for which they were planned.
 func (c cluster) SwapDisk(machine string, d *disk.Disk) *disk.Disk {
-	return c.dir.node(machine).swapDisk(d)
+	n := c.dir.node(machine)
+	old := n.swapDisk(d)
+	n.machine.ChangeDisk()
+	if d != nil {
+		hooks.MoveDisk(d, n.name, func() time.Time { return n.clock.Now().Local() })
+	}
+	if old != nil {
+		hooks.MoveFaults(old, n.simDisk())
+	}
+	return old
 }
 
 func (c cluster) FailDisk(machine string, f disk.Fault) (end func(), err error) {
 	n := c.dir.node(machine)
-	stop, err := n.simDisk().Inject(f)
-	if err != nil {
-		return nil, err
-	}
-	n.count(&n.faults.disks, 1)
-	return func() {
-		stop()
-		n.count(&n.faults.disks, -1)
-	}, nil
+	n.changeFaults(func(s *faultState) { s.disk = true })
+	return n.simDisk().Inject(f)
 }
 
 func (c cluster) Down(machine string, how faults.Outage) (up func()) {
 	n := c.dir.node(machine)
-	n.count(&n.faults.holds, 1)
-	restart := (*simnet.Host).Restart
+	var heals int
+	n.changeFaults(func(s *faultState) {
+		heals = s.heals
+		s.holds++
+		s.moved = s.moved || how == faults.Moved
+	})
 	switch how {
 	case faults.Killed:
 		n.Kill()
 	case faults.Stopped:
 		n.Stop()
-	case faults.Moved:
-		restart = (*simnet.Host).RestartElsewhere
-		fallthrough
-	case faults.PowerFailure:
-		n.Crash()
+	case faults.PowerFailure, faults.Moved:
+		n.losePower()
 	}
 	return func() {
-		c.dir.mu.Lock()
-		n.faults.holds = max(n.faults.holds-1, 0) // healing has forgotten them
-		start := n.faults.holds == 0 && n.state == crashed
-		c.dir.mu.Unlock()
+		start := false
+		n.changeFaults(func(s *faultState) {
+			if s.heals == heals { // else healing has forgotten this fault
+				s.holds--
+			}
+			start = s.holds == 0 && n.state == crashed
+		})
 		if start {
-			n.restart(restart)
+			n.comeBack()
 		}
 	}
+}
+
+// comeBack starts a node that faults have taken down.
+func (n *Node) comeBack() {
+	host := (*simnet.Host).Restart
+	n.changeFaults(func(s *faultState) {
+		if s.moved {
+			host, s.moved = (*simnet.Host).RestartElsewhere, false
+		}
+	})
+	n.wake()
+	n.restart(host)
 }
 
 func (c cluster) Freeze(machine string) (thaw func()) {
 	d, n := &c.dir, c.dir.node(machine)
 	d.mu.Lock()
 	n.faults.freezes++
-	p, incarnation := n.process, n.incarnation
+	p, incarnation, heals := n.process, n.incarnation, n.faults.heals
 	first := n.faults.freezes == 1 && n.state != crashed && !n.paused
 	d.mu.Unlock()
+	began := kernel.WorldTime()
 	if first {
 		p.group.Freeze()
 	}
 	return func() {
 		d.mu.Lock()
-		same := n.incarnation == incarnation && n.faults.freezes > 0
+		same := n.incarnation == incarnation && n.faults.heals == heals && n.faults.freezes > 0
 		if same {
 			n.faults.freezes--
+			n.faults.thawed.from, n.faults.thawed.to = began, kernel.WorldTime()
 		}
 		last := same && n.faults.freezes == 0 && n.state != crashed && !n.paused
 		d.mu.Unlock()
@@ -127,39 +160,64 @@ func (c cluster) Freeze(machine string) (thaw func()) {
 	}
 }
 
+// A suspension keeps a machine's kernel from running.
+type suspension struct{ startClock func() }
+
+// Sleep stops the machine's clock too. A new process ends the sleep: it needs a kernel that runs.
 func (c cluster) Sleep(machine string) (wake func()) {
 	n := c.dir.node(machine)
-	if n.count(&n.faults.sleeps, 1) == 1 {
-		n.host.Pause()
-	}
-	return func() {
-		if n.count(&n.faults.sleeps, -1) == 0 {
-			n.host.Resume()
+	own := &suspension{n.clock.Stop()}
+	n.changeFaults(func(s *faultState) { s.sleeps = append(s.sleeps, own) })
+	n.host.Pause()
+	return func() { n.endSleeps(func(s *suspension) bool { return s == own }) }
+}
+
+// wake ends all suspensions of the node.
+func (n *Node) wake() { n.endSleeps(func(*suspension) bool { return true }) }
+
+func (n *Node) endSleeps(ends func(*suspension) bool) {
+	var ended, left []*suspension
+	n.changeFaults(func(s *faultState) {
+		for _, sleep := range s.sleeps {
+			if ends(sleep) {
+				ended = append(ended, sleep)
+			} else {
+				left = append(left, sleep)
+			}
 		}
+		s.sleeps = left
+	})
+	for _, sleep := range ended {
+		sleep.startClock()
+	}
+	if len(ended) > 0 && len(left) == 0 {
+		n.host.Resume()
 	}
 }
 
-// A faultState is what active faults do to a node. It is guarded by the directory's lock.
+// A faultState is what faults do to a node. It is guarded by the directory's lock.
 type faultState struct {
-	holds   int  // faults that keep it down
-	freezes int  // faults that keep the present process from running
-	sleeps  int  // faults that keep the machine from running
-	disks   int  // faults on its disk
-	disk    bool // there were faults on the disk since the present process began
-	gaveUp  bool // the process ended because of them, and is to be started again
+	holds   int           // faults that keep it down
+	freezes int           // faults that keep the present process from running
+	sleeps  []*suspension // faults that keep the machine from running
+	heals   int           // how often it was healed
+	moved   bool          // it is to come back with another address
+	clock   bool          // there were faults of its clock since it was healed
+	disk    bool          // there were faults of its disk
+	gaveUp  bool          // the process ended because of its disk, and is to be started again
+
+	// thawed is when faults last kept the process from running.
+	thawed struct{ from, to time.Time }
 }
 
-// count adds to one of the numbers of a node's fault state, and returns it.
-func (n *Node) count(number *int, by int) int {
+func (n *Node) changeFaults(f func(*faultState)) {
 	n.world.dir.mu.Lock()
 	defer n.world.dir.mu.Unlock()
-	*number += by
-	n.faults.disk = n.faults.disk || n.faults.disks > 0
-	return *number
+	f(&n.faults)
 }
 
 // processBegins is called when a new process starts.
-func (s *faultState) processBegins() { s.freezes, s.gaveUp, s.disk = 0, false, s.disks > 0 }
+func (s *faultState) processBegins() { s.freezes, s.gaveUp = 0, false }
 
 // frozen reports whether faults keep the node's process from running.
 func (n *Node) frozen() bool {
@@ -171,15 +229,47 @@ func (n *Node) frozen() bool {
 // superviseAfter is how long a process is down that gave up because of its disk.
 const superviseAfter = time.Second
 
-// gaveUp reports whether an error of the boot function is no failure of the world: a process may
-// give up when its disk fails. It is then started again, as an init system does, until it stays.
+// giveUpWithin is how long after an error of its disk a process may end because of it. A process
+// that is asked to stop has as long.
+const giveUpWithin = stopGrace
+
+// blamesDisk reports whether the end of the node's process, with an error, plausibly follows from a
+// fault of its disk. A fault must have given this process an error or damaged data. That must have
+// been a moment ago, or the process must name the error as it ends: libraries keep an error, and
+// return it from a later call.
+func (n *Node) blamesDisk(err error) bool {
+	w := n.world
+	nodes := w.dir.all()
+	w.dir.mu.Lock()
+	// Any node counts, since disks may be swapped. What a test injects by itself is its own business.
+	planned := slices.ContainsFunc(nodes, func(n *Node) bool { return n.faults.disk })
+	d, p, thawed := n.disk, n.process, n.faults.thawed
+	w.dir.mu.Unlock()
+	if !planned || d == nil {
+		return false
+	}
+	got, ok := hooks.LastDiskError(d, p.group)
+	if !ok {
+		return false
+	}
+	recent := func(t time.Time) bool {
+		since := kernel.WorldTime().Sub(t)
+		if !thawed.from.Before(t) { // a pause does not count
+			since -= thawed.to.Sub(thawed.from)
+		}
+		return since <= giveUpWithin
+	}
+	names := func(text string) bool { return got.Errno != 0 && strings.Contains(text, got.Errno.Error()) }
+	said, saidAt := p.system.Said()
+	return recent(got.At) || got.Errno != 0 && errors.Is(err, got.Errno) || names(err.Error()) || names(said) && recent(saidAt)
+}
+
+// gaveUp reports whether an error with which a process ends is no failure of the world: a process
+// may give up when its disk fails. It is then started again, as an init system does, until it stays.
 func (n *Node) gaveUp(err error) bool {
-	w, d := n.world, &n.world.dir
-	d.mu.Lock()
-	excused := n.faults.disk
-	n.faults.gaveUp = excused
-	incarnation := n.incarnation
-	d.mu.Unlock()
+	w, excused := n.world, n.blamesDisk(err)
+	var incarnation int
+	n.changeFaults(func(s *faultState) { s.gaveUp, incarnation = excused, n.incarnation })
 	if !excused {
 		return false
 	}
@@ -189,11 +279,12 @@ func (n *Node) gaveUp(err error) bool {
 		if !faults.Wait(superviseAfter, healed) {
 			return // Heal has started it
 		}
-		d.mu.Lock()
-		again := n.incarnation == incarnation && n.faults.gaveUp && n.faults.holds == 0
-		d.mu.Unlock()
+		again := false
+		n.changeFaults(func(s *faultState) {
+			again = n.incarnation == incarnation && s.gaveUp && s.holds == 0 && !n.process.ending
+		})
 		if again {
-			n.Restart()
+			n.comeBack()
 		}
 	})
 	return true
@@ -201,21 +292,27 @@ func (n *Node) gaveUp(err error) bool {
 
 // revive ends what faults do to the node, and starts it if it is down.
 func (n *Node) revive() {
-	n.world.dir.mu.Lock()
-	n.faults.holds, n.faults.sleeps = 0, 0
-	frozen := n.faults.freezes > 0 && n.state != crashed && !n.paused
-	n.faults.freezes = 0
-	p := n.process
-	n.world.dir.mu.Unlock()
+	var frozen, clock, down bool
+	n.changeFaults(func(s *faultState) {
+		frozen, clock = s.freezes > 0 && n.state != crashed && !n.paused, s.clock
+		s.holds, s.freezes, s.clock = 0, 0, false
+		s.heals++
+	})
 	if frozen {
-		p.group.Thaw()
+		n.present().group.Thaw()
+	}
+	n.wake()
+	if clock {
+		hooks.CorrectClock(n.clock)
 	}
 	n.host.Resume()
 	n.Resume()
-	n.world.dir.mu.Lock()
-	down := n.state == crashed || n.state == exited && n.faults.gaveUp
-	n.world.dir.mu.Unlock()
-	if down {
-		n.Restart()
+	n.changeFaults(func(s *faultState) { down = n.state == crashed || n.state == exited && s.gaveUp })
+	if !down {
+		return
 	}
+	if m, _ := kernel.Now(); n.world.dir.at(m.Group) == n {
+		n.Restart() // it knows what to do on the node itself
+	}
+	n.comeBack()
 }

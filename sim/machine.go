@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"os"
+	"time"
 
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/hooks"
@@ -25,6 +26,8 @@ func (w *World) newMachine(n *Node) *machine.Machine {
 		Host:      n.host,
 		Disk:      n.simDisk,
 		Number:    len(w.dir.all()),
+		Seed:      n.key.Name("boot").Uint64(),
+		Clock:     func() (monotonic, stopped time.Duration) { return hooks.ReadClock(n.clock) },
 		Variables: machine.Variables(os.Environ()),
 		Print:     w.addLine,
 		Exit:      n.exit,
@@ -48,6 +51,18 @@ func (w *World) testsMachine() *machine.Machine {
 		},
 		Print: w.addLine,
 	}
+}
+
+// losePower is a power failure, also of a machine whose process is already down.
+func (n *Node) losePower() {
+	if wasOn := n.machine.PowerOff(); wasOn && n.status() == crashed {
+		n.world.log.Add(trace.Crash, n.name, n.name, trace.Text("how", "power failure"))
+		n.host.Crash()
+		if d := n.swapDisk(nil); d != nil {
+			n.swapDisk(d.Crash())
+		}
+	}
+	n.goDown("power failure", (*simnet.Host).Crash, (*disk.Disk).Crash)
 }
 
 // initialize gives the variables of the current process their first values. The log names those for

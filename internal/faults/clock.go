@@ -4,8 +4,9 @@ import "time"
 
 var clockKinds = []Kind{
 	{Name: "drift", Victims: Nodes, Amount: Amount{Unit: Rate, Least: -999_999, Most: 1_000_000},
-		Example: "drift c +200ppm at 0s", Does: "the clock runs fast, or slow",
-		Begins: "the clock of %s drifts by %a", Ends: "it drifts as before",
+		Example: "drift c +200ppm at 0s",
+		Does:    "the clock runs fast, or slow; `Heal` sets it right if it is off by more than 128 ms",
+		Begins:  "the clock of %s drifts by %a", Ends: "it drifts as before",
 		Apply: each(func(c Cluster, a *Active, machine string) (func(), error) {
 			return c.Clock(machine).Drift(a.Fault.Amount), nil
 		})},
@@ -35,7 +36,7 @@ var clockKinds = []Kind{
 			return c.Clock(machine).Stop(), nil
 		})},
 	{Name: "leap-second", Victims: Nodes, Instant: true,
-		Example: "leap-second c at 5s", Does: "the clock shows a second twice",
+		Example: "leap-second c at 5s", Does: "the clock shows a second twice, and stays behind until `Heal`",
 		Begins: "the clock of %s repeats a second",
 		Apply: each(func(c Cluster, _ *Active, machine string) (func(), error) {
 			clock := c.Clock(machine)

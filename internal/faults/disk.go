@@ -3,7 +3,6 @@ package faults
 import (
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/terrella-go/terrella/disk"
@@ -21,11 +20,9 @@ var diskKinds = []Kind{
 		Begins: "opening and reading files fails on the disk of %s", Ends: "it works again",
 		Apply: failDisk(disk.Fault{Effect: disk.Fail, Ops: disk.OpOpen | disk.OpRead})},
 	{Name: "disk-full", Victims: Nodes, Params: diskParams, Storm: once,
-		Example: "disk-full a at 4s for 1s", Does: "writes fail because there is no room",
+		Example: "disk-full a at 4s for 1s", Does: "writes that need room fail",
 		Begins: "the disk of %s is full", Ends: "there is room again",
-		Apply: failDisk(disk.Fault{
-			Effect: disk.Fail, Ops: disk.OpWrite | disk.OpMkdir | disk.OpLink, Err: syscall.ENOSPC,
-		})},
+		Apply: failDisk(disk.Fault{Effect: disk.Full})},
 	{Name: "short-write", Victims: Nodes, Params: diskParams,
 		Storm:   Usage{OnRequest: true, Params: once.Params},
 		Example: "short-write a at 4s for 1s", Does: "writes fail half-way",

@@ -33,7 +33,7 @@ var processKinds = []Kind{
 		Begins:  "%s is suspended", Ends: "%s resumes",
 		Apply: each(func(c Cluster, _ *Active, machine string) (func(), error) {
 			thaw, wake := c.Freeze(machine), c.Sleep(machine)
-			return inTurn([]func(){thaw, wake, c.Clock(machine).Stop()}), nil
+			return inTurn([]func(){thaw, wake}), nil
 		})},
 	{Name: "slow", Victims: Nodes, Amount: factor,
 		Example: "slow b 10x at 3s for 1s",

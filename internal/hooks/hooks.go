@@ -68,10 +68,6 @@ var OpenUnnamed func(disk any, dir string, flag int, perm fs.FileMode) (any, err
 // Exchange has two names of a *disk.Disk lead to what the other did.
 var Exchange func(disk any, a, b string) error
 
-// Resolve returns the name of a file of a *disk.Disk without symbolic links, and whether it is a
-// directory.
-var Resolve func(disk any, name string) (real string, dir bool, err error)
-
 // Equip calls f, which writes to a *disk.Disk what it has held for ever: that is durable.
 var Equip func(disk any, f func())
 

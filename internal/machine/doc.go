@@ -13,7 +13,12 @@
 //
 // Descriptors have large numbers, which differ between processes, so the sets of select can't hold
 // them. There are no extended attributes, no io_uring and no ownership: all programs run as
-// one user, who owns all files. Functions written in C are refused. On arm64 the calls of
+// one user, who owns all files. A path is walked from the root, so each directory above the working
+// directory must be searchable. Direct I/O does not check the address of its buffer. A store to
+// mapped memory for which the disk has no room fails the next sync, where Linux sends SIGBUS. The
+// clocks of CPU time show how long the process has run.
+//
+// Functions written in C are refused. On arm64 the calls of
 // golang.org/x/sys/unix that return no error (Getpid, Getuid, Exit and others) still reach the real
 // machine.
 package machine

@@ -9,8 +9,10 @@ import (
 	"runtime"
 	"strings"
 	"syscall"
+	"time"
 	"unsafe"
 
+	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/patched"
 	"github.com/terrella-go/terrella/internal/source"
 )
@@ -46,11 +48,21 @@ func (o output) write(b []byte) (int, error) {
 	all := append(p.output[o.fd], b...)
 	end := bytes.LastIndexByte(all, '\n') + 1
 	p.output[o.fd] = bytes.Clone(all[end:])
+	if end > 0 {
+		p.said, p.saidAt = all[:end], kernel.WorldTime()
+	}
 	p.mu.Unlock()
 	for line := range bytes.Lines(all[:end]) {
 		p.machine.Print(string(bytes.TrimSuffix(line, []byte("\n"))))
 	}
 	return len(b), nil
+}
+
+// Said returns what the process printed last, and the world's time then.
+func (p *Process) Said() (string, time.Time) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return string(p.said), p.saidAt
 }
 
 // flush prints what was written after the last line break.
@@ -59,6 +71,9 @@ func (p *Process) flush() {
 		p.mu.Lock()
 		rest := p.output[fd]
 		p.output[fd] = nil
+		if len(rest) > 0 {
+			p.said, p.saidAt = rest, kernel.WorldTime()
+		}
 		p.mu.Unlock()
 		if len(rest) > 0 {
 			p.machine.Print(string(rest))
@@ -98,6 +113,12 @@ func (p *Process) refuse(what string) error {
 		p.machine.Print(fmt.Sprintf("terrella: %v; asked for by\n%s", err, callers()))
 	}
 	return err
+}
+
+// refuseWith is refuse for a system call, which fails with errno.
+func (p *Process) refuseWith(errno syscall.Errno, what string) error {
+	p.refuse(what)
+	return errno
 }
 
 // callers returns the calls that led to the system call, from the program's own code on.

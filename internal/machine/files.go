@@ -3,108 +3,67 @@
 package machine
 
 import (
-	"io"
+	"cmp"
 	"io/fs"
 	"os"
-	"strings"
+	"path"
 	"syscall"
-	"time"
 
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/hooks"
 )
 
+// A diskFile is an open file or directory of a disk.
 type diskFile struct {
 	disk.File
 	p       *Process
-	writes  bool
-	appends bool
-	list    []byte // what is left of a folder that is being read
-	listed  bool
+	flags   int  // of open and fcntl
+	memory  bool // memfd_create has made it: it is not on the machine's disk
+	listing listing
 }
 
-func (f *diskFile) read(b []byte) (int, error) {
-	f.p.store()
-	n, err := f.File.Read(b)
-	if err == io.EOF {
-		err = nil
+func (f *diskFile) reads() bool  { return f.flags&syscall.O_ACCMODE != syscall.O_WRONLY }
+func (f *diskFile) writes() bool { return f.flags&syscall.O_ACCMODE != syscall.O_RDONLY }
+
+// inode returns a number that no other file of the process has.
+func (f *diskFile) inode() uint64 {
+	if f.memory {
+		return f.handle().Inode() | 1<<62
 	}
-	f.wasRead(n)
-	return n, err
+	return f.handle().Inode()
 }
 
-// wasRead has others run where there was nothing to read: the program may try again until they have written.
-func (f *diskFile) wasRead(n int) {
-	if n > 0 {
-		f.tell(syscall.IN_ACCESS)
-	} else {
-		point()
+// info describes the file, without an operation of the disk.
+func (f *diskFile) info() fs.FileInfo {
+	info, err := f.handle().Info()
+	if err != nil { // it was closed meanwhile, which the next operation will say
+		return specialInfo{}
 	}
+	return info
 }
 
-func (f *diskFile) write(b []byte) (int, error) {
-	point()
-	n, err := f.File.Write(b)
-	if n > 0 {
-		err = nil // a write that was cut short is no error until the next
-		f.tell(syscall.IN_MODIFY)
-		if len(f.p.maps.twins) > 0 {
-			end, _ := f.File.Seek(0, io.SeekCurrent)
-			f.wrote(b[:n], end-int64(n))
-		}
-	}
-	return n, err
+func (f *diskFile) size() int64 { return f.info().Size() }
+
+// reopened returns the diskFile of another opening of the same file.
+func (f *diskFile) reopened(again disk.File, flags int) *diskFile {
+	return &diskFile{File: again, p: f.p, flags: flags, memory: f.memory}
 }
 
-func (f *diskFile) readAt(b []byte, off int64) (int, error) {
-	f.p.store()
-	n, err := f.File.ReadAt(b, off)
-	if err == io.EOF {
-		err = nil
+// node returns the file of a disk that is open, even with O_PATH. It is nil for other files.
+func (o *open) node() *diskFile {
+	if f, ok := o.file.(pathFile); ok {
+		return f.to
 	}
-	f.wasRead(n)
-	return n, err
-}
-
-func (f *diskFile) writeAt(b []byte, off int64) (int, error) {
-	point()
-	if f.appends || len(f.p.watchers)+len(f.p.maps.twins) > 0 {
-		return f.writeSeen(b, off)
-	}
-	n, err := f.File.WriteAt(b, off)
-	if n > 0 {
-		err = nil
-	}
-	return n, err
-}
-
-// writeSeen is writeAt for a file that others watch, or may have mapped, and for one that is open
-// for appending.
-func (f *diskFile) writeSeen(b []byte, off int64) (int, error) {
-	if f.appends { // Linux does so whatever the offset
-		f.handle().SetAppend(false)
-		defer f.handle().SetAppend(true)
-		info, err := f.File.Stat()
-		if err != nil {
-			return 0, err
-		}
-		off = info.Size()
-	}
-	n, err := f.File.WriteAt(b, off)
-	if n > 0 {
-		err = nil
-		f.tell(syscall.IN_MODIFY)
-		f.wrote(b[:n], off)
-	}
-	return n, err
+	f, _ := o.file.(*diskFile)
+	return f
 }
 
 // tell lets those know who watch the file.
 func (f *diskFile) tell(mask uint32) {
-	if len(f.p.watchers) == 0 {
+	if len(f.p.watchers) == 0 || f.memory {
 		return
 	}
-	info, _ := f.File.Stat()
+	info, _ := f.handle().Info()
 	if name, ok := f.handle().Path(); ok {
 		f.p.tell(f.p.disk(), name, mask, 0, info)
 	} else {
@@ -113,15 +72,15 @@ func (f *diskFile) tell(mask uint32) {
 }
 
 func (f *diskFile) close() {
-	if f.writes {
+	if f.writes() {
 		f.tell(syscall.IN_CLOSE_WRITE)
 	} else {
 		f.tell(syscall.IN_CLOSE_NOWRITE)
 	}
 	var removed fs.FileInfo
-	if len(f.p.watchers) > 0 {
+	if len(f.p.watchers) > 0 && !f.memory {
 		if _, named := f.handle().Path(); !named {
-			removed, _ = f.File.Stat()
+			removed, _ = f.handle().Info()
 		}
 	}
 	f.File.Close()
@@ -133,6 +92,7 @@ func (f *diskFile) stat(to *syscall.Stat_t) error {
 	info, err := f.File.Stat()
 	if err == nil {
 		describe(to, info)
+		to.Ino = f.inode()
 	}
 	return err
 }
@@ -143,161 +103,199 @@ func openAt(p *Process, c *call) (uintptr, error) {
 
 func (p *Process) openName(dir int, name string, flags int, mode uint32) (uintptr, error) {
 	point()
-	if flags&syscall.O_CREAT != 0 && strings.HasSuffix(name, "/") && entry(name) != "/" {
-		return 0, syscall.EISDIR
+	if flags&pathOnly != 0 {
+		flags &= pathOnly | syscall.O_DIRECTORY | syscall.O_NOFOLLOW | syscall.O_CLOEXEC
+	} else {
+		flags |= largeFile
 	}
-	at, err := p.where(dir, name)
-	if err == syscall.ENOENT && name == "." && dir == atWorkingDir { // it was removed
-		return p.add(p.folder, flags&syscall.O_CLOEXEC != 0, 0)
+	if flags&syscall.O_CREAT != 0 && flags&syscall.O_DIRECTORY != 0 ||
+		flags&unnamed != 0 && (flags&syscall.O_DIRECTORY == 0 || flags&syscall.O_ACCMODE == syscall.O_RDONLY) {
+		return 0, syscall.EINVAL
 	}
+	if err := cmp.Or(checkPath(name), p.mayOpen()); err != nil {
+		return 0, err
+	}
+	at, err := p.toOpen(dir, name, flags)
 	if err != nil {
 		return 0, err
 	}
-	if o := p.handleAt(at); o != nil {
-		return p.openAgain(o, flags)
-	}
-	f, err := p.special(at, flags)
-	if f == nil && err == nil {
+	var f file
+	switch {
+	case at.open != nil && at.open.node() == nil:
+		return p.add(at.open, flags&syscall.O_CLOEXEC != 0, 0)
+	case at.open != nil:
+		f, err = at.open.node().openAgain(flags)
+		at.Name = at.open.path
+	case virtual(at.Name):
+		if f, err = p.special(at.Name, flags); err != nil {
+			return 0, err
+		}
+		return p.open(f, flags, at.Name)
+	default:
 		f, err = p.openOnDisk(at, flags, mode)
 	}
 	if err != nil {
 		return 0, err
 	}
-	return p.open(f, flags, at)
+	fd, err := p.open(f, flags, at.Name)
+	if err != nil { // others have taken the last descriptor meanwhile
+		f.close()
+	}
+	return fd, err
+}
+
+// toOpen returns the place that open is about.
+func (p *Process) toOpen(dir int, name string, flags int) (place, error) {
+	follow := flags&syscall.O_NOFOLLOW == 0
+	if flags&syscall.O_CREAT == 0 {
+		if follow {
+			return p.existing(dir, name, 0)
+		}
+		return p.existing(dir, name, atNoFollow)
+	}
+	// Links are followed one at a time: a slash at the end of any of them ends the search.
+	const mostLinks = 40
+	for range mostLinks + 1 {
+		at, err := p.locate(dir, name, false)
+		switch {
+		case err != nil:
+			return at, err
+		case at.Slash && at.Dots == "":
+			return at, syscall.EISDIR
+		case !follow || flags&syscall.O_EXCL != 0:
+			return at, at.Err
+		case at.Mode&fs.ModeSymlink == 0:
+			return p.existing(dir, name, 0)
+		}
+		if name, err = p.disk().Readlink(at.Name); err != nil {
+			return at, err
+		}
+		if name[0] != '/' {
+			name = "/" + path.Dir(at.Name) + "/" + name
+		}
+	}
+	return place{}, syscall.ELOOP
 }
 
 // openOnDisk opens a file of the disk.
-func (p *Process) openOnDisk(at string, flags int, mode uint32) (file, error) {
+func (p *Process) openOnDisk(at place, flags int, mode uint32) (file, error) {
+	const exclusive = syscall.O_CREAT | syscall.O_EXCL
 	d := p.disk()
-	if flags&tmpFile == tmpFile {
-		f, err := hooks.OpenUnnamed(d, at, diskFlags(flags), p.masked(mode))
+	switch {
+	case at.Exists && flags&exclusive == exclusive:
+		return nil, syscall.EEXIST
+	case at.Exists && flags&syscall.O_DIRECTORY != 0 && !at.Mode.IsDir():
+		return nil, syscall.ENOTDIR
+	case flags&pathOnly != 0:
+		f, err := p.openPath(at.Name)
+		return pathFile{f}, err
+	case at.Mode&fs.ModeSymlink != 0:
+		return nil, syscall.ELOOP
+	case flags&unnamed != 0:
+		f, err := hooks.OpenUnnamed(d, at.Name, diskFlags(flags), p.masked(mode))
 		if err != nil {
 			return nil, err
 		}
-		return &diskFile{File: f.(disk.File), p: p, appends: flags&syscall.O_APPEND != 0}, nil
+		return &diskFile{File: f.(disk.File), p: p, flags: flags}, nil
 	}
-	if flags&(syscall.O_DIRECTORY|syscall.O_NOFOLLOW|pathOnly) != 0 {
-		info, err := p.lookUp(at, flags&syscall.O_NOFOLLOW == 0)
-		switch {
-		case err != nil:
-			if flags&syscall.O_CREAT == 0 {
-				return nil, err
-			}
-		case flags&syscall.O_DIRECTORY != 0 && !info.IsDir():
-			return nil, syscall.ENOTDIR
-		case flags&pathOnly != 0 && !info.IsDir():
-			return pathFile{info}, nil
-		case info.Mode()&fs.ModeSymlink != 0:
-			return nil, syscall.ELOOP
-		}
-	}
-	var before fs.FileInfo
-	if len(p.watchers) > 0 {
-		before, _ = d.Stat(at)
-	}
-	f, err := d.OpenFile(at, diskFlags(flags), p.masked(mode))
+	f, err := d.OpenFile(at.Name, diskFlags(flags), p.masked(mode))
 	if err != nil {
 		if errnoOf(err) == syscall.ENXIO { // it is no file or folder
-			if info, e := d.Stat(at); e == nil && info.Mode()&fs.ModeNamedPipe != 0 {
+			if info, e := d.Stat(at.Name); e == nil && info.Mode()&fs.ModeNamedPipe != 0 {
 				return p.openFifo(info, flags)
 			}
 		}
 		return nil, err
 	}
-	opened := &diskFile{
-		File: f, p: p,
-		writes:  flags&(syscall.O_WRONLY|syscall.O_RDWR) != 0,
-		appends: flags&syscall.O_APPEND != 0,
-	}
-	if before == nil {
+	opened := &diskFile{File: f, p: p, flags: flags}
+	if !at.Exists {
 		opened.tell(syscall.IN_CREATE)
 	}
-	opened.tell(syscall.IN_OPEN)
-	if flags&syscall.O_TRUNC != 0 {
-		p.resized(opened.inode(), 0)
-		if before != nil && before.Size() > 0 {
-			opened.tell(syscall.IN_MODIFY)
-		}
-	}
+	opened.wasOpened(at.Exists)
 	return opened, nil
+}
+
+// wasOpened lets watchers and mapped memory know what open has done.
+func (f *diskFile) wasOpened(existed bool) {
+	f.tell(syscall.IN_OPEN)
+	if f.flags&syscall.O_TRUNC != 0 && existed {
+		f.p.maps.resized(f.inode(), 0)
+		f.tell(syscall.IN_MODIFY)
+	}
 }
 
 const (
 	pathOnly = 0x200000 // O_PATH
-	tmpFile  = 0x400000 | syscall.O_DIRECTORY
+	unnamed  = 0x400000 // O_TMPFILE, without O_DIRECTORY
 )
 
 // A pathFile was opened with O_PATH: one can ask what it is, but not for its contents.
-type pathFile struct{ info fs.FileInfo }
+type pathFile struct{ to *diskFile }
 
-func (pathFile) read([]byte) (int, error)  { return 0, syscall.EBADF }
-func (pathFile) write([]byte) (int, error) { return 0, syscall.EBADF }
-func (pathFile) close()                    {}
-func (f pathFile) stat(to *syscall.Stat_t) error {
-	describe(to, f.info)
-	return nil
+func (pathFile) read([]byte) (int, error)        { return 0, syscall.EBADF }
+func (pathFile) write([]byte) (int, error)       { return 0, syscall.EBADF }
+func (f pathFile) close()                        { f.to.File.Close() }
+func (f pathFile) stat(to *syscall.Stat_t) error { return f.to.stat(to) }
+
+// openPath opens any file of the disk, without access to its contents.
+func (p *Process) openPath(name string) (*diskFile, error) {
+	f, err := hooks.OpenPath(p.disk(), name)
+	if err != nil {
+		return nil, err
+	}
+	return &diskFile{File: f.(disk.File), p: p}, nil
 }
 
-// openAgain opens what is open already, by its name below /proc/self/fd.
-func (p *Process) openAgain(o *open, flags int) (uintptr, error) {
-	f, ok := o.file.(*diskFile)
-	if !ok {
-		return p.add(o, flags&syscall.O_CLOEXEC != 0, 0)
+// openAgain opens what is open already, whatever names it has.
+func (f *diskFile) openAgain(flags int) (file, error) {
+	const exclusive = syscall.O_CREAT | syscall.O_EXCL
+	switch info := f.info(); {
+	case flags&exclusive == exclusive:
+		return nil, syscall.EEXIST
+	case flags&syscall.O_DIRECTORY != 0 && !info.IsDir():
+		return nil, syscall.ENOTDIR
+	case flags&pathOnly != 0:
+		again, err := f.handle().Hold()
+		return pathFile{f.reopened(again, 0)}, err
+	case info.Mode()&fs.ModeSymlink != 0:
+		return nil, syscall.ELOOP
+	case flags&unnamed != 0:
+		name, ok := f.handle().Path()
+		if !ok {
+			return nil, syscall.EPERM // as on ext4
+		}
+		return f.p.openOnDisk(place{Entry: hooks.Entry{Name: name}}, flags, 0o600)
 	}
 	again, err := f.handle().Reopen(diskFlags(flags))
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
-	return p.open(&diskFile{File: again, p: p, appends: flags&syscall.O_APPEND != 0}, flags, o.path)
+	opened := f.reopened(again, flags)
+	opened.wasOpened(true)
+	return opened, nil
 }
 
-// diskFlags returns the flags of package os, which are Linux's, without those that disks don't know.
+// diskFlags returns the flags of package os, which are Linux's, that a disk needs to open a file.
 func diskFlags(flags int) int {
-	known := os.O_WRONLY | os.O_RDWR | os.O_CREATE | os.O_EXCL | os.O_TRUNC | os.O_APPEND
-	if flags&syscall.O_DSYNC != 0 { // O_SYNC holds it
-		return flags&known | os.O_SYNC
-	}
-	return flags & known
+	return flags & (os.O_WRONLY | os.O_RDWR | os.O_CREATE | os.O_EXCL | os.O_TRUNC)
 }
 
-// onName returns a handler of a call whose arguments from i on are a folder, if at is set, and a name.
-func onName(at bool, i int, f func(p *Process, d *disk.Disk, name string, c *call) error) handler {
+// creating returns a handler of a call that makes a new name. Next is the argument after the path.
+func creating(at, isDir bool, f func(p *Process, name string, c *call, next int) error) handler {
 	return func(p *Process, c *call) (uintptr, error) {
 		point()
-		dir := atWorkingDir
+		dir, i := atWorkingDir, 0
 		if at {
-			dir = c.int(0)
+			dir, i = c.int(0), 1
 		}
-		name, err := p.where(dir, c.text(i))
+		name, err := p.vacant(dir, c.text(i), isDir)
 		if err != nil {
 			return 0, err
 		}
 		if virtual(name) {
 			return 0, syscall.EACCES
 		}
-		return 0, f(p, p.disk(), name, c)
-	}
-}
-
-// creating returns a handler of a call that makes a new name. That of a folder may end with a slash.
-func creating(at bool, i int, folder bool, f func(p *Process, d *disk.Disk, name string, c *call) error) handler {
-	return func(p *Process, c *call) (uintptr, error) {
-		point()
-		dir := atWorkingDir
-		if at {
-			dir = c.int(0)
-		}
-		name, err := p.where(dir, entry(c.text(i)))
-		if err == nil && !folder {
-			err = p.noFolder(place{name, c.text(i)})
-		}
-		if err != nil {
-			return 0, err
-		}
-		if virtual(name) {
-			return 0, syscall.EACCES
-		}
-		if err := f(p, p.disk(), name, c); err != nil {
+		if err := f(p, name, c, i+1); err != nil {
 			return 0, err
 		}
 		p.tellName(name, syscall.IN_CREATE, 0)
@@ -313,32 +311,22 @@ func (p *Process) tellName(name string, mask, cookie uint32) {
 	}
 }
 
-func makeDir(p *Process, d *disk.Disk, name string, c *call) error {
-	mode := uint32(c.args[1])
-	if c.trap == syscall.SYS_MKDIRAT {
-		mode = uint32(c.args[2])
-	}
-	return d.Mkdir(name, p.masked(mode))
+func makeDir(p *Process, name string, c *call, next int) error {
+	return p.disk().Mkdir(name, p.masked(uint32(c.args[next])&^(syscall.S_ISUID|syscall.S_ISGID)))
 }
 
 // makeNode answers mknodat and mknod for the files that are no devices.
-func makeNode(i int) func(*Process, *disk.Disk, string, *call) error {
-	return func(p *Process, d *disk.Disk, name string, c *call) error {
-		mode := uint32(c.args[i])
-		switch mode & syscall.S_IFMT {
-		case 0, syscall.S_IFREG:
-			f, err := d.OpenFile(name, os.O_CREATE|os.O_EXCL|os.O_WRONLY, p.masked(mode))
-			if err == nil {
-				f.Close()
-			}
-			return err
-		case syscall.S_IFIFO:
-			return hooks.MakeSpecialFile(d, name, fs.ModeNamedPipe|p.masked(mode))
-		case syscall.S_IFSOCK:
-			return hooks.MakeSpecialFile(d, name, fs.ModeSocket|p.masked(mode))
-		}
-		return syscall.EPERM
+func makeNode(p *Process, name string, c *call, next int) error {
+	mode := uint32(c.args[next])
+	switch mode & syscall.S_IFMT {
+	case 0, syscall.S_IFREG:
+		return hooks.MakeSpecialFile(p.disk(), name, p.masked(mode))
+	case syscall.S_IFIFO:
+		return hooks.MakeSpecialFile(p.disk(), name, fs.ModeNamedPipe|p.masked(mode))
+	case syscall.S_IFSOCK:
+		return hooks.MakeSpecialFile(p.disk(), name, fs.ModeSocket|p.masked(mode))
 	}
+	return syscall.EPERM
 }
 
 // masked returns the mode of a new file.
@@ -346,85 +334,4 @@ func (p *Process) masked(mode uint32) fs.FileMode {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return fileModeOf(mode &^ p.umask)
-}
-
-func truncate(p *Process, d *disk.Disk, name string, c *call) error {
-	f, err := d.OpenFile(name, os.O_WRONLY, 0)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	return (&diskFile{File: f, p: p}).resize(int64(c.args[1]))
-}
-
-func chmod(i int) func(*Process, *disk.Disk, string, *call) error {
-	return func(p *Process, d *disk.Disk, name string, c *call) error {
-		defer p.tellName(name, syscall.IN_ATTRIB, 0)
-		return d.Chmod(name, fileModeOf(uint32(c.args[i])))
-	}
-}
-
-// chown accepts what changes nothing, and the user that all programs have.
-func chown(i int) func(*Process, *disk.Disk, string, *call) error {
-	return func(_ *Process, d *disk.Disk, name string, c *call) error {
-		if _, err := d.Lstat(name); err != nil {
-			return err
-		}
-		return mayOwn(c, i)
-	}
-}
-
-func mayOwn(c *call, i int) error {
-	for _, id := range []int{c.int(i), c.int(i + 1)} {
-		if id != -1 && id != userID {
-			return syscall.EPERM
-		}
-	}
-	return nil
-}
-
-func access(i int) func(*Process, *disk.Disk, string, *call) error {
-	return func(_ *Process, d *disk.Disk, name string, c *call) error {
-		if c.args[i]&^7 != 0 {
-			return syscall.EINVAL
-		}
-		info, err := d.Stat(name)
-		if err != nil {
-			return err
-		}
-		if want := fs.FileMode(c.args[i]&7) << 6; info.Mode()&want != want {
-			return syscall.EACCES
-		}
-		return nil
-	}
-}
-
-func setTimes(p *Process, c *call) (uintptr, error) {
-	const now, omit = 1<<30 - 1, 1<<30 - 2 // UTIME_NOW, UTIME_OMIT
-	set := [2]time.Time{time.Now(), time.Now()}
-	if c.args[2] != 0 {
-		for i, t := range (*[2]syscall.Timespec)(c.pointer(2)) {
-			switch t.Nsec {
-			case now:
-			case omit:
-				set[i] = time.Time{}
-			default:
-				set[i] = time.Unix(t.Unix())
-			}
-		}
-	}
-	if c.args[1] == 0 {
-		f, err := p.onDisk(c.int(0), syscall.EINVAL)
-		if err != nil {
-			return 0, err
-		}
-		defer f.tell(syscall.IN_ATTRIB)
-		return 0, f.handle().Chtimes(set[0], set[1])
-	}
-	name, err := p.where(c.int(0), c.text(1))
-	if err != nil {
-		return 0, err
-	}
-	defer p.tellName(name, syscall.IN_ATTRIB, 0)
-	return 0, p.disk().Chtimes(name, set[0], set[1])
 }

@@ -42,6 +42,13 @@ func (q *lockQueue) changed() {
 	}
 }
 
+// any reports whether a part of any file is locked.
+func (q *lockQueue) any() bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return len(q.records) > 0
+}
+
 func (q *lockQueue) wait() {
 	q.mu.Lock()
 	if q.waiting == nil {
@@ -61,9 +68,9 @@ func lock(p *Process, c *call, f *diskFile) (uintptr, error) {
 	if try == nil {
 		return 0, syscall.EINVAL
 	}
-	for {
+	for first := true; ; first = false {
 		err := try()
-		if how&syscall.LOCK_EX == 0 {
+		if first || err == nil { // even a conversion that fails has given up the old lock
 			p.locks.changed()
 		}
 		if err == nil || how&syscall.LOCK_NB != 0 || errnoOf(err) != syscall.EWOULDBLOCK {
@@ -87,9 +94,8 @@ func (p *Process) lockRecord(o *open, command int, l *syscall.Flock_t) (uintptr,
 		return 0, syscall.EINVAL
 	case !ofProcess && l.Pid != 0:
 		return 0, syscall.EINVAL
-	case !asks && l.Type == syscall.F_WRLCK && o.flags&access == syscall.O_RDONLY,
-		!asks && l.Type == syscall.F_RDLCK && o.flags&access == syscall.O_WRONLY:
-		return 0, syscall.EBADF
+	case command == syscall.F_GETLK && l.Type == syscall.F_UNLCK:
+		return 0, syscall.EINVAL
 	}
 	want := record{inode: s.Ino, owner: o, exclusive: l.Type == syscall.F_WRLCK}
 	if ofProcess {
@@ -111,13 +117,17 @@ func (p *Process) lockRecord(o *open, command int, l *syscall.Flock_t) (uintptr,
 	}
 	want.to = want.from + l.Len
 	switch {
-	case l.Len == 0:
+	case l.Len == 0, l.Len > 0 && want.to < want.from:
 		want.to = math.MaxInt64
 	case l.Len < 0:
 		want.from, want.to = want.to, want.from
 	}
-	if want.from < 0 {
+	switch {
+	case want.from < 0:
 		return 0, syscall.EINVAL
+	case !asks && l.Type == syscall.F_WRLCK && o.flags&access == syscall.O_RDONLY,
+		!asks && l.Type == syscall.F_RDLCK && o.flags&access == syscall.O_WRONLY:
+		return 0, syscall.EBADF
 	}
 	for {
 		inTheWay := p.locks.conflict(want)
@@ -128,6 +138,9 @@ func (p *Process) lockRecord(o *open, command int, l *syscall.Flock_t) (uintptr,
 				l.Type, l.Whence, l.Start, l.Len, l.Pid = syscall.F_RDLCK, io.SeekStart, r.from, 0, -1
 				if r.to != math.MaxInt64 {
 					l.Len = r.to - r.from
+				}
+				if r.owner == &p.self {
+					l.Pid = int32(p.pid)
 				}
 				if r.exclusive {
 					l.Type = syscall.F_WRLCK

@@ -4,7 +4,7 @@ import (
 	"io/fs"
 	"net/netip"
 	"strings"
-	"sync/atomic"
+	"time"
 
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/turn"
@@ -21,6 +21,10 @@ type Machine struct {
 	Disk func() *disk.Disk
 	// Number is the machine's place among those of its world, from 1. The test's function runs on number 0.
 	Number int
+	// Seed decides the ids of the machine's boots.
+	Seed uint64
+	// Clock, if it is not nil, returns the machine's monotonic time, and how long that has stood still.
+	Clock func() (monotonic, stopped time.Duration)
 	// Variables are what all processes find in their environment, as "name=value".
 	Variables []string
 	// Print is called for each line that a process writes to standard output or error.
@@ -36,13 +40,19 @@ type Machine struct {
 
 	mu        turn.Lock
 	told      map[string]bool // see first
-	equipped  atomic.Bool
+	equipped  bool            // its disk has the files of an installation
+	boots     boots
 	hosts     map[string][]netip.Addr // see readHosts
 	processes []*Process
 }
 
 // host returns the machine's network interface.
 func (m *Machine) host() *simnet.Host {
+	if m.Join == nil {
+		return m.Host
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
 	if m.Host == nil {
 		m.Host = m.Join()
 	}
@@ -61,6 +71,22 @@ func (m *Machine) first(key string) bool {
 	}
 	m.told[key] = true
 	return true
+}
+
+// ChangeDisk is called when the machine gets another disk, which may lack the system's files.
+func (m *Machine) ChangeDisk() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.equipped = false
+}
+
+// needsInstalling reports true once for each disk.
+func (m *Machine) needsInstalling() bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	needs := !m.equipped
+	m.equipped = true
+	return needs
 }
 
 // install writes the files of a fresh installation, where there are none of these names.

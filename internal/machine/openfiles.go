@@ -3,10 +3,14 @@
 package machine
 
 import (
-	"encoding/binary"
+	"fmt"
 	"io"
 	"io/fs"
 	"syscall"
+	"time"
+
+	"github.com/terrella-go/terrella/disk"
+	"github.com/terrella-go/terrella/internal/hooks"
 )
 
 func (p *Process) onDisk(fd int, otherwise error) (*diskFile, error) {
@@ -20,199 +24,121 @@ func (p *Process) onDisk(fd int, otherwise error) (*diskFile, error) {
 	return nil, otherwise
 }
 
-// makeMemoryFile answers memfd_create with a file that has no name on the disk.
+// makeMemoryFile answers memfd_create. Such files lie on a disk of the process's own, which no
+// fault strikes.
 func makeMemoryFile(p *Process, c *call) (uintptr, error) {
-	const closeOnExec = 1
-	f, err := p.openOnDisk("tmp", tmpFile|syscall.O_RDWR, 0o777)
+	const closeOnExec, allowSeals, noExec, exec = 1, 2, 8, 16 // seals are refused when they are added
+	if unknown := c.int(1) &^ (closeOnExec | allowSeals | noExec | exec); unknown != 0 {
+		return 0, p.refuseWith(syscall.EINVAL, fmt.Sprintf("the flag %#x of memfd_create", unknown))
+	}
+	if err := p.mayOpen(); err != nil {
+		return 0, err
+	}
+	flags, mode := syscall.O_RDWR|largeFile, fs.FileMode(0o777)
+	if c.int(1)&closeOnExec != 0 {
+		flags |= syscall.O_CLOEXEC
+	}
+	if c.int(1)&noExec != 0 {
+		mode = 0o666
+	}
+	p.mu.Lock()
+	if p.memory == nil {
+		p.memory = disk.New(disk.Options{Now: time.Now})
+	}
+	d := p.memory
+	p.mu.Unlock()
+	f, err := hooks.OpenUnnamed(d, ".", syscall.O_RDWR, mode)
 	if err != nil {
 		return 0, err
 	}
-	flags := syscall.O_RDWR
-	if c.args[1]&closeOnExec != 0 {
-		flags |= syscall.O_CLOEXEC
+	return p.open(&diskFile{File: f.(disk.File), p: p, flags: flags, memory: true}, flags, "memfd:"+c.text(0))
+}
+
+func truncateFile(p *Process, c *call) (uintptr, error) {
+	size := int64(c.args[1])
+	if size < 0 {
+		return 0, syscall.EINVAL
 	}
-	return p.open(f, flags, "memfd:"+c.text(0))
-}
-
-// sync answers fsync, fdatasync and their like.
-func sync(p *Process, c *call, f *diskFile) (uintptr, error) {
-	return 0, f.sync()
-}
-
-func (f *diskFile) sync() error {
-	point()
-	f.p.store()
-	return f.Sync()
-}
-
-func truncateFile(p *Process, c *call, f *diskFile) (uintptr, error) {
-	return 0, f.resize(int64(c.args[1]))
+	f, err := p.onDisk(c.int(0), syscall.EINVAL)
+	if err != nil {
+		return 0, err
+	}
+	return 0, f.resize(size)
 }
 
 func (f *diskFile) resize(size int64) error {
+	if f.writes() && size > f.p.largestFile() && size > f.size() {
+		return f.p.tooLarge()
+	}
 	f.p.store()
 	err := f.Truncate(size)
 	if err == nil {
+		f.p.maps.resized(f.inode(), size)
 		f.tell(syscall.IN_MODIFY)
-		f.p.resized(f.inode(), size)
 	}
 	return err
 }
 
-// allocate answers fallocate. Disks have no blocks that are reserved and not written, so a file just
-// gets its size.
-func allocate(p *Process, c *call) (uintptr, error) {
-	const keepSize, punchHole, zeroRange = 1, 2, 16
-	o, err := p.file(c.int(0))
-	if err != nil {
-		return 0, err
-	}
-	mode, from, size := c.args[1], int64(c.args[2]), int64(c.args[3])
+// The modes of fallocate.
+const (
+	keepSize  = 0x1
+	punchHole = 0x2
+	zeroRange = 0x10
+)
+
+var otherAllocations = map[int]string{
+	0x8: "FALLOC_FL_COLLAPSE_RANGE", 0x20: "FALLOC_FL_INSERT_RANGE", 0x40: "FALLOC_FL_UNSHARE_RANGE",
+	0x80: "FALLOC_FL_WRITE_ZEROES",
+}
+
+// allocate answers fallocate.
+func allocate(p *Process, c *call, o *open) (uintptr, error) {
+	mode, from, size := c.int(1), int64(c.args[2]), int64(c.args[3])
+	what, end := mode&^keepSize, from+size
+	f, onDisk := o.file.(*diskFile)
 	switch {
 	case from < 0 || size <= 0:
 		return 0, syscall.EINVAL
-	case mode&^keepSize != 0 && mode != punchHole|keepSize && mode&^keepSize != zeroRange:
+	case otherAllocations[what] != "":
+		return 0, p.refuseWith(syscall.EOPNOTSUPP, "fallocate with "+otherAllocations[what])
+	case what != 0 && what != zeroRange && mode != punchHole|keepSize:
 		return 0, syscall.EOPNOTSUPP
-	case o.flags&(syscall.O_WRONLY|syscall.O_RDWR) == 0:
+	case o.flags&syscall.O_ACCMODE == syscall.O_RDONLY:
 		return 0, syscall.EBADF
-	}
-	f, ok := o.file.(*diskFile)
-	if !ok {
+	case !onDisk:
 		return 0, syscall.ESPIPE
+	case end < 0:
+		return 0, syscall.EFBIG
+	case mode&keepSize == 0 && end > p.largestFile() && end > f.size():
+		return 0, p.tooLarge()
 	}
-	info, err := f.File.Stat()
-	if err != nil {
+	point()
+	p.store()
+	if err := f.handle().Allocate(from, end, what != 0, what != punchHole, mode&keepSize == 0); err != nil {
 		return 0, err
 	}
-	end := from + size
-	if mode&(punchHole|zeroRange) != 0 {
-		if err := f.zero(from, min(end, info.Size())); err != nil {
-			return 0, err
-		}
+	p.maps.resized(f.inode(), f.size())
+	if what != 0 {
+		p.maps.zeroed(f.inode(), from, end)
 	}
-	if mode&keepSize == 0 && end > info.Size() {
-		return 0, f.resize(end)
-	}
+	f.tell(syscall.IN_MODIFY)
 	return 0, nil
 }
 
-// zero writes zeros where there is data.
-func (f *diskFile) zero(from, to int64) error {
-	for from < to {
-		at, err := f.handle().Next(from, true)
-		if err != nil || at >= to {
-			return nil // the rest is a hole
-		}
-		end, err := f.handle().Next(at, false)
-		if err != nil {
-			return err
-		}
-		from = min(end, to, at+1<<20)
-		if _, err := f.writeAt(make([]byte, from-at), at); err != nil {
-			return err
-		}
-	}
-	return nil
-}
+const seekData, seekHole = 3, 4
 
-func chmodFile(p *Process, c *call) (uintptr, error) {
-	o, err := p.file(c.int(0))
-	if err != nil {
-		return 0, err
-	}
-	f, ok := o.file.(*diskFile)
-	if _, path := o.file.(pathFile); path {
-		return 0, syscall.EBADF
-	} else if !ok {
-		return 0, nil
-	}
-	return 0, f.handle().Chmod(fileModeOf(uint32(c.args[1])))
-}
-
-func chownFile(p *Process, c *call) (uintptr, error) {
-	if _, err := p.file(c.int(0)); err != nil {
-		return 0, err
-	}
-	return 0, mayOwn(c, 1)
-}
-
-// Seek implements io.Seeker. A folder is read again from its beginning.
+// Seek implements io.Seeker.
 func (f *diskFile) Seek(off int64, whence int) (int64, error) {
-	const data, hole = 3, 4 // SEEK_DATA, SEEK_HOLE
-	if whence == data || whence == hole {
+	if f.info().IsDir() {
+		return f.listing.seek(off, whence)
+	}
+	if whence == seekData || whence == seekHole {
 		f.p.store()
-		at, err := f.handle().Next(off, whence == data)
+		at, err := f.handle().Next(off, whence == seekData)
 		if err != nil {
 			return 0, err
 		}
 		off, whence = at, io.SeekStart
 	}
-	f.list, f.listed = nil, false
 	return f.File.Seek(off, whence)
-}
-
-func readDir(p *Process, c *call, o *open) (uintptr, error) {
-	f, ok := o.file.(interface{ entries() ([]byte, error) })
-	if !ok {
-		return 0, syscall.ENOTDIR
-	}
-	list, err := f.entries()
-	if err != nil {
-		return 0, err
-	}
-	to, n := c.bytes(1, c.args[2]), 0
-	for n < len(list) {
-		size := int(binary.NativeEndian.Uint16(list[n+16:]))
-		if n+size > len(to) {
-			if n == 0 {
-				return 0, syscall.EINVAL
-			}
-			break
-		}
-		n += size
-	}
-	copy(to, list[:n])
-	if f, ok := o.file.(*diskFile); ok {
-		f.list = f.list[n:]
-		f.tell(syscall.IN_ACCESS)
-	}
-	return uintptr(n), nil
-}
-
-// entries returns what is left to be read of a folder.
-func (f *diskFile) entries() ([]byte, error) {
-	if f.listed {
-		return f.list, nil
-	}
-	entries, err := f.File.ReadDir(-1)
-	if err != nil {
-		return nil, err
-	}
-	f.listed = true
-	f.list = appendEntry(nil, ".", 1, fs.ModeDir)
-	f.list = appendEntry(f.list, "..", 1, fs.ModeDir)
-	for _, e := range entries {
-		info, err := e.Info()
-		if err != nil {
-			return nil, err
-		}
-		number, _ := info.(interface{ Inode() (uint64, int) }).Inode()
-		f.list = appendEntry(f.list, e.Name(), number, e.Type())
-	}
-	return f.list, nil
-}
-
-func appendEntry(list []byte, name string, inode uint64, kind fs.FileMode) []byte {
-	types := map[fs.FileMode]byte{fs.ModeDir: syscall.DT_DIR, fs.ModeSymlink: syscall.DT_LNK, fs.ModeSocket: syscall.DT_SOCK, 0: syscall.DT_REG}
-	const header = 19
-	size := (header + len(name) + 1 + 7) &^ 7
-	at := len(list)
-	list = append(list, make([]byte, size)...)
-	e := list[at:]
-	binary.NativeEndian.PutUint64(e, inode)
-	binary.NativeEndian.PutUint64(e[8:], uint64(at+size))
-	binary.NativeEndian.PutUint16(e[16:], uint16(size))
-	e[18] = types[kind]
-	copy(e[header:], name)
-	return list
 }

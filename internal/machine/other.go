@@ -2,7 +2,10 @@
 
 package machine
 
-import "os"
+import (
+	"os"
+	"time"
+)
 
 // Hosted says that the system calls of programs are answered on this operating system.
 const Hosted = false
@@ -11,13 +14,19 @@ const Hosted = false
 type Process struct{}
 
 // NewProcess returns a process whose goroutines the kernel starts.
-func (m *Machine) NewProcess() *Process { return new(Process) }
+func (m *Machine) NewProcess() *Process {
+	m.boot()
+	return new(Process)
+}
 
 // End is called when the process is to run no more.
 func (p *Process) End() {}
 
 // Signal sends a signal to the process from outside.
 func (p *Process) Signal(os.Signal) bool { return false }
+
+// Said returns what the process printed last, and the world's time then.
+func (p *Process) Said() (string, time.Time) { return "", time.Time{} }
 
 func (p *Process) release() {}
 

@@ -32,9 +32,12 @@ type Process struct {
 	env      map[string]string
 	order    []string // of env, as they were set
 	zone     *time.Location
-	began    time.Time
+	began    time.Duration // by CLOCK_MONOTONIC
+	memory   *disk.Disk    // see makeMemoryFile
 	signals  signals
 	output   [3][]byte // what was written after the last line break
+	said     []byte    // the lines of the last write
+	saidAt   time.Time
 	own      map[any]any
 	maps     mappings
 	locks    lockQueue
@@ -42,7 +45,7 @@ type Process struct {
 	fifos    map[uint64]*fifo // by inode
 	watchers []*watcher
 	moves    atomic.Uint32 // counts renames, for watchers
-	limits   map[int]syscall.Rlimit
+	settings settings
 	self     open      // the owner of locks that belong to the process
 	tries    int       // see tried
 	yielded  time.Time // the same
@@ -78,12 +81,13 @@ func (m *Machine) NewProcess() *Process {
 		pid:     firstPid + serial,
 		first:   m.firstDescriptor(serial),
 		umask:   0o022,
-		device:  devices.Add(1),
-		began:   time.Now(),
+		device:  m.newDevice(),
+		began:   m.boot(),
 		env:     make(map[string]string),
 		own:     make(map[any]any),
-		limits:  make(map[int]syscall.Rlimit),
 	}
+	p.settings.limits, p.settings.options = make(map[int]syscall.Rlimit), make(map[int]uintptr)
+	p.settings.name = []byte(m.Name)
 	for _, v := range m.Variables {
 		name, value, _ := strings.Cut(v, "=")
 		p.setenv(name, value)
@@ -114,9 +118,8 @@ func current() *Process {
 // installation has.
 func (p *Process) disk() *disk.Disk {
 	d := p.machine.Disk()
-	if !p.machine.equipped.Load() {
+	if p.machine.needsInstalling() {
 		hooks.Equip(d, func() { p.machine.install(d) })
 	}
-	p.machine.equipped.Store(true)
 	return d
 }

@@ -4,190 +4,198 @@ package machine
 
 import (
 	"cmp"
-	"path"
-	"strings"
+	"io/fs"
 	"syscall"
 
-	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/hooks"
 )
 
-// unlink returns a handler of unlinkat, unlink or rmdir, whose name is argument i.
-func unlink(at bool, i int, dir func(c *call) bool) handler {
-	remove := onName(at, i, func(p *Process, d *disk.Disk, name string, c *call) error {
-		info, err := d.Lstat(name)
-		switch {
-		case err != nil:
-			return err
-		case dir(c) && !info.IsDir():
-			return syscall.ENOTDIR
-		case !dir(c) && info.IsDir():
-			return syscall.EISDIR
-		}
-		err = d.Remove(name)
-		if err == nil && len(p.watchers) > 0 {
-			if !info.IsDir() {
-				p.tellSelf(info, syscall.IN_ATTRIB)
-			}
-			p.tell(d, name, syscall.IN_DELETE, 0, info)
-			p.lost(info)
-		}
-		return err
-	})
-	return func(p *Process, c *call) (uintptr, error) {
-		name := c.text(i)
-		switch dots := lastDots(name); {
-		case dots != "" && !dir(c):
-			return 0, syscall.EISDIR
-		case dots == ".":
-			return 0, syscall.EINVAL
-		case dots == "..":
-			return 0, syscall.ENOTEMPTY
-		case strings.HasSuffix(name, "/"): // a link to a folder is no folder here
-			from := atWorkingDir
-			if at {
-				from = c.int(0)
-			}
-			link, err := p.where(from, entry(name))
-			if err != nil {
-				return 0, err
-			}
-			if info, err := p.disk().Lstat(link); err == nil && !info.IsDir() {
-				return 0, syscall.ENOTDIR
-			}
-		}
-		return remove(p, c)
-	}
-}
-
-// twoNames answers a call about two names themselves, not about what links lead to.
-func twoNames(at bool, f func(p *Process, from, to place, c *call) error) handler {
+// unlink returns a handler of unlinkat, or of unlink or rmdir with the flags that these stand for.
+func unlink(at bool, flags int) handler {
 	return func(p *Process, c *call) (uintptr, error) {
 		point()
-		dirs, names := [2]int{atWorkingDir, atWorkingDir}, [2]int{0, 1}
 		if at {
-			dirs, names = [2]int{c.int(0), c.int(2)}, [2]int{1, 3}
+			return 0, p.remove(c.int(0), c.text(1), c.int(2))
 		}
-		var places [2]place
-		for i := range places {
-			text := c.text(names[i])
-			name, err := p.where(dirs[i], entry(text))
-			if err != nil {
-				return 0, err
-			}
-			places[i] = place{name, text}
-		}
-		return 0, f(p, places[0], places[1], c)
+		return 0, p.remove(atWorkingDir, c.text(0), flags)
 	}
 }
 
-// A place is a name on the disk, and the path by which a program asked for it.
-type place struct{ name, asked string }
-
-func rename(p *Process, from, to place, c *call) error {
-	d := p.disk()
-	const noReplace, exchange = 1, 2
-	flags := uintptr(0)
-	if c.trap == sysRenameat2 {
-		flags = c.args[4]
-	}
-	if flags > exchange {
+func (p *Process) remove(dir int, name string, flags int) error {
+	if flags&^atRemoveDir != 0 {
 		return syscall.EINVAL
 	}
-	if lastDots(from.asked) != "" || lastDots(to.asked) != "" {
-		return syscall.EBUSY
+	wantDir := flags != 0
+	at, err := p.locate(dir, name, false)
+	switch {
+	case err != nil:
+		return err
+	case at.Dots != "" && !wantDir:
+		return syscall.EISDIR
+	case at.Dots == ".":
+		return syscall.EINVAL
+	case at.Dots == "..":
+		return syscall.ENOTEMPTY
+	case at.Err != nil:
+		return at.Err
+	case virtual(at.Name):
+		return syscall.EACCES
 	}
-	if virtual(from.name) || virtual(to.name) {
-		return syscall.EXDEV
+	d := p.disk()
+	info, err := d.Lstat(at.Name)
+	switch {
+	case err != nil:
+		return err
+	case at.Fixed && (wantDir || !at.Slash):
+		return syscall.EACCES
+	case !wantDir && info.IsDir():
+		return syscall.EISDIR
+	case (wantDir || at.Slash) && !info.IsDir():
+		return syscall.ENOTDIR
 	}
-	from.name, to.name = p.withoutLinks(from.name), p.withoutLinks(to.name)
-	old, err := d.Lstat(from.name)
+	err = d.Remove(at.Name)
+	if err == nil && len(p.watchers) > 0 {
+		if !info.IsDir() {
+			p.tellSelf(info, syscall.IN_ATTRIB)
+		}
+		p.tell(d, at.Name, syscall.IN_DELETE, 0, info)
+		p.lost(info)
+	}
+	return err
+}
+
+// A relativePath is a path, and the directory from which it is seen.
+type relativePath struct {
+	dir  int
+	name string
+}
+
+// twoNames returns a handler of a call about two paths. Flags tells that a fifth argument has flags.
+func twoNames(at, flags bool, f func(p *Process, from, to relativePath, flags int) error) handler {
+	return func(p *Process, c *call) (uintptr, error) {
+		point()
+		if !at {
+			return 0, f(p, relativePath{atWorkingDir, c.text(0)}, relativePath{atWorkingDir, c.text(1)}, 0)
+		}
+		given := 0
+		if flags {
+			given = c.int(4)
+		}
+		return 0, f(p, relativePath{c.int(0), c.text(1)}, relativePath{c.int(2), c.text(3)}, given)
+	}
+}
+
+// The flags of renameat2.
+const noReplace, exchange, whiteout = 1, 2, 4
+
+func rename(p *Process, oldPath, newPath relativePath, flags int) error {
+	switch flags {
+	case 0, noReplace, exchange:
+	case whiteout, whiteout | noReplace:
+		return p.refuseWith(syscall.EINVAL, "renameat2 with RENAME_WHITEOUT")
+	default:
+		return syscall.EINVAL
+	}
+	from, err := p.locate(oldPath.dir, oldPath.name, false)
 	if err != nil {
 		return err
 	}
-	if !old.IsDir() && (strings.HasSuffix(from.asked, "/") || strings.HasSuffix(to.asked, "/")) {
-		return syscall.ENOTDIR
+	to, err := p.locate(newPath.dir, newPath.name, false)
+	if err == nil {
+		err = mayRename(from, to, flags)
 	}
-	if flags == exchange {
-		return hooks.Exchange(d, from.name, to.name)
-	}
-	now, err := d.Lstat(to.name)
-	switch {
-	case err != nil:
-		now = nil
-	case flags == noReplace:
-		return syscall.EEXIST
-	case from.name == to.name:
-		return nil
-	}
-	// A folder may replace an empty one. Package os does not let it, but other callers do.
-	if now != nil && now.IsDir() {
-		if !old.IsDir() {
-			return syscall.EISDIR
-		}
-		if strings.HasPrefix(to.name, from.name+"/") {
-			return syscall.EINVAL
-		}
-		if err := d.Remove(to.name); err != nil {
-			return err
-		}
-	}
-	if err := d.Rename(from.name, to.name); err != nil {
+	if err != nil {
 		return err
 	}
-	cookie := p.moves.Add(1)
-	p.tell(d, from.name, syscall.IN_MOVED_FROM, cookie, old)
-	p.tell(d, to.name, syscall.IN_MOVED_TO, cookie, old)
-	if now != nil && !now.IsDir() {
+	d := p.disk()
+	var old, now fs.FileInfo
+	if len(p.watchers) > 0 {
+		old, _ = d.Lstat(from.Name)
+		now, _ = d.Lstat(to.Name)
+	}
+	switch flags {
+	case exchange:
+		err = hooks.Exchange(d, from.Name, to.Name)
+	default:
+		err = hooks.Rename(d, from.Name, to.Name, flags != noReplace)
+	}
+	if err != nil || old == nil || now != nil && inodeOf(now) == inodeOf(old) {
+		return err
+	}
+	p.tellMove(from.Name, to.Name, old)
+	if flags != exchange && now != nil && !now.IsDir() {
 		p.tellSelf(now, syscall.IN_ATTRIB)
 	}
 	p.tellSelf(old, syscall.IN_MOVE_SELF)
-	p.lost(now)
+	if flags == exchange {
+		p.tellMove(to.Name, from.Name, now)
+		p.tellSelf(now, syscall.IN_MOVE_SELF)
+	} else {
+		p.lost(now)
+	}
 	return nil
 }
 
-// withoutLinks returns a name whose folder is not reached by symbolic links, so that names tell
-// what lies below what.
-func (p *Process) withoutLinks(name string) string {
-	dir, base := path.Split(name)
-	if dir == "" {
-		return name
+// mayRename returns the errors of a rename that follow from its paths, in the order of Linux.
+func mayRename(from, to place, flags int) error {
+	switch {
+	case virtual(from.Name) || virtual(to.Name):
+		return syscall.EXDEV
+	case from.Dots == "" && to.Dots != "" && flags == noReplace:
+		return syscall.EEXIST
+	case from.Dots != "" || to.Dots != "":
+		return syscall.EBUSY
+	case !from.Exists:
+		return cmp.Or(from.Err, error(syscall.ENOENT))
+	case to.Err != nil:
+		return to.Err
+	case flags == noReplace && to.Exists:
+		return syscall.EEXIST
+	case flags == exchange && !to.Exists:
+		return syscall.ENOENT
+	case flags == exchange && to.Slash && !to.Mode.IsDir(),
+		!from.Mode.IsDir() && (from.Slash || to.Slash && flags != exchange):
+		return syscall.ENOTDIR
 	}
-	if real, _, err := hooks.Resolve(p.disk(), path.Clean(dir)); err == nil {
-		return rooted(real + "/" + base)
-	}
-	return name
+	return nil
 }
 
-func link(p *Process, from, to place, c *call) error {
-	if o := p.handleAt(from.name); o != nil && c.trap == syscall.SYS_LINKAT && c.int(4)&atFollow != 0 {
-		f, ok := o.file.(*diskFile)
-		if !ok {
-			return syscall.EXDEV
-		}
-		return f.handle().LinkTo(to.name)
+func (p *Process) tellMove(from, to string, info fs.FileInfo) {
+	cookie := p.moves.Add(1)
+	p.tell(p.disk(), from, syscall.IN_MOVED_FROM, cookie, info)
+	p.tell(p.disk(), to, syscall.IN_MOVED_TO, cookie, info)
+}
+
+func link(p *Process, oldPath, newPath relativePath, flags int) error {
+	if flags&^(atFollow|atEmptyPath) != 0 {
+		return syscall.EINVAL
 	}
-	if virtual(from.name) || virtual(to.name) {
-		return syscall.EXDEV
+	if flags&atFollow == 0 {
+		flags |= atNoFollow
 	}
-	folder := strings.HasSuffix(from.asked, "/")
-	if folder || c.trap == syscall.SYS_LINKAT && c.int(4)&atFollow != 0 {
-		real, isDir, err := hooks.Resolve(p.disk(), from.name)
-		if err == nil {
-			from.name = real
-		}
-		if folder && !isDir {
-			return cmp.Or(err, error(syscall.ENOTDIR))
-		}
+	from, err := p.existing(oldPath.dir, oldPath.name, flags)
+	if err == nil && !from.Exists && from.open == nil {
+		err = p.statPlace(from, new(syscall.Stat_t))
 	}
-	err := p.noFolder(to)
-	if err == nil {
-		err = p.disk().Link(from.name, to.name)
+	if err != nil {
+		return err
+	}
+	to, err := p.vacant(newPath.dir, newPath.name, false)
+	switch {
+	case err != nil:
+	case virtual(to), from.open == nil && virtual(from.Name):
+		err = syscall.EXDEV
+	case from.open == nil:
+		err = p.disk().Link(from.Name, to)
+	case from.open.node() == nil || from.open.node().memory:
+		err = syscall.EXDEV
+	default:
+		err = from.open.node().handle().LinkTo(to)
 	}
 	if err == nil && len(p.watchers) > 0 {
-		info, _ := p.disk().Lstat(to.name)
+		info, _ := p.disk().Lstat(to)
 		p.tellSelf(info, syscall.IN_ATTRIB)
-		p.tellName(to.name, syscall.IN_CREATE, 0)
+		p.tellName(to, syscall.IN_CREATE, 0)
 	}
 	return err
 }
@@ -200,15 +208,15 @@ func symlink(at bool) handler {
 		if at {
 			dir, i = c.int(1), 2
 		}
-		if len(c.text(0)) >= pathMax {
-			return 0, syscall.ENAMETOOLONG
+		if err := checkPath(c.text(0)); err != nil {
+			return 0, err
 		}
-		name, err := p.where(dir, entry(c.text(i)))
-		if err == nil {
-			err = p.noFolder(place{name, c.text(i)})
-		}
+		name, err := p.vacant(dir, c.text(i), false)
 		if err != nil {
 			return 0, err
+		}
+		if virtual(name) {
+			return 0, syscall.EACCES
 		}
 		err = p.disk().Symlink(c.text(0), name)
 		if err == nil {
@@ -225,16 +233,29 @@ func readlink(at bool) handler {
 		if at {
 			dir, i = c.int(0), 1
 		}
-		name, err := p.where(dir, c.text(i))
+		if c.int(i+2) <= 0 {
+			return 0, syscall.EINVAL
+		}
+		link, err := p.existing(dir, c.text(i), atNoFollow|atEmptyPath)
 		if err != nil {
 			return 0, err
 		}
-		target, ok := p.specialLink(name)
-		if !ok {
-			if target, err = p.disk().Readlink(name); err != nil {
-				return 0, err
+		target, ok := p.specialLink(link.Name)
+		switch {
+		case ok:
+		case c.text(i) == "":
+			if link.open == nil || link.open.node() == nil {
+				return 0, syscall.ENOENT
 			}
+			target, err = link.open.node().handle().Target()
+		case link.open != nil:
+			err = syscall.EINVAL
+		default:
+			target, err = p.disk().Readlink(link.Name)
 		}
-		return uintptr(copy(c.bytes(i+1, c.args[i+2]), target)), nil
+		if err != nil {
+			return 0, err
+		}
+		return uintptr(copy(c.bytes(i+1, uintptr(c.int(i+2))), target)), nil
 	}
 }

@@ -58,7 +58,8 @@ func (p *Process) special(name string, flags int) (file, error) {
 // proc returns what programs read of the system.
 func (p *Process) proc() map[string]string {
 	m := p.machine
-	command := "/" + m.program()
+	command, files := "/"+m.program(), p.limit(syscall.RLIMIT_NOFILE)
+	const limitLine = "%-25v %-20v %-20v %-10v\n"
 	return map[string]string{
 		"proc/sys/net/core/somaxconn":    "4096\n",
 		"proc/sys/kernel/hostname":       m.Name + "\n",
@@ -66,23 +67,23 @@ func (p *Process) proc() map[string]string {
 		"proc/sys/fs/file-max":           "1048576\n",
 		"proc/sys/vm/max_map_count":      "65530\n",
 		"proc/sys/vm/overcommit_memory":  "0\n",
-		"proc/sys/kernel/random/boot_id": fmt.Sprintf("00000000-0000-4000-8000-%012x\n", m.Number),
+		"proc/sys/kernel/random/boot_id": m.bootID() + "\n",
 		"proc/loadavg":                   "0.00 0.00 0.00 1/1 1\n",
 		"proc/meminfo":                   "MemTotal:        8388608 kB\nMemFree:         4194304 kB\nMemAvailable:    6291456 kB\n",
 		"proc/cpuinfo":                   strings.Repeat("processor\t: 0\n\n", processors),
-		"proc/mounts":                    "/dev/sda1 / ext4 rw,relatime 0 0\n",
-		"proc/self/mounts":               "/dev/sda1 / ext4 rw,relatime 0 0\n",
-		"proc/self/mountinfo":            "1 1 8:1 / / rw,relatime - ext4 /dev/sda1 rw\n",
+		"proc/mounts":                    "/dev/sda1 / ext4 rw,noatime 0 0\n",
+		"proc/self/mounts":               "/dev/sda1 / ext4 rw,noatime 0 0\n",
+		"proc/self/mountinfo":            "1 1 8:1 / / rw,noatime - ext4 /dev/sda1 rw\n",
 		"proc/self/cgroup":               "0::/\n",
 		"proc/self/cmdline":              command + "\x00",
-		"proc/self/comm":                 m.Name + "\n",
+		"proc/self/comm":                 string(p.name()) + "\n",
 		"proc/self/maps":                 "",
 		"proc/self/stat":                 fmt.Sprintf("%d (%s) R 1 1 1 0 -1 0 0 0 0 0 0 0 0 0 20 0 4 0 0 16777216 1024 0\n", p.pid, m.Name),
 		"proc/self/statm":                "4096 1024 512 256 0 512 0\n",
 		"proc/self/status":               fmt.Sprintf("Name:\t%s\nPid:\t%d\nUid:\t%d\t%[3]d\t%[3]d\t%[3]d\nVmRSS:\t4096 kB\n", m.Name, p.pid, userID),
-		"proc/self/limits":               "Limit                     Soft Limit           Hard Limit           Units     \nMax open files            1048576              1048576              files     \n",
+		"proc/self/limits":               fmt.Sprintf(limitLine+limitLine, "Limit", "Soft Limit", "Hard Limit", "Units", "Max open files", files.Cur, files.Max, "files"),
 		"proc/stat":                      "cpu  0 0 0 0 0 0 0 0 0 0\n",
-		"proc/uptime":                    "0.00 0.00\n",
+		"proc/uptime":                    fmt.Sprintf("%.2f 0.00\n", p.now(clockBoot).Seconds()),
 	}
 }
 
@@ -92,8 +93,8 @@ func (p *Process) specialLink(name string) (target string, ok bool) {
 	case "proc/self/exe":
 		return "/" + p.machine.program(), true
 	case "proc/self/cwd":
-		at, _ := p.base(atWorkingDir)
-		return "/" + at, true
+		at, _ := p.workingName()
+		return at, true
 	case "proc/self":
 		return strconv.Itoa(p.pid), true
 	}
@@ -101,7 +102,7 @@ func (p *Process) specialLink(name string) (target string, ok bool) {
 	if o == nil {
 		return "", false
 	}
-	if f, ok := o.file.(*diskFile); ok {
+	if f := o.node(); f != nil {
 		if now, ok := f.handle().Path(); ok {
 			return "/" + now, true
 		}
@@ -116,6 +117,14 @@ func (null) read([]byte) (int, error)      { return 0, nil }
 func (null) write(b []byte) (int, error)   { return len(b), nil }
 func (null) stat(to *syscall.Stat_t) error { return describeDevice(to, "null") }
 func (null) close()                        {}
+
+// Devices have no offset, and take any.
+func (null) Seek(int64, int) (int64, error)            { return 0, nil }
+func (n null) readAt(b []byte, _ int64) (int, error)   { return n.read(b) }
+func (n null) writeAt(b []byte, _ int64) (int, error)  { return n.write(b) }
+func (z zero) readAt(b []byte, _ int64) (int, error)   { return z.read(b) }
+func (f full) writeAt(b []byte, _ int64) (int, error)  { return f.write(b) }
+func (r random) readAt(b []byte, _ int64) (int, error) { return r.read(b) }
 
 type zero struct{ null }
 
@@ -147,17 +156,19 @@ func describeDevice(to *syscall.Stat_t, name string) error {
 type folder struct {
 	name string
 	p    *Process
-	done bool // it was listed
+	list listing
 }
 
 func (*folder) read([]byte) (int, error)  { return 0, syscall.EISDIR }
 func (*folder) write([]byte) (int, error) { return 0, syscall.EBADF }
 func (*folder) close()                    {}
-func (f *folder) entries() ([]byte, error) {
-	if f.done || f.name != "proc/self/fd" {
-		return nil, nil
+
+func (f *folder) Seek(off int64, whence int) (int64, error) { return f.list.seek(off, whence) }
+
+func (f *folder) listed() (*listing, error) {
+	if f.list.entries != nil || f.name != "proc/self/fd" {
+		return &f.list, nil
 	}
-	f.done = true
 	list := appendEntry(appendEntry(nil, ".", 1, fs.ModeDir), "..", 1, fs.ModeDir)
 	f.p.mu.Lock()
 	defer f.p.mu.Unlock()
@@ -166,8 +177,10 @@ func (f *folder) entries() ([]byte, error) {
 			list = appendEntry(list, strconv.Itoa(f.p.number(i)), uint64(i+2), fs.ModeSymlink)
 		}
 	}
-	return list, nil
+	f.list.entries, f.list.end = list, 0
+	return &f.list, nil
 }
+
 func (f *folder) stat(to *syscall.Stat_t) error {
 	describe(to, specialInfo{name: f.name, mode: fs.ModeDir | 0o555})
 	return nil

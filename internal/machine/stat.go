@@ -4,17 +4,28 @@ package machine
 
 import (
 	"io/fs"
+	"os"
 	"sync/atomic"
 	"syscall"
 	"time"
-
-	"github.com/terrella-go/terrella/disk"
 )
 
-// devices counts the file systems that processes have seen. Libraries written for one process keep
-// lists of what they have open, by device and inode: two nodes, or two worlds, must never seem to have
-// the same file.
-var devices atomic.Uint64
+// newDevice returns the number of the file system that a new process sees: 8:1, 8:2 and so on.
+//
+// Libraries keep lists of what they have open, by device and inode. If processes share such a list,
+// no two of them may ever seem to have the same file. Then each process gets a number of its own.
+func (m *Machine) newDevice() uint64 {
+	minor := uint64(m.Number)
+	if sharedVariables {
+		minor = devices.Add(1)
+	}
+	return 8<<8 | minor&0xff | minor&^0xff<<12
+}
+
+var (
+	sharedVariables = os.Getenv("TERRELLA_VARIABLES") == "shared" || os.Getenv("TERRELLA_SHARED") != ""
+	devices         atomic.Uint64
+)
 
 const blockSize = 4096
 
@@ -84,56 +95,39 @@ func fileModeOf(mode uint32) fs.FileMode {
 	return m
 }
 
-func statFile(p *Process, c *call) (uintptr, error) {
-	return 0, p.statOpen(c.int(0), as[syscall.Stat_t](c, 1))
+func statFile(p *Process, c *call, o *open) (uintptr, error) {
+	return 0, p.statInto(place{open: o}, c, 1)
 }
 
-func (p *Process) statOpen(fd int, to *syscall.Stat_t) error {
-	o, err := p.file(fd)
-	if err != nil {
-		return err
+// The flags of fstatat and statx that matter only to other file systems.
+const atRemote = 0x800 | 0x6000 // AT_NO_AUTOMOUNT, AT_STATX_SYNC_TYPE
+
+// statInto describes a file in the structure that is argument i.
+func (p *Process) statInto(at place, c *call, i int) error {
+	var s syscall.Stat_t
+	err := p.statPlace(at, &s)
+	if err == nil {
+		*as[syscall.Stat_t](c, i) = s
 	}
-	p.store()
-	return o.stat(to)
+	return err
 }
 
-func statAt(p *Process, c *call) (uintptr, error) {
-	name, flags := c.text(1), c.int(3)
-	if name == "" && flags&atEmptyPath != 0 {
-		return 0, p.statOpen(c.int(0), as[syscall.Stat_t](c, 2))
+func (p *Process) statPlace(at place, to *syscall.Stat_t) error {
+	if at.open != nil {
+		p.store()
+		return at.open.stat(to)
 	}
-	return 0, p.statName(c.int(0), name, flags&atNoFollow == 0, as[syscall.Stat_t](c, 2))
-}
-
-func statName(follow bool) handler {
-	return func(p *Process, c *call) (uintptr, error) {
-		return 0, p.statName(atWorkingDir, c.text(0), follow, as[syscall.Stat_t](c, 1))
-	}
-}
-
-func (p *Process) statName(dir int, name string, follow bool, to *syscall.Stat_t) error {
-	point()
-	at, err := p.where(dir, name)
-	if err == syscall.ENOENT && name == "." && dir == atWorkingDir { // it was removed
-		return p.folder.stat(to)
-	}
-	if err != nil {
-		return err
-	}
-	if o := p.handleAt(at); o != nil && follow {
-		return o.stat(to)
-	}
-	if _, ok := p.specialLink(at); ok && !follow {
-		describe(to, specialInfo{name: at, mode: fs.ModeSymlink | 0o777})
+	if _, ok := p.specialLink(at.Name); ok && !at.followed {
+		describe(to, specialInfo{name: at.Name, mode: fs.ModeSymlink | 0o777})
 		return nil
 	}
-	if f, err := p.special(at, 0); f != nil || err != nil {
+	if f, err := p.special(at.Name, 0); f != nil || err != nil {
 		if err != nil {
 			return err
 		}
 		return f.stat(to)
 	}
-	info, err := p.lookUp(at, follow)
+	info, err := p.lookUp(at.Name, false)
 	if err == nil {
 		describe(to, info)
 	}
@@ -169,36 +163,30 @@ type statxTime struct {
 	_    int32
 }
 
-func statExtended(p *Process, c *call) (uintptr, error) {
+// statExtended answers statx. A disk does not know when a file was made, and the mask says so.
+func statExtended(p *Process, at place, c *call, _ int) error {
 	var s syscall.Stat_t
-	name, flags := c.text(1), c.int(2)
-	var err error
-	if name == "" && flags&atEmptyPath != 0 {
-		err = p.statOpen(c.int(0), &s)
-	} else {
-		err = p.statName(c.int(0), name, flags&atNoFollow == 0, &s)
-	}
-	if err != nil {
-		return 0, err
+	if err := p.statPlace(at, &s); err != nil {
+		return err
 	}
 	t := statxTime{Sec: int64(s.Mtim.Sec), Nsec: uint32(s.Mtim.Nsec)}
 	*as[statx](c, 4) = statx{
 		Mask: 0x7ff, Blksize: blockSize, Nlink: uint32(s.Nlink), Uid: s.Uid, Gid: s.Gid, Mode: uint16(s.Mode),
-		Ino: s.Ino, Size: uint64(s.Size), Blocks: uint64(s.Blocks), Atime: statxTime{Sec: int64(s.Atim.Sec), Nsec: uint32(s.Atim.Nsec)}, Btime: t, Ctime: statxTime{Sec: int64(s.Ctim.Sec), Nsec: uint32(s.Ctim.Nsec)}, Mtime: t,
-		DevMajor: uint32(s.Dev >> 8), DevMinor: uint32(s.Dev & 0xff),
+		Ino: s.Ino, Size: uint64(s.Size), Blocks: uint64(s.Blocks), Atime: statxTime{Sec: int64(s.Atim.Sec), Nsec: uint32(s.Atim.Nsec)}, Ctime: statxTime{Sec: int64(s.Ctim.Sec), Nsec: uint32(s.Ctim.Nsec)}, Mtime: t,
+		DevMajor: uint32(s.Dev >> 8 & 0xfff), DevMinor: uint32(s.Dev&0xff | s.Dev>>12&^0xff),
 	}
-	return 0, nil
+	return nil
 }
 
-func statSystem(p *Process, d *disk.Disk, name string, c *call) error {
-	if _, err := d.Stat(name); err != nil {
+func statSystem(p *Process, at place, c *call, _ int) error {
+	if err := p.statPlace(at, new(syscall.Stat_t)); err != nil {
 		return err
 	}
-	_, err := statOpenSystem(p, c)
+	_, err := statOpenSystem(p, c, nil)
 	return err
 }
 
-func statOpenSystem(p *Process, c *call) (uintptr, error) {
+func statOpenSystem(p *Process, c *call, _ *open) (uintptr, error) {
 	space, err := p.disk().Space()
 	if err != nil {
 		return 0, err

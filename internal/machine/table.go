@@ -3,7 +3,6 @@
 package machine
 
 import (
-	"strconv"
 	"syscall"
 )
 
@@ -13,6 +12,17 @@ type handler func(p *Process, c *call) (uintptr, error)
 func onFile(f func(p *Process, c *call, o *open) (uintptr, error)) handler {
 	return func(p *Process, c *call) (uintptr, error) {
 		o, err := p.file(c.int(0))
+		if err != nil {
+			return 0, err
+		}
+		return f(p, c, o)
+	}
+}
+
+// onAny is onFile for the calls that take a descriptor of O_PATH too.
+func onAny(f func(p *Process, c *call, o *open) (uintptr, error)) handler {
+	return func(p *Process, c *call) (uintptr, error) {
+		o, err := p.anyFile(c.int(0))
 		if err != nil {
 			return 0, err
 		}
@@ -42,50 +52,57 @@ func onSocket(f func(p *Process, c *call, s *socket, o *open) (uintptr, error)) 
 // table has the handlers of all system calls that are simulated, by their numbers. Calls that only
 // some processors have are added by the file of that processor.
 var table = [512]handler{
-	syscall.SYS_READ: onFile(read), syscall.SYS_WRITE: onFile(write), syscall.SYS_READV: onFile(readVector),
-	syscall.SYS_WRITEV:  onFile(writeVector),
-	syscall.SYS_PREAD64: on(syscall.ESPIPE, readAt), syscall.SYS_PWRITE64: on(syscall.ESPIPE, writeAt),
-	syscall.SYS_PREADV: on(syscall.ESPIPE, readVectorAt), syscall.SYS_PWRITEV: on(syscall.ESPIPE, writeVectorAt),
-	sysPreadv2:        orHere(on(syscall.ESPIPE, readVectorAt), onFile(readVector)),
-	sysPwritev2:       orHere(on(syscall.ESPIPE, writeVectorAt), onFile(writeVector)),
+	syscall.SYS_READ: onFile(read), syscall.SYS_WRITE: onFile(write),
+	syscall.SYS_PREAD64: readAt, syscall.SYS_PWRITE64: writeAt,
+	syscall.SYS_READV: readVector, syscall.SYS_PREADV: readVector, sysPreadv2: readVector,
+	syscall.SYS_WRITEV: writeVector, syscall.SYS_PWRITEV: writeVector, sysPwritev2: writeVector,
 	syscall.SYS_LSEEK: on(syscall.ESPIPE, seek), syscall.SYS_CLOSE: closeFile, sysCloseRange: closeRange,
-	syscall.SYS_DUP: onFile(duplicate), syscall.SYS_DUP3: onFile(duplicateTo), syscall.SYS_FCNTL: onFile(control),
-	syscall.SYS_IOCTL: onFile(ioctl),
+	syscall.SYS_DUP: onAny(duplicate), syscall.SYS_DUP3: duplicateTo, syscall.SYS_FCNTL: onAny(control),
+	syscall.SYS_IOCTL: onFile(controlDevice),
 	syscall.SYS_PIPE2: pipe,
 
-	syscall.SYS_OPENAT: openAt, syscall.SYS_FSTAT: statFile, sysFstatat: statAt, sysStatx: statExtended,
-	syscall.SYS_STATFS: onName(false, 0, statSystem), syscall.SYS_FSTATFS: statOpenSystem,
+	syscall.SYS_OPENAT:     openAt,
+	syscall.SYS_FSTAT:      onAny(statFile),
+	sysFstatat:             nameCall{at: true, flags: 3, known: atRemote}.then((*Process).statInto),
+	sysStatx:               nameCall{at: true, flags: 2, known: atRemote}.then(statExtended),
+	syscall.SYS_STATFS:     nameCall{}.then(statSystem),
+	syscall.SYS_FSTATFS:    onAny(statOpenSystem),
 	syscall.SYS_GETDENTS64: onFile(readDir),
-	syscall.SYS_MKDIRAT:    creating(true, 1, true, makeDir),
-	syscall.SYS_UNLINKAT:   unlink(true, 1, func(c *call) bool { return c.int(2)&atRemoveDir != 0 }),
-	syscall.SYS_MKNODAT:    creating(true, 1, false, makeNode(2)),
-	syscall.SYS_RENAMEAT:   twoNames(true, rename),
-	sysRenameat2:           twoNames(true, rename),
-	syscall.SYS_LINKAT:     twoNames(true, link),
+	syscall.SYS_MKDIRAT:    creating(true, true, makeDir),
+	syscall.SYS_MKNODAT:    creating(true, false, makeNode),
+	syscall.SYS_UNLINKAT:   unlink(true, 0),
+	syscall.SYS_RENAMEAT:   twoNames(true, false, rename),
+	sysRenameat2:           twoNames(true, true, rename),
+	syscall.SYS_LINKAT:     twoNames(true, true, link),
 	syscall.SYS_SYMLINKAT:  symlink(true),
 	syscall.SYS_READLINKAT: readlink(true),
-	syscall.SYS_TRUNCATE:   onName(false, 0, truncate),
-	syscall.SYS_FCHMODAT:   onName(true, 1, chmod(2)),
-	sysFchmodat2:           onName(true, 1, chmod(2)),
-	syscall.SYS_FCHOWNAT:   onName(true, 1, chown(2)),
-	syscall.SYS_FACCESSAT:  onName(true, 1, access(2)),
-	sysFaccessat2:          onName(true, 1, access(2)),
+	syscall.SYS_TRUNCATE:   truncate,
+	syscall.SYS_FCHMODAT:   nameCall{at: true}.then(chmod),
+	sysFchmodat2:           nameCall{at: true, flags: 3}.then(chmod),
+	syscall.SYS_FCHOWNAT:   nameCall{at: true, flags: 4}.then(chown),
+	syscall.SYS_FACCESSAT:  nameCall{at: true}.then(access),
+	sysFaccessat2:          nameCall{at: true, flags: 3, known: atEffective}.then(access),
 	syscall.SYS_UTIMENSAT:  setTimes,
-	syscall.SYS_GETCWD:     workingDir, syscall.SYS_CHDIR: changeDir, syscall.SYS_FCHDIR: onFile(changeToOpenDir),
-	sysMemfdCreate:       makeMemoryFile,
-	sysOpenat2:           fails(syscall.ENOSYS),
-	sysCopyFileRange:     on(syscall.EINVAL, copyFileRange),
-	syscall.SYS_SENDFILE: sendFile,
-	syscall.SYS_SPLICE:   splice,
-	syscall.SYS_GETXATTR: fails(syscall.ENOTSUP), syscall.SYS_SETXATTR: fails(syscall.ENOTSUP),
-	syscall.SYS_LISTXATTR: fails(syscall.ENOTSUP), syscall.SYS_REMOVEXATTR: fails(syscall.ENOTSUP),
-	syscall.SYS_LGETXATTR: fails(syscall.ENOTSUP), syscall.SYS_FGETXATTR: fails(syscall.ENOTSUP),
+	syscall.SYS_GETCWD:     workingDir,
+	syscall.SYS_CHDIR:      nameCall{}.then(changeDir),
+	syscall.SYS_FCHDIR:     onAny(changeToOpenDir),
+	sysMemfdCreate:         makeMemoryFile,
+	sysCopyFileRange:       onFile(copyFileRange),
+	syscall.SYS_SENDFILE:   sendFile,
+	syscall.SYS_SPLICE:     splice,
 
-	syscall.SYS_FSYNC: on(syscall.EINVAL, sync), syscall.SYS_FDATASYNC: on(syscall.EINVAL, sync),
-	syscall.SYS_SYNC_FILE_RANGE: number(0),
-	syscall.SYS_FTRUNCATE:       on(syscall.EINVAL, truncateFile), syscall.SYS_FALLOCATE: allocate,
+	syscall.SYS_GETXATTR: noAttributes, syscall.SYS_LGETXATTR: noAttributes, syscall.SYS_FGETXATTR: noAttributes,
+	syscall.SYS_SETXATTR: noAttributes, syscall.SYS_LSETXATTR: noAttributes, syscall.SYS_FSETXATTR: noAttributes,
+	syscall.SYS_LISTXATTR: noAttributes, syscall.SYS_LLISTXATTR: noAttributes, syscall.SYS_FLISTXATTR: noAttributes,
+	syscall.SYS_REMOVEXATTR: noAttributes, syscall.SYS_LREMOVEXATTR: noAttributes,
+	syscall.SYS_FREMOVEXATTR: noAttributes,
+
+	syscall.SYS_FSYNC: on(syscall.EINVAL, syncFile), syscall.SYS_FDATASYNC: on(syscall.EINVAL, syncData),
+	syscall.SYS_SYNC: syncAll, sysSyncfs: onFile(syncFileSystem), syscall.SYS_SYNC_FILE_RANGE: onFile(startWriteback),
+	syscall.SYS_FADVISE64: onFile(adviseFile), syscall.SYS_READAHEAD: on(syscall.EINVAL, readAhead),
+	syscall.SYS_FTRUNCATE: truncateFile, syscall.SYS_FALLOCATE: onFile(allocate),
 	syscall.SYS_FLOCK:  on(syscall.EINVAL, lock),
-	syscall.SYS_FCHMOD: chmodFile, syscall.SYS_FCHOWN: chownFile, syscall.SYS_FADVISE64: number(0),
+	syscall.SYS_FCHMOD: onFile(chmodFile), syscall.SYS_FCHOWN: onFile(chownFile),
 
 	syscall.SYS_SOCKET: makeSocket, syscall.SYS_SOCKETPAIR: socketPair,
 	syscall.SYS_BIND: orNetlink((*netlink).bind, onSocket(bind)), syscall.SYS_LISTEN: onSocket(listen),
@@ -108,15 +125,15 @@ var table = [512]handler{
 	sysTimerfdGettime: on(syscall.EINVAL, setAlarm),
 
 	syscall.SYS_MMAP: mapMemory, syscall.SYS_MUNMAP: unmapMemory, syscall.SYS_MSYNC: syncMemory,
-	syscall.SYS_MADVISE: real, syscall.SYS_MPROTECT: protectMemory, syscall.SYS_MREMAP: remapMemory, syscall.SYS_MINCORE: real,
+	syscall.SYS_MADVISE: adviseMemory, syscall.SYS_MPROTECT: protectMemory, syscall.SYS_MREMAP: remapMemory, syscall.SYS_MINCORE: real,
 	syscall.SYS_MLOCK: number(0), syscall.SYS_MUNLOCK: number(0), syscall.SYS_MLOCKALL: number(0), syscall.SYS_MUNLOCKALL: number(0),
-	syscall.SYS_FUTEX: real, sysMembarrier: real,
+	syscall.SYS_FUTEX: futex, sysMembarrier: real,
 
 	syscall.SYS_GETPID: processID, syscall.SYS_GETTID: processID, syscall.SYS_GETPPID: number(1), syscall.SYS_GETPGID: processID,
 	syscall.SYS_GETUID: number(userID), syscall.SYS_GETEUID: number(userID), syscall.SYS_GETGID: number(userID), syscall.SYS_GETEGID: number(userID),
 	syscall.SYS_GETGROUPS: groups, syscall.SYS_UMASK: setUmask, syscall.SYS_UNAME: systemName, syscall.SYS_SYSINFO: systemInfo,
 	syscall.SYS_GETRLIMIT: limits, syscall.SYS_SETRLIMIT: limits, sysPrlimit: limits, syscall.SYS_GETRUSAGE: usage,
-	syscall.SYS_SCHED_GETAFFINITY: affinity, syscall.SYS_SCHED_YIELD: number(0), syscall.SYS_GETPRIORITY: number(20), syscall.SYS_PRCTL: number(0),
+	syscall.SYS_SCHED_GETAFFINITY: affinity, syscall.SYS_SCHED_YIELD: number(0), syscall.SYS_GETPRIORITY: number(20), syscall.SYS_PRCTL: controlProcess,
 	sysGetrandom: fillRandom,
 
 	syscall.SYS_GETTIMEOFDAY: timeOfDay, syscall.SYS_CLOCK_GETTIME: clockTime, syscall.SYS_CLOCK_GETRES: clockResolution,
@@ -131,11 +148,9 @@ var table = [512]handler{
 const (
 	sysPidfdOpen  = 434
 	sysCloseRange = 436
-	sysOpenat2    = 437
 	sysFaccessat2 = 439
 	sysFchmodat2  = 452
 )
 
-func callName(trap uintptr) string {
-	return "number " + strconv.Itoa(int(trap)) + " (" + architecture + ")"
-}
+// noAttributes answers as a file system without extended attributes does.
+var noAttributes = refused(syscall.ENOTSUP)

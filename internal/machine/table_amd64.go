@@ -10,6 +10,8 @@ import (
 const (
 	untouched         = 2 // the argument that a system call leaves where its second result is read
 	architecture      = "x86_64"
+	largeFile         = 0x8000 // O_LARGEFILE
+	sysSyncfs         = 306
 	sysFstatat        = syscall.SYS_NEWFSTATAT
 	sysPpoll          = syscall.SYS_PPOLL
 	sysPrlimit        = syscall.SYS_PRLIMIT64
@@ -38,24 +40,32 @@ func init() {
 		syscall.SYS_CREAT: func(p *Process, c *call) (uintptr, error) {
 			return p.openName(atWorkingDir, c.text(0), syscall.O_CREAT|syscall.O_WRONLY|syscall.O_TRUNC, uint32(c.args[1]))
 		},
-		syscall.SYS_STAT: statName(true), syscall.SYS_LSTAT: statName(false),
-		syscall.SYS_MKDIR:    creating(false, 0, true, makeDir),
-		syscall.SYS_UNLINK:   unlink(false, 0, func(*call) bool { return false }),
-		syscall.SYS_RMDIR:    unlink(false, 0, func(*call) bool { return true }),
-		syscall.SYS_MKNOD:    creating(false, 0, false, makeNode(1)),
-		syscall.SYS_RENAME:   twoNames(false, rename),
-		syscall.SYS_LINK:     twoNames(false, link),
+		syscall.SYS_STAT:     nameCall{}.then((*Process).statInto),
+		syscall.SYS_LSTAT:    nameCall{link: true}.then((*Process).statInto),
+		syscall.SYS_MKDIR:    creating(false, true, makeDir),
+		syscall.SYS_UNLINK:   unlink(false, 0),
+		syscall.SYS_RMDIR:    unlink(false, atRemoveDir),
+		syscall.SYS_MKNOD:    creating(false, false, makeNode),
+		syscall.SYS_RENAME:   twoNames(false, false, rename),
+		syscall.SYS_LINK:     twoNames(false, false, link),
 		syscall.SYS_SYMLINK:  symlink(false),
 		syscall.SYS_READLINK: readlink(false),
-		syscall.SYS_CHMOD:    onName(false, 0, chmod(1)),
-		syscall.SYS_CHOWN:    onName(false, 0, chown(1)), syscall.SYS_LCHOWN: onName(false, 0, chown(1)),
-		syscall.SYS_ACCESS: onName(false, 0, access(1)),
-		syscall.SYS_DUP2:   onFile(duplicateTo), syscall.SYS_PIPE: pipe,
+		syscall.SYS_CHMOD:    nameCall{}.then(chmod),
+		syscall.SYS_CHOWN:    nameCall{}.then(chown),
+		syscall.SYS_LCHOWN:   nameCall{link: true}.then(chown),
+		syscall.SYS_ACCESS:   nameCall{}.then(access),
+		syscall.SYS_DUP2:     duplicateTo, syscall.SYS_PIPE: pipe,
 		syscall.SYS_POLL: poll, syscall.SYS_SELECT: selectFiles, syscall.SYS_EPOLL_WAIT: on(syscall.EINVAL, waitEpoll),
 		syscall.SYS_EPOLL_CREATE: makeEpoll,
 		syscall.SYS_EVENTFD:      makeCounter,
 		syscall.SYS_INOTIFY_INIT: makeWatcher,
-		syscall.SYS_TIME:         func(*Process, *call) (uintptr, error) { return uintptr(time.Now().Unix()), nil },
+		syscall.SYS_TIME: func(_ *Process, c *call) (uintptr, error) {
+			now := time.Now().Unix()
+			if to := as[int64](c, 0); to != nil {
+				*to = now
+			}
+			return uintptr(now), nil
+		},
 	} {
 		table[trap] = f
 	}

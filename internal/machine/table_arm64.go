@@ -7,6 +7,8 @@ import "syscall"
 const (
 	untouched         = 1 // the argument that a system call leaves where its second result is read
 	architecture      = "aarch64"
+	largeFile         = 0x20000 // O_LARGEFILE
+	sysSyncfs         = 267
 	sysFstatat        = syscall.SYS_FSTATAT
 	sysPpoll          = syscall.SYS_PPOLL
 	sysPrlimit        = syscall.SYS_PRLIMIT64

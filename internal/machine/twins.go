@@ -4,18 +4,16 @@ package machine
 
 import (
 	"bytes"
-	"os"
 	"syscall"
 
-	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/kernel"
 )
 
 // A twin shows one file of the disk.
 type twin struct {
 	inode    uint64
-	fd       int       // of the real file in memory
-	file     disk.File // opened for the twin alone
+	fd       int    // of the real file in memory
+	file     handle // opened for the twin alone
 	size     int64
 	writable bool
 	known    map[int64][]byte // what both sides had last, by the number of the block, if it is writable; zeros may be missing
@@ -28,62 +26,64 @@ const small = 1 << 26
 // zeros is what a hole reads as.
 var zeros [blockSize]byte
 
+// makeTwin returns the twin of a file. It must get an area before another goroutine runs.
 func (p *Process) makeTwin(f *diskFile, writable bool) (*twin, error) {
-	if t := p.twin(f.inode()); t != nil {
-		if writable {
-			return t, t.allowWrites()
+	m := &p.maps
+	if m.twin(f.inode()) == nil {
+		t, err := newTwin(f)
+		if err != nil {
+			return nil, err
 		}
-		return t, nil
+		m.mu.Lock()
+		if m.find(t.inode) == nil {
+			m.twins = append(m.twins, t)
+		} else { // another goroutine has mapped the file while it was read
+			t.close()
+		}
+		m.mu.Unlock()
 	}
-	own, err := f.handle().Reopen(os.O_RDONLY)
-	if err != nil {
-		return nil, err
-	}
-	info, err := own.Stat()
-	if err != nil {
-		return nil, err
-	}
-	t := &twin{inode: f.inode(), file: own, size: info.Size()}
-	name := []byte("terrella\x00")
-	fd, _, errno := syscall.RawSyscall(sysMemfdCreate, uintptr(pointerTo(name)), 0, 0)
-	if errno != 0 {
-		return nil, errno
-	}
-	t.fd = int(fd)
-	syscall.Ftruncate(t.fd, t.size)
-	err = own.(handle).ReadPages(func(off int64, data []byte) { syscall.Pwrite(t.fd, data, off) })
-	if err != nil {
-		syscall.Close(t.fd)
-		return nil, err
-	}
-	p.maps.twins = append(p.maps.twins, t)
+	t := m.twin(f.inode())
 	if writable {
-		return t, t.allowWrites()
+		m.allowWrites(t)
 	}
 	return t, nil
 }
 
-// allowWrites has what is stored in the twin reach the file.
-func (t *twin) allowWrites() error {
-	if t.writable {
-		return nil
-	}
-	info, err := t.file.Stat()
+func newTwin(f *diskFile) (*twin, error) {
+	own, err := f.handle().Hold()
 	if err != nil {
-		return err
+		return nil, err
 	}
-	t.size = info.Size()
-	t.known = make(map[int64][]byte)
-	if err := t.file.(handle).ReadPages(t.learn); err != nil {
-		return err
+	name := []byte("terrella\x00")
+	fd, _, errno := syscall.RawSyscall(sysMemfdCreate, uintptr(pointerTo(name)), 0, 0)
+	if errno != 0 {
+		own.Close()
+		return nil, errno
 	}
-	own, err := t.file.(handle).Reopen(os.O_RDWR)
+	t := &twin{inode: f.inode(), fd: int(fd), file: own.(handle)}
+	err = t.file.ReadPages(func(off int64, data []byte) { syscall.Pwrite(t.fd, data, off) })
 	if err != nil {
-		return err
+		t.close()
+		return nil, err
 	}
+	t.size = f.reopened(own, 0).size()
+	syscall.Ftruncate(t.fd, t.size)
+	return t, nil
+}
+
+func (t *twin) close() {
 	t.file.Close()
-	t.file, t.writable = own, true
-	return nil
+	kernel.OnRealMachine(func() { syscall.Close(t.fd) })
+}
+
+// allowWrites has what is stored in a twin reach the file.
+func (m *mappings) allowWrites(t *twin) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if !t.writable {
+		t.writable, t.known = true, make(map[int64][]byte)
+		t.changes(t.learn)
+	}
 }
 
 // learn notes what both sides have from an offset on.
@@ -102,10 +102,10 @@ func (t *twin) learn(off int64, data []byte) {
 
 // wrote shows mapped memory what a program has written.
 func (f *diskFile) wrote(b []byte, off int64) {
-	if len(f.p.maps.twins) == 0 || len(b) == 0 {
-		return
-	}
-	if t := f.p.twin(f.inode()); t != nil {
+	m := &f.p.maps
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if t := m.find(f.inode()); t != nil {
 		kernel.OnRealMachine(func() { syscall.Pwrite(t.fd, b, off) })
 		t.size = max(t.size, off+int64(len(b)))
 		if t.writable {
@@ -115,8 +115,10 @@ func (f *diskFile) wrote(b []byte, off int64) {
 }
 
 // resized shows mapped memory that a file has another size.
-func (p *Process) resized(inode uint64, size int64) {
-	t := p.twin(inode)
+func (m *mappings) resized(inode uint64, size int64) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	t := m.find(inode)
 	if t == nil {
 		return
 	}
@@ -131,16 +133,43 @@ func (p *Process) resized(inode uint64, size int64) {
 	}
 }
 
-// store brings to the disk what was stored in mapped memory.
-func (p *Process) store() {
-	for _, t := range p.maps.twins {
-		if t.writable {
-			t.store()
+// zeroed shows mapped memory that a range of a file has lost its data.
+func (m *mappings) zeroed(inode uint64, from, to int64) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	t := m.find(inode)
+	if t == nil {
+		return
+	}
+	kernel.OnRealMachine(func() { syscall.Fallocate(t.fd, punchHole|keepSize, from, to-from) })
+	for block, b := range t.known { // the order has no effect
+		if start := block * blockSize; start < to && from < start+blockSize {
+			clear(b[max(from-start, 0):min(to-start, blockSize)])
 		}
 	}
 }
 
+// store brings to the disk what was stored in mapped memory.
+func (p *Process) store() {
+	m := &p.maps
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, t := range m.twins {
+		t.store()
+	}
+}
+
 func (t *twin) store() {
+	if t.writable {
+		t.changes(func(off int64, b []byte) {
+			t.file.Store(b, off)
+			t.learn(off, b)
+		})
+	}
+}
+
+// changes calls f for each block of the memory that differs from what is known.
+func (t *twin) changes(f func(off int64, b []byte)) {
 	var now []byte
 	for at := int64(0); at < t.size; at += int64(len(now)) {
 		var end int64
@@ -160,8 +189,7 @@ func (t *twin) store() {
 				before = zeros[:]
 			}
 			if !bytes.Equal(b, before[:len(b)]) {
-				t.file.WriteAt(b, at+int64(off))
-				t.learn(at+int64(off), b)
+				f(at+int64(off), b)
 			}
 		}
 	}

@@ -98,6 +98,10 @@ func addWatch(p *Process, c *call, w *watcher) (uintptr, error) {
 	number := inodeOf(info)
 	for i := range w.watches {
 		if at := &w.watches[i]; at.inode == number {
+			const onlyNew = 0x10000000 // IN_MASK_CREATE
+			if mask&onlyNew != 0 {
+				return 0, syscall.EEXIST
+			}
 			if mask&syscall.IN_MASK_ADD != 0 {
 				mask |= at.mask
 			}
@@ -148,11 +152,19 @@ func (p *Process) tell(d *disk.Disk, name string, mask, cookie uint32, info fs.F
 			switch {
 			case at.mask&mask&syscall.IN_ALL_EVENTS == 0:
 			case err == nil && at.inode == inodeOf(parent):
-				w.add(notice{at.number, mask, cookie, path.Base(name)})
+				w.report(at, notice{at.number, mask, cookie, path.Base(name)})
 			case at.inode == own && mask&ofFolders == 0:
-				w.add(notice{at.number, mask, cookie, ""})
+				w.report(at, notice{at.number, mask, cookie, ""})
 			}
 		}
+	}
+}
+
+// report queues an event of a watch, and ends the watch if it was for one event.
+func (w *watcher) report(at watch, n notice) {
+	w.add(n)
+	if i := slices.Index(w.watches, at); i >= 0 && at.mask&syscall.IN_ONESHOT != 0 {
+		w.drop(i)
 	}
 }
 
@@ -172,7 +184,7 @@ func (p *Process) tellSelf(info fs.FileInfo, mask uint32) {
 	for _, w := range p.watchers {
 		for _, at := range w.watches {
 			if at.inode == inodeOf(info) && at.mask&mask != 0 {
-				w.add(notice{watch: at.number, mask: mask})
+				w.report(at, notice{watch: at.number, mask: mask})
 			}
 		}
 	}
