@@ -36,7 +36,8 @@ type Config struct {
 	// MaxSteps limits a world's scheduling decisions. 0 means a billion, 20 million while fn waits
 	// for others.
 	MaxSteps uint64
-	// MaxStill is the same while no goroutine waits for time to pass: a livelock. 0 means a million.
+	// MaxStill is the same while no goroutine makes progress or waits for time to pass: a livelock. With
+	// progress the limit is 16 times as high. 0 means a million.
 	MaxStill uint64
 	// MaxTime is the virtual time after which a world fails. 0 means no limit.
 	MaxTime time.Duration

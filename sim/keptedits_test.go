@@ -43,7 +43,7 @@ func rewritten(t *testing.T, name string, change func(*plan.File)) string {
 }
 
 // asSchema1 leaves of a file what the first releases wrote.
-func asSchema1(f *plan.File) { f.Schema, f.PlanHash, f.Met, f.Rarity = 1, 0, nil, nil }
+func asSchema1(f *plan.File) { f.Schema, f.Call, f.PlanHash, f.Met, f.Rarity = 1, 0, 0, nil, nil }
 
 // An edit that fixes nothing does not make a kept failure pass. A fix does, with its evidence.
 func TestKeptFailuresPassOnlyIfFixed(t *testing.T) {
@@ -137,6 +137,29 @@ func TestFaultsAtEventsAreHeldAgainstTheBudget(t *testing.T) {
 		o, _ := run(plan.Case{Seed: seeds[0], Given: true, Faults: list}, runner.How{Check: true})
 		if o.Fit.Exceeded != tt.exceeded || o.Fit.Missed != tt.missed {
 			t.Errorf("%s: %+v", tt.second, o.Fit)
+		}
+	}
+}
+
+// A schedule that sim.Exhaustive has found may not fit an edited program. The world runs all the same.
+func TestScriptsThatDoNotFit(t *testing.T) {
+	seeds, run := sim.Worlds(t, sim.Config{Runs: 1, ExactTime: true}, func(w *sim.World) {
+		time.Sleep(time.Second)
+		w.Error("it has come to its end")
+	})
+	o, _ := run(plan.Case{Seed: seeds[0], Script: []uint32{1, 99, 99}}, runner.How{})
+	if o.Failure == nil || o.Failure.Message != "it has come to its end" {
+		t.Errorf("the failure is %+v", o.Failure)
+	}
+}
+
+// A file says nothing about the other calls of Test in its test, and fails none of them.
+func TestKeptFailuresOfASecondCall(t *testing.T) {
+	dir, _ := keep(t, "TestTwoCalls")
+	for changed, want := range map[string]int{"": 1, "repaired": 0} {
+		out, code := replayPlanted(t, []string{"CHANGED=" + changed}, "-test.run=^TestTwoCalls$", "-sim.dir="+dir)
+		if code != want || strings.Count(out, "no longer fails") != 1-want || strings.Contains(out, "does not fit") {
+			t.Errorf("%q: exit code %d; want %d:\n%s", changed, code, want, out)
 		}
 	}
 }

@@ -152,7 +152,7 @@ func TestPlantedFailuresAreReported(t *testing.T) {
 		{"TestPartialDeadlock", []string{"deadlock: goroutines wait for each other's locks, while others go on",
 			"waits for a lock of goroutine ", "has locked, at ", "[sync.Mutex.Lock] (node a)", "virtual time 1m1s", "planted_test.go:"}},
 		{"TestLeak", []string{"goroutine leak: a goroutine that the test's function started is still there", "[chan receive] (world)", "Config.AllowLeaks", "planted_test.go:"}},
-		{"TestLivelock", []string{"livelock: 1000000 scheduling decisions were made, and nobody waited", "Config.MaxStill", "planted_test.go:"}},
+		{"TestLivelock", []string{"livelock: at least 1000000 scheduling decisions were made, and nobody waited", "Config.MaxStill", "planted_test.go:"}},
 		{"TestNeverYields", []string{"no yield: a goroutine ran for 200ms of real time", "Config.Preempt", "[runnable] (node a)", "planted_test.go:"}},
 		{"TestMemory", []string{"memory limit: the heap of the process grew beyond 64 MB", "Config.MaxMemory", "planted_test.go:"}},
 		{"TestRealTime", []string{"real-time limit: the world took more than 200ms of real time", "Config.MaxReal"}},

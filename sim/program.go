@@ -71,7 +71,8 @@ func (p *program) run(c plan.Case, h how) *outcome {
 	if cut {
 		maxTime = c.Until
 	}
-	if len(c.Script) > 0 && !c.FIFO && c.Luck == 0 && h.steered == nil {
+	scripted := len(c.Script) > 0 && !c.FIFO && c.Luck == 0 && h.steered == nil
+	if scripted {
 		h.steered = &kernel.Schedule{Script: c.Script}
 	}
 	o := &outcome{input: c, world: w}
@@ -120,6 +121,11 @@ func (p *program) run(c plan.Case, h how) *outcome {
 	}
 	if w.t != nil {
 		endedT(w.t)
+	}
+	if scripted && w.failure == nil && !h.steered.Complete() { // the script is that of another program
+		w.over.Store(true)
+		c.Script, h.steered = nil, nil
+		return p.run(c, h)
 	}
 	o.failure = w.failure
 	if o.failure == nil && !(cut && o.result.Outcome == kernel.TimeLimit) {

@@ -44,7 +44,7 @@ func (p *program) judge(o *outcome) *failure {
 		f.message = "goroutines wait for each other's locks, while others go on:\n" + formatStacks(o.world, waiting(o.result.Stacks))
 	case kernel.Livelock:
 		f.property = "livelock"
-		f.message = fmt.Sprintf("%d scheduling decisions were made, and nobody waited (Config.MaxStill)%s", p.config.MaxStill, stacks())
+		f.message = fmt.Sprintf("at least %d scheduling decisions were made, and nobody waited (Config.MaxStill)%s", p.config.MaxStill, stacks())
 	case kernel.Stuck:
 		f.property = "no yield"
 		f.message = fmt.Sprintf("a goroutine ran for %v of real time without coming to a scheduling point (Config.Watchdog; with Config.Preempt it loses its turn instead)%s", p.config.Watchdog, stacks())

@@ -28,7 +28,7 @@ var doors = []struct{ why, functions string }{
 	{"it is the door for what is written", "internal/wholefile"},
 	{"its files are the toolchain's, in a folder of the cache that internal/outside checks", "internal/toolchain internal/reexec"},
 	{"it reads what the system says of processes", "internal/processes internal/worker.resident internal/worker.unserved"},
-	{"it runs in this repository alone", "internal/bugs internal/ci internal/exact internal/finding internal/flakytable"},
+	{"it runs in this repository alone", "internal/bugs internal/ci internal/exact internal/finding internal/flakytable internal/replays"},
 	{"the caller chooses folder and names", "disk.dirFS checker/jepsen.Read"},
 
 	{"the user names the file or folder", "cmd/terrella.bisection.prepare cmd/terrella.readTrace cmd/terrella.demo cmd/terrella.writeFirstTest cmd/terrella.keepTest cmd/terrella.packageOfTest " +

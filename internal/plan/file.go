@@ -18,7 +18,7 @@ import (
 )
 
 // Schema is the version of failure files that this package writes. It reads all from 1 on. Version
-// 2 has added "plan_hash", "met" and "rarity", which a reader of version 1 refuses.
+// 2 has added "call", "plan_hash", "met" and "rarity", which a reader of version 1 refuses.
 const Schema = 2
 
 // A File is a failure as it is kept: what is needed to see it again, and what a reader wants to
@@ -27,6 +27,8 @@ type File struct {
 	Schema  int    `json:"schema"`
 	Test    string `json:"test"`
 	Package string `json:"package,omitempty"`
+	// Call says which call of sim.Config.Test in the test has failed, from 1. 0 means any.
+	Call int `json:"call,omitempty"`
 	// Existing says that the test knows nothing of worlds: terrella flaky has found the failure.
 	Existing bool   `json:"existing,omitempty"`
 	Property string `json:"property"`

@@ -35,7 +35,6 @@ var programs = []program{
 	service("settings are renamed before they are synced"),
 	service("a compaction drops the latest change"),
 	service("a message is synced and its folder is not"),
-	service("a replica counts itself twice"),
 	service("a branch shows what is not committed"),
 	service("a missing service is missing forever"),
 	service("a label is printed again after a time-out"),
@@ -52,7 +51,7 @@ func service(bug string) program {
 }
 
 // works are the values of -sim.shrinktime that take turns.
-var works = []time.Duration{0, 100 * time.Millisecond, 0, time.Second}
+var works = []time.Duration{0, 50 * time.Millisecond, 0, 250 * time.Millisecond}
 
 func main() {
 	files := flag.Int("files", 300, "keep and replay `N` failures")

@@ -115,7 +115,7 @@ func (s sample) keep(ctx context.Context, b *build, dir string, r *result) error
 
 // replay replays a file in a new process, and leaves the report beside it.
 func (s sample) replay(ctx context.Context, p *worker.Program, file, report string) (*worker.Answer, error) {
-	a, err := p.Ask(ctx, s.test, worker.Request{Replay: &worker.Replay{File: file}}, nil)
+	a, err := p.Ask(ctx, s.test, worker.Request{Replay: &worker.Replay{File: file, Brief: true}}, nil)
 	if err != nil {
 		return nil, err
 	}

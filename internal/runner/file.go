@@ -36,6 +36,7 @@ func (r *Runner) file(f *failure) *plan.File {
 	file := &plan.File{
 		Test:     r.t.Name(),
 		Package:  source.TestPackage(),
+		Call:     r.call,
 		Existing: source.Library(),
 		Property: o.Failure.Property,
 		Message:  o.Failure.Message,

@@ -151,6 +151,8 @@ func (t *trial) worth(v *worker.Verified) string {
 		return t.evidence() + "\nSo this is not chance: the fix holds."
 	case f.otherDetector() != "":
 		return "That says little: " + f.otherDetector() + "."
+	case t.base.Skipped != "":
+		return "That says little, because the world was skipped: " + t.base.Skipped
 	case len(t.base.Redrawn) > 0:
 		return "That says little, because the program can't draw these values any more:\n    " + strings.Join(t.base.Redrawn, "\n    ")
 	case !t.measurable():

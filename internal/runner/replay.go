@@ -113,6 +113,7 @@ func (r *Runner) pass(t *trial) (trouble string) {
 	r.t.Helper()
 	text := outside.Lines(t.passing())
 	switch {
+	case t.file.Call != 0 && t.file.Call != r.call: // it was tried here since an edit may have added a call
 	case t.judge() == worker.Misfit, t.unfinished():
 		return text
 	case testing.Verbose(), t.file.Found.Schedule == 0: // a file that was written by hand records no failure

@@ -155,7 +155,7 @@ func (r *Runner) serveReplay(q *worker.Replay) (*worker.Answer, error) {
 	name := r.t.Name()
 	var run *trace.Run
 	var told *story.Story
-	if o.Failure != nil && o.Divergence == "" {
+	if o.Failure != nil && o.Divergence == "" && !q.Brief {
 		run, told = r.tell(o, q.File, t.known())
 	}
 	switch {

@@ -77,7 +77,9 @@ func (r *Runner) investigate(o *Outcome, worlds int) *failure {
 		began := time.Now()
 		s.minimize(f, start)
 		r.confirmSmallest(f)
-		s.weigh(f)
+		if !r.brief {
+			s.weigh(f)
+		}
 		s.measure(f)
 		s.wait()
 		if source.Library() {

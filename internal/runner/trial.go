@@ -120,7 +120,9 @@ func (r *Runner) retry(f *File, c plan.Case, twice bool) *trial {
 		return t
 	}
 	t.inTurn(func(n *tally) bool { return t.same == nil && t.wants(n, 1) })
-	t.settle(mostWork)
+	if !f.sameSchedule(t.base) {
+		t.settle(mostWork)
+	}
 	return t
 }
 
@@ -190,6 +192,7 @@ func (t *trial) vary(n *tally) {
 		}
 	case o.Failure != nil:
 		t.failsOtherwise(n, o)
+	case o.Skipped != "":
 	case n.id != plan.Events || o.Fit.Missed == 0:
 		n.passed++
 	}

@@ -64,7 +64,7 @@ func (t *trial) judge() worker.Verdict {
 func (t *trial) gone() bool {
 	f := t.file
 	switch {
-	case f.otherDetector() != "", len(t.base.Redrawn) > 0:
+	case t.blind():
 		return false
 	case f.sameSchedule(t.base), f.Found.Schedule == 0:
 		return true
@@ -82,8 +82,12 @@ func (t *trial) tooRare() bool {
 // unfinished reports whether the rarity of a failure calls for more runs than were made. The test
 // must not pass then. Files without a rarity are older than this rule, and don't fail a test for it.
 func (t *trial) unfinished() bool {
-	f := t.file
-	return len(f.Rarity) > 0 && t.measurable() && !t.gone() && f.otherDetector() == "" && len(t.base.Redrawn) == 0
+	return len(t.file.Rarity) > 0 && t.measurable() && !t.gone() && !t.blind()
+}
+
+// blind reports whether the file's world could not have shown the failure.
+func (t *trial) blind() bool {
+	return t.file.otherDetector() != "" || len(t.base.Redrawn) > 0 || t.base.Skipped != ""
 }
 
 // sameSchedule reports whether a run is the recorded one, step by step. Without scheduling noise
@@ -120,6 +124,8 @@ func (t *trial) passing() string {
 	switch {
 	case f.otherDetector() != "":
 		why = f.otherDetector()
+	case t.base.Skipped != "":
+		why = "its world was skipped: " + t.base.Skipped
 	case len(t.base.Redrawn) > 0:
 		why = "it does not fit the program any more, which has drawn others in place of these values:" + list(t.base.Redrawn)
 	case f.sameSchedule(t.base):

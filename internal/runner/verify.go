@@ -76,14 +76,14 @@ func (r *Runner) divergence(t task, a, b *Outcome) string {
 	}
 	out.WriteString(sharedState)
 	fmt.Fprintf(&out, `Likely reasons are what a world can't control: wall-clock time and random numbers from system calls, addresses (as map keys,
-or printed), finalizers, goroutines outside the world, state that one world leaves to the next.
+or printed), goroutines outside the world, state that one world leaves to the next.
 to see it again:
 %s -sim.verify`, r.again(t.Seed, ""))
 	return out.String()
 }
 
 // sharedState says what outlives a world. All else is new in each.
-const sharedState = `Worlds share the package-level variables of _test.go files and of packages for tests: set them where the test's function begins.
+const sharedState = `Worlds share the package-level variables of _test.go files: set them where the test's function begins.
 Config.Fresh runs each world in a process of its own.
 `
 

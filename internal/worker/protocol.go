@@ -80,6 +80,8 @@ type Replay struct {
 	Step uint64 `json:"step,omitempty"`
 	// Verify runs the world twice. If the runs differ the verdict is Diverges.
 	Verify bool `json:"verify,omitempty"`
+	// Brief leaves the timeline out of the report. It takes several more runs.
+	Brief bool `json:"brief,omitempty"`
 }
 
 // Keep asks for a failure to be minimized and written to files. The worker ends after the answer.
@@ -89,7 +91,7 @@ type Keep struct {
 	Dir string `json:"dir"`
 	// Work bounds the search for a smaller case, as -sim.shrinktime does.
 	Work time.Duration `json:"work"`
-	// Brief asks for the failure file alone, and for no search for the line that is to blame.
+	// Brief asks for the failure file alone, without the odds of its faults and the line to blame.
 	Brief bool `json:"brief,omitempty"`
 	// Worlds is how many seeds were run to find the failure. 0 means that it is not known.
 	Worlds int `json:"worlds,omitempty"`

@@ -275,9 +275,10 @@ type verifyInput struct {
 }
 
 type verified struct {
-	Holds  bool   `json:"holds" jsonschema:"no run has failed"`
-	Report string `json:"report" jsonschema:"how many runs of each variation failed, and what that is worth"`
-	Still  string `json:"still,omitempty" jsonschema:"failure file of a run that still fails"`
+	Holds      bool   `json:"holds" jsonschema:"no run has failed"`
+	Conclusive bool   `json:"conclusive" jsonschema:"no run has failed, and that is very unlikely to be chance"`
+	Report     string `json:"report" jsonschema:"how many runs of each variation failed, and what that is worth"`
+	Still      string `json:"still,omitempty" jsonschema:"failure file of a run that still fails"`
 }
 
 func verify(ctx context.Context, t *terrella, in verifyInput) (out verified, err error) {

@@ -135,3 +135,19 @@ func TestRetry(t *testing.T) {
 		w.Run(5 * time.Second)
 	})
 }
+
+// TestTwoCalls fails in its second call of Test, which alone has a node and a fault.
+func TestTwoCalls(t *testing.T) {
+	sim.Config{Runs: 1}.Test(t, func(*sim.World) {})
+	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
+		w.Node("a", func(ctx context.Context, n *sim.Node) error {
+			if n.Incarnation() > 0 && changed != "repaired" {
+				w.Error("it does not start again")
+			}
+			<-ctx.Done()
+			return nil
+		})
+		w.Inject(sim.Plan{"kill a at 1s for 1s"})
+		w.Run(3 * time.Second)
+	})
+}
