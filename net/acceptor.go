@@ -53,7 +53,7 @@ func (a *acceptor) Accept() (net.Conn, error) {
 func (a *acceptor) next() accepted {
 	c := a.queue[0]
 	if a.queue = a.queue[1:]; len(a.queue) > 0 {
-		a.rd.signal()
+		a.rd.pass()
 	}
 	c.wasAccepted()
 	return c
@@ -94,4 +94,13 @@ func (a *acceptor) end() (left []accepted) {
 
 func (a *acceptor) error(op string, err error) error {
 	return opError(op, a.network, nil, a.addr, err)
+}
+
+// queueFor returns how many connections may wait after listen. Linux takes one more than it was asked
+// for.
+func queueFor(backlog int) int {
+	if backlog < 0 || backlog >= mostBacklog {
+		return mostBacklog
+	}
+	return backlog + 1
 }

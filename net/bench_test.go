@@ -29,16 +29,16 @@ func BenchmarkInFlight(b *testing.B) {
 			if err != nil {
 				b.Fatal(err)
 			}
-			to := flowKey{netip.AddrPortFrom(hosts[1].ip4, 9), hosts[1]}
+			to := flowKey{netip.AddrPortFrom(hosts[1].ip4, 9), hosts[1], u.(*udpConn).host.ip4}
 			n.lock()
 			defer n.unlock()
 			for range flying {
-				u.(*udpConn).sendOne(nil, to)
+				u.(*udpConn).sendOne(nil, to, marks{})
 			}
 			round := func() {
 				n.clock = n.agenda.packets.next()
 				n.runNext(n.clock)
-				u.(*udpConn).sendOne(nil, to)
+				u.(*udpConn).sendOne(nil, to, marks{})
 			}
 			for range flying { // until they are as they will be from then on
 				round()

@@ -36,10 +36,16 @@ func (r *ring) addFrom(src *ring, skip, n int) {
 
 // take moves bytes from the front to data and returns how many.
 func (r *ring) take(data []byte) int {
+	n := r.peek(data)
+	r.drop(n)
+	return n
+}
+
+// peek is take, but the bytes stay.
+func (r *ring) peek(data []byte) int {
 	n := min(len(data), r.n)
 	a, b := r.span(0, n)
 	copy(data[copy(data, a):n], b)
-	r.drop(n)
 	return n
 }
 

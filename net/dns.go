@@ -63,6 +63,29 @@ func (n *Network) DNS() DNS {
 	return n.dns
 }
 
+// failLookups implements hooks.FailLookups.
+func (n *Network) failLookups(ratio float64) (end func()) {
+	n.lock()
+	defer n.unlock()
+	n.dnsFaults = append(n.dnsFaults, &ratio)
+	return func() {
+		n.lock()
+		defer n.unlock()
+		n.dnsFaults = without(n.dnsFaults, &ratio)
+	}
+}
+
+// failingLookups returns the ratio of a host's look-ups that fail, with the faults in force.
+func (h *Host) failingLookups() float64 {
+	ratio := h.net.dns.Fail
+	if !h.net.spared[h] {
+		for _, more := range h.net.dnsFaults {
+			ratio += *more
+		}
+	}
+	return ratio
+}
+
 const (
 	dnsTimeout  = 5 * time.Second
 	dnsAttempts = 2
@@ -209,7 +232,7 @@ func (h *Host) question(ctx context.Context, name string) error {
 			return lookupError(name, contextError(err))
 		}
 		if !lost {
-			if chance(key, drawFail, n.dns.Fail) {
+			if chance(key, drawFail, h.failingLookups()) {
 				return &net.DNSError{Err: "server misbehaving", Name: name, IsTemporary: true}
 			}
 			return nil

@@ -36,9 +36,10 @@
 //
 // TCP has handshakes with retries, backlogs, bounded buffers and windows, segments that fit the
 // MTU, cumulative and delayed acknowledgements, retransmission, fast recovery (RFC 5681, RFC 6582),
-// half-close, FIN, RST, TIME-WAIT and keep-alive, with the times of Linux. Errors have
-// the types and values that package net returns on Linux. Connections and listeners also have the
-// setters and half-closes of *net.TCPConn, which a program reaches through an interface of its own.
+// Nagle's algorithm, probes of closed windows, half-close, FIN, RST, TIME-WAIT and keep-alive, with
+// the times of Linux. Errors have the types and values that package net returns on Linux.
+// Connections and listeners also have the setters and half-closes of *net.TCPConn, which a program
+// reaches through an interface of its own.
 //
 // UDP has bounded receive buffers, fragments, truncation by short reads, ICMP errors for dialled
 // sockets, broadcast and multicast. Unix sockets (unix and unixgram) connect the processes of one
@@ -64,7 +65,7 @@
 // # Limits
 //
 // There is no routing: each host reaches each other host over one link. Selective acknowledgements,
-// Nagle's algorithm, window scaling, ECN, simultaneous open and urgent data are missing, and so are
-// raw sockets, unixpacket and file descriptors (SyscallConn). Code that needs a *net.TCPConn can't
-// use these connections.
+// window scaling, ECN, simultaneous open and urgent data are missing, and so are raw sockets,
+// unixpacket and file descriptors (SyscallConn). Code that needs a *net.TCPConn can't use these
+// connections.
 package simnet

@@ -17,7 +17,8 @@ type linkFaults struct {
 
 // Cut loses all packets in the given directions, also those under way, until end is called. An
 // unknown host is an error here and in the other methods that begin faults. Faults may overlap and
-// end in any order; calling end again does nothing.
+// end in any order; calling end again does nothing. When a fault ends, the packets that it has
+// slowed down go on at the speed that the link has without it.
 func (n *Network) Cut(where []Direction) (end func(), err error) {
 	return n.begin(where, func(id uint64, f *linkFaults) { f.cuts[id] = true })
 }
@@ -82,7 +83,7 @@ func (n *Network) begin(where []Direction, add func(uint64, *linkFaults)) (end f
 				make(map[uint64]float64), make(map[uint64]func(*Link))}
 		}
 		add(id, l.faults)
-		n.applyFaults(l)
+		n.applyFaults(l, false)
 	}
 	return func() {
 		n.lock()
@@ -95,17 +96,19 @@ func (n *Network) begin(where []Direction, add func(uint64, *linkFaults)) (end f
 			if f.cuts[id] && !n.keeps() {
 				delete(f.cuts, id)
 			}
+			slowed := f.factors[id] != 0 || f.changes[id] != nil
 			delete(f.clogs, id)
 			delete(f.factors, id)
 			delete(f.changes, id)
-			n.applyFaults(l)
+			n.applyFaults(l, slowed)
 		}
 	}, nil
 }
 
-// applyFaults makes a link behave as the faults in force say.
-func (n *Network) applyFaults(l *link) {
-	f := l.faults
+// applyFaults makes a link behave as the faults in force say. Relieved tells that one has ended
+// which may have made packets late.
+func (n *Network) applyFaults(l *link, relieved bool) {
+	f, bandwidth := l.faults, l.Bandwidth
 	spared := n.spares(l)
 	n.turn(l, "block", &l.cut, len(f.cuts) > 0 && (!spared || n.keep != nil))
 	n.turn(l, "clog", &l.clog, len(f.clogs) > 0 && !spared)
@@ -121,6 +124,9 @@ func (n *Network) applyFaults(l *link) {
 		l.factor = factor
 	}
 	l.set(n.changed(l))
+	if relieved {
+		n.hasten(l, bandwidth)
+	}
 	n.release(l)
 	first, second := l.from, l.to
 	if first.id > second.id {

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
-	"syscall"
 	"time"
 )
 
@@ -25,6 +24,8 @@ type Host struct {
 	oldest   *tcpConn // of a list of all connections, by age
 	newest   *tcpConn
 	timeWait map[connID]time.Duration // until when
+	resting  []resting                // the connections in TIME-WAIT, the oldest first
+	holders  map[uint16][]holders     // connections, by their local port
 	nextPort [2]uint16                // the next to pick, of TCP and of UDP
 	reuses   bool                     // sockets that are bound to any port get the lowest that is free
 	dialled  map[dialKey]uint64       // how often
@@ -63,15 +64,6 @@ type dialKey struct {
 	port uint16
 }
 
-// A binding is a socket's claim to a port.
-type binding struct {
-	addr   netip.Addr // unspecified for all addresses of its families
-	v4, v6 bool       // the families it takes
-	tcp    *tcpListener
-	udp    *udpConn
-	reuse  bool // others that say so too may have the same port
-}
-
 const (
 	firstEphemeral = 49152 // RFC 6335
 	lastEphemeral  = 65535
@@ -83,6 +75,7 @@ func newHost(n *Network, name string, id int) *Host {
 		ports:    make(map[portKey][]*binding),
 		conns:    make(map[connID]*tcpConn),
 		timeWait: make(map[connID]time.Duration),
+		holders:  make(map[uint16][]holders),
 		dialled:  make(map[dialKey]uint64),
 		opened:   make(map[uint16]uint64),
 		flows:    make(map[flowOrdinal]uint64),
@@ -210,6 +203,8 @@ func (h *Host) destroySockets() {
 	h.closeLocal()
 	clear(h.ports)
 	clear(h.timeWait)
+	clear(h.holders)
+	h.resting = nil
 	clear(h.answers)
 }
 
@@ -261,103 +256,6 @@ func (h *Host) eachBinding(f func(*binding)) {
 			f(b)
 		}
 	}
-}
-
-// bind claims a port, or an ephemeral one for port 0.
-func (h *Host) bind(udp bool, b *binding, port uint16) (uint16, error) {
-	if !h.up || h.net.closed {
-		return 0, sysError("bind", syscall.ENETDOWN)
-	}
-	if !b.addr.IsUnspecified() && !h.owns(b.addr) {
-		return 0, sysError("bind", syscall.EADDRNOTAVAIL)
-	}
-	if port != 0 {
-		if !h.free(portKey{udp, port}, b) {
-			return 0, sysError("bind", syscall.EADDRINUSE)
-		}
-	} else {
-		if h.reuses { // not for connections: on Linux, the ports of closed ones rest for a minute
-			h.nextPort = [2]uint16{firstEphemeral, firstEphemeral}
-		}
-		var ok bool
-		port, ok = h.ephemeral(udp, func(port uint16) bool { return h.free(portKey{udp, port}, b) })
-		if !ok {
-			return 0, sysError("bind", syscall.EADDRINUSE)
-		}
-	}
-	k := portKey{udp, port}
-	h.ports[k] = append(h.ports[k], b)
-	return port, nil
-}
-
-// ephemeral returns the next ephemeral port that is usable.
-func (h *Host) ephemeral(udp bool, usable func(uint16) bool) (uint16, bool) {
-	next := &h.nextPort[0]
-	if udp {
-		next = &h.nextPort[1]
-	}
-	for range lastEphemeral - firstEphemeral + 1 {
-		port := *next
-		if *next++; *next == 0 {
-			*next = firstEphemeral
-		}
-		if usable(port) {
-			return port, true
-		}
-	}
-	return 0, false
-}
-
-// free reports whether b can have a port. Two claims conflict if they share a family and an
-// address; an unspecified address stands for all.
-func (h *Host) free(k portKey, b *binding) bool {
-	for _, o := range h.ports[k] {
-		families := o.v4 && b.v4 || o.v6 && b.v6
-		if families && !(o.reuse && b.reuse) && (o.addr == b.addr || o.addr.IsUnspecified() || b.addr.IsUnspecified()) {
-			return false
-		}
-	}
-	return true
-}
-
-func (h *Host) unbind(udp bool, b *binding, port uint16) {
-	removeFrom(h.ports, portKey{udp, port}, b)
-}
-
-// bound returns the socket that receives what arrives at an address. One that is bound to this
-// address comes before one that is bound to all.
-func (h *Host) bound(udp bool, at netip.AddrPort) *binding {
-	var any *binding
-	for _, b := range h.ports[portKey{udp, at.Port()}] {
-		if b.addr == at.Addr() {
-			return b
-		}
-		if b.addr.IsUnspecified() && (b.v4 && at.Addr().Is4() || b.v6 && at.Addr().Is6()) {
-			any = b
-		}
-	}
-	if any == nil && h == h.net.shared && !at.Addr().IsLoopback() {
-		return h.bound(udp, netip.AddrPortFrom(loopbackOf(at.Addr()), at.Port()))
-	}
-	return any
-}
-
-// listening returns the listener of a connection. Listeners that share a port share what arrives there.
-func (h *Host) listening(at netip.AddrPort, from uint16) *binding {
-	b := h.bound(false, at)
-	if b == nil || !b.reuse {
-		return b
-	}
-	var all []*binding
-	for _, o := range h.ports[portKey{false, at.Port()}] {
-		if o.reuse && o.addr == b.addr && !o.tcp.idle {
-			all = append(all, o)
-		}
-	}
-	if len(all) == 0 {
-		return b
-	}
-	return all[int(from)%len(all)]
 }
 
 // removeFrom takes a value out of the list at a key, and the key out of the map with the last one.

@@ -3,6 +3,8 @@ package simnet
 import (
 	"syscall"
 	"time"
+
+	"github.com/terrella-go/terrella/internal/hooks"
 )
 
 // keepAlive detects that the peer of a silent connection is gone.
@@ -12,42 +14,31 @@ import (
 // sent when the next regular probe would have been.
 type keepAlive struct {
 	task
-	last     time.Duration // when something was last received
-	sent     int           // probes without an answer
-	interval time.Duration // 0 for the network's
-	off      bool
-	conn     *tcpConn
+	last time.Duration // when something was last received
+	sent int           // probes without an answer
+	conn *tcpConn
 }
 
 func (k *keepAlive) heard(c *tcpConn) {
-	k.sent = 0
-	if k.pos == 0 {
-		k.last = c.net.now()
-	} else {
-		k.last = c.net.now()
-		c.net.schedule(&k.task, k.last+k.every(c))
+	k.sent, k.last = 0, c.net.now()
+	if k.pos != 0 {
+		c.net.schedule(&k.task, k.last+c.opts.span(hooks.KeepAliveIdle))
 	}
-}
-
-func (k *keepAlive) every(c *tcpConn) time.Duration {
-	if k.interval > 0 {
-		return k.interval
-	}
-	return keepAliveEvery
 }
 
 // watch starts probing if the connection is broken.
 func (c *tcpConn) watch(n *Network) {
+	c.watchWindow()
 	k := &c.keep
-	every := k.every(c)
-	if c.state != open || k.off || k.pos != 0 || n.intact(c) {
+	if c.state != open || !c.opts.on(hooks.KeepAlive) || k.pos != 0 || k.sent == 0 && n.intact(c) {
 		return
 	}
-	// Probes so far would have been answered. They would have been sent at multiples of the
-	// interval.
-	silent := n.now() - k.last
+	// Probes so far would have been answered. They would have been sent at multiples of the idle
+	// time.
+	idle := c.opts.span(hooks.KeepAliveIdle)
+	k.last += (n.now() - k.last) / idle * idle
 	k.conn, k.run = c, k
-	n.schedule(&k.task, k.last+(silent/every+1)*every)
+	n.schedule(&k.task, k.last+idle)
 }
 
 // intact reports whether packets can pass between the two ends, in both directions.
@@ -66,19 +57,21 @@ func (n *Network) works(l *link) bool {
 // due sends a probe, or gives up.
 func (k *keepAlive) due(n *Network) {
 	c := k.conn
-	if c.state != open || k.off || c.host.paused {
+	if c.state != open || !c.opts.on(hooks.KeepAlive) || c.host.paused || k.sent == 0 && n.intact(c) {
 		return
 	}
-	if k.sent == 0 && n.intact(c) {
-		return
+	over := k.sent >= int(c.opts[hooks.KeepAliveProbes])
+	if limit := c.userTimeout(); limit > 0 { // it takes the place of the count (tcp(7))
+		over = k.sent > 0 && n.now()-k.last >= limit
 	}
-	if k.sent >= keepAliveProbes {
+	switch {
+	case c.outstanding() || c.persist.closed: // other timers find out
+	case over:
 		c.reset(syscall.ETIMEDOUT)
 		return
-	}
-	if !c.outstanding() { // otherwise retransmission finds out
+	default:
 		k.sent++
-		n.send(c.packet(segmentProbe, c.unacked, 0))
+		c.sendProbe()
 	}
-	n.schedule(&k.task, n.now()+k.every(c))
+	n.schedule(&k.task, n.now()+c.opts.span(hooks.KeepAliveInterval))
 }

@@ -155,6 +155,7 @@ type link struct {
 	factor   float64       // latencies are multiplied by it
 	held     []*packet     // while clogged, or while the receiver is paused; in order of arrival
 	busy     time.Duration // until when its bandwidth is taken
+	latest   time.Duration // no packet under way arrives after this
 	burst    bool          // losing a run of packets
 	stats    LinkStats
 }
@@ -177,6 +178,7 @@ func (n *Network) linkBetween(from, to *Host) *link {
 
 func (l *link) set(to Link) {
 	l.Link = to
+	l.burst = l.burst && to.LossRun > 1 && to.Loss > 0
 	l.uniform = to.uniform()
 	l.perfect = l.uniform && to.Latency == nil && to.FlapDown == 0
 }

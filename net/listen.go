@@ -56,7 +56,7 @@ func (h *Host) ListenPacket(network, address string) (net.PacketConn, error) {
 	}
 	h.net.lock()
 	defer h.net.unlock()
-	u, err := h.openUDP(network, at, netip.AddrPort{}, false)
+	u, err := h.openUDP(network, at, netip.AddrPort{}, goOptions.clone())
 	if err != nil {
 		return nil, opError("listen", network, nil, net.UDPAddrFromAddrPort(at), err)
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"syscall"
 
+	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
@@ -42,7 +43,7 @@ func (h *Host) ListenMulticast(network, group string) (net.PacketConn, error) {
 	if !h.up || h.net.closed {
 		return nil, opError("listen", network, nil, addr, sysError("bind", syscall.ENETDOWN))
 	}
-	u := h.newUDP(network)
+	u := h.newUDP(network, goOptions.clone())
 	u.group = at
 	u.bound(at)
 	h.groups[at] = append(h.groups[at], u)
@@ -69,10 +70,15 @@ func (u *udpConn) join(group netip.Addr, in bool) error {
 }
 
 // sendToGroup sends a datagram to each host that has listeners, which may be the sender's own.
-func (u *udpConn) sendToGroup(b []byte, to netip.AddrPort) {
+func (u *udpConn) sendToGroup(b []byte, to netip.AddrPort, with header) {
+	here, elsewhere := true, true
+	if a := to.Addr(); a.IsMulticast() {
+		local := u.opts.towards(a, hooks.MulticastLocal) != 0
+		here, elsewhere = local || u.opts.towards(a, hooks.MulticastLoop) != 0, !local && with.hops > 0
+	}
 	for _, h := range u.net.hosts {
-		if len(h.listeners(to)) > 0 {
-			u.sendOne(b, flowKey{to, h})
+		if (h == u.host && here || h != u.host && elsewhere) && len(h.listeners(to)) > 0 {
+			u.sendOne(b, flowKey{to, h, with.from}, with.marks)
 		}
 	}
 }
@@ -102,7 +108,7 @@ func (n *Network) arriveAtGroup(p *packet) {
 		case u == p.flow.socket && u.group.IsValid():
 			taken = true // a socket doesn't get back what it sent
 		case u.room(p):
-			u.take(message{bytes.Clone(p.payload), p.flow.from, p.flow.to.Addr()})
+			u.take(message{bytes.Clone(p.payload), p.flow.from, p.flow.to.Addr(), p.marks})
 			taken = true
 		default:
 			why = LostToBacklog

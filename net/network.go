@@ -45,6 +45,7 @@ type Network struct {
 	usual      Link // between hosts without a link of their own
 	links      map[[2]int]*link
 	dns        DNS
+	dnsFaults  []*float64     // further ratios of look-ups that fail
 	partition  *partition     // nil if none is in force
 	spared     map[*Host]bool // see HealAmong
 	lastFault  uint64         // of the numbers of faults
@@ -68,6 +69,7 @@ func init() {
 		defer n.unlock()
 		n.log, n.redraw, n.keep = to.Log, to.Redraw, to.KeepCuts
 	}
+	hooks.FailLookups = func(network any, ratio float64) func() { return network.(*Network).failLookups(ratio) }
 	hooks.ReusePorts = func(host any) { host.(*Host).reuses = true }
 }
 

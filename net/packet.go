@@ -33,7 +33,7 @@ const (
 	segmentAck
 	segmentFin
 	segmentReset
-	segmentProbe // a keep-alive
+	segmentProbe // a keep-alive, or a question for room
 	datagram
 	unreachable // an ICMP message that a port is closed
 	packetKinds
@@ -73,6 +73,11 @@ type packet struct {
 	size     int32  // bytes, with headers
 	flip     int32  // which bit flipped, from 1; 0 for none, or caught
 	kind     packetKind
+	marks    marks // of a datagram
+
+	leaves    time.Duration // when it has had its share of the bandwidth
+	extra     bool          // it is a duplicate
+	overtaken bool          // it holds up no others
 }
 
 const (
@@ -161,7 +166,7 @@ func (n *Network) lose(p *packet, where *Host, why Reason, fault uint64) {
 			trace.Text("reason", why.String()), trace.Number("bytes", int64(p.size)))
 	}
 	if p.to != nil {
-		p.to.missed(n)
+		p.to.watchWindow() // the segment may have told of more room
 	}
 	n.freePacket(p)
 }

@@ -73,7 +73,7 @@ func (n *Network) cutOff(l *link) (Reason, uint64) {
 func (n *Network) Heal() {
 	n.lock()
 	defer n.unlock()
-	n.spared = nil
+	n.spared, n.dnsFaults = nil, nil
 	if n.partition != nil && !n.keeps() {
 		n.endPartition()
 	}
@@ -85,10 +85,11 @@ func (n *Network) Heal() {
 		if len(f.cuts) == 0 || !n.keeps() {
 			clear(f.cuts)
 		}
+		slowed := len(f.factors)+len(f.changes) > 0
 		clear(f.clogs)
 		clear(f.factors)
 		clear(f.changes)
-		n.applyFaults(l)
+		n.applyFaults(l, slowed)
 		if len(f.cuts) == 0 {
 			l.faults = nil
 		}
@@ -115,7 +116,7 @@ func (n *Network) HealAmong(hosts []string) error {
 			n.keeps()
 		}
 		if l.faults != nil {
-			n.applyFaults(l)
+			n.applyFaults(l, n.spares(l) && len(l.faults.factors)+len(l.faults.changes) > 0)
 		}
 	}
 	n.pathsChanged()

@@ -178,6 +178,7 @@ func (n *Network) sendOver(l *link, p *packet) {
 		leaves = max(now, l.busy) + spell(int64(p.size), l.Bandwidth)
 		l.busy = leaves
 	}
+	p.leaves = leaves
 	if chance(p.key, drawCorrupt, l.Corrupt) {
 		p.flip = flippedBit(p)
 	}
@@ -210,8 +211,8 @@ func (p *packet) damage() {
 // depart lets a packet arrive at the given time, after those before it unless it is reordered.
 func (n *Network) depart(p *packet, arrives time.Duration, l *link) {
 	f := p.flow
-	if chance(p.key, drawReorder, l.Reorder) {
-		arrives += scale(l.reorderBy(), fraction(p.key, drawLate))
+	if p.overtaken = chance(p.key, drawReorder, l.Reorder); p.overtaken {
+		arrives += l.detour(p.key)
 	} else {
 		arrives = max(arrives, f.last)
 		f.last = arrives
@@ -223,13 +224,16 @@ func (n *Network) depart(p *packet, arrives time.Duration, l *link) {
 func (n *Network) duplicate(p *packet, arrives time.Duration) {
 	q := n.newPacket(p.flow, p.kind)
 	*q = *p
-	q.payload = bytes.Clone(p.payload)
+	q.payload, q.extra, q.overtaken = bytes.Clone(p.payload), true, true
 	q.flow.link.stats.Duplicated.add(q.size)
 	if n.log != nil && p.recorded() {
 		n.log.AddCaused(p.sent, trace.Duplicate, p.flow.link.from.name, p.subject(), packetDetails[p.kind]...)
 	}
 	n.launch(q, arrives)
 }
+
+// detour returns how much longer a reordered packet takes.
+func (l *link) detour(k prng.Key) time.Duration { return scale(l.reorderBy(), fraction(k, drawLate)) }
 
 func (l *link) reorderBy() time.Duration {
 	if l.ReorderBy == 0 {

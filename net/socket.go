@@ -18,19 +18,15 @@ func init() {
 		h := host.(*Host)
 		switch kind {
 		case hooks.TCP4, hooks.TCP6, hooks.TCP:
-			return newTCPSocket(h, networks[kind], nil)
+			return newTCPSocket(h, networks[kind], linuxOptions.clone())
 		case hooks.UDP4, hooks.UDP6, hooks.UDP:
 			s := &udpSocket{host: h, network: networks[kind]}
-			s.polled = polled{net: h.net, state: s}
+			s.polled = polled{net: h.net, state: s, opts: linuxOptions.clone()}
 			return s
 		case hooks.UnixStream, hooks.UnixPacket:
-			s := newUnixSocket(h, nil)
-			s.packets = kind == hooks.UnixPacket
-			return s
+			return newUnixSocket(h, nil, kind == hooks.UnixPacket)
 		}
-		s := &unixgramSocket{host: h}
-		s.polled = polled{net: h.net, state: s}
-		return s
+		return newUnixgramSocket(h)
 	}
 	hooks.Reaches = func(host any, to netip.Addr) bool {
 		h := host.(*Host)
@@ -43,23 +39,37 @@ func init() {
 		h := host.(*Host)
 		h.net.lock()
 		defer h.net.unlock()
-		if h.bound(false, at) != nil || h.forwarded(at) != at {
+		if h.serves(at) || h.forwarded(at) != at {
 			return true, nil
 		}
 		for _, o := range h.net.hosts {
-			if o.bound(false, at) != nil {
+			if o.serves(at) {
 				others = append(others, o.name)
 			}
 		}
 		return false, others
 	}
 	hooks.Share = func(host any) { h := host.(*Host); h.net.shared = h }
-	hooks.SocketPair = func(host any, buffer int, packets bool) (a, b hooks.Socket) {
+	hooks.SocketPair = func(host any, kind hooks.SocketKind) (a, b hooks.Socket) {
 		h := host.(*Host)
 		h.net.lock()
 		defer h.net.unlock()
-		one, other := h.unixPair("", buffer, packets)
-		return newUnixSocket(h, one), newUnixSocket(h, other)
+		if kind == hooks.UnixDatagram {
+			one, other := newUnixgramSocket(h), newUnixgramSocket(h)
+			one.conn.peer, other.conn.peer = other.conn, one.conn
+			return one, other
+		}
+		packets := kind == hooks.UnixPacket
+		one, other := h.unixPair("", unixBuffer, packets)
+		return newUnixSocket(h, one, packets), newUnixSocket(h, other, packets)
+	}
+	hooks.Pipe = func(host any, size, atomic int) (reader, writer hooks.Socket) {
+		h := host.(*Host)
+		h.net.lock()
+		defer h.net.unlock()
+		one, other := h.unixPair("", size, false)
+		other.atomic = atomic
+		return newUnixSocket(h, one, false), newUnixSocket(h, other, false)
 	}
 }
 
@@ -69,31 +79,77 @@ var networks = map[hooks.SocketKind]string{
 	hooks.UDP4: "udp4", hooks.UDP6: "udp6", hooks.UDP: "udp",
 }
 
-// polled has goroutines wait for a socket.
+// polled is what all sockets have: settings, and goroutines that wait.
 type polled struct {
 	net    *Network
 	state  socketState
-	gone   bool      // the socket was closed
-	rd, wr waitpoint // while the socket has none of its own
+	opts   *options
+	gone   bool // the socket was closed
+	rd, wr waitpoint
+	watch  func(hooks.Events) // may be nil
 }
 
 // A socketState is what polled asks a socket, with the network locked.
 type socketState interface {
-	point(write bool) *waitpoint
-	ready(write bool) bool
+	events() hooks.Events
+	// ready reports whether a read, or a write, would not wait. Blocking is true for a system call
+	// that waits, and false for Go's poller.
+	ready(write, blocking bool) bool
+}
+
+func (p *polled) point(write bool) *waitpoint {
+	if write {
+		return &p.wr
+	}
+	return &p.rd
+}
+
+// adopt has the signals of a connection or a listener reach the socket. Either may be nil.
+func (p *polled) adopt(rd, wr *waitpoint) {
+	if rd != nil {
+		rd.socket = p
+	}
+	if wr != nil {
+		wr.socket, wr.writes = p, true
+	}
+}
+
+// changed tells of a change of state, which concerns all who wait or watch.
+func (p *polled) changed() {
+	if p.watch != nil {
+		p.watch(hooks.AnyEvent)
+	}
+	p.rd.pass()
+	p.wr.pass()
+}
+
+// end marks the socket as closed.
+func (p *polled) end() {
+	p.gone = true
+	p.rd.stop(p.net)
+	p.wr.stop(p.net)
+}
+
+func (p *polled) Events() hooks.Events {
+	p.net.lock()
+	defer p.net.unlock()
+	return p.state.events()
+}
+
+func (p *polled) Option(o hooks.SocketOption) int64 {
+	p.net.lock()
+	defer p.net.unlock()
+	return p.opts[o]
 }
 
 func (p *polled) Wait(write bool, evicted *bool) hooks.Woken {
 	p.net.lock()
 	defer p.net.unlock()
+	w := p.point(write)
 	for {
-		w := p.state.point(write)
-		if why := p.expired(w, evicted); why != hooks.IsReady {
-			w.signal() // for others who wait
+		if why := p.expired(w, evicted); why != hooks.IsReady || p.state.ready(write, evicted == nil) {
+			w.pass() // for others who wait
 			return why
-		}
-		if p.state.ready(write) {
-			return hooks.IsReady
 		}
 		w.wait(p.net)
 	}
@@ -112,17 +168,17 @@ func (p *polled) expired(w *waitpoint, evicted *bool) hooks.Woken {
 func (p *polled) Expired(write bool, evicted *bool) hooks.Woken {
 	p.net.lock()
 	defer p.net.unlock()
-	return p.expired(p.state.point(write), evicted)
+	return p.expired(p.point(write), evicted)
 }
 
 func (p *polled) SetDeadline(t time.Time, read, write bool) {
 	p.net.lock()
 	defer p.net.unlock()
 	if read {
-		p.state.point(false).setDeadline(p.net, t)
+		p.point(false).setDeadline(p.net, t)
 	}
 	if write {
-		p.state.point(true).setDeadline(p.net, t)
+		p.point(true).setDeadline(p.net, t)
 	}
 }
 
@@ -130,15 +186,14 @@ func (p *polled) Evict(evicted *bool) {
 	p.net.lock()
 	defer p.net.unlock()
 	*evicted = true
-	p.state.point(false).wakeAll()
-	p.state.point(true).wakeAll()
+	p.point(false).wakeAll()
+	p.point(true).wakeAll()
 }
 
-func (p *polled) Watch(f func()) {
+func (p *polled) Watch(f func(hooks.Events)) {
 	p.net.lock()
 	defer p.net.unlock()
-	p.state.point(false).watch = f
-	p.state.point(true).watch = f
+	p.watch = f
 }
 
 // errnoOf returns the errno in an error of this package.

@@ -3,10 +3,8 @@ package simnet
 import (
 	"errors"
 	"io"
-	"net"
 	"net/netip"
 	"syscall"
-	"time"
 
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/trace"
@@ -17,89 +15,88 @@ type tcpSocket struct {
 	polled
 	host     *Host
 	network  string
-	listener *tcpListener // from Bind on; idle before Listen
+	listener *tcpListener   // holds the socket's port; idle unless the socket listens
+	chosen   netip.AddrPort // what Bind was given
 	conn     *tcpConn
+	dialling bool          // Connect has not yet said how the dial has ended
 	err      syscall.Errno // of a dial without a connection
 	hopeless *task         // until a dial to an address that nobody has fails
-
-	reuseAddr        bool
-	reusePort        bool
-	noLinger         bool
-	sendCap, recvCap int // 0 for those of the network
-	keepOff          bool
-	keepEvery        time.Duration
 }
 
-func newTCPSocket(h *Host, network string, c *tcpConn) *tcpSocket {
-	s := &tcpSocket{host: h, network: network, conn: c}
-	s.polled = polled{net: h.net, state: s}
+func newTCPSocket(h *Host, network string, opts *options) *tcpSocket {
+	s := &tcpSocket{host: h, network: network, chosen: netip.AddrPortFrom(anywhere(network), 0)}
+	s.polled = polled{net: h.net, state: s, opts: opts}
 	return s
 }
 
-func (s *tcpSocket) point(write bool) *waitpoint {
-	switch {
-	case s.conn != nil && write:
-		return &s.conn.wr
-	case s.conn != nil:
-		return &s.conn.rd
-	case s.listener != nil && !write:
-		return &s.listener.rd
-	case write:
-		return &s.wr
-	}
-	return &s.rd
+func (s *tcpSocket) listens() bool {
+	return s.listener != nil && !s.listener.idle && !s.listener.closed
 }
 
-func (s *tcpSocket) ready(write bool) bool {
+func (s *tcpSocket) events() hooks.Events {
+	const ended = hooks.Readable | hooks.Writable | hooks.HungUp | hooks.PeerEnded
 	c := s.conn
 	switch {
-	case c != nil && write:
-		return c.state != synSent && (c.snd.n < c.sendCap || c.err != 0 || c.shut || c.state >= finished)
-	case c != nil:
-		return c.rcv.n > 0 || c.err != 0 || c.ended || c.readShut || c.state >= finished
-	case s.listener != nil && !s.listener.idle:
-		return !write && (len(s.listener.queue) > 0 || s.listener.closed)
+	case s.listens():
+		return hooks.Readable.If(len(s.listener.queue) > 0)
+	case s.hopeless != nil, c != nil && c.state == synSent:
+		return 0
+	case c == nil && !s.dialling:
+		return hooks.Writable | hooks.HungUp | hooks.Failed.If(s.err != 0)
+	case c == nil:
+		return ended | hooks.Failed.If(s.err != 0)
+	case c.state >= finished:
+		return ended | hooks.Failed.If(c.err != 0)
 	}
-	return s.hopeless == nil
+	e := hooks.Readable.If(c.rcv.n > 0)
+	if c.ended || c.readShut {
+		e |= hooks.Readable | hooks.PeerEnded | hooks.HungUp.If(c.shut)
+	}
+	if c.shut || c.writable() {
+		return e | hooks.Writable
+	}
+	c.cramped = true
+	return e
+}
+
+func (s *tcpSocket) ready(write, _ bool) bool {
+	return s.events()&(hooks.Writable.If(write)|hooks.Readable.If(!write)|hooks.HungUp) != 0
 }
 
 func (s *tcpSocket) Bind(at hooks.SocketAddr) error {
 	s.net.lock()
 	defer s.net.unlock()
-	if s.listener != nil || s.conn != nil {
+	switch a := at.Inet.Addr(); {
+	case !a.IsUnspecified() && !s.host.owns(a):
+		return syscall.EADDRNOTAVAIL
+	case s.listener != nil || s.conn != nil || !fits(s.network, a):
 		return syscall.EINVAL
 	}
-	if at.Inet.Port() != 0 && s.host.connectedFrom(at.Inet, s.reuseAddr) {
-		return syscall.EADDRINUSE
+	err := s.bind(at.Inet)
+	if err == nil {
+		s.chosen = at.Inet
+		s.opts.boundTo(at.Inet.Addr())
 	}
-	return s.bind(at.Inet)
-}
-
-// connectedFrom reports whether a connection keeps a local address from being used once more. If
-// reuse is allowed, only those do that were dialled without allowing it.
-func (h *Host) connectedFrom(at netip.AddrPort, reuse bool) bool {
-	for id, c := range h.conns { // the order has no effect
-		if reuse && (!c.dialer || c.reuse) {
-			continue
-		}
-		if id.local.Port() == at.Port() && (id.local.Addr() == at.Addr() || at.Addr().IsUnspecified()) {
-			return true
-		}
-	}
-	return false
+	return err
 }
 
 func (s *tcpSocket) bind(at netip.AddrPort) error {
-	if !fits(s.network, at.Addr()) {
-		return syscall.EAFNOSUPPORT
-	}
-	l := s.host.newListener(s.network, at.Addr())
-	l.idle, l.claim.reuse = true, s.reusePort
+	l := s.host.newListener(s.network, at.Addr(), s.opts)
+	l.idle, l.claim.six = true, s.network != "tcp4"
 	if err := l.bind(at); err != nil {
 		return errnoOf(err)
 	}
+	s.adopt(&l.rd, nil)
 	s.listener = l
 	return nil
+}
+
+// dropPort gives back a port that the system has picked. One that the program has chosen stays.
+func (s *tcpSocket) dropPort() {
+	if s.listener != nil && s.chosen.Port() == 0 {
+		s.listener.shut()
+		s.listener = nil
+	}
 }
 
 // anywhere is the address of a socket without one.
@@ -113,17 +110,20 @@ func anywhere(network string) netip.Addr {
 func (s *tcpSocket) Listen(backlog int) error {
 	s.net.lock()
 	defer s.net.unlock()
-	if s.conn != nil {
+	if s.conn != nil || s.dialling {
 		return syscall.EINVAL
 	}
 	if s.listener == nil {
-		if err := s.bind(netip.AddrPortFrom(anywhere(s.network), 0)); err != nil {
+		if err := s.bind(s.chosen); err != nil {
 			return err
 		}
 	}
 	l := s.listener
-	l.backlog = min(max(0, backlog)+1, mostBacklog) // Linux takes one more than it was asked for
+	l.backlog = queueFor(backlog)
 	if l.idle {
+		if !s.host.free(portKey{false, l.port}, &l.claim, l.claim.holder()) {
+			return syscall.EADDRINUSE // SO_REUSEADDR lets several bind, but only one listen
+		}
 		l.idle = false
 		s.net.log.Add(trace.Listen, s.host.name, l.subject())
 	}
@@ -133,61 +133,114 @@ func (s *tcpSocket) Listen(backlog int) error {
 func (s *tcpSocket) Accept() (hooks.Socket, error) {
 	s.net.lock()
 	defer s.net.unlock()
-	l := s.listener
 	switch {
-	case l == nil || l.idle || l.closed:
+	case !s.listens():
 		return nil, syscall.EINVAL
-	case len(l.queue) == 0:
+	case len(s.listener.queue) == 0:
 		return nil, syscall.EAGAIN
 	}
-	return newTCPSocket(s.host, s.network, l.next().(*tcpConn)), nil
+	c := s.listener.next().(*tcpConn)
+	accepted := newTCPSocket(s.host, s.network, c.opts)
+	accepted.conn = c
+	accepted.adopt(&c.rd, &c.wr)
+	return accepted, nil
 }
 
 func (s *tcpSocket) Connect(to hooks.SocketAddr) error {
-	n := s.net
-	n.lock()
-	defer n.unlock()
+	s.net.lock()
+	defer s.net.unlock()
+	c := s.conn
 	switch {
-	case s.conn != nil && s.conn.state == synSent, s.hopeless != nil:
+	case s.hopeless != nil, c != nil && c.state == synSent:
 		return syscall.EALREADY
-	case s.conn != nil || s.listener != nil && !s.listener.idle:
+	case s.dialling && c != nil && c.state == open:
+		s.dialling = false
+		return nil
+	case s.dialling:
+		err := s.takeError()
+		if err == 0 {
+			err = syscall.ECONNABORTED
+		}
+		s.disconnect()
+		return err
+	case c != nil || s.listens():
 		return syscall.EISCONN
-	case !fits(s.network, to.Inet.Addr()):
+	}
+	if err := reachable(s.network, s.chosen.Addr(), to.Inet.Addr()); err != nil {
+		return err
+	}
+	if isGroup(to.Inet.Addr()) {
+		return syscall.ENETUNREACH
+	}
+	return s.dial(to.Inet)
+}
+
+// reachable returns why a socket on a local address can't send to an address.
+func reachable(network string, from, to netip.Addr) error {
+	switch {
+	case !fits(network, to), to.Is4() && from.Is6() && !from.IsUnspecified():
+		return syscall.ENETUNREACH
+	case to.Is6() && from.Is4():
 		return syscall.EAFNOSUPPORT
 	}
-	var from netip.AddrPort
+	return nil
+}
+
+// dial begins a connection. As on Linux, the outcome is never known at once.
+func (s *tcpSocket) dial(to netip.AddrPort) error {
+	from := s.chosen
 	if l := s.listener; l != nil {
-		from = netip.AddrPortFrom(l.claim.addr, l.port)
-		s.listener = nil
-		l.shut()
+		from = netip.AddrPortFrom(from.Addr(), l.port)
 	}
-	c, err := s.host.startDial(s.network, from, to.Inet)
-	switch {
-	case errors.Is(err, syscall.EHOSTUNREACH):
-		s.hopeless = &task{run: s}
-		n.schedule(s.hopeless, n.now()+unreachableAfter)
-		return syscall.EINPROGRESS
-	case err != nil:
+	c, err := s.host.startDial(s.network, from, to, s.opts)
+	if err != nil && !errors.Is(err, syscall.EHOSTUNREACH) {
 		return errnoOf(err)
 	}
-	s.conn = c
-	c.reuse = s.reuseAddr || s.reusePort
-	s.configure()
-	c.dial()
-	switch {
-	case c.state == synSent:
+	s.dialling, s.err = true, 0
+	s.dropPort()
+	if err != nil {
+		s.hopeless = &task{run: s}
+		s.net.schedule(s.hopeless, s.net.now()+unreachableAfter)
 		return syscall.EINPROGRESS
-	case c.state == aborted && c.err != 0:
-		return s.takeError()
 	}
-	return nil
+	if l := s.listener; l != nil {
+		l.claim.reach = c.holds.reach
+	}
+	s.conn = c
+	s.adopt(&c.rd, &c.wr)
+	c.dial()
+	return syscall.EINPROGRESS
+}
+
+// disconnect ends a dial. The socket can then be used again.
+func (s *tcpSocket) disconnect() {
+	if s.hopeless != nil {
+		s.net.cancel(s.hopeless)
+	}
+	if s.conn != nil {
+		s.conn.release()
+	}
+	if l := s.listener; l != nil {
+		l.claim.reach = reachOf(s.network, s.chosen.Addr())
+	}
+	s.conn, s.hopeless, s.dialling = nil, nil, false
 }
 
 // due is called when a dial to an address that nobody has fails.
 func (s *tcpSocket) due(*Network) {
 	s.hopeless, s.err = nil, syscall.EHOSTUNREACH
-	s.wr.signal()
-	s.rd.signal()
+	s.changed()
+}
+
+// unconnected returns what a read or a write without a connection fails with.
+func (s *tcpSocket) unconnected(otherwise error) error {
+	if s.hopeless != nil {
+		return syscall.EAGAIN
+	}
+	if err := s.takeError(); err != 0 {
+		return err
+	}
+	return otherwise
 }
 
 func (s *tcpSocket) Read(b []byte, peek bool) (n, size int, from hooks.SocketAddr, err error) {
@@ -196,12 +249,9 @@ func (s *tcpSocket) Read(b []byte, peek bool) (n, size int, from hooks.SocketAdd
 	c := s.conn
 	switch {
 	case c == nil:
-		return 0, 0, from, syscall.ENOTCONN
+		return 0, 0, from, s.unconnected(syscall.ENOTCONN)
 	case peek && c.rcv.n > 0:
-		n = min(len(b), c.rcv.n)
-		first, rest := c.rcv.span(0, n)
-		copy(b[copy(b, first):n], rest)
-		return n, c.rcv.n, from, nil
+		return c.rcv.peek(b), c.rcv.n, from, nil
 	}
 	n, done, err := c.take(b)
 	switch {
@@ -213,19 +263,33 @@ func (s *tcpSocket) Read(b []byte, peek bool) (n, size int, from hooks.SocketAdd
 	return n, n, from, errnoOf(err)
 }
 
-func (s *tcpSocket) Write(b []byte, _ hooks.SocketAddr) (int, error) {
+func (s *tcpSocket) Queued() (unread, untaken, unsent int) {
 	s.net.lock()
 	defer s.net.unlock()
+	if c := s.conn; c != nil {
+		return c.rcv.n, c.snd.n, c.unsent()
+	}
+	return 0, 0, 0
+}
+
+func (s *tcpSocket) Write(b []byte, to hooks.SocketAddr) (int, error) {
+	s.net.lock()
+	defer s.net.unlock()
+	return s.write(b, to.More)
+}
+
+func (s *tcpSocket) write(b []byte, more bool) (int, error) {
 	c := s.conn
 	if c == nil {
-		return 0, syscall.EPIPE
+		return 0, s.unconnected(syscall.EPIPE)
 	}
 	if err := c.writeError(); err != nil {
 		return 0, errnoOf(err)
 	}
-	if len(b) == 0 {
+	if len(b) == 0 && c.state == open {
 		return 0, nil
 	}
+	c.held.more = more
 	if n := c.put(b); n > 0 {
 		return n, nil
 	}
@@ -237,22 +301,20 @@ func (s *tcpSocket) Receive(b []byte, evicted *bool) (int, hooks.Woken, error) {
 	s.net.lock()
 	defer s.net.unlock()
 	for {
-		w := s.point(false)
-		if why := s.expired(w, evicted); why != hooks.IsReady {
-			w.signal() // for others who wait
+		if why := s.expired(&s.rd, evicted); why != hooks.IsReady {
+			s.rd.pass() // for others who wait
 			return 0, why, nil
 		}
 		if s.conn == nil {
-			return 0, hooks.IsReady, syscall.ENOTCONN
-		}
-		n, done, err := s.conn.take(b)
-		switch {
-		case err == io.EOF:
+			if err := s.unconnected(syscall.ENOTCONN); err != syscall.EAGAIN {
+				return 0, hooks.IsReady, err
+			}
+		} else if n, done, err := s.conn.take(b); err == io.EOF {
 			return 0, hooks.IsReady, nil
-		case done:
+		} else if done {
 			return n, hooks.IsReady, errnoOf(err)
 		}
-		w.wait(s.net)
+		s.rd.wait(s.net)
 	}
 }
 
@@ -260,62 +322,80 @@ func (s *tcpSocket) Receive(b []byte, evicted *bool) (int, hooks.Woken, error) {
 func (s *tcpSocket) Send(b []byte, evicted *bool) (int, hooks.Woken, error) {
 	s.net.lock()
 	defer s.net.unlock()
-	w, c := s.point(true), s.conn
-	if why := s.expired(w, evicted); why != hooks.IsReady {
-		w.signal()
+	if why := s.expired(&s.wr, evicted); why != hooks.IsReady {
+		s.wr.pass()
 		return 0, why, nil
 	}
-	if c == nil {
-		return 0, hooks.IsReady, syscall.EPIPE
-	}
-	if err := c.writeError(); err != nil {
-		return 0, hooks.IsReady, errnoOf(err)
-	}
-	n := 0
-	if len(b) > 0 {
-		if n = c.put(b); n == 0 {
-			w.wait(s.net)
+	n, err := s.write(b, false)
+	if err == syscall.EAGAIN {
+		s.wr.wait(s.net)
+		if s.ready(true, false) {
+			s.wr.pass() // another file may share the socket
 		}
+		return 0, hooks.IsReady, nil
 	}
-	return n, hooks.IsReady, nil
+	return n, hooks.IsReady, err
 }
 
 func (s *tcpSocket) Shutdown(read, write bool) error {
 	s.net.lock()
 	defer s.net.unlock()
 	c := s.conn
-	if l := s.listener; c == nil && l != nil && !l.idle && !l.closed {
+	switch {
+	case s.listens():
 		if read { // nobody connects any more, and who waits in Accept hears of it
-			l.shut()
+			l := s.listener
+			l.turnAway(l.queue)
+			l.queue, l.idle = nil, true
+			s.dropPort()
+			s.changed()
 		}
 		return nil
-	}
-	if c == nil || c.state >= finished || c.state == synSent {
+	case s.hopeless != nil, c != nil && c.state == synSent:
+		s.disconnect()
+		s.err = syscall.ECONNRESET
+		s.changed()
+		return nil
+	case c == nil || c.state >= finished:
 		return syscall.ENOTCONN
+	}
+	s.dialling = false
+	if read {
+		c.shutRead()
 	}
 	if write {
 		c.shutWrite()
 	}
-	if read {
-		c.shutRead()
-	}
 	return nil
 }
 
+// Close waits only if SO_LINGER asks for that: until the peer has acknowledged all.
 func (s *tcpSocket) Close() {
-	s.net.lock()
-	defer s.net.unlock()
-	s.gone = true
+	n := s.net
+	n.lock()
+	defer n.unlock()
+	s.end()
 	if s.hopeless != nil {
-		s.net.cancel(s.hopeless)
+		n.cancel(s.hopeless)
 	}
 	if l := s.listener; l != nil && !l.closed {
 		l.shut()
 	}
-	if c := s.conn; c != nil && !c.closed {
-		c.record(trace.Close)
-		c.release()
+	c := s.conn
+	if c == nil || c.closed {
+		return
 	}
+	c.record(trace.Close)
+	c.release()
+	if !s.opts.on(hooks.Lingers) {
+		return
+	}
+	n.settle()
+	c.wr = waitpoint{limited: true, deadline: n.now() + s.opts.span(hooks.LingerTime)}
+	for c.state == open && c.unacked <= c.written && !c.wr.expired(n) {
+		c.wr.wait(n)
+	}
+	c.wr.stop(n)
 }
 
 func (s *tcpSocket) Local() hooks.SocketAddr {
@@ -325,9 +405,9 @@ func (s *tcpSocket) Local() hooks.SocketAddr {
 	case s.conn != nil:
 		return hooks.SocketAddr{Inet: s.conn.local}
 	case s.listener != nil:
-		return hooks.SocketAddr{Inet: s.listener.addr.(*net.TCPAddr).AddrPort()}
+		return hooks.SocketAddr{Inet: netip.AddrPortFrom(s.chosen.Addr(), s.listener.port)}
 	}
-	return hooks.SocketAddr{Inet: netip.AddrPortFrom(anywhere(s.network), 0)}
+	return hooks.SocketAddr{Inet: s.chosen}
 }
 
 func (s *tcpSocket) Peer() (hooks.SocketAddr, bool) {
@@ -336,7 +416,7 @@ func (s *tcpSocket) Peer() (hooks.SocketAddr, bool) {
 	if s.conn == nil {
 		return hooks.SocketAddr{}, false
 	}
-	return hooks.SocketAddr{Inet: s.conn.remote}, s.conn.peer != nil && s.conn.state < finished
+	return hooks.SocketAddr{Inet: s.conn.remote}, s.conn.state == open
 }
 
 func (s *tcpSocket) TakeError() syscall.Errno {
@@ -355,58 +435,64 @@ func (s *tcpSocket) takeError() syscall.Errno {
 	return err
 }
 
-func (s *tcpSocket) Set(o hooks.SocketOption, value int) error {
+func (s *tcpSocket) Set(o hooks.SocketOption, value int64) error {
 	s.net.lock()
 	defer s.net.unlock()
-	switch o {
-	case hooks.ReuseAddr:
-		s.reuseAddr = value != 0
-	case hooks.ReusePort:
-		s.reusePort = value != 0
-	case hooks.ReadBuffer:
-		s.recvCap = value
-	case hooks.WriteBuffer:
-		s.sendCap = value
-	case hooks.ResetOnClose:
-		s.noLinger = value != 0
-	case hooks.KeepAlive:
-		s.keepOff = value == 0
-	case hooks.KeepAliveIdle:
-		s.keepEvery = time.Duration(value) * time.Second
+	c := s.conn
+	if o == hooks.OnlyIPv6 {
+		if s.listener != nil || c != nil {
+			return syscall.EINVAL
+		}
+		s.network = [...]string{"tcp", "tcp6"}[value]
 	}
-	s.configure()
+	s.opts[o] = value
+	if c == nil {
+		return nil
+	}
+	switch {
+	case o == hooks.NoDelay && value != 0, o == hooks.Cork && value == 0:
+		c.push()
+	case o == hooks.QuickAck && value != 0 && c.ackOwed && c.state == open:
+		c.sendAck()
+	}
+	c.reconfigure()
 	return nil
 }
 
-// configure applies the settings to the connection, if there is one.
-func (s *tcpSocket) configure() {
-	c := s.conn
-	if c == nil {
-		return
-	}
-	if s.recvCap > 0 {
-		c.recvCap = s.recvCap
-	}
-	if s.sendCap > 0 {
-		c.sendCap = s.sendCap
-	}
-	c.noLinger, c.keep.off, c.keep.interval = s.noLinger, s.keepOff, s.keepEvery
-}
+func (s *tcpSocket) Join(netip.Addr, bool) error { return syscall.EPROTO }
 
-func (s *tcpSocket) Join(netip.Addr, bool) error { return syscall.ENOPROTOOPT }
-
-func (s *tcpSocket) Ready() (read, write, hangup, failed bool) {
+// Info implements hooks.Stream.
+func (s *tcpSocket) Info() hooks.TCPInfo {
 	s.net.lock()
 	defer s.net.unlock()
+	const (
+		established, dialling, finWait1, finWait2   = 1, 2, 4, 5
+		closed, closeWait, lastAck, listen, closing = 7, 8, 9, 10, 11
+	)
+	info := hooks.TCPInfo{State: closed, Segment: s.opts.size(hooks.MaxSegment, 536), RTO: rtoInitial}
 	c := s.conn
-	hangup = c != nil && (c.state >= finished || c.ended && c.shut)
-	return s.ready(false), s.ready(true), hangup, c != nil && c.err != 0 || s.err != 0
-}
-
-// Ended reports whether nothing more will arrive.
-func (s *tcpSocket) Ended() bool {
-	s.net.lock()
-	defer s.net.unlock()
-	c := s.conn
-	return c != nil && (c.ended || c.readShut || c.state >= finished)
+	switch {
+	case s.listens():
+		info.State = listen
+	case s.hopeless != nil, c != nil && c.state == synSent:
+		info.State = dialling
+	case c == nil || c.state != open:
+	case !c.shut && !c.ended:
+		info.State = established
+	case !c.shut:
+		info.State = closeWait
+	case c.ended && c.endedFirst:
+		info.State = lastAck
+	case c.ended:
+		info.State = closing
+	case c.unacked > c.written:
+		info.State = finWait2
+	default:
+		info.State = finWait1
+	}
+	if c != nil {
+		info.Retries, info.Retransmitted, info.Segment = c.retries, c.resent, c.packetData()
+		info.Window, info.RTO, info.RTT, info.RTTVariance = c.cwnd/info.Segment, c.rto, c.srtt, c.rttvar
+	}
+	return info
 }

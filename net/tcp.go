@@ -7,6 +7,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
@@ -39,7 +40,8 @@ type tcpConn struct {
 	answer        *tcpConn // of a dialling end: what its SYN made
 	state         tcpState
 	dialer        bool
-	reuse         bool          // others may use the local address of a dialling end
+	opts          *options
+	holds         holder        // how it counts among the users of its port
 	err           syscall.Errno // to report once; 0 for none
 	remembered    bool          // in the host's table
 
@@ -51,7 +53,8 @@ type tcpConn struct {
 	written   uint64 // end of what the program has written
 	limit     uint64 // up to where the peer has room
 	shut      bool   // no more will be written: a FIN follows
-	sendCap   int
+	cramped   bool   // a writer has found no room, and is to hear of new room
+	held      smallSegments
 	cwnd      int // bytes that may be under way (RFC 5681)
 	ssthresh  int
 	dupAcks   int
@@ -69,14 +72,14 @@ type tcpConn struct {
 	firstSent  time.Duration // when the first unacknowledged byte was first sent
 	retries    int
 	attempt    uint64 // counts repairs, so that each draws anew
-	probing    bool   // asking for a window update that was lost
+	resent     int    // segments
+	persist    persistTimer
 	keep       keepAlive
 
 	// Receiving.
 	rcv        ring
 	expected   uint64 // next offset
 	granted    uint64 // up to where the peer was told there is room
-	recvCap    int
 	ahead      []span // arrived before what precedes them, by offset
 	finAt      uint64 // 1 + the offset of the peer's FIN; 0 if it is not known
 	ended      bool   // the FIN has been reached
@@ -87,7 +90,6 @@ type tcpConn struct {
 	ackAt      time.Duration
 	ackTimer   task
 	endedFirst bool // the peer's FIN came before ours
-	noLinger   bool // close with a reset
 
 	forgotten   bool   // by a firewall on the way
 	forgottenBy uint64 // the fault's event
@@ -103,7 +105,7 @@ const (
 )
 
 // newConn makes one end of a connection.
-func newConn(h *Host, local, remote netip.AddrPort) *tcpConn {
+func newConn(h *Host, local, remote netip.AddrPort, opts *options) *tcpConn {
 	n := h.net
 	return &tcpConn{
 		stream: stream{
@@ -111,11 +113,13 @@ func newConn(h *Host, local, remote netip.AddrPort) *tcpConn {
 			laddr: net.TCPAddrFromAddrPort(local), raddr: net.TCPAddrFromAddrPort(remote),
 		},
 		host: h, local: local, remote: remote,
-		sendCap: bufferSize, recvCap: bufferSize,
-		rto: rtoInitial, ssthresh: maxCwnd,
-		granted: bufferSize,
+		opts: opts,
+		rto:  rtoInitial, ssthresh: maxCwnd,
 	}
 }
+
+func (c *tcpConn) sendCap() int { return c.opts.size(hooks.WriteBuffer, bufferSize) }
+func (c *tcpConn) recvCap() int { return c.opts.size(hooks.ReadBuffer, bufferSize) }
 
 // nameFlows names the flows of a new connection, and returns the one back. Names and keys follow
 // from the hosts, the dialled port and the number of such connections before.
@@ -153,6 +157,8 @@ func (c *tcpConn) remember() {
 	h := c.host
 	h.conns[connID{c.local, c.remote}] = c
 	c.remembered = true
+	c.holds = c.holder()
+	h.hold(c.local.Port(), c.holds, 1)
 	c.older = h.newest
 	if h.newest != nil {
 		h.newest.younger = c
@@ -162,17 +168,42 @@ func (c *tcpConn) remember() {
 	h.newest = c
 }
 
+func (c *tcpConn) holder() holder {
+	a := c.local.Addr()
+	return holder{narrowed(a, c.opts), c.opts.on(hooks.ReuseAddr), c.opts.on(hooks.ReusePort)}
+}
+
+// reconfigure is called when the settings have changed.
+func (c *tcpConn) reconfigure() {
+	if as := c.holder(); c.remembered && as != c.holds {
+		c.host.hold(c.local.Port(), c.holds, -1)
+		c.holds = as
+		c.host.hold(c.local.Port(), as, 1)
+	}
+	if c.keep.sent == 0 {
+		c.net.cancel(&c.keep.task)
+	}
+	c.watch(c.net)
+	c.output()
+	c.offerRoom()
+}
+
 // forget removes c from its host's tables and stops its timers.
 func (c *tcpConn) forget() {
 	c.net.cancel(&c.retransmit)
 	c.net.cancel(&c.ackTimer)
 	c.net.cancel(&c.keep.task)
+	c.net.cancel(&c.persist.task)
+	c.net.cancel(&c.held.task)
 	if !c.remembered {
 		return
 	}
 	h := c.host
 	c.remembered = false
-	delete(h.conns, connID{c.local, c.remote})
+	if id := (connID{c.local, c.remote}); h.conns[id] == c {
+		delete(h.conns, id)
+	}
+	h.hold(c.local.Port(), c.holds, -1)
 	if c.older != nil {
 		c.older.younger = c.younger
 	} else {
@@ -186,10 +217,10 @@ func (c *tcpConn) forget() {
 	c.older, c.younger = nil, nil
 }
 
-// wakeAll wakes readers and writers.
+// wakeAll tells readers and writers of a change of state.
 func (c *tcpConn) wakeAll() {
-	c.rd.signal()
-	c.wr.signal()
+	c.rd.announce(hooks.AnyEvent)
+	c.wr.pass()
 }
 
 // abort ends the connection with an error, which the program gets from its next call.
@@ -219,7 +250,7 @@ func (c *tcpConn) vanish() {
 func (c *tcpConn) finish() {
 	c.state = finished
 	if !c.endedFirst {
-		c.host.timeWait[connID{c.local, c.remote}] = c.net.now() + waitAfterFIN
+		c.host.rest(connID{c.local, c.remote}, c.holds)
 	}
 	c.forget()
 	c.wakeAll()
@@ -243,7 +274,7 @@ func (c *tcpConn) release() {
 	switch {
 	case c.state == synSent || c.state == synRcvd:
 		c.reset(0)
-	case c.state == open && (c.rcv.n > 0 || c.noLinger):
+	case c.state == open && (c.rcv.n > 0 || c.opts.on(hooks.Lingers) && !c.opts.on(hooks.LingerTime)):
 		c.reset(0)
 	case c.state == open:
 		c.shut = true

@@ -16,6 +16,9 @@ const (
 	rtoMax     = 120 * time.Second
 	rtoInitial = time.Second
 
+	windowProbes = 15                     // that may stay unanswered
+	corkTime     = 200 * time.Millisecond // for which a segment waits to be filled
+
 	bufferSize   = 128 << 10   // of each direction at each end
 	mostBacklog  = 4096        // connections that wait to be accepted
 	waitAfterFIN = time.Minute // TIME-WAIT

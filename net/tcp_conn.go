@@ -5,6 +5,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
@@ -16,14 +17,14 @@ func (c *tcpConn) take(b []byte) (int, bool, error) {
 	case c.rcv.n > 0:
 		got := c.rcv.take(b)
 		if c.rcv.n > 0 {
-			c.rd.signal()
+			c.rd.pass()
 		}
 		c.widen()
 		return got, true, nil
 	case c.err != 0 && !c.ended: // after the end of the stream no error counts any more
 		return 0, true, c.error("read", c.takeError("read"))
 	case c.ended || c.readShut || c.state >= finished:
-		c.rd.signal()
+		c.rd.pass()
 		return 0, true, io.EOF
 	}
 	return 0, false, nil
@@ -33,7 +34,8 @@ func (c *tcpConn) take(b []byte) (int, bool, error) {
 func (c *tcpConn) takeError(call string) error {
 	err := sysError(call, c.err)
 	c.err = 0
-	c.wakeAll()
+	c.rd.pass()
+	c.wr.pass()
 	return err
 }
 
@@ -45,14 +47,23 @@ func (c *tcpConn) writeError() error {
 	case c.err != 0:
 		return c.takeError("write")
 	case c.shut || c.state >= finished:
-		c.wr.signal()
+		c.wr.pass()
 		return sysError("write", syscall.EPIPE)
 	}
 	return nil
 }
 
+// room returns how many bytes can be written.
+func (c *tcpConn) room() int {
+	if limit := c.opts[hooks.UnsentLimit]; c.state != open || limit > 0 && int64(c.unsent()) >= limit {
+		return 0
+	}
+	return c.sendCap() - c.snd.n
+}
+
 func (c *tcpConn) put(b []byte) int {
-	k := min(c.sendCap-c.snd.n, len(b))
+	k := min(c.room(), len(b))
+	c.cramped = c.cramped || k < len(b)
 	if k <= 0 {
 		return 0
 	}
@@ -80,7 +91,7 @@ func (c *tcpConn) CloseWrite() error {
 func (c *tcpConn) shutWrite() {
 	c.shut = true
 	c.output()
-	c.wr.signal()
+	c.wakeAll()
 }
 
 // CloseRead makes reads end after what has been received.
@@ -90,7 +101,7 @@ func (c *tcpConn) CloseRead() error {
 
 func (c *tcpConn) shutRead() {
 	c.readShut = true
-	c.rd.signal()
+	c.wakeAll()
 }
 
 func (c *tcpConn) shutdown(f func()) error {
@@ -103,30 +114,43 @@ func (c *tcpConn) shutdown(f func()) error {
 	})
 }
 
+// configure changes settings of a connection that is not closed.
+func (c *tcpConn) configure(f func(*options)) error {
+	return c.set(func() {
+		f(c.opts)
+		c.reconfigure()
+	})
+}
+
 // SetReadBuffer sets how many bytes may wait to be read.
 func (c *tcpConn) SetReadBuffer(bytes int) error {
-	return c.set(func() { c.recvCap = max(1, bytes) })
+	return c.configure(func(o *options) { o[hooks.ReadBuffer] = int64(max(1, bytes)) })
 }
 
 // SetWriteBuffer sets how many bytes may wait to be acknowledged.
 func (c *tcpConn) SetWriteBuffer(bytes int) error {
-	return c.set(func() { c.sendCap = max(1, bytes) })
+	return c.configure(func(o *options) { o[hooks.WriteBuffer] = int64(max(1, bytes)) })
 }
 
-// SetNoDelay has no effect: small segments are never delayed.
-func (c *tcpConn) SetNoDelay(bool) error { return c.set(func() {}) }
+// SetNoDelay with false makes a small segment wait until the last small one is acknowledged.
+func (c *tcpConn) SetNoDelay(noDelay bool) error {
+	return c.configure(func(o *options) { o.turn(hooks.NoDelay, noDelay) })
+}
 
 // SetLinger with 0 makes Close send a reset and drop data that was not sent.
 func (c *tcpConn) SetLinger(sec int) error {
-	return c.set(func() { c.noLinger = sec == 0 })
+	return c.configure(func(o *options) { o.turn(hooks.Lingers, sec == 0) })
 }
 
 // SetKeepAlive turns probing on or off.
 func (c *tcpConn) SetKeepAlive(keepalive bool) error {
-	return c.set(func() { c.keep.off = !keepalive })
+	return c.configure(func(o *options) { o.turn(hooks.KeepAlive, keepalive) })
 }
 
 // SetKeepAlivePeriod sets the time before the first probe and between probes.
 func (c *tcpConn) SetKeepAlivePeriod(d time.Duration) error {
-	return c.set(func() { c.keep.interval = max(0, d) })
+	if d <= 0 {
+		d = keepAliveEvery
+	}
+	return c.configure(func(o *options) { o[hooks.KeepAliveIdle], o[hooks.KeepAliveInterval] = int64(d), int64(d) })
 }

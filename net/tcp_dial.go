@@ -20,7 +20,7 @@ func (h *Host) dialTCP(ctx context.Context, network string, to netip.AddrPort) (
 	n := h.net
 	n.lock()
 	defer n.unlock()
-	c, err := h.startDial(network, netip.AddrPort{}, to)
+	c, err := h.startDial(network, netip.AddrPort{}, to, goOptions.clone())
 	if errors.Is(err, syscall.EHOSTUNREACH) {
 		if slept := n.sleep(ctx, unreachableAfter); slept != nil {
 			return nil, slept
@@ -65,7 +65,7 @@ func (c *tcpConn) dial() {
 
 // startDial makes the dialling end of a connection, from an address that the program has chosen or,
 // if from is not valid or has no port, from the next one.
-func (h *Host) startDial(network string, from, to netip.AddrPort) (*tcpConn, error) {
+func (h *Host) startDial(network string, from, to netip.AddrPort, opts *options) (*tcpConn, error) {
 	n := h.net
 	if !h.up || n.closed {
 		return nil, sysError("connect", syscall.ENETDOWN)
@@ -85,26 +85,22 @@ func (h *Host) startDial(network string, from, to netip.AddrPort) (*tcpConn, err
 	if from.IsValid() && !from.Addr().IsUnspecified() {
 		source = from.Addr()
 	}
-	now := n.now()
+	h.endRests()
 	usable := func(port uint16) bool {
 		id := connID{netip.AddrPortFrom(source, port), to}
-		until, waits := h.timeWait[id]
-		if waits && until <= now {
-			delete(h.timeWait, id)
-			waits = false
-		}
-		return !waits && h.conns[id] == nil && len(h.ports[portKey{false, port}]) == 0
+		_, rests := h.timeWait[id]
+		return !rests && h.conns[id] == nil && len(h.ports[portKey{false, port}]) == 0
 	}
 	port, ok := from.Port(), true
 	if port == 0 {
 		port, ok = h.ephemeral(false, usable)
-	} else {
-		ok = usable(port)
+	} else { // bind has checked the port, and Linux ends a TIME-WAIT for such a socket
+		ok = h.conns[connID{netip.AddrPortFrom(source, port), to}] == nil
 	}
 	if !ok {
 		return nil, sysError("connect", syscall.EADDRNOTAVAIL)
 	}
-	c := newConn(h, netip.AddrPortFrom(source, port), to)
+	c := newConn(h, netip.AddrPortFrom(source, port), to, opts)
 	c.network, c.dialer = network, true
 	c.stray = c.nameFlows(target)
 	c.remember()
@@ -114,7 +110,7 @@ func (h *Host) startDial(network string, from, to netip.AddrPort) (*tcpConn, err
 // forwarded returns where a connection to an address leads: to the shared host, if that alone has the server.
 func (h *Host) forwarded(to netip.AddrPort) netip.AddrPort {
 	shared := h.net.shared
-	if shared == nil || shared == h || !to.Addr().IsLoopback() || h.bound(false, to) != nil || shared.bound(false, to) == nil {
+	if shared == nil || shared == h || !to.Addr().IsLoopback() || h.serves(to) || !shared.serves(to) {
 		return to
 	}
 	if to.Addr().Is4() {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
@@ -24,7 +25,9 @@ func (h *Host) listenTCP(network string, at netip.AddrPort) (net.Listener, error
 	n := h.net
 	n.lock()
 	defer n.unlock()
-	l := h.newListener(network, at.Addr())
+	opts := goOptions.clone()
+	opts.turn(hooks.ReuseAddr, true)
+	l := h.newListener(network, at.Addr(), opts)
 	if err := l.bind(at); err != nil {
 		return nil, err
 	}
@@ -32,11 +35,10 @@ func (h *Host) listenTCP(network string, at netip.AddrPort) (net.Listener, error
 	return l, nil
 }
 
-func (h *Host) newListener(network string, at netip.Addr) *tcpListener {
+func (h *Host) newListener(network string, at netip.Addr, opts *options) *tcpListener {
 	l := &tcpListener{host: h, backlog: mostBacklog}
 	l.net, l.network = h.net, network
-	l.claim = claim(network, at)
-	l.claim.tcp = l
+	l.claim = binding{reach: reachOf(network, at), opts: opts, six: at.Is6(), tcp: l}
 	return l
 }
 
@@ -49,15 +51,6 @@ func (l *tcpListener) bind(at netip.AddrPort) error {
 	l.port = port
 	l.addr = net.TCPAddrFromAddrPort(netip.AddrPortFrom(at.Addr(), port))
 	return nil
-}
-
-// claim returns the binding of a socket on an address.
-func claim(network string, a netip.Addr) binding {
-	four, six := families(network)
-	if a.IsUnspecified() {
-		return binding{addr: netip.IPv6Unspecified(), v4: four, v6: six && a.Is6()}
-	}
-	return binding{addr: a, v4: a.Is4(), v6: a.Is6()}
 }
 
 func (l *tcpListener) subject() string {
@@ -75,8 +68,8 @@ func (n *Network) arriveSyn(p *packet) {
 		a.askedAgain(n, p)
 		return
 	}
-	b := h.listening(dialler.remote, dialler.local.Port())
-	if b == nil || b.tcp.idle {
+	b := h.receiver(false, dialler.remote, dialler.local)
+	if b == nil {
 		n.lose(p, h, LostToPort, trace.None)
 		dialler.answerReset()
 		return
@@ -109,7 +102,7 @@ func (l *tcpListener) full() bool {
 
 // answer makes the accepting end of a connection.
 func (l *tcpListener) answer(dialler *tcpConn, p *packet) {
-	c := newConn(l.host, dialler.remote, dialler.local)
+	c := newConn(l.host, dialler.remote, dialler.local, l.claim.opts.clone())
 	c.peer, c.listener, c.out = dialler, l, dialler.stray
 	c.state = synRcvd
 	c.limit = p.window
@@ -166,7 +159,12 @@ func (l *tcpListener) Close() error { return l.close(l.shut) }
 
 func (l *tcpListener) shut() {
 	l.host.unbind(false, &l.claim, l.port)
-	for _, c := range l.end() {
+	l.turnAway(l.end())
+}
+
+// turnAway resets the connections that have waited in the queue, and those not yet confirmed.
+func (l *tcpListener) turnAway(queued []accepted) {
+	for _, c := range queued {
 		c.refuse()
 	}
 	for _, c := range l.half {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"syscall"
 
+	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
@@ -19,6 +20,7 @@ func (n *Network) arriveSegment(p *packet) {
 	}
 	n.recordDelivery(p)
 	c.keep.heard(c)
+	c.persist.unanswered = 0
 	switch p.kind {
 	case segmentReset:
 		c.gotReset()
@@ -88,7 +90,7 @@ func (c *tcpConn) gotSynAck(p *packet) {
 	if c.state == synSent {
 		c.peer = p.from
 		c.establish(p)
-		c.wr.signal()
+		c.wakeAll()
 	}
 	c.sendAck()
 }
@@ -120,8 +122,8 @@ func (c *tcpConn) gotSegment(p *packet) {
 	if p.kind == segmentAck || c.state == aborted {
 		return
 	}
-	if c.closed && p.kind == segmentData && p.seq+uint64(p.length) > c.expected {
-		c.reset(0) // data for a program that has closed
+	if (c.closed || c.readShut && c.shut) && p.kind == segmentData && p.seq+uint64(p.length) > c.expected {
+		c.reset(syscall.ECONNRESET) // data for a program that has closed
 		return
 	}
 	inOrder := p.kind == segmentData && p.seq == c.expected && len(c.ahead) == 0
@@ -140,6 +142,10 @@ func (c *tcpConn) gotSegment(p *packet) {
 
 // confirmed opens the accepting end when it gets the first segment after the SYN.
 func (c *tcpConn) confirmed(p *packet) bool {
+	waits := p.kind == segmentAck && c.retries < synAckRetries
+	if waits && c.net.now()-c.firstSent < c.opts.span(hooks.DeferAccept) {
+		return false // the answer is sent again, and so is this segment
+	}
 	if c.listener == nil || !c.listener.completed(c) {
 		c.reset(0)
 		return false
@@ -171,7 +177,7 @@ func (c *tcpConn) accept(p *packet) {
 		c.expected++
 		c.ended = true
 		c.endedFirst = !c.shut
-		c.rd.signal()
+		c.wakeAll()
 	}
 }
 
@@ -216,8 +222,8 @@ func (c *tcpConn) widen() {
 		return
 	}
 	left := c.granted - c.expected
-	room := uint64(max(0, c.recvCap-c.rcv.n))
-	quarter := uint64(max(1, c.recvCap/4))
+	room := uint64(max(0, c.recvCap()-c.rcv.n))
+	quarter := uint64(max(1, c.recvCap()/4))
 	if left < 2*quarter && room >= left+quarter {
 		c.sendAck()
 	}

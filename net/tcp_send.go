@@ -3,6 +3,8 @@ package simnet
 import (
 	"syscall"
 	"time"
+
+	"github.com/terrella-go/terrella/internal/hooks"
 )
 
 // headers returns the bytes of a segment that are not data.
@@ -16,11 +18,14 @@ func (c *tcpConn) headers() int {
 // segmentSize returns how much data a segment may hold.
 func (c *tcpConn) segmentSize() int {
 	l := c.out.link
-	if l.uniform {
+	if l.uniform && !c.opts.on(hooks.MaxSegment) {
 		return largeSegment - c.headers()
 	}
-	return max(1, l.mtu()-c.headers())
+	return max(1, c.packetData())
 }
+
+// unsent returns how many bytes were written and not yet sent.
+func (c *tcpConn) unsent() int { return int(c.written - min(c.written, c.most)) }
 
 // outstanding reports whether sent data is not acknowledged yet.
 func (c *tcpConn) outstanding() bool { return c.next > c.unacked }
@@ -33,7 +38,7 @@ func (c *tcpConn) packet(kind packetKind, seq uint64, length int) *packet {
 	p.size = int32(c.headers() + length)
 	p.ack = c.expected
 	c.ackOwed, c.unanswered = false, 0
-	c.granted = max(c.granted, c.expected+uint64(max(0, c.recvCap-c.rcv.n)))
+	c.granted = max(c.granted, c.expected+uint64(max(0, c.recvCap()-c.rcv.n)))
 	p.window = c.granted
 	p.key = c.out.key.Num(uint64(kind)).Num(seq).Num(c.attempt)
 	return p
@@ -48,11 +53,15 @@ func (c *tcpConn) output() {
 	size := uint64(c.segmentSize())
 	for c.next < c.written && c.next < limit {
 		length := min(size, c.written-c.next, limit-c.next)
+		if length -= c.holdBack(length); length == 0 {
+			break
+		}
 		c.sendRange(segmentData, c.next, length)
 	}
 	if c.shut && c.next == c.written {
 		c.sendRange(segmentFin, c.next, 1)
 	}
+	c.watchWindow()
 }
 
 // sendRange sends the offsets [from, from+length) and starts the timer.
@@ -63,7 +72,9 @@ func (c *tcpConn) sendRange(kind packetKind, from, length uint64) {
 	}
 	again := from < c.most
 	p := c.packet(kind, from, data)
-	if !again {
+	if again {
+		c.resent++
+	} else {
 		p.key = c.out.key.Num(uint64(kind)).Num(from).Num(0)
 	}
 	end := from + length
@@ -87,9 +98,6 @@ func (c *tcpConn) acknowledged(p *packet) {
 	}
 	room := p.window > c.limit
 	c.limit = max(c.limit, p.window)
-	if room {
-		c.probing = false
-	}
 	switch {
 	case p.ack > c.unacked:
 		c.progress(p.ack)
@@ -97,9 +105,7 @@ func (c *tcpConn) acknowledged(p *packet) {
 		c.duplicateAck()
 	}
 	c.output()
-	if c.writable() {
-		c.wr.signal()
-	}
+	c.offerRoom()
 }
 
 // progress handles an acknowledgement of new data.
@@ -122,8 +128,12 @@ func (c *tcpConn) progress(ack uint64) {
 	if c.recoverTo != 0 {
 		c.recover(ack)
 	}
-	if c.shut && ack > c.written && c.ended {
+	switch {
+	case !c.shut || ack <= c.written:
+	case c.ended:
 		c.finish()
+	default:
+		c.wr.pass() // a Close may linger
 	}
 }
 
@@ -140,7 +150,10 @@ func (c *tcpConn) grow(acked int) {
 }
 
 // packetData is the size of a full segment for congestion control. Large segments count as several.
-func (c *tcpConn) packetData() int { return c.out.link.mtu() - c.headers() }
+func (c *tcpConn) packetData() int {
+	size := c.out.link.mtu() - c.headers()
+	return min(size, c.opts.size(hooks.MaxSegment, size))
+}
 
 // duplicateAck counts duplicate acknowledgements. The third one means that a segment is missing
 // (RFC 5681 and RFC 6582).
@@ -214,18 +227,29 @@ func (c *tcpConn) needTimer() {
 // startTimer schedules the retransmission timer if it is needed.
 func (c *tcpConn) startTimer(n *Network) {
 	c.inSettle = false
-	if c.state < finished && (c.state != open || c.outstanding() || c.probing) {
+	if c.state < finished && (c.state != open || c.outstanding()) {
 		c.retransmit.run = c
 		c.dueAt = n.now() + c.rto
+		if limit := c.userTimeout(); limit > 0 && c.retries > 0 {
+			c.dueAt = max(n.now(), min(c.dueAt, c.firstSent+limit))
+		}
 		n.schedule(&c.retransmit, c.dueAt)
 	}
+}
+
+// userTimeout returns what TCP_USER_TIMEOUT has set, 0 for nothing.
+func (c *tcpConn) userTimeout() time.Duration {
+	if c.state == synRcvd {
+		return 0
+	}
+	return c.opts.span(hooks.UserTimeout)
 }
 
 // due is the retransmission timer.
 func (c *tcpConn) due(n *Network) {
 	now := n.now()
 	switch {
-	case c.state >= finished || c.state == open && !c.outstanding() && !c.probing:
+	case c.state >= finished || c.state == open && !c.outstanding():
 	case c.host.paused:
 		n.schedule(&c.retransmit, now+c.rto) // a stopped machine sends nothing
 	case now < c.dueAt:
@@ -239,8 +263,13 @@ func (c *tcpConn) due(n *Network) {
 func (c *tcpConn) overdue(now time.Duration) {
 	c.retries++
 	c.attempt++
-	switch {
-	case c.state == synSent && c.retries > synRetries:
+	switch limit := c.userTimeout(); {
+	case limit > 0:
+		if c.retries > 1 && now-c.firstSent >= limit { // Linux retransmits at least once
+			c.abort(syscall.ETIMEDOUT)
+			return
+		}
+	case c.state == synSent && c.retries > int(c.opts[hooks.SynRetries]):
 		c.abort(syscall.ETIMEDOUT)
 		return
 	case c.state == synRcvd && c.retries > synAckRetries:
@@ -256,7 +285,7 @@ func (c *tcpConn) overdue(now time.Duration) {
 		c.sendSyn()
 	case c.state == synRcvd:
 		c.sendSynAck()
-	case c.outstanding():
+	default:
 		c.ssthresh = max(int(c.next-c.unacked)/2, 2*c.packetData())
 		c.cwnd = c.packetData()
 		c.recoverTo, c.dupAcks = 0, 0
@@ -265,25 +294,25 @@ func (c *tcpConn) overdue(now time.Duration) {
 		c.timed = 0
 		c.output()
 		c.firstSent = first
-	default:
-		c.net.send(c.packet(segmentProbe, c.unacked, 0))
 	}
 	c.needTimer()
 }
 
-// missed is called when a segment to c was lost. It may have told c of more room, which nothing
-// would repeat, so c asks for it. Real stacks ask whether or not anything was lost; here that would
-// keep a world from being idle.
-func (c *tcpConn) missed(n *Network) {
-	if c.state == open && !c.outstanding() && !c.probing && c.written > c.next {
-		c.probing = true
-		c.needTimer()
+// offerRoom wakes a writer that has found no room, if there is enough now.
+func (c *tcpConn) offerRoom() {
+	if c.cramped && c.writable() {
+		c.cramped = false
+		c.wr.signal()
 	}
 }
 
 // writable reports whether there is enough room to wake a writer.
-func (c *tcpConn) writable() bool {
-	return (c.wr.waiting > 0 || c.wr.watch != nil) && c.sendCap-c.snd.n >= min(c.sendCap, max(1, c.sendCap/4))
+func (c *tcpConn) writable() bool { return c.room() >= max(1, c.sendCap()/4) }
+
+// sendProbe asks the peer for an acknowledgement.
+func (c *tcpConn) sendProbe() {
+	c.attempt++
+	c.net.send(c.packet(segmentProbe, c.unacked, 0))
 }
 
 // sendSyn asks for a connection.

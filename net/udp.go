@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"syscall"
 
+	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
@@ -33,14 +34,24 @@ type udpConn struct {
 	queue  []message
 	first  int // of the queue that is still to be read
 	queued int // bytes
-	cap    int
+	opts   *options
 }
 
 // flowKey identifies a flow of a socket. Datagrams to a group have a flow for each host.
 type flowKey struct {
 	to   netip.AddrPort
 	host *Host
+	from netip.Addr
 }
+
+// A header is what a sender can say about one datagram. Zero values stand for those of the socket.
+type header struct {
+	from netip.Addr
+	marks
+}
+
+// marks are the traffic class and the time to live of a datagram. No router changes them.
+type marks struct{ class, hops uint8 }
 
 // A flowOrdinal is what the flows between two hosts are numbered by. Ephemeral ports count as 0, as
 // they depend on what else was opened before.
@@ -62,20 +73,20 @@ type message struct {
 	payload []byte
 	from    netip.AddrPort
 	at      netip.Addr // where it was sent
+	marks
 }
 
 const (
-	maxDatagram   = 65507      // bytes that a UDP datagram over IPv4 can hold
+	maxDatagram   = 65507      // bytes that a UDP datagram over IPv4 can hold; over IPv6, 20 more
 	udpBuffer     = 212992     // Linux's net.core.rmem_default
 	messageCost   = 256        // what a datagram takes of it beside its bytes
 	unreachedSize = 28 + 8 + 8 // an ICMP message with the header it quotes
 )
 
 // openUDP opens a socket on a local address. If remote is valid it is the peer.
-func (h *Host) openUDP(network string, local, remote netip.AddrPort, reuse bool) (*udpConn, error) {
-	u := h.newUDP(network)
-	u.claim = claim(network, local.Addr())
-	u.claim.udp, u.claim.reuse = u, reuse
+func (h *Host) openUDP(network string, local, remote netip.AddrPort, opts *options) (*udpConn, error) {
+	u := h.newUDP(network, opts)
+	u.claim = binding{reach: reachOf(network, local.Addr()), opts: opts, six: local.Addr().Is6(), udp: u}
 	port, err := h.bind(true, &u.claim, local.Port())
 	if err != nil {
 		return nil, err
@@ -87,8 +98,8 @@ func (h *Host) openUDP(network string, local, remote netip.AddrPort, reuse bool)
 	return u, nil
 }
 
-func (h *Host) newUDP(network string) *udpConn {
-	u := &udpConn{host: h, cap: udpBuffer, flows: make(map[flowKey]*flow)}
+func (h *Host) newUDP(network string, opts *options) *udpConn {
+	u := &udpConn{host: h, opts: opts, flows: make(map[flowKey]*flow)}
 	u.net, u.network = h.net, network
 	return u
 }
@@ -120,7 +131,7 @@ func (h *Host) dialUDP(network string, to netip.AddrPort) (net.Conn, error) {
 			return nil, err
 		}
 	}
-	u, err := h.openUDP(network, netip.AddrPortFrom(h.source(to.Addr()), 0), to, false)
+	u, err := h.openUDP(network, netip.AddrPortFrom(h.source(to.Addr()), 0), to, goOptions.clone())
 	if err != nil {
 		return nil, err
 	}
@@ -143,7 +154,7 @@ func (u *udpConn) flowTo(k flowKey) *flow {
 			key:  l.key.Name("udp").Num(uint64(o.from)).Num(uint64(o.to)).Num(u.host.flows[o]),
 			name: "udp " + u.host.name + ":" + here + "->" + k.host.name + ":" + there,
 
-			from: u.sourceFor(k.to.Addr()), to: k.to, socket: u, group: isGroup(k.to.Addr()),
+			from: netip.AddrPortFrom(k.from, u.local.Port()), to: k.to, socket: u, group: isGroup(k.to.Addr()),
 		}
 		if u.nth > 1 {
 			f.name += "#" + strconv.FormatUint(u.nth, 10)
@@ -155,7 +166,7 @@ func (u *udpConn) flowTo(k flowKey) *flow {
 }
 
 // sendTo sends a datagram to an address or a group.
-func (u *udpConn) sendTo(b []byte, to netip.AddrPort) error {
+func (u *udpConn) sendTo(b []byte, to netip.AddrPort, with header) error {
 	switch {
 	case u.closed:
 		return net.ErrClosed
@@ -163,7 +174,7 @@ func (u *udpConn) sendTo(b []byte, to netip.AddrPort) error {
 		return os.ErrDeadlineExceeded
 	case u.err != 0:
 		return u.takeError("write")
-	case len(b) > maxDatagram:
+	case len(b) > maxDatagram+20 || len(b) > maxDatagram && to.Addr().Unmap().Is4():
 		return sysError("write", syscall.EMSGSIZE)
 	case !to.IsValid() || to.Port() == 0:
 		return sysError("write", syscall.EINVAL)
@@ -175,16 +186,51 @@ func (u *udpConn) sendTo(b []byte, to netip.AddrPort) error {
 	if !u.takes(to.Addr()) {
 		return sysError("write", syscall.EAFNOSUPPORT)
 	}
+	if isBroadcast(to.Addr()) && !u.opts.on(hooks.Broadcast) {
+		return sysError("write", syscall.EACCES)
+	}
+	u.complete(&with, to.Addr())
 	if isGroup(to.Addr()) {
-		u.sendToGroup(b, to)
+		u.sendToGroup(b, to, with)
 		return nil
 	}
 	host, err := u.host.route(to.Addr())
 	if err != nil {
 		return err
 	}
-	u.sendOne(b, flowKey{to, host})
+	if host != u.host && u.opts.towards(to.Addr(), hooks.DontFragment) != 0 &&
+		datagramSize(b, to.Addr()) > u.net.linkBetween(u.host, host).mtu() {
+		return sysError("write", syscall.EMSGSIZE)
+	}
+	u.sendOne(b, flowKey{to, host, with.from}, with.marks)
 	return nil
+}
+
+// complete fills in what the sender of a datagram has left to the socket.
+func (u *udpConn) complete(h *header, to netip.Addr) {
+	if !h.from.IsValid() {
+		if h.from = u.claim.addr; !h.from.IsValid() || h.from.IsUnspecified() || isGroup(h.from) {
+			h.from = u.host.source(to)
+		}
+	}
+	if h.class == 0 {
+		h.class = uint8(u.opts.towards(to, hooks.Class))
+	}
+	switch {
+	case h.hops != 0:
+	case to.IsMulticast():
+		h.hops = uint8(u.opts.towards(to, hooks.MulticastHops))
+	default:
+		h.hops = uint8(u.opts.towards(to, hooks.Hops))
+	}
+}
+
+// datagramSize returns the size of a datagram with its headers.
+func datagramSize(b []byte, to netip.Addr) int {
+	if to.Is6() {
+		return len(b) + udpHeader6
+	}
+	return len(b) + udpHeader4
 }
 
 // takes reports whether the socket can send to the family of an address.
@@ -196,24 +242,13 @@ func (u *udpConn) takes(a netip.Addr) bool {
 }
 
 // sendOne sends a datagram to one host.
-func (u *udpConn) sendOne(b []byte, k flowKey) {
+func (u *udpConn) sendOne(b []byte, k flowKey, m marks) {
 	f := u.flowTo(k)
 	p := u.net.newPacket(f, datagram)
 	p.payload = bytes.Clone(b)
-	p.size = int32(len(b) + udpHeader4)
-	if k.to.Addr().Is6() {
-		p.size = int32(len(b) + udpHeader6)
-	}
+	p.size, p.marks = int32(datagramSize(b, k.to.Addr())), m
 	p.key = f.key.Num(f.count)
 	u.net.send(p)
-}
-
-// sourceFor returns the source address of a datagram.
-func (u *udpConn) sourceFor(to netip.Addr) netip.AddrPort {
-	if u.claim.addr.IsValid() && !u.claim.addr.IsUnspecified() {
-		return u.local
-	}
-	return netip.AddrPortFrom(u.host.source(to), u.local.Port())
 }
 
 func (n *Network) arriveDatagram(p *packet) {
@@ -227,10 +262,12 @@ func (n *Network) arriveDatagram(p *packet) {
 		n.lose(p, h, LostToAddress, trace.None)
 		return
 	}
-	b := h.bound(true, f.to)
-	if b == nil || b.udp.remote.IsValid() && b.udp.remote != f.from {
+	b := h.receiver(true, f.to, f.from)
+	if b == nil {
 		n.lose(p, h, LostToPort, trace.None)
-		f.socket.unreached(h)
+		if back := f.socket.host.receiver(true, f.from, f.to); back != nil && back.udp.remote.IsValid() {
+			back.udp.unreached(h)
+		}
 		return
 	}
 	if !b.udp.room(p) {
@@ -239,14 +276,14 @@ func (n *Network) arriveDatagram(p *packet) {
 	}
 	p.damage()
 	n.recordDelivery(p)
-	b.udp.take(message{p.payload, f.from, f.to.Addr()})
+	b.udp.take(message{p.payload, f.from, f.to.Addr(), p.marks})
 	p.payload = nil
 	n.freePacket(p)
 }
 
 // room reports whether the socket's buffer has room for a datagram.
 func (u *udpConn) room(p *packet) bool {
-	return u.queued == 0 || u.queued+len(p.payload)+messageCost <= u.cap
+	return u.queued == 0 || u.queued+len(p.payload)+messageCost <= u.opts.size(hooks.ReadBuffer, udpBuffer)
 }
 
 func (u *udpConn) take(m message) {
@@ -258,12 +295,12 @@ func (u *udpConn) take(m message) {
 // unreached tells a dialled socket that a datagram found no socket: its machine sends an ICMP
 // message, which may be lost like any packet.
 func (u *udpConn) unreached(from *Host) {
-	if !u.remote.IsValid() || u.closed {
+	if u.closed {
 		return
 	}
 	n := u.net
 	f := u.refusals
-	if f == nil {
+	if f == nil || f.link.from != from {
 		l := n.linkBetween(from, u.host)
 		f = &flow{
 			link:   l,
@@ -284,7 +321,7 @@ func (n *Network) arriveUnreachable(p *packet) {
 	n.recordDelivery(p)
 	if u := p.flow.socket; !u.closed {
 		u.err = syscall.ECONNREFUSED
-		u.rd.signal()
+		u.rd.announce(hooks.Failed)
 	}
 	n.freePacket(p)
 }
@@ -326,7 +363,7 @@ func (u *udpConn) next() {
 	if u.first++; u.first == len(u.queue) {
 		u.queue, u.first = u.queue[:0], 0
 	} else {
-		u.rd.signal()
+		u.rd.pass()
 	}
 }
 
@@ -343,5 +380,7 @@ func (u *udpConn) shut() {
 	}
 	u.queue, u.first, u.queued = nil, 0, 0
 	u.rd.stop(u.net)
-	u.net.log.Add(trace.Close, u.host.name, u.subject())
+	if u.local.Port() != 0 {
+		u.net.log.Add(trace.Close, u.host.name, u.subject())
+	}
 }

@@ -4,6 +4,8 @@ import (
 	"net"
 	"net/netip"
 	"syscall"
+
+	"github.com/terrella-go/terrella/internal/hooks"
 )
 
 // ReadFrom waits for a datagram; what does not fit b is cut off.
@@ -59,7 +61,7 @@ func (u *udpConn) writeTo(b []byte, to netip.AddrPort, addr net.Addr) (int, erro
 	case u.remote.IsValid():
 		err = net.ErrWriteToConnected
 	default:
-		err = u.sendTo(b, to)
+		err = u.sendTo(b, to, header{})
 	}
 	if err != nil {
 		if addr == nil {
@@ -81,7 +83,7 @@ func (u *udpConn) Write(b []byte) (int, error) {
 	case !u.remote.IsValid():
 		err = sysError("write", syscall.EDESTADDRREQ)
 	default:
-		err = u.sendTo(b, u.remote)
+		err = u.sendTo(b, u.remote, header{})
 	}
 	if err != nil {
 		return 0, u.error("write", err)
@@ -109,7 +111,9 @@ func (u *udpConn) RemoteAddr() net.Addr {
 }
 
 // SetReadBuffer sets how many bytes may wait to be read. Each datagram counts as 256 more.
-func (u *udpConn) SetReadBuffer(bytes int) error { return u.set(func() { u.cap = max(1, bytes) }) }
+func (u *udpConn) SetReadBuffer(bytes int) error {
+	return u.set(func() { u.opts[hooks.ReadBuffer] = int64(max(1, bytes)) })
+}
 
 // SetWriteBuffer has no effect: datagrams wait in the link's queue, if at all.
 func (u *udpConn) SetWriteBuffer(int) error { return u.set(func() {}) }

@@ -19,11 +19,18 @@ type unixgramConn struct {
 	path  string
 	queue []unixgram
 	wr    waitpoint // of senders to this socket
+
+	// Of the sockets of programs.
+	peer     *unixgramConn
+	senders  waitlist
+	queued   int           // bytes
+	err      syscall.Errno // to report once
+	readShut bool
 }
 
 type unixgram struct {
 	payload []byte
-	from    net.Addr
+	from    *unixgramConn
 	rights  any
 }
 
@@ -43,15 +50,40 @@ func (h *Host) openUnixgram(path string) (*unixgramConn, syscall.Errno) {
 	if !h.up || h.net.closed {
 		return nil, syscall.ENETDOWN
 	}
-	if path != "" && (h.unix[path] != nil || h.unixgram[path] != nil) {
-		return nil, syscall.EADDRINUSE
-	}
-	u := &unixgramConn{host: h, path: path}
-	u.net, u.network, u.addr = h.net, "unixgram", &net.UnixAddr{Name: path, Net: "unixgram"}
+	u := h.newUnixgram()
 	if path != "" {
-		h.unixgram[path] = u
+		return u, u.name(path)
 	}
 	return u, 0
+}
+
+func (h *Host) newUnixgram() *unixgramConn {
+	u := &unixgramConn{host: h}
+	u.net, u.network, u.addr = h.net, "unixgram", &net.UnixAddr{Net: "unixgram"}
+	return u
+}
+
+// name gives the socket its path.
+func (u *unixgramConn) name(path string) syscall.Errno {
+	h := u.host
+	if h.unix[path] != nil && !abstract(path) || h.unixgram[path] != nil {
+		return syscall.EADDRINUSE
+	}
+	u.path, u.addr = path, &net.UnixAddr{Name: path, Net: "unixgram"}
+	h.unixgram[path] = u
+	return 0
+}
+
+// next takes the first datagram out of the queue.
+func (u *unixgramConn) next() unixgram {
+	m := u.queue[0]
+	u.queue, u.queued = u.queue[1:], u.queued-len(m.payload)-messageCost
+	if len(u.queue) > 0 {
+		u.rd.pass()
+	}
+	u.wr.signal()
+	u.senders.wake()
+	return m
 }
 
 // ReadFrom waits for a datagram. What does not fit b is cut off.
@@ -68,13 +100,8 @@ func (u *unixgramConn) ReadFrom(b []byte) (int, net.Addr, error) {
 			u.rd.signal()
 			return 0, nil, u.error("read", nil, os.ErrDeadlineExceeded)
 		case len(u.queue) > 0:
-			m := u.queue[0]
-			u.queue = u.queue[1:]
-			if len(u.queue) > 0 {
-				u.rd.signal()
-			}
-			u.wr.signal()
-			return copy(b, m.payload), m.from, nil
+			m := u.next()
+			return copy(b, m.payload), m.from.addr, nil
 		}
 		u.rd.wait(n)
 	}
@@ -103,7 +130,7 @@ func (u *unixgramConn) WriteTo(b []byte, addr net.Addr) (int, error) {
 		case target == nil:
 			return 0, u.error("write", addr, sysError("sendto", syscall.ENOENT))
 		case len(target.queue) < unixgramQueue:
-			target.take(b, u.addr, nil)
+			target.take(b, u, nil)
 			return len(b), nil
 		}
 		u.waitForRoom(target)
@@ -111,8 +138,9 @@ func (u *unixgramConn) WriteTo(b []byte, addr net.Addr) (int, error) {
 }
 
 // take adds a datagram to the queue, which has room.
-func (u *unixgramConn) take(b []byte, from net.Addr, rights any) {
+func (u *unixgramConn) take(b []byte, from *unixgramConn, rights any) {
 	u.queue = append(u.queue, unixgram{append([]byte(nil), b...), from, rights})
+	u.queued += len(b) + messageCost
 	u.rd.signal()
 	if len(u.queue) < unixgramQueue {
 		u.wr.signal()
@@ -158,6 +186,7 @@ func (u *unixgramConn) end() {
 	u.rd.stop(u.net)
 	u.limit.stop(u.net)
 	u.wr.signal()
+	u.senders.wake()
 }
 
 func (u *unixgramConn) error(op string, addr net.Addr, err error) error {

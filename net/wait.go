@@ -1,10 +1,14 @@
 package simnet
 
-import "time"
+import (
+	"time"
+
+	"github.com/terrella-go/terrella/internal/hooks"
+)
 
 // A waitpoint is where goroutines wait for a socket: readers, writers, accepters. A signal wakes
 // one of them. If the condition still holds for others, as after a close or an expired deadline,
-// that one signals again.
+// that one passes the signal on.
 //
 // A goroutine that is killed while it waits stays in the count. That costs no more than a signal
 // that nobody receives.
@@ -14,16 +18,34 @@ type waitpoint struct {
 	limited  bool          // a deadline is set
 	deadline time.Duration // in the network's time
 	timer    task
-	watch    func() // called by each signal, unless it is nil
+	socket   *polled // if it is not nil, goroutines wait there instead
+	writes   bool    // they are the socket's writers
 }
 
 // due is called when the deadline has passed.
-func (w *waitpoint) due(*Network) { w.signal() }
+func (w *waitpoint) due(*Network) { w.pass() }
 
-// signal wakes a waiter, if there is one.
+// signal tells of new data or new room.
 func (w *waitpoint) signal() {
-	if w.watch != nil {
-		w.watch()
+	if w.writes {
+		w.announce(hooks.Writable)
+	} else {
+		w.announce(hooks.Readable)
+	}
+}
+
+// announce wakes a waiter, and tells who watches the socket what may have happened.
+func (w *waitpoint) announce(e hooks.Events) {
+	if s := w.socket; s != nil && s.watch != nil {
+		s.watch(e)
+	}
+	w.pass()
+}
+
+// pass wakes a waiter, if there is one. For those who watch the socket it is no news.
+func (w *waitpoint) pass() {
+	if w.socket != nil {
+		w = w.socket.point(w.writes)
 	}
 	if w.waiting > 0 {
 		select {
@@ -91,5 +113,5 @@ func (w *waitpoint) setDeadline(n *Network, t time.Time) {
 // stop wakes everybody for good.
 func (w *waitpoint) stop(n *Network) {
 	n.cancel(&w.timer)
-	w.signal()
+	w.pass()
 }

@@ -115,6 +115,7 @@ func (n *Network) schedule(t *task, at time.Duration) {
 
 func (n *Network) launch(p *packet, at time.Duration) {
 	n.agenda.addPacket(p, at)
+	p.flow.link.latest = max(p.flow.link.latest, at)
 	n.forPackets.by(n, at)
 }
 

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/hooks"
 	simnet "github.com/terrella-go/terrella/net"
 )
 
@@ -100,13 +101,13 @@ var networkKinds = []Kind{
 	{Name: "bandwidth", Victims: Ways, Amount: Amount{Bytes, 1, 1_000_000_000_000, 1000, 1_000_000},
 		Example: "bandwidth a b 64KB/s at 5s for 2s", Does: "a link carries 64 KB a second",
 		Begins: "%s carries %a", Ends: "%s is as wide as before",
-		Apply: change(func(f *Fault, l *simnet.Link) { l.Bandwidth = f.Amount })},
+		Apply: change(func(f *Fault, l *simnet.Link) { l.Bandwidth = tighter(l.Bandwidth, f.Amount) })},
 	{Name: "lose-over", Victims: Ways, Amount: Amount{Packet, 1, 1_000_000_000_000, 576, 1476},
 		Storm:   Usage{OnRequest: true},
 		Example: "lose-over a b 1200B at 5s for 2s",
 		Does:    "packets of more than 1200 bytes are lost, as when path MTU discovery fails",
 		Begins:  "%s loses all packets over %a", Ends: "%s takes large packets again",
-		Apply: change(func(f *Fault, l *simnet.Link) { l.LoseOver = int(f.Amount) })},
+		Apply: change(func(f *Fault, l *simnet.Link) { l.LoseOver = tighter(l.LoseOver, int(f.Amount)) })},
 	{Name: "flap", Victims: Ways, Amount: Amount{Span, 1, year, 0.001, 2},
 		Example: "flap a b 4ms at 5s for 2s",
 		Does:    "a link works for 4 ms, fails for 4 ms, and so on",
@@ -131,14 +132,7 @@ var networkKinds = []Kind{
 		Example: "dns-fail 50% at 5s for 2s", Does: "look-ups of names fail",
 		Begins: "%a of all look-ups of names fail", Ends: "names are found again",
 		Apply: func(c Cluster, a *Active) (func(), error) {
-			d := c.Net().DNS()
-			before := d.Fail
-			d.Fail = plus(d.Fail, &a.Fault)
-			return func() {
-				d := c.Net().DNS()
-				d.Fail = before
-				c.Net().SetDNS(d) // it was accepted before
-			}, c.Net().SetDNS(d)
+			return hooks.FailLookups(c.Net(), plus(0, &a.Fault)), nil
 		}},
 }
 
@@ -154,6 +148,15 @@ func change(link func(*Fault, *simnet.Link)) effect {
 }
 
 func plus(p float64, f *Fault) float64 { return min(p+float64(f.Amount)/10_000, 1) }
+
+// tighter returns the lower of two limits, so that a fault never improves a link. The first may be 0,
+// for none.
+func tighter[T int | int64](before, limit T) T {
+	if before == 0 {
+		return limit
+	}
+	return min(before, limit)
+}
 
 // ways returns the directions that a fault of links changes.
 func ways(c Cluster, a *Active) []simnet.Direction {
@@ -203,6 +206,7 @@ func swizzle(c Cluster, a *Active) (func(), error) {
 			end, err := c.Net().Clog(a.touch(links))
 			if err != nil {
 				c.Fail(fmt.Errorf("%s: %w", a.Fault, err))
+				return
 			}
 			Wait(half+at(1)-at(0), over)
 			end()

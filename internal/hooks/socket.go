@@ -13,10 +13,14 @@ type Socket interface {
 	Bind(at SocketAddr) error
 	Listen(backlog int) error
 	Accept() (Socket, error)
+	// Connect begins a connection. After EINPROGRESS, a later call says how that has ended.
 	Connect(to SocketAddr) error
 	// Read takes data that has arrived. size is that of the datagram, which may be larger than b. With
 	// peek the data stays, and size is all that a stream has.
 	Read(b []byte, peek bool) (n, size int, from SocketAddr, err error)
+	// Queued returns how many bytes FIONREAD reports, how many the peer has not taken, and how many of
+	// those were not even sent.
+	Queued() (unread, untaken, unsent int)
 	// Write sends data, to the peer if no address is given.
 	Write(b []byte, to SocketAddr) (int, error)
 	// Shutdown closes one direction or both.
@@ -28,14 +32,14 @@ type Socket interface {
 	Peer() (SocketAddr, bool)
 	// TakeError returns the error that SO_ERROR reports, and forgets it.
 	TakeError() syscall.Errno
-	// Set changes a setting.
-	Set(o SocketOption, value int) error
+	// Option returns a setting, and Set changes it.
+	Option(o SocketOption) int64
+	Set(o SocketOption, value int64) error
 	// Join adds the socket to a multicast group, or takes it out.
 	Join(group netip.Addr, in bool) error
 
-	// Ready reports whether a read and a write would not wait, whether the peer is gone, and whether an
-	// error is to be reported.
-	Ready() (read, write, hangup, failed bool)
+	// Events returns what poll says of the socket.
+	Events() Events
 	// Wait waits until a read, or a write, would not wait, until its deadline, or until Evict is called
 	// with the same pointer. It is nil for a system call that waits, which no deadline ends.
 	Wait(write bool, evicted *bool) Woken
@@ -46,8 +50,31 @@ type Socket interface {
 	// Evict sets evicted, and so ends all waiting with that pointer, for good. Several files of a program
 	// can share a socket, each with a pointer of its own.
 	Evict(evicted *bool)
-	// Watch has f called whenever Ready may have changed. f must not use the socket.
-	Watch(f func())
+	// Watch has f called whenever something happens that epoll takes for an edge. f is told which
+	// events that may have caused. It must not use the socket.
+	Watch(f func(Events))
+}
+
+// Events are the conditions of a file, as the bits of poll(2).
+type Events uint32
+
+// The conditions.
+const (
+	Readable  Events = 0x1    // POLLIN
+	Writable  Events = 0x4    // POLLOUT
+	Failed    Events = 0x8    // POLLERR
+	HungUp    Events = 0x10   // POLLHUP
+	PeerEnded Events = 0x2000 // POLLRDHUP
+
+	AnyEvent = ^Events(0)
+)
+
+// If returns e if a condition holds, and otherwise no event.
+func (e Events) If(condition bool) Events {
+	if condition {
+		return e
+	}
+	return 0
 }
 
 // A Stream is a socket that does in one call what takes a program three: it looks at the deadline, finds
@@ -58,6 +85,18 @@ type Stream interface {
 	Receive(b []byte, evicted *bool) (int, Woken, error)
 	// Send is Write. If there is no room, it waits for some as Wait does, and has sent nothing.
 	Send(b []byte, evicted *bool) (int, Woken, error)
+	// Info describes the connection.
+	Info() TCPInfo
+}
+
+// TCPInfo is the part of Linux's struct tcp_info that the network knows.
+type TCPInfo struct {
+	State                 uint8 // as Linux numbers it
+	Retries               int   // time-outs since the last progress
+	Retransmitted         int   // segments, in all
+	Segment               int   // bytes
+	Window                int   // the congestion window, in segments
+	RTO, RTT, RTTVariance time.Duration
 }
 
 // Woken says why a wait has ended.
@@ -74,8 +113,14 @@ const (
 type SocketAddr struct {
 	Inet netip.AddrPort
 	Path string
-	// At is where a datagram of the Internet arrived.
+	// At is the local address of a datagram of the Internet: where it arrived, or where it is to
+	// come from.
 	At netip.Addr
+	// Class and Hops are the traffic class and the time to live of such a datagram. For one that is
+	// sent, 0 stands for the socket's own.
+	Class, Hops uint8
+	// More says that more data follows, so that TCP may hold back a small segment.
+	More bool
 	// Rights is what else comes with the data of a Unix socket: open files.
 	Rights any
 }
@@ -83,15 +128,48 @@ type SocketAddr struct {
 // A SocketOption is a setting of a socket.
 type SocketOption uint8
 
-// The settings.
+// The settings. Spans of time are in nanoseconds, and switches are 0 or 1.
 const (
-	ReadBuffer    SocketOption = iota // bytes
-	WriteBuffer                       // bytes
-	ResetOnClose                      // SO_LINGER with 0 seconds
-	KeepAlive                         // on or off
-	KeepAliveIdle                     // seconds
-	ReuseAddr                         // on or off
-	ReusePort                         // on or off
+	ReadBuffer  SocketOption = iota // bytes; 0 for the usual size
+	WriteBuffer                     // the same
+	ReuseAddr
+	ReusePort
+	OnlyIPv6
+	Lingers    // Close waits for LingerTime; if that is 0, it resets the connection
+	LingerTime // a span
+
+	KeepAlive
+	KeepAliveIdle     // a span
+	KeepAliveInterval // a span
+	KeepAliveProbes   // a number
+	UserTimeout       // a span; 0 for none
+	SynRetries        // a number
+	NoDelay
+	Cork
+	QuickAck    // setting it sends an acknowledgement that is owed
+	MaxSegment  // bytes; 0 for what fits the link
+	UnsentLimit // bytes; 0 for none
+	DeferAccept // a span
+
+	Broadcast
+
+	// Each of these is for IPv4. The one after it is for IPv6.
+	Class // the traffic class
+	Class6
+	Hops // the time to live
+	Hops6
+	MulticastHops
+	MulticastHops6
+	MulticastLoop
+	MulticastLoop6
+	MulticastLocal // the interface for multicast is the loopback
+	MulticastLocal6
+	DontFragment
+	DontFragment6
+
+	// The network only keeps the settings from here on, and passes them on to accepted sockets.
+	FirstKept
+	SocketOptions = FirstKept + 24
 )
 
 // A SocketKind is the protocol of a socket.
@@ -124,6 +202,13 @@ var Serves func(host any, at netip.AddrPort) (found bool, others []string)
 // Where a host has a server of its own on the port, it reaches that.
 var Share func(host any)
 
-// SocketPair makes two Unix sockets on a *simnet.Host that are connected. Each holds up to so many
-// bytes that its peer has written.
-var SocketPair func(host any, buffer int, packets bool) (a, b Socket)
+// SocketPair makes two Unix sockets on a *simnet.Host that are connected.
+var SocketPair func(host any, kind SocketKind) (a, b Socket)
+
+// Pipe makes the ends of a pipe on a *simnet.Host. It holds size bytes, and a write of up to atomic
+// bytes is never split.
+var Pipe func(host any, size, atomic int) (reader, writer Socket)
+
+// FailLookups has a further ratio of the look-ups on a *simnet.Network fail, until end is called or
+// the network is healed.
+var FailLookups func(network any, ratio float64) (end func())

@@ -22,6 +22,9 @@ func iovecs(m *syscall.Msghdr) vector {
 }
 
 func (s *socket) address(c *call, i int, size uintptr) (hooks.SocketAddr, error) {
+	if c.args[i] == 0 && size > 0 {
+		return hooks.SocketAddr{}, syscall.EFAULT
+	}
 	return s.parse(c.bytes(i, size))
 }
 
@@ -33,6 +36,11 @@ func (s *socket) parse(b []byte) (a hooks.SocketAddr, err error) {
 	switch {
 	case family == syscall.AF_UNSPEC:
 		return a, nil
+	case family == syscall.AF_INET && s.family == syscall.AF_INET6 && s.kind == syscall.SOCK_DGRAM && len(b) >= 16:
+		a.Inet = netip.AddrPortFrom(netip.AddrFrom4([4]byte(b[4:8])), binary.BigEndian.Uint16(b[2:]))
+		return a, nil
+	case family != s.family && (s.family == syscall.AF_UNIX || s.family == syscall.AF_INET6 && len(b) < 24):
+		return a, syscall.EINVAL
 	case family != s.family:
 		return a, syscall.EAFNOSUPPORT
 	case family == syscall.AF_UNIX:

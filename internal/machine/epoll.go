@@ -3,278 +3,260 @@
 package machine
 
 import (
-	"io/fs"
 	"slices"
 	"syscall"
-	"time"
 	"unsafe"
 
+	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/turn"
 )
-
-// An alarmBell wakes a goroutine that waits for any of several files.
-type alarmBell struct {
-	ch chan struct{}
-}
-
-func newBell() *alarmBell { return &alarmBell{ch: make(chan struct{}, 1)} }
-
-func (b *alarmBell) ring() {
-	select {
-	case b.ch <- struct{}{}:
-	default:
-	}
-}
-
-// wait waits until the bell rings, or for a time. Below 0 that is for ever. It reports false if the
-// time is over.
-func (b *alarmBell) wait(until time.Time) bool {
-	if until.IsZero() {
-		<-b.ch
-		return true
-	}
-	left := time.Until(until)
-	if left <= 0 {
-		return false
-	}
-	t := time.NewTimer(left)
-	defer t.Stop()
-	select {
-	case <-b.ch:
-		return true
-	case <-t.C:
-		return false
-	}
-}
-
-// deadline returns when a wait of so many milliseconds ends; the zero time is never.
-func deadline(ms int) time.Time {
-	if ms < 0 {
-		return time.Time{}
-	}
-	return time.Now().Add(time.Duration(ms) * time.Millisecond)
-}
-
-// events returns what poll and epoll say of an open file, of what is asked for.
-func (o *open) events(asked uint32) uint32 {
-	w, ok := o.file.(waiter)
-	if !ok {
-		return asked & (pollIn | pollOut) // files on a disk are always ready
-	}
-	if e, ok := o.file.(interface{ events() uint32 }); ok {
-		return e.events() & (asked | pollErr | pollHup)
-	}
-	read, write, hangup, failed := w.Ready()
-	var got uint32
-	if read {
-		got |= pollIn
-	}
-	if write {
-		got |= pollOut
-	}
-	if s, ok := o.file.(*socket); ok {
-		if e, ok := s.Socket.(interface{ Ended() bool }); ok && e.Ended() {
-			got |= pollPeerEnded
-		}
-	}
-	got &= asked
-	if hangup {
-		got |= pollHup
-	}
-	if failed {
-		got |= pollErr | pollHup
-	}
-	return got
-}
-
-const (
-	pollIn   = 0x1
-	pollOut  = 0x4
-	pollErr  = 0x8
-	pollHup  = 0x10
-	pollNval = 0x20
-
-	pollPeerEnded = 0x2000 // POLLRDHUP
-
-	epollOneShot = 1 << 30
-	epollEdge    = 1 << 31
-)
-
-type pollFd struct {
-	fd              int32
-	events, revents int16
-}
-
-// poll and waitEpoll are scheduling points: a program may ask again and again, without waiting, until another
-// goroutine has done something.
-func poll(p *Process, c *call) (uintptr, error) {
-	kernel.Point()
-	until := time.Time{}
-	if c.trap == sysPpoll {
-		if t := as[syscall.Timespec](c, 2); t != nil {
-			until = time.Now().Add(time.Duration(t.Nano()))
-		}
-	} else {
-		until = deadline(c.int(2))
-	}
-	bell := newBell()
-	n := c.args[1]
-	list := func() []pollFd {
-		if n == 0 {
-			return nil
-		}
-		return unsafe.Slice(as[pollFd](c, 0), n)
-	}
-	for i := range list() {
-		if o, err := p.file(int(list()[i].fd)); err == nil {
-			defer o.watch(bell.ring)()
-		}
-	}
-	for {
-		ready := 0
-		for i := range list() {
-			f := &list()[i]
-			f.revents = 0
-			if f.fd < 0 {
-				continue
-			}
-			o, err := p.file(int(f.fd))
-			if err != nil {
-				f.revents = pollNval
-			} else {
-				f.revents = int16(o.events(uint32(f.events)))
-			}
-			if f.revents != 0 {
-				ready++
-			}
-		}
-		if ready > 0 || !bell.wait(until) {
-			return uintptr(ready), nil
-		}
-	}
-}
-
-func selectFiles(p *Process, c *call) (uintptr, error) {
-	if c.int(0) == 0 {
-		bell := newBell()
-		switch t := c.pointer(4); {
-		case t == nil:
-			bell.wait(time.Time{})
-		case c.trap == syscall.SYS_PSELECT6:
-			bell.wait(time.Now().Add(time.Duration((*syscall.Timespec)(t).Nano())))
-		default:
-			bell.wait(time.Now().Add(time.Duration((*syscall.Timeval)(t).Nano())))
-		}
-		return 0, nil
-	}
-	// Descriptors of a simulated machine are larger than the sets of select can hold, but for the
-	// standard ones.
-	p.refuse("select of descriptors; use poll or epoll")
-	return 0, syscall.ENOSYS
-}
 
 // An epoll is a set of files that are waited for together.
+//
+// As on Linux, a file joins a queue when something happens to it, and epoll_wait asks only the files
+// in that queue. A level-triggered one that is ready joins it again at the end. So calls go round the
+// ready files.
 type epoll struct {
-	p    *Process
-	bell *alarmBell
-	set  []*interest
+	gate
+	p *Process
+
+	state  turn.Lock
+	set    map[interestKey]*interest
+	nested []*interest // those of the set that are sets themselves
+	queue  []*interest
+	sweep  int // the size of the set at which closed files are next looked for
+}
+
+// An interestKey is what epoll knows a file by.
+type interestKey struct {
+	fd   int
+	open *open
 }
 
 // An interest is one file of the set.
 type interest struct {
-	fd     int
-	open   *open
-	events uint32
+	interestKey
+	asked  hooks.Events // with the flags
 	data   [2]int32
-	news   bool // something has happened since the last report, for those who want changes only
+	queued bool
+	off    bool // it was removed, or has fired its one shot
 	end    func()
+}
+
+const (
+	epollExclusive hooks.Events = 1 << 28
+	epollWakeUp    hooks.Events = 1 << 29 // keeps a machine from suspending, which none does
+	epollOneShot   hooks.Events = 1 << 30
+	epollEdge      hooks.Events = 1 << 31
+)
+
+func makeEpoll(p *Process, c *call) (uintptr, error) {
+	flags := c.int(0)
+	if c.trap != syscall.SYS_EPOLL_CREATE1 { // the argument is a size
+		if flags <= 0 {
+			return 0, syscall.EINVAL
+		}
+		flags = 0
+	}
+	if flags&^syscall.O_CLOEXEC != 0 {
+		return 0, syscall.EINVAL
+	}
+	e := &epoll{p: p, set: make(map[interestKey]*interest)}
+	e.ready = func(write bool) bool {
+		e.state.Lock()
+		queue := slices.Clone(e.queue)
+		e.state.Unlock()
+		return !write && slices.ContainsFunc(queue, func(i *interest) bool { return e.ask(i) != 0 })
+	}
+	return p.open(e, flags|syscall.O_RDWR, "anon_inode:[eventpoll]")
 }
 
 func (e *epoll) read([]byte) (int, error)  { return 0, syscall.EINVAL }
 func (e *epoll) write([]byte) (int, error) { return 0, syscall.EINVAL }
-func (e *epoll) stat(to *syscall.Stat_t) error {
-	describe(to, specialInfo{name: "epoll", mode: fs.ModeIrregular | 0o600})
-	return nil
-}
 
-func (e *epoll) close() {
-	for _, i := range e.set {
-		i.end()
+func (e *epoll) close() { e.remove(func(*interest) bool { return true }) }
+
+// remove takes files out of the set.
+func (e *epoll) remove(which func(*interest) bool) {
+	var all []*interest
+	e.state.Lock()
+	for _, i := range e.set { // the order has no effect
+		if which(i) {
+			all = append(all, i)
+		}
+	}
+	e.state.Unlock()
+	for _, i := range all {
+		e.forget(i)
 	}
 }
 
-func makeEpoll(p *Process, c *call) (uintptr, error) {
-	return p.open(&epoll{p: p, bell: newBell()}, c.int(0)&syscall.O_CLOEXEC, "")
+func (e *epoll) forget(i *interest) {
+	i.end()
+	e.state.Lock()
+	defer e.state.Unlock()
+	i.off = true
+	delete(e.set, i.interestKey)
+	e.nested = slices.DeleteFunc(slices.Clone(e.nested), func(o *interest) bool { return o == i })
+}
+
+// closed reports whether a file has lost its last descriptor. Linux then takes it out of all sets.
+func (e *epoll) closed(i *interest) bool {
+	e.p.mu.Lock()
+	defer e.p.mu.Unlock()
+	return i.open.users == 0
+}
+
+// ask returns what is to be reported of a file.
+func (e *epoll) ask(i *interest) hooks.Events {
+	e.state.Lock()
+	asked, off := i.asked, i.off
+	e.state.Unlock()
+	if off || e.closed(i) {
+		return 0
+	}
+	return i.open.events(asked)
+}
+
+// notice puts a file in the queue, if something has happened that is asked for.
+func (e *epoll) notice(i *interest, what hooks.Events) {
+	e.state.Lock()
+	wanted := !i.off && withSynonyms(what)&(i.asked|hooks.Failed|hooks.HungUp) != 0
+	if wanted && !i.queued {
+		i.queued, e.queue = true, append(e.queue, i)
+	}
+	e.state.Unlock()
+	if wanted {
+		e.announce(hooks.Readable)
+	}
+}
+
+// contains reports whether another set is in this one, at any depth.
+func (e *epoll) contains(other *epoll) bool {
+	e.state.Lock()
+	nested := e.nested
+	e.state.Unlock()
+	return slices.ContainsFunc(nested, func(i *interest) bool {
+		inner := i.open.file.(*epoll)
+		return inner == other || inner.contains(other)
+	})
 }
 
 func changeEpoll(p *Process, c *call, e *epoll) (uintptr, error) {
-	fd := c.int(2)
-	o, err := p.file(fd)
+	op, event := c.int(1), as[syscall.EpollEvent](c, 3)
+	var asked hooks.Events
+	if op != syscall.EPOLL_CTL_DEL {
+		if event == nil {
+			return 0, syscall.EFAULT
+		}
+		asked = hooks.Events(event.Events)
+	}
+	o, err := p.file(c.int(2))
 	if err != nil {
 		return 0, err
-	}
-	if o.file == file(e) {
-		return 0, syscall.EINVAL
 	}
 	if _, ok := o.file.(waiter); !ok {
 		return 0, syscall.EPERM
 	}
-	at := -1
-	for i := range e.set {
-		if e.set[i].fd == fd && e.set[i].open == o {
-			at = i
-		}
-	}
-	switch op := c.int(1); {
-	case op == syscall.EPOLL_CTL_ADD && at >= 0:
+	key := interestKey{c.int(2), o}
+	e.state.Lock()
+	i := e.set[key]
+	e.state.Unlock()
+	inner, _ := o.file.(*epoll)
+	// EPOLLEXCLUSIVE promises to wake one set or more. All are woken.
+	const withExclusive = epollExclusive | epollWakeUp | epollEdge |
+		hooks.Readable | hooks.Writable | hooks.Failed | hooks.HungUp
+	switch exclusive := asked&epollExclusive != 0; {
+	case inner == e, op < syscall.EPOLL_CTL_ADD || op > syscall.EPOLL_CTL_MOD:
+		return 0, syscall.EINVAL
+	case exclusive && (op == syscall.EPOLL_CTL_MOD || inner != nil || asked&^withExclusive != 0):
+		return 0, syscall.EINVAL
+	case op == syscall.EPOLL_CTL_ADD && inner != nil && inner.contains(e):
+		return 0, syscall.ELOOP
+	case op == syscall.EPOLL_CTL_ADD && i != nil:
 		return 0, syscall.EEXIST
-	case op != syscall.EPOLL_CTL_ADD && at < 0:
+	case op == syscall.EPOLL_CTL_ADD:
+		i = e.add(key)
+	case i == nil:
 		return 0, syscall.ENOENT
 	case op == syscall.EPOLL_CTL_DEL:
-		e.set[at].end()
-		e.set = append(e.set[:at:at], e.set[at+1:]...)
+		e.forget(i)
 		return 0, nil
-	case op == syscall.EPOLL_CTL_ADD:
-		i := &interest{fd: fd, open: o}
-		i.end = o.watch(func() {
-			i.news = true
-			e.bell.ring()
-		})
-		e.set = append(e.set, i)
-		at = len(e.set) - 1
+	case i.asked&epollExclusive != 0:
+		return 0, syscall.EINVAL
 	}
-	event := as[syscall.EpollEvent](c, 3)
-	i := e.set[at]
-	i.events, i.data, i.news = event.Events, [2]int32{event.Fd, event.Pad}, true
-	e.bell.ring()
+	e.state.Lock()
+	i.asked, i.data, i.off = asked, [2]int32{event.Fd, event.Pad}, false
+	e.state.Unlock()
+	if e.ask(i) != 0 {
+		e.notice(i, hooks.AnyEvent)
+	}
 	return 0, nil
 }
 
-func waitEpoll(p *Process, c *call, e *epoll) (uintptr, error) {
+// add puts a file in the set. Nothing is asked of it yet.
+func (e *epoll) add(key interestKey) *interest {
+	i := &interest{interestKey: key, off: true}
+	i.end = key.open.watch(func(what hooks.Events) { e.notice(i, what) })
+	e.state.Lock()
+	e.set[key] = i
+	if _, ok := key.open.file.(*epoll); ok {
+		e.nested = append(slices.Clip(e.nested), i)
+	}
+	grown := len(e.set) > e.sweep
+	e.state.Unlock()
+	if grown {
+		e.remove(e.closed)
+		e.state.Lock()
+		e.sweep = 2*len(e.set) + 16
+		e.state.Unlock()
+	}
+	return i
+}
+
+func waitEpoll(p *Process, c *call, e *epoll) (_ uintptr, err error) {
 	most := c.int(2)
 	if most <= 0 {
 		return 0, syscall.EINVAL
 	}
 	until := deadline(c.int(3))
+	if c.trap == sysEpollPwait2 {
+		if until, err = deadlineOf(as[syscall.Timespec](c, 3)); err != nil {
+			return 0, err
+		}
+	}
 	kernel.Point()
 	for {
-		n := 0
-		// Linux forgets a file with its last descriptor.
-		e.set = slices.DeleteFunc(e.set, func(i *interest) bool { return i.open.users == 0 })
-		for _, i := range e.set {
-			got := i.open.events(i.events&^(epollEdge|epollOneShot) | pollErr | pollHup)
-			if i.events&^(epollEdge|epollOneShot) == 0 || got == 0 || n == most || i.events&epollEdge != 0 && !i.news {
-				continue
-			}
-			i.news = false
-			if i.events&epollOneShot != 0 {
-				i.events = epollOneShot
-			}
-			unsafe.Slice(as[syscall.EpollEvent](c, 1), most)[n] = syscall.EpollEvent{Events: got, Fd: i.data[0], Pad: i.data[1]}
-			n++
-		}
-		if n > 0 || !e.bell.wait(until) {
+		changes, _ := e.next(false)
+		n := e.collect(unsafe.Slice(as[syscall.EpollEvent](c, 1), most))
+		if n > 0 || !waitFor(changes, until) {
 			return uintptr(n), nil
 		}
 	}
+}
+
+// sysEpollPwait2 is the same on all processors.
+const sysEpollPwait2 = 441
+
+// collect reports files from the front of the queue, and returns how many.
+func (e *epoll) collect(to []syscall.EpollEvent) (n int) {
+	e.state.Lock()
+	defer e.state.Unlock()
+	for left := len(e.queue); left > 0 && n < len(to) && len(e.queue) > 0; left-- {
+		i := e.queue[0]
+		e.queue, i.queued = e.queue[1:], false
+		e.state.Unlock() // files ring their bells with their own lock held
+		got := e.ask(i)
+		e.state.Lock()
+		if got == 0 {
+			continue
+		}
+		to[n] = syscall.EpollEvent{Events: uint32(got), Fd: i.data[0], Pad: i.data[1]}
+		n++
+		if i.off = i.asked&epollOneShot != 0; !i.off && i.asked&epollEdge == 0 && !i.queued {
+			i.queued, e.queue = true, append(e.queue, i)
+		}
+	}
+	return n
 }

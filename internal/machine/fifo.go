@@ -5,6 +5,8 @@ package machine
 import (
 	"io/fs"
 	"syscall"
+
+	"github.com/terrella-go/terrella/internal/hooks"
 )
 
 // A fifo is a named pipe that is open.
@@ -20,6 +22,7 @@ type fifoEnd struct {
 	pipe          *fifo
 	info          fs.FileInfo
 	reads, writes bool
+	writers       int // how often the pipe had been opened for writing when this end found no writer
 }
 
 // openFifo opens a named pipe. Without O_NONBLOCK it waits for somebody at the other end.
@@ -36,7 +39,7 @@ func (p *Process) openFifo(info fs.FileInfo, flags int) (file, error) {
 	e := &fifoEnd{pipe: f, info: info, reads: flags&access != syscall.O_WRONLY, writes: flags&access != syscall.O_RDONLY}
 	e.ready = func(write bool) bool {
 		if write {
-			return e.writes && (len(f.data) < pipeBuffer || f.count(false) == 0)
+			return e.writes && (len(f.data) <= pipeBuffer-pipeAtomic || f.count(false) == 0)
 		}
 		return e.reads && (len(f.data) > 0 || f.count(true) == 0)
 	}
@@ -44,18 +47,36 @@ func (p *Process) openFifo(info fs.FileInfo, flags int) (file, error) {
 	if !waits && !e.reads && f.count(false) == 0 {
 		return nil, syscall.ENXIO
 	}
+	if e.writers = -1; f.count(true) == 0 {
+		e.writers = f.opened[1]
+	}
 	other := boolean(e.reads) // the side that e needs: writers for a reader
 	before := f.opened[other]
 	f.ends = append(f.ends, e)
 	f.opened[0] += boolean(e.reads)
 	f.opened[1] += boolean(e.writes)
-	f.changed()
+	f.announce(hooks.AnyEvent)
 	for waits && e.reads != e.writes && f.count(e.reads) == 0 && f.opened[other] == before {
 		changes, _ := e.next(false)
 		<-changes
 	}
 	return e, nil
 }
+
+// Events implements waiter. A reader sees no hang-up before the first writer has come.
+func (e *fifoEnd) Events() hooks.Events {
+	f := e.pipe
+	var got hooks.Events
+	if e.reads {
+		got = hooks.Readable.If(len(f.data) > 0) | hooks.HungUp.If(f.count(true) == 0 && f.opened[1] != e.writers)
+	}
+	if e.writes {
+		got |= hooks.Writable.If(len(f.data) <= pipeBuffer-pipeAtomic) | hooks.Failed.If(f.count(false) == 0)
+	}
+	return got
+}
+
+func (e *fifoEnd) unread() int { return len(e.pipe.data) }
 
 // count returns how many ends write, or read.
 func (f *fifo) count(write bool) (n int) {
@@ -67,9 +88,9 @@ func (f *fifo) count(write bool) (n int) {
 	return n
 }
 
-func (f *fifo) changed() {
+func (f *fifo) announce(what hooks.Events) {
 	for _, e := range f.ends {
-		e.gate.changed()
+		e.announce(what)
 	}
 }
 
@@ -83,7 +104,7 @@ func (e *fifoEnd) read(b []byte) (int, error) {
 	}
 	n := copy(b, f.data)
 	f.data = f.data[n:]
-	f.changed()
+	f.announce(hooks.Writable)
 	return n, nil
 }
 
@@ -92,15 +113,17 @@ func (e *fifoEnd) write(b []byte) (int, error) {
 	switch {
 	case !e.writes:
 		return 0, syscall.EBADF
+	case len(b) == 0:
+		return 0, nil
 	case f.count(false) == 0:
-		return 0, syscall.EPIPE
+		return 0, brokenPipe(syscall.EPIPE)
 	}
 	n := min(len(b), pipeBuffer-len(f.data))
-	if n == 0 && len(b) > 0 {
+	if n == 0 || n < len(b) && len(b) <= pipeAtomic {
 		return 0, syscall.EAGAIN
 	}
 	f.data = append(f.data, b[:n]...)
-	f.changed()
+	f.announce(hooks.Readable)
 	return n, nil
 }
 
@@ -115,7 +138,7 @@ func (e *fifoEnd) close() {
 	if len(f.ends) == 0 {
 		f.data = nil
 	}
-	f.changed()
+	f.announce(hooks.AnyEvent)
 }
 
 func (e *fifoEnd) stat(to *syscall.Stat_t) error {

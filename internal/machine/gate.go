@@ -3,7 +3,6 @@
 package machine
 
 import (
-	"encoding/binary"
 	"io/fs"
 	"syscall"
 	"time"
@@ -19,11 +18,15 @@ type gate struct {
 	ready    func(write bool) bool // called without the lock
 	changes  chan struct{}         // closed at the next change
 	deadline [2]time.Time          // of reads and writes
-	bell     func()
+	bell     bell
 }
 
 // changed has all who wait look again.
-func (g *gate) changed() {
+func (g *gate) changed() { g.announce(hooks.AnyEvent) }
+
+// announce is changed, for a change that can only cause the given events. Without any, it is no news
+// for those who watch the file.
+func (g *gate) announce(e hooks.Events) {
 	g.mu.Lock()
 	if g.changes != nil {
 		close(g.changes)
@@ -31,8 +34,8 @@ func (g *gate) changed() {
 	}
 	bell := g.bell
 	g.mu.Unlock()
-	if bell != nil {
-		bell()
+	if bell != nil && e != 0 {
+		bell(e)
 	}
 }
 
@@ -87,159 +90,27 @@ func (g *gate) SetDeadline(t time.Time, read, write bool) {
 		g.deadline[1] = t
 	}
 	g.mu.Unlock()
-	g.changed()
+	g.announce(0)
 }
 
 func (g *gate) Evict(evicted *bool) {
+	g.mu.Lock()
 	*evicted = true
-	g.changed()
+	g.mu.Unlock()
+	g.announce(0)
 }
 
-func (g *gate) Watch(f func()) {
+func (g *gate) Watch(f bell) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.bell = f
 }
 
-func (g *gate) Ready() (read, write, hangup, failed bool) {
-	return g.ready(false), g.ready(true), false, false
+func (g *gate) Events() hooks.Events {
+	return hooks.Readable.If(g.ready(false)) | hooks.Writable.If(g.ready(true))
 }
 
 func (g *gate) stat(to *syscall.Stat_t) error {
 	describe(to, specialInfo{name: "anon_inode", mode: fs.ModeIrregular | 0o600})
 	return nil
-}
-
-type counter struct {
-	gate
-	n    uint64
-	ones bool // each read takes one
-}
-
-const mostCounted = ^uint64(0) - 1
-
-func makeCounter(p *Process, c *call) (uintptr, error) {
-	const semaphore = 1
-	flags := 0
-	if c.trap == sysEventfd2 {
-		flags = c.int(1)
-	}
-	if flags&^(semaphore|syscall.O_NONBLOCK|syscall.O_CLOEXEC) != 0 {
-		return 0, syscall.EINVAL
-	}
-	e := &counter{n: uint64(uint32(c.args[0])), ones: flags&semaphore != 0}
-	e.ready = func(write bool) bool { return e.n > 0 && !write || e.n < mostCounted && write }
-	return p.open(e, flags&^semaphore|syscall.O_RDWR, "anon_inode:[eventfd]")
-}
-
-func (e *counter) close() {}
-
-func (e *counter) read(b []byte) (int, error) {
-	switch {
-	case len(b) < 8:
-		return 0, syscall.EINVAL
-	case e.n == 0:
-		return 0, syscall.EAGAIN
-	}
-	got := e.n
-	if e.ones {
-		got = 1
-	}
-	e.n -= got
-	binary.NativeEndian.PutUint64(b, got)
-	e.changed()
-	return 8, nil
-}
-
-func (e *counter) write(b []byte) (int, error) {
-	if len(b) < 8 {
-		return 0, syscall.EINVAL
-	}
-	add := binary.NativeEndian.Uint64(b)
-	switch {
-	case add > mostCounted:
-		return 0, syscall.EINVAL
-	case e.n > mostCounted-add:
-		return 0, syscall.EAGAIN
-	}
-	e.n += add
-	e.changed()
-	return 8, nil
-}
-
-// An alarm is what timerfd_create makes.
-type alarm struct {
-	gate
-	p      *Process
-	clock  int
-	timer  *time.Timer
-	next   time.Time // when it rings next; zero: never
-	period time.Duration
-	rings  uint64 // since the last read
-}
-
-func makeAlarm(p *Process, c *call) (uintptr, error) {
-	a := &alarm{p: p, clock: c.int(0)}
-	a.ready = func(write bool) bool { return !write && a.rings > 0 }
-	return p.open(a, c.int(1)&(syscall.O_NONBLOCK|syscall.O_CLOEXEC)|syscall.O_RDWR, "anon_inode:[timerfd]")
-}
-
-func (a *alarm) close() {
-	if a.timer != nil {
-		a.timer.Stop()
-	}
-}
-
-func (a *alarm) write([]byte) (int, error) { return 0, syscall.EINVAL }
-func (a *alarm) read(b []byte) (int, error) {
-	switch {
-	case len(b) < 8:
-		return 0, syscall.EINVAL
-	case a.rings == 0:
-		return 0, syscall.EAGAIN
-	}
-	binary.NativeEndian.PutUint64(b, a.rings)
-	a.rings = 0
-	return 8, nil
-}
-
-// itimerspec is the structure of that name in time.h.
-type itimerspec struct{ interval, value syscall.Timespec }
-
-func (a *alarm) left() (s itimerspec) {
-	if !a.next.IsZero() {
-		s.interval, s.value = syscall.NsecToTimespec(int64(a.period)), syscall.NsecToTimespec(int64(time.Until(a.next)))
-	}
-	return s
-}
-
-func setAlarm(p *Process, c *call, a *alarm) (uintptr, error) {
-	if c.trap == sysTimerfdGettime {
-		*as[itimerspec](c, 1) = a.left()
-		return 0, nil
-	}
-	want, before := *as[itimerspec](c, 2), a.left()
-	a.close()
-	a.next, a.rings, a.period = time.Time{}, 0, time.Duration(want.interval.Nano())
-	if d := time.Duration(want.value.Nano()); d != 0 {
-		if c.int(1)&1 != 0 { // TFD_TIMER_ABSTIME
-			d = p.until(a.clock, d)
-		}
-		a.next = time.Now().Add(max(d, 0))
-		a.timer = time.AfterFunc(max(d, 0), a.ring)
-	}
-	if to := as[itimerspec](c, 3); to != nil {
-		*to = before
-	}
-	return 0, nil
-}
-
-func (a *alarm) ring() {
-	a.rings++
-	a.next = time.Time{}
-	if a.period > 0 {
-		a.next = time.Now().Add(a.period)
-		a.timer.Reset(a.period)
-	}
-	a.changed()
 }

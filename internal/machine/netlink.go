@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"io/fs"
 	"net/netip"
+	"strconv"
 	"syscall"
 	"unsafe"
 )
@@ -17,6 +18,9 @@ type netlink struct {
 }
 
 func (n *netlink) read(b []byte) (int, error) {
+	if n.answer == nil {
+		return 0, syscall.EAGAIN
+	}
 	k := copy(b, n.answer)
 	n.answer = nil
 	return k, nil
@@ -53,7 +57,14 @@ func (n *netlink) receive(c *call) (uintptr, error) {
 		*as[syscall.RawSockaddrNetlink](c, 4) = syscall.RawSockaddrNetlink{Family: syscall.AF_NETLINK}
 		*as[uint32](c, 5) = syscall.SizeofSockaddrNetlink
 	}
+	answer := n.answer
 	k, err := n.read(c.bytes(1, c.args[2]))
+	if c.int(3)&syscall.MSG_PEEK != 0 {
+		n.answer = answer
+	}
+	if c.int(3)&syscall.MSG_TRUNC != 0 {
+		k = len(answer)
+	}
 	return uintptr(k), err
 }
 
@@ -75,6 +86,7 @@ func (n *netlink) ask(request []byte) error {
 		}
 	case syscall.RTM_GETROUTE:
 	default:
+		n.p.refuse("a netlink request of type " + strconv.Itoa(int(header.Type)))
 		return syscall.EOPNOTSUPP
 	}
 	n.answer = n.message(out, header.Seq, syscall.NLMSG_DONE, make([]byte, 4))

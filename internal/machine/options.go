@@ -3,144 +3,39 @@
 package machine
 
 import (
+	"cmp"
 	"encoding/binary"
 	"net/netip"
-	"slices"
 	"syscall"
 	"time"
-	"unsafe"
 
 	"github.com/terrella-go/terrella/internal/hooks"
 )
 
-// effective are the options of sockets that change what the simulated network does.
-var effective = map[[2]int]hooks.SocketOption{
-	{syscall.SOL_SOCKET, syscall.SO_RCVBUF}:     hooks.ReadBuffer,
-	{syscall.SOL_SOCKET, syscall.SO_SNDBUF}:     hooks.WriteBuffer,
-	{syscall.SOL_SOCKET, syscall.SO_KEEPALIVE}:  hooks.KeepAlive,
-	{syscall.SOL_SOCKET, syscall.SO_REUSEADDR}:  hooks.ReuseAddr,
-	{syscall.SOL_SOCKET, reusePort}:             hooks.ReusePort,
-	{syscall.IPPROTO_TCP, syscall.TCP_KEEPIDLE}: hooks.KeepAliveIdle,
-}
-
-const (
-	reusePort = 15 // SO_REUSEPORT
-	protocol  = 38 // SO_PROTOCOL
-	domain    = 39 // SO_DOMAIN
-	packet6   = 49 // IPV6_RECVPKTINFO
-)
-
-// initialOptions are the options that sockets have, with what they are at first.
-var initialOptions = map[[2]int]int{}
-
-func init() {
-	for _, o := range []struct{ level, from, to, value int }{
-		{syscall.SOL_SOCKET, 1, 21, 0}, {syscall.SOL_SOCKET, syscall.SO_RCVLOWAT, syscall.SO_SNDLOWAT, 1},
-		{syscall.SOL_SOCKET, 25, 47, 0},
-		{syscall.IPPROTO_TCP, 1, 12, 0}, {syscall.IPPROTO_TCP, 18, 25, 0}, {syscall.IPPROTO_TCP, 30, 30, 0},
-		{syscall.IPPROTO_TCP, syscall.TCP_MAXSEG, syscall.TCP_MAXSEG, 1448},
-		{syscall.IPPROTO_TCP, syscall.TCP_KEEPIDLE, syscall.TCP_KEEPIDLE, 7200},
-		{syscall.IPPROTO_TCP, syscall.TCP_KEEPINTVL, syscall.TCP_KEEPINTVL, 75},
-		{syscall.IPPROTO_TCP, syscall.TCP_KEEPCNT, syscall.TCP_KEEPCNT, 9},
-		{syscall.IPPROTO_TCP, syscall.TCP_QUICKACK, syscall.TCP_QUICKACK, 1},
-		{syscall.IPPROTO_IP, 1, 21, 0}, {syscall.IPPROTO_IP, 32, 36, 0},
-		{syscall.IPPROTO_IP, syscall.IP_TTL, syscall.IP_TTL, 64},
-		{syscall.IPPROTO_IP, syscall.IP_MULTICAST_TTL, syscall.IP_MULTICAST_LOOP, 1},
-		{syscall.IPPROTO_IPV6, 16, 26, 0}, {syscall.IPPROTO_IPV6, 49, 72, 0},
-		{syscall.IPPROTO_IPV6, syscall.IPV6_UNICAST_HOPS, syscall.IPV6_UNICAST_HOPS, 64},
-		{syscall.IPPROTO_IPV6, syscall.IPV6_MULTICAST_HOPS, syscall.IPV6_MULTICAST_LOOP, 1},
-	} {
-		for name := o.from; name <= o.to; name++ {
-			initialOptions[[2]int{o.level, name}] = o.value
-		}
-	}
-}
-
-// fixedOptions can't be set.
-var fixedOptions = []int{syscall.SO_TYPE, syscall.SO_ERROR, syscall.SO_PEERCRED, syscall.SO_ACCEPTCONN, protocol, domain}
-
-// hasOption returns why a socket does not have an option.
-func (s *socket) hasOption(key [2]int) error {
-	_, known := initialOptions[key]
+// hasLevel returns why a socket has no options of a level.
+func (s *socket) hasLevel(level int, get bool) error {
 	switch {
-	case s.family == syscall.AF_UNIX && key[0] != syscall.SOL_SOCKET:
+	case level == sol:
+	case s.family == syscall.AF_UNIX:
 		return syscall.EOPNOTSUPP
-	case !known, key[0] == syscall.IPPROTO_TCP && s.kind != syscall.SOCK_STREAM, key[0] == syscall.IPPROTO_IPV6 && s.family != syscall.AF_INET6:
+	case level == ip, level == protocolOf(s.family, s.kind), level == ip6 && s.family == syscall.AF_INET6:
+	case get && s.family == syscall.AF_INET:
+		return syscall.EOPNOTSUPP
+	default:
 		return syscall.ENOPROTOOPT
 	}
 	return nil
 }
 
-func setOption(p *Process, c *call, s *socket, _ *open) (uintptr, error) {
-	key := [2]int{c.int(1), c.int(2)}
-	data := c.bytes(3, c.args[4])
-	value := 0
-	if len(data) >= 4 {
-		value = int(int32(binary.NativeEndian.Uint32(data)))
-	} else if len(data) > 0 {
-		value = int(data[0])
-	}
-	if err := s.hasOption(key); err != nil {
-		return 0, err
-	}
+// numberIn returns the int, or else the byte, at the front of an option's value.
+func numberIn(data []byte) int {
 	switch {
-	case key[0] == syscall.SOL_SOCKET && slices.Contains(fixedOptions, key[1]):
-		return 0, syscall.ENOPROTOOPT
-	case key == [2]int{syscall.IPPROTO_IP, syscall.IP_TTL} && (value < -1 || value == 0 || value > 255):
-		return 0, syscall.EINVAL
+	case len(data) >= 4:
+		return int(int32(binary.NativeEndian.Uint32(data)))
+	case len(data) > 0:
+		return int(data[0])
 	}
-	s.options[key] = value
-	switch key {
-	case [2]int{syscall.SOL_SOCKET, syscall.SO_LINGER}:
-		if len(data) < 8 {
-			return 0, syscall.EINVAL
-		}
-		seconds := binary.NativeEndian.Uint32(data[4:])
-		return 0, s.Socket.Set(hooks.ResetOnClose, boolean(value != 0 && seconds == 0))
-	case [2]int{syscall.SOL_SOCKET, syscall.SO_RCVTIMEO}, [2]int{syscall.SOL_SOCKET, syscall.SO_SNDTIMEO}:
-		if len(data) < 16 {
-			return 0, syscall.EINVAL
-		}
-		t := as[syscall.Timeval](c, 3)
-		s.limits[key[1]-syscall.SO_RCVTIMEO] = time.Duration(t.Nano())
-		return 0, nil
-	case [2]int{syscall.IPPROTO_IPV6, syscall.IPV6_V6ONLY}:
-		if !s.made || s.family != syscall.AF_INET6 {
-			return 0, syscall.EINVAL
-		}
-		fresh, err := p.newSocket(s.family, s.kind, 0, value != 0)
-		if err != nil {
-			return 0, err
-		}
-		s.Socket = fresh.Socket
-		for key, o := range effective { // the order has no effect
-			if value, ok := s.options[key]; ok {
-				s.Socket.Set(o, value)
-			}
-		}
-		return 0, nil
-	case [2]int{syscall.IPPROTO_IP, syscall.IP_ADD_MEMBERSHIP}, [2]int{syscall.IPPROTO_IP, syscall.IP_DROP_MEMBERSHIP}:
-		if len(data) < 4 {
-			return 0, syscall.EINVAL
-		}
-		return 0, s.Join(netip.AddrFrom4([4]byte(data)), key[1] == syscall.IP_ADD_MEMBERSHIP)
-	case [2]int{syscall.IPPROTO_IPV6, syscall.IPV6_JOIN_GROUP}, [2]int{syscall.IPPROTO_IPV6, syscall.IPV6_LEAVE_GROUP}:
-		if len(data) < 16 {
-			return 0, syscall.EINVAL
-		}
-		return 0, s.Join(netip.AddrFrom16([16]byte(data[:16])), key[1] == syscall.IPV6_JOIN_GROUP)
-	}
-	if o, ok := effective[key]; ok {
-		if s.family == syscall.AF_UNIX {
-			return 0, nil
-		}
-		if o == hooks.ReadBuffer || o == hooks.WriteBuffer {
-			value *= 2 // as Linux does
-			s.options[key] = value
-		}
-		return 0, s.Socket.Set(o, value)
-	}
-	return 0, nil
+	return 0
 }
 
 func boolean(b bool) int {
@@ -150,98 +45,259 @@ func boolean(b bool) int {
 	return 0
 }
 
-func getOption(p *Process, c *call, s *socket, _ *open) (uintptr, error) {
-	key := [2]int{c.int(1), c.int(2)}
-	if err := s.hasOption(key); err != nil {
+func setOption(p *Process, c *call, s *socket, _ *open) (uintptr, error) {
+	key := optionKey{c.int(1), c.int(2)}
+	if err := s.hasLevel(key.level, false); err != nil {
 		return 0, err
 	}
-	value, ok := s.options[key]
-	if !ok {
-		value = initialOptions[key]
+	switch size := c.int(4); {
+	case size < 0:
+		return 0, syscall.EINVAL
+	case size > 0 && c.args[3] == 0:
+		return 0, syscall.EFAULT
 	}
+	data := c.bytes(3, uintptr(c.int(4)))
+	if o, ok := plainOptions[key]; ok {
+		if len(data) < 4 && key.level != ip {
+			return 0, syscall.EINVAL
+		}
+		return 0, s.setPlain(key, o, numberIn(data))
+	}
+	return 0, s.setSpecial(key, data)
+}
+
+func (s *socket) setPlain(key optionKey, o plainOption, value int) error {
+	stream := s.kind == syscall.SOCK_STREAM
+	switch o.setting {
+	case hooks.Class:
+		if value &= 0xff; stream {
+			value &^= 3 // TCP keeps the bits of ECN to itself
+		}
+	case hooks.Hops:
+		if value == 0 {
+			return syscall.EINVAL
+		}
+	case hooks.MulticastHops, hooks.MulticastHops6:
+		if stream {
+			return map[int]error{ip: syscall.EINVAL, ip6: syscall.ENOPROTOOPT}[key.level]
+		}
+	case hooks.MaxSegment:
+		if least := 88; value > 0 && value < least {
+			return syscall.EINVAL
+		}
+	case hooks.DeferAccept: // it ends with a retransmission, after 1 s, 3 s, 7 s and so on
+		rounded := 0
+		for rounded < min(value, 127) {
+			rounded = 2*rounded + 1
+		}
+		value = rounded
+	case priority:
+		if value < o.least || value > o.most {
+			return syscall.EPERM
+		}
+	}
+	switch {
+	case o.least == 0 && o.most == 0:
+		value = boolean(value != 0)
+	case value < o.least || value > o.most:
+		return syscall.EINVAL
+	case value == -1 && o.least == -1:
+		value = o.usual
+	}
+	return s.Set(o.setting, int64(value)*int64(cmp.Or(o.unit, 1)))
+}
+
+// Linux doubles the sizes of buffers that programs ask for, within these limits.
+const (
+	leastReadBuffer  = 2304
+	leastWriteBuffer = 4608
+	mostBuffer       = 4 << 20 // net.core.rmem_max and wmem_max
+)
+
+// The modes of IP_MTU_DISCOVER.
+const usualDiscovery, lastDiscovery = syscall.IP_PMTUDISC_WANT, 5
+
+func (s *socket) setSpecial(key optionKey, data []byte) error {
+	value := numberIn(data)
+	six := hooks.SocketOption(boolean(key.level == ip6))
 	switch key {
-	case [2]int{syscall.SOL_SOCKET, syscall.SO_ERROR}:
-		value = int(s.TakeError())
-	case [2]int{syscall.SOL_SOCKET, syscall.SO_TYPE}:
-		value = s.kind
-	case [2]int{syscall.SOL_SOCKET, domain}:
-		value = s.family
-	case [2]int{syscall.SOL_SOCKET, protocol}:
-		value = map[int]int{syscall.SOCK_STREAM: syscall.IPPROTO_TCP, syscall.SOCK_DGRAM: syscall.IPPROTO_UDP}[s.kind]
-	case [2]int{syscall.SOL_SOCKET, syscall.SO_ACCEPTCONN}:
-		value = boolean(s.listens)
-	case [2]int{syscall.SOL_SOCKET, syscall.SO_RCVBUF}:
-		if value == 0 {
-			value = 131072
+	case optionKey{sol, syscall.SO_RCVBUF}, optionKey{sol, syscall.SO_SNDBUF}:
+		if len(data) < 4 {
+			return syscall.EINVAL
 		}
-	case [2]int{syscall.SOL_SOCKET, syscall.SO_SNDBUF}:
-		if value == 0 {
-			value = 16384
+		size := 2 * int64(min(uint32(value), mostBuffer))
+		if key.name == syscall.SO_RCVBUF {
+			return s.Set(hooks.ReadBuffer, max(size, leastReadBuffer))
 		}
-	case [2]int{syscall.SOL_SOCKET, syscall.SO_PEERCRED}:
-		if s.family != syscall.AF_UNIX {
-			return 0, syscall.ENOPROTOOPT
+		return s.Set(hooks.WriteBuffer, max(size, leastWriteBuffer))
+	case optionKey{sol, syscall.SO_LINGER}:
+		if len(data) < syscall.SizeofLinger {
+			return syscall.EINVAL
 		}
-		*as[syscall.Ucred](c, 3) = syscall.Ucred{Pid: int32(p.pid), Uid: userID, Gid: userID}
-		*as[uint32](c, 4) = 12
-		return 0, nil
+		if value != 0 {
+			s.Set(hooks.LingerTime, int64(uint32(numberIn(data[4:])))*int64(time.Second))
+		}
+		return s.Set(hooks.Lingers, int64(boolean(value != 0)))
+	case optionKey{sol, syscall.SO_RCVTIMEO}, optionKey{sol, syscall.SO_SNDTIMEO}:
+		if len(data) < 16 {
+			return syscall.EINVAL
+		}
+		t := *(*syscall.Timeval)(pointerTo(data))
+		if t.Usec < 0 || t.Usec >= 1e6 {
+			return syscall.EDOM
+		}
+		limit, valid := spanOf(syscall.Timespec{Sec: t.Sec, Nsec: t.Usec * 1000})
+		if !valid {
+			limit = -1 // calls don't wait at all
+		}
+		return s.Set(receiveTimeout+hooks.SocketOption(key.name-syscall.SO_RCVTIMEO), int64(limit))
+	case optionKey{sol, syscall.SO_RCVBUFFORCE}, optionKey{sol, syscall.SO_SNDBUFFORCE}, optionKey{sol, syscall.SO_MARK}:
+		return syscall.EPERM // programs don't run as root
+	case optionKey{sol, syscall.SO_TYPE}, optionKey{sol, syscall.SO_ERROR}, optionKey{sol, syscall.SO_PEERCRED},
+		optionKey{sol, syscall.SO_ACCEPTCONN}, optionKey{sol, soProtocol}, optionKey{sol, soDomain},
+		optionKey{sol, syscall.SO_SNDLOWAT}, optionKey{tcp, syscall.TCP_INFO}:
+		return syscall.ENOPROTOOPT // they can only be read
+	case optionKey{ip, syscall.IP_MTU_DISCOVER}, optionKey{ip6, syscall.IPV6_MTU_DISCOVER}:
+		if value < 0 || value > lastDiscovery {
+			return syscall.EINVAL
+		}
+		s.Set(discovery+six, int64(value-usualDiscovery))
+		return s.Set(hooks.DontFragment+six, int64(boolean(value > usualDiscovery && value < lastDiscovery)))
+	case optionKey{ip, syscall.IP_MULTICAST_IF}, optionKey{ip6, syscall.IPV6_MULTICAST_IF}:
+		return s.setMulticastLink(six, data)
+	case optionKey{ip, syscall.IP_ADD_MEMBERSHIP}, optionKey{ip, syscall.IP_DROP_MEMBERSHIP}:
+		if len(data) < syscall.SizeofIPMreq {
+			return syscall.EINVAL
+		}
+		return s.Join(netip.AddrFrom4([4]byte(data)), key.name == syscall.IP_ADD_MEMBERSHIP)
+	case optionKey{ip6, syscall.IPV6_JOIN_GROUP}, optionKey{ip6, syscall.IPV6_LEAVE_GROUP}:
+		if len(data) < syscall.SizeofIPv6Mreq {
+			return syscall.EINVAL
+		}
+		return s.Join(netip.AddrFrom16([16]byte(data)), key.name == syscall.IPV6_JOIN_GROUP)
+	case optionKey{ip, joinGroup}, optionKey{ip, leaveGroup}, optionKey{ip6, joinGroup}, optionKey{ip6, leaveGroup}:
+		const size, address = 136, 8 // of struct group_req
+		if len(data) < size {
+			return syscall.EINVAL
+		}
+		group, err := s.parse(data[address:])
+		if err != nil {
+			return err
+		}
+		return s.Join(group.Inet.Addr(), key.name == joinGroup)
 	}
-	size := as[uint32](c, 4)
-	if key == [2]int{syscall.IPPROTO_TCP, syscall.TCP_INFO} {
-		*size = uint32(copy(c.bytes(3, uintptr(*size)), s.info()))
-		return 0, nil
+	if o, ok := refusedOptions[key]; ok && o.value == value {
+		return nil
 	}
-	if *size < 4 {
+	return s.p.refuseOption(key)
+}
+
+// setMulticastLink takes the index of an interface, or for IPv4 an in_addr, ip_mreq or ip_mreqn.
+func (s *socket) setMulticastLink(six hooks.SocketOption, data []byte) error {
+	if len(data) < 4 {
+		return syscall.EINVAL
+	}
+	link := 0
+	switch {
+	case six != 0:
+		link = numberIn(data)
+	case len(data) >= syscall.SizeofIPMreqn && numberIn(data[8:]) != 0:
+		link = numberIn(data[8:])
+	case len(data) >= syscall.SizeofIPMreq && data[4] == 127, len(data) < syscall.SizeofIPMreq && data[0] == 127:
+		link = loopbackLink
+	}
+	if link < 0 || link > ethernetLink {
+		return syscall.ENODEV
+	}
+	return s.Set(hooks.MulticastLocal+six, int64(boolean(link == loopbackLink)))
+}
+
+func getOption(p *Process, c *call, s *socket, _ *open) (uintptr, error) {
+	key, size := optionKey{c.int(1), c.int(2)}, as[int32](c, 4)
+	if err := s.hasLevel(key.level, true); err != nil {
+		return 0, err
+	}
+	switch {
+	case size == nil, *size > 0 && c.args[3] == 0:
+		return 0, syscall.EFAULT
+	case *size < 0:
 		return 0, syscall.EINVAL
 	}
-	*as[int32](c, 3) = int32(value)
-	*size = 4
+	value := s.structure(key)
+	if value == nil {
+		n, err := s.number(key)
+		if err != nil {
+			return 0, err
+		}
+		value = binary.NativeEndian.AppendUint32(nil, uint32(n))
+	}
+	*size = int32(copy(c.bytes(3, uintptr(*size)), value))
 	return 0, nil
 }
 
-// info returns the beginning of a struct tcp_info: the state, and the size of segments.
-func (s *socket) info() []byte {
-	const established, closeWait, closed, listening = 1, 8, 7, 10
-	info := make([]byte, 104)
-	binary.NativeEndian.PutUint32(info[16:], 1448)
-	binary.NativeEndian.PutUint32(info[20:], 1448)
-	_, connected := s.Peer()
-	_, _, _, err := s.Socket.Read(nil, true)
-	switch {
-	case s.listens:
-		info[0] = listening
-	case !connected:
-		info[0] = closed
-	case err == syscall.EAGAIN:
-		info[0] = established
-	default:
-		info[0] = closeWait
+// number returns the value of an option that is an int.
+func (s *socket) number(key optionKey) (int64, error) {
+	const usualBuffer, tcpReadBuffer, tcpWriteBuffer = 212992, 131072, 16384
+	stream, isTCP := s.Socket.(hooks.Stream)
+	six := hooks.SocketOption(boolean(key.level == ip6))
+	switch key {
+	case optionKey{sol, syscall.SO_ERROR}:
+		return int64(s.TakeError()), nil
+	case optionKey{sol, syscall.SO_TYPE}:
+		return int64(s.kind), nil
+	case optionKey{sol, soDomain}:
+		return int64(s.family), nil
+	case optionKey{sol, soProtocol}:
+		return int64(protocolOf(s.family, s.kind)), nil
+	case optionKey{sol, syscall.SO_ACCEPTCONN}:
+		return int64(boolean(s.listens())), nil
+	case optionKey{sol, syscall.SO_SNDLOWAT}:
+		return 1, nil
+	case optionKey{sol, syscall.SO_MARK}:
+		return 0, nil
+	case optionKey{sol, syscall.SO_RCVBUF}:
+		return cmp.Or(s.Option(hooks.ReadBuffer), int64(boolean(isTCP))*tcpReadBuffer, usualBuffer), nil
+	case optionKey{sol, syscall.SO_SNDBUF}:
+		return cmp.Or(s.Option(hooks.WriteBuffer), int64(boolean(isTCP))*tcpWriteBuffer, usualBuffer), nil
+	case optionKey{tcp, syscall.TCP_MAXSEG}:
+		return int64(stream.Info().Segment), nil
+	case optionKey{ip, syscall.IP_MTU_DISCOVER}, optionKey{ip6, syscall.IPV6_MTU_DISCOVER}:
+		return s.Option(discovery+six) + usualDiscovery, nil
+	case optionKey{ip, syscall.IP_MULTICAST_IF}:
+		return s.Option(hooks.MulticastLocal) * int64(numberIn([]byte{127, 0, 0, 1})), nil
+	case optionKey{ip6, syscall.IPV6_MULTICAST_IF}:
+		return s.Option(hooks.MulticastLocal6) * loopbackLink, nil
 	}
-	return info
+	if o, ok := plainOptions[key]; ok {
+		return s.Option(o.setting) / int64(cmp.Or(o.unit, 1)), nil
+	}
+	if o, ok := refusedOptions[key]; ok && o.value != unset {
+		return int64(o.value), nil
+	}
+	return 0, s.p.refuseOption(key)
 }
 
-// arrival returns a control message that says where a datagram came in, if the program wants to know.
-func (s *socket) arrival(at netip.Addr) []byte {
-	const lo, eth0 = 1, 2
-	link := uint32(eth0)
-	if at.IsLoopback() {
-		link = lo
-	}
-	message := func(level, kind int, data []byte) []byte {
-		b := make([]byte, syscall.CmsgSpace(len(data)))
-		h := (*syscall.Cmsghdr)(unsafe.Pointer(&b[0]))
-		h.Level, h.Type = int32(level), int32(kind)
-		h.SetLen(syscall.CmsgLen(len(data)))
-		copy(b[syscall.CmsgLen(0):], data)
-		return b
-	}
-	switch {
-	case at.Is4() && s.options[[2]int{syscall.IPPROTO_IP, syscall.IP_PKTINFO}] != 0:
-		data := binary.NativeEndian.AppendUint32(nil, link)
-		return message(syscall.IPPROTO_IP, syscall.IP_PKTINFO, append(append(data, at.AsSlice()...), at.AsSlice()...))
-	case at.IsValid() && s.options[[2]int{syscall.IPPROTO_IPV6, packet6}] != 0:
-		sixteen := at.As16()
-		return message(syscall.IPPROTO_IPV6, packet6+1, binary.NativeEndian.AppendUint32(sixteen[:], link))
+// structure returns the value of an option that is no int, and nil for all others.
+func (s *socket) structure(key optionKey) []byte {
+	switch key {
+	case optionKey{sol, syscall.SO_LINGER}:
+		seconds := s.Option(hooks.LingerTime) / int64(time.Second)
+		return bytesOf(&syscall.Linger{Onoff: int32(s.Option(hooks.Lingers)), Linger: int32(seconds)})
+	case optionKey{sol, syscall.SO_RCVTIMEO}, optionKey{sol, syscall.SO_SNDTIMEO}:
+		t := syscall.NsecToTimeval(max(0, s.Option(receiveTimeout+hooks.SocketOption(key.name-syscall.SO_RCVTIMEO))))
+		return bytesOf(&t)
+	case optionKey{sol, syscall.SO_PEERCRED}:
+		if _, connected := s.Peer(); s.family != syscall.AF_UNIX || !connected && !s.listens() {
+			return bytesOf(&syscall.Ucred{Uid: ^uint32(0), Gid: ^uint32(0)})
+		}
+		return bytesOf(&syscall.Ucred{Pid: int32(s.p.pid), Uid: userID, Gid: userID})
+	case optionKey{tcp, syscall.TCP_INFO}:
+		i := s.Socket.(hooks.Stream).Info()
+		return bytesOf(&syscall.TCPInfo{
+			State: i.State, Retransmits: uint8(i.Retries), Total_retrans: uint32(i.Retransmitted),
+			Snd_mss: uint32(i.Segment), Rcv_mss: uint32(i.Segment), Advmss: uint32(i.Segment), Snd_cwnd: uint32(i.Window),
+			Rto: uint32(i.RTO.Microseconds()), Rtt: uint32(i.RTT.Microseconds()), Rttvar: uint32(i.RTTVariance.Microseconds()),
+		})
 	}
 	return nil
 }

@@ -45,6 +45,10 @@ func onSocket(f func(p *Process, c *call, s *socket, o *open) (uintptr, error)) 
 		if s, ok := o.file.(*socket); ok {
 			return f(p, c, s, o)
 		}
+		if _, ok := o.file.(*netlink); ok {
+			p.refuse("system call " + callName(c.trap) + " on a netlink socket")
+			return 0, syscall.EOPNOTSUPP
+		}
 		return 0, syscall.ENOTSOCK
 	})
 }
@@ -119,6 +123,7 @@ var table = [512]handler{
 	sysPpoll: poll, syscall.SYS_PSELECT6: selectFiles,
 	syscall.SYS_EPOLL_CREATE1: makeEpoll, syscall.SYS_EPOLL_CTL: on(syscall.EINVAL, changeEpoll),
 	syscall.SYS_EPOLL_PWAIT:   on(syscall.EINVAL, waitEpoll),
+	sysEpollPwait2:            on(syscall.EINVAL, waitEpoll),
 	syscall.SYS_INOTIFY_INIT1: makeWatcher, syscall.SYS_INOTIFY_ADD_WATCH: on(syscall.EINVAL, addWatch),
 	syscall.SYS_INOTIFY_RM_WATCH: on(syscall.EINVAL, removeWatch),
 	sysEventfd2:                  makeCounter, sysTimerfdCreate: makeAlarm, sysTimerfdSettime: on(syscall.EINVAL, setAlarm),

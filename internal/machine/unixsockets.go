@@ -3,6 +3,7 @@
 package machine
 
 import (
+	"encoding/binary"
 	"fmt"
 	"io/fs"
 	"strings"
@@ -28,7 +29,11 @@ func (s *socket) bindUnix(path string) error {
 	if names.open == nil {
 		*names = unixNames{byFile: make(map[uint64]string), given: make(map[string]string), open: make(map[string]bool)}
 	}
+	named := s.Local().Path != ""
 	if path == "" {
+		if named {
+			return nil
+		}
 		names.serial++
 		path = fmt.Sprintf("@%05x", names.serial)
 	}
@@ -38,6 +43,9 @@ func (s *socket) bindUnix(path string) error {
 	name, err := p.where(atWorkingDir, path)
 	if err != nil {
 		return err
+	}
+	if _, err := p.disk().Lstat(name); err != nil && named {
+		return syscall.EINVAL
 	}
 	err = hooks.MakeSpecialFile(p.disk(), name, fs.ModeSocket|p.masked(0o777))
 	if err == syscall.EEXIST {
@@ -56,8 +64,16 @@ func (s *socket) bindUnix(path string) error {
 	}
 	inode, _ := info.(interface{ Inode() (uint64, int) }).Inode()
 	names.byFile[inode], names.given[own], names.open[own] = own, path, true
-	s.name = own
+	s.name, s.inode = own, inode
 	return s.Socket.Bind(hooks.SocketAddr{Path: own})
+}
+
+// release forgets the name of a socket that is closed. Its file leads nowhere from now on.
+func (n *unixNames) release(s *socket) {
+	delete(n.open, s.name)
+	if n.byFile[s.inode] == s.name {
+		delete(n.byFile, s.inode)
+	}
 }
 
 // findUnix returns the socket that a path leads to. Without a file, it may be one that was opened
@@ -93,53 +109,62 @@ func (n *unixNames) shown(path string) string {
 	return path
 }
 
-// attach returns the open files whose descriptors a control message holds.
-func (p *Process) attach(control []byte) (any, error) {
-	messages, err := syscall.ParseSocketControlMessage(control)
-	if err != nil {
-		return nil, err
-	}
+// attach returns the open files that the control messages of a Unix socket name.
+func (p *Process) attach(messages []syscall.SocketControlMessage) (any, error) {
+	const most = 253 // SCM_MAX_FD
 	var files []*open
-	for i := range messages {
-		if messages[i].Header.Type != syscall.SCM_RIGHTS {
-			continue
-		}
-		fds, err := syscall.ParseUnixRights(&messages[i])
-		if err != nil {
-			return nil, err
-		}
-		for _, fd := range fds {
-			o, err := p.file(fd)
-			if err != nil {
-				return nil, err
+	for _, m := range messages {
+		switch {
+		case m.Header.Level != syscall.SOL_SOCKET:
+		case m.Header.Type == syscall.SCM_CREDENTIALS: // only a receiver with SO_PASSCRED would get them
+		case m.Header.Type != syscall.SCM_RIGHTS || len(files)+len(m.Data)/4 > most:
+			return nil, syscall.EINVAL
+		default:
+			for b := m.Data; len(b) >= 4; b = b[4:] {
+				o, err := p.file(int(int32(binary.NativeEndian.Uint32(b))))
+				if err != nil {
+					return nil, err
+				}
+				files = append(files, o)
 			}
-			files = append(files, o)
 		}
 	}
 	if files == nil {
 		return nil, nil
 	}
+	p.share(files)
+	return files, nil
+}
+
+// share gives open files one more user.
+func (p *Process) share(rights any) {
+	files, _ := rights.([]*open)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, o := range files {
 		o.users++
 	}
-	return files, nil
 }
 
-// detach gives open files that have arrived new descriptors, and returns the control message.
-func (p *Process) detach(rights any, closeOnExec bool) []byte {
+// detach gives open files that have arrived new descriptors, as many as fit a control message of a
+// size, and as the process may have. The others are closed.
+func (p *Process) detach(rights any, room int, closeOnExec bool) (control []byte, cut bool) {
 	files, _ := rights.([]*open)
-	if len(files) == 0 {
-		return nil
-	}
 	var fds []int
 	for _, o := range files {
-		fd, err := p.add(o, closeOnExec, 0)
-		p.leave(o)
-		if err == nil {
-			fds = append(fds, int(fd))
+		if cut = cut || syscall.CmsgLen(4*(len(fds)+1)) > room; !cut {
+			fd, err := p.add(o, closeOnExec, 0)
+			if cut = err != nil; !cut {
+				fds = append(fds, int(fd))
+			}
 		}
+		p.leave(o)
 	}
-	return syscall.UnixRights(fds...)
+	if fds == nil {
+		return nil, cut
+	}
+	return syscall.UnixRights(fds...), cut
 }
+
+// discard closes open files that were sent, and that nobody receives.
+func (p *Process) discard(rights any) { p.detach(rights, 0, false) }
