@@ -46,6 +46,7 @@ var areas = []struct {
 	{"unixsockets", unixSockets, onNode},
 	{"deadlines", deadlines, onNode},
 	{"options", options, onNode},
+	{"socketeffects", socketEffects, onNode},
 	{"names", names, onNode},
 	{"http", web, onNode},
 	{"tls", secure, onNode},
