@@ -63,8 +63,12 @@ func (n *Network) DNS() DNS {
 	return n.dns
 }
 
-// failLookups implements hooks.FailLookups.
-func (n *Network) failLookups(ratio float64) (end func()) {
+// FailLookups has a ratio of look-ups fail until end is called, in addition to [DNS.Fail]. The
+// ratios of several faults add up. A ratio that is not from 0 to 1 is an error.
+func (n *Network) FailLookups(ratio float64) (end func(), err error) {
+	if !(ratio >= 0 && ratio <= 1) {
+		return nil, fmt.Errorf("simnet: FailLookups: %v is not a ratio from 0 to 1", ratio)
+	}
 	n.lock()
 	defer n.unlock()
 	n.dnsFaults = append(n.dnsFaults, &ratio)
@@ -72,7 +76,7 @@ func (n *Network) failLookups(ratio float64) (end func()) {
 		n.lock()
 		defer n.unlock()
 		n.dnsFaults = without(n.dnsFaults, &ratio)
-	}
+	}, nil
 }
 
 // failingLookups returns the ratio of a host's look-ups that fail, with the faults in force.

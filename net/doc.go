@@ -57,7 +57,7 @@
 //	a link that comes and goes         Link.FlapUp, Link.FlapDown
 //	partitions                         Partition; Cut with OneWay, BothWays, Isolate, Bridge or Ring
 //	packets that are held back         Clog
-//	slow or wrong DNS                  SetDNS, Host.RestartElsewhere
+//	slow or wrong DNS                  SetDNS, FailLookups, Host.RestartElsewhere
 //	machines that fail                 Host.Crash, Host.Kill, Host.Pause
 //
 // Change applies any of the Link fields for a limited time.

@@ -69,7 +69,6 @@ func init() {
 		defer n.unlock()
 		n.log, n.redraw, n.keep = to.Log, to.Redraw, to.KeepCuts
 	}
-	hooks.FailLookups = func(network any, ratio float64) func() { return network.(*Network).failLookups(ratio) }
 	hooks.ReusePorts = func(host any) { host.(*Host).reuses = true }
 }
 

@@ -68,8 +68,8 @@ func (n *Network) cutOff(l *link) (Reason, uint64) {
 	return passes, trace.None
 }
 
-// Heal ends all faults of links and the partition. Links stay as they were set, and machines that
-// are down stay down.
+// Heal ends all faults of links and of look-ups, and the partition. Links and the name service stay
+// as they were set, and machines that are down stay down.
 func (n *Network) Heal() {
 	n.lock()
 	defer n.unlock()
@@ -97,8 +97,8 @@ func (n *Network) Heal() {
 	n.pathsChanged()
 }
 
-// HealAmong keeps all faults away from the links between the given hosts, until Heal is called. All
-// other links stay as they are. An unknown host is an error.
+// HealAmong keeps all faults away from the links between the given hosts, and from their look-ups,
+// until Heal is called. All other links stay as they are. An unknown host is an error.
 func (n *Network) HealAmong(hosts []string) error {
 	n.lock()
 	defer n.unlock()

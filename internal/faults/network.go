@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/hooks"
 	simnet "github.com/terrella-go/terrella/net"
 )
 
@@ -132,7 +131,7 @@ var networkKinds = []Kind{
 		Example: "dns-fail 50% at 5s for 2s", Does: "look-ups of names fail",
 		Begins: "%a of all look-ups of names fail", Ends: "names are found again",
 		Apply: func(c Cluster, a *Active) (func(), error) {
-			return hooks.FailLookups(c.Net(), plus(0, &a.Fault)), nil
+			return c.Net().FailLookups(plus(0, &a.Fault))
 		}},
 }
 

@@ -208,7 +208,3 @@ var SocketPair func(host any, kind SocketKind) (a, b Socket)
 // Pipe makes the ends of a pipe on a *simnet.Host. It holds size bytes, and a write of up to atomic
 // bytes is never split.
 var Pipe func(host any, size, atomic int) (reader, writer Socket)
-
-// FailLookups has a further ratio of the look-ups on a *simnet.Network fail, until end is called or
-// the network is healed.
-var FailLookups func(network any, ratio float64) (end func())
