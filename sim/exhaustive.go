@@ -20,10 +20,14 @@ const defaultSchedules = 100_000
 // with each other. If there are more than 100,000, or than -sim.runs says, the test fails: use
 // [Test] for such a program.
 //
-// It is for a few goroutines with a few locks, channels and atomic operations each. Time is exact,
-// as with [Config.ExactTime]. Random numbers, faults, the order of timers that are due at once, and
-// which of several ready cases a select statement takes are the same in all schedules. A data race
-// is not seen: run the test with -race, too.
+// It is for a few goroutines with a few locks, channels, atomic operations, timers and system calls
+// each. A select statement takes each of its ready cases. A goroutine that waits in a loop goes
+// round again only after something has changed. If Exhaustive can't see all that goroutines share,
+// the test fails, and says that the search is incomplete.
+//
+// Time is exact, as with [Config.ExactTime]. Random numbers, the order of maps, faults, and the order
+// of timers that are due at once are not varied. A data race is not seen: run the test with -race,
+// too.
 func Exhaustive(t *testing.T, fn func(*World)) {
 	t.Helper()
 	c, r, p := prepare(t, Config{Runs: 1, ExactTime: true}, fn)
@@ -53,7 +57,11 @@ func Exhaustive(t *testing.T, fn func(*World)) {
 			r.Case(plan.Case{Seed: seed, Script: slices.Clone(e.Script())})
 			return
 		case e.TooLong:
-			t.Fatalf("sim: %s: a schedule is too long for Exhaustive: it has more than %d steps. Use sim.Test, or make the program smaller", t.Name(), kernel.MaxSteered)
+			t.Fatalf("sim: %s: a schedule is too long for Exhaustive: it has more than %d steps, so the search is incomplete. "+
+				"A goroutine may be waiting in a loop that counts its tries, or that nothing ends. Use sim.Test, or make the program smaller",
+				t.Name(), kernel.MaxSteered)
+		case !more && e.Unseen != "":
+			t.Fatalf("sim: %s: %d schedules pass, but the search is incomplete: %s. Use sim.Test", t.Name(), e.Schedules, e.Unseen)
 		case !more && e.Schedules == 1:
 			t.Logf("sim: %s: the only schedule passes", t.Name())
 			return
@@ -61,7 +69,7 @@ func Exhaustive(t *testing.T, fn func(*World)) {
 			t.Logf("sim: %s: all %d schedules pass", t.Name(), e.Schedules)
 			return
 		case e.Schedules >= limit:
-			t.Fatalf("sim: %s: %d schedules pass, and there are more. Use sim.Test, make the program smaller, or raise -sim.runs", t.Name(), e.Schedules)
+			t.Fatalf("sim: %s: %d schedules pass, and there are more, so the search is incomplete. Use sim.Test, make the program smaller, or raise -sim.runs", t.Name(), e.Schedules)
 		}
 		if time.Since(told) > 5*time.Second {
 			told = time.Now()

@@ -28,11 +28,11 @@ import (
 	"github.com/tetratelabs/wazero"
 )
 
-// TestMain has SQLite compiled before a world needs it, as it is compiled once in a process.
-// Memory is bounded, because what a crash takes is never closed.
+// TestMain has SQLite compiled before a world needs it. Each process of a node loads it again, and
+// finds the machine code in the cache. Memory is bounded, because what a crash takes is never closed.
 func TestMain(m *testing.M) {
 	const pages = 512 // of 64 KiB
-	sqlite3.RuntimeConfig = wazero.NewRuntimeConfig().WithMemoryLimitPages(pages)
+	sqlite3.RuntimeConfig = wazero.NewRuntimeConfig().WithMemoryLimitPages(pages).WithCompilationCache(wazero.NewCompilationCache())
 	if err := sqlite3.Initialize(); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)

@@ -31,3 +31,14 @@ func OnRealMachine(f func()) {
 
 // Point is a scheduling point: the current goroutine may lose its turn here.
 func Point() { simPoint() }
+
+// Progress says that the current goroutine gets on with its work. Time speeds up only for
+// goroutines that do not.
+func Progress() { simWorks() }
+
+// Steered reports whether the current world runs one schedule of many.
+func Steered() bool { return simSteers() }
+
+// OnlyFile says that the operation on a descriptor which has just succeeded has read or changed one
+// file, and nothing else. So its order with operations on other files does not matter.
+func OnlyFile(inode uint64, changes bool) { simOnlyFile(inode, changes) }

@@ -41,6 +41,11 @@ var (
 	simPoint      = patched.Func("runtime.simPoint", func() {})
 	simReal       = patched.Func("runtime.simReal", func(hosted bool) (before bool) { return false })
 
+	simWorks       = patched.Func("runtime.simWorks", func() {})
+	simSteers      = patched.Func("runtime.simSteers", func() bool { return false })
+	simOnlyFile    = patched.Func("runtime.simOnlyFile", func(inode uint64, changes bool) {})
+	simSeesAtomics = patched.Func("runtime.simSeesAtomics", func() bool { return false })
+
 	simSetClock  = patched.Func("runtime.simSetClock", func(group uint32, c *Clock) { noWorld[int]() })
 	simSpan      = patched.Func("runtime.simSpan", func(d int64) int64 { return d })
 	simWorldTime = patched.Func("runtime.simWorldTime", func(on bool) {})

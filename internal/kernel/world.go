@@ -55,7 +55,8 @@ type Config struct {
 	// 0 means no limit. It is looked at now and then, so the function may wait for up to twice as
 	// many.
 	MaxWait uint64
-	// MaxStill ends the world after that many steps in a row without a timer that came due; 0 means no limit.
+	// MaxStill ends the world after that many steps in a row without a timer that came due and without
+	// progress, and after 16 times as many with progress; 0 means no limit.
 	MaxStill uint64
 	// Watchdog is how long, in real time, a goroutine may keep its turn. Then the world ends or, if
 	// Preempt is set, the turn is taken from it. One that can't be stopped, because it is in a system
@@ -174,6 +175,8 @@ func Run(c Config, f func()) Result {
 	}
 	if c.Steered == nil {
 		r.Strategy = c.Strategy.String()
+	} else {
+		c.Steered.served = res.served
 	}
 	if c.Dump && r.Outcome != Done {
 		r.Stacks = stacks(world)

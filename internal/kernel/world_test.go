@@ -420,10 +420,20 @@ func TestWorldsDoNotNest(t *testing.T) {
 	}
 }
 
-// What runs once in a process leaves no mark in the schedule of the world that happens to be first.
+var firstUse sync.Once
+
+// What runs once for all worlds leaves no mark in the schedule of the one that happens to be first.
 func TestFirstUseLeavesNoMark(t *testing.T) {
-	var once sync.Once
+	var madeOutside func()
 	var cache sync.Map
+	fill := func() {
+		var own sync.Mutex
+		for range 100 {
+			own.Lock()
+			rand.Int()
+			own.Unlock()
+		}
+	}
 	program := func() {
 		var wg sync.WaitGroup
 		var mu sync.Mutex
@@ -432,14 +442,8 @@ func TestFirstUseLeavesNoMark(t *testing.T) {
 				for j := range 10 {
 					mu.Lock()
 					mu.Unlock()
-					once.Do(func() {
-						var own sync.Mutex
-						for range 100 {
-							own.Lock()
-							rand.Int()
-							own.Unlock()
-						}
-					})
+					firstUse.Do(fill)
+					madeOutside()
 					cache.LoadOrStore(j%3, i)
 				}
 			})
@@ -447,7 +451,7 @@ func TestFirstUseLeavesNoMark(t *testing.T) {
 		wg.Wait()
 	}
 	for seed := range uint64(200) {
-		once, cache = sync.Once{}, sync.Map{}
+		firstUse, madeOutside, cache = sync.Once{}, sync.OnceFunc(fill), sync.Map{}
 		first := kernel.Run(kernel.Config{Seed: seed}, program)
 		again := kernel.Run(kernel.Config{Seed: seed}, program)
 		if first.Hash != again.Hash {

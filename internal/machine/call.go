@@ -4,9 +4,7 @@ package machine
 
 import (
 	"bytes"
-	"runtime"
 	"syscall"
-	"time"
 	"unsafe"
 
 	"github.com/terrella-go/terrella/internal/kernel"
@@ -24,24 +22,36 @@ func init() {
 	*patched.Func("runtime.simAnswer", new(func(c *call) (r1, r2, errno uintptr))) = answer
 }
 
-// exitCall is the number by which the runtime tells that a program calls os.Exit. Keep in sync with
-// package runtime.
-const exitCall = 1 << 20
+// The runtime tells of these by numbers that no system call has. Keep in sync with package runtime.
+const (
+	exitCall = 1<<20 + iota // os.Exit
+	cCall                   // a call of a C function
+	pipeCall                // a write to standard output or error has met a broken pipe
+)
 
 func answer(c *call) (r1, r2, errno uintptr) {
 	p := kernel.Process().(*Process)
 	var f handler
-	if c.trap < uintptr(len(table)) {
+	switch {
+	case c.trap < uintptr(len(table)):
 		f = table[c.trap]
-	} else if c.trap == exitCall {
+	case c.trap == exitCall:
 		f = exit
+	case c.trap == cCall:
+		p.refuse("calling a function written in C")
+		return 0, 0, 0
+	case c.trap == pipeCall:
+		p.raise(syscall.SIGPIPE)
+		return 0, 0, 0
 	}
 	if f == nil {
 		p.refuse("system call " + callName(c.trap))
 		return failed, 0, uintptr(syscall.ENOSYS)
 	}
 	r, err := f(p, c)
-	p.tried(err == nil && r > 0 && c.trap < uintptr(len(moves)) && moves[c.trap])
+	if err == nil && r > 0 && c.trap < uintptr(len(moves)) && moves[c.trap] {
+		kernel.Progress()
+	}
 	if err != nil {
 		return failed, 0, uintptr(errnoOf(err))
 	}
@@ -54,29 +64,6 @@ var moves = [len(table)]bool{
 	syscall.SYS_READ: true, syscall.SYS_READV: true, syscall.SYS_PREAD64: true, syscall.SYS_PREADV: true,
 	syscall.SYS_WRITE: true, syscall.SYS_WRITEV: true, syscall.SYS_PWRITE64: true, syscall.SYS_PWRITEV: true,
 	syscall.SYS_RECVFROM: true, syscall.SYS_RECVMSG: true, syscall.SYS_SENDTO: true, syscall.SYS_SENDMSG: true,
-}
-
-// tried is called after each system call. A program may ask again and again, without waiting, until
-// another goroutine or a timer has done something. So others run after many calls in a short time
-// that have moved no data. The goroutines of a world run one at a time: the race detector need not
-// know.
-//
-//go:norace
-func (p *Process) tried(moved bool) {
-	const many, earned, short = 10_000, 100, 10 * time.Millisecond
-	if moved {
-		p.tries = max(0, p.tries-earned)
-		return
-	}
-	if p.tries++; p.tries < many {
-		return
-	}
-	if kernel.WorldTime().Sub(p.yielded) > short {
-		p.tries = 0
-	} else {
-		runtime.Gosched()
-	}
-	p.yielded = kernel.WorldTime()
 }
 
 // failed is what system calls return with an error: -1.

@@ -6,6 +6,7 @@ import (
 	"syscall"
 
 	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/kernel"
 )
 
 // A shortcut reads and writes a file on a disk, or a TCP socket, without a system call. Package
@@ -30,15 +31,27 @@ func (s *shortcut) leads() bool { return !s.d.closed && current() == s.p }
 // waits reports whether package poll waits for the socket. Otherwise system calls do.
 func (s *shortcut) waits() bool { return s.stream != nil && s.d.flags&syscall.O_NONBLOCK != 0 }
 
+// moved tells the scheduler what a read or write has done. One that fails may depend on other
+// files, which have taken the room on the disk.
+func (s *shortcut) moved(n int, err error, changes bool) {
+	if n > 0 {
+		kernel.Progress()
+	}
+	if s.disk != nil && err == nil && kernel.Steered() && s.leads() {
+		kernel.OnlyFile(s.disk.inode(), changes)
+	}
+}
+
 func (s *shortcut) Read(b []byte) (n, ended int, err error) {
 	switch {
 	case !s.leads():
 	case s.disk != nil:
 		n, err := s.disk.read(b)
-		s.p.tried(n > 0)
+		s.moved(n, err, true) // the offset changes
 		return n, 0, asErrno(err)
 	case s.waits():
 		n, why, err := s.stream.Receive(b, s.evicted)
+		s.moved(n, err, true)
 		return n, results[why], err
 	default:
 		if why := s.stream.Expired(false, s.evicted); why != hooks.IsReady {
@@ -52,6 +65,7 @@ func (s *shortcut) Read(b []byte) (n, ended int, err error) {
 func (s *shortcut) Write(b []byte) (done, ended int, err error) {
 	for {
 		n, why, err := s.write(b[done:])
+		s.moved(n, err, true)
 		done += n
 		if done == len(b) || why != hooks.IsReady || err != nil {
 			return done, results[why], err
@@ -88,7 +102,7 @@ func (s *shortcut) ReadAt(b []byte, off int64) (int, error) {
 		return syscall.Pread(s.fd, b, off)
 	}
 	n, err := s.disk.readAt(b, off)
-	s.p.tried(n > 0)
+	s.moved(n, err, false)
 	return n, asErrno(err)
 }
 
@@ -97,6 +111,7 @@ func (s *shortcut) WriteAt(b []byte, off int64) (int, error) {
 		return syscall.Pwrite(s.fd, b, off)
 	}
 	n, err := s.disk.writeAt(b, off)
+	s.moved(n, err, true)
 	return n, asErrno(err)
 }
 

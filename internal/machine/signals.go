@@ -125,15 +125,20 @@ func kill(p *Process, c *call) (uintptr, error) {
 	case sig < 0 || sig > 64:
 		return 0, syscall.EINVAL
 	}
+	p.raise(sig)
+	return 0, nil
+}
+
+// raise sends a process a signal from one of its own goroutines. It returns if the process goes on.
+func (p *Process) raise(sig syscall.Signal) {
 	if sig != syscall.SIGKILL && sig != syscall.SIGSTOP && p.signals.deliver(sig) {
-		return 0, nil
+		return
 	}
 	switch sig {
 	case syscall.SIGCHLD, syscall.SIGCONT, syscall.SIGURG, syscall.SIGWINCH, syscall.SIGIO:
-		return 0, nil
+		return
 	}
 	p.finish(128+int(sig), sig.String())
-	return 0, nil
 }
 
 // sigaction sets what a signal does without package os/signal: nothing, or what it does by default.

@@ -44,17 +44,24 @@ var compilerEdits = []edit{
 	{file: "compile/internal/ssagen/ssa.go", decl: "(*state).intrinsicCall", op: replace, anchor: "v := findIntrinsic(n.Fun.Sym())(s, n, s.intrinsicArgs(n))",
 		text: "args := s.intrinsicArgs(n); s.simAtomic(n, args); v := findIntrinsic(n.Fun.Sym())(s, n, args)"},
 	{file: "compile/internal/ssagen/ssa.go", decl: "(*state).call", op: atEntry, text: "s.simPoint(n, nil)"},
-	{file: "compile/internal/pkginit/init.go", decl: "MakeTask", op: atEntry, text: "if simListed() { ir.SimFindChanged(typecheck.Target.Funcs) }"},
+	{file: "compile/internal/ssagen/ssa.go", decl: "state", op: addField, text: "simCalling *bool"},
+	{file: "compile/internal/ssagen/ssa.go", decl: "(*state).stmt", op: before, anchor: "if n.X == n.Y && n.X.Op() == ir.ONAME {", text: "s.simWork(n); "},
+	{file: "compile/internal/staticdata/data.go", decl: "WriteFuncSyms", op: before, anchor: "objw.SymPtr(sf, 0, target, 0)", text: "target = simTarget(s, target); "},
+	{file: "compile/internal/pkginit/init.go", decl: "MakeTask", op: atEntry, text: "simPrepare()"},
 	{file: "compile/internal/pkginit/init.go", decl: "MakeTask", op: before, anchor: "if len(fn.Body) == 1 {", text: "simGuard(fn); "},
-	{file: "compile/internal/pkginit/init.go", decl: "MakeTask", op: replace, anchor: "if len(deps) == 0 &&", text: "if !simListed() && len(deps) == 0 &&"},
+	{file: "compile/internal/pkginit/init.go", decl: "MakeTask", op: replace, anchor: "if len(deps) == 0 &&", text: "if !SimListed() && len(deps) == 0 &&"},
 	{file: "compile/internal/pkginit/init.go", decl: "MakeTask", op: replace, anchor: "objw.Uint32(lsym, ot, 0)", text: "objw.Uint32(lsym, ot, simState())"},
 	{file: "compile/internal/pkginit/init.go", decl: "MakeTask", op: before, anchor: "for _, d := range deps {\n\t\tlsym.AddRel(",
-		text: "if simListed() { ot = objw.SymPtr(lsym, ot, ir.SimTable(), 0) }; "},
+		text: "if SimListed() { ot = objw.SymPtr(lsym, ot, ir.SimTable(), 0) }; "},
 	{file: "compile/internal/gc/obj.go", decl: "dumpdata", op: atEntry, text: "simTable()"},
 	{file: "link/internal/ld/data.go", decl: "(*Link).dodata", op: before, anchor: "fixZeroSizedSymbols(ctxt)", text: "ctxt.simFindOwn(); "},
 	{file: "link/internal/ld/data.go", decl: "(*Link).dodata", op: replace, anchor: "st := state.symType(s)", text: "st := state.simKind(s, state.symType(s))"},
 	{file: "link/internal/ld/data.go", decl: "(*dodataState).dodataSect", op: before, anchor: "isz, jsz := sl[i].sz, sl[j].sz", text: "if c := simOrder(symn, si, sj); c != 0 { return c < 0 }; "},
 	{file: "link/internal/ld/data.go", decl: "(*GCProg).AddSym", op: atEntry, text: "if simOwn[s] { return }"},
+	// Only the turn protects a simulated machine, so the race detector must not look at it. See also
+	// simRaceEnterCall in inserts/runtime.
+	{file: "internal/objabi/pkgspecial.go", decl: "LookupPkgSpecial", op: atEntry,
+		text: `if m := "github.com/terrella-go/terrella/internal/machine"; pkgPath == m || pkgPath == "vendor/"+m { return PkgSpecial{NoInstrument: true} }`},
 	// The go command tells by this line which compiler has built what lies in its cache.
 	{file: "internal/objabi/flag.go", decl: "(versionFlag).Set", op: before, anchor: `fmt.Printf("%s version %s%s\n", name`,
 		text: `if s == "full" { p += " terrella=" + simVersion + "," + os.Getenv("TERRELLA_SHARED") }; `},
@@ -62,7 +69,7 @@ var compilerEdits = []edit{
 
 var compilerVersion = sync.OnceValue(func() string {
 	sum := sha256.New()
-	fmt.Fprintln(sum, compilerEdits)
+	fmt.Fprintln(sum, compilerEdits, simulator, programs)
 	_ = eachInsert(compilerInserts, "compiler", func(name string, data []byte) error {
 		fmt.Fprintf(sum, "%s %d\n%s", name, len(data), data)
 		return nil
@@ -154,5 +161,10 @@ func (from Installation) compilerFiles() (map[string][]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	std, err := from.standardPackages()
+	if err != nil {
+		return nil, err
+	}
+	files["cmd/compile/internal/ir/sim_packages.go"] = packagesForCompiler(std)
 	return files, addInserts(files, "cmd/", compilerInserts, "compiler")
 }

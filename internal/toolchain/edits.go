@@ -13,7 +13,7 @@ var edits = slices.Concat([]edit{
 
 	// What a goroutine, a timer and a bubble keep for their world.
 	{file: "runtime/runtime2.go", decl: "g", op: addField, text: "sim simG"},
-	{file: "runtime/runtime2.go", decl: "g", op: before, anchor: "sched     gobuf", text: "simDelta, simTests uintptr; "}, // their places are known to the compiler
+	{file: "runtime/runtime2.go", decl: "g", op: before, anchor: "sched     gobuf", text: "simDelta, simTests uintptr; simWorked bool; "}, // their places are known to the compiler
 	{file: "runtime/proc.go", decl: "main", op: before, anchor: "doInit(m.inittasks)", text: "if m == &firstmoduledata { simKeep(m.inittasks) }; "},
 	{file: "runtime/proc.go", decl: "doInit1", op: before, anchor: "if t.nfns == 0 {", text: "if t.nfns == 0 { t.state = 2; return }; "},
 	{file: "runtime/time.go", decl: "timer", op: addField, text: "sim simTimer"},
@@ -22,7 +22,7 @@ var edits = slices.Concat([]edit{
 	// The scheduler: who becomes runnable joins the world's queue, who gives up its turn
 	// has the world pick the next.
 	{file: "runtime/proc.go", decl: "ready", op: atEntry, text: "if gp.bubble != nil && simReady(gp, traceskip) { return }"},
-	{file: "runtime/proc.go", decl: "newproc1", op: after, anchor: "newg.bubble = callergp.bubble", text: "; if newg.bubble != nil || newg.sim.key != 0 { simInherit(newg, callergp) }"},
+	{file: "runtime/proc.go", decl: "newproc1", op: after, anchor: "newg.bubble = callergp.bubble", text: "; if newg.bubble != nil || newg.sim.num != 0 { simInherit(newg, callergp) }"},
 	{file: "runtime/proc.go", decl: "newproc", op: before, anchor: "pp := getg().m.p.ptr()", text: "if simSpawned(newg) { return }; "},
 	{file: "runtime/proc.go", decl: "newproc", op: atExit, text: "if simOn != 0 { simPoint() }"},
 	{file: "runtime/proc.go", decl: "park_m", op: after, anchor: "bubble := gp.bubble", text: "; world := simPark(gp); if simWorldOf(gp) != nil { bubble = nil }"},
@@ -32,7 +32,7 @@ var edits = slices.Concat([]edit{
 	{file: "runtime/proc.go", decl: "goschedguarded_m", op: replace, anchor: "goschedImpl(gp, false)", text: "goschedImpl(gp, simWorldOf(gp) != nil)"},
 	{file: "runtime/mgcmark.go", decl: "gcAssistAlloc", op: after, anchor: "gp.bubble = nil", text: "; simHold(); defer simRelease()"},
 	{file: "runtime/mgc.go", decl: "gcStart", op: after, anchor: "gp.bubble = nil", text: "; simHold(); defer simRelease()"},
-	{file: "runtime/mgc.go", decl: "GC", op: atEntry, text: "simHold(); defer simRelease()"},
+	{file: "runtime/mgc.go", decl: "GC", op: atEntry, text: "defer simCollected(simCollecting()); simHold(); defer simRelease()"},
 	{file: "runtime/proc.go", decl: "preemptPark", op: atEntry, text: "gp.sim.kept = true"},
 	{file: "runtime/proc.go", decl: "goexit1", op: after, anchor: "racereleasemergeg(gp, gp.bubble.raceaddr())", text: "; if simWorldOf(gp) != nil { simRaceEnd(gp) }"},
 	{file: "runtime/proc.go", decl: "goexit0", op: atEntry, text: "world := simExit(gp)"},
@@ -55,16 +55,16 @@ var edits = slices.Concat([]edit{
 	{file: "runtime/rand.go", decl: "rand", op: atEntry, text: "if simOn != 0 || !simMainBegun { if x, ok := simRand(); ok { return x } }"},
 	{file: "runtime/select.go", decl: "selectgo", op: replace, anchor: "cheaprandn(uint32(norder + 1))", text: "simRandn(uint32(norder + 1))"},
 	{file: "crypto/internal/sysrand/rand.go", decl: "Read", op: atEntry, text: "if runtime_simFill(b) { return }"},
-	{file: "runtime/debug.go", decl: "GOMAXPROCS", op: atEntry, text: "if w := simWorldOf(getg()); w != nil { return int(w.procs.set(simProcs, int64(n), n > 0)) }"},
+	{file: "runtime/debug.go", decl: "GOMAXPROCS", op: atEntry, text: "if s := simSettingsNow(); s != nil { return int(s.procs.set(simProcs, int64(n), n > 0)) }"},
 	{file: "runtime/debug.go", decl: "NumCPU", op: atEntry, text: "if simWorldOf(getg()) != nil { return simProcs }"},
 	{file: "runtime/debug.go", decl: "NumGoroutine", op: atEntry, text: "if w := simWorldOf(getg()); w != nil { simPointLoad(nil); return w.visible() }"},
 	{file: "runtime/proc.go", decl: "main", op: before, anchor: "fn := main_main", text: "simMainBegun = true; simBegun(); "},
 	{file: "runtime/alg.go", decl: "alginit", to: 26, op: atEntry, text: "for i := range hashkey { hashkey[i] = simHashKey(i) }; return"},
 	{file: "internal/runtime/maps/runtime_alg.go", decl: "AlgInit", from: 27, op: atEntry, text: "for i := range hashkey { hashkey[i] = simHashKey(i) }; return"},
-	{file: "internal/runtime/maps/map.go", decl: "NewEmptyMap", op: replace, anchor: "uintptr(rand())", text: "simSeed"},
-	{file: "internal/runtime/maps/map.go", decl: "NewMap", op: replace, anchor: "uintptr(rand())", text: "simSeed"},
-	{file: "internal/runtime/maps/map.go", decl: "(*Map).Delete", op: replace, anchor: "uintptr(rand())", text: "simSeed"},
-	{file: "internal/runtime/maps/map.go", decl: "(*Map).Clear", op: replace, anchor: "uintptr(rand())", text: "simSeed"},
+	{file: "internal/runtime/maps/map.go", decl: "NewEmptyMap", op: replace, anchor: "uintptr(rand())", text: "simSeed()"},
+	{file: "internal/runtime/maps/map.go", decl: "NewMap", op: replace, anchor: "uintptr(rand())", text: "simSeed()"},
+	{file: "internal/runtime/maps/map.go", decl: "(*Map).Delete", op: replace, anchor: "uintptr(rand())", text: "simSeed()"},
+	{file: "internal/runtime/maps/map.go", decl: "(*Map).Clear", op: replace, anchor: "uintptr(rand())", text: "simSeed()"},
 
 	// Maps keyed by addresses are walked in an order that does not depend on them.
 	{file: "internal/runtime/maps/table.go", decl: "(*Iter).Init", op: atEntry, text: "if simOn != 0 && simInit(it, typ, m) { return }"},
@@ -91,8 +91,8 @@ var edits = slices.Concat([]edit{
 	{file: "runtime/time.go", decl: "(*timer).unlockAndRun", op: before, anchor: "f(arg, seq, delay)", text: "if dead { f = func(any, uintptr, int64) {} }; if bubble != nil && bubble.sim.on { simFire(sim) }; "},
 	{file: "runtime/time.go", decl: "(*timer).unlockAndRun", op: after, anchor: "f(arg, seq, delay)", text: "; if bubble != nil && bubble.sim.on { simFired() }"},
 
-	{file: "runtime/time.go", decl: "stopTimer", op: atEntry, text: `if t.isFake && t.sim.bubble != nil && t.sim.bubble != getg().bubble { if simOver(t.sim.bubble) { return false }; simForeign("Stop of", "timer") }`},
-	{file: "runtime/time.go", decl: "resetTimer", op: atEntry, text: `if t.isFake && t.sim.bubble != nil && t.sim.bubble != getg().bubble { simForeign("Reset of", "timer") }`},
+	{file: "runtime/time.go", decl: "stopTimer", op: atEntry, text: `if t.isFake && t.sim.bubble != nil && t.sim.bubble != getg().bubble { if simOver(t.sim.bubble) { return false }; simForeign("Stop of", "timer") }; if simOn != 0 { simPointOfTimer(&t.timer) }`},
+	{file: "runtime/time.go", decl: "resetTimer", op: atEntry, text: `if t.isFake && t.sim.bubble != nil && t.sim.bubble != getg().bubble { simForeign("Reset of", "timer") }; if simOn != 0 { simPointOfTimer(&t.timer) }`},
 
 	// Package time follows the clock of the node whose goroutine asks.
 	{file: "runtime/time.go", decl: "time_runtimeNow", op: atEntry, text: "if gp := getg(); gp.bubble != nil { return simNow(gp) }"},
@@ -121,6 +121,7 @@ var edits = slices.Concat([]edit{
 	{file: "runtime/chan.go", decl: "closechan", op: atExit, text: "if simOn != 0 { simPoint() }"}, // what should have been written before is written now
 	{file: "runtime/chan.go", decl: "chanlen", op: atEntry, text: "if simOn != 0 { simPointLoad(unsafe.Pointer(c)) }"},
 	{file: "runtime/select.go", decl: "selectgo", op: atEntry, text: "if simOn != 0 { simPointAt(unsafe.Pointer(cas0), simAny); simSelects(cas0, nsends+nrecvs) }"},
+	{file: "runtime/select.go", decl: "selectgo", op: after, anchor: "pollorder = pollorder[:norder]", text: "; if simOn != 0 { simChoose(scases, pollorder, nsends) }"},
 	{file: "runtime/sema.go", decl: "notifyListAdd", op: atEntry, text: "if simOn != 0 { simPointAt(unsafe.Pointer(l), simChange) }"},
 	{file: "runtime/sema.go", decl: "notifyListNotifyAll", op: atEntry, text: "if simOn != 0 { simPointAt(unsafe.Pointer(l), simChange) }"},
 	{file: "runtime/sema.go", decl: "notifyListNotifyOne", op: atEntry, text: "if simOn != 0 { simPointAt(unsafe.Pointer(l), simChange) }"},
@@ -146,19 +147,36 @@ var edits = slices.Concat([]edit{
 	{file: "sync/rwmutex.go", decl: "(*RWMutex).Lock", op: atExit, text: "if runtime_simOn != 0 { runtime_simWriter(unsafe.Pointer(rw), false) }; if runtime_simTries != 0 { runtime_simTaken(unsafe.Pointer(rw)) }"},
 	{file: "sync/rwmutex.go", decl: "(*RWMutex).TryLock", op: before, anchor: "return true", text: "if runtime_simOn != 0 { runtime_simWriter(unsafe.Pointer(rw), false); runtime_simTaken(unsafe.Pointer(rw)) }; "},
 	{file: "sync/rwmutex.go", decl: "(*rlocker).Lock", op: after, anchor: "RLock()", text: "; if runtime_simOn != 0 { runtime_simLockedFor() }"},
-	{file: "sync/once.go", decl: "(*Once).doSlow", op: after, anchor: "o.m.Lock()", text: "; if runtime_simOn != 0 { runtime_simLockedFor() }"},
 	{file: "sync/waitgroup.go", decl: "(*WaitGroup).Add", op: atEntry, text: "if runtime_simOn != 0 { runtime_simAdd(&wg.sim, delta) }"},
 	{file: "sync/waitgroup.go", decl: "(*WaitGroup).Add", op: atExit, text: "if runtime_simOn != 0 { runtime_simPoint() }"},
 	{file: "sync/waitgroup.go", decl: "(*WaitGroup).Wait", op: atEntry, text: "if runtime_simOn != 0 { runtime_simWait(&wg.sim, unsafe.Pointer(&wg.state)) }"},
 	{file: "sync/once.go", decl: "(*Once).Do", op: replace, anchor: "if !o.done.Load() {", text: "if runtime_simOn != 0 || !o.done.Load() {"},
+	{file: "sync/once.go", decl: "(*Once).doSlow", op: atEntry, text: "if o.simPoint() { return }"},
+	{file: "sync/once.go", decl: "(*Once).doSlow", op: replace, anchor: "o.m.Lock()", text: "o.simLock()"},
+	{file: "sync/once.go", decl: "(*Once).doSlow", op: replace, anchor: "o.m.Unlock()", text: "o.simUnlock()"},
 
-	// What happens once in the life of a process must not show in a world's schedule.
-	{file: "sync/once.go", decl: "(*Once).doSlow", op: atEntry, text: "if simOncePoint(o) { return }; defer runtime_simOnceEnd(simOnceBegin(o))"},
+	// What goes through a channel is progress.
+	{file: "runtime/chan.go", decl: "send", op: atEntry, text: "simWorks()"},
+	{file: "runtime/chan.go", decl: "recv", op: atEntry, text: "simWorks()"},
+	{file: "runtime/chan.go", decl: "chansend", op: after, anchor: "c.qcount++", text: "; simWorks()"},
+	{file: "runtime/chan.go", decl: "chanrecv", op: after, anchor: "c.qcount--", text: "; simWorks()"},
+	{file: "runtime/select.go", decl: "selectgo", op: after, anchor: "c.qcount++", text: "; simWorks()"},
+	{file: "runtime/select.go", decl: "selectgo", op: after, anchor: "c.qcount--", text: "; simWorks()"},
+
+	// What happens once in the life of the test binary must not show in a world's schedule.
+	{file: "sync/once.go", decl: "Once", op: addField, text: "sim uint32"},
+	{file: "sync/once.go", decl: "(*Once).doSlow", op: before, anchor: "defer o.done.Store(true)", text: "if o.simShared() { defer runtime_simOnceEnd(o.simBegin()) }; "},
+	{file: "sync/oncefunc.go", decl: "OnceFunc", op: before, anchor: "return func()", text: "d.once.sim = runtime_simOnceHome(); "},
+	{file: "sync/oncefunc.go", decl: "OnceValue", op: before, anchor: "return func()", text: "d.once.sim = runtime_simOnceHome(); "},
+	{file: "sync/oncefunc.go", decl: "OnceValues", op: before, anchor: "return func()", text: "d.once.sim = runtime_simOnceHome(); "},
+	{file: "runtime/mcleanup.go", decl: "(*cleanupQueue).createGs", op: atEntry, text: "simHold(); defer simRelease()"},
 	{file: "internal/godebug/godebug.go", decl: "(*Setting).Value", op: atEntry, text: "runtime_simHold(); defer runtime_simRelease()"},
 	{file: "encoding/json/encode.go", decl: "typeEncoder", op: atEntry, text: "defer runtime_simMarked(runtime_simUnmarked(0))"},
 	{file: "encoding/json/encode.go", decl: "typeFields", op: atEntry, text: "defer runtime_simMarked(runtime_simUnmarked(0))"},
 	{file: "encoding/gob/type.go", decl: "buildTypeInfo", op: atEntry, text: "defer runtime_simMarked(runtime_simUnmarked(0))"},
 	{file: "encoding/gob/encode.go", decl: "buildEncEngine", op: atEntry, text: "defer runtime_simMarked(runtime_simUnmarked(0))"},
+	{file: "encoding/gob/type.go", decl: "RegisterName", op: atExit, text: "simRegistered(name, value)"},
+	{file: "encoding/gob/type.go", decl: "registerBasics", op: atExit, text: "simInherit()"},
 	{file: "crypto/tls/cache.go", decl: "(*weakCertCache).newCert", op: atEntry, text: "defer runtime_simMarked(runtime_simUnmarked(0))"},
 	{file: "regexp/regexp.go", decl: "Compile", op: replace, anchor: "compile(expr", text: "simCompile(expr"},
 	{file: "regexp/regexp.go", decl: "CompilePOSIX", op: replace, anchor: "compile(expr", text: "simCompile(expr"},
@@ -173,9 +191,9 @@ var edits = slices.Concat([]edit{
 	{file: "internal/sync/hashtriemap.go", decl: "HashTrieMap", op: replace, anchor: "initMu   Mutex", text: "initMu   simQuietMutex"},
 	{file: "internal/sync/hashtriemap.go", decl: "(*HashTrieMap).Range", op: atEntry, text: "if simRange(ht, yield) { return }"},
 	{file: "internal/sync/hashtriemap.go", decl: "newEntryNode", op: atEntry, text: "simSeen(&key)"},
-	{file: "internal/sync/hashtriemap.go", decl: "(*HashTrieMap).initSlow", op: replace, anchor: "uintptr(runtime_rand())", text: "uintptr(0x9e3779b9)"},
-	{file: "sync/pool.go", decl: "(*Pool).Put", op: before, anchor: "if race.Enabled {\n\t\tif runtime_randn(4)", text: "if runtime_simOn != 0 { if world := runtime_simPools(); world != nil { p.simPut(world, x); return } }; "},
-	{file: "sync/pool.go", decl: "(*Pool).Get", op: atEntry, text: "if runtime_simOn != 0 { if world := runtime_simPools(); world != nil { return p.simGet(world) } }"},
+	{file: "internal/sync/hashtriemap.go", decl: "(*HashTrieMap).initSlow", op: replace, anchor: "uintptr(runtime_rand())", text: "runtime_simRealRand()"},
+	{file: "sync/pool.go", decl: "(*Pool).Put", op: before, anchor: "if race.Enabled {\n\t\tif runtime_randn(4)", text: "if runtime_simOn != 0 { if world := runtime_simPools(); world != nil { runtime_simPointOfPool(unsafe.Pointer(p)); p.simPut(world, x); return } }; "},
+	{file: "sync/pool.go", decl: "(*Pool).Get", op: atEntry, text: "if runtime_simOn != 0 { if world := runtime_simPools(); world != nil { runtime_simPointOfPool(unsafe.Pointer(p)); return p.simGet(world) } }"},
 
 	// Clear words where a world's things are used from outside of it.
 	{file: "runtime/chan.go", decl: "chansend", op: after, anchor: "if c.bubble != nil && getg().bubble != c.bubble {", text: ` if c.bubble.sim.on { simForeign("send on", "channel") }`},
@@ -184,12 +202,17 @@ var edits = slices.Concat([]edit{
 	{file: "runtime/select.go", decl: "selectgo", op: after, anchor: "if getg().bubble != cas.c.bubble {", text: ` if cas.c.bubble.sim.on { simForeign("select on", "channel") }`},
 	{file: "runtime/panic.go", decl: "dopanic_m", op: atEntry, text: "simNote(gp)"},
 
-	// A panic that nobody recovers from, and a fatal error, are the world's to report.
-	// Programs don't see the collector.
-	{file: "runtime/mfinal.go", decl: "SetFinalizer", op: atEntry, text: "if finalizer != nil && simNoCleanup() { return }"},
-	{file: "runtime/mcleanup.go", decl: "AddCleanup", op: atEntry, text: "if simNoCleanup() { return Cleanup{} }"},
+	// Programs see the collector only when they call it.
+	{file: "runtime/mfinal.go", decl: "SetFinalizer", op: atEntry, text: "if finalizer != nil && simFate() == simDropped { return }"},
+	{file: "runtime/mfinal.go", decl: "SetFinalizer", op: before, anchor: "createfing()", text: "f.data = simFinalizer(e.data, f.data); "},
+	{file: "runtime/mfinal.go", decl: "queuefinalizer", op: atEntry, text: "if simHoldBack(p, fn, nret, fint, ot) { return }"},
+	{file: "runtime/mcleanup.go", decl: "AddCleanup", op: atEntry, text: "var sim *simCleanup; switch simFate() { case simDropped: return Cleanup{}; case simTakenUp: sim, cleanup = simBind(cleanup, arg) }"},
+	{file: "runtime/mcleanup.go", decl: "AddCleanup", op: before, anchor: "return Cleanup{\n", text: "if sim != nil { sim.added(usptr, id) }; "},
+	{file: "runtime/mcleanup.go", decl: "(Cleanup).Stop", op: atEntry, text: "simStopCleanup(c.id)"},
+	{file: "runtime/traceback.go", decl: "isSystemGoroutine", op: atEntry, text: "if gp.startpc == simCleanupsEntry { return false }"},
 	{file: "runtime/mheap.go", decl: "internal_weak_runtime_registerWeakPointer", op: atEntry, text: "simPin(p)"},
 
+	// A panic that nobody recovers from, and a fatal error, are the world's to report.
 	{file: "runtime/panic.go", decl: "gopanic", op: before, anchor: "preprintpanics(&p)\n", text: "simPanicked(p.arg); "},
 	{file: "runtime/panic.go", decl: "fatal", op: atEntry, text: "simFatal(s)"},
 
@@ -224,8 +247,14 @@ var edits = slices.Concat([]edit{
 	{file: "runtime/traceback.go", decl: "goroutineheader", op: replace, anchor: "if waitfor >= 1 {", text: "if waitfor >= 1 && simWorldOf(gp) == nil {"},
 	{file: "runtime/mstats.go", decl: "ReadMemStats", op: atEntry, text: "if simWorldOf(getg()) != nil { *m = simMemStats; return }"},
 	{file: "runtime/mstats.go", decl: "readGCStats", op: atEntry, text: "if simWorldOf(getg()) != nil { *pauses = append((*pauses)[:0], 0, 0, 0); return }"},
-	{file: "runtime/mgcpacer.go", decl: "setGCPercent", op: atEntry, text: "if w := simWorldOf(getg()); w != nil { return int32(w.gcPercent.set(100, int64(in), true)) }"},
-	{file: "runtime/mgcpacer.go", decl: "setMemoryLimit", op: atEntry, text: "if w := simWorldOf(getg()); w != nil { return w.memoryLimit.set(1<<63-1, in, in >= 0) }"},
+	{file: "runtime/mgcpacer.go", decl: "setGCPercent", op: atEntry, text: "if s := simSettingsNow(); s != nil { return int32(s.gcPercent.set(100, int64(in), true)) }"},
+	{file: "runtime/mgcpacer.go", decl: "setMemoryLimit", op: atEntry, text: "if s := simSettingsNow(); s != nil { return s.memoryLimit.set(1<<63-1, in, in >= 0) }"},
+	{file: "runtime/rdebug.go", decl: "setMaxStack", op: atEntry, text: "if s := simSettingsNow(); s != nil { return int(s.maxStack.set(int64(maxstacksize), int64(in), true)) }"},
+	{file: "runtime/proc.go", decl: "setMaxThreads", op: atEntry, text: "if s := simSettingsNow(); s != nil { return int(s.maxThreads.set(10000, int64(in), true)) }"},
+	{file: "runtime/runtime.go", decl: "setCrashFD", op: atEntry, text: "if s := simSettingsNow(); s != nil { return uintptr(s.crashFile.set(-1, int64(fd), true)) }"},
+	{file: "runtime/runtime1.go", decl: "setTraceback", op: atEntry, text: "if simWorldOf(getg()) != nil { return }"},
+	{file: "runtime/mprof.go", decl: "SetBlockProfileRate", op: atEntry, text: "if simWorldOf(getg()) != nil { return }"},
+	{file: "runtime/mprof.go", decl: "SetMutexProfileFraction", op: atEntry, text: "if s := simSettingsNow(); s != nil { return int(s.mutexFraction.set(0, int64(rate), rate >= 0)) }"},
 	{file: "runtime/mprof.go", decl: "memProfileInternal", op: atEntry, text: "if simWorldOf(getg()) != nil { return 0, true }"},
 	{file: "runtime/mprof.go", decl: "blockProfileInternal", op: atEntry, text: "if simWorldOf(getg()) != nil { return 0, true }"},
 	{file: "runtime/mprof.go", decl: "mutexProfileInternal", op: atEntry, text: "if simWorldOf(getg()) != nil { return 0, true }"},
@@ -245,4 +274,20 @@ var edits = slices.Concat([]edit{
 	{file: "runtime/traceback.go", decl: "goroutineheader", op: replace, anchor: `print("goroutine ", gp.goid)`, text: `print("goroutine ", simGoid(gp))`},
 	{file: "runtime/traceback.go", decl: "goroutineheader", op: replace, anchor: "bubble := gp.bubble; bubble != nil {", text: "bubble := gp.bubble; bubble != nil && !bubble.sim.on {"},
 	{file: "runtime/proc.go", decl: "newproc1", op: replace, anchor: "newg.parentGoid = callergp.goid", text: "newg.parentGoid = simGoid(callergp)"},
-}, atomicPoints(), systemEdits(), testingEdits())
+}, mapPoints(), tinyEdits(), systemEdits(), testingEdits())
+
+// tinyEdits keep the small objects of a world from sharing their memory. Otherwise it would depend
+// on its neighbours whether an object is collected.
+func tinyEdits() (edits []edit) {
+	for _, e := range []edit{
+		{file: "runtime/malloc.go", decl: "mallocgcTiny"},
+		{file: "runtime/malloc_generated.go", decl: "mallocgcTinySC2", from: 27},
+		{file: "runtime/malloc_generated.go", decl: "mallocgcTinySlowPath", from: 27},
+	} {
+		e.op, e.text = after, " && getg().bubble == nil"
+		for _, e.anchor = range []string{"c.tiny != 0", "c.tiny == 0)"} {
+			edits = append(edits, e)
+		}
+	}
+	return edits
+}

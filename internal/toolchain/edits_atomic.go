@@ -5,69 +5,47 @@ import (
 	"strings"
 )
 
-// atomicPoints makes atomic operations scheduling points, where the race detector has them compiled
-// to calls: the methods of sync/atomic's types by edits, its functions, which have no bodies, by
-// others in their place. The first lines of their files, which are comments, make way for a build
-// constraint.
-func atomicPoints() []edit {
-	all := []string{"Load", "Store", "Swap", "CompareAndSwap"}
-	numbers := append(all[:len(all):len(all)], "Add", "And", "Or")
-	out := []edit{
-		{file: "sync/atomic/doc.go", op: buildIf, text: "!race"},
-		{file: "sync/atomic/doc_32.go", op: buildIf, text: "!race"},
-		{file: "sync/atomic/doc_64.go", op: buildIf, text: "!race"},
+// mapPoints makes the methods of sync.Map scheduling points.
+func mapPoints() (edits []edit) {
+	for _, method := range strings.Fields("Load Range Store Clear LoadOrStore LoadAndDelete Delete Swap CompareAndSwap CompareAndDelete") {
+		text := fmt.Sprintf("if runtime_simOn != 0 { m.simPoint(%t) }", method == "Load" || method == "Range")
+		edits = append(edits,
+			edit{file: "sync/hashtriemap.go", decl: "(*Map)." + method, to: 25, op: atEntry, text: text},
+			edit{file: "sync/map.go", decl: "(*Map)." + method, from: 26, op: atEntry, text: text})
 	}
-	for _, t := range []struct {
-		name    string
-		methods []string
-	}{
-		{"Bool", all}, {"Pointer", all},
-		{"Int32", numbers}, {"Int64", numbers}, {"Uint32", numbers}, {"Uint64", numbers}, {"Uintptr", numbers},
-	} {
-		for _, m := range t.methods {
-			text := fmt.Sprintf("simPoint(unsafe.Pointer(x), %v)", m == "Load")
-			out = append(out, edit{file: "sync/atomic/type.go", decl: "(*" + t.name + ")." + m, op: atEntry, text: text})
-		}
-	}
-	return out
+	return edits
 }
 
-// atomicFunctions returns the source of package atomic's functions for numbers under the race
-// detector. Their names are those of functions in assembler, which are called here; these have others
-// in the object file.
+// atomicFunctions returns the source of a Go function for each function of sync/atomic. The compiler
+// gives them scheduling points, and has function values call them.
 func atomicFunctions() []byte {
 	var b strings.Builder
-	b.WriteString("//go:build race\n\npackage atomic\n\nimport \"unsafe\"\n")
-	for _, f := range []struct{ name, params, args, result string }{
-		{"Swap", ", new T", ", new", "old T"},
-		{"CompareAndSwap", ", old, new T", ", old, new", "swapped bool"},
-		{"Add", ", delta T", ", delta", "new T"},
-		{"And", ", mask T", ", mask", "old T"},
-		{"Or", ", mask T", ", mask", "old T"},
-		{"Load", "", "", "val T"},
-		{"Store", ", val T", ", val", ""},
+	b.WriteString("package atomic\n\nimport \"unsafe\"\n")
+	for _, f := range []struct {
+		name, params, args, result string
+		pointers                   bool // there is one for unsafe.Pointer
+	}{
+		{"Load", "", "", "T", true},
+		{"Store", ", x T", ", x", "", true},
+		{"Swap", ", x T", ", x", "T", true},
+		{"CompareAndSwap", ", x, y T", ", x, y", "bool", true},
+		{"Add", ", x T", ", x", "T", false},
+		{"And", ", x T", ", x", "T", false},
+		{"Or", ", x T", ", x", "T", false},
 	} {
-		text := `
-//go:linkname NAME sync/atomic.simNAME
-func NAME(addr *TPARAMS) (RESULT) {
-	simEnter(unsafe.Pointer(addr), LOADS)
-	VALUE = raceNAME(addrARGS)
-	simExit()
-	return VALUE
-}
-
-//go:noescape
-//go:linkname raceNAME sync/atomic.NAME
-func raceNAME(addr *TPARAMS) (RESULT)
-`
-		if f.result == "" {
-			text = strings.NewReplacer("VALUE = ", "", "\treturn VALUE\n", "", " (RESULT)", "").Replace(text)
-		}
-		value, _, _ := strings.Cut(f.result, " ")
-		for _, number := range []string{"Int32", "Int64", "Uint32", "Uint64"} {
-			kind := strings.ToLower(number)
-			b.WriteString(strings.NewReplacer("LOADS", fmt.Sprint(f.name == "Load"), "NAME", f.name+number, "*TPARAMS", "*"+kind+strings.ReplaceAll(f.params, "T", kind),
-				"ARGS", f.args, "RESULT", strings.ReplaceAll(f.result, "T", kind), "VALUE", value).Replace(text))
+		for _, suffix := range []string{"Int32", "Int64", "Uint32", "Uint64", "Uintptr", "Pointer"} {
+			typ := strings.ToLower(suffix)
+			if suffix == "Pointer" {
+				if typ = "unsafe.Pointer"; !f.pointers {
+					continue
+				}
+			}
+			call := fmt.Sprintf("%s%s(p%s)", f.name, suffix, f.args)
+			if f.result != "" {
+				call = "return " + call
+			}
+			signature := strings.ReplaceAll(fmt.Sprintf("(p *T%s) %s", f.params, f.result), "T", typ)
+			fmt.Fprintf(&b, "\nfunc sim%s%s%s { %s }\n", f.name, suffix, signature, call)
 		}
 	}
 	return []byte(b.String())

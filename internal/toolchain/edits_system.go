@@ -1,6 +1,9 @@
 package toolchain
 
-import "strings"
+import (
+	"fmt"
+	"strings"
+)
 
 // systemEdits have a simulated machine answer what the goroutines of its processes ask the operating
 // system. Nearly all goes through three functions of package syscall. The others here pass them by,
@@ -8,15 +11,17 @@ import "strings"
 func systemEdits() []edit {
 	const linux = "syscall/syscall_linux.go"
 	edits := []edit{
-		{file: linux, decl: "Syscall", op: atEntry, text: "if simAnswers(trap, a1) { r, s, e := runtime_simSystemCall(trap, a1, a2, a3, 0, 0, 0); return r, s, Errno(e) }"},
-		{file: linux, decl: "Syscall6", op: atEntry, text: "if simAnswers(trap, a1) { r, s, e := runtime_simSystemCall(trap, a1, a2, a3, a4, a5, a6); return r, s, Errno(e) }"},
-		{file: linux, decl: "RawSyscall6", op: atEntry, text: "if simAnswers(trap, a1) { r, s, e := runtime_simSystemCall(trap, a1, a2, a3, a4, a5, a6); return r, s, Errno(e) }"},
+		{file: linux, decl: "Syscall", op: atEntry, text: "if simAnswers(trap, a1) { r, s, e := runtime_simSystemCall(trap, a1, a2, a3, 0, 0, 0); return r, s, Errno(e) }; " +
+			"if simSeen(trap, a1) { a := [6]uintptr{a1, a2, a3}; runtime_simRealCall(&a); a1, a2, a3 = a[0], a[1], a[2] }"},
+		{file: linux, decl: "Syscall6", op: atEntry, text: "if simAnswers(trap, a1) { r, s, e := runtime_simSystemCall(trap, a1, a2, a3, a4, a5, a6); return r, s, Errno(e) }; " +
+			"if simSeen(trap, a1) { a := [6]uintptr{a1, a2, a3, a4, a5, a6}; runtime_simRealCall(&a); a1, a2, a3, a4, a5, a6 = a[0], a[1], a[2], a[3], a[4], a[5] }"},
+		{file: linux, decl: "RawSyscall6", op: atEntry, text: "if simAnswers(trap, a1) { r, s, e := runtime_simSystemCall(trap, a1, a2, a3, a4, a5, a6); return r, s, Errno(e) }; runtime_simAsks()"},
 		{file: "runtime/runtime.go", decl: "os_runtime_args", op: atEntry, text: "if args := simArgs(); args != nil { return args }"},
 		{file: "runtime/runtime.go", decl: "syscall_Exit", op: atEntry, text: "if getg().sim.hosted { simEndProcess(code) }"},
 		{file: "os/proc.go", decl: "Exit", op: atEntry, text: `if runtime_simHosted() { syscall.Exit(code) }; if runtime_simInWorld() { panic("unexpected call to os.Exit in a world, outside of its nodes") }`},
 
-		{file: "syscall/syscall_linux_amd64.go", decl: "Gettimeofday", op: atEntry, text: "if runtime_simHosted() { return simGettimeofday(tv) }"},
-		{file: "syscall/syscall_linux_amd64.go", decl: "Time", op: atEntry, text: "if runtime_simHosted() { return simTime(t) }"},
+		{file: "syscall/syscall_linux_amd64.go", decl: "Gettimeofday", op: atEntry, text: "if runtime_simHosted() { return simGettimeofday(tv) }; runtime_simAsks()"},
+		{file: "syscall/syscall_linux_amd64.go", decl: "Time", op: atEntry, text: "if runtime_simHosted() { return simTime(t) }; runtime_simAsks()"},
 		{file: "internal/testlog/log.go", decl: "Logger", op: atEntry, text: "if runtime_simHosted() { return nil }"},
 
 		{file: "syscall/env_unix.go", decl: "Getenv", op: atEntry, text: "if runtime_simHosted() { return simGetenv(key) }"},
@@ -28,7 +33,9 @@ func systemEdits() []edit {
 		{file: "os/pipe2_unix.go", decl: "Pipe", op: replace, anchor: "syscall.Pipe2", text: "syscall_simPipe2"},
 		{file: "syscall/exec_unix.go", decl: "Exec", op: atEntry, text: "if runtime_simHosted() { return simRefuse(argv0) }"},
 		{file: "os/exec/exec.go", decl: "(*Cmd).Start", op: atEntry, text: "if runtime_simHosted() { c.simRefused() }"},
-		{file: "runtime/cgocall.go", decl: "cgocall", op: atEntry, text: "if getg().sim.hosted { simRefuseC() }"},
+		{file: "runtime/cgocall.go", decl: "cgocall", op: atEntry, text: `if getg().sim.hosted { simRefuseC() }; if GOOS == "linux" && getg().bubble != nil { simPointOfMachine() }`},
+		{file: "os/file_unix.go", decl: "epipecheck", op: before, anchor: "sigpipe()", text: "if runtime_simHosted() { runtime_simBrokenPipe(); return }; "},
+		{file: "os/exec/lp_unix.go", decl: "findExecutable", op: after, anchor: "d, err := os.Stat(file)", text: "; if err != nil && runtime_simHosted() { syscall_simRefuseProgram(filepath.Base(file)) }"},
 		{file: "os/user/lookup.go", decl: "Current", op: atEntry, text: "if runtime_simHosted() { return current() }"},
 		{file: "os/user/cgo_lookup_unix.go", decl: "current", op: atEntry, text: "if runtime_simHosted() { return simUserID(strconv.Itoa(syscall.Getuid())) }"},
 		{file: "os/user/cgo_lookup_unix.go", decl: "lookupUser", op: atEntry, text: "if runtime_simHosted() { return simUser(0, username, UnknownUserError(username)) }"},
@@ -48,7 +55,7 @@ func systemEdits() []edit {
 		{file: "internal/poll/fd_poll_runtime.go", decl: "(*pollDesc).waitCanceled", op: atEntry, text: "if pd.sim != nil { pd.sim.WaitCanceled(mode); return }"},
 		{file: "internal/poll/fd_poll_runtime.go", decl: "(*pollDesc).pollable", op: atEntry, text: "if pd.sim != nil { return true }"},
 		{file: "internal/poll/fd_poll_runtime.go", decl: "setDeadlineImpl", op: atEntry, text: "if fd.pd.sim != nil { return fd.simSetDeadline(t, mode) }"},
-		{file: "internal/poll/fd_unix.go", decl: "(*FD).Close", op: atEntry, text: "if fd.simStandard() { return fd.simClose() }; if fd.simGone() { return nil }"},
+		{file: "internal/poll/fd_unix.go", decl: "(*FD).Close", op: atEntry, text: "if fd.simStandard() { return fd.simClose() }; if fd.simGone() { return nil }; fd.simEnter(true); defer simLeave()"},
 		{file: "internal/poll/fd_unix.go", decl: "(*FD).Write", op: atEntry, text: "if fd.simStandard() { return fd.simWrite(p) }"},
 		{file: "internal/poll/fd_unix.go", decl: "(*FD).Read", op: atEntry, text: "if fd.simStandard() { return fd.simRead(p) }"},
 
@@ -91,6 +98,13 @@ func systemEdits() []edit {
 
 		{file: "time/zoneinfo.go", decl: "(*Location).get", op: atEntry, text: "if l == &localLoc && runtime_simInWorld() { return simLocal() }"},
 		{file: "fmt/print.go", decl: "(*pp).fmtPointer", op: after, anchor: "u = uintptr(value.UnsafePointer())", text: "; u = simAddress(u)"},
+	}
+	for _, m := range []struct{ enter, leave string }{{"incref", "decref"}, {"readLock", "readUnlock"}, {"writeLock", "writeUnlock"}} {
+		const file = "internal/poll/fd_mutex.go"
+		edits = append(edits,
+			edit{file: file, decl: "(*FD)." + m.enter, op: atEntry, text: fmt.Sprintf("fd.simEnter(%t)", m.enter != "incref")},
+			edit{file: file, decl: "(*FD)." + m.enter, op: before, anchor: "return errClosing(", text: "simLeave(); "},
+			edit{file: file, decl: "(*FD)." + m.leave, op: atEntry, text: "simLeave()"})
 	}
 	for _, arch := range []string{"amd64", "arm64"} {
 		file := "syscall/zsyscall_linux_" + arch + ".go"

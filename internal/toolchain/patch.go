@@ -60,7 +60,12 @@ func patch(from Installation) (map[string][]byte, error) {
 		return nil, err
 	}
 	files["runtime/sim_version.go"] = fmt.Appendf(nil, "package runtime\n\nconst simVersion = %q\n", Version())
-	files["sync/atomic/sim_numbers_race.go"] = atomicFunctions()
+	std, err := from.standardPackages()
+	if err != nil {
+		return nil, err
+	}
+	files["runtime/sim_packages.go"] = packagesForRuntime(std)
+	files["sync/atomic/sim_values.go"] = atomicFunctions()
 	return files, addInserts(files, "", inserts, "inserts")
 }
 

@@ -11,6 +11,9 @@ import _ "unsafe" // for linkname
 //go:nosplit
 func runtime_simHosted() bool
 
+//go:linkname runtime_simBrokenPipe
+func runtime_simBrokenPipe()
+
 // runtime_simInWorld reports whether the current goroutine is in a world. Outside of the nodes,
 // Exit would end the test binary, and nobody would hear of the seed.
 //

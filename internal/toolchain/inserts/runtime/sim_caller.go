@@ -4,55 +4,132 @@ package runtime
 
 import (
 	"internal/goarch"
+	"internal/runtime/atomic"
 	"internal/stringslite"
 	"unsafe"
 )
 
-// simCallerIsOwn reports whether a function of the standard library was called by the program's own
-// code. fp is the frame of what that function calls here.
-func simCallerIsOwn(w *simWorld, fp uintptr) bool {
-	up := *(*uintptr)(unsafe.Pointer(fp))
-	return simProgramsOwn(w, *(*uintptr)(unsafe.Pointer(up + goarch.PtrSize)))
-}
+// A simCode says whose code a function is. The first four are those of the compiler's SimKind.
+type simCode uint8
 
-// A simCallers remembers for return addresses whether they are in the program's own code.
-type simCallers [256]struct {
-	pc  uintptr
-	own bool
-}
+const (
+	simStdShared simCode = iota // in the standard library, with caches that outlive worlds
+	simStdOwn                   // in the standard library, with variables in each process
+	simHarness                  // the simulator, and what the user has asked to share
+	simProgram                  // all else
+	simStdPlain                 // in the standard library, without any state
+	simPassed                   // it acts for its caller
+)
 
-func simProgramsOwn(w *simWorld, pc uintptr) bool {
-	c := &w.callers[pc%uintptr(len(w.callers))]
-	if c.pc != pc {
-		c.pc = pc
-		f := findfunc(pc)
-		c.own = f.valid() && !simStandard(funcname(f))
+// A simThrough says which functions act for their callers.
+type simThrough uint8
+
+const (
+	simThroughAtomic simThrough = iota // atomic values, sync.Map and sync.Pool
+	simThroughSync                     // packages sync and weak
+	simThroughStd                      // the whole standard library
+	simThroughs
+)
+
+// simCaller returns whose code has led the current goroutine here.
+//
+//go:noinline
+func simCaller(through simThrough) simCode {
+	fp := getfp()
+	gp := getg()
+	if fp == 0 {
+		return simHarness
 	}
-	return c.own
+	// The stack may move meanwhile, so frames are known by their distance from its end.
+	for depth := gp.stack.hi - fp; depth > goarch.PtrSize && depth < gp.stack.hi-gp.stack.lo; {
+		frame := (*[2]uintptr)(unsafe.Pointer(gp.stack.hi - depth))
+		pc := frame[1]
+		depth = gp.stack.hi - frame[0]
+		if code := simCodeAt(pc, through); code != simPassed {
+			return code
+		}
+	}
+	return simHarness
 }
 
-// simStandard reports whether a function is in the standard library, whose packages are told by the first
-// element of their paths.
-func simStandard(name string) bool {
+// simCodes remembers return addresses, each above a simCode of four bits for each simThrough.
+var simCodes [1 << 12]atomic.Uint64
+
+// simCodeAt returns whose code a return address is in. Functions may be inlined there.
+func simCodeAt(pc uintptr, through simThrough) simCode {
+	const bits = 4 * simThroughs
+	entry := &simCodes[simMix(uint64(pc))%uint64(len(simCodes))]
+	known := entry.Load()
+	if known>>bits != uint64(pc) {
+		known = uint64(pc) << bits
+		for t := range simThroughs {
+			known |= uint64(simFindCode(pc, t)) << (4 * t)
+		}
+		entry.Store(known)
+	}
+	return simCode(known >> (4 * through) & 15)
+}
+
+func simFindCode(pc uintptr, through simThrough) simCode {
+	f := findfunc(pc)
+	if !f.valid() {
+		return simHarness
+	}
+	for u, uf := newInlineUnwinder(f, pc-1); uf.valid(); uf = u.next(uf) {
+		name := u.srcFunc(uf).name()
+		path := simPackageOf(name)
+		switch {
+		case path == "runtime", path == "sync/atomic", stringslite.HasPrefix(name, "go:"), stringslite.Index(name, ".runtime_") == len(path):
+		case stringslite.HasPrefix(name, "sync.(*Map)."), stringslite.HasPrefix(name, "sync.(*Pool)."):
+		case stringslite.HasPrefix(name, "internal/sync.simRange"), stringslite.HasPrefix(name, "internal/sync.") && stringslite.HasSuffix(name, ").Range"):
+		case stringslite.HasPrefix(name, "reflect.Value.call"), stringslite.HasPrefix(name, "reflect.Value.Call"):
+		case through == simThroughSync && (path == "sync" || path == "weak"):
+		case through == simThroughStd && simIsStd(path):
+		default:
+			return simCodeOf(path)
+		}
+	}
+	return simPassed
+}
+
+// simPackageOf returns the package of a function, such as example.com/store.(*Log).Append.
+func simPackageOf(name string) string {
 	if i := stringslite.IndexByte(name, '['); i > 0 {
 		name = name[:i] // what a generic function is instantiated with may be anybody's
 	}
-	root := name
-	for i := 0; i < len(name); i++ {
-		if name[i] == '/' || name[i] == '.' {
-			root = name[:i]
-			break
+	end := len(name)
+	for i := end - 1; i >= 0 && name[i] != '/'; i-- {
+		if name[i] == '.' {
+			end = i
 		}
 	}
-	if stringslite.HasPrefix(name[len(root):], ".") && stringslite.Index(name, "/") > len(root) {
-		return false // the first element has a dot: a domain
+	return name[:end]
+}
+
+func simCodeOf(path string) simCode {
+	for _, t := range simImages.tasks {
+		if p := t.pkg(); p.path == path && simCode(p.code) != simStdShared {
+			return simCode(p.code)
+		}
 	}
-	switch root {
-	case "archive", "bufio", "bytes", "cmp", "compress", "container", "context", "crypto", "database", "debug", "embed", "encoding",
-		"errors", "expvar", "flag", "fmt", "go", "hash", "html", "image", "index", "internal", "io", "iter", "log", "maps", "math", "mime",
-		"net", "os", "path", "plugin", "reflect", "regexp", "runtime", "slices", "sort", "strconv", "strings", "structs", "sync",
-		"syscall", "testing", "text", "time", "unicode", "unique", "unsafe", "vendor", "weak":
-		return true
+	switch {
+	case path == "io", path == "context":
+		return simStdPlain
+	case simIsStd(path):
+		return simStdShared
 	}
-	return false
+	return simHarness
+}
+
+// simIsStd reports whether a package is in the standard library. The list simStd is generated.
+func simIsStd(path string) bool {
+	lo, hi := 0, len(simStd)
+	for lo < hi {
+		if mid := (lo + hi) / 2; simStd[mid] < path {
+			lo = mid + 1
+		} else {
+			hi = mid
+		}
+	}
+	return lo < len(simStd) && simStd[lo] == path
 }

@@ -72,6 +72,7 @@ func (w *simWorld) kill(group uint32, self *g) {
 	grp.dead = true
 	grp.frozen = false
 	grp.held = nil
+	grp.cleanups.drop()
 	w.withdraw(group)
 	for gp := grp.first.ptr(); gp != nil; {
 		next := gp.sim.next.ptr()

@@ -10,16 +10,6 @@ import (
 
 // What other packages of the standard library call.
 
-//go:linkname internal_sync_simPoint internal/sync.runtime_simPoint
-//go:nosplit
-func internal_sync_simPoint() {
-	gp := getg()
-	gp.sim.points--
-	if gp.sim.points < 0 {
-		simPointSlow(gp)
-	}
-}
-
 // simMutexFrame returns the frame below that of the method of sync.Mutex which the program has
 // called, for the frame of a function that internal/sync calls. Without the race detector that
 // method is inlined, and there is no such frame.
@@ -230,26 +220,34 @@ func sync_simPoint() { simPoint() }
 //go:nosplit
 func sync_simPointAt(what unsafe.Pointer, how uint32) { simPointAt(what, how) }
 
-// sync_simOnceBegin is called before the function of a sync.Once is. If that is a package-level
-// variable, the first world that comes to it calls the function, and what it does may follow from
-// the variable alone.
-//
-//go:linkname sync_simOnceBegin sync.runtime_simOnceBegin
-func sync_simOnceBegin(once unsafe.Pointer) (rand, key uint64) {
-	s := &getg().sim
-	key = s.apartKey
-	rand = simUnmarked(0)
-	if spanOf(uintptr(once)) == nil {
-		s.apartKey = simMix(simPlace(once))
+//go:linkname sync_simPointOfMap sync.runtime_simPointOfMap
+func sync_simPointOfMap(m unsafe.Pointer, reads bool) {
+	if reads {
+		simPointFor(m, simRead)
+	} else {
+		simPointFor(m, simChange)
 	}
-	return rand, key
 }
 
-//go:linkname sync_simOnceEnd sync.runtime_simOnceEnd
-func sync_simOnceEnd(rand, key uint64) {
-	simMarked(rand)
-	getg().sim.apartKey = key
+// internal_sync_simPointOfRange is a scheduling point before Range looks at its next entry.
+//
+//go:linkname internal_sync_simPointOfRange internal/sync.runtime_simPointOfRange
+func internal_sync_simPointOfRange(m unsafe.Pointer) { simPointFor(m, simRead) }
+
+// sync_simPointOfPool is a scheduling point before the program uses a pool. What the standard
+// library pools, no program can see.
+//
+//go:linkname sync_simPointOfPool sync.runtime_simPointOfPool
+func sync_simPointOfPool(p unsafe.Pointer) {
+	if getg().sim.hold == 0 && simCaller(simThroughAtomic) == simProgram {
+		simPointOf(p, simChange)
+	}
 }
+
+// internal_sync_simRealRand returns a random number that no world knows of.
+//
+//go:linkname internal_sync_simRealRand internal/sync.runtime_simRealRand
+func internal_sync_simRealRand() uintptr { return uintptr(cheaprand()) }
 
 //go:linkname sync_simPools sync.runtime_simPools
 func sync_simPools() *unsafe.Pointer {

@@ -84,8 +84,8 @@ func sync_simLockedFor() {
 	if o := w.spilled(gp); o != nil {
 		h = &o.simHeld
 	}
-	// Package sync calls itself at most twice.
-	for fp, depth := getfp(), 0; fp != 0 && depth < 3; depth++ {
+	// Package sync calls itself at most three times.
+	for fp, depth := getfp(), 0; fp != 0 && depth < 4; depth++ {
 		fp = *(*uintptr)(unsafe.Pointer(fp))
 		if pc := *(*uintptr)(unsafe.Pointer(fp + goarch.PtrSize)); simCallOfSync(pc) != 0 {
 			h.pc = pc

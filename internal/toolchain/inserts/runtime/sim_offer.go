@@ -63,6 +63,11 @@ var simOffers = []simOffer{
 	{"runtime.simProcess", simProcess},
 	{"runtime.simReal", simReal},
 	{"runtime.simPoint", simPoint},
+	{"runtime.simPointOfDevice", simPointOfDevice},
+	{"runtime.simWorks", simWorks},
+	{"runtime.simSteers", simSteers},
+	{"runtime.simOnlyFile", simOnlyFile},
+	{"runtime.simSeesAtomics", simSeesAtomics},
 	{"runtime.simEntries", simEntries},
 	{"runtime.simEnvironment", syscall_runtime_envs},
 }

@@ -7,40 +7,56 @@ import "unsafe"
 // simPoint is a scheduling point: the goroutine may lose its turn here.
 //
 //go:nosplit
-func simPoint() {
+func simPoint() { simPointAt(nil, 0) }
+
+// simPointAt is a scheduling point before, or for simGive after, the current goroutine does
+// something to what.
+//
+//go:nosplit
+func simPointAt(what unsafe.Pointer, how uint32) {
 	gp := getg()
+	gp.sim.what, gp.sim.how = uintptr(what), how
 	gp.sim.points--
 	if gp.sim.points < 0 {
 		simPointSlow(gp)
 	}
 }
 
-// simPointLoad is called where the program reads a value that others may change at any time. A
-// goroutine's first are scheduling points: the value may change before it is read again. Of the
-// later ones, many of which stand in loops that wait for a change, it is one in eight.
+// simPointLoad is called where the program reads a value that others may change at any time.
 //
 //go:nosplit
-func simPointLoad(what unsafe.Pointer) {
-	s := &getg().sim
-	s.loads++
-	if s.loads < 32 || s.loads%8 == 0 || s.steered {
-		simPointRead(what)
-	}
-}
+func simPointLoad(what unsafe.Pointer) { simPointOf(what, simRead) }
 
+// simPointStore is called where it changes an atomic value.
+//
 //go:nosplit
-func simPointRead(what unsafe.Pointer) {
-	if !simBesideNodes(getg()) {
+func simPointStore(what unsafe.Pointer) { simPointOf(what, simStore) }
+
+// simPointLoadFor and simPointStoreFor are called by those methods of sync/atomic that are not
+// inlined.
+func simPointLoadFor(what unsafe.Pointer)  { simPointFor(what, simRead) }
+func simPointStoreFor(what unsafe.Pointer) { simPointFor(what, simStore) }
+
+// simPointLoadStd and simPointStoreStd are called by the packages of the standard library that each
+// process initializes. Where there is no process, their variables outlive the world.
+func simPointLoadStd(what unsafe.Pointer) {
+	if getg().simDelta != 0 {
 		simPointOf(what, simRead)
 	}
 }
 
-// simPointStore is called where it changes such a value.
-//
-//go:nosplit
-func simPointStore(what unsafe.Pointer) {
-	if !simBesideNodes(getg()) {
-		simPointOf(what, simChange)
+func simPointStoreStd(what unsafe.Pointer) {
+	if getg().simDelta != 0 {
+		simPointOf(what, simStore)
+	}
+}
+
+// simPointFor is a scheduling point if a process's own code has asked for the operation.
+func simPointFor(what unsafe.Pointer, how uint32) {
+	if gp := getg(); simWorldOf(gp) != nil && gp.sim.hold == 0 {
+		if code := simCaller(simThroughAtomic); code == simProgram || code == simStdOwn && gp.simDelta != 0 {
+			simPointOf(what, how)
+		}
 	}
 }
 
@@ -48,22 +64,15 @@ func simPointStore(what unsafe.Pointer) {
 //
 //go:nosplit
 func simPointOf(what unsafe.Pointer, how uint32) {
-	s := &getg().sim
-	s.what, s.how = max(uintptr(what), simAnywhere), how
-	simPoint()
-}
-
-// simBesideNodes reports whether gp works on the real machine. How many atomic operations it makes
-// may depend on that. It is so for the test's own function in a world that has nodes, and for what
-// init functions have started for it: a library may measure how busy the machine is.
-//
-//go:nosplit
-func simBesideNodes(gp *g) bool {
-	if gp.bubble == nil {
-		return false
+	gp := getg()
+	if gp.sim.measures {
+		return
 	}
-	w := &gp.bubble.sim
-	return gp.sim.group == 0 && w.nodes || gp.sim.group != 0 && gp.sim.group == w.inits
+	gp.sim.what, gp.sim.how = max(uintptr(what), simAnywhere), how
+	gp.sim.points--
+	if gp.sim.points < 0 {
+		simPointSlow(gp)
+	}
 }
 
 func simPointSlow(gp *g) {
@@ -82,6 +91,9 @@ func simPointSlow(gp *g) {
 		return
 	}
 	if mp.locks != 0 || mp.mallocing != 0 || mp.preemptoff != "" {
+		if gp.sim.how == simStore {
+			w.touch(gp, simChange, gp.sim.what) // the first Store of an atomic.Value
+		}
 		gp.sim.points = 0 // at the next point
 		return
 	}

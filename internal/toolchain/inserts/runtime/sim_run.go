@@ -72,7 +72,7 @@ func simNew(c *simConfig) unsafe.Pointer {
 	if w.redrawFrom == 0 {
 		w.luck = w.redraw
 	}
-	w.steer = c.steer
+	w.steer, w.news = c.steer, 1
 	if w.steer != nil {
 		atomic.Store(&simTries, 1) // all schedules have the same steps
 	}
@@ -122,6 +122,7 @@ func simRun(p unsafe.Pointer, f func(), res *simResult) {
 		newg := newproc1(fv, gp, pc, false, waitReasonZero)
 		newg.bubble = b
 		newg.sim = simG{key: simMix(w.seed)}
+		newg.simWorked = false
 		w.main = newg
 		w.adopt(newg)
 		newg.sim.steered = w.steer != nil
@@ -168,7 +169,7 @@ func simEnd(p unsafe.Pointer) {
 	w.heap, w.gap, w.line = nil, false, simLine{}
 	w.poolLocal = nil
 	w.numbers = simNumbers{}
-	w.pinned = nil
+	w.pinned, w.weak = nil, nil
 	w.log = simLog{}
 	if w.host != nil {
 		atomic.Xadd(&simOn, -1)
@@ -233,6 +234,9 @@ func simUnmarked(rand uint64) (outer uint64) {
 	s := &getg().sim
 	outer = s.apartRand
 	s.apartRand = rand
+	if s.apart == 0 {
+		s.workedBefore = getg().simWorked
+	}
 	s.apart++
 	simHold()
 	return outer
@@ -242,7 +246,9 @@ func simUnmarked(rand uint64) (outer uint64) {
 func simMarked(outer uint64) {
 	s := &getg().sim
 	s.apartRand = outer
-	s.apart--
+	if s.apart--; s.apart == 0 {
+		getg().simWorked = s.workedBefore
+	}
 	simRelease()
 }
 

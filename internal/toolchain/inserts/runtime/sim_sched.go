@@ -16,6 +16,9 @@ func simSpawned(newg *g) bool {
 	if gp := getg().m.curg; w.steer != nil && gp != nil && gp.bubble == newg.bubble {
 		w.touch(gp, simBegets, uintptr(newg.sim.num))
 	}
+	if gp := getg().m.curg; gp != nil {
+		gp.simWorked = true
+	}
 	w.push(newg)
 	w.idled = false
 	return true
@@ -30,6 +33,7 @@ func simInherit(newg, creator *g) {
 	}
 	s := &newg.sim
 	*s = simG{}
+	newg.simWorked = false
 	s.key = simChildKey(creator)
 	s.group = creator.sim.group
 	s.hosted = w.groups[s.group].hosted
@@ -180,6 +184,7 @@ func simPark(gp *g) *simWorld {
 	if gp.sim.hold > 0 && gp.sim.apart == 0 {
 		throw("terrella: a goroutine waits while it has promised to keep its turn")
 	}
+	w.news++
 	w.left(gp)
 	w.raceLeft(gp)
 	return w
@@ -191,6 +196,10 @@ func simPark(gp *g) *simWorld {
 // one at which the goroutine yields.
 func (w *simWorld) left(gp *g) {
 	w.last = gp.sim.rand
+	if w.steer != nil {
+		w.review(gp)
+	}
+	w.progressed(gp)
 	if gp.sim.nheld > 0 {
 		w.list(gp)
 	}
@@ -204,6 +213,9 @@ func (w *simWorld) left(gp *g) {
 func (w *simWorld) raceLeft(gp *g) {
 	if !raceenabled {
 		return
+	}
+	if gp.sim.caller != 0 {
+		simRaceRelease(gp, unsafe.Pointer(gp.sim.caller))
 	}
 	if gp == w.idler.ptr() {
 		simRaceRelease(gp, w.afterIdle())
@@ -248,6 +260,7 @@ func simExit(gp *g) *simWorld {
 	if gp.sim.nheld > 0 {
 		w.orphan(gp)
 	}
+	w.news++
 	w.left(gp)
 	w.live--
 	w.groups[gp.sim.group].remove(gp)
@@ -358,7 +371,7 @@ func (w *simWorld) pick() *g {
 			break
 		}
 		still := w.step - w.moved
-		if still >= w.maxStill {
+		if still >= w.maxStill && w.livelocked(still) {
 			w.outcome = simLivelock
 			break
 		}
@@ -368,6 +381,9 @@ func (w *simWorld) pick() *g {
 		if w.log.on && !w.logStep(gp) {
 			w.outcome = simDiverged
 			break
+		}
+		if raceenabled && gp.sim.caller != 0 {
+			simRaceAcquire(gp, unsafe.Pointer(gp.sim.caller))
 		}
 		if raceenabled && w.watched {
 			if gp == w.woken.ptr() {
@@ -460,7 +476,7 @@ func (w *simWorld) idle(b *synctestBubble) (outside bool) {
 	if next > b.now {
 		b.now = next
 		w.moved = w.step
-		w.work.alone = 0
+		w.work.alone, w.work.idle = 0, 0
 		if late {
 			w.work.brief = simBrief{} // a timer overtakes a goroutine
 		} else {
@@ -468,6 +484,7 @@ func (w *simWorld) idle(b *synctestBubble) (outside bool) {
 		}
 	}
 	w.idled = false
+	w.news++
 	b.timers.check(b.now, b)
 	return false
 }
@@ -539,8 +556,8 @@ func simGosched(w *simWorld, gp *g, preempted bool) {
 const simInterruptYield simOutcome = 1<<32 - 1
 
 // simRand returns the goroutine's next random number. It reports false outside
-// worlds once main.main has begun. Before that, and inside sync.Once, whose
-// function runs in whichever world comes first, the numbers depend on nothing.
+// worlds once main.main has begun. Before that, and where a cache is
+// filled by whichever world comes first, the numbers depend on nothing.
 //
 //go:nosplit
 func simRand() (uint64, bool) {
@@ -558,6 +575,22 @@ func simRand() (uint64, bool) {
 		return simMix(gp.sim.rand), true
 	}
 	return 0, false
+}
+
+// maps_simSeed returns the seed of a new map's hashes. It decides which keys come before which.
+// In a world it follows from the goroutine's random numbers, without drawing one. Outside it is
+// always the same, for worlds walk such maps, too.
+//
+//go:linkname maps_simSeed internal/runtime/maps.simSeed
+func maps_simSeed() uintptr {
+	switch gp := getg(); {
+	case simWorldOf(gp) == nil:
+		return 0x243f6a88
+	case gp.sim.apart > 0:
+		return uintptr(simMix(^gp.sim.apartRand))
+	default:
+		return uintptr(simMix(^gp.sim.rand))
+	}
 }
 
 // simMainBegun says that package initialisation is over.

@@ -122,6 +122,20 @@ type simSetting struct {
 	value   int64
 }
 
+// simSettings are what a process has told the runtime. The real process keeps its own.
+type simSettings struct {
+	procs, gcPercent, memoryLimit, maxStack, maxThreads, mutexFraction, crashFile simSetting
+}
+
+// simSettingsNow returns those of the current goroutine's process, nil outside worlds.
+func simSettingsNow() *simSettings {
+	gp := getg()
+	if w := simWorldOf(gp); w != nil {
+		return &w.groups[w.process(gp)].settings
+	}
+	return nil
+}
+
 // set changes the setting if ok, and returns what it was before.
 func (s *simSetting) set(usual, value int64, ok bool) (old int64) {
 	old = usual

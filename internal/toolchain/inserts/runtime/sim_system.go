@@ -64,18 +64,44 @@ func simHandOn(lo, hi, trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2, errno uint
 			c.stack[i] = unsafe.Pointer(gp.stack.hi - (hi - a))
 		}
 	}
-	hosted := gp.sim.hosted
-	gp.sim.hosted = false // what answers may use the real machine
+	simPointOfCall()
+	hosted, answering := gp.sim.hosted, gp.sim.answering
+	gp.sim.hosted, gp.sim.answering = false, true // what answers may use the real machine
+	ordered := raceenabled && !answering
+	if ordered {
+		simRaceEnterCall(gp)
+	}
 	r1, r2, errno = simAnswer((*simCall)(noescape(unsafe.Pointer(&c))))
-	gp.sim.hosted = hosted
+	if ordered {
+		simRaceLeaveCall(gp)
+	}
+	gp.sim.hosted, gp.sim.answering = hosted, answering
 	return r1, r2, errno
+}
+
+// simRaceEnterCall tells the race detector that the system calls of a process are answered one at a
+// time, also where one waits in the middle. Package machine is not instrumented, but the runtime
+// reports what it does to maps and slices. This order hides no more of a program's races than the
+// simulator's locks, which most calls take.
+func simRaceEnterCall(gp *g) {
+	process := simProcess()
+	if p := efaceOf(&process).data; p != nil {
+		gp.sim.caller = uintptr(p)
+		simRaceAcquire(gp, p)
+	}
+}
+
+func simRaceLeaveCall(gp *g) {
+	if gp.sim.caller != 0 {
+		simRaceRelease(gp, unsafe.Pointer(gp.sim.caller))
+		gp.sim.caller = 0
+	}
 }
 
 // simSetProcess gives a group a process. The goroutines that the group will have are hosted, or not.
 func simSetProcess(group uint32, process any, hosted bool) {
 	w := simMustWorld("SetProcess")
 	w.groups[group].process, w.groups[group].hosted = process, hosted
-	w.nodes = w.nodes || hosted
 }
 
 // simProcess returns the process of the current goroutine's group; nil if there is none.
@@ -110,8 +136,17 @@ func simSemaReason() waitReason {
 //go:nosplit
 func simEndProcess(code int) { simSystemCall(simExitCall, uintptr(code), 0, 0, 0, 0, 0) }
 
-// simExitCall stands for the end of a process. Keep in sync with package machine.
-const simExitCall = 1 << 20
+// Numbers that no system call has. Keep in sync with package machine.
+const (
+	simExitCall = 1<<20 + iota // the end of a process
+	simCCall                   // a call of a C function
+	simPipeCall                // a write to standard output or error has met a broken pipe
+)
+
+// os_simBrokenPipe sends SIGPIPE to the current goroutine's simulated process.
+//
+//go:linkname os_simBrokenPipe os.runtime_simBrokenPipe
+func os_simBrokenPipe() { simSystemCall(simPipeCall, 0, 0, 0, 0, 0, 0) }
 
 // simAddress returns what a program in a world is shown as the address of an object: it follows from
 // the object's number, for real addresses depend on the collector.
@@ -127,6 +162,9 @@ func simAddress(p uintptr) uintptr {
 
 // simRefuseC ends a call of a C function by a hosted goroutine.
 func simRefuseC() {
+	if simAnswer != nil {
+		simSystemCall(simCCall, 0, 0, 0, 0, 0, 0) // the program may recover
+	}
 	panic("terrella: a program on a node called a function written in C, which could reach the real machine; use a library written in Go, or build with CGO_ENABLED=0 where it can do without")
 }
 

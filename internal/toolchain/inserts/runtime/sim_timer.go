@@ -2,6 +2,21 @@
 
 package runtime
 
+import "unsafe"
+
+// simPointOfTimer is a scheduling point before a timer is stopped or reset. That affects who reads
+// its channel, too.
+func simPointOfTimer(t *timer) {
+	if !t.isFake || getg().sim.apart > 0 {
+		return
+	}
+	what := unsafe.Pointer(t)
+	if t.isChan {
+		what = unsafe.Pointer(t.hchan())
+	}
+	simPointAt(what, simChange)
+}
+
 // simTimerOrder returns what orders t among timers of one instant. It is asked whenever t is
 // entered into the heap: for one that was stopped, or whose channel nobody waited for, that depends
 // on what other timers are there. So the order is drawn once, when the timer is first armed.

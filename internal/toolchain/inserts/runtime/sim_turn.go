@@ -30,11 +30,14 @@ type simTurnLocks struct {
 //go:nosplit
 func simLockInTurn(m *syncMutex) {
 	simHold()
+	gp := getg()
+	if gp.sim.steered {
+		simUses(gp, uintptr(unsafe.Pointer(m)))
+	}
 	if raceenabled {
 		simLockSlow(unsafe.Pointer(m))
 		return
 	}
-	gp := getg()
 	if !atomic.Casint32(&m.mu.state, 0, 1) { // somebody outside of the world has it
 		simLocking(gp, uintptr(unsafe.Pointer(m))|simMutex, 0)
 		simLockSlow(unsafe.Pointer(m))

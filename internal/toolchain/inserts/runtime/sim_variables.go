@@ -60,10 +60,10 @@ const (
 // A simVariable is an entry of that list. Keep in sync with the compiler's simTable.
 type simVariable struct {
 	addr uintptr
-	is   uintptr // size<<2 | tuning, and simSet
+	is   uintptr // size<<2 | tuning, simSet and simError
 }
 
-func (v *simVariable) size() uintptr { return v.is &^ simSet >> 2 }
+func (v *simVariable) size() uintptr { return v.is &^ (simSet | simError) >> 2 }
 
 func (v *simVariable) tuning() int { return int(v.is & 3) }
 
@@ -78,6 +78,55 @@ const (
 // simSet is set in simVariable.is if a test assigns something to the variable, and the program's
 // own code does, too.
 const simSet = 1 << (goarch.PtrSize*8 - 1)
+
+// simError is set in simVariable.is if the variable holds an error that its package never changes.
+// All processes have the same error there, so that they can compare it.
+const simError = simSet >> 1
+
+// A simPackage stands before the list. Keep in sync with the compiler's simTable.
+type simPackage struct {
+	path string
+	code uintptr // a simCode
+}
+
+// pkg returns what is known of the package that a task initializes.
+func (t *initTask) pkg() *simPackage {
+	return *(**simPackage)(add(unsafe.Pointer(t), 8+uintptr(t.nfns)*goarch.PtrSize))
+}
+
+// copied reports whether the package is initialized once. Processes begin with a copy of its
+// exported variables, and share the others.
+func (t *initTask) copied() bool {
+	p := t.pkg()
+	return simCode(p.code) == simStdShared && p.path != "testing"
+}
+
+// simSeesAtomics reports whether the toolchain's own compiler has built the program.
+func simSeesAtomics() bool { return len(simImages.tasks) > 0 }
+
+// simSameError is called when an init function has assigned to a variable with simError. It puts
+// the error there that the program's own variable has, unless that is another kind of error.
+func simSameError(variable unsafe.Pointer, isInterface bool) {
+	first := add(variable, -getg().simDelta)
+	if !isInterface {
+		if p := (*unsafe.Pointer)(variable); *p != nil && *(*unsafe.Pointer)(first) != nil {
+			*p = *(*unsafe.Pointer)(first)
+		}
+		return
+	}
+	own, same := (*iface)(variable), (*iface)(first)
+	if own.tab != nil && own.tab == same.tab && own.data != same.data && simMessage(own) == simMessage(same) {
+		own.data = same.data
+	}
+}
+
+// simMessage returns the text of an error; nothing if its method panics.
+func simMessage(e *iface) (text string) {
+	defer func() { recover() }()
+	var v any
+	*efaceOf(&v) = eface{e.tab.Type, e.data}
+	return v.(error).Error()
+}
 
 // A simAssigned is an entry of the list of variables that tests assign something to, which follows
 // that of a package's own variables.
@@ -103,7 +152,7 @@ func simFirstInit() bool {
 
 // variables returns the list that follows a package's initTask.
 func (t *initTask) variables() []simVariable {
-	list := *(**simVariable)(add(unsafe.Pointer(t), 8+uintptr(t.nfns)*goarch.PtrSize))
+	list := (*simVariable)(add(unsafe.Pointer(t.pkg()), unsafe.Sizeof(simPackage{})))
 	n := 0
 	for v := list; v.is != 0; v = (*simVariable)(add(unsafe.Pointer(v), unsafe.Sizeof(*v))) {
 		n++
@@ -173,10 +222,14 @@ func simKeep(tasks []*initTask) {
 	}
 	pointers := (*[1 << 30]byte)(persistentalloc((words+7)/8, goarch.PtrSize, &memstats.other_sys))
 	last := uintptr(0)
+	errors := make(map[uintptr]bool) // where those lie that the linker has made
 	for _, t := range s.tasks {
 		for _, v := range t.variables() {
 			if v.addr == 0 {
 				continue
+			}
+			if v.is&simError != 0 {
+				errors[*(*uintptr)(unsafe.Pointer(v.addr + v.size() - goarch.PtrSize))] = true
 			}
 			parts := s.parts[:]
 			if v.tuning() == simOfTests {
@@ -208,7 +261,7 @@ func simKeep(tasks []*initTask) {
 		for _, r := range p.runs {
 			memmove(add(s.first, r.at), unsafe.Pointer(s.base+r.at), r.size)
 			for at := alignUp(r.at, goarch.PtrSize); at < r.at+r.size; at += goarch.PtrSize {
-				if s.isPointer(at) && p.has(*(*uintptr)(add(s.first, at))-s.base) {
+				if to := *(*uintptr)(add(s.first, at)); s.isPointer(at) && p.has(to-s.base) && !errors[to] {
 					p.moved = append(p.moved, at)
 				}
 			}
@@ -295,6 +348,11 @@ func simNewVariables(group uint32, args []string, tests bool) {
 	for _, at := range parts.moved {
 		*(*uintptr)(add(image, at)) += delta
 	}
+	for _, t := range s.tasks {
+		if t.copied() {
+			t.each(func(v *simVariable) { s.copy(v, delta, uintptr(s.begun)-s.base) })
+		}
+	}
 	grp.image, grp.delta, grp.tests = image, delta, 0
 	if tests {
 		grp.tests = delta
@@ -341,7 +399,7 @@ func simInitialize() (anew []string) {
 	w.beginning = true
 	s.initialize()
 	w.beginning = false
-	gp.sim.group = 0
+	gp.sim.group, gp.sim.measures = 0, false
 	w.begun = mallocgc(s.typ.Size_, s.typ, true)
 	for _, t := range s.tasks {
 		t.snapshot(w.begun, gp.simDelta)
@@ -351,6 +409,9 @@ func simInitialize() (anew []string) {
 
 func (s *simImagesType) initialize() {
 	for _, t := range s.tasks {
+		if t.copied() {
+			continue
+		}
 		first := add(unsafe.Pointer(t), 8)
 		for i := range uintptr(t.nfns) {
 			p := add(first, i*goarch.PtrSize)

@@ -11,6 +11,7 @@ type simWork struct {
 	owed  int64  // taken, but not passed yet
 	turns uint64 // so far
 	alone uint64 // turns of goroutines that nobody else could have had, since time last moved
+	idle  uint64 // turns since time last moved or a goroutine made progress
 	reads uint32 // how often the clock was read in this turn
 	brief simBrief
 
@@ -38,11 +39,13 @@ const simShort = 2000
 // To interrupt them more often would cost time and show nothing about the program.
 const simOwnTurn = 256
 
-// take notes what gp's turn, which begins, will take. Whoever does nothing but try again sees time
-// pass faster and faster: what it waits for may need a timer.
+// take notes what gp's turn, which begins, will take. Long work takes simLongTurn for each turn.
+// While all goroutines do nothing but try again, time passes faster and faster: what they wait for
+// may need a timer.
 func (w *simWorld) take(gp *g) {
 	k := &w.work
 	k.reads = 0
+	k.idle++
 	if w.groups[gp.sim.group].hidden {
 		if w.steer == nil && gp.sim.hold == 0 {
 			gp.sim.points = max(gp.sim.points, simOwnTurn)
@@ -63,9 +66,44 @@ func (w *simWorld) take(gp *g) {
 		}
 	}
 	if still := w.step - w.moved + k.alone; still > simPatience {
-		k.owed += 1000 << min((still-simPatience)>>14, 30)
+		idle := k.idle
+		if still/(simEndless-1) >= w.maxStill {
+			// It may be a loop that counts its tries. Otherwise the world is about to end anyway.
+			idle = max(idle, still-(simEndless-1)*w.maxStill)
+		}
+		k.owed += simLongTurn << min((max(idle, simPatience)-simPatience)>>14, 30)
 	}
 }
+
+// simLongTurn is how many nanoseconds a turn takes after simPatience of them without a timer.
+const simLongTurn = 1000
+
+// simEndless is how many times maxStill the steps may be that goroutines make without a timer, if
+// they make progress.
+const simEndless = 16
+
+// livelocked reports whether goroutines seem to go on for ever, after so many steps without a timer.
+func (w *simWorld) livelocked(still uint64) bool {
+	return w.work.idle >= w.maxStill || still/simEndless >= w.maxStill
+}
+
+// progressed reports whether gp has made progress since this was last asked. It has if it has
+// started a goroutine, moved data through a channel or a file, or computed a variable from its own
+// value. The compiler adds the code for that.
+//
+//go:nosplit
+func (w *simWorld) progressed(gp *g) bool {
+	if !gp.simWorked {
+		return false
+	}
+	gp.simWorked, w.work.idle = false, 0
+	return true
+}
+
+// simWorks notes that the current goroutine makes progress.
+//
+//go:nosplit
+func simWorks() { getg().simWorked = true }
 
 // pass does what has to be done when turns have taken time: it runs the timers that are due, and
 // brings back who is late.
@@ -87,7 +125,7 @@ func (w *simWorld) pass(b *synctestBubble) {
 		return
 	}
 	w.moved = w.step
-	k.alone = 0
+	k.alone, k.idle = 0, 0
 	w.idled = false
 	b.timers.check(b.now, b)
 }
@@ -97,6 +135,7 @@ func (w *simWorld) pass(b *synctestBubble) {
 func (w *simWorld) retain(gp *g) bool {
 	k := &w.work
 	simTurn(w, gp)
+	w.progressed(gp)
 	k.alone++
 	if k.alone > simPatience {
 		return false // count steps

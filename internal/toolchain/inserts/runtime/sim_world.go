@@ -26,7 +26,7 @@ type simWorld struct {
 	maxWait    uint64    // end the world when its function has waited for so many steps, but not for time
 	checkAt    uint64    // step at which that is looked at
 	mainEpoch  uint32    // of main, when that was last looked at
-	maxStill   uint64    // end the world after so many steps without time moving
+	maxStill   uint64    // end the world after so many steps without progress or a timer; see livelocked
 	maxTime    int64     // end the world when time would pass this point
 	onPanic    func(any) // called for a panic that nobody recovers from; does not return
 	value      any       // what the world was given to keep
@@ -65,8 +65,8 @@ type simWorld struct {
 	timerSeq  uint32   // orders timers of one instant under fifo
 	poolLocal unsafe.Pointer
 	numbers   simNumbers
-	callers   simCallers
-	pinned    []unsafe.Pointer // objects with weak pointers
+	pinned    []unsafe.Pointer // objects to which caches have weak pointers
+	weak      []simWeak        // and those to which the program has
 	groups    []simGroup
 
 	holders   guintptr         // goroutines that hold locks and do not have the turn
@@ -87,16 +87,14 @@ type simWorld struct {
 	bubble   simBubble
 	bubblers guintptr // goroutines that wait to begin a bubble, linked by schedlink
 
-	nodes bool // a simulated machine answers the system calls of some goroutines
-
 	steer *simSteer // nil: the strategy decides
+	news  uint64    // grows when something happens that a goroutine may be waiting for; see simLoop
+	chose uint64    // the latest step in which the script chose the case of a select statement
 
 	ahead  int64 // see simConfig
 	over   bool  // simEnd was called
 	asleep bool  // all goroutines wait, some for what was made outside
 	served bool  // somebody outside has ended that, or a timer of outside was asked
-
-	procs, gcPercent, memoryLimit simSetting
 
 	// away is 1 while nobody has the turn, because all goroutines wait and somebody outside may wake
 	// one: who sets it back to 0 wakes the host, which has the next one picked; any thread.
@@ -130,8 +128,7 @@ type simG struct {
 	points        int32  // scheduling points left before the goroutine yields
 	hold          int32  // above 0: keeps its turn at scheduling points
 	pointsHeld    int32  // points, while hold is above 0
-	apart         int32  // above 0: inside sync.Once, or in another stretch without marks; see simUnmarked
-	loads         uint32 // reads of atomic values
+	apart         int32  // above 0: in a stretch without marks; see simUnmarked
 	spawned       uint32 // goroutines and timers it has begun
 	apartSpawned  uint32 // the same while apart is above 0
 	numbered      uint32 // objects it was the first to use as a key of a map
@@ -149,18 +146,25 @@ type simG struct {
 	late          bool   // is late, or was when it was last picked
 	nests         bool   // yields with one lock held, before it takes another; see simNesting
 	steered       bool   // its world is
+	measures      bool   // see syscall_simAsks
+	answering     bool   // is in a system call of a simulated machine
+	workedBefore  bool   // g.simWorked when the stretch without marks began
+	inFile        uint8  // see poll_simEnter
+	callFrom      int32  // see simBeginCall
+	loop          *simLoop
 	how           uint32 // what it is about to do, to what; see simPointAt
 	wantsHow      uint32 // what it is about to wait for; see waitsFirst
 	what          uintptr
 	wants         uintptr
 	counter       uintptr  // of the wait group that it is about to wait for
 	hosted        bool     // a simulated machine answers its system calls
+	caller        uintptr  // its process while that answers a call; see simRaceEnterCall
 	key           uint64   // identity: from the seed, its creator's key and its number there
 	rand          uint64   // state of its random numbers
 	follower      simEntry // who stands behind it in the world's line
 	dropped       uint64   // simByRank: simWorld.order when it last went behind all others
 	apartRand     uint64   // rand while apart is above 0
-	apartKey      uint64   // inside a sync.Once that is a package-level variable: follows from which it is
+	apartKey      uint64   // inside a shared sync.Once that is a package-level variable: follows from which it is
 	num           uint64   // number in the world's order of creation, from 1
 	parked        uint32   // where the log has its latest stack, plus 1
 	prev          guintptr
@@ -216,6 +220,9 @@ type simGroup struct {
 
 	process any  // see simSetProcess
 	hosted  bool // its goroutines are
+
+	cleanups simCleanups
+	settings simSettings
 }
 
 // simWorldOf returns the world that gp is in, or nil.

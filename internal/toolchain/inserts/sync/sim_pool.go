@@ -7,28 +7,6 @@ import (
 	"unsafe"
 )
 
-// Scheduling points of the runtime; see there.
-func runtime_simPoint()
-func runtime_simPointAt(what unsafe.Pointer, how uint32)
-func runtime_simAdd(home *uint32, delta int)
-func runtime_simOutside() uint32
-func runtime_simCond(outside uint32)
-func runtime_simOnceBegin(once unsafe.Pointer) (rand, key uint64)
-func runtime_simOnceEnd(rand, key uint64)
-
-func runtime_simWait(home *uint32, state unsafe.Pointer)
-
-// simOncePoint is a scheduling point of o in a world. It reports whether o is done.
-func simOncePoint(o *Once) bool {
-	if runtime_simOn == 0 {
-		return false
-	}
-	runtime_simPointAt(unsafe.Pointer(o), 2) // simChange
-	return o.done.Load()
-}
-
-func simOnceBegin(o *Once) (rand, key uint64) { return runtime_simOnceBegin(unsafe.Pointer(o)) }
-
 // runtime_simPools returns where the current goroutine's world keeps its pools, nil outside worlds.
 func runtime_simPools() *unsafe.Pointer
 

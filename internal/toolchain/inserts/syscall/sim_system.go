@@ -12,6 +12,22 @@ func runtime_simSystemCall(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2, errno 
 //go:nosplit
 func runtime_simNetwork() bool
 
+//go:linkname runtime_simOn runtime.simOn
+var runtime_simOn uint32
+
+//go:linkname runtime_simRealCall
+//go:noescape
+func runtime_simRealCall(args *[6]uintptr)
+
+//go:linkname runtime_simAsks
+//go:nosplit
+func runtime_simAsks()
+
+// simSeen reports whether another goroutine of a world may see a call of the real machine.
+//
+//go:nosplit
+func simSeen(trap, a1 uintptr) bool { return runtime_simOn != 0 && (trap != SYS_WRITE || a1 > 2) }
+
 // simAnswers reports whether a simulated machine answers a system call, whose first argument may be a
 // descriptor.
 //

@@ -30,7 +30,10 @@ type simTest struct {
 	own      bool                                   // the T is that of a process which runs tests itself
 }
 
-// Write is how output of the T gets to the world.
+// Write is how output of the T gets to the world. Only the turn protects a simTest, so the race
+// detector does not look at the functions that change one.
+//
+//go:norace
 func (s *simTest) Write(text []byte) (int, error) {
 	if !s.reported {
 		s.write(text)
@@ -168,6 +171,8 @@ func (o *outputWriter) simHere() *outputWriter {
 
 // simFails tells the world of a failure, at the first caller that is no helper. It is called by
 // methods that the test calls, and returns the message.
+//
+//go:norace
 func (c *common) simFails(message string) string {
 	if c.sim != nil && !c.sim.failed() {
 		defer runtime_simMarked(runtime_simUnmarked(0))
@@ -181,6 +186,8 @@ func (c *common) simFails(message string) string {
 }
 
 // simSaid is called when a text has been logged.
+//
+//go:norace
 func (c *common) simSaid() {
 	if c.sim != nil {
 		c.sim.reported = false
@@ -229,6 +236,8 @@ func (c *common) simNodeDir() string {
 }
 
 // simFolder has a temporary folder removed after the world, which may end before its cleanups.
+//
+//go:norace
 func (c *common) simFolder() {
 	if c.sim != nil && !c.sim.own && !slices.Contains(c.sim.folders, c.tempDir) {
 		c.sim.folders = append(c.sim.folders, c.tempDir)

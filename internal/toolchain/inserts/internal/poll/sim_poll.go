@@ -23,6 +23,31 @@ func runtime_simAddOffer(name string, value any)
 
 func init() { runtime_simAddOffer("internal/poll.simOpen", &simOpen) }
 
+//go:linkname runtime_simOn runtime.simOn
+var runtime_simOn uint32
+
+//go:linkname runtime_simEnter
+func runtime_simEnter(file unsafe.Pointer, fd uintptr, locks bool)
+
+//go:linkname runtime_simLeave
+func runtime_simLeave()
+
+// simEnter is the scheduling point of an operation on fd, which simLeave ends. Somebody else may
+// be closing fd.
+//
+//go:norace
+func (fd *FD) simEnter(locks bool) {
+	if runtime_simOn != 0 {
+		runtime_simEnter(unsafe.Pointer(fd), uintptr(fd.Sysfd), locks)
+	}
+}
+
+func simLeave() {
+	if runtime_simOn != 0 {
+		runtime_simLeave()
+	}
+}
+
 // simOpen returns what a descriptor of a simulated machine is waited for by: a simPoller. If most can be done
 // without system calls, file is a simFile. Package machine sets it.
 var simOpen func(fd int) (poller, file any, errno uintptr)

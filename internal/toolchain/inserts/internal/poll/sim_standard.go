@@ -6,10 +6,15 @@ import "syscall"
 
 // simGone reports whether the descriptor was that of a simulated process which has ended. Its
 // goroutines were stopped where they stood, and never give back what they held of fd.
+//
+//go:norace
 func (fd *FD) simGone() bool { return fd.pd.sim != nil && fd.pd.sim.Gone() }
 
 // simStandard reports whether fd is the standard input or output of a simulated process. All
 // processes share the FDs of os.Stdin and its like, whose lock a killed one would keep.
+// It reads fd without that lock, which is safe in a world.
+//
+//go:norace
 func (fd *FD) simStandard() bool { return runtime_simHosted() && uint(fd.Sysfd) <= 2 }
 
 // simClose closes a standard file for one process only: others go on using fd.

@@ -2,11 +2,17 @@
 
 package sync
 
-import _ "unsafe" // for linkname
+import "unsafe"
 
-// What a sync.Map holds lies in the order of the keys' hashes, and so of addresses, where keys are
-// or hold pointers. In a world such maps are walked in the order of the numbers that map keys have
-// (sim_order.go of internal/runtime/maps).
+// What a sync.Map holds lies in the order of the keys' hashes. These depend on a random seed, and on
+// addresses where keys are or hold pointers. In a world the map is walked in an order that follows
+// from the world's seed and the numbers that map keys have (sim_order.go of internal/runtime/maps).
+
+//go:linkname runtime_simRealRand
+func runtime_simRealRand() uintptr
+
+//go:linkname runtime_simPointOfRange
+func runtime_simPointOfRange(m unsafe.Pointer)
 
 //go:linkname simOrdered internal/runtime/maps.simOrdered
 func simOrdered() bool
@@ -17,7 +23,7 @@ func simNumberHeapKey(key *any)
 
 //go:noescape
 //go:linkname simKeyOrder internal/runtime/maps.simKeyOrder
-func simKeyOrder(key *any) (order uint64, addresses bool)
+func simKeyOrder(key *any, salt uint64) uint64
 
 // simSeen gives numbers to what a key refers to that is put into a map.
 func simSeen[K comparable](key *K) {
@@ -26,8 +32,8 @@ func simSeen[K comparable](key *K) {
 	}
 }
 
-// simRange is Range in order. It returns false without having done anything where the map's own
-// order will do. As Range may, it shows of a map that changes meanwhile what was there when it
+// simRange is Range in order. It returns false without having done anything outside of worlds.
+// As Range may, it shows of a map that changes meanwhile what was there when it
 // began, but for what is gone when its turn comes.
 func simRange[K comparable, V any](ht *HashTrieMap[K, V], yield func(K, V) bool) bool {
 	if _, ok := any((*K)(nil)).(*any); !ok || !simOrdered() {
@@ -39,21 +45,12 @@ func simRange[K comparable, V any](ht *HashTrieMap[K, V], yield func(K, V) bool)
 		value V
 	}
 	var all []entry
-	byAddress := false
+	salt := runtime_rand()
 	ht.init()
 	ht.iter(ht.root.Load(), func(key K, value V) bool {
-		order, addresses := simKeyOrder(any(&key).(*any))
-		byAddress = byAddress || addresses
-		all = append(all, entry{order, key, value})
+		all = append(all, entry{simKeyOrder(any(&key).(*any), salt), key, value})
 		return true
 	})
-	if !byAddress {
-		return false
-	}
-	salt := runtime_rand()
-	for i := range all {
-		all[i].order = (all[i].order ^ salt) * 0x9e3779b97f4a7c15
-	}
 	down := func(i, n int) {
 		for c := 2*i + 1; c < n; i, c = c, 2*c+1 {
 			if c+1 < n && all[c+1].order > all[c].order {
@@ -72,7 +69,10 @@ func simRange[K comparable, V any](ht *HashTrieMap[K, V], yield func(K, V) bool)
 		all[0], all[n] = all[n], all[0]
 		down(0, n)
 	}
-	for _, e := range all {
+	for i, e := range all {
+		if i > 0 {
+			runtime_simPointOfRange(unsafe.Pointer(ht))
+		}
 		value, ok := ht.Load(e.key)
 		if !ok && e.key == e.key {
 			continue

@@ -44,11 +44,6 @@ func (m *Mutex) simUnlock(new int32) {
 	runtime_simUnlock(unsafe.Pointer(m))
 }
 
-// runtime_simPoint is a scheduling point: in a world the goroutine may lose its turn here.
-//
-//go:linkname runtime_simPoint
-func runtime_simPoint()
-
 //go:linkname runtime_simLock
 func runtime_simLock(m unsafe.Pointer)
 

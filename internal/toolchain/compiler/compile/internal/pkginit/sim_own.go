@@ -7,6 +7,7 @@ import (
 	"cmd/compile/internal/typecheck"
 	"cmd/compile/internal/types"
 	"cmd/internal/src"
+	"slices"
 	"strings"
 )
 
@@ -14,7 +15,7 @@ import (
 // variables follows the functions, or that the program has worlds.
 func simState() uint32 {
 	switch {
-	case simListed():
+	case SimListed():
 		return 16
 	case strings.TrimPrefix(types.LocalPkg.Path, "vendor/") == "github.com/terrella-go/terrella/internal/kernel":
 		return 17
@@ -22,54 +23,95 @@ func simState() uint32 {
 	return 0
 }
 
-func simListed() bool { return ir.SimOwnPackage(types.LocalPkg.Path) }
+// SimListed reports whether processes have variables of their own of the package that is compiled.
+func SimListed() bool {
+	return ir.SimOwnPackage(types.LocalPkg.Path) || slices.ContainsFunc(typecheck.Target.Externs, func(n *ir.Name) bool {
+		return n.Op() == ir.ONAME && n.Sym().Pkg == types.LocalPkg && ir.SimOwn(n)
+	})
+}
 
-// simGuard has an init function do but once what makes variables that all processes share: sentinel
-// errors, and what the toolchain adds to the standard library. The functions run again for each
-// process. What makes the variables of tests runs again only in processes that run tests.
-func simGuard(fn *ir.Func) {
-	tests := ir.SimTestsPackage(types.LocalPkg.Path)
-	if fn.Sym().Name != "init" {
-		switch {
-		case len(fn.Body) == 0:
-		case ir.SimOfToolchain(fn.Pos()):
-			fn.Body = []ir.Node{simOnce("simFirst", fn, fn.Pos(), fn.Body)}
-		case tests || ir.SimOfTest(fn.Pos()):
-			fn.Body = []ir.Node{simOnce("simFirstInit", fn, fn.Pos(), fn.Body)}
-		}
+// simPrepare finds out what the package does with its variables.
+func simPrepare() {
+	if !ir.SimOwnPackage(types.LocalPkg.Path) {
 		return
 	}
-	for i, n := range fn.Body {
-		switch {
-		case simMakesSentinel(n):
-			fn.Body[i] = simOnce("simFirst", fn, n.Pos(), []ir.Node{n})
-		case tests || ir.SimOfTest(n.Pos()):
-			fn.Body[i] = simOnce("simFirstOfTests", fn, n.Pos(), []ir.Node{n})
+	ir.SimFindChanged(typecheck.Target.Funcs)
+	for _, n := range typecheck.Target.Externs {
+		if n.Op() != ir.ONAME || n.Sym().Pkg != types.LocalPkg || ir.SimOwnerOf(n) != ir.SimProcess {
+			continue
+		}
+		if t := n.Type(); (t.IsPtr() || t.IsInterface()) && typecheck.Implements(t, types.ErrorType) && ir.SimConstant(n) {
+			ir.SimErrors[n] = true
 		}
 	}
 }
 
-func simMakesSentinel(n ir.Node) bool {
-	as, ok := n.(*ir.AssignStmt)
-	if !ok || as.X == nil {
-		return false
+// simGuard prepares an init function to run again for each process. What the toolchain adds to the
+// standard library runs once. What makes the variables of tests runs again only in processes that
+// run tests. An error that never changes is replaced with the one that was made first, so that
+// processes can compare it.
+func simGuard(fn *ir.Func) {
+	if !ir.SimOwnPackage(types.LocalPkg.Path) || len(fn.Body) == 0 {
+		return
 	}
-	x, ok := as.X.(*ir.Name)
-	return ok && ir.SimSentinel(x)
+	tests := types.LocalPkg.Path == ir.SimTesting
+	if fn.Sym().Name != "init" {
+		switch {
+		case ir.SimOfToolchain(fn.Pos()):
+			fn.Body = []ir.Node{simOnce("simFirst", fn, fn.Pos(), fn.Body)}
+			return
+		case tests || ir.SimOfTest(fn.Pos()):
+			fn.Body = []ir.Node{simOnce("simFirstInit", fn, fn.Pos(), fn.Body)}
+			return
+		}
+	}
+	var body []ir.Node
+	for _, n := range fn.Body {
+		if tests || ir.SimOfTest(n.Pos()) {
+			n = simOnce("simFirstOfTests", fn, n.Pos(), []ir.Node{n})
+		}
+		body = append(body, n)
+		if as, ok := n.(*ir.AssignStmt); ok {
+			if x, ok := as.X.(*ir.Name); ok && ir.SimErrors[x] {
+				body = append(body, simSameError(fn, n.Pos(), x))
+			}
+		}
+	}
+	fn.Body = body
+}
+
+// simSameError returns: runtime.simSameError(&x, x is an interface).
+func simSameError(fn *ir.Func, pos src.XPos, x *ir.Name) (n ir.Node) {
+	pointer := types.Types[types.TUNSAFEPTR]
+	f := simRuntimeFunc("simSameError", simFields(pointer, types.Types[types.TBOOL]), nil)
+	ir.WithFunc(fn, func() {
+		args := []ir.Node{typecheck.Conv(typecheck.NodAddrAt(pos, x), pointer), ir.NewBool(pos, x.Type().IsInterface())}
+		n = typecheck.Call(pos, f, args, false)
+	})
+	return n
 }
 
 // simOnce returns: if runtime.first() { body }.
-func simOnce(first string, fn *ir.Func, pos src.XPos, body []ir.Node) ir.Node {
-	sym := ir.Pkgs.Runtime.Lookup(first)
-	if sym.Def == nil {
-		result := types.NewField(src.NoXPos, nil, types.Types[types.TBOOL])
-		f := ir.NewFunc(src.NoXPos, src.NoXPos, sym, types.NewSignature(nil, nil, []*types.Field{result}))
-		sym.Def = f.Nname
-	}
-	var n ir.Node
+func simOnce(first string, fn *ir.Func, pos src.XPos, body []ir.Node) (n ir.Node) {
+	f := simRuntimeFunc(first, nil, simFields(types.Types[types.TBOOL]))
 	ir.WithFunc(fn, func() {
-		cond := typecheck.Call(pos, sym.Def.(*ir.Name), nil, false)
-		n = typecheck.Stmt(ir.NewIfStmt(pos, cond, body, nil))
+		n = typecheck.Stmt(ir.NewIfStmt(pos, typecheck.Call(pos, f, nil, false), body, nil))
 	})
 	return n
+}
+
+// simRuntimeFunc declares a function of the runtime.
+func simRuntimeFunc(name string, params, results []*types.Field) *ir.Name {
+	sym := ir.Pkgs.Runtime.Lookup(name)
+	if sym.Def == nil {
+		sym.Def = ir.NewFunc(src.NoXPos, src.NoXPos, sym, types.NewSignature(nil, params, results)).Nname
+	}
+	return sym.Def.(*ir.Name)
+}
+
+func simFields(of ...*types.Type) (fields []*types.Field) {
+	for _, t := range of {
+		fields = append(fields, types.NewField(src.NoXPos, nil, t))
+	}
+	return fields
 }

@@ -15,6 +15,9 @@ const (
 	simTests = 64
 )
 
+// simWorked is where runtime.g has the byte that says that the goroutine has made progress.
+const simWorked = 72
+
 // simOwn returns the address that a package-level variable has in the process of the current goroutine.
 func (s *state) simOwn(addr *ssa.Value, owner ir.SimOwner) *ssa.Value {
 	at := int64(simDelta)

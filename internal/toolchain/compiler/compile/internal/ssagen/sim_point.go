@@ -6,59 +6,66 @@ import (
 	"cmd/compile/internal/base"
 	"cmd/compile/internal/ir"
 	"cmd/compile/internal/ssa"
+	"cmd/compile/internal/staticdata"
 	"cmd/compile/internal/typecheck"
 	"cmd/compile/internal/types"
 	"cmd/internal/src"
 	"strings"
 )
 
-// simPoint makes a call a scheduling point if the program's own code calls a function of
-// sync/atomic, or a method of sync.Map: there another goroutine may come between, and neither has a
-// lock that would say so. Those of the standard library are none: how many there are depends on
-// caches that outlive worlds. Under the race detector sync/atomic has points of its own, but for Value.
+// simPoint makes a call of a function of sync/atomic a scheduling point, if a process's own code has
+// asked for it. Those of shared packages are none: how many there are depends on caches that outlive
+// worlds. Where a method of sync/atomic is not inlined, the runtime finds out who has called it.
 //
 // The runtime is told what the function works on: of is the address, or nil for the first argument
 // of a call that is to come.
 func (s *state) simPoint(n *ir.CallExpr, of *ssa.Value) {
-	if n.Fun == nil || n.Fun.Sym() == nil || n.Fun.Sym().Pkg == nil {
+	f, ok := n.Fun.(*ir.Name)
+	if !ok || f.Class != ir.PFUNC || !staticdata.SimAtomic(f.Sym()) || len(n.Args) == 0 || s.curfn.ABIWrapper() {
 		return
-	}
-	switch sym := n.Fun.Sym(); sym.Pkg.Path {
-	case "sync/atomic":
-		if base.Flag.Race && !strings.HasPrefix(sym.Name, "(*Value).") {
-			return
-		}
-	case "sync":
-		if !strings.HasPrefix(sym.Name, "(*Map).") {
-			return
-		}
-	case "internal/sync":
-		if !strings.HasPrefix(sym.Name, "(*HashTrieMap[") {
-			return
-		}
-	default:
-		return
-	}
-	if !simOwnCode(s.curfn, n.Pos()) {
-		return
-	}
-	if of == nil {
-		of = s.constNil(types.Types[types.TUNSAFEPTR])
-		if len(n.Args) > 0 && n.Args[0].Op() == ir.ONAME && n.Args[0].Type().IsPtr() {
-			of = s.expr(n.Args[0])
-		}
 	}
 	point := "simPointStore"
-	if name := n.Fun.Sym().Name; strings.Contains(name, "Load") && !strings.Contains(name, "LoadOr") && !strings.Contains(name, "LoadAnd") {
+	if strings.HasPrefix(f.Sym().Name, "Load") {
 		point = "simPointLoad"
 	}
+	switch path := simPackageAt(s.curfn, n.Pos()); {
+	case ir.Any(n.Args[0], simCounter):
+		return
+	case simForCaller(path):
+		point += "For"
+	case ir.SimKindOf(path) == ir.SimStdOwn:
+		point += "Std"
+	case ir.SimKindOf(path) != ir.SimProgram:
+		return
+	}
+	switch {
+	case of != nil:
+	case !ir.Any(n.Args[0], simHasEffect):
+		of = s.expr(n.Args[0])
+	default:
+		of = s.constNil(types.Types[types.TUNSAFEPTR])
+	}
 	s.simInWorlds(func() { s.rtcall(typecheck.LookupRuntimeFunc(point), true, nil, of) })
+}
+
+func simCounter(n ir.Node) bool {
+	x, ok := n.(*ir.Name)
+	return ok && ir.SimCounter(x)
+}
+
+// simHasEffect reports whether a part of an expression may not be evaluated twice.
+func simHasEffect(n ir.Node) bool {
+	switch n.Op() {
+	case ir.ONAME, ir.OADDR, ir.ODOT, ir.ODOTPTR, ir.ODEREF, ir.OINDEX, ir.OCONVNOP, ir.OCONV, ir.OLITERAL, ir.OLINKSYMOFFSET:
+		return len(n.Init()) > 0
+	}
+	return true
 }
 
 // simInWorlds has the program do something only while its process runs worlds.
 func (s *state) simInWorlds(do func()) {
 	number := types.Types[types.TUINT32]
-	on := s.load(number, s.newValue1A(ssa.OpAddr, types.NewPtr(number), typecheck.LookupRuntimeVar("simOn"), s.sb))
+	on := s.rawLoad(number, s.newValue1A(ssa.OpAddr, types.NewPtr(number), typecheck.LookupRuntimeVar("simOn"), s.sb))
 	inWorlds := s.newValue2(s.ssaOp(ir.ONE, number), types.Types[types.TBOOL], on, s.constInt32(number, 0))
 	b := s.endBlock()
 	b.Kind = ssa.BlockIf
@@ -79,30 +86,27 @@ func (s *state) simAtomic(n *ir.CallExpr, args []*ssa.Value) {
 	}
 }
 
-// simOwnCode reports whether a call stands in the program's own code. What packages sync and
-// sync/atomic do counts for whoever has called them.
-func simOwnCode(fn *ir.Func, pos src.XPos) bool {
-	path := simPackage(fn.LSym.Name) // not always the package that is compiled: that may have made a copy of a generic function
+// simPackageAt returns the package whose code stands at a place of fn. Inlined code that acts for its
+// caller counts for that.
+func simPackageAt(fn *ir.Func, pos src.XPos) string {
 	if b := base.Ctxt.PosTable.Pos(pos).Base(); b != nil {
 		for i := b.InliningIndex(); i >= 0; i = base.Ctxt.InlTree.Parent(i) {
-			name := base.Ctxt.InlTree.InlinedFunction(i).Name
-			p := simPackage(name)
-			if p != "sync" && p != "internal/sync" && p != "sync/atomic" {
-				path = p
-				break
-			}
-			if strings.Contains(name, "Mutex).") || strings.Contains(name, "Once).") {
-				return false // locks have scheduling points of their own
+			if path := simPackage(base.Ctxt.InlTree.InlinedFunction(i).Name); !simForCaller(path) {
+				return path
 			}
 		}
 	}
-	return ir.SimOwnCode(path)
+	return simPackage(fn.LSym.Name) // not always the package that is compiled: that may have made a copy of a generic function
 }
+
+// simForCaller reports whether the code of a package acts for its caller: that of sync/atomic, and
+// the methods that the compiler makes for types without a name.
+func simForCaller(path string) bool { return path == "sync/atomic" || strings.HasPrefix(path, "go:") }
 
 // simPackage returns the package of a symbol, such as example.com/store.(*Log).Append.
 func simPackage(symbol string) string {
 	symbol, _, _ = strings.Cut(symbol, "[")
 	slash := strings.LastIndexByte(symbol, '/') + 1
 	name, _, _ := strings.Cut(symbol[slash:], ".")
-	return symbol[:slash] + name
+	return symbol[:slash] + strings.ReplaceAll(name, "%2e", ".")
 }

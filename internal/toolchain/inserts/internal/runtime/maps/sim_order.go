@@ -170,20 +170,19 @@ func simNumberHeapKey(key *any) {
 //go:linkname simInHeap
 func simInHeap(p unsafe.Pointer) bool
 
-// simKeyOrder returns a hash of a key of a sync.Map, and whether the map's own hash of it depends
-// on an address.
+// simKeyOrder returns a hash of a key of a sync.Map that depends on no address.
 //
 //go:linkname simKeyOrder
-func simKeyOrder(key *any) (order uint64, addresses bool) {
+func simKeyOrder(key *any, salt uint64) uint64 {
 	words := (*[2]unsafe.Pointer)(unsafe.Pointer(key))
 	t := (*abi.Type)(words[0])
 	if t == nil {
-		return 0, false
+		return simMix(salt)
 	}
 	simWalks(true)
-	order = simHash(t, simData(t, words), uint64(t.Hash))
+	order := simHash(t, simData(t, words), uint64(t.Hash))
 	simWalks(false)
-	return order, simAddresses(t)
+	return simMix(order ^ salt)
 }
 
 // simData returns the address of the value in an interface's words.

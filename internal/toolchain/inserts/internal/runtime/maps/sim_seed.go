@@ -4,10 +4,10 @@ package maps
 
 import _ "unsafe" // for linkname
 
-// simSeed is the seed of all maps. A map that outlives a world, as caches do, then has the same
-// layout whichever world has made it. The order of iteration still varies: where
-// an iteration begins is drawn each time, inside a world from its seed.
-const simSeed = 0x243f6a88
+// simSeed returns the seed of a new map.
+//
+//go:linkname simSeed
+func simSeed() uintptr
 
 // simHashKey returns the i-th of the keys that all hashes begin with.
 //

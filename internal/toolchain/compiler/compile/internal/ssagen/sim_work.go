@@ -1,0 +1,44 @@
+//go:build ignore
+
+package ssagen
+
+import (
+	"strings"
+
+	"cmd/compile/internal/ir"
+	"cmd/compile/internal/ssa"
+	"cmd/compile/internal/types"
+)
+
+// simWork has a goroutine note that it makes progress, where an assignment computes a variable from
+// its own value: i++, list = append(list, x), node = node.next, and the hidden counter of a range
+// loop. A loop without such an assignment only waits for somebody else.
+func (s *state) simWork(n *ir.AssignStmt) {
+	if n.X == nil || n.Y == nil || n.X.Op() == ir.OINDEX || simCounter(n.X) ||
+		!ir.Any(n.Y, func(y ir.Node) bool { return ir.SameSafeExpr(y, n.X) }) {
+		return
+	}
+	if path := simPackageAt(s.curfn, n.Pos()); ir.SimKindOf(path) != ir.SimProgram && !simContainer(path) {
+		return
+	}
+	if x, ok := n.X.(*ir.Name); ok && x.OnStack() && !s.simCalls() {
+		return // its caller may wait in a loop all the same
+	}
+	g := s.newValue1(ssa.OpGetG, types.Types[types.TUNSAFEPTR], s.mem())
+	flag := types.Types[types.TUINT8]
+	s.store(flag, s.newValue1I(ssa.OpOffPtr, types.NewPtr(flag), simWorked, g), s.constInt8(flag, 1))
+}
+
+// simContainer reports whether a package of the standard library holds data that loops work through.
+func simContainer(path string) bool {
+	return path == "bufio" || path == "bytes" || path == "strings" || strings.HasPrefix(path, "container/") && ir.SimKindOf(path) == ir.SimStdShared
+}
+
+// simCalls reports whether the function calls another one. If not, it has no scheduling point.
+func (s *state) simCalls() bool {
+	if s.simCalling == nil {
+		calls := ir.Any(s.curfn, func(n ir.Node) bool { return n.Op() == ir.OCALLFUNC || n.Op() == ir.OCALLINTER })
+		s.simCalling = &calls
+	}
+	return *s.simCalling
+}
