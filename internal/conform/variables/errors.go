@@ -1,0 +1,60 @@
+package variables
+
+import (
+	"errors"
+	"fmt"
+	"os"
+)
+
+// A Status is an error with a code.
+type Status struct{ Code int }
+
+func (s *Status) Error() string { return fmt.Sprint("status ", s.Code) }
+
+//go:noinline
+func newStatus(code int) *Status { return &Status{code} }
+
+// Errors that never change. Their names do not matter.
+var (
+	ErrPlain         = errors.New("plain")
+	Wrapped          = fmt.Errorf("wrapped: %w", ErrPlain)
+	ErrLiteral       = &Status{404}
+	ErrBoxed   error = &Status{409}
+	Made             = newStatus(500)
+	ErrLate    error
+	// Constant has all of them, as a table that is filled when the package is initialized.
+	Constant = []error{ErrPlain, Wrapped, ErrLiteral, ErrBoxed, Made}
+)
+
+func init() {
+	ErrLate = errors.New("late")
+	Constant = append(Constant, ErrLate)
+}
+
+// A List collects errors.
+type List struct{ all []error }
+
+func (l *List) Error() string { return fmt.Sprint(l.all) }
+func (l *List) add(err error) { l.all = append(l.all, err) }
+
+// Errors that change, or that differ between processes.
+var (
+	errLatest error
+	errStatus = &Status{200}
+	errList   = &List{}
+	errHost   = fmt.Errorf("on %s", host())
+)
+
+func host() string {
+	name, _ := os.Hostname()
+	return name
+}
+
+// Fail notes a failure in each kind of variable. It returns what they held before.
+func Fail(err error) string {
+	before := fmt.Sprint(errLatest, " ", errStatus, " ", errList, " ", errHost)
+	errLatest = err
+	errStatus.Code = 503
+	errList.add(err)
+	return before
+}
