@@ -19,7 +19,8 @@ func (f *file) Sync() error {
 	return f.fail("sync", f.sync(hooks.SyncFile, everything))
 }
 
-// SyncRange makes a range of bytes durable.
+// SyncRange makes a range of bytes durable. With SyncNothing it only takes the time of a sync, and
+// meets its faults.
 func (f *file) SyncRange(how hooks.Sync, off, end int64) error {
 	f.d.mu.Lock()
 	defer f.d.mu.Unlock()
@@ -48,12 +49,12 @@ func (f *file) sync(how hooks.Sync, blocks extent) error {
 			f.told = f.st.node(f.number).failures
 		}
 	default:
-		if !o.has(LostSync) && !f.d.skips(f.dir) {
+		if how != hooks.SyncNothing && !o.has(LostSync) && !f.d.skips(f.dir) {
 			f.st.sync(f.number, how, blocks)
 		}
 		err = f.failure()
 	}
-	if err == nil {
+	if err == nil && how != hooks.SyncNothing {
 		f.d.log(trace.Sync, f.path)
 	}
 	return err

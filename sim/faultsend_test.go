@@ -160,7 +160,7 @@ func nothingIsLeft(n *watchedNode, healed bool) (err error) {
 	case ahead(n.Node) != offset || healed && offset.Abs() > 128*time.Millisecond:
 		return fmt.Errorf("the clock is ahead by %v, and then by %v", offset, ahead(n.Node))
 	}
-	done := make(chan struct{})
+	done, other := make(chan struct{}), map[string]string{"a": "b:80", "b": "a:80"}[n.Name()]
 	n.check <- func() {
 		defer close(done)
 		began := time.Now()
@@ -169,7 +169,7 @@ func nothingIsLeft(n *watchedNode, healed bool) (err error) {
 		}
 		if time.Since(began) > 0 {
 			err = errors.New("the disk is slow")
-		} else if conn, e := net.DialTimeout("tcp", map[string]string{"a": "b:80", "b": "a:80"}[n.Name()], time.Second); e != nil {
+		} else if conn, e := net.DialTimeout("tcp", other, time.Second); e != nil {
 			err = e
 		} else {
 			conn.Close()

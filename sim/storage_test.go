@@ -37,7 +37,8 @@ func withPage(w *sim.World, flags int, plan sim.Plan, f func(file *os.File)) *si
 }
 
 func mapped(w *sim.World, file *os.File) []byte {
-	m, err := syscall.Mmap(int(file.Fd()), 0, 2*os.Getpagesize(), syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED)
+	const access = syscall.PROT_READ | syscall.PROT_WRITE
+	m, err := syscall.Mmap(int(file.Fd()), 0, 2*os.Getpagesize(), access, syscall.MAP_SHARED)
 	if err != nil {
 		w.Fatal(err)
 	}
@@ -63,6 +64,26 @@ func TestFaultsOfSyncsReachWritesThatSync(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+func TestSyncFileRangeFailsAndKeepsNothing(t *testing.T) {
+	lost := 0
+	sim.Config{Runs: 40}.Test(t, func(w *sim.World) {
+		n := withPage(w, 0, sim.Plan{"fsync-error a times=1 at 1s"}, func(file *os.File) {
+			for _, want := range []error{syscall.EIO, nil} {
+				file.WriteAt([]byte("x"), 0)
+				if err := syscall.SyncFileRange(int(file.Fd()), 0, 0, 7); err != want {
+					w.Errorf("sync_file_range returns %v, want %v", err, want)
+				}
+			}
+		})
+		if n.Crash(); content(n.Disk())[0] != 'x' {
+			lost++
+		}
+	})
+	if lost == 0 {
+		t.Error("no world has lost the write")
 	}
 }
 

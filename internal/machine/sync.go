@@ -42,15 +42,21 @@ func syncFileSystem(p *Process, c *call, o *open) (uintptr, error) {
 
 // startWriteback answers sync_file_range. That call makes nothing durable: it writes no metadata,
 // and it does not flush the drive's cache. A crash may keep what it has written, as of any write.
+// If it waits for its own writes, it takes time and reports errors as a sync does.
 func startWriteback(p *Process, c *call, o *open) (uintptr, error) {
-	const all = 7 // SYNC_FILE_RANGE_WAIT_BEFORE, _WRITE and _WAIT_AFTER
+	const all, writeAndWait = 7, 6 // SYNC_FILE_RANGE_WAIT_BEFORE, _WRITE and _WAIT_AFTER; the last two
 	if off, size := int64(c.args[1]), int64(c.args[2]); c.int(3)&^all != 0 || off < 0 || size < 0 || off+size < 0 {
 		return 0, syscall.EINVAL
 	}
-	if _, ok := o.file.(*diskFile); !ok {
+	f, ok := o.file.(*diskFile)
+	switch {
+	case !ok:
 		return 0, syscall.ESPIPE
+	case c.int(3)&writeAndWait != writeAndWait:
+		return 0, nil
 	}
-	return 0, nil
+	p.store()
+	return 0, f.handle().SyncRange(hooks.SyncNothing, 0, math.MaxInt64)
 }
 
 // adviseFile answers fadvise64. Only dropping the cache can be seen: after a sync that has failed,

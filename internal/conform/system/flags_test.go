@@ -97,15 +97,18 @@ func TestFlagsAreRefusedByName(t *testing.T) {
 		"system call getitimer (number": func(int) error { _, err := unix.Getitimer(unix.ItimerReal); return err },
 		"system call openat2":           func(fd int) error { return errorOf(unix.Openat2(fd, ".", new(unix.OpenHow))) },
 		"system call fsetxattr":         func(fd int) error { return unix.Fsetxattr(fd, "user.a", nil, 0) },
-		"FALLOC_FL_COLLAPSE_RANGE":      func(fd int) error { return unix.Fallocate(fd, unix.FALLOC_FL_COLLAPSE_RANGE, 0, 1) },
-		"flag 0x40 of pwritev2":         func(fd int) error { return errorOf(unix.Pwritev2(fd, nil, 0, unix.RWF_ATOMIC)) },
-		"F_SETLEASE":                    func(fd int) error { return errorOf(unix.FcntlInt(uintptr(fd), unix.F_SETLEASE, 0)) },
-		"O_ASYNC":                       func(int) error { return errorOf(unix.FcntlInt(1, unix.F_SETFL, unix.O_ASYNC)) },
-		"RENAME_WHITEOUT":               func(fd int) error { return unix.Renameat2(fd, "a", fd, "b", unix.RENAME_WHITEOUT) },
-		"RLIMIT_AS":                     func(int) error { return unix.Setrlimit(unix.RLIMIT_AS, new(unix.Rlimit)) },
-		"option 22 of prctl":            func(int) error { return unix.Prctl(unix.PR_SET_SECCOMP, 0, 0, 0, 0) },
-		"ioctl 0x40049409 on a file":    func(fd int) error { return unix.IoctlFileClone(fd, fd) },
-		"dup2 or dup3":                  func(fd int) error { return unix.Dup3(fd, 10, 0) },
+
+		"FALLOC_FL_COLLAPSE_RANGE": func(fd int) error {
+			return unix.Fallocate(fd, unix.FALLOC_FL_COLLAPSE_RANGE, 0, 1)
+		},
+		"flag 0x40 of pwritev2": func(fd int) error { return errorOf(unix.Pwritev2(fd, nil, 0, unix.RWF_ATOMIC)) },
+		"F_SETLEASE":            func(fd int) error { return errorOf(unix.FcntlInt(uintptr(fd), unix.F_SETLEASE, 0)) },
+		"O_ASYNC":               func(int) error { return errorOf(unix.FcntlInt(1, unix.F_SETFL, unix.O_ASYNC)) },
+		"RENAME_WHITEOUT":       func(fd int) error { return unix.Renameat2(fd, "a", fd, "b", unix.RENAME_WHITEOUT) },
+		"RLIMIT_AS":             func(int) error { return unix.Setrlimit(unix.RLIMIT_AS, new(unix.Rlimit)) },
+		"option 22 of prctl":    func(int) error { return unix.Prctl(unix.PR_SET_SECCOMP, 0, 0, 0, 0) },
+		"ioctl 0x40049409":      func(fd int) error { return unix.IoctlFileClone(fd, fd) },
+		"dup2 or dup3":          func(fd int) error { return unix.Dup3(fd, 10, 0) },
 	} {
 		got := watchedOnNode(t, func(out io.Writer) {
 			fmt.Fprintln(out, "fails:", call(must(unix.Open("file", unix.O_CREAT|unix.O_RDWR, 0o644))) != nil)
