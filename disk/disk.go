@@ -13,6 +13,7 @@ import (
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/prng"
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/turn"
 )
 
 // ErrCrashed is the error of all operations on a disk, and on its files, after a crash. It is
@@ -327,6 +328,7 @@ func (d *Disk) onName(op Op, name string, f func(clean string) error) error {
 	if err != nil {
 		return err
 	}
+	turn.Point()
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	o, err := d.begin(op, clean, 0)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/turn"
 )
 
 type file struct {
@@ -62,6 +63,7 @@ func (f *file) readable() bool { return f.flag&(os.O_WRONLY|os.O_RDWR) != os.O_W
 func (f *file) writable() bool { return f.flag&(os.O_WRONLY|os.O_RDWR) != 0 }
 
 func (f *file) Read(b []byte) (int, error) {
+	turn.Point()
 	f.d.mu.Lock()
 	defer f.d.mu.Unlock()
 	n, err := f.readAt(b, here)
@@ -79,6 +81,7 @@ func (f *file) ReadAt(b []byte, off int64) (int, error) {
 	if len(b) == 0 {
 		return 0, nil // as package os, which makes no system call for nothing
 	}
+	turn.Point()
 	f.d.mu.Lock()
 	defer f.d.mu.Unlock()
 	n, err := f.readAt(b, off)
@@ -134,6 +137,7 @@ func (f *file) beginRead(most int, from int64) (n *inode, off int64, size int, e
 }
 
 func (f *file) Write(b []byte) (int, error) {
+	turn.Point()
 	f.d.mu.Lock()
 	defer f.d.mu.Unlock()
 	n, err := f.writeAt(b, here, f.usual())
@@ -150,6 +154,7 @@ func (f *file) WriteAt(b []byte, off int64) (int, error) {
 	if len(b) == 0 {
 		return 0, nil
 	}
+	turn.Point()
 	f.d.mu.Lock()
 	defer f.d.mu.Unlock()
 	n, err := f.writeAt(b, off, f.usual())
@@ -226,6 +231,7 @@ func (f *file) put(n *inode, b []byte, off int64, o *outcome) {
 }
 
 func (f *file) Seek(offset int64, whence int) (int64, error) {
+	turn.Point()
 	f.d.mu.Lock()
 	defer f.d.mu.Unlock()
 	if err := f.usable(); err != nil {
@@ -250,6 +256,7 @@ func (f *file) Seek(offset int64, whence int) (int64, error) {
 }
 
 func (f *file) Truncate(size int64) error {
+	turn.Point()
 	f.d.mu.Lock()
 	defer f.d.mu.Unlock()
 	o, err := f.begin(OpTruncate, 0)
@@ -266,6 +273,7 @@ func (f *file) Truncate(size int64) error {
 }
 
 func (f *file) Stat() (fs.FileInfo, error) {
+	turn.Point()
 	f.d.mu.Lock()
 	defer f.d.mu.Unlock()
 	o, err := f.begin(OpStat, 0)
@@ -279,6 +287,7 @@ func (f *file) Stat() (fs.FileInfo, error) {
 }
 
 func (f *file) ReadDir(n int) ([]fs.DirEntry, error) {
+	turn.Point()
 	f.d.mu.Lock()
 	defer f.d.mu.Unlock()
 	o, err := f.begin(OpReadDir, 0)
@@ -309,6 +318,7 @@ func (f *file) ReadDir(n int) ([]fs.DirEntry, error) {
 }
 
 func (f *file) Close() error {
+	turn.Point()
 	f.d.mu.Lock()
 	defer f.d.mu.Unlock()
 	if err := f.usable(); err != nil {

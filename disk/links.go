@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
@@ -133,6 +134,9 @@ func (d *Disk) fill(files fs.FS) error {
 // equip calls f, which writes what the disk has had for ever: it is durable, no fault strikes f, it
 // takes no time, and nothing of it is recorded.
 func (d *Disk) equip(f func()) {
+	var alone kernel.Lock // while it is held, the operations of f are no scheduling points
+	alone.Lock()
+	defer alone.Unlock()
 	d.mu.Lock()
 	o, world, faults, st := d.opts, d.world, d.faults, d.st
 	d.opts.Latency, d.world, d.faults = Latency{}, hooks.Disk{}, nil

@@ -1,6 +1,10 @@
 package disk
 
-import "syscall"
+import (
+	"syscall"
+
+	"github.com/terrella-go/terrella/internal/turn"
+)
 
 // A fileLock is who holds the lock of an inode: one file alone, or several together.
 type fileLock struct {
@@ -13,6 +17,7 @@ func (f *file) TryRLock() error { return f.tryLock(lockShared) }
 func (f *file) Unlock() error   { return f.tryLock(lockNone) }
 
 func (f *file) tryLock(how lockMode) error {
+	turn.Point()
 	f.d.mu.Lock()
 	defer f.d.mu.Unlock()
 	o, err := f.begin(OpLock, 0)

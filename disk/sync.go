@@ -7,6 +7,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/turn"
 )
 
 func init() {
@@ -14,6 +15,7 @@ func init() {
 }
 
 func (f *file) Sync() error {
+	turn.Point()
 	f.d.mu.Lock()
 	defer f.d.mu.Unlock()
 	return f.fail("sync", f.sync(hooks.SyncFile, everything))

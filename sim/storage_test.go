@@ -193,3 +193,23 @@ func TestClocksAndIDOfABoot(t *testing.T) {
 		}
 	})
 }
+
+// Operations of a node's Disk are scheduling points, even if they take no time.
+func TestRaceBetweenStatAndCreateIsFound(t *testing.T) {
+	sim.Config{Planted: true, Runs: 200, ExactTime: true}.Test(t, func(w *sim.World) {
+		w.SetDisks(disk.Options{})
+		d, errs := w.Node("a", idle).Disk(), make(chan error, 2)
+		for range 2 {
+			go func() {
+				_, err := d.Stat("data")
+				if err != nil {
+					err = d.Mkdir("data", 0o755)
+				}
+				errs <- err
+			}()
+		}
+		if err := errors.Join(<-errs, <-errs); err != nil {
+			w.Error(err)
+		}
+	})
+}

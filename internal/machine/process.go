@@ -46,9 +46,7 @@ type Process struct {
 	watchers []*watcher
 	moves    atomic.Uint32 // counts renames, for watchers
 	settings settings
-	self     open      // the owner of locks that belong to the process
-	tries    int       // see tried
-	yielded  time.Time // the same
+	self     open // the owner of locks that belong to the process
 }
 
 // pids are what processes begin to count from: small numbers belong to the system.

@@ -18,9 +18,29 @@ func init() {
 	areas = append(areas, areas[0])
 	last := &areas[len(areas)-1]
 	last.name, last.programs = "flags", []program{
-		closeRangeOnExec, fileIoctls, nameOfTheProcess, watchOnce, spliceAtOffset,
+		acceptWithoutDescriptors, closeRangeOnExec, fileIoctls, nameOfTheProcess, watchOnce, spliceAtOffset,
 		protectReadOnlyFile, devicesHaveNoOffset,
 	}
+}
+
+// A connection waits in the queue until the server has a descriptor for it.
+func acceptWithoutDescriptors(out io.Writer) {
+	address := &unix.SockaddrUnix{Name: "socket"}
+	server := must(unix.Socket(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_NONBLOCK, 0))
+	client := must(unix.Socket(unix.AF_UNIX, unix.SOCK_STREAM, 0))
+	check(unix.Bind(server, address))
+	check(unix.Listen(server, 1))
+	check(unix.Connect(client, address))
+	check(unix.Setrlimit(unix.RLIMIT_NOFILE, &unix.Rlimit{Cur: 32, Max: 32}))
+	last := -1
+	for fd, err := unix.Dup(client); err == nil; fd, err = unix.Dup(client) {
+		last = fd
+	}
+	_, _, err := unix.Accept(server)
+	report(out, "accept", err)
+	unix.Close(last)
+	_, _, err = unix.Accept(server)
+	report(out, "accept again", err)
 }
 
 func closeRangeOnExec(out io.Writer) {
