@@ -36,7 +36,7 @@ var amountsOfKinds = map[string]string{
 // drawOverlapping returns faults of processes, disks and clocks that overlap in any way.
 func drawOverlapping() (list []plannedFault, plan sim.Plan) {
 	kinds := slices.DeleteFunc(faults.Kinds(), func(k *faults.Kind) bool {
-		return k.Setting || k.Layer == faults.Network || k.Layer == faults.Point || k.Name == "stop" || k.Name == "upgrade"
+		return k.Setting || k.Layer == faults.Network || k.Layer == faults.Point
 	})
 	rand.Shuffle(len(kinds), func(i, j int) { kinds[i], kinds[j] = kinds[j], kinds[i] })
 	for range 2 + rand.IntN(7) {
@@ -237,6 +237,18 @@ func TestMoveThatEndsFirst(t *testing.T) {
 		w.Inject(sim.Plan{"kill a at 1s for 3s", "move a at 2s for 1s"})
 		if time.Sleep(5 * time.Second); len(addresses) != 2 || addresses[0] == addresses[1] {
 			w.Errorf("the addresses before and after: %q", addresses)
+		}
+	})
+}
+
+func TestStopDoesNotReachTheNextProcess(t *testing.T) {
+	sim.Config{Runs: 1, ExactTime: true}.Test(t, func(w *sim.World) {
+		n := w.Node("a", func(context.Context, *sim.Node) error { time.Sleep(time.Hour); return nil })
+		w.Inject(sim.Plan{"stop a at 1s for 1s", "crash a at 2s for 1h"})
+		time.Sleep(3 * time.Second)
+		w.Heal()
+		if time.Sleep(time.Minute); n.Incarnation() != 1 || !n.Running() {
+			w.Errorf("%d restarts; running: %v", n.Incarnation(), n.Running())
 		}
 	})
 }

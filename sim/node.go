@@ -284,7 +284,7 @@ func (n *Node) simDisk() *disk.Disk {
 // Its disk keeps what was synced and, of the rest, what the seed decides. Crash does not return on
 // the node itself.
 func (n *Node) Crash() {
-	n.goDown("power failure", (*simnet.Host).Crash, (*disk.Disk).Crash)
+	n.losePower()
 }
 
 // Kill ends the node's process as SIGKILL does. Peers see resets, and the disk keeps all that was
@@ -373,12 +373,19 @@ func (n *Node) Stop() {
 	grace := time.NewTimer(stopGrace)
 	select {
 	case <-p.exited:
-		n.world.increment(&n.world.obeyed)
+	case <-p.killed:
 	case <-grace.C:
 		n.world.Logf("node %s did not stop within %v and is killed", n.name, stopGrace)
 	}
 	grace.Stop()
-	n.Kill()
+	select {
+	case <-p.exited:
+		n.world.increment(&n.world.obeyed)
+	default:
+	}
+	if n.present().group == p.group { // else it has crashed meanwhile, and another process runs
+		n.Kill()
+	}
 }
 
 // Restart kills the node's process if it runs, and starts another.
@@ -395,6 +402,7 @@ func (n *Node) restart(host func(*simnet.Host)) {
 	n.world.dir.mu.Lock()
 	n.incarnation++
 	n.world.dir.mu.Unlock()
+	n.wake()
 	host(n.host)
 	n.start(trace.Restart)
 }
