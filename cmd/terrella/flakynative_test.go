@@ -37,6 +37,7 @@ func TestFlakyJudgesOnlyWhatItControls(t *testing.T) {
 		"TestSkipped":          {flaky.Skipped, "not today"},
 		"TestBroken":           {flaky.Broken, "always"},
 		"TestProgram":          {flaky.Unfit, "starting /bin/sh"},
+		"TestLookPath":         {flaky.Unfit, "starting sh"},
 		"TestAddress":          {flaky.Unfit, "192.0.2.1"},
 		"TestRareProgram":      {flaky.Unfit, "starting /bin/sh"},
 		"TestFlakyWithProgram": {flaky.Unfit, "starting /bin/sh"},

@@ -83,6 +83,7 @@ func run(only, emulator string) error {
 		step{name: "kernel under the race detector", run: func(w io.Writer) error {
 			return command(w, ".", nil, "go", "test", noVet, "-race", "./internal/kernel")
 		}},
+		step{name: "simulator under the race detector", run: simulatorUnderRace},
 		step{name: "kernel on the oldest release", run: func(w io.Writer) error {
 			r, err := releases()
 			return kernelOn(w, r, err)

@@ -109,6 +109,16 @@ func linkedOtherwise(w io.Writer) error {
 	return nil
 }
 
+// simulatorUnderRace runs the tests which show that the race detector reports nothing of the
+// simulator's own. They are compiled once, by Terrella's toolchain.
+func simulatorUnderRace(w io.Writer) error {
+	tc, err := toolchain.In(".")
+	if err != nil {
+		return err
+	}
+	return command(w, ".", tc.Env(), tc.Command, "test", noVet, "-race", "./internal/races")
+}
+
 // compareArm64 runs the self-check and worlds of hashicorp/raft on linux/amd64 and on linux/arm64,
 // that of the two which this machine is not by an emulator: steps, virtual times and hashes have to
 // be the same.

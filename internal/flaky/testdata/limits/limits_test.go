@@ -26,6 +26,8 @@ func TestBroken(t *testing.T) { t.Error("always") }
 
 func TestProgram(t *testing.T) { t.Log(exec.Command("/bin/sh", "-c", "exit 0").Run()) }
 
+func TestLookPath(t *testing.T) { t.Log(exec.LookPath("sh")) }
+
 func TestAddress(t *testing.T) {
 	if inWorld() {
 		t.Log(net.DialTimeout("tcp", "192.0.2.1:80", time.Second))
