@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/examples/internal/shared"
 	simnet "github.com/terrella-go/terrella/net"
 	"github.com/terrella-go/terrella/sim"
 )
@@ -56,12 +57,14 @@ func world(believe int) func(*sim.World) {
 		w.Inject(sim.Storm{})
 		w.Run(20 * time.Second)
 		w.Heal()
-		counted := 0
+		var counted shared.Value[int]
 		auditor := w.Node("auditor", func(ctx context.Context, _ *sim.Node) error {
 			entrance := &door{desk: "desk", client: http.Client{Timeout: time.Second}}
 			for ctx.Err() == nil {
 				if text, err := entrance.ask(ctx, http.MethodGet, ""); err == nil {
-					fmt.Sscan(text, &counted)
+					n := counted.Get()
+					fmt.Sscan(text, &n)
+					counted.Set(n)
 				}
 				time.Sleep(time.Second)
 			}
@@ -69,13 +72,13 @@ func world(believe int) func(*sim.World) {
 		})
 		came := visitors * len(doors)
 		w.Eventually(2*time.Minute, "each visitor is counted", func() error {
-			if counted < came {
+			if counted := counted.Get(); counted < came {
 				return fmt.Errorf("%d visitors came, and %d were counted", came, counted)
 			}
 			return nil
 		})
 		time.Sleep(time.Minute)
-		if counted > came {
+		if counted := counted.Get(); counted > came {
 			w.Errorf("%d visitors came, and %d were counted", came, counted)
 		}
 		auditor.Stop()

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"net/http"
 	"os"
@@ -13,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/examples/internal/shared"
 	simnet "github.com/terrella-go/terrella/net"
 	"github.com/terrella-go/terrella/sim"
 )
@@ -52,11 +54,11 @@ func world(leave bool) func(*sim.World) {
 			}
 			devices = append(devices, bus.device)
 		}
-		confirmed := 0
+		var confirmed shared.Value[int]
 		w.Client(func(ctx context.Context, _ *sim.Node) {
 			for version := 1; ctx.Err() == nil; version++ {
 				if _, err := do(ctx, time.Minute, http.MethodPut, "http://a/update", release(version)); err == nil {
-					confirmed = version
+					confirmed.Set(version)
 				}
 				time.Sleep(5 * time.Second)
 			}
@@ -64,12 +66,14 @@ func world(leave bool) func(*sim.World) {
 		w.Inject(sim.Storm{})
 		w.Run(time.Minute)
 		w.Heal()
-		found := make(map[string]software)
+		var seen shared.Value[map[string]software]
 		w.Node("inspector", func(ctx context.Context, _ *sim.Node) error {
+			found := make(map[string]software)
 			for ctx.Err() == nil {
 				for _, device := range devices {
 					if s, err := do(ctx, transfer, http.MethodGet, "http://"+device+"/software", nil); err == nil {
 						found[device] = s
+						seen.Set(maps.Clone(found))
 					}
 				}
 				time.Sleep(time.Second)
@@ -77,6 +81,7 @@ func world(leave bool) func(*sim.World) {
 			return nil
 		})
 		w.Eventually(5*time.Minute, "all devices have the same software", func() error {
+			found, confirmed := seen.Get(), confirmed.Get()
 			newest := found["a"].version()
 			for _, device := range devices {
 				switch s := found[device]; {

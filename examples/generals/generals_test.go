@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/examples/internal/shared"
 	simnet "github.com/terrella-go/terrella/net"
 	"github.com/terrella-go/terrella/sim"
 )
@@ -36,26 +37,27 @@ func world(majority bool) func(*sim.World) {
 		w.Program("messenger", main, "-listen=:80", "-generals=http://a,http://b,http://c,http://d,http://traitor",
 			fmt.Sprint("-majority=", majority), "messenger")
 		text := func(order int) string { return fmt.Sprint("attack hill ", order) }
-		given, confirmed := 0, 0
+		var given, confirmed shared.Value[int]
 		var wrong error
 		w.Client(func(ctx context.Context, _ *sim.Node) {
 			for ctx.Err() == nil {
-				given++
-				url := fmt.Sprint("http://messenger/orders/", given)
-				if _, err := ask(ctx, http.MethodPut, url, text(given)); err == nil {
-					confirmed = given
+				order := given.Get() + 1
+				given.Set(order)
+				url := fmt.Sprint("http://messenger/orders/", order)
+				if _, err := ask(ctx, http.MethodPut, url, text(order)); err == nil {
+					confirmed.Set(order)
 				}
 				time.Sleep(2 * time.Second)
 			}
 		})
 		w.Client(func(ctx context.Context, _ *sim.Node) {
 			for ctx.Err() == nil {
-				before := confirmed
+				before := confirmed.Get()
 				if told, err := ask(ctx, http.MethodGet, "http://messenger/order", ""); err == nil {
 					number := 0
 					fmt.Sscan(told, &number)
 					invented := number > 0 && told != fmt.Sprintf("%d %q", number, text(number))
-					if number < before || number > given || invented {
+					if number < before || number > given.Get() || invented {
 						wrong = fmt.Errorf("order %d was confirmed, and the messenger says: %s", before, told)
 					}
 				}

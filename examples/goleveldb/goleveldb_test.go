@@ -19,6 +19,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -55,9 +56,9 @@ func TestCrashes(t *testing.T) {
 			db.Crash()
 			db.Restart()
 		}
-		opened := l.opened
+		opened := l.opened.Load()
 		w.Eventually(time.Minute, "the database opens after the last crash", func() error {
-			if l.opened == opened {
+			if l.opened.Load() == opened {
 				return errors.New("it is not open yet")
 			}
 			return nil
@@ -71,7 +72,7 @@ type ledger struct {
 	w            *sim.World
 	acknowledged [50]uint64 // the last value of each key that a write has returned for
 	begun        [50]uint64 // the last value that was written at all
-	opened       int
+	opened       atomic.Int64
 }
 
 func key(i int) []byte { return fmt.Appendf(nil, "key%d", i) }
@@ -79,7 +80,7 @@ func key(i int) []byte { return fmt.Appendf(nil, "key%d", i) }
 // serve opens the database, checks it, and writes to it until the power goes.
 func (l *ledger) serve(ctx context.Context, n *sim.Node) error {
 	db, err := open()
-	if leveldberrors.IsCorrupted(err) && l.opened == 0 {
+	if leveldberrors.IsCorrupted(err) && l.opened.Load() == 0 {
 		// The power went while the database was first made, and left a manifest that nothing points to. goleveldb
 		// refuses to open that, lest it destroy something; here nothing has ever been in it.
 		if err := os.RemoveAll("db"); err != nil {
@@ -93,7 +94,7 @@ func (l *ledger) serve(ctx context.Context, n *sim.Node) error {
 	if err := l.check(db); err != nil {
 		return err
 	}
-	l.opened++
+	l.opened.Add(1)
 	return l.write(ctx, db, n)
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"os"
@@ -14,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/examples/internal/shared"
 	"github.com/terrella-go/terrella/sim"
 	"pgregory.net/rapid"
 )
@@ -45,19 +47,20 @@ func world(lastWins bool) func(*sim.World) {
 			w.Program(name, main, "-name="+name, "-listen=:80", "-peers=http://"+strings.Join(others, ",http://"),
 				fmt.Sprint("-last-wins=", lastWins))
 		}
-		var joined, left []string // as confirmed
+		var joined, left shared.Value[[]string] // as confirmed
 		w.Client(func(ctx context.Context, _ *sim.Node) {
 			for i := 0; ctx.Err() == nil; i++ {
 				c := sim.Draw(w, anyChange, "change")
 				switch member := fmt.Sprint("web", i); {
 				case c.Do == "join":
 					if _, err := ask(ctx, http.MethodPut, "http://"+c.At+"/members/"+member); err == nil {
-						joined = append(joined, member)
+						joined.Set(append(joined.Get(), member))
 					}
-				case len(joined) > 0:
-					member, joined = joined[0], joined[1:] // without an answer nobody knows whether it has left
+				case len(joined.Get()) > 0:
+					member = joined.Get()[0]
+					joined.Set(joined.Get()[1:]) // without an answer nobody knows whether it has left
 					if _, err := ask(ctx, http.MethodDelete, "http://"+c.At+"/members/"+member); err == nil {
-						left = append(left, member)
+						left.Set(append(left.Get(), member))
 					}
 				}
 				time.Sleep(500 * time.Millisecond)
@@ -66,19 +69,23 @@ func world(lastWins bool) func(*sim.World) {
 		w.Inject(sim.Storm{})
 		w.Run(20 * time.Second)
 		w.Heal()
-		lists := make(map[string]string)
+		var seen shared.Value[map[string]string]
 		w.Node("balancer", func(ctx context.Context, _ *sim.Node) error {
+			lists := make(map[string]string)
 			for ctx.Err() == nil {
 				for _, name := range servers {
 					if list, err := ask(ctx, http.MethodGet, "http://"+name+"/members"); err == nil {
 						lists[name] = list
+						seen.Set(maps.Clone(lists))
 					}
 				}
 				time.Sleep(time.Second)
 			}
 			return nil
 		})
-		w.Eventually(time.Minute, "all servers know the members", func() error { return compare(lists, joined, left) })
+		w.Eventually(time.Minute, "all servers know the members", func() error {
+			return compare(seen.Get(), joined.Get(), left.Get())
+		})
 	}
 }
 

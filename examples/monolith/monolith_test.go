@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/examples/internal/shared"
 	"github.com/terrella-go/terrella/sim"
 )
 
@@ -37,12 +38,12 @@ func world(split, trust bool) func(*sim.World) {
 		} else {
 			w.Program("shop", main, "-listen=:80", fmt.Sprint("-trust=", trust))
 		}
-		var confirmed []string
+		var confirmed shared.Value[[]string]
 		w.Client(func(ctx context.Context, _ *sim.Node) {
 			for i := 0; ctx.Err() == nil; i++ {
 				order := fmt.Sprint(i)
 				if _, err := ask(ctx, http.MethodPost, "http://shop/orders/"+order); err == nil {
-					confirmed = append(confirmed, order)
+					confirmed.Set(append(confirmed.Get(), order))
 				}
 				time.Sleep(300 * time.Millisecond)
 			}
@@ -50,15 +51,15 @@ func world(split, trust bool) func(*sim.World) {
 		w.Inject(sim.Storm{})
 		w.Run(20 * time.Second)
 		w.Heal()
-		result := errors.New("nobody has counted yet")
+		result := shared.Of(errors.New("nobody has counted yet"))
 		w.Node("auditor", func(ctx context.Context, _ *sim.Node) error {
 			for ctx.Err() == nil {
-				result = count(ctx, "http://shop", "http://"+stock, confirmed)
+				result.Set(count(ctx, "http://shop", "http://"+stock, confirmed.Get()))
 				time.Sleep(time.Second)
 			}
 			return nil
 		})
-		w.Eventually(time.Minute, "each book is in the stock or was sold", func() error { return result })
+		w.Eventually(time.Minute, "each book is in the stock or was sold", func() error { return result.Get() })
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/examples/internal/shared"
 	"github.com/terrella-go/terrella/sim"
 )
 
@@ -26,13 +27,13 @@ func world(markFirst bool) func(*sim.World) {
 	return func(w *sim.World) {
 		w.Program("billing", main, "-listen=:80", "billing")
 		w.Program("shop", main, "-listen=:80", "-billing=http://billing", fmt.Sprint("-mark-first=", markFirst), "shop")
-		var confirmed []string
+		var confirmed, found shared.Value[[]string]
 		w.Client(func(ctx context.Context, n *sim.Node) {
 			for i := 0; ctx.Err() == nil; i++ {
 				order := fmt.Sprint(i)
 				once, cancel := context.WithTimeout(ctx, 2*time.Second)
 				if post(once, "http://shop/orders/"+order) == nil {
-					confirmed = append(confirmed, order)
+					confirmed.Set(append(confirmed.Get(), order))
 				}
 				cancel()
 				time.Sleep(500 * time.Millisecond)
@@ -41,17 +42,16 @@ func world(markFirst bool) func(*sim.World) {
 		w.Inject(sim.Storm{})
 		w.Run(20 * time.Second)
 		w.Heal()
-		var found []string
 		w.Node("auditor", func(ctx context.Context, _ *sim.Node) error {
 			for ctx.Err() == nil {
 				if all, err := invoices(ctx, "http://billing"); err == nil {
-					found = all
+					found.Set(all)
 				}
 				time.Sleep(time.Second)
 			}
 			return nil
 		})
-		w.Eventually(time.Minute, "one invoice for each order", func() error { return compare(confirmed, found) })
+		w.Eventually(time.Minute, "one invoice for each order", func() error { return compare(confirmed.Get(), found.Get()) })
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -36,20 +37,25 @@ func world(forget bool) func(*sim.World) {
 		for i, name := range servers {
 			w.Program(name, main, "-listen=:80", "-peers=http://a,http://b,http://c", fmt.Sprint("-number=", i), fmt.Sprint("-forget=", forget))
 		}
+		var mu sync.Mutex
 		owners := make(map[string]string)
 		var conflict error
 		for _, server := range servers {
 			w.Client(func(ctx context.Context, n *sim.Node) {
 				for ctx.Err() == nil {
+					mu.Lock()
 					name := fmt.Sprint("name", len(owners)) // all want the next one
+					mu.Unlock()
 					owner, err := take(ctx, "http://"+server, name, n.Name())
 					if err != nil {
 						continue
 					}
+					mu.Lock()
 					if known, ok := owners[name]; ok && known != owner {
 						conflict = fmt.Errorf("%s belongs to %s, and %s is told that it belongs to %s", name, known, n.Name(), owner)
 					}
 					owners[name] = owner
+					mu.Unlock()
 				}
 			})
 		}

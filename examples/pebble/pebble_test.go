@@ -17,6 +17,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -56,9 +57,9 @@ func world(p disk.Personality) func(*sim.World) {
 			db.Crash()
 			db.Restart()
 		}
-		opened := l.opened
+		opened := l.opened.Load()
 		w.Eventually(time.Minute, "the database opens after the last crash", func() error {
-			if l.opened == opened {
+			if l.opened.Load() == opened {
 				return errors.New("it is not open yet")
 			}
 			return nil
@@ -72,7 +73,7 @@ type ledger struct {
 	w            *sim.World
 	acknowledged [40]uint64 // the last batch of each pair of keys that a commit has returned for
 	begun        [40]uint64 // the last batch that was committed at all
-	opened       int
+	opened       atomic.Int64
 }
 
 func key(i int, half string) []byte { return fmt.Appendf(nil, "key%d%s", i, half) }
@@ -92,7 +93,7 @@ func (l *ledger) serve(ctx context.Context, n *sim.Node) error {
 			return err
 		}
 	}
-	l.opened++
+	l.opened.Add(1)
 	return l.write(ctx, db, n)
 }
 

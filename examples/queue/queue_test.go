@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"sync"
 	"testing"
 	"time"
 
@@ -34,14 +35,20 @@ func world(noKeys bool) func(*sim.World) {
 			w.Node(fmt.Sprint("worker", i+1), func(ctx context.Context, n *sim.Node) error { return Work(ctx, n.Net()) })
 		}
 		w.Inject(sim.Storm{})
+		var mu sync.Mutex
 		var acked, tried Sum // of the client's jobs
+		add := func(to *Sum, job Job) {
+			mu.Lock()
+			defer mu.Unlock()
+			to.Money, to.Jobs = to.Money+job.Amount, to.Jobs+1
+		}
 		client := w.Client(func(ctx context.Context, n *sim.Node) {
 			for i := 0; ctx.Err() == nil; i++ {
 				job := Job{Key: fmt.Sprint("job", i), Amount: sim.Draw(w, rapid.IntRange(1, 1000), "amount")}
-				tried.Money, tried.Jobs = tried.Money+job.Amount, tried.Jobs+1
+				add(&tried, job)
 				ctx, cancel := context.WithTimeout(ctx, time.Second)
 				if Put(ctx, n.Net(), job) == nil {
-					acked.Money, acked.Jobs = acked.Money+job.Amount, acked.Jobs+1
+					add(&acked, job)
 				}
 				cancel()
 				time.Sleep(200 * time.Millisecond)
@@ -53,6 +60,8 @@ func world(noKeys bool) func(*sim.World) {
 			ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 			defer cancel()
 			sum, err := Counted(ctx, client.Net())
+			mu.Lock()
+			defer mu.Unlock()
 			if err == nil && sum.Jobs < acked.Jobs {
 				err = fmt.Errorf("%d jobs are counted, and the queue has taken %d", sum.Jobs, acked.Jobs)
 			}

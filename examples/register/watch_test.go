@@ -19,10 +19,14 @@ func TestWatch(t *testing.T) {
 	sim.Config{Planted: true}.Test(t, func(w *sim.World) {
 		var h checker.History[op, result]
 		checker.Watch(w, checker.Register(0), &h)
-		value, draw := 0, w.Rand("pauses")
+		var value atomic.Int64
+		draw := w.Rand("pauses")
 		w.Client(func(ctx context.Context, _ *sim.Node) {
 			for i := 1; ctx.Err() == nil; i++ {
-				h.Do(0, op{Kind: checker.Write, Value: i}, func() (result, error) { value = i; return result{}, nil })
+				h.Do(0, op{Kind: checker.Write, Value: i}, func() (result, error) {
+					value.Store(int64(i))
+					return result{}, nil
+				})
 				time.Sleep(time.Duration(500+draw.IntN(3000)) * time.Millisecond)
 			}
 		})
@@ -30,13 +34,14 @@ func TestWatch(t *testing.T) {
 			held, since := 0, time.Time{}
 			for ctx.Err() == nil {
 				if time.Since(since) > time.Second {
-					held, since = value, time.Now()
+					held, since = int(value.Load()), time.Now()
 				}
-				if held != value {
+				old := held != int(value.Load())
+				if old {
 					stale.Add(1)
 				}
 				h.Do(1, op{Kind: checker.Read}, func() (result, error) { return result{Value: held}, nil })
-				if held != value {
+				if old {
 					after.Add(1)
 				}
 				time.Sleep(300 * time.Millisecond)

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/examples/internal/shared"
 	"github.com/terrella-go/terrella/sim"
 )
 
@@ -26,17 +27,17 @@ func world(keyPerTry bool) func(*sim.World) {
 	return func(w *sim.World) {
 		w.Program("leader", main, "-listen=:80", "leader")
 		w.Program("edge", main, "-listen=:80", "-leader=http://leader", fmt.Sprint("-key-per-try=", keyPerTry), "edge")
-		begun, confirmed := 0, 0
+		var begun, confirmed shared.Value[int]
 		w.Client(func(ctx context.Context, _ *sim.Node) {
 			client := &http.Client{Timeout: 10 * time.Second}
 			for ctx.Err() == nil {
-				begun++
+				begun.Set(begun.Get() + 1)
 				resp, err := client.Post("http://edge/deposits", "", nil)
 				if err == nil {
 					resp.Body.Close()
 				}
 				if err == nil && resp.StatusCode == http.StatusOK {
-					confirmed++
+					confirmed.Set(confirmed.Get() + 1)
 				}
 				time.Sleep(500 * time.Millisecond)
 			}
@@ -44,19 +45,25 @@ func world(keyPerTry bool) func(*sim.World) {
 		w.Inject(sim.Storm{})
 		w.Run(20 * time.Second)
 		w.Heal()
-		balance, known := 0, errors.New("the leader has not answered yet")
+		type answer struct {
+			balance int
+			err     error
+		}
+		last := shared.Of(answer{err: errors.New("the leader has not answered yet")})
 		w.Node("auditor", func(ctx context.Context, _ *sim.Node) error {
 			for ctx.Err() == nil {
-				balance, known = ask("http://leader")
+				balance, err := ask("http://leader")
+				last.Set(answer{balance, err})
 				time.Sleep(time.Second)
 			}
 			return nil
 		})
 		w.Eventually(time.Minute, "each deposit is booked once", func() error {
-			if known == nil && (balance < confirmed || balance > begun) {
-				return fmt.Errorf("%d deposits were begun and %d confirmed, and the balance is %d", begun, confirmed, balance)
+			a, begun, confirmed := last.Get(), begun.Get(), confirmed.Get()
+			if a.err == nil && (a.balance < confirmed || a.balance > begun) {
+				return fmt.Errorf("%d deposits were begun and %d confirmed, and the balance is %d", begun, confirmed, a.balance)
 			}
-			return known
+			return a.err
 		})
 	}
 }

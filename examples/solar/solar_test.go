@@ -5,14 +5,17 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/examples/internal/shared"
 	simnet "github.com/terrella-go/terrella/net"
 	"github.com/terrella-go/terrella/sim"
 	"pgregory.net/rapid"
@@ -46,14 +49,16 @@ func world(forget bool) func(*sim.World) {
 			}
 		}
 		const day = 24 * time.Hour
-		begun, taken := 0, make(map[int]bool)
+		var begun shared.Value[int]
+		var taken shared.Value[[]int]
 		w.Client(func(ctx context.Context, _ *sim.Node) {
 			for ctx.Err() == nil {
 				station := sim.Draw(w, rapid.SampledFrom(stations), "command to")
-				begun++
-				url, text := "http://earth/commands/"+station+":4000", fmt.Sprint("turn ", begun)
+				turn := begun.Get() + 1
+				begun.Set(turn)
+				url, text := "http://earth/commands/"+station+":4000", fmt.Sprint("turn ", turn)
 				if _, err := ask(ctx, http.MethodPost, url, text); err == nil {
-					taken[begun] = true
+					taken.Set(append(taken.Get(), turn))
 				}
 				time.Sleep(3 * time.Hour)
 			}
@@ -62,12 +67,14 @@ func world(forget bool) func(*sim.World) {
 		w.Inject(sim.Storm{Every: time.Hour, Length: 5 * time.Minute, Without: []string{"slow-link"}})
 		w.Run(3 * day)
 		w.Heal()
-		done := make(map[string]string)
+		var seen shared.Value[map[string]string]
 		w.Node("inspector", func(ctx context.Context, _ *sim.Node) error {
+			done := make(map[string]string)
 			for ctx.Err() == nil {
 				for _, station := range stations {
 					if list, err := ask(ctx, http.MethodGet, "http://"+station+"/done", ""); err == nil {
 						done[station] = list
+						seen.Set(maps.Clone(done))
 					}
 				}
 				time.Sleep(time.Hour)
@@ -75,9 +82,11 @@ func world(forget bool) func(*sim.World) {
 			return nil
 		})
 		w.Eventually(5*day, "each command is carried out once", func() error {
+			done, begun, taken := seen.Get(), begun.Get(), taken.Get()
 			all := done["moon"] + done["mars"] + done["neptune"]
 			for turn := 1; turn <= begun; turn++ {
-				if n := strings.Count(all, fmt.Sprintf("%q", fmt.Sprint("turn ", turn))); n > 1 || n == 0 && taken[turn] {
+				n := strings.Count(all, fmt.Sprintf("%q", fmt.Sprint("turn ", turn)))
+				if n > 1 || n == 0 && slices.Contains(taken, turn) {
 					return fmt.Errorf("command %d was carried out %d times", turn, n)
 				}
 			}

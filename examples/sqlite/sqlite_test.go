@@ -17,6 +17,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -62,9 +63,9 @@ func TestCrashes(t *testing.T) {
 			db.Crash()
 			db.Restart()
 		}
-		opened := l.opened
+		opened := l.opened.Load()
 		w.Eventually(time.Minute, "the database opens after the last crash", func() error {
-			if l.opened == opened {
+			if l.opened.Load() == opened {
 				return errors.New("it is not open yet")
 			}
 			return nil
@@ -75,7 +76,7 @@ func TestCrashes(t *testing.T) {
 // TestDriver: a node finds the driver in database/sql, also after a crash.
 func TestDriver(t *testing.T) {
 	sim.Config{Runs: 2}.Test(t, func(w *sim.World) {
-		starts := 0
+		var starts atomic.Int64
 		n := w.Node("db", func(ctx context.Context, n *sim.Node) error {
 			db, err := sql.Open("sqlite3", "file:starts.db?_pragma=synchronous(extra)")
 			if err != nil {
@@ -88,9 +89,11 @@ func TestDriver(t *testing.T) {
 			if _, err := db.Exec("INSERT INTO starts VALUES (1)"); err != nil {
 				return err
 			}
-			if err := db.QueryRow("SELECT count(*) FROM starts").Scan(&starts); err != nil {
+			var count int64
+			if err := db.QueryRow("SELECT count(*) FROM starts").Scan(&count); err != nil {
 				return err
 			}
+			starts.Store(count)
 			<-ctx.Done()
 			return nil
 		})
@@ -98,7 +101,7 @@ func TestDriver(t *testing.T) {
 		n.Kill()
 		n.Restart()
 		w.Run(time.Second)
-		if starts != 2 {
+		if starts := starts.Load(); starts != 2 {
 			w.Errorf("the database knows %d starts; want 2", starts)
 		}
 	})
@@ -111,7 +114,7 @@ type ledger struct {
 	journal      string
 	acknowledged [8]int // events whose transaction has returned
 	begun        [8]int // events whose transaction was begun
-	opened       int
+	opened       atomic.Int64
 }
 
 // serve opens the database, checks it, and appends to it until the power goes.
@@ -133,7 +136,7 @@ func (l *ledger) serve(ctx context.Context, n *sim.Node) error {
 			return err
 		}
 	}
-	l.opened++
+	l.opened.Add(1)
 	return l.append(ctx, db, n)
 }
 

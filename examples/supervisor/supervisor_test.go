@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/examples/internal/shared"
 	simnet "github.com/terrella-go/terrella/net"
 	"github.com/terrella-go/terrella/sim"
 )
@@ -34,16 +35,16 @@ func world(crash bool) func(*sim.World) {
 		oder := w.Node("oder", gauge(300))
 		w.Program("board", main, "-listen=:80", "-mark=500", fmt.Sprint("-crash=", crash),
 			"elbe=http://elbe", "oder=http://oder")
-		answer := ""
+		var board shared.Value[string]
 		w.Node("citizen", func(ctx context.Context, _ *sim.Node) error {
 			for ctx.Err() == nil {
-				answer = ask(ctx, "http://board")
+				board.Set(ask(ctx, "http://board"))
 				time.Sleep(200 * time.Millisecond)
 			}
 			return nil
 		})
 		w.Invariant("the flood is on the board", func() error {
-			if w.Elapsed() > 10*time.Second && !strings.Contains(answer, "elbe: 700, flood") {
+			if answer := board.Get(); w.Elapsed() > 10*time.Second && !strings.Contains(answer, "elbe: 700, flood") {
 				return fmt.Errorf("the board says %q", answer)
 			}
 			return nil
@@ -52,7 +53,7 @@ func world(crash bool) func(*sim.World) {
 		w.Run(30 * time.Second)
 		w.Heal()
 		w.Eventually(time.Minute, "the Oder is watched again", func() error {
-			if !strings.Contains(answer, "oder: 300") {
+			if answer := board.Get(); !strings.Contains(answer, "oder: 300") {
 				return fmt.Errorf("the board says %q", answer)
 			}
 			return nil

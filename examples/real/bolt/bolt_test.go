@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -20,9 +21,9 @@ func TestBolt(t *testing.T) {
 	sim.Test(t, func(w *sim.World) {
 		ledger.Ext4(w)
 		l := ledger.New()
-		open := false
+		var open atomic.Bool
 		w.Node("db", func(ctx context.Context, n *sim.Node) error {
-			open = false
+			open.Store(false)
 			acked := l.Acknowledged()
 			db, err := bbolt.Open("events.db", 0o600, &bbolt.Options{Timeout: time.Second})
 			if err != nil {
@@ -32,14 +33,14 @@ func TestBolt(t *testing.T) {
 			if err := check(db, l, acked); err != nil {
 				w.Fatalf("start %d: %v", n.Incarnation(), err)
 			}
-			open = true
+			open.Store(true)
 			return write(ctx, db, l)
 		})
 		w.Inject(sim.Storm{})
 		w.Run(time.Minute)
 		w.Heal()
 		w.Eventually(time.Minute, "the database opens", func() error {
-			if !open {
+			if !open.Load() {
 				return errors.New("it is not open")
 			}
 			return nil

@@ -3,7 +3,6 @@ package etcd
 
 import (
 	"context"
-	"errors"
 	"os"
 	"testing"
 	"time"
@@ -32,22 +31,7 @@ func TestPuts(t *testing.T) {
 		w.Inject(storm())
 		w.Run(time.Minute)
 		w.Heal()
-		acked := l.Acknowledged()
-		var found []string
-		err := errors.New("nobody has read the keys")
-		w.Node("reader", func(ctx context.Context, n *sim.Node) error {
-			for ctx.Err() == nil && err != nil {
-				found, err = read(ctx)
-				time.Sleep(100 * time.Millisecond)
-			}
-			return nil
-		})
-		w.Eventually(2*time.Minute, "acknowledged keys are there", func() error {
-			if err != nil {
-				return err
-			}
-			return l.Compare(acked, found)
-		})
+		l.Verify(w, 2*time.Minute, "acknowledged keys are there", read)
 	})
 }
 

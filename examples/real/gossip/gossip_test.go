@@ -8,6 +8,7 @@ import (
 	"maps"
 	"os"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -25,10 +26,10 @@ func TestMembers(t *testing.T) {
 		reclaim = memberlist.DefaultLANConfig().DeadNodeReclaimTime
 	}
 	sim.Test(t, func(w *sim.World) {
-		lists := map[string]*memberlist.Memberlist{}
+		var lists sync.Map // by name
 		for _, name := range names {
 			w.Node(name, func(ctx context.Context, n *sim.Node) error {
-				delete(lists, name)
+				lists.Delete(name)
 				config := memberlist.DefaultLANConfig()
 				config.Name, config.LogOutput = name, io.Discard
 				config.DeadNodeReclaimTime = reclaim
@@ -36,7 +37,7 @@ func TestMembers(t *testing.T) {
 				if err != nil {
 					return err
 				}
-				lists[name] = list
+				lists.Store(name, list)
 				return keepJoining(ctx, list)
 			})
 		}
@@ -44,17 +45,18 @@ func TestMembers(t *testing.T) {
 		w.Run(time.Minute)
 		w.Heal()
 		w.Eventually(2*time.Minute, "all know all", func() error {
-			for name, list := range lists {
+			for _, name := range names {
+				list, runs := lists.Load(name)
+				if !runs {
+					return fmt.Errorf("%s does not run", name)
+				}
 				known := map[string]bool{}
-				for _, m := range list.Members() {
+				for _, m := range list.(*memberlist.Memberlist).Members() {
 					known[m.Name] = true
 				}
 				if len(known) != len(names) {
 					return fmt.Errorf("%s knows %v", name, slices.Sorted(maps.Keys(known)))
 				}
-			}
-			if len(lists) != len(names) {
-				return fmt.Errorf("%d of %d members run", len(lists), len(names))
 			}
 			return nil
 		})

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"sync"
 	"testing"
 	"time"
 
@@ -29,20 +30,22 @@ func TestLeaders(t *testing.T) {
 	sim.Test(t, func(w *sim.World) {
 		api := new(apiServer)
 		w.Node("api", func(context.Context, *sim.Node) error { return http.ListenAndServe(":8080", api) })
-		leads := make(map[*sim.Node]int) // in which incarnation
+		var nodes []*sim.Node
+		var leads sync.Map // by node, the incarnation that leads
 		for _, name := range []string{"a", "b", "c"} {
-			leads[w.Node(name, func(ctx context.Context, n *sim.Node) error {
+			nodes = append(nodes, w.Node(name, func(ctx context.Context, n *sim.Node) error {
 				return control(ctx, name, release, func(yes bool) {
-					leads[n] = -1
 					if yes {
-						leads[n] = n.Incarnation()
+						leads.Store(n, n.Incarnation())
+					} else {
+						leads.Delete(n)
 					}
 				})
-			})] = -1
+			}))
 		}
 		leaders := func() (found []string) {
-			for n, incarnation := range leads {
-				if n.Running() && n.Incarnation() == incarnation {
+			for _, n := range nodes {
+				if incarnation, _ := leads.Load(n); n.Running() && incarnation == n.Incarnation() {
 					found = append(found, n.Name())
 				}
 			}

@@ -30,22 +30,7 @@ func TestStream(t *testing.T) {
 		w.Inject(ledger.Storm())
 		w.Run(time.Minute)
 		w.Heal()
-		acked := l.Acknowledged()
-		var found []string
-		err := errors.New("nobody has read the stream")
-		w.Node("reader", func(ctx context.Context, n *sim.Node) error {
-			for ctx.Err() == nil && err != nil {
-				found, err = read(ctx)
-				time.Sleep(100 * time.Millisecond)
-			}
-			return nil
-		})
-		w.Eventually(2*time.Minute, "acknowledged messages are there", func() error {
-			if err != nil {
-				return err
-			}
-			return l.Compare(acked, found)
-		})
+		l.Verify(w, 2*time.Minute, "acknowledged messages are there", read)
 	})
 }
 

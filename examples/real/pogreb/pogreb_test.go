@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -19,9 +20,9 @@ func TestPogreb(t *testing.T) {
 	sim.Test(t, func(w *sim.World) {
 		ledger.Ext4(w)
 		l := ledger.New()
-		open := false
+		var open atomic.Bool
 		w.Node("db", func(ctx context.Context, n *sim.Node) error {
-			open = false
+			open.Store(false)
 			acked := l.Acknowledged()
 			db, err := pogreb.Open("events", &pogreb.Options{BackgroundSyncInterval: -1}) // sync each write
 			if err != nil {
@@ -31,14 +32,14 @@ func TestPogreb(t *testing.T) {
 			if err := check(db, l, acked); err != nil {
 				w.Fatalf("start %d: %v", n.Incarnation(), err)
 			}
-			open = true
+			open.Store(true)
 			return write(ctx, db, l)
 		})
 		w.Inject(storm())
 		w.Run(time.Minute)
 		w.Heal()
 		w.Eventually(time.Minute, "the database opens", func() error {
-			if !open {
+			if !open.Load() {
 				return errors.New("it is not open")
 			}
 			return nil

@@ -3,7 +3,6 @@ package postgres
 
 import (
 	"context"
-	"errors"
 	"testing"
 	"time"
 
@@ -25,22 +24,7 @@ func TestInserts(t *testing.T) {
 		w.Inject(sim.Storm{})
 		w.Run(time.Minute)
 		w.Heal()
-		acked := l.Acknowledged()
-		var found []string
-		err := errors.New("nobody has read the rows")
-		w.Node("reader", func(ctx context.Context, n *sim.Node) error {
-			for ctx.Err() == nil && err != nil {
-				found, err = read(ctx)
-				time.Sleep(100 * time.Millisecond)
-			}
-			return nil
-		})
-		w.Eventually(time.Minute, "acknowledged rows are there", func() error {
-			if err != nil {
-				return err
-			}
-			return l.Compare(acked, found)
-		})
+		l.Verify(w, time.Minute, "acknowledged rows are there", read)
 	})
 }
 

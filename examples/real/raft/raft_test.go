@@ -27,11 +27,11 @@ func TestRaft(t *testing.T) {
 	sim.Test(t, func(w *sim.World) {
 		ledger.Ext4(w)
 		l := ledger.New()
-		sets := map[string]*set{}
+		var sets sync.Map // by name
 		for _, name := range names {
 			w.Node(name, func(ctx context.Context, n *sim.Node) error {
 				s := &set{}
-				sets[name] = s
+				sets.Store(name, s)
 				r, err := start(name, s)
 				if err != nil {
 					return err
@@ -53,7 +53,10 @@ func TestRaft(t *testing.T) {
 		w.Heal()
 		acked := l.Acknowledged()
 		for _, name := range names {
-			w.Eventually(time.Minute, name+" has what was acknowledged", func() error { return l.Compare(acked, sets[name].list()) })
+			w.Eventually(time.Minute, name+" has what was acknowledged", func() error {
+				s, _ := sets.Load(name)
+				return l.Compare(acked, s.(*set).list())
+			})
 		}
 	})
 }

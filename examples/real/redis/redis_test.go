@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -47,18 +48,18 @@ func TestCounter(t *testing.T) {
 		w.Inject(sim.Storm{})
 		w.Run(time.Minute)
 		w.Heal()
-		reached := false
+		var reached atomic.Bool
 		w.Node("late", func(ctx context.Context, n *sim.Node) error {
 			c := redis.NewClient(&redis.Options{Addr: "redis:6379"})
 			defer c.Close()
-			for ctx.Err() == nil && !reached {
+			for ctx.Err() == nil && !reached.Load() {
 				_, err := next(ctx, c)
-				reached = err == nil
+				reached.Store(err == nil)
 			}
 			return nil
 		})
 		w.Eventually(time.Minute, "the counter can be reached", func() error {
-			if !reached {
+			if !reached.Load() {
 				return errors.New("it can't")
 			}
 			return nil

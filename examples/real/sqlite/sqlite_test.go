@@ -6,6 +6,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -19,9 +20,9 @@ func TestSQLite(t *testing.T) {
 	sim.Test(t, func(w *sim.World) {
 		ledger.Ext4(w)
 		l := ledger.New()
-		open := false
+		var open atomic.Bool
 		w.Node("db", func(ctx context.Context, n *sim.Node) error {
-			open = false
+			open.Store(false)
 			acked := l.Acknowledged()
 			db, err := sql.Open("sqlite", "events.db?_pragma=journal_mode(WAL)&_pragma=synchronous(FULL)&_pragma=busy_timeout(5000)")
 			if err != nil {
@@ -34,7 +35,7 @@ func TestSQLite(t *testing.T) {
 			if err := check(db, l, acked); err != nil {
 				return fmt.Errorf("start %d: %w", n.Incarnation(), err)
 			}
-			open = true
+			open.Store(true)
 			for ctx.Err() == nil {
 				key := l.Begin("event")
 				if _, err := db.Exec("INSERT INTO events VALUES (?)", key); err != nil {
@@ -49,7 +50,7 @@ func TestSQLite(t *testing.T) {
 		w.Run(time.Minute)
 		w.Heal()
 		w.Eventually(time.Minute, "the database opens", func() error {
-			if !open {
+			if !open.Load() {
 				return errors.New("it is not open")
 			}
 			return nil

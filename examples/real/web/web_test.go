@@ -8,7 +8,6 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
-	"errors"
 	"fmt"
 	"io"
 	"math/big"
@@ -47,24 +46,9 @@ func TestServer(t *testing.T) {
 		w.Inject(sim.Storm{})
 		w.Run(time.Minute)
 		w.Heal()
-		acked := l.Acknowledged()
-		var found []string
-		done := false
-		w.Node("reader", func(ctx context.Context, n *sim.Node) error {
-			c := client(cert)
-			for ctx.Err() == nil && !done {
-				if body, err := send(ctx, c, ""); err == nil {
-					found, done = strings.Fields(body), true
-				}
-				time.Sleep(100 * time.Millisecond)
-			}
-			return nil
-		})
-		w.Eventually(time.Minute, "acknowledged lines are there", func() error {
-			if !done {
-				return errors.New("the server does not answer")
-			}
-			return l.Compare(acked, found)
+		l.Verify(w, time.Minute, "acknowledged lines are there", func(ctx context.Context) ([]string, error) {
+			body, err := send(ctx, client(cert), "")
+			return strings.Fields(body), err
 		})
 	})
 }
