@@ -107,14 +107,14 @@ func (w *Worker) Test(ctx context.Context, test string) *Result {
 	usual := w.worlds(ctx, test, false, w.Runs, nil)
 	calm := w.worlds(ctx, test, true, 1, &fifo)
 	r.Calm = calm.count == 1 && calm.failed == 0
-	failing := plan.Plan{}
+	var failing worker.Keep
 	if usual.first != nil {
-		failing.Seed = usual.first.Seed
+		failing.Case.Seed, failing.Worlds = usual.first.Seed, int(usual.first.Number)+1
 	} else if calm.failed > 0 && usual.err == nil {
 		// No real machine works in no time, but one may well have this schedule.
 		if ordered := w.worlds(ctx, test, false, 1, &fifo); ordered.failed > 0 {
 			usual.add(ordered.first)
-			failing = fifo
+			failing.Case = fifo
 		}
 	}
 	r.Worlds, r.Failed, r.Took = usual.count, usual.failed, usual.took()
@@ -167,7 +167,7 @@ func (j *Judge) program() worker.Program {
 }
 
 // keep minimizes a failure, and leaves its files in the folder for them.
-func (j *Judge) keep(ctx context.Context, test string, failing plan.Plan, r *Result) {
+func (j *Judge) keep(ctx context.Context, test string, failing worker.Keep, r *Result) {
 	if j.Out == "" {
 		return
 	}
@@ -181,8 +181,8 @@ func (j *Judge) keep(ctx context.Context, test string, failing plan.Plan, r *Res
 		return
 	}
 	program := j.program()
-	answer, err := program.Ask(ctx, test, worker.Request{Keep: &worker.Keep{
-		Case: failing, Dir: dir, Work: j.Work}}, nil)
+	failing.Dir, failing.Work = dir, j.Work
+	answer, err := program.Ask(ctx, test, worker.Request{Keep: &failing}, nil)
 	if err == nil && !answer.Kept.Repeats {
 		err = errors.New("a second run of the seed did not fail in the same way")
 	}
