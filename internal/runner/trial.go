@@ -61,9 +61,6 @@ const (
 	mostWork  = 60 * time.Second
 	// limitWork is what a world counts for that has reached a limit of real time or memory.
 	limitWork = 10 * time.Second
-
-	// alikeRuns is in how many schedules a drawn failure is tried with the kept one's kinds of faults.
-	alikeRuns = 8
 )
 
 // newTrial runs the plan of a file as it is.
@@ -180,13 +177,9 @@ func (t *trial) vary(n *tally) {
 	before := t.work
 	o := t.run(task{Case: n.make(uint64(n.Runs))})
 	n.Runs++
-	same := t.file.is(o.Failure)
-	if same && n.id == plan.Seeds {
-		o, same = t.narrow(o)
-	}
 	switch {
 	case exceeds(o, t.base): // the test does not promise to pass
-	case same:
+	case t.file.is(o.Failure):
 		if n.Same++; t.same == nil || t.by.wide && !n.wide {
 			t.same, t.by = o, n
 		}
@@ -215,23 +208,6 @@ func (t *trial) failsOtherwise(n *tally, o *Outcome) {
 	case n.id != plan.Schedules && t.aside == nil:
 		t.aside = o
 	}
-}
-
-// narrow finds out whether a new seed fails for the kept failure's reason: another bug may break
-// the same property. It does if the kinds of faults that the file has are enough.
-func (t *trial) narrow(o *Outcome) (_ *Outcome, same bool) {
-	drawn := o.Detail().Case
-	c := t.varier.alike(drawn)
-	if len(c.Faults) == len(drawn.Faults) {
-		return o, true
-	}
-	for c.Luck = range uint64(alikeRuns) {
-		if fewer := t.run(task{Case: c}); t.file.is(fewer.Failure) {
-			fewer.Fit.Exceeded = false // a storm has drawn these faults
-			return fewer, true
-		}
-	}
-	return o, false
 }
 
 // shown returns the run that stands for the trial: the one that tells most against a fix.

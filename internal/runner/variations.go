@@ -190,20 +190,3 @@ func (v *varier) seed(number uint64) plan.Case {
 	}
 	return plan.Case{Seed: v.stream("seeds", number).Uint64()}
 }
-
-// alike returns a drawn case without the kinds of faults that the failure did not need. A kind that
-// minimizing may have weakened to a needed one stays.
-func (v *varier) alike(drawn plan.Case) plan.Case {
-	needed := func(kind string) bool {
-		return slices.ContainsFunc(v.Faults, func(f faults.Fault) bool { return f.Kind == kind })
-	}
-	c := drawn.Clone()
-	c.Chosen, c.Ops = false, nil
-	c.Faults = slices.DeleteFunc(c.Faults, func(f faults.Fault) bool {
-		for f.Spec().Weaker != "" && !needed(f.Kind) {
-			f.Kind = f.Spec().Weaker
-		}
-		return v.Given && !needed(f.Kind)
-	})
-	return c
-}
