@@ -19,7 +19,6 @@ type nameCall struct {
 // then returns a handler that finds the file and calls f. Next is the argument after the path.
 func (n nameCall) then(f func(p *Process, at place, c *call, next int) error) handler {
 	return func(p *Process, c *call) (uintptr, error) {
-		point()
 		dir, i, flags := atWorkingDir, 0, 0
 		if n.at {
 			dir, i = c.int(0), 1

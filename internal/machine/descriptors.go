@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"io"
 	"syscall"
-
-	"github.com/terrella-go/terrella/internal/kernel"
 )
 
 // A file is what an open descriptor leads to. Kinds of files have more methods: see the interfaces
@@ -327,7 +325,3 @@ func controlDevice(p *Process, c *call, o *open) (uintptr, error) {
 	}
 	return 0, syscall.ENOTTY
 }
-
-// point is a scheduling point between what a program does to its files: others may see, or change,
-// what is there in between.
-func point() { kernel.Point() }

@@ -102,7 +102,6 @@ func openAt(p *Process, c *call) (uintptr, error) {
 }
 
 func (p *Process) openName(dir int, name string, flags int, mode uint32) (uintptr, error) {
-	point()
 	if flags&pathOnly != 0 {
 		flags &= pathOnly | syscall.O_DIRECTORY | syscall.O_NOFOLLOW | syscall.O_CLOEXEC
 	} else {
@@ -283,7 +282,6 @@ func diskFlags(flags int) int {
 // creating returns a handler of a call that makes a new name. Next is the argument after the path.
 func creating(at, isDir bool, f func(p *Process, name string, c *call, next int) error) handler {
 	return func(p *Process, c *call) (uintptr, error) {
-		point()
 		dir, i := atWorkingDir, 0
 		if at {
 			dir, i = c.int(0), 1

@@ -60,7 +60,6 @@ func (q *lockQueue) wait() {
 }
 
 func lock(p *Process, c *call, f *diskFile) (uintptr, error) {
-	point()
 	how := c.int(1)
 	try := map[int]func() error{
 		syscall.LOCK_EX: f.TryLock, syscall.LOCK_SH: f.TryRLock, syscall.LOCK_UN: f.Unlock,

@@ -203,7 +203,6 @@ func syncMemory(p *Process, c *call) (uintptr, error) {
 		return 0, err
 	}
 	parts := p.maps.within(c.args[0], c.args[1])
-	point()
 	p.store()
 	for _, a := range parts {
 		if !a.mayWrite || c.args[2]&syscall.MS_SYNC == 0 {

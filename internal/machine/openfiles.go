@@ -112,7 +112,6 @@ func allocate(p *Process, c *call, o *open) (uintptr, error) {
 	case mode&keepSize == 0 && end > p.largestFile() && end > f.size():
 		return 0, p.tooLarge()
 	}
-	point()
 	p.store()
 	if err := f.handle().Allocate(from, end, what != 0, what != punchHole, mode&keepSize == 0); err != nil {
 		return 0, err

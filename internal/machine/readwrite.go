@@ -181,15 +181,12 @@ func (f *diskFile) get(b []byte, off int64) (n int, err error) {
 	}
 	if n > 0 {
 		f.tell(syscall.IN_ACCESS)
-	} else {
-		point() // the program may try again until others have written
 	}
 	return n, err
 }
 
 // put writes at an offset, or here, with the flags of pwritev2.
 func (f *diskFile) put(b []byte, off int64, flags int) (int, error) {
-	point()
 	how := hooks.Write{
 		// With O_APPEND, Linux appends whatever the offset is.
 		Append:  f.flags&syscall.O_APPEND != 0 && flags&rwfNoAppend == 0 || flags&rwfAppend != 0,

@@ -13,7 +13,6 @@ import (
 // unlink returns a handler of unlinkat, or of unlink or rmdir with the flags that these stand for.
 func unlink(at bool, flags int) handler {
 	return func(p *Process, c *call) (uintptr, error) {
-		point()
 		if at {
 			return 0, p.remove(c.int(0), c.text(1), c.int(2))
 		}
@@ -73,7 +72,6 @@ type relativePath struct {
 // twoNames returns a handler of a call about two paths. Flags tells that a fifth argument has flags.
 func twoNames(at, flags bool, f func(p *Process, from, to relativePath, flags int) error) handler {
 	return func(p *Process, c *call) (uintptr, error) {
-		point()
 		if !at {
 			return 0, f(p, relativePath{atWorkingDir, c.text(0)}, relativePath{atWorkingDir, c.text(1)}, 0)
 		}
@@ -203,7 +201,6 @@ func link(p *Process, oldPath, newPath relativePath, flags int) error {
 // symlink answers symlinkat and symlink, whose first name is a text.
 func symlink(at bool) handler {
 	return func(p *Process, c *call) (uintptr, error) {
-		point()
 		dir, i := atWorkingDir, 1
 		if at {
 			dir, i = c.int(1), 2

@@ -12,27 +12,23 @@ import (
 func syncFile(p *Process, c *call, f *diskFile) (uintptr, error) { return 0, f.sync() }
 
 func (f *diskFile) sync() error {
-	point()
 	f.p.store()
 	return f.Sync()
 }
 
 func syncData(p *Process, c *call, f *diskFile) (uintptr, error) {
-	point()
 	p.store()
 	return 0, f.handle().SyncRange(hooks.SyncData, 0, math.MaxInt64)
 }
 
 // syncAll answers sync, which can't fail.
 func syncAll(p *Process, c *call) (uintptr, error) {
-	point()
 	p.store()
 	hooks.SyncAll(p.disk())
 	return 0, nil
 }
 
 func syncFileSystem(p *Process, c *call, o *open) (uintptr, error) {
-	point()
 	if f, ok := o.file.(*diskFile); !ok || f.memory {
 		return 0, nil
 	}
