@@ -4,6 +4,8 @@ import (
 	"net"
 	"os"
 	"time"
+
+	"github.com/terrella-go/terrella/internal/turn"
 )
 
 // An acceptor is what listeners have in common: the queue of connections that wait to be accepted.
@@ -31,6 +33,7 @@ func (a *acceptor) offer(c accepted) {
 
 // Accept waits for the next connection.
 func (a *acceptor) Accept() (net.Conn, error) {
+	turn.Point()
 	n := a.net
 	n.lock()
 	defer n.unlock()
@@ -64,6 +67,7 @@ func (a *acceptor) Addr() net.Addr { return a.addr }
 
 // SetDeadline limits how long Accept waits.
 func (a *acceptor) SetDeadline(t time.Time) error {
+	turn.Point()
 	a.net.lock()
 	defer a.net.unlock()
 	if a.closed {
@@ -75,6 +79,7 @@ func (a *acceptor) SetDeadline(t time.Time) error {
 
 // close calls f if the listener is not closed.
 func (a *acceptor) close(f func()) error {
+	turn.Point()
 	a.net.lock()
 	defer a.net.unlock()
 	if a.closed {

@@ -3,6 +3,8 @@ package simnet
 import (
 	"net"
 	"time"
+
+	"github.com/terrella-go/terrella/internal/turn"
 )
 
 type datagramSocket struct {
@@ -37,6 +39,7 @@ func (s *datagramSocket) SetWriteDeadline(t time.Time) error {
 
 // set changes a setting of a socket that is not closed.
 func (s *datagramSocket) set(f func()) error {
+	turn.Point()
 	s.net.lock()
 	defer s.net.unlock()
 	if s.closed {

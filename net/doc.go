@@ -19,7 +19,8 @@
 // # Time
 //
 // The network uses package time. In a world of package sim, and in a bubble of [testing/synctest],
-// time is virtual. Elsewhere it is real, and everything works in real time.
+// time is virtual. Elsewhere it is real, and everything works in real time. In a world, each operation
+// on a socket is a scheduling point.
 //
 // On a perfect link (the zero [Link]) a packet arrives before the call that sends it returns. All
 // other packets are delivered by two goroutines of the network. Idle connections have no timers, so

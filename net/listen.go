@@ -7,6 +7,8 @@ import (
 	"net/netip"
 	"syscall"
 	"time"
+
+	"github.com/terrella-go/terrella/internal/turn"
 )
 
 func isTCP(network string) bool {
@@ -20,6 +22,7 @@ func isUDP(network string) bool {
 // Listen opens a listener, like [net.Listen]: tcp, tcp4 or tcp6 on "host:port", or unix on a path.
 // Paths are names on this host, not files.
 func (h *Host) Listen(network, address string) (net.Listener, error) {
+	turn.Point()
 	switch {
 	case network == "unix":
 		return h.listenUnix(address)
@@ -42,6 +45,7 @@ func (h *Host) Listen(network, address string) (net.Listener, error) {
 // ListenPacket opens a socket for datagrams, like [net.ListenPacket]: udp, udp4 or udp6 on
 // "host:port", or unixgram on a path.
 func (h *Host) ListenPacket(network, address string) (net.PacketConn, error) {
+	turn.Point()
 	switch {
 	case network == "unixgram":
 		return h.listenUnixgram(address)
@@ -97,6 +101,7 @@ func (h *Host) Dial(network, address string) (net.Conn, error) {
 
 // DialContext is Dial with a context, which limits the dial and not the connection.
 func (h *Host) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
+	turn.Point()
 	over := func(at net.Addr) error {
 		if err := ctx.Err(); err != nil {
 			return opError("dial", network, nil, at, contextError(err))

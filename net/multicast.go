@@ -9,6 +9,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/turn"
 )
 
 // The addresses that reach all hosts.
@@ -27,6 +28,7 @@ func isGroup(a netip.Addr) bool { return a.IsMulticast() || isBroadcast(a) }
 //
 // Datagrams to 255.255.255.255 and 10.255.255.255 reach all sockets that are open on their port.
 func (h *Host) ListenMulticast(network, group string) (net.PacketConn, error) {
+	turn.Point()
 	if !isUDP(network) {
 		return nil, opError("listen", network, nil, nil, net.UnknownNetworkError(network))
 	}

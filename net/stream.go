@@ -4,6 +4,8 @@ import (
 	"net"
 	"os"
 	"time"
+
+	"github.com/terrella-go/terrella/internal/turn"
 )
 
 // A stream is what the ends of all connections have in common: addresses, deadlines and waiting
@@ -30,6 +32,7 @@ type streamEnd interface {
 
 // read waits until there is something to read.
 func (s *stream) read(e streamEnd, b []byte) (int, error) {
+	turn.Point()
 	n := s.net
 	n.lock()
 	defer n.unlock()
@@ -53,6 +56,7 @@ func (s *stream) read(e streamEnd, b []byte) (int, error) {
 
 // write waits until all of b is sent. Concurrent writes take turns.
 func (s *stream) write(e streamEnd, b []byte) (done int, err error) {
+	turn.Point()
 	n := s.net
 	n.lock()
 	defer n.unlock()
@@ -134,6 +138,7 @@ func (s *stream) setWriteDeadline(t time.Time) {
 
 // set changes a setting of a connection that is not closed.
 func (s *stream) set(f func()) error {
+	turn.Point()
 	s.net.lock()
 	defer s.net.unlock()
 	if s.closed {
@@ -145,6 +150,7 @@ func (s *stream) set(f func()) error {
 
 // close calls f if the connection is not closed. f closes all of it, or one direction.
 func (s *stream) close(f func() error) error {
+	turn.Point()
 	s.net.lock()
 	defer s.net.unlock()
 	err := net.ErrClosed

@@ -6,6 +6,7 @@ import (
 	"syscall"
 
 	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/turn"
 )
 
 // ReadFrom waits for a datagram; what does not fit b is cut off.
@@ -19,6 +20,7 @@ func (u *udpConn) ReadFrom(b []byte) (int, net.Addr, error) {
 
 // ReadFromUDPAddrPort is ReadFrom without an allocation.
 func (u *udpConn) ReadFromUDPAddrPort(b []byte) (int, netip.AddrPort, error) {
+	turn.Point()
 	u.net.lock()
 	defer u.net.unlock()
 	got, from, err := u.receive(b)
@@ -52,6 +54,7 @@ func (u *udpConn) WriteToUDPAddrPort(b []byte, addr netip.AddrPort) (int, error)
 }
 
 func (u *udpConn) writeTo(b []byte, to netip.AddrPort, addr net.Addr) (int, error) {
+	turn.Point()
 	u.net.lock()
 	defer u.net.unlock()
 	var err error
@@ -74,6 +77,7 @@ func (u *udpConn) writeTo(b []byte, to netip.AddrPort, addr net.Addr) (int, erro
 
 // Write sends b as one datagram to the peer.
 func (u *udpConn) Write(b []byte) (int, error) {
+	turn.Point()
 	u.net.lock()
 	defer u.net.unlock()
 	var err error
@@ -93,6 +97,7 @@ func (u *udpConn) Write(b []byte) (int, error) {
 
 // Close closes the socket. What has not been read is gone.
 func (u *udpConn) Close() error {
+	turn.Point()
 	u.net.lock()
 	defer u.net.unlock()
 	if u.closed {

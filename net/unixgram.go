@@ -5,6 +5,8 @@ import (
 	"net"
 	"os"
 	"syscall"
+
+	"github.com/terrella-go/terrella/internal/turn"
 )
 
 // unixgramQueue is how many datagrams a socket holds. Linux's net.unix.max_dgram_qlen, 10, counts
@@ -88,6 +90,7 @@ func (u *unixgramConn) next() unixgram {
 
 // ReadFrom waits for a datagram. What does not fit b is cut off.
 func (u *unixgramConn) ReadFrom(b []byte) (int, net.Addr, error) {
+	turn.Point()
 	n := u.net
 	n.lock()
 	defer n.unlock()
@@ -109,6 +112,7 @@ func (u *unixgramConn) ReadFrom(b []byte) (int, net.Addr, error) {
 
 // WriteTo sends b as one datagram. It waits while the receiver's queue is full.
 func (u *unixgramConn) WriteTo(b []byte, addr net.Addr) (int, error) {
+	turn.Point()
 	to, ok := addr.(*net.UnixAddr)
 	if !ok || to == nil || to.Net != "unixgram" {
 		return 0, u.error("write", addr, syscall.EINVAL)
@@ -168,6 +172,7 @@ func (u *unixgramConn) waitForRoom(target *unixgramConn) {
 
 // Close closes the socket and frees its path.
 func (u *unixgramConn) Close() error {
+	turn.Point()
 	u.net.lock()
 	defer u.net.unlock()
 	if u.closed {

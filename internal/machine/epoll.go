@@ -8,7 +8,6 @@ import (
 	"unsafe"
 
 	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/turn"
 )
 
@@ -226,7 +225,6 @@ func waitEpoll(p *Process, c *call, e *epoll) (_ uintptr, err error) {
 			return 0, err
 		}
 	}
-	kernel.Point()
 	for {
 		changes, _ := e.next(false)
 		n := e.collect(unsafe.Slice(as[syscall.EpollEvent](c, 1), most))

@@ -8,7 +8,6 @@ import (
 	"unsafe"
 
 	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/kernel"
 )
 
 // waitFor waits until a channel is ready, or until a time. The zero time is never. It reports false if
@@ -78,10 +77,7 @@ type pollFd struct {
 	events, revents uint16
 }
 
-// poll and waitEpoll are scheduling points: a program may ask again and again, without waiting,
-// until another goroutine has done something.
 func poll(p *Process, c *call) (_ uintptr, err error) {
-	kernel.Point()
 	until := deadline(c.int(2))
 	if c.trap == sysPpoll {
 		if until, err = deadlineOf(as[syscall.Timespec](c, 2)); err != nil {

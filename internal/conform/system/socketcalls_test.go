@@ -5,6 +5,7 @@ package system
 import (
 	"encoding/binary"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"net/netip"
 	"slices"
@@ -91,10 +92,16 @@ func (job socketJob) run(seed uint64, nth int) []string {
 		themes = append(themes, []socketKind{tcp4Kind, tcp6Kind}, []socketKind{udp4Kind, udp6Kind})
 	}
 	s.kinds = drawOne(s, themes...)
-	for range 60 {
-		s.step()
+	var failure strings.Builder // of a call that has to work
+	program(func(io.Writer) {
+		for range 60 {
+			s.step()
+		}
+		s.poll()
+	}).run(&failure)
+	if failure.Len() > 0 {
+		s.lines = append(s.lines, failure.String())
 	}
-	s.poll()
 	for _, e := range s.ends {
 		unix.Close(e.fd)
 	}
@@ -510,6 +517,12 @@ func (s *socketSequence) exhausted(e *socketEnd) {
 	for _, fd := range fillers[:free] {
 		check(unix.Close(fd))
 	}
+	defer func() {
+		for _, fd := range fillers[free:] {
+			check(unix.Close(fd))
+		}
+		check(unix.Setrlimit(unix.RLIMIT_NOFILE, &before))
+	}()
 	s.note(nil, "with room for %d descriptors:", free)
 	switch {
 	case e.listens:
@@ -519,8 +532,4 @@ func (s *socketSequence) exhausted(e *socketEnd) {
 	default:
 		drawOne(s, s.dup, s.receive)(e)
 	}
-	for _, fd := range fillers[free:] {
-		check(unix.Close(fd))
-	}
-	check(unix.Setrlimit(unix.RLIMIT_NOFILE, &before))
 }

@@ -52,8 +52,11 @@ func TestSocketSequences(t *testing.T) {
 			job.Seeds = append(job.Seeds, seed)
 		}
 		node := job.onNodes(t)
-		for _, lines := range node {
-			calls += len(lines)
+		for _, seed := range job.Seeds {
+			lines := node[seed]
+			if calls += len(lines); len(lines) == 0 || strings.HasPrefix(lines[len(lines)-1], panicked) {
+				t.Errorf("TERRELLA_SOCKET_SEED=%d stops early:\n%s", seed, strings.Join(lines, "\n"))
+			}
 		}
 		for _, d := range job.differences(t, node) {
 			if different++; different <= 10 || testing.Verbose() {
