@@ -44,6 +44,17 @@ func TestLongWorkTakesLinearTime(t *testing.T) {
 				runtime.Gosched()
 			}
 		},
+		"a map that is walked": func(n int) {
+			var last atomic.Int64
+			m := make(map[int64]bool)
+			for i := range int64(n) {
+				m[i] = true
+			}
+			for key := range m {
+				last.Store(key)
+				runtime.Gosched()
+			}
+		},
 		"a list that is emptied": func(n int) {
 			var mu sync.Mutex
 			l := list.New()

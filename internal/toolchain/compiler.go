@@ -43,7 +43,7 @@ var compilerEdits = []edit{
 		text: "return s.simOwn(linksymOffset(n.Linksym(), 0), ir.SimOwnerOf(n))"},
 	{file: "compile/internal/ssagen/ssa.go", decl: "(*state).intrinsicCall", op: replace, anchor: "v := findIntrinsic(n.Fun.Sym())(s, n, s.intrinsicArgs(n))",
 		text: "args := s.intrinsicArgs(n); s.simAtomic(n, args); v := findIntrinsic(n.Fun.Sym())(s, n, args)"},
-	{file: "compile/internal/ssagen/ssa.go", decl: "(*state).call", op: atEntry, text: "s.simPoint(n, nil)"},
+	{file: "compile/internal/ssagen/ssa.go", decl: "(*state).call", op: atEntry, text: "s.simPoint(n, nil); s.simWorkOnMap(n)"},
 	{file: "compile/internal/ssagen/ssa.go", decl: "state", op: addField, text: "simCalling *bool"},
 	{file: "compile/internal/ssagen/ssa.go", decl: "(*state).stmt", op: before, anchor: "if n.X == n.Y && n.X.Op() == ir.ONAME {", text: "s.simWork(n); "},
 	{file: "compile/internal/staticdata/data.go", decl: "WriteFuncSyms", op: before, anchor: "objw.SymPtr(sf, 0, target, 0)", text: "target = simTarget(s, target); "},

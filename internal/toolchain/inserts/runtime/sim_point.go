@@ -65,8 +65,8 @@ func simPointFor(what unsafe.Pointer, how uint32) {
 //go:nosplit
 func simPointOf(what unsafe.Pointer, how uint32) {
 	gp := getg()
-	if gp.sim.measures {
-		return
+	if gp.sim.measures || raceenabled && firstmoduledata.covctrs <= uintptr(what) && uintptr(what) < firstmoduledata.ecovctrs {
+		return // with the race detector, the compiler can't tell the counters of coverage
 	}
 	gp.sim.what, gp.sim.how = max(uintptr(what), simAnywhere), how
 	gp.sim.points--

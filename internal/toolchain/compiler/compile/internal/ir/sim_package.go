@@ -40,6 +40,8 @@ func SimKindOf(path string) SimKind {
 		return SimStdOwn
 	case path == "" || simStd[path] || strings.HasPrefix(path, "go:"):
 		return SimStdShared
+	case strings.HasPrefix(path, "vendor/"): // the simulator, as terrella flaky adds it to the standard library
+		return SimHarness
 	case path == "main": // what go test generates; a main package under test has its import path
 		return SimHarness
 	case strings.HasSuffix(path, "_test"):

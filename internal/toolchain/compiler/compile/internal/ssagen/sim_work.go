@@ -3,6 +3,7 @@
 package ssagen
 
 import (
+	"slices"
 	"strings"
 
 	"cmd/compile/internal/ir"
@@ -18,21 +19,35 @@ func (s *state) simWork(n *ir.AssignStmt) {
 		!ir.Any(n.Y, func(y ir.Node) bool { return ir.SameSafeExpr(y, n.X) }) {
 		return
 	}
-	if path := simPackageAt(s.curfn, n.Pos()); ir.SimKindOf(path) != ir.SimProgram && !simContainer(path) {
-		return
-	}
 	if x, ok := n.X.(*ir.Name); ok && x.OnStack() && !s.simCalls() {
 		return // its caller may wait in a loop all the same
+	}
+	s.simProgress(n)
+}
+
+// simWorkOnMap does the same where a loop walks a map, or changes one.
+func (s *state) simWorkOnMap(n *ir.CallExpr) {
+	f, ok := n.Fun.(*ir.Name)
+	if !ok || f.Sym() == nil || f.Sym().Pkg != ir.Pkgs.Runtime {
+		return
+	}
+	if name := f.Sym().Name; name == "mapIterNext" || strings.HasPrefix(name, "mapassign") || strings.HasPrefix(name, "mapdelete") {
+		s.simProgress(n)
+	}
+}
+
+// simProgress sets g.simWorked, if n stands in the program's code or in a container that it uses.
+func (s *state) simProgress(n ir.Node) {
+	if path := simPackageAt(s.curfn, n.Pos()); ir.SimKindOf(path) != ir.SimProgram && !slices.Contains(simContainers, path) {
+		return
 	}
 	g := s.newValue1(ssa.OpGetG, types.Types[types.TUNSAFEPTR], s.mem())
 	flag := types.Types[types.TUINT8]
 	s.store(flag, s.newValue1I(ssa.OpOffPtr, types.NewPtr(flag), simWorked, g), s.constInt8(flag, 1))
 }
 
-// simContainer reports whether a package of the standard library holds data that loops work through.
-func simContainer(path string) bool {
-	return path == "bufio" || path == "bytes" || path == "strings" || strings.HasPrefix(path, "container/") && ir.SimKindOf(path) == ir.SimStdShared
-}
+// simContainers are the packages of the standard library that hold the data which loops work through.
+var simContainers = []string{"bufio", "bytes", "container/heap", "container/list", "container/ring", "maps", "slices", "strings"}
 
 // simCalls reports whether the function calls another one. If not, it has no scheduling point.
 func (s *state) simCalls() bool {
