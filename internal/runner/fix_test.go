@@ -98,7 +98,8 @@ func TestFailuresAreKnownAfterEdits(t *testing.T) {
 		{worker.Failure{Message: "wrong", Site: plan.Site{Func: "p.check.func2", File: "b.go", Line: 9}}, true},
 		{worker.Failure{Message: "wrong", Site: plan.Site{Func: "p.audit", File: "a.go", Line: 7}}, true},
 		{worker.Failure{Message: `key "b c" is -3, not 0xab`, Site: plan.Site{Func: "p.audit", File: "b.go", Line: 9}}, true},
-		{worker.Failure{Message: "wrong", Site: plan.Site{Func: "p.audit", File: "a.go", Line: 9}}, false},
+		{worker.Failure{Message: `key other is 1, not 2`, Site: plan.Site{Func: "p.audit", File: "b.go", Line: 9}}, true},
+		{worker.Failure{Message: "the disk is full", Site: plan.Site{Func: "p.audit", File: "a.go", Line: 9}}, false},
 		{worker.Failure{Property: "deadlock", Message: f.Message, Site: f.Site}, false},
 	} {
 		if got := f.is(&tt.failure); got != tt.want {

@@ -23,7 +23,7 @@ func (f *File) is(o *worker.Failure) bool {
 	case f.Site.File != "" && f.Site.File == o.Site.File && f.Site.Line == o.Site.Line:
 		return true
 	}
-	return f.Message != "" && wording(f.failure()) == wording(o)
+	return f.Message != "" && alike(f.failure().Title(), o.Title())
 }
 
 func (f *File) failure() *worker.Failure {
@@ -33,7 +33,22 @@ func (f *File) failure() *worker.Failure {
 // values matches what differs from run to run in a message.
 var values = regexp.MustCompile(`"[^"]*"|-?\w*\d[\w.]*`)
 
-func wording(f *worker.Failure) string { return values.ReplaceAllString(f.Title(), "#") }
+// alike reports whether two messages have two thirds of their words in common, apart from values. A
+// name that a message holds can't be told from its other words.
+func alike(a, b string) bool {
+	these, those := strings.Fields(values.ReplaceAllString(a, "#")), strings.Fields(values.ReplaceAllString(b, "#"))
+	left := make(map[string]int)
+	for _, word := range these {
+		left[word]++
+	}
+	common := 0
+	for _, word := range those {
+		if left[word]--; left[word] >= 0 {
+			common++
+		}
+	}
+	return 3*common >= 2*max(len(these), len(those))
+}
 
 // judge says what has come of a trial. A run is the same as the recorded one if it fails by the
 // same property, at the same step and the same nanosecond. Its hashes may differ: they take in what
