@@ -157,7 +157,7 @@ func unannounced(step []touch) bool {
 	if len(step) > 0 && step[0].origin == announced {
 		told = step[0].what
 	}
-	return slices.ContainsFunc(step, func(t touch) bool { return t.how < begets && t.what != told })
+	return slices.ContainsFunc(step, func(t touch) bool { return t.how == stops || t.how < begets && t.what != told })
 }
 
 func byStep(all []touch, steps int) [][]touch {
@@ -176,10 +176,35 @@ func depend(a, b touch) bool {
 	return same && a.what != 0 && a.how < begets && b.how < begets && !(a.how == b.how && (a.how == read || a.how == count))
 }
 
+// stop has a step that kills or freezes a group conflict with all that the group's goroutines do.
+// It plans those that were about to run, since their next steps may never come.
+func (e *Explorer) stop(r *steer, did [][]touch) {
+	const groups = 1 << 8 // plus a group's number, this stands for the group; no value has such an address
+	could := byStep(r.could, len(r.ran))
+	for _, t := range r.did {
+		if t.how != stops || int(t.step) >= len(did) {
+			continue
+		}
+		for i := range did {
+			for _, c := range could[i] {
+				switch s := &e.states[i]; {
+				case c.what != t.what:
+				case i == int(t.step) && !slices.Contains(s.planned, c.who):
+					s.planned = append(s.planned, c.who)
+				case c.who == r.who(i) && len(did[i]) > 0:
+					did[i] = append(did[i], touch{how: read, what: groups + t.what})
+				}
+			}
+		}
+		did[t.step] = append(did[t.step], touch{how: change, what: groups + t.what})
+	}
+}
+
 // race looks for steps whose order could have been another, and plans it.
 func (e *Explorer) race(r *steer) {
 	n := len(r.ran)
 	did := byStep(r.did, n)
+	e.stop(r, did)
 	before := make([]set, n) // the steps that happen before each
 	latest := make(map[uint32]int)
 	born := make(map[uint32]set)

@@ -34,6 +34,7 @@ const (
 	await             // it is waited for
 	begets            // a goroutine, whose number is what, is made or may go on
 	cases             // a select statement has as many cases that are ready as what says
+	stops             // the group what is killed or frozen
 )
 
 // anywhere is touch.what for a value whose address is unknown.

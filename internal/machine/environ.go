@@ -15,6 +15,7 @@ import (
 
 func init() {
 	*patched.Func("syscall.simGetenv", new(func(string) (string, bool))) = func(name string) (string, bool) {
+		turn.Point()
 		p := current()
 		p.mu.Lock()
 		defer p.mu.Unlock()
@@ -24,8 +25,12 @@ func init() {
 		}
 		return value, ok
 	}
-	*patched.Func("syscall.simSetenv", new(func(name, value string))) = func(name, value string) { current().setenv(name, value) }
+	*patched.Func("syscall.simSetenv", new(func(name, value string))) = func(name, value string) {
+		turn.Point()
+		current().setenv(name, value)
+	}
 	*patched.Func("syscall.simUnsetenv", new(func(string))) = func(name string) {
+		turn.Point()
 		p := current()
 		p.mu.Lock()
 		defer p.mu.Unlock()

@@ -88,7 +88,7 @@ var edits = slices.Concat([]edit{
 	{file: "runtime/time.go", decl: "(*timer).modify", op: replace, anchor: "wakeNetPoller(when)", text: "simWakeNetPoller(t, when)"},
 	{file: "runtime/time.go", decl: "(*timer).maybeAdd", op: replace, anchor: "wakeNetPoller(when)", text: "simWakeNetPoller(t, when)"},
 	{file: "runtime/time.go", decl: "(*timer).unlockAndRun", op: before, anchor: "if t.state&(timerModified|timerZombie) != 0 {", text: "sim := t.sim; dead := simTimerDead(t, bubble); if dead { t.period = 0 }; "},
-	{file: "runtime/time.go", decl: "(*timer).unlockAndRun", op: before, anchor: "f(arg, seq, delay)", text: "if dead { f = func(any, uintptr, int64) {} }; if bubble != nil && bubble.sim.on { simFire(sim) }; "},
+	{file: "runtime/time.go", decl: "(*timer).unlockAndRun", op: before, anchor: "f(arg, seq, delay)", text: "if dead { f = func(any, uintptr, int64) {} }; if bubble != nil && bubble.sim.on { simFire(&bubble.sim, sim) }; "},
 	{file: "runtime/time.go", decl: "(*timer).unlockAndRun", op: after, anchor: "f(arg, seq, delay)", text: "; if bubble != nil && bubble.sim.on { simFired() }"},
 
 	{file: "runtime/time.go", decl: "stopTimer", op: atEntry, text: `if t.isFake && t.sim.bubble != nil && t.sim.bubble != getg().bubble { if simOver(t.sim.bubble) { return false }; simForeign("Stop of", "timer") }; if simOn != 0 { simPointOfTimer(&t.timer) }`},

@@ -114,6 +114,10 @@ var gaps = map[string]func(dir string) bool{
 		info, _ := f.Stat()
 		return info.Size() > int64(len("record"))
 	},
+	"the environment": func(string) bool {
+		defer os.Unsetenv("OWNER")
+		return bothClaim(func() bool { return os.Getenv("OWNER") != "" }, func() { os.Setenv("OWNER", "me") })
+	},
 	"a pipe": func(string) bool {
 		r, w, _ := os.Pipe()
 		defer r.Close()

@@ -44,6 +44,7 @@ func simKill(group uint32) {
 	if group == 0 {
 		panic(plainError("terrella: Kill of the world's own group"))
 	}
+	w.touch(gp, simStops, uintptr(group))
 	w.kill(group, gp)
 	if gp.sim.group == group {
 		w.letGo(gp)
@@ -120,6 +121,7 @@ func simFreeze(group uint32) {
 	if grp.frozen || grp.dead {
 		return
 	}
+	w.touch(getg(), simStops, uintptr(group))
 	waiting := w.withdraw(group)
 	grp.held = make([]guintptr, len(waiting), grp.count+1)
 	copy(grp.held, waiting)

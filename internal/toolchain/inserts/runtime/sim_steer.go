@@ -15,7 +15,7 @@ type simSteer struct {
 	script []uint32   // who runs in the first steps, by the numbers of goroutines; see simCaseShift
 	asleep []uint32   // who need not run after that, until something is done that has to do with what they are about to do; see simLightly
 	ran    []uint32   // who ran, in each step
-	could  []simTouch // who could have run; how is 1 for those asleep
+	could  []simTouch // who could have run; how is 1 for those asleep, and what is the group
 	did    []simTouch // what was done in each step
 	spent  bool       // all who could run were asleep: this schedule is known
 	full   bool       // there was no more room
@@ -56,6 +56,7 @@ const (
 	simAwait             // it is waited for: waits until it is 0
 	simBegets            // a goroutine, whose number is what, is made or may go on
 	simCases             // a select statement has as many cases that are ready as what says
+	simStops             // the group what is killed or frozen
 	simAny               // nobody knows yet: a select statement
 	simStore             // an atomic value is written: noted as simChange
 )
@@ -232,7 +233,7 @@ func (w *simWorld) popSteered() *g {
 		free = true
 		n := len(s.could)
 		s.could = s.could[:n+1]
-		s.could[n] = simTouch{step: uint32(step), who: uint32(gp.sim.num)}
+		s.could[n] = simTouch{step: uint32(step), who: uint32(gp.sim.num), what: uintptr(gp.sim.group)}
 		switch {
 		case step < len(s.script):
 			if uint64(s.script[step]&(1<<simCaseShift-1)) == gp.sim.num {
@@ -312,7 +313,7 @@ func simDepend(a, b simTouch) bool {
 	switch {
 	case a.what == 0:
 		return false
-	case a.how == simAny:
+	case a.how == simAny, b.how == simStops:
 		return true
 	}
 	same := a.what == b.what || a.how <= simChange && b.how <= simChange && (a.what == simAnywhere || b.what == simAnywhere)

@@ -74,10 +74,14 @@ func simWakeNetPoller(t *timer, when int64) {
 }
 
 // simFire makes the current g0 act for the timer, so that what the timer starts belongs
-// to the same node. simFired undoes it.
-func simFire(by simTimer) {
+// to the same node, and a tick is in the node's time zone. simFired undoes it.
+func simFire(w *simWorld, by simTimer) {
 	gp := getg()
 	gp.sim = simG{group: by.group, key: by.key, points: 1<<31 - 1}
+	gp.simDelta = w.groups[by.group].delta
 }
 
-func simFired() { getg().sim = simG{} }
+func simFired() {
+	gp := getg()
+	gp.sim, gp.simDelta = simG{}, 0
+}

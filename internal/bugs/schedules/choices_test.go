@@ -1,6 +1,8 @@
 package schedules
 
 import (
+	"context"
+	"fmt"
 	"os"
 	"runtime"
 	"strings"
@@ -179,4 +181,26 @@ func TestIncomplete(t *testing.T) {
 	t.Run("endless", func(t *testing.T) {
 		sim.Exhaustive(t, func(*sim.World) { flags["an atomic value"]().await() })
 	})
+}
+
+// A crash comes before, between and after the steps of the node.
+func TestCrashBetweenSteps(t *testing.T) {
+	seen := make(map[string]bool)
+	sim.Exhaustive(t, func(w *sim.World) {
+		var steps atomic.Int32
+		begun := make(chan bool, 1)
+		n := w.Node("a", func(ctx context.Context, _ *sim.Node) error {
+			begun <- true
+			steps.Add(1)
+			steps.Add(1)
+			<-ctx.Done()
+			return nil
+		})
+		<-begun
+		n.Crash()
+		seen[fmt.Sprint(steps.Load())] = true
+	})
+	if got := list(seen); got != "0\n1\n2" {
+		t.Errorf("the node has made these numbers of steps:\n%s", got)
+	}
 }

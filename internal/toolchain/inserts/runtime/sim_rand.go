@@ -1,0 +1,57 @@
+//go:build ignore
+
+package runtime
+
+import _ "unsafe" // for linkname
+
+// simRand returns the goroutine's next random number. It reports false outside
+// worlds once main.main has begun. Before that, and where a cache is
+// filled by whichever world comes first, the numbers depend on nothing.
+//
+//go:nosplit
+func simRand() (uint64, bool) {
+	gp := getg()
+	if b := gp.bubble; b != nil && b.sim.on {
+		if gp.sim.apart > 0 {
+			gp.sim.apartRand += simGolden
+			return simMix(gp.sim.apartRand), true
+		}
+		gp.sim.rand += simGolden
+		return simMix(gp.sim.rand), true
+	}
+	if !simMainBegun && gp.m.curg == gp && gp.goid == 1 {
+		gp.sim.rand += simGolden
+		return simMix(gp.sim.rand), true
+	}
+	return 0, false
+}
+
+// maps_simSeed returns the seed of a new map's hashes. It decides which keys come before which.
+// In a world it follows from the goroutine's random numbers, without drawing one. Outside it is
+// always the same, for worlds walk such maps, too.
+//
+//go:linkname maps_simSeed internal/runtime/maps.simSeed
+func maps_simSeed() uintptr {
+	switch gp := getg(); {
+	case simWorldOf(gp) == nil:
+		return 0x243f6a88
+	case gp.sim.apart > 0:
+		return uintptr(simMix(^gp.sim.apartRand))
+	default:
+		return uintptr(simMix(^gp.sim.rand))
+	}
+}
+
+// simMainBegun says that package initialisation is over.
+var simMainBegun bool
+
+// simRandn returns a number below n for select's polling order.
+func simRandn(n uint32) uint32 {
+	if simOn == 0 && simMainBegun {
+		return cheaprandn(n)
+	}
+	if x, ok := simRand(); ok {
+		return uint32(x >> 32 * uint64(n) >> 32)
+	}
+	return cheaprandn(n)
+}
