@@ -15,6 +15,8 @@ func (s *Status) Error() string { return fmt.Sprint("status ", s.Code) }
 func newStatus(code int) *Status { return &Status{code} }
 
 // Errors that never change. Their names do not matter.
+//
+//lint:file-ignore ST1012 some errors have other names on purpose
 var (
 	ErrPlain         = errors.New("plain")
 	Wrapped          = fmt.Errorf("wrapped: %w", ErrPlain)
