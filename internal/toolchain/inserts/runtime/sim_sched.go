@@ -360,6 +360,7 @@ func (w *simWorld) pick() *g {
 		}
 		simTurn(w, gp)
 		w.step++
+		w.work.reads = 0
 		w.take(gp)
 		if w.step == w.redrawFrom {
 			w.luck = w.redraw

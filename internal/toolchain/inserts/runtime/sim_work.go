@@ -12,7 +12,7 @@ type simWork struct {
 	turns uint64 // so far
 	alone uint64 // turns of goroutines that nobody else could have had, since time last moved
 	idle  uint64 // turns since time last moved or a goroutine made progress
-	reads uint32 // how often the clock was read in this turn
+	reads uint32 // how often the clock was read in this step
 	brief simBrief
 
 	seldom uint64 // a goroutine is late in one of so many turns, plus 1; a power of two less 1. 0: never
@@ -44,7 +44,6 @@ const simOwnTurn = 256
 // may need a timer.
 func (w *simWorld) take(gp *g) {
 	k := &w.work
-	k.reads = 0
 	k.idle++
 	if w.groups[gp.sim.group].hidden {
 		if w.steer == nil && gp.sim.hold == 0 {
