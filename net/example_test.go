@@ -169,6 +169,22 @@ func ExampleHost_RestartElsewhere() {
 	// Output: 10.0.0.2 10.0.0.3
 }
 
+// Failures of look-ups may overlap. Names are found again when the last one has ended.
+func ExampleNetwork_FailLookups() {
+	n := network("a", "b")
+	defer n.Close()
+	first, _ := n.FailLookups(1)
+	second, _ := n.FailLookups(1)
+	for _, end := range []func(){first, second} {
+		end()
+		_, err := n.Host("a").LookupHost(context.Background(), "b")
+		fmt.Println(err == nil)
+	}
+	// Output:
+	// false
+	// true
+}
+
 func ExampleNetwork_ResetConns() {
 	n := network("a", "b")
 	defer n.Close()
