@@ -550,8 +550,9 @@ func tcpSmallBacklog(out io.Writer) {
 	check(unix.Listen(fd, 1))
 	sa := must(unix.Getsockname(fd)).(*unix.SockaddrInet4)
 	a := fmt.Sprintf("127.0.0.1:%d", sa.Port)
-	for i := range 4 {
-		_, err := net.DialTimeout("tcp", a, 50*time.Millisecond)
+	// The first two fit into the queue, however late the goroutine is.
+	for i, limit := range []time.Duration{time.Minute, time.Minute, 50 * time.Millisecond, 50 * time.Millisecond} {
+		_, err := net.DialTimeout("tcp", a, limit)
 		fmt.Fprintln(out, i, err == nil)
 	}
 }
