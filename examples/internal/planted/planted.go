@@ -92,7 +92,9 @@ func Check(t *testing.T, b Bug) {
 		t.Errorf("of %d replays %d went the same way. The output:\n%s", repeats, n, out)
 	}
 	// A failure that few schedules show may hide in others: a replay that passes does not call it mended.
-	if out, err := b.run(false, "-sim.replay="+files[0], "-test.v"); err != nil || !passes.Match(out) {
+	// Its search ends before the time-out. Then it may fail to say that it has not had enough runs.
+	out, err = b.run(false, "-sim.replay="+files[0], "-test.v", "-test.timeout=20s")
+	if !passes.Match(out) || err != nil && !bytes.Contains(out, []byte("the bug may still be there")) {
 		t.Errorf("it fails without the bug too:\n%s", out)
 	}
 	b.replayEdited(t, files[0], f)
