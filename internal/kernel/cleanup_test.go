@@ -5,6 +5,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 	"weak"
@@ -27,8 +28,13 @@ func TestCleanupsRunAfterACollection(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(1))
 	want := []string{"first collection", "head", "cleanup", "tiny", "a link", "second collection", "tail", "after its finalizer"}
 	for seed := range uint64(5) {
+		var mu sync.Mutex
 		var events []string
-		note := func(event string) { events = append(events, event) }
+		note := func(event string) {
+			mu.Lock()
+			defer mu.Unlock()
+			events = append(events, event)
+		}
 		kernel.Run(kernel.Config{Seed: seed}, func() {
 			kept, keptTiny := new(link), new(byte)
 			func() {
@@ -71,14 +77,14 @@ var garbage []byte
 // A collection is that of one process, and a crash takes its finalizers along.
 func TestCleanupsBelongToTheirProcess(t *testing.T) {
 	kernel.Run(kernel.Config{}, func() {
-		var ran []kernel.Group
+		ran := make(chan kernel.Group, 2)
 		goOn := make(chan bool)
 		start := func() kernel.Group {
 			g := kernel.NewGroup()
 			g.Go(1, func() {
 				runtime.SetFinalizer(new(link), func(*link) {
 					now, _ := kernel.Now()
-					ran = append(ran, now.Group)
+					ran <- now.Group
 				})
 				<-goOn
 				runtime.GC()
@@ -92,8 +98,8 @@ func TestCleanupsBelongToTheirProcess(t *testing.T) {
 		}
 		crashed.Kill()
 		close(goOn)
-		if time.Sleep(time.Second); !slices.Equal(ran, []kernel.Group{alive}) {
-			t.Errorf("finalizers have run in groups %v; want %v", ran, alive)
+		if time.Sleep(time.Second); len(ran) != 1 || <-ran != alive {
+			t.Error("want one finalizer to run, in the process that has not crashed")
 		}
 	})
 }
