@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"cmd/compile/internal/base"
 	"cmd/compile/internal/ir"
 	"cmd/compile/internal/ssa"
 	"cmd/compile/internal/types"
@@ -15,14 +16,22 @@ import (
 // its own value: i++, list = append(list, x), node = node.next, and the hidden counter of a range
 // loop. A loop without such an assignment only waits for somebody else.
 func (s *state) simWork(n *ir.AssignStmt) {
-	if n.X == nil || n.Y == nil || n.X.Op() == ir.OINDEX || simCounter(n.X) ||
-		!ir.Any(n.Y, func(y ir.Node) bool { return ir.SameSafeExpr(y, n.X) }) {
+	if n.X == nil || n.Y == nil || n.X.Op() == ir.OINDEX || simCounter(n.X) || !simFromItself(n) {
 		return
 	}
 	if x, ok := n.X.(*ir.Name); ok && x.OnStack() && !s.simCalls() {
 		return // its caller may wait in a loop all the same
 	}
 	s.simProgress(n)
+}
+
+// simFromItself reports whether an assignment computes a variable from its own value. For the race
+// detector, the compiler has made x += y an assignment of a copy of x, plus y.
+func simFromItself(n *ir.AssignStmt) bool {
+	if op, ok := n.Y.(*ir.BinaryExpr); ok && base.Flag.Cfg.Instrumenting && ir.IsAutoTmp(op.X) {
+		return true
+	}
+	return ir.Any(n.Y, func(y ir.Node) bool { return ir.SameSafeExpr(y, n.X) })
 }
 
 // simWorkOnMap does the same where a loop walks a map, or changes one.
