@@ -66,6 +66,9 @@ func TestReference(t *testing.T) {
 func commandTables() string {
 	var b strings.Builder
 	for _, c := range newRoot().Commands() {
+		if c.Hidden {
+			continue
+		}
 		fmt.Fprintf(&b, "### terrella %s\n\n%s.\n\n", c.Use, strings.TrimSuffix(c.Short, "."))
 		b.WriteString(flagTable(c))
 	}
@@ -96,7 +99,7 @@ func replyTable() string {
 	var b strings.Builder
 	b.WriteString("| verb | fields |\n| --- | --- |\n")
 	for _, c := range newRoot().Commands() {
-		if f := jsonOf(c); f != nil {
+		if f := jsonOf(c); f != nil && !c.Hidden {
 			fmt.Fprintf(&b, "| %s | %s |\n", c.Name(), strings.Join(fieldsOf(reflect.TypeOf(f.reply).Elem(), true), ", "))
 		}
 	}
@@ -137,7 +140,7 @@ func testFlagTable(t *testing.T) string {
 	b.WriteString("| flag of `go test` | variable | what it does |\n| --- | --- | --- |\n")
 	flag.VisitAll(func(f *flag.Flag) {
 		short, ok := strings.CutPrefix(f.Name, "sim.")
-		if !ok {
+		if !ok || strings.HasPrefix(f.Usage, "Deprecated:") {
 			return
 		}
 		value, usage := flag.UnquoteUsage(f)

@@ -36,6 +36,8 @@ type Options struct {
 	Mutate string
 	// Mutated says that -sim.mutate is set, if only to count marked points.
 	Mutated bool
+	// Again has the failure of Replay minimized further.
+	Again bool
 }
 
 // A File is a failure file that was read.
@@ -59,6 +61,7 @@ func (o *Options) Register() error {
 	flag.BoolVar(&o.Reach, "sim.reach", false, "fail a test at whose end a check in its source was not reached, or a Sometimes never true")
 	flag.Uint64Var(&o.Stop, "sim.stop", 0, "show one world as it stands before this `step`")
 	flag.Uint64Var(&o.Debug, "sim.debug", 0, "run one world, and call sim.breakpoint in the goroutine of the first event from this `step` on, for a debugger")
+	o.registerDeprecated()
 	if err := readEnvironment(os.LookupEnv); err != nil {
 		return err
 	}
@@ -110,6 +113,8 @@ func folder() string {
 
 var flagNames = []string{"seed", "runs", "parallel", "trace", "hashes", "verify", "replay", "dir", "shrinktime", "reach", "stop", "debug", "mutate"}
 
+var allFlagNames = slices.Concat(flagNames, deprecatedFlagNames)
+
 // flagsVariable holds flags, one a line, from `terrella test`: it can't know which of the tests that
 // it runs would take them as arguments.
 const flagsVariable = "TERRELLA_FLAGS"
@@ -122,7 +127,7 @@ func (o *Options) Note() {
 	for _, name := range []string{flagsVariable, "TERRELLA_VARIABLES", "TERRELLA_SHARED"} {
 		os.Getenv(name)
 	}
-	for _, name := range flagNames {
+	for _, name := range allFlagNames {
 		os.Getenv(variable(name))
 	}
 	if o.Trace != "" || o.Hashes != "" || o.Replay != nil || o.folder() != "" && o.Dir != usualFolder {
@@ -171,7 +176,7 @@ func checkArgs(args []string) error {
 			continue
 		}
 		name, value, given := strings.Cut(name, "=")
-		if !slices.Contains(flagNames, name) {
+		if !slices.Contains(allFlagNames, name) {
 			return fmt.Errorf("unknown flag -sim.%s; there are -sim.%s", name, strings.Join(flagNames, ", -sim."))
 		}
 		if given {
@@ -184,7 +189,7 @@ func checkArgs(args []string) error {
 }
 
 func readEnvironment(lookup func(string) (string, bool)) error {
-	for _, name := range flagNames {
+	for _, name := range allFlagNames {
 		from := variable(name)
 		value, ok := lookup(from)
 		if !ok || value == "" {

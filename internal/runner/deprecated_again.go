@@ -1,0 +1,60 @@
+package runner
+
+import (
+	"flag"
+	"fmt"
+	"sync"
+
+	"github.com/terrella-go/terrella/internal/outside"
+	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/reexec"
+	"github.com/terrella-go/terrella/internal/worker"
+)
+
+// deprecatedFlagNames are the -sim flags that work, but that no list for users names.
+var deprecatedFlagNames = []string{"again"}
+
+func (o *Options) registerDeprecated() {
+	flag.BoolVar(&o.Again, "sim.again", false, "Deprecated: use terrella replay FILE --smaller")
+}
+
+var noteAgain = sync.OnceFunc(func() {
+	reexec.Notify("sim: -sim.again and TERRELLA_AGAIN are deprecated; use terrella replay FILE --smaller\n")
+})
+
+// ShrinkAgain does what -sim.again asks for. It minimizes the failure of a file further, and keeps
+// the result in the folder of -sim.dir. The test passes if the failure is still there, since what
+// is wanted is the file.
+func (r *Runner) ShrinkAgain(f *File) {
+	r.t.Helper()
+	noteAgain()
+	if err := r.foreign(f); err != nil {
+		Usage(err)
+	}
+	c, _ := f.Plan.Case() // was read already
+	r.seeds = []uint64{c.Seed}
+	r.warm(c)
+	t := r.retry(f, c, false)
+	o := t.shown()
+	switch {
+	case o.Divergence != "":
+		r.reportDivergence(o)
+	case o.Failure == nil:
+		if trouble := r.pass(t); trouble != "" {
+			r.t.Fatal("sim: " + trouble)
+		}
+		return
+	case t.judge() == worker.Different:
+		r.t.Fatalf("sim: %s: %s", r.t.Name(), outside.Lines(t.changed()))
+	}
+	found := r.investigate(o, f.Rate(plan.Seeds).Of)
+	switch {
+	case !found.repeats:
+		o.Divergence = fmt.Sprintf("sim: %s is not deterministic: two runs of seed %s differ; "+
+			"-sim.verify shows the first step", r.t.Name(), FormatSeed(c.Seed))
+		r.reportDivergence(o)
+	case found.trouble != nil:
+		r.t.Fatalf("sim: the failure could not be kept in a file: %v", found.trouble)
+	}
+	r.t.Log(outside.Lines(r.minimized(found)))
+}
