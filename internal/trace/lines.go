@@ -13,6 +13,9 @@ import (
 	"strings"
 	"time"
 	"unicode/utf8"
+
+	"github.com/terrella-go/terrella/internal/outside"
+	"github.com/terrella-go/terrella/internal/stored"
 )
 
 // A line is an event as a JSON object. Times are in nanoseconds.
@@ -31,6 +34,31 @@ type line struct {
 	Place       string            `json:"place,omitempty"`
 	Attached    map[string]string `json:"attached,omitempty"`
 	Bytes       map[string][]byte `json:"bytes,omitempty"` // attachments that are no text
+	Extra       stored.Extra      `json:"-"`
+}
+
+// linesVersion is the version of traces in JSON lines, packed or not.
+const linesVersion = 1
+
+// A headLine may stand before the events. Without one, a file has version 1. Plain JSON lines have
+// none, since their readers take each line for an event.
+type headLine struct {
+	Schema int `json:"schema"`
+	Meta
+	Extra stored.Extra `json:"-"`
+}
+
+// writeLine writes the struct that v points to as a line.
+func writeLine(to io.Writer, v any, extra stored.Extra) error {
+	text, err := json.Marshal(v)
+	if err != nil {
+		return err
+	}
+	if extra != nil {
+		text = stored.Restore(text, v)
+	}
+	_, err = to.Write(append(text, '\n'))
+	return err
 }
 
 // Details are the attributes of an event. In JSON they are an object, which keeps their order.
@@ -95,7 +123,6 @@ func (e *Event) MarshalJSON() ([]byte, error) { return json.Marshal(e.line()) }
 // WriteLines writes the events as JSON, one a line.
 func (r *Run) WriteLines(to io.Writer) error {
 	b := bufio.NewWriter(to)
-	enc := json.NewEncoder(b)
 	rest := r.Attachments
 	for i := range r.Events {
 		e := &r.Events[i]
@@ -104,7 +131,8 @@ func (r *Run) WriteLines(to io.Writer) error {
 			l.attach(rest[0])
 			rest = rest[1:]
 		}
-		if err := enc.Encode(l); err != nil {
+		l.Extra = r.Extra[e.Number]
+		if err := writeLine(b, l, l.Extra); err != nil {
 			return err
 		}
 	}
@@ -118,7 +146,8 @@ func (r *Run) WritePacked(to io.Writer) error {
 		return err
 	}
 	z := gzip.NewWriter(to)
-	if err := json.NewEncoder(z).Encode(r.Meta); err != nil {
+	head := headLine{Schema: linesVersion, Meta: r.Meta, Extra: r.Extra[None]}
+	if err := writeLine(z, &head, head.Extra); err != nil {
 		return err
 	}
 	return errors.Join(r.WriteLines(z), z.Close())
@@ -138,38 +167,84 @@ func (l *line) attach(a Attachment) {
 	l.Bytes[a.Key] = a.Data
 }
 
-func readLines(from *bufio.Reader) (*Run, error) {
-	r := new(Run)
-	for n := 1; ; n++ {
-		text, err := from.ReadBytes('\n')
-		if err != nil && err != io.EOF {
-			return nil, err
-		}
-		end := err == io.EOF
-		if text = bytes.TrimSpace(text); len(text) > 0 {
-			if err := r.addLine(text); err != nil {
-				return nil, fmt.Errorf("line %d is no event: %w", n, err)
+// readLines reads events, and reports whether a header stands before them.
+func readLines(from io.Reader) (r *Run, headed bool, err error) {
+	r = new(Run)
+	first := true
+	err = outside.JSONValues(from, func(n int, text []byte) error {
+		var err error
+		if first {
+			first = false
+			if headed, err = r.addHead(text); headed {
+				return err
 			}
 		}
-		if end {
-			break
+		if err := r.addLine(text); err != nil {
+			return fmt.Errorf("line %d is no event: %w", n, err)
 		}
+		return nil
+	})
+	if err != nil {
+		return nil, false, err
 	}
 	r.sortAttachments()
-	return r, r.check()
+	return r, headed, r.check()
+}
+
+// addHead reads the first value of a file, and reports whether it is all done with.
+func (r *Run) addHead(text []byte) (bool, error) {
+	var marks struct {
+		Schema       int
+		Number, Kind json.RawMessage
+	}
+	if json.Unmarshal(text, &marks) != nil {
+		return false, nil
+	}
+	if err := outside.CheckVersion("trace", marks.Schema, linesVersion); err != nil {
+		return true, err
+	}
+	if marks.Number != nil || marks.Kind != nil {
+		return false, nil
+	}
+	var head headLine
+	if _, err := stored.Unmarshal(text, &head); err != nil {
+		return true, fmt.Errorf("its first line is neither a header nor an event: %w", err)
+	}
+	r.Meta = head.Meta
+	r.keep(None, head.Extra)
+	return true, nil
+}
+
+func (r *Run) keep(event uint64, extra stored.Extra) {
+	if extra == nil {
+		return
+	}
+	if r.Extra == nil {
+		r.Extra = make(map[uint64]stored.Extra)
+	}
+	r.Extra[event] = extra
 }
 
 func (r *Run) addLine(text []byte) error {
+	const hint = "the events of -sim.trace=FILE are JSON objects, one a line"
 	var l line
-	dec := json.NewDecoder(bytes.NewReader(text))
-	dec.DisallowUnknownFields()
-	if err := dec.Decode(&l); err != nil {
-		return fmt.Errorf("%w; the events of -sim.trace=FILE are JSON objects, one a line", err)
+	unknown, err := stored.Unmarshal(text, &l)
+	if err != nil {
+		return fmt.Errorf("%w; %s", err, hint)
+	}
+	for _, u := range unknown {
+		if u.Required {
+			return fmt.Errorf("unknown member %q; did you mean %q?", u.Name, u.Like)
+		}
 	}
 	kind, ok := ParseKind(l.Kind)
-	if !ok {
-		return fmt.Errorf("kind %q is unknown to this version", l.Kind)
+	switch {
+	case l.Kind == "":
+		return errors.New(`it has no "kind"; ` + hint)
+	case !ok:
+		return fmt.Errorf("kind %q is unknown; if a later release wrote it, upgrade Terrella", l.Kind)
 	}
+	r.keep(l.Number, l.Extra)
 	e := Event{
 		Number: l.Number, Step: l.Step, At: time.Duration(l.At), Skew: time.Duration(l.Skew), Node: l.Node,
 		Incarnation: l.Incarnation, Goroutine: l.Goroutine, Kind: kind, Subject: l.Subject, Cause: None, Place: l.Place, Detail: l.Detail,

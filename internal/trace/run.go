@@ -2,6 +2,7 @@ package trace
 
 import (
 	"bufio"
+	"bytes"
 	"compress/gzip"
 	"encoding/json"
 	"errors"
@@ -9,6 +10,8 @@ import (
 	"io"
 	"math"
 	"time"
+
+	"github.com/terrella-go/terrella/internal/stored"
 )
 
 // A Run is a recorded world, read back.
@@ -19,6 +22,9 @@ type Run struct {
 	Events []Event
 	// Attachments are in the order of their events.
 	Attachments []Attachment
+	// Extra holds the members that a later release has added: by the number of their event, and under
+	// None those of the header.
+	Extra map[uint64]stored.Extra
 }
 
 // Meta is what is known of a run besides its events.
@@ -90,7 +96,8 @@ const (
 	mostForByte  = 256
 )
 
-// ReadRun reads a run from either of its forms, as [Run.WritePacked] and [Run.WriteLines] write them.
+// ReadRun reads a run from any of its forms: as [Run.WritePacked] and [Run.WriteLines] write them, or in
+// columns.
 func ReadRun(from io.Reader) (*Run, error) { return read(from, math.MaxInt64) }
 
 // ReadOthers is ReadRun for a file that somebody else may have made. One that unpacks to much more
@@ -100,10 +107,16 @@ func ReadOthers(from io.Reader) (*Run, error) { return read(from, mostUnpacked) 
 func read(from io.Reader, most int64) (*Run, error) {
 	packed := &counted{Reader: from}
 	in := bufio.NewReaderSize(packed, 1<<16)
-	if head, _ := in.Peek(2); string(head) != "\x1f\x8b" { // as gzip begins
-		r, err := readLines(in)
+	head, _ := in.Peek(len(columnsMagic))
+	inColumns := string(head) == columnsMagic
+	if inColumns {
+		if err := skipColumnsLine(in); err != nil {
+			return nil, err
+		}
+	} else if !bytes.HasPrefix(head, []byte("\x1f\x8b")) { // as gzip begins
+		r, _, err := readLines(in)
 		if err == nil && len(r.Events) == 0 {
-			err = errors.New("there is no event in it")
+			err = errNoEvent
 		}
 		return r, err
 	}
@@ -111,22 +124,21 @@ func read(from io.Reader, most int64) (*Run, error) {
 	if err != nil {
 		return nil, fmt.Errorf("the file is cut off or damaged: %w", err)
 	}
-	lines := bufio.NewReader(&unpacked{z, packed, most})
-	var meta Meta
-	head, err := lines.ReadBytes('\n')
-	if err == nil {
-		err = json.Unmarshal(head, &meta)
+	contents := &unpacked{Reader: z, file: packed, left: most}
+	if inColumns {
+		return readColumns(contents)
 	}
-	if err != nil {
-		return nil, fmt.Errorf("the file is cut off or damaged: %w", err)
+	r, headed, err := readLines(contents)
+	switch {
+	case contents.err != nil:
+		return nil, fmt.Errorf("the file is cut off or damaged: %w", contents.err)
+	case err == nil && !headed && len(r.Events) == 0:
+		return nil, errNoEvent
 	}
-	r, err := readLines(lines)
-	if err != nil {
-		return nil, err
-	}
-	r.Meta = meta
-	return r, nil
+	return r, err
 }
+
+var errNoEvent = errors.New("there is no event in it")
 
 type counted struct {
 	io.Reader
@@ -144,14 +156,26 @@ type unpacked struct {
 	io.Reader
 	file *counted
 	left int64 // but for what each byte of the file allows
+	err  error // of Read, but for the end of the file
 }
 
 func (u *unpacked) Read(b []byte) (int, error) {
 	n, err := u.Reader.Read(b)
-	if u.left -= int64(n); u.left < -mostForByte*u.file.n {
-		return 0, fmt.Errorf("the file is damaged or too large: %d KiB unpack to more than the limit", u.file.n>>10)
+	if tooLarge := u.take(n); tooLarge != nil {
+		n, err = 0, tooLarge
+	}
+	if err != nil && err != io.EOF {
+		u.err = err
 	}
 	return n, err
+}
+
+// take counts bytes against the limit.
+func (u *unpacked) take(n int) error {
+	if u.left -= int64(n); u.left < -mostForByte*u.file.n {
+		return fmt.Errorf("%d KiB unpack to more than the limit", u.file.n>>10)
+	}
+	return nil
 }
 
 func (r *Run) check() error {
@@ -159,6 +183,9 @@ func (r *Run) check() error {
 		e := &r.Events[i]
 		if want := r.Events[0].Number + uint64(i); e.Number != want {
 			return fmt.Errorf("found event %d instead of %d: events are missing, doubled or out of order", e.Number, want)
+		}
+		if e.Number == None {
+			return fmt.Errorf("%d is too large for the number of an event", e.Number)
 		}
 		if e.Cause != None && e.Cause >= e.Number {
 			return fmt.Errorf("event %d is before its cause, event %d", e.Number, e.Cause)

@@ -111,7 +111,7 @@ func TestReadRefuses(t *testing.T) {
 		"no JSON":           {fmt.Sprintf(event, 0) + "hello\n", "line 2"},
 		"half a line":       {fmt.Sprintf(event, 0) + `{"number":1,"st`, "line 2"},
 		"unknown kind":      {`{"number":0,"kind":"dance"}`, `kind "dance"`},
-		"unknown field":     {`{"number":0,"kind":"send","colour":1}`, "colour"},
+		"misspelt field":    {`{"number":0,"kind":"send","subjct":"x"}`, `did you mean "subject"`},
 		"a gap":             {fmt.Sprintf(event, 0) + fmt.Sprintf(event, 2), "found event 2 instead of 1"},
 		"late cause":        {`{"number":0,"kind":"send","cause":3}`, "before its cause, event 3"},
 		"a fraction":        {`{"number":0,"kind":"send","detail":{"bytes":1.5}}`, "bytes"},
