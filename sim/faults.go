@@ -22,7 +22,8 @@ type injection struct {
 }
 
 // A Plan is a list of faults, a line of text each, such as "crash b at 3.2s for 800ms". The file
-// docs/faults.md says how they are written.
+// docs/faults.md says how they are written. An element may hold several lines, such as the text of
+// a file. Blank lines are skipped.
 type Plan []string
 
 func (p Plan) inject(_ *World, call *injection) error {

@@ -82,7 +82,7 @@ func (f *Fault) AmountText() string {
 }
 
 func (f *Fault) parseAmount(unit Unit, text string) error {
-	digits, ok := strings.CutSuffix(text, units[unit].suffix)
+	digits, ok := strings.CutSuffix(strings.ToLower(text), units[unit].suffix)
 	err := strconv.ErrSyntax
 	switch {
 	case !ok:
@@ -99,9 +99,11 @@ func (f *Fault) parseAmount(unit Unit, text string) error {
 		var d time.Duration
 		d, err = time.ParseDuration(digits)
 		f.Amount = int64(d)
+	case (unit == Bytes || unit == Packet) && strings.HasSuffix(digits, "b") && strings.Contains(text, "b"):
+		return fmt.Errorf("%q may mean bits; want bytes with a capital B, such as %s", text, units[unit].example)
 	case unit == Bytes || unit == Packet:
 		for _, u := range sizes {
-			if n, ok := strings.CutSuffix(digits, u.name); ok {
+			if n, ok := strings.CutSuffix(digits, strings.ToLower(u.name)); ok {
 				f.Amount, err = strconv.ParseInt(n, 10, 64)
 				if max(f.Amount, -f.Amount) > math.MaxInt64/u.bytes {
 					err = strconv.ErrRange

@@ -105,7 +105,7 @@ func (f Fault) String() string {
 	if f.Inject > 0 {
 		fmt.Fprintf(&b, "inject %d: ", f.Inject)
 	}
-	b.WriteString(f.What())
+	b.WriteString(f.what(literal))
 	if f.Spec().Setting {
 		return b.String()
 	}
@@ -123,10 +123,10 @@ func (w When) String() string {
 	}
 	text := ordinal(w.Nth) + " " + w.Event
 	if w.Of != "" {
-		text += " of " + quote(w.Of)
+		text += " of " + literal(w.Of)
 	}
 	if w.Named != "" {
-		text += " named " + quote(w.Named)
+		text += " named " + literal(w.Named)
 	}
 	if w.At > 0 {
 		text += " after " + w.At.String()
@@ -138,7 +138,9 @@ func (w When) String() string {
 }
 
 // What returns the text of what happens and to whom, without when.
-func (f *Fault) What() string {
+func (f *Fault) What() string { return f.what(quote) }
+
+func (f *Fault) what(quote func(string) string) string {
 	var b strings.Builder
 	b.WriteString(f.Kind)
 	k := f.Spec()
@@ -150,7 +152,9 @@ func (f *Fault) What() string {
 			b.WriteString(" " + quote(name))
 		}
 	}
-	if k.Amount.Unit != None {
+	if k.Amount.Unit == Version {
+		b.WriteString(" " + quote(f.Param("to")))
+	} else if k.Amount.Unit != None {
 		b.WriteString(" " + f.AmountText())
 	}
 	for _, p := range f.Params {
@@ -175,16 +179,4 @@ func ordinal(n int) string {
 		}
 	}
 	return strconv.Itoa(n) + suffix
-}
-
-// quote returns a word that is read as one name.
-func quote(s string) string {
-	if s == "" || keyword(s) || strings.ContainsAny(s, " \t\n\"|=") || s == "->" {
-		return strconv.Quote(s)
-	}
-	return s
-}
-
-func keyword(s string) bool {
-	return s == "at" || s == "for" || s == "of" || s == "after" || s == "inject"
 }

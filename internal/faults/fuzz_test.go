@@ -9,6 +9,7 @@ func FuzzParse(f *testing.F) {
 	for _, k := range Kinds() {
 		f.Add(k.Name + " a b 10x at 3.2s for 800ms")
 	}
+	f.Add("\ufeffPARTITION \"a\",b|AT\u00a0AT 3RD SYNC OF a FOR 1S\r\n")
 	f.Fuzz(func(t *testing.T, text string) {
 		fault, err := Parse(text)
 		if err != nil {

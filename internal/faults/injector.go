@@ -3,6 +3,7 @@ package faults
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -138,6 +139,13 @@ func (in *Injector) check(f *Fault, given bool) (err error) {
 		return nil
 	}
 	machines := in.cluster.Machines()
+	for _, name := range f.Nodes() {
+		// No such node can come later: names of hosts differ in more than letter case.
+		i := slices.IndexFunc(machines, func(m string) bool { return m != name && strings.EqualFold(m, name) })
+		if i >= 0 && !given {
+			return fmt.Errorf("there is no node %q; there is %q, and letter case counts in names", name, machines[i])
+		}
+	}
 	for _, name := range f.Victims() {
 		if name == "*" || name[0] == '@' || given || k.Setting {
 			continue // a setting has to name nodes that are still to come

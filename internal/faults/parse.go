@@ -1,31 +1,56 @@
 package faults
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/terrella-go/terrella/internal/outside"
 )
 
 // Parse returns the fault that prints as text. An error tells which word is wrong, and what was
-// expected.
+// expected. Spacing, and the letter case of all but names, make no difference.
 func Parse(text string) (Fault, error) {
-	f, err := parse(text)
-	if err != nil {
-		return Fault{}, fmt.Errorf("fault %q: %w", text, err)
+	list, err := ParseAll([]string{text})
+	switch {
+	case err != nil:
+		return Fault{}, err
+	case len(list) == 0:
+		return Fault{}, fmt.Errorf("fault %q: %w", text, errEmpty)
+	case len(list) > 1:
+		return Fault{}, fmt.Errorf("fault %q: it has %d lines with faults; want one", text, len(list))
 	}
-	return f, nil
+	return list[0], nil
 }
 
-// ParseAll parses the lines of a plan.
-func ParseAll(lines []string) ([]Fault, error) {
-	faults := make([]Fault, 0, len(lines))
-	for _, l := range lines {
-		f, err := Parse(l)
+var errEmpty = errors.New(`it is empty; want a fault such as "crash b at 3.2s for 800ms"`)
+
+// ParseAll parses a plan. Each text is a line or several, as an editor has saved them. Blank lines
+// are skipped. An error has the number of the line, if there are several.
+func ParseAll(texts []string) ([]Fault, error) {
+	var lines []string
+	for _, text := range texts {
+		data, err := outside.Text([]byte(text))
 		if err != nil {
-			return nil, err
+			return nil, fmt.Errorf("line %d: fault %q: %w", len(lines)+1, text, err)
+		}
+		lines = append(lines, strings.Split(strings.TrimSuffix(string(data), "\n"), "\n")...)
+	}
+	faults := make([]Fault, 0, len(lines))
+	for i, line := range lines {
+		if strings.TrimFunc(line, space) == "" {
+			continue
+		}
+		f, err := parse(line)
+		switch {
+		case err != nil && len(lines) == 1:
+			return nil, fmt.Errorf("fault %q: %w", line, err)
+		case err != nil:
+			return nil, fmt.Errorf("line %d: fault %q: %w", i+1, line, err)
 		}
 		faults = append(faults, f)
 	}
@@ -41,45 +66,12 @@ func Texts(faults []Fault) []string {
 	return lines
 }
 
-// A word is a token of a fault's text. Quoted words are names, whatever they look like.
-type word struct {
-	text   string
-	quoted bool
-}
-
-func (w word) is(s string) bool { return !w.quoted && w.text == s }
-
-// words cuts text at spaces. A quoted word, or the quoted value of a parameter, may hold them.
-func words(text string) (out []word, err error) {
-	for rest := strings.TrimLeft(text, " \t"); rest != ""; rest = strings.TrimLeft(rest, " \t") {
-		end := strings.IndexAny(rest, " \t")
-		if end < 0 {
-			end = len(rest)
-		}
-		quote := 0 // where the quoted part begins
-		if rest[0] != '"' {
-			quote = strings.Index(rest[:end], `="`) + 1
-		}
-		if rest[quote] != '"' {
-			out, rest = append(out, word{text: rest[:end]}), rest[end:]
-			continue
-		}
-		q, err := strconv.QuotedPrefix(rest[quote:])
-		if err != nil {
-			return nil, errors.New("a quotation mark is not closed")
-		}
-		s, _ := strconv.Unquote(q) // QuotedPrefix has checked it
-		out, rest = append(out, word{rest[:quote] + s, quote == 0}), rest[quote+len(q):]
-	}
-	return out, nil
-}
-
 func parse(text string) (f Fault, err error) {
 	ws, err := words(text)
 	if err != nil {
 		return f, err
 	}
-	if len(ws) >= 2 && ws[0].is("inject") && strings.HasSuffix(ws[1].text, ":") {
+	if len(ws) >= 2 && ws[0].spells("inject") && strings.HasSuffix(ws[1].text, ":") {
 		f.Inject, err = strconv.Atoi(strings.TrimSuffix(ws[1].text, ":"))
 		if err != nil || f.Inject < 0 {
 			return f, fmt.Errorf("%q is no number of a call of Inject", ws[1].text)
@@ -87,17 +79,16 @@ func parse(text string) (f Fault, err error) {
 		ws = ws[2:]
 	}
 	if len(ws) == 0 {
-		return f, errors.New("it is empty; want a fault such as \"crash b at 3.2s for 800ms\"")
+		return f, errEmpty
 	}
-	f.Kind = ws[0].text
+	if f.Kind = strings.ToLower(ws[0].text); byName[f.Kind] == nil {
+		f.Kind = ws[0].text // for the error
+	}
 	k, err := KindNamed(f.Kind)
 	if err != nil {
 		return f, err
 	}
-	end := slices.IndexFunc(ws, func(w word) bool { return w.is("at") || w.is("for") })
-	if end < 0 {
-		end = len(ws)
-	}
+	end := whenBegins(ws)
 	if err := f.parseWhat(k, ws[1:end]); err != nil {
 		return f, err
 	}
@@ -107,6 +98,28 @@ func parse(text string) (f Fault, err error) {
 	return f, f.Validate()
 }
 
+// whenBegins returns the index of the "at" or "for" that ends the victims, or the number of words.
+//
+// A node may be called AT or For, and is printed without quotation marks. So such a word is a keyword
+// only before a number with a unit, and only if the line has no "at", as printed lines have.
+func whenBegins(ws []word) int {
+	printed := slices.ContainsFunc(ws, func(w word) bool { return w.is("at") })
+	for i, w := range ws {
+		if w.is("at") || w.is("for") {
+			return i
+		}
+		if printed || i+1 == len(ws) || !w.spells("at") && !w.spells("for") {
+			continue
+		}
+		next := ws[i+1].text
+		unit := strings.TrimLeft(next, "0123456789.")
+		if next == "0" || unit != "" && unit != next {
+			return i
+		}
+	}
+	return len(ws)
+}
+
 // parseWhat reads victims, amount and parameters.
 func (f *Fault) parseWhat(k *Kind, ws []word) error {
 	for len(ws) > 0 {
@@ -114,6 +127,12 @@ func (f *Fault) parseWhat(k *Kind, ws []word) error {
 		key, value, ok := strings.Cut(last.text, "=")
 		if last.quoted || !ok {
 			break
+		}
+		if err := doubtful(value); err != nil && !last.exact {
+			return err
+		}
+		if key = strings.ToLower(key); key != "path" && key != "to" {
+			value = strings.ToLower(value)
 		}
 		f.Params = slices.Insert(f.Params, 0, Param{key, value})
 		ws = ws[:len(ws)-1]
@@ -127,9 +146,19 @@ func (f *Fault) parseWhat(k *Kind, ws []word) error {
 		}
 		ws = ws[:len(ws)-1]
 	}
+	return f.parseVictims(k, ws)
+}
+
+// parseVictims reads names, in groups. No node has a comma in its name, but a fault point may.
+func (f *Fault) parseVictims(k *Kind, ws []word) error {
 	separator := "|"
-	if k.Victims == Ways {
+	switch k.Victims {
+	case Name:
+	case Ways:
 		separator = "->"
+		ws = split(ws, separator)
+	default:
+		ws = split(ws, separator)
 	}
 	if len(ws) > 0 {
 		f.Groups = [][]string{nil}
@@ -139,65 +168,92 @@ func (f *Fault) parseWhat(k *Kind, ws []word) error {
 			f.Groups = append(f.Groups, nil)
 			continue
 		}
+		key, _, param := strings.Cut(strings.ToLower(w.text), "=")
+		if !w.quoted && param && (key == "" || slices.Contains(k.Params, key)) {
+			return fmt.Errorf("%q stands among the victims; want key=value without spaces, right before the time",
+				w.text)
+		}
+		if err := doubtful(w.text); err != nil && !w.quoted {
+			return err
+		}
 		last := len(f.Groups) - 1
 		f.Groups[last] = append(f.Groups[last], w.text)
 	}
 	return nil
 }
 
+// A cursor is the words that are still to be read.
+type cursor []word
+
+// take returns the next word, which is empty at the end.
+func (c *cursor) take() (w word) {
+	if len(*c) > 0 {
+		w, *c = (*c)[0], (*c)[1:]
+	}
+	return w
+}
+
+// skip takes a keyword, if it comes next.
+func (c *cursor) skip(keyword string) bool {
+	next := len(*c) > 0 && (*c)[0].spells(keyword)
+	if next {
+		c.take()
+	}
+	return next
+}
+
+// name reads a keyword and the name after it, if they come next.
+func (c *cursor) name(keyword string, to *string) error {
+	if !c.skip(keyword) {
+		return nil
+	}
+	if len(*c) == 0 {
+		return fmt.Errorf("%q wants a name after it", keyword)
+	}
+	w := c.take()
+	if *to = w.text; w.quoted {
+		return nil
+	}
+	return doubtful(w.text)
+}
+
+// time reads a keyword and the time after it, if they come next.
+func (c *cursor) time(keyword string, to *time.Duration) error {
+	if !c.skip(keyword) {
+		return nil
+	}
+	return parseTime(c.take().text, to)
+}
+
 // parseWhen reads what begins with "at" or "for".
-func (f *Fault) parseWhen(ws []word) error {
-	take := func() word {
-		if len(ws) == 0 {
-			return word{}
-		}
-		w := ws[0]
-		ws = ws[1:]
-		return w
-	}
-	if len(ws) > 0 && ws[0].is("at") {
-		take()
-		w := take()
-		if n, ok := parseOrdinal(w.text); ok {
-			f.When.Nth, f.When.Event = n, take().text
-			if len(ws) > 0 && ws[0].is("of") {
-				take()
-				f.When.Of = take().text
-			}
-			if len(ws) > 1 && ws[0].is("named") {
-				take()
-				f.When.Named = take().text
-			}
-			if len(ws) > 0 && ws[0].is("after") {
-				take()
-				if err := parseTime(take().text, &f.When.At); err != nil {
-					return err
-				}
-			}
-			if len(ws) > 0 && ws[0].is("plus") {
-				take()
-				if err := parseTime(take().text, &f.When.Plus); err != nil {
-					return err
-				}
-			}
-		} else if err := parseTime(w.text, &f.When.At); err != nil {
+func (f *Fault) parseWhen(c cursor) error {
+	if c.skip("at") {
+		if err := f.When.parse(&c); err != nil {
 			return err
 		}
 	}
-	if len(ws) > 0 && ws[0].is("for") {
-		take()
-		if err := parseTime(take().text, &f.For); err != nil {
-			return err
-		}
+	if err := c.time("for", &f.For); err != nil {
+		return err
 	}
-	if len(ws) > 0 {
-		return fmt.Errorf("%q is left over; want \"at\" and a time, then \"for\" and a time", ws[0].text)
+	if len(c) > 0 {
+		return fmt.Errorf("%q is left over; want \"at\" and a time, then \"for\" and a time", c[0].text)
 	}
 	return nil
 }
 
+// parse reads what follows "at".
+func (w *When) parse(c *cursor) error {
+	first := c.take().text
+	n, ok := parseOrdinal(strings.ToLower(first))
+	if !ok {
+		return parseTime(first, &w.At)
+	}
+	w.Nth, w.Event = n, strings.ToLower(c.take().text)
+	return cmp.Or(c.name("of", &w.Of), c.name("named", &w.Named), c.time("after", &w.At), c.time("plus", &w.Plus))
+}
+
 func parseTime(text string, to *time.Duration) error {
-	d, err := time.ParseDuration(text)
+	d, err := time.ParseDuration(strings.ToLower(text))
 	if err != nil || d < 0 {
 		return fmt.Errorf("%q is no time; want one such as 3.2s or 800ms", text)
 	}

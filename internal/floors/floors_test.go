@@ -36,7 +36,7 @@ var rules = []rule{
 	{"internal/stored", []string{"internal/outside"}, "it knows no format, only the rules that all follow"},
 	{"internal/shell", []string{"internal/outside"}, "it is the ground"},
 	{"internal/source", nil, "it is the ground"},
-	{"internal/faults", []string{"clock", "disk", "net", "internal/kernel", "internal/prng", "internal/trace", "internal/turn"},
+	{"internal/faults", []string{"clock", "disk", "net", "internal/kernel", "internal/outside", "internal/prng", "internal/trace", "internal/turn"},
 		"a fault is text, and what it does to a cluster"},
 	{"internal/plan", []string{"internal/faults", "internal/outside", "internal/stored", "internal/wholefile"}, "it is a case, and the file that holds it"},
 	{"internal/shrink", []string{"internal/faults", "internal/plan"}, "it is given a function that runs worlds"},
