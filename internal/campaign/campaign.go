@@ -21,6 +21,9 @@ type Config struct {
 	Packages []*Package
 	// Wanted reports whether worlds of a test are run; planted is its Config.Planted. nil means all.
 	Wanted func(test string, planted bool) bool
+	// Pattern returns the value of -test.run for the workers of a top-level test. nil means the test
+	// with all its subtests.
+	Pattern func(test string) string
 	// Args are more arguments for the test binaries.
 	Args []string
 	// First ends each test at its first failure, which is reported as it was found.
@@ -101,6 +104,7 @@ type target struct {
 	below   uint64            // with Config.Orderly: all worlds below this number were counted
 	counted uint64            // worlds
 	failed  uint64            // of these
+	skipped uint64            // of these
 }
 
 type checkID struct{ kind, name string }
@@ -109,6 +113,7 @@ type checkID struct{ kind, name string }
 type Status struct {
 	Elapsed  time.Duration
 	Seeds    uint64        // worlds that were counted
+	Skipped  uint64        // of these
 	Steps    uint64        // of all
 	Virtual  time.Duration // of all
 	Failures uint64        // of all
@@ -270,13 +275,13 @@ func (c *Campaign) Found() *findings.Set { return &c.store.set }
 // StoreErr returns why failure files are missing, or nil if none is.
 func (c *Campaign) StoreErr() error { return c.store.failed() }
 
-// Ran returns how many worlds of each test were run, in order.
+// Ran returns how many worlds of each test were run and not skipped, in order.
 func (c *Campaign) Ran() []findings.Ran {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var out []findings.Ran
 	for _, t := range c.targets {
-		out = append(out, findings.Ran{Package: t.Package, Test: t.Test, Seeds: int(t.counted)})
+		out = append(out, findings.Ran{Package: t.Package, Test: t.Test, Seeds: int(t.counted - t.skipped)})
 	}
 	return findings.SumRan(out)
 }
@@ -290,6 +295,8 @@ func (c *Campaign) Untested() []findings.Untested {
 	for _, j := range c.schedule.jobs {
 		u := findings.Untested{Package: j.root.pkg.Path, Test: j.root.test, Why: j.why, InOrder: j.inOrder}
 		switch {
+		case j.target != nil && j.target.counted > 0 && j.target.skipped == j.target.counted:
+			u.Test, u.Why, u.InOrder = j.target.Test, "each world was skipped", true
 		case j.target == nil && j.came, j.target != nil && (j.over || j.target.counted > 0):
 			continue // its worlds have jobs of their own; or others ran those that there are
 		case j.target != nil:
@@ -373,6 +380,10 @@ func (c *Campaign) add(t *target, a *worker.Answer, f *failure) {
 		c.weakened[name] += n
 	}
 	if a.Failure == nil && a.Divergence == "" {
+		if a.Skipped != "" {
+			t.skipped++
+			c.sums.Skipped++
+		}
 		return
 	}
 	f.place = c.countFailure(t)

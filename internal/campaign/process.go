@@ -17,7 +17,11 @@ func (c *Campaign) start(root *root) (*worker.Process, error) {
 		Cores:  max(1, runtime.NumCPU()/c.config.Workers),
 		Config: worker.Config{Base: plan.Number(c.config.Seed)},
 	}
-	p, err := program.Start("^" + root.test + "$")
+	pattern := "^" + root.test + "$"
+	if c.config.Pattern != nil {
+		pattern = c.config.Pattern(root.test)
+	}
+	p, err := program.Start(pattern)
 	if err == nil && c.started != nil {
 		c.started(p.ID())
 	}

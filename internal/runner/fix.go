@@ -60,7 +60,9 @@ func (r *Runner) serveVerify(q *worker.Verify) (*worker.Answer, error) {
 			v.Still = q.Still
 		}
 	}
-	return &worker.Answer{Verified: v, Report: outside.Lines(report)}, nil
+	a := &worker.Answer{Verified: v, Report: outside.Lines(report)}
+	a.Skipped = t.base.Skipped
+	return a, nil
 }
 
 // verify runs each variation so often. With 0 it runs as many worlds as it takes to tell.
@@ -110,6 +112,8 @@ func (t *trial) describeFix(test string, v *worker.Verified) string {
 		fmt.Fprintf(&b, "%s still fails: %s\n\n", test, title(f.failure()))
 	case slices.ContainsFunc(v.Tallies, failed):
 		fmt.Fprintf(&b, "%s fails in another way: %s\n\n", test, title(cmp.Or(t.shown().Failure, t.aside.failure())))
+	case t.base.Skipped != "":
+		fmt.Fprintf(&b, "%s skips the world of the failure.\n\n", test)
 	default:
 		fmt.Fprintf(&b, "%s no longer fails.\n\n", test)
 	}

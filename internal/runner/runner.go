@@ -105,6 +105,8 @@ func (r *Runner) Test() {
 		r.serve()
 	case o.Stop > 0 || o.Debug > 0:
 		r.look()
+	case o.Replay != nil && o.Again:
+		r.ShrinkAgain(o.Replay)
 	case o.Replay != nil:
 		r.replay(o.Replay)
 	default:

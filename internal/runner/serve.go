@@ -161,6 +161,8 @@ func (r *Runner) serveReplay(q *worker.Replay) (*worker.Answer, error) {
 	switch {
 	case o.Divergence != "":
 		a.Report = o.Divergence
+	case o.Failure == nil && q.File == "" && o.Skipped != "":
+		a.Report = fmt.Sprintf("sim: %s is skipped at seed %s: %s", name, FormatSeed(c.Seed), o.Skipped)
 	case o.Failure == nil && q.File == "":
 		a.Report = fmt.Sprintf("sim: %s passes at seed %s", name, FormatSeed(c.Seed))
 	case o.Failure == nil:

@@ -133,6 +133,11 @@ type Answer struct {
 	Refused string `json:"refused,omitempty"`
 	// Spent says that the process ends now: what it holds would disturb other worlds.
 	Spent bool `json:"spent,omitempty"`
+
+	// New and Plan are set only in failures that a guided campaign of release aeab153 has stored on a
+	// NATS server: the code and states that the world was first to reach, and its faults.
+	New  []uint64   `json:"new,omitempty"`
+	Plan *plan.Plan `json:"plan,omitempty"`
 }
 
 // A Hello says which call of sim.Config.Test was reached.
