@@ -36,15 +36,15 @@ func newHistory(t *testing.T) *history {
 	if err != nil {
 		t.Fatal(err)
 	}
-	mod, err := os.ReadFile(filepath.Join(root, "examples", "register", "go.mod"))
+	mod, err := os.ReadFile(filepath.Join(root, "examples", "lease", "go.mod"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	sum, err := os.ReadFile(filepath.Join(root, "examples", "register", "go.sum"))
+	sum, err := os.ReadFile(filepath.Join(root, "examples", "lease", "go.sum"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	text := strings.ReplaceAll(string(mod), "module github.com/terrella-go/terrella/examples/register", "module example.com/svc")
+	text := strings.ReplaceAll(string(mod), "module github.com/terrella-go/terrella/examples/lease", "module example.com/svc")
 	h.write("svc/go.mod", strings.ReplaceAll(text, "=> ../..", "=> "+filepath.ToSlash(to)))
 	h.write("svc/go.sum", string(sum))
 	h.git("init", "--quiet", "--initial-branch=main")

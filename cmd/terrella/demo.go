@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"runtime"
 	"strings"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
 	"github.com/terrella-go/terrella/internal/campaign"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/shell"
@@ -34,11 +34,10 @@ and nothing fails. Then the servers acknowledge writes a little too early, an ea
 make. Demo finds the bug, minimizes the failure, explains it, and leaves the failure file, the
 trace and the page in a folder.
 
-Run it in a checkout of Terrella, or in a module that replaces ` + modulePath + `
-by one. The first build takes about two minutes, everything after it some seconds.
+It runs in any folder. The first build takes about two minutes, everything after it some seconds.
 
 Exit codes: 0, the bug was found, and its failure can be replayed; 1, it was not; 2, wrong
-arguments; 3, there is no checkout, or something can't be built or written.`,
+arguments; 3, something can't be built or written.`,
 		Example: `  terrella demo
   terrella demo --out demo`,
 		Args: cobra.NoArgs,
@@ -162,15 +161,15 @@ func (d *demo) run() error {
 	d.say("Replayed from its file, the failure is the same run, step by step: schedule hash 0x%016x, event hash 0x%016x.",
 		uint64(a.Schedule), uint64(a.Events))
 	d.say("All this took %v. To go on:\n", time.Since(began).Round(100*time.Millisecond))
-	self, r := selfCommand(), &d.result
+	command, r := selfCommand(), &d.result
 	r.File, r.Trace, r.Page = failure, filepath.Join(d.folder, "run.trace"), filepath.Join(d.folder, "run.html")
 	r.Schedule, r.Events = a.Schedule, a.Events
-	again := fmt.Sprintf("%s replay %s", self, shell.Quote(failure))
+	again := fmt.Sprintf("%s replay %s", command, shell.Quote(failure))
 	r.Next = []string{again, fmt.Sprintf("%s --step %d", again, decisive(run, file.Found.Step))}
 	d.say("  %s", again)
 	d.say("  %s   shows all machines just before the power fails", r.Next[1])
 	d.say("  open %s in a browser", r.Page)
-	d.say("  %s init ./yourpackage   writes a first test for a package of your own", self)
+	d.say("  %s init ./yourpackage   writes a first test for a package of your own", command)
 	return nil
 }
 
@@ -264,30 +263,11 @@ func (d *demo) makeFolder() error {
 	}
 }
 
+// demoTree returns the source of this command, which has the example.
 func demoTree() (*sourceTree, error) {
-	var dirs []string
-	if dir, err := os.Getwd(); err == nil {
-		if root := moduleRoot(dir); root != "" {
-			dirs = append(dirs, filepath.Dir(root), root)
-		}
-		if repository := above(dir, ".git"); repository != "" {
-			dirs = append(dirs, repository)
-		}
+	dir, err := self.Source()
+	if err != nil {
+		return nil, environment(err)
 	}
-	if out, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", modulePath).Output(); err == nil {
-		dirs = append(dirs, strings.TrimSpace(string(out)))
-	}
-	for _, dir := range dirs {
-		if declaredPath(filepath.Join(dir, "go.mod")) != modulePath {
-			continue
-		}
-		if tree, err := openTree(dir); err == nil {
-			if _, _, ok := tree.find(demoPackage); ok {
-				return tree, nil
-			}
-		}
-	}
-	return nil, environment(fmt.Errorf("demo runs an example of Terrella, and there is no checkout of it here: "+
-		"run it in the folder of a clone, by\n  go run ./cmd/terrella demo\n"+
-		"or in a module whose go.mod replaces %s by a clone", modulePath))
+	return &sourceTree{root: dir, modules: []goModule{{modulePath, dir}}}, nil
 }

@@ -10,9 +10,9 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime"
-	"runtime/debug"
 	"strings"
 
+	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
 	patched "github.com/terrella-go/terrella/internal/toolchain"
 )
 
@@ -47,7 +47,7 @@ func (t *toolchain) forExisting() (*toolchain, error) {
 
 // library returns the source of package existing and of what it imports, as the standard library vendors it.
 func (t *toolchain) library() (map[string][]byte, error) {
-	root, err := t.ownSource()
+	root, err := self.Source()
 	if err != nil {
 		return nil, err
 	}
@@ -98,28 +98,6 @@ func (t *toolchain) library() (map[string][]byte, error) {
 // flagName finds the flags that package rapid registers. The tests may use a rapid of their own,
 // with the same flags.
 var flagName = regexp.MustCompile(`(flag\.\w+Var\(&flags\.\w+, )"(rapid\.\w+)"`)
-
-// ownSource returns the folder of the module that this command was built from.
-func (t *toolchain) ownSource() (string, error) {
-	_, file, _, _ := runtime.Caller(0)
-	if root := filepath.Dir(filepath.Dir(filepath.Dir(file))); declaredPath(filepath.Join(root, "go.mod")) == modulePath {
-		return root, nil
-	}
-	version := ""
-	if info, ok := debug.ReadBuildInfo(); ok {
-		version = info.Main.Version
-	}
-	out, err := output(t.Go(os.TempDir(), "mod", "download", "-json", modulePath+"@"+version))
-	var module struct{ Dir string }
-	if err == nil {
-		err = json.Unmarshal(out, &module)
-	}
-	if err != nil {
-		return "", fmt.Errorf("the source of this command, which is linked into the tests, was not found: %w\n"+
-			"Install the command by go install %s/cmd/terrella@latest, or run it in a clone", err, modulePath)
-	}
-	return module.Dir, nil
-}
 
 // variant tells binaries of one package apart that have package existing, or not.
 func (o *buildOptions) variant() string {

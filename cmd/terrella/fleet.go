@@ -28,7 +28,7 @@ func (f *fuzz) queueProgram() (string, error) {
 	program, err := findBeside(natsProgram)
 	if err != nil {
 		return "", environment(fmt.Errorf("--nats needs the program %s, and it is %w. It is a module of its own, so that nobody else has to build a NATS server: "+
-			"in a checkout of terrella, run `go build -o DIR ./%s` in the folder nats, where DIR is in PATH", natsProgram, err, natsProgram))
+			"run `go install %s/nats/%s@latest`, or `go install ./%[4]s` in the folder nats of a clone", natsProgram, err, modulePath, natsProgram))
 	}
 	return program, nil
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"cmp"
 	_ "embed"
 	"errors"
 	"fmt"
@@ -12,10 +11,8 @@ import (
 	"io/fs"
 	"os"
 	"os/exec"
-	"path"
 	"path/filepath"
 	"regexp"
-	"runtime"
 	"strings"
 	"text/template"
 
@@ -39,8 +36,8 @@ For a program, package main, the test runs the program on three machines under a
 it, and a checker judges the answers that they get. For other packages, goroutines use one value at the same time.
 
 If the module does not require ` + modulePath + ` yet, init adds that to go.mod, with the command
-as a tool, and runs go mod tidy. In a folder without a module it makes one. It changes no other file. Then it
-builds the test, so that go test soon has a result.
+as a tool, and runs go mod tidy. It makes the folder and a module if there are none. It keeps go.work and a
+vendor folder up to date, and changes no other file. Then it builds the test, so that go test soon has a result.
 
 Exit codes: 0, the file was written; 2, wrong arguments, or the file exists; 3, a file can't be written,
 go mod tidy failed, or the test can't be built.`,
@@ -76,8 +73,11 @@ func writeFirstTest(to io.Writer, dir, name string, result *initialized) error {
 	if filepath.Base(name) != name || !strings.HasSuffix(name, "_test.go") {
 		return usage("--file is %q; want the name of a test file, such as world_test.go, without a folder", name)
 	}
-	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
-		return usage("there is no folder %s: name that of a package, as a path", dir)
+	if info, err := os.Stat(dir); err == nil && !info.IsDir() || strings.Contains(dir, "...") {
+		return usage("%s is no folder: name that of one package, as a path", dir)
+	}
+	if err := os.MkdirAll(dir, 0o777); err != nil {
+		return environment(err)
 	}
 	pkg, err := packageName(dir)
 	if err != nil {
@@ -92,6 +92,11 @@ func writeFirstTest(to io.Writer, dir, name string, result *initialized) error {
 	if err := template.Must(template.New("").Parse(first)).Execute(&text, values); err != nil {
 		return err
 	}
+	source, names, err := withFreeNames(text.Bytes(), dir)
+	if err != nil {
+		return err
+	}
+	test = names[test]
 	file := filepath.Join(dir, name)
 	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 	if errors.Is(err, fs.ErrExist) {
@@ -100,7 +105,7 @@ func writeFirstTest(to io.Writer, dir, name string, result *initialized) error {
 	if err != nil {
 		return environment(err)
 	}
-	if _, err := f.Write(text.Bytes()); err != nil {
+	if _, err := f.Write(source); err != nil {
 		f.Close()
 		os.Remove(file)
 		return environment(err)
@@ -183,61 +188,6 @@ func packageName(dir string) (string, error) {
 		name = "first"
 	}
 	return name, nil
-}
-
-// requireTerrella has the module of a folder require Terrella, if it doesn't yet: from where this
-// command was built.
-func requireTerrella(to io.Writer, dir string) error {
-	run := func(args ...string) error {
-		cmd := exec.Command("go", args...)
-		cmd.Dir = dir
-		_, err := output(cmd)
-		return err
-	}
-	if run("list", "-m", modulePath) == nil {
-		return nil
-	}
-	defer screen.watch(func() (string, float64) {
-		return "go.mod is told of Terrella; the go command may have to download modules", 0
-	})()
-	abs, err := filepath.Abs(dir)
-	if err != nil {
-		return environment(err)
-	}
-	root := moduleRoot(abs)
-	if root == "" {
-		root = abs
-		if err := run("mod", "init", "example.com/"+filepath.Base(abs)); err != nil {
-			return environment(err)
-		}
-		fmt.Fprintf(to, "%s is written: the folder was in no module.\n", filepath.Join(dir, "go.mod"))
-	}
-	checkout, version := origin()
-	edit := []string{"mod", "edit", "-require=" + modulePath + "@" + version, "-tool=" + modulePath + "/cmd/terrella"}
-	if checkout != "" {
-		if rel, err := filepath.Rel(root, checkout); err == nil && strings.HasPrefix(rel, "..") && strings.Count(rel, "..") == 1 {
-			checkout = filepath.ToSlash(rel) // it lies beside the module
-		}
-		edit = append(edit, "-replace="+modulePath+"="+checkout)
-	}
-	for _, args := range [][]string{edit, {"mod", "tidy"}} {
-		if err := run(args...); err != nil {
-			return environment(fmt.Errorf("the module does not require Terrella yet; mend what is wrong, then run\n  go %s\n  go mod tidy\n%w",
-				strings.Join(edit, " "), err))
-		}
-	}
-	fmt.Fprintf(to, "go.mod requires Terrella now, from %s.\n", cmp.Or(checkout, version))
-	return nil
-}
-
-// origin returns the checkout that this command was built in, or "" if it was built from a published version.
-func origin() (checkout, version string) {
-	_, file, _, _ := runtime.Caller(0)
-	root := path.Dir(path.Dir(path.Dir(file)))
-	if _, version, ok := strings.Cut(root, modulePath+"@"); ok {
-		return "", version
-	}
-	return filepath.FromSlash(root), "v0.0.0"
 }
 
 // goPattern returns a folder as the go command wants it.

@@ -13,6 +13,7 @@
 //	terrella doctor    check the toolchain, the patched runtime and its determinism
 //	terrella env       print the variables with which other tools use the patched runtime
 //	terrella mcp       serve coding agents by the Model Context Protocol
+//	terrella clean     empty Terrella's cache
 //	terrella version   print versions
 //
 // Each verb has help of its own: terrella help test.
@@ -96,6 +97,7 @@ environment, such as no Go, a failed build or a full disk; 4, a test is not dete
 		newDoctor(),
 		newEnv(),
 		newMCP(),
+		newClean(),
 		newVersion(),
 	)
 	return root

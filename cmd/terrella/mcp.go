@@ -2,7 +2,6 @@ package main
 
 import (
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -11,7 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/terrella-go/terrella/internal/outside"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
+	"github.com/terrella-go/terrella/internal/cache"
 	patched "github.com/terrella-go/terrella/internal/toolchain"
 )
 
@@ -35,11 +35,11 @@ The first start builds the server, which takes some seconds. It ends when its in
 			if err != nil {
 				return environment(err)
 			}
-			self, err := os.Executable()
+			command, err := os.Executable()
 			if err != nil {
 				return environment(err)
 			}
-			cmd := exec.Command(server, "--command", self)
+			cmd := exec.Command(server, "--command", command)
 			cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
 			if err := cmd.Run(); err != nil {
 				return environment(fmt.Errorf("the server: %w", err))
@@ -56,17 +56,19 @@ func buildMCP() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	checkout, version := origin()
-	bin, err := outside.Cache("mcp-" + fmt.Sprintf("%x", sha256.Sum256([]byte(checkout+version)))[:16])
+	origin, err := self.Find()
 	if err != nil {
 		return "", err
 	}
-	cmd := exec.Command(filepath.Join(from.Root, "bin", "go"), "install", mcpPackage+"@"+version)
-	if checkout != "" {
-		cmd.Args[2] = "./terrella-mcp"
-		if cmd.Dir = filepath.Join(checkout, "mcp"); declaredPath(filepath.Join(cmd.Dir, "go.mod")) == "" {
-			return "", errors.New("the source of the server is gone: this command was built in " + checkout + "; install it anew")
-		}
+	entry, err := cache.Use("mcp", fmt.Sprintf("%x", sha256.Sum256([]byte(origin.Clone+origin.Version)))[:16])
+	if err != nil {
+		return "", err
+	}
+	defer cache.Trim()
+	bin := entry.Dir
+	cmd := exec.Command(filepath.Join(from.Root, "bin", "go"), "install", mcpPackage+"@"+origin.Version)
+	if origin.Clone != "" {
+		cmd.Args[2], cmd.Dir = "./terrella-mcp", filepath.Join(origin.Clone, "mcp")
 	}
 	cmd.Env = append(cmd.Environ(), "GOBIN="+bin, "GOFLAGS=", "GOWORK=off", "GOTOOLCHAIN=local", "GOROOT="+from.Root)
 	if _, err := output(cmd); err != nil {

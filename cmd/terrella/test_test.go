@@ -148,6 +148,18 @@ func TestTestWorkspace(t *testing.T) {
 		want(t, 0, "ok  \texample.com/top", "ok  \texample.com/sub/pkg", "!terrella: in ")
 }
 
+// A module that the workspace above it does not list is built by itself.
+func TestModuleOutsideTheWorkspace(t *testing.T) {
+	top := tree(t, modules)
+	if err := os.WriteFile(filepath.Join(top, "go.work"), []byte("go 1.25.0\n\nuse .\n"), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	env := []string{"GOWORK="}
+	call{top, env, []string{"test", ".", "./sub/..."}}.run(t).want(t, 0, "ok  \texample.com/top", "ok  \texample.com/sub/pkg")
+	// It has no worlds. To know that, the command must have listed its packages.
+	call{top, env, []string{"fuzz", "./sub/..."}}.run(t).want(t, 3, "no test in ./sub/... has worlds", "!go.work")
+}
+
 // The command's results are cached by the go command as plain go test's are.
 func TestTestCached(t *testing.T) {
 	c := call{tree(t, modules), nil, []string{"test", "./sub/pkg"}}

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
+	"slices"
 
 	patched "github.com/terrella-go/terrella/internal/toolchain"
 )
@@ -16,6 +18,7 @@ type toolchain struct {
 	dir   string
 	flags goFlags // from the environment or go env -w
 	work  string  // go.work file in use
+	alone bool    // there is one above, but it does not list the module
 }
 
 // toolchains holds what was prepared, by folder.
@@ -56,7 +59,26 @@ func prepare(dir string) (*toolchain, error) {
 		return nil, environment(err)
 	}
 	t := &toolchain{Toolchain: tc, dir: dir}
-	return t, t.readEnv()
+	if err := t.readEnv(); err != nil {
+		return nil, err
+	}
+	return t, t.leaveWorkspace()
+}
+
+// leaveWorkspace has a module built by itself if the workspace above it does not list it. The module
+// of the current folder stays as it is for the go command, since patterns may name any member from there.
+func (t *toolchain) leaveWorkspace() error {
+	home, _ := os.Getwd()
+	dir, _ := filepath.Abs(t.dir)
+	root := moduleRoot(dir)
+	if t.work == "" || root == "" || root == moduleRoot(home) {
+		return nil
+	}
+	members, err := t.members()
+	if err == nil && !slices.Contains(members, root) {
+		t.work, t.alone = "", true
+	}
+	return err
 }
 
 func (t *toolchain) readEnv() error {
@@ -77,7 +99,13 @@ func (t *toolchain) readEnv() error {
 	return nil
 }
 
-func (t *toolchain) command(args ...string) *exec.Cmd { return t.Go(t.dir, args...) }
+func (t *toolchain) command(args ...string) *exec.Cmd {
+	cmd := t.Go(t.dir, args...)
+	if t.alone {
+		cmd.Env = append(cmd.Env, "GOWORK=off")
+	}
+	return cmd
+}
 
 // build runs a go command that builds, and returns what it printed. What takes long is said, unless something
 // that this is a part of is watched.

@@ -88,6 +88,11 @@ func (w *world) findPackage(given []string) error {
 			return err
 		}
 	}
+	if w.tree == nil && w.pkg == demoPackage {
+		if w.tree, err = demoTree(); err != nil {
+			return err
+		}
+	}
 	if w.tree == nil {
 		return usage("there is no package %s in this repository or module, nor in that of %s: "+
 			"run terrella there, or name the package's folder", w.pkg, w.name)

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/outside"
+	"github.com/terrella-go/terrella/internal/cache"
 )
 
 // Build builds the package's test binary into a folder. It is also kept in the user's cache, so that
@@ -23,16 +23,19 @@ func (p *Package) Build(goBuild func(args ...string) ([]byte, error), flags []st
 		return fmt.Errorf("no place for test binaries: %w", err)
 	}
 	kept := ""
-	if cache, err := outside.Cache("tests"); err == nil && !p.Once { // without a cache, it is linked each time
-		kept = filepath.Join(cache, "fuzz-"+key, name)
-		outside.Reuse(kept, p.Binary)
+	if !p.Once {
+		if entry, err := cache.Use("tests", "fuzz-"+key); err == nil { // without a cache, it is linked each time
+			defer entry.Release() // the workers run a copy
+			kept = filepath.Join(entry.Dir, name)
+			cache.Reuse(kept, p.Binary)
+		}
 	}
 	args := append([]string{"test", "-c", "-vet=off", "-o", p.Binary}, flags...)
 	if out, err := goBuild(append(args, p.Path)...); err != nil {
 		return fmt.Errorf("cannot build the tests of %s: %w\n%s", p.Path, err, bytes.TrimSpace(out))
 	}
 	if kept != "" {
-		_ = outside.Keep(p.Binary, kept)
+		_ = cache.Keep(p.Binary, kept)
 	}
 	return nil
 }

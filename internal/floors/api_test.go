@@ -21,7 +21,7 @@ func TestPublicAPIHasNoInternalTypes(t *testing.T) {
 	checked := 0
 	for _, path := range imports.paths() {
 		own, ok := strings.CutPrefix(path, module+"/")
-		if !ok || isInternal(path) || strings.HasPrefix(own, "cmd/") {
+		if !ok || isInternal(path) || within(own, "cmd") || within(own, "examples") {
 			continue
 		}
 		pkg, err := imports.Import(path)

@@ -26,13 +26,13 @@ var handles = map[string]string{
 var doors = []struct{ why, functions string }{
 	{"it is the door for what others have written", "internal/outside"},
 	{"it is the door for what is written", "internal/wholefile"},
-	{"its files are the toolchain's, in a folder of the cache that internal/outside checks", "internal/toolchain internal/reexec"},
+	{"its files are the toolchain's, in a folder of the cache that internal/cache checks", "internal/cache internal/toolchain internal/reexec"},
 	{"it reads what the system says of processes", "internal/processes internal/worker.resident internal/worker.unserved"},
 	{"it runs in this repository alone", "internal/bugs internal/ci internal/exact internal/finding internal/flakytable internal/replays"},
 	{"the caller chooses folder and names", "disk.dirFS checker/jepsen.Read"},
 
 	{"the user names the file or folder", "cmd/terrella.bisection.prepare cmd/terrella.readTrace cmd/terrella.demo cmd/terrella.writeFirstTest cmd/terrella.keepTest cmd/terrella.packageOfTest " +
-		"cmd/terrella.packageName cmd/terrella.listenPort internal/findings.Report.AppendSummary internal/runner.appendLine"},
+		"cmd/terrella.packageName cmd/terrella.withFreeNames cmd/terrella.listenPort internal/findings.Report.AppendSummary internal/runner.appendLine"},
 	{"it lists a folder that the user names, and opens nothing", "cmd/terrella.gather cmd/terrella.withModulesBelow cmd/terrella.openTree " +
 		"cmd/terrella.toolchains.buildTests internal/runner.Runner.keptFiles"},
 	{"it reads the sources of the tests that are run", "cmd/terrella.declaredPath sim.copyFolder cmd/terrella.selfCommand internal/runner.cataloguer.folder internal/runner.moduleOf internal/runner.Runner.renamed"},
@@ -41,7 +41,7 @@ var doors = []struct{ why, functions string }{
 		"internal/worker.Leave internal/worker.ReadJournal internal/worker.confine internal/runner.Options.Note"},
 	{"names follow from what was found, below the folder that the user names", "internal/campaign.store internal/flaky.Judge.keep internal/findings.Set.Collect nats/fleet.Fleet.Fetch nats/fleet.StartServer"},
 	{"it is the folder that the process was in", "internal/runner.surroundings.restore sim.Config.Existing"},
-	{"it reads the source that this command was built from", "cmd/terrella.toolchain.library"},
+	{"it reads the source that this command was built from", "cmd/terrella.toolchain.library cmd/terrella/internal/self"},
 	{"it is a file that the race detector writes to", "internal/races"},
 	{"it reads up to a limit", "nats/fleet.Fleet.object"},
 }

@@ -19,6 +19,9 @@ func Parent(id int) (p Process, ok bool) { return parent(id) }
 // that can't be found out there are none.
 func Children(id int) []Process { return children(id) }
 
+// Programs returns the files that the processes of this machine run, as far as they can be seen.
+func Programs() []string { return programs() }
+
 // Dir returns the folder that the process works in.
 func (p Process) Dir() (string, error) { return dir(p.ID) }
 

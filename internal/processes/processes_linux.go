@@ -53,6 +53,17 @@ func children(id int) []Process {
 	return list
 }
 
+func programs() []string {
+	links, _ := filepath.Glob("/proc/[0-9]*/exe")
+	var list []string
+	for _, link := range links {
+		if program, err := os.Readlink(link); err == nil {
+			list = append(list, program)
+		}
+	}
+	return list
+}
+
 func dir(id int) (string, error) { return os.Readlink(file(id, "cwd")) }
 
 func environ(id int) []string {

@@ -31,6 +31,12 @@ func ps(column string, id int) (string, bool) {
 	return strings.TrimSpace(string(out)), err == nil
 }
 
+// psPrograms returns whole command lines. Each begins with the program, as it was named.
+func psPrograms() []string {
+	out, _ := exec.Command("ps", "-A", "-ww", "-o", "args=").Output()
+	return strings.Split(strings.TrimSpace(string(out)), "\n")
+}
+
 func psDir(id int) (string, error) {
 	out, err := exec.Command("lsof", "-a", "-d", "cwd", "-Fn", "-p", strconv.Itoa(id)).Output()
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/outside"
+	"github.com/terrella-go/terrella/internal/cache"
 	"github.com/terrella-go/terrella/internal/toolchain"
 )
 
@@ -50,7 +50,7 @@ func (o *origin) rebuild(name string) (string, error) {
 		}
 	}
 	built, final := filepath.Join(tmp, name), filepath.Join(folder, name)
-	outside.Reuse(final, built)
+	cache.Reuse(final, built)
 	cmd := o.build(tc.Command, built)
 	cmd.Env = append(cmd.Env, tc.Env()...)
 	began := time.Now()
@@ -61,7 +61,7 @@ func (o *origin) rebuild(name string) (string, error) {
 	if time.Since(began) > long {
 		fmt.Fprintln(o.notices(), "terrella: go test has all packages compiled twice; `terrella test` compiles them once")
 	}
-	if err := outside.Keep(built, final); err != nil {
+	if err := cache.Keep(built, final); err != nil {
 		return "", fmt.Errorf("cannot keep the test binary: %w", err)
 	}
 	return final, nil
@@ -80,21 +80,13 @@ func (o *origin) build(goCommand, file string) *exec.Cmd {
 
 // folder returns the folder of the cache for this test's binary.
 func (o *origin) folder(tc *toolchain.Toolchain) (string, error) {
-	binaries, err := outside.Cache("tests")
+	key := append([]string{tc.Dir, o.dir}, append(o.flags, o.what...)...)
+	entry, err := cache.Use("tests", hashOf(strings.NewReader(strings.Join(key, "\n"))))
 	if err != nil {
 		return "", err
 	}
-	key := append([]string{tc.Dir, o.dir}, append(o.flags, o.what...)...)
-	folder := filepath.Join(binaries, hashOf(strings.NewReader(strings.Join(key, "\n"))))
-	if err := os.MkdirAll(folder, 0o777); err != nil {
-		return "", err
-	}
-	toolchain.RemoveUnused(binaries, maxAge)
-	return folder, nil
+	return entry.Dir, os.MkdirAll(entry.Dir, 0o777)
 }
-
-// maxAge is how long an unused test binary stays in the cache.
-const maxAge = 5 * 24 * time.Hour
 
 func hashOf(r io.Reader) string {
 	sum := sha256.New()
@@ -115,7 +107,7 @@ func (o *origin) verify(file string) error {
 	if err != nil {
 		return err
 	}
-	if was := outside.Sum(self); was == "" || outside.Sum(file) != was {
+	if was := cache.Sum(self); was == "" || cache.Sum(file) != was {
 		return fmt.Errorf("this test binary was built without the patched runtime, "+
 			"and from another source than %s has now, or with flags that it does not tell\n%s", o.what[0], remedyBinary)
 	}

@@ -83,6 +83,10 @@ var combinations = []combination{
 		script: `go test -c -tags=mine -o TMP/y.test ./PKG && cd PKG && TMP/y.test -test.v`},
 	{name: "test2json", dir: "app/PKG", want: `"Action":"pass"`,
 		script: `go test -c -o TMP/x.test . && go tool test2json -t TMP/x.test -test.v=test2json`},
+	{name: "as GoLand starts it", dir: "app/PKG", want: `"Action":"pass"`,
+		script: `go test -c -o TMP/___x.test APP/PKG && go tool test2json -t TMP/___x.test -test.v=test2json -test.paniconexit0`},
+	{name: "-C before test", want: "seen: tags mine", script: `go -C app test -v -tags=mine ./PKG`},
+	{name: "-C= before test", want: "seen: folder p", script: `go -C=app/PKG test -v`},
 }
 
 // Whatever the flags and surroundings of go test, a package that needs the patched runtime says and

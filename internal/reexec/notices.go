@@ -3,8 +3,6 @@ package reexec
 import (
 	"io"
 	"os"
-
-	"github.com/terrella-go/terrella/internal/processes"
 )
 
 // Notify prints a text that the user has to see even if all tests pass. The go command drops what
@@ -23,13 +21,7 @@ func Notify(text string) {
 // stderrOfGo opens the standard error of the go command that runs this test, if that is a terminal
 // or a pipe.
 func stderrOfGo() *os.File {
-	if !byGo(os.Args) {
-		return nil
-	}
-	p, ok := processes.Parent(os.Getpid())
-	for ok && !isGoTest(p.Args) {
-		p, ok = processes.Parent(p.ID)
-	}
+	p, ok := goTest(os.Args)
 	if !ok {
 		return nil
 	}

@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -32,9 +33,13 @@ func trace(args []string) (*origin, error) {
 	}
 	o := &origin{what: []string{strings.TrimSuffix(info.Path, ".test")}}
 	var err error
-	if byGo(args) {
-		err = o.readParent()
-	} else {
+	switch p, ok := goTest(args); {
+	case ok:
+		err = o.readParent(p)
+	case inWorkDir.MatchString(filepath.ToSlash(args[0])):
+		err = errors.New("this test was built without the patched runtime, " +
+			"and the go command that runs it can't be seen from here, to build it the same way again")
+	default:
 		err = o.readBinary(info)
 	}
 	if err != nil {
@@ -44,25 +49,37 @@ func trace(args []string) (*origin, error) {
 	return o, err
 }
 
-// byGo reports whether the go command runs a test with these arguments. It gives this flag to all
-// tests, and nobody else does.
-func byGo(args []string) bool { return slices.Contains(args, "-test.paniconexit0") }
+// inWorkDir matches the names that the go command gives to the test binaries that it runs itself.
+var inWorkDir = regexp.MustCompile(`/go-build\d+/b\d+/[^/]+$`)
+
+// goTest returns the go command that runs a test with these arguments, if one does. What -exec has put
+// in between does not matter. The go command gives a certain flag to all tests. Editors do so too, for
+// binaries of go test -c, and an editor may itself have been started by some other test.
+func goTest(args []string) (processes.Process, bool) {
+	if !slices.Contains(args, "-test.paniconexit0") {
+		return processes.Process{}, false
+	}
+	isSelf := func(arg string) bool { return filepath.Base(arg) == filepath.Base(args[0]) }
+	for child := (processes.Process{ID: os.Getpid(), Args: args}); ; {
+		p, ok := processes.Parent(child.ID)
+		if !ok || testArgs(p.Args) != nil {
+			return p, ok && slices.ContainsFunc(child.Args, isSelf)
+		}
+		child = p
+	}
+}
+
+func byGo(args []string) bool {
+	_, ok := goTest(args)
+	return ok
+}
 
 // filesPath is the import path of a package that is named by its files.
 const filesPath = "command-line-arguments"
 
-// readParent takes all that the binary is made of from the go command that runs it. What -exec has
-// put in between does not matter.
-func (o *origin) readParent() error {
-	p, ok := processes.Parent(os.Getpid())
-	for ok && !isGoTest(p.Args) {
-		p, ok = processes.Parent(p.ID)
-	}
-	if !ok {
-		return errors.New("this test was built without the patched runtime, " +
-			"and the go command that runs it can't be seen from here, to build it the same way again")
-	}
-	args, err := gotest.Parse(p.Args[2:])
+// readParent takes all that the binary is made of from the go command that runs it.
+func (o *origin) readParent(p processes.Process) error {
+	args, err := gotest.Parse(testArgs(p.Args)[1:])
 	if err != nil {
 		return fmt.Errorf("cannot make sense of %q: %w", p.Args, err)
 	}
@@ -94,8 +111,22 @@ func (o *origin) readParent() error {
 	return nil
 }
 
-func isGoTest(args []string) bool {
-	return len(args) > 1 && strings.TrimSuffix(filepath.Base(args[0]), ".exe") == "go" && args[1] == "test"
+// testArgs returns the command line of a go test from "test" on, and nil for any other. Only -C may
+// stand before that, and the go command has changed its directory by then.
+func testArgs(args []string) []string {
+	if len(args) < 2 || strings.TrimSuffix(filepath.Base(args[0]), ".exe") != "go" {
+		return nil
+	}
+	args = args[1:]
+	if name, _, joined := strings.Cut(args[0], "="); name == "-C" || name == "--C" {
+		if args = args[1:]; !joined && len(args) > 0 {
+			args = args[1:]
+		}
+	}
+	if len(args) == 0 || args[0] != "test" {
+		return nil
+	}
+	return args
 }
 
 // readBinary takes from the binary what it tells of its flags. That is not all: verify shows

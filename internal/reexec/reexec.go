@@ -24,6 +24,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/terrella-go/terrella/internal/cache"
 	"github.com/terrella-go/terrella/internal/patched"
 	"github.com/terrella-go/terrella/internal/toolchain"
 )
@@ -43,6 +44,7 @@ func Init() {
 	switch version := patched.Version(); {
 	case version == toolchain.Version():
 		os.Unsetenv(rebuiltEnv) // for processes that the tests start
+		cache.UseProgram()
 		if rebuilt && original != identity() {
 			fail(fmt.Errorf("this test was built a second time, with the patched runtime, "+
 				"and is not the same any more:\nit was %s\nand is %s\n%s", original, identity(), remedy))

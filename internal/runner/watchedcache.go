@@ -7,42 +7,40 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/cache"
 	"github.com/terrella-go/terrella/internal/outside"
-	"github.com/terrella-go/terrella/internal/toolchain"
 	"github.com/terrella-go/terrella/internal/wholefile"
 )
 
 const (
 	watchedBinary  = "watched.test"
 	watchedProgram = "program.json"
-	watchedAge     = 2 * 24 * time.Hour // after which what nobody uses is removed
 )
 
 // findWatched returns the watched form of this test binary. It is built once and stays in the cache,
 // for the next failure. Without a cache it is built in a folder of the caller's.
 func findWatched(ctx context.Context, spare string) (*watched, error) {
-	parent, err := outside.Cache("watched")
-	if err != nil {
-		return buildWatched(ctx, spare)
-	}
 	self, err := os.Executable()
 	if err != nil {
 		return nil, err
 	}
-	dir := filepath.Join(parent, outside.Sum(self))
+	entry, err := cache.Use("watched", cache.Sum(self))
+	if err != nil {
+		return buildWatched(ctx, spare)
+	}
+	dir := entry.Dir
 	if unlock, err := wholefile.Lock(dir, time.Hour); err == nil { // else two processes build the same
 		defer unlock()
 	}
 	p := &watched{binary: filepath.Join(dir, watchedBinary)}
 	if data, err := outside.ReadFile(filepath.Join(dir, watchedProgram), maxSource); err == nil && json.Unmarshal(data, &p.Program) == nil {
-		_ = wholefile.Write(filepath.Join(dir, "used"), nil) // see toolchain.RemoveUnused
 		if len(p.Points) == 0 {
 			return nil, nil // there is nothing to watch
 		}
 		return p, nil
 	}
-	toolchain.RemoveUnused(parent, watchedAge)
-	made, err := os.MkdirTemp(parent, "new-")
+	defer cache.Trim()
+	made, err := entry.Temp()
 	if err != nil {
 		return buildWatched(ctx, spare)
 	}

@@ -15,7 +15,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/outside"
+	"github.com/terrella-go/terrella/internal/cache"
 	"github.com/terrella-go/terrella/internal/wholefile"
 )
 
@@ -89,14 +89,12 @@ func (from Installation) compiler(progress *Progress) (string, error) {
 			"Install Go from https://go.dev/dl for them to have their own", from.Release, from.Root)
 		return "", nil
 	}
-	parent, err := outside.Cache("compilers")
+	entry, err := from.compilerEntry()
 	if err != nil {
 		return "", err
 	}
-	sum := sha256.Sum256([]byte(compilerVersion() + "\n" + from.Release + "\n" + from.Root + "\n" + firstLine(filepath.Join(from.Root, "VERSION"))))
-	dir := filepath.Join(parent, from.Release+"-"+hex.EncodeToString(sum[:8]))
+	dir := entry.Dir
 	if _, err := os.Stat(dir); err == nil {
-		touch(dir)
 		return dir, nil
 	}
 	// go test begins several test binaries at once. One builds, and the others wait for it.
@@ -106,8 +104,7 @@ func (from Installation) compiler(progress *Progress) (string, error) {
 	if _, err := os.Stat(dir); err == nil {
 		return dir, nil
 	}
-	RemoveUnused(parent, maxAge)
-	tmp, err := os.MkdirTemp(parent, "new-")
+	tmp, err := entry.Temp()
 	if err != nil {
 		return "", err
 	}
@@ -149,6 +146,11 @@ func (from Installation) compiler(progress *Progress) (string, error) {
 		}
 	}
 	return dir, nil
+}
+
+func (from Installation) compilerEntry() (cache.Entry, error) {
+	sum := sha256.Sum256([]byte(compilerVersion() + "\n" + from.Release + "\n" + from.Root + "\n" + firstLine(filepath.Join(from.Root, "VERSION"))))
+	return cache.Use("compilers", from.Release+"-"+hex.EncodeToString(sum[:8]))
 }
 
 // compilerFiles returns the compiler's and linker's changed and added files, named from GOROOT/src.

@@ -13,7 +13,7 @@ import (
 	"runtime"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/outside"
+	"github.com/terrella-go/terrella/internal/cache"
 )
 
 // manifestFile says what each file, folder and link of a toolchain has to hold. Caches lose power in
@@ -73,7 +73,7 @@ func seen(name string) string {
 	case info.Mode().Type() == fs.ModeSymlink:
 		to, _ := os.Readlink(name)
 		return "link to " + to
-	case !outside.Private(info):
+	case !cache.Private(info):
 		return ""
 	case info.IsDir():
 		return "folder"

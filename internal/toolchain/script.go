@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"runtime"
 
+	"github.com/terrella-go/terrella/internal/cache"
 	"github.com/terrella-go/terrella/internal/shell"
 )
 
@@ -35,7 +36,7 @@ fi
 			quote("terrella: the toolchain "+t.Name+" was made from "+version+" in "+t.From.Root+", which is now "),
 			quote(`: run eval "$(terrella env)" again`))
 	}
-	fmt.Fprintf(&b, "{ true >%s; } 2>/dev/null\n", quote(filepath.Join(t.Dir, usedFile)))
+	fmt.Fprintf(&b, "{ true >%s; } 2>/dev/null\n", quote(filepath.Join(t.Dir, cache.UsedFile)))
 	fmt.Fprintf(&b, "unset GOTOOLCHAIN_INTERNAL_SWITCH_VERSION GOTOOLCHAIN_INTERNAL_SWITCH_COUNT\n")
 	fmt.Fprintf(&b, "export GOROOT=%s GOTOOLCHAIN=local\nexec %s \"$@\"\n", quote(t.Root), quote(t.Command))
 	return b.Bytes()

@@ -23,9 +23,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"time"
 
-	"github.com/terrella-go/terrella/internal/outside"
+	"github.com/terrella-go/terrella/internal/cache"
 )
 
 // An Installation is a Go toolchain as its makers released it.
@@ -133,14 +132,15 @@ func MakeWith(from Installation, more map[string][]byte) (*Toolchain, error) {
 	if err := from.usable(); err != nil {
 		return nil, err
 	}
-	parent, err := outside.Cache("toolchains")
+	name := from.Release + "-" + from.fingerprint()
+	if more != nil {
+		name += "-" + hashOfFiles(more)
+	}
+	entry, err := cache.Use("toolchains", name)
 	if err != nil {
 		return nil, fmt.Errorf("no place for Terrella's Go toolchain: %w", err)
 	}
-	dir := filepath.Join(parent, from.Release+"-"+from.fingerprint())
-	if more != nil {
-		dir += "-" + hashOfFiles(more)
-	}
+	dir := entry.Dir
 	t := &Toolchain{
 		From:    from,
 		Name:    from.Release + suffix,
@@ -150,7 +150,7 @@ func MakeWith(from Installation, more map[string][]byte) (*Toolchain, error) {
 		Command: filepath.Join(dir, "goroot", "bin", "go"+exeSuffix),
 	}
 	if t.whole() {
-		touch(t.Dir)
+		_, _ = from.compilerEntry() // the next toolchain needs it, so it counts as used
 		return t, nil
 	}
 	files, err := patch(from)
@@ -162,7 +162,7 @@ func MakeWith(from Installation, more map[string][]byte) (*Toolchain, error) {
 	if t.compiler, err = from.compiler(NewProgress(os.Stderr)); err != nil {
 		return nil, err
 	}
-	if err := t.write(parent, files); err != nil {
+	if err := t.write(entry, files); err != nil {
 		return nil, fmt.Errorf("cannot write Terrella's Go toolchain: %w; "+
 			"make the cache writable, or set XDG_CACHE_HOME to a folder that is", err)
 	}
@@ -183,7 +183,7 @@ func (from Installation) usable() error {
 
 // write puts the toolchain into the cache. What is damaged there is made again, file by file, for
 // others may be building with it. A new one gets its name when it is whole.
-func (t *Toolchain) write(parent string, files map[string][]byte) error {
+func (t *Toolchain) write(entry cache.Entry, files map[string][]byte) error {
 	parts, err := t.parts(files)
 	if err != nil {
 		return err
@@ -191,8 +191,8 @@ func (t *Toolchain) write(parent string, files map[string][]byte) error {
 	if _, err := os.Stat(t.Dir); err == nil {
 		return ensure(t.Dir, parts)
 	}
-	RemoveUnused(parent, maxAge)
-	tmp, err := os.MkdirTemp(parent, "new-")
+	defer cache.Trim()
+	tmp, err := entry.Temp()
 	if err != nil {
 		return err
 	}
@@ -208,36 +208,6 @@ func (t *Toolchain) write(parent string, files map[string][]byte) error {
 	}
 	t.Fresh = true
 	return nil
-}
-
-// maxAge is how long a toolchain that nobody uses stays in the cache.
-const maxAge = 30 * 24 * time.Hour
-
-// usedFile is written whenever the toolchain in its folder is used.
-const usedFile = "used"
-
-func touch(dir string) {
-	// A cache that can't be written still serves.
-	_ = os.WriteFile(filepath.Join(dir, usedFile), nil, 0o666)
-}
-
-// RemoveUnused removes what lies in a folder of the cache and was not changed or used for so long.
-// What can't be removed stays.
-func RemoveUnused(folder string, age time.Duration) {
-	entries, err := os.ReadDir(folder)
-	if err != nil {
-		return
-	}
-	for _, e := range entries {
-		name := filepath.Join(folder, e.Name())
-		info, err := os.Stat(filepath.Join(name, usedFile))
-		if err != nil {
-			info, err = e.Info()
-		}
-		if err == nil && time.Since(info.ModTime()) > age {
-			os.RemoveAll(name)
-		}
-	}
 }
 
 // At returns the toolchain with this GOROOT, for its go command.

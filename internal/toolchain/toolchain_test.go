@@ -8,7 +8,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
+
+	"github.com/terrella-go/terrella/internal/cache"
 )
 
 func found(t *testing.T) Installation {
@@ -116,29 +117,19 @@ func TestDamageIsMended(t *testing.T) {
 	}
 }
 
-// A toolchain that is used stays in the cache; one that was not for long goes when another is made.
+// A toolchain that this process uses stays in the cache, even above the limit. Another one goes.
 func TestUnusedToolchainsAreRemoved(t *testing.T) {
-	cache := newCache(t)
-	old := time.Now().Add(-2 * maxAge)
-	aged := func(name string, used time.Time) string {
-		dir := filepath.Join(cache, "terrella", "toolchains", name)
-		err := os.MkdirAll(dir, 0o777)
-		touch(dir)
-		if err := errors.Join(err, os.Chtimes(filepath.Join(dir, usedFile), used, used), os.Chtimes(dir, old, old)); err != nil {
-			t.Fatal(err)
-		}
-		return dir
+	unused := filepath.Join(newCache(t), "terrella", "toolchains", "go1.25.0-0123456789abcdef")
+	t.Setenv("TERRELLA_CACHE_SIZE", "1MiB")
+	if err := os.MkdirAll(unused, 0o755); err != nil {
+		t.Fatal(err)
 	}
-	unused, used := aged("go1.25.0-0123456789abcdef", old), aged("go1.25.1-0123456789abcdef", time.Now())
 	tc, err := Make(found(t))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if _, err := os.Stat(unused); err == nil {
-		t.Error("a toolchain that nobody used for long is still there")
-	}
-	if _, err := os.Stat(used); err != nil {
-		t.Error("a toolchain that was used a moment ago is gone")
+		t.Error("a toolchain that nobody uses is still there")
 	}
 	if _, err := os.Stat(tc.Dir); err != nil {
 		t.Error(err)
@@ -180,13 +171,12 @@ func TestCacheThatCantBeWritten(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 
-	cache := newCache(t)
-	tc := &Toolchain{From: from, Name: "go1.26.8" + suffix, Dir: filepath.Join(cache, "terrella", "toolchains", "x")}
+	tc := &Toolchain{From: from, Name: "go1.26.8" + suffix, Dir: filepath.Join(newCache(t), "terrella", "toolchains", "x")}
 	if err := os.MkdirAll(filepath.Dir(tc.Dir), 0o755); err != nil {
 		t.Fatal(err)
 	}
 	// A file and a folder of one name: the second can't be made.
-	err = tc.write(filepath.Dir(tc.Dir), map[string][]byte{"runtime/a": nil, "runtime/a/b": nil})
+	err = tc.write(cache.Entry{Dir: tc.Dir}, map[string][]byte{"runtime/a": nil, "runtime/a/b": nil})
 	if err == nil {
 		t.Error("no error for a file in a file")
 	}

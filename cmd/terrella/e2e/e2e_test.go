@@ -176,15 +176,13 @@ func goModFor(path string) (mod, sum string, err error) {
 	return mod, string(sums), err
 }
 
-// example copies an example, without the failures that were kept in the checkout.
+// example copies an example of the main module to a module of its own, without the failures that were kept in the checkout.
 func example(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 1 {
 		ts.Fatalf("usage: example NAME")
 	}
 	from, to := filepath.Join(host.checkout, "examples", args[0]), ts.MkAbs(args[0])
-	if _, err := os.Stat(filepath.Join(from, "go.mod")); err != nil {
-		ts.Fatalf("%v: an example that is a module of its own is wanted", err)
-	}
+	path := packagePath + "/examples/copy/" + args[0] // it may import what the examples share
 	ts.Check(filepath.WalkDir(from, func(name string, d os.DirEntry, err error) error {
 		if err != nil {
 			return err
@@ -203,13 +201,11 @@ func example(ts *testscript.TestScript, neg bool, args []string) {
 		if err != nil {
 			return err
 		}
-		if rel == "go.mod" {
-			before := data
-			data = bytes.Replace(data, []byte(packagePath+" => ../..\n"), fmt.Appendf(nil, "%s => %q\n", packagePath, host.checkout), 1)
-			if bytes.Equal(before, data) {
-				return fmt.Errorf("%s has no replace directive to be changed", name)
-			}
-		}
+		data = bytes.ReplaceAll(data, []byte(packagePath+"/examples/"+args[0]), []byte(path))
 		return os.WriteFile(filepath.Join(to, rel), data, 0o666)
 	}))
+	mod, sum, err := goModFor(path)
+	ts.Check(err)
+	ts.Check(os.WriteFile(filepath.Join(to, "go.mod"), []byte(mod), 0o666))
+	ts.Check(os.WriteFile(filepath.Join(to, "go.sum"), []byte(sum), 0o666))
 }

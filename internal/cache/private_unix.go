@@ -1,6 +1,6 @@
 //go:build unix
 
-package outside
+package cache
 
 import (
 	"io/fs"

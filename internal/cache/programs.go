@@ -1,4 +1,4 @@
-package outside
+package cache
 
 import (
 	"crypto/sha256"
@@ -7,7 +7,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"time"
 )
 
 // Reuse puts a program of the cache where the go command is about to build it again. If nothing has
@@ -26,8 +25,6 @@ func Reuse(kept, built string) {
 func Keep(built, kept string) error {
 	dir, sum := filepath.Dir(kept), Sum(built)
 	if was, err := os.ReadFile(kept + ".sum"); err == nil && string(was) == sum {
-		now := time.Now()
-		_ = os.Chtimes(dir, now, now) // what is not used for long is removed
 		return nil
 	}
 	if err := os.MkdirAll(dir, 0o755); err != nil {
@@ -44,6 +41,7 @@ func Keep(built, kept string) error {
 	if err := os.Rename(filepath.Join(temp, "program"), kept); err != nil {
 		return err
 	}
+	defer Trim()
 	return os.WriteFile(kept+".sum", []byte(sum), 0o666)
 }
 
