@@ -17,6 +17,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/campaign"
 	"github.com/terrella-go/terrella/internal/flaky"
+	"github.com/terrella-go/terrella/internal/gotest"
 	"github.com/terrella-go/terrella/internal/outside"
 	"github.com/terrella-go/terrella/internal/shell"
 	"github.com/terrella-go/terrella/internal/source"
@@ -30,6 +31,7 @@ type flakyVerb struct {
 	seed            uint64
 	verbose, keep   bool
 	build           buildOptions
+	pattern         *gotest.Pattern
 	env             []string // the user's own, for go test
 	out, err        io.Writer
 	result          struct {
@@ -58,7 +60,8 @@ A test is reported as one of these:
   broken     it fails in all worlds, and outside of them
   unfit      worlds can't judge it, and the reason: it starts a process, say
 
-Exit codes: 0, no test is flaky, late, dependent or broken; 1, some are; 2, wrong flags; 3, a package can't be built.`,
+Exit codes: 0, no test is flaky, late, dependent or broken; 1, some are; 2, wrong flags; 3, a package can't be built,
+or no test ran.`,
 		Example: `  terrella flaky ./...
   terrella flaky ./store --run '^TestCache' --runs 2000
   terrella flaky --race ./store`,
@@ -68,7 +71,7 @@ Exit codes: 0, no test is flaky, late, dependent or broken; 1, some are; 2, wron
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&f.run, "run", "", "run the tests that match this `regexp`, as go test -run")
+	flags.StringVar(&f.run, "run", "", "run the tests that match this `regexp`, as go test -run, each with all its subtests")
 	flags.IntVar(&f.runs, "runs", 300, "run up to `N` worlds of each test")
 	flags.DurationVar(&f.limit, "limit", 10*time.Second, "start no more worlds of a test after this `time`")
 	flags.DurationVar(&f.patience, "patience", time.Minute, "give up a test whose world takes more real `time` than this")
@@ -87,8 +90,8 @@ func (f *flakyVerb) main(patterns []string) error {
 	if f.runs < 1 || f.workers < 1 || f.patience <= 0 {
 		return usage("--runs, --workers and --patience must be more than 0")
 	}
-	match, err := matcher(f.run)
-	if err != nil {
+	var err error
+	if f.pattern, err = parseRun(f.run); err != nil {
 		return err
 	}
 	ctx, stop := interrupted()
@@ -99,13 +102,22 @@ func (f *flakyVerb) main(patterns []string) error {
 	}
 	defer os.RemoveAll(work)
 	f.env = os.Environ() // before the build sets GODEBUG for the worlds
-	built, err := buildPackages(ctx, patterns, match, f.build, work)
+	built, err := buildPackages(ctx, patterns, f.pattern.Match, f.build, work)
 	if err != nil {
 		return err
 	}
 	packages := built.built
 	if len(packages) == 0 {
-		return environment(errors.New("there is no test to run: tests that use package sim run in worlds already, by terrella test"))
+		return environment(errors.New("there is no test to run: the packages have none that --run matches, " +
+			"or their tests use package sim; terrella test runs those in worlds"))
+	}
+	noteLeftOut(patterns, packages, "is built without package sim")
+	for _, p := range packages {
+		for _, test := range p.Tests {
+			if !f.pattern.Whole(test) {
+				screen.note(fmt.Sprintf("%s %s is judged with all its subtests: a world runs a whole test", p.Path, test))
+			}
+		}
 	}
 	judged := count{what: "%d of %d tests judged"}
 	judged.of.Store(int64(tests(packages)))
@@ -137,6 +149,10 @@ func (f *flakyVerb) main(patterns []string) error {
 		return f.interrupted(ctx, packages, &judged)
 	case verdicts[flaky.Flaky]+verdicts[flaky.Late]+verdicts[flaky.Dependent]+verdicts[flaky.Broken] > 0:
 		return &exitError{code: exitFailed}
+	case verdicts[flaky.Skipped] == len(f.result.Tests):
+		return environment(errors.New("each test was skipped, so nothing was tested; --verbose says why"))
+	case verdicts[flaky.Steady] == 0:
+		fmt.Fprintln(f.err, "terrella: worlds could judge none of these tests, so each may still be flaky")
 	}
 	return nil
 }
@@ -179,11 +195,10 @@ func (f *flakyVerb) results(ctx context.Context, built *builder) func(func(*flak
 			done  chan *flaky.Result
 		}
 		var order []job
-		topLevel, _, _ := strings.Cut(f.run, "/") // worlds run all subtests
 		for _, p := range built.built {
 			j := &flaky.Judge{
 				Package: p, Runs: f.runs, Limit: f.limit, Patience: f.patience, Seed: f.seed, Work: f.shrink, Out: f.folder,
-				Run: topLevel, GoTest: nativeTest(built.homes[p], p.Path, f.env, f.build.flags()),
+				Run: f.pattern.TopLevel(), GoTest: nativeTest(built.homes[p], p.Path, f.env, f.build.flags()),
 			}
 			for _, test := range p.Tests {
 				order = append(order, job{j, test, make(chan *flaky.Result, 1)})

@@ -1,13 +1,13 @@
 package main
 
 import (
+	"cmp"
 	"crypto/rand"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"os"
-	"regexp"
 	"runtime"
 	"strconv"
 	"strings"
@@ -34,6 +34,7 @@ type fuzz struct {
 	runs                       uint64
 	verbose                    bool
 
+	share  shard.Shard
 	out    io.Writer
 	result fuzzed
 }
@@ -79,7 +80,7 @@ An interrupt ends the campaign and prints the report; a second one exits at once
 --runs run the same worlds, whatever the number of workers.
 
 Exit codes: 0, nothing failed; 1, a property failed; 2, wrong flags; 3, a package can't be built,
-or failure files can't be kept; 4, a test is not deterministic.`,
+nothing was tested, or failure files can't be kept; 4, a test is not deterministic.`,
 		Example: `  terrella fuzz ./... --for 1h
   terrella fuzz ./register --run '^TestRegister$' --runs 10000 --seed 7
   terrella fuzz ./... --for 30m --shard 3/16 --out artifacts`,
@@ -119,7 +120,7 @@ func (f *fuzz) main(patterns []string, seeded bool) error {
 	// From the beginning, so that an interrupt ends builds in order, too.
 	ctx, stop := interrupted()
 	defer stop()
-	match, err := matcher(f.run)
+	pattern, err := parseRun(f.run)
 	if err != nil {
 		return err
 	}
@@ -133,15 +134,17 @@ func (f *fuzz) main(patterns []string, seeded bool) error {
 	}
 	defer os.RemoveAll(work)
 	began := time.Now()
-	if config.Packages, err = buildAll(ctx, patterns, match, f.build, work); err != nil {
+	if config.Packages, err = buildAll(ctx, patterns, pattern.Match, f.build, work); err != nil {
 		return err
 	}
 	if len(config.Packages) == 0 {
 		return environment(fmt.Errorf("no test in %s has worlds: none that --run matches uses package sim",
-			strings.Join(patterns, " ")))
+			cmp.Or(strings.Join(patterns, " "), ".")))
 	}
+	noteLeftOut(patterns, config.Packages, "uses package sim")
 	built := time.Since(began)
-	config.Wanted = func(test string, _ bool) bool { return match(test) }
+	config.Wanted = func(test string, _ bool) bool { return pattern.Match(test) }
+	config.Pattern = pattern.Within
 	config.Note = screen.note
 	if f.nats != "" {
 		end, err := f.join(program, config, seeded)
@@ -187,15 +190,14 @@ func (f *fuzz) config(seeded bool) (*campaign.Config, error) {
 	if f.nats != "" && f.shard != "" {
 		return nil, usage("--nats and --shard are two ways to divide worlds; take out one of the two")
 	}
-	var share shard.Shard
 	var from string
 	if f.nats == "" {
-		if share, from, err = shard.Find(f.shard, os.LookupEnv); err != nil {
+		if f.share, from, err = shard.Find(f.shard, os.LookupEnv); err != nil {
 			return nil, usage("%w", err)
 		}
 	}
 	if from != "" {
-		fmt.Fprintf(os.Stderr, "terrella: shard %s, by %s\n", share, from)
+		fmt.Fprintf(os.Stderr, "terrella: shard %s, by %s\n", f.share, from)
 	}
 	var seed uint64
 	if seeded {
@@ -212,7 +214,7 @@ func (f *fuzz) config(seeded bool) (*campaign.Config, error) {
 	}
 	return &campaign.Config{
 		Workers: f.workers, For: f.duration, Orderly: f.duration == 0, Seed: seed,
-		Queue:  &campaign.Local{Limit: f.runs, Shard: share, Sharers: uint64(f.workers)},
+		Queue:  &campaign.Local{Limit: f.runs, Shard: f.share, Sharers: uint64(f.workers)},
 		Memory: memory, Patience: f.patience, Work: f.shrink, Out: f.folder,
 	}, nil
 }
@@ -234,28 +236,6 @@ func parseSize(text string) (uint64, error) {
 	return 0, fmt.Errorf("%q is no size: want one such as 512MiB or 2GiB", text)
 }
 
-// matcher returns whether a test matches a pattern of go test -run: a regular expression for each
-// part between slashes. A name with fewer parts matches if these do, because its subtests may
-// match.
-func matcher(pattern string) (func(string) bool, error) {
-	var parts []*regexp.Regexp
-	for _, p := range strings.Split(pattern, "/") {
-		re, err := regexp.Compile(p)
-		if err != nil {
-			return nil, usage("--run: %w", err)
-		}
-		parts = append(parts, re)
-	}
-	return func(test string) bool {
-		for i, name := range strings.Split(test, "/") {
-			if i < len(parts) && !parts[i].MatchString(name) {
-				return false
-			}
-		}
-		return true
-	}, nil
-}
-
 func (f *fuzz) status(s campaign.Status) (string, float64) {
 	if left := f.duration + campaign.Grace(f.duration) - s.Elapsed; f.duration > 0 && s.Elapsed > f.duration {
 		return fmt.Sprintf("%s; the last failures are investigated, for up to %v more", summaryOf(s), left.Round(time.Second)), 1
@@ -274,7 +254,13 @@ func (f *fuzz) report(c *campaign.Campaign, config *campaign.Config, trouble err
 	}
 	report := findings.Report{Found: c.Found(), Ran: c.Ran(), Command: selfCommand()}
 	fmt.Fprintln(f.out)
-	if err := report.WriteTable(f.out); err != nil {
+	// With --runs, a shard has no world if there are more shards than worlds.
+	idle := f.runs > 0 && f.share.Nth(0) >= f.runs && s.Targets > 0
+	if idle {
+		fmt.Fprintf(f.out, "shard %s has nothing to do: the other shards run all worlds of --runs %d\n", f.share, f.runs)
+	} else if s.Seeds == s.Skipped && report.Found.Len() == 0 {
+		fmt.Fprintln(f.out, "nothing was tested")
+	} else if err := report.WriteTable(f.out); err != nil {
 		return environment(err)
 	}
 	all, looked := c.Seen()
@@ -309,8 +295,10 @@ func (f *fuzz) report(c *campaign.Campaign, config *campaign.Config, trouble err
 		return &exitError{code: exitFailed}
 	case s.Seeds == 0 && f.nats != "":
 		return environment(fmt.Errorf("others have run what there was of campaign %s: see `%s report`, or begin another with --campaign NAME", f.campaign, natsProgram))
-	case s.Seeds == 0:
+	case s.Seeds == 0 && !idle:
 		return environment(errors.New("no world was run to its end"))
+	case s.Seeds == s.Skipped && !idle:
+		return environment(errors.New("each world was skipped; go test -v says why"))
 	case untested > 0:
 		return environment(errors.New("not all tests had worlds, so that nothing failed does not speak for them"))
 	}

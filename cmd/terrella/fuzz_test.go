@@ -25,32 +25,6 @@ func TestParseSize(t *testing.T) {
 	}
 }
 
-func TestMatcher(t *testing.T) {
-	for _, test := range []struct {
-		pattern, name string
-		want          bool
-	}{
-		{"", "TestX/one", true},
-		{"^TestX$", "TestX", true},
-		{"^TestX$", "TestXY", false},
-		{"^TestX$", "TestX/one", true},
-		{"^TestX$/^one$", "TestX", true}, // it may have a subtest of that name
-		{"^TestX$/^one$", "TestX/one", true},
-		{"^TestX$/^one$", "TestX/two", false},
-	} {
-		match, err := matcher(test.pattern)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := match(test.name); got != test.want {
-			t.Errorf("%q matches %s: %t; want %t", test.pattern, test.name, got, test.want)
-		}
-	}
-	if _, err := matcher("("); err == nil {
-		t.Error("half a group is taken for a pattern")
-	}
-}
-
 func TestWithModulesBelow(t *testing.T) {
 	home := t.TempDir()
 	for _, name := range []string{"go.mod", "a/go.mod", "a/b/go.mod", "c/c.go", "testdata/go.mod", "vendor/x/go.mod", ".hidden/go.mod", "_off/go.mod"} {

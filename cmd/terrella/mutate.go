@@ -16,6 +16,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/terrella-go/terrella/internal/campaign"
+	"github.com/terrella-go/terrella/internal/findings"
+	"github.com/terrella-go/terrella/internal/gotest"
 	"github.com/terrella-go/terrella/internal/outside"
 	"github.com/terrella-go/terrella/internal/shell"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -45,7 +47,8 @@ point that they never reach is one. More seeds (--runs) notice more. Tests with 
 (Config.Planted) are left out.
 
 Exit codes: 0, everything was noticed; 1, something was not, or a test fails without a broken
-promise; 2, wrong arguments; 3, a package can't be built.`,
+promise; 2, wrong arguments, or no test runs worlds; 3, a package can't be built, or a test ends
+before its first world.`,
 		Example: `  terrella mutate ./register
   terrella mutate ./... --run '^TestRegister$' --runs 500
   terrella mutate ./register --weaken sync,dirsync,'point:ack before sync'`,
@@ -71,7 +74,7 @@ const markedPoint = "point:"
 type mutation struct {
 	out     io.Writer
 	pattern string
-	match   func(test string) bool
+	tests   *gotest.Pattern
 	runs    uint64
 	only    []string
 	count   count
@@ -91,7 +94,7 @@ func (m *mutation) run(packages []string) error {
 		}
 	}
 	var err error
-	if m.match, err = matcher(m.pattern); err != nil {
+	if m.tests, err = parseRun(m.pattern); err != nil {
 		return err
 	}
 	dir, err := temporary("mutate")
@@ -101,9 +104,12 @@ func (m *mutation) run(packages []string) error {
 	defer os.RemoveAll(dir)
 	ctx, stop := interrupted()
 	defer stop()
-	found, err := buildAll(ctx, packages, m.match, buildOptions{}, dir)
+	found, err := buildAll(ctx, packages, m.tests.Match, buildOptions{}, dir)
 	if err != nil {
 		return err
+	}
+	if len(found) > 0 {
+		noteLeftOut(packages, found, "uses package sim")
 	}
 	m.count.what = "%d of %d promises tried"
 	m.count.of.Add(int64(len(found))) // no promise is broken at first
@@ -118,7 +124,8 @@ func (m *mutation) run(packages []string) error {
 			return err
 		}
 		if res == nil {
-			continue // none of its tests runs worlds
+			screen.note(p.Path + " is left out: its tests were skipped, have planted bugs, or have no worlds")
+			continue
 		}
 		tested++
 		m.result.Packages = append(m.result.Packages, res)
@@ -181,13 +188,20 @@ func (m *mutation) one(ctx context.Context, p *campaign.Package) (*mutated, erro
 	}
 	m.count.done.Add(1)
 	res := &mutated{Package: p.Path, pattern: m.pattern}
-	ran := plain.Ran()
+	ran := slices.DeleteFunc(plain.Ran(), func(r findings.Ran) bool { return r.Seeds == 0 })
 	if failures := noticed(plain); len(failures) > 0 {
 		res.Broken = failures[0]
 		return res, nil
 	}
+	var untested strings.Builder
+	if printUntested(&untested, plain.Untested()) > 0 {
+		return nil, environment(fmt.Errorf("not all tests had worlds:\n%s", strings.TrimSpace(untested.String())))
+	}
 	if len(ran) == 0 {
 		return nil, nil
+	}
+	if untested.Len() > 0 {
+		screen.note(untested.String())
 	}
 	a, err := ask(ctx, p, ran[0].Test, worker.Request{Source: true})
 	if err != nil {
@@ -234,7 +248,8 @@ func (m *mutation) one(ctx context.Context, p *campaign.Package) (*mutated, erro
 func (m *mutation) weaken(ctx context.Context, p *campaign.Package, promise string) (*campaign.Campaign, error) {
 	c, err := campaign.New(campaign.Config{
 		Packages: []*campaign.Package{p},
-		Wanted:   func(test string, planted bool) bool { return m.match(test) && !planted },
+		Wanted:   func(test string, planted bool) bool { return m.tests.Match(test) && !planted },
+		Pattern:  m.tests.Within,
 		Args:     []string{"-sim.mutate=" + promise},
 		First:    true,
 		Queue:    &campaign.Local{Limit: m.runs},

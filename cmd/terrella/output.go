@@ -18,6 +18,8 @@ type watcher struct {
 	failed  bool   // some test failed, or could not be run
 	unbuilt bool   // some test could not be built
 	misused bool   // some test refused its flags
+	ran     bool   // some package has passed with tests
+	idle    bool   // some package had no test to run
 	strange string // name of a -sim flag that a test did not know for lack of package sim
 }
 
@@ -62,6 +64,10 @@ func (w *watcher) look(line string) {
 	case line == "FAIL" || strings.HasPrefix(line, "FAIL\t"):
 		w.failed = true
 		w.unbuilt = w.unbuilt || strings.HasSuffix(line, " [build failed]") || strings.HasSuffix(line, " [setup failed]")
+	case strings.HasPrefix(line, "ok  \t") && !strings.HasSuffix(line, " [no tests to run]"):
+		w.ran = true
+	case strings.HasPrefix(line, "ok  \t"), strings.HasSuffix(line, "\t[no test files]"):
+		w.idle = true
 	case misuse.MatchString(line):
 		w.misused = true
 		if name, ok := strings.CutPrefix(line, "flag provided but not defined: -sim."); ok {

@@ -147,6 +147,9 @@ func summaryOf(s campaign.Status) string {
 	if s.Looking > 0 {
 		text += fmt.Sprintf(" (%d being looked into)", s.Looking)
 	}
+	if s.Skipped > 0 {
+		text += fmt.Sprintf(", %s skipped", source.Count(s.Skipped, "world"))
+	}
 	if s.Checks > 0 {
 		text += fmt.Sprintf(", %s reached", source.Count(s.Checks, "check"))
 	}

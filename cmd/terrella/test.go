@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -29,7 +30,8 @@ module than the current one are run there, module after module.
 Exit codes: 0, all tests passed; 1, a test or property failed; 2, wrong flags; 3, a
 package could not be built, or there is no Go release that can be patched; 4, a
 test reported that two runs of one seed differed. If several apply, then 2 and 3, which
-keep tests from being run, are given before 4, and 4 before 1.`,
+keep tests from being run, are given before 4, and 4 before 1. If no test runs, the
+command says so; the code is then 3 if -sim flags were given, and else 0, as with go test.`,
 		Example: `  terrella test ./...
   terrella test -race ./register -run '^TestRegister$' -sim.runs=200 -v
   terrella test ./examples/hashiraft -sim.seed=0x5eed -sim.verify`,
@@ -61,7 +63,7 @@ func runTest(a *gotest.Args) error {
 	if flag := a.Writes(); flag != "" && len(runs) > 1 {
 		return usage("%s can't be used for packages of several modules: each would write over the one before; name those of one module at a time", flag)
 	}
-	worst := exitClean
+	worst, ran, idle := exitClean, false, false
 	for _, r := range runs {
 		if len(runs) > 1 {
 			fmt.Fprintf(os.Stderr, "terrella: in %s: go test %s\n", r.dir, strings.Join(r.packages, " "))
@@ -70,10 +72,12 @@ func runTest(a *gotest.Args) error {
 		if err != nil {
 			return err
 		}
-		code, err := tc.test(a, home, r.packages)
+		result, err := tc.test(a, home, r.packages)
 		if err != nil {
 			return err
 		}
+		code := result.code()
+		ran, idle = ran || result.output.ran, idle || result.output.idle
 		if weight(code) > weight(worst) {
 			worst = code
 		}
@@ -84,14 +88,28 @@ func runTest(a *gotest.Args) error {
 	if worst != exitClean {
 		return &exitError{code: worst}
 	}
+	if idle && !ran && a.WantsTests() {
+		return noTestRan(a)
+	}
+	return nil
+}
+
+// noTestRan reports that go test had nothing to run. That is no error for go test, and scripts rely
+// on it to compile tests. It is one here if flags of package sim ask for worlds.
+func noTestRan(a *gotest.Args) error {
+	const text = "no test ran: the packages have none, or -run and -skip leave none"
+	if len(a.Sim) > 0 || os.Getenv("TERRELLA_REPLAY") != "" {
+		return environment(errors.New(text))
+	}
+	fmt.Fprintln(os.Stderr, "terrella: "+text)
 	return nil
 }
 
 // simFlagsEnv holds flags for package sim, one a line.
 const simFlagsEnv = "TERRELLA_FLAGS"
 
-// test runs go test once in the toolchain's folder, and returns the command's exit code for it.
-func (t *toolchain) test(a *gotest.Args, home string, packages []string) (int, error) {
+// test runs go test once in the toolchain's folder.
+func (t *toolchain) test(a *gotest.Args, home string, packages []string) (*testResult, error) {
 	args := append([]string{"test"}, a.PathFlags(home, t.dir)...)
 	args = append(args, t.symbolFlags(a)...)
 	args = append(args, a.Before...)
@@ -103,10 +121,10 @@ func (t *toolchain) test(a *gotest.Args, home string, packages []string) (int, e
 	}
 	result, err := runGoTest(cmd, a.On("json") || t.flags.on("json"))
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
 	result.report()
-	return result.code(), nil
+	return result, nil
 }
 
 // symbolFlags returns the flag that keeps the symbol table, from which package sim takes the names

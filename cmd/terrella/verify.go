@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -27,7 +28,7 @@ fix holds only if so many runs would very likely have shown the failure.
 If the failure still occurs, the first run that shows it is written to FILE-still.json, for terrella replay.
 
 Exit codes: 0, no run fails; 1, one fails, in whatever way; 2, wrong arguments; 3, the tests can't be built,
-or the file doesn't fit the program any more.`,
+the file doesn't fit the program any more, or its world is skipped.`,
 		Example: `  terrella verify testdata/sim/TestRegister/failure-c318ecdbe88f0812.json
   terrella verify failure.json --runs 1000`,
 		Args: cobra.ExactArgs(1),
@@ -50,7 +51,7 @@ type verification struct {
 
 	result struct {
 		reply
-		// Holds says that no run has failed.
+		// Holds says that the failure's world has run, and that no run has failed.
 		Holds bool `json:"holds"`
 		// Conclusive says that this is very unlikely to be chance.
 		Conclusive bool `json:"conclusive"`
@@ -108,6 +109,10 @@ func (v *verification) run(args []string) error {
 	r.Holds = !slices.ContainsFunc(r.Tallies, func(t worker.Tally) bool { return t.Same+t.Other > 0 })
 	if !r.Holds {
 		return &exitError{code: exitFailed}
+	}
+	if a.Skipped != "" {
+		r.Holds = false
+		return environment(errors.New("the world of the failure was skipped, so nobody knows whether the fix holds"))
 	}
 	return nil
 }

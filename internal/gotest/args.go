@@ -196,6 +196,13 @@ func (a *Args) On(name string) bool {
 	return ok && value != "false" && value != "0"
 }
 
+// WantsTests reports whether a command line is meant to run tests. Others list them, run benchmarks
+// or fuzz targets, or say that they only build.
+func (a *Args) WantsTests() bool {
+	other := a.Values["bench"] + a.Values["fuzz"] + a.Values["list"]
+	return other == "" && !a.On("c") && !a.On("n") && a.Values["run"] != "^$" && a.Values["count"] != "0"
+}
+
 // Writes returns the flag that makes go test write a file, "" if there is none.
 func (a *Args) Writes() string {
 	for _, name := range append([]string{"o", "c"}, profiles...) {

@@ -27,7 +27,8 @@ func sayNames(t *testing.T, levels int) {
 	if levels == 0 {
 		return
 	}
-	for _, name := range []string{"x", "x", "X", "two words", "a/b", "p|q", "(r)", "[s]", "bell\a", "wide\u2003gap", ""} {
+	names := []string{"x", "x", "X", "two words", "a/b", "p|q", "(r)", "[s]", "bell\a", "wide\u2003gap", ""}
+	for _, name := range names {
 		t.Run(name, func(t *testing.T) { sayNames(t, levels-1) })
 	}
 }
