@@ -127,7 +127,7 @@ func (rc *recipe[S, In, Out]) agree(t *testing.T) {
 	t.Run(rc.model.Name, func(t *testing.T) {
 		t.Parallel()
 		n := histories(t)
-		legal, by := 0, map[algorithm]int{}
+		legal, by := 0, map[Algorithm]int{}
 		for i := range n {
 			r := prng.Seed(uint64(i)).Name(rc.model.Name).Stream()
 			ops := rc.history(r)
@@ -136,13 +136,13 @@ func (rc *recipe[S, In, Out]) agree(t *testing.T) {
 				want = Ok
 				legal++
 			}
-			for _, use := range []algorithm{"", bySearch} {
-				got := Check(rc.model, ops, Config{use: use})
+			for _, use := range []Algorithm{"", BySearch} {
+				got := Check(rc.model, ops, Config{Use: use})
 				if got.Verdict != want {
 					t.Fatalf("history %d: %q says %v, want %s\n%s", i, use, got, want, rc.dump(ops))
 				}
-				for _, p := range got.parts {
-					by[p.algorithm]++
+				for _, p := range got.Parts {
+					by[p.Algorithm]++
 				}
 				if use == "" && want == Illegal && i%16 == 0 {
 					rc.checkExplanation(t, got, ops)
@@ -160,7 +160,7 @@ func (rc *recipe[S, In, Out]) agree(t *testing.T) {
 func (rc *recipe[S, In, Out]) checkExplanation(t *testing.T, r Result, ops []Operation[In, Out]) {
 	t.Helper()
 	e := Explain(r)
-	if e.class == "" || len(e.ops) == 0 {
+	if e.Class == "" || len(e.Ops) == 0 {
 		t.Fatalf("no explanation for\n%s", rc.dump(ops))
 	}
 	if left, optional := subHistory(e, ops); naive(rc.model, left, optional...) {
@@ -173,14 +173,14 @@ func (rc *recipe[S, In, Out]) checkExplanation(t *testing.T, r Result, ops []Ope
 func subHistory[In, Out any](
 	e *Explanation, ops []Operation[In, Out],
 ) (left []Operation[In, Out], optional []int) {
-	for _, x := range e.ops {
+	for _, x := range e.Ops {
 		for _, o := range ops {
-			if o.ID == x.id {
+			if o.ID == x.ID {
 				left = append(left, o)
 			}
 		}
-		if x.optional {
-			optional = append(optional, x.id)
+		if x.Optional {
+			optional = append(optional, x.ID)
 		}
 	}
 	return left, optional

@@ -113,7 +113,7 @@ func BenchmarkRegister(b *testing.B) {
 		b.Run(fmt.Sprintf("search/clients=%d/ops=%d", clients, n), func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
-				wantVerdict(b, Check(Register(0), ops, Config{use: bySearch}).Verdict, Illegal)
+				wantVerdict(b, Check(Register(0), ops, Config{Use: BySearch}).Verdict, Illegal)
 			}
 		})
 		b.Run(fmt.Sprintf("plain search/clients=%d/ops=%d", clients, n), func(b *testing.B) {
@@ -228,14 +228,14 @@ func benchCollection[S any](b *testing.B, m Model[S, Op[int], OpResult[int]]) {
 			for b.Loop() {
 				r := Check(m, ops, Config{})
 				wantVerdict(b, r.Verdict, Ok)
-				if r.parts[0].algorithm != byDecrease {
-					b.Fatal(r.parts[0].algorithm)
+				if r.Parts[0].Algorithm != ByDecrease {
+					b.Fatal(r.Parts[0].Algorithm)
 				}
 			}
 		})
 	}
 	ops := collectionHistory(m, 3, 200)
-	for _, use := range []algorithm{"", bySearch} {
+	for _, use := range []Algorithm{"", BySearch} {
 		name := string(use)
 		if use == "" {
 			name = "routed"
@@ -243,7 +243,7 @@ func benchCollection[S any](b *testing.B, m Model[S, Op[int], OpResult[int]]) {
 		b.Run(fmt.Sprintf("%s/%s/clients=3/ops=200", m.Name, name), func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
-				wantVerdict(b, Check(m, ops, Config{Steps: 1 << 40, Bytes: 1 << 40, use: use}).Verdict, Ok)
+				wantVerdict(b, Check(m, ops, Config{Steps: 1 << 40, Bytes: 1 << 40, Use: use}).Verdict, Ok)
 			}
 		})
 	}

@@ -1,8 +1,9 @@
 package checker
 
 import (
-	"errors"
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/checkerclock"
@@ -31,44 +32,83 @@ type Config struct {
 	Steps int64 // calls of Model.Step; 0 means 50,000,000
 	Bytes int64 // memory for configurations that were tried; 0 means 512 MiB
 
-	use algorithm // for tests: it replaces the fastest algorithm
+	// Use replaces the fastest algorithm that applies by [BySearch] or [ByPorcupine], for
+	// comparison. Any other algorithm means BySearch.
+	Use Algorithm `json:",omitzero"`
+
+	// Budget gives the bounds that Steps and Bytes leave at 0.
+	//
+	// Deprecated: Use Steps and Bytes.
+	Budget Budget `json:",omitzero"`
 }
 
-func (c Config) filled() Config {
-	if c.Steps == 0 {
-		c.Steps = 50_000_000
-	}
-	if c.Bytes == 0 {
-		c.Bytes = 512 << 20
-	}
+func (c Config) filled() Config { return c.or(50_000_000, 512<<20) }
+
+// or returns c with the given bounds for those that it does not set.
+func (c Config) or(steps, bytes int64) Config {
+	c.Steps = cmp.Or(c.Steps, c.Budget.Steps, steps)
+	c.Bytes = cmp.Or(c.Bytes, c.Budget.Bytes, bytes)
 	return c
 }
 
-// A Result is a verdict and its reasons.
+// A Result is a verdict and its reasons. Its JSON has only Verdict and Err.
 type Result struct {
 	Verdict Verdict
 	Err     error // why the history could not be judged; the verdict is Unknown then
 
-	model      string
-	operations int
-	parts      []partResult // in the order of their first operations
-	summary    string       // replaces the line for Ok
-	explain    func() *Explanation
+	Model      string       `json:"-"` // the name of the model
+	Level      Level        `json:"-"` // what was checked
+	Operations int          `json:"-"` // in the history
+	Parts      []PartResult `json:"-"` // in the order of their first operations
+
+	// Transactions is the number of transactions.
+	//
+	// Deprecated: Use Operations.
+	Transactions int `json:"-"`
+
+	// Anomalies are those found in transactions, gravest first, also if only a level above Level
+	// forbids them.
+	//
+	// Deprecated: Use [txn.Check].
+	Anomalies []Anomaly `json:"-"`
+
+	// Meets is the strongest level of isolation that none of the Anomalies breaks. It is empty if
+	// there is none, or the verdict is Unknown. A check of a level above Level may still fail.
+	//
+	// Deprecated: Use [txn.Check].
+	Meets Level `json:"-"`
+
+	summary string // replaces the line for Ok
+	explain func() *Explanation
+	weaker  func() *Strength // for Explanation.Meets
 }
 
-// A partResult is the verdict on one independent part of a history.
-type partResult struct {
-	key        string // empty if the model has no keys
-	verdict    Verdict
-	algorithm  algorithm
-	operations int
-	open       int   // the most operations of known outcome that were open at once
-	uncertain  int   // operations of unknown outcome
-	steps      int64 // calls of Model.Step
-	bytes      int64 // for configurations
-	linearized int   // how many operations the search could put in order
-	order      []int // for Ok, the IDs in the order found, which has been replayed
-	bad        *clash
+// A PartResult is the verdict on one independent part of a history.
+type PartResult struct {
+	Key        string // empty if the model has no keys
+	Verdict    Verdict
+	Algorithm  Algorithm
+	Operations int
+	Open       int   // the most operations of known outcome that were open at once
+	Uncertain  int   // operations of unknown outcome
+	Steps      int64 // calls of Model.Step
+	Bytes      int64 // for configurations
+	Linearized int   // how many operations the search could put in order
+	Order      []int // for Ok, the IDs in the order found, which the model has accepted
+
+	bad *clash
+}
+
+// Algorithms returns the algorithms that judged the parts, sorted and each once.
+func (r Result) Algorithms() []Algorithm {
+	var all []Algorithm
+	for i := range r.Parts {
+		if a := r.Parts[i].Algorithm; a != "" && !slices.Contains(all, a) {
+			all = append(all, a)
+		}
+	}
+	slices.Sort(all)
+	return all
 }
 
 // worldSteps bounds a search in a world: there are many worlds, and a failure is run hundreds of
@@ -109,7 +149,7 @@ func (m Model[S, In, Out]) answer(o *Operation[In, Out]) string {
 
 // reasons returns the operations that contradict each other, and others in an order that works.
 func (r Result) reasons() (suspects, order []int) {
-	e := Explain(r)
+	e := r.explanation()
 	return e.Suspects, e.Order
 }
 
@@ -128,17 +168,13 @@ func refsTo[In, Out any](ops []Operation[In, Out]) []*Operation[In, Out] {
 
 // check is Check without the copy.
 func check[S, In, Out any](m Model[S, In, Out], ops []*Operation[In, Out], c Config) Result {
-	if err := validate(ops); err != nil {
-		return malformed(err)
-	}
-	j, err := newJob(m, ops, c)
-	if err != nil {
-		return malformed(err)
-	}
-	return j.run()
+	return checkLevel(LinearizableLevel, m, ops, c)
 }
 
-func malformed(err error) Result { return Result{Verdict: Unknown, Err: err} }
+// malformed returns the result for a history that can't be judged.
+func malformed(model string, level Level, operations int, err error) Result {
+	return Result{Verdict: Unknown, Err: err, Model: model, Level: level, Operations: operations}
+}
 
 // Require fails the test, with the reasons, unless the verdict is [Ok].
 func (r Result) Require(t T) {
@@ -150,23 +186,24 @@ func (r Result) Require(t T) {
 
 // String returns one line for Ok, and the reasons of other verdicts.
 func (r Result) String() string {
+	_, isMalformed := r.Err.(*HistoryError)
 	switch {
-	case errors.As(r.Err, new(*historyError)):
+	case isMalformed:
 		return fmt.Sprintf("%s: malformed history: %v", r.Verdict, r.Err)
 	case r.Err != nil:
 		return fmt.Sprintf("%s: %v", r.Verdict, r.Err)
 	case r.Verdict == Illegal:
-		return Explain(r).String()
+		return r.explanation().String()
 	case r.summary != "":
 		return r.summary
 	case r.Verdict == Ok:
-		return fmt.Sprintf("Ok: %d operations on a %s are linearizable", r.operations, r.model)
+		return fmt.Sprintf("Ok: %d operations on a %s are %s", r.Operations, r.Model, r.Level)
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "Unknown: the budget ran out before %d operations on a %s were judged\n",
-		r.operations, r.model)
-	for i := range r.parts {
-		if p := &r.parts[i]; p.verdict == Unknown {
+		r.Operations, r.Model)
+	for i := range r.Parts {
+		if p := &r.Parts[i]; p.Verdict == Unknown {
 			b.WriteString(p.undecided())
 		}
 	}
@@ -174,16 +211,16 @@ func (r Result) String() string {
 }
 
 // undecided says how far the search came and what would help.
-func (p *partResult) undecided() string {
+func (p *PartResult) undecided() string {
 	name := "the history"
-	if p.key != "" {
-		name = "key " + p.key
+	if p.Key != "" {
+		name = "key " + p.Key
 	}
 	var advice []string
-	if p.uncertain > 8 {
+	if p.Uncertain > 8 {
 		advice = append(advice, "mark errors of operations that did nothing with checker.Failed")
 	}
-	if p.open > 8 {
+	if p.Open > 8 {
 		advice = append(advice, "use fewer clients for each key")
 	}
 	advice = append(advice,
@@ -191,6 +228,6 @@ func (p *partResult) undecided() string {
 		"set Model.Key and Model.Reads", "raise the bounds of checker.Config")
 	return fmt.Sprintf("  %s: %d of %d operations put in order after %d steps and %d MiB; "+
 		"up to %d were open at once, %d have an unknown outcome\n    what would help: %s\n",
-		name, p.linearized, p.operations, p.steps, p.bytes>>20, p.open, p.uncertain,
+		name, p.Linearized, p.Operations, p.Steps, p.Bytes>>20, p.Open, p.Uncertain,
 		strings.Join(advice, "; "))
 }

@@ -136,11 +136,11 @@ func outOfBounds(p *part, amount, sum []int, reads []int32) *clash {
 		lowest := returned[rank] + less[end] - lessReturned
 		highest := returned[rank] + more[end] - moreReturned
 		if sum[op] < lowest {
-			return &clash{class: classLostWrite, ops: []int32{op}, text: fmt.Sprintf(
+			return &clash{class: ClassLostWrite, ops: []int32{op}, text: fmt.Sprintf(
 				"what had been added before it comes to %d at least", lowest)}
 		}
 		if sum[op] > highest {
-			return &clash{class: classPhantom, ops: []int32{op}, text: fmt.Sprintf(
+			return &clash{class: ClassPhantom, ops: []int32{op}, text: fmt.Sprintf(
 				"all that was added until it returned comes to %d at most", highest)}
 		}
 	}
@@ -363,6 +363,6 @@ func (t *tally) order(idle []int32) []int32 {
 // clash blames the read that no way led to.
 func (t *tally) clash() *clash {
 	s := &t.stops[t.stuck]
-	return &clash{class: classImpossible, ops: []int32{slices.Max(s.reads)},
+	return &clash{class: ClassImpossible, ops: []int32{slices.Max(s.reads)},
 		text: "no order of the additions gives this sum"}
 }

@@ -22,9 +22,15 @@
 // one moment between its call and its return such that the model gives the same answers in the
 // order of these moments.
 //
+// # Models
+//
+// These models are ready: [Register], [KeyValue], [Counter], [Set], [GrowingSet], [Multiset],
+// [Queue], [Stack], [PriorityQueue], [Log], [Bank], [Lock], [FencedLock], [Lease] and [UniqueIDs].
+// [Sequential] makes one from a function.
+//
 // # How it decides
 //
-// The general problem is NP-complete. Registers and queues whose values are all different, and
+// The general problem is NP-complete. Registers, queues and stacks with unique values, and
 // sets, are decided in O(n log n): a million operations take about half a second. So write unique
 // values where you can. Sets that only grow are quick too. Counters take a search from read to read,
 // which many clients hardly slow down if they add few different amounts.
@@ -55,6 +61,12 @@
 //	queue, stack and priority queue, 40            0.38 to 0.76  0.54 to 0.63
 //	porcupine's published etcd histories           0.59          0.34
 //	porcupine's published key-value histories      0.66          0.74
+//
+// # Weaker levels
+//
+// [CheckLevel] judges sequential and causal consistency, and the session guarantees. [Strongest]
+// finds the strongest of these levels that a history meets. [WithinVersions] and [WithinTime] allow
+// reads to be stale within a bound.
 //
 // # Transactions
 //

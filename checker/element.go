@@ -36,12 +36,12 @@ func element(p *part, acts []act) (order []int32, bad *clash, fits bool) {
 	}
 	switch {
 	case put == none && firstSeen != none:
-		return nil, &clash{class: classPhantom, ops: []int32{firstSeen},
+		return nil, &clash{class: ClassPhantom, ops: []int32{firstSeen},
 			text: "nobody added this element"}, true
 	case put == none || p.ret[put] == never && to == never: // nobody saw it: it need not be there
 		return elementOrder(p, acts, none, none, never, never)
 	case to < p.call[put]:
-		return nil, &clash{class: classFuture, ops: []int32{firstSeen, put},
+		return nil, &clash{class: ClassFuture, ops: []int32{firstSeen, put},
 			text: "the element was observed before it was added"}, true
 	}
 	begin := min(to, p.ret[put]) - 1
@@ -51,9 +51,9 @@ func element(p *part, acts []act) (order []int32, bad *clash, fits bool) {
 	end := max(from, p.call[take], begin)
 	if end >= p.ret[take] {
 		late := callAt(p, from)
-		return nil, &clash{class: classStale, ops: []int32{put, take, late},
+		return nil, &clash{class: ClassStale, ops: []int32{put, take, late},
 			text:  "the element was observed after its removal",
-			edges: []tie{{take, late, edgeBefore}, {late, take, edgeObserves}}}, true
+			edges: []tie{{take, late, EdgeBefore}, {late, take, EdgeObserves}}}, true
 	}
 	return elementOrder(p, acts, put, take, begin, end)
 }
@@ -83,7 +83,7 @@ func elementOrder(
 		case take != none && p.ret[i]-1 >= end:
 			last = append(last, timed{op, moment(max(end, p.call[i]), momentBegin)})
 		default:
-			bad := &clash{class: classLostWrite, ops: []int32{put, op},
+			bad := &clash{class: ClassLostWrite, ops: []int32{put, op},
 				text: "the element was present throughout"}
 			if take != none {
 				bad.ops = append(bad.ops, take)

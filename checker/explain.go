@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,67 +14,121 @@ type Explanation struct {
 	Suspects []int  // IDs of the operations that contradict each other
 	Order    []int  // IDs in the longest order that works; all operations if the verdict is Ok
 
-	details    string // of transactions: the lines after the summary
-	class      class
-	where      string // the key and the object
-	of         int    // operations in the part that the suspects come from
-	ops        []explainedOp
-	edges      []edge // a circle, if there is one
-	state      string // after Order
-	candidates []candidate
+	// The JSON of the following fields is in [Explanation.JSON] only.
+
+	Verdict    Verdict       `json:"-"`
+	Class      Class         `json:"-"` // the kind of violation
+	Model      string        `json:"-"` // the name of the model
+	Key        string        `json:"-"` // of the part that the suspects come from
+	Algorithm  Algorithm     `json:"-"` // that judged this part
+	Of         int           `json:"-"` // operations in this part
+	Ops        []ExplainedOp `json:"-"` // the suspects, unless they are transactions
+	Edges      []Edge        `json:"-"` // between the suspects; a circle, if there is one
+	State      string        `json:"-"` // after Order
+	Candidates []Candidate   `json:"-"` // the suspects that are not in Order
+
+	// Meets says which weaker level a history that is not linearizable still meets. It is nil for
+	// other results, and for more than 10,000 operations: ask [Strongest].
+	Meets *Strength `json:"-"`
+
+	details string // of transactions: the lines after the summary
 }
 
 // Explain returns the reasons for a verdict.
 func Explain(r Result) *Explanation {
+	e := r.explanation()
+	if r.weaker != nil {
+		e.Meets = r.weaker()
+	}
+	return e
+}
+
+// explanation is Explain without Meets, which takes more checks and is not in the text.
+func (r Result) explanation() *Explanation {
 	if r.explain == nil {
-		return &Explanation{Summary: r.String()}
+		return &Explanation{Summary: r.String(), Verdict: r.Verdict, Model: r.Model}
 	}
 	return r.explain()
 }
 
-// A class is a kind of violation.
-type class string
-
-const (
-	classStale      class = "stale read"           // a value was observed after it had been replaced
-	classLostWrite  class = "lost write"           // nobody ever observed a completed write
-	classPhantom    class = "phantom value"        // nobody wrote the value
-	classFuture     class = "read from the future" // a value was observed before it was written
-	classDuplicate  class = "duplicate delivery"   // one value was delivered twice
-	classReordered  class = "wrong order"          // a queue was out of order
-	classFalseEmpty class = "false empty"          // a queue was not empty
-	classDoubleSwap class = "double compare-and-set"
-	classMutex      class = "broken mutual exclusion"
-	classImpossible class = "impossible result" // none of the above
-)
-
-// An edgeKind says why one operation comes before another, or next to it.
-type edgeKind string
-
-const (
-	edgeBefore    edgeKind = "returned before the call of"
-	edgeSameValue edgeKind = "is about the same value as"
-	edgeObserves  edgeKind = "did not observe"
-)
-
-// An edge connects two operations, by their IDs.
-type edge struct {
-	from, to int
-	kind     edgeKind
+// JSON returns the whole explanation, for programs.
+func (e *Explanation) JSON() ([]byte, error) {
+	return json.MarshalIndent(struct {
+		Verdict    Verdict       `json:"verdict"`
+		Class      Class         `json:"class,omitempty"`
+		Summary    string        `json:"summary"`
+		Model      string        `json:"model"`
+		Key        string        `json:"key,omitempty"`
+		Algorithm  Algorithm     `json:"algorithm,omitempty"`
+		Of         int           `json:"of"`
+		Ops        []ExplainedOp `json:"ops,omitempty"`
+		Edges      []Edge        `json:"edges,omitempty"`
+		Order      []int         `json:"order,omitempty"`
+		State      string        `json:"state,omitempty"`
+		Candidates []Candidate   `json:"candidates,omitempty"`
+		Meets      *Strength     `json:"meets,omitempty"`
+	}{e.Verdict, e.Class, e.Summary, e.Model, e.Key, e.Algorithm, e.Of, e.Ops, e.Edges, e.Order,
+		e.State, e.Candidates, e.Meets}, "", "  ")
 }
 
-// An explainedOp is an operation of a minimal sub-history.
-type explainedOp struct {
-	id, client int
-	text       string
-	call, ret  Stamp
-	optional   bool // it need not have taken effect
+// where names the key and the object.
+func (e *Explanation) where() string {
+	if e.Key == "" {
+		return "the " + e.Model
+	}
+	return fmt.Sprintf("key %s of the %s", e.Key, e.Model)
 }
 
-// A candidate is an operation that could not come next, and the reason.
-type candidate struct {
-	id  int
-	why string
+// A Class is a kind of violation.
+type Class string
+
+// The classes.
+const (
+	ClassStale      Class = "stale read"           // a value was observed after it had been replaced
+	ClassLostWrite  Class = "lost write"           // nobody ever observed a completed write
+	ClassPhantom    Class = "phantom value"        // nobody wrote the value
+	ClassFuture     Class = "read from the future" // a value was observed before it was written
+	ClassDuplicate  Class = "duplicate delivery"   // one value was delivered twice
+	ClassReordered  Class = "wrong order"          // a queue or a stack was out of order
+	ClassFalseEmpty Class = "false empty"          // a queue or a stack was not empty
+	ClassDoubleSwap Class = "double compare-and-set"
+	ClassMutex      Class = "broken mutual exclusion"
+	ClassImpossible Class = "impossible result" // none of the above
+)
+
+// An EdgeKind says why one operation comes before another, or next to it.
+type EdgeKind string
+
+// The kinds of edges. The last two explain the causal and session levels.
+const (
+	EdgeBefore    EdgeKind = "returned before the call of"
+	EdgeSameValue EdgeKind = "is about the same value as"
+	EdgeObserves  EdgeKind = "did not observe"
+	EdgeReadsFrom EdgeKind = "was read by"
+	EdgeSession   EdgeKind = "came earlier in the session of"
+)
+
+// An Edge connects two operations, by their IDs.
+type Edge struct {
+	From int      `json:"from"`
+	To   int      `json:"to"`
+	Kind EdgeKind `json:"kind"`
+}
+
+// An ExplainedOp is an operation of a minimal sub-history.
+type ExplainedOp struct {
+	ID       int    `json:"id"`
+	Client   int    `json:"client"`
+	Text     string `json:"text"`
+	Call     Stamp  `json:"call"`
+	Return   Stamp  `json:"return"`
+	Optional bool   `json:"optional,omitempty"` // it need not have taken effect
+}
+
+// A Candidate is an operation that could not come next, and the reason.
+type Candidate struct {
+	ID  int    `json:"id"`
+	Why string `json:"why"`
 }
 
 // manyOps is the number of operations up to which the text of an explanation has them all.
@@ -86,39 +141,39 @@ func (e *Explanation) String() string {
 	if e.details != "" {
 		b.WriteString("\n" + e.details)
 	}
-	if len(e.ops) == 0 {
+	if len(e.Ops) == 0 {
 		return b.String()
 	}
 	fmt.Fprintf(&b, "\n\n%d of %d operations on %s contradict each other:\n",
-		len(e.ops), e.of, e.where)
+		len(e.Ops), e.Of, e.where())
 	settled := 0 // of the order, how many operations are left out of the text
-	if len(e.ops) > manyOps {
+	if len(e.Ops) > manyOps {
 		settled = max(0, len(e.Order)-manyOps/2)
 		fmt.Fprintf(&b, "  (without the first %d, which can be put in order)\n", settled)
 	}
 	texts := map[int]string{}
-	for i := range e.ops {
-		o := &e.ops[i]
-		if slices.Contains(e.Order[:settled], o.id) {
+	for i := range e.Ops {
+		o := &e.Ops[i]
+		if slices.Contains(e.Order[:settled], o.ID) {
 			continue
 		}
-		texts[o.id] = fmt.Sprintf("#%d %s", o.id, o.text)
-		span := fmt.Sprintf("[%d, %d]", o.call.Order, o.ret.Order)
-		if o.optional {
-			span = fmt.Sprintf("[%d, …", o.call.Order)
+		texts[o.ID] = fmt.Sprintf("#%d %s", o.ID, o.Text)
+		span := fmt.Sprintf("[%d, %d]", o.Call.Order, o.Return.Order)
+		if o.Optional {
+			span = fmt.Sprintf("[%d, …", o.Call.Order)
 		}
-		fmt.Fprintf(&b, "  %-18s client %-3d #%-6d %s\n", span, o.client, o.id, o.text)
+		fmt.Fprintf(&b, "  %-18s client %-3d #%-6d %s\n", span, o.Client, o.ID, o.Text)
 	}
-	if len(e.edges) > 0 && settled == 0 {
+	if len(e.Edges) > 0 && settled == 0 {
 		b.WriteString("because\n")
-		for _, d := range e.edges {
-			fmt.Fprintf(&b, "  %s %s %s\n", texts[d.from], d.kind, texts[d.to])
+		for _, d := range e.Edges {
+			fmt.Fprintf(&b, "  %s %s %s\n", texts[d.From], d.Kind, texts[d.To])
 		}
 	}
-	if len(e.candidates) > 0 {
-		fmt.Fprintf(&b, "after %s the state is %s, and\n", orderText(e.Order[settled:]), e.state)
-		for _, c := range e.candidates {
-			fmt.Fprintf(&b, "  %s cannot come next: %s\n", texts[c.id], c.why)
+	if len(e.Candidates) > 0 {
+		fmt.Fprintf(&b, "after %s the state is %s, and\n", orderText(e.Order[settled:]), e.State)
+		for _, c := range e.Candidates {
+			fmt.Fprintf(&b, "  %s cannot come next: %s\n", texts[c.ID], c.Why)
 		}
 	}
 	return strings.TrimRight(b.String(), "\n")
@@ -136,41 +191,43 @@ func orderText(order []int) string {
 }
 
 func (j *job[S, In, Out]) explain(r *Result) *Explanation {
-	e := &Explanation{}
-	if r.Verdict != Illegal {
+	e := &Explanation{Verdict: r.Verdict, Model: r.Model}
+	i := slices.IndexFunc(r.Parts, func(pr PartResult) bool { return pr.Verdict == r.Verdict })
+	if i >= 0 && (r.Verdict != Ok || len(r.Parts) == 1) {
+		pr := &r.Parts[i]
+		e.Key, e.Algorithm, e.Of, e.Order = pr.Key, pr.Algorithm, pr.Operations, pr.Order
+	}
+	switch {
+	case r.Verdict != Illegal:
 		e.Summary = r.String()
-		if len(r.parts) == 1 {
-			e.Order = r.parts[0].order
+	case r.Level != LinearizableLevel:
+		e.Class = ClassImpossible
+		e.Summary = fmt.Sprintf("not %s: no order that each client agrees with gives the results on %s",
+			r.Level, e.where())
+	default:
+		own := *j
+		if own.c.Use == ByPorcupine { // it can't leave out an operation that has an answer
+			own.c.Use = BySearch
 		}
-		return e
+		own.explainPart(j.parts[i], &r.Parts[i], e)
 	}
-	i := slices.IndexFunc(r.parts, func(pr partResult) bool { return pr.verdict == Illegal })
-	pr := &r.parts[i]
-	e.of, e.where = pr.operations, "the "+r.model
-	if pr.key != "" {
-		e.where = fmt.Sprintf("key %s of the %s", pr.key, r.model)
-	}
-	j.explainPart(j.parts[i], pr, e)
 	return e
 }
 
-func (j *job[S, In, Out]) explainPart(p *part, pr *partResult, e *Explanation) {
+func (j *job[S, In, Out]) explainPart(p *part, pr *PartResult, e *Explanation) {
 	small := newShrinker(j, p).shrink(pr.bad).part()
 	s := newSearch(&j.m, small, j.ops)
 	s.keepBest = true
 	s.run(j.boundsOf(small, j.c), nil)
 	for i, op := range small.ops {
-		o := j.ops[op]
-		e.Suspects = append(e.Suspects, o.ID)
-		e.ops = append(e.ops, explainedOp{o.ID, o.Client, j.describe(o), o.Call, o.Return,
-			small.ret[i] == never})
+		j.suspect(e, j.ops[op], small.ret[i] == never)
 	}
 	// The whole part tells the class: a small one lacks who else wrote or observed a value. A clash
 	// that the shrinker dropped in favour of another is not named.
 	bad, culprit := pr.bad, int32(none)
 	if bad != nil {
 		last := slices.Max(bad.ops) // the operation called last
-		if bad.class == classFuture {
+		if bad.class == ClassFuture {
 			last = bad.ops[0]
 		}
 		culprit = p.ops[last]
@@ -179,10 +236,16 @@ func (j *job[S, In, Out]) explainPart(p *part, pr *partResult, e *Explanation) {
 		culprit = small.ops[stuckAt(small, s.best)]
 		bad = j.guess(p, culprit)
 	}
-	e.class = bad.class
-	e.Summary = fmt.Sprintf("%s on %s: %s: %s", e.class, e.where, j.describe(j.ops[culprit]), bad.text)
-	e.edges = j.edges(small, j.clashIn(small))
+	e.Class = bad.class
+	e.Summary = fmt.Sprintf("%s on %s: %s: %s", e.Class, e.where(), j.describe(j.ops[culprit]),
+		bad.text)
+	e.Edges = j.edges(small, j.clashIn(small))
 	j.candidates(small, s.best, e)
+}
+
+func (j *job[S, In, Out]) suspect(e *Explanation, o *Operation[In, Out], optional bool) {
+	e.Suspects = append(e.Suspects, o.ID)
+	e.Ops = append(e.Ops, ExplainedOp{o.ID, o.Client, j.describe(o), o.Call, o.Return, optional})
 }
 
 func (j *job[S, In, Out]) describe(o *Operation[In, Out]) string {
@@ -201,12 +264,12 @@ func (j *job[S, In, Out]) clashIn(p *part) *clash {
 
 // edges returns the circle of a clash. Without one, it returns which operations came before which,
 // except for what follows from other edges.
-func (j *job[S, In, Out]) edges(p *part, bad *clash) []edge {
-	var edges []edge
+func (j *job[S, In, Out]) edges(p *part, bad *clash) []Edge {
+	var edges []Edge
 	if bad != nil {
 		for _, t := range bad.edges {
 			if t.from != none && t.to != none {
-				edges = append(edges, edge{j.ops[p.ops[t.from]].ID, j.ops[p.ops[t.to]].ID, t.kind})
+				edges = append(edges, Edge{j.ops[p.ops[t.from]].ID, j.ops[p.ops[t.to]].ID, t.kind})
 			}
 		}
 	}
@@ -216,7 +279,7 @@ func (j *job[S, In, Out]) edges(p *part, bad *clash) []edge {
 	for a := range p.call {
 		for b := range p.call {
 			if p.ret[a] < p.call[b] && !p.between(a, b) {
-				edges = append(edges, edge{j.ops[p.ops[a]].ID, j.ops[p.ops[b]].ID, edgeBefore})
+				edges = append(edges, Edge{j.ops[p.ops[a]].ID, j.ops[p.ops[b]].ID, EdgeBefore})
 			}
 		}
 	}
@@ -241,7 +304,7 @@ func (j *job[S, In, Out]) candidates(p *part, order []int32, e *Explanation) {
 		state, _ = j.m.Step(state, o.In, o.known())
 		done[op] = true
 	}
-	e.Order, e.state = j.ids(p, order), j.m.DescribeState(state)
+	e.Order, e.State = j.ids(p, order), j.m.DescribeState(state)
 	for op := range int32(p.len()) {
 		if done[op] {
 			continue
@@ -257,7 +320,7 @@ func (j *job[S, In, Out]) candidates(p *part, order []int32, e *Explanation) {
 		if why == "" {
 			why = j.refusal(state, o)
 		}
-		e.candidates = append(e.candidates, candidate{o.ID, why})
+		e.Candidates = append(e.Candidates, Candidate{o.ID, why})
 	}
 }
 
@@ -275,7 +338,7 @@ func (j *job[S, In, Out]) refusal(state S, o *Operation[In, Out]) string {
 
 // guess names what is wrong with operation op of the history, at which the search got stuck.
 func (j *job[S, In, Out]) guess(p *part, op int32) *clash {
-	bad := &clash{class: classImpossible, text: "no order of the operations gives this result"}
+	bad := &clash{class: ClassImpossible, text: "no order of the operations gives this result"}
 	if j.m.shape != nil && j.m.shape.family == famRegister {
 		j.guessRegister(p, op, bad)
 	}
@@ -317,10 +380,10 @@ func (j *job[S, In, Out]) guessRegister(p *part, op int32, bad *clash) {
 	}
 	switch {
 	case !written:
-		bad.class, bad.text = classPhantom, "nobody wrote this value"
+		bad.class, bad.text = ClassPhantom, "nobody wrote this value"
 	case !earlier:
-		bad.class, bad.text = classFuture, "it returned before any write of its value was called"
+		bad.class, bad.text = ClassFuture, "it returned before any write of its value was called"
 	default:
-		bad.class, bad.text = classStale, "the value that it observed had been replaced by then"
+		bad.class, bad.text = ClassStale, "the value that it observed had been replaced by then"
 	}
 }

@@ -32,40 +32,40 @@ func TestClasses(t *testing.T) {
 		return Check(Queue[int](), script(ops...), Config{})
 	}
 	for _, tt := range []struct {
-		class class
+		class Class
 		r     Result
 		left  []int
 	}{
-		{classStale, register(at(1, 2, write(1), ires{}), at(3, 4, write(2), ires{}),
+		{ClassStale, register(at(1, 2, write(1), ires{}), at(3, 4, write(2), ires{}),
 			at(5, 6, read, val(2)), at(7, 8, read, val(1))), []int{0, 1, 3}},
-		{classLostWrite, register(at(1, 2, write(1), ires{}), at(3, 4, write(2), ires{}),
+		{ClassLostWrite, register(at(1, 2, write(1), ires{}), at(3, 4, write(2), ires{}),
 			at(7, 8, read, val(1))), []int{0, 1, 2}},
-		{classPhantom, register(at(1, 2, write(1), ires{}), at(3, 4, read, val(1)),
+		{ClassPhantom, register(at(1, 2, write(1), ires{}), at(3, 4, read, val(1)),
 			at(7, 8, read, val(9))), []int{2}},
-		{classFuture, register(at(1, 2, write(1), ires{}), at(3, 4, read, val(5)),
+		{ClassFuture, register(at(1, 2, write(1), ires{}), at(3, 4, read, val(5)),
 			at(7, 8, write(5), ires{})), []int{1, 2}},
-		{classDoubleSwap, register(at(1, 2, write(1), ires{}), at(3, 6, cas(1, 2), val(0)),
+		{ClassDoubleSwap, register(at(1, 2, write(1), ires{}), at(3, 6, cas(1, 2), val(0)),
 			at(4, 7, cas(1, 3), val(0))), []int{0, 1, 2}},
-		{classDuplicate, queue(at(1, 2, put(1), ires{}), at(3, 4, put(2), ires{}),
+		{ClassDuplicate, queue(at(1, 2, put(1), ires{}), at(3, 4, put(2), ires{}),
 			at(5, 6, take, val(1)), at(7, 8, take, val(1))), []int{0, 2, 3}},
-		{classReordered, queue(at(1, 2, put(1), ires{}), at(3, 4, put(2), ires{}),
+		{ClassReordered, queue(at(1, 2, put(1), ires{}), at(3, 4, put(2), ires{}),
 			at(5, 6, take, val(2)), at(7, 8, take, val(1))), []int{0, 1, 2, 3}},
-		{classLostWrite, queue(at(1, 2, put(1), ires{}), at(3, 4, put(2), ires{}),
+		{ClassLostWrite, queue(at(1, 2, put(1), ires{}), at(3, 4, put(2), ires{}),
 			at(5, 6, take, val(2))), []int{0, 1, 2}},
-		{classFalseEmpty, queue(at(1, 2, put(1), ires{}), at(3, 4, put(2), ires{}),
+		{ClassFalseEmpty, queue(at(1, 2, put(1), ires{}), at(3, 4, put(2), ires{}),
 			at(5, 6, take, ires{})), []int{0, 2}},
-		{classStale, Check(Set[int](), script(at(1, 2, in(Add, 1), val(0)),
+		{ClassStale, Check(Set[int](), script(at(1, 2, in(Add, 1), val(0)),
 			at(3, 4, in(Remove, 1), val(0)), at(5, 6, in(Contains, 1), val(0))), Config{}),
 			[]int{0, 1, 2}},
 	} {
 		e := Explain(tt.r)
 		var left []int
-		for _, o := range e.ops {
-			left = append(left, o.id)
+		for _, o := range e.Ops {
+			left = append(left, o.ID)
 		}
-		if e.class != tt.class || !strings.HasPrefix(tt.r.String(), string(tt.class)) ||
+		if e.Class != tt.class || !strings.HasPrefix(tt.r.String(), string(tt.class)) ||
 			!slices.Equal(left, tt.left) {
-			t.Errorf("%s with operations %v, want %s with %v\n%s", e.class, left, tt.class, tt.left, e)
+			t.Errorf("%s with operations %v, want %s with %v\n%s", e.Class, left, tt.class, tt.left, e)
 		}
 	}
 }
@@ -80,7 +80,7 @@ func TestMutualExclusionClass(t *testing.T) {
 		acquire(0, "a", true), acquire(1, "b", false), acquire(2, "b", true),
 	}, Config{})
 	e := Explain(r)
-	if e.class != classMutex || len(e.ops) != 2 || e.state != "held by a" {
+	if e.Class != ClassMutex || len(e.Ops) != 2 || e.State != "held by a" {
 		t.Errorf("%s", e)
 	}
 }
@@ -103,7 +103,7 @@ func TestLongLock(t *testing.T) {
 	}
 	do(0, Acquire, "a")
 	e := Explain(Check(Lock(), h.Operations(), Config{}))
-	if len(e.ops) != 2 || e.class != classMutex {
+	if len(e.Ops) != 2 || e.Class != ClassMutex {
 		t.Errorf("%s", e)
 	}
 	m, lock := Lock(), Lock()
@@ -121,23 +121,23 @@ func TestLongLock(t *testing.T) {
 func TestCircle(t *testing.T) {
 	ops := registerHistory(10, 2000, 5, true)
 	e := Explain(Check(Register(0), ops, Config{}))
-	if len(e.edges) < 2 || len(e.ops) > 6 {
+	if len(e.Edges) < 2 || len(e.Ops) > 6 {
 		t.Fatalf("%s", e)
 	}
-	for i, d := range e.edges {
-		if next := e.edges[(i+1)%len(e.edges)]; d.to != next.from {
-			t.Errorf("edge %d leads to #%d, the next begins at #%d\n%s", i, d.to, next.from, e)
+	for i, d := range e.Edges {
+		if next := e.Edges[(i+1)%len(e.Edges)]; d.To != next.From {
+			t.Errorf("edge %d leads to #%d, the next begins at #%d\n%s", i, d.To, next.From, e)
 		}
 	}
 }
 
 func TestBounds(t *testing.T) {
 	ops := registerHistory(10, 2000, 5, true)
-	for _, c := range []Config{{Steps: 5000, use: bySearch}, {Bytes: 10_000, use: bySearch}} {
+	for _, c := range []Config{{Steps: 5000, Use: BySearch}, {Bytes: 10_000, Use: BySearch}} {
 		r, again := Check(Register(0), ops, c), Check(Register(0), ops, c)
-		a, b := r.parts[0], again.parts[0]
-		if r.Verdict != Unknown || a.steps != b.steps || a.bytes != b.bytes {
-			t.Errorf("%+v: %s after %d and %d steps", c, r.Verdict, a.steps, b.steps)
+		a, b := r.Parts[0], again.Parts[0]
+		if r.Verdict != Unknown || a.Steps != b.Steps || a.Bytes != b.Bytes {
+			t.Errorf("%+v: %s after %d and %d steps", c, r.Verdict, a.Steps, b.Steps)
 		}
 		var fake fakeT
 		r.Require(&fake)
@@ -153,7 +153,7 @@ func TestChangedModel(t *testing.T) {
 	m := Register(0)
 	m.Step = func(s int, _ iop, _ *ires) (int, bool) { return s, true } // anything goes
 	r := Check(m, script(at(1, 2, iop{Kind: Read}, ires{Value: 9})), Config{})
-	if r.Verdict != Ok || r.parts[0].algorithm != bySearch {
+	if r.Verdict != Ok || r.Parts[0].Algorithm != BySearch {
 		t.Errorf("a model with another Step was judged as a register: %s", r)
 	}
 }

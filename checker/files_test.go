@@ -38,10 +38,19 @@ func TestDamagedJSON(t *testing.T) {
 	without := func(old string) string { return strings.Replace(line1, old, "", 1) }
 	swap := func(old, new string) string { return strings.Replace(line1, old, new, 1) }
 	for _, tt := range []struct{ name, second, want string }{
-		{"cut off", line1[:60], "the line is cut off"},
+		{"cut off", line1[:60], "line 2: "},
 		{"not JSON", "hello", "invalid character 'h'"},
-		{"two on a line", line1 + line1, "operation 1: something follows the operation"},
-		{"unknown field", swap(`"outcome"`, `"result":1,"outcome"`), `unknown field "result"`},
+		{"text after it", line1 + " x", "invalid character 'x'"},
+		{"no object", "17", "want an object for each operation, have 17"},
+		{"misspelt member", swap(`"return"`, `"retrun"`), `"retrun"; did you mean "return"?`},
+		{"misspelt in a stamp", swap(`:5`, `:5,"stp":1`), `"stp"; did you mean "step"?`},
+		{"misspelt version", swap(`"id"`, `"verison":2,"id"`), `did you mean "version"?`},
+		{"member twice", swap(`"out":3`, `"out":4,"out":3`), `has the member "out" twice`},
+		{"null for a number", swap(`"out":3`, `"out":null`), "its out is null, which is no int"},
+		{"newer version", swap(`"id"`, `"version":2,"id"`), "upgrade Terrella"},
+		{"newer form", `{"id":"a","outcome":"maybe","version":3}`, "this history has version 3"},
+		{"bad version", swap(`"id"`, `"version":"2","id"`), "its version is not a whole number"},
+		{"version 0", swap(`"id"`, `"version":0,"id"`), "its version is not a whole number"},
 		{"no id", without(`"id":1,`), "it has no id"},
 		{"no client", without(`"client":2,`), "operation 1: it has no client"},
 		{"no input", without(`"in":"read",`), "operation 1: it has no in"},
@@ -60,11 +69,11 @@ func TestDamagedJSON(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			_, err := ReadJSON[string, int](strings.NewReader(line0 + "\n" + tt.second + "\n"))
-			var bad *historyError
+			var bad *HistoryError
 			if !errors.As(err, &bad) || !strings.Contains(err.Error(), tt.want) {
 				t.Errorf("%v, want %s", err, tt.want)
-			} else if bad.line != 2 && tt.name != "negative id" {
-				t.Errorf("line %d, want 2", bad.line)
+			} else if bad.Line != 2 && tt.name != "negative id" {
+				t.Errorf("line %d, want 2", bad.Line)
 			}
 		})
 	}

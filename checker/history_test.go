@@ -40,8 +40,8 @@ func TestHistoryConcurrent(t *testing.T) {
 		})
 	}
 	wg.Wait()
-	if r := Linearizable(t, Register(0), &h); r.operations != 1600 {
-		t.Errorf("%d operations, want 1600", r.operations)
+	if r := Linearizable(t, Register(0), &h); r.Operations != 1600 {
+		t.Errorf("%d operations, want 1600", r.Operations)
 	}
 }
 

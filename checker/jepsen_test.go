@@ -73,8 +73,8 @@ func TestJepsenForms(t *testing.T) {
 			texts[name+", among others"] = "INFO jepsen.core - runs\n" + texts[name] + "\t:late\nDone!"
 		}
 		for name, text := range texts {
-			if r := judge(t, text); r.Verdict != Illegal || r.operations != 3 {
-				t.Errorf("%s: %d operations, %s", name, r.operations, r.Verdict)
+			if r := judge(t, text); r.Verdict != Illegal || r.Operations != 3 {
+				t.Errorf("%s: %d operations, %s", name, r.Operations, r.Verdict)
 			}
 		}
 	}

@@ -16,6 +16,8 @@ type job[S, In, Out any] struct {
 	parts []*part
 	keys  []string // by part
 	stop  func()   // if set, it ends the steps of the other parts once one is illegal
+
+	anyClients bool // a client may have several operations open, as porcupine allows
 }
 
 // newJob prepares a check of a history that has been validated.
@@ -96,12 +98,17 @@ const (
 	roundBytes  = 64 << 20
 )
 
+// result returns a result that is not decided yet.
+func (j *job[S, In, Out]) result(level Level) Result {
+	return Result{Verdict: Unknown, Model: j.m.Name, Level: level, Operations: len(j.ops)}
+}
+
 func (j *job[S, In, Out]) run() Result {
-	r := Result{Verdict: Unknown, model: j.m.Name, operations: len(j.ops)}
-	r.parts = make([]partResult, len(j.parts))
-	for i := range r.parts {
-		r.parts[i].verdict = Unknown
-		r.parts[i].key, r.parts[i].operations = j.keys[i], j.parts[i].len()
+	r := j.result(LinearizableLevel)
+	r.Parts = make([]PartResult, len(j.parts))
+	for i := range r.Parts {
+		r.Parts[i].Verdict = Unknown
+		r.Parts[i].Key, r.Parts[i].Operations = j.keys[i], j.parts[i].len()
 	}
 	paused := make([]*search[S, In, Out], len(j.parts))
 	for steps := int64(firstRound); r.Verdict == Unknown; steps *= roundGrowth {
@@ -109,27 +116,38 @@ func (j *job[S, In, Out]) run() Result {
 			steps = j.c.Steps
 		}
 		bounds := Config{Steps: min(steps, j.c.Steps), Bytes: j.c.Bytes}
-		r.Verdict = j.round(r.parts, paused, bounds, steps > firstRound)
+		r.Verdict = j.round(r.Parts, paused, bounds, steps > firstRound)
 		if steps >= j.c.Steps {
 			break
 		}
 	}
-	if r.Verdict == Illegal && j.changesStates(r.parts) {
-		return malformed(fmt.Errorf("checker: Step of model %q changes the state that it is given, "+
-			"so orders can't be tried: it has to return a changed copy", j.m.Name))
+	if r.Verdict == Illegal && j.changesStates(j.parts[firstIllegal(r.Parts)]) {
+		return j.changingStates(LinearizableLevel)
+	}
+	if r.Verdict == Illegal && len(j.ops) <= levelsUpTo {
+		r.weaker = j.stillMeets
 	}
 	r.explain = func() *Explanation { return j.explain(&r) }
 	return r
 }
 
+func firstIllegal(parts []PartResult) int {
+	return slices.IndexFunc(parts, func(p PartResult) bool { return p.Verdict == Illegal })
+}
+
+func (j *job[S, In, Out]) changingStates(level Level) Result {
+	return malformed(j.m.Name, level, len(j.ops), fmt.Errorf(
+		"checker: Step of model %q changes the state that it is given, "+
+			"so orders can't be tried: it has to return a changed copy", j.m.Name))
+}
+
 // changesStates reports whether Step changes a state that it is given, as the first operations of
 // an illegal part show. Two states go the same way, and one is a step ahead.
-func (j *job[S, In, Out]) changesStates(parts []partResult) bool {
+func (j *job[S, In, Out]) changesStates(p *part) bool {
 	if j.m.shape != nil {
 		return false
 	}
-	i := slices.IndexFunc(parts, func(p partResult) bool { return p.verdict == Illegal })
-	ops := j.parts[i].ops
+	ops := p.ops
 	state, other := j.m.Init(), j.m.Init()
 	for _, op := range ops[:min(len(ops), 100)] {
 		o := j.ops[op]
@@ -149,25 +167,25 @@ func (j *job[S, In, Out]) changesStates(parts []partResult) bool {
 // part. The results do not depend on how many parts are judged at the same time: parts beyond the
 // first illegal one of a later round stay as they were.
 func (j *job[S, In, Out]) round(
-	parts []partResult, paused []*search[S, In, Out], c Config, later bool,
+	parts []PartResult, paused []*search[S, In, Out], c Config, later bool,
 ) Verdict {
 	results, searches := slices.Clone(parts), slices.Clone(paused)
 	illegal, stopped := atomic.Int64{}, atomic.Bool{}
 	illegal.Store(math.MaxInt64) // the first part known to be illegal
 	each(len(parts), j.workers(), func(i int) {
-		if parts[i].verdict != Unknown || int64(i) > illegal.Load() {
+		if parts[i].Verdict != Unknown || int64(i) > illegal.Load() {
 			return
 		}
 		over := func() bool { return int64(i) > illegal.Load() }
 		results[i], searches[i] = j.resume(j.parts[i], paused[i], c, over)
-		if results[i].verdict == Illegal && j.stop != nil {
+		if results[i].Verdict == Illegal && j.stop != nil {
 			if !stopped.CompareAndSwap(false, true) {
-				results[i] = partResult{verdict: Unknown} // its own steps may have been stopped
+				results[i] = PartResult{Verdict: Unknown} // its own steps may have been stopped
 				return
 			}
 			j.stop()
 		}
-		if results[i].verdict != Illegal || !later {
+		if results[i].Verdict != Illegal || !later {
 			return
 		}
 		for {
@@ -179,20 +197,20 @@ func (j *job[S, In, Out]) round(
 	})
 	verdict, held := Ok, int64(0)
 	for i, p := range j.parts {
-		if parts[i].verdict == Unknown {
+		if parts[i].Verdict == Unknown {
 			parts[i], paused[i] = results[i], searches[i]
-			parts[i].key, parts[i].operations = j.keys[i], p.len()
-			if held += parts[i].bytes; held > roundBytes {
-				held -= parts[i].bytes
+			parts[i].Key, parts[i].Operations = j.keys[i], p.len()
+			if held += parts[i].Bytes; held > roundBytes {
+				held -= parts[i].Bytes
 				paused[i] = nil
 			}
 		}
 		switch {
-		case parts[i].verdict == Illegal && later:
+		case parts[i].Verdict == Illegal && later:
 			return Illegal
-		case parts[i].verdict == Illegal:
+		case parts[i].Verdict == Illegal:
 			verdict = Illegal
-		case parts[i].verdict == Unknown && verdict == Ok:
+		case parts[i].Verdict == Unknown && verdict == Ok:
 			verdict = Unknown
 		}
 	}

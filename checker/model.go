@@ -35,6 +35,11 @@ type Model[S, In, Out any] struct {
 	// Reads reports whether an operation with this output leaves every state unchanged.
 	Reads func(in In, out *Out) bool
 
+	// Index returns the position at which the system says that an operation took effect, such as
+	// a commit index. A read may share the index of the write before it. If all operations with an
+	// answer have one, that order is tried before a search. A wrong index only costs time.
+	Index func(in In, out *Out) (index uint64, ok bool)
+
 	// Answer returns what the object in state s answers to in, for explanations.
 	Answer func(s S, in In) Out
 
@@ -121,8 +126,11 @@ const (
 	famRegister
 	famElement // one element of a set
 	famQueue
-	famLock // it has no algorithm, but explanations get shorter
-	famSum  // shape.decide judges it: each read depends on all that was added
+	famStack
+	famPriority // shape.decide judges it
+	famUnique   // one ID
+	famLock     // it has no algorithm, but explanations get shorter
+	famSum      // shape.decide judges it: each read depends on all that was added
 )
 
 // A shape tells the fast algorithms what the operations of a ready model mean.
@@ -134,6 +142,12 @@ type shape[In, Out any] struct {
 	// equal numbers, and the initial value of a register is 0.
 	reader func() func(in *In, out *Out) act
 	decide func(p *part, ops []*Operation[In, Out]) (order []int32, bad *clash, fits bool)
+}
+
+// only returns m as a ready model that has these kinds of operations, and no algorithm of its own.
+func (m Model[S, In, Out]) only(kinds ...Kind) Model[S, In, Out] {
+	m.shape = &shape[In, Out]{kinds: kinds, step: stepPointer(m.Step)}
+	return m
 }
 
 // A verb is what an operation did, as far as its output says.

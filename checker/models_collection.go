@@ -59,14 +59,58 @@ func elementAct[V comparable](in *Op[V], out *OpResult[V]) act {
 	return act{verb: vUnseen}
 }
 
-// A List is the state of [Queue]: an immutable sequence of values.
+// Multiset returns the model of a set that holds an element any number of times: [Add] adds one
+// more, [Remove] and [Contains] succeed if there is one. The state is the count of one element.
+func Multiset[V comparable]() Model[int, Op[V], OpResult[V]] {
+	return Model[int, Op[V], OpResult[V]]{
+		Name: "multiset",
+		Init: func() int { return 0 },
+		Step: func(n int, in Op[V], out *OpResult[V]) (int, bool) {
+			switch in.Kind {
+			case Add:
+				return n + 1, true
+			case Remove:
+				return max(n-1, 0), out == nil || out.OK == (n > 0)
+			case Contains:
+				return n, out == nil || out.OK == (n > 0)
+			}
+			return n, false
+		},
+		Key: func(in Op[V], _ *OpResult[V]) any { return in.Value },
+		Reads: func(in Op[V], out *OpResult[V]) bool {
+			return in.Kind == Contains || in.Kind == Remove && out != nil && !out.OK
+		},
+		Answer: func(n int, in Op[V]) OpResult[V] {
+			return OpResult[V]{OK: in.Kind == Add || n > 0}
+		},
+		Describe: describeOp[V],
+	}.only(Add, Remove, Contains)
+}
+
+// A List is the state of [Queue], [Stack] and [Log]: an immutable sequence of values.
 type List[V comparable] struct{ seq seq[V] }
+
+// Values returns the values, oldest first.
+func (l List[V]) Values() []V { return l.seq.values() }
 
 // Queue returns the model of a first-in, first-out queue: [Put] and [Take]. A Take that finds the
 // queue empty returns false in OpResult.OK.
 func Queue[V comparable]() Model[List[V], Op[V], OpResult[V]] {
+	return sequence("queue", famQueue, seq[V].popFront)
+}
+
+// Stack returns the model of a last-in, first-out stack: [Put] and [Take]. A Take that finds the
+// stack empty returns false in OpResult.OK.
+func Stack[V comparable]() Model[List[V], Op[V], OpResult[V]] {
+	return sequence("stack", famStack, seq[V].pop)
+}
+
+// sequence returns the model of a list to whose end values are put.
+func sequence[V comparable](
+	name string, f family, take func(seq[V]) (seq[V], V),
+) Model[List[V], Op[V], OpResult[V]] {
 	m := Model[List[V], Op[V], OpResult[V]]{
-		Name: "queue",
+		Name: name,
 		Init: func() List[V] { return List[V]{} },
 		Step: func(s List[V], in Op[V], out *OpResult[V]) (List[V], bool) {
 			switch {
@@ -77,28 +121,30 @@ func Queue[V comparable]() Model[List[V], Op[V], OpResult[V]] {
 			case s.seq.n == 0:
 				return s, out == nil || !out.OK
 			}
-			rest, v := s.seq.popFront()
+			rest, v := take(s.seq)
 			return List[V]{rest}, out == nil || out.OK && out.Value == v
 		},
 		Equal: func(a, b List[V]) bool { return a.seq.equal(b.seq) },
 		Hash:  func(s List[V]) uint64 { return s.seq.hash() },
-		Reads: func(in Op[V], out *OpResult[V]) bool {
-			return in.Kind == Take && out != nil && !out.OK
-		},
+		Reads: foundEmpty[V],
 		Answer: func(s List[V], in Op[V]) OpResult[V] {
 			if in.Kind == Put || s.seq.n == 0 {
 				return OpResult[V]{}
 			}
-			_, v := s.seq.popFront()
+			_, v := take(s.seq)
 			return OpResult[V]{v, true}
 		},
 		Describe:      describeOp[V],
 		DescribeState: func(s List[V]) string { return describeList(s.seq.values()) },
 	}
 	m.shape = &shape[Op[V], OpResult[V]]{
-		family: famQueue, kinds: []Kind{Put, Take},
+		family: f, kinds: []Kind{Put, Take},
 		step: stepPointer(m.Step), reader: queueReader[V]}
 	return m
+}
+
+func foundEmpty[V comparable](in Op[V], out *OpResult[V]) bool {
+	return in.Kind == Take && out != nil && !out.OK
 }
 
 func queueReader[V comparable]() func(in *Op[V], out *OpResult[V]) act {

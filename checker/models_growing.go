@@ -156,11 +156,11 @@ func (g *grown[V]) see(r int32) (fresh []int32, bad *clash) {
 		add, added := g.adds[v]
 		switch {
 		case !added:
-			return nil, blame(r, classPhantom, "nobody added %s", textOf(v))
+			return nil, blame(r, ClassPhantom, "nobody added %s", textOf(v))
 		case g.last[add] == r:
-			return nil, blame(r, classDuplicate, "it has %s twice", textOf(v))
+			return nil, blame(r, ClassDuplicate, "it has %s twice", textOf(v))
 		case g.p.ret[r] < g.p.call[add]:
-			return nil, blame(r, classFuture, "it returned before the addition of %s was called", textOf(v))
+			return nil, blame(r, ClassFuture, "it returned before the addition of %s was called", textOf(v))
 		case g.first[add] == none:
 			g.first[add] = r
 			fresh = append(fresh, add)
@@ -172,14 +172,14 @@ func (g *grown[V]) see(r int32) (fresh []int32, bad *clash) {
 	g.seen += len(fresh)
 	for add := 0; missing > 0; add++ {
 		if first := g.first[add]; first != none && g.last[add] != r {
-			return nil, blame(r, classLostWrite, "it lacks %s, which #%d has, and has what that lacks",
+			return nil, blame(r, ClassLostWrite, "it lacks %s, which #%d has, and has what that lacks",
 				textOf(g.op(int32(add)).In.Value), g.op(first).ID)
 		}
 	}
 	return fresh, nil
 }
 
-func blame(read int32, c class, text string, args ...any) *clash {
+func blame(read int32, c Class, text string, args ...any) *clash {
 	return &clash{class: c, ops: []int32{read}, text: fmt.Sprintf(text, args...)}
 }
 
@@ -194,13 +194,13 @@ func (g *grown[V]) late(runs [][]int32) *clash {
 			x, y := g.op(i), g.op(earliest)
 			switch {
 			case x.In.Kind == Add: // a read between the two has the one and not the other
-				return blame(g.first[i], classLostWrite, "it has %s, but lacks %s, which had been added before",
+				return blame(g.first[i], ClassLostWrite, "it has %s, but lacks %s, which had been added before",
 					textOf(x.In.Value), textOf(y.In.Value))
 			case y.In.Kind == Add:
-				return blame(i, classLostWrite, "it lacks %s, which had been added before", textOf(y.In.Value))
+				return blame(i, ClassLostWrite, "it lacks %s, which had been added before", textOf(y.In.Value))
 			}
 			lost := slices.IndexFunc(y.Out, func(v V) bool { return !slices.Contains(x.Out, v) })
-			return blame(i, classStale, "it lacks %s, which #%d had read before", textOf(y.Out[lost]), y.ID)
+			return blame(i, ClassStale, "it lacks %s, which #%d had read before", textOf(y.Out[lost]), y.ID)
 		}
 		for _, i := range run {
 			if earliest == none || g.p.ret[i] < g.p.ret[earliest] {

@@ -24,7 +24,7 @@ func Lock() Model[string, Op[string], OpResult[string]] {
 			}
 			return "held by " + holder
 		},
-		stuck: &clash{class: classMutex, text: "another held it"},
+		stuck: &clash{class: ClassMutex, text: "another held it"},
 	}
 	m.shape = &shape[Op[string], OpResult[string]]{
 		family: famLock, kinds: []Kind{Acquire, Release},

@@ -5,35 +5,43 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+
+	"github.com/terrella-go/terrella/checker/txn"
 )
 
-// A Kind names what an operation of a ready model does.
-type Kind string
+// A Kind names what an operation of a ready model, or of a transaction, does.
+type Kind = txn.Kind
 
 // The kinds of operations of the ready models.
 const (
-	Read     Kind = "read"     // register, key-value store, counter
+	Read     Kind = "read"     // register, key-value store, counter, log, bank
 	Write    Kind = "write"    // register, key-value store
 	CAS      Kind = "cas"      // register, key-value store: write Value if the value is Old
 	Delete   Kind = "delete"   // key-value store
-	Add      Kind = "add"      // set, counter
-	Remove   Kind = "remove"   // set
-	Contains Kind = "contains" // set
-	Put      Kind = "put"      // queue
-	Take     Kind = "take"     // queue
-	Acquire  Kind = "acquire"  // lock
-	Release  Kind = "release"  // lock
+	Add      Kind = "add"      // set, multiset, counter
+	Remove   Kind = "remove"   // set, multiset
+	Contains Kind = "contains" // set, multiset
+	Put      Kind = "put"      // queue, stack, priority queue
+	Take     Kind = "take"     // queue, stack, priority queue
+	Append   Kind = "append"   // log
+	Acquire  Kind = "acquire"  // lock, lease
+	Renew    Kind = "renew"    // lease
+	Release  Kind = "release"  // lock, lease
+	NewID    Kind = "new id"   // unique IDs
+	Transfer Kind = "transfer" // bank
 )
 
-// An Op is the input of the ready models. Fields that the kind does not need are zero.
+// An Op is the input of most ready models. Fields that the kind does not need are zero.
 type Op[V comparable] struct {
 	Kind  Kind   `json:"kind"`
 	Key   string `json:"key,omitempty"`  // which register, key or lock; each is checked on its own
 	Value V      `json:"value,omitzero"` // what is written, added or put; who acquires or releases
 	Old   V      `json:"old,omitzero"`   // what the Value of a compare-and-set replaces
+
+	Priority int64 `json:"priority,omitzero"` // of a put into a priority queue; the lowest is first
 }
 
-// An OpResult is the output of the ready models.
+// An OpResult is the output of most ready models.
 type OpResult[V comparable] struct {
 	Value V `json:"value,omitzero"` // what was read or taken
 	// OK says that a key was found, a swap happened, an element was added, removed or present, a
@@ -52,7 +60,7 @@ func (o Op[V]) String() string {
 	switch o.Kind {
 	case CAS:
 		args = append(args, textOf(o.Old)+" => "+textOf(o.Value))
-	case Write, Add, Remove, Contains, Put, Acquire, Release:
+	case Write, Add, Remove, Contains, Put, Append, Acquire, Release:
 		args = append(args, textOf(o.Value))
 	}
 	return string(o.Kind) + "(" + strings.Join(args, ", ") + ")"

@@ -132,7 +132,7 @@ func TestPublishedEtcd(t *testing.T) {
 			continue
 		}
 		e := Explain(got)
-		sizes = append(sizes, len(e.ops))
+		sizes = append(sizes, len(e.Ops))
 		if left, optional := subHistory(e, ops); naive(m, left, optional...) {
 			t.Errorf("%s: the explanation is legal:\n%s", name, e)
 		}
@@ -194,8 +194,8 @@ func TestPublishedKeyValue(t *testing.T) {
 			t.Errorf("%s: %s, want %s", filepath.Base(name), got.Verdict, want)
 		}
 		steps := int64(0)
-		for _, p := range got.parts {
-			steps += p.steps
+		for _, p := range got.Parts {
+			steps += p.Steps
 		}
 		t.Logf("%s: %s after %d steps", filepath.Base(name), got.Verdict, steps)
 	}

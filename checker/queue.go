@@ -61,13 +61,13 @@ func collect(p *part, acts []act) (c collection, bad *clash, fits bool) {
 		op, put := int32(i), puts[a.a]
 		switch {
 		case put == none:
-			return c, &clash{class: classPhantom, ops: []int32{op},
+			return c, &clash{class: ClassPhantom, ops: []int32{op},
 				text: "nobody put this value in"}, true
 		case takes[a.a] != none:
-			return c, &clash{class: classDuplicate, ops: []int32{put, takes[a.a], op},
+			return c, &clash{class: ClassDuplicate, ops: []int32{put, takes[a.a], op},
 				text: "the value was put in once and taken twice"}, true
 		case p.ret[op] < p.call[put]:
-			return c, &clash{class: classFuture, ops: []int32{op, put},
+			return c, &clash{class: ClassFuture, ops: []int32{op, put},
 				text: "the value was taken before it was put in"}, true
 		}
 		takes[a.a] = op
@@ -165,7 +165,7 @@ func placeEmpties(p *part, c *collection, covered cover) (placed []timed, bad *c
 
 // neverEmpty names values of which one was present at each moment of op.
 func neverEmpty(p *part, c *collection, op int32) *clash {
-	bad := &clash{class: classFalseEmpty, text: "some value was present at each moment of it"}
+	bad := &clash{class: ClassFalseEmpty, text: "some value was present at each moment of it"}
 	for at := p.call[op]; at < p.ret[op]; {
 		best := int32(-1)
 		for i := range c.entries {

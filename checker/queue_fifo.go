@@ -149,17 +149,17 @@ func drain(entries []entry, order []int32) ([]int32, *clash) {
 // overtaken explains why no entry may go next: the put of x ended before the put of y began, but
 // the take of y ended before that of x began.
 func overtaken(x, y *entry) *clash {
-	bad := &clash{class: classReordered, text: "what was put in first was not taken first"}
+	bad := &clash{class: ClassReordered, text: "what was put in first was not taken first"}
 	bad.ops = []int32{x.put, y.put, y.take}
-	bad.edges = []tie{{x.put, y.put, edgeBefore}, {y.put, y.take, edgeSameValue}}
+	bad.edges = []tie{{x.put, y.put, EdgeBefore}, {y.put, y.take, EdgeSameValue}}
 	if x.take == none {
-		bad.class, bad.text = classLostWrite, "what was put in first was passed over"
+		bad.class, bad.text = ClassLostWrite, "what was put in first was passed over"
 		bad.stayed = []int32{x.put}
-		bad.edges = append(bad.edges, tie{y.take, x.put, edgeObserves})
+		bad.edges = append(bad.edges, tie{y.take, x.put, EdgeObserves})
 		return bad
 	}
 	bad.ops = append(bad.ops, x.take)
-	bad.edges = append(bad.edges, tie{y.take, x.take, edgeBefore}, tie{x.take, x.put, edgeSameValue})
+	bad.edges = append(bad.edges, tie{y.take, x.take, EdgeBefore}, tie{x.take, x.put, EdgeSameValue})
 	return bad
 }
 

@@ -3,6 +3,7 @@ package checker
 import (
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/terrella-go/terrella/checker/jepsen"
 	"github.com/terrella-go/terrella/checker/txn"
@@ -19,6 +20,9 @@ func ReadJepsen[In, Out any](
 ) ([]Operation[In, Out], error) {
 	events, err := jepsen.Read(r)
 	if err != nil {
+		if text, ofText := strings.CutPrefix(err.Error(), "jepsen: "); ofText {
+			err = foreignError{err, atLine(text)}
+		}
 		return nil, err
 	}
 	var (
@@ -34,7 +38,7 @@ func ReadJepsen[In, Out any](
 		stamp := Stamp{Order: uint64(i), At: e.Time}
 		switch {
 		case e.Type == "invoke" && isOpen:
-			return nil, &historyError{op: len(ops), line: e.Line, problem: fmt.Sprintf(
+			return nil, &HistoryError{Op: len(ops), Line: e.Line, Problem: fmt.Sprintf(
 				"process %d calls it while its operation %d, of line %d, is open", e.Process, at, lines[at])}
 		case e.Type == "invoke":
 			open[e.Process] = len(ops)
@@ -43,7 +47,7 @@ func ReadJepsen[In, Out any](
 			lines, calls = append(lines, e.Line), append(calls, e)
 			completions = append(completions, nil)
 		case !isOpen:
-			return nil, &historyError{op: -1, line: e.Line, problem: fmt.Sprintf(
+			return nil, &HistoryError{Op: -1, Line: e.Line, Problem: fmt.Sprintf(
 				"process %d completes an operation that it did not call", e.Process)}
 		default:
 			delete(open, e.Process)
@@ -59,7 +63,7 @@ func ReadJepsen[In, Out any](
 		if d, ok := err.(drained[Out]); ok {
 			drains[i] = d
 		} else if err != nil {
-			return nil, &historyError{op: i, line: lines[i], problem: err.Error()}
+			return nil, &HistoryError{Op: i, Line: lines[i], Problem: err.Error()}
 		}
 	}
 	if len(drains) > 0 {

@@ -5,18 +5,23 @@ import (
 	"slices"
 )
 
-// An algorithm is the way in which a part of a history was decided.
-type algorithm string
+// An Algorithm is the way in which a part of a history was decided.
+type Algorithm string
 
+// The algorithms.
 const (
-	byZones    algorithm = "zones"    // registers with unique values, O(n log n)
-	byDecrease algorithm = "decrease" // sets and queues with unique values, O(n log n)
-	bySums     algorithm = "sums"     // counters
-	bySearch   algorithm = "search"   // everything else
+	ByZones     Algorithm = "zones"              // registers with unique values, O(n log n)
+	ByDecrease  Algorithm = "decrease"           // collections with unique values, O(n log n)
+	BySums      Algorithm = "sums"               // counters, and sets that only grow
+	ByDistinct  Algorithm = "distinct"           // unique IDs, O(n)
+	ByHint      Algorithm = "hint"               // the order of Model.Index was right
+	BySearch    Algorithm = "search"             // everything else
+	ByPorcupine Algorithm = "porcupine's search" // only if Config.Use asks for it
+	ByPrograms  Algorithm = "program order"      // sequential consistency
 )
 
 // decide judges one part by the fastest algorithm that applies.
-func (j *job[S, In, Out]) decide(p *part, c Config) partResult {
+func (j *job[S, In, Out]) decide(p *part, c Config) PartResult {
 	pr, _ := j.resume(p, nil, c, nil)
 	return pr
 }
@@ -25,28 +30,27 @@ func (j *job[S, In, Out]) decide(p *part, c Config) partResult {
 // far as it came if the budget does not suffice, or if over says that the result is not needed.
 func (j *job[S, In, Out]) resume(
 	p *part, s *search[S, In, Out], c Config, over func() bool,
-) (pr partResult, paused *search[S, In, Out]) {
-	pr.open, pr.uncertain = p.width()
+) (pr PartResult, paused *search[S, In, Out]) {
+	pr.Open, pr.Uncertain = p.width()
 	if s == nil {
-		if j.c.use != bySearch && j.fast(p, &pr) {
+		if j.c.Use == "" && (j.fast(p, &pr) || j.hinted(p, &pr)) {
+			return pr, nil
+		}
+		if j.c.Use == ByPorcupine {
+			j.searchByPorcupine(p, c, &pr)
 			return pr, nil
 		}
 		s = newSearch(&j.m, p, j.ops)
-		if j.c.use == bySearch { // in tests of small histories
+		if j.c.Use == BySearch { // so that small histories exercise twins too
 			s.findTwins()
 		}
 	}
-	pr.algorithm = bySearch
-	pr.verdict = s.run(c, over)
-	pr.steps, pr.bytes, pr.linearized = s.steps, s.failed.bytes, s.deepest
-	switch pr.verdict {
+	pr.Algorithm = BySearch
+	pr.Verdict = s.run(c, over)
+	pr.Steps, pr.Bytes, pr.Linearized = s.steps, s.failed.bytes, s.deepest
+	switch pr.Verdict {
 	case Ok:
-		if err := j.accept(p, s.order(), &pr); err != nil {
-			// Nothing is left to fall back on: Step changes states that it was given, or Reads is
-			// untrue.
-			panic(fmt.Sprintf("checker: the functions of model %q contradict each other: "+
-				"the order found cannot be replayed: %v", j.m.Name, err))
-		}
+		j.mustAccept(p, s.order(), &pr)
 	case Unknown:
 		return pr, s
 	}
@@ -54,12 +58,48 @@ func (j *job[S, In, Out]) resume(
 }
 
 // accept takes an order as proof if the model can replay it.
-func (j *job[S, In, Out]) accept(p *part, order []int32, pr *partResult) error {
+func (j *job[S, In, Out]) accept(p *part, order []int32, pr *PartResult) error {
 	if err := verify(&j.m, p, j.ops, order); err != nil {
 		return err
 	}
-	pr.verdict, pr.order, pr.linearized = Ok, j.ids(p, order), len(order)
+	pr.Verdict, pr.Order, pr.Linearized = Ok, j.ids(p, order), len(order)
 	return nil
+}
+
+// mustAccept is accept for the order of a search, after which nothing is left to fall back on.
+func (j *job[S, In, Out]) mustAccept(p *part, order []int32, pr *PartResult) {
+	if err := j.accept(p, order, pr); err != nil {
+		// Step changes states that it was given, or Reads is untrue.
+		panic(fmt.Sprintf("checker: the functions of model %q contradict each other: "+
+			"the order found cannot be replayed: %v", j.m.Name, err))
+	}
+}
+
+// hinted tries the order of Model.Index, if each operation with an answer has an index.
+func (j *job[S, In, Out]) hinted(p *part, pr *PartResult) bool {
+	if j.m.Index == nil {
+		return false
+	}
+	var order []int32
+	places := make([][2]uint64, p.len()) // the index, and 1 for reads: they follow its write
+	for i, op := range p.ops {
+		o := j.ops[op]
+		index, ok := j.m.Index(o.In, o.known())
+		if !ok && o.known() != nil {
+			return false
+		}
+		if ok {
+			order, places[i][0] = append(order, int32(i)), index
+		}
+		if j.m.Reads(o.In, o.known()) {
+			places[i][1] = 1
+		}
+	}
+	slices.SortStableFunc(order, func(a, b int32) int {
+		return slices.Compare(places[a][:], places[b][:])
+	})
+	pr.Algorithm = ByHint
+	return j.accept(p, order, pr) == nil
 }
 
 func (j *job[S, In, Out]) acts(p *part) []act {
@@ -76,25 +116,27 @@ func (j *job[S, In, Out]) acts(p *part) []act {
 }
 
 // fast tries the algorithm of the model's family. It returns false if that does not apply.
-func (j *job[S, In, Out]) fast(p *part, pr *partResult) bool {
-	if j.m.shape == nil {
+func (j *job[S, In, Out]) fast(p *part, pr *PartResult) bool {
+	if j.m.shape == nil || j.m.shape.family == famNone {
 		return false
 	}
 	order, bad, fits := j.decideShape(p)
 	if !fits {
 		return false
 	}
-	pr.algorithm = byDecrease
+	pr.Algorithm = ByDecrease
 	switch j.m.shape.family {
 	case famRegister:
-		pr.algorithm = byZones
+		pr.Algorithm = ByZones
 	case famSum:
-		pr.algorithm = bySums
+		pr.Algorithm = BySums
+	case famUnique:
+		pr.Algorithm = ByDistinct
 	}
 	if bad == nil {
 		return j.accept(p, order, pr) == nil
 	}
-	pr.verdict, pr.bad = Illegal, bad
+	pr.Verdict, pr.bad = Illegal, bad
 	return true
 }
 
@@ -116,6 +158,10 @@ func decideFamily(f family, p *part, acts []act) (order []int32, bad *clash, fit
 		return element(p, acts)
 	case famQueue:
 		return queue(p, acts)
+	case famStack:
+		return withoutUncertainTakes(p, acts, lifo)
+	case famUnique:
+		return givenOnce(p)
 	}
 	return nil, nil, false
 }

@@ -21,7 +21,7 @@ func TestManyUnknownWrites(t *testing.T) {
 		}
 		add(201, 202, OutcomeOK, Op[int]{Kind: Read}, read)
 		got := Check(Register(0), ops, Config{Steps: 100_000})
-		if got.Verdict != want || got.parts[0].algorithm != bySearch {
+		if got.Verdict != want || got.Parts[0].Algorithm != BySearch {
 			t.Errorf("a read of %d: got %v, want %v by search", read, got, want)
 		}
 	}

@@ -34,6 +34,9 @@ func (s seq[V]) push(v V) seq[V] {
 	return seq[V]{node, s.n + 1}
 }
 
+// pop returns s without its newest value, and that value. s must not be empty.
+func (s seq[V]) pop() (seq[V], V) { return seq[V]{s.top.below, s.n - 1}, s.top.value }
+
 // popFront returns s without its oldest value, and that value. s must not be empty.
 func (s seq[V]) popFront() (seq[V], V) {
 	return seq[V]{s.top, s.n - 1}, s.top.at(s.top.depth - s.n + 1).value

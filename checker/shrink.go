@@ -10,7 +10,7 @@ import "slices"
 //   - registers: begin at a completed write, because nothing before it matters; drop a write whose
 //     value nobody observes, if no compare-and-set failed; drop a value with all its observers, if
 //     none of them replaced it;
-//   - queues: drop a value with all its operations;
+//   - queues and stacks: drop a value with all its operations;
 //   - locks: drop what a holder acquired and then released, if nobody was refused.
 type shrinker[S, In, Out any] struct {
 	j        *job[S, In, Out]
@@ -81,7 +81,7 @@ func (s *shrinker[S, In, Out]) attempt(change func()) bool {
 		return false
 	}
 	s.tries++
-	if s.j.decide(s.part(), s.j.boundsOf(s.p, shrinkBounds)).verdict == Illegal {
+	if s.j.decide(s.part(), s.j.boundsOf(s.p, shrinkBounds)).Verdict == Illegal {
 		return true
 	}
 	s.keep, s.optional = keep, optional
@@ -264,7 +264,7 @@ func (s *shrinker[S, In, Out]) units() [][]int32 {
 		}
 	}
 	switch s.family() {
-	case famNone, famElement, famSum:
+	case famNone, famElement, famSum, famUnique:
 		return units
 	case famLock:
 		return append(units, s.holds()...)

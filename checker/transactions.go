@@ -1,10 +1,12 @@
 package checker
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"strings"
 
+	"github.com/terrella-go/terrella/checker/internal/txndetail"
 	"github.com/terrella-go/terrella/checker/txn"
 )
 
@@ -24,34 +26,39 @@ const (
 
 // CheckTransactions decides whether transactions meet a level of isolation. An operation that
 // failed is an aborted transaction. One of unknown outcome counts if somebody saw what it wrote.
-func CheckTransactions(ops []Operation[Txn, Txn], level txn.Level) Result {
-	if err := validate(refsTo(ops)); err != nil {
-		return malformed(err)
+func CheckTransactions(ops []Operation[Txn, Txn], level Level) Result {
+	r := Result{Verdict: Unknown, Model: "transactional store", Level: level, Operations: len(ops),
+		Transactions: len(ops)}
+	if r.Err = validate(refsTo(ops)); r.Err != nil {
+		return r
 	}
 	history := make([]txn.Record, len(ops))
 	for i := range ops {
 		o := &ops[i]
-		r := txn.Record{ID: o.ID, Client: o.Client, Txn: o.In, Begin: o.Call.Order, End: math.MaxUint64}
+		t := txn.Record{ID: o.ID, Client: o.Client, Txn: o.In, Begin: o.Call.Order, End: math.MaxUint64}
 		switch o.Outcome {
 		case OutcomeOK:
-			r.Txn, r.End = o.Out, o.Return.Order
+			t.Txn, t.End = o.Out, o.Return.Order
 			if problem := unlike(o.In, o.Out); problem != "" {
-				return malformed(&historyError{op: o.ID, problem: problem})
+				r.Err = &HistoryError{Op: o.ID, Problem: problem}
+				return r
 			}
 		case OutcomeFailed:
-			r.Outcome = txn.Aborted
+			t.Outcome = txn.Aborted
 		case OutcomeUnknown:
-			r.Outcome = txn.Uncertain
+			t.Outcome = txn.Uncertain
 		}
-		history[i] = r
+		history[i] = t
 	}
-	found, err := txn.Check(history, level)
-	r := Result{Verdict: Ok, model: "transactional store", operations: len(ops)}
+	result, anomalies, err := txndetail.Check(history, string(level))
+	found := result.(txn.Result)
 	switch {
 	case err != nil:
-		return malformed(fmt.Errorf("checker: %w", err))
+		r.Err = fmt.Errorf("checker: %w", err)
+		if bad := (*txndetail.Error)(nil); errors.As(err, &bad) {
+			r.Err = foreignError{r.Err, &HistoryError{Op: bad.Txn, Problem: bad.Text}}
+		}
 	case found.Undecided:
-		r.Verdict = Unknown
 		r.summary = fmt.Sprintf("Unknown: the search for an order of %d transactions at the level %s "+
 			"took too many steps\n  what would help: append to lists instead of writing registers",
 			len(ops), level)
@@ -59,11 +66,14 @@ func CheckTransactions(ops []Operation[Txn, Txn], level txn.Level) Result {
 		r.Verdict = Illegal
 		r.explain = func() *Explanation {
 			summary, details, _ := strings.Cut(found.String(), "\n")
-			return &Explanation{Summary: summary, Suspects: found.Anomalies[0].Txns, details: details}
+			return &Explanation{Summary: summary, Suspects: found.Anomalies[0].Txns, details: details,
+				Verdict: Illegal, Class: txnClass(found.Anomalies[0].Class), Model: r.Model, Of: len(ops)}
 		}
 	default:
+		r.Verdict = Ok
 		r.summary = fmt.Sprintf("Ok: %d transactions meet the level %s", len(ops), level)
 	}
+	r.setAnomalies(anomalies)
 	return r
 }
 

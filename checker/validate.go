@@ -6,25 +6,35 @@ import (
 	"slices"
 )
 
-// A historyError says what is wrong with a history. Such a history is not judged.
-type historyError struct {
-	op      int    // ID of the operation, -1 if the error is not about one
-	line    int    // of the file, from 1; 0 if there is none
-	problem string // what is wrong, and what was expected
+// A HistoryError says what is wrong with a history. Such a history is not judged. [errors.As] finds
+// it in Result.Err, and in the errors of [ReadJSON] and [ReadJepsen].
+type HistoryError struct {
+	Op      int    // ID of the operation, -1 if the error is not about one
+	Line    int    // of the file, from 1; 0 if there is none
+	Problem string // what is wrong, and what was expected
 }
 
-func (e *historyError) Error() string {
+// Error says where the problem is, and what it is.
+func (e *HistoryError) Error() string {
 	text := "checker: "
-	if e.line > 0 {
-		text += fmt.Sprintf("line %d: ", e.line)
+	if e.Line > 0 {
+		text += fmt.Sprintf("line %d: ", e.Line)
 	}
-	if e.op >= 0 {
-		text += fmt.Sprintf("operation %d: ", e.op)
+	if e.Op >= 0 {
+		text += fmt.Sprintf("operation %d: ", e.Op)
 	}
-	return text + e.problem
+	return text + e.Problem
 }
 
-// validate returns the first problem of a history, as a *historyError: an operation that returned
+// A foreignError is the error of another package about a history. It keeps its text.
+type foreignError struct {
+	error
+	as *HistoryError
+}
+
+func (e foreignError) Unwrap() []error { return []error{e.error, e.as} }
+
+// validate returns the first problem of a history, as a *HistoryError: an operation that returned
 // before it was called, an ID used twice, a client with two operations open at the same time.
 func validate[In, Out any](ops []*Operation[In, Out]) error {
 	if err := uniqueIDs(ops); err != nil {
@@ -51,7 +61,7 @@ func validateEach[In, Out any](ops []*Operation[In, Out]) error {
 		default:
 			continue
 		}
-		return &historyError{op: o.ID, problem: problem}
+		return &HistoryError{Op: o.ID, Problem: problem}
 	}
 	return nil
 }
@@ -61,7 +71,7 @@ func validateKinds[In, Out any](model string, s *shape[In, Out], ops []*Operatio
 	for _, o := range ops {
 		op, ok := any(&o.In).(interface{ kind() Kind })
 		if ok && !slices.Contains(s.kinds, op.kind()) {
-			return &historyError{op: o.ID, problem: fmt.Sprintf(
+			return &HistoryError{Op: o.ID, Problem: fmt.Sprintf(
 				"a %s has no operation %q, only %q", model, op.kind(), s.kinds)}
 		}
 	}
@@ -73,7 +83,7 @@ func uniqueIDs[In, Out any](ops []*Operation[In, Out]) error {
 	sparse := map[int]bool{}
 	for _, o := range ops {
 		if o.ID < 0 {
-			return &historyError{op: -1, problem: fmt.Sprintf("negative operation number %d", o.ID)}
+			return &HistoryError{Op: -1, Problem: fmt.Sprintf("negative operation number %d", o.ID)}
 		}
 		twice := false
 		if o.ID < len(dense) {
@@ -82,7 +92,7 @@ func uniqueIDs[In, Out any](ops []*Operation[In, Out]) error {
 			twice, sparse[o.ID] = sparse[o.ID], true
 		}
 		if twice {
-			return &historyError{op: o.ID, problem: "there is another operation with this number"}
+			return &HistoryError{Op: o.ID, Problem: "there is another operation with this number"}
 		}
 	}
 	return nil
@@ -104,7 +114,7 @@ func oneAtATime[In, Out any](ops []*Operation[In, Out]) error {
 	for _, o := range ops {
 		before := last[o.Client]
 		if before != nil && !before.Pending && o.Call.Order < before.Return.Order {
-			return &historyError{op: o.ID, problem: fmt.Sprintf(
+			return &HistoryError{Op: o.ID, Problem: fmt.Sprintf(
 				"client %d called it at %d while its operation %d was open, until %d",
 				o.Client, o.Call.Order, before.ID, before.Return.Order)}
 		}

@@ -26,8 +26,8 @@ func TestResultsDoNotDependOnCores(t *testing.T) {
 			var alone Result
 			for _, cores := range []int{1, 2, 7} {
 				runtime.GOMAXPROCS(cores)
-				got := Check(m, ops, Config{Steps: steps, use: bySearch})
-				got.explain = nil
+				got := Check(m, ops, Config{Steps: steps, Use: BySearch})
+				got.explain, got.weaker = nil, nil
 				if cores == 1 {
 					alone = got
 				} else if !reflect.DeepEqual(got, alone) {

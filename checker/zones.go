@@ -30,7 +30,7 @@ const none = -1
 
 // A clash is why a fast algorithm refused a history.
 type clash struct {
-	class class
+	class Class
 	ops   []int32 // the operations that contradict each other
 	text  string
 	edges []tie // the contradiction as a circle, if it is one
@@ -42,7 +42,7 @@ type clash struct {
 // them.
 type tie struct {
 	from, to int32
-	kind     edgeKind
+	kind     EdgeKind
 }
 
 // zones decides a register with unique values. It returns an order, or a clash. It returns fits
@@ -134,7 +134,7 @@ func findWriters(p *part, acts []act, cs []cluster, seen []bool) (bad *clash, fi
 		if a.verb == vSwap {
 			if before := cs[a.a].next; before != none && bad == nil {
 				// It is not returned yet: a value that was written twice would excuse it.
-				bad = &clash{class: classDoubleSwap, ops: []int32{cs[before].writer, int32(i)},
+				bad = &clash{class: ClassDoubleSwap, ops: []int32{cs[before].writer, int32(i)},
 					text: "both replaced the same value, but only the first can have found it"}
 			}
 			c.previous, cs[a.a].next = a.a, a.b
@@ -172,17 +172,17 @@ func lackingWriter(p *part, acts []act, cs []cluster) *clash {
 		c := &cs[v]
 		if c.writer == none {
 			if len(c.reads) > 0 {
-				return &clash{class: classPhantom, ops: c.reads[:1], text: "nobody wrote this value"}
+				return &clash{class: ClassPhantom, ops: c.reads[:1], text: "nobody wrote this value"}
 			}
 			if c.next != none {
-				return &clash{class: classPhantom, ops: []int32{cs[c.next].writer},
+				return &clash{class: ClassPhantom, ops: []int32{cs[c.next].writer},
 					text: "nobody wrote the value that it replaced"}
 			}
 			continue
 		}
 		for _, r := range c.reads {
 			if p.ret[r] < p.call[c.writer] {
-				return &clash{class: classFuture, ops: []int32{r, c.writer},
+				return &clash{class: ClassFuture, ops: []int32{r, c.writer},
 					text: "the read returned before the write of its value was called"}
 			}
 		}
@@ -218,7 +218,7 @@ func chainUp(p *part, cs []cluster) ([]chain, *clash) {
 		latest := cs[v].last // latest call in the clusters so far
 		for u := cs[v].next; u != none; u = cs[u].next {
 			if cs[u].first < latest {
-				return nil, &clash{class: classStale, ops: []int32{callAt(p, cs[u].first), callAt(p, latest)},
+				return nil, &clash{class: ClassStale, ops: []int32{callAt(p, cs[u].first), callAt(p, latest)},
 					text: "the second observed a value that had been replaced before"}
 			}
 			ch.first, ch.last = min(ch.first, cs[u].first), max(ch.last, cs[u].last)
@@ -257,7 +257,7 @@ func circularSwaps(cs []cluster, chains []chain) *clash {
 	}
 	for v := range cs {
 		if !reached[v] && cs[v].previous != none {
-			bad := &clash{class: classFuture, text: "they replaced each other's values in a circle"}
+			bad := &clash{class: ClassFuture, text: "they replaced each other's values in a circle"}
 			for u := int32(v); ; {
 				bad.ops = append(bad.ops, cs[u].writer)
 				if u = cs[u].next; u == int32(v) {
@@ -321,10 +321,10 @@ func clashOf(p *part, cs []cluster, a, b *chain) *clash {
 	if b.last > a.last {
 		a, b = b, a // the operation called last of all is the one to blame
 	}
-	bad := &clash{class: classStale, text: "the value that it observed had been replaced by then"}
+	bad := &clash{class: ClassStale, text: "the value that it observed had been replaced by then"}
 	bad.edges = []tie{
-		{a.firstOp, b.lastOp, edgeBefore}, {b.lastOp, b.firstOp, edgeSameValue},
-		{b.firstOp, a.lastOp, edgeBefore}, {a.lastOp, a.firstOp, edgeSameValue},
+		{a.firstOp, b.lastOp, EdgeBefore}, {b.lastOp, b.firstOp, EdgeSameValue},
+		{b.firstOp, a.lastOp, EdgeBefore}, {a.lastOp, a.firstOp, EdgeSameValue},
 	}
 	bad.edges = slices.DeleteFunc(bad.edges, func(t tie) bool { return t.from == t.to })
 	writers := []int32{cs[a.root].writer, cs[b.root].writer}
@@ -334,7 +334,7 @@ func clashOf(p *part, cs []cluster, a, b *chain) *clash {
 		}
 	}
 	if len(cs[b.root].reads) == 0 && cs[b.root].next == none {
-		bad.class, bad.text = classLostWrite, "a completed write came between, but nobody observed it"
+		bad.class, bad.text = ClassLostWrite, "a completed write came between, but nobody observed it"
 	}
 	return bad
 }

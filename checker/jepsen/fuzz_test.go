@@ -16,7 +16,7 @@ func FuzzRead(f *testing.F) {
 			return
 		}
 		for _, e := range events {
-			if e.Line < 1 || e.Line > 1+strings.Count(text, "\n") {
+			if e.Line < 1 || e.Line > 1+strings.Count(text, "\n")+strings.Count(text, "\r") {
 				t.Errorf("an event on line %d of %q", e.Line, text)
 			}
 		}

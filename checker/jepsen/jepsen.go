@@ -9,11 +9,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
+
+	"github.com/terrella-go/terrella/internal/outside"
 )
 
 // An Event is the call or the completion of an operation.
@@ -22,7 +22,8 @@ type Event struct {
 	Process int    // the client; 0 if the event has none
 	Type    string // invoke, ok, fail or info
 	F       string // what was asked for, such as read
-	// Value is nil, a bool, int64, float64, string or [Keyword], or an []any of these.
+	// Value is nil, a bool, int64, float64, string or [Keyword], or an []any or map[any]any of
+	// these. A key of a map that is a collection itself becomes its text, such as "[1 2]".
 	Value any
 	Key   any           // the event's :key, if it has one
 	Time  time.Duration // since the test began; logs do not have it
@@ -30,8 +31,11 @@ type Event struct {
 
 // Read returns the events of clients. It leaves out those of other processes, such as the nemesis.
 // A text without any event of a client is an error. Errors name the line.
+//
+// The text may have any line ends, and be in UTF-8 or UTF-16. Lines of a log or a table that are no
+// events are left out. A line that looks like an event, but can't be read as one, is an error.
 func Read(r io.Reader) ([]Event, error) {
-	text, err := io.ReadAll(r)
+	text, err := io.ReadAll(outside.TextReader(r))
 	if err != nil {
 		return nil, err
 	}
@@ -44,17 +48,18 @@ func Read(r io.Reader) ([]Event, error) {
 		return nil, err
 	}
 	if len(events) == 0 {
-		return nil, errors.New("jepsen: the text holds no event: want EDN, or a log with lines of jepsen.util")
+		return nil, errors.New("jepsen: the text holds no event: " +
+			"want EDN, a table, or a log with lines of jepsen.print or jepsen.util")
 	}
-	events = slices.DeleteFunc(events, func(e Event) bool { return e.Process == other })
+	events = slices.DeleteFunc(events, func(e Event) bool { return e.Line == 0 })
 	if len(events) == 0 {
 		return nil, errors.New("jepsen: the text holds no event of a client, so there is nothing to judge")
 	}
 	return events, nil
 }
 
-// other is the process of events that are not a client's.
-const other = -1
+// other stands for an event that is not a client's. It has no line.
+var other = Event{}
 
 // isEDN reports whether a text begins like a history in EDN: with a map, perhaps in a collection.
 func isEDN(text string) bool {
@@ -98,14 +103,24 @@ func readEDN(text string) ([]Event, error) {
 	return events, r.err
 }
 
+// members are those of an event that are read.
+var members = []Keyword{"process", "type", "f", "value", "key", "time"}
+
 func newEvent(m *mapping) (Event, error) {
+	for i, p := range m.pairs {
+		key, _ := p[0].(Keyword)
+		if slices.Contains(members, key) &&
+			slices.ContainsFunc(m.pairs[:i], func(q [2]any) bool { return q[0] == p[0] }) {
+			return Event{}, fmt.Errorf("jepsen: line %d: the event has :%s twice", m.line, key)
+		}
+	}
 	process := int64(0)
 	switch p := m.get("process").(type) {
 	case nil:
 	case int64:
 		process = p
 	case Keyword:
-		return Event{Process: other}, nil
+		return other, nil
 	default:
 		return Event{}, fmt.Errorf("jepsen: line %d: the event's :process is %q: "+
 			"want a number, or a keyword such as :nemesis", m.line, p)
@@ -119,46 +134,41 @@ func newEvent(m *mapping) (Event, error) {
 	}
 	f, _ := m.get("f").(Keyword)
 	nanoseconds, _ := m.get("time").(int64)
+	values := []any{m.get("value"), m.get("key")}
+	if _, err := goValue(values); err != nil {
+		return Event{}, err
+	}
 	return Event{Line: m.line, Process: int(process), Type: string(kind), F: string(f),
-		Value: m.get("value"), Key: m.get("key"), Time: time.Duration(nanoseconds)}, nil
+		Value: values[0], Key: values[1], Time: time.Duration(nanoseconds)}, nil
 }
 
-// logged matches an event in a log or a table. Versions of Jepsen differ in what comes before it.
-var logged = regexp.MustCompile(
-	`(?:^\s*|jepsen\.util(?:\s*[-:])?\s+)(\d+|:\S+)\s+:(invoke|ok|fail|info)\s+(.*)`)
-
-// readLog reads the lines that tell of events: the process, the type, what was asked for and the
-// value. What follows the value is the error.
-func readLog(text string) ([]Event, error) {
-	var events []Event
-	for i, line := range strings.Split(text, "\n") {
-		parts := logged.FindStringSubmatch(line)
-		if parts == nil {
-			continue
+// goValue returns a value with its maps as Go's. It changes lists in place.
+func goValue(v any) (any, error) {
+	switch v := v.(type) {
+	case []any:
+		for i := range v {
+			var err error
+			if v[i], err = goValue(v[i]); err != nil {
+				return nil, err
+			}
 		}
-		if parts[1][0] == ':' {
-			events = append(events, Event{Process: other})
-			continue
+	case *mapping:
+		m := make(map[any]any, len(v.pairs))
+		for _, pair := range v.pairs {
+			if _, err := goValue(pair[:]); err != nil {
+				return nil, err
+			}
+			key := pair[0]
+			switch key.(type) {
+			case []any, map[any]any:
+				key = fmt.Sprint(key)
+			}
+			if _, twice := m[key]; twice {
+				return nil, fmt.Errorf("jepsen: line %d: a map has the key %v twice", v.line, key)
+			}
+			m[key] = pair[1]
 		}
-		process, err := strconv.Atoi(parts[1])
-		if err != nil {
-			return nil, fmt.Errorf("jepsen: line %d: %w", i+1, err)
-		}
-		r := &reader{text: parts[3], line: i + 1}
-		f, err := r.value()
-		if err == nil && r.end() {
-			err = r.errorf("the line is cut off")
-		}
-		if err != nil {
-			return nil, err
-		}
-		value, err := r.value()
-		if err != nil {
-			return nil, err
-		}
-		name, _ := f.(Keyword)
-		events = append(events, Event{Line: i + 1, Process: process, Type: parts[2], F: string(name),
-			Value: value})
+		return m, nil
 	}
-	return events, nil
+	return v, nil
 }

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/terrella-go/terrella/checker/internal/txndetail"
 )
 
 // The anomalies, as Adya ("Weak consistency", 1999) and Elle (Kingsbury and Alvaro, VLDB 2020) name
@@ -182,8 +184,9 @@ func (f *facts) cycle(class string, breaks Level, cycle []arc) Anomaly {
 	var lines []string
 	for _, c := range cycle {
 		a.Txns = append(a.Txns, f.id(c.from))
-		lines = append(lines, fmt.Sprintf("  T%d came before T%d (%s): %s",
-			f.id(c.from), f.id(c.to), arcNames[c.kind], f.because(c)))
+		e := txndetail.Edge{From: f.id(c.from), To: f.id(c.to), Kind: arcNames[c.kind], Text: f.because(c)}
+		a.edges = append(a.edges, e)
+		lines = append(lines, fmt.Sprintf("  T%d came before T%d (%s): %s", e.From, e.To, e.Kind, e.Text))
 	}
 	for _, c := range cycle {
 		lines = append(lines, f.txnText(c.from))

@@ -3,6 +3,8 @@ package txn
 import (
 	"fmt"
 	"slices"
+
+	"github.com/terrella-go/terrella/checker/internal/txndetail"
 )
 
 const none = -1
@@ -150,13 +152,12 @@ func (f *facts) findWriters() error {
 				k.list = true
 			case Write:
 			default:
-				return fmt.Errorf("transaction %d: unknown operation %q: want append, write or read",
-					r.ID, o.Kind)
+				return malformed(r.ID, ": unknown operation %q: want append, write or read", o.Kind)
 			}
 			v := version{k.number, o.Value}
 			if before := f.versions[v]; before != nil {
-				return fmt.Errorf("transaction %d writes %d to %s, as transaction %d does: "+
-					"values of a key must be unique", r.ID, o.Value, o.Key, f.id(before.txn))
+				return malformed(r.ID, " writes %d to %s, as transaction %d does: "+
+					"values of a key must be unique", o.Value, o.Key, f.id(before.txn))
 			}
 			w := &write{txn: int32(t), final: true, before: last[k], at: none}
 			if last[k] != nil {
@@ -168,12 +169,16 @@ func (f *facts) findWriters() error {
 	for t := range f.history {
 		for _, o := range f.history[t].Txn {
 			if k := f.key(o.Key); k.list && (o.Kind == Write || o.Found) {
-				return fmt.Errorf("transaction %d uses %s as a register, but it is a list",
-					f.id(int32(t)), o.Key)
+				return malformed(f.id(int32(t)), " uses %s as a register, but it is a list", o.Key)
 			}
 		}
 	}
 	return nil
+}
+
+func malformed(id int, format string, args ...any) error {
+	text := fmt.Sprintf("transaction %d", id) + fmt.Sprintf(format, args...)
+	return &txndetail.Error{Txn: id, Text: text}
 }
 
 // findCounting finds the transactions that took effect, and what they wrote.

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/terrella-go/terrella/checker/internal/txndetail"
 )
 
 // A Txn is a transaction: its operations, in their order.
@@ -20,7 +22,7 @@ type Op struct {
 	Found bool   `json:"found,omitzero"` // a read of a register found Value
 }
 
-// A Kind names what an operation does.
+// A Kind names what an operation does. Package checker has more kinds, for other objects.
 type Kind string
 
 // The kinds of operations.
@@ -71,7 +73,7 @@ type Record struct {
 	whole Txn // what Txn was before a part was left out
 }
 
-// A Level is a level of isolation.
+// A Level is a level of isolation. Package checker has more levels, for single operations.
 type Level string
 
 // The levels. Each implies those before it.
@@ -101,7 +103,8 @@ type Anomaly struct {
 	Txns  []int  // IDs of the transactions
 	Text  string // what happened
 
-	breaks Level // the weakest level that forbids it
+	breaks Level            // the weakest level that forbids it
+	edges  []txndetail.Edge // of a cycle
 }
 
 // String returns the anomalies, or nothing.
@@ -119,12 +122,30 @@ func (r Result) String() string {
 // Check decides whether a history meets a level. It returns an error if the history is malformed,
 // for instance if a value was written twice.
 func Check(history []Record, level Level) (Result, error) {
+	r, _, err := check(history, level)
+	return r, err
+}
+
+func init() {
+	txndetail.Check = func(history any, level string) (any, []txndetail.Anomaly, error) {
+		r, anomalies, err := check(history.([]Record), Level(level))
+		var all []txndetail.Anomaly
+		for _, a := range anomalies {
+			all = append(all, txndetail.Anomaly{
+				Class: a.Class, Breaks: string(a.breaks), Txns: a.Txns, Edges: a.edges, Text: a.Text})
+		}
+		return r, all, err
+	}
+}
+
+// check is Check. It also returns all anomalies that it came across, gravest first.
+func check(history []Record, level Level) (Result, []Anomaly, error) {
 	if !slices.Contains(levels, level) {
-		return Result{}, fmt.Errorf("%q is not a level of isolation", level)
+		return Result{}, nil, fmt.Errorf("%q is not a level of isolation", level)
 	}
 	f, err := newFacts(history)
 	if err != nil {
-		return Result{}, err
+		return Result{}, nil, err
 	}
 	r := Result{Anomalies: append(f.anomalies, f.cycles()...)}
 	broken, undecided := r.broken(level), false
@@ -132,7 +153,7 @@ func Check(history []Record, level Level) (Result, error) {
 		broken, undecided = f.breaks(level)
 	}
 	if !broken {
-		return Result{Undecided: undecided}, nil
+		return Result{Undecided: undecided}, gravestFirst(r.Anomalies), nil
 	}
 	// Which level does it break first? The anomalies found may not be the gravest.
 	for _, r.Breaks = range levels {
@@ -146,13 +167,18 @@ func Check(history []Record, level Level) (Result, error) {
 	if !r.broken(r.Breaks) {
 		r.Anomalies = append(r.Anomalies, f.core(r.Breaks))
 	}
-	slices.SortStableFunc(r.Anomalies, func(a, b Anomaly) int {
-		return cmp.Compare(slices.Index(levels, a.breaks), slices.Index(levels, b.breaks))
-	})
-	r.Anomalies = slices.DeleteFunc(r.Anomalies, func(a Anomaly) bool {
+	all := gravestFirst(r.Anomalies)
+	r.Anomalies = slices.DeleteFunc(slices.Clone(all), func(a Anomaly) bool {
 		return !within(a.breaks, level)
 	})
-	return r, nil
+	return r, all, nil
+}
+
+func gravestFirst(anomalies []Anomaly) []Anomaly {
+	slices.SortStableFunc(anomalies, func(a, b Anomaly) int {
+		return cmp.Compare(slices.Index(levels, a.breaks), slices.Index(levels, b.breaks))
+	})
+	return anomalies
 }
 
 // within reports whether level a is not above level b.

@@ -60,9 +60,9 @@ var rules = []rule{
 	{"internal/machine", []string{"disk", "net", "internal/hooks", "internal/kernel", "internal/patched", "internal/source", "internal/turn"},
 		"it is the operating system between programs and their disk and network"},
 	{"internal/checkerclock", nil, "it is what checker and sim have in common"},
-	{"checker/jepsen", nil, "it reads files, whoever judges them"},
-	{"checker/txn", nil, "it judges transactions, whoever recorded them"},
-	{"checker", []string{"internal/checkerclock"}, "it judges histories from production too: no simulator"},
+	{"checker/jepsen", []string{"internal/outside"}, "it reads files, whoever judges them"},
+	{"checker/txn", []string{"checker/internal/txndetail"}, "it judges transactions, whoever recorded them"},
+	{"checker", []string{"internal/checkerclock", "internal/outside", "internal/stored"}, "it judges histories from production too: no simulator"},
 	{"sim/prop", []string{"sim/internal/hook"}, "production code imports it"},
 	{"sim/internal/hook", nil, "production code imports it"},
 	{"internal/runner", []string{"internal/cache", "internal/faults", "internal/kernel", "internal/mutants", "internal/outside", "internal/plan", "internal/prng", "internal/races", "internal/reexec", "internal/shell", "internal/shrink", "internal/source", "internal/story", "internal/toolchain", "internal/trace", "internal/viewer", "internal/wholefile", "internal/worker"}, "it is given a function that runs a world, and knows nothing of what is in one"},
@@ -85,6 +85,7 @@ var outside = map[string][]string{
 	"golang.org/x/exp/rand":             {"internal/prng"}, // pinned, in one place
 	"github.com/spf13/cobra":            {"cmd"},           // commands
 	"github.com/anishathalye/porcupine": {"checker"},       // its models
+	"github.com/google/go-cmp/cmp":      {"checker"},       // the options of SameState
 	"pgregory.net/rapid":                {"sim", "disk"},   // generators
 }
 
