@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/terrella-go/terrella/cmd/terrella/internal/deprecated"
 	"github.com/terrella-go/terrella/internal/shell"
 )
 
@@ -21,13 +22,16 @@ func newEnv() *cobra.Command {
 		Env    map[string]string `json:"env,omitempty"`
 		Go     string            `json:"go,omitempty"`
 		GOROOT string            `json:"goroot,omitempty"`
+		// BuildFlags is what GOFLAGS adds, for tools that take flags.
+		BuildFlags []string `json:"buildFlags,omitempty" deprecated:"true"`
 	}
 	cmd := &cobra.Command{
 		Use:   "env",
 		Short: "Print the variables with which other tools use the patched runtime",
-		Long: `Env prints the two variables with which everything that calls the go command (go itself,
-editors, gopls, Delve, linters) builds on the patched runtime. They name Terrella's Go toolchain:
+		Long: `Env prints the variables with which everything that calls the go command (go itself,
+editors, gopls, Delve, linters) builds on the patched runtime. Two name Terrella's Go toolchain:
 GOTOOLCHAIN says what it is called, and the go command finds it on the PATH. It is made if need be.
+GOFLAGS keeps your flags and adds the build tag terrella, which Terrella itself does not need.
 
 It prints lines for a shell. With --json it prints an object for editors, which holds the same variables
 under "env".`,
@@ -41,6 +45,7 @@ under "env".`,
 				return err
 			}
 			result.Env, result.Go, result.GOROOT = tc.variables(), tc.From.Release, tc.Root
+			_, result.BuildFlags = deprecated.GoFlags(tc.flags)
 			return tc.printShell(cmd.OutOrStdout())
 		},
 	}
@@ -49,7 +54,10 @@ under "env".`,
 }
 
 func (t *toolchain) variables() map[string]string {
-	return map[string]string{"GOTOOLCHAIN": t.Name, "PATH": t.searchPath(os.Getenv("PATH"))}
+	flags, _ := deprecated.GoFlags(t.flags)
+	return map[string]string{
+		"GOTOOLCHAIN": t.Name, "PATH": t.searchPath(os.Getenv("PATH")), "GOFLAGS": goFlags(flags).String(),
+	}
 }
 
 // searchPath returns a value of PATH with the toolchain's folder in front. Folders that env has put

@@ -33,8 +33,8 @@ func asEnv(vars map[string]string) []string {
 func TestEnv(t *testing.T) {
 	a := call{args: []string{"env"}}.run(t)
 	a.want(t, 0, "\nexport GOTOOLCHAIN="+host.release+"-terrella\n", "\nexport PATH=", `#   eval "$(terrella env)"`)
-	if n := strings.Count(a.stdout, "export "); n != 2 {
-		t.Errorf("%d variables; want 2", n)
+	if n := strings.Count(a.stdout, "export "); n != 3 {
+		t.Errorf("%d variables; want 3", n)
 	}
 }
 

@@ -89,7 +89,7 @@ environment, such as no Go, a failed build or a full disk; 4, a test is not dete
 		newTest(),
 		newReplay(),
 		newVerify(),
-		newFuzz(),
+		withGuide(newFuzz()),
 		newFlaky(),
 		newTriage(),
 		newBisect(),
@@ -100,5 +100,6 @@ environment, such as no Go, a failed build or a full disk; 4, a test is not dete
 		newClean(),
 		newVersion(),
 	)
+	root.AddCommand(deprecatedVerbs()...)
 	return root
 }

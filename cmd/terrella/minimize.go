@@ -57,7 +57,7 @@ func (r *replay) minimize(ctx context.Context, w *world, p *campaign.Package, q 
 		return nil
 	}
 	continueFrom(small, w.file)
-	name := freeName(w.name, "smaller")
+	name := cmp.Or(r.smallerFile, freeName(w.name, "smaller"))
 	if err := small.WriteFile(name); err != nil {
 		return environment(err)
 	}

@@ -117,7 +117,7 @@ func fieldsOf(t reflect.Type, deep bool) (names []string) {
 			inner = inner.Elem()
 		}
 		switch {
-		case inner == reflect.TypeFor[reply](), name == "-", name == "" && !f.Anonymous:
+		case inner == reflect.TypeFor[reply](), name == "-", name == "" && !f.Anonymous, f.Tag.Get("deprecated") != "":
 		case f.Anonymous:
 			names = append(names, fieldsOf(inner, deep)...)
 		case deep && f.Type.Kind() == reflect.Slice && inner.Kind() == reflect.Struct && inner != reflect.TypeFor[trace.Event]():

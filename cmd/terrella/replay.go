@@ -13,6 +13,7 @@ import (
 	"github.com/terrella-go/terrella/internal/campaign"
 	"github.com/terrella-go/terrella/internal/outside"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/source"
 	"github.com/terrella-go/terrella/internal/story"
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/viewer"
@@ -51,8 +52,7 @@ tests can't be built or do not run the world; 4, two runs of the world differ.`,
   terrella replay 0x5eed ./register --test TestRegister --page run.html
   terrella replay 7 ./register --test TestRegister --against 8
   terrella replay failure.json --smaller --work 10m`,
-		Aliases: []string{"view", "trace"}, // as two verbs were called that this one has replaced
-		Args:    cobra.RangeArgs(1, 2),
+		Args: cobra.RangeArgs(1, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			r.out = cmd.OutOrStdout()
 			r.stepped = cmd.Flags().Changed("step")
@@ -70,8 +70,7 @@ tests can't be built or do not run the world; 4, two runs of the world differ.`,
 	f.DurationVar(&r.work, "work", 5*time.Minute, "how much `time` --smaller may take, counted in steps of worlds; a test takes 30s")
 	r.build.register(cmd)
 	withJSON(cmd, &r.result)
-	f.StringVar(&r.show.page, "output", "", "--page, as view called it")
-	_ = f.MarkHidden("output")
+	r.withOutput(cmd)
 	for _, other := range []string{"trace", "events", "page", "serve", "against"} {
 		for _, alone := range []string{"at", "step", "debug", "smaller"} {
 			cmd.MarkFlagsMutuallyExclusive(alone, other)
@@ -99,6 +98,8 @@ type replay struct {
 	smaller bool
 	work    time.Duration
 	build   buildOptions
+	// smallerFile is where the smaller failure goes. Empty means a new file beside the given one.
+	smallerFile string
 
 	out    io.Writer
 	result told
@@ -241,14 +242,22 @@ func (r *replay) showTrace(ctx context.Context, run *trace.Run, args []string, d
 			return outputError(err)
 		}
 	}
+	if s == nil && r.show == (show{}) && r.trace == "" {
+		fmt.Fprintf(r.out, "%s holds %s, and none is a failure; --events prints them\n",
+			outside.Line(args[0]), source.Count(len(run.Events), "event"))
+	}
 	return r.showRun(ctx, run, args, dir)
 }
 
 func (r *replay) showRun(ctx context.Context, run *trace.Run, args []string, dir string) error {
+	runs := []viewer.Named{{Name: filepath.Base(args[0]), Run: run}}
 	if r.trace != "" {
 		write := run.WriteLines
-		if filepath.Ext(r.trace) == ".trace" {
+		switch {
+		case filepath.Ext(r.trace) == ".trace":
 			write = run.WritePacked
+		case r.traceIsPage():
+			write = func(to io.Writer) error { return viewer.Write(to, runs...) }
 		}
 		if err := wholefile.WriteBy(r.trace, write); err != nil {
 			return environment(err)
@@ -256,7 +265,6 @@ func (r *replay) showRun(ctx context.Context, run *trace.Run, args []string, dir
 		r.result.Trace = r.trace
 		fmt.Fprintf(r.out, "\nthe events are in %s\n", r.trace)
 	}
-	runs := []viewer.Named{{Name: filepath.Base(args[0]), Run: run}}
 	if r.show.against != "" {
 		other, err := r.record(ctx, append([]string{r.show.against}, args[1:]...), dir)
 		if err != nil {
@@ -272,6 +280,11 @@ func (r *replay) record(ctx context.Context, args []string, dir string) (*trace.
 	if run, err := recorded(args[0]); run != nil || err != nil {
 		return run, err
 	}
+	return r.recordWorld(ctx, args, dir)
+}
+
+// recordWorld runs the world of a failure file or a seed, and returns its events.
+func (r *replay) recordWorld(ctx context.Context, args []string, dir string) (*trace.Run, error) {
 	w, err := openWorld(args, r.test)
 	if err != nil {
 		return nil, err

@@ -106,12 +106,3 @@ func TestEqualPlans(t *testing.T) {
 		t.Error("a plan without faults is like one with some, or like one whose faults are drawn")
 	}
 }
-
-// Scripts that people have still call replay as it was called before.
-func TestOldNamesOfReplay(t *testing.T) {
-	for _, name := range []string{"view", "trace"} {
-		if c, _, err := newRoot().Find([]string{name}); err != nil || c.Name() != "replay" || c.Flags().Lookup("output") == nil {
-			t.Errorf("terrella %s is no replay with --output: %v", name, err)
-		}
-	}
-}

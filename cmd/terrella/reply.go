@@ -97,7 +97,11 @@ func printReply(to io.Writer, cmd *cobra.Command, args []string, e *exitError) e
 	if f == nil || !f.started && !wrong {
 		return nil
 	}
-	f.reply.end(cmd.Name(), e)
+	verb := cmd.Name()
+	if cmd.Hidden { // view and trace, whose --json is that of replay
+		verb = "replay"
+	}
+	f.reply.end(verb, e)
 	enc := json.NewEncoder(to)
 	enc.SetEscapeHTML(false)
 	enc.SetIndent("", "  ")

@@ -2,29 +2,33 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/http"
 	"time"
 )
 
-// serve prints the address of a page, and serves it to this machine until the command is interrupted.
-func serve(ctx context.Context, to io.Writer, page []byte) error {
+// serve announces the address of a page, and serves it to this machine until the command is interrupted.
+func serve(ctx context.Context, page []byte, announce func(address string) error) error {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return environment(err)
 	}
-	if _, err := fmt.Fprintf(to, "http://%s/\n", l.Addr()); err != nil {
-		return outputError(err)
-	}
 	server := &http.Server{Handler: servePage(page, l.Addr()), ReadHeaderTimeout: 10 * time.Second}
-	defer context.AfterFunc(ctx, func() { server.Close() })()
-	if err := server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
+	defer server.Close()
+	ended := make(chan error, 2)
+	go func() { ended <- server.Serve(l) }()
+	go func() { // it may wait for a browser, which waits for the page
+		if err := announce(fmt.Sprintf("http://%s/", l.Addr())); err != nil {
+			ended <- err
+		}
+	}()
+	select {
+	case err := <-ended:
 		return environment(err)
+	case <-ctx.Done():
+		return nil
 	}
-	return nil
 }
 
 // servePage answers to the names of this machine alone. The name of a web site can lead here as well,

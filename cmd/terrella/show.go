@@ -63,7 +63,10 @@ func (s *show) print(ctx context.Context, to io.Writer, runs []viewer.Named, res
 		if err := viewer.Write(&page, runs...); err != nil {
 			return environment(err)
 		}
-		return serve(ctx, to, page.Bytes())
+		return serve(ctx, page.Bytes(), func(address string) error {
+			_, err := fmt.Fprintln(to, address)
+			return err
+		})
 	}
 	if s.page == "" {
 		return nil

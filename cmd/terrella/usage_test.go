@@ -34,6 +34,9 @@ func TestUsage(t *testing.T) {
 // and has an example of its own.
 func TestHelp(t *testing.T) {
 	for _, verb := range newRoot().Commands() {
+		if verb.Hidden {
+			continue
+		}
 		name := verb.Name()
 		if verb.Short == "" || verb.Long == "" || !strings.Contains(verb.Example, "terrella "+name) {
 			t.Errorf("%s: the help lacks something: %q, %q, %q", name, verb.Short, verb.Long, verb.Example)

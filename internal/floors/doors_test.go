@@ -40,6 +40,7 @@ var doors = []struct{ why, functions string }{
 		"cmd/terrella.fuzz.main cmd/terrella.flakyVerb.main cmd/terrella.fuzz.join cmd/terrella.runGoTest cmd/terrella.mutation.run cmd/terrella.rerun.close cmd/terrella.newToken internal/runner.search.explain internal/runner.findWatched internal/campaign.Package.Build internal/campaign.removeAll " +
 		"internal/worker.Leave internal/worker.ReadJournal internal/worker.confine internal/runner.Options.Note"},
 	{"names follow from what was found, below the folder that the user names", "internal/campaign.store internal/flaky.Judge.keep internal/findings.Set.Collect nats/fleet.Fleet.Fetch nats/fleet.StartServer"},
+	{"the user names the directory, or this process has made it", "cmd/terrella/internal/deprecated.writeManuals cmd/terrella.replay.recordEach"},
 	{"it is the folder that the process was in", "internal/runner.surroundings.restore sim.Config.Existing"},
 	{"it reads the source that this command was built from", "cmd/terrella.toolchain.library cmd/terrella/internal/self"},
 	{"it is a file that the race detector writes to", "internal/races"},
