@@ -44,7 +44,6 @@ var doors = []struct{ why, functions string }{
 	{"it is the folder that the process was in", "internal/runner.surroundings.restore sim.Config.Existing"},
 	{"it reads the source that this command was built from", "cmd/terrella.toolchain.library cmd/terrella/internal/self"},
 	{"it is a file that the race detector writes to", "internal/races"},
-	{"it reads up to a limit", "nats/fleet.Fleet.object"},
 }
 
 // Names and sizes that others choose go through internal/outside, and files are written by

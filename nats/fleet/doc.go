@@ -8,7 +8,10 @@
 //   - the bucket <name>-results has a record for each chunk that was done, which can be created once. Who creates
 //     it has the worlds counted; who comes later, because it was slow and its lease was lost, has not. So each world counts once;
 //   - the bucket <name>-findings has an entry for each world that failed, which is there before the record of its chunk is;
-//   - the object store <name>-files has the failure files that workers share.
+//   - the object store <name>-files has the failure files that workers share, and the failures that
+//     are too large for one message. Campaigns of release aeab153 have their files in <name>-corpus.
+//
+// On a cluster each of these is on three servers.
 //
 // There is no coordinator that has to stay: whoever finds the queue empty fills it, and what is to
 // be filled in is written down before it is, so that another can go on with it. What follows from a

@@ -3,22 +3,12 @@ package fleet
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
-	"github.com/nats-io/nats.go/jetstream"
-
 	"github.com/terrella-go/terrella/internal/campaign"
-	"github.com/terrella-go/terrella/internal/findings"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/wholefile"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -28,31 +18,109 @@ type Failure struct {
 	Answer worker.Answer   `json:"answer"`
 }
 
+// A storedFailure is an entry of the bucket of findings.
+type storedFailure struct {
+	Failure
+	// Whole names the object that holds a failure which is too large for one message. The entry then
+	// has the beginnings of its texts.
+	Whole string `json:"whole,omitempty"`
+}
+
+// largestFailure is how many bytes of a failure are read back.
+const largestFailure = 1 << 30
+
 // addFailure writes down that a world failed. The same world may be added again.
 func (f *Fleet) addFailure(ctx context.Context, t campaign.Target, a *worker.Answer) error {
-	data, err := json.Marshal(&Failure{t, *a})
+	key := fmt.Sprintf("%s.%d", keyOf(t), a.Number)
+	data, err := encode(&Failure{t, *a})
 	if err != nil {
 		return err
 	}
-	_, _, err = f.create(ctx, f.findings, fmt.Sprintf("%s.%d", keyOf(t), a.Number), data)
+	if len(data) > f.partSize() {
+		whole := largeFailures + key
+		if err := f.putObject(ctx, f.filesBucket(), whole, data); err != nil {
+			return err
+		}
+		if data, err = encode(&storedFailure{Failure{t, shortened(a)}, whole}); err != nil {
+			return err
+		}
+	}
+	_, _, err = f.create(ctx, f.findings, key, data)
 	return err
 }
 
-// Failures returns the worlds that failed so far, in the order of targets and numbers.
+// shortened returns what it takes to tell a failure from others, and to see it again.
+func shortened(a *worker.Answer) worker.Answer {
+	cut := func(text string) string {
+		const longest = 200
+		if len(text) > longest {
+			return strings.ToValidUTF8(text[:longest], "") + "…"
+		}
+		return text
+	}
+	short := worker.Answer{Number: a.Number, Outcome: worker.Outcome{
+		Seed: a.Seed, Steps: a.Steps, Elapsed: a.Elapsed, Schedule: a.Schedule, Events: a.Events,
+		Divergence: cut(a.Divergence),
+	}}
+	if a.Failure != nil {
+		failure := *a.Failure
+		failure.Property, failure.Message = cut(failure.Property), cut(failure.Message)
+		short.Failure = &failure
+	}
+	return short
+}
+
+// whole returns the failure that an entry stands for. If its object is lost, that is the entry.
+func (f *Fleet) whole(ctx context.Context, s *storedFailure) (Failure, error) {
+	if s.Whole == "" {
+		return s.Failure, nil
+	}
+	entry, err := f.entry(ctx, f.filesBucket(), s.Whole)
+	if err != nil {
+		return Failure{}, err
+	}
+	if entry != nil {
+		data, err := f.object(ctx, f.filesBucket(), entry, largestFailure)
+		if err != nil && !errors.Is(err, errUnusable) {
+			return Failure{}, err
+		}
+		var whole Failure
+		if err := decode(data, &whole); err == nil || newer(err) {
+			return whole, err
+		}
+	}
+	f.note("the failure of seed 0x%x of %s is shortened: %s of %s is missing or damaged",
+		uint64(s.Answer.Seed), s.Target, s.Whole, f.filesBucket())
+	return s.Failure, nil
+}
+
+// Failures returns the worlds that failed so far, in the order of targets and numbers. The list is
+// complete unless there is an error.
 func (f *Fleet) Failures(ctx context.Context) ([]Failure, error) {
-	var all []Failure
-	err := f.values(ctx, f.findings, "", func(_ string, data []byte) error {
-		var one Failure
-		err := json.Unmarshal(data, &one)
+	var stored []*storedFailure
+	err := f.values(ctx, f.scan, f.findings, ">", func(_ string, data []byte) error {
+		one := new(storedFailure)
+		err := decode(data, one)
 		if err == nil {
-			all = append(all, one)
+			stored = append(stored, one)
 		}
 		return err
 	})
+	if err != nil {
+		return nil, err
+	}
+	var all []Failure
+	for _, s := range stored {
+		one, err := f.whole(ctx, s)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, one)
+	}
 	slices.SortFunc(all, func(a, b Failure) int {
 		return cmp.Or(strings.Compare(a.Target.String(), b.Target.String()), cmp.Compare(a.Answer.Number, b.Answer.Number))
 	})
-	return all, err
+	return all, nil
 }
 
 // A Total is what was done of a target.
@@ -66,7 +134,8 @@ type Total struct {
 	Twice uint64
 }
 
-// Totals returns what was done so far, in the order of targets.
+// Totals returns what was done so far, in the order of targets. The counts are complete unless there
+// is an error.
 func (f *Fleet) Totals(ctx context.Context) ([]Total, error) {
 	totals, seen := map[string]*Total{}, map[string]map[uint64]bool{}
 	of := func(target string) *Total {
@@ -75,13 +144,13 @@ func (f *Fleet) Totals(ctx context.Context) ([]Total, error) {
 		}
 		return totals[target]
 	}
-	err := f.values(ctx, f.results, "", func(key string, data []byte) error {
+	add := func(key string, data []byte) error {
 		kind, rest, _ := strings.Cut(key, ".")
 		target, rest, _ := strings.Cut(rest, ".")
 		switch kind {
 		case "target":
 			var s state
-			if err := json.Unmarshal(data, &s); err != nil {
+			if err := decode(data, &s); err != nil {
 				return err
 			}
 			if keyOf(s.Target) != target {
@@ -108,89 +177,15 @@ func (f *Fleet) Totals(ctx context.Context) ([]Total, error) {
 			}
 		}
 		return nil
-	})
+	}
+	err := f.values(ctx, f.scan, f.results, "done.>", add)
+	if err == nil { // afterwards, so that each target that has a record has its name
+		err = f.values(ctx, f.latest, f.results, "target.>", add)
+	}
 	var out []Total
 	for _, t := range totals {
 		out = append(out, *t)
 	}
 	slices.SortFunc(out, func(a, b Total) int { return strings.Compare(a.Target.String(), b.Target.String()) })
 	return out, err
-}
-
-// values calls do for each key of a bucket. Those for which it returns an error are passed over.
-func (f *Fleet) values(ctx context.Context, kv jetstream.KeyValue, prefix string, do func(key string, value []byte) error) error {
-	var keys []string
-	err := f.try(ctx, "listing "+kv.Bucket(), func(ctx context.Context) (err error) {
-		if keys, err = kv.Keys(ctx); errors.Is(err, jetstream.ErrNoKeysFound) {
-			return nil
-		}
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	for _, key := range keys {
-		value, _, err := f.get(ctx, kv, key)
-		if err != nil {
-			return err
-		}
-		if value == nil {
-			continue // it was removed by now
-		}
-		if err := do(key, value); err != nil {
-			f.note("%s of %s can't be read, and is passed over: %v", key, kv.Bucket(), err)
-		}
-	}
-	return nil
-}
-
-// Share gives a file to all workers, under a name with slashes.
-func (f *Fleet) Share(ctx context.Context, name string, data []byte) error {
-	return f.try(ctx, "storing "+name, func(ctx context.Context) error {
-		_, err := f.files.PutBytes(ctx, name, data)
-		return err
-	})
-}
-
-// Fetch writes the failure files that were shared into a folder, and returns their names there, which
-// follow from what they hold. All else that was shared stays where it is.
-func (f *Fleet) Fetch(ctx context.Context, dir string) ([]string, error) {
-	all, err := f.objects(ctx)
-	if err != nil || len(all) == 0 {
-		return nil, err
-	}
-	if err := os.MkdirAll(dir, 0o777); err != nil {
-		return nil, err
-	}
-	root, err := os.OpenRoot(dir)
-	if err != nil {
-		return nil, err
-	}
-	defer root.Close()
-	var names []string
-	var trouble []error
-	for _, shared := range all {
-		data, err := f.object(ctx, shared)
-		if err != nil {
-			trouble = append(trouble, err)
-			continue
-		}
-		file, err := plan.Decode(data)
-		if err != nil {
-			f.note("%s was shared, and is left where it is: it %v", shared, err)
-			continue
-		}
-		sum := sha256.Sum256(data)
-		name := fmt.Sprintf("%s/failure-%x.json", findings.FromFile(file, "").Key().ID, sum[:8])
-		err = wholefile.WriteIn(root, filepath.FromSlash(name), func(to io.Writer) error {
-			_, err := to.Write(data)
-			return err
-		})
-		if err != nil {
-			return names, err
-		}
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	return slices.Compact(names), errors.Join(trouble...)
 }

@@ -7,7 +7,6 @@ import (
 	"crypto/tls"
 	"encoding/binary"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -77,12 +76,12 @@ type Fleet struct {
 	js       jetstream.JetStream
 	results  jetstream.KeyValue
 	findings jetstream.KeyValue
-	files    jetstream.ObjectStore
 
 	mu        sync.Mutex
 	leases    atomic.Uint64
 	held      map[uint64]*lease
 	consumers map[string]jetstream.Consumer
+	taken     sync.Map // names of the corpus that this connection has given or taken
 }
 
 // connectPatience is for how long the first connection is tried at most.
@@ -118,7 +117,9 @@ func Open(ctx context.Context, c Config) (*Fleet, error) {
 	if err != nil {
 		return nil, err
 	}
-	f.js, err = jetstream.New(f.conn)
+	if f.js, err = jetstream.New(f.conn); err == nil {
+		err = f.requireJetStream(ctx, server)
+	}
 	switch {
 	case err != nil:
 	case c.Join:
@@ -134,53 +135,42 @@ func Open(ctx context.Context, c Config) (*Fleet, error) {
 }
 
 func (f *Fleet) open(ctx context.Context) error {
-	name := f.config.Name
-	err := f.try(ctx, "opening the stream and the buckets", func(ctx context.Context) (err error) {
-		// JetStream itself drops messages that are published twice within this time; later ones are
-		// found to be done when they are leased.
-		_, err = f.js.CreateOrUpdateStream(ctx, jetstream.StreamConfig{Name: name + "-work", Subjects: []string{f.subject("*")},
-			Retention: jetstream.WorkQueuePolicy, Storage: jetstream.FileStorage, Duplicates: 10 * time.Minute})
-		if err != nil {
-			return err
-		}
-		if f.results, err = f.js.CreateOrUpdateKeyValue(ctx, jetstream.KeyValueConfig{Bucket: name + "-results"}); err != nil {
-			return err
-		}
-		if f.findings, err = f.js.CreateOrUpdateKeyValue(ctx, jetstream.KeyValueConfig{Bucket: name + "-findings"}); err != nil {
-			return err
-		}
-		f.files, err = f.js.CreateOrUpdateObjectStore(ctx, jetstream.ObjectStoreConfig{Bucket: name + "-files"})
+	// A campaign of a newer release is refused before anything is written to it.
+	if err := f.look(ctx); err != nil && !errors.Is(err, errNoCampaign) {
 		return err
-	})
-	if err != nil {
+	}
+	if err := f.createStreams(ctx); err != nil {
+		return err
+	}
+	if err := f.openBuckets(ctx); err != nil {
 		return err
 	}
 	return f.join(ctx)
 }
 
+var errNoCampaign = errors.New("there is no campaign")
+
+// look opens a campaign that exists, and writes nothing.
 func (f *Fleet) look(ctx context.Context) error {
-	name := f.config.Name
-	var campaign []byte
-	err := f.try(ctx, "opening the buckets", func(ctx context.Context) (err error) {
-		if f.results, err = f.js.KeyValue(ctx, name+"-results"); err == nil {
-			f.findings, err = f.js.KeyValue(ctx, name+"-findings")
-		}
-		if err == nil {
-			f.files, err = f.js.ObjectStore(ctx, name+"-files")
-		}
-		if errors.Is(err, jetstream.ErrBucketNotFound) {
-			f.results = nil
-			return nil
-		}
+	var data []byte
+	err := f.openBuckets(ctx)
+	if err == nil {
+		data, _, err = f.get(ctx, f.results, "campaign")
+	}
+	switch {
+	case errors.Is(err, jetstream.ErrBucketNotFound), err == nil && data == nil:
+		return fmt.Errorf("%w %s on this server", errNoCampaign, f.config.Name)
+	case err != nil:
 		return err
-	})
-	if err == nil && f.results != nil {
-		campaign, _, err = f.get(ctx, f.results, "campaign")
 	}
-	if err == nil && campaign == nil {
-		return fmt.Errorf("there is no campaign %s on this server", name)
+	return f.readCampaign(data)
+}
+
+func (f *Fleet) readCampaign(data []byte) error {
+	if err := decode(data, &f.campaign); err != nil {
+		return fmt.Errorf("the campaign %s can't be read: %w", f.config.Name, err)
 	}
-	return errors.Join(err, json.Unmarshal(campaign, &f.campaign))
+	return nil
 }
 
 // join begins the campaign or takes part in it.
@@ -193,7 +183,7 @@ func (f *Fleet) join(ctx context.Context) error {
 		rand.Read(b[:])
 		c.Seed = binary.BigEndian.Uint64(b[:])
 	}
-	data, err := json.Marshal(c)
+	data, err := encode(c)
 	if err != nil {
 		return err
 	}
@@ -201,8 +191,8 @@ func (f *Fleet) join(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := json.Unmarshal(found, &f.campaign); err != nil {
-		return fmt.Errorf("the campaign %s can't be read: %w", f.config.Name, err)
+	if err := f.readCampaign(found); err != nil {
+		return err
 	}
 	if f.config.Seed != nil && *f.config.Seed != f.campaign.Seed || f.config.Runs != 0 && f.config.Runs != f.campaign.Runs {
 		return fmt.Errorf("the campaign %s has seed %#x and %d runs of each test; leave both out to take part in it, or begin another, with another name",
@@ -236,34 +226,18 @@ func keyOf(t campaign.Target) string {
 
 // create creates a key, and returns what it holds: the value, or that of who came earlier.
 func (f *Fleet) create(ctx context.Context, kv jetstream.KeyValue, key string, value []byte) (holds []byte, revision uint64, err error) {
-	err = f.try(ctx, "writing "+key, func(ctx context.Context) (err error) {
-		holds = value
-		if revision, err = kv.Create(ctx, key, value); !errors.Is(err, jetstream.ErrKeyExists) {
+	for last := uint64(0); ; last = revision { // the revision of a key that was removed is not 0
+		err = f.try(ctx, "writing "+key, func(ctx context.Context) (err error) {
+			revision, err = kv.Update(ctx, key, value, last)
 			return err
+		})
+		if !changed(err) {
+			return value, revision, err
 		}
-		e, err := kv.Get(ctx, key)
-		if err == nil {
-			holds, revision = e.Value(), e.Revision()
+		if holds, revision, err = f.get(ctx, kv, key); err != nil || holds != nil {
+			return holds, revision, err
 		}
-		return err
-	})
-	return holds, revision, err
-}
-
-// get returns what a key holds, nil if there is none.
-func (f *Fleet) get(ctx context.Context, kv jetstream.KeyValue, key string) (value []byte, revision uint64, err error) {
-	err = f.try(ctx, "reading "+key, func(ctx context.Context) error {
-		e, err := kv.Get(ctx, key)
-		switch {
-		case errors.Is(err, jetstream.ErrKeyNotFound):
-			value, revision = nil, 0
-			return nil
-		case err == nil:
-			value, revision = e.Value(), e.Revision()
-		}
-		return err
-	})
-	return value, revision, err
+	}
 }
 
 // try makes a call, and makes it again while the server does not answer.
@@ -298,13 +272,14 @@ func (f *Fleet) tryFor(ctx context.Context, patience time.Duration, what string,
 func passing(err error) bool {
 	var api *jetstream.APIError
 	if errors.As(err, &api) {
-		return api.Code >= 500 // the server is starting or short of something
+		// The server is starting or short of something, or replicas have yet to agree on another write.
+		return api.Code >= 500 || api.ErrorCode == codeSameSubject || api.ErrorCode == codeSameMessageID
 	}
 	if errors.As(err, new(*tls.CertificateVerificationError)) || errors.Is(err, fs.ErrNotExist) {
 		return false
 	}
 	for _, lasting := range []error{nats.ErrAuthorization, nats.ErrPermissionViolation, nats.ErrBadSubject, nats.ErrMaxPayload,
-		jetstream.ErrDigestMismatch, jetstream.ErrObjectNotFound, jetstream.ErrInvalidKey, jetstream.ErrInvalidBucketName, jetstream.ErrInvalidStreamName} {
+		jetstream.ErrBucketNotFound, jetstream.ErrBadBucket, jetstream.ErrInvalidKey, jetstream.ErrInvalidBucketName, jetstream.ErrInvalidStreamName} {
 		if errors.Is(err, lasting) {
 			return false
 		}

@@ -34,6 +34,8 @@ func TestMain(m *testing.M) {
 	switch os.Getenv(role) {
 	case "server":
 		err = serverRole()
+	case "member":
+		err = memberRole()
 	case "worker":
 		err = workerRole()
 	default:

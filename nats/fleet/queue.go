@@ -2,7 +2,6 @@ package fleet
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"sync"
@@ -64,7 +63,7 @@ func (f *Fleet) check(c *campaign.Chunk, t campaign.Target) error {
 
 func (f *Fleet) readChunk(data []byte, t campaign.Target) (*campaign.Chunk, error) {
 	c := new(campaign.Chunk)
-	if err := json.Unmarshal(data, c); err != nil {
+	if err := decode(data, c); err != nil {
 		return nil, err
 	}
 	return c, f.check(c, t)
@@ -72,7 +71,7 @@ func (f *Fleet) readChunk(data []byte, t campaign.Target) (*campaign.Chunk, erro
 
 func readRecord(data []byte) (*record, error) {
 	r := new(record)
-	if err := json.Unmarshal(data, r); err != nil {
+	if err := decode(data, r); err != nil {
 		return nil, err
 	}
 	if r.Answers > mostWorlds || r.Failed > r.Answers {
@@ -96,6 +95,10 @@ func (f *Fleet) Lease(ctx context.Context, t campaign.Target, size uint64) (*cam
 			return nil, err
 		}
 		c, err := f.readChunk(msg.Data(), t)
+		if newer(err) {
+			_ = msg.Nak() // or when the lease is over
+			return nil, fmt.Errorf("the queue of %s: %w", t, err)
+		}
 		if err != nil {
 			f.note("a message in the queue of %s is no chunk, and is taken out: %v", t, err)
 			_ = msg.Term() // if that does not come through, it is delivered again, and taken out then
@@ -161,7 +164,10 @@ func (f *Fleet) fill(ctx context.Context, t campaign.Target, size uint64) (more 
 	}
 	s := state{Target: t}
 	if data != nil {
-		if err := f.readState(data, &s); err != nil {
+		switch err := f.readState(data, &s); {
+		case newer(err):
+			return false, fmt.Errorf("the state of %s: %w", t, err)
+		case err != nil:
 			f.note("how far %s has come can't be read, and its worlds are put into the queue from the first on: those that were run are known: %v", t, err)
 			s = state{Target: t}
 		}
@@ -194,7 +200,7 @@ func (f *Fleet) fill(ctx context.Context, t campaign.Target, size uint64) (more 
 			s.Next += size
 		}
 	}
-	if data, err = json.Marshal(&s); err != nil {
+	if data, err = encode(&s); err != nil {
 		return false, err
 	}
 	// Where another was faster nothing is written, and the next look shows what it wrote. A write
@@ -212,7 +218,7 @@ func (f *Fleet) fill(ctx context.Context, t campaign.Target, size uint64) (more 
 // readState reads a target's state into s, which names the target.
 func (f *Fleet) readState(data []byte, s *state) error {
 	t := s.Target
-	if err := json.Unmarshal(data, s); err != nil {
+	if err := decode(data, s); err != nil {
 		return err
 	}
 	if s.Target != t {
@@ -229,22 +235,12 @@ func (f *Fleet) readState(data []byte, s *state) error {
 // left returns how many chunks of a target are in the queue, leased ones among them.
 func (f *Fleet) left(ctx context.Context, t campaign.Target) (n uint64, err error) {
 	subject := f.subject(keyOf(t))
-	err = f.try(ctx, "looking at the queue", func(ctx context.Context) error {
-		stream, err := f.js.Stream(ctx, f.config.Name+"-work")
-		if err != nil {
-			return err
-		}
-		info, err := stream.Info(ctx, jetstream.WithSubjectFilter(subject))
-		if err == nil {
-			n = info.State.Subjects[subject]
-		}
-		return err
-	})
-	return n, err
+	work, err := f.streamState(ctx, f.config.Name+"-work", subject)
+	return work.Subjects[subject], err
 }
 
 func (f *Fleet) publish(ctx context.Context, c *campaign.Chunk) error {
-	data, err := json.Marshal(c)
+	data, err := encode(c)
 	if err != nil {
 		return err
 	}
@@ -315,7 +311,7 @@ func (f *Fleet) settled(ctx context.Context, c *campaign.Chunk, mine *record) (*
 	var written []byte
 	if mine != nil {
 		var err error
-		if written, err = json.Marshal(mine); err != nil {
+		if written, err = encode(mine); err != nil {
 			return nil, err
 		}
 	}
@@ -330,6 +326,9 @@ func (f *Fleet) settled(ctx context.Context, c *campaign.Chunk, mine *record) (*
 		r, err := readRecord(data)
 		if err == nil {
 			return r, nil
+		}
+		if newer(err) {
+			return nil, fmt.Errorf("the results of %s: %w", c.Target, err)
 		}
 		f.note("what became of worlds %d and after of %s can't be read, and they are run again: %v", c.First, c.Target, err)
 		err = f.try(ctx, "removing "+key, func(ctx context.Context) error {
@@ -346,10 +345,7 @@ func (f *Fleet) settled(ctx context.Context, c *campaign.Chunk, mine *record) (*
 }
 
 // changed reports whether a write came to nothing because another had written.
-func changed(err error) bool {
-	var api *jetstream.APIError
-	return errors.As(err, &api) && api.ErrorCode == jetstream.JSErrCodeStreamWrongLastSequence
-}
+func changed(err error) bool { return hasCode(err, jetstream.JSErrCodeStreamWrongLastSequence) }
 
 // note tells of something that others have left. Its words may be theirs.
 func (f *Fleet) note(format string, args ...any) {

@@ -202,12 +202,16 @@ func failureFile(t *testing.T, test string) []byte {
 // names that follow from them.
 func TestShare(t *testing.T) {
 	f, another := begin(t, 1, time.Minute)
+	files, err := f.js.ObjectStore(t.Context(), "test-files")
+	if err != nil {
+		t.Fatal(err)
+	}
 	good := string(failureFile(t, "TestA"))
 	for name, data := range map[string]string{
 		"bucket/failure-1.json": good, "../outside": string(failureFile(t, "TestB")), "": good,
 		".git/config": "[core]\n\tfsmonitor = touch x\n", "bucket/other.json": "{}", "go.mod": "module x", "huge": strings.Repeat("[", 1<<20),
 	} {
-		if _, err := f.files.PutBytes(t.Context(), name, []byte(data)); err != nil && name != "" {
+		if _, err := files.PutBytes(t.Context(), name, []byte(data)); err != nil && name != "" {
 			t.Fatal(err)
 		}
 	}

@@ -267,7 +267,8 @@ func start(cmd *exec.Cmd) (*process, *Hello, error) {
 	case hello.Error != "":
 		err = errors.New(hello.Error)
 	case hello.Version != Version:
-		err = fmt.Errorf("it speaks version %d, this program version %d; build both from the same source", hello.Version, Version)
+		err = fmt.Errorf("it speaks version %d, this program version %d; "+
+			"upgrade the older one, so that both are from the same source", hello.Version, Version)
 	}
 	if err != nil {
 		p.close()
