@@ -2,7 +2,6 @@
 package assert
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 
@@ -64,42 +63,42 @@ func sides[T Number](left, right T, details map[string]any) []any {
 
 // AlwaysGreaterThan is Always with left > right.
 func AlwaysGreaterThan[T Number](left, right T, message string, details map[string]any) {
-	prop.Always(cmp.Compare(left, right) > 0, message, sides(left, right, details)...)
+	prop.Always(left > right, message, sides(left, right, details)...)
 }
 
 // AlwaysGreaterThanOrEqualTo is Always with left >= right.
 func AlwaysGreaterThanOrEqualTo[T Number](left, right T, message string, details map[string]any) {
-	prop.Always(cmp.Compare(left, right) >= 0, message, sides(left, right, details)...)
+	prop.Always(left >= right, message, sides(left, right, details)...)
 }
 
 // SometimesGreaterThan is Sometimes with left > right.
 func SometimesGreaterThan[T Number](left, right T, message string, details map[string]any) {
-	prop.Sometimes(cmp.Compare(left, right) > 0, message, sides(left, right, details)...)
+	prop.Sometimes(left > right, message, sides(left, right, details)...)
 }
 
 // SometimesGreaterThanOrEqualTo is Sometimes with left >= right.
 func SometimesGreaterThanOrEqualTo[T Number](left, right T, message string, details map[string]any) {
-	prop.Sometimes(cmp.Compare(left, right) >= 0, message, sides(left, right, details)...)
+	prop.Sometimes(left >= right, message, sides(left, right, details)...)
 }
 
 // AlwaysLessThan is Always with left < right.
 func AlwaysLessThan[T Number](left, right T, message string, details map[string]any) {
-	prop.Always(cmp.Compare(left, right) < 0, message, sides(left, right, details)...)
+	prop.Always(left < right, message, sides(left, right, details)...)
 }
 
 // AlwaysLessThanOrEqualTo is Always with left <= right.
 func AlwaysLessThanOrEqualTo[T Number](left, right T, message string, details map[string]any) {
-	prop.Always(cmp.Compare(left, right) <= 0, message, sides(left, right, details)...)
+	prop.Always(left <= right, message, sides(left, right, details)...)
 }
 
 // SometimesLessThan is Sometimes with left < right.
 func SometimesLessThan[T Number](left, right T, message string, details map[string]any) {
-	prop.Sometimes(cmp.Compare(left, right) < 0, message, sides(left, right, details)...)
+	prop.Sometimes(left < right, message, sides(left, right, details)...)
 }
 
 // SometimesLessThanOrEqualTo is Sometimes with left <= right.
 func SometimesLessThanOrEqualTo[T Number](left, right T, message string, details map[string]any) {
-	prop.Sometimes(cmp.Compare(left, right) <= 0, message, sides(left, right, details)...)
+	prop.Sometimes(left <= right, message, sides(left, right, details)...)
 }
 
 // AlwaysSome is Always with at least one of the conditions.

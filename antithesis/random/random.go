@@ -10,8 +10,8 @@ import (
 // GetRandom returns a random number.
 func GetRandom() uint64 { return randv2.Uint64() }
 
-// RandomChoice returns one of things, false if there is none.
-func RandomChoice[T any](things []T) (T, bool) {
+// choose returns one of things, or the zero value and false if there is none.
+func choose[T any](things []T) (T, bool) {
 	if len(things) == 0 {
 		var zero T
 		return zero, false

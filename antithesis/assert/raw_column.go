@@ -1,0 +1,34 @@
+//go:build !antithesis_before_0_8
+
+package assert
+
+// AssertRaw is the assertion that assertType and mustHit describe:
+//
+//	assertType      mustHit    not mustHit
+//	"always"        Always     AlwaysOrUnreachable
+//	"sometimes"     Sometimes  Sometimes
+//	"reachability"  Reachable  Unreachable
+//
+// Another assertType fails the world, since it can't be judged. A call without hit only declares an
+// assertion, and counts for nothing. The message names the assertion, and the report has the place
+// of the call: the other arguments are for the catalog of Antithesis.
+func AssertRaw(
+	cond bool, message string, details map[string]any, classname, funcname, filename string, line, column int,
+	hit, mustHit bool, assertType, displayType, id string,
+) {
+	raw(cond, message, details, hit, mustHit, assertType)
+}
+
+// NumericGuidanceRaw does nothing. It asserts nothing in the SDK either: it steers the search of
+// Antithesis, and Terrella's worlds follow from their seeds alone.
+func NumericGuidanceRaw[T Number](
+	left, right T, message, id, classname, funcname, filename string, line, column int, behavior string, hit bool,
+) {
+}
+
+// BooleanGuidanceRaw does nothing, like NumericGuidanceRaw.
+func BooleanGuidanceRaw(
+	conditions []NamedBool, message, id, classname, funcname, filename string, line, column int,
+	behavior string, hit bool,
+) {
+}
