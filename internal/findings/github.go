@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"strings"
+	"unicode/utf16"
 
 	"github.com/terrella-go/terrella/internal/outside"
 	"github.com/terrella-go/terrella/internal/source"
@@ -52,7 +53,25 @@ func (row *Row) annotation() string {
 		title += " (" + string(row.State) + ")"
 	}
 	props = append(props, "title="+property(title))
-	return fmt.Sprintf("::error %s::%s\n", strings.Join(props, ","), data(strings.TrimSpace(row.text())))
+	return fmt.Sprintf("::error %s::%s\n", strings.Join(props, ","), data(row.annotationText()))
+}
+
+// longestAnnotation is how many UTF-16 code units of a message GitHub's runner keeps. It drops the
+// rest (actions/runner, ExecutionContext.cs).
+const longestAnnotation = 4096
+
+// annotationText returns the text of a row. If that is too long its middle is left out, since the
+// replay command comes last.
+func (row *Row) annotationText() string {
+	const gap = "\n[… too long for an annotation …]\n"
+	text := strings.TrimSpace(row.text())
+	if len(utf16.Encode([]rune(text))) <= longestAnnotation {
+		return text
+	}
+	// No character has more code units than bytes, so bytes are a safe measure of the parts.
+	room := longestAnnotation - len(gap)
+	tail := min(room, max(room/3, len(row.Smallest.Replay())))
+	return strings.ToValidUTF8(text[:room-tail], "") + gap + strings.ToValidUTF8(text[len(text)-tail:], "")
 }
 
 // data escapes the message of a workflow command.
