@@ -17,7 +17,7 @@ import (
 // A terrella runs the command for one call of a tool.
 type terrella struct {
 	command, dir string
-	told         func(number int, line string) // of each line of progress; it may be nil
+	progress     *progress
 }
 
 // patience is how long the command may take to end when its call was cancelled.
@@ -26,7 +26,9 @@ const patience = 10 * time.Second
 // run runs a verb with --json and decodes its reply. An error says why the verb could not do its work; that a
 // test fails is none.
 func (t *terrella) run(ctx context.Context, reply any, args ...string) error {
-	out, said, err := t.output(ctx, append(args, "--json")...)
+	var stdout bytes.Buffer
+	said, err := t.output(ctx, &stdout, append(args, "--json")...)
+	out := stdout.Bytes()
 	var head struct {
 		Exit  int
 		Error string
@@ -40,8 +42,8 @@ func (t *terrella) run(ctx context.Context, reply any, args ...string) error {
 	return json.Unmarshal(out, reply)
 }
 
-// output runs the command, and returns what it prints to its standard output and to its standard error.
-func (t *terrella) output(ctx context.Context, args ...string) (out []byte, said string, err error) {
+// output runs the command, and returns what it prints to its standard error.
+func (t *terrella) output(ctx context.Context, stdout io.Writer, args ...string) (said string, err error) {
 	cmd := exec.CommandContext(ctx, t.command, args...)
 	cmd.Dir, cmd.WaitDelay = t.dir, patience
 	cmd.Cancel = func() error {
@@ -50,17 +52,15 @@ func (t *terrella) output(ctx context.Context, args ...string) (out []byte, said
 		}
 		return nil
 	}
-	var stdout bytes.Buffer
+	defer t.progress.beat("terrella " + args[0])()
 	read, write := io.Pipe()
-	cmd.Stdout, cmd.Stderr = &stdout, write
+	cmd.Stdout, cmd.Stderr = stdout, write
 	done := make(chan string)
 	go func() {
 		var all strings.Builder
-		number := 0
 		for lines := bufio.NewScanner(read); lines.Scan(); {
-			if line, ok := strings.CutPrefix(lines.Text(), "terrella: "); ok && t.told != nil {
-				number++
-				t.told(number, line)
+			if line, ok := strings.CutPrefix(lines.Text(), "terrella: "); ok {
+				t.progress.tell(line)
 			}
 			fmt.Fprintln(&all, lines.Text())
 		}
@@ -69,5 +69,5 @@ func (t *terrella) output(ctx context.Context, args ...string) (out []byte, said
 	}()
 	err = cmd.Run()
 	write.Close()
-	return stdout.Bytes(), <-done, err
+	return <-done, err
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"runtime/debug"
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
@@ -11,7 +12,7 @@ import (
 const instructions = `Terrella runs Go tests in simulated worlds. A seed decides every delay, crash, lost packet and goroutine
 switch, so a failure can be run again exactly. Tests with worlds call sim.Test.
 
-1. test runs Go tests. fuzz searches many more worlds, for minutes. Both name a failure file for each failure.
+1. test runs Go tests. fuzz searches many more worlds, for as long as you say. Both name a failure file for each failure.
 2. explain says what went wrong in a failure, and which line is probably to blame. events and state show more of that run.
 3. verify says whether a fix holds. That a test passes says little: a failure may need one schedule in thousands.
 
@@ -34,20 +35,23 @@ func newServer(command string) *mcp.Server {
 	return s
 }
 
-func add[In located, Out any](
+func add[In located, Out result[Out]](
 	s *mcp.Server, command, name, about string, f func(context.Context, *terrella, In) (Out, error),
 ) {
 	call := func(ctx context.Context, q *mcp.CallToolRequest, in In) (*mcp.CallToolResult, Out, error) {
 		t := &terrella{command: command, dir: in.folder()}
 		if token := q.Params.GetProgressToken(); token != nil {
-			t.told = func(number int, line string) {
+			t.progress = &progress{notify: func(number int, line string) {
 				_ = q.Session.NotifyProgress(ctx, &mcp.ProgressNotificationParams{
 					ProgressToken: token, Progress: float64(number), Message: line,
 				}) // nobody depends on it
-			}
+			}}
 		}
 		out, err := f(ctx, t, in)
-		return nil, out, err
+		if err != nil {
+			return nil, out, errors.New(clip(err.Error(), longest))
+		}
+		return nil, fit(out), nil
 	}
 	mcp.AddTool(s, &mcp.Tool{Name: name, Description: about}, call)
 }

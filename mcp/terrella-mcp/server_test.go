@@ -118,7 +118,7 @@ func use(t *testing.T, s *mcp.ClientSession, wrong bool, tool string, in map[str
 		t.Fatalf("%s: %v", tool, err)
 	}
 	text := r.Content[0].(*mcp.TextContent).Text
-	t.Logf("%s: %d bytes: %s", tool, len(text), text)
+	t.Logf("%s: %d bytes: %s", tool, len(text), clip(text, longest))
 	if r.IsError != wrong {
 		t.Fatalf("%s: error %t, want %t: %s", tool, r.IsError, wrong, text)
 	}

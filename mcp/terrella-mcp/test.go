@@ -5,8 +5,11 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
+	"time"
 )
 
 type testInput struct {
@@ -18,10 +21,11 @@ type testInput struct {
 }
 
 type tested struct {
-	Passed int          `json:"passed" jsonschema:"how many tests and subtests have passed"`
-	Worlds int          `json:"worlds" jsonschema:"how many simulated worlds were run"`
-	Failed []failedTest `json:"failed,omitempty"`
-	Errors string       `json:"errors,omitempty" jsonschema:"what the compiler and the go command said"`
+	Passed  int          `json:"passed" jsonschema:"how many tests and subtests have passed"`
+	Worlds  int          `json:"worlds" jsonschema:"how many simulated worlds were run"`
+	Failed  []failedTest `json:"failed,omitempty"`
+	Errors  string       `json:"errors,omitempty" jsonschema:"what the compiler and the go command said"`
+	Omitted int          `json:"omitted,omitempty" jsonschema:"how many failed tests are left out; name fewer packages to see them"`
 }
 
 type failedTest struct {
@@ -52,18 +56,48 @@ func runTests(ctx context.Context, t *terrella, in testInput) (out tested, err e
 	if in.Worlds > 0 {
 		args = append(args, fmt.Sprint("-sim.runs=", in.Worlds))
 	}
-	lines, said, err := t.output(ctx, append(args, packages...)...)
-	out.read(lines)
+	log := &testLog{progress: t.progress}
+	said, err := t.output(ctx, log, append(args, packages...)...)
+	out.read(log.lines.Bytes())
 	if err != nil && len(out.Failed) == 0 && out.Errors == "" {
 		return out, fmt.Errorf("terrella test: %w\n%s", err, said)
 	}
 	return out, nil
 }
 
+// A testLog collects the output of go test -json. It tells which test runs, at most once a second.
+type testLog struct {
+	progress *progress
+	lines    bytes.Buffer
+	seen     int // bytes
+	told     time.Time
+}
+
+func (l *testLog) Write(data []byte) (int, error) {
+	l.lines.Write(data)
+	for line := range bytes.Lines(l.lines.Bytes()[l.seen:]) {
+		if !bytes.HasSuffix(line, []byte("\n")) {
+			break
+		}
+		l.seen += len(line)
+		var e event
+		if time.Since(l.told) >= time.Second && json.Unmarshal(line, &e) == nil && e.Action == "run" {
+			l.progress.tell("running " + e.Package + " " + e.Test)
+			l.told = time.Now()
+		}
+	}
+	return len(data), nil
+}
+
 func (r *tested) read(lines []byte) {
 	type key struct{ pkg, test string }
 	output, files := make(map[key]string), make(map[key]string)
 	failed := make(map[string]bool) // packages with a test that has failed
+	var running []key
+	fail := func(at key) {
+		failed[at.pkg] = true
+		r.Failed = append(r.Failed, failedTest{at.pkg, at.test, files[at], short(output[at])})
+	}
 	for line := range bytes.Lines(lines) {
 		var e event
 		if json.Unmarshal(line, &e) != nil {
@@ -71,7 +105,12 @@ func (r *tested) read(lines []byte) {
 			continue
 		}
 		at := key{e.Package, e.Test}
+		if e.Action == "pass" || e.Action == "skip" || e.Action == "fail" {
+			running = slices.DeleteFunc(running, func(k key) bool { return k == at })
+		}
 		switch e.Action {
+		case "run":
+			running = append(running, at)
 		case "output":
 			output[at] += e.Output
 		case "build-output":
@@ -89,20 +128,29 @@ func (r *tested) read(lines []byte) {
 				r.Passed++
 			}
 		case "fail":
-			if e.Test == "" && failed[e.Package] {
-				continue // which its tests tell
+			if e.Test != "" {
+				fail(at)
+				continue
 			}
-			failed[e.Package] = true
-			r.Failed = append(r.Failed, failedTest{e.Package, e.Test, files[at], short(output[at])})
+			// If the process dies, by a goroutine's panic or a time-out, its tests get no such event.
+			for _, test := range running {
+				if test.pkg == e.Package && short(output[test]) != "" {
+					fail(test)
+				}
+			}
+			if !failed[e.Package] || crash.MatchString(output[at]) {
+				fail(at)
+			}
 		}
 	}
 	r.Errors = short(r.Errors)
 }
 
-// longest is how much of an output is returned, in bytes.
-const longest = 4000
+// crash matches the line with which the Go runtime ends a process.
+var crash = regexp.MustCompile(`(?m)^(panic|fatal error): `)
 
 // short returns an output without the lines that frame it, and without its middle if it is long.
+// Of a crash it keeps the beginning, which has the message and the stack that is to blame.
 func short(text string) string {
 	var kept []string
 	for line := range strings.Lines(text) {
@@ -111,8 +159,12 @@ func short(text string) string {
 		}
 	}
 	text = strings.TrimSpace(strings.Join(kept, "\n"))
-	if len(text) <= longest {
-		return text
+	if at := crash.FindStringIndex(text); at != nil && len(text) > longest {
+		before, stacks := clip(text[:at[0]], longest/4), text[at[0]:]
+		if room := longest - len(before); len(stacks) > room {
+			stacks = strings.ToValidUTF8(stacks[:room], "") + "\n…"
+		}
+		return before + stacks
 	}
-	return strings.ToValidUTF8(text[:longest/2], "") + "\n…\n" + strings.ToValidUTF8(text[len(text)-longest/2:], "")
+	return clip(text, longest)
 }

@@ -47,13 +47,14 @@ type fuzzInput struct {
 	place
 	Packages []string `json:"packages,omitempty" jsonschema:"packages as go test has them, by default ./..."`
 	Run      string   `json:"run,omitempty" jsonschema:"regular expression for names of tests, as go test -run"`
-	Seconds  int      `json:"seconds,omitempty" jsonschema:"how long to search, by default 60"`
+	Seconds  int      `json:"seconds,omitempty" jsonschema:"how long to search, by default 30; many clients give up on a call after 60"`
 }
 
 type fuzzed struct {
 	Worlds   int       `json:"worlds" jsonschema:"how many worlds were run"`
 	Findings []finding `json:"findings,omitempty" jsonschema:"what failed, one entry for each probable bug"`
 	Untested []string  `json:"untested,omitempty" jsonschema:"tests that had no world, and why"`
+	Omitted  int       `json:"omitted,omitempty" jsonschema:"how many entries are left out; name fewer packages to see them"`
 }
 
 type finding struct {
@@ -66,13 +67,23 @@ type finding struct {
 	Seed    string `json:"seed"`
 }
 
+// Clients that use the protocol's TypeScript SDK give up on a call after 60 s. Unless a time is
+// given, fuzz searches for usualSeconds, and is interrupted after usualLimit, its build included.
+// Together with patience that is less than a minute.
+const usualSeconds = 30
+
+var usualLimit = 45 * time.Second
+
 func fuzz(ctx context.Context, t *terrella, in fuzzInput) (out fuzzed, err error) {
 	packages, err := packages(in.Packages)
 	if err != nil {
 		return out, err
 	}
 	if in.Seconds <= 0 {
-		in.Seconds = 60
+		in.Seconds = usualSeconds
+		var cancel func()
+		ctx, cancel = context.WithTimeout(ctx, usualLimit)
+		defer cancel()
 	}
 	args := []string{"fuzz", "--for", (time.Duration(in.Seconds) * time.Second).String()}
 	if in.Run != "" {
@@ -95,7 +106,12 @@ func fuzz(ctx context.Context, t *terrella, in fuzzInput) (out fuzzed, err error
 			InOrder            bool `json:"in_order"`
 		}
 	}
-	if err := t.run(ctx, &r, append(args, packages...)...); err != nil {
+	err = t.run(ctx, &r, append(args, packages...)...)
+	if r.Worlds == 0 && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		return out, fmt.Errorf("fuzz had no result after %v, probably because of a long build. "+
+			"Call it again: what was compiled is kept. With seconds it has no such limit", usualLimit)
+	}
+	if err != nil {
 		return out, err
 	}
 	out.Worlds = r.Worlds
@@ -132,6 +148,7 @@ type explained struct {
 	Lines    []string `json:"lines,omitempty" jsonschema:"lines of the program that are probably to blame, the likeliest first"`
 	Events   []string `json:"events,omitempty" jsonschema:"what led to the failure, in order; the last is the failure"`
 	Odds     string   `json:"odds,omitempty" jsonschema:"how often the failure occurs in other schedules"`
+	Omitted  int      `json:"omitted,omitempty" jsonschema:"how many of the last lines and the first events are left out"`
 }
 
 func explain(ctx context.Context, t *terrella, in failure) (out explained, err error) {
@@ -240,32 +257,6 @@ func events(ctx context.Context, t *terrella, in eventsInput) (out listed, err e
 		out.Events = append(out.Events, e.recorded)
 	}
 	return out, nil
-}
-
-type stateInput struct {
-	failure
-	At   string `json:"at,omitempty" jsonschema:"virtual time, such as 5.87s"`
-	Step uint64 `json:"step,omitempty" jsonschema:"number of a step, in place of a time"`
-}
-
-type stated struct {
-	State string `json:"state"`
-}
-
-// state shows a world as it stands.
-func state(ctx context.Context, t *terrella, in stateInput) (out stated, err error) {
-	args, err := in.arguments()
-	switch {
-	case err != nil:
-		return out, err
-	case in.At != "":
-		args = append(args, "--at", in.At)
-	case in.Step > 0:
-		args = append(args, "--step", fmt.Sprint(in.Step))
-	default:
-		return out, errors.New("give a time or a step; explain and events name some")
-	}
-	return out, t.run(ctx, &out, append([]string{"replay"}, args...)...)
 }
 
 type verifyInput struct {
