@@ -32,12 +32,23 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-go@v5
+        id: go
         with:
           go-version-file: go.mod
+          cache: false
+      # The cache of setup-go lacks Terrella's toolchain, and other workflows use its key.
+      - uses: actions/cache@v4
+        with:
+          path: |
+            ~/.cache/go-build
+            ~/.cache/terrella
+            ~/go/pkg/mod
+          key: terrella-build-${{ runner.os }}-${{ runner.arch }}-${{ steps.go.outputs.go-version }}-${{ hashFiles('**/go.sum') }}
       # Failures are the next job's business (1, and 4 for nondeterminism). Anything else, such as a package that can't be built, is
-      # this one's.
+      # this one's. The go command also exits with 1 if it can't build the tool, so that comes first.
       - name: Fuzz
         run: |
+          go tool terrella version || exit 3
           code=0
           go tool terrella fuzz ./... --for "$DURATION" --seed "$GITHUB_RUN_ID" --out terrella-fuzz || code=$?
           case $code in
@@ -59,8 +70,17 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-go@v5
+        id: go
         with:
           go-version-file: go.mod
+          cache: false
+      - uses: actions/cache/restore@v4
+        with:
+          path: |
+            ~/.cache/go-build
+            ~/.cache/terrella
+            ~/go/pkg/mod
+          key: terrella-build-${{ runner.os }}-${{ runner.arch }}-${{ steps.go.outputs.go-version }}-${{ hashFiles('**/go.sum') }}
       - uses: actions/download-artifact@v4
         with:
           pattern: terrella-fuzz-*

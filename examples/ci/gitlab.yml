@@ -5,36 +5,47 @@
 #   go mod tidy
 #
 # Four jobs share the seeds by CI_NODE_INDEX and CI_NODE_TOTAL, which GitLab sets for "parallel". Another puts what they
-# found into buckets, replays it, and keeps findings.json from pipeline to pipeline in the cache. It fails as long as a
-# bucket is open.
-stages:
-  - fuzz
-  - triage
-
+# found into buckets, replays it, and keeps findings.json from pipeline to pipeline in the project's package registry. It
+# fails as long as a bucket is open.
+#
+# The jobs run in the stage "test", which GitLab has by default. If your list of stages lacks it, name another in your
+# own file:
+#
+#   .terrella:
+#     stage: check
 variables:
   TERRELLA_FOR: 60m
-  XDG_CACHE_HOME: $CI_PROJECT_DIR/.cache # the patched runtime
-  GOCACHE: $CI_PROJECT_DIR/.cache/go-build
-  GOMODCACHE: $CI_PROJECT_DIR/.cache/go-mod
+
+.terrella:
+  stage: test
+  image: golang:1.26
+  variables:
+    XDG_CACHE_HOME: $CI_PROJECT_DIR/.cache # Terrella's toolchain
+    GOCACHE: $CI_PROJECT_DIR/.cache/go-build
+    GOMODCACHE: $CI_PROJECT_DIR/.cache/go-mod
 
 terrella-fuzz:
-  stage: fuzz
-  image: golang:1.26
+  extends: .terrella
   timeout: 90 minutes
   parallel: 4
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
   cache:
     key: terrella-build
+    when: always
     paths:
       - .cache/
+  # Failures are the next job's business (1, and 4 for nondeterminism). Anything else is this one's. The go command
+  # also exits with 1 if it can't build the tool, so that comes first.
   script:
-    - go tool terrella fuzz ./... --for "$TERRELLA_FOR" --seed "$CI_PIPELINE_ID" --out "found/$CI_NODE_INDEX"
-  # Failures are the next job's business (1, and 4 for nondeterminism). Anything else is this one's.
-  allow_failure:
-    exit_codes:
-      - 1
-      - 4
+    - |
+      go tool terrella version || exit 3
+      code=0
+      go tool terrella fuzz ./... --for "$TERRELLA_FOR" --seed "$CI_PIPELINE_ID" --out "found/$CI_NODE_INDEX" || code=$?
+      case $code in
+        0|1|4) ;;
+        *) exit "$code" ;;
+      esac
   artifacts:
     when: always
     expire_in: 2 weeks
@@ -42,8 +53,7 @@ terrella-fuzz:
       - found/
 
 terrella-triage:
-  stage: triage
-  image: golang:1.26
+  extends: .terrella
   timeout: 30 minutes
   needs:
     - job: terrella-fuzz
@@ -57,14 +67,28 @@ terrella-triage:
       policy: pull
       paths:
         - .cache/
-    - key: terrella-findings
-      when: always
+    - key: terrella-findings # a record that a pipeline has left in the cache counts until the registry has one
+      policy: pull
       paths:
         - findings.json
+  # The record is not kept in the cache, because that may be on one runner only.
   # 0: nothing is open; 1: a bucket is; 3: something could not be read, built or replayed; 4: a test is not deterministic.
   script:
-    - mkdir -p found
-    - go tool terrella triage found --findings findings.json --rerun --junit junit.xml --summary summary.md --artifacts failures
+    - |
+      record="$CI_API_V4_URL/projects/$CI_PROJECT_ID/packages/generic/terrella/$CI_COMMIT_REF_SLUG/findings.json"
+      status=$(curl -sS --location --header "JOB-TOKEN: $CI_JOB_TOKEN" --output findings.fetched --write-out '%{http_code}' "$record") || exit 3
+      case $status in
+        200) mv findings.fetched findings.json ;;
+        404) echo "The package registry has no findings.json for this branch yet." ;;
+        *) echo "findings.json can't be fetched from the package registry: status $status"; exit 3 ;;
+      esac
+      mkdir -p found
+      code=0
+      go tool terrella triage found --findings findings.json --rerun --junit junit.xml --summary summary.md --artifacts failures || code=$?
+      if [ -f findings.json ]; then
+        curl -sS --fail --header "JOB-TOKEN: $CI_JOB_TOKEN" --upload-file findings.json "$record" || exit 3
+      fi
+      exit "$code"
   artifacts:
     when: always
     expire_in: 8 weeks

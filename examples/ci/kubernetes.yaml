@@ -41,8 +41,10 @@ spec:
               command: ["sh", "-c"]
               args:
                 # The job's name ends in a number that all its pods have in common: it seeds the campaign. A pod that is
-                # started again runs its own share again. Failures, 1 and 4, are for the job in the morning.
+                # started again runs its own share again. Failures, 1 and 4, are for the job in the morning. The go command
+                # also exits with 1 if it can't build the tool, so that comes first.
                 - |
+                  go tool terrella version || exit 3
                   code=0
                   go tool terrella fuzz ./... --for 60m --seed "${JOB_NAME##*-}" --out "/found/$JOB_NAME/$JOB_COMPLETION_INDEX" || code=$?
                   case $code in

@@ -2,9 +2,11 @@ package lint
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"go.yaml.in/yaml/v3"
 )
@@ -13,17 +15,18 @@ import (
 // known can't be checked.
 type (
 	gitlabJob struct {
-		Stage         string             `yaml:"stage"`
-		Image         string             `yaml:"image"`
-		Timeout       string             `yaml:"timeout"`
-		Parallel      int                `yaml:"parallel"`
-		Rules         []gitlabRule       `yaml:"rules"`
-		Needs         []gitlabNeed       `yaml:"needs"`
-		ResourceGroup string             `yaml:"resource_group"`
-		Cache         oneOrMore          `yaml:"cache"`
-		Script        []string           `yaml:"script"`
-		AllowFailure  gitlabAllowFailure `yaml:"allow_failure"`
-		Artifacts     gitlabArtifacts    `yaml:"artifacts"`
+		Extends       string            `yaml:"extends"`
+		Variables     map[string]string `yaml:"variables"`
+		Stage         string            `yaml:"stage"`
+		Image         string            `yaml:"image"`
+		Timeout       string            `yaml:"timeout"`
+		Parallel      int               `yaml:"parallel"`
+		Rules         []gitlabRule      `yaml:"rules"`
+		Needs         []gitlabNeed      `yaml:"needs"`
+		ResourceGroup string            `yaml:"resource_group"`
+		Cache         oneOrMore         `yaml:"cache"`
+		Script        []string          `yaml:"script"`
+		Artifacts     gitlabArtifacts   `yaml:"artifacts"`
 	}
 	gitlabRule struct {
 		If   string `yaml:"if"`
@@ -38,9 +41,6 @@ type (
 		Paths  []string `yaml:"paths"`
 		Policy string   `yaml:"policy"`
 		When   string   `yaml:"when"`
-	}
-	gitlabAllowFailure struct {
-		ExitCodes []int `yaml:"exit_codes"`
 	}
 	gitlabArtifacts struct {
 		When     string        `yaml:"when"`
@@ -74,25 +74,30 @@ func strict(n *yaml.Node, to any) error {
 	return d.Decode(to)
 }
 
-// GitLab returns what is wrong with a pipeline of GitLab, and the scripts in it.
+// GitLab returns what is wrong with a pipeline of GitLab, and the scripts in it. The file must
+// leave the pipeline of a project that includes it as it is.
 func GitLab(data []byte) (problems, scripts []string) {
 	var file map[string]yaml.Node
 	if err := yaml.Unmarshal(data, &file); err != nil {
 		return []string{err.Error()}, nil
 	}
 	bad := func(format string, args ...any) { problems = append(problems, fmt.Sprintf(format, args...)) }
-	var stages []string
+	stages := []string{"build", "test", "deploy"} // GitLab's own
 	jobs := make(map[string]*gitlabJob)
 	for _, name := range slices.Sorted(maps.Keys(file)) {
 		n := file[name]
 		switch name {
 		case "stages":
-			if err := n.Decode(&stages); err != nil {
-				bad("stages: %v", err)
-			}
+			bad("stages: this list and that of a project which includes the file replace each other")
 		case "variables":
-			if err := n.Decode(new(map[string]string)); err != nil {
+			var variables map[string]string
+			if err := n.Decode(&variables); err != nil {
 				bad("variables: %v", err)
+			}
+			for variable := range variables {
+				if !strings.HasPrefix(variable, "TERRELLA_") {
+					bad("variables: %s reaches all jobs of a project which includes the file", variable)
+				}
 			}
 		default:
 			j := new(gitlabJob)
@@ -109,6 +114,14 @@ func GitLab(data []byte) (problems, scripts []string) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(jobs)) {
 		j := jobs[name]
+		if strings.HasPrefix(name, ".") { // a template
+			continue
+		}
+		if template := jobs[j.Extends]; template != nil {
+			j.Stage = cmp.Or(j.Stage, template.Stage)
+		} else if j.Extends != "" {
+			bad("%s: extends %q, which is not there", name, j.Extends)
+		}
 		if !slices.Contains(stages, j.Stage) {
 			bad("%s: there is no stage %q", name, j.Stage)
 		}
@@ -127,6 +140,12 @@ func GitLab(data []byte) (problems, scripts []string) {
 			when(name+": cache", c.When, "on_success", "on_failure", "always")
 			if c.Policy != "" && !slices.Contains([]string{"pull", "push", "pull-push"}, c.Policy) {
 				bad("%s: cache: policy %q", name, c.Policy)
+			}
+			if c.Policy != "pull" && c.When != "always" {
+				bad("%s: cache: it is saved only after success", name)
+			}
+			if c.Policy != "pull" && slices.Contains(c.Paths, "findings.json") {
+				bad("%s: cache: findings.json may stay on one runner", name)
 			}
 			if len(c.Paths) == 0 {
 				bad("%s: cache: no paths", name)

@@ -57,15 +57,19 @@ var files = []struct {
 		{"--rerun", "--replay", "terrella triage has no flag --replay"},
 		{"esac", "end", "in the script"},
 	}},
-	{"gitlab.yml", GitLab, 3, [][3]string{
-		{"stage: triage", "stage: report", `there is no stage "report"`},
+	{"gitlab.yml", GitLab, 2, [][3]string{
+		{"stage: test", "stage: report", `there is no stage "report"`},
 		{"expire_in", "expires_in", "field expires_in not found"},
 		{"parallel: 4", "parallel: four", "cannot unmarshal"},
 		{"job: terrella-fuzz", "job: fuzz", `needs the job "fuzz"`},
-		{"when: always\n      paths", "when: ever\n      paths", `"ever" is none of`},
+		{"when: always\n    paths", "when: ever\n    paths", `"ever" is none of`},
 		{"policy: pull", "policy: fetch", `policy "fetch"`},
 		{"junit: junit.xml", "junits: junit.xml", "field junits not found"},
-		{"exit_codes", "codes", "field codes not found"},
+		{"\nvariables:", "\nstages: [test]\nvariables:", "replace each other"},
+		{"TERRELLA_FOR: 60m", "GOCACHE: .cache", "GOCACHE reaches all jobs"},
+		{"extends: .terrella", "extends: .other", `extends ".other"`},
+		{"terrella-build\n    when: always", "terrella-build", "saved only after success"},
+		{"policy: pull\n      paths:\n        - findings", "when: always\n      paths:\n        - findings", "may stay on one runner"},
 		{"--junit", "--junit-xml", "terrella triage has no flag --junit-xml"},
 	}},
 	{"kubernetes.yaml", Kubernetes, 2, [][3]string{

@@ -77,10 +77,10 @@ func script(t *testing.T, dir, text string, env ...string) int {
 // another has the verdict.
 func TestScriptsRun(t *testing.T) {
 	dir := newService(t)
+	registry := newRegistry(t)
 	for _, f := range []struct {
 		name           string
 		fuzz, triage   []string // variables of CI systems; %d is the job's number from 0, %[2]d from 1, %[3]d that of the night
-		fails          int      // exit code of the first jobs that find something
 		edits          []string // pairs: the time that a test can't wait for, and places that are a machine's own
 		record, report string
 	}{
@@ -94,9 +94,8 @@ func TestScriptsRun(t *testing.T) {
 		{
 			name:   "gitlab.yml",
 			fuzz:   []string{"CI_NODE_INDEX=%[2]d", "CI_NODE_TOTAL=2", "CI_PIPELINE_ID=%[3]d"},
-			triage: []string{"CI_PIPELINE_ID=%[3]d", "CI_COMMIT_SHA=0123456789abcdef"},
+			triage: append(registry.variables(), "CI_PIPELINE_ID=%[3]d", "CI_COMMIT_SHA=0123456789abcdef"),
 			edits:  []string{`--for "$TERRELLA_FOR"`, "--runs $RUNS"},
-			fails:  1, // which the file allows
 			record: "findings.json", report: "summary.md",
 		},
 		{
@@ -139,16 +138,21 @@ func TestScriptsRun(t *testing.T) {
 				}
 				return out
 			}
-			night := func(number int, mended string, fails, verdict int) {
+			night := func(number int, mended string, verdict int) {
 				t.Helper()
 				if f.name != "kubernetes.yaml" { // whose volume stays
 					if err := os.RemoveAll(filepath.Join(dir, "found")); err != nil {
 						t.Fatal(err)
 					}
 				}
+				if f.name == "gitlab.yml" { // on another runner each night
+					if err := os.RemoveAll(filepath.Join(dir, f.record)); err != nil {
+						t.Fatal(err)
+					}
+				}
 				for job := range 2 {
-					if code := script(t, dir, strings.Join(fuzz, "\n"), env(f.fuzz, job, number, mended)...); code != fails {
-						t.Fatalf("night %d, job %d: exit code %d, want %d", number, job, code, fails)
+					if code := script(t, dir, strings.Join(fuzz, "\n"), env(f.fuzz, job, number, mended)...); code != 0 {
+						t.Fatalf("night %d, job %d: exit code %d, want 0", number, job, code)
 					}
 				}
 				if code := script(t, dir, strings.Join(triage, "\n"), env(f.triage, 0, number, mended)...); code != verdict {
@@ -160,8 +164,8 @@ func TestScriptsRun(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			night(8, "", f.fails, 1)
-			night(9, "1", 0, 0)
+			night(8, "", 1)
+			night(9, "1", 0)
 			record, err := os.ReadFile(filepath.Join(dir, f.record))
 			if err != nil || !bytes.Contains(record, []byte(`"state": "resolved"`)) || !bytes.Contains(record, []byte(`"property": "no threes"`)) {
 				t.Errorf("%s: %v\n%s", f.record, err, record)

@@ -1,0 +1,153 @@
+package lint
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+
+	"go.yaml.in/yaml/v3"
+)
+
+// A registry stands for GitLab's registry of generic packages.
+type registry struct {
+	url string
+
+	mu      sync.Mutex
+	files   map[string][]byte
+	refuses string // a method
+}
+
+func newRegistry(t *testing.T) *registry {
+	r := &registry{files: make(map[string][]byte)}
+	s := httptest.NewServer(r)
+	t.Cleanup(s.Close)
+	r.url = s.URL
+	return r
+}
+
+func (r *registry) variables() []string {
+	return []string{
+		"CI_API_V4_URL=" + r.url, "CI_PROJECT_ID=7", "CI_COMMIT_REF_SLUG=main", "CI_JOB_TOKEN=token", "no_proxy=*",
+	}
+}
+
+func (r *registry) ServeHTTP(w http.ResponseWriter, q *http.Request) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	data, found := r.files[q.URL.Path]
+	switch {
+	case q.Header.Get("JOB-TOKEN") != "token" || q.Method == r.refuses:
+		w.WriteHeader(http.StatusForbidden)
+	case q.Method == http.MethodPut:
+		r.files[q.URL.Path], _ = io.ReadAll(q.Body)
+		w.WriteHeader(http.StatusCreated)
+	case found:
+		w.Write(data)
+	default:
+		w.WriteHeader(http.StatusNotFound)
+	}
+}
+
+// scriptOf returns the script of a workflow file that runs a verb.
+func scriptOf(t *testing.T, name, verb string) string {
+	t.Helper()
+	data, err := os.ReadFile(filepath.Join(checkout, "examples", "ci", name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range files {
+		if f.name != name {
+			continue
+		}
+		_, scripts := f.check(data)
+		for _, s := range scripts {
+			if strings.Contains(s, "terrella "+verb) {
+				return s
+			}
+		}
+	}
+	t.Fatalf("%s does not run %s", name, verb)
+	return ""
+}
+
+// brokenTool returns a module whose tool terrella does not compile.
+func brokenTool(t *testing.T) string {
+	t.Helper()
+	dir := t.TempDir()
+	for name, text := range map[string]string{
+		"go.mod":  "module example.com/terrella\n\ngo 1.25\n\ntool example.com/terrella\n",
+		"main.go": "package main\n\nfunc main() { missing() }\n",
+	} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return dir
+}
+
+// The go command exits with 1 if it can't build a tool. A job does not take that for a failed property.
+func TestJobFailsIfToolIsNotBuilt(t *testing.T) {
+	dir := brokenTool(t)
+	for _, f := range files {
+		if code := script(t, dir, scriptOf(t, f.name, "fuzz")); code != 3 {
+			t.Errorf("%s: exit code %d, want 3", f.name, code)
+		}
+	}
+}
+
+// A record that can't be fetched or stored fails the job, and the stored one stays.
+func TestRecordIsNotLostSilently(t *testing.T) {
+	const path = "/projects/7/packages/generic/terrella/main/findings.json"
+	for _, method := range []string{http.MethodGet, http.MethodPut} {
+		r := newRegistry(t)
+		r.files[path], r.refuses = []byte("the record"), method
+		code := script(t, brokenTool(t), scriptOf(t, "gitlab.yml", "triage"), r.variables()...)
+		r.mu.Lock()
+		if code != 3 || string(r.files[path]) != "the record" {
+			t.Errorf("%s is refused: exit code %d, and the registry has %q", method, code, r.files[path])
+		}
+		r.mu.Unlock()
+	}
+}
+
+// Each job on GitHub restores Terrella's cache, under a key that no other workflow has.
+func TestGitHubCachesBuilds(t *testing.T) {
+	data, err := os.ReadFile(filepath.Join(checkout, "examples", "ci", "github.yml"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var workflow struct {
+		Jobs map[string]struct {
+			Steps []struct {
+				Uses string
+				With struct{ Path, Key string }
+			}
+		}
+	}
+	if err := yaml.Unmarshal(data, &workflow); err != nil {
+		t.Fatal(err)
+	}
+	keys, saved := make(map[string]int), false
+	for _, job := range workflow.Jobs {
+		for _, s := range job.Steps {
+			if strings.Contains(s.With.Path, "~/.cache/terrella") && strings.Contains(s.With.Path, "~/.cache/go-build") &&
+				strings.HasPrefix(s.With.Key, "terrella-") {
+				keys[s.With.Key+s.With.Path]++
+				saved = saved || strings.HasPrefix(s.Uses, "actions/cache@")
+			}
+		}
+	}
+	for _, jobs := range keys {
+		if jobs != len(workflow.Jobs) {
+			t.Errorf("%d of %d jobs share a cache", jobs, len(workflow.Jobs))
+		}
+	}
+	if !saved {
+		t.Error("no job saves the builds")
+	}
+}
