@@ -19,7 +19,7 @@
 // them in an earlier form needs a build tag, as in go test -tags antithesis_before_0_9:
 //
 //	SDK             build tag              what it changes
-//	0.8.0           antithesis_before_0_9  random.RandomChoice has one result, not two
-//	0.5.0 to 0.7.2  antithesis_before_0_8  the same; and AssertRaw, NumericGuidanceRaw and
-//	                                       BooleanGuidanceRaw take no column
+//	0.8.0           antithesis_before_0_9  random.RandomChoice has one result, not two;
+//	                                       NumericGuidanceRaw and BooleanGuidanceRaw take no column
+//	0.5.0 to 0.7.2  antithesis_before_0_8  the same, and AssertRaw takes no column
 package antithesis

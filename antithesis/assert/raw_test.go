@@ -1,4 +1,4 @@
-//go:build !antithesis_before_0_8
+//go:build !antithesis_before_0_8 && !antithesis_before_0_9
 
 package assert_test
 

@@ -49,10 +49,10 @@ jobs:
       - name: Fuzz
         run: |
           go tool terrella version || exit 3
-          code=0
-          go tool terrella fuzz ./... --for "$DURATION" --seed "$GITHUB_RUN_ID" --out terrella-fuzz || code=$?
+          out=terrella-fuzz code=0
+          go tool terrella fuzz ./... --for "$DURATION" --seed "$GITHUB_RUN_ID" --out "$out" || code=$?
           case $code in
-            0|1|4) ;;
+            0|1|4) test -f "$out/campaign.json" || { echo "The campaign left no campaign.json."; exit 3; } ;;
             *) exit "$code" ;;
           esac
       - uses: actions/upload-artifact@v4

@@ -40,10 +40,10 @@ terrella-fuzz:
   script:
     - |
       go tool terrella version || exit 3
-      code=0
-      go tool terrella fuzz ./... --for "$TERRELLA_FOR" --seed "$CI_PIPELINE_ID" --out "found/$CI_NODE_INDEX" || code=$?
+      out="found/$CI_NODE_INDEX" code=0
+      go tool terrella fuzz ./... --for "$TERRELLA_FOR" --seed "$CI_PIPELINE_ID" --out "$out" || code=$?
       case $code in
-        0|1|4) ;;
+        0|1|4) test -f "$out/campaign.json" || { echo "The campaign left no campaign.json."; exit 3; } ;;
         *) exit "$code" ;;
       esac
   artifacts:

@@ -45,10 +45,10 @@ spec:
                 # also exits with 1 if it can't build the tool, so that comes first.
                 - |
                   go tool terrella version || exit 3
-                  code=0
-                  go tool terrella fuzz ./... --for 60m --seed "${JOB_NAME##*-}" --out "/found/$JOB_NAME/$JOB_COMPLETION_INDEX" || code=$?
+                  out="/found/$JOB_NAME/$JOB_COMPLETION_INDEX" code=0
+                  go tool terrella fuzz ./... --for 60m --seed "${JOB_NAME##*-}" --out "$out" || code=$?
                   case $code in
-                    0|1|4) exit 0 ;;
+                    0|1|4) test -f "$out/campaign.json" || { echo "The campaign left no campaign.json."; exit 3; } ;;
                     *) exit "$code" ;;
                   esac
               env:

@@ -10,8 +10,8 @@ import (
 
 func main() {
 	assert.AssertRaw(true, "m", nil, "class", "f", "f.go", 1, 2, true, true, "always", "Always", "id")
-	assert.NumericGuidanceRaw(1, 2, "m", "id", "class", "f", "f.go", 1, 2, "maximize", true)
-	assert.BooleanGuidanceRaw(nil, "m", "id", "class", "f", "f.go", 1, 2, "all", true)
+	assert.NumericGuidanceRaw(1, 2, "m", "id", "class", "f", "f.go", 1, "maximize", true)
+	assert.BooleanGuidanceRaw(nil, "m", "id", "class", "f", "f.go", 1, "all", true)
 	fmt.Println(random.RandomChoice([]int{7}))
 	fmt.Println(random.RandomChoice[int](nil))
 }

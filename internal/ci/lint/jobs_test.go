@@ -75,13 +75,13 @@ func scriptOf(t *testing.T, name, verb string) string {
 	return ""
 }
 
-// brokenTool returns a module whose tool terrella does not compile.
-func brokenTool(t *testing.T) string {
+// withTool returns a module whose tool terrella has a function main with this body.
+func withTool(t *testing.T, body string) string {
 	t.Helper()
 	dir := t.TempDir()
 	for name, text := range map[string]string{
 		"go.mod":  "module example.com/terrella\n\ngo 1.25\n\ntool example.com/terrella\n",
-		"main.go": "package main\n\nfunc main() { missing() }\n",
+		"main.go": "package main\n\nimport \"os\"\n\nfunc main() { " + body + " }\n",
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666); err != nil {
 			t.Fatal(err)
@@ -90,12 +90,16 @@ func brokenTool(t *testing.T) string {
 	return dir
 }
 
-// The go command exits with 1 if it can't build a tool. A job does not take that for a failed property.
-func TestJobFailsIfToolIsNotBuilt(t *testing.T) {
-	dir := brokenTool(t)
-	for _, f := range files {
-		if code := script(t, dir, scriptOf(t, f.name, "fuzz")); code != 3 {
-			t.Errorf("%s: exit code %d, want 3", f.name, code)
+// The go command exits with 1 if it can't build a tool. A job takes neither that for a failed property,
+// nor a campaign that has left nothing.
+func TestJobFailsIfNothingRan(t *testing.T) {
+	for _, body := range []string{"os.Missing()", `if os.Args[1] == "fuzz" { os.Exit(1) }`} {
+		dir := withTool(t, body)
+		for _, f := range files {
+			text := strings.ReplaceAll(scriptOf(t, f.name, "fuzz"), `"/found`, `"found`)
+			if code := script(t, dir, text); code != 3 {
+				t.Errorf("%s, with %s: exit code %d, want 3", f.name, body, code)
+			}
 		}
 	}
 }
@@ -106,7 +110,7 @@ func TestRecordIsNotLostSilently(t *testing.T) {
 	for _, method := range []string{http.MethodGet, http.MethodPut} {
 		r := newRegistry(t)
 		r.files[path], r.refuses = []byte("the record"), method
-		code := script(t, brokenTool(t), scriptOf(t, "gitlab.yml", "triage"), r.variables()...)
+		code := script(t, withTool(t, "os.Missing()"), scriptOf(t, "gitlab.yml", "triage"), r.variables()...)
 		r.mu.Lock()
 		if code != 3 || string(r.files[path]) != "the record" {
 			t.Errorf("%s is refused: exit code %d, and the registry has %q", method, code, r.files[path])

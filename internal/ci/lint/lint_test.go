@@ -53,7 +53,7 @@ var files = []struct {
 		{"17 2 * * *", "77 2 * * *", "invalid CRON format"},
 		{"go-version-file: go.mod", "go-version-files: go.mod", `input "go-version-files" is not defined`},
 		{"terrella fuzz ./...", "terrella fuss ./...", `no verb "fuss"`},
-		{"--out terrella-fuzz", "--output terrella-fuzz", "terrella fuzz has no flag --output"},
+		{"--out ", "--output ", "terrella fuzz has no flag --output"},
 		{"--rerun", "--replay", "terrella triage has no flag --replay"},
 		{"esac", "end", "in the script"},
 	}},

@@ -88,7 +88,7 @@ func TestScriptsRun(t *testing.T) {
 			name:   "github.yml",
 			fuzz:   []string{"TERRELLA_SHARD=%[2]d/2", "GITHUB_RUN_ID=%[3]d"},
 			triage: []string{"GITHUB_RUN_ID=%[3]d", "GITHUB_SHA=0123456789abcdef", "GITHUB_STEP_SUMMARY=summary.md"},
-			edits:  []string{`--for "$DURATION"`, "--runs $RUNS", "--out terrella-fuzz", "--out found/$TERRELLA_SHARD"}, // each job has a machine of its own
+			edits:  []string{`--for "$DURATION"`, "--runs $RUNS", "out=terrella-fuzz", "out=found/$TERRELLA_SHARD"}, // each job has a machine of its own
 			record: "findings.json", report: "summary.md",
 		},
 		{
