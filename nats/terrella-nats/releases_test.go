@@ -131,7 +131,13 @@ func TestCampaignsOfReleases(t *testing.T) {
 				}
 				if c == nil { // the server is not done with the last one
 					time.Sleep(10 * time.Millisecond)
-				} else if _, err := f.Settle(t.Context(), c, make([]worker.Answer, c.Count), false); err != nil {
+					continue
+				}
+				answers, died := make([]worker.Answer, c.Count), c.First == 5 // as it has before
+				if died {
+					answers = nil
+				}
+				if _, err := f.Settle(t.Context(), c, answers, died); err != nil {
 					t.Fatal(err)
 				}
 			}
