@@ -155,6 +155,7 @@ func TestClusterLosesServer(t *testing.T) {
 				}
 			}
 			if c.First >= runs*3/4 { // the campaign must not end before the kill
+				atHalf()
 				select {
 				case <-killed:
 				case <-ctx.Done():

@@ -3,6 +3,7 @@ package fleet
 import (
 	"context"
 	"crypto/sha256"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -14,6 +15,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/terrella-go/terrella/internal/findings"
+	"github.com/terrella-go/terrella/internal/outside"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/wholefile"
 )
@@ -78,11 +80,13 @@ func (f *Fleet) Fetch(ctx context.Context, dir string) ([]string, error) {
 			}
 			continue
 		}
-		file, err := plan.Decode(data)
-		if newer(err) {
+		var head struct{ Schema int }
+		_ = json.Unmarshal(data, &head) // Decode says what is wrong with it
+		if err := outside.CheckVersion("failure file", head.Schema, plan.Schema); err != nil {
 			trouble = append(trouble, fmt.Errorf("%q: %w", shared.entry.Name, err))
 			continue
 		}
+		file, err := plan.Decode(data)
 		if err != nil {
 			f.note("%s was shared, and is left where it is: it %v", shared.entry.Name, err)
 			continue
