@@ -15,7 +15,8 @@ import (
 
 func raw(cond, hit, mustHit bool, assertType string) func() {
 	return func() {
-		assert.AssertRaw(cond, "raw", map[string]any{"a": 1}, "class", "f", "f.go", 1, 1, hit, mustHit, assertType, "", "id")
+		assert.AssertRaw(cond, "raw", map[string]any{"a": 1}, "class", "f", "f.go", 1, 1,
+			hit, mustHit, assertType, "", "id")
 	}
 }
 
@@ -39,7 +40,8 @@ var calls = []struct {
 	{"unreachable", raw(false, true, false, "reachability"), "a=1"},
 	{"unknown", raw(true, true, true, "often"), "often"},
 	{"rich", func() {
-		assert.RichAssertRaw(false, "raw", nil, map[string]any{"b": 2}, "", "", "", 0, 0, true, true, "always", "", "id")
+		assert.RichAssertRaw(false, "raw", nil, map[string]any{"b": 2}, "", "", "", 0, 0,
+			true, true, "always", "", "id")
 	}, "b=2"},
 	{"guidance", func() {
 		assert.NumericGuidanceRaw(1, 2, "m", "id", "", "", "", 0, 0, "maximize", true)
@@ -55,10 +57,12 @@ func TestVerdicts(t *testing.T) {
 		return
 	}
 	for _, c := range calls {
-		cmd := exec.Command(os.Args[0], "-test.v", "-test.run=^TestVerdicts$/^"+c.name+"$", "-sim.dir=none", "-sim.shrinktime=0")
+		cmd := exec.Command(os.Args[0], "-test.v", "-test.run=^TestVerdicts$/^"+c.name+"$",
+			"-sim.dir=none", "-sim.shrinktime=0")
 		cmd.Env = append(os.Environ(), "ASSERT_CALLS=1")
 		out, err := cmd.CombinedOutput()
-		if text := string(out); (err != nil) != (c.fails != "") || !strings.Contains(text, c.fails) || !strings.Contains(text, c.name) {
+		text := string(out)
+		if (err != nil) != (c.fails != "") || !strings.Contains(text, c.fails) || !strings.Contains(text, c.name) {
 			t.Errorf("%s: %v; want a failure only with %q:\n%s", c.name, err, c.fails, out)
 		}
 	}

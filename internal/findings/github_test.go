@@ -14,9 +14,12 @@ func TestLongAnnotationKeepsReplay(t *testing.T) {
 		unit  string
 		count int
 		whole bool
-	}{{"x", 3900, true}, {"é", 3900, true}, {"%", 3900, true}, {"x", 4096, false}, {"😀", 2100, false}, {"a\n", 1 << 16, false}} {
-		f := &Finding{Kind: Property, Package: "example/a", Test: "TestA", Property: "one value", File: "out/failure-1.json",
-			Message: "first words " + strings.Repeat(test.unit, test.count)}
+	}{
+		{"x", 3900, true}, {"é", 3900, true}, {"%", 3900, true},
+		{"x", 4096, false}, {"😀", 2100, false}, {"a\n", 1 << 16, false},
+	} {
+		f := &Finding{Kind: Property, Package: "example/a", Test: "TestA", Property: "one value",
+			File: "out/failure-1.json", Message: "first words " + strings.Repeat(test.unit, test.count)}
 		_, text, _ := strings.Cut(strings.TrimPrefix((&Row{Smallest: f}).annotation(), "::"), "::")
 		text = decode.Replace(strings.TrimSuffix(text, "\n"))
 		if n := len(utf16.Encode([]rune(text))); n > 4096 || !utf8.ValidString(text) {

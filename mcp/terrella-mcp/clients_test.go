@@ -123,10 +123,12 @@ func TestProgressAndPanicOfGoroutine(t *testing.T) {
 	write(t, "a_test.go", panics)
 	var ran tested
 	use(t, s, false, "test", nil, &ran)
-	if ran.Passed != 1 || len(ran.Failed) != 2 || ran.Failed[0].Test != "TestFails" || ran.Failed[1].Test != "TestPanics" {
+	if ran.Passed != 1 || len(ran.Failed) != 2 ||
+		ran.Failed[0].Test != "TestFails" || ran.Failed[1].Test != "TestPanics" {
 		t.Fatalf("%+v", ran)
 	}
-	if out := ran.Failed[1].Output; !strings.Contains(out, "panic: the planted panic") || !strings.Contains(out, "a.deep(") {
+	out := ran.Failed[1].Output
+	if !strings.Contains(out, "panic: the planted panic") || !strings.Contains(out, "a.deep(") {
 		t.Errorf("the message or the stack is missing:\n%s", out)
 	}
 }
@@ -223,7 +225,8 @@ func TestStateInPages(t *testing.T) {
 	s := serve(t, func(string) {})
 	whole := "TestA stands before step 9\n\ngoroutines:\n"
 	for i := range 600 {
-		whole += fmt.Sprintf("    goroutine %d [select] (n%d)\n%s", i, i, strings.Repeat("        a.go:7  a.serve\n", 7))
+		whole += fmt.Sprintf("    goroutine %d [select] (n%d)\n%s", i, i,
+			strings.Repeat("        a.go:7  a.serve\n", 7))
 	}
 	reply(t, stated{State: whole})
 	var got string

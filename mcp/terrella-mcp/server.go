@@ -12,7 +12,7 @@ import (
 const instructions = `Terrella runs Go tests in simulated worlds. A seed decides every delay, crash, lost packet and goroutine
 switch, so a failure can be run again exactly. Tests with worlds call sim.Test.
 
-1. test runs Go tests. fuzz searches many more worlds, for as long as you say. Both name a failure file for each failure.
+1. test runs Go tests. fuzz searches many more worlds, for a given time. Both name a failure file for each failure.
 2. explain says what went wrong in a failure, and which line is probably to blame. events and state show more of that run.
 3. verify says whether a fix holds. That a test passes says little: a failure may need one schedule in thousands.
 

@@ -12,7 +12,7 @@ type stateInput struct {
 	failure
 	At   string `json:"at,omitempty" jsonschema:"virtual time, such as 5.87s"`
 	Step uint64 `json:"step,omitempty" jsonschema:"number of a step, in place of a time"`
-	Only string `json:"only,omitempty" jsonschema:"return only goroutines, nodes, faults and events that contain this text"`
+	Only string `json:"only,omitempty" jsonschema:"keep only goroutines and other entries that contain this text"`
 	Skip int    `json:"skip,omitempty" jsonschema:"how many entries to skip; see next in the result"`
 }
 

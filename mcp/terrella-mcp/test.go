@@ -25,7 +25,7 @@ type tested struct {
 	Worlds  int          `json:"worlds" jsonschema:"how many simulated worlds were run"`
 	Failed  []failedTest `json:"failed,omitempty"`
 	Errors  string       `json:"errors,omitempty" jsonschema:"what the compiler and the go command said"`
-	Omitted int          `json:"omitted,omitempty" jsonschema:"how many failed tests are left out; name fewer packages to see them"`
+	Omitted int          `json:"omitted,omitempty" jsonschema:"how many failed tests are left out"`
 }
 
 type failedTest struct {

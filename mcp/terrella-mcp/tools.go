@@ -47,14 +47,14 @@ type fuzzInput struct {
 	place
 	Packages []string `json:"packages,omitempty" jsonschema:"packages as go test has them, by default ./..."`
 	Run      string   `json:"run,omitempty" jsonschema:"regular expression for names of tests, as go test -run"`
-	Seconds  int      `json:"seconds,omitempty" jsonschema:"how long to search, by default 30; many clients give up on a call after 60"`
+	Seconds  int      `json:"seconds,omitempty" jsonschema:"how long to search, by default 30; clients may wait only 60"`
 }
 
 type fuzzed struct {
 	Worlds   int       `json:"worlds" jsonschema:"how many worlds were run"`
 	Findings []finding `json:"findings,omitempty" jsonschema:"what failed, one entry for each probable bug"`
 	Untested []string  `json:"untested,omitempty" jsonschema:"tests that had no world, and why"`
-	Omitted  int       `json:"omitted,omitempty" jsonschema:"how many entries are left out; name fewer packages to see them"`
+	Omitted  int       `json:"omitted,omitempty" jsonschema:"how many entries are left out"`
 }
 
 type finding struct {
@@ -148,7 +148,7 @@ type explained struct {
 	Lines    []string `json:"lines,omitempty" jsonschema:"lines of the program that are probably to blame, the likeliest first"`
 	Events   []string `json:"events,omitempty" jsonschema:"what led to the failure, in order; the last is the failure"`
 	Odds     string   `json:"odds,omitempty" jsonschema:"how often the failure occurs in other schedules"`
-	Omitted  int      `json:"omitted,omitempty" jsonschema:"how many of the last lines and the first events are left out"`
+	Omitted  int      `json:"omitted,omitempty" jsonschema:"how many lines and events are left out"`
 }
 
 func explain(ctx context.Context, t *terrella, in failure) (out explained, err error) {

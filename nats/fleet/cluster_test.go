@@ -105,7 +105,8 @@ func TestClusterLosesServer(t *testing.T) {
 	defer cancel()
 	const runs = 160
 	join := func(name string) (*Fleet, error) {
-		f, err := Open(ctx, Config{URL: urls, Name: name, Runs: runs, Lease: 2 * time.Second, CallTimeout: 2 * time.Second})
+		f, err := Open(ctx, Config{URL: urls, Name: name, Runs: runs,
+			Lease: 2 * time.Second, CallTimeout: 2 * time.Second})
 		if err == nil {
 			t.Cleanup(f.Close)
 		}
@@ -149,7 +150,8 @@ func TestClusterLosesServer(t *testing.T) {
 				}
 				if a.Number == 0 || a.Number == runs-5 { // one before the kill, and one after it
 					a.Failure.Message = large
-					if err := f.Share(ctx, fmt.Sprint(a.Number), failureFile(t, fmt.Sprint("Test", a.Number))); err != nil {
+					name := fmt.Sprint("Test", a.Number)
+					if err := f.Share(ctx, name, failureFile(t, name)); err != nil {
 						return err
 					}
 				}
@@ -223,7 +225,8 @@ func TestClusterLosesServer(t *testing.T) {
 		t.Fatal(err)
 	}
 	totals, err := late.Totals(ctx)
-	if want := (Total{Target: target, Worlds: runs, Failed: runs / 5}); err != nil || len(totals) != 1 || totals[0] != want {
+	want := Total{Target: target, Worlds: runs, Failed: runs / 5}
+	if err != nil || len(totals) != 1 || totals[0] != want {
 		t.Errorf("%+v, %v; want %+v", totals, err, want)
 	}
 	failures, err := late.Failures(ctx)

@@ -279,7 +279,8 @@ func passing(err error) bool {
 		return false
 	}
 	for _, lasting := range []error{nats.ErrAuthorization, nats.ErrPermissionViolation, nats.ErrBadSubject, nats.ErrMaxPayload,
-		jetstream.ErrBucketNotFound, jetstream.ErrBadBucket, jetstream.ErrInvalidKey, jetstream.ErrInvalidBucketName, jetstream.ErrInvalidStreamName} {
+		jetstream.ErrBucketNotFound, jetstream.ErrBadBucket, jetstream.ErrInvalidKey,
+		jetstream.ErrInvalidBucketName, jetstream.ErrInvalidStreamName} {
 		if errors.Is(err, lasting) {
 			return false
 		}

@@ -14,7 +14,6 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/terrella-go/terrella/internal/campaign"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -24,7 +23,8 @@ func TestLargerThanMaxPayload(t *testing.T) {
 	for _, maxPayload := range []int32{1 << 20, 8 << 10} {
 		url := startServer(t, &server.Options{JetStream: true, StoreDir: t.TempDir(), MaxPayload: maxPayload})
 		var notes []string
-		f, err := Open(t.Context(), Config{URL: url, Name: "test", Runs: 1, Note: func(s string) { notes = append(notes, s) }})
+		note := func(text string) { notes = append(notes, text) }
+		f, err := Open(t.Context(), Config{URL: url, Name: "test", Runs: 1, Note: note})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -200,7 +200,7 @@ func TestNewerVersion(t *testing.T) {
 	}{
 		{"KV_%s-results", "$KV.%s-results.campaign", []func(*Fleet) error{join, look}},
 		{"KV_%s-results", "$KV.%s-results.target." + key, []func(*Fleet) error{lease, totals}},
-		{"KV_%s-results", "$KV.%s-results.done." + idOf(&campaign.Chunk{Target: target}), []func(*Fleet) error{lease, totals}},
+		{"KV_%s-results", "$KV.%s-results.done." + key + ".0.0", []func(*Fleet) error{lease, totals}},
 		{"KV_%s-findings", "$KV.%s-findings." + key + ".0", []func(*Fleet) error{failures}},
 		{"%s-work", "terrella.%s." + key, []func(*Fleet) error{lease}},
 	} {
@@ -217,7 +217,8 @@ func TestNewerVersion(t *testing.T) {
 				t.Errorf("%s: %v; want to be told to upgrade", subject, err)
 			}
 		}
-		if m, err := f.read(ctx, fmt.Sprintf(test.stream, name), query{Last: subject}); m == nil || string(m.Data) != value {
+		m, err := f.read(ctx, fmt.Sprintf(test.stream, name), query{Last: subject})
+		if m == nil || string(m.Data) != value {
 			t.Errorf("%s holds %+v, %v", subject, m, err)
 		}
 	}
@@ -226,7 +227,8 @@ func TestNewerVersion(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if names, err := first.Fetch(ctx, t.TempDir()); len(names) != 1 || err == nil || !strings.Contains(err.Error(), "upgrade") {
+	names, err := first.Fetch(ctx, t.TempDir())
+	if len(names) != 1 || err == nil || !strings.Contains(err.Error(), "upgrade") {
 		t.Errorf("fetched %q, %v; want one file, and to be told to upgrade", names, err)
 	}
 }

@@ -34,7 +34,8 @@ func refused(err error) bool {
 }
 
 func noJetStream(err error) bool {
-	return errors.Is(err, jetstream.ErrJetStreamNotEnabled) || errors.Is(err, jetstream.ErrJetStreamNotEnabledForAccount)
+	return errors.Is(err, jetstream.ErrJetStreamNotEnabled) ||
+		errors.Is(err, jetstream.ErrJetStreamNotEnabledForAccount)
 }
 
 // requireJetStream returns an error if the server has no JetStream. A cluster looks like that for a
@@ -136,7 +137,7 @@ func (f *Fleet) ensure(ctx context.Context, name string, create func(ctx context
 		raised := info.Config
 		raised.Replicas = replicas
 		if _, err = f.js.UpdateStream(ctx, raised); refused(err) {
-			f.note("the stream %s is on fewer than %d servers of the cluster, so the loss of one can stop the campaign: %v",
+			f.note("the stream %s is on fewer than %d servers, so the loss of one can stop the campaign: %v",
 				name, replicas, err)
 			return nil
 		}

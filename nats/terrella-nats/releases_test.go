@@ -110,10 +110,11 @@ func TestCampaignsOfReleases(t *testing.T) {
 			if err != nil || len(failures) != 2 {
 				t.Fatalf("%+v, %v", failures, err)
 			}
-			want := worker.Failure{Property: "one value", Message: "two leaders", Node: "b", Step: 69, At: 2 * time.Second,
-				Site: plan.Site{Func: "a.check", File: "a.go", Line: 7}}
+			want := worker.Failure{Property: "one value", Message: "two leaders", Node: "b", Step: 69,
+				At: 2 * time.Second, Site: plan.Site{Func: "a.check", File: "a.go", Line: 7}}
 			a := failures[0].Answer
-			if *a.Failure != want || a.Steps != 70 || a.Elapsed != 3*time.Second || a.Schedule != 0xaa || a.Events != 0xbb {
+			if *a.Failure != want || a.Steps != 70 || a.Elapsed != 3*time.Second ||
+				a.Schedule != 0xaa || a.Events != 0xbb {
 				t.Errorf("%+v with %+v; want %+v", a, a.Failure, want)
 			}
 			if got := failures[1].Answer.Divergence; got != "the runs part at step 5" {

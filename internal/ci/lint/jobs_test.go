@@ -139,8 +139,8 @@ func TestGitHubCachesBuilds(t *testing.T) {
 	keys, saved := make(map[string]int), false
 	for _, job := range workflow.Jobs {
 		for _, s := range job.Steps {
-			if strings.Contains(s.With.Path, "~/.cache/terrella") && strings.Contains(s.With.Path, "~/.cache/go-build") &&
-				strings.HasPrefix(s.With.Key, "terrella-") {
+			if strings.Contains(s.With.Path, "~/.cache/terrella") &&
+				strings.Contains(s.With.Path, "~/.cache/go-build") && strings.HasPrefix(s.With.Key, "terrella-") {
 				keys[s.With.Key+s.With.Path]++
 				saved = saved || strings.HasPrefix(s.Uses, "actions/cache@")
 			}

@@ -69,7 +69,8 @@ var files = []struct {
 		{"TERRELLA_FOR: 60m", "GOCACHE: .cache", "GOCACHE reaches all jobs"},
 		{"extends: .terrella", "extends: .other", `extends ".other"`},
 		{"terrella-build\n    when: always", "terrella-build", "saved only after success"},
-		{"policy: pull\n      paths:\n        - findings", "when: always\n      paths:\n        - findings", "may stay on one runner"},
+		{"policy: pull\n      paths:\n        - findings", "when: always\n      paths:\n        - findings",
+			"may stay on one runner"},
 		{"--junit", "--junit-xml", "terrella triage has no flag --junit-xml"},
 	}},
 	{"kubernetes.yaml", Kubernetes, 2, [][3]string{

@@ -88,7 +88,8 @@ func TestScriptsRun(t *testing.T) {
 			name:   "github.yml",
 			fuzz:   []string{"TERRELLA_SHARD=%[2]d/2", "GITHUB_RUN_ID=%[3]d"},
 			triage: []string{"GITHUB_RUN_ID=%[3]d", "GITHUB_SHA=0123456789abcdef", "GITHUB_STEP_SUMMARY=summary.md"},
-			edits:  []string{`--for "$DURATION"`, "--runs $RUNS", "out=terrella-fuzz", "out=found/$TERRELLA_SHARD"}, // each job has a machine of its own
+			// Each job has a machine of its own.
+			edits:  []string{`--for "$DURATION"`, "--runs $RUNS", "out=terrella-fuzz", "out=found/$TERRELLA_SHARD"},
 			record: "findings.json", report: "summary.md",
 		},
 		{
@@ -151,7 +152,8 @@ func TestScriptsRun(t *testing.T) {
 					}
 				}
 				for job := range 2 {
-					if code := script(t, dir, strings.Join(fuzz, "\n"), env(f.fuzz, job, number, mended)...); code != 0 {
+					code := script(t, dir, strings.Join(fuzz, "\n"), env(f.fuzz, job, number, mended)...)
+					if code != 0 {
 						t.Fatalf("night %d, job %d: exit code %d, want 0", number, job, code)
 					}
 				}
