@@ -148,7 +148,7 @@ func TestFilesThatCannotBeReplayed(t *testing.T) {
 		name, file string
 		want       []string
 	}{
-		{"schema", edited(t, name, `"schema": 2`, `"schema": 7`), []string{"has schema 7, and this version of Terrella reads schemas 1 to 2"}},
+		{"schema", edited(t, name, `"schema": 2`, `"schema": 7`), []string{"has version 7", "upgrade Terrella"}},
 		{"half", half, []string{"is no failure file, or only a part of one", "line "}},
 		{"another test's", edited(t, name, `"test": "TestWords"`, `"test": "TestPass"`), []string{"is a failure of TestPass, and this test is TestWords", "-run '^TestPass$'"}},
 		{"another package's", edited(t, name, `testdata/planted"`, `elsewhere"`), []string{"is a failure of package", "elsewhere"}},

@@ -102,6 +102,7 @@ func newBisection(out io.Writer, name string) (*bisection, error) {
 	if file.Package == "" {
 		return nil, usage("%s does not tell its package: add \"package\"", name)
 	}
+	tellUnknown(name, file)
 	user := gitRepo{"."}
 	if err := user.check(); err != nil {
 		return nil, environment(err)

@@ -8,12 +8,20 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/findings"
 	"github.com/terrella-go/terrella/internal/outside"
 	"github.com/terrella-go/terrella/internal/plan"
 )
+
+// tellUnknown says which members of a failure file have no effect.
+func tellUnknown(name string, file *plan.File) {
+	if text := file.Notice(); text != "" {
+		fmt.Fprintf(os.Stderr, "terrella: %s: %s\n", outside.Line(name), text)
+	}
+}
 
 // A gathering is what folders and files hold.
 type gathering struct {
@@ -24,6 +32,7 @@ type gathering struct {
 	silent  []findings.Untested // tests without a world
 	failed  []findings.Untested // in the output of go test
 	errs    []error             // files that can't be read
+	notices []string
 }
 
 // gather reads failure files and summaries of campaigns, by default from the current folder.
@@ -33,6 +42,7 @@ func gather(tree *sourceTree, names, summaries []string) (*gathering, error) {
 	}
 	g := &gathering{}
 	seen := make(map[string]bool)
+	var links []string
 	for _, name := range names {
 		info, err := os.Stat(name)
 		if errors.Is(err, fs.ErrNotExist) {
@@ -48,14 +58,23 @@ func gather(tree *sourceTree, names, summaries []string) (*gathering, error) {
 			g.read(name, seen)
 			continue
 		}
-		err = filepath.WalkDir(name, func(file string, d fs.DirEntry, err error) error {
+		root := name
+		if link, err := os.Lstat(name); err == nil && !link.IsDir() {
+			root += string(filepath.Separator) // WalkDir follows no link
+		}
+		err = filepath.WalkDir(root, func(file string, d fs.DirEntry, err error) error {
 			switch {
 			case err != nil:
 				g.errs = append(g.errs, err)
 				return nil
-			case d.IsDir() && file != name && (strings.HasPrefix(d.Name(), ".") || d.Name() == "node_modules" || d.Name() == "vendor"):
+			case d.IsDir() && file != root && (strings.HasPrefix(d.Name(), ".") || d.Name() == "node_modules" || d.Name() == "vendor"):
 				return filepath.SkipDir
-			case d.Type().IsRegular() && filepath.Ext(file) == ".json" && (d.Name() == findings.SummaryName || g.mayBeFailure(file)):
+			case d.IsDir() || filepath.Ext(file) != ".json":
+			case !d.Type().IsRegular():
+				if d.Name() == findings.SummaryName || kept(file) || failureName.MatchString(d.Name()) {
+					links = append(links, file)
+				}
+			case d.Name() == findings.SummaryName || g.mayBeFailure(file):
 				g.read(file, seen)
 			}
 			return nil
@@ -64,7 +83,16 @@ func gather(tree *sourceTree, names, summaries []string) (*gathering, error) {
 			return nil, environment(err)
 		}
 	}
+	for _, name := range links {
+		if abs, _ := filepath.Abs(name); !seen[abs] {
+			g.errs = append(g.errs, fmt.Errorf("skipped: %s is not a regular file; to follow a link, name it", name))
+		}
+	}
 	for _, name := range summaries {
+		abs, _ := filepath.Abs(name)
+		if seen[abs] && filepath.Base(name) == findings.SummaryName {
+			continue // its worlds count once
+		}
 		s, err := findings.ReadSummary(name)
 		if err != nil {
 			return nil, environment(err)
@@ -96,7 +124,10 @@ func (g *gathering) read(name string, seen map[string]bool) {
 		g.errs = append(g.errs, fmt.Errorf("skipped: %w", err))
 		return
 	}
-	f.Kept = inTestdata(abs)
+	if f.Notice != "" {
+		g.notices = append(g.notices, name+": "+f.Notice)
+	}
+	f.Kept = kept(name)
 	g.found = append(g.found, f)
 }
 
@@ -110,6 +141,9 @@ func (g *gathering) add(name string, s *findings.Summary) {
 			}
 			*file = ""
 		}
+	}
+	if worlds(s.Ran) == 0 {
+		g.notices = append(g.notices, name+" tells of no world that ran")
 	}
 	g.ran = append(g.ran, s.Ran...)
 	g.found = append(g.found, s.Findings...)
@@ -135,7 +169,9 @@ func (g *gathering) unjudged() []findings.Untested {
 		take(u)
 	}
 	for _, r := range g.ran {
-		known[findings.Ran{Package: r.Package, Test: r.Test}] = true
+		if r.Seeds > 0 {
+			known[findings.Ran{Package: r.Package, Test: r.Test}] = true
+		}
 	}
 	for _, u := range g.silent {
 		take(u)
@@ -143,15 +179,44 @@ func (g *gathering) unjudged() []findings.Untested {
 	return out
 }
 
-// inTestdata reports whether a file lies where package sim keeps failures.
-func inTestdata(file string) bool {
-	return strings.Contains(filepath.ToSlash(file), "/testdata/sim/")
+func worlds(ran []findings.Ran) (sum int) {
+	for _, r := range ran {
+		sum += r.Seeds
+	}
+	return sum
 }
 
-// mayBeFailure reports whether a JSON file is to be read as a failure file: if it lies where
-// package sim keeps them, or is an object with a "schema" and then a "test".
+// lost returns the buckets that a campaign has counted failures in, and of which no failure was read.
+func (g *gathering) lost() []findings.Untested {
+	read := make(map[string]bool)
+	for _, f := range g.found {
+		read[f.Key().Text] = true
+	}
+	var out []findings.Untested
+	for _, c := range g.counted {
+		if !read[c.Key] && c.Failures > 0 {
+			read[c.Key] = true
+			out = append(out, findings.Untested{Why: fmt.Sprintf("a campaign has counted failures of %q, "+
+				"and their files are in none of the given directories", c.Key)})
+		}
+	}
+	return out
+}
+
+// kept reports whether a file lies where package sim keeps failures.
+func kept(file string) bool {
+	abs, err := filepath.Abs(file)
+	return err == nil && strings.Contains(filepath.ToSlash(abs), "/testdata/sim/")
+}
+
+// failureName matches the names that tests and campaigns give to nearly all failure files.
+var failureName = regexp.MustCompile(`^(failure|[a-z0-9-]+-[0-9a-f]{12,16}(-[a-z0-9]+)*)\.json$`)
+
+// mayBeFailure reports whether a JSON file is to be read as a failure file. It is if it lies where
+// package sim keeps them, or has a "schema" and a "test" or "plan". One that is named like a failure
+// file needs only the "schema", or may be damaged.
 func (g *gathering) mayBeFailure(name string) bool {
-	if abs, err := filepath.Abs(name); err == nil && inTestdata(abs) {
+	if kept(name) {
 		return true
 	}
 	f, err := g.given.Open(name)
@@ -159,19 +224,30 @@ func (g *gathering) mayBeFailure(name string) bool {
 		return true // reading it will say so
 	}
 	defer f.Close()
-	d := json.NewDecoder(io.LimitReader(f, plan.MaxFile))
+	named := failureName.MatchString(filepath.Base(name))
+	d := json.NewDecoder(outside.TextReader(io.LimitReader(f, plan.MaxFile)))
 	if t, err := d.Token(); err != nil || t != json.Delim('{') {
-		return false
+		return named && err != nil
 	}
-	for schema := false; ; {
-		key, err := d.Token()
-		if err != nil || schema && key == "test" {
-			return err == nil
+	var schema, own bool
+	for {
+		token, err := d.Token()
+		key, isKey := token.(string)
+		if !isKey {
+			return named && err != nil
 		}
-		schema = schema || key == "schema"
+		own = own || strings.EqualFold(key, "test") || strings.EqualFold(key, "plan")
+		if schema && own {
+			return true
+		}
 		var value json.RawMessage
 		if d.Decode(&value) != nil {
-			return false
+			return named
+		}
+		// The "schema" of other tools is mostly a text or an object.
+		schema = schema || strings.EqualFold(key, "schema") && json.Unmarshal(value, new(int)) == nil
+		if schema && (own || named) {
+			return true
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -40,7 +41,8 @@ not listed.
 
 Exit codes: 0, no bucket is open; 1, a bucket is open; 2, wrong arguments; 3, a file can't be read or
 written, or a failure can't be replayed; 4, a test is not deterministic. If several apply, 3 comes
-before 4, and 4 before 1.`,
+before 4, and 4 before 1. If no failure file was read and no world ran, the code is 3 in place of 0,
+except with --forget.`,
 		Example: `  terrella triage
   terrella triage --rerun ./register
   terrella triage out --findings findings.json --run "$CI_PIPELINE_ID" --rerun --junit junit.xml
@@ -134,6 +136,12 @@ func (t *triage) run(stdout, stderr io.Writer, args []string) error {
 		note(err)
 	}
 
+	for _, text := range g.notices {
+		fmt.Fprintf(stderr, "terrella: %s\n", outside.Line(text))
+	}
+	findings.Join(g.found, g.counted, record)
+	idle, lost := len(g.found) == 0 && worlds(g.ran) == 0, g.lost()
+
 	unjudged := g.unjudged()
 	if t.result.Untested = unjudged; len(unjudged) > 0 {
 		worse(exitEnvironment)
@@ -188,6 +196,10 @@ func (t *triage) run(stdout, stderr io.Writer, args []string) error {
 		}
 	}
 	report := &findings.Report{Found: run.Found, Record: record, Ran: g.ran, Unjudged: unjudged, Command: selfCommand()}
+	report.Idle = idle
+	if !t.tellGaps(stderr, report, lost) {
+		worse(exitEnvironment)
+	}
 	t.result.Findings = t.result.failures(report)
 	for _, err := range t.write(stdout, report) {
 		note(err)
@@ -202,6 +214,32 @@ func (t *triage) run(stdout, stderr io.Writer, args []string) error {
 		return &exitError{code: code}
 	}
 	return nil
+}
+
+// tellGaps adds to a report what its input lacks. It returns false if the report would pass without
+// a reason.
+func (t *triage) tellGaps(stderr io.Writer, r *findings.Report, lost []findings.Untested) bool {
+	r.Unjudged = slices.Concat(r.Unjudged, lost)
+	t.result.Untested = r.Unjudged
+	if n := len(t.result.Skipped); n > 0 {
+		why := t.result.Skipped[0]
+		if n > 1 {
+			why += fmt.Sprintf(" (and %d more)", n-1)
+		}
+		r.Unjudged = append(slices.Clip(r.Unjudged), findings.Untested{Why: why})
+	}
+	idle := r.Idle && len(t.forget) == 0
+	if idle {
+		fmt.Fprintln(stderr, "terrella: the input has no failure file and no world. Name the directory that "+
+			"terrella fuzz has written, or the output of go test -json with --ran")
+	}
+	if r.Open() {
+		return true
+	}
+	if idle && len(r.Unjudged) == 0 {
+		t.result.Untested = []findings.Untested{{Why: findings.NothingRan}}
+	}
+	return !idle && len(lost) == 0
 }
 
 func (t *triage) write(stdout io.Writer, r *findings.Report) (errs []error) {

@@ -57,18 +57,18 @@ func TestTriage(t *testing.T) {
 		code int
 		want []string
 	}{
-		{"nothing", "none", 0, []string{"no failures"}},
+		{"nothing", "none", 3, []string{"nothing to judge", "!no failures"}},
 		{"a kept failure", "one", 1, []string{"TestSteady", "1 failure in 1 bucket", "terrella replay one/testdata/sim/TestSteady/x-7.json"}},
 		{"of a campaign", "out", 1, []string{"terrella replay out/a/failure.json"}},
 		{"the same twice", "one out", 1, []string{"1 failure in 1 bucket"}},
 		{"a file", "out/a/failure.json", 1, []string{"1 failure in 1 bucket"}},
-		{"half a file", "half", 3, []string{"skipped: half/x.json", "only a part", "skipped: half/testdata/sim/TestX/not-mine.json", "no failures"}},
-		{"a newer file", "newer one", 3, []string{"schema 99", "use the version that wrote it", "1 failure in 1 bucket"}},
+		{"half a file", "half", 3, []string{"skipped: half/x.json", "only a part", "skipped: half/testdata/sim/TestX/not-mine.json", "not everything was judged"}},
+		{"a newer file", "newer one", 3, []string{"version 99", "upgrade Terrella", "1 failure in 1 bucket"}},
 		{"nondeterminism", "shaky one", 4, []string{"two runs of one seed differ", "-sim.seed=0x7 -sim.verify", "2 failures in 2 buckets"}},
 		{"a bad summary", "bad", 3, []string{"skipped: bad/campaign.json"}},
 		{"a file of another kind", "notes.txt", 3, []string{"skipped: notes.txt: is no failure file"}},
 		{"no such folder", "nosuch", 2, []string{"terrella: there is no nosuch"}},
-		{"a newer record", "one --findings newer-record.json --run r", 3, []string{"schema 99", "left as it is"}},
+		{"a newer record", "one --findings newer-record.json --run r", 3, []string{"version 99", "left as it is"}},
 		{"no run", "one --findings record.json", 2, []string{"--run"}},
 		{"nobody ran", "one --ran nosuch", 3, []string{"nosuch"}},
 	} {

@@ -21,6 +21,9 @@ type Key struct {
 // which change with unrelated edits and from seed to seed. If the plan was not minimized, its
 // faults are left out.
 func (f *Finding) Key() Key {
+	if f.Joins != "" {
+		return Key{Text: f.Joins, ID: idOf(f.Joins)}
+	}
 	faults := "not shrunk"
 	switch {
 	case !f.hasPlan():

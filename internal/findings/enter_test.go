@@ -46,7 +46,7 @@ func TestEnterWithTrouble(t *testing.T) {
 	if err := os.WriteFile(name, []byte(`{"schema": 99}`), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	if r, err := Enter(name, Run{ID: "1"}); r != nil || err == nil || !strings.Contains(err.Error(), "schema 99") {
+	if r, err := Enter(name, Run{ID: "1"}); r != nil || err == nil || !strings.Contains(err.Error(), "version 99") {
 		t.Errorf("%v, %v; want that it has schema 99", r, err)
 	}
 	if left, err := os.ReadDir(dir); err != nil || len(left) != 2 {

@@ -13,6 +13,7 @@ import (
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/shell"
 	"github.com/terrella-go/terrella/internal/source"
+	"github.com/terrella-go/terrella/internal/stored"
 )
 
 // A Kind is the kind of a failure.
@@ -73,6 +74,12 @@ type Finding struct {
 	Operations int           `json:"operations"`
 	Steps      uint64        `json:"steps"`
 	At         plan.Duration `json:"at"`
+
+	// Joins is the key of its bucket, if that is not the key of its own parts; see [Join].
+	Joins string `json:"-"`
+	// Notice is that of its failure file.
+	Notice string       `json:"-"`
+	Extra  stored.Extra `json:"-"`
 }
 
 // FromFile returns the finding that a failure file holds. Name is the name of the file, or empty.
@@ -84,10 +91,13 @@ func FromFile(f *plan.File, name string) *Finding {
 	out := &Finding{
 		Kind: KindOf(f.Ended), Package: f.Package, Test: f.Test, Property: f.Property, Message: f.Message, Story: f.Story,
 		Site: f.Site, Shrunk: f.Shrunk != nil, Seed: f.Plan.Seed, Schedule: first.Schedule, Events: first.Events,
-		File: name, Steps: f.Found.Step, At: f.Found.Time, Race: f.Versions.Race,
+		File: name, Steps: f.Found.Step, At: f.Found.Time, Race: f.Versions.Race, Notice: f.Notice(),
 	}
 	if f.Waits != nil && f.Site.Func == "" {
 		out.Site = *f.Waits
+	}
+	if saysNoEnd(f) {
+		out.readEnd()
 	}
 	if f.Plan.Faults != nil {
 		out.Faults = len(*f.Plan.Faults)

@@ -81,12 +81,20 @@ func (r *Report) WriteJUnit(to io.Writer) error {
 		}
 		s.Cases = append(s.Cases, c)
 	}
-	for _, u := range r.Unjudged {
+	unjudged := r.Unjudged
+	if r.Idle && len(suites)+len(unjudged) == 0 {
+		unjudged = []Untested{{Why: NothingRan}}
+	}
+	for _, u := range unjudged {
+		u.Package = cmp.Or(u.Package, "terrella")
 		failed[Ran{Package: u.Package, Test: u.Test}] = true
 		s := suite(u.Package)
 		s.Errors++
-		s.Cases = append(s.Cases, junitCase{Name: cmp.Or(u.Test, u.Package), ClassName: u.Package,
-			Error: &junitFault{Message: oneLine(u.Why), Type: "unjudged"}})
+		fault := &junitFault{Message: oneLine(u.Why), Type: "unjudged"}
+		if fault.Message != u.Why {
+			fault.Text = outside.Lines(u.Why)
+		}
+		s.Cases = append(s.Cases, junitCase{Name: cmp.Or(u.Test, u.Package), ClassName: u.Package, Error: fault})
 	}
 	for _, ran := range SumRan(r.Ran) {
 		if !failed[Ran{Package: ran.Package, Test: ran.Test}] {

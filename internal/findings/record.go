@@ -1,7 +1,6 @@
 package findings
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -11,11 +10,14 @@ import (
 
 	"github.com/terrella-go/terrella/internal/outside"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/stored"
 	"github.com/terrella-go/terrella/internal/wholefile"
 )
 
 // RecordSchema is the version of the records that this package reads and writes.
 const RecordSchema = 1
+
+var recordFormat = stored.Format{Name: "record of findings", Newest: RecordSchema, Mark: "buckets"}
 
 // A State is the state of a bucket after the last run that says something about it.
 type State string
@@ -34,7 +36,8 @@ type Record struct {
 	// Last is the run that was entered last.
 	Last string `json:"last_run,omitempty"`
 	// Entries are sorted by their keys.
-	Entries []*Entry `json:"buckets"`
+	Entries []*Entry     `json:"buckets"`
+	Extra   stored.Extra `json:"-"`
 }
 
 // An Entry is what a record knows about one bucket.
@@ -52,7 +55,8 @@ type Entry struct {
 	Status
 	// Before is the status before the last run. It is nil if that run changed nothing, or added the
 	// entry.
-	Before *Status `json:"before,omitempty"`
+	Before *Status      `json:"before,omitempty"`
+	Extra  stored.Extra `json:"-"`
 }
 
 // A Status is the part of an entry that runs change.
@@ -72,6 +76,8 @@ type Status struct {
 	// Smallest is the smallest failure. Failure holds its file.
 	Smallest *Finding        `json:"smallest,omitempty"`
 	Failure  json.RawMessage `json:"failure,omitempty"`
+	// Extra is used only in Entry.Before.
+	Extra stored.Extra `json:"-"`
 }
 
 // Open reports whether the bucket is not resolved.
@@ -106,6 +112,9 @@ func ReadRecord(name string) (*Record, error) {
 		return nil, err
 	}
 	r, err := decodeRecord(data)
+	if errors.Is(err, outside.ErrNewer) {
+		return nil, fmt.Errorf("%s: %w. It is left as it is", name, err)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%s %w. It is left as it is: move it away to begin a new one", name, err)
 	}
@@ -114,7 +123,7 @@ func ReadRecord(name string) (*Record, error) {
 
 func decodeRecord(data []byte) (*Record, error) {
 	r := new(Record)
-	if err := decode(data, "record of findings", RecordSchema, r); err != nil {
+	if _, err := recordFormat.Decode(data, r); err != nil {
 		return nil, err
 	}
 	for i, e := range r.Entries {
@@ -124,29 +133,11 @@ func decodeRecord(data []byte) (*Record, error) {
 		if i > 0 && strings.Compare(r.Entries[i-1].Key, e.Key) >= 0 {
 			return nil, fmt.Errorf("is no record of findings: buckets[%d]: the key %q stands twice or out of order", i, e.Key)
 		}
+		if e.Smallest != nil && e.Smallest.Key().Text != e.Key {
+			e.Smallest.Joins = e.Key
+		}
 	}
 	return r, nil
-}
-
-func decode(data []byte, what string, schema int, to any) error {
-	var head struct {
-		Schema *int `json:"schema"`
-	}
-	if err := json.Unmarshal(data, &head); err != nil {
-		return fmt.Errorf("is no %s, or only a part of one: %w", what, err)
-	}
-	switch {
-	case head.Schema == nil:
-		return fmt.Errorf(`is no %s: it has no "schema"`, what)
-	case *head.Schema != schema:
-		return fmt.Errorf("has schema %d, and this version of Terrella reads schema %d: use the version that wrote it", *head.Schema, schema)
-	}
-	d := json.NewDecoder(bytes.NewReader(data))
-	d.DisallowUnknownFields()
-	if err := d.Decode(to); err != nil {
-		return fmt.Errorf("is no %s: %w", what, err)
-	}
-	return nil
 }
 
 func (e *Entry) check() error {
@@ -168,17 +159,14 @@ func (e *Entry) check() error {
 // Write writes the record atomically.
 func (r *Record) Write(name string) error {
 	r.Schema = RecordSchema
-	var b bytes.Buffer
-	e := json.NewEncoder(&b)
-	e.SetEscapeHTML(false)
-	e.SetIndent("", "  ")
 	if r.Entries == nil {
 		r.Entries = []*Entry{}
 	}
-	if err := e.Encode(r); err != nil {
+	data, err := stored.Encode(r)
+	if err != nil {
 		return err
 	}
-	return wholefile.Write(name, b.Bytes())
+	return wholefile.Write(name, data)
 }
 
 // A Run is the result of one run.
@@ -272,6 +260,9 @@ func contents(given *outside.Folders, name string) json.RawMessage {
 		return nil
 	}
 	data, err := given.ReadFile(name, largestFailure)
+	if err == nil {
+		data, err = outside.Text(data)
+	}
 	if err != nil {
 		return nil
 	}

@@ -22,6 +22,8 @@ type Report struct {
 	Ran []Ran
 	// Unjudged are tests and packages that came to no result, or failed without a failure file.
 	Unjudged []Untested
+	// Idle says that no failure file was read, and that no world ran.
+	Idle bool
 	// Command is how the user calls terrella. It is "terrella" if this is empty.
 	Command string
 }
@@ -85,7 +87,7 @@ func (e *Entry) finding() *Finding {
 
 // String returns the name of the test, or of the package, and why nothing is known of it.
 func (u Untested) String() string {
-	return outside.Line(strings.TrimSpace(u.Package+" "+u.Test) + ": " + u.Why)
+	return outside.Line(strings.TrimPrefix(strings.TrimSpace(u.Package+" "+u.Test)+": "+u.Why, ": "))
 }
 
 // Open reports whether a bucket of the report is not resolved.
@@ -121,8 +123,14 @@ func (f *Finding) faultText() string {
 	return outside.Line(strings.Join(f.FaultKinds, ", "))
 }
 
+// NothingRan is what an idle report says in place of "no failures".
+const NothingRan = "nothing to judge: no failure file was read, and no world ran"
+
 func (r *Report) summary() string {
 	text := r.found()
+	if r.Idle && len(r.Unjudged) == 0 && len(r.Rows()) == 0 {
+		return NothingRan
+	}
 	if len(r.Unjudged) > 0 {
 		text += ", but not everything was judged"
 	}

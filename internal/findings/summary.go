@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/outside"
+	"github.com/terrella-go/terrella/internal/stored"
 	"github.com/terrella-go/terrella/internal/wholefile"
 )
 
@@ -32,6 +33,8 @@ const SummaryName = "campaign.json"
 
 // summarySchema is the version of such files.
 const summarySchema = 1
+
+var summaryFormat = stored.Format{Name: "summary of a campaign", Newest: summarySchema, Mark: "ran"}
 
 // A Summary is what a campaign leaves besides its failure files: which tests ran, and findings
 // without a failure file, such as nondeterminism.
@@ -92,12 +95,19 @@ func ReadSummary(name string) (*Summary, error) {
 }
 
 func decodeSummary(data []byte) (*Summary, error) {
+	data, err := outside.Text(data)
+	if err != nil {
+		return nil, err
+	}
 	var head struct{ Schema *int }
 	if json.Unmarshal(data, &head) != nil || head.Schema == nil {
-		return readTestLog(bytes.NewReader(data))
+		// Of a damaged summary, its own reader tells more.
+		if s, err := readTestLog(data); err != errNoLog || !bytes.Contains(data, []byte(`"schema"`)) {
+			return s, err
+		}
 	}
 	s := new(Summary)
-	if err := decode(data, "summary of a campaign", summarySchema, s); err != nil {
+	if _, err := summaryFormat.Decode(data, s); err != nil {
 		return nil, err
 	}
 	for i, r := range s.Ran {

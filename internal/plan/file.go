@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"regexp"
 	"strconv"
 	"strings"
@@ -14,12 +13,15 @@ import (
 
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/outside"
+	"github.com/terrella-go/terrella/internal/stored"
 	"github.com/terrella-go/terrella/internal/wholefile"
 )
 
 // Schema is the version of failure files that this package writes. It reads all from 1 on. Version
 // 2 has added "call", "plan_hash", "met" and "rarity", which a reader of version 1 refuses.
 const Schema = 2
+
+var format = stored.Format{Name: "failure file", Newest: Schema, Mark: "plan"}
 
 // A File is a failure as it is kept: what is needed to see it again, and what a reader wants to
 // know. Edited by hand it still runs; what is needed are the schema, the test and the seed.
@@ -59,6 +61,10 @@ type File struct {
 	// Shrunk tells how the plan came about, Original is the plan that it came from.
 	Shrunk   *Shrunk   `json:"shrunk,omitempty"`
 	Original *Original `json:"original,omitempty"`
+
+	// Extra holds the members that this release does not know. Unknown says where they stood.
+	Extra   stored.Extra     `json:"-"`
+	Unknown []stored.Unknown `json:"-"`
 }
 
 // Ended is how a world ended that no check has ended.
@@ -289,28 +295,17 @@ func read(name string, data []byte, err error) (*File, error) {
 
 // Decode reads a failure file's contents.
 func Decode(data []byte) (*File, error) {
-	data = bytes.TrimPrefix(data, []byte("\ufeff")) // some editors begin a file with it
-	var head struct {
-		Schema *int `json:"schema"`
-	}
-	if err := json.Unmarshal(data, &head); err != nil {
-		return nil, fmt.Errorf("is no failure file, or only a part of one: %w", explain(data, err))
-	}
-	switch {
-	case head.Schema == nil:
-		return nil, errors.New(`is no failure file: it has no "schema"`)
-	case *head.Schema < 1 || *head.Schema > Schema:
-		return nil, fmt.Errorf("has schema %d, and this version of Terrella reads schemas 1 to %d: "+
-			"use the version that wrote it", *head.Schema, Schema)
-	}
-	d := json.NewDecoder(bytes.NewReader(data))
-	d.DisallowUnknownFields()
 	f := new(File)
-	if err := d.Decode(f); err != nil {
-		return nil, fmt.Errorf("is no failure file: %w", explain(data, err))
+	unknown, err := format.Decode(data, f)
+	if err != nil {
+		return nil, err
 	}
-	if _, err := d.Token(); err != io.EOF {
-		return nil, errors.New("has something after its end")
+	f.Unknown = unknown
+	for _, u := range unknown {
+		// Without the member that was meant, another world would run.
+		if u.Like != "" && (u.In == "plan" || strings.HasPrefix(u.In, "plan.")) {
+			return nil, errors.New(u.String())
+		}
 	}
 	if f.Test == "" {
 		return nil, errors.New(`does not say which "test" failed`)
@@ -332,36 +327,26 @@ func Decode(data []byte) (*File, error) {
 	return f, nil
 }
 
-// explain adds the line to an error of package json.
-func explain(data []byte, err error) error {
-	line := func(offset int64) int {
-		return 1 + bytes.Count(data[:min(int(offset), len(data))], []byte("\n"))
+// Notice says which members of the file have no effect. It is empty if all are known.
+func (f *File) Notice() string {
+	const most = 3
+	var parts []string
+	for _, u := range f.Unknown[:min(len(f.Unknown), most)] {
+		parts = append(parts, u.String())
 	}
-	var syntax *json.SyntaxError
-	if errors.As(err, &syntax) {
-		return fmt.Errorf("line %d: %w", line(syntax.Offset), err)
+	if len(parts) == 0 {
+		return ""
 	}
-	var kind *json.UnmarshalTypeError
-	if errors.As(err, &kind) {
-		if kind.Field == "" {
-			return fmt.Errorf("line %d: want an object, not %s", line(kind.Offset), kind.Value)
-		}
-		return fmt.Errorf("line %d: %q: want %v, not %s", line(kind.Offset), kind.Field, kind.Type, kind.Value)
+	if more := len(f.Unknown) - most; more > 0 {
+		parts = append(parts, fmt.Sprintf("and %d more", more))
 	}
-	return err
+	return "ignoring what is misspelt or of a later release: " + outside.Line(strings.Join(parts, ", "))
 }
 
 // Encode returns the contents of a failure file.
 func (f *File) Encode() ([]byte, error) {
 	f.Schema = cmp.Or(f.Schema, Schema) // a file that was read stays what it is
-	var b bytes.Buffer
-	e := json.NewEncoder(&b)
-	e.SetEscapeHTML(false)
-	e.SetIndent("", "  ")
-	if err := e.Encode(f); err != nil {
-		return nil, err
-	}
-	return b.Bytes(), nil
+	return stored.Encode(f)
 }
 
 // WriteFile writes a failure file as a whole or not at all, making its folder if need be.

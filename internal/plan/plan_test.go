@@ -62,13 +62,16 @@ func TestFilesThatAreNone(t *testing.T) {
 		}
 	}
 	for _, test := range []struct{ from, to, want string }{
-		{`"schema": 2`, `"schema": 99`, "has schema 99, and this version of Terrella reads schemas 1 to 2"},
+		{`"schema": 2`, `"schema": 99`, "has version 99, and this Terrella reads up to version 2: upgrade"},
 		{`"schema": 2,`, ``, `it has no "schema"`},
 		{`"test": "TestX"`, `"test": ""`, `does not say which "test" failed`},
 		{`"crash b at 1s for 1s"`, `"crush b at 1s"`, `no kind of fault is called "crush"`},
 		{`"0x5eed"`, `"seven"`, `"seven" is no number`},
 		{`"fifo"`, `"lifo"`, `plan.schedule is "lifo"`},
-		{`"luck"`, `"lukc"`, `unknown field "lukc"`},
+		{`"luck"`, `"lukc"`, `unknown member "lukc" in plan; did you mean "luck"?`},
+		{`"faults"`, `"fault"`, `did you mean "faults"?`},
+		{`"value"`, `"valeu"`, `in plan.operations[0].draws[0]; did you mean "value"?`},
+		{`"plan"`, `"reply"`, `it has no "plan"`},
 		{`"n": 3`, `"n": "three"`, "line "},
 		{`"at": "1s"`, `"at": "soon"`, "soon"},
 	} {

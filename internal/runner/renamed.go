@@ -8,8 +8,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"sync"
-
-	"github.com/terrella-go/terrella/internal/outside"
 )
 
 // lookForRenamed is done once in a process: one test that fails says enough.
@@ -41,7 +39,9 @@ func (r *Runner) renamed() (trouble []string) {
 				return
 			}
 			for _, m := range testDeclaration.FindAllSubmatch(text, -1) {
-				has[outside.TestFolder(string(m[1]))] = true
+				for _, name := range testFolders(string(m[1])) {
+					has[name] = true
+				}
 			}
 		}
 		for _, name := range folders {

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -38,6 +39,7 @@ func (r *Runner) replay(f *File) {
 	if err := r.foreign(f); err != nil {
 		Usage(err)
 	}
+	r.notice(f)
 	c, _ := f.Plan.Case() // was read already
 	r.seeds = []uint64{c.Seed}
 	began := time.Now()
@@ -67,12 +69,17 @@ func (r *Runner) replayKept() {
 	r.t.Helper()
 	var kept outside.Folders
 	trouble := r.renamed()
-	for i, name := range r.keptFiles() {
-		if i == 0 {
-			_ = kept.Add(filepath.Dir(name)) // else no file is in it, which is said of each
-		}
+	for _, k := range r.keptFiles() {
+		name := k.name
+		_ = kept.Add(filepath.Dir(name)) // else the file is not in it, which is said of it
 		file, err := plan.ReadIn(&kept, name)
-		if err == nil && file.Test != r.t.Name() {
+		switch {
+		case errors.Is(err, outside.ErrNewer):
+			trouble = append(trouble, fmt.Sprintf("a failure that was kept can't be replayed: %v", err))
+			continue
+		case err == nil && file.Test != r.t.Name() && k.shared:
+			continue
+		case err == nil && file.Test != r.t.Name():
 			err = fmt.Errorf("%s: is a failure of %s", name, file.Test)
 		}
 		if err != nil {
@@ -80,7 +87,9 @@ func (r *Runner) replayKept() {
 			continue
 		}
 		c, _ := file.Plan.Case()
-		t := r.retry(&File{filepath.ToSlash(name), file}, c, false)
+		f := &File{filepath.ToSlash(name), file}
+		r.notice(f)
+		t := r.retry(f, c, false)
 		if o := t.shown(); o.Failure != nil {
 			r.writeTrace(o.Case)
 			r.reportReplay(t)
@@ -94,17 +103,47 @@ func (r *Runner) replayKept() {
 	}
 }
 
-func (r *Runner) keptFiles() []string {
-	dir := r.options.folder()
-	if r.options.Seed != nil || dir == "" {
+// A keptFile is the name of a failure file of this test.
+type keptFile struct {
+	name   string
+	shared bool // its directory may be that of another test, too
+}
+
+func (r *Runner) keptFiles() (files []keptFile) {
+	if r.options.Seed != nil || r.options.folder() == "" {
 		return nil
 	}
-	dir = filepath.Join(dir, filepath.FromSlash(outside.TestFolder(r.t.Name())))
-	names, _ := fs.Glob(os.DirFS(dir), "*.json") // in order
-	for i, name := range names {
-		names[i] = filepath.Join(dir, name)
+	for i, own := range testFolders(r.t.Name()) {
+		dir := filepath.Join(r.options.folder(), own)
+		names, _ := fs.Glob(os.DirFS(dir), "*.json") // in order
+		for _, name := range names {
+			files = append(files, keptFile{filepath.Join(dir, name), i > 0})
+		}
 	}
-	return names
+	return files
+}
+
+// testFolders returns the directories that hold the failures of a test. New ones go to the first.
+// Release aeab153 takes the test's name as it is, whatever characters it has.
+func testFolders(test string) []string {
+	escaped, plain := filepath.FromSlash(outside.TestFolder(test)), filepath.FromSlash(test)
+	if plain == escaped || !filepath.IsLocal(plain) {
+		return []string{escaped}
+	}
+	return []string{escaped, plain}
+}
+
+// notice tells the user which members of a file have no effect, also where the output of tests that
+// pass is dropped.
+func (r *Runner) notice(f *File) {
+	r.t.Helper()
+	switch text := "sim: " + outside.Line(f.Name) + ": " + f.Notice(); {
+	case f.Notice() == "":
+	case testing.Verbose():
+		r.t.Log(text)
+	default:
+		reexec.Notify(text + "\n")
+	}
 }
 
 // pass tells the user that a kept failure has not occurred, also where the output of tests that pass

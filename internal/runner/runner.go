@@ -421,11 +421,16 @@ func (r *Runner) writeHashes(o *Outcome) {
 	if r.options.Hashes == "" {
 		return
 	}
-	line := fmt.Sprintf("%s %s %d %d %#016x %#016x", r.t.Name(), FormatSeed(uint64(o.Seed)),
-		o.Steps, o.Elapsed.Nanoseconds(), uint64(o.Schedule), uint64(o.Events))
-	if err := appendLine(r.options.Hashes, line); err != nil {
+	if err := appendLine(r.options.Hashes, hashLine(r.t.Name(), &o.Outcome)); err != nil {
 		r.t.Fatalf("sim: cannot write the hashes: %v", err)
 	}
+}
+
+// hashLine returns a line of that file. It states no version, since such files are compared as they
+// are, and several processes append to one.
+func hashLine(test string, o *worker.Outcome) string {
+	return fmt.Sprintf("%s %s %d %d %#016x %#016x", test, FormatSeed(uint64(o.Seed)),
+		o.Steps, o.Elapsed.Nanoseconds(), uint64(o.Schedule), uint64(o.Events))
 }
 
 // appendLine adds a line to a file that several processes may write to.

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/terrella-go/terrella/internal/outside"
 )
@@ -16,6 +17,8 @@ import (
 type Format struct {
 	Name   string // as in "failure file"
 	Newest int    // version
+	// Mark is a member that tells this format from others. A file with unknown members must have it.
+	Mark string
 }
 
 // Decode reads a file, however an editor has saved it, into the struct that v points to. It returns
@@ -49,7 +52,21 @@ func (f Format) Decode(data []byte, v any) ([]Unknown, error) {
 			return nil, fmt.Errorf("is no %s: %v", f.Name, u)
 		}
 	}
+	if len(unknown) > 0 && f.Mark != "" && !has(data, f.Mark) {
+		return nil, fmt.Errorf("is no %s: it has no %q; %v", f.Name, f.Mark, unknown[0])
+	}
 	return unknown, nil
+}
+
+func has(object []byte, member string) bool {
+	var members map[string]json.RawMessage
+	_ = json.Unmarshal(object, &members) // it was read before
+	for name := range members {
+		if strings.EqualFold(name, member) {
+			return true
+		}
+	}
+	return false
 }
 
 // withLine adds the line to an error of package json.

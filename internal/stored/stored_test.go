@@ -31,7 +31,7 @@ type box struct {
 	Extra Extra `json:"-"`
 }
 
-var shelves = Format{Name: "shelf", Newest: 2}
+var shelves = Format{Name: "shelf", Newest: 2, Mark: "name"}
 
 const later = `{"schema":2,"name":"<a>",
 "place":{"wing":"east"},
@@ -94,14 +94,15 @@ func TestMisspeltMembers(t *testing.T) {
 
 func TestDecodeRefuses(t *testing.T) {
 	for text, want := range map[string]string{
-		``:                              "only a part",
-		`{}`:                            `no "schema"`,
-		`{"schema":0}`:                  "schema 0",
-		`[1]`:                           "want an object",
-		`{"schema":1} {}`:               "line 1",
-		"{\"schema\":1,\r\"name\":4}":   `line 2: "name": want string`,
-		"{\"schema\":1,\n\"nme\":\"\"}": `line 2: unknown member "nme"; did you mean "name"?`,
-		`{"schema":3,"name":4}`:         "upgrade",
+		``:                                   "only a part",
+		`{}`:                                 `no "schema"`,
+		`{"schema":1,"of":"another format"}`: `it has no "name"`,
+		`{"schema":0}`:                       "schema 0",
+		`[1]`:                                "want an object",
+		`{"schema":1} {}`:                    "line 1",
+		"{\"schema\":1,\r\"name\":4}":        `line 2: "name": want string`,
+		"{\"schema\":1,\n\"nme\":\"\"}":      `line 2: unknown member "nme"; did you mean "name"?`,
+		`{"schema":3,"name":4}`:              "upgrade",
 	} {
 		_, err := shelves.Decode([]byte(text), new(shelf))
 		if err == nil || !strings.Contains(err.Error(), want) || errors.Is(err, outside.ErrNewer) != (want == "upgrade") {
@@ -113,7 +114,7 @@ func TestDecodeRefuses(t *testing.T) {
 // A file is refused, or stays the same when it is written and read again.
 func FuzzDecode(f *testing.F) {
 	f.Add([]byte(later))
-	f.Add([]byte(`{"schema":1,"rows":[{"a":1},{"b":[]}],"rows":[],"place":{"c":1},"place":null}`))
+	f.Add([]byte(`{"schema":1,"name":"","rows":[{"a":1},{"b":[]}],"rows":[],"place":{"c":1},"place":null}`))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		var first, second shelf
 		if _, err := shelves.Decode(data, &first); err != nil {
