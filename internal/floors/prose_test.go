@@ -30,6 +30,11 @@ var readsFraming = map[string]string{
 	"internal/runner/process.go": "it takes the framing away before it hands on what a test has printed",
 }
 
+// readsReleased are the files that may look for sentences of a release, which can't change any more.
+var readsReleased = map[string]string{
+	"internal/findings/released.go": "failure files of aeab153 tell a panic or the place of a deadlock only in words",
+}
+
 // searchers are the functions that look for a text in another, by their packages.
 var searchers = map[string][]string{
 	"strings": {"Contains", "HasPrefix", "HasSuffix", "Cut", "CutPrefix", "CutSuffix", "Index", "LastIndex", "Count", "Split", "SplitN", "TrimPrefix", "TrimSuffix"},
@@ -118,6 +123,9 @@ func isPhrase(text string) bool {
 func readsProse(file, text string, sentences []string) string {
 	if slices.Contains(framing, text) && readsFraming[file] == "" {
 		return "the output of go test is for people"
+	}
+	if readsReleased[file] != "" {
+		return ""
 	}
 	if isPhrase(text) && slices.ContainsFunc(sentences, func(s string) bool { return strings.Contains(s, text) }) {
 		return "a report says that, whose words may change; ask internal/worker for a value"
