@@ -3,10 +3,24 @@ package clock
 import (
 	"math"
 	"math/bits"
+	"slices"
+	"sort"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/kernel"
 )
+
+// A timeline says what a clock shows at each true time.
+type timeline struct {
+	epoch  time.Time // what wall time counts from, in UTC
+	pieces pieces
+	strobe strobe
+	leaps  []leap
+}
+
+// pieces are in the order of time. Before the first, the clock shows true time. Only the end of a
+// slew lies in the future. Methods that return pieces may overwrite the given ones, as append does.
+type pieces []piece
 
 // A piece is a time in which the clock runs evenly. True time is counted from when the clock was
 // made.
@@ -16,6 +30,7 @@ type piece struct {
 	apart   time.Duration // wall minus monotonic time at begin, without strobes and leaps
 	asleep  time.Duration // how long monotonic time has stood still at begin
 	drift   int64         // parts per million
+	slew    int64         // parts per million, on top
 	stopped bool
 }
 
@@ -36,7 +51,7 @@ func (p piece) rate() int64 {
 	if p.stopped {
 		return 0
 	}
-	return million + p.drift
+	return million + p.drift + p.slew
 }
 
 // from returns the piece as it goes on from a true time.
@@ -50,8 +65,57 @@ func (p piece) from(at time.Duration) piece {
 	return p
 }
 
+// begun returns how many pieces have begun at a true time.
+func (ps pieces) begun(at time.Duration) int {
+	if n := len(ps); n > 0 && ps[n-1].begin <= at {
+		return n
+	}
+	return sort.Search(len(ps), func(i int) bool { return ps[i].begin > at })
+}
+
+// at returns the piece that holds at a true time.
+func (ps pieces) at(at time.Duration) piece {
+	if n := ps.begun(at); n > 0 {
+		return ps[n-1]
+	}
+	return piece{}
+}
+
+// change lets the clock go on from a true time as f has changed it. Later pieces are dropped.
+func (ps pieces) change(at time.Duration, f func(*piece)) pieces {
+	p, n := ps.at(at).from(at), ps.begun(at)
+	f(&p)
+	if n > 0 && ps[n-1].begin == at {
+		n--
+	}
+	return append(ps[:n], p)
+}
+
+// jump moves wall time from a true time on.
+func (ps pieces) jump(at, d time.Duration) pieces {
+	later := slices.Clone(ps[ps.begun(at):])
+	ps = ps.change(at, func(p *piece) { p.apart += d })
+	for _, p := range later {
+		p.apart += d
+		ps = append(ps, p)
+	}
+	return ps
+}
+
 // when returns the first true time, not before now, at which the clock has counted mono. It reports
-// false if the clock stands still.
+// false if the clock stands still before that.
+func (ps pieces) when(now, mono time.Duration) (time.Duration, bool) {
+	at, ok := ps.at(now).when(now, mono)
+	for _, p := range ps[ps.begun(now):] {
+		if ok && at < p.begin {
+			break
+		}
+		at, ok = p.when(p.begin, mono)
+	}
+	return at, ok
+}
+
+// when is the same for a piece that does not end.
 func (p piece) when(now, mono time.Duration) (time.Duration, bool) {
 	if p.from(now).mono >= mono {
 		return now, true
@@ -62,31 +126,34 @@ func (p piece) when(now, mono time.Duration) (time.Duration, bool) {
 	return p.begin + min(scaleUp(mono-p.mono, million, p.rate()), math.MaxInt64-p.begin), true
 }
 
-// read returns what the clock shows at a true time, which must not be before the current piece.
-func (s *Skewed) read(at time.Duration) (wall time.Time, mono time.Duration) {
-	p := s.piece.from(at)
-	wall = s.start.Round(0).UTC().Add(p.mono + p.apart)
-	if f := s.strobe; f.period > 0 && (at-f.begin)/f.period%2 == 1 {
+// read returns what the clock shows at a true time.
+func (l *timeline) read(at time.Duration) (wall time.Time, mono time.Duration) {
+	p := l.pieces.at(at).from(at)
+	wall = l.epoch.Add(p.mono + p.apart)
+	if f := l.strobe; f.period > 0 && at >= f.begin && (at-f.begin)/f.period%2 == 1 {
 		wall = wall.Add(f.jump)
 	}
-	for _, l := range s.leaps {
-		if !wall.Before(l.at) {
-			wall = wall.Add(l.delta)
+	for _, leap := range l.leaps {
+		if !wall.Before(leap.at) {
+			wall = wall.Add(leap.delta)
 		}
 	}
 	return wall, p.mono
 }
 
-// table returns the clock in the form that package time reads.
+// table returns the clock, from its last change on, in the form that package time reads.
 func (s *Skewed) table() *kernel.Clock {
-	start, p, f := kernel.Nano(s.start), s.piece, s.strobe
-	entry := kernel.ClockPiece{
-		From: start + int64(p.begin), Node: start + int64(p.mono), Rate: p.rate(), Apart: int64(p.apart),
+	start, f := kernel.Nano(s.start), s.strobe
+	c := &kernel.Clock{Start: start}
+	for _, p := range s.pieces[max(s.pieces.begun(s.changed), 1)-1:] {
+		entry := kernel.ClockPiece{
+			From: start + int64(p.begin), Node: start + int64(p.mono), Rate: p.rate(), Apart: int64(p.apart),
+		}
+		if p.stopped {
+			entry.Grows = million + p.drift
+		}
+		c.Pieces = append(c.Pieces, entry)
 	}
-	if p.stopped {
-		entry.Grows = million + p.drift
-	}
-	c := &kernel.Clock{Start: start, Pieces: []kernel.ClockPiece{entry}}
 	for _, l := range s.leaps {
 		c.Leaps = append(c.Leaps, kernel.ClockLeap{At: kernel.Nano(l.at), Delta: int64(l.delta)})
 	}
@@ -96,8 +163,13 @@ func (s *Skewed) table() *kernel.Clock {
 	return c
 }
 
-// scale returns d*num/den, rounded down. d must not be negative.
-func scale(d time.Duration, num, den int64) time.Duration { return divide(d, num, den, 0) }
+// scale returns d*num/den, rounded down.
+func scale(d time.Duration, num, den int64) time.Duration {
+	if d < 0 {
+		return -scaleUp(-d, num, den)
+	}
+	return divide(d, num, den, 0)
+}
 
 // scaleUp returns d*num/den, rounded up. d must not be negative.
 func scaleUp(d time.Duration, num, den int64) time.Duration {

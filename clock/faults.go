@@ -9,34 +9,43 @@ import (
 // called. The latest of several drifts counts. It panics unless ppm is above -1,000,000 and at most
 // 10^12.
 func (s *Skewed) Drift(ppm int64) (end func()) {
+	checkDrift(ppm)
+	s.change(func() { s.drifts = append(s.drifts, &ppm); s.setDrift(ppm) })
+	return s.once(func() {
+		if s.drifts = without(s.drifts, &ppm); len(s.drifts) > 0 {
+			s.setDrift(latest(s.drifts))
+		} else {
+			s.setDrift(s.ownDrift)
+		}
+	})
+}
+
+func checkDrift(ppm int64) {
 	if ppm <= -million || ppm > million*million {
 		panic("clock: a drift must be above -1000000 parts per million, and at most 10^12")
 	}
-	set := func() {
-		s.piece = s.piece.from(s.elapsed())
-		s.piece.drift = latest(s.drifts)
-	}
-	s.change(func() { s.drifts = append(s.drifts, &ppm); set() })
-	return s.once(func() { s.drifts = without(s.drifts, &ppm); set() })
+}
+
+func (s *Skewed) setDrift(ppm int64) {
+	s.changed = s.elapsed()
+	s.pieces = s.pieces.change(s.changed, func(p *piece) { p.drift, p.slew = ppm, 0 })
 }
 
 // Jump moves wall time by d, back if d is negative, until end is called. Then it moves back by as
 // much.
 func (s *Skewed) Jump(d time.Duration) (end func()) {
 	jump := func(d time.Duration) {
-		s.piece = s.piece.from(s.elapsed())
-		s.piece.apart += d
+		s.changed = s.elapsed()
+		s.pieces = s.pieces.jump(s.changed, d)
 	}
 	s.change(func() { jump(d) })
 	return s.once(func() { jump(-d) })
 }
 
 // Strobe makes wall time jump by d and back again, each after a period, until end is called. The
-// latest of several strobes counts. It panics if the period is not positive.
+// latest of several strobes counts. With a period of 0 the clock is steady. A negative period panics.
 func (s *Skewed) Strobe(d, period time.Duration) (end func()) {
-	if period <= 0 {
-		panic("clock: the period of a strobe must be positive")
-	}
+	checkPeriod(period)
 	set := func() {
 		s.strobe = latest(s.strobes)
 		s.strobe.begin = s.elapsed()
@@ -46,18 +55,26 @@ func (s *Skewed) Strobe(d, period time.Duration) (end func()) {
 	return s.once(func() { s.strobes = without(s.strobes, f); set() })
 }
 
+func checkPeriod(period time.Duration) {
+	if period < 0 {
+		panic("clock: the period of a strobe must not be negative")
+	}
+}
+
 // Stop makes monotonic time stand still, and timers with it, until end is called. Wall time goes
 // on. The clock runs again when all stops have ended.
 func (s *Skewed) Stop() (end func()) {
-	stop := func(by int) {
-		s.stops += by
-		if stopped := s.stops > 0; stopped != s.piece.stopped {
-			s.piece = s.piece.from(s.elapsed())
-			s.piece.stopped = stopped
-		}
+	s.change(func() { s.addStops(1) })
+	return s.once(func() { s.addStops(-1) })
+}
+
+func (s *Skewed) addStops(n int) {
+	before := s.stops > 0
+	s.stops += n
+	if stopped := s.stops > 0; stopped != before {
+		s.changed = s.elapsed()
+		s.pieces = s.pieces.change(s.changed, func(p *piece) { p.stopped, p.slew = stopped, 0 })
 	}
-	s.change(func() { stop(1) })
-	return s.once(func() { stop(-1) })
 }
 
 // LeapSecond inserts a leap second: once wall time reaches at, it shows the second before again.
@@ -72,11 +89,14 @@ const tolerated = 128 * time.Millisecond
 func (s *Skewed) correct() {
 	s.change(func() {
 		s.leaps = nil
-		s.piece = s.piece.from(s.elapsed())
-		if gained := s.piece.mono + s.piece.asleep - s.piece.begin - s.corrected; gained.Abs() > tolerated {
-			s.piece.apart -= gained
-			s.corrected += gained
+		s.changed = s.elapsed()
+		p := s.pieces.at(s.changed).from(s.changed)
+		gained := p.mono + p.asleep - p.begin - s.corrected
+		if gained.Abs() <= tolerated {
+			gained = 0
 		}
+		s.pieces = s.pieces.jump(s.changed, -gained)
+		s.corrected += gained
 	})
 }
 

@@ -21,20 +21,22 @@ import (
 type Skewed struct {
 	start time.Time // true
 
-	mu     turn.Lock
-	piece  piece
-	strobe strobe
-	leaps  []leap
-	group  kernel.Group // whose package time shows this clock; 0 for none
-	alarms []*alarm     // in the order in which they were set
-	zones  map[time.Duration]*time.Location
-	apart  map[*time.Location]time.Duration // how far wall time was ahead of monotonic time
+	mu turn.Lock
+	timeline
+	changed time.Duration // the true time at which the pieces were last changed
+	group   kernel.Group  // whose package time shows this clock; 0 for none
+	alarms  []*alarm      // in the order in which they were set
+	zones   map[time.Duration]*time.Location
+	apart   map[*time.Location]time.Duration // how far wall time was ahead of monotonic time
 
 	corrected time.Duration // what correct has taken back of drifts
 
 	drifts  []*int64  // in force
 	strobes []*strobe // in force
 	stops   int       // in force
+
+	ownDrift  int64 // while no drift is in force
+	suspended bool  // one of the stops is that of Suspend
 }
 
 var _ Clock = (*Skewed)(nil)
@@ -51,7 +53,8 @@ func init() {
 		s := clock.(*Skewed)
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		p := s.piece.from(s.elapsed())
+		now := s.elapsed()
+		p := s.pieces.at(now).from(now)
 		return p.mono, p.asleep
 	}
 	hooks.CorrectClock = func(clock any) { clock.(*Skewed).correct() }
@@ -59,12 +62,25 @@ func init() {
 
 // NewSkewed returns a clock whose wall time is ahead of true time by offset, or behind if offset is
 // negative.
-func NewSkewed(offset time.Duration) *Skewed {
+//
+// One further argument is a lasting drift in parts per million. It is there for older programs; use
+// [Skewed.Drift].
+func NewSkewed(offset time.Duration, drift ...int64) *Skewed {
+	if len(drift) > 1 {
+		panic("clock: NewSkewed takes one drift at most")
+	}
+	first := piece{apart: offset}
+	if len(drift) == 1 {
+		checkDrift(drift[0])
+		first.drift = drift[0]
+	}
+	start := kernel.WorldTime()
 	return &Skewed{
-		start: kernel.WorldTime(),
-		piece: piece{apart: offset},
-		zones: make(map[time.Duration]*time.Location),
-		apart: make(map[*time.Location]time.Duration),
+		start:    start,
+		timeline: timeline{epoch: start.Round(0).UTC(), pieces: pieces{first}},
+		ownDrift: first.drift,
+		zones:    make(map[time.Duration]*time.Location),
+		apart:    make(map[*time.Location]time.Duration),
 	}
 }
 
@@ -93,7 +109,7 @@ func (s *Skewed) Now() time.Time {
 
 func (s *Skewed) now() time.Time {
 	wall, mono := s.read(s.elapsed())
-	if s.piece.stopped {
+	if s.stops > 0 {
 		return wall // without a monotonic reading, as it stands still
 	}
 	apart := wall.Sub(s.start) - mono
@@ -141,10 +157,16 @@ func (s *Skewed) After(d time.Duration) <-chan time.Time {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	_, now := s.read(s.elapsed())
-	a := &alarm{due: now + min(max(d, 0), math.MaxInt64-now), c: make(chan time.Time, 1)}
+	a := &alarm{c: make(chan time.Time, 1)}
+	s.set(a, now, d)
+	return a.c
+}
+
+// set makes an alarm due d after a monotonic time.
+func (s *Skewed) set(a *alarm, now, d time.Duration) {
+	a.due = now + min(max(d, 0), math.MaxInt64-now)
 	s.alarms = append(s.alarms, a)
 	s.arm(a)
-	return a.c
 }
 
 // An alarm is a timer that follows the clock.
@@ -152,12 +174,14 @@ type alarm struct {
 	due   time.Duration // monotonic
 	c     chan time.Time
 	timer *time.Timer // in true time; nil while the clock has always stood still
+	// ring, unless it is nil, is called in place of sending to c, with the lock held.
+	ring func(mono time.Duration)
 }
 
 // arm sets an alarm's timer to when the alarm is due, by what is known now.
 func (s *Skewed) arm(a *alarm) {
 	now := s.elapsed()
-	at, ok := s.piece.when(now, a.due)
+	at, ok := s.pieces.when(now, a.due)
 	switch {
 	case !ok && a.timer != nil:
 		a.timer.Stop()
@@ -177,10 +201,15 @@ func (s *Skewed) fire(a *alarm) {
 	if i < 0 {
 		return
 	}
-	if _, mono := s.read(s.elapsed()); mono < a.due {
+	_, mono := s.read(s.elapsed())
+	if mono < a.due {
 		s.arm(a) // the clock was changed meanwhile
 		return
 	}
 	s.alarms = slices.Delete(s.alarms, i, i+1)
+	if a.ring != nil {
+		a.ring(mono)
+		return
+	}
 	a.c <- s.now()
 }

@@ -105,7 +105,7 @@ func TestFaultsAgainstTheirDefinitions(t *testing.T) {
 			for _, w := range c.want {
 				time.Sleep(w.at - time.Since(start))
 				synctest.Wait()
-				wall, mono, _ := s.Read(w.at)
+				wall, mono, _ := s.ReadAt(w.at)
 				if wall := wall.Sub(start); wall != w.wall || mono != w.mono {
 					t.Errorf("at %v: wall %v, monotonic %v; want %v, %v", w.at, wall, mono, w.wall, w.mono)
 				}
@@ -186,7 +186,7 @@ func TestImpossibleFaults(t *testing.T) {
 		"a clock that stands":    func() { s.Drift(-1_000_000) },
 		"a clock that goes back": func() { s.Drift(-1_000_001) },
 		"too fast":               func() { s.Drift(math.MaxInt64) },
-		"strobe without period":  func() { s.Strobe(second, 0) },
+		"a negative period":      func() { s.Strobe(second, -1) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			defer func() {

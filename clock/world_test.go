@@ -44,7 +44,7 @@ func TestPackageTimeFollowsTheNodesClock(t *testing.T) {
 			check := func() (at, mono time.Duration) {
 				at = w.Elapsed()
 				now := time.Now()
-				wall, mono, _ := c.Read(at)
+				wall, mono, _ := c.ReadAt(at)
 				if !now.Equal(wall) {
 					w.Fatalf("at %v package time shows %v; want %v", at, now, wall)
 				}
@@ -80,10 +80,10 @@ func TestPackageTimeFollowsTheNodesClock(t *testing.T) {
 				}
 				naps++
 				woke := w.Elapsed()
-				if _, now, _ := c.Read(woke); now < mono+d {
+				if _, now, _ := c.ReadAt(woke); now < mono+d {
 					w.Fatalf("a wait of %v from %v ended at %v, when the clock had counted only %v", d, at, woke, now-mono)
 				}
-				if _, before, ok := c.Read(woke - 1); ok && woke > at && before >= mono+d {
+				if _, before, ok := c.ReadAt(woke - 1); ok && woke > at && before >= mono+d {
 					w.Fatalf("a wait of %v from %v ended only at %v", d, at, woke)
 				}
 			}
