@@ -15,6 +15,15 @@ type linkFaults struct {
 	changes     map[uint64]func(*Link)
 }
 
+// ownFaults returns the faults of a link, to be changed.
+func (l *link) ownFaults() *linkFaults {
+	if l.faults == nil {
+		l.faults = &linkFaults{make(map[uint64]bool), make(map[uint64]bool),
+			make(map[uint64]float64), make(map[uint64]func(*Link))}
+	}
+	return l.faults
+}
+
 // Cut loses all packets in the given directions, also those under way, until end is called. An
 // unknown host is an error here and in the other methods that begin faults. Faults may overlap and
 // end in any order; calling end again does nothing. When a fault ends, the packets that it has
@@ -78,11 +87,7 @@ func (n *Network) begin(where []Direction, add func(uint64, *linkFaults)) (end f
 	n.lastFault++
 	id := n.lastFault
 	for _, l := range links {
-		if l.faults == nil {
-			l.faults = &linkFaults{make(map[uint64]bool), make(map[uint64]bool),
-				make(map[uint64]float64), make(map[uint64]func(*Link))}
-		}
-		add(id, l.faults)
+		add(id, l.ownFaults())
 		n.applyFaults(l, false)
 	}
 	return func() {

@@ -26,11 +26,16 @@ func (k *keepAlive) heard(c *tcpConn) {
 	}
 }
 
+// keepsAlive reports whether the connection probes a silent peer.
+func (c *tcpConn) keepsAlive() bool {
+	return c.state == open && c.opts.on(hooks.KeepAlive) && c.opts[hooks.KeepAliveIdle] > 0
+}
+
 // watch starts probing if the connection is broken.
 func (c *tcpConn) watch(n *Network) {
 	c.watchWindow()
 	k := &c.keep
-	if c.state != open || !c.opts.on(hooks.KeepAlive) || k.pos != 0 || k.sent == 0 && n.intact(c) {
+	if !c.keepsAlive() || k.pos != 0 || k.sent == 0 && n.intact(c) {
 		return
 	}
 	// Probes so far would have been answered. They would have been sent at multiples of the idle
@@ -57,7 +62,7 @@ func (n *Network) works(l *link) bool {
 // due sends a probe, or gives up.
 func (k *keepAlive) due(n *Network) {
 	c := k.conn
-	if c.state != open || !c.opts.on(hooks.KeepAlive) || c.host.paused || k.sent == 0 && n.intact(c) {
+	if !c.keepsAlive() || c.host.paused || k.sent == 0 && n.intact(c) {
 		return
 	}
 	over := k.sent >= int(c.opts[hooks.KeepAliveProbes])

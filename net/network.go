@@ -23,6 +23,17 @@ type Config struct {
 	Link Link
 	// DNS is how the name service behaves.
 	DNS DNS
+
+	// TCP holds the constants of the hosts' TCP.
+	//
+	// Deprecated: Hosts use the defaults of Linux. Sockets have methods to change some.
+	TCP TCP
+	// Redraw is nil or a func() uint64, which is called for each packet and each DNS query. What it
+	// returns, unless it is 0, changes all random decisions about that. The field has the type any so
+	// that Configs can be compared.
+	//
+	// Deprecated: Use another Seed.
+	Redraw any
 }
 
 // A Network is a set of hosts and the links between them. Its methods, and those of its hosts and
@@ -33,6 +44,7 @@ type Network struct {
 	log    *trace.Log    // nil records nothing
 	redraw func() uint64 // see hooks.Network; may be nil
 	keep   func()        // see hooks.Network.KeepCuts; may be nil
+	tcp    tcpSettings
 	start  time.Time
 	clock  time.Duration // what now returns; -1 if the clock has not been read
 	closed bool
@@ -67,7 +79,10 @@ func init() {
 		n := network.(*Network)
 		n.lock()
 		defer n.unlock()
-		n.log, n.redraw, n.keep = to.Log, to.Redraw, to.KeepCuts
+		n.log, n.keep = to.Log, to.KeepCuts
+		if to.Redraw != nil {
+			n.redraw = to.Redraw
+		}
 	}
 	hooks.ReusePorts = func(host any) { host.(*Host).reuses = true }
 }
@@ -81,7 +96,17 @@ func New(c Config) (*Network, error) {
 	if err := c.DNS.validate(); err != nil {
 		return nil, fmt.Errorf("simnet: Config.DNS: %w", err)
 	}
+	tcp, err := c.TCP.withDefaults()
+	if err != nil {
+		return nil, fmt.Errorf("simnet: Config.TCP: %w", err)
+	}
+	redraw, ok := c.Redraw.(func() uint64)
+	if !ok && c.Redraw != nil {
+		return nil, fmt.Errorf("simnet: Config.Redraw is a %T; want a func() uint64", c.Redraw)
+	}
 	n := &Network{
+		tcp:    tcp,
+		redraw: redraw,
 		dns:    c.DNS,
 		key:    prng.Key(c.Seed),
 		start:  kernel.WorldTime(),

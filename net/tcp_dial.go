@@ -20,7 +20,7 @@ func (h *Host) dialTCP(ctx context.Context, network string, to netip.AddrPort) (
 	n := h.net
 	n.lock()
 	defer n.unlock()
-	c, err := h.startDial(network, netip.AddrPort{}, to, goOptions.clone())
+	c, err := h.startDial(network, netip.AddrPort{}, to, h.net.tcp.options())
 	if errors.Is(err, syscall.EHOSTUNREACH) {
 		if slept := n.sleep(ctx, unreachableAfter); slept != nil {
 			return nil, slept

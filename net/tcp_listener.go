@@ -25,7 +25,7 @@ func (h *Host) listenTCP(network string, at netip.AddrPort) (net.Listener, error
 	n := h.net
 	n.lock()
 	defer n.unlock()
-	opts := goOptions.clone()
+	opts := h.net.tcp.options()
 	opts.turn(hooks.ReuseAddr, true)
 	l := h.newListener(network, at.Addr(), opts)
 	if err := l.bind(at); err != nil {
@@ -36,7 +36,7 @@ func (h *Host) listenTCP(network string, at netip.AddrPort) (net.Listener, error
 }
 
 func (h *Host) newListener(network string, at netip.Addr, opts *options) *tcpListener {
-	l := &tcpListener{host: h, backlog: mostBacklog}
+	l := &tcpListener{host: h, backlog: h.net.tcp.Backlog}
 	l.net, l.network = h.net, network
 	l.claim = binding{reach: reachOf(network, at), opts: opts, six: at.Is6(), tcp: l}
 	return l

@@ -37,12 +37,12 @@ func (c *tcpConn) watchWindow() {
 	n.schedule(&t.task, t.next(n.now()))
 }
 
-// next returns when the next probe is due. The gaps double, up to rtoMax.
+// next returns when the next probe is due. The gaps double, up to a limit.
 func (t *persistTimer) next(now time.Duration) time.Duration {
-	gap := t.conn.timeout()
+	gap, most := t.conn.timeout(), t.conn.net.tcp.RTOMax
 	at := t.since + gap
-	for at <= now && gap < rtoMax {
-		gap = min(2*gap, rtoMax)
+	for at <= now && gap < most {
+		gap = min(2*gap, most)
 		at += gap
 	}
 	if at <= now {
