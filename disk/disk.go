@@ -76,7 +76,7 @@ func init() {
 
 // New returns an empty disk.
 func New(o Options) *Disk {
-	d := &Disk{opts: o, err: o.Validate()}
+	d := &Disk{opts: o, err: o.Validate(), world: hooks.Disk{Node: o.Node}}
 	if d.err == nil {
 		d.st = newState(&o)
 	}
@@ -84,6 +84,9 @@ func New(o Options) *Disk {
 		d.st.hold(image.State.(*state))
 	} else if d.err == nil && o.Files != nil {
 		d.equip(func() { kernel.OnRealMachine(func() { d.err = d.fill(o.Files) }) })
+	}
+	for _, f := range o.Faults {
+		d.add(f) // if it makes no sense, no operation comes to it
 	}
 	return d
 }

@@ -20,6 +20,9 @@ type activeFault struct {
 	struck int               // operations it has struck
 	counts map[string]uint64 // operations for which a strike was drawn, by file
 
+	holds     bool // it has made the disk read-only or gone, and that lasts
+	withdrawn bool // it strikes no more
+
 	mu    kernel.Lock // guards what follows
 	disk  *Disk       // that has it, or had it before crashes
 	ended bool
@@ -37,6 +40,10 @@ func (d *Disk) Inject(f Fault) (end func(), err error) {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	return d.add(f).end, nil
+}
+
+func (d *Disk) add(f Fault) *activeFault {
 	active := &activeFault{Fault: f, key: prng.Seed(d.opts.Seed), disk: d}
 	if f.Name != "" {
 		active.key = active.key.Name("named fault").Name(f.Name)
@@ -45,7 +52,7 @@ func (d *Disk) Inject(f Fault) (end func(), err error) {
 		d.injected++
 	}
 	d.faults = append(d.faults, active)
-	return active.end, nil
+	return active
 }
 
 func (f *activeFault) end() {
@@ -134,14 +141,21 @@ func (d *Disk) full(op Op, name string) bool {
 
 // certain reports whether the fault will strike the next operation that its effect can happen to.
 func (f *activeFault) certain() bool {
-	return f.Ops == 0 && f.Path == "" && f.seen >= f.Skip && f.Chance.Num == f.Chance.Den &&
+	return !f.withdrawn && f.Ops == 0 && f.Path == "" && f.seen >= f.Skip && f.Chance.Num == f.Chance.Den &&
 		(f.Times == 0 || f.struck < f.Times)
 }
 
 // readOnly returns EROFS if the file system refuses changes.
 func (d *Disk) readOnly() error {
 	for _, f := range d.faults {
-		if f.Effect == ReadOnly && (f.struck > 0 || f.certain()) {
+		if f.Effect != ReadOnly {
+			continue
+		}
+		if !f.holds && f.certain() { // opening a file to change it is its first strike
+			f.holds = true
+			f.struck++
+		}
+		if f.holds {
 			return d.harms(syscall.EROFS)
 		}
 	}
@@ -163,7 +177,7 @@ func (d *Disk) lockLatest() *Disk {
 // suffers reports whether a fault with the given effect has struck and not ended.
 func (d *Disk) suffers(e Effect) bool {
 	for _, f := range d.faults {
-		if f.Effect == e && f.struck > 0 {
+		if f.Effect == e && f.holds {
 			return true
 		}
 	}
@@ -238,7 +252,7 @@ func (f *activeFault) strikes(op Op, name string) (prng.Key, bool) {
 	if ops == 0 {
 		ops = f.Effect.ops()
 	}
-	if ops&op == 0 || f.Times > 0 && f.struck >= f.Times {
+	if f.withdrawn || ops&op == 0 || f.Times > 0 && f.struck >= f.Times {
 		return 0, false
 	}
 	if f.Path != "" {
@@ -259,6 +273,7 @@ func (f *activeFault) strikes(op Op, name string) (prng.Key, bool) {
 		return 0, false
 	}
 	f.struck++
+	f.holds = f.Effect == ReadOnly || f.Effect == Vanish
 	return key.Name("effect"), true
 }
 

@@ -139,7 +139,7 @@ func (d *Disk) equip(f func()) {
 	defer alone.Unlock()
 	d.mu.Lock()
 	o, world, faults, st := d.opts, d.world, d.faults, d.st
-	d.opts.Latency, d.world, d.faults = Latency{}, hooks.Disk{}, nil
+	d.opts.Latency, d.opts.Weakness, d.world, d.faults = Latency{}, nil, hooks.Disk{}, nil
 	if st == nil {
 		d.mu.Unlock()
 		return
