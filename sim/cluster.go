@@ -32,22 +32,14 @@ func (c cluster) WhenIdle(f func()) { c.whenIdle(f) }
 
 func (c cluster) PacketsSent() map[string]int64 { return hooks.PacketsSent(c.net) }
 
-func (c cluster) Role(name string) (holders func() []string) {
+func (c cluster) Role(name string) (holders func() []string, zone bool) {
 	c.mu.Lock()
 	r, ok := c.roles[name]
 	c.mu.Unlock()
 	if !ok {
-		return nil
+		return nil, false
 	}
-	return func() []string {
-		var names []string
-		for _, n := range c.servers() {
-			if r.holds(n) {
-				names = append(names, n.name)
-			}
-		}
-		return names
-	}
+	return func() []string { return c.holders(r) }, r.zone
 }
 
 func (c cluster) Version(name string) (upgrade func(machine string)) {

@@ -67,9 +67,18 @@ type Config struct {
 	// the variables of tests. Code after the call of Test runs in the first process only.
 	Fresh bool
 	// Planted says that the program has a bug on purpose: the test fails if no world does.
-	Planted  bool
-	maxWait  uint64 // MaxSteps while the test's function waits for anything but time
-	existing bool   // see Existing
+	Planted bool
+	// Restore is a []string that names package-level variables without pointers, such as
+	// "example.com/counter.next". Each world finds them as the first did. The field has the type any so
+	// that Configs can be compared. It works where binaries are ELF files.
+	//
+	// Deprecated: Each world has its own variables, except for those in _test.go files. Set these at the
+	// beginning of each world, or use Fresh.
+	Restore any
+
+	saved    *[]savedVariable // see Restore
+	maxWait  uint64           // MaxSteps while the test's function waits for anything but time
+	existing bool             // see Existing
 }
 
 // Defaults of a Config.
@@ -99,6 +108,11 @@ func (c Config) validate() (Config, error) {
 	if c.Strategy > RandomWalk {
 		return c, fmt.Errorf("Config.Strategy is %v; want one of the constants of package sim, such as sim.Random", c.Strategy)
 	}
+	saved, err := saveVariables(c.Restore)
+	if err != nil {
+		return c, fmt.Errorf("Config.Restore: %w", err)
+	}
+	c.saved = &saved
 	if options.Runs > 0 && !(c.Planted && options.Runs < c.Runs) {
 		c.Runs = options.Runs
 	}

@@ -126,3 +126,9 @@ func Worlds(t *testing.T, config Config, fn func(*World)) ([]uint64, func(plan.C
 		return o.report(), o.world.injector.Themes()
 	}
 }
+
+// ConfigError returns what is wrong with a configuration.
+func ConfigError(c Config) error {
+	_, err := c.validate()
+	return err
+}

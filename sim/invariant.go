@@ -38,10 +38,13 @@ func (w *World) watchIdle() {
 		for {
 			kernel.WaitIdle()
 			w.mu.Lock() // once: this happens as often as time moves
-			invariants, questions, ending := w.invariants, w.questions, w.ending
+			invariants, digests, questions, ending := w.invariants, w.digests, w.questions, w.ending
 			w.questions = nil
 			w.mu.Unlock()
 			w.checkInvariants(invariants)
+			for _, digest := range digests {
+				w.guard("the function of World.State", func() { digest() })
+			}
 			w.recordStates()
 			w.answer(questions)
 			if ending {

@@ -50,6 +50,7 @@ func (p *program) Run(c plan.Case, h runner.How) *runner.Outcome {
 
 // run runs the world of a case and judges how it ended.
 func (p *program) run(c plan.Case, h how) *outcome {
+	restoreVariables(p.config.saved)
 	keep := maxLastEvents
 	switch {
 	case h.Record:

@@ -34,8 +34,10 @@ func (p *program) Show(c plan.Case, step uint64) (string, error) {
 // maxRoom limits what is kept to say who runs next: about 200 MB.
 const maxRoom = 1 << 20
 
-// Debug implements [runner.Program]: it runs a world that stops in breakpoint once.
+// Debug implements [runner.Program]: it runs a world that stops in breakpoint once. A run before that
+// ends at the step, for debuggers that stop in frozen.
 func (p *program) Debug(c plan.Case, step uint64) *runner.Outcome {
+	p.run(c, how{maxSteps: step, ended: func() { frozen(step) }})
 	stoppedAt = 0
 	return p.run(c, how{breakAt: step, ended: func() {
 		if stoppedAt == 0 {
@@ -65,6 +67,7 @@ func (w *World) breakFrom(e *trace.Event) {
 	if f := newPlaces().look(pcs[:runtime.Callers(1, pcs[:])]); f != nil {
 		w.breakAt = 0
 		breakpoint(e.Step, source.ShortFile(f.File), f.Line)
+		alive(e.Step)
 	}
 }
 

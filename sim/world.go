@@ -61,8 +61,9 @@ type World struct {
 	disks         disk.Options
 	chosenDisks   bool // by SetDisks
 	invariants    []invariant
-	lastCheck     chan struct{} // closed when the invariants were checked for the last time
-	watching      bool          // for moments in which all goroutines wait
+	digests       []func() uint64 // see State
+	lastCheck     chan struct{}   // closed when the invariants were checked for the last time
+	watching      bool            // for moments in which all goroutines wait
 	ending        bool
 	questions     []*question
 	healedAt      time.Time // when the last faults ended; zero before

@@ -65,16 +65,18 @@ func (g *generator) pick(r *prng.Stream) *Kind {
 	panic("faults: weights do not add up")
 }
 
-// victims draws whom a fault of nodes strikes: mostly one, now and then several, or whoever has a
-// role.
+// victims draws whom a fault of nodes strikes: mostly one, now and then several, a zone, or
+// whoever has a role.
 func (g *generator) victims(k *Kind, r *prng.Stream) []string {
-	aimed, _, several := r.Chance(1, 2), r.Chance(1, 4), r.Chance(1, 8)
-	role, _ := r.Float64(), r.Float64()
+	aimed, zoned, several := r.Chance(1, 2), r.Chance(1, 4), r.Chance(1, 8)
+	role, zone := r.Float64(), r.Float64()
 	switch {
 	case k.Storm.All:
 		return g.some(r, len(g.names))
 	case aimed && len(g.storm.Aim) > 0:
 		return []string{"@" + g.storm.Aim[int(role*float64(len(g.storm.Aim)))]}
+	case zoned && len(g.storm.Zones) > 0:
+		return []string{"@" + g.storm.Zones[int(zone*float64(len(g.storm.Zones)))]}
 	case several:
 		return g.some(r, 1+r.IntN(len(g.names)))
 	}

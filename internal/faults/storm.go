@@ -14,7 +14,8 @@ import (
 type Storm struct {
 	Nodes                    []string
 	Tolerate, Damage         *Limit // nil allows all, or none
-	Aim                      []string
+	Aim, Zones               []string
+	Members                  map[string][]string // of zones, by @name
 	Versions, Kinds, Without []string
 	Every, Length, Duration  time.Duration
 	MaxDrift                 int64
@@ -109,7 +110,7 @@ func (fd *feed) generator(number int) *generator {
 		key = key.Num(uint64(number))
 	}
 	g := &generator{in: fd.in, storm: s, key: key, call: fd.call, names: s.Nodes}
-	g.budget = budget{tolerate: s.Tolerate, damage: s.Damage, all: s.Nodes}
+	g.budget = budget{tolerate: s.Tolerate, damage: s.Damage, all: s.Nodes, zones: s.Members}
 	r := g.key.Name("swarm").Stream()
 	g.kinds = s.swarm(r)
 	g.every, g.length = logUniform(r, 0.1, 5), logUniform(r, 0.05, 8)
