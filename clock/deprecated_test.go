@@ -49,7 +49,8 @@ func TestDeprecatedChanges(t *testing.T) {
 			want(t, "sleep", took(func() { s.Sleep(10 * second) }), c.took)
 			want(t, "wall time", s.Read().Wall.Sub(start), c.wall)
 			want(t, "monotonic time", s.Read().Mono, 10*second)
-			for _, l := range []line{s.Timeline(), c.line(before), c.line(line{}), c.line(clock.NewTimeline(start, 0))} {
+			made := clock.NewTimeline(start, 0)
+			for _, l := range []line{s.Timeline(), c.line(before), c.line(line{}), c.line(made)} {
 				want(t, "the timeline", l.At(c.took), s.Read())
 				want(t, "its past", l.At(second/2).Mono, second/2)
 				at, _ := l.When(0, 10*second)

@@ -84,7 +84,7 @@ func TestSwap(t *testing.T) {
 	}
 }
 
-// A crash can lose a file that was synced with its directory only on a disk that skips one of the syncs.
+// A file is synced with its directory. A crash can lose it only if the disk skips one of the syncs.
 func TestWeaknessOption(t *testing.T) {
 	for _, weak := range []disk.Weakness{{}, {Sync: true}, {SyncDir: true}} {
 		used := 0

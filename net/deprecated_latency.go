@@ -147,10 +147,10 @@ func standardNormal(p float64) float64 {
 }
 
 var (
-	// LowOrbit is the link over satellites in a low orbit. Round trips take at least 20 ms, and 40, 50
-	// and 60 ms at the quartiles (Michel and others, "A First Look at Starlink Performance", IMC 2022, as
-	// told in the APNIC blog). Losses come in bursts, when satellites change (Kassem and others, "A
-	// Browser-side View of Starlink Connectivity", IMC 2022). The tail is a guess.
+	// LowOrbit is the link over satellites in a low orbit. Round trips take at least 20 ms, and 40,
+	// 50 and 60 ms at the quartiles (Michel and others, "A First Look at Starlink Performance", IMC
+	// 2022, as told in the APNIC blog). Losses come in bursts, when satellites change (Kassem and
+	// others, "A Browser-side View of Starlink Connectivity", IMC 2022). The tail is a guess.
 	//
 	// Deprecated: Use a [Link] of your own.
 	LowOrbit = Link{

@@ -29,7 +29,8 @@ func saveVariables(restore any) ([]savedVariable, error) {
 	}
 	table, err := readSymbols()
 	if err != nil {
-		return nil, fmt.Errorf("can't read the symbols of the test binary: %w; link it without -s, or use Config.Fresh", err)
+		return nil, fmt.Errorf("can't read the symbols of the test binary: %w; "+
+			"link it without -s, or use Config.Fresh", err)
 	}
 	var saved []savedVariable
 	for _, name := range names {

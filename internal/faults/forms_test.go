@@ -130,7 +130,8 @@ func TestPlansAsFiles(t *testing.T) {
 		}
 		text += "kil c" + end
 		for _, plan := range [][]string{{text}, strings.Split(text, "\n")} {
-			if _, err := ParseAll(plan); err == nil || !strings.HasPrefix(err.Error(), `line 4: fault "kil c": no kind`) {
+			_, err := ParseAll(plan)
+			if err == nil || !strings.HasPrefix(err.Error(), `line 4: fault "kil c": no kind`) {
 				t.Errorf("%q: %v", plan, err)
 			}
 		}
