@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -212,9 +213,8 @@ func kept(file string) bool {
 // failureName matches the names that tests and campaigns give to nearly all failure files.
 var failureName = regexp.MustCompile(`^(failure|[a-z0-9-]+-[0-9a-f]{12,16}(-[a-z0-9]+)*)\.json$`)
 
-// mayBeFailure reports whether a JSON file is to be read as a failure file. It is if it lies where
-// package sim keeps them, or has a "schema" and a "test" or "plan". One that is named like a failure
-// file needs only the "schema", or may be damaged.
+// mayBeFailure reports whether a JSON file is to be read as a failure file: by where it lies, by its
+// name, or by its members. A damaged or newer one must be among these, or nobody would hear of it.
 func (g *gathering) mayBeFailure(name string) bool {
 	if kept(name) {
 		return true
@@ -224,30 +224,17 @@ func (g *gathering) mayBeFailure(name string) bool {
 		return true // reading it will say so
 	}
 	defer f.Close()
+	text, err := outside.ReadAll(outside.TextReader(io.LimitReader(f, plan.MaxFile)), 2*plan.MaxFile)
 	named := failureName.MatchString(filepath.Base(name))
-	d := json.NewDecoder(outside.TextReader(io.LimitReader(f, plan.MaxFile)))
-	if t, err := d.Token(); err != nil || t != json.Delim('{') {
-		return named && err != nil
+	if err != nil || !json.Valid(text) {
+		return named || bytes.Contains(text, []byte(`"schema"`)) && bytes.Contains(text, []byte(`"test"`))
 	}
-	var schema, own bool
-	for {
-		token, err := d.Token()
-		key, isKey := token.(string)
-		if !isKey {
-			return named && err != nil
-		}
-		own = own || strings.EqualFold(key, "test") || strings.EqualFold(key, "plan")
-		if schema && own {
-			return true
-		}
-		var value json.RawMessage
-		if d.Decode(&value) != nil {
-			return named
-		}
-		// The "schema" of other tools is mostly a text or an object.
-		schema = schema || strings.EqualFold(key, "schema") && json.Unmarshal(value, new(int)) == nil
-		if schema && (own || named) {
-			return true
-		}
+	var has struct{ Schema, Test, Plan, Found json.RawMessage }
+	if json.Unmarshal(text, &has) != nil {
+		return false
 	}
+	if json.Unmarshal(has.Schema, new(int)) == nil { // that of other tools is mostly a text or an object
+		return named || has.Test != nil || has.Plan != nil
+	}
+	return has.Test != nil && has.Plan != nil && (has.Schema != nil || has.Found != nil)
 }

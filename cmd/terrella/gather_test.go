@@ -25,6 +25,8 @@ func TestTriageNeedsAReasonToPass(t *testing.T) {
 		"later/x.json":                strings.Replace(failure, `"plan"`, `"host": "h", "plan"`, 1),
 		"newer/x-1b945ff16c54.json":   `{"schema": 99, "failures": []}`,
 		"emptied/x-1b945ff16c54.json": "",
+		"noted/x.json":                "// the bug of Monday\n" + failure,
+		"quoted/x.json":               strings.Replace(failure, `"schema": 2`, `"schema": "2"`, 1),
 		"linked/notes.txt":            "",
 	})
 	for link, to := range map[string]string{"link": "marked", "linked/failure.json": "../marked/x.json"} {
@@ -48,6 +50,8 @@ func TestTriageNeedsAReasonToPass(t *testing.T) {
 		{"lost", 3, []string{gap, `"a key"`}},
 		{"good newer --junit skipped.xml", 3, []string{gap, "upgrade Terrella"}},
 		{"good emptied", 3, []string{gap, "skipped: emptied/"}},
+		{"good noted", 3, []string{gap, "line 1"}},
+		{"good quoted", 3, []string{gap, "line 2"}},
 		{"good linked", 3, []string{gap, "not a regular file"}},
 		{"linked linked/failure.json", 1, []string{one}},
 		{"link", 1, []string{one}},

@@ -229,7 +229,7 @@ func (t *triage) tellGaps(stderr io.Writer, r *findings.Report, lost []findings.
 		r.Unjudged = append(slices.Clip(r.Unjudged), findings.Untested{Why: why})
 	}
 	idle := r.Idle && len(t.forget) == 0
-	if idle {
+	if idle && len(t.result.Skipped) == 0 {
 		fmt.Fprintln(stderr, "terrella: the input has no failure file and no world. Name the directory that "+
 			"terrella fuzz has written, or the output of go test -json with --ran")
 	}
