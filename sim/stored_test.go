@@ -29,7 +29,9 @@ func FuzzReleasedCorpus(f *testing.F) {
 			<-ctx.Done()
 			return nil
 		})
-		w.Inject(sim.Plan{"kill a at 10s for 1s", "kill a at 20s for 1s", "kill a at 80s for 1s", "kill a at 90s for 1s"})
+		w.Inject(sim.Plan{
+			"kill a at 10s for 1s", "kill a at 20s for 1s", "kill a at 80s for 1s", "kill a at 90s for 1s",
+		})
 		time.Sleep(2 * time.Minute)
 		if w.Seed() == 0x5eed {
 			starts = own

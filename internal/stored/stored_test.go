@@ -105,7 +105,8 @@ func TestDecodeRefuses(t *testing.T) {
 		`{"schema":3,"name":4}`:              "upgrade",
 	} {
 		_, err := shelves.Decode([]byte(text), new(shelf))
-		if err == nil || !strings.Contains(err.Error(), want) || errors.Is(err, outside.ErrNewer) != (want == "upgrade") {
+		newer := errors.Is(err, outside.ErrNewer)
+		if err == nil || !strings.Contains(err.Error(), want) || newer != (want == "upgrade") {
 			t.Errorf("%q: got %v, want %q in it", text, err, want)
 		}
 	}

@@ -171,7 +171,8 @@ func TestSmallColumnsStaySmall(t *testing.T) {
 	}
 	// A file has no column of places. Spaces keep the length of the header.
 	const places = `,{"name":"place","bytes":1000}`
-	file := columnsLine + string(packed(strings.Replace(unpack(t, b.Bytes()), places, strings.Repeat(" ", len(places)), 1)))
+	columns := strings.Replace(unpack(t, b.Bytes()), places, strings.Repeat(" ", len(places)), 1)
+	file := columnsLine + string(packed(columns))
 	checkRun(t, "within the limit", []byte(file), run)
 	if _, err := read(strings.NewReader(file), 0); err == nil || !strings.Contains(err.Error(), "limit") {
 		t.Errorf("%d bytes: %v", len(file), err)
