@@ -136,7 +136,10 @@ func (rc *recipe[S, In, Out]) agree(t *testing.T) {
 				want = Ok
 				legal++
 			}
-			for _, use := range []Algorithm{"", BySearch} {
+			for _, use := range []Algorithm{"", BySearch, ByPorcupine} {
+				if use == ByPorcupine && i%16 != 1 {
+					continue
+				}
 				got := Check(rc.model, ops, Config{Use: use})
 				if got.Verdict != want {
 					t.Fatalf("history %d: %q says %v, want %s\n%s", i, use, got, want, rc.dump(ops))
@@ -144,7 +147,7 @@ func (rc *recipe[S, In, Out]) agree(t *testing.T) {
 				for _, p := range got.Parts {
 					by[p.Algorithm]++
 				}
-				if use == "" && want == Illegal && i%16 == 0 {
+				if want == Illegal && (use == "" && i%16 == 0 || use == ByPorcupine) {
 					rc.checkExplanation(t, got, ops)
 				}
 			}

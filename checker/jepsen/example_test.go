@@ -23,3 +23,17 @@ INFO [2021-02-24 09:46:22,271] jepsen worker 0 - jepsen.util 0	:info	:add	[:brea
 	// 0 invoke add true 2
 	// 0 info add true 2
 }
+
+// Jepsen's bank workload has maps as values.
+func ExampleRead_maps() {
+	const history = `{:process 0, :type :invoke, :f :transfer, :value {:from 2, :to 5, :amount 3}}`
+	events, err := jepsen.Read(strings.NewReader(history))
+	if err != nil {
+		fmt.Println(err)
+		return
+	}
+	transfer := events[0].Value.(map[any]any)
+	fmt.Println(transfer[jepsen.Keyword("amount")], "to", transfer[jepsen.Keyword("to")])
+	// Output:
+	// 3 to 5
+}
