@@ -197,7 +197,8 @@ func (r Result) String() string {
 	case r.summary != "":
 		return r.summary
 	case r.Verdict == Ok:
-		return fmt.Sprintf("Ok: %d operations on a %s are %s", r.Operations, r.Model, r.Level)
+		return fmt.Sprintf("Ok: %d operations on a %s are %s", r.Operations, r.Model,
+			cmp.Or(r.Level, LinearizableLevel))
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "Unknown: the budget ran out before %d operations on a %s were judged\n",

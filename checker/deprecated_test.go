@@ -152,3 +152,14 @@ func TestTransactionsAndAnomalies(t *testing.T) {
 		}
 	}
 }
+
+func TestCyclicVersions(t *testing.T) {
+	replace := func(old, value int) turn[Txn, Txn] {
+		txn := Txn{{Kind: Read, Key: "x", Value: old, Found: true}, {Kind: Write, Key: "x", Value: value}}
+		return turn[Txn, Txn]{txn, &txn}
+	}
+	r := CheckTransactions(inTurns(replace(2, 1), replace(1, 2)), ReadUncommitted)
+	if r.Meets != "" || len(r.Anomalies) < 2 || r.Anomalies[1].Class != ClassCyclicVersions {
+		t.Errorf("meets %q, with %+v", r.Meets, r.Anomalies)
+	}
+}

@@ -27,8 +27,7 @@ func Transactions(t T, level Level, h *History[Txn, Txn]) Result {
 	return r
 }
 
-// The classes of anomalies of transactions. No anomaly has ClassCyclicVersions: versions that follow
-// each other in a circle show as a cycle of their transactions.
+// The classes of anomalies of transactions.
 //
 // Deprecated: Use the Class of [txn.Anomaly].
 const (
@@ -86,9 +85,14 @@ func (r *Result) setAnomalies(found []txndetail.Anomaly) {
 			if e.Kind == "time" {
 				e.Kind = "real time"
 			}
-			a.Edges = append(a.Edges, TxnEdge(e))
+			a.Edges = append(a.Edges, TxnEdge{e.From, e.To, e.Kind, e.Text})
 		}
 		r.Anomalies = append(r.Anomalies, a)
+		other := func(e txndetail.Edge) bool { return !e.OfRegister || e.Key != f.Edges[0].Key }
+		if a.Class == ClassDirtyWrite && !slices.ContainsFunc(f.Edges, other) {
+			a.Class = ClassCyclicVersions // each version of one register was made from the next
+			r.Anomalies = append(r.Anomalies, a)
+		}
 	}
 	if r.Verdict == Unknown {
 		return

@@ -87,7 +87,7 @@ func ReadJSON[In, Out any](r io.Reader) ([]Operation[In, Out], error) {
 	case errors.As(err, new(*HistoryError)):
 		return nil, err
 	case errors.Is(err, io.ErrUnexpectedEOF), errors.As(err, new(*json.SyntaxError)):
-		return nil, atLine(err.Error())
+		return nil, atLine(cutOff.Replace(err.Error()))
 	case err != nil:
 		return nil, fmt.Errorf("checker: %w", err)
 	case len(ops) == 0:
@@ -95,6 +95,10 @@ func ReadJSON[In, Out any](r io.Reader) ([]Operation[In, Out], error) {
 	}
 	return ops, validateLines(ops, lines)
 }
+
+// cutOff words the errors about a line that ends too early.
+var cutOff = strings.NewReplacer("the value is cut off", "the line is cut off",
+	`invalid character '\n' in string literal`, "the line is cut off")
 
 // atLine returns the error of a reader, whose text may begin with "line N: ".
 func atLine(text string) *HistoryError {

@@ -38,7 +38,8 @@ func TestDamagedJSON(t *testing.T) {
 	without := func(old string) string { return strings.Replace(line1, old, "", 1) }
 	swap := func(old, new string) string { return strings.Replace(line1, old, new, 1) }
 	for _, tt := range []struct{ name, second, want string }{
-		{"cut off", line1[:60], "line 2: "},
+		{"cut off", line1[:60], "the line is cut off"},
+		{"cut off after a member", line1[:8], "the line is cut off"},
 		{"not JSON", "hello", "invalid character 'h'"},
 		{"text after it", line1 + " x", "invalid character 'x'"},
 		{"no object", "17", "want an object for each operation, have 17"},

@@ -185,6 +185,9 @@ func (f *facts) cycle(class string, breaks Level, cycle []arc) Anomaly {
 	for _, c := range cycle {
 		a.Txns = append(a.Txns, f.id(c.from))
 		e := txndetail.Edge{From: f.id(c.from), To: f.id(c.to), Kind: arcNames[c.kind], Text: f.because(c)}
+		if c.key >= 0 {
+			e.Key, e.OfRegister = f.keys[c.key].name, !f.keys[c.key].list
+		}
 		a.edges = append(a.edges, e)
 		lines = append(lines, fmt.Sprintf("  T%d came before T%d (%s): %s", e.From, e.To, e.Kind, e.Text))
 	}

@@ -19,6 +19,8 @@ type Anomaly struct {
 type Edge struct {
 	From, To   int
 	Kind, Text string
+	Key        string
+	OfRegister bool // the key is a register
 }
 
 // An Error says what is wrong with a transaction of a history.
