@@ -35,6 +35,7 @@ func openWorld(args []string, test string) (*world, error) {
 	file, err := plan.ReadFile(w.name)
 	switch {
 	case err == nil:
+		tellUnknown(w.name, file)
 		w.file = file
 		if test == "" {
 			w.test = file.Test
