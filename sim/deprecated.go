@@ -88,6 +88,8 @@ func (w *World) State(digest func() uint64) {
 }
 
 // debugStep is written by frozen and alive, or the compiler would drop their calls.
+//
+//lint:ignore U1000 Only debuggers read it.
 var debugStep uint64
 
 // frozen is where a debugger stops to see a world that stands before the step of -sim.debug.

@@ -143,6 +143,7 @@ func restoreVariables(saved *[]savedVariable) {
 		return
 	}
 	for _, v := range *saved {
+		//lint:ignore S1001 See above.
 		for i, b := range v.value {
 			v.memory[i] = b
 		}
