@@ -30,10 +30,13 @@
 //
 // # How it decides
 //
-// The general problem is NP-complete. Registers, queues and stacks with unique values, and
+// The general problem is NP-complete. Registers and queues whose values are all different, and
 // sets, are decided in O(n log n): a million operations take about half a second. So write unique
 // values where you can. Sets that only grow are quick too. Counters take a search from read to read,
 // which many clients hardly slow down if they add few different amounts.
+//
+// Stacks and priority queues with unique values need no search either, unless a take has an unknown
+// outcome. Nor do unique IDs.
 //
 // Everything else takes a search of the orders. Its work is bounded by a number of steps and bytes
 // ([Config]), never by time, so a verdict is the same on every machine. If the bounds do not

@@ -203,7 +203,7 @@ func TestAgreeSequentialLevels(t *testing.T) {
 }
 
 // program returns a history of registers from a text for each client, such as "wx1 ry0". A question
-// mark after an operation makes its outcome unknown. Each client begins when the one before has ended.
+// mark after an operation makes its outcome unknown. The clients come one after the other.
 func program(clients ...string) []Operation[iop, ires] {
 	var ops []Operation[iop, ires]
 	for client, text := range clients {

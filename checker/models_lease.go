@@ -65,7 +65,7 @@ func stepLease(s LeaseState, in LockOp, out *LeaseResult) (LeaseState, bool) {
 	case in.Kind != Acquire && in.Kind != Renew:
 		return s, out == nil
 	case out == nil:
-		// Nobody was told the time of this grant, so nobody relies on it. But its holder may renew it.
+		// Nobody knows the time of this grant, so nobody relies on it. Its holder may renew it.
 		if in.Kind == Acquire && !holds {
 			s.Holder, s.expired = in.Holder, max(s.expired, s.Until)
 		}
