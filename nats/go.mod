@@ -21,5 +21,3 @@ require (
 	golang.org/x/sys v0.40.0 // indirect
 	golang.org/x/time v0.14.0 // indirect
 )
-
-replace github.com/terrella-go/terrella => ../

@@ -156,7 +156,7 @@ func runBeside(steps []step, before, all int) (failed []string) {
 // uncached are modules whose tests look at what belongs to another module: the command, the
 // workflow files. The go command would not see that it has changed, and repeat results from its
 // cache.
-var uncached = []string{"cmd/terrella/e2e", "internal/ci/lint", "mcp"}
+var uncached = []string{"cmd/terrella/e2e", "internal/ci/lint", "internal/ci/release", "mcp"}
 
 // realModule tests large programs, which take long.
 const realModule = "examples/real"

@@ -1,0 +1,78 @@
+// Command release prepares a release of all modules. Its tests guard what earlier releases promise.
+// Run it in a clone without uncommitted changes:
+//
+//	go run -C internal/ci/release . v1.2.3                 describe, commit and tag a release
+//	go run -C internal/ci/release . -archives DIR v1.2.3   write the archives of a release, for GOPROXY=file://DIR
+//	go run -C internal/ci/release . -require               have nested modules require the last commit
+//	go run -C internal/ci/release . -describe DIR NAME     describe the tree in DIR as the release NAME
+//
+// It pushes nothing.
+package main
+
+import (
+	"bytes"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+)
+
+const mainModule = "github.com/terrella-go/terrella"
+
+// published are the directories of the modules that users can install or require.
+var published = []string{".", "antithesis", "mcp", "nats"}
+
+// releasedDir holds a directory for each release, with what that release promises.
+const releasedDir = "internal/ci/release/released"
+
+func main() {
+	archives := flag.String("archives", "", "write the archives of a tagged release to this `directory`")
+	require := flag.Bool("require", false, "have nested modules require the last commit of the main module")
+	tree := flag.String("describe", "", "describe the tree in this `directory`")
+	flag.Parse()
+	top, err := run(".", nil, "git", "rev-parse", "--show-toplevel")
+	r := repository(top)
+	switch {
+	case err != nil:
+	case *require && flag.NArg() == 0:
+		err = r.requireHead()
+	case *require || flag.NArg() != 1:
+		err = errors.New("want one version, such as v1.2.3; see go doc")
+	case *archives != "":
+		err = r.writeArchives(*archives, flag.Arg(0))
+	case *tree != "":
+		err = describe(*tree, r.path(releasedDir, flag.Arg(0)))
+	default:
+		err = r.release(os.Stdout, flag.Arg(0))
+	}
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "release:", err)
+		os.Exit(1)
+	}
+}
+
+// A repository is the top directory of a clone.
+type repository string
+
+func (r repository) path(names ...string) string {
+	return filepath.Join(append([]string{string(r)}, names...)...)
+}
+
+func (r repository) git(args ...string) (string, error) { return run(string(r), nil, "git", args...) }
+
+// run returns what a command prints. Its standard error is in the error.
+func run(dir string, env []string, name string, args ...string) (string, error) {
+	cmd := exec.Command(name, args...)
+	cmd.Dir = dir
+	cmd.Env = append(cmd.Environ(), env...)
+	var stderr bytes.Buffer
+	cmd.Stderr = &stderr
+	out, err := cmd.Output()
+	if err != nil {
+		err = fmt.Errorf("%s: %w\n%s%s", strings.Join(cmd.Args, " "), err, out, &stderr)
+	}
+	return strings.TrimSpace(string(out)), err
+}

@@ -1,0 +1,65 @@
+package main
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func must[T any](value T, err error) func(*testing.T) T {
+	return func(t *testing.T) T {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+		return value
+	}
+}
+
+func here(t *testing.T) repository { return repository(must(filepath.Abs("../../.."))(t)) }
+
+func TestReleasesKeepWorking(t *testing.T) {
+	r := here(t)
+	for _, line := range must(must(readTree(string(r)))(t).breaks(r.path(releasedDir)))(t) {
+		t.Error(line)
+	}
+	if t.Failed() {
+		t.Log("Programs and scripts of these releases would break. Keep the old name, and mark it as deprecated.")
+	}
+}
+
+// The guard must be able to fail: one name of each kind is taken away.
+func TestRemovalsAreFound(t *testing.T) {
+	r := here(t)
+	overlay := make(map[string][]byte)
+	plant := func(file, old, new string) {
+		t.Helper()
+		name := r.path(file)
+		if overlay[name] == nil {
+			overlay[name] = must(os.ReadFile(name))(t)
+		}
+		if !bytes.Contains(overlay[name], []byte(old)) {
+			t.Fatalf("%s has no %s", file, old)
+		}
+		overlay[name] = bytes.ReplaceAll(overlay[name], []byte(old), []byte(new))
+	}
+	plant("antithesis/lifecycle/lifecycle.go", "func SendEvent(", "func sendEvent(")
+	plant("cmd/terrella/main.go", "newDemo(),", "")
+	plant("cmd/terrella/init.go", `"file", `, `"name", `)
+	plant("internal/runner/options.go", `"sim.hashes"`, `"sim.sums"`)
+	plant("internal/toolchain/compiler.go", `"TERRELLA_VARIABLES"`, `"TERRELLA_GLOBALS"`)
+	plant("nats/terrella-nats/main.go", `"lease"`, `"term"`)
+	plant("mcp/terrella-mcp/server.go", `"explain"`, `"why"`)
+	found := must(must(readTreeWith(string(r), overlay))(t).breaks(r.path(releasedDir)))(t)
+	for _, want := range []string{
+		"antithesis/lifecycle: SendEvent", "terrella demo", "terrella init --file", "go test -sim.hashes",
+		"$TERRELLA_HASHES", "$TERRELLA_VARIABLES", "terrella-nats --lease", "terrella mcp: tool explain",
+	} {
+		if !slices.Contains(found, "903b581: "+want+": removed") {
+			t.Errorf("nobody missed %s; these were found:\n%s", want, strings.Join(found, "\n"))
+		}
+	}
+}

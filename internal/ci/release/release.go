@@ -1,0 +1,71 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"path"
+	"strings"
+
+	"golang.org/x/mod/module"
+	"golang.org/x/mod/semver"
+)
+
+// release checks the promises of earlier releases, describes this one, and commits and tags it. The
+// commit changes nested modules only. So the main module has the same hash before and after it.
+func (r repository) release(to io.Writer, version string) error {
+	if err := r.checkVersion(version); err != nil {
+		return err
+	}
+	if err := r.checkClean(); err != nil {
+		return err
+	}
+	now, err := readTree(string(r))
+	if err != nil {
+		return err
+	}
+	if broken, err := now.breaks(r.path(releasedDir)); err != nil || broken != nil {
+		return errors.Join(err, fmt.Errorf("this tree breaks earlier releases:\n%s", strings.Join(broken, "\n")))
+	}
+	if err := errors.Join(now.write(r.path(releasedDir, version)), r.require(version)); err != nil {
+		return err
+	}
+	steps := [][]string{{"add", "--all"}, {"commit", "--message=Release " + version}}
+	var tags []string
+	for _, dir := range published {
+		tags = append(tags, tag(dir, version))
+		steps = append(steps, []string{"tag", "--annotate", "--message=Terrella " + version, tag(dir, version)})
+	}
+	for _, args := range steps {
+		if _, err := r.git(args...); err != nil {
+			return err
+		}
+	}
+	fmt.Fprintf(to, "%s is committed and tagged. To publish it:\n  git push --atomic origin HEAD %s\n",
+		version, strings.Join(tags, " "))
+	return nil
+}
+
+// tag returns the tag by which the go command finds a version of the module in a directory.
+func tag(dir, version string) string { return path.Join(dir, version) }
+
+func (r repository) checkVersion(version string) error {
+	if semver.Canonical(version) != version || module.IsPseudoVersion(version) || module.Check(mainModule, version) != nil {
+		return fmt.Errorf("%q is no version of %s: want one such as v0.3.0 or v1.2.3-rc.1", version, mainModule)
+	}
+	tags, err := r.git("tag", "--list", "v*")
+	for tag := range strings.FieldsSeq(tags) {
+		if semver.Compare(tag, version) >= 0 {
+			return fmt.Errorf("%s is released already: want a higher version", tag)
+		}
+	}
+	return err
+}
+
+func (r repository) checkClean() error {
+	changes, err := r.git("status", "--porcelain")
+	if err == nil && changes != "" {
+		err = fmt.Errorf("commit these changes first:\n%s", changes)
+	}
+	return err
+}
