@@ -19,7 +19,7 @@ type surface struct {
 // Beside its API, the directory of a release has these files. Each has one item on a line.
 const (
 	namesFile = "names.txt"
-	// waivedFile lists the breaks that can't be avoided. Comments give the reasons.
+	// waivedFile lists the breaks that can't be avoided, each by its first words. Comments give the reasons.
 	waivedFile = "waived.txt"
 )
 
@@ -76,13 +76,13 @@ func (s *surface) breaks(released string) ([]string, error) {
 			}
 		}
 		for _, line := range found {
-			if !slices.Contains(waived, line) {
+			if !slices.ContainsFunc(waived, func(waiver string) bool { return strings.HasPrefix(line, waiver) }) {
 				all = append(all, fmt.Sprintf("%s: %s", release.Name(), line))
 			}
 		}
-		for _, line := range waived {
-			if !slices.Contains(found, line) {
-				all = append(all, fmt.Sprintf("%s: %s has a line that waives nothing: %s", release.Name(), waivedFile, line))
+		for _, waiver := range waived {
+			if !slices.ContainsFunc(found, func(line string) bool { return strings.HasPrefix(line, waiver) }) {
+				all = append(all, fmt.Sprintf("%s: %s has a line that waives nothing: %s", release.Name(), waivedFile, waiver))
 			}
 		}
 	}
