@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"go/constant"
 	"go/token"
 	"go/types"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -105,10 +107,33 @@ func (a api) breaks(old api) []string {
 			continue
 		}
 		for _, c := range apidiff.Changes(was, a[dir]).Changes {
-			if !c.Compatible {
+			if !c.Compatible && !onlyMoved(c.Message, was, a[dir]) {
 				found = append(found, dir+": "+strings.ReplaceAll(c.Message, mainModule+"/", ""))
 			}
 		}
 	}
 	return found
+}
+
+var changed = regexp.MustCompile(`^(\S+): changed from (.*) to (.*)$`)
+
+// onlyMoved reports whether a change of apidiff says no more than that a type has moved to another package,
+// while an alias keeps its name.
+func onlyMoved(change string, was, now *types.Package) bool {
+	m := changed.FindStringSubmatch(change)
+	if m == nil {
+		return false
+	}
+	for _, name := range was.Scope().Names() {
+		if alias, ok := now.Scope().Lookup(name).(*types.TypeName); ok && alias.IsAlias() {
+			target := regexp.MustCompile(regexp.QuoteMeta(types.Unalias(alias.Type()).String()) + `\b`)
+			m[3] = target.ReplaceAllLiteralString(m[3], name)
+		}
+	}
+	// Of a constant whose type has changed, apidiff does not compare the values.
+	old, isConstant := was.Scope().Lookup(m[1]).(*types.Const)
+	if is, _ := now.Scope().Lookup(m[1]).(*types.Const); isConstant && (is == nil || !constant.Compare(old.Val(), token.EQL, is.Val())) {
+		return false
+	}
+	return m[2] == m[3]
 }
