@@ -50,13 +50,13 @@ func TestRemovalsAreFound(t *testing.T) {
 	plant("cmd/terrella/main.go", "newDemo(),", "")
 	plant("cmd/terrella/init.go", `"file", `, `"name", `)
 	plant("internal/runner/options.go", `"sim.hashes"`, `"sim.sums"`)
-	plant("internal/toolchain/compiler.go", `"TERRELLA_VARIABLES"`, `"TERRELLA_GLOBALS"`)
+	plant("nats/fleet/access.go", `"NATS_NKEY"`, `"NATS_SEED"`)
 	plant("nats/terrella-nats/main.go", `"lease"`, `"term"`)
 	plant("mcp/terrella-mcp/server.go", `"explain"`, `"why"`)
 	found := must(must(readTreeWith(string(r), overlay))(t).breaks(r.path(releasedDir)))(t)
 	for _, want := range []string{
 		"antithesis/lifecycle: SendEvent", "terrella demo", "terrella init --file", "go test -sim.hashes",
-		"$TERRELLA_HASHES", "$TERRELLA_VARIABLES", "terrella-nats --lease", "terrella mcp: tool explain",
+		"$TERRELLA_HASHES", "$NATS_NKEY", "terrella-nats --lease", "terrella mcp: tool explain",
 	} {
 		if !slices.Contains(found, "903b581: "+want+": removed") {
 			t.Errorf("nobody missed %s; these were found:\n%s", want, strings.Join(found, "\n"))
