@@ -42,8 +42,8 @@ func (w *World) watchIdle() {
 			w.questions = nil
 			w.mu.Unlock()
 			w.checkInvariants(invariants)
-			for _, digest := range digests {
-				w.guard("the function of World.State", func() { digest() })
+			for i, digest := range digests {
+				w.sampleState(i, digest)
 			}
 			w.recordStates()
 			w.answer(questions)

@@ -175,6 +175,7 @@ func (o *outcome) report() *runner.Outcome {
 		},
 		Case:   o.input,
 		Served: o.result.Served,
+		States: w.reached,
 		Detail: sync.OnceValue(o.detail),
 		Trace:  o.trace,
 		Stack:  func(s kernel.Stack) string { return formatStack(w, s) },

@@ -62,6 +62,7 @@ type World struct {
 	chosenDisks   bool // by SetDisks
 	invariants    []invariant
 	digests       []func() uint64 // see State
+	reached       map[uint64]bool // their results
 	lastCheck     chan struct{}   // closed when the invariants were checked for the last time
 	watching      bool            // for moments in which all goroutines wait
 	ending        bool

@@ -137,19 +137,6 @@ func newMan() *cobra.Command {
 	return deprecate(cmd, "terrella help VERB")
 }
 
-// withGuide adds the flag --guide to the verb fuzz.
-func withGuide(cmd *cobra.Command) *cobra.Command {
-	guide := cmd.Flags().Bool("guide", false, "Deprecated: it steers nothing")
-	cmd.Flags().Lookup("guide").Hidden = true
-	cmd.PreRun = func(cmd *cobra.Command, _ []string) {
-		if *guide {
-			noteDeprecated(cmd.ErrOrStderr(), "--guide", "it steers nothing: all worlds have new seeds, "+
-				"and neither coverage nor World.State is read. Use terrella fuzz without it")
-		}
-	}
-	return cmd
-}
-
 // withOutput adds the flag --output, another name of --page, to the verb replay.
 func (r *replay) withOutput(cmd *cobra.Command) {
 	cmd.Flags().StringVarP(&r.show.page, "output", "o", "", "Deprecated: use --page")

@@ -322,12 +322,6 @@ func TestDeprecatedVerbsWithAFailure(t *testing.T) {
 	run("", "trace", file, "--grid").want(t, 2, "--trace run.trace")
 }
 
-func TestGuideSaysThatItSteersNothing(t *testing.T) {
-	a := fuzzSelected(t, "Alone", "--guide")
-	a.want(t, 0, "2 seeds")
-	a.namesSuccessor(t, "it steers nothing")
-}
-
 // GOFLAGS and the build flags each give go test the build tag, beside the user's own.
 func TestEnvHasBuildFlags(t *testing.T) {
 	a := call{env: []string{"GOFLAGS=-v -tags=mine"}, args: []string{"env", "--json"}}.run(t)

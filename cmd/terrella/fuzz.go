@@ -32,7 +32,7 @@ type fuzz struct {
 	duration, shrink, patience time.Duration
 	workers                    int
 	runs                       uint64
-	verbose                    bool
+	verbose, guide             bool
 
 	share  shard.Shard
 	out    io.Writer
@@ -89,6 +89,9 @@ nothing was tested, or failure files can't be kept; 4, a test is not determinist
 			if !cmd.Flags().Changed("shrinktime") && f.duration > 0 {
 				f.shrink = min(f.shrink, f.duration/8)
 			}
+			if err := f.prepareGuide(cmd.ErrOrStderr()); err != nil {
+				return err
+			}
 			return f.main(args, cmd.Flags().Changed("seed"))
 		},
 	}
@@ -108,6 +111,7 @@ nothing was tested, or failure files can't be kept; 4, a test is not determinist
 	flags.DurationVar(&f.patience, "patience", campaign.DefaultPatience, "end a worker whose world takes more real `time` than this")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "say at the end what the time was used for, test by test")
 	f.build.register(cmd)
+	f.withGuide(cmd)
 	withJSON(cmd, &f.result)
 	return cmd
 }
@@ -215,7 +219,7 @@ func (f *fuzz) config(seeded bool) (*campaign.Config, error) {
 	return &campaign.Config{
 		Workers: f.workers, For: f.duration, Orderly: f.duration == 0, Seed: seed,
 		Queue:  &campaign.Local{Limit: f.runs, Shard: f.share, Sharers: uint64(f.workers)},
-		Memory: memory, Patience: f.patience, Work: f.shrink, Out: f.folder,
+		Memory: memory, Patience: f.patience, Work: f.shrink, Out: f.folder, Guide: f.guide,
 	}, nil
 }
 
@@ -249,6 +253,9 @@ func (f *fuzz) status(s campaign.Status) (string, float64) {
 func (f *fuzz) report(c *campaign.Campaign, config *campaign.Config, trouble error) error {
 	s := c.Status()
 	fmt.Fprintf(f.out, "terrella: %v: %s\n", s.Elapsed.Round(time.Second), summaryOf(s))
+	if f.guide {
+		fmt.Fprintf(f.out, "terrella: %d of these worlds were variations, not new seeds\n", s.Varied)
+	}
 	if again := f.again(config.Seed); again != "" {
 		fmt.Fprintf(f.out, "terrella: the same worlds again: add %s\n", again)
 	}

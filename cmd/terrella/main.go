@@ -89,7 +89,7 @@ environment, such as no Go, a failed build or a full disk; 4, a test is not dete
 		newTest(),
 		newReplay(),
 		newVerify(),
-		withGuide(newFuzz()),
+		newFuzz(),
 		newFlaky(),
 		newTriage(),
 		newBisect(),

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/campaign/guide"
 	"github.com/terrella-go/terrella/internal/findings"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -36,6 +37,8 @@ type Config struct {
 	// on the seeds alone. It is for queues that end, and needs an Ordered one to begin before they
 	// do.
 	Orderly bool
+	// Guide adds variations of worlds that reached new code or new states. It is not for Orderly.
+	Guide bool
 	// Seed determines the seeds of all worlds, together with the names of the tests.
 	Seed uint64
 	// Queue hands out the worlds.
@@ -105,6 +108,7 @@ type target struct {
 	counted uint64            // worlds
 	failed  uint64            // of these
 	skipped uint64            // of these
+	guide   *guide.Guide      // nil without Config.Guide
 }
 
 type checkID struct{ kind, name string }
@@ -114,6 +118,7 @@ type Status struct {
 	Elapsed  time.Duration
 	Seeds    uint64        // worlds that were counted
 	Skipped  uint64        // of these
+	Varied   uint64        // of these; see Config.Guide
 	Steps    uint64        // of all
 	Virtual  time.Duration // of all
 	Failures uint64        // of all

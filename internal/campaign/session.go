@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/campaign/guide"
 	"github.com/terrella-go/terrella/internal/findings"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/prng"
@@ -193,6 +194,9 @@ func (c *Campaign) meet(j *job, h *worker.Hello) (t *target, first bool) {
 	if first = t == nil; first {
 		t = &target{Target: id, root: j.root, planted: h.Planted, size: 1, open: make(map[uint64]uint64)}
 		t.job = &job{root: j.root, target: t}
+		if c.config.Guide {
+			t.guide = guide.New(c.config.Seed, id.String())
+		}
 		c.targets[id] = t
 		c.schedule.add(t.job)
 	}
@@ -205,6 +209,11 @@ func (c *Campaign) meet(j *job, h *worker.Hello) (t *target, first bool) {
 // serve runs chunks of a target for a while. It reports whether the worker can go on.
 func (c *Campaign) serve(ctx context.Context, t *target, p *worker.Process, stay time.Duration) (alive bool) {
 	for began := time.Now(); time.Since(began) < stay; {
+		if ran, alive := c.runVariations(ctx, t, p); !alive {
+			return false
+		} else if ran {
+			continue
+		}
 		chunk, err := c.config.Queue.Lease(ctx, t.Target, c.sizeOf(t))
 		switch {
 		case errors.Is(err, ErrDrained):
@@ -254,7 +263,8 @@ func (c *Campaign) learn(t *target, took time.Duration, worlds uint64) {
 // runChunk runs a chunk and settles it. It reports whether the worker can go on.
 func (c *Campaign) runChunk(ctx context.Context, t *target, p *worker.Process, chunk *Chunk) (alive bool) {
 	began := time.Now()
-	p.Send(worker.Request{Run: &worker.Run{First: chunk.First, Stride: chunk.Stride, Count: chunk.Count}})
+	run := &worker.Run{First: chunk.First, Stride: chunk.Stride, Count: chunk.Count, Guided: t.guide != nil}
+	p.Send(worker.Request{Run: run})
 	var answers []worker.Answer
 	alive = true
 	spent := false
@@ -263,6 +273,10 @@ func (c *Campaign) runChunk(ctx context.Context, t *target, p *worker.Process, c
 		if !ok {
 			alive = false
 			break
+		}
+		if t.guide != nil {
+			t.guide.Seeded(a)
+			a.Reached = nil // the queue has no use for it
 		}
 		answers, spent = append(answers, *a), a.Spent || c.config.First && a.Failure != nil
 	}

@@ -63,6 +63,8 @@ type Outcome struct {
 	Served bool
 	// Said is what the worker has printed that ran this world alone.
 	Said string
+	// States identifies the results of the functions of sim.World.State, in this process only.
+	States map[uint64]bool
 }
 
 // A Config says how many worlds a test has, and where they run. See sim.Config for its fields.

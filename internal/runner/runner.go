@@ -45,6 +45,8 @@ type Runner struct {
 	longest atomic.Int64             // nanoseconds that a world has taken
 	settled int                      // worlds that were another only when they ran first
 	failed  bool                     // the test had failed when the last world began
+
+	novelty *novelty // nil unless a guided campaign asks
 }
 
 // New returns a runner.

@@ -88,12 +88,18 @@ func (r *Runner) serveRun(q *worker.Run, warm *bool) error {
 		if q.Points > 0 {
 			mutants.Select(*cmp.Or(q.Mutant, new(mutants.Mutant)))
 		}
-		o := r.do(t)
+		var o *Outcome
+		a := &worker.Answer{Number: uint64(i)}
+		if q.Guided {
+			o, a.Reached, a.Excluded = r.doGuided(t)
+		} else {
+			o = r.do(t)
+		}
 		if q.Points > 0 {
 			o.Seen, o.Most, o.Writers = mutants.Seen(q.Points), mutants.Most(), mutants.Writers()
 			mutants.Ignore()
 		}
-		a := &worker.Answer{Number: uint64(i), Outcome: o.Outcome}
+		a.Outcome = o.Outcome
 		if q.Count > 0 {
 			a.Number = q.First + uint64(i)*q.Stride
 		}

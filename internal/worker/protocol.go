@@ -65,6 +65,8 @@ type Run struct {
 	Mutant *mutants.Mutant `json:"mutant,omitempty"`
 	// MaxSteps ends the worlds, if it is not 0.
 	MaxSteps uint64 `json:"maxSteps,omitempty"`
+	// Guided asks for Answer.Reached and Answer.Excluded.
+	Guided bool `json:"guided,omitempty"`
 }
 
 // Replay asks for one world to be run again. The answer holds a Verdict, a Report and an Outcome.
@@ -119,6 +121,11 @@ type Answer struct {
 	Number uint64  `json:"number"` // of the world, as the request has it
 	Detail *Detail `json:"detail,omitempty"`
 	Trace  []byte  `json:"trace,omitempty"` // the events, as a compact trace
+
+	// Reached and Excluded answer Run.Guided. Excluded says that the test does not allow the given
+	// faults, so the outcome means nothing.
+	Reached  *Reached `json:"reached,omitempty"`
+	Excluded bool     `json:"excluded,omitempty"`
 
 	// Verdict and Report answer Replay. The report is for people: nothing depends on its words.
 	Verdict Verdict `json:"verdict,omitempty"`
