@@ -14,7 +14,7 @@ import (
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/machine"
+	"github.com/terrella-go/terrella/internal/machine/goproc"
 )
 
 // Existing runs another test of the package in worlds, as it is. Each world has one node, which
@@ -22,7 +22,7 @@ import (
 // folders of its module.
 func (c Config) Existing(t *testing.T, test func(*testing.T)) {
 	t.Helper()
-	if !machine.Hosted {
+	if !goproc.Hosted {
 		t.Fatalf("sim: existing tests need simulated machines, which there are on Linux: run them in a container")
 	}
 	name := runtime.FuncForPC(reflect.ValueOf(test).Pointer()).Name()

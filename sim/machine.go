@@ -9,6 +9,7 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/machine"
+	"github.com/terrella-go/terrella/internal/machine/goproc"
 	"github.com/terrella-go/terrella/internal/mutants"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/trace"
@@ -28,7 +29,7 @@ func (w *World) newMachine(n *Node) *machine.Machine {
 		Number:    len(w.dir.all()),
 		Seed:      n.key.Name("boot").Uint64(),
 		Clock:     func() (monotonic, stopped time.Duration) { return hooks.ReadClock(n.clock) },
-		Variables: machine.Variables(os.Environ()),
+		Variables: goproc.Variables(os.Environ()),
 		Print:     w.addLine,
 		Exit:      n.exit,
 		Sends:     sends,

@@ -13,6 +13,7 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/machine"
+	"github.com/terrella-go/terrella/internal/machine/goproc"
 	"github.com/terrella-go/terrella/internal/mutants"
 	"github.com/terrella-go/terrella/internal/prng"
 	"github.com/terrella-go/terrella/internal/trace"
@@ -52,7 +53,7 @@ type handle struct {
 	group  kernel.Group
 	cancel context.CancelFunc
 	exited chan struct{} // closed when the boot function has returned
-	system *machine.Process
+	system *goproc.Process
 	killed chan struct{} // closed when the goroutines are killed
 	ending bool          // it was told to end
 }
@@ -100,7 +101,7 @@ func (n *Node) startProgram(main func()) {
 	n.program = true
 	n.boot = func(context.Context, *Node) error {
 		main()
-		if machine.Hosted {
+		if goproc.Hosted {
 			os.Exit(0) // ends all goroutines of the process
 		}
 		return nil
@@ -162,8 +163,8 @@ func (n *Node) noteRefusal(err error) {
 func (n *Node) newProcess() (context.Context, handle) {
 	group := kernel.NewGroup()
 	hooks.GovernTime(n.clock, group)
-	system := n.machine.NewProcess()
-	group.SetProcess(system, machine.Hosted)
+	system := goproc.New(n.machine)
+	group.SetProcess(system, goproc.Hosted)
 	group.NewVariables(n.tests, n.args...)
 	ctx, cancel := context.WithCancel(context.Background())
 	p := handle{group, cancel, make(chan struct{}), system, make(chan struct{}), false}

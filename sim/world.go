@@ -14,6 +14,7 @@ import (
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/machine/goproc"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/prng"
 	"github.com/terrella-go/terrella/internal/trace"
@@ -108,7 +109,7 @@ func newWorld(input plan.Case, outer *testing.T, start time.Time, keep int) *Wor
 // begin makes what has to be made inside the world.
 func (w *World) begin() {
 	w.start = kernel.WorldTime()
-	kernel.Group(0).SetProcess(w.testsMachine().NewProcess(), false)
+	kernel.Group(0).SetProcess(goproc.New(w.testsMachine()), false)
 	w.renewClients()
 	w.system = kernel.NewGroup()
 	w.system.Hide()

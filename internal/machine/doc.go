@@ -1,13 +1,19 @@
-// Package machine answers the system calls of programs that run on nodes of a world. A program
-// that uses packages os, net and syscall as ever finds a machine of its own: files on the node's
-// disk, sockets on the simulated network, an identity, signals, standard output.
+// Package machine is a node as its programs see it: files on the node's disk, sockets on the simulated
+// network, an identity, and a table of processes. What is not simulated is refused, with a line in the
+// log that says who asked for it. No system call of a node reaches the real machine.
 //
-// Terrella's toolchain has package syscall call this package for goroutines whose group has a
-// process; see internal/toolchain/edits_system.go. What is not simulated is refused, with a line in
-// the log that says who asked for it: no call of a node ever reaches the real machine.
+// Each package in this list imports only those before it:
 //
-// The files call.go and table.go receive calls. Each other file answers those of one kind. The programs
-// in internal/conform/system print the same on a node as on a real machine.
+//	memory    the memory of whoever makes a system call, behind an interface
+//	vfs       open files of each kind, their locks, and one way to wait for them
+//	fdtable   the numbers by which a process knows open files
+//	process   pid, descriptors, working directory, limits, signals and mappings
+//	machine   disk, network, /proc and the processes
+//	socket    sockets as open files: addresses, options and messages
+//	syscalls  the table of system calls, and their handlers
+//	goproc    processes whose threads are goroutines
+//
+// The programs in internal/ci/conform/system print the same on a node as on a real machine.
 //
 // # Limits
 //
@@ -18,7 +24,6 @@
 // mapped memory for which the disk has no room fails the next sync, where Linux sends SIGBUS. The
 // clocks of CPU time show how long the process has run.
 //
-// Functions written in C are refused. On arm64 the calls of
-// golang.org/x/sys/unix that return no error (Getpid, Getuid, Exit and others) still reach the real
-// machine.
+// A call of a function written in C is refused. On arm64 the calls of golang.org/x/sys/unix that return
+// no error (Getpid, Getuid, Exit and others) still reach the real machine.
 package machine

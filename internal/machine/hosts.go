@@ -25,3 +25,6 @@ func readHosts(text string) map[string][]netip.Addr {
 }
 
 func canonical(name string) string { return strings.ToLower(strings.TrimSuffix(name, ".")) }
+
+// Hosts returns the addresses of a name in the /etc/hosts that the machine's disk was given.
+func (m *Machine) Hosts(name string) []netip.Addr { return m.hosts[canonical(name)] }

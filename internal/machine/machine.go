@@ -8,7 +8,7 @@ import (
 
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/turn"
-	simnet "github.com/terrella-go/terrella/net"
+	"github.com/terrella-go/terrella/net"
 )
 
 // A Machine is a node as its programs see it.
@@ -43,11 +43,11 @@ type Machine struct {
 	equipped  bool            // its disk has the files of an installation
 	boots     boots
 	hosts     map[string][]netip.Addr // see readHosts
-	processes []*Process
+	processes processTable
 }
 
-// host returns the machine's network interface.
-func (m *Machine) host() *simnet.Host {
+// Network returns the machine's network interface.
+func (m *Machine) Network() *simnet.Host {
 	if m.Join == nil {
 		return m.Host
 	}
@@ -59,8 +59,8 @@ func (m *Machine) host() *simnet.Host {
 	return m.Host
 }
 
-// first reports whether it is called for the first time with this key.
-func (m *Machine) first(key string) bool {
+// First reports whether it is called for the first time with this key.
+func (m *Machine) First(key string) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.told[key] {
@@ -98,8 +98,8 @@ func (m *Machine) install(d *disk.Disk) {
 		{"etc/hostname", m.Name + "\n"},
 		{"etc/hosts", "127.0.0.1\tlocalhost\n::1\tlocalhost\n"},
 		{"etc/resolv.conf", "nameserver 10.255.255.254\n"},
-		{"etc/passwd", "root:x:0:0:root:/root:/bin/sh\n" + user + ":x:1000:1000::/home:/bin/sh\n"},
-		{"etc/group", "root:x:0:\n" + user + ":x:1000:\n"},
+		{"etc/passwd", "root:x:0:0:root:/root:/bin/sh\n" + User + ":x:1000:1000::/home:/bin/sh\n"},
+		{"etc/group", "root:x:0:\n" + User + ":x:1000:\n"},
 		{"etc/nsswitch.conf", "hosts: files dns\n"},
 	} {
 		text, err := disk.ReadFile(d, f.name)
@@ -110,21 +110,17 @@ func (m *Machine) install(d *disk.Disk) {
 		}
 	}
 	d.Chmod("tmp", fs.ModePerm|fs.ModeSticky)
-	if _, err := d.Stat(m.program()); err != nil {
-		disk.WriteFile(d, m.program(), nil, 0o755)
+	if _, err := d.Stat(m.Program()); err != nil {
+		disk.WriteFile(d, m.Program(), nil, 0o755)
 	}
 }
 
-// program returns where programs find themselves on the disk. There is nothing in that file.
-func (m *Machine) program() string { return "usr/bin/" + strings.ReplaceAll(m.Name, "/", "_") }
+// Program returns where programs find themselves on the disk. There is nothing in that file.
+func (m *Machine) Program() string { return "usr/bin/" + strings.ReplaceAll(m.Name, "/", "_") }
 
-// user is who runs all programs.
-const user = "terrella"
+// User is who runs all programs.
+const User = "terrella"
 
 // Release gives back what the machine's processes had of the real one. It is called when the world
 // is over.
-func (m *Machine) Release() {
-	for _, p := range m.processes {
-		p.release()
-	}
-}
+func (m *Machine) Release() { m.processes.release() }

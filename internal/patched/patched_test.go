@@ -7,7 +7,7 @@ import (
 
 	_ "github.com/terrella-go/terrella/internal/existing"
 	_ "github.com/terrella-go/terrella/internal/kernel"
-	_ "github.com/terrella-go/terrella/internal/machine"
+	_ "github.com/terrella-go/terrella/internal/machine/goproc"
 	"github.com/terrella-go/terrella/internal/patched"
 	"github.com/terrella-go/terrella/internal/reexec"
 	_ "github.com/terrella-go/terrella/internal/turn"

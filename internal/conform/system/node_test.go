@@ -13,6 +13,7 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/machine"
+	"github.com/terrella-go/terrella/internal/machine/goproc"
 	"github.com/terrella-go/terrella/internal/prng"
 	simnet "github.com/terrella-go/terrella/net"
 	"github.com/terrella-go/terrella/sim"
@@ -68,9 +69,9 @@ func watchedOnNode(t *testing.T, p program) []string {
 				group.Kill()
 			},
 		}
-		process := m.NewProcess()
+		process := goproc.New(m)
 		defer m.Release()
-		group.SetProcess(process, machine.Hosted)
+		group.SetProcess(process, goproc.Hosted)
 		group.Go(prng.Seed(1), func() {
 			inNewFolder(func() { p.run(&out) })
 			os.Exit(0)

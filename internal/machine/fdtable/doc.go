@@ -1,0 +1,2 @@
+// Package fdtable has the numbers by which a process knows its open files.
+package fdtable

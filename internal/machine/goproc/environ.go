@@ -1,0 +1,83 @@
+//go:build linux
+
+package goproc
+
+import (
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+	_ "time/tzdata" // a simulated disk has no time zones, and those of real machines differ
+
+	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/machine"
+	"github.com/terrella-go/terrella/internal/patched"
+	"github.com/terrella-go/terrella/internal/turn"
+)
+
+func init() {
+	*patched.Func("syscall.simGetenv", new(func(string) (string, bool))) = func(name string) (string, bool) {
+		turn.Point()
+		value, ok := current().Getenv(name)
+		if !ok {
+			missed(name)
+		}
+		return value, ok
+	}
+	*patched.Func("syscall.simSetenv", new(func(name, value string))) = func(name, value string) {
+		turn.Point()
+		current().Setenv(name, value)
+	}
+	*patched.Func("syscall.simUnsetenv", new(func(string))) = func(name string) {
+		turn.Point()
+		current().Unsetenv(name)
+	}
+	*patched.Func("syscall.simEnviron", new(func() []string)) = func() []string { return current().Environ() }
+	*patched.Func("time.simZone", new(func() *time.Location)) = func() *time.Location {
+		if p := current(); p != nil {
+			return p.Zone()
+		}
+		return nil
+	}
+}
+
+// initial returns the environment of the test binary as it was when it started.
+var initial = patched.Func("runtime.simEnvironment", func() []string { return nil })
+
+// told holds the names that missed has told of.
+var told struct {
+	mu    turn.Lock
+	names []string
+}
+
+// missed tells on standard error, once for each name, that a program on a node asked for a variable
+// that only the machine has that runs the test.
+func missed(name string) {
+	if name == "GODEBUG" { // libraries look for settings there that few programs use
+		return
+	}
+	if !slices.ContainsFunc(initial(), func(v string) bool { return strings.HasPrefix(v, name+"=") }) {
+		return
+	}
+	told.mu.Lock()
+	defer told.mu.Unlock()
+	if slices.Contains(told.names, name) {
+		return
+	}
+	told.names = append(told.names, name)
+	line := "sim: a node asked for the environment variable " + name + ". It is set where the test runs, and nodes do not get it, for a seed to mean the same on every machine. To give it to them, call os.Setenv in the test, or t.Setenv.\n"
+	kernel.OnRealMachine(func() { syscall.Write(2, []byte(line)) })
+}
+
+// Variables returns the environment of a program on any machine, and what the test has set since it
+// began: now is the test's present environment. What the machine that runs the test has set is left
+// out, so that a seed means the same everywhere.
+func Variables(now []string) []string {
+	vars := []string{"HOME=/home", "USER=" + machine.User, "LOGNAME=" + machine.User, "SHELL=/bin/sh", "LANG=C.UTF-8", "TERM=dumb", "PATH=/usr/local/bin:/usr/bin:/bin"}
+	for _, v := range now {
+		if !slices.Contains(initial(), v) && !strings.HasPrefix(v, "TERRELLA_") {
+			vars = append(vars, v)
+		}
+	}
+	return vars
+}

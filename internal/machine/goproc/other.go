@@ -1,0 +1,34 @@
+//go:build !linux
+
+package goproc
+
+import (
+	"os"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/machine"
+)
+
+// Hosted says that the system calls of programs are answered on this operating system.
+const Hosted = false
+
+// A Process is one life of a program on a machine.
+type Process struct{}
+
+// New returns a process whose goroutines the kernel starts.
+func New(m *machine.Machine) *Process {
+	m.Boot()
+	return new(Process)
+}
+
+// End is called when the process is to run no more.
+func (p *Process) End() {}
+
+// Signal sends a signal to the process from outside.
+func (p *Process) Signal(os.Signal) bool { return false }
+
+// Said returns what the process printed last, and the world's time then.
+func (p *Process) Said() (string, time.Time) { return "", time.Time{} }
+
+// Variables returns the environment of a program.
+func Variables([]string) []string { return nil }

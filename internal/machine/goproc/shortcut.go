@@ -1,0 +1,134 @@
+//go:build linux
+
+package goproc
+
+import (
+	"syscall"
+
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/machine/fdtable"
+	"github.com/terrella-go/terrella/internal/machine/socket"
+	"github.com/terrella-go/terrella/internal/machine/vfs"
+)
+
+// A shortcut reads and writes a file on a disk, or a TCP socket, without a system call. Package
+// poll uses it: one call instead of up to three, for a read that has to wait, and no search for the
+// descriptor. The type implements simFile in internal/toolchain/inserts.
+type shortcut struct {
+	p  *Process
+	fd int
+	d  *fdtable.Descriptor
+
+	disk *vfs.DiskFile // nil for a socket
+
+	socket  *socket.Socket
+	stream  hooks.Stream
+	evicted *bool
+}
+
+// leads reports whether fd still leads to the file. If the program has closed it by a system call,
+// or given the number to another file, system calls find out.
+func (s *shortcut) leads() bool { return !s.d.Closed && current() == s.p }
+
+// waits reports whether package poll waits for the socket. Otherwise system calls do.
+func (s *shortcut) waits() bool { return s.stream != nil && s.d.Flags&syscall.O_NONBLOCK != 0 }
+
+// moved tells the scheduler what a read or write has done. One that fails may depend on other
+// files, which have taken the room on the disk.
+func (s *shortcut) moved(n int, err error, changes bool) {
+	if n > 0 {
+		kernel.Progress()
+	}
+	if s.disk != nil && err == nil && kernel.Steered() && s.leads() {
+		kernel.OnlyFile(s.disk.Inode(), changes)
+	}
+}
+
+func (s *shortcut) Read(b []byte) (n, ended int, err error) {
+	switch {
+	case !s.leads():
+	case s.disk != nil:
+		n, err := s.disk.TryRead(b)
+		s.moved(n, err, true) // the offset changes
+		return n, 0, asErrno(err)
+	case s.waits():
+		n, why, err := s.stream.Receive(b, s.evicted)
+		s.moved(n, err, true)
+		return n, results[why], err
+	default:
+		if why := s.stream.Expired(false, s.evicted); why != hooks.IsReady {
+			return 0, results[why], nil
+		}
+	}
+	n, err = syscall.Read(s.fd, b)
+	return max(n, 0), 0, err
+}
+
+func (s *shortcut) Write(b []byte) (done, ended int, err error) {
+	for {
+		n, why, err := s.write(b[done:])
+		s.moved(n, err, true)
+		done += n
+		if done == len(b) || why != hooks.IsReady || err != nil {
+			return done, results[why], err
+		}
+	}
+}
+
+// write writes a part of b, or waits until there is room.
+func (s *shortcut) write(b []byte) (int, hooks.Woken, error) {
+	switch {
+	case !s.leads():
+	case s.disk != nil:
+		n, err := s.disk.TryWrite(b)
+		return n, hooks.IsReady, asErrno(err)
+	case s.waits():
+		s.socket.Sends()
+		return s.stream.Send(b, s.evicted)
+	default:
+		if why := s.stream.Expired(true, s.evicted); why != hooks.IsReady {
+			return 0, why, nil
+		}
+	}
+	n, err := syscall.Write(s.fd, b)
+	return max(n, 0), hooks.IsReady, err
+}
+
+// hasAt reports whether the file can have b at an offset.
+func (s *shortcut) hasAt(b []byte, off int64) bool {
+	return s.disk != nil && off+int64(len(b)) >= off && s.leads()
+}
+
+func (s *shortcut) ReadAt(b []byte, off int64) (int, error) {
+	if !s.hasAt(b, off) {
+		return syscall.Pread(s.fd, b, off)
+	}
+	n, err := s.disk.Pread(b, off)
+	s.moved(n, err, false)
+	return n, asErrno(err)
+}
+
+func (s *shortcut) WriteAt(b []byte, off int64) (int, error) {
+	if !s.hasAt(b, off) {
+		return syscall.Pwrite(s.fd, b, off)
+	}
+	n, err := s.disk.Pwrite(b, off)
+	s.moved(n, err, true)
+	return n, asErrno(err)
+}
+
+func (s *shortcut) Sync() error {
+	if s.disk == nil || !s.leads() {
+		return syscall.Fsync(s.fd)
+	}
+	return asErrno(s.disk.Fsync())
+}
+
+// asErrno returns what a system call fails with.
+func asErrno(err error) error {
+	if err == nil {
+		return nil
+	}
+	return vfs.Errno(err)
+}

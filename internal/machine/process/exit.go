@@ -1,0 +1,72 @@
+//go:build linux
+
+package process
+
+import (
+	"bytes"
+	"io/fs"
+	"syscall"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/machine/vfs"
+)
+
+// Finish ends the process, of which the current goroutine is one. It does not return.
+func (p *Process) Finish(code int, reason string) {
+	p.flush()
+	p.Exit(code, reason)
+	panic("machine: a process that has ended goes on")
+}
+
+// output is the standard output or error of a process. Each line becomes an event of the world.
+type output struct {
+	p  *Process
+	fd int
+}
+
+func (o output) TryRead([]byte) (int, error) { return 0, syscall.EBADF }
+func (o output) Release()                    {}
+func (o output) Fstat(to *syscall.Stat_t) error {
+	vfs.DescribeSpecial(to, "output", fs.ModeNamedPipe|0o600)
+	return nil
+}
+
+func (o output) TryWrite(b []byte) (int, error) {
+	p := o.p
+	p.mu.Lock()
+	all := append(p.output[o.fd], b...)
+	end := bytes.LastIndexByte(all, '\n') + 1
+	p.output[o.fd] = bytes.Clone(all[end:])
+	if end > 0 {
+		p.said, p.saidAt = all[:end], kernel.WorldTime()
+	}
+	p.mu.Unlock()
+	for line := range bytes.Lines(all[:end]) {
+		p.Print(string(bytes.TrimSuffix(line, []byte("\n"))))
+	}
+	return len(b), nil
+}
+
+// Said returns what the process printed last, and the world's time then.
+func (p *Process) Said() (string, time.Time) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return string(p.said), p.saidAt
+}
+
+// flush prints what was written after the last line break.
+func (p *Process) flush() {
+	for fd := range p.output {
+		p.mu.Lock()
+		rest := p.output[fd]
+		p.output[fd] = nil
+		if len(rest) > 0 {
+			p.said, p.saidAt = rest, kernel.WorldTime()
+		}
+		p.mu.Unlock()
+		if len(rest) > 0 {
+			p.Print(string(rest))
+		}
+	}
+}

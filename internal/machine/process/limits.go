@@ -1,0 +1,76 @@
+//go:build linux
+
+package process
+
+import (
+	"bytes"
+	"math"
+	"syscall"
+
+	"github.com/terrella-go/terrella/internal/turn"
+)
+
+// settings are what a process has changed by setrlimit and prctl.
+type settings struct {
+	mu      turn.Lock
+	limits  map[int]syscall.Rlimit
+	options map[int]uintptr // by the number that sets them
+	name    []byte
+}
+
+const Unlimited = ^uint64(0) // RLIM_INFINITY
+
+// Limit returns how much of a resource the process may have.
+func (p *Process) Limit(resource int) syscall.Rlimit {
+	p.settings.mu.Lock()
+	l, ok := p.settings.limits[resource]
+	p.settings.mu.Unlock()
+	switch {
+	case ok:
+		return l
+	case resource == syscall.RLIMIT_NOFILE:
+		return syscall.Rlimit{Cur: MostDescriptors, Max: MostDescriptors}
+	}
+	return syscall.Rlimit{Cur: Unlimited, Max: Unlimited}
+}
+
+// SetLimit sets how much of a resource the process may have.
+func (p *Process) SetLimit(resource int, l syscall.Rlimit) {
+	p.settings.mu.Lock()
+	defer p.settings.mu.Unlock()
+	p.settings.limits[resource] = l
+}
+
+// LargestFile returns the size up to which the process may write a file.
+func (p *Process) LargestFile() int64 {
+	return int64(min(p.Limit(syscall.RLIMIT_FSIZE).Cur, math.MaxInt64))
+}
+
+// Command returns what the process is called.
+func (p *Process) Command() []byte {
+	p.settings.mu.Lock()
+	defer p.settings.mu.Unlock()
+	return bytes.Clone(p.settings.name)
+}
+
+// SetName sets what the process is called.
+func (p *Process) SetName(name string) {
+	p.settings.mu.Lock()
+	defer p.settings.mu.Unlock()
+	p.settings.name = []byte(name)
+}
+
+// Option returns what SetOption has stored.
+func (p *Process) Option(option int) (value uintptr, ok bool) {
+	p.settings.mu.Lock()
+	defer p.settings.mu.Unlock()
+	value, ok = p.settings.options[option]
+	return value, ok
+}
+
+// SetOption stores an option of prctl that has no effect.
+func (p *Process) SetOption(option int, value uintptr) {
+	p.settings.mu.Lock()
+	defer p.settings.mu.Unlock()
+	p.settings.options[option] = value
+}

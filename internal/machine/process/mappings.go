@@ -1,0 +1,81 @@
+//go:build linux
+
+package process
+
+import (
+	"slices"
+	"syscall"
+
+	"github.com/terrella-go/terrella/internal/machine/vfs"
+	"github.com/terrella-go/terrella/internal/turn"
+)
+
+// mappings are the mapped files of a process.
+type mappings struct {
+	twins *vfs.Twins
+
+	mu    turn.Lock
+	areas []Area
+}
+
+// An Area is memory that shows a part of a file.
+type Area struct {
+	Start, Size uintptr
+	Twin        *vfs.Twin
+	Shared      bool
+	MayWrite    bool  // what is stored there reaches the file
+	Offset      int64 // in the file
+}
+
+// part returns what of an area lies between two addresses. Its size is 0 if nothing does.
+func (a Area) part(from, to uintptr) Area {
+	from, to = max(from, a.Start), min(to, a.Start+a.Size)
+	if from >= to {
+		return Area{}
+	}
+	return Area{from, to - from, a.Twin, a.Shared, a.MayWrite, a.Offset + int64(from-a.Start)}
+}
+
+// Within returns the parts of files that a piece of memory shows.
+func (m *mappings) Within(start, size uintptr) (parts []Area) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, a := range m.areas {
+		if a = a.part(start, start+Pages(size)); a.Size > 0 {
+			parts = append(parts, a)
+		}
+	}
+	return parts
+}
+
+// Release gives the memory of all mapped files back. Nobody uses it any more.
+func (m *mappings) Release() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, a := range m.areas {
+		syscall.RawSyscall(syscall.SYS_MUNMAP, a.Start, a.Size, 0)
+	}
+	m.areas = nil
+}
+
+// Replace takes a piece of memory out of the areas, whose rest stays, and puts others in. It closes
+// the files that are not mapped any more: one that was removed gives its room back.
+func (m *mappings) Replace(start, size uintptr, by ...Area) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, a := range m.areas {
+		a.Twin.Areas--
+		by = append(by, a.part(0, start), a.part(start+Pages(size), ^uintptr(0)))
+	}
+	m.areas = slices.DeleteFunc(by, func(a Area) bool { return a.Size == 0 })
+	for _, a := range m.areas {
+		a.Twin.Areas++
+	}
+	m.twins.CloseUnused()
+}
+
+// Pages returns how much memory a mapping takes.
+func Pages(size uintptr) uintptr {
+	page := uintptr(syscall.Getpagesize())
+	return (size + page - 1) &^ (page - 1)
+}

@@ -1,0 +1,210 @@
+//go:build linux
+
+package process
+
+import (
+	"io/fs"
+	"path"
+	"strconv"
+	"strings"
+	"syscall"
+
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/machine/vfs"
+)
+
+// The constants of the system calls that take paths.
+const (
+	AtWorkingDir = -100  // AT_FDCWD
+	AtNoFollow   = 0x100 // AT_SYMLINK_NOFOLLOW
+	AtRemoveDir  = 0x200 // AT_REMOVEDIR
+	AtEffective  = 0x200 // AT_EACCESS
+	AtFollow     = 0x400 // AT_SYMLINK_FOLLOW
+	AtEmptyPath  = 0x1000
+	pathMax      = 4096
+)
+
+// A Place is where a path leads.
+type Place struct {
+	hooks.Entry
+	// Open is set if the path leads to an open file, which may have no name: by /proc/self/fd, by
+	// AT_EMPTY_PATH, or as "." in a directory that was removed.
+	Open     *vfs.Open
+	Followed bool // a symbolic link in the last element was to be followed
+}
+
+// Locate walks a path from the directory that is open as dir or, for AT_FDCWD, from the working
+// directory. There may be nothing at its end.
+func (p *Process) Locate(dir int, name string, follow bool) (at Place, err error) {
+	if err := CheckPath(name); err != nil {
+		return at, err
+	}
+	if name[0] != '/' {
+		o, err := p.base(dir)
+		if err != nil {
+			return at, err
+		}
+		from, err := o.DirName()
+		if err == syscall.ENOENT {
+			return p.locateInRemoved(o, name, follow)
+		} else if err != nil {
+			return at, err
+		}
+		name = from + "/" + name
+	}
+	if clean := rooted(name); Virtual(clean) && !strings.Contains(name, "..") {
+		at.Name = clean // the disk need not even exist
+	} else if at.Entry, err = hooks.Locate(p.FS.Disk(), name, follow, Virtual); err != nil {
+		return at, err
+	}
+	if at.Name, at.Followed = p.itself(at.Name), follow; follow {
+		at.Open = p.HandleAt(at.Name)
+	}
+	return at, nil
+}
+
+// locateInRemoved walks a path from a directory that was removed. Only "." and ".." are left there.
+func (p *Process) locateInRemoved(o *vfs.Open, name string, follow bool) (Place, error) {
+	for name != "" {
+		elem, rest, slash := strings.Cut(name, "/")
+		switch rest = strings.TrimLeft(rest, "/"); {
+		case elem == "..":
+			at, err := p.Locate(AtWorkingDir, "/"+path.Dir(o.Path)+"/."+name[len(elem):], follow)
+			if rest == "" {
+				at.Dots = elem
+			}
+			return at, err
+		case elem != "." && rest != "":
+			return Place{}, syscall.ENOENT
+		case elem != ".":
+			return Place{Entry: hooks.Entry{Slash: slash, Err: syscall.ENOENT}}, nil
+		}
+		name = rest
+	}
+	return Place{Entry: hooks.Entry{Name: o.Path, Exists: true, Mode: fs.ModeDir, Dots: "."}, Open: o}, nil
+}
+
+// Existing is locate for a call that needs a file, with the flags AT_SYMLINK_NOFOLLOW and
+// AT_EMPTY_PATH. If only the last element is missing, that is left for the disk to say: so the call
+// takes its time, and meets its faults.
+func (p *Process) Existing(dir int, name string, flags int) (Place, error) {
+	if name == "" && flags&AtEmptyPath != 0 {
+		o, err := p.base(dir)
+		return Place{Entry: hooks.Entry{Name: "."}, Open: o}, err
+	}
+	at, err := p.Locate(dir, name, flags&AtNoFollow == 0 || strings.HasSuffix(name, "/"))
+	switch {
+	case err != nil:
+		return at, err
+	case at.Slash && at.Exists && !at.Mode.IsDir():
+		return at, syscall.ENOTDIR
+	}
+	return at, at.Err
+}
+
+// Vacant is locate for a call that makes a name. That of a directory may end with a slash.
+func (p *Process) Vacant(dir int, name string, isDir bool) (string, error) {
+	at, err := p.Locate(dir, name, false)
+	switch {
+	case err != nil:
+		return "", err
+	case at.Err != nil:
+		return "", at.Err
+	case at.Exists:
+		return "", syscall.EEXIST
+	case at.Slash && !isDir:
+		return "", syscall.ENOENT
+	}
+	return at.Name, nil
+}
+
+// Where returns the name on the disk that a path has. It follows no link in the last element.
+func (p *Process) Where(dir int, name string) (string, error) {
+	at, err := p.Existing(dir, name, AtNoFollow)
+	return at.Name, err
+}
+
+// itself returns a name below /proc as the process sees itself.
+func (p *Process) itself(name string) string {
+	if rest, ok := strings.CutPrefix(name, "proc/"+strconv.Itoa(p.Pid)); ok && (rest == "" || rest[0] == '/') {
+		return "proc/self" + rest
+	}
+	return name
+}
+
+// HandleAt returns the open file that a name below /proc/self/fd stands for, nil for other names.
+func (p *Process) HandleAt(name string) *vfs.Open {
+	dir, number := path.Split(name)
+	if dir != "proc/self/fd/" && dir != "dev/fd/" {
+		return nil
+	}
+	fd, err := strconv.Atoi(number)
+	if err != nil {
+		return nil
+	}
+	o, _ := p.Files.GetAny(fd)
+	return o
+}
+
+// base returns the open file from which paths are seen, nil for the root.
+func (p *Process) base(dir int) (*vfs.Open, error) {
+	if dir != AtWorkingDir {
+		return p.Files.GetAny(dir)
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.folder, nil
+}
+
+// WorkingName returns the absolute path of the working directory.
+func (p *Process) WorkingName() (string, error) {
+	o, _ := p.base(AtWorkingDir)
+	name, err := o.DirName()
+	return path.Clean("/" + name), err
+}
+
+func rooted(name string) string {
+	if clean := path.Clean("/" + name); clean != "/" {
+		return clean[1:]
+	}
+	return "."
+}
+
+// Enter makes a folder the working directory, and keeps it open.
+func (p *Process) Enter(o *vfs.Open) error {
+	var s syscall.Stat_t
+	if err := o.Fstat(&s); err != nil {
+		return err
+	}
+	if s.Mode&syscall.S_IFMT != syscall.S_IFDIR {
+		return syscall.ENOTDIR
+	}
+	if s.Mode&syscall.S_IXUSR == 0 {
+		return syscall.EACCES
+	}
+	p.mu.Lock()
+	before := p.folder
+	o.Hold()
+	p.folder = o
+	p.mu.Unlock()
+	if before != nil {
+		before.Leave()
+	}
+	return nil
+}
+
+func CheckPath(name string) error {
+	switch {
+	case name == "":
+		return syscall.ENOENT
+	case len(name) >= pathMax:
+		return syscall.ENAMETOOLONG
+	}
+	return nil
+}
+
+// Virtual reports whether a name is below a folder that is not on the disk.
+func Virtual(name string) bool {
+	top, _, _ := strings.Cut(name, "/")
+	return top == "dev" || top == "proc" || top == "sys"
+}

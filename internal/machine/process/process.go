@@ -1,0 +1,106 @@
+//go:build linux
+
+package process
+
+import (
+	"io/fs"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/machine/fdtable"
+	"github.com/terrella-go/terrella/internal/machine/vfs"
+	"github.com/terrella-go/terrella/internal/turn"
+)
+
+// A Config is what a process gets from its machine.
+type Config struct {
+	Pid             int
+	Name            string
+	FirstDescriptor int
+	FileSystem      uint64   // the number of the device that it sees
+	Variables       []string // as "name=value"
+	FS              *vfs.FS
+	// Uptime returns how long the machine's kernel has run, and how long it was suspended besides.
+	Uptime func() (running, suspended time.Duration)
+	Began  time.Duration // by CLOCK_MONOTONIC
+	// Print is called for each line of standard output or error.
+	Print func(line string)
+	// Exit ends the process, from one of its threads. It does not return.
+	Exit func(code int, reason string)
+}
+
+// A Process is one life of a program on a machine.
+type Process struct {
+	Config
+	Files    *fdtable.Table
+	Holder   vfs.Holder // of its record locks
+	Mappings mappings
+	Signals  signals
+	settings settings
+
+	mu     turn.Lock // guards what follows
+	ended  bool
+	folder *vfs.Open // the working directory; nil for the root
+	umask  uint32
+	env    map[string]string
+	order  []string // of env, as they were set
+	zone   *time.Location
+	output [3][]byte // what was written after the last line break
+	said   []byte    // the lines of the last write
+	saidAt time.Time
+}
+
+// New returns a process with the standard descriptors, in the root directory.
+func New(c Config) *Process {
+	p := &Process{Config: c, Holder: vfs.Holder{Pid: c.Pid}, umask: 0o022, env: make(map[string]string)}
+	p.Mappings.twins = &c.FS.Twins
+	p.settings.limits, p.settings.options = make(map[int]syscall.Rlimit), make(map[int]uintptr)
+	p.settings.name = []byte(c.Name)
+	for _, v := range c.Variables {
+		name, value, _ := strings.Cut(v, "=")
+		p.Setenv(name, value)
+	}
+	limit := func() uint64 { return p.Limit(syscall.RLIMIT_NOFILE).Cur }
+	p.Files = fdtable.New(c.FirstDescriptor, limit, &p.Holder, [3]vfs.File{vfs.Null{}, output{p, 1}, output{p, 2}})
+	return p
+}
+
+// Device implements vfs.Caller.
+func (p *Process) Device() uint64 { return p.FileSystem }
+
+// Ended reports whether End was called.
+func (p *Process) Ended() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.ended
+}
+
+// SetUmask sets the mask for the modes of new files, and returns the one before.
+func (p *Process) SetUmask(mask uint32) uint32 {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	old := p.umask
+	p.umask = mask & 0o777
+	return old
+}
+
+// End is called when the process is to run no more, and before its machine's disk crashes: what the
+// program has stored in mapped memory is in the page cache.
+func (p *Process) End() {
+	p.flush()
+	p.FS.Store()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.ended = true
+}
+
+// MostDescriptors is the limit that programs are told.
+const MostDescriptors = 1 << 20
+
+// Masked returns the mode of a new file.
+func (p *Process) Masked(mode uint32) fs.FileMode {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return vfs.FileModeOf(mode &^ p.umask)
+}

@@ -1,0 +1,85 @@
+//go:build linux
+
+package machine
+
+import (
+	"os"
+	"sync/atomic"
+
+	"github.com/terrella-go/terrella/disk"
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/machine/fdtable"
+	"github.com/terrella-go/terrella/internal/machine/process"
+	"github.com/terrella-go/terrella/internal/machine/vfs"
+)
+
+// A processTable has the processes that a machine has had.
+type processTable []*process.Process
+
+// pids are what processes begin to count from: small numbers belong to the system.
+const firstPid = 100
+
+// firstDescriptor returns where the descriptors of a process begin. They are below the limit that programs
+// are told: some have a table with a place for each. So the 15th next process of a machine has the same
+// again. Package runtime knows those of the test's function, which has the real machine's files, too.
+func (m *Machine) firstDescriptor(serial int) int {
+	const rooms = process.MostDescriptors/fdtable.DescriptorsEach - 1 // the first is the real machine's
+	if m.Number == 0 {
+		return (127<<8 + 1) * fdtable.DescriptorsEach
+	}
+	return (1 + ((m.Number-1)*7+serial-1)%rooms) * fdtable.DescriptorsEach // neighbours begin 7 rooms apart
+}
+
+// newDevice returns the number of the file system that a new process sees: 8:1, 8:2 and so on.
+//
+// Libraries keep lists of what they have open, by device and inode. If processes share such a list,
+// no two of them may ever seem to have the same file. Then each process gets a number of its own.
+func (m *Machine) newDevice() uint64 {
+	minor := uint64(m.Number)
+	if sharedVariables {
+		minor = devices.Add(1)
+	}
+	return 8<<8 | minor&0xff | minor&^0xff<<12
+}
+
+var (
+	sharedVariables = os.Getenv("TERRELLA_VARIABLES") == "shared" || os.Getenv("TERRELLA_SHARED") != ""
+	devices         atomic.Uint64
+)
+
+// NewProcess returns the first process of a new life of the machine.
+func (m *Machine) NewProcess() *process.Process {
+	serial := len(m.processes) + 1
+	p := process.New(process.Config{
+		Pid:             firstPid + serial,
+		Name:            m.Name,
+		FirstDescriptor: m.firstDescriptor(serial),
+		FileSystem:      m.newDevice(),
+		Variables:       m.Variables,
+		FS:              &vfs.FS{Disk: m.installedDisk},
+		Uptime:          m.uptime,
+		Began:           m.boot(),
+		Print:           m.Print,
+		Exit:            m.Exit,
+	})
+	p.FS.Holds = p.Files.Holds
+	m.processes = append(m.processes, p)
+	return p
+}
+
+func (all processTable) release() {
+	for _, p := range all {
+		p.Mappings.Release()
+		p.FS.Twins.Release()
+	}
+}
+
+// installedDisk returns the machine's disk. Before a program uses it for the first time, it gets what
+// every installation has.
+func (m *Machine) installedDisk() *disk.Disk {
+	d := m.Disk()
+	if m.needsInstalling() {
+		hooks.Equip(d, func() { m.install(d) })
+	}
+	return d
+}

@@ -1,0 +1,3 @@
+// Package socket makes the sockets of the simulated network open files, with the addresses, options and
+// messages of Linux.
+package socket

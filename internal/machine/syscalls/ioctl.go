@@ -1,0 +1,64 @@
+//go:build linux
+
+package syscalls
+
+import (
+	"fmt"
+	"syscall"
+
+	"github.com/terrella-go/terrella/internal/machine/socket"
+	"github.com/terrella-go/terrella/internal/machine/vfs"
+)
+
+// The requests of ioctl that any file may answer.
+const (
+	ioctlUnread      = 0x541b // FIONREAD
+	ioctlNonblocking = 0x5421 // FIONBIO
+	ioctlKeepOnExec  = 0x5450 // FIONCLEX
+	ioctlCloseOnExec = 0x5451 // FIOCLEX
+	ioctlAsync       = 0x5452 // FIOASYNC
+)
+
+func ioctl(p *Task, c *Call, o *vfs.Open) (uintptr, error) {
+	request := uint32(c.Args[1])
+	switch request {
+	case ioctlNonblocking, ioctlAsync:
+		switch on := load[int32](c, 2) != 0; {
+		case request == ioctlNonblocking:
+			o.Flags = o.Flags&^syscall.O_NONBLOCK | syscall.O_NONBLOCK*vfs.Bit(on)
+		case on:
+			p.Machine.Refuse("ioctl FIOASYNC")
+			return 0, syscall.ENOTTY
+		}
+		return 0, nil
+	}
+	n, err := 0, error(syscall.ENOTTY)
+	if s, ok := o.File.(*socket.Socket); ok {
+		n, err = s.Ioctl(request)
+	} else if f, ok := o.File.(interface{ Unread() int }); ok && request == ioctlUnread {
+		n, err = f.Unread(), nil
+	}
+	if err == nil {
+		store(c, 2, int32(n))
+	}
+	return 0, err
+}
+
+// controlDevice answers ioctl.
+func controlDevice(p *Task, c *Call, o *vfs.Open) (uintptr, error) {
+	const terminal = 'T' // requests of this type are how programs find out that a file is no terminal
+	request := uint32(c.Args[1])
+	switch f, onDisk := o.File.(*vfs.DiskFile); {
+	case request == ioctlKeepOnExec || request == ioctlCloseOnExec:
+		p.Files.SetCloseOnExec(c.int(0), request == ioctlCloseOnExec)
+		return 0, nil
+	case !onDisk || request == ioctlNonblocking:
+		return ioctl(p, c, o)
+	case request == ioctlUnread && !f.Info().IsDir():
+		store(c, 2, int32(f.Size()-f.Position(vfs.Here, false)))
+		return 0, nil
+	case request>>8&0xff != terminal:
+		return 0, p.refuseWith(syscall.ENOTTY, fmt.Sprintf("ioctl %#x on a file", request))
+	}
+	return 0, syscall.ENOTTY
+}

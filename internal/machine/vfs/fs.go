@@ -1,0 +1,88 @@
+//go:build linux
+
+package vfs
+
+import (
+	"io/fs"
+	"os"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"github.com/terrella-go/terrella/disk"
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/turn"
+)
+
+// An FS is what the open files of a machine have in common. It lasts as long as the processes of one life
+// of the machine do.
+type FS struct {
+	// Disk returns the machine's disk.
+	Disk func() *disk.Disk
+	// Holds reports whether a process has a descriptor of a file.
+	Holds func(inode uint64) bool
+
+	mu       turn.Lock
+	inMemory *disk.Disk // see openInMemory
+	Twins    Twins
+	locks    lockQueue
+	fifos    map[uint64]*fifo // by inode
+	watchers []*Watcher
+	moves    atomic.Uint32 // counts renames, for watchers
+}
+
+// A Caller is the process of the goroutine that runs. Files belong to no process, so they ask it.
+type Caller interface {
+	// Device returns the number of the file system.
+	Device() uint64
+	// LargestFile returns the size up to which it may write a file.
+	LargestFile() int64
+	// Signal sends it a signal that ends no process.
+	Signal(os.Signal) bool
+}
+
+func caller() Caller {
+	c, _ := kernel.Process().(Caller)
+	return c
+}
+
+// TooLarge returns the error for a file beyond RLIMIT_FSIZE. Go programs survive the signal.
+func TooLarge() error {
+	caller().Signal(syscall.SIGXFSZ)
+	return syscall.EFBIG
+}
+
+// OpenInMemory returns a new file without a name. Such files lie on a disk that no fault strikes.
+func (v *FS) OpenInMemory(flags int, mode fs.FileMode) (*DiskFile, error) {
+	v.mu.Lock()
+	if v.inMemory == nil {
+		v.inMemory = disk.New(disk.Options{Now: time.Now})
+	}
+	d := v.inMemory
+	v.mu.Unlock()
+	f, err := hooks.OpenUnnamed(d, ".", syscall.O_RDWR, mode)
+	if err != nil {
+		return nil, err
+	}
+	return &DiskFile{File: f.(disk.File), fs: v, Flags: flags, InMemory: true}, nil
+}
+
+// Watched reports whether anybody may want to know what happens to files.
+func (v *FS) Watched() bool { return len(v.watchers) > 0 }
+
+// UserID is that of the user who runs all programs and owns all files.
+const UserID = 1000
+
+func Bit(b bool) int {
+	if b {
+		return 1
+	}
+	return 0
+}
+
+// Span returns a time that a program has given, and whether it is valid. It is at most 200 years.
+func Span(t syscall.Timespec) (time.Duration, bool) {
+	const most = 200 * 365 * 24 * 60 * 60
+	return time.Duration(min(t.Sec, most))*time.Second + time.Duration(t.Nsec), t.Sec >= 0 && t.Nsec >= 0 && t.Nsec < 1e9
+}

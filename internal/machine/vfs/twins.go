@@ -1,0 +1,267 @@
+//go:build linux
+
+package vfs
+
+import (
+	"bytes"
+	"runtime"
+	"slices"
+	"syscall"
+	"unsafe"
+
+	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/turn"
+)
+
+// Twins are those of all mapped files.
+type Twins struct {
+	mu  turn.Lock
+	all []*Twin
+}
+
+// twin returns that of a file, nil if it is not mapped.
+func (m *Twins) twin(inode uint64) *Twin {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.find(inode)
+}
+
+func (m *Twins) find(inode uint64) *Twin {
+	for _, t := range m.all {
+		if t.inode == inode {
+			return t
+		}
+	}
+	return nil
+}
+
+// Release closes the real files. Nobody uses them any more.
+func (m *Twins) Release() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, t := range m.all {
+		syscall.Close(t.FD)
+	}
+	m.all = nil
+}
+
+// CloseUnused closes the twins that no area shows.
+func (m *Twins) CloseUnused() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.all = slices.DeleteFunc(m.all, func(t *Twin) bool {
+		if t.Areas > 0 {
+			return false
+		}
+		t.store()
+		t.close()
+		return true
+	})
+}
+
+// A Twin is a real file in memory that shows a file of the disk to the programs that map it. What they
+// write to the file goes to its twin as well. What they store in memory that is mapped for writing is found
+// by comparison, when somebody may look at the file.
+type Twin struct {
+	inode    uint64
+	FD       int    // of the real file in memory
+	File     handle // opened for the twin alone
+	Areas    int    // that show it
+	size     int64
+	writable bool
+	known    map[int64][]byte // what both sides had last, by the number of the block, if it is writable; zeros may be missing
+}
+
+// small is up to which size a file is compared as a whole. Larger ones can have large holes:
+// databases make files of gigabytes, and map them, before they write the first byte.
+const small = 1 << 26
+
+// zeros is what a hole reads as.
+var zeros [BlockSize]byte
+
+// MakeTwin returns the twin of a file. It must get an area before another goroutine runs.
+func (f *DiskFile) MakeTwin(writable bool) (*Twin, error) {
+	m := &f.fs.Twins
+	if m.twin(f.Inode()) == nil {
+		t, err := newTwin(f)
+		if err != nil {
+			return nil, err
+		}
+		m.mu.Lock()
+		if m.find(t.inode) == nil {
+			m.all = append(m.all, t)
+		} else { // another goroutine has mapped the file while it was read
+			t.close()
+		}
+		m.mu.Unlock()
+	}
+	t := m.twin(f.Inode())
+	if writable {
+		m.AllowWrites(t)
+	}
+	return t, nil
+}
+
+// memfdCreate has the number of that system call.
+var memfdCreate = map[string]uintptr{"amd64": 319, "arm64": 279}
+
+func newTwin(f *DiskFile) (*Twin, error) {
+	own, err := f.Handle().Hold()
+	if err != nil {
+		return nil, err
+	}
+	name := []byte("terrella\x00")
+	fd, _, errno := syscall.RawSyscall(memfdCreate[runtime.GOARCH], uintptr(unsafe.Pointer(&name[0])), 0, 0)
+	if errno != 0 {
+		own.Close()
+		return nil, errno
+	}
+	t := &Twin{inode: f.Inode(), FD: int(fd), File: own.(handle)}
+	err = t.File.ReadPages(func(off int64, data []byte) { syscall.Pwrite(t.FD, data, off) })
+	if err != nil {
+		t.close()
+		return nil, err
+	}
+	t.size = f.Reopened(own, 0).Size()
+	syscall.Ftruncate(t.FD, t.size)
+	return t, nil
+}
+
+func (t *Twin) close() {
+	t.File.Close()
+	kernel.OnRealMachine(func() { syscall.Close(t.FD) })
+}
+
+// AllowWrites has what is stored in a twin reach the file.
+func (m *Twins) AllowWrites(t *Twin) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if !t.writable {
+		t.writable, t.known = true, make(map[int64][]byte)
+		t.changes(t.learn)
+	}
+}
+
+// learn notes what both sides have from an offset on.
+func (t *Twin) learn(off int64, data []byte) {
+	for len(data) > 0 {
+		block, from := off/BlockSize, off%BlockSize
+		b := t.known[block]
+		if b == nil {
+			b = make([]byte, BlockSize)
+			t.known[block] = b
+		}
+		n := copy(b[from:], data)
+		data, off = data[n:], off+int64(n)
+	}
+}
+
+// wrote shows mapped memory what a program has written.
+func (f *DiskFile) wrote(b []byte, off int64) {
+	m := &f.fs.Twins
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if t := m.find(f.Inode()); t != nil {
+		kernel.OnRealMachine(func() { syscall.Pwrite(t.FD, b, off) })
+		t.size = max(t.size, off+int64(len(b)))
+		if t.writable {
+			t.learn(off, b)
+		}
+	}
+}
+
+// resized shows mapped memory that a file has another size.
+func (m *Twins) resized(inode uint64, size int64) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	t := m.find(inode)
+	if t == nil {
+		return
+	}
+	syscall.Ftruncate(t.FD, size)
+	t.size = size
+	for block, b := range t.known { // the order has no effect
+		if left := size - block*BlockSize; left <= 0 {
+			delete(t.known, block)
+		} else if left < BlockSize {
+			clear(b[left:])
+		}
+	}
+}
+
+// zeroed shows mapped memory that a range of a file has lost its data.
+func (m *Twins) zeroed(inode uint64, from, to int64) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	t := m.find(inode)
+	if t == nil {
+		return
+	}
+	kernel.OnRealMachine(func() { syscall.Fallocate(t.FD, PunchHole|KeepSize, from, to-from) })
+	for block, b := range t.known { // the order has no effect
+		if start := block * BlockSize; start < to && from < start+BlockSize {
+			clear(b[max(from-start, 0):min(to-start, BlockSize)])
+		}
+	}
+}
+
+// Store brings to the disk what was stored in mapped memory.
+func (v *FS) Store() {
+	m := &v.Twins
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, t := range m.all {
+		t.store()
+	}
+}
+
+func (t *Twin) store() {
+	if t.writable {
+		t.changes(func(off int64, b []byte) {
+			t.File.Store(b, off)
+			t.learn(off, b)
+		})
+	}
+}
+
+// changes calls f for each block of the memory that differs from what is known.
+func (t *Twin) changes(f func(off int64, b []byte)) {
+	var now []byte
+	for at := int64(0); at < t.size; at += int64(len(now)) {
+		var end int64
+		if at, end = t.stored(at); at >= end {
+			return
+		}
+		now = make([]byte, min(end-at, small))
+		n := 0
+		kernel.OnRealMachine(func() { n, _ = syscall.Pread(t.FD, now, at) })
+		if n < len(now) {
+			return
+		}
+		for off := 0; off < len(now); off += BlockSize {
+			b := now[off:min(off+BlockSize, len(now))]
+			before := t.known[(at+int64(off))/BlockSize]
+			if before == nil {
+				before = zeros[:]
+			}
+			if !bytes.Equal(b, before[:len(b)]) {
+				f(at+int64(off), b)
+			}
+		}
+	}
+}
+
+// stored returns where there may be something in the memory, from an offset on.
+func (t *Twin) stored(at int64) (from, to int64) {
+	if t.size <= small {
+		return at, t.size
+	}
+	const data, hole = 3, 4 // SEEK_DATA, SEEK_HOLE
+	kernel.OnRealMachine(func() {
+		var err error
+		if from, err = syscall.Seek(t.FD, at, data); err == nil {
+			to, _ = syscall.Seek(t.FD, from, hole)
+		}
+	})
+	return from, min(to, t.size)
+}
