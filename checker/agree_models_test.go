@@ -3,7 +3,7 @@ package checker
 import (
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/prng"
+	"github.com/terrella-go/terrella/internal/base/prng"
 )
 
 type (

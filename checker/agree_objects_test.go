@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/prng"
+	"github.com/terrella-go/terrella/internal/base/prng"
 )
 
 func TestAgreeStackAndMultiset(t *testing.T) {

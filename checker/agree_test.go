@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/prng"
+	"github.com/terrella-go/terrella/internal/base/prng"
 )
 
 // histories is how many random histories each model is checked on; 200,000 takes

@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/terrella-go/terrella/checker/jepsen"
-	"github.com/terrella-go/terrella/internal/checkerclock"
+	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
 )
 
 // A Budget bounds the work on each key of a history.

@@ -5,7 +5,7 @@ package checker
 import (
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/prng"
+	"github.com/terrella-go/terrella/internal/base/prng"
 )
 
 // illegalAfter returns the number of events after which ops is illegal by trying

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/outside"
-	"github.com/terrella-go/terrella/internal/stored"
+	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/base/stored"
 )
 
 // A line is an operation as history files hold it, one to a line.

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/checkerclock"
+	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
 )
 
 func TestHistoryConcurrent(t *testing.T) {

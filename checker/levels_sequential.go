@@ -4,7 +4,7 @@ import (
 	"slices"
 	"unsafe"
 
-	"github.com/terrella-go/terrella/internal/checkerclock"
+	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
 )
 
 // sequential decides [SequentialLevel] or [PerKeyLevel].

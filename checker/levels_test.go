@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/prng"
+	"github.com/terrella-go/terrella/internal/base/prng"
 )
 
 // naiveSequential tries every order that each session agrees with. Operations are listed by call.

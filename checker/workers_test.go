@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/checkerclock"
-	"github.com/terrella-go/terrella/internal/prng"
+	"github.com/terrella-go/terrella/internal/base/prng"
+	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
 )
 
 // The number of cores decides how many parts are judged at the same time, and nothing else.

@@ -3,7 +3,7 @@ package disk
 import (
 	"bytes"
 
-	"github.com/terrella-go/terrella/internal/prng"
+	"github.com/terrella-go/terrella/internal/base/prng"
 )
 
 // A loss is something that a crash took, for the record of events.

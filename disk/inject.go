@@ -8,9 +8,9 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/prng"
 )
 
 type activeFault struct {

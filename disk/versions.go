@@ -3,7 +3,7 @@ package disk
 import (
 	"bytes"
 
-	"github.com/terrella-go/terrella/internal/prng"
+	"github.com/terrella-go/terrella/internal/base/prng"
 )
 
 // A version is what a unit of a file held from one operation to the next.

@@ -4,7 +4,7 @@ import (
 	"net"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/turn"
+	"github.com/terrella-go/terrella/internal/kernel/turn"
 )
 
 type datagramSocket struct {

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/prng"
+	"github.com/terrella-go/terrella/internal/base/prng"
 )
 
 const ms = time.Millisecond

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/prng"
+	"github.com/terrella-go/terrella/internal/base/prng"
 )
 
 // A Link says how packets travel from one host to another, in one direction. On the zero value they

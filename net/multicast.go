@@ -8,8 +8,8 @@ import (
 	"syscall"
 
 	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/kernel/turn"
 	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/turn"
 )
 
 // The addresses that reach all hosts.

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/prng"
+	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 

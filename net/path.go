@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/prng"
+	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 

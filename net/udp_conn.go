@@ -6,7 +6,7 @@ import (
 	"syscall"
 
 	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/turn"
+	"github.com/terrella-go/terrella/internal/kernel/turn"
 )
 
 // ReadFrom waits for a datagram; what does not fit b is cut off.

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/kernel/turn"
 	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/turn"
 	"github.com/terrella-go/terrella/sim/internal/hook"
 )
 

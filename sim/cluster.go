@@ -8,10 +8,10 @@ import (
 
 	"github.com/terrella-go/terrella/clock"
 	"github.com/terrella-go/terrella/disk"
+	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/prng"
 	simnet "github.com/terrella-go/terrella/net"
 )
 

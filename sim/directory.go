@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/turn"
+	"github.com/terrella-go/terrella/internal/kernel/turn"
 )
 
 // A directory knows the nodes of a world, and which goroutines are whose.

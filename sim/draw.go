@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/kernel/turn"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/turn"
 	"pgregory.net/rapid"
 )
 

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/reexec"
 	"github.com/terrella-go/terrella/internal/runner"
-	"github.com/terrella-go/terrella/internal/source"
 )
 
 // options are the -sim flags of a test binary.

@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/prng"
 	"github.com/terrella-go/terrella/internal/runner"
 )
 

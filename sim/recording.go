@@ -7,10 +7,10 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/terrella-go/terrella/internal/checkerclock"
+	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
 	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/kernel/turn"
 	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/turn"
 )
 
 // Decode makes packets readable in recorded runs: decode returns the text for a payload, or false

@@ -3,9 +3,9 @@ package sim
 import (
 	"runtime"
 
+	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/source"
 )
 
 // callSite returns the innermost call on the stack that is the program's own.

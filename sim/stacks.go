@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/source"
 )
 
 // formatStacks prints goroutines, but for the simulator's own.

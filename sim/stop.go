@@ -9,11 +9,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner"
-	"github.com/terrella-go/terrella/internal/source"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 

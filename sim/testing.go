@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/patched"
+	"github.com/terrella-go/terrella/internal/kernel/patched"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/source"
 )
 
 // T returns the test as this world sees it: a testing.T for helpers and assertion libraries. Its

@@ -5,10 +5,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner"
-	"github.com/terrella-go/terrella/internal/source"
 )
 
 // Turn implements [runner.Program]. If none of the others passes, the surroundings of the tests have decided.

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/outside"
+	"github.com/terrella-go/terrella/internal/base/outside"
 )
 
 // An Event is the call or the completion of an operation.

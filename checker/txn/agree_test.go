@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/prng"
+	"github.com/terrella-go/terrella/internal/base/prng"
 )
 
 // histories is how many random histories are judged at each level. 200,000 take some minutes.

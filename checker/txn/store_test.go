@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/terrella-go/terrella/internal/prng"
+	"github.com/terrella-go/terrella/internal/base/prng"
 )
 
 // An isolation is how a store keeps its transactions apart.

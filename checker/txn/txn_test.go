@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/prng"
+	"github.com/terrella-go/terrella/internal/base/prng"
 )
 
 // parse builds a history from lines such as "0: r x [1 2]; a y 3". A number followed by ! aborted;

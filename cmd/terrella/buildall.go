@@ -12,8 +12,8 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/campaign"
-	"github.com/terrella-go/terrella/internal/source"
 	patched "github.com/terrella-go/terrella/internal/toolchain"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/terrella-go/terrella/internal/cache"
+	"github.com/terrella-go/terrella/internal/base/cache"
 )
 
 func newClean() *cobra.Command {

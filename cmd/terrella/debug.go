@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/shell"
+	"github.com/terrella-go/terrella/internal/base/shell"
 )
 
 // openDebugger runs the world under Delve, which stops at the step.

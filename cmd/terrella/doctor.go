@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/terrella-go/terrella/internal/selfcheck"
+	"github.com/terrella-go/terrella/internal/kernel/selfcheck"
 	patched "github.com/terrella-go/terrella/internal/toolchain"
 )
 
@@ -158,7 +158,7 @@ func buildSelfCheck(tc *toolchain, dir string) (string, error) {
 		return "", fmt.Errorf("no module here requires %s, from which it is built: run doctor in one that does\n%w", modulePath, err)
 	}
 	binary := filepath.Join(dir, "selfcheck.exe")
-	if out, err := tc.build("build", "-o", binary, modulePath+"/internal/selfcheck/run"); err != nil {
+	if out, err := tc.build("build", "-o", binary, modulePath+"/internal/kernel/selfcheck/run"); err != nil {
 		return "", fmt.Errorf("go build: %w\n%s", err, bytes.TrimSpace(out))
 	}
 	return binary, nil

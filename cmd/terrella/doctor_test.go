@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/selfcheck"
+	"github.com/terrella-go/terrella/internal/kernel/selfcheck"
 )
 
 func TestDoctor(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/deprecated"
-	"github.com/terrella-go/terrella/internal/shell"
+	"github.com/terrella-go/terrella/internal/base/shell"
 )
 
 func newEnv() *cobra.Command {

@@ -15,12 +15,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/base/shell"
+	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/campaign"
-	"github.com/terrella-go/terrella/internal/flaky"
-	"github.com/terrella-go/terrella/internal/gotest"
-	"github.com/terrella-go/terrella/internal/outside"
-	"github.com/terrella-go/terrella/internal/shell"
-	"github.com/terrella-go/terrella/internal/source"
+	"github.com/terrella-go/terrella/internal/campaign/flaky"
+	"github.com/terrella-go/terrella/internal/toolchain/gotest"
 )
 
 type flakyVerb struct {

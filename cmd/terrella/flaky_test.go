@@ -9,13 +9,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/flaky"
+	"github.com/terrella-go/terrella/internal/campaign/flaky"
 )
 
 // Tests that fail now and then, each for a reason that is common, are all found by the default
 // settings, and what decides is named.
 func TestFlakyTestsAreFound(t *testing.T) {
-	shop := filepath.Join("..", "..", "internal", "flaky", "testdata", "shop")
+	shop := filepath.Join("..", "..", "internal", "campaign", "flaky", "testdata", "shop")
 	a := call{dir: shop, args: []string{"flaky", "--json", "--out", t.TempDir()}}.run(t)
 	var found struct{ Tests []flaky.Result }
 	if err := json.Unmarshal([]byte(a.stdout), &found); err != nil || a.code != exitFailed {

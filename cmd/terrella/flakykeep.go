@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/flaky"
-	"github.com/terrella-go/terrella/internal/outside"
+	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/campaign/flaky"
 	"github.com/terrella-go/terrella/internal/plan"
 )
 

@@ -11,13 +11,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/flaky"
+	"github.com/terrella-go/terrella/internal/campaign/flaky"
 )
 
 // A test is steady only if worlds have run all of it and go test agrees. It is broken only if go
 // test never passes it.
 func TestFlakyJudgesOnlyWhatItControls(t *testing.T) {
-	dir := filepath.Join("..", "..", "internal", "flaky", "testdata", "limits")
+	dir := filepath.Join("..", "..", "internal", "campaign", "flaky", "testdata", "limits")
 	before := filesBelow(t, dir)
 	a := call{
 		dir:  dir,

@@ -11,10 +11,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/campaign"
+	"github.com/terrella-go/terrella/internal/campaign/findings"
 	"github.com/terrella-go/terrella/internal/campaign/remote"
-	"github.com/terrella-go/terrella/internal/findings"
-	"github.com/terrella-go/terrella/internal/shell"
 )
 
 // natsProgram is the program that speaks with NATS servers, so that this one need not.

@@ -12,8 +12,8 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/findings"
-	"github.com/terrella-go/terrella/internal/outside"
+	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/campaign/findings"
 	"github.com/terrella-go/terrella/internal/plan"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/gotest"
+	"github.com/terrella-go/terrella/internal/toolchain/gotest"
 )
 
 // goFlags is the value of GOFLAGS, one flag an element.

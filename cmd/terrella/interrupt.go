@@ -7,7 +7,7 @@ import (
 	"os/signal"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/shell"
+	"github.com/terrella-go/terrella/internal/base/shell"
 )
 
 // interrupted returns a context that the first interrupt cancels. The second one ends the process.

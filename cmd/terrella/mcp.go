@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
-	"github.com/terrella-go/terrella/internal/cache"
+	"github.com/terrella-go/terrella/internal/base/cache"
 	patched "github.com/terrella-go/terrella/internal/toolchain"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/selfcheck"
+	"github.com/terrella-go/terrella/internal/kernel/selfcheck"
 )
 
 // conditions are the environments in which the self-check has to come to the same.

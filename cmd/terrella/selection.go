@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/campaign"
-	"github.com/terrella-go/terrella/internal/gotest"
+	"github.com/terrella-go/terrella/internal/toolchain/gotest"
 )
 
 // parseRun reads the value of --run.

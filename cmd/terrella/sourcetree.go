@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/findings"
+	"github.com/terrella-go/terrella/internal/campaign/findings"
 )
 
 // A sourceTree is a repository, or a module or folder outside of one. It finds packages and

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/terrella-go/terrella/internal/gotest"
+	"github.com/terrella-go/terrella/internal/toolchain/gotest"
 )
 
 func newTest() *cobra.Command {

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/cache"
+	"github.com/terrella-go/terrella/internal/base/cache"
 )
 
 // Build builds the package's test binary into a folder. It is also kept in the user's cache, so that

@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/campaign/findings"
 	"github.com/terrella-go/terrella/internal/campaign/guide"
-	"github.com/terrella-go/terrella/internal/findings"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/worker"
 )

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/shard"
+	"github.com/terrella-go/terrella/internal/campaign/shard"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 

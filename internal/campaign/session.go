@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/prng"
+	"github.com/terrella-go/terrella/internal/campaign/findings"
 	"github.com/terrella-go/terrella/internal/campaign/guide"
-	"github.com/terrella-go/terrella/internal/findings"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/prng"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 

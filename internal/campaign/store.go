@@ -9,7 +9,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/terrella-go/terrella/internal/findings"
+	"github.com/terrella-go/terrella/internal/campaign/findings"
 )
 
 // A store keeps what was found, in memory and in a folder. If the folder can't be written, findings

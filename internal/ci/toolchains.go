@@ -11,7 +11,7 @@ import (
 	"runtime"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/selfcheck"
+	"github.com/terrella-go/terrella/internal/kernel/selfcheck"
 	"github.com/terrella-go/terrella/internal/toolchain"
 )
 
@@ -73,7 +73,7 @@ func eachWay(w io.Writer, releases []release, err error) error {
 // from here. It links the self-check, which holds all of the runtime's inserts, and the command.
 // Where the code that differs is the processor's alone, the self-check is enough.
 func buildFor(w io.Writer, system string) error {
-	link := []string{"-o", os.DevNull, "./internal/selfcheck/run"}
+	link := []string{"-o", os.DevNull, "./internal/kernel/selfcheck/run"}
 	if system != "darwin/amd64" {
 		if err := build(w, system, ".", "list", "-export", `-f={{""}}`, "./..."); err != nil {
 			return err
@@ -116,7 +116,7 @@ func simulatorUnderRace(w io.Writer) error {
 	if err != nil {
 		return err
 	}
-	return command(w, ".", tc.Env(), tc.Command, "test", noVet, "-race", "./internal/races")
+	return command(w, ".", tc.Env(), tc.Command, "test", noVet, "-race", "./internal/runner/races")
 }
 
 // compareArm64 runs the self-check and worlds of hashicorp/raft on linux/amd64 and on linux/arm64,
@@ -133,7 +133,7 @@ func compareArm64(w io.Writer, emulator string) error {
 	var sums []string
 	for _, arch := range []string{"amd64", "arm64"} {
 		check, test := filepath.Join(dir, "selfcheck-"+arch), filepath.Join(dir, "raft-"+arch+".test")
-		if err := build(w, "linux/"+arch, ".", "build", "-o", check, "./internal/selfcheck/run"); err != nil {
+		if err := build(w, "linux/"+arch, ".", "build", "-o", check, "./internal/kernel/selfcheck/run"); err != nil {
 			return err
 		}
 		if err := build(w, "linux/"+arch, raft, "test", "-c", "-vet=off", "-o", test, "."); err != nil {

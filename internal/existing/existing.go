@@ -6,8 +6,8 @@ package existing
 import (
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/patched"
-	"github.com/terrella-go/terrella/internal/source"
+	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/kernel/patched"
 	"github.com/terrella-go/terrella/sim"
 )
 

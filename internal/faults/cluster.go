@@ -6,7 +6,7 @@ import (
 
 	"github.com/terrella-go/terrella/clock"
 	"github.com/terrella-go/terrella/disk"
-	"github.com/terrella-go/terrella/internal/prng"
+	"github.com/terrella-go/terrella/internal/base/prng"
 	simnet "github.com/terrella-go/terrella/net"
 )
 

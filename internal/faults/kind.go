@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/prng"
+	"github.com/terrella-go/terrella/internal/base/prng"
 )
 
 // A Kind is a kind of fault: one row of the table.

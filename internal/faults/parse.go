@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/outside"
+	"github.com/terrella-go/terrella/internal/base/outside"
 )
 
 // Parse returns the fault that prints as text. An error tells which word is wrong, and what was

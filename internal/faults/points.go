@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/kernel/turn"
 	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/turn"
 )
 
 // fire is the kind of fault that a fault point's is.

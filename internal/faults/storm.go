@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/prng"
+	"github.com/terrella-go/terrella/internal/base/prng"
 )
 
 // A Storm says what random faults to draw. See sim.Storm, which has the same fields.

@@ -17,7 +17,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/flaky"
+	"github.com/terrella-go/terrella/internal/campaign/flaky"
 )
 
 // modules has a line for each module: its path, its version, and packages.

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/prng"
 )
 
 const second = time.Second

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/prng"
 )
 
 // What goroutines did is ordered, for the race detector, before the end of their world, before what

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/prng"
 )
 
 // lives starts a goroutine for each way of waiting that there is. All of them call touch whenever they

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/prng"
 )
 
 // A lock for which killed goroutines stood in the line, between others, goes to all that are left.

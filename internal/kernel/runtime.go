@@ -3,7 +3,7 @@ package kernel
 import (
 	"unsafe"
 
-	"github.com/terrella-go/terrella/internal/patched"
+	"github.com/terrella-go/terrella/internal/kernel/patched"
 )
 
 // Patched reports whether this program was built with the patched runtime. Without it there are no

@@ -3,7 +3,7 @@ package kernel
 import (
 	"fmt"
 
-	"github.com/terrella-go/terrella/internal/prng"
+	"github.com/terrella-go/terrella/internal/base/prng"
 )
 
 // A Strategy decides who runs next, and where goroutines lose their turn.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/terrella-go/terrella/internal/source"
+	"github.com/terrella-go/terrella/internal/base/source"
 )
 
 // A RefusedError says that a program asked for something that is not simulated.

@@ -15,8 +15,8 @@ import (
 	"runtime"
 	"slices"
 
-	"github.com/terrella-go/terrella/internal/patched"
-	"github.com/terrella-go/terrella/internal/source"
+	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/kernel/patched"
 )
 
 // MaxPoints is how many places of a program are watched at most.

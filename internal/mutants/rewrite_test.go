@@ -62,7 +62,7 @@ func overlay(t *testing.T, p *mutants.Program, dirs ...string) string {
 // Programs compile with all their mutants in them.
 func TestCompiles(t *testing.T) {
 	var p mutants.Program
-	dirs := []string{"../bugs/services", "../bugs/concurrency", "../shrink"}
+	dirs := []string{"../bugs/services", "../bugs/concurrency", "../runner/shrink"}
 	if more := os.Getenv("MUTANTS_DIRS"); more != "" {
 		dirs = strings.Split(more, ",")
 	}

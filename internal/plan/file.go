@@ -11,10 +11,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/base/stored"
+	"github.com/terrella-go/terrella/internal/base/wholefile"
 	"github.com/terrella-go/terrella/internal/faults"
-	"github.com/terrella-go/terrella/internal/outside"
-	"github.com/terrella-go/terrella/internal/stored"
-	"github.com/terrella-go/terrella/internal/wholefile"
 )
 
 // Schema is the version of failure files that this package writes. It reads all from 1 on. Version

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/cache"
+	"github.com/terrella-go/terrella/internal/base/cache"
 	"github.com/terrella-go/terrella/internal/toolchain"
 )
 

@@ -11,8 +11,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/gotest"
-	"github.com/terrella-go/terrella/internal/processes"
+	"github.com/terrella-go/terrella/internal/base/processes"
+	"github.com/terrella-go/terrella/internal/toolchain/gotest"
 )
 
 // An origin is how the go command has built this test binary.

@@ -24,8 +24,8 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/cache"
-	"github.com/terrella-go/terrella/internal/patched"
+	"github.com/terrella-go/terrella/internal/base/cache"
+	"github.com/terrella-go/terrella/internal/kernel/patched"
 	"github.com/terrella-go/terrella/internal/toolchain"
 )
 

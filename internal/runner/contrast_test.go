@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/mutants"
-	"github.com/terrella-go/terrella/internal/story"
+	"github.com/terrella-go/terrella/internal/trace/story"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/shell"
-	"github.com/terrella-go/terrella/internal/source"
+	"github.com/terrella-go/terrella/internal/base/shell"
+	"github.com/terrella-go/terrella/internal/base/source"
 )
 
 // progressEvery is how often a test with -v says how many worlds have passed.

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/races"
+	"github.com/terrella-go/terrella/internal/runner/races"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 

@@ -11,11 +11,11 @@ import (
 	"sync"
 	"unicode/utf8"
 
-	"github.com/terrella-go/terrella/internal/outside"
+	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/base/shell"
+	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/shell"
-	"github.com/terrella-go/terrella/internal/source"
-	"github.com/terrella-go/terrella/internal/story"
+	"github.com/terrella-go/terrella/internal/trace/story"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 

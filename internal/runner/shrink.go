@@ -10,11 +10,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/shrink"
-	"github.com/terrella-go/terrella/internal/source"
-	"github.com/terrella-go/terrella/internal/story"
+	"github.com/terrella-go/terrella/internal/runner/shrink"
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/trace/story"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 

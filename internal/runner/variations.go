@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/prng"
 )
 
 // A variation makes cases that are like that of a failure. An edit may move a failure out of the

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/shell"
+	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/shell"
-	"github.com/terrella-go/terrella/internal/source"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 

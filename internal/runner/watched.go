@@ -10,11 +10,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/base/wholefile"
 	"github.com/terrella-go/terrella/internal/mutants"
-	"github.com/terrella-go/terrella/internal/outside"
-	"github.com/terrella-go/terrella/internal/source"
 	"github.com/terrella-go/terrella/internal/toolchain"
-	"github.com/terrella-go/terrella/internal/wholefile"
 )
 
 // A watched program is the test, built again so that it says which points of the program a world

@@ -15,8 +15,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/cache"
-	"github.com/terrella-go/terrella/internal/wholefile"
+	"github.com/terrella-go/terrella/internal/base/cache"
+	"github.com/terrella-go/terrella/internal/base/wholefile"
 )
 
 // Each process of a simulated node has package-level variables of its own, as after exec. The
@@ -61,7 +61,8 @@ var compilerEdits = []edit{
 	// Only the turn protects a simulated machine, so the race detector must not look at it. See also
 	// simRaceEnterCall in inserts/runtime.
 	{file: "internal/objabi/pkgspecial.go", decl: "LookupPkgSpecial", op: atEntry,
-		text: `if m := "github.com/terrella-go/terrella/internal/machine"; pkgPath == m || pkgPath == "vendor/"+m { return PkgSpecial{NoInstrument: true} }`},
+		text: `for _, m := range [...]string{"", "vendor/"} { m += "github.com/terrella-go/terrella/internal/machine/"; ` +
+			`if p := pkgPath + "/"; len(p) >= len(m) && p[:len(m)] == m { return PkgSpecial{NoInstrument: true} } }`},
 	// The go command tells by this line which compiler has built what lies in its cache.
 	{file: "internal/objabi/flag.go", decl: "(versionFlag).Set", op: before, anchor: `fmt.Printf("%s version %s%s\n", name`,
 		text: `if s == "full" { p += " terrella=" + simVersion + "," + os.Getenv("TERRELLA_SHARED") }; `},

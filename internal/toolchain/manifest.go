@@ -13,7 +13,7 @@ import (
 	"runtime"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/cache"
+	"github.com/terrella-go/terrella/internal/base/cache"
 )
 
 // manifestFile says what each file, folder and link of a toolchain has to hold. Caches lose power in

@@ -16,7 +16,7 @@ const module = "github.com/terrella-go/terrella"
 var simulator = []string{module, "pgregory.net/rapid"}
 
 // programs are the exceptions: programs under test in Terrella's own module.
-var programs = []string{module + "/examples", module + "/internal/bugs", module + "/internal/conform/variables"}
+var programs = []string{module + "/examples", module + "/internal/bugs", module + "/internal/ci/conform/variables"}
 
 // standardPackages returns the import paths of the standard library and of Go's commands, sorted.
 // The compiler and the runtime tell these from a program's packages by this list, for a module may

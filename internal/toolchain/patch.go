@@ -25,7 +25,7 @@ var inserts embed.FS
 // their build constraints, and taken out of the copies.
 const ignore = "//go:build ignore"
 
-// Version returns the version of the patch: programs whose internal/patched.Version is another were
+// Version returns the version of the patch: programs whose internal/kernel/patched.Version is another were
 // built with the toolchain of another version of Terrella.
 var Version = sync.OnceValue(func() string {
 	sum := sha256.New() // each test binary with worlds does this when it starts

@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/processes"
+	"github.com/terrella-go/terrella/internal/base/processes"
 )
 
 // A Progress says what a go command that builds is doing, from the first second on, if that is what

@@ -138,7 +138,7 @@ func TestSharedVariables(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if out, err := tc.Go("../..", "run", "./internal/selfcheck/run").CombinedOutput(); err != nil {
+	if out, err := tc.Go("../..", "run", "./internal/kernel/selfcheck/run").CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)
 	}
 }

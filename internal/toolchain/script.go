@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"runtime"
 
-	"github.com/terrella-go/terrella/internal/cache"
-	"github.com/terrella-go/terrella/internal/shell"
+	"github.com/terrella-go/terrella/internal/base/cache"
+	"github.com/terrella-go/terrella/internal/base/shell"
 )
 
 var scriptSuffix = map[string]string{"windows": ".bat"}[runtime.GOOS]

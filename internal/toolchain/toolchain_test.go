@@ -9,7 +9,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/cache"
+	"github.com/terrella-go/terrella/internal/base/cache"
 )
 
 func found(t *testing.T) Installation {

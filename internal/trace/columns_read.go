@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/outside"
+	"github.com/terrella-go/terrella/internal/base/outside"
 )
 
 // A .trace file in columns begins with a line of columnsMagic and its version. Then comes what

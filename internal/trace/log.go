@@ -3,7 +3,7 @@ package trace
 import (
 	"iter"
 
-	"github.com/terrella-go/terrella/internal/turn"
+	"github.com/terrella-go/terrella/internal/kernel/turn"
 )
 
 // A Log records the events of one world. All of them enter its hash, and the last ones can be read

@@ -11,7 +11,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/stored"
+	"github.com/terrella-go/terrella/internal/base/stored"
 )
 
 // A Run is a recorded world, read back.

@@ -20,8 +20,8 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/story"
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/trace/story"
 )
 
 //go:embed page

@@ -9,8 +9,8 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/campaign"
-	"github.com/terrella-go/terrella/internal/outside"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 

@@ -22,8 +22,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/campaign/remote"
-	"github.com/terrella-go/terrella/internal/outside"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/nats/fleet"
 )

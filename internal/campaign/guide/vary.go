@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/prng"
 )
 
 // maxFaults is the length of a plan from which on no fault is added.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"syscall"
 
+	"github.com/terrella-go/terrella/internal/kernel/turn"
 	"github.com/terrella-go/terrella/internal/machine/vfs"
-	"github.com/terrella-go/terrella/internal/turn"
 )
 
 // DescriptorsEach is the room between the descriptors of two processes: one that was opened by

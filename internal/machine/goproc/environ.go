@@ -10,9 +10,9 @@ import (
 	_ "time/tzdata" // a simulated disk has no time zones, and those of real machines differ
 
 	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/kernel/patched"
+	"github.com/terrella-go/terrella/internal/kernel/turn"
 	"github.com/terrella-go/terrella/internal/machine"
-	"github.com/terrella-go/terrella/internal/patched"
-	"github.com/terrella-go/terrella/internal/turn"
 )
 
 func init() {

@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"unsafe"
 
-	"github.com/terrella-go/terrella/internal/patched"
+	"github.com/terrella-go/terrella/internal/kernel/patched"
 )
 
 // Package golang.org/x/sys/unix passes package syscall by where a call can't fail: Getpid, Getuid,

@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/patched"
+	"github.com/terrella-go/terrella/internal/kernel/patched"
 )
 
 func init() {

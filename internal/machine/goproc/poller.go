@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/kernel/patched"
 	"github.com/terrella-go/terrella/internal/machine/socket"
 	"github.com/terrella-go/terrella/internal/machine/vfs"
-	"github.com/terrella-go/terrella/internal/patched"
 )
 
 func init() {

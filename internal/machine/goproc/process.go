@@ -8,10 +8,10 @@ import (
 	"unsafe"
 
 	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/kernel/patched"
+	"github.com/terrella-go/terrella/internal/kernel/turn"
 	"github.com/terrella-go/terrella/internal/machine"
 	"github.com/terrella-go/terrella/internal/machine/syscalls"
-	"github.com/terrella-go/terrella/internal/patched"
-	"github.com/terrella-go/terrella/internal/turn"
 )
 
 // Hosted says that the system calls of programs are answered on this operating system.

@@ -5,7 +5,7 @@ package goproc
 import (
 	"os"
 
-	"github.com/terrella-go/terrella/internal/patched"
+	"github.com/terrella-go/terrella/internal/kernel/patched"
 )
 
 func init() {

@@ -7,7 +7,7 @@ import (
 	"math"
 	"syscall"
 
-	"github.com/terrella-go/terrella/internal/turn"
+	"github.com/terrella-go/terrella/internal/kernel/turn"
 )
 
 // settings are what a process has changed by setrlimit and prctl.

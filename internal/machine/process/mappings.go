@@ -6,8 +6,8 @@ import (
 	"slices"
 	"syscall"
 
+	"github.com/terrella-go/terrella/internal/kernel/turn"
 	"github.com/terrella-go/terrella/internal/machine/vfs"
-	"github.com/terrella-go/terrella/internal/turn"
 )
 
 // mappings are the mapped files of a process.

@@ -8,9 +8,9 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/kernel/turn"
 	"github.com/terrella-go/terrella/internal/machine/fdtable"
 	"github.com/terrella-go/terrella/internal/machine/vfs"
-	"github.com/terrella-go/terrella/internal/turn"
 )
 
 // A Config is what a process gets from its machine.

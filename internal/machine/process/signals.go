@@ -8,7 +8,7 @@ import (
 	"slices"
 	"syscall"
 
-	"github.com/terrella-go/terrella/internal/turn"
+	"github.com/terrella-go/terrella/internal/kernel/turn"
 )
 
 // signals is what a process does when it gets one.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/turn"
+	"github.com/terrella-go/terrella/internal/kernel/turn"
 )
 
 // An Epoll is a set of files that are waited for together.

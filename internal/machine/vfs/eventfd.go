@@ -7,7 +7,7 @@ import (
 	"syscall"
 
 	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/turn"
+	"github.com/terrella-go/terrella/internal/kernel/turn"
 )
 
 // A counter is what eventfd makes.

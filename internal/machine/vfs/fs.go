@@ -12,7 +12,7 @@ import (
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/turn"
+	"github.com/terrella-go/terrella/internal/kernel/turn"
 )
 
 // An FS is what the open files of a machine have in common. It lasts as long as the processes of one life

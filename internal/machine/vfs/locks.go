@@ -8,7 +8,7 @@ import (
 	"slices"
 	"syscall"
 
-	"github.com/terrella-go/terrella/internal/turn"
+	"github.com/terrella-go/terrella/internal/kernel/turn"
 )
 
 // A lockQueue has goroutines wait until a lock of a file may have become free.

@@ -10,7 +10,7 @@ import (
 	"unsafe"
 
 	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/turn"
+	"github.com/terrella-go/terrella/internal/kernel/turn"
 )
 
 // Twins are those of all mapped files.

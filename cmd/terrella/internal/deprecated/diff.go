@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/outside"
-	"github.com/terrella-go/terrella/internal/source"
+	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/viewer"
 )

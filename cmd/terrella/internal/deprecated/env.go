@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/gotest"
+	"github.com/terrella-go/terrella/internal/toolchain/gotest"
 )
 
 // tag is the build tag that the verb env sets. Terrella does not need it, but users' files may.

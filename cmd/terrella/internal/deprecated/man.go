@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/terrella-go/terrella/internal/wholefile"
+	"github.com/terrella-go/terrella/internal/base/wholefile"
 )
 
 // Man prints the manual page of a verb, or that of the command if verbs is empty. If dir is not

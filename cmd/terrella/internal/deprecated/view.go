@@ -12,8 +12,8 @@ import (
 	"runtime"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/base/wholefile"
 	"github.com/terrella-go/terrella/internal/viewer"
-	"github.com/terrella-go/terrella/internal/wholefile"
 )
 
 // A View holds the flags of the verb view.

@@ -1,0 +1,133 @@
+package findings
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/base/stored"
+	"github.com/terrella-go/terrella/internal/base/wholefile"
+)
+
+// A Ran says how many worlds of a test were run with new seeds.
+type Ran struct {
+	Package string `json:"package"`
+	Test    string `json:"test"`
+	Seeds   int    `json:"seeds"`
+}
+
+// An Untested is a test that had no world in a campaign, or of whose failure nothing else is known.
+type Untested struct {
+	Package string `json:"package"`
+	Test    string `json:"test"` // empty for a whole package
+	Why     string `json:"why"`
+	// InOrder says that the test has passed without one: it was skipped, or has none.
+	InOrder bool `json:"in_order,omitempty"`
+}
+
+// SummaryName is the name of the file that a campaign leaves beside its failure files.
+const SummaryName = "campaign.json"
+
+// summarySchema is the version of such files.
+const summarySchema = 1
+
+var summaryFormat = stored.Format{Name: "summary of a campaign", Newest: summarySchema, Mark: "ran"}
+
+// A Summary is what a campaign leaves besides its failure files: which tests ran, and findings
+// without a failure file, such as nondeterminism.
+type Summary struct {
+	Schema   int        `json:"schema"`
+	Ran      []Ran      `json:"ran"`
+	Untested []Untested `json:"untested,omitempty"`
+	Findings []*Finding `json:"findings,omitempty"`
+	// Counted are further failures, of which only the number is known.
+	Counted []Counted `json:"counted,omitempty"`
+	// Failed are the tests that failed according to go test -json, and packages that did so without any.
+	Failed []Untested `json:"-"`
+}
+
+// A Counted is a number of failures in a bucket.
+type Counted struct {
+	Key      string `json:"bucket"` // Key.Text
+	Failures int    `json:"failures"`
+}
+
+// Write writes the summary atomically.
+func (s *Summary) Write(name string) error {
+	s.Schema, s.Ran = summarySchema, SumRan(s.Ran)
+	data, err := json.MarshalIndent(s, "", "  ")
+	if err != nil {
+		return err
+	}
+	return wholefile.Write(name, append(data, '\n'))
+}
+
+// SumRan returns each test once, in order, with the sum of its worlds.
+func SumRan(ran []Ran) []Ran {
+	sums := make(map[Ran]int)
+	for _, r := range ran {
+		sums[Ran{Package: r.Package, Test: r.Test}] += r.Seeds
+	}
+	out := make([]Ran, 0, len(sums))
+	for r, seeds := range sums {
+		r.Seeds = seeds
+		out = append(out, r)
+	}
+	slices.SortFunc(out, func(a, b Ran) int { return cmp.Or(cmp.Compare(a.Package, b.Package), cmp.Compare(a.Test, b.Test)) })
+	return out
+}
+
+// ReadSummary reads a file written by Write, or the output of go test -json, which says which tests
+// ran.
+func ReadSummary(name string) (*Summary, error) {
+	data, err := outside.ReadFile(name, maxRecord)
+	if err != nil {
+		return nil, err
+	}
+	s, err := decodeSummary(data)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	return s, nil
+}
+
+func decodeSummary(data []byte) (*Summary, error) {
+	data, err := outside.Text(data)
+	if err != nil {
+		return nil, err
+	}
+	var head struct{ Schema *int }
+	if json.Unmarshal(data, &head) != nil || head.Schema == nil {
+		// Of a damaged summary, its own reader tells more.
+		if s, err := readTestLog(data); err != errNoLog || !bytes.Contains(data, []byte(`"schema"`)) {
+			return s, err
+		}
+	}
+	s := new(Summary)
+	if _, err := summaryFormat.Decode(data, s); err != nil {
+		return nil, err
+	}
+	for i, r := range s.Ran {
+		if outside.CheckTest(r.Test) != nil || r.Seeds < 0 {
+			return nil, fmt.Errorf("ran[%d] wants a test, and seeds not below 0", i)
+		}
+	}
+	for i, f := range s.Findings {
+		if f == nil {
+			return nil, fmt.Errorf("findings[%d] is nothing", i)
+		}
+		if err := f.check(); err != nil {
+			return nil, fmt.Errorf("findings[%d]: %w", i, err)
+		}
+	}
+	for i, c := range s.Counted {
+		if c.Key == "" || c.Failures < 0 {
+			return nil, fmt.Errorf("counted[%d] wants a bucket, and failures not below 0", i)
+		}
+	}
+	s.Ran = SumRan(s.Ran)
+	return s, nil
+}

@@ -1,0 +1,162 @@
+package floors
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// handles are the functions of the standard library that open, make, move or remove what a name says,
+// or read whatever comes.
+var handles = map[string]string{
+	"os": "Chdir Chmod Chown Chtimes CopyFS Create DirFS Lchown Link Mkdir MkdirAll Open OpenFile OpenInRoot OpenRoot ReadDir ReadFile " +
+		"Remove RemoveAll Rename Symlink Truncate WriteFile",
+	"path/filepath": "Glob Walk WalkDir",
+	"io":            "ReadAll",
+	"io/ioutil":     "ReadAll ReadDir ReadFile WriteFile",
+	"syscall":       "Creat Link Mkdir Open Openat Rename Rmdir Symlink Unlink Unlinkat",
+}
+
+// doors are the functions that may use handles, with the reason. A name stands for all that is in it.
+var doors = []struct{ why, functions string }{
+	{"it is the door for what others have written", "internal/base/outside"},
+	{"it is the door for what is written", "internal/base/wholefile"},
+	{"its files are the toolchain's, in a folder of the cache that internal/base/cache checks", "internal/base/cache internal/toolchain internal/reexec"},
+	{"it reads what the system says of processes", "internal/base/processes internal/worker.resident internal/worker.unserved"},
+	{"it runs in this repository alone", "internal/bugs internal/ci internal/exact internal/finding internal/flakytable internal/exact/replays"},
+	{"the caller chooses folder and names", "disk.dirFS checker/jepsen.Read"},
+
+	{"the user names the file or folder", "cmd/terrella.bisection.prepare cmd/terrella.readTrace cmd/terrella.demo cmd/terrella.writeFirstTest cmd/terrella.keepTest cmd/terrella.packageOfTest " +
+		"cmd/terrella.packageName cmd/terrella.withFreeNames cmd/terrella.listenPort internal/campaign/findings.Report.AppendSummary internal/runner.appendLine"},
+	{"it lists a folder that the user names, and opens nothing", "cmd/terrella.gather cmd/terrella.withModulesBelow cmd/terrella.openTree " +
+		"cmd/terrella.toolchains.buildTests internal/runner.Runner.keptFiles"},
+	{"it reads the sources of the tests that are run", "cmd/terrella.declaredPath sim.copyFolder cmd/terrella.selfCommand internal/runner.cataloguer.folder internal/runner.moduleOf internal/runner.Runner.renamed"},
+	{"the file or folder is one that this process has made", "cmd/terrella.bisection.close cmd/terrella.replay.openDebugger cmd/terrella.replay.minimize cmd/terrella.replay.run cmd/terrella.verification.run cmd/terrella.doctor.examine " +
+		"cmd/terrella.fuzz.main cmd/terrella.flakyVerb.main cmd/terrella.fuzz.join cmd/terrella.runGoTest cmd/terrella.mutation.run cmd/terrella.rerun.close cmd/terrella.newToken internal/runner.search.explain internal/runner.findWatched internal/campaign.Package.Build internal/campaign.removeAll " +
+		"internal/worker.Leave internal/worker.ReadJournal internal/worker.confine internal/runner.Options.Note"},
+	{"names follow from what was found, below the folder that the user names", "internal/campaign.store internal/campaign/flaky.Judge.keep internal/campaign/findings.Set.Collect nats/fleet.Fleet.Fetch nats/fleet.StartServer"},
+	{"the user names the directory, or this process has made it", "cmd/terrella/internal/deprecated.writeManuals cmd/terrella.replay.recordEach"},
+	{"it is the folder that the process was in", "internal/runner.surroundings.restore sim.Config.Existing"},
+	{"it reads the source that this command was built from", "cmd/terrella.toolchain.library cmd/terrella/internal/self"},
+	{"it is a file that the race detector writes to", "internal/runner/races"},
+}
+
+// Names and sizes that others choose go through internal/base/outside, and files are written by
+// internal/base/wholefile. Whatever else opens, makes or names a file is listed above, with the reason why
+// no stranger can choose the name.
+func TestFilesGoThroughDoors(t *testing.T) {
+	known := make(map[string]bool) // and whether it is used
+	for _, d := range doors {
+		for _, name := range strings.Fields(d.functions) {
+			known[name] = false
+		}
+	}
+	check := func(t *testing.T, path, folder string) {
+		t.Helper()
+		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for function, handle := range handled(file, folder) {
+			door := function
+			for {
+				if _, ok := known[door]; ok || door == "" {
+					break
+				}
+				door = door[:max(strings.LastIndexAny(door, "./"), 0)]
+			}
+			if door == "" {
+				t.Errorf("%s: %s uses %s. Use internal/base/outside for what others have written, and internal/base/wholefile to write. "+
+					"If no stranger can choose the name, add the function to the table in internal/ci/floors, with the reason", filepath.Base(path), function, handle)
+				continue
+			}
+			known[door] = true
+		}
+	}
+	eachFile(t, check)
+	if eachFileOf(t, "nats", check) == 0 {
+		t.Error("no file of nats was read")
+	}
+	for door, used := range known {
+		if !used {
+			t.Errorf("%s opens no file any more; take it out of the table", door)
+		}
+	}
+}
+
+// handled returns the functions of a file that use handles, as FOLDER.TYPE.FUNCTION, each with one of
+// these handles. What stands outside of functions is the folder's.
+func handled(file *ast.File, folder string) map[string]string {
+	imported := make(map[string]string)
+	for _, imp := range file.Imports {
+		name := strings.Trim(imp.Path.Value, `"`)
+		local := name[strings.LastIndex(name, "/")+1:]
+		if imp.Name != nil {
+			local = imp.Name.Name
+		}
+		imported[local] = name
+	}
+	found := make(map[string]string)
+	for _, d := range file.Decls {
+		where := folder
+		if f, ok := d.(*ast.FuncDecl); ok {
+			if f.Recv != nil {
+				kind := f.Recv.List[0].Type
+				if star, ok := kind.(*ast.StarExpr); ok {
+					kind = star.X
+				}
+				if of, ok := kind.(*ast.IndexExpr); ok {
+					kind = of.X
+				}
+				if name, ok := kind.(*ast.Ident); ok {
+					where += "." + name.Name
+				}
+			}
+			where += "." + f.Name.Name
+		}
+		ast.Inspect(d, func(n ast.Node) bool {
+			if s, ok := n.(*ast.SelectorExpr); ok {
+				if x, ok := s.X.(*ast.Ident); ok && slices.Contains(strings.Fields(handles[imported[x.Name]]), s.Sel.Name) {
+					found[where] = imported[x.Name] + "." + s.Sel.Name
+				}
+			}
+			return true
+		})
+	}
+	return found
+}
+
+// The test must be able to fail: each function but the last opens a file, under whatever name.
+func TestHandlesAreFound(t *testing.T) {
+	const source = `package planted
+
+import (
+	"os"
+	files "os"
+	"path/filepath"
+)
+
+var atStart, _ = os.ReadFile("x")
+func Plain() { os.Open("x") }
+func Renamed() { files.Create("x") }
+func Within() { func() { defer filepath.Glob("x") }() }
+func AsValue() { open := os.OpenFile; _ = open }
+func (t *T) Method() { os.Remove("x") }
+func (G[P]) Method() { os.Rename("x", "y") }
+func Clean() { os.Getenv("x") }
+`
+	file, err := parser.ParseFile(token.NewFileSet(), "planted.go", source, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := slices.Sorted(maps.Keys(handled(file, "p")))
+	want := strings.Fields("p p.AsValue p.G.Method p.Plain p.Renamed p.T.Method p.Within")
+	if !slices.Equal(got, want) {
+		t.Errorf("found %q, want %q", got, want)
+	}
+}

@@ -1,0 +1,115 @@
+package floors
+
+// A rule says what the packages of a folder may import of this module, and why. It also holds below the
+// folder, where no other rule does.
+type rule struct {
+	folder string
+	// may has the folders of other rules, without "internal/". "x/..." is x and all below it.
+	may string
+	why string
+}
+
+// product stands for all packages below internal that are no tools for development.
+const product = "base/... toolchain/... reexec kernel/... trace/... hooks/... machine/... faults plan mutants " +
+	"worker viewer runner/... campaign/..."
+
+// rules go from the ground up. A folder that none of them names is not allowed.
+var rules = []rule{
+	{"internal/base/prng", "", "it is the ground"},
+	{"internal/base/processes", "", "it only looks"},
+	{"internal/base/cache", "base/processes", "it keeps files, whatever is in them"},
+	{"internal/base/wholefile", "", "it is the ground"},
+	{"internal/base/outside", "", "it is the ground"},
+	{"internal/base/stored", "base/outside", "it knows no format, only the rules that all follow"},
+	{"internal/base/shell", "base/outside", "it is the ground"},
+	{"internal/base/source", "", "it is the ground"},
+
+	{"internal/toolchain/gotest", "", "it only reads command lines"},
+	{"internal/toolchain", "base/cache base/processes base/shell base/wholefile",
+		"it works on a toolchain, not in a world"},
+	{"internal/reexec", "base/cache base/processes kernel/patched toolchain toolchain/gotest",
+		"it runs before any world"},
+
+	{"internal/kernel/patched", "", "it is the ground"},
+	{"internal/kernel/turn", "kernel/patched", "everything locks by it"},
+	{"internal/kernel", "base/prng kernel/patched kernel/turn",
+		"worlds know nothing of what is simulated in them"},
+	{"internal/kernel/selfcheck", "base/prng kernel", "it checks the kernel alone"},
+	{"internal/trace", "base/outside base/stored kernel/turn", "everything writes events"},
+	{"internal/trace/story", "base/outside base/source trace", "it tells what was recorded, whoever recorded it"},
+	{"internal/hooks", "kernel trace", "clock, net, disk and sim have it in common"},
+	{"internal/hooks/checkerclock", "", "it is what checker and sim have in common"},
+
+	{"clock", "hooks kernel kernel/turn", "clock, net and disk stand side by side"},
+	{"net", "base/prng hooks kernel kernel/turn trace", "clock, net and disk stand side by side"},
+	{"disk", "base/prng hooks kernel kernel/turn trace", "clock, net and disk stand side by side"},
+	{"checker/jepsen", "base/outside", "it reads files, whoever judges them"},
+	{"checker/internal/txndetail", "", "it is what checker and txn have in common"},
+	{"checker/txn", "checker/internal/txndetail", "it judges transactions, whoever recorded them"},
+	{"checker", "base/outside base/stored hooks/checkerclock checker/...",
+		"it judges histories from production too: no simulator"},
+
+	{"internal/machine/memory", "", "it knows addresses, and nothing of what is at them"},
+	{"internal/machine/vfs", "disk hooks kernel kernel/turn machine/memory net",
+		"open files know no process and no call"},
+	{"internal/machine/fdtable", "kernel/turn machine/vfs", "it only numbers open files"},
+	{"internal/machine/process", "hooks kernel kernel/turn machine/fdtable machine/vfs",
+		"a process knows no other, and no call"},
+	{"internal/machine", "base/source disk hooks kernel kernel/turn machine/fdtable machine/process machine/vfs net",
+		"it is the operating system between programs and their disk and network"},
+	{"internal/machine/socket", "hooks machine machine/memory machine/process machine/vfs",
+		"sockets know no call"},
+	{"internal/machine/syscalls", "hooks kernel machine machine/fdtable machine/memory machine/process machine/socket machine/vfs",
+		"handlers don't know whether goroutines call them"},
+	{"internal/machine/goproc", "hooks kernel kernel/patched kernel/turn machine machine/fdtable machine/memory machine/socket " +
+		"machine/syscalls machine/vfs", "it is the only part of a machine that the patched standard library calls"},
+
+	{"internal/faults", "base/outside base/prng clock disk kernel kernel/turn net trace",
+		"a fault is text, and what it does to a cluster"},
+	{"internal/plan", "base/outside base/stored base/wholefile faults",
+		"it is a case, and the file that holds it"},
+	{"internal/mutants", "base/source kernel/patched", "it changes sources, and counts"},
+	{"internal/worker", "base/shell mutants plan", "it is what processes have in common"},
+	{"internal/viewer", "base/outside trace trace/story", "it shows what was recorded, whoever recorded it"},
+	{"internal/runner/shrink", "faults plan", "it is given a function that runs worlds"},
+	{"internal/runner/races", "base/outside base/source kernel/patched", "it reads what the race detector writes"},
+	{"internal/runner", "base/cache base/outside base/prng base/shell base/source base/wholefile faults kernel mutants plan reexec " +
+		"runner/races runner/shrink toolchain trace trace/story viewer worker",
+		"it is given a function that runs a world, and knows nothing of what is in one"},
+
+	{"sim/prop", "sim/internal/hook", "production code imports it"},
+	{"sim/internal/hook", "", "production code imports it"},
+	{"sim", product + " checker/... clock disk net sim/...", "it puts a world together"},
+	{"internal/existing", "base/source kernel/patched sim", "it is linked into the tests of others"},
+
+	{"internal/campaign/findings", "base/outside base/shell base/source base/stored base/wholefile faults plan worker",
+		"it orders what was found, whoever ran it"},
+	{"internal/campaign/shard", "", "it only counts"},
+	{"internal/campaign", "base/cache base/outside base/prng campaign/findings campaign/guide campaign/shard faults plan worker",
+		"it runs processes, and no world"},
+	{"internal/campaign/guide", "base/prng faults plan worker", "it chooses worlds, and runs none"},
+	{"internal/campaign/remote", "campaign plan worker",
+		"it is what campaigns and programs that keep queues have in common"},
+	{"internal/campaign/flaky", "campaign plan worker", "it runs processes, and no world"},
+	{"cmd", product + " checker/... clock disk net sim", "it is the top"},
+
+	{"internal/bugs", "", "its programs know nothing of worlds"},
+	{"internal/exact", "plan toolchain worker", "it builds and compares tests"},
+	{"internal/exact/worlds", "", "there are only tests in it"},
+	{"internal/exact/replays", "base/shell base/wholefile plan toolchain worker",
+		"it builds tests, and replays their failures"},
+	{"internal/finding", "base/shell plan toolchain worker", "it builds and measures tests"},
+	{"internal/flakytable", "campaign/flaky", "it runs the command, and counts"},
+	{"internal/ci/conform", "", "there are only tests in it"},
+	{"internal/ci", "kernel/selfcheck toolchain", "it runs commands, and compares what they say"},
+	{"internal/ci/floors", "", "it only reads"},
+}
+
+// outside lists who may import a package from outside the module and the standard library, and why.
+var outside = map[string][]string{
+	"golang.org/x/exp/rand":             {"internal/base/prng"}, // pinned, in one place
+	"github.com/spf13/cobra":            {"cmd"},                // commands
+	"github.com/anishathalye/porcupine": {"checker"},            // its models
+	"github.com/google/go-cmp/cmp":      {"checker"},            // the options of SameState
+	"pgregory.net/rapid":                {"sim", "disk"},        // generators
+}

@@ -1,0 +1,173 @@
+package story
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/terrella-go/terrella/internal/base/source"
+)
+
+// maxWords is how long a part of a story's event may be, in characters.
+const maxWords = 80
+
+// maxRead is how much data is looked at.
+const maxRead = 1024
+
+// words returns data as people read it: HTTP by its first line, with the body; JSON without its quotes;
+// what is no text by its size.
+func words(data []byte) string {
+	size := len(data)
+	data = data[:min(size, maxRead)]
+	for n := 0; size > maxRead && n < utf8.UTFMax-1 && !utf8.Valid(data); n++ {
+		data = data[:len(data)-1] // a part of a character
+	}
+	head, body, http := bytes.Cut(data, []byte("\r\n\r\n"))
+	first, _, _ := strings.Cut(string(head), "\r\n")
+	switch {
+	case http && strings.HasPrefix(first, "HTTP/"):
+		_, first, _ = strings.Cut(first, " ")
+	case http && strings.Contains(first, " HTTP/"):
+		first, _, _ = strings.Cut(first, " HTTP/")
+	default:
+		http = false
+		data = bytes.TrimSpace(data)
+	}
+	if http {
+		if b := words(body); b != "" {
+			first += " " + b
+		}
+		return short(first, 2*maxWords)
+	}
+	printable := 0
+	for _, c := range string(data) {
+		if c != utf8.RuneError && (unicode.IsPrint(c) || c == '\n' || c == '\t') {
+			printable++
+		}
+	}
+	if !utf8.Valid(data) || printable < utf8.RuneCount(data) {
+		return source.Count(uint64(size), "byte")
+	}
+	return tidy(string(data), true)
+}
+
+var spaces = regexp.MustCompile(`\s+`)
+
+// tidy returns a text in one line. JSON loses its quotes and the fields that hold nothing. If it is
+// to be brief, it loses those that hold 0 or false, too.
+func tidy(text string, brief bool) string {
+	text = strings.TrimSpace(text)
+	if unquoted, err := strconv.Unquote(text); err == nil && text[0] == '"' {
+		text = unquoted
+	}
+	if strings.HasPrefix(text, "{") {
+		d := json.NewDecoder(strings.NewReader(text))
+		d.UseNumber()
+		if plain, ok := plainJSON(d, brief); ok && !d.More() {
+			return strings.TrimSuffix(strings.TrimPrefix(plain, "{"), "}")
+		}
+	}
+	return spaces.ReplaceAllString(text, " ")
+}
+
+// plainJSON returns the next value. Values that hold nothing are empty.
+func plainJSON(d *json.Decoder, brief bool) (text string, ok bool) {
+	t, err := d.Token()
+	if err != nil {
+		return "", false
+	}
+	switch t := t.(type) {
+	case json.Delim:
+		var parts []string
+		for d.More() {
+			name := ""
+			if t == '{' {
+				key, err := d.Token()
+				if err != nil {
+					return "", false
+				}
+				name = fmt.Sprint(key, ":")
+			}
+			value, ok := plainJSON(d, brief)
+			if !ok {
+				return "", false
+			}
+			if value != "" || t == '[' {
+				parts = append(parts, name+value)
+			}
+		}
+		end, err := d.Token()
+		if err != nil || len(parts) == 0 {
+			return "", err == nil
+		}
+		return fmt.Sprint(t, strings.Join(parts, ", "), end), true
+	case nil:
+		return "", true
+	case json.Number:
+		if t == "0" && brief {
+			return "", true
+		}
+	case bool:
+		if !t && brief {
+			return "", true
+		}
+	case string:
+		return spaces.ReplaceAllString(t, " "), true
+	}
+	return fmt.Sprint(t), true
+}
+
+var (
+	nothing = regexp.MustCompile(`^\{?([A-Za-z]+:(0|false|\[\]|<nil>)? ?)+\}?$`)
+	wrapped = regexp.MustCompile(`^[A-Za-z]+:\{([^{}]*)\}$`)
+	onlyOne = regexp.MustCompile(`^[A-Za-z]+:([^,{}\[\]]+)$`)
+)
+
+// output returns the result of an operation. One field needs no name; a value that holds nothing is none.
+func output(text string) string {
+	if nothing.MatchString(text) {
+		return ""
+	}
+	return onlyOne.ReplaceAllString(wrapped.ReplaceAllString(text, "$1"), "$1")
+}
+
+// label returns a request in a word or two: the method and path of HTTP, the first value of JSON.
+func label(text string) string {
+	first, _, _ := strings.Cut(text, ",")
+	if name, value, ok := strings.Cut(first, ":"); ok && !strings.Contains(name, " ") {
+		if value = strings.Trim(value, "{} "); strings.Contains(value, ":") || value == "" {
+			return name
+		}
+		if value == "true" {
+			return name
+		}
+		return value
+	}
+	words := strings.Fields(first)
+	return strings.Join(words[:min(len(words), 2)], " ")
+}
+
+// short cuts a text in its middle, where it is longer than so many characters.
+func short(text string, most int) string {
+	r := []rune(text)
+	if len(r) <= most {
+		return text
+	}
+	tail := most / 4
+	return string(r[:most-tail-1]) + "…" + string(r[len(r)-tail:])
+}
+
+var digits = regexp.MustCompile(`[0-9]+`)
+
+// withoutNumbers makes texts equal that differ in numbers alone: times, ports, counters.
+func withoutNumbers(text string) string { return digits.ReplaceAllString(text, "0") }
+
+// headline returns the first sentence of a message.
+func headline(message string) string {
+	return strings.TrimSuffix(source.FirstLine(message), ":")
+}
