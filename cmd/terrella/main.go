@@ -31,6 +31,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/deprecated"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/fuzz"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/replay"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/setup"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/triage"
 	"github.com/terrella-go/terrella/internal/base/outside"
 )
 
@@ -42,24 +49,24 @@ func run(args []string) int {
 	root := newRoot()
 	root.SetArgs(args)
 	verb, err := root.ExecuteC()
-	var e *exitError
+	var e *console.ExitError
 	if err != nil && !errors.As(err, &e) {
 		// Cobra's own errors are all about arguments.
-		e = usage("%s\nRun terrella help for the verbs and their flags.", strings.TrimSpace(err.Error()))
+		e = console.Usage("%s\nRun terrella help for the verbs and their flags.", strings.TrimSpace(err.Error()))
 	}
-	if err := printReply(os.Stdout, verb, args, e); err != nil {
-		e = environment(err)
+	if err := console.PrintReply(os.Stdout, verb, args, e); err != nil {
+		e = console.Environment(err)
 	}
 	if e == nil {
-		return exitClean
+		return console.ExitClean
 	}
-	if e.err != nil {
-		fmt.Fprintf(os.Stderr, "terrella: %s\n", outside.Lines(e.err.Error()))
+	if e.Err != nil {
+		fmt.Fprintf(os.Stderr, "terrella: %s\n", outside.Lines(e.Err.Error()))
 	}
-	if e.next != "" {
-		fmt.Fprintf(os.Stderr, "to go on:\n  %s\n", e.next)
+	if e.Next != "" {
+		fmt.Fprintf(os.Stderr, "to go on:\n  %s\n", e.Next)
 	}
-	return e.code
+	return e.Code
 }
 
 func newRoot() *cobra.Command {
@@ -73,33 +80,34 @@ environment, such as no Go, a failed build or a full disk; 4, a test is not dete
 		SilenceErrors: true,
 		SilenceUsage:  true,
 
-		PersistentPreRun: beginReply,
+		PersistentPreRun: console.BeginReply,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			cmd.SetOut(cmd.ErrOrStderr())
 			if err := cmd.Help(); err != nil {
 				return err
 			}
-			return &exitError{code: exitUsage}
+			return &console.ExitError{Code: console.ExitUsage}
 		},
 	}
 	root.SetFlagErrorFunc(suggestFlag)
 	root.AddCommand(
-		newDemo(),
-		newInit(),
-		newTest(),
-		newReplay(),
-		newVerify(),
-		newFuzz(),
-		newFlaky(),
-		newTriage(),
-		newBisect(),
-		newMutate(),
-		newDoctor(),
-		newEnv(),
-		newMCP(),
-		newClean(),
-		newVersion(),
+		setup.DemoCommand(),
+		setup.InitCommand(),
+		build.TestCommand(),
+		replay.Command(),
+		replay.VerifyCommand(),
+		fuzz.Command(),
+		fuzz.FlakyCommand(),
+		triage.Command(),
+		triage.BisectCommand(),
+		fuzz.MutateCommand(),
+		setup.DoctorCommand(),
+		setup.EnvCommand(),
+		setup.MCPCommand(),
+		setup.CleanCommand(),
+		setup.VersionCommand(),
 	)
-	root.AddCommand(deprecatedVerbs()...)
+	root.AddCommand(replay.DeprecatedCommands()...)
+	root.AddCommand(deprecated.ManCommand())
 	return root
 }

@@ -18,6 +18,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/fuzz"
 	"github.com/terrella-go/terrella/internal/runner"
 	"github.com/terrella-go/terrella/internal/trace"
 )
@@ -99,8 +101,8 @@ func replyTable() string {
 	var b strings.Builder
 	b.WriteString("| verb | fields |\n| --- | --- |\n")
 	for _, c := range newRoot().Commands() {
-		if f := jsonOf(c); f != nil && !c.Hidden {
-			fmt.Fprintf(&b, "| %s | %s |\n", c.Name(), strings.Join(fieldsOf(reflect.TypeOf(f.reply).Elem(), true), ", "))
+		if r := console.ReplyOf(c); r != nil && !c.Hidden {
+			fmt.Fprintf(&b, "| %s | %s |\n", c.Name(), strings.Join(fieldsOf(reflect.TypeOf(r).Elem(), true), ", "))
 		}
 	}
 	return b.String()
@@ -117,7 +119,7 @@ func fieldsOf(t reflect.Type, deep bool) (names []string) {
 			inner = inner.Elem()
 		}
 		switch {
-		case inner == reflect.TypeFor[reply](), name == "-", name == "" && !f.Anonymous, f.Tag.Get("deprecated") != "":
+		case inner == reflect.TypeFor[console.Reply](), name == "-", name == "" && !f.Anonymous, f.Tag.Get("deprecated") != "":
 		case f.Anonymous:
 			names = append(names, fieldsOf(inner, deep)...)
 		case deep && f.Type.Kind() == reflect.Slice && inner.Kind() == reflect.Struct && inner != reflect.TypeFor[trace.Event]():
@@ -135,7 +137,7 @@ func testFlagTable(t *testing.T) string {
 		t.Fatal(err)
 	}
 	// Package sim registers one more, which needs the patched runtime.
-	flag.String("sim.mutate", "", "break a promise of the platform, to see whether the test notices: `"+strings.Join(promises, ", ")+" or point:NAME`")
+	flag.String("sim.mutate", "", "break a promise of the platform, to see whether the test notices: `"+strings.Join(fuzz.Promises, ", ")+" or point:NAME`")
 	var b strings.Builder
 	b.WriteString("| flag of `go test` | variable | what it does |\n| --- | --- | --- |\n")
 	flag.VisitAll(func(f *flag.Flag) {

@@ -1,10 +1,7 @@
 package main
 
 import (
-	"bytes"
 	"fmt"
-	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -59,26 +56,4 @@ func distance(a, b string) int {
 		before, last = last, row
 	}
 	return last[len(b)]
-}
-
-// selfCommand returns how this command is called again.
-func selfCommand() string {
-	self, err := os.Executable()
-	if err != nil || !strings.Contains(filepath.ToSlash(self), "/go-build") {
-		return "terrella"
-	}
-	// The go command has built it, for go run or go tool.
-	dir, err := os.Getwd()
-	if err != nil {
-		return "terrella"
-	}
-	root := moduleRoot(dir)
-	mod, _ := os.ReadFile(filepath.Join(root, "go.mod"))
-	switch {
-	case declaredPath(filepath.Join(root, "go.mod")) != modulePath && bytes.Contains(mod, []byte(modulePath+"/cmd/terrella")):
-		return "go tool terrella"
-	case root == dir && declaredPath(filepath.Join(dir, "go.mod")) == modulePath:
-		return "go run ./cmd/terrella"
-	}
-	return "go run " + modulePath + "/cmd/terrella"
 }

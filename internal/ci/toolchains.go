@@ -61,7 +61,8 @@ func eachWay(w io.Writer, releases []release, err error) error {
 		if r.candidate {
 			continue
 		}
-		err := command(w, ".", []string{"GOTOOLCHAIN=" + r.name}, "go", "test", noVet, "-run=TestSameWorldsEachWay", "./cmd/terrella")
+		err := command(w, ".", []string{"GOTOOLCHAIN=" + r.name}, "go", "test", noVet, "-run=TestSameWorldsEachWay",
+			"./cmd/terrella/internal/clitest")
 		if err != nil {
 			return fmt.Errorf("on %s: %w", r.name, err)
 		}

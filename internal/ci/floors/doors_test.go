@@ -31,18 +31,18 @@ var doors = []struct{ why, functions string }{
 	{"it runs in this repository alone", "internal/bugs internal/ci internal/exact internal/finding internal/flakytable internal/exact/replays"},
 	{"the caller chooses folder and names", "disk.dirFS checker/jepsen.Read"},
 
-	{"the user names the file or folder", "cmd/terrella.bisection.prepare cmd/terrella.readTrace cmd/terrella.demo cmd/terrella.writeFirstTest cmd/terrella.keepTest cmd/terrella.packageOfTest " +
-		"cmd/terrella.packageName cmd/terrella.withFreeNames cmd/terrella.listenPort internal/campaign/findings.Report.AppendSummary internal/runner.appendLine"},
-	{"it lists a folder that the user names, and opens nothing", "cmd/terrella.gather cmd/terrella.withModulesBelow cmd/terrella.openTree " +
-		"cmd/terrella.toolchains.buildTests internal/runner.Runner.keptFiles"},
-	{"it reads the sources of the tests that are run", "cmd/terrella.declaredPath sim.copyFolder cmd/terrella.selfCommand internal/runner.cataloguer.folder internal/runner.moduleOf internal/runner.Runner.renamed"},
-	{"the file or folder is one that this process has made", "cmd/terrella.bisection.close cmd/terrella.replay.openDebugger cmd/terrella.replay.minimize cmd/terrella.replay.run cmd/terrella.verification.run cmd/terrella.doctor.examine " +
-		"cmd/terrella.fuzz.main cmd/terrella.flakyVerb.main cmd/terrella.fuzz.join cmd/terrella.runGoTest cmd/terrella.mutation.run cmd/terrella.rerun.close cmd/terrella.newToken internal/runner.search.explain internal/runner.findWatched internal/campaign.Package.Build internal/campaign.removeAll " +
+	{"the user names the file or folder", "cmd/terrella/internal/triage.bisection.prepare cmd/terrella/internal/replay.ReadTrace cmd/terrella/internal/setup.demo cmd/terrella/internal/setup.writeFirstTest cmd/terrella/internal/fuzz.keepTest cmd/terrella/internal/fuzz.packageOfTest " +
+		"cmd/terrella/internal/setup.packageName cmd/terrella/internal/setup.withFreeNames cmd/terrella/internal/setup.listenPort internal/campaign/findings.Report.AppendSummary internal/runner.appendLine"},
+	{"it lists a folder that the user names, and opens nothing", "cmd/terrella/internal/triage.gather cmd/terrella/internal/build.withModulesBelow cmd/terrella/internal/tree.Open " +
+		"cmd/terrella/internal/build.Toolchains.Tests internal/runner.Runner.keptFiles"},
+	{"it reads the sources of the tests that are run", "cmd/terrella/internal/tree.DeclaredPath sim.copyFolder cmd/terrella/internal/self.Command internal/runner.cataloguer.folder internal/runner.moduleOf internal/runner.Runner.renamed"},
+	{"the file or folder is one that this process has made", "cmd/terrella/internal/triage.bisection.close cmd/terrella/internal/replay.replay.openDebugger cmd/terrella/internal/replay.replay.minimize cmd/terrella/internal/replay.replay.run cmd/terrella/internal/replay.verification.run cmd/terrella/internal/setup.doctor.examine " +
+		"cmd/terrella/internal/fuzz.fuzz.main cmd/terrella/internal/fuzz.flakyVerb.main cmd/terrella/internal/fuzz.fuzz.join cmd/terrella/internal/build.runGoTest cmd/terrella/internal/fuzz.mutation.run cmd/terrella/internal/triage.rerun.close cmd/terrella/internal/fuzz.newToken internal/runner.search.explain internal/runner.findWatched internal/campaign.Package.Build internal/campaign.removeAll " +
 		"internal/worker.Leave internal/worker.ReadJournal internal/worker.confine internal/runner.Options.Note"},
 	{"names follow from what was found, below the folder that the user names", "internal/campaign.store internal/campaign/flaky.Judge.keep internal/campaign/findings.Set.Collect nats/fleet.Fleet.Fetch nats/fleet.StartServer"},
-	{"the user names the directory, or this process has made it", "cmd/terrella/internal/deprecated.writeManuals cmd/terrella.replay.recordEach"},
+	{"the user names the directory, or this process has made it", "cmd/terrella/internal/deprecated.writeManuals cmd/terrella/internal/replay.replay.recordEach"},
 	{"it is the folder that the process was in", "internal/runner.surroundings.restore sim.Config.Existing"},
-	{"it reads the source that this command was built from", "cmd/terrella.toolchain.library cmd/terrella/internal/self"},
+	{"it reads the source that this command was built from", "cmd/terrella/internal/build.Toolchain.library cmd/terrella/internal/self"},
 	{"it is a file that the race detector writes to", "internal/runner/races"},
 }
 

@@ -1,5 +1,7 @@
 package floors
 
+import "strings"
+
 // A rule says what the packages of a folder may import of this module, and why. It also holds below the
 // folder, where no other rule does.
 type rule struct {
@@ -12,6 +14,11 @@ type rule struct {
 // product stands for all packages below internal that are no tools for development.
 const product = "base/... toolchain/... reexec kernel/... trace/... hooks/... machine/... faults plan mutants " +
 	"worker viewer runner/... campaign/..."
+
+// command returns the directories of some packages of the command.
+func command(names string) string {
+	return strings.ReplaceAll(" "+names, " ", " cmd/terrella/internal/")
+}
 
 // rules go from the ground up. A folder that none of them names is not allowed.
 var rules = []rule{
@@ -91,7 +98,21 @@ var rules = []rule{
 	{"internal/campaign/remote", "campaign plan worker",
 		"it is what campaigns and programs that keep queues have in common"},
 	{"internal/campaign/flaky", "campaign plan worker", "it runs processes, and no world"},
-	{"cmd", product + " checker/... clock disk net sim", "it is the top"},
+
+	{"cmd/terrella/internal/tree", "campaign/findings", "it only reads directories"},
+	{"cmd/terrella/internal/self", "base/cache" + command("tree"), "it knows the command's source, and no verb"},
+	{"cmd/terrella/internal/console", "base/... campaign/findings" + command("self"), "all verbs print by it"},
+	{"cmd/terrella/internal/deprecated", product + " checker" + command("console"),
+		"verbs call it, and it calls none"},
+	{"cmd/terrella/internal/build", product + command("tree self console"), "it builds tests for all verbs"},
+	{"cmd/terrella/internal/replay", product + command("tree self console deprecated build"), "it runs one world"},
+	{"cmd/terrella/internal/fuzz", product + command("self console deprecated build"), "it runs campaigns"},
+	{"cmd/terrella/internal/triage", product + command("tree self console build replay"),
+		"it replays what others have found"},
+	{"cmd/terrella/internal/setup", product + command("tree self console deprecated build replay"),
+		"no verb needs it"},
+	{"cmd", "base/outside" + command("console deprecated build replay fuzz triage setup"),
+		"it only puts the verbs together"},
 
 	{"internal/bugs", "", "its programs know nothing of worlds"},
 	{"internal/exact", "plan toolchain worker", "it builds and compares tests"},

@@ -47,8 +47,8 @@ func TestRemovalsAreFound(t *testing.T) {
 		overlay[name] = bytes.ReplaceAll(overlay[name], []byte(old), []byte(new))
 	}
 	plant("antithesis/lifecycle/lifecycle.go", "func SendEvent(", "func sendEvent(")
-	plant("cmd/terrella/main.go", "newDemo(),", "")
-	plant("cmd/terrella/init.go", `"file", `, `"name", `)
+	plant("cmd/terrella/main.go", "setup.DemoCommand(),", "")
+	plant("cmd/terrella/internal/setup/init.go", `"file", `, `"name", `)
 	plant("internal/runner/options.go", `"sim.hashes"`, `"sim.sums"`)
 	plant("nats/fleet/access.go", `"NATS_NKEY"`, `"NATS_SEED"`)
 	plant("nats/terrella-nats/main.go", `"lease"`, `"term"`)

@@ -1,4 +1,5 @@
 // Package self finds the source that the command was built from: a clone, or a published version.
+// It also knows how the user calls the command.
 package self
 
 import (

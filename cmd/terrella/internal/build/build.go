@@ -1,0 +1,86 @@
+// Package build finds and builds tests with Terrella's toolchain, and sends requests to them. It
+// also has the verb test, which leaves all that to go test.
+package build
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/tree"
+	"github.com/terrella-go/terrella/internal/campaign"
+)
+
+// Options say how tests are built.
+type Options struct {
+	Race bool
+	tags string
+	More []string // flags for the go command
+	Once bool     // the binary is not kept for later builds
+	// Existing has the tests run in worlds that know nothing of them.
+	Existing bool
+}
+
+// Register adds the flags --race and --tags to a verb.
+func (o *Options) Register(cmd *cobra.Command) {
+	f := cmd.Flags()
+	f.BoolVar(&o.Race, "race", false, "build with the race detector; implied by failures found with it")
+	f.StringVar(&o.tags, "tags", "", "build with these `tags`, as go test -tags")
+}
+
+// Flags returns the flags for the go command.
+func (o Options) Flags() []string {
+	var flags []string
+	if o.Race {
+		flags = append(flags, "-race")
+	}
+	if o.tags != "" {
+		flags = append(flags, "-tags="+o.tags)
+	}
+	return append(flags, o.More...)
+}
+
+// Tests builds the tests of one package of a tree into dir.
+func (ts Toolchains) Tests(
+	ctx context.Context, sources *tree.Tree, pkg string, o Options, dir string,
+) (*campaign.Package, error) {
+	if pkg == "" {
+		return nil, console.Usage("the failure file does not name its package: add \"package\"")
+	}
+	folder, module, ok := sources.Find(pkg)
+	if !ok {
+		return nil, console.Usage("there is no package %s in %s", pkg, sources.Root)
+	}
+	if tests, _ := fs.Glob(os.DirFS(folder), "*_test.go"); len(tests) == 0 {
+		return nil, console.Environment(fmt.Errorf("%s has no tests", pkg))
+	}
+	tc, err := ts.in(module.Dir)
+	if err == nil && o.Existing {
+		tc, err = tc.forExisting()
+	}
+	if err != nil {
+		return nil, err
+	}
+	p := &campaign.Package{Path: pkg, Dir: folder, Once: o.Once, Variant: o.variant()}
+	err = p.Build(tc.Build, o.Flags(), dir)
+	switch {
+	case ctx.Err() != nil: // which may have ended the go command, too
+		return nil, console.Interruption(ctx, "the tests were not built yet")
+	case err != nil:
+		return nil, console.Environment(err)
+	}
+	return p, nil
+}
+
+// Temporary makes a directory for a verb's builds. The caller removes it.
+func Temporary(verb string) (string, error) {
+	dir, err := os.MkdirTemp("", "terrella-"+verb+"-")
+	if err != nil {
+		return "", console.Environment(fmt.Errorf("no place to build tests: %w; set TMPDIR to a folder that is writable", err))
+	}
+	return dir, nil
+}

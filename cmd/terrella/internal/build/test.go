@@ -1,0 +1,143 @@
+package build
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
+	"github.com/terrella-go/terrella/internal/toolchain/gotest"
+)
+
+// TestCommand returns the verb test.
+func TestCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "test [arguments of go test]",
+		Short: "Run go test with the patched runtime",
+		Long: `Test runs go test with the patched runtime. All arguments are go test's: its own
+flags, packages, and flags of the tests such as -sim.runs=200. Plain go test runs the
+same worlds; it builds each test a second time to do so.
+
+Flags that begin with -sim. reach the tests that import package sim, and no others: so they can
+be given for ./... too, where plain go test hands them to tests that don't know
+them. Write them with "=": -sim.runs=200.
+
+Packages may lie in several modules. Those named by path that are in another
+module than the current one are run there, module after module.
+
+Exit codes: 0, all tests passed; 1, a test or property failed; 2, wrong flags; 3, a
+package could not be built, or there is no Go release that can be patched; 4, a
+test reported that two runs of one seed differed. If several apply, then 2 and 3, which
+keep tests from being run, are given before 4, and 4 before 1. If no test runs, the
+command says so; the code is then 3 if -sim flags were given, and else 0, as with go test.`,
+		Example: `  terrella test ./...
+  terrella test -race ./register -run '^TestRegister$' -sim.runs=200 -v
+  terrella test ./examples/hashiraft -sim.seed=0x5eed -sim.verify`,
+		DisableFlagParsing: true,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			a, err := gotest.Parse(args)
+			if err != nil {
+				return console.Usage("%w", err)
+			}
+			if a.Help {
+				return cmd.Help()
+			}
+			return runTest(a)
+		},
+	}
+}
+
+// runTest runs go test once for each module that packages are named of.
+func runTest(a *gotest.Args) error {
+	home, err := filepath.Abs(a.Chdir)
+	if err != nil {
+		return console.Environment(err)
+	}
+	known := make(Toolchains)
+	runs, err := known.plan(home, a.Packages)
+	if err != nil {
+		return err
+	}
+	if flag := a.Writes(); flag != "" && len(runs) > 1 {
+		return console.Usage("%s can't be used for packages of several modules: each would write over the one before; name those of one module at a time", flag)
+	}
+	worst, ran, idle := console.ExitClean, false, false
+	for _, r := range runs {
+		if len(runs) > 1 {
+			fmt.Fprintf(os.Stderr, "terrella: in %s: go test %s\n", r.dir, strings.Join(r.packages, " "))
+		}
+		tc, err := known.in(r.dir)
+		if err != nil {
+			return err
+		}
+		result, err := tc.test(a, home, r.packages)
+		if err != nil {
+			return err
+		}
+		code := result.code()
+		ran, idle = ran || result.output.ran, idle || result.output.idle
+		if console.Weight(code) > console.Weight(worst) {
+			worst = code
+		}
+		if code > console.ExitSignal {
+			break
+		}
+	}
+	if worst != console.ExitClean {
+		return &console.ExitError{Code: worst}
+	}
+	if idle && !ran && a.WantsTests() {
+		return noTestRan(a)
+	}
+	return nil
+}
+
+// noTestRan reports that go test had nothing to run. That is no error for go test, and scripts rely
+// on it to compile tests. It is one here if flags of package sim ask for worlds.
+func noTestRan(a *gotest.Args) error {
+	const text = "no test ran: the packages have none, or -run and -skip leave none"
+	if len(a.Sim) > 0 || os.Getenv("TERRELLA_REPLAY") != "" {
+		return console.Environment(errors.New(text))
+	}
+	fmt.Fprintln(os.Stderr, "terrella: "+text)
+	return nil
+}
+
+// simFlagsEnv holds flags for package sim, one a line.
+const simFlagsEnv = "TERRELLA_FLAGS"
+
+// test runs go test once in the toolchain's folder.
+func (t *Toolchain) test(a *gotest.Args, home string, packages []string) (*testResult, error) {
+	args := append([]string{"test"}, a.PathFlags(home, t.dir)...)
+	args = append(args, t.symbolFlags(a)...)
+	args = append(args, a.Before...)
+	args = append(args, packages...)
+	args = append(args, a.After...)
+	cmd := t.GoCommand(args...)
+	if a.Sim != nil {
+		cmd.Env = append(cmd.Env, simFlagsEnv+"="+strings.Join(a.Sim, "\n"))
+	}
+	result, err := runGoTest(cmd, a.On("json") || t.Flags.on("json"))
+	if err != nil {
+		return nil, err
+	}
+	result.report()
+	return result, nil
+}
+
+// symbolFlags returns the flag that keeps the symbol table, from which package sim takes the names
+// of variables, in binaries that the go command builds only to run them. Linker flags of the user's
+// own are kept.
+func (t *Toolchain) symbolFlags(a *gotest.Args) []string {
+	if _, ok := a.Values["ldflags"]; ok {
+		return nil
+	}
+	if _, ok := t.Flags.value("ldflags"); ok {
+		return nil
+	}
+	return []string{"-ldflags=-s=false"}
+}

@@ -1,0 +1,148 @@
+package build
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/tree"
+	patched "github.com/terrella-go/terrella/internal/toolchain"
+)
+
+// A Toolchain is Terrella's Go toolchain as it is used in a folder.
+type Toolchain struct {
+	*patched.Toolchain
+	dir   string
+	Flags GoFlags // from the environment or go env -w
+	work  string  // go.work file in use
+	alone bool    // there is one above, but it does not list the module
+}
+
+// Toolchains holds what was prepared, by folder.
+type Toolchains map[string]*Toolchain
+
+// in returns the toolchain of a folder, and prepares it if that was not done before.
+func (ts Toolchains) in(dir string) (*Toolchain, error) {
+	if ts[dir] == nil {
+		t, err := Prepare(dir)
+		if err != nil {
+			return nil, err
+		}
+		ts[dir] = t
+	}
+	return ts[dir], nil
+}
+
+// plan distributes packages over the modules that they are in, as planRuns does.
+func (ts Toolchains) plan(home string, packages []string) ([]testRun, error) {
+	return planRuns(home, packages, func() ([]string, error) {
+		t, err := ts.in(home)
+		if err != nil {
+			return nil, err
+		}
+		return t.members()
+	})
+}
+
+// Prepare returns the toolchain for the packages in dir, and makes it if need be.
+func Prepare(dir string) (*Toolchain, error) {
+	if info, err := os.Stat(dir); err != nil {
+		return nil, console.Usage("%w", err)
+	} else if !info.IsDir() {
+		return nil, console.Usage("%s is not a folder", dir)
+	}
+	tc, err := patched.In(dir)
+	if err != nil {
+		return nil, console.Environment(err)
+	}
+	t := &Toolchain{Toolchain: tc, dir: dir}
+	if err := t.readEnv(); err != nil {
+		return nil, err
+	}
+	return t, t.leaveWorkspace()
+}
+
+// leaveWorkspace has a module built by itself if the workspace above it does not list it. The module
+// of the current folder stays as it is for the go command, since patterns may name any member from there.
+func (t *Toolchain) leaveWorkspace() error {
+	home, _ := os.Getwd()
+	dir, _ := filepath.Abs(t.dir)
+	root := tree.ModuleRoot(dir)
+	if t.work == "" || root == "" || root == tree.ModuleRoot(home) {
+		return nil
+	}
+	members, err := t.members()
+	if err == nil && !slices.Contains(members, root) {
+		t.work, t.alone = "", true
+	}
+	return err
+}
+
+func (t *Toolchain) readEnv() error {
+	out, err := Output(t.GoCommand("env", "-json", "GOFLAGS", "GOWORK"))
+	if err != nil {
+		return console.Environment(err)
+	}
+	var env struct{ GOFLAGS, GOWORK string }
+	if err := json.Unmarshal(out, &env); err != nil {
+		return console.Environment(fmt.Errorf("go env: %w", err))
+	}
+	if t.Flags, err = parseGoFlags(env.GOFLAGS); err != nil {
+		return console.Environment(err)
+	}
+	if env.GOWORK != "off" {
+		t.work = env.GOWORK
+	}
+	return nil
+}
+
+// GoCommand returns a go command that runs in the toolchain's directory.
+func (t *Toolchain) GoCommand(args ...string) *exec.Cmd {
+	cmd := t.Go(t.dir, args...)
+	if t.alone {
+		cmd.Env = append(cmd.Env, "GOWORK=off")
+	}
+	return cmd
+}
+
+// Build runs a go command that builds, and returns what it printed. What takes long is said, unless something
+// that this is a part of is watched.
+func (t *Toolchain) Build(args ...string) ([]byte, error) {
+	cmd := t.GoCommand(args...)
+	if console.Screen.Watching() {
+		return cmd.CombinedOutput()
+	}
+	p := patched.NewProgress(console.Screen)
+	p.Ordinary = true
+	return p.Run(cmd)
+}
+
+// Output runs a command and returns what it printed to its standard output; what it printed to
+// its standard error is in the error.
+func Output(cmd *exec.Cmd) ([]byte, error) {
+	var stderr bytes.Buffer
+	cmd.Stderr = &stderr
+	out, err := cmd.Output()
+	if err != nil {
+		return out, fmt.Errorf("%w\n%s", err, bytes.TrimSpace(stderr.Bytes()))
+	}
+	return out, nil
+}
+
+// members returns the folders of the modules of the workspace in use, if there is one.
+func (t *Toolchain) members() ([]string, error) {
+	if t.work == "" {
+		return nil, nil
+	}
+	out, err := Output(t.GoCommand("list", "-m", "-f", "{{.Dir}}"))
+	if err != nil {
+		return nil, console.Environment(fmt.Errorf("cannot read the workspace %s: %w", t.work, err))
+	}
+	return strings.Split(strings.TrimSpace(string(out)), "\n"), nil
+}

@@ -1,0 +1,35 @@
+package clitest
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
+)
+
+func TestDoctor(t *testing.T) {
+	a := call{args: []string{"doctor"}}.run(t)
+	a.want(t, 0, "48 seeds agree, each run twice in 3 processes", "!FAIL")
+	line := regexp.MustCompile(`^(ok    |      )[a-z -]{20}[^ ]`)
+	names := []string{"go command", "supported release", "toolchain", "self-check", "self-check built", "self-check", "planted flaws", "time taken"}
+	lines := strings.Split(strings.TrimSuffix(a.stdout, "\n"), "\n")
+	if len(lines) != len(names) {
+		t.Fatalf("%d lines, want %d:\n%s", len(lines), len(names), a.stdout)
+	}
+	for i, l := range lines {
+		if !line.MatchString(l) || !strings.HasPrefix(l[6:], names[i]+" ") {
+			t.Errorf("line %q is not about %q, or not aligned", l, names[i])
+		}
+	}
+}
+
+// An environment that names the toolchain already does no harm.
+func TestDoctorInItsOwnEnvironment(t *testing.T) {
+	call{env: asEnv(variables(t)), args: []string{"doctor"}}.run(t).want(t, 0, "planted flaws", "!FAIL")
+}
+
+func TestDoctorElsewhere(t *testing.T) {
+	call{tree(t, map[string]string{"go.mod": goMod("example.com/m")}), nil, []string{"doctor"}}.run(t).
+		want(t, 3, "ok    toolchain", "FAIL  self-check built", "no module here requires "+self.Module)
+}

@@ -1,0 +1,159 @@
+package console
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/base/outside"
+)
+
+// A progress says how far a verb has come: on a terminal in one line that is updated, elsewhere in
+// a line now and then.
+type progress struct {
+	to       io.Writer
+	terminal bool
+
+	mu    sync.Mutex
+	shown bool // the line on the terminal
+	busy  bool // something is watched
+}
+
+// Screen is where all of the command say how far they have come.
+var Screen = newProgress(os.Stderr)
+
+func newProgress(to *os.File) *progress {
+	return &progress{to: to, terminal: IsTerminal(to)}
+}
+
+// IsTerminal reports whether a file is a character device other than the null device.
+func IsTerminal(f *os.File) bool {
+	info, err := f.Stat()
+	if err != nil || info.Mode()&os.ModeCharDevice == 0 {
+		return false
+	}
+	null, err := os.Stat(os.DevNull)
+	return err != nil || !os.SameFile(info, null)
+}
+
+const (
+	progressAfter = 2 * time.Second // until the first line; what is over sooner needs none
+	// Pauses between lines.
+	progressTerminal = 500 * time.Millisecond
+	progressElse     = 10 * time.Second
+)
+
+// Watch shows what is done until the function that it returns is called, with the time that has
+// passed and the time that is left. The status is a text, and the part of the work that is done,
+// from 0 to 1; 0 means that nobody knows. While something is watched, nothing is shown of its
+// parts.
+func (p *progress) Watch(status func() (text string, done float64)) (stop func()) {
+	if !p.begin() {
+		return func() {}
+	}
+	pause := progressElse
+	if p.terminal {
+		pause = progressTerminal
+	}
+	began, ended := time.Now(), make(chan struct{})
+	var wait sync.WaitGroup
+	wait.Go(func() {
+		for next := progressAfter; ; next = pause {
+			select {
+			case <-ended:
+				return
+			case <-time.After(next):
+				text, done := status()
+				p.show(progressLine(text, time.Since(began), done))
+			}
+		}
+	})
+	return func() {
+		close(ended)
+		wait.Wait()
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.busy = false
+		p.clear()
+	}
+}
+
+// begin reports whether nothing is watched yet. Then something is.
+func (p *progress) begin() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	was := p.busy
+	p.busy = true
+	return !was
+}
+
+// Watching reports whether something is watched.
+func (p *progress) Watching() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.busy
+}
+
+// Write prints lines that stay, as they are.
+func (p *progress) Write(lines []byte) (int, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.clear()
+	return p.to.Write(lines)
+}
+
+func progressLine(text string, took time.Duration, done float64) string {
+	line := fmt.Sprintf("%v: %s", took.Round(time.Second), text)
+	if done > 0 && done < 1 {
+		line += fmt.Sprintf("; about %v left", time.Duration(float64(took)*(1-done)/done).Round(time.Second))
+	}
+	return line
+}
+
+func (p *progress) show(line string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !p.terminal {
+		fmt.Fprintf(p.to, "terrella: %s\n", line)
+		return
+	}
+	p.clear()
+	fmt.Fprint(p.to, noWrap+line+wrap) // a line that went on in the next could not be taken away
+	p.shown = true
+}
+
+// What has a terminal cut lines that are too long, and go on with them in the next line again.
+const (
+	// Control sequences: whether a terminal cuts lines that are too long, or wraps them.
+	noWrap = "\x1b[?7l"
+	wrap   = "\x1b[?7h"
+)
+
+// clear removes the line from the terminal.
+func (p *progress) clear() {
+	if p.shown {
+		fmt.Fprint(p.to, "\r\x1b[K")
+		p.shown = false
+	}
+}
+
+// Note prints a line that stays, after the command's name.
+func (p *progress) Note(line string) {
+	fmt.Fprintf(p, "terrella: %s\n", outside.Lines(strings.TrimSpace(line)))
+}
+
+// A Count says how many of some things are done.
+type Count struct {
+	Done, Of atomic.Int64
+	What     string // that was done with how many things, such as "%d of %d failures replayed"
+}
+
+// Status is a status function for Watch.
+func (c *Count) Status() (string, float64) {
+	done, of := c.Done.Load(), c.Of.Load()
+	return fmt.Sprintf(c.What, done, of), float64(done) / float64(max(of, 1))
+}

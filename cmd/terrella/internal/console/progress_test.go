@@ -1,0 +1,67 @@
+package console
+
+import (
+	"io"
+	"os"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestProgress(t *testing.T) {
+	var b strings.Builder
+	terminal := progress{to: &b, terminal: true}
+	terminal.show("one")
+	terminal.show("two")
+	terminal.Note("a finding\n")
+	terminal.show("three")
+	want := noWrap + "one" + wrap + "\r\x1b[K" + noWrap + "two" + wrap + "\r\x1b[Kterrella: a finding\n" + noWrap + "three" + wrap
+	if b.String() != want {
+		t.Errorf("on a terminal %q; want %q", b.String(), want)
+	}
+	b.Reset()
+	file := progress{to: &b}
+	file.show("one")
+	file.Note("a finding")
+	if want := "terrella: one\nterrella: a finding\n"; b.String() != want {
+		t.Errorf("elsewhere %q; want %q", b.String(), want)
+	}
+}
+
+// While something is watched, its parts are not.
+func TestWatch(t *testing.T) {
+	p := progress{to: io.Discard}
+	status := func() (string, float64) { return "", 0 }
+	all := p.Watch(status)
+	p.Watch(status)()
+	if !p.Watching() {
+		t.Error("the end of a part ended the whole")
+	}
+	if all(); p.Watching() {
+		t.Error("the end is not noticed")
+	}
+}
+
+func TestProgressLine(t *testing.T) {
+	for _, test := range []struct {
+		done float64
+		want string
+	}{{0, "10s: 5 runs"}, {0.25, "10s: 5 runs; about 30s left"}, {1, "10s: 5 runs"}} {
+		if got := progressLine("5 runs", 10*time.Second, test.done); got != test.want {
+			t.Errorf("%g: %s; want %s", test.done, got, test.want)
+		}
+	}
+}
+
+func TestFilesAreNoTerminals(t *testing.T) {
+	for _, name := range []string{os.DevNull, "progress_test.go"} {
+		f, err := os.Open(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if IsTerminal(f) {
+			t.Errorf("%s passes for a terminal", name)
+		}
+		f.Close()
+	}
+}

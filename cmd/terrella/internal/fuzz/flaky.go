@@ -1,0 +1,290 @@
+package fuzz
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
+	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/base/shell"
+	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/campaign"
+	"github.com/terrella-go/terrella/internal/campaign/flaky"
+	"github.com/terrella-go/terrella/internal/toolchain/gotest"
+)
+
+type flakyVerb struct {
+	run, folder     string
+	runs, workers   int
+	limit, patience time.Duration
+	shrink          time.Duration
+	seed            uint64
+	verbose, keep   bool
+	build           build.Options
+	pattern         *gotest.Pattern
+	env             []string // the user's own, for go test
+	out, err        io.Writer
+	result          struct {
+		console.Reply
+		Tests []*flaky.Result `json:"tests,omitempty"`
+	}
+}
+
+// FlakyCommand returns the verb flaky.
+func FlakyCommand() *cobra.Command {
+	f := flakyVerb{build: build.Options{Existing: true}}
+	cmd := &cobra.Command{
+		Use:   "flaky [packages]",
+		Short: "Run existing tests in worlds, and find those that fail now and then",
+		Long: `Flaky runs ordinary tests, which know nothing of Terrella, in simulated worlds: each test in many worlds,
+each with another schedule. It reports the tests that fail in some worlds and pass in others, what decides it,
+and the line that repeats the failure. Neither the tests nor their module change.
+
+In each world the test binary runs on a machine of its own, TestMain included. Its disk holds the package's folder
+and the testdata folders of the module; its network is the loopback. The command also runs go test on the real
+machine, and compares: no test is called steady that fails there, and none broken that passes there.
+
+A test is reported as one of these:
+  flaky      the order of goroutines decides whether it passes, or what it finds on the machine: a time zone, say
+  late       it fails if a goroutine is late by up to 100 ms, as on a busy machine, and not otherwise
+  dependent  it fails alone, and passes after other tests of its package
+  broken     it fails in all worlds, and outside of them
+  unfit      worlds can't judge it, and the reason: it starts a process, say
+
+Exit codes: 0, no test is flaky, late, dependent or broken; 1, some are; 2, wrong flags; 3, a package can't be built,
+or no test ran.`,
+		Example: `  terrella flaky ./...
+  terrella flaky ./store --run '^TestCache' --runs 2000
+  terrella flaky --race ./store`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			f.out, f.err = cmd.OutOrStdout(), cmd.ErrOrStderr()
+			return f.main(args)
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&f.run, "run", "", "run the tests that match this `regexp`, as go test -run, each with all its subtests")
+	flags.IntVar(&f.runs, "runs", 300, "run up to `N` worlds of each test")
+	flags.DurationVar(&f.limit, "limit", 10*time.Second, "start no more worlds of a test after this `time`")
+	flags.DurationVar(&f.patience, "patience", time.Minute, "give up a test whose world takes more real `time` than this")
+	flags.IntVar(&f.workers, "workers", runtime.NumCPU(), "run `N` tests at a time, each in a process")
+	flags.Uint64Var(&f.seed, "seed", 0, "derive the seeds of the worlds from this `number`")
+	flags.DurationVar(&f.shrink, "shrinktime", 10*time.Second, "how much `work` to put into minimizing a failure; see -sim.shrinktime")
+	flags.StringVar(&f.folder, "out", "terrella-flaky", "keep failures in this `folder`")
+	flags.BoolVar(&f.keep, "keep", false, "write a test for each failure into its package, which repeats it")
+	flags.BoolVarP(&f.verbose, "verbose", "v", false, "tell about tests that pass, too")
+	f.build.Register(cmd)
+	console.WithJSON(cmd, &f.result)
+	return cmd
+}
+
+func (f *flakyVerb) main(patterns []string) error {
+	if f.runs < 1 || f.workers < 1 || f.patience <= 0 {
+		return console.Usage("--runs, --workers and --patience must be more than 0")
+	}
+	var err error
+	if f.pattern, err = build.ParseRun(f.run); err != nil {
+		return err
+	}
+	ctx, stop := console.Interrupted()
+	defer stop()
+	work, err := build.Temporary("flaky")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(work)
+	f.env = os.Environ() // before the build sets GODEBUG for the worlds
+	built, err := build.Packages(ctx, patterns, f.pattern.Match, f.build, work)
+	if err != nil {
+		return err
+	}
+	packages := built.Built
+	if len(packages) == 0 {
+		return console.Environment(errors.New("there is no test to run: the packages have none that --run matches, " +
+			"or their tests use package sim; terrella test runs those in worlds"))
+	}
+	build.NoteLeftOut(patterns, packages, "is built without package sim")
+	for _, p := range packages {
+		for _, test := range p.Tests {
+			if !f.pattern.Whole(test) {
+				console.Screen.Note(fmt.Sprintf("%s %s is judged with all its subtests: a world runs a whole test", p.Path, test))
+			}
+		}
+	}
+	judged := console.Count{What: "%d of %d tests judged"}
+	judged.Of.Store(int64(tests(packages)))
+	told := console.Screen.Watch(judged.Status)
+	verdicts := make(map[flaky.Verdict]int)
+	for r := range f.results(ctx, built) {
+		if ctx.Err() != nil {
+			break
+		}
+		judged.Done.Add(1)
+		verdicts[r.Verdict]++
+		f.result.Tests = append(f.result.Tests, r)
+		if err := f.print(r); err != nil {
+			return console.Environment(err)
+		}
+	}
+	told()
+	for _, r := range f.result.Tests { // not before: go test would find the new files
+		if f.keep && r.File != "" {
+			in := slices.IndexFunc(packages, func(p *campaign.Package) bool { return p.Path == r.Package })
+			if err := keepTest(f.err, packages[in].Dir, r); err != nil {
+				return err
+			}
+		}
+	}
+	f.summary(verdicts)
+	switch {
+	case ctx.Err() != nil:
+		return f.interrupted(ctx, packages, &judged)
+	case verdicts[flaky.Flaky]+verdicts[flaky.Late]+verdicts[flaky.Dependent]+verdicts[flaky.Broken] > 0:
+		return &console.ExitError{Code: console.ExitFailed}
+	case verdicts[flaky.Skipped] == len(f.result.Tests):
+		return console.Environment(errors.New("each test was skipped, so nothing was tested; --verbose says why"))
+	case verdicts[flaky.Steady] == 0:
+		fmt.Fprintln(f.err, "terrella: worlds could judge none of these tests, so each may still be flaky")
+	}
+	return nil
+}
+
+// interrupted returns the error that ends the verb when a signal has come. The command to go on
+// with runs the tests that have no verdict yet.
+func (f *flakyVerb) interrupted(ctx context.Context, packages []*campaign.Package, judged *console.Count) error {
+	done, _ := judged.Status()
+	e := console.Interruption(ctx, done)
+	e.Next = fmt.Sprintf("%s flaky --runs %d", self.Command(), f.runs)
+	var names []string
+	skip := len(f.result.Tests)
+	for _, p := range packages {
+		if skip >= len(p.Tests) {
+			skip -= len(p.Tests)
+			continue
+		}
+		for _, test := range p.Tests[skip:] {
+			if !slices.Contains(names, test) {
+				names = append(names, test)
+			}
+		}
+		skip = 0
+		e.Next += " " + shell.Quote(build.PatternOf(p))
+	}
+	e.Next += " --run " + shell.Quote("^("+strings.Join(names, "|")+")$")
+	return e
+}
+
+// results judges all tests, several at a time, and yields them in order.
+func (f *flakyVerb) results(ctx context.Context, built *build.Builder) func(func(*flaky.Result) bool) {
+	return func(yield func(*flaky.Result) bool) {
+		var wait sync.WaitGroup
+		defer wait.Wait()
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		type job struct {
+			judge *flaky.Judge
+			test  string
+			done  chan *flaky.Result
+		}
+		var order []job
+		for _, p := range built.Built {
+			j := &flaky.Judge{
+				Package: p, Runs: f.runs, Limit: f.limit, Patience: f.patience, Seed: f.seed, Work: f.shrink, Out: f.folder,
+				Run: f.pattern.TopLevel(), GoTest: nativeTest(built.Homes[p], p.Path, f.env, f.build.Flags()),
+			}
+			for _, test := range p.Tests {
+				order = append(order, job{j, test, make(chan *flaky.Result, 1)})
+			}
+		}
+		jobs := make(chan job, len(order))
+		for _, j := range order {
+			jobs <- j
+		}
+		close(jobs)
+		for range f.workers {
+			wait.Go(func() {
+				w := new(flaky.Worker)
+				for j := range jobs {
+					if w.Judge != j.judge {
+						w.End()
+						w = &flaky.Worker{Judge: j.judge}
+					}
+					j.done <- w.Test(ctx, j.test)
+				}
+				w.End()
+			})
+		}
+		for _, j := range order {
+			r := <-j.done
+			j.judge.Confirm(ctx, r) // the workers go on meanwhile
+			if !yield(r) {
+				return
+			}
+		}
+	}
+}
+
+// print tells about a test.
+func (f *flakyVerb) print(r *flaky.Result) error {
+	if !f.verbose && (r.Verdict == flaky.Steady || r.Verdict == flaky.Skipped) {
+		return nil
+	}
+	var b strings.Builder
+	fmt.Fprintf(&b, "%-9s %s %s", r.Verdict, r.Package, r.Test)
+	if r.Failed > 0 {
+		fmt.Fprintf(&b, ": fails in %d of %s", r.Failed, source.Count(r.Worlds, "world"))
+	}
+	b.WriteByte('\n')
+	if r.Message != "" {
+		fmt.Fprintf(&b, "    %s", outside.Line(strings.TrimSuffix(source.FirstLine(r.Message), ":")))
+		if r.Site.File != "" {
+			fmt.Fprintf(&b, " (%s:%d)", r.Site.File, r.Site.Line)
+		}
+		b.WriteByte('\n')
+	}
+	if r.Turn != "" {
+		fmt.Fprintf(&b, "    first difference from a world that passes: %s\n", r.Turn)
+	}
+	for _, p := range r.Parts {
+		fmt.Fprintf(&b, "    %s: in %d of %d worlds that fail, and %d of %d that pass: %s\n",
+			p.Where, p.Fail[0], p.Fail[1], p.Pass[0], p.Pass[1], strings.Join(strings.Fields(p.Code), " "))
+	}
+	if r.Why != "" {
+		fmt.Fprintf(&b, "    %s\n", outside.Line(source.FirstLine(r.Why)))
+	}
+	if r.File != "" {
+		file := r.File
+		if here, err := os.Getwd(); err == nil {
+			if rel, err := filepath.Rel(here, file); err == nil && filepath.IsLocal(rel) {
+				file = rel
+			}
+		}
+		fmt.Fprintf(&b, "    again: terrella replay %s\n", shell.File(file))
+	}
+	_, err := io.WriteString(f.out, b.String())
+	return err
+}
+
+func (f *flakyVerb) summary(verdicts map[flaky.Verdict]int) {
+	var parts []string
+	total := 0
+	for _, v := range []flaky.Verdict{flaky.Flaky, flaky.Late, flaky.Dependent, flaky.Broken, flaky.Unfit, flaky.Skipped, flaky.Steady} {
+		total += verdicts[v]
+		if verdicts[v] > 0 {
+			parts = append(parts, fmt.Sprintf("%d %s", verdicts[v], v))
+		}
+	}
+	fmt.Fprintf(f.err, "terrella: %s: %s\n", source.Count(total, "test"), strings.Join(parts, ", "))
+}

@@ -1,0 +1,365 @@
+// Package fuzz has the verbs that run many worlds of many tests: fuzz, flaky and mutate.
+package fuzz
+
+import (
+	"cmp"
+	"crypto/rand"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"runtime"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
+	"github.com/terrella-go/terrella/internal/base/cache"
+	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/campaign"
+	"github.com/terrella-go/terrella/internal/campaign/findings"
+	"github.com/terrella-go/terrella/internal/campaign/shard"
+	"github.com/terrella-go/terrella/internal/plan"
+)
+
+// A fuzz holds the flags of the verb.
+type fuzz struct {
+	run, seed, shard, folder, memory string
+	nats, campaign                   string
+	build                            build.Options
+
+	duration, shrink, patience time.Duration
+	workers                    int
+	runs                       uint64
+	verbose, guide             bool
+
+	share  shard.Shard
+	out    io.Writer
+	result fuzzed
+}
+
+// A fuzzed is what came of a campaign. Times are in nanoseconds.
+type fuzzed struct {
+	console.Reply
+	Seed    plan.Number   `json:"seed,omitempty"`
+	Worlds  uint64        `json:"worlds"`
+	Took    time.Duration `json:"took"`
+	Virtual time.Duration `json:"virtual"`
+	// Failures counts all worlds that failed, and Investigated those that were run again.
+	Failures     uint64              `json:"failures"`
+	Investigated int                 `json:"investigated"`
+	Share        float64             `json:"investigating"` // the part of the time that this took
+	Findings     []findings.Row      `json:"findings,omitempty"`
+	Ran          []findings.Ran      `json:"ran,omitempty"`
+	Untested     []findings.Untested `json:"untested,omitempty"`
+	Missed       []string            `json:"missed,omitempty"` // tests whose planted bug was not found
+}
+
+// Command returns the verb fuzz.
+func Command() *cobra.Command {
+	var f fuzz
+	cmd := &cobra.Command{
+		Use:   "fuzz [packages]",
+		Short: "Run worlds of many tests for a long time, and report what fails",
+		Long: `Fuzz runs worlds of new seeds, of every test that can reach code importing sim, on all cores. A
+"..." in a package's path finds the modules below as well. Functions of go test -fuzz (sim.Fuzz)
+are left to Go's own fuzzer.
+
+It runs for the time of --for, or until each test has had --runs worlds. Tests share the time
+equally; a test that keeps finding known failures gets less and less.
+
+Each failure is run again twice, in new processes. If it fails in the same way both times, it is
+minimized and kept in the folder --out, with its trace and its page: the smallest four of each
+bucket. A bucket is a test, a property, the function that found the failure, and the kinds of faults
+that it takes. If the runs differ, the test is not deterministic, and the report says where.
+
+A worker process that dies or exceeds --memory or --patience is replaced, and each seed still counts
+once. A seed on which three workers die is reported.
+
+An interrupt ends the campaign and prints the report; a second one exits at once. The same --seed and
+--runs run the same worlds, whatever the number of workers.
+
+Exit codes: 0, nothing failed; 1, a property failed; 2, wrong flags; 3, a package can't be built,
+nothing was tested, or failure files can't be kept; 4, a test is not deterministic.`,
+		Example: `  terrella fuzz ./... --for 1h
+  terrella fuzz ./register --run '^TestRegister$' --runs 10000 --seed 7
+  terrella fuzz ./... --for 30m --shard 3/16 --out artifacts`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			f.out = cmd.OutOrStdout()
+			if !cmd.Flags().Changed("shrinktime") && f.duration > 0 {
+				f.shrink = min(f.shrink, f.duration/8)
+			}
+			if err := f.prepareGuide(cmd.ErrOrStderr()); err != nil {
+				return err
+			}
+			return f.main(args, cmd.Flags().Changed("seed"))
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&f.run, "run", "", "run the tests and subtests that match this `regexp`, as go test -run")
+	flags.DurationVar(&f.duration, "for", 0, "start new worlds for this `time` (default 1m, unless --runs is given)")
+	flags.Uint64Var(&f.runs, "runs", 0, "run `N` worlds of each test")
+	flags.IntVar(&f.workers, "workers", runtime.NumCPU(), "run `N` worlds at a time, each in a process")
+	flags.StringVar(&f.seed, "seed", "", "derive all seeds from this `number` (default: a random one, which is printed)")
+	flags.StringVar(&f.shard, "shard", "", "run the share of one job of several, such as `3/16` (default: what the CI system says)")
+	flags.StringVar(&f.nats, "nats", "", "share the worlds with other machines, through the NATS server at this `URL` (or embedded); see docs/fleet.md")
+	flags.StringVar(&f.campaign, "campaign", "terrella", "with --nats: the `name` of the campaign to join or to start")
+	flags.StringVar(&f.folder, "out", "terrella-fuzz", "keep failures in this `folder`")
+	flags.StringVar(&f.memory, "memory", "2GiB", "how much memory a worker may have, such as `512MiB`")
+	flags.DurationVar(&f.shrink, "shrinktime", 10*time.Second,
+		"how much `work` to put into minimizing a failure, by default at most an eighth of --for; see -sim.shrinktime")
+	flags.DurationVar(&f.patience, "patience", campaign.DefaultPatience, "end a worker whose world takes more real `time` than this")
+	flags.BoolVarP(&f.verbose, "verbose", "v", false, "say at the end what the time was used for, test by test")
+	f.build.Register(cmd)
+	f.withGuide(cmd)
+	console.WithJSON(cmd, &f.result)
+	return cmd
+}
+
+func (f *fuzz) main(patterns []string, seeded bool) error {
+	config, err := f.config(seeded)
+	if err != nil {
+		return err
+	}
+	// From the beginning, so that an interrupt ends builds in order, too.
+	ctx, stop := console.Interrupted()
+	defer stop()
+	pattern, err := build.ParseRun(f.run)
+	if err != nil {
+		return err
+	}
+	program, err := f.queueProgram() // before anything is built
+	if err != nil {
+		return err
+	}
+	work, err := build.Temporary("fuzz")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(work)
+	began := time.Now()
+	if config.Packages, err = build.All(ctx, patterns, pattern.Match, f.build, work); err != nil {
+		return err
+	}
+	if len(config.Packages) == 0 {
+		return console.Environment(fmt.Errorf("no test in %s has worlds: none that --run matches uses package sim",
+			cmp.Or(strings.Join(patterns, " "), ".")))
+	}
+	build.NoteLeftOut(patterns, config.Packages, "uses package sim")
+	built := time.Since(began)
+	config.Wanted = func(test string, _ bool) bool { return pattern.Match(test) }
+	config.Pattern = pattern.Within
+	config.Note = console.Screen.Note
+	if f.nats != "" {
+		end, err := f.join(program, config, seeded)
+		if err != nil {
+			return err
+		}
+		defer end()
+	}
+	c, err := campaign.New(*config)
+	if err != nil {
+		return console.Environment(err)
+	}
+	console.Screen.Note(fmt.Sprintf("seed 0x%x, %s; %s of %s", config.Seed, source.Count(config.Workers, "worker"),
+		source.Count(tests(config.Packages), "test"), source.Count(len(config.Packages), "package")))
+	told := console.Screen.Watch(func() (string, float64) { return f.status(c.Status()) })
+	err = c.Run(ctx)
+	if told(); ctx.Err() != nil {
+		how := "run the command again"
+		if seeded {
+			how += " with another --seed"
+		}
+		console.Screen.Note("interrupted; to go on with other worlds, " + how)
+	}
+	if f.verbose {
+		if err := writeUsage(f.out, built, c.Usage()); err != nil {
+			return console.Environment(err)
+		}
+	}
+	return f.report(c, config, err)
+}
+
+// config returns the campaign's configuration, without its packages.
+func (f *fuzz) config(seeded bool) (*campaign.Config, error) {
+	memory, err := cache.ParseSize(f.memory)
+	switch {
+	case err != nil:
+		return nil, console.Usage("--memory: %w", err)
+	case f.workers < 1:
+		return nil, console.Usage("--workers is %d; want the number of worlds that run at a time, 1 at least", f.workers)
+	case f.duration < 0 || f.shrink < 0 || f.patience <= 0:
+		return nil, console.Usage("--for and --shrinktime must not be less than 0, and --patience must be more")
+	}
+	if f.nats != "" && f.shard != "" {
+		return nil, console.Usage("--nats and --shard are two ways to divide worlds; take out one of the two")
+	}
+	var from string
+	if f.nats == "" {
+		if f.share, from, err = shard.Find(f.shard, os.LookupEnv); err != nil {
+			return nil, console.Usage("%w", err)
+		}
+	}
+	if from != "" {
+		fmt.Fprintf(os.Stderr, "terrella: shard %s, by %s\n", f.share, from)
+	}
+	var seed uint64
+	if seeded {
+		if seed, err = strconv.ParseUint(f.seed, 0, 64); err != nil {
+			return nil, console.Usage("--seed: %q is no seed: want a number from 0 to 2^64-1, such as 7 or 0x5eed", f.seed)
+		}
+	} else {
+		var b [8]byte
+		rand.Read(b[:])
+		seed = binary.BigEndian.Uint64(b[:])
+	}
+	if f.duration == 0 && f.runs == 0 {
+		f.duration = time.Minute
+	}
+	return &campaign.Config{
+		Workers: f.workers, For: f.duration, Orderly: f.duration == 0, Seed: seed,
+		Queue:  &campaign.Local{Limit: f.runs, Shard: f.share, Sharers: uint64(f.workers)},
+		Memory: uint64(memory), Patience: f.patience, Work: f.shrink, Out: f.folder, Guide: f.guide,
+	}, nil
+}
+
+func (f *fuzz) status(s campaign.Status) (string, float64) {
+	if left := f.duration + campaign.Grace(f.duration) - s.Elapsed; f.duration > 0 && s.Elapsed > f.duration {
+		return fmt.Sprintf("%s; the last failures are investigated, for up to %v more", summaryOf(s), left.Round(time.Second)), 1
+	}
+	if f.duration > 0 {
+		return summaryOf(s), float64(s.Elapsed) / float64(f.duration)
+	}
+	return summaryOf(s), float64(s.Seeds) / float64(max(f.runs*uint64(s.Targets), 1))
+}
+
+func (f *fuzz) report(c *campaign.Campaign, config *campaign.Config, trouble error) error {
+	s := c.Status()
+	fmt.Fprintf(f.out, "terrella: %v: %s\n", s.Elapsed.Round(time.Second), summaryOf(s))
+	if f.guide {
+		fmt.Fprintf(f.out, "terrella: %d of these worlds were variations, not new seeds\n", s.Varied)
+	}
+	if again := f.again(config.Seed); again != "" {
+		fmt.Fprintf(f.out, "terrella: the same worlds again: add %s\n", again)
+	}
+	report := findings.Report{Found: c.Found(), Ran: c.Ran(), Command: self.Command()}
+	fmt.Fprintln(f.out)
+	// With --runs, a shard has no world if there are more shards than worlds.
+	idle := f.runs > 0 && f.share.Nth(0) >= f.runs && s.Targets > 0
+	if idle {
+		fmt.Fprintf(f.out, "shard %s has nothing to do: the other shards run all worlds of --runs %d\n", f.share, f.runs)
+	} else if s.Seeds == s.Skipped && report.Found.Len() == 0 {
+		fmt.Fprintln(f.out, "nothing was tested")
+	} else if err := report.WriteTable(f.out); err != nil {
+		return console.Environment(err)
+	}
+	all, looked := c.Seen()
+	usage := c.Usage()
+	if all > 0 {
+		fmt.Fprintf(f.out, "\nInvestigated: %d of %s, in %.0f %% of the time.\n",
+			looked, source.Count(all, "failure"), 100*usage.Investigating())
+	}
+	if all > uint64(looked) {
+		fmt.Fprintln(f.out, "The others broke the same properties in the same functions.")
+	}
+	r := &f.result
+	r.Seed, r.Worlds, r.Took, r.Virtual = plan.Number(config.Seed), s.Seeds, s.Elapsed, s.Virtual
+	r.Failures, r.Investigated, r.Share, r.Ran = s.Failures, looked, usage.Investigating(), report.Ran
+	r.Findings = r.AddBuckets(&report)
+	if f.nats == "" { // else others may have found it, or have run them
+		for _, t := range c.Missed() {
+			fmt.Fprintf(f.out, "\n%s has a planted bug (Config.Planted), but no world failed.\n", t)
+			r.Missed = append(r.Missed, t.String())
+		}
+		r.Untested = c.Untested()
+	}
+	untested := printUntested(f.out, r.Untested)
+	switch {
+	case trouble != nil:
+		return console.Environment(trouble)
+	case c.StoreErr() != nil:
+		return console.Environment(fmt.Errorf("failure files are missing: %w", c.StoreErr()))
+	case report.Found.Worst() == findings.Nondeterminism:
+		return &console.ExitError{Code: console.ExitNondeterministic}
+	case report.Found.Len() > 0:
+		return &console.ExitError{Code: console.ExitFailed}
+	case s.Seeds == 0 && f.nats != "":
+		return console.Environment(fmt.Errorf("others have run what there was of campaign %s: see `%s report`, or begin another with --campaign NAME", f.campaign, natsProgram))
+	case s.Seeds == 0 && !idle:
+		return console.Environment(errors.New("no world was run to its end"))
+	case s.Seeds == s.Skipped && !idle:
+		return console.Environment(errors.New("each world was skipped; go test -v says why"))
+	case untested > 0:
+		return console.Environment(errors.New("not all tests had worlds, so that nothing failed does not speak for them"))
+	}
+	return nil
+}
+
+// printUntested names the tests that had no world. It returns the number of those that should have had some.
+func printUntested(to io.Writer, tests []findings.Untested) (missing int) {
+	var without []string // packages
+	of := make(map[string][]string)
+	for _, u := range tests {
+		if u.InOrder {
+			if of[u.Package] == nil {
+				without = append(without, u.Package)
+			}
+			of[u.Package] = append(of[u.Package], u.Test)
+			continue
+		}
+		missing++
+		why, _, _ := strings.Cut(u.Why, "\n")
+		fmt.Fprintf(to, "\n%s %s had no world: %s.\n", u.Package, u.Test, outside.Line(why))
+	}
+	if len(without) > 0 {
+		fmt.Fprint(to, "\nThese tests were skipped, or have no worlds:\n")
+	}
+	for _, pkg := range without {
+		fmt.Fprintf(to, "    %s: %s\n", pkg, strings.Join(of[pkg], ", "))
+	}
+	return missing
+}
+
+// again returns the flags that run the same worlds again, or "" if time decided which there were.
+func (f *fuzz) again(seed uint64) string {
+	if f.duration > 0 {
+		return ""
+	}
+	return fmt.Sprintf("--seed 0x%x --runs %d", seed, f.runs)
+}
+
+func tests(packages []*campaign.Package) int {
+	n := 0
+	for _, p := range packages {
+		n += len(p.Tests)
+	}
+	return n
+}
+
+func summaryOf(s campaign.Status) string {
+	rate := 0.0
+	if s.Elapsed > 0 {
+		rate = float64(s.Seeds) / s.Elapsed.Seconds()
+	}
+	text := fmt.Sprintf("%s, %.0f worlds/s, virtual %v, %s in %s", source.Count(s.Seeds, "seed"), rate,
+		s.Virtual.Round(time.Second), source.Count(s.Failures, "failure"), source.Count(s.Buckets, "bucket"))
+	if s.Looking > 0 {
+		text += fmt.Sprintf(" (%d being looked into)", s.Looking)
+	}
+	if s.Skipped > 0 {
+		text += fmt.Sprintf(", %s skipped", source.Count(s.Skipped, "world"))
+	}
+	if s.Checks > 0 {
+		text += fmt.Sprintf(", %s reached", source.Count(s.Checks, "check"))
+	}
+	if s.Deaths > 0 {
+		text += fmt.Sprintf(", %s replaced", source.Count(s.Deaths, "worker"))
+	}
+	return text
+}

@@ -1,0 +1,100 @@
+package replay
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
+	"github.com/terrella-go/terrella/internal/base/shell"
+)
+
+// openDebugger runs the world under Delve, which stops at the step.
+func (r *replay) openDebugger(ctx context.Context, w *world, dir string) error {
+	step := r.step
+	switch {
+	case r.stepped:
+	case w.file != nil && w.file.Found.Step > 0:
+		step = w.file.Found.Step
+	default:
+		return console.Usage("--debug needs a --step: %s does not say at which step it fails", w.name)
+	}
+	dlv, err := exec.LookPath("dlv")
+	if err != nil {
+		return console.Environment(errors.New("--debug needs Delve, and there is no dlv on the path: install it with\n" +
+			"  go install github.com/go-delve/delve/cmd/dlv@latest\n" +
+			"and put the folder bin of $(go env GOPATH) on the path"))
+	}
+	_, module, ok := w.tree.Find(w.pkg)
+	if !ok {
+		return console.Usage("there is no package %s in %s", w.pkg, w.tree.Root)
+	}
+	// What the user steps through is not optimized: the module's own code, and the function for the
+	// breakpoint.
+	r.build.More = []string{"-gcflags=" + module.Path + "/...=-N -l", "-gcflags=" + self.Module + "/sim=-N -l"}
+	p, err := w.build(ctx, r.build, dir)
+	if err != nil {
+		return err
+	}
+	first, script := filepath.Join(dir, "first"), filepath.Join(dir, "stops.star")
+	for name, text := range map[string]string{first: "source " + script + "\n", script: stops} {
+		if err := os.WriteFile(name, []byte(text), 0o666); err != nil {
+			return console.Environment(err)
+		}
+	}
+	args := []string{"exec", p.Binary, "--init", first, "--wd", p.Dir}
+	if !console.IsTerminal(os.Stdin) {
+		args = append(args, "--allow-non-terminal-interactive=true")
+	}
+	args = append(args, "--", "-test.v", "-test.timeout=0", "-test.run="+shell.RunPattern(w.test),
+		"-sim.dir=none", fmt.Sprint("-sim.debug=", step))
+	if w.file != nil {
+		file, err := filepath.Abs(w.name)
+		if err != nil {
+			return console.Environment(err)
+		}
+		args = append(args, "-sim.replay="+file)
+	} else {
+		args = append(args, fmt.Sprintf("-sim.seed=0x%x", w.seed), "-sim.shrinktime=0")
+	}
+	cmd := exec.Command(dlv, args...)
+	cmd.Dir, cmd.Env = p.Dir, slices.DeleteFunc(os.Environ(), func(v string) bool {
+		return strings.HasPrefix(v, "TERRELLA_") // flags of package sim
+	})
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, r.out, os.Stderr
+	fmt.Fprintf(r.out, debugHelp, w.test, step)
+	if err := cmd.Run(); err != nil {
+		var exit *exec.ExitError
+		if errors.As(err, &exit) {
+			err = fmt.Errorf("dlv: %w; if it does not know this release of Go, install a newer one", err)
+		}
+		return console.Environment(err)
+	}
+	return nil
+}
+
+// stops has Delve begin in the program's own line, which the function for the breakpoint is told.
+// It is Starlark.
+const stops = `
+def open_own_line():
+    for i, f in enumerate(stacktrace(-1, 100).Locations):
+        if f.Location.Line == line and f.Location.File.endswith(file):
+            dlv_command("frame %d" % i)
+            return
+
+dlv_command("break breakpoint ` + self.Module + `/sim.breakpoint")
+dlv_command("continue")
+file, line = eval(None, "file").Variable.Value, eval(None, "line").Variable.Value
+open_own_line()
+`
+
+const debugHelp = `Delve stops %s at the first event of the program from step %d on.
+  "next", "step" and "print X" go on from there, and "stack" shows all calls.
+  All other goroutines stand still: "goroutines -l" lists them, and "goroutine N stack" shows one.
+`

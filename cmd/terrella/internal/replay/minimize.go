@@ -1,0 +1,124 @@
+package replay
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
+	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/campaign"
+	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/worker"
+)
+
+func (r *replay) minimize(ctx context.Context, w *world, p *campaign.Package, q *worker.Replay) error {
+	if w.file == nil {
+		return console.Usage("%s is a seed: run its test, which minimizes what fails and writes a failure file", w.name)
+	}
+	if r.work <= 0 {
+		return console.Usage("--work is %v; want more than 0", r.work)
+	}
+	a, err := build.Ask(ctx, p, w.test, worker.Request{Replay: q})
+	if err != nil {
+		return err
+	}
+	r.result.Verdict = a.Verdict
+	switch a.Verdict {
+	case worker.Same, worker.Changed:
+	case worker.Diverges:
+		fmt.Fprintln(r.out, outside.Lines(a.Report))
+		return &console.ExitError{Code: console.ExitNondeterministic}
+	default:
+		fmt.Fprintln(r.out, outside.Lines(a.Report))
+		return &console.ExitError{Code: console.ExitFailed}
+	}
+	scratch, err := build.Temporary("smaller")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(scratch)
+	keep := worker.Keep{Case: *cmp.Or(a.Fails, &w.file.Plan), Dir: scratch, Work: r.work}
+	keep.Worlds = w.file.Rate(plan.Seeds).Of
+	k, err := Minimize(ctx, p, w.test, keep)
+	if err != nil {
+		return err
+	}
+	small, err := plan.ReadFile(filepath.Join(scratch, k.File))
+	if err != nil {
+		return console.Environment(err)
+	}
+	if equalPlans(&small.Plan, &w.file.Plan) {
+		fmt.Fprintf(r.out, "no smaller failure was found; %s stays as it is\n", w.name)
+		return nil
+	}
+	continueFrom(small, w.file)
+	name := cmp.Or(r.smallerFile, freeName(w.name, "smaller"))
+	if err := small.WriteFile(name); err != nil {
+		return console.Environment(err)
+	}
+	r.result.Smaller = name
+	fmt.Fprintf(r.out, "%s\n\nthe smaller failure is in %s\n", outside.Lines(k.Report), name)
+	return nil
+}
+
+// Minimize has a process of the tests minimize a failure and keep it.
+func Minimize(ctx context.Context, p *campaign.Package, test string, k worker.Keep) (*worker.Kept, error) {
+	a, err := build.Ask(ctx, p, test, worker.Request{Keep: &k})
+	switch {
+	case err != nil:
+		return nil, err
+	case a.Kept == nil || !a.Kept.Repeats:
+		return nil, &console.ExitError{
+			Code: console.ExitNondeterministic,
+			Err:  errors.New("the failure does not occur a second time in one process: something outlives its world"),
+		}
+	case a.Kept.Trouble != "":
+		return nil, console.Environment(errors.New(a.Kept.Trouble))
+	}
+	return a.Kept, nil
+}
+
+// freeName returns a name for another form of a failure that no file has.
+func freeName(name, form string) string {
+	base := name[:len(name)-len(filepath.Ext(name))] + "-" + form
+	for i, free := 2, base; ; i++ {
+		if _, err := os.Stat(free + ".json"); err != nil {
+			return free + ".json"
+		}
+		free = fmt.Sprintf("%s-%d", base, i)
+	}
+}
+
+// equalPlans reports whether two plans mean the same case. A search that finds nothing smaller
+// returns what it was given.
+func equalPlans(a, b *plan.Plan) bool {
+	var texts [2][]byte
+	for i, p := range []*plan.Plan{a, b} {
+		c, err := p.Case()
+		if err != nil {
+			return false
+		}
+		if texts[i], err = json.Marshal(plan.PlanOf(c)); err != nil {
+			return false
+		}
+	}
+	return bytes.Equal(texts[0], texts[1])
+}
+
+// continueFrom has a smaller failure say where it came from: the failure as it was first found.
+func continueFrom(small, was *plan.File) {
+	if small.Original = was.Original; small.Original == nil {
+		small.Original = &plan.Original{Message: was.Message, Found: was.Found, Plan: was.Plan}
+	}
+	if was.Shrunk != nil && small.Shrunk != nil {
+		small.Shrunk.Faults[0], small.Shrunk.Operations[0] = was.Shrunk.Faults[0], was.Shrunk.Operations[0]
+		small.Shrunk.Runs += was.Shrunk.Runs
+	}
+}

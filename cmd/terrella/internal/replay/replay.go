@@ -1,0 +1,351 @@
+// Package replay has the verbs that look at one world: replay and verify.
+package replay
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
+	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/base/wholefile"
+	"github.com/terrella-go/terrella/internal/campaign"
+	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/trace/story"
+	"github.com/terrella-go/terrella/internal/viewer"
+	"github.com/terrella-go/terrella/internal/worker"
+)
+
+// Command returns the verb replay.
+func Command() *cobra.Command {
+	var r replay
+	cmd := &cobra.Command{
+		Use:   "replay FILE|SEED [package]",
+		Short: "Run a failure again, and show what went wrong and why",
+		Long: `Replay runs a world again and reports the failure: what went wrong, the lines of the program that
+tell failing runs from passing ones, the few events that matter, and whether the run is the recorded
+one.
+
+FILE is a failure file (from testdata/sim, or left by terrella fuzz), which names its package and
+test. For a SEED, give the package (default ".") and --test. FILE may also be a trace, written by
+--trace or -sim.trace. Replay then shows the recorded events and runs nothing.
+
+More about the same run:
+  --events         print all events, or those that match --only
+  --page FILE      write a page for the browser that shows the run
+  --serve          serve that page to this machine instead, until you press Ctrl-C
+  --against OTHER  compare with another run, and show where they part
+  --at TIME        show every node and goroutine as they stand at this virtual time; --step N, before
+                   a step
+  --debug          open Delve at the failure, or at --at or --step
+  --smaller        minimize the failure further; FILE stays as it is
+
+Exit codes: 0, the world passes now, or was only shown; 1, it fails; 2, wrong arguments; 3, the
+tests can't be built or do not run the world; 4, two runs of the world differ.`,
+		Example: `  terrella replay testdata/sim/TestRegister/failure-c318ecdbe88f0812.json
+  terrella replay failure.json --events --only 'node=b kind=drop,crash t>2s'
+  terrella replay failure.json --at 5.87s
+  terrella replay 0x5eed ./register --test TestRegister --page run.html
+  terrella replay 7 ./register --test TestRegister --against 8
+  terrella replay failure.json --smaller --work 10m`,
+		Args: cobra.RangeArgs(1, 2),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			r.out = cmd.OutOrStdout()
+			r.stepped = cmd.Flags().Changed("step")
+			return r.run(args)
+		},
+	}
+	f := cmd.Flags()
+	f.StringVar(&r.test, "test", "", "the `name` of the test, for a seed")
+	r.show.register(cmd)
+	f.StringVar(&r.trace, "trace", "", "write the events to this `file`: compact if it ends in .trace, else JSON lines")
+	f.Uint64Var(&r.step, "step", 0, "show the world as it stands before this `step`")
+	f.DurationVar(&r.at, "at", 0, "show the world as it stands at this virtual `time`, such as 5.87s")
+	f.BoolVar(&r.debug, "debug", false, "open Delve at the failure, or at --at or --step")
+	f.BoolVar(&r.smaller, "smaller", false, "minimize the failure further, and write it to FILE-smaller.json")
+	f.DurationVar(&r.work, "work", 5*time.Minute, "how much `time` --smaller may take, counted in steps of worlds; a test takes 30s")
+	r.build.Register(cmd)
+	console.WithJSON(cmd, &r.result)
+	r.withOutput(cmd)
+	for _, other := range []string{"trace", "events", "page", "serve", "against"} {
+		for _, alone := range []string{"at", "step", "debug", "smaller"} {
+			cmd.MarkFlagsMutuallyExclusive(alone, other)
+		}
+	}
+	cmd.MarkFlagsMutuallyExclusive("page", "serve")
+	cmd.MarkFlagsMutuallyExclusive("smaller", "step")
+	cmd.MarkFlagsMutuallyExclusive("smaller", "debug")
+	cmd.MarkFlagsMutuallyExclusive("json", "serve") // these two talk to people
+	cmd.MarkFlagsMutuallyExclusive("json", "debug")
+	cmd.MarkFlagsMutuallyExclusive("at", "step")
+	cmd.MarkFlagsMutuallyExclusive("at", "smaller")
+	return cmd
+}
+
+// A replay holds the flags of the verb.
+type replay struct {
+	test    string
+	show    show
+	trace   string
+	step    uint64
+	stepped bool
+	at      time.Duration
+	debug   bool
+	smaller bool
+	work    time.Duration
+	build   build.Options
+	// smallerFile is where the smaller failure goes. Empty means a new file beside the given one.
+	smallerFile string
+
+	out    io.Writer
+	result told
+}
+
+// A told is what came of a replay, and the story if the world fails.
+type told struct {
+	console.Reply
+	Verdict      worker.Verdict `json:"verdict,omitempty"`
+	ScheduleHash plan.Number    `json:"schedule_hash,omitempty"`
+	EventHash    plan.Number    `json:"event_hash,omitempty"`
+	*story.Story
+	State      string         `json:"state,omitempty"`      // of the world, with --at or --step
+	Recorded   []*trace.Event `json:"recorded,omitempty"`   // with --events or --only
+	Difference string         `json:"difference,omitempty"` // with --against
+	// Files that were written, as the flags ask for.
+	Trace   string `json:"trace,omitempty"`
+	Page    string `json:"page,omitempty"`
+	Smaller string `json:"smaller,omitempty"`
+}
+
+func (r *replay) run(args []string) error {
+	if r.stepped && r.step == 0 {
+		return console.Usage("--step is 0; steps are counted from 1")
+	}
+	dir, err := build.Temporary("replay")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+	ctx, stop := console.Interrupted()
+	defer stop()
+	if run, err := recorded(args[0]); err != nil {
+		return err
+	} else if run != nil {
+		return r.showTrace(ctx, run, args, dir)
+	}
+	w, err := openWorld(args, r.test)
+	if err != nil {
+		return err
+	}
+	if r.debug && r.at == 0 {
+		return r.openDebugger(ctx, w, dir)
+	}
+	p, err := w.build(ctx, r.build, dir)
+	if err != nil {
+		return err
+	}
+	q, err := w.request()
+	if err != nil {
+		return console.Environment(err)
+	}
+	if r.at > 0 {
+		if err := r.findStep(ctx, w, p, *q, filepath.Join(dir, "times.trace")); err != nil {
+			return err
+		}
+		if r.debug {
+			return r.openDebugger(ctx, w, dir)
+		}
+	}
+	q.Step = r.step
+	if r.smaller {
+		return r.minimize(ctx, w, p, q)
+	}
+	if !r.stepped {
+		q.Trace = filepath.Join(dir, "run.trace")
+	}
+	a, err := build.Ask(ctx, p, w.test, worker.Request{Replay: q})
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(r.out, outside.Lines(a.Report))
+	if r.stepped {
+		r.result.State = a.Report
+		return nil
+	}
+	run, err := ReadTrace(q.Trace, trace.ReadRun)
+	if err != nil {
+		return err
+	}
+	r.result.Verdict, r.result.ScheduleHash, r.result.EventHash = a.Verdict, a.Schedule, a.Events
+	r.result.Story = story.Kept(run)
+	if err := r.showRun(ctx, run, args, dir); err != nil {
+		return err
+	}
+	switch {
+	case a.Verdict == worker.Passes:
+		return nil
+	case a.Verdict == worker.Diverges:
+		return &console.ExitError{Code: console.ExitNondeterministic}
+	case a.Failure == nil: // nobody knows whether it is mended
+		return &console.ExitError{Code: console.ExitEnvironment}
+	}
+	again := self.Command() + " replay " + w.arguments()
+	if a.Failure.Step > 0 { // nobody knows that of a data race
+		r.result.Next = []string{fmt.Sprintf("%s --step %d", again, Decisive(run, a.Failure.Step))}
+		fmt.Fprintf(r.out, "\nto look closer:\n  %s\n  %s --debug\n", r.result.Next[0], again)
+	}
+	if w.file != nil {
+		r.result.Next = append(r.result.Next, self.Command()+" verify "+w.arguments())
+	}
+	return &console.ExitError{Code: console.ExitFailed}
+}
+
+// findStep runs the world once, to find the step that --at means: that of the first event from then on.
+func (r *replay) findStep(ctx context.Context, w *world, p *campaign.Package, q worker.Replay, name string) error {
+	q.Trace = name
+	if _, err := build.Ask(ctx, p, w.test, worker.Request{Replay: &q}); err != nil {
+		return err
+	}
+	run, err := ReadTrace(name, trace.ReadRun)
+	if err != nil {
+		return err
+	}
+	for i := range run.Events {
+		if e := &run.Events[i]; e.At >= r.at {
+			r.step, r.stepped = max(e.Step, 1), true
+			return nil
+		}
+	}
+	return console.Usage("--at is %v, and the world ends at %v", r.at, run.Span())
+}
+
+// recorded returns the run of a trace, or nil if the file is none or there is none.
+func recorded(name string) (*trace.Run, error) {
+	if ext := filepath.Ext(name); ext != ".trace" && ext != ".jsonl" {
+		return nil, nil
+	}
+	return ReadTrace(name, trace.ReadOthers)
+}
+
+func (r *replay) showTrace(ctx context.Context, run *trace.Run, args []string, dir string) error {
+	if r.stepped || r.at > 0 || r.debug || r.smaller {
+		return console.Usage("%s is a trace, which can't be run again: give the failure file or the seed", args[0])
+	}
+	s := story.Kept(run)
+	r.result.Story = s
+	if s != nil && !r.show.listed() && !r.show.serve {
+		if _, err := fmt.Fprintf(r.out, "%s\n\n%s", outside.Line(s.Headline), s.Timeline()); err != nil {
+			return console.OutputError(err)
+		}
+	}
+	if s == nil && r.show == (show{}) && r.trace == "" {
+		fmt.Fprintf(r.out, "%s holds %s, and none is a failure; --events prints them\n",
+			outside.Line(args[0]), source.Count(len(run.Events), "event"))
+	}
+	return r.showRun(ctx, run, args, dir)
+}
+
+func (r *replay) showRun(ctx context.Context, run *trace.Run, args []string, dir string) error {
+	runs := []viewer.Named{{Name: filepath.Base(args[0]), Run: run}}
+	if r.trace != "" {
+		write := run.WriteLines
+		switch {
+		case filepath.Ext(r.trace) == ".trace":
+			write = run.WritePacked
+		case r.traceIsPage():
+			write = func(to io.Writer) error { return viewer.Write(to, runs...) }
+		}
+		if err := wholefile.WriteBy(r.trace, write); err != nil {
+			return console.Environment(err)
+		}
+		r.result.Trace = r.trace
+		fmt.Fprintf(r.out, "\nthe events are in %s\n", r.trace)
+	}
+	if r.show.against != "" {
+		other, err := r.record(ctx, append([]string{r.show.against}, args[1:]...), dir)
+		if err != nil {
+			return err
+		}
+		runs = append(runs, viewer.Named{Name: filepath.Base(r.show.against), Run: other})
+	}
+	return r.show.print(ctx, r.out, runs, &r.result)
+}
+
+// record returns the run that arguments name, which is run for it if it is no trace.
+func (r *replay) record(ctx context.Context, args []string, dir string) (*trace.Run, error) {
+	if run, err := recorded(args[0]); run != nil || err != nil {
+		return run, err
+	}
+	return r.recordWorld(ctx, args, dir)
+}
+
+// recordWorld runs the world of a failure file or a seed, and returns its events.
+func (r *replay) recordWorld(ctx context.Context, args []string, dir string) (*trace.Run, error) {
+	w, err := openWorld(args, r.test)
+	if err != nil {
+		return nil, err
+	}
+	p, err := w.build(ctx, r.build, dir)
+	if err != nil {
+		return nil, err
+	}
+	q, err := w.request()
+	if err != nil {
+		return nil, console.Environment(err)
+	}
+	q.Trace = filepath.Join(dir, "other.trace")
+	if _, err := build.Ask(ctx, p, w.test, worker.Request{Replay: q}); err != nil {
+		return nil, err
+	}
+	return ReadTrace(q.Trace, trace.ReadRun)
+}
+
+// ReadTrace reads the trace in a file.
+func ReadTrace(name string, read func(io.Reader) (*trace.Run, error)) (*trace.Run, error) {
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, console.Usage("cannot read the trace: %v; terrella replay --trace FILE makes one", err)
+	}
+	defer f.Close()
+	run, err := read(f)
+	if err != nil {
+		return nil, console.Usage("%s is no trace: %v", name, err)
+	}
+	return run, nil
+}
+
+// Decisive returns the step of the last crash before a failure, or that of the failure if there is none.
+func Decisive(run *trace.Run, failure uint64) uint64 {
+	step := failure
+	for i := range run.Events {
+		switch e := &run.Events[i]; e.Kind {
+		case trace.Crash:
+			step = e.Step
+		case trace.PropertyFail:
+			return step
+		}
+	}
+	return step
+}
+
+// VerdictText says what came of a replay. Its subject is the test.
+func VerdictText(v worker.Verdict) string {
+	return map[worker.Verdict]string{
+		worker.Passes:    "no longer fails",
+		worker.Unclear:   "does not fail now, which may be chance",
+		worker.Misfit:    "does not fit the program any more",
+		worker.Same:      "fails, in the recorded run",
+		worker.Changed:   "still fails; the program has changed",
+		worker.Different: "fails in another way",
+		worker.Diverges:  "is not deterministic",
+	}[v]
+}

@@ -1,0 +1,50 @@
+package setup
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
+	"github.com/terrella-go/terrella/internal/base/cache"
+)
+
+// CleanCommand returns the verb clean.
+func CleanCommand() *cobra.Command {
+	var result struct {
+		console.Reply
+		Cache   string `json:"cache,omitempty"`
+		Removed int64  `json:"removed_bytes"`
+		Left    int64  `json:"left_bytes"`
+	}
+	cmd := &cobra.Command{
+		Use:   "clean",
+		Short: "Empty Terrella's cache",
+		Long: `Clean removes the toolchains, compilers and test binaries from Terrella's cache. They are made again when
+they are needed. What a running test or command uses stays. Go's own caches are left alone.
+
+The cache also keeps itself below 1 GiB, or below the size in the variable ` + cache.LimitVariable + `.
+
+Exit codes: 0, all that is not in use was removed; 3, something can't be removed.`,
+		Example: "  terrella clean",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) (err error) {
+			if result.Cache, err = cache.Root(); err != nil {
+				return console.Environment(err)
+			}
+			swept, err := cache.Clean()
+			result.Removed, result.Left = swept.RemovedBytes, swept.LeftBytes
+			if err != nil {
+				return console.Environment(err)
+			}
+			text := fmt.Sprintf("Removed %d MiB from %s.", swept.RemovedBytes>>20, result.Cache)
+			if swept.Left > 0 {
+				text += fmt.Sprintf(" Running processes use the other %d MiB.", swept.LeftBytes>>20)
+			}
+			_, err = fmt.Fprintln(cmd.OutOrStdout(), text)
+			return console.OutputError(err)
+		},
+	}
+	console.WithJSON(cmd, &result)
+	return cmd
+}

@@ -1,0 +1,198 @@
+// Package setup has the verbs that get a user started and look after the installation: demo, init,
+// doctor, env, mcp, clean and version.
+package setup
+
+import (
+	"bytes"
+	_ "embed"
+	"errors"
+	"fmt"
+	"go/parser"
+	"go/token"
+	"io"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"text/template"
+
+	"github.com/spf13/cobra"
+
+	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/tree"
+	patched "github.com/terrella-go/terrella/internal/toolchain"
+)
+
+// InitCommand returns the verb init.
+func InitCommand() *cobra.Command {
+	var (
+		name   string
+		result initialized
+	)
+	cmd := &cobra.Command{
+		Use:   "init [folder of a package]",
+		Short: "Write a first test with worlds",
+		Long: `Init writes a test file for the package in a folder (default "."). The test passes as it is, and its
+comments say what to change.
+
+For a program, package main, the test runs the program on three machines under a storm of faults. Two clients use
+it, and a checker judges the answers that they get. For other packages, goroutines use one value at the same time.
+
+If the module does not require ` + self.Module + ` yet, init adds that to go.mod, with the command
+as a tool, and runs go mod tidy. It makes the folder and a module if there are none. It keeps go.work and a
+vendor folder up to date, and changes no other file. Then it builds the test, so that go test soon has a result.
+
+Exit codes: 0, the file was written; 2, wrong arguments, or the file exists; 3, a file can't be written,
+go mod tidy failed, or the test can't be built.`,
+		Example: `  terrella init
+  terrella init ./register --file storms_test.go`,
+		Args: cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			dir := "."
+			if len(args) > 0 {
+				dir = args[0]
+			}
+			return writeFirstTest(cmd.OutOrStdout(), dir, name, &result)
+		},
+	}
+	cmd.Flags().StringVar(&name, "file", "world_test.go", "the `name` of the file")
+	console.WithJSON(cmd, &result)
+	return cmd
+}
+
+type initialized struct {
+	console.Reply
+	File string `json:"file,omitempty"`
+	Test string `json:"test,omitempty"`
+}
+
+//go:embed first_test.go.txt
+var firstTest string
+
+//go:embed first_main_test.go.txt
+var firstProgramTest string
+
+func writeFirstTest(to io.Writer, dir, name string, result *initialized) error {
+	if filepath.Base(name) != name || !strings.HasSuffix(name, "_test.go") {
+		return console.Usage("--file is %q; want the name of a test file, such as world_test.go, without a folder", name)
+	}
+	if info, err := os.Stat(dir); err == nil && !info.IsDir() || strings.Contains(dir, "...") {
+		return console.Usage("%s is no folder: name that of one package, as a path", dir)
+	}
+	if err := os.MkdirAll(dir, 0o777); err != nil {
+		return console.Environment(err)
+	}
+	pkg, err := packageName(dir)
+	if err != nil {
+		return err
+	}
+	var text bytes.Buffer
+	first, test := firstTest, "TestConcurrent"
+	if pkg == "main" {
+		first, test = firstProgramTest, "TestWorld"
+	}
+	values := struct{ Package, Port string }{pkg, listenPort(dir)}
+	if err := template.Must(template.New("").Parse(first)).Execute(&text, values); err != nil {
+		return err
+	}
+	source, names, err := withFreeNames(text.Bytes(), dir)
+	if err != nil {
+		return err
+	}
+	test = names[test]
+	file := filepath.Join(dir, name)
+	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+	if errors.Is(err, fs.ErrExist) {
+		return console.Usage("there is a %s already, and it stays as it is: name another by --file", file)
+	}
+	if err != nil {
+		return console.Environment(err)
+	}
+	if _, err := f.Write(source); err != nil {
+		f.Close()
+		os.Remove(file)
+		return console.Environment(err)
+	}
+	if err := f.Close(); err != nil {
+		return console.Environment(err)
+	}
+	result.File, result.Test = file, test
+	fmt.Fprintf(to, "%s is written.\n", file)
+	if err := build.RequireTerrella(to, dir); err != nil {
+		return err
+	}
+	if err := buildFirstTest(dir); err != nil {
+		return err
+	}
+	result.Next = []string{
+		fmt.Sprintf("go test -v -run '^%s$' %s", test, tree.Pattern(dir)),
+		fmt.Sprintf("%s fuzz %s --for 1m", self.Command(), tree.Pattern(dir)),
+	}
+	fmt.Fprintf(to, "\nTo run it:\n  %s\nTo run many worlds, on all cores:\n  %s\n", result.Next[0], result.Next[1])
+	return nil
+}
+
+// buildFirstTest builds the tests of a package. The first build on a machine takes up to a minute,
+// of which go test would say nothing.
+func buildFirstTest(dir string) error {
+	cmd := exec.Command("go", "test", "-c", "-o="+os.DevNull, ".")
+	cmd.Dir = dir
+	p := patched.NewProgress(console.Screen)
+	p.Ordinary, p.Stock = true, true
+	if out, err := p.Run(cmd); err != nil {
+		return console.Environment(fmt.Errorf("the tests of the package can't be built yet: %w\n%s", err, bytes.TrimSpace(out)))
+	}
+	return nil
+}
+
+// listenPort returns the port in the first address of the package's files that looks like one to
+// listen at, such as ":8080".
+func listenPort(dir string) string {
+	files, _ := fs.Glob(os.DirFS(dir), "*.go")
+	for _, name := range files {
+		if data, err := os.ReadFile(filepath.Join(dir, name)); err == nil {
+			if m := listenAddress.FindSubmatch(data); m != nil {
+				return string(m[1])
+			}
+		}
+	}
+	return "8080"
+}
+
+var listenAddress = regexp.MustCompile(`"(?:localhost|0\.0\.0\.0|127\.0\.0\.1)?:([0-9]{2,5})"`)
+
+// packageName returns the name of the package in a folder: as its files have it, or made from the
+// folder's name.
+func packageName(dir string) (string, error) {
+	files, err := fs.Glob(os.DirFS(dir), "*.go")
+	if err != nil {
+		return "", console.Environment(err)
+	}
+	for _, name := range files {
+		f, err := parser.ParseFile(token.NewFileSet(), filepath.Join(dir, name), nil, parser.PackageClauseOnly)
+		if err != nil {
+			return "", console.Usage("cannot tell the package's name: %w", err)
+		}
+		if n := strings.TrimSuffix(f.Name.Name, "_test"); n != "" {
+			return n, nil
+		}
+	}
+	abs, err := filepath.Abs(dir)
+	if err != nil {
+		return "", console.Environment(err)
+	}
+	name := strings.Map(func(r rune) rune {
+		if r >= 'a' && r <= 'z' || r >= '0' && r <= '9' {
+			return r
+		}
+		return -1
+	}, strings.ToLower(filepath.Base(abs)))
+	if name = strings.TrimLeft(name, "0123456789"); name == "" || token.IsKeyword(name) {
+		name = "first"
+	}
+	return name, nil
+}
