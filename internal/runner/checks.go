@@ -15,23 +15,23 @@ import (
 // A checkID is a call of package prop as a report names it.
 type checkID struct{ name, kind string }
 
-func (r *Runner) countChecks(checks []worker.Check) {
+func (s *sum) countChecks(checks []worker.Check) {
 	for _, c := range checks {
-		if r.checks == nil {
-			r.checks = make(map[checkID]worker.Check)
+		if s.checks == nil {
+			s.checks = make(map[checkID]worker.Check)
 		}
 		id := checkID{c.Name, c.Kind}
-		sum := r.checks[id]
+		sum := s.checks[id]
 		c.Reached, c.Held = c.Reached+sum.Reached, c.Held+sum.Held
-		r.checks[id] = c
+		s.checks[id] = c
 	}
 }
 
-// reportUnreached names, at the end of a test, the checks in the source that its worlds never reached,
-// and those that should hold sometimes and never did. With -sim.reach that fails the test.
-func (r *Runner) reportUnreached() {
+// reportUnreached names, at the end of a test, the checks in the source that lack something. With
+// -sim.reach that fails the test.
+func (r *Runner) reportUnreached(s *sum) {
 	r.t.Helper()
-	if !r.options.Reach && !testing.Verbose() || !r.options.Reach && len(r.checks) == 0 {
+	if !r.options.Reach && !testing.Verbose() || !r.options.Reach && !s.HasChecks() {
 		return
 	}
 	found, err := catalogue()
@@ -39,35 +39,45 @@ func (r *Runner) reportUnreached() {
 		r.t.Errorf("sim: the checks of package prop cannot be looked up in the source: %v", err)
 		return
 	}
+	switch text := s.Unreached(r.t.Name(), len(r.seeds), found); {
+	case text == "":
+	case r.options.Reach:
+		r.t.Error(text)
+	default:
+		r.t.Log(text)
+	}
+}
+
+// HasChecks reports whether any world has come to a check.
+func (s *sum) HasChecks() bool { return len(s.checks) > 0 }
+
+// Unreached names the checks that the worlds never reached, and those that should hold sometimes and
+// never did. It returns "" if there are none.
+func (s *sum) Unreached(test string, seeds int, found *worker.Source) string {
 	var lines []string
 	known := make(map[checkID]bool)
 	for _, m := range found.Checks {
 		id := checkID{m.Name, m.Kind}
 		known[id] = true
-		if text := missing(m.Kind, r.checks[id]); text != "" {
+		if text := missing(m.Kind, s.checks[id]); text != "" {
 			lines = append(lines, fmt.Sprintf("    %s %q (%s) %s", m.Kind, m.Name, m.Where, text))
 		}
 	}
-	for _, id := range slices.SortedFunc(maps.Keys(r.checks), func(a, b checkID) int {
+	for _, id := range slices.SortedFunc(maps.Keys(s.checks), func(a, b checkID) int {
 		return cmp.Or(cmp.Compare(a.name, b.name), cmp.Compare(a.kind, b.kind))
 	}) {
-		if text := missing(id.kind, r.checks[id]); !known[id] && text != "" {
+		if text := missing(id.kind, s.checks[id]); !known[id] && text != "" {
 			lines = append(lines, fmt.Sprintf("    %s %q %s", id.kind, id.name, text))
 		}
 	}
 	if len(lines) == 0 {
-		return
+		return ""
 	}
 	what := "checks were never reached, or were never true"
 	if len(lines) == 1 {
 		what = "check was never reached, or was never true"
 	}
-	report := fmt.Sprintf("sim: %s: %d %s, in %s:\n%s", r.t.Name(), len(lines), what, source.Count(len(r.seeds), "world"), strings.Join(lines, "\n"))
-	if !r.options.Reach {
-		r.t.Log(report)
-		return
-	}
-	r.t.Error(report)
+	return fmt.Sprintf("sim: %s: %d %s, in %s:\n%s", test, len(lines), what, source.Count(seeds, "world"), strings.Join(lines, "\n"))
 }
 
 // missing says what a check lacks, nothing if it lacks nothing.

@@ -50,7 +50,7 @@ func reread(file *plan.File) (plan.Case, error) {
 // rerun runs a world that is to fail as the first of a failure did.
 func (r *Runner) rerun(f *failure, t task) *Outcome {
 	if f.first.Failure.Property == dataRace { // a process reports a race once
-		return r.alone(context.Background(), t)
+		return r.test().alone(context.Background(), t)
 	}
 	return r.do(t)
 }

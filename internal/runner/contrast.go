@@ -5,7 +5,6 @@ import (
 	"context"
 	"math"
 	"os"
-	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -48,58 +47,58 @@ const (
 	contrastNear   = 0.75 // the part of the best score that others need
 )
 
-// explain looks for the contrast, if the failure is small enough for that.
-func (s *search) explain(f *failure) {
-	c := f.smallest.Case
-	if !f.finished || !c.Given || len(c.Faults) > oddsFaults || s.runner.late() ||
-		f.smallest.Steps*uint64((len(c.Faults)+1)*contrastRuns) > oddsSteps {
-		return
+// explain returns the places that are to blame, if the failure is small enough to look for them.
+func (q *Inquiry) explain() []plan.Part {
+	c := q.Smallest.Case
+	if !c.Given || len(c.Faults) > oddsFaults || q.Late() ||
+		q.Smallest.Steps*uint64((len(c.Faults)+1)*contrastRuns) > oddsSteps {
+		return nil
 	}
 	dir, err := os.MkdirTemp("", "terrella-contrast-")
 	if err != nil {
-		return // the report is still a report
+		return nil // the report is still a report
 	}
 	defer os.RemoveAll(dir)
 	ctx := context.Background()
-	if at, ok := s.runner.t.Deadline(); ok {
+	if at := q.Test.Deadline; !at.IsZero() {
 		var cancel func()
 		ctx, cancel = context.WithTimeout(ctx, time.Until(at)/2)
 		defer cancel()
 	}
 	p, err := findWatched(ctx, dir)
 	if err != nil || p == nil {
-		return
+		return nil
 	}
 	var e *comparison
 	for _, confined := range []bool{true, false} {
 		if confined && !worker.Confines(dir) {
 			continue
 		}
-		e = &comparison{runner: s.runner, failure: f, program: p, confined: confined}
+		e = &comparison{inquiry: q, program: p, confined: confined}
 		e.start(dir)
 		defer e.kill()
 		if e.compare(); e.fails > 0 {
 			break // else the test needs to write elsewhere
 		}
 	}
-	if e.fails == 0 || s.runner.late() {
-		return
+	if e.fails == 0 || q.Late() {
+		return nil
 	}
 	e.rank()
-	if !e.runner.config.Fresh { // hundreds of processes would take too long
+	if !q.Test.Fresh { // hundreds of processes would take too long
 		e.mend()
 	}
-	if len(e.places) > 0 && !s.runner.late() {
-		f.contrast = &e.contrast
+	if q.Late() {
+		return nil
 	}
+	return e.parts()
 }
 
 // A comparison runs worlds like one that fails, and notes where the program comes to in them.
 type comparison struct {
 	workers
 	contrast
-	runner  *Runner
-	failure *failure
+	inquiry *Inquiry
 	program *watched
 	// confined says that the worlds' processes can do no harm on the real machine, so that mutants
 	// may run there.
@@ -119,18 +118,12 @@ func (e *comparison) start(dir string) {
 	for i := range e.points {
 		e.points[i].point, e.points[i].part = i, e.program.Points[i].Part != ""
 	}
-	n := e.runner.config.Parallel
-	if n == 0 {
-		n = min(runtime.GOMAXPROCS(0), maxSearchers)
+	program := worker.Program{Binary: e.program.binary, Memory: mendMemory}
+	if e.confined {
+		program.Confined = dir
 	}
-	for range n {
-		p := &process{runner: e.runner, program: worker.Program{Binary: e.program.binary, Memory: mendMemory}}
-		if e.confined {
-			p.program.Confined = dir
-		}
-		e.processes = append(e.processes, p)
-		e.add(&member{run: p.run})
-		e.add(&member{run: p.run}) // has the next world at hand when one has ended
+	for range e.inquiry.Workers {
+		e.AddProgram(e.inquiry.Test, program)
 	}
 }
 
@@ -142,16 +135,16 @@ func (e *comparison) task(c plan.Case) task {
 // compare runs the smallest plan in other schedules, without each of its faults, and with them at
 // other times; and some worlds of other seeds.
 func (e *comparison) compare() {
-	f := e.failure
-	c := f.smallest.Case.Clone()
-	c.Until = f.smallest.Failure.At + f.smallest.Failure.At/4
+	q := e.inquiry
+	c := q.Smallest.Case.Clone()
+	c.Until = q.Smallest.Failure.At + q.Smallest.Failure.At/4
 	luck := func(c plan.Case, i int) plan.Case {
 		if i > 0 {
 			c.Luck = firstSeed + uint64(i)
 		}
 		return c
 	}
-	left := e.runner.options.Shrink.Nanoseconds() / contrastShare
+	left := e.inquiry.Budget.Nanoseconds() / contrastShare
 	for n := 0; len(e.failing) < contrastRuns && n < contrastMost && left > 0; {
 		var same []plan.Case
 		for range max(contrastRuns, n) { // twice as many as before
@@ -159,7 +152,7 @@ func (e *comparison) compare() {
 			n++
 		}
 		e.run(same, func(o *Outcome) {
-			left -= e.runner.cost(o)
+			left -= e.inquiry.Test.cost(o)
 			if o.Failure == nil {
 				e.escaped = append(e.escaped, o)
 			}
@@ -174,13 +167,13 @@ func (e *comparison) compare() {
 			near = append(near, luck(without, i))
 		}
 	}
-	if f.first.Steps*contrastOthers <= oddsSteps {
+	if q.First.Steps*contrastOthers <= oddsSteps {
 		for i := range uint64(contrastRuns) {
 			if len(c.Faults) > 0 {
-				near = append(near, elsewhen(f.smallest.Case, i, f.smallest.Failure.At))
+				near = append(near, elsewhen(q.Smallest.Case, i, q.Smallest.Failure.At))
 			}
 		}
-		key := prng.Worlds(e.runner.config.Seed, e.runner.t.Name())
+		key := prng.Worlds(q.Seed, q.Test.Name)
 		for i := range uint64(contrastOthers) {
 			seed := key.Num(i).Uint64()
 			if i < contrastCalm {
@@ -199,7 +192,7 @@ func (e *comparison) compare() {
 		case o.Failure == nil:
 			e.passing = append(e.passing, o)
 			e.count(o.Seen, &e.others, func(p *place) *int { return &p.others })
-		case sameFailure(f.smallest.Failure, o.Failure):
+		case sameFailure(q.Smallest.Failure, o.Failure):
 			e.alike = append(e.alike, o)
 		}
 	})
@@ -212,7 +205,7 @@ func (e *comparison) run(cases []plan.Case, each func(*Outcome)) {
 		tasks = append(tasks, e.task(c))
 	}
 	for o := range e.each(tasks) {
-		if e.runner.late() {
+		if e.inquiry.Late() {
 			return
 		}
 		each(o)
@@ -224,7 +217,7 @@ func (e *comparison) near(o *Outcome) {
 	switch {
 	case o.Failure == nil:
 		e.count(o.Seen, &e.passes, func(p *place) *int { return &p.passes })
-	case sameFailure(e.failure.smallest.Failure, o.Failure):
+	case sameFailure(e.inquiry.Smallest.Failure, o.Failure):
 		e.failing = append(e.failing, o)
 		e.writers = append(e.writers, o.Writers...)
 		e.count(o.Seen, &e.fails, func(p *place) *int { return &p.fails })
@@ -335,9 +328,6 @@ func (e *comparison) name(p place) bool {
 
 // parts returns the places as a file holds them.
 func (c *contrast) parts() (parts []plan.Part) {
-	if c == nil {
-		return nil
-	}
 	for _, p := range c.places {
 		parts = append(parts, plan.Part{
 			Where: p.where, Code: p.text, Fail: [2]int{p.fails, c.fails}, Pass: [2]int{p.passes, c.passes}, Mended: p.mended,

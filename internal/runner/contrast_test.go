@@ -140,11 +140,11 @@ func TestHarm(t *testing.T) {
 // soon left alone.
 func TestDeadMutants(t *testing.T) {
 	var runs atomic.Int32
-	e := &comparison{runner: &Runner{t: t}, program: new(watched)}
-	e.add(&member{run: func(_ context.Context, t task) *Outcome {
+	e := &comparison{inquiry: &Inquiry{Late: func() bool { return false }}, program: new(watched)}
+	e.add(func(_ context.Context, t task) *Outcome {
 		runs.Add(1)
 		return dead(t, "it has called os.Exit")
-	}})
+	})
 	list := make([]*mending, 1000)
 	for i := range list {
 		list[i] = new(mending)

@@ -34,13 +34,13 @@ func (r *Runner) ShrinkAgain(f *File) {
 	c, _ := f.Plan.Case() // was read already
 	r.seeds = []uint64{c.Seed}
 	r.warm(c)
-	t := r.retry(f, c, false)
+	t := retry(r.worlds(), f, c, false)
 	o := t.shown()
 	switch {
 	case o.Divergence != "":
 		r.reportDivergence(o)
 	case o.Failure == nil:
-		if trouble := r.pass(t); trouble != "" {
+		if trouble := r.pass(f, t); trouble != "" {
 			r.t.Fatal("sim: " + trouble)
 		}
 		return

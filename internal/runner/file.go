@@ -45,9 +45,9 @@ func (r *Runner) file(f *failure) *plan.File {
 		Site:     o.Failure.Site,
 		Ended:    o.Failure.Ended,
 		Waits:    o.Failure.Waits,
-		Parts:    f.contrast.parts(),
+		Parts:    f.parts,
 		Turn:     f.turn,
-		Odds:     f.odds,
+		Odds:     f.weight.Odds,
 		Plan:     plan.PlanOf(c),
 		Rarity:   f.rarity,
 		Versions: versions(),
@@ -68,7 +68,7 @@ func (r *Runner) file(f *failure) *plan.File {
 		Faults:     [2]int{f.before[0], len(c.Faults)},
 		Operations: [2]int{f.before[1], len(c.Ops)},
 		Runs:       f.search.Runs(), Finished: f.finished,
-		Near: f.near,
+		Near: f.weight.Near,
 	}
 	first := f.first.Detail().Case
 	first.Chosen, first.Ops = false, nil // the seed gives them again
@@ -83,6 +83,7 @@ func foundAt(o *Outcome) plan.Found {
 		Strategy: o.Strategy, Schedule: o.Schedule, Events: o.Events}
 }
 
+// versions says what this test binary was built from.
 func versions() plan.Versions {
 	v := plan.Versions{Go: runtime.Version(), Random: prng.Algorithm}
 	info, ok := debug.ReadBuildInfo()

@@ -18,7 +18,7 @@ func (r *Runner) serveVerify(q *worker.Verify) (*worker.Answer, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &File{q.File, file}
+	f := &File{Name: q.File, File: file}
 	if err := r.foreign(f); err != nil {
 		return nil, err
 	}
@@ -27,43 +27,55 @@ func (r *Runner) serveVerify(q *worker.Verify) (*worker.Answer, error) {
 		return nil, err
 	}
 	r.warm(c)
-	t := r.newTrial(f, c, false)
-	if len(t.base.Unused) > 0 {
+	t := newTrial(r.worlds(), f, c, false)
+	v := t.Verify(q.Runs, func(at worker.Progress) { r.server.Answer(&worker.Answer{Progress: &at}) })
+	if v == nil {
 		return &worker.Answer{Verdict: worker.Misfit, Report: "sim: " + t.passing()}, nil
 	}
-	t.progress = func() {
-		at := worker.Progress{Runs: 1 + t.runs(), Of: 1}
-		for _, n := range t.tallies {
-			at.Of += max(cmp.Or(q.Runs, max(n.want, fewRuns)), n.Runs)
-			at.Failed += n.Same + n.Other
-		}
-		at.Done = float64(at.Runs) / float64(at.Of)
-		r.server.Answer(&worker.Answer{Progress: &at})
-	}
-	t.verify(q.Runs)
-	if t.shown().Failure == nil && len(t.unused()) > 0 {
-		return &worker.Answer{Verdict: worker.Misfit, Report: "sim: " + t.passing()}, nil
-	}
-	v := t.verified()
-	report := t.describeFix(r.t.Name(), v)
-	if o := t.shown(); f.is(o.Failure) && q.Still != "" {
+	text := t.describeFix(r.t.Name(), v)
+	if o := t.shown(); t.StillFails() && q.Still != "" {
 		still := &failure{first: o}
 		if rate := f.Rate(plan.Seeds); rate.Of > 0 {
 			still.rarity = []plan.Rate{rate}
 		}
 		still.repeats = r.confirmFirst(still)
-		if report += still.doubts(); !still.repeats {
-			report += "\nA second run did not fail in the same way. Something outlives the worlds."
+		if text += still.doubts(); !still.repeats {
+			text += "\nA second run did not fail in the same way. Something outlives the worlds."
 		} else if err := r.file(still).WriteFile(q.Still); err != nil {
 			return nil, err
 		} else {
 			v.Still = q.Still
 		}
 	}
-	a := &worker.Answer{Verified: v, Report: outside.Lines(report)}
+	a := &worker.Answer{Verified: v, Report: outside.Lines(text)}
 	a.Skipped = t.base.Skipped
 	return a, nil
 }
+
+// Verify runs each variation so often, and tells its progress after each run. With 0 it runs as many
+// worlds as it takes to tell. It returns nil if the file does not fit the program any more.
+func (t *trial) Verify(runs int, tell func(worker.Progress)) *worker.Verified {
+	if len(t.base.Unused) > 0 {
+		return nil
+	}
+	t.progress = func() {
+		at := worker.Progress{Runs: 1 + t.runs(), Of: 1}
+		for _, n := range t.tallies {
+			at.Of += max(cmp.Or(runs, max(n.want, fewRuns)), n.Runs)
+			at.Failed += n.Same + n.Other
+		}
+		at.Done = float64(at.Runs) / float64(at.Of)
+		tell(at)
+	}
+	t.verify(runs)
+	if t.shown().Failure == nil && len(t.unused()) > 0 {
+		return nil
+	}
+	return t.verified()
+}
+
+// StillFails reports whether the run that is shown fails as the file says.
+func (t *trial) StillFails() bool { return t.file.is(t.shown().Failure) }
 
 // verify runs each variation so often. With 0 it runs as many worlds as it takes to tell.
 func (t *trial) verify(runs int) {
@@ -111,7 +123,7 @@ func (t *trial) describeFix(test string, v *worker.Verified) string {
 	case slices.ContainsFunc(v.Tallies, func(n worker.Tally) bool { return n.Same > 0 }):
 		fmt.Fprintf(&b, "%s still fails: %s\n\n", test, title(f.failure()))
 	case slices.ContainsFunc(v.Tallies, failed):
-		fmt.Fprintf(&b, "%s fails in another way: %s\n\n", test, title(cmp.Or(t.shown().Failure, t.aside.failure())))
+		fmt.Fprintf(&b, "%s fails in another way: %s\n\n", test, title(cmp.Or(t.shown().Failure, failureOf(t.aside))))
 	case t.base.Skipped != "":
 		fmt.Fprintf(&b, "%s skips the world of the failure.\n\n", test)
 	default:
@@ -138,8 +150,8 @@ func (t *trial) describeFix(test string, v *worker.Verified) string {
 	return b.String()
 }
 
-// failure returns how a world has failed, nil if there was none.
-func (o *Outcome) failure() *worker.Failure {
+// failureOf returns how a world has failed, nil if there was none.
+func failureOf(o *Outcome) *worker.Failure {
 	if o == nil {
 		return nil
 	}

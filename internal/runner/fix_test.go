@@ -35,7 +35,7 @@ func TestAllBefore(t *testing.T) {
 
 // passedTrial returns a trial of a file in which so many runs of each variation have passed.
 func passedTrial(runs int, rarity ...plan.Rate) *trial {
-	f := &File{"x.json", &plan.File{Schema: plan.Schema, Property: "p", Found: plan.Found{Schedule: 1}, Rarity: rarity}}
+	f := &kept{"x.json", &plan.File{Schema: plan.Schema, Property: "p", Found: plan.Found{Schedule: 1}, Rarity: rarity}}
 	f.Versions = versions()
 	t := &trial{file: f, base: new(Outcome), varier: new(varier)}
 	for _, id := range []plan.Variation{plan.Schedules, plan.Events, plan.Seeds} {
@@ -90,7 +90,7 @@ func TestFaultsThatMissAreNoEvidence(t *testing.T) {
 
 // A failure is known again by its function, its line or its wording.
 func TestFailuresAreKnownAfterEdits(t *testing.T) {
-	f := &File{File: &plan.File{Message: `key "a" is 12, not 0x3f`, Site: plan.Site{Func: "p.check.func1", File: "a.go", Line: 7}}}
+	f := &kept{File: &plan.File{Message: `key "a" is 12, not 0x3f`, Site: plan.Site{Func: "p.check.func1", File: "a.go", Line: 7}}}
 	for _, tt := range []struct {
 		failure worker.Failure
 		want    bool

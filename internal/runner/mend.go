@@ -62,7 +62,7 @@ func (e *comparison) mend() {
 	}
 	found, left := e.menders(failing)
 	found, worlds := e.harmless(found, left)
-	if e.runner.late() || worlds == 0 && len(e.passing) > 0 {
+	if e.inquiry.Late() || worlds == 0 && len(e.passing) > 0 {
 		return // too little is known
 	}
 	told := e.places
@@ -92,7 +92,7 @@ func (e *comparison) says(m *mending) string {
 
 // menders returns the mutants with which worlds that fail pass, and what is left of the budget.
 func (e *comparison) menders(failing []*Outcome) (found []*mending, left int64) {
-	budget := e.runner.options.Shrink.Nanoseconds() / mendShare
+	budget := e.inquiry.Budget.Nanoseconds() / mendShare
 	found, left = e.try(e.mutants(), failing[0], budget/2, func(m *mending, o *Outcome) bool {
 		m.moved, m.odd = e.harm(o, failing[0], 1), e.odd(o)
 		return mends(o, failing[0])
@@ -157,7 +157,7 @@ func inOrder(found []*mending, worlds int, suspicion func(a, b *place) int) []*m
 
 // price returns about what it costs to run a world with each of some mutants.
 func (e *comparison) price(list []*mending, world *Outcome) int64 {
-	return int64(len(list)) * e.runner.cost(world)
+	return int64(len(list)) * e.inquiry.Test.cost(world)
 }
 
 // mends reports whether a mutant makes a world pass, and does not just ignore a fault.
@@ -181,11 +181,11 @@ func (e *comparison) try(list []*mending, world *Outcome, budget int64, keep fun
 	}
 	i := 0
 	for o := range e.each(tasks) {
-		budget -= e.runner.cost(o)
+		budget -= e.inquiry.Test.cost(o)
 		if o.Failure != nil && o.Failure.Property == lives {
 			budget -= mendDead.Nanoseconds()
 		}
-		if budget < 0 || e.runner.late() {
+		if budget < 0 || e.inquiry.Late() {
 			return append(kept, slices.DeleteFunc(list[i:], func(m *mending) bool { return !m.kept })...), budget
 		}
 		if m := list[i]; keep(m, o) {

@@ -214,6 +214,9 @@ func (o *Options) readSeed(text string) error {
 // FormatSeed returns a seed as flags and reports have it.
 func FormatSeed(seed uint64) string { return fmt.Sprintf("0x%x", seed) }
 
+// shrinkTime is the usual work for minimizing a failure.
+const shrinkTime = 30 * time.Second
+
 // usualFolder is where failure files are kept unless -sim.dir says otherwise.
 var usualFolder = filepath.Join("testdata", "sim")
 

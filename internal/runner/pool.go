@@ -12,21 +12,34 @@ type pool struct {
 	mu      sync.Mutex
 	members []*member
 	// then, if it is not nil, is called with each outcome after it was handed on, while the member
-	// that it came from does nothing else.
-	then func(m *member, t task, o *Outcome)
+	// that it came from does nothing else. Again runs a world on that member.
+	then func(again Func, t task, o *Outcome)
 }
+
+// A Func runs a world. When the context is done nobody wants to know what comes of it.
+type Func func(ctx context.Context, t task) *Outcome
 
 // A member of a pool runs one world after the other: in this process, or in another.
 type member struct {
 	sync.Mutex
-	// run runs a world. When the context is done nobody wants to know what comes of it.
-	run func(ctx context.Context, t task) *Outcome
+	run Func
 }
 
-func (p *pool) add(m *member) {
+// add adds a member.
+func (p *pool) add(run Func) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.members = append(p.members, m)
+	p.members = append(p.members, &member{run: run})
+}
+
+// Len returns the number of members.
+func (p *pool) Len() int { return len(p.all()) }
+
+// KeepFirst drops all members but the first.
+func (p *pool) KeepFirst() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.members = p.members[:1]
 }
 
 func (p *pool) all() []*member {
@@ -70,7 +83,7 @@ func (p *pool) each(tasks []task) iter.Seq[*Outcome] {
 					wanted := ctx.Err() == nil
 					results[i] <- o
 					if p.then != nil && wanted {
-						p.then(m, tasks[i], o)
+						p.then(m.run, tasks[i], o)
 					}
 				}
 			}()

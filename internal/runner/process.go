@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"testing"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/shell"
@@ -17,35 +16,46 @@ import (
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
-// workers are processes that run worlds of this call of sim.Config.Test for this process.
+// A Test is one call of sim.Config.Test, to which workers are led.
+type Test struct {
+	Name     string
+	Call     int       // in the test's function, from 1
+	Fresh    bool      // each world gets a process of its own
+	Verbose  bool      // see testing.Verbose
+	Deadline time.Time // of the test binary; zero if it has none
+}
+
+// workers are processes that run worlds of a test for this process.
 type workers struct {
 	pool
 	processes []*process
 }
 
-// processes returns workers that run so many worlds at a time.
-func (r *Runner) processes(n int) *workers {
-	w := new(workers)
-	w.join(r, n).Wait()
-	return w
-}
-
-func (w *workers) join(r *Runner, count int) *sync.WaitGroup {
+// join starts so many workers. Each becomes a member when it has started.
+func (w *workers) join(test Test, count int) *sync.WaitGroup {
 	var started sync.WaitGroup
 	for range count {
-		if r.config.Fresh {
-			w.add(&member{run: r.fresh})
+		if test.Fresh {
+			w.add(test.fresh)
 			continue
 		}
-		p := &process{runner: r}
+		p := &process{test: test}
 		w.processes = append(w.processes, p)
 		started.Go(func() {
 			_, _ = p.running() // it is tried again, and reported, when there is a world to run
-			w.add(&member{run: p.run})
-			w.add(&member{run: p.run}) // has the next world at hand when one has ended
+			w.add(p.run)
+			w.add(p.run) // has the next world at hand when one has ended
 		})
 	}
 	return &started
+}
+
+// AddProgram adds a worker that runs another binary of the test. It starts with its first world.
+func (w *workers) AddProgram(test Test, program worker.Program) {
+	p := &process{test: test, program: program}
+	w.processes = append(w.processes, p)
+	w.add(p.run)
+	w.add(p.run) // has the next world at hand when one has ended
 }
 
 // close ends the workers in order, and returns what they have printed, if that is wanted.
@@ -64,6 +74,7 @@ func (w *workers) close(wanted bool) string {
 	return said.String()
 }
 
+// kill ends the workers at once.
 func (w *workers) kill() {
 	for _, p := range w.processes {
 		p.mu.Lock()
@@ -76,7 +87,7 @@ func (w *workers) kill() {
 
 // A process runs worlds in a worker, which is replaced when it ends.
 type process struct {
-	runner  *Runner
+	test    Test
 	program worker.Program // see startWorker
 
 	mu      sync.Mutex
@@ -103,7 +114,7 @@ func (p *process) run(ctx context.Context, t task) *Outcome {
 		if err != nil {
 			return dead(t, err.Error())
 		}
-		got, number, ok := s.send(p.runner.request(t))
+		got, number, ok := s.send(request(t))
 		if !ok {
 			continue
 		}
@@ -112,7 +123,7 @@ func (p *process) run(ctx context.Context, t task) *Outcome {
 		stop()
 		switch {
 		case a.Answer != nil:
-			return p.runner.received(t, a.Answer)
+			return received(t, a.Answer)
 		case a.blamed:
 			return dead(t, "its process ended before the world did: "+s.How()+"\n"+withoutFraming(s.Said()))
 		}
@@ -133,7 +144,7 @@ func (p *process) running() (*session, error) {
 		}
 		s.Kill("another takes its place")
 	}
-	w, err := p.runner.startWorker(p.program)
+	w, err := p.test.startWorker(p.program)
 	if err != nil {
 		return nil, err
 	}
@@ -182,32 +193,32 @@ func (s *session) listen() {
 }
 
 // fresh runs a world in a process of its own. To be run twice it takes two, for nothing is to outlive it.
-func (r *Runner) fresh(ctx context.Context, t task) *Outcome {
+func (test Test) fresh(ctx context.Context, t task) *Outcome {
 	if !t.verify {
-		return r.alone(ctx, t)
+		return test.alone(ctx, t)
 	}
 	once := t
 	once.verify = false
-	a, b := r.alone(ctx, once), r.alone(ctx, once)
+	a, b := test.alone(ctx, once), test.alone(ctx, once)
 	if a.Schedule == b.Schedule && a.Steps == b.Steps && a.Events == b.Events {
 		return a
 	}
-	o := r.alone(ctx, t) // one process runs it twice, and says where they differ
+	o := test.alone(ctx, t) // one process runs it twice, and says where they differ
 	if o.Divergence == "" {
 		o.Divergence = fmt.Sprintf("sim: %s is not deterministic: two processes that run seed %s differ, one that runs it twice does not.\n"+
-			"The world leans on what its process found when it started: the time, random numbers, a process id.", r.t.Name(), FormatSeed(t.Seed))
+			"The world leans on what its process found when it started: the time, random numbers, a process id.", test.Name, FormatSeed(t.Seed))
 	}
 	return o
 }
 
 // alone runs a world in a process that ends with it.
-func (r *Runner) alone(ctx context.Context, t task) *Outcome {
-	w, err := r.startWorker(worker.Program{})
+func (test Test) alone(ctx context.Context, t task) *Outcome {
+	w, err := test.startWorker(worker.Program{})
 	if err != nil {
 		return dead(t, err.Error())
 	}
 	defer w.Kill("its world is over")
-	w.Send(r.request(t))
+	w.Send(request(t))
 	a, ok := w.Receive(ctx, 0)
 	if !ok {
 		w.Wait()
@@ -216,7 +227,7 @@ func (r *Runner) alone(ctx context.Context, t task) *Outcome {
 		return o
 	}
 	w.Finish()
-	o := r.received(t, a)
+	o := received(t, a)
 	o.Said = withoutFraming(w.Said())
 	if o.Failure == nil && o.Divergence == "" && !w.Passed() {
 		o.Failure = &worker.Failure{Property: lives, Message: "its process failed, though the world passed: " + w.How()}
@@ -227,6 +238,7 @@ func (r *Runner) alone(ctx context.Context, t task) *Outcome {
 // lives is the property of worlds that their process outlives them.
 const lives = "the process lives"
 
+// dead returns the outcome of a world whose process has ended.
 func dead(t task, why string) *Outcome {
 	return &Outcome{
 		Case:    t.Case,
@@ -236,14 +248,14 @@ func dead(t task, why string) *Outcome {
 	}
 }
 
-func (r *Runner) request(t task) worker.Request {
+func request(t task) worker.Request {
 	return worker.Request{Run: &worker.Run{
 		Case: &t.Case, Verify: t.verify, Record: t.Record, Within: t.Within, Check: t.Check, Brief: t.brief,
 		Points: t.points, Mutant: t.mutant, MaxSteps: t.MaxSteps, Meet: t.Meet,
 	}}
 }
 
-func (r *Runner) received(t task, a *worker.Answer) *Outcome {
+func received(t task, a *worker.Answer) *Outcome {
 	d := a.Detail
 	if d == nil {
 		d = &worker.Detail{Case: t.Case}
@@ -265,20 +277,20 @@ func (r *Runner) received(t task, a *worker.Answer) *Outcome {
 
 // startWorker starts this test binary again, or another one of the same test if the program has one,
 // and leads it to this call of sim.Config.Test.
-func (r *Runner) startWorker(p worker.Program) (*worker.Process, error) {
+func (test Test) startWorker(p worker.Program) (*worker.Process, error) {
 	if p.Binary == "" {
 		var err error
 		if p.Binary, err = os.Executable(); err != nil {
 			return nil, err
 		}
 	}
-	p.Dir, p.Args, p.Env = home, ownArgs(os.Args[1:]), os.Environ()
-	if at, ok := r.t.Deadline(); ok && r.config.Fresh {
+	p.Dir, p.Args, p.Env = home, ownArgs(os.Args[1:], test.Verbose), os.Environ()
+	if at := test.Deadline; !at.IsZero() && test.Fresh {
 		// Less than what is left: its own last words tell more than those of this process, and there
 		// has to be time to see whether it happens again.
 		p.Args = append([]string{"-test.timeout=" + max(time.Until(at)*2/3, time.Millisecond).String()}, p.Args...)
 	}
-	w, err := p.Start(shell.RunPattern(r.t.Name()))
+	w, err := p.Start(shell.RunPattern(test.Name))
 	if err != nil {
 		return nil, err
 	}
@@ -289,7 +301,7 @@ func (r *Runner) startWorker(p worker.Program) (*worker.Process, error) {
 			w.Wait()
 			return nil, fmt.Errorf("its process ended before the world began: %s\n%s", w.How(), withoutFraming(w.Said()))
 		case a.Hello == nil:
-		case a.Hello.Test == r.t.Name() && a.Hello.Call == r.call:
+		case a.Hello.Test == test.Name && a.Hello.Call == test.Call:
 			return w, nil
 		default:
 			w.Send(worker.Request{Leave: true})
@@ -302,9 +314,9 @@ var home = folder()
 
 // ownArgs returns the arguments with which a test binary runs one test again: its own, but for those
 // that choose tests, repeat them, or name files that the first process writes.
-func ownArgs(args []string) []string {
+func ownArgs(args []string, verbose bool) []string {
 	var out []string
-	if testing.Verbose() {
+	if verbose {
 		out = append(out, "-test.v=true")
 	}
 	for len(args) > 0 {

@@ -101,9 +101,9 @@ const (
 
 // cost returns how much work a run was. It is counted and not measured, so that a search ends at the
 // same place on every machine.
-func (r *Runner) cost(o *Outcome) int64 {
+func (test Test) cost(o *Outcome) int64 {
 	c := int64(worldCost) + int64(o.Steps)*int64(stepCost)
-	if r.config.Fresh {
+	if test.Fresh {
 		c += int64(startCost)
 	}
 	return c

@@ -15,41 +15,40 @@ const (
 )
 
 // measure finds out how rare a failure is. A later replay learns from that how many runs it needs.
-func (s *search) measure(f *failure) {
-	base := f.replayed
-	if f.first.Failure.Property == dataRace && !s.runner.config.Fresh { // a process reports a race once
-		return
+// Base is the run of the failure's file.
+func (q *Inquiry) measure(base *Outcome, w Weight) (rarity []plan.Rate) {
+	if q.First.Failure.Property == dataRace && !q.Test.Fresh { // a process reports a race once
+		return nil
 	}
 	v := newVarier(base.Case, base.Met, base.Elapsed)
-	if len(v.met) > 0 {
-		rate := s.rate(plan.Events, base, func(number uint64) plan.Case { return v.atEvents(ownSchedules + number) })
-		if f.rarity = append(f.rarity, rate); rate.Fails > 0 {
-			return
+	if v.HasEvents() {
+		rate := q.rate(plan.Events, base, func(number uint64) plan.Case { return v.atEvents(ownSchedules + number) })
+		if rarity = append(rarity, rate); rate.Fails > 0 {
+			return rarity
 		}
 	}
-	if len(f.odds) > 0 && f.odds[0].Fails >= rateFails {
-		f.rarity = append(f.rarity, plan.Rate{In: plan.Schedules, Fails: f.odds[0].Fails, Of: f.odds[0].Of})
-		return
+	if len(w.Odds) > 0 && w.Odds[0].Fails >= rateFails {
+		return append(rarity, plan.Rate{In: plan.Schedules, Fails: w.Odds[0].Fails, Of: w.Odds[0].Of})
 	}
-	f.rarity = append(f.rarity, s.rate(plan.Schedules, base, v.schedule))
+	return append(rarity, q.rate(plan.Schedules, base, v.schedule))
 }
 
 // rate runs cases until enough of them have failed, or the work is done.
-func (s *search) rate(in plan.Variation, base *Outcome, vary func(number uint64) plan.Case) plan.Rate {
+func (q *Inquiry) rate(in plan.Variation, base *Outcome, vary func(number uint64) plan.Case) plan.Rate {
 	rate := plan.Rate{In: in}
-	left := s.runner.options.Shrink / ratePart
+	left := q.Budget / ratePart
 	for {
 		tasks := make([]task, oddsRuns)
 		for i := range tasks {
 			tasks[i] = task{Case: vary(uint64(rate.Of + i)), How: How{Check: true}, brief: true}
 		}
-		for o := range s.run(tasks) {
+		for o := range q.Each(tasks) {
 			rate.Of++
-			if sameFailure(s.want, o.Failure) && !exceeds(o, base) {
+			if sameFailure(q.First.Failure, o.Failure) && !exceeds(o, base) {
 				rate.Fails++
 			}
-			left -= time.Duration(s.runner.cost(o))
-			if rate.Fails == rateFails || rate.Of == rateRuns || left <= 0 || s.runner.late() {
+			left -= time.Duration(q.Test.cost(o))
+			if rate.Fails == rateFails || rate.Of == rateRuns || left <= 0 || q.Late() {
 				return rate
 			}
 		}

@@ -33,6 +33,11 @@ func (r *Runner) foreign(f *File) error {
 	return nil
 }
 
+// worlds returns what a trial needs of this test.
+func (r *Runner) worlds() Worlds {
+	return Worlds{Test: r.test(), Do: r.do, Late: r.late, Again: func(seed uint64) string { return r.again(seed, "") }}
+}
+
 // replay runs the failure of a file, and fails the test if it fails again.
 func (r *Runner) replay(f *File) {
 	r.t.Helper()
@@ -44,20 +49,20 @@ func (r *Runner) replay(f *File) {
 	r.seeds = []uint64{c.Seed}
 	began := time.Now()
 	r.warm(c)
-	t := r.retry(f, c, r.options.Verify)
+	t := retry(r.worlds(), f, c, r.options.Verify)
 	o := t.shown()
 	if o.Divergence != "" {
 		r.reportDivergence(o)
 	}
 	var s sum
-	r.count(&s, o)
+	s.Add(o)
 	r.writeHashes(o)
 	r.writeTrace(o.Case)
 	if o.Failure != nil {
 		r.summary(&s, time.Since(began))
-		r.reportReplay(t)
+		r.reportReplay(f, t)
 	}
-	if trouble := r.pass(t); trouble != "" {
+	if trouble := r.pass(f, t); trouble != "" {
 		r.t.Fatal("sim: " + trouble)
 	}
 	r.summary(&s, time.Since(began))
@@ -67,12 +72,12 @@ func (r *Runner) replay(f *File) {
 // replayed fails the test: what the go command shows of tests that pass is nothing.
 func (r *Runner) replayKept() {
 	r.t.Helper()
-	var kept outside.Folders
+	var folders outside.Folders
 	trouble := r.renamed()
 	for _, k := range r.keptFiles() {
 		name := k.name
-		_ = kept.Add(filepath.Dir(name)) // else the file is not in it, which is said of it
-		file, err := plan.ReadIn(&kept, name)
+		_ = folders.Add(filepath.Dir(name)) // else the file is not in it, which is said of it
+		file, err := plan.ReadIn(&folders, name)
 		switch {
 		case errors.Is(err, outside.ErrNewer):
 			trouble = append(trouble, fmt.Sprintf("a failure that was kept can't be replayed: %v", err))
@@ -87,14 +92,14 @@ func (r *Runner) replayKept() {
 			continue
 		}
 		c, _ := file.Plan.Case()
-		f := &File{filepath.ToSlash(name), file}
+		f := &File{Name: filepath.ToSlash(name), File: file}
 		r.notice(f)
-		t := r.retry(f, c, false)
+		t := retry(r.worlds(), f, c, false)
 		if o := t.shown(); o.Failure != nil {
 			r.writeTrace(o.Case)
-			r.reportReplay(t)
+			r.reportReplay(f, t)
 		}
-		if text := r.pass(t); text != "" {
+		if text := r.pass(f, t); text != "" {
 			trouble = append(trouble, text)
 		}
 	}
@@ -148,14 +153,14 @@ func (r *Runner) notice(f *File) {
 
 // pass tells the user that a kept failure has not occurred, also where the output of tests that pass
 // is dropped. If that is no reason to pass, it returns why instead.
-func (r *Runner) pass(t *trial) (trouble string) {
+func (r *Runner) pass(f *File, t *trial) (trouble string) {
 	r.t.Helper()
 	text := outside.Lines(t.passing())
 	switch {
-	case t.file.Call != 0 && t.file.Call != r.call: // it was tried here since an edit may have added a call
+	case f.Call != 0 && f.Call != r.call: // it was tried here since an edit may have added a call
 	case t.judge() == worker.Misfit, t.unfinished():
 		return text
-	case testing.Verbose(), t.file.Found.Schedule == 0: // a file that was written by hand records no failure
+	case testing.Verbose(), f.Found.Schedule == 0: // a file that was written by hand records no failure
 		r.t.Log("sim: " + text)
 	default:
 		reexec.Notify(fmt.Sprintf("sim: %s: %s\n", strings.TrimSpace(source.TestPackage()+" "+r.t.Name()), text))
@@ -164,13 +169,13 @@ func (r *Runner) pass(t *trial) (trouble string) {
 }
 
 // reportReplay prints how a failure of a file fails again, and fails the test.
-func (r *Runner) reportReplay(t *trial) {
+func (r *Runner) reportReplay(f *File, t *trial) {
 	r.t.Helper()
-	f, o := t.file, t.shown()
+	o := t.shown()
 	again := &failure{first: o, smallest: o, name: f.Name, file: f.File}
 	again.run, again.story = r.tell(o, f.Name, t.known())
 	r.noteFile(f.Name)
-	r.t.Fatal(r.failedAgain(t, again.story) + r.picture(again) + "\nto see it again:\n" + r.again(uint64(o.Seed), f.Name))
+	r.t.Fatal(t.failedAgain(again.story) + r.picture(again) + "\nto see it again:\n" + r.again(uint64(o.Seed), f.Name))
 }
 
 // known returns what the file knows about the run that is shown. Its odds are those of its own faults.
@@ -185,9 +190,10 @@ func (t *trial) known() story.Known {
 // moved reports whether the run that is shown has other faults or operations than the file.
 func (t *trial) moved() bool { return t.shown() == t.same && t.by.id != plan.Schedules }
 
-func (r *Runner) failedAgain(t *trial, told *story.Story) string {
+// failedAgain tells how the failure of the file has occurred again.
+func (t *trial) failedAgain(told *story.Story) string {
 	f, o := t.file, t.shown()
-	text := fmt.Sprintf("sim: %s failed again, as kept in %s\n\n%s", r.t.Name(), f.Name, describe(o, told))
+	text := fmt.Sprintf("sim: %s failed again, as kept in %s\n\n%s", t.worlds.Test.Name, f.Name, describe(o, told))
 	if len(o.Case.Faults)+len(o.Case.Ops) > 0 {
 		odds := f.Odds
 		if t.moved() {

@@ -162,24 +162,43 @@ func describePlan(o *Outcome, odds []plan.Odds) string {
 	return outside.Lines(b.String())
 }
 
-// describeSearch tells what is left of the plan, what finding it took, and how likely the failure is.
+// describeSearch tells what minimizing the failure has come to.
 func (f *failure) describeSearch() string {
 	if f.search == nil || f.smallest == f.first {
 		return ""
 	}
+	return Search{
+		Smallest: f.smallest, Before: f.before, Runs: f.search.Runs(), Finished: f.finished, Late: f.late,
+		Odds: f.weight.Odds, Exact: f.weight.Exact,
+	}.Text()
+}
+
+// A Search is what has come of minimizing a failure.
+type Search struct {
+	Smallest *Outcome
+	Before   [2]int // faults and operations of the failure as it was found
+	Runs     int
+	Finished bool // it has ended before its budget
+	Late     bool // it had to end before the tests' time was over
+	Odds     []plan.Odds
+	Exact    bool // no world fails if work takes no time
+}
+
+// Text tells what is left of the plan, what finding it took, and how likely the failure is.
+func (s Search) Text() string {
 	var b strings.Builder
-	c := f.smallest.Case
-	if f.before != [2]int{} || c.FIFO { // else nothing was drawn that could be less
-		what := fmt.Sprintf("%d of %s", len(c.Faults), source.Count(f.before[0], "fault"))
-		if f.before[1] > 0 {
-			what += fmt.Sprintf(" and %d of %s", len(c.Ops), source.Count(f.before[1], "operation"))
+	c := s.Smallest.Case
+	if s.Before != [2]int{} || c.FIFO { // else nothing was drawn that could be less
+		what := fmt.Sprintf("%d of %s", len(c.Faults), source.Count(s.Before[0], "fault"))
+		if s.Before[1] > 0 {
+			what += fmt.Sprintf(" and %d of %s", len(c.Ops), source.Count(s.Before[1], "operation"))
 		}
 		switch {
-		case len(c.Faults)+len(c.Ops) == 0 && f.before[0] == 0:
+		case len(c.Faults)+len(c.Ops) == 0 && s.Before[0] == 0:
 			what = "The failure needs no faults"
 		case len(c.Faults)+len(c.Ops) == 0:
-			what = fmt.Sprintf("The failure needs none of the %s", source.Count(f.before[0], "fault"))
-		case f.before[1] == 0 && len(c.Faults) == 1:
+			what = fmt.Sprintf("The failure needs none of the %s", source.Count(s.Before[0], "fault"))
+		case s.Before[1] == 0 && len(c.Faults) == 1:
 			what += " is enough"
 		default:
 			what += " are enough"
@@ -188,26 +207,27 @@ func (f *failure) describeSearch() string {
 		if c.FIFO {
 			b.WriteString(", without scheduling noise")
 		}
-		fmt.Fprintf(&b, " (%s of the world", source.Count(f.search.Runs(), "run"))
+		fmt.Fprintf(&b, " (%s of the world", source.Count(s.Runs, "run"))
 		switch {
-		case f.finished:
-		case f.late:
+		case s.Finished:
+		case s.Late:
 			b.WriteString("; the time of the tests was nearly over, a longer -timeout may find less")
 		default:
 			b.WriteString("; the budget is used up, a longer -sim.shrinktime may find less")
 		}
 		b.WriteString(")\n")
-		b.WriteString(describePlan(f.smallest, f.odds))
+		b.WriteString(describePlan(s.Smallest, s.Odds))
 	}
-	if len(f.odds) > 0 {
-		fmt.Fprintf(&b, "with this plan %d of %d schedules fail\n", f.odds[0].Fails, f.odds[0].Of)
-		if f.exact {
+	if len(s.Odds) > 0 {
+		fmt.Fprintf(&b, "with this plan %d of %d schedules fail\n", s.Odds[0].Fails, s.Odds[0].Of)
+		if s.Exact {
 			b.WriteString("if work takes no time, none fails: a test that compares exact times needs Config.ExactTime\n")
 		}
 	}
 	return b.String()
 }
 
+// title returns one line that names a failure.
 func title(f *worker.Failure) string { return outside.Line(f.Title()) }
 
 // again returns the command that runs a failure of this test again.

@@ -41,10 +41,9 @@ type Runner struct {
 	around  surroundings
 	here    sync.Mutex // held while a world runs in this process
 	records [3]kernel.Record
-	checks  map[checkID]worker.Check // summed up over all worlds
-	longest atomic.Int64             // nanoseconds that a world has taken
-	settled int                      // worlds that were another only when they ran first
-	failed  bool                     // the test had failed when the last world began
+	longest atomic.Int64 // nanoseconds that a world has taken
+	settled int          // worlds that were another only when they ran first
+	failed  bool         // the test had failed when the last world began
 
 	novelty *novelty // nil unless a guided campaign asks
 }
@@ -125,6 +124,12 @@ var collectorRoom = sync.OnceValue(func() []byte { return make([]byte, 8<<20) })
 // Asked reports whether Test is to replay a failure, or to serve a client.
 func (r *Runner) Asked() bool { return r.server != nil || r.options.Replay != nil }
 
+// test returns what workers have to know of this call.
+func (r *Runner) test() Test {
+	deadline, _ := r.t.Deadline()
+	return Test{Name: r.t.Name(), Call: r.call, Fresh: r.config.Fresh, Verbose: testing.Verbose(), Deadline: deadline}
+}
+
 // Case runs the world of one case, and reports its failure.
 func (r *Runner) Case(c plan.Case) {
 	r.t.Helper()
@@ -177,7 +182,7 @@ func (r *Runner) run() {
 		if o.Divergence != "" {
 			break
 		}
-		r.count(&s, o)
+		s.Add(o)
 		r.writeHashes(o)
 		if o.Failure != nil {
 			break
@@ -207,7 +212,7 @@ func (r *Runner) run() {
 		return
 	}
 	r.summary(&s, time.Since(began))
-	r.reportUnreached()
+	r.reportUnreached(&s)
 	if s.judged >= manyVerdicts && s.answered == 0 {
 		r.t.Errorf("sim: %s: %d histories were judged, and none has an operation that got an answer: nothing was checked",
 			r.t.Name(), s.judged)
@@ -217,6 +222,7 @@ func (r *Runner) run() {
 // manyVerdicts is the number of verdicts from which on it is no chance that none was on an answer.
 const manyVerdicts = 10
 
+// A task is a world that is to be run.
 type task struct {
 	plan.Case
 	How
@@ -252,7 +258,8 @@ func (r *Runner) each(tasks []task) iter.Seq[*Outcome] {
 		}
 	}
 	return func(yield func(*Outcome) bool) {
-		p := r.processes(min(r.config.Parallel, len(tasks)))
+		p := new(workers)
+		p.join(r.test(), min(r.config.Parallel, len(tasks))).Wait()
 		defer func() { io.WriteString(r.t.Output(), p.close(testing.Verbose())) }()
 		for o := range p.each(tasks) {
 			if !yield(o) {
@@ -279,7 +286,7 @@ func (r *Runner) do(t task) *Outcome {
 		}
 	}()
 	if r.config.Fresh && !r.owned {
-		return r.fresh(context.Background(), t)
+		return r.test().fresh(context.Background(), t)
 	}
 	r.here.Lock()
 	defer r.here.Unlock()
@@ -322,6 +329,7 @@ type sum struct {
 	judged, answered int            // verdicts on histories, and operations of histories that got an answer
 	faults           map[string]int // by kind
 	strategies       map[string]int // worlds, by the name of their strategy
+	checks           map[checkID]worker.Check
 }
 
 // fold extends a hash of a sequence by one more number.
@@ -330,7 +338,8 @@ func fold(h, x uint64) uint64 {
 	return h ^ h>>32
 }
 
-func (r *Runner) count(s *sum, o *Outcome) {
+// Add counts a world.
+func (s *sum) Add(o *Outcome) {
 	s.steps += o.Steps
 	s.elapsed += o.Elapsed
 	if s.worlds++; s.worlds == 1 {
@@ -360,33 +369,38 @@ func (r *Runner) count(s *sum, o *Outcome) {
 		}
 		s.recoveries[rec.Name] = append(s.recoveries[rec.Name], rec.Took)
 	}
-	r.countChecks(o.Checks)
+	s.countChecks(o.Checks)
 }
 
-// summary prints, under -v, what was run, and how long properties took to come true after storms.
+// summary prints, under -v, what was run.
 func (r *Runner) summary(s *sum, real time.Duration) {
-	if !testing.Verbose() {
-		return
+	if testing.Verbose() {
+		io.WriteString(r.t.Output(), s.Text(r.t.Name(), len(r.seeds), real))
 	}
-	out := r.t.Output()
-	fmt.Fprintf(out, "sim: %s: %s, %s, virtual %v in real %v, schedule hash 0x%016x, event hash 0x%016x\n",
-		r.t.Name(), source.Count(len(r.seeds), "seed"), source.Count(int(s.steps), "step"), s.elapsed, real.Round(time.Millisecond), s.schedule, s.events)
+}
+
+// Text says what was run, and how long properties took to come true after storms.
+func (s *sum) Text(test string, seeds int, real time.Duration) string {
+	var out strings.Builder
+	fmt.Fprintf(&out, "sim: %s: %s, %s, virtual %v in real %v, schedule hash 0x%016x, event hash 0x%016x\n",
+		test, source.Count(seeds, "seed"), source.Count(int(s.steps), "step"), s.elapsed, real.Round(time.Millisecond), s.schedule, s.events)
 	if s.skipped > 0 {
-		fmt.Fprintf(out, "sim: %s: %s skipped\n", r.t.Name(), source.Count(s.skipped, "world"))
+		fmt.Fprintf(&out, "sim: %s: %s skipped\n", test, source.Count(s.skipped, "world"))
 	}
 	if s.worlds > 1 && len(s.strategies) > 0 {
-		fmt.Fprintf(out, "sim: %s: a sample of schedules: %s; to try more, add -sim.runs=%d\n",
-			r.t.Name(), byFrequency(s.strategies), 10*s.worlds)
+		fmt.Fprintf(&out, "sim: %s: a sample of schedules: %s; to try more, add -sim.runs=%d\n",
+			test, byFrequency(s.strategies), 10*s.worlds)
 	}
 	if len(s.faults) > 0 {
-		fmt.Fprintf(out, "sim: %s: %s\n", r.t.Name(), tried(s.faults))
+		fmt.Fprintf(&out, "sim: %s: %s\n", test, tried(s.faults))
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.recoveries)) {
 		took := s.recoveries[name]
 		slices.Sort(took)
-		fmt.Fprintf(out, "sim: %s: %s: true again %v after the storm in the median of %s, %v at most\n",
-			r.t.Name(), name, took[len(took)/2], source.Count(len(took), "world"), took[len(took)-1])
+		fmt.Fprintf(&out, "sim: %s: %s: true again %v after the storm in the median of %s, %v at most\n",
+			test, name, took[len(took)/2], source.Count(len(took), "world"), took[len(took)-1])
 	}
+	return out.String()
 }
 
 // byFrequency lists names with their counts, the most frequent first.

@@ -54,13 +54,15 @@ func minimizeWith(t *testing.T, members int, run func(plan.Case, How) *Outcome) 
 	f := &failure{first: first, smallest: first, before: [2]int{20, 0}}
 	s := &search{runner: r, want: first.Failure}
 	for range members {
-		s.add(&member{run: func(_ context.Context, t task) *Outcome {
+		s.add(func(_ context.Context, t task) *Outcome {
 			time.Sleep(time.Duration(rand.IntN(50)) * time.Microsecond) // results come in any order
 			return run(t.Case, t.How)
-		}})
+		})
 	}
 	s.minimize(f, start)
-	s.weigh(f)
+	if f.finished {
+		f.weight = s.inquiry(f).weigh()
+	}
 	s.wait()
 	file, err := r.file(f).Encode()
 	if err != nil {
@@ -73,13 +75,13 @@ func minimizeWith(t *testing.T, members int, run func(plan.Case, How) *Outcome) 
 // worlds run at a time.
 func TestSearchDoesNotDependOnCores(t *testing.T) {
 	want, alone := minimizeWith(t, 1, new(fake).Run)
-	if len(alone.smallest.Case.Faults) != 2 || !alone.finished || len(alone.odds) != 3 || alone.odds[1].Fails != 0 {
-		t.Fatalf("one world at a time comes to %+v, with the odds %v", alone.smallest.Case, alone.odds)
+	if len(alone.smallest.Case.Faults) != 2 || !alone.finished || len(alone.weight.Odds) != 3 || alone.weight.Odds[1].Fails != 0 {
+		t.Fatalf("one world at a time comes to %+v, with the odds %v", alone.smallest.Case, alone.weight.Odds)
 	}
 	for _, members := range []int{2, 3, 8} {
 		p := new(fake)
 		got, f := minimizeWith(t, members, p.Run)
-		if got != want || !slices.Equal(f.odds, alone.odds) {
+		if got != want || !slices.Equal(f.weight.Odds, alone.weight.Odds) {
 			t.Errorf("%d worlds at a time come to\n%s\nand one at a time to\n%s", members, got, want)
 		}
 		if ahead := int(p.runs.Load()); ahead < f.search.Runs() {
@@ -122,7 +124,7 @@ func TestGuessesAreEnded(t *testing.T) {
 	var p pool
 	ended := make(chan bool, 2)
 	for range 2 {
-		p.add(&member{run: func(ctx context.Context, t task) *Outcome {
+		p.add(func(ctx context.Context, t task) *Outcome {
 			if t.Seed == 0 {
 				return &Outcome{}
 			}
@@ -133,7 +135,7 @@ func TestGuessesAreEnded(t *testing.T) {
 			}
 			ended <- true
 			return &Outcome{}
-		}})
+		})
 	}
 	for range p.each([]task{{}, {Case: plan.Case{Seed: 1}}}) {
 		break

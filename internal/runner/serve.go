@@ -130,7 +130,7 @@ func (r *Runner) recorded(o *Outcome) []byte {
 
 // serveReplay runs one world again, and judges what came of it.
 func (r *Runner) serveReplay(q *worker.Replay) (*worker.Answer, error) {
-	f := &File{q.File, new(plan.File)}
+	f := &File{Name: q.File, File: new(plan.File)}
 	if q.File != "" {
 		var err error
 		if f.File, err = plan.ReadFile(q.File); err == nil {
@@ -151,7 +151,7 @@ func (r *Runner) serveReplay(q *worker.Replay) (*worker.Answer, error) {
 		text, err := r.program.Show(c, q.Step)
 		return &worker.Answer{Outcome: worker.Outcome{Seed: plan.Number(c.Seed)}, Report: text}, err
 	}
-	t := r.retry(f, c, q.Verify)
+	t := retry(r.worlds(), f, c, q.Verify)
 	o := t.shown()
 	a := &worker.Answer{Outcome: o.Outcome, Verdict: t.judge()}
 	if o != t.base {
@@ -176,7 +176,7 @@ func (r *Runner) serveReplay(q *worker.Replay) (*worker.Answer, error) {
 	case q.File == "":
 		a.Report = fmt.Sprintf("sim: %s failed at seed %s\n\n%s\nto see it again:\n%s", name, FormatSeed(c.Seed), describe(o, told), r.again(c.Seed, ""))
 	default:
-		a.Report = r.failedAgain(t, told) + "\nto see it again:\n" + r.again(c.Seed, f.Name)
+		a.Report = t.failedAgain(told) + "\nto see it again:\n" + r.again(c.Seed, f.Name)
 	}
 	if q.Trace == "" {
 		return a, nil

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"iter"
@@ -27,12 +28,9 @@ type failure struct {
 	finished bool   // the search has ended before its budget
 	late     bool   // it had to end before the tests' time was over
 	before   [2]int // faults and operations of the first
-	odds     []plan.Odds
-	exact    bool   // see passesExact
-	near     [2]int // see plan.Shrunk
-	open     uint64 // the latest step tried after which the schedule can still prevent the failure; 0: none
-	turn     string // see Program.Turn
-	contrast *contrast
+	weight   Weight
+	turn     string           // see Program.Turn
+	parts    []plan.Part      // the lines that are to blame
 	took     [2]time.Duration // minimizing it, and looking for the line that is to blame
 	run      *trace.Run       // the events of the smallest; nil if it was not recorded
 	story    *story.Story     // what they tell; it may be nil
@@ -61,7 +59,7 @@ func (r *Runner) investigate(o *Outcome, worlds int) *failure {
 	}
 	f.before = [2]int{len(start.Faults), len(start.Ops)}
 	s := &search{runner: r, want: o.Failure}
-	s.add(&member{run: r.doUnless})
+	s.add(r.doUnless)
 	// A world that ended by real time would end each run of a search by it, or none.
 	minimize := r.options.Shrink > 0 && start.Given && !o.Failure.Machine
 	if minimize {
@@ -77,13 +75,14 @@ func (r *Runner) investigate(o *Outcome, worlds int) *failure {
 		began := time.Now()
 		s.minimize(f, start)
 		r.confirmSmallest(f)
-		if !r.brief {
-			s.weigh(f)
+		q := s.inquiry(f)
+		if f.finished && !r.brief {
+			f.weight = q.weigh()
 		}
-		s.measure(f)
+		f.rarity = append(f.rarity, q.measure(f.replayed, f.weight)...)
 		s.wait()
-		if source.Library() {
-			r.differ(f)
+		if source.Library() && len(f.weight.Odds) > 0 {
+			f.turn = r.program.Turn(f.smallest.Case, f.weight.Siblings(f.smallest.Case))
 		}
 		f.took[0] = time.Since(began)
 	}
@@ -92,13 +91,26 @@ func (r *Runner) investigate(o *Outcome, worlds int) *failure {
 	}
 	if minimize {
 		began := time.Now()
-		if s.explain(f); f.contrast != nil {
+		if f.finished {
+			f.parts = s.inquiry(f).explain()
+		}
+		if f.parts != nil {
 			r.keep(f)
 		}
 		f.took[1] = time.Since(began)
 	}
 	f.run, f.story = r.tell(f.smallest, f.name, known(f.file))
 	return f
+}
+
+// inquiry returns what looks for the cause of a failure, as far as that is minimized.
+func (s *search) inquiry(f *failure) *Inquiry {
+	r := s.runner
+	return &Inquiry{
+		First: f.first, Smallest: f.smallest,
+		Test: r.test(), Seed: r.config.Seed, Workers: r.searchers(), Budget: r.options.Shrink,
+		Each: s.run, Do: r.do, Late: r.late,
+	}
 }
 
 // announce has a failure told while a smaller one is looked for, if that takes a while or the tests have
@@ -137,7 +149,7 @@ var started = time.Now()
 // doUnless runs a world, and ends it when the context is done.
 func (r *Runner) doUnless(ctx context.Context, t task) *Outcome {
 	if r.config.Fresh && !r.owned {
-		return r.fresh(ctx, t)
+		return r.test().fresh(ctx, t)
 	}
 	t.Stop = new(atomic.Bool)
 	defer context.AfterFunc(ctx, func() { t.Stop.Store(true) })()
@@ -159,29 +171,30 @@ type search struct {
 }
 
 const (
-	// maxShrinkRuns limits a search of the usual budget, shrinkTime, by its worlds.
+	// maxShrinkRuns limits a search of the usual budget, options.ShrinkTime, by its worlds.
 	maxShrinkRuns = 10_000
-	shrinkTime    = 30 * time.Second
 
 	// maxSearchers limits the worlds at a time: more would wait for what comes next.
 	maxSearchers = 8
 )
 
+// searchers returns how many worlds run at a time for one failure.
+func (r *Runner) searchers() int {
+	return cmp.Or(r.config.Parallel, min(runtime.GOMAXPROCS(0), maxSearchers))
+}
+
 func (s *search) join() {
-	n := s.runner.config.Parallel
-	if n == 0 {
-		n = min(runtime.GOMAXPROCS(0), maxSearchers)
-	}
+	n := s.runner.searchers()
 	if testing.Verbose() && n > 1 {
 		fmt.Fprintf(s.runner.t.Output(), "sim: %s: shrinking: %d worlds at a time\n", s.runner.t.Name(), n)
 	}
-	s.workers.join(s.runner, n-1)
+	s.workers.join(s.runner.test(), n-1)
 }
 
 // run yields what came of tasks, in their order.
 func (s *search) run(tasks []task) iter.Seq[*Outcome] {
 	return func(yield func(*Outcome) bool) {
-		for s.alone = len(s.all()) == 1; s.alone && len(tasks) > 0; s.alone = len(s.all()) == 1 {
+		for s.alone = s.Len() == 1; s.alone && len(tasks) > 0; s.alone = s.Len() == 1 {
 			if !yield(s.runner.do(tasks[0])) {
 				return
 			}
@@ -207,7 +220,7 @@ func (s *search) try(cases []plan.Case) iter.Seq[shrink.Result] {
 	return func(yield func(shrink.Result) bool) {
 		i := 0
 		for o := range s.run(tasks) {
-			res := shrink.Result{Runs: 1, Work: s.runner.cost(o)}
+			res := shrink.Result{Runs: 1, Work: s.runner.test().cost(o)}
 			if sameFailure(s.want, o.Failure) {
 				res = shrink.Result{Fails: true, At: int64(o.Failure.At), Runs: 2, Work: 2 * res.Work}
 				if s.alone {
@@ -225,8 +238,8 @@ func (s *search) try(cases []plan.Case) iter.Seq[shrink.Result] {
 	}
 }
 
-func (s *search) repeat(m *member, t task, o *Outcome) {
-	if sameFailure(s.want, o.Failure) && !sameRun(o, m.run(context.Background(), t)) {
+func (s *search) repeat(again Func, t task, o *Outcome) {
+	if sameFailure(s.want, o.Failure) && !sameRun(o, again(context.Background(), t)) {
 		s.broken.Store(true)
 	}
 }
@@ -259,12 +272,12 @@ func (s *search) minimize(f *failure, start plan.Case) {
 		case !s.broken.Load() && sameFailure(s.want, o.Failure):
 			f.smallest, f.finished, f.late = o, finished, s.runner.late()
 			return
-		case len(s.all()) == 1:
+		case s.Len() == 1:
 			f.notes = append(f.notes, "The failure is not minimized: a smaller plan has failed in one run, and not in the next.")
 			return
 		}
 		// Worlds of another process are not those of this one: something outlives them.
-		s.pool.members = s.pool.members[:1]
+		s.KeepFirst()
 		s.broken.Store(false)
 	}
 }

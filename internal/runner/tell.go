@@ -67,6 +67,7 @@ func (r *Runner) neighbour(o *Outcome, c plan.Case) *trace.Run {
 	return nil
 }
 
+// known returns what a failure file adds to the story of its run.
 func known(f *plan.File) (k story.Known) {
 	for _, p := range f.Parts {
 		k.Lines = append(k.Lines, story.Line(p))

@@ -13,11 +13,25 @@ import (
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
+// Worlds are what a trial needs of the test.
+type Worlds struct {
+	Test Test
+	// Do runs a world.
+	Do func(task) *Outcome
+	// Late reports whether the time is nearly over.
+	Late func() bool
+	// Again returns the command that runs the world of a seed.
+	Again func(seed uint64) string
+}
+
+// A kept is a failure file, as a trial judges it.
+type kept File
+
 // A trial finds out whether a kept failure still occurs. It runs the file's plan, and variations of
 // it for as long as the failure's rarity calls for.
 type trial struct {
-	runner  *Runner
-	file    *File
+	worlds  Worlds
+	file    *kept
 	edited  bool // see plan.File.Edited
 	varier  *varier
 	base    *Outcome // of the plan as the file has it
@@ -55,7 +69,7 @@ const (
 	doubt = 0.0501 // one in twenty, whatever rounding does
 
 	// trialWork limits the runs that a replay wants, and wideWork those of each wide variation.
-	// While there is doubt, a replay goes on up to mostWork. See Runner.cost.
+	// While there is doubt, a replay goes on up to mostWork. See pool.Test.Cost.
 	trialWork = 30 * time.Second
 	wideWork  = 4 * time.Second
 	mostWork  = 60 * time.Second
@@ -64,8 +78,8 @@ const (
 )
 
 // newTrial runs the plan of a file as it is.
-func (r *Runner) newTrial(f *File, c plan.Case, twice bool) *trial {
-	t := &trial{runner: r, file: f, edited: f.Edited(), points: make(map[string]bool)}
+func newTrial(w Worlds, f *File, c plan.Case, twice bool) *trial {
+	t := &trial{worlds: w, file: (*kept)(f), edited: f.Edited(), points: make(map[string]bool)}
 	t.base = t.run(task{Case: c, verify: twice})
 	t.varier = newVarier(c, f.Met, max(t.base.Elapsed, time.Duration(f.Found.Time)))
 	for _, v := range t.varier.variations(!t.base.Fit.Scripted && !t.base.Fit.Exceeded) {
@@ -109,15 +123,15 @@ func (t *trial) measurable() bool {
 }
 
 // retry runs the plan of a file. If that passes, it looks for the failure in variations.
-func (r *Runner) retry(f *File, c plan.Case, twice bool) *trial {
-	t := r.newTrial(f, c, twice)
+func retry(w Worlds, f *File, c plan.Case, twice bool) *trial {
+	t := newTrial(w, f, c, twice)
 	recorded := f.Found.Schedule != 0 // else the file was written by hand
 	if t.base.Failure != nil || t.base.Divergence != "" || !recorded || f.Property == dataRace && !versions().Race {
 		t.tallies = nil
 		return t
 	}
 	t.inTurn(func(n *tally) bool { return t.same == nil && t.wants(n, 1) })
-	if !f.sameSchedule(t.base) {
+	if !t.file.sameSchedule(t.base) {
 		t.settle(mostWork)
 	}
 	return t
@@ -134,7 +148,7 @@ func (t *trial) inTurn(more func(*tally) bool) {
 	for ran := true; ran; {
 		ran = false
 		for _, n := range t.tallies {
-			if more(n) && !t.runner.late() {
+			if more(n) && !t.worlds.Late() {
 				t.vary(n)
 				ran = true
 			}
@@ -144,7 +158,7 @@ func (t *trial) inTurn(more func(*tally) bool) {
 
 // settle goes on with the variation that tells most, until there is no doubt or the work is done.
 func (t *trial) settle(work time.Duration) {
-	for t.shown().Failure == nil && t.chance() > doubt && t.work < work && !t.runner.late() {
+	for t.shown().Failure == nil && t.chance() > doubt && t.work < work && !t.worlds.Late() {
 		var best *tally
 		most := 0.0
 		for _, n := range t.tallies {
@@ -161,8 +175,8 @@ func (t *trial) settle(work time.Duration) {
 
 func (t *trial) run(k task) *Outcome {
 	k.Check = true
-	o := t.runner.do(k)
-	t.work += time.Duration(t.runner.cost(o))
+	o := t.worlds.Do(k)
+	t.work += time.Duration(t.worlds.Test.cost(o))
 	if o.Failure != nil && o.Failure.Machine {
 		t.work += limitWork
 	}

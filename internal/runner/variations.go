@@ -9,6 +9,9 @@ import (
 	"github.com/terrella-go/terrella/internal/plan"
 )
 
+// firstSeed is the first of the numbers from which other schedules are drawn.
+const firstSeed = 1000
+
 // A variation makes cases that are like that of a failure. An edit may move a failure out of the
 // recorded run, and into one of these.
 type variation struct {
@@ -34,6 +37,8 @@ type met struct {
 	moments []faults.When
 }
 
+// newVarier returns the varier of a case whose world lasts so long, and whose faults have met these
+// events.
 func newVarier(c plan.Case, list []plan.Met, elapsed time.Duration) *varier {
 	v := &varier{Case: c, met: make(map[int]met), elapsed: elapsed}
 	lines := faults.Texts(c.Faults)
@@ -46,6 +51,9 @@ func newVarier(c plan.Case, list []plan.Met, elapsed time.Duration) *varier {
 	return v
 }
 
+// HasEvents reports whether it is known of any fault which event it has met.
+func (v *varier) HasEvents() bool { return len(v.met) > 0 }
+
 // timed reports whether a fault begins at a time, or at an event.
 func timed(f *faults.Fault) bool { return !f.Spec().Setting && f.Spec().Layer != faults.Point }
 
@@ -53,7 +61,7 @@ func timed(f *faults.Fault) bool { return !f.Spec().Setting && f.Spec().Layer !=
 // that names its faults may be right to fail when they come at quite other times.
 func (v *varier) variations(free bool) []variation {
 	list := []variation{{plan.Schedules, "in other schedules", 32, false, v.schedule}}
-	if len(v.met) > 0 {
+	if v.HasEvents() {
 		list = append(list, variation{plan.Events, "with faults at the events that they met", 64, false, v.atEvents})
 	}
 	if len(v.Faults)+len(v.Ops) > 0 {
@@ -66,6 +74,7 @@ func (v *varier) variations(free bool) []variation {
 	return append(list, variation{plan.Seeds, "with faults and requests drawn anew", 64, true, v.seed})
 }
 
+// schedule returns the case in another schedule.
 func (v *varier) schedule(number uint64) plan.Case {
 	c := v.Case
 	c.Luck, c.FIFO = firstSeed+number, false

@@ -14,7 +14,7 @@ import (
 
 // is reports whether a failure is that of the file. An edit may rename a function, move lines or
 // reword a message, so one of them that stays is enough.
-func (f *File) is(o *worker.Failure) bool {
+func (f *kept) is(o *worker.Failure) bool {
 	switch {
 	case o == nil || f.Property != o.Property:
 		return false
@@ -26,7 +26,7 @@ func (f *File) is(o *worker.Failure) bool {
 	return f.Message != "" && alike(f.failure().Title(), o.Title())
 }
 
-func (f *File) failure() *worker.Failure {
+func (f *kept) failure() *worker.Failure {
 	return &worker.Failure{Property: f.Property, Message: f.Message}
 }
 
@@ -107,7 +107,7 @@ func (t *trial) blind() bool {
 
 // sameSchedule reports whether a run is the recorded one, step by step. Without scheduling noise
 // programs have the same schedule that differ in much.
-func (f *File) sameSchedule(o *Outcome) bool { return !o.Case.FIFO && f.Found.Schedule == o.Schedule }
+func (f *kept) sameSchedule(o *Outcome) bool { return !o.Case.FIFO && f.Found.Schedule == o.Schedule }
 
 // what says what has changed since a failure was found, if its run is another.
 func (t *trial) what() string {
@@ -180,7 +180,7 @@ func (t *trial) besides() string {
 	}
 	text := "\nA run with other faults or requests fails, perhaps by another bug: " + title(t.aside.Failure)
 	if !t.aside.Case.Given {
-		text += "\n    " + t.runner.again(t.aside.Case.Seed, "")
+		text += "\n    " + t.worlds.Again(t.aside.Case.Seed)
 	}
 	return text
 }
@@ -219,7 +219,7 @@ func (t *trial) changed() string {
 
 // otherDetector tells that a failure was found with the race detector and is run without it, or the
 // other way round. It returns "" if neither is so.
-func (f *File) otherDetector() string {
+func (f *kept) otherDetector() string {
 	race := versions().Race
 	switch {
 	case f.Found.Schedule == 0 || f.Versions.Race == race: // a file that was written by hand tells nothing

@@ -37,7 +37,7 @@ func (r *Runner) twice(t task) *Outcome {
 			return c
 		}
 	}
-	a.Divergence = r.divergence(t, a, b)
+	a.Divergence = divergence(r.t.Name(), t.Seed, r.again(t.Seed, ""), a, b, &r.records[0], &r.records[1])
 	return a
 }
 
@@ -52,24 +52,25 @@ func (r *Runner) reportDivergence(o *Outcome) {
 	r.t.Fatal(o.Divergence)
 }
 
-// divergence describes where two runs of a seed differ.
-func (r *Runner) divergence(t task, a, b *Outcome) string {
+// divergence describes where two runs of a seed differ, given their outcomes and their steps. Again
+// is the command that runs the seed.
+func divergence(test string, seed uint64, again string, a, b *Outcome, first, second *kernel.Record) string {
 	var out strings.Builder
-	fmt.Fprintf(&out, "sim: %s is not deterministic: two runs of seed %s differ\n", r.t.Name(), FormatSeed(t.Seed))
-	step := firstDifference(&r.records[0], &r.records[1])
+	fmt.Fprintf(&out, "sim: %s is not deterministic: two runs of seed %s differ\n", test, FormatSeed(seed))
+	step := firstDifference(first, second)
 	switch {
 	case step >= 0:
 		fmt.Fprintf(&out, "first at step %d.\n", step+1)
-		describeStep(&out, "first run", a, &r.records[0], step)
-		describeStep(&out, "second run", b, &r.records[1], step)
+		describeStep(&out, "first run", a, first, step)
+		describeStep(&out, "second run", b, second, step)
 		if step > 0 {
 			fmt.Fprintf(&out, "The turn before, in which the difference may have come about:\n")
-			describeStep(&out, "both runs", a, &r.records[0], step-1)
+			describeStep(&out, "both runs", a, first, step-1)
 		}
 	case a.Steps != b.Steps:
 		fmt.Fprintf(&out, "after all recorded steps: one ended after %d steps, the other after %d.\n", a.Steps, b.Steps)
 	case a.Schedule != b.Schedule:
-		fmt.Fprintf(&out, "after the %d steps that are recorded.\n", r.records[0].Len())
+		fmt.Fprintf(&out, "after the %d steps that are recorded.\n", first.Len())
 	default:
 		fmt.Fprintf(&out, "in their events alone: the schedules are the same, what was recorded of the network, the nodes or the log is not.\n")
 		describeEvents(&out, a, b)
@@ -78,7 +79,7 @@ func (r *Runner) divergence(t task, a, b *Outcome) string {
 	fmt.Fprintf(&out, `Likely reasons are what a world can't control: wall-clock time and random numbers from system calls, addresses (as map keys,
 or printed), goroutines outside the world, state that one world leaves to the next.
 to see it again:
-%s -sim.verify`, r.again(t.Seed, ""))
+%s -sim.verify`, again)
 	return out.String()
 }
 

@@ -21,7 +21,7 @@ import (
 // comes to, and so that it can behave as a mutant.
 type watched struct {
 	mutants.Program
-	binary string
+	binary string // the name of its file
 }
 
 const (
