@@ -113,8 +113,8 @@ func (c Config) validate() (Config, error) {
 		return c, fmt.Errorf("Config.Restore: %w", err)
 	}
 	c.saved = &saved
-	if options.Runs > 0 && !(c.Planted && options.Runs < c.Runs) {
-		c.Runs = options.Runs
+	if flags.Runs > 0 && !(c.Planted && flags.Runs < c.Runs) {
+		c.Runs = flags.Runs
 	}
 	if c.Runs == 0 {
 		c.Runs = defaultRuns
@@ -131,8 +131,8 @@ func (c Config) validate() (Config, error) {
 	if c.Watchdog == 0 {
 		c.Watchdog = defaultWatchdog
 	}
-	if options.Parallel > 0 {
-		c.Parallel = options.Parallel
+	if flags.Parallel > 0 {
+		c.Parallel = flags.Parallel
 	}
 	return c, nil
 }

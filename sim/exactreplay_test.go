@@ -17,7 +17,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner"
+	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/prop"
@@ -103,11 +103,11 @@ func TestPlansAreTheRunsThatWereDrawn(t *testing.T) {
 	check := func(name string, runs int, weather func(*sim.World, []*sim.Node)) {
 		t.Run(name, func(t *testing.T) {
 			seeds, run := sim.Worlds(t, sim.Config{Runs: runs * replayRounds()}, observed(weather))
-			summary := func(o *runner.Outcome) string {
+			summary := func(o *pool.Outcome) string {
 				return fmt.Sprint(o.Steps, o.Elapsed, o.Schedule, o.Events, " ", o.Failure.Message)
 			}
 			for i, seed := range seeds {
-				drawn, drawnThemes := run(plan.Case{Seed: seed}, runner.How{})
+				drawn, drawnThemes := run(plan.Case{Seed: seed}, pool.How{})
 				for kind := range drawn.Faults {
 					struck[kind] = true
 				}
@@ -118,7 +118,7 @@ func TestPlansAreTheRunsThatWereDrawn(t *testing.T) {
 				if i%2 == 0 {
 					c.Chosen, c.Ops = false, nil
 				}
-				how := []runner.How{{}, {Check: true, Meet: true}, {Record: true}}[i%3]
+				how := []pool.How{{}, {Check: true, Meet: true}, {Record: true}}[i%3]
 				given, _ := run(throughFile(t, c), how)
 				if want, got := summary(drawn), summary(given); got != want {
 					t.Fatalf("seed %#x, operations given: %t, %+v:\ndrawn: %s\ngiven: %s\nfaults: %q",

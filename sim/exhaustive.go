@@ -32,13 +32,13 @@ func Exhaustive(t *testing.T, fn func(*World)) {
 	t.Helper()
 	c, r, p := prepare(t, Config{Runs: 1, ExactTime: true}, fn)
 	defer resetGenerators()()
-	if r.Asked() || options.Seed != nil {
+	if r.Asked() || flags.Seed != nil {
 		r.Test()
 		return
 	}
 	limit := defaultSchedules
-	if options.Runs > 0 {
-		limit = options.Runs
+	if flags.Runs > 0 {
+		limit = flags.Runs
 	}
 	seed := prng.Worlds(c.Seed, t.Name()).Uint64()
 	p.run(plan.Case{Seed: seed}, how{}) // what a process makes once and keeps is made now
@@ -96,7 +96,7 @@ func prepare(t *testing.T, c Config, fn func(*World)) (Config, *runner.Runner, *
 		t.Fatal("sim: this test binary was built without the patched runtime; run it with `go test` or `terrella test`")
 	}
 	refuseParallel(t)
-	options.Note()
+	flags.Note()
 	p := &program{t, c, fn}
-	return c, runner.New(t, p, c.worlds(), options), p
+	return c, runner.New(t, p, c.worlds(), flags), p
 }

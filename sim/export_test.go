@@ -9,7 +9,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner"
+	"github.com/terrella-go/terrella/internal/runner/pool"
 )
 
 // Struck returns the kinds of faults that have struck, each once.
@@ -119,9 +119,9 @@ func RunsWithValuesGiven(t *testing.T, config Config, every []int, fn func(*Worl
 
 // Worlds returns the seeds of a test, and a function that runs a world of it. That function also
 // returns the themes that the storms have drawn.
-func Worlds(t *testing.T, config Config, fn func(*World)) ([]uint64, func(plan.Case, runner.How) (*runner.Outcome, []string)) {
+func Worlds(t *testing.T, config Config, fn func(*World)) ([]uint64, func(plan.Case, pool.How) (*pool.Outcome, []string)) {
 	p, seeds := programOf(t, config, fn)
-	return seeds, func(c plan.Case, h runner.How) (*runner.Outcome, []string) {
+	return seeds, func(c plan.Case, h pool.How) (*pool.Outcome, []string) {
 		o := p.run(c, how{How: h})
 		return o.report(), o.world.injector.Themes()
 	}

@@ -7,19 +7,19 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/reexec"
-	"github.com/terrella-go/terrella/internal/runner"
+	"github.com/terrella-go/terrella/internal/runner/options"
 )
 
-// options are the -sim flags of a test binary.
-var options runner.Options
+// flags are the -sim flags of a test binary.
+var flags options.Options
 
 func init() {
 	if !testing.Testing() {
 		return
 	}
 	flag.Var(&mutate, "sim.mutate", "break a promise of the platform, to see whether the test notices: `"+strings.Join(weakenings, ", ")+" or point:NAME`")
-	if err := options.Register(); err != nil {
-		runner.Usage(err)
+	if err := flags.Register(); err != nil {
+		options.Usage(err)
 	}
 	if source.Library() {
 		reexec.Require()

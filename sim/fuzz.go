@@ -10,6 +10,7 @@ import (
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner"
+	"github.com/terrella-go/terrella/internal/runner/pool"
 )
 
 // Fuzz has Go's fuzzer choose worlds, by a seed and by a byte for each fault, which leaves it out
@@ -41,7 +42,7 @@ func (c Config) Fuzz(f *testing.F, fn func(*World)) {
 		t.Helper()
 		defer resetGenerators()()
 		p := &program{t, c, fn}
-		r := runner.New(t, p, c.worlds(), options)
+		r := runner.New(t, p, c.worlds(), flags)
 		if r.Asked() {
 			if !served {
 				served = true
@@ -53,7 +54,7 @@ func (c Config) Fuzz(f *testing.F, fn func(*World)) {
 		changes := data[copy(seed[:], data):]
 		input := plan.Case{Seed: binary.BigEndian.Uint64(seed[:])}
 		if len(changes) > 0 {
-			input.Given, input.Faults = true, changed(p.Run(input, runner.How{}).Detail().Case.Faults, changes)
+			input.Given, input.Faults = true, changed(p.Run(input, pool.How{}).Detail().Case.Faults, changes)
 		}
 		r.Case(input)
 	})

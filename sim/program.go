@@ -13,7 +13,8 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner"
+	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -27,7 +28,7 @@ type program struct {
 
 // How says how a world is run, for the runner or for a look at one step.
 type how struct {
-	runner.How
+	pool.How
 	maxSteps uint64 // ends the world, if it is not 0
 	steered  *kernel.Schedule
 	breakAt  uint64 // step from which on breakpoint is called; 0 means never
@@ -44,7 +45,7 @@ type outcome struct {
 }
 
 // Run implements [runner.Program].
-func (p *program) Run(c plan.Case, h runner.How) *runner.Outcome {
+func (p *program) Run(c plan.Case, h pool.How) *pool.Outcome {
 	return p.run(c, how{How: h}).report()
 }
 
@@ -99,7 +100,7 @@ func (p *program) run(c plan.Case, h how) *outcome {
 		Dump:  true,
 		Ended: h.ended,
 		Note: fmt.Sprintf("sim: %s crashed the process at seed 0x%x\nsim: to see it again: %s",
-			p.t.Name(), c.Seed, runner.Command(p.t.Name(), &options, c.Seed, "")),
+			p.t.Name(), c.Seed, report.Command(p.t.Name(), &flags, c.Seed, "")),
 	}, func() {
 		if !p.config.existing { // then the test's function is ours, and uses none of the program's variables
 			kernel.Group(0).NewVariables(false)
@@ -154,9 +155,9 @@ func scheduleSeed(c plan.Case) uint64 {
 }
 
 // report returns what the runner needs to know of a world.
-func (o *outcome) report() *runner.Outcome {
+func (o *outcome) report() *pool.Outcome {
 	w := o.world
-	out := &runner.Outcome{
+	out := &pool.Outcome{
 		Outcome: worker.Outcome{
 			Seed:         plan.Number(o.input.Seed),
 			Strategy:     o.result.Strategy,

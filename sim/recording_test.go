@@ -9,7 +9,7 @@ import (
 
 	"github.com/terrella-go/terrella/checker"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner"
+	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
@@ -21,7 +21,7 @@ func record(t *testing.T, sameSchedule bool, fn func(*World)) *trace.Run {
 	c := plan.Case{Seed: 5}
 	p.run(c, how{})
 	plain := p.run(c, how{})
-	full := p.run(c, how{How: runner.How{Record: true}})
+	full := p.run(c, how{How: pool.How{Record: true}})
 	if sameSchedule && plain.result.Hash != full.result.Hash || plain.result.Steps != full.result.Steps || plain.world.log.Hash() != full.world.log.Hash() {
 		t.Errorf("recording changes the run: schedule %x and %x, events %x and %x",
 			plain.result.Hash, full.result.Hash, plain.world.log.Hash(), full.world.log.Hash())

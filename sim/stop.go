@@ -13,14 +13,15 @@ import (
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner"
+	"github.com/terrella-go/terrella/internal/runner/options"
+	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
 // Show implements [runner.Program]: it runs a world up to a step, in which nothing has happened yet.
 func (p *program) Show(c plan.Case, step uint64) (string, error) {
 	rec := &kernel.Record{Room: int(min(step, maxRoom))}
-	full := p.run(c, how{How: runner.How{Steps: rec}})
+	full := p.run(c, how{How: pool.How{Steps: rec}})
 	if step > full.result.Steps {
 		end := "passes"
 		if full.failure != nil {
@@ -36,7 +37,7 @@ const maxRoom = 1 << 20
 
 // Debug implements [runner.Program]: it runs a world that stops in breakpoint once. A run before that
 // ends at the step, for debuggers that stop in frozen.
-func (p *program) Debug(c plan.Case, step uint64) *runner.Outcome {
+func (p *program) Debug(c plan.Case, step uint64) *pool.Outcome {
 	p.run(c, how{maxSteps: step, ended: func() { frozen(step) }})
 	stoppedAt = 0
 	return p.run(c, how{breakAt: step, ended: func() {
@@ -75,7 +76,7 @@ func (w *World) breakFrom(e *trace.Event) {
 func (p *program) state(o *outcome, rec *kernel.Record, step uint64) string {
 	w := o.world
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s at seed %s stands before step %d, virtual time %v\n", p.t.Name(), runner.FormatSeed(o.input.Seed), step, o.result.Elapsed)
+	fmt.Fprintf(&b, "%s at seed %s stands before step %d, virtual time %v\n", p.t.Name(), options.FormatSeed(o.input.Seed), step, o.result.Elapsed)
 
 	b.WriteString("\nfaults in force:\n")
 	for _, f := range w.injector.Active() {

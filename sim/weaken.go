@@ -58,7 +58,7 @@ func (w *weakening) Set(text string) error {
 		return fmt.Errorf("%q is no weakening; there are %s, %sNAME and %s",
 			text, strings.Join(weakenings, ", "), pointPrefix, noWeakening)
 	}
-	options.Mutate, options.Mutated = w.what, true
+	flags.Mutate, flags.Mutated = w.what, true
 	return nil
 }
 

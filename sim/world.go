@@ -76,7 +76,7 @@ type World struct {
 	lines         []string   // what was logged, for a report
 	t             *testing.T // see T; nil until it is asked for
 	skipped       bool
-	checksInput   bool     // see runner.How.Check
+	checksInput   bool     // see pool.How.Check
 	redraws       []string // values of the input that were drawn again
 	completed     bool     // the test's function has returned
 	surroundings  string   // see surround

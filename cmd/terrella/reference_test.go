@@ -20,7 +20,7 @@ import (
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/fuzz"
-	"github.com/terrella-go/terrella/internal/runner"
+	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
@@ -133,7 +133,7 @@ func fieldsOf(t reflect.Type, deep bool) (names []string) {
 
 // testFlagTable has a row for each flag of package sim.
 func testFlagTable(t *testing.T) string {
-	if err := new(runner.Options).Register(); err != nil {
+	if err := new(options.Options).Register(); err != nil {
 		t.Fatal(err)
 	}
 	// Package sim registers one more, which needs the patched runtime.

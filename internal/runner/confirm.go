@@ -5,6 +5,8 @@ import (
 	"fmt"
 
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/runner/report"
 )
 
 // confirm makes the file of a failure, and replays it from its bytes. It notes what the faults meet
@@ -16,13 +18,13 @@ func (r *Runner) confirm(f *failure) {
 		f.mismatch = "it can't be read: " + err.Error()
 		return
 	}
-	was, o := f.smallest, r.rerun(f, task{Case: c, How: How{Check: true, Meet: true}})
+	was, o := f.smallest, r.rerun(f, pool.Task{Case: c, How: pool.How{Check: true, Meet: true}})
 	f.replayed = o
 	switch {
 	case o.Failure == nil:
 		f.mismatch = "it passes"
-	case !sameFailure(was.Failure, o.Failure):
-		f.mismatch = "it fails in another way: " + title(o.Failure)
+	case !pool.SameFailure(was.Failure, o.Failure):
+		f.mismatch = "it fails in another way: " + report.Title(o.Failure)
 	case was.Failure.Machine: // where it ends depends on real time
 	case o.Schedule != was.Schedule:
 		f.mismatch = fmt.Sprintf("it fails in the same way, but its schedule hash is %#x, not %#x", o.Schedule, was.Schedule)
@@ -48,9 +50,9 @@ func reread(file *plan.File) (plan.Case, error) {
 }
 
 // rerun runs a world that is to fail as the first of a failure did.
-func (r *Runner) rerun(f *failure, t task) *Outcome {
-	if f.first.Failure.Property == dataRace { // a process reports a race once
-		return r.test().alone(context.Background(), t)
+func (r *Runner) rerun(f *failure, t pool.Task) *pool.Outcome {
+	if f.first.Failure.Property == pool.DataRace { // a process reports a race once
+		return r.test().RunAlone(context.Background(), t)
 	}
 	return r.do(t)
 }
@@ -59,7 +61,7 @@ func (r *Runner) rerun(f *failure, t task) *Outcome {
 // repeats. If its seed repeats it and its plan does not, the file gets the seed alone.
 func (r *Runner) confirmFirst(f *failure) (repeats bool) {
 	f.smallest = f.first
-	if r.confirm(f); f.replayed != nil && sameRun(f.first, f.replayed) {
+	if r.confirm(f); f.replayed != nil && pool.SameRun(f.first, f.replayed) {
 		return true
 	}
 	if f.first.Case.Given || f.seedOnly {
@@ -82,7 +84,7 @@ func (r *Runner) confirmSmallest(f *failure) {
 		return
 	}
 	replayed, mismatch := f.replayed, f.mismatch
-	if r.confirm(f); f.replayed != nil && sameFailure(f.smallest.Failure, f.replayed.Failure) {
+	if r.confirm(f); f.replayed != nil && pool.SameFailure(f.smallest.Failure, f.replayed.Failure) {
 		return
 	}
 	f.notes = append(f.notes, "The minimized failure was replayed from its file, and "+f.mismatch+

@@ -1,22 +1,16 @@
 package runner
 
 import (
-	"flag"
 	"fmt"
 	"sync"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/reexec"
+	"github.com/terrella-go/terrella/internal/runner/options"
+	"github.com/terrella-go/terrella/internal/runner/trial"
 	"github.com/terrella-go/terrella/internal/worker"
 )
-
-// deprecatedFlagNames are the -sim flags that work, but that no list for users names.
-var deprecatedFlagNames = []string{"again"}
-
-func (o *Options) registerDeprecated() {
-	flag.BoolVar(&o.Again, "sim.again", false, "Deprecated: use terrella replay FILE --smaller")
-}
 
 var noteAgain = sync.OnceFunc(func() {
 	reexec.Notify("sim: -sim.again and TERRELLA_AGAIN are deprecated; use terrella replay FILE --smaller\n")
@@ -25,17 +19,17 @@ var noteAgain = sync.OnceFunc(func() {
 // ShrinkAgain does what -sim.again asks for. It minimizes the failure of a file further, and keeps
 // the result in the folder of -sim.dir. The test passes if the failure is still there, since what
 // is wanted is the file.
-func (r *Runner) ShrinkAgain(f *File) {
+func (r *Runner) ShrinkAgain(f *options.File) {
 	r.t.Helper()
 	noteAgain()
 	if err := r.foreign(f); err != nil {
-		Usage(err)
+		options.Usage(err)
 	}
 	c, _ := f.Plan.Case() // was read already
 	r.seeds = []uint64{c.Seed}
 	r.warm(c)
-	t := retry(r.worlds(), f, c, false)
-	o := t.shown()
+	t := trial.Retry(r.worlds(), f, c, false)
+	o := t.Shown()
 	switch {
 	case o.Divergence != "":
 		r.reportDivergence(o)
@@ -44,14 +38,14 @@ func (r *Runner) ShrinkAgain(f *File) {
 			r.t.Fatal("sim: " + trouble)
 		}
 		return
-	case t.judge() == worker.Different:
-		r.t.Fatalf("sim: %s: %s", r.t.Name(), outside.Lines(t.changed()))
+	case t.Judge() == worker.Different:
+		r.t.Fatalf("sim: %s: %s", r.t.Name(), outside.Lines(t.Changed()))
 	}
 	found := r.investigate(o, f.Rate(plan.Seeds).Of)
 	switch {
 	case !found.repeats:
 		o.Divergence = fmt.Sprintf("sim: %s is not deterministic: two runs of seed %s differ; "+
-			"-sim.verify shows the first step", r.t.Name(), FormatSeed(c.Seed))
+			"-sim.verify shows the first step", r.t.Name(), options.FormatSeed(c.Seed))
 		r.reportDivergence(o)
 	case found.trouble != nil:
 		r.t.Fatalf("sim: the failure could not be kept in a file: %v", found.trouble)

@@ -5,6 +5,7 @@ import (
 	"unsafe"
 
 	"github.com/terrella-go/terrella/internal/faults"
+	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -34,7 +35,7 @@ func newNovelty() *novelty {
 
 // doGuided runs a world for a guided campaign. It returns what is new in the world, or nil, and
 // whether the test rules the world out.
-func (r *Runner) doGuided(t task) (o *Outcome, reached *worker.Reached, excluded bool) {
+func (r *Runner) doGuided(t pool.Task) (o *pool.Outcome, reached *worker.Reached, excluded bool) {
 	if r.novelty == nil {
 		r.novelty = newNovelty()
 	}
@@ -55,7 +56,7 @@ func (r *Runner) doGuided(t task) (o *Outcome, reached *worker.Reached, excluded
 }
 
 // reached returns what is new in the world that has just ended, or nil if nothing is.
-func (n *novelty) reached(o *Outcome) *worker.Reached {
+func (n *novelty) reached(o *pool.Outcome) *worker.Reached {
 	var r worker.Reached
 	for i, now := range n.counters {
 		if now == n.before[i] {

@@ -2,21 +2,18 @@ package runner
 
 import (
 	"path/filepath"
-	"runtime"
-	"runtime/debug"
-	"slices"
-	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
-	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/options"
+	"github.com/terrella-go/terrella/internal/runner/pool"
 )
 
 func (r *Runner) keep(f *failure) {
 	f.file = r.file(f)
-	dir := r.options.folder()
+	dir := r.options.Folder()
 	if dir == "" {
 		return
 	}
@@ -50,7 +47,7 @@ func (r *Runner) file(f *failure) *plan.File {
 		Odds:     f.weight.Odds,
 		Plan:     plan.PlanOf(c),
 		Rarity:   f.rarity,
-		Versions: versions(),
+		Versions: options.Versions(),
 	}
 	if f.replayed != nil {
 		file.Met = f.replayed.Met
@@ -77,30 +74,8 @@ func (r *Runner) file(f *failure) *plan.File {
 	return file
 }
 
-func foundAt(o *Outcome) plan.Found {
+func foundAt(o *pool.Outcome) plan.Found {
 	f := o.Failure
 	return plan.Found{Step: f.Step, Time: plan.Duration(f.At), Node: f.Node,
 		Strategy: o.Strategy, Schedule: o.Schedule, Events: o.Events}
-}
-
-// versions says what this test binary was built from.
-func versions() plan.Versions {
-	v := plan.Versions{Go: runtime.Version(), Random: prng.Algorithm}
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return v
-	}
-	v.Race = raced(info)
-	v.Module = strings.TrimSpace(info.Main.Path + " " + info.Main.Version)
-	for _, m := range info.Deps {
-		if m.Path == "github.com/terrella-go/terrella" {
-			v.Terrella = m.Version
-		}
-	}
-	return v
-}
-
-// raced reports whether this binary was built with the race detector.
-func raced(info *debug.BuildInfo) bool {
-	return slices.ContainsFunc(info.Settings, func(s debug.BuildSetting) bool { return s.Key == "-race" && s.Value == "true" })
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/runner/report"
 )
 
 // progressEvery is how often a test with -v says how many worlds have passed.
@@ -42,11 +43,11 @@ func (r *Runner) tellProgress(passed *atomic.Int64) (stop func()) {
 				return
 			case <-tick.C:
 				if testing.Verbose() {
-					fmt.Fprintln(r.t.Output(), progress(r.t.Name(), len(r.seeds), int(passed.Load()), time.Since(began)))
+					fmt.Fprintln(r.t.Output(), report.Progress(r.t.Name(), len(r.seeds), int(passed.Load()), time.Since(began)))
 				}
 			case s := <-interrupts:
 				fmt.Fprintf(os.Stderr, "%s\nsim: interrupted; to go on with other worlds:\nterrella fuzz %s --run %s\n",
-					progress(r.t.Name(), len(r.seeds), int(passed.Load()), 0), cmp.Or(source.TestPackage(), "."), shell.Quote(shell.RunPattern(r.t.Name())))
+					report.Progress(r.t.Name(), len(r.seeds), int(passed.Load()), 0), cmp.Or(source.TestPackage(), "."), shell.Quote(shell.RunPattern(r.t.Name())))
 				signal.Stop(interrupts)
 				if self, err := os.FindProcess(os.Getpid()); err != nil || self.Signal(s) != nil {
 					os.Exit(1) // this system has no signals
@@ -58,15 +59,4 @@ func (r *Runner) tellProgress(passed *atomic.Int64) (stop func()) {
 		close(ended)
 		wait.Wait()
 	}
-}
-
-// progress says how many worlds have passed so far. Took is how long that took; it is 0 if there is
-// no time left.
-func progress(test string, seeds, passed int, took time.Duration) string {
-	text := fmt.Sprintf("sim: %s: %d of %s have passed so far", test, passed, source.Count(seeds, "world"))
-	if passed > 0 && took > 0 {
-		left := took / time.Duration(passed) * time.Duration(seeds-passed)
-		text += fmt.Sprintf("; about %v left", left.Round(time.Second))
-	}
-	return text
 }

@@ -5,18 +5,15 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/races"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
-// dataRace is the property of worlds in which the race detector has found one. It reports each data
-// race once in a process.
-const dataRace = "data race"
-
 // raceFailure turns reports of the race detector into a failure, whose place is the same whichever of the two
 // sides comes first. Addresses and numbers of goroutines are left out: they differ from run to run.
 func raceFailure(reports string) *worker.Failure {
-	f := &worker.Failure{Property: dataRace, Message: "see what the race detector has printed", Machine: true}
+	f := &worker.Failure{Property: pool.DataRace, Message: "see what the race detector has printed", Machine: true}
 	both := races.First(reports)
 	if len(both) != 2 {
 		return f

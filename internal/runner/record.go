@@ -4,16 +4,16 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"io"
 	"net/url"
 	"path/filepath"
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/base/wholefile"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/options"
+	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/viewer"
 )
 
 // writeTrace runs a world again and writes its events to the file of -sim.trace.
@@ -22,14 +22,14 @@ func (r *Runner) writeTrace(c plan.Case) {
 	if r.options.Trace == "" {
 		return
 	}
-	if err := writeRuns(r.options.Trace, r.record(c, "")); err != nil {
+	if err := report.WriteRuns(r.options.Trace, r.record(c, "")); err != nil {
 		r.t.Errorf("sim: cannot write the trace: %v", err)
 	}
 }
 
 // record runs a world with all its events kept. The world is that of a failure file, if one is named.
 func (r *Runner) record(c plan.Case, file string) *trace.Run {
-	return r.do(task{Case: c, How: How{Record: true}}).Trace(r.meta(c.Seed, file))
+	return r.do(pool.Task{Case: c, How: pool.How{Record: true}}).Trace(r.meta(c.Seed, file))
 }
 
 // recordBoth records the smallest case of a failure, and the first if that is another.
@@ -52,25 +52,7 @@ func (r *Runner) recordBoth(f *failure, file string) []*trace.Run {
 }
 
 func (r *Runner) meta(seed uint64, file string) trace.Meta {
-	return trace.Meta{Test: r.t.Name(), Package: source.TestPackage(), Seed: FormatSeed(seed), Again: r.again(seed, file)}
-}
-
-// writeRuns writes a recorded world in the form that the file's name asks for. A page for a browser
-// shows several.
-func writeRuns(name string, runs ...*trace.Run) error {
-	write := runs[0].WriteLines
-	switch filepath.Ext(name) {
-	case ".trace":
-		write = runs[0].WritePacked
-	case ".html":
-		names := []string{"smallest that fails", "as it was found"}
-		var page viewer.Page
-		for i, run := range runs {
-			page.Runs = append(page.Runs, viewer.Named{Name: names[i], Run: run})
-		}
-		write = func(to io.Writer) error { return page.Write(to) }
-	}
-	return wholefile.WriteBy(name, write)
+	return trace.Meta{Test: r.t.Name(), Package: source.TestPackage(), Seed: options.FormatSeed(seed), Again: r.again(seed, file)}
 }
 
 // picture leaves the trace of a failure, a page that shows it, and its failure file among the test's
@@ -83,7 +65,7 @@ func (r *Runner) picture(f *failure) string {
 	}
 	page := filepath.Join(dir, "run.html")
 	runs := r.recordBoth(f, f.name)
-	err := errors.Join(writeRuns(filepath.Join(dir, "run.trace"), runs[0]), writeRuns(page, runs...))
+	err := errors.Join(report.WriteRuns(filepath.Join(dir, "run.trace"), runs[0]), report.WriteRuns(page, runs...))
 	if f.file != nil { // else the failure does not repeat
 		err = errors.Join(err, f.file.WriteFile(filepath.Join(dir, "failure.json")))
 	}

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"sync"
+
+	"github.com/terrella-go/terrella/internal/runner/options"
 )
 
 // lookForRenamed is done once in a process: one test that fails says enough.
@@ -19,12 +21,12 @@ var testDeclaration = regexp.MustCompile(`(?m)^func\s+((?:Test|Fuzz)[\pL\pN_]*)\
 // renamed tells about failures that were kept of tests which the package no longer has: nobody replays
 // them. A run of chosen tests says nothing of others.
 func (r *Runner) renamed() (trouble []string) {
-	if r.options.folder() != usualFolder || flag.Lookup("test.run").Value.String() != "" {
+	if r.options.Folder() != options.UsualFolder || flag.Lookup("test.run").Value.String() != "" {
 		return nil
 	}
 	lookForRenamed.Do(func() {
 		here := os.DirFS(".")
-		folders, _ := fs.Glob(here, filepath.ToSlash(usualFolder)+"/*")
+		folders, _ := fs.Glob(here, filepath.ToSlash(options.UsualFolder)+"/*")
 		if len(folders) == 0 {
 			return // nothing more is read: the go command would look whether it has changed
 		}

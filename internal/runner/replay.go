@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -16,12 +15,14 @@ import (
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/reexec"
-	"github.com/terrella-go/terrella/internal/trace/story"
+	"github.com/terrella-go/terrella/internal/runner/options"
+	"github.com/terrella-go/terrella/internal/runner/report"
+	"github.com/terrella-go/terrella/internal/runner/trial"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // foreign returns an error if a file is a failure of another test than this.
-func (r *Runner) foreign(f *File) error {
+func (r *Runner) foreign(f *options.File) error {
 	name := r.t.Name()
 	if f.Test != name && !strings.HasPrefix(name, f.Test+"/") && !strings.HasPrefix(f.Test, name+"/") {
 		return fmt.Errorf("%s is a failure of %s, and this test is %s; run it with -run %s",
@@ -34,27 +35,27 @@ func (r *Runner) foreign(f *File) error {
 }
 
 // worlds returns what a trial needs of this test.
-func (r *Runner) worlds() Worlds {
-	return Worlds{Test: r.test(), Do: r.do, Late: r.late, Again: func(seed uint64) string { return r.again(seed, "") }}
+func (r *Runner) worlds() trial.Worlds {
+	return trial.Worlds{Test: r.test(), Do: r.do, Late: r.late, Again: func(seed uint64) string { return r.again(seed, "") }}
 }
 
 // replay runs the failure of a file, and fails the test if it fails again.
-func (r *Runner) replay(f *File) {
+func (r *Runner) replay(f *options.File) {
 	r.t.Helper()
 	if err := r.foreign(f); err != nil {
-		Usage(err)
+		options.Usage(err)
 	}
 	r.notice(f)
 	c, _ := f.Plan.Case() // was read already
 	r.seeds = []uint64{c.Seed}
 	began := time.Now()
 	r.warm(c)
-	t := retry(r.worlds(), f, c, r.options.Verify)
-	o := t.shown()
+	t := trial.Retry(r.worlds(), f, c, r.options.Verify)
+	o := t.Shown()
 	if o.Divergence != "" {
 		r.reportDivergence(o)
 	}
-	var s sum
+	var s report.Sum
 	s.Add(o)
 	r.writeHashes(o)
 	r.writeTrace(o.Case)
@@ -92,10 +93,10 @@ func (r *Runner) replayKept() {
 			continue
 		}
 		c, _ := file.Plan.Case()
-		f := &File{Name: filepath.ToSlash(name), File: file}
+		f := &options.File{Name: filepath.ToSlash(name), File: file}
 		r.notice(f)
-		t := retry(r.worlds(), f, c, false)
-		if o := t.shown(); o.Failure != nil {
+		t := trial.Retry(r.worlds(), f, c, false)
+		if o := t.Shown(); o.Failure != nil {
 			r.writeTrace(o.Case)
 			r.reportReplay(f, t)
 		}
@@ -115,11 +116,11 @@ type keptFile struct {
 }
 
 func (r *Runner) keptFiles() (files []keptFile) {
-	if r.options.Seed != nil || r.options.folder() == "" {
+	if r.options.Seed != nil || r.options.Folder() == "" {
 		return nil
 	}
 	for i, own := range testFolders(r.t.Name()) {
-		dir := filepath.Join(r.options.folder(), own)
+		dir := filepath.Join(r.options.Folder(), own)
 		names, _ := fs.Glob(os.DirFS(dir), "*.json") // in order
 		for _, name := range names {
 			files = append(files, keptFile{filepath.Join(dir, name), i > 0})
@@ -140,7 +141,7 @@ func testFolders(test string) []string {
 
 // notice tells the user which members of a file have no effect, also where the output of tests that
 // pass is dropped.
-func (r *Runner) notice(f *File) {
+func (r *Runner) notice(f *options.File) {
 	r.t.Helper()
 	switch text := "sim: " + outside.Line(f.Name) + ": " + f.Notice(); {
 	case f.Notice() == "":
@@ -153,12 +154,12 @@ func (r *Runner) notice(f *File) {
 
 // pass tells the user that a kept failure has not occurred, also where the output of tests that pass
 // is dropped. If that is no reason to pass, it returns why instead.
-func (r *Runner) pass(f *File, t *trial) (trouble string) {
+func (r *Runner) pass(f *options.File, t *trial.Trial) (trouble string) {
 	r.t.Helper()
-	text := outside.Lines(t.passing())
+	text := outside.Lines(t.Passing())
 	switch {
 	case f.Call != 0 && f.Call != r.call: // it was tried here since an edit may have added a call
-	case t.judge() == worker.Misfit, t.unfinished():
+	case t.Judge() == worker.Misfit, t.Unfinished():
 		return text
 	case testing.Verbose(), f.Found.Schedule == 0: // a file that was written by hand records no failure
 		r.t.Log("sim: " + text)
@@ -169,43 +170,11 @@ func (r *Runner) pass(f *File, t *trial) (trouble string) {
 }
 
 // reportReplay prints how a failure of a file fails again, and fails the test.
-func (r *Runner) reportReplay(f *File, t *trial) {
+func (r *Runner) reportReplay(f *options.File, t *trial.Trial) {
 	r.t.Helper()
-	o := t.shown()
+	o := t.Shown()
 	again := &failure{first: o, smallest: o, name: f.Name, file: f.File}
-	again.run, again.story = r.tell(o, f.Name, t.known())
+	again.run, again.story = r.tell(o, f.Name, t.Known())
 	r.noteFile(f.Name)
-	r.t.Fatal(t.failedAgain(again.story) + r.picture(again) + "\nto see it again:\n" + r.again(uint64(o.Seed), f.Name))
-}
-
-// known returns what the file knows about the run that is shown. Its odds are those of its own faults.
-func (t *trial) known() story.Known {
-	k := known(t.file.File)
-	if t.moved() {
-		k.Odds = nil
-	}
-	return k
-}
-
-// moved reports whether the run that is shown has other faults or operations than the file.
-func (t *trial) moved() bool { return t.shown() == t.same && t.by.id != plan.Schedules }
-
-// failedAgain tells how the failure of the file has occurred again.
-func (t *trial) failedAgain(told *story.Story) string {
-	f, o := t.file, t.shown()
-	text := fmt.Sprintf("sim: %s failed again, as kept in %s\n\n%s", t.worlds.Test.Name, f.Name, describe(o, told))
-	if len(o.Case.Faults)+len(o.Case.Ops) > 0 {
-		odds := f.Odds
-		if t.moved() {
-			odds = nil
-		}
-		text += "\nwith these faults and operations:\n" + describePlan(o, odds)
-	}
-	if changed := t.changed(); changed != "" {
-		text += "\n" + changed + "\n"
-	}
-	if misfits := slices.Concat(t.base.Unused, t.base.Redrawn); len(misfits) > 0 {
-		text += "\nthe file does not quite fit the program any more:\n    " + strings.Join(misfits, "\n    ") + "\n"
-	}
-	return text
+	r.t.Fatal(t.FailedAgain(again.story) + r.picture(again) + "\nto see it again:\n" + r.again(uint64(o.Seed), f.Name))
 }

@@ -1,27 +1,24 @@
 package runner
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"iter"
-	"maps"
 	"os"
-	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/prng"
-	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/mutants"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/catalogue"
+	"github.com/terrella-go/terrella/internal/runner/options"
+	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/races"
+	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -30,7 +27,7 @@ type Runner struct {
 	t       *testing.T
 	program Program
 	config  Config
-	options Options
+	options options.Options
 	seeds   []uint64
 	chosen  bool           // the seeds are not drawn
 	call    int            // of sim.Config.Test in the test, from 1
@@ -49,7 +46,7 @@ type Runner struct {
 }
 
 // New returns a runner.
-func New(t *testing.T, p Program, c Config, o Options) *Runner {
+func New(t *testing.T, p Program, c Config, o options.Options) *Runner {
 	r := &Runner{t: t, program: p, config: c, options: o, server: served, call: countCall(t)}
 	if o.Seed != nil {
 		r.seeds, r.chosen = []uint64{*o.Seed}, true
@@ -66,7 +63,7 @@ func New(t *testing.T, p Program, c Config, o Options) *Runner {
 var served = func() *worker.Server {
 	s, err := worker.Serve()
 	if err != nil {
-		Usage(err)
+		options.Usage(err)
 	}
 	return s
 }()
@@ -125,16 +122,16 @@ var collectorRoom = sync.OnceValue(func() []byte { return make([]byte, 8<<20) })
 func (r *Runner) Asked() bool { return r.server != nil || r.options.Replay != nil }
 
 // test returns what workers have to know of this call.
-func (r *Runner) test() Test {
+func (r *Runner) test() pool.Test {
 	deadline, _ := r.t.Deadline()
-	return Test{Name: r.t.Name(), Call: r.call, Fresh: r.config.Fresh, Verbose: testing.Verbose(), Deadline: deadline}
+	return pool.Test{Name: r.t.Name(), Call: r.call, Fresh: r.config.Fresh, Verbose: testing.Verbose(), Deadline: deadline}
 }
 
 // Case runs the world of one case, and reports its failure.
 func (r *Runner) Case(c plan.Case) {
 	r.t.Helper()
 	r.seeds, r.chosen = []uint64{c.Seed}, true
-	if o := r.do(task{Case: c}); o.Failure != nil {
+	if o := r.do(pool.Task{Case: c}); o.Failure != nil {
 		r.reportFailure(0, o)
 	}
 }
@@ -143,13 +140,13 @@ func (r *Runner) Case(c plan.Case) {
 // keeps, the caches of package reflect, say, is made by then. It affects neither the first world's
 // schedule nor, when a later world's seed is replayed alone, that one's. A data race that it finds
 // counts for the run that follows.
-func (r *Runner) warm(c plan.Case) *Outcome {
+func (r *Runner) warm(c plan.Case) *pool.Outcome {
 	if r.config.Fresh || r.config.Cold {
 		return nil
 	}
 	r.here.Lock()
 	defer r.here.Unlock()
-	return r.once(task{Case: c})
+	return r.once(pool.Task{Case: c})
 }
 
 // run runs the worlds until one fails.
@@ -165,8 +162,8 @@ func (r *Runner) run() {
 	if !planted {
 		r.replayKept()
 	}
-	var s sum
-	var last *Outcome
+	var s report.Sum
+	var last *pool.Outcome
 	var passed atomic.Int64
 	stop := sync.OnceFunc(r.tellProgress(&passed))
 	defer stop() // also if the test ends in the middle
@@ -194,14 +191,14 @@ func (r *Runner) run() {
 	switch {
 	case last.Divergence != "":
 		r.reportDivergence(last)
-	case s.skipped == len(r.seeds):
+	case s.Skipped == len(r.seeds):
 		r.t.Skipf("sim: %s: each world was skipped; the last one: %s", r.t.Name(), last.Skipped)
 	case planted && last.Failure == nil:
 		r.t.Fatalf("sim: %s: none of %d worlds failed. The program has a bug that was put there on purpose (Config.Planted), and the worlds do not find it", r.t.Name(), len(r.seeds))
 	case planted && !last.Failure.Refused():
 		if testing.Verbose() {
 			fmt.Fprintf(r.t.Output(), "sim: %s: the planted bug is found at seed %s (%d of %d): %s\n",
-				r.t.Name(), FormatSeed(uint64(last.Seed)), at+1, len(r.seeds), title(last.Failure))
+				r.t.Name(), options.FormatSeed(uint64(last.Seed)), at+1, len(r.seeds), report.Title(last.Failure))
 		}
 		return
 	}
@@ -213,30 +210,20 @@ func (r *Runner) run() {
 	}
 	r.summary(&s, time.Since(began))
 	r.reportUnreached(&s)
-	if s.judged >= manyVerdicts && s.answered == 0 {
+	if s.Judged >= manyVerdicts && s.Answered == 0 {
 		r.t.Errorf("sim: %s: %d histories were judged, and none has an operation that got an answer: nothing was checked",
-			r.t.Name(), s.judged)
+			r.t.Name(), s.Judged)
 	}
 }
 
 // manyVerdicts is the number of verdicts from which on it is no chance that none was on an answer.
 const manyVerdicts = 10
 
-// A task is a world that is to be run.
-type task struct {
-	plan.Case
-	How
-	verify bool            // it is run twice
-	brief  bool            // its outcome needs no Detail
-	points int             // of the program that are watched
-	mutant *mutants.Mutant // that the program behaves as; nil: none
-}
-
 // tasks returns the worlds of all seeds. One in sixteen is run twice without being asked for.
-func (r *Runner) tasks() []task {
-	tasks := make([]task, len(r.seeds))
+func (r *Runner) tasks() []pool.Task {
+	tasks := make([]pool.Task, len(r.seeds))
 	for i, seed := range r.seeds {
-		tasks[i] = task{Case: plan.Case{Seed: seed}, verify: r.options.Verify || verified(uint64(i))}
+		tasks[i] = pool.Task{Case: plan.Case{Seed: seed}, Verify: r.options.Verify || verified(uint64(i))}
 	}
 	return tasks
 }
@@ -247,9 +234,9 @@ const verifyShare = 16
 func verified(i uint64) bool { return i%verifyShare == 1 }
 
 // each yields what came of tasks, in their order. With Config.Parallel several run at a time.
-func (r *Runner) each(tasks []task) iter.Seq[*Outcome] {
+func (r *Runner) each(tasks []pool.Task) iter.Seq[*pool.Outcome] {
 	if r.config.Parallel <= 1 || len(tasks) <= 1 {
-		return func(yield func(*Outcome) bool) {
+		return func(yield func(*pool.Outcome) bool) {
 			for _, t := range tasks {
 				if !yield(r.do(t)) {
 					return
@@ -257,11 +244,11 @@ func (r *Runner) each(tasks []task) iter.Seq[*Outcome] {
 			}
 		}
 	}
-	return func(yield func(*Outcome) bool) {
-		p := new(workers)
-		p.join(r.test(), min(r.config.Parallel, len(tasks))).Wait()
-		defer func() { io.WriteString(r.t.Output(), p.close(testing.Verbose())) }()
-		for o := range p.each(tasks) {
+	return func(yield func(*pool.Outcome) bool) {
+		p := new(pool.Workers)
+		p.Join(r.test(), min(r.config.Parallel, len(tasks))).Wait()
+		defer func() { io.WriteString(r.t.Output(), p.Close(testing.Verbose())) }()
+		for o := range p.Each(tasks) {
 			if !yield(o) {
 				return
 			}
@@ -269,8 +256,8 @@ func (r *Runner) each(tasks []task) iter.Seq[*Outcome] {
 	}
 }
 
-func (r *Runner) eachAfter(first *Outcome, tasks []task) iter.Seq[*Outcome] {
-	return func(yield func(*Outcome) bool) {
+func (r *Runner) eachAfter(first *pool.Outcome, tasks []pool.Task) iter.Seq[*pool.Outcome] {
+	return func(yield func(*pool.Outcome) bool) {
 		if yield(r.judge(first)) {
 			r.each(tasks)(yield)
 		}
@@ -278,7 +265,7 @@ func (r *Runner) eachAfter(first *Outcome, tasks []task) iter.Seq[*Outcome] {
 }
 
 // do runs a world: in this process, or in one of its own if the configuration says so.
-func (r *Runner) do(t task) *Outcome {
+func (r *Runner) do(t pool.Task) *pool.Outcome {
 	began := time.Now()
 	defer func() {
 		if took := int64(time.Since(began)); took > r.longest.Load() {
@@ -286,23 +273,23 @@ func (r *Runner) do(t task) *Outcome {
 		}
 	}()
 	if r.config.Fresh && !r.owned {
-		return r.test().fresh(context.Background(), t)
+		return r.test().RunFresh(context.Background(), t)
 	}
 	r.here.Lock()
 	defer r.here.Unlock()
 	run := r.once
-	if t.verify {
+	if t.Verify {
 		run = r.twice
 	}
 	return r.judge(run(t))
 }
 
 // judge fails a world that passed, if the test has failed meanwhile.
-func (r *Runner) judge(o *Outcome) *Outcome {
+func (r *Runner) judge(o *pool.Outcome) *pool.Outcome {
 	reports, failed := races.Read(), r.t.Failed()
 	switch {
 	case o.Failure != nil || !failed || r.failed:
-	case versions().Race:
+	case options.Versions().Race:
 		o.Failure = raceFailure(reports)
 	default:
 		o.Failure = &worker.Failure{Message: "a goroutine outside of the world has failed the test", Machine: true}
@@ -312,141 +299,30 @@ func (r *Runner) judge(o *Outcome) *Outcome {
 }
 
 // once runs a world in this process.
-func (r *Runner) once(t task) *Outcome {
+func (r *Runner) once(t pool.Task) *pool.Outcome {
 	defer r.around.restore()
 	defer races.Collect()()
 	return r.program.Run(t.Case, t.How)
 }
 
-// A sum is what the worlds of a test came to together. The hashes of one world are its own.
-type sum struct {
-	worlds           int
-	steps            uint64
-	elapsed          time.Duration
-	schedule, events uint64 // hashes
-	recoveries       map[string][]time.Duration
-	skipped          int
-	judged, answered int            // verdicts on histories, and operations of histories that got an answer
-	faults           map[string]int // by kind
-	strategies       map[string]int // worlds, by the name of their strategy
-	checks           map[checkID]worker.Check
-}
-
-// fold extends a hash of a sequence by one more number.
-func fold(h, x uint64) uint64 {
-	h = (h ^ x) * 0x9fb21c651e98df25
-	return h ^ h>>32
-}
-
-// Add counts a world.
-func (s *sum) Add(o *Outcome) {
-	s.steps += o.Steps
-	s.elapsed += o.Elapsed
-	if s.worlds++; s.worlds == 1 {
-		s.schedule, s.events = uint64(o.Schedule), uint64(o.Events)
-	} else {
-		s.schedule, s.events = fold(s.schedule, uint64(o.Schedule)), fold(s.events, uint64(o.Events))
-	}
-	if o.Skipped != "" {
-		s.skipped++
-	}
-	s.judged, s.answered = s.judged+o.Judged, s.answered+o.Answered
-	if o.Strategy != "" {
-		if s.strategies == nil {
-			s.strategies = make(map[string]int)
-		}
-		s.strategies[o.Strategy]++
-	}
-	for kind, n := range o.Faults {
-		if s.faults == nil {
-			s.faults = make(map[string]int)
-		}
-		s.faults[kind] += n
-	}
-	for _, rec := range o.Recoveries {
-		if s.recoveries == nil {
-			s.recoveries = make(map[string][]time.Duration)
-		}
-		s.recoveries[rec.Name] = append(s.recoveries[rec.Name], rec.Took)
-	}
-	s.countChecks(o.Checks)
-}
-
 // summary prints, under -v, what was run.
-func (r *Runner) summary(s *sum, real time.Duration) {
+func (r *Runner) summary(s *report.Sum, real time.Duration) {
 	if testing.Verbose() {
 		io.WriteString(r.t.Output(), s.Text(r.t.Name(), len(r.seeds), real))
 	}
 }
 
-// Text says what was run, and how long properties took to come true after storms.
-func (s *sum) Text(test string, seeds int, real time.Duration) string {
-	var out strings.Builder
-	fmt.Fprintf(&out, "sim: %s: %s, %s, virtual %v in real %v, schedule hash 0x%016x, event hash 0x%016x\n",
-		test, source.Count(seeds, "seed"), source.Count(int(s.steps), "step"), s.elapsed, real.Round(time.Millisecond), s.schedule, s.events)
-	if s.skipped > 0 {
-		fmt.Fprintf(&out, "sim: %s: %s skipped\n", test, source.Count(s.skipped, "world"))
-	}
-	if s.worlds > 1 && len(s.strategies) > 0 {
-		fmt.Fprintf(&out, "sim: %s: a sample of schedules: %s; to try more, add -sim.runs=%d\n",
-			test, byFrequency(s.strategies), 10*s.worlds)
-	}
-	if len(s.faults) > 0 {
-		fmt.Fprintf(&out, "sim: %s: %s\n", test, tried(s.faults))
-	}
-	for _, name := range slices.Sorted(maps.Keys(s.recoveries)) {
-		took := s.recoveries[name]
-		slices.Sort(took)
-		fmt.Fprintf(&out, "sim: %s: %s: true again %v after the storm in the median of %s, %v at most\n",
-			test, name, took[len(took)/2], source.Count(len(took), "world"), took[len(took)-1])
-	}
-	return out.String()
-}
-
-// byFrequency lists names with their counts, the most frequent first.
-func byFrequency(counts map[string]int) string {
-	names := slices.SortedFunc(maps.Keys(counts), func(a, b string) int {
-		return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a, b))
-	})
-	for i, name := range names {
-		names[i] = fmt.Sprint(counts[name], " ", name)
-	}
-	return strings.Join(names, ", ")
-}
-
-// tried says which kinds of faults have struck, and which have not.
-func tried(struck map[string]int) string {
-	var none []string
-	for _, k := range faults.Kinds() {
-		if struck[k.Name] == 0 && !k.Storm.OnRequest && !k.Setting && k.Layer != faults.Point {
-			none = append(none, k.Name)
-		}
-	}
-	text := "faults: " + byFrequency(struck)
-	if len(none) > 0 {
-		text += "; not tried: " + strings.Join(none, ", ")
-	}
-	return text
-}
-
 // writeHashes appends a line to the file of -sim.hashes: the test, the seed, and what must be the same
 // for it in all processes, which are the steps, the virtual nanoseconds, the schedule hash and the
 // event hash. `go run ./internal/exact` compares such files.
-func (r *Runner) writeHashes(o *Outcome) {
+func (r *Runner) writeHashes(o *pool.Outcome) {
 	r.t.Helper()
 	if r.options.Hashes == "" {
 		return
 	}
-	if err := appendLine(r.options.Hashes, hashLine(r.t.Name(), &o.Outcome)); err != nil {
+	if err := appendLine(r.options.Hashes, report.HashLine(r.t.Name(), &o.Outcome)); err != nil {
 		r.t.Fatalf("sim: cannot write the hashes: %v", err)
 	}
-}
-
-// hashLine returns a line of that file. It states no version, since such files are compared as they
-// are, and several processes append to one.
-func hashLine(test string, o *worker.Outcome) string {
-	return fmt.Sprintf("%s %s %d %d %#016x %#016x", test, FormatSeed(uint64(o.Seed)),
-		o.Steps, o.Elapsed.Nanoseconds(), uint64(o.Schedule), uint64(o.Events))
 }
 
 // appendLine adds a line to a file that several processes may write to.
@@ -469,19 +345,19 @@ func (r *Runner) look() {
 	switch o := &r.options; {
 	case o.Replay != nil:
 		if err := r.foreign(o.Replay); err != nil {
-			Usage(err)
+			options.Usage(err)
 		}
 		c, _ = o.Replay.Plan.Case() // was read already
 	case o.Seed != nil:
 		c.Seed = *o.Seed
 	default:
-		Usage(fmt.Errorf("-sim.stop and -sim.debug look at one world: say which, by -sim.replay=FILE or -sim.seed=SEED"))
+		options.Usage(fmt.Errorf("-sim.stop and -sim.debug look at one world: say which, by -sim.replay=FILE or -sim.seed=SEED"))
 	}
-	r.once(task{Case: c}) // see run
+	r.once(pool.Task{Case: c}) // see run
 	text, err := r.program.Show(c, max(r.options.Stop, r.options.Debug))
 	switch {
 	case err != nil:
-		Usage(err)
+		options.Usage(err)
 	case r.options.Debug == 0:
 		r.t.Logf("sim: %s", text)
 		return
@@ -491,5 +367,26 @@ func (r *Runner) look() {
 		r.t.Logf("sim: the world passes")
 		return
 	}
-	r.t.Fatalf("sim: %s failed\n\n%s", r.t.Name(), describe(o, nil))
+	r.t.Fatalf("sim: %s failed\n\n%s", r.t.Name(), report.Failure(o, nil))
+}
+
+// reportUnreached names, at the end of a test, the checks in the source that lack something. With
+// -sim.reach that fails the test.
+func (r *Runner) reportUnreached(s *report.Sum) {
+	r.t.Helper()
+	if !r.options.Reach && !testing.Verbose() || !r.options.Reach && !s.HasChecks() {
+		return
+	}
+	found, err := catalogue.Source()
+	if err != nil {
+		r.t.Errorf("sim: the checks of package prop cannot be looked up in the source: %v", err)
+		return
+	}
+	switch text := s.Unreached(r.t.Name(), len(r.seeds), found); {
+	case text == "":
+	case r.options.Reach:
+		r.t.Error(text)
+	default:
+		r.t.Log(text)
+	}
 }

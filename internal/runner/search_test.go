@@ -13,18 +13,20 @@ import (
 
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/options"
+	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // A fake is a program whose worlds fail if crashes of n3 and n7 are left, in three schedules of four.
 type fake struct{ runs atomic.Int64 }
 
-func (p *fake) Run(c plan.Case, _ How) *Outcome {
+func (p *fake) Run(c plan.Case, _ pool.How) *pool.Outcome {
 	p.runs.Add(1)
 	text := fmt.Sprint(c.Seed, c.Luck, c.FIFO, faults.Texts(c.Faults))
 	h := fnv.New64a()
 	h.Write([]byte(text))
-	o := &Outcome{Case: c, Outcome: worker.Outcome{Seed: plan.Number(c.Seed), Steps: 100, Schedule: plan.Number(h.Sum64())}}
+	o := &pool.Outcome{Case: c, Outcome: worker.Outcome{Seed: plan.Number(c.Seed), Steps: 100, Schedule: plan.Number(h.Sum64())}}
 	has := func(node string) bool {
 		return slices.ContainsFunc(c.Faults, func(f faults.Fault) bool { return slices.Contains(f.Victims(), node) })
 	}
@@ -38,10 +40,10 @@ func (p *fake) Run(c plan.Case, _ How) *Outcome {
 func (p *fake) Simplify(plan.Case, sync.Locker, func(plan.Case) bool) {}
 func (p *fake) Show(plan.Case, uint64) (string, error)                { return "", nil }
 func (*fake) Turn(plan.Case, []plan.Case) string                      { return "" }
-func (p *fake) Debug(plan.Case, uint64) *Outcome                      { return nil }
+func (p *fake) Debug(plan.Case, uint64) *pool.Outcome                 { return nil }
 
 // minimizeWith minimizes a failure with so many worlds at a time, and returns the failure file.
-func minimizeWith(t *testing.T, members int, run func(plan.Case, How) *Outcome) (string, *failure) {
+func minimizeWith(t *testing.T, members int, run func(plan.Case, pool.How) *pool.Outcome) (string, *failure) {
 	t.Helper()
 	start := plan.Case{Seed: 1, Given: true}
 	for i := range 20 {
@@ -49,21 +51,21 @@ func minimizeWith(t *testing.T, members int, run func(plan.Case, How) *Outcome) 
 			When: faults.When{At: time.Duration(i)*time.Second + 1234*time.Microsecond}, For: 777 * time.Millisecond})
 	}
 	p := new(fake)
-	r := &Runner{t: t, program: p, options: Options{Shrink: shrinkTime}}
-	first := p.Run(start, How{})
+	r := &Runner{t: t, program: p, options: options.Options{Shrink: options.ShrinkTime}}
+	first := p.Run(start, pool.How{})
 	f := &failure{first: first, smallest: first, before: [2]int{20, 0}}
 	s := &search{runner: r, want: first.Failure}
 	for range members {
-		s.add(func(_ context.Context, t task) *Outcome {
+		s.Add(func(_ context.Context, t pool.Task) *pool.Outcome {
 			time.Sleep(time.Duration(rand.IntN(50)) * time.Microsecond) // results come in any order
 			return run(t.Case, t.How)
 		})
 	}
 	s.minimize(f, start)
 	if f.finished {
-		f.weight = s.inquiry(f).weigh()
+		f.weight = s.inquiry(f).Weigh()
 	}
-	s.wait()
+	s.Wait()
 	file, err := r.file(f).Encode()
 	if err != nil {
 		t.Fatal(err)
@@ -93,7 +95,7 @@ func TestSearchDoesNotDependOnCores(t *testing.T) {
 // A failure is minimized also if its plan, once it is given, fails in other schedules only.
 func TestSearchBeginsInAnotherSchedule(t *testing.T) {
 	p := new(fake)
-	_, f := minimizeWith(t, 1, func(c plan.Case, h How) *Outcome {
+	_, f := minimizeWith(t, 1, func(c plan.Case, h pool.How) *pool.Outcome {
 		o := p.Run(c, h)
 		if c.Luck == 0 {
 			o.Failure = nil
@@ -109,39 +111,12 @@ func TestSearchBeginsInAnotherSchedule(t *testing.T) {
 func TestSearchGivesUpOthers(t *testing.T) {
 	want, _ := minimizeWith(t, 1, new(fake).Run)
 	p, n := new(fake), atomic.Int64{}
-	got, _ := minimizeWith(t, 3, func(c plan.Case, h How) *Outcome {
+	got, _ := minimizeWith(t, 3, func(c plan.Case, h pool.How) *pool.Outcome {
 		o := p.Run(c, h)
 		o.Schedule += plan.Number(n.Add(1)) // something outlives worlds
 		return o
 	})
 	if got != want {
 		t.Errorf("it comes to\n%s\nand not\n%s", got, want)
-	}
-}
-
-// A world that is a guess is ended when the search does not need it.
-func TestGuessesAreEnded(t *testing.T) {
-	var p pool
-	ended := make(chan bool, 2)
-	for range 2 {
-		p.add(func(ctx context.Context, t task) *Outcome {
-			if t.Seed == 0 {
-				return &Outcome{}
-			}
-			select {
-			case <-ctx.Done():
-			case <-time.After(time.Minute):
-				ended <- false
-			}
-			ended <- true
-			return &Outcome{}
-		})
-	}
-	for range p.each([]task{{}, {Case: plan.Case{Seed: 1}}}) {
-		break
-	}
-	p.wait()
-	if len(ended) > 0 && !<-ended {
-		t.Error("a world was run to its end, and nobody wanted to know what came of it")
 	}
 }

@@ -8,9 +8,15 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/mutants"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/catalogue"
+	"github.com/terrella-go/terrella/internal/runner/options"
+	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/runner/report"
+	"github.com/terrella-go/terrella/internal/runner/trial"
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/trace/story"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -47,7 +53,7 @@ func (r *Runner) serve() {
 		case q.Keep != nil:
 			s.Answer(&worker.Answer{Kept: r.serveKeep(q.Keep), Spent: true})
 		case q.Source:
-			if a.Source, err = catalogue(); err == nil {
+			if a.Source, err = catalogue.Source(); err == nil {
 				s.Answer(a)
 			}
 		}
@@ -62,23 +68,23 @@ func (r *Runner) serve() {
 
 func (r *Runner) serveRun(q *worker.Run, warm *bool) error {
 	r.server.Answer(&worker.Answer{Begun: true})
-	var tasks []task
-	how := How{Record: q.Record, Within: q.Within, Check: q.Check, Meet: q.Meet, Exact: q.Exact, MaxSteps: q.MaxSteps}
+	var tasks []pool.Task
+	how := pool.How{Record: q.Record, Within: q.Within, Check: q.Check, Meet: q.Meet, Exact: q.Exact, MaxSteps: q.MaxSteps}
 	if q.Case != nil {
 		how.Stop = r.server.Unwanted()
-		tasks = append(tasks, task{Case: *q.Case, How: how, verify: q.Verify})
+		tasks = append(tasks, pool.Task{Case: *q.Case, How: how, Verify: q.Verify})
 	}
 	for _, p := range q.Cases {
 		c, err := p.Case()
 		if err != nil {
 			return err
 		}
-		tasks = append(tasks, task{Case: c, How: how, verify: q.Verify})
+		tasks = append(tasks, pool.Task{Case: c, How: how, Verify: q.Verify})
 	}
 	key := prng.Worlds(uint64(r.server.Base), r.t.Name())
 	for i := range q.Count {
 		n := q.First + i*q.Stride
-		tasks = append(tasks, task{Case: plan.Case{Seed: key.Num(n).Uint64()}, How: how, verify: q.Verify || verified(n)})
+		tasks = append(tasks, pool.Task{Case: plan.Case{Seed: key.Num(n).Uint64()}, How: how, Verify: q.Verify || verified(n)})
 	}
 	for i, t := range tasks {
 		if !*warm {
@@ -88,7 +94,7 @@ func (r *Runner) serveRun(q *worker.Run, warm *bool) error {
 		if q.Points > 0 {
 			mutants.Select(*cmp.Or(q.Mutant, new(mutants.Mutant)))
 		}
-		var o *Outcome
+		var o *pool.Outcome
 		a := &worker.Answer{Number: uint64(i)}
 		if q.Guided {
 			o, a.Reached, a.Excluded = r.doGuided(t)
@@ -120,7 +126,7 @@ func (r *Runner) serveRun(q *worker.Run, warm *bool) error {
 }
 
 // recorded returns the events of a world as a file holds them.
-func (r *Runner) recorded(o *Outcome) []byte {
+func (r *Runner) recorded(o *pool.Outcome) []byte {
 	var b bytes.Buffer
 	if err := o.Trace(r.meta(uint64(o.Seed), "")).WritePacked(&b); err != nil {
 		panic(err) // it is in memory
@@ -130,7 +136,7 @@ func (r *Runner) recorded(o *Outcome) []byte {
 
 // serveReplay runs one world again, and judges what came of it.
 func (r *Runner) serveReplay(q *worker.Replay) (*worker.Answer, error) {
-	f := &File{Name: q.File, File: new(plan.File)}
+	f := &options.File{Name: q.File, File: new(plan.File)}
 	if q.File != "" {
 		var err error
 		if f.File, err = plan.ReadFile(q.File); err == nil {
@@ -151,10 +157,10 @@ func (r *Runner) serveReplay(q *worker.Replay) (*worker.Answer, error) {
 		text, err := r.program.Show(c, q.Step)
 		return &worker.Answer{Outcome: worker.Outcome{Seed: plan.Number(c.Seed)}, Report: text}, err
 	}
-	t := retry(r.worlds(), f, c, q.Verify)
-	o := t.shown()
-	a := &worker.Answer{Outcome: o.Outcome, Verdict: t.judge()}
-	if o != t.base {
+	t := trial.Retry(r.worlds(), f, c, q.Verify)
+	o := t.Shown()
+	a := &worker.Answer{Outcome: o.Outcome, Verdict: t.Judge()}
+	if o != t.Base {
 		fails := plan.PlanOf(o.Case)
 		a.Fails = &fails
 	}
@@ -162,21 +168,21 @@ func (r *Runner) serveReplay(q *worker.Replay) (*worker.Answer, error) {
 	var run *trace.Run
 	var told *story.Story
 	if o.Failure != nil && o.Divergence == "" && !q.Brief {
-		run, told = r.tell(o, q.File, t.known())
+		run, told = r.tell(o, q.File, t.Known())
 	}
 	switch {
 	case o.Divergence != "":
 		a.Report = o.Divergence
 	case o.Failure == nil && q.File == "" && o.Skipped != "":
-		a.Report = fmt.Sprintf("sim: %s is skipped at seed %s: %s", name, FormatSeed(c.Seed), o.Skipped)
+		a.Report = fmt.Sprintf("sim: %s is skipped at seed %s: %s", name, options.FormatSeed(c.Seed), o.Skipped)
 	case o.Failure == nil && q.File == "":
-		a.Report = fmt.Sprintf("sim: %s passes at seed %s", name, FormatSeed(c.Seed))
+		a.Report = fmt.Sprintf("sim: %s passes at seed %s", name, options.FormatSeed(c.Seed))
 	case o.Failure == nil:
-		a.Report = "sim: " + t.passing()
+		a.Report = "sim: " + t.Passing()
 	case q.File == "":
-		a.Report = fmt.Sprintf("sim: %s failed at seed %s\n\n%s\nto see it again:\n%s", name, FormatSeed(c.Seed), describe(o, told), r.again(c.Seed, ""))
+		a.Report = fmt.Sprintf("sim: %s failed at seed %s\n\n%s\nto see it again:\n%s", name, options.FormatSeed(c.Seed), report.Failure(o, told), r.again(c.Seed, ""))
 	default:
-		a.Report = t.failedAgain(told) + "\nto see it again:\n" + r.again(c.Seed, f.Name)
+		a.Report = t.FailedAgain(told) + "\nto see it again:\n" + r.again(c.Seed, f.Name)
 	}
 	if q.Trace == "" {
 		return a, nil
@@ -185,7 +191,7 @@ func (r *Runner) serveReplay(q *worker.Replay) (*worker.Answer, error) {
 	if run == nil {
 		run = r.record(o.Case, q.File)
 	}
-	if err := writeRuns(q.Trace, run); err != nil {
+	if err := report.WriteRuns(q.Trace, run); err != nil {
 		return nil, fmt.Errorf("the trace can't be written: %w", err)
 	}
 	return a, nil
@@ -201,7 +207,7 @@ func (r *Runner) serveKeep(q *worker.Keep) *worker.Kept {
 	r.options.Dir, r.options.Shrink, r.config.Parallel = q.Dir, q.Work, max(q.Workers, 1)
 	r.brief = q.Brief
 	r.warm(c)
-	o := r.do(task{Case: c})
+	o := r.do(pool.Task{Case: c})
 	if o.Failure == nil {
 		return &worker.Kept{}
 	}
@@ -221,8 +227,48 @@ func (r *Runner) serveKeep(q *worker.Keep) *worker.Kept {
 	base := strings.TrimSuffix(k.File, ".json")
 	k.Trace, k.Page = base+".trace", base+".html"
 	runs := r.recordBoth(f, filepath.Base(f.name)) // the folder is not where the file stays
-	if err := errors.Join(writeRuns(filepath.Join(q.Dir, k.Trace), runs[0]), writeRuns(filepath.Join(q.Dir, k.Page), runs...)); err != nil {
+	if err := errors.Join(report.WriteRuns(filepath.Join(q.Dir, k.Trace), runs[0]), report.WriteRuns(filepath.Join(q.Dir, k.Page), runs...)); err != nil {
 		k.Trouble = err.Error()
 	}
 	return k
+}
+
+// serveVerify runs a failure again, as it was and in close variations, and says what that tells about a fix.
+func (r *Runner) serveVerify(q *worker.Verify) (*worker.Answer, error) {
+	file, err := plan.ReadFile(q.File)
+	if err != nil {
+		return nil, err
+	}
+	f := &options.File{Name: q.File, File: file}
+	if err := r.foreign(f); err != nil {
+		return nil, err
+	}
+	c, err := f.Plan.Case()
+	if err != nil {
+		return nil, err
+	}
+	r.warm(c)
+	t := trial.New(r.worlds(), f, c, false)
+	v := t.Verify(q.Runs, func(at worker.Progress) { r.server.Answer(&worker.Answer{Progress: &at}) })
+	if v == nil {
+		return &worker.Answer{Verdict: worker.Misfit, Report: "sim: " + t.Passing()}, nil
+	}
+	text := t.DescribeFix(r.t.Name(), v)
+	if o := t.Shown(); t.StillFails() && q.Still != "" {
+		still := &failure{first: o}
+		if rate := f.Rate(plan.Seeds); rate.Of > 0 {
+			still.rarity = []plan.Rate{rate}
+		}
+		still.repeats = r.confirmFirst(still)
+		if text += still.doubts(); !still.repeats {
+			text += "\nA second run did not fail in the same way. Something outlives the worlds."
+		} else if err := r.file(still).WriteFile(q.Still); err != nil {
+			return nil, err
+		} else {
+			v.Still = q.Still
+		}
+	}
+	a := &worker.Answer{Verified: v, Report: outside.Lines(text)}
+	a.Skipped = t.Base.Skipped
+	return a, nil
 }

@@ -4,6 +4,9 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/cause"
+	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/runner/variations"
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/trace/story"
 )
@@ -16,7 +19,7 @@ const (
 // tell records a world that fails, and tells its story. The failure file is the one to name in the
 // command that repeats the run. The story is nil if the world is too long, or does not fail when it
 // is recorded.
-func (r *Runner) tell(o *Outcome, file string, known story.Known) (*trace.Run, *story.Story) {
+func (r *Runner) tell(o *pool.Outcome, file string, known story.Known) (*trace.Run, *story.Story) {
 	if o.Steps > toldSteps || o.Failure.Machine || r.late() {
 		return nil, nil
 	}
@@ -39,10 +42,10 @@ func (r *Runner) tell(o *Outcome, file string, known story.Known) (*trace.Run, *
 // neighbour returns a run that passes and is almost the same as one that fails: without one fault,
 // the last one if possible; or with another schedule from some step on. It returns nil if it finds
 // none.
-func (r *Runner) neighbour(o *Outcome, c plan.Case) *trace.Run {
+func (r *Runner) neighbour(o *pool.Outcome, c plan.Case) *trace.Run {
 	c.Until = o.Failure.At
 	var cases []plan.Case
-	if c.Given && len(c.Faults) <= oddsFaults {
+	if c.Given && len(c.Faults) <= cause.MaxFaults {
 		for i := range slices.Backward(c.Faults) {
 			one := c.Clone()
 			one.Faults = slices.Delete(one.Faults, i, i+1)
@@ -52,7 +55,7 @@ func (r *Runner) neighbour(o *Outcome, c plan.Case) *trace.Run {
 	if len(cases) == 0 {
 		for n := range uint64(neighbours) {
 			one := c.Clone()
-			one.Redraw, one.RedrawFrom = firstSeed+n, o.Failure.Step*(neighbours-1-n)/neighbours
+			one.Redraw, one.RedrawFrom = variations.FirstSeed+n, o.Failure.Step*(neighbours-1-n)/neighbours
 			cases = append(cases, one)
 		}
 	}
@@ -60,20 +63,9 @@ func (r *Runner) neighbour(o *Outcome, c plan.Case) *trace.Run {
 		if r.late() {
 			return nil
 		}
-		if other := r.do(task{Case: one, How: How{Record: true}}); other.Failure == nil {
+		if other := r.do(pool.Task{Case: one, How: pool.How{Record: true}}); other.Failure == nil {
 			return other.Trace(trace.Meta{})
 		}
 	}
 	return nil
-}
-
-// known returns what a failure file adds to the story of its run.
-func known(f *plan.File) (k story.Known) {
-	for _, p := range f.Parts {
-		k.Lines = append(k.Lines, story.Line(p))
-	}
-	for _, o := range f.Odds {
-		k.Odds = append(k.Odds, story.Odds(o))
-	}
-	return k
 }

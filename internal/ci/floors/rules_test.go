@@ -80,8 +80,22 @@ var rules = []rule{
 	{"internal/viewer", "base/outside trace trace/story", "it shows what was recorded, whoever recorded it"},
 	{"internal/runner/shrink", "faults plan", "it is given a function that runs worlds"},
 	{"internal/runner/races", "base/outside base/source kernel/patched", "it reads what the race detector writes"},
-	{"internal/runner", "base/cache base/outside base/prng base/shell base/source base/wholefile faults kernel mutants plan reexec " +
-		"runner/races runner/shrink toolchain trace trace/story viewer worker",
+	{"internal/runner/options", "base/prng plan worker", "it only reads how the test binary was started and built"},
+	{"internal/runner/catalogue", "worker", "it only reads sources"},
+	{"internal/runner/watched", "base/cache base/outside base/source base/wholefile mutants runner/options toolchain",
+		"it builds a binary, and does not run it"},
+	{"internal/runner/pool", "base/shell kernel mutants plan runner/options trace worker",
+		"it hands tasks on, and does not judge what comes of them"},
+	{"internal/runner/variations", "base/prng faults plan runner/pool", "it makes cases, and runs none"},
+	{"internal/runner/report", "base/outside base/shell base/source base/wholefile faults kernel plan " +
+		"runner/catalogue runner/options runner/pool trace trace/story viewer worker",
+		"it is given values, and runs no world"},
+	{"internal/runner/cause", "base/prng mutants plan runner/pool runner/variations runner/watched worker",
+		"it is given a pool, and writes no report"},
+	{"internal/runner/trial", "base/shell base/source faults plan runner/options runner/pool runner/report " +
+		"runner/variations trace/story worker", "it is given a function that runs worlds"},
+	{"internal/runner", "base/outside base/prng base/shell base/source faults kernel mutants plan reexec runner/... " +
+		"trace trace/story worker",
 		"it is given a function that runs a world, and knows nothing of what is in one"},
 
 	{"sim/prop", "sim/internal/hook", "production code imports it"},

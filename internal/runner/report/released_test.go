@@ -1,4 +1,4 @@
-package runner
+package report
 
 import (
 	"os"
@@ -15,7 +15,7 @@ func TestHashLinesKeepTheirForm(t *testing.T) {
 		t.Fatal(err)
 	}
 	o := worker.Outcome{Seed: 0x2a, Steps: 318, Elapsed: 64 * time.Second, Schedule: 0xa1, Events: 0xfedcba9876543210}
-	if got := hashLine("TestLedger/two_accounts", &o) + "\n"; got != string(want) {
+	if got := HashLine("TestLedger/two_accounts", &o) + "\n"; got != string(want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -1,4 +1,4 @@
-package runner
+package trial
 
 import (
 	"math"
@@ -6,6 +6,9 @@ import (
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/options"
+	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/runner/variations"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -34,12 +37,12 @@ func TestAllBefore(t *testing.T) {
 }
 
 // passedTrial returns a trial of a file in which so many runs of each variation have passed.
-func passedTrial(runs int, rarity ...plan.Rate) *trial {
+func passedTrial(runs int, rarity ...plan.Rate) *Trial {
 	f := &kept{"x.json", &plan.File{Schema: plan.Schema, Property: "p", Found: plan.Found{Schedule: 1}, Rarity: rarity}}
-	f.Versions = versions()
-	t := &trial{file: f, base: new(Outcome), varier: new(varier)}
+	f.Versions = options.Versions()
+	t := &Trial{file: f, Base: new(pool.Outcome), varier: new(variations.Varier)}
 	for _, id := range []plan.Variation{plan.Schedules, plan.Events, plan.Seeds} {
-		n := &tally{variation: variation{id: id}, Tally: worker.Tally{Runs: runs}, then: f.Rate(id), passed: runs}
+		n := &tally{Variation: variations.Variation{ID: id}, Tally: worker.Tally{Runs: runs}, then: f.Rate(id), passed: runs}
 		t.tallies = append(t.tallies, n)
 	}
 	t.plan()
@@ -61,16 +64,16 @@ func TestFixIsWorth(t *testing.T) {
 	} {
 		trial := passedTrial(100, tt.rate)
 		v := trial.verified()
-		got, holds := trial.describeFix("TestX", v), strings.Contains(tt.want, "fix holds")
+		got, holds := trial.DescribeFix("TestX", v), strings.Contains(tt.want, "fix holds")
 		if !strings.HasPrefix(got, "TestX no longer fails.\n") || !strings.Contains(got, tt.want) ||
 			strings.Contains(got, "fix holds") != holds || v.Conclusive != holds {
 			t.Errorf("%v: %s\nwant %q", tt.rate, got, tt.want)
 		}
-		if trial.judge() != tt.verdict || trial.unfinished() != tt.unfinished {
-			t.Errorf("%v: the verdict is %s, and the test fails: %t", tt.rate, trial.judge(), trial.unfinished())
+		if trial.Judge() != tt.verdict || trial.Unfinished() != tt.unfinished {
+			t.Errorf("%v: the verdict is %s, and the test fails: %t", tt.rate, trial.Judge(), trial.Unfinished())
 		}
 		trial.tallies[1].Same = 2
-		got = trial.describeFix("TestX", trial.verified())
+		got = trial.DescribeFix("TestX", trial.verified())
 		if !strings.HasPrefix(got, "TestX still fails: p") || strings.Contains(got, "fix holds") {
 			t.Errorf("with failures: %s", got)
 		}
@@ -80,11 +83,11 @@ func TestFixIsWorth(t *testing.T) {
 // Runs whose faults keep their times, or never meet their events, are no evidence for a fix.
 func TestFaultsThatMissAreNoEvidence(t *testing.T) {
 	trial := passedTrial(100, plan.Rate{In: plan.Schedules, Fails: 8, Of: 8}, plan.Rate{In: plan.Events, Fails: 8, Of: 9})
-	if trial.judge() != worker.Passes {
-		t.Errorf("faults meet their events: %s", trial.passing())
+	if trial.Judge() != worker.Passes {
+		t.Errorf("faults meet their events: %s", trial.Passing())
 	}
-	if trial.tallies[1].passed = 0; trial.judge() != worker.Unclear || !trial.unfinished() {
-		t.Errorf("faults miss their events: %s", trial.passing())
+	if trial.tallies[1].passed = 0; trial.Judge() != worker.Unclear || !trial.Unfinished() {
+		t.Errorf("faults miss their events: %s", trial.Passing())
 	}
 }
 

@@ -1,4 +1,6 @@
-package runner
+// Package trial finds out whether a kept failure still occurs, and says how sure that is. It is given
+// a function that runs a world.
+package trial
 
 import (
 	"fmt"
@@ -10,14 +12,17 @@ import (
 
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/options"
+	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/runner/variations"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // Worlds are what a trial needs of the test.
 type Worlds struct {
-	Test Test
+	Test pool.Test
 	// Do runs a world.
-	Do func(task) *Outcome
+	Do func(pool.Task) *pool.Outcome
 	// Late reports whether the time is nearly over.
 	Late func() bool
 	// Again returns the command that runs the world of a seed.
@@ -25,31 +30,32 @@ type Worlds struct {
 }
 
 // A kept is a failure file, as a trial judges it.
-type kept File
+type kept options.File
 
-// A trial finds out whether a kept failure still occurs. It runs the file's plan, and variations of
+// A Trial finds out whether a kept failure still occurs. It runs the file's plan, and variations of
 // it for as long as the failure's rarity calls for.
-type trial struct {
+type Trial struct {
+	Base *pool.Outcome // of the plan as the file has it
+
 	worlds  Worlds
 	file    *kept
 	edited  bool // see plan.File.Edited
-	varier  *varier
-	base    *Outcome // of the plan as the file has it
+	varier  *variations.Varier
 	tallies []*tally
 	work    time.Duration
 	points  map[string]bool // fault points that any run has come to
 
-	same  *Outcome // the first variation that fails as the file says
-	by    *tally   // which it is of
-	other *Outcome // the first that fails in another way, in another schedule of the same plan
-	aside *Outcome // the first of any other variation that does
+	same  *pool.Outcome // the first variation that fails as the file says
+	by    *tally        // which it is of
+	other *pool.Outcome // the first that fails in another way, in another schedule of the same plan
+	aside *pool.Outcome // the first of any other variation that does
 
 	progress func() // called after each run; may be nil
 }
 
 // A tally counts the runs of one variation.
 type tally struct {
-	variation
+	variations.Variation
 	worker.Tally
 	then   plan.Rate
 	want   int  // runs
@@ -77,15 +83,15 @@ const (
 	limitWork = 10 * time.Second
 )
 
-// newTrial runs the plan of a file as it is.
-func newTrial(w Worlds, f *File, c plan.Case, twice bool) *trial {
-	t := &trial{worlds: w, file: (*kept)(f), edited: f.Edited(), points: make(map[string]bool)}
-	t.base = t.run(task{Case: c, verify: twice})
-	t.varier = newVarier(c, f.Met, max(t.base.Elapsed, time.Duration(f.Found.Time)))
-	for _, v := range t.varier.variations(!t.base.Fit.Scripted && !t.base.Fit.Exceeded) {
+// New runs the plan of a file as it is.
+func New(w Worlds, f *options.File, c plan.Case, twice bool) *Trial {
+	t := &Trial{worlds: w, file: (*kept)(f), edited: f.Edited(), points: make(map[string]bool)}
+	t.Base = t.run(pool.Task{Case: c, Verify: twice})
+	t.varier = variations.Of(c, f.Met, max(t.Base.Elapsed, time.Duration(f.Found.Time)))
+	for _, v := range t.varier.All(!t.Base.Fit.Scripted && !t.Base.Fit.Exceeded) {
 		// Whoever edits a plan asks about that plan, and not whether any other fails.
-		if !t.edited || !v.wide {
-			t.tallies = append(t.tallies, &tally{variation: v, Tally: worker.Tally{Name: v.name}, then: f.Rate(v.id)})
+		if !t.edited || !v.Wide {
+			t.tallies = append(t.tallies, &tally{Variation: v, Tally: worker.Tally{Name: v.Label}, then: f.Rate(v.ID)})
 		}
 	}
 	t.plan()
@@ -95,22 +101,22 @@ func newTrial(w Worlds, f *File, c plan.Case, twice bool) *trial {
 // plan decides how many runs each variation gets, and which of them are evidence. Faults that keep
 // their times may miss what an edit has moved. So their runs are no evidence if faults can follow
 // their events.
-func (t *trial) plan() {
-	follows := slices.ContainsFunc(t.tallies, func(n *tally) bool { return n.id == plan.Events && n.then.Fails > 0 })
+func (t *Trial) plan() {
+	follows := slices.ContainsFunc(t.tallies, func(n *tally) bool { return n.ID == plan.Events && n.then.Fails > 0 })
 	for _, n := range t.tallies {
-		n.counts = n.then.Fails > 0 && (!follows || n.id == plan.Events || n.id == plan.Seeds)
+		n.counts = n.then.Fails > 0 && (!follows || n.ID == plan.Events || n.ID == plan.Seeds)
 	}
 	for _, n := range t.tallies {
 		switch {
 		case n.then.Fails > 0:
 			n.want = int(min(margin*float64(n.then.Of)/float64(n.then.Fails), mostRuns))
 		case t.measurable():
-		case n.id == plan.Schedules:
+		case n.ID == plan.Schedules:
 			n.want = blindRuns
 		default:
 			n.want = blindRuns / 4
 		}
-		n.want = max(n.want, n.least)
+		n.want = max(n.want, n.Least)
 	}
 }
 
@@ -118,20 +124,20 @@ func (t *trial) plan() {
 const mostRuns = 1 << 30
 
 // measurable reports whether runs can tell that the failure is gone: some variation has shown it.
-func (t *trial) measurable() bool {
+func (t *Trial) measurable() bool {
 	return slices.ContainsFunc(t.tallies, func(n *tally) bool { return n.counts })
 }
 
-// retry runs the plan of a file. If that passes, it looks for the failure in variations.
-func retry(w Worlds, f *File, c plan.Case, twice bool) *trial {
-	t := newTrial(w, f, c, twice)
+// Retry runs the plan of a file. If that passes, it looks for the failure in variations.
+func Retry(w Worlds, f *options.File, c plan.Case, twice bool) *Trial {
+	t := New(w, f, c, twice)
 	recorded := f.Found.Schedule != 0 // else the file was written by hand
-	if t.base.Failure != nil || t.base.Divergence != "" || !recorded || f.Property == dataRace && !versions().Race {
+	if t.Base.Failure != nil || t.Base.Divergence != "" || !recorded || f.Property == pool.DataRace && !options.Versions().Race {
 		t.tallies = nil
 		return t
 	}
 	t.inTurn(func(n *tally) bool { return t.same == nil && t.wants(n, 1) })
-	if !t.file.sameSchedule(t.base) {
+	if !t.file.sameSchedule(t.Base) {
 		t.settle(mostWork)
 	}
 	return t
@@ -139,12 +145,12 @@ func retry(w Worlds, f *File, c plan.Case, twice bool) *trial {
 
 // wants reports whether a variation needs more runs, and may have them if the limits of work are
 // multiplied by patience.
-func (t *trial) wants(n *tally, patience time.Duration) bool {
-	return n.Runs < n.want && t.work < patience*trialWork && (!n.wide || n.work < patience*wideWork)
+func (t *Trial) wants(n *tally, patience time.Duration) bool {
+	return n.Runs < n.want && t.work < patience*trialWork && (!n.Wide || n.work < patience*wideWork)
 }
 
 // inTurn runs one variation after the other, as long as more is true for any.
-func (t *trial) inTurn(more func(*tally) bool) {
+func (t *Trial) inTurn(more func(*tally) bool) {
 	for ran := true; ran; {
 		ran = false
 		for _, n := range t.tallies {
@@ -157,8 +163,8 @@ func (t *trial) inTurn(more func(*tally) bool) {
 }
 
 // settle goes on with the variation that tells most, until there is no doubt or the work is done.
-func (t *trial) settle(work time.Duration) {
-	for t.shown().Failure == nil && t.chance() > doubt && t.work < work && !t.worlds.Late() {
+func (t *Trial) settle(work time.Duration) {
+	for t.Shown().Failure == nil && t.chance() > doubt && t.work < work && !t.worlds.Late() {
 		var best *tally
 		most := 0.0
 		for _, n := range t.tallies {
@@ -173,10 +179,10 @@ func (t *trial) settle(work time.Duration) {
 	}
 }
 
-func (t *trial) run(k task) *Outcome {
+func (t *Trial) run(k pool.Task) *pool.Outcome {
 	k.Check = true
 	o := t.worlds.Do(k)
-	t.work += time.Duration(t.worlds.Test.cost(o))
+	t.work += time.Duration(t.worlds.Test.Cost(o))
 	if o.Failure != nil && o.Failure.Machine {
 		t.work += limitWork
 	}
@@ -187,20 +193,20 @@ func (t *trial) run(k task) *Outcome {
 }
 
 // vary runs the next case of a variation.
-func (t *trial) vary(n *tally) {
+func (t *Trial) vary(n *tally) {
 	before := t.work
-	o := t.run(task{Case: n.make(uint64(n.Runs))})
+	o := t.run(pool.Task{Case: n.Make(uint64(n.Runs))})
 	n.Runs++
 	switch {
-	case exceeds(o, t.base): // the test does not promise to pass
+	case variations.Exceeds(o, t.Base): // the test does not promise to pass
 	case t.file.is(o.Failure):
-		if n.Same++; t.same == nil || t.by.wide && !n.wide {
+		if n.Same++; t.same == nil || t.by.Wide && !n.Wide {
 			t.same, t.by = o, n
 		}
 	case o.Failure != nil:
 		t.failsOtherwise(n, o)
 	case o.Skipped != "":
-	case n.id != plan.Events || o.Fit.Missed == 0:
+	case n.ID != plan.Events || o.Fit.Missed == 0:
 		n.passed++
 	}
 	n.work += t.work - before
@@ -209,35 +215,32 @@ func (t *trial) vary(n *tally) {
 	}
 }
 
-// exceeds reports whether a variation has left the limits of the test, which its origin keeps.
-func exceeds(o, origin *Outcome) bool { return o.Fit.Exceeded && !origin.Fit.Exceeded }
-
-func (t *trial) failsOtherwise(n *tally, o *Outcome) {
-	if !n.wide {
+func (t *Trial) failsOtherwise(n *tally, o *pool.Outcome) {
+	if !n.Wide {
 		n.Other++
 	}
 	switch {
-	case n.id == plan.Schedules && t.other == nil:
+	case n.ID == plan.Schedules && t.other == nil:
 		t.other = o
-	case n.id != plan.Schedules && t.aside == nil:
+	case n.ID != plan.Schedules && t.aside == nil:
 		t.aside = o
 	}
 }
 
-// shown returns the run that stands for the trial: the one that tells most against a fix.
-func (t *trial) shown() *Outcome {
+// Shown returns the run that stands for the trial: the one that tells most against a fix.
+func (t *Trial) Shown() *pool.Outcome {
 	switch {
-	case t.base.Failure != nil:
+	case t.Base.Failure != nil:
 	case t.same != nil:
 		return t.same
 	case t.other != nil:
 		return t.other
 	}
-	return t.base
+	return t.Base
 }
 
 // runs returns how many variations were run.
-func (t *trial) runs() (sum int) {
+func (t *Trial) runs() (sum int) {
 	for _, n := range t.tallies {
 		sum += n.Runs
 	}
@@ -246,8 +249,8 @@ func (t *trial) runs() (sum int) {
 
 // unused returns what the file has and the program has no use for. One run may miss a fault point,
 // so only a point that no run has come to counts.
-func (t *trial) unused() []string {
-	out := slices.Clone(t.base.Unused)
+func (t *Trial) unused() []string {
+	out := slices.Clone(t.Base.Unused)
 	var told []string
 	for _, f := range t.varier.Faults {
 		if f.Spec().Layer != faults.Point {
@@ -264,9 +267,9 @@ func (t *trial) unused() []string {
 
 // chance returns the probability that all runs pass although the failure is as frequent as when it
 // was found.
-func (t *trial) chance() float64 { return t.chanceOf(func(n *tally) int { return n.passed }) }
+func (t *Trial) chance() float64 { return t.chanceOf(func(n *tally) int { return n.passed }) }
 
-func (t *trial) chanceOf(passed func(*tally) int) float64 {
+func (t *Trial) chanceOf(passed func(*tally) int) float64 {
 	p := 1.0
 	for _, n := range t.tallies {
 		if n.counts {
@@ -277,7 +280,7 @@ func (t *trial) chanceOf(passed func(*tally) int) float64 {
 }
 
 // enough returns how many runs of each variation leave no doubt, 0 if no number does.
-func (t *trial) enough() int {
+func (t *Trial) enough() int {
 	return sort.Search(mostRuns, func(runs int) bool {
 		return t.chanceOf(func(n *tally) int { return int(float64(runs) * n.useful()) }) <= doubt
 	}) % mostRuns

@@ -1,4 +1,6 @@
-package runner
+// Package watched builds the test once more, with the points and mutants of package mutants in the
+// program, and keeps that binary in the cache.
+package watched
 
 import (
 	"context"
@@ -14,14 +16,15 @@ import (
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
 	"github.com/terrella-go/terrella/internal/mutants"
+	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/toolchain"
 )
 
-// A watched program is the test, built again so that it says which points of the program a world
+// A Program is the test, built again so that it says which points of the program a world
 // comes to, and so that it can behave as a mutant.
-type watched struct {
+type Program struct {
 	mutants.Program
-	binary string // the name of its file
+	Binary string // the name of its file
 }
 
 const (
@@ -37,9 +40,9 @@ type listed struct {
 	Module          *struct{ Main bool }
 }
 
-// buildWatched builds the test, with the packages of its module watched, or those that it imports if
+// build builds the test, with the packages of its module watched, or those that it imports if
 // the module has none but tests. It returns nil if there are none at all.
-func buildWatched(ctx context.Context, dir string) (*watched, error) {
+func build(ctx context.Context, dir string) (*Program, error) {
 	tc, err := ownToolchain()
 	if err != nil {
 		return nil, err
@@ -52,7 +55,7 @@ func buildWatched(ctx context.Context, dir string) (*watched, error) {
 			}
 		}
 	}
-	out, err := tc.Go(home, slices.Concat([]string{"list", "-deps", "-test", "-json=Dir,ImportPath,GoFiles,Module"}, flags, []string{"."})...).Output()
+	out, err := tc.Go(options.Home, slices.Concat([]string{"list", "-deps", "-test", "-json=Dir,ImportPath,GoFiles,Module"}, flags, []string{"."})...).Output()
 	if err != nil {
 		return nil, err
 	}
@@ -63,7 +66,7 @@ func buildWatched(ctx context.Context, dir string) (*watched, error) {
 	if len(own) == 0 {
 		return nil, nil
 	}
-	p := &watched{binary: filepath.Join(dir, watchedBinary)}
+	p := &Program{Binary: filepath.Join(dir, watchedBinary)}
 	files, err := p.change(own, tests, dir)
 	if err != nil {
 		return nil, err
@@ -90,7 +93,7 @@ func ownToolchain() (*toolchain.Toolchain, error) {
 	if source.Library() {
 		return toolchain.At(runtime.GOROOT()), nil
 	}
-	return toolchain.In(home)
+	return toolchain.In(options.Home)
 }
 
 // programs returns the packages that can be watched: those of the module of the test, and others.
@@ -112,7 +115,7 @@ func programs(list []byte) (own, others []*listed, tests []string) {
 			continue
 		}
 		p.GoFiles = slices.DeleteFunc(p.GoFiles, func(name string) bool {
-			if strings.HasSuffix(name, "_test.go") && p.Dir == home {
+			if strings.HasSuffix(name, "_test.go") && p.Dir == options.Home {
 				tests = append(tests, filepath.Join(p.Dir, name))
 			}
 			return strings.HasSuffix(name, "_test.go") || filepath.IsAbs(name)
@@ -134,7 +137,7 @@ func programs(list []byte) (own, others []*listed, tests []string) {
 
 // change writes the files of packages with points and mutants in them, and the test's own with
 // points. It returns their names by those that they replace.
-func (p *watched) change(packages []*listed, tests []string, dir string) (map[string]string, error) {
+func (p *Program) change(packages []*listed, tests []string, dir string) (map[string]string, error) {
 	files := make(map[string]string)
 	supported := make(map[[2]string]bool) // folders, and names of packages in them
 	put := func(name string, text []byte) error {
@@ -178,7 +181,7 @@ func (p *watched) change(packages []*listed, tests []string, dir string) (map[st
 }
 
 // build builds the binary with files in place of others, and returns what the go command says.
-func (p *watched) build(ctx context.Context, tc *toolchain.Toolchain, dir string, files map[string]string, flags []string) (string, error) {
+func (p *Program) build(ctx context.Context, tc *toolchain.Toolchain, dir string, files map[string]string, flags []string) (string, error) {
 	data, err := json.Marshal(map[string]any{"Replace": files})
 	if err != nil {
 		return "", err
@@ -187,7 +190,7 @@ func (p *watched) build(ctx context.Context, tc *toolchain.Toolchain, dir string
 	if err := wholefile.Write(overlay, data); err != nil {
 		return "", err
 	}
-	cmd := tc.Go(home, slices.Concat([]string{"test", "-c", "-vet=off", "-o=" + p.binary, "-overlay=" + overlay}, flags, []string{"."})...)
+	cmd := tc.Go(options.Home, slices.Concat([]string{"test", "-c", "-vet=off", "-o=" + p.Binary, "-overlay=" + overlay}, flags, []string{"."})...)
 	var said strings.Builder
 	cmd.Stdout, cmd.Stderr = &said, &said
 	if err := cmd.Start(); err != nil {
@@ -200,15 +203,15 @@ func (p *watched) build(ctx context.Context, tc *toolchain.Toolchain, dir string
 	return "", nil
 }
 
-// quote returns the place of a point, and its text there, with the line that leads to it.
-func (p *watched) quote(point int) (where, text string) {
+// Quote returns the place of a point, and its text there, with the line that leads to it.
+func (p *Program) Quote(point int) (where, text string) {
 	at := p.Points[point]
-	return quote(at.File, at.Line, at.Lead)
+	return Quote(at.File, at.Line, at.Lead)
 }
 
-// quote returns how a report names a line, and its text, with that of the line that leads to it, if
+// Quote returns how a report names a line, and its text, with that of the line that leads to it, if
 // there is one.
-func quote(file string, line, lead int) (where, text string) {
+func Quote(file string, line, lead int) (where, text string) {
 	data, err := outside.ReadFile(file, maxSource)
 	if err != nil {
 		return "", ""
@@ -218,7 +221,7 @@ func quote(file string, line, lead int) (where, text string) {
 		return "", "" // somebody is changing it
 	}
 	name := source.ShortFile(filepath.ToSlash(file))
-	if rel, err := filepath.Rel(home, file); err == nil && !strings.HasPrefix(rel, "..") {
+	if rel, err := filepath.Rel(options.Home, file); err == nil && !strings.HasPrefix(rel, "..") {
 		name = rel
 	}
 	text = strings.TrimSpace(lines[line-1])

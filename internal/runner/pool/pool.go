@@ -1,4 +1,6 @@
-package runner
+// Package pool runs worlds several at a time: a [Task] goes in, and an [Outcome] comes out. [Workers]
+// are a pool whose members are other processes, or any function that runs a world.
+package pool
 
 import (
 	"context"
@@ -11,13 +13,13 @@ import (
 type pool struct {
 	mu      sync.Mutex
 	members []*member
-	// then, if it is not nil, is called with each outcome after it was handed on, while the member
+	// Then, if it is not nil, is called with each outcome after it was handed on, while the member
 	// that it came from does nothing else. Again runs a world on that member.
-	then func(again Func, t task, o *Outcome)
+	Then func(again Func, t Task, o *Outcome)
 }
 
 // A Func runs a world. When the context is done nobody wants to know what comes of it.
-type Func func(ctx context.Context, t task) *Outcome
+type Func func(ctx context.Context, t Task) *Outcome
 
 // A member of a pool runs one world after the other: in this process, or in another.
 type member struct {
@@ -25,8 +27,8 @@ type member struct {
 	run Func
 }
 
-// add adds a member.
-func (p *pool) add(run Func) {
+// Add adds a member.
+func (p *pool) Add(run Func) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.members = append(p.members, &member{run: run})
@@ -51,10 +53,10 @@ func (p *pool) all() []*member {
 // aheadOf is how many worlds a member may run ahead of the one that is waited for.
 const aheadOf = 4
 
-// each yields the outcomes of tasks in their order. While it waits for one, those that follow run
+// Each yields the outcomes of tasks in their order. While it waits for one, those that follow run
 // ahead. When the caller has seen enough, the worlds that run are ended: they were guesses that it
 // would not.
-func (p *pool) each(tasks []task) iter.Seq[*Outcome] {
+func (p *pool) Each(tasks []Task) iter.Seq[*Outcome] {
 	return func(yield func(*Outcome) bool) {
 		ctx, cancel := context.WithCancel(context.Background())
 		defer cancel()
@@ -82,8 +84,8 @@ func (p *pool) each(tasks []task) iter.Seq[*Outcome] {
 					o := m.run(ctx, tasks[i])
 					wanted := ctx.Err() == nil
 					results[i] <- o
-					if p.then != nil && wanted {
-						p.then(m.run, tasks[i], o)
+					if p.Then != nil && wanted {
+						p.Then(m.run, tasks[i], o)
 					}
 				}
 			}()
@@ -98,8 +100,8 @@ func (p *pool) each(tasks []task) iter.Seq[*Outcome] {
 	}
 }
 
-// wait returns when no member is at work any more.
-func (p *pool) wait() {
+// Wait returns when no member is at work any more.
+func (p *pool) Wait() {
 	for _, m := range p.all() {
 		m.Lock()
 		m.Unlock()

@@ -1,14 +1,19 @@
-package runner
+package trial
 
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/options"
+	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/runner/report"
+	"github.com/terrella-go/terrella/internal/trace/story"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -50,11 +55,11 @@ func alike(a, b string) bool {
 	return 3*common >= 2*max(len(these), len(those))
 }
 
-// judge says what has come of a trial. A run is the same as the recorded one if it fails by the
+// Judge says what has come of a trial. A run is the same as the recorded one if it fails by the
 // same property, at the same step and the same nanosecond. Its hashes may differ: they take in what
 // is said of the failure, and another version of Terrella may say it in other words.
-func (t *trial) judge() worker.Verdict {
-	f, o := t.file, t.shown()
+func (t *Trial) Judge() worker.Verdict {
+	f, o := t.file, t.Shown()
 	recorded := f.Found.Schedule != 0 || f.Property != "" || f.Site.Func != ""
 	switch {
 	case o.Divergence != "":
@@ -69,19 +74,19 @@ func (t *trial) judge() worker.Verdict {
 		return worker.Same
 	case !f.is(o.Failure):
 		return worker.Different
-	case o == t.base && f.Found.Step == o.Failure.Step && time.Duration(f.Found.Time) == o.Failure.At:
+	case o == t.Base && f.Found.Step == o.Failure.Step && time.Duration(f.Found.Time) == o.Failure.At:
 		return worker.Same
 	}
 	return worker.Changed
 }
 
 // gone reports whether it is likely that the failure does not occur any more, when no run has shown it.
-func (t *trial) gone() bool {
+func (t *Trial) gone() bool {
 	f := t.file
 	switch {
 	case t.blind():
 		return false
-	case f.sameSchedule(t.base), f.Found.Schedule == 0:
+	case f.sameSchedule(t.Base), f.Found.Schedule == 0:
 		return true
 	case t.measurable():
 		return t.chance() <= doubt
@@ -90,29 +95,31 @@ func (t *trial) gone() bool {
 }
 
 // tooRare reports whether variations were run when the failure was found, and none of them failed.
-func (t *trial) tooRare() bool {
+func (t *Trial) tooRare() bool {
 	return !t.measurable() && t.file.Rate(plan.Schedules).Of+t.file.Rate(plan.Near).Of > 0
 }
 
-// unfinished reports whether the rarity of a failure calls for more runs than were made. The test
+// Unfinished reports whether the rarity of a failure calls for more runs than were made. The test
 // must not pass then. Files without a rarity are older than this rule, and don't fail a test for it.
-func (t *trial) unfinished() bool {
+func (t *Trial) Unfinished() bool {
 	return len(t.file.Rarity) > 0 && t.measurable() && !t.gone() && !t.blind()
 }
 
 // blind reports whether the file's world could not have shown the failure.
-func (t *trial) blind() bool {
-	return t.file.otherDetector() != "" || len(t.base.Redrawn) > 0 || t.base.Skipped != ""
+func (t *Trial) blind() bool {
+	return t.file.otherDetector() != "" || len(t.Base.Redrawn) > 0 || t.Base.Skipped != ""
 }
 
 // sameSchedule reports whether a run is the recorded one, step by step. Without scheduling noise
 // programs have the same schedule that differ in much.
-func (f *kept) sameSchedule(o *Outcome) bool { return !o.Case.FIFO && f.Found.Schedule == o.Schedule }
+func (f *kept) sameSchedule(o *pool.Outcome) bool {
+	return !o.Case.FIFO && f.Found.Schedule == o.Schedule
+}
 
 // what says what has changed since a failure was found, if its run is another.
-func (t *trial) what() string {
+func (t *Trial) what() string {
 	f := t.file
-	was, now := f.Versions, versions()
+	was, now := f.Versions, options.Versions()
 	switch {
 	case t.edited:
 		return "the file's plan has changed"
@@ -124,8 +131,8 @@ func (t *trial) what() string {
 	return "the program has changed"
 }
 
-// passing tells what it means that no run of a trial has failed.
-func (t *trial) passing() string {
+// Passing tells what it means that no run of a trial has failed.
+func (t *Trial) Passing() string {
 	f := t.file
 	list := func(what []string) string { return "\n    " + strings.Join(what, "\n    ") + "\n" }
 	if unused := t.unused(); len(unused) > 0 {
@@ -139,11 +146,11 @@ func (t *trial) passing() string {
 	switch {
 	case f.otherDetector() != "":
 		why = f.otherDetector()
-	case t.base.Skipped != "":
-		why = "its world was skipped: " + t.base.Skipped
-	case len(t.base.Redrawn) > 0:
-		why = "it does not fit the program any more, which has drawn others in place of these values:" + list(t.base.Redrawn)
-	case f.sameSchedule(t.base):
+	case t.Base.Skipped != "":
+		why = "its world was skipped: " + t.Base.Skipped
+	case len(t.Base.Redrawn) > 0:
+		why = "it does not fit the program any more, which has drawn others in place of these values:" + list(t.Base.Redrawn)
+	case f.sameSchedule(t.Base):
 		why = "the run is the one that failed, step by step, so the property has changed" + others
 	case t.runs() > 0:
 		why += others + ". " + t.evidence()
@@ -152,14 +159,14 @@ func (t *trial) passing() string {
 	if !t.gone() {
 		text = f.Name + " does not fail now, but the bug may still be there: " + why
 	}
-	if t.unfinished() {
+	if t.Unfinished() {
 		text += "\nTo find out, run\n    terrella verify " + shell.File(f.Name) + "\nDelete the file when that says that the fix holds."
 	}
 	return text + t.besides()
 }
 
 // evidence says what it is worth that all runs have passed.
-func (t *trial) evidence() string {
+func (t *Trial) evidence() string {
 	switch {
 	case t.tooRare():
 		return "No variation failed when the failure was found, either: it is so rare that this may be chance."
@@ -174,21 +181,21 @@ func (t *trial) evidence() string {
 }
 
 // besides tells of a variation that has failed in another way.
-func (t *trial) besides() string {
+func (t *Trial) besides() string {
 	if t.aside == nil {
 		return ""
 	}
-	text := "\nA run with other faults or requests fails, perhaps by another bug: " + title(t.aside.Failure)
+	text := "\nA run with other faults or requests fails, perhaps by another bug: " + report.Title(t.aside.Failure)
 	if !t.aside.Case.Given {
 		text += "\n    " + t.worlds.Again(t.aside.Case.Seed)
 	}
 	return text
 }
 
-// changed tells how the run that fails differs from the recorded one. A file written by hand may
+// Changed tells how the run that fails differs from the recorded one. A file written by hand may
 // record nothing.
-func (t *trial) changed() string {
-	f, o, verdict := t.file, t.shown(), t.judge()
+func (t *Trial) Changed() string {
+	f, o, verdict := t.file, t.Shown(), t.Judge()
 	recorded := f.Found.Schedule != 0
 	switch {
 	case verdict == worker.Same && !recorded:
@@ -200,27 +207,27 @@ func (t *trial) changed() string {
 	case f.otherDetector() != "":
 		return f.otherDetector()
 	case verdict == worker.Different:
-		return t.what() + " since it was found, and fails in another way: it was " + strings.TrimSuffix(title(f.failure()), ":")
+		return t.what() + " since it was found, and fails in another way: it was " + strings.TrimSuffix(report.Title(f.failure()), ":")
 	case !recorded:
 		return ""
 	}
 	text := t.what() + " since it was found, and fails still"
 	switch {
-	case o == t.base:
+	case o == t.Base:
 		return text
-	case t.by.id == plan.Schedules:
+	case t.by.ID == plan.Schedules:
 		return fmt.Sprintf("%s: with the same faults and operations, in another schedule (luck %d in the file's plan)", text, o.Case.Luck)
-	case t.by.wide:
+	case t.by.Wide:
 		return fmt.Sprintf("%s: %s, at seed %s.\nThe file's own plan passes: the bug has moved, or another bug breaks the same check.",
-			text, t.by.name, FormatSeed(o.Case.Seed))
+			text, t.by.Label, options.FormatSeed(o.Case.Seed))
 	}
-	return text + ": " + t.by.name + ", as shown above"
+	return text + ": " + t.by.Label + ", as shown above"
 }
 
 // otherDetector tells that a failure was found with the race detector and is run without it, or the
 // other way round. It returns "" if neither is so.
 func (f *kept) otherDetector() string {
-	race := versions().Race
+	race := options.Versions().Race
 	switch {
 	case f.Found.Schedule == 0 || f.Versions.Race == race: // a file that was written by hand tells nothing
 		return ""
@@ -228,4 +235,36 @@ func (f *kept) otherDetector() string {
 		return "it was found without the race detector, with which the run is another: leave out -race to see it again"
 	}
 	return "it was found with the race detector, without which the run is another, and races are not seen: add -race to see it again"
+}
+
+// Known returns what the file knows about the run that is shown. Its odds are those of its own faults.
+func (t *Trial) Known() story.Known {
+	k := report.Known(t.file.File)
+	if t.moved() {
+		k.Odds = nil
+	}
+	return k
+}
+
+// moved reports whether the run that is shown has other faults or operations than the file.
+func (t *Trial) moved() bool { return t.Shown() == t.same && t.by.ID != plan.Schedules }
+
+// FailedAgain tells how the failure of the file has occurred again.
+func (t *Trial) FailedAgain(told *story.Story) string {
+	f, o := t.file, t.Shown()
+	text := fmt.Sprintf("sim: %s failed again, as kept in %s\n\n%s", t.worlds.Test.Name, f.Name, report.Failure(o, told))
+	if len(o.Case.Faults)+len(o.Case.Ops) > 0 {
+		odds := f.Odds
+		if t.moved() {
+			odds = nil
+		}
+		text += "\nwith these faults and operations:\n" + report.Plan(o, odds)
+	}
+	if changed := t.Changed(); changed != "" {
+		text += "\n" + changed + "\n"
+	}
+	if misfits := slices.Concat(t.Base.Unused, t.Base.Redrawn); len(misfits) > 0 {
+		text += "\nthe file does not quite fit the program any more:\n    " + strings.Join(misfits, "\n    ") + "\n"
+	}
+	return text
 }

@@ -1,4 +1,4 @@
-package runner
+package cause
 
 import (
 	"cmp"
@@ -12,6 +12,9 @@ import (
 	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/mutants"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/runner/variations"
+	"github.com/terrella-go/terrella/internal/runner/watched"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -47,10 +50,10 @@ const (
 	contrastNear   = 0.75 // the part of the best score that others need
 )
 
-// explain returns the places that are to blame, if the failure is small enough to look for them.
-func (q *Inquiry) explain() []plan.Part {
+// Explain returns the places that are to blame, if the failure is small enough to look for them.
+func (q *Inquiry) Explain() []plan.Part {
 	c := q.Smallest.Case
-	if !c.Given || len(c.Faults) > oddsFaults || q.Late() ||
+	if !c.Given || len(c.Faults) > MaxFaults || q.Late() ||
 		q.Smallest.Steps*uint64((len(c.Faults)+1)*contrastRuns) > oddsSteps {
 		return nil
 	}
@@ -65,7 +68,7 @@ func (q *Inquiry) explain() []plan.Part {
 		ctx, cancel = context.WithTimeout(ctx, time.Until(at)/2)
 		defer cancel()
 	}
-	p, err := findWatched(ctx, dir)
+	p, err := watched.Find(ctx, dir)
 	if err != nil || p == nil {
 		return nil
 	}
@@ -76,7 +79,7 @@ func (q *Inquiry) explain() []plan.Part {
 		}
 		e = &comparison{inquiry: q, program: p, confined: confined}
 		e.start(dir)
-		defer e.kill()
+		defer e.Kill()
 		if e.compare(); e.fails > 0 {
 			break // else the test needs to write elsewhere
 		}
@@ -96,20 +99,20 @@ func (q *Inquiry) explain() []plan.Part {
 
 // A comparison runs worlds like one that fails, and notes where the program comes to in them.
 type comparison struct {
-	workers
+	pool.Workers
 	contrast
 	inquiry *Inquiry
-	program *watched
+	program *watched.Program
 	// confined says that the worlds' processes can do no harm on the real machine, so that mutants
 	// may run there.
 	confined bool
 	points   []place
 
-	failing []*Outcome // the one that is to be explained, and others like it
-	writers []string   // lines that write to disks in them
-	escaped []*Outcome // the smallest plan in schedules in which it does not fail
-	passing []*Outcome // of other seeds
-	alike   []*Outcome // of other seeds, that fail in the same way
+	failing []*pool.Outcome // the one that is to be explained, and others like it
+	writers []string        // lines that write to disks in them
+	escaped []*pool.Outcome // the smallest plan in schedules in which it does not fail
+	passing []*pool.Outcome // of other seeds
+	alike   []*pool.Outcome // of other seeds, that fail in the same way
 }
 
 // start starts the processes that run the worlds. What they may write to is a folder, if they are confined.
@@ -118,7 +121,7 @@ func (e *comparison) start(dir string) {
 	for i := range e.points {
 		e.points[i].point, e.points[i].part = i, e.program.Points[i].Part != ""
 	}
-	program := worker.Program{Binary: e.program.binary, Memory: mendMemory}
+	program := worker.Program{Binary: e.program.Binary, Memory: mendMemory}
 	if e.confined {
 		program.Confined = dir
 	}
@@ -128,8 +131,8 @@ func (e *comparison) start(dir string) {
 }
 
 // task returns a world of the watched program.
-func (e *comparison) task(c plan.Case) task {
-	return task{Case: c, brief: true, points: len(e.program.Points)}
+func (e *comparison) task(c plan.Case) pool.Task {
+	return pool.Task{Case: c, Brief: true, Points: len(e.program.Points)}
 }
 
 // compare runs the smallest plan in other schedules, without each of its faults, and with them at
@@ -140,7 +143,7 @@ func (e *comparison) compare() {
 	c.Until = q.Smallest.Failure.At + q.Smallest.Failure.At/4
 	luck := func(c plan.Case, i int) plan.Case {
 		if i > 0 {
-			c.Luck = firstSeed + uint64(i)
+			c.Luck = variations.FirstSeed + uint64(i)
 		}
 		return c
 	}
@@ -151,8 +154,8 @@ func (e *comparison) compare() {
 			same = append(same, luck(c, n))
 			n++
 		}
-		e.run(same, func(o *Outcome) {
-			left -= e.inquiry.Test.cost(o)
+		e.run(same, func(o *pool.Outcome) {
+			left -= e.inquiry.Test.Cost(o)
 			if o.Failure == nil {
 				e.escaped = append(e.escaped, o)
 			}
@@ -184,7 +187,7 @@ func (e *comparison) compare() {
 	}
 	e.run(near, e.near)
 	lonely := e.passes == 0 // then any other world has to do
-	e.run(others, func(o *Outcome) {
+	e.run(others, func(o *pool.Outcome) {
 		if lonely && o.Failure == nil {
 			e.near(o)
 		}
@@ -192,19 +195,19 @@ func (e *comparison) compare() {
 		case o.Failure == nil:
 			e.passing = append(e.passing, o)
 			e.count(o.Seen, &e.others, func(p *place) *int { return &p.others })
-		case sameFailure(q.Smallest.Failure, o.Failure):
+		case pool.SameFailure(q.Smallest.Failure, o.Failure):
 			e.alike = append(e.alike, o)
 		}
 	})
 }
 
 // run hands what comes of worlds to a function.
-func (e *comparison) run(cases []plan.Case, each func(*Outcome)) {
-	var tasks []task
+func (e *comparison) run(cases []plan.Case, each func(*pool.Outcome)) {
+	var tasks []pool.Task
 	for _, c := range cases {
 		tasks = append(tasks, e.task(c))
 	}
-	for o := range e.each(tasks) {
+	for o := range e.Each(tasks) {
 		if e.inquiry.Late() {
 			return
 		}
@@ -213,11 +216,11 @@ func (e *comparison) run(cases []plan.Case, each func(*Outcome)) {
 }
 
 // near counts a world that is much like the one that fails.
-func (e *comparison) near(o *Outcome) {
+func (e *comparison) near(o *pool.Outcome) {
 	switch {
 	case o.Failure == nil:
 		e.count(o.Seen, &e.passes, func(p *place) *int { return &p.passes })
-	case sameFailure(e.inquiry.Smallest.Failure, o.Failure):
+	case pool.SameFailure(e.inquiry.Smallest.Failure, o.Failure):
 		e.failing = append(e.failing, o)
 		e.writers = append(e.writers, o.Writers...)
 		e.count(o.Seen, &e.fails, func(p *place) *int { return &p.fails })
@@ -310,7 +313,7 @@ func (e *comparison) rank() {
 // name adds a place to those that are reported. It returns false if there are enough.
 func (e *comparison) name(p place) bool {
 	if p.where == "" {
-		p.where, p.text = e.program.quote(p.point)
+		p.where, p.text = e.program.Quote(p.point)
 	}
 	known := slices.ContainsFunc(e.places, func(o place) bool { return o.where == p.where })
 	if p.text == "" || known {

@@ -1,4 +1,4 @@
-package runner
+package cause
 
 import (
 	"cmp"
@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/mutants"
+	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/runner/watched"
 )
 
 // changes says what is different in a mutant.
@@ -91,9 +93,9 @@ func (e *comparison) says(m *mending) string {
 }
 
 // menders returns the mutants with which worlds that fail pass, and what is left of the budget.
-func (e *comparison) menders(failing []*Outcome) (found []*mending, left int64) {
+func (e *comparison) menders(failing []*pool.Outcome) (found []*mending, left int64) {
 	budget := e.inquiry.Budget.Nanoseconds() / mendShare
-	found, left = e.try(e.mutants(), failing[0], budget/2, func(m *mending, o *Outcome) bool {
+	found, left = e.try(e.mutants(), failing[0], budget/2, func(m *mending, o *pool.Outcome) bool {
 		m.moved, m.odd = e.harm(o, failing[0], 1), e.odd(o)
 		return mends(o, failing[0])
 	})
@@ -106,7 +108,7 @@ func (e *comparison) menders(failing []*Outcome) (found []*mending, left int64) 
 	for _, world := range slices.Concat(failing[1:], alike, escaped) {
 		if e.price(found, world) <= left-budget/4 { // that is for worlds that pass
 			tried++
-			found, left = e.try(found, world, left, func(_ *mending, o *Outcome) bool { return mends(o, world) })
+			found, left = e.try(found, world, left, func(_ *mending, o *pool.Outcome) bool { return mends(o, world) })
 		}
 	}
 	if float64(tried*len(e.failing)) < mendChance*float64(len(e.failing)+len(e.escaped)) {
@@ -117,7 +119,7 @@ func (e *comparison) menders(failing []*Outcome) (found []*mending, left int64) 
 
 // harmless returns the mutants that do little harm in worlds that pass, and how many of these were run.
 func (e *comparison) harmless(found []*mending, left int64) (_ []*mending, worlds int) {
-	cheap := func(a, b *Outcome) int { return cmp.Compare(a.Steps, b.Steps) }
+	cheap := func(a, b *pool.Outcome) int { return cmp.Compare(a.Steps, b.Steps) }
 	answered := 0
 	for _, world := range slices.SortedStableFunc(slices.Values(e.passing), cheap) {
 		if e.price(found, world) > left {
@@ -125,7 +127,7 @@ func (e *comparison) harmless(found []*mending, left int64) (_ []*mending, world
 		}
 		worlds++
 		answered += world.Answered
-		found, left = e.try(found, world, left, func(m *mending, o *Outcome) bool {
+		found, left = e.try(found, world, left, func(m *mending, o *pool.Outcome) bool {
 			m.harm += e.harm(o, world, mendTest)
 			m.answered += o.Answered
 			if o.Failure != nil {
@@ -156,33 +158,33 @@ func inOrder(found []*mending, worlds int, suspicion func(a, b *place) int) []*m
 }
 
 // price returns about what it costs to run a world with each of some mutants.
-func (e *comparison) price(list []*mending, world *Outcome) int64 {
-	return int64(len(list)) * e.inquiry.Test.cost(world)
+func (e *comparison) price(list []*mending, world *pool.Outcome) int64 {
+	return int64(len(list)) * e.inquiry.Test.Cost(world)
 }
 
 // mends reports whether a mutant makes a world pass, and does not just ignore a fault.
-func mends(mutant, program *Outcome) bool {
+func mends(mutant, program *pool.Outcome) bool {
 	return mutant.Failure == nil && mutant.Obeyed >= program.Obeyed
 }
 
 // try runs a world with each of some mutants, and returns those that keep wants, and what is left
 // of a budget. When that is used up the rest is not tried. Of it, those stay that were kept before.
-func (e *comparison) try(list []*mending, world *Outcome, budget int64, keep func(*mending, *Outcome) bool) (
+func (e *comparison) try(list []*mending, world *pool.Outcome, budget int64, keep func(*mending, *pool.Outcome) bool) (
 	kept []*mending, left int64,
 ) {
-	var tasks []task
+	var tasks []pool.Task
 	for _, m := range list {
 		t := e.task(world.Case)
 		mutant := m.Mutant
 		mutant.Most = 20*world.Most + 10_000
-		t.mutant = &mutant
+		t.Mutant = &mutant
 		t.MaxSteps = 8*world.Steps + 20_000
 		tasks = append(tasks, t)
 	}
 	i := 0
-	for o := range e.each(tasks) {
-		budget -= e.inquiry.Test.cost(o)
-		if o.Failure != nil && o.Failure.Property == lives {
+	for o := range e.Each(tasks) {
+		budget -= e.inquiry.Test.Cost(o)
+		if o.Failure != nil && o.Failure.Property == pool.Lives {
 			budget -= mendDead.Nanoseconds()
 		}
 		if budget < 0 || e.inquiry.Late() {
@@ -222,7 +224,7 @@ func (e *comparison) mutants() []*mending {
 		i := strings.LastIndexByte(line, ':')
 		number, _ := strconv.Atoi(line[i+1:])
 		p := &place{fails: e.fails, passes: e.passes}
-		if p.where, p.text = quote(line[:max(i, 0)], number, 0); p.where != "" {
+		if p.where, p.text = watched.Quote(line[:max(i, 0)], number, 0); p.where != "" {
 			list = append(list, &mending{Mutant: mutants.Mutant{Change: mutants.Sync, Line: line}, place: p},
 				&mending{Mutant: mutants.Mutant{Change: mutants.SyncAll, Line: line}, place: p})
 		}
@@ -231,7 +233,7 @@ func (e *comparison) mutants() []*mending {
 }
 
 // odd counts the points that a world comes to, and none that passes.
-func (e *comparison) odd(o *Outcome) int {
+func (e *comparison) odd(o *pool.Outcome) int {
 	n := 0
 	for i, times := range o.Seen {
 		if times > 0 && !e.points[i].part && e.points[i].others == 0 && len(e.passing) > 0 {
@@ -244,7 +246,7 @@ func (e *comparison) odd(o *Outcome) int {
 // harm weighs how much less a mutant does in a world than the program: each point that it does not
 // come to any more counts, and each that it comes to half as often. Points of the test have a
 // weight.
-func (e *comparison) harm(mutant, program *Outcome, test int) int {
+func (e *comparison) harm(mutant, program *pool.Outcome, test int) int {
 	sum := 0
 	for i := range min(len(mutant.Seen), len(program.Seen)) {
 		weight := 1

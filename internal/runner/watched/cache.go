@@ -1,4 +1,4 @@
-package runner
+package watched
 
 import (
 	"context"
@@ -17,22 +17,22 @@ const (
 	watchedProgram = "program.json"
 )
 
-// findWatched returns the watched form of this test binary. It is built once and stays in the cache,
+// Find returns the watched form of this test binary. It is built once and stays in the cache,
 // for the next failure. Without a cache it is built in a folder of the caller's.
-func findWatched(ctx context.Context, spare string) (*watched, error) {
+func Find(ctx context.Context, spare string) (*Program, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, err
 	}
 	entry, err := cache.Use("watched", cache.Sum(self))
 	if err != nil {
-		return buildWatched(ctx, spare)
+		return build(ctx, spare)
 	}
 	dir := entry.Dir
 	if unlock, err := wholefile.Lock(dir, time.Hour); err == nil { // else two processes build the same
 		defer unlock()
 	}
-	p := &watched{binary: filepath.Join(dir, watchedBinary)}
+	p := &Program{Binary: filepath.Join(dir, watchedBinary)}
 	if data, err := outside.ReadFile(filepath.Join(dir, watchedProgram), maxSource); err == nil && json.Unmarshal(data, &p.Program) == nil {
 		if len(p.Points) == 0 {
 			return nil, nil // there is nothing to watch
@@ -42,15 +42,15 @@ func findWatched(ctx context.Context, spare string) (*watched, error) {
 	defer cache.Trim()
 	made, err := entry.Temp()
 	if err != nil {
-		return buildWatched(ctx, spare)
+		return build(ctx, spare)
 	}
 	defer os.RemoveAll(made)
-	built, err := buildWatched(ctx, made)
+	built, err := build(ctx, made)
 	if err != nil {
 		return nil, err
 	}
 	if built == nil {
-		p, built = nil, new(watched)
+		p, built = nil, new(Program)
 	}
 	data, err := json.Marshal(built.Program)
 	if err == nil {

@@ -1,4 +1,5 @@
-package runner
+// Package catalogue finds the checks and the marked points in the source of the package under test.
+package catalogue
 
 import (
 	"fmt"
@@ -21,9 +22,9 @@ var propPackages = []string{"github.com/terrella-go/terrella/sim/prop", "github.
 // The kinds of checks, by the names of the functions of package prop.
 const (
 	always      = "Always"
-	sometimes   = "Sometimes"
+	Sometimes   = "Sometimes"
 	reachable   = "Reachable"
-	unreachable = "Unreachable"
+	Unreachable = "Unreachable"
 )
 
 // checkCalls are their functions: the kind of check, and which argument is its name.
@@ -31,18 +32,18 @@ var checkCalls = map[string]struct {
 	kind string
 	name int
 }{
-	"Always": {always, 1}, "AlwaysOrUnreachable": {unreachable, 1}, "Sometimes": {sometimes, 1},
-	"Reachable": {reachable, 0}, "Unreachable": {unreachable, 0},
+	"Always": {always, 1}, "AlwaysOrUnreachable": {Unreachable, 1}, "Sometimes": {Sometimes, 1},
+	"Reachable": {reachable, 0}, "Unreachable": {Unreachable, 0},
 	"AlwaysGreaterThan": {always, 2}, "AlwaysGreaterThanOrEqualTo": {always, 2},
 	"AlwaysLessThan": {always, 2}, "AlwaysLessThanOrEqualTo": {always, 2},
-	"SometimesGreaterThan": {sometimes, 2}, "SometimesGreaterThanOrEqualTo": {sometimes, 2},
-	"SometimesLessThan": {sometimes, 2}, "SometimesLessThanOrEqualTo": {sometimes, 2},
-	"AlwaysSome": {always, 1}, "SometimesAll": {sometimes, 1},
+	"SometimesGreaterThan": {Sometimes, 2}, "SometimesGreaterThanOrEqualTo": {Sometimes, 2},
+	"SometimesLessThan": {Sometimes, 2}, "SometimesLessThanOrEqualTo": {Sometimes, 2},
+	"AlwaysSome": {always, 1}, "SometimesAll": {Sometimes, 1},
 }
 
-// catalogue returns the checks and the marked points in the package under test and all that it imports
+// Source returns the checks and the marked points in the package under test and all that it imports
 // of its module. They are found once in a process.
-var catalogue = sync.OnceValues(func() (*worker.Source, error) {
+var Source = sync.OnceValues(func() (*worker.Source, error) {
 	dir, err := os.Getwd()
 	if err != nil {
 		return nil, err

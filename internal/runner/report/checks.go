@@ -1,4 +1,4 @@
-package runner
+package report
 
 import (
 	"cmp"
@@ -6,16 +6,16 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"testing"
 
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/runner/catalogue"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // A checkID is a call of package prop as a report names it.
 type checkID struct{ name, kind string }
 
-func (s *sum) countChecks(checks []worker.Check) {
+func (s *Sum) countChecks(checks []worker.Check) {
 	for _, c := range checks {
 		if s.checks == nil {
 			s.checks = make(map[checkID]worker.Check)
@@ -27,33 +27,12 @@ func (s *sum) countChecks(checks []worker.Check) {
 	}
 }
 
-// reportUnreached names, at the end of a test, the checks in the source that lack something. With
-// -sim.reach that fails the test.
-func (r *Runner) reportUnreached(s *sum) {
-	r.t.Helper()
-	if !r.options.Reach && !testing.Verbose() || !r.options.Reach && !s.HasChecks() {
-		return
-	}
-	found, err := catalogue()
-	if err != nil {
-		r.t.Errorf("sim: the checks of package prop cannot be looked up in the source: %v", err)
-		return
-	}
-	switch text := s.Unreached(r.t.Name(), len(r.seeds), found); {
-	case text == "":
-	case r.options.Reach:
-		r.t.Error(text)
-	default:
-		r.t.Log(text)
-	}
-}
-
 // HasChecks reports whether any world has come to a check.
-func (s *sum) HasChecks() bool { return len(s.checks) > 0 }
+func (s *Sum) HasChecks() bool { return len(s.checks) > 0 }
 
 // Unreached names the checks that the worlds never reached, and those that should hold sometimes and
 // never did. It returns "" if there are none.
-func (s *sum) Unreached(test string, seeds int, found *worker.Source) string {
+func (s *Sum) Unreached(test string, seeds int, found *worker.Source) string {
 	var lines []string
 	known := make(map[checkID]bool)
 	for _, m := range found.Checks {
@@ -83,11 +62,11 @@ func (s *sum) Unreached(test string, seeds int, found *worker.Source) string {
 // missing says what a check lacks, nothing if it lacks nothing.
 func missing(kind string, c worker.Check) string {
 	switch {
-	case kind == unreachable:
+	case kind == catalogue.Unreachable:
 		return ""
 	case c.Reached == 0:
 		return "was never reached"
-	case kind == sometimes && c.Held == 0:
+	case kind == catalogue.Sometimes && c.Held == 0:
 		return fmt.Sprintf("was reached %d times and never true", c.Reached)
 	}
 	return ""

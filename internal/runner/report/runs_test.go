@@ -1,4 +1,4 @@
-package runner
+package report
 
 import (
 	"os"
@@ -19,7 +19,7 @@ func TestTraceForms(t *testing.T) {
 	dir := t.TempDir()
 	for _, form := range []string{".jsonl", ".trace", ".html"} {
 		name := filepath.Join(dir, "run"+form)
-		if err := writeRuns(name, r); err != nil {
+		if err := WriteRuns(name, r); err != nil {
 			t.Fatal(err)
 		}
 		text, err := os.ReadFile(name)
@@ -40,7 +40,7 @@ func TestTraceForms(t *testing.T) {
 			t.Errorf("%s says %+v", name, got.Meta)
 		}
 	}
-	if err := writeRuns(filepath.Join(dir, "run.trace", "run.trace"), r); err == nil {
+	if err := WriteRuns(filepath.Join(dir, "run.trace", "run.trace"), r); err == nil {
 		t.Error("a trace was written below a file")
 	}
 }

@@ -1,4 +1,6 @@
-package runner
+// Package cause finds out why a minimized failure occurs: which faults it needs, how rare it is, and
+// which lines of the program are to blame. An [Inquiry] is given the means to run worlds.
+package cause
 
 import (
 	"iter"
@@ -7,6 +9,8 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/runner/variations"
 )
 
 const (
@@ -16,22 +20,22 @@ const (
 	futures   = 24        // schedules drawn anew from a step on
 )
 
-// oddsFaults is the most faults of a plan that is weighed.
-const oddsFaults = 6
+// MaxFaults is the most faults of a plan that is weighed.
+const MaxFaults = 6
 
 // An Inquiry looks for the cause of one failure.
 type Inquiry struct {
-	First    *Outcome // as it was found
-	Smallest *Outcome // as it was minimized
+	First    *pool.Outcome // as it was found
+	Smallest *pool.Outcome // as it was minimized
 
-	Test    Test
+	Test    pool.Test
 	Seed    uint64        // from which the seeds of the test follow
 	Workers int           // processes that may run the watched program at a time
 	Budget  time.Duration // of work, as -sim.shrinktime gives it
 
 	// Each runs worlds in a pool, and yields their outcomes in order. Do runs one without the pool.
-	Each func([]task) iter.Seq[*Outcome]
-	Do   func(task) *Outcome
+	Each func([]pool.Task) iter.Seq[*pool.Outcome]
+	Do   func(pool.Task) *pool.Outcome
 	// Late reports whether the time is nearly over.
 	Late func() bool
 }
@@ -44,16 +48,16 @@ type Weight struct {
 	open  uint64      // the latest step tried after which the schedule can still prevent the failure; 0: none
 }
 
-// weigh finds out how likely the failure is when everything but the plan is drawn anew: with all its
+// Weigh finds out how likely the failure is when everything but the plan is drawn anew: with all its
 // faults, and without each one of them.
-func (q *Inquiry) weigh() (w Weight) {
+func (q *Inquiry) Weigh() (w Weight) {
 	c := q.Smallest.Case
 	defer func() {
 		if q.Late() { // not all was counted
 			w.Odds, w.Near = nil, [2]int{}
 		}
 	}()
-	if !c.Given || len(c.Faults) > oddsFaults || q.Smallest.Steps*uint64((len(c.Faults)+1)*oddsRuns) > oddsSteps {
+	if !c.Given || len(c.Faults) > MaxFaults || q.Smallest.Steps*uint64((len(c.Faults)+1)*oddsRuns) > oddsSteps {
 		return w
 	}
 	w.Odds = append(w.Odds, q.oddsOf(c, ""))
@@ -67,7 +71,7 @@ func (q *Inquiry) weigh() (w Weight) {
 	}
 	near := make([]plan.Case, oddsRuns)
 	for i := range near {
-		near[i] = nearby(c, uint64(i))
+		near[i] = variations.Nearby(c, uint64(i))
 	}
 	w.Near = [2]int{q.fails(near), oddsRuns}
 	if all := w.Odds[0]; all.Fails < all.Of {
@@ -84,8 +88,8 @@ var exactTime = regexp.MustCompile(`\d(µs|ns)\b|\.\d{6,9}(s\b| [+-]\d{4} )`)
 // one that passes.
 func (q *Inquiry) passesExact(c plan.Case, steps uint64) bool {
 	for i := range uint64(exactRuns) {
-		c.Luck = firstSeed + i
-		if o := q.Do(task{Case: c, How: How{Exact: true, MaxSteps: steps}}); o.Failure != nil {
+		c.Luck = variations.FirstSeed + i
+		if o := q.Do(pool.Task{Case: c, How: pool.How{Exact: true, MaxSteps: steps}}); o.Failure != nil {
 			return false
 		}
 	}
@@ -93,13 +97,13 @@ func (q *Inquiry) passesExact(c plan.Case, steps uint64) bool {
 }
 
 func (q *Inquiry) fails(cases []plan.Case) int {
-	tasks := make([]task, len(cases))
+	tasks := make([]pool.Task, len(cases))
 	for i, c := range cases {
-		tasks[i] = task{Case: c, brief: true}
+		tasks[i] = pool.Task{Case: c, Brief: true}
 	}
 	n := 0
 	for o := range q.Each(tasks) {
-		if sameFailure(q.First.Failure, o.Failure) {
+		if pool.SameFailure(q.First.Failure, o.Failure) {
 			n++
 		}
 		if q.Late() {
@@ -113,21 +117,21 @@ func (q *Inquiry) oddsOf(c plan.Case, left string) plan.Odds {
 	cases := make([]plan.Case, oddsRuns)
 	for i := range cases {
 		cases[i] = c
-		cases[i].Luck = firstSeed + uint64(i)
+		cases[i].Luck = variations.FirstSeed + uint64(i)
 	}
 	return plan.Odds{Without: left, Fails: q.fails(cases), Of: oddsRuns}
 }
 
 // openUntil looks for the latest step after which the schedule can still prevent the failure: between
 // one at which that is so and one at which it is not. It returns 0 if it finds none.
-func (q *Inquiry) openUntil(o *Outcome) uint64 {
+func (q *Inquiry) openUntil(o *pool.Outcome) uint64 {
 	open, certain := uint64(0), o.Failure.Step
 	for certain-open > max(1, o.Failure.Step/256) && !q.Late() {
 		step := open + (certain-open)/2
 		cases := make([]plan.Case, futures)
 		for i := range cases {
 			cases[i] = o.Case
-			cases[i].Redraw, cases[i].RedrawFrom = firstSeed+uint64(i), step
+			cases[i].Redraw, cases[i].RedrawFrom = variations.FirstSeed+uint64(i), step
 		}
 		if q.fails(cases) == futures {
 			certain = step
@@ -144,9 +148,9 @@ func (w Weight) Siblings(failing plan.Case) (others []plan.Case) {
 	for i := range uint64(futures) {
 		c := failing
 		if w.open > 0 {
-			c.Redraw, c.RedrawFrom = firstSeed+i, w.open
+			c.Redraw, c.RedrawFrom = variations.FirstSeed+i, w.open
 		} else {
-			c.Luck = firstSeed + i
+			c.Luck = variations.FirstSeed + i
 		}
 		others = append(others, c)
 	}

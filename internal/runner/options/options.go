@@ -1,4 +1,6 @@
-package runner
+// Package options says how a test binary was started and built: its -sim flags, its directory and
+// its versions.
+package options
 
 import (
 	"errors"
@@ -56,8 +58,8 @@ func (o *Options) Register() error {
 	flag.StringVar(&o.Hashes, "sim.hashes", "", "append what each world came to, a line each, to this `file`")
 	flag.BoolVar(&o.Verify, "sim.verify", false, "run each world twice and fail if anything differs")
 	flag.Func("sim.replay", "run the failure of this `file` only", o.readReplay)
-	flag.StringVar(&o.Dir, "sim.dir", usualFolder, "keep failure files in this `folder`; empty: nowhere")
-	flag.DurationVar(&o.Shrink, "sim.shrinktime", shrinkTime, "put so much `work` into minimizing a failure, counted in steps and not by the clock: several worlds at a time are sooner done with the same work; 0: none")
+	flag.StringVar(&o.Dir, "sim.dir", UsualFolder, "keep failure files in this `folder`; empty: nowhere")
+	flag.DurationVar(&o.Shrink, "sim.shrinktime", ShrinkTime, "put so much `work` into minimizing a failure, counted in steps and not by the clock: several worlds at a time are sooner done with the same work; 0: none")
 	flag.BoolVar(&o.Reach, "sim.reach", false, "fail a test at whose end a check in its source was not reached, or a Sometimes never true")
 	flag.Uint64Var(&o.Stop, "sim.stop", 0, "show one world as it stands before this `step`")
 	flag.Uint64Var(&o.Debug, "sim.debug", 0, "run one world, and call sim.breakpoint in the goroutine of the first event from this `step` on, for a debugger")
@@ -94,7 +96,7 @@ func Usage(err error) {
 func (o *Options) readReplay(name string) error {
 	f, err := plan.ReadFile(name)
 	if errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("there is no file %s in %s, the package's folder, to which the name is relative", name, folder())
+		return fmt.Errorf("there is no file %s in %s, the package's folder, to which the name is relative", name, workingDirectory())
 	}
 	if err != nil {
 		return err
@@ -103,7 +105,7 @@ func (o *Options) readReplay(name string) error {
 	return nil
 }
 
-func folder() string {
+func workingDirectory() string {
 	dir, err := os.Getwd()
 	if err != nil {
 		return "this folder"
@@ -130,7 +132,7 @@ func (o *Options) Note() {
 	for _, name := range allFlagNames {
 		os.Getenv(variable(name))
 	}
-	if o.Trace != "" || o.Hashes != "" || o.Replay != nil || o.folder() != "" && o.Dir != usualFolder {
+	if o.Trace != "" || o.Hashes != "" || o.Replay != nil || o.Folder() != "" && o.Dir != UsualFolder {
 		if notes := flag.Lookup("test.testlogfile"); notes != nil {
 			os.Remove(notes.Value.String())
 		}
@@ -214,20 +216,20 @@ func (o *Options) readSeed(text string) error {
 // FormatSeed returns a seed as flags and reports have it.
 func FormatSeed(seed uint64) string { return fmt.Sprintf("0x%x", seed) }
 
-// shrinkTime is the usual work for minimizing a failure.
-const shrinkTime = 30 * time.Second
+// ShrinkTime is the usual work for minimizing a failure.
+const ShrinkTime = 30 * time.Second
 
-// usualFolder is where failure files are kept unless -sim.dir says otherwise.
-var usualFolder = filepath.Join("testdata", "sim")
+// UsualFolder is where failure files are kept unless -sim.dir says otherwise.
+var UsualFolder = filepath.Join("testdata", "sim")
 
 // noFolder is the value of -sim.dir that, as an empty one does, keeps failure files from being
 // written. An empty one in the environment means that it is not set.
 const noFolder = "none"
 
-// folder returns where failure files are kept, or "" if they are not. Those of worlds that break
+// Folder returns where failure files are kept, or "" if they are not. Those of worlds that break
 // promises are kept only where a folder is named: they would fail among those of real worlds.
-func (o *Options) folder() string {
-	if o.Dir == noFolder || o.Mutated && o.Dir == usualFolder {
+func (o *Options) Folder() string {
+	if o.Dir == noFolder || o.Mutated && o.Dir == UsualFolder {
 		return ""
 	}
 	return o.Dir

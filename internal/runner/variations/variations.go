@@ -1,4 +1,6 @@
-package runner
+// Package variations makes cases that are like that of a failure: with another schedule, or with
+// faults and operations at other times. It runs none of them.
+package variations
 
 import (
 	"slices"
@@ -7,26 +9,27 @@ import (
 	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/pool"
 )
 
-// firstSeed is the first of the numbers from which other schedules are drawn.
-const firstSeed = 1000
+// FirstSeed is the first of the numbers from which other schedules are drawn.
+const FirstSeed = 1000
 
-// A variation makes cases that are like that of a failure. An edit may move a failure out of the
+// A Variation makes cases that are like that of a failure. An edit may move a failure out of the
 // recorded run, and into one of these.
-type variation struct {
-	id   plan.Variation
-	name string // in reports
-	// least is how many runs it gets, however frequent the failure was.
-	least int
-	// wide tells that its runs have little in common with the recorded one. If one of them fails in
+type Variation struct {
+	ID    plan.Variation
+	Label string // in reports
+	// Least is how many runs it gets, however frequent the failure was.
+	Least int
+	// Wide tells that its runs have little in common with the recorded one. If one of them fails in
 	// another way, that says nothing about this failure.
-	wide bool
-	make func(number uint64) plan.Case
+	Wide bool
+	Make func(number uint64) plan.Case
 }
 
-// A varier varies the case of a failure.
-type varier struct {
+// A Varier varies the case of a failure.
+type Varier struct {
 	plan.Case
 	met     map[int]met   // by the place of the fault in the case
 	elapsed time.Duration // how long its world lasts
@@ -37,10 +40,10 @@ type met struct {
 	moments []faults.When
 }
 
-// newVarier returns the varier of a case whose world lasts so long, and whose faults have met these
+// Of returns the varier of a case whose world lasts so long, and whose faults have met these
 // events.
-func newVarier(c plan.Case, list []plan.Met, elapsed time.Duration) *varier {
-	v := &varier{Case: c, met: make(map[int]met), elapsed: elapsed}
+func Of(c plan.Case, list []plan.Met, elapsed time.Duration) *Varier {
+	v := &Varier{Case: c, met: make(map[int]met), elapsed: elapsed}
 	lines := faults.Texts(c.Faults)
 	for _, m := range list {
 		moments, _ := m.Moments() // was read already
@@ -52,53 +55,53 @@ func newVarier(c plan.Case, list []plan.Met, elapsed time.Duration) *varier {
 }
 
 // HasEvents reports whether it is known of any fault which event it has met.
-func (v *varier) HasEvents() bool { return len(v.met) > 0 }
+func (v *Varier) HasEvents() bool { return len(v.met) > 0 }
 
 // timed reports whether a fault begins at a time, or at an event.
 func timed(f *faults.Fault) bool { return !f.Spec().Setting && f.Spec().Layer != faults.Point }
 
-// variations returns those that differ for this case. Faults move far only if free is set: a test
+// All returns those that differ for this case. Faults move far only if free is set: a test
 // that names its faults may be right to fail when they come at quite other times.
-func (v *varier) variations(free bool) []variation {
-	list := []variation{{plan.Schedules, "in other schedules", 32, false, v.schedule}}
+func (v *Varier) All(free bool) []Variation {
+	list := []Variation{{plan.Schedules, "in other schedules", 32, false, v.Schedule}}
 	if v.HasEvents() {
-		list = append(list, variation{plan.Events, "with faults at the events that they met", 64, false, v.atEvents})
+		list = append(list, Variation{plan.Events, "with faults at the events that they met", 64, false, v.AtEvents})
 	}
 	if len(v.Faults)+len(v.Ops) > 0 {
-		near := func(number uint64) plan.Case { return nearby(v.Case, number) }
-		list = append(list, variation{plan.Near, "with faults and requests moved a little", 64, false, near})
+		near := func(number uint64) plan.Case { return Nearby(v.Case, number) }
+		list = append(list, Variation{plan.Near, "with faults and requests moved a little", 64, false, near})
 		if free {
-			list = append(list, variation{plan.Far, "with faults and requests moved far", 256, true, v.far})
+			list = append(list, Variation{plan.Far, "with faults and requests moved far", 256, true, v.far})
 		}
 	}
-	return append(list, variation{plan.Seeds, "with faults and requests drawn anew", 64, true, v.seed})
+	return append(list, Variation{plan.Seeds, "with faults and requests drawn anew", 64, true, v.seed})
 }
 
-// schedule returns the case in another schedule.
-func (v *varier) schedule(number uint64) plan.Case {
+// Schedule returns the case in another schedule.
+func (v *Varier) Schedule(number uint64) plan.Case {
 	c := v.Case
-	c.Luck, c.FIFO = firstSeed+number, false
+	c.Luck, c.FIFO = FirstSeed+number, false
 	return c
 }
 
-func (v *varier) stream(name string, number uint64) *prng.Stream {
+func (v *Varier) stream(name string, number uint64) *prng.Stream {
 	return prng.Seed(v.Seed).Name(name).Num(number).Stream()
 }
 
-// ownSchedules is how many cases of atEvents keep the schedule of the failure: one for each way in
+// OwnSchedules is how many cases of AtEvents keep the schedule of the failure: one for each way in
 // which a file says what a fault has met.
-const ownSchedules = 4
+const OwnSchedules = 4
 
-// atEvents has faults begin at the events that they met.
-func (v *varier) atEvents(number uint64) plan.Case {
+// AtEvents has faults begin at the events that they met.
+func (v *Varier) AtEvents(number uint64) plan.Case {
 	c, s := v.Clone(), v.stream("events", number)
-	if number >= ownSchedules {
-		c.Luck, c.FIFO = firstSeed+number, c.FIFO && s.Chance(1, 4)
+	if number >= OwnSchedules {
+		c.Luck, c.FIFO = FirstSeed+number, c.FIFO && s.Chance(1, 4)
 	}
 	for i := range c.Faults {
 		switch m, ok := v.met[i]; {
 		case !ok:
-		case number < ownSchedules:
+		case number < OwnSchedules:
 			c.Faults[i].When = m.moments[int(number)%len(m.moments)]
 		default:
 			c.Faults[i].When = m.draw(s, 0)
@@ -136,11 +139,11 @@ func recount(s *prng.Stream, n int) int {
 	return n + by
 }
 
-// nearby returns a case whose faults and operations are up to a second earlier or later than those of c,
+// Nearby returns a case whose faults and operations are up to a second earlier or later than those of c,
 // half the time all by the same, and whose schedule is another.
-func nearby(c plan.Case, number uint64) plan.Case {
+func Nearby(c plan.Case, number uint64) plan.Case {
 	c = c.Clone()
-	c.Luck, c.FIFO = firstSeed+number, false
+	c.Luck, c.FIFO = FirstSeed+number, false
 	s := prng.Seed(c.Seed).Name("nearby").Num(number).Stream()
 	most := int64(time.Millisecond) << (number % 11)
 	move := func() time.Duration { return time.Duration(int64(s.Uint64()%uint64(2*most+1)) - most) }
@@ -167,9 +170,9 @@ func nearby(c plan.Case, number uint64) plan.Case {
 
 // far moves all faults and operations by the same time, up to the length of the run. Mostly they come
 // later, as they must after a slower start. In half of the cases faults follow their events instead.
-func (v *varier) far(number uint64) plan.Case {
+func (v *Varier) far(number uint64) plan.Case {
 	c, s := v.Clone(), v.stream("far", number)
-	c.Luck, c.FIFO = firstSeed+number, c.FIFO && s.Chance(1, 4)
+	c.Luck, c.FIFO = FirstSeed+number, c.FIFO && s.Chance(1, 4)
 	shift := time.Duration(s.Float64() * float64(max(v.elapsed, time.Second)>>s.IntN(6)))
 	if s.Chance(1, 4) {
 		shift = -shift
@@ -193,9 +196,12 @@ func (v *varier) far(number uint64) plan.Case {
 }
 
 // seed draws everything anew, first from the seed that has failed.
-func (v *varier) seed(number uint64) plan.Case {
+func (v *Varier) seed(number uint64) plan.Case {
 	if number == 0 {
 		return plan.Case{Seed: v.Seed}
 	}
 	return plan.Case{Seed: v.stream("seeds", number).Uint64()}
 }
+
+// Exceeds reports whether a variation has left the limits of the test, which its origin keeps.
+func Exceeds(o, origin *pool.Outcome) bool { return o.Fit.Exceeded && !origin.Fit.Exceeded }

@@ -1,63 +1,22 @@
-package runner
+// Package report says what has come of worlds: values go in, and text or a trace file comes out. It
+// runs no world, and fails no test.
+package report
 
 import (
-	"cmp"
-	"flag"
 	"fmt"
-	"path/filepath"
-	"runtime/debug"
-	"strconv"
 	"strings"
-	"sync"
 	"unicode/utf8"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
-	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/trace/story"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
-// reportFailure minimizes a failure, prints how the world failed and the line that shows it again, and
-// fails the test.
-func (r *Runner) reportFailure(i int, o *Outcome) {
-	r.t.Helper()
-	f := r.investigate(o, r.worldsTo(i))
-	var b strings.Builder
-	fmt.Fprintf(&b, "sim: %s failed at seed %s (%d of %d)\n", r.t.Name(), FormatSeed(uint64(o.Seed)), i+1, len(r.seeds))
-	fmt.Fprintf(&b, "\n%s", describe(f.smallest, f.story))
-	if f.turn != "" && (f.story == nil || len(f.story.Events) < 2) { // else the story tells it
-		fmt.Fprintf(&b, "\nfirst difference from a world that passes: %s\n", f.turn)
-	}
-	b.WriteString(f.describeSearch() + f.doubts())
-	if !f.repeats {
-		fmt.Fprintf(&b, "\nA second run of the seed did not fail in the same way. Something outlives the worlds; -sim.verify shows the first step that differs.\n%s",
-			sharedState)
-	}
-	if f.trouble != nil {
-		fmt.Fprintf(&b, "\nThe failure could not be kept in a file: %v\n", f.trouble)
-	}
-	b.WriteString(r.picture(f))
-	r.noteFile(f.name)
-	fmt.Fprintf(&b, "\nto see it again:\n%s", r.again(uint64(o.Seed), f.name))
-	r.t.Fatal(b.String())
-}
-
-// worldsTo returns how many seeds it took to find a failure in the i-th world, 0 if somebody has chosen it.
-func (r *Runner) worldsTo(i int) int {
-	if r.chosen {
-		return 0
-	}
-	return i + 1
-}
-
-func (r *Runner) minimized(f *failure) string {
-	return fmt.Sprintf("sim: %s is shrunk\n\n%s%s", r.t.Name(), describe(f.smallest, f.story), f.describeSearch()+f.doubts())
-}
-
-// describe tells what failed and where, what happened, and all else that is known of the failure itself.
-func describe(o *Outcome, told *story.Story) string {
+// Failure tells what failed and where, what happened, and all else that is known of the failure itself.
+func Failure(o *pool.Outcome, told *story.Story) string {
 	var b strings.Builder
 	f, d := o.Failure, o.Detail()
 	if f.Property != "" {
@@ -68,7 +27,7 @@ func describe(o *Outcome, told *story.Story) string {
 	switch {
 	case told != nil:
 		if len(told.Lines) > 0 {
-			fmt.Fprintf(&b, "%s\n", telling(&told.Lines[0]))
+			fmt.Fprintf(&b, "%s\n", Line(&told.Lines[0]))
 		}
 		if len(told.Events) > 1 { // the last is the failure itself
 			fmt.Fprintf(&b, "\n%s", told.Timeline())
@@ -76,7 +35,7 @@ func describe(o *Outcome, told *story.Story) string {
 		if len(told.Lines) > 1 {
 			b.WriteString("\nother lines to look at:\n")
 			for i := range told.Lines[1:] {
-				fmt.Fprintf(&b, "    %s\n", telling(&told.Lines[1+i]))
+				fmt.Fprintf(&b, "    %s\n", Line(&told.Lines[1+i]))
 			}
 		}
 	case d.Before != "":
@@ -109,9 +68,9 @@ func describe(o *Outcome, told *story.Story) string {
 	return outside.Lines(b.String())
 }
 
-// telling returns a line of the program, and why it is named: the change that mends it, or how well
+// Line returns a line of the program, and why it is named: the change that mends it, or how well
 // it tells runs that fail from those that pass.
-func telling(p *story.Line) string {
+func Line(p *story.Line) string {
 	code := strings.Join(strings.Fields(p.Code), " ")
 	if utf8.RuneCountInString(code) > maxCode { // the line that leads there is left out
 		code = strings.TrimSpace(p.Code[strings.LastIndexByte(p.Code, '\n')+1:])
@@ -129,9 +88,9 @@ const (
 	maxReported = 40  // lines that were logged, faults, operations
 )
 
-// describePlan lists the faults and the operations that a world was given. Beside each fault stands
+// Plan lists the faults and the operations that a world was given. Beside each fault stands
 // how often the failure occurs without it.
-func describePlan(o *Outcome, odds []plan.Odds) string {
+func Plan(o *pool.Outcome, odds []plan.Odds) string {
 	var b strings.Builder
 	width := 0
 	for _, f := range o.Case.Faults {
@@ -162,20 +121,9 @@ func describePlan(o *Outcome, odds []plan.Odds) string {
 	return outside.Lines(b.String())
 }
 
-// describeSearch tells what minimizing the failure has come to.
-func (f *failure) describeSearch() string {
-	if f.search == nil || f.smallest == f.first {
-		return ""
-	}
-	return Search{
-		Smallest: f.smallest, Before: f.before, Runs: f.search.Runs(), Finished: f.finished, Late: f.late,
-		Odds: f.weight.Odds, Exact: f.weight.Exact,
-	}.Text()
-}
-
 // A Search is what has come of minimizing a failure.
 type Search struct {
-	Smallest *Outcome
+	Smallest *pool.Outcome
 	Before   [2]int // faults and operations of the failure as it was found
 	Runs     int
 	Finished bool // it has ended before its budget
@@ -216,7 +164,7 @@ func (s Search) Text() string {
 			b.WriteString("; the budget is used up, a longer -sim.shrinktime may find less")
 		}
 		b.WriteString(")\n")
-		b.WriteString(describePlan(s.Smallest, s.Odds))
+		b.WriteString(Plan(s.Smallest, s.Odds))
 	}
 	if len(s.Odds) > 0 {
 		fmt.Fprintf(&b, "with this plan %d of %d schedules fail\n", s.Odds[0].Fails, s.Odds[0].Of)
@@ -227,64 +175,16 @@ func (s Search) Text() string {
 	return b.String()
 }
 
-// title returns one line that names a failure.
-func title(f *worker.Failure) string { return outside.Line(f.Title()) }
+// Title returns one line that names a failure.
+func Title(f *worker.Failure) string { return outside.Line(f.Title()) }
 
-// again returns the command that runs a failure of this test again.
-func (r *Runner) again(seed uint64, file string) string {
-	return Command(r.t.Name(), &r.options, seed, file)
-}
-
-// Command returns the command that runs a world of a test again: that of a failure file, or of a seed if
-// there is none.
-func Command(test string, o *Options, seed uint64, file string) string {
-	if source.Library() { // go test would run the test without worlds
-		if file != "" {
-			return "terrella replay " + shell.File(file)
-		}
-		return fmt.Sprintf("terrella flaky %s --run %s", cmp.Or(source.TestPackage(), "."), shell.Quote(shell.RunPattern(test)))
+// Known returns what a failure file adds to the story of its run.
+func Known(f *plan.File) (k story.Known) {
+	for _, p := range f.Parts {
+		k.Lines = append(k.Lines, story.Line(p))
 	}
-	what := "-sim.seed=" + FormatSeed(seed)
-	if file != "" {
-		what = "-sim.replay=" + shell.Quote(file)
+	for _, o := range f.Odds {
+		k.Odds = append(k.Odds, story.Odds(o))
 	}
-	command := fmt.Sprintf("%s -run %s %s", goTest(), shell.Quote(shell.RunPattern(test)), what)
-	if o.Mutate != "" {
-		command += " -sim.mutate=" + shell.Quote(o.Mutate)
-	}
-	return command
-}
-
-// goTest returns the beginning of the command that runs the tests of this package.
-var goTest = sync.OnceValue(func() string {
-	command := "go test " + cmp.Or(source.TestPackage(), ".")
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return command
-	}
-	if raced(info) {
-		command += " -race"
-	}
-	for _, s := range info.Settings {
-		if s.Key == "-tags" && s.Value != "" {
-			command += " -tags=" + s.Value
-		}
-	}
-	return command
-})
-
-// noteWorlds has `go test -json` say how many worlds the test has run.
-func (r *Runner) noteWorlds(n int) { r.attribute(worker.WorldsKey, strconv.Itoa(n)) }
-
-func (r *Runner) noteFile(name string) {
-	if abs, err := filepath.Abs(name); err == nil && name != "" {
-		r.attribute(worker.FileKey, abs)
-	}
-}
-
-func (r *Runner) attribute(key, value string) {
-	f := flag.Lookup("test.v")
-	if f != nil && f.Value.String() == "test2json" && outside.Line(value) == value {
-		r.t.Attr(key, value)
-	}
+	return k
 }

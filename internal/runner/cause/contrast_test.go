@@ -1,4 +1,4 @@
-package runner
+package cause
 
 import (
 	"context"
@@ -10,6 +10,9 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/mutants"
+	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/runner/report"
+	"github.com/terrella-go/terrella/internal/runner/watched"
 	"github.com/terrella-go/terrella/internal/trace/story"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -34,7 +37,7 @@ func watchText(t *testing.T, text string) *comparison {
 	if err := os.WriteFile(name, []byte(text), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	e := &comparison{program: new(watched)}
+	e := &comparison{program: new(watched.Program)}
 	if _, _, err := e.program.Add(name, []byte(text), true); err != nil {
 		t.Fatal(err)
 	}
@@ -72,12 +75,12 @@ func TestContrast(t *testing.T) {
 		t.Fatalf("%d places; want 1", len(parts))
 	}
 	want := "log.go:7: if torn { … giveUp()    in 4 of 4 runs that fail, and 0 of 8 that pass"
-	if got := telling((*story.Line)(&parts[0])); !strings.HasSuffix(got, want) {
+	if got := report.Line((*story.Line)(&parts[0])); !strings.HasSuffix(got, want) {
 		t.Errorf("it says %s", got)
 	}
 	parts[0].Mended = "without this statement"
 	want = "log.go:7: if torn { … giveUp()    the test would pass without this statement"
-	if got := telling((*story.Line)(&parts[0])); !strings.HasSuffix(got, want) {
+	if got := report.Line((*story.Line)(&parts[0])); !strings.HasSuffix(got, want) {
 		t.Errorf("it says %s", got)
 	}
 }
@@ -88,7 +91,7 @@ func TestMutantsWorthATry(t *testing.T) {
 	tried := func() string {
 		var s []string
 		for _, m := range e.mutants() {
-			where, _ := e.program.quote(m.place.point)
+			where, _ := e.program.Quote(m.place.point)
 			s = append(s, where[strings.LastIndexByte(where, ':')+1:]+" "+changes[m.Change])
 		}
 		return strings.Join(s, "\n")
@@ -118,8 +121,8 @@ func TestMutantsWorthATry(t *testing.T) {
 }
 
 func TestHarm(t *testing.T) {
-	e := &comparison{program: &watched{Program: mutants.Program{Points: []mutants.Point{{}, {}, {}, {Test: true}}}}}
-	seen := func(s string) *Outcome { return &Outcome{Outcome: worker.Outcome{Seen: []byte(s)}} }
+	e := &comparison{program: &watched.Program{Program: mutants.Program{Points: []mutants.Point{{}, {}, {}, {Test: true}}}}}
+	seen := func(s string) *pool.Outcome { return &pool.Outcome{Outcome: worker.Outcome{Seen: []byte(s)}} }
 	for _, test := range []struct {
 		mutant, program string
 		want            int
@@ -140,19 +143,19 @@ func TestHarm(t *testing.T) {
 // soon left alone.
 func TestDeadMutants(t *testing.T) {
 	var runs atomic.Int32
-	e := &comparison{inquiry: &Inquiry{Late: func() bool { return false }}, program: new(watched)}
-	e.add(func(_ context.Context, t task) *Outcome {
+	e := &comparison{inquiry: &Inquiry{Late: func() bool { return false }}, program: new(watched.Program)}
+	e.Add(func(_ context.Context, t pool.Task) *pool.Outcome {
 		runs.Add(1)
-		return dead(t, "it has called os.Exit")
+		return pool.Dead(t, "it has called os.Exit")
 	})
 	list := make([]*mending, 1000)
 	for i := range list {
 		list[i] = new(mending)
 	}
-	kept, left := e.try(list, new(Outcome), int64(time.Second), mendsAll)
+	kept, left := e.try(list, new(pool.Outcome), int64(time.Second), mendsAll)
 	if len(kept) > 0 || left >= 0 || runs.Load() > 20 {
 		t.Errorf("%d mutants were kept, %v is left, and %d processes have ended", len(kept), time.Duration(left), runs.Load())
 	}
 }
 
-func mendsAll(_ *mending, o *Outcome) bool { return o.Failure == nil }
+func mendsAll(_ *mending, o *pool.Outcome) bool { return o.Failure == nil }

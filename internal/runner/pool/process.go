@@ -1,4 +1,4 @@
-package runner
+package pool
 
 import (
 	"context"
@@ -12,6 +12,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -25,42 +26,42 @@ type Test struct {
 	Deadline time.Time // of the test binary; zero if it has none
 }
 
-// workers are processes that run worlds of a test for this process.
-type workers struct {
+// Workers are processes that run worlds of a test for this process.
+type Workers struct {
 	pool
 	processes []*process
 }
 
-// join starts so many workers. Each becomes a member when it has started.
-func (w *workers) join(test Test, count int) *sync.WaitGroup {
+// Join starts so many workers. Each becomes a member when it has started.
+func (w *Workers) Join(test Test, count int) *sync.WaitGroup {
 	var started sync.WaitGroup
 	for range count {
 		if test.Fresh {
-			w.add(test.fresh)
+			w.Add(test.RunFresh)
 			continue
 		}
 		p := &process{test: test}
 		w.processes = append(w.processes, p)
 		started.Go(func() {
 			_, _ = p.running() // it is tried again, and reported, when there is a world to run
-			w.add(p.run)
-			w.add(p.run) // has the next world at hand when one has ended
+			w.Add(p.run)
+			w.Add(p.run) // has the next world at hand when one has ended
 		})
 	}
 	return &started
 }
 
 // AddProgram adds a worker that runs another binary of the test. It starts with its first world.
-func (w *workers) AddProgram(test Test, program worker.Program) {
+func (w *Workers) AddProgram(test Test, program worker.Program) {
 	p := &process{test: test, program: program}
 	w.processes = append(w.processes, p)
-	w.add(p.run)
-	w.add(p.run) // has the next world at hand when one has ended
+	w.Add(p.run)
+	w.Add(p.run) // has the next world at hand when one has ended
 }
 
-// close ends the workers in order, and returns what they have printed, if that is wanted.
-func (w *workers) close(wanted bool) string {
-	w.wait()
+// Close ends the workers in order, and returns what they have printed, if that is wanted.
+func (w *Workers) Close(wanted bool) string {
+	w.Wait()
 	var said strings.Builder
 	for _, p := range w.processes {
 		if p.session != nil {
@@ -74,8 +75,8 @@ func (w *workers) close(wanted bool) string {
 	return said.String()
 }
 
-// kill ends the workers at once.
-func (w *workers) kill() {
+// Kill ends the workers at once.
+func (w *Workers) Kill() {
 	for _, p := range w.processes {
 		p.mu.Lock()
 		if p.session != nil {
@@ -108,11 +109,11 @@ type reply struct {
 	blamed         bool // and this was the world that it ran
 }
 
-func (p *process) run(ctx context.Context, t task) *Outcome {
+func (p *process) run(ctx context.Context, t Task) *Outcome {
 	for ctx.Err() == nil {
 		s, err := p.running()
 		if err != nil {
-			return dead(t, err.Error())
+			return Dead(t, err.Error())
 		}
 		got, number, ok := s.send(request(t))
 		if !ok {
@@ -125,10 +126,10 @@ func (p *process) run(ctx context.Context, t task) *Outcome {
 		case a.Answer != nil:
 			return received(t, a.Answer)
 		case a.blamed:
-			return dead(t, "its process ended before the world did: "+s.How()+"\n"+withoutFraming(s.Said()))
+			return Dead(t, "its process ended before the world did: "+s.How()+"\n"+withoutFraming(s.Said()))
 		}
 	}
-	return dead(t, "") // nobody wants to know
+	return Dead(t, "") // nobody wants to know
 }
 
 // running returns the present session, a new one if there is none.
@@ -192,37 +193,37 @@ func (s *session) listen() {
 	}
 }
 
-// fresh runs a world in a process of its own. To be run twice it takes two, for nothing is to outlive it.
-func (test Test) fresh(ctx context.Context, t task) *Outcome {
-	if !t.verify {
-		return test.alone(ctx, t)
+// RunFresh runs a world in a process of its own. To be run twice it takes two, for nothing is to outlive it.
+func (test Test) RunFresh(ctx context.Context, t Task) *Outcome {
+	if !t.Verify {
+		return test.RunAlone(ctx, t)
 	}
 	once := t
-	once.verify = false
-	a, b := test.alone(ctx, once), test.alone(ctx, once)
+	once.Verify = false
+	a, b := test.RunAlone(ctx, once), test.RunAlone(ctx, once)
 	if a.Schedule == b.Schedule && a.Steps == b.Steps && a.Events == b.Events {
 		return a
 	}
-	o := test.alone(ctx, t) // one process runs it twice, and says where they differ
+	o := test.RunAlone(ctx, t) // one process runs it twice, and says where they differ
 	if o.Divergence == "" {
 		o.Divergence = fmt.Sprintf("sim: %s is not deterministic: two processes that run seed %s differ, one that runs it twice does not.\n"+
-			"The world leans on what its process found when it started: the time, random numbers, a process id.", test.Name, FormatSeed(t.Seed))
+			"The world leans on what its process found when it started: the time, random numbers, a process id.", test.Name, options.FormatSeed(t.Seed))
 	}
 	return o
 }
 
-// alone runs a world in a process that ends with it.
-func (test Test) alone(ctx context.Context, t task) *Outcome {
+// RunAlone runs a world in a process that ends with it.
+func (test Test) RunAlone(ctx context.Context, t Task) *Outcome {
 	w, err := test.startWorker(worker.Program{})
 	if err != nil {
-		return dead(t, err.Error())
+		return Dead(t, err.Error())
 	}
 	defer w.Kill("its world is over")
 	w.Send(request(t))
 	a, ok := w.Receive(ctx, 0)
 	if !ok {
 		w.Wait()
-		o := dead(t, "its process ended before the world did: "+w.How())
+		o := Dead(t, "its process ended before the world did: "+w.How())
 		o.Said = withoutFraming(w.Said())
 		return o
 	}
@@ -230,32 +231,32 @@ func (test Test) alone(ctx context.Context, t task) *Outcome {
 	o := received(t, a)
 	o.Said = withoutFraming(w.Said())
 	if o.Failure == nil && o.Divergence == "" && !w.Passed() {
-		o.Failure = &worker.Failure{Property: lives, Message: "its process failed, though the world passed: " + w.How()}
+		o.Failure = &worker.Failure{Property: Lives, Message: "its process failed, though the world passed: " + w.How()}
 	}
 	return o
 }
 
-// lives is the property of worlds that their process outlives them.
-const lives = "the process lives"
+// Lives is the property of worlds that their process outlives them.
+const Lives = "the process lives"
 
-// dead returns the outcome of a world whose process has ended.
-func dead(t task, why string) *Outcome {
+// Dead returns the outcome of a world whose process has ended.
+func Dead(t Task, why string) *Outcome {
 	return &Outcome{
 		Case:    t.Case,
-		Outcome: worker.Outcome{Seed: plan.Number(t.Seed), Failure: &worker.Failure{Property: lives, Message: why}},
+		Outcome: worker.Outcome{Seed: plan.Number(t.Seed), Failure: &worker.Failure{Property: Lives, Message: why}},
 		Detail:  func() *worker.Detail { return &worker.Detail{Case: t.Case} },
 		Trace:   func(m trace.Meta) *trace.Run { return &trace.Run{Meta: m} },
 	}
 }
 
-func request(t task) worker.Request {
+func request(t Task) worker.Request {
 	return worker.Request{Run: &worker.Run{
-		Case: &t.Case, Verify: t.verify, Record: t.Record, Within: t.Within, Check: t.Check, Brief: t.brief,
-		Points: t.points, Mutant: t.mutant, MaxSteps: t.MaxSteps, Meet: t.Meet,
+		Case: &t.Case, Verify: t.Verify, Record: t.Record, Within: t.Within, Check: t.Check, Brief: t.Brief,
+		Points: t.Points, Mutant: t.Mutant, MaxSteps: t.MaxSteps, Meet: t.Meet,
 	}}
 }
 
-func received(t task, a *worker.Answer) *Outcome {
+func received(t Task, a *worker.Answer) *Outcome {
 	d := a.Detail
 	if d == nil {
 		d = &worker.Detail{Case: t.Case}
@@ -284,7 +285,7 @@ func (test Test) startWorker(p worker.Program) (*worker.Process, error) {
 			return nil, err
 		}
 	}
-	p.Dir, p.Args, p.Env = home, ownArgs(os.Args[1:], test.Verbose), os.Environ()
+	p.Dir, p.Args, p.Env = options.Home, ownArgs(os.Args[1:], test.Verbose), os.Environ()
 	if at := test.Deadline; !at.IsZero() && test.Fresh {
 		// Less than what is left: its own last words tell more than those of this process, and there
 		// has to be time to see whether it happens again.
@@ -308,9 +309,6 @@ func (test Test) startWorker(p worker.Program) (*worker.Process, error) {
 		}
 	}
 }
-
-// home is where the process was started: the test may have gone elsewhere since.
-var home = folder()
 
 // ownArgs returns the arguments with which a test binary runs one test again: its own, but for those
 // that choose tests, repeat them, or name files that the first process writes.

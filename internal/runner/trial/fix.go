@@ -1,4 +1,4 @@
-package runner
+package trial
 
 import (
 	"cmp"
@@ -7,55 +7,15 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/base/outside"
-	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
-// serveVerify runs a failure again, as it was and in close variations, and says what that tells about a fix.
-func (r *Runner) serveVerify(q *worker.Verify) (*worker.Answer, error) {
-	file, err := plan.ReadFile(q.File)
-	if err != nil {
-		return nil, err
-	}
-	f := &File{Name: q.File, File: file}
-	if err := r.foreign(f); err != nil {
-		return nil, err
-	}
-	c, err := f.Plan.Case()
-	if err != nil {
-		return nil, err
-	}
-	r.warm(c)
-	t := newTrial(r.worlds(), f, c, false)
-	v := t.Verify(q.Runs, func(at worker.Progress) { r.server.Answer(&worker.Answer{Progress: &at}) })
-	if v == nil {
-		return &worker.Answer{Verdict: worker.Misfit, Report: "sim: " + t.passing()}, nil
-	}
-	text := t.describeFix(r.t.Name(), v)
-	if o := t.shown(); t.StillFails() && q.Still != "" {
-		still := &failure{first: o}
-		if rate := f.Rate(plan.Seeds); rate.Of > 0 {
-			still.rarity = []plan.Rate{rate}
-		}
-		still.repeats = r.confirmFirst(still)
-		if text += still.doubts(); !still.repeats {
-			text += "\nA second run did not fail in the same way. Something outlives the worlds."
-		} else if err := r.file(still).WriteFile(q.Still); err != nil {
-			return nil, err
-		} else {
-			v.Still = q.Still
-		}
-	}
-	a := &worker.Answer{Verified: v, Report: outside.Lines(text)}
-	a.Skipped = t.base.Skipped
-	return a, nil
-}
-
 // Verify runs each variation so often, and tells its progress after each run. With 0 it runs as many
 // worlds as it takes to tell. It returns nil if the file does not fit the program any more.
-func (t *trial) Verify(runs int, tell func(worker.Progress)) *worker.Verified {
-	if len(t.base.Unused) > 0 {
+func (t *Trial) Verify(runs int, tell func(worker.Progress)) *worker.Verified {
+	if len(t.Base.Unused) > 0 {
 		return nil
 	}
 	t.progress = func() {
@@ -68,26 +28,26 @@ func (t *trial) Verify(runs int, tell func(worker.Progress)) *worker.Verified {
 		tell(at)
 	}
 	t.verify(runs)
-	if t.shown().Failure == nil && len(t.unused()) > 0 {
+	if t.Shown().Failure == nil && len(t.unused()) > 0 {
 		return nil
 	}
 	return t.verified()
 }
 
 // StillFails reports whether the run that is shown fails as the file says.
-func (t *trial) StillFails() bool { return t.file.is(t.shown().Failure) }
+func (t *Trial) StillFails() bool { return t.file.is(t.Shown().Failure) }
 
 // verify runs each variation so often. With 0 it runs as many worlds as it takes to tell.
-func (t *trial) verify(runs int) {
+func (t *Trial) verify(runs int) {
 	if runs > 0 {
 		t.inTurn(func(n *tally) bool { return n.Runs < runs })
 		return
 	}
 	t.inTurn(func(n *tally) bool {
-		if n.Runs < fewRuns && (!n.wide || n.work < wideWork) {
+		if n.Runs < fewRuns && (!n.Wide || n.work < wideWork) {
 			return true
 		}
-		return t.shown().Failure == nil && t.wants(n, patience)
+		return t.Shown().Failure == nil && t.wants(n, patience)
 	})
 	t.settle(patience * mostWork)
 }
@@ -96,12 +56,12 @@ func (t *trial) verify(runs int) {
 const patience = 10
 
 // verified returns the counts of a trial.
-func (t *trial) verified() *worker.Verified {
+func (t *Trial) verified() *worker.Verified {
 	first := worker.Tally{Name: "as it was found", Runs: 1}
 	switch {
-	case t.file.is(t.base.Failure):
+	case t.file.is(t.Base.Failure):
 		first.Same++
-	case t.base.Failure != nil:
+	case t.Base.Failure != nil:
 		first.Other++
 	}
 	v := &worker.Verified{Tallies: []worker.Tally{first}}
@@ -115,16 +75,16 @@ func (t *trial) verified() *worker.Verified {
 
 func failed(n worker.Tally) bool { return n.Same+n.Other > 0 }
 
-// describeFix says how often a failure still occurs, and what that is worth.
-func (t *trial) describeFix(test string, v *worker.Verified) string {
+// DescribeFix says how often a failure still occurs, and what that is worth.
+func (t *Trial) DescribeFix(test string, v *worker.Verified) string {
 	var b strings.Builder
 	f := t.file
 	switch {
 	case slices.ContainsFunc(v.Tallies, func(n worker.Tally) bool { return n.Same > 0 }):
-		fmt.Fprintf(&b, "%s still fails: %s\n\n", test, title(f.failure()))
+		fmt.Fprintf(&b, "%s still fails: %s\n\n", test, report.Title(f.failure()))
 	case slices.ContainsFunc(v.Tallies, failed):
-		fmt.Fprintf(&b, "%s fails in another way: %s\n\n", test, title(cmp.Or(t.shown().Failure, failureOf(t.aside))))
-	case t.base.Skipped != "":
+		fmt.Fprintf(&b, "%s fails in another way: %s\n\n", test, report.Title(cmp.Or(t.Shown().Failure, failureOf(t.aside))))
+	case t.Base.Skipped != "":
 		fmt.Fprintf(&b, "%s skips the world of the failure.\n\n", test)
 	default:
 		fmt.Fprintf(&b, "%s no longer fails.\n\n", test)
@@ -142,7 +102,7 @@ func (t *trial) describeFix(test string, v *worker.Verified) string {
 	}
 	b.WriteString("\nThe intervals hold with 95 % confidence.")
 	switch {
-	case t.shown() == t.same && t.by.wide:
+	case t.Shown() == t.same && t.by.Wide:
 		b.WriteString("\nThe runs that are close to the file pass. The bug has moved, or another bug breaks the same check.")
 	case !slices.ContainsFunc(v.Tallies, failed):
 		b.WriteString("\n" + t.worth(v) + t.besides())
@@ -151,7 +111,7 @@ func (t *trial) describeFix(test string, v *worker.Verified) string {
 }
 
 // failureOf returns how a world has failed, nil if there was none.
-func failureOf(o *Outcome) *worker.Failure {
+func failureOf(o *pool.Outcome) *worker.Failure {
 	if o == nil {
 		return nil
 	}
@@ -161,16 +121,16 @@ func failureOf(o *Outcome) *worker.Failure {
 const fewRuns = 100
 
 // worth compares runs that all pass with those of the time when the failure was found.
-func (t *trial) worth(v *worker.Verified) string {
+func (t *Trial) worth(v *worker.Verified) string {
 	switch f := t.file; {
 	case v.Conclusive:
 		return t.evidence() + "\nSo this is not chance: the fix holds."
 	case f.otherDetector() != "":
 		return "That says little: " + f.otherDetector() + "."
-	case t.base.Skipped != "":
-		return "That says little, because the world was skipped: " + t.base.Skipped
-	case len(t.base.Redrawn) > 0:
-		return "That says little, because the program can't draw these values any more:\n    " + strings.Join(t.base.Redrawn, "\n    ")
+	case t.Base.Skipped != "":
+		return "That says little, because the world was skipped: " + t.Base.Skipped
+	case len(t.Base.Redrawn) > 0:
+		return "That says little, because the program can't draw these values any more:\n    " + strings.Join(t.Base.Redrawn, "\n    ")
 	case !t.measurable():
 		return t.evidence()
 	case t.enough() == 0:

@@ -1,0 +1,198 @@
+package runner
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/cause"
+	"github.com/terrella-go/terrella/internal/runner/options"
+	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/runner/report"
+	"github.com/terrella-go/terrella/internal/runner/shrink"
+	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/trace/story"
+	"github.com/terrella-go/terrella/internal/worker"
+)
+
+// A failure is what a report and a failure file are made of.
+type failure struct {
+	first    *pool.Outcome // as it was found
+	smallest *pool.Outcome // as it was minimized; the first if nothing smaller was found
+	repeats  bool          // a second run failed in the same way
+	search   *shrink.Search
+	finished bool   // the search has ended before its budget
+	late     bool   // it had to end before the tests' time was over
+	before   [2]int // faults and operations of the first
+	weight   cause.Weight
+	turn     string           // see Program.Turn
+	parts    []plan.Part      // the lines that are to blame
+	took     [2]time.Duration // minimizing it, and looking for the line that is to blame
+	run      *trace.Run       // the events of the smallest; nil if it was not recorded
+	story    *story.Story     // what they tell; it may be nil
+
+	rarity   []plan.Rate
+	seedOnly bool          // the file has no faults: the seed gives them
+	replayed *pool.Outcome // from the bytes of the file; nil if they can't be read
+	mismatch string        // how that differs from the recorded run; empty if it does not
+	notes    []string      // what else the user has to know about the file
+
+	file    *plan.File
+	name    string // of the file, as -sim.replay wants it; empty if none was written
+	trouble error  // why there is no file
+}
+
+// investigate minimizes a failure, weighs it, and writes its file. It took so many worlds to find
+// the failure; 0 means that this is not known.
+func (r *Runner) investigate(o *pool.Outcome, worlds int) *failure {
+	f := &failure{first: o, smallest: o}
+	if worlds > 0 {
+		f.rarity = []plan.Rate{{In: plan.Seeds, Fails: 1, Of: worlds}}
+	}
+	start := o.Detail().Case
+	if o.Case.Chosen {
+		start.Ops = o.Case.Ops
+	}
+	f.before = [2]int{len(start.Faults), len(start.Ops)}
+	s := &search{runner: r, want: o.Failure}
+	s.Add(r.doUnless)
+	// A world that ended by real time would end each run of a search by it, or none.
+	minimize := r.options.Shrink > 0 && start.Given && !o.Failure.Machine
+	if minimize {
+		s.join()
+		defer func() { go s.Kill() }() // one may be about to start
+	}
+	if f.repeats = r.confirmFirst(f); !f.repeats {
+		return f
+	}
+	if minimize {
+		r.keep(f) // in case that the search does not come to its end
+		defer r.announce(f)()
+		began := time.Now()
+		s.minimize(f, start)
+		r.confirmSmallest(f)
+		q := s.inquiry(f)
+		if f.finished && !r.brief {
+			f.weight = q.Weigh()
+		}
+		f.rarity = append(f.rarity, q.Measure(f.replayed, f.weight)...)
+		s.Wait()
+		if source.Library() && len(f.weight.Odds) > 0 {
+			f.turn = r.program.Turn(f.smallest.Case, f.weight.Siblings(f.smallest.Case))
+		}
+		f.took[0] = time.Since(began)
+	}
+	if r.keep(f); r.brief {
+		return f
+	}
+	if minimize {
+		began := time.Now()
+		if f.finished {
+			f.parts = s.inquiry(f).Explain()
+		}
+		if f.parts != nil {
+			r.keep(f)
+		}
+		f.took[1] = time.Since(began)
+	}
+	f.run, f.story = r.tell(f.smallest, f.name, report.Known(f.file))
+	return f
+}
+
+// announce has a failure told while a smaller one is looked for, if that takes a while or the tests have
+// little time: it must not be lost if somebody ends them.
+func (r *Runner) announce(f *failure) (stop func() bool) {
+	if r.server != nil {
+		return func() bool { return true }
+	}
+	after := announceAfter
+	if at, ok := r.t.Deadline(); ok && time.Until(at) < time.Minute {
+		after = 0
+	}
+	text := fmt.Sprintf("sim: %s fails at seed %s: %s\nsim: a smaller failure is looked for; until it is found, to see this one again:\n%s\n",
+		r.t.Name(), options.FormatSeed(uint64(f.first.Seed)), report.Title(f.first.Failure), r.again(uint64(f.first.Seed), f.name))
+	if after == 0 {
+		fmt.Fprint(os.Stderr, text)
+		return func() bool { return true }
+	}
+	return time.AfterFunc(after, func() { fmt.Fprint(os.Stderr, text) }).Stop
+}
+
+// announceAfter is how long a search lasts before the failure is told.
+const announceAfter = 5 * time.Second
+
+// reportFailure minimizes a failure, prints how the world failed and the line that shows it again, and
+// fails the test.
+func (r *Runner) reportFailure(i int, o *pool.Outcome) {
+	r.t.Helper()
+	f := r.investigate(o, r.worldsTo(i))
+	var b strings.Builder
+	fmt.Fprintf(&b, "sim: %s failed at seed %s (%d of %d)\n", r.t.Name(), options.FormatSeed(uint64(o.Seed)), i+1, len(r.seeds))
+	fmt.Fprintf(&b, "\n%s", report.Failure(f.smallest, f.story))
+	if f.turn != "" && (f.story == nil || len(f.story.Events) < 2) { // else the story tells it
+		fmt.Fprintf(&b, "\nfirst difference from a world that passes: %s\n", f.turn)
+	}
+	b.WriteString(f.describeSearch() + f.doubts())
+	if !f.repeats {
+		fmt.Fprintf(&b, "\nA second run of the seed did not fail in the same way. Something outlives the worlds; -sim.verify shows the first step that differs.\n%s",
+			report.SharedState)
+	}
+	if f.trouble != nil {
+		fmt.Fprintf(&b, "\nThe failure could not be kept in a file: %v\n", f.trouble)
+	}
+	b.WriteString(r.picture(f))
+	r.noteFile(f.name)
+	fmt.Fprintf(&b, "\nto see it again:\n%s", r.again(uint64(o.Seed), f.name))
+	r.t.Fatal(b.String())
+}
+
+// worldsTo returns how many seeds it took to find a failure in the i-th world, 0 if somebody has chosen it.
+func (r *Runner) worldsTo(i int) int {
+	if r.chosen {
+		return 0
+	}
+	return i + 1
+}
+
+func (r *Runner) minimized(f *failure) string {
+	return fmt.Sprintf("sim: %s is shrunk\n\n%s%s", r.t.Name(), report.Failure(f.smallest, f.story), f.describeSearch()+f.doubts())
+}
+
+// describeSearch tells what minimizing the failure has come to.
+func (f *failure) describeSearch() string {
+	if f.search == nil || f.smallest == f.first {
+		return ""
+	}
+	return report.Search{
+		Smallest: f.smallest, Before: f.before, Runs: f.search.Runs(), Finished: f.finished, Late: f.late,
+		Odds: f.weight.Odds, Exact: f.weight.Exact,
+	}.Text()
+}
+
+// again returns the command that runs a failure of this test again.
+func (r *Runner) again(seed uint64, file string) string {
+	return report.Command(r.t.Name(), &r.options, seed, file)
+}
+
+// noteWorlds has `go test -json` say how many worlds the test has run.
+func (r *Runner) noteWorlds(n int) { r.attribute(worker.WorldsKey, strconv.Itoa(n)) }
+
+func (r *Runner) noteFile(name string) {
+	if abs, err := filepath.Abs(name); err == nil && name != "" {
+		r.attribute(worker.FileKey, abs)
+	}
+}
+
+func (r *Runner) attribute(key, value string) {
+	f := flag.Lookup("test.v")
+	if f != nil && f.Value.String() == "test2json" && outside.Line(value) == value {
+		r.t.Attr(key, value)
+	}
+}

@@ -1,0 +1,36 @@
+package options
+
+import (
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/base/prng"
+	"github.com/terrella-go/terrella/internal/plan"
+)
+
+// Home is where the process was started: the test may have gone elsewhere since.
+var Home = workingDirectory()
+
+// Versions says what this test binary was built from.
+func Versions() plan.Versions {
+	v := plan.Versions{Go: runtime.Version(), Random: prng.Algorithm}
+	info, ok := debug.ReadBuildInfo()
+	if !ok {
+		return v
+	}
+	v.Race = Raced(info)
+	v.Module = strings.TrimSpace(info.Main.Path + " " + info.Main.Version)
+	for _, m := range info.Deps {
+		if m.Path == "github.com/terrella-go/terrella" {
+			v.Terrella = m.Version
+		}
+	}
+	return v
+}
+
+// Raced reports whether this binary was built with the race detector.
+func Raced(info *debug.BuildInfo) bool {
+	return slices.ContainsFunc(info.Settings, func(s debug.BuildSetting) bool { return s.Key == "-race" && s.Value == "true" })
+}

@@ -1,0 +1,97 @@
+package pool
+
+import (
+	"sync/atomic"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/mutants"
+	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/worker"
+)
+
+// A Task is a world that is to be run.
+type Task struct {
+	plan.Case
+	How
+	Verify bool            // it is run twice
+	Brief  bool            // its outcome needs no Detail
+	Points int             // of the program that are watched
+	Mutant *mutants.Mutant // that the program behaves as; nil: none
+}
+
+// How says how a world is run. The zero How is that of worlds that are only judged.
+type How struct {
+	// Record keeps all events, for Outcome.Trace. That may move the schedule hash.
+	Record bool
+	// Within fails a world with faults that the storms of the test could not have drawn.
+	Within bool
+	// Check looks whether the program could have drawn the values and the faults that it is given.
+	Check bool
+	// Meet notes which events the faults meet, for Outcome.Met.
+	Meet bool
+	// Exact has work take no time, as with sim.Config.ExactTime.
+	Exact bool
+	// Steps, if it is not nil, is filled with the steps of the world. Compare, if it is not nil,
+	// ends the world at the first step that differs.
+	Steps, Compare *kernel.Record
+	// MaxSteps, if it is not 0, ends the world in place of the test's own limit.
+	MaxSteps uint64
+	// Stop, if it is not nil, ends the world soon after it was set. Its outcome says nothing then.
+	Stop *atomic.Bool
+}
+
+// An Outcome is what came of a world, here or in a worker.
+type Outcome struct {
+	worker.Outcome
+	// Case is what the world was given.
+	Case plan.Case
+	// Detail returns what reports say beyond the outcome. A world that passed has only its Case.
+	Detail func() *worker.Detail
+	// Trace returns the events of a world that was run with How.Record.
+	Trace func(trace.Meta) *trace.Run
+	// Stack prints a goroutine of the world. It is nil if the world was run by a worker.
+	Stack func(kernel.Stack) string
+	// Served says that somebody outside has served the world; see kernel.Result.
+	Served bool
+	// Said is what the worker has printed that ran this world alone.
+	Said string
+	// States identifies the results of the functions of sim.World.State, in this process only.
+	States map[uint64]bool
+}
+
+// DataRace is the property of worlds in which the race detector has found one. It reports each data
+// race once in a process.
+const DataRace = "data race"
+
+// SameFailure reports whether two worlds failed by the same property, found at the same place.
+func SameFailure(a, b *worker.Failure) bool {
+	return a != nil && b != nil && a.Property == b.Property &&
+		a.Site.Func == b.Site.Func && a.Site.Line == b.Site.Line
+}
+
+// SameRun reports whether two runs of a case went the same way and failed in it.
+func SameRun(a, b *Outcome) bool {
+	f, g := a.Failure, b.Failure
+	if f == nil || g == nil || f.Property != g.Property {
+		return false
+	}
+	return f.Machine || f.Step == g.Step && f.At == g.At && a.Schedule == b.Schedule
+}
+
+const (
+	stepCost  = 1500 * time.Nanosecond
+	worldCost = 200 * time.Microsecond
+	startCost = 20 * time.Millisecond // of a process
+)
+
+// Cost returns how much work a run was. It is counted and not measured, so that a search ends at the
+// same place on every machine.
+func (test Test) Cost(o *Outcome) int64 {
+	c := int64(worldCost) + int64(o.Steps)*int64(stepCost)
+	if test.Fresh {
+		c += int64(startCost)
+	}
+	return c
+}

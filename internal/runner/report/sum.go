@@ -1,0 +1,138 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/faults"
+	"github.com/terrella-go/terrella/internal/runner/options"
+	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/worker"
+)
+
+// A Sum is what the worlds of a test came to together. The hashes of one world are its own.
+type Sum struct {
+	worlds           int
+	steps            uint64
+	elapsed          time.Duration
+	schedule, events uint64 // hashes
+	recoveries       map[string][]time.Duration
+	Skipped          int
+	Judged, Answered int            // verdicts on histories, and operations of histories that got an answer
+	faults           map[string]int // by kind
+	strategies       map[string]int // worlds, by the name of their strategy
+	checks           map[checkID]worker.Check
+}
+
+// fold extends a hash of a sequence by one more number.
+func fold(h, x uint64) uint64 {
+	h = (h ^ x) * 0x9fb21c651e98df25
+	return h ^ h>>32
+}
+
+// Add counts a world.
+func (s *Sum) Add(o *pool.Outcome) {
+	s.steps += o.Steps
+	s.elapsed += o.Elapsed
+	if s.worlds++; s.worlds == 1 {
+		s.schedule, s.events = uint64(o.Schedule), uint64(o.Events)
+	} else {
+		s.schedule, s.events = fold(s.schedule, uint64(o.Schedule)), fold(s.events, uint64(o.Events))
+	}
+	if o.Skipped != "" {
+		s.Skipped++
+	}
+	s.Judged, s.Answered = s.Judged+o.Judged, s.Answered+o.Answered
+	if o.Strategy != "" {
+		if s.strategies == nil {
+			s.strategies = make(map[string]int)
+		}
+		s.strategies[o.Strategy]++
+	}
+	for kind, n := range o.Faults {
+		if s.faults == nil {
+			s.faults = make(map[string]int)
+		}
+		s.faults[kind] += n
+	}
+	for _, rec := range o.Recoveries {
+		if s.recoveries == nil {
+			s.recoveries = make(map[string][]time.Duration)
+		}
+		s.recoveries[rec.Name] = append(s.recoveries[rec.Name], rec.Took)
+	}
+	s.countChecks(o.Checks)
+}
+
+// Text says what was run, and how long properties took to come true after storms.
+func (s *Sum) Text(test string, seeds int, real time.Duration) string {
+	var out strings.Builder
+	fmt.Fprintf(&out, "sim: %s: %s, %s, virtual %v in real %v, schedule hash 0x%016x, event hash 0x%016x\n",
+		test, source.Count(seeds, "seed"), source.Count(int(s.steps), "step"), s.elapsed, real.Round(time.Millisecond), s.schedule, s.events)
+	if s.Skipped > 0 {
+		fmt.Fprintf(&out, "sim: %s: %s skipped\n", test, source.Count(s.Skipped, "world"))
+	}
+	if s.worlds > 1 && len(s.strategies) > 0 {
+		fmt.Fprintf(&out, "sim: %s: a sample of schedules: %s; to try more, add -sim.runs=%d\n",
+			test, byFrequency(s.strategies), 10*s.worlds)
+	}
+	if len(s.faults) > 0 {
+		fmt.Fprintf(&out, "sim: %s: %s\n", test, tried(s.faults))
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.recoveries)) {
+		took := s.recoveries[name]
+		slices.Sort(took)
+		fmt.Fprintf(&out, "sim: %s: %s: true again %v after the storm in the median of %s, %v at most\n",
+			test, name, took[len(took)/2], source.Count(len(took), "world"), took[len(took)-1])
+	}
+	return out.String()
+}
+
+// byFrequency lists names with their counts, the most frequent first.
+func byFrequency(counts map[string]int) string {
+	names := slices.SortedFunc(maps.Keys(counts), func(a, b string) int {
+		return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a, b))
+	})
+	for i, name := range names {
+		names[i] = fmt.Sprint(counts[name], " ", name)
+	}
+	return strings.Join(names, ", ")
+}
+
+// tried says which kinds of faults have struck, and which have not.
+func tried(struck map[string]int) string {
+	var none []string
+	for _, k := range faults.Kinds() {
+		if struck[k.Name] == 0 && !k.Storm.OnRequest && !k.Setting && k.Layer != faults.Point {
+			none = append(none, k.Name)
+		}
+	}
+	text := "faults: " + byFrequency(struck)
+	if len(none) > 0 {
+		text += "; not tried: " + strings.Join(none, ", ")
+	}
+	return text
+}
+
+// HashLine returns a line of the file of -sim.hashes. It states no version, since such files are
+// compared as they are, and several processes append to one.
+func HashLine(test string, o *worker.Outcome) string {
+	return fmt.Sprintf("%s %s %d %d %#016x %#016x", test, options.FormatSeed(uint64(o.Seed)),
+		o.Steps, o.Elapsed.Nanoseconds(), uint64(o.Schedule), uint64(o.Events))
+}
+
+// Progress says how many worlds have passed so far. Took is how long that took; it is 0 if there is
+// no time left.
+func Progress(test string, seeds, passed int, took time.Duration) string {
+	text := fmt.Sprintf("sim: %s: %d of %s have passed so far", test, passed, source.Count(seeds, "world"))
+	if passed > 0 && took > 0 {
+		left := took / time.Duration(passed) * time.Duration(seeds-passed)
+		text += fmt.Sprintf("; about %v left", left.Round(time.Second))
+	}
+	return text
+}
