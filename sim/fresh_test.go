@@ -107,6 +107,9 @@ func TestFreshProcessesThatDieAreReported(t *testing.T) {
 				return replayPlanted(t, freshly, append(test.args, "-sim.dir="+t.TempDir(), "-test.run="+test.name+"$")...)
 			}
 			if test.name == "TestFreshDataRace" {
+				if testing.Short() {
+					t.Skip("long: it needs the race detector")
+				}
 				run = func() (string, int) { return goTest(t, freshly, "-race", "-run="+test.name+"$") }
 			}
 			out, code := run()
@@ -119,6 +122,9 @@ func TestFreshProcessesThatDieAreReported(t *testing.T) {
 }
 
 func TestFreshProcessesAddToCoverage(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it compiles the simulator twice more, with coverage")
+	}
 	cover := func(env []string) string {
 		out, _ := goTest(t, env, "-cover", "-coverpkg=github.com/terrella-go/terrella/internal/trace", "-sim.runs=2", "-run=^TestFreshPass$")
 		return regexp.MustCompile(`coverage: [1-9][0-9.]*% of`).FindString(out)

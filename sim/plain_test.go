@@ -104,7 +104,7 @@ var plantedBinary = sync.OnceValues(func() (string, error) {
 		return "", err
 	}
 	binary := filepath.Join(binaries, "planted.test")
-	if out, err := tc.Go("", "test", "-c", "-o", binary, "./testdata/planted").CombinedOutput(); err != nil {
+	if out, err := tc.Go("", "test", "-c", "-vet=off", "-o", binary, "./testdata/planted").CombinedOutput(); err != nil {
 		return "", fmt.Errorf("%w\n%s", err, out)
 	}
 	return binary, nil
@@ -246,6 +246,9 @@ func TestPlainGoTestPassesThrough(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
+			if testing.Short() && test.args[0] == "-race" {
+				t.Skip("long: it needs the race detector")
+			}
 			out, code := goTest(t, nil, test.args...)
 			if code != test.code {
 				t.Errorf("exit code %d; want %d, of\n%s", code, test.code, out)
@@ -262,6 +265,9 @@ func TestPlainGoTestPassesThrough(t *testing.T) {
 
 // The race detector prints a data race once in a process, but worlds that have one can be run again.
 func TestDataRacesAreKept(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it needs the race detector")
+	}
 	dir := "-sim.dir=" + t.TempDir()
 	for _, run := range []struct {
 		args []string
@@ -401,7 +407,7 @@ func TestEnvironmentSetsFlags(t *testing.T) {
 func TestTroubleWithTheEnvironmentIsSaid(t *testing.T) {
 	// The stock binary is built first: what is tried is the rebuilding.
 	bin := filepath.Join(t.TempDir(), "planted.test")
-	if out, err := exec.Command("go", "test", "-c", "-o", bin, "./testdata/planted").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "test", "-c", "-vet=off", "-o", bin, "./testdata/planted").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	readOnly := filepath.Join(t.TempDir(), "file")
