@@ -1,10 +1,12 @@
-# What has to pass before a change lands. A release must also be installable without a clone.
+# What has to pass before a change lands. The long tier runs each night, and for a release.
 name: ci
 on:
   push:
     branches: [main]
     tags: ["v*"]
   pull_request:
+  schedule:
+    - cron: "43 2 * * *"
 permissions:
   contents: read
 concurrency:
@@ -14,7 +16,7 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 180
     steps:
       - uses: actions/checkout@v4
         with:
@@ -33,6 +35,8 @@ jobs:
           key: ci-${{ runner.os }}-${{ github.sha }}
           restore-keys: ci-${{ runner.os }}-
       - run: .ci/run
-      - name: Install without a clone
-        if: github.ref_type == 'tag'
-        run: go test -C internal/ci/release -timeout=60m -run=TestInstall -v -install
+      - name: The long tier, and installation without a clone
+        if: github.ref_type == 'tag' || github.event_name == 'schedule'
+        run: |
+          go run ./internal/ci -long
+          go test -C internal/ci/release -timeout=60m -run=TestInstall -v -install

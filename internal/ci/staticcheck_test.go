@@ -55,6 +55,9 @@ func flawed(function string) string {
 }
 
 func TestStaticcheckReportsNewFilesOnly(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it builds staticcheck, and the standard library of Windows")
+	}
 	r := newTestRepository(t)
 	r.write("old.go", flawed("Old"))
 	r.write("before.go", flawed("Moved"))

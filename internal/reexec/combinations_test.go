@@ -89,6 +89,9 @@ var combinations = []combination{
 	{name: "-C= before test", want: "seen: folder p", script: `go -C=app/PKG test -v`},
 }
 
+// quick are the combinations that go test -short tries.
+var quick = []string{"here", "-tags", "-ldflags with spaces", "-exec by a shell", "a test that fails", "as GoLand starts it", "-C before test"}
+
 // Whatever the flags and surroundings of go test, a package that needs the patched runtime says and
 // writes what the same package says and writes that does not.
 func TestCombinations(t *testing.T) {
@@ -98,6 +101,9 @@ func TestCombinations(t *testing.T) {
 	w := newWorkspace(t)
 	for _, c := range combinations {
 		t.Run(c.name, func(t *testing.T) {
+			if testing.Short() && !slices.Contains(quick, c.name) {
+				t.Skip("long: each combination builds four test binaries, and some the standard library")
+			}
 			t.Parallel()
 			stock, patched := w.run(t, c, "stock/p"), w.run(t, c, "patched/p")
 			if !strings.Contains(stock.raw+stock.profiles, c.want) {

@@ -108,6 +108,9 @@ func compiles(tc *Toolchain, files map[string][]byte) error {
 // What the edits and inserts of the standard library come to is compiled, for one toolchain of each
 // release. Whoever uses one of these toolchains later finds the packages in the cache.
 func TestPatchedRuntimesCompile(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it builds a compiler for each Go release")
+	}
 	done := make(map[int]bool)
 	for _, from := range available(t) {
 		n, _ := minor(from.Release)
@@ -133,6 +136,9 @@ func TestPatchedRuntimesCompile(t *testing.T) {
 
 // Where processes share their variables, the stock compiler builds the patched runtime.
 func TestSharedVariables(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it compiles the standard library once more")
+	}
 	t.Setenv("TERRELLA_VARIABLES", "shared")
 	tc, err := In(".")
 	if err != nil {

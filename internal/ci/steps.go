@@ -1,0 +1,150 @@
+package main
+
+import (
+	"io"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/terrella-go/terrella/internal/toolchain"
+)
+
+type step struct {
+	name string
+	tier *tier // nil for those that always run
+	run  func(w io.Writer) error
+	// alone says that it does not run beside others, since they need what it leaves.
+	alone bool
+}
+
+// moduleTiers has the modules whose tests belong to a tier.
+var moduleTiers = map[string]*tier{
+	"internal/ci/lint": lint, "internal/ci/release": lint, browserModule: browser, "nats": servers,
+	"examples/grpc": long, "examples/pebble": long, "examples/real": long, "examples/sqlite": long,
+}
+
+// steps returns all steps, in the order in which they begin.
+func steps(emulator string) ([]step, error) {
+	modules, err := findModules(".")
+	if err != nil {
+		return nil, err
+	}
+	releases := sync.OnceValues(fetchReleases)
+	onReleases := func(f func(io.Writer, []release, error) error) func(io.Writer) error {
+		return func(w io.Writer) error {
+			r, err := releases()
+			return f(w, r, err)
+		}
+	}
+	all := []step{
+		{name: "format", run: func(io.Writer) error { return checkFormat() }},
+		{name: "browser", tier: browser, run: needBrowser},
+		{name: "toolchain", run: func(w io.Writer) error { return patchedGo(w, ".", "build", "./sim") }},
+		// The tests of package toolchain try the edits on all toolchains that the module cache holds.
+		{name: "fetch Go releases", tier: long, run: onReleases(func(_ io.Writer, _ []release, err error) error { return err })},
+		{name: "test . with Terrella's toolchain", run: func(w io.Writer) error { return testRoot(w, patchedGo, false) }, alone: true},
+		{name: "test . with Go's toolchain", run: func(w io.Writer) error { return testRoot(w, stockGo, true) }},
+	}
+	for _, dir := range modules[1:] {
+		dir = filepath.ToSlash(dir)
+		all = append(all, step{name: "test " + dir, tier: moduleTiers[dir], run: func(w io.Writer) error { return testModule(w, dir) }})
+	}
+	all = append(all, step{name: "staticcheck", tier: lint, run: func(w io.Writer) error { return staticcheck(w, ".", lintBaseline) }})
+	for _, dir := range modules {
+		// Vet looks at all that tests are built from: in examples/real at millions of lines.
+		if dir = filepath.ToSlash(dir); dir != "examples/real" {
+			t := long // staticcheck has looked at their new files
+			if dir == "." {
+				t = lint
+			}
+			all = append(all, step{name: "vet " + dir, tier: t, run: func(w io.Writer) error { return stockGo(w, dir, "vet", "./...") }})
+		}
+	}
+	goRun := func(args ...string) func(io.Writer) error {
+		return func(w io.Writer) error { return stockGo(w, ".", append([]string{"run"}, args...)...) }
+	}
+	first := len(all)
+	all = append(all,
+		step{name: "doctor", run: onReleases(doctor)},
+		step{name: "same worlds each way on all releases", run: onReleases(eachWay)},
+		step{name: "kernel under the race detector", run: func(w io.Writer) error {
+			return patchedGo(w, ".", "test", noVet, "-race", "./internal/kernel")
+		}},
+		step{name: "simulator under the race detector", run: simulatorUnderRace},
+		step{name: "kernel on the oldest release", run: onReleases(kernelOn)},
+		step{name: "worlds of programs that are linked otherwise", run: linkedOtherwise},
+		step{name: "same worlds in two processes", run: goRun("./internal/exact", "-runs=25")},
+		step{name: "known worlds", run: goRun("./internal/exact", "-known")},
+		step{name: "fuzz the readers of what others write", run: fuzzReaders})
+	for _, system := range systems {
+		all = append(all, step{name: "build " + system, run: func(w io.Writer) error { return buildFor(w, system) }})
+	}
+	for i := range all[first:] {
+		all[first+i].tier = long
+	}
+	if emulator != "" {
+		all = append(all, step{name: "same worlds on arm64", run: func(w io.Writer) error { return compareArm64(w, emulator) }})
+	}
+	return all, nil
+}
+
+// A goCommand runs the go command in a module.
+type goCommand func(w io.Writer, dir string, args ...string) error
+
+func stockGo(w io.Writer, dir string, args ...string) error {
+	return command(w, dir, environment(dir), "go", args...)
+}
+
+// patchedGo compiles tests once. Plain go test would compile them and their libraries a second time.
+func patchedGo(w io.Writer, dir string, args ...string) error {
+	t, err := toolchain.In(dir)
+	if err != nil {
+		return err
+	}
+	return command(w, dir, append(t.Env(), environment(dir)...), t.Command, args...)
+}
+
+// callsGo matches the directories whose tests run the go command as users do.
+var callsGo = regexp.MustCompile(`^(cmd|mcp|internal/(toolchain|reexec|viewer/browsertest|ci/(floors|lint|release)))(/|$)|^internal/ci$`)
+
+// testFlags returns the arguments of go test. The time is for machines that are slow, or busy.
+func testFlags() []string {
+	if long.on {
+		return []string{"test", noVet, "-timeout=60m"}
+	}
+	return []string{"test", noVet, "-timeout=30m", "-short"}
+}
+
+// testRoot tests those packages of the main module that call the go command, or the others.
+func testRoot(w io.Writer, run goCommand, calling bool) error {
+	out, err := output(".", []string{"go", "list", "./..."})
+	if err != nil {
+		return err
+	}
+	var packages []string
+	for path := range strings.FieldsSeq(string(out)) {
+		dir := strings.TrimPrefix(path, "github.com/terrella-go/terrella/")
+		switch {
+		case callsGo.MatchString(dir) != calling:
+		case dir == "sim": // it takes longest: started last, it would leave a core idle
+			packages = slices.Insert(packages, 0, "./"+dir)
+		default:
+			packages = append(packages, "./"+dir)
+		}
+	}
+	return run(w, ".", append(testFlags(), packages...)...)
+}
+
+func testModule(w io.Writer, dir string) error {
+	args := append(testFlags(), "./...")
+	switch {
+	case callsGo.MatchString(dir):
+		// They look at what belongs to another module. The go command would not see that it has changed.
+		return stockGo(w, dir, append(args, "-count=1")...)
+	case dir == "examples/real":
+		args = append(args, "-sim.runs=2")
+	}
+	return patchedGo(w, dir, args...)
+}

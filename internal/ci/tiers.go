@@ -1,0 +1,44 @@
+package main
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// A tier is a group of steps that a flag includes. The other steps need only Go and git.
+type tier struct {
+	flag, what string
+	on         bool
+}
+
+var (
+	lint    = &tier{flag: "lint", what: "vet, staticcheck, the checks of documents and workflows, and the guard of released names"}
+	browser = &tier{flag: "browser", what: "the viewer's tests, which need Chromium and npm"}
+	servers = &tier{flag: "servers", what: "the tests with real servers"}
+	long    = &tier{flag: "long", what: "other Go releases and systems, the race detector, large examples, " +
+		"and the tests that go test -short skips"}
+
+	tiers = []*tier{lint, browser, servers, long}
+)
+
+// choose returns the steps whose name holds a text or, without one, those of the tiers that are on.
+func choose(all []step, only string) []step {
+	return slices.DeleteFunc(slices.Clone(all), func(s step) bool {
+		if only != "" {
+			return !strings.Contains(s.name, only)
+		}
+		return s.tier != nil && !s.tier.on
+	})
+}
+
+// leftOut says which tiers are off, and how to include them.
+func leftOut() string {
+	var text strings.Builder
+	for _, t := range tiers {
+		if !t.on {
+			fmt.Fprintf(&text, "ci: left out: %s. Add -%s to include that.\n", t.what, t.flag)
+		}
+	}
+	return text.String()
+}

@@ -1,0 +1,54 @@
+package main
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func names(steps []step) (all []string) {
+	for _, s := range steps {
+		all = append(all, s.name)
+	}
+	return all
+}
+
+// Whatever a run leaves out belongs to a tier that it names, and each module is tested in some tier.
+func TestWhatIsLeftOutIsNamed(t *testing.T) {
+	t.Chdir("../..")
+	all, err := steps("")
+	if err != nil {
+		t.Fatal(err)
+	}
+	quick, said := names(choose(all, "")), leftOut()
+	for _, s := range all {
+		if !slices.Contains(quick, s.name) && !strings.Contains(said, "Add -"+s.tier.flag+" ") {
+			t.Errorf("%s is left out in silence", s.name)
+		}
+	}
+	for dir := range moduleTiers {
+		if name := "test " + dir; slices.Contains(quick, name) || len(choose(all, name)) == 0 {
+			t.Errorf("%s is in the quick tier, or is no module", dir)
+		}
+	}
+	for _, tier := range tiers {
+		tier.on = true
+		defer func() { tier.on = false }()
+	}
+	if chosen := choose(all, ""); len(chosen) != len(all) || leftOut() != "" {
+		t.Errorf("with all flags, %d of %d steps run, and it says %q", len(chosen), len(all), leftOut())
+	}
+}
+
+func TestCIRunsAllButTheLongTier(t *testing.T) {
+	script, err := os.ReadFile("../../.ci/run")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, tier := range tiers {
+		if strings.Contains(string(script), " -"+tier.flag+" ") != (tier != long) {
+			t.Errorf(".ci/run is wrong about -%s", tier.flag)
+		}
+	}
+}
