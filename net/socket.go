@@ -20,8 +20,8 @@ func init() {
 		case hooks.TCP4, hooks.TCP6, hooks.TCP:
 			return newTCPSocket(h, networks[kind], linuxOptions.clone())
 		case hooks.UDP4, hooks.UDP6, hooks.UDP:
-			s := &udpSocket{host: h, network: networks[kind]}
-			s.polled = polled{net: h.net, state: s, opts: linuxOptions.clone()}
+			s := &udpSocket{network: networks[kind]}
+			s.begin(h, s, linuxOptions.clone())
 			return s
 		case hooks.UnixStream, hooks.UnixPacket:
 			return newUnixSocket(h, nil, kind == hooks.UnixPacket)
@@ -79,8 +79,10 @@ var networks = map[hooks.SocketKind]string{
 	hooks.UDP4: "udp4", hooks.UDP6: "udp6", hooks.UDP: "udp",
 }
 
-// polled is what all sockets have: settings, and goroutines that wait.
+// polled is what all sockets have: a host, settings, and goroutines that wait. It also answers the calls
+// for which a kind of socket has no method of its own.
 type polled struct {
+	host   *Host
 	net    *Network
 	state  socketState
 	opts   *options
@@ -95,6 +97,29 @@ type socketState interface {
 	// ready reports whether a read, or a write, would not wait. Blocking is true for a system call
 	// that waits, and false for Go's poller.
 	ready(write, blocking bool) bool
+	// takeError returns the error that waits to be told, and forgets it.
+	takeError() syscall.Errno
+}
+
+func (p *polled) begin(h *Host, state socketState, opts *options) {
+	*p = polled{host: h, net: h.net, state: state, opts: opts}
+}
+
+func (p *polled) Listen(int) error              { return syscall.EOPNOTSUPP }
+func (p *polled) Accept() (hooks.Socket, error) { return nil, syscall.EOPNOTSUPP }
+func (p *polled) Join(netip.Addr, bool) error   { return syscall.EOPNOTSUPP }
+
+func (p *polled) Set(o hooks.SocketOption, value int64) error {
+	p.net.lock()
+	defer p.net.unlock()
+	p.opts[o] = value
+	return nil
+}
+
+func (p *polled) TakeError() syscall.Errno {
+	p.net.lock()
+	defer p.net.unlock()
+	return p.state.takeError()
 }
 
 func (p *polled) point(write bool) *waitpoint {

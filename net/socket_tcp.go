@@ -13,7 +13,6 @@ import (
 // A tcpSocket becomes a listener or a connection.
 type tcpSocket struct {
 	polled
-	host     *Host
 	network  string
 	listener *tcpListener   // holds the socket's port; idle unless the socket listens
 	chosen   netip.AddrPort // what Bind was given
@@ -24,8 +23,8 @@ type tcpSocket struct {
 }
 
 func newTCPSocket(h *Host, network string, opts *options) *tcpSocket {
-	s := &tcpSocket{host: h, network: network, chosen: netip.AddrPortFrom(anywhere(network), 0)}
-	s.polled = polled{net: h.net, state: s, opts: opts}
+	s := &tcpSocket{network: network, chosen: netip.AddrPortFrom(anywhere(network), 0)}
+	s.begin(h, s, opts)
 	return s
 }
 
@@ -417,12 +416,6 @@ func (s *tcpSocket) Peer() (hooks.SocketAddr, bool) {
 		return hooks.SocketAddr{}, false
 	}
 	return hooks.SocketAddr{Inet: s.conn.remote}, s.conn.state == open
-}
-
-func (s *tcpSocket) TakeError() syscall.Errno {
-	s.net.lock()
-	defer s.net.unlock()
-	return s.takeError()
 }
 
 func (s *tcpSocket) takeError() syscall.Errno {

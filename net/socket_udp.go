@@ -12,7 +12,6 @@ import (
 // A udpSocket has a connection from the first call on that needs an address.
 type udpSocket struct {
 	polled
-	host    *Host
 	network string
 	conn    *udpConn
 	chosen  netip.AddrPort // what Bind was given; zero without Bind
@@ -92,9 +91,6 @@ func (s *udpSocket) moveTo(a netip.Addr) {
 		u.claim.reach = narrowed(a, s.opts)
 	}
 }
-
-func (s *udpSocket) Listen(int) error              { return syscall.EOPNOTSUPP }
-func (s *udpSocket) Accept() (hooks.Socket, error) { return nil, syscall.EOPNOTSUPP }
 
 func (s *udpSocket) Connect(to hooks.SocketAddr) error {
 	s.net.lock()
@@ -241,9 +237,7 @@ func (s *udpSocket) Peer() (hooks.SocketAddr, bool) {
 	return hooks.SocketAddr{Inet: s.conn.remote}, s.conn.remote.IsValid()
 }
 
-func (s *udpSocket) TakeError() syscall.Errno {
-	s.net.lock()
-	defer s.net.unlock()
+func (s *udpSocket) takeError() syscall.Errno {
 	if s.conn == nil {
 		return 0
 	}

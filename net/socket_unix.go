@@ -3,7 +3,6 @@ package simnet
 import (
 	"io"
 	"net"
-	"net/netip"
 	"syscall"
 
 	"github.com/terrella-go/terrella/internal/hooks"
@@ -13,7 +12,6 @@ import (
 // a pipe.
 type unixSocket struct {
 	polled
-	host     *Host
 	packets  bool
 	path     string        // that it is bound to
 	listener *unixListener // holds the path; idle unless the socket listens
@@ -22,8 +20,8 @@ type unixSocket struct {
 }
 
 func newUnixSocket(h *Host, c *unixConn, packets bool) *unixSocket {
-	s := &unixSocket{host: h, conn: c, packets: packets}
-	s.polled = polled{net: h.net, state: s, opts: linuxOptions.clone()}
+	s := &unixSocket{conn: c, packets: packets}
+	s.begin(h, s, linuxOptions.clone())
 	if c != nil {
 		s.adopt(&c.rd, &c.wr)
 	}
@@ -277,12 +275,6 @@ func (s *unixSocket) Peer() (hooks.SocketAddr, bool) {
 	return hooks.SocketAddr{Path: s.conn.raddr.(*net.UnixAddr).Name}, true
 }
 
-func (s *unixSocket) TakeError() syscall.Errno {
-	s.net.lock()
-	defer s.net.unlock()
-	return s.takeError()
-}
-
 func (s *unixSocket) takeError() syscall.Errno {
 	if s.conn == nil || !s.conn.broken {
 		return 0
@@ -301,5 +293,3 @@ func (s *unixSocket) Set(o hooks.SocketOption, value int64) error {
 	}
 	return nil
 }
-
-func (s *unixSocket) Join(netip.Addr, bool) error { return syscall.EOPNOTSUPP }

@@ -1,7 +1,6 @@
 package simnet
 
 import (
-	"net/netip"
 	"syscall"
 
 	"github.com/terrella-go/terrella/internal/hooks"
@@ -10,15 +9,14 @@ import (
 // A unixgramSocket sends datagrams between processes of one machine.
 type unixgramSocket struct {
 	polled
-	host      *Host
 	conn      *unixgramConn
 	calling   *unixgramConn // where the last datagram was to go
 	writeShut bool
 }
 
 func newUnixgramSocket(h *Host) *unixgramSocket {
-	s := &unixgramSocket{host: h, conn: h.newUnixgram()}
-	s.polled = polled{net: h.net, state: s, opts: linuxOptions.clone()}
+	s := &unixgramSocket{conn: h.newUnixgram()}
+	s.begin(h, s, linuxOptions.clone())
 	s.adopt(&s.conn.rd, nil)
 	return s
 }
@@ -64,9 +62,6 @@ func (s *unixgramSocket) Bind(at hooks.SocketAddr) error {
 	}
 	return nil
 }
-
-func (s *unixgramSocket) Listen(int) error              { return syscall.EOPNOTSUPP }
-func (s *unixgramSocket) Accept() (hooks.Socket, error) { return nil, syscall.EOPNOTSUPP }
 
 // find returns the socket at a path.
 func (s *unixgramSocket) find(path string) (*unixgramConn, error) {
@@ -235,23 +230,8 @@ func (s *unixgramSocket) Peer() (hooks.SocketAddr, bool) {
 	return hooks.SocketAddr{Path: s.conn.peer.path}, true
 }
 
-func (s *unixgramSocket) TakeError() syscall.Errno {
-	s.net.lock()
-	defer s.net.unlock()
-	return s.takeError()
-}
-
 func (s *unixgramSocket) takeError() syscall.Errno {
 	err := s.conn.err
 	s.conn.err = 0
 	return err
 }
-
-func (s *unixgramSocket) Set(o hooks.SocketOption, value int64) error {
-	s.net.lock()
-	defer s.net.unlock()
-	s.opts[o] = value
-	return nil
-}
-
-func (s *unixgramSocket) Join(netip.Addr, bool) error { return syscall.EOPNOTSUPP }

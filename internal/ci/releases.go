@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"strconv"
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/toolchain"
@@ -57,11 +56,7 @@ func newestOf(versions []string, minor int, fetch func(name string) bool) string
 
 // minorOf returns the second number of a release's name, 0 if there is none.
 func minorOf(name string) int {
-	rest := strings.TrimPrefix(name, "go1.")
-	if end := strings.IndexFunc(rest, func(r rune) bool { return r < '0' || r > '9' }); end >= 0 {
-		rest = rest[:end]
-	}
-	n, _ := strconv.Atoi(rest)
+	n, _ := toolchain.Minor(name)
 	return n
 }
 

@@ -110,7 +110,7 @@ func TestKillWhileStacksShrink(t *testing.T) {
 			runtime.GC()
 		}
 	})
-	for seed := range uint64(200) {
+	for seed := range seeds(200) {
 		r := kernel.Run(kernel.Config{Seed: seed}, func() {
 			for round := range uint64(10) {
 				group := kernel.NewGroup()

@@ -109,7 +109,7 @@ func walks(seed uint64, garbage int) []string {
 func TestMapsKeyedByAddressesAreWalkedAlike(t *testing.T) {
 	walks(1, 0)
 	orders := make(map[string]bool)
-	for seed := range uint64(10) {
+	for seed := range seeds(10) {
 		want := walks(seed, 0)
 		if len(want) != 2*(40+1+50+200+50+50+50+50+150) {
 			t.Fatalf("%d entries were walked", len(want))
@@ -124,8 +124,8 @@ func TestMapsKeyedByAddressesAreWalkedAlike(t *testing.T) {
 			t.Errorf("seed %d: both iterations have the same order", seed)
 		}
 	}
-	if len(orders) != 10 {
-		t.Errorf("%d orders in 10 seeds", len(orders))
+	if len(orders) != int(seeds(10)) {
+		t.Errorf("%d orders in %d seeds", len(orders), seeds(10))
 	}
 }
 

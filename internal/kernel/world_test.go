@@ -73,7 +73,7 @@ func run(seed uint64, strategy kernel.Strategy) (string, kernel.Result) {
 
 func TestSameSeedSameWorld(t *testing.T) {
 	distinct := make(map[uint64]bool)
-	for seed := range uint64(100) {
+	for seed := range seeds(100) {
 		seen1, r1 := run(seed, kernel.Random)
 		seen2, r2 := run(seed, kernel.Random)
 		if r1.Outcome != kernel.Done || r1.Steps != r2.Steps || r1.Hash != r2.Hash || r1.Elapsed != r2.Elapsed {
@@ -84,8 +84,8 @@ func TestSameSeedSameWorld(t *testing.T) {
 		}
 		distinct[r1.Hash] = true
 	}
-	if len(distinct) != 100 {
-		t.Errorf("100 seeds gave %d schedules", len(distinct))
+	if len(distinct) != int(seeds(100)) {
+		t.Errorf("%d seeds gave %d schedules", seeds(100), len(distinct))
 	}
 }
 

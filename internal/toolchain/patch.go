@@ -77,7 +77,7 @@ func (from Installation) fingerprint() string {
 	if ownVariables() {
 		fmt.Fprintln(sum, compilerVersion())
 	}
-	n, _ := minor(from.Release)
+	n, _ := Minor(from.Release)
 	for _, name := range slices.Sorted(maps.Keys(editsOf(edits, n))) {
 		data, _ := os.ReadFile(from.source(name)) // what is missing is said by edited
 		fmt.Fprintf(sum, "%s %d\n%s", name, len(data), data)

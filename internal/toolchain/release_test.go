@@ -41,7 +41,7 @@ func available(t *testing.T) []Installation {
 func TestEditsApply(t *testing.T) {
 	for _, from := range available(t) {
 		t.Run(from.Release, func(t *testing.T) {
-			n, ok := minor(from.Release)
+			n, ok := Minor(from.Release)
 			if !ok {
 				t.Fatalf("%s is no release", from.Release)
 			}
@@ -113,7 +113,7 @@ func TestPatchedRuntimesCompile(t *testing.T) {
 	}
 	done := make(map[int]bool)
 	for _, from := range available(t) {
-		n, _ := minor(from.Release)
+		n, _ := Minor(from.Release)
 		if done[n] {
 			continue
 		}

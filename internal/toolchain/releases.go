@@ -27,8 +27,8 @@ func Release(version string) string {
 	return version
 }
 
-// minor returns the second number of a release name such as go1.26.8 or go1.27rc1.
-func minor(release string) (int, bool) {
+// Minor returns the second number of a release name such as go1.26.8 or go1.27rc1.
+func Minor(release string) (int, bool) {
 	rest, ok := strings.CutPrefix(release, "go1.")
 	if !ok {
 		return 0, false
@@ -44,7 +44,7 @@ func minor(release string) (int, bool) {
 // supported returns the second number of a release that can be patched, or an error that says that
 // it can't.
 func supported(release string) (int, error) {
-	n, ok := minor(release)
+	n, ok := Minor(release)
 	if !ok || n < oldest || n > newest {
 		return 0, &UnsupportedError{release}
 	}
@@ -63,7 +63,7 @@ func (e *UnsupportedError) Error() string {
 // supported, or a MovedError. Releases newer than the supported ones are tried with the edits for
 // the newest.
 func Moved(from Installation) error {
-	n, ok := minor(from.Release)
+	n, ok := Minor(from.Release)
 	if !ok {
 		return &UnsupportedError{from.Release}
 	}
