@@ -70,6 +70,9 @@ func (q *untilFailure) Lease(ctx context.Context, t Target, size uint64) (*Chunk
 }
 
 func TestGuidanceClimbsStairs(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it runs thousands of worlds, with and without guidance")
+	}
 	for _, test := range []string{"TestStates", "TestCode"} {
 		t.Run(test, func(t *testing.T) { climbStairs(t, test, 1) })
 	}
@@ -118,6 +121,9 @@ func TestGuidanceKeepsToTheFaultsThatATestAllows(t *testing.T) {
 }
 
 func TestGuidanceReportsADeadlyVariationWithItsPlan(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it searches until a variation kills its worker")
+	}
 	buckets := runStairs(t, "TestDies", 1, 100_000, true).Found().Buckets()
 	if len(buckets) != 1 {
 		t.Fatalf("%d buckets; want 1", len(buckets))

@@ -41,6 +41,9 @@ func TestSameWorldsPass(t *testing.T) {
 }
 
 func TestFailingWorldsAreAnError(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it links a test binary")
+	}
 	b, err := planted.build(t.TempDir())
 	if err != nil {
 		t.Fatal(err)

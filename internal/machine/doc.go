@@ -1,6 +1,6 @@
 // Package machine is a node as its programs see it: files on the node's disk, sockets on the simulated
 // network, an identity, and a table of processes. What is not simulated is refused, with a line in the
-// log that says who asked for it. No system call of a node reaches the real machine.
+// log that says who asked for it.
 //
 // Each package in this list imports only those before it:
 //

@@ -34,6 +34,9 @@ func BenchmarkStrategies(b *testing.B) {
 
 // Each strategy of the mix has a bug that it finds at least 1.5 times as often as POS does.
 func TestEachStrategyEarnsItsPlace(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it searches each bug with each strategy")
+	}
 	for _, c := range []struct {
 		strategy kernel.Strategy
 		run      func(mistake bool) error
