@@ -13,7 +13,7 @@ var idleConns = flag.Int("idle.conns", 10_000, "connections of the memory test, 
 // Connections that have been used and are idle, each with a goroutine that waits at one end, must
 // fit many to a gigabyte: 100,000 of them, on 1,000 hosts.
 func TestIdleConnectionsAreSmall(t *testing.T) {
-	const most = 10_000 // bytes for both ends
+	const most = 10_000 - 2048 // bytes for both ends, without the smallest stack
 	n, err := New(Config{})
 	if err != nil {
 		t.Fatal(err)
@@ -62,11 +62,11 @@ func TestIdleConnectionsAreSmall(t *testing.T) {
 	runtime.KeepAlive(conns)
 }
 
-// bytesInUse returns the bytes in use by objects and stacks.
+// bytesInUse returns the bytes in use by objects. The sizes of stacks depend on the toolchain.
 func bytesInUse() uint64 {
 	runtime.GC()
 	runtime.GC()
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
-	return m.HeapAlloc + m.StackInuse
+	return m.HeapAlloc
 }
