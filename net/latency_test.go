@@ -107,6 +107,9 @@ var profiles = map[string]Link{
 }
 
 func TestProfiles(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it measures many packets on each kind of link")
+	}
 	for name, link := range profiles {
 		t.Run(name, func(t *testing.T) {
 			if err := link.validate(); err != nil {

@@ -17,7 +17,11 @@ var stormSeeds = flag.Int("storm.seeds", 30, "seeds of the accounting test")
 // sent has arrived or has a reason, by the counts and by the events alike.
 func TestEveryByteIsAccountedFor(t *testing.T) {
 	var sum LinkStats
-	for seed := range uint64(*stormSeeds) {
+	seeds := *stormSeeds
+	if testing.Short() {
+		seeds /= 4
+	}
+	for seed := range uint64(seeds) {
 		inWorld(t, Config{Seed: seed}, func(w *world) {
 			stop := make(chan struct{})
 			w.traffic(stop)

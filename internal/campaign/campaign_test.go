@@ -437,6 +437,9 @@ func TestDeadlyWorlds(t *testing.T) {
 
 // A worker that has too much memory is replaced, which no world is blamed for.
 func TestMemory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: its workers fill their memory")
+	}
 	r := start(t, 40, func(c *Config, r *run) { c.Memory, r.stay = 200<<20, time.Hour }, "TestHungry")
 	r.tally.want("TestHungry", 1, upTo(40)...)
 	r.wantFound(t)

@@ -151,6 +151,9 @@ func torn(w io.WriteCloser, r io.Reader) bool {
 // Each operation that another goroutine can see is a scheduling point, on a node and beside one.
 // Random worlds and Exhaustive both find a bug between two of them, and both have runs without it.
 func TestGapsAreFound(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it searches all schedules of many programs")
+	}
 	for name, shows := range gaps {
 		for _, place := range []string{"on a node", "beside a node"} {
 			for search, test := range map[string]func(*testing.T, func(*sim.World)){

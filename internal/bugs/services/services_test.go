@@ -49,6 +49,9 @@ func TestMistakes(t *testing.T) {
 
 // TestRepaired: the services without their mistakes pass.
 func TestRepaired(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it runs 32 storms of each service")
+	}
 	for _, b := range bugs {
 		t.Run(b.name, func(t *testing.T) { sim.Test(t, func(w *sim.World) { b.world(w, false) }) })
 	}
