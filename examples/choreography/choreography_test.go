@@ -2,9 +2,7 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -13,6 +11,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/examples/internal/loopback"
+	"github.com/terrella-go/terrella/examples/internal/planted"
+	"github.com/terrella-go/terrella/examples/internal/web"
 	simnet "github.com/terrella-go/terrella/net"
 	"github.com/terrella-go/terrella/sim"
 	"pgregory.net/rapid"
@@ -22,6 +23,9 @@ import (
 //
 // With CHOREOGRAPHY_BUG=1 the payment does nothing if it hears that goods are sold out before it hears of the order.
 func TestChoreography(t *testing.T) { sim.Test(t, world(os.Getenv("CHOREOGRAPHY_BUG") != "")) }
+
+// TestFix runs one world of TestChoreography on both forms. Only the one with the mistake may fail.
+func TestFix(t *testing.T) { planted.Compare(t, "TestChoreography", "CHOREOGRAPHY_BUG=1") }
 
 // TestOvertaken is TestChoreography with the mistake. Its worlds have to find it.
 func TestOvertaken(t *testing.T) { sim.Config{Planted: true, Runs: 300}.Test(t, world(true)) }
@@ -76,22 +80,9 @@ func world(forget bool) func(*sim.World) {
 }
 
 func buy(ctx context.Context, shop, order, item string) error {
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
-	defer cancel()
 	url := fmt.Sprint("http://", shop, "/orders/", order, "/", item)
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, url, nil)
-	if err != nil {
-		return err
-	}
-	resp, err := http.DefaultClient.Do(r)
-	if err != nil {
-		return err
-	}
-	defer resp.Body.Close()
-	if resp.StatusCode != http.StatusOK {
-		return errors.New(resp.Status)
-	}
-	return nil
+	_, err := web.Ask(ctx, 2*time.Second, http.MethodPost, url, "")
+	return err
 }
 
 // audit returns an error unless all orders are paid for and sent, or neither.
@@ -120,35 +111,19 @@ func audit(ctx context.Context, payment, delivery string, orders []string) error
 func TestForReal(t *testing.T) {
 	dir := t.TempDir()
 	var pairs []string // of names and addresses
-	for _, s := range services {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		pairs = append(pairs, s.name, l.Addr().String())
-		defer l.Close()
-		l.Close()
+	for i, address := range loopback.Addresses(t, len(services)) {
+		pairs = append(pairs, services[i].name, address)
 	}
-	addresses := strings.NewReplacer(pairs...)
-	ctx, cancel := context.WithCancel(t.Context())
-	ended := make(chan error, len(services))
+	at := strings.NewReplacer(pairs...).Replace
 	for _, s := range services {
-		args := []string{"-listen=" + addresses.Replace(s.name), "-follow=" + addresses.Replace(s.follows),
-			"-data=" + filepath.Join(dir, s.name), s.name}
-		go func() { ended <- run(ctx, append(args, strings.Fields(s.goods)...)) }()
+		data := filepath.Join(dir, s.name)
+		args := []string{"-listen=" + at(s.name), "-follow=" + at(s.follows), "-data=" + data, s.name}
+		loopback.Start(t, run, append(args, strings.Fields(s.goods)...)...)
 	}
 	for _, item := range []string{"lamp", "vase"} {
-		for buy(ctx, addresses.Replace("order"), "my-"+item, item) != nil {
-			time.Sleep(10 * time.Millisecond)
-		}
+		loopback.Await(t, func() bool { return buy(t.Context(), at("order"), "my-"+item, item) == nil })
 	}
-	for audit(ctx, addresses.Replace("payment"), addresses.Replace("delivery"), []string{"my-lamp", "my-vase"}) != nil {
-		time.Sleep(10 * time.Millisecond)
-	}
-	cancel()
-	for range services {
-		if err := <-ended; err != nil {
-			t.Error(err)
-		}
-	}
+	loopback.Await(t, func() bool {
+		return audit(t.Context(), at("payment"), at("delivery"), []string{"my-lamp", "my-vase"}) == nil
+	})
 }

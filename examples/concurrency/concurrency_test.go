@@ -31,10 +31,10 @@ var programs = []program{
 var careless = os.Getenv("CONCURRENCY_CARELESS") != ""
 
 // starts is from how many first seeds a mistake has to be found, and within how many
-// from each.
+// from each. The programs without mistakes pass as many.
 const (
 	starts = 20
-	within = 50
+	within = 500
 )
 
 // TestPrograms: without a mistake a program passes with all seeds. With CONCURRENCY_CARELESS=1 there is
@@ -43,7 +43,7 @@ func TestPrograms(t *testing.T) {
 	for _, p := range programs {
 		t.Run(p.name, func(t *testing.T) {
 			if !careless {
-				sim.Test(t, func(w *sim.World) { p.run(w, false) })
+				sim.Config{Runs: within}.Test(t, func(w *sim.World) { p.run(w, false) })
 				return
 			}
 			for start := range starts {

@@ -10,7 +10,7 @@
 //	Pool      a WaitGroup that is used again before all who wait for it have left
 //
 // None of them needs a fault: a world without nodes, and a schedule that the seed decides, is enough. The test
-// finds each within 50 seeds, wherever one begins to count:
+// finds each within 500 seeds, wherever one begins to count:
 //
 //	go test -v -run TestMistakesAreFound ./examples/concurrency
 //

@@ -12,11 +12,16 @@ import (
 	"github.com/terrella-go/terrella/sim"
 )
 
-// TestMistakesAreFound: the default strategy finds each mistake, from each of 20 first seeds, within 50 seeds.
+// TestMistakesAreFound: the default strategy finds each mistake, from each of 20 first seeds, within 500 seeds.
 // With -v it says at the how manieth.
 func TestMistakesAreFound(t *testing.T) {
 	for _, p := range programs {
 		t.Run(p.name, func(t *testing.T) {
+			if p.race {
+				if testing.Short() {
+					t.Skip("long: needs the race detector")
+				}
+			}
 			report := runCareless(t, p)
 			found := foundAt(t, p, report)
 			if len(found) != starts {

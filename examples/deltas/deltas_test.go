@@ -2,10 +2,7 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -15,6 +12,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/examples/internal/loopback"
+	"github.com/terrella-go/terrella/examples/internal/planted"
+	"github.com/terrella-go/terrella/examples/internal/web"
 	"github.com/terrella-go/terrella/sim"
 	"pgregory.net/rapid"
 )
@@ -23,6 +23,9 @@ import (
 //
 // With DELTAS_BUG=1 the machines forget what was crossed off before it came.
 func TestDeltas(t *testing.T) { sim.Test(t, world(os.Getenv("DELTAS_BUG") != "")) }
+
+// TestFix runs one world of TestDeltas on both forms. Only the one with the mistake may fail.
+func TestFix(t *testing.T) { planted.Compare(t, "TestDeltas", "DELTAS_BUG=1") }
 
 // TestTooEarly is TestDeltas with the mistake. Its worlds have to find it.
 func TestTooEarly(t *testing.T) { sim.Config{Planted: true, Runs: 300}.Test(t, world(true)) }
@@ -122,61 +125,27 @@ func compare(ctx context.Context, machines []string, want map[string]bool) error
 
 // ask returns the words of the answer.
 func ask(ctx context.Context, method, url string) ([]string, error) {
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
-	defer cancel()
-	r, err := http.NewRequestWithContext(ctx, method, url, nil)
-	if err != nil {
-		return nil, err
-	}
-	resp, err := http.DefaultClient.Do(r)
-	if err != nil {
-		return nil, err
-	}
-	defer resp.Body.Close()
-	body, err := io.ReadAll(resp.Body)
-	if err == nil && resp.StatusCode != http.StatusOK {
-		err = errors.New(resp.Status)
-	}
-	return strings.Fields(string(body)), err
+	body, err := web.Ask(ctx, 2*time.Second, method, url, "")
+	return strings.Fields(body), err
 }
 
 // The same program on this machine's own loopback and in a folder of its own.
 func TestForReal(t *testing.T) {
-	dir := t.TempDir()
-	addresses := make([]string, 3)
-	for i := range addresses {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer l.Close()
-		addresses[i] = l.Addr().String()
-		l.Close()
-	}
-	ctx, cancel := context.WithCancel(t.Context())
-	ended := make(chan error, 3)
+	ctx, addresses := t.Context(), loopback.Addresses(t, 3)
 	for i, address := range addresses {
 		peers := strings.Join(slices.Delete(slices.Clone(addresses), i, i+1), ",")
-		data := filepath.Join(dir, fmt.Sprint(i))
-		args := []string{"-listen=" + address, "-name=" + address, "-peers=" + peers, "-data=" + data}
-		go func() { ended <- run(ctx, args) }()
+		data := filepath.Join(t.TempDir(), "list")
+		loopback.Start(t, run, "-listen="+address, "-name="+address, "-peers="+peers, "-data="+data)
 	}
 	for i, item := range []string{"milk", "bread"} {
-		for {
-			if _, err := ask(ctx, http.MethodPut, "http://"+addresses[i]+"/items/"+item); err == nil {
-				break
-			}
-			time.Sleep(10 * time.Millisecond)
-		}
+		loopback.Await(t, func() bool {
+			_, err := ask(ctx, http.MethodPut, "http://"+addresses[i]+"/items/"+item)
+			return err == nil
+		})
 	}
 	if _, err := ask(ctx, http.MethodDelete, "http://"+addresses[0]+"/items/milk"); err != nil {
 		t.Error(err)
 	}
-	for compare(ctx, addresses, map[string]bool{"milk": false, "bread": true}) != nil {
-		time.Sleep(10 * time.Millisecond)
-	}
-	cancel()
-	if err := errors.Join(<-ended, <-ended, <-ended); err != nil {
-		t.Error(err)
-	}
+	want := map[string]bool{"milk": false, "bread": true}
+	loopback.Await(t, func() bool { return compare(ctx, addresses, want) == nil })
 }

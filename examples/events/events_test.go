@@ -3,10 +3,7 @@ package main
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
-	"io"
-	"net"
 	"net/http"
 	"os"
 	"strings"
@@ -14,6 +11,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/examples/internal/loopback"
+	"github.com/terrella-go/terrella/examples/internal/planted"
+	"github.com/terrella-go/terrella/examples/internal/web"
 	simnet "github.com/terrella-go/terrella/net"
 	"github.com/terrella-go/terrella/sim"
 	"pgregory.net/rapid"
@@ -23,6 +23,9 @@ import (
 //
 // With EVENTS_BUG=1 the log hands out events while earlier ones are still being written.
 func TestEvents(t *testing.T) { sim.Test(t, world(os.Getenv("EVENTS_BUG") != "")) }
+
+// TestFix runs one world of TestEvents on both forms. Only the one with the mistake may fail.
+func TestFix(t *testing.T) { planted.Compare(t, "TestEvents", "EVENTS_BUG=1") }
 
 // TestOvertaken is TestEvents with the mistake. Its worlds have to find it.
 func TestOvertaken(t *testing.T) { sim.Config{Planted: true, Runs: 300}.Test(t, world(true)) }
@@ -112,53 +115,17 @@ func look(ctx context.Context, page, log string, reported map[string]story) erro
 }
 
 func ask(ctx context.Context, method, url string, body []byte) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
-	defer cancel()
-	r, err := http.NewRequestWithContext(ctx, method, url, bytes.NewReader(body))
-	if err != nil {
-		return nil, err
-	}
-	resp, err := http.DefaultClient.Do(r)
-	if err != nil {
-		return nil, err
-	}
-	defer resp.Body.Close()
-	answer, err := io.ReadAll(resp.Body)
-	if err == nil && resp.StatusCode != http.StatusOK {
-		err = errors.New(resp.Status)
-	}
-	return answer, err
+	answer, err := web.Ask(ctx, 5*time.Second, method, url, string(body))
+	return []byte(answer), err
 }
 
 // The same programs on this machine's own loopback and in a folder of its own.
 func TestForReal(t *testing.T) {
-	dir := t.TempDir()
-	urls := make([]string, 2)
-	for i := range urls {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer l.Close()
-		urls[i] = "http://" + l.Addr().String()
-		l.Close()
-	}
-	ctx, cancel := context.WithCancel(t.Context())
-	ended := make(chan error, 2)
-	for i, args := range [][]string{{"-data=" + dir, "log"}, {"-log=" + urls[0], "page"}} {
-		go func() {
-			ended <- run(ctx, append([]string{"-listen=" + strings.TrimPrefix(urls[i], "http://")}, args...))
-		}()
-	}
+	addresses := loopback.Addresses(t, 2)
+	log, page := "http://"+addresses[0], "http://"+addresses[1]
+	loopback.Start(t, run, "-listen="+addresses[0], "-data="+t.TempDir(), "log")
+	loopback.Start(t, run, "-listen="+addresses[1], "-log="+log, "page")
 	delivered := story{"delivered", 40}
-	for report(ctx, urls[0], "7", delivered) != nil {
-		time.Sleep(10 * time.Millisecond)
-	}
-	for look(ctx, urls[1], urls[0], map[string]story{"7": delivered}) != nil {
-		time.Sleep(10 * time.Millisecond)
-	}
-	cancel()
-	if err := errors.Join(<-ended, <-ended); err != nil {
-		t.Error(err)
-	}
+	loopback.Await(t, func() bool { return report(t.Context(), log, "7", delivered) == nil })
+	loopback.Await(t, func() bool { return look(t.Context(), page, log, map[string]story{"7": delivered}) == nil })
 }

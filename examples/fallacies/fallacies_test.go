@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -12,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/examples/internal/loopback"
+	"github.com/terrella-go/terrella/examples/internal/planted"
 	"github.com/terrella-go/terrella/examples/internal/shared"
 	simnet "github.com/terrella-go/terrella/net"
 	"github.com/terrella-go/terrella/sim"
@@ -25,8 +26,18 @@ func TestVisitors(t *testing.T) {
 	sim.Test(t, world(believe))
 }
 
+// TestFix runs one world of TestVisitors with and without each mistake. Only the first may fail.
+func TestFix(t *testing.T) {
+	for i := range 8 {
+		planted.Compare(t, "TestVisitors", fmt.Sprint("FALLACIES_BUG=", 1+i))
+	}
+}
+
 // TestFallacies is TestVisitors with each of the eight mistakes. Its worlds have to find them.
 func TestFallacies(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: searches for eight bugs")
+	}
 	for i, fallacy := range []string{
 		"The network is reliable", "Latency is zero", "Bandwidth is infinite", "The network is secure",
 		"Topology doesn't change", "There is one administrator", "Transport cost is zero", "The network is homogeneous",
@@ -92,29 +103,11 @@ func world(believe int) func(*sim.World) {
 
 // The same programs on this machine's own loopback and in a folder of its own.
 func TestForReal(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	desk := l.Addr().String()
-	l.Close()
-	ctx, cancel := context.WithCancel(t.Context())
-	ended := make(chan error, 2)
-	for _, args := range [][]string{{"-listen=" + desk, "desk"}, {"-desk=" + desk, "door"}} {
-		args = append([]string{"-data=" + filepath.Join(t.TempDir(), "visitors")}, args...)
-		go func() { ended <- run(ctx, args) }()
-	}
-	for {
-		text, err := (&door{desk: desk}).ask(ctx, http.MethodGet, "")
-		if err == nil && text != "0" {
-			break
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
-	cancel()
-	for range 2 {
-		if err := <-ended; err != nil {
-			t.Error(err)
-		}
-	}
+	desk := loopback.Addresses(t, 1)[0]
+	loopback.Start(t, run, "-data="+filepath.Join(t.TempDir(), "visitors"), "-listen="+desk, "desk")
+	loopback.Start(t, run, "-data="+filepath.Join(t.TempDir(), "visitors"), "-desk="+desk, "door")
+	loopback.Await(t, func() bool {
+		text, err := (&door{desk: desk}).ask(t.Context(), http.MethodGet, "")
+		return err == nil && text != "0"
+	})
 }

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -14,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/examples/internal/loopback"
+	"github.com/terrella-go/terrella/examples/internal/planted"
 	"github.com/terrella-go/terrella/examples/internal/shared"
 	simnet "github.com/terrella-go/terrella/net"
 	"github.com/terrella-go/terrella/sim"
@@ -22,10 +23,20 @@ import (
 // TestFleet: in the end all devices have the same software, and none that is older than what was confirmed.
 //
 // With FLEET_BUG=1 the master leaves devices alone that have newer software than it has.
-func TestFleet(t *testing.T) { sim.Test(t, world(os.Getenv("FLEET_BUG") != "")) }
+func TestFleet(t *testing.T) {
+	sim.Config{Runs: planted.Worlds()}.Test(t, world(os.Getenv("FLEET_BUG") != ""))
+}
+
+// TestFix runs one world of TestFleet on both forms. Only the one with the mistake may fail.
+func TestFix(t *testing.T) { planted.Compare(t, "TestFleet", "FLEET_BUG=1") }
 
 // TestHalfUpdated is TestFleet with the mistake. Its worlds have to find it.
-func TestHalfUpdated(t *testing.T) { sim.Config{Planted: true, Runs: 300}.Test(t, world(true)) }
+func TestHalfUpdated(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: searches for a rare bug")
+	}
+	sim.Config{Planted: true, Runs: 1000}.Test(t, world(true))
+}
 
 // buses are what the devices are connected by: Ethernet at 10 Mbit/s, CAN at 125 kbit/s, and a serial line at 9,600
 // bit/s.
@@ -104,41 +115,20 @@ func release(version int) software {
 
 // The same programs on this machine's own loopback and in a folder of its own.
 func TestForReal(t *testing.T) {
-	var devices []string
-	for range 3 {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer l.Close()
-		devices = append(devices, "http://"+l.Addr().String())
-		l.Close()
+	addresses := loopback.Addresses(t, 3)
+	devices := loopback.URLs(addresses)
+	for i, address := range addresses {
+		loopback.Start(t, run, "-listen="+address, "-devices="+strings.Join(devices, ","),
+			fmt.Sprint("-place=", i), "-software="+filepath.Join(t.TempDir(), "software"))
 	}
-	ctx, cancel := context.WithCancel(t.Context())
-	ended := make(chan error, len(devices))
-	for i, device := range devices {
-		args := []string{"-listen=" + strings.TrimPrefix(device, "http://"), "-devices=" + strings.Join(devices, ","),
-			fmt.Sprint("-place=", i), "-software=" + filepath.Join(t.TempDir(), "software")}
-		go func() { ended <- run(ctx, args) }()
-	}
-	for {
-		if _, err := do(ctx, time.Minute, http.MethodPut, devices[0]+"/update", software("7\nimage")); err == nil {
-			break
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
+	loopback.Await(t, func() bool {
+		_, err := do(t.Context(), time.Minute, http.MethodPut, devices[0]+"/update", software("7\nimage"))
+		return err == nil
+	})
 	for _, device := range devices {
-		for {
-			if s, err := do(ctx, patience, http.MethodGet, device+"/software", nil); err == nil && string(s) == "7\nimage" {
-				break
-			}
-			time.Sleep(10 * time.Millisecond)
-		}
-	}
-	cancel()
-	for range devices {
-		if err := <-ended; err != nil {
-			t.Error(err)
-		}
+		loopback.Await(t, func() bool {
+			s, err := do(t.Context(), patience, http.MethodGet, device+"/software", nil)
+			return err == nil && string(s) == "7\nimage"
+		})
 	}
 }

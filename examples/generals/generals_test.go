@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -12,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/examples/internal/loopback"
+	"github.com/terrella-go/terrella/examples/internal/planted"
 	"github.com/terrella-go/terrella/examples/internal/shared"
 	simnet "github.com/terrella-go/terrella/net"
 	"github.com/terrella-go/terrella/sim"
@@ -20,10 +21,20 @@ import (
 // TestOrders: whoever asks for the last order is told the last one that was confirmed, or one that was given since.
 //
 // With GENERALS_BUG=1 the messenger is content with a majority of the generals.
-func TestOrders(t *testing.T) { sim.Test(t, world(os.Getenv("GENERALS_BUG") != "")) }
+func TestOrders(t *testing.T) {
+	sim.Config{Runs: planted.Worlds()}.Test(t, world(os.Getenv("GENERALS_BUG") != ""))
+}
+
+// TestFix runs one world of TestOrders on both forms. Only the one with the mistake may fail.
+func TestFix(t *testing.T) { planted.Compare(t, "TestOrders", "GENERALS_BUG=1") }
 
 // TestMajority is TestOrders with the mistake. Its worlds have to find it.
-func TestMajority(t *testing.T) { sim.Config{Planted: true, Runs: 300}.Test(t, world(true)) }
+func TestMajority(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: searches for a rare bug")
+	}
+	sim.Config{Planted: true, Runs: 1000}.Test(t, world(true))
+}
 
 func world(majority bool) func(*sim.World) {
 	return func(w *sim.World) {
@@ -87,42 +98,21 @@ func betray(ctx context.Context, _ *sim.Node) error {
 
 // The same programs on this machine's own loopback and in a folder of its own. The last general does not answer.
 func TestForReal(t *testing.T) {
-	var addresses, generals []string
-	for range 6 {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer l.Close()
-		addresses = append(addresses, l.Addr().String())
-		l.Close()
-	}
-	ctx, cancel := context.WithCancel(t.Context())
-	ended := make(chan error, len(addresses))
+	addresses := loopback.Addresses(t, 6)
+	urls := loopback.URLs(addresses)
 	start := func(address string, args ...string) {
-		args = append([]string{"-listen=" + address, "-data=" + filepath.Join(t.TempDir(), "orders")}, args...)
-		go func() { ended <- run(ctx, args) }()
+		data := filepath.Join(t.TempDir(), "orders")
+		loopback.Start(t, run, append([]string{"-listen=" + address, "-data=" + data}, args...)...)
 	}
-	for i, address := range addresses[1:] {
-		generals = append(generals, "http://"+address)
-		if i < 4 {
-			start(address, "general")
-		}
+	for _, address := range addresses[1:5] { // the fifth general never answers
+		start(address, "general")
 	}
-	start(addresses[0], "-generals="+strings.Join(generals, ","), "messenger")
-	for {
-		if _, err := ask(ctx, http.MethodPut, "http://"+addresses[0]+"/orders/1", "attack"); err == nil {
-			break
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
-	if told, err := ask(ctx, http.MethodGet, "http://"+addresses[0]+"/order", ""); err != nil || told != `1 "attack"` {
+	start(addresses[0], "-generals="+strings.Join(urls[1:], ","), "messenger")
+	loopback.Await(t, func() bool {
+		_, err := ask(t.Context(), http.MethodPut, urls[0]+"/orders/1", "attack")
+		return err == nil
+	})
+	if told, err := ask(t.Context(), http.MethodGet, urls[0]+"/order", ""); err != nil || told != `1 "attack"` {
 		t.Errorf("the messenger says %q, %v", told, err)
-	}
-	cancel()
-	for range 5 {
-		if err := <-ended; err != nil {
-			t.Error(err)
-		}
 	}
 }

@@ -2,11 +2,8 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"maps"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -15,7 +12,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/examples/internal/loopback"
+	"github.com/terrella-go/terrella/examples/internal/planted"
 	"github.com/terrella-go/terrella/examples/internal/shared"
+	"github.com/terrella-go/terrella/examples/internal/web"
 	"github.com/terrella-go/terrella/sim"
 	"pgregory.net/rapid"
 )
@@ -24,6 +24,9 @@ import (
 //
 // With GOSSIP_BUG=1 the servers take the later one of two lists that have both changed.
 func TestMembers(t *testing.T) { sim.Test(t, world(os.Getenv("GOSSIP_BUG") != "")) }
+
+// TestFix runs one world of TestMembers on both forms. Only the one with the mistake may fail.
+func TestFix(t *testing.T) { planted.Compare(t, "TestMembers", "GOSSIP_BUG=1") }
 
 // TestLastWins is TestMembers with the mistake. Its worlds have to find it.
 func TestLastWins(t *testing.T) { sim.Config{Planted: true, Runs: 300}.Test(t, world(true)) }
@@ -110,61 +113,27 @@ func compare(lists map[string]string, joined, left []string) error {
 }
 
 func ask(ctx context.Context, method, url string) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
-	defer cancel()
-	r, err := http.NewRequestWithContext(ctx, method, url, nil)
-	if err != nil {
-		return "", err
-	}
-	resp, err := http.DefaultClient.Do(r)
-	if err != nil {
-		return "", err
-	}
-	defer resp.Body.Close()
-	body, err := io.ReadAll(resp.Body)
-	if err == nil && resp.StatusCode != http.StatusOK {
-		err = errors.New(resp.Status)
-	}
-	return string(body), err
+	return web.Ask(ctx, 2*time.Second, method, url, "")
 }
 
 // The same programs on this machine's own loopback and in a folder of its own.
 func TestForReal(t *testing.T) {
-	urls := make([]string, 2)
-	for i := range urls {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer l.Close()
-		urls[i] = "http://" + l.Addr().String()
-		l.Close()
-	}
-	ctx, cancel := context.WithCancel(t.Context())
-	ended := make(chan error, len(urls))
-	for i, url := range urls {
-		args := []string{"-name=" + servers[i], "-listen=" + strings.TrimPrefix(url, "http://"), "-peers=" + urls[1-i],
-			"-data=" + filepath.Join(t.TempDir(), "members")}
-		go func() { ended <- run(ctx, args) }()
+	addresses := loopback.Addresses(t, 2)
+	urls := loopback.URLs(addresses)
+	for i, address := range addresses {
+		loopback.Start(t, run, "-name="+servers[i], "-listen="+address, "-peers="+urls[1-i],
+			"-data="+filepath.Join(t.TempDir(), "members"))
 	}
 	for i, url := range urls {
-		for {
-			if _, err := ask(ctx, http.MethodPut, fmt.Sprint(url, "/members/web", i)); err == nil {
-				break
-			}
-			time.Sleep(10 * time.Millisecond)
-		}
+		loopback.Await(t, func() bool {
+			_, err := ask(t.Context(), http.MethodPut, fmt.Sprint(url, "/members/web", i))
+			return err == nil
+		})
 	}
 	for _, url := range urls {
-		for {
-			if list, err := ask(ctx, http.MethodGet, url+"/members"); err == nil && list == "web0\nweb1" {
-				break
-			}
-			time.Sleep(10 * time.Millisecond)
-		}
-	}
-	cancel()
-	if err := errors.Join(<-ended, <-ended); err != nil {
-		t.Error(err)
+		loopback.Await(t, func() bool {
+			list, err := ask(t.Context(), http.MethodGet, url+"/members")
+			return err == nil && list == "web0\nweb1"
+		})
 	}
 }

@@ -39,14 +39,14 @@ func Serve(ctx context.Context, c Config) error {
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: keepaliveTime / 2}),
 	)
 	server.RegisterService(&service, t)
-	// Stop walks over a map of connections in the order of their addresses. In a world with several connections
-	// open, what follows would not be the same each time; the tests end servers by crashes.
 	stop := context.AfterFunc(ctx, server.Stop)
 	defer stop()
 	err = server.Serve(c.Listener)
 	if ctx.Err() != nil {
 		err = ctx.Err()
 	}
+	t.mu.Lock() // a handler may still write
+	defer t.mu.Unlock()
 	return errors.Join(err, t.journal.Close())
 }
 

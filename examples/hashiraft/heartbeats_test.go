@@ -8,14 +8,18 @@ import (
 	"github.com/terrella-go/terrella/sim"
 )
 
-// TestManyWriters: ten clients keep the leader busy through the default storm.
+// TestManyWriters: ten clients keep the leader busy through the default storm. Eight worlds would
+// seldom notice the bug of TestFastHeartbeats, so it first replays a kept plan that does; see TestFix.
 func TestManyWriters(t *testing.T) {
 	sim.Config{Runs: 8}.Test(t, manyWriters(false))
 }
 
 // TestFastHeartbeats is TestManyWriters with the bug that raft 1.8.0 has; see [Config.FastHeartbeats]. Its worlds have to find it.
 func TestFastHeartbeats(t *testing.T) {
-	sim.Config{Planted: true, Runs: 1000}.Test(t, manyWriters(true))
+	if testing.Short() {
+		t.Skip("long: searches for a rare bug")
+	}
+	sim.Config{Planted: true, Runs: 2000}.Test(t, manyWriters(true))
 }
 
 func manyWriters(fast bool) func(*sim.World) {

@@ -112,11 +112,17 @@ func use(ctx context.Context, w *sim.World, n *sim.Node, g *guarded, trust bool)
 	return nil
 }
 
+// TestFix runs one world of TestLease on both forms. Only the one with the mistake may fail.
+func TestFix(t *testing.T) { planted.Compare(t, "TestLease", "LEASE_BUG=1") }
+
 func TestPlanted(t *testing.T) {
 	planted.Check(t, planted.Bug{Test: "TestLease", Env: "LEASE_BUG=1", Faults: 3, Operations: 6, Nodes: []string{"server"}})
 }
 
 // TestTrustedClocks is TestLease with the bug: clients trust their clocks. Its worlds have to find it; terrella fuzz reports it.
 func TestTrustedClocks(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: searches for a rare bug")
+	}
 	sim.Config{Planted: true, Runs: 5000}.Test(t, world(true))
 }

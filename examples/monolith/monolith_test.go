@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -13,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/examples/internal/loopback"
+	"github.com/terrella-go/terrella/examples/internal/planted"
 	"github.com/terrella-go/terrella/examples/internal/shared"
 	"github.com/terrella-go/terrella/sim"
 )
@@ -21,6 +22,9 @@ import (
 //
 // With MONOLITH_BUG=1 the shop believes that nothing has happened if the stock returns an error.
 func TestBooks(t *testing.T) { sim.Test(t, world(true, os.Getenv("MONOLITH_BUG") != "")) }
+
+// TestFix runs one world of TestBooks on both forms. Only the one with the mistake may fail.
+func TestFix(t *testing.T) { planted.Compare(t, "TestBooks", "MONOLITH_BUG=1") }
 
 // TestTrust is TestBooks with the mistake. Its worlds have to find it.
 func TestTrust(t *testing.T) { sim.Config{Planted: true, Runs: 300}.Test(t, world(true, true)) }
@@ -86,35 +90,17 @@ func count(ctx context.Context, shop, stock string, confirmed []string) error {
 
 // The same programs on this machine's own loopback and in a folder of its own.
 func TestForReal(t *testing.T) {
-	addresses := make([]string, 2)
-	for i := range addresses {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer l.Close()
-		addresses[i] = l.Addr().String()
-		l.Close()
-	}
+	addresses := loopback.Addresses(t, 2)
 	shop, stock := "http://"+addresses[0], "http://"+addresses[1]
-	ctx, cancel := context.WithCancel(t.Context())
-	ended := make(chan error, 2)
-	for i, args := range [][]string{{"-stock=" + stock, "shop"}, {"stock"}} {
-		args = append([]string{"-listen=" + addresses[i], "-data=" + filepath.Join(t.TempDir(), "data")}, args...)
-		go func() { ended <- run(ctx, args) }()
-	}
-	for i := 0; ; i++ {
-		order := fmt.Sprint(i)
-		if _, err := ask(ctx, http.MethodPost, shop+"/orders/"+order); err == nil {
-			if err := count(ctx, shop, stock, []string{order}); err != nil {
-				t.Error(err)
-			}
-			break
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
-	cancel()
-	if err := errors.Join(<-ended, <-ended); err != nil {
+	loopback.Start(t, run, "-listen="+addresses[0], "-data="+filepath.Join(t.TempDir(), "data"), "-stock="+stock, "shop")
+	loopback.Start(t, run, "-listen="+addresses[1], "-data="+filepath.Join(t.TempDir(), "data"), "stock")
+	order := 0
+	loopback.Await(t, func() bool {
+		order++
+		_, err := ask(t.Context(), http.MethodPost, fmt.Sprint(shop, "/orders/", order))
+		return err == nil
+	})
+	if err := count(t.Context(), shop, stock, []string{fmt.Sprint(order)}); err != nil {
 		t.Error(err)
 	}
 }

@@ -44,14 +44,14 @@ func Serve(ctx context.Context, c Config) error {
 		WriteTimeout:      20 * time.Second,
 		IdleTimeout:       time.Minute,
 	}
-	// Close walks over a map of connections in the order of their addresses. In a world with several connections
-	// open, what follows would not be the same each time; the tests end servers by crashes.
 	stop := context.AfterFunc(ctx, func() { server.Close() })
 	defer stop()
 	err = server.ServeTLS(c.Listener, "", "")
 	if ctx.Err() != nil {
 		err = ctx.Err()
 	}
+	counters.mu.Lock() // a handler may still write
+	defer counters.mu.Unlock()
 	return errors.Join(err, counters.journal.Close())
 }
 

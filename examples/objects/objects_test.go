@@ -7,13 +7,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"os"
-	"strings"
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/examples/internal/loopback"
+	"github.com/terrella-go/terrella/examples/internal/planted"
+	"github.com/terrella-go/terrella/examples/internal/web"
 	simnet "github.com/terrella-go/terrella/net"
 	"github.com/terrella-go/terrella/sim"
 	"pgregory.net/rapid"
@@ -22,7 +23,12 @@ import (
 // TestObjects: an exported album has all photos that were in it when it was asked for.
 //
 // With OBJECTS_BUG=1 the export takes what the index knows.
-func TestObjects(t *testing.T) { sim.Test(t, world(os.Getenv("OBJECTS_BUG") != "")) }
+func TestObjects(t *testing.T) {
+	sim.Config{Runs: planted.Worlds()}.Test(t, world(os.Getenv("OBJECTS_BUG") != ""))
+}
+
+// TestFix runs one world of TestObjects on both forms. Only the one with the mistake may fail.
+func TestFix(t *testing.T) { planted.Compare(t, "TestObjects", "OBJECTS_BUG=1") }
 
 // TestLaggingIndex is TestObjects with the mistake. Its worlds have to find it.
 func TestLaggingIndex(t *testing.T) { sim.Config{Planted: true, Runs: 300}.Test(t, world(true)) }
@@ -96,56 +102,22 @@ func fill(ctx context.Context, store, export string, photos int) error {
 }
 
 func ask(ctx context.Context, method, url string, body []byte) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
-	defer cancel()
-	r, err := http.NewRequestWithContext(ctx, method, url, bytes.NewReader(body))
-	if err != nil {
-		return nil, err
-	}
-	resp, err := http.DefaultClient.Do(r)
-	if err != nil {
-		return nil, err
-	}
-	defer resp.Body.Close()
-	answer, err := io.ReadAll(resp.Body)
-	if err == nil && resp.StatusCode != http.StatusOK {
-		err = errors.New(resp.Status)
-	}
-	return answer, err
+	answer, err := web.Ask(ctx, 5*time.Second, method, url, string(body))
+	return []byte(answer), err
 }
 
 // The same programs on this machine's own loopback and in a folder of its own.
 func TestForReal(t *testing.T) {
-	dir := t.TempDir()
-	urls := make([]string, 3)
-	for i := range urls {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer l.Close()
-		urls[i] = "http://" + l.Addr().String()
-		l.Close()
-	}
-	ctx, cancel := context.WithCancel(t.Context())
-	ended := make(chan error, 3)
+	dir, addresses := t.TempDir(), loopback.Addresses(t, 3)
+	urls := loopback.URLs(addresses)
 	for i, what := range []string{"store", "index", "export"} {
-		address := strings.TrimPrefix(urls[i], "http://")
-		args := []string{"-listen=" + address, "-data=" + dir, "-store=" + urls[0], "-index=" + urls[1], what}
-		go func() { ended <- run(ctx, args) }()
+		loopback.Start(t, run, "-listen="+addresses[i], "-data="+dir, "-store="+urls[0], "-index="+urls[1], what)
 	}
-	for {
-		err := fill(ctx, urls[0]+"/photos/summer", urls[2]+"/albums/summer", 3)
+	loopback.Await(t, func() bool {
+		err := fill(t.Context(), urls[0]+"/photos/summer", urls[2]+"/albums/summer", 3)
 		if errors.Is(err, errLost) {
 			t.Error(err)
 		}
-		if err == nil {
-			break
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
-	cancel()
-	if err := errors.Join(<-ended, <-ended, <-ended); err != nil {
-		t.Error(err)
-	}
+		return err == nil
+	})
 }

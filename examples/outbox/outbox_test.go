@@ -2,10 +2,8 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -14,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/examples/internal/loopback"
+	"github.com/terrella-go/terrella/examples/internal/planted"
 	"github.com/terrella-go/terrella/examples/internal/shared"
 	"github.com/terrella-go/terrella/sim"
 )
@@ -22,6 +22,9 @@ import (
 //
 // With OUTBOX_BUG=1 the shop notes that a message was sent before it is.
 func TestOutbox(t *testing.T) { sim.Test(t, world(os.Getenv("OUTBOX_BUG") != "")) }
+
+// TestFix runs one world of TestOutbox on both forms. Only the one with the mistake may fail.
+func TestFix(t *testing.T) { planted.Compare(t, "TestOutbox", "OUTBOX_BUG=1") }
 
 func world(markFirst bool) func(*sim.World) {
 	return func(w *sim.World) {
@@ -85,35 +88,13 @@ func TestMarkedTooEarly(t *testing.T) { sim.Config{Planted: true, Runs: 300}.Tes
 
 // The same programs on this machine's own loopback and in a folder of its own.
 func TestForReal(t *testing.T) {
-	dir := t.TempDir()
-	addresses := make([]string, 2)
-	for i := range addresses {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer l.Close()
-		addresses[i] = l.Addr().String()
-		l.Close()
-	}
-	ctx, cancel := context.WithCancel(t.Context())
-	ended := make(chan error, 2)
-	for i, args := range [][]string{{"billing"}, {"-billing=http://" + addresses[0], "shop"}} {
-		args = append([]string{"-listen=" + addresses[i], "-data=" + filepath.Join(dir, fmt.Sprint(i))}, args...)
-		go func() { ended <- run(ctx, args) }()
-	}
-	for post(ctx, "http://"+addresses[1]+"/orders/7") != nil {
-		time.Sleep(10 * time.Millisecond)
-	}
-	for {
-		all, err := invoices(ctx, "http://"+addresses[0])
-		if err == nil && compare([]string{"7"}, all) == nil {
-			break
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
-	cancel()
-	if err := errors.Join(<-ended, <-ended); err != nil {
-		t.Error(err)
-	}
+	dir, addresses := t.TempDir(), loopback.Addresses(t, 2)
+	billing, shop := "http://"+addresses[0], "http://"+addresses[1]
+	loopback.Start(t, run, "-listen="+addresses[0], "-data="+filepath.Join(dir, "billing"), "billing")
+	loopback.Start(t, run, "-listen="+addresses[1], "-data="+filepath.Join(dir, "shop"), "-billing="+billing, "shop")
+	loopback.Await(t, func() bool { return post(t.Context(), shop+"/orders/7") == nil })
+	loopback.Await(t, func() bool {
+		all, err := invoices(t.Context(), billing)
+		return err == nil && compare([]string{"7"}, all) == nil
+	})
 }

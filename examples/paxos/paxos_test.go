@@ -2,10 +2,7 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -14,6 +11,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/examples/internal/loopback"
+	"github.com/terrella-go/terrella/examples/internal/planted"
+	"github.com/terrella-go/terrella/examples/internal/web"
 	simnet "github.com/terrella-go/terrella/net"
 	"github.com/terrella-go/terrella/sim"
 )
@@ -21,11 +21,19 @@ import (
 // TestNames: whoever asks is told the same owner of a name.
 //
 // With PAXOS_BUG=1 the servers forget what they have promised when they start again.
-func TestNames(t *testing.T) { sim.Test(t, world(os.Getenv("PAXOS_BUG") != "")) }
+func TestNames(t *testing.T) {
+	sim.Config{Runs: planted.Worlds()}.Test(t, world(os.Getenv("PAXOS_BUG") != ""))
+}
+
+// TestFix runs one world of TestNames on both forms. Only the one with the mistake may fail.
+func TestFix(t *testing.T) { planted.Compare(t, "TestNames", "PAXOS_BUG=1") }
 
 // TestForgottenPromise is TestNames with the mistake. Its worlds have to find it.
 func TestForgottenPromise(t *testing.T) {
-	sim.Config{Planted: true, Runs: 1000, Seed: 1}.Test(t, world(true))
+	if testing.Short() {
+		t.Skip("long: searches for a rare bug")
+	}
+	sim.Config{Planted: true, Runs: 5000}.Test(t, world(true))
 }
 
 func world(forget bool) func(*sim.World) {
@@ -66,59 +74,24 @@ func world(forget bool) func(*sim.World) {
 }
 
 func take(ctx context.Context, server, name, owner string) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
-	defer cancel()
-	r, err := http.NewRequestWithContext(ctx, http.MethodPut, server+"/names/"+name, strings.NewReader(owner))
-	if err != nil {
-		return "", err
-	}
-	resp, err := http.DefaultClient.Do(r)
-	if err != nil {
-		return "", err
-	}
-	defer resp.Body.Close()
-	body, err := io.ReadAll(resp.Body)
-	if err == nil && resp.StatusCode != http.StatusOK {
-		err = errors.New(resp.Status)
-	}
-	return string(body), err
+	return web.Ask(ctx, 2*time.Second, http.MethodPut, server+"/names/"+name, owner)
 }
 
 // The same programs on this machine's own loopback and in a folder of its own.
 func TestForReal(t *testing.T) {
-	var peers []string
-	for range 3 {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer l.Close()
-		peers = append(peers, "http://"+l.Addr().String())
-		l.Close()
-	}
-	ctx, cancel := context.WithCancel(t.Context())
-	ended := make(chan error, len(peers))
-	for i, peer := range peers {
-		args := []string{"-listen=" + strings.TrimPrefix(peer, "http://"), "-data=" + filepath.Join(t.TempDir(), "log"),
-			"-peers=" + strings.Join(peers, ","), fmt.Sprint("-number=", i)}
-		go func() { ended <- run(ctx, args) }()
+	addresses := loopback.Addresses(t, 3)
+	peers := loopback.URLs(addresses)
+	for i, address := range addresses {
+		loopback.Start(t, run, "-listen="+address, "-data="+filepath.Join(t.TempDir(), "log"),
+			"-peers="+strings.Join(peers, ","), fmt.Sprint("-number=", i))
 	}
 	for i, peer := range peers {
-		for {
-			owner, err := take(ctx, peer, "terrella", fmt.Sprint("client", i))
+		loopback.Await(t, func() bool {
+			owner, err := take(t.Context(), peer, "terrella", fmt.Sprint("client", i))
 			if err == nil && owner != "client0" {
 				t.Errorf("%s says that the name belongs to %s", peer, owner)
 			}
-			if err == nil {
-				break
-			}
-			time.Sleep(10 * time.Millisecond)
-		}
-	}
-	cancel()
-	for range peers {
-		if err := <-ended; err != nil {
-			t.Error(err)
-		}
+			return err == nil
+		})
 	}
 }

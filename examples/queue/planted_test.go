@@ -7,6 +7,9 @@ import (
 	"github.com/terrella-go/terrella/sim"
 )
 
+// TestFix runs one world of TestQueue on both forms. Only the one with the mistake may fail.
+func TestFix(t *testing.T) { planted.Compare(t, "TestQueue", "QUEUE_BUG=1") }
+
 func TestPlanted(t *testing.T) {
 	planted.Check(t, planted.Bug{Test: "TestQueue", Env: "QUEUE_BUG=1", Faults: 3, Operations: 6, Nodes: []string{"queue", "till"}})
 }

@@ -4,13 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/examples/internal/loopback"
+	"github.com/terrella-go/terrella/examples/internal/planted"
 	"github.com/terrella-go/terrella/examples/internal/shared"
 	"github.com/terrella-go/terrella/sim"
 )
@@ -19,6 +20,9 @@ import (
 //
 // With RETRIES_BUG=1 the edge draws another key for each try.
 func TestRetries(t *testing.T) { sim.Test(t, world(os.Getenv("RETRIES_BUG") != "")) }
+
+// TestFix runs one world of TestRetries on both forms. Only the one with the mistake may fail.
+func TestFix(t *testing.T) { planted.Compare(t, "TestRetries", "RETRIES_BUG=1") }
 
 // TestKeyPerTry is TestRetries with the mistake. Its worlds have to find it.
 func TestKeyPerTry(t *testing.T) { sim.Config{Planted: true, Runs: 300}.Test(t, world(true)) }
@@ -80,29 +84,12 @@ func ask(leader string) (balance int, err error) {
 
 // The same programs on this machine's own loopback and in a folder of its own.
 func TestForReal(t *testing.T) {
-	var addresses []string
-	for range 2 {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		addresses = append(addresses, l.Addr().String())
-		defer l.Close()
-		l.Close()
-	}
-	ctx, cancel := context.WithCancel(t.Context())
-	ended := make(chan error, 2)
-	for i, args := range [][]string{{"-data=" + filepath.Join(t.TempDir(), "deposits"), "leader"}, {"-leader=http://" + addresses[0], "edge"}} {
-		go func() { ended <- run(ctx, append([]string{"-listen=" + addresses[i]}, args...)) }()
-	}
-	for post(ctx, "http://"+addresses[1]+"/deposits") != nil {
-		time.Sleep(10 * time.Millisecond)
-	}
-	if balance, err := ask("http://" + addresses[0]); err != nil || balance < 1 {
+	addresses := loopback.Addresses(t, 2)
+	leader, edge := "http://"+addresses[0], "http://"+addresses[1]
+	loopback.Start(t, run, "-listen="+addresses[0], "-data="+filepath.Join(t.TempDir(), "deposits"), "leader")
+	loopback.Start(t, run, "-listen="+addresses[1], "-leader="+leader, "edge")
+	loopback.Await(t, func() bool { return post(t.Context(), edge+"/deposits") == nil })
+	if balance, err := ask(leader); err != nil || balance < 1 {
 		t.Errorf("the balance is %d, %v", balance, err)
-	}
-	cancel()
-	if err := errors.Join(<-ended, <-ended); err != nil {
-		t.Error(err)
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"net"
 	"net/http"
@@ -15,7 +14,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/examples/internal/loopback"
+	"github.com/terrella-go/terrella/examples/internal/planted"
 	"github.com/terrella-go/terrella/examples/internal/shared"
+	"github.com/terrella-go/terrella/examples/internal/web"
 	simnet "github.com/terrella-go/terrella/net"
 	"github.com/terrella-go/terrella/sim"
 	"pgregory.net/rapid"
@@ -24,7 +26,12 @@ import (
 // TestCommands: each command that a station has taken is carried out once.
 //
 // With SOLAR_BUG=1 the stations trust that no command comes again after ten minutes.
-func TestCommands(t *testing.T) { sim.Test(t, world(os.Getenv("SOLAR_BUG") != "")) }
+func TestCommands(t *testing.T) {
+	sim.Config{Runs: planted.Worlds()}.Test(t, world(os.Getenv("SOLAR_BUG") != ""))
+}
+
+// TestFix runs one world of TestCommands on both forms. Only the one with the mistake may fail.
+func TestFix(t *testing.T) { planted.Compare(t, "TestCommands", "SOLAR_BUG=1") }
 
 // TestForgotten is TestCommands with the mistake. Its worlds have to find it.
 func TestForgotten(t *testing.T) { sim.Config{Planted: true, Runs: 300}.Test(t, world(true)) }
@@ -96,68 +103,37 @@ func world(forget bool) func(*sim.World) {
 }
 
 func ask(ctx context.Context, method, url, body string) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
-	defer cancel()
-	r, err := http.NewRequestWithContext(ctx, method, url, strings.NewReader(body))
-	if err != nil {
-		return "", err
-	}
-	resp, err := http.DefaultClient.Do(r)
-	if err != nil {
-		return "", err
-	}
-	defer resp.Body.Close()
-	text, err := io.ReadAll(resp.Body)
-	if err == nil && resp.StatusCode != http.StatusOK {
-		err = errors.New(resp.Status)
-	}
-	return string(text), err
+	return web.Ask(ctx, 2*time.Second, method, url, body)
 }
 
 // The same programs on this machine's own loopback and in a folder of its own.
 func TestForReal(t *testing.T) {
-	var crews, radios []string
-	for range 2 {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer l.Close()
+	ctx, crews := t.Context(), loopback.Addresses(t, 2)
+	var sockets []net.PacketConn
+	for range crews {
 		p, err := net.ListenPacket("udp", "127.0.0.1:0")
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer p.Close()
-		crews, radios = append(crews, l.Addr().String()), append(radios, p.LocalAddr().String())
-		l.Close()
-		p.Close()
+		sockets = append(sockets, p)
 	}
-	ctx, cancel := context.WithCancel(t.Context())
-	ended := make(chan error, 2)
-	for i := range 2 {
-		args := []string{"-listen=" + crews[i], "-radio=" + radios[i], "-data=" + filepath.Join(t.TempDir(), "commands")}
-		go func() { ended <- run(ctx, args) }()
+	for i, p := range sockets {
+		p.Close()
+		loopback.Start(t, run, "-listen="+crews[i], "-radio="+p.LocalAddr().String(),
+			"-data="+filepath.Join(t.TempDir(), "commands"))
 	}
 	for _, crew := range crews { // both are there
-		for {
-			if _, err := ask(ctx, http.MethodGet, "http://"+crew+"/done", ""); err == nil {
-				break
-			}
-			time.Sleep(10 * time.Millisecond)
-		}
+		loopback.Await(t, func() bool {
+			_, err := ask(ctx, http.MethodGet, "http://"+crew+"/done", "")
+			return err == nil
+		})
 	}
-	if _, err := ask(ctx, http.MethodPost, "http://"+crews[0]+"/commands/"+radios[1], "turn 7"); err != nil {
+	radio := sockets[1].LocalAddr().String()
+	if _, err := ask(ctx, http.MethodPost, "http://"+crews[0]+"/commands/"+radio, "turn 7"); err != nil {
 		t.Fatal(err)
 	}
-	for {
+	loopback.Await(t, func() bool {
 		done, err := ask(ctx, http.MethodGet, "http://"+crews[1]+"/done", "")
-		if err == nil && strings.HasSuffix(done, `"turn 7"`) {
-			break
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
-	cancel()
-	if err := errors.Join(<-ended, <-ended); err != nil {
-		t.Error(err)
-	}
+		return err == nil && strings.HasSuffix(done, `"turn 7"`)
+	})
 }

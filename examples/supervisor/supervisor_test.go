@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -13,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/examples/internal/loopback"
+	"github.com/terrella-go/terrella/examples/internal/planted"
 	"github.com/terrella-go/terrella/examples/internal/shared"
 	simnet "github.com/terrella-go/terrella/net"
 	"github.com/terrella-go/terrella/sim"
@@ -22,6 +23,9 @@ import (
 //
 // With SUPERVISOR_BUG=1 a worker fails when its gauge does not answer.
 func TestSupervisor(t *testing.T) { sim.Test(t, world(os.Getenv("SUPERVISOR_BUG") != "")) }
+
+// TestFix runs one world of TestSupervisor on both forms. Only the one with the mistake may fail.
+func TestFix(t *testing.T) { planted.Compare(t, "TestSupervisor", "SUPERVISOR_BUG=1") }
 
 // TestNeighbours is TestSupervisor with the mistake. Its worlds have to find it.
 func TestNeighbours(t *testing.T) { sim.Config{Planted: true, Runs: 300}.Test(t, world(true)) }
@@ -127,24 +131,10 @@ func TestTree(t *testing.T) {
 // The same program on this machine's own loopback.
 func TestForReal(t *testing.T) {
 	elbe := httptest.NewServer(measure(700))
-	defer elbe.Close()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	address := l.Addr().String()
-	defer l.Close()
-	l.Close()
-	ctx, cancel := context.WithCancel(t.Context())
-	ended := make(chan error, 1)
-	go func() {
-		ended <- run(ctx, []string{"-listen=" + address, "elbe=" + elbe.URL, "oder=http://127.0.0.1:1"})
-	}()
-	for ask(ctx, "http://"+address) != "elbe: 700, flood\noder: no answer\n" {
-		time.Sleep(10 * time.Millisecond)
-	}
-	cancel()
-	if err := <-ended; err != nil {
-		t.Error(err)
-	}
+	t.Cleanup(elbe.Close)
+	oder := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }))
+	t.Cleanup(oder.Close)
+	address := loopback.Addresses(t, 1)[0]
+	loopback.Start(t, run, "-listen="+address, "elbe="+elbe.URL, "oder="+oder.URL)
+	loopback.Await(t, func() bool { return ask(t.Context(), "http://"+address) == "elbe: 700, flood\noder: no answer\n" })
 }

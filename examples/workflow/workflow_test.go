@@ -2,10 +2,7 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -14,6 +11,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/examples/internal/loopback"
+	"github.com/terrella-go/terrella/examples/internal/planted"
+	"github.com/terrella-go/terrella/examples/internal/web"
 	simnet "github.com/terrella-go/terrella/net"
 	"github.com/terrella-go/terrella/sim"
 )
@@ -22,6 +22,9 @@ import (
 //
 // With WORKFLOW_BUG=1 a step that is run again after a restart has another key.
 func TestWorkflow(t *testing.T) { sim.Test(t, world(os.Getenv("WORKFLOW_BUG") != "")) }
+
+// TestFix runs one world of TestWorkflow on both forms. Only the one with the mistake may fail.
+func TestFix(t *testing.T) { planted.Compare(t, "TestWorkflow", "WORKFLOW_BUG=1") }
 
 // TestTwoLaptops is TestWorkflow with the mistake. Its worlds have to find it.
 func TestTwoLaptops(t *testing.T) { sim.Config{Planted: true, Runs: 300}.Test(t, world(true)) }
@@ -94,54 +97,18 @@ func audit(ctx context.Context, store string, colleagues []string) error {
 }
 
 func ask(ctx context.Context, method, url string) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
-	defer cancel()
-	r, err := http.NewRequestWithContext(ctx, method, url, nil)
-	if err != nil {
-		return "", err
-	}
-	resp, err := http.DefaultClient.Do(r)
-	if err != nil {
-		return "", err
-	}
-	defer resp.Body.Close()
-	body, err := io.ReadAll(resp.Body)
-	if err == nil && resp.StatusCode != http.StatusOK {
-		err = errors.New(resp.Status)
-	}
-	return string(body), err
+	return web.Ask(ctx, 2*time.Second, method, url, "")
 }
 
 // The same programs on this machine's own loopback and in a folder of its own.
 func TestForReal(t *testing.T) {
-	dir := t.TempDir()
-	urls := make([]string, 2)
-	for i := range urls {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer l.Close()
-		urls[i] = "http://" + l.Addr().String()
-		l.Close()
-	}
-	ctx, cancel := context.WithCancel(t.Context())
-	ended := make(chan error, 2)
-	for i, args := range [][]string{{"store"}, {"-store=" + urls[0], "office"}} {
-		address, data := strings.TrimPrefix(urls[i], "http://"), filepath.Join(dir, fmt.Sprint(i))
-		go func() { ended <- run(ctx, append([]string{"-listen=" + address, "-data=" + data}, args...)) }()
-	}
-	for {
-		if _, err := ask(ctx, http.MethodPost, urls[1]+"/colleagues/ada"); err == nil {
-			break
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
-	for audit(ctx, urls[0], []string{"ada"}) != nil {
-		time.Sleep(10 * time.Millisecond)
-	}
-	cancel()
-	if err := errors.Join(<-ended, <-ended); err != nil {
-		t.Error(err)
-	}
+	dir, addresses := t.TempDir(), loopback.Addresses(t, 2)
+	store, office := "http://"+addresses[0], "http://"+addresses[1]
+	loopback.Start(t, run, "-listen="+addresses[0], "-data="+filepath.Join(dir, "store"), "store")
+	loopback.Start(t, run, "-listen="+addresses[1], "-data="+filepath.Join(dir, "office"), "-store="+store, "office")
+	loopback.Await(t, func() bool {
+		_, err := ask(t.Context(), http.MethodPost, office+"/colleagues/ada")
+		return err == nil
+	})
+	loopback.Await(t, func() bool { return audit(t.Context(), store, []string{"ada"}) == nil })
 }

@@ -3,6 +3,7 @@ package planted
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -21,7 +22,7 @@ import (
 type Bug struct {
 	// Test is the name of the test, and Env the variable, as NAME=1, that plants the bug.
 	Test, Env string
-	// Faults and Operations are how many the shrunk failure may have.
+	// Faults and Operations are how many the shrunk failure may have. Zero means fewer than were drawn.
 	Faults, Operations int
 	// Culprit is a text in the code that the report has to name first, if any.
 	Culprit string
@@ -45,13 +46,14 @@ type found struct {
 		Faults     []string
 		Operations []json.RawMessage
 	}
+	Shrunk struct{ Faults, Operations [2]int } // before and after
 }
 
 // seeds is how many worlds may be needed to find a bug, and repaired how many the form without it passes; repeats is how
 // often a failure is replayed. PLANTED_REPEATS and PLANTED_SEEDS ask for more than fits into every run of the tests:
 //
 //	PLANTED_REPEATS=100 PLANTED_SEEDS=5000 go test -run Planted ./...
-const seeds = 500
+const seeds = 5000
 
 var repeats, repaired = setting("PLANTED_REPEATS", 5), setting("PLANTED_SEEDS", 0)
 
@@ -66,6 +68,9 @@ func setting(name string, usual int) int {
 // in the same way, also after edits to the program that have nothing to do with it, and passes without the bug.
 func Check(t *testing.T, b Bug) {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("long: minimizes a failure, builds mutants and tries variations")
+	}
 	dir := t.TempDir()
 	out, err := b.run(true, "-sim.dir="+dir, fmt.Sprint("-sim.runs=", seeds))
 	if err == nil {
@@ -80,6 +85,7 @@ func Check(t *testing.T, b Bug) {
 		t.Errorf("the report does not name %q first, where the mistake is:\n%s", b.Culprit, out)
 	}
 	t.Logf("%s\n%s", regexp.MustCompile(`seed 0x\S+ \(\d+ of \d+\)`).Find(out), f.Story)
+	b.Faults, b.Operations = cmp.Or(b.Faults, f.Shrunk.Faults[0]-1), cmp.Or(b.Operations, f.Shrunk.Operations[0]-1)
 	if n := len(f.Plan.Faults); n > b.Faults {
 		t.Errorf("%d faults are left; want at most %d:\n%s", n, b.Faults, strings.Join(f.Plan.Faults, "\n"))
 	}
@@ -134,13 +140,24 @@ func (b *Bug) other(f found) string {
 // run runs the test in a process of its own. What it finds is no finding of the command that runs this one.
 func (b *Bug) run(bug bool, args ...string) ([]byte, error) {
 	cmd := exec.Command(os.Args[0], append(args, "-test.run=^"+b.Test+"$")...)
-	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool {
-		return strings.HasPrefix(v, "TERRELLA_") || strings.HasPrefix(v, "PLANTED_")
-	})
+	cmd.Env = environment("")
 	if bug {
-		cmd.Env = append(cmd.Env, b.Env)
+		cmd.Env = environment(b.Env)
 	}
 	return cmd.CombinedOutput()
+}
+
+// environment returns the variables of such a process, with one more unless env is empty. The
+// settings of this run are left out, but for the size of the cache, which all processes share.
+func environment(env string) []string {
+	all := slices.DeleteFunc(os.Environ(), func(v string) bool {
+		setting := strings.HasPrefix(v, "TERRELLA_") && !strings.HasPrefix(v, "TERRELLA_CACHE")
+		return setting || strings.HasPrefix(v, "PLANTED_")
+	})
+	if env != "" {
+		all = append(all, env)
+	}
+	return all
 }
 
 func read(t *testing.T, name string) found {

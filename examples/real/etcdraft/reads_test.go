@@ -10,19 +10,29 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/checker"
+	"github.com/terrella-go/terrella/examples/internal/planted"
 	"github.com/terrella-go/terrella/sim"
 	"go.etcd.io/raft/v3"
 )
 
 // TestQuorumReads: reads are linearizable if the leader asks a majority before each.
+//
+// With LEASE_READS=1 the leader trusts its lease instead.
 func TestQuorumReads(t *testing.T) {
-	sim.Test(t, world(raft.ReadOnlySafe))
+	reads := raft.ReadOnlySafe
+	if os.Getenv("LEASE_READS") != "" {
+		reads = raft.ReadOnlyLeaseBased
+	}
+	sim.Test(t, world(reads))
 }
+
+// TestFix runs one world of TestQuorumReads on both forms. Only the one with leases may fail.
+func TestFix(t *testing.T) { planted.Compare(t, "TestQuorumReads", "LEASE_READS=1") }
 
 // TestLeaseReads: a leader that trusts its lease returns an old value after it has stood still. The
 // documentation of raft.ReadOnlyLeaseBased warns of that. The default storm has to find it.
 func TestLeaseReads(t *testing.T) {
-	sim.Config{Planted: true, Runs: 1000}.Test(t, world(raft.ReadOnlyLeaseBased))
+	sim.Config{Planted: true, Runs: 3000}.Test(t, world(raft.ReadOnlyLeaseBased))
 }
 
 type (
