@@ -17,13 +17,7 @@ import (
 // TestPuts: each key whose put was acknowledged is there after a storm.
 func TestPuts(t *testing.T) {
 	sim.Test(t, func(w *sim.World) {
-		ledger.Ext4(w)
-		for _, name := range []string{"a", "b", "c"} {
-			w.Program(name, etcd, "--name="+name, "--data-dir=/var/lib/etcd", "--log-level=error",
-				"--listen-peer-urls=http://0.0.0.0:2380", "--initial-advertise-peer-urls=http://"+name+":2380",
-				"--listen-client-urls=http://0.0.0.0:2379", "--advertise-client-urls=http://"+name+":2379",
-				"--initial-cluster=a=http://a:2380,b=http://b:2380,c=http://c:2380")
-		}
+		start(w)
 		l := ledger.New()
 		for range 2 {
 			w.Client(func(ctx context.Context, n *sim.Node) { put(ctx, n.Name(), l) })
@@ -33,6 +27,19 @@ func TestPuts(t *testing.T) {
 		w.Heal()
 		l.Verify(w, 2*time.Minute, "acknowledged keys are there", read)
 	})
+}
+
+var hosts = []string{"a", "b", "c"}
+
+// start adds the servers to a world.
+func start(w *sim.World) {
+	ledger.Ext4(w)
+	for _, name := range hosts {
+		w.Program(name, etcd, "--name="+name, "--data-dir=/var/lib/etcd", "--log-level=error",
+			"--listen-peer-urls=http://0.0.0.0:2380", "--initial-advertise-peer-urls=http://"+name+":2380",
+			"--listen-client-urls=http://0.0.0.0:2379", "--advertise-client-urls=http://"+name+":2379",
+			"--initial-cluster=a=http://a:2380,b=http://b:2380,c=http://c:2380")
+	}
 }
 
 // storm leaves out half-open connections between servers, unless HALF_OPEN=1 is in the environment: etcd 3.6 does not notice
