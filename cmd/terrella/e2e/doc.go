@@ -7,8 +7,11 @@
 //	exits CODE COMMAND …   runs a command (not one of testscript's own), which has to exit with this code
 //	module PATH            makes the current folder a module that uses this checkout
 //	example NAME           copies examples/NAME of this checkout into a folder NAME of the current one
+//	delve                  builds Delve, and puts it on the path as dlv
 //
-// Delve is on the path as dlv, go as on the user's. The variable CHECKOUT names the checkout,
+// A script of the long tier begins with [short] skip 'long: REASON'.
+//
+// The go command is on the path as on the user's. The variable CHECKOUT names the checkout,
 // PACKAGE the import path of its module, TERRELLA the built command and GOROOTBIN the folder of the
 // go command, for a path without anything else. Caches are the user's; HOME is a folder of the
 // script's own.

@@ -51,15 +51,8 @@ func prepare(dir string) error {
 		return err
 	}
 	host.bin = dir
-	for _, b := range []struct{ name, dir, pkg string }{
-		{"terrella", host.checkout, "./cmd/terrella"},
-		{"dlv", ".", "github.com/go-delve/delve/cmd/dlv"},
-	} {
-		build := exec.Command("go", "build", "-o", filepath.Join(dir, b.name+exeSuffix()), b.pkg)
-		build.Dir = b.dir
-		if out, err := build.CombinedOutput(); err != nil {
-			return fmt.Errorf("go build: %w\n%s", err, out)
-		}
+	if err := install(host.checkout, "./cmd/terrella"); err != nil {
+		return err
 	}
 	names := []string{"GOCACHE", "GOMODCACHE", "GOPROXY", "GOSUMDB", "GONOSUMDB", "GOPRIVATE", "GOTOOLCHAIN", "GOFLAGS"}
 	out, err := exec.Command("go", append([]string{"env", "-json"}, names...)...).Output()
@@ -86,6 +79,24 @@ func prepare(dir string) error {
 	return nil
 }
 
+// install builds a program of the module in dir, and puts it on the path of the scripts.
+func install(dir, pkg string) error {
+	build := exec.Command("go", "build", "-o", filepath.Join(host.bin, filepath.Base(pkg)+exeSuffix()), pkg)
+	build.Dir = dir
+	if out, err := build.CombinedOutput(); err != nil {
+		return fmt.Errorf("go build: %w\n%s", err, out)
+	}
+	return nil
+}
+
+// delve puts Delve on the path.
+func delve(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 0 {
+		ts.Fatalf("usage: delve")
+	}
+	ts.Check(install(".", "github.com/go-delve/delve/cmd/dlv"))
+}
+
 func exeSuffix() string {
 	if os.PathSeparator == '\\' {
 		return ".exe"
@@ -103,6 +114,7 @@ func TestScripts(t *testing.T) {
 			"exits":    exits,
 			"module":   module,
 			"example":  example,
+			"delve":    delve,
 		},
 	})
 }

@@ -56,6 +56,9 @@ func blocks(page string) []block {
 func TestReadme(t *testing.T) {
 	for _, name := range pages {
 		t.Run(strings.TrimSuffix(filepath.Base(name), ".md"), func(t *testing.T) {
+			if name != "README.md" && testing.Short() {
+				t.Skip("long: finds and explains each bug of the page")
+			}
 			file := filepath.Join(host.checkout, filepath.FromSlash(name))
 			data, err := os.ReadFile(file)
 			if err != nil {
@@ -64,6 +67,9 @@ func TestReadme(t *testing.T) {
 			r := newReader(t, filepath.Base(name))
 			page, outputs := string(data), 0
 			for _, b := range blocks(page) {
+				if outputs > 0 && testing.Short() && !*update {
+					t.Skip("long: the demo has run; the rest of the page builds a module and explains its failure")
+				}
 				if b.kind == "text" {
 					outputs++
 				}

@@ -127,6 +127,9 @@ func (h *history) bisect(good, bad string) answer {
 }
 
 func TestBisect(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: builds the tests of many commits")
+	}
 	h := newHistory(t)
 	badStore := strings.Replace(goodStore, "1 + 2", "1 + 1", 1)
 	first := h.commit("begin", goodStore, "")

@@ -301,6 +301,13 @@ func TestDeprecatedVerbsWithAFailure(t *testing.T) {
 	run("", "shrink", file, "--for=0").want(t, 2, "--for is 0s")
 	run("", "shrink", "7").want(t, 2, "7 is a seed")
 
+	if contentOf(t, file) != before {
+		t.Error("shrink has changed the given file")
+	}
+	if testing.Short() {
+		t.Skip("long: shrink has passed; the other verbs build the tests seven times more")
+	}
+
 	again := []string{"test", selected, "-run=Crash", "-sim.replay=" + file, "-sim.shrinktime=100ms", "-sim.dir=" + dir}
 	run("", append(again, "-sim.again", "-v")...).want(t, 0, "TestCrash is shrunk", "replay FILE --smaller")
 	isSmall(onlyFailure(t, dir))

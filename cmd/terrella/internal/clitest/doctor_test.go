@@ -26,6 +26,9 @@ func TestDoctor(t *testing.T) {
 
 // An environment that names the toolchain already does no harm.
 func TestDoctorInItsOwnEnvironment(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: runs the self-check a second time")
+	}
 	call{env: asEnv(variables(t)), args: []string{"doctor"}}.run(t).want(t, 0, "planted flaws", "!FAIL")
 }
 

@@ -16,6 +16,9 @@ import (
 // Tests that fail now and then, each for a reason that is common, are all found by the default
 // settings, and what decides is named.
 func TestFlakyTestsAreFound(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: runs 300 worlds of twelve tests")
+	}
 	shop := filepath.Join("..", "..", "..", "..", "internal", "campaign", "flaky", "testdata", "shop")
 	a := call{dir: shop, args: []string{"flaky", "--json", "--out", t.TempDir()}}.run(t)
 	var found struct{ Tests []flaky.Result }

@@ -18,6 +18,9 @@ import (
 // A test is steady only if worlds have run all of it and go test agrees. It is broken only if go
 // test never passes it.
 func TestFlakyJudgesOnlyWhatItControls(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: compares worlds with go test, for each test")
+	}
 	dir := filepath.Join("..", "..", "..", "..", "internal", "campaign", "flaky", "testdata", "limits")
 	before := filesBelow(t, dir)
 	a := call{

@@ -31,6 +31,9 @@ func TestMutate(t *testing.T) {
 		{"no runs", []string{"--runs=0"}, 2, []string{"want at least 1"}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
+			if tt.code != 2 && tt.name != "a test with a hole" && testing.Short() {
+				t.Skip("long: builds the tests for each case")
+			}
 			call{args: append([]string{"mutate", "./testdata/counter"}, tt.args...)}.run(t).want(t, tt.code, tt.want...)
 		})
 	}
@@ -40,6 +43,9 @@ func TestMutate(t *testing.T) {
 // A failure of a weakened world is seen again with the same weakening, and not kept among those of
 // real worlds.
 func TestMutateFlag(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: builds the tests three times")
+	}
 	run := func(mutate string) answer {
 		args := strings.Fields("test ./testdata/counter -run=TestChecked -sim.runs=100 -sim.shrinktime=0")
 		return call{args: append(args, "-sim.mutate="+mutate)}.run(t)

@@ -44,6 +44,9 @@ func TestSlow(t *testing.T) {
 		nohup  bool // the terminal is closed before, and the command has to go on
 	}{{syscall.SIGINT, 130, false}, {syscall.SIGTERM, 143, false}, {syscall.SIGTERM, 143, true}} {
 		t.Run(fmt.Sprintf("%v, nohup %t", tt.signal, tt.nohup), func(t *testing.T) {
+			if tt.signal != syscall.SIGINT && testing.Short() {
+				t.Skip("long: builds the tests for each case")
+			}
 			cmd := call{dir, nil, []string{"test"}}.cmd()
 			if tt.nohup {
 				cmd.Path, cmd.Args = "/bin/sh", append([]string{"sh", "-c", `trap "" HUP; exec "$0" "$@"`}, cmd.Args...)
@@ -81,6 +84,9 @@ func TestSlow(t *testing.T) {
 
 // A test with many worlds says how many have passed, also when it is interrupted.
 func TestInterruptedWorlds(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: runs worlds until the first progress line")
+	}
 	cmd := call{args: []string{"test", "-v", "./testdata/worlds", "-run=Steady", "-sim.runs=1000000"}}.cmd()
 	out, err := cmd.StdoutPipe()
 	if err == nil {

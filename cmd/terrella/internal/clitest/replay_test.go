@@ -70,6 +70,9 @@ func TestReplayRefuses(t *testing.T) {
 
 // Folders may have names that are patterns elsewhere.
 func TestReplayInAnyFolder(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: builds the tests in a new directory")
+	}
 	dir := filepath.Join(t.TempDir(), "copy [1]")
 	if err := os.CopyFS(dir, os.DirFS(tree(t, modules))); err != nil {
 		t.Fatal(err)
@@ -79,6 +82,9 @@ func TestReplayInAnyFolder(t *testing.T) {
 
 // A failing test leaves its run, and a page that opens at the failure.
 func TestArtifacts(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: builds the tests again to explain a failure")
+	}
 	if strings.HasPrefix(host.release, "go1.25") { // which keeps no artifacts: there the report tells how to get a page
 		call{dir: filepath.Join("testdata", "worlds"), args: []string{"test", "-run", "TestProperty", "-sim.dir=", "."}}.run(t).want(t, 1, "add -sim.trace=run.html")
 		return

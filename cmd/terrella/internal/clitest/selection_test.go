@@ -55,11 +55,19 @@ func TestFuzzSaysWhatDidNotRun(t *testing.T) {
 		{"idle shard", "Alone", []string{"--shard=3/4"}, 0, []string{"shard 3/4 has nothing to do", "!no failures"}},
 		{"idle shard without worlds", "SkipsItself", []string{"--shard=3/4"}, 3, []string{"!nothing to do"}},
 	} {
-		t.Run(tt.name, func(t *testing.T) { fuzzSelected(t, tt.run, tt.more...).want(t, tt.code, tt.want...) })
+		t.Run(tt.name, func(t *testing.T) {
+			if tt.name != "all is skipped" && testing.Short() {
+				t.Skip("long: builds the tests for each case")
+			}
+			fuzzSelected(t, tt.run, tt.more...).want(t, tt.code, tt.want...)
+		})
 	}
 }
 
 func TestMutateSaysWhatDidNotRun(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: builds the tests three times")
+	}
 	mutate := func(run string) answer {
 		return call{args: []string{"mutate", selected, "--runs=1", "--weaken=sync", "--run", run}}.run(t)
 	}
@@ -142,6 +150,9 @@ func TestTestSaysThatNoTestRan(t *testing.T) {
 		{"-run=One . ./sub/pkg -sim.runs=3", 0, "!no test ran"},
 	} {
 		t.Run(tt.args, func(t *testing.T) {
+			if tt.code == 0 && testing.Short() {
+				t.Skip("long: builds the tests for each case")
+			}
 			call{top, nil, strings.Fields("test " + tt.args)}.run(t).want(t, tt.code, tt.want)
 		})
 	}

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -78,6 +79,7 @@ func TestOne(t *testing.T) {
 const differs = `NOTE={"test":"TestNote","package":"example.com/top","seed":"0x7"}`
 
 func TestTest(t *testing.T) {
+	quick := []string{"current folder", "refused flags", "nondeterminism", "build failure", "help", "another module"}
 	top := tree(t, modules)
 	for _, tt := range []struct {
 		name string
@@ -117,6 +119,9 @@ func TestTest(t *testing.T) {
 		{"one profile of several modules", "", nil, ". ./sub/... -coverprofile=c", 2, []string{"terrella: -coverprofile can't be used for packages of several modules"}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
+			if !slices.Contains(quick, tt.name) && testing.Short() {
+				t.Skip("long: builds the tests for each case")
+			}
 			c := call{filepath.Join(top, tt.dir), tt.env, append([]string{"test"}, strings.Fields(tt.args)...)}
 			c.run(t).want(t, tt.code, tt.want...)
 		})
@@ -125,6 +130,9 @@ func TestTest(t *testing.T) {
 
 // What go test writes for another module lies where it was started.
 func TestTestWritesHere(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: builds the tests with coverage")
+	}
 	top := tree(t, modules)
 	call{top, nil, []string{"test", "./sub/pkg", "-coverprofile=cover.out", "-c=false"}}.run(t).want(t, 0)
 	data, err := os.ReadFile(filepath.Join(top, "cover.out"))
@@ -150,6 +158,9 @@ func TestTestWorkspace(t *testing.T) {
 
 // A module that the workspace above it does not list is built by itself.
 func TestModuleOutsideTheWorkspace(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: builds the tests of two modules")
+	}
 	top := tree(t, modules)
 	if err := os.WriteFile(filepath.Join(top, "go.work"), []byte("go 1.25.0\n\nuse .\n"), 0o666); err != nil {
 		t.Fatal(err)
@@ -162,6 +173,9 @@ func TestModuleOutsideTheWorkspace(t *testing.T) {
 
 // The command's results are cached by the go command as plain go test's are.
 func TestTestCached(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: runs go test twice")
+	}
 	c := call{tree(t, modules), nil, []string{"test", "./sub/pkg"}}
 	c.run(t).want(t, 0)
 	c.run(t).want(t, 0, "(cached)")
@@ -192,6 +206,9 @@ func TestTestWorlds(t *testing.T) {
 		{"-run=Steady -sim.runs", 2, []string{"sim: -sim.runs needs a value"}},
 	} {
 		t.Run(tt.args, func(t *testing.T) {
+			if tt.code != 0 && testing.Short() {
+				t.Skip("long: builds the tests for each case")
+			}
 			args := append([]string{"test", "./testdata/worlds"}, strings.Fields(tt.args)...)
 			call{args: args}.run(t).want(t, tt.code, tt.want...)
 		})
@@ -201,6 +218,9 @@ func TestTestWorlds(t *testing.T) {
 // A result is taken from the go command's cache if the flags in the environment were the same, and
 // only then.
 func TestTestFlagsAndCache(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: builds the tests five times")
+	}
 	run := func(runs string, env ...string) answer {
 		t.Helper()
 		return call{env: env, args: []string{"test", "./testdata/worlds", "-run=Steady", "-v", runs}}.run(t)

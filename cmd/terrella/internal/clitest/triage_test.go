@@ -222,6 +222,9 @@ func TestTriageRerunFails(t *testing.T) {
 
 // A deadlock is told by the function that waits.
 func TestTriageDeadlock(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: builds the tests again to explain a failure")
+	}
 	out := t.TempDir()
 	call{args: []string{"test", "./testdata/counter", "-run=TestDeadlock", "-sim.dir=" + out, "-count=1"}}.run(t).want(t, 1, "all goroutines wait")
 	call{env: withoutCI, args: []string{"triage", out}}.run(t).want(t, 1, "deadlock  none    cmd/terrella/internal/clitest/testdata/counter/counter_test.go:")

@@ -10,6 +10,9 @@ import (
 // A seed is the same world whichever way its test is built: by plain go test, by the toolchain that
 // the go command finds by its name, and by terrella test. CI runs this on each supported release.
 func TestSameWorldsEachWay(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: builds the tests in three ways")
+	}
 	dir := t.TempDir()
 	args := func(name string) []string {
 		return []string{"test", "-count=1", "./testdata/worlds", "-run=Steady", "-sim.runs=20",
