@@ -36,7 +36,8 @@ func Simulator(path string) bool {
 	if own, ok := strings.CutPrefix(path+"/", module); ok {
 		return !hasPrefix(own, "examples/", "internal/bugs/")
 	}
-	return hasPrefix(path+"/", "pgregory.net/rapid/", "github.com/anishathalye/porcupine/", "golang.org/x/exp/rand/")
+	return hasPrefix(path+"/", "pgregory.net/rapid/", "github.com/anishathalye/porcupine/", "golang.org/x/exp/rand/",
+		"github.com/google/go-cmp/")
 }
 
 // Blamed reports whether a failure can be the fault of a function: whether it is neither machinery,
