@@ -101,6 +101,9 @@ func throughFile(t *testing.T, c plan.Case) plan.Case {
 func TestPlansAreTheRunsThatWereDrawn(t *testing.T) {
 	struck, themes := make(map[string]bool), make(map[string]bool)
 	check := func(name string, runs int, weather func(*sim.World, []*sim.Node)) {
+		if testing.Short() {
+			runs = max(runs/6, 2)
+		}
 		t.Run(name, func(t *testing.T) {
 			seeds, run := sim.Worlds(t, sim.Config{Runs: runs * replayRounds()}, observed(weather))
 			summary := func(o *pool.Outcome) string {
@@ -166,7 +169,7 @@ func TestPlansAreTheRunsThatWereDrawn(t *testing.T) {
 			w.Run(4 * time.Second)
 		})
 	}
-	if t.Failed() || len(themes) == 0 { // or -run has chosen some
+	if t.Failed() || testing.Short() || len(themes) == 0 { // or -run has chosen some
 		return
 	}
 	for _, k := range faults.Kinds() {
@@ -183,6 +186,9 @@ func TestPlansAreTheRunsThatWereDrawn(t *testing.T) {
 
 // A failure file is the same run in a new process: minimized, not minimized, or minimized in part.
 func TestFailureFilesAreTheSameRun(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it minimizes twelve failures")
+	}
 	const test = "TestSecondStorm"
 	ask := func(q worker.Request) *worker.Answer {
 		t.Helper()

@@ -40,6 +40,9 @@ func heartbeats(w *sim.World, storm sim.Storm) []faults.Fault {
 
 // Nobody tells the storm who leads. Yet some storms stop the leader, and cut it off for longer.
 func TestFailoversFindTheLeader(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it counts over 200 storms")
+	}
 	struck := map[string]int{}
 	sim.Config{Runs: 200}.Test(t, func(w *sim.World) {
 		plan := heartbeats(w, sim.Storm{})

@@ -228,6 +228,9 @@ func TestFailuresOfARenamedTest(t *testing.T) {
 // Of at least 40 faults two are needed. They are found in at least 19 of 20 failures, within 300
 // runs of the world.
 func TestKnownMinimumIsReached(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it minimizes twenty failures")
+	}
 	dir := t.TempDir()
 	out, _ := replayPlanted(t, nil, "-test.run=^TestTwoFaults$", "-sim.dir="+dir)
 	reached, most := 0, 0

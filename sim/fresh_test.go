@@ -72,8 +72,8 @@ func TestFreshProcessesShareNothing(t *testing.T) {
 }
 
 func TestFreshProcessesFailAlike(t *testing.T) {
-	here, _ := replayPlanted(t, nil, "-test.run=^TestFreshFails$", "-sim.dir=")
-	fresh, code := replayPlanted(t, freshly, "-test.run=^TestFreshFails$", "-sim.dir=")
+	here, _ := replayPlanted(t, nil, "-test.run=^TestFreshFails$", "-sim.dir=", quickly())
+	fresh, code := replayPlanted(t, freshly, "-test.run=^TestFreshFails$", "-sim.dir=", quickly())
 	if code != 1 {
 		t.Errorf("exit code %d; want 1", code)
 	}
@@ -104,7 +104,7 @@ func TestFreshProcessesThatDieAreReported(t *testing.T) {
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
 			run := func() (string, int) {
-				return replayPlanted(t, freshly, append(test.args, "-sim.dir="+t.TempDir(), "-test.run="+test.name+"$")...)
+				return replayPlanted(t, freshly, append(test.args, quickly(), "-sim.dir="+t.TempDir(), "-test.run="+test.name+"$")...)
 			}
 			if test.name == "TestFreshDataRace" {
 				if testing.Short() {

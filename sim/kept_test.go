@@ -80,6 +80,9 @@ func TestOperationsOfSeveralGoroutines(t *testing.T) {
 
 // A failure is told and kept before the time of the tests is over, and before a search is.
 func TestFailuresAreNotLostToTheTimeOut(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it runs until a time-out of 20 seconds is near")
+	}
 	dir := t.TempDir()
 	out, code := replayPlanted(t, nil, "-test.run=^TestSlow$", "-sim.dir="+dir, "-test.timeout=20s")
 	told, report, found := strings.Cut(out, "--- FAIL: TestSlow")
@@ -102,7 +105,7 @@ func TestCachesAreNoNondeterminism(t *testing.T) {
 }
 
 func TestEventuallyBoundsItsFunction(t *testing.T) {
-	out, _ := replayPlanted(t, nil, "-test.run=^TestBlockedForEver$")
+	out, _ := replayPlanted(t, nil, "-test.run=^TestBlockedForEver$", quickly())
 	wantAll(t, out, "it answers: did not come true within 1m0s, and its function has not returned for as long again", "virtual time 2m0s")
 }
 

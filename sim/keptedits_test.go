@@ -57,6 +57,9 @@ func TestKeptFailuresPassOnlyIfFixed(t *testing.T) {
 		{"TestRetry", `names a fault point that no run comes to; the points are ["queue/retry"]`, true},
 	} {
 		t.Run(tt.test, func(t *testing.T) {
+			if testing.Short() && tt.old {
+				t.Skip("long: it runs thousands of variations")
+			}
 			name := keepQuickly(t, tt.test)
 			names := []string{name}
 			if tt.old {
@@ -85,6 +88,9 @@ func TestKeptFailuresPassOnlyIfFixed(t *testing.T) {
 
 // The go command hides what a test prints that passes. The user hears of a kept failure all the same.
 func TestKeptFailuresThatPassAreTold(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it builds the planted tests again")
+	}
 	name := keepQuickly(t, "TestStamp")
 	dir := filepath.Dir(filepath.Dir(name))
 	out, code := goTest(t, []string{"CHANGED=repaired"}, "-run=^TestStamp$", "-sim.dir="+dir)

@@ -25,6 +25,9 @@ var memoryWorlds = flag.Int("memory.worlds", 250, "have TestMemoryIsGivenBack ru
 //
 //	go test ./sim -run TestMemoryIsGivenBack -v -memory.worlds=1000
 func TestMemoryIsGivenBack(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it runs 250 worlds of twenty crashes")
+	}
 	const first = 100
 	if *memoryWorlds <= first {
 		t.Fatalf("-memory.worlds is %d; want more than %d", *memoryWorlds, first)
@@ -37,6 +40,9 @@ func TestMemoryIsGivenBack(t *testing.T) {
 
 // TestLeakIsSeen: the measure above notices if each world leaves a megabyte.
 func TestLeakIsSeen(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it checks the measure of TestMemoryIsGivenBack")
+	}
 	var left [][]byte
 	ratio := growth(t, 5, 30, func() {
 		b := make([]byte, 1<<20)

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/toolchain"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -64,6 +65,15 @@ func replayPlanted(t *testing.T, env []string, args ...string) (string, int) {
 		t.Fatal(err)
 	}
 	return string(out), cmd.ProcessState.ExitCode()
+}
+
+// quickly returns the flag for a failure that takes long to minimize, in a test that is about
+// something else. The quick tier does not minimize it.
+func quickly() string {
+	if testing.Short() {
+		return "-sim.shrinktime=0"
+	}
+	return "-sim.shrinktime=" + options.ShrinkTime.String()
 }
 
 // wantAll fails the test unless text holds all parts, in any order.
@@ -173,7 +183,11 @@ func TestPlantedFailuresAreReported(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			out, code := runPlanted(t, "-run=^"+test.name+"$", "-sim.dir="+t.TempDir())
+			args := []string{"-run=^" + test.name + "$", "-sim.dir=" + t.TempDir()}
+			if test.name == "TestLivelock" {
+				args = append(args, quickly())
+			}
+			out, code := runPlanted(t, args...)
 			if code != 1 {
 				t.Errorf("exit code %d; want 1", code)
 			}
@@ -246,8 +260,8 @@ func TestPlainGoTestPassesThrough(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			if testing.Short() && test.args[0] == "-race" {
-				t.Skip("long: it needs the race detector")
+			if testing.Short() && test.name != "run and v" {
+				t.Skip("long: it builds the planted tests again, or needs the race detector")
 			}
 			out, code := goTest(t, nil, test.args...)
 			if code != test.code {
@@ -354,6 +368,9 @@ func TestSeedsAreTheSameAlone(t *testing.T) {
 }
 
 func TestCountRunsEachTestAgain(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it builds the planted tests again")
+	}
 	out, _ := goTest(t, nil, "-v", "-run=^TestPass$", "-count=3")
 	lines := regexp.MustCompile(`sim: TestPass: .*hash 0x\S+, event hash 0x\S+`).FindAllString(out, -1)
 	real := regexp.MustCompile(` in real \S+,`)
@@ -392,8 +409,15 @@ func TestJSONOutputIsFaithful(t *testing.T) {
 
 func TestEnvironmentSetsFlags(t *testing.T) {
 	t.Setenv("TERRELLA_RUNS", "2")
-	out, _ := goTest(t, nil, "-v", "-run=^TestPass$")
+	out, _ := runPlanted(t, "-v", "-run=^TestPass$")
 	wantAll(t, out, "sim: TestPass: 2 seeds, ")
+	t.Run("go test", func(t *testing.T) {
+		if testing.Short() {
+			t.Skip("long: it builds the planted tests again")
+		}
+		out, _ := goTest(t, nil, "-v", "-run=^TestPass$")
+		wantAll(t, out, "sim: TestPass: 2 seeds, ")
+	})
 	out, _ = runPlanted(t, "-v", "-run=^TestPass$", "-sim.runs=5")
 	wantAll(t, out, "sim: TestPass: 5 seeds, ")
 	t.Setenv("TERRELLA_SEED", "abc")
@@ -405,6 +429,9 @@ func TestEnvironmentSetsFlags(t *testing.T) {
 }
 
 func TestTroubleWithTheEnvironmentIsSaid(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it builds the planted tests again")
+	}
 	// The stock binary is built first: what is tried is the rebuilding.
 	bin := filepath.Join(t.TempDir(), "planted.test")
 	if out, err := exec.Command("go", "test", "-c", "-vet=off", "-o", bin, "./testdata/planted").CombinedOutput(); err != nil {
@@ -470,6 +497,9 @@ func TestBuildFailureIsShown(t *testing.T) {
 }
 
 func TestFilesInsteadOfAPackage(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it builds the planted tests again")
+	}
 	out, code := goTest(t, nil, "-run=^TestPatched$", "testdata/planted/tag_off.go", "testdata/planted/planted_test.go")
 	if code != 0 {
 		t.Errorf("exit code %d; want 0, of\n%s", code, out)
@@ -478,7 +508,7 @@ func TestFilesInsteadOfAPackage(t *testing.T) {
 
 func TestTraceHoldsAllEvents(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "trace.jsonl")
-	goTest(t, nil, "-run=^TestInvariant$", "-sim.trace="+file)
+	runPlanted(t, "-run=^TestInvariant$", "-sim.trace="+file)
 	data, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)

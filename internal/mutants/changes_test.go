@@ -51,6 +51,20 @@ func (cond) Broadcast() { print("all ") }
 var waiting cond
 `
 
+// selecting has the program take its mutant from its argument, so that it is built only once.
+const selecting = `package main
+
+import (
+	process "os"
+	"strconv"
+)
+
+func selected() uint32 {
+	n, _ := strconv.Atoi(process.Args[1])
+	return uint32(n)
+}
+`
+
 // A program that ignores its errors, or refuses to work, is no better. So no change makes it so.
 func TestErrorsStay(t *testing.T) {
 	const program = `package main
@@ -107,12 +121,16 @@ func TestChanges(t *testing.T) {
 	}
 	write("go.mod", []byte("module mutated\n\ngo 1.25\n"))
 	write("support.go", support)
+	write("main.go", bytes.Replace(changed, []byte("SELECTED"), []byte("selected()"), 1))
+	write("selected.go", []byte(selecting))
+	build := exec.Command("go", "build", "-o", "mutated.exe")
+	build.Dir = dir
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
 	run := func(selected uint32) string {
 		t.Helper()
-		write("main.go", bytes.Replace(changed, []byte("SELECTED"), fmt.Append(nil, selected), 1))
-		cmd := exec.Command("go", "run", ".")
-		cmd.Dir = dir
-		out, err := cmd.CombinedOutput()
+		out, err := exec.Command(filepath.Join(dir, "mutated.exe"), fmt.Sprint(selected)).CombinedOutput()
 		if err != nil {
 			t.Fatalf("%v\n%s", err, out)
 		}

@@ -68,9 +68,17 @@ func each(run func(plan.Case) Result) func([]plan.Case) iter.Seq[Result] {
 	}
 }
 
+// seeds returns how many searches a test makes: so many, or a fifth of them in the quick tier.
+func seeds(n int) int {
+	if testing.Short() {
+		return n / 5
+	}
+	return n
+}
+
 func minimum(t *testing.T, chance, runs int) (reached int) {
 	t.Helper()
-	for seed := range uint64(20) {
+	for seed := range uint64(seeds(20)) {
 		s := Search{Try: world(seed, chance), MaxRuns: runs}
 		best, _ := s.Run(storm(seed, 40))
 		if len(best.Faults) == 2 && len(best.Ops) == 1 && s.Runs() <= runs {
@@ -83,13 +91,13 @@ func minimum(t *testing.T, chance, runs int) (reached int) {
 }
 
 func TestKnownMinimumIsReached(t *testing.T) {
-	for _, test := range []struct{ chance, runs, want int }{
-		{100, 300, 20}, {90, 300, 19}, {60, 500, 19},
+	for _, test := range []struct{ chance, runs, misses int }{
+		{100, 300, 0}, {90, 300, 1}, {60, 500, 1},
 	} {
 		test.chance = max(test.chance, 1)
-		if got := minimum(t, test.chance, test.runs); got < test.want {
-			t.Errorf("where a case that could fail does in %d %%: the minimum is reached in %d of 20 seeds within %d runs; want %d",
-				test.chance, got, test.runs, test.want)
+		if got := minimum(t, test.chance, test.runs); got < seeds(20)-test.misses {
+			t.Errorf("where a case that could fail does in %d %%: the minimum is reached in %d of %d seeds within %d runs; want %d",
+				test.chance, got, seeds(20), test.runs, seeds(20)-test.misses)
 		}
 	}
 }
@@ -98,7 +106,7 @@ func TestKnownMinimumIsReached(t *testing.T) {
 // away. A few faults are found all the same.
 func TestFewFaultsAreFoundWhereNoneCanBeTakenAway(t *testing.T) {
 	reached := 0
-	for seed := range uint64(20) {
+	for seed := range uint64(seeds(20)) {
 		blame := func(c plan.Case) bool {
 			for _, f := range c.Faults {
 				if v := f.Victims()[0]; v >= "n2" && f.When.At < 30*time.Second {
@@ -118,8 +126,8 @@ func TestFewFaultsAreFoundWhereNoneCanBeTakenAway(t *testing.T) {
 			t.Logf("seed %d: %d faults after %d runs", seed, len(best.Faults), s.Runs())
 		}
 	}
-	if reached < 19 {
-		t.Errorf("three faults or fewer are found for %d of 20 seeds; want 19", reached)
+	if reached < seeds(20)-1 {
+		t.Errorf("three faults or fewer are found for %d of %d seeds; want all but one", reached, seeds(20))
 	}
 }
 
@@ -138,7 +146,7 @@ func TestFaultsAreVariedUntilTheyFailOften(t *testing.T) {
 		}
 		return best
 	}
-	for seed := range uint64(5) {
+	for seed := range uint64(seeds(5)) {
 		start := storm(seed, 6)
 		s := Search{MaxRuns: 5000, Until: int64(10 * time.Second), Try: each(func(c plan.Case) Result {
 			c.Until = 0
@@ -154,7 +162,7 @@ func TestFaultsAreVariedUntilTheyFailOften(t *testing.T) {
 // What was run ahead of a case that fails is neither counted nor used: all cases may be run before
 // the first result is looked at.
 func TestResultDoesNotDependOnWhatRunsAhead(t *testing.T) {
-	for seed := range uint64(5) {
+	for seed := range uint64(seeds(5)) {
 		s := Search{Try: world(seed, 70), MaxRuns: 400}
 		want, _ := s.Run(storm(seed, 40))
 		run := world(seed, 70)
