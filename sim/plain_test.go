@@ -163,6 +163,7 @@ func TestPlantedFailuresAreReported(t *testing.T) {
 			"waits for a lock of goroutine ", "has locked, at ", "[sync.Mutex.Lock] (node a)", "virtual time 1m1s", "planted_test.go:"}},
 		{"TestLeak", []string{"goroutine leak: a goroutine that the test's function started is still there", "[chan receive] (world)", "Config.AllowLeaks", "planted_test.go:"}},
 		{"TestLivelock", []string{"livelock: at least 1000000 scheduling decisions were made, and nobody waited", "Config.MaxStill", "planted_test.go:"}},
+		{"TestShortLivelock", []string{"livelock: at least 2000 scheduling decisions were made", "planted_test.go:"}},
 		{"TestNeverYields", []string{"no yield: a goroutine ran for 200ms of real time", "Config.Preempt", "[runnable] (node a)", "planted_test.go:"}},
 		{"TestMemory", []string{"memory limit: the heap of the process grew beyond 64 MB", "Config.MaxMemory", "planted_test.go:"}},
 		{"TestRealTime", []string{"real-time limit: the world took more than 200ms of real time", "Config.MaxReal"}},
@@ -183,11 +184,10 @@ func TestPlantedFailuresAreReported(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			args := []string{"-run=^" + test.name + "$", "-sim.dir=" + t.TempDir()}
-			if test.name == "TestLivelock" {
-				args = append(args, quickly())
+			if testing.Short() && test.name == "TestLivelock" {
+				t.Skip("long: each of its worlds takes millions of steps")
 			}
-			out, code := runPlanted(t, args...)
+			out, code := runPlanted(t, "-run=^"+test.name+"$", "-sim.dir="+t.TempDir())
 			if code != 1 {
 				t.Errorf("exit code %d; want 1", code)
 			}
@@ -313,11 +313,15 @@ func TestFlags(t *testing.T) {
 		{[]string{"-v", "-run=^TestPass$", "-sim.seed=0x5eed"}, 0, []string{"sim: TestPass: 1 seed, "}},
 		{[]string{"-v", "-run=^TestPass$", "-sim.parallel=4"}, 0, []string{"sim: TestPass: 32 seeds, "}},
 		{[]string{"-run=^TestPreempt$"}, 0, []string{"PASS"}},
+		{[]string{"-run=^TestPreemptOnce$"}, 0, []string{"PASS"}},
 		{[]string{"-run=^TestSubtests$"}, 1, []string{"--- FAIL: TestSubtests/bad_(one)", "this one is bad", `-run '^TestSubtests$/^bad_\(one\)$'`}},
 		{[]string{"-sim.seed=seven"}, 2, []string{`"seven" is no seed: want a number`}},
 		{[]string{"-sim.runs=many"}, 2, []string{"-sim.runs=many"}},
 	} {
 		t.Run(strings.Join(test.args, " "), func(t *testing.T) {
+			if testing.Short() && test.args[0] == "-run=^TestPreempt$" {
+				t.Skip("long: some schedules give the turn back to the goroutine that spins, again and again")
+			}
 			out, code := runPlanted(t, test.args...)
 			if code != test.code || strings.Contains(out, "test.bench") {
 				t.Errorf("exit code %d; want %d, and no list of flags, of\n%s", code, test.code, out)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/gob"
 	"os"
+	"os/exec"
 	"strings"
 	"testing"
 	"time"
@@ -84,13 +85,19 @@ func TestRegisterIsLinearizable(t *testing.T) {
 
 // TestForgetfulRegister fails when it is told to, for TestForgottenWriteIsFound to look at.
 func TestForgetfulRegister(t *testing.T) {
-	sim.Test(t, registerWorld(os.Getenv("TERRELLA_PLANT_CRASH") != ""))
+	if os.Getenv("TERRELLA_PLANT_CRASH") == "" {
+		t.Skip("TestForgottenWriteIsFound runs it")
+	}
+	sim.Test(t, registerWorld(true))
 }
 
 func TestForgottenWriteIsFound(t *testing.T) {
-	out, code := goTest(t, []string{"TERRELLA_PLANT_CRASH=1"}, "-run=^TestForgetfulRegister$", "register_test.go", "node_test.go", "plain_test.go")
-	if code != 1 {
-		t.Errorf("exit code %d; want 1", code)
+	cmd := exec.Command(os.Args[0], "-test.run=^TestForgetfulRegister$", "-sim.dir="+t.TempDir(), quickly())
+	cmd.Env = append(os.Environ(), "TERRELLA_PLANT_CRASH=1")
+	said, err := cmd.CombinedOutput()
+	out := string(said)
+	if code := cmd.ProcessState.ExitCode(); code != 1 {
+		t.Errorf("exit code %d, %v; want 1", code, err)
 	}
 	wantAll(t, out, "failed at seed 0x", "stale read on the register: read() -> 0")
 	if !strings.Contains(out, "virtual time 10.") && !strings.Contains(out, "virtual time 10s") {

@@ -13,8 +13,11 @@ import (
 )
 
 func TestStormKeepsWithinItsBudget(t *testing.T) {
-	overlapped, most := 0, 0
-	sim.Config{Runs: 100}.Test(t, func(w *sim.World) {
+	overlapped, most, runs := 0, 0, 100
+	if testing.Short() {
+		runs = 16
+	}
+	sim.Config{Runs: runs}.Test(t, func(w *sim.World) {
 		be := newBench(w)
 		nodes := []*sim.Node{be.a, be.b, w.Node("d", idle), w.Node("e", idle), w.Node("f", idle)}
 		damaged := make(map[string]bool)

@@ -24,7 +24,8 @@ func (q *Inquiry) Measure(base *pool.Outcome, w Weight) (rarity []plan.Rate) {
 	}
 	v := variations.Of(base.Case, base.Met, base.Elapsed)
 	if v.HasEvents() {
-		rate := q.rate(plan.Events, base, func(number uint64) plan.Case { return v.AtEvents(variations.OwnSchedules + number) })
+		atEvents := func(number uint64) plan.Case { return v.AtEvents(variations.OwnSchedules + number) }
+		rate := q.rate(plan.Events, base, atEvents)
 		if rarity = append(rarity, rate); rate.Fails > 0 {
 			return rarity
 		}

@@ -1,5 +1,5 @@
-// Package pool runs worlds several at a time: a [Task] goes in, and an [Outcome] comes out. [Workers]
-// are a pool whose members are other processes, or any function that runs a world.
+// Package pool runs worlds several at a time: a [Task] goes in, and an [Outcome] comes out.
+// [Workers] are a pool whose members are other processes, or any function that runs a world.
 package pool
 
 import (

@@ -274,8 +274,11 @@ func TestLeak(t *testing.T) {
 	})
 }
 
-func TestLivelock(t *testing.T) {
-	sim.Test(t, func(w *sim.World) {
+func TestLivelock(t *testing.T)      { livelock(t, sim.Config{}) }
+func TestShortLivelock(t *testing.T) { livelock(t, sim.Config{MaxStill: 2000}) }
+
+func livelock(t *testing.T, c sim.Config) {
+	c.Test(t, func(w *sim.World) {
 		ball := make(chan int)
 		go func() {
 			for n := range ball {
@@ -304,6 +307,19 @@ func TestPreempt(t *testing.T) {
 	sim.Config{Watchdog: time.Millisecond, Preempt: true, Runs: 2}.Test(t, func(w *sim.World) {
 		var done atomic.Bool
 		go func() { done.Store(true) }()
+		for !done.Load() {
+		}
+	})
+}
+
+// TestPreemptOnce has a goroutine spin while the other one, which ends that, is the next to run.
+func TestPreemptOnce(t *testing.T) {
+	sim.Config{Watchdog: time.Millisecond, Preempt: true, Runs: 2, Strategy: sim.FIFO}.Test(t, func(w *sim.World) {
+		var done atomic.Bool
+		go func() { done.Store(true) }()
+		if done.Load() {
+			w.Fatal("nothing has to be preempted")
+		}
 		for !done.Load() {
 		}
 	})
