@@ -21,6 +21,7 @@ import (
 var binaries string
 
 func TestMain(m *testing.M) {
+	os.Unsetenv(worker.Journal) // else terrella test takes planted nondeterminism for that of these tests
 	var err error
 	if binaries, err = os.MkdirTemp("", "planted"); err != nil {
 		fmt.Fprintln(os.Stderr, err)
