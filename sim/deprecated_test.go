@@ -126,6 +126,9 @@ var (
 
 func TestVariablesAreRestored(t *testing.T) {
 	const here = "github.com/terrella-go/terrella/sim_test."
+	if err := sim.ConfigError(sim.Config{Restore: []string{here + "restored"}}); err != nil && strings.Contains(err.Error(), "without -s") {
+		t.Skip(err)
+	}
 	restored[2], notRestored[2], withPointer = 7, 0, &restored[0]
 	sim.Config{Runs: 3, Restore: []string{here + "restored"}}.Test(t, func(w *sim.World) {
 		notRestored[2]++

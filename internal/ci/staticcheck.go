@@ -53,8 +53,9 @@ func staticcheck(w io.Writer, root, baseline string) error {
 		b := lintBatch{moduleOf(root, file), target}
 		batches[b] = append(batches[b], file)
 	}
-	if len(batches) == 0 {
-		return nil
+	linted, err := skipLinted(w, root, batches)
+	if err != nil || len(batches) == 0 {
+		return err
 	}
 	bin, err := os.MkdirTemp("", "terrella-ci-")
 	if err != nil {
@@ -70,7 +71,10 @@ func staticcheck(w io.Writer, root, baseline string) error {
 			failed = append(failed, fmt.Errorf("module %s for %s: %w", b.module, b.target, err))
 		}
 	}
-	return errors.Join(failed...)
+	if failed != nil {
+		return errors.Join(failed...)
+	}
+	return noteLinted(w, root, linted)
 }
 
 // addedGoFiles returns the Go files of the work tree that a commit did not have, relative to the

@@ -47,11 +47,12 @@ func steps(emulator string) ([]step, error) {
 		{name: "test . with Terrella's toolchain", run: func(w io.Writer) error { return testRoot(w, patchedGo, false) }, alone: true},
 		{name: "test . with Go's toolchain", run: func(w io.Writer) error { return testRoot(w, stockGo, true) }},
 	}
+	// It takes longest. Started last, it would leave a core idle.
+	all = append(all, step{name: "staticcheck", tier: lint, run: func(w io.Writer) error { return staticcheck(w, ".", lintBaseline) }})
 	for _, dir := range modules[1:] {
 		dir = filepath.ToSlash(dir)
 		all = append(all, step{name: "test " + dir, tier: moduleTiers[dir], run: func(w io.Writer) error { return testModule(w, dir) }})
 	}
-	all = append(all, step{name: "staticcheck", tier: lint, run: func(w io.Writer) error { return staticcheck(w, ".", lintBaseline) }})
 	for _, dir := range modules {
 		// Vet looks at all that tests are built from: in examples/real at millions of lines.
 		if dir = filepath.ToSlash(dir); dir != "examples/real" {
@@ -134,7 +135,8 @@ func testRoot(w io.Writer, run goCommand, calling bool) error {
 			packages = append(packages, "./"+dir)
 		}
 	}
-	return run(w, ".", append(testFlags(), packages...)...)
+	// Tests get their symbols, as they do by terrella test.
+	return run(w, ".", slices.Concat(testFlags(), []string{"-ldflags=-s=false"}, packages)...)
 }
 
 func testModule(w io.Writer, dir string) error {
