@@ -1,3 +1,5 @@
+//go:build antithesis_before_0_8
+
 // This program calls the functions that differ between versions, in their forms of SDK 0.5.0 to 0.7.2.
 package main
 

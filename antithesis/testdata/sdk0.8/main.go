@@ -1,3 +1,5 @@
+//go:build antithesis_before_0_9
+
 // This program calls the functions that differ between versions, in their forms of SDK 0.8.0.
 package main
 

@@ -1,3 +1,5 @@
+//lint:file-ignore SA1019 These worlds are for the deprecated guidance, which reads World.State.
+
 package stairs
 
 import (
@@ -28,6 +30,7 @@ func climb(w *sim.World, byState bool) (step int) {
 	w.Inject(sim.Storm{Kinds: []string{"stop"}, Every: 5 * time.Second, Length: 50 * time.Millisecond})
 	w.Run(Top * Period)
 	if !byState {
+		//lint:ignore SA4017 The call is there for its coverage.
 		Mark(step)
 	}
 	if step == Top {
