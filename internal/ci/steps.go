@@ -21,7 +21,9 @@ type step struct {
 
 // moduleTiers has the modules whose tests belong to a tier.
 var moduleTiers = map[string]*tier{
-	"internal/ci/lint": lint, "internal/ci/release": lint, browserModule: browser, "nats": servers,
+	"internal/ci/lint": lint, "internal/ci/release": lint, browserModule: browser, "mcp": servers, "nats": servers,
+	"examples/deposed": examples, "examples/goleveldb": examples, "examples/hashiraft": examples,
+	"examples/lease": examples, "examples/nethttp": examples, "examples/queue": examples, "examples/twophase": examples,
 	"examples/grpc": long, "examples/pebble": long, "examples/real": long, "examples/sqlite": long,
 }
 
@@ -41,10 +43,10 @@ func steps(emulator string) ([]step, error) {
 	all := []step{
 		{name: "format", run: func(io.Writer) error { return checkFormat() }},
 		{name: "browser", tier: browser, run: needBrowser},
-		{name: "toolchain", run: func(w io.Writer) error { return patchedGo(w, ".", "build", "./sim") }},
+		{name: "toolchain", run: func(w io.Writer) error { return patchedGo(w, ".", "build", "./sim") }, alone: true},
 		// The tests of package toolchain try the edits on all toolchains that the module cache holds.
-		{name: "fetch Go releases", tier: long, run: onReleases(func(_ io.Writer, _ []release, err error) error { return err })},
-		{name: "test . with Terrella's toolchain", run: func(w io.Writer) error { return testRoot(w, patchedGo, false) }, alone: true},
+		{name: "fetch Go releases", tier: long, run: onReleases(func(_ io.Writer, _ []release, err error) error { return err }), alone: true},
+		{name: "test . with Terrella's toolchain", run: func(w io.Writer) error { return testRoot(w, patchedGo, false) }},
 		{name: "test . with Go's toolchain", run: func(w io.Writer) error { return testRoot(w, stockGo, true) }},
 	}
 	// It takes longest. Started last, it would leave a core idle.

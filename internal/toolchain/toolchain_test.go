@@ -75,6 +75,9 @@ func TestMakeAtOnce(t *testing.T) {
 
 // What a power failure, a full disk or a copied cache has left damaged is made again.
 func TestDamageIsMended(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it makes a toolchain a dozen times")
+	}
 	tc := emptyCache(t)
 	patched := tc.Patched
 	for name, damage := range map[string]func(file string) error{
