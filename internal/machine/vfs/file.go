@@ -10,7 +10,7 @@ import (
 // A File is what an open descriptor leads to. Kinds of files have more methods: see the interfaces
 // below.
 type File interface {
-	// TryRead and write don't wait: they fail with EAGAIN.
+	// TryRead and TryWrite don't wait: they fail with EAGAIN.
 	TryRead(b []byte) (int, error)
 	TryWrite(b []byte) (int, error)
 	Fstat(*syscall.Stat_t) error
