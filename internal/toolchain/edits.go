@@ -23,6 +23,7 @@ var edits = slices.Concat([]edit{
 	// has the world pick the next.
 	{file: "runtime/proc.go", decl: "ready", op: atEntry, text: "if gp.bubble != nil && simReady(gp, traceskip) { return }"},
 	{file: "runtime/proc.go", decl: "newproc1", op: after, anchor: "newg.bubble = callergp.bubble", text: "; if newg.bubble != nil || newg.sim.num != 0 { simInherit(newg, callergp) }"},
+	{file: "runtime/proc.go", decl: "newproc1", op: after, anchor: "sched.ngsys.Add(1)", text: "; simDisinherit(newg)"},
 	{file: "runtime/proc.go", decl: "newproc", op: before, anchor: "pp := getg().m.p.ptr()", text: "if simSpawned(newg) { return }; "},
 	{file: "runtime/proc.go", decl: "newproc", op: atExit, text: "if simOn != 0 { simPoint() }"},
 	{file: "runtime/proc.go", decl: "park_m", op: after, anchor: "bubble := gp.bubble", text: "; world := simPark(gp); if simWorldOf(gp) != nil { bubble = nil }"},

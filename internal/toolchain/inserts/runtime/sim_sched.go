@@ -28,7 +28,7 @@ func simSpawned(newg *g) bool {
 func simInherit(newg, creator *g) {
 	w := simWorldOf(newg)
 	if w == nil {
-		newg.sim, newg.simDelta, newg.simTests = simG{}, 0, 0 // it was a goroutine of a world before
+		simDisinherit(newg)
 		return
 	}
 	s := &newg.sim
@@ -44,6 +44,9 @@ func simInherit(newg, creator *g) {
 	}
 	w.adopt(newg)
 }
+
+// simDisinherit clears a new goroutine that is in no world. Its structure may have served in one.
+func simDisinherit(newg *g) { newg.sim, newg.simDelta, newg.simTests = simG{}, 0, 0 }
 
 // simChildKey returns the key of what gp begins next: a goroutine or a timer. What it begins
 // in a stretch without marks is counted apart, for other worlds won't see it.
