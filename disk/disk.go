@@ -66,6 +66,7 @@ func init() {
 			d.st.syncSome(&d.spared)
 		}
 	}
+	hooks.BeginEquip = func(disk any) func() { return disk.(*Disk).beginEquip() }
 	hooks.NewImage = func(fill func(disk any) error) (*hooks.Image, error) {
 		d := New(Options{})
 		var err error

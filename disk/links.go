@@ -144,6 +144,7 @@ func (d *Disk) equip(f func()) {
 		d.mu.Unlock()
 		return
 	}
+	ancient := st.ancient
 	st.ancient = true
 	before := st.last
 	d.mu.Unlock()
@@ -151,9 +152,28 @@ func (d *Disk) equip(f func()) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.opts, d.world, d.faults = o, world, faults
-	st.ancient = false
+	st.ancient = ancient
 	for number := before + 1; number <= st.last; number++ {
 		if st.nodes[number] != nil {
+			st.commitContents(st.own(number))
+		}
+	}
+}
+
+// beginEquip implements [hooks.BeginEquip].
+func (d *Disk) beginEquip() (end func()) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	latency, st := d.opts.Latency, d.st
+	if st == nil {
+		return func() {}
+	}
+	d.opts.Latency, st.ancient = Latency{}, true
+	return func() {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		d.opts.Latency, st.ancient = latency, false
+		for _, number := range sortedKeys(st.dirty) {
 			st.commitContents(st.own(number))
 		}
 	}

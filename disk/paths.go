@@ -106,7 +106,7 @@ func (s *state) locate(name string, follow bool, foreign func(string) bool) (*in
 			}
 		case last:
 			if n != nil {
-				e.Exists, e.Mode = true, n.mode
+				e.Exists, e.Mode, e.Target = true, n.mode, n.target
 			}
 			return n, e, nil
 		case n == nil:

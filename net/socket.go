@@ -180,6 +180,12 @@ func (p *polled) Wait(write bool, evicted *bool) hooks.Woken {
 	}
 }
 
+func (p *polled) Ready(write bool) bool {
+	p.net.lock()
+	defer p.net.unlock()
+	return p.state.ready(write, true)
+}
+
 func (p *polled) expired(w *waitpoint, evicted *bool) hooks.Woken {
 	switch {
 	case p.gone, evicted != nil && *evicted:

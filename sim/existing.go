@@ -49,6 +49,7 @@ func (c Config) Existing(t *testing.T, test func(*testing.T)) {
 		w.SetDisks(o)
 		n := w.newNode("test")
 		n.tests = true
+		n.machine.NoChildren = true // they would not find the files that they have under go test
 		n.args = []string{filepath.Base(os.Args[0]), "-test.run=^" + name + "$"}
 		around := w.surround(n)
 		n.startProgram(func() {

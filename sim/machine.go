@@ -33,6 +33,8 @@ func (w *World) newMachine(n *Node) *machine.Machine {
 		Print:     w.addLine,
 		Exit:      n.exit,
 		Sends:     sends,
+
+		Supervisor: w.supervisor(n),
 	}
 }
 
@@ -78,7 +80,6 @@ func (w *World) initialize() {
 // exit is called by a process that ends itself: by os.Exit, or by a signal, which is the reason then.
 // It does not return.
 func (n *Node) exit(code int, reason string) {
-	w, p := n.world, n.present()
 	err := fmt.Errorf("its process ended with exit code %d", code)
 	if reason != "" {
 		err = fmt.Errorf("its process ended by the signal %q, which it sent to itself", reason)
@@ -86,8 +87,15 @@ func (n *Node) exit(code int, reason string) {
 	if values := kernel.Panics(); len(values) > 0 {
 		err = fmt.Errorf("%w, after a panic: %s", err, panicText(values))
 	}
+	n.processEnded(err, code == 0 || reason != "" && n.present().ending)
+}
+
+// processEnded is called by the node's process at its end. Unless that is expected, err says what is wrong
+// with it. It does not return.
+func (n *Node) processEnded(err error, expected bool) {
+	w, p := n.world, n.present()
 	switch {
-	case code == 0 || reason != "" && p.ending || n.gaveUp(err):
+	case expected || n.gaveUp(err):
 	case p.ending && len(kernel.Panics()) == 0:
 		w.Logf("node %s was asked to stop: %v", n.name, err)
 	case w.panicIsCrash:

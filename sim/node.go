@@ -32,6 +32,7 @@ type Node struct {
 	// client tells that the node was added by World.Client. Its context, done, ends when it is to do no more.
 	client bool
 	done   context.Context
+	files  *hooks.Image // that its new disks have; may be nil
 
 	// What follows is guarded by the directory's lock.
 	boot        func(context.Context, *Node) error
@@ -45,7 +46,9 @@ type Node struct {
 	process     handle
 	jobs        uint64 // calls of do
 	faults      faultState
-	refusal     error // see noteRefusal
+	refusal     error  // see noteRefusal
+	installing  bool   // what is written to its disk has always been there; see World.Exec
+	installed   func() // ends that for the disk
 }
 
 // A handle is what a process is controlled by.
@@ -275,8 +278,14 @@ func (n *Node) simDisk() *disk.Disk {
 	if n.disk == nil {
 		o.Seed = n.key.Name("disk").Uint64()
 		o.Now = func() time.Time { return n.clock.Now().Local() }
+		if n.files != nil {
+			o.Files = n.files
+		}
 		n.disk = disk.New(o)
 		hooks.SetDisk(n.disk, hooks.Disk{Log: n.world.log, Node: n.name, Weak: n.world.weakDisk(), Spare: mutants.Spare()})
+		if n.installing {
+			n.installed = hooks.BeginEquip(n.disk)
+		}
 	}
 	return n.disk
 }
@@ -298,6 +307,7 @@ func (n *Node) goDown(how string, host func(*simnet.Host), survive func(*disk.Di
 	if n.become(crashed) == crashed {
 		return
 	}
+	n.endInstalling()
 	n.world.log.Add(trace.Crash, n.name, n.name, trace.Text("how", how))
 	n.present().system.End()
 	host(n.host)

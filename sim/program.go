@@ -62,6 +62,7 @@ func (p *program) run(c plan.Case, h how) *outcome {
 	w := newWorld(c, p.t, p.config.Start, keep)
 	w.exact = p.config.ExactTime || h.Exact
 	w.panicIsCrash, w.checksInput = p.config.PanicIsCrash, h.Check
+	w.watchdog, w.preempt = max(p.config.Watchdog, 0), p.config.Preempt
 	w.injector.Within, w.injector.Meet = h.Within, h.Meet
 	w.breakAt, w.unwanted = h.breakAt, h.Stop
 	strategy := kernel.Strategy(p.config.Strategy)
@@ -227,7 +228,7 @@ func (o *outcome) upToMachine() bool {
 	case kernel.RealLimit, kernel.MemoryLimit, kernel.Stuck, kernel.Unserved:
 		return true
 	}
-	return false
+	return o.failure != nil && o.failure.byMachine
 }
 
 // detail returns what a report says of a world.

@@ -47,8 +47,10 @@ type World struct {
 	unwanted *atomic.Bool // set from outside when the world is to end; nil: never
 	over     atomic.Bool  // it has ended, and what it came to is known
 
-	exact        bool // Config.ExactTime
-	panicIsCrash bool // Config.PanicIsCrash
+	exact        bool          // Config.ExactTime
+	panicIsCrash bool          // Config.PanicIsCrash
+	watchdog     time.Duration // Config.Watchdog; 0 for none
+	preempt      bool          // Config.Preempt
 	roles        map[string]Role
 	versions     map[string]func(context.Context, *Node) error
 	system       kernel.Group // the simulator's own goroutines
@@ -76,10 +78,11 @@ type World struct {
 	lines         []string   // what was logged, for a report
 	t             *testing.T // see T; nil until it is asked for
 	skipped       bool
-	checksInput   bool     // see pool.How.Check
-	redraws       []string // values of the input that were drawn again
-	completed     bool     // the test's function has returned
-	surroundings  string   // see surround
+	checksInput   bool        // see pool.How.Check
+	redraws       []string    // values of the input that were drawn again
+	completed     bool        // the test's function has returned
+	surroundings  string      // see surround
+	ran           [][2]string // real programs, and their libraries
 	failure       *failure
 }
 
@@ -378,6 +381,8 @@ type failure struct {
 	waits    *plan.Site // see plan.File
 	step     uint64
 	at       time.Duration
+
+	byMachine bool // whether and when it occurs depends on the real machine
 }
 
 func (w *World) fail(property, message string, stack []byte) {

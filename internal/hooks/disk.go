@@ -13,6 +13,7 @@ type Entry struct {
 	Name   string      // clean, without symbolic links
 	Exists bool        // something has the name
 	Mode   fs.FileMode // of what has the name
+	Target string      // of a symbolic link that has the name
 	Fixed  bool        // the entry's directory may not be changed
 	Slash  bool        // the path ends with a slash, or the target of its last link does
 	Dots   string      // "." or "..", if that is the path's last element

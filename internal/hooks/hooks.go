@@ -71,6 +71,12 @@ var Exchange func(disk any, a, b string) error
 // Equip calls f, which writes to a *disk.Disk what it has held for ever: that is durable.
 var Equip func(disk any, f func())
 
+// BeginEquip is Equip for all that anybody writes until end is called. Faults still strike.
+var BeginEquip func(disk any) (end func())
+
+// NewNode is World.Node of package sim, for a machine whose new disks have an image. It returns a *sim.Node.
+var NewNode func(world any, name string, files *Image, boot any) any
+
 // A Weakness is a set of promises that a disk breaks. `terrella mutate` tests tests with it: one
 // that relies on a promise must fail without it.
 type Weakness struct {

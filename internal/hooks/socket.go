@@ -43,6 +43,8 @@ type Socket interface {
 	// Wait waits until a read, or a write, would not wait, until its deadline, or until Evict is called
 	// with the same pointer. It is nil for a system call that waits, which no deadline ends.
 	Wait(write bool, evicted *bool) Woken
+	// Ready reports whether a system call that reads, or writes, would not wait.
+	Ready(write bool) bool
 	// Expired returns why Wait would not wait at all, or IsReady.
 	Expired(write bool, evicted *bool) Woken
 	// SetDeadline limits how long Wait waits; the zero time stands for ever.

@@ -22,6 +22,13 @@ func Main() { simMain() }
 // Process returns the process of the current goroutine's group, nil if it has none.
 func Process() any { return simProcess() }
 
+// AsThread calls f as a system call of the current goroutine's process is answered: f uses the real
+// machine, and operations of disks and networks are no scheduling points there. Thread may be nil.
+func AsThread(thread any, f func()) { simAsThread(thread, f) }
+
+// Thread returns what the current goroutine has given to [AsThread], or else its [Process].
+func Thread() any { return simThread() }
+
 // OnRealMachine calls f, whose system calls go to the machine that the test runs on, whoever the
 // current goroutine belongs to. The simulator's own parts use files, and standard output, by it.
 func OnRealMachine(f func()) {

@@ -24,6 +24,8 @@ var (
 	simUnmarked = patched.Func("runtime.simUnmarked", func(rand uint64) (outer uint64) { return 0 })
 	simMarked   = patched.Func("runtime.simMarked", func(outer uint64) {})
 
+	simGoOutside = patched.Func("runtime.simGoOutside", func(f func()) { noWorld[int]() })
+
 	simNewGroup  = patched.Func("runtime.simNewGroup", noWorld[uint32])
 	simGo        = patched.Func("runtime.simGo", func(group uint32, key uint64, f func()) { noWorld[int]() })
 	simKill      = patched.Func("runtime.simKill", func(group uint32) { noWorld[int]() })
@@ -38,6 +40,8 @@ var (
 
 	simSetProcess = patched.Func("runtime.simSetProcess", func(group uint32, process any, hosted bool) { noWorld[int]() })
 	simProcess    = patched.Func("runtime.simProcess", func() any { return nil })
+	simAsThread   = patched.Func("runtime.simAsThread", func(thread any, f func()) { f() })
+	simThread     = patched.Func("runtime.simThread", func() any { return nil })
 	simPoint      = patched.Func("runtime.simPoint", func() {})
 	simReal       = patched.Func("runtime.simReal", func(hosted bool) (before bool) { return false })
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/kernel/turn"
-	"github.com/terrella-go/terrella/net"
+	simnet "github.com/terrella-go/terrella/net"
 )
 
 // A Machine is a node as its programs see it.
@@ -37,6 +37,10 @@ type Machine struct {
 	// Refused, if it is not nil, is called once for each thing that a program asks for and that is not
 	// simulated.
 	Refused func(err error)
+	// NoChildren refuses real programs.
+	NoChildren bool
+	// Supervisor is how real programs are watched.
+	Supervisor Supervisor
 
 	mu        turn.Lock
 	told      map[string]bool // see first
@@ -44,6 +48,21 @@ type Machine struct {
 	boots     boots
 	hosts     map[string][]netip.Addr // see readHosts
 	processes processTable
+}
+
+// A Supervisor is what a world has to say about real programs, and wants to know of them.
+type Supervisor struct {
+	// Watchdog is how much real time a thread may run without a system call, 0 for any. Then the world
+	// fails or, if Preempt is set, others get their turn.
+	Watchdog time.Duration
+	Preempt  bool
+	// Fail ends the world for a reason that depends on the real machine. It does not return.
+	Fail func(property, message string)
+	// Mix is given a hash of each system call, with its data and its result.
+	Mix func(hash uint64)
+	// Runs is told the real paths of each installed program that starts, and of each library that it maps.
+	// The library is "" for the program itself.
+	Runs func(program, library string)
 }
 
 // Network returns the machine's network interface.
@@ -97,7 +116,7 @@ func (m *Machine) install(d *disk.Disk) {
 	for _, f := range []struct{ name, text string }{
 		{"etc/hostname", m.Name + "\n"},
 		{"etc/hosts", "127.0.0.1\tlocalhost\n::1\tlocalhost\n"},
-		{"etc/resolv.conf", "nameserver 10.255.255.254\n"},
+		{"etc/resolv.conf", "nameserver " + NameServer + "\n"},
 		{"etc/passwd", "root:x:0:0:root:/root:/bin/sh\n" + User + ":x:1000:1000::/home:/bin/sh\n"},
 		{"etc/group", "root:x:0:\n" + User + ":x:1000:\n"},
 		{"etc/nsswitch.conf", "hosts: files dns\n"},
@@ -117,6 +136,9 @@ func (m *Machine) install(d *disk.Disk) {
 
 // Program returns where programs find themselves on the disk. There is nothing in that file.
 func (m *Machine) Program() string { return "usr/bin/" + strings.ReplaceAll(m.Name, "/", "_") }
+
+// NameServer is the address in /etc/resolv.conf.
+const NameServer = "10.255.255.254"
 
 // User is who runs all programs.
 const User = "terrella"

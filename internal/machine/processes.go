@@ -5,19 +5,40 @@ package machine
 import (
 	"os"
 	"sync/atomic"
+	"syscall"
 
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/machine/fdtable"
+	"github.com/terrella-go/terrella/internal/machine/hostfs"
 	"github.com/terrella-go/terrella/internal/machine/process"
 	"github.com/terrella-go/terrella/internal/machine/vfs"
 )
 
-// A processTable has the processes that a machine has had.
-type processTable []*process.Process
+// A processTable has what the lives of a machine have in common.
+type processTable struct {
+	firsts    []*process.Process // of each life
+	children  int                // other processes, and threads
+	installed *hostfs.View       // nil until it is needed
+}
 
 // pids are what processes begin to count from: small numbers belong to the system.
-const firstPid = 100
+const firstPid, firstChildPid = 100, 10_000
+
+// NewID returns the id of a child or a thread. No id is used twice, so a file that holds one of an
+// earlier life never names a living process.
+func (m *Machine) NewID() int {
+	m.processes.children++
+	return firstChildPid + m.processes.children
+}
+
+// Installed returns what the machine sees of the real one's programs.
+func (m *Machine) Installed() *hostfs.View {
+	if m.processes.installed == nil {
+		m.processes.installed = hostfs.NewView()
+	}
+	return m.processes.installed
+}
 
 // firstDescriptor returns where the descriptors of a process begin. They are below the limit that programs
 // are told: some have a table with a place for each. So the 15th next process of a machine has the same
@@ -49,26 +70,29 @@ var (
 
 // NewProcess returns the first process of a new life of the machine.
 func (m *Machine) NewProcess() *process.Process {
-	serial := len(m.processes) + 1
+	serial := len(m.processes.firsts) + 1
 	p := process.New(process.Config{
 		Pid:             firstPid + serial,
 		Name:            m.Name,
 		FirstDescriptor: m.firstDescriptor(serial),
 		FileSystem:      m.newDevice(),
 		Variables:       m.Variables,
-		FS:              &vfs.FS{Disk: m.installedDisk},
+		FS:              &vfs.FS{Disk: m.installedDisk, Placeholder: m.Program()},
 		Uptime:          m.uptime,
 		Began:           m.boot(),
 		Print:           m.Print,
 		Exit:            m.Exit,
 	})
-	p.FS.Holds = p.Files.Holds
-	m.processes = append(m.processes, p)
+	p.FS.Holds = p.Family.Holds
+	m.processes.firsts = append(m.processes.firsts, p)
 	return p
 }
 
-func (all processTable) release() {
-	for _, p := range all {
+func (t *processTable) release() {
+	for _, p := range t.firsts {
+		if p.Family.Stop != nil {
+			p.Family.Stop()
+		}
 		p.Mappings.Release()
 		p.FS.Twins.Release()
 	}
@@ -82,4 +106,20 @@ func (m *Machine) installedDisk() *disk.Disk {
 		hooks.Equip(d, func() { m.install(d) })
 	}
 	return d
+}
+
+// Furnish makes the directories that an installed program expects to write to.
+func (m *Machine) Furnish(program string) {
+	d := m.installedDisk()
+	for _, dir := range append([]string{"run", "var/run"}, m.Installed().Package(program)...) {
+		if e, err := hooks.Locate(d, dir, false, nil); err == syscall.ENOENT || err == nil && !e.Exists {
+			hooks.Equip(d, func() {
+				if dir == "var/run" {
+					d.Symlink("/run", dir)
+				} else {
+					d.MkdirAll(dir, 0o755)
+				}
+			})
+		}
+	}
 }

@@ -16,12 +16,13 @@ import (
 const (
 	KernelRelease = "6.12.0-terrella"
 	Processors    = 4 // the runtime's simProcs
+	allProcessors = "0-3\n"
 )
 
 // Special returns the file that has a name below /dev, /proc or /sys; nil if the name is on the
 // disk. What a simulated machine lacks there is an error.
 func (m *Machine) Special(p *process.Process, name string, flags int) (vfs.File, error) {
-	if !process.Virtual(name) {
+	if !vfs.Virtual(name) {
 		return nil, nil
 	}
 	switch name {
@@ -33,17 +34,17 @@ func (m *Machine) Special(p *process.Process, name string, flags int) (vfs.File,
 		return vfs.Full{}, nil
 	case "dev/random", "dev/urandom":
 		return vfs.Random{}, nil
-	case "dev/stdin", "dev/stdout", "dev/stderr":
-		fd := map[string]int{"dev/stdin": 0, "dev/stdout": 1, "dev/stderr": 2}[name]
-		o, err := p.Files.Get(fd)
-		if err != nil {
-			return nil, syscall.ENOENT
-		}
-		return o.File, nil
+	case "dev/stdin", "dev/stdout", "dev/stderr": // the descriptor is closed
+		return nil, syscall.ENOENT
+	case "dev/tty": // no process has a terminal
+		return nil, syscall.ENXIO
 	case "dev", "proc", "proc/self", "sys", "proc/self/fd":
 		return vfs.NewFolder(name, p.Files.Numbers), nil
 	}
 	text, ok := m.proc(p)[name]
+	if name == "proc/self/maps" && p.Program != nil {
+		text = p.Program.Maps()
+	}
 	if !ok {
 		if strings.HasPrefix(name, "dev/") {
 			m.Refuse("device /" + name)
@@ -59,6 +60,9 @@ func (m *Machine) Special(p *process.Process, name string, flags int) (vfs.File,
 // proc returns what programs read of the system.
 func (m *Machine) proc(p *process.Process) map[string]string {
 	command, files := "/"+m.Program(), p.Limit(syscall.RLIMIT_NOFILE)
+	if p.Program != nil {
+		command = strings.Join(p.Program.Args(), "\x00")
+	}
 	const limitLine = "%-25v %-20v %-20v %-10v\n"
 	return map[string]string{
 		"proc/sys/net/core/somaxconn":    "4096\n",
@@ -84,6 +88,9 @@ func (m *Machine) proc(p *process.Process) map[string]string {
 		"proc/self/limits":               fmt.Sprintf(limitLine+limitLine, "Limit", "Soft Limit", "Hard Limit", "Units", "Max open files", files.Cur, files.Max, "files"),
 		"proc/stat":                      "cpu  0 0 0 0 0 0 0 0 0 0\n",
 		"proc/uptime":                    fmt.Sprintf("%.2f 0.00\n", p.Now(process.ClockBoot).Seconds()),
+
+		"sys/devices/system/cpu/online":   allProcessors,
+		"sys/devices/system/cpu/possible": allProcessors,
 	}
 }
 
@@ -91,6 +98,9 @@ func (m *Machine) proc(p *process.Process) map[string]string {
 func (m *Machine) SpecialLink(p *process.Process, name string) (target string, ok bool) {
 	switch name {
 	case "proc/self/exe":
+		if p.Program != nil {
+			return p.Program.Path(), true
+		}
 		return "/" + m.Program(), true
 	case "proc/self/cwd":
 		at, _ := p.WorkingName()

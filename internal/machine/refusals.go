@@ -9,6 +9,7 @@ import (
 	"syscall"
 
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/kernel"
 )
 
 // A RefusedError says that a program asked for something that is not simulated.
@@ -23,19 +24,31 @@ func (e *RefusedError) Is(target error) bool { return target == syscall.ENOSYS }
 // returns the error.
 func (m *Machine) Refuse(what string) error {
 	err := &RefusedError{what}
-	if m.First(what) {
+	key, by := what, func() string { return "\n" + callers() }
+	if t, real := kernel.Thread().(Thread); real {
+		key, by = what+" "+t.Path(), func() string { return " " + t.Path() + ", at " + t.Place() }
+	}
+	if m.First(key) {
 		if m.Refused != nil {
 			m.Refused(err)
 		}
-		m.Print(fmt.Sprintf("terrella: %v; asked for by\n%s", err, callers()))
+		m.Print(fmt.Sprintf("terrella: %v; asked for by%s", err, by()))
 	}
 	return err
+}
+
+// A Thread is one of a real program.
+type Thread interface {
+	// Path returns where its program is on the node.
+	Path() string
+	// Place says where in its code it stands.
+	Place() string
 }
 
 // callers returns the calls that led to the system call, from the program's own code on.
 func callers() string {
 	pcs := make([]uintptr, 100)
-	frames := runtime.CallersFrames(pcs[:runtime.Callers(3, pcs)])
+	frames := runtime.CallersFrames(pcs[:runtime.Callers(4, pcs)])
 	tests := source.TestPackage()
 	var lines []string
 	last := ""

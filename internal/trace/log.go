@@ -68,6 +68,13 @@ func (l *Log) Append(e Event) uint64 {
 	return e.Number
 }
 
+// Mix changes the hash by something that is too frequent to be an event.
+func (l *Log) Mix(n uint64) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.hash = hashNumber(l.hash, n)
+}
+
 // Len returns how many events were recorded.
 func (l *Log) Len() uint64 {
 	if l == nil {

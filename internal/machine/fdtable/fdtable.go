@@ -37,10 +37,37 @@ type Descriptor struct {
 // of the others begin above first. Record locks of the process belong to holder.
 func New(first int, limit func() uint64, holder *vfs.Holder, standard [3]vfs.File) *Table {
 	t := &Table{first: first, limit: limit, holder: holder}
-	for _, f := range standard {
-		t.files = append(t.files, &Descriptor{Open: &vfs.Open{File: f}})
+	for fd, f := range standard {
+		t.files = append(t.files, &Descriptor{Open: &vfs.Open{File: f, Flags: syscall.O_WRONLY * min(fd, 1)}})
 	}
 	return t
+}
+
+// NewEmpty returns a table without descriptors. It numbers them as Linux does.
+func NewEmpty(limit func() uint64, holder *vfs.Holder) *Table {
+	return &Table{limit: limit, holder: holder}
+}
+
+// Inherit gives an empty table all descriptors of another, as fork does.
+func (t *Table) Inherit(from *Table) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.files = make([]*Descriptor, len(from.files))
+	for i, d := range from.files {
+		if d != nil {
+			d.Hold()
+			t.files[i] = &Descriptor{Open: d.Open, CloseOnExec: d.CloseOnExec}
+		}
+	}
+}
+
+// CloseAll closes all descriptors, or those that are to be closed on exec.
+func (t *Table) CloseAll(onExec bool) {
+	for i := 0; i < len(t.files); i++ {
+		if d := t.files[i]; d != nil && (d.CloseOnExec || !onExec) {
+			t.Close(t.number(i))
+		}
+	}
 }
 
 // index returns where the descriptor of a number is kept.

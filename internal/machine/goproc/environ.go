@@ -69,11 +69,14 @@ func missed(name string) {
 	kernel.OnRealMachine(func() { syscall.Write(2, []byte(line)) })
 }
 
+// defaultPath is the PATH of a node.
+const defaultPath = "/usr/local/bin:/usr/bin:/bin"
+
 // Variables returns the environment of a program on any machine, and what the test has set since it
 // began: now is the test's present environment. What the machine that runs the test has set is left
 // out, so that a seed means the same everywhere.
 func Variables(now []string) []string {
-	vars := []string{"HOME=/home", "USER=" + machine.User, "LOGNAME=" + machine.User, "SHELL=/bin/sh", "LANG=C.UTF-8", "TERM=dumb", "PATH=/usr/local/bin:/usr/bin:/bin"}
+	vars := []string{"HOME=/home", "USER=" + machine.User, "LOGNAME=" + machine.User, "SHELL=/bin/sh", "LANG=C.UTF-8", "TERM=dumb", "PATH=" + defaultPath}
 	for _, v := range now {
 		if !slices.Contains(initial(), v) && !strings.HasPrefix(v, "TERRELLA_") {
 			vars = append(vars, v)

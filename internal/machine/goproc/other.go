@@ -3,6 +3,8 @@
 package goproc
 
 import (
+	"context"
+	"errors"
 	"os"
 	"time"
 
@@ -29,6 +31,11 @@ func (p *Process) Signal(os.Signal) bool { return false }
 
 // Said returns what the process printed last, and the world's time then.
 func (p *Process) Said() (string, time.Time) { return "", time.Time{} }
+
+// Run refuses to run a real program.
+func (p *Process) Run(context.Context, string, []string) error {
+	return errors.New("terrella: this system can't run real programs in a world: they need linux/amd64")
+}
 
 // Variables returns the environment of a program.
 func Variables([]string) []string { return nil }

@@ -11,6 +11,7 @@ import (
 	"github.com/terrella-go/terrella/internal/kernel/patched"
 	"github.com/terrella-go/terrella/internal/kernel/turn"
 	"github.com/terrella-go/terrella/internal/machine"
+	"github.com/terrella-go/terrella/internal/machine/native"
 	"github.com/terrella-go/terrella/internal/machine/syscalls"
 )
 
@@ -20,6 +21,7 @@ const Hosted = true
 // A Process is one life of a Go program on a machine. It is the process of a group of goroutines.
 type Process struct {
 	*syscalls.Task
+	children *native.System // nil before the first
 
 	ownMu turn.Lock
 	own   map[unsafe.Pointer]any // see owned
@@ -44,9 +46,6 @@ type runtimeCall struct {
 
 func init() {
 	*patched.Func("runtime.simAnswer", new(func(c *runtimeCall) (r1, r2, errno uintptr))) = answerRuntime
-	*patched.Func("syscall.simRefuse", new(func(string) error)) = func(program string) error {
-		return current().Machine.Refuse("starting " + program)
-	}
 	*patched.Func("runtime.simOwn", new(func(unsafe.Pointer, func() any) any)) = func(variable unsafe.Pointer, make func() any) any {
 		p := current()
 		if p == nil {

@@ -2,13 +2,18 @@
 
 package process
 
-import "time"
+import (
+	"time"
 
-// The clocks of clock_gettime(2) that don't follow CLOCK_MONOTONIC.
+	"github.com/terrella-go/terrella/internal/machine/vfs"
+)
+
+// The clocks of clock_gettime(2). Those without a name follow CLOCK_MONOTONIC.
 const (
-	clockRealtime       = 0
-	clockProcess        = 2
-	clockThread         = 3
+	ClockRealtime       = 0
+	ClockMonotonic      = 1
+	ClockProcess        = 2
+	ClockThread         = 3
 	clockRealtimeCoarse = 5
 	ClockBoot           = 7
 	clockRealtimeAlarm  = 8
@@ -23,11 +28,11 @@ func (p *Process) Now(clock int) time.Duration {
 	wall := time.Now()
 	monotonic, suspended := p.Uptime()
 	switch clock {
-	case clockRealtime, clockRealtimeCoarse, clockRealtimeAlarm, clockAtomic:
+	case ClockRealtime, clockRealtimeCoarse, clockRealtimeAlarm, clockAtomic:
 		return time.Duration(wall.UnixNano())
 	case ClockBoot, ClockBootAlarm:
 		return monotonic + suspended
-	case clockProcess, clockThread:
+	case ClockProcess, ClockThread:
 		return monotonic - p.Began + 1
 	}
 	return monotonic
@@ -38,8 +43,11 @@ func (p *Process) Until(clock int, t time.Duration) time.Duration { return t - p
 
 // SleepUntil returns when a clock shows a time. Timers go by monotonic time, so it looks at the
 // clock every second: that may jump, or count a suspension.
-func (p *Process) SleepUntil(clock int, t time.Duration) {
+func (p *Process) SleepUntil(clock int, t time.Duration) error {
 	for d := p.Until(clock, t); d > 0; d = p.Until(clock, t) {
-		time.Sleep(min(d, time.Second))
+		if err := vfs.Sleep(min(d, time.Second)); err != nil {
+			return err
+		}
 	}
+	return nil
 }

@@ -4,6 +4,7 @@ package process
 
 import (
 	"bytes"
+	"maps"
 	"math"
 	"syscall"
 
@@ -16,6 +17,15 @@ type settings struct {
 	limits  map[int]syscall.Rlimit
 	options map[int]uintptr // by the number that sets them
 	name    []byte
+}
+
+// inherit gives a child what it keeps of its parent's settings.
+func (s *settings) inherit(from *settings) {
+	from.mu.Lock()
+	defer from.mu.Unlock()
+	s.limits, s.options, s.name = maps.Clone(from.limits), maps.Clone(from.options), from.name
+	delete(s.options, syscall.PR_SET_PDEATHSIG)
+	delete(s.options, Subreaper)
 }
 
 const Unlimited = ^uint64(0) // RLIM_INFINITY
@@ -68,7 +78,12 @@ func (p *Process) Option(option int) (value uintptr, ok bool) {
 	return value, ok
 }
 
-// SetOption stores an option of prctl that has no effect.
+func (p *Process) option(option int) uintptr {
+	value, _ := p.Option(option)
+	return value
+}
+
+// SetOption stores an option of prctl.
 func (p *Process) SetOption(option int, value uintptr) {
 	p.settings.mu.Lock()
 	defer p.settings.mu.Unlock()

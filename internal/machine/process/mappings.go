@@ -58,6 +58,12 @@ func (m *mappings) Release() {
 	m.areas = nil
 }
 
+// Inherit gives a child the areas of its parent.
+func (m *mappings) Inherit(from *mappings) { m.Replace(0, 0, slices.Clone(from.areas)...) }
+
+// Clear forgets all areas of a real process, whose memory is gone.
+func (m *mappings) Clear() { m.Replace(0, 1<<63) }
+
 // Replace takes a piece of memory out of the areas, whose rest stays, and puts others in. It closes
 // the files that are not mapped any more: one that was removed gives its room back.
 func (m *mappings) Replace(start, size uintptr, by ...Area) {

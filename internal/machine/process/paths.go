@@ -5,6 +5,7 @@ package process
 import (
 	"io/fs"
 	"path"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -26,9 +27,9 @@ const (
 
 // A Place is where a path leads.
 type Place struct {
-	hooks.Entry
+	vfs.Entry
 	// Open is set if the path leads to an open file, which may have no name: by /proc/self/fd, by
-	// AT_EMPTY_PATH, or as "." in a directory that was removed.
+	// AT_EMPTY_PATH, or as "." in a directory that was removed. An installed file is open, too.
 	Open     *vfs.Open
 	Followed bool // a symbolic link in the last element was to be followed
 }
@@ -52,16 +53,23 @@ func (p *Process) Locate(dir int, name string, follow bool) (at Place, err error
 		}
 		name = from + "/" + name
 	}
-	if clean := rooted(name); Virtual(clean) && !strings.Contains(name, "..") {
-		at.Name = clean // the disk need not even exist
-	} else if at.Entry, err = hooks.Locate(p.FS.Disk(), name, follow, Virtual); err != nil {
+	if at.Entry, err = p.FS.Locate(name, follow); err != nil {
 		return at, err
 	}
-	if at.Name, at.Followed = p.itself(at.Name), follow; follow {
+	switch at.Name, at.Followed = p.itself(at.Name), follow; {
+	case at.Host != nil:
+		f, _ := p.FS.OpenHost(at.Host, vfs.PathOnly)
+		at.Open = &vfs.Open{File: f, Path: at.Name}
+	case follow && at.Name == "proc/self/exe" && p.Program != nil:
+		return p.Locate(AtWorkingDir, p.Program.Path(), true)
+	case follow:
 		at.Open = p.HandleAt(at.Name)
 	}
 	return at, nil
 }
+
+// place returns a place that is not among installed files.
+func place(e hooks.Entry, o *vfs.Open) Place { return Place{Entry: vfs.Entry{Entry: e}, Open: o} }
 
 // locateInRemoved walks a path from a directory that was removed. Only "." and ".." are left there.
 func (p *Process) locateInRemoved(o *vfs.Open, name string, follow bool) (Place, error) {
@@ -77,11 +85,11 @@ func (p *Process) locateInRemoved(o *vfs.Open, name string, follow bool) (Place,
 		case elem != "." && rest != "":
 			return Place{}, syscall.ENOENT
 		case elem != ".":
-			return Place{Entry: hooks.Entry{Slash: slash, Err: syscall.ENOENT}}, nil
+			return place(hooks.Entry{Slash: slash, Err: syscall.ENOENT}, nil), nil
 		}
 		name = rest
 	}
-	return Place{Entry: hooks.Entry{Name: o.Path, Exists: true, Mode: fs.ModeDir, Dots: "."}, Open: o}, nil
+	return place(hooks.Entry{Name: o.Path, Exists: true, Mode: fs.ModeDir, Dots: "."}, o), nil
 }
 
 // Existing is locate for a call that needs a file, with the flags AT_SYMLINK_NOFOLLOW and
@@ -90,7 +98,7 @@ func (p *Process) locateInRemoved(o *vfs.Open, name string, follow bool) (Place,
 func (p *Process) Existing(dir int, name string, flags int) (Place, error) {
 	if name == "" && flags&AtEmptyPath != 0 {
 		o, err := p.base(dir)
-		return Place{Entry: hooks.Entry{Name: "."}, Open: o}, err
+		return place(hooks.Entry{Name: "."}, o), err
 	}
 	at, err := p.Locate(dir, name, flags&AtNoFollow == 0 || strings.HasSuffix(name, "/"))
 	switch {
@@ -98,6 +106,8 @@ func (p *Process) Existing(dir int, name string, flags int) (Place, error) {
 		return at, err
 	case at.Slash && at.Exists && !at.Mode.IsDir():
 		return at, syscall.ENOTDIR
+	case at.ReadOnly && !at.Exists:
+		return at, syscall.ENOENT
 	}
 	return at, at.Err
 }
@@ -114,6 +124,8 @@ func (p *Process) Vacant(dir int, name string, isDir bool) (string, error) {
 		return "", syscall.EEXIST
 	case at.Slash && !isDir:
 		return "", syscall.ENOENT
+	case at.ReadOnly:
+		return "", syscall.EROFS
 	}
 	return at.Name, nil
 }
@@ -134,6 +146,9 @@ func (p *Process) itself(name string) string {
 
 // HandleAt returns the open file that a name below /proc/self/fd stands for, nil for other names.
 func (p *Process) HandleAt(name string) *vfs.Open {
+	if fd := slices.Index([]string{"dev/stdin", "dev/stdout", "dev/stderr"}, name); fd >= 0 {
+		name = "dev/fd/" + strconv.Itoa(fd)
+	}
 	dir, number := path.Split(name)
 	if dir != "proc/self/fd/" && dir != "dev/fd/" {
 		return nil
@@ -161,13 +176,6 @@ func (p *Process) WorkingName() (string, error) {
 	o, _ := p.base(AtWorkingDir)
 	name, err := o.DirName()
 	return path.Clean("/" + name), err
-}
-
-func rooted(name string) string {
-	if clean := path.Clean("/" + name); clean != "/" {
-		return clean[1:]
-	}
-	return "."
 }
 
 // Enter makes a folder the working directory, and keeps it open.
@@ -201,10 +209,4 @@ func CheckPath(name string) error {
 		return syscall.ENAMETOOLONG
 	}
 	return nil
-}
-
-// Virtual reports whether a name is below a folder that is not on the disk.
-func Virtual(name string) bool {
-	top, _, _ := strings.Cut(name, "/")
-	return top == "dev" || top == "proc" || top == "sys"
 }

@@ -33,6 +33,7 @@ type Config struct {
 // A Process is one life of a program on a machine.
 type Process struct {
 	Config
+	kin
 	Files    *fdtable.Table
 	Holder   vfs.Holder // of its record locks
 	Mappings mappings
@@ -51,7 +52,7 @@ type Process struct {
 	saidAt time.Time
 }
 
-// New returns a process with the standard descriptors, in the root directory.
+// New returns the first process of a family. It has the standard descriptors, and is in the root directory.
 func New(c Config) *Process {
 	p := &Process{Config: c, Holder: vfs.Holder{Pid: c.Pid}, umask: 0o022, env: make(map[string]string)}
 	p.Mappings.twins = &c.FS.Twins
@@ -61,10 +62,16 @@ func New(c Config) *Process {
 		name, value, _ := strings.Cut(v, "=")
 		p.Setenv(name, value)
 	}
-	limit := func() uint64 { return p.Limit(syscall.RLIMIT_NOFILE).Cur }
-	p.Files = fdtable.New(c.FirstDescriptor, limit, &p.Holder, [3]vfs.File{vfs.Null{}, output{p, 1}, output{p, 2}})
+	standard := [3]vfs.File{vfs.Null{}, output{p, 1}, output{p, 2}}
+	p.Files = fdtable.New(c.FirstDescriptor, p.mostDescriptors, &p.Holder, standard)
+	p.kin = kin{Family: &Family{all: []*Process{p}}, Group: c.Pid, Session: c.Pid}
 	return p
 }
+
+func (p *Process) mostDescriptors() uint64 { return p.Limit(syscall.RLIMIT_NOFILE).Cur }
+
+// Interrupt implements vfs.Caller.
+func (p *Process) Interrupt() *vfs.Interrupt { return nil }
 
 // Device implements vfs.Caller.
 func (p *Process) Device() uint64 { return p.FileSystem }
@@ -86,9 +93,12 @@ func (p *Process) SetUmask(mask uint32) uint32 {
 }
 
 // End is called when the process is to run no more, and before its machine's disk crashes: what the
-// program has stored in mapped memory is in the page cache.
+// program has stored in mapped memory is in the page cache. Its whole family ends with it.
 func (p *Process) End() {
 	p.flush()
+	if stop := p.Family.Stop; stop != nil {
+		stop()
+	}
 	p.FS.Store()
 	p.mu.Lock()
 	defer p.mu.Unlock()

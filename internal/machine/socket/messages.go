@@ -24,6 +24,7 @@ func (s *Socket) destination(p *process.Process, name []byte) (to hooks.SocketAd
 				to.Path, err = "@", nil // no socket has this name, but other errors come first
 			}
 		}
+		to = s.stack.divert(to)
 		s.stack.mayReach(to)
 	case s.family == syscall.AF_UNIX && s.kind == syscall.SOCK_STREAM:
 		if _, connected := s.Peer(); connected {

@@ -16,8 +16,9 @@ import (
 
 // A Stack is what the sockets of one life of a machine have in common.
 type Stack struct {
-	Machine *machine.Machine
-	unix    unixNames
+	Machine  *machine.Machine
+	unix     unixNames
+	resolver resolver
 }
 
 // A Socket is an open file that leads to a socket of the simulated network.
@@ -99,24 +100,12 @@ func (s *Socket) Release() {
 
 func (s *Socket) Streams() {}
 
-// WaitWithin waits for as long as SO_RCVTIMEO or SO_SNDTIMEO allows, if that is set.
-func (s *Socket) WaitWithin(write bool) (done bool, err error) {
+// Patience returns how long SO_RCVTIMEO or SO_SNDTIMEO lets a call wait.
+func (s *Socket) Patience(write bool) (time.Duration, error) {
 	if !write && s.kind == syscall.SOCK_DGRAM && s.Events()&hooks.PeerEnded != 0 {
-		return true, vfs.ErrShutDown
+		return 0, vfs.ErrShutDown
 	}
-	limit := time.Duration(s.Option(receiveTimeout + hooks.SocketOption(vfs.Bit(write))))
-	if limit == 0 {
-		return false, nil
-	}
-	s.SetDeadline(time.Now().Add(limit), !write, write)
-	defer s.SetDeadline(time.Time{}, !write, write)
-	switch s.Wait(write, new(bool)) {
-	case hooks.IsClosed:
-		return true, syscall.EBADF
-	case hooks.IsLate:
-		return true, syscall.EAGAIN
-	}
-	return true, nil
+	return time.Duration(s.Option(receiveTimeout + hooks.SocketOption(vfs.Bit(write)))), nil
 }
 
 func (s *Socket) Fstat(to *syscall.Stat_t) error {
@@ -245,6 +234,9 @@ func (s *Socket) ConnectTo(p *process.Process, o *vfs.Open, name []byte) error {
 		_, err = o.Patiently(true, func() (int, error) { return 0, s.Socket.Connect(to) })
 		return err
 	}
+	if s.kind == syscall.SOCK_DGRAM {
+		to = s.stack.divert(to)
+	}
 	s.stack.mayReach(to)
 	if s.kind == syscall.SOCK_STREAM {
 		if !to.Inet.IsValid() {
@@ -254,8 +246,13 @@ func (s *Socket) ConnectTo(p *process.Process, o *vfs.Open, name []byte) error {
 		s.stack.mayMean(to)
 	}
 	err = s.Socket.Connect(to)
-	if (err == syscall.EINPROGRESS || err == syscall.EALREADY) && o.Wait(true) == nil {
-		err = s.Socket.Connect(to)
+	if err == syscall.EINPROGRESS || err == syscall.EALREADY {
+		switch o.Wait(true) {
+		case nil:
+			return s.Socket.Connect(to)
+		case syscall.EINTR:
+			return syscall.EINTR
+		}
 	}
 	return err
 }

@@ -45,17 +45,17 @@ func (s *Socket) bindUnix(p *process.Process, path string) error {
 	if err != nil {
 		return err
 	}
-	if _, err := p.FS.Disk().Lstat(name); err != nil && named {
+	if _, err := p.FS.DiskOf(name).Lstat(name); err != nil && named {
 		return syscall.EINVAL
 	}
-	err = hooks.MakeSpecialFile(p.FS.Disk(), name, fs.ModeSocket|p.Masked(0o777))
+	err = hooks.MakeSpecialFile(p.FS.DiskOf(name), name, fs.ModeSocket|p.Masked(0o777))
 	if err == syscall.EEXIST {
 		return syscall.EADDRINUSE
 	}
 	if err != nil {
 		return err
 	}
-	info, err := p.FS.Disk().Lstat(name)
+	info, err := p.FS.DiskOf(name).Lstat(name)
 	if err != nil {
 		return err
 	}
@@ -87,7 +87,7 @@ func (n *Stack) findUnix(p *process.Process, at hooks.SocketAddr) (hooks.SocketA
 	if err != nil {
 		return at, err
 	}
-	info, err := p.FS.Disk().Stat(name)
+	info, err := p.FS.DiskOf(name).Stat(name)
 	if err != nil {
 		if vfs.Errno(err) == syscall.ENOENT {
 			return at, nil

@@ -50,7 +50,10 @@ func (p *Task) change(at process.Place, f func(*vfs.DiskFile) error) error {
 			return f(file)
 		}
 	}
-	if at.Open != nil || process.Virtual(at.Name) {
+	if at.Host != nil {
+		return syscall.EROFS
+	}
+	if at.Open != nil || vfs.Virtual(at.Name) {
 		return syscall.EACCES
 	}
 	file, err := p.FS.OpenPath(at.Name)

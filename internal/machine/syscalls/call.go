@@ -39,6 +39,11 @@ func NewTask(m *machine.Machine) *Task {
 	return &Task{Process: p, Machine: m, net: &socket.Stack{Machine: m}}
 }
 
+// NewChild returns a child without descriptors.
+func (p *Task) NewChild() *Task {
+	return &Task{Process: p.Process.NewChild(p.Machine.NewID()), Machine: p.Machine, net: p.net}
+}
+
 // Answer answers a system call. It may wait as any goroutine does, and it may end the process.
 func (p *Task) Answer(c *Call) (r uintptr, errno syscall.Errno) {
 	if c.Trap >= uintptr(len(table)) || table[c.Trap] == nil {

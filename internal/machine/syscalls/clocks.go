@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/machine/process"
+	"github.com/terrella-go/terrella/internal/machine/vfs"
 )
 
 func timeOfDay(p *Task, c *Call) (uintptr, error) {
@@ -44,12 +45,18 @@ func sleep(at int) handler {
 		d, clock := time.Duration(min(t.Sec, longest)*1e9+t.Nsec), c.int(0)
 		switch {
 		case at == 2 && c.int(1)&1 != 0: // TIMER_ABSTIME
-			p.SleepUntil(clock, d)
+			return 0, p.SleepUntil(clock, d)
 		case at == 2 && (clock == process.ClockBoot || clock == process.ClockBootAlarm):
-			p.SleepUntil(clock, p.Now(clock)+d)
-		default:
-			time.Sleep(d)
+			return 0, p.SleepUntil(clock, p.Now(clock)+d)
+		case p.Program == nil:
+			return 0, vfs.Sleep(d)
 		}
-		return 0, nil
+		end := time.Now().Add(d)
+		err := vfs.Sleep(d)
+		if err != nil {
+			left := syscall.NsecToTimespec(int64(max(time.Until(end), 0)))
+			storeOptional(c, at+1, &left)
+		}
+		return 0, err
 	}
 }

@@ -15,7 +15,9 @@ func copyFileRange(p *Task, c *Call, source *vfs.Open) (uintptr, error) {
 		return 0, err
 	}
 	from, ok := source.File.(*vfs.DiskFile)
-	switch {
+	switch _, installed := source.File.(*vfs.HostFile); {
+	case installed:
+		return 0, syscall.EXDEV
 	case !ok || c.int(5) != 0:
 		return 0, syscall.EINVAL
 	case from.Info().IsDir() || to.Info().IsDir():
@@ -42,27 +44,36 @@ func copyFileRange(p *Task, c *Call, source *vfs.Open) (uintptr, error) {
 	}
 	defer storeOptional(c, 1, inAt)
 	defer storeOptional(c, 3, outAt)
-	return from.Transfer(inAt, to.Writer(outAt), c.Args[4])
+	return vfs.Transfer(from, inAt, to.Writer(outAt), c.Args[4])
 }
 
 func sendFile(p *Task, c *Call) (uintptr, error) {
-	from, err := p.Files.OnDisk(c.int(1), syscall.EINVAL)
+	source, err := p.Files.Get(c.int(1))
 	if err != nil {
 		return 0, err
+	}
+	var from vfs.Positioned
+	switch f := source.File.(type) {
+	case *vfs.DiskFile:
+		from = f
+	case *vfs.HostFile:
+		from = f
+	default:
+		return 0, syscall.EINVAL
 	}
 	to, err := p.Files.Get(c.int(0))
 	if err != nil {
 		return 0, err
 	}
 	switch f, onDisk := to.File.(*vfs.DiskFile); {
-	case !from.Reads() || onDisk && !f.Writes():
+	case source.Flags&syscall.O_ACCMODE == syscall.O_WRONLY || onDisk && !f.Writes():
 		return 0, syscall.EBADF
 	case onDisk && f.Flags&syscall.O_APPEND != 0:
 		return 0, syscall.EINVAL
 	}
 	at := optional[int64](c, 2)
 	defer storeOptional(c, 2, at)
-	return from.Transfer(at, func(b []byte) (int, error) {
+	return vfs.Transfer(from, at, func(b []byte) (int, error) {
 		n, err := to.Patiently(true, func() (int, error) { return to.TryWrite(b) })
 		return int(n), err
 	}, c.Args[3])
@@ -110,7 +121,7 @@ func splice(p *Task, c *Call) (uintptr, error) {
 	if f, ok := from.File.(*vfs.DiskFile); ok {
 		at := optional[int64](c, 1)
 		defer storeOptional(c, 1, at)
-		return f.Transfer(at, write, c.Args[4])
+		return vfs.Transfer(f, at, write, c.Args[4])
 	}
 	source, ok := from.File.(interface {
 		Read(b []byte, peek bool) (n, size int, from hooks.SocketAddr, err error)

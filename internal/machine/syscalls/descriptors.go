@@ -91,6 +91,11 @@ func control(p *Task, c *Call, o *vfs.Open) (uintptr, error) {
 	switch command {
 	case syscall.F_SETFL:
 		return 0, p.setFlags(o, arg)
+	case syscall.F_SETOWN:
+		o.Owner = arg
+		return 0, nil
+	case syscall.F_GETOWN:
+		return uintptr(o.Owner), nil
 	case setPipeSize, getPipeSize:
 		e, ok := o.File.(*vfs.PipeEnd)
 		if !ok {
@@ -116,7 +121,7 @@ func control(p *Task, c *Call, o *vfs.Open) (uintptr, error) {
 
 // otherCommands are those of fcntl that Linux has and a simulated machine lacks.
 var otherCommands = map[int]string{
-	8: "F_SETOWN", 9: "F_GETOWN", 10: "F_SETSIG", 11: "F_GETSIG", 15: "F_SETOWN_EX", 16: "F_GETOWN_EX",
+	10: "F_SETSIG", 11: "F_GETSIG", 15: "F_SETOWN_EX", 16: "F_GETOWN_EX",
 	1024: "F_SETLEASE", 1025: "F_GETLEASE", 1026: "F_NOTIFY", 1027: "F_DUPFD_QUERY", 1028: "F_CREATED_QUERY",
 	1033: "F_ADD_SEALS", 1034: "F_GET_SEALS", 1035: "F_GET_RW_HINT", 1036: "F_SET_RW_HINT",
 }
@@ -128,10 +133,10 @@ func (p *Task) setFlags(o *vfs.Open, flags int) error {
 	switch added := flags &^ o.Flags; {
 	case onDisk:
 		f.Flags = f.Flags&^changeable | flags&changeable
-	case added&syscall.O_ASYNC != 0:
-		return p.refuseWith(syscall.EINVAL, "fcntl F_SETFL with O_ASYNC")
 	case added&syscall.O_DIRECT != 0:
 		return p.refuseWith(syscall.EINVAL, "fcntl F_SETFL with O_DIRECT on what is not a file")
+	case (flags^o.Flags)&syscall.O_ASYNC != 0:
+		p.signalReadiness(o, added&syscall.O_ASYNC != 0)
 	}
 	o.Flags = o.Flags&^changeable | flags&changeable
 	return nil

@@ -55,15 +55,46 @@ func groups(p *Task, c *Call) (uintptr, error) {
 	return 1, nil
 }
 
-func affinity(p *Task, c *Call) (uintptr, error) {
-	to := c.buffer(2, c.Args[1])
-	if len(to) < 8 {
-		return 0, syscall.EINVAL
+// allIDs answers getresuid and getresgid.
+func allIDs(p *Task, c *Call) (uintptr, error) {
+	for i := range 3 {
+		store(c, i, uint32(vfs.UserID))
 	}
-	clear(to)
-	to[0] = 1<<machine.Processors - 1
-	c.put(2, to)
-	return 8, nil
+	return 0, nil
+}
+
+// setIDs returns the handler of a call that sets so many ids. A process can only keep the one that it has.
+func setIDs(count int) handler {
+	return func(p *Task, c *Call) (uintptr, error) {
+		for i := range count {
+			if id := c.int(i); id != -1 && id != vfs.UserID {
+				return 0, syscall.EPERM
+			}
+		}
+		return 0, nil
+	}
+}
+
+// capabilities answers capget: a process has none.
+func capabilities(p *Task, c *Call) (uintptr, error) {
+	const first, second, third = 0x19980330, 0x20071026, 0x20080522
+	switch version := load[uint32](c, 0); {
+	case version == first:
+		storeOptional(c, 1, new([3]uint32))
+	case version == second || version == third:
+		storeOptional(c, 1, new([6]uint32))
+	default:
+		if store(c, 0, uint32(third)); c.Args[1] != 0 {
+			return 0, syscall.EINVAL
+		}
+	}
+	return 0, nil
+}
+
+// times answers the call of that name, in hundredths of a second.
+func times(p *Task, c *Call) (uintptr, error) {
+	storeOptional(c, 0, new(syscall.Tms))
+	return uintptr(p.Now(process.ClockBoot) / (10 * time.Millisecond)), nil
 }
 
 func fillRandom(p *Task, c *Call) (uintptr, error) {

@@ -17,6 +17,8 @@ const (
 	ioctlKeepOnExec  = 0x5450 // FIONCLEX
 	ioctlCloseOnExec = 0x5451 // FIOCLEX
 	ioctlAsync       = 0x5452 // FIOASYNC
+
+	ioctlClone = 0x40049409 // FICLONE
 )
 
 func ioctl(p *Task, c *Call, o *vfs.Open) (uintptr, error) {
@@ -26,9 +28,8 @@ func ioctl(p *Task, c *Call, o *vfs.Open) (uintptr, error) {
 		switch on := load[int32](c, 2) != 0; {
 		case request == ioctlNonblocking:
 			o.Flags = o.Flags&^syscall.O_NONBLOCK | syscall.O_NONBLOCK*vfs.Bit(on)
-		case on:
-			p.Machine.Refuse("ioctl FIOASYNC")
-			return 0, syscall.ENOTTY
+		default:
+			p.signalReadiness(o, on)
 		}
 		return 0, nil
 	}
@@ -57,6 +58,8 @@ func controlDevice(p *Task, c *Call, o *vfs.Open) (uintptr, error) {
 	case request == ioctlUnread && !f.Info().IsDir():
 		store(c, 2, int32(f.Size()-f.Position(vfs.Here, false)))
 		return 0, nil
+	case request == ioctlClone:
+		return 0, syscall.EOPNOTSUPP // as on ext4
 	case request>>8&0xff != terminal:
 		return 0, p.refuseWith(syscall.ENOTTY, fmt.Sprintf("ioctl %#x on a file", request))
 	}

@@ -46,8 +46,8 @@ func limits(p *Task, c *Call) (uintptr, error) {
 	return 0, nil
 }
 
-// storedOptions are the options of prctl that concern only other processes, debuggers or speed. The
-// process can set them and read them back.
+// storedOptions are the options of prctl that a process can set and read back. Most concern only
+// debuggers or speed.
 var storedOptions = []struct {
 	set, get int
 	first    uintptr
@@ -57,9 +57,9 @@ var storedOptions = []struct {
 	{set: syscall.PR_SET_DUMPABLE, get: syscall.PR_GET_DUMPABLE, first: 1},
 	{set: syscall.PR_SET_KEEPCAPS, get: syscall.PR_GET_KEEPCAPS},
 	{set: syscall.PR_SET_TIMERSLACK, get: syscall.PR_GET_TIMERSLACK, first: 50_000},
-	{set: 36, get: 37, indirect: true}, // PR_SET_CHILD_SUBREAPER
-	{set: 38, get: 39},                 // PR_SET_NO_NEW_PRIVS
-	{set: 41, get: 42},                 // PR_SET_THP_DISABLE
+	{set: process.Subreaper, get: 37, indirect: true},
+	{set: 38, get: 39}, // PR_SET_NO_NEW_PRIVS
+	{set: 41, get: 42}, // PR_SET_THP_DISABLE
 }
 
 // controlProcess answers prctl.

@@ -98,20 +98,27 @@ func (p *Task) receiveAt(c *Call, s *socket.Socket, o *vfs.Open, at memory.Addr,
 	}
 	c.must(m.data.Spread(c.Memory, data[:got.Stored]))
 	control, cut := s.Control(p.Process, got.From, int(m.controlSize), flags&syscall.MSG_CMSG_CLOEXEC != 0)
-	control = control[:min(len(control), int(m.controlSize))]
+	var sender []byte
+	if got.NamesSender() {
+		sender = s.Format(got.From)
+	}
+	flags = flags&syscall.MSG_CMSG_CLOEXEC | syscall.MSG_TRUNC*vfs.Bit(got.Cut) | syscall.MSG_CTRUNC*vfs.Bit(cut)
+	c.endMessage(at, m, sender, control[:min(len(control), int(m.controlSize))], flags)
+	return uintptr(got.Result), nil
+}
+
+// endMessage stores all but the data of a message that was received.
+func (c *Call) endMessage(at memory.Addr, m message, sender, control []byte, flags int) {
 	c.must(c.Memory.Write(m.control, control))
-	if !got.NamesSender() {
+	if sender == nil {
 		m.nameSize = 0
 	} else if !m.name.Null() {
-		name := s.Format(got.From)
-		c.must(c.Memory.Write(m.name, name[:min(len(name), int(m.nameSize))]))
-		m.nameSize = uint32(len(name))
+		c.must(c.Memory.Write(m.name, sender[:min(len(sender), int(m.nameSize))]))
+		m.nameSize = uint32(len(sender))
 	}
-	m.flags = int32(flags&syscall.MSG_CMSG_CLOEXEC | syscall.MSG_TRUNC*vfs.Bit(got.Cut) | syscall.MSG_CTRUNC*vfs.Bit(cut))
 	c.must(memory.Store(c.Memory, at.Add(int(unsafe.Offsetof(m.nameSize))), m.nameSize))
 	c.must(memory.Store(c.Memory, at.Add(int(unsafe.Offsetof(m.controlSize))), uint64(len(control))))
-	c.must(memory.Store(c.Memory, at.Add(int(unsafe.Offsetof(m.flags))), m.flags))
-	return uintptr(got.Result), nil
+	c.must(memory.Store(c.Memory, at.Add(int(unsafe.Offsetof(m.flags))), int32(flags)))
 }
 
 // sendMessages answers sendmmsg.

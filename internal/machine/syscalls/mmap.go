@@ -8,53 +8,68 @@ import (
 	"syscall"
 
 	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/machine/memory"
 	"github.com/terrella-go/terrella/internal/machine/process"
 	"github.com/terrella-go/terrella/internal/machine/vfs"
 )
 
 func mapMemory(p *Task, c *Call) (uintptr, error) {
 	if c.Args[3]&syscall.MAP_ANON != 0 {
-		start, err := real(p, c)
-		if err == nil {
-			p.Mappings.Replace(start, c.Args[1])
-		}
-		return start, err
+		return p.Map(c.Memory, c.Args, nil)
 	}
 	o, err := p.Files.Get(c.int(4))
 	if err != nil {
 		return 0, err
 	}
-	f, ok := o.File.(*vfs.DiskFile)
+	return p.Map(c.Memory, c.Args, o)
+}
+
+// Map answers mmap for an open file, or without one for anonymous memory.
+func (p *Task) Map(m memory.Memory, a [6]uintptr, o *vfs.Open) (start uintptr, err error) {
+	if o == nil {
+		if start, err = m.Manage(syscall.SYS_MMAP, a); err == nil {
+			p.Mappings.Replace(start, a[1])
+		}
+		return start, err
+	}
+	f, onDisk := o.File.(*vfs.DiskFile)
+	installed := o.Installed()
 	if _, zeros := o.File.(vfs.Zero); zeros {
 		return 0, p.refuseWith(syscall.ENODEV, "mmap of /dev/zero instead of MAP_ANONYMOUS")
-	} else if !ok {
+	} else if !onDisk && installed == nil {
 		return 0, syscall.ENODEV
 	}
 	const access = syscall.O_RDONLY | syscall.O_WRONLY | syscall.O_RDWR
-	shared := c.Args[3]&syscall.MAP_SHARED != 0
-	writes := shared && c.Args[2]&syscall.PROT_WRITE != 0
+	shared := a[3]&syscall.MAP_SHARED != 0
+	writes := shared && a[2]&syscall.PROT_WRITE != 0
+	a[3] &^= syscall.MAP_POPULATE // files with large holes would take the memory of their whole size
 	switch {
-	case !shared && c.Args[3]&syscall.MAP_PRIVATE == 0, c.Args[1] == 0, c.Args[5]%vfs.BlockSize != 0:
+	case !shared && a[3]&syscall.MAP_PRIVATE == 0, a[1] == 0, a[5]%vfs.BlockSize != 0:
 		return 0, syscall.EINVAL
 	case o.Flags&access == syscall.O_WRONLY, writes && o.Flags&access != syscall.O_RDWR:
 		return 0, syscall.EACCES
-	}
-	if f.Info().IsDir() {
+	case installed != nil:
+		err = installed.Use(func(fd int) error {
+			a[4] = uintptr(fd)
+			start, err = p.Map(m, a, nil)
+			return err
+		})
+		return start, err
+	case f.Info().IsDir():
 		return 0, syscall.ENODEV
 	}
 	t, err := f.MakeTwin(writes)
 	if err != nil {
 		return 0, err
 	}
-	flags := c.Args[3] &^ syscall.MAP_POPULATE // files with large holes would take the memory of their whole size
-	start, err := c.Memory.Manage(c.Trap, [6]uintptr{c.Args[0], c.Args[1], c.Args[2], flags, uintptr(t.FD), c.Args[5]})
-	if err != nil {
+	a[4] = uintptr(t.FD)
+	if start, err = m.Manage(syscall.SYS_MMAP, a); err != nil {
 		p.FS.Twins.CloseUnused()
 		return 0, err
 	}
 	mayWrite := shared && o.Flags&access == syscall.O_RDWR
-	p.Mappings.Replace(start, c.Args[1], process.Area{
-		Start: start, Size: process.Pages(c.Args[1]), Twin: t, Shared: shared, MayWrite: mayWrite, Offset: int64(c.Args[5]),
+	p.Mappings.Replace(start, a[1], process.Area{
+		Start: start, Size: process.Pages(a[1]), Twin: t, Shared: shared, MayWrite: mayWrite, Offset: int64(a[5]),
 	})
 	return start, nil
 }

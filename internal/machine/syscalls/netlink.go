@@ -44,3 +44,24 @@ func receiveNetlink(n *socket.Netlink, c *Call) (uintptr, error) {
 	}
 	return stored, nil
 }
+
+func sendNetlinkMessage(n *socket.Netlink, c *Call) (uintptr, error) {
+	sent, err := n.TryWrite(c.join(c.message(c.addr(1)).data))
+	return uintptr(sent), err
+}
+
+func receiveNetlinkMessage(n *socket.Netlink, c *Call) (uintptr, error) {
+	m := c.message(c.addr(1))
+	answer := n.Take(c.int(2)&syscall.MSG_PEEK != 0)
+	if answer == nil {
+		return 0, syscall.EAGAIN
+	}
+	stored := min(len(answer), len(c.room(m.data)))
+	c.must(m.data.Spread(c.Memory, answer))
+	kernel := memory.BytesOf(&syscall.RawSockaddrNetlink{Family: syscall.AF_NETLINK})
+	c.endMessage(c.addr(1), m, kernel, nil, syscall.MSG_TRUNC*vfs.Bit(stored < len(answer)))
+	if c.int(2)&syscall.MSG_TRUNC != 0 {
+		return uintptr(len(answer)), nil
+	}
+	return uintptr(stored), nil
+}

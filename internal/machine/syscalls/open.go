@@ -14,11 +14,22 @@ import (
 	"github.com/terrella-go/terrella/internal/machine/vfs"
 )
 
+// openName answers openat, and returns the descriptor.
+func (p *Task) openName(dir int, name string, flags int, mode uint32) (uintptr, error) {
+	o, err := p.Open(dir, name, flags, mode)
+	if err != nil {
+		return 0, err
+	}
+	defer o.Leave() // others may have taken the last descriptor meanwhile
+	return p.Files.Add(o, flags&syscall.O_CLOEXEC != 0, 0)
+}
+
 func openAt(p *Task, c *Call) (uintptr, error) {
 	return p.openName(c.int(0), c.text(1), c.int(2), uint32(c.Args[3]))
 }
 
-func (p *Task) openName(dir int, name string, flags int, mode uint32) (uintptr, error) {
+// Open opens a file as openat does. The caller holds it, and has to leave it.
+func (p *Task) Open(dir int, name string, flags int, mode uint32) (*vfs.Open, error) {
 	if flags&vfs.PathOnly != 0 {
 		flags &= vfs.PathOnly | syscall.O_DIRECTORY | syscall.O_NOFOLLOW | syscall.O_CLOEXEC
 	} else {
@@ -26,38 +37,37 @@ func (p *Task) openName(dir int, name string, flags int, mode uint32) (uintptr, 
 	}
 	if flags&syscall.O_CREAT != 0 && flags&syscall.O_DIRECTORY != 0 ||
 		flags&vfs.Unnamed != 0 && (flags&syscall.O_DIRECTORY == 0 || flags&syscall.O_ACCMODE == syscall.O_RDONLY) {
-		return 0, syscall.EINVAL
+		return nil, syscall.EINVAL
 	}
 	if err := cmp.Or(process.CheckPath(name), p.Files.MayOpen()); err != nil {
-		return 0, err
+		return nil, err
 	}
 	at, err := p.toOpen(dir, name, flags)
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
 	var f vfs.File
-	switch {
+	switch installed := at.Open.Installed(); {
+	case installed != nil:
+		f, err = p.FS.OpenHost(installed, flags)
+		at.Name = installed.Name
 	case at.Open != nil && at.Open.Node() == nil:
-		return p.Files.Add(at.Open, flags&syscall.O_CLOEXEC != 0, 0)
+		at.Open.Hold()
+		return at.Open, nil
 	case at.Open != nil:
 		f, err = at.Open.Node().OpenAgain(flags, p.Masked(0o600))
 		at.Name = at.Open.Path
-	case process.Virtual(at.Name):
-		if f, err = p.Machine.Special(p.Process, at.Name, flags); err != nil {
-			return 0, err
-		}
-		return p.Files.Open(f, flags, at.Name)
+	case vfs.Virtual(at.Name):
+		f, err = p.Machine.Special(p.Process, at.Name, flags)
 	default:
-		f, err = p.FS.OpenOnDisk(at.Entry, flags, p.Masked(mode))
+		f, err = p.FS.OpenOnDisk(at.Entry.Entry, flags, p.Masked(mode))
 	}
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
-	fd, err := p.Files.Open(f, flags, at.Name)
-	if err != nil { // others have taken the last descriptor meanwhile
-		f.Release()
-	}
-	return fd, err
+	o := &vfs.Open{File: f, Flags: flags, Path: at.Name}
+	o.Hold()
+	return o, nil
 }
 
 // toOpen returns the place that open is about.
@@ -78,12 +88,14 @@ func (p *Task) toOpen(dir int, name string, flags int) (process.Place, error) {
 			return at, err
 		case at.Slash && at.Dots == "":
 			return at, syscall.EISDIR
+		case at.ReadOnly && !at.Exists:
+			return at, syscall.EROFS
 		case !follow || flags&syscall.O_EXCL != 0:
 			return at, at.Err
 		case at.Mode&fs.ModeSymlink == 0:
 			return p.Existing(dir, name, 0)
 		}
-		if name, err = p.FS.Disk().Readlink(at.Name); err != nil {
+		if name, err = p.target(at); err != nil {
 			return at, err
 		}
 		if name[0] != '/' {
@@ -91,6 +103,14 @@ func (p *Task) toOpen(dir int, name string, flags int) (process.Place, error) {
 		}
 	}
 	return process.Place{}, syscall.ELOOP
+}
+
+// target returns where the symbolic link at a place leads.
+func (p *Task) target(at process.Place) (string, error) {
+	if at.Host != nil {
+		return at.Target, nil
+	}
+	return p.FS.DiskOf(at.Name).Readlink(at.Name)
 }
 
 // creating returns a handler of a call that makes a new name. Next is the argument after the path.
@@ -104,7 +124,7 @@ func creating(at, isDir bool, f func(p *Task, name string, c *Call, next int) er
 		if err != nil {
 			return 0, err
 		}
-		if process.Virtual(name) {
+		if vfs.Virtual(name) {
 			return 0, syscall.EACCES
 		}
 		if err := f(p, name, c, i+1); err != nil {
@@ -116,7 +136,7 @@ func creating(at, isDir bool, f func(p *Task, name string, c *Call, next int) er
 }
 
 func makeDir(p *Task, name string, c *Call, next int) error {
-	return p.FS.Disk().Mkdir(name, p.Masked(uint32(c.Args[next])&^(syscall.S_ISUID|syscall.S_ISGID)))
+	return p.FS.DiskOf(name).Mkdir(name, p.Masked(uint32(c.Args[next])&^(syscall.S_ISUID|syscall.S_ISGID)))
 }
 
 // makeNode answers mknodat and mknod for the files that are no devices.
@@ -124,11 +144,11 @@ func makeNode(p *Task, name string, c *Call, next int) error {
 	mode := uint32(c.Args[next])
 	switch mode & syscall.S_IFMT {
 	case 0, syscall.S_IFREG:
-		return hooks.MakeSpecialFile(p.FS.Disk(), name, p.Masked(mode))
+		return hooks.MakeSpecialFile(p.FS.DiskOf(name), name, p.Masked(mode))
 	case syscall.S_IFIFO:
-		return hooks.MakeSpecialFile(p.FS.Disk(), name, fs.ModeNamedPipe|p.Masked(mode))
+		return hooks.MakeSpecialFile(p.FS.DiskOf(name), name, fs.ModeNamedPipe|p.Masked(mode))
 	case syscall.S_IFSOCK:
-		return hooks.MakeSpecialFile(p.FS.Disk(), name, fs.ModeSocket|p.Masked(mode))
+		return hooks.MakeSpecialFile(p.FS.DiskOf(name), name, fs.ModeSocket|p.Masked(mode))
 	}
 	return syscall.EPERM
 }
@@ -168,6 +188,15 @@ func workingDir(p *Task, c *Call) (uintptr, error) {
 	return c.put(0, []byte(name+"\x00")), nil
 }
 
+// ChangeDir answers chdir.
+func (p *Task) ChangeDir(name string) error {
+	at, err := p.Existing(process.AtWorkingDir, name, 0)
+	if err != nil {
+		return err
+	}
+	return changeDir(p, at, nil, 0)
+}
+
 func changeDir(p *Task, at process.Place, _ *Call, _ int) error {
 	if at.Open != nil {
 		return p.Enter(at.Open)
@@ -181,7 +210,7 @@ func changeDir(p *Task, at process.Place, _ *Call, _ int) error {
 	if err != nil {
 		return err
 	}
-	if err = p.Enter(&vfs.Open{File: f, Path: at.Name}); err != nil && !process.Virtual(at.Name) {
+	if err = p.Enter(&vfs.Open{File: f, Path: at.Name}); err != nil && !vfs.Virtual(at.Name) {
 		f.Release()
 	}
 	return err

@@ -8,6 +8,7 @@ import (
 	"unsafe"
 
 	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/machine/fdtable"
 	"github.com/terrella-go/terrella/internal/machine/memory"
 	"github.com/terrella-go/terrella/internal/machine/vfs"
 )
@@ -53,6 +54,15 @@ func poll(p *Task, c *Call) (_ uintptr, err error) {
 	}
 	b := c.bytes(0, uintptr(n)*unsafe.Sizeof(pollFd{}))
 	list := memory.Slice[pollFd](b)
+	ready, err := p.await(list, until)
+	if err == nil {
+		c.put(0, b)
+	}
+	return uintptr(ready), err
+}
+
+// await waits until one of some files has an event, and returns how many have.
+func (p *Task) await(list []pollFd, until time.Time) (int, error) {
 	news := make(chan struct{}, 1)
 	ring := func(hooks.Events) {
 		select {
@@ -76,39 +86,87 @@ func poll(p *Task, c *Call) (_ uintptr, err error) {
 			o, err := p.Files.Get(int(f.fd))
 			if err != nil {
 				f.revents = pollNval
-			} else {
-				f.revents = uint16(o.Events(hooks.Events(f.events)))
+			} else if f.revents = uint16(o.Events(hooks.Events(f.events))); f.events&pollSelect != 0 {
+				f.revents &= f.events
 			}
 			if f.revents != 0 {
 				ready++
 			}
 		}
-		if ready > 0 || !vfs.WaitFor(news, until) {
-			c.put(0, b)
-			return uintptr(ready), nil
+		if ready > 0 {
+			return ready, nil
+		}
+		if err := vfs.WaitFor(news, until); err == syscall.ETIMEDOUT {
+			return 0, nil
+		} else if err != nil {
+			return 0, err
 		}
 	}
 }
 
+// pollSelect is a bit that poll does not use. It says that only the events count that are asked for.
+const pollSelect = 0x8000
+
+// selected are the events that count for each of the three sets of select.
+var selected = [3]hooks.Events{hooks.Readable | hooks.HungUp | hooks.Failed, hooks.Writable | hooks.Failed, 0}
+
 func selectFiles(p *Task, c *Call) (uintptr, error) {
-	if c.int(0) != 0 {
-		// Descriptors of a simulated machine are larger than the sets of select can hold, but for the
+	switch {
+	case c.int(0) < 0:
+		return 0, syscall.EINVAL
+	case c.int(0) != 0 && p.FirstDescriptor != 0:
+		// Descriptors of a Go program are larger than the sets of select can hold, but for the
 		// standard ones.
 		p.Machine.Refuse("select of descriptors; use poll or epoll")
 		return 0, syscall.ENOSYS
 	}
-	limit := optional[syscall.Timespec](c, 4)
-	if limit != nil && c.Trap != syscall.SYS_PSELECT6 {
-		t := syscall.NsecToTimespec(optional[syscall.Timeval](c, 4).Nano())
-		limit = &t
+	limit, coarse := optional[syscall.Timespec](c, 4), c.Trap != syscall.SYS_PSELECT6
+	if limit != nil && coarse {
+		*limit = syscall.NsecToTimespec(limit.Sec*1e9 + limit.Nsec*1e3)
 	}
 	until, err := deadlineOf(limit)
 	if err != nil {
 		return 0, err
 	}
-	vfs.WaitFor(make(chan struct{}), until)
-	storeOptional(c, 4, new(syscall.Timespec)) // no time is left
-	return 0, nil
+	count := min(c.int(0), fdtable.DescriptorsEach)
+	var sets [3][]byte
+	var list []pollFd
+	var setOf []int
+	for i := range sets {
+		if c.Args[1+i] == 0 {
+			continue
+		}
+		sets[i] = c.bytes(1+i, uintptr(count+63)/64*8)
+		for fd := range count {
+			if sets[i][fd/8]>>(fd%8)&1 != 0 {
+				list, setOf = append(list, pollFd{fd: int32(fd), events: uint16(selected[i]) | pollSelect}), append(setOf, i)
+			}
+		}
+	}
+	ready, err := p.await(list, until)
+	if limit != nil {
+		left := syscall.NsecToTimespec(int64(max(time.Until(until), 0)))
+		if coarse {
+			left.Nsec /= 1e3
+		}
+		store(c, 4, left)
+	}
+	if err != nil {
+		return 0, err
+	}
+	for _, set := range sets {
+		clear(set)
+	}
+	for i, f := range list {
+		if f.revents == pollNval {
+			return 0, syscall.EBADF
+		}
+		sets[setOf[i]][f.fd/8] |= byte(vfs.Bit(f.revents != 0)) << (f.fd % 8)
+	}
+	for i, set := range sets {
+		c.put(1+i, set)
+	}
+	return uintptr(ready), nil
 }
 
 func makeEpoll(p *Task, c *Call) (uintptr, error) {
@@ -150,9 +208,9 @@ func waitEpoll(p *Task, c *Call, e *vfs.Epoll) (_ uintptr, err error) {
 	}
 	const size = int(unsafe.Sizeof(syscall.EpollEvent{}))
 	b := c.buffer(1, uintptr(most*size))
-	n := e.Await(memory.Slice[syscall.EpollEvent](b), until)
+	n, err := e.Await(memory.Slice[syscall.EpollEvent](b), until)
 	c.put(1, b[:n*size])
-	return uintptr(n), nil
+	return uintptr(n), err
 }
 
 // sysEpollPwait2 is the same on all processors.

@@ -39,10 +39,12 @@ func (p *Task) remove(dir int, name string, flags int) error {
 		return syscall.ENOTEMPTY
 	case at.Err != nil:
 		return at.Err
-	case process.Virtual(at.Name):
+	case vfs.Virtual(at.Name):
 		return syscall.EACCES
+	case at.ReadOnly:
+		return syscall.EROFS
 	}
-	d := p.FS.Disk()
+	d := p.FS.DiskOf(at.Name)
 	info, err := d.Lstat(at.Name)
 	switch {
 	case err != nil:
@@ -107,7 +109,7 @@ func rename(p *Task, oldPath, newPath relativePath, flags int) error {
 	if err != nil {
 		return err
 	}
-	d := p.FS.Disk()
+	d := p.FS.DiskOf(from.Name)
 	var old, now fs.FileInfo
 	if p.FS.Watched() {
 		old, _ = d.Lstat(from.Name)
@@ -139,8 +141,10 @@ func rename(p *Task, oldPath, newPath relativePath, flags int) error {
 // mayRename returns the errors of a rename that follow from its paths, in the order of Linux.
 func mayRename(from, to process.Place, flags int) error {
 	switch {
-	case process.Virtual(from.Name) || process.Virtual(to.Name):
+	case vfs.Virtual(from.Name) || vfs.Virtual(to.Name) || vfs.InMemory(from.Name) != vfs.InMemory(to.Name):
 		return syscall.EXDEV
+	case from.ReadOnly || to.ReadOnly:
+		return syscall.EROFS
 	case from.Dots == "" && to.Dots != "" && flags == noReplace:
 		return syscall.EEXIST
 	case from.Dots != "" || to.Dots != "":
@@ -177,17 +181,17 @@ func link(p *Task, oldPath, newPath relativePath, flags int) error {
 	to, err := p.Vacant(newPath.dir, newPath.name, false)
 	switch {
 	case err != nil:
-	case process.Virtual(to), from.Open == nil && process.Virtual(from.Name):
+	case vfs.Virtual(to), from.Open == nil && (vfs.Virtual(from.Name) || vfs.InMemory(from.Name) != vfs.InMemory(to)):
 		err = syscall.EXDEV
 	case from.Open == nil:
-		err = p.FS.Disk().Link(from.Name, to)
-	case from.Open.Node() == nil || from.Open.Node().InMemory:
+		err = p.FS.DiskOf(to).Link(from.Name, to)
+	case from.Open.Node() == nil || from.Open.Node().InMemory || vfs.InMemory(to):
 		err = syscall.EXDEV
 	default:
 		err = from.Open.Node().Handle().LinkTo(to)
 	}
 	if err == nil && p.FS.Watched() {
-		info, _ := p.FS.Disk().Lstat(to)
+		info, _ := p.FS.DiskOf(to).Lstat(to)
 		p.FS.TellSelf(info, syscall.IN_ATTRIB)
 		p.FS.TellName(to, syscall.IN_CREATE, 0)
 	}
@@ -208,10 +212,10 @@ func symlink(at bool) handler {
 		if err != nil {
 			return 0, err
 		}
-		if process.Virtual(name) {
+		if vfs.Virtual(name) {
 			return 0, syscall.EACCES
 		}
-		err = p.FS.Disk().Symlink(c.text(0), name)
+		err = p.FS.DiskOf(name).Symlink(c.text(0), name)
 		if err == nil {
 			p.FS.TellName(name, syscall.IN_CREATE, 0)
 		}
@@ -236,6 +240,8 @@ func readlink(at bool) handler {
 		target, ok := p.Machine.SpecialLink(p.Process, link.Name)
 		switch {
 		case ok:
+		case link.Host != nil && link.Target != "":
+			target = link.Target
 		case c.text(i) == "":
 			if link.Open == nil || link.Open.Node() == nil {
 				return 0, syscall.ENOENT
@@ -244,7 +250,7 @@ func readlink(at bool) handler {
 		case link.Open != nil:
 			err = syscall.EINVAL
 		default:
-			target, err = p.FS.Disk().Readlink(link.Name)
+			target, err = p.target(link)
 		}
 		if err != nil {
 			return 0, err

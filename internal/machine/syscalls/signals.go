@@ -14,24 +14,6 @@ func exit(p *Task, c *Call) (uintptr, error) {
 	return 0, nil
 }
 
-// kill answers kill, tkill and tgkill: a process can reach itself only.
-func kill(p *Task, c *Call) (uintptr, error) {
-	target, sig := c.int(0), syscall.Signal(c.int(1))
-	if c.Trap == syscall.SYS_TGKILL {
-		sig = syscall.Signal(c.int(2))
-	}
-	switch {
-	case target != p.Pid && target != 0 && target != -p.Pid:
-		return 0, syscall.ESRCH
-	case sig == 0:
-		return 0, nil
-	case sig < 0 || sig > 64:
-		return 0, syscall.EINVAL
-	}
-	p.Raise(sig)
-	return 0, nil
-}
-
 // sigaction sets what a signal does without package os/signal: nothing, or what it does by default.
 // Handlers can't be set: they are machine code.
 func sigaction(p *Task, c *Call) (uintptr, error) {

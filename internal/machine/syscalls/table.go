@@ -121,8 +121,9 @@ var table = [512]handler{
 	syscall.SYS_SETSOCKOPT:  onSocket(setOption), syscall.SYS_GETSOCKOPT: onSocket(getOption),
 	syscall.SYS_SENDTO:   orNetlink(sendNetlink, onSocket(sendTo)),
 	syscall.SYS_RECVFROM: orNetlink(receiveNetlink, onSocket(receiveFrom)),
-	syscall.SYS_SENDMSG:  onSocket(sendMessage), syscall.SYS_RECVMSG: onSocket(receiveMessage),
-	sysSendmmsg: onSocket(sendMessages), sysRecvmmsg: onSocket(receiveMessages),
+	syscall.SYS_SENDMSG:  orNetlink(sendNetlinkMessage, onSocket(sendMessage)),
+	syscall.SYS_RECVMSG:  orNetlink(receiveNetlinkMessage, onSocket(receiveMessage)),
+	sysSendmmsg:          onSocket(sendMessages), sysRecvmmsg: onSocket(receiveMessages),
 
 	sysPpoll: poll, syscall.SYS_PSELECT6: selectFiles,
 	syscall.SYS_EPOLL_CREATE1: makeEpoll, syscall.SYS_EPOLL_CTL: on(syscall.EINVAL, changeEpoll),
@@ -138,19 +139,29 @@ var table = [512]handler{
 	syscall.SYS_MLOCK: number(0), syscall.SYS_MUNLOCK: number(0), syscall.SYS_MLOCKALL: number(0), syscall.SYS_MUNLOCKALL: number(0),
 	syscall.SYS_FUTEX: futex, sysMembarrier: real,
 
-	syscall.SYS_GETPID: processID, syscall.SYS_GETTID: processID, syscall.SYS_GETPPID: number(1), syscall.SYS_GETPGID: processID,
+	syscall.SYS_GETPID: processID, syscall.SYS_GETTID: processID, syscall.SYS_GETPPID: parentID,
+	syscall.SYS_GETPGID: groupID, syscall.SYS_GETSID: groupID, syscall.SYS_SETPGID: setGroup,
+	syscall.SYS_SETSID: setSession, syscall.SYS_GETRESUID: allIDs, syscall.SYS_GETRESGID: allIDs,
+	syscall.SYS_SETUID: setIDs(1), syscall.SYS_SETREUID: setIDs(2), syscall.SYS_SETRESUID: setIDs(3),
+	syscall.SYS_SETGID: setIDs(1), syscall.SYS_SETREGID: setIDs(2), syscall.SYS_SETRESGID: setIDs(3),
+	syscall.SYS_SETGROUPS: fails(syscall.EPERM), syscall.SYS_CAPGET: capabilities, syscall.SYS_TIMES: times,
 	syscall.SYS_GETUID: number(vfs.UserID), syscall.SYS_GETEUID: number(vfs.UserID), syscall.SYS_GETGID: number(vfs.UserID), syscall.SYS_GETEGID: number(vfs.UserID),
 	syscall.SYS_GETGROUPS: groups, syscall.SYS_UMASK: setUmask, syscall.SYS_UNAME: systemName, syscall.SYS_SYSINFO: systemInfo,
 	syscall.SYS_GETRLIMIT: limits, syscall.SYS_SETRLIMIT: limits, sysPrlimit: limits, syscall.SYS_GETRUSAGE: usage,
 	syscall.SYS_SCHED_GETAFFINITY: affinity, syscall.SYS_SCHED_YIELD: number(0), syscall.SYS_GETPRIORITY: number(20), syscall.SYS_PRCTL: controlProcess,
 	sysGetrandom: fillRandom,
 
+	syscall.SYS_SETPRIORITY: number(0), syscall.SYS_SCHED_SETAFFINITY: number(0), sysGetcpu: currentCPU,
+	syscall.SYS_SCHED_GETSCHEDULER: number(0), syscall.SYS_SCHED_SETSCHEDULER: setPolicy,
+	syscall.SYS_SCHED_GETPARAM: priority, syscall.SYS_SCHED_SETPARAM: number(0),
+	syscall.SYS_SCHED_GET_PRIORITY_MIN: priorityRange, syscall.SYS_SCHED_GET_PRIORITY_MAX: priorityRange,
+
 	syscall.SYS_GETTIMEOFDAY: timeOfDay, syscall.SYS_CLOCK_GETTIME: clockTime, syscall.SYS_CLOCK_GETRES: clockResolution,
 	syscall.SYS_NANOSLEEP: sleep(0), syscall.SYS_CLOCK_NANOSLEEP: sleep(2),
 
 	syscall.SYS_KILL: kill, syscall.SYS_TGKILL: kill, syscall.SYS_TKILL: kill, syscall.SYS_RT_SIGACTION: sigaction,
 	syscall.SYS_EXIT: exit, syscall.SYS_EXIT_GROUP: exit,
-	sysPidfdOpen: fails(syscall.ENOSYS), syscall.SYS_WAIT4: fails(syscall.ECHILD), syscall.SYS_WAITID: fails(syscall.ECHILD),
+	sysPidfdOpen: fails(syscall.ENOSYS), syscall.SYS_WAIT4: waitForChild, syscall.SYS_WAITID: waitForID,
 }
 
 // These numbers are the same on all processors.

@@ -18,6 +18,7 @@ const (
 	sysPrlimit        = syscall.SYS_PRLIMIT64
 	sysRecvmmsg       = 299
 	sysSendmmsg       = 307
+	sysGetcpu         = 309
 	sysRenameat2      = 316
 	sysGetrandom      = 318
 	sysMemfdCreate    = 319
@@ -60,6 +61,7 @@ func init() {
 		syscall.SYS_EPOLL_CREATE: makeEpoll,
 		syscall.SYS_EVENTFD:      makeCounter,
 		syscall.SYS_INOTIFY_INIT: makeWatcher,
+		syscall.SYS_GETPGRP:      func(p *Task, _ *Call) (uintptr, error) { return uintptr(p.Group), nil },
 		syscall.SYS_TIME: func(_ *Task, c *Call) (uintptr, error) {
 			now := time.Now().Unix()
 			storeOptional(c, 0, &now)

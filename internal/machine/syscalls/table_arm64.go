@@ -13,6 +13,7 @@ const (
 	sysPrlimit        = syscall.SYS_PRLIMIT64
 	sysRecvmmsg       = 243
 	sysSendmmsg       = 269
+	sysGetcpu         = 168
 	sysRenameat2      = 276
 	sysGetrandom      = 278
 	sysMemfdCreate    = 279

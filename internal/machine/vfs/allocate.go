@@ -11,7 +11,7 @@ func (f *DiskFile) Resize(size int64) error {
 	if f.Writes() && size > caller().LargestFile() && size > f.Size() {
 		return TooLarge()
 	}
-	f.fs.Store()
+	f.store()
 	err := f.Truncate(size)
 	if err == nil {
 		f.fs.Twins.resized(f.Inode(), size)
@@ -30,7 +30,7 @@ const (
 // Allocate reserves, zeroes or frees a range, with a mode of fallocate.
 func (f *DiskFile) Allocate(from, end int64, mode int) error {
 	what := mode &^ KeepSize
-	f.fs.Store()
+	f.store()
 	if err := f.Handle().Allocate(from, end, what != 0, what != PunchHole, mode&KeepSize == 0); err != nil {
 		return err
 	}
@@ -50,7 +50,7 @@ func (f *DiskFile) Seek(off int64, whence int) (int64, error) {
 		return f.listing.seek(off, whence)
 	}
 	if whence == seekData || whence == SeekHole {
-		f.fs.Store()
+		f.store()
 		at, err := f.Handle().Next(off, whence == seekData)
 		if err != nil {
 			return 0, err

@@ -39,7 +39,7 @@ type DiskFile struct {
 	disk.File
 	fs       *FS
 	Flags    int  // of open and fcntl
-	InMemory bool // memfd_create has made it: it is not on the machine's disk
+	InMemory bool // memfd_create has made it, or it is in /dev/shm: it is not on the machine's disk
 	listing  listing
 }
 
@@ -112,7 +112,7 @@ func (f *DiskFile) Fstat(to *syscall.Stat_t) error {
 // OpenOnDisk opens a file of the disk.
 func (v *FS) OpenOnDisk(at hooks.Entry, flags int, mode fs.FileMode) (File, error) {
 	const exclusive = syscall.O_CREAT | syscall.O_EXCL
-	d := v.Disk()
+	d, inMemory := v.DiskOf(at.Name), InMemory(at.Name)
 	switch {
 	case at.Exists && flags&exclusive == exclusive:
 		return nil, syscall.EEXIST
@@ -128,7 +128,7 @@ func (v *FS) OpenOnDisk(at hooks.Entry, flags int, mode fs.FileMode) (File, erro
 		if err != nil {
 			return nil, err
 		}
-		return &DiskFile{File: f.(disk.File), fs: v, Flags: flags}, nil
+		return &DiskFile{File: f.(disk.File), fs: v, Flags: flags, InMemory: inMemory}, nil
 	}
 	f, err := d.OpenFile(at.Name, diskFlags(flags), mode)
 	if err != nil {
@@ -139,7 +139,7 @@ func (v *FS) OpenOnDisk(at hooks.Entry, flags int, mode fs.FileMode) (File, erro
 		}
 		return nil, err
 	}
-	opened := &DiskFile{File: f, fs: v, Flags: flags}
+	opened := &DiskFile{File: f, fs: v, Flags: flags, InMemory: inMemory}
 	if !at.Exists {
 		opened.Tell(syscall.IN_CREATE)
 	}
@@ -171,11 +171,11 @@ func (f PathFile) Fstat(to *syscall.Stat_t) error { return f.To.Fstat(to) }
 
 // OpenPath opens any file of the disk, without access to its contents.
 func (v *FS) OpenPath(name string) (*DiskFile, error) {
-	f, err := hooks.OpenPath(v.Disk(), name)
+	f, err := hooks.OpenPath(v.DiskOf(name), name)
 	if err != nil {
 		return nil, err
 	}
-	return &DiskFile{File: f.(disk.File), fs: v}, nil
+	return &DiskFile{File: f.(disk.File), fs: v, InMemory: InMemory(name)}, nil
 }
 
 // OpenAgain opens what is open already, whatever names it has. With O_TMPFILE it makes a file of a mode.
@@ -237,7 +237,7 @@ func (f *DiskFile) DropCache(off, end int64) {
 func (v *FS) LookUp(name string, follow bool) (fs.FileInfo, error) {
 	v.Store()
 	if follow {
-		return v.Disk().Stat(name)
+		return v.DiskOf(name).Stat(name)
 	}
-	return v.Disk().Lstat(name)
+	return v.DiskOf(name).Lstat(name)
 }

@@ -190,11 +190,16 @@ func (e *Epoll) add(key interestKey) *interest {
 }
 
 // Await reports the files that are ready, as soon as one is. The zero time is never.
-func (e *Epoll) Await(to []syscall.EpollEvent, until time.Time) int {
+func (e *Epoll) Await(to []syscall.EpollEvent, until time.Time) (int, error) {
 	for {
 		changes, _ := e.next(false)
-		if n := e.collect(to); n > 0 || !WaitFor(changes, until) {
-			return n
+		if n := e.collect(to); n > 0 {
+			return n, nil
+		}
+		if err := WaitFor(changes, until); err == syscall.ETIMEDOUT {
+			return 0, nil
+		} else if err != nil {
+			return 0, err
 		}
 	}
 }

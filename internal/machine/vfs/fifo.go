@@ -5,6 +5,7 @@ package vfs
 import (
 	"io/fs"
 	"syscall"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/hooks"
 )
@@ -58,7 +59,10 @@ func (v *FS) openFifo(info fs.FileInfo, flags int) (File, error) {
 	f.announce(hooks.AnyEvent)
 	for waits && e.reads != e.writes && f.count(e.reads) == 0 && f.opened[other] == before {
 		changes, _ := e.next(false)
-		<-changes
+		if err := WaitFor(changes, time.Time{}); err != nil {
+			e.Release()
+			return nil, err
+		}
 	}
 	return e, nil
 }

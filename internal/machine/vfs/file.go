@@ -31,6 +31,9 @@ type Open struct {
 	Flags int     // of open and fcntl
 	users int     // descriptors, working directories and messages; the turn guards it
 	bells []*bell // of those who watch the file
+
+	Owner    int    // the process that gets SIGIO, or below 0 the group
+	endAsync func() // see Async
 }
 
 // Hold gives the file one more user.

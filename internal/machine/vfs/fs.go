@@ -13,6 +13,7 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/kernel/turn"
+	"github.com/terrella-go/terrella/internal/machine/hostfs"
 )
 
 // An FS is what the open files of a machine have in common. It lasts as long as the processes of one life
@@ -22,9 +23,13 @@ type FS struct {
 	Disk func() *disk.Disk
 	// Holds reports whether a process has a descriptor of a file.
 	Holds func(inode uint64) bool
+	// Host has the installed files. It is nil until a process looks for a real program.
+	Host *hostfs.View
+	// Placeholder is the empty file that stands for the Go program. An installed file of that name hides it.
+	Placeholder string
 
 	mu       turn.Lock
-	inMemory *disk.Disk // see openInMemory
+	inMemory *disk.Disk // see memory
 	Twins    Twins
 	locks    lockQueue
 	fifos    map[uint64]*fifo // by inode
@@ -32,18 +37,20 @@ type FS struct {
 	moves    atomic.Uint32 // counts renames, for watchers
 }
 
-// A Caller is the process of the goroutine that runs. Files belong to no process, so they ask it.
+// A Caller is the process or the thread that makes a system call. Files belong to no process, so they ask it.
 type Caller interface {
 	// Device returns the number of the file system.
 	Device() uint64
 	// LargestFile returns the size up to which it may write a file.
 	LargestFile() int64
-	// Signal sends it a signal that ends no process.
+	// Signal sends it a signal that ends no Go program.
 	Signal(os.Signal) bool
+	// Interrupt returns what ends its waits, nil if nothing does.
+	Interrupt() *Interrupt
 }
 
 func caller() Caller {
-	c, _ := kernel.Process().(Caller)
+	c, _ := kernel.Thread().(Caller)
 	return c
 }
 
@@ -55,13 +62,7 @@ func TooLarge() error {
 
 // OpenInMemory returns a new file without a name. Such files lie on a disk that no fault strikes.
 func (v *FS) OpenInMemory(flags int, mode fs.FileMode) (*DiskFile, error) {
-	v.mu.Lock()
-	if v.inMemory == nil {
-		v.inMemory = disk.New(disk.Options{Now: time.Now})
-	}
-	d := v.inMemory
-	v.mu.Unlock()
-	f, err := hooks.OpenUnnamed(d, ".", syscall.O_RDWR, mode)
+	f, err := hooks.OpenUnnamed(v.memory(), ".", syscall.O_RDWR, mode)
 	if err != nil {
 		return nil, err
 	}

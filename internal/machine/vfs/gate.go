@@ -49,6 +49,8 @@ func (g *gate) next(write bool) (<-chan struct{}, time.Time) {
 	return g.changes, g.deadline[Bit(write)]
 }
 
+func (g *gate) Ready(write bool) bool { return g.ready(write) }
+
 func (g *gate) Expired(write bool, evicted *bool) hooks.Woken {
 	g.mu.Lock()
 	defer g.mu.Unlock()

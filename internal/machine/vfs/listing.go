@@ -6,7 +6,11 @@ import (
 	"encoding/binary"
 	"io"
 	"io/fs"
+	"path"
+	"slices"
 	"syscall"
+
+	"github.com/terrella-go/terrella/internal/machine/hostfs"
 )
 
 // A listing is the state of a directory that is being read.
@@ -74,8 +78,22 @@ func (f *DiskFile) Listed() (*listing, error) {
 		}
 		list = appendEntry(list, e.Name(), InodeOf(info), e.Type())
 	}
-	l.entries, l.end = list, 0
+	l.entries, l.end = appendInstalled(list, f.installed(entries)), 0
 	return l, nil
+}
+
+// installed returns the installed files that show in a directory of the disk, which has these entries.
+func (f *DiskFile) installed(entries []fs.DirEntry) []*hostfs.File {
+	if f.fs.Host == nil || f.InMemory {
+		return nil
+	}
+	name, ok := f.Handle().Path()
+	if !ok {
+		return nil
+	}
+	return slices.DeleteFunc(f.fs.Host.List(name), func(h *hostfs.File) bool {
+		return slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() == path.Base(h.Name) })
+	})
 }
 
 var entryTypes = map[fs.FileMode]byte{

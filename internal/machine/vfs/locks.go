@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 	"syscall"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/kernel/turn"
 )
@@ -53,14 +54,14 @@ func (q *lockQueue) any() bool {
 	return len(q.records) > 0
 }
 
-func (q *lockQueue) wait() {
+func (q *lockQueue) wait() error {
 	q.mu.Lock()
 	if q.waiting == nil {
 		q.waiting = make(chan struct{})
 	}
 	ch := q.waiting
 	q.mu.Unlock()
-	<-ch
+	return WaitFor(ch, time.Time{})
 }
 
 // Flock locks or unlocks the whole file.
@@ -79,7 +80,9 @@ func (f *DiskFile) Flock(how int) error {
 		if err == nil || how&syscall.LOCK_NB != 0 || Errno(err) != syscall.EWOULDBLOCK {
 			return err
 		}
-		f.fs.locks.wait()
+		if err := f.fs.locks.wait(); err != nil {
+			return err
+		}
 	}
 }
 
@@ -157,7 +160,9 @@ func (v *FS) LockRecord(o *Open, command int, l *syscall.Flock_t, process *Holde
 		case command == OpenSetLock:
 			return syscall.EAGAIN
 		}
-		v.locks.wait()
+		if err := v.locks.wait(); err != nil {
+			return err
+		}
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 	"syscall"
 
 	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/net"
+	simnet "github.com/terrella-go/terrella/net"
 )
 
 type PipeEnd struct {

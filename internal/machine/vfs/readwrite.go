@@ -39,7 +39,7 @@ func (f *DiskFile) get(b []byte, off int64) (n int, err error) {
 	case off > math.MaxInt64-int64(len(b)):
 		return 0, syscall.EINVAL
 	}
-	f.fs.Store()
+	f.store()
 	if f.Flags&syscall.O_DIRECT != 0 {
 		at := f.Position(off, false)
 		if at < f.Size() && !aligned(at, len(b)) {
@@ -127,8 +127,8 @@ const mostCopied = 1 << 20
 
 // Transfer copies data of a file from an offset on, or from that of the file. What was not written
 // counts as not read.
-func (f *DiskFile) Transfer(at *int64, write func([]byte) (int, error), size uintptr) (uintptr, error) {
-	here, err := f.File.Seek(0, io.SeekCurrent)
+func Transfer(f Positioned, at *int64, write func([]byte) (int, error), size uintptr) (uintptr, error) {
+	here, err := f.Seek(0, io.SeekCurrent)
 	if err != nil {
 		return 0, err
 	}
@@ -150,7 +150,7 @@ func (f *DiskFile) Transfer(at *int64, write func([]byte) (int, error), size uin
 	}
 	*at += int64(n)
 	if moves {
-		_, err = f.File.Seek(*at, io.SeekStart)
+		_, err = f.Seek(*at, io.SeekStart)
 	}
 	return uintptr(n), err
 }

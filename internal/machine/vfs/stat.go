@@ -105,6 +105,9 @@ func (o *Open) DirName() (string, error) {
 	if f, ok := o.File.(*folder); ok {
 		return f.name, nil
 	}
+	if f, ok := o.File.(*HostFile); ok && f.Mode.IsDir() {
+		return f.Name, nil
+	}
 	f := o.Node()
 	if f == nil || !f.Info().IsDir() {
 		return "", syscall.ENOTDIR

@@ -68,6 +68,7 @@ type Twin struct {
 	File     handle // opened for the twin alone
 	Areas    int    // that show it
 	size     int64
+	inMemory bool
 	writable bool
 	known    map[int64][]byte // what both sides had last, by the number of the block, if it is writable; zeros may be missing
 }
@@ -111,12 +112,13 @@ func newTwin(f *DiskFile) (*Twin, error) {
 		return nil, err
 	}
 	name := []byte("terrella\x00")
-	fd, _, errno := syscall.RawSyscall(memfdCreate[runtime.GOARCH], uintptr(unsafe.Pointer(&name[0])), 0, 0)
+	const closeOnExec = 1
+	fd, _, errno := syscall.RawSyscall(memfdCreate[runtime.GOARCH], uintptr(unsafe.Pointer(&name[0])), closeOnExec, 0)
 	if errno != 0 {
 		own.Close()
 		return nil, errno
 	}
-	t := &Twin{inode: f.Inode(), FD: int(fd), File: own.(handle)}
+	t := &Twin{inode: f.Inode(), FD: int(fd), File: own.(handle), inMemory: f.InMemory}
 	err = t.File.ReadPages(func(off int64, data []byte) { syscall.Pwrite(t.FD, data, off) })
 	if err != nil {
 		t.close()
@@ -205,12 +207,29 @@ func (m *Twins) zeroed(inode uint64, from, to int64) {
 	}
 }
 
-// Store brings to the disk what was stored in mapped memory.
+// Store brings to the machine's disk what was stored in mapped memory.
 func (v *FS) Store() {
 	m := &v.Twins
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for _, t := range m.all {
+		if !t.inMemory {
+			t.store()
+		}
+	}
+}
+
+// store is Store before a file is read or resized. A file in memory is looked at only then: processes
+// that share memory change it all the time.
+func (f *DiskFile) store() {
+	if !f.InMemory {
+		f.fs.Store()
+		return
+	}
+	m := &f.fs.Twins
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if t := m.find(f.Inode()); t != nil {
 		t.store()
 	}
 }

@@ -15,6 +15,7 @@ import (
 type Waiter interface {
 	Events() hooks.Events
 	Wait(write bool, evicted *bool) hooks.Woken
+	Ready(write bool) bool
 	Expired(write bool, evicted *bool) hooks.Woken
 	SetDeadline(t time.Time, read, write bool)
 	Evict(evicted *bool)
@@ -57,8 +58,8 @@ var ErrShutDown error = syscall.ESHUTDOWN
 
 // A limited file has reasons of its own to end a wait.
 type limited interface {
-	// WaitWithin waits, unless it reports false.
-	WaitWithin(write bool) (done bool, err error)
+	// Patience returns how long a call may wait, 0 for ever. With an error it may not wait at all.
+	Patience(write bool) (time.Duration, error)
 }
 
 // A streaming file takes a write in parts: it is a socket or a pipe.
@@ -70,15 +71,44 @@ func (o *Open) Wait(write bool) error {
 	if !ok || !o.Blocks() {
 		return syscall.EAGAIN
 	}
+	var limit time.Duration
 	if l, ok := w.(limited); ok {
-		if done, err := l.WaitWithin(write); done {
+		var err error
+		if limit, err = l.Patience(write); err != nil {
 			return err
 		}
 	}
-	if w.Wait(write, nil) == hooks.IsClosed {
+	if i := interrupt(); i != nil {
+		return i.awaitFile(o, w, write, limit)
+	}
+	var evicted *bool
+	if limit > 0 {
+		w.SetDeadline(time.Now().Add(limit), !write, write)
+		defer w.SetDeadline(time.Time{}, !write, write)
+		evicted = new(bool)
+	}
+	switch w.Wait(write, evicted) {
+	case hooks.IsClosed:
 		return syscall.EBADF
+	case hooks.IsLate:
+		return syscall.EAGAIN
 	}
 	return nil
+}
+
+// Async has signal called whenever the file may have become ready, as O_ASYNC says, or no more.
+func (o *Open) Async(on bool, signal func()) {
+	if o.endAsync != nil {
+		o.endAsync()
+	}
+	if o.Flags, o.endAsync = o.Flags&^syscall.O_ASYNC, nil; on {
+		o.Flags |= syscall.O_ASYNC
+		o.endAsync = o.Watch(func(e hooks.Events) {
+			if o.users > 0 && e != hooks.Writable {
+				signal()
+			}
+		})
+	}
 }
 
 // Patiently calls f until it no longer fails because it would have to wait.
@@ -125,7 +155,7 @@ func (o *Open) Completely(data []byte, write func([]byte) (int, error)) (done ui
 }
 
 // BrokenPipe sends SIGPIPE if a write has failed with EPIPE, and returns the error. The signal ends no
-// Go program: only one that has asked for it notices.
+// Go program: only one that has asked for it notices. It ends a real program that does not handle it.
 func BrokenPipe(err error) error {
 	if err == syscall.EPIPE {
 		if p := caller(); p != nil {
@@ -133,27 +163,6 @@ func BrokenPipe(err error) error {
 		}
 	}
 	return err
-}
-
-// WaitFor waits until a channel is ready, or until a time. The zero time is never. It reports false if
-// the time is over.
-func WaitFor(ch <-chan struct{}, until time.Time) bool {
-	if until.IsZero() {
-		<-ch
-		return true
-	}
-	left := time.Until(until)
-	if left <= 0 {
-		return false
-	}
-	t := time.NewTimer(left)
-	defer t.Stop()
-	select {
-	case <-ch:
-		return true
-	case <-t.C:
-		return false
-	}
 }
 
 // The bits of poll that hooks.Events does not name.

@@ -206,8 +206,8 @@ func (v *FS) gone(info fs.FileInfo) {
 // TellName lets those know who watch the file of a name.
 func (v *FS) TellName(name string, mask, cookie uint32) {
 	if v.Watched() {
-		info, _ := v.Disk().Lstat(name)
-		v.Tell(v.Disk(), name, mask, cookie, info)
+		info, _ := v.DiskOf(name).Lstat(name)
+		v.Tell(v.DiskOf(name), name, mask, cookie, info)
 	}
 }
 

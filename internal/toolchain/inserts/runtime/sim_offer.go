@@ -25,6 +25,7 @@ var simOffers = []simOffer{
 	{"runtime.simWaitIdle", simWaitIdle},
 	{"runtime.simUnmarked", simUnmarked},
 	{"runtime.simMarked", simMarked},
+	{"runtime.simGoOutside", simGoOutside},
 
 	{"runtime.simHold", simHold},
 	{"runtime.simRelease", simRelease},
@@ -61,6 +62,8 @@ var simOffers = []simOffer{
 	{"runtime.simOwn", &simOwn},
 	{"runtime.simSetProcess", simSetProcess},
 	{"runtime.simProcess", simProcess},
+	{"runtime.simAsThread", simAsThread},
+	{"runtime.simThread", simThread},
 	{"runtime.simReal", simReal},
 	{"runtime.simPoint", simPoint},
 	{"runtime.simPointOfDevice", simPointOfDevice},

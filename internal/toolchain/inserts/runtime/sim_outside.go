@@ -2,7 +2,10 @@
 
 package runtime
 
-import "unsafe"
+import (
+	"internal/runtime/sys"
+	"unsafe"
+)
 
 // Goroutines of a world may wait for what was made outside of it: a channel, a timer, a WaitGroup.
 // While others can run, or time can move, that makes no difference. When nobody can, the world has not
@@ -57,6 +60,16 @@ func (w *simWorld) rouse() {
 	if w.away.Load() == 1 && w.away.CompareAndSwap(1, 0) {
 		ready(w.host, 0, true)
 	}
+}
+
+// simGoOutside starts f in no world, as if the caller of simRun had done so.
+func simGoOutside(f func()) {
+	host, pc := simMustWorld("Outside").host, sys.GetCallerPC()
+	systemstack(func() {
+		newg := newproc1(*(**funcval)(unsafe.Pointer(&f)), host, pc, false, waitReasonZero)
+		runqput(getg().m.p.ptr(), newg, false)
+		wakep()
+	})
 }
 
 // simAsk notes that a goroutine asks the timer of c, which fires by real time if it is one of outside.

@@ -79,6 +79,33 @@ func simHandOn(lo, hi, trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2, errno uint
 	return r1, r2, errno
 }
 
+// simAsThread calls f as a system call is answered, for a thread of a real program or for nil. The
+// goroutine notes the thread as two numbers, so that it keeps no memory alive once it is dead.
+func simAsThread(thread any, f func()) {
+	gp := getg()
+	s := &gp.sim
+	hosted, answering, outer := s.hosted, s.answering, s.thread
+	s.hosted, s.answering, s.thread = false, true, *(*[2]uintptr)(unsafe.Pointer(&thread))
+	ordered := raceenabled && !answering
+	if ordered {
+		simRaceEnterCall(gp)
+	}
+	f()
+	if ordered {
+		simRaceLeaveCall(gp)
+	}
+	s.hosted, s.answering, s.thread = hosted, answering, outer
+	KeepAlive(thread)
+}
+
+// simThread returns the thread for which the current goroutine acts, or else its process.
+func simThread() any {
+	if s := &getg().sim; s.thread[0] != 0 {
+		return *(*any)(unsafe.Pointer(&s.thread))
+	}
+	return simProcess()
+}
+
 // simRaceEnterCall tells the race detector that the system calls of a process are answered one at a
 // time, also where one waits in the middle. Package machine is not instrumented, but the runtime
 // reports what it does to maps and slices. This order hides no more of a program's races than the

@@ -170,6 +170,8 @@ type simG struct {
 	prev          guintptr
 	next          guintptr // the group's list
 
+	thread [2]uintptr // an interface value; see simAsThread
+
 	held       [simHeldMax]simHeld        // locks, the latest last
 	lockRoots  [simHeldMax]unsafe.Pointer // the same locks and that in waits, in any order, for the collector; see simLocking
 	nheld      int32

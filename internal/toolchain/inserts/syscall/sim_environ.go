@@ -24,6 +24,8 @@ func init() {
 	runtime_simAddOffer("syscall.simUnsetenv", &simUnsetenv)
 	runtime_simAddOffer("syscall.simEnviron", &simEnviron)
 	runtime_simAddOffer("syscall.simRefuse", &simRefuse)
+	runtime_simAddOffer("syscall.simStart", &simStart)
+	runtime_simAddOffer("syscall.simLookFor", &simLookFor)
 }
 
 // The environment of hosted goroutines. Package machine sets these.
@@ -34,9 +36,17 @@ var (
 	simEnviron  func() []string
 )
 
-// simRefuse returns the error of starting a program, which a simulated machine can't do. Package
-// machine sets it.
-var simRefuse func(program string) error
+// How hosted goroutines start programs. Package machine sets these.
+var (
+	simStart   func(file string, argv []string, attr *ProcAttr) (pid int, err error)
+	simLookFor func(file string)          // is called before package os/exec looks at a file
+	simRefuse  func(program string) error // returns the error for a program that can't be started
+)
+
+// simLookForProgram is simLookFor for package os/exec.
+//
+//go:linkname simLookForProgram
+func simLookForProgram(file string) { simLookFor(file) }
 
 // simRefuseProgram is simRefuse for package os/exec.
 //

@@ -13,7 +13,10 @@ func runtime_simHosted() bool
 //go:linkname syscall_simRefuseProgram syscall.simRefuseProgram
 func syscall_simRefuseProgram(program string) error
 
-// simRefused says why a simulated machine does not find a program: it can't start any.
+//go:linkname syscall_simLookForProgram syscall.simLookForProgram
+func syscall_simLookForProgram(file string)
+
+// simRefused names a program that a simulated machine does not find.
 func (c *Cmd) simRefused() {
 	var e *Error
 	if errors.As(c.Err, &e) && e.Err == ErrNotFound {

@@ -1,0 +1,28 @@
+package kernel
+
+import (
+	"sync/atomic"
+	"syscall"
+)
+
+// Outside calls f in no world, while the current goroutine's world stands still. So f may run a world
+// of its own. The call leaves no mark in the schedule, and the watchdog waits for it.
+func Outside(f func()) {
+	if !InWorld() {
+		f()
+		return
+	}
+	Unmarked(0, func() {
+		OnRealMachine(func() {
+			var done atomic.Bool
+			simGoOutside(func() {
+				defer done.Store(true)
+				f()
+			})
+			for !done.Load() {
+				syscall.Nanosleep(&syscall.Timespec{Nsec: 2e6}, nil) // a real call keeps the turn
+				Working()
+			}
+		})
+	})
+}

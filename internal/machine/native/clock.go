@@ -1,0 +1,117 @@
+//go:build linux && amd64
+
+package native
+
+import (
+	"syscall"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/machine/native/stub"
+	"github.com/terrella-go/terrella/internal/machine/process"
+)
+
+// Computing takes no virtual time, but system calls and readings of the clock do. A timer for each would
+// be slow. So the clock that programs see runs a little ahead of the machine's, and a thread sleeps when
+// that lead is large, or before a call that deals with time.
+const (
+	callTakes = time.Microsecond
+	mostLead  = 20 * time.Microsecond
+	readings  = 200 // of the clock, after which a thread yields
+)
+
+// The clocks that the vDSO shows, by what they follow.
+var wallClocks, steadyClocks, bootClocks = []int{0, 5, 8, 11}, []int{1, 4, 6}, []int{7, 9}
+
+// resume lets the real thread run until it stops. It also returns the lead of the programs' clock.
+func (t *Thread) resume() (stub.Stop, time.Duration) {
+	s, wall := t.system, time.Now()
+	running, suspended := t.Uptime()
+	s.running.Lock()
+	defer s.running.Unlock()
+	if t.thread.Gone() {
+		return t.thread.Run(0), 0
+	}
+	s.shown = max(s.shown, running)
+	c := s.keeper.Clock()
+	c.Now, c.Left = int64(s.shown), readings
+	show := func(clocks []int, offset int64) {
+		for _, id := range clocks {
+			c.Shown, c.Offsets[id] = c.Shown|1<<id, offset
+		}
+	}
+	show(wallClocks, wall.UnixNano()-int64(running))
+	show(steadyClocks, 0)
+	show(bootClocks, int64(suspended))
+	patience := 0
+	if limit := t.Machine.Supervisor.Watchdog; limit > 0 {
+		patience = int(limit/stub.Tick) + 2 // the first tick may be an old one
+	}
+	stop := t.thread.Run(patience)
+	read := min(max(time.Duration(c.Now)-s.shown, 0), (readings+1)*stub.Step) // a program can overwrite anything
+	s.shown += read + callTakes
+	return stop, s.shown - running
+}
+
+// pace is the scheduling point before a thread's call. A thread that only polls sleeps longer and longer:
+// what it waits for may need a timer.
+func (t *Thread) pace(stop stub.Stop, lead time.Duration) {
+	const patience, longest = 64, 10 // the longest sleep is about a millisecond
+	switch {
+	case t.polls >= patience:
+		time.Sleep(lead + time.Microsecond<<min(t.polls/patience, longest))
+	case lead >= mostLead, stop.Why == stub.Called && timed(stop.Trap):
+		time.Sleep(lead)
+	default:
+		kernel.Point()
+	}
+}
+
+func (t *Thread) notePolling(polled bool) {
+	if t.polls++; !polled {
+		t.polls = 0
+	}
+}
+
+// timed reports whether a call reads a clock, sets a timer, or lets others run.
+func timed(trap uintptr) bool {
+	switch trap {
+	case syscall.SYS_FUTEX, syscall.SYS_NANOSLEEP, syscall.SYS_CLOCK_NANOSLEEP, syscall.SYS_RT_SIGTIMEDWAIT,
+		syscall.SYS_SETITIMER, syscall.SYS_ALARM, syscall.SYS_TIMER_SETTIME, syscall.SYS_TIMERFD_SETTIME:
+		return true
+	}
+	return looks(trap) || waitsForFiles(trap)
+}
+
+// looks reports whether a call does nothing but look at the time, or let it pass.
+func looks(trap uintptr) bool {
+	switch trap {
+	case syscall.SYS_SCHED_YIELD, syscall.SYS_CLOCK_GETTIME, syscall.SYS_GETTIMEOFDAY, syscall.SYS_TIME, syscall.SYS_TIMES:
+		return true
+	}
+	return false
+}
+
+func waitsForFiles(trap uintptr) bool {
+	switch trap {
+	case syscall.SYS_EPOLL_WAIT, syscall.SYS_EPOLL_PWAIT, sysEpollPwait2, syscall.SYS_POLL, syscall.SYS_PPOLL,
+		syscall.SYS_SELECT, syscall.SYS_PSELECT6:
+		return true
+	}
+	return false
+}
+
+// polled reports whether a call has found that there is nothing to do yet.
+func polled(trap, result uintptr) bool {
+	return looks(trap) || result == failure(syscall.EAGAIN) || result == failure(syscall.ETIMEDOUT) ||
+		result == 0 && (waitsForFiles(trap) || trap == syscall.SYS_WAIT4)
+}
+
+// anyClock answers clock_gettime and clock_getres. The ids below 0 are the CPU times of processes and threads.
+func anyClock(t *Thread, a arguments) (uintptr, error) {
+	const ofFile = 3
+	if id := a.int(0); id < 0 && id&3 != ofFile {
+		t.call.Args[0] = process.ClockProcess
+	}
+	return t.shared()
+}

@@ -1,0 +1,121 @@
+//go:build linux && amd64
+
+package native
+
+import (
+	"fmt"
+	"slices"
+	"syscall"
+)
+
+// The flags of clone that come in groups.
+const (
+	ofThreads = syscall.CLONE_THREAD | syscall.CLONE_SIGHAND | syscall.CLONE_FILES | syscall.CLONE_FS
+	optional  = syscall.CLONE_VM | syscall.CLONE_VFORK | syscall.CLONE_SETTLS | syscall.CLONE_SYSVSEM |
+		syscall.CLONE_PARENT_SETTID | syscall.CLONE_CHILD_SETTID | syscall.CLONE_CHILD_CLEARTID | syscall.CLONE_DETACHED
+	exitSignal = 0xff
+)
+
+func fork(flags uintptr) handler {
+	return func(t *Thread, _ arguments) (uintptr, error) { return clone(t, arguments{flags}) }
+}
+
+func clone(t *Thread, a arguments) (uintptr, error) {
+	flags, stack, parentID, childID := a[0], a.word(1), a.word(2), a.word(3)
+	group := flags &^ (optional | exitSignal)
+	if group != 0 && (group != ofThreads || flags&syscall.CLONE_VM == 0) {
+		return t.refuse(syscall.EINVAL, fmt.Sprintf("clone with the flags %#x", flags))
+	}
+	real, err := t.thread.Clone(flags, a[4])
+	if err != nil {
+		return 0, err
+	}
+	var c *Thread
+	if group == ofThreads {
+		c = t.newThread(t.Machine.NewID())
+	} else {
+		p := t.fork(flags&syscall.CLONE_VM != 0)
+		c = p.newThread(p.Pid)
+	}
+	c.thread, c.blocked = real, t.blocked
+	if flags&(syscall.CLONE_VM|syscall.CLONE_VFORK) != syscall.CLONE_VM {
+		c.altStack = t.altStack
+	}
+	if real.SetResult(0); stack != 0 {
+		real.Registers().SP = stack
+	}
+	// Linux ignores bad addresses here.
+	id := int32(c.id)
+	if flags&syscall.CLONE_PARENT_SETTID != 0 {
+		_ = t.thread.Write(parentID, bytesOf(&id))
+	}
+	if flags&syscall.CLONE_CHILD_SETTID != 0 {
+		_ = real.Write(childID, bytesOf(&id))
+	}
+	if flags&syscall.CLONE_CHILD_CLEARTID != 0 {
+		c.clearID = childID
+	}
+	if flags&syscall.CLONE_VFORK != 0 && group == 0 {
+		c.waiting = t
+	}
+	go c.run()
+	t.awaitDeaf(func() bool { return c.waiting != t })
+	return uintptr(id), nil
+}
+
+// fork returns a child without threads.
+func (p *program) fork(sameMemory bool) *program {
+	c := p.system.newProgram(p.NewChild())
+	c.Files.Inherit(p.Files)
+	c.space, c.path, c.real, c.args = p.space, p.path, p.real, p.args
+	c.actions, c.signalFiles = p.actions, slices.Clone(p.signalFiles)
+	if !sameMemory {
+		c.space = p.space.fork()
+		c.Mappings.Inherit(&p.Mappings)
+	}
+	return c
+}
+
+func exitProcess(t *Thread, a arguments) (uintptr, error) {
+	t.exit(a.int(0) & 0xff)
+	return 0, nil
+}
+
+func exitThread(t *Thread, a arguments) (uintptr, error) {
+	if len(t.threads) == 1 {
+		return exitProcess(t, a)
+	}
+	t.abandonFutexes()
+	if t.clearID != 0 && t.thread.Write(t.clearID, make([]byte, 4)) == nil { // that is what pthread_join waits for
+		t.system.wake(t.futexAt(t.clearID, false), 1, anyBit)
+	}
+	t.thread.Exit()
+	t.gone, t.threads = true, slices.DeleteFunc(t.threads, func(o *Thread) bool { return o == t })
+	t.ring() // another thread takes its share of the signals
+	return 0, nil
+}
+
+func threadID(t *Thread, _ arguments) (uintptr, error) { return uintptr(t.id), nil }
+
+func setIDAddress(t *Thread, a arguments) (uintptr, error) {
+	t.clearID = a.word(0)
+	return uintptr(t.id), nil
+}
+
+// threadRegister answers arch_prctl. The processor has none of the features that its other requests concern.
+func threadRegister(t *Thread, a arguments) (uintptr, error) {
+	const setGS, getGS = 0x1001, 0x1004 // those of FS are between
+	if a[0] < setGS || a[0] > getGS {
+		return 0, syscall.EINVAL
+	}
+	return t.thread.Call(syscall.SYS_ARCH_PRCTL, a[0], a[1])
+}
+
+// personality accepts what is so anyway.
+func personality(t *Thread, a arguments) (uintptr, error) {
+	const ask, fixedAddresses = -1, 0x40000
+	if want := a.int(0); want != ask && want&^fixedAddresses != 0 {
+		return t.refuse(syscall.EINVAL, fmt.Sprintf("the personality %#x", want))
+	}
+	return fixedAddresses, nil
+}

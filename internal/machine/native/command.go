@@ -1,0 +1,22 @@
+//go:build linux
+
+package native
+
+import (
+	"syscall"
+
+	"github.com/terrella-go/terrella/internal/machine/vfs"
+)
+
+// A Command is a program to start.
+type Command struct {
+	Path      string // on the node, or absolute on the real machine
+	Args, Env []string
+	Dir       string      // "" for that of the parent
+	Files     []*vfs.Open // by descriptor; nil for one that is closed
+
+	NewSession  bool
+	SetGroup    bool
+	Group       int            // with SetGroup; 0 for a new one
+	DeathSignal syscall.Signal // that it gets when its parent ends
+}

@@ -1,0 +1,79 @@
+package image
+
+import (
+	"debug/elf"
+	"encoding/binary"
+	"sort"
+)
+
+// A functions returns the function around an address. Its size is 0 if there is none.
+type functions func(address uint64) (start, size uint64)
+
+var le = binary.LittleEndian
+
+// functionsOf returns the tables of functions that a file has. Stripped files keep them.
+func functionsOf(f *elf.File, m *Image, file []byte) (tables []functions) {
+	for _, p := range f.Progs {
+		if p.Type == elf.PT_GNU_EH_FRAME {
+			tables = append(tables, unwindTable(m, file, p.Vaddr))
+		}
+	}
+	text := f.Section(".text")
+	for _, name := range []string{".gopclntab", ".data.rel.ro.gopclntab"} {
+		if s := f.Section(name); s != nil && text != nil {
+			tables = append(tables, goTable(part(file, s.Offset, s.Size), text.Addr))
+		}
+	}
+	return tables
+}
+
+func noFunctions(uint64) (start, size uint64) { return 0, 0 }
+
+// unwindTable reads .eh_frame_hdr, as the Linux Standard Base describes it. It knows only the encoding that
+// all linkers write: signed numbers of 4 bytes.
+func unwindTable(m *Image, file []byte, address uint64) functions {
+	const version, count, relative, header = 1, 0x03, 0x3b, 12
+	b, _ := m.at(file, address)
+	if len(b) < header || b[0] != version || b[1]&7 != 3 || b[2] != count || b[3] != relative {
+		return noFunctions
+	}
+	entries := part(b, header, 8*uint64(le.Uint32(b[8:])))
+	field := func(i, n int) uint64 { return address + uint64(int32(le.Uint32(entries[8*i+4*n:]))) }
+	return func(at uint64) (start, size uint64) {
+		i := sort.Search(len(entries)/8, func(i int) bool { return field(i, 0) > at }) - 1
+		if i < 0 {
+			return 0, 0
+		}
+		// An entry of .eh_frame has its length, its CIE, the function's start relative to itself, and its size.
+		start = field(i, 0)
+		entry, _ := m.at(file, field(i, 1))
+		if len(entry) < 16 || field(i, 1)+8+uint64(int32(le.Uint32(entry[8:]))) != start {
+			return 0, 0
+		}
+		if size = uint64(le.Uint32(entry[12:])); at-start >= size {
+			return 0, 0
+		}
+		return start, size
+	}
+}
+
+// goTable reads the table of a Go program, as it has been since Go 1.18.
+func goTable(b []byte, text uint64) functions {
+	const magic, countAt, textAt, entriesAt, header = 0xfffffff0, 8, 24, 64, 72
+	if len(b) < header || le.Uint32(b)&^1 != magic {
+		return noFunctions
+	}
+	if own := le.Uint64(b[textAt:]); own != 0 {
+		text = own
+	}
+	entries := part(b, le.Uint64(b[entriesAt:]), 8*uint64(le.Uint32(b[countAt:]))+4) // the end follows the last
+	begins := func(i int) uint64 { return text + uint64(le.Uint32(entries[8*i:])) }
+	return func(at uint64) (start, size uint64) {
+		n := (len(entries) + 4) / 8
+		i := sort.Search(n, func(i int) bool { return begins(i) > at })
+		if i == 0 || i == n {
+			return 0, 0
+		}
+		return begins(i - 1), begins(i) - begins(i-1)
+	}
+}

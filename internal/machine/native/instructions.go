@@ -1,0 +1,77 @@
+//go:build linux && amd64
+
+package native
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"syscall"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/machine/native/stub"
+	"github.com/terrella-go/terrella/internal/machine/native/x86"
+	"github.com/terrella-go/terrella/internal/machine/process"
+)
+
+var processor = x86.NewProcessor(x86.Real)
+
+// answerFault does what an instruction with a trap would have done, or sends the thread the signal of its fault.
+func (t *Thread) answerFault(stop stub.Stop) {
+	if stop.Signal == syscall.SIGSEGV && stop.Code == process.FromKernel && t.emulate() {
+		return
+	}
+	s := process.Signal{Number: stop.Signal, Code: stop.Code, Value: stop.Fault}
+	if t.actions[s.Number].handler <= ignore || t.blocked.has(s.Number) {
+		t.crash(s)
+		return
+	}
+	t.own.add(s)
+}
+
+// crash ends the process by a signal that would leave a core. The log says where the thread was.
+func (t *Thread) crash(s process.Signal) {
+	where := " at " + t.Place()
+	if isFault(s) && s.Code != process.FromKernel {
+		where += fmt.Sprintf(", for the address %#x", s.Value)
+	}
+	t.kill(s.Number, where)
+	t.Print(fmt.Sprintf("terrella: process %d: %s", t.Pid, t.ending.Fate))
+}
+
+// emulate reports false if the instruction has no trap of ours.
+func (t *Thread) emulate() bool {
+	const perNanosecond, carry, arithmetic = 2, 1, 0x8d5 // the counter's rate, and bits of the flags
+	r := t.thread.Registers()
+	code := make([]byte, x86.Longest)
+	if t.thread.Read(r.IP, code) != nil { // it may be near the end of the mapping
+		code = code[:min(x86.Longest, pageSize-r.IP%pageSize)]
+		_ = t.thread.Read(r.IP, code) // zeros are no such instruction
+	}
+	in := x86.DecodeHalted(code)
+	switch in.Op {
+	case x86.None:
+		return false
+	case x86.CPUID:
+		got := processor.CPUID(uint32(r.AX), uint32(r.CX))
+		r.AX, r.BX, r.CX, r.DX = uint64(got[0]), uint64(got[1]), uint64(got[2]), uint64(got[3])
+	case x86.RDTSC, x86.RDTSCP:
+		cycles := perNanosecond * uint64(t.system.shown)
+		if r.AX, r.DX = cycles&(1<<32-1), cycles>>32; in.Op == x86.RDTSCP {
+			r.CX = 0
+		}
+	case x86.RDPID:
+		*r.Numbered(in.Register) = 0
+	case x86.RDRAND:
+		to, kept := r.Numbered(in.Register), uint64(0)
+		if in.Bits == 16 {
+			kept = *to &^ 0xffff
+		}
+		*to, r.Flags = kept|rand.Uint64()>>(64-in.Bits), r.Flags&^arithmetic|carry
+	}
+	r.IP += uint64(in.Size)
+	t.notePolling(in.Op == x86.PAUSE || in.Op == x86.RDTSC || in.Op == x86.RDTSCP)
+	if in.Op == x86.PAUSE {
+		time.Sleep(callTakes) // whatever the strategy, the thread that it waits for gets to run
+	}
+	return true
+}

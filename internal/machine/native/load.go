@@ -1,0 +1,124 @@
+//go:build linux && amd64
+
+package native
+
+import (
+	"debug/elf"
+	"encoding/binary"
+	"syscall"
+	"unsafe"
+
+	"github.com/terrella-go/terrella/internal/machine/native/stub"
+	"github.com/terrella-go/terrella/internal/machine/vfs"
+)
+
+// load does in an empty process what Linux does at exec. The linker has no file if the program needs none.
+func (t *Thread) load(main, linker executable, name string, env []string) error {
+	from, to := main.Span()
+	var bias, linkerBias uint64
+	if main.Movable {
+		bias = movableAt - from
+	}
+	if err := t.mapSegments(main, bias); err != nil {
+		return err
+	}
+	t.space.heap, t.space.breakPoint = to+bias, to+bias
+	entry := main.Entry + bias
+	if linker.Open != nil {
+		if from, to := linker.Span(); linker.Movable {
+			linkerBias = t.space.place(to-from, mappingsEnd) - from
+		}
+		if err := t.mapSegments(linker, linkerBias); err != nil {
+			return err
+		}
+		entry = linker.Entry + linkerBias
+	}
+	size := pages(min(max(t.Limit(syscall.RLIMIT_STACK).Cur, 2*mostArguments), mostStack))
+	stack := arguments{uintptr(stackEnd - size), uintptr(size), readWrite, anonymous | syscall.MAP_NORESERVE}
+	if _, err := t.mapAnonymous(stack); err != nil {
+		return err
+	}
+	t.space.at(stackEnd - size).name = "[stack]"
+	first := firstStack(t.args, env, name, []uint64{
+		auxHeaders, main.Headers + bias, auxHeaderSize, uint64(unsafe.Sizeof(elf.Prog64{})), auxCount, uint64(main.Count),
+		auxEntry, main.Entry + bias, auxLinker, linkerBias,
+	})
+	r := t.thread.Registers()
+	r.IP, r.SP = entry, stackEnd-uint64(len(first))
+	return t.thread.Write(r.SP, first)
+}
+
+func (t *Thread) mapSegments(e executable, bias uint64) error {
+	for _, s := range e.Segments {
+		var protection uintptr
+		for flag, bit := range [...]uintptr{
+			elf.PF_X: syscall.PROT_EXEC, elf.PF_W: syscall.PROT_WRITE, elf.PF_R: syscall.PROT_READ,
+		} {
+			protection |= bit * uintptr(vfs.Bit(s.Flags&elf.ProgFlag(flag) != 0))
+		}
+		skip := s.Address % pageSize
+		start, filled, end := bias+s.Address-skip, bias+s.Address+s.Bytes, pages(bias+s.Address+s.Size)
+		if s.Bytes > 0 {
+			const fixed = syscall.MAP_PRIVATE | syscall.MAP_FIXED
+			a := arguments{uintptr(start), uintptr(filled - start), protection, fixed, 0, uintptr(s.Offset - skip)}
+			if _, err := t.mapFile(a, e.Open, e.Image); err != nil {
+				return err
+			}
+			if start = pages(filled); s.Size > s.Bytes && s.Flags&elf.PF_W != 0 {
+				if err := t.thread.Write(filled, make([]byte, start-filled)); err != nil {
+					return err
+				}
+			}
+		}
+		if end > start {
+			if _, err := t.mapAnonymous(arguments{uintptr(start), uintptr(end - start), protection, anonymous}); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// The keys of the auxiliary vector; see getauxval(3).
+const (
+	auxHeaders, auxHeaderSize, auxCount, auxPageSize, auxLinker, auxEntry = 3, 4, 5, 6, 7, 9
+	auxUser, auxEffectiveUser, auxGroup, auxEffectiveGroup                = 11, 12, 13, 14
+	auxPlatform, auxFeatures, auxTicks, auxSecure, auxRandom              = 15, 16, 17, 23, 25
+	auxName, auxVDSO, auxSignalStack                                      = 31, 33, 51
+)
+
+// firstStack returns what a program finds at the end of its stack, as the System V ABI describes it.
+func firstStack(args, env []string, name string, auxiliary []uint64) []byte {
+	const platform, randomSize = "x86_64", 16
+	size := randomSize + len(platform) + len(name) + 2 + 8
+	for _, list := range [][]string{args, env} {
+		for _, s := range list {
+			size += len(s) + 1
+		}
+	}
+	size = (size + 15) &^ 15
+	texts := make([]byte, randomSize, size)
+	vfs.Random{}.TryRead(texts)
+	add := func(s string) uint64 {
+		at := stackEnd - uint64(size-len(texts))
+		texts = append(append(texts, s...), 0)
+		return at
+	}
+	platformAt, words := add(platform), []uint64{uint64(len(args))}
+	for _, list := range [][]string{args, env} { // programs that set their title need these side by side
+		for _, s := range list {
+			words = append(words, add(s))
+		}
+		words = append(words, 0)
+	}
+	const user = vfs.UserID
+	words = append(append(words, auxiliary...),
+		auxPageSize, pageSize, auxUser, user, auxEffectiveUser, user, auxGroup, user, auxEffectiveGroup, user,
+		auxPlatform, platformAt, auxFeatures, uint64(processor.CPUID(1, 0)[3]), auxTicks, 100, auxSecure, 0,
+		auxRandom, stackEnd-uint64(size), auxName, add(name), auxVDSO, stub.VDSO, auxSignalStack, leastAltStack, 0, 0)
+	if len(words)%2 != 0 {
+		words = append(words, 0)
+	}
+	stack, _ := binary.Append(nil, binary.LittleEndian, words) // numbers can always be written
+	return append(stack, texts[:size]...)
+}

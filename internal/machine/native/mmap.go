@@ -1,0 +1,203 @@
+//go:build linux && amd64
+
+package native
+
+import (
+	"bytes"
+	"slices"
+	"syscall"
+
+	"github.com/terrella-go/terrella/internal/machine/memory"
+	"github.com/terrella-go/terrella/internal/machine/native/image"
+	"github.com/terrella-go/terrella/internal/machine/native/x86"
+	"github.com/terrella-go/terrella/internal/machine/vfs"
+)
+
+const (
+	readWrite = syscall.PROT_READ | syscall.PROT_WRITE
+	anonymous = syscall.MAP_PRIVATE | syscall.MAP_ANON | syscall.MAP_FIXED
+)
+
+func mapMemory(t *Thread, a arguments) (uintptr, error) {
+	if a[3]&syscall.MAP_ANON != 0 {
+		return t.mapAnonymous(a)
+	}
+	o, err := t.Files.Get(a.int(4))
+	if err != nil {
+		return 0, err
+	}
+	if _, zeros := o.File.(vfs.Zero); zeros {
+		a[3] |= syscall.MAP_ANON
+		return t.mapAnonymous(a)
+	}
+	var m *image.Image
+	if a[2]&syscall.PROT_EXEC != 0 {
+		m, _ = imageOf(o) // a file that is no program is mapped as it is
+	}
+	return t.mapFile(a, o, m)
+}
+
+func (t *Thread) mapAnonymous(a arguments) (uintptr, error) {
+	start, err := t.Map(&t.memory, a, nil)
+	if err == nil && a[3]&syscall.MAP_SHARED != 0 {
+		t.space.at(uint64(start)).shared = new(int)
+	}
+	return start, err
+}
+
+// mapFile maps an open file. If it is a program, the instructions that a world answers get their traps.
+func (t *Thread) mapFile(a arguments, o *vfs.Open, m *image.Image) (uintptr, error) {
+	start, err := t.Map(&t.memory, a, o)
+	if err != nil {
+		return 0, err
+	}
+	mapped := t.space.at(uint64(start))
+	mapped.name, mapped.installed, mapped.offset = "/"+o.Path, o.Installed(), a.word(5)
+	if f := o.Node(); a[3]&syscall.MAP_SHARED != 0 && f != nil {
+		mapped.shared = f.Inode()
+	}
+	if m == nil || a[2]&syscall.PROT_EXEC == 0 || a[3]&syscall.MAP_SHARED != 0 {
+		return start, nil
+	}
+	if f := mapped.installed; f != nil && f.Real != t.real {
+		t.tellRuns(t.real, f.Real)
+	}
+	from, _ := slices.BinarySearch(m.Traps, a.word(5))
+	to, _ := slices.BinarySearch(m.Traps, a.word(5)+a.word(1))
+	if from == to {
+		return start, nil
+	}
+	if _, err := t.thread.Call(syscall.SYS_MPROTECT, start, a[1], readWrite); err != nil {
+		return 0, err
+	}
+	for _, offset := range m.Traps[from:to] {
+		if err := t.thread.Write(uint64(start)+offset-a.word(5), []byte{x86.Halt}); err != nil {
+			return 0, err
+		}
+	}
+	_, err = t.thread.Call(syscall.SYS_MPROTECT, start, a[1], a[2])
+	return start, err
+}
+
+// Manage implements memory.Memory. The supervisor chooses all addresses.
+func (m *callMemory) Manage(trap uintptr, args [6]uintptr) (uintptr, error) {
+	const membarrier, allBarriers = 324, 0x7f
+	t, a := m.t, arguments(args)
+	start, size := a.word(0), pages(a.word(1))
+	switch {
+	case trap == syscall.SYS_MMAP:
+		return t.placeMapping(a)
+	case trap == membarrier: // no other thread runs
+		return uintptr(allBarriers * vfs.Bit(a[0] == 0)), nil
+	case start%pageSize != 0 || !permitted(start, size):
+		return 0, syscall.EINVAL
+	case trap == syscall.SYS_MREMAP:
+		return t.moveMapping(a)
+	case trap == syscall.SYS_MINCORE: // the real machine would tell of its own memory
+		return 0, m.Write(memory.Addr{Offset: a[2]}, bytes.Repeat([]byte{1}, int(min(size/pageSize, 1<<28))))
+	case trap == syscall.SYS_MADVISE && a[2] == syscall.MADV_NORMAL:
+		return 0, nil
+	}
+	result, err := t.thread.Call(trap, a[:]...)
+	if err == nil && trap == syscall.SYS_MUNMAP {
+		t.space.replace(start, start+size)
+	}
+	return result, err
+}
+
+func (t *Thread) placeMapping(a arguments) (uintptr, error) {
+	const noReplace, low = 0x100000, 0x40 // MAP_FIXED_NOREPLACE, MAP_32BIT
+	// What the real machine makes of these depends on its limits.
+	const hints = syscall.MAP_POPULATE | syscall.MAP_LOCKED | syscall.MAP_GROWSDOWN
+	start, size, flags := a.word(0), pages(a.word(1)), a[3]
+	switch fixed := flags&(syscall.MAP_FIXED|noReplace) != 0; {
+	case a[1] == 0 || fixed && start%pageSize != 0:
+		return 0, syscall.EINVAL
+	case size == 0 || flags&syscall.MAP_HUGETLB != 0 || fixed && !permitted(start, size):
+		return 0, syscall.ENOMEM
+	case fixed && start < lowest:
+		return 0, syscall.EPERM
+	case flags&noReplace != 0 && !t.space.free(start, size):
+		return 0, syscall.EEXIST
+	case fixed:
+	case flags&low != 0:
+		start = t.space.place(size, 1<<31)
+	case start%pageSize != 0 || !t.space.free(start, size):
+		start = t.space.place(size, mappingsEnd)
+	}
+	if start == 0 {
+		return 0, syscall.ENOMEM
+	}
+	a[0], a[3] = uintptr(start), flags&^(noReplace|low|hints)|syscall.MAP_FIXED
+	if _, err := t.thread.Map(a); err != nil {
+		return 0, err
+	}
+	t.space.replace(start, start+size, area{start: start, end: start + size, protection: a[2]})
+	return a[0], nil
+}
+
+func (t *Thread) moveMapping(a arguments) (uintptr, error) {
+	const mayMove, fixed, keepOld = 1, 2, 4
+	from, size, newSize := a.word(0), pages(a.word(1)), pages(a.word(2))
+	old := t.space.at(from)
+	stays := size > 0 && (newSize <= size || t.space.free(from+size, newSize-size))
+	switch {
+	case old == nil:
+		return 0, syscall.EFAULT
+	case a[3]&fixed != 0:
+	case stays && a[3]&keepOld == 0:
+		a[3] &^= mayMove
+	case a[3]&mayMove == 0:
+		return 0, syscall.ENOMEM
+	default:
+		a[3], a[4] = a[3]|fixed, uintptr(t.space.place(newSize, mappingsEnd))
+	}
+	if a[3]&fixed != 0 && (a[4] < lowest || !permitted(a.word(4), newSize)) {
+		return 0, syscall.ENOMEM
+	}
+	moved := *old
+	to, err := t.thread.Call(syscall.SYS_MREMAP, a[:]...)
+	if err != nil {
+		return 0, err
+	}
+	if a[3]&keepOld == 0 && size > 0 {
+		t.space.replace(from, from+size)
+	}
+	moved.offset, moved.start, moved.end = moved.offset+from-moved.start, uint64(to), uint64(to)+newSize
+	t.space.replace(moved.start, moved.end, moved)
+	return to, nil
+}
+
+// moveBreak answers brk, which fails by returning the old end of the heap.
+func moveBreak(t *Thread, a arguments) (uintptr, error) {
+	s := t.space
+	now, want := pages(s.breakPoint), pages(a.word(0))
+	var err error
+	switch {
+	case a.word(0) < s.heap || want < s.heap || want > now && !s.free(now, want-now):
+		return uintptr(s.breakPoint), nil
+	case want > now:
+		_, err = t.thread.Map(arguments{uintptr(now), uintptr(want - now), readWrite, anonymous})
+	case want < now:
+		_, err = t.thread.Call(syscall.SYS_MUNMAP, uintptr(want), uintptr(now-want))
+	}
+	if err == nil {
+		s.replace(s.heap, max(now, want))
+		if s.breakPoint = a.word(0); want > s.heap {
+			s.replace(s.heap, want, area{start: s.heap, end: want, protection: readWrite, name: "[heap]"})
+		}
+	}
+	return uintptr(s.breakPoint), nil
+}
+
+// adviseMemory answers madvise. Advice about fork matters only to a real program.
+func adviseMemory(t *Thread, a arguments) (uintptr, error) {
+	const wipeOnFork, keepOnFork, collapse, guard = 18, 19, 25, 102
+	switch a[2] {
+	case syscall.MADV_DONTFORK, syscall.MADV_DOFORK, wipeOnFork, keepOnFork:
+		return t.memory.Manage(syscall.SYS_MADVISE, a)
+	case collapse, guard: // libraries try these, as older kernels lack them
+		return 0, syscall.EINVAL
+	}
+	return t.shared()
+}

@@ -1,0 +1,116 @@
+//go:build linux && amd64
+
+package native
+
+import (
+	"fmt"
+	"slices"
+	"syscall"
+
+	"github.com/terrella-go/terrella/internal/machine/process"
+	"github.com/terrella-go/terrella/internal/machine/syscalls"
+	"github.com/terrella-go/terrella/internal/machine/vfs"
+)
+
+// A program is a process that runs a real program. It implements process.Program.
+type program struct {
+	*syscalls.Task
+	system  *System
+	threads []*Thread // oldest first
+	space   *space
+	path    string // of its file on the node
+	real    string // the same on the real machine; "" for a file of the node's disk
+	args    []string
+
+	actions     [lastSignal + 1]action
+	pending     queue // for any thread
+	signalFiles []*vfs.SignalFile
+	timers      []*timer
+
+	stopped bool
+	ending  *process.Change // its real process is gone, and its goroutines are about to end
+	waiting *Thread         // in vfork, until this program execs or ends
+}
+
+func (s *System) newProgram(task *syscalls.Task) *program {
+	p := &program{Task: task, system: s, space: newSpace()}
+	task.Program = p
+	return p
+}
+
+func (p *program) Path() string   { return p.path }
+func (p *program) Args() []string { return p.args }
+func (p *program) Maps() string   { return p.space.String() }
+
+// find returns the thread that has an id, nil if none has.
+func (p *program) find(id int) *Thread {
+	if i := slices.IndexFunc(p.threads, func(t *Thread) bool { return t.id == id }); i >= 0 {
+		return p.threads[i]
+	}
+	return nil
+}
+
+// programs returns all of the system that have not ended.
+func (s *System) programs() (all []*program) {
+	for _, other := range s.first.Family.All() {
+		if p, ok := other.Program.(*program); ok && p.ending == nil {
+			all = append(all, p)
+		}
+	}
+	return all
+}
+
+// exit ends the process with a code.
+func (p *program) exit(code int) {
+	p.end(process.Change{How: process.Exited, Status: code, Fate: fmt.Sprintf("ended with exit code %d", code)})
+}
+
+// kill ends the process by a signal. Where says where it was, if that matters.
+func (p *program) kill(sig syscall.Signal, where string) {
+	fate := fmt.Sprintf("ended by the signal %q%s", sig, where)
+	p.end(process.Change{How: process.Killed, Status: int(sig), Fate: fate})
+}
+
+// end stops the real process at once. A goroutine may still wait for the disk. The last to leave closes
+// the files.
+func (p *program) end(how process.Change) {
+	if p.ending != nil {
+		return
+	}
+	how.Fate = p.path + " " + how.Fate
+	p.ending = &how
+	p.killThreads()
+}
+
+// killThreads ends the real process, and wakes the goroutines of its threads.
+func (p *program) killThreads() {
+	for _, t := range p.threads {
+		t.abandonFutexes()
+	}
+	for _, t := range p.threads {
+		if t.interrupt.Ring(); t.thread != nil {
+			t.thread.Kill()
+		}
+	}
+}
+
+// leave is the last that a thread's goroutine does.
+func (t *Thread) leave() {
+	i := slices.Index(t.threads, t)
+	if i < 0 { // it has exited, or another thread has called exec
+		return
+	}
+	if t.threads = slices.Delete(t.threads, i, i+1); len(t.threads) == 0 {
+		t.deleteTimers(true)
+		t.releaseParent()
+		t.Die(*t.ending)
+	}
+}
+
+// releaseParent lets a parent go on that waits in vfork.
+func (p *program) releaseParent() {
+	if parent := p.waiting; parent != nil {
+		p.waiting = nil
+		parent.interrupt.Ring()
+	}
+}

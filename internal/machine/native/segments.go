@@ -1,0 +1,133 @@
+//go:build linux && amd64
+
+package native
+
+import (
+	"fmt"
+	"slices"
+	"syscall"
+
+	"github.com/terrella-go/terrella/internal/machine/vfs"
+)
+
+// A segment is shared memory of System V. It is a file in memory, so nothing of it is on the real machine.
+type segment struct {
+	key, creator int
+	size         uint64
+	mode         uint32
+	file         *vfs.Open
+	removed      bool
+}
+
+// segment returns the one that has an id, nil if none has.
+func (s *System) segment(id int) *segment {
+	if id < 1 || id > len(s.segments) || s.segments[id-1].removed && s.attached(s.segments[id-1]) == 0 {
+		return nil
+	}
+	return s.segments[id-1]
+}
+
+// attached counts how often a segment is mapped.
+func (s *System) attached(g *segment) (n uint64) {
+	for _, p := range s.programs() {
+		for _, a := range p.space.areas {
+			if a.shared == g && a.offset == 0 {
+				n++
+			}
+		}
+	}
+	return n
+}
+
+// getSegment answers shmget.
+func getSegment(t *Thread, a arguments) (uintptr, error) {
+	const private, create, exclusive, huge = 0, 0o1000, 0o2000, 0o4000
+	s, key, size, flags := t.system, a.int(0), a.word(1), a.int(2)
+	i := slices.IndexFunc(s.segments, func(g *segment) bool { return !g.removed && g.key == key && key != private })
+	switch {
+	case i >= 0 && flags&create != 0 && flags&exclusive != 0:
+		return 0, syscall.EEXIST
+	case i >= 0 && size <= s.segments[i].size:
+		return uintptr(i + 1), nil
+	case i < 0 && key != private && flags&create == 0:
+		return 0, syscall.ENOENT
+	case i >= 0 || size == 0 || !permitted(0, size):
+		return 0, syscall.EINVAL
+	case flags&huge != 0:
+		return 0, syscall.ENOMEM
+	}
+	f, err := t.FS.OpenInMemory(syscall.O_RDWR, 0o600)
+	if err != nil {
+		return 0, err
+	}
+	if err := f.Truncate(int64(pages(size))); err != nil {
+		return 0, err
+	}
+	file := &vfs.Open{File: f, Flags: syscall.O_RDWR, Path: fmt.Sprintf("SYSV%08x", uint32(key))}
+	s.segments = append(s.segments, &segment{key: key, creator: t.Pid, size: size, mode: uint32(flags & 0o777), file: file})
+	return uintptr(len(s.segments)), nil
+}
+
+// attachSegment answers shmat.
+func attachSegment(t *Thread, a arguments) (uintptr, error) {
+	const readOnly, round, noReplace = 0o10000, 0o20000, 0x100000
+	g := t.system.segment(a.int(0))
+	if g == nil {
+		return 0, syscall.EINVAL
+	}
+	m := arguments{a[1], uintptr(g.size), readWrite, syscall.MAP_SHARED}
+	if a[2]&readOnly != 0 {
+		m[2] = syscall.PROT_READ
+	}
+	if a[2]&round != 0 {
+		m[0] &^= pageSize - 1
+	}
+	if m[0] != 0 {
+		m[3] |= noReplace
+	}
+	start, err := t.mapFile(m, g.file, nil)
+	if err == syscall.EEXIST {
+		return 0, syscall.EINVAL
+	} else if err == nil {
+		t.space.at(uint64(start)).shared = g
+	}
+	return start, err
+}
+
+// detachSegment answers shmdt.
+func detachSegment(t *Thread, a arguments) (uintptr, error) {
+	if mapped := t.space.at(a.word(0)); mapped != nil && mapped.start == a.word(0) {
+		if g, ok := mapped.shared.(*segment); ok {
+			t.call.Trap, t.call.Args[1] = syscall.SYS_MUNMAP, uintptr(g.size)
+			return t.shared()
+		}
+	}
+	return 0, syscall.EINVAL
+}
+
+// controlSegment answers shmctl.
+func controlSegment(t *Thread, a arguments) (uintptr, error) {
+	const remove, describe, lock, unlock, newLayout = 0, 2, 11, 12, 0x100
+	g := t.system.segment(a.int(0))
+	switch command := a.int(1) &^ newLayout; {
+	case command != remove && command != describe && command != lock && command != unlock:
+		return t.refuse(syscall.EINVAL, fmt.Sprintf("command %d of shmctl", command))
+	case g == nil:
+		return 0, syscall.EINVAL
+	case command == remove:
+		g.removed = true
+	case command == describe:
+		const user = vfs.UserID
+		put(t, a.word(2), struct { // shmid_ds
+			permissions   [12]uint32
+			size          uint64
+			times         [3]int64
+			creator, last int32
+			attached      [3]uint64
+		}{
+			permissions: [12]uint32{uint32(g.key), user, user, user, user, g.mode},
+			size:        g.size, creator: int32(g.creator), attached: [3]uint64{t.system.attached(g)},
+		})
+	}
+	return 0, nil
+}

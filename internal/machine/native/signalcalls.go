@@ -1,0 +1,176 @@
+//go:build linux && amd64
+
+package native
+
+import (
+	"slices"
+	"syscall"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/machine/native/stub"
+	"github.com/terrella-go/terrella/internal/machine/process"
+	"github.com/terrella-go/terrella/internal/machine/vfs"
+)
+
+// The codes of signals that tkill and timers send.
+const fromThread, fromTimer = -6, -2
+
+// setAction answers rt_sigaction.
+func setAction(t *Thread, a arguments) (uintptr, error) {
+	sig := syscall.Signal(a.int(0))
+	if sig < 1 || sig > lastSignal || a[1] != 0 && unblockable.has(sig) {
+		return 0, syscall.EINVAL
+	}
+	old := t.actions[sig]
+	if a[1] != 0 {
+		if t.actions[sig] = get[action](t, a.word(1)); t.ignores(sig) {
+			t.drop(setOf(sig))
+		}
+	}
+	put(t, a.word(2), old)
+	return 0, nil
+}
+
+// block answers rt_sigprocmask.
+func block(t *Thread, a arguments) (uintptr, error) {
+	old := t.blocked
+	if a[1] != 0 {
+		set := get[signalSet](t, a.word(1))
+		ways := [...]signalSet{old | set, old &^ set, set}
+		if uint32(a[0]) >= uint32(len(ways)) {
+			return 0, syscall.EINVAL
+		}
+		t.setBlocked(ways[a.int(0)])
+	}
+	put(t, a.word(2), old)
+	return 0, nil
+}
+
+func showPending(t *Thread, a arguments) (uintptr, error) {
+	put(t, a.word(0), (t.own.set|t.pending.set)&t.blocked)
+	return 0, nil
+}
+
+// blockDuringCall blocks the set at an address, unless that is 0, in place of the usual one.
+func (t *Thread) blockDuringCall(at uint64) {
+	if at != 0 {
+		usual, set := t.blocked, get[signalSet](t, at)
+		t.restore = &usual
+		t.setBlocked(set)
+	}
+}
+
+// masked returns the handler of a call whose argument i points to a set of signals.
+func masked(i int) handler {
+	return func(t *Thread, a arguments) (uintptr, error) {
+		t.blockDuringCall(a.word(i))
+		return t.shared()
+	}
+}
+
+func selectMasked(t *Thread, a arguments) (uintptr, error) {
+	if a[5] != 0 {
+		t.blockDuringCall(get[uint64](t, a.word(5)))
+	}
+	return t.shared()
+}
+
+func pause(t *Thread, _ arguments) (uintptr, error) { return 0, t.interrupt.Await(nil, time.Time{}) }
+
+func suspend(t *Thread, a arguments) (uintptr, error) {
+	t.blockDuringCall(a.word(0))
+	return pause(t, a)
+}
+
+// awaitSignal answers rt_sigtimedwait.
+func awaitSignal(t *Thread, a arguments) (uintptr, error) {
+	var until time.Time
+	if a[2] != 0 {
+		d, valid := vfs.Span(get[syscall.Timespec](t, a.word(2)))
+		if !valid {
+			return 0, syscall.EINVAL
+		}
+		until = time.Now().Add(d)
+	}
+	var s process.Signal
+	t.awaited = get[signalSet](t, a.word(0)) &^ unblockable
+	err := t.interrupt.Await(func() (ok bool) { s, ok = t.take(t.awaited); return ok }, until)
+	if t.awaited = 0; err == syscall.ETIMEDOUT {
+		return 0, syscall.EAGAIN
+	} else if err != nil {
+		return 0, err
+	}
+	put(t, a.word(1), describe(s))
+	return uintptr(s.Number), nil
+}
+
+// sendToThread sends a signal to a thread of a process, or of any if pid is 0.
+func (t *Thread) sendToThread(pid, id int, s process.Signal) (uintptr, error) {
+	if s.Number < 0 || s.Number > lastSignal || id <= 0 {
+		return 0, syscall.EINVAL
+	}
+	for _, p := range t.system.programs() {
+		if to := p.find(id); to != nil && (pid == 0 || pid == p.Pid) {
+			p.post(s, to)
+			return 0, nil
+		}
+	}
+	return 0, syscall.ESRCH
+}
+
+// killThread returns the handler of tkill or tgkill, whose argument i is the thread.
+func killThread(i int) handler {
+	return func(t *Thread, a arguments) (uintptr, error) {
+		s := process.Signal{Number: syscall.Signal(a.int(i + 1)), Code: fromThread, Pid: t.Pid}
+		return t.sendToThread(i*a.int(0), a.int(i), s)
+	}
+}
+
+// queued returns the signal that two arguments of sigqueue describe.
+func (t *Thread) queued(number int, at uint64) process.Signal {
+	info := get[stub.Info](t, at)
+	return process.Signal{Number: syscall.Signal(number), Code: min(info.Code, 0), Pid: t.Pid, Value: info.Fields[1]}
+}
+
+func queueSignal(t *Thread, a arguments) (uintptr, error) {
+	to, s := t.Family.Find(a.int(0)), t.queued(a.int(1), a.word(2))
+	switch {
+	case s.Number < 0 || s.Number > lastSignal:
+		return 0, syscall.EINVAL
+	case to == nil:
+		return 0, syscall.ESRCH
+	}
+	to.Send(s)
+	return 0, nil
+}
+
+func queueForThread(t *Thread, a arguments) (uintptr, error) {
+	return t.sendToThread(a.int(0), a.int(1), t.queued(a.int(2), a.word(3)))
+}
+
+// signalFile answers signalfd and signalfd4.
+func signalFile(t *Thread, a arguments) (uintptr, error) {
+	mask, flags := uint64(get[signalSet](t, a.word(1))&^unblockable), 0
+	if t.call.Trap == syscall.SYS_SIGNALFD4 {
+		flags = a.int(3)
+	}
+	if flags&^(syscall.O_NONBLOCK|syscall.O_CLOEXEC) != 0 {
+		return 0, syscall.EINVAL
+	}
+	if a.int(0) == -1 {
+		f := vfs.NewSignalFile(mask)
+		t.signalFiles = append(slices.DeleteFunc(t.signalFiles, func(f *vfs.SignalFile) bool { return f.Closed }), f)
+		return t.Files.Open(f, flags|syscall.O_RDWR, "anon_inode:[signalfd]")
+	}
+	o, err := t.Files.Get(a.int(0))
+	if err != nil {
+		return 0, err
+	}
+	f, ok := o.File.(*vfs.SignalFile)
+	if !ok {
+		return 0, syscall.EINVAL
+	}
+	f.Mask = mask
+	f.Arrived()
+	return uintptr(a.int(0)), nil
+}

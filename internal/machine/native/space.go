@@ -1,0 +1,130 @@
+//go:build linux && amd64
+
+package native
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"sort"
+	"strings"
+	"syscall"
+
+	"github.com/terrella-go/terrella/internal/machine/hostfs"
+	"github.com/terrella-go/terrella/internal/machine/native/stub"
+)
+
+// Where things lie in each process. Linux would choose other addresses in each run.
+const (
+	lowest      = 0x10000
+	movableAt   = 0x5555_5540_0000 // a program that can lie anywhere
+	stackEnd    = stub.Base - 1<<32
+	mostStack   = 1 << 30
+	mappingsEnd = stackEnd - 2*mostStack
+)
+
+// A space is what is mapped in a real process.
+type space struct {
+	areas            []area // in order of their addresses
+	heap, breakPoint uint64 // where the heap of brk begins and ends
+	// vectors has the vector registers of interrupted code, by the address of their part in a signal frame.
+	vectors map[uint64][]byte
+}
+
+// An area is a range of mapped memory.
+type area struct {
+	start, end uint64
+	protection uintptr // as it was mapped
+	offset     uint64  // in the file, or the shared object
+	shared     any     // what processes have in common here; nil for private memory
+	name       string
+	installed  *hostfs.File
+}
+
+func newSpace() *space { return &space{vectors: make(map[uint64][]byte)} }
+
+// fork returns a copy for a child.
+func (s *space) fork() *space {
+	return &space{slices.Clone(s.areas), s.heap, s.breakPoint, maps.Clone(s.vectors)}
+}
+
+// pages rounds a size or an address up.
+func pages(n uint64) uint64 { return (n + pageSize - 1) &^ (pageSize - 1) }
+
+// permitted reports whether a program may have a range.
+func permitted(start, size uint64) bool { return start < stub.Base && size <= stub.Base-start }
+
+// index returns the first area that ends after an address.
+func (s *space) index(at uint64) int {
+	return sort.Search(len(s.areas), func(i int) bool { return s.areas[i].end > at })
+}
+
+// at returns the area of an address, nil if there is none. It is valid until the space changes.
+func (s *space) at(address uint64) *area {
+	if i := s.index(address); i < len(s.areas) && s.areas[i].start <= address {
+		return &s.areas[i]
+	}
+	return nil
+}
+
+func (s *space) free(start, size uint64) bool {
+	i := s.index(start)
+	return start >= lowest && permitted(start, size) && (i == len(s.areas) || s.areas[i].start >= start+size)
+}
+
+// place returns the highest free range below an address, 0 if there is none.
+func (s *space) place(size, below uint64) uint64 {
+	for i := min(s.index(below), len(s.areas)-1); i >= 0; i-- {
+		if a := &s.areas[i]; a.end <= below && below-a.end >= size {
+			break
+		} else {
+			below = min(below, a.start)
+		}
+	}
+	if below < lowest || below-lowest < size {
+		return 0
+	}
+	return below - size
+}
+
+// replace forgets a range, and enters areas that lie in it.
+func (s *space) replace(start, end uint64, by ...area) {
+	from := s.index(start)
+	to := from
+	for to < len(s.areas) && s.areas[to].start < end {
+		to++
+	}
+	if from < to {
+		if before := s.areas[from]; before.start < start {
+			before.end = start
+			by = append([]area{before}, by...)
+		}
+		if after := s.areas[to-1]; after.end > end {
+			after.offset, after.start = after.offset+end-after.start, end
+			by = append(by, after)
+		}
+	}
+	s.areas = slices.Replace(s.areas, from, to, by...)
+}
+
+// String returns the text of /proc/self/maps.
+func (s *space) String() string {
+	var b strings.Builder
+	for _, a := range s.areas {
+		modes := []byte("---p")
+		for i, bit := range []uintptr{syscall.PROT_READ, syscall.PROT_WRITE, syscall.PROT_EXEC} {
+			if a.protection&bit != 0 {
+				modes[i] = "rwx"[i]
+			}
+		}
+		if a.shared != nil {
+			modes[3] = 's'
+		}
+		offset, inode := uint64(0), 0
+		if strings.HasPrefix(a.name, "/") {
+			offset, inode = a.offset, 1
+		}
+		fmt.Fprintf(&b, "%08x-%08x %s %08x 00:00 %d %s\n", a.start, a.end, modes, offset, inode, a.name)
+	}
+	return b.String()
+}

@@ -1,0 +1,59 @@
+//go:build linux && amd64
+
+package stub
+
+import "syscall"
+
+// filterFlags ask for a listener, and keep the processor's speculation on. With the last, only a fatal
+// signal ends a wait for an answer: so a process that somebody stops does not make its call twice.
+const filterFlags = 1<<3 | 1<<2 | 1<<5 // NEW_LISTENER, SPEC_ALLOW, WAIT_KILLABLE_RECV
+
+// frequent are the calls that notify at once, which takes half as long. The others raise SIGSYS, which
+// outranks the errors of a container's filter. So this list has only calls that all containers allow.
+var frequent = []uint32{
+	syscall.SYS_READ, syscall.SYS_WRITE, syscall.SYS_RECVFROM, syscall.SYS_SENDTO, syscall.SYS_EPOLL_WAIT,
+	syscall.SYS_EPOLL_PWAIT, syscall.SYS_FUTEX, syscall.SYS_LSEEK, syscall.SYS_PREAD64, syscall.SYS_PWRITE64,
+	syscall.SYS_FDATASYNC, syscall.SYS_FSYNC, syscall.SYS_OPENAT, syscall.SYS_CLOSE, syscall.SYS_NEWFSTATAT,
+	syscall.SYS_FSTAT, syscall.SYS_STAT, syscall.SYS_READV, syscall.SYS_WRITEV, syscall.SYS_PWRITEV,
+	syscall.SYS_RECVMSG, syscall.SYS_SENDMSG, syscall.SYS_POLL, syscall.SYS_PPOLL, syscall.SYS_PSELECT6,
+	syscall.SYS_EPOLL_CTL, syscall.SYS_FCNTL, syscall.SYS_IOCTL, syscall.SYS_DUP, syscall.SYS_ACCEPT4,
+	syscall.SYS_GETSOCKOPT, syscall.SYS_SETSOCKOPT, syscall.SYS_GETDENTS64, syscall.SYS_GETPID, syscall.SYS_GETTID,
+	syscall.SYS_RT_SIGPROCMASK, syscall.SYS_RT_SIGACTION, syscall.SYS_KILL, syscall.SYS_SETITIMER,
+	syscall.SYS_NANOSLEEP, syscall.SYS_CLOCK_NANOSLEEP, syscall.SYS_SCHED_YIELD, syscall.SYS_CLOCK_GETTIME,
+	syscall.SYS_GETRUSAGE, syscall.SYS_SYNC_FILE_RANGE, syscall.SYS_ACCESS, syscall.SYS_READLINK,
+}
+
+// architecture is AUDIT_ARCH_X86_64. A program can also make the calls of other architectures.
+const architecture = 0xc000003e
+
+// filter returns the seccomp filter. No call of a program reaches Linux.
+func filter() (f []syscall.SockFilter) {
+	const number, arch, low, high = 0, 4, 8, 12 // in struct seccomp_data; the last two are the caller's address
+	const allow, notify, trap = 0x7fff0000, 0x7fc00000, 0x00030000
+	add := func(code uint16, k uint32, otherwise uint8) {
+		f = append(f, syscall.SockFilter{Code: code, K: k, Jf: otherwise})
+	}
+	load := func(field uint32) { add(syscall.BPF_LD|syscall.BPF_W|syscall.BPF_ABS, field, 0) }
+	skipUnless := func(value uint32, count uint8) { add(syscall.BPF_JMP|syscall.BPF_JEQ|syscall.BPF_K, value, count) }
+	answer := func(action uint32) { add(syscall.BPF_RET|syscall.BPF_K, action, 0) }
+
+	load(high)
+	skipUnless(Base>>32, 7)
+	load(low)
+	add(syscall.BPF_ALU|syscall.BPF_AND|syscall.BPF_K, ^uint32(pageSize-1), 0)
+	skipUnless(Base&(1<<32-1), 4)
+	load(number)
+	skipUnless(ask, 1)
+	answer(notify)
+	answer(allow)
+
+	load(arch)
+	skipUnless(architecture, uint8(1+2*len(frequent)))
+	load(number)
+	for _, call := range frequent {
+		skipUnless(call, 1)
+		answer(notify)
+	}
+	answer(trap)
+	return f
+}

@@ -1,0 +1,304 @@
+//go:build linux && amd64
+
+package stub
+
+import (
+	"slices"
+	"syscall"
+	"unsafe"
+)
+
+// A Thread is a real one. It waits for the supervisor, except during Run.
+type Thread struct {
+	keeper  *Keeper
+	process *process
+	tid     int
+	slot    *slot
+
+	waits  bool
+	call   notification // in which it waits
+	frame  *Frame       // nil unless it is in the agent
+	result uintptr      // of the program's call, while there is no frame
+}
+
+// A Stop is why a thread has stopped running.
+type Stop struct {
+	Why    Reason
+	Trap   uintptr // of a call
+	Args   [6]uintptr
+	Signal syscall.Signal // of a fault, or of a death
+	Code   int32          // of a fault
+	Fault  uint64         // its address
+}
+
+// A Reason is a kind of Stop.
+type Reason uint8
+
+// The reasons.
+const (
+	Called  Reason = iota
+	Foreign        // it has made a system call of another architecture
+	Faulted
+	Spins // it has run for too long
+	Died  // somebody outside has killed its process
+)
+
+// Gone reports whether the thread's process has ended. Such a thread has no frame.
+func (t *Thread) Gone() bool { return t.process.dead }
+
+// SetResult sets what the call returns in which the thread has stopped.
+func (t *Thread) SetResult(result uintptr) {
+	if t.result = result; t.frame != nil && !t.Gone() {
+		t.frame.AX = uint64(result)
+	}
+}
+
+// Run lets the thread run until it stops. It spins after so many ticks, unless that is 0.
+func (t *Thread) Run(patience int) Stop {
+	const bySeccomp = 1
+	for !t.Gone() {
+		t.resume()
+		poked := !t.keeper.await(t, patience)
+		if poked {
+			syscall.Tgkill(t.process.pid, t.tid, poke)
+			t.settle()
+		}
+		if t.Gone() {
+			break
+		}
+		if t.call.trap != ask {
+			return Stop{Trap: uintptr(t.call.trap), Args: t.call.args}
+		}
+		if !t.findFrame() {
+			break
+		}
+		switch f, sig := t.frame, syscall.Signal(t.frame.Info.Signal); {
+		case sig == poke && poked:
+			return Stop{Why: Spins}
+		case f.Info.Code <= 0: // a poke that came late, or a signal from outside
+		case sig != syscall.SIGSYS || f.Info.Code != bySeccomp:
+			return Stop{Why: Faulted, Signal: sig, Code: f.Info.Code, Fault: f.Info.Fields[0]}
+		case f.Info.Fields[1]>>32 != architecture:
+			return Stop{Why: Foreign}
+		default:
+			a := [6]uintptr{uintptr(f.DI), uintptr(f.SI), uintptr(f.DX), uintptr(f.R10), uintptr(f.R8), uintptr(f.R9)}
+			return Stop{Trap: uintptr(uint32(f.Info.Fields[1])), Args: a}
+		}
+	}
+	return Stop{Why: Died, Signal: t.process.status.Signal()}
+}
+
+// resume lets the program go on.
+func (t *Thread) resume() {
+	if f := t.frame; f != nil {
+		s := t.keeper.shared
+		f.Stack, f.Mask = Stack{Base: uint64(remote(s, &t.slot.stack)), Size: uint64(len(t.slot.stack))}, 0
+		t.slot.command.stack, t.frame = remote(s, &f.Kind), nil
+		t.order(syscall.SYS_RT_SIGRETURN)
+		return
+	}
+	t.answer(t.result)
+}
+
+func (t *Thread) answer(result uintptr) {
+	t.waits = false
+	t.keeper.listener.answer(t.call.id, result)
+}
+
+// settle waits for what takes a thread no time. It kills a process that does not get there.
+func (t *Thread) settle() {
+	if !t.keeper.await(t, giveUp) {
+		t.process.kill()
+	}
+}
+
+// findFrame is called when the thread has entered the agent. It kills a process whose frame is elsewhere.
+func (t *Thread) findFrame() bool {
+	at := t.call.args[0] - uintptr(ContextOffset) - remote(t.keeper.shared, &t.slot.stack)
+	if at > uintptr(len(t.slot.stack))-unsafe.Sizeof(Frame{}) {
+		t.process.kill()
+		return false
+	}
+	t.frame = (*Frame)(unsafe.Pointer(&t.slot.stack[at]))
+	return true
+}
+
+// enter gets a thread that waits in a call of the program into the agent.
+func (t *Thread) enter() bool {
+	if t.frame == nil && !t.Gone() && t != t.keeper.self {
+		syscall.Tgkill(t.process.pid, t.tid, poke)
+		t.answer(t.result)
+		if t.settle(); !t.Gone() {
+			t.findFrame()
+		}
+	}
+	return !t.Gone()
+}
+
+// Registers returns those of the thread. They can be changed until it runs again.
+func (t *Thread) Registers() *Registers {
+	if !t.enter() {
+		return new(Registers)
+	}
+	return &t.frame.Registers
+}
+
+// IP returns the address of the thread's next instruction.
+func (t *Thread) IP() uint64 {
+	if t.frame != nil && !t.Gone() {
+		return t.frame.IP
+	}
+	return t.call.ip
+}
+
+// Vectors returns the state of x87, SSE and AVX in the format of XSAVE. It can be changed until the thread
+// runs again. It is empty if the registers have their first values.
+func (t *Thread) Vectors() []byte {
+	if at := t.Registers().Vectors; at != 0 {
+		return t.slot.stack[min(uintptr(at)-remote(t.keeper.shared, &t.slot.stack), uintptr(len(t.slot.stack))):]
+	}
+	return nil
+}
+
+// order gives the agent a command.
+func (t *Thread) order(trap uintptr, args ...uintptr) {
+	if t.Gone() {
+		return
+	}
+	c := &t.slot.command
+	c.trap, c.args = trap, [6]uintptr{}
+	copy(c.args[:], args)
+	t.answer(remote(t.keeper.shared, c))
+}
+
+// Call has Linux make a system call in the thread.
+func (t *Thread) Call(trap uintptr, args ...uintptr) (uintptr, error) {
+	if t.enter() {
+		t.order(trap, args...)
+		t.settle()
+	}
+	const lastError = 4095
+	switch result := t.call.args[0]; {
+	case t.Gone():
+		return 0, syscall.ESRCH
+	case -result <= lastError && result != 0:
+		return 0, syscall.Errno(-result)
+	default:
+		return result, nil
+	}
+}
+
+// Map is Call for mmap. Its descriptor is one of the supervisor's.
+func (t *Thread) Map(args [6]uintptr) (uintptr, error) {
+	if args[3]&syscall.MAP_ANON == 0 && t.enter() {
+		if err := t.keeper.listener.lend(t.call.id, int(args[4])); err != nil {
+			return 0, err
+		}
+		args[4] = lentFD
+	}
+	return t.Call(syscall.SYS_MMAP, args[:]...)
+}
+
+// Clone returns a new thread with the same registers. Of the flags it looks at CLONE_THREAD, CLONE_VM and
+// CLONE_SETTLS.
+func (t *Thread) Clone(flags, tls uintptr) (*Thread, error) {
+	flags &= syscall.CLONE_THREAD | syscall.CLONE_VM | syscall.CLONE_SETTLS
+	if flags&syscall.CLONE_THREAD != 0 {
+		flags |= syscall.CLONE_SIGHAND | syscall.CLONE_FILES | syscall.CLONE_FS
+	} else {
+		flags |= syscall.CLONE_PARENT | uintptr(syscall.SIGCHLD)
+	}
+	c, err := t.clone(flags, tls)
+	if err != nil {
+		return nil, err
+	}
+	at := uintptr(unsafe.Pointer(t.frame)) - uintptr(unsafe.Pointer(&t.slot.stack))
+	copy(c.slot.stack[at:], t.slot.stack[at:])
+	if c.frame = (*Frame)(unsafe.Pointer(&c.slot.stack[at])); c.frame.Vectors != 0 {
+		c.frame.Vectors += uint64(uintptr(unsafe.Pointer(c.slot)) - uintptr(unsafe.Pointer(t.slot)))
+	}
+	return c, nil
+}
+
+// clone returns a new thread that waits in the agent, without a frame.
+func (t *Thread) clone(flags, tls uintptr) (*Thread, error) {
+	if t.Gone() {
+		return nil, syscall.ESRCH
+	}
+	k, p := t.keeper, t.process
+	if flags&syscall.CLONE_THREAD == 0 {
+		p = new(process)
+	}
+	c := k.newThread(p, 0)
+	if c == nil {
+		return nil, syscall.EAGAIN
+	}
+	tid, err := t.Call(syscall.SYS_CLONE, flags, 0, 0, 0, tls)
+	if err != nil {
+		c.forget()
+		return nil, err
+	}
+	if c.tid = int(tid); p != t.process {
+		p.pid, k.children = c.tid, append(k.children, p)
+	}
+	if i := slices.IndexFunc(k.early, func(n notification) bool { return int(n.tid) == c.tid }); i >= 0 {
+		c.call, c.waits = k.early[i], true
+	}
+	k.early = k.early[:0]
+	if c.settle(); p != t.process { // for the case that the keeper is killed too
+		c.order(syscall.SYS_PRCTL, syscall.PR_SET_PDEATHSIG, uintptr(syscall.SIGKILL))
+		c.settle()
+	}
+	if c.Gone() {
+		return nil, syscall.ESRCH
+	}
+	return c, nil
+}
+
+// forget gives the slot of a thread back.
+func (t *Thread) forget() {
+	if i := slices.Index(t.process.threads, t); i >= 0 {
+		t.process.threads, t.keeper.free = slices.Delete(t.process.threads, i, i+1), append(t.keeper.free, t.slot)
+	}
+}
+
+// Exit ends a thread that is not the last of its process.
+func (t *Thread) Exit() {
+	if t.enter() {
+		t.answer(remote(t.keeper.shared, &t.keeper.shared.exit))
+		t.forget()
+		t.process = &process{dead: true}
+	}
+}
+
+// Kill ends the thread's process.
+func (t *Thread) Kill() { t.process.kill() }
+
+// The calls process_vm_readv and process_vm_writev.
+const readMemory, writeMemory = 310, 311
+
+// Read reads the memory of the thread's process.
+func (t *Thread) Read(at uint64, b []byte) error { return t.reach(readMemory, at, b) }
+
+// Write writes it.
+func (t *Thread) Write(at uint64, b []byte) error { return t.reach(writeMemory, at, b) }
+
+func (t *Thread) reach(trap uintptr, at uint64, b []byte) error {
+	if len(b) > 0 && (t.Gone() || t.copy(trap, at, b) != nil) {
+		return syscall.EFAULT
+	}
+	return nil
+}
+
+func (t *Thread) copy(trap uintptr, at uint64, b []byte) error {
+	here, there := syscall.Iovec{Base: &b[0], Len: uint64(len(b))}, [2]uint64{at, uint64(len(b))}
+	n, _, errno := syscall.RawSyscall6(trap, uintptr(t.tid),
+		uintptr(unsafe.Pointer(&here)), 1, uintptr(unsafe.Pointer(&there)), 1, 0)
+	switch {
+	case errno != 0:
+		return errno
+	case int(n) != len(b):
+		return syscall.EFAULT
+	}
+	return nil
+}

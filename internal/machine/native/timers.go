@@ -1,0 +1,222 @@
+//go:build linux && amd64
+
+package native
+
+import (
+	"slices"
+	"syscall"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/machine/process"
+	"github.com/terrella-go/terrella/internal/machine/vfs"
+)
+
+// A timer sends a process signals.
+type timer struct {
+	id, clock int
+	signal    process.Signal // its number is 0 for none
+	thread    int            // that gets it; 0 for any
+
+	next    time.Time // zero if it is not set
+	period  time.Duration
+	missed  int // periods, at the last signal
+	pending *time.Timer
+	sets    int // tells a call of fire that comes too late
+}
+
+// alarmID is the id of the timer of alarm and setitimer.
+const alarmID = -1
+
+func (p *program) timer(id int) *timer {
+	if i := slices.IndexFunc(p.timers, func(m *timer) bool { return m.id == id }); i >= 0 {
+		return p.timers[i]
+	}
+	if id != alarmID {
+		return nil
+	}
+	m := &timer{id: id, signal: process.Signal{Number: syscall.SIGALRM, Code: process.FromKernel}}
+	p.timers = append(p.timers, m)
+	return m
+}
+
+// left returns the time until the next signal, 0 if there is none.
+func (m *timer) left() time.Duration {
+	if m.next.IsZero() {
+		return 0
+	}
+	return max(time.Until(m.next), time.Microsecond)
+}
+
+// set has a timer fire at a time, unless that is zero, and then once in each period.
+func (p *program) set(m *timer, next time.Time, period time.Duration) {
+	m.next, m.period = next, period
+	m.sets++
+	sets := m.sets
+	p.system.running.Lock() // to stop or start a timer is no scheduling point here
+	defer p.system.running.Unlock()
+	if m.pending != nil {
+		m.pending.Stop()
+	}
+	if m.pending = nil; !next.IsZero() {
+		m.pending = time.AfterFunc(time.Until(next), func() {
+			kernel.AsThread(nil, func() {
+				if m.sets == sets {
+					p.fire(m)
+				}
+			})
+		})
+	}
+}
+
+func (p *program) fire(m *timer) {
+	var next time.Time
+	if m.missed = 0; m.period > 0 {
+		m.missed = int(max(time.Since(m.next), 0) / m.period)
+		next = m.next.Add(time.Duration(m.missed+1) * m.period)
+	}
+	p.set(m, next, m.period)
+	to, q := p.find(m.thread), &p.pending
+	if to != nil {
+		q = &to.own
+	}
+	if slices.Contains(q.signals, m.signal) { // a timer has one signal pending at most
+		m.missed++
+	} else if to != nil || m.thread == 0 {
+		p.post(m.signal, to)
+	}
+}
+
+// deleteTimers deletes those of timer_create, and with all the one of alarm too.
+func (p *program) deleteTimers(all bool) {
+	p.timers = slices.DeleteFunc(p.timers, func(m *timer) bool {
+		if m.id == alarmID && !all {
+			return false
+		}
+		p.set(m, time.Time{}, 0)
+		return true
+	})
+}
+
+// after returns when a span ends. The span 0 stands for never.
+func after(d time.Duration) time.Time {
+	if d == 0 {
+		return time.Time{}
+	}
+	return time.Now().Add(d)
+}
+
+func alarm(t *Thread, a arguments) (uintptr, error) {
+	m := t.timer(alarmID)
+	left := m.left()
+	t.set(m, after(time.Duration(uint32(a[0]))*time.Second), 0)
+	if left > 0 {
+		left = max(left.Round(time.Second), time.Second)
+	}
+	return uintptr(left / time.Second), nil
+}
+
+// intervalTimer answers setitimer and getitimer.
+func intervalTimer(t *Thread, a arguments) (uintptr, error) {
+	var want, old struct{ period, first syscall.Timeval }
+	sets, oldAt := t.call.Trap == syscall.SYS_SETITIMER, a.word(1)
+	if sets {
+		if oldAt = a.word(2); a[1] != 0 {
+			want = get[struct{ period, first syscall.Timeval }](t, a.word(1))
+		}
+	}
+	first, valid := vfs.Span(syscall.Timespec{Sec: want.first.Sec, Nsec: 1e3 * want.first.Usec})
+	period, validToo := vfs.Span(syscall.Timespec{Sec: want.period.Sec, Nsec: 1e3 * want.period.Usec})
+	const real, last = 0, 2
+	switch which := a.int(0); {
+	case !valid || !validToo || which < real || which > last:
+		return 0, syscall.EINVAL
+	case which != real && first != 0:
+		return t.refuse(syscall.EINVAL, "a timer of CPU time")
+	case which == real:
+		m := t.timer(alarmID)
+		old.period, old.first = syscall.NsecToTimeval(int64(m.period)), syscall.NsecToTimeval(int64(m.left()))
+		if sets {
+			t.set(m, after(first), period)
+		}
+	}
+	put(t, oldAt, old)
+	return 0, nil
+}
+
+func createTimer(t *Thread, a arguments) (uintptr, error) {
+	const bySignal, silently, toThread = 0, 1, 4
+	type event struct { // struct sigevent
+		value               uint64
+		signal, how, thread int32
+	}
+	m := &timer{clock: a.int(0)}
+	for t.timer(m.id) != nil {
+		m.id++
+	}
+	e := event{value: uint64(m.id), signal: int32(syscall.SIGALRM)}
+	if a[1] != 0 {
+		e = get[event](t, a.word(1))
+	}
+	m.signal = process.Signal{Number: syscall.Signal(e.signal), Code: fromTimer, Pid: m.id, Value: e.value}
+	switch {
+	case m.clock < 0 || m.clock == process.ClockProcess || m.clock == process.ClockThread:
+		return t.refuse(syscall.EINVAL, "a timer of CPU time")
+	case !process.IsClock(m.clock):
+		return 0, syscall.EINVAL
+	case e.how == silently:
+		m.signal.Number = 0
+	case e.signal < 1 || e.signal > lastSignal:
+		return 0, syscall.EINVAL
+	case e.how == toThread && t.find(int(e.thread)) != nil:
+		m.thread = int(e.thread)
+	case e.how != bySignal:
+		return 0, syscall.EINVAL
+	}
+	put(t, a.word(2), int32(m.id))
+	t.timers = append(t.timers, m)
+	return 0, nil
+}
+
+// onTimer returns the handler of a call whose first argument is the id of a timer.
+func onTimer(f func(t *Thread, a arguments, m *timer) (uintptr, error)) handler {
+	return func(t *Thread, a arguments) (uintptr, error) {
+		if id := a.int(0); id != alarmID && t.timer(id) != nil {
+			return f(t, a, t.timer(id))
+		}
+		return 0, syscall.EINVAL
+	}
+}
+
+func (m *timer) describe() vfs.Itimerspec {
+	return vfs.Itimerspec{Interval: syscall.NsecToTimespec(int64(m.period)), Value: syscall.NsecToTimespec(int64(m.left()))}
+}
+
+func setTimer(t *Thread, a arguments, m *timer) (uintptr, error) {
+	const absolute = 1
+	want := get[vfs.Itimerspec](t, a.word(2))
+	first, valid := vfs.Span(want.Value)
+	period, validToo := vfs.Span(want.Interval)
+	if !valid || !validToo {
+		return 0, syscall.EINVAL
+	}
+	if a[1]&absolute != 0 && first != 0 {
+		first = max(t.Until(m.clock, first), 1)
+	}
+	put(t, a.word(3), m.describe())
+	t.set(m, after(first), period)
+	return 0, nil
+}
+
+func readTimer(t *Thread, a arguments, m *timer) (uintptr, error) {
+	put(t, a.word(1), m.describe())
+	return 0, nil
+}
+
+func overruns(_ *Thread, _ arguments, m *timer) (uintptr, error) { return uintptr(m.missed), nil }
+
+func deleteTimer(t *Thread, _ arguments, m *timer) (uintptr, error) {
+	t.set(m, time.Time{}, 0)
+	t.timers = slices.DeleteFunc(t.timers, func(o *timer) bool { return o == m })
+	return 0, nil
+}

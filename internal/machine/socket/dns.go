@@ -1,0 +1,147 @@
+//go:build linux
+
+package socket
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"net"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/machine"
+	simnet "github.com/terrella-go/terrella/net"
+)
+
+// A resolver answers the queries that programs send to the name server of /etc/resolv.conf. It runs on
+// their own machine, and asks the network's name service. So its faults are those that Go programs see.
+type resolver struct {
+	at netip.AddrPort // where it really listens; not valid before the first query
+}
+
+var nameServer = netip.AddrPortFrom(netip.MustParseAddr(machine.NameServer), 53)
+
+// divert returns where a datagram really goes.
+func (n *Stack) divert(to hooks.SocketAddr) hooks.SocketAddr {
+	if to.Inet != nameServer {
+		return to
+	}
+	if host := n.Machine.Network(); !n.resolver.at.IsValid() {
+		conn, err := host.ListenPacket("udp4", "127.0.0.53:0")
+		if err != nil {
+			return to
+		}
+		n.resolver.at = conn.LocalAddr().(*net.UDPAddr).AddrPort()
+		go serveNames(host, conn)
+	}
+	to.Inet = n.resolver.at
+	return to
+}
+
+// shown returns the address by which programs know another.
+func (r *resolver) shown(a netip.AddrPort) netip.AddrPort {
+	if a == r.at && a.IsValid() {
+		return nameServer
+	}
+	return a
+}
+
+func serveNames(host *simnet.Host, conn net.PacketConn) {
+	for {
+		b := make([]byte, 512)
+		n, from, err := conn.ReadFrom(b)
+		if err != nil {
+			return
+		}
+		go func() {
+			if answer := answerQuery(host, b[:n]); answer != nil {
+				conn.WriteTo(answer, from) // the program asks again if this is lost
+			}
+		}()
+	}
+}
+
+// The parts of RFC 1035 that the resolver needs.
+const (
+	headerSize                  = 12
+	typeAddress, typePointer    = 1, 12
+	serverFailure, unknownName  = 2, 3
+	answerFlags, recursionFlags = 0x81, 0x80
+)
+
+// A nameService knows the machines of a network.
+type nameService interface {
+	LookupHost(ctx context.Context, host string) ([]string, error)
+	LookupAddr(ctx context.Context, addr string) ([]string, error)
+}
+
+// answerQuery returns the answer to a query, nil if there is none. Machines have only IPv4 addresses
+// there, as on Docker's default network: many servers listen on no other.
+func answerQuery(service nameService, query []byte) []byte {
+	labels, end := readQuestion(query)
+	if end == 0 {
+		return nil
+	}
+	kind := binary.BigEndian.Uint16(query[end-4:])
+	data, err := findRecord(service, labels, kind)
+	answer := slices.Clone(query[:end])
+	copy(answer[2:], []byte{answerFlags, recursionFlags, 0, 1, 0, 0, 0, 0, 0, 0})
+	var failure *net.DNSError
+	switch {
+	case errors.As(err, &failure) && failure.IsTimeout:
+		return nil
+	case failure != nil && failure.IsNotFound:
+		answer[3] |= unknownName
+	case err != nil:
+		answer[3] |= serverFailure
+	case data != nil:
+		answer[7] = 1
+		answer = append(answer, 0xc0, headerSize) // the name of the question
+		answer = append(answer, query[end-4:end]...)
+		answer = append(answer, 0, 0, 0, 0) // no time to live: the name service has its own cache
+		answer = append(binary.BigEndian.AppendUint16(answer, uint16(len(data))), data...)
+	}
+	return answer
+}
+
+// readQuestion returns the name that a query asks about, and where its question ends. That is 0 for no query.
+func readQuestion(query []byte) (labels []string, end int) {
+	if len(query) < headerSize || query[2]&0xf8 != 0 || binary.BigEndian.Uint16(query[4:]) != 1 {
+		return nil, 0
+	}
+	for at := headerSize; at < len(query); {
+		size := int(query[at])
+		if at++; size > 63 || at+size+4 > len(query) {
+			break
+		} else if size == 0 {
+			return labels, at + 4
+		}
+		labels, at = append(labels, string(query[at:at+size])), at+size
+	}
+	return nil, 0
+}
+
+// findRecord returns the data of a record, nil if the name has none of that kind.
+func findRecord(service nameService, labels []string, kind uint16) (data []byte, err error) {
+	if kind == typePointer && len(labels) == 6 { // 4.3.2.1.in-addr.arpa
+		slices.Reverse(labels)
+		names, err := service.LookupAddr(context.Background(), strings.Join(labels[2:], "."))
+		if err != nil {
+			return nil, err
+		}
+		for label := range strings.SplitSeq(strings.TrimSuffix(names[0], "."), ".") {
+			data = append(append(data, byte(len(label))), label...)
+		}
+		return append(data, 0), nil
+	}
+	addrs, err := service.LookupHost(context.Background(), strings.Join(labels, "."))
+	for _, text := range addrs {
+		if a, _ := netip.ParseAddr(text); a.Is4() && kind == typeAddress {
+			return a.AsSlice(), nil
+		}
+	}
+	return nil, err
+}

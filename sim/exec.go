@@ -1,0 +1,94 @@
+package sim
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/machine"
+	"github.com/terrella-go/terrella/internal/machine/goproc"
+	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/trace"
+)
+
+// Exec adds a machine that runs an installed Linux program, now and after each restart. Its sockets,
+// files, clocks, random numbers, threads and children are the world's, and its output is the node's log.
+// A name without a slash is looked for on the PATH. It needs linux/amd64; see docs/servers.md.
+//
+// The program starts when all goroutines next wait. What the test writes to [Node.Disk] until then is
+// there, and survives a crash. [Node.Stop] sends SIGTERM. An exit code other than 0 fails the world.
+func (w *World) Exec(name, program string, args ...string) *Node {
+	if program == "" {
+		w.Fatalf("sim: Exec of node %q names no program", name)
+	}
+	args = slices.Clone(args)
+	n := w.addNode(&Node{name: name, installing: true})
+	n.boot = func(ctx context.Context, n *Node) error {
+		if n.isInstalling() {
+			w.whenIdle(func() {})
+			n.endInstalling()
+		}
+		err := n.present().system.Run(ctx, program, args)
+		var end *goproc.EndError
+		switch {
+		case err == nil:
+			n.processEnded(nil, true)
+		case errors.As(err, &end):
+			n.processEnded(err, end.BySignal && n.present().ending)
+		}
+		return err
+	}
+	n.start(trace.Start)
+	return n
+}
+
+func (n *Node) isInstalling() bool {
+	n.world.dir.mu.Lock()
+	defer n.world.dir.mu.Unlock()
+	return n.installing
+}
+
+// endInstalling makes the node's disk an ordinary one.
+func (n *Node) endInstalling() {
+	n.world.dir.mu.Lock()
+	end := n.installed
+	n.installing, n.installed = false, nil
+	n.world.dir.mu.Unlock()
+	if end != nil {
+		end()
+	}
+}
+
+func init() {
+	hooks.NewNode = func(world any, name string, files *hooks.Image, boot any) any {
+		n := world.(*World).addNode(&Node{name: name, files: files})
+		n.boot = boot.(func(context.Context, *Node) error)
+		n.start(trace.Start)
+		return n
+	}
+}
+
+// supervisor returns how the real programs of a node are watched.
+func (w *World) supervisor(n *Node) machine.Supervisor {
+	return machine.Supervisor{
+		Watchdog: w.watchdog,
+		Preempt:  w.preempt,
+		Fail: func(property, message string) {
+			w.failWith(&failure{
+				property: property, message: fmt.Sprintf("node %s: %s", n.name, message), ended: plan.ByLimit, byMachine: true,
+			})
+			kernel.Stop()
+		},
+		Mix: w.log.Mix,
+		Runs: func(program, library string) {
+			w.mu.Lock()
+			defer w.mu.Unlock()
+			if ran := [2]string{program, library}; !slices.Contains(w.ran, ran) {
+				w.ran = append(w.ran, ran)
+			}
+		},
+	}
+}
