@@ -82,13 +82,7 @@ func (w *World) supervisor(n *Node) machine.Supervisor {
 			})
 			kernel.Stop()
 		},
-		Mix: w.log.Mix,
-		Runs: func(program, library string) {
-			w.mu.Lock()
-			defer w.mu.Unlock()
-			if ran := [2]string{program, library}; !slices.Contains(w.ran, ran) {
-				w.ran = append(w.ran, ran)
-			}
-		},
+		Mix:  w.log.Mix,
+		Runs: w.noteInstalled,
 	}
 }

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"time"
@@ -101,6 +102,9 @@ func (n *Node) processEnded(err error, expected bool) {
 	case w.panicIsCrash:
 		w.Logf("node %s: %v", n.name, err)
 		n.goDown("exit", (*simnet.Host).Kill, (*disk.Disk).CrashProcess)
+	case errors.As(err, new(*goproc.EndError)): // no goroutine has a part in it
+		w.failWith(&failure{message: fmt.Sprintf("node %s: %v", n.name, err), ended: plan.ByPanic})
+		kernel.Stop()
 	default:
 		stack := kernel.PanicStack()
 		w.failWith(&failure{message: fmt.Sprintf("node %s: %v", n.name, err), stack: []byte(formatStack(w, stack)), site: panicSite(stack), ended: plan.ByPanic})

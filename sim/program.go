@@ -192,6 +192,9 @@ func (o *outcome) report() *pool.Outcome {
 	if o.failure == nil {
 		out.Unused = w.unused()
 	}
+	if o.failure != nil || w.checksInput {
+		out.Installation = w.installation()
+	}
 	w.tellFit(&out.Outcome)
 	for _, a := range w.injector.Begun() {
 		if out.Faults == nil {

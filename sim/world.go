@@ -16,6 +16,7 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/kernel/turn"
+	"github.com/terrella-go/terrella/internal/machine"
 	"github.com/terrella-go/terrella/internal/machine/goproc"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/trace"
@@ -78,11 +79,11 @@ type World struct {
 	lines         []string   // what was logged, for a report
 	t             *testing.T // see T; nil until it is asked for
 	skipped       bool
-	checksInput   bool        // see pool.How.Check
-	redraws       []string    // values of the input that were drawn again
-	completed     bool        // the test's function has returned
-	surroundings  string      // see surround
-	ran           [][2]string // real programs, and their libraries
+	checksInput   bool                    // see pool.How.Check
+	redraws       []string                // values of the input that were drawn again
+	completed     bool                    // the test's function has returned
+	surroundings  string                  // see surround
+	installed     []machine.InstalledFile // that have run
 	failure       *failure
 }
 

@@ -60,9 +60,16 @@ type Supervisor struct {
 	Fail func(property, message string)
 	// Mix is given a hash of each system call, with its data and its result.
 	Mix func(hash uint64)
-	// Runs is told the real paths of each installed program that starts, and of each library that it maps.
-	// The library is "" for the program itself.
-	Runs func(program, library string)
+	// Runs is told of each installed program that starts, and of each library that one maps.
+	Runs func(InstalledFile)
+}
+
+// An InstalledFile is a program or a library of the real machine.
+type InstalledFile struct {
+	Name          string // by which it was started or found, without a directory
+	Path          string // on the real machine
+	Size, Changed int64  // tell its versions apart
+	Library       bool
 }
 
 // Network returns the machine's network interface.

@@ -70,7 +70,7 @@ func (m *Machine) proc(p *process.Process) map[string]string {
 		"proc/sys/kernel/osrelease":      KernelRelease + "\n",
 		"proc/sys/fs/file-max":           "1048576\n",
 		"proc/sys/vm/max_map_count":      "65530\n",
-		"proc/sys/vm/overcommit_memory":  "0\n",
+		"proc/sys/vm/overcommit_memory":  "1\n",
 		"proc/sys/kernel/random/boot_id": m.bootID() + "\n",
 		"proc/loadavg":                   "0.00 0.00 0.00 1/1 1\n",
 		"proc/meminfo":                   "MemTotal:        8388608 kB\nMemFree:         4194304 kB\nMemAvailable:    6291456 kB\n",

@@ -25,8 +25,8 @@ func (e *RefusedError) Is(target error) bool { return target == syscall.ENOSYS }
 func (m *Machine) Refuse(what string) error {
 	err := &RefusedError{what}
 	key, by := what, func() string { return "\n" + callers() }
-	if t, real := kernel.Thread().(Thread); real {
-		key, by = what+" "+t.Path(), func() string { return " " + t.Path() + ", at " + t.Place() }
+	if t, real := kernel.Thread().(Thread); real && t.ProgramName() != "" {
+		key, by = what+" "+t.ProgramName(), func() string { return " " + t.ProgramName() + ", at " + t.Place() }
 	}
 	if m.First(key) {
 		if m.Refused != nil {
@@ -39,8 +39,7 @@ func (m *Machine) Refuse(what string) error {
 
 // A Thread is one of a real program.
 type Thread interface {
-	// Path returns where its program is on the node.
-	Path() string
+	ProgramName() string
 	// Place says where in its code it stands.
 	Place() string
 }

@@ -58,6 +58,8 @@ type File struct {
 	Rarity []Rate `json:"rarity,omitempty"`
 	// Versions tell what the failure was found with.
 	Versions Versions `json:"versions"`
+	// Installation has the real programs that ran, if any did.
+	Installation *Installation `json:"installation,omitempty"`
 	// Shrunk tells how the plan came about, Original is the plan that it came from.
 	Shrunk   *Shrunk   `json:"shrunk,omitempty"`
 	Original *Original `json:"original,omitempty"`

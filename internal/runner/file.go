@@ -48,6 +48,8 @@ func (r *Runner) file(f *failure) *plan.File {
 		Plan:     plan.PlanOf(c),
 		Rarity:   f.rarity,
 		Versions: options.Versions(),
+
+		Installation: o.Installation,
 	}
 	if f.replayed != nil {
 		file.Met = f.replayed.Met

@@ -193,13 +193,15 @@ type Outcome struct {
 	// Skipped is why the world ended by Skip; it is empty if it did not.
 	Skipped string `json:"skipped,omitempty"`
 	// Uncontrolled is the first thing that the program did and that the world could not simulate, such
-	// as starting a process. It is empty if there was none.
+	// as a call of C. It is empty if there was none.
 	Uncontrolled string `json:"uncontrolled,omitempty"`
 	// Unused is what the world was given and had no use for, such as a fault of a node that it has
 	// not. Redrawn are given values that the program could not have drawn, so others were. Both hold
 	// sentences for people.
 	Unused  []string `json:"unused,omitempty"`
 	Redrawn []string `json:"redrawn,omitempty"`
+	// Installation has the real programs of a world that failed, or for which Run.Check is set.
+	Installation *plan.Installation `json:"installation,omitempty"`
 	// Fit is set if Run.Check is.
 	Fit Fit `json:"fit,omitzero"`
 	// Met are the events that the last faults before the failure have met, if Run.Meet is set.

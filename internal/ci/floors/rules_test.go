@@ -30,6 +30,7 @@ var rules = []rule{
 	{"internal/base/stored", "base/outside", "it knows no format, only the rules that all follow"},
 	{"internal/base/shell", "base/outside", "it is the ground"},
 	{"internal/base/source", "", "it is the ground"},
+	{"internal/base/installed", "", "it only looks"},
 
 	{"internal/toolchain/gotest", "", "it only reads command lines"},
 	{"internal/toolchain", "base/cache base/processes base/shell base/wholefile",
@@ -57,19 +58,29 @@ var rules = []rule{
 		"it judges histories from production too: no simulator"},
 
 	{"internal/machine/memory", "", "it knows addresses, and nothing of what is at them"},
-	{"internal/machine/vfs", "disk hooks kernel kernel/turn machine/memory net",
+	{"internal/machine/hostfs", "kernel", "it only reads the real machine"},
+	{"internal/machine/vfs", "disk hooks kernel kernel/turn machine/hostfs machine/memory net",
 		"open files know no process and no call"},
 	{"internal/machine/fdtable", "kernel/turn machine/vfs", "it only numbers open files"},
 	{"internal/machine/process", "hooks kernel kernel/turn machine/fdtable machine/vfs",
-		"a process knows no other, and no call"},
-	{"internal/machine", "base/source disk hooks kernel kernel/turn machine/fdtable machine/process machine/vfs net",
+		"processes know no call"},
+	{"internal/machine", "base/source disk hooks kernel kernel/turn machine/fdtable machine/hostfs machine/process " +
+		"machine/vfs net",
 		"it is the operating system between programs and their disk and network"},
-	{"internal/machine/socket", "hooks machine machine/memory machine/process machine/vfs",
+	{"internal/machine/socket", "hooks machine machine/memory machine/process machine/vfs net",
 		"sockets know no call"},
 	{"internal/machine/syscalls", "hooks kernel machine machine/fdtable machine/memory machine/process machine/socket machine/vfs",
 		"handlers don't know whether goroutines call them"},
-	{"internal/machine/goproc", "hooks kernel kernel/patched kernel/turn machine machine/fdtable machine/memory machine/socket " +
-		"machine/syscalls machine/vfs", "it is the only part of a machine that the patched standard library calls"},
+	{"internal/machine/native/x86", "", "it knows instructions, and no file"},
+	{"internal/machine/native/image", "machine/native/x86", "it knows files, and no process"},
+	{"internal/machine/native/stub", "", "it knows real processes, and no world"},
+	{"internal/machine/native", "kernel kernel/turn machine machine/fdtable machine/hostfs machine/memory " +
+		"machine/native/... machine/process machine/syscalls machine/vfs", "it joins real threads to the same handlers"},
+	{"internal/machine/goproc", "hooks kernel kernel/patched kernel/turn machine machine/fdtable machine/hostfs " +
+		"machine/memory machine/native machine/process machine/socket machine/syscalls machine/vfs",
+		"it is the only part of a machine that the patched standard library calls"},
+	{"internal/machine/provision", "base/cache base/wholefile disk hooks kernel machine machine/goproc net",
+		"it runs one machine, and no test"},
 
 	{"internal/faults", "base/outside base/prng clock disk kernel kernel/turn net trace",
 		"a fault is text, and what it does to a cluster"},
@@ -99,6 +110,8 @@ var rules = []rule{
 		"it is given a function that runs a world, and knows nothing of what is in one"},
 
 	{"sim/prop", "sim/internal/hook", "production code imports it"},
+	{"sim/services", "base/installed disk hooks kernel kernel/turn machine/provision sim",
+		"it starts servers as a test could"},
 	{"sim/internal/hook", "", "production code imports it"},
 	{"sim", product + " checker/... clock disk net sim/...", "it puts a world together"},
 	{"internal/existing", "base/source kernel/patched sim", "it is linked into the tests of others"},

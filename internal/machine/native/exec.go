@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"syscall"
 
+	"github.com/terrella-go/terrella/internal/machine"
+	"github.com/terrella-go/terrella/internal/machine/hostfs"
 	"github.com/terrella-go/terrella/internal/machine/memory"
 	"github.com/terrella-go/terrella/internal/machine/native/image"
 	"github.com/terrella-go/terrella/internal/machine/native/stub"
@@ -55,6 +57,7 @@ func execveat(t *Thread, a arguments) (uintptr, error) {
 type executable struct {
 	*vfs.Open
 	*image.Image
+	name string // by which it was found
 }
 
 // exec replaces the program. The process gets a new real one, which is simpler than to empty the old.
@@ -79,12 +82,12 @@ func (t *Thread) exec(dir int, name string, args, env []string) error {
 		return err
 	}
 	t.forgetProgram(fresh)
-	t.path, t.real, t.args = "/"+main.Path, "", args
-	t.SetName(path.Base(name))
+	t.name, t.path, t.real, t.args = path.Base(name), "/"+main.Path, "", args
+	t.SetName(t.name)
 	if f := main.Installed(); f != nil {
 		t.real = f.Real
-		t.tellRuns(f.Real, "")
-		t.Machine.Furnish(path.Base(name))
+		t.tellRuns(main.name, f, false)
+		t.Machine.Furnish(t.name)
 	}
 	if err := t.load(main, linker, name, env); err != nil {
 		t.kill(syscall.SIGSEGV, " while it was loaded: "+err.Error()) // as on Linux, there is no way back
@@ -124,14 +127,14 @@ func (t *Thread) findProgram(dir int, name string, args []string) (executable, [
 		n, err := o.File.(vfs.Positioned).Pread(head, 0)
 		interpreter := image.Script(head[:n])
 		if interpreter == nil || err != nil {
-			e := executable{Open: o}
+			e := executable{Open: o, name: name}
 			if e.Image, err = t.programIn(o); err != nil {
 				o.Leave()
 			}
 			return e, args, err
 		}
 		if f := o.Installed(); f != nil {
-			if t.tellRuns(f.Real, ""); name == f.Real {
+			if t.tellRuns(name, f, false); name == f.Real {
 				name = "/" + f.Name // the interpreter has to find it
 			}
 		}
@@ -179,8 +182,11 @@ func (t *Thread) programIn(o *vfs.Open) (*image.Image, error) {
 	return m, err
 }
 
-func (p *program) tellRuns(program, library string) {
+// tellRuns tells the world of an installed file that runs under a name.
+func (p *program) tellRuns(name string, f *hostfs.File, library bool) {
 	if runs := p.Machine.Supervisor.Runs; runs != nil {
-		runs(program, library)
+		runs(machine.InstalledFile{
+			Name: path.Base(name), Path: f.Real, Size: f.Size, Changed: f.ModTime.UnixNano(), Library: library,
+		})
 	}
 }

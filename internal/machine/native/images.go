@@ -81,9 +81,6 @@ func withContents(f *hostfs.File, use func([]byte)) error {
 
 // Place implements machine.Thread. It names the file and the offset there, and the function if the file does.
 func (t *Thread) Place() string {
-	if t.thread == nil {
-		return "its start"
-	}
 	ip := t.thread.IP()
 	a := t.space.at(ip)
 	if a == nil || a.name == "" {

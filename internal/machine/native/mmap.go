@@ -60,7 +60,7 @@ func (t *Thread) mapFile(a arguments, o *vfs.Open, m *image.Image) (uintptr, err
 		return start, nil
 	}
 	if f := mapped.installed; f != nil && f.Real != t.real {
-		t.tellRuns(t.real, f.Real)
+		t.tellRuns(f.Name, f, true)
 	}
 	from, _ := slices.BinarySearch(m.Traps, a.word(5))
 	to, _ := slices.BinarySearch(m.Traps, a.word(5)+a.word(1))

@@ -18,6 +18,7 @@ type program struct {
 	system  *System
 	threads []*Thread // oldest first
 	space   *space
+	name    string // by which it was started, without a directory
 	path    string // of its file on the node
 	real    string // the same on the real machine; "" for a file of the node's disk
 	args    []string
@@ -41,6 +42,9 @@ func (s *System) newProgram(task *syscalls.Task) *program {
 func (p *program) Path() string   { return p.path }
 func (p *program) Args() []string { return p.args }
 func (p *program) Maps() string   { return p.space.String() }
+
+// ProgramName implements machine.Thread.
+func (p *program) ProgramName() string { return p.name }
 
 // find returns the thread that has an id, nil if none has.
 func (p *program) find(id int) *Thread {
@@ -77,7 +81,7 @@ func (p *program) end(how process.Change) {
 	if p.ending != nil {
 		return
 	}
-	how.Fate = p.path + " " + how.Fate
+	how.Fate = p.name + " " + how.Fate
 	p.ending = &how
 	p.killThreads()
 }

@@ -87,12 +87,12 @@ func (t *Thread) answer(stop stub.Stop) {
 	case stub.Spins:
 		if !watch.Preempt {
 			watch.Fail("no yield", fmt.Sprintf("a thread of %s ran for %v of real time without a system call, at %s "+
-				"(Config.Watchdog; with Config.Preempt it loses its turn instead)", t.path, watch.Watchdog, t.Place()))
+				"(Config.Watchdog; with Config.Preempt it loses its turn instead)", t.name, watch.Watchdog, t.Place()))
 		}
 		time.Sleep(watch.Watchdog)
 	case stub.Died:
 		watch.Fail("lost process", fmt.Sprintf("something outside of the world has killed the real process of %s%s. "+
-			"The machine may be short of memory", t.path, bySignal(stop.Signal)))
+			"The machine may be short of memory", t.name, bySignal(stop.Signal)))
 	}
 }
 

@@ -93,7 +93,10 @@ func (s *Socket) Receive(o *vfs.Open, to []byte, flags int) (got reception, err 
 	all := stream && flags&syscall.MSG_WAITALL != 0 && flags&syscall.MSG_DONTWAIT == 0 && o.Blocks()
 	switch {
 	case flags&syscall.MSG_ERRQUEUE != 0 && internet:
-		return got, syscall.EAGAIN // the options that fill this queue are refused
+		if s.Option(queueErrors)|s.Option(queueErrors6) != 0 {
+			s.stack.Machine.Refuse("receiving with MSG_ERRQUEUE")
+		}
+		return got, syscall.EAGAIN
 	case flags&syscall.MSG_OOB != 0 && stream:
 		return got, syscall.EINVAL // there is no urgent data
 	case flags&syscall.MSG_OOB != 0 && !internet:

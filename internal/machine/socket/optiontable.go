@@ -56,6 +56,8 @@ const (
 	dontRoute
 	priority
 	fastOpen
+	queueErrors
+	queueErrors6
 )
 
 // A plainOption is a number or a switch.
@@ -103,6 +105,10 @@ var plainOptions = map[optionKey]plainOption{
 	{ip6, syscall.IPV6_RECVTCLASS}:     {setting: tellClass6},
 	{ip6, syscall.IPV6_RECVHOPLIMIT}:   {setting: tellHops6},
 
+	// C libraries set these for each query of a name. To read the queue of errors is refused.
+	{ip, syscall.IP_RECVERR}:    {setting: queueErrors},
+	{ip6, syscall.IPV6_RECVERR}: {setting: queueErrors6},
+
 	// These change nothing that a program can see here.
 	{sol, syscall.SO_OOBINLINE}: {setting: inlineUrgent},                  // nobody can send urgent data
 	{sol, syscall.SO_DONTROUTE}: {setting: dontRoute},                     // there are no routers
@@ -132,13 +138,13 @@ var refusedOptions = map[optionKey]refusedOption{
 
 	{udp, 1}: {"UDP_CORK", 0}, {udp, 103}: {"UDP_SEGMENT", unset}, {udp, 104}: {"UDP_GRO", unset},
 
-	{ip, 3}: {"IP_HDRINCL", 0}, {ip, 4}: {"IP_OPTIONS", unset}, {ip, 11}: {"IP_RECVERR", 0},
+	{ip, 3}: {"IP_HDRINCL", 0}, {ip, 4}: {"IP_OPTIONS", unset},
 	{ip, 14}: {"IP_MTU", unset}, {ip, 15}: {"IP_FREEBIND", 0}, {ip, 19}: {"IP_TRANSPARENT", 0},
 	{ip, 20}: {"IP_RECVORIGDSTADDR", 0}, {ip, 21}: {"IP_MINTTL", 0}, {ip, 24}: {"IP_BIND_ADDRESS_NO_PORT", 0},
 	{ip, 39}: {"IP_ADD_SOURCE_MEMBERSHIP", unset}, {ip, 46}: {"MCAST_JOIN_SOURCE_GROUP", unset},
 	{ip, 49}: {"IP_MULTICAST_ALL", unset}, {ip, 80}: {"SO_ORIGINAL_DST", unset},
 
-	{ip6, 24}: {"IPV6_MTU", unset}, {ip6, 25}: {"IPV6_RECVERR", 0}, {ip6, 60}: {"IPV6_RECVPATHMTU", 0},
+	{ip6, 24}: {"IPV6_MTU", unset}, {ip6, 60}: {"IPV6_RECVPATHMTU", 0},
 	{ip6, 74}: {"IPV6_RECVORIGDSTADDR", 0}, {ip6, 75}: {"IPV6_TRANSPARENT", 0}, {ip6, 78}: {"IPV6_FREEBIND", 0},
 }
 

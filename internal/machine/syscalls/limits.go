@@ -62,6 +62,23 @@ var storedOptions = []struct {
 	{set: 41, get: 42}, // PR_SET_THP_DISABLE
 }
 
+// ambient is PR_CAP_AMBIENT.
+const ambient = 47
+
+// askCapability answers the options of prctl about capabilities. A process has none, and could get all.
+func askCapability(option, argument int) (uintptr, error) {
+	const last, raise = 40, 2
+	switch {
+	case option == syscall.PR_CAPBSET_READ && (argument < 0 || argument > last):
+		return 0, syscall.EINVAL
+	case option == syscall.PR_CAPBSET_READ:
+		return 1, nil
+	case option == ambient && argument == raise:
+		return 0, syscall.EPERM
+	}
+	return 0, nil
+}
+
 // controlProcess answers prctl.
 func controlProcess(p *Task, c *Call) (uintptr, error) {
 	const nameSize, nameMemory, setTracer = 16, 0x53564d41, 0x59616d61
@@ -69,6 +86,8 @@ func controlProcess(p *Task, c *Call) (uintptr, error) {
 	switch option {
 	case nameMemory, setTracer: // only debuggers see these
 		return 0, nil
+	case syscall.PR_CAPBSET_READ, syscall.PR_GET_SECUREBITS, ambient:
+		return askCapability(option, c.int(1))
 	case syscall.PR_SET_NAME:
 		p.SetName(c.text(1))
 		return 0, nil

@@ -123,12 +123,28 @@ func (t *Trial) what() string {
 	switch {
 	case t.edited:
 		return "the file's plan has changed"
+	case t.otherInstallation() != "":
+		return "the installation has changed (" + t.otherInstallation() + ")"
 	case f.Schema < plan.Schema, was.Terrella != now.Terrella, was.Random != now.Random:
 		return "Terrella or the program has changed"
 	case was.Go != now.Go:
 		return fmt.Sprintf("Go (%s, now %s) or the program has changed", was.Go, now.Go)
 	}
 	return "the program has changed"
+}
+
+// otherInstallation says which real programs are not those that ran when the failure was found. It returns
+// "" if all are.
+func (t *Trial) otherInstallation() string {
+	const most = 4
+	names := t.file.Installation.Differences(t.Base.Installation)
+	if len(names) > most {
+		names = append(names[:most-1], source.Count(len(names)-most+1, "more file"))
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return "another build of " + strings.Join(names, ", ")
 }
 
 // Passing tells what it means that no run of a trial has failed.
@@ -150,7 +166,7 @@ func (t *Trial) Passing() string {
 		why = "its world was skipped: " + t.Base.Skipped
 	case len(t.Base.Redrawn) > 0:
 		why = "it does not fit the program any more, which has drawn others in place of these values:" + list(t.Base.Redrawn)
-	case f.sameSchedule(t.Base):
+	case f.sameSchedule(t.Base) && t.otherInstallation() == "":
 		why = "the run is the one that failed, step by step, so the property has changed" + others
 	case t.runs() > 0:
 		why += others + ". " + t.evidence()
@@ -200,6 +216,8 @@ func (t *Trial) Changed() string {
 	switch {
 	case verdict == worker.Same && !recorded:
 		return ""
+	case verdict == worker.Same && t.otherInstallation() != "":
+		return t.what() + " since it was found, and it fails at the same step"
 	case verdict == worker.Same && f.Found.Schedule == o.Schedule && f.Found.Events == o.Events:
 		return "the run is the same as when it was found: schedule and events"
 	case verdict == worker.Same && f.Found.Schedule == o.Schedule:

@@ -37,11 +37,6 @@ func NewProcessor(real func(leaf, sub uint32) Registers) Processor {
 	return p
 }
 
-// Complete reports whether the processor has all features, as it does on most machines.
-func (p Processor) Complete() bool {
-	return p == NewProcessor(func(uint32, uint32) Registers { return Registers{^uint32(0), ^uint32(0), ^uint32(0), ^uint32(0)} })
-}
-
 // CPUID answers that instruction.
 func (p Processor) CPUID(leaf, sub uint32) Registers {
 	const name = "Terrella simulated processor                   \x00"

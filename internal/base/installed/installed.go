@@ -1,0 +1,90 @@
+// Package installed finds the database servers that this machine has.
+package installed
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+)
+
+// Postgres returns the directory that has the programs of PostgreSQL. It looks on the PATH, then for the
+// newest version that Debian or Red Hat have installed, then in environments of conda.
+func Postgres() (dir string, err error) {
+	versions := glob("/usr/lib/postgresql/*/bin", "/usr/pgsql-*/bin")
+	slices.SortStableFunc(versions, func(a, b string) int { return cmp.Compare(version(b), version(a)) })
+	for _, dir := range slices.Concat(onPath(), versions, inConda()) {
+		server, err := filepath.EvalSymlinks(filepath.Join(dir, "postgres"))
+		if dir = filepath.Dir(server); err == nil && isProgram(server) && isProgram(filepath.Join(dir, "initdb")) {
+			return dir, nil
+		}
+	}
+	return "", missing("PostgreSQL", "postgresql", "postgresql")
+}
+
+// Redis returns the path of redis-server, or else of valkey-server. It looks on the PATH, then in the
+// system's directories, then in environments of conda.
+func Redis() (server string, err error) {
+	for _, name := range []string{"redis-server", "valkey-server"} {
+		for _, dir := range slices.Concat(onPath(), []string{"/usr/local/bin", "/usr/bin"}, inConda()) {
+			if server := filepath.Join(dir, name); isProgram(server) {
+				return server, nil
+			}
+		}
+	}
+	return "", missing("Redis", "redis-server", "redis-server")
+}
+
+func missing(name, debian, conda string) error {
+	return fmt.Errorf("%s is not installed. On Debian or Ubuntu, run\n    sudo apt-get install %s\n"+
+		"Elsewhere, or without root, run\n    micromamba create -n %s -c conda-forge %[3]s", name, debian, conda)
+}
+
+func onPath() []string {
+	return slices.DeleteFunc(filepath.SplitList(os.Getenv("PATH")), func(dir string) bool { return !filepath.IsAbs(dir) })
+}
+
+// inConda returns the directories of programs in the active environment, and in all named ones.
+func inConda() (dirs []string) {
+	if active := os.Getenv("CONDA_PREFIX"); filepath.IsAbs(active) {
+		dirs = append(dirs, filepath.Join(active, "bin"))
+	}
+	roots := []string{os.Getenv("MAMBA_ROOT_PREFIX"), "/opt/conda"}
+	if home, err := os.UserHomeDir(); err == nil {
+		for _, name := range []string{"micromamba", ".local/share/mamba", "miniforge3", "miniconda3", ".conda"} {
+			roots = append(roots, filepath.Join(home, name))
+		}
+	}
+	for _, root := range roots {
+		environments, _ := os.ReadDir(filepath.Join(root, "envs")) // most roots don't exist
+		for _, e := range environments {
+			if filepath.IsAbs(root) {
+				dirs = append(dirs, filepath.Join(root, "envs", e.Name(), "bin"))
+			}
+		}
+	}
+	return dirs
+}
+
+func glob(patterns ...string) (names []string) {
+	for _, p := range patterns {
+		found, _ := filepath.Glob(p) // the patterns are ours
+		names = append(names, found...)
+	}
+	return names
+}
+
+var number = regexp.MustCompile(`[0-9]+`)
+
+func version(dir string) int {
+	n, _ := strconv.Atoi(number.FindString(dir)) // none is the oldest
+	return n
+}
+
+func isProgram(name string) bool {
+	info, err := os.Stat(name)
+	return err == nil && info.Mode().IsRegular() && info.Mode()&0o111 != 0
+}

@@ -1,0 +1,129 @@
+//go:build linux
+
+package provision
+
+import (
+	"archive/zip"
+	"bytes"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+
+	"github.com/terrella-go/terrella/disk"
+	"github.com/terrella-go/terrella/internal/base/cache"
+	"github.com/terrella-go/terrella/internal/base/wholefile"
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/kernel"
+)
+
+// Cached returns what a step makes, from an entry of the user's cache if that has it. The name must tell
+// steps apart. A world may call it, and does not notice whether the step had to run.
+func Cached(kind, name string, s Step) (image *hooks.Image, err error) {
+	kernel.Outside(func() {
+		entry, noCache := cache.Use(kind, name)
+		defer entry.Release()
+		file := filepath.Join(entry.Dir, "files.zip")
+		if noCache == nil {
+			archive, _ := os.ReadFile(file) // one that is missing or damaged is made again
+			if image, err = unpack(archive); err == nil {
+				return
+			}
+		}
+		var archive []byte
+		if archive, err = s.archive(); err != nil {
+			return
+		}
+		if noCache == nil && os.MkdirAll(entry.Dir, 0o755) == nil && wholefile.Write(file, archive) == nil {
+			cache.Trim()
+		}
+		image, err = unpack(archive)
+	})
+	return image, err
+}
+
+// archive runs a step, and returns its directory as a zip file. That has checksums, and is not compressed.
+func (s Step) archive() ([]byte, error) {
+	d, err := s.run()
+	if err != nil {
+		return nil, err
+	}
+	var b bytes.Buffer
+	w := zip.NewWriter(&b)
+	if err := pack(w, d, s.Keep[1:]); err != nil {
+		return nil, err
+	}
+	err = w.Close()
+	return b.Bytes(), err
+}
+
+func pack(w *zip.Writer, d *disk.Disk, name string) error {
+	info, err := d.Lstat(name)
+	if err != nil {
+		return err
+	}
+	h := &zip.FileHeader{Name: name}
+	h.SetMode(info.Mode())
+	to, err := w.CreateHeader(h)
+	if err != nil {
+		return err
+	}
+	if !info.IsDir() {
+		data, err := contents(d, name, info.Mode())
+		if err == nil {
+			_, err = to.Write(data)
+		}
+		return err
+	}
+	entries, err := d.ReadDir(name)
+	for i := 0; err == nil && i < len(entries); i++ {
+		err = pack(w, d, name+"/"+entries[i].Name())
+	}
+	return err
+}
+
+func contents(d *disk.Disk, name string, mode fs.FileMode) ([]byte, error) {
+	if mode&fs.ModeSymlink != 0 {
+		target, err := d.Readlink(name)
+		return []byte(target), err
+	}
+	return disk.ReadFile(d, name)
+}
+
+func unpack(archive []byte) (*hooks.Image, error) {
+	r, err := zip.NewReader(bytes.NewReader(archive), int64(len(archive)))
+	if err != nil {
+		return nil, err
+	}
+	return hooks.NewImage(func(to any) error {
+		for _, f := range r.File {
+			if err := unpackFile(to.(*disk.Disk), f); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+func unpackFile(d *disk.Disk, f *zip.File) error {
+	from, err := f.Open()
+	if err != nil {
+		return err
+	}
+	defer from.Close()
+	data, err := io.ReadAll(from)
+	if err == nil {
+		err = d.MkdirAll(path.Dir(f.Name), 0o755)
+	}
+	switch mode := f.Mode(); {
+	case err != nil:
+		return err
+	case mode.IsDir():
+		return d.Mkdir(f.Name, mode.Perm())
+	case mode&fs.ModeSymlink != 0:
+		return d.Symlink(string(data), f.Name)
+	default:
+		return disk.WriteFile(d, f.Name, data, mode.Perm())
+	}
+}

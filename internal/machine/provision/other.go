@@ -1,0 +1,12 @@
+//go:build !linux
+
+package provision
+
+import (
+	"errors"
+
+	"github.com/terrella-go/terrella/internal/hooks"
+)
+
+// Cached fails, because only Linux runs real programs in worlds.
+func Cached(kind, name string, s Step) (*hooks.Image, error) { return nil, errors.ErrUnsupported }

@@ -1,0 +1,75 @@
+//go:build linux
+
+package provision
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path"
+	"strings"
+	"time"
+
+	"github.com/terrella-go/terrella/disk"
+	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/machine"
+	"github.com/terrella-go/terrella/internal/machine/goproc"
+	simnet "github.com/terrella-go/terrella/net"
+)
+
+// The limits of a step: real time for one computation, and virtual time for all.
+const mostComputing, mostWaiting = 10 * time.Minute, 24 * time.Hour
+
+// run runs a step, outside of any world, and returns its disk.
+func (s Step) run() (d *disk.Disk, err error) {
+	var output []string
+	m := &machine.Machine{
+		Name: "setup", Number: 1, Variables: s.Env,
+		Disk:  func() *disk.Disk { return d },
+		Print: func(line string) { output = append(output, line) },
+		Supervisor: machine.Supervisor{Watchdog: mostComputing, Fail: func(_, message string) {
+			err = errors.New(message)
+			kernel.Stop()
+		}},
+	}
+	defer m.Release()
+	result := kernel.Run(kernel.Config{Strategy: kernel.FIFO, MaxTime: mostWaiting}, func() {
+		if d, err = s.newDisk(); err != nil {
+			return
+		}
+		network, _ := simnet.New(simnet.Config{}) // the zero configuration and the name are valid
+		m.Host, _ = network.AddHost(m.Name)
+		m.Installed().Show(s.Program)
+		group, p, done := kernel.NewGroup(), goproc.New(m), make(chan struct{})
+		group.SetProcess(p, goproc.Hosted)
+		group.Go(0, func() {
+			err = p.Run(context.Background(), "/bin/sh", append([]string{"-ec", s.Script, "sh"}, s.Args...))
+			p.End()
+			close(done)
+		})
+		<-done
+	})
+	var end *goproc.EndError
+	switch {
+	case errors.As(err, &end) && len(output) > 0:
+		return nil, errors.New("\n    " + strings.Join(output[max(len(output)-20, 0):], "\n    "))
+	case err == nil && result.Outcome != kernel.Done:
+		return nil, fmt.Errorf("its programs do not end (%v)", result.Outcome)
+	}
+	return d, err
+}
+
+func (s Step) newDisk() (*disk.Disk, error) {
+	o := disk.Options{Now: time.Now}
+	if s.Before != nil {
+		o.Files = s.Before
+	}
+	d := disk.New(o)
+	for _, f := range s.Files {
+		name := path.Clean(f.Name)[1:]
+		if err := errors.Join(d.MkdirAll(path.Dir(name), 0o755), disk.WriteFile(d, name, f.Data, 0o644)); err != nil {
+			return nil, err
+		}
+	}
+	return d, nil
+}

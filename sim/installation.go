@@ -1,0 +1,59 @@
+package sim
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"io"
+	"os"
+	"slices"
+	"sync"
+
+	"github.com/terrella-go/terrella/internal/machine"
+	"github.com/terrella-go/terrella/internal/plan"
+)
+
+// noteInstalled notes that a real program, or a library of one, runs in the world.
+func (w *World) noteInstalled(f machine.InstalledFile) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if !slices.Contains(w.installed, f) {
+		w.installed = append(w.installed, f)
+	}
+}
+
+// installation returns the real programs of a world that has ended, nil if it had none.
+func (w *World) installation() *plan.Installation {
+	if len(w.installed) == 0 {
+		return nil
+	}
+	all := &plan.Installation{Programs: make(map[string]string), Libraries: make(map[string]string)}
+	for _, f := range w.installed {
+		if f.Library {
+			all.Libraries[f.Name] = hashOf(f)
+		} else {
+			all.Programs[f.Name] = hashOf(f)
+		}
+	}
+	return all
+}
+
+// hashes has those of installed files. A server and its libraries take a tenth of a second.
+var hashes sync.Map
+
+func hashOf(f machine.InstalledFile) string {
+	if hash, ok := hashes.Load(f); ok {
+		return hash.(string)
+	}
+	sum := sha256.New()
+	file, err := os.Open(f.Path)
+	if err == nil {
+		defer file.Close()
+		_, err = io.Copy(sum, file)
+	}
+	if err != nil {
+		return "unreadable"
+	}
+	hash := hex.EncodeToString(sum.Sum(nil))
+	hashes.Store(f, hash)
+	return hash
+}

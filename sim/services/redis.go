@@ -1,0 +1,122 @@
+package services
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/base/installed"
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/sim"
+)
+
+// Redis adds a node that runs the installed Redis or Valkey, and returns when that answers. A replica has
+// its primary's data by then. If neither is installed, the world fails with the command that installs Redis.
+func Redis(w *sim.World, name string, options ...Option) *Server {
+	return start(w, name, new(redis), options)
+}
+
+type redis struct{ server string }
+
+// redisDir is where a node has the files of Redis. Each disk has it from the beginning.
+const redisDir = "/var/lib"
+
+func (r *redis) prepare(s *Server) (_ *hooks.Image, err error) {
+	if s.options.schema != nil {
+		return nil, errors.New("the option Schema is for PostgreSQL")
+	}
+	if r.server, err = installed.Redis(); err != nil {
+		return nil, err
+	}
+	return nil, s.options.refuse("dir", "daemonize", "replicaof", "slaveof", "appendfilename", "appenddirname")
+}
+
+func (r *redis) port(s *Server) string { return s.options.value("port", "6379") }
+
+func (r *redis) url(s *Server) string {
+	u := url.URL{Scheme: "redis", Host: s.Addr()}
+	if password := s.options.value("requirepass", ""); password != "" {
+		u.User = url.UserPassword("", password)
+	}
+	return u.String()
+}
+
+func (r *redis) serve(ctx context.Context, s *Server) error {
+	args := []string{"--dir", redisDir, "--protected-mode", "no", "--repl-diskless-sync-delay", "0"}
+	if p := s.options.primary; s.follows() {
+		args = append(args, "--replicaof", p.name, r.port(p), "--masterauth", p.options.value("requirepass", ""))
+	}
+	for _, set := range s.options.settings {
+		args = append(args, "--"+set.name, set.value)
+	}
+	if s.options.value("appendonly", "no") == "yes" {
+		r.repairLog(ctx)
+	}
+	return run(ctx, syscall.SIGTERM, nil, r.server, args...)
+}
+
+// repairLog does what Redis tells an operator to do. A power failure can leave rubbish in the part of the
+// log that was not synced, and Redis does not start then. The repair cuts the log off there. If it fails,
+// the server says what is wrong.
+func (r *redis) repairLog(ctx context.Context) {
+	check := filepath.Join(filepath.Dir(r.server), strings.TrimSuffix(filepath.Base(r.server), "server")+"check-aof")
+	for _, log := range []string{redisDir + "/appendonlydir/appendonly.aof.manifest", redisDir + "/appendonly.aof"} {
+		if _, err := os.Stat(log); err != nil {
+			continue
+		}
+		quietly := func(cmd *exec.Cmd) { cmd.Stdout, cmd.Stderr = nil, nil }
+		agree := func(cmd *exec.Cmd) { cmd.Stdin = strings.NewReader("y\n") }
+		if run(ctx, syscall.SIGKILL, quietly, check, log) != nil {
+			_ = run(ctx, syscall.SIGKILL, agree, check, "--fix", log)
+		}
+	}
+}
+
+func (r *redis) answers(ctx context.Context, s *Server) bool {
+	info := r.ask(ctx, s, "INFO")
+	return strings.Contains(info, "\nloading:0") && (!s.follows() || strings.Contains(info, "\nmaster_link_status:up"))
+}
+
+func (r *redis) lead(ctx context.Context, s *Server) bool {
+	return r.ask(ctx, s, "REPLICAOF", "NO", "ONE") == "+OK"
+}
+
+// ask sends the server of this node a command. It returns the text of the answer, and "" if there is none.
+func (r *redis) ask(ctx context.Context, s *Server, command ...string) (answer string) {
+	conn, err := new(net.Dialer).DialContext(ctx, "tcp", net.JoinHostPort("127.0.0.1", r.port(s)))
+	if err != nil {
+		return ""
+	}
+	defer conn.Close()
+	conn.SetDeadline(time.Now().Add(time.Second))
+	commands := [][]string{command}
+	if password := s.options.value("requirepass", ""); password != "" {
+		commands = [][]string{{"AUTH", password}, command}
+	}
+	in := bufio.NewReader(conn)
+	for _, words := range commands {
+		request := fmt.Appendf(nil, "*%d\r\n", len(words))
+		for _, word := range words {
+			request = fmt.Appendf(request, "$%d\r\n%s\r\n", len(word), word)
+		}
+		conn.Write(request) // if this fails, so does the reading
+		line, _ := in.ReadString('\n')
+		answer = strings.TrimSpace(line)
+	}
+	if size, err := strconv.ParseInt(strings.TrimPrefix(answer, "$"), 10, 64); err == nil {
+		text, _ := io.ReadAll(io.LimitReader(in, size))
+		return string(text)
+	}
+	return answer
+}
