@@ -43,6 +43,9 @@ var doors = []struct{ why, functions string }{
 	{"the user names the directory, or this process has made it", "cmd/terrella/internal/deprecated.writeManuals cmd/terrella/internal/replay.replay.recordEach"},
 	{"it is the folder that the process was in", "internal/runner.surroundings.restore sim.Config.Existing"},
 	{"it reads the source that this command was built from", "cmd/terrella/internal/build.Toolchain.library cmd/terrella/internal/self"},
+	{"it reads the programs that are installed", "internal/base/installed internal/machine/hostfs sim.hashOf"},
+	{"its files are in a folder of the cache that internal/base/cache checks", "internal/machine/provision"},
+	{"the test names its schema, and all else is on a simulated node", "sim/services"},
 	{"it is a file that the race detector writes to", "internal/runner/races"},
 }
 

@@ -1,0 +1,40 @@
+package services_test
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/services"
+)
+
+// work stands for a program that uses a database, by pgx or go-redis, say.
+func work(ctx context.Context, url string) {}
+
+func ExamplePostgres() {
+	_ = func(t *testing.T) { // func TestOrders(t *testing.T) in a test file
+		sim.Test(t, func(w *sim.World) {
+			db := services.Postgres(w, "db", services.Schema("migrations/*.up.sql"), services.Setting("lock_timeout", "2s"))
+			w.Client(func(ctx context.Context, _ *sim.Node) { work(ctx, db.URL()) })
+			w.Inject(sim.Storm{})
+			w.Run(30 * time.Second)
+			w.Heal()
+		})
+	}
+}
+
+// A failover loses what the replica has not received yet.
+func ExampleServer_Promote() {
+	_ = func(t *testing.T) {
+		sim.Test(t, func(w *sim.World) {
+			primary := services.Redis(w, "cache", services.AppendOnly("everysec"))
+			replica := services.Redis(w, "spare", services.ReplicaOf(primary))
+			w.Client(func(ctx context.Context, _ *sim.Node) { work(ctx, primary.URL()) })
+			w.Run(time.Second)
+			primary.Crash()
+			replica.Promote()
+			w.Log("clients now connect to", replica.Addr())
+		})
+	}
+}
