@@ -32,7 +32,7 @@ type Node struct {
 	// client tells that the node was added by World.Client. Its context, done, ends when it is to do no more.
 	client bool
 	done   context.Context
-	files  *hooks.Image // that its new disks have; may be nil
+	files  *hooks.Image // that the new disks of a service have; see hooks.NewNode
 
 	// What follows is guarded by the directory's lock.
 	boot        func(context.Context, *Node) error
@@ -272,6 +272,9 @@ func (n *Node) simDisk() *disk.Disk {
 		return d
 	}
 	o, chosen := n.world.diskOptions()
+	if n.files != nil && !chosen {
+		o.Personality = disk.Ext4Ordered
+	}
 	n.world.injector.SetModel(n.name, !chosen, &o)
 	n.world.dir.mu.Lock()
 	defer n.world.dir.mu.Unlock()

@@ -74,7 +74,8 @@ var Equip func(disk any, f func())
 // BeginEquip is Equip for all that anybody writes until end is called. Faults still strike.
 var BeginEquip func(disk any) (end func())
 
-// NewNode is World.Node of package sim, for a machine whose new disks have an image. It returns a *sim.Node.
+// NewNode is World.Node of package sim, for a service. It returns a *sim.Node. Its new disks have an image.
+// They have ext4, as real servers expect, unless the test or a storm chooses another file system.
 var NewNode func(world any, name string, files *Image, boot any) any
 
 // A Weakness is a set of promises that a disk breaks. `terrella mutate` tests tests with it: one

@@ -13,9 +13,11 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 
+	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/base/installed"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/sim"
@@ -29,8 +31,13 @@ func Redis(w *sim.World, name string, options ...Option) *Server {
 
 type redis struct{ server string }
 
-// redisDir is where a node has the files of Redis. Each disk has it from the beginning.
-const redisDir = "/var/lib"
+// redisDir is where a node has the files of Redis.
+const redisDir = "/var/lib/redis"
+
+// redisFiles has the directories that Redis needs. It would make the one for its log, and not sync that.
+var redisFiles = sync.OnceValues(func() (*hooks.Image, error) {
+	return hooks.NewImage(func(d any) error { return d.(*disk.Disk).MkdirAll(redisDir[1:]+"/appendonlydir", 0o755) })
+})
 
 func (r *redis) prepare(s *Server) (_ *hooks.Image, err error) {
 	if s.options.schema != nil {
@@ -39,7 +46,10 @@ func (r *redis) prepare(s *Server) (_ *hooks.Image, err error) {
 	if r.server, err = installed.Redis(); err != nil {
 		return nil, err
 	}
-	return nil, s.options.refuse("dir", "daemonize", "replicaof", "slaveof", "appendfilename", "appenddirname")
+	if err := s.options.refuse("dir", "daemonize", "replicaof", "slaveof", "appendfilename", "appenddirname"); err != nil {
+		return nil, err
+	}
+	return redisFiles()
 }
 
 func (r *redis) port(s *Server) string { return s.options.value("port", "6379") }

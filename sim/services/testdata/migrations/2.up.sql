@@ -1,0 +1,3 @@
+copy log from stdin;
+-1
+\.
