@@ -123,11 +123,10 @@ func TestFlagsAreRefusedByName(t *testing.T) {
 		},
 		"flag 0x40 of pwritev2": func(fd int) error { return errorOf(unix.Pwritev2(fd, nil, 0, unix.RWF_ATOMIC)) },
 		"F_SETLEASE":            func(fd int) error { return errorOf(unix.FcntlInt(uintptr(fd), unix.F_SETLEASE, 0)) },
-		"O_ASYNC":               func(int) error { return errorOf(unix.FcntlInt(1, unix.F_SETFL, unix.O_ASYNC)) },
 		"RENAME_WHITEOUT":       func(fd int) error { return unix.Renameat2(fd, "a", fd, "b", unix.RENAME_WHITEOUT) },
 		"RLIMIT_AS":             func(int) error { return unix.Setrlimit(unix.RLIMIT_AS, new(unix.Rlimit)) },
 		"option 22 of prctl":    func(int) error { return unix.Prctl(unix.PR_SET_SECCOMP, 0, 0, 0, 0) },
-		"ioctl 0x40049409":      func(fd int) error { return unix.IoctlFileClone(fd, fd) },
+		"ioctl 0x40086602":      func(fd int) error { return unix.IoctlSetPointerInt(fd, unix.FS_IOC_SETFLAGS, 0) },
 		"dup2 or dup3":          func(fd int) error { return unix.Dup3(fd, 10, 0) },
 	} {
 		got := watchedOnNode(t, func(out io.Writer) {

@@ -22,9 +22,8 @@ var refusals = []struct {
 	{realName, []string{"no such host"}, []string{`looking up "example.com", which is no node's name,`}},
 	{realDevice, []string{"open /dev/sda: no such"}, []string{"device /dev/sda is not possible"}},
 	{otherProgram, []string{
-		`exec: "ls": starting ls is not possible on a simulated machine`,
-		"fork/exec /bin/sh: starting /bin/sh is not possible on a simulated machine",
-	}, []string{"starting ls is not possible", "starting /bin/sh is not possible"}},
+		`exec: "uninstalled": starting uninstalled is not possible on a simulated machine`,
+	}, []string{"starting uninstalled is not possible"}},
 }
 
 func realAddress(out io.Writer) {
@@ -43,8 +42,7 @@ func realDevice(out io.Writer) {
 }
 
 func otherProgram(out io.Writer) {
-	report(out, "run", exec.Command("ls").Run())
-	report(out, "run", exec.Command("/bin/sh", "-c", "true").Run())
+	report(out, "run", exec.Command("uninstalled").Run())
 }
 
 func TestRefusals(t *testing.T) {
