@@ -136,7 +136,7 @@ func (p *Process) Run(ctx context.Context, program string, args []string) (err e
 			}
 			last = change
 		}
-		if last.Status != 0 {
+		if p.Flush(); last.Status != 0 {
 			err = &EndError{last.How == process.Killed, last.Fate + p.lastWords() + missingFiles(p, args)}
 		}
 	})

@@ -14,7 +14,7 @@ import (
 
 // Finish ends the process, of which the current goroutine is one. It does not return.
 func (p *Process) Finish(code int, reason string) {
-	p.flush()
+	p.Flush()
 	p.Exit(code, reason)
 	panic("machine: a process that has ended goes on")
 }
@@ -55,8 +55,8 @@ func (p *Process) Said() (string, time.Time) {
 	return string(p.said), p.saidAt
 }
 
-// flush prints what was written after the last line break.
-func (p *Process) flush() {
+// Flush prints what was written after the last line break.
+func (p *Process) Flush() {
 	for fd := range p.output {
 		p.mu.Lock()
 		rest := p.output[fd]

@@ -95,7 +95,7 @@ func (p *Process) SetUmask(mask uint32) uint32 {
 // End is called when the process is to run no more, and before its machine's disk crashes: what the
 // program has stored in mapped memory is in the page cache. Its whole family ends with it.
 func (p *Process) End() {
-	p.flush()
+	p.Flush()
 	if stop := p.Family.Stop; stop != nil {
 		stop()
 	}
