@@ -31,6 +31,9 @@ it builds a small program and runs it in several processes, with different numbe
 processors and a collector of different eagerness: all have to agree on the hashes of
 all worlds, and have to notice the flaws that are planted in two more.
 
+It then checks that real programs can run in a world, and starts the installed PostgreSQL
+and Redis in one. A server that is not installed gets a note with the command for that.
+
 It takes two minutes the first time on a machine, a second or two later. Run it in a module that
 requires ` + self.Module + `, for the program is built from there.
 
@@ -78,10 +81,13 @@ func (d *doctor) fail(name string, err error) error {
 	return &console.ExitError{Code: code}
 }
 
+// note marks a finding about what only some tests need.
+const note = "note"
+
 // line prints one finding; its further lines stand under the first.
 func (d *doctor) line(mark, name, text string) {
 	if mark != "" { // else it is about to be looked at
-		d.result.Checks = append(d.result.Checks, check{mark == "ok", name, strings.TrimSpace(text)})
+		d.result.Checks = append(d.result.Checks, check{mark == "ok" || mark == note, name, strings.TrimSpace(text)})
 	}
 	const indent = "                          "
 	text = strings.ReplaceAll(strings.TrimSpace(text), "\n", "\n"+indent)
@@ -130,7 +136,7 @@ func (d *doctor) examine() error {
 		return err
 	}
 	d.ok("time taken", "%v for the self-check's processes", time.Since(begin).Round(time.Millisecond))
-	return nil
+	return d.examineServers(tc, dir)
 }
 
 // whatMoved says what it takes to support a release.
