@@ -25,6 +25,7 @@ var moduleTiers = map[string]*tier{
 	"examples/deposed": examples, "examples/goleveldb": examples, "examples/hashiraft": examples,
 	"examples/lease": examples, "examples/nethttp": examples, "examples/queue": examples, "examples/twophase": examples,
 	"examples/grpc": long, "examples/pebble": long, "examples/real": long, "examples/sqlite": long,
+	"examples/databases": examples,
 }
 
 // steps returns all steps, in the order in which they begin.

@@ -1,0 +1,41 @@
+// Package need says what the tests need: servers that are installed, and enough worlds.
+package need
+
+import (
+	"runtime"
+	"testing"
+
+	"github.com/terrella-go/terrella/internal/base/installed"
+)
+
+// Postgres returns the directory of PostgreSQL's programs, or skips the test.
+func Postgres(t testing.TB) string {
+	t.Helper()
+	return find(t, installed.Postgres)
+}
+
+// Redis returns the path of Redis's server, or skips the test.
+func Redis(t testing.TB) string {
+	t.Helper()
+	return find(t, installed.Redis)
+}
+
+func find(t testing.TB, look func() (string, error)) string {
+	t.Helper()
+	if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" {
+		t.Skip("real servers run in a world on linux/amd64 only")
+	}
+	path, err := look()
+	if err != nil {
+		t.Skip(err)
+	}
+	return path
+}
+
+// Worlds returns how many worlds a correct program has to pass. The flag -sim.runs asks for more.
+func Worlds() int {
+	if testing.Short() {
+		return 4
+	}
+	return 32
+}
