@@ -11,10 +11,9 @@ import (
 type Option struct{ apply func(*options) error }
 
 type options struct {
-	settings   []setting // the last of a name holds
-	schema     []string
-	appendOnly bool
-	primary    *Server
+	settings []setting // the last of a name holds
+	schema   []string
+	primary  *Server
 }
 
 type setting struct{ name, value string }
@@ -49,7 +48,6 @@ func AppendOnly(sync string) Option {
 		if !slices.Contains([]string{"always", "everysec", "no"}, sync) {
 			return fmt.Errorf(`the option AppendOnly has %q; want "always", "everysec" or "no"`, sync)
 		}
-		o.appendOnly = true
 		o.settings = append(o.settings, setting{"appendonly", "yes"}, setting{"appendfsync", sync})
 		return nil
 	}}

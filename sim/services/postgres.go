@@ -42,7 +42,7 @@ var postgresSettings = []setting{
 func (p *postgres) prepare(s *Server) (_ *hooks.Image, err error) {
 	o := &s.options
 	switch {
-	case o.appendOnly:
+	case o.value("appendonly", "") != "":
 		return nil, errors.New(`the option AppendOnly is for Redis; PostgreSQL has the settings "fsync" and "synchronous_commit"`)
 	case o.primary != nil && o.schema != nil:
 		return nil, errors.New("a replica has the schema of its primary, and none of its own")
@@ -66,7 +66,7 @@ func (p *postgres) url(s *Server) string {
 	return u.String()
 }
 
-func (p *postgres) serve(ctx context.Context, s *Server) error {
+func (p *postgres) serve(ctx context.Context, s *Server, _ *sim.Node) error {
 	// No other server runs here, and a crash can leave this file torn.
 	if err := os.Remove(dataDir + "/postmaster.pid"); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -80,7 +80,7 @@ func (p *postgres) serve(ctx context.Context, s *Server) error {
 	for _, set := range p.settings(s) {
 		args = append(args, "-c", set.name+"="+set.value)
 	}
-	return run(ctx, syscall.SIGINT, nil, filepath.Join(p.bin, "postgres"), args...) // the fast shutdown
+	return run(ctx, syscall.SIGINT, filepath.Join(p.bin, "postgres"), args...) // the fast shutdown
 }
 
 func (p *postgres) settings(s *Server) []setting {
@@ -133,5 +133,5 @@ func (p *postgres) lead(ctx context.Context, s *Server) bool {
 	if _, err := os.Stat(dataDir + "/standby.signal"); errors.Is(err, fs.ErrNotExist) {
 		return true
 	}
-	return run(ctx, syscall.SIGKILL, nil, filepath.Join(p.bin, "pg_ctl"), "promote", "--silent", "-D", dataDir) == nil
+	return run(ctx, syscall.SIGKILL, filepath.Join(p.bin, "pg_ctl"), "promote", "--silent", "-D", dataDir) == nil
 }

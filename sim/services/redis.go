@@ -10,7 +10,7 @@ import (
 	"net/url"
 	"os"
 	"os/exec"
-	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"sync"
@@ -20,6 +20,7 @@ import (
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/base/installed"
 	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/sim"
 )
 
@@ -62,7 +63,7 @@ func (r *redis) url(s *Server) string {
 	return u.String()
 }
 
-func (r *redis) serve(ctx context.Context, s *Server) error {
+func (r *redis) serve(ctx context.Context, s *Server, n *sim.Node) error {
 	args := []string{"--dir", redisDir, "--protected-mode", "no", "--repl-diskless-sync-delay", "0"}
 	if p := s.options.primary; s.follows() {
 		args = append(args, "--replicaof", p.name, r.port(p), "--masterauth", p.options.value("requirepass", ""))
@@ -70,27 +71,39 @@ func (r *redis) serve(ctx context.Context, s *Server) error {
 	for _, set := range s.options.settings {
 		args = append(args, "--"+set.name, set.value)
 	}
-	if s.options.value("appendonly", "no") == "yes" {
-		r.repairLog(ctx)
+	err := run(ctx, syscall.SIGTERM, r.server, args...)
+	var exit *exec.ExitError
+	if errors.As(err, &exit) && exit.ExitCode() == 1 && r.repairLog(ctx, n) {
+		return run(ctx, syscall.SIGTERM, r.server, args...)
 	}
-	return run(ctx, syscall.SIGTERM, nil, r.server, args...)
+	return err
 }
 
-// repairLog does what Redis tells an operator to do. A power failure can leave rubbish in the part of the
-// log that was not synced, and Redis does not start then. The repair cuts the log off there. If it fails,
-// the server says what is wrong.
-func (r *redis) repairLog(ctx context.Context) {
-	check := filepath.Join(filepath.Dir(r.server), strings.TrimSuffix(filepath.Base(r.server), "server")+"check-aof")
-	for _, log := range []string{redisDir + "/appendonlydir/appendonly.aof.manifest", redisDir + "/appendonly.aof"} {
-		if _, err := os.Stat(log); err != nil {
-			continue
-		}
-		quietly := func(cmd *exec.Cmd) { cmd.Stdout, cmd.Stderr = nil, nil }
-		agree := func(cmd *exec.Cmd) { cmd.Stdin = strings.NewReader("y\n") }
-		if run(ctx, syscall.SIGKILL, quietly, check, log) != nil {
-			_ = run(ctx, syscall.SIGKILL, agree, check, "--fix", log)
-		}
+// damage matches what redis-check-aof says of a file: its name since Redis 7, and how much of it is whole.
+var damage = regexp.MustCompile(`AOF analyzed: (?:filename=([^,/]+), )?size=\d+, ok_up_to=(\d+),.* diff=[1-9]`)
+
+// repairLog does what Redis tells an operator to do, and reports whether it did. A power failure can leave
+// zeros in the part of the log that was not synced, and Redis does not start then. The repair cuts the log
+// off there.
+func (r *redis) repairLog(ctx context.Context, n *sim.Node) bool {
+	log, dir := redisDir+"/appendonly.aof", redisDir+"/appendonlydir/"
+	if _, err := os.Stat(log); err != nil {
+		log = dir + "appendonly.aof.manifest"
 	}
+	cmd := exec.CommandContext(ctx, strings.TrimSuffix(r.server, "server")+"check-aof", log)
+	cmd.Env = environment
+	said, _ := cmd.Output() // it fails if it finds damage
+	found := damage.FindStringSubmatch(string(said))
+	now, _ := kernel.Now()
+	if _, failed := hooks.LastDiskError(n.Disk(), now.Group); failed || found == nil {
+		return false // a read that fails looks like damage too
+	}
+	if found[1] != "" && strings.HasPrefix(log, dir) {
+		log = dir + found[1]
+	}
+	n.World().Logf("services: %s is damaged, and is cut off after %s bytes, as redis-check-aof --fix does", log, found[2])
+	size, err := strconv.ParseInt(found[2], 10, 64)
+	return err == nil && os.Truncate(log, size) == nil
 }
 
 func (r *redis) answers(ctx context.Context, s *Server) bool {

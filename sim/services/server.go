@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"reflect"
 	"runtime"
 	"slices"
 	"sync"
@@ -35,7 +36,7 @@ type kind interface {
 	port(s *Server) string
 	url(s *Server) string
 	// serve runs the server until it ends.
-	serve(ctx context.Context, s *Server) error
+	serve(ctx context.Context, s *Server, n *sim.Node) error
 	answers(ctx context.Context, s *Server) bool
 	// lead asks a replica to be a primary, and reports whether it is one.
 	lead(ctx context.Context, s *Server) bool
@@ -104,7 +105,7 @@ func (s *Server) prepare(list []Option) (*hooks.Image, error) {
 		}
 	}
 	if p := s.options.primary; p != nil {
-		if fmt.Sprintf("%T", p.kind) != fmt.Sprintf("%T", s.kind) {
+		if reflect.TypeOf(p.kind) != reflect.TypeOf(s.kind) {
 			return nil, fmt.Errorf("its primary %s is another kind of server", p.name)
 		}
 		// A promoted replica would wait for itself.
@@ -115,11 +116,11 @@ func (s *Server) prepare(list []Option) (*hooks.Image, error) {
 }
 
 // boot is the node's process. It does what an init system and an operator do.
-func (s *Server) boot(ctx context.Context, _ *sim.Node) error {
+func (s *Server) boot(ctx context.Context, n *sim.Node) error {
 	watching, stop := context.WithCancel(ctx)
 	defer stop()
 	go s.watch(watching)
-	return s.kind.serve(ctx, s)
+	return s.kind.serve(ctx, s, n)
 }
 
 // watch notes when the server first answers, and promotes it when it is told to.
@@ -143,14 +144,11 @@ func (s *Server) watch(ctx context.Context) {
 func (s *Server) follows() bool { return s.options.primary != nil && !s.promote.occurred() }
 
 // run runs a program on the node, with the node's log as its output. The end of the context sends it a signal.
-func run(ctx context.Context, stop os.Signal, change func(*exec.Cmd), program string, args ...string) error {
+func run(ctx context.Context, stop os.Signal, program string, args ...string) error {
 	cmd := exec.CommandContext(ctx, program, args...)
 	log := os.NewFile(1, "log") // the test may have replaced os.Stdout
 	cmd.Stdout, cmd.Stderr, cmd.Env = log, log, environment
 	cmd.Cancel = func() error { return cmd.Process.Signal(stop) }
-	if change != nil {
-		change(cmd)
-	}
 	if err := cmd.Run(); err != nil {
 		return fmt.Errorf("%s: %w", filepath.Base(program), err)
 	}

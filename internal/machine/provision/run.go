@@ -52,7 +52,7 @@ func (s Step) run() (d *disk.Disk, err error) {
 	var end *goproc.EndError
 	switch {
 	case errors.As(err, &end) && len(output) > 0:
-		return nil, errors.New("\n    " + strings.Join(output[max(len(output)-20, 0):], "\n    "))
+		return nil, errors.New("its programs say\n    " + strings.Join(output[max(len(output)-20, 0):], "\n    "))
 	case err == nil && result.Outcome != kernel.Done:
 		return nil, fmt.Errorf("its programs do not end (%v)", result.Outcome)
 	}

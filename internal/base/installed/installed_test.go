@@ -1,0 +1,55 @@
+//go:build unix
+
+package installed
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func install(t *testing.T, dir string, programs ...string) string {
+	t.Helper()
+	os.MkdirAll(dir, 0o755)
+	for _, name := range programs {
+		if err := os.WriteFile(filepath.Join(dir, name), nil, 0o755); err != nil {
+			t.Fatal(err)
+		}
+	}
+	dir, _ = filepath.EvalSymlinks(dir)
+	return dir
+}
+
+func TestThePathComesFirst(t *testing.T) {
+	root := t.TempDir()
+	clients := install(t, filepath.Join(root, "clients"), "psql", "postgres") // without initdb it is no use
+	whole := install(t, filepath.Join(root, "17", "bin"), "postgres", "initdb")
+	links := install(t, filepath.Join(root, "links"), "redis-server")
+	os.Symlink(filepath.Join(whole, "postgres"), filepath.Join(links, "postgres"))
+	t.Setenv("PATH", clients+":"+links)
+	if dir, err := Postgres(); dir != whole {
+		t.Errorf("PostgreSQL is in %q (%v), want %s", dir, err, whole)
+	}
+	if server, err := Redis(); filepath.Dir(server) != links {
+		t.Errorf("Redis is %q (%v), want one in %s", server, err, links)
+	}
+}
+
+func TestEnvironmentsOfConda(t *testing.T) {
+	root := t.TempDir()
+	named := filepath.Join(root, "envs", "postgresql", "bin")
+	install(t, named)
+	t.Setenv("MAMBA_ROOT_PREFIX", root)
+	t.Setenv("CONDA_PREFIX", "/active")
+	if dirs := inConda(); len(dirs) < 2 || dirs[0] != "/active/bin" || dirs[1] != named {
+		t.Errorf("the directories are %v", dirs)
+	}
+}
+
+func TestErrorsHaveCommands(t *testing.T) {
+	text := missing("Redis", "a", "b").Error()
+	if !strings.Contains(text, "sudo apt-get install a\n") || !strings.HasSuffix(text, "micromamba create -n b -c conda-forge b") {
+		t.Error(text)
+	}
+}
