@@ -23,6 +23,8 @@
 // files are shared by all nodes and worlds. The test's function runs on no node. The network that it finds
 // is the world's, so an httptest.Server can play a service that nodes use.
 //
+// [World.Exec] runs an installed Linux program on a node. Package services runs PostgreSQL and Redis.
+//
 // A world fails if a property does not hold, a panic is not recovered, a node returns an error, all
 // goroutines wait, or virtual time stands still. The failure is then minimized and kept in
 // testdata/sim/<Test>/. Later runs of the test replay it first.

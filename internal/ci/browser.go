@@ -17,15 +17,8 @@ func needBrowser(w io.Writer) error {
 			return nil
 		}
 	}
-	if _, err := exec.LookPath("apt-get"); err != nil {
-		return fmt.Errorf("no Chromium on the path, and no apt-get to install it with: the tests in %s need one", browserModule)
-	}
-	if err := command(w, ".", nil, "apt-get", "-q", "update"); err != nil {
-		return fmt.Errorf("apt-get update: %w", err)
-	}
-	env := []string{"DEBIAN_FRONTEND=noninteractive"}
-	if err := command(w, ".", env, "apt-get", "-q", "install", "-y", "--no-install-recommends", "chromium-headless-shell", "fonts-dejavu-core"); err != nil {
-		return fmt.Errorf("apt-get install chromium-headless-shell: %w", err)
+	if err := aptInstall(w, "chromium-headless-shell", "fonts-dejavu-core"); err != nil {
+		return fmt.Errorf("no Chromium on the path, and the tests in %s need one: %w", browserModule, err)
 	}
 	return nil
 }

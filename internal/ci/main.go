@@ -60,7 +60,7 @@ func run(only, emulator string) error {
 		i += n
 	}
 	if only == "" {
-		fmt.Print(leftOut())
+		fmt.Print(leftOut(), skippedServers())
 	}
 	if len(failed) > 0 {
 		return fmt.Errorf("%d of %d steps failed: %s", len(failed), len(chosen), strings.Join(failed, ", "))

@@ -25,7 +25,7 @@ var moduleTiers = map[string]*tier{
 	"examples/deposed": examples, "examples/goleveldb": examples, "examples/hashiraft": examples,
 	"examples/lease": examples, "examples/nethttp": examples, "examples/queue": examples, "examples/twophase": examples,
 	"examples/grpc": long, "examples/pebble": long, "examples/real": long, "examples/sqlite": long,
-	"examples/databases": examples,
+	"examples/databases": databases,
 }
 
 // steps returns all steps, in the order in which they begin.
@@ -44,6 +44,7 @@ func steps(emulator string) ([]step, error) {
 	all := []step{
 		{name: "format", run: func(io.Writer) error { return checkFormat() }},
 		{name: "browser", tier: browser, run: needBrowser},
+		{name: "install databases", tier: databases, run: needDatabases},
 		{name: "toolchain", run: func(w io.Writer) error { return patchedGo(w, ".", "build", "./sim") }, alone: true},
 		// The tests of package toolchain try the edits on all toolchains that the module cache holds.
 		{name: "fetch Go releases", tier: long, run: onReleases(func(_ io.Writer, _ []release, err error) error { return err }), alone: true},

@@ -13,14 +13,15 @@ type tier struct {
 }
 
 var (
-	lint     = &tier{flag: "lint", what: "vet, staticcheck, the checks of documents and workflows, and the guard of released names"}
-	browser  = &tier{flag: "browser", what: "the viewer's tests, which need Chromium and npm"}
-	servers  = &tier{flag: "servers", what: "the tests with real NATS and MCP servers"}
-	examples = &tier{flag: "examples", what: "the small examples that are modules of their own"}
-	long     = &tier{flag: "long", what: "other Go releases and systems, the race detector, large examples, " +
+	lint      = &tier{flag: "lint", what: "vet, staticcheck, the checks of documents and workflows, and the guard of released names"}
+	browser   = &tier{flag: "browser", what: "the viewer's tests, which need Chromium and npm"}
+	servers   = &tier{flag: "servers", what: "the tests with real NATS and MCP servers"}
+	examples  = &tier{flag: "examples", what: "the small examples that are modules of their own"}
+	databases = &tier{flag: "databases", what: "the examples on PostgreSQL and Redis"}
+	long      = &tier{flag: "long", what: "other Go releases and systems, the race detector, large examples, " +
 		"and the tests that go test -short skips"}
 
-	tiers = []*tier{lint, browser, servers, examples, long}
+	tiers = []*tier{lint, browser, servers, examples, databases, long}
 )
 
 // choose returns the steps whose name holds a text or, without one, those of the tiers that are on.

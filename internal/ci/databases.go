@@ -1,0 +1,75 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"sync"
+
+	"github.com/terrella-go/terrella/internal/base/installed"
+)
+
+// databaseServers are those that tests run in worlds, with the names of their packages.
+var databaseServers = []struct {
+	name, debian, conda string
+	find                func() (string, error)
+}{
+	{"PostgreSQL", "postgresql", "postgresql", installed.Postgres},
+	{"Redis", "redis-server", "redis-server", installed.Redis},
+}
+
+// needDatabases installs the servers that are missing: Debian's if it may, or else those of conda-forge.
+func needDatabases(w io.Writer) error {
+	for _, s := range databaseServers {
+		if _, missing := s.find(); missing == nil {
+			continue
+		}
+		err := aptInstall(w, s.debian)
+		if err != nil {
+			conda := []string{"micromamba", "create", "-y", "-q", "-n", s.conda, "--override-channels", "-c", "conda-forge", s.conda}
+			err = errors.Join(err, command(w, ".", nil, conda[0], conda[1:]...))
+		}
+		if _, missing := s.find(); missing != nil {
+			return errors.Join(err, missing)
+		}
+	}
+	return nil
+}
+
+// skippedServers says which tests skip themselves on this machine.
+func skippedServers() (text string) {
+	for _, s := range databaseServers {
+		if _, missing := s.find(); missing != nil {
+			text += fmt.Sprintf("ci: left out: all tests of %s, which is not installed. Add -%s to install it.\n", s.name, databases.flag)
+		}
+	}
+	return text
+}
+
+// apt is held while apt-get runs, since a second one would fail.
+var apt struct {
+	sync.Mutex
+	updated bool
+}
+
+// aptInstall installs packages of Debian.
+func aptInstall(w io.Writer, packages ...string) error {
+	if _, err := exec.LookPath("apt-get"); err != nil || os.Geteuid() != 0 {
+		return fmt.Errorf("to install %v, root has to run apt-get", packages)
+	}
+	apt.Lock()
+	defer apt.Unlock()
+	if !apt.updated {
+		if err := command(w, ".", nil, "apt-get", "-q", "update"); err != nil {
+			return fmt.Errorf("apt-get update: %w", err)
+		}
+		apt.updated = true
+	}
+	args := append([]string{"-q", "install", "-y", "--no-install-recommends"}, packages...)
+	if err := command(w, ".", []string{"DEBIAN_FRONTEND=noninteractive"}, "apt-get", args...); err != nil {
+		return fmt.Errorf("apt-get install %v: %w", packages, err)
+	}
+	return nil
+}
