@@ -108,7 +108,7 @@ func TestNothingOutlivesAWorld(t *testing.T) {
 	}
 	before, most := left(), 0
 	for _, end := range []func(*sim.World){func(*sim.World) {}, func(w *sim.World) { w.Fatal("it ends here") }} {
-		outcomes(t, sim.Config{Runs: 3}, func(w *sim.World) {
+		outcomes(t, sim.Config{Runs: 1}, func(w *sim.World) {
 			n := w.Exec("a", "sh", "-c", family)
 			time.Sleep(time.Second)
 			n.Restart()

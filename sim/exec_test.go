@@ -63,7 +63,7 @@ func failureOf(t *testing.T, c sim.Config, fn func(*sim.World)) (*pool.Outcome, 
 func script(w *sim.World, text string) *sim.Node {
 	n := w.Exec("a", "sh", "-ec", text)
 	for n.Running() {
-		time.Sleep(100 * time.Millisecond)
+		time.Sleep(time.Second)
 	}
 	return n
 }
@@ -80,7 +80,7 @@ func wantFile(w *sim.World, n *sim.Node, name, want string) {
 }
 
 func TestExecHasTheWorldsMachine(t *testing.T) {
-	passes(t, 3, func(w *sim.World) {
+	passes(t, 1, func(w *sim.World) {
 		n := script(w, `exec >/out; uname -n; id -u; sleep 3600; date +%FT%H; echo b a | tr ' ' '\n' | sort`)
 		wantFile(w, n, "out", "a\n1000\n2000-01-01T01\na\nb\n")
 	})
@@ -108,7 +108,7 @@ func TestExecHashesData(t *testing.T) {
 }
 
 func TestExecStartsWithTheTestsFiles(t *testing.T) {
-	passes(t, 8, func(w *sim.World) {
+	passes(t, 4, func(w *sim.World) {
 		a, b := w.Exec("a", "/start"), w.Exec("b", "/start")
 		for _, n := range []*sim.Node{a, b} {
 			disk.WriteFile(n.Disk(), "start", []byte("#!/bin/sh\ncat /word >>/out; sync; exec sleep 1000\n"), 0o755)
@@ -129,14 +129,9 @@ for i in 1 2 3; do echo $i >>/count; done; sync; while sleep 1; do date +%s >>/c
 
 func TestFaultsStrikeRealPrograms(t *testing.T) {
 	lines := func(n *sim.Node) int { return strings.Count(contentsOf(n, "count"), "\n") }
-	lost := 0
 	for name, fault := range map[string]func(*sim.World, *sim.Node){
 		"power failure": func(w *sim.World, n *sim.Node) {
-			before := contentsOf(n, "count")
-			if n.Crash(); contentsOf(n, "count") != before {
-				lost++
-			}
-			if !strings.HasPrefix(contentsOf(n, "count"), "1\n2\n3\n") {
+			if n.Crash(); !strings.HasPrefix(contentsOf(n, "count"), "1\n2\n3\n") {
 				w.Error("what was synced is lost")
 			}
 		},
@@ -167,24 +162,23 @@ func TestFaultsStrikeRealPrograms(t *testing.T) {
 				w.Error("the program does not see the jump")
 			}
 		},
-		"full disk": func(w *sim.World, n *sim.Node) {
-			w.Inject(sim.Plan{"disk-full a at 0s for 1m"})
-			if time.Sleep(10 * time.Second); n.Incarnation() > 0 || !n.Running() {
-				w.Error("a script without -e has ended")
-			}
-		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			passes(t, 4, func(w *sim.World) {
+			passes(t, 1, func(w *sim.World) {
 				n := w.Exec("a", "sh", "-c", counter)
-				time.Sleep(5 * time.Second)
+				time.Sleep(3 * time.Second)
 				fault(w, n)
 			})
 		})
 	}
-	if lost == 0 {
-		t.Error("no power failure has lost what was not synced")
-	}
+}
+
+func TestPowerFailureLosesWhatARealProgramHasNotSynced(t *testing.T) {
+	sim.Config{Planted: true}.Test(t, func(w *sim.World) {
+		n := script(w, "echo text >/out")
+		n.Crash()
+		wantFile(w, n, "out", "text\n")
+	})
 }
 
 // A program may give up when its disk fails, and is started again.

@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -117,7 +118,9 @@ func simulatorUnderRace(w io.Writer) error {
 	if err != nil {
 		return err
 	}
-	return command(w, ".", tc.Env(), tc.Command, "test", noVet, "-race", "./internal/runner/races")
+	return errors.Join(
+		command(w, ".", tc.Env(), tc.Command, "test", noVet, "-race", "./internal/runner/races"),
+		command(w, ".", tc.Env(), tc.Command, "test", noVet, "-race", "-short", "-run=Storms|Promoted", "./sim/services"))
 }
 
 // compareArm64 runs the self-check and worlds of hashicorp/raft on linux/amd64 and on linux/arm64,

@@ -65,6 +65,8 @@ func (r *redis) url(s *Server) string {
 
 func (r *redis) serve(ctx context.Context, s *Server, n *sim.Node) error {
 	args := []string{"--dir", redisDir, "--protected-mode", "no", "--repl-diskless-sync-delay", "0"}
+	// Or one snapshot that fails stops all writes until the next, which may be due in an hour.
+	args = append(args, "--stop-writes-on-bgsave-error", "no")
 	if p := s.options.primary; s.follows() {
 		args = append(args, "--replicaof", p.name, r.port(p), "--masterauth", p.options.value("requirepass", ""))
 	}

@@ -10,6 +10,8 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"runtime/debug"
+	"strings"
 
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/base/cache"
@@ -22,7 +24,7 @@ import (
 // steps apart. A world may call it, and does not notice whether the step had to run.
 func Cached(kind, name string, s Step) (image *hooks.Image, err error) {
 	kernel.Outside(func() {
-		entry, noCache := cache.Use(kind, name)
+		entry, noCache := cache.Use(kind, name+release())
 		defer entry.Release()
 		file := filepath.Join(entry.Dir, "files.zip")
 		if noCache == nil {
@@ -41,6 +43,18 @@ func Cached(kind, name string, s Step) (image *hooks.Image, err error) {
 		image, err = unpack(archive)
 	})
 	return image, err
+}
+
+// release tells releases of Terrella apart, whose worlds make other bytes. It is "" in a clone.
+func release() string {
+	if info, ok := debug.ReadBuildInfo(); ok {
+		for _, m := range info.Deps {
+			if m.Path == "github.com/terrella-go/terrella" && m.Replace == nil {
+				return "-" + strings.ReplaceAll(m.Version, "+", "-")
+			}
+		}
+	}
+	return ""
 }
 
 // archive runs a step, and returns its directory as a zip file. That has checksums, and is not compressed.

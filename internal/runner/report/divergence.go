@@ -75,4 +75,5 @@ func describeEvents(out *strings.Builder, a, b *pool.Outcome) {
 		}
 	}
 	fmt.Fprintf(out, "The events that differ are older than those that were kept; -sim.trace keeps all.\n")
+	fmt.Fprintf(out, "If no event differs there either, a real program has given its system calls other data.\n")
 }
