@@ -73,7 +73,8 @@ exec 3<lib/data; (echo x >/proc/self/fd/3); exit 0
 	after, _ := os.Stat(data)
 	got, _ := os.ReadFile(data)
 	others, _ := os.ReadDir(filepath.Dir(data))
-	if string(got) != "real" || len(others) != 1 || after.Mode() != before.Mode() || !after.ModTime().Equal(before.ModTime()) {
+	if string(got) != "real" || len(others) != 1 || after.Mode() != before.Mode() ||
+		!after.ModTime().Equal(before.ModTime()) {
 		t.Errorf("the file has %q and the mode %v, and its directory has %v", got, after.Mode(), others)
 	}
 }
@@ -85,7 +86,8 @@ func TestNoPacketReachesTheRealMachine(t *testing.T) {
 	}
 	defer l.Close()
 	passes(t, 1, func(w *sim.World) {
-		n := w.Exec("a", "bash", "-c", fmt.Sprintf("{ : >/dev/tcp/127.0.0.1/%d; } 2>/out; true", l.Addr().(*net.TCPAddr).Port))
+		n := w.Exec("a", "bash", "-c",
+			fmt.Sprintf("{ : >/dev/tcp/127.0.0.1/%d; } 2>/out; true", l.Addr().(*net.TCPAddr).Port))
 		if time.Sleep(5 * time.Second); !strings.Contains(contentsOf(n, "out"), "Connection refused") {
 			w.Errorf("the program says %q", contentsOf(n, "out"))
 		}
@@ -118,7 +120,8 @@ func TestNothingOutlivesAWorld(t *testing.T) {
 		})
 	}
 	if after := left(); after != before || most < 6 {
-		t.Errorf("processes, descriptors and mappings: %s before, %s afterwards; %d processes in a world", before, after, most)
+		t.Errorf("processes, descriptors and mappings: %s before, %s afterwards; %d processes in a world",
+			before, after, most)
 	}
 }
 
@@ -201,15 +204,17 @@ func TestReplayTellsOfAnotherInstallation(t *testing.T) {
 	if len(files) != 1 {
 		t.Fatalf("the failure files are %v:\n%s", files, out)
 	}
-	if i := readFile(t, files[0]).Installation; i == nil || len(i.Programs["server"]) != 64 || len(i.Programs["sh"]) != 64 {
+	i := readFile(t, files[0]).Installation
+	if i == nil || len(i.Programs["server"]) != 64 || len(i.Programs["sh"]) != 64 {
 		t.Fatalf("the file has the installation %+v", i)
 	}
 	replay := func(text string) string { return run(text, "-sim.replay="+files[0]) }
 	const changed = "the installation has changed (another build of server) since it was found"
 	wantAll(t, replay("exit 1"), "the run is the same as when it was found: schedule and events")
 	wantAll(t, replay("sleep 1; exit 1"), changed+", and fails still")
-	// This one fails only in some schedules. The file's own may be among them, so each of two is tried.
-	found := replay(`[ $(head -c1 /dev/urandom | od -An -tu1) -lt 128 ]`) + replay(`[ $(head -c1 /dev/urandom | od -An -tu1) -ge 128 ]`)
+	// Each of these fails in half of the schedules. So one of them passes in the file's own.
+	const draw = "[ $(head -c1 /dev/urandom | od -An -tu1) "
+	found := replay(draw+"-lt 128 ]") + replay(draw+"-ge 128 ]")
 	if strings.Count(found, changed+", and fails still") != 2 || !strings.Contains(found, "in another schedule") {
 		t.Errorf("the failure is not searched for nearby:\n%s", found)
 	}

@@ -78,7 +78,8 @@ func (w *World) supervisor(n *Node) machine.Supervisor {
 		Preempt:  w.preempt,
 		Fail: func(property, message string) {
 			w.failWith(&failure{
-				property: property, message: fmt.Sprintf("node %s: %s", n.name, message), ended: plan.ByLimit, byMachine: true,
+				property: property, message: fmt.Sprintf("node %s: %s", n.name, message),
+				ended: plan.ByLimit, byMachine: true,
 			})
 			kernel.Stop()
 		},

@@ -89,7 +89,8 @@ func TestExecHasTheWorldsMachine(t *testing.T) {
 func TestExecFollowsTheSeed(t *testing.T) {
 	orders, numbers := make(map[string]bool), make(map[string]bool)
 	passes(t, 8, func(w *sim.World) {
-		n := script(w, `for i in 1 2 3 4; do (: </dev/null; echo $i >>/order) & done; wait; head -c8 /dev/urandom >/number`)
+		n := script(w, `for i in 1 2 3 4; do (: </dev/null; echo $i >>/order) & done; wait
+			head -c8 /dev/urandom >/number`)
 		orders[contentsOf(n, "order")], numbers[contentsOf(n, "number")] = true, true
 	})
 	if len(orders) < 2 || len(numbers) != 8 {
@@ -185,7 +186,8 @@ func TestPowerFailureLosesWhatARealProgramHasNotSynced(t *testing.T) {
 func TestExecGivesUpForItsDisk(t *testing.T) {
 	for _, fault := range []string{"disk-full", "fsync-error"} {
 		passes(t, 1, func(w *sim.World) {
-			n := w.Exec("a", "sh", "-ec", "sleep 1; head -c 10000 /dev/zero >>/data; sync /data; echo ok >/out; sleep 1000")
+			n := w.Exec("a", "sh", "-ec",
+				"sleep 1; head -c 10000 /dev/zero >>/data; sync /data; echo ok >/out; sleep 1000")
 			w.Inject(sim.Plan{fault + " a at 500ms for 5s"})
 			if time.Sleep(4 * time.Second); contentsOf(n, "out") != "" {
 				w.Error("the program has not noticed: ", fault)
@@ -211,14 +213,15 @@ func TestExecSaysWhyAProgramFails(t *testing.T) {
 	}{
 		{"exit code", []string{"sh", "-c", "echo first; printf last >&2; exit 3"},
 			[]string{"node a: sh ended with exit code 3; its last line is: last", "a: first"}},
-		{"crash", []string{"sh", "-c", "kill -SEGV $$"}, []string{`sh ended by the signal "segmentation fault" at `, "+0x"}},
+		{"crash", []string{"sh", "-c", "kill -SEGV $$"},
+			[]string{`sh ended by the signal "segmentation fault" at `, "+0x"}},
 		{"crash of a child", []string{"sh", "-c", "sh -c 'kill -ABRT $$'; exit 1"},
 			[]string{`: sh ended by the signal "aborted" at `}},
 		{"not installed", []string{"no-such-program"}, []string{`the program "no-such-program" is not installed`}},
 		{"no program", []string{"/tmp"}, []string{"cannot start /tmp: permission denied"}},
 		{"file of the test", []string{"cat", "exec_test.go"}, []string{"The node has no file exec_test.go"}},
 		{"missing call", []string{"chroot", "/"},
-			[]string{"system call chroot (number 161 on x86_64) is not possible on a simulated machine; asked for by chroot, at "}},
+			[]string{"system call chroot (number 161 on x86_64) is not possible", "; asked for by chroot, at "}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			_, text := failureOf(t, sim.Config{}, func(w *sim.World) {
@@ -363,7 +366,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(b"hello %f" % random.random())
 http.server.ThreadingHTTPServer(("", 8080), Handler).serve_forever()`},
-		{[]string{"node", "/server"}, `require("http").createServer((_, r) => r.end("hello " + Math.random())).listen(8080)`},
+		{[]string{"node", "/server"},
+			`require("http").createServer((_, r) => r.end("hello " + Math.random())).listen(8080)`},
 	} {
 		t.Run(c.command[0], func(t *testing.T) {
 			if hostfs.Find(c.command[0]) == "" {

@@ -28,8 +28,8 @@ func needDatabases(w io.Writer) error {
 		}
 		err := aptInstall(w, s.debian)
 		if err != nil {
-			conda := []string{"micromamba", "create", "-y", "-q", "-n", s.conda, "--override-channels", "-c", "conda-forge", s.conda}
-			err = errors.Join(err, command(w, ".", nil, conda[0], conda[1:]...))
+			err = errors.Join(err, command(w, ".", nil,
+				"micromamba", "create", "-y", "-q", "-n", s.conda, "--override-channels", "-c", "conda-forge", s.conda))
 		}
 		if _, missing := s.find(); missing != nil {
 			return errors.Join(err, missing)
@@ -42,7 +42,8 @@ func needDatabases(w io.Writer) error {
 func skippedServers() (text string) {
 	for _, s := range databaseServers {
 		if _, missing := s.find(); missing != nil {
-			text += fmt.Sprintf("ci: left out: all tests of %s, which is not installed. Add -%s to install it.\n", s.name, databases.flag)
+			text += fmt.Sprintf("ci: left out: all tests of %s, which is not installed. Add -%s to install it.\n",
+				s.name, databases.flag)
 		}
 	}
 	return text

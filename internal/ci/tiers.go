@@ -13,7 +13,8 @@ type tier struct {
 }
 
 var (
-	lint      = &tier{flag: "lint", what: "vet, staticcheck, the checks of documents and workflows, and the guard of released names"}
+	lint = &tier{flag: "lint", what: "vet, staticcheck, the checks of documents and workflows, " +
+		"and the guard of released names"}
 	browser   = &tier{flag: "browser", what: "the viewer's tests, which need Chromium and npm"}
 	servers   = &tier{flag: "servers", what: "the tests with real NATS and MCP servers"}
 	examples  = &tier{flag: "examples", what: "the small examples that are modules of their own"}

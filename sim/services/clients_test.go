@@ -75,7 +75,8 @@ func (c *client) close() {
 
 // message sends PostgreSQL a message, and reads until it is ready for the next.
 func (c *client) message(kind, body string) (value string, err error) {
-	if _, err := c.conn.Write(append(binary.BigEndian.AppendUint32([]byte(kind), uint32(4+len(body))), body...)); err != nil {
+	size := binary.BigEndian.AppendUint32(nil, uint32(4+len(body)))
+	if _, err := io.WriteString(c.conn, kind+string(size)+body); err != nil {
 		return "", err
 	}
 	for {

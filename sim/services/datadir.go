@@ -5,10 +5,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/terrella-go/terrella/disk"
+	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel/turn"
 	"github.com/terrella-go/terrella/internal/machine/provision"
@@ -46,37 +49,67 @@ func dataDirectoryOf(bin string, schema []string) (*dataDirectory, error) {
 	if err != nil {
 		return nil, err
 	}
+	build := fmt.Sprint(server.Size(), server.ModTime().UnixNano())
 	step := provision.Step{Script: initdb, Args: []string{bin}, Program: filepath.Join(bin, "postgres")}
-	d := dataDirectoryBy(step, fmt.Sprint(server.Size(), server.ModTime().UnixNano()))
+	d := dataDirectoryBy(step, build)
 	if d.err != nil || len(schema) == 0 {
 		return d, d.err
 	}
 	step.Script, step.Before = loadSchema, d.image
 	for _, pattern := range schema {
-		names, err := filepath.Glob(pattern)
-		if _, missing := os.Stat(pattern); missing == nil {
-			names = []string{pattern}
-		} else if err != nil || len(names) == 0 {
-			return nil, fmt.Errorf("the schema %q names no file", pattern)
+		names, err := schemaFiles(pattern)
+		if err != nil {
+			return nil, err
 		}
 		for _, name := range names {
-			text, err := os.ReadFile(name)
+			text, err := outside.ReadFile(name, mostSchema)
+			if err == nil {
+				text, err = outside.Text(text)
+			}
 			if err != nil {
-				return nil, err
+				return nil, fmt.Errorf("the schema %s: %w", name, err)
 			}
 			at := "/tmp/" + strconv.Itoa(len(step.Files)) + "//" + filepath.Base(name)
 			step.Files, step.Args = append(step.Files, provision.File{Name: at, Data: text}), append(step.Args, at)
 		}
 	}
-	d = dataDirectoryBy(step, fmt.Sprint(server.Size(), server.ModTime().UnixNano()))
+	d = dataDirectoryBy(step, build)
 	return d, d.err
 }
 
-// dataDirectoryBy returns what a step makes. The installation tells builds of the server apart.
-func dataDirectoryBy(step provision.Step, installation string) *dataDirectory {
+// mostSchema is the size of the largest schema file.
+const mostSchema = 1 << 30
+
+// schemaFiles returns the files that a name or a pattern stands for. Numbers in their names count by
+// value, so 2_a.sql comes before 10_b.sql.
+func schemaFiles(pattern string) ([]string, error) {
+	if info, err := os.Stat(pattern); err == nil && info.IsDir() {
+		return nil, fmt.Errorf("the schema %q is a directory; name its files, as in %q", pattern, pattern+"/*.sql")
+	} else if err == nil {
+		return []string{pattern}, nil
+	}
+	names, err := filepath.Glob(pattern)
+	if err != nil || len(names) == 0 {
+		return nil, fmt.Errorf("the schema %q names no file", pattern)
+	}
+	padded := func(name string) string {
+		return digits.ReplaceAllStringFunc(name, func(n string) string { return fmt.Sprintf("%030s", n) })
+	}
+	slices.SortStableFunc(names, func(a, b string) int { return strings.Compare(padded(a), padded(b)) })
+	return names, nil
+}
+
+var digits = regexp.MustCompile(`[0-9]+`)
+
+// dataDirectoryBy returns what a step makes. Build tells installations of the server apart.
+func dataDirectoryBy(step provision.Step, build string) *dataDirectory {
 	step.Env, step.Keep = environment, dataDir
 	hash := sha256.New()
-	fmt.Fprintf(hash, "%q %q %q %q %q", initdb, step.Script, step.Args, step.Files, installation)
+	fmt.Fprintf(hash, "%q %q %q %q", initdb, step.Script, step.Args, build)
+	for _, f := range step.Files {
+		fmt.Fprint(hash, len(f.Data), ":")
+		hash.Write(f.Data)
+	}
 	name := fmt.Sprintf("%x", hash.Sum(nil)[:16])
 	dataDirectories.mu.Lock()
 	defer dataDirectories.mu.Unlock()

@@ -15,7 +15,8 @@ func work(ctx context.Context, url string) {}
 func ExamplePostgres() {
 	_ = func(t *testing.T) { // func TestOrders(t *testing.T) in a test file
 		sim.Test(t, func(w *sim.World) {
-			db := services.Postgres(w, "db", services.Schema("migrations/*.up.sql"), services.Setting("lock_timeout", "2s"))
+			db := services.Postgres(w, "db",
+				services.Schema("migrations/*.up.sql"), services.Setting("lock_timeout", "2s"))
 			w.Client(func(ctx context.Context, _ *sim.Node) { work(ctx, db.URL()) })
 			w.Inject(sim.Storm{})
 			w.Run(30 * time.Second)

@@ -113,7 +113,8 @@ func TestReplicasInStorms(t *testing.T) {
 	}{
 		{"Postgres", needPostgres, services.Postgres, []services.Option{schema}, insert, "select count(*) from log"},
 		{"Redis", needRedis, services.Redis, nil, appendOne, "strlen log"},
-		{"RedisWithLog", needRedis, services.Redis, []services.Option{services.AppendOnly("everysec")}, appendOne, "strlen log"},
+		{"RedisWithLog", needRedis, services.Redis, []services.Option{services.AppendOnly("everysec")},
+			appendOne, "strlen log"},
 	} {
 		t.Run(kind.name, func(t *testing.T) {
 			kind.need(t)

@@ -30,7 +30,8 @@ func Setting(name, value string) Option {
 }
 
 // Schema has psql run SQL files, in order, when PostgreSQL's data directory is made. A name may be a
-// pattern such as "migrations/*.up.sql". An error in a file fails the world.
+// pattern such as "migrations/*.up.sql", whose files run in the order of their numbers. An error in a file
+// fails the world.
 func Schema(files ...string) Option {
 	return Option{func(o *options) error {
 		if len(files) == 0 {
@@ -79,7 +80,7 @@ func (o *options) value(name, usual string) string {
 func (o *options) refuse(names ...string) error {
 	for _, s := range o.settings {
 		if slices.Contains(names, s.name) {
-			return fmt.Errorf("the setting %s belongs to this package; to choose it, run the server by World.Exec", s.name)
+			return fmt.Errorf("the setting %s belongs to this package; to choose it, use World.Exec", s.name)
 		}
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -43,7 +44,7 @@ func (p *postgres) prepare(s *Server) (_ *hooks.Image, err error) {
 	o := &s.options
 	switch {
 	case o.value("appendonly", "") != "":
-		return nil, errors.New(`the option AppendOnly is for Redis; PostgreSQL has the settings "fsync" and "synchronous_commit"`)
+		return nil, errors.New(`the option AppendOnly is for Redis; PostgreSQL has the setting "fsync"`)
 	case o.primary != nil && o.schema != nil:
 		return nil, errors.New("a replica has the schema of its primary, and none of its own")
 	case o.primary != nil:
@@ -62,8 +63,8 @@ func (p *postgres) prepare(s *Server) (_ *hooks.Image, err error) {
 func (p *postgres) port(s *Server) string { return s.options.value("port", "5432") }
 
 func (p *postgres) url(s *Server) string {
-	u := url.URL{Scheme: "postgres", User: url.User("postgres"), Host: s.Addr(), Path: "/postgres", RawQuery: "sslmode=disable"}
-	return u.String()
+	u := url.URL{Scheme: "postgres", User: url.User("postgres"), Host: s.Addr(), Path: "/postgres"}
+	return u.String() + "?sslmode=disable"
 }
 
 func (p *postgres) serve(ctx context.Context, s *Server, _ *sim.Node) error {
@@ -123,7 +124,7 @@ func (p *postgres) answers(context.Context, *Server) bool {
 	const stateLine = 7
 	text, _ := os.ReadFile(dataDir + "/postmaster.pid") // it may not be there yet
 	lines := strings.Split(string(text), "\n")
-	return len(lines) > stateLine && (strings.HasPrefix(lines[stateLine], "ready") || strings.HasPrefix(lines[stateLine], "standby"))
+	return len(lines) > stateLine && slices.Contains([]string{"ready", "standby"}, strings.TrimSpace(lines[stateLine]))
 }
 
 func (p *postgres) lead(ctx context.Context, s *Server) bool {

@@ -47,7 +47,8 @@ func (r *redis) prepare(s *Server) (_ *hooks.Image, err error) {
 	if r.server, err = installed.Redis(); err != nil {
 		return nil, err
 	}
-	if err := s.options.refuse("dir", "daemonize", "replicaof", "slaveof", "appendfilename", "appenddirname"); err != nil {
+	err = s.options.refuse("dir", "daemonize", "replicaof", "slaveof", "appendfilename", "appenddirname")
+	if err != nil {
 		return nil, err
 	}
 	return redisFiles()

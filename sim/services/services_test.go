@@ -23,13 +23,28 @@ func holds(w *sim.World, check func() error) {
 func TestPostgresHasItsSchemaAndSettings(t *testing.T) {
 	needPostgres(t)
 	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
-		db := services.Postgres(w, "db", schema, services.Setting("port", "6000"), services.Setting("cluster_name", "it's; $x"))
+		db := services.Postgres(w, "db", schema,
+			services.Setting("port", "6000"), services.Setting("cluster_name", "it's; $x"))
 		if want := "postgres://postgres@db:6000/postgres?sslmode=disable"; db.URL() != want {
 			w.Errorf("the URL is %s, want %s", db.URL(), want)
 		}
 		holds(w, answers(db, selectAll, "-1"))
 		holds(w, answers(db, "show cluster_name", "it's; $x"))
 		holds(w, answers(db, "select now()::date", "2000-01-01"))
+	})
+}
+
+func TestSchemaAsEditorsSaveIt(t *testing.T) {
+	needPostgres(t)
+	dir := t.TempDir()
+	utf16 := []byte{0xff, 0xfe}
+	for _, c := range "copy t from stdin;\r\né\r\n\\.\r\n" {
+		utf16 = append(utf16, byte(c), 0)
+	}
+	os.WriteFile(filepath.Join(dir, "2 it's $first.sql"), []byte("\ufeffcreate table t (a text);"), 0o644)
+	os.WriteFile(filepath.Join(dir, "10.sql"), utf16, 0o644)
+	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
+		holds(w, answers(services.Postgres(w, "db", services.Schema(dir+"/*.sql")), "select a from t", "é"))
 	})
 }
 
@@ -120,8 +135,10 @@ func TestMistakesAreNamed(t *testing.T) {
 		world func(*sim.World)
 		want  string
 	}{
-		"no schema":       {postgres(services.Schema("none/*.sql")), `the schema "none/*.sql" names no file`},
-		"wrong schema":    {postgres(services.Schema("testdata/wrong.sql")), `wrong.sql:2: ERROR:  syntax error at or near "tabel"`},
+		"no schema": {postgres(services.Schema("none/*.sql")), `the schema "none/*.sql" names no file`},
+		"directory": {postgres(services.Schema("testdata")), `name its files, as in "testdata/*.sql"`},
+		"wrong schema": {postgres(services.Schema("testdata/wrong.sql")),
+			`wrong.sql:2: ERROR:  syntax error at or near "tabel"`},
 		"unknown setting": {postgres(services.Setting("fsink", "off")), `unrecognized configuration parameter "fsink"`},
 		"no setting":      {postgres(services.Setting("a=b", "c")), `"a=b" is no name of a setting`},
 		"log":             {postgres(services.AppendOnly("always")), "AppendOnly is for Redis"},
@@ -129,7 +146,8 @@ func TestMistakesAreNamed(t *testing.T) {
 		"own setting":     {redis(services.Setting("dir", "/tmp")), "the setting dir belongs to this package"},
 		"schema of Redis": {redis(schema), "Schema is for PostgreSQL"},
 		"empty option":    {redis(services.Option{}), "an option is empty"},
-		"no replica":      {func(w *sim.World) { services.Redis(w, "db").Promote() }, "node db can't be promoted: it is no replica"},
+		"no replica": {func(w *sim.World) { services.Redis(w, "db").Promote() },
+			"node db can't be promoted: it is no replica"},
 		"other kind": {func(w *sim.World) { services.Postgres(w, "db", services.ReplicaOf(services.Redis(w, "cache"))) },
 			"its primary cache is another kind of server"},
 	} {
@@ -176,6 +194,7 @@ func TestCacheLeavesNoMark(t *testing.T) {
 	os.WriteFile(files[0], damaged, 0o644)
 	mended := hashes()
 	if again, _ := os.ReadFile(files[0]); found != made || mended != made || string(again) != string(whole) {
-		t.Errorf("the hashes are\n%s\n%s\n%s\nand the files are the same: %t", made, found, mended, string(again) == string(whole))
+		t.Errorf("the hashes are\n%s\n%s\n%s\nand the files are the same: %t",
+			made, found, mended, string(again) == string(whole))
 	}
 }

@@ -49,7 +49,8 @@ func TestEnvironmentsOfConda(t *testing.T) {
 
 func TestErrorsHaveCommands(t *testing.T) {
 	text := missing("Redis", "a", "b").Error()
-	if !strings.Contains(text, "sudo apt-get install a\n") || !strings.HasSuffix(text, "micromamba create -n b -c conda-forge b") {
+	if !strings.Contains(text, "sudo apt-get install a\n") ||
+		!strings.HasSuffix(text, "micromamba create -n b -c conda-forge b") {
 		t.Error(text)
 	}
 }

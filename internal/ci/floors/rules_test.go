@@ -110,7 +110,7 @@ var rules = []rule{
 		"it is given a function that runs a world, and knows nothing of what is in one"},
 
 	{"sim/prop", "sim/internal/hook", "production code imports it"},
-	{"sim/services", "base/installed disk hooks kernel kernel/turn machine/provision sim",
+	{"sim/services", "base/installed base/outside disk hooks kernel kernel/turn machine/provision sim",
 		"it starts servers as a test could"},
 	{"sim/internal/hook", "", "production code imports it"},
 	{"sim", product + " checker/... clock disk net sim/...", "it puts a world together"},
@@ -149,7 +149,8 @@ var rules = []rule{
 	{"internal/finding", "base/shell plan toolchain worker", "it builds and measures tests"},
 	{"internal/flakytable", "campaign/flaky", "it runs the command, and counts"},
 	{"internal/ci/conform", "", "there are only tests in it"},
-	{"internal/ci", "base/cache base/installed kernel/selfcheck toolchain", "it runs commands, and compares what they say"},
+	{"internal/ci", "base/cache base/installed kernel/selfcheck toolchain",
+		"it runs commands, and compares what they say"},
 	{"internal/ci/floors", "", "it only reads"},
 }
 

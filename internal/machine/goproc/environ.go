@@ -76,7 +76,8 @@ const defaultPath = "/usr/local/bin:/usr/bin:/bin"
 // began: now is the test's present environment. What the machine that runs the test has set is left
 // out, so that a seed means the same everywhere.
 func Variables(now []string) []string {
-	vars := []string{"HOME=/home", "USER=" + machine.User, "LOGNAME=" + machine.User, "SHELL=/bin/sh", "LANG=C.UTF-8", "TERM=dumb", "PATH=" + defaultPath}
+	vars := []string{"HOME=/home", "USER=" + machine.User, "LOGNAME=" + machine.User, "SHELL=/bin/sh",
+		"LANG=C.UTF-8", "TERM=dumb", "PATH=" + defaultPath}
 	for _, v := range now {
 		if !slices.Contains(initial(), v) && !strings.HasPrefix(v, "TERRELLA_") {
 			vars = append(vars, v)

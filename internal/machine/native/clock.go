@@ -86,7 +86,8 @@ func timed(trap uintptr) bool {
 // looks reports whether a call does nothing but look at the time, or let it pass.
 func looks(trap uintptr) bool {
 	switch trap {
-	case syscall.SYS_SCHED_YIELD, syscall.SYS_CLOCK_GETTIME, syscall.SYS_GETTIMEOFDAY, syscall.SYS_TIME, syscall.SYS_TIMES:
+	case syscall.SYS_SCHED_YIELD, syscall.SYS_CLOCK_GETTIME, syscall.SYS_GETTIMEOFDAY,
+		syscall.SYS_TIME, syscall.SYS_TIMES:
 		return true
 	}
 	return false

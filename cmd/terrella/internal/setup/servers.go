@@ -33,7 +33,8 @@ func (d *doctor) examineServers(tc *build.Toolchain, dir string) error {
 		if binary == "" {
 			d.line("", "servers", "building their check ...")
 			binary = filepath.Join(dir, "servers.exe")
-			if out, err := tc.Build("test", "-c", "-vet=off", "-o", binary, self.Module+"/sim/services/internal/selfcheck"); err != nil {
+			const tests = self.Module + "/sim/services/internal/selfcheck"
+			if out, err := tc.Build("test", "-c", "-vet=off", "-o", binary, tests); err != nil {
 				return d.fail("servers", fmt.Errorf("go test -c: %w\n%s", err, bytes.TrimSpace(out)))
 			}
 		}

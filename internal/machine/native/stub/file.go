@@ -48,8 +48,8 @@ func putHeaders(file []byte, kind elf.Type, entry uint64, segments ...elf.Prog64
 }
 
 func loaded(address, size uint64) elf.Prog64 {
-	const flags = elf.PF_R | elf.PF_X
-	return elf.Prog64{Type: uint32(elf.PT_LOAD), Flags: uint32(flags), Vaddr: address, Filesz: size, Memsz: size, Align: pageSize}
+	const kind, flags = uint32(elf.PT_LOAD), uint32(elf.PF_R | elf.PF_X)
+	return elf.Prog64{Type: kind, Flags: flags, Vaddr: address, Filesz: size, Memsz: size, Align: pageSize}
 }
 
 // program returns the stub's file, up to the shared memory.
@@ -87,15 +87,16 @@ func putLibrary(file []byte, names []string, code [][]byte) {
 	put(file, hashAt, []uint32{1, uint32(len(symbols)), uint32(len(names))}, chain)
 	put(file, symbolsAt, symbols)
 	put(file, versionsAt, versions)
-	type definition struct {
-		Version, Flags, Index, Count uint16
-		Hash, Names, Next, Name, _   uint32
+	type definition struct { // an Elf64_Verdef, and its Elf64_Verdaux
+		Version, Flags, Index, Count       uint16
+		Hash, NameAt, Next, Name, NextName uint32
 	}
-	const names0, size, ofFile = 20, 28, 1
+	const nameAt, size, ofFile = 20, 28, 1
 	own := text(library)
-	put(file, definitionsAt,
-		definition{Version: 1, Flags: ofFile, Index: 1, Count: 1, Hash: elfHash(library), Names: names0, Next: size, Name: own},
-		definition{Version: 1, Index: 2, Count: 1, Hash: elfHash(version), Names: names0, Name: text(version)})
+	put(file, definitionsAt, []definition{
+		{1, ofFile, 1, 1, elfHash(library), nameAt, size, own, 0},
+		{1, 0, 2, 1, elfHash(version), nameAt, 0, text(version), 0},
+	})
 	put(file, textsAt, texts)
 	entry := func(tag elf.DynTag, value int) elf.Dyn64 { return elf.Dyn64{Tag: int64(tag), Val: uint64(value)} }
 	end := put(file, dynamicAt, []elf.Dyn64{

@@ -114,7 +114,8 @@ type Registers struct {
 // Numbered returns a general register by the number that instructions have for it.
 func (r *Registers) Numbered(n int) *uint64 {
 	return [...]*uint64{
-		&r.AX, &r.CX, &r.DX, &r.BX, &r.SP, &r.BP, &r.SI, &r.DI, &r.R8, &r.R9, &r.R10, &r.R11, &r.R12, &r.R13, &r.R14, &r.R15,
+		&r.AX, &r.CX, &r.DX, &r.BX, &r.SP, &r.BP, &r.SI, &r.DI,
+		&r.R8, &r.R9, &r.R10, &r.R11, &r.R12, &r.R13, &r.R14, &r.R15,
 	}[n]
 }
 

@@ -99,7 +99,7 @@ func (k *Keeper) boot(file int) error {
 	case why == syscall.EINVAL:
 		return errors.New("its seccomp lacks notifications that wait; they need Linux 5.19, and no emulator or gVisor")
 	case why == syscall.EBUSY:
-		return errors.New("another supervisor has this process's seccomp notifications, as WSL 2 does with mirrored networking")
+		return errors.New("somebody else has the notifications of seccomp, as WSL 2 does with mirrored networking")
 	case why != 0:
 		return fmt.Errorf("it forbids a seccomp filter: %w", why)
 	}

@@ -13,8 +13,10 @@ import (
 func TestPostgreSQL(t *testing.T) { check(t, installed.Postgres, services.Postgres) }
 func TestRedis(t *testing.T)      { check(t, installed.Redis, services.Redis) }
 
+type starter func(*sim.World, string, ...services.Option) *services.Server
+
 // check fails unless a replica can be promoted after a power failure: for that it has to answer again.
-func check(t *testing.T, find func() (string, error), start func(*sim.World, string, ...services.Option) *services.Server) {
+func check(t *testing.T, find func() (string, error), start starter) {
 	if _, err := find(); err != nil {
 		t.Skip(err)
 	}
