@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
@@ -69,6 +70,16 @@ func init() {
 		n.start(trace.Start)
 		return n
 	}
+	hooks.ForgetLines = func(node any) {
+		n := node.(*Node)
+		w := n.world
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		w.lines = slices.DeleteFunc(w.lines, func(line string) bool {
+			_, said, _ := strings.Cut(strings.TrimLeft(line, " "), " ") // after the time
+			return strings.HasPrefix(said, n.name+": ") && !strings.HasPrefix(said, n.name+": terrella: ")
+		})
+	}
 }
 
 // supervisor returns how the real programs of a node are watched.
@@ -83,7 +94,7 @@ func (w *World) supervisor(n *Node) machine.Supervisor {
 			})
 			kernel.Stop()
 		},
-		Mix:  w.log.Mix,
+		Mix:  w.noteCall,
 		Runs: w.noteInstalled,
 	}
 }

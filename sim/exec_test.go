@@ -108,6 +108,17 @@ func TestExecHashesData(t *testing.T) {
 	}
 }
 
+// Minimizing has a budget of counted work. A real program makes many calls in one step.
+func TestRealProgramsCountAsWork(t *testing.T) {
+	cost := func(text string) int64 {
+		return pool.Test{}.Cost(outcomes(t, sim.Config{Runs: 1}, func(w *sim.World) { script(w, text) })[0])
+	}
+	idle, calls, starts := cost(":"), cost("for i in $(seq 300); do echo; done >/dev/null"), cost("env; env; env; env")
+	if calls < idle+int64(20*time.Millisecond) || starts < 4*idle {
+		t.Errorf("nothing costs %d, 300 calls %d, and 4 programs %d", idle, calls, starts)
+	}
+}
+
 func TestExecStartsWithTheTestsFiles(t *testing.T) {
 	passes(t, 4, func(w *sim.World) {
 		a, b := w.Exec("a", "/start"), w.Exec("b", "/start")

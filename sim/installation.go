@@ -16,9 +16,20 @@ import (
 func (w *World) noteInstalled(f machine.InstalledFile) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	if !f.Library {
+		w.realStarts++
+	}
 	if !slices.Contains(w.installed, f) {
 		w.installed = append(w.installed, f)
 	}
+}
+
+// noteCall notes a system call of a real program, by the hash of its data.
+func (w *World) noteCall(hash uint64) {
+	w.log.Mix(hash)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.realCalls++
 }
 
 // installation returns the real programs of a world that has ended, nil if it had none.

@@ -166,6 +166,8 @@ func (o *outcome) report() *pool.Outcome {
 			Elapsed:      o.result.Elapsed,
 			Schedule:     plan.Number(o.result.Hash),
 			Events:       plan.Number(w.log.Hash()),
+			RealCalls:    w.realCalls,
+			RealStarts:   w.realStarts,
 			Recoveries:   w.recoveries,
 			Weakened:     w.weakened.uses,
 			Skipped:      w.skipReason(),

@@ -84,6 +84,8 @@ type World struct {
 	completed     bool                    // the test's function has returned
 	surroundings  string                  // see surround
 	installed     []machine.InstalledFile // that have run
+	realStarts    uint64                  // of real programs
+	realCalls     uint64                  // their system calls
 	failure       *failure
 }
 

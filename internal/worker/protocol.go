@@ -162,6 +162,9 @@ type Outcome struct {
 	Elapsed  time.Duration `json:"elapsed"`  // virtual
 	Schedule plan.Number   `json:"schedule"` // hash of all scheduling decisions
 	Events   plan.Number   `json:"events"`   // hash of all events
+	// RealCalls and RealStarts count the system calls of real programs, and how often one was started.
+	RealCalls  uint64 `json:"real_calls,omitempty"`
+	RealStarts uint64 `json:"real_starts,omitempty"`
 	// Strategy names the way in which goroutines were scheduled.
 	Strategy string `json:"strategy,omitempty"`
 	// Failure is nil if the world passed.

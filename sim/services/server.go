@@ -89,6 +89,7 @@ func start(w *sim.World, name string, k kind, list []Option) *Server {
 	if !s.ready.await() {
 		w.Fatalf("services: the server of node %s does not answer after %v; its log may say why", name, patience)
 	}
+	hooks.ForgetLines(s.Node) // a start that has worked explains no failure
 	return s
 }
 
@@ -175,4 +176,5 @@ func (s *Server) Promote() {
 	if s.promote.occur(); !s.promoted.await() {
 		s.World().Fatalf("services: node %s is no primary %v after Promote; is it down?", s.name, patience)
 	}
+	s.World().Logf("services: node %s is promoted", s.name)
 }

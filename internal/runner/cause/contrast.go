@@ -54,7 +54,7 @@ const (
 func (q *Inquiry) Explain() []plan.Part {
 	c := q.Smallest.Case
 	if !c.Given || len(c.Faults) > MaxFaults || q.Late() ||
-		q.Smallest.Steps*uint64((len(c.Faults)+1)*contrastRuns) > oddsSteps {
+		q.Smallest.Size()*uint64((len(c.Faults)+1)*contrastRuns) > oddsSteps {
 		return nil
 	}
 	dir, err := os.MkdirTemp("", "terrella-contrast-")
@@ -170,7 +170,7 @@ func (e *comparison) compare() {
 			near = append(near, luck(without, i))
 		}
 	}
-	if q.First.Steps*contrastOthers <= oddsSteps {
+	if q.First.Size()*contrastOthers <= oddsSteps {
 		for i := range uint64(contrastRuns) {
 			if len(c.Faults) > 0 {
 				near = append(near, elsewhen(q.Smallest.Case, i, q.Smallest.Failure.At))

@@ -57,7 +57,7 @@ func (q *Inquiry) Weigh() (w Weight) {
 			w.Odds, w.Near = nil, [2]int{}
 		}
 	}()
-	if !c.Given || len(c.Faults) > MaxFaults || q.Smallest.Steps*uint64((len(c.Faults)+1)*oddsRuns) > oddsSteps {
+	if !c.Given || len(c.Faults) > MaxFaults || q.Smallest.Size()*uint64((len(c.Faults)+1)*oddsRuns) > oddsSteps {
 		return w
 	}
 	w.Odds = append(w.Odds, q.oddsOf(c, ""))
