@@ -1,3 +1,4 @@
-// Package databases holds examples that run on the real PostgreSQL and Redis, by package sim/services.
-// Each directory has one mistake that services make at the border to their database, and its fix.
+// Package databases has four mistakes that services make at the border to PostgreSQL and Redis, each in a
+// file of its own, beside its fix. This code knows nothing of Terrella. Its tests run it against the real
+// servers, by package sim/services.
 package databases

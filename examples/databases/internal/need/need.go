@@ -1,4 +1,4 @@
-// Package need says what the tests need: servers that are installed, and enough worlds.
+// Package need skips the tests whose database server this machine lacks.
 package need
 
 import (
@@ -30,12 +30,4 @@ func find(t testing.TB, look func() (string, error)) string {
 		t.Skip(err)
 	}
 	return path
-}
-
-// Worlds returns how many worlds a correct program has to pass. The flag -sim.runs asks for more.
-func Worlds() int {
-	if testing.Short() {
-		return 4
-	}
-	return 32
 }
