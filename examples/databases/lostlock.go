@@ -45,7 +45,8 @@ func (e Editor) Edit(ctx context.Context, name string, change func(body string) 
 func (e Editor) EditUnfenced(ctx context.Context, name string, change func(body string) string) error {
 	return e.locked(ctx, name, func() error {
 		var body string
-		if err := e.Documents.QueryRow(ctx, "SELECT body FROM documents WHERE name = $1", name).Scan(&body); err != nil {
+		const read = "SELECT body FROM documents WHERE name = $1"
+		if err := e.Documents.QueryRow(ctx, read, name).Scan(&body); err != nil {
 			return err
 		}
 		_, err := e.Documents.Exec(ctx, "UPDATE documents SET body = $2 WHERE name = $1", name, change(body))

@@ -35,6 +35,9 @@ func editingWorld(edit func(Editor, context.Context, string, func(string) string
 		primary := services.Redis(w, "primary")
 		replica := services.Redis(w, "replica", services.ReplicaOf(primary))
 		leader := shared.Of(primary) // what service discovery says
+		dialLeader := func(ctx context.Context, _, _ string) (net.Conn, error) {
+			return new(net.Dialer).DialContext(ctx, "tcp", leader.Get().Addr())
+		}
 		w.Inject(sim.Storm{
 			Nodes: []*sim.Node{primary.Node, replica.Node}, Kinds: []string{"partition", "clog"},
 			Every: 500 * time.Millisecond, Length: 2 * time.Second,
@@ -48,9 +51,7 @@ func editingWorld(edit func(Editor, context.Context, string, func(string) string
 		for _, signature := range signatures {
 			w.Client(func(ctx context.Context, _ *sim.Node) {
 				defer editing.Done()
-				locks := redis.NewClient(&redis.Options{Dialer: func(ctx context.Context, _, _ string) (net.Conn, error) {
-					return new(net.Dialer).DialContext(ctx, "tcp", leader.Get().Addr())
-				}})
+				locks := redis.NewClient(&redis.Options{Dialer: dialLeader})
 				defer locks.Close()
 				documents := connect(w, db)
 				defer documents.Close()

@@ -24,7 +24,7 @@ import (
 func TestSerializable(t *testing.T) {
 	need.Postgres(t)
 	sim.Config{Runs: runs()}.Test(t, func(w *sim.World) {
-		checker.Transactions(w, txn.Serializable, record(w, pgx.Serializable))
+		checker.CheckTransactions(record(w, pgx.Serializable), txn.Serializable).Require(w)
 	})
 }
 
@@ -32,7 +32,7 @@ func TestSerializable(t *testing.T) {
 func TestRepeatableRead(t *testing.T) {
 	need.Postgres(t)
 	sim.Config{Runs: runs()}.Test(t, func(w *sim.World) {
-		checker.Transactions(w, txn.SnapshotIsolation, record(w, pgx.RepeatableRead))
+		checker.CheckTransactions(record(w, pgx.RepeatableRead), txn.SnapshotIsolation).Require(w)
 	})
 }
 
@@ -40,7 +40,7 @@ func TestRepeatableRead(t *testing.T) {
 func TestWriteSkew(t *testing.T) {
 	need.Postgres(t)
 	sim.Config{Planted: true, Runs: 100}.Test(t, func(w *sim.World) {
-		result := checker.CheckTransactions(record(w, pgx.RepeatableRead).Operations(), txn.Serializable)
+		result := checker.CheckTransactions(record(w, pgx.RepeatableRead), txn.Serializable)
 		if strings.Contains(result.String(), "write skew (G2-item)") {
 			result.Require(w)
 		}
@@ -48,7 +48,7 @@ func TestWriteSkew(t *testing.T) {
 }
 
 // record returns the history of some clients that use a level of isolation.
-func record(w *sim.World, level pgx.TxIsoLevel) *checker.History[txn.Txn, txn.Txn] {
+func record(w *sim.World, level pgx.TxIsoLevel) []checker.Operation[txn.Txn, txn.Txn] {
 	const clients, each = 3, 10
 	lists := []string{"x", "y", "z"}
 	db := services.Postgres(w, "db", services.Schema("schema.sql"))
@@ -84,7 +84,7 @@ func record(w *sim.World, level pgx.TxIsoLevel) *checker.History[txn.Txn, txn.Tx
 		})
 	}
 	working.Wait()
-	return &history
+	return history.Operations()
 }
 
 const serializationFailure = "40001"

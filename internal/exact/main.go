@@ -53,9 +53,7 @@ var slow = []program{
 	{"real/kubernetes", "examples/real/kubernetes", "TestLeaders"},
 	{"real/nats", "examples/real/nats", "TestStream"},
 	{"real/pogreb", "examples/real/pogreb", "TestPogreb"},
-	{"real/postgres", "examples/real/postgres", "TestInserts"},
 	{"real/raft", "examples/real/raft", "TestRaft"},
-	{"real/redis", "examples/real/redis", "TestCounter"},
 	{"real/sqlite", "examples/real/sqlite", "TestSQLite"},
 	{"real/web", "examples/real/web", "TestServer"},
 }

@@ -119,7 +119,8 @@ func redisOutside(b *testing.B, n int) time.Duration {
 		defer client.Close()
 		return client.Ping(ctx).Err()
 	}
-	server := o.command(program, "--bind", "127.0.0.1", "--port", o.port, "--appendonly", "yes", "--appendfsync", "always")
+	server := o.command(program, "--bind", "127.0.0.1", "--port", o.port,
+		"--appendonly", "yes", "--appendfsync", "always")
 	return o.measure(server, ping, func(ctx context.Context) error { return increments(ctx, "redis://"+addr, n) })
 }
 
