@@ -73,11 +73,14 @@ func init() {
 	hooks.ForgetLines = func(node any) {
 		n := node.(*Node)
 		w := n.world
+		w.dir.mu.Lock()
+		refused := n.refusal != nil
+		w.dir.mu.Unlock()
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		w.lines = slices.DeleteFunc(w.lines, func(line string) bool {
 			_, said, _ := strings.Cut(strings.TrimLeft(line, " "), " ") // after the time
-			return strings.HasPrefix(said, n.name+": ") && !strings.HasPrefix(said, n.name+": terrella: ")
+			return !refused && strings.HasPrefix(said, n.name+": ")
 		})
 	}
 }

@@ -78,7 +78,8 @@ var BeginEquip func(disk any) (end func())
 // They have ext4, as real servers expect, unless the test or a storm chooses another file system.
 var NewNode func(world any, name string, files *Image, boot any) any
 
-// ForgetLines leaves out of reports what the programs of a *sim.Node have logged so far. Traces keep it.
+// ForgetLines leaves out of reports what the programs of a *sim.Node have logged so far, unless one was
+// refused something. Traces keep it.
 var ForgetLines func(node any)
 
 // A Weakness is a set of promises that a disk breaks. `terrella mutate` tests tests with it: one

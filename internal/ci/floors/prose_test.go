@@ -140,8 +140,9 @@ func TestNobodyReadsReports(t *testing.T) {
 	found := make(map[string][]lookup)
 	for name, f := range sources(t, files) {
 		folder := filepath.ToSlash(filepath.Dir(name))
-		// Package races has the sentences of the race detector.
-		if folder != "internal/runner/races" && slices.ContainsFunc(reporters, func(r string) bool { return within(folder, r) }) {
+		// These have the sentences of the race detector, and of the servers' tools.
+		others := folder == "internal/runner/races" || folder == "sim/services"
+		if !others && slices.ContainsFunc(reporters, func(r string) bool { return within(folder, r) }) {
 			sentences = append(sentences, literals(f)...)
 		}
 		found[name] = searches(files, f)
