@@ -57,6 +57,10 @@ func (m *Machine) bootID() string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	r := rand.NewPCG(m.Seed, m.boots.count)
-	a, b := r.Uint64(), r.Uint64()
+	return uuid(r.Uint64(), r.Uint64())
+}
+
+// uuid returns a UUID of version 4.
+func uuid(a, b uint64) string {
 	return fmt.Sprintf("%08x-%04x-4%03x-%04x-%012x", a>>32, a>>16&0xffff, a&0xfff, 0x8000|b>>50, b&(1<<48-1))
 }

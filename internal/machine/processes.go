@@ -58,14 +58,14 @@ func (m *Machine) firstDescriptor(serial int) int {
 func (m *Machine) newDevice() uint64 {
 	minor := uint64(m.Number)
 	if sharedVariables {
-		minor = devices.Add(1)
+		minor = deviceNumbers.Add(1)
 	}
 	return 8<<8 | minor&0xff | minor&^0xff<<12
 }
 
 var (
 	sharedVariables = os.Getenv("TERRELLA_VARIABLES") == "shared" || os.Getenv("TERRELLA_SHARED") != ""
-	devices         atomic.Uint64
+	deviceNumbers   atomic.Uint64
 )
 
 // NewProcess returns the first process of a new life of the machine.

@@ -185,16 +185,16 @@ func (t *Table) SetCloseOnExec(fd int, on bool) {
 	}
 }
 
-// Numbers returns the descriptors that are open, with their places in the table.
-func (t *Table) Numbers() (fds, places []int) {
+// Numbers returns the descriptors that are open.
+func (t *Table) Numbers() (fds []int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for i, d := range t.files {
 		if d != nil {
-			fds, places = append(fds, t.number(i)), append(places, i)
+			fds = append(fds, t.number(i))
 		}
 	}
-	return fds, places
+	return fds
 }
 
 // ErrNumber is the error for a number that Linux would accept, and that lies outside of the table's room.

@@ -13,7 +13,7 @@ import (
 type File struct {
 	Name    string      // in the view
 	Real    string      // its absolute path on the real machine
-	Mode    fs.FileMode // without the right to write
+	Mode    fs.FileMode // only its owner may write: copies get this mode
 	Size    int64
 	ModTime time.Time // programs compare it with that of their caches
 	Target  string    // of a link
@@ -25,7 +25,7 @@ func stat(name, real string) *File {
 	if syscall.Lstat(real, &s) != nil {
 		return nil
 	}
-	f := &File{Name: name, Real: real, Mode: fs.FileMode(s.Mode & 0o555)}
+	f := &File{Name: name, Real: real, Mode: fs.FileMode(s.Mode & 0o755)}
 	switch s.Mode & syscall.S_IFMT {
 	case syscall.S_IFREG:
 		f.Size, f.ModTime = s.Size, time.Unix(s.Mtim.Unix())

@@ -67,7 +67,7 @@ func clone(t *Thread, a arguments) (uintptr, error) {
 func (p *program) fork(sameMemory bool) *program {
 	c := p.system.newProgram(p.NewChild())
 	c.Files.Inherit(p.Files)
-	c.space, c.name, c.path, c.real, c.args = p.space, p.name, p.path, p.real, p.args
+	c.space, c.name, c.path, c.real, c.args, c.env = p.space, p.name, p.path, p.real, p.args, p.env
 	c.actions, c.signalFiles = p.actions, slices.Clone(p.signalFiles)
 	if !sameMemory {
 		c.space = p.space.fork()

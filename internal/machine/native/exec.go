@@ -82,8 +82,8 @@ func (t *Thread) exec(dir int, name string, args, env []string) error {
 		return err
 	}
 	t.forgetProgram(fresh)
-	t.name, t.path, t.real, t.args = path.Base(name), "/"+main.Path, "", args
-	t.SetName(t.name)
+	t.name, t.path, t.real, t.args, t.env = path.Base(name), "/"+main.Path, "", args, env
+	t.SetThreadName(t.Pid, t.name)
 	if f := main.Installed(); f != nil {
 		t.real = f.Real
 		t.tellRuns(main.name, f, false)

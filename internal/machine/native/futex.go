@@ -53,6 +53,7 @@ func (s *System) wake(key futexKey, most int, bits uint32) (n uintptr) {
 const (
 	futexWait, futexWake, futexRequeue, futexCompareRequeue, futexWakeOp = 0, 1, 3, 4, 5
 	futexWaitBits, futexWakeBits                                         = 9, 10
+	futexLock, futexUnlock, futexTryLock, futexLockSteady                = 6, 7, 8, 13 // with inheritance of priority
 	futexPrivate, futexWallClock                                         = 128, 256
 )
 
@@ -70,6 +71,15 @@ func futex(t *Thread, a arguments) (uintptr, error) {
 		return 0, t.awaitFutex(&futexWaiter{key: key, bits: bits, thread: t}, a, op == futexWaitBits)
 	case futexWake, futexWakeBits:
 		return s.wake(key, max(a.int(2), 1), bits), nil
+	case futexLock, futexLockSteady, futexTryLock:
+		return 0, t.lockFutex(key, op, a)
+	case futexUnlock:
+		if int(get[uint32](t, a.word(0))&futexOwner) != t.id {
+			return 0, syscall.EPERM
+		}
+		put(t, a.word(0), uint32(0))
+		s.wake(key, math.MaxInt, anyBit)
+		return 0, nil
 	case futexRequeue, futexCompareRequeue:
 		if op == futexCompareRequeue && get[uint32](t, a.word(0)) != uint32(a[5]) {
 			return 0, syscall.EAGAIN
@@ -93,6 +103,36 @@ func futex(t *Thread, a arguments) (uintptr, error) {
 		return n, nil
 	}
 	return t.refuse(syscall.ENOSYS, fmt.Sprintf("operation %d of futex", op))
+}
+
+// The parts of a futex that has an owner.
+const futexWaiters, futexOwnerDied, futexOwner = 1 << 31, 1 << 30, 1<<30 - 1
+
+// lockFutex makes the thread the owner of a futex. Threads have no priorities, so all that wait try again.
+func (t *Thread) lockFutex(key futexKey, op int, a arguments) error {
+	if op == futexLock {
+		a[1] |= futexWallClock
+	}
+	for {
+		word := get[uint32](t, a.word(0))
+		owner := int(word & futexOwner)
+		switch {
+		case owner == 0:
+			put(t, a.word(0), word|uint32(t.id))
+			return nil
+		case owner == t.id:
+			return syscall.EDEADLK
+		case !slices.ContainsFunc(t.system.programs(), func(p *program) bool { return p.find(owner) != nil }):
+			return syscall.ESRCH
+		case op == futexTryLock:
+			return syscall.EAGAIN
+		}
+		a[2] = uintptr(word | futexWaiters)
+		put(t, a.word(0), uint32(a[2]))
+		if err := t.awaitFutex(&futexWaiter{key: key, bits: anyBit, thread: t}, a, true); err != nil {
+			return err
+		}
+	}
 }
 
 func (t *Thread) awaitFutex(w *futexWaiter, a arguments, absolute bool) error {
@@ -157,7 +197,7 @@ func setRobustList(t *Thread, a arguments) (uintptr, error) {
 
 // abandonFutexes marks the robust mutexes that a thread holds at its end; see set_robust_list(2).
 func (t *Thread) abandonFutexes() {
-	const most, waiters, ownerDied, owner = 2048, 1 << 31, 1 << 30, 1<<30 - 1
+	const most = 2048
 	var head struct{ first, offset, changing uint64 }
 	if t.robustList == 0 || t.thread.Read(t.robustList, bytesOf(&head)) != nil {
 		return
@@ -165,11 +205,16 @@ func (t *Thread) abandonFutexes() {
 	abandon := func(entry uint64) {
 		var word uint32
 		at := entry&^1 + head.offset
-		if t.thread.Read(at, bytesOf(&word)) == nil && int(word&owner) == t.id {
-			word = word&waiters | ownerDied
-			if t.thread.Write(at, bytesOf(&word)) == nil {
-				t.system.wake(t.futexAt(at, false), 1, anyBit)
-			}
+		if t.thread.Read(at, bytesOf(&word)) != nil {
+			return
+		}
+		if int(word&futexOwner) == t.id {
+			word = word&futexWaiters | futexOwnerDied
+			_ = t.thread.Write(at, bytesOf(&word)) // then nobody else can use it either
+		}
+		if word&futexOwner == 0 { // the thread may also have unlocked it, and woken nobody yet
+			t.system.wake(t.futexAt(at, false), 1, anyBit)
+			t.system.wake(t.futexAt(at, true), 1, anyBit)
 		}
 	}
 	for entry, n := head.first, 0; entry != t.robustList && n < most; n++ {

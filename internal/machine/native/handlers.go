@@ -25,6 +25,7 @@ func (t *Thread) takeSignals() bool {
 			t.setBlocked(*t.restore)
 			t.restore = nil
 		case !ok:
+			t.interrupt.Resume(t.unfinished)
 			t.finishCall(true) // no handler has run, so the program must not notice
 			return true
 		case t.ignores(sig):
@@ -52,16 +53,18 @@ func (t *Thread) finishCall(again bool) {
 	t.unfinished = false
 }
 
-// restartable reports whether SA_RESTART applies to the present call; see signal(7).
-func (t *Thread) restartable() bool {
+// restartable reports whether the present call is made again after a handler; see signal(7).
+func (t *Thread) restartable(a action) bool {
 	switch t.call.Trap {
-	case syscall.SYS_NANOSLEEP, syscall.SYS_CLOCK_NANOSLEEP, syscall.SYS_PAUSE, syscall.SYS_RT_SIGSUSPEND,
-		syscall.SYS_RT_SIGTIMEDWAIT:
+	case syscall.SYS_PAUSE, syscall.SYS_RT_SIGSUSPEND, syscall.SYS_RT_SIGTIMEDWAIT, syscall.SYS_SEMOP,
+		syscall.SYS_SEMTIMEDOP:
 		return false
 	case syscall.SYS_FUTEX:
-		return t.call.Args[3] == 0
+		if op := t.call.Args[1] &^ (futexPrivate | futexWallClock); op == futexLock || op == futexLockSteady {
+			return true
+		}
 	}
-	return !waitsForFiles(t.call.Trap)
+	return a.flags&restarts != 0 && !t.interrupt.Timed() && !waitsForFiles(t.call.Trap)
 }
 
 // A frame has only the registers of x87 and SSE, as FXSAVE stores them. The size of the rest differs
@@ -83,7 +86,7 @@ func copyVectors(to, from []byte) {
 func (t *Thread) enterHandler(s process.Signal) {
 	const redZone, direction, trap = 128, 0x400, 0x100
 	a := t.actions[s.Number]
-	t.finishCall(a.flags&restarts != 0 && t.restartable())
+	t.finishCall(t.restartable(a))
 	r := t.thread.Registers()
 	frame := stub.Frame{Return: a.restorer, Stack: t.altStackAt(r.SP), Registers: *r, Mask: uint64(t.blocked), Info: describe(s)}
 	if t.restore != nil {

@@ -33,12 +33,9 @@ func (t *Thread) load(main, linker executable, name string, env []string) error 
 		}
 		entry = linker.Entry + linkerBias
 	}
-	size := pages(min(max(t.Limit(syscall.RLIMIT_STACK).Cur, 2*mostArguments), mostStack))
-	stack := arguments{uintptr(stackEnd - size), uintptr(size), readWrite, anonymous | syscall.MAP_NORESERVE}
-	if _, err := t.mapAnonymous(stack); err != nil {
+	if err := t.growStack(); err != nil {
 		return err
 	}
-	t.space.at(stackEnd - size).name = "[stack]"
 	first := firstStack(t.args, env, name, []uint64{
 		auxHeaders, main.Headers + bias, auxHeaderSize, uint64(unsafe.Sizeof(elf.Prog64{})), auxCount, uint64(main.Count),
 		auxEntry, main.Entry + bias, auxLinker, linkerBias,

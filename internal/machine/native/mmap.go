@@ -93,6 +93,8 @@ func (m *callMemory) Manage(trap uintptr, args [6]uintptr) (uintptr, error) {
 		return 0, syscall.EINVAL
 	case trap == syscall.SYS_MREMAP:
 		return t.moveMapping(a)
+	case trap == syscall.SYS_MINCORE && !t.space.mapped(start, start+size):
+		return 0, syscall.ENOMEM
 	case trap == syscall.SYS_MINCORE: // the real machine would tell of its own memory
 		return 0, m.Write(memory.Addr{Offset: a[2]}, bytes.Repeat([]byte{1}, int(min(size/pageSize, 1<<28))))
 	case trap == syscall.SYS_MADVISE && a[2] == syscall.MADV_NORMAL:
@@ -101,6 +103,8 @@ func (m *callMemory) Manage(trap uintptr, args [6]uintptr) (uintptr, error) {
 	result, err := t.thread.Call(trap, a[:]...)
 	if err == nil && trap == syscall.SYS_MUNMAP {
 		t.space.replace(start, start+size)
+	} else if err == nil && trap == syscall.SYS_MPROTECT {
+		t.space.protect(start, start+size, a[2])
 	}
 	return result, err
 }

@@ -5,6 +5,7 @@ package native
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"syscall"
 
 	"github.com/terrella-go/terrella/internal/machine/process"
@@ -15,13 +16,13 @@ import (
 // A program is a process that runs a real program. It implements process.Program.
 type program struct {
 	*syscalls.Task
-	system  *System
-	threads []*Thread // oldest first
-	space   *space
-	name    string // by which it was started, without a directory
-	path    string // of its file on the node
-	real    string // the same on the real machine; "" for a file of the node's disk
-	args    []string
+	system    *System
+	threads   []*Thread // oldest first
+	space     *space
+	name      string // by which it was started, without a directory
+	path      string // of its file on the node
+	real      string // the same on the real machine; "" for a file of the node's disk
+	args, env []string
 
 	actions     [lastSignal + 1]action
 	pending     queue // for any thread
@@ -39,9 +40,21 @@ func (s *System) newProgram(task *syscalls.Task) *program {
 	return p
 }
 
-func (p *program) Path() string   { return p.path }
-func (p *program) Args() []string { return p.args }
-func (p *program) Maps() string   { return p.space.String() }
+func (p *program) Path() string  { return p.path }
+func (p *program) Stopped() bool { return p.stopped }
+func (p *program) Maps() string  { return p.space.String() }
+
+func (p *program) Command() (args, env string) {
+	join := func(list []string) string { return strings.Join(append(slices.Clip(list), ""), "\x00") }
+	return join(p.args), join(p.env)
+}
+
+func (p *program) ThreadIDs() (ids []int) {
+	for _, t := range p.threads {
+		ids = append(ids, t.id)
+	}
+	return ids
+}
 
 // ProgramName implements machine.Thread.
 func (p *program) ProgramName() string { return p.name }
@@ -106,6 +119,7 @@ func (t *Thread) leave() {
 	}
 	if t.threads = slices.Delete(t.threads, i, i+1); len(t.threads) == 0 {
 		t.deleteTimers(true)
+		t.undoSemaphores()
 		t.releaseParent()
 		t.Die(*t.ending)
 	}

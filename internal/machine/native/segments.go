@@ -41,15 +41,15 @@ func (s *System) attached(g *segment) (n uint64) {
 
 // getSegment answers shmget.
 func getSegment(t *Thread, a arguments) (uintptr, error) {
-	const private, create, exclusive, huge = 0, 0o1000, 0o2000, 0o4000
+	const huge = 0o4000
 	s, key, size, flags := t.system, a.int(0), a.word(1), a.int(2)
-	i := slices.IndexFunc(s.segments, func(g *segment) bool { return !g.removed && g.key == key && key != private })
+	i := slices.IndexFunc(s.segments, func(g *segment) bool { return !g.removed && g.key == key && key != ipcPrivate })
 	switch {
-	case i >= 0 && flags&create != 0 && flags&exclusive != 0:
+	case i >= 0 && flags&ipcCreate != 0 && flags&ipcExclusive != 0:
 		return 0, syscall.EEXIST
 	case i >= 0 && size <= s.segments[i].size:
 		return uintptr(i + 1), nil
-	case i < 0 && key != private && flags&create == 0:
+	case i < 0 && key != ipcPrivate && flags&ipcCreate == 0:
 		return 0, syscall.ENOENT
 	case i >= 0 || size == 0 || !permitted(0, size):
 		return 0, syscall.EINVAL
@@ -107,25 +107,26 @@ func detachSegment(t *Thread, a arguments) (uintptr, error) {
 
 // controlSegment answers shmctl.
 func controlSegment(t *Thread, a arguments) (uintptr, error) {
-	const remove, describe, lock, unlock, newLayout = 0, 2, 11, 12, 0x100
+	const lock, unlock = 11, 12
 	g := t.system.segment(a.int(0))
-	switch command := a.int(1) &^ newLayout; {
-	case command != remove && command != describe && command != lock && command != unlock:
+	switch command := a.int(1) &^ ipcNewLayout; {
+	case !slices.Contains([]int{ipcRemove, ipcSet, ipcDescribe, lock, unlock}, command):
 		return t.refuse(syscall.EINVAL, fmt.Sprintf("command %d of shmctl", command))
 	case g == nil:
 		return 0, syscall.EINVAL
-	case command == remove:
-		g.removed = true
-	case command == describe:
-		const user = vfs.UserID
+	case command == ipcRemove:
+		g.removed, g.key = true, ipcPrivate
+	case command == ipcSet:
+		g.mode = get[ipcPermissions](t, a.word(2))[ipcMode] & 0o777
+	case command == ipcDescribe:
 		put(t, a.word(2), struct { // shmid_ds
-			permissions   [12]uint32
+			permissions   ipcPermissions
 			size          uint64
 			times         [3]int64
 			creator, last int32
 			attached      [3]uint64
 		}{
-			permissions: [12]uint32{uint32(g.key), user, user, user, user, g.mode},
+			permissions: permissionsOf(g.key, g.mode),
 			size:        g.size, creator: int32(g.creator), attached: [3]uint64{t.system.attached(g)},
 		})
 	}

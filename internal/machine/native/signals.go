@@ -3,6 +3,7 @@
 package native
 
 import (
+	"cmp"
 	"encoding/binary"
 	"math/bits"
 	"os"
@@ -141,7 +142,7 @@ func (p *program) post(s process.Signal, to *Thread) {
 		p.drop(setOf(syscall.SIGCONT))
 	}
 	// A signal that is blocked may get a handler later, or be read.
-	if p.ignores(sig) && !slices.ContainsFunc(p.threads, func(t *Thread) bool { return t.blocked.has(sig) }) {
+	if p.ignores(sig) && !cmp.Or(to, p.threads[0]).blocked.has(sig) {
 		return
 	}
 	q.add(s)
@@ -188,10 +189,16 @@ func (t *Thread) deliverable() signalSet {
 
 // take removes a pending signal of a set.
 func (t *Thread) take(among signalSet) (process.Signal, bool) {
-	if s, ok := t.own.take(among); ok {
-		return s, true
+	s, ok := t.own.take(among)
+	if !ok {
+		s, ok = t.pending.take(among)
 	}
-	return t.pending.take(among)
+	if ok && s.Code == fromTimer {
+		if m := t.timer(s.Pid); m != nil {
+			s.Missed, m.told, m.missed = m.missed, m.missed, 0
+		}
+	}
+	return s, ok
 }
 
 func (t *Thread) setBlocked(set signalSet) {
@@ -207,7 +214,7 @@ func describe(s process.Signal) stub.Info {
 	case isFault(s):
 		info.Fields[0] = s.Value
 	case s.Code == fromTimer:
-		info.Fields[0], info.Fields[1] = uint64(s.Pid), s.Value
+		info.Fields[0], info.Fields[1] = uint64(s.Pid)|uint64(s.Missed)<<32, s.Value
 	case s.Pid != 0:
 		info.Fields[0], info.Fields[1] = uint64(s.Pid)|vfs.UserID<<32, s.Value
 	}
@@ -224,10 +231,10 @@ func (t *Thread) TakeSignal(mask uint64) []byte {
 		return nil
 	}
 	b, le := make([]byte, 128), binary.LittleEndian
-	const number, code, pid, user, status, integer, pointer = 0, 8, 12, 16, 40, 44, 48 // in struct signalfd_siginfo
+	const number, code, pid, user, missed, status, integer, pointer = 0, 8, 12, 16, 32, 40, 44, 48 // in signalfd_siginfo
 	for _, field := range [][2]int{
 		{number, int(s.Number)}, {code, int(s.Code)}, {pid, s.Pid}, {user, vfs.UserID},
-		{status, int(s.Value)}, {integer, int(s.Value)},
+		{missed, s.Missed}, {status, int(s.Value)}, {integer, int(s.Value)},
 	} {
 		le.PutUint32(b[field[0]:], uint32(field[1]))
 	}

@@ -27,6 +27,7 @@ const (
 type space struct {
 	areas            []area // in order of their addresses
 	heap, breakPoint uint64 // where the heap of brk begins and ends
+	stack            uint64 // the size of the main thread's
 	// vectors has the vector registers of interrupted code, by the address of their part in a signal frame.
 	vectors map[uint64][]byte
 }
@@ -34,9 +35,9 @@ type space struct {
 // An area is a range of mapped memory.
 type area struct {
 	start, end uint64
-	protection uintptr // as it was mapped
-	offset     uint64  // in the file, or the shared object
-	shared     any     // what processes have in common here; nil for private memory
+	protection uintptr
+	offset     uint64 // in the file, or the shared object
+	shared     any    // what processes have in common here; nil for private memory
 	name       string
 	installed  *hostfs.File
 }
@@ -45,7 +46,7 @@ func newSpace() *space { return &space{vectors: make(map[uint64][]byte)} }
 
 // fork returns a copy for a child.
 func (s *space) fork() *space {
-	return &space{slices.Clone(s.areas), s.heap, s.breakPoint, maps.Clone(s.vectors)}
+	return &space{slices.Clone(s.areas), s.heap, s.breakPoint, s.stack, maps.Clone(s.vectors)}
 }
 
 // pages rounds a size or an address up.
@@ -105,6 +106,28 @@ func (s *space) replace(start, end uint64, by ...area) {
 		}
 	}
 	s.areas = slices.Replace(s.areas, from, to, by...)
+}
+
+// mapped reports whether a range has no gap.
+func (s *space) mapped(start, end uint64) bool {
+	for i := s.index(start); i < len(s.areas) && s.areas[i].start <= start && start < end; i++ {
+		start = s.areas[i].end
+	}
+	return start >= end
+}
+
+// protect notes the protection of a range.
+func (s *space) protect(start, end uint64, protection uintptr) {
+	var parts []area
+	for i := s.index(start); i < len(s.areas) && s.areas[i].start < end && start < end; i++ {
+		a := s.areas[i]
+		from := max(a.start, start)
+		a.offset, a.start, a.end, a.protection = a.offset+from-a.start, from, min(a.end, end), protection
+		parts = append(parts, a)
+	}
+	if parts != nil {
+		s.replace(start, end, parts...)
+	}
 }
 
 // String returns the text of /proc/self/maps.

@@ -21,9 +21,10 @@ type System struct {
 	// running is held while a real thread runs. So sim.Exhaustive knows that all such steps conflict.
 	running turn.Lock
 
-	shown    time.Duration // by the clocks of programs; see resume
-	futexes  []*futexWaiter
-	segments []*segment
+	shown      time.Duration // by the clocks of programs; see resume
+	futexes    []*futexWaiter
+	segments   []*segment
+	semaphores []*semaphoreSet
 }
 
 // NewSystem returns the system for the children of a process, or why this machine can't have one. The end

@@ -14,11 +14,13 @@ type handler func(t *Thread, a arguments) (uintptr, error)
 
 // The numbers that package syscall lacks.
 const (
+	sysPrlimit     = 302
 	sysExecveat    = 322
 	sysPkeyAlloc   = 330
 	sysRseq        = 334
 	sysIOUring     = 425
 	sysClone3      = 435
+	sysOpenat2     = 437
 	sysEpollPwait2 = 441
 )
 
@@ -38,6 +40,16 @@ func init() {
 		syscall.SYS_SHMGET: getSegment, syscall.SYS_SHMAT: attachSegment, syscall.SYS_SHMDT: detachSegment,
 		syscall.SYS_SHMCTL: controlSegment,
 
+		syscall.SYS_SEMGET: getSemaphores, syscall.SYS_SEMCTL: onSemaphores(controlSemaphores),
+		syscall.SYS_SEMOP: onSemaphores(operate), syscall.SYS_SEMTIMEDOP: onSemaphores(operate),
+
+		syscall.SYS_PRCTL: controlThread, syscall.SYS_SETRLIMIT: setLimit, sysPrlimit: setLimit,
+		syscall.SYS_GETXATTR: noAttributes, syscall.SYS_LGETXATTR: noAttributes, syscall.SYS_FGETXATTR: noAttributes,
+		syscall.SYS_LISTXATTR: noAttributes, syscall.SYS_LLISTXATTR: noAttributes, syscall.SYS_FLISTXATTR: noAttributes,
+		syscall.SYS_SETXATTR: setAttribute, syscall.SYS_LSETXATTR: setAttribute, syscall.SYS_FSETXATTR: setAttribute,
+		syscall.SYS_REMOVEXATTR: noAttributes, syscall.SYS_LREMOVEXATTR: noAttributes,
+		syscall.SYS_FREMOVEXATTR: noAttributes,
+
 		syscall.SYS_RT_SIGACTION: setAction, syscall.SYS_RT_SIGPROCMASK: block, syscall.SYS_RT_SIGPENDING: showPending,
 		syscall.SYS_SIGALTSTACK: setAltStack, syscall.SYS_RT_SIGRETURN: leaveHandler,
 		syscall.SYS_RT_SIGSUSPEND: suspend, syscall.SYS_PAUSE: pause, syscall.SYS_RT_SIGTIMEDWAIT: awaitSignal,
@@ -56,6 +68,7 @@ func init() {
 		// Libraries try these, and do without them on many real machines too.
 		sysClone3: absent, sysRseq: absent, sysIOUring: absent, syscall.SYS_IO_SETUP: absent, sysPkeyAlloc: absent,
 		syscall.SYS_GET_MEMPOLICY: absent, syscall.SYS_SET_MEMPOLICY: absent, syscall.SYS_MBIND: absent,
+		sysOpenat2: absent,
 
 		len(table) - 1: nil,
 	}

@@ -18,11 +18,11 @@ type timer struct {
 	signal    process.Signal // its number is 0 for none
 	thread    int            // that gets it; 0 for any
 
-	next    time.Time // zero if it is not set
-	period  time.Duration
-	missed  int // periods, at the last signal
-	pending *time.Timer
-	sets    int // tells a call of fire that comes too late
+	next         time.Time // zero if it is not set
+	period       time.Duration
+	missed, told int // periods, since the last signal was taken and before that
+	pending      *time.Timer
+	sets         int // tells a call of fire that comes too late
 }
 
 // alarmID is the id of the timer of alarm and setitimer.
@@ -71,9 +71,9 @@ func (p *program) set(m *timer, next time.Time, period time.Duration) {
 
 func (p *program) fire(m *timer) {
 	var next time.Time
-	if m.missed = 0; m.period > 0 {
-		m.missed = int(max(time.Since(m.next), 0) / m.period)
-		next = m.next.Add(time.Duration(m.missed+1) * m.period)
+	if m.period > 0 {
+		late := max(time.Since(m.next), 0) / m.period
+		m.missed, next = m.missed+int(late), m.next.Add((late+1)*m.period)
 	}
 	p.set(m, next, m.period)
 	to, q := p.find(m.thread), &p.pending
@@ -204,6 +204,7 @@ func setTimer(t *Thread, a arguments, m *timer) (uintptr, error) {
 		first = max(t.Until(m.clock, first), 1)
 	}
 	put(t, a.word(3), m.describe())
+	m.missed, m.told = 0, 0
 	t.set(m, after(first), period)
 	return 0, nil
 }
@@ -213,7 +214,7 @@ func readTimer(t *Thread, a arguments, m *timer) (uintptr, error) {
 	return 0, nil
 }
 
-func overruns(_ *Thread, _ arguments, m *timer) (uintptr, error) { return uintptr(m.missed), nil }
+func overruns(_ *Thread, _ arguments, m *timer) (uintptr, error) { return uintptr(m.told), nil }
 
 func deleteTimer(t *Thread, _ arguments, m *timer) (uintptr, error) {
 	t.set(m, time.Time{}, 0)

@@ -28,7 +28,10 @@ type Program interface {
 	Receive(Signal)
 	// Path returns where its file is on the node.
 	Path() string
-	Args() []string
+	// Command returns its arguments and its first environment. A zero ends each.
+	Command() (args, env string)
+	ThreadIDs() []int
+	Stopped() bool
 	// Maps returns the text of /proc/self/maps.
 	Maps() string
 	// ForgetsChildren reports whether it has said that it will wait for none.
@@ -51,6 +54,7 @@ type Signal struct {
 	Code   int32
 	Pid    int    // of the sender, or of the child
 	Value  uint64 // the status of a child, a queued value, or the address of a fault
+	Missed int    // periods of a timer
 }
 
 // FromKernel is the code of a signal that no process has sent.

@@ -3,7 +3,6 @@
 package process
 
 import (
-	"bytes"
 	"maps"
 	"math"
 	"syscall"
@@ -17,6 +16,7 @@ type settings struct {
 	limits  map[int]syscall.Rlimit
 	options map[int]uintptr // by the number that sets them
 	name    []byte
+	threads map[int]string // the names of those that have their own
 }
 
 // inherit gives a child what it keeps of its parent's settings.
@@ -56,18 +56,29 @@ func (p *Process) LargestFile() int64 {
 	return int64(min(p.Limit(syscall.RLIMIT_FSIZE).Cur, math.MaxInt64))
 }
 
-// Command returns what the process is called.
-func (p *Process) Command() []byte {
+// ThreadName returns what a thread is called. The one with the id of the process has its name.
+func (p *Process) ThreadName(id int) string {
 	p.settings.mu.Lock()
 	defer p.settings.mu.Unlock()
-	return bytes.Clone(p.settings.name)
+	if name, ok := p.settings.threads[id]; ok {
+		return name
+	}
+	return string(p.settings.name)
 }
 
-// SetName sets what the process is called.
-func (p *Process) SetName(name string) {
+// SetThreadName sets what a thread is called.
+func (p *Process) SetThreadName(id int, name string) {
+	const longest = 15
 	p.settings.mu.Lock()
 	defer p.settings.mu.Unlock()
-	p.settings.name = []byte(name)
+	if name = name[:min(len(name), longest)]; id == p.Pid {
+		p.settings.name = []byte(name)
+		return
+	}
+	if p.settings.threads == nil {
+		p.settings.threads = make(map[int]string)
+	}
+	p.settings.threads[id] = name
 }
 
 // Option returns what SetOption has stored.

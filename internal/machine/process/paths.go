@@ -5,8 +5,6 @@ package process
 import (
 	"io/fs"
 	"path"
-	"slices"
-	"strconv"
 	"strings"
 	"syscall"
 
@@ -36,7 +34,13 @@ type Place struct {
 
 // Locate walks a path from the directory that is open as dir or, for AT_FDCWD, from the working
 // directory. There may be nothing at its end.
-func (p *Process) Locate(dir int, name string, follow bool) (at Place, err error) {
+func (p *Process) Locate(dir int, name string, follow bool) (Place, error) {
+	const mostLinks = 40
+	return p.locate(dir, name, follow, mostLinks)
+}
+
+// locate follows at most so many links of /proc.
+func (p *Process) locate(dir int, name string, follow bool, links int) (at Place, err error) {
 	if err := CheckPath(name); err != nil {
 		return at, err
 	}
@@ -56,14 +60,21 @@ func (p *Process) Locate(dir int, name string, follow bool) (at Place, err error
 	if at.Entry, err = p.FS.Locate(name, follow); err != nil {
 		return at, err
 	}
-	switch at.Name, at.Followed = p.itself(at.Name), follow; {
-	case at.Host != nil:
+	if at.Followed = follow; at.Host != nil {
 		f, _ := p.FS.OpenHost(at.Host, vfs.PathOnly)
 		at.Open = &vfs.Open{File: f, Path: at.Name}
-	case follow && at.Name == "proc/self/exe" && p.Program != nil:
-		return p.Locate(AtWorkingDir, p.Program.Path(), true)
+	}
+	s, ok := p.SubjectOf(at.Name)
+	if !ok {
+		return at, nil
+	}
+	switch to := s.beyond(follow); {
+	case to != "" && links == 0:
+		return at, syscall.ELOOP
+	case to != "":
+		return p.locate(AtWorkingDir, to, follow, links-1)
 	case follow:
-		at.Open = p.HandleAt(at.Name)
+		at.Open = s.handle(s.Entry)
 	}
 	return at, nil
 }
@@ -134,31 +145,6 @@ func (p *Process) Vacant(dir int, name string, isDir bool) (string, error) {
 func (p *Process) Where(dir int, name string) (string, error) {
 	at, err := p.Existing(dir, name, AtNoFollow)
 	return at.Name, err
-}
-
-// itself returns a name below /proc as the process sees itself.
-func (p *Process) itself(name string) string {
-	if rest, ok := strings.CutPrefix(name, "proc/"+strconv.Itoa(p.Pid)); ok && (rest == "" || rest[0] == '/') {
-		return "proc/self" + rest
-	}
-	return name
-}
-
-// HandleAt returns the open file that a name below /proc/self/fd stands for, nil for other names.
-func (p *Process) HandleAt(name string) *vfs.Open {
-	if fd := slices.Index([]string{"dev/stdin", "dev/stdout", "dev/stderr"}, name); fd >= 0 {
-		name = "dev/fd/" + strconv.Itoa(fd)
-	}
-	dir, number := path.Split(name)
-	if dir != "proc/self/fd/" && dir != "dev/fd/" {
-		return nil
-	}
-	fd, err := strconv.Atoi(number)
-	if err != nil {
-		return nil
-	}
-	o, _ := p.Files.GetAny(fd)
-	return o
 }
 
 // base returns the open file from which paths are seen, nil for the root.

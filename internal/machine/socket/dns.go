@@ -51,7 +51,7 @@ func (r *resolver) shown(a netip.AddrPort) netip.AddrPort {
 
 func serveNames(host *simnet.Host, conn net.PacketConn) {
 	for {
-		b := make([]byte, 512)
+		b := make([]byte, mostDatagram)
 		n, from, err := conn.ReadFrom(b)
 		if err != nil {
 			return
@@ -66,7 +66,8 @@ func serveNames(host *simnet.Host, conn net.PacketConn) {
 
 // The parts of RFC 1035 that the resolver needs.
 const (
-	headerSize                  = 12
+	headerSize, recordSize      = 12, 12
+	longestLabel, mostDatagram  = 63, 512
 	typeAddress, typePointer    = 1, 12
 	serverFailure, unknownName  = 2, 3
 	answerFlags, recursionFlags = 0x81, 0x80
@@ -86,7 +87,7 @@ func answerQuery(service nameService, query []byte) []byte {
 		return nil
 	}
 	kind := binary.BigEndian.Uint16(query[end-4:])
-	data, err := findRecord(service, labels, kind)
+	records, err := findRecords(service, labels, kind)
 	answer := slices.Clone(query[:end])
 	copy(answer[2:], []byte{answerFlags, recursionFlags, 0, 1, 0, 0, 0, 0, 0, 0})
 	var failure *net.DNSError
@@ -97,8 +98,12 @@ func answerQuery(service nameService, query []byte) []byte {
 		answer[3] |= unknownName
 	case err != nil:
 		answer[3] |= serverFailure
-	case data != nil:
-		answer[7] = 1
+	}
+	for _, data := range records {
+		if len(answer)+recordSize+len(data) > mostDatagram {
+			break
+		}
+		answer[7]++
 		answer = append(answer, 0xc0, headerSize) // the name of the question
 		answer = append(answer, query[end-4:end]...)
 		answer = append(answer, 0, 0, 0, 0) // no time to live: the name service has its own cache
@@ -114,7 +119,7 @@ func readQuestion(query []byte) (labels []string, end int) {
 	}
 	for at := headerSize; at < len(query); {
 		size := int(query[at])
-		if at++; size > 63 || at+size+4 > len(query) {
+		if at++; size > longestLabel || at+size+4 > len(query) {
 			break
 		} else if size == 0 {
 			return labels, at + 4
@@ -124,24 +129,34 @@ func readQuestion(query []byte) (labels []string, end int) {
 	return nil, 0
 }
 
-// findRecord returns the data of a record, nil if the name has none of that kind.
-func findRecord(service nameService, labels []string, kind uint16) (data []byte, err error) {
+// findRecords returns the data of a name's records of one kind.
+func findRecords(service nameService, labels []string, kind uint16) (records [][]byte, err error) {
 	if kind == typePointer && len(labels) == 6 { // 4.3.2.1.in-addr.arpa
 		slices.Reverse(labels)
 		names, err := service.LookupAddr(context.Background(), strings.Join(labels[2:], "."))
-		if err != nil {
-			return nil, err
+		for _, name := range names {
+			if data := encodeName(name); data != nil {
+				records = append(records, data)
+			}
 		}
-		for label := range strings.SplitSeq(strings.TrimSuffix(names[0], "."), ".") {
-			data = append(append(data, byte(len(label))), label...)
-		}
-		return append(data, 0), nil
+		return records, err
 	}
 	addrs, err := service.LookupHost(context.Background(), strings.Join(labels, "."))
 	for _, text := range addrs {
 		if a, _ := netip.ParseAddr(text); a.Is4() && kind == typeAddress {
-			return a.AsSlice(), nil
+			records = append(records, a.AsSlice())
 		}
 	}
-	return nil, err
+	return records, err
+}
+
+// encodeName returns a name as a record has it, nil if none can.
+func encodeName(name string) (data []byte) {
+	for label := range strings.SplitSeq(strings.TrimSuffix(name, "."), ".") {
+		if label == "" || len(label) > longestLabel {
+			return nil
+		}
+		data = append(append(data, byte(len(label))), label...)
+	}
+	return append(data, 0)
 }

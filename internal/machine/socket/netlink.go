@@ -10,16 +10,15 @@ import (
 	"syscall"
 	"unsafe"
 
-	"github.com/terrella-go/terrella/internal/machine"
 	"github.com/terrella-go/terrella/internal/machine/memory"
 	"github.com/terrella-go/terrella/internal/machine/vfs"
 )
 
 // A Netlink socket tells programs about the interfaces of their machine: lo and eth0.
 type Netlink struct {
-	machine *machine.Machine
-	Pid     int // of the process that has made it
-	answer  []byte
+	stack  *Stack
+	Pid    int // of the process that has made it
+	answer []byte
 }
 
 func (n *Netlink) TryRead(b []byte) (int, error) {
@@ -65,7 +64,7 @@ func (n *Netlink) ask(request []byte) error {
 		}
 	case syscall.RTM_GETROUTE:
 	default:
-		n.machine.Refuse("a netlink request of type " + strconv.Itoa(int(header.Type)))
+		n.stack.Machine.Refuse("a netlink request of type " + strconv.Itoa(int(header.Type)))
 		return syscall.EOPNOTSUPP
 	}
 	n.answer = n.message(out, header.Seq, syscall.NLMSG_DONE, make([]byte, 4))
@@ -90,24 +89,18 @@ func attribute(out []byte, kind uint16, value []byte) []byte {
 	return padded(append(out, value...))
 }
 
-func (n *Netlink) links() [][]byte {
-	up := uint32(syscall.IFF_UP | syscall.IFF_RUNNING)
-	lo := syscall.IfInfomsg{Type: syscall.ARPHRD_LOOPBACK, Index: 1, Flags: up | syscall.IFF_LOOPBACK}
-	eth := syscall.IfInfomsg{Type: syscall.ARPHRD_ETHER, Index: 2, Flags: up | syscall.IFF_BROADCAST | syscall.IFF_MULTICAST}
-	four := n.machine.Network().Addrs()[0].As4()
-	link := func(m *syscall.IfInfomsg, name string, mtu uint32, hardware []byte) []byte {
-		b := attribute(memory.BytesOf(m), syscall.IFLA_IFNAME, append([]byte(name), 0))
-		b = attribute(b, syscall.IFLA_MTU, binary.NativeEndian.AppendUint32(nil, mtu))
-		return attribute(b, syscall.IFLA_ADDRESS, hardware)
+func (n *Netlink) links() (all [][]byte) {
+	for i, l := range n.stack.links() {
+		m := syscall.IfInfomsg{Type: uint16(l.kind), Index: int32(i + 1), Flags: l.flags}
+		b := attribute(memory.BytesOf(&m), syscall.IFLA_IFNAME, append([]byte(l.name), 0))
+		b = attribute(b, syscall.IFLA_MTU, binary.NativeEndian.AppendUint32(nil, l.mtu))
+		all = append(all, attribute(b, syscall.IFLA_ADDRESS, l.hardware))
 	}
-	return [][]byte{
-		link(&lo, "lo", 65536, make([]byte, 6)),
-		link(&eth, "eth0", 1500, append([]byte{2, 0}, four[:]...)), // 02: locally administered
-	}
+	return all
 }
 
 func (n *Netlink) addresses() [][]byte {
-	own := n.machine.Network().Addrs()
+	own := n.stack.Machine.Network().Addrs()
 	var out [][]byte
 	for _, a := range []struct {
 		at    netip.Prefix

@@ -5,6 +5,7 @@ package socket
 import (
 	"fmt"
 	"io/fs"
+	"slices"
 	"syscall"
 	"time"
 
@@ -25,18 +26,23 @@ type Stack struct {
 type Socket struct {
 	hooks.Socket
 	stack  *Stack
-	pid    int // of the process that has made it
 	family int
 	kind   int    // SOCK_STREAM or SOCK_DGRAM
 	name   string // of a Unix socket with a file: see unixNames
 	inode  uint64 // of that file
+	serial uint64 // its own inode
+
+	// Of a Unix socket:
+	address string // on the network
+	peer    int    // the process at the other end, as SO_PEERCRED tells it
+	callers []int  // the processes whose connections wait
 }
 
 func (n *Stack) newSocket(p *process.Process, s hooks.Socket, family, kind int) *Socket {
 	if stream, ok := s.(hooks.Stream); ok {
 		s = signallingStream{stream}
 	}
-	return &Socket{Socket: s, stack: n, pid: p.Pid, family: family, kind: kind}
+	return &Socket{Socket: s, stack: n, peer: p.Pid, serial: p.FS.NewInode(), family: family, kind: kind}
 }
 
 // A signallingStream raises SIGPIPE also for writes that make no system call: see shortcut.
@@ -88,6 +94,7 @@ func (s *Socket) Release() {
 	if s.name != "" {
 		s.stack.unix.release(s)
 	}
+	s.stack.unix.listeners = slices.DeleteFunc(s.stack.unix.listeners, func(l *Socket) bool { return l == s })
 	var unclaimed []any
 	if u, ok := s.Socket.(interface{ Unclaimed() []any }); ok {
 		unclaimed = u.Unclaimed()
@@ -110,6 +117,7 @@ func (s *Socket) Patience(write bool) (time.Duration, error) {
 
 func (s *Socket) Fstat(to *syscall.Stat_t) error {
 	vfs.DescribeSpecial(to, "socket", fs.ModeSocket|0o777)
+	to.Ino = s.serial
 	return nil
 }
 
@@ -120,7 +128,7 @@ func (n *Stack) Open(p *process.Process, family, kind, protocol int) (vfs.File, 
 			n.Machine.Refuse(fmt.Sprintf("a netlink socket of protocol %d", protocol))
 			return nil, syscall.EPROTONOSUPPORT
 		}
-		return &Netlink{machine: n.Machine, Pid: p.Pid}, nil
+		return &Netlink{stack: n, Pid: p.Pid}, nil
 	}
 	k, kind, err := n.socketKind(family, kind, protocol)
 	if err != nil {
@@ -210,12 +218,19 @@ func (s *Socket) ListenFor(backlog int) error {
 	if err := s.Socket.Listen(backlog); err != nil || s.family != syscall.AF_UNIX {
 		return err
 	}
+	if names := &s.stack.unix; !slices.Contains(names.listeners, s) {
+		names.listeners = append(names.listeners, s)
+	}
 	return s.Set(listening, 1)
 }
 
 // Accepted returns the socket of a connection that this one has accepted.
 func (s *Socket) Accepted(p *process.Process, conn hooks.Socket) *Socket {
-	return s.stack.newSocket(p, conn, s.family, s.kind)
+	accepted := s.stack.newSocket(p, conn, s.family, s.kind)
+	if len(s.callers) > 0 {
+		accepted.peer, s.callers = s.callers[0], s.callers[1:]
+	}
+	return accepted
 }
 
 // ConnectTo connects the socket, which is open as o, to the address in a sockaddr.
@@ -232,6 +247,11 @@ func (s *Socket) ConnectTo(p *process.Process, o *vfs.Open, name []byte) error {
 			return err
 		}
 		_, err = o.Patiently(true, func() (int, error) { return 0, s.Socket.Connect(to) })
+		for _, l := range s.stack.unix.listeners {
+			if err == nil && l.address == to.Path && l.kind == s.kind {
+				s.peer, l.callers = l.peer, append(l.callers, p.Pid)
+			}
+		}
 		return err
 	}
 	if s.kind == syscall.SOCK_DGRAM {

@@ -22,6 +22,8 @@ type unixNames struct {
 	given  map[string]string // from the name on the network to the path
 	open   map[string]bool   // the names whose sockets are not closed
 	serial int               // of names that the system has chosen
+
+	listeners []*Socket
 }
 
 // bindUnix gives a Unix socket its name.
@@ -39,7 +41,7 @@ func (s *Socket) bindUnix(p *process.Process, path string) error {
 		path = fmt.Sprintf("@%05x", names.serial)
 	}
 	if strings.HasPrefix(path, "@") || s.stack.Machine.Disk == nil {
-		return s.Socket.Bind(hooks.SocketAddr{Path: path})
+		return s.bindAt(path)
 	}
 	name, err := p.Where(process.AtWorkingDir, path)
 	if err != nil {
@@ -66,7 +68,15 @@ func (s *Socket) bindUnix(p *process.Process, path string) error {
 	inode, _ := info.(interface{ Inode() (uint64, int) }).Inode()
 	names.byFile[inode], names.given[own], names.open[own] = own, path, true
 	s.name, s.inode = own, inode
-	return s.Socket.Bind(hooks.SocketAddr{Path: own})
+	return s.bindAt(own)
+}
+
+func (s *Socket) bindAt(address string) error {
+	err := s.Socket.Bind(hooks.SocketAddr{Path: address})
+	if err == nil {
+		s.address = address
+	}
+	return err
 }
 
 // release forgets the name of a socket that is closed. Its file leads nowhere from now on.

@@ -126,6 +126,10 @@ func access(p *Task, at process.Place, c *Call, next int) error {
 	if err := p.statPlace(at, &s); err != nil {
 		return err
 	}
+	const write = 2
+	if want&write != 0 && at.Open.Installed() != nil {
+		return syscall.EROFS
+	}
 	if s.Mode>>6&want != want {
 		return syscall.EACCES
 	}
@@ -152,6 +156,11 @@ func setTimes(p *Task, c *Call) (uintptr, error) {
 	if times == [2]time.Time{} {
 		return 0, nil
 	}
+	return p.changeTimes(c, nameCall{at: true, flags: 3}, times)
+}
+
+// changeTimes sets the times of access and of change. Without a path, it sets those of the directory's descriptor.
+func (p *Task) changeTimes(c *Call, file nameCall, times [2]time.Time) (uintptr, error) {
 	apply := func(f *vfs.DiskFile) error {
 		err := f.Handle().Chtimes(times[0], times[1])
 		if err == nil {
@@ -159,14 +168,14 @@ func setTimes(p *Task, c *Call) (uintptr, error) {
 		}
 		return err
 	}
-	if c.Args[1] == 0 {
+	if file.at && c.Args[1] == 0 {
 		f, err := p.Files.OnDisk(c.int(0), syscall.EINVAL)
 		if err != nil {
 			return 0, err
 		}
 		return 0, apply(f)
 	}
-	return nameCall{at: true, flags: 3}.then(func(p *Task, at process.Place, _ *Call, _ int) error {
+	return file.then(func(p *Task, at process.Place, _ *Call, _ int) error {
 		return p.change(at, apply)
 	})(p, c)
 }

@@ -22,7 +22,7 @@ func closeRange(p *Task, c *Call) (uintptr, error) {
 	if c.int(2)&unshare != 0 {
 		return 0, p.refuseWith(syscall.EINVAL, "close_range with CLOSE_RANGE_UNSHARE")
 	}
-	fds, _ := p.Files.Numbers()
+	fds := p.Files.Numbers()
 	for _, fd := range fds {
 		switch {
 		case uint32(fd) < first || uint32(fd) > last:
@@ -61,6 +61,7 @@ func duplicateTo(p *Task, c *Call) (uintptr, error) {
 const (
 	setPipeSize = 1031 // F_SETPIPE_SZ
 	getPipeSize = 1032
+	getOwner    = 16 // F_GETOWN_EX
 )
 
 func control(p *Task, c *Call, o *vfs.Open) (uintptr, error) {
@@ -96,6 +97,14 @@ func control(p *Task, c *Call, o *vfs.Open) (uintptr, error) {
 		return 0, nil
 	case syscall.F_GETOWN:
 		return uintptr(o.Owner), nil
+	case getOwner: // C libraries answer F_GETOWN by it
+		const ofProcess, ofGroup = 1, 2
+		owner := [2]int32{ofProcess, int32(o.Owner)}
+		if o.Owner < 0 {
+			owner = [2]int32{ofGroup, int32(-o.Owner)}
+		}
+		store(c, 2, owner)
+		return 0, nil
 	case setPipeSize, getPipeSize:
 		e, ok := o.File.(*vfs.PipeEnd)
 		if !ok {
@@ -121,7 +130,7 @@ func control(p *Task, c *Call, o *vfs.Open) (uintptr, error) {
 
 // otherCommands are those of fcntl that Linux has and a simulated machine lacks.
 var otherCommands = map[int]string{
-	10: "F_SETSIG", 11: "F_GETSIG", 15: "F_SETOWN_EX", 16: "F_GETOWN_EX",
+	10: "F_SETSIG", 11: "F_GETSIG", 15: "F_SETOWN_EX",
 	1024: "F_SETLEASE", 1025: "F_GETLEASE", 1026: "F_NOTIFY", 1027: "F_DUPFD_QUERY", 1028: "F_CREATED_QUERY",
 	1033: "F_ADD_SEALS", 1034: "F_GET_SEALS", 1035: "F_GET_RW_HINT", 1036: "F_SET_RW_HINT",
 }
@@ -142,7 +151,14 @@ func (p *Task) setFlags(o *vfs.Open, flags int) error {
 	return nil
 }
 
-func lock(p *Task, c *Call, f *vfs.DiskFile) (uintptr, error) { return 0, f.Flock(c.int(1)) }
+func lock(p *Task, c *Call, o *vfs.Open) (uintptr, error) {
+	if f, ok := o.File.(*vfs.DiskFile); ok {
+		return 0, f.Flock(c.int(1))
+	} else if o.Installed() != nil {
+		return 0, p.refuseWith(syscall.ENOLCK, "flock of an installed file")
+	}
+	return 0, syscall.EINVAL
+}
 
 func pipe(p *Task, c *Call) (uintptr, error) {
 	flags := c.int(1)
@@ -156,7 +172,7 @@ func pipe(p *Task, c *Call) (uintptr, error) {
 		p.Machine.Refuse("a pipe with O_DIRECT")
 		return 0, syscall.EINVAL
 	}
-	r, w := vfs.NewPipe(p.Machine.Network())
+	r, w := vfs.NewPipe(p.Machine.Network(), p.FS.NewInode())
 	return p.openTwo(c, 0, r, w, flags, flags|syscall.O_WRONLY)
 }
 

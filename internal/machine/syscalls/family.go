@@ -28,12 +28,7 @@ func (p *Task) among(pid int) func(*process.Process) bool {
 	}
 }
 
-func parentID(p *Task, _ *Call) (uintptr, error) {
-	if p.Parent == nil {
-		return 1, nil
-	}
-	return uintptr(p.Parent.Pid), nil
-}
+func parentID(p *Task, _ *Call) (uintptr, error) { return uintptr(p.ParentID()), nil }
 
 // groupID answers getpgid and getsid.
 func groupID(p *Task, c *Call) (uintptr, error) {

@@ -4,8 +4,11 @@ package syscalls
 
 import (
 	"fmt"
+	"slices"
 	"syscall"
+	"unsafe"
 
+	"github.com/terrella-go/terrella/internal/machine/memory"
 	"github.com/terrella-go/terrella/internal/machine/socket"
 	"github.com/terrella-go/terrella/internal/machine/vfs"
 )
@@ -33,6 +36,17 @@ func ioctl(p *Task, c *Call, o *vfs.Open) (uintptr, error) {
 		}
 		return 0, nil
 	}
+	switch o.File.(type) {
+	case *socket.Socket, *socket.Netlink:
+		if request == syscall.SIOCGIFCONF {
+			return 0, p.listInterfaces(c)
+		} else if slices.Contains(socket.InterfaceRequests, request) {
+			r := load[socket.InterfaceRequest](c, 2)
+			err := p.net.AskInterface(request, &r)
+			store(c, 2, r)
+			return 0, err
+		}
+	}
 	n, err := 0, error(syscall.ENOTTY)
 	if s, ok := o.File.(*socket.Socket); ok {
 		n, err = s.Ioctl(request)
@@ -43,6 +57,24 @@ func ioctl(p *Task, c *Call, o *vfs.Open) (uintptr, error) {
 		store(c, 2, int32(n))
 	}
 	return 0, err
+}
+
+// listInterfaces answers SIOCGIFCONF. Without room for the list, it tells its size.
+func (p *Task) listInterfaces(c *Call) error {
+	const listOffset, each = 8, int(unsafe.Sizeof(socket.InterfaceRequest{})) // in struct ifconf
+	list, err := c.Memory.Pointer(c.addr(2).Add(listOffset))
+	if err != nil {
+		return err
+	}
+	all := p.net.Interfaces()
+	if !list.Null() {
+		all = all[:min(len(all), max(int(load[int32](c, 2)), 0)/each)]
+		for i, r := range all {
+			c.must(memory.Store(c.Memory, list.Add(i*each), r))
+		}
+	}
+	store(c, 2, int32(len(all)*each))
+	return nil
 }
 
 // controlDevice answers ioctl.

@@ -18,9 +18,11 @@ var unenforced = map[int]string{
 func limits(p *Task, c *Call) (uintptr, error) {
 	resource, set, get := c.int(0), 1, 1
 	if c.Trap == sysPrlimit {
-		if pid := c.int(0); pid != 0 && pid != p.Pid {
-			return 0, syscall.ESRCH
+		of, err := p.named(c.int(0))
+		if err != nil {
+			return 0, err
 		}
+		p = &Task{Process: of, Machine: p.Machine}
 		resource, set, get = c.int(1), 2, 3
 	}
 	const last = 15
@@ -89,11 +91,11 @@ func controlProcess(p *Task, c *Call) (uintptr, error) {
 	case syscall.PR_CAPBSET_READ, syscall.PR_GET_SECUREBITS, ambient:
 		return askCapability(option, c.int(1))
 	case syscall.PR_SET_NAME:
-		p.SetName(c.text(1))
+		p.SetThreadName(p.Pid, c.text(1))
 		return 0, nil
 	case syscall.PR_GET_NAME:
 		var name [nameSize]byte
-		copy(name[:nameSize-1], p.Command())
+		copy(name[:nameSize-1], p.ThreadName(p.Pid))
 		store(c, 1, name)
 		return 0, nil
 	}

@@ -249,6 +249,9 @@ func readlink(at bool) handler {
 			target, err = link.Open.Node().Handle().Target()
 		case link.Open != nil:
 			err = syscall.EINVAL
+		case vfs.Virtual(link.Name):
+			_, err = p.Machine.Special(p.Process, link.Name, 0)
+			err = cmp.Or(err, error(syscall.EINVAL))
 		default:
 			target, err = p.target(link)
 		}

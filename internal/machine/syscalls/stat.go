@@ -81,6 +81,7 @@ func statExtended(p *Task, at process.Place, c *Call, _ int) error {
 	store(c, 4, statx{
 		Mask: 0x7ff, Blksize: vfs.BlockSize, Nlink: uint32(s.Nlink), Uid: s.Uid, Gid: s.Gid, Mode: uint16(s.Mode),
 		Ino: s.Ino, Size: uint64(s.Size), Blocks: uint64(s.Blocks), Atime: statxTime{Sec: int64(s.Atim.Sec), Nsec: uint32(s.Atim.Nsec)}, Ctime: statxTime{Sec: int64(s.Ctim.Sec), Nsec: uint32(s.Ctim.Nsec)}, Mtime: t,
+		RdevMajor: uint32(s.Rdev >> 8), RdevMinor: uint32(s.Rdev & 0xff),
 		DevMajor: uint32(s.Dev >> 8 & 0xfff), DevMinor: uint32(s.Dev&0xff | s.Dev>>12&^0xff),
 	})
 	return nil

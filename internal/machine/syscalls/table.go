@@ -19,6 +19,10 @@ func onFile(f func(p *Task, c *Call, o *vfs.Open) (uintptr, error)) handler {
 		if err != nil {
 			return 0, err
 		}
+		if p.Program != nil { // the call goes on if another thread closes the descriptor
+			o.Hold()
+			defer o.Leave()
+		}
 		return f(p, c, o)
 	}
 }
@@ -109,7 +113,7 @@ var table = [512]handler{
 	syscall.SYS_SYNC: syncAll, sysSyncfs: onFile(syncFileSystem), syscall.SYS_SYNC_FILE_RANGE: onFile(startWriteback),
 	syscall.SYS_FADVISE64: onFile(adviseFile), syscall.SYS_READAHEAD: on(syscall.EINVAL, readAhead),
 	syscall.SYS_FTRUNCATE: truncateFile, syscall.SYS_FALLOCATE: onFile(allocate),
-	syscall.SYS_FLOCK:  on(syscall.EINVAL, lock),
+	syscall.SYS_FLOCK:  onFile(lock),
 	syscall.SYS_FCHMOD: onFile(chmodFile), syscall.SYS_FCHOWN: onFile(chownFile),
 
 	syscall.SYS_SOCKET: makeSocket, syscall.SYS_SOCKETPAIR: socketPair,

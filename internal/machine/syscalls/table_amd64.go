@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/machine/process"
+	"github.com/terrella-go/terrella/internal/machine/vfs"
 )
 
 const (
@@ -56,7 +57,8 @@ func init() {
 		syscall.SYS_CHOWN:    nameCall{}.then(chown),
 		syscall.SYS_LCHOWN:   nameCall{link: true}.then(chown),
 		syscall.SYS_ACCESS:   nameCall{}.then(access),
-		syscall.SYS_DUP2:     duplicateTo, syscall.SYS_PIPE: pipe,
+		syscall.SYS_UTIME:    setCoarseTimes, syscall.SYS_UTIMES: setCoarseTimes, syscall.SYS_FUTIMESAT: setCoarseTimes,
+		syscall.SYS_DUP2: duplicateTo, syscall.SYS_PIPE: pipe,
 		syscall.SYS_POLL: poll, syscall.SYS_SELECT: selectFiles, syscall.SYS_EPOLL_WAIT: on(syscall.EINVAL, waitEpoll),
 		syscall.SYS_EPOLL_CREATE: makeEpoll,
 		syscall.SYS_EVENTFD:      makeCounter,
@@ -70,4 +72,25 @@ func init() {
 	} {
 		table[trap] = f
 	}
+}
+
+// setCoarseTimes answers utime, utimes and futimesat.
+func setCoarseTimes(p *Task, c *Call) (uintptr, error) {
+	file := nameCall{at: c.Trap == syscall.SYS_FUTIMESAT}
+	times := [2]time.Time{time.Now(), time.Now()}
+	switch i := 1 + vfs.Bit(file.at); {
+	case c.Args[i] == 0:
+	case c.Trap == syscall.SYS_UTIME:
+		for k, seconds := range load[[2]int64](c, i) {
+			times[k] = time.Unix(seconds, 0)
+		}
+	default:
+		for k, t := range load[[2]syscall.Timeval](c, i) {
+			if t.Usec < 0 || t.Usec >= 1e6 {
+				return 0, syscall.EINVAL
+			}
+			times[k] = time.Unix(t.Unix())
+		}
+	}
+	return p.changeTimes(c, file, times)
 }

@@ -42,6 +42,9 @@ func (o *Open) Hold() { o.users++ }
 // Leave closes the file if nobody uses it any more.
 func (o *Open) Leave() {
 	if o.users--; o.users == 0 {
+		if f, ok := o.File.(*DiskFile); ok && f.fs.locks.any() {
+			f.fs.locks.unlockRecords(f.Inode(), o)
+		}
 		o.Release()
 	}
 }

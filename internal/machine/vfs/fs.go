@@ -35,6 +35,7 @@ type FS struct {
 	fifos    map[uint64]*fifo // by inode
 	watchers []*Watcher
 	moves    atomic.Uint32 // counts renames, for watchers
+	unnamed  uint64        // counts pipes and sockets; the turn guards it
 }
 
 // A Caller is the process or the thread that makes a system call. Files belong to no process, so they ask it.
@@ -67,6 +68,12 @@ func (v *FS) OpenInMemory(flags int, mode fs.FileMode) (*DiskFile, error) {
 		return nil, err
 	}
 	return &DiskFile{File: f.(disk.File), fs: v, Flags: flags, InMemory: true}, nil
+}
+
+// NewInode returns the number of a pipe or a socket. Programs take two files with one number for the same.
+func (v *FS) NewInode() uint64 {
+	v.unnamed++
+	return 1<<31 + v.unnamed
 }
 
 // Watched reports whether anybody may want to know what happens to files.

@@ -54,6 +54,7 @@ func (f *HostFile) Fstat(to *syscall.Stat_t) error {
 	if f.Mode.IsRegular() {
 		to.Mtim = syscall.NsecToTimespec(f.ModTime.UnixNano())
 	}
+	to.Nlink = 1 // for a directory that means: not counted
 	to.Atim, to.Ctim, to.Dev, to.Ino, to.Uid, to.Gid = to.Mtim, to.Mtim, hostDevice, f.Inode(), 0, 0
 	return nil
 }

@@ -16,7 +16,16 @@ type Interrupt struct {
 	pending func() bool
 	mu      turn.Lock
 	bell    chan struct{}
+
+	broken  time.Time // the limit of the last wait that was interrupted
+	resumes bool      // the next wait goes on with that one
 }
+
+// Timed reports whether the last wait that was interrupted had a limit.
+func (i *Interrupt) Timed() bool { return !i.broken.IsZero() }
+
+// Resume says whether the next call is the interrupted one again. Then its time does not begin anew.
+func (i *Interrupt) Resume(again bool) { i.resumes = again }
 
 // NewInterrupt returns one that ends waits while pending is true.
 func NewInterrupt(pending func() bool) *Interrupt {
@@ -46,11 +55,16 @@ func (i *Interrupt) Await(done func() bool, until time.Time) error { return i.wa
 
 func (i *Interrupt) wait(ch <-chan struct{}, done func() bool, until time.Time) error {
 	var late <-chan time.Time
+	if i.resumes && i.Timed() && i.broken.Before(until) {
+		until = i.broken
+	}
+	i.resumes = false
 	for {
 		switch {
 		case done != nil && done():
 			return nil
 		case i.pending():
+			i.broken = until
 			return syscall.EINTR
 		case late == nil && !until.IsZero():
 			left := time.Until(until)

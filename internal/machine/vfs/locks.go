@@ -29,7 +29,10 @@ type record struct {
 }
 
 // A Holder stands for a process as the owner of records.
-type Holder struct{ Pid int }
+type Holder struct {
+	Pid   int
+	wants *record // while it waits for one
+}
 
 // The commands of fcntl for records that belong to an open file.
 const (
@@ -159,11 +162,31 @@ func (v *FS) LockRecord(o *Open, command int, l *syscall.Flock_t, process *Holde
 			return nil
 		case command == OpenSetLock:
 			return syscall.EAGAIN
+		case ofProcess && v.locks.waitsFor(inTheWay, process):
+			return syscall.EDEADLK
+		case ofProcess:
+			process.wants = &want
 		}
-		if err := v.locks.wait(); err != nil {
+		err := v.locks.wait()
+		if process.wants = nil; err != nil {
 			return err
 		}
 	}
+}
+
+// waitsFor reports whether the owner of a record waits for a process, also by way of others.
+func (q *lockQueue) waitsFor(r *record, process *Holder) bool {
+	const mostSteps = 10 // as on Linux
+	for range mostSteps {
+		h, ok := r.owner.(*Holder)
+		if !ok || h.wants == nil {
+			break
+		}
+		if r = q.conflict(*h.wants); r == nil || r.owner == process {
+			return r != nil
+		}
+	}
+	return false
 }
 
 // conflict returns a lock of somebody else that a new one can't be beside.
@@ -211,14 +234,10 @@ func (q *lockQueue) unlockRecords(inode uint64, owner any) {
 	q.records = slices.DeleteFunc(q.records, func(r record) bool { return r.inode == inode && r.owner == owner })
 }
 
-// Unlock is called before a process closes a descriptor of the file. The process loses its records, and
-// so does the open file with its last user.
+// Unlock is called before a process closes a descriptor of the file. The process loses its records.
 func (o *Open) Unlock(process *Holder) {
 	if f, ok := o.File.(*DiskFile); ok && f.fs.locks.any() {
 		f.fs.locks.unlockRecords(f.Inode(), process)
-		if o.users == 1 {
-			f.fs.locks.unlockRecords(f.Inode(), o)
-		}
 		f.fs.locks.changed()
 	}
 }

@@ -18,7 +18,10 @@ type PipeEnd struct {
 }
 
 // A pipeState is what both ends of a pipe have in common.
-type pipeState struct{ reader, writer hooks.Socket }
+type pipeState struct {
+	reader, writer hooks.Socket
+	inode          uint64
+}
 
 const (
 	PipeBuffer  = 65536
@@ -27,9 +30,9 @@ const (
 )
 
 // NewPipe returns the two ends of a pipe.
-func NewPipe(host *simnet.Host) (r, w File) {
+func NewPipe(host *simnet.Host, inode uint64) (r, w File) {
 	a, b := hooks.Pipe(host, PipeBuffer, pipeAtomic)
-	state := &pipeState{a, b}
+	state := &pipeState{a, b, inode}
 	return &PipeEnd{a, false, state}, &PipeEnd{b, true, state}
 }
 
@@ -93,6 +96,7 @@ func (e *PipeEnd) Capacity(want int) (uintptr, error) {
 func (e *PipeEnd) Release() { e.Socket.Close() }
 func (e *PipeEnd) Fstat(to *syscall.Stat_t) error {
 	DescribeSpecial(to, "pipe", fs.ModeNamedPipe|0o600)
+	to.Ino = e.pipe.inode
 	return nil
 }
 

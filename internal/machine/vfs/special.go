@@ -5,16 +5,17 @@ package vfs
 import (
 	"io/fs"
 	"math/rand/v2"
-	"strconv"
 	"strings"
 	"syscall"
+
+	"github.com/terrella-go/terrella/internal/machine/memory"
 )
 
 type Null struct{}
 
 func (Null) TryRead([]byte) (int, error)    { return 0, nil }
 func (Null) TryWrite(b []byte) (int, error) { return len(b), nil }
-func (Null) Fstat(to *syscall.Stat_t) error { return describeDevice(to, "null") }
+func (Null) Fstat(to *syscall.Stat_t) error { return describeDevice(to, "null", 3) }
 func (Null) Release()                       {}
 
 // Devices have no offset, and take any.
@@ -45,23 +46,31 @@ func (Random) TryRead(b []byte) (int, error) {
 	return len(b), nil
 }
 
-func describeDevice(to *syscall.Stat_t, name string) error {
-	DescribeSpecial(to, name, fs.ModeDevice|fs.ModeCharDevice|0o666)
+func (Zero) Fstat(to *syscall.Stat_t) error   { return describeDevice(to, "zero", 5) }
+func (Full) Fstat(to *syscall.Stat_t) error   { return describeDevice(to, "full", 7) }
+func (Random) Fstat(to *syscall.Stat_t) error { return describeDevice(to, "urandom", 9) }
+
+func describeDevice(to *syscall.Stat_t, name string, minor int64) error {
+	DescribeSpecial(to, "dev/"+name, fs.ModeDevice|fs.ModeCharDevice|0o666)
+	memory.Set(&to.Rdev, 1<<8|minor)
 	return nil
 }
 
-// A folder is one that is not on the disk. It can be opened, and looks empty, but for that of the
-// process's open files.
+// A folder is one that is not on the disk.
 type folder struct {
-	name        string
-	descriptors func() (fds, places []int)
-	list        listing
+	name    string
+	entries func() []Name
+	list    listing
 }
 
-// NewFolder returns a folder that is not on the disk. Descriptors returns the entries of /proc/self/fd.
-func NewFolder(name string, descriptors func() (fds, places []int)) File {
-	return &folder{name: name, descriptors: descriptors}
+// A Name is an entry of a directory.
+type Name struct {
+	Name string
+	Type fs.FileMode
 }
+
+// NewFolder returns a folder that is not on the disk.
+func NewFolder(name string, entries func() []Name) File { return &folder{name: name, entries: entries} }
 
 func (*folder) TryRead([]byte) (int, error)  { return 0, syscall.EISDIR }
 func (*folder) TryWrite([]byte) (int, error) { return 0, syscall.EBADF }
@@ -70,13 +79,12 @@ func (*folder) Release()                     {}
 func (f *folder) Seek(off int64, whence int) (int64, error) { return f.list.seek(off, whence) }
 
 func (f *folder) Listed() (*listing, error) {
-	if f.list.entries != nil || f.name != "proc/self/fd" {
+	if f.list.entries != nil {
 		return &f.list, nil
 	}
 	list := appendEntry(appendEntry(nil, ".", 1, fs.ModeDir), "..", 1, fs.ModeDir)
-	fds, places := f.descriptors()
-	for i, fd := range fds {
-		list = appendEntry(list, strconv.Itoa(fd), uint64(places[i]+2), fs.ModeSymlink)
+	for _, e := range f.entries() {
+		list = appendEntry(list, e.Name, specialInode(f.name+"/"+e.Name), e.Type)
 	}
 	f.list.entries, f.list.end = list, 0
 	return &f.list, nil
@@ -91,10 +99,21 @@ func (f *folder) Fstat(to *syscall.Stat_t) error {
 type procFile struct {
 	name string
 	*strings.Reader
+	set func(string)
 }
 
-// NewProcFile returns a file with a text, which can only be read.
-func NewProcFile(name, text string) File { return &procFile{name, strings.NewReader(text)} }
+// NewProcFile returns a file with a text. It can be written if there is a function to set that.
+func NewProcFile(name, text string, set func(string)) File {
+	return &procFile{name, strings.NewReader(text), set}
+}
+
+func (f *procFile) TryWrite(b []byte) (int, error) {
+	if f.set == nil {
+		return 0, syscall.EBADF
+	}
+	f.set(string(b))
+	return len(b), nil
+}
 
 func (f *procFile) TryRead(b []byte) (int, error) {
 	n, _ := f.Read(b)
@@ -106,7 +125,6 @@ func (f *procFile) Pread(b []byte, off int64) (int, error) {
 	return n, nil
 }
 
-func (f *procFile) TryWrite([]byte) (int, error)      { return 0, syscall.EBADF }
 func (f *procFile) Pwrite([]byte, int64) (int, error) { return 0, syscall.EBADF }
 func (f *procFile) Release()                          {}
 

@@ -3,6 +3,7 @@
 package vfs
 
 import (
+	"hash/fnv"
 	"io/fs"
 	"syscall"
 	"time"
@@ -95,6 +96,13 @@ func (i specialInfo) Sys() any           { return nil }
 // DescribeSpecial describes a file that is not on the disk.
 func DescribeSpecial(to *syscall.Stat_t, name string, mode fs.FileMode) {
 	Describe(to, specialInfo{name: name, mode: mode})
+	to.Ino = specialInode(name)
+}
+
+func specialInode(name string) uint64 {
+	h := fnv.New32a()
+	h.Write([]byte(name))
+	return 1<<49 | uint64(h.Sum32())
 }
 
 // DirName returns the name of an open directory. It fails with ENOENT if that was removed.

@@ -1,0 +1,252 @@
+//go:build linux && amd64
+
+package native
+
+import (
+	"fmt"
+	"slices"
+	"syscall"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/machine/vfs"
+)
+
+// A semaphoreSet is one of System V; see sysvipc(7).
+type semaphoreSet struct {
+	key      int
+	mode     uint32
+	values   []uint16
+	last     []int // the process that has changed each
+	undo     map[*program][]int
+	waiters  []*semaphoreWaiter // oldest first
+	operated int64              // when, in seconds
+	removed  bool
+}
+
+// A semaphoreStep is a struct sembuf.
+type semaphoreStep struct {
+	index         uint16
+	change, flags int16
+}
+
+// A semaphoreWaiter is a call of semop.
+type semaphoreWaiter struct {
+	thread  *Thread
+	steps   []semaphoreStep
+	blocked semaphoreStep
+	done    bool
+	err     error
+}
+
+const mostSemaphore = 32767
+
+// The flags and commands that all objects of System V have.
+const (
+	ipcPrivate, ipcCreate, ipcExclusive, ipcNoWait = 0, 0o1000, 0o2000, 0o4000
+	ipcRemove, ipcSet, ipcDescribe, ipcNewLayout   = 0, 1, 2, 0x100
+)
+
+// ipcPermissions is a struct ipc_perm.
+type ipcPermissions [12]uint32
+
+const ipcMode = 5 // its place there
+
+func permissionsOf(key int, mode uint32) ipcPermissions {
+	const user = vfs.UserID
+	return ipcPermissions{uint32(key), user, user, user, user, mode}
+}
+
+// getSemaphores answers semget.
+func getSemaphores(t *Thread, a arguments) (uintptr, error) {
+	const most = 32000
+	s, key, count, flags := t.system, a.int(0), a.int(1), a.int(2)
+	i := slices.IndexFunc(s.semaphores, func(g *semaphoreSet) bool { return !g.removed && g.key == key })
+	switch found := i >= 0 && key != ipcPrivate; {
+	case count < 0 || count > most:
+		return 0, syscall.EINVAL
+	case found && flags&ipcCreate != 0 && flags&ipcExclusive != 0:
+		return 0, syscall.EEXIST
+	case found && count <= len(s.semaphores[i].values):
+		return uintptr(i + 1), nil
+	case !found && key != ipcPrivate && flags&ipcCreate == 0:
+		return 0, syscall.ENOENT
+	case found || count == 0:
+		return 0, syscall.EINVAL
+	}
+	s.semaphores = append(s.semaphores, &semaphoreSet{
+		key: key, mode: uint32(flags & 0o777), values: make([]uint16, count), last: make([]int, count),
+		undo: make(map[*program][]int),
+	})
+	return uintptr(len(s.semaphores)), nil
+}
+
+// onSemaphores returns the handler of a call whose first argument is the id of a set.
+func onSemaphores(f func(t *Thread, a arguments, g *semaphoreSet) (uintptr, error)) handler {
+	return func(t *Thread, a arguments) (uintptr, error) {
+		if all, id := t.system.semaphores, a.int(0); id >= 1 && id <= len(all) && !all[id-1].removed {
+			return f(t, a, all[id-1])
+		}
+		return 0, syscall.EINVAL
+	}
+}
+
+// try takes all steps of a call, or none. It reports whether the call is over.
+func (g *semaphoreSet) try(w *semaphoreWaiter) bool {
+	const undo = 0x1000
+	values := slices.Clone(g.values)
+	for _, s := range w.steps {
+		switch next := int(values[s.index]) + int(s.change); {
+		case next > mostSemaphore:
+			w.err = syscall.ERANGE
+		case next >= 0 && (s.change != 0 || next == 0):
+			values[s.index] = uint16(next)
+			continue
+		case s.flags&ipcNoWait != 0:
+			w.err = syscall.EAGAIN
+		}
+		w.blocked, w.done = s, w.err != nil
+		return w.done
+	}
+	p := w.thread.program
+	for _, s := range w.steps {
+		if g.last[s.index] = p.Pid; s.flags&undo != 0 {
+			if g.undo[p] == nil {
+				g.undo[p] = make([]int, len(values))
+			}
+			g.undo[p][s.index] -= int(s.change)
+		}
+	}
+	g.values, w.done = values, true
+	return true
+}
+
+// changed ends the calls that can go on. Each may let an older one go on.
+func (g *semaphoreSet) changed() {
+	for {
+		i := slices.IndexFunc(g.waiters, func(w *semaphoreWaiter) bool { return !w.thread.ended() && g.try(w) })
+		if i < 0 {
+			return
+		}
+		g.waiters[i].thread.interrupt.Ring()
+		g.waiters = slices.Delete(g.waiters, i, i+1)
+	}
+}
+
+// operate answers semop and semtimedop.
+func operate(t *Thread, a arguments, g *semaphoreSet) (uintptr, error) {
+	const mostSteps, stepSize = 500, 6
+	switch count := uint32(a[2]); {
+	case count == 0:
+		return 0, syscall.EINVAL
+	case count > mostSteps:
+		return 0, syscall.E2BIG
+	}
+	w := &semaphoreWaiter{thread: t, steps: make([]semaphoreStep, a.int(2))}
+	for i := range w.steps {
+		if w.steps[i] = get[semaphoreStep](t, a.word(1)+uint64(i)*stepSize); int(w.steps[i].index) >= len(g.values) {
+			return 0, syscall.EFBIG
+		}
+	}
+	var until time.Time
+	if t.call.Trap == syscall.SYS_SEMTIMEDOP && a[3] != 0 {
+		d, valid := vfs.Span(get[syscall.Timespec](t, a.word(3)))
+		if !valid {
+			return 0, syscall.EINVAL
+		}
+		until = time.Now().Add(d)
+	}
+	if g.try(w) {
+		g.changed()
+	} else {
+		g.waiters = append(g.waiters, w)
+	}
+	err := t.interrupt.Await(func() bool { return w.done || g.removed }, until)
+	g.waiters = slices.DeleteFunc(g.waiters, func(o *semaphoreWaiter) bool { return o == w })
+	switch {
+	case w.done:
+		g.operated = time.Now().Unix()
+		return 0, w.err
+	case g.removed:
+		return 0, syscall.EIDRM
+	case err == syscall.ETIMEDOUT:
+		return 0, syscall.EAGAIN
+	}
+	return 0, err
+}
+
+// undoSemaphores takes back what a process that ends has changed with SEM_UNDO.
+func (p *program) undoSemaphores() {
+	for _, g := range p.system.semaphores {
+		if changes := g.undo[p]; changes != nil && !g.removed {
+			for i, change := range changes {
+				g.values[i] = uint16(min(max(int(g.values[i])+change, 0), mostSemaphore))
+			}
+			delete(g.undo, p)
+			g.changed()
+		}
+	}
+}
+
+// set gives semaphores values, from an index on.
+func (g *semaphoreSet) set(pid, from int, values ...int) error {
+	if slices.Min(values) < 0 || slices.Max(values) > mostSemaphore {
+		return syscall.ERANGE
+	}
+	for i, v := range values {
+		g.values[from+i], g.last[from+i] = uint16(v), pid
+	}
+	for _, changes := range g.undo { // the order has no effect
+		clear(changes[from : from+len(values)])
+	}
+	g.changed()
+	return nil
+}
+
+// controlSemaphores answers semctl.
+func controlSemaphores(t *Thread, a arguments, g *semaphoreSet) (uintptr, error) {
+	const getPid, getValue, getAll, countTakers, countZeros, setValue, setAll = 11, 12, 13, 14, 15, 16, 17
+	i, command, at := a.int(1), a.int(2)&^ipcNewLayout, a.word(3)
+	if command >= getPid && command <= setValue && command != getAll && (i < 0 || i >= len(g.values)) {
+		return 0, syscall.EINVAL
+	}
+	switch command {
+	case ipcRemove:
+		g.removed = true
+		for _, w := range g.waiters {
+			w.thread.interrupt.Ring()
+		}
+	case ipcSet:
+		g.mode = get[ipcPermissions](t, at)[ipcMode] & 0o777
+	case ipcDescribe:
+		put(t, at, struct { // semid_ds
+			permissions ipcPermissions
+			times       [4]int64
+			count       [3]int
+		}{permissionsOf(g.key, g.mode), [4]int64{g.operated}, [3]int{len(g.values)}})
+	case getPid:
+		return uintptr(g.last[i]), nil
+	case getValue:
+		return uintptr(g.values[i]), nil
+	case getAll:
+		for i, v := range g.values {
+			put(t, at+2*uint64(i), v)
+		}
+	case countTakers, countZeros:
+		n := 0
+		for _, w := range g.waiters {
+			n += vfs.Bit(int(w.blocked.index) == i && (w.blocked.change == 0) == (command == countZeros))
+		}
+		return uintptr(n), nil
+	case setValue:
+		return 0, g.set(t.Pid, i, a.int(3))
+	case setAll:
+		values := make([]int, len(g.values))
+		for i := range values {
+			values[i] = int(get[uint16](t, at+2*uint64(i)))
+		}
+		return 0, g.set(t.Pid, 0, values...)
+	default:
+		return t.refuse(syscall.EINVAL, fmt.Sprintf("command %d of semctl", command))
+	}
+	return 0, nil
+}

@@ -1,0 +1,64 @@
+//go:build linux && amd64
+
+package native
+
+import (
+	"strings"
+	"syscall"
+
+	"github.com/terrella-go/terrella/internal/machine/memory"
+)
+
+// controlThread answers prctl. Each thread has a name of its own.
+func controlThread(t *Thread, a arguments) (uintptr, error) {
+	switch a.int(0) {
+	case syscall.PR_SET_NAME:
+		name, err := t.memory.Text(memory.Addr{Offset: a[1]})
+		if err == nil {
+			t.SetThreadName(t.id, name)
+		}
+		return 0, err
+	case syscall.PR_GET_NAME:
+		var name [16]byte
+		copy(name[:], t.ThreadName(t.id))
+		put(t, a.word(1), name)
+		return 0, nil
+	}
+	return t.shared()
+}
+
+// setLimit answers setrlimit and prlimit64. Compilers raise the limit of their stack while they run.
+func setLimit(t *Thread, _ arguments) (uintptr, error) {
+	if _, err := t.shared(); err != nil {
+		return 0, err
+	}
+	return 0, t.growStack()
+}
+
+// growStack maps as much of the main thread's stack as its limit allows.
+func (t *Thread) growStack() error {
+	s := t.space
+	size := pages(min(max(t.Limit(syscall.RLIMIT_STACK).Cur, 2*mostArguments), mostStack))
+	if size <= s.stack || !s.free(stackEnd-size, size-s.stack) {
+		return nil
+	}
+	more := arguments{uintptr(stackEnd - size), uintptr(size - s.stack), readWrite, anonymous | syscall.MAP_NORESERVE}
+	if _, err := t.mapAnonymous(more); err != nil {
+		return err
+	}
+	s.stack = size
+	s.replace(stackEnd-size, stackEnd, area{start: stackEnd - size, end: stackEnd, protection: readWrite, name: "[stack]"})
+	return nil
+}
+
+// noAttributes answers as a file system without extended attributes does. Tools such as ls and cp ask each file.
+func noAttributes(*Thread, arguments) (uintptr, error) { return 0, syscall.ENOTSUP }
+
+// setAttribute names the refusal only for a program's own attributes. Tools set those of the system in
+// place of chmod, and fall back on it.
+func setAttribute(t *Thread, a arguments) (uintptr, error) {
+	if name, _ := t.memory.Text(memory.Addr{Offset: a[1]}); strings.HasPrefix(name, "user.") {
+		return t.shared()
+	}
+	return 0, syscall.ENOTSUP
+}
