@@ -28,11 +28,8 @@ var devices = map[string]vfs.File{
 	"dev/random": vfs.Random{}, "dev/urandom": vfs.Random{},
 }
 
-// The names that programs look for, and that most containers lack too.
-var absentDevices = strings.Fields("log console kmsg hugepages mqueue stdin stdout stderr fd")
-
 // Special returns the file that has a name below /dev, /proc or /sys; nil if the name is on the
-// disk. What a simulated machine lacks there is an error.
+// disk. What a simulated machine lacks there is an error. The flags are 0 unless the file is being opened.
 func (m *Machine) Special(p *process.Process, name string, flags int) (vfs.File, error) {
 	if !vfs.Virtual(name) {
 		return nil, nil
@@ -40,16 +37,17 @@ func (m *Machine) Special(p *process.Process, name string, flags int) (vfs.File,
 	if f, ok := devices[name]; ok {
 		return f, nil
 	}
-	if device, ok := strings.CutPrefix(name, "dev/"); ok && name != "dev/fd" {
-		if device, _, _ = strings.Cut(device, "/"); device == "tty" { // no process has a terminal
-			return nil, syscall.ENXIO
-		} else if !slices.Contains(absentDevices, device) {
+	s, ofProcess := p.SubjectOf(name)
+	switch {
+	case name == "dev/tty": // no process has a terminal
+		return nil, syscall.ENXIO
+	case strings.HasPrefix(name, "dev/") && !ofProcess:
+		if flags != 0 || p.Program == nil { // real servers look for special hardware whenever they start
 			m.Refuse("device /" + name)
 		}
 		return nil, syscall.ENOENT
 	}
 	files, entry := m.systemFiles(p), name
-	s, ofProcess := p.SubjectOf(name)
 	if ofProcess {
 		files, entry = m.processFiles(s), s.Entry
 	}

@@ -149,6 +149,7 @@ var rules = []rule{
 	{"internal/finding", "base/shell plan toolchain worker", "it builds and measures tests"},
 	{"internal/flakytable", "campaign/flaky", "it runs the command, and counts"},
 	{"internal/ci/conform", "", "there are only tests in it"},
+	{"internal/ci/conform/programs", "", "there are only tests in it"},
 	{"internal/ci", "base/cache base/installed kernel/selfcheck toolchain",
 		"it runs commands, and compares what they say"},
 	{"internal/ci/floors", "", "it only reads"},

@@ -90,6 +90,7 @@ func exitThread(t *Thread, a arguments) (uintptr, error) {
 		t.system.wake(t.futexAt(t.clearID, false), 1, anyBit)
 	}
 	t.thread.Exit()
+	delete(t.usage.threads, t.id)
 	t.gone, t.threads = true, slices.DeleteFunc(t.threads, func(o *Thread) bool { return o == t })
 	t.ring() // another thread takes its share of the signals
 	return 0, nil

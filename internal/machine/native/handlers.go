@@ -14,6 +14,7 @@ import (
 
 // takeSignals does what signals ask for before the thread runs again. It reports false if it has ended.
 func (t *Thread) takeSignals() bool {
+	t.account()
 	for !t.ended() {
 		if t.stopped {
 			t.awaitDeaf(func() bool { return !t.stopped })

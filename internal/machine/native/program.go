@@ -28,6 +28,7 @@ type program struct {
 	pending     queue // for any thread
 	signalFiles []*vfs.SignalFile
 	timers      []*timer
+	usage       usage
 
 	stopped bool
 	ending  *process.Change // its real process is gone, and its goroutines are about to end

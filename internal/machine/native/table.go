@@ -63,7 +63,7 @@ func init() {
 		syscall.SYS_TIMER_CREATE: createTimer, syscall.SYS_TIMER_SETTIME: onTimer(setTimer),
 		syscall.SYS_TIMER_GETTIME: onTimer(readTimer), syscall.SYS_TIMER_GETOVERRUN: onTimer(overruns),
 		syscall.SYS_TIMER_DELETE:  onTimer(deleteTimer),
-		syscall.SYS_CLOCK_GETTIME: anyClock, syscall.SYS_CLOCK_GETRES: anyClock,
+		syscall.SYS_CLOCK_GETTIME: readClock, syscall.SYS_GETRUSAGE: readUsage, syscall.SYS_CLOCK_GETRES: anyClock,
 
 		// Libraries try these, and do without them on many real machines too.
 		sysClone3: absent, sysRseq: absent, sysIOUring: absent, syscall.SYS_IO_SETUP: absent, sysPkeyAlloc: absent,

@@ -15,8 +15,9 @@ import (
 // A timer sends a process signals.
 type timer struct {
 	id, clock int
-	signal    process.Signal // its number is 0 for none
-	thread    int            // that gets it; 0 for any
+	signal    process.Signal       // its number is 0 for none
+	thread    int                  // that gets it; 0 for any
+	cpu       func() time.Duration // nil unless its clock is one of CPU time
 
 	next         time.Time // zero if it is not set
 	period       time.Duration
@@ -25,19 +26,32 @@ type timer struct {
 	sets         int // tells a call of fire that comes too late
 }
 
-// alarmID is the id of the timer of alarm and setitimer.
+// The timers of setitimer have the ids from alarmID down. These are their signals.
 const alarmID = -1
+
+var intervalSignals = [...]syscall.Signal{syscall.SIGALRM, syscall.SIGVTALRM, syscall.SIGPROF}
 
 func (p *program) timer(id int) *timer {
 	if i := slices.IndexFunc(p.timers, func(m *timer) bool { return m.id == id }); i >= 0 {
 		return p.timers[i]
 	}
-	if id != alarmID {
+	if id > alarmID || alarmID-id >= len(intervalSignals) {
 		return nil
 	}
-	m := &timer{id: id, signal: process.Signal{Number: syscall.SIGALRM, Code: process.FromKernel}}
+	m := &timer{id: id, signal: process.Signal{Number: intervalSignals[alarmID-id], Code: process.FromKernel}}
+	if id != alarmID {
+		m.cpu = func() time.Duration { return p.usage.threads[allThreads] }
+	}
 	p.timers = append(p.timers, m)
 	return m
+}
+
+// now returns the time by which the timer goes.
+func (m *timer) now() time.Time {
+	if m.cpu != nil {
+		return time.Unix(0, int64(m.cpu()))
+	}
+	return time.Now()
 }
 
 // left returns the time until the next signal, 0 if there is none.
@@ -45,7 +59,7 @@ func (m *timer) left() time.Duration {
 	if m.next.IsZero() {
 		return 0
 	}
-	return max(time.Until(m.next), time.Microsecond)
+	return max(m.next.Sub(m.now()), time.Microsecond)
 }
 
 // set has a timer fire at a time, unless that is zero, and then once in each period.
@@ -58,7 +72,7 @@ func (p *program) set(m *timer, next time.Time, period time.Duration) {
 	if m.pending != nil {
 		m.pending.Stop()
 	}
-	if m.pending = nil; !next.IsZero() {
+	if m.pending = nil; !next.IsZero() && m.cpu == nil {
 		m.pending = time.AfterFunc(time.Until(next), func() {
 			kernel.AsThread(nil, func() {
 				if m.sets == sets {
@@ -72,7 +86,7 @@ func (p *program) set(m *timer, next time.Time, period time.Duration) {
 func (p *program) fire(m *timer) {
 	var next time.Time
 	if m.period > 0 {
-		late := max(time.Since(m.next), 0) / m.period
+		late := max(m.now().Sub(m.next), 0) / m.period
 		m.missed, next = m.missed+int(late), m.next.Add((late+1)*m.period)
 	}
 	p.set(m, next, m.period)
@@ -87,10 +101,10 @@ func (p *program) fire(m *timer) {
 	}
 }
 
-// deleteTimers deletes those of timer_create, and with all the one of alarm too.
+// deleteTimers deletes those of timer_create, and with all those of setitimer too.
 func (p *program) deleteTimers(all bool) {
 	p.timers = slices.DeleteFunc(p.timers, func(m *timer) bool {
-		if m.id == alarmID && !all {
+		if m.id <= alarmID && !all {
 			return false
 		}
 		p.set(m, time.Time{}, 0)
@@ -99,17 +113,17 @@ func (p *program) deleteTimers(all bool) {
 }
 
 // after returns when a span ends. The span 0 stands for never.
-func after(d time.Duration) time.Time {
+func (m *timer) after(d time.Duration) time.Time {
 	if d == 0 {
 		return time.Time{}
 	}
-	return time.Now().Add(d)
+	return m.now().Add(d)
 }
 
 func alarm(t *Thread, a arguments) (uintptr, error) {
 	m := t.timer(alarmID)
 	left := m.left()
-	t.set(m, after(time.Duration(uint32(a[0]))*time.Second), 0)
+	t.set(m, m.after(time.Duration(uint32(a[0]))*time.Second), 0)
 	if left > 0 {
 		left = max(left.Round(time.Second), time.Second)
 	}
@@ -127,18 +141,13 @@ func intervalTimer(t *Thread, a arguments) (uintptr, error) {
 	}
 	first, valid := vfs.Span(syscall.Timespec{Sec: want.first.Sec, Nsec: 1e3 * want.first.Usec})
 	period, validToo := vfs.Span(syscall.Timespec{Sec: want.period.Sec, Nsec: 1e3 * want.period.Usec})
-	const real, last = 0, 2
-	switch which := a.int(0); {
-	case !valid || !validToo || which < real || which > last:
+	m := t.timer(alarmID - a.int(0))
+	if !valid || !validToo || a.int(0) < 0 || m == nil {
 		return 0, syscall.EINVAL
-	case which != real && first != 0:
-		return t.refuse(syscall.EINVAL, "a timer of CPU time")
-	case which == real:
-		m := t.timer(alarmID)
-		old.period, old.first = syscall.NsecToTimeval(int64(m.period)), syscall.NsecToTimeval(int64(m.left()))
-		if sets {
-			t.set(m, after(first), period)
-		}
+	}
+	old.period, old.first = syscall.NsecToTimeval(int64(m.period)), syscall.NsecToTimeval(int64(m.left()))
+	if sets {
+		t.set(m, m.after(first), period)
 	}
 	put(t, oldAt, old)
 	return 0, nil
@@ -150,7 +159,7 @@ func createTimer(t *Thread, a arguments) (uintptr, error) {
 		value               uint64
 		signal, how, thread int32
 	}
-	m := &timer{clock: a.int(0)}
+	m := &timer{clock: a.int(0), cpu: t.cpuClock(a.int(0))}
 	for t.timer(m.id) != nil {
 		m.id++
 	}
@@ -160,9 +169,7 @@ func createTimer(t *Thread, a arguments) (uintptr, error) {
 	}
 	m.signal = process.Signal{Number: syscall.Signal(e.signal), Code: fromTimer, Pid: m.id, Value: e.value}
 	switch {
-	case m.clock < 0 || m.clock == process.ClockProcess || m.clock == process.ClockThread:
-		return t.refuse(syscall.EINVAL, "a timer of CPU time")
-	case !process.IsClock(m.clock):
+	case m.cpu == nil && !process.IsClock(m.clock):
 		return 0, syscall.EINVAL
 	case e.how == silently:
 		m.signal.Number = 0
@@ -181,7 +188,7 @@ func createTimer(t *Thread, a arguments) (uintptr, error) {
 // onTimer returns the handler of a call whose first argument is the id of a timer.
 func onTimer(f func(t *Thread, a arguments, m *timer) (uintptr, error)) handler {
 	return func(t *Thread, a arguments) (uintptr, error) {
-		if id := a.int(0); id != alarmID && t.timer(id) != nil {
+		if id := a.int(0); id > alarmID && t.timer(id) != nil {
 			return f(t, a, t.timer(id))
 		}
 		return 0, syscall.EINVAL
@@ -200,12 +207,16 @@ func setTimer(t *Thread, a arguments, m *timer) (uintptr, error) {
 	if !valid || !validToo {
 		return 0, syscall.EINVAL
 	}
-	if a[1]&absolute != 0 && first != 0 {
+	switch {
+	case a[1]&absolute == 0 || first == 0:
+	case m.cpu != nil:
+		first = max(first-m.cpu(), 1)
+	default:
 		first = max(t.Until(m.clock, first), 1)
 	}
 	put(t, a.word(3), m.describe())
 	m.missed, m.told = 0, 0
-	t.set(m, after(first), period)
+	t.set(m, m.after(first), period)
 	return 0, nil
 }
 

@@ -33,6 +33,7 @@ const (
 	tcpNotSentLowAt = 25
 	joinGroup       = 42 // MCAST_JOIN_GROUP
 	leaveGroup      = 45
+	ipBindNoPort    = 24
 	ip6DontFragment = 62
 )
 
@@ -58,6 +59,8 @@ const (
 	fastOpen
 	queueErrors
 	queueErrors6
+	freeBind
+	latePort
 )
 
 // A plainOption is a number or a switch.
@@ -109,6 +112,10 @@ var plainOptions = map[optionKey]plainOption{
 	{ip, syscall.IP_RECVERR}:    {setting: queueErrors},
 	{ip6, syscall.IPV6_RECVERR}: {setting: queueErrors6},
 
+	// Servers set these whether they need them or not. To bind an address of another machine is refused.
+	{ip, syscall.IP_FREEBIND}: {setting: freeBind},
+	{ip, ipBindNoPort}:        {setting: latePort}, // the port is chosen at once all the same
+
 	// These change nothing that a program can see here.
 	{sol, syscall.SO_OOBINLINE}: {setting: inlineUrgent},                  // nobody can send urgent data
 	{sol, syscall.SO_DONTROUTE}: {setting: dontRoute},                     // there are no routers
@@ -130,7 +137,7 @@ var refusedOptions = map[optionKey]refusedOption{
 	{sol, 37}: {"SO_TIMESTAMPING", 0}, {sol, 40}: {"SO_RXQ_OVFL", 0}, {sol, 42}: {"SO_PEEK_OFF", -1},
 	{sol, 46}: {"SO_BUSY_POLL", 0}, {sol, 47}: {"SO_MAX_PACING_RATE", -1}, {sol, 49}: {"SO_INCOMING_CPU", -1},
 	{sol, 50}: {"SO_ATTACH_BPF", unset}, {sol, 51}: {"SO_ATTACH_REUSEPORT_CBPF", unset},
-	{sol, 60}: {"SO_ZEROCOPY", 0}, {sol, 62}: {"SO_BINDTOIFINDEX", 0},
+	{sol, 56}: {"SO_INCOMING_NAPI_ID", 0}, {sol, 60}: {"SO_ZEROCOPY", 0}, {sol, 62}: {"SO_BINDTOIFINDEX", 0},
 
 	{tcp, 8}: {"TCP_LINGER2", unset}, {tcp, 10}: {"TCP_WINDOW_CLAMP", 0}, {tcp, 13}: {"TCP_CONGESTION", unset},
 	{tcp, 14}: {"TCP_MD5SIG", unset}, {tcp, 16}: {"TCP_THIN_LINEAR_TIMEOUTS", 0}, {tcp, 19}: {"TCP_REPAIR", 0},
@@ -139,8 +146,8 @@ var refusedOptions = map[optionKey]refusedOption{
 	{udp, 1}: {"UDP_CORK", 0}, {udp, 103}: {"UDP_SEGMENT", unset}, {udp, 104}: {"UDP_GRO", unset},
 
 	{ip, 3}: {"IP_HDRINCL", 0}, {ip, 4}: {"IP_OPTIONS", unset},
-	{ip, 14}: {"IP_MTU", unset}, {ip, 15}: {"IP_FREEBIND", 0}, {ip, 19}: {"IP_TRANSPARENT", 0},
-	{ip, 20}: {"IP_RECVORIGDSTADDR", 0}, {ip, 21}: {"IP_MINTTL", 0}, {ip, 24}: {"IP_BIND_ADDRESS_NO_PORT", 0},
+	{ip, 14}: {"IP_MTU", unset}, {ip, 19}: {"IP_TRANSPARENT", 0},
+	{ip, 20}: {"IP_RECVORIGDSTADDR", 0}, {ip, 21}: {"IP_MINTTL", 0},
 	{ip, 39}: {"IP_ADD_SOURCE_MEMBERSHIP", unset}, {ip, 46}: {"MCAST_JOIN_SOURCE_GROUP", unset},
 	{ip, 49}: {"IP_MULTICAST_ALL", unset}, {ip, 80}: {"SO_ORIGINAL_DST", unset},
 

@@ -210,7 +210,10 @@ func (s *Socket) BindTo(p *process.Process, name []byte) error {
 	case !at.Inet.IsValid():
 		return syscall.EAFNOSUPPORT
 	}
-	return s.Socket.Bind(at)
+	if err = s.Socket.Bind(at); err == syscall.EADDRNOTAVAIL && s.Option(freeBind) != 0 {
+		s.stack.Machine.Refuse("binding an address of another machine with IP_FREEBIND")
+	}
+	return err
 }
 
 // ListenFor has the socket take so many connections that wait.

@@ -1,0 +1,164 @@
+//go:build linux && amd64
+
+package programs
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/terrella-go/terrella/disk"
+	"github.com/terrella-go/terrella/sim"
+)
+
+func TestSameAsLinux(t *testing.T) {
+	sources, _ := filepath.Glob("testdata/*.c") // the pattern is valid
+	if len(sources) == 0 {
+		t.Fatal("testdata has no programs")
+	}
+	for _, source := range sources {
+		topic := strings.TrimSuffix(filepath.Base(source), ".c")
+		if topic == "world" || topic == "planted" {
+			continue
+		}
+		t.Run(topic, func(t *testing.T) {
+			program := compile(t, topic)
+			checkNodes(t, program, onMachine(t, program))
+		})
+	}
+}
+
+func TestPromisesOfWorlds(t *testing.T) {
+	checkNodes(t, compile(t, "world"), `== loopOnClock
+a second has passed
+== loopOnCounter
+a second has passed
+== loopOnFlag
+the flag is set
+== processor
+Terrella simulated processor
+rdrand is offered: 0
+two numbers differ: 1
+core: 0
+== namesOfNodes
+other: found, and its address has the name other
+node: found, and its address has the name node
+nobody: not found
+== interfaces
+lo: index 1, mtu 65536, loopback 1, as getifaddrs has it 1
+eth0: index 2, mtu 1500, loopback 0, as getifaddrs has it 1
+eth9: ENODEV
+== installedFiles
+write: EROFS
+access: EROFS
+mkdir: EROFS
+== stoppedSleep
+whole seconds: 10
+`)
+}
+
+func TestDifferencesAreFound(t *testing.T) {
+	program := compile(t, "planted")
+	machine := onMachine(t, program)
+	if d := difference(machine, onNode(t, program, 1)); !strings.Contains(d, "whereItRuns") ||
+		!strings.Contains(d, `"on a node: 1"`) {
+		t.Errorf("for a program that tells where it runs: %q", d)
+	}
+	if onNode(t, program, 1) == onNode(t, program, 2) {
+		t.Error("the notes of two seeds are the same, so they would show no nondeterminism")
+	}
+}
+
+// checkNodes runs a program twice for each of some seeds.
+func checkNodes(t *testing.T, program, want string) {
+	seeds := uint64(20)
+	if testing.Short() {
+		seeds = 2
+	}
+	for seed := uint64(1); seed <= seeds; seed++ {
+		got := onNode(t, program, seed)
+		if d := difference(want, got); d != "" {
+			t.Fatalf("with seed %d, a node answers differently:\n%s", seed, d)
+		}
+		if again := onNode(t, program, seed); again != got {
+			t.Fatalf("two runs of seed %d differ:\n%s\nand\n%s", seed, got, again)
+		}
+	}
+}
+
+// compile returns the program of a topic.
+func compile(t *testing.T, topic string) string {
+	if _, err := exec.LookPath("cc"); err != nil {
+		t.Skip("these programs need a C compiler, and there is no cc on the PATH")
+	}
+	program := filepath.Join(t.TempDir(), topic)
+	cc := exec.Command("cc", "-pthread", "-o", program, "testdata/"+topic+".c", "-lrt")
+	if out, err := cc.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %v\n%s", cc, err, out)
+	}
+	return program
+}
+
+func onMachine(t *testing.T, program string) string {
+	dir := t.TempDir()
+	cmd := exec.Command(program, dir)
+	cmd.Env = []string{}
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %v\n%s", cmd, err, out)
+	}
+	out, err := os.ReadFile(filepath.Join(dir, "output"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if strings.Contains(string(out), "\n!") {
+		t.Fatalf("a case fails on the machine itself:\n%s", out)
+	}
+	return string(out)
+}
+
+func onNode(t *testing.T, program string, seed uint64) string {
+	var out []byte
+	sim.Config{Runs: 1, Seed: seed}.Test(t, func(w *sim.World) {
+		w.Node("other", func(context.Context, *sim.Node) error { return nil })
+		node := w.Exec("node", program, "/tmp")
+		for node.Running() {
+			time.Sleep(time.Second)
+		}
+		var err error
+		if out, err = disk.ReadFile(node.Disk(), "tmp/output"); err != nil {
+			w.Fatal(err)
+		}
+	})
+	return string(out)
+}
+
+// difference returns the first line that differs in each case. Notes do not count.
+func difference(want, got string) (d string) {
+	cases := func(text string) (all [][]string) {
+		for one := range strings.SplitSeq(text, "== ") {
+			isNote := func(line string) bool { return strings.HasPrefix(line, "#") }
+			all = append(all, slices.DeleteFunc(strings.Split(one, "\n"), isNote))
+		}
+		return all
+	}
+	wanted, seen := cases(want), cases(got)
+	if len(wanted) != len(seen) {
+		return fmt.Sprintf("%d cases ran; want %d:\n%s", len(seen)-1, len(wanted)-1, got)
+	}
+	for i, lines := range wanted {
+		a, b := append(lines, "the end"), append(seen[i], "the end")
+		for k := range min(len(a), len(b)) {
+			if a[k] != b[k] {
+				d += fmt.Sprintf("%s, line %d: %q; want %q\n", a[0], k, b[k], a[k])
+				break
+			}
+		}
+	}
+	return d
+}

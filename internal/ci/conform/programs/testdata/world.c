@@ -1,0 +1,87 @@
+// What only a world promises. These cases never run on the machine itself.
+#include "cases.h"
+#include <cpuid.h>
+#include <ifaddrs.h>
+#include <net/if.h>
+#include <netdb.h>
+#include <sys/auxv.h>
+#include <sys/ioctl.h>
+
+CASE(loopOnClock) {
+	for (int64_t end = now(CLOCK_MONOTONIC) + 1000000000; now(CLOCK_MONOTONIC) < end;) {}
+	say("a second has passed");
+}
+
+CASE(loopOnCounter) {
+	int64_t began = now(CLOCK_MONOTONIC);
+	for (uint64_t end = __builtin_ia32_rdtsc() + 2000000000; __builtin_ia32_rdtsc() < end;) {}
+	if (now(CLOCK_MONOTONIC) - began >= 1000000000) say("a second has passed");
+}
+
+static volatile int flag;
+static void *setLater(void *unused) { return usleep(100000), flag = 1, NULL; }
+
+CASE(loopOnFlag) {
+	start(setLater, NULL);
+	while (!flag) __asm__ volatile("pause");
+	say("the flag is set");
+}
+
+CASE(processor) {
+	unsigned name[12], a, b, c, d;
+	for (int i = 0; i < 3; i++) __cpuid(0x80000002 + i, name[4 * i], name[4 * i + 1], name[4 * i + 2], name[4 * i + 3]);
+	say("%.28s", (char *)name);
+	__cpuid(1, a, b, c, d);
+	say("rdrand is offered: %d", !!(c & bit_RDRND));
+	uint64_t one, other;
+	__asm__ volatile("rdrand %0; rdseed %1" : "=r"(one), "=r"(other));
+	say("two numbers differ: %d", one != other);
+	uint64_t cycles = __builtin_ia32_rdtscp(&c);
+	say("core: %d", c | b >> 24 | sched_getcpu());
+	say("# %x %x %lx %lx %lx %lx", a, d, one, other, cycles, *(uint64_t *)getauxval(AT_RANDOM));
+}
+
+CASE(namesOfNodes) {
+	for (char **name = (char *[]){"other", "node", "nobody", NULL}; *name; name++) {
+		struct addrinfo *found;
+		char back[64] = "";
+		int failure = getaddrinfo(*name, "80", NULL, &found);
+		if (failure) {
+			say("%s: %s", *name, failure == EAI_NONAME ? "not found" : gai_strerror(failure));
+			continue;
+		}
+		getnameinfo(found->ai_addr, found->ai_addrlen, back, sizeof back, NULL, 0, 0);
+		say("%s: found, and its address has the name %s", *name, back);
+	}
+}
+
+CASE(interfaces) {
+	int fd = must(socket(AF_INET, SOCK_DGRAM, 0));
+	struct ifreq all[5];
+	struct ifconf list = {sizeof all, .ifc_req = all};
+	struct ifaddrs *others;
+	must(ioctl(fd, SIOCGIFCONF, &list)), must(getifaddrs(&others));
+	for (struct ifreq *r = all; r < all + list.ifc_len / sizeof *r; r++) {
+		int agrees = 0;
+		for (struct ifaddrs *o = others; o; o = o->ifa_next)
+			agrees += !strcmp(o->ifa_name, r->ifr_name) && o->ifa_addr && !memcmp(o->ifa_addr, &r->ifr_addr, 8);
+		int mtu = (must(ioctl(fd, SIOCGIFMTU, r)), r->ifr_mtu), index = if_nametoindex(r->ifr_name);
+		must(ioctl(fd, SIOCGIFFLAGS, r));
+		say("%s: index %d, mtu %d, loopback %d, as getifaddrs has it %d", if_indextoname(index, (char[16]){0}), index,
+			mtu, !!(r->ifr_flags & IFF_LOOPBACK), agrees);
+	}
+	show("eth9", ioctl(fd, SIOCGIFMTU, &(struct ifreq){.ifr_name = "eth9"}));
+}
+
+CASE(installedFiles) {
+	show("write", open("/proc/self/exe", O_WRONLY));
+	show("access", access("/proc/self/exe", W_OK));
+	show("mkdir", mkdir("/usr/lib/__pycache__", 0755));
+}
+
+CASE(stoppedSleep) {
+	int64_t began = now(CLOCK_MONOTONIC);
+	pid_t pid = CHILD(sleep(10));
+	sleep(5), kill(pid, SIGSTOP), sleep(1), kill(pid, SIGCONT), wait(NULL);
+	say("whole seconds: %ld", (now(CLOCK_MONOTONIC) - began) / 1000000000);
+}
