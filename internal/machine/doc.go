@@ -4,26 +4,36 @@
 //
 // Each package in this list imports only those before it:
 //
-//	memory    the memory of whoever makes a system call, behind an interface
-//	vfs       open files of each kind, their locks, and one way to wait for them
-//	fdtable   the numbers by which a process knows open files
-//	process   pid, descriptors, working directory, limits, signals and mappings
-//	machine   disk, network, /proc and the processes
-//	socket    sockets as open files: addresses, options and messages
-//	syscalls  the table of system calls, and their handlers
-//	goproc    processes whose threads are goroutines
+//	memory     the memory of whoever makes a system call, behind an interface
+//	hostfs     the programs and libraries that are installed on the real machine
+//	vfs        open files of each kind, their locks, and one way to wait for them
+//	fdtable    the numbers by which a process knows open files
+//	process    pid, descriptors, working directory, limits, signals, mappings and children
+//	machine    disk, network, /proc and the processes
+//	socket     sockets as open files: addresses, options, messages, and a name server
+//	syscalls   the table of system calls, and their handlers
+//	native     processes that run real Linux programs
+//	goproc     processes whose threads are goroutines
+//	provision  runs a real program once, outside of any world, and keeps its files
 //
-// The programs in internal/ci/conform/system print the same on a node as on a real machine.
+// The programs in internal/ci/conform/system (Go) and internal/ci/conform/programs (C) print the same on
+// a node as on a real machine.
 //
 // # Limits
 //
-// Descriptors have large numbers, which differ between processes, so the sets of select can't hold
-// them. There are no extended attributes, no io_uring and no ownership: all programs run as
-// one user, who owns all files. A path is walked from the root, so each directory above the working
-// directory must be searchable. Direct I/O does not check the address of its buffer. A store to
-// mapped memory for which the disk has no room fails the next sync, where Linux sends SIGBUS. The
-// clocks of CPU time show how long the process has run.
+// There are no extended attributes, no io_uring, no terminals and no ownership: all programs run as
+// one user, who owns all files of the disk. A path is walked from the root, so each directory above the
+// working directory must be searchable. Direct I/O does not check the address of its buffer. A store to
+// mapped memory for which the disk has no room fails the next sync, where Linux sends SIGBUS.
 //
-// A call of a function written in C is refused. On arm64 the calls of golang.org/x/sys/unix that return
-// no error (Getpid, Getuid, Exit and others) still reach the real machine.
+// The descriptors of a Go program have large numbers, which differ between processes, so the sets of
+// select can't hold them. Its clocks of CPU time show how long it has run. Its call of a function written
+// in C is refused. On arm64 the calls of golang.org/x/sys/unix that return no error (Getpid, Getuid, Exit
+// and others) still reach the real machine.
+//
+// Real programs need linux/amd64. A thread loses its turn only at a system call, a reading of the clock, or
+// an instruction such as PAUSE. The runtime of a real Go program can wait for another thread without any
+// of these. Generated code gets the real answers of CPUID and RDTSC. CPU time counts calls and polling, but
+// no computing. There are no message queues and no namespaces. The objects of System V and the files in
+// /dev/shm end with the node's first process. The name server has only IPv4 addresses, and only UDP.
 package machine
