@@ -37,8 +37,8 @@ func (t *Thread) load(main, linker executable, name string, env []string) error 
 		return err
 	}
 	first := firstStack(t.args, env, name, []uint64{
-		auxHeaders, main.Headers + bias, auxHeaderSize, uint64(unsafe.Sizeof(elf.Prog64{})), auxCount, uint64(main.Count),
-		auxEntry, main.Entry + bias, auxLinker, linkerBias,
+		auxHeaders, main.Headers + bias, auxHeaderSize, uint64(unsafe.Sizeof(elf.Prog64{})),
+		auxCount, uint64(main.Count), auxEntry, main.Entry + bias, auxLinker, linkerBias,
 	})
 	r := t.thread.Registers()
 	r.IP, r.SP = entry, stackEnd-uint64(len(first))
@@ -68,7 +68,8 @@ func (t *Thread) mapSegments(e executable, bias uint64) error {
 			}
 		}
 		if end > start {
-			if _, err := t.mapAnonymous(arguments{uintptr(start), uintptr(end - start), protection, anonymous}); err != nil {
+			zeros := arguments{uintptr(start), uintptr(end - start), protection, anonymous}
+			if _, err := t.mapAnonymous(zeros); err != nil {
 				return err
 			}
 		}

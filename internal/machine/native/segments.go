@@ -64,7 +64,8 @@ func getSegment(t *Thread, a arguments) (uintptr, error) {
 		return 0, err
 	}
 	file := &vfs.Open{File: f, Flags: syscall.O_RDWR, Path: fmt.Sprintf("SYSV%08x", uint32(key))}
-	s.segments = append(s.segments, &segment{key: key, creator: t.Pid, size: size, mode: uint32(flags & 0o777), file: file})
+	g := &segment{key: key, creator: t.Pid, size: size, mode: uint32(flags & 0o777), file: file}
+	s.segments = append(s.segments, g)
 	return uintptr(len(s.segments)), nil
 }
 

@@ -47,7 +47,8 @@ func (t *Thread) growStack() error {
 		return err
 	}
 	s.stack = size
-	s.replace(stackEnd-size, stackEnd, area{start: stackEnd - size, end: stackEnd, protection: readWrite, name: "[stack]"})
+	whole := area{start: stackEnd - size, end: stackEnd, protection: readWrite, name: "[stack]"}
+	s.replace(whole.start, whole.end, whole)
 	return nil
 }
 

@@ -231,7 +231,8 @@ func (t *Thread) TakeSignal(mask uint64) []byte {
 		return nil
 	}
 	b, le := make([]byte, 128), binary.LittleEndian
-	const number, code, pid, user, missed, status, integer, pointer = 0, 8, 12, 16, 32, 40, 44, 48 // in signalfd_siginfo
+	// The offsets in struct signalfd_siginfo.
+	const number, code, pid, user, missed, status, integer, pointer = 0, 8, 12, 16, 32, 40, 44, 48
 	for _, field := range [][2]int{
 		{number, int(s.Number)}, {code, int(s.Code)}, {pid, s.Pid}, {user, vfs.UserID},
 		{missed, s.Missed}, {status, int(s.Value)}, {integer, int(s.Value)},

@@ -29,8 +29,10 @@ var table [512]handler
 
 func init() {
 	table = [...]handler{
-		syscall.SYS_CLONE: clone, syscall.SYS_FORK: fork(0), syscall.SYS_VFORK: fork(syscall.CLONE_VM | syscall.CLONE_VFORK),
-		syscall.SYS_EXECVE: execve, sysExecveat: execveat, syscall.SYS_EXIT: exitThread, syscall.SYS_EXIT_GROUP: exitProcess,
+		syscall.SYS_CLONE: clone, syscall.SYS_FORK: fork(0),
+		syscall.SYS_VFORK:  fork(syscall.CLONE_VM | syscall.CLONE_VFORK),
+		syscall.SYS_EXECVE: execve, sysExecveat: execveat,
+		syscall.SYS_EXIT: exitThread, syscall.SYS_EXIT_GROUP: exitProcess,
 		syscall.SYS_GETTID: threadID, syscall.SYS_SET_TID_ADDRESS: setIDAddress, syscall.SYS_ARCH_PRCTL: threadRegister,
 		syscall.SYS_PERSONALITY: personality,
 

@@ -196,7 +196,9 @@ func onTimer(f func(t *Thread, a arguments, m *timer) (uintptr, error)) handler 
 }
 
 func (m *timer) describe() vfs.Itimerspec {
-	return vfs.Itimerspec{Interval: syscall.NsecToTimespec(int64(m.period)), Value: syscall.NsecToTimespec(int64(m.left()))}
+	return vfs.Itimerspec{
+		Interval: syscall.NsecToTimespec(int64(m.period)), Value: syscall.NsecToTimespec(int64(m.left())),
+	}
 }
 
 func setTimer(t *Thread, a arguments, m *timer) (uintptr, error) {

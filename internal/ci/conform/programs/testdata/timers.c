@@ -50,7 +50,8 @@ CASE(timerWithThread) {
 	timer_t t;
 	int ends[2];
 	must(pipe(ends));
-	struct sigevent event = {.sigev_notify = SIGEV_THREAD, .sigev_notify_function = ring, .sigev_value.sival_ptr = ends};
+	struct sigevent event = {.sigev_notify = SIGEV_THREAD, .sigev_notify_function = ring};
+	event.sigev_value.sival_ptr = ends;
 	must(timer_create(CLOCK_REALTIME, &event, &t));
 	must(timer_settime(t, TIMER_ABSTIME, &(struct itimerspec){.it_value = soon(CLOCK_REALTIME)}, NULL));
 	hear(ends), say("it has rung");
