@@ -32,8 +32,10 @@
 // and others) still reach the real machine.
 //
 // Real programs need linux/amd64. A thread loses its turn only at a system call, a reading of the clock, or
-// an instruction such as PAUSE. The runtime of a real Go program can wait for another thread without any
-// of these. Generated code gets the real answers of CPUID and RDTSC. CPU time counts calls and polling, but
-// no computing. There are no message queues and no namespaces. The objects of System V and the files in
-// /dev/shm end with the node's first process. The name server has only IPv4 addresses, and only UDP.
+// an instruction such as PAUSE. A real program with the runtime of Go sees one CPU, and can spin if
+// GOMAXPROCS is raised. Generated code gets the real answers of CPUID and RDTSC. CPU time counts calls and
+// polling, but no computing.
+//
+// There are no message queues and no namespaces. The objects of System V and the files in /dev/shm end
+// with the node's first process. The name server has only IPv4 addresses, and only UDP.
 package machine

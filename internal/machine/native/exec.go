@@ -84,6 +84,7 @@ func (t *Thread) exec(dir int, name string, args, env []string) error {
 	t.forgetProgram(fresh)
 	t.name, t.path, t.real, t.args, t.env = path.Base(name), "/"+main.Path, "", args, env
 	t.SetThreadName(t.Pid, t.name)
+	t.oneCPU = main.Go
 	if f := main.Installed(); f != nil {
 		t.real = f.Real
 		t.tellRuns(main.name, f, false)

@@ -28,6 +28,7 @@ type program struct {
 	pending     queue // for any thread
 	signalFiles []*vfs.SignalFile
 	timers      []*timer
+	oneCPU      bool // see affinity
 	usage       usage
 
 	stopped bool

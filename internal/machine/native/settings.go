@@ -52,6 +52,16 @@ func (t *Thread) growStack() error {
 	return nil
 }
 
+// affinity answers sched_getaffinity. The runtime of Go gets one CPU. With more, its collector waits for
+// other threads in loops that make no call, so those threads would never run.
+func affinity(t *Thread, a arguments) (uintptr, error) {
+	size, err := t.shared()
+	if err == nil && t.oneCPU {
+		put(t, a.word(2), uint64(1))
+	}
+	return size, err
+}
+
 // noAttributes answers as a file system without extended attributes does. Tools such as ls and cp ask each file.
 func noAttributes(*Thread, arguments) (uintptr, error) { return 0, syscall.ENOTSUP }
 

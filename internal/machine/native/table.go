@@ -46,6 +46,8 @@ func init() {
 		syscall.SYS_SEMOP: onSemaphores(operate), syscall.SYS_SEMTIMEDOP: onSemaphores(operate),
 
 		syscall.SYS_PRCTL: controlThread, syscall.SYS_SETRLIMIT: setLimit, sysPrlimit: setLimit,
+		syscall.SYS_SCHED_GETAFFINITY: affinity,
+
 		syscall.SYS_GETXATTR: noAttributes, syscall.SYS_LGETXATTR: noAttributes, syscall.SYS_FGETXATTR: noAttributes,
 		syscall.SYS_LISTXATTR: noAttributes, syscall.SYS_LLISTXATTR: noAttributes, syscall.SYS_FLISTXATTR: noAttributes,
 		syscall.SYS_SETXATTR: setAttribute, syscall.SYS_LSETXATTR: setAttribute, syscall.SYS_FSETXATTR: setAttribute,

@@ -63,6 +63,18 @@ whole seconds: 10
 `)
 }
 
+// The collector of Go can spin if it has more than one CPU.
+func TestRuntimeOfGo(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it builds a Go program")
+	}
+	program := filepath.Join(t.TempDir(), "collector")
+	if out, err := exec.Command("go", "build", "-o", program, "testdata/collector.go").CombinedOutput(); err != nil {
+		t.Fatalf("go build: %v\n%s", err, out)
+	}
+	checkNodes(t, program, "== collector\nCPUs: 1\n")
+}
+
 func TestDifferencesAreFound(t *testing.T) {
 	program := compile(t, "planted")
 	machine := onMachine(t, program)

@@ -11,7 +11,8 @@ type functions func(address uint64) (start, size uint64)
 
 var le = binary.LittleEndian
 
-// functionsOf returns the tables of functions that a file has. Stripped files keep them.
+// functionsOf returns the tables of functions that a file has, and notes whether one is Go's. Stripped
+// files keep them.
 func functionsOf(f *elf.File, m *Image, file []byte) (tables []functions) {
 	for _, p := range f.Progs {
 		if p.Type == elf.PT_GNU_EH_FRAME {
@@ -21,6 +22,7 @@ func functionsOf(f *elf.File, m *Image, file []byte) (tables []functions) {
 	text := f.Section(".text")
 	for _, name := range []string{".gopclntab", ".data.rel.ro.gopclntab"} {
 		if s := f.Section(name); s != nil && text != nil {
+			m.Go = true
 			tables = append(tables, goTable(part(file, s.Offset, s.Size), text.Addr))
 		}
 	}

@@ -15,6 +15,7 @@ import (
 // An Image describes an ELF file for linux/amd64.
 type Image struct {
 	Movable     bool // it can lie at any address
+	Go          bool // it has the runtime of Go
 	Entry       uint64
 	Headers     uint64 // the address of its program headers
 	Count       int    // of those
