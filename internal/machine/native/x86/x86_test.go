@@ -56,7 +56,7 @@ func FuzzDecode(f *testing.F) {
 			t.Fatalf("%d bytes of %x", size, code)
 		}
 		if in := Decode(code[:size]); in.Op != None {
-			halted := slices.Clone(code)
+			halted := slices.Clone(code[:size])
 			halted[in.Opcode] = Halt
 			if again := DecodeHalted(halted); again != in || in.Size != size {
 				t.Fatalf("%x has %d bytes and is %+v, but %+v with its trap", code, size, in, again)
