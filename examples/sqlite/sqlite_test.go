@@ -16,6 +16,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"log"
 	"os"
 	"sync/atomic"
 	"testing"
@@ -29,16 +30,47 @@ import (
 	"github.com/tetratelabs/wazero"
 )
 
-// TestMain has SQLite compiled before a world needs it. Each process of a node loads it again, and
-// finds the machine code in the cache. Memory is bounded, because what a crash takes is never closed.
+// machineCode is a directory with SQLite as wazero has compiled it.
+var machineCode string
+
+// TestMain has SQLite compiled before a world needs it.
 func TestMain(m *testing.M) {
-	const pages = 512 // of 64 KiB
-	sqlite3.RuntimeConfig = wazero.NewRuntimeConfig().WithMemoryLimitPages(pages).WithCompilationCache(wazero.NewCompilationCache())
-	if err := sqlite3.Initialize(); err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		os.Exit(1)
+	var err error
+	if machineCode, err = os.MkdirTemp("", "sqlite-"); err != nil {
+		log.Fatal(err)
 	}
-	os.Exit(m.Run())
+	defer os.RemoveAll(machineCode)
+	if sqlite3.RuntimeConfig, err = load(); err != nil {
+		log.Fatal(err)
+	}
+	m.Run()
+}
+
+// load returns settings under which a process finds SQLite compiled in memory. Each world needs its own: every
+// process leaves a module in the cache, and the next world would take more steps to search it.
+// Memory is bounded, because what a crash takes is never closed.
+func load() (wazero.RuntimeConfig, error) {
+	cache, err := wazero.NewCompilationCacheWithDir(machineCode)
+	if err != nil {
+		return nil, err
+	}
+	const pages = 512 // of 64 KiB
+	config := wazero.NewRuntimeConfig().WithMemoryLimitPages(pages).WithCompilationCache(cache)
+	ctx := context.Background()
+	_, err = wazero.NewRuntimeWithConfig(ctx, config).CompileModule(ctx, sqlite3.Binary)
+	return config, err
+}
+
+// onSQLite adds a node that finds SQLite compiled.
+func onSQLite(w *sim.World, name string, run func(context.Context, *sim.Node) error) *sim.Node {
+	config, err := load()
+	if err != nil {
+		w.Fatalf("load SQLite: %v", err)
+	}
+	return w.Node(name, func(ctx context.Context, n *sim.Node) error {
+		sqlite3.RuntimeConfig = config
+		return run(ctx, n)
+	})
 }
 
 // crashes is how often a world takes the power away.
@@ -57,7 +89,7 @@ func TestCrashes(t *testing.T) {
 			}
 			l.journal = "PRAGMA journal_mode=DELETE; PRAGMA synchronous=" + level
 		}
-		db := w.Node("db", l.serve)
+		db := onSQLite(w, "db", l.serve)
 		for range crashes {
 			time.Sleep(time.Duration(w.Rand("crash").Int64N(int64(200 * time.Millisecond))))
 			db.Crash()
@@ -77,7 +109,7 @@ func TestCrashes(t *testing.T) {
 func TestDriver(t *testing.T) {
 	sim.Config{Runs: 2}.Test(t, func(w *sim.World) {
 		var starts atomic.Int64
-		n := w.Node("db", func(ctx context.Context, n *sim.Node) error {
+		n := onSQLite(w, "db", func(ctx context.Context, n *sim.Node) error {
 			db, err := sql.Open("sqlite3", "file:starts.db?_pragma=synchronous(extra)")
 			if err != nil {
 				return err
