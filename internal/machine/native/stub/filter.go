@@ -6,6 +6,8 @@ import "syscall"
 
 // filterFlags ask for a listener, and keep the processor's speculation on. With the last, only a fatal
 // signal ends a wait for an answer: so a process that somebody stops does not make its call twice.
+//
+//lint:ignore U1000 The code in assembly uses it.
 const filterFlags = 1<<3 | 1<<2 | 1<<5 // NEW_LISTENER, SPEC_ALLOW, WAIT_KILLABLE_RECV
 
 // frequent are the calls that notify at once, which takes half as long. The others raise SIGSYS, which
