@@ -6,14 +6,18 @@ import (
 	"testing"
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
+	"github.com/terrella-go/terrella/internal/base/installed"
+	"github.com/terrella-go/terrella/internal/machine/native/stub"
 )
 
 func TestDoctor(t *testing.T) {
 	a := call{args: []string{"doctor"}}.run(t)
 	a.want(t, 0, "48 seeds agree, each run twice in 3 processes", "!FAIL")
-	line := regexp.MustCompile(`^(ok    |      )[a-z -]{20}[^ ]`)
+	line := regexp.MustCompile(`^(ok    |note  |      )[A-Za-z -]{20}[^ ]`)
 	names := []string{"go command", "supported release", "toolchain", "self-check", "self-check built", "self-check", "planted flaws", "time taken"}
-	lines := strings.Split(strings.TrimSuffix(a.stdout, "\n"), "\n")
+	names = append(names, aboutServers()...)
+	unfolded := strings.ReplaceAll(a.stdout, "\n"+strings.Repeat(" ", 26), " ")
+	lines := strings.Split(strings.TrimSuffix(unfolded, "\n"), "\n")
 	if len(lines) != len(names) {
 		t.Fatalf("%d lines, want %d:\n%s", len(lines), len(names), a.stdout)
 	}
@@ -22,6 +26,20 @@ func TestDoctor(t *testing.T) {
 			t.Errorf("line %q is not about %q, or not aligned", l, names[i])
 		}
 	}
+}
+
+// aboutServers returns the names of the doctor's last lines, which depend on what this machine has.
+func aboutServers() []string {
+	if stub.Probe() != nil {
+		return []string{"real programs"}
+	}
+	if _, err := installed.Postgres(); err == nil {
+		return []string{"real programs", "servers", "PostgreSQL", "Redis"}
+	}
+	if _, err := installed.Redis(); err == nil {
+		return []string{"real programs", "PostgreSQL", "servers", "Redis"}
+	}
+	return []string{"real programs", "PostgreSQL", "Redis"}
 }
 
 // An environment that names the toolchain already does no harm.
