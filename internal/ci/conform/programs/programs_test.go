@@ -69,7 +69,7 @@ func TestRuntimeOfGo(t *testing.T) {
 		t.Skip("long: it builds a Go program")
 	}
 	program := filepath.Join(t.TempDir(), "collector")
-	if out, err := exec.Command("go", "build", "-o", program, "testdata/collector.go").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-o", program, "./testdata/collector").CombinedOutput(); err != nil {
 		t.Fatalf("go build: %v\n%s", err, out)
 	}
 	checkNodes(t, program, "== collector\nCPUs: 1\n")
