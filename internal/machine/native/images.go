@@ -69,7 +69,8 @@ func withContents(f *hostfs.File, use func([]byte)) error {
 	}
 	return f.Use(func(fd int) error {
 		size := uintptr(f.Size)
-		at, _, errno := syscall.RawSyscall6(syscall.SYS_MMAP, 0, size, syscall.PROT_READ, syscall.MAP_PRIVATE, uintptr(fd), 0)
+		at, _, errno := syscall.RawSyscall6(syscall.SYS_MMAP,
+			0, size, syscall.PROT_READ, syscall.MAP_PRIVATE, uintptr(fd), 0)
 		if errno != 0 {
 			return errno
 		}
@@ -88,7 +89,8 @@ func (t *Thread) Place() string {
 	}
 	offset, function := ip-a.start+a.offset, ""
 	if a.installed != nil {
-		_ = withContents(a.installed, func(file []byte) { function = image.Function(file, offset) }) // else it has no name
+		// After an error it has no name.
+		_ = withContents(a.installed, func(file []byte) { function = image.Function(file, offset) })
 	}
 	if function != "" {
 		function = " (" + function + ")"

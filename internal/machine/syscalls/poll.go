@@ -139,7 +139,8 @@ func selectFiles(p *Task, c *Call) (uintptr, error) {
 		sets[i] = c.bytes(1+i, uintptr(count+63)/64*8)
 		for fd := range count {
 			if sets[i][fd/8]>>(fd%8)&1 != 0 {
-				list, setOf = append(list, pollFd{fd: int32(fd), events: uint16(selected[i]) | pollSelect}), append(setOf, i)
+				list = append(list, pollFd{fd: int32(fd), events: uint16(selected[i]) | pollSelect})
+				setOf = append(setOf, i)
 			}
 		}
 	}
