@@ -48,11 +48,11 @@ func (w *World) installation() *plan.Installation {
 	return all
 }
 
-// hashes has those of installed files. A server and its libraries take a tenth of a second.
-var hashes sync.Map
+// installedHashes keeps the results of hashOf, which reads whole programs.
+var installedHashes sync.Map
 
 func hashOf(f machine.InstalledFile) string {
-	if hash, ok := hashes.Load(f); ok {
+	if hash, ok := installedHashes.Load(f); ok {
 		return hash.(string)
 	}
 	sum := sha256.New()
@@ -65,6 +65,6 @@ func hashOf(f machine.InstalledFile) string {
 		return "unreadable"
 	}
 	hash := hex.EncodeToString(sum.Sum(nil))
-	hashes.Store(f, hash)
+	installedHashes.Store(f, hash)
 	return hash
 }

@@ -62,7 +62,7 @@ func dataDirectoryOf(bin string, schema []string) (*dataDirectory, error) {
 			return nil, err
 		}
 		for _, name := range names {
-			text, err := outside.ReadFile(name, mostSchema)
+			text, err := outside.ReadFile(name, maxSchemaSize)
 			if err == nil {
 				text, err = outside.Text(text)
 			}
@@ -77,8 +77,8 @@ func dataDirectoryOf(bin string, schema []string) (*dataDirectory, error) {
 	return d, d.err
 }
 
-// mostSchema is the size of the largest schema file.
-const mostSchema = 1 << 30
+// maxSchemaSize is the size of the largest schema file.
+const maxSchemaSize = 1 << 30
 
 // schemaFiles returns the files that a name or a pattern stands for. Numbers in their names count by
 // value, so 2_a.sql comes before 10_b.sql.
