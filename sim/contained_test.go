@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strconv"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -103,12 +104,25 @@ func TestNoPacketReachesTheRealMachine(t *testing.T) {
 }
 
 func TestNothingOutlivesAWorld(t *testing.T) {
-	left := func() string {
+	held := func() (all []string) {
 		files, _ := os.ReadDir("/proc/self/fd")
+		for _, f := range files {
+			if to, err := os.Readlink("/proc/self/fd/" + f.Name()); err == nil {
+				all = append(all, "descriptor "+f.Name()+" "+to)
+			}
+		}
 		mapped, _ := os.ReadFile("/proc/self/maps")
-		return fmt.Sprint(descendants(os.Getpid()), len(files), strings.Count(string(mapped), "memfd:"))
+		for line := range strings.Lines(string(mapped)) {
+			if strings.Contains(line, "memfd:") {
+				all = append(all, line)
+			}
+		}
+		for _, pid := range descendants(os.Getpid()) {
+			all = append(all, fmt.Sprint("process ", pid))
+		}
+		return all
 	}
-	before, most := left(), 0
+	before, most := held(), 0
 	for _, end := range []func(*sim.World){func(*sim.World) {}, func(w *sim.World) { w.Fatal("it ends here") }} {
 		outcomes(t, sim.Config{Runs: 1}, func(w *sim.World) {
 			n := w.Exec("a", "sh", "-c", family)
@@ -119,9 +133,10 @@ func TestNothingOutlivesAWorld(t *testing.T) {
 			end(w)
 		})
 	}
-	if after := left(); after != before || most < 6 {
-		t.Errorf("processes, descriptors and mappings: %s before, %s afterwards; %d processes in a world",
-			before, after, most)
+	// The collector may close files of earlier tests meanwhile, so only what is new counts.
+	left := slices.DeleteFunc(held(), func(s string) bool { return slices.Contains(before, s) })
+	if len(left) > 0 || most < 6 {
+		t.Errorf("left over: %q; %d processes in a world", left, most)
 	}
 }
 
