@@ -1,0 +1,66 @@
+package hooks
+
+import (
+	"context"
+	"syscall"
+	"time"
+)
+
+// A Container is all that a deployment says about one node.
+type Container struct {
+	Name     string
+	Aliases  []string // further names, which other nodes may have too
+	Hostname string   // "" for Name
+	Hosts    []string // further lines of /etc/hosts
+
+	// Steps run one after the other at each start, each as a process of its own. The last is the service.
+	Steps []Step
+	Env   []string // as "NAME=value"
+	Dir   string   // the working directory, which is made; "" for the usual one
+	Files *Image   // what the node's new disks have; may be nil
+	Tmpfs []string // directories that are emptied at each start
+	// Ext4 gives the node's disks that file system, as real servers expect, unless the test or a storm
+	// chooses another.
+	Ext4 bool
+
+	Restart     Restart
+	MaxRestarts int            // 0 for any number
+	StopSignal  syscall.Signal // 0 for SIGTERM
+	StopGrace   time.Duration  // 0 for the usual time
+}
+
+// A Step is one process of a container. It has a Program or a Func.
+type Step struct {
+	Program Program
+	// Func runs with the variables of the test's packages, like the boot function of a node. It is given
+	// a *sim.Node. An error is the same as an exit code other than 0.
+	Func    func(ctx context.Context, node any) error
+	Args    []string // os.Args
+	Env     []string // in addition to the container's
+	Dir     string   // "" for the container's
+	Until   bool     // it is repeated each second until it succeeds
+	MayFail bool     // the next step runs even if it fails
+}
+
+// A Program names a main package, as World.Main of package sim does.
+type Program struct {
+	Path string
+	Tags string // build tags, with commas between them
+}
+
+// Restart is a restart policy.
+type Restart uint8
+
+// The policies.
+const (
+	RestartNever Restart = iota
+	RestartOnFailure
+	RestartAlways
+)
+
+// StartContainer adds a node to a *sim.World and starts it. It returns the *sim.Node at once.
+var StartContainer func(world any, c Container) any
+
+// OwnProgram returns a main package in one of Terrella's nested modules, by its directory in the
+// repository, such as "sim/services/servers/kafka". It has the version of the Terrella that runs.
+func OwnProgram(dir string) Program { return Program{Path: "github.com/terrella-go/terrella/" + dir} }

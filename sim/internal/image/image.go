@@ -1,0 +1,42 @@
+// Package image has the published images that a world can run. Package services adds them, and package
+// compose starts them.
+package image
+
+import (
+	"context"
+
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/internal/stack"
+)
+
+// A Kind is a server that stands in for some images.
+type Kind struct {
+	// Names are those of the images, without registry, "library/" and tag: "postgres", "bitnami/postgresql".
+	Names []string
+	// Prepare reads the variables, the command and the files of a service. It runs on the real machine,
+	// once in a process. Tag is the image's, "" if there is none.
+	Prepare func(s *stack.Service, tag string) Server
+}
+
+// A Server is what a service with a known image becomes.
+type Server struct {
+	// Problems and Notes add to those of the service. A version that differs from the tag is a note.
+	Problems []stack.Problem
+	Notes    []string
+	// Programs are the Go programs that Start needs.
+	Programs []hooks.Program
+	// Start adds the node, and returns when the server answers. The container has the node's name, its
+	// aliases, variables and hosts. Start fills in the rest.
+	Start func(w *sim.World, c hooks.Container) *sim.Node
+}
+
+// Kinds has all servers.
+var Kinds []Kind
+
+// A Tool stands in for a client program of an image, such as the one that makes Kafka's topics. It runs
+// on a node, with the variables of the service. Args begin with the command's name.
+type Tool func(ctx context.Context, args []string) error
+
+// Tools has them by the names of the commands, without a directory and without ".sh".
+var Tools = make(map[string]Tool)
