@@ -8,19 +8,52 @@ import (
 )
 
 // An Option changes how a server is set up. One that makes no sense for the server fails the world.
-type Option struct{ apply func(*options) error }
+type Option struct {
+	name  string // of the function that makes it
+	apply func(*options) error
+}
 
 type options struct {
 	settings []setting // the last of a name holds
 	schema   []string
 	primary  *Server
+	more     []any // what the options of one kind add, in types of its own; see given
+}
+
+// apply takes a list of options, and refuses those that a kind does not have.
+func (o *options) apply(k kind, list []Option) error {
+	title, names := k.takes()
+	for _, option := range list {
+		switch {
+		case option.apply == nil:
+			return errors.New("an option is empty")
+		case len(names) == 0:
+			return fmt.Errorf("%s has no option %s, and no others", title, option.name)
+		case !slices.Contains(names, option.name):
+			return fmt.Errorf("%s has no option %s; it has %s", title, option.name, strings.Join(names, ", "))
+		}
+		if err := option.apply(o); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// given returns the values of one type that options have added, in order.
+func given[T any](o *options) (values []T) {
+	for _, v := range o.more {
+		if v, ok := v.(T); ok {
+			values = append(values, v)
+		}
+	}
+	return values
 }
 
 type setting struct{ name, value string }
 
 // Setting sets a parameter of postgresql.conf or of redis.conf, such as "fsync" or "maxmemory".
 func Setting(name, value string) Option {
-	return Option{func(o *options) error {
+	return Option{"Setting", func(o *options) error {
 		if name == "" || strings.ContainsAny(name, "= \t\n\x00") || name[0] == '-' {
 			return fmt.Errorf("%q is no name of a setting", name)
 		}
@@ -33,7 +66,7 @@ func Setting(name, value string) Option {
 // pattern such as "migrations/*.up.sql", whose files run in the order of their numbers. An error in a file
 // fails the world.
 func Schema(files ...string) Option {
-	return Option{func(o *options) error {
+	return Option{"Schema", func(o *options) error {
 		if len(files) == 0 {
 			return errors.New("the option Schema names no file")
 		}
@@ -45,7 +78,7 @@ func Schema(files ...string) Option {
 // AppendOnly has Redis log each write. Sync says when the log is made durable: "always", "everysec" or
 // "no". Without this option Redis only saves a snapshot now and then, as it does by default.
 func AppendOnly(sync string) Option {
-	return Option{func(o *options) error {
+	return Option{"AppendOnly", func(o *options) error {
 		if !slices.Contains([]string{"always", "everysec", "no"}, sync) {
 			return fmt.Errorf(`the option AppendOnly has %q; want "always", "everysec" or "no"`, sync)
 		}
@@ -57,7 +90,7 @@ func AppendOnly(sync string) Option {
 // ReplicaOf makes the server an asynchronous, streaming replica of another. It has the schema and the
 // settings of its primary, and answers reads. [Server.Promote] makes it a primary.
 func ReplicaOf(primary *Server) Option {
-	return Option{func(o *options) error {
+	return Option{"ReplicaOf", func(o *options) error {
 		if primary == nil {
 			return errors.New("the option ReplicaOf has no server")
 		}

@@ -40,11 +40,13 @@ var postgresSettings = []setting{
 	{"max_files_per_process", "64"}, // each start opens so many
 }
 
+func (p *postgres) takes() (string, []string) {
+	return "PostgreSQL", []string{"Schema", "Setting", "ReplicaOf"}
+}
+
 func (p *postgres) prepare(s *Server) (_ *hooks.Image, err error) {
 	o := &s.options
 	switch {
-	case o.value("appendonly", "") != "":
-		return nil, errors.New(`the option AppendOnly is for Redis; PostgreSQL has the setting "fsync"`)
 	case o.primary != nil && o.schema != nil:
 		return nil, errors.New("a replica has the schema of its primary, and none of its own")
 	case o.primary != nil:

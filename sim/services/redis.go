@@ -40,10 +40,11 @@ var redisFiles = sync.OnceValues(func() (*hooks.Image, error) {
 	return hooks.NewImage(func(d any) error { return d.(*disk.Disk).MkdirAll(redisDir[1:]+"/appendonlydir", 0o755) })
 })
 
+func (r *redis) takes() (string, []string) {
+	return "Redis", []string{"Setting", "AppendOnly", "ReplicaOf"}
+}
+
 func (r *redis) prepare(s *Server) (_ *hooks.Image, err error) {
-	if s.options.schema != nil {
-		return nil, errors.New("the option Schema is for PostgreSQL")
-	}
 	if r.server, err = installed.Redis(); err != nil {
 		return nil, err
 	}

@@ -19,25 +19,45 @@ import (
 	"github.com/terrella-go/terrella/sim"
 )
 
-// A Server is a database server, and the node that it runs on.
+// A Server is a database or another service, and the node that it runs on.
 type Server struct {
 	*sim.Node
-	name    string
-	options options
-	kind    kind
+	name      string
+	options   options
+	kind      kind
+	container hooks.Container
 
 	ready, promote, promoted *event
 }
 
-// A kind is what differs between PostgreSQL and Redis. Its methods with a context run on the server's node.
+// A kind is what differs between servers. Each is also a realKind or a goKind.
 type kind interface {
-	// prepare checks the options, and returns what a new disk has. It uses the real machine.
+	// takes returns what the server is called, and the names of the options that it has.
+	takes() (title string, options []string)
+	// prepare reads the options, and returns what a new disk has, or nil. It uses the real machine. It may
+	// change the server's container.
 	prepare(s *Server) (*hooks.Image, error)
 	port(s *Server) string
 	url(s *Server) string
+	// answers reports whether the server is ready. It is asked until it is.
+	answers(ctx context.Context, s *Server) bool
+}
+
+// A realKind is an installed program. Its methods with a context run on the server's node.
+type realKind interface {
 	// serve runs the server until it ends.
 	serve(ctx context.Context, s *Server, n *sim.Node) error
-	answers(ctx context.Context, s *Server) bool
+}
+
+// A goKind is a Go program. Its process has no variables of this package, so the goroutine that starts the
+// server calls answers, which can use Server.dial.
+type goKind interface {
+	// step returns the program and its arguments.
+	step(s *Server) hooks.Step
+}
+
+// A replicaKind is a realKind that has the option ReplicaOf.
+type replicaKind interface {
 	// lead asks a replica to be a primary, and reports whether it is one.
 	lead(ctx context.Context, s *Server) bool
 }
@@ -78,32 +98,40 @@ func (e *event) await() bool {
 }
 
 func start(w *sim.World, name string, k kind, list []Option) *Server {
-	s := &Server{name: name, kind: k, ready: newEvent(), promote: newEvent(), promoted: newEvent()}
+	return startIn(w, hooks.Container{Name: name}, k, list)
+}
+
+// startIn adds a server's node, and returns when the server answers. It fills in the container's steps
+// and its disk.
+func startIn(w *sim.World, c hooks.Container, k kind, list []Option) *Server {
+	s := &Server{name: c.Name, kind: k, container: c, ready: newEvent(), promote: newEvent(), promoted: newEvent()}
 	var files *hooks.Image
 	var err error
 	kernel.Unmarked(0, func() { kernel.OnRealMachine(func() { files, err = s.prepare(list) }) })
 	if err != nil {
-		w.Fatalf("services: node %s: %v", name, err)
+		w.Fatalf("services: node %s: %v", s.name, err)
 	}
-	s.Node = hooks.NewNode(w, name, files, s.boot).(*sim.Node)
-	if !s.ready.await() {
-		w.Fatalf("services: the server of node %s does not answer after %v; its log may say why", name, patience)
+	step, ready := hooks.Step{Func: s.boot}, s.ready.await
+	if g, ok := k.(goKind); ok {
+		step, ready = g.step(s), s.askFromOutside
+	}
+	s.container.Steps, s.container.Files, s.container.Ext4 = []hooks.Step{step}, files, true
+	s.Node = hooks.StartContainer(w, s.container).(*sim.Node)
+	if !ready() {
+		w.Fatalf("services: the server of node %s does not answer after %v; its log may say why", s.name, patience)
 	}
 	hooks.ForgetLines(s.Node) // a start that has worked explains no failure
 	return s
 }
 
 func (s *Server) prepare(list []Option) (*hooks.Image, error) {
-	if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" {
-		return nil, errors.New("terrella: this system can't run real programs in a world: they need linux/amd64")
-	}
-	for _, o := range list {
-		if o.apply == nil {
-			return nil, errors.New("an option is empty")
-		}
-		if err := o.apply(&s.options); err != nil {
+	if _, ok := s.kind.(realKind); ok {
+		if err := canRunRealPrograms(); err != nil {
 			return nil, err
 		}
+	}
+	if err := s.options.apply(s.kind, list); err != nil {
+		return nil, err
 	}
 	if p := s.options.primary; p != nil {
 		if reflect.TypeOf(p.kind) != reflect.TypeOf(s.kind) {
@@ -116,29 +144,52 @@ func (s *Server) prepare(list []Option) (*hooks.Image, error) {
 	return s.kind.prepare(s)
 }
 
-// boot is the node's process. It does what an init system and an operator do.
-func (s *Server) boot(ctx context.Context, n *sim.Node) error {
+func canRunRealPrograms() error {
+	if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" {
+		return errors.New("terrella: this system can't run real programs in a world: they need linux/amd64")
+	}
+	return nil
+}
+
+// boot is the process of a real program's node. It does what an init system and an operator do.
+func (s *Server) boot(ctx context.Context, node any) error {
 	watching, stop := context.WithCancel(ctx)
 	defer stop()
 	go s.watch(watching)
-	return s.kind.serve(ctx, s, n)
+	return s.kind.(realKind).serve(ctx, s, node.(*sim.Node))
 }
 
 // watch notes when the server first answers, and promotes it when it is told to.
 func (s *Server) watch(ctx context.Context) {
-	retry := func(until *event, done func(context.Context, *Server) bool) {
-		for pause := time.Millisecond; !until.occurred() && ctx.Err() == nil; pause = min(2*pause, 100*time.Millisecond) {
-			if time.Sleep(pause); done(ctx, s) {
-				until.occur()
-			}
-		}
-	}
-	retry(s.ready, s.kind.answers)
+	s.retry(ctx, s.ready, s.kind.answers)
 	select {
 	case <-s.promote.done:
-		retry(s.promoted, s.kind.lead)
+		s.retry(ctx, s.promoted, s.kind.(replicaKind).lead)
 	case <-ctx.Done():
 	}
+}
+
+// retry has an event occur once a function reports true. It gives up when the context ends.
+func (s *Server) retry(ctx context.Context, until *event, done func(context.Context, *Server) bool) {
+	for pause := time.Millisecond; !until.occurred() && ctx.Err() == nil; pause = min(2*pause, 100*time.Millisecond) {
+		if time.Sleep(pause); done(ctx, s) {
+			until.occur()
+		}
+	}
+}
+
+// askFromOutside reports whether the server answers in time.
+func (s *Server) askFromOutside() bool {
+	ctx, stop := context.WithTimeout(context.Background(), patience)
+	defer stop()
+	s.retry(ctx, s.ready, s.kind.answers)
+	return s.ready.occurred()
+}
+
+// dial connects to a port of the server from its own node, where no fault of the network is in the way. It
+// is for goroutines outside the server's process.
+func (s *Server) dial(ctx context.Context, port string) (net.Conn, error) {
+	return s.Net().DialContext(ctx, "tcp", net.JoinHostPort("127.0.0.1", port))
 }
 
 // follows reports whether the server is to start as a replica.
