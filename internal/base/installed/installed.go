@@ -3,12 +3,14 @@ package installed
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 )
 
 // Postgres returns the directory that has the programs of PostgreSQL. It looks on the PATH, then for the
@@ -25,6 +27,39 @@ func Postgres() (dir string, err error) {
 	return "", missing("PostgreSQL", "postgresql", "postgresql")
 }
 
+// PostgresExtension returns an error unless the PostgreSQL in a directory has an extension. The error names
+// its packages; that of conda-forge may be "".
+func PostgresExtension(bin, name, debian, conda string) error {
+	prefix := filepath.Dir(bin)
+	for _, share := range []string{
+		filepath.Join(prefix, "share"), filepath.Join(prefix, "share", "postgresql"),
+		filepath.Join(prefix, "share", "pgsql"), strings.Replace(prefix, "/lib/", "/share/", 1),
+	} {
+		if _, err := os.Stat(filepath.Join(share, "extension", name+".control")); err == nil {
+			return nil
+		}
+	}
+	text := fmt.Sprintf("the PostgreSQL in %s lacks the extension %s. With the packages of apt.postgresql.org, run\n"+
+		"    sudo apt-get install %s", bin, name, debian)
+	if conda != "" {
+		text += "\nWith those of conda-forge, run\n    micromamba install -n postgresql -c conda-forge " + conda
+	}
+	return errors.New(text)
+}
+
+// MariaDB returns the path of mariadbd, and the directory of its other programs. It looks on the PATH, then
+// in the system's directories, then in environments of conda.
+func MariaDB() (server, bin string, err error) {
+	for _, dir := range slices.Concat(onPath(), []string{"/usr/local/mysql/bin", "/usr/sbin", "/usr/libexec"}, inConda()) {
+		server, err := filepath.EvalSymlinks(filepath.Join(dir, "mariadbd"))
+		bin := filepath.Join(filepath.Dir(filepath.Dir(server)), "bin")
+		if err == nil && isProgram(server) && isProgram(filepath.Join(bin, "mariadb")) {
+			return server, bin, nil
+		}
+	}
+	return "", "", missing("MariaDB", "mariadb-server", "")
+}
+
 // Redis returns the path of redis-server, or else of valkey-server. It looks on the PATH, then in the
 // system's directories, then in environments of conda.
 func Redis() (server string, err error) {
@@ -38,7 +73,12 @@ func Redis() (server string, err error) {
 	return "", missing("Redis", "redis-server", "redis-server")
 }
 
+// missing says how to install a server. Conda is "" if conda-forge has no such package.
 func missing(name, debian, conda string) error {
+	if conda == "" {
+		return fmt.Errorf("%s is not installed. On Debian or Ubuntu, run\n    sudo apt-get install %s\n"+
+			"Elsewhere, or without root, put the directory of its server on the PATH", name, debian)
+	}
 	return fmt.Errorf("%s is not installed. On Debian or Ubuntu, run\n    sudo apt-get install %s\n"+
 		"Elsewhere, or without root, run\n    micromamba create -n %s -c conda-forge %[3]s", name, debian, conda)
 }

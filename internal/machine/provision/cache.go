@@ -29,7 +29,7 @@ func Cached(kind, name string, s Step) (image *hooks.Image, err error) {
 		file := filepath.Join(entry.Dir, "files.zip")
 		if noCache == nil {
 			archive, _ := os.ReadFile(file) // one that is missing or damaged is made again
-			if image, err = unpack(archive); err == nil {
+			if image, err = s.unpack(archive); err == nil {
 				return
 			}
 		}
@@ -40,7 +40,7 @@ func Cached(kind, name string, s Step) (image *hooks.Image, err error) {
 		if noCache == nil && os.MkdirAll(entry.Dir, 0o755) == nil && wholefile.Write(file, archive) == nil {
 			cache.Trim()
 		}
-		image, err = unpack(archive)
+		image, err = s.unpack(archive)
 	})
 	return image, err
 }
@@ -58,7 +58,12 @@ func release() string {
 }
 
 // archive runs a step, and returns its directory as a zip file. That has checksums, and is not compressed.
-func (s Step) archive() ([]byte, error) {
+func (s Step) archive() (_ []byte, err error) {
+	if s.First != nil {
+		if s.Before, err = s.First(); err != nil {
+			return nil, err
+		}
+	}
 	d, err := s.run()
 	if err != nil {
 		return nil, err
@@ -105,7 +110,7 @@ func contents(d *disk.Disk, name string, mode fs.FileMode) ([]byte, error) {
 	return disk.ReadFile(d, name)
 }
 
-func unpack(archive []byte) (*hooks.Image, error) {
+func (s Step) unpack(archive []byte) (*hooks.Image, error) {
 	r, err := zip.NewReader(bytes.NewReader(archive), int64(len(archive)))
 	if err != nil {
 		return nil, err
@@ -115,6 +120,9 @@ func unpack(archive []byte) (*hooks.Image, error) {
 			if err := unpackFile(to.(*disk.Disk), f); err != nil {
 				return err
 			}
+		}
+		if s.Around != nil {
+			return s.Around(to.(*disk.Disk))
 		}
 		return nil
 	})

@@ -4,7 +4,10 @@
 // machine, and makes the same bytes wherever the same programs are installed.
 package provision
 
-import "github.com/terrella-go/terrella/internal/hooks"
+import (
+	"github.com/terrella-go/terrella/disk"
+	"github.com/terrella-go/terrella/internal/hooks"
+)
 
 // A Step is a script that makes a directory.
 type Step struct {
@@ -14,6 +17,11 @@ type Step struct {
 	Before    *hooks.Image // what the disk has at first; may be nil
 	Files     []File       // what it has besides
 	Keep      string       // the directory
+
+	// First, unless it is nil, makes Before. It is called only if the step has to run.
+	First func() (*hooks.Image, error)
+	// Around, unless it is nil, writes files outside the directory. The script sees them, and the result has them.
+	Around func(*disk.Disk) error
 }
 
 // A File is one that a step reads. Its name is absolute.

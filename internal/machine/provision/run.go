@@ -71,5 +71,8 @@ func (s Step) newDisk() (*disk.Disk, error) {
 			return nil, err
 		}
 	}
+	if s.Around != nil {
+		return d, s.Around(d)
+	}
 	return d, nil
 }
