@@ -31,6 +31,10 @@ func need(t testing.TB, find func() (string, error)) {
 func needPostgres(t testing.TB) { need(t, installed.Postgres) }
 func needRedis(t testing.TB)    { need(t, installed.Redis) }
 
+func needMariaDB(t testing.TB) {
+	need(t, func() (string, error) { server, _, err := installed.MariaDB(); return server, err })
+}
+
 // A client sends a server one line at a time, and connects again after an error. The main module has no
 // drivers.
 type client struct {
@@ -55,6 +59,9 @@ func (c *client) do(format string, args ...any) (value string, err error) {
 		c.in = bufio.NewReader(c.conn)
 	}
 	c.conn.SetDeadline(time.Now().Add(patience))
+	if strings.HasPrefix(c.server.URL(), "root@") {
+		return c.askMariaDB(fresh, fmt.Sprintf(format, args...))
+	}
 	if !sql {
 		return c.command(fmt.Sprintf(format, args...))
 	}

@@ -56,10 +56,23 @@ func dataDirectoryOf(bin string, schema []string) (*dataDirectory, error) {
 		return d, d.err
 	}
 	step.Script, step.Before = loadSchema, d.image
-	for _, pattern := range schema {
+	err = readSchema(schema, func(name string, text []byte) {
+		at := "/tmp/" + strconv.Itoa(len(step.Files)) + "//" + filepath.Base(name)
+		step.Files, step.Args = append(step.Files, provision.File{Name: at, Data: text}), append(step.Args, at)
+	})
+	if err != nil {
+		return nil, err
+	}
+	d = dataDirectoryBy(step, build)
+	return d, d.err
+}
+
+// readSchema calls each for the files that some names or patterns stand for, in order.
+func readSchema(patterns []string, each func(name string, text []byte)) error {
+	for _, pattern := range patterns {
 		names, err := schemaFiles(pattern)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		for _, name := range names {
 			text, err := outside.ReadFile(name, maxSchemaSize)
@@ -67,14 +80,12 @@ func dataDirectoryOf(bin string, schema []string) (*dataDirectory, error) {
 				text, err = outside.Text(text)
 			}
 			if err != nil {
-				return nil, fmt.Errorf("the schema %s: %w", name, err)
+				return fmt.Errorf("the schema %s: %w", name, err)
 			}
-			at := "/tmp/" + strconv.Itoa(len(step.Files)) + "//" + filepath.Base(name)
-			step.Files, step.Args = append(step.Files, provision.File{Name: at, Data: text}), append(step.Args, at)
+			each(name, text)
 		}
 	}
-	d = dataDirectoryBy(step, build)
-	return d, d.err
+	return nil
 }
 
 // maxSchemaSize is the size of the largest schema file.

@@ -51,7 +51,7 @@ func given[T any](o *options) (values []T) {
 
 type setting struct{ name, value string }
 
-// Setting sets a parameter of postgresql.conf or of redis.conf, such as "fsync" or "maxmemory".
+// Setting sets a parameter of postgresql.conf, of redis.conf or of MariaDB's my.cnf, such as "fsync" or "maxmemory".
 func Setting(name, value string) Option {
 	return Option{"Setting", func(o *options) error {
 		if name == "" || strings.ContainsAny(name, "= \t\n\x00") || name[0] == '-' {
@@ -62,9 +62,9 @@ func Setting(name, value string) Option {
 	}}
 }
 
-// Schema has psql run SQL files, in order, when PostgreSQL's data directory is made. A name may be a
-// pattern such as "migrations/*.up.sql", whose files run in the order of their numbers. An error in a file
-// fails the world.
+// Schema has the client of PostgreSQL or of MariaDB run SQL files, in order, when the data directory is made.
+// A name may be a pattern such as "migrations/*.up.sql", whose files run in the order of their numbers. An
+// error in a file fails the world.
 func Schema(files ...string) Option {
 	return Option{"Schema", func(o *options) error {
 		if len(files) == 0 {

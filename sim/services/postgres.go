@@ -121,10 +121,12 @@ func createDurably(name string) error {
 	return dir.Sync()
 }
 
-// answers reads the server's state where pg_ctl does. To connect would fill the log with refusals.
-func (p *postgres) answers(context.Context, *Server) bool {
+func (p *postgres) answers(context.Context, *Server) bool { return postgresIsReady(dataDir) }
+
+// postgresIsReady reads the server's state where pg_ctl does. To connect would fill the log with refusals.
+func postgresIsReady(data string) bool {
 	const stateLine = 7
-	text, _ := os.ReadFile(dataDir + "/postmaster.pid") // it may not be there yet
+	text, _ := os.ReadFile(data + "/postmaster.pid") // it may not be there yet
 	lines := strings.Split(string(text), "\n")
 	return len(lines) > stateLine && slices.Contains([]string{"ready", "standby"}, strings.TrimSpace(lines[stateLine]))
 }

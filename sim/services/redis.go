@@ -22,6 +22,7 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/services/internal/recipe"
 )
 
 // Redis adds a node that runs the installed Redis or Valkey, and returns when that answers. A replica has
@@ -77,7 +78,8 @@ func (r *redis) serve(ctx context.Context, s *Server, n *sim.Node) error {
 	}
 	err := run(ctx, syscall.SIGTERM, r.server, args...)
 	var exit *exec.ExitError
-	if errors.As(err, &exit) && exit.ExitCode() == 1 && r.repairLog(ctx, n) {
+	log := recipe.RedisLog{Dir: redisDir, Folder: "appendonlydir", Name: "appendonly.aof"}
+	if errors.As(err, &exit) && exit.ExitCode() == 1 && repairRedisLog(ctx, n, r.server, log) {
 		return run(ctx, syscall.SIGTERM, r.server, args...)
 	}
 	return err
@@ -86,15 +88,15 @@ func (r *redis) serve(ctx context.Context, s *Server, n *sim.Node) error {
 // damage matches what redis-check-aof says of a file: its name since Redis 7, and how much of it is whole.
 var damage = regexp.MustCompile(`AOF analyzed: (?:filename=([^,/]+), )?size=\d+, ok_up_to=(\d+),.* diff=[1-9]`)
 
-// repairLog does what Redis tells an operator to do, and reports whether it did. A power failure can leave
+// repairRedisLog does what Redis tells an operator to do, and reports whether it did. A power failure can leave
 // zeros in the part of the log that was not synced, and Redis does not start then. The repair cuts the log
 // off there.
-func (r *redis) repairLog(ctx context.Context, n *sim.Node) bool {
-	log, dir := redisDir+"/appendonly.aof", redisDir+"/appendonlydir/"
+func repairRedisLog(ctx context.Context, n *sim.Node, server string, at recipe.RedisLog) bool {
+	log, dir := at.Dir+"/"+at.Name, at.Dir+"/"+at.Folder+"/"
 	if _, err := os.Stat(log); err != nil {
-		log = dir + "appendonly.aof.manifest"
+		log = dir + at.Name + ".manifest"
 	}
-	cmd := exec.CommandContext(ctx, strings.TrimSuffix(r.server, "server")+"check-aof", log)
+	cmd := exec.CommandContext(ctx, strings.TrimSuffix(server, "server")+"check-aof", log)
 	cmd.Env = environment
 	said, _ := cmd.Output() // it fails if it finds damage
 	found := damage.FindStringSubmatch(string(said))

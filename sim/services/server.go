@@ -197,9 +197,14 @@ func (s *Server) follows() bool { return s.options.primary != nil && !s.promote.
 
 // run runs a program on the node, with the node's log as its output. The end of the context sends it a signal.
 func run(ctx context.Context, stop os.Signal, program string, args ...string) error {
+	return runWith(ctx, environment, stop, program, args...)
+}
+
+// runWith is run with other variables.
+func runWith(ctx context.Context, env []string, stop os.Signal, program string, args ...string) error {
 	cmd := exec.CommandContext(ctx, program, args...)
 	log := os.NewFile(1, "log") // the test may have replaced os.Stdout
-	cmd.Stdout, cmd.Stderr, cmd.Env = log, log, environment
+	cmd.Stdout, cmd.Stderr, cmd.Env = log, log, env
 	cmd.Cancel = func() error { return cmd.Process.Signal(stop) }
 	if err := cmd.Run(); err != nil {
 		return fmt.Errorf("%s: %w", filepath.Base(program), err)

@@ -1,0 +1,116 @@
+package recipe
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"os"
+	"slices"
+
+	"github.com/terrella-go/terrella/disk"
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/kernel/turn"
+	"github.com/terrella-go/terrella/internal/machine/provision"
+)
+
+// Disk returns what a new disk of the server has. It uses the real machine.
+func (r *Recipe) Disk() (*hooks.Image, error) {
+	r.disk.mu.Lock()
+	defer r.disk.mu.Unlock()
+	if r.disk.image == nil && r.disk.err == nil {
+		r.disk.image, r.disk.err = r.makeDisk()
+	}
+	return r.disk.image, r.disk.err
+}
+
+// makeDisk runs the steps. Only the last sees the service's files, so an edit of those repeats no other.
+func (r *Recipe) makeDisk() (*hooks.Image, error) {
+	if len(r.steps) == 0 {
+		return hooks.NewImage(func(d any) error { return r.fill(d.(*disk.Disk)) })
+	}
+	hash := sha256.New()
+	fmt.Fprintf(hash, "%q", r.Dirs)
+	for _, f := range r.files {
+		data, err := f.contents()
+		if err != nil {
+			return nil, err
+		}
+		fmt.Fprintf(hash, "%q %v %d:", f.Path, f.Mode, len(data))
+		hash.Write(data)
+	}
+	steps := slices.Clone(r.steps)
+	steps[len(steps)-1].Around = r.fill
+	image, err := resultOf(steps, fmt.Sprintf("%x", hash.Sum(nil)))
+	if err != nil {
+		return nil, fmt.Errorf("cannot make the data directory: %w", err)
+	}
+	return image, nil
+}
+
+// fill writes all but the data directory.
+func (r *Recipe) fill(d *disk.Disk) error {
+	files := slices.Clone(r.files)
+	for _, dir := range r.Dirs {
+		var f file
+		f.Path, f.Mode = dir, os.ModeDir|0o755
+		files = append(files, f)
+	}
+	for _, f := range files {
+		if err := f.writeTo(d); err != nil {
+			return fmt.Errorf("the file %s: %w", f.Path, err)
+		}
+	}
+	return nil
+}
+
+// results has what steps have made for this process, by the hash of how.
+var results struct {
+	mu   turn.Lock
+	made map[string]result
+}
+
+type result struct {
+	image *hooks.Image
+	err   error
+}
+
+// resultOf returns what some steps make, one after the other. Files tells apart what the last one reads.
+func resultOf(steps []provision.Step, files string) (*hooks.Image, error) {
+	last := steps[len(steps)-1]
+	server, err := os.Stat(last.Program)
+	if err != nil {
+		return nil, err
+	}
+	hash := sha256.New()
+	fmt.Fprint(hash, server.Size(), server.ModTime().UnixNano(), files)
+	for _, s := range steps {
+		fmt.Fprintf(hash, "%q %q %q %q %q", s.Program, s.Script, s.Args, s.Env, s.Keep)
+	}
+	name := fmt.Sprintf("%x", hash.Sum(nil)[:16])
+	results.mu.Lock()
+	made, ok := results.made[name]
+	results.mu.Unlock()
+	if ok {
+		return made.image, made.err
+	}
+	if len(steps) > 1 {
+		last.First = func() (*hooks.Image, error) { return resultOf(steps[:len(steps)-1], "") }
+	}
+	made.image, made.err = provision.Cached("servers", name, last)
+	if last.Around == nil && len(steps) == 1 && files == "" {
+		return made.image, made.err // a first step is rarely needed again
+	}
+	results.mu.Lock()
+	defer results.mu.Unlock()
+	if results.made == nil {
+		results.made = make(map[string]result)
+	}
+	results.made[name] = made
+	return made.image, made.err
+}
+
+// addStep adds a step that runs a script of Bash, which images use for their own.
+func (r *reader) addStep(server, data, script string, env []string) {
+	r.steps = append(r.steps, provision.Step{
+		Script: `exec bash -eo pipefail -c "$1" setup`, Args: []string{script}, Env: env, Program: server, Keep: data,
+	})
+}

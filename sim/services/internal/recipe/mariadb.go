@@ -1,0 +1,208 @@
+package recipe
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/base/installed"
+	"github.com/terrella-go/terrella/sim/internal/stack"
+)
+
+// A mariadb is what the images of MariaDB and MySQL differ in.
+type mariadb struct {
+	*reader
+	server, bin string
+	version     string
+
+	data         string
+	args         []string // of the server, with what its option files say
+	zones        bool     // it has tables of time zones
+	statements   []string // that make the users and the database
+	files        []string
+	root         string // who runs the files
+	rootPassword string
+	database     string // and where; may be ""
+}
+
+// mariadbFlags differ from the server's defaults. None changes what it promises.
+var mariadbFlags = []string{
+	"--character-set-server=utf8mb4", "--skip-name-resolve", "--host-cache-size=0", // as in the images
+	"--socket=/run/mysqld/mysqld.sock",
+	"--innodb-use-native-aio=0", // worlds have none
+	// Each start fills or reads these.
+	"--innodb-buffer-pool-size=16M", "--innodb-log-buffer-size=2M", "--innodb-log-file-size=8M",
+	"--innodb-temp-data-file-path=ibtmp1:3M:autoextend", "--key-buffer-size=1M", "--aria-pagecache-buffer-size=2M",
+	"--innodb-buffer-pool-load-at-startup=0", "--innodb-buffer-pool-dump-at-shutdown=0",
+}
+
+// newMariaDB finds the installation.
+func newMariaDB(s *stack.Service, tag string) (m *mariadb, err error) {
+	m = &mariadb{reader: newReader(s, tag), data: "/var/lib/mysql", root: "root"}
+	if m.server, m.bin, err = installed.MariaDB(); err != nil {
+		return m, err
+	}
+	m.setPath(m.bin, path.Dir(m.server))
+	m.version, err = versionOf(m.server, "--version")
+	return m, err
+}
+
+// PlainMariaDB returns the recipe of a server without an image. Its root has no password. Each file of
+// the schema has a name of its own.
+func PlainMariaDB(flags []string, database string, schema []stack.File) (*Recipe, error) {
+	m, err := newMariaDB(&stack.Service{Files: schema}, "")
+	if err != nil {
+		return nil, err
+	}
+	for _, f := range schema {
+		m.files = append(m.files, f.Path)
+	}
+	m.args, m.database = flags, database
+	m.addRoot("%", "by ''")
+	return m.finish(nil), nil
+}
+
+func mysqlName(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
+
+func mysqlText(text string) string {
+	return "'" + strings.NewReplacer(`'`, `''`, `\`, `\\`, "\n", `\n`, "\r", `\r`).Replace(text) + "'"
+}
+
+func (m *mariadb) sql(statements ...string) { m.statements = append(m.statements, statements...) }
+
+// addUser makes a user, and returns how SQL names it. Proof is what follows "identified".
+func (m *mariadb) addUser(name, host, proof string) (user string) {
+	user = mysqlText(name) + "@" + mysqlText(host)
+	m.sql("create user if not exists "+user, "alter user "+user+" identified "+proof)
+	return user
+}
+
+// addRoot lets the root in from the server's own node, and from others.
+func (m *mariadb) addRoot(host, proof string) {
+	m.sql("grant all on *.* to " + m.addUser(m.root, host, proof) + " with grant option")
+	m.sql("grant all on *.* to " + m.addUser(m.root, "localhost", "by "+mysqlText(m.rootPassword)) + " with grant option")
+}
+
+// flagName returns the name of a long flag, in one spelling.
+func flagName(arg string) string {
+	name, _, _ := strings.Cut(arg, "=")
+	name, ok := strings.CutPrefix(strings.ToLower(strings.ReplaceAll(name, "_", "-")), "--")
+	if !ok {
+		return ""
+	}
+	return strings.TrimPrefix(name, "loose-")
+}
+
+// option returns the value of the server's last flag of a name, and "" if it has none.
+func (m *mariadb) option(name string) (value string) {
+	for i, arg := range m.args {
+		if _, v, joined := strings.Cut(arg, "="); flagName(arg) != name {
+			continue
+		} else if joined {
+			value = v
+		} else if i+1 < len(m.args) && !strings.HasPrefix(m.args[i+1], "-") {
+			value = m.args[i+1]
+		}
+	}
+	return value
+}
+
+// drop removes the flags that a function picks by their names, with their values. It returns the names.
+func (m *mariadb) drop(picks func(name string) bool) (names []string) {
+	var kept []string
+	dropping := false
+	for _, arg := range m.args {
+		if strings.HasPrefix(arg, "-") {
+			if dropping = picks(flagName(arg)); dropping {
+				names = append(names, flagName(arg))
+			}
+		}
+		if !dropping {
+			kept = append(kept, arg)
+		}
+	}
+	m.args = kept
+	return names
+}
+
+// finish makes the recipe. The files of the setup get some more variables.
+func (m *mariadb) finish(variables []string) *Recipe {
+	m.data = m.absolute(cmp.Or(m.option("datadir"), m.data))
+	m.keepDataIn(m.data, allFiles)
+	// All programs of a world have one user, and the installation knows its own places.
+	m.drop(func(name string) bool { return slices.Contains([]string{"user", "basedir", "plugin-dir"}, name) })
+	m.args = slices.Concat(mariadbFlags, m.args, []string{"--datadir=" + m.data, "--pid-file=/run/mysqld/mysqld.pid"})
+	socket := m.option("socket")
+	m.Command = slices.Concat([]string{m.server, "--no-defaults"}, m.args)
+	m.Port, m.PidFile = cmp.Or(m.option("port"), m.plain("MYSQL_TCP_PORT"), "3306"), m.option("pid-file")
+	m.Env = append(m.Env, "MYSQL_UNIX_PORT="+socket)
+	m.Stale = []string{m.PidFile}
+	for _, dir := range []string{"/run/mysqld", "/var/log/mysql", "/var/lib/mysql-files", path.Dir(socket)} {
+		m.Dirs = append(m.Dirs, m.absolute(dir))
+	}
+	m.done()
+	m.addStep(m.server, m.data, m.installScript(), []string{"PATH=" + lookUp(m.Env, "PATH"), "LC_ALL=C", "TZ=UTC"})
+	m.addStep(m.server, m.data, m.setupScript(), Merge(m.Environment(m.service.Env), variables))
+	return m.Recipe
+}
+
+// installScript makes the data directory.
+func (m *mariadb) installScript() string {
+	flags := slices.Clone(mariadbFlags)
+	// These can't change later.
+	for _, name := range []string{"lower-case-table-names", "innodb-page-size", "innodb-data-file-path"} {
+		if value := m.option(name); value != "" {
+			flags = append(flags, "--"+name+"="+value)
+		}
+	}
+	flags = append([]string{"--no-defaults", "--datadir=" + m.data}, flags...)
+	prefix := path.Dir(m.bin)
+	script := "exec >&2\nPATH=$PATH:" + quoted(prefix+"/scripts") + "\n" + line(slices.Concat(
+		[]string{"mariadb-install-db"}, flags, []string{"--basedir=" + prefix, "--cross-bootstrap", "--skip-test-db",
+			"--auth-root-authentication-method=normal"})...)
+	if m.zones {
+		script += "if [ -d /usr/share/zoneinfo ]; then\nmkdir -p /run/mysqld\n" +
+			startMariaDB(append([]string{m.server}, flags...)) +
+			"mariadb-tzinfo-to-sql /usr/share/zoneinfo 2>/dev/null | mariadb --no-defaults -uroot -S " +
+			"/run/mysqld/mysqld.sock mysql\n" + stopMariaDB + "fi\n"
+	}
+	return script
+}
+
+// startMariaDB returns the part of a script that starts a server, which only the script can reach.
+func startMariaDB(command []string) string {
+	command = append(slices.Clone(command), "--skip-networking", "--skip-slave-start", "--pid-file=/tmp/pid",
+		"--skip-log-error", "--read-only=0")
+	return strings.TrimSpace(line(command...)) + ` >/tmp/log 2>&1 &
+server=$!
+until [ -e /tmp/pid ]; do kill -0 $server 2>/dev/null || { cat /tmp/log >&2; exit 1; }; sleep 0.1; done
+`
+}
+
+const stopMariaDB = "kill $server\nwait $server\n"
+
+// setupScript starts the server for a while, makes the users and the database, and runs the files.
+func (m *mariadb) setupScript() string {
+	statements := slices.Concat([]string{
+		"set sql_log_bin = 0, sql_mode = ''", "drop user if exists root@'127.0.0.1', root@'::1'",
+	}, m.statements, []string{"set sql_log_bin = 1"})
+	client := []string{"mariadb", "--no-defaults", "--default-character-set=utf8mb4", "--socket=" + m.option("socket")}
+	asRoot := append(slices.Clone(client), "--user="+m.root, "--comments")
+	if m.database != "" {
+		statements = append(statements, "create database if not exists "+mysqlName(m.database))
+		asRoot = append(asRoot, "--database="+m.database)
+	}
+	return "exec >/dev/null\nunset MYSQL_HOST MYSQL_PWD\n" + line("cd", m.Dir) + startMariaDB(m.Command) +
+		line(append(client, "--user=root", "--execute="+strings.Join(statements, ";\n"))...) +
+		"docker_process_sql() { MYSQL_PWD=" + quoted(m.rootPassword) + " " + strings.TrimSpace(line(asRoot...)) +
+		` "$@"; }` + "\nmysql=(docker_process_sql)\n" +
+		`sql_file() { if [ "$1" = - ]; then docker_process_sql; else docker_process_sql <"$1"; fi; }` + "\n" +
+		m.runFiles(m.files) + stopMariaDB
+}
+
+// SchemaFile returns a file for PlainMariaDB. Number is its place among those of the schema.
+func SchemaFile(number, name string, text []byte) stack.File {
+	name = strings.TrimSuffix(name, ".sql") + ".sql"
+	return stack.File{Path: initDir + "/" + number + "/" + name, Mode: 0o644, Data: text}
+}

@@ -1,0 +1,144 @@
+package recipe
+
+import (
+	"cmp"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/base/installed"
+	"github.com/terrella-go/terrella/sim/internal/stack"
+)
+
+// A postgres is what the images of PostgreSQL differ in.
+type postgres struct {
+	*reader
+	bin   string
+	major int
+
+	data                string
+	superuser, password string
+	initdb              []string // further arguments of that program
+	method              string   // by which other nodes log in; "" for any with a password
+	conf, rules         string   // further lines of postgresql.conf and of pg_hba.conf
+	args                []string // of the server
+	setup               string   // a script that runs before the files
+	files               []string
+	user, userPassword  string // who runs the files
+	database            string // and where
+}
+
+// An Extension is what an image adds to PostgreSQL.
+type Extension struct {
+	name, debian, conda string
+	setup               func(*postgres) // may be nil
+}
+
+// The extensions that have images.
+var (
+	NoExtension = Extension{}
+	Vector      = Extension{"vector", "postgresql-%d-pgvector", "pgvector", nil}
+	PostGIS     = Extension{"postgis", "postgresql-%d-postgis-3", "postgis", (*postgres).addPostGIS}
+	Timescale   = Extension{"timescaledb", "postgresql-%d-timescaledb", "", (*postgres).addTimescale}
+)
+
+// majorInTag matches the version of PostgreSQL in a tag such as "0.8.0-pg16".
+var majorInTag = regexp.MustCompile(`\bpg([0-9.]+)`)
+
+// newPostgres finds the installation.
+func newPostgres(s *stack.Service, tag string, e Extension) (p *postgres, err error) {
+	p = &postgres{reader: newReader(s, tag)}
+	if p.bin, err = installed.Postgres(); err != nil {
+		return p, err
+	}
+	version, err := versionOf(filepath.Join(p.bin, "postgres"), "--version")
+	if err != nil {
+		return p, err
+	}
+	major, _, _ := strings.Cut(version, ".")
+	p.major, _ = strconv.Atoi(major) // else it counts as old
+	if m := majorInTag.FindStringSubmatch(tag); m != nil {
+		tag = m[1]
+	} else if e.name != "" && e.name != PostGIS.name {
+		tag = "" // it has the version of the extension
+	}
+	p.compare("PostgreSQL", version, tag)
+	p.setPath(p.bin)
+	if e.name != "" {
+		err = installed.PostgresExtension(p.bin, e.name, strings.ReplaceAll(e.debian, "%d", major), e.conda)
+	}
+	return p, err
+}
+
+// Postgres reads a service with the image postgres, or with one that adds an extension to that.
+func (e Extension) Postgres(s *stack.Service, tag string) *Recipe {
+	p, err := newPostgres(s, tag, e)
+	if err != nil {
+		return p.fail(err)
+	}
+	var serves bool
+	if p.args, serves = p.arguments("postgres"); !serves {
+		return p.done()
+	}
+	p.data = cmp.Or(p.plain("PGDATA"), "/var/lib/postgresql/data")
+	p.superuser, p.password = cmp.Or(p.variable("POSTGRES_USER"), "postgres"), p.variable("POSTGRES_PASSWORD")
+	p.user, p.userPassword, p.database = p.superuser, p.password, cmp.Or(p.variable("POSTGRES_DB"), p.superuser)
+	p.initdb, p.method = p.flags("POSTGRES_INITDB_ARGS"), p.plain("POSTGRES_HOST_AUTH_METHOD")
+	if p.password == "" && p.method != "trust" {
+		p.problem("environment", "the image does not start without POSTGRES_PASSWORD or POSTGRES_HOST_AUTH_METHOD=trust")
+		p.method = "trust"
+	}
+	p.mention("POSTGRES_INITDB_WALDIR", "POSTGRES_INITDB_XLOGDIR")
+	if !slices.Contains([]string{"postgres", "template0", "template1"}, p.database) {
+		p.sql("postgres", "create database "+identifier(p.database))
+	}
+	if p.files = p.initFiles(false); !strings.Contains(tag, "alpine") && e.name != Timescale.name {
+		slices.SortFunc(p.files, inEnglish)
+	}
+	if e.setup != nil {
+		e.setup(p)
+	}
+	return p.finish("POSTGRES_USER="+p.superuser, "POSTGRES_PASSWORD="+p.password, "POSTGRES_DB="+p.database)
+}
+
+func (p *postgres) addPostGIS() {
+	if p.hides(initDir) { // the image does this by a file there
+		return
+	}
+	p.sql("postgres", "create database template_postgis is_template true")
+	for _, database := range []string{"template_postgis", p.database} {
+		for _, name := range []string{"postgis", "postgis_topology", "fuzzystrmatch", "postgis_tiger_geocoder"} {
+			if installed.PostgresExtension(p.bin, name, "", "") == nil {
+				p.sql(database, "create extension if not exists "+name)
+			}
+		}
+	}
+}
+
+func (p *postgres) addTimescale() {
+	p.conf += "shared_preload_libraries = 'timescaledb'\ntimescaledb.telemetry_level = off\n"
+	p.mention("TS_TUNE_")
+	if !p.hides(initDir) {
+		for _, database := range []string{"postgres", "template1", p.database} {
+			p.sql(database, "create extension if not exists timescaledb cascade")
+		}
+	}
+}
+
+func identifier(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }
+
+// literal returns a text as a string of SQL or, without its first letter, of postgresql.conf.
+func literal(text string) string {
+	return "E'" + strings.NewReplacer(`'`, `''`, `\`, `\\`, "\n", `\n`).Replace(text) + "'"
+}
+
+// sql has the superuser run statements during the setup.
+func (p *postgres) sql(database string, statements ...string) {
+	words := []string{"psql", "-Xqw", "-v", "ON_ERROR_STOP=1", "-U", p.superuser}
+	for _, s := range statements {
+		words = append(words, "-c", s)
+	}
+	p.setup += "PGDATABASE=" + quoted(database) + " PGPASSWORD=" + quoted(p.password) + " " + line(words...)
+}

@@ -1,0 +1,190 @@
+package recipe
+
+import (
+	"cmp"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"syscall"
+
+	"github.com/terrella-go/terrella/sim/internal/stack"
+)
+
+// postgresConf differs from what initdb writes. Clients of Debian look for the socket in the first directory,
+// and others in the second. The rest keeps a start cheap, and changes no promise.
+const postgresConf = `listen_addresses = '*'
+unix_socket_directories = '/run/postgresql,/tmp'
+log_line_prefix = '[%p] '
+shared_buffers = 16MB
+`
+
+// chooseLocale sets a variable to a locale that knows the case of all letters, if the machine has it.
+const chooseLocale = `locale=C
+if [ -d /usr/lib/locale/C.utf8 ] || [ -d /usr/lib/locale/C.UTF-8 ]; then locale=C.UTF-8; fi
+`
+
+// postgresFunctions are for the files of the setup. Scripts that the image runs in its own shell may use
+// the first two.
+const postgresFunctions = `docker_process_sql() { psql -Xw -v ON_ERROR_STOP=1 -U "$init_user" -d "$init_database" "$@"; }
+psql=(docker_process_sql)
+sql_file() { docker_process_sql -q -f "$1"; }
+`
+
+// finish makes the recipe. The files of the setup get some more variables.
+func (p *postgres) finish(variables ...string) *Recipe {
+	server := filepath.Join(p.bin, "postgres")
+	p.data = p.absolute(cmp.Or(p.flag("-D"), p.setting("data_directory"), p.data))
+	p.keepDataIn(p.data, allFiles)
+	p.Env = append(p.Env, "PGDATA="+p.data)
+	p.Stop, p.PostgresData = syscall.SIGINT, p.data // the fast shutdown
+	p.Dirs, p.Stale = []string{"/run/postgresql"}, []string{p.data + "/postmaster.pid"}
+	sockets := cmp.Or(p.flag("-k"), p.setting("unix_socket_directories")) + ",/run/postgresql,/tmp"
+	for dir := range strings.SplitSeq(sockets, ",") {
+		if dir = strings.TrimSpace(dir); strings.HasPrefix(dir, "/") {
+			p.Stale = append(p.Stale, dir+"/.s.PGSQL.*.lock") // a crash can tear it
+		}
+	}
+	cheap := []string{"-c", "max_files_per_process=64"}
+	if p.major >= 14 {
+		cheap = append(cheap, "-c", "recovery_init_sync_method=syncfs")
+	}
+	p.replaceLocales()
+	p.Command = slices.Concat([]string{server}, cheap, p.args)
+	p.done()
+
+	env := []string{"PATH=" + p.bin + ":" + systemPath, "LC_ALL=C", "TZ=" + cmp.Or(p.plain("TZ"), "UTC")}
+	p.addStep(server, p.data, p.initdbScript(), env)
+	p.addStep(server, p.data, p.setupScript(), Merge(p.Environment(p.service.Env), variables))
+	return p.Recipe
+}
+
+// flag returns the value of the server's last short flag of a name.
+func (p *postgres) flag(name string) (value string) {
+	for i, arg := range p.args {
+		if rest, ok := strings.CutPrefix(arg, name); ok && rest != "" {
+			value = rest
+		} else if ok && i+1 < len(p.args) {
+			value = p.args[i+1]
+		}
+	}
+	return value
+}
+
+// setting returns a parameter as the arguments or a mounted file set it, and "" if they don't.
+func (p *postgres) setting(name string) (value string) {
+	if name != "config_file" {
+		if at := p.setting("config_file"); at != "" {
+			text, _ := p.read(at) // the server says if it is missing
+			for _, m := range confLine.FindAllStringSubmatch(text, -1) {
+				if strings.EqualFold(m[1], name) {
+					value = m[2] + m[3]
+				}
+			}
+		}
+	}
+	for _, arg := range p.args {
+		arg = strings.TrimSpace(strings.TrimPrefix(strings.TrimPrefix(arg, "--"), "-c"))
+		if key, v, ok := strings.Cut(arg, "="); ok && strings.EqualFold(strings.ReplaceAll(key, "-", "_"), name) {
+			value = v
+		}
+	}
+	return value
+}
+
+var confLine = regexp.MustCompile(`(?m)^[ \t]*([\w.]+)[ \t=]+(?:'([^'\n]*)'|([^\s#]+))`)
+
+// isPlainLocale reports whether a locale needs nothing that a machine may lack.
+func isPlainLocale(name string) bool {
+	return slices.Contains([]string{"", "c", "posix", "c.utf8", "c.utf-8"}, strings.ToLower(name))
+}
+
+func (p *postgres) noteLocale(name string) {
+	p.note("the locale is C, and not %s, so text sorts by its bytes", name)
+}
+
+// localeSetting matches a parameter that names a locale, in an argument or in a file.
+var localeSetting = regexp.MustCompile(`(?m)(^[ \t]*|^--|^-c ?)(lc[_-]\w+[ \t]*=[ \t]*'?)([\w.@-]+)`)
+
+// replaceLocales replaces the locales that the service names. The server would not start without them.
+func (p *postgres) replaceLocales() {
+	for _, name := range []string{"LANG", "LC_ALL", "LC_COLLATE", "LC_CTYPE"} {
+		if value := p.plain(name); !isPlainLocale(value) {
+			p.noteLocale(value)
+		}
+	}
+	replace := func(text string) string {
+		return localeSetting.ReplaceAllStringFunc(text, func(found string) string {
+			m := localeSetting.FindStringSubmatch(found)
+			if isPlainLocale(m[3]) {
+				return found
+			}
+			p.noteLocale(m[3])
+			return m[1] + m[2] + "C"
+		})
+	}
+	for i, arg := range p.args {
+		p.args[i] = replace(arg)
+	}
+	if at := p.setting("config_file"); at == "" {
+		return
+	} else if text, ok := p.read(at); ok {
+		p.add(stack.File{Path: at, Mode: 0o644, Data: []byte(replace(text))})
+	} else {
+		p.problem("command", "its command names the settings %s, and the service has no such file", at)
+	}
+}
+
+// initdbScript makes the data directory. Small segments keep the log small.
+func (p *postgres) initdbScript() string {
+	words := []string{"-D", p.data, "--username=" + p.superuser, "--encoding=UTF8", "--wal-segsize=1", "--no-sync"}
+	for i := 0; i < len(p.initdb); i++ {
+		name, value, joined := strings.Cut(p.initdb[i], "=")
+		isLocale, isLog := name == "--locale" || strings.HasPrefix(name, "--lc-"), name == "--waldir" || name == "-X"
+		if !isLocale && !isLog {
+			words = append(words, p.initdb[i])
+			continue
+		}
+		if !joined && i+1 < len(p.initdb) {
+			i++
+			value = p.initdb[i]
+		}
+		switch {
+		case isLog:
+			p.note("the log is in the data directory, and not in %s", value)
+		case isPlainLocale(value):
+			words = append(words, name+"="+value)
+		default:
+			p.noteLocale(value)
+		}
+	}
+	script := chooseLocale
+	if p.password != "" {
+		script += "printf '%s\\n' " + quoted(p.password) + " >/tmp/password\n"
+		words = append(words, "--pwfile=/tmp/password")
+	}
+	return script + `initdb >/dev/null --locale="$locale" --lc-messages=C ` + line(words...)
+}
+
+// setupScript starts the server for a while, makes the users and the database, and runs the files.
+func (p *postgres) setupScript() string {
+	chooses := func(arg string) bool { return strings.HasPrefix(arg, "--auth") || strings.HasPrefix(arg, "-A") }
+	if p.method == "" && p.setting("hba_file") == "" && !slices.ContainsFunc(p.initdb, chooses) {
+		// SCRAM would have each connection compute 4,096 hashes.
+		for _, u := range slices.Compact([][2]string{{p.superuser, p.password}, {p.user, p.userPassword}}) {
+			p.sql("postgres", "set client_min_messages = error", "set password_encryption = md5",
+				"alter role "+identifier(u[0])+" password "+literal(u[1]))
+		}
+	}
+	rules := p.rules + "host all all all " + cmp.Or(p.method, "md5") + "\n" // md5 takes SCRAM too
+	options := line(slices.Concat(p.Command[1:], []string{"-c", "listen_addresses=", "-c", "fsync=off",
+		"-c", "archive_mode=off", "-c", "synchronous_standby_names=", "-p", cmp.Or(p.plain("PGPORT"), "5432")})...)
+	return "exec >/dev/null\nunset PGHOST PGHOSTADDR\n" + line("cd", p.Dir) +
+		"printf %s " + quoted(postgresConf+p.conf) + ` >>"$PGDATA/postgresql.conf"` + "\n" +
+		"printf %s " + quoted(rules) + ` >>"$PGDATA/pg_hba.conf"` + "\n" +
+		"pg_ctl start -s -t 3600 -l /tmp/log -o " + quoted(strings.TrimSpace(options)) +
+		" || { cat /tmp/log >&2; exit 1; }\n" + p.setup +
+		"export PGPASSWORD=" + quoted(p.userPassword) + "\n" +
+		"init_user=${init_as:-" + quoted(p.user) + "} init_database=" + quoted(p.database) + "\n" +
+		postgresFunctions + p.runFiles(p.files) + line("pg_ctl", "stop", "-s", "-t", "3600", "-m", "fast", "-D", p.data)
+}

@@ -1,0 +1,125 @@
+// Package recipe works out how an installed server stands in for a published image. It reads a service's
+// variables, command and files as the image's entrypoint does. Package services runs the result.
+package recipe
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+	"syscall"
+
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/kernel/turn"
+	"github.com/terrella-go/terrella/internal/machine/provision"
+	"github.com/terrella-go/terrella/sim/internal/stack"
+)
+
+// A Recipe says how to run a server.
+type Recipe struct {
+	Problems []stack.Problem
+	Notes    []string
+
+	Command []string // nil if a problem leaves nothing to run
+	Env     []string // that the image sets, as "NAME=value"; it has the PATH
+	Dir     string
+	Tmpfs   []string
+	Stop    syscall.Signal
+
+	Dirs  []string // that must be there at each start
+	Stale []string // files to remove before each start; a name may have a star
+
+	// The server is ready when the first of these that is set says so. With none it is ready at once.
+	PostgresData string // its data directory says so
+	PidFile      string // this file is there
+	Port         string // this port takes connections
+
+	RedisLog RedisLog
+
+	files []file           // what the disk has besides the data directory
+	steps []provision.Step // that make the data directory, one from the result of the other
+	disk  struct {
+		mu    turn.Lock
+		image *hooks.Image
+		err   error
+	}
+}
+
+// A reader makes the recipe of a service.
+type reader struct {
+	*Recipe
+	service *stack.Service
+	tag     string
+	asked   map[string]bool // the variables that have been looked at
+}
+
+func newReader(s *stack.Service, tag string) *reader {
+	r := &reader{&Recipe{Dir: s.Dir, Tmpfs: slices.Clone(s.Tmpfs), Stop: syscall.SIGTERM}, s, tag, map[string]bool{}}
+	for _, f := range s.Files {
+		r.add(f)
+	}
+	return r
+}
+
+func (r *reader) problem(key, format string, args ...any) {
+	r.Problems = append(r.Problems, stack.Problem{Key: key, Text: fmt.Sprintf(format, args...)})
+}
+
+func (r *reader) note(format string, args ...any) {
+	if text := fmt.Sprintf(format, args...); !slices.Contains(r.Notes, text) {
+		r.Notes = append(r.Notes, text)
+	}
+}
+
+// fail returns the recipe of a service that can't run at all.
+func (r *reader) fail(err error) *Recipe {
+	r.problem("", "%v", err)
+	return r.Recipe
+}
+
+// done returns the recipe. The service's own choices replace the image's.
+func (r *reader) done() *Recipe {
+	if r.service.StopSignal != 0 {
+		r.Stop = syscall.Signal(r.service.StopSignal)
+	}
+	if r.Dir == "" {
+		r.Dir = "/"
+	}
+	r.Dirs = append(r.Dirs, r.Dir)
+	return r.Recipe
+}
+
+// systemPath is the PATH of most images.
+const systemPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+
+// setPath puts the directories of an installation on the PATH. They come first, since Debian has slow
+// wrappers in /usr/bin.
+func (r *reader) setPath(dirs ...string) {
+	var all []string
+	for _, dir := range slices.Concat(dirs, strings.Split(r.plain("PATH")+":"+systemPath, ":")) {
+		if path.IsAbs(dir) && !slices.Contains(all, dir) {
+			all = append(all, dir)
+		}
+	}
+	r.Env = append(r.Env, "PATH="+strings.Join(all, ":"))
+}
+
+// Environment returns the variables of the server, given those of its container.
+func (r *Recipe) Environment(container []string) []string {
+	// The machine may lack the locale that they name.
+	own := slices.DeleteFunc(slices.Clone(container), isLocale)
+	return Merge([]string{"HOME=/home", "TZ=UTC", "LC_ALL=C"}, own, r.Env)
+}
+
+func isLocale(variable string) bool {
+	return strings.HasPrefix(variable, "LC_") || strings.HasPrefix(variable, "LANG=")
+}
+
+// Merge returns the variables of some lists. The last of a name holds.
+func Merge(lists ...[]string) (all []string) {
+	for _, v := range slices.Concat(lists...) {
+		name, _, _ := strings.Cut(v, "=")
+		all = append(slices.DeleteFunc(all, func(old string) bool { return strings.HasPrefix(old, name+"=") }), v)
+	}
+	return all
+}

@@ -1,0 +1,38 @@
+package recipe
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/disk"
+	"github.com/terrella-go/terrella/internal/machine/provision"
+)
+
+var (
+	programVersion = regexp.MustCompile(`[0-9]+(\.[0-9]+)+|[0-9]+`)
+	tagVersion     = regexp.MustCompile(`^[0-9]+(\.[0-9]+)*`)
+)
+
+// versionOf returns the version that an installed program prints when it is given a flag.
+func versionOf(program, flag string) (string, error) {
+	image, err := resultOf([]provision.Step{{
+		Script: `"$@" >/tmp/version 2>&1`, Args: []string{program, flag}, Program: program, Keep: "/tmp/version",
+		Env: []string{"LC_ALL=C"},
+	}}, "version")
+	if err != nil {
+		return "", fmt.Errorf("%s does not run in a world: %w", program, err)
+	}
+	text, err := disk.ReadFile(disk.New(disk.Options{Files: image}), "tmp/version")
+	return programVersion.FindString(strings.TrimPrefix(string(text), program)), err
+}
+
+// compare makes a note if the installed version is not the one that a tag asks for, as far as the tag says.
+func (r *reader) compare(title, installed, tag string) {
+	want := tagVersion.FindString(tag)
+	have, wanted := strings.Split(installed, "."), strings.Split(want, ".")
+	if n := min(len(have), len(wanted)); want != "" && !slices.Equal(have[:n], wanted[:n]) {
+		r.note("the installed %s %s runs in the place of version %s", title, installed, want)
+	}
+}
