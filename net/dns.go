@@ -173,13 +173,9 @@ func (h *Host) lookup(ctx context.Context, name string) ([]netip.Addr, error) {
 	if err := h.question(ctx, name); err != nil {
 		return nil, err
 	}
-	o := n.byName[key]
-	if o == nil {
+	addrs := n.addressesOf(key, uint64(h.id)+h.questions[name], n.dns.Lag)
+	if addrs == nil {
 		return nil, notFound(name)
-	}
-	addrs := []netip.Addr{o.ip4, o.ip6}
-	if now := n.now(); o.moved > 0 && now < o.moved+n.dns.Lag {
-		addrs = o.former
 	}
 	if n.dns.TTL > 0 {
 		h.answers[key] = answer{addrs, n.now() + n.dns.TTL}
@@ -194,8 +190,8 @@ func (h *Host) lookupNow(_ context.Context, name string) ([]netip.Addr, error) {
 	}
 	h.net.lock()
 	defer h.net.unlock()
-	if o := h.net.byName[canonical(name)]; o != nil {
-		return []netip.Addr{o.ip4, o.ip6}, nil
+	if addrs := h.net.addressesOf(canonical(name), 0, 0); addrs != nil {
+		return addrs, nil
 	}
 	return nil, notFound(name)
 }

@@ -47,7 +47,7 @@ func (c cluster) Version(name string) (upgrade func(machine string)) {
 	boot := c.versions[name]
 	c.mu.Unlock()
 	if boot == nil {
-		return nil
+		return c.programVersion(name)
 	}
 	return func(machine string) {
 		n := c.dir.node(machine)
@@ -122,8 +122,9 @@ func (n *Node) comeBack() {
 			host, s.moved = (*simnet.Host).RestartElsewhere, false
 		}
 	})
-	n.wake()
-	n.restart(host)
+	if n.wake(); !n.staysFinished(host) {
+		n.restart(host)
+	}
 }
 
 func (c cluster) Freeze(machine string) (thaw func()) {
@@ -289,6 +290,9 @@ func (n *Node) revive() {
 		frozen, clock = s.freezes > 0 && n.state != crashed && !n.paused, s.clock
 		s.holds, s.freezes, s.clock = 0, 0, false
 		s.heals++
+		if n.container != nil {
+			n.container.restarts = restarts{began: n.container.restarts.began}
+		}
 	})
 	if frozen {
 		n.present().group.Thaw()

@@ -15,6 +15,14 @@ func (w *World) Heal() {
 		n.revive()
 	}
 	w.markHealed()
+	w.setHealed(true)
+}
+
+// setHealed notes whether all faults have ended.
+func (w *World) setHealed(healed bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.healed = healed
 }
 
 // HealSome heals a majority of the nodes, drawn from the seed, and returns it. The others stay as

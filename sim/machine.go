@@ -71,8 +71,8 @@ func (n *Node) losePower() {
 
 // initialize gives the variables of the current process their first values. The log names those for
 // which the test has others.
-func (w *World) initialize() {
-	for _, name := range kernel.Initialize() {
+func (w *World) initialize(packages ...string) {
+	for _, name := range kernel.Initialize(packages...) {
 		w.addLine("terrella: " + name + " has its first value in this process, not the test's, because the program changes it, too. " +
 			"Set it where the process begins.")
 	}
@@ -96,7 +96,8 @@ func (n *Node) exit(code int, reason string) {
 func (n *Node) processEnded(err error, expected bool) {
 	w, p := n.world, n.present()
 	switch {
-	case expected || n.gaveUp(err):
+	case n.goesOn(err, expected), expected:
+	case !(n.neverPanics() && len(kernel.Panics()) > 0) && n.gaveUp(err):
 	case p.ending && len(kernel.Panics()) == 0:
 		w.Logf("node %s was asked to stop: %v", n.name, err)
 	case w.panicIsCrash:
@@ -105,11 +106,12 @@ func (n *Node) processEnded(err error, expected bool) {
 	case errors.As(err, new(*goproc.EndError)): // no goroutine has a part in it
 		w.failWith(&failure{message: fmt.Sprintf("node %s: %v", n.name, err), ended: plan.ByPanic})
 		kernel.Stop()
+	case n.container != nil && len(kernel.Panics()) == 0:
+		n.failAtExit("", fmt.Sprintf("node %s: %v, and it has no restart policy%s", n.name, err, p.system.LastWords()))
 	default:
-		stack := kernel.PanicStack()
-		w.failWith(&failure{message: fmt.Sprintf("node %s: %v", n.name, err), stack: []byte(formatStack(w, stack)), site: panicSite(stack), ended: plan.ByPanic})
-		kernel.Stop()
+		n.failAtExit("", fmt.Sprintf("node %s: %v", n.name, err))
 	}
+	n.endSidecars()
 	w.log.Add(trace.Exit, n.name, n.name)
 	if n.become(exited) == running {
 		close(p.exited)
@@ -120,4 +122,14 @@ func (n *Node) processEnded(err error, expected bool) {
 		n.swapDisk(d.CrashProcess())
 	}
 	n.end(p)
+}
+
+// failAtExit ends the world for the end of the current process.
+func (n *Node) failAtExit(property, message string) {
+	w, stack := n.world, kernel.PanicStack()
+	w.failWith(&failure{
+		property: property, message: message,
+		stack: []byte(formatStack(w, stack)), site: panicSite(stack), ended: plan.ByPanic,
+	})
+	kernel.Stop()
 }

@@ -2,6 +2,7 @@ package hooks
 
 import (
 	"context"
+	"fmt"
 	"syscall"
 	"time"
 )
@@ -27,6 +28,19 @@ type Container struct {
 	MaxRestarts int            // 0 for any number
 	StopSignal  syscall.Signal // 0 for SIGTERM
 	StopGrace   time.Duration  // 0 for the usual time
+}
+
+// Replicas returns so many containers like c. Several have numbers after the name, and the name as an alias.
+func (c Container) Replicas(count int) (all []Container) {
+	if count == 1 {
+		return []Container{c}
+	}
+	for i := range count {
+		replica := c
+		replica.Name, replica.Aliases = fmt.Sprintf("%s-%d", c.Name, i+1), append([]string{c.Name}, c.Aliases...)
+		all = append(all, replica)
+	}
+	return all
 }
 
 // A Step is one process of a container. It has a Program or a Func.
@@ -60,6 +74,21 @@ const (
 
 // StartContainer adds a node to a *sim.World and starts it. It returns the *sim.Node at once.
 var StartContainer func(world any, c Container) any
+
+// ReplaceSteps stops the container of a *sim.Node, and starts it with other steps. One that is down gets them
+// when it is back.
+var ReplaceSteps func(node any, steps []Step)
+
+// Finished reports whether the last step of a *sim.Node has succeeded, and stays ended.
+var Finished func(node any) bool
+
+// RunBeside runs a step as a second process of a *sim.Node with a container, as docker exec does. It
+// returns an error unless the step succeeds within the limit.
+var RunBeside func(node any, s Step, limit time.Duration) error
+
+// Need says which programs a *sim.World is going to run. If the test binary lacks one, Need does not return: the
+// binary is linked with all of them, and starts again.
+var Need func(world any, programs ...Program)
 
 // OwnProgram returns a main package in one of Terrella's nested modules, by its directory in the
 // repository, such as "sim/services/servers/kafka". It has the version of the Terrella that runs.

@@ -27,6 +27,10 @@ type Machine struct {
 	Clock func() (monotonic, stopped time.Duration)
 	// Variables are what all processes find in their environment, as "name=value".
 	Variables []string
+	// Executable, unless it is "", is the absolute path at which the next process finds its program.
+	Executable string
+	// MoreHosts are further lines of /etc/hosts.
+	MoreHosts []string
 	// Print is called for each line that a process writes to standard output or error.
 	Print func(line string)
 	// Exit ends the current process, for which it is called. It does not return. Reason is empty for a
@@ -122,7 +126,7 @@ func (m *Machine) install(d *disk.Disk) {
 	}
 	for _, f := range []struct{ name, text string }{
 		{"etc/hostname", m.Name + "\n"},
-		{"etc/hosts", "127.0.0.1\tlocalhost\n::1\tlocalhost\n"},
+		{"etc/hosts", strings.Join(append([]string{"127.0.0.1\tlocalhost\n::1\tlocalhost"}, m.MoreHosts...), "\n") + "\n"},
 		{"etc/resolv.conf", "nameserver " + NameServer + "\n"},
 		{"etc/passwd", "root:x:0:0:root:/root:/bin/sh\n" + User + ":x:1000:1000::/home:/bin/sh\n"},
 		{"etc/group", "root:x:0:\n" + User + ":x:1000:\n"},
@@ -130,8 +134,10 @@ func (m *Machine) install(d *disk.Disk) {
 	} {
 		text, err := disk.ReadFile(d, f.name)
 		if err != nil {
-			disk.WriteFile(d, f.name, []byte(f.text), 0o644)
-		} else if f.name == "etc/hosts" {
+			text = []byte(f.text)
+			disk.WriteFile(d, f.name, text, 0o644)
+		}
+		if f.name == "etc/hosts" && (err == nil || m.MoreHosts != nil) {
 			m.hosts = readHosts(string(text))
 		}
 	}
@@ -142,7 +148,12 @@ func (m *Machine) install(d *disk.Disk) {
 }
 
 // Program returns where programs find themselves on the disk. There is nothing in that file.
-func (m *Machine) Program() string { return "usr/bin/" + strings.ReplaceAll(m.Name, "/", "_") }
+func (m *Machine) Program() string {
+	if m.Executable != "" {
+		return m.Executable[1:]
+	}
+	return "usr/bin/" + strings.ReplaceAll(m.Name, "/", "_")
+}
 
 // NameServer is the address in /etc/resolv.conf.
 const NameServer = "10.255.255.254"

@@ -64,6 +64,7 @@ type Process struct {
 	noted   time.Time
 	begun   atomic.Int64 // of these requests
 	worlds  atomic.Int64 // that it has run
+	busy    atomic.Bool  // it has said so since its patience last ran out
 	filled  atomic.Bool  // by earlier worlds: it was ended for its memory, and had run some
 }
 
@@ -137,6 +138,10 @@ func (p *Process) listen(from *os.File) {
 		if lines.Decode(&a) != nil {
 			break
 		}
+		if a.Busy {
+			p.busy.Store(true)
+			continue
+		}
 		if a.Begun {
 			p.begun.Add(1)
 			continue
@@ -187,6 +192,10 @@ func (p *Process) Receive(ctx context.Context, patience time.Duration) (*Answer,
 			p.Kill("it is not needed any more")
 			return nil, false
 		case <-late:
+			if p.busy.Swap(false) {
+				t.Reset(max(patience, 2*time.Second))
+				continue
+			}
 			now := unserved(p.cmd.Process.Pid)
 			if more := now - p.queued; more > patience/10 {
 				p.queued, p.noted = now, time.Now()

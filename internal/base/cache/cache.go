@@ -64,6 +64,17 @@ func UseProgram() {
 	}
 }
 
+// Holds reports whether a file lies in the cache.
+func Holds(name string) bool {
+	root, err := Root()
+	for ; err == nil && name != filepath.Dir(name); name = filepath.Dir(name) {
+		if sameFile(name, root) {
+			return true
+		}
+	}
+	return false
+}
+
 func sameFile(a, b string) bool {
 	one, err := os.Stat(a)
 	other, otherErr := os.Stat(b)

@@ -26,6 +26,9 @@ func init() {
 // given come first.
 func lookUp(ctx context.Context, host string) ([]netip.Addr, error) {
 	p := current()
+	if p.Machine.MoreHosts != nil {
+		p.FS.Disk() // its first use writes and reads /etc/hosts
+	}
 	if addrs := p.Machine.Hosts(host); addrs != nil {
 		return addrs, nil
 	}

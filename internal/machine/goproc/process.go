@@ -32,6 +32,9 @@ func New(m *machine.Machine) *Process {
 	return &Process{Task: syscalls.NewTask(m), own: make(map[unsafe.Pointer]any)}
 }
 
+// CloseFiles closes the descriptors of a process that has ended while its machine goes on.
+func (p *Process) CloseFiles() { kernel.AsThread(nil, func() { p.Files.CloseAll(false) }) }
+
 func current() *Process {
 	p, _ := kernel.Process().(*Process)
 	return p

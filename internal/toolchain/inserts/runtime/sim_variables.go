@@ -28,6 +28,9 @@ type simImagesType struct {
 	begun unsafe.Pointer // what they have made of the program's variables, before any test has changed them
 	parts [2]simParts    // of images without the variables of tests, and with them
 	set   []simAssigned  // variables with simSet
+
+	byPath  map[string]*initTask // nil unless the binary holds programs
+	dormant map[*initTask]bool
 }
 
 // simParts are the parts of an image that are in use.
@@ -211,6 +214,7 @@ func simKeep(tasks []*initTask) {
 			}
 		}
 	}
+	s.findDormant()
 	if hi == 0 || !worlds {
 		return
 	}
@@ -371,12 +375,12 @@ func simArgs() []string {
 	return nil
 }
 
-// simInitialize runs the init functions of all packages that have variables of their own, in the
-// current goroutine. Then it gives the variables that the test has changed the values that they
+// simInitialize runs the init functions of packages that have variables of their own, in the
+// current goroutine: those of a program, or with nil those of the test. Then it gives the variables that the test has changed the values that they
 // have for the test's function, or outside of the world if it is that function which begins. None
 // of this leaves a mark in the world's schedule. It returns the names of variables that the test
 // has changed, but that begin anew.
-func simInitialize() (anew []string) {
+func simInitialize(packages []string) (anew []string) {
 	gp := getg()
 	if gp.simDelta == 0 {
 		return nil
@@ -384,7 +388,7 @@ func simInitialize() (anew []string) {
 	defer simMarked(simUnmarked(simMix(gp.sim.key)))
 	w, s := simWorldOf(gp), &simImages
 	if gp.sim.group != 0 {
-		s.initialize()
+		s.initialize(packages)
 		begun := w.begun
 		if begun == nil { // the test's function has the program's own variables
 			begun = s.begun
@@ -397,7 +401,7 @@ func simInitialize() (anew []string) {
 	grp := &w.groups[gp.sim.group]
 	grp.image, grp.delta = w.groups[0].image, w.groups[0].delta
 	w.beginning = true
-	s.initialize()
+	s.initialize(nil)
 	w.beginning = false
 	gp.sim.group, gp.sim.measures = 0, false
 	w.begun = mallocgc(s.typ.Size_, s.typ, true)
@@ -407,16 +411,15 @@ func simInitialize() (anew []string) {
 	return s.tune(gp.simDelta, 0, s.begun, true)
 }
 
-func (s *simImagesType) initialize() {
-	for _, t := range s.tasks {
-		if t.copied() {
-			continue
-		}
-		first := add(unsafe.Pointer(t), 8)
-		for i := range uintptr(t.nfns) {
-			p := add(first, i*goarch.PtrSize)
-			(*(*func())(unsafe.Pointer(&p)))()
-		}
+// again runs the init functions of a package for the current process.
+func (t *initTask) again() {
+	if t.copied() {
+		return
+	}
+	first := add(unsafe.Pointer(t), 8)
+	for i := range uintptr(t.nfns) {
+		p := add(first, i*goarch.PtrSize)
+		(*(*func())(unsafe.Pointer(&p)))()
 	}
 }
 

@@ -1,0 +1,127 @@
+package link
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/kernel/patched"
+)
+
+// GlueFile is the test file that imports the programs. It exists only in overlays.
+const GlueFile = "terrella_programs_test.go"
+
+// A Linked program is one that this binary holds. The glue file declares this type again.
+type Linked = struct {
+	Path, Tags string
+	Package    string   // its import path, the same for all its versions
+	Packages   []string // what its processes initialize, in order
+	Main       func()
+}
+
+func linked() []Linked { return patched.Value[[]Linked]("programs") }
+
+// Find returns a program of this binary, nil if it does not hold it.
+func Find(p Program) *Linked {
+	all := linked()
+	for i := range all {
+		if all[i].Path == p.Path && all[i].Tags == p.Tags {
+			return &all[i]
+		}
+	}
+	return nil
+}
+
+// Done reports whether this binary holds programs. Unlike Find it can be used by init functions.
+var Done = patched.Func("runtime.simLinked", func() bool { return false })
+
+// A glue is what goes into the glue file.
+type glue struct {
+	home     *pkg
+	test     listing
+	programs []Linked
+	imports  []string        // of each program
+	awake    map[string]bool // whether the test binary initializes a package
+}
+
+// registering are the packages of the standard library whose import alone changes a program. The others
+// are initialized with the binary, since processes share most of their variables.
+var registering = []string{"expvar", "image/gif", "image/jpeg", "image/png", "net/http/pprof"}
+
+// add enters the programs of a tree.
+func (g *glue) add(t *tree) {
+	if g.awake == nil {
+		g.awake = make(map[string]bool)
+	}
+	var shared []string
+	for path, p := range t.packages {
+		if p.Standard && !slices.Contains(registering, path) || isShared(t.path(path)) {
+			shared = append(shared, path)
+		}
+	}
+	awake := t.packages.closure(shared...)
+	for path := range t.packages {
+		name := t.path(path)
+		g.awake[name] = g.awake[name] || awake[path] || g.test[name] != nil
+	}
+	base := g.test.initOrder(terrella + "/sim") // the simulator's code runs in each process
+	for _, p := range slices.SortedFunc(maps.Keys(t.mains), compare) {
+		main := t.mains[p].ImportPath
+		var order []string
+		for _, path := range base {
+			order = append(order, symbol(path))
+		}
+		for _, path := range t.packages.initOrder(main) {
+			if !slices.Contains(base, t.path(path)) {
+				order = append(order, symbol(t.path(path)))
+			}
+		}
+		g.programs = append(g.programs, Linked{Path: p.Path, Tags: p.Tags, Package: main, Packages: order})
+		g.imports = append(g.imports, t.path(main))
+	}
+}
+
+// isShared reports whether the user has asked that all processes share the variables of a package, or
+// whether it is Terrella's.
+func isShared(path string) bool {
+	return slices.ContainsFunc(strings.Split(os.Getenv("TERRELLA_SHARED"), ","), func(root string) bool {
+		return strings.HasPrefix(path+"/", root+"/")
+	}) || strings.HasPrefix(path, terrella+"/") && !strings.HasPrefix(path, terrella+"/examples/")
+}
+
+// symbol returns an import path as the linker writes it.
+func symbol(path string) string {
+	i := strings.LastIndexByte(path, '/') + 1
+	return path[:i] + strings.ReplaceAll(path[i:], ".", "%2e")
+}
+
+// source returns the glue file.
+func (g *glue) source() []byte {
+	var b bytes.Buffer
+	fmt.Fprintf(&b, "package %s_test\n\nimport _ \"unsafe\"\n", strings.TrimSuffix(g.home.Name, "_test"))
+	mains := slices.Compact(slices.Sorted(slices.Values(g.imports)))
+	for _, path := range mains {
+		fmt.Fprintf(&b, "import _ %q\n", path)
+	}
+	for i, path := range mains {
+		fmt.Fprintf(&b, "\n//go:linkname terrellaMain%d %s.main\nfunc terrellaMain%[1]d()\n", i, symbol(path))
+	}
+	dormant := "\n"
+	for _, path := range slices.Sorted(maps.Keys(g.awake)) {
+		if !g.awake[path] {
+			dormant += symbol(path) + "\n"
+		}
+	}
+	fmt.Fprintf(&b, "\n//go:linkname terrellaDormant runtime.simDormant\nvar terrellaDormant = %q\n", dormant)
+	b.WriteString("\n//go:linkname terrellaOffer runtime.simAddOffer\nfunc terrellaOffer(name string, value any)\n")
+	fmt.Fprintf(&b, "\nfunc init() {\n\tterrellaOffer(\"programs\", %T{\n", g.programs)
+	for i, p := range g.programs {
+		fmt.Fprintf(&b, "\t\t{%q, %q, %q, %#v, terrellaMain%d},\n",
+			p.Path, p.Tags, p.Package, p.Packages, slices.Index(mains, g.imports[i]))
+	}
+	b.WriteString("\t})\n}\n")
+	return b.Bytes()
+}

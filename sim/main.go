@@ -1,0 +1,126 @@
+package sim
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/machine/goproc"
+	"github.com/terrella-go/terrella/internal/reexec"
+	"github.com/terrella-go/terrella/internal/reexec/link"
+	"github.com/terrella-go/terrella/internal/runner"
+)
+
+// Main is [World.Program] for a main package, named by its directory or its import path: "./cmd/api". A
+// directory is seen from the test, or else from the root of its module. Each process runs the init
+// functions of its own imports only.
+//
+// A version may follow. "./cmd/api@HEAD~1" and "./cmd/api@v1.4.0" are revisions of the git repository.
+// "example.com/tool@v1.2.3" is a release, as for go install. Each has the libraries of its own go.mod.
+//
+// The first time that a test asks for a program, the test binary is linked with it, and all its tests start
+// again. Later runs have it at once. See docs/stacks.md.
+func (w *World) Main(name, program string, args ...string) *Node {
+	step := hooks.Step{Program: hooks.Program{Path: program}, Args: append([]string{name}, args...)}
+	return w.startContainer(&container{Container: hooks.Container{Name: name, Steps: []hooks.Step{step}}, endless: true})
+}
+
+// UpgradeTo stops a node of [World.Main] or [World.Deploy], and starts it with another program, which it keeps.
+// Its arguments and its disk stay. A node that is down gets the program when it is back.
+func (n *Node) UpgradeTo(program string) {
+	steps := n.steps()
+	if len(steps) == 0 || steps[len(steps)-1].Func != nil {
+		n.world.Fatalf("sim: UpgradeTo: node %s runs no program by its path; use Upgrade", n.name)
+	}
+	steps[len(steps)-1].Program.Path = program
+	n.replaceSteps(steps)
+}
+
+// steps returns a copy of what the node's container runs, nil if it has none.
+func (n *Node) steps() []hooks.Step {
+	n.world.dir.mu.Lock()
+	defer n.world.dir.mu.Unlock()
+	if n.container == nil {
+		return nil
+	}
+	return slices.Clone(n.container.Steps)
+}
+
+// replaceSteps upgrades the node's container.
+func (n *Node) replaceSteps(steps []hooks.Step) {
+	n.world.need(steps)
+	var wasDown bool
+	n.changeFaults(func(s *faultState) { n.container.Steps, wasDown = steps, n.state == crashed })
+	if !wasDown {
+		n.Stop()
+	}
+	var stays bool
+	n.changeFaults(func(s *faultState) { n.container.finished, stays = false, wasDown || s.holds > 0 })
+	if !stays && !n.Running() { // a fault that has ended meanwhile may have started it
+		n.Restart()
+	}
+}
+
+// programVersion returns what upgrades machines to a program, for a storm or a plan. It leaves those alone
+// that run other packages. It returns nil if the name is no path of a program.
+func (w *World) programVersion(name string) (upgrade func(machine string)) {
+	if !strings.Contains(name, "/") && !strings.HasPrefix(name, ".") {
+		return nil
+	}
+	version := w.linked(hooks.Program{Path: name})
+	return func(machine string) {
+		n := w.dir.node(machine)
+		steps := n.steps()
+		i := slices.IndexFunc(steps, func(s hooks.Step) bool {
+			return version != nil && s.Func == nil && w.linked(s.Program) != nil && w.linked(s.Program).Package == version.Package
+		})
+		if i >= 0 {
+			steps[i].Program = hooks.Program{Path: name}
+			n.replaceSteps(steps)
+		}
+	}
+}
+
+// need has the test binary linked with the programs of some steps, unless it holds them.
+func (w *World) need(steps []hooks.Step) {
+	for _, s := range steps {
+		if s.Func == nil {
+			w.linked(s.Program)
+		}
+	}
+}
+
+// linked returns a program of the test binary. If that lacks it, linked returns nil, and the world ends
+// when all goroutines next wait. The test can ask for more programs until then.
+func (w *World) linked(p hooks.Program) *link.Linked {
+	switch {
+	case p.Path == "":
+		w.Fatalf("sim: the path of a program is empty")
+	case !goproc.Hosted:
+		w.Fatalf("sim: the program %s needs a simulated machine, which there is on Linux: run the test in a container", p.Path)
+	case !kernel.OwnVariables():
+		w.Fatalf("sim: the program %s needs variables of its own, and all processes share theirs: see TERRELLA_VARIABLES", p.Path)
+	}
+	found := link.Find(link.Program(p))
+	if found != nil {
+		kernel.OnRealMachine(reexec.KeepFromCache)
+		return found
+	}
+	w.mu.Lock()
+	w.missing = append(w.missing, link.Program(p))
+	first := len(w.missing) == 1
+	w.mu.Unlock()
+	if first {
+		w.goSystem("link", func() { w.whenIdle(func() {}); kernel.Stop() })
+	}
+	return nil
+}
+
+// linkMissing starts the tests again if a world has asked for programs that the binary lacks.
+func (p *program) linkMissing(w *World) {
+	if len(w.missing) > 0 {
+		p.t.Helper()
+		p.t.Fatalf("sim: %v", runner.StartAgainWith(link.Union(w.missing)))
+	}
+}
