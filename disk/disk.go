@@ -73,6 +73,9 @@ func init() {
 		d.equip(func() { err = fill(d) })
 		return &hooks.Image{State: d.st}, err
 	}
+	hooks.ImageOf = func(files fs.FS) (*hooks.Image, error) {
+		return hooks.NewImage(func(d any) error { return d.(*Disk).fill(files) })
+	}
 }
 
 // New returns an empty disk.

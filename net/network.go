@@ -49,10 +49,11 @@ type Network struct {
 	clock  time.Duration // what now returns; -1 if the clock has not been read
 	closed bool
 
-	hosts  []*Host // in order of creation
-	shared *Host   // see hooks.Share
-	byName map[string]*Host
-	byAddr map[netip.Addr]*Host
+	hosts   []*Host // in order of creation
+	shared  *Host   // see hooks.Share
+	byName  map[string]*Host
+	aliases map[string][]*Host // further names
+	byAddr  map[netip.Addr]*Host
 
 	usual      Link // between hosts without a link of their own
 	links      map[[2]int]*link

@@ -150,7 +150,7 @@ func (w *World) panicIn(what string, v any) {
 		// Programs give up by a panic, too. A nil pointer or a wrong index is a mistake also when
 		// the disk fails.
 		mistake := slices.ContainsFunc(values, func(v any) bool { _, is := v.(runtime.Error); return is })
-		if !mistake && n.gaveUp(errors.New(message)) || w.panicIsCrash {
+		if !mistake && !n.neverPanics() && n.gaveUp(errors.New(message)) || w.panicIsCrash {
 			w.Logf("%s\n%s", message, stack)
 			n.goDown("panic", (*simnet.Host).Kill, (*disk.Disk).CrashProcess)
 		}

@@ -11,10 +11,13 @@ func (g Group) SetProcess(process any, hosted bool) { simSetProcess(uint32(g), p
 // goroutines will run these tests.
 func (g Group) NewVariables(tests bool, args ...string) { simNewVariables(uint32(g), args, tests) }
 
-// Initialize runs the init functions of all packages whose variables are the current process's own.
-// It returns the names of variables that the test has set in vain: the program changes them, too,
-// so they begin anew.
-func Initialize() (anew []string) { return simInitialize() }
+// Initialize runs the init functions of the packages whose variables are the current process's own:
+// those of a linked program, in that order, or else those of the test. It returns the names of
+// variables that the test has set in vain: the program changes them, too, so they begin anew.
+func Initialize(packages ...string) (anew []string) { return simInitialize(packages) }
+
+// OwnVariables reports whether processes have package-level variables of their own.
+func OwnVariables() bool { return simSeesAtomics() }
 
 // Main runs the main function of the program that this process was built from.
 func Main() { simMain() }

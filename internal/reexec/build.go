@@ -10,17 +10,20 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/cache"
+	"github.com/terrella-go/terrella/internal/kernel/patched"
+	"github.com/terrella-go/terrella/internal/reexec/link"
 	"github.com/terrella-go/terrella/internal/toolchain"
 )
 
-// rebuild builds the test with the patched runtime, and returns where it is: in the cache, under a
+// rebuild builds the test with the patched runtime and some programs, and returns where it is: in the cache, under a
 // name that depends on the package and the flags. Tests that start their own binary again, by
 // os.Args, find it there as long as they run.
-func (o *origin) rebuild(name string) (string, error) {
+func (o *origin) rebuild(name string, programs []link.Program) (string, error) {
 	progress := toolchain.NewProgress(o.notices())
 	from, err := toolchain.FindBy(o.command, o.dir, o.env, progress)
 	if err != nil {
@@ -44,21 +47,27 @@ func (o *origin) rebuild(name string) (string, error) {
 			"make the cache writable, or set XDG_CACHE_HOME to a folder that is", err)
 	}
 	defer os.RemoveAll(tmp)
-	if o.by == nil {
+	if o.by == nil && patched.Version() == "" {
 		if err := o.verify(filepath.Join(tmp, "stock")); err != nil {
 			return "", err
 		}
 	}
 	built, final := filepath.Join(tmp, name), filepath.Join(folder, name)
 	cache.Reuse(final, built)
-	cmd := o.build(tc.Command, built)
-	cmd.Env = append(cmd.Env, tc.Env()...)
 	began := time.Now()
-	if out, err := progress.Run(cmd); err != nil {
+	overlay, err := o.overlay(tc, programs, tmp)
+	if err != nil {
+		return "", err
+	}
+	cmd := o.build(tc.Command, built, overlay...)
+	cmd.Env = append(cmd.Env, tc.Env()...)
+	if out, err := progress.Run(cmd); err != nil && programs != nil {
+		return "", fmt.Errorf("cannot build the test's programs: %w\n%s", err, bytes.TrimSpace(out))
+	} else if err != nil {
 		return "", fmt.Errorf("cannot build this package with the patched runtime: %w\n%s",
 			err, bytes.TrimSpace(out))
 	}
-	if time.Since(began) > long {
+	if time.Since(began) > long && programs == nil {
 		fmt.Fprintln(o.notices(), "terrella: go test has all packages compiled twice; `terrella test` compiles them once")
 	}
 	if err := cache.Keep(built, final); err != nil {
@@ -70,8 +79,8 @@ func (o *origin) rebuild(name string) (string, error) {
 // long is how long a build takes before it is worth saying how to do with one.
 const long = time.Minute
 
-func (o *origin) build(goCommand, file string) *exec.Cmd {
-	args := append([]string{"test", "-c", "-vet=off", "-o=" + file}, o.flags...)
+func (o *origin) build(goCommand, file string, flags ...string) *exec.Cmd {
+	args := slices.Concat([]string{"test", "-c", "-vet=off", "-o=" + file}, o.flags, flags)
 	cmd := exec.Command(goCommand, append(args, o.what...)...)
 	cmd.Dir, cmd.Env = o.dir, o.env
 	cmd.Env = cmd.Environ()

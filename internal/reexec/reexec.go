@@ -18,7 +18,6 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
-	"path/filepath"
 	"runtime/debug"
 	"strings"
 	"syscall"
@@ -26,6 +25,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/cache"
 	"github.com/terrella-go/terrella/internal/kernel/patched"
+	"github.com/terrella-go/terrella/internal/reexec/link"
 	"github.com/terrella-go/terrella/internal/toolchain"
 )
 
@@ -45,7 +45,10 @@ func Init() {
 	case version == toolchain.Version():
 		os.Unsetenv(rebuiltEnv) // for processes that the tests start
 		cache.UseProgram()
-		if rebuilt && original != identity() {
+		if !rebuilt && !link.Done() && link.Wanted(began.dir) != nil && byGo(os.Args) {
+			fail(become(os.Args))
+		}
+		if rebuilt && original != identity() && !link.Done() {
 			fail(fmt.Errorf("this test was built a second time, with the patched runtime, "+
 				"and is not the same any more:\nit was %s\nand is %s\n%s", original, identity(), remedy))
 		}
@@ -101,7 +104,7 @@ func become(args []string) error {
 		return fmt.Errorf("%w\n%s", err, remedy)
 	}
 	defer whenStopped(o)()
-	binary, err := o.rebuild(filepath.Base(args[0]))
+	binary, err := o.rebuildWith(link.Wanted(began.dir), nil)
 	if err != nil {
 		return err
 	}

@@ -58,6 +58,12 @@ var compilerEdits = []edit{
 	{file: "link/internal/ld/data.go", decl: "(*Link).dodata", op: replace, anchor: "st := state.symType(s)", text: "st := state.simKind(s, state.symType(s))"},
 	{file: "link/internal/ld/data.go", decl: "(*dodataState).dodataSect", op: before, anchor: "isz, jsz := sl[i].sz, sl[j].sz", text: "if c := simOrder(symn, si, sj); c != 0 { return c < 0 }; "},
 	{file: "link/internal/ld/data.go", decl: "(*GCProg).AddSym", op: atEntry, text: "if simOwn[s] { return }"},
+	// A test can't import a package called main, so package link gives it another name for the go command.
+	{file: "compile/internal/syntax/parser.go", decl: "(*parser).fileOrNil", op: after, anchor: "f.PkgName = p.name()",
+		text: `; if f.PkgName.Value == "terrella_main" { f.PkgName.Value = "main" }`},
+	{file: "link/internal/ld/pcln.go", decl: "(*pclntab).generateFuncnametab", op: replace,
+		anchor: "symtab.AddCStringAt(int64(off), ctxt.loader.SymName(s))",
+		text:   "symtab.AddCStringAt(int64(off), simOriginal(ctxt.loader.SymName(s)))"},
 	// Only the turn protects a simulated machine, so the race detector must not look at it. See also
 	// simRaceEnterCall in inserts/runtime.
 	{file: "internal/objabi/pkgspecial.go", decl: "LookupPkgSpecial", op: atEntry,

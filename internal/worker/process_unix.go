@@ -19,6 +19,12 @@ func pass(cmd *exec.Cmd, f *os.File) uintptr {
 // keep keeps a file from processes that the tests start.
 func keep(fd uintptr) { syscall.CloseOnExec(int(fd)) }
 
+// inherit returns a number by which the binary that this process becomes finds a file.
+func inherit(f *os.File) uintptr {
+	fd, _ := syscall.Dup(int(f.Fd())) // that binary says so if it can't answer
+	return uintptr(fd)
+}
+
 func killGroup(p *os.Process) {
 	_ = syscall.Kill(-p.Pid, syscall.SIGKILL) // fails only if all have ended
 }

@@ -18,8 +18,10 @@ type Server struct {
 	Requests chan Request
 	// Ended is set when the tests are to end: calls of sim.Config.Test that are still to come have
 	// nothing to do.
-	Ended   bool
-	answers *os.File
+	Ended    bool
+	answers  *os.File
+	answered int
+	heard    transcript
 
 	mu       sync.Mutex
 	cases    uint64          // requests for a Case that were served, the present one included
@@ -41,7 +43,11 @@ func Serve() (*Server, error) {
 	}
 	keep(s.Config.Answers)
 	s.answers = os.NewFile(s.Config.Answers, "answers")
-	go s.read(os.Stdin)
+	input, err := s.input()
+	if err != nil {
+		return nil, err
+	}
+	go s.read(input)
 	return s, nil
 }
 
@@ -83,6 +89,13 @@ func (s *Server) Unwanted() *atomic.Bool {
 
 // Answer sends an answer. If nobody reads it, the process ends.
 func (s *Server) Answer(a *Answer) {
+	if s.answered++; s.answered > s.Answered {
+		s.send(a)
+	}
+	s.Ended = s.Ended || a.Spent
+}
+
+func (s *Server) send(a *Answer) {
 	line, err := json.Marshal(a)
 	if err == nil {
 		_, err = s.answers.Write(append(line, '\n'))
@@ -91,5 +104,4 @@ func (s *Server) Answer(a *Answer) {
 		fmt.Fprintf(os.Stderr, "sim: this worker can't answer: %v\n", err)
 		os.Exit(1)
 	}
-	s.Ended = s.Ended || a.Spent
 }

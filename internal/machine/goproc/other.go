@@ -32,6 +32,12 @@ func (p *Process) Signal(os.Signal) bool { return false }
 // Said returns what the process printed last, and the world's time then.
 func (p *Process) Said() (string, time.Time) { return "", time.Time{} }
 
+// LastWords returns the last line of the output, as an addition to a sentence.
+func (p *Process) LastWords() string { return "" }
+
+// CloseFiles closes the descriptors of a process that has ended.
+func (p *Process) CloseFiles() {}
+
 // Run refuses to run a real program.
 func (p *Process) Run(context.Context, string, []string) error {
 	return errors.New("terrella: this system can't run real programs in a world: they need linux/amd64")

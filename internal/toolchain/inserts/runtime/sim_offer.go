@@ -44,6 +44,7 @@ var simOffers = []simOffer{
 	{"runtime.simNewVariables", simNewVariables},
 	{"runtime.simInitialize", simInitialize},
 	{"runtime.simMain", simMain},
+	{"runtime.simLinked", simLinked},
 
 	{"runtime.simSetClock", simSetClock},
 	{"runtime.simSpan", simSpan},
