@@ -86,6 +86,13 @@ func TestExecHasTheWorldsMachine(t *testing.T) {
 	})
 }
 
+// MariaDB does not sync its log if that has the device of /dev/shm.
+func TestSharedMemoryIsNotOnTheDisk(t *testing.T) {
+	passes(t, 1, func(w *sim.World) {
+		script(w, `[ $(stat -c %d /dev/shm) != $(stat -c %d /tmp) ]`)
+	})
+}
+
 func TestExecFollowsTheSeed(t *testing.T) {
 	orders, numbers := make(map[string]bool), make(map[string]bool)
 	passes(t, 8, func(w *sim.World) {

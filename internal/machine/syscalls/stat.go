@@ -45,7 +45,9 @@ func (p *Task) statPlace(at process.Place, to *syscall.Stat_t) error {
 	}
 	info, err := p.FS.LookUp(at.Name, false)
 	if err == nil {
-		vfs.Describe(to, info)
+		if vfs.Describe(to, info); vfs.InMemory(at.Name) {
+			vfs.DescribeInMemory(to)
+		}
 	}
 	return err
 }

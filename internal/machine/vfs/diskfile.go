@@ -104,7 +104,9 @@ func (f *DiskFile) Fstat(to *syscall.Stat_t) error {
 	info, err := f.File.Stat()
 	if err == nil {
 		Describe(to, info)
-		to.Ino = f.Inode()
+		if to.Ino = f.Inode(); f.InMemory {
+			DescribeInMemory(to)
+		}
 	}
 	return err
 }

@@ -62,6 +62,15 @@ func Describe(to *syscall.Stat_t, info fs.FileInfo) {
 	to.Dev = caller().Device()
 }
 
+// DescribeInMemory gives a directory of /dev/shm another device than the disk's. Programs compare the two, and
+// do not sync what seems to be in memory.
+func DescribeInMemory(to *syscall.Stat_t) {
+	const memoryDevice = 26
+	if to.Mode&syscall.S_IFMT == syscall.S_IFDIR {
+		to.Dev = memoryDevice
+	}
+}
+
 // specialBits are those of a mode that Go and Linux have in different places.
 var specialBits = []struct {
 	bit  uint32
