@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/sim"
@@ -31,6 +32,7 @@ func init() {
 	addRecipe(recipe.MySQL.Official, "mysql")
 	addRecipe(recipe.MariaDB.Bitnami, "bitnami/mariadb", "bitnamilegacy/mariadb")
 	addRecipe(recipe.MySQL.Bitnami, "bitnami/mysql", "bitnamilegacy/mysql")
+	addRecipe(recipe.Nginx, "nginx")
 }
 
 // addRecipe has an installed server stand in for some images.
@@ -74,10 +76,20 @@ func (r *byRecipe) serve(ctx context.Context, s *Server, n *sim.Node) error {
 		return runWith(ctx, r.Environment(s.container.Env), r.Stop, r.Command[0], r.Command[1:]...)
 	}
 	err := serve()
-	var exit *exec.ExitError
-	if r.RedisLog.Dir != "" && errors.As(err, &exit) && exit.ExitCode() == 1 &&
-		repairRedisLog(ctx, n, r.Command[0], r.RedisLog) {
+	refused := func() bool {
+		var exit *exec.ExitError
+		return errors.As(err, &exit) && exit.ExitCode() == 1 && ctx.Err() == nil
+	}
+	if r.RedisLog.Dir != "" && refused() && repairRedisLog(ctx, n, r.Command[0], r.RedisLog) {
 		return serve()
+	}
+	for r.NeedsOthers && refused() && s.ready.occurred() {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-time.After(time.Second):
+			err = serve()
+		}
 	}
 	return err
 }

@@ -3,7 +3,10 @@ package services_test
 import (
 	"bytes"
 	"compress/gzip"
+	"context"
+	"fmt"
 	"io/fs"
+	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -16,12 +19,16 @@ import (
 	"github.com/terrella-go/terrella/sim/internal/stack"
 )
 
-// standIn returns what a service becomes. It fails the test if there is a problem.
-func standIn(t *testing.T, s stack.Service) func(*sim.World) *sim.Node {
-	t.Helper()
+func prepared(s stack.Service) image.Server {
 	name, tag, _ := strings.Cut(s.Image, ":")
 	i := slices.IndexFunc(image.Kinds, func(k image.Kind) bool { return slices.Contains(k.Names, name) })
-	server := image.Kinds[i].Prepare(&s, tag)
+	return image.Kinds[i].Prepare(&s, tag)
+}
+
+// standIn returns what starts a service. It fails the test if there is a problem.
+func standIn(t *testing.T, s stack.Service) func(*sim.World) *sim.Node {
+	t.Helper()
+	server := prepared(s)
 	if server.Problems != nil {
 		t.Fatal(server.Problems)
 	}
@@ -70,6 +77,19 @@ func restarted(n *sim.Node) {
 	time.Sleep(5 * time.Second)
 }
 
+// healthy runs a command as a health check does.
+func healthy(w *sim.World, n *sim.Node, command ...string) {
+	err := hooks.RunBeside(n, hooks.Step{Func: func(ctx context.Context, _ any) error {
+		if out, err := exec.CommandContext(ctx, command[0], command[1:]...).CombinedOutput(); err != nil {
+			return fmt.Errorf("%w: %s", err, out)
+		}
+		return nil
+	}}, time.Minute)
+	if err != nil {
+		w.Errorf("%q: %v", command, err)
+	}
+}
+
 const initdb = "/docker-entrypoint-initdb.d/"
 
 func TestImageOfPostgres(t *testing.T) {
@@ -98,7 +118,10 @@ func TestImageOfPostgres(t *testing.T) {
 		PGPASSWORD="it's \$ecret" psql -At -c "select string_agg(a, '' order by n) from t" -c 'show work_mem' \
 			-c 'show timezone' -c 'show data_checksums'`)
 	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
-		restarted(start(w))
+		db := start(w)
+		restarted(db)
+		healthy(w, db, "pg_isready", "-U", "app")
+		healthy(w, db, "/bin/sh", "-c", `psql -U "$POSTGRES_USER" -d "$POSTGRES_DB" -c 'table t'`)
 		wantAll(w, ask(w), `password authentication failed for user "app"`, "abcd\n5MB\nAsia/Tokyo\non\n")
 	})
 }
@@ -166,7 +189,9 @@ func TestImagesOfRedis(t *testing.T) {
 		REDISCLI_AUTH='a b' redis-cli -h primary -p 7000 set k value; sleep 20; valkey-cli -h replica get k
 		export REDISCLI_AUTH=c; redis-cli -h bitnami get k; redis-cli -h bitnami flushall`)
 	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
-		replica(w) // before its primary
+		early := replica(w) // before its primary
+		healthy(w, early, "valkey-cli", "ping")
+		healthy(w, early, "redis-cli", "ping")
 		restarted(primary(w))
 		bitnami(w)
 		wantAll(w, ask(w), "NOAUTH", "OK\nvalue\nvalue\n", "unknown command")
@@ -193,7 +218,9 @@ func TestImageOfMySQL(t *testing.T) {
 		mysql -h db -uapp -p"it's\\" -N my_shop -e 'select hex(a) from t; select @@max_connections, @@global.wait_timeout'
 		mysql -h db -uroot -pr -Ne 'select current_user'`)
 	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
-		restarted(start(w))
+		db := start(w)
+		restarted(db)
+		healthy(w, db, "mysqladmin", "ping", "-h", "localhost")
 		wantAll(w, ask(w), "Access denied for user 'app'", "C3A9\n63\n44\t77\nroot@%\n")
 	})
 }
@@ -209,8 +236,31 @@ func TestImagesOfMariaDB(t *testing.T) {
 	ask := job(t, "mariadb", `mariadb -h official -uu -pp -N a -e 'select @@time_zone, @@lower_case_table_names'
 		mariadb -h bitnami -P4000 -uboss -pr -N b -e 'select database()'; mariadb -h official -uroot -e 'select 1'`)
 	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
-		official(w)
-		bitnami(w)
+		healthy(w, official(w), "healthcheck.sh", "--connect", "--innodb_initialized")
+		healthy(w, bitnami(w), "/opt/bitnami/scripts/mariadb/healthcheck.sh")
 		wantAll(w, ask(w), "Asia/Tokyo\t1\nb\n", "Access denied for user 'root'")
 	})
+}
+
+func TestImagesSayWhatDiffers(t *testing.T) {
+	needPostgres(t)
+	needRedis(t)
+	for _, c := range []struct{ image, env, command, want string }{
+		{"postgres:9.6", "", "", "runs in the place of version 9.6"},
+		{"postgres", "", "", "{environment the image does not start without POSTGRES_PASSWORD"},
+		{"postgres", "POSTGRES_PASSWORD_FILE=/none", "", "{environment POSTGRES_PASSWORD_FILE names /none"},
+		{"postgres", "LANG=de_DE.utf8", "", "the locale is C, and not de_DE.utf8"},
+		{"postgres", "", "--config-file=/none", "{command its command names the settings /none"},
+		{"bitnami/postgresql", "POSTGRESQL_ENABLE_LDAP=yes", "", "{environment a world can't honour POSTGRESQL_ENABLE_LDAP"},
+		{"bitnami/postgresql", "POSTGRESQL_REPLICATION_MODE=slave", "", "{environment a world can't honour the replication"},
+		{"bitnami/postgresql", "POSTGRESQL_PGAUDIT_LOG=all", "", "the server ignores POSTGRESQL_PGAUDIT_LOG"},
+		{"redis", "REDIS_PASSWORD=a", "", "this image does not read REDIS_PASSWORD"},
+		{"redis", "", "/none.conf", "{command its command names the settings /none.conf"},
+		{"bitnami/redis", "", "", "{environment the image does not start without REDIS_PASSWORD"},
+	} {
+		server := prepared(stack.Service{Image: c.image, Env: strings.Fields(c.env), Command: strings.Fields(c.command)})
+		if got := fmt.Sprint(server.Problems, server.Notes); !strings.Contains(got, c.want) {
+			t.Errorf("%s with %q and %q: %s, want %q", c.image, c.env, c.command, got, c.want)
+		}
+	}
 }

@@ -73,7 +73,17 @@ func Redis() (server string, err error) {
 	return "", missing("Redis", "redis-server", "redis-server")
 }
 
-// missing says how to install a server. Conda is "" if conda-forge has no such package.
+// Nginx returns the path of nginx. It looks on the PATH, then in the system's directories.
+func Nginx() (server string, err error) {
+	for _, dir := range append(onPath(), "/usr/local/sbin", "/usr/sbin") {
+		if server := filepath.Join(dir, "nginx"); isProgram(server) {
+			return server, nil
+		}
+	}
+	return "", missing("nginx", "nginx-light", "")
+}
+
+// missing says how to install a server. Conda is "" if no package of conda-forge serves.
 func missing(name, debian, conda string) error {
 	if conda == "" {
 		return fmt.Errorf("%s is not installed. On Debian or Ubuntu, run\n    sudo apt-get install %s\n"+

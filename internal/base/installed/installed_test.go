@@ -47,6 +47,27 @@ func TestEnvironmentsOfConda(t *testing.T) {
 	}
 }
 
+func TestMariaDBHasItsClientsBesideIt(t *testing.T) {
+	root := t.TempDir()
+	sbin, bin := install(t, filepath.Join(root, "sbin"), "mariadbd"), install(t, filepath.Join(root, "bin"), "mariadb")
+	t.Setenv("PATH", sbin)
+	if server, dir, err := MariaDB(); filepath.Dir(server) != sbin || dir != bin {
+		t.Errorf("MariaDB is %q, with clients in %q (%v)", server, dir, err)
+	}
+}
+
+func TestExtensionsWhereDebianHasThem(t *testing.T) {
+	root := t.TempDir()
+	install(t, root+"/share/postgresql/15/extension", "vector.control")
+	bin := root + "/lib/postgresql/15/bin"
+	if err := PostgresExtension(bin, "vector", "a", "b"); err != nil {
+		t.Error(err)
+	}
+	if err := PostgresExtension(bin, "postgis", "a", "b"); err == nil || !strings.Contains(err.Error(), "install a\n") {
+		t.Errorf("a missing extension has the error %v", err)
+	}
+}
+
 func TestErrorsHaveCommands(t *testing.T) {
 	text := missing("Redis", "a", "b").Error()
 	if !strings.Contains(text, "sudo apt-get install a\n") ||

@@ -35,6 +35,7 @@ var mariadbFlags = []string{
 	"--innodb-buffer-pool-size=16M", "--innodb-log-buffer-size=2M", "--innodb-log-file-size=8M",
 	"--innodb-temp-data-file-path=ibtmp1:3M:autoextend", "--key-buffer-size=1M", "--aria-pagecache-buffer-size=2M",
 	"--loose-innodb-buffer-pool-size-max=256M", // or it reserves addresses for terabytes
+	"--loose-innodb-log-file-mmap=0",
 	"--innodb-buffer-pool-load-at-startup=0", "--innodb-buffer-pool-dump-at-shutdown=0",
 }
 
