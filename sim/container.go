@@ -26,11 +26,13 @@ type container struct {
 	endless   bool     // its program runs again after each fault, even if it has finished
 	variables []string // of the machine, without the container's
 
-	step     int  // that the present process runs
-	next     int  // that the next process runs
-	finished bool // its last step has succeeded, and no policy starts it again
-	restarts restarts
-	sidecars []handle
+	step      int    // that the present process runs
+	next      int    // that the next process runs
+	finished  bool   // its last step has succeeded, and no policy starts it again
+	succeeded bool   // its last step has, since it got its steps
+	said      string // the last words of the process before
+	restarts  restarts
+	sidecars  []handle
 }
 
 func init() {
@@ -38,7 +40,16 @@ func init() {
 		return world.(*World).startContainer(&container{Container: c})
 	}
 	hooks.ReplaceSteps = func(node any, steps []hooks.Step) { node.(*Node).replaceSteps(steps) }
-	hooks.Finished = func(node any) bool { return node.(*Node).finished() }
+	hooks.Succeeded = func(node any) (yes bool) {
+		n := node.(*Node)
+		n.changeFaults(func(*faultState) { yes = n.container.succeeded })
+		return yes
+	}
+	hooks.LastWords = func(node any) string { return node.(*Node).lastWords() }
+	hooks.Refuse = func(world any, reason string) {
+		world.(*World).refused = reason
+		kernel.Stop()
+	}
 	hooks.Need = func(world any, programs ...hooks.Program) {
 		complete := true
 		for _, p := range programs {
@@ -168,6 +179,13 @@ func (l launch) run(ctx context.Context, n *Node) error {
 	l.linked.Main()
 	os.Exit(0)
 	return nil
+}
+
+// lastWords returns the last line of the node's output, as an addition to a sentence.
+func (n *Node) lastWords() string {
+	said := n.present().system.LastWords()
+	n.changeFaults(func(*faultState) { said = cmp.Or(said, n.container.said) })
+	return said
 }
 
 // finished reports whether the node has run a job to its end.

@@ -9,6 +9,8 @@ import (
 	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/reexec"
+	"github.com/terrella-go/terrella/internal/reexec/link"
 	"github.com/terrella-go/terrella/internal/runner"
 )
 
@@ -97,6 +99,11 @@ func prepare(t *testing.T, c Config, fn func(*World)) (Config, *runner.Runner, *
 	}
 	refuseParallel(t)
 	flags.Note()
+	t.Cleanup(func() {
+		if link.Done() || link.Wanted(reexec.Home()) != nil { // only workers may have asked
+			reexec.KeepFromCache()
+		}
+	})
 	p := &program{t, c, fn}
 	return c, runner.New(t, p, c.worlds(), flags), p
 }

@@ -31,11 +31,25 @@ func (w *World) newMachine(n *Node) *machine.Machine {
 		Seed:      n.key.Name("boot").Uint64(),
 		Clock:     func() (monotonic, stopped time.Duration) { return hooks.ReadClock(n.clock) },
 		Variables: goproc.Variables(os.Environ()),
+		Trusted:   w.trusted,
 		Print:     w.addLine,
 		Exit:      n.exit,
 		Sends:     sends,
 
 		Supervisor: w.supervisor(n),
+	}
+}
+
+func init() {
+	hooks.Trust = func(world any, certificate []byte) {
+		w := world.(*World)
+		w.mu.Lock()
+		w.trusted = certificate
+		w.mu.Unlock()
+		for _, n := range w.dir.all() {
+			n.machine.Trusted = certificate
+			n.machine.ChangeDisk()
+		}
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/machine/goproc"
-	"github.com/terrella-go/terrella/internal/reexec"
 	"github.com/terrella-go/terrella/internal/reexec/link"
 	"github.com/terrella-go/terrella/internal/runner"
 )
@@ -56,7 +55,9 @@ func (n *Node) replaceSteps(steps []hooks.Step) {
 		n.Stop()
 	}
 	var stays bool
-	n.changeFaults(func(s *faultState) { n.container.finished, stays = false, wasDown || s.holds > 0 })
+	n.changeFaults(func(s *faultState) {
+		n.container.finished, n.container.succeeded, stays = false, false, wasDown || s.holds > 0
+	})
 	if !stays && !n.Running() { // a fault that has ended meanwhile may have started it
 		n.Restart()
 	}
@@ -104,7 +105,6 @@ func (w *World) linked(p hooks.Program) *link.Linked {
 	}
 	found := link.Find(link.Program(p))
 	if found != nil {
-		kernel.OnRealMachine(reexec.KeepFromCache)
 		return found
 	}
 	w.mu.Lock()
@@ -117,10 +117,14 @@ func (w *World) linked(p hooks.Program) *link.Linked {
 	return nil
 }
 
-// linkMissing starts the tests again if a world has asked for programs that the binary lacks.
-func (p *program) linkMissing(w *World) {
+// endIfUnfit ends the test if a world could not be set up. If it has asked for programs that the binary lacks,
+// the tests start again.
+func (p *program) endIfUnfit(w *World) {
+	p.t.Helper()
+	if w.refused != "" {
+		p.t.Fatal(w.refused)
+	}
 	if len(w.missing) > 0 {
-		p.t.Helper()
 		p.t.Fatalf("sim: %v", runner.StartAgainWith(link.Union(w.missing)))
 	}
 }

@@ -125,7 +125,7 @@ func (p *program) run(c plan.Case, h how) *outcome {
 	if w.t != nil {
 		endedT(w.t)
 	}
-	p.linkMissing(w)
+	p.endIfUnfit(w)
 	if scripted && w.failure == nil && !h.steered.Complete() { // the script is that of another program
 		w.over.Store(true)
 		c.Script, h.steered = nil, nil

@@ -65,7 +65,11 @@ func (n *Node) goesOn(err error, success bool) bool {
 	}
 	var step int
 	var last bool
-	n.changeFaults(func(*faultState) { step, last = c.step, c.step >= len(c.Steps)-1 })
+	said := n.lastWords()
+	n.changeFaults(func(*faultState) {
+		step, last = c.step, c.step >= len(c.Steps)-1
+		c.said, c.succeeded = said, c.succeeded || success && last
+	})
 	switch {
 	case !success && n.step.Until:
 		n.startStepAfter(time.Second, step)
@@ -105,7 +109,7 @@ func (n *Node) restartByPolicy(err error, success bool) {
 	if !success {
 		why = err.Error()
 	}
-	switch said := n.present().system.LastWords(); {
+	switch said := n.lastWords(); {
 	case r.exits >= loopExits && now.Sub(r.firstExit) >= loopLasts:
 		n.failAtExit("crash loop", fmt.Sprintf("node %s has failed %d times in %v after healing: %s%s",
 			n.name, r.exits, now.Sub(r.firstExit).Round(time.Second), why, said))

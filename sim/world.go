@@ -75,6 +75,8 @@ type World struct {
 	healedAt      time.Time      // when the last faults ended; zero before
 	healed        bool           // all of them have, and none was injected since
 	missing       []link.Program // that the world has asked for, and the binary lacks
+	refused       string         // see hooks.Refuse
+	trusted       []byte         // see hooks.Trust
 	recoveries    []worker.Recovery
 	obeyed        int        // processes that ended when they were told to
 	answered      int        // operations of histories that returned an answer

@@ -79,8 +79,11 @@ var StartContainer func(world any, c Container) any
 // when it is back.
 var ReplaceSteps func(node any, steps []Step)
 
-// Finished reports whether the last step of a *sim.Node has succeeded, and stays ended.
-var Finished func(node any) bool
+// Succeeded reports whether the last step of a *sim.Node has ended well since the node got its steps.
+var Succeeded func(node any) bool
+
+// LastWords returns the last line that a *sim.Node has printed, as an addition to a sentence.
+var LastWords func(node any) string
 
 // RunBeside runs a step as a second process of a *sim.Node with a container, as docker exec does. It
 // returns an error unless the step succeeds within the limit.
@@ -89,6 +92,12 @@ var RunBeside func(node any, s Step, limit time.Duration) error
 // Need says which programs a *sim.World is going to run. If the test binary lacks one, Need does not return: the
 // binary is linked with all of them, and starts again.
 var Need func(world any, programs ...Program)
+
+// Refuse ends the test of a *sim.World that can't be set up. That is no failure to minimize or to keep.
+var Refuse func(world any, reason string)
+
+// Trust has the real programs of a *sim.World trust a certificate, given in PEM.
+var Trust func(world any, certificate []byte)
 
 // OwnProgram returns a main package in one of Terrella's nested modules, by its directory in the
 // repository, such as "sim/services/servers/kafka". It has the version of the Terrella that runs.

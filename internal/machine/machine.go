@@ -1,8 +1,11 @@
 package machine
 
 import (
+	"bytes"
 	"io/fs"
 	"net/netip"
+	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -31,6 +34,8 @@ type Machine struct {
 	Executable string
 	// MoreHosts are further lines of /etc/hosts.
 	MoreHosts []string
+	// Trusted, unless it is nil, are the certificates that the machine trusts, in PEM.
+	Trusted []byte
 	// Print is called for each line that a process writes to standard output or error.
 	Print func(line string)
 	// Exit ends the current process, for which it is called. It does not return. Reason is empty for a
@@ -139,6 +144,13 @@ func (m *Machine) install(d *disk.Disk) {
 		}
 		if f.name == "etc/hosts" && (err == nil || m.MoreHosts != nil) {
 			m.hosts = readHosts(string(text))
+		}
+	}
+	const roots = "etc/ssl/certs/ca-certificates.crt"
+	if m.Trusted != nil {
+		if text, _ := disk.ReadFile(d, roots); !bytes.Contains(text, m.Trusted) {
+			d.MkdirAll(path.Dir(roots), 0o755)
+			disk.WriteFile(d, roots, slices.Concat(m.Trusted, text), 0o644)
 		}
 	}
 	d.Chmod("tmp", fs.ModePerm|fs.ModeSticky)

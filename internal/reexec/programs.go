@@ -111,6 +111,19 @@ func (o *origin) overlay(tc *toolchain.Toolchain, programs []link.Program, dir s
 	return []string{flag}, err
 }
 
+// Tool returns an ordinary binary of a program, as [link.Build.Tool] does.
+func Tool(program string) (string, error) {
+	goCommand := func(dir string, args ...string) *exec.Cmd {
+		if args[0] == "build" {
+			Notify("terrella: building " + program + ", which is done once\n")
+		}
+		cmd := exec.Command("go", args...)
+		cmd.Dir, cmd.Env = dir, append(slices.Clone(began.env), "PWD="+dir)
+		return cmd
+	}
+	return link.Build{Go: goCommand, Dir: began.dir}.Tool(program)
+}
+
 // Home returns the directory of the package whose tests this process runs.
 func Home() string { return began.dir }
 

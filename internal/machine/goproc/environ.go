@@ -53,7 +53,7 @@ var told struct {
 // missed tells on standard error, once for each name, that a program on a node asked for a variable
 // that only the machine has that runs the test.
 func missed(name string) {
-	if name == "GODEBUG" { // libraries look for settings there that few programs use
+	if name == "GODEBUG" || name == "PWD" { // libraries look there by themselves, and do without
 		return
 	}
 	if !slices.ContainsFunc(initial(), func(v string) bool { return strings.HasPrefix(v, name+"=") }) {

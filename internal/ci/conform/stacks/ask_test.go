@@ -1,0 +1,68 @@
+package stacks
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/terrella-go/terrella/sim"
+)
+
+// worlds runs a few worlds.
+func worlds(t *testing.T, fn func(*sim.World)) {
+	t.Helper()
+	sim.Config{Runs: 4, AllowLeaks: true}.Test(t, fn)
+}
+
+// get returns the answer to a request on a new connection.
+func get(url string) (string, error) {
+	client := &http.Client{Timeout: 2 * time.Second, Transport: &http.Transport{DisableKeepAlives: true}}
+	r, err := client.Get(url)
+	if err != nil {
+		return "", err
+	}
+	defer r.Body.Close()
+	body, err := io.ReadAll(r.Body)
+	return string(body), err
+}
+
+// answers waits until a URL has an answer.
+func answers(w *sim.World, url, want string) {
+	w.Eventually(time.Minute, url+" answers", func() error {
+		got, err := get(url)
+		if err == nil && got != want {
+			err = fmt.Errorf("got %q, want %q", got, want)
+		}
+		return err
+	})
+}
+
+// fails runs the present test in another process, where its world must fail with some words.
+func fails(t *testing.T, fn func(*sim.World), words ...string) {
+	t.Helper()
+	if os.Getenv("STACKS_CHILD") != "" {
+		worlds(t, fn)
+		return
+	}
+	cmd := exec.Command(os.Args[0], "-test.run=^"+strings.ReplaceAll(t.Name(), "/", "$/^")+"$", "-sim.dir=none", "-sim.shrinktime=0")
+	cmd.Env = append(os.Environ(), "STACKS_CHILD=1")
+	out, err := cmd.CombinedOutput()
+	if err == nil {
+		t.Fatalf("the world passes:\n%s", out)
+	}
+	contains(t, string(out), words...)
+}
+
+func contains(t *testing.T, text string, words ...string) {
+	t.Helper()
+	for _, word := range words {
+		if !strings.Contains(text, word) {
+			t.Errorf("%q is not in:\n%s", word, text)
+		}
+	}
+}

@@ -1,0 +1,88 @@
+// Probe tells what it finds around itself, and fails as its flags say. It notes each start in the file /starts.
+package main
+
+import (
+	"flag"
+	"fmt"
+	"io"
+	"log"
+	"net/http"
+	"os"
+	"time"
+
+	"example.com/stacks/internal/plugins"
+	_ "example.com/stacks/internal/plugins/cards"
+)
+
+var (
+	listen = flag.String("listen", ":80", "the `address` to listen on")
+	wait   = flag.Duration("wait", 0, "how long to work before anything else")
+	needs  = flag.String("needs", "", "a `URL` that has to answer")
+	fails  = flag.Int("fails", 0, "how many starts fail")
+	panics = flag.Bool("panic", false, "panic")
+	job    = flag.Bool("job", false, "end instead of listening")
+
+	firstDir, _ = os.Getwd()
+)
+
+type answer struct{}
+
+func tell(route string, f func(question string) any) {
+	http.HandleFunc(route, func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, f(r.URL.RawQuery)) })
+}
+
+func either[T any](v T, err error) any {
+	if err != nil {
+		return "none"
+	}
+	return v
+}
+
+func fetch(url string) (string, error) {
+	r, err := (&http.Client{Timeout: time.Second}).Get(url)
+	if err != nil {
+		log.Print(err)
+		return "", err
+	}
+	defer r.Body.Close()
+	body, err := io.ReadAll(r.Body)
+	return string(body), err
+}
+
+func read(name string) (string, error) {
+	text, err := os.ReadFile(name)
+	return string(text), err
+}
+
+func init() {
+	tell("/plugins", func(string) any { return plugins.Names })
+	tell("/type", func(string) any { return fmt.Sprintf("%T", answer{}) })
+	tell("/dir", func(string) any { return firstDir })
+	tell("/env", func(name string) any { return os.Getenv(name) })
+	tell("/host", func(string) any { return either(os.Hostname()) })
+	tell("/self", func(string) any { return either(os.Executable()) })
+	tell("/file", func(name string) any { return either(read(name)) })
+	tell("/fetch", func(url string) any { return either(fetch(url)) })
+}
+
+func main() {
+	flag.Parse()
+	starts, _ := read("/starts")
+	if err := os.WriteFile("/starts", []byte(starts+"."), 0o644); err != nil {
+		log.Fatal(err)
+	}
+	time.Sleep(*wait)
+	if *needs != "" {
+		if _, err := fetch(*needs); err != nil {
+			log.Fatal("what it needs is not there")
+		}
+	}
+	switch {
+	case len(starts) < *fails:
+		log.Fatal("not yet")
+	case *panics:
+		panic("on purpose")
+	case !*job:
+		log.Fatal(http.ListenAndServe(*listen, nil))
+	}
+}

@@ -1,0 +1,204 @@
+package compose
+
+import (
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/reexec"
+	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/internal/stack"
+)
+
+// A Stack has the services of a compose file that run in a world.
+type Stack struct {
+	world   *sim.World
+	path    string
+	options *options
+	running []*running // each after those that it depends on
+}
+
+// A running service is one of a world.
+type running struct {
+	*service
+	nodes          []*sim.Node
+	job            bool          // another service waits for its end
+	started, ready chan struct{} // closed when that is so
+}
+
+// Up starts the services of a compose file in the order of their dependencies. It returns when they are healthy, and
+// when the jobs that others wait for are done. The path names the file, or its directory.
+//
+// What a world can't run fails it with one error. That names each thing, and the [Option] that removes it.
+func Up(w *sim.World, path string, options ...Option) *Stack {
+	s := &Stack{world: w, path: path, options: optionsOf(path, options)}
+	var chosen []*service
+	var err error
+	kernel.Outside(func() { chosen, err = s.load() })
+	if err != nil {
+		hooks.Refuse(w, fmt.Sprintf("compose: %s: %v", path, err))
+	}
+	var programs []hooks.Program
+	for _, one := range chosen {
+		r := &running{service: one, started: make(chan struct{}), ready: make(chan struct{})}
+		r.job = slices.ContainsFunc(chosen, func(other *service) bool {
+			return slices.Contains(other.DependsOn, stack.Dependency{Service: r.Name, Condition: completed})
+		})
+		s.running = append(s.running, r)
+		if s.options.replaced[r.Name] == nil {
+			programs = slices.Concat(programs, r.programs(s.options.version), r.programs(""))
+		}
+	}
+	hooks.Need(w, programs...)
+	var all sync.WaitGroup
+	for _, r := range s.running {
+		all.Go(func() { s.start(r) })
+	}
+	all.Wait()
+	return s
+}
+
+const completed = "service_completed_successfully"
+
+// load returns the services that start. It tells of the notes, once in a process.
+func (s *Stack) load() ([]*service, error) {
+	reexec.KeepFromCache()
+	p := s.options.project()
+	if p.err != nil {
+		return nil, p.err
+	}
+	chosen, notes, err := s.options.choose(p.services)
+	for _, note := range notes {
+		if _, told := p.told.LoadOrStore(note, true); !told {
+			reexec.Notify("compose: " + note + "\n")
+		}
+	}
+	return chosen, err
+}
+
+// start starts a service when those that it depends on allow it, and waits until it is ready.
+func (s *Stack) start(r *running) {
+	w := s.world
+	for _, d := range r.DependsOn {
+		if other := s.find(d.Service); other != nil && d.Condition == "service_started" {
+			<-other.started
+		} else if other != nil {
+			<-other.ready
+		}
+	}
+	defer close(r.ready)
+	c := r.container
+	if c.Steps = atVersion(c.Steps, s.options.version); s.options.restart && c.Restart == hooks.RestartNever {
+		c.Restart = hooks.RestartOnFailure
+	}
+	if start := s.options.replaced[r.Name]; start != nil {
+		r.nodes = []*sim.Node{s.replace(r, start)}
+		close(r.started)
+		return
+	}
+	for _, replica := range c.Replicas(r.Replicas) {
+		if r.server != nil {
+			r.nodes = append(r.nodes, r.server.Start(w, replica))
+		} else {
+			r.nodes = append(r.nodes, hooks.StartContainer(w, replica).(*sim.Node))
+		}
+	}
+	close(r.started)
+	for _, n := range r.nodes {
+		if err := s.await(r, n, false); err != nil {
+			w.Fatal(err)
+		}
+	}
+}
+
+// replace adds the node that stands in for a service.
+func (s *Stack) replace(r *running, start func(string) *sim.Node) *sim.Node {
+	n := start(r.Name)
+	if n == nil {
+		s.world.Fatalf("compose: the function that replaces %s returns no node", r.Name)
+	}
+	for _, name := range append([]string{r.Name}, r.Aliases...) {
+		if err := hooks.AddName(n.Net(), name); err != nil {
+			s.world.Fatalf("compose: %s: %v", r.Name, err)
+		}
+	}
+	return n
+}
+
+// await returns when a node of a service is ready.
+func (s *Stack) await(r *running, n *sim.Node, patient bool) (err error) {
+	switch {
+	case r.job:
+		err = awaitEnd(s.world, n)
+	case r.health != nil && !slices.Contains(s.options.ignored[r.Name], "healthcheck"):
+		err = r.awaitHealth(s.world, n, patient)
+	case r.server == nil:
+		err = r.awaitStart(s.world, n)
+	}
+	if err != nil {
+		return fmt.Errorf("compose: %w", err)
+	}
+	return nil
+}
+
+func (s *Stack) find(service string) *running {
+	for _, r := range s.running {
+		if r.Name == service {
+			return r
+		}
+	}
+	return nil
+}
+
+// named returns some services, in the order in which they start. Without names it returns all.
+func (s *Stack) named(services []string) []*running {
+	for _, name := range services {
+		if s.find(name) == nil {
+			s.world.Fatalf("compose: no service %q of %s runs", name, s.path)
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(s.running), func(r *running) bool {
+		return len(services) > 0 && !slices.Contains(services, r.Name)
+	})
+}
+
+// Nodes returns the nodes of some services, or without arguments those of all. Replicas are called api-1, api-2
+// and so on.
+func (s *Stack) Nodes(services ...string) (nodes []*sim.Node) {
+	for _, r := range s.named(services) {
+		nodes = append(nodes, r.nodes...)
+	}
+	return nodes
+}
+
+// Upgrade is a rolling upgrade, or a rollback, to the Go programs of a git revision. The revision "" is the working
+// tree. It takes one node after the other, in the order in which they started, and waits for each to be ready. Jobs
+// run again. Without arguments it takes all services whose programs are built from the repository.
+//
+// If a node is not ready within ten minutes of virtual time, Upgrade stops there and returns an error.
+func (s *Stack) Upgrade(revision string, services ...string) error {
+	var programs []hooks.Program
+	for _, r := range s.named(services) {
+		if s.options.replaced[r.Name] == nil {
+			programs = append(programs, r.programs(revision)...)
+		}
+	}
+	hooks.Need(s.world, programs...)
+	for _, r := range s.named(services) {
+		if s.options.replaced[r.Name] != nil || !slices.ContainsFunc(r.container.Steps, isLocal) {
+			if len(services) > 0 {
+				s.world.Fatalf("compose: %s can't be upgraded: it runs no program of the repository", r.Name)
+			}
+			continue
+		}
+		for _, n := range r.nodes {
+			hooks.ReplaceSteps(n, atVersion(r.container.Steps, revision))
+			if err := s.await(r, n, true); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,111 @@
+package compose
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/internal/stack"
+)
+
+// prepareHealth works out how the health check of a service runs.
+func (s *service) prepareHealth() {
+	h := s.Health
+	if h == nil {
+		return
+	}
+	steps := h.Steps
+	if steps == nil {
+		steps = []stack.Step{{Args: h.Args}} // the installed shell runs it
+	}
+	translated, missing := translate(steps, "")
+	switch {
+	case s.server != nil && (missing != nil || h.Steps == nil):
+		s.Notes = append(s.Notes, "its health check can't run here, so it counts as healthy when its server answers")
+	case missing != nil:
+		s.problem("healthcheck", "its health check runs %s, which is not installed", strings.Join(missing, " and "))
+	default:
+		s.health = translated
+	}
+}
+
+// checkHealth runs the health check of a service once.
+func (s *service) checkHealth(n *sim.Node) (err error) {
+	for _, step := range s.health {
+		if err = hooks.RunBeside(n, step, s.Health.Timeout); err != nil && !step.MayFail {
+			break
+		}
+	}
+	return err
+}
+
+// awaitHealth returns when a node is healthy, or an error when Docker would call it unhealthy. It asks more often
+// than Docker, so that worlds don't spend their time here. Under faults it never gives up early.
+func (s *service) awaitHealth(w *sim.World, n *sim.Node, patient bool) error {
+	h := s.Health
+	limit := h.StartPeriod + time.Duration(max(h.Retries, 1))*h.Interval
+	if patient || s.container.Restart != hooks.RestartNever { // each restart begins the count anew
+		limit = max(limit, patience)
+	}
+	if err := poll(w, limit, min(h.Interval, time.Second), func() error { return s.checkHealth(n) }); err != nil {
+		return fmt.Errorf("node %s is unhealthy after %v: %q: %w", n.Name(), limit, strings.Join(h.Args, " "), err)
+	}
+	return nil
+}
+
+// patience is how much virtual time a node gets to be ready, unless its health check says less.
+const patience = 10 * time.Minute
+
+// poll calls f until it returns nil, at first often. After the limit it returns f's error.
+func poll(w *sim.World, limit, longestPause time.Duration, f func() error) error {
+	began := w.Now()
+	for pause := 10 * time.Millisecond; ; pause = min(2*pause, longestPause) {
+		time.Sleep(pause)
+		if err := f(); err == nil || w.Now().Sub(began) >= limit {
+			return err
+		}
+	}
+}
+
+// A node without a health check is ready when it listens. One that names no port, or does not open it, is ready
+// when its process has run for some time.
+const steadyWithoutPort, steadyWithPort = time.Second, 30 * time.Second
+
+// awaitStart returns when a node without a health check is ready.
+func (s *service) awaitStart(w *sim.World, n *sim.Node) error {
+	steady := steadyWithoutPort
+	if len(s.Ports) > 0 {
+		steady = steadyWithPort
+	}
+	since, incarnation := w.Now(), n.Incarnation()
+	err := poll(w, patience, 250*time.Millisecond, func() error {
+		if !n.Running() || n.Incarnation() != incarnation {
+			since, incarnation = w.Now(), n.Incarnation()
+		}
+		listens := slices.ContainsFunc(hooks.Listening(n.Net()), func(port int) bool {
+			return len(s.Ports) == 0 || slices.Contains(s.Ports, port)
+		})
+		if listens || w.Now().Sub(since) >= steady || hooks.Succeeded(n) {
+			return nil
+		}
+		return errors.New("its process keeps ending" + hooks.LastWords(n))
+	})
+	if err != nil {
+		return fmt.Errorf("node %s is not ready after %v: %w", n.Name(), patience, err)
+	}
+	return nil
+}
+
+// awaitEnd returns when the job of a node is done.
+func awaitEnd(w *sim.World, n *sim.Node) error {
+	return poll(w, patience, 250*time.Millisecond, func() error {
+		if hooks.Succeeded(n) {
+			return nil
+		}
+		return fmt.Errorf("the job of node %s is not done after %v%s", n.Name(), patience, hooks.LastWords(n))
+	})
+}

@@ -1,0 +1,83 @@
+package compose
+
+import (
+	"slices"
+
+	"github.com/terrella-go/terrella/sim"
+)
+
+// An Option changes how a stack is started. One that names no service of the file fails the world.
+type Option struct{ apply func(*options) }
+
+type options struct {
+	reading // what the reader is told
+
+	version  string
+	restart  bool
+	skipped  []string
+	ignored  map[string][]string // keys, by service
+	replaced map[string]func(name string) *sim.Node
+	named    []string // services that options name
+}
+
+// reading is what decides how the files are read.
+type reading struct{ files, profiles, variables []string }
+
+// File adds a compose file, as a further -f does. The override file is then not read by itself.
+func File(path string) Option {
+	return Option{func(o *options) { o.files = append(o.files, path) }}
+}
+
+// Profiles starts the services of these profiles too.
+func Profiles(names ...string) Option {
+	return Option{func(o *options) { o.profiles = append(o.profiles, names...) }}
+}
+
+// Variable fills in ${name} in the compose file, and goes before .env. The variables of your shell don't count,
+// so that a seed means the same on each machine.
+func Variable(name, value string) Option {
+	return Option{func(o *options) { o.variables = append(o.variables, name+"="+value) }}
+}
+
+// Version starts the Go programs as a git revision has them, such as "HEAD~1" or "v1.4.0". All other files are
+// those of the working tree. [Stack.Upgrade] goes on from there.
+func Version(revision string) Option {
+	return Option{func(o *options) { o.version = revision }}
+}
+
+// Restart gives each service without a restart policy the policy "on-failure", as an orchestrator would. Without
+// a policy, a program that gives up fails the world.
+func Restart() Option { return Option{func(o *options) { o.restart = true }} }
+
+// Skip leaves services out. Those that depend on them start all the same.
+func Skip(services ...string) Option {
+	return Option{func(o *options) {
+		o.skipped, o.named = append(o.skipped, services...), append(o.named, services...)
+	}}
+}
+
+// Ignore starts a service without some of its keys, such as "network_mode", that a world can't honour.
+func Ignore(service string, keys ...string) Option {
+	return Option{func(o *options) {
+		o.ignored[service], o.named = append(o.ignored[service], keys...), append(o.named, service)
+	}}
+}
+
+// Replace has start add the node of a service, when the services that it depends on are ready. Start is given the
+// name for the node, and returns when the node is ready. The node gets the aliases of the service.
+func Replace(service string, start func(name string) *sim.Node) Option {
+	return Option{func(o *options) { o.replaced[service], o.named = start, append(o.named, service) }}
+}
+
+func optionsOf(path string, list []Option) *options {
+	o := &options{ignored: make(map[string][]string), replaced: make(map[string]func(string) *sim.Node)}
+	o.files = []string{path}
+	for _, option := range list {
+		if option.apply != nil {
+			option.apply(o)
+		}
+	}
+	return o
+}
+
+func (o *options) skips(service string) bool { return slices.Contains(o.skipped, service) }

@@ -1,0 +1,80 @@
+package compose
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"sync"
+
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/reexec"
+	"github.com/terrella-go/terrella/sim/internal/stack"
+)
+
+// reader returns the binary of the program that reads compose files.
+var reader = sync.OnceValues(func() (string, error) {
+	binary, err := reexec.Tool(hooks.OwnProgram("sim/compose/reader").Path)
+	if err != nil {
+		return "", fmt.Errorf("cannot build the program that reads compose files: %w", err)
+	}
+	return binary, nil
+})
+
+// read returns the services of some compose files, ready to start.
+func (r reading) read() ([]*service, error) {
+	binary, err := reader()
+	if err != nil {
+		return nil, err
+	}
+	var args []string
+	for _, p := range r.profiles {
+		args = append(args, "-profile="+p)
+	}
+	for _, v := range r.variables {
+		args = append(args, "-env="+v)
+	}
+	cmd := exec.Command(binary, append(append(args, "--"), r.files...)...)
+	var said bytes.Buffer
+	cmd.Stderr = &said
+	out, err := cmd.Output()
+	if err != nil && said.Len() > 0 {
+		return nil, errors.New(string(bytes.TrimSpace(said.Bytes())))
+	}
+	var s stack.Stack
+	if err == nil {
+		err = json.Unmarshal(out, &s)
+	}
+	if err != nil {
+		return nil, err
+	}
+	var all []*service
+	for i := range s.Services {
+		all = append(all, prepare(&s.Services[i]))
+	}
+	return all, nil
+}
+
+// A project is what reading has come to. All worlds of a process share it.
+type project struct {
+	services []*service
+	err      error
+	told     sync.Map // notes
+}
+
+var projects sync.Map // by how they are read
+
+// project reads the files once in a process. It uses the real machine.
+func (r reading) project() *project {
+	where, _ := filepath.Abs(".")
+	key := fmt.Sprintf("%q %q", where, r)
+	if p, ok := projects.Load(key); ok {
+		return p.(*project)
+	}
+	p := new(project)
+	p.services, p.err = r.read()
+	projects.Store(key, p)
+	return p
+}

@@ -1,0 +1,173 @@
+package compose
+
+import (
+	"cmp"
+	"fmt"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+	"syscall"
+
+	"github.com/terrella-go/terrella/disk"
+	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/sim/internal/image"
+	"github.com/terrella-go/terrella/sim/internal/stack"
+	_ "github.com/terrella-go/terrella/sim/services" // for its images
+)
+
+// A service is one of a compose file, with what it becomes in a world.
+type service struct {
+	*stack.Service
+	container hooks.Container
+	server    *image.Server // nil unless a server stands in for its image
+	health    []hooks.Step  // nil without a check that can run
+	unknown   bool          // nothing is known of its image
+}
+
+// clients are the images that jobs use for their commands, with their entrypoints.
+var clients = map[string][]string{
+	"alpine": nil, "busybox": nil, "debian": nil, "ubuntu": nil, "bash": nil, "curlimages/curl": {"curl"},
+	"minio/mc": {"mc"}, "bitnami/minio-client": {"mc"}, "migrate/migrate": {"migrate"},
+}
+
+// prepare works out what a service becomes. It adds to its problems and notes.
+func prepare(from *stack.Service) *service {
+	s := &service{Service: from, container: hooks.Container{
+		Name: from.Name, Aliases: from.Aliases, Hostname: from.Hostname, Hosts: from.Hosts,
+		Env: from.Env, Dir: from.Dir, Tmpfs: from.Tmpfs,
+		MaxRestarts: from.MaxRestarts, StopSignal: syscall.Signal(from.StopSignal), StopGrace: from.StopGrace,
+		Restart: map[string]hooks.Restart{"on-failure": hooks.RestartOnFailure, "always": hooks.RestartAlways}[from.Restart],
+	}}
+	name, tag := splitImage(s.Image)
+	kind := kindOf(name)
+	steps := s.Steps
+	entrypoint, isClient := clients[name]
+	if isClient && steps == nil && s.Entrypoint == nil && len(entrypoint)+len(s.Command) > 0 {
+		steps = []stack.Step{{Args: slices.Concat(entrypoint, s.Command)}}
+	}
+	translated, missing := translate(steps, tag)
+	switch {
+	case kind != nil && !buildsGo(steps) && (len(steps) == 0 || runsServer(steps)):
+		server := kind.Prepare(from, tag)
+		s.server = &server
+		s.Problems, s.Notes = append(s.Problems, server.Problems...), append(s.Notes, server.Notes...)
+	case len(steps) == 0 || !buildsGo(steps) && kind == nil && !isClient:
+		s.unknown = true
+		return s
+	default:
+		for _, command := range missing {
+			s.problem("", "it runs %s, which is no Go program of the build and is not installed", command)
+		}
+		s.container.Steps = translated
+		var err error
+		if s.container.Files, err = imageOf(s.Files); err != nil {
+			s.problem("", "its files can't be read: %v", err)
+		}
+	}
+	s.prepareHealth()
+	return s
+}
+
+func (s *service) problem(key, format string, args ...any) {
+	s.Problems = append(s.Problems, stack.Problem{Key: key, Text: fmt.Sprintf(format, args...)})
+}
+
+func buildsGo(steps []stack.Step) bool {
+	return slices.ContainsFunc(steps, func(s stack.Step) bool { return s.Program != "" })
+}
+
+// runsServer reports whether the steps of a known image end with its server, and not with a client.
+func runsServer(steps []stack.Step) bool {
+	last := commandName(steps[len(steps)-1].Args[0])
+	return image.Tools[last] == nil && builtins[last] == nil && !slices.Contains(installedClients, last)
+}
+
+// installedClients are the programs of database images that jobs run.
+var installedClients = []string{
+	"psql", "pg_isready", "createdb", "createuser", "pg_restore", "redis-cli", "valkey-cli", "mysql", "mariadb",
+}
+
+// splitImage returns the name of an image without its registry, and its tag.
+func splitImage(ref string) (name, tag string) {
+	name, _, _ = strings.Cut(ref, "@")
+	if i := strings.LastIndexByte(name, ':'); i > strings.LastIndexByte(name, '/') {
+		name, tag = name[:i], name[i+1:]
+	}
+	if first, rest, ok := strings.Cut(name, "/"); ok && (strings.ContainsAny(first, ".:") || first == "localhost") {
+		name = rest
+	}
+	return strings.TrimPrefix(strings.TrimPrefix(name, "docker/"), "library/"), tag
+}
+
+func kindOf(name string) *image.Kind {
+	for i, k := range image.Kinds {
+		if slices.Contains(k.Names, name) {
+			return &image.Kinds[i]
+		}
+	}
+	return nil
+}
+
+// maxFile is the size of the largest file of a service.
+const maxFile = 1 << 30
+
+// imageOf returns the files of a service as its disks have them.
+func imageOf(files []stack.File) (*hooks.Image, error) {
+	return hooks.NewImage(func(to any) error {
+		d := to.(*disk.Disk)
+		for _, f := range files {
+			if err := put(d, f); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+func put(d *disk.Disk, f stack.File) (err error) {
+	name := cmp.Or(path.Clean(f.Path)[1:], ".")
+	if f.Mode.IsDir() {
+		return d.MkdirAll(name, fs.ModePerm)
+	}
+	data := f.Data
+	if f.Source != "" {
+		data, err = outside.ReadFile(f.Source, maxFile)
+	}
+	if err = cmp.Or(err, d.MkdirAll(path.Dir(name), fs.ModePerm)); err != nil {
+		return err
+	}
+	d.Remove(name) // an earlier file may have the name
+	if f.Mode&fs.ModeSymlink != 0 {
+		return d.Symlink(string(data), name)
+	}
+	return disk.WriteFile(d, name, data, f.Mode.Perm()|0o600)
+}
+
+// programs returns the Go programs that the service needs, at a version.
+func (s *service) programs(version string) (all []hooks.Program) {
+	if s.server != nil {
+		all = append(all, s.server.Programs...)
+	}
+	for _, step := range slices.Concat(atVersion(s.container.Steps, version), s.health) {
+		if step.Func == nil {
+			all = append(all, step.Program)
+		}
+	}
+	return all
+}
+
+// atVersion returns steps whose programs are those of a git revision, or with "" those of the working tree.
+func atVersion(steps []hooks.Step, version string) []hooks.Step {
+	steps = slices.Clone(steps)
+	for i, s := range steps {
+		if version != "" && isLocal(s) {
+			steps[i].Program.Path += "@" + version
+		}
+	}
+	return steps
+}
+
+// isLocal reports whether a step runs a program of the repository.
+func isLocal(s hooks.Step) bool { return strings.HasPrefix(s.Program.Path, ".") }

@@ -1,0 +1,99 @@
+package compose
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+
+	"github.com/terrella-go/terrella/internal/base/installed"
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/reexec"
+	"github.com/terrella-go/terrella/sim/internal/image"
+	"github.com/terrella-go/terrella/sim/internal/stack"
+)
+
+// translate returns what runs the commands of a service, and the names of those that nothing can run. Tag is that of
+// the service's image.
+func translate(steps []stack.Step, tag string) (translated []hooks.Step, missing []string) {
+	for _, from := range steps {
+		s := hooks.Step{Args: from.Args, Env: from.Env, Dir: from.Dir, Until: from.Until, MayFail: from.MayFail}
+		name := commandName(from.Args[0])
+		switch {
+		case from.Program != "":
+			s.Program = hooks.Program{Path: relative(from.Program), Tags: strings.Join(from.Tags, ",")}
+		case name == "migrate":
+			s.Program = migrate(tag)
+		case builtins[name] != nil && builtins[name](from.Args) != nil:
+			s.Func = toolStep(func(ctx context.Context, args []string) error { return builtins[name](args)(ctx) }, from.Args)
+		case image.Tools[name] != nil:
+			s.Func = toolStep(image.Tools[name], from.Args)
+		case find(from.Args[0]) != "":
+			s.Func = toolStep(runInstalled, append([]string{find(from.Args[0])}, from.Args[1:]...))
+		default:
+			missing = append(missing, from.Args[0])
+		}
+		translated = append(translated, s)
+	}
+	return translated, missing
+}
+
+func commandName(command string) string { return strings.TrimSuffix(path.Base(command), ".sh") }
+
+// relative returns the directory of a program as the test would write it. A release stays as it is.
+func relative(program string) string {
+	if rel, err := filepath.Rel(reexec.Home(), program); err == nil && filepath.IsAbs(program) {
+		if rel = filepath.ToSlash(rel); rel != "." && !strings.HasPrefix(rel+"/", "../") {
+			return "./" + rel
+		}
+		return rel
+	}
+	return program
+}
+
+// migrate returns the program of the image migrate/migrate.
+func migrate(tag string) hooks.Program {
+	version := "v4.19.0"
+	if strings.HasPrefix(tag, "v4.") && strings.Count(tag, ".") == 2 {
+		version = tag
+	}
+	return hooks.Program{Path: "github.com/golang-migrate/migrate/v4/cmd/migrate@" + version, Tags: "postgres,mysql"}
+}
+
+func toolStep(tool image.Tool, args []string) func(context.Context, any) error {
+	return func(ctx context.Context, _ any) error { return tool(ctx, slices.Clone(args)) }
+}
+
+// find returns the installed program of a command, "" if there is none. A client of PostgreSQL is the one beside
+// the server.
+func find(command string) string {
+	name := path.Base(command)
+	if bin, err := installed.Postgres(); err == nil {
+		if found, err := exec.LookPath(filepath.Join(bin, name)); err == nil {
+			return found
+		}
+	}
+	found, _ := exec.LookPath(name)
+	return found
+}
+
+// runInstalled runs a program of the real machine on the node.
+func runInstalled(ctx context.Context, args []string) error {
+	cmd := exec.CommandContext(ctx, args[0], args[1:]...)
+	var said strings.Builder
+	cmd.Stdout, cmd.Stderr = &said, &said
+	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
+	err := cmd.Run()
+	os.NewFile(1, "log").WriteString(said.String()) // the test may have replaced os.Stdout
+	if exit := new(exec.ExitError); errors.As(err, &exit) {
+		lines := strings.Split(strings.TrimSpace(said.String()), "\n")
+		return fmt.Errorf("%s: %w: %s", path.Base(args[0]), err, lines[len(lines)-1])
+	}
+	return err
+}
