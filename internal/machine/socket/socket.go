@@ -246,10 +246,15 @@ func (s *Socket) ConnectTo(p *process.Process, o *vfs.Open, name []byte) error {
 		if to.Path == "" && s.kind != syscall.SOCK_DGRAM {
 			return syscall.EINVAL
 		}
-		if to, err = s.stack.findUnix(p, to); err != nil {
+		to, err = s.stack.findUnix(p, to)
+		foreign := err == syscall.ECONNREFUSED && to.Path != ""
+		if err != nil && !foreign {
 			return err
 		}
 		_, err = o.Patiently(true, func() (int, error) { return 0, s.Socket.Connect(to) })
+		if foreign && err == syscall.ENOENT {
+			return syscall.ECONNREFUSED // the file is there
+		}
 		for _, l := range s.stack.unix.listeners {
 			if err == nil && l.address == to.Path && l.kind == s.kind {
 				s.peer, l.callers = l.peer, append(l.callers, p.Pid)

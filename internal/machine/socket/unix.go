@@ -88,7 +88,8 @@ func (n *unixNames) release(s *Socket) {
 }
 
 // findUnix returns the socket that a path leads to. Without a file, it may be one that was opened
-// through the node's Host.
+// through the node's Host. If the file is of a socket that these processes do not have, the error is
+// ECONNREFUSED. The address then has the name under which others of the machine may have it, or none.
 func (n *Stack) findUnix(p *process.Process, at hooks.SocketAddr) (hooks.SocketAddr, error) {
 	if at.Path == "" || strings.HasPrefix(at.Path, "@") || n.Machine.Disk == nil {
 		return at, nil
@@ -106,10 +107,13 @@ func (n *Stack) findUnix(p *process.Process, at hooks.SocketAddr) (hooks.SocketA
 	}
 	inode, _ := info.(interface{ Inode() (uint64, int) }).Inode()
 	at.Path = n.unix.byFile[inode]
-	if info.Mode()&fs.ModeSocket == 0 || !n.unix.open[at.Path] {
-		return at, syscall.ECONNREFUSED
+	switch isSocket := info.Mode()&fs.ModeSocket != 0; {
+	case isSocket && n.unix.open[at.Path]:
+		return at, nil
+	case isSocket && !n.unix.open["/"+name]:
+		return hooks.SocketAddr{Path: "/" + name}, syscall.ECONNREFUSED
 	}
-	return at, nil
+	return hooks.SocketAddr{}, syscall.ECONNREFUSED
 }
 
 // shown returns the path by which a program knows a socket.
