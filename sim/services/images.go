@@ -83,7 +83,8 @@ func (r *byRecipe) serve(ctx context.Context, s *Server, n *sim.Node) error {
 	if r.RedisLog.Dir != "" && refused() && repairRedisLog(ctx, n, r.Command[0], r.RedisLog) {
 		return serve()
 	}
-	for r.NeedsOthers && refused() && s.ready.occurred() {
+	const firstTries = 30 // after these, the settings are likely wrong
+	for try := 1; r.NeedsOthers && refused() && (try < firstTries || s.ready.occurred()); try++ {
 		select {
 		case <-ctx.Done():
 			return nil

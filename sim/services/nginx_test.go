@@ -35,13 +35,14 @@ func TestImageOfNginxInStorms(t *testing.T) {
 	static := standIn(t, stack.Service{Name: "static", Image: "nginx",
 		Files: []stack.File{mounted("/usr/share/nginx/html/index.html", 0o644, "page")}})
 	proxy := standIn(t, stack.Service{
-		Name: "proxy", Image: "nginx:alpine", Env: []string{"API=api:8080"}, Command: []string{"nginx", "-g", "daemon off;"},
+		Name: "proxy", Image: "nginx:alpine",
+		Env: []string{"API=api:8080", "FILES=static"}, Command: []string{"nginx", "-g", "daemon off;"},
 		Files: []stack.File{
 			mounted("/etc/nginx/nginx.conf", 0o644, `user nginx; worker_processes auto;
 				error_log /var/log/nginx/error.log; pid /var/run/own.pid; events {}
 				http { include /etc/nginx/mime.types; include /etc/nginx/conf.d/*.conf; }`),
 			mounted("/etc/nginx/templates/default.conf.template", 0o644, `server { listen 80;
-				location /fixed { proxy_pass http://${API}; }
+				location /fixed { proxy_pass http://${FILES}/; }
 				location / { resolver 127.0.0.11 valid=1s; set $to $API; proxy_pass http://$to; } }`),
 		},
 	})
@@ -54,7 +55,7 @@ func TestImageOfNginxInStorms(t *testing.T) {
 		})
 		static(w)
 		proxy(w)
-		holds(w, serves("http://proxy/fixed", "/fixed"))
+		holds(w, serves("http://proxy/fixed", "page"))
 		w.Inject(sim.Storm{})
 		w.Run(15 * time.Second)
 		w.Heal()

@@ -264,3 +264,29 @@ func TestImagesSayWhatDiffers(t *testing.T) {
 		}
 	}
 }
+
+func TestImagesAreHealthyAfterStorms(t *testing.T) {
+	for _, c := range []struct {
+		need   func(testing.TB)
+		image  string
+		env    string
+		health string
+	}{
+		{needPostgres, "postgres", "POSTGRES_PASSWORD=a", "pg_isready"},
+		{needRedis, "bitnami/redis", "ALLOW_EMPTY_PASSWORD=yes", "redis-cli incr a"},
+	} {
+		t.Run(c.image, func(t *testing.T) {
+			c.need(t)
+			long(t)
+			start := standIn(t, stack.Service{Name: "db", Image: c.image, Env: []string{c.env}})
+			sim.Config{Runs: 20}.Test(t, func(w *sim.World) {
+				db := start(w)
+				w.Inject(sim.Storm{})
+				w.Run(15 * time.Second)
+				w.Heal()
+				time.Sleep(10 * time.Second)
+				healthy(w, db, strings.Fields(c.health)...)
+			})
+		})
+	}
+}

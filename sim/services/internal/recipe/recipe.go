@@ -35,8 +35,7 @@ type Recipe struct {
 	Port         string // this port takes connections
 
 	RedisLog RedisLog
-	// NeedsOthers says that a start fails while the names of other nodes are not found. If the server has
-	// worked before, it is then started again.
+	// NeedsOthers says that a start fails while the names of other nodes are not found. It is then tried again.
 	NeedsOthers bool
 
 	files []file           // what the disk has besides the data directory
