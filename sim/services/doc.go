@@ -1,4 +1,4 @@
-// Package services runs the real PostgreSQL and Redis on nodes of a world.
+// Package services runs the real PostgreSQL, MariaDB and Redis on nodes of a world.
 //
 //	db := services.Postgres(w, "db", services.Schema("schema.sql"))
 //	w.Client(func(ctx context.Context, _ *sim.Node) {

@@ -218,8 +218,8 @@ var environment = []string{"PATH=/usr/bin:/bin", "HOME=/home", "TZ=UTC", "LC_ALL
 // Addr returns the node's name and the server's port, such as "db:5432".
 func (s *Server) Addr() string { return net.JoinHostPort(s.name, s.kind.port(s)) }
 
-// URL returns what clients connect to, such as "postgres://postgres@db:5432/postgres?sslmode=disable" or
-// "redis://cache:6379".
+// URL returns what clients connect to, such as "postgres://postgres@db:5432/postgres?sslmode=disable",
+// "root@tcp(db:3306)/test" or "redis://cache:6379".
 func (s *Server) URL() string { return s.kind.url(s) }
 
 // Promote makes a replica a primary, for good, and returns when it takes writes. It does not stop the old

@@ -74,6 +74,7 @@ type result struct {
 }
 
 // resultOf returns what some steps make, one after the other. Files tells apart what the last one reads.
+// It is "" for a result that only another step needs, which is not kept in memory.
 func resultOf(steps []provision.Step, files string) (*hooks.Image, error) {
 	last := steps[len(steps)-1]
 	server, err := os.Stat(last.Program)
@@ -96,8 +97,8 @@ func resultOf(steps []provision.Step, files string) (*hooks.Image, error) {
 		last.First = func() (*hooks.Image, error) { return resultOf(steps[:len(steps)-1], "") }
 	}
 	made.image, made.err = provision.Cached("servers", name, last)
-	if last.Around == nil && len(steps) == 1 && files == "" {
-		return made.image, made.err // a first step is rarely needed again
+	if files == "" {
+		return made.image, made.err
 	}
 	results.mu.Lock()
 	defer results.mu.Unlock()

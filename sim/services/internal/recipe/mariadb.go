@@ -35,7 +35,7 @@ var mariadbFlags = []string{
 	"--innodb-buffer-pool-size=16M", "--innodb-log-buffer-size=2M", "--innodb-log-file-size=8M",
 	"--innodb-temp-data-file-path=ibtmp1:3M:autoextend", "--key-buffer-size=1M", "--aria-pagecache-buffer-size=2M",
 	"--loose-innodb-buffer-pool-size-max=256M", // or it reserves addresses for terabytes
-	"--loose-innodb-log-file-mmap=0",
+	"--loose-innodb-log-file-mmap=0",           // a mapping copies the whole log
 	"--innodb-buffer-pool-load-at-startup=0", "--innodb-buffer-pool-dump-at-shutdown=0",
 }
 
@@ -174,11 +174,12 @@ func (m *mariadb) installScript() string {
 
 // startMariaDB returns the part of a script that starts a server, which only the script can reach.
 func startMariaDB(command []string) string {
-	command = append(slices.Clone(command), "--skip-networking", "--skip-slave-start", "--pid-file=/tmp/pid",
+	command = append(slices.Clone(command), "--skip-networking", "--skip-slave-start", "--pid-file=/tmp/mysqld.pid",
 		"--skip-log-error", "--read-only=0")
 	return strings.TrimSpace(line(command...)) + ` >/tmp/log 2>&1 &
 server=$!
-until [ -e /tmp/pid ]; do kill -0 $server 2>/dev/null || { cat /tmp/log >&2; exit 1; }; sleep 0.1; done
+until [ -e /tmp/mysqld.pid ]; do kill -0 $server 2>/dev/null || { cat /tmp/log >&2; exit 1; }
+sleep 0.1; done
 `
 }
 
@@ -187,7 +188,9 @@ const stopMariaDB = "kill $server\nwait $server\n"
 // setupScript starts the server for a while, makes the users and the database, and runs the files.
 func (m *mariadb) setupScript() string {
 	statements := slices.Concat([]string{
-		"set sql_log_bin = 0, sql_mode = ''", "drop user if exists root@'127.0.0.1', root@'::1'",
+		"set sql_log_bin = 0, sql_mode = ''",
+		"flush privileges", // the server may have started without them
+		"drop user if exists root@'127.0.0.1', root@'::1'",
 	}, m.statements, []string{"set sql_log_bin = 1"})
 	client := []string{"mariadb", "--no-defaults", "--default-character-set=utf8mb4", "--socket=" + m.option("socket")}
 	asRoot := append(slices.Clone(client), "--user="+m.root, "--comments")

@@ -61,7 +61,7 @@ func newPostgres(s *stack.Service, tag string, e Extension) (p *postgres, err er
 	p.major, _ = strconv.Atoi(major) // else it counts as old
 	if m := majorInTag.FindStringSubmatch(tag); m != nil {
 		tag = m[1]
-	} else if e.name != "" && e.name != PostGIS.name {
+	} else if e.name != "" && e.name != "postgis" {
 		tag = "" // it has the version of the extension
 	}
 	p.compare("PostgreSQL", version, tag)
@@ -94,7 +94,7 @@ func (e Extension) Postgres(s *stack.Service, tag string) *Recipe {
 	if !slices.Contains([]string{"postgres", "template0", "template1"}, p.database) {
 		p.sql("postgres", "create database "+identifier(p.database))
 	}
-	if p.files = p.initFiles(false); !strings.Contains(tag, "alpine") && e.name != Timescale.name {
+	if p.files = p.initFiles(false); !strings.Contains(tag, "alpine") && e.name != "timescaledb" {
 		slices.SortFunc(p.files, inEnglish)
 	}
 	if e.setup != nil {
