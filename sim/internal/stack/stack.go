@@ -10,6 +10,7 @@ import (
 // A Stack is a compose file with all that it refers to.
 type Stack struct {
 	Services []Service // each after those that it depends on, and otherwise by name
+	Notes    []string  // like those of a service, but about the whole file
 }
 
 // A Service is one of a compose file. Its fields hold what the compose file, the Dockerfile and the
@@ -24,7 +25,8 @@ type Service struct {
 	// Entrypoint and Command are nil where only the published image could say.
 	Entrypoint, Command []string
 	// Steps are the commands that run at each start, in order, once shell scripts are taken apart. They
-	// are nil if the published image's own entrypoint decides.
+	// are nil if the published image's own entrypoint decides, or if a problem says why they are not known.
+	// They are empty, but not nil, if nothing is left to run, as of "echo done".
 	Steps []Step
 
 	Env   []string // as "NAME=value", sorted
@@ -57,7 +59,10 @@ type Step struct {
 	// that is built from source. It is "path@version" for go install of a release, and else "".
 	Program string
 	Tags    []string // build tags of Program
+	GoFiles []string // the files in Program that make it up, if the build names only some of them
+	Stdin   string   // from a here-document, a pipe or a file
 	Env     []string // that a script has set or changed, as "NAME=value"
+	Unset   []string // names of the service's variables that a script has removed
 	Dir     string   // if a script has changed it
 	Until   bool     // it is repeated until it succeeds
 	MayFail bool     // the next step runs even if it fails
@@ -80,7 +85,8 @@ type Dependency struct {
 // Health is a health check. Its numbers have Docker's defaults where none are given.
 type Health struct {
 	Args  []string // as written; a shell command is "/bin/sh", "-c" and the text
-	Steps []Step   // Args taken apart; nil if that is not possible
+	Steps []Step   // Args taken apart; nil if that is not possible, and empty if the check always passes
+	Why   string   // why Steps are nil
 
 	Interval, Timeout, StartPeriod time.Duration
 	Retries                        int

@@ -1,0 +1,128 @@
+package image
+
+import (
+	"errors"
+	"fmt"
+	"path"
+	"regexp"
+	"strings"
+
+	"github.com/moby/buildkit/frontend/dockerfile/parser"
+	"github.com/moby/buildkit/frontend/dockerfile/shell"
+	"github.com/moby/patternmatcher"
+
+	"github.com/terrella-go/terrella/sim/compose/reader/script"
+	"github.com/terrella-go/terrella/sim/compose/reader/tree"
+)
+
+var (
+	remote  = regexp.MustCompile(`^(https?://|git@|git://)`)
+	archive = regexp.MustCompile(`\.(tar|tgz|tar\.\w+)$`)
+)
+
+// copy follows COPY and ADD.
+func (in *instruction) copy() error {
+	if len(in.words) < 2 {
+		return errors.New("it needs a source and a destination")
+	}
+	target, err := in.expand(in.words[len(in.words)-1])
+	if err != nil {
+		return err
+	}
+	from := in.flag("from")
+	files, incomplete, err := in.b.source(in.stage, from)
+	if err != nil {
+		return err
+	}
+	adding := strings.EqualFold(in.line.Value, "ADD")
+	var missing []string
+	for _, word := range in.words[:len(in.words)-1] {
+		if name, text, ok := in.heredoc(word); ok {
+			in.place(name, tree.File(text), target)
+			continue
+		}
+		name, err := in.expand(word)
+		if err != nil {
+			return err
+		}
+		if adding && (remote.MatchString(name) || archive.MatchString(name)) {
+			in.Log.Add(script.Log{Skipped: []string{"`ADD " + name + "`"}})
+			in.place(name, tree.Foreign(), target)
+			continue
+		}
+		found, wild := files.Glob(tree.Abs("/", name)), strings.ContainsAny(name, "*?[")
+		for _, file := range found {
+			n, to := files.Get(file), target
+			if n == nil {
+				n = files.Entry(file) // a link that leads nowhere
+			}
+			if in.flag("parents") == "true" {
+				pivot, _, ok := strings.Cut(name, "/./")
+				if ok {
+					file = strings.TrimPrefix(file, tree.Abs("/", pivot))
+				}
+				to = path.Join(target, file)
+			}
+			in.place(file, n, to)
+		}
+		switch unsure := incomplete || files.Unsure(name); {
+		case len(found) > 0 || wild && !unsure:
+		case !unsure && from == "":
+			missing = append(missing, name+" is not in the build context, or .dockerignore leaves it out")
+		case !unsure:
+			missing = append(missing, fmt.Sprintf("the stage %s has no %s", from, name))
+		case script.IsSystemFile(tree.Abs("/", name)) || script.IsSystemFile(tree.Abs(in.Dir, target)):
+		default:
+			in.place(name, tree.Foreign(), target)
+			note := fmt.Sprintf("%s is not copied from %s, since its contents are not known", name, from)
+			in.Log.Add(script.Log{Notes: []string{note}})
+		}
+	}
+	if len(missing) > 0 {
+		return errors.New(strings.Join(missing, "; "))
+	}
+	return nil
+}
+
+// heredoc returns the document that a word such as <<EOF stands for.
+func (in *instruction) heredoc(word string) (name, text string, ok bool) {
+	wanted := parser.MustParseHeredoc(word)
+	for _, doc := range in.line.Heredocs {
+		if wanted == nil || doc.Name != wanted.Name {
+			continue
+		}
+		if text = content(doc); doc.Expand {
+			lex := shell.NewLex('\\')
+			lex.SkipProcessQuotes = true
+			text, _, _ = lex.ProcessWord(text, shell.EnvsFromSlice(in.vars()))
+		}
+		return doc.Name, text, true
+	}
+	return "", "", false
+}
+
+// place copies one source. Of a directory, the entries are copied.
+func (in *instruction) place(name string, n *tree.Node, target string) {
+	to := tree.Abs(in.Dir, target)
+	intoDir := in.Files.Get(to).IsDir() || strings.HasSuffix(target, "/") || path.Base(target) == "." ||
+		len(in.words) > 2 && in.flag("parents") == "" || !in.Plain && strings.HasSuffix(to, ".d")
+	if !n.IsDir() && intoDir {
+		if n.Foreign { // It may be a directory.
+			in.Files.Mkdir(to).Open = true
+		}
+		to = path.Join(to, path.Base(name))
+	}
+	n = n.Clone()
+	excluded, _ := patternmatcher.New(in.flags("exclude"))
+	n.Walk("/", func(file string, node *tree.Node) {
+		node.Base = false
+		if file == "/" || excluded == nil {
+			return
+		}
+		if out, _ := excluded.MatchesOrParentMatches(file[1:]); out {
+			n.Remove(file)
+		}
+	})
+	script.Chmod(n, in.flag("chmod"), true)
+	in.Files.Merge(to, n)
+}

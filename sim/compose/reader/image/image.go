@@ -1,0 +1,92 @@
+// Package image works out the image that a Dockerfile would make. It runs nothing, and fetches nothing.
+package image
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/sim/compose/reader/script"
+	"github.com/terrella-go/terrella/sim/compose/reader/stack"
+	"github.com/terrella-go/terrella/sim/compose/reader/tree"
+)
+
+// An Image is a published image with what a Dockerfile adds to it.
+type Image struct {
+	Base string // the published image
+	// Plain says that Base is a bare system or a Go toolchain. It then has no entrypoint of its own.
+	Plain bool
+	Files *tree.Node
+
+	Defaults []string // the variables that Base is taken to set, as "NAME=value"
+	Env      []string // from ENV; a later one wins
+	Dir      string   // "" if Base decides
+
+	Entrypoint, Command []string // nil if Base decides
+	Shell               []string
+	Ports               []string // as after EXPOSE
+	Volumes             []string
+	StopSignal          string
+	Health              *stack.Health // with zeros for what is not given; no Args turn the check off
+
+	Log      script.Log
+	Problems []string
+}
+
+const usualPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+
+var (
+	systems = strings.Fields(`scratch alpine debian ubuntu busybox centos fedora rockylinux almalinux amazonlinux
+		oraclelinux archlinux minideb wolfi-base glibc-dynamic static ubi ubi-minimal ubi-micro buildpack-deps`)
+	toolchains = strings.Fields("golang go go-toolset air")
+)
+
+// Published returns what is known of an image in a registry.
+func Published(name string) *Image {
+	m := &Image{Base: name, Files: tree.Dir(), Shell: []string{"/bin/sh", "-c"}}
+	m.Defaults = []string{"PATH=" + usualPath, "HOME=/root"}
+	repository, _, _ := strings.Cut(name, "@")
+	short, _, _ := strings.Cut(path.Base(repository), ":")
+	toolchain := slices.Contains(toolchains, short)
+	m.Plain = toolchain || slices.Contains(systems, short) || strings.Contains(name, "distroless/static") ||
+		strings.Contains(name, "distroless/base") || strings.Contains(name, "distroless/cc")
+	dirs := func(list string, open bool) {
+		for dir := range strings.FieldsSeq(list) {
+			n := m.Files.Mkdir(dir)
+			n.Base, n.Open = true, open
+		}
+	}
+	if name != "scratch" {
+		dirs(`/bin /sbin /lib /lib64 /etc /etc/ssl /etc/ssl/certs /usr /usr/bin /usr/sbin /usr/lib /usr/share
+			/usr/local /dev /proc /sys`, true)
+		dirs(`/usr/local/bin /usr/local/sbin /usr/src /tmp /root /home /opt /srv /mnt /run /var /var/lib /var/log
+			/var/tmp /var/run`, !m.Plain)
+	}
+	if m.Files.Open = !m.Plain; m.Plain {
+		m.Dir, m.Entrypoint = "/", []string{}
+	}
+	if toolchain {
+		dirs("/go /go/bin /go/src", false)
+		m.Dir = "/go"
+		m.Defaults = append(m.Defaults, "GOPATH=/go", "PATH=/go/bin:/usr/local/go/bin:"+usualPath)
+	}
+	if short == "air" {
+		m.Entrypoint = []string{"air"}
+	}
+	if strings.Contains(name, "distroless/") && strings.Contains(name, "nonroot") {
+		m.Dir = "/home/nonroot"
+		m.Files.Mkdir(m.Dir)
+	}
+	return m
+}
+
+// Clone returns a copy that shares nothing that can change.
+func (m *Image) Clone() *Image {
+	c := *m
+	c.Files, c.Log = m.Files.Clone(), script.Log{}
+	c.Log.Add(m.Log)
+	for _, list := range []*[]string{&c.Env, &c.Ports, &c.Volumes, &c.Problems} {
+		*list = slices.Clone(*list)
+	}
+	return &c
+}

@@ -1,0 +1,223 @@
+package image
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/moby/buildkit/frontend/dockerfile/parser"
+	"github.com/moby/buildkit/frontend/dockerfile/shell"
+
+	"github.com/terrella-go/terrella/sim/compose/reader/script"
+	"github.com/terrella-go/terrella/sim/compose/reader/stack"
+	"github.com/terrella-go/terrella/sim/compose/reader/tree"
+)
+
+// An instruction is a line of a Dockerfile, with the image that it changes.
+type instruction struct {
+	b     *builder
+	stage *stage
+	*Image
+	line  *parser.Node
+	words []string
+}
+
+var instructions map[string]func(*instruction) error
+
+func init() {
+	nothing := func(*instruction) error { return nil }
+	instructions = map[string]func(*instruction) error{
+		"ADD":         (*instruction).copy,
+		"ARG":         func(in *instruction) error { return in.b.declare(&in.stage.args, in.words, in.vars()) },
+		"CMD":         (*instruction).cmd,
+		"COPY":        (*instruction).copy,
+		"ENTRYPOINT":  (*instruction).entrypoint,
+		"ENV":         (*instruction).env,
+		"EXPOSE":      func(in *instruction) error { return in.collect(&in.Ports) },
+		"HEALTHCHECK": (*instruction).healthcheck,
+		"LABEL":       nothing,
+		"MAINTAINER":  nothing,
+		"ONBUILD":     (*instruction).onbuild,
+		"RUN":         (*instruction).run,
+		"SHELL":       func(in *instruction) error { in.Shell = in.words; return nil },
+		"STOPSIGNAL":  (*instruction).stopSignal,
+		"USER":        nothing,
+		"VOLUME":      func(in *instruction) error { return in.collect(&in.Volumes) },
+		"WORKDIR":     (*instruction).workdir,
+	}
+}
+
+func (in *instruction) vars() []string { return slices.Concat(in.Defaults, in.stage.args, in.Env) }
+
+func (in *instruction) expand(word string) (string, error) { return in.b.expand(word, in.vars()) }
+
+// flags returns the values of an option of the instruction.
+func (in *instruction) flags(name string) (values []string) {
+	for _, flag := range in.line.Flags {
+		if key, value, ok := strings.Cut(flag, "="); key == "--"+name {
+			if value, _ = in.expand(value); !ok {
+				value = "true"
+			}
+			values = append(values, value)
+		}
+	}
+	return values
+}
+
+func (in *instruction) flag(name string) string { return cmp.Or(in.flags(name)...) }
+
+// command returns the arguments for words in the exec form or the shell form.
+func (in *instruction) command(words []string) []string {
+	if in.line.Attributes["json"] || len(words) == 0 {
+		return append([]string{}, words...)
+	}
+	return append(slices.Clone(in.Shell), strings.Join(words, " "))
+}
+
+func (in *instruction) cmd() error {
+	in.Command, in.stage.hasCommand = in.command(in.words), true
+	return nil
+}
+
+func (in *instruction) entrypoint() error {
+	if in.Entrypoint = in.command(in.words); !in.stage.hasCommand {
+		in.Command = []string{}
+	}
+	return nil
+}
+
+func (in *instruction) env() error {
+	var pairs []string
+	for w := in.words; len(w) >= 3; w = w[3:] { // The parser gives the name, the value and what is between them.
+		name, errName := in.expand(w[0])
+		value, errValue := in.expand(w[1])
+		if err := cmp.Or(errName, errValue); err != nil {
+			return err
+		}
+		pairs = append(pairs, name+"="+value)
+	}
+	in.Env = append(in.Env, pairs...)
+	return nil
+}
+
+func (in *instruction) collect(list *[]string) error {
+	for _, word := range in.words {
+		values, err := in.b.lex.ProcessWords(word, shell.EnvsFromSlice(in.vars()))
+		if err != nil {
+			return err
+		}
+		*list = append(*list, values...)
+	}
+	return nil
+}
+
+func (in *instruction) workdir() error {
+	dir, err := in.expand(strings.Join(in.words, " "))
+	in.Dir = tree.Abs(in.Dir, dir)
+	in.Files.Mkdir(in.Dir)
+	return err
+}
+
+func (in *instruction) stopSignal() (err error) {
+	in.StopSignal, err = in.expand(strings.Join(in.words, " "))
+	return err
+}
+
+func (in *instruction) onbuild() error {
+	in.Log.Add(script.Log{Notes: []string{"ONBUILD is not followed"}})
+	return nil
+}
+
+func (in *instruction) healthcheck() (err error) {
+	h := &stack.Health{}
+	if len(in.words) > 1 && strings.EqualFold(in.words[0], "CMD") {
+		h.Args = in.command(in.words[1:])
+	} else if !strings.EqualFold(strings.Join(in.words, ""), "NONE") {
+		return errors.New("it takes NONE, or CMD and a command")
+	}
+	names := []string{"interval", "timeout", "start-period"}
+	for i, d := range []*time.Duration{&h.Interval, &h.Timeout, &h.StartPeriod} {
+		if *d, err = time.ParseDuration(cmp.Or(in.flag(names[i]), "0")); err != nil {
+			return err
+		}
+	}
+	h.Retries, err = strconv.Atoi(cmp.Or(in.flag("retries"), "0"))
+	in.Health = h
+	return err
+}
+
+func (in *instruction) run() error {
+	args := in.command(in.words)
+	if docs := in.line.Heredocs; len(docs) > 0 && len(args) > 0 {
+		text := &args[len(args)-1]
+		if len(docs) == 1 && len(strings.Fields(*text)) == 1 {
+			*text = content(docs[0])
+		} else {
+			for _, doc := range docs {
+				*text += "\n" + doc.Content + doc.Name
+			}
+		}
+	}
+	for _, mount := range in.flags("mount") {
+		undo, err := in.mount(mount)
+		if err != nil {
+			return err
+		}
+		defer undo()
+	}
+	m := script.Machine{Files: in.Files, Env: in.vars(), Dir: in.Dir, Log: in.Log}
+	err := m.Build(args)
+	in.Log = m.Log
+	return err
+}
+
+func content(doc parser.Heredoc) string {
+	if doc.Chomp {
+		return parser.ChompHeredocContent(doc.Content)
+	}
+	return doc.Content
+}
+
+// mount puts files in place for one RUN. What is written below the target is gone afterwards.
+func (in *instruction) mount(spec string) (undo func(), err error) {
+	o := map[string]string{}
+	for field := range strings.SplitSeq(spec, ",") {
+		key, value, _ := strings.Cut(field, "=")
+		o[strings.ToLower(key)] = value
+	}
+	node := tree.Dir()
+	switch cmp.Or(o["type"], "bind") {
+	case "secret", "ssh":
+		// Scripts read secrets, but these are for downloads, which are not made.
+		in.Files.Mkdir("/run/secrets").Open = true
+		return func() { in.Files.Remove("/run/secrets") }, nil
+	case "cache":
+		return func() {}, nil // A later RUN may take a program from it.
+	case "bind":
+		files, incomplete, err := in.b.source(in.stage, o["from"])
+		if err != nil {
+			return nil, err
+		}
+		name := cmp.Or(o["source"], o["src"])
+		if node = files.Get(name); node == nil && (incomplete || files.Unsure(name)) {
+			node = tree.Foreign()
+		} else if node == nil {
+			return nil, fmt.Errorf("%s, which it mounts, does not exist", name)
+		}
+	}
+	target := tree.Abs(in.Dir, cmp.Or(o["target"], o["dst"], o["destination"]))
+	if target == "/" {
+		return nil, errors.New("it mounts over the root directory")
+	}
+	old := in.Files.Entry(target)
+	in.Files.Put(target, node.Clone())
+	return func() {
+		if in.Files.Remove(target); old != nil {
+			in.Files.Put(target, old)
+		}
+	}, nil
+}

@@ -1,0 +1,64 @@
+// Reader prints what `docker compose up` would start, as JSON. It runs nothing, and uses no network.
+//
+//	reader [-profile NAME]... [-env NAME=value]... FILE|DIR [MORE FILES]
+//
+// It is a module of its own, so that its libraries stay out of the go.mod of those who use Terrella.
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"github.com/sirupsen/logrus"
+)
+
+const usage = "usage: reader [-profile NAME]... [-env NAME=value]... FILE|DIR [MORE FILES]"
+
+// noHome is what "~" stands for in a compose file. No seed may depend on a user's own files.
+const noHome = "/nonexistent"
+
+func main() {
+	os.Clearenv()
+	os.Setenv("HOME", noHome)
+	if err := run(os.Args[1:], os.Stdout); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+}
+
+func run(args []string, out io.Writer) error {
+	logrus.SetOutput(io.Discard)
+	var o options
+	flags := flag.NewFlagSet("reader", flag.ContinueOnError)
+	flags.SetOutput(io.Discard)
+	flags.Func("profile", "", func(name string) error {
+		o.profiles = append(o.profiles, name)
+		return nil
+	})
+	flags.Func("env", "", func(pair string) error {
+		if strings.Index(pair, "=") < 1 {
+			return errors.New("it is not NAME=value")
+		}
+		o.env = append(o.env, pair)
+		return nil
+	})
+	if err := flags.Parse(args); err != nil {
+		return fmt.Errorf("%w\n%s", err, usage)
+	}
+	if o.paths = flags.Args(); len(o.paths) == 0 {
+		return errors.New(usage)
+	}
+	p, err := load(o)
+	if err != nil {
+		return err
+	}
+	encoder := json.NewEncoder(out)
+	encoder.SetIndent("", "\t")
+	encoder.SetEscapeHTML(false)
+	return encoder.Encode(p.stack())
+}

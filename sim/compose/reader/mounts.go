@@ -1,0 +1,235 @@
+package main
+
+import (
+	"cmp"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/compose-spec/compose-go/v2/types"
+
+	"github.com/terrella-go/terrella/sim/compose/reader/script"
+	"github.com/terrella-go/terrella/sim/compose/reader/tree"
+)
+
+// needless are places that a node does without: the host's time zone, and the caches of tools.
+const needless = "/etc/localtime /etc/timezone /go/pkg /root/go/pkg /root/.cache"
+
+// dataDirs are the places where the images of servers keep their data.
+const dataDirs = `/var/lib/postgresql /var/lib/mysql /var/lib/redis /var/lib/kafka /var/lib/zookeeper /var/lib/etcd
+	/var/lib/rabbitmq /var/lib/clickhouse /bitnami /data /etcd-data /tmp/kraft-combined-logs`
+
+// below reports whether name is one of the directories in list, or lies in one.
+func below(name, list string) bool {
+	return slices.ContainsFunc(strings.Fields(list), func(dir string) bool {
+		return strings.HasPrefix(name+"/", dir+"/")
+	})
+}
+
+// mounts lays volumes, configs and secrets over the files of the image.
+func (s *service) mounts() {
+	type mount struct {
+		target string
+		node   *tree.Node
+	}
+	var list []mount
+	add := func(target string, n *tree.Node) {
+		if n != nil {
+			list = append(list, mount{tree.Abs("/", target), n})
+		}
+	}
+	volumes := slices.Clone(s.config.Volumes)
+	for _, spec := range s.config.Tmpfs {
+		target, _, _ := strings.Cut(spec, ":")
+		volumes = append(volumes, types.ServiceVolumeConfig{Type: types.VolumeTypeTmpfs, Target: target})
+	}
+	for _, target := range s.image.Volumes {
+		add(target, s.volume(types.ServiceVolumeConfig{Target: target}))
+	}
+	for _, v := range volumes {
+		switch v.Target = tree.Abs("/", v.Target); {
+		case below(v.Target, needless):
+		case v.Type == types.VolumeTypeBind:
+			add(v.Target, s.bind(v))
+		case v.Type == types.VolumeTypeVolume:
+			add(v.Target, s.volume(v))
+		case v.Type == types.VolumeTypeTmpfs:
+			s.Tmpfs = append(s.Tmpfs, v.Target)
+			add(v.Target, tree.Dir())
+		default:
+			s.problem("volumes", "it mounts %s with the type %s, which a node does not have", v.Target, v.Type)
+		}
+	}
+	for _, c := range s.config.Configs {
+		object := types.FileObjectConfig(s.project.Configs[c.Source])
+		add(cmp.Or(c.Target, c.Source), s.object("configs", types.FileReferenceConfig(c), object))
+	}
+	for _, c := range s.config.Secrets {
+		object := types.FileObjectConfig(s.project.Secrets[c.Source])
+		target := tree.Abs("/run/secrets", cmp.Or(c.Target, c.Source))
+		add(target, s.object("secrets", types.FileReferenceConfig(c), object))
+	}
+	slices.SortStableFunc(list, func(a, b mount) int { return cmp.Compare(len(a.target), len(b.target)) })
+	for _, m := range list {
+		s.image.Files.Put(m.target, m.node)
+	}
+}
+
+// volume returns a named or an anonymous volume. It starts with what the image has at its place.
+func (s *service) volume(v types.ServiceVolumeConfig) *tree.Node {
+	config := s.project.Volumes[v.Source]
+	if device := config.DriverOpts["device"]; device != "" && strings.Contains(config.DriverOpts["o"], "bind") {
+		v.Source = absolute(s.project.WorkingDir, device)
+		return s.bind(v)
+	}
+	if config.External {
+		s.note("the external volume %s starts empty", v.Source)
+	}
+	if users := s.sharers(v); users != "" && v.Source != "" {
+		s.problem("volumes", "it shares the volume %s with %s, but nodes share no disk", v.Source, users)
+	}
+	n := tree.Dir()
+	if old := s.image.Files.Get(v.Target); old.IsDir() && (v.Volume == nil || !v.Volume.NoCopy) {
+		n = old.Clone()
+	}
+	n.Open, n.Base = true, false
+	return n
+}
+
+// sharers names the others that mount the source of v. It is "" if there are none, or if nobody writes there.
+func (s *service) sharers(v types.ServiceVolumeConfig) string {
+	var users []string
+	if s.Replicas > 1 {
+		users = append(users, "its replicas")
+	}
+	written := !v.ReadOnly
+	for _, name := range s.project.ServiceNames() {
+		for _, other := range s.project.Services[name].Volumes {
+			if name != s.Name && other.Source == v.Source && subpath(other) == subpath(v) {
+				users, written = append(users, name), written || !other.ReadOnly
+			}
+		}
+	}
+	if !written {
+		return ""
+	}
+	return some(slices.Compact(users))
+}
+
+func subpath(v types.ServiceVolumeConfig) string {
+	if v.Volume == nil {
+		return ""
+	}
+	return v.Volume.Subpath
+}
+
+// bind returns the files of a bind mount.
+func (s *service) bind(v types.ServiceVolumeConfig) *tree.Node {
+	if strings.HasSuffix(v.Source, ".sock") || path.Base(v.Target) == "docker.sock" {
+		s.problem("volumes", "it mounts the socket %s, which a world does not have", v.Source)
+		return nil
+	}
+	n := tree.Dir()
+	switch _, err := os.Stat(v.Source); {
+	case !s.project.holds(v.Source):
+		if script.IsSystemFile(v.Target) {
+			return nil
+		}
+		s.note("%s starts empty, since its source lies outside of the project", v.Target)
+	case s.keepsData(v):
+		if entries, _ := os.ReadDir(v.Source); len(entries) > 0 || err == nil && !readable(v.Source) {
+			s.note("%s starts empty, and not with the data in %s", v.Target, v.Source)
+		}
+	case err == nil:
+		if n, err = tree.Read(v.Source, nil); err != nil {
+			s.problem("volumes", "%s can't be read: %v", v.Source, err)
+			return nil
+		}
+	case path.Ext(v.Target) != "" && path.Ext(v.Target) != ".d":
+		s.note("%s does not exist, so %s is an empty directory%s", v.Source, v.Target, example(v.Source))
+	}
+	if !n.IsDir() {
+		return n
+	}
+	// An empty directory is there to be written. One with files is, as a rule, there to be read.
+	empty := !slices.ContainsFunc(n.Names(), func(name string) bool { return !strings.HasPrefix(name, ".git") })
+	n.Open = empty && !v.ReadOnly
+	if users := s.sharers(v); users != "" && empty {
+		s.problem("volumes", "it shares the directory %s with %s, but nodes share no disk", v.Target, users)
+	} else if users != "" && !v.ReadOnly {
+		s.note("what it writes to %s is not seen by %s", v.Target, users)
+	}
+	return n
+}
+
+func readable(dir string) bool {
+	_, err := os.ReadDir(dir)
+	return err == nil
+}
+
+// keepsData reports whether a bind mount is the data directory of a published server. What lies there is left over
+// from runs under Docker.
+func (s *service) keepsData(v types.ServiceVolumeConfig) bool {
+	if info, err := os.Stat(v.Source); err == nil && !info.IsDir() {
+		return false
+	}
+	job := s.Entrypoint != nil || script.IsShell(s.Command)
+	if s.image.Plain || v.ReadOnly || job && below(v.Target, "/data") {
+		return false
+	}
+	return below(v.Target, dataDirs) || slices.Contains(s.Env, "PGDATA="+v.Target)
+}
+
+// holds reports whether a real path belongs to the project: to its repository or module, to a build context, or to
+// the directory above the compose file.
+func (p *project) holds(name string) bool {
+	roots := []string{p.WorkingDir}
+	for dir := p.WorkingDir; filepath.Dir(dir) != dir; dir = filepath.Dir(dir) {
+		marked := slices.ContainsFunc([]string{".git", "go.mod", "go.work"}, func(mark string) bool {
+			_, err := os.Stat(filepath.Join(dir, mark))
+			return err == nil
+		})
+		// The parent does not count if it is as general as /tmp or /home.
+		if marked || dir == filepath.Dir(p.WorkingDir) && strings.Count(filepath.ToSlash(dir), "/") > 1 {
+			roots = append(roots, dir)
+		}
+	}
+	for _, s := range p.Services {
+		if s.Build != nil {
+			roots = append(roots, s.Build.Context)
+		}
+	}
+	return slices.ContainsFunc(roots, func(root string) bool {
+		rel, err := filepath.Rel(root, name)
+		return err == nil && filepath.IsLocal(rel)
+	})
+}
+
+// object returns the file of a config or a secret.
+func (s *service) object(key string, ref types.FileReferenceConfig, o types.FileObjectConfig) *tree.Node {
+	n := tree.File(o.Content)
+	value, set := s.project.Environment[o.Environment]
+	switch {
+	case o.File != "":
+		n, err := tree.Read(o.File, nil)
+		if err != nil {
+			s.problem(key, "the file %s of %s can't be read%s", o.File, ref.Source, example(o.File))
+		}
+		return n
+	case o.Environment != "" && !set:
+		s.problem(key, "%s comes from the variable %s, which is not set", ref.Source, o.Environment)
+		return nil
+	case o.Environment != "":
+		n.Data = value
+	case bool(o.External) || o.Name == "":
+		s.problem(key, "%s is not among the %s that the compose file holds", ref.Source, key)
+		return nil
+	}
+	if n.Mode = 0o444; ref.Mode != nil {
+		n.Mode = fs.FileMode(*ref.Mode) & fs.ModePerm
+	}
+	return n
+}

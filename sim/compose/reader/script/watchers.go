@@ -1,0 +1,140 @@
+package script
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/terrella-go/terrella/sim/compose/reader/tree"
+)
+
+// watcher follows the tools of developers that build a program and start it. In a world no source file changes,
+// so they do that once.
+func (sh *shell) watcher(name string, args []string) (int, bool) {
+	if sh.mode == building {
+		return 0, false
+	}
+	switch name {
+	case "air":
+		return sh.air(args), true
+	case "CompileDaemon":
+		f, _ := parse(args[1:], "build command directory build-dir run-dir exclude exclude-dir include pattern")
+		build := sh.child()
+		build.dir = sh.abs(f.get("build-dir", "directory"))
+		if code := build.eval(cmp.Or(f.get("build"), "go build")); code != 0 {
+			return code, true
+		}
+		sh.dir = sh.abs(f.get("run-dir"))
+		return sh.spawn(strings.Fields(f.get("command"))), true
+	case "reflex":
+		return sh.reflex(args), true
+	case "nodemon":
+		i := slices.IndexFunc(args, func(w string) bool { return w == "--exec" || w == "-x" })
+		if i < 0 {
+			return 0, false
+		}
+		_, words := parseAll(args[i+1:], "signal watch w ext e ignore i delay")
+		return sh.eval(strings.Join(words, " ")), true
+	case "watchexec":
+		_, rest := parse(args[1:], "e exts w watch i ignore f filter s signal stop-signal d debounce")
+		return sh.eval(strings.Join(rest, " ")), true
+	case "gow", "wgo":
+		if i := slices.Index(args, "run"); i >= 0 {
+			return sh.golang(append([]string{"go"}, args[i:]...)), true
+		}
+	case "dlv":
+		own, passed := args[1:], []string(nil)
+		if i := slices.Index(own, "--"); i >= 0 {
+			own, passed = own[:i], own[i+1:]
+		}
+		_, words := parseAll(own, "listen l api-version log-output output build-flags wd")
+		switch target := cmp.Or(first(after(words, 1)), "."); first(words) {
+		case "exec":
+			return sh.spawn(append([]string{sh.abs(target)}, passed...)), true
+		case "debug":
+			return sh.golang(append([]string{"go", "run", target}, passed...)), true
+		}
+	}
+	return 0, false
+}
+
+func (sh *shell) air(args []string) int {
+	f, passed := parse(args[1:], "c build.cmd build.bin build.full_bin build.entrypoint build.args_bin root tmp_dir")
+	text, ok := sh.read(cmp.Or(f.get("c"), ".air.toml"))
+	if !ok && f.get("c") != "" {
+		return sh.refuse("the container has no file %s", sh.abs(f.get("c")))
+	}
+	settings := readTOML(tree.Plain(text))
+	for name, values := range f {
+		settings[name] = values
+	}
+	build := cmp.Or(settings.get("build.cmd"), "go build -o ./tmp/main .")
+	for _, command := range append(settings["build.pre_cmd"], build) {
+		if code := sh.child().eval(command); code != 0 {
+			return code
+		}
+	}
+	start := cmp.Or(settings.get("build.bin"), "./tmp/main")
+	if entry := settings["build.entrypoint"]; len(entry) > 0 {
+		start = strings.Join(entry, " ")
+	}
+	start = cmp.Or(settings.get("build.full_bin"), sh.abs(".")+"/"+start)
+	if _, absolute, ok := strings.Cut(start, sh.abs(".")+"//"); ok {
+		start = "/" + absolute
+	}
+	start = strings.Replace(start, "/./", "/", 1)
+	return sh.eval(strings.Join(slices.Concat([]string{start}, settings["build.args_bin"], passed), " "))
+}
+
+const tomlString = `"""(?s:.*?)"""|'''(?s:.*?)'''|"(?:[^"\\\n]|\\.)*"|'[^'\n]*'`
+
+var (
+	tomlItem = regexp.MustCompile(`(?m)^[ \t]*(?:\[([\w.]+)\]|([\w.]+)[ \t]*=[ \t]*(` + tomlString +
+		`|\[(?:` + tomlString + `|#.*|[\s,])*\]))`)
+	tomlValue = regexp.MustCompile(tomlString + `|#.*`)
+)
+
+// readTOML returns the strings and lists of strings of a TOML file, by keys such as "build.cmd".
+func readTOML(text string) flags {
+	f, table := flags{}, ""
+	for _, m := range tomlItem.FindAllStringSubmatch(text, -1) {
+		if m[1] != "" {
+			table = m[1] + "."
+		}
+		for _, value := range tomlValue.FindAllString(m[3], -1) {
+			plain, err := strconv.Unquote(value)
+			switch {
+			case value[0] == '#':
+				continue
+			case len(value) >= 6 && among(value[:3], `""" '''`):
+				plain = value[3 : len(value)-3]
+			case err != nil || value[0] == '\'':
+				plain = value[1 : len(value)-1]
+			}
+			f[table+m[2]] = append(f[table+m[2]], plain)
+		}
+	}
+	return f
+}
+
+func (sh *shell) reflex(args []string) int {
+	f, rest := parse(args[1:], "r R g G c d t sr regex inverse-regex glob inverse-glob config decoration")
+	if f.get("c", "config") == "" {
+		return sh.spawn(rest)
+	}
+	text, _ := sh.read(f.get("c", "config"))
+	var services []string
+	for line := range strings.Lines(strings.ReplaceAll(tree.Plain(text), "\\\n", " ")) {
+		if reflexService.MatchString(line) {
+			services = append(services, line)
+		}
+	}
+	if len(services) != 1 {
+		return sh.refuse("%s does not start exactly one service", brief(args))
+	}
+	return sh.eval("reflex " + services[0])
+}
+
+var reflexService = regexp.MustCompile(`^\s*(-.*\s)?(-s|-sr|--start-service)\s`)

@@ -1,0 +1,186 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/compose-spec/compose-go/v2/types"
+
+	"github.com/terrella-go/terrella/sim/compose/reader/image"
+	"github.com/terrella-go/terrella/sim/compose/reader/stack"
+	"github.com/terrella-go/terrella/sim/compose/reader/tree"
+)
+
+// A service is the description of one in the making.
+type service struct {
+	stack.Service
+	project *project
+	config  types.ServiceConfig
+	image   *image.Image // the service's own copy
+}
+
+func (s *service) problem(key, format string, args ...any) {
+	p := stack.Problem{Key: key, Text: fmt.Sprintf(format, args...)}
+	if !slices.Contains(s.Problems, p) {
+		s.Problems = append(s.Problems, p)
+	}
+}
+
+func (s *service) note(format string, args ...any) {
+	if text := fmt.Sprintf(format, args...); !slices.Contains(s.Notes, text) {
+		s.Notes = append(s.Notes, text)
+	}
+}
+
+func (p *project) service(c types.ServiceConfig) stack.Service {
+	s := &service{project: p, config: c}
+	s.Name, s.Replicas, s.Hostname = c.Name, c.GetScale(), c.Hostname
+	s.findImage()
+	env := types.NewMapping(s.image.Env)
+	maps.Copy(env, c.Environment.ToMapping())
+	for _, name := range slices.Sorted(maps.Keys(env)) {
+		s.Env = append(s.Env, name+"="+env[name])
+	}
+	slices.Sort(s.Env)
+	if s.Dir = s.image.Dir; c.WorkingDir != "" {
+		s.Dir = tree.Abs("/", c.WorkingDir)
+	}
+	for _, name := range slices.Sorted(maps.Keys(c.DependsOn)) {
+		condition := cmp.Or(c.DependsOn[name].Condition, types.ServiceConditionStarted)
+		s.DependsOn = append(s.DependsOn, stack.Dependency{Service: name, Condition: condition})
+	}
+	s.names()
+	s.ports()
+	s.restart()
+	s.stop()
+	s.command()
+	s.mounts()
+	s.start()
+	s.otherKeys()
+	s.Files = s.image.Files.Files()
+	return s.Service
+}
+
+func (s *service) findImage() {
+	builder := s.Name
+	if s.config.Build == nil {
+		builder = s.project.builderOf(s.config.Image)
+	}
+	s.image = image.Published(s.config.Image)
+	if s.Built = builder != ""; s.Built {
+		if m, err := s.project.build(builder); err != nil {
+			s.image.Problems = []string{err.Error()}
+		} else {
+			s.image = m.Clone()
+		}
+	}
+	s.Image = s.image.Base
+	for _, text := range s.image.Problems {
+		s.problem("", "%s", text)
+	}
+}
+
+// names finds the further names of the service, and those that it has for other hosts.
+func (s *service) names() {
+	c := s.config
+	names := []string{c.ContainerName, c.Hostname}
+	if c.Hostname != "" && c.DomainName != "" {
+		names = append(names, c.Hostname+"."+c.DomainName)
+	}
+	for _, name := range slices.Sorted(maps.Keys(c.Networks)) {
+		if n := c.Networks[name]; n != nil {
+			names = append(names, n.Aliases...)
+			if address := cmp.Or(n.Ipv4Address, n.Ipv6Address); address != "" {
+				s.problem("networks", "it has the fixed address %s, but a world gives out the addresses", address)
+			}
+		}
+	}
+	for _, other := range s.project.Services {
+		for _, link := range other.Links {
+			if target, alias, _ := strings.Cut(link, ":"); target == s.Name {
+				names = append(names, alias)
+			}
+		}
+	}
+	slices.Sort(names)
+	for _, name := range slices.Compact(names) {
+		if name != "" && name != s.Name {
+			s.Aliases = append(s.Aliases, name)
+		}
+	}
+	for _, host := range slices.Sorted(maps.Keys(c.ExtraHosts)) {
+		for _, address := range c.ExtraHosts[host] {
+			if address == "host-gateway" {
+				s.note("%s leads nowhere, since a world has no Docker host", host)
+			} else {
+				s.Hosts = append(s.Hosts, address+" "+host)
+			}
+		}
+	}
+}
+
+func (s *service) ports() {
+	specs := slices.Concat(s.image.Ports, []string(s.config.Expose))
+	for _, p := range s.config.Ports {
+		specs = append(specs, fmt.Sprintf("%d/%s", p.Target, p.Protocol))
+	}
+	for _, spec := range specs {
+		spec, protocol, _ := strings.Cut(strings.ToLower(spec), "/")
+		low, high, _ := strings.Cut(spec[strings.LastIndex(spec, ":")+1:], "-")
+		from, _ := strconv.Atoi(low)
+		to, _ := strconv.Atoi(cmp.Or(high, low))
+		for port := max(from, 1); port <= min(to, 65535) && cmp.Or(protocol, "tcp") == "tcp"; port++ {
+			s.Ports = append(s.Ports, port)
+		}
+	}
+	slices.Sort(s.Ports)
+	s.Ports = slices.Compact(s.Ports)
+}
+
+func (s *service) restart() {
+	policy, limit, _ := strings.Cut(s.config.Restart, ":")
+	s.MaxRestarts, _ = strconv.Atoi(limit)
+	if d := s.config.Deploy; d != nil && d.RestartPolicy != nil {
+		policy, s.MaxRestarts = cmp.Or(d.RestartPolicy.Condition, "any"), 0
+		if d.RestartPolicy.MaxAttempts != nil {
+			s.MaxRestarts = int(*d.RestartPolicy.MaxAttempts)
+		}
+	}
+	switch policy {
+	case "always", "unless-stopped", "any":
+		s.Restart = "always"
+	case "on-failure":
+		s.Restart = policy
+	case "", "no", "none", "false":
+		s.Restart = "no"
+	default:
+		s.Restart = "no"
+		s.problem("restart", "%q is no restart policy", policy)
+	}
+}
+
+// signals are those of Linux, from number 1 on.
+var signals = strings.Fields(`HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT
+	STOP TSTP TTIN TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR SYS`)
+
+func (s *service) stop() {
+	s.StopGrace = 10 * time.Second
+	if d := s.config.StopGracePeriod; d != nil {
+		s.StopGrace = time.Duration(*d)
+	}
+	name := cmp.Or(s.config.StopSignal, s.image.StopSignal, "TERM")
+	number, err := strconv.Atoi(name)
+	if err != nil {
+		number = slices.Index(signals, strings.TrimPrefix(strings.ToUpper(name), "SIG")) + 1
+	}
+	if number <= 0 {
+		s.problem("stop_signal", "%q is no signal that a node knows", name)
+	} else if number != 15 {
+		s.StopSignal = number
+	}
+}

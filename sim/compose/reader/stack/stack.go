@@ -1,0 +1,100 @@
+// Package stack is a copy of the package sim/internal/stack, which this module can't import.
+package stack
+
+import (
+	"io/fs"
+	"time"
+)
+
+// A Stack is a compose file with all that it refers to.
+type Stack struct {
+	Services []Service // each after those that it depends on, and otherwise by name
+	Notes    []string  // like those of a service, but about the whole file
+}
+
+// A Service is one of a compose file. Its fields hold what the compose file, the Dockerfile and the
+// entrypoint script say together.
+type Service struct {
+	Name string
+	// Image is the published image that the service runs, as written. For a service with "build" it is
+	// the base of the last stage, with variables filled in.
+	Image string
+	// Built says that the service has "build", or runs the image of one that has.
+	Built bool
+	// Entrypoint and Command are nil where only the published image could say.
+	Entrypoint, Command []string
+	// Steps are the commands that run at each start, in order, once shell scripts are taken apart. They
+	// are nil if the published image's own entrypoint decides, or if a problem says why they are not known.
+	// They are empty, but not nil, if nothing is left to run, as of "echo done".
+	Steps []Step
+
+	Env   []string // as "NAME=value", sorted
+	Dir   string   // absolute; "" if the published image decides
+	Files []File   // from COPY, bind mounts, configs and secrets; a later one replaces an earlier one
+	Tmpfs []string // directories that are empty at each start
+
+	Hostname string   // "" for the node's name
+	Aliases  []string // further names: aliases, container_name, hostname and the links of others
+	Hosts    []string // lines for /etc/hosts
+	Ports    []int    // TCP ports of the container, from "ports", "expose" and EXPOSE
+	Replicas int
+
+	Restart     string // "no", "on-failure" or "always"
+	MaxRestarts int    // 0 for any number
+	StopSignal  int    // 0 for SIGTERM
+	StopGrace   time.Duration
+
+	DependsOn []Dependency
+	Health    *Health // nil without a check
+
+	Problems []Problem
+	Notes    []string // differences from Docker that are worth one line, and stop nothing
+}
+
+// A Step is one command.
+type Step struct {
+	Args []string // with the command's name
+	// Program is the directory of the main package, on the real machine, if the command is a Go program
+	// that is built from source. It is "path@version" for go install of a release, and else "".
+	Program string
+	Tags    []string // build tags of Program
+	GoFiles []string // the files in Program that make it up, if the build names only some of them
+	Stdin   string   // from a here-document, a pipe or a file
+	Env     []string // that a script has set or changed, as "NAME=value"
+	Unset   []string // names of the service's variables that a script has removed
+	Dir     string   // if a script has changed it
+	Until   bool     // it is repeated until it succeeds
+	MayFail bool     // the next step runs even if it fails
+}
+
+// A File is a file, a directory or a symbolic link of a container.
+type File struct {
+	Path   string // absolute
+	Mode   fs.FileMode
+	Source string // the file of the real machine that has the contents; "" if Data has them
+	Data   []byte // for a link, its target
+}
+
+// A Dependency is an entry of "depends_on".
+type Dependency struct {
+	Service   string
+	Condition string // "service_started", "service_healthy" or "service_completed_successfully"
+}
+
+// Health is a health check. Its numbers have Docker's defaults where none are given.
+type Health struct {
+	Args  []string // as written; a shell command is "/bin/sh", "-c" and the text
+	Steps []Step   // Args taken apart; nil if that is not possible, and empty if the check always passes
+	Why   string   // why Steps are nil
+
+	Interval, Timeout, StartPeriod time.Duration
+	Retries                        int
+}
+
+// A Problem keeps a service from running as it would under Docker.
+type Problem struct {
+	// Key is the key of the service that a test may choose to ignore, such as "network_mode". It is ""
+	// if the service can only be replaced or skipped.
+	Key  string
+	Text string // a sentence without the service's name and without a full stop
+}
