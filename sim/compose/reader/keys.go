@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"maps"
 	"reflect"
 	"slices"
@@ -64,12 +65,12 @@ func keys(v reflect.Value) map[string]reflect.Value {
 
 // otherKeys gives a problem for each key that is set, and is neither honoured nor harmless.
 func (s *service) otherKeys() {
-	fields := keys(reflect.ValueOf(s.config))
+	fields, accepted := keys(reflect.ValueOf(s.config)), strings.Fields(honoured+" "+harmless)
 	for _, key := range slices.Sorted(maps.Keys(fields)) {
 		v := fields[key]
 		empty := v.IsZero() || (v.Kind() == reflect.Slice || v.Kind() == reflect.Map) && v.Len() == 0
-		if why := refused[key]; why != "" && !empty && !slices.Contains(usual[key], v.String()) {
-			s.problem(key, "it sets %s, but %s", key, why)
+		if !empty && !slices.Contains(accepted, key) && !slices.Contains(usual[key], v.String()) {
+			s.problem(key, "it sets %s, but %s", key, cmp.Or(refused[key], "that key is not known"))
 		}
 	}
 }

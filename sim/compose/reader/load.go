@@ -20,7 +20,7 @@ import (
 )
 
 type options struct {
-	paths, profiles, env []string
+	paths, profiles, env, envFiles []string
 }
 
 // load reads the compose files as `docker compose up` does, but without the variables of this process.
@@ -37,7 +37,7 @@ func load(o options) (*project, error) {
 	if !info.IsDir() {
 		dir = filepath.Dir(first)
 	}
-	env, err := variables(dir, o.env)
+	env, err := variables(dir, o)
 	if err != nil {
 		return nil, err
 	}
@@ -73,15 +73,20 @@ func load(o options) (*project, error) {
 			for name, v := range template.ExtractVariables(map[string]any{"": text}, nil) {
 				optional := v.DefaultValue != "" || v.PresenceValue != "" || strings.Contains(text, name+":-") ||
 					strings.Contains(text, name+"-}")
-				if _, ok := lookUp(name); !ok && !optional {
+				if _, ok := lookUp(name); !ok && !optional && name != "GOPATH" && name != "HOME" {
 					unset[name] = true
 				}
 			}
 			return template.Substitute(text, lookUp)
 		}
 	})
+	var notes []string
+	if len(unset) > 0 {
+		notes = []string{fmt.Sprintf("the compose file uses variables that are not set: %s%s",
+			strings.Join(slices.Sorted(maps.Keys(unset)), ", "), envAdvice(dir))}
+	}
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w%s", files[0], err, envAdvice(err, dir))
+		return nil, fmt.Errorf("%s: %s", files[0], strings.Join(append([]string{err.Error()}, notes...), "\n\t"))
 	}
 	if err := check(loaded); err != nil {
 		return nil, fmt.Errorf("%s: %w", files[0], err)
@@ -90,21 +95,18 @@ func load(o options) (*project, error) {
 		return nil, fmt.Errorf("%s: %w", files[0], err)
 	}
 	p := newProject(loaded)
-	if len(unset) > 0 {
-		p.notes = append(p.notes, fmt.Sprintf("the compose file uses variables that are not set, and so are empty: %s%s",
-			strings.Join(slices.Sorted(maps.Keys(unset)), ", "), example(filepath.Join(dir, ".env"))))
-	}
+	p.notes = notes
 	return p, nil
 }
 
 // variables returns what fills in the compose file.
-func variables(dir string, given []string) (types.Mapping, error) {
-	env := types.NewMapping(append([]string{"PWD=" + dir}, given...))
+func variables(dir string, o options) (types.Mapping, error) {
+	env := types.NewMapping(append([]string{"PWD=" + dir}, o.env...))
 	name := filepath.Join(dir, ".env")
-	if info, err := os.Stat(name); err != nil || info.IsDir() {
-		return env, nil
+	if info, err := os.Stat(name); err == nil && !info.IsDir() && len(o.envFiles) == 0 {
+		o.envFiles = []string{name}
 	}
-	read, err := dotenv.GetEnvFromFile(env, []string{name})
+	read, err := dotenv.GetEnvFromFile(env, o.envFiles)
 	return env.Merge(read), err
 }
 
@@ -112,7 +114,7 @@ func variables(dir string, given []string) (types.Mapping, error) {
 func composeFiles(dir, first string, more []string, env types.Mapping) ([]string, error) {
 	existing := func(names ...string) (found []string) {
 		for _, name := range names {
-			if _, err := os.Stat(filepath.Join(dir, name)); err == nil {
+			if exists(filepath.Join(dir, name)) {
 				return []string{filepath.Join(dir, name)}
 			}
 		}
@@ -153,24 +155,36 @@ func absolute(dir, name string) string {
 	return filepath.Join(dir, name)
 }
 
-func envAdvice(err error, dir string) string {
-	if !strings.Contains(err.Error(), "interpolat") && !strings.Contains(err.Error(), "invalid") {
-		return ""
+// envAdvice says where the variables of a compose file in dir might be.
+func envAdvice(dir string) string {
+	own, above := filepath.Join(dir, ".env"), filepath.Join(filepath.Dir(dir), ".env")
+	if !exists(own) && exists(above) {
+		return "; " + above + " is not read, since it does not lie beside the compose file"
 	}
-	return example(filepath.Join(dir, ".env"))
+	return example(own)
 }
 
-// example returns advice for a missing file of variables, if a sample of it lies beside it.
+func exists(name string) bool {
+	_, err := os.Stat(name)
+	return err == nil
+}
+
+// example returns advice for a missing file, if a sample of it lies beside it.
 func example(name string) string {
-	if _, err := os.Stat(name); err == nil {
+	if exists(name) {
 		return ""
 	}
-	dir := filepath.Dir(name)
+	dir, base := filepath.Split(name)
 	for _, word := range []string{"example", "sample", "template", "dist"} {
-		for _, sample := range []string{name + "." + word, name + "-" + word, name + "_" + word,
-			filepath.Join(dir, ".env."+word), filepath.Join(dir, word+".env"), filepath.Join(dir, "env."+word)} {
-			if _, err := os.Stat(sample); err == nil {
-				return fmt.Sprintf("; copy %s to %s", sample, filepath.Base(name))
+		ext := filepath.Ext(base)
+		samples := []string{base + "." + word, base + "-" + word, base + "_" + word,
+			strings.TrimSuffix(base, ext) + "." + word + ext}
+		if strings.Contains(base, "env") {
+			samples = append(samples, ".env."+word, word+".env", "env."+word)
+		}
+		for _, sample := range samples {
+			if exists(dir + sample) {
+				return fmt.Sprintf("; copy %s to %s", dir+sample, base)
 			}
 		}
 	}
@@ -197,17 +211,17 @@ func check(p *types.Project) error {
 			add("service %s has neither an image nor a build", name)
 		}
 		for _, f := range s.EnvFiles {
-			if _, err := os.Stat(f.Path); err != nil && bool(f.Required) {
+			if bool(f.Required) && !exists(f.Path) {
 				add("the env_file %s does not exist%s", f.Path, example(f.Path))
 			}
 		}
 		for _, other := range slices.Sorted(maps.Keys(s.DependsOn)) {
 			_, active := p.Services[other]
-			switch disabled, exists := p.DisabledServices[other]; {
+			switch disabled, defined := p.DisabledServices[other]; {
 			case active:
 			case !s.DependsOn[other].Required:
 				delete(s.DependsOn, other)
-			case exists:
+			case defined:
 				add("service %s depends on %s, which needs the profile %s", name, other,
 					strings.Join(disabled.Profiles, " or "))
 			default:

@@ -92,10 +92,11 @@ func (s *service) volume(v types.ServiceVolumeConfig) *tree.Node {
 		s.problem("volumes", "it shares the volume %s with %s, but nodes share no disk", v.Source, users)
 	}
 	n := tree.Dir()
+	n.Open = s.image.Files.Unsure(v.Target) && !s.image.Plain
 	if old := s.image.Files.Get(v.Target); old.IsDir() && (v.Volume == nil || !v.Volume.NoCopy) {
 		n = old.Clone()
 	}
-	n.Open, n.Base = true, false
+	n.Volume, n.Base = true, false
 	return n
 }
 
@@ -156,8 +157,9 @@ func (s *service) bind(v types.ServiceVolumeConfig) *tree.Node {
 	}
 	// An empty directory is there to be written. One with files is, as a rule, there to be read.
 	empty := !slices.ContainsFunc(n.Names(), func(name string) bool { return !strings.HasPrefix(name, ".git") })
-	n.Open = empty && !v.ReadOnly
-	if users := s.sharers(v); users != "" && empty {
+	n.Volume = empty && !v.ReadOnly
+	logs := strings.Contains(v.Target+"/", "/log/") || strings.Contains(v.Target+"/", "/logs/")
+	if users := s.sharers(v); users != "" && empty && !logs {
 		s.problem("volumes", "it shares the directory %s with %s, but nodes share no disk", v.Target, users)
 	} else if users != "" && !v.ReadOnly {
 		s.note("what it writes to %s is not seen by %s", v.Target, users)
@@ -189,8 +191,7 @@ func (p *project) holds(name string) bool {
 	roots := []string{p.WorkingDir}
 	for dir := p.WorkingDir; filepath.Dir(dir) != dir; dir = filepath.Dir(dir) {
 		marked := slices.ContainsFunc([]string{".git", "go.mod", "go.work"}, func(mark string) bool {
-			_, err := os.Stat(filepath.Join(dir, mark))
-			return err == nil
+			return exists(filepath.Join(dir, mark))
 		})
 		// The parent does not count if it is as general as /tmp or /home.
 		if marked || dir == filepath.Dir(p.WorkingDir) && strings.Count(filepath.ToSlash(dir), "/") > 1 {

@@ -30,6 +30,7 @@ func (s *service) command() {
 // start takes the service's command and its health check apart.
 func (s *service) start() {
 	m := &script.Machine{Files: s.image.Files, Dir: s.Dir, Log: s.image.Log, Env: slices.Clone(s.image.Defaults)}
+	m.User = cmp.Or(s.config.User, s.image.User)
 	if s.Hostname != "" || s.Replicas == 1 {
 		m.Env = append(m.Env, "HOSTNAME="+cmp.Or(s.Hostname, s.Name))
 	}

@@ -26,7 +26,7 @@ type Image struct {
 	Shell               []string
 	Ports               []string // as after EXPOSE
 	Volumes             []string
-	StopSignal          string
+	StopSignal, User    string
 	Health              *stack.Health // with zeros for what is not given; no Args turn the check off
 
 	Log      script.Log
@@ -35,11 +35,9 @@ type Image struct {
 
 const usualPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
-var (
-	systems = strings.Fields(`scratch alpine debian ubuntu busybox centos fedora rockylinux almalinux amazonlinux
-		oraclelinux archlinux minideb wolfi-base glibc-dynamic static ubi ubi-minimal ubi-micro buildpack-deps`)
-	toolchains = strings.Fields("golang go go-toolset air")
-)
+// systems are the images that have no program of their own.
+var systems = strings.Fields(`scratch alpine debian ubuntu busybox centos fedora rockylinux almalinux amazonlinux
+	oraclelinux archlinux minideb wolfi-base glibc-dynamic static ubi ubi-minimal ubi-micro buildpack-deps`)
 
 // Published returns what is known of an image in a registry.
 func Published(name string) *Image {
@@ -47,7 +45,7 @@ func Published(name string) *Image {
 	m.Defaults = []string{"PATH=" + usualPath, "HOME=/root"}
 	repository, _, _ := strings.Cut(name, "@")
 	short, _, _ := strings.Cut(path.Base(repository), ":")
-	toolchain := slices.Contains(toolchains, short)
+	toolchain := short == "air" || strings.Contains(short, "golang")
 	m.Plain = toolchain || slices.Contains(systems, short) || strings.Contains(name, "distroless/static") ||
 		strings.Contains(name, "distroless/base") || strings.Contains(name, "distroless/cc")
 	dirs := func(list string, open bool) {
@@ -61,12 +59,14 @@ func Published(name string) *Image {
 			/usr/local /dev /proc /sys`, true)
 		dirs(`/usr/local/bin /usr/local/sbin /usr/src /tmp /root /home /opt /srv /mnt /run /var /var/lib /var/log
 			/var/tmp /var/run`, !m.Plain)
+		m.Files.Get("/home").Open = true // It gets the directories of new users.
 	}
 	if m.Files.Open = !m.Plain; m.Plain {
 		m.Dir, m.Entrypoint = "/", []string{}
 	}
 	if toolchain {
 		dirs("/go /go/bin /go/src", false)
+		dirs("/go/pkg /go/pkg/mod /root/.cache /root/.cache/go-build /usr/local/go", true)
 		m.Dir = "/go"
 		m.Defaults = append(m.Defaults, "GOPATH=/go", "PATH=/go/bin:/usr/local/go/bin:"+usualPath)
 	}

@@ -44,8 +44,8 @@ func init() {
 		"ONBUILD":     (*instruction).onbuild,
 		"RUN":         (*instruction).run,
 		"SHELL":       func(in *instruction) error { in.Shell = in.words; return nil },
-		"STOPSIGNAL":  (*instruction).stopSignal,
-		"USER":        nothing,
+		"STOPSIGNAL":  func(in *instruction) (err error) { in.StopSignal, err = in.word(); return err },
+		"USER":        func(in *instruction) (err error) { in.User, err = in.word(); return err },
 		"VOLUME":      func(in *instruction) error { return in.collect(&in.Volumes) },
 		"WORKDIR":     (*instruction).workdir,
 	}
@@ -54,6 +54,9 @@ func init() {
 func (in *instruction) vars() []string { return slices.Concat(in.Defaults, in.stage.args, in.Env) }
 
 func (in *instruction) expand(word string) (string, error) { return in.b.expand(word, in.vars()) }
+
+// word returns the only argument of the instruction.
+func (in *instruction) word() (string, error) { return in.expand(strings.Join(in.words, " ")) }
 
 // flags returns the values of an option of the instruction.
 func (in *instruction) flags(name string) (values []string) {
@@ -116,14 +119,9 @@ func (in *instruction) collect(list *[]string) error {
 }
 
 func (in *instruction) workdir() error {
-	dir, err := in.expand(strings.Join(in.words, " "))
+	dir, err := in.word()
 	in.Dir = tree.Abs(in.Dir, dir)
 	in.Files.Mkdir(in.Dir)
-	return err
-}
-
-func (in *instruction) stopSignal() (err error) {
-	in.StopSignal, err = in.expand(strings.Join(in.words, " "))
 	return err
 }
 
@@ -169,7 +167,7 @@ func (in *instruction) run() error {
 		}
 		defer undo()
 	}
-	m := script.Machine{Files: in.Files, Env: in.vars(), Dir: in.Dir, Log: in.Log}
+	m := script.Machine{Files: in.Files, Env: in.vars(), Dir: in.Dir, User: in.User, Log: in.Log}
 	err := m.Build(args)
 	in.Log = m.Log
 	return err

@@ -63,9 +63,8 @@ func (sh *shell) builtin(args []string) int {
 	switch args[0] {
 	case ":", "trap", "umask", "ulimit", "shopt", "alias":
 	case "wait":
-		if sh.behind != "" {
-			return status(sh.choices[len(sh.choices)-1].step < 0 || sh.flip != len(sh.choices)-1)
-		}
+		sh.behind = ""
+		return sh.awaited
 	case "exit":
 		sh.leaving = outOfShell
 		return count(sh.last)
@@ -203,7 +202,6 @@ func (sh *shell) readLine(args []string) int {
 		return 1
 	}
 	if !known(*sh.in) {
-		sh.guess(args)
 		return sh.foreign(args, "it reads input that is not known before the run")
 	}
 	line, rest, whole := strings.Cut(*sh.in, "\n")
@@ -234,7 +232,7 @@ func (sh *shell) which(args []string) int {
 	if name == "go" {
 		return 0
 	}
-	return sh.guess(args)
+	return sh.assume(args)
 }
 
 // first returns the first word, or "".

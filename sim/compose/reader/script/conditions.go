@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
 )
@@ -62,8 +63,10 @@ func (sh *shell) unary(op, word string) bool {
 	name := sh.abs(word)
 	n := sh.Files.Get(name)
 	switch {
-	case n == nil && sh.Files.Unsure(name), n != nil && n.Foreign:
-		return sh.guess(args) == 0
+	case n == nil && sh.Files.InVolume(name):
+		return sh.choose(brief(args), aboutVolume) != 0
+	case n == nil && sh.Files.Unsure(name) && (sh.Files.Open || !ownSetting(name)), n != nil && n.Foreign:
+		return sh.assume(args) == 0
 	case n == nil:
 		if sh.mode == building && len(sh.Log.Skipped) > 0 || len(sh.steps) > 0 {
 			sh.note("%s is taken to be missing, though an earlier command could make it", name)
@@ -84,6 +87,13 @@ func (sh *shell) unary(op, word string) bool {
 		return sh.Files.Entry(name).IsLink()
 	}
 	return op != "-S"
+}
+
+// ownSetting reports whether a path below /etc is none that a bare system might have.
+func ownSetting(name string) bool {
+	rest, ok := strings.CutPrefix(name, "/etc/")
+	return ok && !IsSystemFile(name) && !strings.HasSuffix(rest, "release") &&
+		!among(rest, "debian_version hosts hostname resolv.conf profile")
 }
 
 func (sh *shell) compare(a, op, b string) bool {

@@ -38,7 +38,12 @@ func (sh *shell) write(name, text string) {
 	sh.Files.Put(sh.abs(name), n)
 }
 
-func (sh *shell) changed(name string) { sh.writes = append(sh.writes, sh.abs(name)) }
+func (sh *shell) changed(name string) {
+	sh.writes = append(sh.writes, sh.abs(name))
+	if strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go") {
+		sh.note("programs are built from the project's own files, without the change to %s", sh.abs(name))
+	}
+}
 
 // IsSystemFile reports whether a path is one of the certificates, users, time zones or libraries of an image.
 // A node does without them.
@@ -80,7 +85,7 @@ func (sh *shell) fileTool(name string, args []string) (int, bool) {
 	case "rm", "rmdir", "unlink":
 		for _, w := range words {
 			if n := sh.Files.Entry(sh.abs(w)); n != nil && !n.Base && (name != "rmdir" || len(n.Names()) == 0) {
-				sh.changed(w)
+				sh.writes = append(sh.writes, sh.abs(w))
 				sh.Files.Remove(sh.abs(w))
 			} else if n == nil && sh.mode == starting {
 				sh.note("%s is not run, so a file that the program makes there outlives a restart", brief(args))

@@ -58,6 +58,16 @@ func (sh *shell) golang(args []string) int {
 				sh.write(goEnvFile+name, w[min(len(name)+1, len(w)):])
 			}
 		}
+	case "list":
+		_, module := sh.module(sh.dir)
+		if module == "" || !slices.Equal(args[1:], []string{"list", "-m"}) {
+			module = unknown
+		}
+		sh.print(module + "\n")
+	case "mod":
+		if len(words) == 2 && words[0] == "init" {
+			sh.write("go.mod", "module "+words[1]+"\n")
+		}
 	case "tool":
 		if first(words) == "air" && sh.mode != building {
 			return sh.air(words)

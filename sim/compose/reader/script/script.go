@@ -6,6 +6,7 @@
 package script
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"reflect"
@@ -22,6 +23,7 @@ type Machine struct {
 	Files *tree.Node
 	Env   []string // as "NAME=value"; a later one wins
 	Dir   string
+	User  string // "" for root
 	Log   Log
 }
 
@@ -83,6 +85,7 @@ type run struct {
 	status  int
 	said    string // the last line of output
 	behind  string // a step that was left running in the background
+	awaited int    // its status
 	fuel    int
 	depth   int
 	err     error
@@ -91,8 +94,15 @@ type run struct {
 // A choice is a status that is not known before the run.
 type choice struct {
 	what string
-	step int // its index, or -1 for a guess about something that is no step
+	step int // its index, or one of the constants below for a guess
 }
+
+// These are the things that a guess can be about.
+const (
+	aboutOutput = -1 - iota // what a command prints
+	aboutImage              // the files and programs of the published image
+	aboutVolume             // what an earlier start has left in a volume
+)
 
 func follow(m Machine, mode mode, flip int, args []string) *run {
 	r := &run{Machine: m, mode: mode, flip: flip, fuel: 20000, steps: []stack.Step{}}
@@ -111,8 +121,11 @@ func (r *run) choose(what string, step int) int {
 	return status(len(r.choices)-1 != r.flip)
 }
 
-// guess is choose for a command that is no step.
-func (r *run) guess(args []string) int { return r.choose(brief(args), -1) }
+// guess is choose for a command that looks at unknown text.
+func (r *run) guess(args []string) int { return r.choose(brief(args), aboutOutput) }
+
+// assume is choose for a command that looks at the published image.
+func (r *run) assume(args []string) int { return r.choose(brief(args), aboutImage) }
 
 // refuse ends the run, since it can't be followed.
 func (r *run) refuse(format string, args ...any) int {
@@ -181,24 +194,28 @@ func (m *Machine) Check(args []string) ([]stack.Step, error) {
 // What happens then says whether a step must succeed, may fail or is repeated. All else is an error.
 func (m *Machine) explore(mode mode, args []string) (*run, error) {
 	r := follow(*m, mode, -1, args)
-	switch {
-	case r.err != nil:
-		return r, r.err
-	case r.status != 0 && len(r.choices) > 0:
-		return r, depends(r.choices[len(r.choices)-1])
-	case r.status != 0:
-		return r, r.failure()
+	if r.err != nil || r.status != 0 {
+		for i, c := range r.choices[:min(len(r.choices), 20)] {
+			if c.step >= 0 {
+				continue
+			}
+			if other := follow(*m, mode, i, args); other.err == nil && other.status == 0 {
+				return r, depends(c)
+			}
+		}
+		return r, cmp.Or(r.err, r.failure())
 	}
 	for i, c := range r.choices {
 		other := follow(*m, mode, i, args)
-		if other.err != nil {
+		if other.err != nil || c.step >= len(other.steps) {
 			return r, depends(c)
 		}
 		alike := same(other.steps, r.steps)
 		if c.step < 0 {
 			// A guess does no harm if it changes nothing, or if it only guards against a broken image.
-			guard := other.status != 0 && prefix(other.steps, r.steps) && mode != checking
-			if !guard && !(alike && other.status == 0 && slices.Equal(other.writes, r.writes)) {
+			guard := c.step == aboutImage && mode == starting && other.status != 0 && prefix(other.steps, r.steps)
+			alike = alike && other.status == 0 && (c.step == aboutVolume || slices.Equal(other.writes, r.writes))
+			if !guard && !alike {
 				return r, depends(c)
 			}
 			continue

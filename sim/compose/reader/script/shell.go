@@ -19,6 +19,7 @@ type shell struct {
 	vars  map[string]expand.Variable
 	funcs map[string]*syntax.Stmt
 	dir   string
+	user  string
 	args  []string // $0, $1 and so on
 	in    *string  // nil without input
 	out   *strings.Builder
@@ -45,6 +46,7 @@ const (
 func newShell(r *run) *shell {
 	sh := &shell{run: r, vars: map[string]expand.Variable{}, dir: tree.Abs("/", r.Dir), args: []string{"sh"}}
 	sh.funcs = map[string]*syntax.Stmt{}
+	sh.user = r.User
 	sh.export(r.Env...)
 	return sh
 }
@@ -59,7 +61,7 @@ func (sh *shell) sub() *shell {
 // child returns a new process, which has only the exported variables.
 func (sh *shell) child() *shell {
 	c := &shell{run: sh.run, vars: maps.Clone(sh.vars), dir: sh.dir, args: []string{"sh"}, in: sh.in, out: sh.out}
-	c.funcs = map[string]*syntax.Stmt{}
+	c.funcs, c.user = map[string]*syntax.Stmt{}, sh.user
 	maps.DeleteFunc(c.vars, func(_ string, v expand.Variable) bool { return !v.Exported })
 	return c
 }
@@ -113,9 +115,8 @@ func (sh *shell) stmt(s *syntax.Stmt) int {
 	switch steps := len(sh.steps); {
 	case code != 0 || s.Cmd == nil:
 	case s.Background:
-		code = sh.sub().command(s.Cmd)
-		if len(sh.steps) > steps {
-			sh.behind = brief(sh.steps[steps].Args)
+		if awaited := sh.sub().command(s.Cmd); len(sh.steps) > steps {
+			sh.behind, sh.awaited = brief(sh.steps[steps].Args), awaited
 		}
 	default:
 		code = sh.command(s.Cmd)
@@ -315,7 +316,7 @@ var pingPong = regexp.MustCompile(`(?i)^(redis|valkey)-cli .*ping *\| *grep (-\w
 func (sh *shell) redirect(list []*syntax.Redirect) (finish func(), code int) {
 	finish = func() {}
 	for _, r := range list {
-		if r.N != nil && r.N.Value != "0" && r.N.Value != "1" {
+		if r.N != nil && r.N.Value != "0" && r.N.Value != "1" && !strings.Contains(printed(r.Word), "/dev/tcp/") {
 			continue
 		}
 		switch r.Op {
@@ -347,11 +348,13 @@ func (sh *shell) output(name string, appending bool) (finish func()) {
 	out, steps := &strings.Builder{}, len(sh.steps)
 	sh.out = out
 	return func() {
-		if strings.HasPrefix(name, "/dev/") || strings.HasPrefix(name, "/proc/") {
+		if strings.HasPrefix(name, "/dev/") || strings.HasPrefix(name, "/proc/") || !known(name) {
 			return
 		}
 		if len(sh.steps) > steps {
 			sh.note("the output of %s is not written to %s", brief(sh.steps[steps].Args), name)
+			sh.Files.Put(name, tree.Foreign())
+			return
 		}
 		old := ""
 		if appending {

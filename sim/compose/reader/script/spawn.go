@@ -2,6 +2,7 @@ package script
 
 import (
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -65,15 +66,14 @@ func (sh *shell) exec(args []string) int {
 		node = sh.Files.Get(file)
 	}
 	// A program of the project goes before a tool with the same name.
-	if node != nil && node.Program != nil && !strings.Contains(node.Program.Path, "@v") &&
-		!strings.HasSuffix(node.Program.Path, "@latest") && !strings.HasSuffix(node.Program.Path, "@master") {
+	if node != nil && node.Program != nil && filepath.IsAbs(node.Program.Path) {
 		return sh.step(args, node.Program)
 	}
 	if code, ok := sh.waiter(name, args); ok {
 		return code
 	}
 	if text, ok := node.Text(); ok && isScript(text) {
-		sh.args = append([]string{args[0]}, args[1:]...)
+		sh.args = args
 		if line, _, _ := strings.Cut(tree.Plain(text), "\n"); strings.HasPrefix(line, "#!") {
 			sh.options(after(strings.Fields(line[2:]), 1))
 		}
@@ -99,7 +99,10 @@ func (sh *shell) exec(args []string) int {
 		return 0
 	case among(name, inquiring) && sh.mode != checking && !slices.Contains(args, "-exec"):
 		sh.print(unknown + "\n")
-		return sh.guess(args)
+		if name == "jq" {
+			return sh.guess(args)
+		}
+		return sh.assume(args)
 	case node == nil && strings.Contains(args[0], "/") && sh.mode != building && !sh.mayExist(sh.abs(args[0])):
 		return sh.refuse("the container has no file %s", sh.abs(args[0]))
 	}

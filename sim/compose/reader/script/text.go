@@ -54,6 +54,13 @@ func (sh *shell) textTool(name string, args []string) (int, bool) {
 			return line(unknown)
 		}
 		return line(sh.Get("HOSTNAME").Str)
+	case "id":
+		if user, _, _ := strings.Cut(cmp.Or(sh.user, "0"), ":"); slices.Equal(rest, []string{"-u"}) {
+			if _, err := strconv.Atoi(user); err != nil {
+				user = map[bool]string{true: "0", false: "1000"}[user == "root"]
+			}
+			return line(user)
+		}
 	case "uname", "arch":
 		if name == "arch" || first(rest) == "-m" {
 			return line(cmp.Or(map[string]string{"amd64": "x86_64", "arm64": "aarch64"}[runtime.GOARCH], unknown))
@@ -68,7 +75,7 @@ func (sh *shell) textTool(name string, args []string) (int, bool) {
 		return line(unknown)
 	case "ls":
 		if dir := sh.Files.Get(sh.abs(first(words))); len(words) == len(rest) && len(words) < 2 &&
-			dir.IsDir() && !dir.Open && sh.mode != checking {
+			dir.IsDir() && !dir.Open && !dir.Volume && sh.mode != checking {
 			hidden := func(name string) bool { return name[0] == '.' }
 			return line(strings.Join(slices.DeleteFunc(dir.Names(), hidden), "\n"))
 		}
@@ -83,7 +90,7 @@ func (sh *shell) textTool(name string, args []string) (int, bool) {
 		}
 		return sh.print(text), true
 	case "cat", "grep", "sed", "envsubst", "tr", "cut", "head", "xargs":
-		if sh.mode != checking || sh.in != nil {
+		if sh.mode != checking || sh.in != nil || sh.out != nil { // A health check may look for a file.
 			return sh.filter(name, args), true
 		}
 	}

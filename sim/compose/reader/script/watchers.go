@@ -80,11 +80,8 @@ func (sh *shell) air(args []string) int {
 	if entry := settings["build.entrypoint"]; len(entry) > 0 {
 		start = strings.Join(entry, " ")
 	}
-	start = cmp.Or(settings.get("build.full_bin"), sh.abs(".")+"/"+start)
-	if _, absolute, ok := strings.Cut(start, sh.abs(".")+"//"); ok {
-		start = "/" + absolute
-	}
-	start = strings.Replace(start, "/./", "/", 1)
+	file, own, _ := strings.Cut(start, " ")
+	start = cmp.Or(settings.get("build.full_bin"), sh.abs(file)+" "+own)
 	return sh.eval(strings.Join(slices.Concat([]string{start}, settings["build.args_bin"], passed), " "))
 }
 

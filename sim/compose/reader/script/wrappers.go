@@ -16,7 +16,7 @@ func (sh *shell) wrapper(name string, args []string) (int, bool) {
 	case "tini", "tini-static", "dumb-init", "docker-init", "catatonit", "nohup", "setsid", "busybox", "time":
 		_, rest = parse(rest, "p e r rewrite")
 	case "gosu", "su-exec", "setuidgid":
-		rest = after(rest, 1)
+		sh.user, rest = first(rest), after(rest, 1)
 	case "sudo", "nice", "stdbuf", "chpst", "setpriv":
 		_, rest = parse(rest, "u g n")
 	case "su", "runuser":

@@ -20,9 +20,10 @@ type Node struct {
 	Program *Program // if go build has made the file
 	// Foreign says that the node exists under Docker, but that its contents are not known here.
 	Foreign bool
-	// Open says that a directory may have further entries: it is of a published image, or it is a volume.
-	Open bool
-	Base bool // the directory is one that every published image has
+	// Open says that a directory may have further entries: those of a published image.
+	Open   bool
+	Volume bool // the directory keeps what a program writes to it, and starts with what is known here
+	Base   bool // the directory is one that every published image has
 
 	entries map[string]*Node
 }
@@ -147,6 +148,16 @@ func (n *Node) Unsure(name string) bool {
 	return !found && (at.Open || at.Foreign)
 }
 
+// InVolume reports whether a path lies in a volume.
+func (n *Node) InVolume(name string) bool {
+	for ; name != "/" && name != "."; name = path.Dir(name) {
+		if dir := n.Get(name); dir != nil && dir.Volume {
+			return true
+		}
+	}
+	return false
+}
+
 // Mkdir returns the directory at a path. It makes what is missing, and replaces files that are in the way.
 func (n *Node) Mkdir(name string) *Node {
 	name, _, _ = n.find(name, true)
@@ -154,7 +165,8 @@ func (n *Node) Mkdir(name string) *Node {
 	for part := range strings.FieldsFuncSeq(name, func(r rune) bool { return r == '/' }) {
 		if old := at.entries[part]; !old.IsDir() {
 			at.entries[part] = Dir()
-			at.entries[part].Open = old != nil && old.Foreign
+			// An image that is not known at all may have had the directory before.
+			at.entries[part].Open = old != nil && old.Foreign || n.Open && at.Open
 		}
 		at = at.entries[part]
 	}
