@@ -64,12 +64,6 @@ func (n *Node) endInstalling() {
 }
 
 func init() {
-	hooks.NewNode = func(world any, name string, files *hooks.Image, boot any) any {
-		n := world.(*World).addNode(&Node{name: name, files: files})
-		n.boot = boot.(func(context.Context, *Node) error)
-		n.start(trace.Start)
-		return n
-	}
 	hooks.ForgetLines = func(node any) {
 		n := node.(*Node)
 		w := n.world

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/faults"
@@ -91,7 +92,8 @@ type Storm struct {
 	Damage Budget
 	// Aim lists roles at which half of the faults of nodes are aimed.
 	Aim []Role
-	// Versions are names given to [World.Version], to which nodes are upgraded and rolled back.
+	// Versions are what nodes are upgraded and rolled back to: names given to [World.Version], or programs such as
+	// "./cmd/api@v1.4.0". A program goes only to nodes that run some version of its package.
 	Versions []string
 	// Kinds are the kinds of faults, and Without excludes some. Nil Kinds means the usual ones.
 	Kinds, Without []string
@@ -119,7 +121,7 @@ type Storm struct {
 func (s *Storm) plain(w *World) faults.Storm {
 	nodes := s.Nodes
 	if nodes == nil {
-		nodes = w.servers()
+		nodes = slices.DeleteFunc(w.servers(), (*Node).finished)
 	}
 	members := make(map[string][]string)
 	names := func(roles []Role) (names []string) {
@@ -189,6 +191,9 @@ func (w *World) inject(list []Fault) error {
 		if err := f.inject(w, &call); err != nil {
 			return err
 		}
+	}
+	if len(call.lines)+len(call.storms) > 0 {
+		w.setHealed(false)
 	}
 	return w.injector.Inject(call.lines, call.storms)
 }

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -32,11 +33,13 @@ type Node struct {
 	// client tells that the node was added by World.Client. Its context, done, ends when it is to do no more.
 	client bool
 	done   context.Context
-	files  *hooks.Image // that the new disks of a service have; see hooks.NewNode
+	// container is nil unless the node runs the steps of a deployment.
+	container *container
 
 	// What follows is guarded by the directory's lock.
 	boot        func(context.Context, *Node) error
 	args        []string // os.Args
+	step        launch   // of the container
 	program     bool     // it was added by World.Program
 	tests       bool     // its program is the test binary
 	state       state
@@ -164,6 +167,9 @@ func (n *Node) noteRefusal(err error) {
 
 // newProcess gives the node a process that has no goroutine yet. The context is the boot function's.
 func (n *Node) newProcess() (context.Context, handle) {
+	if n.container != nil {
+		n.nextStep()
+	}
 	group := kernel.NewGroup()
 	hooks.GovernTime(n.clock, group)
 	system := goproc.New(n.machine)
@@ -186,14 +192,14 @@ func (n *Node) start(kind trace.Kind) {
 	var p handle
 	kernel.Unmarked(0, func() { ctx, p = n.newProcess() })
 	w.dir.mu.Lock()
-	boot, incarnation := n.boot, n.incarnation
+	boot, step, incarnation := n.boot, n.step, n.incarnation
 	w.dir.mu.Unlock()
 	w.dir.own(p.group, n)
 	w.log.Add(kind, n.name, n.name)
 	p.group.Go(n.key.Num(uint64(incarnation)), func() {
 		labelGoroutine(n.name)
 		var err error
-		w.guard("node "+n.name, func() { w.initialize(); err = boot(ctx, n) })
+		w.guard("node "+n.name, func() { step.enter(n); err = boot(ctx, n) })
 		switch {
 		case err == nil:
 		case ctx.Err() != nil:
@@ -272,7 +278,7 @@ func (n *Node) simDisk() *disk.Disk {
 		return d
 	}
 	o, chosen := n.world.diskOptions()
-	if n.files != nil && !chosen {
+	if n.container != nil && n.container.Ext4 && !chosen {
 		o.Personality = disk.Ext4Ordered
 	}
 	n.world.injector.SetModel(n.name, !chosen, &o)
@@ -281,8 +287,8 @@ func (n *Node) simDisk() *disk.Disk {
 	if n.disk == nil {
 		o.Seed = n.key.Name("disk").Uint64()
 		o.Now = func() time.Time { return n.clock.Now().Local() }
-		if n.files != nil {
-			o.Files = n.files
+		if n.container != nil && n.container.Files != nil {
+			o.Files = n.container.Files
 		}
 		n.disk = disk.New(o)
 		hooks.SetDisk(n.disk, hooks.Disk{Log: n.world.log, Node: n.name, Weak: n.world.weakDisk(), Spare: mutants.Spare()})
@@ -312,6 +318,7 @@ func (n *Node) goDown(how string, host func(*simnet.Host), survive func(*disk.Di
 	}
 	n.endInstalling()
 	n.world.log.Add(trace.Crash, n.name, n.name, trace.Text("how", how))
+	n.endSidecars()
 	n.present().system.End()
 	host(n.host)
 	if d := n.swapDisk(nil); d != nil {
@@ -380,16 +387,20 @@ func (n *Node) Stop() {
 	n.world.dir.mu.Unlock()
 	p := n.present()
 	p.cancel()
-	if !p.system.Signal(syscall.SIGTERM) && n.program {
+	signal, patience := syscall.SIGTERM, stopGrace
+	if c := n.container; c != nil {
+		signal, patience = cmp.Or(c.StopSignal, signal), cmp.Or(c.StopGrace, patience)
+	}
+	if !p.system.Signal(signal) && n.program {
 		n.Kill()
 		return
 	}
-	grace := time.NewTimer(stopGrace)
+	grace := time.NewTimer(patience)
 	select {
 	case <-p.exited:
 	case <-p.killed:
 	case <-grace.C:
-		n.world.Logf("node %s did not stop within %v and is killed", n.name, stopGrace)
+		n.world.Logf("node %s did not stop within %v and is killed", n.name, patience)
 	}
 	grace.Stop()
 	select {
@@ -452,4 +463,7 @@ func (n *Node) setBoot(boot func(context.Context, *Node) error) {
 	n.world.dir.mu.Lock()
 	defer n.world.dir.mu.Unlock()
 	n.boot = boot
+	if c := n.container; c != nil {
+		c.Steps = []hooks.Step{{Args: n.args, Func: func(ctx context.Context, _ any) error { return boot(ctx, n) }}}
+	}
 }

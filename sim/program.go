@@ -108,7 +108,7 @@ func (p *program) run(c plan.Case, h how) *outcome {
 		}
 		w.begin()
 		w.initialize()
-		o.returned = w.guard("the test's function", func() { p.fn(w); w.finishTest() })
+		o.returned = w.guard("the test's function", func() { p.fn(w); w.awaitLoops(); w.finishTest() })
 		w.mu.Lock()
 		w.completed = o.returned
 		w.mu.Unlock()
@@ -125,6 +125,7 @@ func (p *program) run(c plan.Case, h how) *outcome {
 	if w.t != nil {
 		endedT(w.t)
 	}
+	p.linkMissing(w)
 	if scripted && w.failure == nil && !h.steered.Complete() { // the script is that of another program
 		w.over.Store(true)
 		c.Script, h.steered = nil, nil

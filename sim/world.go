@@ -19,6 +19,7 @@ import (
 	"github.com/terrella-go/terrella/internal/machine"
 	"github.com/terrella-go/terrella/internal/machine/goproc"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/reexec/link"
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/worker"
 	simnet "github.com/terrella-go/terrella/net"
@@ -71,7 +72,9 @@ type World struct {
 	watching      bool            // for moments in which all goroutines wait
 	ending        bool
 	questions     []*question
-	healedAt      time.Time // when the last faults ended; zero before
+	healedAt      time.Time      // when the last faults ended; zero before
+	healed        bool           // all of them have, and none was injected since
+	missing       []link.Program // that the world has asked for, and the binary lacks
 	recoveries    []worker.Recovery
 	obeyed        int        // processes that ended when they were told to
 	answered      int        // operations of histories that returned an answer

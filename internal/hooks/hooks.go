@@ -32,6 +32,9 @@ var PacketsSent func(network any) map[string]int64
 // have been closed.
 var ReusePorts func(host any)
 
+// AddName gives a *simnet.Host a further name. A name of several hosts leads to those that are up, in turn.
+var AddName func(host any, name string) error
+
 // A Disk is what a world gives to a disk.
 type Disk struct {
 	Log  *trace.Log // of events; nil records nothing
@@ -59,6 +62,9 @@ type Image struct {
 // NewImage returns an image with the files that fill writes to a *disk.Disk.
 var NewImage func(fill func(disk any) error) (*Image, error)
 
+// ImageOf returns an image with the files of a file system.
+var ImageOf func(files fs.FS) (*Image, error)
+
 // MakeSpecialFile makes the file of a Unix socket or a named pipe on a *disk.Disk.
 var MakeSpecialFile func(disk any, name string, mode fs.FileMode) error
 
@@ -73,10 +79,6 @@ var Equip func(disk any, f func())
 
 // BeginEquip is Equip for all that anybody writes until end is called. Faults still strike.
 var BeginEquip func(disk any) (end func())
-
-// NewNode is World.Node of package sim, for a service. It returns a *sim.Node. Its new disks have an image.
-// They have ext4, as real servers expect, unless the test or a storm chooses another file system.
-var NewNode func(world any, name string, files *Image, boot any) any
 
 // ForgetLines leaves out of reports what the programs of a *sim.Node have logged so far, unless one was
 // refused something. Traces keep it.

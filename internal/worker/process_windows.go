@@ -19,4 +19,7 @@ func keep(fd uintptr) {
 	_ = syscall.SetHandleInformation(syscall.Handle(fd), syscall.HANDLE_FLAG_INHERIT, 0)
 }
 
+// inherit returns the handle of a file.
+func inherit(f *os.File) uintptr { return f.Fd() }
+
 func killGroup(p *os.Process) { _ = p.Kill() }

@@ -14,6 +14,10 @@ type Config struct {
 	Answers uintptr `json:"answers"`
 	// Base is what seeds are derived from, together with the test's name.
 	Base plan.Number `json:"base"`
+	// Heard is a file with the requests that this process has read as another binary. Answered is how many
+	// answers it has sent.
+	Heard    string `json:"heard,omitempty"`
+	Answered int    `json:"answered,omitempty"`
 }
 
 // A Request has one of its fields set.
@@ -114,6 +118,7 @@ type Verify struct {
 type Answer struct {
 	Hello    *Hello    `json:"hello,omitempty"`
 	Begun    bool      `json:"begun,omitempty"`    // the worlds of a Run begin
+	Busy     bool      `json:"busy,omitempty"`     // it builds its binary again
 	Progress *Progress `json:"progress,omitempty"` // of a Keep or a Verify
 
 	// Outcome answers Run, together with Number, and Replay.

@@ -55,6 +55,16 @@ func Func[F any](name string, stock F) F {
 	return stock
 }
 
+// Value returns a value that a package has offered under a name, or the zero value.
+func Value[T any](name string) (value T) {
+	for _, o := range *offers {
+		if o.name == name {
+			value, _ = o.value.(T)
+		}
+	}
+	return value
+}
+
 // A binding is the type that a caller of Func has declared for a function.
 type binding struct {
 	name string

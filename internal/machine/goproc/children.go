@@ -137,7 +137,7 @@ func (p *Process) Run(ctx context.Context, program string, args []string) (err e
 			last = change
 		}
 		if p.Flush(); last.Status != 0 {
-			err = &EndError{last.How == process.Killed, last.Fate + p.lastWords() + missingFiles(p, args)}
+			err = &EndError{last.How == process.Killed, last.Fate + p.LastWords() + missingFiles(p, args)}
 		}
 	})
 	return err
@@ -181,8 +181,8 @@ func (p *Process) stopChildren() {
 	}
 }
 
-// lastWords returns the last line of the output, as an addition to a sentence.
-func (p *Process) lastWords() string {
+// LastWords returns the last line of the output, as an addition to a sentence.
+func (p *Process) LastWords() string {
 	said, _ := p.Said()
 	if said = strings.TrimSpace(said); said == "" {
 		return ""

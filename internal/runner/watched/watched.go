@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"runtime"
 	"runtime/debug"
@@ -14,8 +15,8 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/base/wholefile"
 	"github.com/terrella-go/terrella/internal/mutants"
+	"github.com/terrella-go/terrella/internal/reexec/link"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/toolchain"
 )
@@ -55,7 +56,15 @@ func build(ctx context.Context, dir string) (*Program, error) {
 			}
 		}
 	}
-	out, err := tc.Go(options.Home, slices.Concat([]string{"list", "-deps", "-test", "-json=Dir,ImportPath,GoFiles,Module"}, flags, []string{"."})...).Output()
+	linked, err := link.Build{Go: tc.Go, Dir: options.Home, Flags: flags}.Overlay(link.Union(link.Held(), link.Wanted(options.Home)))
+	if err != nil {
+		return nil, err
+	}
+	overlay, err := linked.Write(dir)
+	if err != nil {
+		return nil, err
+	}
+	out, err := tc.Go(options.Home, slices.Concat([]string{"list", "-deps", "-test", "-json=Dir,ImportPath,GoFiles,Module", overlay}, flags, []string{"."})...).Output()
 	if err != nil {
 		return nil, err
 	}
@@ -67,19 +76,19 @@ func build(ctx context.Context, dir string) (*Program, error) {
 		return nil, nil
 	}
 	p := &Program{Binary: filepath.Join(dir, watchedBinary)}
-	files, err := p.change(own, tests, dir)
+	files, err := p.change(own, tests, linked)
 	if err != nil {
 		return nil, err
 	}
 	for try := 1; ; try++ {
-		said, err := p.build(ctx, tc, dir, files, flags)
+		said, err := p.build(ctx, tc, dir, linked, files, flags)
 		if err == nil || try == buildTries || ctx.Err() != nil {
 			return p, err
 		}
 		// What does not compile with its mutants stays as it is.
 		before := len(files)
-		for name, changed := range files {
-			if strings.Contains(said, filepath.Base(changed)+":") {
+		for name := range files {
+			if strings.Contains(said, link.OverlayName(name)+":") {
 				delete(files, name)
 			}
 		}
@@ -111,11 +120,11 @@ func programs(list []byte) (own, others []*listed, tests []string) {
 	known := make(map[string]bool)
 	for _, p := range all {
 		path, _, _ := strings.Cut(p.ImportPath, " ") // without the test that it is built for
-		if p.Module == nil || strings.HasSuffix(path, ".test") || source.Simulator(path) {
+		if p.Module == nil || strings.HasSuffix(path, ".test") || source.Simulator(path) || link.IsCopy(path) {
 			continue
 		}
 		p.GoFiles = slices.DeleteFunc(p.GoFiles, func(name string) bool {
-			if strings.HasSuffix(name, "_test.go") && p.Dir == options.Home {
+			if strings.HasSuffix(name, "_test.go") && p.Dir == options.Home && name != link.GlueFile {
 				tests = append(tests, filepath.Join(p.Dir, name))
 			}
 			return strings.HasSuffix(name, "_test.go") || filepath.IsAbs(name)
@@ -135,17 +144,13 @@ func programs(list []byte) (own, others []*listed, tests []string) {
 	return own, others, tests
 }
 
-// change writes the files of packages with points and mutants in them, and the test's own with
-// points. It returns their names by those that they replace.
-func (p *Program) change(packages []*listed, tests []string, dir string) (map[string]string, error) {
-	files := make(map[string]string)
+// change returns the files of packages with points and mutants in them, and the test's own with
+// points. It reads them through the overlay that links the test's programs.
+func (p *Program) change(packages []*listed, tests []string, linked link.Overlay) (link.Overlay, error) {
+	files := make(link.Overlay)
 	supported := make(map[[2]string]bool) // folders, and names of packages in them
-	put := func(name string, text []byte) error {
-		files[name] = filepath.Join(dir, fmt.Sprintf("watched%d.go", len(files)))
-		return wholefile.Write(files[name], text)
-	}
 	add := func(name string, mutate bool) error {
-		text, err := outside.ReadFile(name, maxSource)
+		text, err := linked.Read(name)
 		if err != nil {
 			return err
 		}
@@ -159,11 +164,10 @@ func (p *Program) change(packages []*listed, tests []string, dir string) (map[st
 			if !mutate {
 				file = mutants.SupportName + "_" + packageName + "_test.go"
 			}
-			if err := put(filepath.Join(at[0], file), mutants.Support(packageName)); err != nil {
-				return err
-			}
+			files[filepath.Join(at[0], file)] = mutants.Support(packageName)
 		}
-		return put(name, changed)
+		files[name] = changed
+		return nil
 	}
 	for _, l := range packages {
 		for _, file := range l.GoFiles {
@@ -181,16 +185,16 @@ func (p *Program) change(packages []*listed, tests []string, dir string) (map[st
 }
 
 // build builds the binary with files in place of others, and returns what the go command says.
-func (p *Program) build(ctx context.Context, tc *toolchain.Toolchain, dir string, files map[string]string, flags []string) (string, error) {
-	data, err := json.Marshal(map[string]any{"Replace": files})
+func (p *Program) build(
+	ctx context.Context, tc *toolchain.Toolchain, dir string, linked, files link.Overlay, flags []string,
+) (string, error) {
+	all := maps.Clone(linked)
+	maps.Copy(all, files)
+	overlay, err := all.Write(dir)
 	if err != nil {
 		return "", err
 	}
-	overlay := filepath.Join(dir, "overlay.json")
-	if err := wholefile.Write(overlay, data); err != nil {
-		return "", err
-	}
-	cmd := tc.Go(options.Home, slices.Concat([]string{"test", "-c", "-vet=off", "-o=" + p.Binary, "-overlay=" + overlay}, flags, []string{"."})...)
+	cmd := tc.Go(options.Home, slices.Concat([]string{"test", "-c", "-vet=off", "-o=" + p.Binary, overlay}, flags, []string{"."})...)
 	var said strings.Builder
 	cmd.Stdout, cmd.Stderr = &said, &said
 	if err := cmd.Start(); err != nil {

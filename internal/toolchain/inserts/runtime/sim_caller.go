@@ -108,7 +108,7 @@ func simPackageOf(name string) string {
 
 func simCodeOf(path string) simCode {
 	for _, t := range simImages.tasks {
-		if p := t.pkg(); p.path == path && simCode(p.code) != simStdShared {
+		if p := t.pkg(); simOriginal(p.path) == path && simCode(p.code) != simStdShared {
 			return simCode(p.code)
 		}
 	}

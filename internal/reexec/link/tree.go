@@ -1,0 +1,176 @@
+package link
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/base/cache"
+)
+
+// A tree has the programs that come from one version of one module with the same build tags, and all that
+// they import.
+type tree struct {
+	source
+	tags     string
+	patterns map[Program]string
+	mains    map[Program]*pkg
+	packages listing
+
+	copied map[string]bool // modules
+	prefix string          // of the import paths of their copies
+}
+
+// trees finds programs, and lists them.
+func (b Build) trees(programs []Program) ([]*tree, error) {
+	var trees []*tree
+	for _, p := range programs {
+		s, err := b.find(p.Path)
+		if err != nil {
+			return nil, fmt.Errorf("program %s: %w", p.Path, err)
+		}
+		i := slices.IndexFunc(trees, func(t *tree) bool { return t.root == s.root && t.tags == p.Tags })
+		if i < 0 {
+			i = len(trees)
+			trees = append(trees, &tree{source: s, tags: p.Tags, patterns: map[Program]string{}, mains: map[Program]*pkg{}})
+		}
+		trees[i].patterns[p] = s.pattern
+	}
+	for _, t := range trees {
+		if err := b.fill(t); err != nil {
+			return nil, err
+		}
+	}
+	return trees, nil
+}
+
+// fill lists the packages of a tree. A node can't call C, so they are those of a build without cgo.
+func (b Build) fill(t *tree) (err error) {
+	env, flags := []string{"CGO_ENABLED=0"}, b.listFlags()
+	if t.id != "" {
+		env, flags = append(env, apart(t.root)...), nil
+	}
+	flags = slices.DeleteFunc(flags, func(f string) bool { return strings.HasPrefix(f, "-race") })
+	tags := strings.Fields(b.flag("tags") + " " + t.tags)
+	if slices.Contains(b.Flags, "-race") || b.flag("race") == "true" {
+		tags = append(tags, "race")
+	}
+	if len(tags) > 0 {
+		flags = append(flags, "-tags="+strings.Join(tags, ","))
+	}
+	if t.packages, err = b.list(t.root, env, flags, slices.Sorted(maps.Values(t.patterns))...); err != nil {
+		return err
+	}
+	for program, pattern := range t.patterns {
+		p := t.packages[pattern]
+		if p == nil {
+			p = t.packages.in(pattern)
+		}
+		if err := t.check(p); err != nil {
+			return fmt.Errorf("program %s: %w", program.Path, err)
+		}
+		t.mains[program] = p
+	}
+	return nil
+}
+
+// check returns what keeps a package from being built as a program.
+func (t *tree) check(p *pkg) error {
+	if p == nil {
+		return errors.New("it is no package")
+	}
+	for _, path := range slices.Sorted(maps.Keys(t.packages.closure(p.ImportPath))) {
+		if e := t.packages[path].Error; e != nil {
+			return errors.New(e.Err)
+		}
+	}
+	if p.Name != "main" || p.Module == nil {
+		return fmt.Errorf("it is package %s; want the main package of a module", p.Name)
+	}
+	return nil
+}
+
+// available returns those packages of some trees that the test could import, as its own build has them.
+func (b Build) available(trees []*tree, home *pkg, o Overlay) listing {
+	required, _ := o.Read(b.modFile(home)) // without it more is copied
+	var paths []string
+	for _, t := range trees {
+		cached := cache.Holds(t.root) // else its module may be one of the test's workspace
+		for _, p := range t.packages {
+			m := p.Module
+			if m != nil && (t.id == "" || m.Main && !cached ||
+				bytes.Contains(required, []byte(m.Path+" "+m.Version)) || ofSimulator(m)) {
+				paths = append(paths, p.ImportPath)
+			}
+		}
+	}
+	if len(paths) == 0 {
+		return nil
+	}
+	slices.Sort(paths)
+	own, _ := b.list(b.Dir, []string{"GOPROXY=off"}, b.listFlags(), slices.Compact(paths)...) // the same
+	return own
+}
+
+// modFile returns the go.mod of the tests.
+func (b Build) modFile(home *pkg) string {
+	return cmp.Or(home.Module.GoMod, filepath.Join(home.Module.Dir, "go.mod"))
+}
+
+// ofSimulator reports whether a module reports to worlds. A copy would report to nobody.
+func ofSimulator(m *module) bool {
+	return m.Path == terrella || m.Path == "github.com/antithesishq/antithesis-sdk-go"
+}
+
+// chooseCopies decides which modules are copied: those that the test's build has in another form, and
+// those that would not fit the copies.
+func (t *tree) chooseCopies(own listing) {
+	t.copied = make(map[string]bool)
+	fixed := func(p *pkg) bool {
+		return p == nil || p.Module == nil || ofSimulator(p.Module) && own.has(p.ImportPath)
+	}
+	for changed := true; changed; {
+		changed = false
+		mark := func(p *pkg) {
+			if !fixed(p) && !t.copied[p.Module.Path] {
+				t.copied[p.Module.Path], changed = true, true
+			}
+		}
+		for _, p := range t.packages {
+			if fixed(p) {
+				continue
+			}
+			if o := own[p.ImportPath]; !own.has(p.ImportPath) || o.Dir != p.Dir || !slices.Equal(o.GoFiles, p.GoFiles) ||
+				len(o.CgoFiles) > 0 || p.Name == "main" && !o.Module.Main {
+				mark(p)
+			}
+			for _, path := range p.Imports {
+				if t.isCopied(path) {
+					mark(p)
+				} else if t.isCopied(p.ImportPath) && strings.Contains(path+"/", "/internal/") {
+					mark(t.packages[path])
+				}
+			}
+		}
+	}
+}
+
+func (l listing) has(path string) bool { return l[path] != nil && l[path].Error == nil }
+
+func (t *tree) isCopied(path string) bool {
+	p := t.packages[path]
+	return p != nil && p.Module != nil && t.copied[p.Module.Path]
+}
+
+// path returns the import path that a package has in the test binary.
+func (t *tree) path(original string) string {
+	if t.isCopied(original) {
+		return t.prefix + "/" + original
+	}
+	return original
+}

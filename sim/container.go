@@ -1,0 +1,188 @@
+package sim
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"slices"
+	"strings"
+	"syscall"
+
+	"github.com/terrella-go/terrella/disk"
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/reexec/link"
+	"github.com/terrella-go/terrella/internal/trace"
+	simnet "github.com/terrella-go/terrella/net"
+)
+
+// A container is what a deployment says about a node, and how far its processes have come. It is guarded by the
+// directory's lock.
+type container struct {
+	hooks.Container
+	endless   bool     // its program runs again after each fault, even if it has finished
+	variables []string // of the machine, without the container's
+
+	step     int  // that the present process runs
+	next     int  // that the next process runs
+	finished bool // its last step has succeeded, and no policy starts it again
+	restarts restarts
+	sidecars []handle
+}
+
+func init() {
+	hooks.StartContainer = func(world any, c hooks.Container) any {
+		return world.(*World).startContainer(&container{Container: c})
+	}
+	hooks.ReplaceSteps = func(node any, steps []hooks.Step) { node.(*Node).replaceSteps(steps) }
+	hooks.Finished = func(node any) bool { return node.(*Node).finished() }
+	hooks.Need = func(world any, programs ...hooks.Program) {
+		complete := true
+		for _, p := range programs {
+			complete = world.(*World).linked(p) != nil && complete
+		}
+		if !complete {
+			kernel.Stop()
+		}
+	}
+}
+
+func (w *World) startContainer(c *container) *Node {
+	for _, v := range c.Env {
+		if name, _, ok := strings.Cut(v, "="); !ok || name == "" || strings.Contains(v, "\x00") {
+			w.Fatalf(`sim: node %q has the variable %q; want "NAME=value"`, c.Name, v)
+		}
+	}
+	w.need(c.Steps)
+	n := w.addNode(&Node{name: c.Name, container: c})
+	c.variables = n.machine.Variables
+	n.machine.Name, n.machine.MoreHosts = cmp.Or(c.Hostname, c.Name), c.Hosts
+	for _, alias := range c.Aliases {
+		if err := hooks.AddName(n.host, alias); err != nil {
+			w.Fatalf("sim: node %q: %v", c.Name, err)
+		}
+	}
+	n.start(trace.Start)
+	return n
+}
+
+// A launch is a step, ready to run as a process.
+type launch struct {
+	hooks.Step
+	linked *link.Linked // nil for a function, and for a program that the binary lacks
+}
+
+// launch prepares the machine for a process that runs a step.
+func (n *Node) launch(s hooks.Step) launch {
+	c, l := n.container, launch{Step: s}
+	l.Dir = cmp.Or(s.Dir, c.Dir)
+	if len(l.Args) == 0 {
+		l.Args = []string{n.name}
+	}
+	n.machine.Variables, n.machine.Executable = slices.Concat(c.variables, c.Env, s.Env), ""
+	if s.Func != nil {
+		return l
+	}
+	l.linked = link.Find(link.Program(s.Program))
+	if name := l.Args[0]; path.IsAbs(name) {
+		n.machine.Executable = name
+	} else if strings.Contains(name, "/") {
+		n.machine.Executable = path.Join("/", l.Dir, name)
+	}
+	return l
+}
+
+// nextStep makes the next step of the node's container that of its next process.
+func (n *Node) nextStep() {
+	var s hooks.Step
+	c := n.container
+	n.changeFaults(func(*faultState) {
+		c.step, c.next, c.finished = min(c.next, len(c.Steps)-1), 0, false
+		c.restarts.began, s = kernel.WorldTime(), c.Steps[c.step]
+	})
+	l := n.launch(s)
+	n.changeFaults(func(*faultState) {
+		n.args, n.program, n.step = l.Args, s.Func == nil, l
+		n.boot = func(ctx context.Context, n *Node) error {
+			err := l.run(ctx, n)
+			if ctx.Err() == nil && (err == nil || n.tolerates()) {
+				n.processEnded(err, err == nil)
+			}
+			return err
+		}
+	})
+	if c.step == 0 && len(c.Tmpfs) > 0 {
+		d := n.simDisk()
+		hooks.Equip(d, func() {
+			for _, dir := range c.Tmpfs {
+				emptyDirectory(d, diskName(dir))
+			}
+		})
+	}
+}
+
+// diskName returns the name that a disk has for an absolute path.
+func diskName(name string) string { return cmp.Or(path.Clean("/" + name)[1:], ".") }
+
+// emptyDirectory removes what it can. A fault of the disk may leave something.
+func emptyDirectory(d *disk.Disk, dir string) {
+	entries, _ := d.ReadDir(dir)
+	for _, e := range entries {
+		if e.IsDir() {
+			emptyDirectory(d, path.Join(dir, e.Name()))
+		}
+		d.Remove(path.Join(dir, e.Name()))
+	}
+}
+
+// enter is the first thing that a process does: it enters its directory, and initializes its packages.
+func (l launch) enter(n *Node) {
+	if l.Dir != "" {
+		d := n.simDisk()
+		if info, err := d.Stat(diskName(l.Dir)); err != nil || !info.IsDir() {
+			hooks.Equip(d, func() { d.MkdirAll(diskName(l.Dir), fs.ModePerm) }) // Chdir says what is wrong
+		}
+		if err := syscall.Chdir(l.Dir); err != nil {
+			n.world.addLine(fmt.Sprintf("terrella: cannot enter the directory %s: %v", l.Dir, err))
+			syscall.Exit(1)
+		}
+	}
+	if l.linked != nil {
+		n.world.initialize(l.linked.Packages...)
+	} else {
+		n.world.initialize()
+	}
+}
+
+// run runs the step. It does not return from a program.
+func (l launch) run(ctx context.Context, n *Node) error {
+	switch {
+	case l.Func != nil:
+		return l.Func(ctx, n)
+	case l.linked == nil:
+		select {} // the world is about to end
+	}
+	l.linked.Main()
+	os.Exit(0)
+	return nil
+}
+
+// finished reports whether the node has run a job to its end.
+func (n *Node) finished() bool {
+	n.world.dir.mu.Lock()
+	defer n.world.dir.mu.Unlock()
+	return n.container != nil && n.container.finished
+}
+
+// staysFinished brings the machine of a finished job back, without a process. It reports whether it is one.
+func (n *Node) staysFinished(host func(*simnet.Host)) bool {
+	if n.container == nil || !n.finished() {
+		return false
+	}
+	n.become(exited)
+	host(n.host)
+	return true
+}

@@ -1,0 +1,97 @@
+package sim
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/kernel"
+)
+
+// A Deployment is a program with what it has in production. Only Name and Program are required.
+type Deployment struct {
+	// Name is that of the node. Replicas are called name-1, name-2 and so on, and the name leads to those
+	// whose machines are up, in turn.
+	Name string
+	// Program and Args are as for [World.Main].
+	Program string
+	Args    []string
+	// Env has further environment variables, as "NAME=value".
+	Env []string
+	// Dir is the working directory, an absolute path. It is made if Files lack it.
+	Dir string
+	// Files are on each node's disk from the start, seen from its root directory.
+	Files fs.FS
+	// Replicas is the number of nodes. 0 means one.
+	Replicas int
+	// Restart is the restart policy. Faults restart a node under each policy.
+	Restart RestartPolicy
+	// Health is called for each node until it returns nil. It runs in the goroutine that calls Deploy.
+	Health func(*Node) error
+	// Job says that the program runs to its end, as a migration does. A fault before its end starts it again.
+	// A fault after its end does not.
+	Job bool
+}
+
+// deployWithin is how much virtual time a deployment gets to be ready.
+const deployWithin = 10 * time.Minute
+
+// Deploy adds the nodes of a deployment. It returns when they are healthy, or when their job is done. If that
+// takes ten minutes of virtual time, the world fails.
+func (w *World) Deploy(d Deployment) []*Node {
+	c, err := d.container()
+	if err != nil {
+		w.Fatalf("sim: deployment %q: %v", d.Name, err)
+	}
+	var nodes []*Node
+	for _, replica := range c.Replicas(max(d.Replicas, 1)) {
+		nodes = append(nodes, w.startContainer(&container{Container: replica, endless: !d.Job}))
+	}
+	deadline := w.Now().Add(deployWithin)
+	for _, n := range nodes {
+		for pause := 10 * time.Millisecond; ; pause = min(2*pause, time.Second) {
+			if err = d.ready(n); err == nil {
+				break
+			}
+			if w.Now().After(deadline) {
+				w.Fatalf("sim: node %s is not ready after %v: %v", n.name, deployWithin, err)
+			}
+			kernel.Sleep(pause)
+		}
+	}
+	return nodes
+}
+
+func (d *Deployment) ready(n *Node) error {
+	switch {
+	case d.Job && !n.finished():
+		return errors.New("its job is not done")
+	case d.Health != nil:
+		return d.Health(n)
+	}
+	return nil
+}
+
+func (d *Deployment) container() (c hooks.Container, err error) {
+	switch {
+	case d.Replicas < 0:
+		return c, fmt.Errorf("it has %d replicas", d.Replicas)
+	case d.Dir != "" && d.Dir[0] != '/':
+		return c, fmt.Errorf("its directory %q is not absolute", d.Dir)
+	case d.Restart > RestartAlways:
+		return c, fmt.Errorf("its restart policy is %d; want a constant such as sim.RestartOnFailure", d.Restart)
+	case d.Job && (d.Restart == RestartAlways || d.Health != nil):
+		return c, errors.New("a job ends, so it has neither RestartAlways nor a health check")
+	}
+	c = hooks.Container{
+		Name: d.Name, Env: slices.Clone(d.Env), Dir: d.Dir, Restart: hooks.Restart(d.Restart),
+		Steps: []hooks.Step{{Program: hooks.Program{Path: d.Program}, Args: append([]string{d.Name}, d.Args...)}},
+	}
+	if d.Files != nil {
+		kernel.Unmarked(0, func() { kernel.OnRealMachine(func() { c.Files, err = hooks.ImageOf(d.Files) }) })
+	}
+	return c, err
+}

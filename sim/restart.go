@@ -1,0 +1,173 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/trace"
+)
+
+// A RestartPolicy says when a process that has ended by itself starts again. The first pause is 100 ms. It
+// doubles up to a minute, and begins anew after a process has run for ten seconds, as with Docker.
+//
+// A panic fails the world under each policy. So does a crash loop: a process that keeps failing for a minute
+// after [World.Heal].
+type RestartPolicy uint8
+
+const (
+	RestartNever     = RestartPolicy(hooks.RestartNever)     // an exit code other than 0 fails the world
+	RestartOnFailure = RestartPolicy(hooks.RestartOnFailure) // after an exit code other than 0
+	RestartAlways    = RestartPolicy(hooks.RestartAlways)    // after each exit
+)
+
+const (
+	firstPause, longestPause = 100 * time.Millisecond, time.Minute
+	steadyAfter              = 10 * time.Second // a process that has run so long has started well
+
+	loopExits, loopLasts = 3, time.Minute // so many failures over so long a time are a crash loop
+)
+
+// restarts is what a restart policy remembers.
+type restarts struct {
+	began time.Time     // the present process
+	pause time.Duration // before it
+	count int           // failures without a fault between them
+
+	exits     int       // failures in a row in a healed world
+	firstExit time.Time // of these
+}
+
+// tolerates reports whether the node's present step may fail.
+func (n *Node) tolerates() bool {
+	n.world.dir.mu.Lock()
+	defer n.world.dir.mu.Unlock()
+	c := n.container
+	if c == nil {
+		return false
+	}
+	return c.Restart != hooks.RestartNever || n.step.Until || n.step.MayFail && c.step < len(c.Steps)-1
+}
+
+// neverPanics reports whether a panic on the node is a failure even if its disk has failed.
+func (n *Node) neverPanics() bool {
+	return n.container != nil && n.container.Restart != hooks.RestartNever && !n.container.Ext4
+}
+
+// goesOn is called when the node's process has ended by itself, with err or with success. It arranges
+// what its container does next, and reports whether the world goes on.
+func (n *Node) goesOn(err error, success bool) bool {
+	c := n.container
+	if c == nil || n.present().ending || len(kernel.Panics()) > 0 || !success && !n.tolerates() {
+		return false
+	}
+	var step int
+	var last bool
+	n.changeFaults(func(*faultState) { step, last = c.step, c.step >= len(c.Steps)-1 })
+	switch {
+	case !success && n.step.Until:
+		n.startStepAfter(time.Second, step)
+	case !last && (success || n.step.MayFail):
+		n.startStepAfter(0, step+1)
+	case success && c.Restart != hooks.RestartAlways:
+		n.changeFaults(func(*faultState) { c.finished, c.restarts = !c.endless, restarts{} })
+	default:
+		n.restartByPolicy(err, success)
+	}
+	return true
+}
+
+// restartByPolicy starts the container again after a pause, unless it fails too often.
+func (n *Node) restartByPolicy(err error, success bool) {
+	w, c, now := n.world, n.container, kernel.WorldTime()
+	calm := w.calm()
+	var r restarts
+	n.changeFaults(func(s *faultState) {
+		r = c.restarts
+		ran := now.Sub(r.began)
+		if r.pause = min(2*r.pause, longestPause); r.pause == 0 || ran >= steadyAfter {
+			r.pause = firstPause
+		}
+		if success || !calm || ran >= loopLasts {
+			r.exits = 0
+		}
+		if !success && calm {
+			if r.exits++; r.exits == 1 {
+				r.firstExit = now
+			}
+		}
+		r.count++
+		c.restarts, s.gaveUp = r, true
+	})
+	why := "its process has ended"
+	if !success {
+		why = err.Error()
+	}
+	switch said := n.present().system.LastWords(); {
+	case r.exits >= loopExits && now.Sub(r.firstExit) >= loopLasts:
+		n.failAtExit("crash loop", fmt.Sprintf("node %s has failed %d times in %v after healing: %s%s",
+			n.name, r.exits, now.Sub(r.firstExit).Round(time.Second), why, said))
+	case c.MaxRestarts > 0 && r.count > c.MaxRestarts:
+		n.failAtExit("crash loop", fmt.Sprintf("node %s stays down after %d restarts, the most that its policy allows: %s%s",
+			n.name, c.MaxRestarts, why, said))
+	}
+	w.Logf("node %s: %s; it starts again in %v", n.name, why, r.pause)
+	n.startStepAfter(r.pause, 0)
+}
+
+// startStepAfter runs a step in a new process, unless a fault or the test acts on the node before.
+func (n *Node) startStepAfter(pause time.Duration, step int) {
+	ended, incarnation := n.present(), n.Incarnation()
+	n.world.system.Go(n.key.Name("next step").Num(uint64(incarnation)), func() {
+		<-ended.killed
+		kernel.Sleep(pause)
+		again := false
+		n.changeFaults(func(*faultState) {
+			if again = n.incarnation == incarnation && n.state == exited && !n.process.ending; again {
+				n.incarnation++
+				n.container.next = step
+			}
+		})
+		if again {
+			n.wake()
+			n.start(trace.Restart)
+		}
+	})
+}
+
+// calm reports whether the world was healed, and nothing has been done to it since.
+func (w *World) calm() bool {
+	w.mu.Lock()
+	healed := w.healed
+	w.mu.Unlock()
+	if !healed {
+		return false
+	}
+	nodes := w.dir.all()
+	w.dir.mu.Lock()
+	defer w.dir.mu.Unlock()
+	return !slices.ContainsFunc(nodes, func(n *Node) bool {
+		return !n.client && (n.state == crashed || n.paused)
+	})
+}
+
+// awaitLoops is called at the end of the test. A node that has been failing since the world was healed gets
+// the time to start well, or to show that it is in a crash loop.
+func (w *World) awaitLoops() {
+	if !w.calm() {
+		return
+	}
+	for _, n := range w.dir.all() {
+		for n.container != nil {
+			var r restarts
+			var up bool
+			n.changeFaults(func(*faultState) { r, up = n.container.restarts, n.state == running })
+			if r.exits < loopExits || up && kernel.Since(r.began) >= steadyAfter || !w.calm() {
+				break
+			}
+			kernel.Sleep(time.Second)
+		}
+	}
+}

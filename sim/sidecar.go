@@ -1,0 +1,89 @@
+package sim
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/machine/goproc"
+)
+
+func init() {
+	hooks.RunBeside = func(node any, s hooks.Step, limit time.Duration) error { return node.(*Node).runBeside(s, limit) }
+}
+
+// runBeside runs a step as a second process of the node, as docker exec does. Its output is not logged.
+func (n *Node) runBeside(s hooks.Step, limit time.Duration) error {
+	if !n.Running() {
+		return errors.New("its process does not run")
+	}
+	result := make(chan error, 1)
+	end := func(err error) {
+		result <- err
+		select {} // until it is killed
+	}
+	var p handle
+	var l launch
+	kernel.Unmarked(0, func() {
+		m := n.machine
+		defer func(print func(string), exit func(int, string), executable string) {
+			m.Print, m.Exit, m.Executable = print, exit, executable
+		}(m.Print, m.Exit, m.Executable)
+		m.Print, m.Exit = func(string) {}, func(code int, reason string) {
+			if code == 0 && reason == "" {
+				end(nil)
+			}
+			end(fmt.Errorf("it ended with exit code %d%s", code, p.system.LastWords()))
+		}
+		l = n.launch(s)
+		p = handle{group: kernel.NewGroup(), system: goproc.New(m), killed: make(chan struct{})}
+		p.group.SetProcess(p.system, goproc.Hosted)
+		p.group.NewVariables(false, l.Args...)
+	})
+	var number uint64
+	n.changeFaults(func(*faultState) {
+		n.jobs++
+		n.container.sidecars, number = append(n.container.sidecars, p), n.jobs
+	})
+	n.world.dir.own(p.group, n)
+	p.group.Go(n.key.Name("sidecar").Num(number), func() {
+		n.world.guard("a command on node "+n.name, func() {
+			l.enter(n)
+			end(l.run(context.Background(), n))
+		})
+	})
+	late := time.NewTimer(limit)
+	defer late.Stop()
+	var err error
+	select {
+	case err = <-result:
+	case <-late.C:
+		err = fmt.Errorf("it did not end within %v", limit)
+	case <-p.killed:
+		return errors.New("the node's process has ended")
+	}
+	n.changeFaults(func(*faultState) {
+		n.container.sidecars = slices.DeleteFunc(n.container.sidecars, func(o handle) bool { return o.group == p.group })
+	})
+	n.end(p)
+	p.system.End()
+	p.system.CloseFiles()
+	return err
+}
+
+// endSidecars kills the node's other processes.
+func (n *Node) endSidecars() {
+	if n.container == nil {
+		return
+	}
+	var all []handle
+	n.changeFaults(func(*faultState) { all, n.container.sidecars = n.container.sidecars, nil })
+	for _, p := range all {
+		p.system.End()
+		n.end(p)
+	}
+}
