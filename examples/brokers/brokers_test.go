@@ -1,0 +1,98 @@
+package brokers
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/terrella-go/terrella/disk"
+	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/prop"
+	"github.com/terrella-go/terrella/sim/services"
+)
+
+// runs returns how many worlds a test has. The flag -sim.runs asks for more.
+func runs() int {
+	if testing.Short() {
+		return 2
+	}
+	return 20
+}
+
+// A ledger has what a server has acknowledged, as keys and values.
+type ledger struct {
+	mu    sync.Mutex
+	acked map[string]string
+}
+
+func newLedger() *ledger { return &ledger{acked: make(map[string]string)} }
+
+func (l *ledger) acknowledge(key, value string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.acked[key] = value
+}
+
+// check fails the world if the server does not come back, or if what read returns differs from the ledger.
+func (l *ledger) check(w *sim.World, read func(context.Context) (map[string]string, error)) (found map[string]string) {
+	l.mu.Lock()
+	acked := maps.Clone(l.acked)
+	l.mu.Unlock()
+	w.Eventually(5*time.Minute, "the server answers again", func() (err error) {
+		ctx, stop := context.WithTimeout(context.Background(), 30*time.Second)
+		defer stop()
+		defer http.DefaultClient.CloseIdleConnections()
+		found, err = read(ctx)
+		return err
+	})
+	for _, key := range slices.Sorted(maps.Keys(acked)) {
+		detail := fmt.Sprintf("%s is %q; want %q", key, found[key], acked[key])
+		prop.Always(found[key] == acked[key], "what is acknowledged stays", detail)
+	}
+	prop.Sometimes(len(acked) > 0, "writes are acknowledged")
+	return found
+}
+
+// repeat calls a function with new keys until the context ends.
+func repeat(ctx context.Context, n *sim.Node, do func(key string)) {
+	r := n.World().Rand(n.Name())
+	for i := 0; ctx.Err() == nil; i++ {
+		do(fmt.Sprintf("%s-%d", n.Name(), i))
+		time.Sleep(time.Duration(r.IntN(400)) * time.Millisecond)
+	}
+}
+
+// A trouble is what a server goes through while its clients work.
+type trouble func(*sim.World, *services.Server)
+
+func storm(w *sim.World, _ *services.Server) {
+	w.Inject(sim.Storm{})
+	w.Run(30 * time.Second)
+	w.Heal()
+}
+
+// powerFailures strike while the disk is slow and has errors, and once more at the end.
+func powerFailures(w *sim.World, s *services.Server) {
+	w.Inject(sim.Storm{
+		Kinds: []string{"crash", "kill", "slow-disk", "disk-full", "short-write", "fsync-error"},
+		Every: 2 * time.Second, Length: 300 * time.Millisecond, Damage: sim.AtMost(1, []*sim.Node{s.Node}),
+	})
+	w.Run(30 * time.Second)
+	w.Heal()
+	s.Crash()
+	s.Restart()
+}
+
+// strictDisks keep only what POSIX promises.
+func strictDisks(w *sim.World) { w.SetDisks(disk.Options{Personality: disk.Strict}) }
+
+func must(w *sim.World, err error) {
+	if err != nil {
+		w.Fatal(err)
+	}
+}
