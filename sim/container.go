@@ -94,6 +94,10 @@ func (n *Node) launch(s hooks.Step) launch {
 		l.Args = []string{n.name}
 	}
 	n.machine.Variables, n.machine.Executable = slices.Concat(c.variables, c.Env, s.Env), ""
+	n.machine.Variables = slices.DeleteFunc(n.machine.Variables, func(v string) bool {
+		name, _, _ := strings.Cut(v, "=")
+		return slices.Contains(s.Unset, name)
+	})
 	if s.Func != nil {
 		return l
 	}

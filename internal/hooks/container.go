@@ -51,6 +51,7 @@ type Step struct {
 	Func    func(ctx context.Context, node any) error
 	Args    []string // os.Args
 	Env     []string // in addition to the container's
+	Unset   []string // names of variables that it lacks
 	Dir     string   // "" for the container's
 	Until   bool     // it is repeated each second until it succeeds
 	MayFail bool     // the next step runs even if it fails
@@ -58,8 +59,9 @@ type Step struct {
 
 // A Program names a main package, as World.Main of package sim does.
 type Program struct {
-	Path string
-	Tags string // build tags, with commas between them
+	Path  string
+	Tags  string // build tags, with commas between them
+	Files string // the same for its Go files, if it has only some of those in its directory
 }
 
 // Restart is a restart policy.

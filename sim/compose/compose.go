@@ -70,7 +70,7 @@ func (s *Stack) load() ([]*service, error) {
 		return nil, p.err
 	}
 	chosen, notes, err := s.options.choose(p.services)
-	for _, note := range notes {
+	for _, note := range slices.Concat(p.notes, notes) {
 		if _, told := p.told.LoadOrStore(note, true); !told {
 			reexec.Notify("compose: " + note + "\n")
 		}

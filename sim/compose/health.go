@@ -15,7 +15,7 @@ import (
 // prepareHealth works out how the health check of a service runs.
 func (s *service) prepareHealth() {
 	h := s.Health
-	if h == nil {
+	if h == nil || h.Steps != nil && len(h.Steps) == 0 {
 		return
 	}
 	steps := h.Steps
@@ -26,11 +26,19 @@ func (s *service) prepareHealth() {
 	switch {
 	case s.server != nil && (missing != nil || h.Steps == nil):
 		s.Notes = append(s.Notes, "its health check can't run here, so it counts as healthy when its server answers")
+	case h.Steps == nil && !isInstalled(h.Args[len(h.Args)-1]):
+		s.problem("healthcheck", "its health check can't run in a world: %s", h.Why)
 	case missing != nil:
 		s.problem("healthcheck", "its health check runs %s, which is not installed", strings.Join(missing, " and "))
 	default:
 		s.health = translated
 	}
+}
+
+// isInstalled reports whether a line for the shell begins with an installed program.
+func isInstalled(line string) bool {
+	words := strings.Fields(line)
+	return len(words) > 0 && (find(words[0]) != "" || words[0] == "[" || strings.ContainsAny(words[0], "=($"))
 }
 
 // checkHealth runs the health check of a service once.

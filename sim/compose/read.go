@@ -23,8 +23,8 @@ var reader = sync.OnceValues(func() (string, error) {
 	return binary, nil
 })
 
-// read returns the services of some compose files, ready to start.
-func (r reading) read() ([]*service, error) {
+// read returns what some compose files say.
+func (r reading) read() (*stack.Stack, error) {
 	binary, err := reader()
 	if err != nil {
 		return nil, err
@@ -43,23 +43,17 @@ func (r reading) read() ([]*service, error) {
 	if err != nil && said.Len() > 0 {
 		return nil, errors.New(string(bytes.TrimSpace(said.Bytes())))
 	}
-	var s stack.Stack
+	s := new(stack.Stack)
 	if err == nil {
-		err = json.Unmarshal(out, &s)
+		err = json.Unmarshal(out, s)
 	}
-	if err != nil {
-		return nil, err
-	}
-	var all []*service
-	for i := range s.Services {
-		all = append(all, prepare(&s.Services[i]))
-	}
-	return all, nil
+	return s, err
 }
 
 // A project is what reading has come to. All worlds of a process share it.
 type project struct {
 	services []*service
+	notes    []string
 	err      error
 	told     sync.Map // notes
 }
@@ -74,7 +68,13 @@ func (r reading) project() *project {
 		return p.(*project)
 	}
 	p := new(project)
-	p.services, p.err = r.read()
+	var s *stack.Stack
+	if s, p.err = r.read(); p.err == nil {
+		for i := range s.Services {
+			p.services = append(p.services, prepare(&s.Services[i]))
+		}
+		p.notes = s.Notes
+	}
 	projects.Store(key, p)
 	return p
 }

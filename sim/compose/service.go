@@ -47,6 +47,9 @@ func prepare(from *stack.Service) *service {
 	if isClient && steps == nil && s.Entrypoint == nil && len(entrypoint)+len(s.Command) > 0 {
 		steps = []stack.Step{{Args: slices.Concat(entrypoint, s.Command)}}
 	}
+	if steps != nil && len(steps) == 0 {
+		steps = []stack.Step{{Args: []string{"true"}}}
+	}
 	translated, missing := translate(steps, tag)
 	switch {
 	case kind != nil && !buildsGo(steps) && (len(steps) == 0 || runsServer(steps)):
@@ -58,7 +61,7 @@ func prepare(from *stack.Service) *service {
 		return s
 	default:
 		for _, command := range missing {
-			s.problem("", "it runs %s, which is no Go program of the build and is not installed", command)
+			s.problem("", "it runs %s, which a world can't: that is neither built from Go nor installed", command)
 		}
 		s.container.Steps = translated
 		var err error

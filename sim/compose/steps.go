@@ -23,11 +23,16 @@ import (
 // the service's image.
 func translate(steps []stack.Step, tag string) (translated []hooks.Step, missing []string) {
 	for _, from := range steps {
-		s := hooks.Step{Args: from.Args, Env: from.Env, Dir: from.Dir, Until: from.Until, MayFail: from.MayFail}
+		s := hooks.Step{Args: from.Args, Env: from.Env, Unset: from.Unset, Dir: from.Dir}
+		s.Until, s.MayFail = from.Until, from.MayFail
 		name := commandName(from.Args[0])
 		switch {
+		case from.Stdin != "" && (from.Program != "" || find(from.Args[0]) == ""):
+			missing = append(missing, from.Args[0]+" with a text as its input")
 		case from.Program != "":
-			s.Program = hooks.Program{Path: relative(from.Program), Tags: strings.Join(from.Tags, ",")}
+			s.Program = hooks.Program{
+				Path: relative(from.Program), Tags: strings.Join(from.Tags, ","), Files: strings.Join(from.GoFiles, ","),
+			}
 		case name == "migrate":
 			s.Program = migrate(tag)
 		case builtins[name] != nil && builtins[name](from.Args) != nil:
@@ -35,7 +40,7 @@ func translate(steps []stack.Step, tag string) (translated []hooks.Step, missing
 		case image.Tools[name] != nil:
 			s.Func = toolStep(image.Tools[name], from.Args)
 		case find(from.Args[0]) != "":
-			s.Func = toolStep(runInstalled, append([]string{find(from.Args[0])}, from.Args[1:]...))
+			s.Func = toolStep(installedTool(from.Stdin), append([]string{find(from.Args[0])}, from.Args[1:]...))
 		default:
 			missing = append(missing, from.Args[0])
 		}
@@ -83,17 +88,20 @@ func find(command string) string {
 	return found
 }
 
-// runInstalled runs a program of the real machine on the node.
-func runInstalled(ctx context.Context, args []string) error {
-	cmd := exec.CommandContext(ctx, args[0], args[1:]...)
-	var said strings.Builder
-	cmd.Stdout, cmd.Stderr = &said, &said
-	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
-	err := cmd.Run()
-	os.NewFile(1, "log").WriteString(said.String()) // the test may have replaced os.Stdout
-	if exit := new(exec.ExitError); errors.As(err, &exit) {
-		lines := strings.Split(strings.TrimSpace(said.String()), "\n")
-		return fmt.Errorf("%s: %w: %s", path.Base(args[0]), err, lines[len(lines)-1])
+// installedTool runs a program of the real machine on the node, with a text as its input.
+func installedTool(input string) image.Tool {
+	return func(ctx context.Context, args []string) error {
+		cmd := exec.CommandContext(ctx, args[0], args[1:]...)
+		cmd.Stdin = strings.NewReader(input)
+		var said strings.Builder
+		cmd.Stdout, cmd.Stderr = &said, &said
+		cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
+		err := cmd.Run()
+		os.NewFile(1, "log").WriteString(said.String()) // the test may have replaced os.Stdout
+		if exit := new(exec.ExitError); errors.As(err, &exit) {
+			lines := strings.Split(strings.TrimSpace(said.String()), "\n")
+			return fmt.Errorf("%s: %w: %s", path.Base(args[0]), err, lines[len(lines)-1])
+		}
+		return err
 	}
-	return err
 }

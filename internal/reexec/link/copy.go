@@ -34,6 +34,9 @@ func hashOf(parts ...any) string {
 // place makes the packages of a tree importable by the tests.
 func (b Build) place(t *tree, home *pkg, vendored bool, o Overlay) error {
 	t.prefix = copyMark + hashOf(t.id, t.tags)[:8]
+	if t.files != "" {
+		t.prefix = copyMark + hashOf(t.id, t.tags, t.files, slices.Collect(maps.Values(t.mains))[0].ImportPath)[:8]
+	}
 	for _, p := range t.mains {
 		if t.isCopied(p.ImportPath) || p.ImportPath == home.ImportPath {
 			continue

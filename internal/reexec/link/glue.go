@@ -16,19 +16,21 @@ const GlueFile = "terrella_programs_test.go"
 
 // A Linked program is one that this binary holds. The glue file declares this type again.
 type Linked = struct {
-	Path, Tags string
-	Package    string   // its import path, the same for all its versions
-	Packages   []string // what its processes initialize, in order
-	Main       func()
+	Path, Tags, Files string
+	Package           string   // its import path, the same for all its versions
+	Packages          []string // what its processes initialize, in order
+	Main              func()
 }
 
 func linked() []Linked { return patched.Value[[]Linked]("programs") }
+
+func programOf(l Linked) Program { return Program{l.Path, l.Tags, l.Files} }
 
 // Find returns a program of this binary, nil if it does not hold it.
 func Find(p Program) *Linked {
 	all := linked()
 	for i := range all {
-		if all[i].Path == p.Path && all[i].Tags == p.Tags {
+		if programOf(all[i]) == p {
 			return &all[i]
 		}
 	}
@@ -79,7 +81,7 @@ func (g *glue) add(t *tree) {
 				order = append(order, symbol(t.path(path)))
 			}
 		}
-		g.programs = append(g.programs, Linked{Path: p.Path, Tags: p.Tags, Package: main, Packages: order})
+		g.programs = append(g.programs, Linked{Path: p.Path, Tags: p.Tags, Files: p.Files, Package: main, Packages: order})
 		g.imports = append(g.imports, t.path(main))
 	}
 }
@@ -119,8 +121,8 @@ func (g *glue) source() []byte {
 	b.WriteString("\n//go:linkname terrellaOffer runtime.simAddOffer\nfunc terrellaOffer(name string, value any)\n")
 	fmt.Fprintf(&b, "\nfunc init() {\n\tterrellaOffer(\"programs\", %T{\n", g.programs)
 	for i, p := range g.programs {
-		fmt.Fprintf(&b, "\t\t{%q, %q, %q, %#v, terrellaMain%d},\n",
-			p.Path, p.Tags, p.Package, p.Packages, slices.Index(mains, g.imports[i]))
+		fmt.Fprintf(&b, "\t\t{%q, %q, %q, %q, %#v, terrellaMain%d},\n",
+			p.Path, p.Tags, p.Files, p.Package, p.Packages, slices.Index(mains, g.imports[i]))
 	}
 	b.WriteString("\t})\n}\n")
 	return b.Bytes()

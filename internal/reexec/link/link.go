@@ -26,8 +26,9 @@ import (
 
 // A Program names a main package.
 type Program struct {
-	Path string // a directory or an import path, with or without "@version"
-	Tags string // build tags, with commas between them
+	Path  string // a directory or an import path, with or without "@version"
+	Tags  string // build tags, with commas between them
+	Files string // the same for its Go files, if it has only some of those in its directory
 }
 
 // A Build is that of the tests of one package.

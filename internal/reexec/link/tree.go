@@ -17,10 +17,10 @@ import (
 // they import.
 type tree struct {
 	source
-	tags     string
-	patterns map[Program]string
-	mains    map[Program]*pkg
-	packages listing
+	tags, files string
+	patterns    map[Program]string
+	mains       map[Program]*pkg
+	packages    listing
 
 	copied map[string]bool // modules
 	prefix string          // of the import paths of their copies
@@ -34,10 +34,14 @@ func (b Build) trees(programs []Program) ([]*tree, error) {
 		if err != nil {
 			return nil, fmt.Errorf("program %s: %w", p.Path, err)
 		}
-		i := slices.IndexFunc(trees, func(t *tree) bool { return t.root == s.root && t.tags == p.Tags })
+		i := slices.IndexFunc(trees, func(t *tree) bool {
+			return t.root == s.root && t.tags == p.Tags && t.files == p.Files && (p.Files == "" || t.pattern == s.pattern)
+		})
 		if i < 0 {
 			i = len(trees)
-			trees = append(trees, &tree{source: s, tags: p.Tags, patterns: map[Program]string{}, mains: map[Program]*pkg{}})
+			trees = append(trees, &tree{
+				source: s, tags: p.Tags, files: p.Files, patterns: map[Program]string{}, mains: map[Program]*pkg{},
+			})
 		}
 		trees[i].patterns[p] = s.pattern
 	}
@@ -71,12 +75,34 @@ func (b Build) fill(t *tree) (err error) {
 		if p == nil {
 			p = t.packages.in(pattern)
 		}
+		if p != nil && t.files != "" {
+			if p, err = b.listFiles(t, p, env, flags); err != nil {
+				return err
+			}
+		}
 		if err := t.check(p); err != nil {
 			return fmt.Errorf("program %s: %w", program.Path, err)
 		}
 		t.mains[program] = p
 	}
 	return nil
+}
+
+// listFiles gives a tree the package that some files of another make up, and returns it.
+func (b Build) listFiles(t *tree, whole *pkg, env, flags []string) (p *pkg, err error) {
+	var names []string
+	for name := range strings.SplitSeq(t.files, ",") {
+		names = append(names, filepath.Join(whole.Dir, name))
+	}
+	const unnamed = "command-line-arguments"
+	if t.packages, err = b.list(t.root, env, flags, names...); err != nil || t.packages[unnamed] == nil {
+		return nil, err
+	}
+	p = t.packages[unnamed]
+	p.ImportPath, p.Module = whole.ImportPath, whole.Module
+	delete(t.packages, unnamed)
+	t.packages[p.ImportPath] = p
+	return p, nil
 }
 
 // check returns what keeps a package from being built as a program.

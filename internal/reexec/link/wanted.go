@@ -43,7 +43,7 @@ func Remember(dir string, programs []Program) {
 // Held returns the programs of this binary.
 func Held() (programs []Program) {
 	for _, l := range linked() {
-		programs = append(programs, Program{l.Path, l.Tags})
+		programs = append(programs, programOf(l))
 	}
 	return programs
 }
@@ -54,5 +54,5 @@ func Union(lists ...[]Program) []Program {
 }
 
 func compare(a, b Program) int {
-	return cmp.Or(cmp.Compare(a.Path, b.Path), cmp.Compare(a.Tags, b.Tags))
+	return cmp.Or(cmp.Compare(a.Path, b.Path), cmp.Compare(a.Tags, b.Tags), cmp.Compare(a.Files, b.Files))
 }
