@@ -1,0 +1,254 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/compose-spec/compose-go/v2/cli"
+	"github.com/compose-spec/compose-go/v2/dotenv"
+	"github.com/compose-spec/compose-go/v2/loader"
+	"github.com/compose-spec/compose-go/v2/template"
+	"github.com/compose-spec/compose-go/v2/types"
+
+	"github.com/terrella-go/terrella/sim/compose/reader/tree"
+)
+
+type options struct {
+	paths, profiles, env, envFiles []string
+}
+
+// load reads the compose files as `docker compose up` does, but without the variables of this process.
+func load(o options) (*project, error) {
+	first, err := filepath.Abs(o.paths[0])
+	if err != nil {
+		return nil, err
+	}
+	info, err := os.Stat(first)
+	if err != nil {
+		return nil, fmt.Errorf("there is no compose file %s", first)
+	}
+	dir := first
+	if !info.IsDir() {
+		dir = filepath.Dir(first)
+	}
+	env, err := variables(dir, o)
+	if err != nil {
+		return nil, err
+	}
+	files, err := composeFiles(dir, first, o.paths[1:], env)
+	if err != nil {
+		return nil, err
+	}
+	details := types.ConfigDetails{WorkingDir: filepath.Dir(files[0]), Environment: env}
+	for _, name := range files {
+		data, err := os.ReadFile(name)
+		if err != nil {
+			return nil, err
+		}
+		text := tree.Plain(string(data))
+		details.ConfigFiles = append(details.ConfigFiles, types.ConfigFile{Filename: name, Content: []byte(text)})
+	}
+	if len(o.profiles) == 0 {
+		o.profiles = strings.Fields(strings.ReplaceAll(env["COMPOSE_PROFILES"], ",", " "))
+	}
+	unset := map[string]bool{}
+	loaded, err := loader.LoadWithContext(context.Background(), details, func(l *loader.Options) {
+		name, given := env["COMPOSE_PROJECT_NAME"], true
+		if name == "" {
+			name, given = loader.NormalizeProjectName(filepath.Base(dir)), false
+		}
+		if name == "" {
+			name = "project"
+		}
+		l.SetProjectName(name, given)
+		l.Profiles, l.SkipResolveEnvironment, l.SkipResolveLabels = o.profiles, true, true
+		l.SkipConsistencyCheck = true
+		l.Interpolate.Substitute = func(text string, lookUp template.Mapping) (string, error) {
+			for name, v := range template.ExtractVariables(map[string]any{"": text}, nil) {
+				optional := v.DefaultValue != "" || v.PresenceValue != "" || strings.Contains(text, name+":-") ||
+					strings.Contains(text, name+"-}")
+				if _, ok := lookUp(name); !ok && !optional && name != "GOPATH" && name != "HOME" {
+					unset[name] = true
+				}
+			}
+			return template.Substitute(text, lookUp)
+		}
+	})
+	var notes []string
+	if len(unset) > 0 {
+		notes = []string{fmt.Sprintf("the compose file uses variables that are not set: %s%s",
+			strings.Join(slices.Sorted(maps.Keys(unset)), ", "), envAdvice(dir))}
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s: %s", files[0], strings.Join(append([]string{err.Error()}, notes...), "\n\t"))
+	}
+	if err := check(loaded); err != nil {
+		return nil, fmt.Errorf("%s: %w", files[0], err)
+	}
+	if loaded, err = loaded.WithServicesEnvironmentResolved(false); err != nil {
+		return nil, fmt.Errorf("%s: %w", files[0], err)
+	}
+	p := newProject(loaded)
+	p.notes = notes
+	return p, nil
+}
+
+// variables returns what fills in the compose file.
+func variables(dir string, o options) (types.Mapping, error) {
+	env := types.NewMapping(append([]string{"PWD=" + dir}, o.env...))
+	name := filepath.Join(dir, ".env")
+	if info, err := os.Stat(name); err == nil && !info.IsDir() && len(o.envFiles) == 0 {
+		o.envFiles = []string{name}
+	}
+	read, err := dotenv.GetEnvFromFile(env, o.envFiles)
+	return env.Merge(read), err
+}
+
+// composeFiles returns the files to merge. A single file is followed by its override file.
+func composeFiles(dir, first string, more []string, env types.Mapping) ([]string, error) {
+	existing := func(names ...string) (found []string) {
+		for _, name := range names {
+			if exists(filepath.Join(dir, name)) {
+				return []string{filepath.Join(dir, name)}
+			}
+		}
+		return nil
+	}
+	files := []string{first}
+	if list := env["COMPOSE_FILE"]; first == dir && list != "" {
+		files = nil
+		for _, name := range strings.FieldsFunc(list, func(r rune) bool { return r == ':' || r == ';' }) {
+			files = append(files, absolute(dir, name))
+		}
+	} else if first == dir {
+		files = existing(cli.DefaultFileNames...)
+	}
+	if len(files) == 0 {
+		return nil, fmt.Errorf("%s has none of the files %s", dir, strings.Join(cli.DefaultFileNames, ", "))
+	}
+	var named []string
+	for _, name := range more {
+		name, err := filepath.Abs(name)
+		if err != nil {
+			return nil, err
+		}
+		named = append(named, name)
+	}
+	// Docker adds the override file only to a file that it finds by itself.
+	if len(files)+len(named) == 1 && slices.Contains(cli.DefaultFileNames, filepath.Base(files[0])) &&
+		(first != dir || env["COMPOSE_FILE"] == "") {
+		named = existing(cli.DefaultOverrideFileNames...)
+	}
+	return append(files, named...), nil
+}
+
+func absolute(dir, name string) string {
+	if filepath.IsAbs(name) {
+		return name
+	}
+	return filepath.Join(dir, name)
+}
+
+// envAdvice says where the variables of a compose file in dir might be.
+func envAdvice(dir string) string {
+	own, above := filepath.Join(dir, ".env"), filepath.Join(filepath.Dir(dir), ".env")
+	if !exists(own) && exists(above) {
+		return "; " + above + " is not read, since it does not lie beside the compose file"
+	}
+	return example(own)
+}
+
+func exists(name string) bool {
+	_, err := os.Stat(name)
+	return err == nil
+}
+
+// example returns advice for a missing file, if a sample of it lies beside it.
+func example(name string) string {
+	if exists(name) {
+		return ""
+	}
+	dir, base := filepath.Split(name)
+	for _, word := range []string{"example", "sample", "template", "dist"} {
+		ext := filepath.Ext(base)
+		samples := []string{base + "." + word, base + "-" + word, base + "_" + word,
+			strings.TrimSuffix(base, ext) + "." + word + ext}
+		if strings.Contains(base, "env") {
+			samples = append(samples, ".env."+word, word+".env", "env."+word)
+		}
+		for _, sample := range samples {
+			if exists(dir + sample) {
+				return fmt.Sprintf("; copy %s to %s", dir+sample, base)
+			}
+		}
+	}
+	return ""
+}
+
+// check returns all that keeps Docker from starting any service. It drops optional dependencies that are absent.
+func check(p *types.Project) error {
+	if len(p.Services) == 0 && len(p.DisabledServices) > 0 {
+		profiles := slices.Compact(slices.Sorted(slices.Values(p.DisabledServices.GetProfiles())))
+		return fmt.Errorf("every service needs a profile; choose among %s", strings.Join(profiles, ", "))
+	} else if len(p.Services) == 0 {
+		return errors.New("it has no services")
+	}
+	var lines []string
+	add := func(format string, args ...any) {
+		if line := fmt.Sprintf(format, args...); !slices.Contains(lines, line) {
+			lines = append(lines, line)
+		}
+	}
+	for _, name := range p.ServiceNames() {
+		s := p.Services[name]
+		if s.Image == "" && s.Build == nil && s.Provider == nil {
+			add("service %s has neither an image nor a build", name)
+		}
+		for _, f := range s.EnvFiles {
+			if bool(f.Required) && !exists(f.Path) {
+				add("the env_file %s does not exist%s", f.Path, example(f.Path))
+			}
+		}
+		for _, other := range slices.Sorted(maps.Keys(s.DependsOn)) {
+			_, active := p.Services[other]
+			switch disabled, defined := p.DisabledServices[other]; {
+			case active:
+			case !s.DependsOn[other].Required:
+				delete(s.DependsOn, other)
+			case defined:
+				add("service %s depends on %s, which needs the profile %s", name, other,
+					strings.Join(disabled.Profiles, " or "))
+			default:
+				add("service %s depends on %s, which is not defined", name, other)
+			}
+		}
+	}
+	if len(lines) > 0 {
+		return errors.New(strings.Join(lines, "\n\t"))
+	}
+	if left := len(p.Services) - len(startOrder(p)); left > 0 {
+		stuck := slices.DeleteFunc(p.ServiceNames(), func(n string) bool { return slices.Contains(startOrder(p), n) })
+		return fmt.Errorf("the dependencies of %s lead in a circle", strings.Join(stuck, ", "))
+	}
+	return nil
+}
+
+// startOrder returns the services, each after those that it depends on. It lacks those that can never start.
+func startOrder(p *types.Project) (order []string) {
+	for left := p.ServiceNames(); ; {
+		i := slices.IndexFunc(left, func(name string) bool {
+			waits := func(other string) bool { return slices.Contains(left, other) }
+			return !slices.ContainsFunc(p.Services[name].GetDependencies(), waits)
+		})
+		if i < 0 {
+			return order
+		}
+		order, left = append(order, left[i]), slices.Delete(left, i, i+1)
+	}
+}
