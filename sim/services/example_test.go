@@ -25,6 +25,18 @@ func ExamplePostgres() {
 	}
 }
 
+func ExampleMariaDB() {
+	_ = func(t *testing.T) {
+		sim.Test(t, func(w *sim.World) {
+			db := services.MariaDB(w, "db", services.Schema("schema.sql"))
+			w.Client(func(ctx context.Context, _ *sim.Node) { work(ctx, db.URL()+"?parseTime=true") })
+			w.Inject(sim.Storm{})
+			w.Run(30 * time.Second)
+			w.Heal()
+		})
+	}
+}
+
 // A failover loses what the replica has not received yet.
 func ExampleServer_Promote() {
 	_ = func(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os/exec"
+	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -168,6 +169,28 @@ func TestImageOfPostgresByBitnami(t *testing.T) {
 		start(w)
 		wantAll(w, ask(w), "app\noff\n33\non\n", "password authentication failed")
 	})
+}
+
+func TestImagesWithExtensions(t *testing.T) {
+	needPostgres(t)
+	for image, query := range map[string]string{
+		"pgvector/pgvector:pg16": "create extension vector; select '[1]'::vector",
+		"postgis/postgis:16-3.4": "select st_point(1, 2)",
+		"timescale/timescaledb":  "select time_bucket(1, 2)",
+	} {
+		t.Run(path.Dir(image), func(t *testing.T) {
+			s := stack.Service{Name: "db", Image: image, Env: []string{"POSTGRES_DB=a", "POSTGRES_PASSWORD=a"}}
+			if problems := prepared(s).Problems; problems != nil {
+				if !strings.Contains(problems[0].Text, "sudo apt-get install postgresql-") {
+					t.Fatal(problems)
+				}
+				t.Skip(problems[0].Text)
+			}
+			long(t)
+			start := standIn(t, s)
+			sim.Config{Runs: 1}.Test(t, func(w *sim.World) { healthy(w, start(w), "psql", "a", "postgres", "-c", query) })
+		})
+	}
 }
 
 func TestImagesOfRedis(t *testing.T) {
