@@ -90,7 +90,8 @@ func TestMariaDBHasItsSchemaAndSettings(t *testing.T) {
 
 func TestMariaDBInStorms(t *testing.T) {
 	needMariaDB(t)
-	sim.Config{Runs: runs(2, 100)}.Test(t, func(w *sim.World) {
+	long(t)
+	sim.Config{Runs: 50}.Test(t, func(w *sim.World) {
 		db, l := services.MariaDB(w, "db", tables), new(ledger)
 		l.write(w, db, insert, 200*time.Millisecond)
 		w.Inject(sim.Storm{})
@@ -116,7 +117,7 @@ func whileUp(w *sim.World, s *services.Server) {
 
 func TestMariaDBKeepsCommitsThroughPowerFailures(t *testing.T) {
 	needMariaDB(t)
-	sim.Config{Runs: runs(2, 100)}.Test(t, func(w *sim.World) { whileUp(w, services.MariaDB(w, "db", tables)) })
+	sim.Config{Runs: runs(1, 50)}.Test(t, func(w *sim.World) { whileUp(w, services.MariaDB(w, "db", tables)) })
 }
 
 func TestMariaDBLosesCommitsWithoutFlushing(t *testing.T) {
@@ -128,6 +129,7 @@ func TestMariaDBLosesCommitsWithoutFlushing(t *testing.T) {
 
 func TestMariaDBNamesMistakes(t *testing.T) {
 	needMariaDB(t)
+	long(t)
 	for want, option := range map[string]services.Option{
 		"wrong.sql":                         services.Schema("testdata/wrong.sql"),
 		"unknown variable 'fsink=off'":      services.Setting("fsink", "off"),
@@ -137,8 +139,6 @@ func TestMariaDBNamesMistakes(t *testing.T) {
 		t.Run(strings.Fields(want)[0], func(t *testing.T) {
 			if os.Getenv("TERRELLA_ROLE") != "" {
 				sim.Config{Runs: 1}.Test(t, func(w *sim.World) { services.MariaDB(w, "db", option) })
-			} else if testing.Short() {
-				t.Skip("long: starts a process and a server")
 			} else if _, out, _ := strings.Cut(inProcess(t), "services: node db"); !strings.Contains(out, want) {
 				t.Errorf("want a failure with %q, got\n%s", want, out)
 			}

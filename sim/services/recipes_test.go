@@ -20,6 +20,13 @@ import (
 	"github.com/terrella-go/terrella/sim/internal/stack"
 )
 
+func long(t *testing.T) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("long: makes a data directory, or starts a server many times")
+	}
+}
+
 func prepared(s stack.Service) image.Server {
 	name, tag, _ := strings.Cut(s.Image, ":")
 	i := slices.IndexFunc(image.Kinds, func(k image.Kind) bool { return slices.Contains(k.Names, name) })
@@ -144,12 +151,6 @@ func TestImageOfPostgresWithItsOwnSettings(t *testing.T) {
 		restarted(db)
 		wantAll(w, ask(w), "7000\n")
 	})
-}
-
-func long(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: makes a data directory")
-	}
 }
 
 func TestImageOfPostgresByBitnami(t *testing.T) {
