@@ -42,7 +42,7 @@ func init() {
 	hooks.ReplaceSteps = func(node any, steps []hooks.Step) { node.(*Node).replaceSteps(steps) }
 	hooks.Succeeded = func(node any) (yes bool) {
 		n := node.(*Node)
-		n.changeFaults(func(*faultState) { yes = n.container.succeeded })
+		n.changeFaults(func(*faultState) { yes = n.container != nil && n.container.succeeded })
 		return yes
 	}
 	hooks.LastWords = func(node any) string { return node.(*Node).lastWords() }

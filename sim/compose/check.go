@@ -27,7 +27,7 @@ var dashboards = []string{
 func (o *options) choose(all []*service) (chosen []*service, notes []string, err error) {
 	var problems []string
 	for _, name := range o.named {
-		if !slices.ContainsFunc(all, func(s *service) bool { return s.Name == name }) {
+		if !slices.ContainsFunc(all, func(s *service) bool { return s.Name == name || o.skips(s) && s.isCalled(name) }) {
 			problems = append(problems, fmt.Sprintf("an option names the service %q, which is not among these: %s", name, names(all)))
 		}
 	}
@@ -35,7 +35,7 @@ func (o *options) choose(all []*service) (chosen []*service, notes []string, err
 		image, _ := splitImage(s.Image)
 		start, replaced := o.replaced[s.Name]
 		switch {
-		case o.skips(s.Name):
+		case o.skips(s):
 			continue
 		case replaced && start == nil:
 			problems = append(problems, fmt.Sprintf("%s: the option Replace has no function", s.Name))
@@ -72,7 +72,7 @@ func names(all []*service) string {
 func (o *options) needed(s *service, all []*service) bool {
 	return slices.ContainsFunc(all, func(other *service) bool {
 		image, _ := splitImage(other.Image)
-		return !o.skips(other.Name) && (!slices.Contains(dashboards, image) || o.needed(other, all)) &&
+		return !o.skips(other) && (!slices.Contains(dashboards, image) || o.needed(other, all)) &&
 			slices.ContainsFunc(other.DependsOn, func(d stack.Dependency) bool { return d.Service == s.Name })
 	})
 }

@@ -1,6 +1,7 @@
 package compose
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -132,7 +133,7 @@ func (s *Stack) await(r *running, n *sim.Node, patient bool) (err error) {
 	switch {
 	case r.job:
 		err = awaitEnd(s.world, n)
-	case r.health != nil && !slices.Contains(s.options.ignored[r.Name], "healthcheck"):
+	case s.checks(r):
 		err = r.awaitHealth(s.world, n, patient)
 	case r.server == nil:
 		err = r.awaitStart(s.world, n)
@@ -171,6 +172,31 @@ func (s *Stack) Nodes(services ...string) (nodes []*sim.Node) {
 		nodes = append(nodes, r.nodes...)
 	}
 	return nodes
+}
+
+// Healthy runs each health check once, and returns the first error. A service without a check has to run, or to have
+// ended well. Give it to [sim.World.Eventually].
+func (s *Stack) Healthy() error {
+	for _, r := range s.running {
+		for _, n := range r.nodes {
+			var err error
+			switch {
+			case s.checks(r) && !r.job:
+				err = r.checkHealth(n)
+			case !n.Running() && !hooks.Succeeded(n):
+				err = errors.New("its process does not run")
+			}
+			if err != nil {
+				return fmt.Errorf("node %s is unhealthy: %w", n.Name(), err)
+			}
+		}
+	}
+	return nil
+}
+
+// checks reports whether the health check of a service runs.
+func (s *Stack) checks(r *running) bool {
+	return r.health != nil && s.options.replaced[r.Name] == nil && !slices.Contains(s.options.ignored[r.Name], "healthcheck")
 }
 
 // Upgrade is a rolling upgrade, or a rollback, to the Go programs of a git revision. The revision "" is the working

@@ -49,7 +49,7 @@ func Version(revision string) Option {
 // a policy, a program that gives up fails the world.
 func Restart() Option { return Option{func(o *options) { o.restart = true }} }
 
-// Skip leaves services out. Those that depend on them start all the same.
+// Skip leaves services out. The name of a replica stands for its service. Those that depend on them start all the same.
 func Skip(services ...string) Option {
 	return Option{func(o *options) {
 		o.skipped, o.named = append(o.skipped, services...), append(o.named, services...)
@@ -80,4 +80,4 @@ func optionsOf(path string, list []Option) *options {
 	return o
 }
 
-func (o *options) skips(service string) bool { return slices.Contains(o.skipped, service) }
+func (o *options) skips(s *service) bool { return slices.ContainsFunc(o.skipped, s.isCalled) }

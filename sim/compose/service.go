@@ -73,6 +73,11 @@ func prepare(from *stack.Service) *service {
 	return s
 }
 
+// isCalled reports whether the service, or one of its replicas, has a name.
+func (s *service) isCalled(name string) bool {
+	return s.Name == name || slices.ContainsFunc(s.container.Replicas(s.Replicas), func(c hooks.Container) bool { return c.Name == name })
+}
+
 func (s *service) problem(key, format string, args ...any) {
 	s.Problems = append(s.Problems, stack.Problem{Key: key, Text: fmt.Sprintf(format, args...)})
 }

@@ -4,6 +4,7 @@ package setup
 
 import (
 	"bytes"
+	"cmp"
 	_ "embed"
 	"errors"
 	"fmt"
@@ -24,6 +25,7 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/tree"
+	"github.com/terrella-go/terrella/internal/base/wholefile"
 	patched "github.com/terrella-go/terrella/internal/toolchain"
 )
 
@@ -38,6 +40,11 @@ func InitCommand() *cobra.Command {
 		Short: "Write a first test with worlds",
 		Long: `Init writes a test file for the package in a folder (default "."). The test passes as it is, and its
 comments say what to change.
+
+For a compose file, the test starts its services and strikes them with a storm of faults. The file is in the folder.
+For a folder without Go code, it may be anywhere above it in the module, or in deploy, deployments or docker. Without
+one, such a folder gets a test of the programs under cmd. Init runs one world. It leaves out what does not start,
+and says why.
 
 For a program, package main, the test runs the program on three machines under a storm of faults. Two clients use
 it, and a checker judges the answers that they get. For other packages, goroutines use one value at the same time.
@@ -90,16 +97,23 @@ func writeFirstTest(to io.Writer, dir, name string, result *initialized) error {
 	if err != nil {
 		return err
 	}
-	var text bytes.Buffer
 	first, test := firstTest, "TestConcurrent"
 	if pkg == "main" {
 		first, test = firstProgramTest, "TestWorld"
 	}
-	values := struct{ Package, Port string }{pkg, listenPort(dir)}
-	if err := template.Must(template.New("").Parse(first)).Execute(&text, values); err != nil {
-		return err
+	var values any = struct{ Package, Port string }{pkg, listenPort(dir)}
+	stack := findStack(dir, pkg)
+	if stack != nil {
+		first, test, values = firstStackTest, "TestStack", stack
 	}
-	source, names, err := withFreeNames(text.Bytes(), dir)
+	render := func() ([]byte, map[string]string, error) {
+		var text bytes.Buffer
+		if err := template.Must(template.New("").Parse(first)).Execute(&text, values); err != nil {
+			return nil, nil, err
+		}
+		return withFreeNames(text.Bytes(), dir)
+	}
+	source, names, err := render()
 	if err != nil {
 		return err
 	}
@@ -127,6 +141,16 @@ func writeFirstTest(to io.Writer, dir, name string, result *initialized) error {
 	}
 	if err := buildFirstTest(dir); err != nil {
 		return err
+	}
+	if stack != nil {
+		err := stack.fit(to, dir, test, func() error {
+			os.Remove(file) // or its own names would count as taken
+			source, _, err := render()
+			return cmp.Or(err, wholefile.Write(file, source))
+		})
+		if err != nil {
+			return console.Environment(err)
+		}
 	}
 	result.Next = []string{
 		fmt.Sprintf("go test -v -run '^%s$' %s", test, tree.Pattern(dir)),

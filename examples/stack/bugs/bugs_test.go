@@ -1,0 +1,75 @@
+// Package bugs has mistakes that one could make in the shop, as patches, and shows that the shop's test finds them.
+package bugs
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"testing"
+)
+
+func TestBugsAreFound(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: builds the shop four times")
+	}
+	for _, c := range []struct {
+		name, patch string
+		committed   bool   // both versions have it
+		want        string // "" if all worlds pass
+	}{
+		{"marked too early", "marked-too-early", true, `has shipped "0" times`},
+		{"shipped twice", "shipped-twice", true, `has shipped "[2-9]" times`},
+		{"renamed field", "renamed-field", false, `has shipped "0" times`},
+		{"renamed field without an upgrade", "renamed-field", true, ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			dir := copyOfShop(t)
+			commit(t, dir)
+			must(t, dir, "git", "apply", "bugs/"+c.patch+".patch")
+			if c.committed {
+				commit(t, dir)
+			}
+			out, err := run(dir, "go", "test", "-vet=off", "./e2e", "-sim.runs=50", "-sim.dir=none", "-sim.shrinktime=0")
+			if (err != nil) != (c.want != "") || !regexp.MustCompile(c.want).MatchString(out) {
+				t.Fatalf("want %q; the test says (%v):\n%s", c.want, err, out)
+			}
+			t.Log(regexp.MustCompile(`(?m)^ok.*|sim: .*failed.*|every order ships once: .*`).FindAllString(out, 2))
+		})
+	}
+}
+
+// copyOfShop returns a new repository with the shop's files.
+func copyOfShop(t *testing.T) string {
+	dir := t.TempDir()
+	terrella, err := filepath.Abs("../../..")
+	if err == nil {
+		err = os.CopyFS(dir, os.DirFS(".."))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	must(t, dir, "go", "mod", "edit", "-replace=github.com/terrella-go/terrella="+terrella)
+	must(t, dir, "git", "init", "-q")
+	return dir
+}
+
+func commit(t *testing.T, dir string) {
+	must(t, dir, "git", "add", "-A")
+	must(t, dir, "git", "-c", "user.name=test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false",
+		"commit", "-qm", "A version")
+}
+
+func run(dir, command string, args ...string) (string, error) {
+	cmd := exec.Command(command, args...)
+	cmd.Dir = dir
+	out, err := cmd.CombinedOutput()
+	return string(out), err
+}
+
+func must(t *testing.T, dir, command string, args ...string) {
+	t.Helper()
+	if out, err := run(dir, command, args...); err != nil {
+		t.Fatalf("%s %v: %v\n%s", command, args, err, out)
+	}
+}
