@@ -46,6 +46,11 @@ func init() {
 		return yes
 	}
 	hooks.LastWords = func(node any) string { return node.(*Node).lastWords() }
+	hooks.FailOn = func(node any, message string) {
+		n := node.(*Node)
+		n.world.failWith(&failure{message: message, site: callSite(), where: n.name})
+		kernel.Stop()
+	}
 	hooks.Refuse = func(world any, reason string) {
 		world.(*World).refused = reason
 		kernel.Stop()

@@ -410,7 +410,9 @@ func (w *World) failWith(f *failure) {
 	}
 	w.log.Add(trace.PropertyFail, "", cmp.Or(f.property, f.message), trace.Text("message", f.message))
 	m, _ := kernel.Now()
-	f.where, _ = w.dir.owner(m.Group)
+	if f.where == "" {
+		f.where, _ = w.dir.owner(m.Group)
+	}
 	f.step, f.at = m.Step, m.At.Sub(w.start)
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -95,6 +95,9 @@ var RunBeside func(node any, s Step, limit time.Duration) error
 // binary is linked with all of them, and starts again.
 var Need func(world any, programs ...Program)
 
+// FailOn ends the world of a *sim.Node with a failure of that node.
+var FailOn func(node any, message string)
+
 // Refuse ends the test of a *sim.World that can't be set up. That is no failure to minimize or to keep.
 var Refuse func(world any, reason string)
 

@@ -35,7 +35,9 @@ type File struct {
 	Existing bool   `json:"existing,omitempty"`
 	Property string `json:"property"`
 	Message  string `json:"message,omitempty"`
-	Story    string `json:"story,omitempty"`
+	// Node is where it failed; "" for the test's function.
+	Node  string `json:"node,omitempty"`
+	Story string `json:"story,omitempty"`
 	// Ended says how the world ended, if not by a check.
 	Ended Ended `json:"ended,omitempty"`
 	Found Found `json:"found"`

@@ -37,6 +37,7 @@ func (r *Runner) file(f *failure) *plan.File {
 		Existing: source.Library(),
 		Property: o.Failure.Property,
 		Message:  o.Failure.Message,
+		Node:     o.Failure.Node,
 		Story:    d.Story,
 		Found:    foundAt(o),
 		Site:     o.Failure.Site,

@@ -27,6 +27,14 @@ type Note struct {
 	Test    string      `json:"test,omitempty"`
 	Seed    plan.Number `json:"seed,omitempty"` // two runs of it differ
 	Refused string      `json:"refused,omitempty"`
+	// Remedies are options of package compose with which the test would not be refused.
+	Remedies []Remedy `json:"remedies,omitempty"`
+}
+
+// A Remedy is a piece of Go code, and the problem that it removes.
+type Remedy struct {
+	Code    string `json:"code"`
+	Problem string `json:"problem"`
 }
 
 // Leave writes a note to the journal, if there is one.

@@ -1,11 +1,11 @@
 package compose
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim/internal/stack"
 )
 
@@ -25,10 +25,10 @@ var dashboards = []string{
 // choose returns the services that start, and the notes on all. Its error lists all that keeps them from running as
 // they would under Docker.
 func (o *options) choose(all []*service) (chosen []*service, notes []string, err error) {
-	var problems []string
+	r := new(refusal)
 	for _, name := range o.named {
 		if !slices.ContainsFunc(all, func(s *service) bool { return s.Name == name || o.skips(s) && s.isCalled(name) }) {
-			problems = append(problems, fmt.Sprintf("an option names the service %q, which is not among these: %s", name, names(all)))
+			r.lines = append(r.lines, fmt.Sprintf("an option names the service %q, which is not among these: %s", name, names(all)))
 		}
 	}
 	for _, s := range all {
@@ -38,24 +38,24 @@ func (o *options) choose(all []*service) (chosen []*service, notes []string, err
 		case o.skips(s):
 			continue
 		case replaced && start == nil:
-			problems = append(problems, fmt.Sprintf("%s: the option Replace has no function", s.Name))
+			r.lines = append(r.lines, fmt.Sprintf("%s: the option Replace has no function", s.Name))
 		case replaced:
 		case slices.Contains(dashboards, image) && !o.needed(s, all):
 			notes = append(notes, fmt.Sprintf("%s is skipped: %s is a dashboard, and nothing depends on it", s.Name, s.Image))
 			continue
 		default:
-			problems = append(problems, o.problemsOf(s)...)
+			r.addProblems(s, o.ignored[s.Name])
 			for _, note := range s.Notes {
 				notes = append(notes, s.Name+": "+note)
 			}
 		}
 		chosen = append(chosen, s)
 	}
-	if problems != nil {
-		return nil, nil, errors.New("it can't start as it is:\n" + strings.Join(problems, "\n"))
-	}
 	if chosen == nil {
-		return nil, nil, errors.New("it has no service to start; compose.Profiles turns profiles on")
+		r.lines = append(r.lines, "it has no service to start; compose.Profiles turns profiles on")
+	}
+	if r.lines != nil {
+		return nil, nil, r
 	}
 	return chosen, notes, nil
 }
@@ -77,27 +77,39 @@ func (o *options) needed(s *service, all []*service) bool {
 	})
 }
 
-// problemsOf returns the problems of a service, each with the option that removes it.
-func (o *options) problemsOf(s *service) (texts []string) {
-	whole := fmt.Sprintf("compose.Skip(%q), or compose.Replace(%[1]q, start) with a node of your own", s.Name)
-	add := func(text, remedy string) {
-		texts = append(texts, fmt.Sprintf("%s: %s\n    add %s", s.Name, text, remedy))
+// A refusal has all that keeps a stack from starting.
+type refusal struct {
+	lines    []string
+	remedies []worker.Remedy
+}
+
+func (r *refusal) Error() string { return "it can't start as it is:\n" + strings.Join(r.lines, "\n") }
+
+// add adds a problem of a service, with the option that removes it. Key is as in [stack.Problem].
+func (r *refusal) add(s *service, key, text string) {
+	code, other := fmt.Sprintf("compose.Ignore(%q, %q)", s.Name, key), ""
+	if key == "" {
+		code = fmt.Sprintf("compose.Skip(%q)", s.Name)
+		other = fmt.Sprintf(", or compose.Replace(%q, start) with a node of your own", s.Name)
 	}
-	blocked := slices.ContainsFunc(s.Problems, func(p stack.Problem) bool { return p.Key == "" })
+	text = s.Name + ": " + text
+	r.lines = append(r.lines, text, "    add "+code+other)
+	r.remedies = append(r.remedies, worker.Remedy{Code: code, Problem: text})
+}
+
+// addProblems adds the problems of a service, except those of some keys.
+func (r *refusal) addProblems(s *service, ignored []string) {
+	explained := slices.ContainsFunc(s.Problems, func(p stack.Problem) bool { return p.Key == "" })
 	switch {
-	case s.unknown && !s.Built:
-		add(fmt.Sprintf("the image %s is not known", s.Image), whole)
-		return texts
-	case s.unknown && !blocked:
-		add(fmt.Sprintf("its Dockerfile starts no Go program, and its image %s is not known", s.Image), whole)
-		return texts
-	}
-	for _, p := range s.Problems {
-		if p.Key == "" {
-			add(p.Text, whole)
-		} else if !slices.Contains(o.ignored[s.Name], p.Key) {
-			add(p.Text, fmt.Sprintf("compose.Ignore(%q, %q)", s.Name, p.Key))
+	case s.unknown && !s.Built && !(explained && s.general):
+		r.add(s, "", fmt.Sprintf("the image %s is not known", s.Image))
+	case s.unknown && !explained:
+		r.add(s, "", fmt.Sprintf("its Dockerfile starts no Go program, and its image %s is not known", s.Image))
+	default:
+		for _, p := range s.Problems {
+			if !slices.Contains(ignored, p.Key) || p.Key == "" {
+				r.add(s, p.Key, p.Text)
+			}
 		}
 	}
-	return texts
 }

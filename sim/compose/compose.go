@@ -9,6 +9,7 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/reexec"
+	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/internal/stack"
 )
@@ -71,6 +72,9 @@ func (s *Stack) load() ([]*service, error) {
 		return nil, p.err
 	}
 	chosen, notes, err := s.options.choose(p.services)
+	if r := new(refusal); errors.As(err, &r) {
+		worker.Leave(worker.Note{Refused: r.Error(), Remedies: r.remedies})
+	}
 	for _, note := range slices.Concat(p.notes, notes) {
 		if _, told := p.told.LoadOrStore(note, true); !told {
 			reexec.Notify("compose: " + note + "\n")
@@ -109,7 +113,7 @@ func (s *Stack) start(r *running) {
 	close(r.started)
 	for _, n := range r.nodes {
 		if err := s.await(r, n, false); err != nil {
-			w.Fatal(err)
+			hooks.FailOn(n, err.Error())
 		}
 	}
 }

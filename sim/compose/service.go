@@ -23,6 +23,7 @@ type service struct {
 	container hooks.Container
 	server    *image.Server // nil unless a server stands in for its image
 	health    []hooks.Step  // nil without a check that can run
+	general   bool          // its image is one for any program, such as alpine
 	unknown   bool          // nothing is known of its image
 }
 
@@ -57,7 +58,7 @@ func prepare(from *stack.Service) *service {
 		s.server = &server
 		s.Problems, s.Notes = append(s.Problems, server.Problems...), append(s.Notes, server.Notes...)
 	case len(steps) == 0 || !buildsGo(steps) && kind == nil && !isClient:
-		s.unknown = true
+		s.unknown, s.general = true, isClient || name == "golang"
 		return s
 	default:
 		for _, command := range missing {

@@ -9,14 +9,16 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/tree"
 	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/plan"
 	patched "github.com/terrella-go/terrella/internal/toolchain"
+	"github.com/terrella-go/terrella/internal/worker"
 )
 
 //go:embed first_stack_test.go.txt
@@ -26,13 +28,11 @@ var firstStackTest string
 type stackTest struct {
 	Package  string
 	Compose  string // the file, seen from the test; "" without one
-	Options  []stackOption
+	Options  []worker.Remedy
 	Programs []stackProgram
 	Empty    bool // nothing starts
 	Calm     bool // it has no storm
 }
-
-type stackOption struct{ Code, Why string }
 
 type stackProgram struct {
 	Name, Path string
@@ -103,17 +103,16 @@ func (s *stackTest) fit(to io.Writer, dir, test string, write func() error) erro
 		if err := write(); err != nil {
 			return err
 		}
-		cmd := exec.Command("go", "test", "-vet=off", "-run=^"+test+"$", ".", "-sim.runs=1", "-sim.dir=none", "-sim.shrinktime=0")
-		cmd.Dir = dir
-		p := patched.NewProgress(console.Screen)
-		p.Ordinary = true
-		out, err := p.Run(cmd)
-		if err == nil {
+		r, err := tryOneWorld(dir, test)
+		if err != nil {
+			return err
+		}
+		if r.passed {
 			break
 		}
-		left := s.leaveOut(string(out))
+		left := s.leaveOut(r)
 		if left == nil {
-			fmt.Fprintf(to, "The test does not pass yet:\n%s\n", outside.Lines(strings.TrimSpace(string(out))))
+			fmt.Fprintf(to, "The test does not pass yet:\n%s\n", outside.Lines(strings.TrimSpace(r.output)))
 			break
 		}
 		for _, why := range left {
@@ -124,41 +123,58 @@ func (s *stackTest) fit(to io.Writer, dir, test string, write func() error) erro
 	return write()
 }
 
-var (
-	// refusal matches a problem of a compose file, and the option that removes it.
-	refusal = regexp.MustCompile(`(?m)^\s*(\S+: .*)\n\s+add (compose\.(?:Skip|Ignore)\("[^"\n]*"(?:, "[^"\n]*")?\))`)
-	// failedNode matches the sentence of a report that names the node to blame.
-	failedNode = regexp.MustCompile(`(?m)^.*?((?:panic in (?:goroutine \d+ of )?)?node ([^\s:]+)` +
-		`(?::| has failed| has ended| is not ready| is unhealthy| is not done| stays down).*)$`)
-)
+// An attempt is what came of one world.
+type attempt struct {
+	passed  bool
+	output  string
+	notes   []worker.Note
+	failure *plan.File // nil unless the world ran, and failed
+}
 
-// leaveOut changes the test for what a run of it has printed, and returns the reasons. It returns nil if it can't tell
-// what to change.
-func (s *stackTest) leaveOut(output string) (reasons []string) {
-	option := func(code, why string) {
-		if !slices.ContainsFunc(s.Options, func(o stackOption) bool { return o.Code == code }) {
-			s.Options, reasons = append(s.Options, stackOption{code, outside.Line(why)}), append(reasons, outside.Line(why))
+func tryOneWorld(dir, test string) (*attempt, error) {
+	tmp, err := build.Temporary("init")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(tmp)
+	journal := filepath.Join(tmp, "journal")
+	cmd := exec.Command("go", "test", "-vet=off", "-run=^"+test+"$", ".", "-sim.runs=1", "-sim.dir="+tmp, "-sim.shrinktime=0")
+	cmd.Dir = dir
+	cmd.Env = append(cmd.Environ(), worker.Journal+"="+journal)
+	p := patched.NewProgress(console.Screen)
+	p.Ordinary = true
+	out, err := p.Run(cmd)
+	a := &attempt{passed: err == nil, output: string(out)}
+	a.notes, _ = worker.ReadJournal(journal) // there is none without notes
+	if files, _ := fs.Glob(os.DirFS(tmp), "*/*.json"); files != nil {
+		a.failure, _ = plan.ReadFile(filepath.Join(tmp, files[0])) // else the output tells
+	}
+	return a, nil
+}
+
+// leaveOut takes out of the test what has kept a world from passing, and returns the reasons. It returns nil if it
+// can't tell what that is.
+func (s *stackTest) leaveOut(a *attempt) (reasons []string) {
+	var remedies []worker.Remedy
+	for _, n := range a.notes {
+		remedies = append(remedies, n.Remedies...)
+		if s.Empty = n.Refused != "" && n.Remedies == nil && s.Options != nil; s.Empty {
+			return []string{"no service is left"}
 		}
 	}
-	for _, m := range refusal.FindAllStringSubmatch(output, -1) {
-		option(m[2], m[1])
-	}
-	if s.Empty = strings.Contains(output, "it has no service to start"); s.Empty {
-		return []string{"all services"}
-	}
-	m := failedNode.FindStringSubmatch(output)
-	switch {
-	case reasons != nil || m == nil:
-	case s.Compose != "":
-		option(fmt.Sprintf("compose.Skip(%q)", m[2]), m[1])
-	default:
-		for i := range s.Programs {
-			if p := &s.Programs[i]; p.Name == m[2] && p.Why == "" {
-				p.Why = outside.Line(m[1])
-				reasons = append(reasons, p.Why)
-			}
+	if f := a.failure; f != nil && f.Node != "" {
+		why, _, _ := strings.Cut(f.Message, "\n")
+		remedies = append(remedies, worker.Remedy{Code: fmt.Sprintf("compose.Skip(%q)", f.Node), Problem: why})
+		if i := slices.IndexFunc(s.Programs, func(p stackProgram) bool { return p.Name == f.Node }); i >= 0 {
+			s.Programs[i].Why = outside.Line(why)
+			s.Empty = !slices.ContainsFunc(s.Programs, func(p stackProgram) bool { return p.Why == "" })
 		}
-		s.Empty = !slices.ContainsFunc(s.Programs, func(p stackProgram) bool { return p.Why == "" })
+	}
+	for _, r := range remedies {
+		if !slices.ContainsFunc(s.Options, func(o worker.Remedy) bool { return o.Code == r.Code }) {
+			r.Problem = outside.Line(r.Problem)
+			s.Options, reasons = append(s.Options, r), append(reasons, r.Problem)
+		}
 	}
 	return reasons
 }

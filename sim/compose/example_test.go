@@ -1,0 +1,49 @@
+package compose_test
+
+import (
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/compose"
+	"github.com/terrella-go/terrella/sim/services"
+)
+
+var t *testing.T // that of your test
+
+func ExampleUp() {
+	sim.Test(t, func(w *sim.World) {
+		stack := compose.Up(w, "../compose.yaml")
+		w.Inject(sim.Storm{Nodes: stack.Nodes("api", "worker")})
+		w.Run(time.Minute)
+		w.Heal()
+		w.Eventually(time.Minute, "all services are healthy", stack.Healthy)
+	})
+}
+
+// Options choose what starts, and remove what a world can't run.
+func ExampleOption() {
+	sim.Test(t, func(w *sim.World) {
+		options := []compose.Option{
+			compose.File("../compose.test.yaml"), compose.Profiles("workers"), compose.Variable("LOG_LEVEL", "debug"),
+			compose.Restart(), compose.Skip("frontend"), compose.Ignore("api", "read_only"),
+			compose.Replace("geocoder", func(name string) *sim.Node {
+				return services.API(w, "http://"+name+":8000", http.NotFoundHandler())
+			}),
+		}
+		compose.Up(w, "../compose.yaml", options...)
+	})
+}
+
+func ExampleStack_Upgrade() {
+	sim.Test(t, func(w *sim.World) {
+		stack := compose.Up(w, "../compose.yaml", compose.Version("v1.4.0"))
+		if err := stack.Upgrade(""); err != nil {
+			w.Fatal(err)
+		}
+		if err := stack.Upgrade("v1.4.0", "api"); err != nil { // a rollback of one service
+			w.Fatal(err)
+		}
+	})
+}
