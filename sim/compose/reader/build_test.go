@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/terrella-go/terrella/sim/compose/reader/image"
 	"github.com/terrella-go/terrella/sim/compose/reader/treetest"
 )
 
@@ -25,13 +26,15 @@ func TestPrograms(t *testing.T) {
 		{"RUN go build cmd/api/main.go && upx main && mv main /a && ln -s /a /bin/b\nCMD b", "b [./cmd/api]"},
 		{"RUN <<EOF\nset -e\ngo build -o /x .\nEOF\nCMD /x", "/x [.]"},
 		{"RUN sh b.sh job\nCMD /x\n-- b.sh --\ngo build -o /x ./cmd/$1", "/x [./cmd/job]"},
-		{"RUN make -j 4 P=api\nCMD bin/api\n-- Makefile --\nall:\n\tgo build -o bin/$(P) ./cmd/$(P)", "bin/api [./cmd/api]"},
+		{"RUN make -j 4 P=api\nCMD bin/api\n-- Makefile --\nall:\n\tgo build -o bin/$(P) ./cmd/$(P)",
+			"bin/api [./cmd/api]"},
 		{"ARG TARGETOS\nRUN go build -o /$TARGETOS/x\nFROM scratch\nCOPY --from=0 /linux/* /\nCMD [\"/x\"]", "/x [.]"},
 		{"FROM golang\nWORKDIR /m\nRUN --mount=target=. go build -o /x ./cmd/api\nCMD /x", "/x [./cmd/api]"},
 		{"RUN go build\nFROM node\nCOPY --from=build /src/shop /bin\nCMD [\"shop\"]", "shop [.]"},
 		{"RUN go build\nCMD [\"a\"]\nFROM build\nENTRYPOINT [\"./shop\"]", "./shop [.]"},
 		{"RUN go build\nCOPY --chmod=755 <<'EOF' /e\n#!/bin/sh\nexec \"$@\" -v\nEOF\n" +
 			"ENTRYPOINT [\"/e\"]\nCMD [\"./shop\"]", "./shop -v [.]"},
+		{"RUN curl x | sh -s -- -b /bin && cp /none /\nRUN go build\nCMD swag init && ./shop", "./shop [.]"},
 		{"FROM golang\nCOPY --from=build /go/pkg /go/pkg\nCMD [\"a\"]", "a"},
 		{"FROM postgres:16\nCMD [\"postgres\", \"-c\", \"fsync=off\"]", "nil"},
 	} {
@@ -56,7 +59,8 @@ func TestDockerfiles(t *testing.T) {
 		{"FROM alpine\nRUN --mount=source=lib,target=/m cp /m/lib.go /kept\nCMD a", "file /kept", "!file /m"},
 		{"FROM alpine\nEXPOSE 80 53/udp 90-91\nSTOPSIGNAL SIGINT\nVOLUME /v\nSHELL [\"bash\", \"-c\"]\nCMD a\n" +
 			"HEALTHCHECK --interval=5s --retries=2 CMD b || exit 1",
-			"ports [80 90 91]", "signal 2", "file /v", "health b every 5s within 30s after 0s 2 times", "bash -c a"},
+			"ports [80 90 91]", "signal 2", "file /v",
+			"health b every 5s within 30s after 0s 2 times", "bash -c a"},
 		{"FROM postgres:16\nCOPY lib/lib.go /docker-entrypoint-initdb.d", "file /docker-entrypoint-initdb.d/lib.go"},
 		{builder + "RUN apk add git && go generate ./... && go build -ldflags \"-X main.v=$(git describe)\"\nCMD ./shop",
 			"note -ldflags -X does not set main.v", "are missing: `go generate ./...`\n", "!problem"},
@@ -67,6 +71,8 @@ func TestDockerfiles(t *testing.T) {
 		{builder + "RUN go build -o /x ./cmd/none\nCMD /x", "problem : `go build -o /x ./cmd/none`"},
 		{builder + "RUN if curl x; then go build -o /x; fi\nCMD /x", "problem : which program is built depends"},
 		{builder + "RUN go build -o /x\nFROM scratch\nCOPY --from=build /y /", "the stage build has no /y"},
+		{"FROM alpine\nRUN cp /none /x\nCMD a", "problem : RUN in line 2", "/none does not exist"},
+		{builder + "RUN go build\nCMD ./shop && rm go.mod", "note /src/go.mod is changed before `./shop` runs"},
 		{"FROM alpine AS a\nCOPY --from=a /x /", "needs itself"},
 		{"FROM alpine", "gives it a command"},
 		{"FROM alpine\nCOPPY a b", `line 2: "COPPY" is no instruction`},
@@ -74,4 +80,15 @@ func TestDockerfiles(t *testing.T) {
 	} {
 		expect(t, row[0], built(t, row[0]), row[1:])
 	}
+}
+
+func FuzzDockerfile(f *testing.F) {
+	f.Add(builder + "ARG A=1\nENV B=$A\nRUN --mount=target=/m go build\nCOPY --from=0 <<E /a\nb\nE\nHEALTHCHECK CMD a")
+	dir := treetest.Write(f, treetest.Module)
+	f.Fuzz(func(t *testing.T, text string) {
+		if strings.Contains(text, "..") {
+			t.Skip("a range in braces can be very long")
+		}
+		image.Build{Context: dir, Inline: text}.Image()
+	})
 }

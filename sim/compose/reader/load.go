@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"os"
 	"path/filepath"
@@ -106,8 +107,41 @@ func variables(dir string, o options) (types.Mapping, error) {
 	if info, err := os.Stat(name); err == nil && !info.IsDir() && len(o.envFiles) == 0 {
 		o.envFiles = []string{name}
 	}
+	for _, name := range o.envFiles {
+		if err := checkText(name); err != nil {
+			return nil, err
+		}
+	}
 	read, err := dotenv.GetEnvFromFile(env, o.envFiles)
 	return env.Merge(read), err
+}
+
+// checkText finds a file of variables that would be misread.
+func checkText(name string) error {
+	data, _ := os.ReadFile(name)
+	if text := string(data); strings.Contains(text, "\x00") {
+		return fmt.Errorf("%s is not text in UTF-8; save it in that encoding", name)
+	} else if strings.Contains(text, "\r") && !strings.Contains(text, "\n") {
+		return fmt.Errorf("the lines of %s end with CR alone; save it with LF or CRLF", name)
+	}
+	return nil
+}
+
+func init() { dotenv.RegisterFormat("raw", readRaw) }
+
+// readRaw reads an env_file with "format: raw", in which quotes and dollar signs mean nothing.
+func readRaw(r io.Reader, _ string, vars map[string]string, lookUp func(string) (string, bool)) error {
+	data, err := io.ReadAll(r)
+	for line := range strings.SplitSeq(tree.Plain(string(data)), "\n") {
+		name, value, ok := strings.Cut(strings.TrimLeft(line, " \t"), "=")
+		if !ok {
+			value, ok = lookUp(name)
+		}
+		if ok && name != "" && name[0] != '#' {
+			vars[name] = value
+		}
+	}
+	return err
 }
 
 // composeFiles returns the files to merge. A single file is followed by its override file.
@@ -213,6 +247,8 @@ func check(p *types.Project) error {
 		for _, f := range s.EnvFiles {
 			if bool(f.Required) && !exists(f.Path) {
 				add("the env_file %s does not exist%s", f.Path, example(f.Path))
+			} else if err := checkText(f.Path); err != nil {
+				add("%v", err)
 			}
 		}
 		for _, other := range slices.Sorted(maps.Keys(s.DependsOn)) {

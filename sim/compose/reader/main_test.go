@@ -80,7 +80,13 @@ B="b c"
 -- compose.override.yaml --
 services: {a: {environment: {O: "2"}}}`, "image x:1", "env A=v,B=b c,D=.,O=2,PASSED=p\n", "notes \n"},
 	{"a: {image: x, environment: [A=$OUTER]}\n-- .env.sample --", "env A=\n", "not set: OUTER; copy ./.env.sample"},
-	{"a: {image: x, env_file: [.env, b.env]}\n-- .env.example --", "copy ./.env.example to .env", "b.env does not exist"},
+	{"a: {image: x, env_file: [e]}\n-- e --\nA\x00=\x001\x00", "./e is not text in UTF-8"},
+	{"a: {image: x, env_file: [.env, b.env]}\n-- .env.example --",
+		"copy ./.env.example to .env", "b.env does not exist"},
+	{"a: {image: x, env_file: [{path: e, format: raw}]}\n-- e --\n#B=1\nA=\"$B\"", "env A=\"$B\"\n"},
+	{`a: {image: x, networks: {default: {ipv4_address: 10.0.0.2}}}
+  b: {image: x, networks: {default: {ipv4_address: 10.0.0.25}}, environment: [A=10.0.0.25:1]}`,
+		"a note it does not get", "!a problem", "b problem networks"},
 	{"a: {image: x, env_file: [{path: none, required: false}]}", "!error"},
 	{`a: {extends: {file: sub/b.yaml, service: b}}
 include: [sub/b.yaml]
@@ -95,7 +101,8 @@ COMPOSE_PROFILES=p`, "order [a c]", "c needs []"},
 	{"a: {image: x, profiles: [p]}", "choose among p"},
 	{"a: {image: x, depends_on: [b]}\n  c: {}", "b, which is not defined", "c has neither"},
 	{"a: {image: x, depends_on: [b]}\n  b: {image: x, depends_on: [a]}", "a, b lead in a circle"},
-	{`a: {image: x, links: ["c:db"], extra_hosts: ["h:10.0.0.1", "g:host-gateway"], ports: ["1:2", "3/udp"], expose: [4]}
+	{`a: {image: x, links: ["c:db"], extra_hosts: ["h:10.0.0.1", "g:host-gateway"],
+    ports: ["1:2", "3/udp"], expose: [4]}
   b: {image: x}
   c: {image: x, container_name: box, hostname: own, networks: {default: {aliases: [more]}}}`,
 		"order [b c a]", "a needs [{c service_started}]", "c names [box db more own]",
@@ -106,7 +113,8 @@ COMPOSE_PROFILES=p`, "order [a c]", "c needs []"},
   c: {image: x, deploy: {replicas: 3, restart_policy: {condition: on-failure, max_attempts: 5}}}`,
 		"a replicas 2 restart always 0 signal 3 1m0s", "b replicas 1 restart on-failure 3 signal 0 10s",
 		"c replicas 3 restart on-failure 5"},
-	{`a: {image: x, network_mode: host, read_only: true, dns: [10.0.0.1], user: app, volumes: ["/run/docker.sock:/s"]}
+	{`a: {image: x, network_mode: host, read_only: true, dns: [10.0.0.1], user: app,
+    volumes: ["/run/docker.sock:/s"]}
   b: {image: x, network_mode: bridge, mem_limit: 1g, labels: [a=b]}`,
 		"a problem network_mode", "a problem read_only", "a problem dns", "a problem volumes", "!b problem"},
 
@@ -185,6 +193,13 @@ func TestFilesFromWindows(t *testing.T) {
 			t.Errorf("got\n%s\nwant\n%s", got, want)
 		}
 	}
+}
+
+func FuzzRaw(f *testing.F) {
+	f.Add("A=1\n#B\n C")
+	f.Fuzz(func(t *testing.T, text string) {
+		readRaw(strings.NewReader(text), "", map[string]string{}, func(string) (string, bool) { return "", true })
+	})
 }
 
 func TestEveryKeyIsAccountedFor(t *testing.T) {

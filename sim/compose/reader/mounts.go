@@ -51,7 +51,8 @@ func (s *service) mounts() {
 	}
 	for _, v := range volumes {
 		switch v.Target = tree.Abs("/", v.Target); {
-		case below(v.Target, needless):
+		case below(v.Target, needless), slices.Contains(s.Env, "GOCACHE="+v.Target),
+			slices.Contains(s.Env, "GOMODCACHE="+v.Target):
 		case v.Type == types.VolumeTypeBind:
 			add(v.Target, s.bind(v))
 		case v.Type == types.VolumeTypeVolume:

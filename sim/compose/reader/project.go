@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -95,6 +96,17 @@ func (p *project) build(service string) (*image.Image, error) {
 	m, err := b.Image()
 	p.images[service] = m
 	return m, err
+}
+
+// mentions reports whether a variable, a command or an extra host of any service has an address in it.
+func (p *project) mentions(address string) bool {
+	whole := regexp.MustCompile(`\b` + regexp.QuoteMeta(address) + `\b`)
+	for _, s := range p.Services {
+		if whole.MatchString(fmt.Sprint(s.Environment.ToMapping(), s.Entrypoint, s.Command, s.ExtraHosts)) {
+			return true
+		}
+	}
+	return false
 }
 
 // separations tells of services that the networks of the file keep apart.

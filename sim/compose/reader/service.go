@@ -42,11 +42,12 @@ func (p *project) service(c types.ServiceConfig) stack.Service {
 	s.Name, s.Replicas, s.Hostname = c.Name, c.GetScale(), c.Hostname
 	s.findImage()
 	env := types.NewMapping(s.image.Env)
-	maps.Copy(env, c.Environment.ToMapping())
-	for _, name := range slices.Sorted(maps.Keys(env)) {
-		s.Env = append(s.Env, name+"="+env[name])
+	for name, value := range c.Environment {
+		if delete(env, name); value != nil {
+			env[name] = *value
+		}
 	}
-	slices.Sort(s.Env)
+	s.Env = slices.Sorted(slices.Values(env.Values()))
 	if s.Dir = s.image.Dir; c.WorkingDir != "" {
 		s.Dir = tree.Abs("/", c.WorkingDir)
 	}
@@ -95,8 +96,10 @@ func (s *service) names() {
 	for _, name := range slices.Sorted(maps.Keys(c.Networks)) {
 		if n := c.Networks[name]; n != nil {
 			names = append(names, n.Aliases...)
-			if address := cmp.Or(n.Ipv4Address, n.Ipv6Address); address != "" {
-				s.problem("networks", "it has the fixed address %s, but a world gives out the addresses", address)
+			if address := cmp.Or(n.Ipv4Address, n.Ipv6Address); address != "" && s.project.mentions(address) {
+				s.problem("networks", "its fixed address %s is in use, but a world gives out addresses", address)
+			} else if address != "" {
+				s.note("it does not get the fixed address %s", address)
 			}
 		}
 	}

@@ -169,8 +169,11 @@ func (in *instruction) run() error {
 	}
 	m := script.Machine{Files: in.Files, Env: in.vars(), Dir: in.Dir, User: in.User, Log: in.Log}
 	err := m.Build(args)
-	in.Log = m.Log
-	return err
+	if in.Log = m.Log; err != nil {
+		text := fmt.Sprintf("RUN in line %d of the Dockerfile can't be followed: %v", in.line.StartLine, err)
+		in.Log.Add(script.Log{Failures: []string{text}})
+	}
+	return nil
 }
 
 func content(doc parser.Heredoc) string {

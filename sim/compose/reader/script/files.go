@@ -3,9 +3,11 @@ package script
 import (
 	"io/fs"
 	"path"
+	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/terrella-go/terrella/sim/compose/reader/stack"
 	"github.com/terrella-go/terrella/sim/compose/reader/tree"
 )
 
@@ -34,12 +36,21 @@ func (sh *shell) write(name, text string) {
 			sh.note("%s is missing, since a command that is not run writes it", sh.abs(name))
 		}
 	}
-	sh.changed(name)
+	sh.edited(name)
 	sh.Files.Put(sh.abs(name), n)
 }
 
+// changed records that a file is about to be written or removed.
 func (sh *shell) changed(name string) {
 	sh.writes = append(sh.writes, sh.abs(name))
+	if i := slices.IndexFunc(sh.steps, func(s stack.Step) bool { return s.Program != "" }); i >= 0 {
+		sh.note("%s is changed before %s runs, and not after it", sh.abs(name), brief(sh.steps[i].Args))
+	}
+}
+
+// edited is like changed, for a file that gets new contents.
+func (sh *shell) edited(name string) {
+	sh.changed(name)
 	if strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go") {
 		sh.note("programs are built from the project's own files, without the change to %s", sh.abs(name))
 	}
@@ -76,16 +87,13 @@ func (sh *shell) fileTool(name string, args []string) (int, bool) {
 	case "touch":
 		for _, w := range words {
 			if sh.Files.Get(sh.abs(w)) == nil && known(w) {
-				if sh.mode == starting && len(sh.steps) > 0 {
-					sh.note("%s exists from the start, and not only after %s", sh.abs(w), brief(sh.steps[0].Args))
-				}
 				sh.write(w, "")
 			}
 		}
 	case "rm", "rmdir", "unlink":
 		for _, w := range words {
 			if n := sh.Files.Entry(sh.abs(w)); n != nil && !n.Base && (name != "rmdir" || len(n.Names()) == 0) {
-				sh.writes = append(sh.writes, sh.abs(w))
+				sh.changed(w)
 				sh.Files.Remove(sh.abs(w))
 			} else if n == nil && sh.mode == starting {
 				sh.note("%s is not run, so a file that the program makes there outlives a restart", brief(args))
@@ -168,7 +176,7 @@ func (sh *shell) copy(name string, args, words []string) int {
 		} else if name == "install" {
 			Chmod(n, "755", false)
 		}
-		sh.changed(to)
+		sh.edited(to)
 		sh.Files.Merge(to, n)
 	}
 	return 0

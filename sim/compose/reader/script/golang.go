@@ -74,7 +74,7 @@ func (sh *shell) golang(args []string) int {
 		}
 		return sh.step(args, nil)
 	case "generate":
-		sh.skip(args)
+		add(&sh.Log.Skipped, brief(args))
 	case "test":
 		if sh.mode != building {
 			return sh.step(args, nil)

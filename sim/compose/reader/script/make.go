@@ -21,6 +21,9 @@ func (sh *shell) make(args []string) int {
 			name = usual
 		}
 	}
+	if name == "" && sh.Files.Unsure(sh.abs("Makefile")) {
+		return sh.step(args, nil)
+	}
 	var goals, settings []string
 	for _, w := range words {
 		if strings.Contains(w, "=") {

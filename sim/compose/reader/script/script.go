@@ -31,7 +31,7 @@ type Machine struct {
 type Log struct {
 	Notes    []string
 	Skipped  []string // commands that may have made files
-	Failures []string // why a go build has made no program
+	Failures []string // why a command of a build was not followed; the program may be missing
 }
 
 // Add takes over the lines of another log that are new.

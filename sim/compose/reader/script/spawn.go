@@ -19,6 +19,9 @@ const harmless = `true apk apt apt-get aptitude dpkg dpkg-reconfigure yum dnf mi
 const inquiring = `date whoami id ls tree df du ps free stat file ldd nproc printenv awk jq find wc sort uniq
 	sha256sum md5sum base64 od tput getconf xx-info`
 
+// generators write source files. As a rule, a project has their results too.
+const generators = "swag wire sqlc templ mockgen mockery protoc buf oapi-codegen gqlgen"
+
 const shells = "sh bash ash dash zsh"
 
 // IsShell reports whether args start a shell with the text of a script.
@@ -85,6 +88,9 @@ func (sh *shell) exec(args []string) int {
 		}
 	}
 	switch {
+	case among(name, generators):
+		add(&sh.Log.Skipped, brief(args))
+		return 0
 	case node != nil && node.Program != nil:
 		return sh.step(args, node.Program)
 	case among(name, shells):
@@ -129,7 +135,7 @@ func (sh *shell) shell(args []string) int {
 			sh.args = rest[1:]
 		}
 		return sh.eval(first(rest))
-	case len(rest) > 0:
+	case len(rest) > 0 && !slices.Contains(args[:len(args)-len(rest)], "-s"):
 		if code, ok := sh.waiter(path.Base(rest[0]), rest); ok {
 			return code
 		}
@@ -147,7 +153,7 @@ func (sh *shell) shell(args []string) int {
 		}
 	case sh.in != nil && known(*sh.in):
 		text := *sh.in
-		sh.in = nil
+		sh.in, sh.args = nil, append(sh.args, rest...)
 		return sh.eval(text)
 	}
 	return sh.step(args, nil)

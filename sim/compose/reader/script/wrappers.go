@@ -11,7 +11,8 @@ import (
 
 // wrapper follows the programs that only start another one.
 func (sh *shell) wrapper(name string, args []string) (int, bool) {
-	f, rest := flags{}, args[1:]
+	var f flags
+	rest := args[1:]
 	switch name {
 	case "tini", "tini-static", "dumb-init", "docker-init", "catatonit", "nohup", "setsid", "busybox", "time":
 		_, rest = parse(rest, "p e r rewrite")

@@ -88,6 +88,9 @@ func (n *Node) Text() (string, bool) {
 
 // Plain returns text without a byte order mark, and with the line ends of Unix.
 func Plain(text string) string {
+	if !strings.Contains(text, "\n") {
+		text = strings.ReplaceAll(text, "\r", "\n")
+	}
 	return strings.ReplaceAll(strings.TrimPrefix(text, "\ufeff"), "\r\n", "\n")
 }
 
