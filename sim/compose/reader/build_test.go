@@ -62,7 +62,7 @@ func TestDockerfiles(t *testing.T) {
 			"ports [80 90 91]", "signal 2", "file /v",
 			"health b every 5s within 30s after 0s 2 times", "bash -c a"},
 		{"FROM postgres:16\nCOPY lib/lib.go /docker-entrypoint-initdb.d", "file /docker-entrypoint-initdb.d/lib.go"},
-		{builder + "RUN apk add git && go generate ./... && go build -ldflags \"-X main.v=$(git describe)\"\nCMD ./shop",
+		{builder + "RUN go generate ./... && go build -ldflags \"-X main.v=$(git describe)\"\nCMD ./shop",
 			"note -ldflags -X does not set main.v", "are missing: `go generate ./...`\n", "!problem"},
 		{"FROM node AS ui\nRUN npm run build\nFROM alpine\nCOPY --from=ui /dist /www\n" +
 			"COPY --from=alpine /etc/passwd /etc/\nCMD a", "note /dist is not copied from ui", "!passwd", "!problem"},

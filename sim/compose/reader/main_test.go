@@ -124,7 +124,8 @@ COMPOSE_PROFILES=p`, "order [a c]", "c needs []"},
 volumes: {vv: {}, rr: {}, cc: {}, ww: {}}`, "a problem volumes: it shares the volume vv with b", "b problem volumes",
 		"with its replicas", "!volume r", "!volume c", "file /anon", "!localtime", "tmpfs [/t]"},
 	{`a: {image: postgres, volumes: ["./pg:/var/lib/postgresql/data", "./none:/none", "/usr:/host", ".:/all"]}
--- pg/PG_VERSION --`, "file /none", "data starts empty", "/host starts empty", "file /all/pg", "!PG_VERSION", "!/host/"},
+-- pg/PG_VERSION --`, "file /none", "data starts empty", "/host starts empty",
+		"file /all/pg", "!PG_VERSION", "!/host/"},
 	{`a: {image: x, configs: [{source: c, target: /etc/c}], secrets: [f, e, x]}
 configs: {c: {content: "text"}}
 secrets: {f: {file: f}, e: {environment: E}, x: {external: true}}
