@@ -35,6 +35,8 @@ func TestPrograms(t *testing.T) {
 		{"RUN go build\nCOPY --chmod=755 <<'EOF' /e\n#!/bin/sh\nexec \"$@\" -v\nEOF\n" +
 			"ENTRYPOINT [\"/e\"]\nCMD [\"./shop\"]", "./shop -v [.]"},
 		{"RUN curl x | sh -s -- -b /bin && cp /none /\nRUN go build\nCMD swag init && ./shop", "./shop [.]"},
+		{"ADD https://example.com/wait /wait\nCMD /wait && WAIT_HOSTS=db:1 /wait && a",
+			"nc -z db 1 [WAIT_HOSTS=db:1] [until]; a"},
 		{"FROM golang\nCOPY --from=build /go/pkg /go/pkg\nCMD [\"a\"]", "a"},
 		{"FROM postgres:16\nCMD [\"postgres\", \"-c\", \"fsync=off\"]", "nil"},
 	} {

@@ -84,7 +84,7 @@ func load(o options) (*project, error) {
 	var notes []string
 	if len(unset) > 0 {
 		notes = []string{fmt.Sprintf("the compose file uses variables that are not set: %s%s",
-			strings.Join(slices.Sorted(maps.Keys(unset)), ", "), envAdvice(dir))}
+			strings.Join(slices.Sorted(maps.Keys(unset)), ", "), envAdvice(dir, o))}
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %s", files[0], strings.Join(append([]string{err.Error()}, notes...), "\n\t"))
@@ -190,7 +190,10 @@ func absolute(dir, name string) string {
 }
 
 // envAdvice says where the variables of a compose file in dir might be.
-func envAdvice(dir string) string {
+func envAdvice(dir string, o options) string {
+	if len(o.envFiles) > 0 {
+		return ""
+	}
 	own, above := filepath.Join(dir, ".env"), filepath.Join(filepath.Dir(dir), ".env")
 	if !exists(own) && exists(above) {
 		return "; " + above + " is not read, since it does not lie beside the compose file"

@@ -81,7 +81,8 @@ func (sh *shell) waiter(name string, args []string) (int, bool) {
 			return sh.refuse("the templates of dockerize can't be filled in"), true
 		}
 	case "wait", "docker-compose-wait":
-		if sh.get("WAIT_HOSTS") == "" {
+		// The downloaded program ends at once if it has nothing to wait for.
+		if n := sh.Files.Get(sh.abs(args[0])); sh.get("WAIT_HOSTS") == "" && (n == nil || !n.Foreign) {
 			return 0, false
 		}
 		targets = strings.Fields(strings.ReplaceAll(sh.get("WAIT_HOSTS"), ",", " "))
