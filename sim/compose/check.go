@@ -72,8 +72,8 @@ func names(all []*service) string {
 func (o *options) needed(s *service, all []*service) bool {
 	return slices.ContainsFunc(all, func(other *service) bool {
 		image, _ := splitImage(other.Image)
-		return !o.skips(other) && (!slices.Contains(dashboards, image) || o.needed(other, all)) &&
-			slices.ContainsFunc(other.DependsOn, func(d stack.Dependency) bool { return d.Service == s.Name })
+		depends := slices.ContainsFunc(other.DependsOn, func(d stack.Dependency) bool { return d.Service == s.Name })
+		return depends && !o.skips(other) && (!slices.Contains(dashboards, image) || o.needed(other, all))
 	})
 }
 

@@ -1,6 +1,7 @@
 package compose
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -104,6 +105,7 @@ func (s *Stack) start(r *running) {
 		return
 	}
 	for _, replica := range c.Replicas(r.Replicas) {
+		replica.Env = append([]string{"HOSTNAME=" + cmp.Or(replica.Hostname, replica.Name)}, replica.Env...)
 		if r.server != nil {
 			r.nodes = append(r.nodes, r.server.Start(w, replica))
 		} else {

@@ -26,7 +26,8 @@ func ExampleUp() {
 func ExampleOption() {
 	sim.Test(t, func(w *sim.World) {
 		options := []compose.Option{
-			compose.File("../compose.test.yaml"), compose.Profiles("workers"), compose.Variable("LOG_LEVEL", "debug"),
+			compose.File("../compose.test.yaml"), compose.EnvFile("../test.env"),
+			compose.Profiles("workers"), compose.Variable("LOG_LEVEL", "debug"),
 			compose.Restart(), compose.Skip("frontend"), compose.Ignore("api", "read_only"),
 			compose.Replace("geocoder", func(name string) *sim.Node {
 				return services.API(w, "http://"+name+":8000", http.NotFoundHandler())

@@ -21,11 +21,16 @@ type options struct {
 }
 
 // reading is what decides how the files are read.
-type reading struct{ files, profiles, variables []string }
+type reading struct{ files, envFiles, profiles, variables []string }
 
 // File adds a compose file, as a further -f does. The override file is then not read by itself.
 func File(path string) Option {
 	return Option{func(o *options) { o.files = append(o.files, path) }}
+}
+
+// EnvFile fills in the compose file from another file than .env, as --env-file does.
+func EnvFile(path string) Option {
+	return Option{func(o *options) { o.envFiles = append(o.envFiles, path) }}
 }
 
 // Profiles starts the services of these profiles too.

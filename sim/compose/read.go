@@ -33,6 +33,9 @@ func (r reading) read() (*stack.Stack, error) {
 	for _, p := range r.profiles {
 		args = append(args, "-profile="+p)
 	}
+	for _, f := range r.envFiles {
+		args = append(args, "-env-file="+f)
+	}
 	for _, v := range r.variables {
 		args = append(args, "-env="+v)
 	}

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/terrella-go/terrella/sim/compose/reader/image"
-	"github.com/terrella-go/terrella/sim/compose/reader/treetest"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/image"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/treetest"
 )
 
 const builder = "FROM golang:1.25 AS build\nWORKDIR /src\nCOPY . .\n"

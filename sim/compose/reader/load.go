@@ -17,7 +17,7 @@ import (
 	"github.com/compose-spec/compose-go/v2/template"
 	"github.com/compose-spec/compose-go/v2/types"
 
-	"github.com/terrella-go/terrella/sim/compose/reader/tree"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/tree"
 )
 
 type options struct {
@@ -37,6 +37,13 @@ func load(o options) (*project, error) {
 	dir := first
 	if !info.IsDir() {
 		dir = filepath.Dir(first)
+	}
+	var notes []string
+	if own := filepath.Join(dir, ".env"); len(o.envFiles) == 0 {
+		own = orSample(own, &notes)
+		if info, err := os.Stat(own); err == nil && !info.IsDir() {
+			o.envFiles = []string{own}
+		}
 	}
 	env, err := variables(dir, o)
 	if err != nil {
@@ -81,13 +88,19 @@ func load(o options) (*project, error) {
 			return template.Substitute(text, lookUp)
 		}
 	})
-	var notes []string
 	if len(unset) > 0 {
-		notes = []string{fmt.Sprintf("the compose file uses variables that are not set: %s%s",
-			strings.Join(slices.Sorted(maps.Keys(unset)), ", "), envAdvice(dir, o))}
+		notes = append(notes, fmt.Sprintf("the compose file uses variables that are not set: %s%s",
+			strings.Join(slices.Sorted(maps.Keys(unset)), ", "), envAdvice(dir, o)))
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %s", files[0], strings.Join(append([]string{err.Error()}, notes...), "\n\t"))
+	}
+	for _, name := range loaded.ServiceNames() {
+		for i, f := range loaded.Services[name].EnvFiles {
+			if f.Required {
+				loaded.Services[name].EnvFiles[i].Path = orSample(f.Path, &notes)
+			}
+		}
 	}
 	if err := check(loaded); err != nil {
 		return nil, fmt.Errorf("%s: %w", files[0], err)
@@ -103,10 +116,6 @@ func load(o options) (*project, error) {
 // variables returns what fills in the compose file.
 func variables(dir string, o options) (types.Mapping, error) {
 	env := types.NewMapping(append([]string{"PWD=" + dir}, o.env...))
-	name := filepath.Join(dir, ".env")
-	if info, err := os.Stat(name); err == nil && !info.IsDir() && len(o.envFiles) == 0 {
-		o.envFiles = []string{name}
-	}
 	for _, name := range o.envFiles {
 		if err := checkText(name); err != nil {
 			return nil, err
@@ -194,38 +203,15 @@ func envAdvice(dir string, o options) string {
 	if len(o.envFiles) > 0 {
 		return ""
 	}
-	own, above := filepath.Join(dir, ".env"), filepath.Join(filepath.Dir(dir), ".env")
-	if !exists(own) && exists(above) {
+	if above := filepath.Join(filepath.Dir(dir), ".env"); exists(above) {
 		return "; " + above + " is not read, since it does not lie beside the compose file"
 	}
-	return example(own)
+	return ""
 }
 
 func exists(name string) bool {
 	_, err := os.Stat(name)
 	return err == nil
-}
-
-// example returns advice for a missing file, if a sample of it lies beside it.
-func example(name string) string {
-	if exists(name) {
-		return ""
-	}
-	dir, base := filepath.Split(name)
-	for _, word := range []string{"example", "sample", "template", "dist"} {
-		ext := filepath.Ext(base)
-		samples := []string{base + "." + word, base + "-" + word, base + "_" + word,
-			strings.TrimSuffix(base, ext) + "." + word + ext}
-		if strings.Contains(base, "env") {
-			samples = append(samples, ".env."+word, word+".env", "env."+word)
-		}
-		for _, sample := range samples {
-			if exists(dir + sample) {
-				return fmt.Sprintf("; copy %s to %s", dir+sample, base)
-			}
-		}
-	}
-	return ""
 }
 
 // check returns all that keeps Docker from starting any service. It drops optional dependencies that are absent.
@@ -249,7 +235,7 @@ func check(p *types.Project) error {
 		}
 		for _, f := range s.EnvFiles {
 			if bool(f.Required) && !exists(f.Path) {
-				add("the env_file %s does not exist%s", f.Path, example(f.Path))
+				add("the env_file %s does not exist", f.Path)
 			} else if err := checkText(f.Path); err != nil {
 				add("%v", err)
 			}

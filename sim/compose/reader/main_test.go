@@ -13,8 +13,8 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/types"
 
-	"github.com/terrella-go/terrella/sim/compose/reader/stack"
-	"github.com/terrella-go/terrella/sim/compose/reader/treetest"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/stack"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/treetest"
 )
 
 // describe runs the reader on some files, and returns its result with one fact in each line.
@@ -79,10 +79,11 @@ A=file
 B="b c"
 -- compose.override.yaml --
 services: {a: {environment: {O: "2"}}}`, "image x:1", "env A=v,B=b c,D=.,O=2,PASSED=p\n", "notes \n"},
-	{"a: {image: x, environment: [A=$OUTER]}\n-- .env.sample --", "env A=\n", "not set: OUTER; copy ./.env.sample"},
+	{"a: {image: x, environment: [A=$OUTER]}\n-- .env.sample --\nOUTER=1", "env A=1\n", ".env.sample is read in its place"},
+	{"a: {image: x, environment: [A=$OUTER]}", "env A=\n", "not set: OUTER"},
 	{"a: {image: x, env_file: [e]}\n-- e --\nA\x00=\x001\x00", "./e is not text in UTF-8"},
-	{"a: {image: x, env_file: [.env, b.env]}\n-- .env.example --",
-		"copy ./.env.example to .env", "b.env does not exist"},
+	{"a: {image: x, env_file: [a.env]}\n-- a.env.example --\nA=1", "env A=1\n", "a.env.example is read in its place"},
+	{"a: {image: x, env_file: [a.env, b.env]}", "a.env does not exist", "b.env does not exist"},
 	{"a: {image: x, env_file: [{path: e, format: raw}]}\n-- e --\n#B=1\nA=\"$B\"", "env A=\"$B\"\n"},
 	{`a: {image: x, networks: {default: {ipv4_address: 10.0.0.2}}}
   b: {image: x, networks: {default: {ipv4_address: 10.0.0.25}}, environment: [A=10.0.0.25:1]}`,
@@ -222,7 +223,7 @@ func TestEveryKeyIsAccountedFor(t *testing.T) {
 
 func TestTypesAreACopy(t *testing.T) {
 	var texts [2]string
-	for i, name := range []string{"stack/stack.go", "../../internal/stack/stack.go"} {
+	for i, name := range []string{"internal/stack/stack.go", "../../internal/stack/stack.go"} {
 		data, err := os.ReadFile(name)
 		if err != nil {
 			t.Fatal(err)
@@ -230,6 +231,6 @@ func TestTypesAreACopy(t *testing.T) {
 		_, texts[i], _ = strings.Cut(string(data), "\npackage stack")
 	}
 	if texts[0] == "" || texts[0] != texts[1] {
-		t.Error("stack/stack.go differs from sim/internal/stack/stack.go; make the same change in both")
+		t.Error("internal/stack/stack.go differs from sim/internal/stack/stack.go; make the same change in both")
 	}
 }

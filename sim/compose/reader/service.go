@@ -11,9 +11,9 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/types"
 
-	"github.com/terrella-go/terrella/sim/compose/reader/image"
-	"github.com/terrella-go/terrella/sim/compose/reader/stack"
-	"github.com/terrella-go/terrella/sim/compose/reader/tree"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/image"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/stack"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/tree"
 )
 
 // A service is the description of one in the making.

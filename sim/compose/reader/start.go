@@ -8,9 +8,9 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/types"
 
-	"github.com/terrella-go/terrella/sim/compose/reader/script"
-	"github.com/terrella-go/terrella/sim/compose/reader/stack"
-	"github.com/terrella-go/terrella/sim/compose/reader/tree"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/script"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/stack"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/tree"
 )
 
 // command applies the overrides of the compose file to ENTRYPOINT and CMD.

@@ -13,9 +13,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/sim/compose/reader/makefile"
-	"github.com/terrella-go/terrella/sim/compose/reader/stack"
-	"github.com/terrella-go/terrella/sim/compose/reader/tree"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/makefile"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/stack"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/tree"
 )
 
 // A Machine is the container that a command runs in.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/sim/compose/reader/stack"
-	"github.com/terrella-go/terrella/sim/compose/reader/tree"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/stack"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/tree"
 )
 
 // harmless commands change nothing that a program in a world can see.

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/sim/compose/reader/stack"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/stack"
 )
 
 // A Node is a file, a directory or a symbolic link. The root directory stands for the whole tree.

@@ -15,7 +15,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/sim/compose/reader/tree"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/tree"
 )
 
 // buildFlags are those flags of go build that take a value.

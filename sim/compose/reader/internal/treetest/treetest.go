@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/terrella-go/terrella/sim/compose/reader/stack"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/stack"
 )
 
 // Module is a module with three programs and a library.

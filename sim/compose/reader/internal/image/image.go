@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/sim/compose/reader/script"
-	"github.com/terrella-go/terrella/sim/compose/reader/stack"
-	"github.com/terrella-go/terrella/sim/compose/reader/tree"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/script"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/stack"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/tree"
 )
 
 // An Image is a published image with what a Dockerfile adds to it.

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/terrella-go/terrella/sim/compose/reader/makefile"
-	"github.com/terrella-go/terrella/sim/compose/reader/tree"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/makefile"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/tree"
 )
 
 // make follows the recipes that make would run.

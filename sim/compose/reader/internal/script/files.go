@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/terrella-go/terrella/sim/compose/reader/stack"
-	"github.com/terrella-go/terrella/sim/compose/reader/tree"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/stack"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/tree"
 )
 
 // read returns the contents of a file, which may be unknown. It fails if the file surely does not exist.

@@ -4,10 +4,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/terrella-go/terrella/sim/compose/reader/image"
-	"github.com/terrella-go/terrella/sim/compose/reader/script"
-	"github.com/terrella-go/terrella/sim/compose/reader/tree"
-	"github.com/terrella-go/terrella/sim/compose/reader/treetest"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/image"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/script"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/tree"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/treetest"
 )
 
 const files = treetest.Module + `-- vars.env --

@@ -11,8 +11,8 @@ import (
 	"github.com/moby/buildkit/frontend/dockerfile/shell"
 	"github.com/moby/patternmatcher"
 
-	"github.com/terrella-go/terrella/sim/compose/reader/script"
-	"github.com/terrella-go/terrella/sim/compose/reader/tree"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/script"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/tree"
 )
 
 var (
