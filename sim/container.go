@@ -98,19 +98,13 @@ func (n *Node) launch(s hooks.Step) launch {
 	if len(l.Args) == 0 {
 		l.Args = []string{n.name}
 	}
-	n.machine.Variables, n.machine.Executable = slices.Concat(c.variables, c.Env, s.Env), ""
+	n.machine.Variables, n.machine.Executable = slices.Concat(c.variables, c.Env, s.Env), s.Executable
 	n.machine.Variables = slices.DeleteFunc(n.machine.Variables, func(v string) bool {
 		name, _, _ := strings.Cut(v, "=")
 		return slices.Contains(s.Unset, name)
 	})
-	if s.Func != nil {
-		return l
-	}
-	l.linked = link.Find(link.Program(s.Program))
-	if name := l.Args[0]; path.IsAbs(name) {
-		n.machine.Executable = name
-	} else if strings.Contains(name, "/") {
-		n.machine.Executable = path.Join("/", l.Dir, name)
+	if s.Func == nil {
+		l.linked = link.Find(link.Program(s.Program))
 	}
 	return l
 }

@@ -48,13 +48,14 @@ type Step struct {
 	Program Program
 	// Func runs with the variables of the test's packages, like the boot function of a node. It is given
 	// a *sim.Node. An error is the same as an exit code other than 0.
-	Func    func(ctx context.Context, node any) error
-	Args    []string // os.Args
-	Env     []string // in addition to the container's
-	Unset   []string // names of variables that it lacks
-	Dir     string   // "" for the container's
-	Until   bool     // it is repeated each second until it succeeds
-	MayFail bool     // the next step runs even if it fails
+	Func       func(ctx context.Context, node any) error
+	Args       []string // os.Args
+	Executable string   // the absolute path at which a Program finds itself; "" for the usual one
+	Env        []string // in addition to the container's
+	Unset      []string // names of variables that it lacks
+	Dir        string   // "" for the container's
+	Until      bool     // it is repeated each second until it succeeds
+	MayFail    bool     // the next step runs even if it fails
 }
 
 // A Program names a main package, as World.Main of package sim does.

@@ -52,7 +52,7 @@ func (o *options) choose(all []*service) (chosen []*service, notes []string, err
 		chosen = append(chosen, s)
 	}
 	if chosen == nil {
-		r.lines = append(r.lines, "it has no service to start; compose.Profiles turns profiles on")
+		r.lines = append(r.lines, "no service is left to start")
 	}
 	if r.lines != nil {
 		return nil, nil, r

@@ -64,6 +64,9 @@ func prepare(from *stack.Service) *service {
 		for _, command := range missing {
 			s.problem("", "it runs %s, which a world can't: that is neither built from Go nor installed", command)
 		}
+		for i, step := range translated {
+			translated[i].Executable = s.executable(step)
+		}
 		s.container.Steps = translated
 		var err error
 		if s.container.Files, err = imageOf(s.Files); err != nil {
@@ -72,6 +75,20 @@ func prepare(from *stack.Service) *service {
 	}
 	s.prepareHealth()
 	return s
+}
+
+// executable returns where the files of the service have the Go program of a step, "" if they lack it.
+func (s *service) executable(step hooks.Step) (found string) {
+	name := step.Args[0]
+	if strings.Contains(name, "/") && !path.IsAbs(name) {
+		name = path.Join("/", cmp.Or(step.Dir, s.Dir), name)
+	}
+	for _, f := range s.Files {
+		if step.Func == nil && f.Mode.IsRegular() && (f.Path == name || path.Base(f.Path) == name && f.Mode&0o100 != 0) {
+			found = f.Path
+		}
+	}
+	return found
 }
 
 // isCalled reports whether the service, or one of its replicas, has a name.

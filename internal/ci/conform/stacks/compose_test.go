@@ -74,7 +74,9 @@ func TestOptionsRemoveTheProblems(t *testing.T) {
 
 func TestFailuresOfStacks(t *testing.T) {
 	up := func(profile string, options ...compose.Option) func(*sim.World) {
-		return func(w *sim.World) { compose.Up(w, "testdata/broken.yaml", append(options, compose.Profiles(profile))...) }
+		return func(w *sim.World) {
+			compose.Up(w, "testdata/broken.yaml", append(options, compose.Profiles(profile))...)
+		}
 	}
 	for name, c := range map[string]struct {
 		world func(*sim.World)
@@ -84,7 +86,7 @@ func TestFailuresOfStacks(t *testing.T) {
 		"gives up":   {up("gives-up"), []string{"no restart policy", "not yet"}},
 		"never runs": {up("gives-up", compose.Restart()), []string{"node gives-up is not ready", "not yet"}},
 		"few tries":  {up("few-tries"), []string{"stays down after 2 restarts"}},
-		"nothing":    {up("none"), []string{"no service to start"}},
+		"nothing":    {up("none"), []string{"every service needs a profile"}},
 		"misspelt":   {up("unhealthy", compose.Skip("unhealty")), []string{`"unhealty", which is not among these: unhealthy`}},
 		"no file":    {func(w *sim.World) { compose.Up(w, "gone.yaml") }, []string{"gone.yaml"}},
 	} {
