@@ -48,13 +48,14 @@ type Step struct {
 	Program Program
 	// Func runs with the variables of the test's packages, like the boot function of a node. It is given
 	// a *sim.Node. An error is the same as an exit code other than 0.
-	Func    func(ctx context.Context, node any) error
-	Args    []string // os.Args
-	Env     []string // in addition to the container's
-	Unset   []string // names of variables that it lacks
-	Dir     string   // "" for the container's
-	Until   bool     // it is repeated each second until it succeeds
-	MayFail bool     // the next step runs even if it fails
+	Func       func(ctx context.Context, node any) error
+	Args       []string // os.Args
+	Executable string   // the absolute path at which a Program finds itself; "" for the usual one
+	Env        []string // in addition to the container's
+	Unset      []string // names of variables that it lacks
+	Dir        string   // "" for the container's
+	Until      bool     // it is repeated each second until it succeeds
+	MayFail    bool     // the next step runs even if it fails
 }
 
 // A Program names a main package, as World.Main of package sim does.
@@ -94,6 +95,9 @@ var RunBeside func(node any, s Step, limit time.Duration) error
 // Need says which programs a *sim.World is going to run. If the test binary lacks one, Need does not return: the
 // binary is linked with all of them, and starts again.
 var Need func(world any, programs ...Program)
+
+// FailOn ends the world of a *sim.Node with a failure of that node.
+var FailOn func(node any, message string)
 
 // Refuse ends the test of a *sim.World that can't be set up. That is no failure to minimize or to keep.
 var Refuse func(world any, reason string)

@@ -1,6 +1,8 @@
 package compose
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -8,6 +10,7 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/reexec"
+	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/internal/stack"
 )
@@ -70,6 +73,9 @@ func (s *Stack) load() ([]*service, error) {
 		return nil, p.err
 	}
 	chosen, notes, err := s.options.choose(p.services)
+	if r := new(refusal); errors.As(err, &r) {
+		worker.Leave(worker.Note{Refused: r.Error(), Remedies: r.remedies})
+	}
 	for _, note := range slices.Concat(p.notes, notes) {
 		if _, told := p.told.LoadOrStore(note, true); !told {
 			reexec.Notify("compose: " + note + "\n")
@@ -99,6 +105,7 @@ func (s *Stack) start(r *running) {
 		return
 	}
 	for _, replica := range c.Replicas(r.Replicas) {
+		replica.Env = append([]string{"HOSTNAME=" + cmp.Or(replica.Hostname, replica.Name)}, replica.Env...)
 		if r.server != nil {
 			r.nodes = append(r.nodes, r.server.Start(w, replica))
 		} else {
@@ -108,7 +115,7 @@ func (s *Stack) start(r *running) {
 	close(r.started)
 	for _, n := range r.nodes {
 		if err := s.await(r, n, false); err != nil {
-			w.Fatal(err)
+			hooks.FailOn(n, err.Error())
 		}
 	}
 }
@@ -132,7 +139,7 @@ func (s *Stack) await(r *running, n *sim.Node, patient bool) (err error) {
 	switch {
 	case r.job:
 		err = awaitEnd(s.world, n)
-	case r.health != nil && !slices.Contains(s.options.ignored[r.Name], "healthcheck"):
+	case s.checks(r):
 		err = r.awaitHealth(s.world, n, patient)
 	case r.server == nil:
 		err = r.awaitStart(s.world, n)
@@ -171,6 +178,31 @@ func (s *Stack) Nodes(services ...string) (nodes []*sim.Node) {
 		nodes = append(nodes, r.nodes...)
 	}
 	return nodes
+}
+
+// Healthy runs each health check once, and returns the first error. A service without a check has to run, or to have
+// ended well. Give it to [sim.World.Eventually].
+func (s *Stack) Healthy() error {
+	for _, r := range s.running {
+		for _, n := range r.nodes {
+			var err error
+			switch {
+			case s.checks(r) && !r.job:
+				err = r.checkHealth(n)
+			case !n.Running() && !hooks.Succeeded(n):
+				err = errors.New("its process does not run")
+			}
+			if err != nil {
+				return fmt.Errorf("node %s is unhealthy: %w", n.Name(), err)
+			}
+		}
+	}
+	return nil
+}
+
+// checks reports whether the health check of a service runs.
+func (s *Stack) checks(r *running) bool {
+	return r.health != nil && s.options.replaced[r.Name] == nil && !slices.Contains(s.options.ignored[r.Name], "healthcheck")
 }
 
 // Upgrade is a rolling upgrade, or a rollback, to the Go programs of a git revision. The revision "" is the working

@@ -21,11 +21,16 @@ type options struct {
 }
 
 // reading is what decides how the files are read.
-type reading struct{ files, profiles, variables []string }
+type reading struct{ files, envFiles, profiles, variables []string }
 
 // File adds a compose file, as a further -f does. The override file is then not read by itself.
 func File(path string) Option {
 	return Option{func(o *options) { o.files = append(o.files, path) }}
+}
+
+// EnvFile fills in the compose file from another file than .env, as --env-file does.
+func EnvFile(path string) Option {
+	return Option{func(o *options) { o.envFiles = append(o.envFiles, path) }}
 }
 
 // Profiles starts the services of these profiles too.
@@ -49,7 +54,7 @@ func Version(revision string) Option {
 // a policy, a program that gives up fails the world.
 func Restart() Option { return Option{func(o *options) { o.restart = true }} }
 
-// Skip leaves services out. Those that depend on them start all the same.
+// Skip leaves services out. The name of a replica stands for its service. Those that depend on them start all the same.
 func Skip(services ...string) Option {
 	return Option{func(o *options) {
 		o.skipped, o.named = append(o.skipped, services...), append(o.named, services...)
@@ -80,4 +85,4 @@ func optionsOf(path string, list []Option) *options {
 	return o
 }
 
-func (o *options) skips(service string) bool { return slices.Contains(o.skipped, service) }
+func (o *options) skips(s *service) bool { return slices.ContainsFunc(o.skipped, s.isCalled) }

@@ -11,8 +11,8 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/types"
 
-	"github.com/terrella-go/terrella/sim/compose/reader/script"
-	"github.com/terrella-go/terrella/sim/compose/reader/tree"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/script"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/tree"
 )
 
 // needless are places that a node does without: the host's time zone, and the caches of tools.
@@ -51,7 +51,8 @@ func (s *service) mounts() {
 	}
 	for _, v := range volumes {
 		switch v.Target = tree.Abs("/", v.Target); {
-		case below(v.Target, needless):
+		case below(v.Target, needless), slices.Contains(s.Env, "GOCACHE="+v.Target),
+			slices.Contains(s.Env, "GOMODCACHE="+v.Target):
 		case v.Type == types.VolumeTypeBind:
 			add(v.Target, s.bind(v))
 		case v.Type == types.VolumeTypeVolume:

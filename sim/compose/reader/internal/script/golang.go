@@ -15,7 +15,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/sim/compose/reader/tree"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/tree"
 )
 
 // buildFlags are those flags of go build that take a value.
@@ -74,7 +74,7 @@ func (sh *shell) golang(args []string) int {
 		}
 		return sh.step(args, nil)
 	case "generate":
-		sh.skip(args)
+		add(&sh.Log.Skipped, brief(args))
 	case "test":
 		if sh.mode != building {
 			return sh.step(args, nil)

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/terrella-go/terrella/sim/compose/reader/makefile"
-	"github.com/terrella-go/terrella/sim/compose/reader/tree"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/makefile"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/tree"
 )
 
 // make follows the recipes that make would run.
@@ -20,6 +20,9 @@ func (sh *shell) make(args []string) int {
 		if name == "" && sh.Files.Get(sh.abs(usual)) != nil {
 			name = usual
 		}
+	}
+	if name == "" && sh.Files.Unsure(sh.abs("Makefile")) {
+		return sh.step(args, nil)
 	}
 	var goals, settings []string
 	for _, w := range words {
