@@ -1,0 +1,88 @@
+package main
+
+import (
+	"bytes"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// start returns a function that asks a new broker, which has the journal in a directory.
+func start(t *testing.T, dir string) func(kmsg.Request) kmsg.Response {
+	b, err := open(config{dir: dir, autoCreate: true, partitions: 2, maxMessage: 1000})
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := b.pipes.dial()
+	return func(r kmsg.Request) kmsg.Response {
+		t.Helper()
+		frame, err := b.answer(p, listener{host: "outside", port: 1}, encodeRequest(header{}, r))
+		if b.settle(); err != nil {
+			t.Fatal(err)
+		}
+		response := r.ResponseKind()
+		if err := response.ReadFrom(frame[8:]); err != nil {
+			t.Fatal(err)
+		}
+		return response
+	}
+}
+
+func TestRefusedCommitsAreNotRepeated(t *testing.T) {
+	dir := t.TempDir()
+	ask := start(t, dir)
+	topics := &kmsg.MetadataRequest{Version: 1, Topics: []kmsg.MetadataRequestTopic{{Topic: new("t")}}}
+	if m := ask(topics).(*kmsg.MetadataResponse); m.Brokers[0].Host != "outside" || len(m.Topics[0].Partitions) != 2 {
+		t.Fatalf("the metadata are %+v", m)
+	}
+	commit := func(generation int32, offset int64) {
+		partitions := []kmsg.OffsetCommitRequestTopicPartition{{Offset: offset}}
+		ask(&kmsg.OffsetCommitRequest{
+			Version: 2, Group: "g", Generation: generation,
+			Topics: []kmsg.OffsetCommitRequestTopic{{Topic: "t", Partitions: partitions}},
+		})
+	}
+	commit(-1, 5)
+	commit(3, 9) // there is no such generation
+
+	ask = start(t, dir)
+	for group, want := range map[string]int64{"g": 5, "unknown": -1} {
+		for version := range int16(6) {
+			asked := []kmsg.OffsetFetchRequestTopic{{Topic: "t", Partitions: []int32{0}}}
+			r := ask(&kmsg.OffsetFetchRequest{Version: version, Group: group, Topics: asked}).(*kmsg.OffsetFetchResponse)
+			if len(r.Topics) != 1 || r.Topics[0].Partitions[0].Offset != want || r.Topics[0].Partitions[0].ErrorCode != 0 {
+				t.Errorf("the group %s has %+v; want the offset %d", group, r, want)
+			}
+		}
+	}
+	beat := ask(&kmsg.HeartbeatRequest{Group: "unknown", MemberID: "m"}).(*kmsg.HeartbeatResponse)
+	if beat.ErrorCode != kerr.UnknownMemberID.Code {
+		t.Errorf("a heartbeat gets %v", kerr.ErrorForCode(beat.ErrorCode))
+	}
+}
+
+// The journal holds what is decoded and encoded, so that must be readable.
+func FuzzDecodeRequest(f *testing.F) {
+	f.Add(encodeRequest(header{}, createTopic("t", 1)))
+	f.Add(encodeRequest(header{7, new("client")}, &kmsg.EndTxnRequest{Version: 4}))
+	f.Fuzz(func(t *testing.T, frame []byte) {
+		readFrame(bytes.NewReader(frame))
+		if h, r, err := decodeRequest(frame); err == nil {
+			if _, _, err := decodeRequest(encodeRequest(h, r)); err != nil {
+				t.Error(err)
+			}
+		}
+	})
+}
+
+func FuzzFlags(f *testing.F) {
+	f.Add("orders:3:compact")
+	f.Add(":9092=kafka:9092")
+	f.Fuzz(func(t *testing.T, text string) {
+		parseListener(text)
+		if r, err := parseTopic(text); err == nil && r.Topics[0].NumPartitions < 1 {
+			t.Errorf("%q has no partitions", text)
+		}
+	})
+}
