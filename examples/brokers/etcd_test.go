@@ -20,16 +20,14 @@ func TestEtcdInStorms(t *testing.T) {
 	sim.Config{Runs: runs()}.Test(t, etcdWorld(storm))
 }
 
-func TestEtcdLosesWithoutFsync(t *testing.T) {
+func TestEtcdLosesWithItsDisk(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: builds etcd")
 	}
-	crash := func(w *sim.World, s *services.Server) {
-		w.Run(5 * time.Second)
-		s.Crash()
-		s.Restart()
-	}
-	sim.Config{Planted: true}.Test(t, etcdWorld(crash, services.Setting("unsafe-no-fsync", "true")))
+	sim.Config{Planted: true}.Test(t, etcdWorld(func(w *sim.World, _ *services.Server) {
+		w.Inject(sim.Plan{"wipe etcd at 5s for 1s"})
+		w.Run(10 * time.Second)
+	}))
 }
 
 func TestEtcdCluster(t *testing.T) {

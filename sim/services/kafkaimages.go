@@ -2,6 +2,7 @@ package services
 
 import (
 	"cmp"
+	"context"
 	"maps"
 	"net"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/services/internal/tools"
 )
 
@@ -218,6 +220,15 @@ var redpandaSettings = map[string]string{
 func readRedpanda(r *reading) {
 	// Compose files often have a flag and its value in one element.
 	r.command = strings.Fields(strings.Join(r.command, " "))
+	// The image's entrypoint is rpk, so a job needs only its arguments.
+	if args := r.command; len(args) > 0 && (args[0] == "topic" || args[0] == "cluster") {
+		job := func(ctx context.Context, _ any) error { return tools.Rpk(ctx, append([]string{"rpk"}, args...)) }
+		r.server.Start = func(w *sim.World, c hooks.Container) *sim.Node {
+			c.Steps = []hooks.Step{{Func: job}}
+			return hooks.StartContainer(w, c).(*sim.Node)
+		}
+		return
+	}
 	a := tools.Parse(r.arguments("entrypoint.sh", "rpk", "redpanda", "start"), "overprovisioned check")
 	if len(a.Words) > 0 {
 		r.refuseCommand(r.command)

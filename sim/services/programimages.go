@@ -3,12 +3,12 @@ package services
 import (
 	"fmt"
 	"io/fs"
-	"os"
 	"path"
 	"slices"
 	"strings"
 
 	"github.com/terrella-go/terrella/disk"
+	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/internal/image"
@@ -137,7 +137,7 @@ func (r *reading) text(f stack.File) string {
 
 func contentsOf(f stack.File) ([]byte, error) {
 	if f.Source != "" {
-		return os.ReadFile(f.Source)
+		return outside.ReadFile(f.Source, 1<<30)
 	}
 	return f.Data, nil
 }
@@ -166,6 +166,7 @@ func addFile(d *disk.Disk, f stack.File) error {
 	if err := d.MkdirAll(path.Dir(name), 0o755); err != nil {
 		return err
 	}
+	d.Remove(name) // an earlier file may have the name
 	if f.Mode&fs.ModeSymlink != 0 {
 		return d.Symlink(string(data), name)
 	}
@@ -176,7 +177,7 @@ func addFile(d *disk.Disk, f stack.File) error {
 func (r *reading) runs(p hooks.Program, fresh func(*hooks.Container) kind) {
 	r.server.Programs = []hooks.Program{p}
 	r.server.Start = func(w *sim.World, c hooks.Container) *sim.Node {
-		if c.Dir, c.Tmpfs = r.Dir, r.Tmpfs; len(r.Steps) > 0 {
+		if len(r.Steps) > 0 {
 			c.Env = slices.Concat(c.Env, r.Steps[len(r.Steps)-1].Env)
 		}
 		k := fresh(&c)

@@ -27,7 +27,7 @@ func (g *goServer) stepOf(p hooks.Program, name string) hooks.Step {
 
 // supervise has the server start again when it gives up, and returns its files.
 func (g *goServer) supervise(s *Server) (*hooks.Image, error) {
-	s.container.Restart = hooks.RestartOnFailure
+	s.container.Restart = max(s.container.Restart, hooks.RestartOnFailure)
 	return g.files, nil
 }
 
