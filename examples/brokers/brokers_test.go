@@ -5,6 +5,9 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
+	"os"
+	"os/exec"
+	"regexp"
 	"slices"
 	"sync"
 	"testing"
@@ -94,5 +97,24 @@ func strictDisks(w *sim.World) { w.SetDisks(disk.Options{Personality: disk.Stric
 func must(w *sim.World, err error) {
 	if err != nil {
 		w.Fatal(err)
+	}
+}
+
+// Two processes run the same worlds of Kafka and S3.
+func TestSeedsAreTheSameRuns(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: starts the tests twice more")
+	}
+	hashes := func() []string {
+		cmd := exec.Command(os.Args[0], "-test.v", "-test.run=^Test(Kafka|S3)InStorms$", "-sim.runs=4")
+		out, err := cmd.CombinedOutput()
+		found := regexp.MustCompile(`schedule hash .*`).FindAllString(string(out), -1)
+		if err != nil || len(found) < 2 {
+			t.Fatalf("%v\n%s", err, out)
+		}
+		return found[len(found)-2:] // tests start again when a server is linked
+	}
+	if first, second := hashes(), hashes(); !slices.Equal(first, second) {
+		t.Errorf("the hashes are %q, and then %q", first, second)
 	}
 }

@@ -70,10 +70,13 @@ func withJetStream(s *services.Server, use func(jetstream.JetStream) error) erro
 	return use(js)
 }
 
-// readStream notes each message by its number.
+// readStream notes each message by its number. It fails if the stream takes no new one.
 func readStream(ctx context.Context, js jetstream.JetStream, found map[string]string) error {
 	stream, err := js.Stream(ctx, "events")
 	if err != nil {
+		return err
+	}
+	if _, err := js.Publish(ctx, "events", nil); err != nil {
 		return err
 	}
 	for i := range stream.CachedInfo().State.LastSeq {

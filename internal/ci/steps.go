@@ -25,7 +25,7 @@ var moduleTiers = map[string]*tier{
 	"examples/deposed": examples, "examples/goleveldb": examples, "examples/hashiraft": examples,
 	"examples/lease": examples, "examples/nethttp": examples, "examples/queue": examples, "examples/twophase": examples,
 	"examples/grpc": long, "examples/pebble": long, "examples/real": long, "examples/sqlite": long,
-	"examples/databases": databases,
+	"examples/databases": databases, "examples/brokers": examples, "sim/services/servers": servers,
 }
 
 // steps returns all steps, in the order in which they begin.

@@ -43,7 +43,9 @@ func (k *nats) prepare(s *Server) (_ *hooks.Image, err error) {
 		return nil, err
 	}
 	if k.at = o.value("port", "4222"); k.files == nil { // no image has set the server up
-		config := fmt.Appendf(nil, "jetstream { sync_interval: %q }\n", o.value("sync_interval", "always"))
+		// Without a limit the server takes the room that is free at its start, which may be none.
+		const format = "jetstream { max_file_store: 1TB, sync_interval: %q }\n"
+		config := fmt.Appendf(nil, format, o.value("sync_interval", "always"))
 		if k.files, err = natsFiles([]stack.File{{Path: "/etc/nats.conf", Mode: 0o644, Data: config}}); err != nil {
 			return nil, err
 		}

@@ -1,0 +1,108 @@
+package services
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/terrella-go/terrella/sim/internal/image"
+	"github.com/terrella-go/terrella/sim/internal/stack"
+)
+
+// prepareImage prepares a service. Its variables and the words of its command have spaces between them.
+func prepareImage(name, env, command string, files ...stack.File) image.Server {
+	bare, tag, _ := strings.Cut(name, ":")
+	at := slices.IndexFunc(image.Kinds, func(k image.Kind) bool { return slices.Contains(k.Names, bare) })
+	s := &stack.Service{Image: name, Env: strings.Fields(env), Command: strings.Fields(command), Files: files}
+	return image.Kinds[at].Prepare(s, tag)
+}
+
+func TestWhatStandInsLackIsSaid(t *testing.T) {
+	for _, c := range []struct{ image, env, command, problem, note string }{
+		{"apache/kafka", "", "", "", "advertises only localhost"},
+		{"confluentinc/confluent-local", "", "", "", "advertises only localhost"},
+		{"bitnami/kafka", "KAFKA_CFG_LOG_RETENTION_MS=1 KAFKA_HEAP_OPTS=-Xmx1g", "", "", "no effect: log.retention.ms]"},
+		{"bitnami/kafka", "KAFKA_CFG_LISTENERS=SASL_SSL://:9092", "", "uses SASL_SSL", ""},
+		{"apache/kafka", "KAFKA_LISTENERS=A://:1 KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=A:SSL", "", "A uses SSL", ""},
+		{"apache/kafka", "KAFKA_LISTENERS=A://host", "", "want a name", ""},
+		{"apache/kafka", "KAFKA_CONTROLLER_QUORUM_VOTERS=1@a:1,2@b:1", "", "several voters", ""},
+		{"apache/kafka", "KAFKA_NUM_PARTITIONS=many", "", "want a number", ""},
+		{"confluentinc/cp-kafka", "KAFKA_BROKER_ID=2 KAFKA_ZOOKEEPER_CONNECT=z", "", "is broker 2", ""},
+		{"confluentinc/cp-kafka", "", "bash -c setup", "can't run", ""},
+		{"wurstmeister/kafka", "KAFKA_CREATE_TOPICS=a:1:1,b:2:1:compact", "", "", ""},
+		{"wurstmeister/kafka", "KAFKA_CREATE_TOPICS=a:0:1", "", "has 0 partitions", ""},
+		{"redpandadata/redpanda", "", "redpanda start --seeds a:33145", "joins a cluster", ""},
+		{"redpandadata/redpanda", "", "redpanda start --set redpanda.enable_sasl=true", "sets enable_sasl", ""},
+		{"minio/minio", "MINIO_REGION=a", "server /data", "", "no effect: MINIO_REGION"},
+		{"minio/minio", "MINIO_DOMAIN=a", "server /data", "bucket in the path", ""},
+		{"minio/minio", "", "server http://minio{1...4}/data", "one of several", ""},
+		{"minio/minio", "", "", `want "server"`, ""},
+		{"bitnami/minio", "MINIO_DEFAULT_BUCKETS=one:public,two", "", "", ""},
+		{"bitnami/minio", "MINIO_DEFAULT_BUCKETS=A", "", "no name of a bucket", ""},
+		{"localstack/localstack", "SERVICES=s3", "", "", ""},
+		{"localstack/localstack", "SERVICES=s3,sqs", "", "only s3", ""},
+		{"nats:2.9", "", "-js", "", "the tag is 2.9"},
+		{"bitnami/etcd", "ETCD_ROOT_PASSWORD=a", "", "ETCD_ROOT_PASSWORD", ""},
+	} {
+		s := prepareImage(c.image, c.env, c.command)
+		problems, notes := fmt.Sprint(s.Problems), fmt.Sprint(s.Notes)
+		if !strings.Contains(problems, c.problem) || c.problem == "" && s.Problems != nil ||
+			!strings.Contains(notes, c.note) {
+			t.Errorf("%+v has the problems %s and the notes %s", c, problems, notes)
+		}
+	}
+}
+
+func TestListenersOfKafka(t *testing.T) {
+	for text, want := range map[string]string{
+		"": "[{9092  9092}]",
+		"advertised.host.name = k\nadvertised.port=1": "[{9092 k 1}]",
+		"advertised.listeners=A://k:1,\\\n  B://l:2":  "[{1 k 1} {2 l 2}]",
+		"listeners=A://0.0.0.0:1,CONTROLLER://:2,b://:3\n#advertised.listeners=A://no:1\nadvertised.listeners=B://l:4": "" +
+			"[{1  1} {3 l 4}]",
+	} {
+		if got := fmt.Sprint(parseProperties(text).listeners(new(reading))); got != want {
+			t.Errorf("%q has the listeners %s; want %s", text, got, want)
+		}
+	}
+}
+
+func TestOptionsOfBrokersAreChecked(t *testing.T) {
+	for _, c := range []struct {
+		kind   kind
+		option Option
+		want   string
+	}{
+		{new(kafka), Bucket("abc"), "Kafka has no option Bucket"},
+		{new(kafka), Topic("a b", 1), "no name of a topic"},
+		{new(kafka), Topic("a", 0), "has 0 partitions"},
+		{new(kafka), Setting("log.dirs", "/a"), "no setting log.dirs"},
+		{new(s3), Bucket("a"), "no name of a bucket"},
+		{new(s3), Setting("fsync", "off"), `want "true" or "false"`},
+		{new(nats), Setting("config", "a"), "belongs to this package"},
+		{new(etcd), Topic("a", 1), "etcd has no option Topic"},
+	} {
+		_, err := (&Server{kind: c.kind}).prepare([]Option{c.option})
+		if err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("got %v, want an error with %q", err, c.want)
+		}
+	}
+}
+
+func FuzzImagesOfPrograms(f *testing.F) {
+	f.Add("KAFKA_LISTENERS=A://:1 KAFKA_CREATE_TOPICS=a:1", "server /data --address :1", "listeners=B://b:2")
+	f.Add("SERVICES=s3 ETCD_LISTEN_CLIENT_URLS=%", "-c a --set =", "awslocal s3 mb s3://abc")
+	f.Fuzz(func(t *testing.T, env, command, text string) {
+		for _, name := range strings.Fields(`apache/kafka redpandadata/redpanda zookeeper minio/minio bitnami/minio
+			localstack/localstack nats bitnami/etcd`) {
+			var files []stack.File
+			for _, path := range []string{"/server.properties", "/etcd.yaml", "/etc/localstack/init/ready.d/a.sh"} {
+				files = append(files, stack.File{Path: path, Mode: 0o644, Data: []byte(text)})
+			}
+			if prepareImage(name, env, command, files...).Start == nil {
+				t.Errorf("%s can't start, even if its problems are ignored", name)
+			}
+		}
+	})
+}
