@@ -20,7 +20,8 @@ func TestJobsSetUpStandIns(t *testing.T) {
 			must(w, err)
 			defer c.Close()
 			must(w, c.ProduceSync(context.Background(), record("orders", "a")).FirstErr())
-			if topics, err := kadm.NewClient(c).ListTopics(context.Background()); len(topics["orders"].Partitions) != 3 {
+			topics, err := kadm.NewClient(c).ListTopics(context.Background())
+			if len(topics["orders"].Partitions) != 3 {
 				w.Fatalf("%s has the topics %v, with the error %v", address, topics, err)
 			}
 		}

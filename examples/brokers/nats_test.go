@@ -17,7 +17,10 @@ func TestNATSInStorms(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: builds nats-server")
 	}
-	sim.Config{Runs: runs()}.Test(t, natsWorld(storm))
+	sim.Config{Runs: runs()}.Test(t, natsWorld(func(w *sim.World, s *services.Server) {
+		storm(w, s)
+		s.Restart() // a stream that has met an error of the disk takes no messages until then
+	}))
 }
 
 func TestNATSLosesByItsOwnDefault(t *testing.T) {

@@ -29,7 +29,8 @@ func s3World(t trouble, options ...services.Option) func(*sim.World) {
 		w.Client(func(ctx context.Context, n *sim.Node) {
 			c := storeClient(s).Client
 			repeat(ctx, n, func(key string) {
-				_, err := c.PutObject(ctx, "files", key, strings.NewReader(key), int64(len(key)), minio.PutObjectOptions{})
+				body := strings.NewReader(key)
+				_, err := c.PutObject(ctx, "files", key, body, body.Size(), minio.PutObjectOptions{})
 				if err == nil && !strings.HasSuffix(key, "3") {
 					l.acknowledge(key, key)
 				} else if err == nil && c.RemoveObject(ctx, "files", key, minio.RemoveObjectOptions{}) == nil {

@@ -36,7 +36,7 @@ const idleProperties = `node.id broker.id broker.rack process.roles controller. 
 
 func readConfluentLocal(r *reading) {
 	readBroker(r, properties{
-		"listeners":            "PLAINTEXT://localhost:29092,CONTROLLER://localhost:29093,PLAINTEXT_HOST://0.0.0.0:9092",
+		"listeners":            "PLAINTEXT://:29092,CONTROLLER://:29093,PLAINTEXT_HOST://:9092",
 		"advertised.listeners": "PLAINTEXT://localhost:29092,PLAINTEXT_HOST://localhost:9092",
 	})
 }
@@ -54,7 +54,8 @@ func readKafka(r *reading) {
 
 // readBroker adds the variables of a service to some settings, and has the service run such a broker.
 func readBroker(r *reading, p properties) {
-	if args := r.arguments("run", "run.sh", "entrypoint.sh", "start-kafka.sh", "__cacert_entrypoint.sh"); len(args) > 0 {
+	args := r.arguments("run", "run.sh", "entrypoint.sh", "start-kafka.sh", "__cacert_entrypoint.sh")
+	if len(args) > 0 {
 		r.refuseCommand(args)
 	}
 	dotted := strings.NewReplacer("___", "-", "__", "_", "_", ".")

@@ -20,6 +20,8 @@ import (
 //
 // [Setting] gives the server a flag, such as "user" or "routes". JetStream syncs each write. With
 // Setting("sync_interval", "2m") it does what it does by default, and a power failure loses recent messages.
+//
+// A stream that has met an error of the disk takes no messages until the server starts again.
 func NATS(w *sim.World, name string, options ...Option) *Server {
 	return start(w, name, new(nats), options)
 }

@@ -22,7 +22,7 @@ func TestWhatStandInsLackIsSaid(t *testing.T) {
 	for _, c := range []struct{ image, env, command, problem, note string }{
 		{"apache/kafka", "", "", "", "advertises only localhost"},
 		{"confluentinc/confluent-local", "", "", "", "advertises only localhost"},
-		{"bitnami/kafka", "KAFKA_CFG_LOG_RETENTION_MS=1 KAFKA_HEAP_OPTS=-Xmx1g", "", "", "no effect: log.retention.ms]"},
+		{"bitnami/kafka", "KAFKA_CFG_LOG_RETENTION_MS=1 KAFKA_OPTS=-Da", "", "", "no effect: log.retention.ms]"},
 		{"bitnami/kafka", "KAFKA_CFG_LISTENERS=SASL_SSL://:9092", "", "uses SASL_SSL", ""},
 		{"apache/kafka", "KAFKA_LISTENERS=A://:1 KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=A:SSL", "", "A uses SSL", ""},
 		{"apache/kafka", "KAFKA_LISTENERS=A://host", "", "want a name", ""},
@@ -57,10 +57,9 @@ func TestWhatStandInsLackIsSaid(t *testing.T) {
 func TestListenersOfKafka(t *testing.T) {
 	for text, want := range map[string]string{
 		"": "[{9092  9092}]",
-		"advertised.host.name = k\nadvertised.port=1": "[{9092 k 1}]",
-		"advertised.listeners=A://k:1,\\\n  B://l:2":  "[{1 k 1} {2 l 2}]",
-		"listeners=A://0.0.0.0:1,CONTROLLER://:2,b://:3\n#advertised.listeners=A://no:1\nadvertised.listeners=B://l:4": "" +
-			"[{1  1} {3 l 4}]",
+		"advertised.host.name = k\nadvertised.port=1":                                               "[{9092 k 1}]",
+		"advertised.listeners=A://k:1,\\\n  B://l:2":                                                "[{1 k 1} {2 l 2}]",
+		"listeners=A://0.0.0.0:1,CONTROLLER://:2,b://:3\nadvertised.listeners=B://l:4\n#listeners=": "[{1  1} {3 l 4}]",
 	} {
 		if got := fmt.Sprint(parseProperties(text).listeners(new(reading))); got != want {
 			t.Errorf("%q has the listeners %s; want %s", text, got, want)

@@ -58,7 +58,8 @@ func readBitnamiMinIO(r *reading) {
 }
 
 // idleMinIO are parts of the names of variables that are honoured, or that no client of S3 notices.
-const idleMinIO = "ROOT_ ACCESS_KEY SECRET_KEY BROWSER CONSOLE PROMETHEUS UPDATE ADDRESS PORT_NUMBER VOLUMES DISTRIBUTED"
+const idleMinIO = `ROOT_ ACCESS_KEY SECRET_KEY BROWSER CONSOLE PROMETHEUS UPDATE MINIO_ADDRESS PORT_NUMBER VOLUMES
+	DISTRIBUTED`
 
 func runsMinIO(r *reading, port string, buckets, ignored []string) {
 	for _, name := range slices.Sorted(maps.Keys(r.env)) {
@@ -69,7 +70,7 @@ func runsMinIO(r *reading, port string, buckets, ignored []string) {
 			if !strings.Contains(r.Image, "bitnami") {
 				r.note("MINIO_DEFAULT_BUCKETS makes buckets here, but only Bitnami's image knows it")
 			}
-			for _, element := range strings.FieldsFunc(value, func(c rune) bool { return strings.ContainsRune(",; ", c) }) {
+			for _, element := range strings.Fields(strings.NewReplacer(",", " ", ";", " ").Replace(value)) {
 				b, _, _ := strings.Cut(element, ":") // a policy follows
 				buckets = append(buckets, b)
 			}
@@ -89,7 +90,8 @@ func runsMinIO(r *reading, port string, buckets, ignored []string) {
 }
 
 // makesBucket matches the commands with which the scripts of LocalStack make a bucket.
-var makesBucket = regexp.MustCompile(`^aws(?:local)? .*?(?:s3 mb s3://|s3api create-bucket .*?--bucket[ =])([a-z0-9.-]+)`)
+var makesBucket = regexp.MustCompile(
+	`^aws(?:local)? .*?(?:s3 mb s3://|s3api create-bucket .*?--bucket[ =])([a-z0-9.-]+)`)
 
 func readLocalStack(r *reading) {
 	if args := r.arguments("docker-entrypoint.sh"); len(args) > 0 {

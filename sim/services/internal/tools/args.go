@@ -27,7 +27,8 @@ func Parse(args []string, switches string) Args {
 		name, value, ok := strings.Cut(strings.TrimLeft(args[i], "-"), "=")
 		if !ok {
 			value = "true"
-			if !slices.Contains(strings.Fields(switches), name) && i+1 < len(args) && !strings.HasPrefix(args[i+1], "--") {
+			isSwitch := slices.Contains(strings.Fields(switches), name)
+			if !isSwitch && i+1 < len(args) && !strings.HasPrefix(args[i+1], "--") {
 				i++
 				value = args[i]
 			}

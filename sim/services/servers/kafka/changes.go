@@ -49,43 +49,42 @@ func (b *broker) change(p pipe, h header, request kmsg.Request) (kmsg.Response, 
 // repeatable returns a request that has the same effect when no group has members. It has only the parts
 // that succeeded, and names no member.
 func repeatable(request kmsg.Request, response kmsg.Response) kmsg.Request {
-	type partition struct {
-		topic  string
-		number int32
+	type at struct {
+		topic     string
+		partition int32
 	}
-	done := make(map[partition]bool)
+	done := make(map[at]bool)
 	switch r := request.(type) {
 	case *kmsg.OffsetCommitRequest:
 		r.Generation, r.MemberID, r.InstanceID = -1, "", nil
 		for _, t := range response.(*kmsg.OffsetCommitResponse).Topics {
 			for _, p := range t.Partitions {
-				done[partition{t.Topic, p.Partition}] = p.ErrorCode == 0
+				done[at{t.Topic, p.Partition}] = p.ErrorCode == 0
 			}
 		}
 		for i, t := range r.Topics {
-			failed := func(p kmsg.OffsetCommitRequestTopicPartition) bool { return !done[partition{t.Topic, p.Partition}] }
+			failed := func(p kmsg.OffsetCommitRequestTopicPartition) bool { return !done[at{t.Topic, p.Partition}] }
 			r.Topics[i].Partitions = slices.DeleteFunc(t.Partitions, failed)
 		}
 	case *kmsg.TxnOffsetCommitRequest:
 		r.Generation, r.MemberID, r.InstanceID = -1, "", nil
 		for _, t := range response.(*kmsg.TxnOffsetCommitResponse).Topics {
 			for _, p := range t.Partitions {
-				done[partition{t.Topic, p.Partition}] = p.ErrorCode == 0
+				done[at{t.Topic, p.Partition}] = p.ErrorCode == 0
 			}
 		}
 		for i, t := range r.Topics {
-			r.Topics[i].Partitions = slices.DeleteFunc(t.Partitions, func(p kmsg.TxnOffsetCommitRequestTopicPartition) bool {
-				return !done[partition{t.Topic, p.Partition}]
-			})
+			failed := func(p kmsg.TxnOffsetCommitRequestTopicPartition) bool { return !done[at{t.Topic, p.Partition}] }
+			r.Topics[i].Partitions = slices.DeleteFunc(t.Partitions, failed)
 		}
 	case *kmsg.OffsetDeleteRequest:
 		for _, t := range response.(*kmsg.OffsetDeleteResponse).Topics {
 			for _, p := range t.Partitions {
-				done[partition{t.Topic, p.Partition}] = p.ErrorCode == 0
+				done[at{t.Topic, p.Partition}] = p.ErrorCode == 0
 			}
 		}
 		for i, t := range r.Topics {
-			failed := func(p kmsg.OffsetDeleteRequestTopicPartition) bool { return !done[partition{t.Topic, p.Partition}] }
+			failed := func(p kmsg.OffsetDeleteRequestTopicPartition) bool { return !done[at{t.Topic, p.Partition}] }
 			r.Topics[i].Partitions = slices.DeleteFunc(t.Partitions, failed)
 		}
 	case *kmsg.DeleteGroupsRequest:

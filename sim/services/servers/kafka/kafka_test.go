@@ -50,8 +50,9 @@ func TestRefusedCommitsAreNotRepeated(t *testing.T) {
 	for group, want := range map[string]int64{"g": 5, "unknown": -1} {
 		for version := range int16(6) {
 			asked := []kmsg.OffsetFetchRequestTopic{{Topic: "t", Partitions: []int32{0}}}
-			r := ask(&kmsg.OffsetFetchRequest{Version: version, Group: group, Topics: asked}).(*kmsg.OffsetFetchResponse)
-			if len(r.Topics) != 1 || r.Topics[0].Partitions[0].Offset != want || r.Topics[0].Partitions[0].ErrorCode != 0 {
+			request := &kmsg.OffsetFetchRequest{Version: version, Group: group, Topics: asked}
+			r := ask(request).(*kmsg.OffsetFetchResponse)
+			if p := r.Topics[0].Partitions[0]; p.Offset != want || p.ErrorCode != 0 {
 				t.Errorf("the group %s has %+v; want the offset %d", group, r, want)
 			}
 		}

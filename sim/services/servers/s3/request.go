@@ -47,6 +47,11 @@ func (r *request) target() (bucket, key string) {
 	return bucket, key
 }
 
+// completes reports whether the request finishes a multipart upload.
+func (r *request) completes() bool {
+	return r.Method == http.MethodPost && r.Query.Get("uploadId") != ""
+}
+
 // read returns a request with its plain body, and without what belongs to its signature.
 func read(from *http.Request) (*request, *refusal) {
 	r := &request{Method: from.Method, Host: from.Host, Path: from.URL.EscapedPath(), Query: from.URL.Query()}
@@ -70,7 +75,7 @@ func read(from *http.Request) (*request, *refusal) {
 		}
 	}
 	// The checksum of a finished multipart upload is not that of the request's body.
-	if r.Method != http.MethodPost || !r.Query.Has("uploadId") {
+	if !r.completes() {
 		for _, c := range checksums {
 			if want := r.Header.Get(c.header); want != "" && want != c.of(r.body) {
 				return nil, &refusal{http.StatusBadRequest, "BadDigest", "The body does not match " + c.header}

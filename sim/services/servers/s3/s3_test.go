@@ -12,6 +12,8 @@ import (
 // Each request goes to a new server, which has only the journal of the last.
 func TestRequests(t *testing.T) {
 	const chunked = "X-Amz-Content-Sha256=STREAMING-UNSIGNED-PAYLOAD-TRAILER Content-Encoding=aws-chunked"
+	const md5 = "5d41402abc4b2a76b9719d911017c592" // of "hello"
+	const parts = "<c><Part><PartNumber>1</PartNumber><ETag>" + md5 + "</ETag></Part></c>"
 	dir := t.TempDir()
 	for _, c := range []struct {
 		request, body string // a request has a method, a path and headers
@@ -39,6 +41,10 @@ func TestRequests(t *testing.T) {
 		{"GET /box?delimiter=/&marker=a", "", 200, "<Prefix>d/</Prefix>", "<Key>"},
 		{"GET /box?delimiter=/&marker=d/", "", 200, "", "<Prefix>d/</Prefix>"},
 		{"GET /box?prefix=d/&max-keys=1", "", 200, "<IsTruncated>true", "d/2"},
+		{"POST /box/m?uploads", "", 200, "<UploadId>1<", ""},
+		{"PUT /box/m?uploadId=1&partNumber=1", "hello", 200, md5, ""},
+		{"POST /box/m?uploadId=1", parts, 200, md5, ""},
+		{"GET /box/m", "", 200, md5, ""},
 		{"PUT /box?policy", "{}", 204, "", ""},
 		{"GET /box?policy", "", 200, "{}", ""},
 		{"DELETE /box", "", 409, "BucketNotEmpty", ""},

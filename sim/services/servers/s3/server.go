@@ -119,11 +119,16 @@ func (s *server) apply(r *request) *answer {
 		}
 	}
 	s.fake.ServeHTTP(a, inner)
-	if r.Method == http.MethodGet && r.Query.Has("uploads") && a.status == http.StatusNotFound {
-		if s.store.buckets[name] != nil { // it has never had an upload
-			a = newAnswer()
-			xml.NewEncoder(a).Encode(gofakes3.ListMultipartUploadsResult{Bucket: name})
-		}
+	switch b := s.store.buckets[name]; {
+	case r.Method == http.MethodGet && r.Query.Has("uploads") && a.status == http.StatusNotFound && b != nil:
+		a = newAnswer() // the bucket has never had an upload
+		xml.NewEncoder(a).Encode(gofakes3.ListMultipartUploadsResult{Bucket: name})
+	case r.completes() && a.status == http.StatusOK:
+		a.Reset() // it has another ETag than the object
+		xml.NewEncoder(a).Encode(gofakes3.CompleteMultipartUploadResult{
+			Location: "http://" + r.Host + r.Path, Bucket: name, Key: key,
+			ETag: gofakes3.FormatETag(b.objects[key].hash),
+		})
 	}
 	for _, c := range checksums {
 		if sum := r.Header.Get(c.header); sum != "" && r.Method == http.MethodPut {
@@ -146,8 +151,7 @@ func (s *server) check(r *request, name, key string) *refusal {
 	}
 	o, match := b.objects[key], strings.Trim(r.Header.Get("If-Match"), `"`)
 	differs := o != nil && match != "" && match != "*" && `"`+match+`"` != gofakes3.FormatETag(o.hash)
-	completes := r.Method == http.MethodPost && r.Query.Has("uploadId")
-	if differs || completes && o != nil && r.Header.Get("If-None-Match") == "*" {
+	if differs || r.completes() && o != nil && r.Header.Get("If-None-Match") == "*" {
 		return &refusal{http.StatusPreconditionFailed, "PreconditionFailed", "A condition does not hold"}
 	}
 	return nil

@@ -38,7 +38,8 @@ func (s *store) Since(t time.Time) time.Duration { return s.Now().Sub(t) }
 
 func (s *store) ListBuckets() (list []gofakes3.BucketInfo, _ error) {
 	for _, name := range slices.Sorted(maps.Keys(s.buckets)) {
-		list = append(list, gofakes3.BucketInfo{Name: name, CreationDate: gofakes3.NewContentTime(s.buckets[name].created)})
+		created := gofakes3.NewContentTime(s.buckets[name].created)
+		list = append(list, gofakes3.BucketInfo{Name: name, CreationDate: created})
 	}
 	return list, nil
 }
@@ -68,7 +69,8 @@ func (s *store) ForceDeleteBucket(name string) error {
 	return nil
 }
 
-func (s *store) ListBucket(name string, p *gofakes3.Prefix, page gofakes3.ListBucketPage) (*gofakes3.ObjectList, error) {
+func (s *store) ListBucket(name string, p *gofakes3.Prefix,
+	page gofakes3.ListBucketPage) (*gofakes3.ObjectList, error) {
 	objects, list := s.buckets[name].objects, gofakes3.NewObjectList()
 	last, count := page.Marker, int64(0)
 	for _, key := range slices.Sorted(maps.Keys(objects)) {
@@ -200,8 +202,8 @@ func (s *store) CopyObject(from, fromKey, to, key string, _ map[string]string) (
 			headers[name] = s.request.Header.Get(name)
 		}
 	}
-	o := s.put(to, key, source.data, metadata(headers))
-	return gofakes3.CopyObjectResult{ETag: gofakes3.FormatETag(o.hash), LastModified: gofakes3.NewContentTime(s.Now())}, nil
+	etag := gofakes3.FormatETag(s.put(to, key, source.data, metadata(headers)).hash)
+	return gofakes3.CopyObjectResult{ETag: etag, LastModified: gofakes3.NewContentTime(s.Now())}, nil
 }
 
 func (s *store) DeleteObject(name, key string) (result gofakes3.ObjectDeleteResult, _ error) {
