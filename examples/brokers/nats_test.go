@@ -17,7 +17,10 @@ func TestNATSInStorms(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: builds nats-server")
 	}
-	sim.Config{Runs: runs()}.Test(t, natsWorld(storm))
+	sim.Config{Runs: runs()}.Test(t, natsWorld(func(w *sim.World, s *services.Server) {
+		storm(w, s)
+		s.Restart() // a stream that has met an error of the disk takes no messages until then
+	}))
 }
 
 func TestNATSLosesByItsOwnDefault(t *testing.T) {
@@ -70,10 +73,13 @@ func withJetStream(s *services.Server, use func(jetstream.JetStream) error) erro
 	return use(js)
 }
 
-// readStream notes each message by its number.
+// readStream notes each message by its number. It fails if the stream takes no new one.
 func readStream(ctx context.Context, js jetstream.JetStream, found map[string]string) error {
 	stream, err := js.Stream(ctx, "events")
 	if err != nil {
+		return err
+	}
+	if _, err := js.Publish(ctx, "events", nil); err != nil {
 		return err
 	}
 	for i := range stream.CachedInfo().State.LastSeq {

@@ -2,6 +2,7 @@ package services
 
 import (
 	"cmp"
+	"context"
 	"maps"
 	"net"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/services/internal/tools"
 )
 
@@ -34,7 +36,7 @@ const idleProperties = `node.id broker.id broker.rack process.roles controller. 
 
 func readConfluentLocal(r *reading) {
 	readBroker(r, properties{
-		"listeners":            "PLAINTEXT://localhost:29092,CONTROLLER://localhost:29093,PLAINTEXT_HOST://0.0.0.0:9092",
+		"listeners":            "PLAINTEXT://:29092,CONTROLLER://:29093,PLAINTEXT_HOST://:9092",
 		"advertised.listeners": "PLAINTEXT://localhost:29092,PLAINTEXT_HOST://localhost:9092",
 	})
 }
@@ -52,7 +54,8 @@ func readKafka(r *reading) {
 
 // readBroker adds the variables of a service to some settings, and has the service run such a broker.
 func readBroker(r *reading, p properties) {
-	if args := r.arguments("run", "run.sh", "entrypoint.sh", "start-kafka.sh", "__cacert_entrypoint.sh"); len(args) > 0 {
+	args := r.arguments("run", "run.sh", "entrypoint.sh", "start-kafka.sh", "__cacert_entrypoint.sh")
+	if len(args) > 0 {
 		r.refuseCommand(args)
 	}
 	dotted := strings.NewReplacer("___", "-", "__", "_", "_", ".")
@@ -218,6 +221,15 @@ var redpandaSettings = map[string]string{
 func readRedpanda(r *reading) {
 	// Compose files often have a flag and its value in one element.
 	r.command = strings.Fields(strings.Join(r.command, " "))
+	// The image's entrypoint is rpk, so a job needs only its arguments.
+	if args := r.command; len(args) > 0 && (args[0] == "topic" || args[0] == "cluster") {
+		job := func(ctx context.Context, _ any) error { return tools.Rpk(ctx, append([]string{"rpk"}, args...)) }
+		r.server.Start = func(w *sim.World, c hooks.Container) *sim.Node {
+			c.Steps = []hooks.Step{{Func: job}}
+			return hooks.StartContainer(w, c).(*sim.Node)
+		}
+		return
+	}
 	a := tools.Parse(r.arguments("entrypoint.sh", "rpk", "redpanda", "start"), "overprovisioned check")
 	if len(a.Words) > 0 {
 		r.refuseCommand(r.command)

@@ -20,6 +20,8 @@ import (
 //
 // [Setting] gives the server a flag, such as "user" or "routes". JetStream syncs each write. With
 // Setting("sync_interval", "2m") it does what it does by default, and a power failure loses recent messages.
+//
+// A stream that has met an error of the disk takes no messages until the server starts again.
 func NATS(w *sim.World, name string, options ...Option) *Server {
 	return start(w, name, new(nats), options)
 }
@@ -43,7 +45,9 @@ func (k *nats) prepare(s *Server) (_ *hooks.Image, err error) {
 		return nil, err
 	}
 	if k.at = o.value("port", "4222"); k.files == nil { // no image has set the server up
-		config := fmt.Appendf(nil, "jetstream { sync_interval: %q }\n", o.value("sync_interval", "always"))
+		// Without a limit the server takes the room that is free at its start, which may be none.
+		const format = "jetstream { max_file_store: 1TB, sync_interval: %q }\n"
+		config := fmt.Appendf(nil, format, o.value("sync_interval", "always"))
 		if k.files, err = natsFiles([]stack.File{{Path: "/etc/nats.conf", Mode: 0o644, Data: config}}); err != nil {
 			return nil, err
 		}
