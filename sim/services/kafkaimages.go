@@ -90,6 +90,8 @@ func (p properties) runs(r *reading) {
 			} else {
 				k.args = append(k.args, asFlags([]setting{set})...)
 			}
+		case name == "allow.everyone.if.no.acl.found":
+		case name == "authorizer.class.name" && strings.EqualFold(p["allow.everyone.if.no.acl.found"], "true"):
 		case name == "authorizer.class.name":
 			r.problem("environment", "the broker has an authorizer, but the stand-in allows everything")
 		case name != "port" && !containsAny(name, idleProperties):

@@ -12,7 +12,7 @@ type rule struct {
 }
 
 // product stands for all packages below internal that are no tools for development.
-const product = "base/... toolchain/... reexec kernel/... trace/... hooks/... machine/... faults plan mutants " +
+const product = "base/... toolchain/... reexec/... kernel/... trace/... hooks/... machine/... faults plan mutants " +
 	"worker viewer runner/... campaign/..."
 
 // command returns the directories of some packages of the command.
@@ -35,7 +35,9 @@ var rules = []rule{
 	{"internal/toolchain/gotest", "", "it only reads command lines"},
 	{"internal/toolchain", "base/cache base/processes base/shell base/wholefile",
 		"it works on a toolchain, not in a world"},
-	{"internal/reexec", "base/cache base/processes kernel/patched toolchain toolchain/gotest",
+	{"internal/reexec/link", "base/cache base/outside base/wholefile kernel/patched",
+		"it is given a go command, and builds no test"},
+	{"internal/reexec", "base/cache base/processes kernel/patched reexec/link toolchain toolchain/gotest",
 		"it runs before any world"},
 
 	{"internal/kernel/patched", "", "it is the ground"},
@@ -87,13 +89,14 @@ var rules = []rule{
 	{"internal/plan", "base/outside base/stored base/wholefile faults",
 		"it is a case, and the file that holds it"},
 	{"internal/mutants", "base/source kernel/patched", "it changes sources, and counts"},
-	{"internal/worker", "base/shell mutants plan", "it is what processes have in common"},
+	{"internal/worker", "base/outside base/shell mutants plan", "it is what processes have in common"},
 	{"internal/viewer", "base/outside trace trace/story", "it shows what was recorded, whoever recorded it"},
 	{"internal/runner/shrink", "faults plan", "it is given a function that runs worlds"},
 	{"internal/runner/races", "base/outside base/source kernel/patched", "it reads what the race detector writes"},
 	{"internal/runner/options", "base/prng plan worker", "it only reads how the test binary was started and built"},
 	{"internal/runner/catalogue", "worker", "it only reads sources"},
-	{"internal/runner/watched", "base/cache base/outside base/source base/wholefile mutants runner/options toolchain",
+	{"internal/runner/watched", "base/cache base/outside base/source base/wholefile mutants reexec/link runner/options " +
+		"toolchain",
 		"it builds a binary, and does not run it"},
 	{"internal/runner/pool", "base/shell kernel mutants plan runner/options trace worker",
 		"it hands tasks on, and does not judge what comes of them"},
@@ -105,13 +108,17 @@ var rules = []rule{
 		"it is given a pool, and writes no report"},
 	{"internal/runner/trial", "base/shell base/source faults plan runner/options runner/pool runner/report " +
 		"runner/variations trace/story worker", "it is given a function that runs worlds"},
-	{"internal/runner", "base/outside base/prng base/shell base/source faults kernel mutants plan reexec runner/... " +
+	{"internal/runner", "base/outside base/prng base/shell base/source faults kernel mutants plan reexec/... runner/... " +
 		"trace trace/story worker",
 		"it is given a function that runs a world, and knows nothing of what is in one"},
 
 	{"sim/prop", "sim/internal/hook", "production code imports it"},
-	{"sim/services", "base/installed base/outside disk hooks kernel kernel/turn machine/provision sim",
-		"it starts servers as a test could"},
+	{"sim/services", "base/installed base/outside disk hooks kernel kernel/patched kernel/turn machine machine/provision " +
+		"sim sim/internal/image sim/internal/stack sim/services/...", "it starts servers as a test could"},
+	{"sim/compose", "base/installed base/outside disk hooks kernel reexec sim sim/internal/image sim/internal/stack " +
+		"sim/services worker", "it starts what the reader has described"},
+	{"sim/internal/stack", "", "it is only data"},
+	{"sim/internal/image", "hooks sim sim/internal/stack", "it is what services and compose have in common"},
 	{"sim/internal/hook", "", "production code imports it"},
 	{"sim", product + " checker/... clock disk net sim/...", "it puts a world together"},
 	{"internal/existing", "base/source kernel/patched sim", "it is linked into the tests of others"},

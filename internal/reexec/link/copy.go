@@ -41,6 +41,9 @@ func (b Build) place(t *tree, home *pkg, vendored bool, o Overlay) error {
 		if t.isCopied(p.ImportPath) || p.ImportPath == home.ImportPath {
 			continue
 		}
+		for _, name := range slices.Concat(p.TestGoFiles, p.XTestGoFiles) { // they have the old package clause
+			o[filepath.Join(p.Dir, name)] = []byte("package " + mainName + "\n")
+		}
 		for _, name := range p.GoFiles {
 			name = filepath.Join(p.Dir, name)
 			text, err := o.Read(name)

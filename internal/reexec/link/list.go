@@ -20,7 +20,7 @@ type pkg struct {
 	Error                 *struct{ Err string }
 
 	GoFiles, CgoFiles, SFiles, HFiles, SysoFiles, EmbedFiles []string
-	Imports                                                  []string
+	TestGoFiles, XTestGoFiles, Imports                       []string
 }
 
 type module struct {
@@ -30,7 +30,7 @@ type module struct {
 }
 
 const fields = "Dir,ImportPath,Name,Standard,DepOnly,Module,Error," +
-	"GoFiles,CgoFiles,SFiles,HFiles,SysoFiles,EmbedFiles,Imports"
+	"GoFiles,CgoFiles,SFiles,HFiles,SysoFiles,EmbedFiles,TestGoFiles,XTestGoFiles,Imports"
 
 // A listing has packages by their import paths.
 type listing map[string]*pkg

@@ -111,7 +111,10 @@ func (t *tree) check(p *pkg) error {
 		return errors.New("it is no package")
 	}
 	for _, path := range slices.Sorted(maps.Keys(t.packages.closure(p.ImportPath))) {
-		if e := t.packages[path].Error; e != nil {
+		if e := t.packages[path].Error; e != nil && t.packages[path].Standard {
+			return fmt.Errorf("it imports %s, which this Go lacks or has only as an experiment; "+
+				"run go test with the program's release of Go and its GOEXPERIMENT", path)
+		} else if e != nil {
 			return errors.New(e.Err)
 		}
 	}

@@ -123,7 +123,8 @@ func TestShop(t *testing.T) {
 
 func newShop(t *testing.T, test string) repository {
 	return newRepository(t, map[string]string{
-		"cmd/shop/main.go": shopMain, "cmd/shop/name.txt": "old", "internal/price/price.go": price("1"), "e2e/shop_test.go": test,
+		"cmd/shop/main.go": shopMain, "cmd/shop/main_test.go": "package main\n", "cmd/shop/name.txt": "old",
+		"internal/price/price.go": price("1"), "e2e/shop_test.go": test,
 	})
 }
 
