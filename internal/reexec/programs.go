@@ -29,12 +29,13 @@ func workingDirectory() string {
 	return dir
 }
 
-// Link returns a test binary that holds more programs than this one.
-func Link(missing []link.Program) (binary string, err error) {
+// Link returns a test binary that holds more programs than this one. Worker says that another process has
+// started this one, to run its worlds.
+func Link(missing []link.Program, worker bool) (binary string, err error) {
 	// All workers of a campaign are to run the same code, whatever is edited meanwhile.
 	self, _ := os.Executable()
 	beside := self + ".linked"
-	shares := isWorker && !cache.Holds(self)
+	shares := worker && !cache.Holds(self)
 	if _, err := os.Stat(beside); shares && err == nil {
 		return beside, nil
 	}
@@ -58,9 +59,6 @@ func Link(missing []link.Program) (binary string, err error) {
 	}
 	return binary, err
 }
-
-// isWorker reports whether another process has started this one to run its worlds.
-var isWorker = slices.ContainsFunc(began.env, func(v string) bool { return strings.HasPrefix(v, "TERRELLA_WORKER=") })
 
 // StartAgain turns this process into another test binary, with the arguments that it began with and some
 // more variables. It returns only in failure.

@@ -12,7 +12,7 @@ func StartAgainWith(programs []link.Program) error {
 	if served != nil {
 		done = served.Busy()
 	}
-	binary, err := reexec.Link(programs)
+	binary, err := reexec.Link(programs, served != nil)
 	if done(); err != nil {
 		return err
 	}

@@ -32,13 +32,13 @@ var doors = []struct{ why, functions string }{
 	{"the caller chooses folder and names", "disk.dirFS checker/jepsen.Read"},
 
 	{"the user names the file or folder", "cmd/terrella/internal/triage.bisection.prepare cmd/terrella/internal/replay.ReadTrace cmd/terrella/internal/setup.demo cmd/terrella/internal/setup.writeFirstTest cmd/terrella/internal/fuzz.keepTest cmd/terrella/internal/fuzz.packageOfTest " +
-		"cmd/terrella/internal/setup.packageName cmd/terrella/internal/setup.withFreeNames cmd/terrella/internal/setup.listenPort internal/campaign/findings.Report.AppendSummary internal/runner.appendLine"},
+		"cmd/terrella/internal/setup.findStack cmd/terrella/internal/setup.hasCode cmd/terrella/internal/setup.packageName cmd/terrella/internal/setup.withFreeNames cmd/terrella/internal/setup.listenPort internal/campaign/findings.Report.AppendSummary internal/runner.appendLine"},
 	{"it lists a folder that the user names, and opens nothing", "cmd/terrella/internal/triage.gather cmd/terrella/internal/build.withModulesBelow cmd/terrella/internal/tree.Open " +
 		"cmd/terrella/internal/build.Toolchains.Tests internal/runner.Runner.keptFiles"},
 	{"it reads the sources of the tests that are run", "cmd/terrella/internal/tree.DeclaredPath sim.copyFolder cmd/terrella/internal/self.Command internal/runner/catalogue.cataloguer.folder internal/runner/catalogue.moduleOf internal/runner.Runner.renamed"},
 	{"the file or folder is one that this process has made", "cmd/terrella/internal/triage.bisection.close cmd/terrella/internal/replay.replay.openDebugger cmd/terrella/internal/replay.replay.minimize cmd/terrella/internal/replay.replay.run cmd/terrella/internal/replay.verification.run cmd/terrella/internal/setup.doctor.examine " +
 		"cmd/terrella/internal/fuzz.fuzz.main cmd/terrella/internal/fuzz.flakyVerb.main cmd/terrella/internal/fuzz.fuzz.join cmd/terrella/internal/build.runGoTest cmd/terrella/internal/fuzz.mutation.run cmd/terrella/internal/triage.rerun.close cmd/terrella/internal/fuzz.newToken internal/runner/cause.Inquiry.Explain internal/runner/watched.Find internal/campaign.Package.Build internal/campaign.removeAll " +
-		"internal/worker.Leave internal/worker.ReadJournal internal/worker.confine internal/runner/options.Options.Note"},
+		"cmd/terrella/internal/setup.tryOneWorld internal/worker.Server.input internal/worker.Leave internal/worker.ReadJournal internal/worker.confine internal/runner/options.Options.Note"},
 	{"names follow from what was found, below the folder that the user names", "internal/campaign.store internal/campaign/flaky.Judge.keep internal/campaign/findings.Set.Collect nats/fleet.Fleet.Fetch nats/fleet.StartServer"},
 	{"the user names the directory, or this process has made it", "cmd/terrella/internal/deprecated.writeManuals cmd/terrella/internal/replay.replay.recordEach"},
 	{"it is the folder that the process was in", "internal/runner.surroundings.restore sim.Config.Existing"},
