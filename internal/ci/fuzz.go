@@ -11,7 +11,10 @@ import (
 )
 
 // readers are the modules and folders whose fuzz tests read what others may have written.
-var readers = []struct{ module, folder string }{{".", "internal"}, {".", "checker"}, {"nats", "fleet"}}
+var readers = []struct{ module, folder string }{
+	{".", "internal"}, {".", "checker"}, {"nats", "fleet"},
+	{".", "sim/services/internal"}, {"sim/compose/reader", "."}, {"sim/services/servers", "."},
+}
 
 // fuzzInputs is how many inputs each fuzz test tries beyond its corpus: some seconds' worth.
 const fuzzInputs = 10_000

@@ -25,7 +25,8 @@ var moduleTiers = map[string]*tier{
 	"examples/deposed": examples, "examples/goleveldb": examples, "examples/hashiraft": examples,
 	"examples/lease": examples, "examples/nethttp": examples, "examples/queue": examples, "examples/twophase": examples,
 	"examples/grpc": long, "examples/pebble": long, "examples/real": long, "examples/sqlite": long,
-	"examples/databases": databases, "examples/brokers": examples, "sim/services/servers": servers,
+	"examples/databases": databases, "examples/stack": databases, "examples/brokers": long,
+	"sim/compose/reader": examples, "sim/services/servers": examples, "internal/ci/conform/stacks": examples,
 }
 
 // steps returns all steps, in the order in which they begin.
@@ -151,6 +152,10 @@ func testModule(w io.Writer, dir string) error {
 		return stockGo(w, dir, append(args, "-count=1")...)
 	case dir == "examples/real":
 		args = append(args, "-sim.runs=2")
+	case dir == "examples/stack" && !long.on:
+		args = append(testFlags(), "./e2e", "-sim.runs=3")
+	case dir == "sim/compose/reader":
+		return stockGo(w, dir, args...) // it runs in no world
 	}
 	return patchedGo(w, dir, args...)
 }
