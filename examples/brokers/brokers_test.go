@@ -41,11 +41,15 @@ func (l *ledger) acknowledge(key, value string) {
 	l.acked[key] = value
 }
 
+func (l *ledger) copy() map[string]string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return maps.Clone(l.acked)
+}
+
 // check fails the world if the server does not come back, or if what read returns differs from the ledger.
 func (l *ledger) check(w *sim.World, read func(context.Context) (map[string]string, error)) (found map[string]string) {
-	l.mu.Lock()
-	acked := maps.Clone(l.acked)
-	l.mu.Unlock()
+	acked := l.copy()
 	w.Eventually(5*time.Minute, "the server answers again", func() (err error) {
 		ctx, stop := context.WithTimeout(context.Background(), 30*time.Second)
 		defer stop()

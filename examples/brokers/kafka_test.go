@@ -197,6 +197,45 @@ func TestTransactionsOutliveTheBroker(t *testing.T) {
 	})
 }
 
+// The storm strikes the members too. Afterwards they share the partitions, and have read everything.
+func TestGroupsRecover(t *testing.T) {
+	sim.Config{Runs: runs()}.Test(t, func(w *sim.World) {
+		k := services.Kafka(w, "kafka", services.Topic("orders", 3))
+		sent, read := newLedger(), newLedger()
+		w.Client(func(ctx context.Context, n *sim.Node) {
+			c := connect(k)
+			defer c.Close()
+			repeat(ctx, n, func(key string) {
+				if r, err := c.ProduceSync(ctx, record("orders", key)).First(); err == nil {
+					sent.acknowledge("orders/"+key, place(r))
+				}
+			})
+		})
+		for _, name := range []string{"a", "b", "c"} {
+			w.Node(name, func(ctx context.Context, _ *sim.Node) error {
+				consume(ctx, k, read, new([3]atomic.Int64))
+				return nil
+			})
+		}
+		storm(w, k)
+		c := connect(k)
+		defer c.Close()
+		w.Eventually(5*time.Minute, "the group is stable, and has read all", func() error {
+			groups, err := kadm.NewClient(c).DescribeGroups(context.Background())
+			if g := groups["shipping"]; g.State != "Stable" || len(g.Members) != 3 {
+				return fmt.Errorf("it is %s with %d members; the error is %v", g.State, len(g.Members), err)
+			}
+			has := read.copy()
+			for key := range sent.copy() {
+				if has[key] == "" {
+					return errors.New("a record is not read")
+				}
+			}
+			return nil
+		})
+	})
+}
+
 func TestAnOlderProducerStaysFenced(t *testing.T) {
 	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
 		k := services.Kafka(w, "kafka")

@@ -32,7 +32,7 @@ func parseProperties(text string) properties {
 // idleProperties are parts of the names of settings that no client of one broker can tell the effect of.
 const idleProperties = `node.id broker.id broker.rack process.roles controller. zookeeper kraft inter.broker. listener
 	replication.factor min.isr min.insync.replicas threads buffer.bytes log.dir opts jmx log4j confluent. metric
-	offsets.topic. transaction.state.log. share.coordinator. advertised. create.topics rest.`
+	offsets.topic. transaction.state.log. share.coordinator. advertised. create.topics rest. rebalance.delay`
 
 func readConfluentLocal(r *reading) {
 	readBroker(r, properties{

@@ -57,9 +57,9 @@ func TestWhatStandInsLackIsSaid(t *testing.T) {
 func TestListenersOfKafka(t *testing.T) {
 	for text, want := range map[string]string{
 		"": "[{9092  9092}]",
-		"advertised.host.name = k\nadvertised.port=1":                                               "[{9092 k 1}]",
-		"advertised.listeners=A://k:1,\\\n  B://l:2":                                                "[{1 k 1} {2 l 2}]",
-		"listeners=A://0.0.0.0:1,CONTROLLER://:2,b://:3\nadvertised.listeners=B://l:4\n#listeners=": "[{1  1} {3 l 4}]",
+		"#port=2\nadvertised.host.name = k\nadvertised.port=1":                         "[{9092 k 1}]",
+		"advertised.listeners=A://k:1,\\\n  B://l:2":                                   "[{1 k 1} {2 l 2}]",
+		"listeners=A://0.0.0.0:1,CONTROLLER://:2,b://:3\nadvertised.listeners=B://l:4": "[{1  1} {3 l 4}]",
 	} {
 		if got := fmt.Sprint(parseProperties(text).listeners(new(reading))); got != want {
 			t.Errorf("%q has the listeners %s; want %s", text, got, want)

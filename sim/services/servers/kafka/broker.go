@@ -9,7 +9,6 @@ import (
 	"net"
 	"strconv"
 	"sync"
-	"time"
 
 	"github.com/terrella-go/terrella/sim/services/servers/internal/journal"
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -29,6 +28,7 @@ type broker struct {
 	mu        sync.Mutex
 	own       pipe // for the broker's own requests
 	producers map[string]*producer
+	groups    map[string]*group
 }
 
 // versions returns the requests that the broker takes. It leaves out those that a journal can't repeat.
@@ -47,7 +47,8 @@ func versions() *kversion.Versions {
 
 // open returns a broker in the state that its journal describes.
 func open(c config) (_ *broker, err error) {
-	b := &broker{config: c, pipes: make(pipes), versions: versions(), producers: make(map[string]*producer)}
+	b := &broker{config: c, pipes: make(pipes), versions: versions()}
+	b.producers, b.groups = make(map[string]*producer), make(map[string]*group)
 	var entries [][]byte
 	for _, topic := range c.topics {
 		entries = append(entries, encodeRequest(header{}, topic))
@@ -61,8 +62,6 @@ func open(c config) (_ *broker, err error) {
 		kfake.ClusterID(c.clusterID),
 		kfake.ListenFn(func(_, _ string) (net.Listener, error) { return b.pipes, nil }),
 		kfake.MaxVersions(b.versions),
-		kfake.GroupMinSessionTimeout(time.Duration(c.minSession)*time.Millisecond),
-		kfake.GroupMaxSessionTimeout(time.Duration(c.maxSession)*time.Millisecond),
 		kfake.BrokerConfigs(map[string]string{
 			"message.max.bytes":              strconv.Itoa(c.maxMessage),
 			"transaction.max.timeout.ms":     never,
@@ -148,6 +147,8 @@ func (b *broker) answer(p pipe, l listener, frame []byte) ([]byte, error) {
 	switch r := request.(type) {
 	case *kmsg.ApiVersionsRequest, *kmsg.FetchRequest:
 		return p.exchange(frame)
+	case *kmsg.JoinGroupRequest, *kmsg.SyncGroupRequest, *kmsg.HeartbeatRequest, *kmsg.LeaveGroupRequest:
+		return encodeResponse(h, b.coordinate(h, request)), nil
 	case *kmsg.ProduceRequest:
 		if silent = r.Acks == 0; silent {
 			r.Acks = 1
@@ -167,6 +168,9 @@ func (b *broker) answer(p pipe, l listener, frame []byte) ([]byte, error) {
 	}
 	if err != nil || silent {
 		return nil, err
+	}
+	if key == kmsg.DescribeGroups || key == kmsg.ListGroups {
+		b.addMembers(request, response)
 	}
 	correct(request, response, l)
 	return encodeResponse(h, response), nil

@@ -8,9 +8,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
+const hour = 3600000 // in milliseconds
+
 // start returns a function that asks a new broker, which has the journal in a directory.
 func start(t *testing.T, dir string) func(kmsg.Request) kmsg.Response {
-	b, err := open(config{dir: dir, autoCreate: true, partitions: 2, maxMessage: 1000})
+	b, err := open(config{dir: dir, autoCreate: true, partitions: 2, maxMessage: 1000, maxTransaction: hour})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -22,6 +24,9 @@ func start(t *testing.T, dir string) func(kmsg.Request) kmsg.Response {
 			t.Fatal(err)
 		}
 		response := r.ResponseKind()
+		if response.IsFlexible() {
+			frame = frame[1:]
+		}
 		if err := response.ReadFrom(frame[8:]); err != nil {
 			t.Fatal(err)
 		}
@@ -60,6 +65,23 @@ func TestRefusedCommitsAreNotRepeated(t *testing.T) {
 	beat := ask(&kmsg.HeartbeatRequest{Group: "unknown", MemberID: "m"}).(*kmsg.HeartbeatResponse)
 	if beat.ErrorCode != kerr.UnknownMemberID.Code {
 		t.Errorf("a heartbeat gets %v", kerr.ErrorForCode(beat.ErrorCode))
+	}
+}
+
+func TestOffsetsOfAnOpenTransactionAreNotStable(t *testing.T) {
+	ask := start(t, t.TempDir())
+	ask(createTopic("t", 1))
+	p := ask(&kmsg.InitProducerIDRequest{TransactionalID: new("x"), TransactionTimeoutMillis: hour})
+	id := p.(*kmsg.InitProducerIDResponse).ProducerID
+	ask(&kmsg.AddOffsetsToTxnRequest{TransactionalID: "x", ProducerID: id, Group: "g"})
+	topic := kmsg.TxnOffsetCommitRequestTopic{Topic: "t", Partitions: []kmsg.TxnOffsetCommitRequestTopicPartition{{}}}
+	ask(&kmsg.TxnOffsetCommitRequest{
+		TransactionalID: "x", ProducerID: id, Group: "g", Topics: []kmsg.TxnOffsetCommitRequestTopic{topic},
+	})
+	asked := []kmsg.OffsetFetchRequestTopic{{Topic: "t", Partitions: []int32{0}}}
+	r := ask(&kmsg.OffsetFetchRequest{Version: 7, Group: "g", Topics: asked, RequireStable: true})
+	if got := r.(*kmsg.OffsetFetchResponse).Topics[0].Partitions[0]; got.ErrorCode != kerr.UnstableOffsetCommit.Code {
+		t.Errorf("the offset is %+v", got)
 	}
 }
 

@@ -4,7 +4,8 @@
 // Package kfake answers the requests, and keeps all state in memory. Its own files are not used, since it
 // syncs no directory, ignores failed syncs, and saves the state of producers only when it is closed. This
 // program stands between the clients and kfake. It keeps a journal of the requests that change something,
-// holds each answer back until the journal is durable, and repeats the journal when it starts.
+// holds each answer back until the journal is durable, and repeats the journal when it starts. It also
+// coordinates the members of groups.
 //
 // The flags have the names of Kafka's settings.
 package main

@@ -9,7 +9,7 @@ import (
 )
 
 // correct turns a response of kfake into what a client is told. It has the address of the client's listener,
-// and no ID of a topic. For an unknown group it has the codes of Kafka, which make a consumer join again.
+// and no ID of a topic.
 func correct(request kmsg.Request, response kmsg.Response, l listener) {
 	switch r := response.(type) {
 	case *kmsg.MetadataResponse:
@@ -35,20 +35,8 @@ func correct(request kmsg.Request, response kmsg.Response, l listener) {
 		for i := range r.Topics {
 			r.Topics[i].TopicID = [16]byte{}
 		}
-	case *kmsg.HeartbeatResponse:
-		unknownMember(&r.ErrorCode)
-	case *kmsg.SyncGroupResponse:
-		unknownMember(&r.ErrorCode)
-	case *kmsg.LeaveGroupResponse:
-		unknownMember(&r.ErrorCode)
 	case *kmsg.OffsetFetchResponse:
 		noOffsets(request.(*kmsg.OffsetFetchRequest), r)
-	}
-}
-
-func unknownMember(code *int16) {
-	if *code == kerr.GroupIDNotFound.Code {
-		*code = kerr.UnknownMemberID.Code
 	}
 }
 

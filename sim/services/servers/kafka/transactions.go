@@ -3,7 +3,6 @@ package main
 import (
 	"log"
 	"math"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -15,9 +14,9 @@ import (
 // transactions never time out, and the broker aborts them itself.
 type producer struct {
 	id           int64
-	epoch, first int16       // first is the epoch that the newest instance began with
-	timeout      int32       // in milliseconds
-	open         *time.Timer // nil between transactions
+	epoch, first int16 // first is the epoch that the newest instance began with
+	timeout      int32 // in milliseconds
+	open         alarm // set during a transaction
 }
 
 // refuse returns why a producer gets no new epoch, or nil.
@@ -37,7 +36,13 @@ func (b *broker) refuse(r *kmsg.InitProducerIDRequest) *kerr.Error {
 // apply has kfake carry out a change, and notes what that does to transactions. The caller holds the lock.
 func (b *broker) apply(to pipe, h header, request kmsg.Request) (kmsg.Response, error) {
 	sent := request
-	if r, ok := request.(*kmsg.InitProducerIDRequest); ok {
+	switch r := request.(type) {
+	case *kmsg.TxnOffsetCommitRequest:
+		// Only of a group that it knows does kfake say that the offsets are not stable.
+		if _, err := to.ask(h, &kmsg.OffsetCommitRequest{Version: 2, Group: r.Group, Generation: -1}); err != nil {
+			return nil, err
+		}
+	case *kmsg.InitProducerIDRequest:
 		endless := *r
 		endless.TransactionTimeoutMillis = math.MaxInt32
 		sent = &endless
@@ -50,7 +55,7 @@ func (b *broker) apply(to pipe, h header, request kmsg.Request) (kmsg.Response, 
 	case *kmsg.InitProducerIDRequest:
 		if got := response.(*kmsg.InitProducerIDResponse); got.ErrorCode == 0 {
 			b.end(*r.TransactionalID)
-			p := &producer{got.ProducerID, got.ProducerEpoch, got.ProducerEpoch, r.TransactionTimeoutMillis, nil}
+			p := &producer{got.ProducerID, got.ProducerEpoch, got.ProducerEpoch, r.TransactionTimeoutMillis, alarm{}}
 			if old := b.producers[*r.TransactionalID]; old != nil && r.ProducerID == p.id {
 				p.first = old.first
 			}
@@ -76,33 +81,24 @@ func (b *broker) apply(to pipe, h header, request kmsg.Request) (kmsg.Response, 
 // begin starts the time of a transaction, unless that runs already. After a restart it runs anew.
 func (b *broker) begin(name string) {
 	p := b.producers[name]
-	if p == nil || p.open != nil {
+	if p == nil || p.open.timer != nil {
 		return
 	}
-	var timer *time.Timer
-	timer = time.AfterFunc(time.Duration(p.timeout)*time.Millisecond, func() {
-		defer b.settle()
-		b.mu.Lock()
-		defer b.mu.Unlock()
-		if p.open != timer {
-			return
-		}
+	p.open.set(&b.mu, p.timeout, func() {
 		log.Printf("the transaction of %s has taken more than %d ms, and is aborted", name, p.timeout)
-		// A new epoch aborts the transaction.
+		// A new epoch aborts the transaction. It is synced before the next answer.
 		abort := &kmsg.InitProducerIDRequest{
 			Version: 4, TransactionalID: &name, TransactionTimeoutMillis: p.timeout,
 			ProducerID: p.id, ProducerEpoch: p.epoch,
 		}
-		if _, err := b.change(b.own, header{}, abort); err != nil {
+		if _, err := b.record(b.own, header{}, abort); err != nil {
 			log.Fatal(err)
 		}
 	})
-	p.open = timer
 }
 
 func (b *broker) end(name string) {
-	if p := b.producers[name]; p != nil && p.open != nil {
-		p.open.Stop()
-		p.open = nil
+	if p := b.producers[name]; p != nil {
+		p.open.stop()
 	}
 }
