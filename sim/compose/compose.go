@@ -1,6 +1,7 @@
 package compose
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/reexec"
+	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/internal/stack"
 )
@@ -71,6 +73,9 @@ func (s *Stack) load() ([]*service, error) {
 		return nil, p.err
 	}
 	chosen, notes, err := s.options.choose(p.services)
+	if r := new(refusal); errors.As(err, &r) {
+		worker.Leave(worker.Note{Refused: r.Error(), Remedies: r.remedies})
+	}
 	for _, note := range slices.Concat(p.notes, notes) {
 		if _, told := p.told.LoadOrStore(note, true); !told {
 			reexec.Notify("compose: " + note + "\n")
@@ -100,6 +105,7 @@ func (s *Stack) start(r *running) {
 		return
 	}
 	for _, replica := range c.Replicas(r.Replicas) {
+		replica.Env = append([]string{"HOSTNAME=" + cmp.Or(replica.Hostname, replica.Name)}, replica.Env...)
 		if r.server != nil {
 			r.nodes = append(r.nodes, r.server.Start(w, replica))
 		} else {
@@ -109,7 +115,7 @@ func (s *Stack) start(r *running) {
 	close(r.started)
 	for _, n := range r.nodes {
 		if err := s.await(r, n, false); err != nil {
-			w.Fatal(err)
+			hooks.FailOn(n, err.Error())
 		}
 	}
 }

@@ -23,6 +23,7 @@ type service struct {
 	container hooks.Container
 	server    *image.Server // nil unless a server stands in for its image
 	health    []hooks.Step  // nil without a check that can run
+	general   bool          // its image is one for any program, such as alpine
 	unknown   bool          // nothing is known of its image
 }
 
@@ -57,11 +58,14 @@ func prepare(from *stack.Service) *service {
 		s.server = &server
 		s.Problems, s.Notes = append(s.Problems, server.Problems...), append(s.Notes, server.Notes...)
 	case len(steps) == 0 || !buildsGo(steps) && kind == nil && !isClient:
-		s.unknown = true
+		s.unknown, s.general = true, isClient || name == "golang"
 		return s
 	default:
 		for _, command := range missing {
 			s.problem("", "it runs %s, which a world can't: that is neither built from Go nor installed", command)
+		}
+		for i, step := range translated {
+			translated[i].Executable = s.executable(step)
 		}
 		s.container.Steps = translated
 		var err error
@@ -71,6 +75,20 @@ func prepare(from *stack.Service) *service {
 	}
 	s.prepareHealth()
 	return s
+}
+
+// executable returns where the files of the service have the Go program of a step, "" if they lack it.
+func (s *service) executable(step hooks.Step) (found string) {
+	name := step.Args[0]
+	if strings.Contains(name, "/") && !path.IsAbs(name) {
+		name = path.Join("/", cmp.Or(step.Dir, s.Dir), name)
+	}
+	for _, f := range s.Files {
+		if step.Func == nil && f.Mode.IsRegular() && (f.Path == name || path.Base(f.Path) == name && f.Mode&0o100 != 0) {
+			found = f.Path
+		}
+	}
+	return found
 }
 
 // isCalled reports whether the service, or one of its replicas, has a name.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os/exec"
+	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -18,6 +19,13 @@ import (
 	"github.com/terrella-go/terrella/sim/internal/image"
 	"github.com/terrella-go/terrella/sim/internal/stack"
 )
+
+func long(t *testing.T) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("long: makes a data directory, or starts a server many times")
+	}
+}
 
 func prepared(s stack.Service) image.Server {
 	name, tag, _ := strings.Cut(s.Image, ":")
@@ -145,12 +153,6 @@ func TestImageOfPostgresWithItsOwnSettings(t *testing.T) {
 	})
 }
 
-func long(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: makes a data directory")
-	}
-}
-
 func TestImageOfPostgresByBitnami(t *testing.T) {
 	needPostgres(t)
 	long(t)
@@ -168,6 +170,28 @@ func TestImageOfPostgresByBitnami(t *testing.T) {
 		start(w)
 		wantAll(w, ask(w), "app\noff\n33\non\n", "password authentication failed")
 	})
+}
+
+func TestImagesWithExtensions(t *testing.T) {
+	needPostgres(t)
+	for image, query := range map[string]string{
+		"pgvector/pgvector:pg16": "create extension vector; select '[1]'::vector",
+		"postgis/postgis:16-3.4": "select st_point(1, 2)",
+		"timescale/timescaledb":  "select time_bucket(1, 2)",
+	} {
+		t.Run(path.Dir(image), func(t *testing.T) {
+			s := stack.Service{Name: "db", Image: image, Env: []string{"POSTGRES_DB=a", "POSTGRES_PASSWORD=a"}}
+			if problems := prepared(s).Problems; problems != nil {
+				if !strings.Contains(problems[0].Text, "sudo apt-get install postgresql-") {
+					t.Fatal(problems)
+				}
+				t.Skip(problems[0].Text)
+			}
+			long(t)
+			start := standIn(t, s)
+			sim.Config{Runs: 1}.Test(t, func(w *sim.World) { healthy(w, start(w), "psql", "a", "postgres", "-c", query) })
+		})
+	}
 }
 
 func TestImagesOfRedis(t *testing.T) {
@@ -262,5 +286,31 @@ func TestImagesSayWhatDiffers(t *testing.T) {
 		if got := fmt.Sprint(server.Problems, server.Notes); !strings.Contains(got, c.want) {
 			t.Errorf("%s with %q and %q: %s, want %q", c.image, c.env, c.command, got, c.want)
 		}
+	}
+}
+
+func TestImagesAreHealthyAfterStorms(t *testing.T) {
+	for _, c := range []struct {
+		need   func(testing.TB)
+		image  string
+		env    string
+		health string
+	}{
+		{needPostgres, "postgres", "POSTGRES_PASSWORD=a", "pg_isready"},
+		{needRedis, "bitnami/redis", "ALLOW_EMPTY_PASSWORD=yes", "redis-cli incr a"},
+	} {
+		t.Run(c.image, func(t *testing.T) {
+			c.need(t)
+			long(t)
+			start := standIn(t, stack.Service{Name: "db", Image: c.image, Env: []string{c.env}})
+			sim.Config{Runs: 20}.Test(t, func(w *sim.World) {
+				db := start(w)
+				w.Inject(sim.Storm{})
+				w.Run(15 * time.Second)
+				w.Heal()
+				time.Sleep(10 * time.Second)
+				healthy(w, db, strings.Fields(c.health)...)
+			})
+		})
 	}
 }

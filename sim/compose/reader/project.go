@@ -4,15 +4,16 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/compose-spec/compose-go/v2/types"
 	"github.com/distribution/reference"
 
-	"github.com/terrella-go/terrella/sim/compose/reader/image"
-	"github.com/terrella-go/terrella/sim/compose/reader/stack"
-	"github.com/terrella-go/terrella/sim/compose/reader/tree"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/image"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/stack"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/tree"
 )
 
 // A project is a loaded compose file.
@@ -95,6 +96,17 @@ func (p *project) build(service string) (*image.Image, error) {
 	m, err := b.Image()
 	p.images[service] = m
 	return m, err
+}
+
+// mentions reports whether a variable, a command or an extra host of any service has an address in it.
+func (p *project) mentions(address string) bool {
+	whole := regexp.MustCompile(`\b` + regexp.QuoteMeta(address) + `\b`)
+	for _, s := range p.Services {
+		if whole.MatchString(fmt.Sprint(s.Environment.ToMapping(), s.Entrypoint, s.Command, s.ExtraHosts)) {
+			return true
+		}
+	}
+	return false
 }
 
 // separations tells of services that the networks of the file keep apart.

@@ -13,9 +13,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/sim/compose/reader/makefile"
-	"github.com/terrella-go/terrella/sim/compose/reader/stack"
-	"github.com/terrella-go/terrella/sim/compose/reader/tree"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/makefile"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/stack"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/tree"
 )
 
 // A Machine is the container that a command runs in.
@@ -31,7 +31,7 @@ type Machine struct {
 type Log struct {
 	Notes    []string
 	Skipped  []string // commands that may have made files
-	Failures []string // why a go build has made no program
+	Failures []string // why a command of a build was not followed; the program may be missing
 }
 
 // Add takes over the lines of another log that are new.

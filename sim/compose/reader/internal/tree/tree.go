@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/sim/compose/reader/stack"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/stack"
 )
 
 // A Node is a file, a directory or a symbolic link. The root directory stands for the whole tree.
@@ -88,6 +88,9 @@ func (n *Node) Text() (string, bool) {
 
 // Plain returns text without a byte order mark, and with the line ends of Unix.
 func Plain(text string) string {
+	if !strings.Contains(text, "\n") {
+		text = strings.ReplaceAll(text, "\r", "\n")
+	}
 	return strings.ReplaceAll(strings.TrimPrefix(text, "\ufeff"), "\r\n", "\n")
 }
 
