@@ -303,7 +303,10 @@ func (n *Node) revive() {
 	}
 	n.host.Resume()
 	n.Resume()
-	n.changeFaults(func(s *faultState) { down = n.state == crashed || n.state == exited && s.gaveUp })
+	n.changeFaults(func(s *faultState) {
+		stuck := s.disk && n.container != nil && n.container.RestartAtHeal
+		down = n.state == crashed || n.state == exited && s.gaveUp || stuck
+	})
 	if !down {
 		return
 	}

@@ -116,6 +116,9 @@ func (p *program) run(c plan.Case, h how) *outcome {
 		if !p.config.AllowLeaks {
 			w.refuseLeaks()
 		}
+		if h.steered == nil && !w.Failed() {
+			kernel.AwaitCircle()
+		}
 	})
 	for _, n := range w.dir.all() {
 		if n.machine != nil { // the world may have ended while the node was added

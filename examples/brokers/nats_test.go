@@ -9,6 +9,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
+
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/services"
 )
@@ -17,10 +18,7 @@ func TestNATSInStorms(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: builds nats-server")
 	}
-	sim.Config{Runs: runs()}.Test(t, natsWorld(func(w *sim.World, s *services.Server) {
-		storm(w, s)
-		s.Restart() // a stream that has met an error of the disk takes no messages until then
-	}))
+	sim.Config{Runs: runs()}.Test(t, natsWorld(storm))
 }
 
 func TestNATSLosesByItsOwnDefault(t *testing.T) {

@@ -24,6 +24,10 @@ type Container struct {
 	// chooses another.
 	Ext4 bool
 
+	// RestartAtHeal is for a server that an error of its disk can leave stuck. World.Heal restarts it after such
+	// faults, as an operator would.
+	RestartAtHeal bool
+
 	Restart     Restart
 	MaxRestarts int            // 0 for any number
 	StopSignal  syscall.Signal // 0 for SIGTERM

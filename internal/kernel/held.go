@@ -1,6 +1,9 @@
 package kernel
 
-import "runtime"
+import (
+	"runtime"
+	"time"
+)
 
 // A HeldLock is a sync.Mutex or sync.RWMutex that a goroutine has locked, or waits to lock.
 type HeldLock struct {
@@ -75,4 +78,12 @@ func caller(pc uintptr) Frame {
 	}
 	f, _ := runtime.CallersFrames([]uintptr{pc}).Next()
 	return Frame{Func: f.Function, File: f.File, Line: f.Line}
+}
+
+// AwaitCircle returns when no goroutines wait for each other's locks. Any goroutine may unlock a mutex, so a
+// circle that has just formed may still open. One that lasts ends the world with [LockCycle].
+func AwaitCircle() {
+	for simCircled() {
+		Sleep(10 * time.Second)
+	}
 }

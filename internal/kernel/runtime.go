@@ -48,6 +48,7 @@ var (
 	simWorks       = patched.Func("runtime.simWorks", func() {})
 	simSteers      = patched.Func("runtime.simSteers", func() bool { return false })
 	simOnlyFile    = patched.Func("runtime.simOnlyFile", func(inode uint64, changes bool) {})
+	simCircled     = patched.Func("runtime.simCircled", func() bool { return false })
 	simSeesAtomics = patched.Func("runtime.simSeesAtomics", func() bool { return false })
 
 	simSetClock  = patched.Func("runtime.simSetClock", func(group uint32, c *Clock) { noWorld[int]() })

@@ -46,11 +46,7 @@ func Link(missing []link.Program, worker bool) (binary string, err error) {
 	if o.by == nil {
 		o.dir = began.dir
 	}
-	var names []string
-	for _, p := range missing {
-		names = append(names, strings.TrimPrefix(p.Path, began.dir+"/"))
-	}
-	fmt.Fprintf(o.notices(), "terrella: linking %s into the test, which then starts again\n", strings.Join(names, ", "))
+	fmt.Fprintln(o.notices(), "terrella: linking the test with the programs that it runs; it then starts again")
 	defer whenStopped(o)()
 	needed := link.Union(link.Held(), missing)
 	binary, err = o.rebuildWith(link.Union(needed, link.Wanted(began.dir)), needed)

@@ -38,8 +38,9 @@ type running struct {
 func Up(w *sim.World, path string, options ...Option) *Stack {
 	s := &Stack{world: w, path: path, options: optionsOf(path, options)}
 	var chosen []*service
+	var tell func()
 	var err error
-	kernel.Outside(func() { chosen, err = s.load() })
+	kernel.Outside(func() { chosen, tell, err = s.load() })
 	if err != nil {
 		hooks.Refuse(w, fmt.Sprintf("compose: %s: %v", path, err))
 	}
@@ -55,6 +56,7 @@ func Up(w *sim.World, path string, options ...Option) *Stack {
 		}
 	}
 	hooks.Need(w, programs...)
+	kernel.Unmarked(0, func() { kernel.OnRealMachine(tell) })
 	var all sync.WaitGroup
 	for _, r := range s.running {
 		all.Go(func() { s.start(r) })
@@ -65,23 +67,24 @@ func Up(w *sim.World, path string, options ...Option) *Stack {
 
 const completed = "service_completed_successfully"
 
-// load returns the services that start. It tells of the notes, once in a process.
-func (s *Stack) load() ([]*service, error) {
+// load returns the services that start. Tell prints the notes on them, once in a process.
+func (s *Stack) load() (chosen []*service, tell func(), err error) {
 	reexec.KeepFromCache()
 	p := s.options.project()
 	if p.err != nil {
-		return nil, p.err
+		return nil, nil, p.err
 	}
 	chosen, notes, err := s.options.choose(p.services)
 	if r := new(refusal); errors.As(err, &r) {
 		worker.Leave(worker.Note{Refused: r.Error(), Remedies: r.remedies})
 	}
-	for _, note := range slices.Concat(p.notes, notes) {
-		if _, told := p.told.LoadOrStore(note, true); !told {
-			reexec.Notify("compose: " + note + "\n")
+	return chosen, func() {
+		for _, note := range slices.Concat(p.notes, notes) {
+			if _, told := p.told.LoadOrStore(note, true); !told {
+				reexec.Notify("compose: " + note + "\n")
+			}
 		}
-	}
-	return chosen, err
+	}, err
 }
 
 // start starts a service when those that it depends on allow it, and waits until it is ready.

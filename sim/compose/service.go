@@ -3,14 +3,11 @@ package compose
 import (
 	"cmp"
 	"fmt"
-	"io/fs"
 	"path"
 	"slices"
 	"strings"
 	"syscall"
 
-	"github.com/terrella-go/terrella/disk"
-	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/sim/internal/image"
 	"github.com/terrella-go/terrella/sim/internal/stack"
@@ -69,7 +66,7 @@ func prepare(from *stack.Service) *service {
 		}
 		s.container.Steps = translated
 		var err error
-		if s.container.Files, err = imageOf(s.Files); err != nil {
+		if s.container.Files, err = image.Disk(s.Files); err != nil {
 			s.problem("", "its files can't be read: %v", err)
 		}
 	}
@@ -134,41 +131,6 @@ func kindOf(name string) *image.Kind {
 		}
 	}
 	return nil
-}
-
-// maxFile is the size of the largest file of a service.
-const maxFile = 1 << 30
-
-// imageOf returns the files of a service as its disks have them.
-func imageOf(files []stack.File) (*hooks.Image, error) {
-	return hooks.NewImage(func(to any) error {
-		d := to.(*disk.Disk)
-		for _, f := range files {
-			if err := put(d, f); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
-}
-
-func put(d *disk.Disk, f stack.File) (err error) {
-	name := cmp.Or(path.Clean(f.Path)[1:], ".")
-	if f.Mode.IsDir() {
-		return d.MkdirAll(name, fs.ModePerm)
-	}
-	data := f.Data
-	if f.Source != "" {
-		data, err = outside.ReadFile(f.Source, maxFile)
-	}
-	if err = cmp.Or(err, d.MkdirAll(path.Dir(name), fs.ModePerm)); err != nil {
-		return err
-	}
-	d.Remove(name) // an earlier file may have the name
-	if f.Mode&fs.ModeSymlink != 0 {
-		return d.Symlink(string(data), name)
-	}
-	return disk.WriteFile(d, name, data, f.Mode.Perm()|0o600)
 }
 
 // programs returns the Go programs that the service needs, at a version.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/internal/image"
 	"github.com/terrella-go/terrella/sim/services/internal/tools"
 )
 
@@ -134,7 +135,7 @@ func runsEtcd(r *reading, usual []string) {
 	if err != nil {
 		r.problem("", "%v", err)
 	}
-	if k.files, err = diskWith(r.Files); err != nil {
+	if k.files, err = image.Disk(r.Files); err != nil {
 		r.problem("volumes", "%v", err)
 	}
 	r.runs(etcdProgram, func(c *hooks.Container) kind {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/internal/image"
 	"github.com/terrella-go/terrella/sim/internal/stack"
 	"github.com/terrella-go/terrella/sim/services/internal/tools"
 )
@@ -40,6 +41,7 @@ func (k *nats) takes() (string, []string) { return "NATS", []string{"Setting"} }
 func (k *nats) step(*Server) hooks.Step   { return k.stepOf(natsProgram, "nats-server") }
 
 func (k *nats) prepare(s *Server) (_ *hooks.Image, err error) {
+	s.container.RestartAtHeal = true // a stream that has met an error of the disk takes no more messages
 	o := &s.options
 	if err := o.refuse("c", "config", "p", "ports_file_dir"); err != nil {
 		return nil, err
@@ -58,7 +60,7 @@ func (k *nats) prepare(s *Server) (_ *hooks.Image, err error) {
 }
 
 func natsFiles(files []stack.File) (*hooks.Image, error) {
-	return diskWith(append(slices.Clip(files), stack.File{Path: natsPorts, Mode: fs.ModeDir | 0o755}))
+	return image.Disk(append(slices.Clip(files), stack.File{Path: natsPorts, Mode: fs.ModeDir | 0o755}))
 }
 
 func (k *nats) url(s *Server) string {

@@ -2,12 +2,10 @@ package services
 
 import (
 	"fmt"
-	"io/fs"
 	"path"
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/sim"
@@ -140,37 +138,6 @@ func contentsOf(f stack.File) ([]byte, error) {
 		return outside.ReadFile(f.Source, 1<<30)
 	}
 	return f.Data, nil
-}
-
-// diskWith returns what a new disk has if it has some files.
-func diskWith(files []stack.File) (*hooks.Image, error) {
-	return hooks.NewImage(func(of any) error {
-		for _, f := range files {
-			if err := addFile(of.(*disk.Disk), f); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
-}
-
-func addFile(d *disk.Disk, f stack.File) error {
-	name := path.Join(".", f.Path)
-	if f.Mode.IsDir() {
-		return d.MkdirAll(name, 0o755)
-	}
-	data, err := contentsOf(f)
-	if err != nil {
-		return err
-	}
-	if err := d.MkdirAll(path.Dir(name), 0o755); err != nil {
-		return err
-	}
-	d.Remove(name) // an earlier file may have the name
-	if f.Mode&fs.ModeSymlink != 0 {
-		return d.Symlink(string(data), name)
-	}
-	return disk.WriteFile(d, name, data, f.Mode.Perm())
 }
 
 // runs has the service start a kind of server. Each start gets a kind of its own, and may add variables.

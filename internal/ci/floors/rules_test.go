@@ -118,7 +118,7 @@ var rules = []rule{
 	{"sim/compose", "base/installed base/outside disk hooks kernel reexec sim sim/internal/image sim/internal/stack " +
 		"sim/services worker", "it starts what the reader has described"},
 	{"sim/internal/stack", "", "it is only data"},
-	{"sim/internal/image", "hooks sim sim/internal/stack", "it is what services and compose have in common"},
+	{"sim/internal/image", "base/outside disk hooks sim sim/internal/stack", "it is what services and compose have in common"},
 	{"sim/internal/hook", "", "production code imports it"},
 	{"sim", product + " checker/... clock disk net sim/...", "it puts a world together"},
 	{"internal/existing", "base/source kernel/patched sim", "it is linked into the tests of others"},

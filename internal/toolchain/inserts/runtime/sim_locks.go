@@ -306,6 +306,9 @@ func (w *simWorld) stillCircled() bool {
 	return false
 }
 
+// simCircled reports whether goroutines of the current world wait for each other's locks at the moment.
+func simCircled() bool { return simMustWorld("Circled").stillCircled() }
+
 // simCirclePatience is in nanoseconds of virtual time.
 const simCirclePatience = 60e9
 

@@ -54,6 +54,7 @@ var simOffers = []simOffer{
 	{"runtime.simExpand", fpunwindExpand},
 	{"runtime.simPanics", simPanics},
 	{"runtime.simLocks", simLocks},
+	{"runtime.simCircled", simCircled},
 	{"runtime.simProgress", simProgress},
 	{"runtime.simInterrupt", simInterrupt},
 	{"runtime.simTurnOf", simTurnOf},
