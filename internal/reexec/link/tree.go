@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/terrella-go/terrella/internal/base/cache"
 )
@@ -45,12 +46,13 @@ func (b Build) trees(programs []Program) ([]*tree, error) {
 		}
 		trees[i].patterns[p] = s.pattern
 	}
-	for _, t := range trees {
-		if err := b.fill(t); err != nil {
-			return nil, err
-		}
+	errs := make([]error, len(trees))
+	var all sync.WaitGroup
+	for i, t := range trees {
+		all.Go(func() { errs[i] = b.fill(t) })
 	}
-	return trees, nil
+	all.Wait()
+	return trees, errors.Join(errs...)
 }
 
 // fill lists the packages of a tree. A node can't call C, so they are those of a build without cgo.
