@@ -33,6 +33,22 @@ type models struct {
 	made   map[string]*Fault // of the disks that were made, nil for the usual one
 }
 
+// OnExt4 returns a plan in which all disks have ext4, and are as they were in all else.
+func OnExt4(plan []Fault) []Fault {
+	ext4 := Param{"fs", disk.Ext4Ordered.String()}
+	out := []Fault{{Kind: model, Groups: [][]string{{"*"}}, Params: []Param{ext4}}}
+	for _, f := range plan {
+		if f.Kind == model {
+			f.Params = append([]Param{ext4}, slices.DeleteFunc(slices.Clone(f.Params), func(p Param) bool { return p.Key == ext4.Key })...)
+		}
+		out[0].Inject, out = plan[0].Inject, append(out, f)
+	}
+	return out
+}
+
+// CutsPower reports whether a fault makes a disk lose what was not synced.
+func CutsPower(f Fault) bool { return f.Kind == "crash" || f.Spec().Weaker == "crash" }
+
 // drawModels has a storm draw models of disks, in half of the worlds.
 func (g *generator) drawModels() {
 	if g.storm.uses(model) && g.key.Name("disk models").Stream().Chance(1, 2) {

@@ -64,7 +64,7 @@ var processKinds = []Kind{
 		}},
 	{Name: "move", Victims: Nodes, Harm: Downs, Weaker: "crash",
 		Example: "move b at 3s for 1s", Does: "a crash, and another address",
-		Begins: "the power fails on %s", Ends: "it returns on %s, with another address",
+		Begins: "%s goes down, to move to a new address", Ends: "%s is back, with another address",
 		Apply: down(Moved)},
 	{Name: "upgrade", Victims: Nodes, Amount: Amount{Unit: Version}, Harm: Downs, Instant: true,
 		Storm:   Usage{All: true},

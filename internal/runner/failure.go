@@ -3,7 +3,6 @@ package runner
 import (
 	"flag"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -24,19 +23,20 @@ import (
 
 // A failure is what a report and a failure file are made of.
 type failure struct {
-	first    *pool.Outcome // as it was found
-	smallest *pool.Outcome // as it was minimized; the first if nothing smaller was found
-	repeats  bool          // a second run failed in the same way
-	search   *shrink.Search
-	finished bool   // the search has ended before its budget
-	late     bool   // it had to end before the tests' time was over
-	before   [2]int // faults and operations of the first
-	weight   cause.Weight
-	turn     string           // see Program.Turn
-	parts    []plan.Part      // the lines that are to blame
-	took     [2]time.Duration // minimizing it, and looking for the line that is to blame
-	run      *trace.Run       // the events of the smallest; nil if it was not recorded
-	story    *story.Story     // what they tell; it may be nil
+	first       *pool.Outcome // as it was found
+	smallest    *pool.Outcome // as it was minimized; the first if nothing smaller was found
+	repeats     bool          // a second run failed in the same way
+	search      *shrink.Search
+	finished    bool   // the search has ended before its budget
+	late        bool   // it had to end before the tests' time was over
+	interrupted bool   // somebody has ended it
+	before      [2]int // faults and operations of the first
+	weight      cause.Weight
+	turn        string           // see Program.Turn
+	parts       []plan.Part      // the lines that are to blame
+	took        [2]time.Duration // minimizing it, and looking for the line that is to blame
+	run         *trace.Run       // the events of the smallest; nil if it was not recorded
+	story       *story.Story     // what they tell; it may be nil
 
 	rarity   []plan.Rate
 	seedOnly bool          // the file has no faults: the seed gives them
@@ -78,9 +78,11 @@ func (r *Runner) investigate(o *pool.Outcome, worlds int) *failure {
 		began := time.Now()
 		s.minimize(f, start)
 		r.confirmSmallest(f)
+		r.stage.set("measuring which faults matter")
 		q := s.inquiry(f)
-		if f.finished && !r.brief {
+		if !r.brief && (f.finished || len(f.smallest.Case.Faults) <= cause.MaxFaults) {
 			f.weight = q.Weigh()
+			s.noteStrictDisk(f)
 		}
 		f.rarity = append(f.rarity, q.Measure(f.replayed, f.weight)...)
 		s.Wait()
@@ -94,9 +96,8 @@ func (r *Runner) investigate(o *pool.Outcome, worlds int) *failure {
 	}
 	if minimize {
 		began := time.Now()
-		if f.finished {
-			f.parts = s.inquiry(f).Explain()
-		}
+		r.stage.set("looking for the line to blame")
+		f.parts = s.inquiry(f).Explain()
 		if f.parts != nil {
 			r.keep(f)
 		}
@@ -105,28 +106,6 @@ func (r *Runner) investigate(o *pool.Outcome, worlds int) *failure {
 	f.run, f.story = r.tell(f.smallest, f.name, report.Known(f.file))
 	return f
 }
-
-// announce has a failure told while a smaller one is looked for, if that takes a while or the tests have
-// little time: it must not be lost if somebody ends them.
-func (r *Runner) announce(f *failure) (stop func() bool) {
-	if r.server != nil {
-		return func() bool { return true }
-	}
-	after := announceAfter
-	if at, ok := r.t.Deadline(); ok && time.Until(at) < time.Minute {
-		after = 0
-	}
-	text := fmt.Sprintf("sim: %s fails at seed %s: %s\nsim: a smaller failure is looked for; until it is found, to see this one again:\n%s\n",
-		r.t.Name(), options.FormatSeed(uint64(f.first.Seed)), report.Title(f.first.Failure), r.again(uint64(f.first.Seed), f.name))
-	if after == 0 {
-		fmt.Fprint(os.Stderr, text)
-		return func() bool { return true }
-	}
-	return time.AfterFunc(after, func() { fmt.Fprint(os.Stderr, text) }).Stop
-}
-
-// announceAfter is how long a search lasts before the failure is told.
-const announceAfter = 5 * time.Second
 
 // reportFailure minimizes a failure, prints how the world failed and the line that shows it again, and
 // fails the test.
@@ -150,6 +129,7 @@ func (r *Runner) reportFailure(i int, o *pool.Outcome) {
 	b.WriteString(r.picture(f))
 	r.noteFile(f.name)
 	fmt.Fprintf(&b, "\nto see it again:\n%s", r.again(uint64(o.Seed), f.name))
+	r.endIfInterrupted(b.String())
 	r.t.Fatal(b.String())
 }
 
@@ -172,7 +152,8 @@ func (f *failure) describeSearch() string {
 	}
 	return report.Search{
 		Smallest: f.smallest, Before: f.before, Runs: f.search.Runs(), Finished: f.finished, Late: f.late,
-		Odds: f.weight.Odds, Exact: f.weight.Exact,
+		Interrupted: f.interrupted,
+		Odds:        f.weight.Odds, Exact: f.weight.Exact,
 	}.Text()
 }
 

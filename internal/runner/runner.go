@@ -24,16 +24,18 @@ import (
 
 // A Runner runs the worlds of one call of sim.Config.Test.
 type Runner struct {
-	t       *testing.T
-	program Program
-	config  Config
-	options options.Options
-	seeds   []uint64
-	chosen  bool           // the seeds are not drawn
-	call    int            // of sim.Config.Test in the test, from 1
-	server  *worker.Server // nil unless this process is a worker
-	owned   bool           // this process was started for the world that it runs
-	brief   bool           // see worker.Keep
+	t         *testing.T
+	program   Program
+	config    Config
+	options   options.Options
+	seeds     []uint64
+	chosen    bool // the seeds are not drawn
+	call      int  // of sim.Config.Test in the test, from 1
+	stage     stage
+	interrupt atomic.Pointer[os.Signal] // that has come during the work on a failure
+	server    *worker.Server            // nil unless this process is a worker
+	owned     bool                      // this process was started for the world that it runs
+	brief     bool                      // see worker.Keep
 
 	around  surroundings
 	here    sync.Mutex // held while a world runs in this process

@@ -22,15 +22,31 @@ import (
 // inquiry returns what looks for the cause of a failure, as far as that is minimized.
 func (s *search) inquiry(f *failure) *cause.Inquiry {
 	r := s.runner
+	left := r.options.Shrink
+	if f.search != nil { // its last world may have gone beyond its share
+		left = max(left-time.Duration(f.search.Work()), left-r.minimizing())
+	}
 	return &cause.Inquiry{
 		First: f.first, Smallest: f.smallest,
-		Test: r.test(), Seed: r.config.Seed, Workers: r.searchers(), Budget: r.options.Shrink,
+		Test: r.test(), Seed: r.config.Seed, Workers: r.searchers(), Budget: left,
 		Each: s.run, Do: r.do, Late: r.late,
 	}
 }
 
-// late reports whether the time of the test binary is nearly over, so that what is known has to be told.
+// minimizing returns how much of the work on a failure may go into making it smaller. Explaining it gets the rest.
+func (r *Runner) minimizing() time.Duration {
+	if r.brief {
+		return r.options.Shrink
+	}
+	return r.options.Shrink / 4 * 3
+}
+
+// late reports whether what is known has to be told: the time of the test binary is nearly over, or somebody
+// has interrupted it.
 func (r *Runner) late() bool {
+	if r.interrupt.Load() != nil {
+		return true
+	}
 	at, ok := r.t.Deadline()
 	return ok && time.Until(at) < at.Sub(started)/10+lateWorlds*time.Duration(r.longest.Load())
 }
@@ -59,6 +75,7 @@ type search struct {
 	runner *Runner
 	want   *worker.Failure
 	within bool
+	ext4   bool // the failure occurs with ext4, so all cases are tried with it
 	alone  bool // no other process ran worlds beside the last one
 	// broken says that a failure did not occur in a second run.
 	broken atomic.Bool
@@ -109,13 +126,16 @@ func (s *search) try(cases []plan.Case) iter.Seq[shrink.Result] {
 			// What has not failed some time after the failure was seen is as good as passing.
 			c.Until = s.want.At + s.want.At/4 + time.Second
 		}
+		if s.ext4 {
+			c = onExt4(c)
+		}
 		tasks[i] = pool.Task{Case: c, How: pool.How{Within: s.within}, Brief: true}
 	}
 	return func(yield func(shrink.Result) bool) {
 		i := 0
 		for o := range s.run(tasks) {
 			res := shrink.Result{Runs: 1, Work: s.runner.test().Cost(o)}
-			if pool.SameFailure(s.want, o.Failure) {
+			if s.same(o.Failure) {
 				res = shrink.Result{Fails: true, At: int64(o.Failure.At), Runs: 2, Work: 2 * res.Work}
 				if s.alone {
 					res.Fails = pool.SameRun(o, s.runner.do(tasks[i]))
@@ -133,7 +153,7 @@ func (s *search) try(cases []plan.Case) iter.Seq[shrink.Result] {
 }
 
 func (s *search) repeat(again pool.Func, t pool.Task, o *pool.Outcome) {
-	if pool.SameFailure(s.want, o.Failure) && !pool.SameRun(o, again(context.Background(), t)) {
+	if s.same(o.Failure) && !pool.SameRun(o, again(context.Background(), t)) {
 		s.broken.Store(true)
 	}
 }
@@ -154,6 +174,9 @@ func (s *search) minimize(f *failure, start plan.Case) {
 	}
 	s.within = true
 	s.within = fails(start) // unless a file, written by hand, is more than a storm to begin with
+	if s.ext4 = disksMatter(start); s.ext4 {
+		s.ext4 = fails(start)
+	}
 	s.Then = s.repeat
 	defer func() { s.Then = nil }()
 	for {
@@ -162,9 +185,16 @@ func (s *search) minimize(f *failure, start plan.Case) {
 		s.Wait()
 		best.Until = 0
 		o := s.runner.do(pool.Task{Case: best, How: pool.How{Within: s.within}})
+		if s.ext4 { // the plan names ext4 only if that makes a difference
+			named := s.runner.do(pool.Task{Case: onExt4(best), How: pool.How{Within: s.within}})
+			if !s.same(o.Failure) || s.same(named.Failure) && named.Failure.Message != o.Failure.Message {
+				o = named
+			}
+		}
 		switch {
-		case !s.broken.Load() && pool.SameFailure(s.want, o.Failure):
+		case !s.broken.Load() && s.same(o.Failure):
 			f.smallest, f.finished, f.late = o, finished, s.runner.late()
+			f.interrupted = s.runner.interrupt.Load() != nil
 			return
 		case s.Len() == 1:
 			f.notes = append(f.notes, "The failure is not minimized: a smaller plan has failed in one run, and not in the next.")
@@ -181,7 +211,7 @@ func (s *search) newSearch() *shrink.Search {
 	out := &shrink.Search{
 		Try:     s.try,
 		MaxRuns: maxShrinkRuns * max(1, int(r.options.Shrink/options.ShrinkTime)),
-		MaxWork: int64(r.options.Shrink),
+		MaxWork: int64(r.minimizing()),
 		Until:   int64(s.want.At),
 		Values: func(best plan.Case, try func(plan.Case) bool) {
 			if len(best.Ops) == 0 {
@@ -205,10 +235,13 @@ func (s *search) newSearch() *shrink.Search {
 			tell()
 			return s.try(cases)
 		}
-	case testing.Verbose():
+	default:
 		out.Progress = func(best plan.Case, runs int) {
-			fmt.Fprintf(r.t.Output(), "sim: %s: shrinking: %s, %s after %s of the world\n",
-				r.t.Name(), source.Count(len(best.Faults), "fault"), source.Count(len(best.Ops), "operation"), source.Count(runs, "run"))
+			text := fmt.Sprintf("shrinking: %s, %s after %s of the world",
+				source.Count(len(best.Faults), "fault"), source.Count(len(best.Ops), "operation"), source.Count(runs, "run"))
+			if r.stage.set("%s", text); testing.Verbose() {
+				fmt.Fprintf(r.t.Output(), "sim: %s: %s\n", r.t.Name(), text)
+			}
 		}
 	}
 	return out

@@ -59,7 +59,7 @@ func (o *Options) Register() error {
 	flag.BoolVar(&o.Verify, "sim.verify", false, "run each world twice and fail if anything differs")
 	flag.Func("sim.replay", "run the failure of this `file` only", o.readReplay)
 	flag.StringVar(&o.Dir, "sim.dir", UsualFolder, "keep failure files in this `folder`; empty: nowhere")
-	flag.DurationVar(&o.Shrink, "sim.shrinktime", ShrinkTime, "put so much `work` into minimizing a failure, counted in steps and not by the clock: several worlds at a time are sooner done with the same work; 0: none")
+	flag.DurationVar(&o.Shrink, "sim.shrinktime", ShrinkTime, "put so much `work` into minimizing and explaining a failure, counted in steps and not by the clock: several worlds at a time are sooner done with the same work; 0: none")
 	flag.BoolVar(&o.Reach, "sim.reach", false, "fail a test at whose end a check in its source was not reached, or a Sometimes never true")
 	flag.Uint64Var(&o.Stop, "sim.stop", 0, "show one world as it stands before this `step`")
 	flag.Uint64Var(&o.Debug, "sim.debug", 0, "run one world, and call sim.breakpoint in the goroutine of the first event from this `step` on, for a debugger")
@@ -216,7 +216,7 @@ func (o *Options) readSeed(text string) error {
 // FormatSeed returns a seed as flags and reports have it.
 func FormatSeed(seed uint64) string { return fmt.Sprintf("0x%x", seed) }
 
-// ShrinkTime is the usual work for minimizing a failure.
+// ShrinkTime is the usual work for minimizing and explaining a failure.
 const ShrinkTime = 30 * time.Second
 
 // UsualFolder is where failure files are kept unless -sim.dir says otherwise.

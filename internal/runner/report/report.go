@@ -123,13 +123,14 @@ func Plan(o *pool.Outcome, odds []plan.Odds) string {
 
 // A Search is what has come of minimizing a failure.
 type Search struct {
-	Smallest *pool.Outcome
-	Before   [2]int // faults and operations of the failure as it was found
-	Runs     int
-	Finished bool // it has ended before its budget
-	Late     bool // it had to end before the tests' time was over
-	Odds     []plan.Odds
-	Exact    bool // no world fails if work takes no time
+	Smallest    *pool.Outcome
+	Before      [2]int // faults and operations of the failure as it was found
+	Runs        int
+	Finished    bool // it has ended before its budget
+	Late        bool // it had to end before the tests' time was over
+	Interrupted bool
+	Odds        []plan.Odds
+	Exact       bool // no world fails if work takes no time
 }
 
 // Text tells what is left of the plan, what finding it took, and how likely the failure is.
@@ -158,6 +159,8 @@ func (s Search) Text() string {
 		fmt.Fprintf(&b, " (%s of the world", source.Count(s.Runs, "run"))
 		switch {
 		case s.Finished:
+		case s.Interrupted:
+			b.WriteString("; the search was interrupted")
 		case s.Late:
 			b.WriteString("; the time of the tests was nearly over, a longer -timeout may find less")
 		default:

@@ -105,7 +105,32 @@ func (s *Search) Run(c plan.Case) (best plan.Case, finished bool) {
 		}
 	}
 	s.faults(otherLuck) // rounder times may need fewer
+	if s.hasteners() {
+		s.shorten()
+		s.round()
+	}
 	return s.best, !s.spent()
+}
+
+// forEver lets a world run to its own end.
+const forEver = 100 * 365 * 24 * time.Hour
+
+// hasteners takes away faults without which the failure only comes later, and reports whether there were any. Other
+// passes don't see that, since they end a world soon after the time of the failure.
+func (s *Search) hasteners() (found bool) {
+	for len(s.best.Faults) > 0 && len(s.best.Faults) <= fewFaults {
+		var candidates []plan.Case
+		for i := range slices.Backward(s.best.Faults) {
+			c := s.best.Clone()
+			c.Faults, c.Until = slices.Delete(c.Faults, i, i+1), forEver
+			candidates = append(candidates, c)
+		}
+		if s.try(candidates) < 0 {
+			break
+		}
+		s.best.Until, found = 0, true
+	}
+	return found
 }
 
 // prepare makes a case that is to be varied cheaper to run, or smaller.

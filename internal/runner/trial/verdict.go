@@ -2,7 +2,6 @@ package trial
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -28,31 +27,11 @@ func (f *kept) is(o *worker.Failure) bool {
 	case f.Site.File != "" && f.Site.File == o.Site.File && f.Site.Line == o.Site.Line:
 		return true
 	}
-	return f.Message != "" && alike(f.failure().Title(), o.Title())
+	return f.Message != "" && pool.Alike(f.failure().Title(), o.Title())
 }
 
 func (f *kept) failure() *worker.Failure {
 	return &worker.Failure{Property: f.Property, Message: f.Message}
-}
-
-// values matches what differs from run to run in a message.
-var values = regexp.MustCompile(`"[^"]*"|-?\w*\d[\w.]*`)
-
-// alike reports whether two messages have two thirds of their words in common, apart from values. A
-// name that a message holds can't be told from its other words.
-func alike(a, b string) bool {
-	these, those := strings.Fields(values.ReplaceAllString(a, "#")), strings.Fields(values.ReplaceAllString(b, "#"))
-	left := make(map[string]int)
-	for _, word := range these {
-		left[word]++
-	}
-	common := 0
-	for _, word := range those {
-		if left[word]--; left[word] >= 0 {
-			common++
-		}
-	}
-	return 3*common >= 2*max(len(these), len(those))
 }
 
 // Judge says what has come of a trial. A run is the same as the recorded one if it fails by the

@@ -1,0 +1,66 @@
+package runner
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/faults"
+	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/runner/variations"
+	"github.com/terrella-go/terrella/internal/worker"
+)
+
+// A program often has several bugs that fail at one place. A search for a smaller failure must not slip from one
+// to another, which is easier to reach. So it keeps the words of the message, and the disks that the failure needs.
+
+// same reports whether a failure is the one that the search is about.
+func (s *search) same(f *worker.Failure) bool {
+	return pool.SameFailure(s.want, f) && sameWords(s.want.Message, f.Message)
+}
+
+// sameWords reports whether two messages of one line say the same, and give the same cause: that is what follows
+// the last colon. A longer message is an explanation, which changes as the history gets shorter.
+func sameWords(a, b string) bool {
+	if strings.Contains(strings.TrimSpace(a), "\n") {
+		return true
+	}
+	cause := func(text string) string { return text[strings.LastIndex(text, ": ")+1:] }
+	return pool.Alike(a, b) && pool.Alike(cause(a), cause(b))
+}
+
+// onExt4 returns a case in which all disks have ext4.
+func onExt4(c plan.Case) plan.Case {
+	c.Faults = faults.OnExt4(c.Faults)
+	return c
+}
+
+// disksMatter reports whether a case has a fault after which file systems differ.
+func disksMatter(c plan.Case) bool { return slices.ContainsFunc(c.Faults, faults.CutsPower) }
+
+// ext4Runs is how many schedules are tried with ext4.
+const ext4Runs = 12
+
+// noteStrictDisk adds a note to a minimized failure that does not occur with ext4.
+func (s *search) noteStrictDisk(f *failure) {
+	c := f.smallest.Case
+	if s.ext4 || !disksMatter(c) {
+		return
+	}
+	var tasks []pool.Task
+	for i := range uint64(ext4Runs) {
+		t := pool.Task{Case: onExt4(c), Brief: true}
+		if i > 0 {
+			t.Case.Luck = variations.FirstSeed + i
+		}
+		tasks = append(tasks, t)
+	}
+	for o := range s.run(tasks) {
+		if o.Failure != nil || s.runner.late() {
+			return
+		}
+	}
+	f.notes = append(f.notes, fmt.Sprintf("The failure needs a disk that is stricter than ext4, as POSIX allows. "+
+		"With ext4, 0 of %d schedules fail.", ext4Runs))
+}
