@@ -22,7 +22,8 @@ import (
 // again. Later runs have it at once. See docs/stacks.md.
 func (w *World) Main(name, program string, args ...string) *Node {
 	step := hooks.Step{Program: hooks.Program{Path: program}, Args: append([]string{name}, args...)}
-	return w.startContainer(&container{Container: hooks.Container{Name: name, Steps: []hooks.Step{step}}, endless: true})
+	c := hooks.Container{Name: name, Steps: []hooks.Step{step}}
+	return w.startContainer(&container{Container: c, endless: true})
 }
 
 // UpgradeTo stops a node of [World.Main] or [World.Deploy], and starts it with another program, which it keeps.
@@ -74,7 +75,8 @@ func (w *World) programVersion(name string) (upgrade func(machine string)) {
 		n := w.dir.node(machine)
 		steps := n.steps()
 		i := slices.IndexFunc(steps, func(s hooks.Step) bool {
-			return version != nil && s.Func == nil && w.linked(s.Program) != nil && w.linked(s.Program).Package == version.Package
+			now := link.Find(link.Program(s.Program))
+			return version != nil && now != nil && now.Package == version.Package
 		})
 		if i >= 0 {
 			steps[i].Program = hooks.Program{Path: name}
@@ -99,9 +101,9 @@ func (w *World) linked(p hooks.Program) *link.Linked {
 	case p.Path == "":
 		w.Fatalf("sim: the path of a program is empty")
 	case !goproc.Hosted:
-		w.Fatalf("sim: the program %s needs a simulated machine, which there is on Linux: run the test in a container", p.Path)
+		w.Fatalf("sim: the program %s needs Linux: run the test in a container", p.Path)
 	case !kernel.OwnVariables():
-		w.Fatalf("sim: the program %s needs variables of its own, and all processes share theirs: see TERRELLA_VARIABLES", p.Path)
+		w.Fatalf("sim: the program %s needs variables of its own, but processes share them; see TERRELLA_VARIABLES", p.Path)
 	}
 	found := link.Find(link.Program(p))
 	if found != nil {

@@ -278,7 +278,7 @@ func (n *Node) simDisk() *disk.Disk {
 		return d
 	}
 	o, chosen := n.world.diskOptions()
-	if n.container != nil && n.container.Ext4 && !chosen {
+	if n.container != nil && n.container.Server && !chosen {
 		o.Personality = disk.Ext4Ordered
 	}
 	n.world.injector.SetModel(n.name, !chosen, &o)
@@ -426,6 +426,9 @@ func (n *Node) restart(host func(*simnet.Host)) {
 	n.Kill()
 	n.world.dir.mu.Lock()
 	n.incarnation++
+	if n.container != nil {
+		n.container.restarts.count = 0
+	}
 	n.world.dir.mu.Unlock()
 	n.wake()
 	host(n.host)

@@ -34,7 +34,7 @@ const (
 type restarts struct {
 	began time.Time     // the present process
 	pause time.Duration // before it
-	count int           // failures without a fault between them
+	count int           // restarts by the policy since the last by a fault or the test
 
 	exits     int       // failures in a row in a healed world
 	firstExit time.Time // of these
@@ -53,7 +53,7 @@ func (n *Node) tolerates() bool {
 
 // neverPanics reports whether a panic on the node is a failure even if its disk has failed.
 func (n *Node) neverPanics() bool {
-	return n.container != nil && n.container.Restart != hooks.RestartNever && !n.container.Ext4
+	return n.container != nil && n.container.Restart != hooks.RestartNever && !n.container.Server
 }
 
 // goesOn is called when the node's process has ended by itself, with err or with success. It arranges
@@ -114,7 +114,7 @@ func (n *Node) restartByPolicy(err error, success bool) {
 		n.failAtExit("crash loop", fmt.Sprintf("node %s has failed %d times in %v after healing: %s%s",
 			n.name, r.exits, now.Sub(r.firstExit).Round(time.Second), why, said))
 	case c.MaxRestarts > 0 && r.count > c.MaxRestarts:
-		n.failAtExit("crash loop", fmt.Sprintf("node %s stays down after %d restarts, the most that its policy allows: %s%s",
+		n.failAtExit("crash loop", fmt.Sprintf("node %s stays down after %d restarts, as its policy says: %s%s",
 			n.name, c.MaxRestarts, why, said))
 	}
 	w.Logf("node %s: %s; it starts again in %v", n.name, why, r.pause)

@@ -13,7 +13,9 @@ import (
 )
 
 func init() {
-	hooks.RunBeside = func(node any, s hooks.Step, limit time.Duration) error { return node.(*Node).runBeside(s, limit) }
+	hooks.RunBeside = func(node any, s hooks.Step, limit time.Duration) error {
+		return node.(*Node).runBeside(s, limit)
+	}
 }
 
 // runBeside runs a step as a second process of the node, as docker exec does. Its output is not logged.
@@ -67,7 +69,8 @@ func (n *Node) runBeside(s hooks.Step, limit time.Duration) error {
 		return errors.New("the node's process has ended")
 	}
 	n.changeFaults(func(*faultState) {
-		n.container.sidecars = slices.DeleteFunc(n.container.sidecars, func(o handle) bool { return o.group == p.group })
+		c := n.container
+		c.sidecars = slices.DeleteFunc(c.sidecars, func(o handle) bool { return o.group == p.group })
 	})
 	n.end(p)
 	p.system.End()

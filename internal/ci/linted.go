@@ -13,11 +13,17 @@ import (
 	"github.com/terrella-go/terrella/internal/base/cache"
 )
 
-// lintedFile lists the new files of the large examples that have passed staticcheck, with their hashes.
-// Their libraries take ten minutes to analyse, so such a file is analysed again only after a change.
+// lintedFile lists the new files of modules with large libraries that have passed staticcheck, with their hashes.
+// These take ten minutes to analyse, so such a file is analysed again only after a change.
 const lintedFile = "internal/ci/linted.txt"
 
-func isLarge(b lintBatch) bool { return moduleTiers[filepath.ToSlash(b.module)] == long }
+// heavy are the other modules whose libraries take long.
+var heavy = []string{"examples/stack", "sim/compose/reader", "sim/services/servers"}
+
+func isLarge(b lintBatch) bool {
+	dir := filepath.ToSlash(b.module)
+	return moduleTiers[dir] == long || slices.Contains(heavy, dir)
+}
 
 func lintedLine(root, file string) string {
 	return fmt.Sprintf("%s %.16s %s\n", filepath.Base(staticcheckPackage), cache.Sum(filepath.Join(root, file)), filepath.ToSlash(file))

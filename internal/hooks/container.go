@@ -20,9 +20,9 @@ type Container struct {
 	Dir   string   // the working directory, which is made; "" for the usual one
 	Files *Image   // what the node's new disks have; may be nil
 	Tmpfs []string // directories that are emptied at each start
-	// Ext4 gives the node's disks that file system, as real servers expect, unless the test or a storm
-	// chooses another.
-	Ext4 bool
+	// Server says that it is a service, not the user's program. Its disks have ext4, as real servers expect,
+	// unless the test or a storm chooses another. It may give up by a panic when its disk fails.
+	Server bool
 
 	// RestartAtHeal is for a server that an error of its disk can leave stuck. World.Heal restarts it after such
 	// faults, as an operator would.

@@ -129,9 +129,10 @@ func (m *Machine) install(d *disk.Disk) {
 	for _, dir := range []string{"etc", "home", "tmp", "usr/bin", "var/lib", "var/log", "var/tmp"} {
 		d.MkdirAll(dir, 0o755)
 	}
+	hosts := append([]string{"127.0.0.1\tlocalhost", "::1\tlocalhost"}, m.MoreHosts...)
 	for _, f := range []struct{ name, text string }{
 		{"etc/hostname", m.Name + "\n"},
-		{"etc/hosts", strings.Join(append([]string{"127.0.0.1\tlocalhost\n::1\tlocalhost"}, m.MoreHosts...), "\n") + "\n"},
+		{"etc/hosts", strings.Join(hosts, "\n") + "\n"},
 		{"etc/resolv.conf", "nameserver " + NameServer + "\n"},
 		{"etc/passwd", "root:x:0:0:root:/root:/bin/sh\n" + User + ":x:1000:1000::/home:/bin/sh\n"},
 		{"etc/group", "root:x:0:\n" + User + ":x:1000:\n"},

@@ -61,7 +61,8 @@ func Link(missing []link.Program, worker bool) (binary string, err error) {
 func StartAgain(binary string, env ...string) error {
 	all := slices.DeleteFunc(slices.Clone(began.env), func(v string) bool {
 		name, _, _ := strings.Cut(v, "=")
-		return name == rebuiltEnv || slices.ContainsFunc(env, func(v string) bool { return strings.HasPrefix(v, name+"=") })
+		replaces := func(v string) bool { return strings.HasPrefix(v, name+"=") }
+		return name == rebuiltEnv || slices.ContainsFunc(env, replaces)
 	})
 	if err := os.Chdir(began.dir); err != nil {
 		return err

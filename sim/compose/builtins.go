@@ -83,7 +83,8 @@ func netcat(args []string) func(context.Context) error {
 		return nil
 	}
 	return func(ctx context.Context) error {
-		c, err := (&net.Dialer{Timeout: connectWithin}).DialContext(ctx, "tcp", net.JoinHostPort(operands[0], operands[1]))
+		dialer := net.Dialer{Timeout: connectWithin}
+		c, err := dialer.DialContext(ctx, "tcp", net.JoinHostPort(operands[0], operands[1]))
 		if err == nil {
 			c.Close()
 		}
@@ -92,8 +93,8 @@ func netcat(args []string) func(context.Context) error {
 }
 
 func wget(args []string) func(context.Context) error {
-	urls, flags, ok := parse(args, "-q -nv -S -4 --quiet --no-verbose --spider --no-check-certificate --no-proxy --server-response "+
-		"-O= --output-document= -o= -t= --tries= -T= --timeout= -Y=")
+	urls, flags, ok := parse(args, "-q -nv -S -4 --quiet --no-verbose --spider "+
+		"--no-check-certificate --no-proxy --server-response -O= --output-document= -o= -t= --tries= -T= --timeout= -Y=")
 	if !ok || len(urls) != 1 {
 		return nil
 	}
@@ -102,8 +103,8 @@ func wget(args []string) func(context.Context) error {
 }
 
 func curl(args []string) func(context.Context) error {
-	urls, flags, ok := parse(args, "-f -s -S -k -L -I -i -v -4 --fail --fail-with-body --silent --show-error --insecure --location --head "+
-		"-o= --output= -m= --max-time= --connect-timeout= --noproxy=")
+	urls, flags, ok := parse(args, "-f -s -S -k -L -I -i -v -4 --fail --fail-with-body --silent --show-error "+
+		"--insecure --location --head -o= --output= -m= --max-time= --connect-timeout= --noproxy=")
 	if !ok || len(urls) != 1 {
 		return nil
 	}

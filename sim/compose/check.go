@@ -13,13 +13,13 @@ import (
 var dashboards = []string{
 	"adminer", "dpage/pgadmin4", "sosedoff/pgweb", "phpmyadmin", "phpmyadmin/phpmyadmin", "dbeaver/cloudbeaver",
 	"mongo-express", "rediscommander/redis-commander", "joeferner/redis-commander", "redis/redisinsight",
-	"redislabs/redisinsight", "provectuslabs/kafka-ui", "kafbat/kafka-ui", "obsidiandynamics/kafdrop", "tchiotludo/akhq",
+	"redislabs/redisinsight", "provectuslabs/kafka-ui", "kafbat/kafka-ui", "obsidiandynamics/kafdrop",
 	"redpandadata/console", "confluentinc/cp-enterprise-control-center", "swaggerapi/swagger-ui", "redocly/redoc",
 	"grafana/grafana", "grafana/grafana-oss", "grafana/grafana-enterprise", "grafana/loki", "grafana/promtail",
 	"grafana/tempo", "grafana/alloy", "prom/prometheus", "prom/alertmanager", "prom/node-exporter", "cadvisor/cadvisor",
 	"prometheuscommunity/postgres-exporter", "oliver006/redis_exporter", "danielqsj/kafka-exporter",
 	"jaegertracing/all-in-one", "jaegertracing/jaeger", "openzipkin/zipkin", "kibana", "kibana/kibana",
-	"portainer/portainer-ce", "amir20/dozzle", "hibiken/asynqmon", "temporalio/ui",
+	"portainer/portainer-ce", "amir20/dozzle", "hibiken/asynqmon", "temporalio/ui", "tchiotludo/akhq",
 }
 
 // choose returns the services that start, and the notes on all. Its error lists all that keeps them from running as
@@ -27,8 +27,9 @@ var dashboards = []string{
 func (o *options) choose(all []*service) (chosen []*service, notes []string, err error) {
 	r := new(refusal)
 	for _, name := range o.named {
-		if !slices.ContainsFunc(all, func(s *service) bool { return s.Name == name || o.skips(s) && s.isCalled(name) }) {
-			r.lines = append(r.lines, fmt.Sprintf("an option names the service %q, which is not among these: %s", name, names(all)))
+		is := func(s *service) bool { return s.Name == name || o.skips(s) && s.isCalled(name) }
+		if !slices.ContainsFunc(all, is) {
+			r.lines = append(r.lines, fmt.Sprintf("an option names %q, which is not among these: %s", name, names(all)))
 		}
 	}
 	for _, s := range all {
@@ -41,7 +42,7 @@ func (o *options) choose(all []*service) (chosen []*service, notes []string, err
 			r.lines = append(r.lines, fmt.Sprintf("%s: the option Replace has no function", s.Name))
 		case replaced:
 		case slices.Contains(dashboards, image) && !o.needed(s, all):
-			notes = append(notes, fmt.Sprintf("%s is skipped: %s is a dashboard, and nothing depends on it", s.Name, s.Image))
+			notes = append(notes, s.Name+" is skipped: it is a dashboard, and nothing depends on it")
 			continue
 		default:
 			r.addProblems(s, o.ignored[s.Name])

@@ -205,7 +205,8 @@ func (s *Stack) Healthy() error {
 
 // checks reports whether the health check of a service runs.
 func (s *Stack) checks(r *running) bool {
-	return r.health != nil && s.options.replaced[r.Name] == nil && !slices.Contains(s.options.ignored[r.Name], "healthcheck")
+	return r.health != nil && s.options.replaced[r.Name] == nil &&
+		!slices.Contains(s.options.ignored[r.Name], "healthcheck")
 }
 
 // Upgrade is a rolling upgrade, or a rollback, to the Go programs of a git revision. The revision "" is the working

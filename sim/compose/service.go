@@ -30,13 +30,15 @@ var clients = map[string][]string{
 	"minio/mc": {"mc"}, "bitnami/minio-client": {"mc"}, "migrate/migrate": {"migrate"},
 }
 
+var policies = map[string]hooks.Restart{"on-failure": hooks.RestartOnFailure, "always": hooks.RestartAlways}
+
 // prepare works out what a service becomes. It adds to its problems and notes.
 func prepare(from *stack.Service) *service {
 	s := &service{Service: from, container: hooks.Container{
 		Name: from.Name, Aliases: from.Aliases, Hostname: from.Hostname, Hosts: from.Hosts,
 		Env: from.Env, Dir: from.Dir, Tmpfs: from.Tmpfs,
 		MaxRestarts: from.MaxRestarts, StopSignal: syscall.Signal(from.StopSignal), StopGrace: from.StopGrace,
-		Restart: map[string]hooks.Restart{"on-failure": hooks.RestartOnFailure, "always": hooks.RestartAlways}[from.Restart],
+		Restart: policies[from.Restart],
 	}}
 	name, tag := splitImage(s.Image)
 	kind := kindOf(name)
@@ -81,7 +83,8 @@ func (s *service) executable(step hooks.Step) (found string) {
 		name = path.Join("/", cmp.Or(step.Dir, s.Dir), name)
 	}
 	for _, f := range s.Files {
-		if step.Func == nil && f.Mode.IsRegular() && (f.Path == name || path.Base(f.Path) == name && f.Mode&0o100 != 0) {
+		onPath := path.Base(f.Path) == name && f.Mode&0o100 != 0
+		if step.Func == nil && f.Mode.IsRegular() && (f.Path == name || onPath) {
 			found = f.Path
 		}
 	}
@@ -90,7 +93,8 @@ func (s *service) executable(step hooks.Step) (found string) {
 
 // isCalled reports whether the service, or one of its replicas, has a name.
 func (s *service) isCalled(name string) bool {
-	return s.Name == name || slices.ContainsFunc(s.container.Replicas(s.Replicas), func(c hooks.Container) bool { return c.Name == name })
+	replicas := s.container.Replicas(s.Replicas)
+	return s.Name == name || slices.ContainsFunc(replicas, func(c hooks.Container) bool { return c.Name == name })
 }
 
 func (s *service) problem(key, format string, args ...any) {

@@ -31,12 +31,14 @@ func translate(steps []stack.Step, tag string) (translated []hooks.Step, missing
 			missing = append(missing, from.Args[0]+" with a text as its input")
 		case from.Program != "":
 			s.Program = hooks.Program{
-				Path: relative(from.Program), Tags: strings.Join(from.Tags, ","), Files: strings.Join(from.GoFiles, ","),
+				Path: relative(from.Program),
+				Tags: strings.Join(from.Tags, ","), Files: strings.Join(from.GoFiles, ","),
 			}
 		case name == "migrate":
 			s.Program = migrate(tag)
 		case builtins[name] != nil && builtins[name](from.Args) != nil:
-			s.Func = toolStep(func(ctx context.Context, args []string) error { return builtins[name](args)(ctx) }, from.Args)
+			run := builtins[name](from.Args)
+			s.Func = func(ctx context.Context, _ any) error { return run(ctx) }
 		case image.Tools[name] != nil:
 			s.Func = toolStep(image.Tools[name], from.Args)
 		case find(from.Args[0]) != "":

@@ -115,7 +115,7 @@ func startIn(w *sim.World, c hooks.Container, k kind, list []Option) *Server {
 	if g, ok := k.(goKind); ok {
 		step, ready = g.step(s), s.askFromOutside
 	}
-	s.container.Steps, s.container.Files, s.container.Ext4 = []hooks.Step{step}, files, true
+	s.container.Steps, s.container.Files, s.container.Server = []hooks.Step{step}, files, true
 	s.Node = hooks.StartContainer(w, s.container).(*sim.Node)
 	if !ready() {
 		w.Fatalf("services: the server of node %s does not answer after %v; its log may say why", s.name, patience)

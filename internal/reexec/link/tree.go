@@ -36,7 +36,8 @@ func (b Build) trees(programs []Program) ([]*tree, error) {
 			return nil, fmt.Errorf("program %s: %w", p.Path, err)
 		}
 		i := slices.IndexFunc(trees, func(t *tree) bool {
-			return t.root == s.root && t.tags == p.Tags && t.files == p.Files && (p.Files == "" || t.pattern == s.pattern)
+			return t.root == s.root && t.tags == p.Tags && t.files == p.Files &&
+				(p.Files == "" || t.pattern == s.pattern)
 		})
 		if i < 0 {
 			i = len(trees)
@@ -176,8 +177,7 @@ func (t *tree) chooseCopies(own listing) {
 			if fixed(p) {
 				continue
 			}
-			if o := own[p.ImportPath]; !own.has(p.ImportPath) || o.Dir != p.Dir || !slices.Equal(o.GoFiles, p.GoFiles) ||
-				len(o.CgoFiles) > 0 || p.Name == "main" && !o.Module.Main {
+			if !own.serves(p) {
 				mark(p)
 			}
 			for _, path := range p.Imports {
@@ -189,6 +189,14 @@ func (t *tree) chooseCopies(own listing) {
 			}
 		}
 	}
+}
+
+// serves reports whether the listing of the test's build has a package in the form that a program needs. The go
+// command lets no overlay change a main package of the module cache.
+func (l listing) serves(p *pkg) bool {
+	own := l[p.ImportPath]
+	return l.has(p.ImportPath) && own.Dir == p.Dir && slices.Equal(own.GoFiles, p.GoFiles) &&
+		len(own.CgoFiles) == 0 && (p.Name != "main" || own.Module.Main)
 }
 
 func (l listing) has(path string) bool { return l[path] != nil && l[path].Error == nil }
