@@ -1,4 +1,4 @@
-// Package services runs the real PostgreSQL, MariaDB and Redis on nodes of a world.
+// Package services runs databases, brokers, object stores and outside APIs on nodes of a world.
 //
 //	db := services.Postgres(w, "db", services.Schema("schema.sql"))
 //	w.Client(func(ctx context.Context, _ *sim.Node) {
@@ -7,6 +7,7 @@
 //	})
 //	w.Inject(sim.Storm{})
 //
-// The servers are those that this machine has installed. All faults strike them, and the seed decides all
-// that they do. They need linux/amd64. The file docs/servers.md has the details and the limits.
+// The databases are those that this machine has installed, and need linux/amd64. NATS and etcd are built from
+// their Go code. Kafka and S3 are stand-ins. All faults strike them, and the seed decides all that they do. The
+// file docs/servers.md has the details and the limits.
 package services
