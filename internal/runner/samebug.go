@@ -8,7 +8,6 @@ import (
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/pool"
-	"github.com/terrella-go/terrella/internal/runner/variations"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -39,28 +38,35 @@ func onExt4(c plan.Case) plan.Case {
 // disksMatter reports whether a case has a fault after which file systems differ.
 func disksMatter(c plan.Case) bool { return slices.ContainsFunc(c.Faults, faults.CutsPower) }
 
-// ext4Runs is how many schedules are tried with ext4.
-const ext4Runs = 12
+// A failure needs a strict disk if none of ext4Runs worlds fails with ext4, and at least strictFails do without.
+const ext4Runs, strictFails = 24, 6
 
 // noteStrictDisk adds a note to a minimized failure that does not occur with ext4.
 func (s *search) noteStrictDisk(f *failure) {
 	c := f.smallest.Case
-	if s.ext4 || !disksMatter(c) {
+	if s.ext4 || !disksMatter(c) || len(f.weight.Odds) == 0 { // a world is too long to weigh
 		return
 	}
-	var tasks []pool.Task
+	var strict, ext4 []pool.Task
 	for i := range uint64(ext4Runs) {
-		t := pool.Task{Case: onExt4(c), Brief: true}
-		if i > 0 {
-			t.Case.Luck = variations.FirstSeed + i
-		}
-		tasks = append(tasks, t)
+		one := c
+		one.Seed += i // it decides what a power failure leaves of a file
+		strict = append(strict, pool.Task{Case: one, Brief: true})
+		ext4 = append(ext4, pool.Task{Case: onExt4(one), Brief: true})
 	}
-	for o := range s.run(tasks) {
+	for o := range s.run(ext4) {
 		if o.Failure != nil || s.runner.late() {
 			return
 		}
 	}
-	f.notes = append(f.notes, fmt.Sprintf("The failure needs a disk that is stricter than ext4, as POSIX allows. "+
-		"With ext4, 0 of %d schedules fail.", ext4Runs))
+	fails := 0
+	for o := range s.run(strict) {
+		if s.same(o.Failure) {
+			fails++
+		}
+	}
+	if fails >= strictFails {
+		f.notes = append(f.notes, fmt.Sprintf("The failure needs a disk that is stricter than ext4, as POSIX allows: "+
+			"%d of %d such worlds fail, and none with ext4.", fails, ext4Runs))
+	}
 }
