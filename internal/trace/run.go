@@ -22,6 +22,8 @@ type Run struct {
 	Events []Event
 	// Attachments are in the order of their events.
 	Attachments []Attachment
+	// Messages are in the order of their last events. They are nil until the traffic has been decoded.
+	Messages []Message
 	// Extra holds the members that a later release has added: by the number of their event, and under
 	// None those of the header.
 	Extra map[uint64]stored.Extra
