@@ -1,6 +1,24 @@
 package simnet
 
-import "github.com/terrella-go/terrella/internal/trace"
+import (
+	"net/netip"
+	"strconv"
+
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/trace"
+)
+
+func init() {
+	hooks.Flow = func(host any, local, remote netip.AddrPort) string {
+		h := host.(*Host)
+		h.net.mu.Lock() // not lock, since to look must deliver no packet
+		defer h.net.mu.Unlock()
+		if c := h.conns[connID{local, remote}]; c != nil {
+			return c.out.name
+		}
+		return ""
+	}
+}
 
 // attachPayload attaches the data of a packet to the event of its sending, if the whole run is
 // recorded.
@@ -13,6 +31,7 @@ func (n *Network) attachPayload(p *packet) {
 	case p.kind == segmentData && p.length > 0 && p.seq >= p.from.unacked:
 		a, b := p.from.snd.span(int(p.seq-p.from.unacked), int(p.length))
 		data = append(append(data, a...), b...)
+		n.log.Attach(p.sent, trace.AttachedOffset, strconv.AppendUint(nil, p.seq, 10))
 	case len(p.payload) > 0:
 		data = append(data, p.payload...)
 	default:

@@ -51,6 +51,7 @@ func (p *program) Run(c plan.Case, h pool.How) *pool.Outcome {
 
 // run runs the world of a case and judges how it ended.
 func (p *program) run(c plan.Case, h how) *outcome {
+	listenToTLS()
 	restoreVariables(p.config.saved)
 	keep := maxLastEvents
 	switch {

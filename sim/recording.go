@@ -11,6 +11,7 @@ import (
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/kernel/turn"
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/trace/traffic"
 )
 
 // Decode makes packets readable in recorded runs: decode returns the text for a payload, or false
@@ -49,6 +50,9 @@ type recorder struct {
 	begun    []any // the histories that began in this world
 	values   []value
 	verdicts []judgement
+
+	plain []traffic.Plain   // what was said inside TLS
+	flows map[socket]string // of the connections that it was said on
 }
 
 // A call is the event of an operation of a history.
@@ -206,6 +210,7 @@ func (w *World) increment(counter *int) {
 
 // attach adds to a run what waited for its end.
 func (r *recorder) attach(run *trace.Run) {
+	traffic.Uncover(run, r.plain)
 	for _, v := range r.values {
 		text := show(v.value)
 		if v.call != trace.None && v.value != nil && reflect.ValueOf(v.value).IsZero() {

@@ -27,6 +27,7 @@ var moduleTiers = map[string]*tier{
 	"examples/grpc": long, "examples/pebble": long, "examples/real": long, "examples/sqlite": long,
 	"examples/databases": databases, "examples/stack": databases, "examples/brokers": long,
 	"sim/compose/reader": examples, "sim/services/servers": examples, "internal/ci/conform/stacks": examples,
+	"internal/wire": examples,
 }
 
 // steps returns all steps, in the order in which they begin.

@@ -5,6 +5,7 @@ package hooks
 
 import (
 	"io/fs"
+	"net/netip"
 
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/trace"
@@ -27,6 +28,9 @@ var SetNetwork func(network any, to Network)
 
 // PacketsSent returns how many packets the hosts of a *simnet.Network have sent to others, by name.
 var PacketsSent func(network any) map[string]int64
+
+// Flow returns the name of the packets that a *simnet.Host sends on a TCP connection, or "" if it has none such.
+var Flow func(host any, local, remote netip.AddrPort) string
 
 // ReusePorts has a *simnet.Host give the lowest port that is free to who asks for any: it may just
 // have been closed.

@@ -10,10 +10,12 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/reexec"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/trace/traffic"
 )
 
 // writeTrace runs a world again and writes its events to the file of -sim.trace.
@@ -29,7 +31,23 @@ func (r *Runner) writeTrace(c plan.Case) {
 
 // record runs a world with all its events kept. The world is that of a failure file, if one is named.
 func (r *Runner) record(c plan.Case, file string) *trace.Run {
-	return r.do(pool.Task{Case: c, How: pool.How{Record: true}}).Trace(r.meta(c.Seed, file))
+	return r.decode(r.do(pool.Task{Case: c, How: pool.How{Record: true}}).Trace(r.meta(c.Seed, file)))
+}
+
+// decode reads the messages of a run, and returns it. If that fails, it says so once.
+func (r *Runner) decode(run *trace.Run) *trace.Run {
+	r.t.Helper()
+	err := traffic.Decode(run, func(program string) (string, error) {
+		if r.undecoded != nil {
+			return "", r.undecoded // a build that has failed may have taken long
+		}
+		return reexec.Tool(program)
+	})
+	if err != nil && r.undecoded == nil {
+		r.undecoded = err
+		r.t.Logf("sim: %v", err)
+	}
+	return run
 }
 
 // recordBoth records the smallest case of a failure, and the first if that is another.

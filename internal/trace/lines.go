@@ -33,7 +33,8 @@ type line struct {
 	Detail      details           `json:"detail,omitempty"`
 	Place       string            `json:"place,omitempty"`
 	Attached    map[string]string `json:"attached,omitempty"`
-	Bytes       map[string][]byte `json:"bytes,omitempty"` // attachments that are no text
+	Bytes       map[string][]byte `json:"bytes,omitempty"`    // attachments that are no text
+	Messages    []Message         `json:"messages,omitempty"` // whose last event it is
 	Extra       stored.Extra      `json:"-"`
 }
 
@@ -123,13 +124,16 @@ func (e *Event) MarshalJSON() ([]byte, error) { return json.Marshal(e.line()) }
 // WriteLines writes the events as JSON, one a line.
 func (r *Run) WriteLines(to io.Writer) error {
 	b := bufio.NewWriter(to)
-	rest := r.Attachments
+	rest, messages := r.Attachments, r.Messages
 	for i := range r.Events {
 		e := &r.Events[i]
 		l := e.line()
 		for len(rest) > 0 && rest[0].Event == e.Number {
 			l.attach(rest[0])
 			rest = rest[1:]
+		}
+		for len(messages) > 0 && messages[0].Last == e.Number {
+			l.Messages, messages = append(l.Messages, messages[0]), messages[1:]
 		}
 		l.Extra = r.Extra[e.Number]
 		if err := writeLine(b, l, l.Extra); err != nil {
@@ -252,7 +256,7 @@ func (r *Run) addLine(text []byte) error {
 	if l.Cause != nil {
 		e.Cause = *l.Cause
 	}
-	r.Events = append(r.Events, e)
+	r.Events, r.Messages = append(r.Events, e), append(r.Messages, l.Messages...)
 	for key, data := range l.Attached {
 		r.Attachments = append(r.Attachments, Attachment{l.Number, key, []byte(data)})
 	}

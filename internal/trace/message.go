@@ -1,5 +1,7 @@
 package trace
 
+import "fmt"
+
 // A Message is what a node has said in a protocol, or in a structured log line. Messages are read from the
 // attachments of a run, so no hash depends on them.
 type Message struct {
@@ -44,6 +46,21 @@ type Position struct {
 	Log    string `json:"log"` // such as "invoices/0"
 	Offset int64  `json:"offset"`
 	// Field is the index of the field that has the record. It is -1 in a message that confirms all records
-	// before Offset.
+	// before Offset. An acknowledgement of JetStream confirms one record, so it names the field with its verdict.
 	Field int `json:"field"`
+}
+
+// checkMessages returns an error if a message refers to something that the run does not have.
+func (r *Run) checkMessages() error {
+	for i, m := range r.Messages {
+		ok := r.At(m.First) != nil && r.At(m.Last) != nil && (m.Arrived == None || r.At(m.Arrived) != nil) &&
+			m.Request >= -1 && m.Request < len(r.Messages) && (i == 0 || r.Messages[i-1].Last <= m.Last)
+		for _, p := range m.Positions {
+			ok = ok && p.Field >= -1 && p.Field < len(m.Fields)
+		}
+		if !ok {
+			return fmt.Errorf("message %d is out of order, or refers to an event, a request or a field that is missing", i)
+		}
+	}
+	return nil
 }

@@ -58,6 +58,8 @@ type Attachment struct {
 // Keys of attachments that readers know.
 const (
 	AttachedPayload = "payload" // the bytes of a packet
+	AttachedOffset  = "offset"  // where those of TCP begin in their stream, in decimal
+	AttachedPlain   = "plain"   // the data of the TLS records that end in them
 	AttachedDecoded = "decoded" // the same, as the program's own decoder shows it
 	AttachedInput   = "input"   // of an operation
 	AttachedOutput  = "output"  // of an operation
@@ -198,7 +200,7 @@ func (r *Run) check() error {
 			return fmt.Errorf("%s is attached to event %d, which is missing", a.Key, a.Event)
 		}
 	}
-	return nil
+	return r.checkMessages()
 }
 
 // Decode attaches to each payload the text of the first decoder that accepts it, and returns r.
@@ -215,7 +217,12 @@ func (r *Run) Decode(decoders []func(payload []byte) (string, bool)) *Run {
 			}
 		}
 	}
+	r.Attach(more...)
+	return r
+}
+
+// Attach adds attachments, and puts all in order.
+func (r *Run) Attach(more ...Attachment) {
 	r.Attachments = append(r.Attachments, more...)
 	r.sortAttachments()
-	return r
 }

@@ -47,6 +47,7 @@ var rules = []rule{
 	{"internal/kernel/selfcheck", "base/prng kernel", "it checks the kernel alone"},
 	{"internal/trace", "base/outside base/stored kernel/turn", "everything writes events"},
 	{"internal/trace/story", "base/outside base/source trace", "it tells what was recorded, whoever recorded it"},
+	{"internal/trace/traffic", "base/source trace", "it reads what was recorded, and is given the means to build"},
 	{"internal/hooks", "kernel trace", "clock, net, disk and sim have it in common"},
 	{"internal/hooks/checkerclock", "", "it is what checker and sim have in common"},
 
@@ -109,7 +110,7 @@ var rules = []rule{
 	{"internal/runner/trial", "base/shell base/source faults plan runner/options runner/pool runner/report " +
 		"runner/variations trace/story worker", "it is given a function that runs worlds"},
 	{"internal/runner", "base/outside base/prng base/shell base/source faults kernel mutants plan reexec/... runner/... " +
-		"trace trace/story worker",
+		"trace/... worker",
 		"it is given a function that runs a world, and knows nothing of what is in one"},
 
 	{"sim/prop", "sim/internal/hook", "production code imports it"},

@@ -255,7 +255,7 @@ func (c *chooser) pick() []*deed {
 		same[d.key] = true
 		chosen = append(chosen, d)
 	}
-	slices.SortFunc(chosen, byTime)
+	slices.SortFunc(chosen, func(a, b *deed) int { return slices.Index(c.deeds, a) - slices.Index(c.deeds, b) })
 	return chosen
 }
 

@@ -15,7 +15,6 @@ type exchange struct {
 	request, answer string // as text
 	arrived         bool   // the request
 	answered        bool   // the answer has arrived
-	bytes           int64
 }
 
 // slow is how long an answer may take before that is told.
@@ -32,9 +31,12 @@ func (h *history) packet(e *trace.Event) {
 	switch e.Kind {
 	case trace.Send:
 		if p := detail(e, "packet"); p == "data" || p == "datagram" {
-			h.send(e)
+			if h.say(e); !h.talk.carries(e) {
+				h.send(e)
+			}
 		}
 	case trace.Deliver:
+		h.talk.hear(e)
 		if d := h.sent[e.Subject]; d != nil {
 			d.exchange.deliver(e, d.answer)
 		} else if detail(e, "packet") == "reset" {
@@ -43,23 +45,35 @@ func (h *history) packet(e *trace.Event) {
 	case trace.Close:
 		h.giveUp(e)
 	case trace.Drop:
-		d := h.sent[e.Subject]
-		if d == nil || d.exchange.answered || d.answer && d.exchange.arrived && d.exchange.Result == "" {
-			break
+		if detail(e, "packet") == "data" {
+			h.talk.lose(e)
 		}
-		x := d.exchange
-		if !d.answer && !x.arrived {
-			x.Result, x.Wrong = "lost: "+detail(e, "reason"), true
-			x.end(e)
-			x.At = e.At // when it matters
+		if d := h.sent[e.Subject]; d != nil && !d.answer {
+			d.exchange.lose(e)
 		}
+	}
+}
+
+// lose notes that a packet of the request was lost.
+func (x *exchange) lose(e *trace.Event) {
+	if !x.arrived && !x.answered {
+		x.Result, x.Wrong = "lost: "+detail(e, "reason"), true
+		x.end(e)
+		x.At = e.At // when it matters
 	}
 }
 
 // giveUp notes that a client gets no answer any more.
 func (h *history) giveUp(e *trace.Event) {
 	_, _, _, conn := ends(e.Subject)
-	if x := h.conns[conn]; x != nil && x.arrived && !x.answered && x.Result == "" && x.Node == e.Node {
+	h.talk.giveUp(e, conn)
+	if x := h.conns[conn]; x != nil {
+		x.giveUp(e)
+	}
+}
+
+func (x *exchange) giveUp(e *trace.Event) {
+	if x.arrived && !x.answered && x.Result == "" && x.Node == e.Node {
 		x.Result, x.Wrong = "no answer", true
 		x.end(e)
 	}
@@ -71,7 +85,7 @@ func (h *history) send(e *trace.Event) {
 		return
 	}
 	text, ok := h.data[e.Number]
-	if !ok {
+	if !ok || h.sealed[e.Number] && h.talk.decoded[conn] {
 		return
 	}
 	x := h.conns[conn]
@@ -93,7 +107,7 @@ func (h *history) send(e *trace.Event) {
 		}
 		return
 	}
-	x = &exchange{deed: h.add(e, Request, ""), client: client, request: text, bytes: number(e, "bytes")}
+	x = &exchange{deed: h.add(e, Request, ""), client: client, request: text}
 	x.Node, x.Peer, x.Label, x.Text = from, to, label(text), "asks "+to
 	if datagram {
 		x.Text = "sends " + to

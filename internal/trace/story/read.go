@@ -26,11 +26,12 @@ type history struct {
 	failed  *trace.Event
 	message string            // of the failure
 	data    map[uint64]string // the payloads of events, as text
-	raw     map[uint64]bool   // those that are not text
+	sealed  map[uint64]bool   // those that are TLS, and hold no data that is known
 	deeds   []*deed           // by their first events
 	writes  []*writing
 	lives   map[string][]Span
 
+	talk  *talk
 	conns map[string]*exchange // the latest of each connection
 	sent  map[string]*delivery // by the names of packets
 	reads map[string]*deed     // by node, process and file
@@ -45,6 +46,7 @@ func read(run *trace.Run, failed *trace.Event) *history {
 	h := &history{
 		run: run, failed: failed, data: make(map[uint64]string), lives: make(map[string][]Span),
 		conns: make(map[string]*exchange), sent: make(map[string]*delivery), reads: make(map[string]*deed),
+		talk: newTalk(run), sealed: make(map[uint64]bool),
 		pending: make(map[string][]*writing), latest: make(map[string]*writing), ends: make(map[string]*deed),
 	}
 	for _, a := range run.Attachments {
@@ -53,6 +55,9 @@ func read(run *trace.Run, failed *trace.Event) *history {
 			if _, ok := h.data[a.Event]; !ok {
 				h.data[a.Event] = words(a.Data)
 			}
+			h.sealed[a.Event] = len(a.Data) > 5 && a.Data[0] >= 20 && a.Data[0] <= 23 && a.Data[1] == 3
+		case trace.AttachedPlain: // which comes after the payload
+			h.data[a.Event], h.sealed[a.Event] = words(a.Data), false
 		case trace.AttachedDecoded, trace.AttachedInput, trace.AttachedOutput:
 			h.data[a.Event] = tidy(string(a.Data), a.Key == trace.AttachedDecoded)
 		}
@@ -92,11 +97,11 @@ func read(run *trace.Run, failed *trace.Event) *history {
 				d.topics += " " + strings.ToLower(d.Result)
 			}
 		case trace.LogLine:
-			d := h.add(e, Log, "logs: "+logged.ReplaceAllString(e.Subject, ""))
+			d := h.add(e, Log, "logs: "+h.talk.logged(e))
 			d.topics = strings.ToLower(e.Subject)
 		}
 	}
-	slices.SortFunc(h.deeds, byTime)
+	slices.SortStableFunc(h.deeds, byTime)
 	for _, d := range h.deeds {
 		if d.key == "" {
 			d.key = fmt.Sprint(d.Kind, "|", d.Node, "|", d.Peer, "|", withoutNumbers(d.Text+"|"+d.Result))
@@ -108,7 +113,7 @@ func read(run *trace.Run, failed *trace.Event) *history {
 // logged matches what package log writes before a line.
 var logged = regexp.MustCompile(`^\d{4}/\d\d/\d\d \d\d:\d\d:\d\d(\.\d+)? `)
 
-// byTime orders deeds. No two begin with the same event.
+// byTime orders deeds. Those that begin with the same event stay as they are.
 func byTime(a, b *deed) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.First, b.First)) }
 
 func (h *history) add(e *trace.Event, kind Kind, text string) *deed {

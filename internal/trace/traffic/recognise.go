@@ -1,0 +1,63 @@
+package traffic
+
+import (
+	"bytes"
+	"encoding/binary"
+	"regexp"
+	"sync"
+)
+
+// beginnings match what the clients of protocols in text say first.
+var beginnings = sync.OnceValue(func() map[string]*regexp.Regexp {
+	return map[string]*regexp.Regexp{
+		"http":  regexp.MustCompile(`^[A-Z-]{3,20} \S+ HTTP/1\.[01]\r\n`),
+		"http2": regexp.MustCompile(`^PRI \* HTTP/2\.0\r\n\r\nSM\r\n\r\n`),
+		"redis": regexp.MustCompile(`^\*\d+\r\n\$\d+\r\n[A-Za-z]`),
+	}
+})
+
+// recognise returns the protocol of a connection, as the decoder names it, or "".
+func recognise(client, server []byte) string {
+	for protocol, beginning := range beginnings() { // at most one matches
+		if beginning.Match(client[:min(len(client), 8<<10)]) {
+			return protocol
+		}
+	}
+	switch {
+	case bytes.HasPrefix(server, []byte(`INFO {"`)):
+		return "nats"
+	case isPostgres(client):
+		return "postgres"
+	case isKafka(client):
+		return "kafka"
+	}
+	return ""
+}
+
+// isPostgres looks for a size, and a version 3 or a request such as that for TLS.
+func isPostgres(b []byte) bool {
+	if len(b) < 8 {
+		return false
+	}
+	size, major, minor := binary.BigEndian.Uint32(b), binary.BigEndian.Uint16(b[4:]), binary.BigEndian.Uint16(b[6:])
+	return size >= 8 && size <= 10_000 &&
+		(major == 3 && bytes.Contains(b[:min(len(b), int(size))], []byte("user\x00")) ||
+			major == 1234 && minor >= 5678 && minor <= 5680)
+}
+
+// isKafka looks for a size, a kind of request, its version, a number, and the name of a client. A client may leave
+// out its name if it begins by asking for versions.
+func isKafka(b []byte) bool {
+	if len(b) < 14 {
+		return false
+	}
+	size, name := int64(binary.BigEndian.Uint32(b)), int64(int16(binary.BigEndian.Uint16(b[12:])))
+	key, version := binary.BigEndian.Uint16(b[4:]), binary.BigEndian.Uint16(b[6:])
+	if key > 100 || version > 30 || size > int64(len(b)-4) || size < 10+max(name, 0) {
+		return false
+	}
+	if name <= 0 {
+		return name >= -1 && key == 18
+	}
+	return !bytes.ContainsFunc(b[14:14+name], func(c rune) bool { return c < ' ' || c > '~' })
+}

@@ -1,0 +1,127 @@
+// Package traffic reads the messages of a recorded run. It puts the packets of each connection together, and
+// recognises the protocol. The program in internal/wire decodes the bytes, and this package finds their events.
+package traffic
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"os/exec"
+	"slices"
+
+	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/trace"
+)
+
+// decoder is the program that knows the protocols.
+const decoder = "github.com/terrella-go/terrella/internal/wire"
+
+// Decode fills the messages of a run, unless it has some, and masks the secrets in its bytes and log lines. Build
+// returns the binary of a program, as reexec.Tool does. It is called only if a connection has a known protocol.
+//
+// The error is one line for the user. The run then has no messages, and is as good as before.
+func Decode(run *trace.Run, build func(program string) (string, error)) error {
+	if run.Messages != nil {
+		return nil
+	}
+	var known []*conn
+	conns := assemble(run)
+	for _, c := range conns {
+		c.client, c.server = c.client.plain(), c.server.plain()
+		if c.protocol = recognise(c.client.data, c.server.data); c.protocol != "" {
+			known = append(known, c)
+		}
+	}
+	err := ask(known, build)
+	maskRun(run, conns)
+	if err != nil {
+		return fmt.Errorf("traffic is shown as bytes, since %s", source.FirstLine(err.Error()))
+	}
+	run.Messages = collect(known, logs(run))
+	return nil
+}
+
+// A span is a part of what one side of a connection has sent.
+type span struct {
+	Server     bool
+	Begin, End int
+}
+
+// A said is a message as the decoder writes it. Its request and its transaction count within the connection.
+type said struct {
+	span
+	trace.Message
+}
+
+// ask has the decoder read connections.
+func ask(conns []*conn, build func(string) (string, error)) error {
+	if len(conns) == 0 {
+		return nil
+	}
+	binary, err := build(decoder)
+	if err != nil {
+		return fmt.Errorf("its decoder can't be built: %w", err)
+	}
+	var in bytes.Buffer
+	for _, c := range conns {
+		question := map[string]any{"Protocol": c.protocol, "Client": c.client.data, "Server": c.server.data}
+		if err := json.NewEncoder(&in).Encode(question); err != nil {
+			return err
+		}
+	}
+	cmd := exec.Command(binary)
+	cmd.Stdin = &in
+	out, err := cmd.Output()
+	answers := json.NewDecoder(bytes.NewReader(out))
+	for i := 0; i < len(conns) && err == nil; i++ {
+		err = answers.Decode(&conns[i].found)
+	}
+	if err != nil {
+		return fmt.Errorf("its decoder has failed: %w", err)
+	}
+	return nil
+}
+
+// collect returns the messages of connections and those of logs, in the order of their last events.
+func collect(conns []*conn, all []trace.Message) []trace.Message {
+	ends := make([]int, len(all)) // which order the messages of one packet
+	transactions := 0
+	for _, c := range conns {
+		base, before := len(all), transactions
+		for _, s := range c.found.Messages {
+			m, from := s.Message, c.side(s.span)
+			m.From, m.To = from.from, from.to
+			m.First, m.Last, m.Arrived = from.sent.at(s.Begin+1), from.sent.at(s.End), from.arrived.at(s.End)
+			if m.Request >= 0 {
+				m.Request += base
+			}
+			if m.Transaction > 0 {
+				m.Transaction += before
+				transactions = max(transactions, m.Transaction)
+			}
+			maskMessage(&m)
+			all, ends = append(all, m), append(ends, s.End)
+		}
+	}
+	order, places := make([]int, len(all)), make([]int, len(all))
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortFunc(order, func(a, b int) int {
+		return cmp.Or(cmp.Compare(all[a].Last, all[b].Last), ends[a]-ends[b], a-b)
+	})
+	for place, i := range order {
+		places[i] = place
+	}
+	sorted := make([]trace.Message, len(all))
+	for i, m := range all {
+		if m.Request >= 0 && all[m.Request].First > m.Last { // the server has ended the connection before it was asked
+			m.Request = -1
+		} else if m.Request >= 0 {
+			m.Request = places[m.Request]
+		}
+		sorted[places[i]] = m
+	}
+	return sorted
+}
