@@ -97,6 +97,9 @@ func (c *chooser) weigh(d *deed, seen int) int {
 		}
 		weight = 6
 	case Disk:
+		if d.foreign && !d.Wrong {
+			return -20 // its messages say what a server keeps
+		}
 		if weight = 1; d.Result == Synced {
 			weight = -3 // as it should be
 		}

@@ -14,11 +14,12 @@ import (
 // A deed is something that a node did, made of several events.
 type deed struct {
 	Event
-	topics string // what it was about: data, in lower case
-	key    string // the same in runs that do the same
-	slow   bool   // the answer took long
-	named  bool   // it is about a value that the failure names
-	weight int    // see choose
+	topics  string // what it was about: data, in lower case
+	key     string // the same in runs that do the same
+	slow    bool   // the answer took long
+	named   bool   // it is about a value that the failure names
+	foreign bool   // a real server did it
+	weight  int    // see choose
 }
 
 type history struct {
@@ -30,6 +31,8 @@ type history struct {
 	deeds   []*deed           // by their first events
 	writes  []*writing
 	lives   map[string][]Span
+	placed  bool            // the run has the lines of the program
+	serving map[string]bool // the nodes that have accepted a connection since they started
 
 	talk  *talk
 	conns map[string]*exchange // the latest of each connection
@@ -46,9 +49,10 @@ func read(run *trace.Run, failed *trace.Event) *history {
 	h := &history{
 		run: run, failed: failed, data: make(map[uint64]string), lives: make(map[string][]Span),
 		conns: make(map[string]*exchange), sent: make(map[string]*delivery), reads: make(map[string]*deed),
-		talk: newTalk(run), sealed: make(map[uint64]bool),
+		serving: make(map[string]bool), talk: newTalk(run), sealed: make(map[uint64]bool),
 		pending: make(map[string][]*writing), latest: make(map[string]*writing), ends: make(map[string]*deed),
 	}
+	h.placed = slices.ContainsFunc(run.Events, func(e trace.Event) bool { return e.Place != "" })
 	for _, a := range run.Attachments {
 		switch a.Key {
 		case trace.AttachedPayload:
@@ -67,6 +71,9 @@ func read(run *trace.Run, failed *trace.Event) *history {
 		e := &run.Events[i]
 		if h.failed != nil && e.Number > h.failed.Number {
 			break
+		}
+		if h.chatter(e) {
+			continue
 		}
 		switch e.Kind {
 		case trace.FaultBegin:
@@ -118,7 +125,7 @@ func byTime(a, b *deed) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare
 
 func (h *history) add(e *trace.Event, kind Kind, text string) *deed {
 	d := &deed{Event: Event{Kind: kind, At: e.At, Node: e.Node, Text: text, Place: e.Place}}
-	d.First, d.Last = e.Number, e.Number
+	d.First, d.Last, d.foreign = e.Number, e.Number, h.foreign(e)
 	h.deeds = append(h.deeds, d)
 	return d
 }
