@@ -38,7 +38,11 @@ func Decode(c *talk.Conn) {
 		if request.Transaction = open; request.Verb == "EXEC" || request.Verb == "DISCARD" {
 			open = 0
 		}
-		if request.Verb == "PSYNC" || request.Verb == "SYNC" || request.Verb == "MONITOR" {
+		switch request.Verb {
+		case "PSYNC":
+			s.replicate(request, &client)
+			return
+		case "SYNC", "MONITOR":
 			return // what follows are no answers
 		}
 		s.answer(request, len(command.parts)-1)
@@ -62,6 +66,9 @@ func (s *session) request(command value) *talk.Message {
 	m.Routine = slices.Contains(routine, m.Verb)
 	for _, w := range words[1:] {
 		m.Add("argument", w)
+	}
+	if m.Verb == "EVAL" && len(words) > 2 { // the keys tell more than the script
+		m.Text = talk.Line("EVAL … " + strings.Join(words[2:], " "))
 	}
 	return m
 }
