@@ -155,7 +155,7 @@ func testModule(w io.Writer, dir string) error {
 		args = append(args, "-sim.runs=2")
 	case dir == "examples/stack" && !long.on:
 		args = append(testFlags(), "./e2e", "-sim.runs=3")
-	case dir == "sim/compose/reader":
+	case dir == "sim/compose/reader" || dir == "internal/wire":
 		return stockGo(w, dir, args...) // it runs in no world
 	}
 	return patchedGo(w, dir, args...)

@@ -15,9 +15,8 @@ type talk struct {
 	begin     map[uint64][]int       // by their first events
 	arrive    map[uint64][]int       // by the events that deliver them
 	last      map[string]uint64      // by flow: the last event that sends a message
-	decoded   map[string]bool        // the connections that have messages
-	sent      map[string]int         // by flow: how many bytes were sent
-	offsets   map[uint64]int         // by event: where the bytes of a packet begin in their flow
+	again     map[uint64]bool        // the events that send only bytes that were sent before
+	uncovered map[string]bool        // the connections with TLS whose data is known
 	exchanges map[int]*exchange      // by message: of the request, and of its first answer
 	underway  map[string][]*exchange // by flow: what has not arrived
 	open      map[string][]*exchange // by connection: what waits for an answer
@@ -26,33 +25,47 @@ type talk struct {
 func newTalk(run *trace.Run) *talk {
 	t := &talk{
 		all: run.Messages, begin: make(map[uint64][]int), arrive: make(map[uint64][]int),
-		decoded: make(map[string]bool),
-		last:    make(map[string]uint64), sent: make(map[string]int), offsets: make(map[uint64]int),
+		last: make(map[string]uint64), again: make(map[uint64]bool), uncovered: make(map[string]bool),
 		exchanges: make(map[int]*exchange), underway: make(map[string][]*exchange), open: make(map[string][]*exchange),
 	}
-	own := make(map[string]bool) // flows that the program's own decoder shows
-	for _, a := range run.Attachments {
-		switch e := run.At(a.Event); {
-		case a.Key == trace.AttachedOffset:
-			t.offsets[a.Event], _ = strconv.Atoi(string(a.Data))
-		case a.Key == trace.AttachedDecoded && e != nil && e.Kind == trace.Send:
-			_, _, _, conn := ends(e.Subject)
-			own[conn] = true
+	own := make(map[string]bool) // the connections that the program's own decoder shows
+	sent := make(map[string]int) // by flow: how many bytes
+	for i, a := range run.Attachments {
+		e := run.At(a.Event)
+		if e == nil || e.Kind != trace.Send {
+			continue
+		}
+		switch {
+		case a.Key == trace.AttachedOffset && i+1 < len(run.Attachments): // the payload is next
+			offset, _ := strconv.Atoi(string(a.Data))
+			if end := offset + len(run.Attachments[i+1].Data); end > sent[flowOf(e)] {
+				sent[flowOf(e)] = end
+			} else {
+				t.again[a.Event] = true
+			}
+		case a.Key == trace.AttachedDecoded:
+			own[connOf(e)] = true
+		case a.Key == trace.AttachedPlain:
+			t.uncovered[connOf(e)] = true
 		}
 	}
 	for i, m := range t.all {
-		e := run.At(m.First)
-		if m.To != "" {
-			_, _, _, conn := ends(e.Subject)
-			if own[conn] {
+		if e := run.At(m.First); m.To != "" {
+			if len(own) > 0 && own[connOf(e)] {
 				continue
 			}
-			t.last[flowOf(e)], t.decoded[conn] = m.Last, true
+			t.last[flowOf(e)] = m.Last
 			t.arrive[m.Arrived] = append(t.arrive[m.Arrived], i)
 		}
 		t.begin[m.First] = append(t.begin[m.First], i)
 	}
 	return t
+}
+
+// connOf returns the name of a packet's connection.
+func connOf(e *trace.Event) string {
+	_, _, _, conn := ends(e.Subject)
+	return conn
 }
 
 // flowOf returns the name of the direction of a connection in which a packet goes.
@@ -63,12 +76,8 @@ func flowOf(e *trace.Event) string {
 
 // carries reports whether a packet that is sent has only bytes that messages stand for.
 func (t *talk) carries(e *trace.Event) bool {
-	flow := flowOf(e)
-	last, decoded := t.last[flow]
-	offset := t.offsets[e.Number]
-	again := offset < t.sent[flow]
-	t.sent[flow] = max(t.sent[flow], offset+1)
-	return decoded && (e.Number <= last || again)
+	last, decoded := t.last[flowOf(e)]
+	return decoded && (e.Number <= last || t.again[e.Number])
 }
 
 // say adds the messages that begin with a packet.
@@ -89,7 +98,7 @@ func (h *history) say(e *trace.Event) {
 		x := &exchange{deed: h.add(e, Request, "sends "+m.To+": "+text), request: text}
 		x.Peer, x.Label, x.Last, x.topics = m.To, labelOf(m, text), m.Last, topics
 		if asks(m) {
-			_, _, _, conn := ends(e.Subject)
+			conn := connOf(e)
 			x.Text = "asks " + m.To + ": " + text
 			t.open[conn] = append(t.open[conn], x)
 		}

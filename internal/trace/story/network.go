@@ -65,7 +65,7 @@ func (x *exchange) lose(e *trace.Event) {
 
 // giveUp notes that a client gets no answer any more.
 func (h *history) giveUp(e *trace.Event) {
-	_, _, _, conn := ends(e.Subject)
+	conn := connOf(e)
 	h.talk.giveUp(e, conn)
 	if x := h.conns[conn]; x != nil {
 		x.giveUp(e)
@@ -85,7 +85,7 @@ func (h *history) send(e *trace.Event) {
 		return
 	}
 	text, ok := h.data[e.Number]
-	if !ok || h.sealed[e.Number] && h.talk.decoded[conn] {
+	if !ok || h.sealed[e.Number] && h.talk.uncovered[conn] {
 		return
 	}
 	x := h.conns[conn]
@@ -123,9 +123,10 @@ func (h *history) send(e *trace.Event) {
 func (x *exchange) deliver(e *trace.Event, answer bool) {
 	switch {
 	case !answer && !x.arrived:
-		x.arrived = true
-		x.Result, x.Wrong = "", false
-		x.end(e)
+		if x.arrived = true; !x.answered { // a server may answer before it has read all
+			x.Result, x.Wrong = "", false
+			x.end(e)
+		}
 	case answer && !x.answered:
 		x.answered = true
 		x.Result, x.Wrong = cmp.Or(output(x.answer), "done"), false

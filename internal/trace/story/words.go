@@ -20,7 +20,7 @@ const maxWords = 80
 const maxRead = 1024
 
 // words returns data as people read it: HTTP by its first line, with the body; JSON without its quotes;
-// what is no text by its size.
+// what is no text by its size. HTTP comes here if it was not decoded: in an old trace, or without the decoder.
 func words(data []byte) string {
 	size := len(data)
 	data = data[:min(size, maxRead)]

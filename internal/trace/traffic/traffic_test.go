@@ -1,0 +1,217 @@
+package traffic
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"os/exec"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/terrella-go/terrella/internal/reexec/link"
+	"github.com/terrella-go/terrella/internal/trace"
+)
+
+var built = sync.OnceValues(func() (string, error) {
+	return link.Build{Dir: ".", Go: func(dir string, args ...string) *exec.Cmd {
+		cmd := exec.Command("go", args...)
+		cmd.Dir = dir
+		return cmd
+	}}.Tool(decoder)
+})
+
+// A script records packets between the nodes a and b.
+type script struct {
+	*trace.Log
+	conns int
+}
+
+func newScript() *script { return &script{Log: trace.NewLog(trace.KeepAll, nil)} }
+
+// dial returns the flows of a new connection.
+func (s *script) dial() (there, back string) {
+	s.conns++
+	there, back = fmt.Sprint("tcp a:1->b:2#", s.conns), fmt.Sprint("tcp b:2->a:1#", s.conns)
+	s.Add(trace.Send, "a", there+"/1", trace.Text("packet", "syn"))
+	return there, back
+}
+
+func (s *script) send(flow string, offset int, data string) uint64 {
+	n := s.Add(trace.Send, flow[4:5], flow+"/2", trace.Text("packet", "data"))
+	s.Attach(n, trace.AttachedOffset, []byte(strconv.Itoa(offset)))
+	s.Attach(n, trace.AttachedPayload, []byte(data))
+	return n
+}
+
+func (s *script) deliver(sent uint64) uint64 { return s.AddCaused(sent, trace.Deliver, "", "") }
+
+func (s *script) decode(t testing.TB) *trace.Run {
+	t.Helper()
+	run := s.Run(trace.Meta{})
+	if err := Decode(run, func(string) (string, error) { return built() }); err != nil {
+		t.Fatal(err)
+	}
+	return run
+}
+
+func stored(t *testing.T, run *trace.Run) *bytes.Buffer {
+	t.Helper()
+	var b bytes.Buffer
+	if err := run.WriteLines(&b); err != nil {
+		t.Fatal(err)
+	}
+	return &b
+}
+
+func payloads(run *trace.Run) (all string) {
+	for _, a := range run.Attachments {
+		if a.Key == trace.AttachedPayload {
+			all += string(a.Data)
+		}
+	}
+	return all
+}
+
+const post = "POST /send HTTP/1.1\r\nAuthorization: Basic hunter2\r\nContent-Length: 8\r\n\r\norder-18"
+
+// The first part of a request is lost and sent again. The second overtakes it, twice. The answer never arrives.
+func TestSplitAtEachByte(t *testing.T) {
+	s := newScript()
+	var want []trace.Message
+	for i := 1; i < len(post); i++ {
+		there, back := s.dial()
+		first, last := s.send(there, 0, post[:i]), s.send(there, i, post[i:])
+		s.deliver(last)
+		s.deliver(last)
+		arrived := s.deliver(s.send(there, 0, post[:i]))
+		s.deliver(s.send(there, i-1, post[i-1:]))
+		answer := s.send(back, 0, "HTTP/1.1 204 No Content\r\n\r\n")
+		want = append(want, trace.Message{
+			First: first, Last: last, Arrived: arrived, From: "a", To: "b", Protocol: "http", Verb: "POST",
+			Text: "POST /send", Request: -1, Fields: []trace.Field{
+				{Name: "path", Value: "/send"}, {Name: "host"}, {Name: "authorization", Value: "***"},
+				{Name: "content-length", Value: "8"}, {Name: "body", Value: "order-18"},
+			},
+		}, trace.Message{
+			First: answer, Last: answer, Arrived: trace.None, From: "b", To: "a", Protocol: "http", Verb: "POST",
+			Text: "204 No Content", Answer: true, Request: len(want),
+		})
+	}
+	run := s.decode(t)
+	if !reflect.DeepEqual(run.Messages, want) {
+		t.Fatalf("got\n%+v\nwant\n%+v", run.Messages[:min(2, len(run.Messages))], want[:2])
+	}
+	if strings.Contains(payloads(run), "unt") || !strings.Contains(payloads(s.Run(trace.Meta{})), "hunter2") {
+		t.Error("the run shows the password, or the log has changed")
+	}
+	if again, err := trace.ReadRun(stored(t, run)); err != nil || !reflect.DeepEqual(again.Messages, want) {
+		t.Errorf("the messages are not read back: %v", err)
+	}
+	run.Messages[1].Request = len(want)
+	if _, err := trace.ReadRun(stored(t, run)); err == nil {
+		t.Error("a trace is read that answers a missing request")
+	}
+}
+
+// Only the decoder knows that these bytes are a password.
+func TestSecretsOfProtocols(t *testing.T) {
+	s := newScript()
+	there, _ := s.dial()
+	s.send(there, 0, "\x00\x00\x00\x12\x00\x03\x00\x00user\x00ann\x00\x00p\x00\x00\x00\x0chunter2\x00")
+	if run := s.decode(t); len(run.Messages) != 2 || strings.Contains(payloads(run), "hunter2") {
+		t.Errorf("got %+v and %q", run.Messages, payloads(run))
+	}
+}
+
+func TestNothingToDecode(t *testing.T) {
+	s := newScript()
+	for _, data := range []string{"put k v\n", `{"op":"put"}`, "\x00\x00\x00\x0a" + strings.Repeat("\x00", 10), "*"} {
+		there, _ := s.dial()
+		s.send(there, 0, data)
+	}
+	// Earlier releases recorded no offsets.
+	there, _ := s.dial()
+	s.Attach(s.Add(trace.Send, "a", there+"/2"), trace.AttachedPayload, []byte(post))
+	run := s.Run(trace.Meta{})
+	err := Decode(run, func(string) (string, error) { return "", errors.New("it was asked for") })
+	if err != nil || len(run.Messages) > 0 || strings.Contains(payloads(run), "hunter2") {
+		t.Errorf("got %v, %+v, %q", err, run.Messages, payloads(run))
+	}
+}
+
+func TestWithoutDecoder(t *testing.T) {
+	s := newScript()
+	there, _ := s.dial()
+	s.send(there, 0, post)
+	run := s.Run(trace.Meta{})
+	err := Decode(run, func(string) (string, error) { return "", errors.New("offline\nand more") })
+	if err == nil || !strings.HasSuffix(err.Error(), ": offline") || run.Messages != nil {
+		t.Errorf("got %v and %+v", err, run.Messages)
+	}
+	if got := payloads(run); got != strings.Replace(post, "Basic hunter2", "*************", 1) {
+		t.Errorf("the bytes are %q", got)
+	}
+}
+
+func TestMasks(t *testing.T) {
+	for _, text := range []string{
+		"postgres://ann:§@db:5432/shop", "redis://:§@cache", "GET / HTTP/1.1\r\nCookie: §\r\nHost: a\r\n",
+		`{"user":"ann","Password": "§"}`, `CONNECT {"pass":"§","auth_token":"§"}`, "user=ann&password=§&n=1",
+		`db_password="§" n=1`, "CREATE ROLE ann PASSWORD '§'", `{"Authorization":["§"]}`, `"{\"password\":\"§\"}"`,
+		"*2\r\n$4\r\nAUTH\r\n$7\r\n§\r\n*1\r\n",
+		"http://shop:80/a@b", "token=34", "WHERE password=$1", "wrong password: try again",
+	} {
+		got, want := maskText(strings.ReplaceAll(text, "§", "hunter2")), strings.ReplaceAll(text, "§", "***")
+		if got != want {
+			t.Errorf("got %q; want %q", got, want)
+		}
+	}
+}
+
+func TestLogLines(t *testing.T) {
+	s := newScript()
+	for _, line := range []string{
+		`{"time":"2000-01-01T00:00:00Z","level":"info","msg":"stored","order":"order-18","n":[1],"password":7}`,
+		`time=2000-01-01T00:00:00Z level=ERROR msg="try 2 failed" err="no answer" db=postgres://a:hunter2@db`,
+		`2000/01/01 00:00:00 WARN too slow order=order-18`,
+		`the balance is x=1 y=2`, `{"cut":`, `n=1`,
+	} {
+		s.Add(trace.LogLine, "a", line)
+	}
+	var got []string
+	run := s.decode(t)
+	for _, m := range run.Messages {
+		got = append(got, fmt.Sprint(m.Verb, " | ", m.Text, " | ", m.Failed))
+	}
+	want := []string{
+		"log stored | INFO stored order=order-18 n=[1] password=*** | false",
+		`log try failed | ERROR try 2 failed err="no answer" db=postgres://a:***@db | true`,
+		"log too slow | WARN too slow order=order-18 | false",
+	}
+	if !slices.Equal(got, want) || strings.Contains(stored(t, run).String(), "hunter2") {
+		t.Errorf("got %q, or the password shows", got)
+	}
+}
+
+// BenchmarkDecode shows that the time for an event does not grow with the run.
+func BenchmarkDecode(b *testing.B) {
+	const answer = "HTTP/1.1 204 No Content\r\n\r\n"
+	for _, events := range []int{100_000, 1_000_000} {
+		b.Run(strconv.Itoa(events), func(b *testing.B) {
+			s := newScript()
+			there, back := s.dial()
+			for i := range events / 4 {
+				s.deliver(s.send(there, i*len(post), post))
+				s.deliver(s.send(back, i*len(answer), answer))
+			}
+			for b.Loop() {
+				s.decode(b)
+			}
+			b.ReportMetric(float64(b.Elapsed())/float64(b.N*events), "ns/event")
+		})
+	}
+}
