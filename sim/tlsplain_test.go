@@ -64,8 +64,8 @@ func TestMessagesThroughTLS(t *testing.T) {
 	})
 
 	check := func(t *testing.T, run *trace.Run) {
-		if err := traffic.Decode(run, reexec.Tool); err != nil {
-			t.Fatal(err)
+		if traffic.Decode(run, reexec.Tool); run.Undecoded != "" {
+			t.Fatal(run.Undecoded)
 		}
 		var got []string
 		for _, m := range run.Messages {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/url"
 	"path/filepath"
+	"sync"
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/base/source"
@@ -24,31 +25,28 @@ func (r *Runner) writeTrace(c plan.Case) {
 	if r.options.Trace == "" {
 		return
 	}
-	if err := report.WriteRuns(r.options.Trace, r.record(c, "")); err != nil {
+	run := r.record(c, "")
+	if run.Undecoded != "" && run.Failure == "" { // else the report says it
+		r.t.Logf("sim: %s", run.Undecoded)
+	}
+	if err := report.WriteRuns(r.options.Trace, run); err != nil {
 		r.t.Errorf("sim: cannot write the trace: %v", err)
 	}
 }
 
 // record runs a world with all its events kept. The world is that of a failure file, if one is named.
 func (r *Runner) record(c plan.Case, file string) *trace.Run {
-	return r.decode(r.do(pool.Task{Case: c, How: pool.How{Record: true}}).Trace(r.meta(c.Seed, file)))
+	return decoded(r.do(pool.Task{Case: c, How: pool.How{Record: true}}).Trace(r.meta(c.Seed, file)))
 }
 
-// decode reads the messages of a run, and returns it. If that fails, it says so once.
-func (r *Runner) decode(run *trace.Run) *trace.Run {
-	r.t.Helper()
-	err := traffic.Decode(run, func(program string) (string, error) {
-		if r.undecoded != nil {
-			return "", r.undecoded // a build that has failed may have taken long
-		}
-		return reexec.Tool(program)
-	})
-	if err != nil && r.undecoded == nil {
-		r.undecoded = err
-		r.t.Logf("sim: %v", err)
-	}
+// decoded reads the messages of a run, and returns it.
+func decoded(run *trace.Run) *trace.Run {
+	traffic.Decode(run, func(string) (string, error) { return decoder() })
 	return run
 }
+
+// decoder is built once in a process, since even a build that fails may take long.
+var decoder = sync.OnceValues(func() (string, error) { return reexec.Tool(traffic.Decoder) })
 
 // recordBoth records the smallest case of a failure, and the first if that is another.
 func (r *Runner) recordBoth(f *failure, file string) []*trace.Run {

@@ -42,8 +42,6 @@ type Runner struct {
 	settled int          // worlds that were another only when they ran first
 	failed  bool         // the test had failed when the last world began
 
-	undecoded error // why traffic can't be decoded, once that is known
-
 	novelty *novelty // nil unless a guided campaign asks
 }
 

@@ -64,7 +64,7 @@ func (r *Runner) neighbour(o *pool.Outcome, c plan.Case) *trace.Run {
 			return nil
 		}
 		if other := r.do(pool.Task{Case: one, How: pool.How{Record: true}}); other.Failure == nil {
-			return r.decode(other.Trace(trace.Meta{}))
+			return decoded(other.Trace(trace.Meta{}))
 		}
 	}
 	return nil

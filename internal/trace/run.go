@@ -43,6 +43,8 @@ type Meta struct {
 	Failure string `json:"failure,omitempty"`
 	// Story describes in words how the failure came about. It may be empty.
 	Story string `json:"story,omitempty"`
+	// Undecoded says in a line why the run has no messages, if its traffic could not be decoded.
+	Undecoded string `json:"undecoded,omitempty"`
 	// Told is the story of the failure as package story keeps it.
 	Told json.RawMessage `json:"told,omitempty"`
 }

@@ -47,7 +47,7 @@ var rules = []rule{
 	{"internal/kernel/selfcheck", "base/prng kernel", "it checks the kernel alone"},
 	{"internal/trace", "base/outside base/stored kernel/turn", "everything writes events"},
 	{"internal/trace/story", "base/outside base/source trace", "it tells what was recorded, whoever recorded it"},
-	{"internal/trace/traffic", "base/source trace", "it reads what was recorded, and is given the means to build"},
+	{"internal/trace/traffic", "trace", "it reads what was recorded, and is given the means to build"},
 	{"internal/hooks", "kernel trace", "clock, net, disk and sim have it in common"},
 	{"internal/hooks/checkerclock", "", "it is what checker and sim have in common"},
 

@@ -23,6 +23,8 @@ type Story struct {
 	Lines []Line `json:"lines,omitempty"`
 	// Events are what happened, in order. The last one is the failure.
 	Events []Event `json:"events"`
+	// Undecoded says why the events show bytes and no messages, if the decoder has failed.
+	Undecoded string `json:"undecoded,omitempty"`
 	// Odds say how often the failure occurs in other schedules: first with the plan as it is, then
 	// without each of its faults.
 	Odds []Odds `json:"odds,omitempty"`
@@ -160,7 +162,7 @@ func Of(run *trace.Run, known Known) *Story {
 		failed = &trace.Event{Number: last.Number + 1, At: last.At, Kind: trace.PropertyFail, Subject: run.Failure}
 	}
 	s := &Story{Test: run.Test, Seed: run.Seed, Again: run.Again, Message: run.Failure}
-	s.Lines, s.Odds = known.Lines, known.Odds
+	s.Lines, s.Odds, s.Undecoded = known.Lines, known.Odds, run.Undecoded
 	if s.Message == "" {
 		s.Message = detail(failed, "message")
 		if failed.Subject != s.Message {

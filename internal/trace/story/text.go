@@ -36,6 +36,9 @@ func (s *Story) Timeline() string {
 		line := fmt.Sprintf("%-*s  %-*s  %-*s  %s", at, r.at, node, r.node, text, r.text, r.place)
 		b.WriteString(strings.TrimRight(line, " ") + "\n")
 	}
+	if s.Undecoded != "" {
+		b.WriteString(outside.Line(s.Undecoded) + "\n")
+	}
 	return b.String()
 }
 

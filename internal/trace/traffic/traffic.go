@@ -9,21 +9,21 @@ import (
 	"fmt"
 	"os/exec"
 	"slices"
+	"strings"
 
-	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
-// decoder is the program that knows the protocols.
-const decoder = "github.com/terrella-go/terrella/internal/wire"
+// Decoder is the program that knows the protocols.
+const Decoder = "github.com/terrella-go/terrella/internal/wire"
 
 // Decode fills the messages of a run, unless it has some, and masks the secrets in its bytes and log lines. Build
 // returns the binary of a program, as reexec.Tool does. It is called only if a connection has a known protocol.
 //
-// The error is one line for the user. The run then has no messages, and is as good as before.
-func Decode(run *trace.Run, build func(program string) (string, error)) error {
+// If the decoder fails, the run gets no messages. Its Undecoded says why, and so does its story.
+func Decode(run *trace.Run, build func(program string) (string, error)) {
 	if run.Messages != nil {
-		return nil
+		return
 	}
 	var known []*conn
 	conns := assemble(run)
@@ -36,10 +36,10 @@ func Decode(run *trace.Run, build func(program string) (string, error)) error {
 	err := ask(known, build)
 	maskRun(run, conns)
 	if err != nil {
-		return fmt.Errorf("traffic is shown as bytes, since %s", source.FirstLine(err.Error()))
+		run.Undecoded = "traffic is shown as bytes, since " + err.Error()
+		return
 	}
-	run.Messages = collect(known, logs(run))
-	return nil
+	run.Messages, run.Undecoded = collect(known, logs(run)), ""
 }
 
 // A span is a part of what one side of a connection has sent.
@@ -59,9 +59,10 @@ func ask(conns []*conn, build func(string) (string, error)) error {
 	if len(conns) == 0 {
 		return nil
 	}
-	binary, err := build(decoder)
+	binary, err := build(Decoder)
 	if err != nil {
-		return fmt.Errorf("its decoder can't be built: %w", err)
+		_, reason := cutLast("\n"+strings.TrimSpace(err.Error()), "\n") // the go command ends with it
+		return fmt.Errorf("its decoder can't be built: %s", strings.TrimSpace(reason))
 	}
 	var in bytes.Buffer
 	for _, c := range conns {

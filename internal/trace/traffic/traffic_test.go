@@ -21,7 +21,7 @@ var built = sync.OnceValues(func() (string, error) {
 		cmd := exec.Command("go", args...)
 		cmd.Dir = dir
 		return cmd
-	}}.Tool(decoder)
+	}}.Tool(Decoder)
 })
 
 // A script records packets between the nodes a and b.
@@ -52,8 +52,8 @@ func (s *script) deliver(sent uint64) uint64 { return s.AddCaused(sent, trace.De
 func (s *script) decode(t testing.TB) *trace.Run {
 	t.Helper()
 	run := s.Run(trace.Meta{})
-	if err := Decode(run, func(string) (string, error) { return built() }); err != nil {
-		t.Fatal(err)
+	if Decode(run, func(string) (string, error) { return built() }); run.Undecoded != "" {
+		t.Fatal(run.Undecoded)
 	}
 	return run
 }
@@ -137,9 +137,9 @@ func TestNothingToDecode(t *testing.T) {
 	there, _ := s.dial()
 	s.Attach(s.Add(trace.Send, "a", there+"/2"), trace.AttachedPayload, []byte(post))
 	run := s.Run(trace.Meta{})
-	err := Decode(run, func(string) (string, error) { return "", errors.New("it was asked for") })
-	if err != nil || len(run.Messages) > 0 || strings.Contains(payloads(run), "hunter2") {
-		t.Errorf("got %v, %+v, %q", err, run.Messages, payloads(run))
+	Decode(run, func(string) (string, error) { return "", errors.New("it was asked for") })
+	if run.Undecoded != "" || len(run.Messages) > 0 || strings.Contains(payloads(run), "hunter2") {
+		t.Errorf("got %v, %+v, %q", run.Undecoded, run.Messages, payloads(run))
 	}
 }
 
@@ -148,9 +148,9 @@ func TestWithoutDecoder(t *testing.T) {
 	there, _ := s.dial()
 	s.send(there, 0, post)
 	run := s.Run(trace.Meta{})
-	err := Decode(run, func(string) (string, error) { return "", errors.New("offline\nand more") })
-	if err == nil || !strings.HasSuffix(err.Error(), ": offline") || run.Messages != nil {
-		t.Errorf("got %v and %+v", err, run.Messages)
+	Decode(run, func(string) (string, error) { return "", errors.New("go build fails\noffline") })
+	if !strings.HasSuffix(run.Undecoded, "built: offline") || run.Messages != nil {
+		t.Errorf("got %v and %+v", run.Undecoded, run.Messages)
 	}
 	if got := payloads(run); got != strings.Replace(post, "Basic hunter2", "*************", 1) {
 		t.Errorf("the bytes are %q", got)
