@@ -59,7 +59,7 @@ func (r *Run) checkMessages() error {
 			ok = ok && p.Field >= -1 && p.Field < len(m.Fields)
 		}
 		if !ok {
-			return fmt.Errorf("message %d is out of order, or refers to an event, a request or a field that is missing", i)
+			return fmt.Errorf("message %d is out of order, or its event, request or field is missing", i)
 		}
 	}
 	return nil

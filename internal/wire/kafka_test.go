@@ -52,7 +52,8 @@ func sized(data []byte) []byte {
 func (s *sample) exchange(version int16, request kmsg.Request, response kmsg.Response) {
 	id := int32(len(s.client))
 	request.SetVersion(version)
-	s.client = append(s.client, kmsg.NewRequestFormatter(kmsg.FormatterClientID("c")).AppendRequest(nil, request, id)...)
+	formatter := kmsg.NewRequestFormatter(kmsg.FormatterClientID("c"))
+	s.client = append(s.client, formatter.AppendRequest(nil, request, id)...)
 	if response == nil {
 		return
 	}

@@ -23,11 +23,11 @@ func postgresSamples() []sample {
 	}
 	startup := &pg.StartupMessage{ProtocolVersion: pg.ProtocolVersion30, Parameters: map[string]string{"user": "ann"}}
 	hello := postgresBytes(&pg.SSLRequest{}, startup, &pg.PasswordMessage{Password: secret})
-	welcome := append([]byte("N"), postgresBytes(&pg.AuthenticationCleartextPassword{}, &pg.AuthenticationOk{}, ready('I'))...)
+	welcome := postgresBytes(&pg.AuthenticationCleartextPassword{}, &pg.AuthenticationOk{}, ready('I'))
 	of := func(name string, client, server []pg.Message, want string) sample {
 		return sample{
 			"postgres " + name, "postgres", slices.Concat(hello, postgresBytes(client...)),
-			slices.Concat(welcome, postgresBytes(server...)), want,
+			slices.Concat([]byte("N"), welcome, postgresBytes(server...)), want,
 		}
 	}
 
@@ -50,7 +50,9 @@ func postgresSamples() []sample {
 			&pg.Query{String: "begin"},
 			&pg.Parse{Name: "s", Query: "-- name: Add\nINSERT INTO orders VALUES ($1,$2,$3,$4,$5,$6,$7,$8,$9,$10)"},
 			&pg.Describe{ObjectType: 'S', Name: "s"}, &pg.Sync{},
-			&pg.Bind{PreparedStatement: "s", ParameterFormatCodes: binary, Parameters: values, ResultFormatCodes: binary},
+			&pg.Bind{
+				PreparedStatement: "s", ParameterFormatCodes: binary, Parameters: values, ResultFormatCodes: binary,
+			},
 			&pg.Execute{}, &pg.Sync{},
 			&pg.Query{String: "commit"}, &pg.Query{String: "-- ping"}, &pg.Terminate{},
 		}, []pg.Message{

@@ -67,7 +67,8 @@ func webSamples() []sample {
 	}
 	check((&http.Response{
 		StatusCode: 201, ProtoMajor: 1, ProtoMinor: 1, ContentLength: -1, TransferEncoding: []string{"chunked"},
-		Header: http.Header{"Content-Encoding": {"gzip"}}, Body: io.NopCloser(bytes.NewReader(gzipped([]byte("stored")))),
+		Header: http.Header{"Content-Encoding": {"gzip"}},
+		Body:   io.NopCloser(bytes.NewReader(gzipped([]byte("stored")))),
 	}).Write(&server))
 	server.Write(crlf("HTTP/1.1 404 Not Found\nContent-Length: 9\n\nHTTP/1.1 100 Continue\n\n" +
 		"HTTP/1.1 200 OK\nContent-Length: 9\n\ncut"))

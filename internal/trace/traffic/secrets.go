@@ -84,6 +84,9 @@ func star(data []byte, secrets []span) {
 }
 
 func maskText(text string) string {
+	if !strings.ContainsAny(text, ":='$") { // each rule needs one of them
+		return text
+	}
 	found := secrets([]byte(text))
 	if len(found) == 0 {
 		return text

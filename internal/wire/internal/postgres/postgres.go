@@ -97,7 +97,8 @@ func (s *session) start() bool {
 			request := s.Routine(s.client.take(), "encrypt")
 			if s.server.at < len(s.server.data) {
 				s.server.at++
-				s.Reply(request, s.server.take(), map[bool]string{true: "no", false: "yes"}[s.Server[s.server.at-1] == 'N'])
+				refused := s.Server[s.server.at-1] == 'N'
+				s.Reply(request, s.server.take(), map[bool]string{true: "no", false: "yes"}[refused])
 			}
 		case new(pgproto3.CancelRequest).Decode(body) == nil:
 			s.Say(s.client.take(), "cancel", "cancel the running statement")

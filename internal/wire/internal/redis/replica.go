@@ -38,9 +38,10 @@ func (r *reader) skipLines() { r.at = len(r.data) - len(bytes.TrimLeft(r.data[r.
 func (r *reader) skipSnapshot() bool {
 	r.skipLines()
 	line, rest, ok := bytes.Cut(r.data[r.at:], []byte("\r\n"))
+	n, err := strconv.Atoi(string(bytes.TrimPrefix(line, []byte("$"))))
 	if mark, marked := bytes.CutPrefix(line, []byte("$EOF:")); marked && ok {
 		_, rest, ok = bytes.Cut(rest, mark)
-	} else if n, err := strconv.Atoi(string(bytes.TrimPrefix(line, []byte("$")))); err == nil && n >= 0 && n <= len(rest) {
+	} else if err == nil && n >= 0 && n <= len(rest) {
 		rest = rest[n:]
 	} else {
 		return false

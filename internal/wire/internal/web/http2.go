@@ -147,7 +147,8 @@ func (d *direction) headers(f *http2.MetaHeadersFrame, at talk.Span) {
 
 // open begins a request or an answer.
 func (d *direction) open(id uint32, header map[string]string, status int, at talk.Span) *half {
-	h := &half{grpc: strings.HasPrefix(header["content-type"], "application/grpc"), encoding: header["content-encoding"]}
+	h := &half{encoding: header["content-encoding"]}
+	h.grpc = strings.HasPrefix(header["content-type"], "application/grpc")
 	m := d.Say(at, header[":method"], header[":method"]+" "+header[":path"])
 	if h.grpc {
 		h.encoding = header["grpc-encoding"]
