@@ -166,7 +166,9 @@ var sized = regexp.MustCompile(`^(\d+ bytes?): `)
 
 // wordsOf returns a message as a story tells it: its text, and the first of its data. The topics have all its data.
 func wordsOf(m *trace.Message) (text, topics string) {
-	text = m.Text
+	if text = m.Text; m.Protocol == "grpc" && text == m.Verb {
+		text = text[strings.LastIndexByte(text, '.')+1:] // without the package
+	}
 	var data, parameters []string
 	for _, f := range m.Fields {
 		value := f.Value[:min(len(f.Value), maxRead)]
