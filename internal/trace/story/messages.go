@@ -95,6 +95,9 @@ func (h *history) say(e *trace.Event) {
 			t.exchanges[i] = x
 			continue
 		}
+		if verb, _, _ := strings.Cut(m.Verb, " "); m.Answer && !strings.HasPrefix(m.Text, verb) {
+			text = m.Verb[strings.LastIndexByte(m.Verb, '/')+1:] + ": " + text // its request is not told with it
+		}
 		x := &exchange{deed: h.add(e, Request, "sends "+m.To+": "+text), request: text}
 		x.Peer, x.Label, x.Last, x.topics = m.To, labelOf(m, text), m.Last, topics
 		if asks(m) {
