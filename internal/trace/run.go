@@ -22,6 +22,8 @@ type Run struct {
 	Events []Event
 	// Attachments are in the order of their events.
 	Attachments []Attachment
+	// Messages are in the order of their last events. They are nil until the traffic has been decoded.
+	Messages []Message
 	// Extra holds the members that a later release has added: by the number of their event, and under
 	// None those of the header.
 	Extra map[uint64]stored.Extra
@@ -41,6 +43,8 @@ type Meta struct {
 	Failure string `json:"failure,omitempty"`
 	// Story describes in words how the failure came about. It may be empty.
 	Story string `json:"story,omitempty"`
+	// Undecoded says in a line why the run has no messages, if its traffic could not be decoded.
+	Undecoded string `json:"undecoded,omitempty"`
 	// Told is the story of the failure as package story keeps it.
 	Told json.RawMessage `json:"told,omitempty"`
 }
@@ -56,6 +60,8 @@ type Attachment struct {
 // Keys of attachments that readers know.
 const (
 	AttachedPayload = "payload" // the bytes of a packet
+	AttachedOffset  = "offset"  // where those of TCP begin in their stream, in decimal
+	AttachedPlain   = "plain"   // the data of the TLS records that end in them
 	AttachedDecoded = "decoded" // the same, as the program's own decoder shows it
 	AttachedInput   = "input"   // of an operation
 	AttachedOutput  = "output"  // of an operation
@@ -196,7 +202,7 @@ func (r *Run) check() error {
 			return fmt.Errorf("%s is attached to event %d, which is missing", a.Key, a.Event)
 		}
 	}
-	return nil
+	return r.checkMessages()
 }
 
 // Decode attaches to each payload the text of the first decoder that accepts it, and returns r.
@@ -213,7 +219,12 @@ func (r *Run) Decode(decoders []func(payload []byte) (string, bool)) *Run {
 			}
 		}
 	}
+	r.Attach(more...)
+	return r
+}
+
+// Attach adds attachments, and puts all in order.
+func (r *Run) Attach(more ...Attachment) {
 	r.Attachments = append(r.Attachments, more...)
 	r.sortAttachments()
-	return r
 }

@@ -97,6 +97,9 @@ func (c *chooser) weigh(d *deed, seen int) int {
 		}
 		weight = 6
 	case Disk:
+		if d.foreign && !d.Wrong {
+			return -20 // its messages say what a server keeps
+		}
 		if weight = 1; d.Result == Synced {
 			weight = -3 // as it should be
 		}
@@ -255,7 +258,7 @@ func (c *chooser) pick() []*deed {
 		same[d.key] = true
 		chosen = append(chosen, d)
 	}
-	slices.SortFunc(chosen, byTime)
+	slices.SortFunc(chosen, func(a, b *deed) int { return slices.Index(c.deeds, a) - slices.Index(c.deeds, b) })
 	return chosen
 }
 
