@@ -21,6 +21,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/trace/follow"
 	"github.com/terrella-go/terrella/internal/trace/story"
 )
 
@@ -28,12 +29,17 @@ import (
 var files embed.FS
 
 // modules are the page's scripts, each after those that it imports.
-var modules = []string{"model.js", "layout.js", "causality.js", "query.js", "text.js", "svg.js", "surface.js", "marks.js", "draw.js", "view.js", "diff.js", "panel.js", "story.js", "keys.js", "app.js"}
+var modules = []string{
+	"model.js", "layout.js", "causality.js", "query.js", "text.js", "svg.js", "surface.js", "marks.js", "draw.js",
+	"view.js", "diff.js", "panel.js", "story.js", "paths.js", "sequence.js", "opening.js", "keys.js", "app.js",
+}
 
 // A Named is a run with the name under which the page shows it.
 type Named struct {
 	Name string
 	Run  *trace.Run
+	// Followed is the trail that the page opens on. If it is nil, the story of the run decides.
+	Followed *follow.Trail
 }
 
 // Write writes the page that shows one run, or two side by side.
@@ -61,6 +67,12 @@ func (p Page) Write(to io.Writer) error {
 	if err != nil {
 		return err
 	}
+	sequence, err := files.ReadFile("page/sequence.css")
+	if err != nil {
+		return err
+	}
+	style = append(style, sequence...)
+	told := p.story()
 	page, err := files.ReadFile("page/page.html")
 	if err != nil {
 		return err
@@ -74,9 +86,10 @@ func (p Page) Write(to io.Writer) error {
 		"Policy": text(policy),
 		"Title":  text(html.EscapeString(title)),
 		"Both":   text(map[bool]string{true: "1"}[p.Both]),
-		"Story":  text(p.story()),
+		"Story":  text(inBase64(told)),
 		"Style":  text(string(style)),
 		"Script": text(string(script)),
+		"Trail":  func(to io.Writer) error { return writeTrail(to, runs[0], told) },
 		"Runs":   func(to io.Writer) error { return writeRuns(to, runs) },
 	}
 	for len(page) > 0 {
@@ -96,11 +109,16 @@ func (p Page) Write(to io.Writer) error {
 	return nil
 }
 
-// story returns what the page opens on, in base64: the story of the first run, unless two are compared.
-func (p Page) story() string {
-	run := p.Runs[0].Run
-	s := story.Kept(run)
-	if s == nil || p.Both && len(p.Runs) > 1 {
+// story returns what the page opens on: the story of the first run, unless two are compared.
+func (p Page) story() *story.Story {
+	if p.Both && len(p.Runs) > 1 {
+		return nil
+	}
+	return story.Kept(p.Runs[0].Run)
+}
+
+func inBase64(s *story.Story) string {
+	if s == nil {
 		return ""
 	}
 	data, err := json.Marshal(s)

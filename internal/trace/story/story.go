@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/trace/follow"
 )
 
 // A Story is all that is told of a failure.
@@ -23,6 +24,8 @@ type Story struct {
 	Lines []Line `json:"lines,omitempty"`
 	// Events are what happened, in order. The last one is the failure.
 	Events []Event `json:"events"`
+	// Followed is the trail of a value that the message names. The events are then its steps.
+	Followed *follow.Trail `json:"followed,omitempty"`
 	// Odds say how often the failure occurs in other schedules: first with the plan as it is, then
 	// without each of its faults.
 	Odds []Odds `json:"odds,omitempty"`
@@ -176,6 +179,9 @@ func Of(run *trace.Run, known Known) *Story {
 	}
 	chosen := all.choose(other, &known)
 	s.Events = all.tell(chosen)
+	if s.Followed = follow.Named(run, headline(s.Message)); s.Followed != nil {
+		s.Events = all.followed(s.Followed)
+	}
 	s.Machines = all.machines(s.Events)
 	if s.Count = len(run.Events); s.Count > 0 {
 		s.Span = run.Events[s.Count-1].At

@@ -10,6 +10,9 @@ import (
 
 // Timeline returns the events as text, one a line: time, node, what happened, and the line of the program.
 func (s *Story) Timeline() string {
+	if s.Followed != nil {
+		return s.Followed.Text()
+	}
 	type row struct{ at, node, text, place string }
 	var rows []row
 	var at, node, text int

@@ -7,7 +7,7 @@ import { Painter } from "./draw.js";
 import { readTheme } from "./surface.js";
 import { keyTable, onKey } from "./keys.js";
 import { el, fillPanel, fillTable } from "./panel.js";
-import { StoryView, readStory } from "./story.js";
+import { openPage } from "./opening.js";
 import { searchRun } from "./query.js";
 import { SVGContext } from "./svg.js";
 import { describe, short, who } from "./text.js";
@@ -525,45 +525,6 @@ function openApp(runs) {
   return app;
 }
 
-/**
- * Shows the story, and all events when they are asked for. @param {import("./story.js").Story} story
- * @param {Promise<{name: string, run: import("./model.js").Run}[]>} runs
- */
-function tell(story, runs) {
-  const told = byId("told"), back = byId("back");
-  /** @type {App|undefined} */
-  let app;
-  const show = (/** @type {boolean} */ yes) => {
-    told.hidden = !yes;
-    document.body.classList.toggle("telling", yes);
-  };
-  /** @type {(event?: number) => Promise<void>} */
-  const explore = async (event) => {
-    show(false);
-    const read = await runs;
-    app ??= openApp(read);
-    if (event !== undefined) app.pick(app.view, event - app.view.run.first, true);
-  };
-  show(true);
-  back.hidden = false;
-  const view = new StoryView(story, told, explore, copyText);
-  back.addEventListener("click", () => show(true));
-  window.addEventListener("keydown", (e) => {
-    const target = /** @type {HTMLElement} */ (e.target);
-    if (e.ctrlKey || e.metaKey || e.altKey || target.tagName === "INPUT" || document.querySelector("dialog[open]")) return;
-    if (e.key === "m") {
-      if (told.hidden) show(true);
-      else explore();
-    } else if (told.hidden) return;
-    else if (e.key === "j" || e.key === " " && target.tagName !== "BUTTON") view.step(1);
-    else if (e.key === "k") view.step(-1);
-    else return;
-    e.preventDefault();
-  });
-  Object.assign(window, { terrellaStory: view });
-  return explore;
-}
-
 async function unpackAll() {
   const runs = [];
   for (const script of document.querySelectorAll("script[data-run]")) {
@@ -575,11 +536,15 @@ async function unpackAll() {
 
 async function main() {
   const began = performance.now();
-  const story = readStory(), runs = unpackAll();
-  const explore = story && tell(story, runs);
-  if (!explore) openApp(await runs);
-  else if (location.hash.length > 1) await explore(); // the address names a part of all events
-  else await runs;
+  const runs = unpackAll();
+  /** @type {App|undefined} */
+  let app;
+  await openPage(async (event) => {
+    const read = await runs;
+    app ??= openApp(read);
+    if (event !== undefined) app.pick(app.view, event - app.view.run.first, true);
+  }, copyText);
+  await runs;
   Object.assign(window, { terrellaReady: performance.now() - began, terrellaDrawn: performance.now() });
 }
 

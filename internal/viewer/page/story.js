@@ -8,7 +8,7 @@ import { labels } from "./layout.js";
  * @typedef {{kind: string, at: number, until?: number, node?: string, also?: string[], peer?: string, peers?: string[], text: string, label?: string, result?: string, place?: string, wrong?: boolean, file?: string, nodes?: string[], first: number, last: number, between?: number}} StoryEvent
  * @typedef {{name: string, client?: boolean, up?: [number, number][], writes?: {file: string, at: number, bytes: number, state: string, event: number}[]}} Machine
  * @typedef {{where: string, code: string, fail: [number, number], pass: [number, number], mended?: string}} Line
- * @typedef {{test?: string, seed?: string, again?: string, headline: string, events: StoryEvent[], machines?: Machine[], lines?: Line[], odds?: {without?: string, fails: number, of: number}[], steps?: number, marks?: number[][], span?: number, count?: number}} Story
+ * @typedef {{test?: string, seed?: string, again?: string, headline: string, events: StoryEvent[], machines?: Machine[], lines?: Line[], odds?: {without?: string, fails: number, of: number}[], steps?: number, marks?: number[][], span?: number, count?: number, followed?: object}} Story
  */
 
 /** The story in the page, or null. @returns {Story|null} */
@@ -61,6 +61,27 @@ function shown(ns, digits) {
 /** The width of a character, about, in pixels of a font's size. */
 const wide = 0.56;
 
+/** What is wrong, and the line to blame. @param {Story} s @param {(text: string) => void} copy */
+export function storyHead(s, copy) {
+  const line = s.lines?.[0];
+  const head = el("div", { class: "headline" }, el("h1", {}, s.headline));
+  if (line) {
+    head.append(el("p", { class: "culprit" }, el("b", {}, line.where), el("code", {}, middle(line.code.replace(/\s+/g, " "), 90)),
+      el("span", {}, line.mended ? `the test would pass ${line.mended}` : `in ${line.fail[0]} of ${line.fail[1]} runs that fail, and ${line.pass[0]} of ${line.pass[1]} that pass`)));
+  }
+  const facts = [s.test, s.seed && "seed " + s.seed, s.count && formatCount(s.count) + " events", s.span && shown(s.span, 3)].filter(Boolean).join(" · ");
+  const side = el("div", { class: "meta" });
+  if (s.again) side.append(el("button", { type: "button", class: "noprint", title: s.again, onclick: () => copy(s.again ?? "") }, "Copy the command that repeats it"));
+  side.append(el("div", {}, facts));
+  return el("div", { class: "top" }, head, side);
+}
+
+/** How often the failure occurs in other schedules. @param {Story} story */
+export function storyOdds(story) {
+  const rows = (story.odds ?? []).map((o) => el("div", {}, el("span", {}, o.without ? "Without " + o.without : "As it was"), el("b", { class: o.without && o.fails === 0 ? "good" : "" }, `${o.fails} of ${o.of} fail`)));
+  return el("div", { class: "odds" }, el("h2", {}, "In other schedules"), ...rows);
+}
+
 /** Draws the story into an element. */
 export class StoryView {
   /** @param {Story} story @param {HTMLElement} place @param {(event?: number) => void} explore @param {(text: string) => void} copy */
@@ -73,25 +94,10 @@ export class StoryView {
     this.stage.append(this.chart);
     this.list = el("ol", { class: "happened" }, ...story.events.map((e, i) => this.item(e, i)));
     const aside = el("div", { class: "beside", tabindex: "0" }, el("h2", {}, "What happened"), this.list);
-    if (story.odds?.length) aside.append(this.odds());
-    place.replaceChildren(this.head(copy), el("div", { class: "both" }, this.stage, aside), this.foot());
+    if (story.odds?.length) aside.append(storyOdds(story));
+    place.replaceChildren(storyHead(story, copy), el("div", { class: "both" }, this.stage, aside), this.foot());
     this.draw();
     new ResizeObserver(() => this.draw()).observe(this.stage);
-  }
-
-  /** @param {(text: string) => void} copy */
-  head(copy) {
-    const s = this.story, line = s.lines?.[0];
-    const head = el("div", { class: "headline" }, el("h1", {}, s.headline));
-    if (line) {
-      head.append(el("p", { class: "culprit" }, el("b", {}, line.where), el("code", {}, middle(line.code.replace(/\s+/g, " "), 90)),
-        el("span", {}, line.mended ? `the test would pass ${line.mended}` : `in ${line.fail[0]} of ${line.fail[1]} runs that fail, and ${line.pass[0]} of ${line.pass[1]} that pass`)));
-    }
-    const facts = [s.test, s.seed && "seed " + s.seed, s.count && formatCount(s.count) + " events", s.span && shown(s.span, 3)].filter(Boolean).join(" · ");
-    const side = el("div", { class: "meta" });
-    if (s.again) side.append(el("button", { type: "button", class: "noprint", title: s.again, onclick: () => copy(s.again ?? "") }, "Copy the command that repeats it"));
-    side.append(el("div", {}, facts));
-    return el("div", { class: "top" }, head, side);
   }
 
   /** @param {StoryEvent} e @param {number} i */
@@ -104,11 +110,6 @@ export class StoryView {
     const when = shown(e.at, 5) + (e.kind === "fault" && e.until ? " to " + shown(e.until, 5) : "");
     b.append(el("span", { class: "when" }, when, e.place ? el("i", {}, e.place) : ""));
     return el("li", {}, b);
-  }
-
-  odds() {
-    const rows = (this.story.odds ?? []).map((o) => el("div", {}, el("span", {}, o.without ? "Without " + o.without : "As it was"), el("b", { class: o.without && o.fails === 0 ? "good" : "" }, `${o.fails} of ${o.of} fail`)));
-    return el("div", { class: "odds" }, el("h2", {}, "In other schedules"), ...rows);
   }
 
   foot() {

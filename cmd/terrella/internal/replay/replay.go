@@ -20,6 +20,7 @@ import (
 	"github.com/terrella-go/terrella/internal/campaign"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/trace/follow"
 	"github.com/terrella-go/terrella/internal/trace/story"
 	"github.com/terrella-go/terrella/internal/viewer"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -40,6 +41,8 @@ test. For a SEED, give the package (default ".") and --test. FILE may also be a 
 --trace or -sim.trace. Replay then shows the recorded events and runs nothing.
 
 More about the same run:
+  --follow VALUE   list where a value such as order-18 went, and where its path parts from those of
+                   similar values
   --events         print all events, or those that match --only
   --page FILE      write a page for the browser that shows the run
   --serve          serve that page to this machine instead, until you press Ctrl-C
@@ -52,6 +55,7 @@ More about the same run:
 Exit codes: 0, the world passes now, or was only shown; 1, it fails; 2, wrong arguments; 3, the
 tests can't be built or do not run the world; 4, two runs of the world differ.`,
 		Example: `  terrella replay testdata/sim/TestRegister/failure-c318ecdbe88f0812.json
+  terrella replay failure.json --follow order-18
   terrella replay failure.json --events --only 'node=b kind=drop,crash t>2s'
   terrella replay failure.json --at 5.87s
   terrella replay 0x5eed ./register --test TestRegister --page run.html
@@ -76,7 +80,7 @@ tests can't be built or do not run the world; 4, two runs of the world differ.`,
 	r.build.Register(cmd)
 	console.WithJSON(cmd, &r.result)
 	r.withOutput(cmd)
-	for _, other := range []string{"trace", "events", "page", "serve", "against"} {
+	for _, other := range []string{"trace", "events", "page", "serve", "against", "follow"} {
 		for _, alone := range []string{"at", "step", "debug", "smaller"} {
 			cmd.MarkFlagsMutuallyExclusive(alone, other)
 		}
@@ -117,6 +121,7 @@ type told struct {
 	ScheduleHash plan.Number    `json:"schedule_hash,omitempty"`
 	EventHash    plan.Number    `json:"event_hash,omitempty"`
 	*story.Story
+	Followed   *follow.Trail  `json:"followed,omitempty"`   // with --follow, or else that of the story
 	State      string         `json:"state,omitempty"`      // of the world, with --at or --step
 	Recorded   []*trace.Event `json:"recorded,omitempty"`   // with --events or --only
 	Difference string         `json:"difference,omitempty"` // with --against
@@ -187,6 +192,9 @@ func (r *replay) run(args []string) error {
 	}
 	r.result.Verdict, r.result.ScheduleHash, r.result.EventHash = a.Verdict, a.Schedule, a.Events
 	r.result.Story = story.Kept(run)
+	if r.show.follow != "" {
+		fmt.Fprintln(r.out)
+	}
 	if err := r.showRun(ctx, run, args, dir); err != nil {
 		return err
 	}
@@ -242,7 +250,7 @@ func (r *replay) showTrace(ctx context.Context, run *trace.Run, args []string, d
 	}
 	s := story.Kept(run)
 	r.result.Story = s
-	if s != nil && !r.show.listed() && !r.show.serve {
+	if s != nil && !r.show.listed() && !r.show.serve && r.show.follow == "" {
 		if _, err := fmt.Fprintf(r.out, "%s\n\n%s", outside.Line(s.Headline), s.Timeline()); err != nil {
 			return console.OutputError(err)
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/trace/follow"
 	"github.com/terrella-go/terrella/internal/viewer"
 )
 
@@ -22,12 +23,14 @@ import (
 type show struct {
 	events, serve       bool
 	only, page, against string
+	follow              string
 }
 
 func (s *show) register(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.BoolVar(&s.events, "events", false, "print the events, one a line")
 	f.StringVar(&s.only, "only", "", "print only events that match this `query`, such as 'node=b,c kind=drop t>2s t<3s text'")
+	f.StringVar(&s.follow, "follow", "", "list each message, row, file and log line that carried this `value`")
 	f.StringVar(&s.page, "page", "", "write a page for the browser to this `file`")
 	f.BoolVar(&s.serve, "serve", false, "serve the page to this machine, until you press Ctrl-C")
 	f.StringVar(&s.against, "against", "", "compare with this `run`: a trace, a failure file, or a seed of the same test")
@@ -37,6 +40,16 @@ func (s *show) listed() bool { return s.events || s.only != "" }
 
 func (s *show) print(ctx context.Context, to io.Writer, runs []viewer.Named, result *told) error {
 	run := runs[0].Run
+	if result.Story != nil {
+		result.Followed = result.Story.Followed
+	}
+	if s.follow != "" {
+		result.Followed = follow.Value(run, s.follow)
+		runs[0].Followed = result.Followed
+		if _, err := io.WriteString(to, result.Followed.Text()); err != nil {
+			return console.OutputError(err)
+		}
+	}
 	if s.listed() {
 		query, err := viewer.ParseQuery(s.only)
 		if err != nil {

@@ -1,0 +1,179 @@
+package follow
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/terrella-go/terrella/internal/trace"
+)
+
+// A repeat is a hop that the value took more often than similar values.
+type repeat struct {
+	*usual
+	first, again *carrier
+	count        int // how often the value took it
+	normal       int // how often the others take it
+	alike        int // how many of them do so
+}
+
+// doubled reports whether the value was written somewhere more often than similar values are.
+func (q *inquiry) doubled(hops []*usual) bool {
+	taken := q.taken()
+	var repeats []*repeat
+	var last *repeat // the last one that changes something
+	for _, u := range hops {
+		if !u.sample.writes() && !u.sample.delivers() {
+			continue
+		}
+		r := newRepeat(u, taken[u.hop])
+		if r != nil {
+			repeats = append(repeats, r)
+		}
+		if u.sample.writes() {
+			last = r // a repeat does no harm if a later hop is taken as often as usual
+		}
+	}
+	if last == nil {
+		return false
+	}
+	q.finding = Doubled
+	q.summary = fmt.Sprintf("%s went from %s to %s %s. %s did so %s.", q.value, q.nameOf(last.again.from),
+		q.nameOf(last.again.to), times(last.count), q.some(last.alike), times(last.normal))
+	q.wrong[last.again] = true
+	origin := last
+	for _, r := range slices.Backward(repeats[:slices.Index(repeats, last)]) {
+		if r.to == origin.from && r.again.event < origin.again.event && !q.explains(origin) {
+			origin = r
+		}
+	}
+	q.wrong[origin.again] = true
+	q.related = append(q.related, origin.first, last.first)
+	if why := q.why(origin); why != "" {
+		q.summary += " " + why
+	}
+	for _, c := range []*carrier{origin.first.ending, origin.again.ending} {
+		if c != nil {
+			q.related = append(q.related, c)
+		}
+	}
+	q.troubles(origin.first.at, origin.again.at, origin.first.from, origin.first.to)
+	return true
+}
+
+// newRepeat returns nil unless a hop was taken more often than normal. Normal is the lowest count that a quarter of
+// the similar values have.
+func newRepeat(u *usual, taken []*carrier) *repeat {
+	values := make(map[int]int) // by count
+	for _, n := range u.times {
+		values[n]++
+	}
+	r := &repeat{usual: u, count: len(taken)}
+	for n := 1; n < len(taken) && r.normal == 0; n++ {
+		if values[n] > 0 && 4*values[n] >= len(u.times) {
+			r.normal, r.alike = n, values[n]
+		}
+	}
+	if r.normal == 0 {
+		return nil
+	}
+	// If the hop is normally taken several times, the two neighbours that are most alike are the double.
+	best := -1
+	for i := 1; i < len(taken); i++ {
+		if n := likeness(taken[i-1].text, taken[i].text); n > best && (best < 0 || r.normal > 1) {
+			best, r.first, r.again = n, taken[i-1], taken[i]
+		}
+	}
+	return r
+}
+
+// likeness counts the bytes that two texts share at their beginnings and their ends.
+func likeness(a, b string) int {
+	n, head, tail := min(len(a), len(b)), 0, 0
+	for head < n && a[head] == b[head] {
+		head++
+	}
+	for head+tail < n && a[len(a)-1-tail] == b[len(b)-1-tail] {
+		tail++
+	}
+	return head + tail
+}
+
+// explains reports whether a repeat began at its own hop, whatever came before it.
+func (q *inquiry) explains(r *repeat) bool {
+	if r.first.writes() {
+		return r.first.from == r.again.from && !q.restarted(r.first.from, r) && q.unanswered(r)
+	}
+	return q.sameRecord(r)
+}
+
+// why returns a sentence on what happened between the first time and the second, or "".
+func (q *inquiry) why(r *repeat) string {
+	a, b := r.first, r.again
+	switch {
+	case q.sameRecord(r):
+		if commit := q.commitOf(a); commit != nil && commit.event < b.event {
+			return fmt.Sprintf("%s got the record again, though its offset was committed.", b.to)
+		}
+		if q.restarted(a.to, r) {
+			return fmt.Sprintf("%s restarted before it had committed the offset, and the record came again.", a.to)
+		}
+		return fmt.Sprintf("%s had not committed the offset, and the record came again.", a.to)
+	case !a.writes():
+		return ""
+	case a.from != b.from:
+		return fmt.Sprintf("Both %s and %s sent it to %s.", a.from, b.from, b.to)
+	case q.restarted(a.from, r):
+		return fmt.Sprintf("%s restarted, and sent it to %s again.", a.from, b.to)
+	case q.unanswered(r):
+		return fmt.Sprintf("%s got no answer from %s, and sent it again.", a.from, a.to)
+	}
+	return ""
+}
+
+// sameRecord reports whether a consumer got one record of a log twice.
+func (q *inquiry) sameRecord(r *repeat) bool {
+	a, ok := q.position(r.first)
+	b, _ := q.position(r.again)
+	return ok && !r.first.writes() && a.Log == b.Log && a.Offset == b.Offset
+}
+
+func (q *inquiry) restarted(node string, r *repeat) bool {
+	return slices.ContainsFunc(q.ends, func(s Step) bool {
+		return s.From == node && r.first.event < s.Event && s.Event < r.again.event
+	})
+}
+
+// unanswered reports whether the sender had no answer to the first request, or to its commit, when it sent the second.
+func (q *inquiry) unanswered(r *repeat) bool {
+	c := r.first
+	if c.ending != nil {
+		c = c.ending
+	}
+	return c.expectsAnswer() && (c.reply == nil || !c.reply.arrived() || c.reply.arrival > r.again.event)
+}
+
+// position returns the place in a log of the record that has the value, if a message says it.
+func (q *inquiry) position(c *carrier) (trace.Position, bool) {
+	if c.message == nil {
+		return trace.Position{}, false
+	}
+	for _, at := range c.message.Positions {
+		if at.Field < 0 || at.Field >= len(c.fields) {
+			continue
+		}
+		if _, ok := q.pattern.find(c.fields[at.Field].Value); ok {
+			return at, true
+		}
+	}
+	return trace.Position{}, false
+}
+
+func times(n int) string {
+	switch n {
+	case 1:
+		return "once"
+	case 2:
+		return "twice"
+	}
+	return fmt.Sprint(n, " times")
+}

@@ -1,0 +1,85 @@
+package follow
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+)
+
+// A hop is what the carriers of different values have in common: who says what to whom.
+type hop struct {
+	kind     Kind
+	from, to string // roles
+	verb     string
+	answer   bool
+}
+
+func (c *carrier) hop() hop { return hop{c.kind, role(c.from), role(c.to), c.verb, c.answer} }
+
+// role returns the name that replicas share: api for api-1 and api-2.
+func role(node string) string { return cmp.Or(strings.TrimRight(node, "0123456789-_."), node) }
+
+// A usual hop is one that most of the similar values took.
+type usual struct {
+	hop
+	sample *carrier
+	times  []int         // how often each of the values took it that did so at all
+	delay  time.Duration // the median time from a value's first carrier to this hop
+}
+
+// usualHops returns them in the order in which values take them. Log lines don't count. Nor do messages between
+// replicas, because it is chance which replica tells which.
+func (q *inquiry) usualHops() []*usual {
+	var all []*usual
+	byHop, delays := make(map[hop]*usual), make(map[hop][]time.Duration)
+	last := make(map[hop]int) // the value that took it last, counted from 1
+	for i, path := range q.others {
+		for _, c := range path {
+			h := c.hop()
+			if !c.done() || h.kind == Log || h.from == h.to {
+				continue
+			}
+			if byHop[h] == nil {
+				byHop[h] = &usual{hop: h, sample: c}
+				all = append(all, byHop[h])
+			}
+			u := byHop[h]
+			if last[h] != i+1 {
+				last[h] = i + 1
+				u.times, delays[h] = append(u.times, 0), append(delays[h], c.at-path[0].at)
+			}
+			u.times[len(u.times)-1]++
+		}
+	}
+	all = slices.DeleteFunc(all, func(u *usual) bool { return 2*len(u.times) <= len(q.others) })
+	for _, u := range all {
+		slices.Sort(delays[u.hop])
+		u.delay = delays[u.hop][len(u.times)/2]
+	}
+	slices.SortStableFunc(all, func(a, b *usual) int { return cmp.Compare(a.delay, b.delay) })
+	return all
+}
+
+// taken returns the carriers with which the value got through, by hop.
+func (q *inquiry) taken() map[hop][]*carrier {
+	all := make(map[hop][]*carrier)
+	for _, c := range q.sure {
+		if c.done() {
+			all[c.hop()] = append(all[c.hop()], c)
+		}
+	}
+	return all
+}
+
+// some returns the subject of a sentence about n of the similar values.
+func (q *inquiry) some(n int) string {
+	switch {
+	case len(q.others) == 1:
+		return "The only other one"
+	case n == len(q.others):
+		return fmt.Sprintf("The %d others", n)
+	}
+	return fmt.Sprintf("%d of the %d others", n, len(q.others))
+}

@@ -1,0 +1,148 @@
+package follow
+
+// This file has what the package knows of protocols.
+
+import (
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/trace"
+)
+
+func (c *carrier) speaks(protocol string) bool {
+	return c.message != nil && c.message.Protocol == protocol
+}
+
+func (c *carrier) field(name string) string { return fieldOf(c.fields, name) }
+
+func fieldOf(fields []trace.Field, name string) string {
+	for _, f := range fields {
+		if f.Name == name {
+			return f.Value
+		}
+	}
+	return ""
+}
+
+// route matches the beginning of a path, as far as it holds no data.
+var route = regexp.MustCompile(`^(?:/(?:[a-z_-]+|v\d)){1,3}(?:[/?]|$)`)
+
+// verbOf returns what a message does. A method of HTTP says little without the beginning of the path.
+func verbOf(m *trace.Message) string {
+	if m.Protocol != "http" || m.Answer {
+		return m.Verb
+	}
+	return strings.TrimSpace(m.Verb + " " + strings.TrimRight(route.FindString(fieldOf(m.Fields, "path")), "/?"))
+}
+
+// searched returns the text of a field in which values are looked for.
+func searched(f trace.Field) string {
+	if f.Name == "path" && strings.Contains(f.Value, "%") {
+		if plain, err := url.QueryUnescape(f.Value); err == nil {
+			return plain
+		}
+	}
+	return f.Value
+}
+
+var (
+	redisReads = strings.Fields(`GET MGET HGET HMGET HGETALL EXISTS HEXISTS SISMEMBER SMEMBERS LRANGE LLEN ZSCORE ZRANGE
+		ZRANK XRANGE XREAD XREADGROUP TTL PTTL TYPE KEYS SCAN WATCH SUBSCRIBE PSUBSCRIBE`)
+	grpcReads = regexp.MustCompile(`/(Get|List|Read|Range|Check|Watch|Query|Search|Find|Lookup|Count|Describe)[^/]*$`)
+)
+
+// asks reports whether a carrier is a request that only reads.
+func (c *carrier) asks() bool {
+	if c.message == nil || c.answer {
+		return false
+	}
+	first, _, _ := strings.Cut(c.verb, " ")
+	switch c.message.Protocol {
+	case "http":
+		return first == "GET" || first == "HEAD" || first == "OPTIONS"
+	case "postgres":
+		return first == "SELECT" || first == "SHOW" || first == "FETCH"
+	case "redis":
+		return slices.Contains(redisReads, first)
+	case "grpc":
+		return grpcReads.MatchString(c.verb)
+	}
+	return c.message.Routine
+}
+
+// delivers reports whether a broker hands out a record or a message.
+func (c *carrier) delivers() bool {
+	if c.message == nil {
+		return false
+	}
+	first, _, _ := strings.Cut(c.verb, " ")
+	return c.answer && len(c.message.Positions) > 0 || !c.answer && (first == "message" || first == "deliver")
+}
+
+// confirms reports whether a consumer says that it is done with a position.
+func (c *carrier) confirms(p trace.Position) bool {
+	return !c.answer && (p.Field < 0 || strings.HasPrefix(c.verb, "ack ") || strings.HasPrefix(c.verb, "term "))
+}
+
+// writes reports whether a carrier is a request that changes something.
+func (c *carrier) writes() bool { return c.message != nil && !c.answer && !c.asks() && !c.delivers() }
+
+// expectsAnswer reports whether the protocol answers such a message.
+func (c *carrier) expectsAnswer() bool {
+	return c.message != nil && !c.answer && !c.delivers() && !c.speaks("nats")
+}
+
+func (c *carrier) endsTransaction() bool {
+	return slices.Contains([]string{"COMMIT", "ROLLBACK", "EXEC", "DISCARD"}, c.verb)
+}
+
+// done reports whether a carrier has got through, as far as one can see: it arrived, and was neither refused nor
+// undone.
+func (c *carrier) done() bool {
+	switch {
+	case !c.arrived() || c.undoneAt > 0:
+		return false
+	case c.reply != nil && (c.reply.message.Failed || c.writes() && c.speaks("postgres") && c.reply.text == "0 rows"):
+		return false
+	case c.enclosed && c.writes():
+		return c.ending != nil && (c.ending.verb == "COMMIT" || c.ending.verb == "EXEC") && c.ending.done()
+	}
+	return true
+}
+
+// holdsNumbers reports whether a number in a field may be the program's. Those in headers are not.
+func holdsNumbers(c *carrier, f trace.Field) bool {
+	if c.speaks("http") || c.speaks("grpc") {
+		return f.Name == "path" || f.Name == "body"
+	}
+	return f.Name != "statement" || !strings.Contains(f.Value, "$1")
+}
+
+var (
+	inserted = regexp.MustCompile(`(?is)\(([^()]*)\)\s*VALUES\s*\(([^()]*)\)`)
+	compared = regexp.MustCompile(`([A-Za-z_]\w*)"?\s*=\s*(\$\d+|'[^']*'|\d+)`)
+)
+
+// labelOf returns what a field says of the number at a position: the word before it, or the column of a parameter.
+func labelOf(c *carrier, field, text string, i int) string {
+	if word := wordBefore(text, i); word != "" || !strings.HasPrefix(field, "$") {
+		return word
+	}
+	statement := c.field("statement")
+	for _, m := range compared.FindAllStringSubmatch(statement, -1) {
+		if m[2] == field {
+			return m[1]
+		}
+	}
+	if m := inserted.FindStringSubmatch(statement); m != nil {
+		columns := strings.Split(m[1], ",")
+		for n, value := range strings.Split(m[2], ",") {
+			if strings.TrimSpace(value) == field && n < len(columns) {
+				return strings.Trim(columns[n], " \t\n\"")
+			}
+		}
+	}
+	return field
+}

@@ -1,0 +1,98 @@
+package follow
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/trace"
+)
+
+// Limits of what a report follows by itself.
+const (
+	mostTried = 6  // values of one message
+	mostSteps = 12 // of its trail
+)
+
+// named matches a quoted string, a word before a number, or a token such as order-18.
+var named = regexp.MustCompile(`"([^"\\]{3,80})"|\b([A-Za-z_]{3,}) #?(\d+)(?:[^\w.:-]|[.:](?:\s|$)|$)|\w+(?:-\w+)*`)
+
+// candidates returns the values that a message may name, in its order.
+func candidates(message string) (values []string) {
+	for _, m := range named.FindAllStringSubmatch(message, -1) {
+		switch token := m[0]; {
+		case m[1] != "" && strings.Trim(m[1], "0123456789") != "":
+			values = append(values, m[1])
+		case m[2] != "":
+			values = append(values, m[2]+" "+m[3], m[2]+"-"+m[3])
+		case m[1] == "" && (letter(token[0]) && strings.ContainsAny(token, "0123456789") || randomID.MatchString(token)):
+			values = append(values, token)
+		}
+	}
+	return values
+}
+
+// Named follows the first value in a failure's message whose trail tells something. It returns nil if there is none.
+// The trail is short enough for a report.
+func Named(run *trace.Run, message string) *Trail {
+	values := candidates(message)
+	checked := slices.ContainsFunc(run.Attachments, func(a trace.Attachment) bool { return a.Key == trace.AttachedFinding })
+	if len(values) == 0 || checked { // a checker knows better which operations matter
+		return nil
+	}
+	r := read(run)
+	values = slices.DeleteFunc(values, func(v string) bool { return r.nodes[v] })
+	for _, value := range values[:min(len(values), mostTried)] {
+		if q := r.follow(value); q.tells() {
+			t := q.trail()
+			t.shorten()
+			return t
+		}
+	}
+	return nil
+}
+
+// tells reports whether a trail is worth more than the general story of a failure. A number may stand for much, so it
+// needs a finding and several similar values. A name without a finding has to pass between services as similar ones do.
+func (q *inquiry) tells() bool {
+	switch {
+	case q.finding == Overwritten:
+		return true
+	case q.pattern.number:
+		return q.finding != "" && len(q.others) >= 2
+	case q.finding != "":
+		return true
+	}
+	links := make(map[[2]string]bool)
+	for _, c := range q.sure {
+		if h := c.hop(); c.message != nil && h.from != h.to && !c.asks() {
+			links[[2]string{min(h.from, h.to), max(h.from, h.to)}] = true
+		}
+		if len(links) >= 3 {
+			return len(q.others) > 0
+		}
+	}
+	return false
+}
+
+// shorten leaves out what servers write to their own files. Then it leaves out the latest reads and the earliest other
+// steps, until the trail is short.
+func (t *Trail) shorten() {
+	before := len(t.Steps)
+	t.Steps = slices.DeleteFunc(t.Steps, func(s Step) bool { return s.rank == inside })
+	extra := len(t.Steps) - mostSteps
+	leave := func(rank int) {
+		t.Steps = slices.DeleteFunc(t.Steps, func(s Step) bool {
+			if s.rank != rank || extra <= 0 {
+				return false
+			}
+			extra--
+			return true
+		})
+	}
+	slices.Reverse(t.Steps)
+	leave(polling)
+	slices.Reverse(t.Steps)
+	leave(passing)
+	t.Omitted = before - len(t.Steps)
+}

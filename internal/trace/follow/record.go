@@ -1,0 +1,263 @@
+package follow
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/trace"
+)
+
+// A carrier is something that can hold a value: a message, a packet that nobody has decoded, a write or a log line.
+type carrier struct {
+	kind     Kind
+	event    uint64
+	at       time.Duration
+	from, to string
+	verb     string // holds no data
+	text     string
+	result   string
+	place    string
+	fields   []trace.Field
+
+	message        *trace.Message // nil unless it is decoded
+	arrival        uint64         // the event, or trace.None
+	answer         bool
+	request, reply *carrier
+	enclosed       bool     // it is a part of a transaction
+	ending         *carrier // the last statement of its transaction, if that has ended
+
+	file     string
+	bytes    int64
+	undoneAt time.Duration // when a crash took the write
+}
+
+// A record is a run, read for following values.
+type record struct {
+	run      *trace.Run
+	carriers []*carrier // in the order of their events
+	faults   []Step
+	ends     []Step                // of processes
+	commits  map[string][]*carrier // of offsets, by log
+	nodes    map[string]bool
+	end      time.Duration
+}
+
+func (c *carrier) arrived() bool { return c.kind != Message || c.arrival != trace.None }
+
+// line returns the line of the program behind a carrier. For an answer it is the line that asked.
+func (c *carrier) line() string {
+	if c.request != nil {
+		return c.request.place
+	}
+	return c.place
+}
+
+// read finds the carriers of a run.
+func read(run *trace.Run) *record {
+	r := &record{run: run, commits: make(map[string][]*carrier), nodes: make(map[string]bool)}
+	decoded := r.readMessages()
+	r.readEvents(decoded)
+	slices.SortStableFunc(r.carriers, func(a, b *carrier) int { return cmp.Compare(a.event, b.event) })
+	for i := range r.faults {
+		f := &r.faults[i]
+		f.Nodes = slices.DeleteFunc(f.Nodes, func(word string) bool { return !r.nodes[word] })
+	}
+	return r
+}
+
+// readMessages adds the decoded messages. It returns the last event that is decoded, by sender and connection.
+func (r *record) readMessages() map[string]uint64 {
+	decoded := make(map[string]uint64)
+	all := make([]*carrier, len(r.run.Messages))
+	transactions := make(map[int][]*carrier)
+	for i := range r.run.Messages {
+		m := &r.run.Messages[i]
+		e := r.run.At(m.First)
+		if e == nil || m.To == "" { // log lines are read from their events
+			continue
+		}
+		from, _, conn := ends(e.Subject)
+		decoded[from+conn] = m.Last
+		c := &carrier{
+			kind: Message, event: m.First, at: e.At, from: m.From, to: m.To, verb: verbOf(m), text: m.Text,
+			place: e.Place, fields: m.Fields, message: m, arrival: m.Arrived, answer: m.Answer,
+		}
+		all[i] = c
+		r.carriers = append(r.carriers, c)
+		for _, p := range m.Positions {
+			if c.confirms(p) {
+				r.commits[p.Log] = appendOnce(r.commits[p.Log], c)
+			}
+		}
+		if m.Transaction != 0 && !m.Answer {
+			transactions[m.Transaction] = append(transactions[m.Transaction], c)
+		}
+	}
+	for _, c := range all {
+		if c == nil || !c.answer || c.message.Request < 0 || c.message.Request >= len(all) {
+			continue
+		}
+		if c.request = all[c.message.Request]; c.request != nil {
+			c.request.reply = c
+			if c.speaks("http") {
+				c.verb = c.request.verb
+			}
+		}
+	}
+	for _, statements := range transactions {
+		if first := statements[0].verb; first != "BEGIN" && first != "MULTI" {
+			continue // it commits by itself
+		}
+		last := statements[len(statements)-1]
+		for _, c := range statements[:len(statements)-1] {
+			if c.enclosed = true; last.endsTransaction() {
+				c.ending = last
+			}
+		}
+	}
+	return decoded
+}
+
+// logged matches what package log writes before a line.
+var logged = regexp.MustCompile(`^\d{4}/\d\d/\d\d \d\d:\d\d:\d\d(\.\d+)? `)
+
+// readEvents adds writes, log lines, and the packets that are not decoded. It notes faults and the
+// ends of processes.
+func (r *record) readEvents(decoded map[string]uint64) {
+	attachments := r.run.Attachments
+	faults := make(map[uint64]int)       // by their events
+	packets := make(map[uint64]*carrier) // those under way, by their events
+	latest := make(map[string]*carrier)  // the last packet, by sender and connection
+	unsynced := make(map[[2]string][]*carrier)
+	told := make(map[string]int) // how many bytes are decoded, by sender and connection
+	running := make(map[string]bool)
+	for i := range r.run.Events {
+		e := &r.run.Events[i]
+		r.end = e.At
+		var data []byte
+		offset := 0 // of a packet in its stream
+		for ; len(attachments) > 0 && attachments[0].Event <= e.Number; attachments = attachments[1:] {
+			switch a := attachments[0]; {
+			case a.Key == trace.AttachedOffset:
+				offset, _ = strconv.Atoi(string(a.Data))
+			case a.Key == trace.AttachedDecoded, a.Key == trace.AttachedPlain, a.Key == trace.AttachedPayload && data == nil:
+				data = a.Data
+			}
+		}
+		file := [2]string{e.Node, e.Subject}
+		switch e.Kind {
+		case trace.Start, trace.Restart:
+			r.nodes[e.Node], running[e.Node] = true, true
+		case trace.Exit, trace.Crash:
+			if running[e.Node] {
+				running[e.Node] = false
+				r.ends = append(r.ends, Step{Kind: Process, At: e.At, Event: e.Number, From: e.Node, Text: ending(e)})
+			}
+		case trace.FaultBegin:
+			if data != nil { // else it is a part of another fault
+				faults[e.Number] = len(r.faults)
+				words := strings.FieldsFunc(e.Subject, func(c rune) bool { return c == ' ' || c == ',' })
+				r.faults = append(r.faults, Step{Kind: Fault, At: e.At, Event: e.Number, Text: string(data), Nodes: words})
+			}
+		case trace.FaultEnd:
+			if n, ok := faults[e.Cause]; ok {
+				r.faults[n].Until = e.At
+			}
+		case trace.Send:
+			if data == nil {
+				break
+			}
+			from, to, conn := ends(e.Subject)
+			if last, ok := decoded[from+conn]; ok && (e.Number <= last || offset < told[from+conn]) {
+				told[from+conn] = max(told[from+conn], offset+len(data))
+				break
+			}
+			c := latest[from+conn]
+			if c == nil || c.arrived() || c.fields[0].Value != string(data) { // else it is sent once more
+				c = r.add(e, Message, "data", string(data))
+				c.from, c.to, c.arrival, c.verb = from, to, trace.None, "data"
+				latest[from+conn] = c
+			}
+			packets[e.Number] = c
+		case trace.Deliver:
+			if c := packets[e.Cause]; c != nil {
+				c.arrival = min(c.arrival, e.Number)
+				delete(packets, e.Cause)
+			}
+		case trace.Write:
+			if data != nil {
+				c := r.add(e, File, "data", string(data))
+				c.file, c.bytes, c.verb = e.Subject, attribute(e, "bytes").Number, withoutDigits(e.Subject)
+				unsynced[file] = append(unsynced[file], c)
+			}
+		case trace.Sync:
+			delete(unsynced, file)
+		case trace.Lost:
+			undo(unsynced[file], e)
+			delete(unsynced, file)
+		case trace.LogLine:
+			r.add(e, Log, "line", logged.ReplaceAllString(e.Subject, ""))
+		}
+	}
+}
+
+func (r *record) add(e *trace.Event, kind Kind, name, data string) *carrier {
+	c := &carrier{kind: kind, event: e.Number, at: e.At, from: e.Node, place: e.Place}
+	c.fields = []trace.Field{{Name: name, Value: data}}
+	r.carriers = append(r.carriers, c)
+	return c
+}
+
+// undo marks the writes that a crash has surely taken: those in the bytes that it cut off, or all if it took the
+// file's name.
+func undo(writes []*carrier, lost *trace.Event) {
+	cut := attribute(lost, "bytes").Number
+	for _, c := range slices.Backward(writes) {
+		if cut -= c.bytes; cut >= 0 || attribute(lost, "what").Text != "contents" {
+			c.undoneAt, c.result = lost.At, "lost in the crash: not synced"
+		}
+	}
+}
+
+func ending(e *trace.Event) string {
+	switch {
+	case e.Kind == trace.Exit:
+		return "ends"
+	case attribute(e, "how").Text == "power failure":
+		return "loses power"
+	}
+	return "is killed"
+}
+
+func attribute(e *trace.Event, key string) trace.Attr {
+	for _, a := range e.Detail {
+		if a.Key == key {
+			return a
+		}
+	}
+	return trace.Attr{}
+}
+
+// ends reads the name of a packet, such as "tcp a:1->b:80#1/3". The name of its connection is the same in both
+// directions.
+func ends(packet string) (from, to, conn string) {
+	_, way, _ := strings.Cut(packet, " ")
+	way, _, _ = strings.Cut(way, "/")
+	way, number, _ := strings.Cut(way, "#")
+	a, b, _ := strings.Cut(way, "->")
+	node := func(address string) string { return address[:max(0, strings.LastIndexByte(address, ':'))] }
+	return node(a), node(b), min(a, b) + " " + max(a, b) + " " + number
+}
+
+func withoutDigits(text string) string {
+	return strings.Map(func(c rune) rune {
+		if '0' <= c && c <= '9' {
+			return -1
+		}
+		return c
+	}, text)
+}

@@ -1,0 +1,207 @@
+package follow
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/trace"
+)
+
+// Ranks of steps.
+const (
+	inside   = iota // what a server writes to its own files
+	polling         // reads, and their answers
+	passing         // the rest of the path
+	decisive        // what a finding rests on
+)
+
+// shownAlike is how many writes that are alike have a step of their own. Reads have one.
+const shownAlike = 3
+
+// trail turns the path into steps. A request and its answer are one step, and so is what repeats.
+func (q *inquiry) trail() *Trail {
+	t := &Trail{Value: q.value, Finding: q.finding, Summary: q.summary, Similar: len(q.others), Steps: []Step{}}
+	carries, related, nodes := make(map[*carrier]bool), make(map[*carrier]bool), make(map[string]bool)
+	for _, c := range q.path {
+		carries[c], nodes[c.from] = true, true
+		if c.kind == Message && c.arrived() {
+			nodes[c.to] = true
+		}
+	}
+	for _, c := range q.related {
+		related[c] = true
+	}
+	all := slices.Concat(q.path, q.related)
+	slices.SortStableFunc(all, func(a, b *carrier) int { return cmp.Compare(a.event, b.event) })
+	type likeness struct {
+		hop
+		from, text, result string
+	}
+	shown := make(map[likeness][]int)
+	for i, c := range all {
+		if i > 0 && all[i-1] == c || carries[c.request] && !q.wrong[c] {
+			continue
+		}
+		s := c.step(q.pattern)
+		s.Related, s.Wrong = !carries[c], q.wrong[c] || q.finding == Lost && c.undoneAt > 0
+		if related[c] || s.Wrong {
+			s.rank = decisive
+		}
+		key, most := likeness{c.hop(), c.from + " " + c.to, s.Text, s.Result}, shownAlike
+		if s.rank <= polling {
+			most = 1
+			if c.kind == File || c.answer { // these change with the other values that they hold
+				key.text, key.result = "", ""
+			}
+		}
+		if steps := shown[key]; len(steps) >= most && s.rank != decisive {
+			before := &t.Steps[steps[len(steps)-1]]
+			before.Times, before.Until = max(before.Times, 1)+1, c.at
+			continue
+		}
+		shown[key] = append(shown[key], len(t.Steps))
+		t.Steps = append(t.Steps, s)
+	}
+	t.insert(q.extra)
+	if t.Finding == "" && len(q.path) == 0 {
+		t.Summary = q.value + " is in no message, file or log line of this run."
+	} else if t.Finding == "" {
+		t.Summary = fmt.Sprintf("%s was seen %s, on %s.", q.value, times(len(q.path)), source.Count(len(nodes), "node"))
+	}
+	return t
+}
+
+// insert puts faults and ends of processes at their times. Missing steps come after all that the finding rests on.
+func (t *Trail) insert(extra []Step) {
+	var missing []Step
+	for _, s := range extra {
+		if s.rank = decisive; s.Kind == Missing {
+			missing = append(missing, s)
+		} else {
+			t.Steps = append(t.Steps, s)
+		}
+	}
+	slices.SortStableFunc(t.Steps, func(a, b Step) int { return cmp.Compare(a.Event, b.Event) })
+	at := len(t.Steps)
+	for at > 1 && t.Steps[at-1].rank == polling {
+		at--
+	}
+	for i := range missing {
+		missing[i].At, missing[i].Event = t.Steps[at-1].At, t.Steps[at-1].Event
+	}
+	t.Steps = slices.Insert(t.Steps, at, missing...)
+}
+
+// step returns a carrier as a step. Long data is shown around the value.
+func (c *carrier) step(p pattern) Step {
+	s := Step{
+		Kind: c.kind, At: c.at, From: c.from, To: c.to, Answer: c.answer, Text: c.text, Result: c.result,
+		Place: c.line(), Undelivered: !c.arrived(), Event: c.event, Fields: shortened(c.fields), rank: passing,
+	}
+	switch {
+	case c.kind == File:
+		s.Text = fmt.Sprintf("writes %s to %s", excerpt(c.fields[0].Value, p), c.file)
+		if c.place == "" {
+			s.rank = inside
+		}
+	case c.kind == Log:
+		s.Text = "logs: " + excerpt(c.fields[0].Value, p)
+	case c.message == nil:
+		s.Text = excerpt(c.fields[0].Value, p)
+	case c.request != nil:
+		s.Fields, s.Reply = shortened(c.request.fields), s.Fields
+		if !c.delivers() {
+			s.Text, s.Result, s.rank = c.request.text, c.outcome(p), polling
+		}
+	case c.reply != nil:
+		s.Result, s.Reply = c.reply.outcome(p), shortened(c.reply.fields)
+		if !c.reply.arrived() {
+			s.Result += ", but the answer is lost"
+		}
+	case c.expectsAnswer():
+		s.Result = "no answer"
+	}
+	if c.asks() {
+		s.rank = polling
+	}
+	if c.enclosed && c.writes() && c.reply != nil && !c.reply.message.Failed && c.ending == nil {
+		s.Result += ", never committed"
+	}
+	if s.Undelivered {
+		s.Result = "never arrives"
+	}
+	return s
+}
+
+// outcome returns an answer in a few words, with the part of its data that has the value. Short data is shown anyway.
+func (c *carrier) outcome(p pattern) string {
+	data := strings.Join(contents(c), "; ")
+	switch _, found := p.find(data); {
+	case data == "" || data == c.text || !found && len(data) > mostExcerpt:
+		return c.text
+	case c.speaks("postgres") && c.text == "1 row":
+		return excerpt(data, p)
+	}
+	return c.text + ": " + excerpt(data, p)
+}
+
+// find returns where a text has the value itself.
+func (p pattern) find(text string) (int, bool) {
+	for i, value := range p.in(text) {
+		if value == p.value {
+			return i, true
+		}
+	}
+	return 0, false
+}
+
+// mostExcerpt is how many bytes of data a step's text shows.
+const mostExcerpt = 48
+
+// excerpt returns the part of some data that has the value, as one line.
+func excerpt(data string, p pattern) string {
+	i, _ := p.find(data)
+	end := min(len(data), max(mostExcerpt, i+len(p.value)+mostExcerpt/4))
+	begin := min(i, max(0, end-mostExcerpt))
+	text := strings.Join(strings.FieldsFunc(data[begin:end], unreadable), " ")
+	if begin > 0 {
+		text = "…" + text
+	}
+	if end < len(data) {
+		text += "…"
+	}
+	return text
+}
+
+func unreadable(c rune) bool { return c == utf8.RuneError || unicode.IsSpace(c) || !unicode.IsPrint(c) }
+
+// Limits of what a step keeps of a message.
+const (
+	mostFields = 200
+	mostField  = 4 << 10
+)
+
+// shortened returns fields as text of a limited size. A byte that is no text becomes a dot.
+func shortened(fields []trace.Field) []trace.Field {
+	all := slices.Clone(fields[:min(len(fields), mostFields)])
+	for i, f := range all {
+		all[i].Value = strings.Map(func(c rune) rune {
+			if unreadable(c) && !unicode.IsSpace(c) {
+				return '·'
+			}
+			return c
+		}, f.Value[:min(len(f.Value), mostField)])
+		if len(f.Value) > mostField {
+			all[i].Value += "…"
+		}
+	}
+	if n := len(fields) - len(all); n > 0 {
+		all = append(all, trace.Field{Name: "…", Value: "and " + source.Count(n, "field")})
+	}
+	return all
+}

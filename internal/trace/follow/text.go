@@ -1,0 +1,88 @@
+package follow
+
+import (
+	"fmt"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/base/shell"
+	"github.com/terrella-go/terrella/internal/base/source"
+)
+
+// Widths of a step's text and result, in characters.
+const (
+	widestText   = 72
+	widestResult = 64
+	widestColumn = 90 // the places stand behind the lines that are no longer
+)
+
+// Text returns the summary, and then a line for each step: time, nodes, what happened, and the line of the program.
+func (t *Trail) Text() string {
+	rows := make([][4]string, len(t.Steps))
+	var widths [3]int
+	for i, s := range t.Steps {
+		at, who, what := clock(s.At), s.who(), s.line()
+		switch s.Kind {
+		case Missing:
+			at, who, what = "", "missing", who+" "+what
+		case Fault:
+			who = "fault"
+		}
+		rows[i] = [4]string{at, outside.Line(who), outside.Line(what), outside.Line(s.Place)}
+		for n := range widths {
+			if width := utf8.RuneCountInString(rows[i][n]); n < 2 || s.Place != "" && width <= widestColumn {
+				widths[n] = max(widths[n], width)
+			}
+		}
+	}
+	var b strings.Builder
+	b.WriteString(outside.Line(t.Summary) + "\n")
+	for _, r := range rows {
+		line := fmt.Sprintf("%-*s  %-*s  %-*s  %s", widths[0], r[0], widths[1], r[1], widths[2], r[2], r[3])
+		b.WriteString(strings.TrimRight(line, " ") + "\n")
+	}
+	if t.Omitted > 0 {
+		fmt.Fprintf(&b, "(terrella replay --follow %s lists %s)\n", outside.Line(shell.Quote(t.Value)),
+			source.Count(t.Omitted, "more step"))
+	}
+	return b.String()
+}
+
+// who returns the nodes of a step. The one that took the initiative is first.
+func (s *Step) who() string {
+	switch {
+	case s.To == "":
+		return s.From
+	case s.Answer:
+		return s.To + " ← " + s.From
+	}
+	return s.From + " → " + s.To
+}
+
+// line returns what happened, and what came of it.
+func (s *Step) line() string {
+	text := short(s.Text, widestText)
+	if s.Result != "" {
+		text += " → " + short(s.Result, widestResult)
+	}
+	if s.Times > 1 {
+		text += ", " + times(s.Times)
+	}
+	if clock(s.Until) != clock(s.At) && s.Until > s.At {
+		text += ", until " + clock(s.Until)
+	}
+	return text
+}
+
+func clock(d time.Duration) string { return fmt.Sprintf("%.3fs", d.Seconds()) }
+
+// short cuts a text in its middle.
+func short(text string, most int) string {
+	r := []rune(text)
+	if len(r) <= most {
+		return text
+	}
+	return string(r[:most/2-1]) + "…" + string(r[len(r)-most/2:])
+}

@@ -1,0 +1,109 @@
+// Package follow finds where a value went in a recorded run: each message, file and log line that carried it. It
+// compares that path with the paths of similar values, and says where they part. Without clear evidence it lists
+// the path and claims nothing.
+package follow
+
+import (
+	"time"
+
+	"github.com/terrella-go/terrella/internal/trace"
+)
+
+// A Trail is what happened to a value.
+type Trail struct {
+	Value string `json:"value"`
+	// Finding is empty if nothing is claimed. Summary then only says how often the value was seen.
+	Finding Finding `json:"finding,omitempty"`
+	Summary string  `json:"summary"`
+	// Similar counts the other values that have the same shape, and set out in the same way.
+	Similar int    `json:"similar"`
+	Steps   []Step `json:"steps"`
+	// Omitted counts the steps that a report has left out.
+	Omitted int `json:"omitted,omitempty"`
+}
+
+// A Finding says how the path of a value differs from the others.
+type Finding string
+
+// The findings.
+const (
+	Lost        Finding = "lost"
+	Doubled     Finding = "doubled"
+	Overwritten Finding = "overwritten"
+)
+
+// A Step is a line of a trail.
+type Step struct {
+	Kind Kind          `json:"kind"`
+	At   time.Duration `json:"at"`
+	// Until is the end of a fault, or the time of the last repetition.
+	Until time.Duration `json:"until,omitempty"`
+	// From is the node that acts, and To the one that gets a message. Answer says that To has asked for it.
+	From   string `json:"from,omitempty"`
+	To     string `json:"to,omitempty"`
+	Answer bool   `json:"answer,omitempty"`
+	// Nodes are those that a fault strikes.
+	Nodes []string `json:"nodes,omitempty"`
+	// Text says what happened, and Result what came of it.
+	Text   string `json:"text"`
+	Result string `json:"result,omitempty"`
+	// Place is the line of the program that did it. For an answer it is the line that asked.
+	Place string `json:"place,omitempty"`
+	// Times is set if the step stands for several that are alike.
+	Times int `json:"times,omitempty"`
+	// Related marks a step that does not carry the value, but bears on it. Undelivered marks a message that never
+	// arrived. Wrong marks what the finding is about.
+	Related     bool `json:"related,omitempty"`
+	Undelivered bool `json:"undelivered,omitempty"`
+	Wrong       bool `json:"wrong,omitempty"`
+	// Event is the number of the recorded event. A missing step has that of the step before it.
+	Event uint64 `json:"event"`
+	// Fields are the decoded message, or the data. Reply has those of its answer.
+	Fields []trace.Field `json:"fields,omitempty"`
+	Reply  []trace.Field `json:"reply,omitempty"`
+
+	rank int // a short report leaves out the steps of the lowest rank
+}
+
+// A Kind is a kind of step.
+type Kind string
+
+// The kinds.
+const (
+	Message Kind = "message"
+	File    Kind = "file"
+	Log     Kind = "log"
+	Fault   Kind = "fault"
+	Process Kind = "process" // it ends
+	Missing Kind = "missing" // a hop that similar values took
+)
+
+// Value follows a value through a run. A word before a number, as in "order 18", says what the number stands for.
+func Value(run *trace.Run, value string) *Trail { return read(run).follow(value).trail() }
+
+// An inquiry is the work on one value.
+type inquiry struct {
+	*record
+	value   string
+	pattern pattern
+	path    []*carrier   // what carried it, in order
+	sure    []*carrier   // the same, without places where a number may stand for something else
+	others  [][]*carrier // the paths of similar values
+
+	finding Finding
+	summary string
+	wrong   map[*carrier]bool
+	related []*carrier
+	extra   []Step // faults, ends of processes, and missing hops
+}
+
+func (r *record) follow(value string) *inquiry {
+	q := &inquiry{record: r, value: value, pattern: parse(value), wrong: make(map[*carrier]bool)}
+	q.findPaths()
+	if len(q.sure) > 0 && !q.overwritten() {
+		if hops := q.usualHops(); !q.lost(hops) {
+			q.doubled(hops)
+		}
+	}
+	return q
+}

@@ -1,0 +1,69 @@
+// The path of a value that somebody asks for. It is listed as package follow does it, but compared with no others.
+
+/**
+ * @typedef {{name: string, value: string}} Field
+ * @typedef {object} Step
+ * @property {string} kind @property {number} at @property {number} event @property {string} text
+ * @property {number} [until] @property {number} [times] @property {string} [result] @property {string} [place]
+ * @property {string} [from] @property {string} [to] @property {string[]} [nodes]
+ * @property {boolean} [answer] @property {boolean} [related] @property {boolean} [undelivered]
+ * @property {boolean} [wrong] @property {Field[]} [fields] @property {Field[]} [reply]
+ * @typedef {{value: string, finding?: string, summary: string, steps: Step[], omitted?: number}} Trail
+ * @typedef {{steps: Step[], omitted?: number}} Index
+ */
+
+/** Reads what a script element holds as JSON, packed by gzip. @param {string} id @returns {Promise<any>} */
+export async function unpackJSON(id) {
+  const packed = document.getElementById(id)?.textContent?.trim();
+  if (!packed) return null;
+  const bytes = Uint8Array.from(atob(packed), (c) => c.charCodeAt(0));
+  return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"))).json();
+}
+
+/** What is looked for: "order 18" is its number. @param {string} value */
+const sought = (value) => value.replace(/^[A-Za-z_]+ (?=\d+$)/, "");
+
+/** Matches a value as a whole token: order-1 is not in order-18. @param {string} value */
+export function tokenPattern(value) {
+  const v = sought(value);
+  const before = (/^\w/.test(v) ? "(?<!\\w-?)" : "") + (/^\d/.test(v) ? "(?<!\\d[.:])" : "");
+  const after = (/\w$/.test(v) ? "(?!-?\\w)" : "") + (/\d$/.test(v) ? "(?![.:]\\d)" : "");
+  return new RegExp(before + "(" + v.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&") + ")" + after);
+}
+
+/** The fields in which a number may be the program's. Those in headers are not. */
+const dataField = /^(path|body|data|line|row|record|argument|reply|subject|statement|\$\d+)$/;
+
+/** How many steps that are alike are shown, and how many in all. */
+const shownAlike = 3, shownSteps = 500;
+
+/** @param {Index} index @param {string} value @returns {Trail} */
+export function pathOf(index, value) {
+  const pattern = tokenPattern(value), number = /^\d+$/.test(sought(value));
+  const has = (/** @type {Field[]} */ fields = []) =>
+    fields.some((f) => (!number || dataField.test(f.name)) && pattern.test(f.value));
+  /** @type {Step[]} */
+  const steps = [];
+  /** @type {Map<string, Step[]>} */
+  const shown = new Map();
+  let count = 0;
+  for (const s of index.steps) {
+    // A request stands for its answer too.
+    if (s.answer && s.reply ? !has(s.reply) || has(s.fields) : !has(s.fields)) continue;
+    count++;
+    const key = JSON.stringify([s.kind, s.from, s.to, s.text, s.answer ? "" : s.result]);
+    const alike = shown.get(key) ?? [];
+    if (alike.length >= (s.answer ? 1 : shownAlike)) {
+      const last = alike[alike.length - 1];
+      last.times = (last.times ?? 1) + 1;
+      last.until = s.at;
+      continue;
+    }
+    steps.push({ ...s });
+    shown.set(key, [...alike, steps[steps.length - 1]]);
+  }
+  let summary = count ? `${value} was seen ${count === 1 ? "once" : count + " times"}.` :
+    `${value} is in no message, file or log line of this page.`;
+  if (index.omitted) summary += ` The page lacks the last ${index.omitted} of the run's messages, writes and log lines.`;
+  return { value, summary, steps: steps.slice(0, shownSteps), omitted: Math.max(0, steps.length - shownSteps) };
+}
