@@ -16,13 +16,21 @@ const deepest = 64
 // and draws no random number inside the world, so a run that is recorded goes the same way as one
 // that is not.
 type places struct {
-	known  map[[deepest]uintptr]string
+	known  map[[deepest]uintptr]place
 	module string // of the tests, with a slash
 	tests  string // their package
+
+	samples []sample
+}
+
+// A place is a file and a line. Own says that they are in the module of the tests.
+type place struct {
+	name string
+	own  bool
 }
 
 func newPlaces() *places {
-	p := &places{known: make(map[[deepest]uintptr]string), tests: source.TestPackage()}
+	p := &places{known: make(map[[deepest]uintptr]place), tests: source.TestPackage()}
 	if info, ok := debug.ReadBuildInfo(); ok {
 		p.module = info.Main.Path
 	}
@@ -31,18 +39,18 @@ func newPlaces() *places {
 
 // find returns the innermost line on the stack that belongs to the module of the tests. If there is none, it
 // returns the innermost of a dependency. Events of the simulator's own goroutines have no place.
-func (p *places) find() string {
+func (p *places) find() place {
 	var pcs [deepest]uintptr
 	n := runtime.Callers(3, pcs[:])
-	place, ok := p.known[pcs]
+	found, ok := p.known[pcs]
 	if ok {
-		return place
+		return found
 	}
 	if f := p.look(pcs[:n]); f != nil {
-		place = p.name(f)
+		found = place{p.name(f), p.owns(f.Function)}
 	}
-	p.known[pcs] = place
-	return place
+	p.known[pcs] = found
+	return found
 }
 
 // look returns the call that find is about, or nil.
@@ -51,19 +59,26 @@ func (p *places) look(pcs []uintptr) (call *runtime.Frame) {
 	for more := true; more; {
 		var f runtime.Frame
 		f, more = frames.Next()
-		pkg := packageOf(f.Function)
-		own := pkg != "" && strings.TrimSuffix(pkg, "_test") == p.tests && !source.Machinery(f.Function)
-		if !own && (!source.Blamed(f.Function) || source.Standard(f.Function, p.tests) || source.Simulator(pkg)) {
-			continue
-		}
-		if own || p.module != "" && strings.HasPrefix(pkg+"/", p.module+"/") {
+		if p.owns(f.Function) {
 			return &f
 		}
-		if call == nil {
+		if call == nil && p.inProgram(f.Function) {
 			call = &f
 		}
 	}
 	return call
+}
+
+// owns reports whether a function belongs to the module of the tests.
+func (p *places) owns(fn string) bool {
+	pkg := packageOf(fn)
+	return pkg != "" && strings.TrimSuffix(pkg, "_test") == p.tests && !source.Machinery(fn) ||
+		p.inProgram(fn) && p.module != "" && strings.HasPrefix(pkg+"/", p.module+"/")
+}
+
+// inProgram reports whether a function is neither the standard library's nor the simulator's.
+func (p *places) inProgram(fn string) bool {
+	return source.Blamed(fn) && !source.Standard(fn, p.tests) && !source.Simulator(packageOf(fn))
 }
 
 // packageOf returns the import path in the name of a function.

@@ -275,5 +275,8 @@ func (o *outcome) trace(m trace.Meta) *trace.Run {
 		}
 	}
 	o.world.recorder.attach(run)
+	if o.world.places != nil {
+		run.Attach(o.world.places.callers()...)
+	}
 	return run.Decode(o.world.decoders)
 }

@@ -193,7 +193,10 @@ func (w *World) stamp(e *trace.Event) {
 		e.Incarnation = w.dir.incarnation(e.Node)
 	}
 	if w.places != nil {
-		e.Place = w.places.find()
+		place := w.places.find()
+		if e.Place = place.name; !place.own {
+			w.places.sample(e)
+		}
 	}
 	w.injector.See(e)
 	w.breakFrom(e)

@@ -206,13 +206,31 @@ func PanicStack() Stack {
 	}
 }
 
+// GroupStacks notes the stacks of the other goroutines of the current group, and leaves no mark in the run. The
+// function that it returns reads them. Call that after the run.
+func GroupStacks() func() []Stack {
+	m, _ := Now()
+	group := []byte(" " + strconv.Itoa(int(m.Group)) + " [")
+	var text []byte
+	for stack := range bytes.SplitAfterSeq(printStacks(simCurrent()), []byte("\n\n")) {
+		if header, _, _ := bytes.Cut(stack, []byte("\n")); bytes.Contains(header, group) {
+			text = append(text, stack...)
+		}
+	}
+	return func() []Stack { return parseStacks(text) }
+}
+
 func stacks(world unsafe.Pointer) []Stack {
+	out := parseStacks(printStacks(world))
+	addLocks(out, simLocks(world))
+	return out
+}
+
+func printStacks(world unsafe.Pointer) []byte {
 	for size := 1 << 18; ; size *= 4 {
 		buf := make([]byte, size)
 		if n := simStacks(world, buf); n < size || size > 1<<26 {
-			out := parseStacks(buf[:n])
-			addLocks(out, simLocks(world))
-			return out
+			return buf[:n]
 		}
 	}
 }

@@ -54,10 +54,10 @@ func (l *Log) Append(e Event) uint64 {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	e.Number = l.number
 	if l.stamp != nil {
 		l.stamp(&e)
 	}
-	e.Number = l.number
 	l.number++
 	l.hash = e.hash(l.hash)
 	if l.keep < 0 || len(l.ring) < l.keep {

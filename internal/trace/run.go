@@ -64,6 +64,7 @@ const (
 	AttachedInput   = "input"   // of an operation
 	AttachedOutput  = "output"  // of an operation
 	AttachedState   = "state"   // of the event's node, after the event
+	AttachedCallers = "callers" // of a request: a line for each goroutine that waits, with its place and its calls
 	AttachedFinding = "finding" // what a checker found, as JSON
 )
 

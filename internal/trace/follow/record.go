@@ -62,6 +62,7 @@ func read(run *trace.Run) *record {
 	decoded := r.readMessages()
 	r.readEvents(decoded)
 	slices.SortStableFunc(r.carriers, func(a, b *carrier) int { return cmp.Compare(a.event, b.event) })
+	r.findCallers()
 	for i := range r.faults {
 		f := &r.faults[i]
 		f.Nodes = slices.DeleteFunc(f.Nodes, func(word string) bool { return !r.nodes[word] })
