@@ -18,9 +18,9 @@ func TestBugsAreFound(t *testing.T) {
 		committed   bool   // both versions have it
 		want        string // "" if all worlds pass
 	}{
-		{"marked too early", "marked-too-early", true, `has shipped "0" times`},
-		{"shipped twice", "shipped-twice", true, `has shipped "[2-9]" times`},
-		{"renamed field", "renamed-field", false, `has shipped "0" times`},
+		{"marked too early", "marked-too-early", true, `(?s)"0" times.* missing +api\S* → kafka produce placed`},
+		{"shipped twice", "shipped-twice", true, `(?s)"[2-9]" times.* went from shipping to db (twice|\d times)`},
+		{"renamed field", "renamed-field", false, `(?s)"0" times.* last seen on (billing|shipping).* → kafka +commit `},
 		{"renamed field without an upgrade", "renamed-field", true, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {

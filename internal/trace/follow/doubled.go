@@ -1,8 +1,10 @@
 package follow
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/trace"
 )
@@ -56,7 +58,11 @@ func (q *inquiry) doubled(hops []*usual) bool {
 			q.related = append(q.related, c)
 		}
 	}
-	q.troubles(origin.first.at, origin.again.at, origin.first.from, origin.first.to)
+	until := origin.again.at
+	if wait := origin.first.wait(); wait > slow && !q.restarted(origin.first.from, origin) {
+		until = min(until, origin.first.at+wait)
+	}
+	q.troubles(origin.first.at, origin.first.at, until, origin.first.from, origin.first.to)
 	return true
 }
 
@@ -101,7 +107,8 @@ func likeness(a, b string) int {
 // explains reports whether a repeat began at its own hop, whatever came before it.
 func (q *inquiry) explains(r *repeat) bool {
 	if r.first.writes() {
-		return r.first.from == r.again.from && !q.restarted(r.first.from, r) && q.unanswered(r)
+		return r.first.from == r.again.from && !q.restarted(r.first.from, r) &&
+			(q.unanswered(r) || r.first.wait() > slow)
 	}
 	return q.sameRecord(r)
 }
@@ -126,6 +133,8 @@ func (q *inquiry) why(r *repeat) string {
 		return fmt.Sprintf("%s restarted, and sent it to %s again.", a.from, b.to)
 	case q.unanswered(r):
 		return fmt.Sprintf("%s got no answer from %s, and sent it again.", a.from, a.to)
+	case a.wait() > slow:
+		return fmt.Sprintf("The answer of %s took %s, and %s sent it again.", a.to, seconds(a.wait()), a.from)
 	}
 	return ""
 }
@@ -145,11 +154,16 @@ func (q *inquiry) restarted(node string, r *repeat) bool {
 
 // unanswered reports whether the sender had no answer to the first request, or to its commit, when it sent the second.
 func (q *inquiry) unanswered(r *repeat) bool {
-	c := r.first
-	if c.ending != nil {
-		c = c.ending
-	}
+	c := cmp.Or(r.first.ending, r.first)
 	return c.expectsAnswer() && (c.reply == nil || !c.reply.arrived() || c.reply.arrival > r.again.event)
+}
+
+// wait returns how long the answer to a request took, or that to its commit. It is 0 if none arrived.
+func (c *carrier) wait() time.Duration {
+	if c = cmp.Or(c.ending, c); c.reply == nil || !c.reply.arrived() {
+		return 0
+	}
+	return c.reply.arrivedAt - c.at
 }
 
 // position returns the place in a log of the record that has the value, if a message says it.

@@ -1,7 +1,6 @@
 package follow
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -10,70 +9,95 @@ import (
 // lost reports whether the value stopped on a way that most similar values went to its end.
 func (q *inquiry) lost(hops []*usual) bool {
 	taken := q.taken()
-	// To ask for a value does not pass it on.
-	way := slices.DeleteFunc(slices.Clone(hops), func(u *usual) bool { return u.kind != Message || u.sample.asks() })
-	if len(way) == 0 || taken[way[len(way)-1].hop] != nil {
+	gap, due := findGap(hops, taken)
+	if gap == nil || q.end-q.sure[0].at <= gap.delay { // it may still be on its way
 		return false
 	}
-	// A hop is not missing if its receiver has passed the value on all the same.
-	var gap *usual
-	for i, u := range way {
-		passedOn := slices.ContainsFunc(way[i+1:], func(v *usual) bool { return v.from == u.to && taken[v.hop] != nil })
-		if taken[u.hop] == nil && !passedOn {
-			gap = u
-			break
-		}
-	}
-	if q.end-q.sure[0].at <= gap.delay {
-		return false // it may still be on its way
-	}
-	var had []*carrier // what shows that the sender of the missing hop had the value
-	for _, c := range q.sure {
-		h := c.hop()
-		if c.asks() || c.answer && h.from == gap.from || h.from != gap.from && (h.to != gap.from || !c.arrived()) {
-			continue
-		}
-		usually := slices.ContainsFunc(hops, func(u *usual) bool { return u.hop == h })
-		if h.from == gap.from && c.kind == Message && c.done() && !usually {
-			return false // it was sent another way
-		}
-		had = append(had, c)
-	}
+	had := q.held(gap.from, hops)
 	if len(had) == 0 {
 		return false
 	}
 	last := had[len(had)-1]
-	holder := last.to
+	holder, to := last.to, q.nameOf(gap.sample.to)
 	if role(last.from) == gap.from {
 		holder = last.from
 	}
-	to := q.nameOf(gap.sample.to)
 	q.finding = Lost
-	q.summary = fmt.Sprintf("%s was last seen on %s. %s went on to %s.", q.value, holder, q.some(len(gap.times)), to)
+	var refused *carrier
+	until := last.at + due
 	for _, c := range had {
 		q.relate(c, holder)
+		if until = max(until, c.undoneAt); c.hop() == gap.hop && c.arrived() {
+			refused = c
+		}
 	}
-	// The hop was due a short time after the value came.
-	i := slices.Index(way, gap)
-	wait := gap.delay
-	if i > 0 {
-		wait -= way[i-1].delay
-	}
-	until := last.at + wait
 	for _, c := range q.related {
 		until = max(until, c.at)
 	}
-	for _, c := range had {
-		until = max(until, c.undoneAt)
+	q.troubles(had[0].at, last.at, until, holder, gap.sample.to)
+	if refused != nil {
+		q.wrong[refused] = true
+		q.summary = fmt.Sprintf("%s reached %s, but %s. %s got through.", q.value, refused.to, refused.refusal(),
+			q.some(len(gap.times)))
+		return true
 	}
-	q.troubles(had[0].at, until, holder, gap.sample.to)
+	q.summary = fmt.Sprintf("%s was last seen on %s. %s went on to %s.", q.value, holder, q.some(len(gap.times)), to)
 	for _, u := range hops[:slices.Index(hops, gap)] {
-		if u.kind == File && u.from == gap.from && u.sample.place != "" && taken[u.hop] == nil {
+		written := slices.ContainsFunc(had, func(c *carrier) bool { return c.hop() == u.hop })
+		if u.kind == File && u.from == gap.from && u.sample.place != "" && !written {
 			q.miss(u, holder, "")
 		}
 	}
 	q.miss(gap, holder, to)
 	return true
+}
+
+// findGap returns the first hop that is missing, and how long after the hop before it is due. It returns nil if the
+// value took the last hop.
+func findGap(hops []*usual, taken map[hop][]*carrier) (gap *usual, due time.Duration) {
+	// To ask for a value does not pass it on.
+	way := slices.DeleteFunc(slices.Clone(hops), func(u *usual) bool { return u.kind != Message || u.sample.asks() })
+	if len(way) == 0 || taken[way[len(way)-1].hop] != nil {
+		return nil, 0
+	}
+	var before time.Duration
+	for i, u := range way {
+		// A hop is not missing if its receiver has passed the value on all the same.
+		passedOn := slices.ContainsFunc(way[i+1:], func(v *usual) bool { return v.from == u.to && taken[v.hop] != nil })
+		if taken[u.hop] == nil && !passedOn {
+			return u, u.delay - before
+		}
+		before = u.delay
+	}
+	return nil, 0
+}
+
+// held returns the carriers that show that a role had the value. It returns none if the role has sent the value on an
+// unusual way, since that may be its purpose.
+func (q *inquiry) held(by string, hops []*usual) (had []*carrier) {
+	for _, c := range q.sure {
+		h := c.hop()
+		switch {
+		case c.asks() || c.answer && h.from == by:
+		case h.from == by && c.kind == Message && c.done() &&
+			!slices.ContainsFunc(hops, func(u *usual) bool { return u.hop == h }):
+			return nil
+		case h.from == by || h.to == by && c.arrived():
+			had = append(had, c)
+		}
+	}
+	return had
+}
+
+// refusal says why a request that arrived has had no effect.
+func (c *carrier) refusal() string {
+	switch {
+	case c.reply != nil && c.reply.message.Failed:
+		return "the answer was an error"
+	case c.reply != nil && c.reply.text == "0 rows":
+		return "changed no row"
+	}
+	return "its transaction was not committed"
 }
 
 // miss adds the step that the value did not take.
@@ -85,13 +109,16 @@ func (q *inquiry) miss(u *usual, from, to string) {
 	q.extra = append(q.extra, s)
 }
 
-// relate adds the messages that say what the holder made of a carrier: the end of its transaction, and the commit of
-// its offset.
+// relate adds what a carrier says of the holder: that it got the value, and committed its offset, or that it ended a
+// transaction without it.
 func (q *inquiry) relate(c *carrier, holder string) {
 	if end := c.ending; end != nil && !c.done() {
 		q.related = append(q.related, end)
 	}
 	if c.to == holder {
+		if !slices.ContainsFunc(q.related, func(o *carrier) bool { return o.hop() == c.hop() }) {
+			q.related = append(q.related, c)
+		}
 		if commit := q.commitOf(c); commit != nil {
 			q.related = append(q.related, commit)
 		}
@@ -125,29 +152,4 @@ func (r *record) nameOf(node string) string {
 		}
 	}
 	return node
-}
-
-// mostTroubles is how many faults a trail shows, and how many ends of processes.
-const mostTroubles = 3
-
-// troubles adds the faults that struck some nodes during a time, and the ends of their processes. It prefers the
-// latest ones.
-func (q *inquiry) troubles(from, until time.Duration, nodes ...string) {
-	concerned := func(node string) bool { return slices.Contains(nodes, node) }
-	var faults, ends []Step
-	for _, s := range slices.Backward(q.faults) {
-		struck := len(s.Nodes) == 0 || slices.ContainsFunc(s.Nodes, concerned)
-		if struck && s.At <= until && cmp.Or(s.Until, s.At) >= from && len(faults) < mostTroubles {
-			faults = append(faults, s)
-		}
-	}
-	for _, s := range slices.Backward(q.ends) {
-		told := slices.ContainsFunc(faults, func(f Step) bool {
-			return slices.Contains(f.Nodes, s.From) && (s.At-f.At).Abs() < time.Millisecond
-		})
-		if concerned(s.From) && from <= s.At && s.At <= until && !told && len(ends) < mostTroubles {
-			ends = append(ends, s)
-		}
-	}
-	q.extra = slices.Concat(q.extra, faults, ends)
 }

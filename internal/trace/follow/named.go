@@ -1,6 +1,7 @@
 package follow
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -75,24 +76,26 @@ func (q *inquiry) tells() bool {
 	return false
 }
 
-// shorten leaves out what servers write to their own files. Then it leaves out the latest reads and the earliest other
-// steps, until the trail is short.
+// shorten leaves out what servers write to their own files. Then it leaves out steps until the trail is short: those of
+// a low rank, and far from what is wrong.
 func (t *Trail) shorten() {
-	before := len(t.Steps)
-	t.Steps = slices.DeleteFunc(t.Steps, func(s Step) bool { return s.rank == inside })
-	extra := len(t.Steps) - mostSteps
-	leave := func(rank int) {
-		t.Steps = slices.DeleteFunc(t.Steps, func(s Step) bool {
-			if s.rank != rank || extra <= 0 {
-				return false
-			}
-			extra--
-			return true
-		})
+	wrong := max(0, slices.IndexFunc(t.Steps, func(s Step) bool { return s.Wrong }))
+	order := make([]int, len(t.Steps))
+	for i := range order {
+		order[i] = i
 	}
-	slices.Reverse(t.Steps)
-	leave(polling)
-	slices.Reverse(t.Steps)
-	leave(passing)
-	t.Omitted = before - len(t.Steps)
+	distance := func(i int) int { return max(i-wrong, wrong-i) }
+	slices.SortStableFunc(order, func(a, b int) int {
+		return cmp.Or(t.Steps[b].rank-t.Steps[a].rank, distance(a)-distance(b))
+	})
+	order = slices.DeleteFunc(order, func(i int) bool { return t.Steps[i].rank == inside })
+	n := min(len(order), mostSteps)
+	for n < min(len(order), 2*mostSteps) && t.Steps[order[n]].rank == decisive {
+		n++
+	}
+	var steps []Step
+	for _, i := range slices.Sorted(slices.Values(order[:n])) {
+		steps = append(steps, t.Steps[i])
+	}
+	t.Steps, t.Omitted = steps, len(t.Steps)-n
 }

@@ -1,6 +1,7 @@
 package follow
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -58,10 +59,7 @@ func (q *inquiry) overwritten() bool {
 // collide reports whether the second update rests on what was there before the first.
 func collide(first, second update) bool {
 	a, b := first.read.reply, second.read.reply
-	done := first.write
-	if done.ending != nil {
-		done = done.ending
-	}
+	done := cmp.Or(first.write.ending, first.write)
 	if done.reply == nil || second.read.event > done.reply.event || !a.arrived() || !b.arrived() {
 		return false
 	}
@@ -100,7 +98,8 @@ func (q *inquiry) overwrite(at cell, first, second update) {
 			q.related = append(q.related, u.write.ending)
 		}
 	}
-	q.troubles(min(first.read.at, second.read.at), second.write.at, a, b, at.server)
+	q.troubles(min(first.read.at, second.read.at), second.read.at, second.write.at, a, b, at.server)
+	q.extra = slices.DeleteFunc(q.extra, func(s Step) bool { return s.Kind == Process }) // they have done their writes
 }
 
 var (

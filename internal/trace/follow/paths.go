@@ -54,7 +54,9 @@ func (q *inquiry) findPaths() {
 		return
 	}
 	for _, value := range slices.Sorted(maps.Keys(paths)) {
-		if path := paths[value]; value != p.value && path[0].hop() == q.sure[0].hop() {
+		path := paths[value]
+		setOut := slices.ContainsFunc(path, func(c *carrier) bool { return c.kind == Message && c.done() })
+		if value != p.value && setOut && path[0].hop() == q.sure[0].hop() {
 			q.others = append(q.others, path)
 		}
 	}

@@ -25,6 +25,7 @@ type carrier struct {
 
 	message        *trace.Message // nil unless it is decoded
 	arrival        uint64         // the event, or trace.None
+	arrivedAt      time.Duration  // of a decoded message
 	answer         bool
 	request, reply *carrier
 	enclosed       bool     // it is a part of a transaction
@@ -86,6 +87,9 @@ func (r *record) readMessages() map[string]uint64 {
 		c := &carrier{
 			kind: Message, event: m.First, at: e.At, from: m.From, to: m.To, verb: verbOf(m), text: m.Text,
 			place: e.Place, fields: m.Fields, message: m, arrival: m.Arrived, answer: m.Answer,
+		}
+		if e := r.run.At(m.Arrived); e != nil {
+			c.arrivedAt = e.At
 		}
 		all[i] = c
 		r.carriers = append(r.carriers, c)

@@ -3,8 +3,10 @@ package follow
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 	"unicode/utf8"
 
@@ -16,9 +18,13 @@ import (
 const (
 	inside   = iota // what a server writes to its own files
 	polling         // reads, and their answers
+	kept            // what a program writes to its files
 	passing         // the rest of the path
 	decisive        // what a finding rests on
 )
+
+// slow is how long an answer may take before that is told.
+const slow = 500 * time.Millisecond
 
 // shownAlike is how many writes that are alike have a step of their own. Reads have one.
 const shownAlike = 3
@@ -67,11 +73,14 @@ func (q *inquiry) trail() *Trail {
 		shown[key] = append(shown[key], len(t.Steps))
 		t.Steps = append(t.Steps, s)
 	}
+	if len(t.Steps) > 0 {
+		t.Steps[0].rank = decisive // where it came from
+	}
 	t.insert(q.extra)
 	if t.Finding == "" && len(q.path) == 0 {
 		t.Summary = q.value + " is in no message, file or log line of this run."
 	} else if t.Finding == "" {
-		t.Summary = fmt.Sprintf("%s was seen %s, on %s.", q.value, times(len(q.path)), source.Count(len(nodes), "node"))
+		t.Summary = fmt.Sprintf("%s was seen on %s.", q.value, source.Count(len(nodes), "node"))
 	}
 	return t
 }
@@ -105,8 +114,8 @@ func (c *carrier) step(p pattern) Step {
 	}
 	switch {
 	case c.kind == File:
-		s.Text = fmt.Sprintf("writes %s to %s", excerpt(c.fields[0].Value, p), c.file)
-		if c.place == "" {
+		s.Text = "writes to " + path.Base(c.file) + ": " + excerpt(c.fields[0].Value, p)
+		if s.rank = kept; c.place == "" {
 			s.rank = inside
 		}
 	case c.kind == Log:
@@ -122,6 +131,8 @@ func (c *carrier) step(p pattern) Step {
 		s.Result, s.Reply = c.reply.outcome(p), shortened(c.reply.fields)
 		if !c.reply.arrived() {
 			s.Result += ", but the answer is lost"
+		} else if took := c.reply.arrivedAt - c.at; took > slow {
+			s.Result += ", after " + seconds(took)
 		}
 	case c.expectsAnswer():
 		s.Result = "no answer"
@@ -161,7 +172,7 @@ func (p pattern) find(text string) (int, bool) {
 }
 
 // mostExcerpt is how many bytes of data a step's text shows.
-const mostExcerpt = 48
+const mostExcerpt = 56
 
 // excerpt returns the part of some data that has the value, as one line.
 func excerpt(data string, p pattern) string {

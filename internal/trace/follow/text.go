@@ -11,11 +11,12 @@ import (
 	"github.com/terrella-go/terrella/internal/base/source"
 )
 
-// Widths of a step's text and result, in characters.
+// Widths, in characters.
 const (
-	widestText   = 72
-	widestResult = 64
-	widestColumn = 90 // the places stand behind the lines that are no longer
+	widestText    = 80
+	widestResult  = 76
+	widestSummary = 110
+	widestColumn  = 100 // the places stand behind the lines that are no longer
 )
 
 // Text returns the summary, and then a line for each step: time, nodes, what happened, and the line of the program.
@@ -38,7 +39,7 @@ func (t *Trail) Text() string {
 		}
 	}
 	var b strings.Builder
-	b.WriteString(outside.Line(t.Summary) + "\n")
+	b.WriteString(source.Wrap(outside.Line(t.Summary), widestSummary) + "\n")
 	for _, r := range rows {
 		line := fmt.Sprintf("%-*s  %-*s  %-*s  %s", widths[0], r[0], widths[1], r[1], widths[2], r[2], r[3])
 		b.WriteString(strings.TrimRight(line, " ") + "\n")
@@ -63,7 +64,10 @@ func (s *Step) who() string {
 
 // line returns what happened, and what came of it.
 func (s *Step) line() string {
-	text := short(s.Text, widestText)
+	text := s.Text
+	if s.Kind == Message {
+		text = short(text, widestText)
+	}
 	if s.Result != "" {
 		text += " → " + short(s.Result, widestResult)
 	}
@@ -77,6 +81,8 @@ func (s *Step) line() string {
 }
 
 func clock(d time.Duration) string { return fmt.Sprintf("%.3fs", d.Seconds()) }
+
+func seconds(d time.Duration) string { return d.Round(10 * time.Millisecond).String() }
 
 // short cuts a text in its middle.
 func short(text string, most int) string {

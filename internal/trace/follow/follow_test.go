@@ -1,0 +1,229 @@
+package follow
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/terrella-go/terrella/internal/trace"
+)
+
+// check compares a trail's finding, and looks for parts of its text in their order. Runs of spaces count as one.
+func check(t *testing.T, trail *Trail, finding Finding, parts ...string) {
+	t.Helper()
+	if trail == nil {
+		t.Fatal("no value is followed")
+	}
+	if trail.Finding != finding {
+		t.Errorf("the finding is %q; want %q:\n%s", trail.Finding, finding, trail.Text())
+	}
+	rest := regexp.MustCompile(`\s+`).ReplaceAllString(trail.Text(), " ")
+	for _, part := range parts {
+		var ok bool
+		if _, rest, ok = strings.Cut(rest, part); !ok {
+			t.Fatalf("%q is missing, or out of order:\n%s", part, trail.Text())
+		}
+	}
+}
+
+func TestWholeTokens(t *testing.T) {
+	for _, c := range []struct {
+		value, text string
+		want        bool
+	}{
+		{"order-1", "/orders/order-1", true}, {"order-1", `{"id":"order-1"}`, true}, {"order-1", "order-1.txt", true},
+		{"order-1", "order-18", false}, {"order-1", "reorder-1", false}, {"order-1", "order-1-2", false},
+		{"order-1", "order-1.5", false}, {"order-1", "order-18 order-1", true}, {"order-1", "\x07order-1\x00", true},
+		{"18", "/orders/18", true}, {"18", "12:18:00", false}, {"18", "1.18", false}, {"18", "118", false},
+		{"ann", "anna", false}, {"[ann]", "x[ann]y", true}, {"two words", "say two words.", true}, {"", "x", false},
+	} {
+		if _, got := parse(c.value).find(c.text); got != c.want {
+			t.Errorf("%q in %q: %v; want %v", c.value, c.text, got, c.want)
+		}
+	}
+}
+
+func TestLostAfterItsCommit(t *testing.T) {
+	s := invoices(17)
+	s.produce("invoice-18", 18)
+	s.fetch("invoice-18", 18)
+	s.commit(18)
+	s.kill("billing")
+	run := s.done()
+	const want = `invoice-18 was last seen on billing. The 17 others went on to mailer.
+0.277s  web → broker      produce @18 → OK             web.go:1
+0.283s  billing ← broker  fetch @18                    billing.go:1
+0.285s  billing → broker  commit offset 19 → OK        billing.go:1
+0.289s  fault             billing is killed
+        missing           billing → mailer POST /send  billing.go:1
+`
+	if got := Value(run, "invoice-18").Text(); got != want {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+	check(t, Value(run, "invoice-1"), "", "invoice-1 was seen on 4 nodes.")
+	check(t, Value(run, "invoice-19"), "", "is in no message")
+}
+
+func TestNoClaimWithoutEvidence(t *testing.T) {
+	stops := func(s *script) *script {
+		s.produce("invoice-18", 18)
+		s.fetch("invoice-18", 18)
+		return s
+	}
+	t.Run("no similar values", func(t *testing.T) {
+		check(t, Value(stops(invoices(0)).done(), "invoice-18"), "", "produce", "fetch")
+	})
+	t.Run("still on its way", func(t *testing.T) {
+		check(t, Value(&stops(invoices(5)).Run, "invoice-18"), "")
+	})
+	t.Run("sent another way", func(t *testing.T) {
+		s := stops(invoices(5))
+		s.http("billing", "printer", "POST", "/print/invoice-18")
+		check(t, Value(s.done(), "invoice-18"), "", "POST /print")
+	})
+	t.Run("most others stop too", func(t *testing.T) {
+		s := stops(invoices(1))
+		for i := 2; i < 5; i++ {
+			s.produce(fmt.Sprint("invoice-", i), i)
+			s.fetch(fmt.Sprint("invoice-", i), i)
+		}
+		check(t, Value(s.done(), "invoice-18"), "")
+	})
+	t.Run("a repeat goes no further", func(t *testing.T) {
+		s := stops(stops(invoices(5)))
+		s.http("billing", "mailer", "POST", "/send/invoice-18")
+		check(t, Value(s.done(), "invoice-18"), "")
+	})
+}
+
+func TestLostInARollback(t *testing.T) {
+	s := newScript("client", "shop", "db")
+	for i, end := range []string{"COMMIT", "COMMIT", "ROLLBACK"} {
+		s.transaction = 0
+		s.answer(s.say("client", "shop", "http", "POST", "POST /", "body", fmt.Sprintf(`{"order":%d}`, i)), "200 OK")
+		s.transaction = i + 1
+		s.sql("shop", "BEGIN", "BEGIN", "BEGIN")
+		s.sql("shop", "INSERT sales", "INSERT INTO sales (id, cents) VALUES ($1, $2)", "1 row", fmt.Sprint(i), "995")
+		s.sql("shop", end, end, end)
+	}
+	check(t, Named(s.done(), "order 2 is gone"), Lost, "order 2 reached db, but its transaction was not committed.",
+		"INSERT", "ROLLBACK")
+}
+
+// Nothing is decoded here.
+func TestLostInACrash(t *testing.T) {
+	s := newScript("client", "store", "index")
+	for _, id := range []string{"0a1b2c3d4e5f6071", "ffeeddccbbaa9988", "123456789abcdef0"} {
+		s.packet("client", "store", []byte("\x00\x10"+id+"\xff"))
+		s.event(trace.Write, "store", "journal", []byte(id), trace.Number("bytes", 16))
+		if id[0] != '1' {
+			s.packet("store", "index", []byte("add "+id))
+		}
+	}
+	s.kill("store")
+	s.event(trace.Lost, "store", "journal", nil, trace.Text("what", "contents"), trace.Number("bytes", 16))
+	check(t, Named(s.done(), "123456789abcdef0 is gone"), Lost, "last seen on store. The 2 others went on to index.",
+		"writes to journal: 123456789abcdef0 → lost in the crash", "store is killed", "missing store → index")
+}
+
+func TestDoubled(t *testing.T) {
+	send := func(s *script) *trace.Message { return s.http("billing", "mailer", "POST", "/send/invoice-9") }
+	for why, rest := range map[string]func(*script){
+		"billing got no answer from mailer, and sent it again.": func(s *script) { send(s).Arrived = trace.None },
+		"billing restarted before it had committed the offset": func(s *script) {
+			send(s)
+			s.kill("billing")
+			s.fetch("invoice-9", 9)
+		},
+		"web restarted, and sent it to broker again.": func(s *script) {
+			send(s)
+			s.kill("web")
+			s.produce("invoice-9", 10)
+			s.fetch("invoice-9", 10)
+		},
+		"once. 0.": func(s *script) { send(s) }, // no reason is known
+	} {
+		s := invoices(5)
+		s.produce("invoice-9", 9)
+		s.fetch("invoice-9", 9)
+		rest(s)
+		send(s)
+		check(t, Value(s.done(), "invoice-9"), Doubled, "went from billing to mailer twice. The 5 others did so", why)
+	}
+}
+
+func TestOverwritten(t *testing.T) {
+	const (
+		read = "SELECT balance FROM wallets WHERE owner = $1"
+		set  = "UPDATE wallets SET balance = $2 WHERE owner = $1"
+	)
+	for _, c := range []struct {
+		name, write, second, result string
+		want                        Finding
+	}{
+		{"both read the same", set, "balance=10", "1 row", Overwritten},
+		{"the second has waited for a lock", set, "balance=9", "1 row", ""},
+		{"the second changes no row", set, "balance=10", "0 rows", ""},
+		{"the server computes", "UPDATE wallets SET balance = balance - $2 WHERE owner = $1", "balance=10", "1 row", ""},
+		{"another column", "UPDATE wallets SET seen = $2 WHERE owner = $1", "balance=10", "1 row", ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			s := newScript("a", "b", "db")
+			s.sql("a", "SELECT wallets", read, "balance=10", "ann")
+			s.sql("b", "SELECT wallets", read, c.second, "ann")
+			s.sql("a", "UPDATE wallets", c.write, "1 row", "ann", "9")
+			s.sql("b", "UPDATE wallets", c.write, c.result, "ann", "9")
+			check(t, Value(s.done(), "ann"), c.want)
+		})
+	}
+	for order, want := range map[string]Finding{"a:GET b:GET a:SET b:SET": Overwritten, "a:GET a:SET b:GET b:SET": ""} {
+		s := newScript("a", "b", "cache")
+		for _, step := range strings.Fields(order) {
+			node, verb, _ := strings.Cut(step, ":")
+			s.answer(s.say(node, "cache", "redis", verb, verb+" cart:7", "argument", "cart:7"), "OK", "reply", "OK")
+		}
+		check(t, Value(s.done(), "cart:7"), want)
+	}
+}
+
+func TestPollingIsFolded(t *testing.T) {
+	s := invoices(3)
+	for range 50 {
+		s.http("web", "mailer", "GET", "/sent/invoice-2")
+	}
+	check(t, Value(s.done(), "invoice-2"), "", "GET /sent/invoice-2 → 200 OK, 50 times, until")
+}
+
+// A number that stands for something else is no part of the path.
+func TestNumbers(t *testing.T) {
+	s := newScript("client", "shop")
+	for i := range 5 {
+		s.http("client", "shop", "POST", fmt.Sprint("/orders/", i))
+		s.http("shop", "billing", "POST", fmt.Sprint("/invoices/", i))
+		s.http("shop", "stock", "POST", "/shelves/3")
+	}
+	var got []string
+	for _, step := range Value(s.done(), "order 3").Steps {
+		got = append(got, step.Text)
+	}
+	if want := []string{"POST /orders/3", "POST /invoices/3"}; !slices.Equal(got, want) {
+		t.Errorf("the path is %q; want %q", got, want)
+	}
+}
+
+func TestCandidates(t *testing.T) {
+	got := candidates(`within 1m0s: order-18 has "0" of "red hat" for invoice 7, after 1.5s`)
+	if want := []string{"order-18", "red hat", "invoice 7", "invoice-7"}; !slices.Equal(got, want) {
+		t.Errorf("got %q; want %q", got, want)
+	}
+}
+
+func TestTextStaysText(t *testing.T) {
+	s := newScript("a")
+	s.event(trace.LogLine, "a\x1b[2J", "order-1 \x1b[31m\nred", nil)
+	if text := Value(s.done(), "order-1").Text(); strings.Contains(text, "\x1b") || strings.Count(text, "\n") != 2 {
+		t.Errorf("the run steers the terminal: %q", text)
+	}
+}
