@@ -20,7 +20,7 @@ func sample() *trace.Run {
 // Nothing of a run stands in the page but in base64 and, escaped, in its title and its runs' names.
 func TestPageHoldsNoTextOfTheRun(t *testing.T) {
 	var b bytes.Buffer
-	if err := Write(&b, Named{`x" onload="`, sample()}); err != nil {
+	if err := Write(&b, Named{Name: `x" onload="`, Run: sample()}); err != nil {
 		t.Fatal(err)
 	}
 	page := b.String()

@@ -16,17 +16,17 @@ const (
 )
 
 // named matches a quoted string, a word before a number, or a token such as order-18.
-var named = regexp.MustCompile(`"([^"\\]{3,80})"|\b([A-Za-z_]{3,}) #?(\d+)(?:[^\w.:-]|[.:](?:\s|$)|$)|\w+(?:-\w+)*`)
+var named = regexp.MustCompile(`"([^"\\]*)"|\b([A-Za-z_]{3,}) #?(\d+)(?:[^\w.:-]|[.:](?:\s|$)|$)|\w+(?:-\w+)*`)
 
 // candidates returns the values that a message may name, in its order.
 func candidates(message string) (values []string) {
 	for _, m := range named.FindAllStringSubmatch(message, -1) {
 		switch token := m[0]; {
-		case m[1] != "" && strings.Trim(m[1], "0123456789") != "":
+		case len(m[1]) >= 3 && strings.Trim(m[1], "0123456789") != "":
 			values = append(values, m[1])
 		case m[2] != "":
 			values = append(values, m[2]+" "+m[3], m[2]+"-"+m[3])
-		case m[1] == "" && (letter(token[0]) && strings.ContainsAny(token, "0123456789") || randomID.MatchString(token)):
+		case letter(token[0]) && strings.ContainsAny(token, "0123456789") || randomID.MatchString(token):
 			values = append(values, token)
 		}
 	}

@@ -139,7 +139,7 @@ func (r *record) readEvents(decoded map[string]uint64) {
 	latest := make(map[string]*carrier)  // the last packet, by sender and connection
 	unsynced := make(map[[2]string][]*carrier)
 	told := make(map[string]int) // how many bytes are decoded, by sender and connection
-	running := make(map[string]bool)
+	down := make(map[string]int) // the ends of the nodes that have not started again
 	for i := range r.run.Events {
 		e := &r.run.Events[i]
 		r.end = e.At
@@ -156,10 +156,14 @@ func (r *record) readEvents(decoded map[string]uint64) {
 		file := [2]string{e.Node, e.Subject}
 		switch e.Kind {
 		case trace.Start, trace.Restart:
-			r.nodes[e.Node], running[e.Node] = true, true
+			if n, ok := down[e.Node]; ok {
+				r.ends[n].Until = e.At
+				delete(down, e.Node)
+			}
+			r.nodes[e.Node] = true
 		case trace.Exit, trace.Crash:
-			if running[e.Node] {
-				running[e.Node] = false
+			if _, ok := down[e.Node]; !ok { // else the event before was the same end
+				down[e.Node] = len(r.ends)
 				r.ends = append(r.ends, Step{Kind: Process, At: e.At, Event: e.Number, From: e.Node, Text: ending(e)})
 			}
 		case trace.FaultBegin:
@@ -231,7 +235,7 @@ func undo(writes []*carrier, lost *trace.Event) {
 func ending(e *trace.Event) string {
 	switch {
 	case e.Kind == trace.Exit:
-		return "ends"
+		return "stops"
 	case attribute(e, "how").Text == "power failure":
 		return "loses power"
 	}

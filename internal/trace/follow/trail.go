@@ -36,7 +36,7 @@ const (
 type Step struct {
 	Kind Kind          `json:"kind"`
 	At   time.Duration `json:"at"`
-	// Until is the end of a fault, or the time of the last repetition.
+	// Until is the end of a fault, the next start of a process, or the time of the last repetition.
 	Until time.Duration `json:"until,omitempty"`
 	// From is the node that acts, and To the one that gets a message. Answer says that To has asked for it.
 	From   string `json:"from,omitempty"`

@@ -12,14 +12,16 @@ import (
 	"github.com/terrella-go/terrella/internal/viewer"
 )
 
-var writePictures = flag.Bool("pictures", false, "make the pictures of the documentation, and run no test")
+var (
+	writePictures = flag.Bool("pictures", false, "make the pictures of the documentation, and run no test")
+	onlyTrails    = flag.Bool("trails", false, "with -pictures: make only those of followed values")
+)
 
 // pictures are the failures that the documentation shows: examples with a planted bug.
 var pictures = []struct{ example, bug, test string }{
 	{"register", "REGISTER_BUG", "TestRegister"},
 	{"twophase", "TWOPHASE_BUG", "TestTwoPhase"},
 	{"queue", "QUEUE_BUG", "TestQueue"},
-	{"outbox", "OUTBOX_BUG", "TestOutbox"},
 	{"lease", "LEASE_BUG", "TestLease"},
 }
 
@@ -33,6 +35,9 @@ var sizes = []struct {
 // and takes its pictures. The last one shows all events of a run.
 func takePictures(b *Browser) error {
 	root := filepath.Join("..", "..", "..")
+	if err := takeTrails(b, filepath.Join(root, "docs", "pictures")); err != nil || *onlyTrails {
+		return err
+	}
 	for _, p := range pictures {
 		page, remove, err := failingPage(filepath.Join(root, "examples", p.example), p.bug, p.test)
 		if err == nil {
@@ -49,6 +54,30 @@ func takePictures(b *Browser) error {
 		}
 	}
 	return takeAllEvents(b, filepath.Join(root, "docs", "pictures", "hashiraft.png"))
+}
+
+// takeTrails takes a picture for each finding of package follow, from recorded failures.
+func takeTrails(b *Browser, to string) error {
+	dir, err := os.MkdirTemp("", "terrella-pictures-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+	examples := map[string]string{"lost": "outbox", "doubled": "retriedcommit", "overwritten": "lostlock"}
+	for finding, example := range examples {
+		run, err := readExample(example)
+		if err != nil {
+			return err
+		}
+		page, err := WritePage(dir, example+".html", viewer.Named{Name: example, Run: run})
+		if err == nil {
+			err = takePicture(b, page, filepath.Join(to, finding+".png"), 1000, 440)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // failingPage runs a test with its bug, and returns the address of the page that it leaves.

@@ -88,8 +88,9 @@ export class SequenceView {
     if (s.until && seconds(s.until) !== seconds(s.at)) label.append(", until " + seconds(s.until));
     if (s.place) label.append(" ", el("i", {}, s.place));
     // A label takes the side on which it has more room.
-    const words = left <= 1 - right ? between(el("span", { class: "words" }, label), left - margin) :
-      between(el("span", { class: "words end" }, label), 0, right + margin);
+    const beyond = s.to ? 0 : margin;
+    const words = left <= 1 - right + 1e-9 ? between(el("span", { class: "words" }, label), left - beyond) :
+      between(el("span", { class: "words end" }, label), 0, right + beyond);
     const mark = s.kind === "fault" ? between(el("span", { class: "band" }), left - margin, right + margin) :
       between(el("span", { class: s.to ? xs[0] < xs[1] ? "arrow" : "arrow back" : "spot" }), left, right);
     const flags = Object.entries({ wrong: s.wrong, related: s.related, undelivered: s.undelivered, answer: s.answer });
@@ -121,7 +122,8 @@ export class SequenceView {
     }
     this.fields(s.reply ? "Request" : "Contents", s.fields);
     this.fields("Answer", s.reply);
-    if (!missing) this.detail.append(el("button", { type: "button", onclick: () => this.explore(s.event) }, "Show its event"));
+    const explore = el("button", { type: "button", onclick: () => this.explore(s.event) }, "Show its event");
+    if (!missing) this.detail.append(explore);
   }
 
   /** Adds decoded fields to the detail, with the value marked. @param {string} title @param {Step["fields"]} fields */
