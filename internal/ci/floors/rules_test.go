@@ -49,7 +49,7 @@ var rules = []rule{
 	{"internal/trace/follow", "base/outside base/shell base/source trace", "it reads what was recorded, and no story"},
 	{"internal/trace/story", "base/outside base/source trace trace/follow",
 		"it tells what was recorded, whoever recorded it"},
-	{"internal/trace/traffic", "base/source trace", "it reads what was recorded, and is given the means to build"},
+	{"internal/trace/traffic", "trace", "it reads what was recorded, and is given the means to build"},
 	{"internal/hooks", "kernel trace", "clock, net, disk and sim have it in common"},
 	{"internal/hooks/checkerclock", "", "it is what checker and sim have in common"},
 
