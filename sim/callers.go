@@ -26,7 +26,8 @@ type sample struct {
 
 // sample looks at the stacks if an event is a new kind of request. The name of a packet is "tcp a:49152->b:80#1/3".
 func (p *places) sample(e *trace.Event) {
-	if e.Kind != trace.Send || len(p.samples) == mostSamples || !slices.Contains(e.Detail, trace.Text("packet", "data")) {
+	data := e.Kind == trace.Send && slices.Contains(e.Detail, trace.Text("packet", "data"))
+	if !data || len(p.samples) == mostSamples {
 		return
 	}
 	client, server, _ := strings.Cut(e.Subject, "->")

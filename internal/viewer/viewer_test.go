@@ -30,7 +30,7 @@ func TestPageHoldsNoTextOfTheRun(t *testing.T) {
 			t.Errorf("%q stands in the page", no)
 		}
 	}
-	for what, want := range map[string]int{"<script": 2, "</script>": 2, "<style": 1} {
+	for what, want := range map[string]int{"<script": 3, "</script>": 3, "<style": 1} {
 		if got := strings.Count(page, what); got != want {
 			t.Errorf("%d times %s; want %d", got, what, want)
 		}

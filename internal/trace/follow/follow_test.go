@@ -83,6 +83,16 @@ func TestNoClaimWithoutEvidence(t *testing.T) {
 		s.http("billing", "printer", "POST", "/print/invoice-18")
 		check(t, Value(s.done(), "invoice-18"), "", "POST /print")
 	})
+	t.Run("sent to another peer", func(t *testing.T) {
+		s := newScript("client", "a", "b", "c")
+		for i, peers := range [][]string{{"b", "c"}, {"b", "c"}, {"b"}} {
+			s.http("client", "a", "PUT", fmt.Sprint("/members/web", i))
+			for _, peer := range peers {
+				s.http("a", peer, "POST", fmt.Sprint("/gossip/web", i))
+			}
+		}
+		check(t, Value(s.done(), "web2"), "")
+	})
 	t.Run("most others stop too", func(t *testing.T) {
 		s := stops(invoices(1))
 		for i := 2; i < 5; i++ {
@@ -166,7 +176,7 @@ func TestOverwritten(t *testing.T) {
 		{"both read the same", set, "balance=10", "1 row", Overwritten},
 		{"the second has waited for a lock", set, "balance=9", "1 row", ""},
 		{"the second changes no row", set, "balance=10", "0 rows", ""},
-		{"the server computes", "UPDATE wallets SET balance = balance - $2 WHERE owner = $1", "balance=10", "1 row", ""},
+		{"db computes", "UPDATE wallets SET balance = balance - $2 WHERE owner = $1", "balance=10", "1 row", ""},
 		{"another column", "UPDATE wallets SET seen = $2 WHERE owner = $1", "balance=10", "1 row", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -211,6 +221,26 @@ func TestNumbers(t *testing.T) {
 	if want := []string{"POST /orders/3", "POST /invoices/3"}; !slices.Equal(got, want) {
 		t.Errorf("the path is %q; want %q", got, want)
 	}
+}
+
+// The message is about its first value, even if a later one has a finding.
+func TestOnlyTheFirstValueIsFollowed(t *testing.T) {
+	s := invoices(5)
+	s.produce("invoice-6", 6)
+	s.http("web", "billing", "POST", "/users/user-1")
+	run := s.done()
+	check(t, Named(run, "on web, invoice-6 of user-1 is gone"), Lost, "invoice-6")
+	if trail := Named(run, "user-1 has got invoice-6"); trail != nil {
+		t.Error(trail.Text())
+	}
+}
+
+func TestNumberAsID(t *testing.T) {
+	s := newScript("client", "bank")
+	for _, id := range []string{"1", "2", "3", "3"} {
+		s.http("client", "bank", "POST", "/pay?id="+id)
+	}
+	check(t, Named(s.done(), "payment 3 was made 2 times"), Doubled, "payment 3 went from client to bank twice.")
 }
 
 func TestCandidates(t *testing.T) {

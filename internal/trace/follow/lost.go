@@ -13,7 +13,7 @@ func (q *inquiry) lost(hops []*usual) bool {
 	if gap == nil || q.end-q.sure[0].at <= gap.delay { // it may still be on its way
 		return false
 	}
-	had := q.held(gap.from, hops)
+	had := q.held(gap, hops)
 	if len(had) == 0 {
 		return false
 	}
@@ -72,15 +72,16 @@ func findGap(hops []*usual, taken map[hop][]*carrier) (gap *usual, due time.Dura
 	return nil, 0
 }
 
-// held returns the carriers that show that a role had the value. It returns none if the role has sent the value on an
-// unusual way, since that may be its purpose.
-func (q *inquiry) held(by string, hops []*usual) (had []*carrier) {
+// held returns the carriers that show that the sender of a missing hop had the value. It returns none if that node has
+// sent the value on an unusual way, or in the same words to another node. That may be its purpose.
+func (q *inquiry) held(gap *usual, hops []*usual) (had []*carrier) {
+	by := gap.from
+	unusual := func(h hop) bool { return !slices.ContainsFunc(hops, func(u *usual) bool { return u.hop == h }) }
 	for _, c := range q.sure {
 		h := c.hop()
 		switch {
 		case c.asks() || c.answer && h.from == by:
-		case h.from == by && c.kind == Message && c.done() &&
-			!slices.ContainsFunc(hops, func(u *usual) bool { return u.hop == h }):
+		case h.from == by && c.kind == Message && c.done() && (h.verb == gap.verb && c.message != nil || unusual(h)):
 			return nil
 		case h.from == by || h.to == by && c.arrived():
 			had = append(had, c)

@@ -33,22 +33,33 @@ func candidates(message string) (values []string) {
 	return values
 }
 
-// Named follows the first value in a failure's message whose trail tells something. It returns nil if there is none.
-// The trail is short enough for a report.
+// Named follows the first value in a failure's message that the run has carried. Later values are often those that
+// were found instead. It returns nil unless the trail tells something. The trail is short enough for a
+// report.
 func Named(run *trace.Run, message string) *Trail {
 	values := candidates(message)
-	checked := slices.ContainsFunc(run.Attachments, func(a trace.Attachment) bool { return a.Key == trace.AttachedFinding })
-	if len(values) == 0 || checked { // a checker knows better which operations matter
+	checked := func(a trace.Attachment) bool { return a.Key == trace.AttachedFinding }
+	if len(values) == 0 || slices.ContainsFunc(run.Attachments, checked) { // a checker knows better which operations matter
 		return nil
 	}
 	r := read(run)
 	values = slices.DeleteFunc(values, func(v string) bool { return r.nodes[v] })
 	for _, value := range values[:min(len(values), mostTried)] {
-		if q := r.follow(value); q.tells() {
-			t := q.trail()
-			t.shorten()
+		q := r.follow(value)
+		if len(q.path) == 0 {
+			continue
+		}
+		if !q.tells() {
+			return nil
+		}
+		if q.finding == "" {
+			q.troublesOnTheWay()
+		}
+		t := q.trail()
+		if whole := t.shorten(); whole || t.Finding != "" {
 			return t
 		}
+		return nil
 	}
 	return nil
 }
@@ -77,8 +88,8 @@ func (q *inquiry) tells() bool {
 }
 
 // shorten leaves out what servers write to their own files. Then it leaves out steps until the trail is short: those of
-// a low rank, and far from what is wrong.
-func (t *Trail) shorten() {
+// a low rank, and far from what is wrong. It reports whether all messages that change something are left.
+func (t *Trail) shorten() (whole bool) {
 	wrong := max(0, slices.IndexFunc(t.Steps, func(s Step) bool { return s.Wrong }))
 	order := make([]int, len(t.Steps))
 	for i := range order {
@@ -93,9 +104,11 @@ func (t *Trail) shorten() {
 	for n < min(len(order), 2*mostSteps) && t.Steps[order[n]].rank == decisive {
 		n++
 	}
+	whole = n == len(order) || t.Steps[order[n]].rank < passing
 	var steps []Step
 	for _, i := range slices.Sorted(slices.Values(order[:n])) {
 		steps = append(steps, t.Steps[i])
 	}
 	t.Steps, t.Omitted = steps, len(t.Steps)-n
+	return whole
 }

@@ -79,7 +79,8 @@ func contents(answer *carrier) (all []string) {
 // sees reports whether a read has returned one of the columns that a write sets. Without columns it has.
 func sees(read *carrier, columns []string) bool {
 	row := ", " + read.reply.field("row")
-	return columns == nil || slices.ContainsFunc(columns, func(c string) bool { return strings.Contains(row, ", "+c+"=") })
+	returned := func(column string) bool { return strings.Contains(row, ", "+column+"=") }
+	return columns == nil || slices.ContainsFunc(columns, returned)
 }
 
 func (q *inquiry) overwrite(at cell, first, second update) {

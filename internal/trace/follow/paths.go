@@ -3,6 +3,7 @@ package follow
 import (
 	"maps"
 	"slices"
+	"strings"
 )
 
 // A sighting is a value in a carrier.
@@ -70,18 +71,20 @@ func appendOnce(path []*carrier, c *carrier) []*carrier {
 }
 
 // slots returns where numbers stand for the same kind of thing as the pattern's. These are the slots that its noun
-// labels, or without a noun the first slot that has it. Another slot counts too if it has many of their numbers, each
-// of them later, and hardly any others.
+// labels. If there are none, it is the first request that has the number as its id. Without a noun it is the first slot
+// that has the number. Another slot counts too if it has many of their numbers, each later, and hardly any others.
 func (p pattern) slots(seen []sighting) map[slot]bool {
 	sure := make(map[slot]bool)
 	for _, s := range seen {
-		if p.noun == "" && s.value == p.value {
-			sure[s.slot] = true
-			break
-		}
 		if p.noun != "" && p.names(s.slot.label) {
 			sure[s.slot] = true
 		}
+	}
+	first := slices.IndexFunc(seen, func(s sighting) bool {
+		return s.value == p.value && (p.noun == "" || strings.EqualFold(s.slot.label, "id") && s.by.writes())
+	})
+	if len(sure) == 0 && first >= 0 {
+		sure[seen[first].slot] = true
 	}
 	type tally struct{ known, unknown int }
 	type placed struct {

@@ -149,7 +149,8 @@ func (r *record) readEvents(decoded map[string]uint64) {
 			switch a := attachments[0]; {
 			case a.Key == trace.AttachedOffset:
 				offset, _ = strconv.Atoi(string(a.Data))
-			case a.Key == trace.AttachedDecoded, a.Key == trace.AttachedPlain, a.Key == trace.AttachedPayload && data == nil:
+			case a.Key == trace.AttachedDecoded, a.Key == trace.AttachedPlain,
+				a.Key == trace.AttachedPayload && data == nil:
 				data = a.Data
 			}
 		}
@@ -170,7 +171,9 @@ func (r *record) readEvents(decoded map[string]uint64) {
 			if data != nil { // else it is a part of another fault
 				faults[e.Number] = len(r.faults)
 				words := strings.FieldsFunc(e.Subject, func(c rune) bool { return c == ' ' || c == ',' })
-				r.faults = append(r.faults, Step{Kind: Fault, At: e.At, Event: e.Number, Text: string(data), Nodes: words})
+				r.faults = append(r.faults, Step{
+					Kind: Fault, At: e.At, Event: e.Number, Text: string(data), Nodes: words,
+				})
 			}
 		case trace.FaultEnd:
 			if n, ok := faults[e.Cause]; ok {

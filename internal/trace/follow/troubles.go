@@ -2,6 +2,7 @@ package follow
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 )
@@ -21,10 +22,24 @@ func (q *inquiry) troubles(from, moment, until time.Duration, nodes ...string) {
 		slices.SortStableFunc(all, func(a, b Step) int { return cmp.Compare(distance(a), distance(b)) })
 		return all[:min(len(all), mostTroubles)]
 	}
-	faults := nearest(q.faults, func(s Step) bool { return len(s.Nodes) == 0 || slices.ContainsFunc(s.Nodes, concerned) })
+	faults := nearest(q.faults, func(s Step) bool {
+		return len(s.Nodes) == 0 || slices.ContainsFunc(s.Nodes, concerned)
+	})
 	ends := nearest(q.ends, func(s Step) bool {
 		told := func(f Step) bool { return slices.Contains(f.Nodes, s.From) && (s.At-f.At).Abs() < time.Millisecond }
 		return concerned(s.From) && !slices.ContainsFunc(faults, told)
 	})
 	q.extra = slices.Concat(q.extra, faults, ends)
+}
+
+// troublesOnTheWay adds the troubles of all nodes that had the value, up to the last time that it was written.
+func (q *inquiry) troublesOnTheWay() {
+	nodes := make(map[string]bool)
+	from, until := q.path[0].at, q.path[0].at
+	for _, c := range q.path {
+		if c.writes() || c.kind == File {
+			nodes[c.from], nodes[c.to], until = true, true, c.at
+		}
+	}
+	q.troubles(from, until, until, slices.Collect(maps.Keys(nodes))...)
 }

@@ -13,8 +13,8 @@ func (h *history) followed(t *follow.Trail) (events []Event) {
 			continue // it is no event
 		}
 		e := Event{
-			Kind: kindsOfSteps[s.Kind], At: s.At, Until: s.Until, Node: s.From, Peer: s.To, Nodes: s.Nodes, Text: s.Text,
-			Result: s.Result, Place: s.Place, Wrong: s.Wrong, First: s.Event, Last: s.Event,
+			Kind: kindsOfSteps[s.Kind], At: s.At, Until: s.Until, Node: s.From, Peer: s.To, Nodes: s.Nodes,
+			Text: s.Text, Result: s.Result, Place: s.Place, Wrong: s.Wrong, First: s.Event, Last: s.Event,
 		}
 		if s.Answer {
 			e.Node, e.Peer = s.To, s.From

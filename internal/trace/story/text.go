@@ -11,7 +11,7 @@ import (
 // Timeline returns the events as text, one a line: time, node, what happened, and the line of the program.
 func (s *Story) Timeline() string {
 	if s.Followed != nil {
-		return s.Followed.Text()
+		return s.Followed.Text() + s.undecoded()
 	}
 	type row struct{ at, node, text, place string }
 	var rows []row
@@ -39,10 +39,14 @@ func (s *Story) Timeline() string {
 		line := fmt.Sprintf("%-*s  %-*s  %-*s  %s", at, r.at, node, r.node, text, r.text, r.place)
 		b.WriteString(strings.TrimRight(line, " ") + "\n")
 	}
-	if s.Undecoded != "" {
-		b.WriteString(outside.Line(s.Undecoded) + "\n")
+	return b.String() + s.undecoded()
+}
+
+func (s *Story) undecoded() string {
+	if s.Undecoded == "" {
+		return ""
 	}
-	return b.String()
+	return outside.Line(s.Undecoded) + "\n"
 }
 
 // widest is how long the texts may be that the column of places stands behind.

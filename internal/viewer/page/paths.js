@@ -64,6 +64,6 @@ export function pathOf(index, value) {
   }
   let summary = count ? `${value} was seen ${count === 1 ? "once" : count + " times"}.` :
     `${value} is in no message, file or log line of this page.`;
-  if (index.omitted) summary += ` The page lacks the last ${index.omitted} of the run's messages, writes and log lines.`;
+  if (index.omitted) summary += ` The page lacks the last ${index.omitted} messages, writes and log lines.`;
   return { value, summary, steps: steps.slice(0, shownSteps), omitted: Math.max(0, steps.length - shownSteps) };
 }

@@ -33,7 +33,8 @@ export class SequenceView {
     this.index = undefined;
     this.picked = -1;
     this.input = /** @type {HTMLInputElement} */ (el("input", {
-      type: "search", "aria-label": "Value to follow", placeholder: "order-18", autocomplete: "off", spellcheck: "false",
+      type: "search", "aria-label": "Value to follow", placeholder: "order-18",
+      autocomplete: "off", spellcheck: "false",
     }));
     const submit = (/** @type {Event} */ e) => {
       e.preventDefault();
