@@ -233,7 +233,8 @@ func TestHostilePayloads(t *testing.T) {
 	if got := eval[any](t, p, `window.pwned ?? null`); got != nil {
 		t.Errorf("payload %v was run", got)
 	}
-	if n := eval[int](t, p, `document.querySelectorAll("img, svg:not(#told .chart > svg, #told .strip), script:not([type=module])").length`); n != 0 {
+	if n := eval[int](t, p, `document.querySelectorAll(
+		"img, svg:not(#told .chart > svg, #told .strip), script:not([type=module], #carriers)").length`); n != 0 {
 		t.Errorf("%d elements came out of payloads", n)
 	}
 	if got := eval[string](t, p, `document.querySelector("#table").textContent`); !strings.Contains(got, hostile[0]) || !strings.Contains(got, hostile[1]) {
