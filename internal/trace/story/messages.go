@@ -95,6 +95,9 @@ func (h *history) say(e *trace.Event) {
 			t.exchanges[i] = x
 			continue
 		}
+		if verb, _, _ := strings.Cut(m.Verb, " "); m.Answer && !strings.HasPrefix(m.Text, verb) {
+			text = m.Verb[strings.LastIndexByte(m.Verb, '/')+1:] + ": " + text // its request is not told with it
+		}
 		x := &exchange{deed: h.add(e, Request, "sends "+m.To+": "+text), request: text}
 		x.Peer, x.Label, x.Last, x.topics = m.To, labelOf(m, text), m.Last, topics
 		if asks(m) {
@@ -166,7 +169,9 @@ var sized = regexp.MustCompile(`^(\d+ bytes?): `)
 
 // wordsOf returns a message as a story tells it: its text, and the first of its data. The topics have all its data.
 func wordsOf(m *trace.Message) (text, topics string) {
-	text = m.Text
+	if text = m.Text; m.Protocol == "grpc" && text == m.Verb {
+		text = text[strings.LastIndexByte(text, '.')+1:] // without the package
+	}
 	var data, parameters []string
 	for _, f := range m.Fields {
 		value := f.Value[:min(len(f.Value), maxRead)]
