@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -124,7 +125,7 @@ func fieldsOf(t reflect.Type, deep bool) (names []string) {
 			names = append(names, fieldsOf(inner, deep)...)
 		case deep && f.Type.Kind() == reflect.Slice && inner.Kind() == reflect.Struct && inner != reflect.TypeFor[trace.Event]():
 			names = append(names, fmt.Sprintf("`%s` (%s)", name, strings.Join(fieldsOf(inner, false), ", ")))
-		default:
+		case !slices.Contains(names, "`"+name+"`"): // a field may hide an embedded one
 			names = append(names, "`"+name+"`")
 		}
 	}

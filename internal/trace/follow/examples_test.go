@@ -37,7 +37,8 @@ func TestExamples(t *testing.T) {
 		{"workflow", Doubled, []string{"colleague29 went from office to store 4 times.", "office restarted",
 			"what=badge", "told to stop", "what=badge"}},
 		{"retriedcommit", Doubled, []string{"invoice 10 went from client1 to db twice.", "The answer of db took"}},
-		{"lostlock", Overwritten, []string{"documents (name=report)", "client2 overwrote what client1 had written."}},
+		{"lostlock", Overwritten, []string{"documents (name=report)", "client2 overwrote what client1 had written.",
+			"primary is killed"}},
 		{"choreography", "", []string{"client2-1 was seen", `"sold out"`, `"paid"`}},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -3,6 +3,7 @@ package follow
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -99,8 +100,9 @@ func (q *inquiry) overwrite(at cell, first, second update) {
 			q.related = append(q.related, u.write.ending)
 		}
 	}
-	q.troubles(min(first.read.at, second.read.at), second.read.at, second.write.at, a, b, at.server)
-	q.extra = slices.DeleteFunc(q.extra, func(s Step) bool { return s.Kind == Process }) // they have done their writes
+	// Any node may have had the lock that should have kept the second from reading.
+	from, until := min(first.read.at, second.read.at), max(first.read.at, second.read.at)
+	q.troubles(from, until, until, slices.Collect(maps.Keys(q.nodes))...)
 }
 
 var (
