@@ -67,6 +67,8 @@ export class SequenceView {
     this.summary.textContent = trail.summary;
     this.summary.classList.toggle("wrong", Boolean(trail.finding));
     const ends = trail.steps.flatMap((s) => s.answer ? [s.to, s.from] : [s.from, s.to]);
+    // A fault needs a lane of its own if it strikes none of these.
+    for (const s of trail.steps) if (s.nodes?.every((n) => !ends.includes(n))) ends.push(...s.nodes);
     const nodes = [...new Set(ends)].filter((n) => n !== undefined);
     const names = el("div", { class: "names" }, ...nodes.map((n) => el("b", { title: n }, n)));
     const lines = el("div", { class: "lifelines" }, ...nodes.map(() => el("i")));
