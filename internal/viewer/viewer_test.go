@@ -20,7 +20,7 @@ func sample() *trace.Run {
 // Nothing of a run stands in the page but in base64 and, escaped, in its title and its runs' names.
 func TestPageHoldsNoTextOfTheRun(t *testing.T) {
 	var b bytes.Buffer
-	if err := Write(&b, Named{`x" onload="`, sample()}); err != nil {
+	if err := Write(&b, Named{Name: `x" onload="`, Run: sample()}); err != nil {
 		t.Fatal(err)
 	}
 	page := b.String()
@@ -30,7 +30,7 @@ func TestPageHoldsNoTextOfTheRun(t *testing.T) {
 			t.Errorf("%q stands in the page", no)
 		}
 	}
-	for what, want := range map[string]int{"<script": 2, "</script>": 2, "<style": 1} {
+	for what, want := range map[string]int{"<script": 3, "</script>": 3, "<style": 1} {
 		if got := strings.Count(page, what); got != want {
 			t.Errorf("%d times %s; want %d", got, what, want)
 		}
