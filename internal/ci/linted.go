@@ -18,7 +18,7 @@ import (
 const lintedFile = "internal/ci/linted.txt"
 
 // heavy are the other modules whose libraries take long.
-var heavy = []string{"examples/stack", "sim/compose/reader", "sim/services/servers"}
+var heavy = []string{"examples/stack", "internal/trace/wire", "sim/compose/reader", "sim/services/servers"}
 
 func isLarge(b lintBatch) bool {
 	dir := filepath.ToSlash(b.module)

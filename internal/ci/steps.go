@@ -27,7 +27,7 @@ var moduleTiers = map[string]*tier{
 	"examples/grpc": long, "examples/pebble": long, "examples/real": long, "examples/sqlite": long,
 	"examples/databases": databases, "examples/stack": databases, "examples/brokers": long,
 	"sim/compose/reader": examples, "sim/services/servers": examples, "internal/ci/conform/stacks": examples,
-	"internal/wire": examples,
+	"internal/trace/wire": examples,
 }
 
 // steps returns all steps, in the order in which they begin.
@@ -155,7 +155,7 @@ func testModule(w io.Writer, dir string) error {
 		args = append(args, "-sim.runs=2")
 	case dir == "examples/stack" && !long.on:
 		args = append(testFlags(), "./e2e", "-sim.runs=3")
-	case dir == "sim/compose/reader" || dir == "internal/wire":
+	case dir == "sim/compose/reader" || dir == "internal/trace/wire":
 		return stockGo(w, dir, args...) // it runs in no world
 	}
 	return patchedGo(w, dir, args...)

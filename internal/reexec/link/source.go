@@ -42,7 +42,7 @@ func (b Build) find(program string) (source, error) {
 		return source{}, fmt.Errorf("there is no directory %s", dir)
 	case isDir:
 		return b.inModule(dir, "")
-	case version == "" && (strings.HasPrefix(path, terrella+"/sim/") || path == terrella+"/internal/wire"):
+	case version == "" && (strings.HasPrefix(path, terrella+"/sim/") || path == terrella+"/internal/trace/wire"):
 		return b.ofTerrella(path)
 	case version == "":
 		return source{root: b.Dir, pattern: path}, nil

@@ -1,5 +1,5 @@
 // Package traffic reads the messages of a recorded run. It puts the packets of each connection together, and
-// recognises the protocol. The program in internal/wire decodes the bytes, and this package finds their events.
+// recognises the protocol. The program in internal/trace/wire decodes the bytes, and this package finds their events.
 package traffic
 
 import (
@@ -15,7 +15,7 @@ import (
 )
 
 // Decoder is the program that knows the protocols.
-const Decoder = "github.com/terrella-go/terrella/internal/wire"
+const Decoder = "github.com/terrella-go/terrella/internal/trace/wire"
 
 // Decode fills the messages of a run, unless it has some, and masks the secrets in its bytes and log lines. Build
 // returns the binary of a program, as reexec.Tool does. It is called only if a connection has a known protocol.

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/wire/internal/talk"
+	"github.com/terrella-go/terrella/internal/trace/wire/internal/talk"
 )
 
 // unfinished ends the text of a message whose end was never sent.

@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/wire/internal/talk"
+	"github.com/terrella-go/terrella/internal/trace/wire/internal/talk"
 )
 
 // A publication is a message with a subject, in either direction.

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/terrella-go/terrella/internal/wire/internal/talk"
+	"github.com/terrella-go/terrella/internal/trace/wire/internal/talk"
 )
 
 // An exchange is a request with its answer.

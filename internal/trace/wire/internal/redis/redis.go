@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/wire/internal/talk"
+	"github.com/terrella-go/terrella/internal/trace/wire/internal/talk"
 )
 
 // routine are the commands that only keep a connection going. Polls are routine if they get nothing.

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/wire/internal/kafka"
-	"github.com/terrella-go/terrella/internal/wire/internal/talk"
+	"github.com/terrella-go/terrella/internal/trace/wire/internal/kafka"
+	"github.com/terrella-go/terrella/internal/trace/wire/internal/talk"
 )
 
 // A sample is a connection, and the lines of its messages that are no routine.

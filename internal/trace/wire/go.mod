@@ -1,4 +1,4 @@
-module github.com/terrella-go/terrella/internal/wire
+module github.com/terrella-go/terrella/internal/trace/wire
 
 go 1.25.0
 

@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 	"github.com/jackc/pgx/v5/pgtype"
 
-	"github.com/terrella-go/terrella/internal/wire/internal/talk"
+	"github.com/terrella-go/terrella/internal/trace/wire/internal/talk"
 )
 
 // mostText is how many bytes of a prepared statement each execution repeats.

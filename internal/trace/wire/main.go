@@ -12,12 +12,12 @@ import (
 	"io"
 	"os"
 
-	"github.com/terrella-go/terrella/internal/wire/internal/kafka"
-	"github.com/terrella-go/terrella/internal/wire/internal/nats"
-	"github.com/terrella-go/terrella/internal/wire/internal/postgres"
-	"github.com/terrella-go/terrella/internal/wire/internal/redis"
-	"github.com/terrella-go/terrella/internal/wire/internal/talk"
-	"github.com/terrella-go/terrella/internal/wire/internal/web"
+	"github.com/terrella-go/terrella/internal/trace/wire/internal/kafka"
+	"github.com/terrella-go/terrella/internal/trace/wire/internal/nats"
+	"github.com/terrella-go/terrella/internal/trace/wire/internal/postgres"
+	"github.com/terrella-go/terrella/internal/trace/wire/internal/redis"
+	"github.com/terrella-go/terrella/internal/trace/wire/internal/talk"
+	"github.com/terrella-go/terrella/internal/trace/wire/internal/web"
 )
 
 func main() {
