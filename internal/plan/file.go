@@ -47,6 +47,8 @@ type File struct {
 	// Parts are the places in the program at which worlds that fail part from almost the same ones
 	// that pass, the most telling first.
 	Parts []Part `json:"parts,omitempty"`
+	// NoSuspect says why there are no Parts.
+	NoSuspect string `json:"no_suspect,omitempty"`
 	// Turn tells what the failing world does first that a similar one does not which passes.
 	Turn string `json:"turn,omitempty"`
 	// Odds say how often it occurs in other schedules: as the plan is, and without each of its faults.
@@ -122,6 +124,8 @@ type Part struct {
 	Pass  [2]int `json:"pass"`
 	// Mended is a change of that place which makes the failure go away, and does no harm elsewhere.
 	Mended string `json:"mended,omitempty"`
+	// Stuck says that the numbers count the runs in which a goroutine never gets past the line.
+	Stuck bool `json:"stuck,omitempty"`
 }
 
 // Odds say how often a failure occurs in other schedules.

@@ -104,7 +104,7 @@ var rules = []rule{
 	{"internal/runner/report", "base/outside base/shell base/source base/wholefile faults kernel plan " +
 		"runner/catalogue runner/options runner/pool trace trace/story viewer worker",
 		"it is given values, and runs no world"},
-	{"internal/runner/cause", "base/prng mutants plan runner/pool runner/variations runner/watched worker",
+	{"internal/runner/cause", "base/prng kernel mutants plan runner/pool runner/variations runner/watched worker",
 		"it is given a pool, and writes no report"},
 	{"internal/runner/trial", "base/shell base/source faults plan runner/options runner/pool runner/report " +
 		"runner/variations trace/story worker", "it is given a function that runs worlds"},
@@ -154,6 +154,7 @@ var rules = []rule{
 	{"internal/exact/replays", "base/shell base/wholefile plan toolchain worker",
 		"it builds tests, and replays their failures"},
 	{"internal/finding", "base/shell plan toolchain worker", "it builds and measures tests"},
+	{"internal/finding/blame", "plan toolchain", "it builds and runs tests, and reads their failure files"},
 	{"internal/flakytable", "campaign/flaky", "it runs the command, and counts"},
 	{"internal/ci/conform", "", "there are only tests in it"},
 	{"internal/ci/conform/programs", "", "there are only tests in it"},

@@ -1,0 +1,133 @@
+// Command blame measures how often a report names the line that is to blame. Run it from the module's root:
+//
+//	go run ./internal/finding/blame                  # all bugs
+//	go run ./internal/finding/blame -dir=DIR         # keeps the results there, and goes on where it has stopped
+//	go run ./internal/finding/blame -only=puddle
+//	go run ./internal/finding/blame -fixed           # the tests have to pass with the repaired releases
+//
+// A bug is a released version of a library, or a patch of a service in internal/bugs. The code that runs has no
+// switch for it. Each test runs with default settings, but for the number of worlds.
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/plan"
+)
+
+func main() {
+	dir := flag.String("dir", "", "keep builds and reports in this `folder`, and skip the bugs that have a result there")
+	only := flag.String("only", "", "measure the bugs whose name matches this `pattern`")
+	fixed := flag.Bool("fixed", false, "run the tests of libraries with the repaired releases")
+	flag.Parse()
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
+	defer stop()
+	if err := run(ctx, *dir, *only, *fixed); err != nil {
+		fmt.Fprintf(os.Stderr, "blame: %v\n", err)
+		os.Exit(1)
+	}
+}
+
+func run(ctx context.Context, dir, only string, fixed bool) error {
+	wanted, err := regexp.Compile(only)
+	if err != nil {
+		return err
+	}
+	if dir == "" {
+		if dir, err = os.MkdirTemp("", "blame-"); err != nil {
+			return err
+		}
+		defer os.RemoveAll(dir)
+	}
+	if dir, err = filepath.Abs(dir); err != nil {
+		return err
+	}
+	libraries, err := released(fixed)
+	if err != nil {
+		return err
+	}
+	var services []*bug
+	if fixed {
+		dir = filepath.Join(dir, "fixed")
+	} else if services, err = patched(); err != nil {
+		return err
+	}
+	var sums []string
+	all := make(tally)
+	for i, bugs := range [][]*bug{libraries, services} {
+		group := make(tally)
+		for _, b := range bugs {
+			if !wanted.MatchString(b.name) {
+				continue
+			}
+			f, took, err := b.measure(ctx, dir)
+			if err != nil {
+				return fmt.Errorf("%s: %w", b.name, err)
+			}
+			v, says := b.judge(f)
+			group[v]++
+			all[v]++
+			fmt.Printf("%-20s %5s  %-16s %s\n", b.name, took, v, says)
+		}
+		sums = append(sums, []string{"released libraries", "patched services"}[i]+": "+group.String())
+	}
+	fmt.Printf("\n%s\nall: %s\n", strings.Join(sums, "\n"), all)
+	if fixed && all.found()+all[otherFailure] > 0 {
+		return errors.New("a test fails with the repaired release, so it shows another bug")
+	}
+	return nil
+}
+
+// A verdict is what has come of a bug.
+type verdict string
+
+const (
+	notFound     verdict = "not found"
+	otherFailure verdict = "another failure"
+	named        verdict = "named"
+	onlyWrong    verdict = "only wrong lines"
+	noSuspect    verdict = "no suspect"
+)
+
+// judge compares a failure file with the culprit. The file is nil if no world has failed.
+func (b *bug) judge(f *plan.File) (v verdict, says string) {
+	switch {
+	case f == nil:
+		return notFound, ""
+	case !b.symptom.MatchString(f.Property + ": " + f.Message):
+		says, _, _ = strings.Cut(f.Message, "\n")
+		return otherFailure, says
+	case len(f.Parts) == 0:
+		return noSuspect, f.NoSuspect
+	}
+	v = onlyWrong
+	for _, p := range f.Parts[:min(len(f.Parts), 3)] {
+		place := filepath.Base(p.Where)
+		if b.guilty(place) {
+			v, place = named, "*"+place
+		}
+		says += place + " "
+	}
+	return v, strings.TrimSpace(says)
+}
+
+// A tally counts verdicts.
+type tally map[verdict]int
+
+func (t tally) found() int { return t[named] + t[onlyWrong] + t[noSuspect] }
+
+func (t tally) String() string {
+	text := fmt.Sprintf("%d of %d found", t.found(), t.found()+t[notFound]+t[otherFailure])
+	for _, v := range []verdict{named, onlyWrong, noSuspect} {
+		text += fmt.Sprintf("; %s: %d (%d %%)", v, t[v], (100*t[v]+t.found()/2)/max(t.found(), 1))
+	}
+	return text
+}
