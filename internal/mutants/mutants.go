@@ -14,6 +14,7 @@ import (
 	"math"
 	"runtime"
 	"slices"
+	"sync"
 
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/kernel/patched"
@@ -29,6 +30,11 @@ var (
 	applies  = hosted                 // whether the current goroutine is to run the mutant
 	most     = uint32(math.MaxUint32) // see Mutant
 	whole    = func() func() { simHold(); return simRelease }
+	order    [MaxPoints]uint16 // the points, as the program came to each for the first time
+	ordered  uint32            // how many they are
+	open     [MaxPoints]int32  // how many goroutines have begun the statement at each point, and not ended it
+	waits    = noteWait
+	rouse    = wakeWaiting
 )
 
 // A Change is what is different in a mutant.
@@ -45,6 +51,9 @@ const (
 	Sync              // what a line changes on a disk is durable before the machine sends or renames anything
 	SyncAll           // and so is all else
 	Wake              // a condition variable's Signal wakes all goroutines that wait, as Broadcast does
+	Rouse             // the goroutines that wait for a condition variable wake up when its lock is unlocked
+	Yield             // a case of a select statement is not taken while another channel holds a value
+	Less              // a statement lacks an operand: + 1, - 1, or a flag
 	changeBits = 4
 )
 
@@ -72,6 +81,8 @@ func Select(m Mutant) {
 		applies = func() bool { return true }
 	}
 	clear(seen[:])
+	clear(open[:])
+	ordered, conds = 0, nil
 	most = cmp.Or(m.Most, math.MaxUint32)
 	watching, spared, all = true, m.Line, m.Change == SyncAll
 	writers = make(map[string]bool)
@@ -144,6 +155,43 @@ func Seen(n int) []byte {
 		counts[i] = byte(min(seen[i], 255))
 	}
 	return counts
+}
+
+// Order returns the points in the order in which the program first came to them since Select.
+func Order() []uint16 { return slices.Clone(order[:min(ordered, MaxPoints)]) }
+
+// Open returns the points of the statements that a goroutine has begun since Select, and not ended.
+func Open() []uint16 {
+	return slices.DeleteFunc(Order(), func(point uint16) bool { return open[point] <= 0 })
+}
+
+// conds are the condition variables that goroutines have waited for since Select.
+var conds []*sync.Cond
+
+// noteWait is given the address of something whose method Wait is called.
+func noteWait(of any) {
+	c, _ := of.(*sync.Cond)
+	if p, ok := of.(**sync.Cond); ok {
+		c = *p
+	}
+	if c != nil && !slices.Contains(conds, c) {
+		conds = append(conds, c)
+	}
+}
+
+// wakeWaiting is given the address of something whose method Unlock was called.
+func wakeWaiting(lock any) {
+	switch p := lock.(type) {
+	case *sync.Locker:
+		lock = *p
+	case **sync.Mutex:
+		lock = *p
+	}
+	for _, c := range conds {
+		if any(c.L) == lock {
+			c.Broadcast()
+		}
+	}
 }
 
 var (

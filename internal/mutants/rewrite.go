@@ -19,8 +19,13 @@ type Point struct {
 	// If says that the place is a condition. It has this point if it is false, and the next one if it
 	// is true.
 	If   bool
-	Part string // text of the condition, if it is a part of one, or a case
+	Part string // text of the condition, if it is a part of one, or a case; or of an operand
 	Test bool   // it belongs to the test
+	// Func is the line at which its function begins, and Block numbers its list of statements in the file.
+	// The point of a whole function has block 0.
+	Func, Block int
+	Library     bool // it belongs to another module than the test
+	Leaves      bool // it is a return statement, or one like break
 }
 
 // A Program is what has been changed so far.
@@ -53,7 +58,7 @@ func (p *Program) Add(name string, text []byte, mutate bool) (changed []byte, pa
 	if len(p.Points) == 0 {
 		p.Points = append(p.Points, Point{})
 	}
-	w := &writer{Program: *p, mutate: mutate, file: fset.File(f.Pos()), text: text}
+	w := &writer{Program: *p, mutate: mutate, file: fset.File(f.Pos()), text: text, imports: f.Imports}
 	for _, d := range f.Decls {
 		if fn, ok := d.(*ast.FuncDecl); ok && fn.Body != nil {
 			w.function(fn.Pos(), fn.Body)
@@ -70,8 +75,11 @@ type writer struct {
 	Program
 	mutate  bool
 	lead    int // the line that leads to the present block
+	fn, in  int // see Point.Func and Point.Block
+	blocks  int
 	file    *token.File
 	text    []byte
+	imports []*ast.ImportSpec
 	inserts []insert
 }
 
@@ -99,11 +107,13 @@ func (w *writer) apply() []byte {
 }
 
 func (w *writer) point(at token.Pos, isIf bool) uint32 {
-	line := w.file.Line(at)
-	w.Points = append(w.Points, Point{File: w.file.Name(), Line: line, Lead: w.lead, If: isIf, Test: !w.mutate})
+	place := w.file.Position(at) // a copy names its original
+	p := Point{File: place.Filename, Line: place.Line, Lead: w.lead, If: isIf, Test: !w.mutate, Func: w.fn, Block: w.in}
+	w.Points = append(w.Points, p)
 	n := uint32(len(w.Points) - 1)
 	if isIf {
-		w.Points = append(w.Points, Point{File: w.file.Name(), Line: line, Lead: w.lead, Test: !w.mutate})
+		p.If = false
+		w.Points = append(w.Points, p)
 	}
 	return n
 }
@@ -182,15 +192,16 @@ func (w *writer) visit(n ast.Node) {
 }
 
 func (w *writer) function(at token.Pos, body *ast.BlockStmt) {
-	outer := w.lead
-	w.lead = 0
+	outer, outerFn := w.lead, w.fn
+	w.lead, w.fn = 0, w.file.Line(at)
 	if w.mutate && len(body.List) > 1 {
 		n := w.point(at, false)
+		w.Points[n].Block = 0
 		w.mutant(n, Whole)
 		w.insert(body.List[0].Pos(), "defer simEnter(%d)(); ", n)
 	}
 	w.list(body.List, false)
-	w.lead = outer
+	w.lead, w.fn = outer, outerFn
 }
 
 // isClause reports whether a statement is a case of a switch or select statement.
@@ -296,7 +307,7 @@ func (w *writer) source(n ast.Node) []byte {
 }
 
 // plain reports whether an expression has no effects.
-func plain(e ast.Expr) bool {
+func plain(e ast.Node) bool {
 	ok := true
 	ast.Inspect(e, func(n ast.Node) bool {
 		switch n := n.(type) {
@@ -324,6 +335,9 @@ func (w *writer) block(lead token.Pos, list []ast.Stmt, mayReturn bool) {
 // list changes the statements of a block. Those of an if statement without else may return or not:
 // the function does not end with them.
 func (w *writer) list(list []ast.Stmt, mayReturn bool) {
+	defer func(outer int) { w.in = outer }(w.in)
+	w.blocks++
+	w.in = w.blocks
 	for len(list) > 0 {
 		n := 0
 		for w.mutate && n < len(list) && moves(list[n], n == len(list)-1) {
@@ -360,31 +374,29 @@ func (w *writer) statement(s ast.Stmt, at uint32, mayReturn bool) {
 	if _, ok := s.(*ast.EmptyStmt); ok {
 		return
 	}
-	if !w.mutate || !skips(s, mayReturn) {
+	switch s.(type) {
+	case *ast.ReturnStmt, *ast.BranchStmt:
+		w.Points[at].Leaves = true
+	}
+	skipped, hangs := w.mutate && skips(s, mayReturn), w.mutate && mayHang(s)
+	if skipped {
+		w.mutant(at, Skip)
+		w.insert(s.Pos(), "if simDo(%d) { ", at)
+	} else {
 		w.insert(s.Pos(), "simDo(%d); ", at)
-		w.visit(s)
-		return
 	}
-	w.mutant(at, Skip)
-	w.insert(s.Pos(), "if simDo(%d) { ", at)
+	if hangs {
+		w.insert(s.Pos(), "simOpen[%d]++; ", at)
+	}
+	w.before(s, at)
 	w.visit(s)
-	if cond := signals(s); cond != nil {
-		w.mutant(at, Wake)
-		w.insert(s.End(), "; simWake(%d, %s)", at, w.source(cond))
+	if hangs {
+		w.insert(s.End(), "; simOpen[%d]--", at)
 	}
-	w.insert(s.End(), " }")
-}
-
-// signals returns the condition variable whose Signal a statement calls, or nil.
-func signals(s ast.Stmt) ast.Expr {
-	if s, ok := s.(*ast.ExprStmt); ok {
-		if call, ok := s.X.(*ast.CallExpr); ok && len(call.Args) == 0 {
-			if f, ok := call.Fun.(*ast.SelectorExpr); ok && f.Sel.Name == "Signal" && plain(f.X) {
-				return f.X
-			}
-		}
+	if skipped {
+		w.after(s, at)
+		w.insert(s.End(), " }")
 	}
-	return nil
 }
 
 // sleeps reports whether a statement calls time.Sleep. Without it a program is another one, which does more.
@@ -405,9 +417,9 @@ func sleeps(s *ast.ExprStmt) bool {
 func skips(s ast.Stmt, mayReturn bool) bool {
 	switch s := s.(type) {
 	case *ast.ExprStmt:
-		return !ends(s) && !sleeps(s)
+		return !ends(s) && !sleeps(s) && !answers(s.X)
 	case *ast.AssignStmt:
-		return s.Tok != token.DEFINE && !isSetting(s)
+		return s.Tok != token.DEFINE && !isSetting(s) && !answers(s.Rhs[0]) && !(len(s.Lhs) == 1 && namesError(s.Lhs[0]))
 	case *ast.IncDecStmt, *ast.SendStmt, *ast.GoStmt, *ast.DeferStmt:
 		return true
 	case *ast.ReturnStmt:
@@ -416,6 +428,17 @@ func skips(s ast.Stmt, mayReturn bool) bool {
 		return mayReturn && s.Label == nil && (s.Tok == token.CONTINUE || s.Tok == token.BREAK)
 	}
 	return false
+}
+
+// answers reports whether an expression writes an answer or an error for somebody. A program that says nothing
+// says nothing wrong, and is no better.
+func answers(e ast.Expr) bool {
+	call, ok := e.(*ast.CallExpr)
+	if !ok {
+		return false
+	}
+	f, ok := call.Fun.(*ast.SelectorExpr)
+	return ok && slices.Contains([]string{"Fprint", "Fprintf", "Fprintln", "Encode", "Error", "WriteHeader"}, f.Sel.Name)
 }
 
 // isSetting reports whether a statement copies what a pointer leads to, as programs do with flags.

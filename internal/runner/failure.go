@@ -38,6 +38,8 @@ type failure struct {
 	run      *trace.Run       // the events of the smallest; nil if it was not recorded
 	story    *story.Story     // what they tell; it may be nil
 
+	noSuspect string // why there are no parts
+
 	rarity   []plan.Rate
 	seedOnly bool          // the file has no faults: the seed gives them
 	replayed *pool.Outcome // from the bytes of the file; nil if they can't be read
@@ -94,12 +96,10 @@ func (r *Runner) investigate(o *pool.Outcome, worlds int) *failure {
 	}
 	if minimize {
 		began := time.Now()
-		if f.finished {
-			f.parts = s.inquiry(f).Explain()
+		if f.noSuspect = "minimizing has used up the budget"; f.finished {
+			f.parts, f.noSuspect = s.inquiry(f).Explain()
 		}
-		if f.parts != nil {
-			r.keep(f)
-		}
+		r.keep(f)
 		f.took[1] = time.Since(began)
 	}
 	f.run, f.story = r.tell(f.smallest, f.name, report.Known(f.file))

@@ -51,6 +51,7 @@ func (r *Runner) file(f *failure) *plan.File {
 		Versions: options.Versions(),
 
 		Installation: o.Installation,
+		NoSuspect:    f.noSuspect,
 	}
 	if f.replayed != nil {
 		file.Met = f.replayed.Met

@@ -103,6 +103,9 @@ func (r *Runner) serveRun(q *worker.Run, warm *bool) error {
 		}
 		if q.Points > 0 {
 			o.Seen, o.Most, o.Writers = mutants.Seen(q.Points), mutants.Most(), mutants.Writers()
+			if q.Mutant == nil {
+				o.Order, o.Open = mutants.Order(), mutants.Open()
+			}
 			mutants.Ignore()
 		}
 		a.Outcome = o.Outcome

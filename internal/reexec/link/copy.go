@@ -27,6 +27,14 @@ const copyMark, mainName = "terrella.copy/", "terrella_main"
 // IsCopy reports whether an import path is that of a copy.
 func IsCopy(path string) bool { return strings.Contains(path, copyMark) }
 
+// Original returns the import path of the package that a copy was made of. Any other path stays as it is.
+func Original(path string) string {
+	if _, rest, ok := strings.Cut(path, copyMark); ok {
+		_, path, _ = strings.Cut(rest, "/")
+	}
+	return path
+}
+
 func hashOf(parts ...any) string {
 	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q", parts)))[:16]
 }

@@ -23,6 +23,9 @@ var changes = map[mutants.Change]string{
 	mutants.Sync:    "if this were on the disk before the process sends or renames anything",
 	mutants.SyncAll: "if all files were synced after this",
 	mutants.Wake:    "if this woke all goroutines that wait",
+	mutants.Rouse:   "if the goroutines that wait were woken after this",
+	mutants.Yield:   "if this case gave way to channels that hold a value",
+	mutants.Less:    "without this operand",
 }
 
 const (
@@ -30,15 +33,17 @@ const (
 	mendFewest  = 3                      // of them
 	mendAlike   = 4                      // failures of other seeds, which have to pass, too
 	mendEscaped = 40                     // worlds with the same plan that passed
-	mendShare   = 6                      // the part of -sim.shrinktime, at most
+	mendPassing = 20                     // worlds of other seeds that passed
+	mendShare   = 3                      // the part of the budget, at most
 	mendMemory  = 1 << 30                // bytes that a process may have: a mutant may fill it
 	mendOdd     = 6                      // how much an odd point weighs
 	mendMost    = 100                    // what a mutant may do in all: more makes another program
-	mendHarm    = 35                     // what a mutant may do to each world that passes, on average
+	mendHarm    = 8                      // what a mutant may do to each world that passes, on average
+	mendLost    = 4                      // points that the failing world may lose, if no world passes
 	mendFails   = 200                    // how much it weighs if a world that passes fails with a mutant
 	mendDead    = 200 * time.Millisecond // what it costs if a mutant ends its process: another has to start
-	mendSlack   = 5                      // as if so many worlds more had passed without harm
-	mendChance  = 0.5                    // how many of the worlds have to fail, on average, with a change that only moves the schedule
+	mendSlack   = 12                     // as if so many worlds more had passed without harm
+	mendChance  = 0.5                    // failures to expect among the worlds that are tried, if only the schedule moves
 	mendPart    = 60                     // the longest part of a condition that is quoted
 	mendTest    = 4                      // how much a point of the test weighs, which sees what the program is for
 )
@@ -48,56 +53,53 @@ type mending struct {
 	mutants.Mutant
 	place *place
 	harm  int  // in worlds that pass
+	same  int  // of these worlds, that have the same schedule with it
 	moved int  // in the one that fails
 	odd   int  // points that it comes to in that one, and the program in none that passes
+	lost  int  // points that it does not come to any more in that one
 	kept  bool // by a world
 	// answered is how many operations were answered in worlds that pass.
 	answered int
 }
 
 // mend looks for small changes of the program that make the failure go away, and do little harm in
-// worlds that pass. Their places come first in the report.
+// worlds that pass.
 func (e *comparison) mend() {
-	failing := e.failing[:min(len(e.failing), mendWorlds)]
-	if len(failing) < mendFewest {
-		return
-	}
-	found, left := e.menders(failing)
-	found, worlds := e.harmless(found, left)
-	if e.inquiry.Late() || worlds == 0 && len(e.passing) > 0 {
+	found, lucky, left := e.menders(e.failing[:min(len(e.failing), mendWorlds)])
+	if e.inquiry.Late() {
 		return // too little is known
 	}
-	told := e.places
-	e.places = nil
-	for _, m := range inOrder(found, max(worlds, 1), e.suspicion) {
-		p := *m.place
-		p.change, p.mended = m.Change, e.says(m)
-		if !e.name(p) {
-			return
-		}
+	passing := e.passing
+	if len(passing) == 0 {
+		passing = e.near
 	}
-	for _, p := range told {
-		if !e.name(p) {
-			return
-		}
+	found, worlds := e.harmless(found, passing[:min(len(passing), mendPassing)], left)
+	if worlds < min(len(passing), mendFewest) {
+		return
 	}
+	found = slices.DeleteFunc(found, func(m *mending) bool {
+		// Any other schedule avoids a rare failure. So a mutant has to leave those of good worlds alone.
+		return lucky && 2*m.same <= worlds || worlds == 0 && m.lost > mendLost
+	})
+	e.mended = inOrder(found, max(worlds, 1), e.suspicion)
 }
 
 // says tells what is different in a mutant.
 func (e *comparison) says(m *mending) string {
 	change := changes[m.Change]
 	if part := e.program.Points[m.Point].Part; part != "" && len(part) <= mendPart {
-		change = strings.Replace(change, "this condition", part, 1)
+		change = strings.NewReplacer("this condition", part, "this operand", strconv.Quote(part)).Replace(change)
 	}
 	return change
 }
 
-// menders returns the mutants with which worlds that fail pass, and what is left of the budget.
-func (e *comparison) menders(failing []*pool.Outcome) (found []*mending, left int64) {
+// menders returns the mutants with which worlds that fail pass, and what is left of the budget. Lucky says that
+// so few worlds were tried that this may be chance.
+func (e *comparison) menders(failing []*pool.Outcome) (found []*mending, lucky bool, left int64) {
 	budget := e.inquiry.Budget.Nanoseconds() / mendShare
 	found, left = e.try(e.mutants(), failing[0], budget/2, func(m *mending, o *pool.Outcome) bool {
-		m.moved, m.odd = e.harm(o, failing[0], 1), e.odd(o)
-		return mends(o, failing[0])
+		m.moved, m.odd, m.lost = e.harm(o, failing[0], 1), e.odd(o), lost(o, failing[0])
+		return mends(o, failing[0]) && does(m, 1) <= mendMost
 	})
 	left = max(left, 0) + budget/2
 	// Where the failure needs a certain schedule any change may make it go away, and come in
@@ -111,18 +113,16 @@ func (e *comparison) menders(failing []*pool.Outcome) (found []*mending, left in
 			found, left = e.try(found, world, left, func(_ *mending, o *pool.Outcome) bool { return mends(o, world) })
 		}
 	}
-	if float64(tried*len(e.failing)) < mendChance*float64(len(e.failing)+len(e.escaped)) {
-		return nil, left
-	}
-	return found, left
+	lucky = tried < mendFewest || float64(tried*len(e.failing)) < mendChance*float64(len(e.failing)+len(e.escaped))
+	return found, lucky, left
 }
 
 // harmless returns the mutants that do little harm in worlds that pass, and how many of these were run.
-func (e *comparison) harmless(found []*mending, left int64) (_ []*mending, worlds int) {
+func (e *comparison) harmless(found []*mending, passing []*pool.Outcome, left int64) (_ []*mending, worlds int) {
 	cheap := func(a, b *pool.Outcome) int { return cmp.Compare(a.Steps, b.Steps) }
 	answered := 0
-	for _, world := range slices.SortedStableFunc(slices.Values(e.passing), cheap) {
-		if e.price(found, world) > left {
+	for _, world := range slices.SortedStableFunc(slices.Values(passing), cheap) {
+		if e.price(found, world) > left || e.inquiry.Late() {
 			break
 		}
 		worlds++
@@ -130,6 +130,9 @@ func (e *comparison) harmless(found []*mending, left int64) (_ []*mending, world
 		found, left = e.try(found, world, left, func(m *mending, o *pool.Outcome) bool {
 			m.harm += e.harm(o, world, mendTest)
 			m.answered += o.Answered
+			if o.Schedule == world.Schedule {
+				m.same++
+			}
 			if o.Failure != nil {
 				m.harm += mendFails
 			}
@@ -139,20 +142,23 @@ func (e *comparison) harmless(found []*mending, left int64) (_ []*mending, world
 	return found, worlds
 }
 
+// does weighs all that a mutant changes, after so many worlds that pass.
+func does(m *mending, worlds int) int {
+	if m.Change == mutants.Sync || m.Change == mutants.SyncAll {
+		return m.harm // it leaves the program as it is, and changes only the disk
+	}
+	// What still leads the program to places that no good world comes to mends a symptom.
+	return m.harm + (m.moved+mendOdd*m.odd)*worlds
+}
+
 // inOrder returns the mutants that change little, those that change least first.
 func inOrder(found []*mending, worlds int, suspicion func(a, b *place) int) []*mending {
-	does := func(m *mending) int {
-		if m.Change == mutants.Sync || m.Change == mutants.SyncAll {
-			return m.harm // it leaves the program as it is, and changes only the disk
-		}
-		// What still leads the program to places that no good world comes to mends a symptom.
-		return m.harm + (m.moved+mendOdd*m.odd)*worlds
-	}
 	found = slices.DeleteFunc(found, func(m *mending) bool {
-		return m.harm > mendHarm*worlds || does(m) > mendMost*worlds
+		return m.harm > mendHarm*worlds || does(m, worlds) > mendMost*worlds
 	})
 	slices.SortFunc(found, func(a, b *mending) int {
-		return cmp.Or(cmp.Compare(does(a), does(b)), cmp.Compare(a.Change, b.Change), suspicion(a.place, b.place))
+		return cmp.Or(cmp.Compare(does(a, worlds), does(b, worlds)), cmp.Compare(a.Change, b.Change),
+			suspicion(a.place, b.place))
 	})
 	return found
 }
@@ -212,31 +218,43 @@ func (e *comparison) mutants() []*mending {
 		case mutants.Never:
 			was, other = &e.points[m.Point+1], p
 		}
-		if was.fails == 0 || other.fails+other.passes+other.others == 0 {
+		if was.fails == 0 || other.fails+other.near+other.others == 0 {
 			continue
 		}
 		m.Anywhere = e.confined
 		list = append(list, &mending{Mutant: m, place: was})
 	}
 	slices.SortStableFunc(list, func(a, b *mending) int { return e.suspicion(a.place, b.place) })
+	var syncs []*mending // they are few, and come first
 	slices.Sort(e.writers)
 	for _, line := range slices.Compact(e.writers) {
 		i := strings.LastIndexByte(line, ':')
 		number, _ := strconv.Atoi(line[i+1:])
-		p := &place{fails: e.fails, passes: e.passes}
-		if p.where, p.text = watched.Quote(line[:max(i, 0)], number, 0); p.where != "" {
-			list = append(list, &mending{Mutant: mutants.Mutant{Change: mutants.Sync, Line: line}, place: p},
+		p := &place{fails: len(e.failing) + len(e.alike), near: len(e.near), others: len(e.passing)}
+		file := line[:max(i, 0)]
+		if p.where, p.text = watched.Quote(cmp.Or(e.program.Originals[file], file), number, 0); p.where != "" {
+			syncs = append(syncs, &mending{Mutant: mutants.Mutant{Change: mutants.Sync, Line: line}, place: p},
 				&mending{Mutant: mutants.Mutant{Change: mutants.SyncAll, Line: line}, place: p})
 		}
 	}
-	return list
+	return append(syncs, list...)
 }
 
 // odd counts the points that a world comes to, and none that passes.
 func (e *comparison) odd(o *pool.Outcome) int {
 	n := 0
 	for i, times := range o.Seen {
-		if times > 0 && !e.points[i].part && e.points[i].others == 0 && len(e.passing) > 0 {
+		if times > 0 && e.program.Points[i].Part == "" && e.points[i].others == 0 && len(e.passing) > 0 {
+			n++
+		}
+	}
+	return n
+}
+
+// lost counts the points that the program comes to in a world, and a mutant does not.
+func lost(mutant, program *pool.Outcome) (n int) {
+	for i := range min(len(mutant.Seen), len(program.Seen)) {
+		if mutant.Seen[i] == 0 && program.Seen[i] > 0 {
 			n++
 		}
 	}

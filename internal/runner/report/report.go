@@ -28,6 +28,8 @@ func Failure(o *pool.Outcome, told *story.Story) string {
 	case told != nil:
 		if len(told.Lines) > 0 {
 			fmt.Fprintf(&b, "%s\n", Line(&told.Lines[0]))
+		} else if told.NoSuspect != "" {
+			fmt.Fprintf(&b, "no line is suspected: %s\n", told.NoSuspect)
 		}
 		if len(told.Events) > 1 { // the last is the failure itself
 			fmt.Fprintf(&b, "\n%s", told.Timeline())
@@ -78,8 +80,12 @@ func Line(p *story.Line) string {
 	if p.Mended != "" {
 		return fmt.Sprintf("%s: %s    the test would pass %s", p.Where, code, p.Mended)
 	}
-	return fmt.Sprintf("%s: %s    in %d of %d runs that fail, and %d of %d that pass",
-		p.Where, code, p.Fail[0], p.Fail[1], p.Pass[0], p.Pass[1])
+	in := "in"
+	if p.Stuck {
+		in = "never ends in"
+	}
+	return fmt.Sprintf("%s: %s    %s %d of %d runs that fail, and %d of %d that pass",
+		p.Where, code, in, p.Fail[0], p.Fail[1], p.Pass[0], p.Pass[1])
 }
 
 const (
@@ -180,6 +186,7 @@ func Title(f *worker.Failure) string { return outside.Line(f.Title()) }
 
 // Known returns what a failure file adds to the story of its run.
 func Known(f *plan.File) (k story.Known) {
+	k.NoSuspect = f.NoSuspect
 	for _, p := range f.Parts {
 		k.Lines = append(k.Lines, story.Line(p))
 	}

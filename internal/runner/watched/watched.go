@@ -3,8 +3,9 @@
 package watched
 
 import (
+	"bytes"
 	"context"
-	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"path/filepath"
@@ -25,77 +26,54 @@ import (
 // comes to, and so that it can behave as a mutant.
 type Program struct {
 	mutants.Program
-	Binary string // the name of its file
+	Binary string `json:"-"` // the name of its file
+	// Lacks says which code is not watched although it was chosen, and why. It is empty if all is.
+	Lacks string
+	// Originals has the names of files that the binary knows by those of copies.
+	Originals map[string]string
 }
 
+// ErrNoProgram says that there is nothing to watch.
+var ErrNoProgram = errors.New("all code is in test files, the standard library or packages too large to watch")
+
 const (
-	maxWatched = 100      // packages: those that the test is nearest to
 	maxSource  = 64 << 20 // bytes of a source file
 	buildTries = 3
 )
 
-// A listed package is one that the test is built from.
-type listed struct {
-	Dir, ImportPath string
-	GoFiles         []string
-	Module          *struct{ Main bool }
+// A builder builds the watched form of this test binary.
+type builder struct {
+	*sources
+	ctx    context.Context
+	tc     *toolchain.Toolchain
+	flags  []string
+	linked link.Overlay // links the test's programs
 }
 
-// build builds the test, with the packages of its module watched, or those that it imports if
-// the module has none but tests. It returns nil if there are none at all.
-func build(ctx context.Context, dir string) (*Program, error) {
-	tc, err := ownToolchain()
-	if err != nil {
+// newBuilder lists the packages of the test. It leaves files in a folder.
+func newBuilder(ctx context.Context, dir string) (b *builder, err error) {
+	b = &builder{ctx: ctx}
+	if b.tc, err = ownToolchain(); err != nil {
 		return nil, err
 	}
-	var flags []string
 	if info, ok := debug.ReadBuildInfo(); ok {
 		for _, s := range info.Settings {
 			if s.Key == "-tags" && s.Value != "" {
-				flags = append(flags, "-tags="+s.Value)
+				b.flags = append(b.flags, "-tags="+s.Value)
 			}
 		}
 	}
-	linked, err := link.Build{Go: tc.Go, Dir: options.Home, Flags: flags}.Overlay(link.Union(link.Held(), link.Wanted(options.Home)))
+	programs := link.Union(link.Held(), link.Wanted(options.Home))
+	if b.linked, err = (link.Build{Go: b.tc.Go, Dir: options.Home, Flags: b.flags}).Overlay(programs); err != nil {
+		return nil, err
+	}
+	overlay, err := b.linked.Write(dir)
 	if err != nil {
 		return nil, err
 	}
-	overlay, err := linked.Write(dir)
-	if err != nil {
-		return nil, err
-	}
-	out, err := tc.Go(options.Home, slices.Concat([]string{"list", "-deps", "-test", "-json=Dir,ImportPath,GoFiles,Module", overlay}, flags, []string{"."})...).Output()
-	if err != nil {
-		return nil, err
-	}
-	own, others, tests := programs(out)
-	if len(own) == 0 {
-		own = others
-	}
-	if len(own) == 0 {
-		return nil, nil
-	}
-	p := &Program{Binary: filepath.Join(dir, watchedBinary)}
-	files, err := p.change(own, tests, linked)
-	if err != nil {
-		return nil, err
-	}
-	for try := 1; ; try++ {
-		said, err := p.build(ctx, tc, dir, linked, files, flags)
-		if err == nil || try == buildTries || ctx.Err() != nil {
-			return p, err
-		}
-		// What does not compile with its mutants stays as it is.
-		before := len(files)
-		for name := range files {
-			if strings.Contains(said, link.OverlayName(name)+":") {
-				delete(files, name)
-			}
-		}
-		if len(files) == before {
-			return nil, err
-		}
-	}
+	list, err := b.output(slices.Concat([]string{"list", "-deps", "-test", listFields, overlay}, b.flags, []string{"."})...)
+	b.sources = readSources(list)
+	return b, err
 }
 
 func ownToolchain() (*toolchain.Toolchain, error) {
@@ -105,106 +83,140 @@ func ownToolchain() (*toolchain.Toolchain, error) {
 	return toolchain.In(options.Home)
 }
 
-// programs returns the packages that can be watched: those of the module of the test, and others.
-// Those that the test is nearest to come first. It returns the names of the test's own files, too.
-func programs(list []byte) (own, others []*listed, tests []string) {
-	var all []*listed
-	for d := json.NewDecoder(strings.NewReader(string(list))); ; {
-		p := new(listed)
-		if d.Decode(p) != nil {
-			break
-		}
-		all = append(all, p)
+// output runs the go command, until the context ends at most. An error has what the command says.
+func (b *builder) output(args ...string) ([]byte, error) {
+	cmd := b.tc.Go(options.Home, args...)
+	var out, said bytes.Buffer
+	cmd.Stdout, cmd.Stderr = &out, &said
+	if err := cmd.Start(); err != nil {
+		return nil, err
 	}
-	slices.Reverse(all) // packages come after those that they import
-	known := make(map[string]bool)
-	for _, p := range all {
-		path, _, _ := strings.Cut(p.ImportPath, " ") // without the test that it is built for
-		if p.Module == nil || strings.HasSuffix(path, ".test") || source.Simulator(path) || link.IsCopy(path) {
-			continue
-		}
-		p.GoFiles = slices.DeleteFunc(p.GoFiles, func(name string) bool {
-			if strings.HasSuffix(name, "_test.go") && p.Dir == options.Home && name != link.GlueFile {
-				tests = append(tests, filepath.Join(p.Dir, name))
-			}
-			return strings.HasSuffix(name, "_test.go") || filepath.IsAbs(name)
-		})
-		if strings.HasSuffix(path, "_test") || known[path] || len(p.GoFiles) == 0 {
-			continue
-		}
-		known[path] = true
-		to := &others
-		if p.Module.Main {
-			to = &own
-		}
-		if len(*to) < maxWatched {
-			*to = append(*to, p)
-		}
+	defer context.AfterFunc(b.ctx, func() { _ = cmd.Process.Kill() })()
+	if err := cmd.Wait(); err != nil {
+		return nil, fmt.Errorf("go %s: %w\n%s", args[0], err, said.Bytes())
 	}
-	return own, others, tests
+	return out.Bytes(), nil
 }
 
-// change returns the files of packages with points and mutants in them, and the test's own with
-// points. It reads them through the overlay that links the test's programs.
-func (p *Program) change(packages []*listed, tests []string, linked link.Overlay) (link.Overlay, error) {
-	files := make(link.Overlay)
-	supported := make(map[[2]string]bool) // folders, and names of packages in them
-	add := func(name string, mutate bool) error {
-		text, err := linked.Read(name)
-		if err != nil {
-			return err
-		}
-		changed, packageName, err := p.Add(name, text, mutate)
-		if err != nil {
-			return err
-		}
-		if at := [2]string{filepath.Dir(name), packageName}; !supported[at] {
-			supported[at] = true
-			file := mutants.SupportName + ".go"
-			if !mutate {
-				file = mutants.SupportName + "_" + packageName + "_test.go"
-			}
-			files[filepath.Join(at[0], file)] = mutants.Support(packageName)
-		}
-		files[name] = changed
-		return nil
+// build builds the test in a folder. If that fails with the packages of other modules, it does without them.
+func (b *builder) build(dir string, own, others []*listed) (*Program, error) {
+	p, err := b.buildWith(dir, own, others)
+	if err == nil || len(own) == 0 || len(others) == 0 || b.ctx.Err() != nil {
+		return p, err
 	}
-	for _, l := range packages {
-		for _, file := range l.GoFiles {
-			if err := add(filepath.Join(l.Dir, file), true); err != nil {
-				return nil, err
-			}
+	lacks := "dependencies are not watched: " + Brief(err)
+	if p, err = b.buildWith(dir, own, nil); err == nil {
+		p.Lacks = lacks
+	}
+	return p, err
+}
+
+func (b *builder) buildWith(dir string, own, others []*listed) (*Program, error) {
+	p := &Program{Binary: filepath.Join(dir, watchedBinary), Originals: make(map[string]string)}
+	base := maps.Clone(b.linked)
+	folders, err := b.leaveCache(others, base, dir)
+	if err != nil {
+		return nil, err
+	}
+	c := &changer{program: p, linked: b.linked, files: make(link.Overlay), names: make(map[string]string)}
+	for _, name := range b.tests {
+		c.add(name, filepath.Dir(name), false)
+	}
+	for _, l := range own {
+		c.addPackage(l, l.Dir)
+	}
+	for _, l := range others {
+		first := len(p.Points)
+		c.addPackage(l, folders[l.ImportPath])
+		for i := first; i < len(p.Points); i++ {
+			p.Points[i].Library = true
 		}
 	}
-	for _, name := range tests {
-		if err := add(name, false); err != nil {
+	if c.err != nil {
+		return nil, c.err
+	}
+	for try := 1; ; try++ {
+		all := maps.Clone(base)
+		maps.Copy(all, c.files)
+		overlay, err := all.Write(dir)
+		if err != nil {
+			return nil, err
+		}
+		args := []string{"test", "-c", "-vet=off", "-o=" + p.Binary, overlay}
+		if _, err = b.output(slices.Concat(args, b.flags, []string{"."})...); err == nil {
+			return p, nil
+		}
+		if try == buildTries || b.ctx.Err() != nil || !c.drop(err.Error()) {
 			return nil, err
 		}
 	}
-	return files, nil
 }
 
-// build builds the binary with files in place of others, and returns what the go command says.
-func (p *Program) build(
-	ctx context.Context, tc *toolchain.Toolchain, dir string, linked, files link.Overlay, flags []string,
-) (string, error) {
-	all := maps.Clone(linked)
-	maps.Copy(all, files)
-	overlay, err := all.Write(dir)
-	if err != nil {
-		return "", err
+// A changer puts points and mutants into the files of a program.
+type changer struct {
+	program *Program
+	linked  link.Overlay
+	files   link.Overlay
+	names   map[string]string // of the changed files as they are, by their names in the build
+	err     error             // the first
+}
+
+func (c *changer) addPackage(l *listed, folder string) {
+	for _, file := range l.GoFiles {
+		c.add(filepath.Join(l.Dir, file), folder, true)
 	}
-	cmd := tc.Go(options.Home, slices.Concat([]string{"test", "-c", "-vet=off", "-o=" + p.Binary, overlay}, flags, []string{"."})...)
-	var said strings.Builder
-	cmd.Stdout, cmd.Stderr = &said, &said
-	if err := cmd.Start(); err != nil {
-		return "", err
+}
+
+// add changes a file, which the build takes from a folder. A file of the test gets only points.
+func (c *changer) add(name, folder string, mutate bool) {
+	if c.err != nil {
+		return
 	}
-	defer context.AfterFunc(ctx, func() { _ = cmd.Process.Kill() })()
-	if err := cmd.Wait(); err != nil {
-		return said.String(), fmt.Errorf("%w\n%s", err, said.String())
+	text, err := c.linked.Read(name)
+	var packageName string
+	if err == nil {
+		text, packageName, err = c.program.Add(name, text, mutate)
 	}
-	return "", nil
+	if c.err = err; err != nil {
+		return
+	}
+	built := filepath.Join(folder, filepath.Base(name))
+	c.files[built], c.names[built] = text, name
+	if built != name {
+		c.program.Originals[filepath.ToSlash(built)] = name
+	}
+	support := filepath.Join(folder, mutants.SupportName+".go")
+	if !mutate {
+		support = filepath.Join(folder, mutants.SupportName+"_"+packageName+"_test.go")
+	} else {
+		// The tests in a package use its own support file.
+		delete(c.files, filepath.Join(folder, mutants.SupportName+"_"+packageName+"_test.go"))
+	}
+	c.files[support] = mutants.Support(packageName)
+}
+
+// drop leaves those files as they are that the compiler's messages name. It reports whether there were any.
+func (c *changer) drop(said string) bool {
+	var dropped []string
+	for _, built := range slices.Sorted(maps.Keys(c.names)) {
+		// A copy tells the compiler the name of its original.
+		copied := link.IsCopy(built) && strings.Contains(said, string(filepath.Separator)+filepath.Base(built)+":")
+		if copied || strings.Contains(said, link.OverlayName(built)+":") {
+			dropped = append(dropped, filepath.Base(built))
+			delete(c.files, built)
+			delete(c.names, built)
+		}
+	}
+	if len(dropped) > 0 {
+		c.program.Lacks = "files that do not compile with mutants are not watched: " + strings.Join(dropped, ", ")
+	}
+	return len(dropped) > 0
+}
+
+// Brief returns an error of a build in one line.
+func Brief(err error) string {
+	lines := slices.DeleteFunc(strings.Split(err.Error(), "\n"), func(l string) bool { return l == "" || l[0] == '#' })
+	return outside.Line(strings.Join(lines[:min(len(lines), 2)], ": "))
 }
 
 // Quote returns the place of a point, and its text there, with the line that leads to it.

@@ -21,6 +21,8 @@ type Story struct {
 	Message  string `json:"message,omitempty"`
 	// Lines are those of the program that tell runs that fail from runs that pass, the most telling first.
 	Lines []Line `json:"lines,omitempty"`
+	// NoSuspect says why there are no Lines, if any were looked for.
+	NoSuspect string `json:"no_suspect,omitempty"`
 	// Events are what happened, in order. The last one is the failure.
 	Events []Event `json:"events"`
 	// Odds say how often the failure occurs in other schedules: first with the plan as it is, then
@@ -45,6 +47,8 @@ type Line struct {
 	Pass  [2]int `json:"pass"`
 	// Mended is a change of that line with which the test passes.
 	Mended string `json:"mended,omitempty"`
+	// Stuck says that the numbers count the runs in which a goroutine never gets past the line.
+	Stuck bool `json:"stuck,omitempty"`
 }
 
 // Odds say how often a failure occurs in other schedules.
@@ -142,6 +146,8 @@ type Known struct {
 	Passing *trace.Run
 	// Operations are those that clients were given.
 	Operations []string
+	// NoSuspect says why there are no Lines.
+	NoSuspect string
 }
 
 // Of tells the story of a run. It returns nil if the run did not fail.
@@ -160,7 +166,7 @@ func Of(run *trace.Run, known Known) *Story {
 		failed = &trace.Event{Number: last.Number + 1, At: last.At, Kind: trace.PropertyFail, Subject: run.Failure}
 	}
 	s := &Story{Test: run.Test, Seed: run.Seed, Again: run.Again, Message: run.Failure}
-	s.Lines, s.Odds = known.Lines, known.Odds
+	s.Lines, s.NoSuspect, s.Odds = known.Lines, known.NoSuspect, known.Odds
 	if s.Message == "" {
 		s.Message = detail(failed, "message")
 		if failed.Subject != s.Message {

@@ -1,0 +1,125 @@
+package cause
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/runner/watched"
+	"github.com/terrella-go/terrella/internal/worker"
+)
+
+const tooLate = "the time for the report was over"
+
+// Explain returns the places that are to blame. If there are none, it says why.
+func (q *Inquiry) Explain() (parts []plan.Part, why string) {
+	c := q.Smallest.Case
+	switch {
+	case !c.Given:
+		return nil, "the failure is not minimized"
+	case len(c.Faults) > MaxFaults:
+		return nil, fmt.Sprintf("the failure needs more than %d faults", MaxFaults)
+	case q.Smallest.Size()*uint64((len(c.Faults)+1)*contrastRuns) > oddsSteps:
+		return nil, "the world is too long to be run many times"
+	case q.Late():
+		return nil, tooLate
+	}
+	dir, err := os.MkdirTemp("", "terrella-contrast-")
+	if err != nil {
+		return nil, err.Error()
+	}
+	defer os.RemoveAll(dir)
+	p, why := q.watch(dir)
+	if p == nil {
+		return nil, why
+	}
+	var e *comparison
+	for _, confined := range []bool{true, false} {
+		if confined && !worker.Confines(dir) {
+			continue
+		}
+		e = &comparison{inquiry: q, program: p, confined: confined}
+		e.start(dir)
+		defer e.Kill()
+		if e.compare(); len(e.failing) > 0 {
+			break // else the test needs to write elsewhere
+		}
+	}
+	if len(e.failing) >= mendFewest && !q.Test.Fresh { // hundreds of processes would take too long
+		e.mend()
+	}
+	if parts = e.suspects(); len(parts) > 0 {
+		return parts, ""
+	}
+	switch {
+	case q.Late():
+		why = tooLate
+	case len(e.failing) < mendFewest:
+		why = "the failure is too rare to compare runs"
+	case len(e.near)+len(e.passing) == 0:
+		why = "no similar run passes, and no small change mends the failure"
+	default:
+		why = "no line tells runs that fail from those that pass, and no small change mends the failure"
+	}
+	if p.Lacks != "" {
+		why += "; " + p.Lacks
+	}
+	return nil, why
+}
+
+// watch returns the watched program, or why there is none. The build ends when the time is nearly over.
+func (q *Inquiry) watch(dir string) (p *watched.Program, why string) {
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	go func() {
+		for ctx.Err() == nil && !q.Late() {
+			time.Sleep(100 * time.Millisecond)
+		}
+		cancel()
+	}()
+	p, err := watched.Find(ctx, dir, q.ran())
+	switch {
+	case err == nil:
+		return p, ""
+	case ctx.Err() != nil:
+		return nil, tooLate
+	case errors.Is(err, watched.ErrNoProgram):
+		return nil, err.Error()
+	}
+	return nil, "the build that counts lines has failed: " + watched.Brief(err)
+}
+
+// ranSteps is at how many steps of the failing world the stacks are looked at.
+const ranSteps = 4096
+
+// ran returns the import paths of the packages in which goroutines of the failing world wait, the latest first.
+func (q *Inquiry) ran() (paths []string) {
+	if q.Test.Fresh { // another process would run the world
+		return nil
+	}
+	steps := &kernel.Record{Room: int(min(q.Smallest.Steps+1, 4*kernel.DefaultRecord))}
+	q.Do(pool.Task{Case: q.Smallest.Case, How: pool.How{Steps: steps}, Brief: true})
+	for i := steps.Len() - 1; i >= 0; i -= 1 + (steps.Len()-i)*8/ranSteps { // early steps are sampled
+		for _, f := range steps.Stack(i).Frames {
+			if path := packageOf(f.Func); !slices.Contains(paths, path) {
+				paths = append(paths, path)
+			}
+		}
+	}
+	return paths
+}
+
+// packageOf returns the import path in the name of a function.
+func packageOf(fn string) string {
+	fn, _, _ = strings.Cut(fn, "[")
+	last := strings.LastIndexByte(fn, '/') + 1
+	name, _, _ := strings.Cut(fn[last:], ".")
+	return fn[:last] + strings.ReplaceAll(name, "%2e", ".")
+}
