@@ -1,16 +1,12 @@
 // Command finding measures how many worlds it takes to find bugs that were put into programs on
-// purpose, with default settings, and how well the reports explain them. Run it from the module's
-// root:
+// purpose, with default settings. Run it from the module's root:
 //
 //	go run ./internal/finding                         # internal/bugs and the examples
 //	go run ./internal/finding ./internal/bugs/...     # these packages
-//	go run ./internal/finding -explain=5 ./examples/outbox
 //
 // Each test with Config.Planted is one bug. Its worlds are run until one fails, from several base
-// seeds. With -explain, failures are minimized as in a test, and the places that the reports name
-// are compared with the list in culprits.txt. With -repaired the tests beside them, whose programs
-// have no bug, run so many worlds each, and have to pass. As many worlds run at a time as there are
-// cores.
+// seeds. With -repaired the tests beside them, whose programs have no bug, run so many worlds each,
+// and have to pass. As many worlds run at a time as there are cores.
 package main
 
 import (
@@ -20,7 +16,6 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
-	"path/filepath"
 	"slices"
 	"strings"
 )
@@ -29,7 +24,6 @@ import (
 type settings struct {
 	starts   int
 	within   int
-	explain  int
 	repaired int
 	only     string
 }
@@ -38,7 +32,6 @@ func main() {
 	var s settings
 	flag.IntVar(&s.starts, "starts", 30, "look for each bug from `N` base seeds")
 	flag.IntVar(&s.within, "within", 1000, "give up after `N` worlds")
-	flag.IntVar(&s.explain, "explain", 0, "minimize and explain the failures of the first `N` base seeds")
 	flag.IntVar(&s.repaired, "repaired", 0, "run `N` worlds of each test without a bug, too")
 	flag.StringVar(&s.only, "only", "", "look for the bugs whose name holds this `text`")
 	flag.Parse()
@@ -57,10 +50,6 @@ func run(ctx context.Context, s *settings, patterns []string) error {
 	if len(patterns) == 0 {
 		patterns = []string{"./internal/bugs/...", "./examples/..."}
 	}
-	culprits, err := readCulprits(filepath.Join("internal", "finding", "culprits.txt"))
-	if err != nil {
-		return err
-	}
 	packages, err := findPackages(patterns)
 	if err != nil {
 		return err
@@ -70,7 +59,7 @@ func run(ctx context.Context, s *settings, patterns []string) error {
 		return err
 	}
 	defer os.RemoveAll(work)
-	t := &table{settings: s, culprits: culprits}
+	t := &table{settings: s}
 	for _, p := range packages {
 		if err := p.measure(ctx, t, work); err != nil {
 			return fmt.Errorf("%s: %w", p.dir, err)
@@ -80,10 +69,9 @@ func run(ctx context.Context, s *settings, patterns []string) error {
 }
 
 type bug struct {
-	name     string   // package and test
-	needed   []int    // worlds, from each base seed; within+1 if none failed
-	seeds    []uint64 // of the worlds that failed
-	explains []explained
+	name   string   // package and test
+	needed []int    // worlds, from each base seed; within+1 if none failed
+	seeds  []uint64 // of the worlds that failed
 }
 
 // at returns a quantile of the worlds needed: at(0.5) is the median.
@@ -95,19 +83,18 @@ func (b *bug) at(part float64) int {
 // A table prints what was measured, a line for each bug, and sums up.
 type table struct {
 	*settings
-	culprits []culprit
-	bugs     []*bug
-	passed   int      // tests without a bug
-	broken   []string // those that fail
+	bugs   []*bug
+	passed int      // tests without a bug
+	broken []string // those that fail
 }
 
 func (t *table) add(b *bug) {
 	if len(t.bugs) == 0 {
-		fmt.Printf("%-64s %7s %7s %7s  %s\n", "worlds until it is found", "median", "95 %", "missed", "place of the culprit, faults, operations, minimizing+explaining")
+		fmt.Printf("%-64s %7s %7s %7s\n", "worlds until it is found", "median", "95 %", "missed")
 	}
 	t.bugs = append(t.bugs, b)
 	missed := len(b.needed) - len(b.seeds)
-	fmt.Printf("%-64s %7s %7s %7d  %s\n", b.name, t.number(b.at(0.5)), t.number(b.at(0.95)), missed, t.explanations(b))
+	fmt.Printf("%-64s %7s %7s %7d\n", b.name, t.number(b.at(0.5)), t.number(b.at(0.95)), missed)
 }
 
 func (t *table) number(n int) string {
@@ -133,7 +120,6 @@ func (t *table) sum() error {
 	}
 	if n := len(t.bugs); n > 0 {
 		fmt.Printf("\n%d bugs: %d (%d %%) are found within 50 worlds in the median, %d (%d %%) from each base seed within %d\n", n, soon, 100*soon/n, all, 100*all/n, t.within)
-		t.sumExplained()
 	}
 	if t.passed > 0 {
 		fmt.Printf("%d tests without a bug pass %d worlds each\n", t.passed, t.repaired)

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -10,7 +9,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -109,14 +107,6 @@ func (p *testPackage) measure(ctx context.Context, t *table, work string) error 
 	if out, err := build.CombinedOutput(); err != nil {
 		return fmt.Errorf("%w:\n%s", err, out)
 	}
-	own, err := readCulprits(filepath.Join(p.dir, "culprits.txt"))
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	for _, c := range own {
-		c.bug = regexp.QuoteMeta(filepath.ToSlash(p.dir)+" ") + regexp.QuoteMeta(c.bug)
-		t.culprits = append(t.culprits, c)
-	}
 	program := &worker.Program{Binary: binary, Dir: abs, Cores: 1}
 	tests, err := p.tests(ctx, program)
 	if err != nil {
@@ -129,7 +119,7 @@ func (p *testPackage) measure(ctx context.Context, t *table, work string) error 
 		}
 		s := &search{program: program, test: hello, name: name}
 		if hello.Planted {
-			err = t.lookFor(ctx, s, work)
+			err = t.lookFor(ctx, s)
 		} else if t.repaired > 0 {
 			err = t.pass(ctx, s)
 		}

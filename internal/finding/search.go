@@ -22,8 +22,8 @@ type search struct {
 	worlds  atomic.Uint64 // that have been run
 }
 
-// lookFor finds a bug from each base seed, and has it explained.
-func (t *table) lookFor(ctx context.Context, s *search, work string) error {
+// lookFor finds a bug from each base seed.
+func (t *table) lookFor(ctx context.Context, s *search) error {
 	ranges := make([]seeds, t.starts)
 	for i := range ranges {
 		ranges[i] = seeds{uint64(i) << 32, t.within}
@@ -40,9 +40,6 @@ func (t *table) lookFor(ctx context.Context, s *search, work string) error {
 		}
 		b.needed = append(b.needed, f.after)
 		b.seeds = append(b.seeds, f.seed)
-	}
-	if err := b.explain(ctx, s.program, s.test.Test, t.explain, work); err != nil {
-		return err
 	}
 	t.add(b)
 	return nil

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// This file has the mutants that add what a program may lack: a signal, an order among channels, another value.
+// This file has the mutants that add what a program may lack: a signal, a wait, an order among channels, another value.
 
 // before adds what runs before a statement.
 func (w *writer) before(s ast.Stmt, at uint32) {
@@ -21,6 +21,12 @@ func (w *writer) before(s ast.Stmt, at uint32) {
 	switch s := s.(type) {
 	case *ast.SelectStmt:
 		w.yields(s, at)
+	case *ast.GoStmt:
+		if _, literal := s.Call.Fun.(*ast.FuncLit); !literal && w.oneLine(s) {
+			w.mutant(at, Await)
+			w.insert(s.Pos(), "if simIs(%d, %d) { %s } else { ", at, Await, w.source(s.Call))
+			w.insert(s.End(), " }")
+		}
 	case *ast.ReturnStmt:
 		for _, v := range w.variants(s) {
 			w.insert(s.Pos(), "if simLess(%d) { %s }; ", v.point, v.text)
@@ -151,6 +157,9 @@ func (w *writer) variants(s ast.Stmt) (all []variant) {
 		switch n := n.(type) {
 		case *ast.FuncLit, *ast.ArrayType:
 			twice = false
+		case *ast.IndexExpr:
+			last, ok := n.Index.(*ast.BinaryExpr)
+			return !ok || last.Op != token.SUB // behind the last element is a panic, or an error of the compiler
 		case *ast.BinaryExpr:
 			one, ok := n.Y.(*ast.BasicLit)
 			if n.Op == token.OR || ok && one.Value == "1" && (n.Op == token.ADD || n.Op == token.SUB) && !shifts(n.X) {

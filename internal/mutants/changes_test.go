@@ -18,7 +18,7 @@ const mutated = `package main
 
 func main() {
 	simApplies, simWhole = func() bool { return true }, func() func() { print("( "); return func() { print(") ") } }
-	simSelected = SELECTED
+	simSelected = SELECTED; if second() { simWakeWaiting = func(any) { print("roused ") }; more(); return }
 	lock()
 	unlock()
 	for i := 0; i < 2; i++ {
@@ -49,6 +49,37 @@ func (cond) Signal()    {}
 func (cond) Broadcast() { print("all ") }
 
 var waiting cond
+
+func more() {
+	value, end := make(chan int, 1), make(chan int)
+	close(end)
+	for i := 0; i < 100; i++ {
+		value <- i
+		select {
+		case <-value:
+			continue
+		case <-end:
+			print("early ")
+		}
+		break
+	}
+	n := len(os) + 1
+	n = n | 4
+	waiting.Unlock()
+	go nine(&n)
+	waiting.Wait()
+	println(n)
+}
+
+// nine does nothing in a goroutine of its own.
+func nine(n *int) {
+	if simSelected&15 == 13 {
+		*n = 9
+	}
+}
+
+func (cond) Unlock() {}
+func (cond) Wait()   {}
 `
 
 // selecting has the program take its mutant from its argument, so that it is built only once.
@@ -61,8 +92,11 @@ import (
 
 func selected() uint32 {
 	n, _ := strconv.Atoi(process.Args[1])
+	simNoteWait = func(any) {}
 	return uint32(n)
 }
+
+func second() bool { return len(process.Args) > 2 }
 `
 
 // A program that ignores its errors, or refuses to work, is no better. So no change makes it so.
@@ -128,9 +162,10 @@ func TestChanges(t *testing.T) {
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	run := func(selected uint32) string {
+	run := func(selected uint32, more ...string) string {
 		t.Helper()
-		out, err := exec.Command(filepath.Join(dir, "mutated.exe"), fmt.Sprint(selected)).CombinedOutput()
+		args := append([]string{fmt.Sprint(selected)}, more...)
+		out, err := exec.Command(filepath.Join(dir, "mutated.exe"), args...).CombinedOutput()
 		if err != nil {
 			t.Fatalf("%v\n%s", err, out)
 		}
@@ -138,6 +173,17 @@ func TestChanges(t *testing.T) {
 	}
 	if got, want := run(0), "lock unlock fine low none"; got != want {
 		t.Errorf("without a change it prints %q, want %q", got, want)
+	}
+	var added []string
+	for _, m := range p.Mutants {
+		if at := p.Points[m.Point]; m.Change >= mutants.Rouse && at.Line > 37 {
+			added = append(added, at.Part+": "+run(m.Point<<4|uint32(m.Change), "more"))
+		}
+	}
+	// Without a change, one of 100 selects takes the end, but for a chance of 1 in 2^100.
+	want := []string{": early 5", ": 5", "+ 1: early 4", "| 4: early 1", ": early roused 5", ": early 9"}
+	if !slices.Equal(added, want) {
+		t.Errorf("the mutants that add something print %q, want %q", added, want)
 	}
 	for _, test := range []struct {
 		line   int

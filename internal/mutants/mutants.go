@@ -54,6 +54,7 @@ const (
 	Rouse             // the goroutines that wait for a condition variable wake up when its lock is unlocked
 	Yield             // a case of a select statement is not taken while another channel holds a value
 	Less              // a statement lacks an operand: + 1, - 1, or a flag
+	Await             // a go statement is a plain call
 	changeBits = 4
 )
 

@@ -419,7 +419,8 @@ func skips(s ast.Stmt, mayReturn bool) bool {
 	case *ast.ExprStmt:
 		return !ends(s) && !sleeps(s) && !answers(s.X)
 	case *ast.AssignStmt:
-		return s.Tok != token.DEFINE && !isSetting(s) && !answers(s.Rhs[0]) && !(len(s.Lhs) == 1 && namesError(s.Lhs[0]))
+		notesError := len(s.Lhs) == 1 && namesError(s.Lhs[0]) // see isError
+		return s.Tok != token.DEFINE && !isSetting(s) && !answers(s.Rhs[0]) && !notesError
 	case *ast.IncDecStmt, *ast.SendStmt, *ast.GoStmt, *ast.DeferStmt:
 		return true
 	case *ast.ReturnStmt:
@@ -438,7 +439,8 @@ func answers(e ast.Expr) bool {
 		return false
 	}
 	f, ok := call.Fun.(*ast.SelectorExpr)
-	return ok && slices.Contains([]string{"Fprint", "Fprintf", "Fprintln", "Encode", "Error", "WriteHeader"}, f.Sel.Name)
+	writers := []string{"Fprint", "Fprintf", "Fprintln", "Encode", "Error", "WriteHeader"}
+	return ok && slices.Contains(writers, f.Sel.Name)
 }
 
 // isSetting reports whether a statement copies what a pointer leads to, as programs do with flags.

@@ -161,6 +161,7 @@ func explain(ctx context.Context, t *terrella, in failure) (out explained, err e
 		Lines                      []struct {
 			Where, Code, Mended string
 			Fail, Pass          [2]int
+			Stuck               bool
 		}
 		Events []struct {
 			At                              time.Duration
@@ -181,6 +182,9 @@ func explain(ctx context.Context, t *terrella, in failure) (out explained, err e
 	}
 	for _, l := range r.Lines {
 		why := fmt.Sprintf("in %d of %d runs that fail, and %d of %d that pass", l.Fail[0], l.Fail[1], l.Pass[0], l.Pass[1])
+		if l.Stuck {
+			why = "never ends " + why
+		}
 		if l.Mended != "" {
 			why = "the test would pass " + l.Mended
 		}

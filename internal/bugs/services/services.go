@@ -2,11 +2,12 @@
 // replication, caching, retries, locking and time. It shows how many worlds find such a bug, and
 // whether the report of a failure names the wrong line:
 //
-//	go run ./internal/finding -explain=1 ./internal/bugs/services
+//	go run ./internal/finding ./internal/bugs/services
+//	go run ./internal/finding/blame
 //
 // Each file is one program. A field of its service switches the mistake on, and the comment there
-// says what the mistake is. The wrong lines are listed in culprits.txt. The programs know nothing
-// of Terrella. They are a module of their own, as a user's programs are.
+// says what the mistake is. The second command patches these switches out. The programs know nothing
+// of Terrella.
 package services
 
 import (

@@ -153,7 +153,7 @@ var rules = []rule{
 	{"internal/exact/worlds", "", "there are only tests in it"},
 	{"internal/exact/replays", "base/shell base/wholefile plan toolchain worker",
 		"it builds tests, and replays their failures"},
-	{"internal/finding", "base/shell plan toolchain worker", "it builds and measures tests"},
+	{"internal/finding", "base/shell toolchain worker", "it builds and measures tests"},
 	{"internal/finding/blame", "plan toolchain", "it builds and runs tests, and reads their failure files"},
 	{"internal/flakytable", "campaign/flaky", "it runs the command, and counts"},
 	{"internal/ci/conform", "", "there are only tests in it"},

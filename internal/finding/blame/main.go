@@ -24,7 +24,7 @@ import (
 )
 
 func main() {
-	dir := flag.String("dir", "", "keep builds and reports in this `folder`, and skip the bugs that have a result there")
+	dir := flag.String("dir", "", "keep reports in this `folder`, and skip the bugs that have one there")
 	only := flag.String("only", "", "measure the bugs whose name matches this `pattern`")
 	fixed := flag.Bool("fixed", false, "run the tests of libraries with the repaired releases")
 	flag.Parse()

@@ -42,7 +42,8 @@ func (m *module) build(work string) error {
 	if m.requires != "" {
 		// Without the replacement, another module's requirement could raise the version.
 		path, version, _ := strings.Cut(m.requires, "@")
-		m.files["go.mod"] = fmt.Appendf(m.files["go.mod"], "\nrequire %s %s\n\nreplace %[1]s => %[1]s %[2]s\n", path, version)
+		m.files["go.mod"] = fmt.Appendf(m.files["go.mod"],
+			"\nrequire %s %s\n\nreplace %[1]s => %[1]s %[2]s\n", path, version)
 	}
 	for name, text := range m.files {
 		if err := os.WriteFile(filepath.Join(m.dir, name), text, 0o666); err != nil {
@@ -64,16 +65,16 @@ func (m *module) build(work string) error {
 }
 
 // measure runs the test of a bug, unless the folder has its result. It returns the failure file, which is nil if no
-// world has failed, and how long the test took.
+// world has failed, and the CPU time of the test with the processes that it has waited for.
 func (b *bug) measure(ctx context.Context, work string) (f *plan.File, took string, err error) {
 	dir := filepath.Join(work, "results", b.name)
 	done := filepath.Join(dir, "took")
 	if _, err := os.Stat(done); err != nil {
-		began, err := b.runTest(ctx, work, dir)
+		cpu, err := b.runTest(ctx, work, dir)
 		if err != nil {
 			return nil, "", err
 		}
-		if err := os.WriteFile(done, fmt.Appendf(nil, "%.0f s", time.Since(began).Seconds()), 0o666); err != nil {
+		if err := os.WriteFile(done, fmt.Appendf(nil, "%.0f s", cpu.Seconds()), 0o666); err != nil {
 			return nil, "", err
 		}
 	}
@@ -90,22 +91,22 @@ func (b *bug) measure(ctx context.Context, work string) (f *plan.File, took stri
 	return f, string(text), err
 }
 
-// runTest leaves the test's output and its failure file in a folder. It returns when the test began.
-func (b *bug) runTest(ctx context.Context, work, dir string) (began time.Time, err error) {
+// runTest leaves the test's output and its failure file in a folder. It returns its CPU time.
+func (b *bug) runTest(ctx context.Context, work, dir string) (time.Duration, error) {
 	if err := errors.Join(os.RemoveAll(dir), os.MkdirAll(dir, 0o777)); err != nil {
-		return began, err
+		return 0, err
 	}
 	if b.module.binary == "" {
 		if err := b.module.build(work); err != nil {
-			return began, err
+			return 0, err
 		}
 	}
-	began = time.Now()
 	cmd := exec.CommandContext(ctx, b.module.binary, "-test.run="+b.test, "-sim.runs=1000", "-sim.dir="+dir)
 	cmd.Dir, cmd.Env = b.module.dir, append(os.Environ(), "GOWORK=off")
 	out, err := cmd.CombinedOutput()
 	if left, _ := os.ReadDir(dir); ctx.Err() != nil || err != nil && len(left) == 0 {
-		return began, fmt.Errorf("the test leaves no failure file: %w\n%s", errors.Join(ctx.Err(), err), out)
+		return 0, fmt.Errorf("the test leaves no failure file: %w\n%s", errors.Join(ctx.Err(), err), out)
 	}
-	return began, os.WriteFile(filepath.Join(dir, "report.txt"), out, 0o666)
+	cpu := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
+	return cpu, os.WriteFile(filepath.Join(dir, "report.txt"), out, 0o666)
 }

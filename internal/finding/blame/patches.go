@@ -70,7 +70,8 @@ func patched() (bugs []*bug, err error) {
 			s.first, s.last = s.first-nearby, s.last+nearby
 		}
 		bugs = append(bugs, &bug{
-			name: p.name, module: m, test: "^TestMistakes$/" + p.test, symptom: regexp.MustCompile(""), culprit: []span{s},
+			name: p.name, module: m, test: "^TestMistakes$/" + p.test,
+			symptom: regexp.MustCompile(""), culprit: []span{s},
 		})
 	}
 	return bugs, nil

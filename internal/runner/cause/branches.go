@@ -120,7 +120,7 @@ func (e *comparison) branches(world *pool.Outcome) (all []*branch) {
 			b = &branch{place: p, fn: fn, worlds: k.worlds, entered: k.worlds == e.pattern(entries[fn])}
 			known[k], all = b, append(all, b)
 		}
-		if b.size++; !at.Leaves {
+		if b.size++; !at.Leaves && !at.If || e.program.Points[b.point].If {
 			b.place = p
 		}
 	}
@@ -158,7 +158,7 @@ func (e *comparison) decisions(world *pool.Outcome) (first, more []*place) {
 		steps = append(steps, b)
 	}
 	slices.SortStableFunc(steps, func(a, b *branch) int {
-		return cmp.Or(cmp.Compare(b.gain, a.gain), cmp.Compare(e.share(a.place), e.share(b.place)))
+		return cmp.Or(cmp.Compare(b.gain, a.gain), cmp.Compare(e.share(a.place), e.share(b.place)), b.fails-a.fails)
 	})
 	for _, b := range steps {
 		first = append(first, b.place)

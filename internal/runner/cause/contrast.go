@@ -206,7 +206,8 @@ func (e *comparison) count() {
 	e.points = make([]place, len(e.program.Points))
 	for i := range e.points {
 		e.points[i] = place{
-			point: i, fails: reach(e.failing, i) + reach(e.alike, i), near: reach(e.near, i), others: reach(e.passing, i),
+			point: i, fails: reach(e.failing, i) + reach(e.alike, i),
+			near: reach(e.near, i), others: reach(e.passing, i),
 		}
 		for _, o := range e.failing {
 			if came(o, i) {

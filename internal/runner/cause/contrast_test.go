@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -28,6 +29,10 @@ func open(torn bool) {
 	}
 	retry()
 }
+
+func giveUp() {
+	forget()
+}
 `
 
 // watchText returns a comparison of worlds of a program with these lines.
@@ -41,46 +46,80 @@ func watchText(t *testing.T, text string) *comparison {
 	if _, _, err := e.program.Add(name, []byte(text), true); err != nil {
 		t.Fatal(err)
 	}
-	e.points = make([]place, len(e.program.Points))
-	for i := range e.points {
-		e.points[i].point = i
-	}
 	return e
 }
 
-// seen returns what a world reports that came to some lines.
-func (e *comparison) seen(lines ...int) []byte {
-	out := make([]byte, len(e.program.Points))
-	for i, p := range e.program.Points {
-		for _, line := range lines {
-			if p.Line == line && !p.If {
-				out[i]++
+// world returns a world that came to the statements in some lines, in that order.
+func (e *comparison) world(lines ...int) *pool.Outcome {
+	o := &pool.Outcome{Outcome: worker.Outcome{Seen: make([]byte, len(e.program.Points)), Failure: new(worker.Failure)}}
+	for _, line := range lines {
+		for i, p := range e.program.Points {
+			if p.Line == line && !p.If && !e.program.Points[i-1].If {
+				o.Seen[i]++
+				o.Order = append(o.Order, uint16(i))
 			}
 		}
 	}
-	return out
+	return o
 }
 
-// The place that all failing worlds come to, and no passing one, is first. What both come to is not named.
+// said returns the suspects as a report has them.
+func (e *comparison) said() (text string) {
+	e.count()
+	for _, p := range e.suspects() {
+		_, line, _ := strings.Cut(report.Line((*story.Line)(&p)), "log.go:")
+		text += line + "\n"
+	}
+	return text
+}
+
+// The branch that all failing worlds take, and no passing one, is named. What it calls is not, nor what all worlds run.
 func TestContrast(t *testing.T) {
 	e := watchText(t, watchedText)
 	for range 4 {
-		e.count(e.seen(4, 5, 7, 9), &e.fails, func(p *place) *int { return &p.fails })
-		e.count(e.seen(4, 9), &e.passes, func(p *place) *int { return &p.passes })
-		e.count(e.seen(4), &e.passes, func(p *place) *int { return &p.passes })
+		e.failing = append(e.failing, e.world(4, 5, 7, 13, 9))
+		e.near = append(e.near, e.world(4, 5, 9), e.world(4))
 	}
-	e.rank()
-	parts := e.parts()
-	if len(parts) != 1 {
-		t.Fatalf("%d places; want 1", len(parts))
-	}
-	want := "log.go:7: if torn { … giveUp()    in 4 of 4 runs that fail, and 0 of 8 that pass"
-	if got := report.Line((*story.Line)(&parts[0])); !strings.HasSuffix(got, want) {
+	want := "7: if torn { … giveUp()    in 4 of 4 runs that fail, and 0 of 8 that pass\n"
+	if got := e.said(); got != want {
 		t.Errorf("it says %s", got)
 	}
-	parts[0].Mended = "without this statement"
-	want = "log.go:7: if torn { … giveUp()    the test would pass without this statement"
-	if got := report.Line((*story.Line)(&parts[0])); !strings.HasSuffix(got, want) {
+	e.mended = []*mending{{Mutant: mutants.Mutant{Change: mutants.Skip}, place: &e.points[e.world(7).Order[0]]}}
+	want = "7: if torn { … giveUp()    the test would pass without this statement\n"
+	if got := e.said(); got != want {
+		t.Errorf("it says %s", got)
+	}
+}
+
+func TestWeakEvidenceNamesNoLine(t *testing.T) {
+	for name, n := range map[string]struct{ failWith, failWithout, passWith, passWithout int }{
+		"failing worlds do without the branch": {11, 5, 0, 16},
+		"most passing worlds take it":          {16, 0, 50, 10},
+		"there are too few worlds":             {3, 0, 1, 2},
+	} {
+		e := watchText(t, watchedText)
+		with, without := []*pool.Outcome{e.world(4, 5, 7, 9)}, []*pool.Outcome{e.world(4, 5, 9)}
+		e.failing = append(slices.Repeat(with, n.failWith), slices.Repeat(without, n.failWithout)...)
+		e.near = append(slices.Repeat(with, n.passWith), slices.Repeat(without, n.passWithout)...)
+		if got := e.said(); got != "" {
+			t.Errorf("%s, and it says %s", name, got)
+		}
+	}
+}
+
+// A statement that never ends is named in a deadlock only. Other failures stop all goroutines where they are.
+func TestStuck(t *testing.T) {
+	e := watchText(t, watchedText)
+	hung := e.world(4, 5, 9)
+	hung.Open = e.world(9).Order
+	for range 8 {
+		e.failing, e.passing = append(e.failing, hung), append(e.passing, e.world(4, 5, 9))
+	}
+	if got := e.said(); got != "" {
+		t.Errorf("it says %s", got)
+	}
+	hung.Failure.Property = "deadlock"
+	if got := e.said(); got != "9: retry()    never ends in 8 of 8 runs that fail, and 0 of 8 that pass\n" {
 		t.Errorf("it says %s", got)
 	}
 }
@@ -96,25 +135,27 @@ func TestMutantsWorthATry(t *testing.T) {
 		}
 		return strings.Join(s, "\n")
 	}
-	condition := e.seen()
+	condition := e.world()
 	for i, p := range e.program.Points {
 		if p.If {
-			condition[i+1]++ // it is true
+			condition.Seen[i+1]++ // it is true
 		}
 	}
-	e.count(condition, &e.fails, func(p *place) *int { return &p.fails })
+	e.failing = append(e.failing, condition)
+	e.count()
 	if got := tried(); got != "" {
 		t.Errorf("a condition that is always true is tried: %s", got)
 	}
 	for i, p := range e.program.Points {
 		if p.If {
-			e.points[i].passes++ // in another world it is false
+			e.points[i].near++ // in another world it is false
 		}
 	}
 	if got := tried(); got != "5 "+changes[mutants.Never] {
 		t.Errorf("tried is %s", got)
 	}
-	e.count(e.seen(7), &e.fails, func(p *place) *int { return &p.fails })
+	e.failing = append(e.failing, e.world(7))
+	e.count()
 	if got := tried(); !strings.Contains(got, "7 "+changes[mutants.Skip]) || strings.Contains(got, "9 ") {
 		t.Errorf("tried is %s", got)
 	}

@@ -25,6 +25,7 @@ var changes = map[mutants.Change]string{
 	mutants.Wake:    "if this woke all goroutines that wait",
 	mutants.Rouse:   "if the goroutines that wait were woken after this",
 	mutants.Yield:   "if this case gave way to channels that hold a value",
+	mutants.Await:   "if this call were waited for",
 	mutants.Less:    "without this operand",
 }
 
@@ -43,7 +44,7 @@ const (
 	mendFails   = 200                    // how much it weighs if a world that passes fails with a mutant
 	mendDead    = 200 * time.Millisecond // what it costs if a mutant ends its process: another has to start
 	mendSlack   = 12                     // as if so many worlds more had passed without harm
-	mendChance  = 0.5                    // failures to expect among the worlds that are tried, if only the schedule moves
+	mendChance  = 0.5                    // failures to expect in the worlds tried, if only the schedule moves
 	mendPart    = 60                     // the longest part of a condition that is quoted
 	mendTest    = 4                      // how much a point of the test weighs, which sees what the program is for
 )

@@ -74,7 +74,8 @@ func (b *builder) copyModule(m *module) (string, error) {
 		if p.Module.Path != m.Path {
 			continue
 		}
-		files := slices.Concat(p.GoFiles, p.CgoFiles, p.CFiles, p.CXXFiles, p.HFiles, p.SFiles, p.SysoFiles, p.EmbedFiles)
+		files := slices.Concat(p.GoFiles, p.CgoFiles, p.CFiles, p.CXXFiles, p.HFiles, p.SFiles,
+			p.SysoFiles, p.EmbedFiles)
 		for _, name := range files {
 			names = append(names, filepath.Join(p.Dir, name))
 		}

@@ -71,7 +71,8 @@ func newBuilder(ctx context.Context, dir string) (b *builder, err error) {
 	if err != nil {
 		return nil, err
 	}
-	list, err := b.output(slices.Concat([]string{"list", "-deps", "-test", listFields, overlay}, b.flags, []string{"."})...)
+	args := []string{"list", "-deps", "-test", listFields, overlay}
+	list, err := b.output(slices.Concat(args, b.flags, []string{"."})...)
 	b.sources = readSources(list)
 	return b, err
 }

@@ -1,24 +1,51 @@
 package watched
 
 import (
+	"errors"
 	"os/exec"
+	"slices"
 	"testing"
 )
 
-// What sim and checker import is no part of the program. Each failure of a module with only tests
-// would start a build in vain otherwise: the go command replaces no file of the module cache.
+// What sim and checker import is no part of the program.
 func TestSimulatorIsNotWatched(t *testing.T) {
 	const module = "github.com/terrella-go/terrella/"
-	list, err := exec.Command("go", "list", "-deps", "-json=Dir,ImportPath,GoFiles,Module",
+	list, err := exec.Command("go", "list", "-deps", listFields,
 		module+"sim", module+"checker", module+"internal/bugs/concurrency").Output()
 	if err != nil {
 		t.Fatal(err)
 	}
-	own, others, _ := programs(list)
-	if len(own) != 1 {
-		t.Errorf("%d packages of the module are watched; want the one with planted bugs", len(own))
+	s := readSources(list)
+	if len(s.own) != 1 {
+		t.Errorf("%d packages of the module are watched; want the one with planted bugs", len(s.own))
 	}
-	for _, p := range others {
+	for _, p := range s.others {
 		t.Errorf("%s is watched; add its module to source.Simulator", p.ImportPath)
+	}
+}
+
+// A large package is watched only if the failing world is known to run it.
+func TestChoose(t *testing.T) {
+	sizes := map[string]int{
+		"ran": maxRan - 1, "earlier": 2 * maxGuessed, "ran/part": 10, "small": 10, "large": 2 * maxGuessed, "far": 10,
+	}
+	s := &sources{imported: map[string]bool{"small": true, "large": true}}
+	for _, path := range []string{"earlier", "ran", "ran/part", "small", "large", "far"} {
+		s.others = append(s.others, &listed{ImportPath: path, Module: &module{Path: path[:3]}})
+	}
+	_, others := s.choose([]string{"ran", "earlier"}, func(p *listed) int { return sizes[p.ImportPath] })
+	var got []string
+	for _, p := range others {
+		got = append(got, p.ImportPath)
+	}
+	if want := []string{"ran", "ran/part", "small"}; !slices.Equal(got, want) {
+		t.Errorf("%q are watched; want %q", got, want)
+	}
+}
+
+func TestBrief(t *testing.T) {
+	got := Brief(errors.New("go test: exit status 1\n# example.com/a\na.go:3: undefined: b\na.go:4: more\n"))
+	if want := "go test: exit status 1: a.go:3: undefined: b"; got != want {
+		t.Errorf("it says %q; want %q", got, want)
 	}
 }

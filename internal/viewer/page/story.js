@@ -7,7 +7,7 @@ import { labels } from "./layout.js";
 /**
  * @typedef {{kind: string, at: number, until?: number, node?: string, also?: string[], peer?: string, peers?: string[], text: string, label?: string, result?: string, place?: string, wrong?: boolean, file?: string, nodes?: string[], first: number, last: number, between?: number}} StoryEvent
  * @typedef {{name: string, client?: boolean, up?: [number, number][], writes?: {file: string, at: number, bytes: number, state: string, event: number}[]}} Machine
- * @typedef {{where: string, code: string, fail: [number, number], pass: [number, number], mended?: string}} Line
+ * @typedef {{where: string, code: string, fail: [number, number], pass: [number, number], mended?: string, stuck?: boolean}} Line
  * @typedef {{test?: string, seed?: string, again?: string, headline: string, events: StoryEvent[], machines?: Machine[], lines?: Line[], odds?: {without?: string, fails: number, of: number}[], steps?: number, marks?: number[][], span?: number, count?: number}} Story
  */
 
@@ -85,7 +85,7 @@ export class StoryView {
     const head = el("div", { class: "headline" }, el("h1", {}, s.headline));
     if (line) {
       head.append(el("p", { class: "culprit" }, el("b", {}, line.where), el("code", {}, middle(line.code.replace(/\s+/g, " "), 90)),
-        el("span", {}, line.mended ? `the test would pass ${line.mended}` : `in ${line.fail[0]} of ${line.fail[1]} runs that fail, and ${line.pass[0]} of ${line.pass[1]} that pass`)));
+        el("span", {}, line.mended ? `the test would pass ${line.mended}` : `${line.stuck ? "never ends " : ""}in ${line.fail[0]} of ${line.fail[1]} runs that fail, and ${line.pass[0]} of ${line.pass[1]} that pass`)));
     }
     const facts = [s.test, s.seed && "seed " + s.seed, s.count && formatCount(s.count) + " events", s.span && shown(s.span, 3)].filter(Boolean).join(" · ");
     const side = el("div", { class: "meta" });
