@@ -2,7 +2,7 @@ package worlds
 
 import (
 	"context"
-	"math/rand/v2"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -17,11 +17,14 @@ func TestWorld(t *testing.T) {
 		var open atomic.Int32
 		dial := func(context.Context) (any, error) { open.Add(1); return 1, nil }
 		pool := puddle.NewPool(dial, func(any) { open.Add(-1) }, 10)
-		time.AfterFunc(rand.N(300*time.Millisecond), pool.Close)
+		closePool := sync.OnceFunc(pool.Close)
 		together(1, 5, func() {
-			nap(30)
+			if nap(30); oneIn(10) {
+				closePool()
+			}
 			pool.CreateResource(context.Background())
 		})
+		closePool()
 		if time.Sleep(time.Second); open.Load() > 0 {
 			w.Fatalf("%d connections stay open", open.Load())
 		}

@@ -12,7 +12,7 @@ import (
 
 // Each version of a value is loaded by one call at a time.
 func TestWorld(t *testing.T) {
-	inWorlds(t, func(w *sim.World) {
+	sim.Config{ExactTime: true}.Test(t, func(w *sim.World) {
 		var g singleflight.Group
 		var mu sync.Mutex
 		var changed time.Time
