@@ -99,7 +99,9 @@ func (e *comparison) says(m *mending) string {
 func (e *comparison) menders(failing []*pool.Outcome) (found []*mending, lucky bool, left int64) {
 	budget := e.inquiry.Budget.Nanoseconds() / mendShare
 	found, left = e.try(e.mutants(), failing[0], budget/2, func(m *mending, o *pool.Outcome) bool {
-		m.moved, m.odd, m.lost = e.harm(o, failing[0], 1), e.odd(o), lost(o, failing[0])
+		m.odd = e.odd(m, o)
+		e.overlook(m, o, failing[0])
+		m.moved, m.lost = e.harm(o, failing[0], 1), lost(o, failing[0])
 		return mends(o, failing[0]) && does(m, 1) <= mendMost
 	})
 	left = max(left, 0) + budget/2
@@ -129,6 +131,7 @@ func (e *comparison) harmless(found []*mending, passing []*pool.Outcome, left in
 		worlds++
 		answered += world.Answered
 		found, left = e.try(found, world, left, func(m *mending, o *pool.Outcome) bool {
+			e.overlook(m, o, world)
 			m.harm += e.harm(o, world, mendTest)
 			m.answered += o.Answered
 			if o.Schedule == world.Schedule {
@@ -241,11 +244,26 @@ func (e *comparison) mutants() []*mending {
 	return append(syncs, list...)
 }
 
+// overlook makes a mutant's world look like the program's in dependencies, unless the mutant is in one. A large
+// library takes other paths in each schedule, which says nothing about a change of the code that calls it.
+func (e *comparison) overlook(m *mending, mutant, program *pool.Outcome) {
+	if e.program.Points[m.Point].Library {
+		return
+	}
+	for i := range min(len(mutant.Seen), len(program.Seen)) {
+		if e.program.Points[i].Library {
+			mutant.Seen[i] = program.Seen[i]
+		}
+	}
+}
+
 // odd counts the points that a world comes to, and none that passes.
-func (e *comparison) odd(o *pool.Outcome) int {
+func (e *comparison) odd(m *mending, o *pool.Outcome) int {
 	n := 0
 	for i, times := range o.Seen {
-		if times > 0 && e.program.Points[i].Part == "" && e.points[i].others == 0 && len(e.passing) > 0 {
+		p := &e.program.Points[i]
+		counts := p.Part == "" && (!p.Library || e.program.Points[m.Point].Library) // see overlook
+		if times > 0 && counts && e.points[i].others == 0 && len(e.passing) > 0 {
 			n++
 		}
 	}

@@ -79,6 +79,7 @@ func newBuilder(ctx context.Context, dir string) (b *builder, err error) {
 
 func ownToolchain() (*toolchain.Toolchain, error) {
 	if source.Library() {
+		//lint:ignore SA1019 This copy of Terrella is a part of that GOROOT.
 		return toolchain.At(runtime.GOROOT()), nil
 	}
 	return toolchain.In(options.Home)
