@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"flag"
 	"fmt"
 	"os"
 	"os/signal"
@@ -50,13 +51,13 @@ func (r *Runner) announce(f *failure) (stop func()) {
 				return
 			case s := <-signals:
 				r.interrupt.Store(&s)
-				reexec.Notify("sim: interrupted; the best result so far is kept\n")
+				tellNow("sim: interrupted; the best result so far is kept\n")
 				return
 			case <-next:
 				if text == "" {
 					text = fmt.Sprintf("sim: %s: %s\n", r.t.Name(), *r.stage.text.Load())
 				}
-				reexec.Notify(text)
+				tellNow(text)
 				text = ""
 			}
 		}
@@ -65,6 +66,20 @@ func (r *Runner) announce(f *failure) (stop func()) {
 		close(ended)
 		wait.Wait()
 	}
+}
+
+// tellNow prints a text at once. Under go test -json the test's own output comes at once, and in its place.
+func tellNow(text string) {
+	if printsJSON() {
+		fmt.Fprint(os.Stderr, text)
+	} else {
+		reexec.Notify(text)
+	}
+}
+
+func printsJSON() bool {
+	f := flag.Lookup("test.v")
+	return f != nil && f.Value.String() == "test2json"
 }
 
 // endIfInterrupted prints a report and ends the process, if a signal has asked for that.

@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"flag"
 	"fmt"
 	"path/filepath"
 	"strconv"
@@ -172,8 +171,7 @@ func (r *Runner) noteFile(name string) {
 }
 
 func (r *Runner) attribute(key, value string) {
-	f := flag.Lookup("test.v")
-	if f != nil && f.Value.String() == "test2json" && outside.Line(value) == value {
+	if printsJSON() && outside.Line(value) == value {
 		r.t.Attr(key, value)
 	}
 }
