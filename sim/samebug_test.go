@@ -100,6 +100,31 @@ func TestFailureOnExt4IsNotBlamedOnTheDisk(t *testing.T) {
 	}
 }
 
+// The program has two bugs with one symptom. That of the strict disk needs fewer faults, and the other has occurred.
+func TestMinimizingDoesNotSlipToAStrictDisk(t *testing.T) {
+	report, f := minimizedIn(t, func(w *sim.World) {
+		n := w.Node("a", func(_ context.Context, n *sim.Node) error {
+			switch n.Incarnation() {
+			case 0:
+				f, _ := os.Create("saved")
+				f.WriteString("all")
+				f.Sync()
+			case 2:
+				os.Remove("saved")
+			}
+			select {}
+		})
+		w.Inject(sim.Plan{"crash a at 1s for 1s", "kill a at 3s for 1s"})
+		w.Run(5 * time.Second)
+		if text, _ := disk.ReadFile(n.Disk(), "saved"); string(text) != "all" {
+			w.Error("the file is lost")
+		}
+	})
+	if len(*f.Plan.Faults) < 2 || strings.Contains(report, "stricter") {
+		t.Errorf("the failure has become another:\n%s", report)
+	}
+}
+
 func TestInterruptKeepsTheBestResult(t *testing.T) {
 	if os.Getenv("TERRELLA_ROLE") != "" {
 		// The worlds of this search never end by themselves, once a fault is gone.

@@ -97,6 +97,10 @@ func (f *failure) doubts() (text string) {
 	for _, note := range f.notes {
 		text += "\n" + note + "\n"
 	}
+	if f.strict > 0 {
+		text += fmt.Sprintf("\nThe failure needs a disk that is stricter than ext4, as POSIX allows: "+
+			"%d of %d such worlds fail, and none with ext4.\n", f.strict, ext4Runs)
+	}
 	if f.repeats && f.mismatch != "" {
 		text += "\nThe failure file was replayed, and is not the same run: " + f.mismatch + ".\n"
 	}

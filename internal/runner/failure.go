@@ -37,6 +37,7 @@ type failure struct {
 	run         *trace.Run       // the events of the smallest; nil if it was not recorded
 	story       *story.Story     // what they tell; it may be nil
 
+	strict    int    // see needsStrictDisk
 	noSuspect string // why there are no parts
 
 	rarity   []plan.Rate
@@ -83,7 +84,6 @@ func (r *Runner) investigate(o *pool.Outcome, worlds int) *failure {
 		q := s.inquiry(f)
 		if !r.brief && (f.finished || len(f.smallest.Case.Faults) <= cause.MaxFaults) {
 			f.weight = q.Weigh()
-			s.noteStrictDisk(f)
 		}
 		f.rarity = append(f.rarity, q.Measure(f.replayed, f.weight)...)
 		s.Wait()

@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -41,11 +40,15 @@ func disksMatter(c plan.Case) bool { return slices.ContainsFunc(c.Faults, faults
 // A failure needs a strict disk if none of ext4Runs worlds fails with ext4, and at least strictFails do without.
 const ext4Runs, strictFails = 24, 6
 
-// noteStrictDisk adds a note to a minimized failure that does not occur with ext4.
-func (s *search) noteStrictDisk(f *failure) {
-	c := f.smallest.Case
-	if s.ext4 || !disksMatter(c) || len(f.weight.Odds) == 0 { // a world is too long to weigh
-		return
+// maxDiskSteps limits what it costs to find that out.
+const maxDiskSteps = 5_000_000
+
+// needsStrictDisk returns how many of ext4Runs worlds like a failure fail too, if that needs a disk that is stricter
+// than ext4. Otherwise it returns 0.
+func (s *search) needsStrictDisk(o *pool.Outcome) (fails int) {
+	c := o.Case
+	if !disksMatter(c) || s.runner.brief || 2*ext4Runs*o.Size() > maxDiskSteps {
+		return 0
 	}
 	var strict, ext4 []pool.Task
 	for i := range uint64(ext4Runs) {
@@ -56,17 +59,16 @@ func (s *search) noteStrictDisk(f *failure) {
 	}
 	for o := range s.run(ext4) {
 		if o.Failure != nil || s.runner.late() {
-			return
+			return 0
 		}
 	}
-	fails := 0
 	for o := range s.run(strict) {
 		if s.same(o.Failure) {
 			fails++
 		}
 	}
-	if fails >= strictFails {
-		f.notes = append(f.notes, fmt.Sprintf("The failure needs a disk that is stricter than ext4, as POSIX allows: "+
-			"%d of %d such worlds fail, and none with ext4.", fails, ext4Runs))
+	if fails < strictFails {
+		return 0
 	}
+	return fails
 }

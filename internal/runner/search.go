@@ -75,7 +75,7 @@ type search struct {
 	runner *Runner
 	want   *worker.Failure
 	within bool
-	ext4   bool // the failure occurs with ext4, so all cases are tried with it
+	ext4   bool // all cases are tried with ext4
 	alone  bool // no other process ran worlds beside the last one
 	// broken says that a failure did not occur in a second run.
 	broken atomic.Bool
@@ -174,9 +174,19 @@ func (s *search) minimize(f *failure, start plan.Case) {
 	}
 	s.within = true
 	s.within = fails(start) // unless a file, written by hand, is more than a storm to begin with
-	if s.ext4 = disksMatter(start); s.ext4 {
-		s.ext4 = fails(start)
+	s.shrink(f, start)
+	if f.strict = s.needsStrictDisk(f.smallest); f.strict == 0 {
+		return
 	}
+	if s.ext4 = true; fails(start) { // the first failure does not need one, so the search has slipped to another bug
+		f.smallest, f.strict = f.first, 0
+		s.shrink(f, start)
+	}
+	s.ext4 = false
+}
+
+// shrink runs one search.
+func (s *search) shrink(f *failure, start plan.Case) {
 	s.Then = s.repeat
 	defer func() { s.Then = nil }()
 	for {
@@ -184,13 +194,10 @@ func (s *search) minimize(f *failure, start plan.Case) {
 		best, finished := f.search.Run(start)
 		s.Wait()
 		best.Until = 0
-		o := s.runner.do(pool.Task{Case: best, How: pool.How{Within: s.within}})
-		if s.ext4 { // the plan names ext4 only if that makes a difference
-			named := s.runner.do(pool.Task{Case: onExt4(best), How: pool.How{Within: s.within}})
-			if !s.same(o.Failure) || s.same(named.Failure) && named.Failure.Message != o.Failure.Message {
-				o = named
-			}
+		if s.ext4 {
+			best = onExt4(best)
 		}
+		o := s.runner.do(pool.Task{Case: best, How: pool.How{Within: s.within}})
 		switch {
 		case !s.broken.Load() && s.same(o.Failure):
 			f.smallest, f.finished, f.late = o, finished, s.runner.late()
