@@ -25,7 +25,8 @@ func sameWords(a, b string) bool {
 		return true
 	}
 	cause := func(text string) string { return text[strings.LastIndex(text, ": ")+1:] }
-	return pool.Alike(a, b) && pool.Alike(cause(a), cause(b))
+	one, other := cause(a), cause(b)
+	return pool.Alike(a, b) && (pool.Alike(one, other) || strings.Contains(one, other) || strings.Contains(other, one))
 }
 
 // onExt4 returns a case in which all disks have ext4.
