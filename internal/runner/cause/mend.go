@@ -63,6 +63,8 @@ type mending struct {
 	answered int
 }
 
+func (m *mending) syncs() bool { return m.Change == mutants.Sync || m.Change == mutants.SyncAll }
+
 // mend looks for small changes of the program that make the failure go away, and do little harm in
 // worlds that pass.
 func (e *comparison) mend() {
@@ -113,7 +115,10 @@ func (e *comparison) menders(failing []*pool.Outcome) (found []*mending, lucky b
 	for _, world := range slices.Concat(failing[1:], alike, escaped) {
 		if e.price(found, world) <= left-budget/4 { // that is for worlds that pass
 			tried++
-			found, left = e.try(found, world, left, func(_ *mending, o *pool.Outcome) bool { return mends(o, world) })
+			found, left = e.try(found, world, left, func(m *mending, o *pool.Outcome) bool {
+				// A sync breaks nothing. Another failure is another bug, which this one has hidden.
+				return mends(o, world) || m.syncs() && o.Failure != nil && !pool.SameFailure(e.inquiry.First.Failure, o.Failure)
+			})
 		}
 	}
 	lucky = tried < mendFewest || float64(tried*len(e.failing)) < mendChance*float64(len(e.failing)+len(e.escaped))
@@ -148,7 +153,7 @@ func (e *comparison) harmless(found []*mending, passing []*pool.Outcome, left in
 
 // does weighs all that a mutant changes, after so many worlds that pass.
 func does(m *mending, worlds int) int {
-	if m.Change == mutants.Sync || m.Change == mutants.SyncAll {
+	if m.syncs() {
 		return m.harm // it leaves the program as it is, and changes only the disk
 	}
 	// What still leads the program to places that no good world comes to mends a symptom.
