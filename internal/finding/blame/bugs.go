@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -68,9 +69,12 @@ func released(fixed bool) (bugs []*bug, err error) {
 			m.requires = f[1] + "@" + f[3]
 		}
 		for _, name := range []string{"common_test.go", m.name + "_test.go"} {
-			if m.files[name], err = os.ReadFile(filepath.Join(testdata, name)); err != nil {
+			text, err := os.ReadFile(filepath.Join(testdata, name))
+			if err != nil {
 				return nil, err
 			}
+			// Each test compiles only in a module of its own, with its library.
+			m.files[name] = bytes.TrimPrefix(text, []byte("//go:build ignore\n\n"))
 		}
 		b := &bug{name: m.name, module: m, test: "^TestWorld$"}
 		if b.symptom, err = regexp.Compile(f[5]); err != nil {
