@@ -44,10 +44,10 @@ func (n *Network) LinkStats(from, to string) (LinkStats, error) {
 	n.lock()
 	defer n.unlock()
 	l, err := n.linkNamed(from, to)
-	if err != nil {
+	if err != nil || l.stats == nil {
 		return LinkStats{}, err
 	}
-	s := l.stats
+	s := *l.stats
 	s.InFlight = l.inFlight()
 	return s, nil
 }
@@ -71,7 +71,9 @@ func (n *Network) Unblock(from, to string) error { return n.Uncut(Direction{from
 //
 // Deprecated: Call the function that [Network.Cut] returns.
 func (n *Network) Uncut(cuts ...Direction) error {
-	_, err := n.begin(cuts, func(_ uint64, f *linkFaults) { clear(f.cuts) })
+	_, err := n.alter(cuts, func(l *link) {
+		l.faults = slices.DeleteFunc(l.faults, func(f *linkFault) bool { return f.cuts })
+	})
 	return err
 }
 
@@ -79,8 +81,12 @@ func (n *Network) Uncut(cuts ...Direction) error {
 //
 // Deprecated: Call the function that [Network.Clog] returns.
 func (n *Network) Unclog(from, to string) error {
-	_, err := n.begin([]Direction{{from, to}}, func(_ uint64, f *linkFaults) { clear(f.clogs) })
+	_, err := n.alter([]Direction{{from, to}}, (*link).unclog)
 	return err
+}
+
+func (l *link) unclog() {
+	l.faults = slices.DeleteFunc(l.faults, func(f *linkFault) bool { return f.clogs })
 }
 
 // ClogAll holds back the packets between all different hosts, until [Network.Unclog] or
@@ -99,9 +105,9 @@ func (n *Network) SlowAll(factor float64) error {
 	if _, err := n.Slow(nil, factor); err != nil {
 		return err
 	}
-	_, err := n.begin(n.allDirections(), func(id uint64, f *linkFaults) {
-		clear(f.factors)
-		f.factors[id] = factor
+	_, err := n.alter(n.allDirections(), func(l *link) {
+		l.faults = slices.DeleteFunc(l.faults, func(f *linkFault) bool { return f.factor != 0 })
+		l.faults = append(l.faults, &linkFault{factor: factor})
 	})
 	return err
 }
@@ -154,16 +160,15 @@ type swizzleStep struct {
 }
 
 func (s *swizzleStep) due(n *Network) {
-	n.lastFault++
 	for _, other := range n.hosts {
 		if other == s.host {
 			continue
 		}
 		for _, l := range []*link{n.linkBetween(s.host, other), n.linkBetween(other, s.host)} {
-			if f := l.ownFaults(); s.clogs {
-				f.clogs[n.lastFault] = true
+			if s.clogs {
+				l.faults = append(l.faults, &linkFault{clogs: true})
 			} else {
-				clear(f.clogs)
+				l.unclog()
 			}
 			n.applyFaults(l, false)
 		}

@@ -2,34 +2,28 @@ package simnet
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
-// linkFaults are the faults in force on one link, by number. Later faults have higher ones.
-type linkFaults struct {
-	cuts, clogs map[uint64]bool
-	factors     map[uint64]float64
-	changes     map[uint64]func(*Link)
+// A linkFault is one call of Cut, Clog, Slow or Change, and has one field set. All its links share it: a fault may
+// strike the square of the number of hosts.
+type linkFault struct {
+	cuts, clogs bool
+	factor      float64
+	change      func(*Link)
 }
 
-// ownFaults returns the faults of a link, to be changed.
-func (l *link) ownFaults() *linkFaults {
-	if l.faults == nil {
-		l.faults = &linkFaults{make(map[uint64]bool), make(map[uint64]bool),
-			make(map[uint64]float64), make(map[uint64]func(*Link))}
-	}
-	return l.faults
-}
+// delays reports whether packets may be late because of the fault.
+func (f *linkFault) delays() bool { return f.factor != 0 || f.change != nil }
 
 // Cut loses all packets in the given directions, also those under way, until end is called. An
 // unknown host is an error here and in the other methods that begin faults. Faults may overlap and
 // end in any order; calling end again does nothing. When a fault ends, the packets that it has
 // slowed down go on at the speed that the link has without it.
 func (n *Network) Cut(where []Direction) (end func(), err error) {
-	return n.begin(where, func(id uint64, f *linkFaults) { f.cuts[id] = true })
+	return n.begin(where, &linkFault{cuts: true})
 }
 
 // Block cuts the way from one host to another, in that direction only.
@@ -40,7 +34,7 @@ func (n *Network) Block(from, to string) (end func(), err error) {
 // Clog holds back all packets in the given directions until end is called. Then they all arrive at
 // once.
 func (n *Network) Clog(where []Direction) (end func(), err error) {
-	return n.begin(where, func(id uint64, f *linkFaults) { f.clogs[id] = true })
+	return n.begin(where, &linkFault{clogs: true})
 }
 
 // Slow multiplies the latencies in the given directions by a factor until end is called. If several
@@ -51,7 +45,7 @@ func (n *Network) Slow(where []Direction, factor float64) (end func(), err error
 		const want = "want more than 0 and at most a million"
 		return nil, fmt.Errorf("simnet: slow: the factor is %v; %s", factor, want)
 	}
-	return n.begin(where, func(id uint64, f *linkFaults) { f.factors[id] = factor })
+	return n.begin(where, &linkFault{factor: factor})
 }
 
 const maxFactor = 1e6
@@ -71,41 +65,44 @@ func (n *Network) Change(where []Direction, change func(*Link)) (end func(), err
 			return nil, fmt.Errorf("simnet: change of link %s->%s: %w", d.From, d.To, err)
 		}
 	}
-	return n.begin(where, func(id uint64, f *linkFaults) { f.changes[id] = change })
+	return n.begin(where, &linkFault{change: change})
 }
 
-// begin begins a fault. If a host is unknown there is no fault.
-func (n *Network) begin(where []Direction, add func(uint64, *linkFaults)) (end func(), err error) {
+// alter changes the faults of links, and returns these. If a host is unknown it changes none.
+func (n *Network) alter(where []Direction, change func(*link)) (links []*link, err error) {
 	n.lock()
 	defer n.unlock()
-	links := make([]*link, len(where))
+	links = make([]*link, len(where))
 	for i, d := range where {
 		if links[i], err = n.linkNamed(d.From, d.To); err != nil {
 			return nil, err
 		}
 	}
-	n.lastFault++
-	id := n.lastFault
 	for _, l := range links {
-		add(id, l.ownFaults())
+		change(l)
 		n.applyFaults(l, false)
+	}
+	return links, nil
+}
+
+// begin begins a fault.
+func (n *Network) begin(where []Direction, f *linkFault) (end func(), err error) {
+	links, err := n.alter(where, func(l *link) {
+		if !slices.Contains(l.faults, f) {
+			l.faults = append(l.faults, f)
+		}
+	})
+	if err != nil {
+		return nil, err
 	}
 	return func() {
 		n.lock()
 		defer n.unlock()
 		for _, l := range links {
-			f := l.faults
-			if f == nil {
-				continue // Heal has ended it
+			if i := slices.Index(l.faults, f); i >= 0 && !(f.cuts && n.keeps()) { // else Heal has ended it, or it stays
+				l.faults = slices.Delete(l.faults, i, i+1)
+				n.applyFaults(l, f.delays())
 			}
-			if f.cuts[id] && !n.keeps() {
-				delete(f.cuts, id)
-			}
-			slowed := f.factors[id] != 0 || f.changes[id] != nil
-			delete(f.clogs, id)
-			delete(f.factors, id)
-			delete(f.changes, id)
-			n.applyFaults(l, slowed)
 		}
 	}, nil
 }
@@ -113,16 +110,16 @@ func (n *Network) begin(where []Direction, add func(uint64, *linkFaults)) (end f
 // applyFaults makes a link behave as the faults in force say. Relieved tells that one has ended
 // which may have made packets late.
 func (n *Network) applyFaults(l *link, relieved bool) {
-	f, bandwidth := l.faults, l.Bandwidth
-	spared := n.spares(l)
-	n.turn(l, "block", &l.cut, len(f.cuts) > 0 && (!spared || n.keep != nil))
-	n.turn(l, "clog", &l.clog, len(f.clogs) > 0 && !spared)
-	factor := 1.0
-	if !spared && len(f.factors) > 0 {
-		for _, id := range slices.Sorted(maps.Keys(f.factors)) {
-			factor = min(factor*f.factors[id], maxFactor)
+	bandwidth, spared := l.Bandwidth, n.spares(l)
+	cut, clogged, factor := false, false, 1.0
+	for _, f := range l.faults {
+		cut, clogged = cut || f.cuts, clogged || f.clogs
+		if f.factor != 0 && !spared {
+			factor = min(factor*f.factor, maxFactor)
 		}
 	}
+	n.turn(l, "block", &l.cut, cut && (!spared || n.keep != nil))
+	n.turn(l, "clog", &l.clog, clogged && !spared)
 	if l.factor != factor {
 		n.turn(l, "slow", &l.slow, false)
 		n.turn(l, "slow", &l.slow, factor != 1)
@@ -145,12 +142,17 @@ func (n *Network) applyFaults(l *link, relieved bool) {
 }
 
 // changed returns a link as SetLink or SetLinks has set it, with the changes in force.
-func (n *Network) changed(l *link) Link {
+func (n *Network) changed(l *link) *Link {
 	to := l.base
-	if f := l.faults; f != nil && len(f.changes) > 0 && !n.spares(l) {
-		for _, id := range slices.Sorted(maps.Keys(f.changes)) {
-			f.changes[id](&to)
+	for _, f := range l.faults {
+		if f.change == nil || n.spares(l) {
+			continue
 		}
+		if to == l.base {
+			own := *to
+			to = &own
+		}
+		f.change(to)
 	}
 	return to
 }

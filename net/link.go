@@ -142,13 +142,13 @@ func (l *Link) down(at time.Duration) bool {
 
 // link is the state of one direction between two hosts.
 type link struct {
-	Link          // as the faults in force make it
-	base     Link // as SetLink or SetLinks has set it
+	*Link          // as the faults in force make it; links share these two, so neither is ever changed
+	base     *Link // as SetLink or SetLinks has set it
 	from, to *Host
 	key      prng.Key
-	uniform  bool        // see Link.uniform
-	perfect  bool        // packets pass untouched and at once, worth a short cut
-	faults   *linkFaults // nil for none
+	uniform  bool         // see Link.uniform
+	perfect  bool         // packets pass untouched and at once, worth a short cut
+	faults   []*linkFault // in force, the oldest first
 	cut      condition
 	clog     condition
 	slow     condition
@@ -157,7 +157,7 @@ type link struct {
 	busy     time.Duration // until when its bandwidth is taken
 	latest   time.Duration // no packet under way arrives after this
 	burst    bool          // losing a run of packets
-	stats    LinkStats
+	stats    *LinkStats    // nil until a packet is sent
 }
 
 // linkBetween returns the link from one host to another, making it on first use.
@@ -166,9 +166,9 @@ func (n *Network) linkBetween(from, to *Host) *link {
 	l := n.links[id]
 	if l == nil {
 		key := n.key.Name("link").Name(from.name).Name(to.name)
-		l = &link{from: from, to: to, key: key, factor: 1}
-		if from != to {
-			l.base = n.usual
+		l = &link{from: from, to: to, key: key, factor: 1, base: n.usual}
+		if from == to {
+			l.base = new(Link)
 		}
 		l.set(l.base)
 		n.links[id] = l
@@ -176,7 +176,7 @@ func (n *Network) linkBetween(from, to *Host) *link {
 	return l
 }
 
-func (l *link) set(to Link) {
+func (l *link) set(to *Link) {
 	l.Link = to
 	l.burst = l.burst && to.LossRun > 1 && to.Loss > 0
 	l.uniform = to.uniform()
@@ -197,7 +197,7 @@ func (n *Network) SetLink(from, to string, l Link) error {
 	if err := l.validate(); err != nil {
 		return fmt.Errorf("simnet: link from %s to %s: %w", from, to, err)
 	}
-	k.base = l
+	k.base = &l
 	k.set(n.changed(k))
 	n.pathsChanged()
 	return nil
@@ -211,10 +211,10 @@ func (n *Network) SetLinks(l Link) error {
 	}
 	n.lock()
 	defer n.unlock()
-	n.usual = l
+	n.usual = &l
 	for _, k := range n.sortedLinks() {
 		if k.from != k.to {
-			k.base = l
+			k.base = &l
 			k.set(n.changed(k))
 		}
 	}
@@ -230,7 +230,7 @@ func (n *Network) Link(from, to string) (Link, error) {
 	if err != nil {
 		return Link{}, err
 	}
-	return k.base, nil
+	return *k.base, nil
 }
 
 // sortedLinks returns the links that were used, ordered by the names of their hosts.

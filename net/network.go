@@ -56,13 +56,13 @@ type Network struct {
 	aliases map[string][]*Host // further names
 	byAddr  map[netip.Addr]*Host
 
-	usual      Link // between hosts without a link of their own
-	links      map[[2]int]*link
-	dns        DNS
-	dnsFaults  []*float64     // further ratios of look-ups that fail
-	partition  *partition     // nil if none is in force
-	spared     map[*Host]bool // see HealAmong
-	lastFault  uint64         // of the numbers of faults
+	usual     *Link // between hosts without a link of their own
+	links     map[[2]int]*link
+	dns       DNS
+	dnsFaults []*float64     // further ratios of look-ups that fail
+	partition *partition     // nil if none is in force
+	spared    map[*Host]bool // see HealAmong
+
 	agenda     agenda
 	ready      []*packet  // arrive at once, when the caller is done
 	untimed    []*tcpConn // have sent since the network was locked
@@ -116,7 +116,7 @@ func New(c Config) (*Network, error) {
 		start:  kernel.WorldTime(),
 		byName: make(map[string]*Host),
 		byAddr: make(map[netip.Addr]*Host),
-		usual:  c.Link,
+		usual:  &c.Link,
 		links:  make(map[[2]int]*link),
 
 		forPackets: alarm{never, time.NewTimer(never)},

@@ -143,7 +143,7 @@ func (n *Network) recordSend(p *packet) {
 
 func (n *Network) recordDelivery(p *packet) {
 	l := p.flow.link
-	l.stats.Delivered.add(p.size)
+	l.counts().Delivered.add(p.size)
 	if n.log == nil || !p.recorded() {
 		return
 	}
@@ -156,7 +156,7 @@ func (n *Network) recordDelivery(p *packet) {
 // one.
 func (n *Network) lose(p *packet, where *Host, why Reason, fault uint64) {
 	l := p.flow.link
-	l.stats.Lost[why].add(p.size)
+	l.counts().Lost[why].add(p.size)
 	if n.log != nil {
 		cause := fault
 		if cause == trace.None {

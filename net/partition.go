@@ -2,6 +2,7 @@ package simnet
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/trace"
@@ -78,21 +79,12 @@ func (n *Network) Heal() {
 		n.endPartition()
 	}
 	for _, l := range n.sortedLinks() {
-		f := l.faults
-		if f == nil {
+		if len(l.faults) == 0 {
 			continue
 		}
-		if len(f.cuts) == 0 || !n.keeps() {
-			clear(f.cuts)
-		}
-		slowed := len(f.factors)+len(f.changes) > 0
-		clear(f.clogs)
-		clear(f.factors)
-		clear(f.changes)
+		slowed := slices.ContainsFunc(l.faults, (*linkFault).delays)
+		l.faults = slices.DeleteFunc(l.faults, func(f *linkFault) bool { return !f.cuts || !n.keeps() })
 		n.applyFaults(l, slowed)
-		if len(f.cuts) == 0 {
-			l.faults = nil
-		}
 	}
 	n.pathsChanged()
 }
@@ -115,8 +107,8 @@ func (n *Network) HealAmong(hosts []string) error {
 		if why, _ := n.cutOff(l); why == LostToCut && n.spares(l) {
 			n.keeps()
 		}
-		if l.faults != nil {
-			n.applyFaults(l, n.spares(l) && len(l.faults.factors)+len(l.faults.changes) > 0)
+		if len(l.faults) > 0 {
+			n.applyFaults(l, n.spares(l) && slices.ContainsFunc(l.faults, (*linkFault).delays))
 		}
 	}
 	n.pathsChanged()

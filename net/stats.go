@@ -71,6 +71,9 @@ func (n *Network) Stats() LinkStats {
 	defer n.unlock()
 	var s LinkStats
 	for _, l := range n.links { // sums do not depend on the order
+		if l.stats == nil {
+			continue
+		}
 		s.Sent.plus(l.stats.Sent)
 		s.Duplicated.plus(l.stats.Duplicated)
 		s.Delivered.plus(l.stats.Delivered)
@@ -87,16 +90,24 @@ func (n *Network) packetsSent() map[string]int64 {
 	defer n.unlock()
 	sent := make(map[string]int64)
 	for _, l := range n.links { // sums do not depend on the order
-		if l.from != l.to {
+		if l.from != l.to && l.stats != nil {
 			sent[l.from.name] += int64(l.stats.Sent.Packets)
 		}
 	}
 	return sent
 }
 
+// counts returns the statistics of a link, to be changed. Most links of a large network never carry a packet.
+func (l *link) counts() *LinkStats {
+	if l.stats == nil {
+		l.stats = new(LinkStats)
+	}
+	return l.stats
+}
+
 // inFlight follows from the other counts. A test compares it with the packets under way.
 func (l *link) inFlight() Count {
-	c := l.stats.Sent
+	c := l.counts().Sent
 	c.plus(l.stats.Duplicated)
 	lost := l.stats.LostTotal()
 	c.Packets -= l.stats.Delivered.Packets + lost.Packets

@@ -15,6 +15,7 @@ type Log struct {
 	stamp  func(*Event)
 	keep   int
 	ring   []Event // up to keep events; older ones are overwritten
+	latest Event   // what stamp gets; a local variable would be allocated
 	number uint64
 	hash   uint64
 
@@ -29,7 +30,7 @@ const KeepAll = -1
 
 // NewLog returns a log that keeps the last keep events: 0 means [DefaultKeep], and [KeepAll] all.
 // stamp may be nil. It is called for each event, with the log locked, and fills in the step, the
-// time and the goroutine.
+// time and the goroutine. It must not keep the pointer.
 func NewLog(keep int, stamp func(*Event)) *Log {
 	if keep == 0 {
 		keep = DefaultKeep
@@ -48,22 +49,24 @@ func (l *Log) AddCaused(cause uint64, kind Kind, node, subject string, detail ..
 }
 
 // Append records an event after filling in its number. It returns the number, or None on a nil log.
-func (l *Log) Append(e Event) uint64 {
+func (l *Log) Append(event Event) uint64 {
 	if l == nil {
 		return None
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	e := &l.latest
+	*e = event
 	e.Number = l.number
 	if l.stamp != nil {
-		l.stamp(&e)
+		l.stamp(e)
 	}
 	l.number++
 	l.hash = e.hash(l.hash)
 	if l.keep < 0 || len(l.ring) < l.keep {
-		l.ring = append(l.ring, e)
+		l.ring = append(l.ring, *e)
 	} else {
-		l.ring[e.Number%uint64(l.keep)] = e
+		l.ring[e.Number%uint64(l.keep)] = *e
 	}
 	return e.Number
 }

@@ -144,3 +144,10 @@ func BenchmarkAppend(b *testing.B) {
 		l.Add(Deliver, "a", "tcp a:49152->b:80#1", Number("size", 100))
 	}
 }
+
+func TestFullLogAllocatesNothing(t *testing.T) {
+	l := NewLog(1, func(e *Event) { e.Step++ })
+	if n := testing.AllocsPerRun(100, func() { l.Add(Send, "a", "s") }); n != 0 {
+		t.Errorf("%v allocations for each event", n)
+	}
+}
