@@ -23,3 +23,9 @@ var layBallast = sync.OnceFunc(func() {
 		ballast = make([]byte, ballastSize)
 	}
 })
+
+// Ballast returns how many bytes of the live heap are ballast.
+func Ballast() uint64 {
+	layBallast()
+	return uint64(len(ballast))
+}

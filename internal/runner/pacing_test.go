@@ -5,10 +5,17 @@ import (
 	"testing"
 )
 
-func TestLargeHeapsGrowAsUsual(t *testing.T) {
-	for live, want := range map[uint64]int{0: 300, 100 << 20: 300, 200 << 20: 200, 300 << 20: 100, 4 << 30: 100} {
-		if got := gcPercent(live); got != want {
-			t.Errorf("GOGC is %d with %d MB; want %d", got, live>>20, want)
+func TestCollectorRunsLessOftenForHeapsOfServers(t *testing.T) {
+	const mb = 1 << 20
+	for _, c := range []struct {
+		live, ballast uint64
+		want          int
+	}{
+		{0, 64 * mb, 100}, {70 * mb, 64 * mb, 100}, {128 * mb, 64 * mb, 300}, {256 * mb, 64 * mb, 200},
+		{100 * mb, 0, 300}, {4096 * mb, 64 * mb, 100},
+	} {
+		if got := gcPercent(c.live, c.ballast); got != c.want {
+			t.Errorf("GOGC is %d with %d MB, of which %d are ballast; want %d", got, c.live/mb, c.ballast/mb, c.want)
 		}
 	}
 }

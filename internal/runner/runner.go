@@ -100,7 +100,6 @@ func countCall(t *testing.T) int {
 // failure, or serves a client.
 func (r *Runner) Test() {
 	r.t.Helper()
-	collectorRoom()
 	defer paceCollector()()
 	r.around.save()
 	r.failed = r.t.Failed()
@@ -118,12 +117,6 @@ func (r *Runner) Test() {
 		r.run()
 	}
 }
-
-// collectorRoom is memory that is never used, but that the collector counts. The heap of most
-// worlds is so small that it would be collected several times in each; with this it takes turns of
-// some 20 MB, for which a search needs a quarter less time. It is made once, since it has to be
-// cleared if the collector has had it.
-var collectorRoom = sync.OnceValue(func() []byte { return make([]byte, 8<<20) })
 
 // Asked reports whether Test is to replay a failure, or to serve a client.
 func (r *Runner) Asked() bool { return r.server != nil || r.options.Replay != nil }

@@ -28,6 +28,24 @@ func TestProgress(t *testing.T) {
 	}
 }
 
+func TestStatusTakesOneLineOfATerminal(t *testing.T) {
+	var b strings.Builder
+	terminal := progress{to: &b, terminal: true}
+	terminal.Status("compiling a")
+	terminal.Status("compiling b")
+	io.WriteString(terminal.Above(&b), "ok\n")
+	terminal.Status("linking")
+	terminal.Status("")
+	shown := func(line string) string { return noWrap + line + wrap + "\r\x1b[K" }
+	if want := shown("compiling a") + shown("compiling b") + "ok\n" + shown("linking"); b.String() != want {
+		t.Errorf("on a terminal %q; want %q", b.String(), want)
+	}
+	b.Reset()
+	if file := (progress{to: &b}); file.Status("linking") || b.Len() > 0 {
+		t.Errorf("a file is taken for a terminal, and gets %q", b.String())
+	}
+}
+
 // While something is watched, its parts are not.
 func TestWatch(t *testing.T) {
 	p := progress{to: io.Discard}
