@@ -1,6 +1,7 @@
 package sim_test
 
 import (
+	"context"
 	"sync"
 	"testing"
 	"time"
@@ -39,6 +40,28 @@ func TestReadersThatHoldManyLocks(t *testing.T) {
 		}
 		if all.Wait(); writes != 80 {
 			w.Errorf("%d writes; want 80", writes)
+		}
+	})
+}
+
+func TestKilledWriterOfAFifthLockLetsReadersIn(t *testing.T) {
+	sim.Config{Runs: 10, Watchdog: 3 * time.Second}.Test(t, func(w *sim.World) {
+		var shared sync.RWMutex
+		locked := make(chan struct{})
+		n := w.Node("writer", func(ctx context.Context, _ *sim.Node) error {
+			var outer [4]sync.Mutex
+			for i := range outer {
+				outer[i].Lock()
+			}
+			shared.Lock()
+			close(locked)
+			<-ctx.Done()
+			return nil
+		})
+		<-locked
+		n.Kill()
+		if !shared.TryRLock() {
+			w.Error("the dead writer keeps readers out")
 		}
 	})
 }

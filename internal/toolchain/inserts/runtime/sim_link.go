@@ -168,21 +168,21 @@ func sync_simRUnlock(rw unsafe.Pointer) {
 //go:nosplit
 func sync_simWriter(rw unsafe.Pointer, pending bool) {
 	gp := getg()
-	s := &gp.sim
-	for i := s.nheld - 1; i >= 0; i-- {
-		h := &s.held[i]
-		if !h.is(uintptr(rw), false) {
-			continue
-		}
-		h.lock = uintptr(rw) | simWriter
-		if pending {
-			h.lock = uintptr(rw) | simPending
-		}
-		if fp := getfp(); fp != 0 {
-			up := *(*uintptr)(unsafe.Pointer(fp))
-			h.pc = *(*uintptr)(unsafe.Pointer(up + goarch.PtrSize))
-		}
+	w := simWorldOf(gp)
+	if w == nil {
 		return
+	}
+	h := w.noteOf(gp, uintptr(rw))
+	if h == nil {
+		return
+	}
+	h.lock = uintptr(rw) | simWriter
+	if pending {
+		h.lock = uintptr(rw) | simPending
+	}
+	if fp := getfp(); fp != 0 {
+		up := *(*uintptr)(unsafe.Pointer(fp))
+		h.pc = *(*uintptr)(unsafe.Pointer(up + goarch.PtrSize))
 	}
 }
 

@@ -63,7 +63,7 @@ func simLocking(gp *g, lock uintptr, fp uintptr) {
 	s := &gp.sim
 	n := s.nheld
 	if s.overflows = n == simHeldMax; s.overflows {
-		simSpill(gp, h)
+		b.sim.addOrphan(s, h)
 		return
 	}
 	s.held[n] = h
@@ -114,16 +114,24 @@ func (s *simG) forget(lock uintptr) {
 	}
 }
 
-func simSpill(gp *g, h simHeld) {
-	w := &gp.bubble.sim
-	w.orphans = append(w.orphans, simOrphan{h, gp.sim.num, gp.sim.group, false, unsafe.Pointer(h.lock &^ simHeldWay)})
-}
-
 // spilled returns the latest entry of gp, if the world keeps note of that.
 func (w *simWorld) spilled(gp *g) *simOrphan {
 	for i := len(w.orphans) - 1; gp.sim.overflows && i >= 0; i-- {
 		if w.orphans[i].num == gp.sim.num {
 			return &w.orphans[i]
+		}
+	}
+	return nil
+}
+
+// noteOf returns the entry of gp for a lock that it has, or takes, for itself alone; nil if there is none.
+func (w *simWorld) noteOf(gp *g, lock uintptr) *simHeld {
+	if o := w.spilled(gp); o != nil && o.is(lock, false) {
+		return &o.simHeld
+	}
+	for i := gp.sim.nheld - 1; i >= 0; i-- {
+		if h := &gp.sim.held[i]; h.is(lock, false) {
+			return h
 		}
 	}
 	return nil
@@ -178,13 +186,13 @@ func (h simHeld) is(lock uintptr, reader bool) bool {
 func (w *simWorld) dropOther(lock uintptr, reader bool) {
 	for i, num := len(w.orphans)-1, getg().sim.num; reader && i >= 0; i-- {
 		if o := &w.orphans[i]; o.num == num && o.is(lock, reader) {
-			w.orphans = append(w.orphans[:i], w.orphans[i+1:]...)
+			w.dropOrphan(i)
 			return
 		}
 	}
 	for i := len(w.orphans) - 1; i >= 0; i-- {
 		if o := &w.orphans[i]; !o.waits && o.is(lock, reader) && !w.wokenFor(o) {
-			w.orphans = append(w.orphans[:i], w.orphans[i+1:]...)
+			w.dropOrphan(i)
 			return
 		}
 	}
@@ -193,6 +201,30 @@ func (w *simWorld) dropOther(lock uintptr, reader bool) {
 			return
 		}
 	}
+}
+
+// dropOrphan takes out an entry. The race detector would see a call of copy or append.
+func (w *simWorld) dropOrphan(i int) {
+	last := len(w.orphans) - 1
+	for ; i < last; i++ {
+		w.orphans[i] = w.orphans[i+1]
+	}
+	w.orphans[last] = simOrphan{}
+	w.orphans = w.orphans[:last]
+}
+
+// addOrphan adds an entry, also unseen by the race detector.
+func (w *simWorld) addOrphan(s *simG, h simHeld) {
+	n := len(w.orphans)
+	if n == cap(w.orphans) {
+		more := make([]simOrphan, n, 2*n+4)
+		for i := range more {
+			more[i] = w.orphans[i]
+		}
+		w.orphans = more
+	}
+	w.orphans = w.orphans[:n+1]
+	w.orphans[n] = simOrphan{h, s.num, s.group, false, unsafe.Pointer(h.lock &^ simHeldWay)}
 }
 
 // wokenFor reports whether a goroutine was woken for a mutex that it has yet to take; see owned.
@@ -209,7 +241,7 @@ func (w *simWorld) wokenFor(o *simOrphan) bool {
 func (w *simWorld) orphan(gp *g) {
 	s := &gp.sim
 	for _, h := range s.held[:s.nheld] {
-		w.orphans = append(w.orphans, simOrphan{h, s.num, s.group, false, unsafe.Pointer(h.lock &^ simHeldWay)})
+		w.addOrphan(s, h)
 	}
 	s.nheld = 0
 	s.lockRoots = [simHeldMax]unsafe.Pointer{}

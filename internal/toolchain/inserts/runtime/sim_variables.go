@@ -118,7 +118,10 @@ func simSameError(variable unsafe.Pointer, isInterface bool) {
 		return
 	}
 	own, same := (*iface)(variable), (*iface)(first)
-	if own.tab != nil && own.tab == same.tab && own.data != same.data && simMessage(own) == simMessage(same) && !simComparesItself(own) {
+	if own.tab == nil || own.tab != same.tab || own.data == same.data {
+		return
+	}
+	if simMessage(own) == simMessage(same) && !simComparesItself(own) {
 		own.data = same.data
 	}
 }
