@@ -103,6 +103,7 @@ var edits = slices.Concat([]edit{
 	{file: "runtime/time.go", decl: "(*timer).unlockAndRun", op: replace, anchor: "next = t.when + t.period*(1+delay/t.period)", text: "next = simTick(t, now, delay)"},
 	{file: "runtime/time.go", decl: "(*timer).maybeRunChan", op: replace, anchor: "now = getg().bubble.now", text: "now = simPolled(t, getg().bubble)"},
 	{file: "runtime/time.go", decl: "(*timer).maybeAdd", op: after, anchor: `t.trace("maybeAdd")`, text: "; if t.isFake { simRefresh(t, getg().bubble) }"},
+	{file: "time/time.go", decl: "Since", op: replace, anchor: "Now().Sub(t)", text: "simSince(t)"},
 	{file: "time/time.go", decl: "Now", op: replace, anchor: "mono -= startNano", text: "if mono < 0 { mono = ^mono } else { mono -= startNano }"},
 
 	// Go 1.25 lacks what a kill needs: the way from a goroutine to the semaphore or condition that
@@ -114,6 +115,10 @@ var edits = slices.Concat([]edit{
 	// There the Reset of a stopped timer that somebody waits for waits for a lock that it holds, if
 	// the timer is due at once.
 	{file: "runtime/time.go", decl: "(*timer).modify", to: 25, op: before, anchor: "t.unlockAndRun(bubble.now, bubble)", text: "if !async && t.isChan { unlock(&t.sendLock) }; "},
+
+	// A goroutine starts with the stack that it will need.
+	{file: "runtime/proc.go", decl: "newproc1", op: before, anchor: "totalSize := uintptr(",
+		text: "if simWorldOf(callergp) != nil { simFitStack(newg, fn.fn) }; "},
 
 	// Scheduling points.
 	{file: "runtime/chan.go", decl: "chansend", op: atEntry, text: "if simOn != 0 { simPointAt(unsafe.Pointer(c), simChange) }"},

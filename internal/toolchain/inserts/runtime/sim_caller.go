@@ -71,20 +71,24 @@ func simStackHash() (hash uint64) {
 	return hash
 }
 
-// simCodes remembers return addresses, each above a simCode of four bits for each simThrough.
-var simCodes [1 << 12]atomic.Uint64
+// simCodes remembers return addresses, each above a simCode of four bits for each simThrough. An address has
+// two neighbouring places.
+var simCodes [1 << 14]atomic.Uint64
 
 // simCodeAt returns whose code a return address is in. Functions may be inlined there.
 func simCodeAt(pc uintptr, through simThrough) simCode {
 	const bits = 4 * simThroughs
-	entry := &simCodes[simMix(uint64(pc))%uint64(len(simCodes))]
-	known := entry.Load()
+	at := uint64(pc) * simGolden >> 50
+	known := simCodes[at].Load()
+	if known>>bits != uint64(pc) {
+		known = simCodes[at^1].Load()
+	}
 	if known>>bits != uint64(pc) {
 		known = uint64(pc) << bits
 		for t := range simThroughs {
 			known |= uint64(simFindCode(pc, t)) << (4 * t)
 		}
-		entry.Store(known)
+		simCodes[at^1].Store(simCodes[at].Swap(known))
 	}
 	return simCode(known >> (4 * through) & 15)
 }

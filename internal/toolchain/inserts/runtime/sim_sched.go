@@ -263,6 +263,7 @@ func simExit(gp *g) *simWorld {
 	if gp.sim.nheld > 0 {
 		w.orphan(gp)
 	}
+	simNoteStack(gp)
 	w.news++
 	w.left(gp)
 	w.live--

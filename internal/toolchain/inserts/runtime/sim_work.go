@@ -2,6 +2,8 @@
 
 package runtime
 
+import _ "unsafe" // for linkname
+
 // A simWork is what a world's goroutines take for their turns, in virtual time. Now and then one
 // that could run is late: the operating system has given its processor to somebody else. Without
 // either, no timer would ever fire in the middle of work.
@@ -256,4 +258,22 @@ func (w *simWorld) read(b *synctestBubble) {
 	if w.work.reads++; w.work.reads > 1000 {
 		b.now += 1000
 	}
+}
+
+// simMeasured is called when time.Since is about to say that no time has passed, which it never does on a
+// real machine. It reports whether it has let some pass. Short programs keep their exact times.
+//
+//go:linkname simMeasured
+func simMeasured() bool {
+	gp := getg()
+	w := simWorldOf(gp)
+	if w == nil || w.work.exact || w.work.turns < simShort || w.bubble.on {
+		return false
+	}
+	if s := &gp.sim; s.worldTime || s.hold > 0 || w.groups[s.group].hidden || simCaller(simThroughStd) != simProgram {
+		return false
+	}
+	gp.bubble.now += simReading
+	w.work.owed++ // a timer may be due
+	return true
 }
