@@ -13,8 +13,8 @@ import (
 )
 
 // BenchmarkStart measures how long a developer waits after an edit until a test of an HTTP server
-// has run that does next to nothing: one without worlds, and one with a world, both built by the
-// named toolchain; and the one with a world by plain go test, which builds twice. They take turns.
+// has run that does next to nothing: one without worlds by the user's toolchain, one with a world by
+// the named toolchain, and that one by plain go test, which builds twice. They take turns.
 // Reported are the medians in milliseconds, and the ratio of the first two:
 //
 //	go test ./internal/reexec -run=none -bench=Start -benchtime=11x
@@ -31,7 +31,7 @@ func BenchmarkStart(b *testing.B) {
 		env       []string
 		took      []time.Duration
 	}{
-		{name: "plain", pkg: "./plain", env: named},
+		{name: "plain", pkg: "./plain", env: os.Environ()},
 		{name: "worlds", pkg: "./worlds", env: named},
 		{name: "two-builds", pkg: "./worlds", env: os.Environ()},
 	}

@@ -7,21 +7,19 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/examples/real/internal/ledger"
-	"github.com/terrella-go/terrella/sim"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/server/v3/etcdmain"
 	"go.uber.org/zap"
+
+	"github.com/terrella-go/terrella/examples/real/internal/ledger"
+	"github.com/terrella-go/terrella/sim"
 )
 
 // TestPuts: each key whose put was acknowledged is there after a storm.
 func TestPuts(t *testing.T) {
 	sim.Test(t, func(w *sim.World) {
 		start(w)
-		l := ledger.New()
-		for range 2 {
-			w.Client(func(ctx context.Context, n *sim.Node) { put(ctx, n.Name(), l) })
-		}
+		l := startWriters(w)
 		w.Inject(storm())
 		w.Run(time.Minute)
 		w.Heal()
@@ -42,6 +40,15 @@ func start(w *sim.World) {
 			"--initial-cluster=a=http://a:2380,b=http://b:2380,c=http://c:2380")
 	}
 	time.Sleep(5 * time.Second)
+}
+
+// startWriters adds two clients, each of which puts a key every 100 ms. It returns what was acknowledged to them.
+func startWriters(w *sim.World) *ledger.Ledger {
+	l := ledger.New()
+	for range 2 {
+		w.Client(func(ctx context.Context, n *sim.Node) { put(ctx, n.Name(), l) })
+	}
+	return l
 }
 
 // storm leaves out half-open connections between servers, unless HALF_OPEN=1 is in the environment: etcd 3.6 does not notice
