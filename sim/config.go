@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"regexp"
 	"testing"
 	"time"
 
@@ -68,6 +69,11 @@ type Config struct {
 	Fresh bool
 	// Planted says that the program has a bug on purpose: the test fails if no world does.
 	Planted bool
+	// Expect says which failure the planted bug causes, so that an unrelated panic can't pass for it. It is a
+	// regular expression that must match a part of the report's headline, which is "property: message", or
+	// the message alone, up to the end of its first line. Any other failure fails the test. It needs Planted,
+	// and "" means that any failure will do.
+	Expect string
 	// Restore is a []string that names package-level variables without pointers, such as
 	// "example.com/counter.next". Each world finds them as the first did. The field has the type any so
 	// that Configs can be compared. It works where binaries are ELF files.
@@ -108,6 +114,13 @@ func (c Config) validate() (Config, error) {
 	if c.Strategy > RandomWalk {
 		return c, fmt.Errorf("Config.Strategy is %v; want one of the constants of package sim, such as sim.Random", c.Strategy)
 	}
+	if c.Expect != "" && !c.Planted {
+		return c, fmt.Errorf("Config.Expect is %#q, but Config.Planted is not set; Expect names the failure of a "+
+			"planted bug, so set both or neither", c.Expect)
+	}
+	if _, err := regexp.Compile(c.Expect); err != nil {
+		return c, fmt.Errorf("Config.Expect is %#q; want a regular expression: %w", c.Expect, err)
+	}
 	saved, err := saveVariables(c.Restore)
 	if err != nil {
 		return c, fmt.Errorf("Config.Restore: %w", err)
@@ -139,7 +152,10 @@ func (c Config) validate() (Config, error) {
 
 // worlds returns how many worlds a test has, and where they run.
 func (c Config) worlds() runner.Config {
-	return runner.Config{Runs: c.Runs, Seed: c.Seed, Parallel: c.Parallel, Fresh: c.Fresh, Planted: c.Planted, Cold: c.existing}
+	return runner.Config{
+		Runs: c.Runs, Seed: c.Seed, Parallel: c.Parallel, Fresh: c.Fresh,
+		Planted: c.Planted, Expect: c.Expect, Cold: c.existing,
+	}
 }
 
 // Test runs fn in a new world for each of 32 seeds, and fails t at the first world that fails. The

@@ -102,6 +102,8 @@ type target struct {
 	root    *root
 	job     *job
 	planted bool              // Config.Planted: its program has a bug on purpose
+	expect  string            // Config.Expect
+	found   bool              // a world has failed by that bug
 	size    uint64            // of the next chunk
 	open    map[uint64]uint64 // first world of each chunk that was leased and is not counted, by the lease
 	below   uint64            // with Config.Orderly: all worlds below this number were counted
@@ -321,13 +323,13 @@ func (c *Campaign) Untested() []findings.Untested {
 	return out
 }
 
-// Missed returns the targets with a planted bug (Config.Planted) of which no world failed.
+// Missed returns the targets with a planted bug (Config.Planted) of which no world failed by that bug.
 func (c *Campaign) Missed() []Target {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var out []Target
 	for _, t := range c.targets {
-		if t.planted && t.failed == 0 && t.counted > 0 {
+		if t.planted && !t.found && t.counted > 0 {
 			out = append(out, t.Target)
 		}
 	}
@@ -389,6 +391,9 @@ func (c *Campaign) add(t *target, a *worker.Answer, f *failure) {
 	}
 	for name, n := range a.Weakened {
 		c.weakened[name] += n
+	}
+	if t.planted && a.Failure != nil {
+		t.found = t.found || a.Failure.Expected(t.expect)
 	}
 	if a.Failure == nil && a.Divergence == "" {
 		if a.Skipped != "" {

@@ -159,7 +159,8 @@ func TestDiscovery(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := []string{"TestPasses", "TestBusy", "TestSevens", "TestEverywhere", "TestCrashes", "TestSubtests", "TestOutlives", "TestDies", "TestHungry", "TestGreedy", "TestHangs",
-		"TestOfT", "TestNoWorld", "TestFailsBefore", "TestWaitsBefore", "TestPlantedAndFound", "TestPlantedAndRefused", "TestPlantedAndMissed", "TestFresh"}
+		"TestOfT", "TestNoWorld", "TestFailsBefore", "TestWaitsBefore", "TestPlantedAndFound", "TestPlantedAndRefused", "TestPlantedAndMissed",
+		"TestPlantedAndExpected", "TestPlantedAndPanics", "TestFresh"}
 	if !slices.Equal(p.Tests, want) {
 		t.Errorf("tests %q; want %q", p.Tests, want)
 	}

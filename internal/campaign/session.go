@@ -192,7 +192,8 @@ func (c *Campaign) meet(j *job, h *worker.Hello) (t *target, first bool) {
 	id := Target{Package: j.root.pkg.Path, Test: h.Test, Call: h.Call}
 	t = c.targets[id]
 	if first = t == nil; first {
-		t = &target{Target: id, root: j.root, planted: h.Planted, size: 1, open: make(map[uint64]uint64)}
+		t = &target{Target: id, root: j.root, size: 1, open: make(map[uint64]uint64)}
+		t.planted, t.expect = h.Planted, h.Expect
 		t.job = &job{root: j.root, target: t}
 		if c.config.Guide {
 			t.guide = guide.New(c.config.Seed, id.String())

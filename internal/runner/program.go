@@ -33,6 +33,7 @@ type Config struct {
 	Parallel int
 	Fresh    bool
 	Planted  bool
+	Expect   string
 	// Cold says that nothing which outlives a world can move the schedule of another.
 	Cold bool
 }

@@ -196,12 +196,15 @@ func (r *Runner) run() {
 		r.t.Skipf("sim: %s: each world was skipped; the last one: %s", r.t.Name(), last.Skipped)
 	case planted && last.Failure == nil:
 		r.t.Fatalf("sim: %s: none of %d worlds failed. The program has a bug that was put there on purpose (Config.Planted), and the worlds do not find it", r.t.Name(), len(r.seeds))
-	case planted && !last.Failure.Refused():
+	case planted && last.Failure.Expected(r.config.Expect):
 		if testing.Verbose() {
 			fmt.Fprintf(r.t.Output(), "sim: %s: the planted bug is found at seed %s (%d of %d): %s\n",
 				r.t.Name(), options.FormatSeed(uint64(last.Seed)), at+1, len(r.seeds), report.Title(last.Failure))
 		}
 		return
+	case planted && !last.Failure.Refused():
+		fmt.Fprintf(r.t.Output(), "sim: %s: a world fails, but not by the planted bug: "+
+			"Config.Expect is %#q, which does not match %#q\n", r.t.Name(), r.config.Expect, report.Title(last.Failure))
 	}
 	r.writeTrace(last.Case)
 	r.noteWorlds(min(at+1, len(r.seeds)))

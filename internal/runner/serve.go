@@ -30,7 +30,8 @@ func (r *Runner) serve() {
 		r.t.SkipNow()
 	}
 	r.owned = true
-	s.Answer(&worker.Answer{Hello: &worker.Hello{Test: r.t.Name(), Call: r.call, Planted: r.config.Planted}})
+	hello := &worker.Hello{Test: r.t.Name(), Call: r.call, Planted: r.config.Planted, Expect: r.config.Expect}
+	s.Answer(&worker.Answer{Hello: hello})
 	warm := false
 	for q := range s.Requests {
 		a := new(worker.Answer)

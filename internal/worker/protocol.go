@@ -1,6 +1,7 @@
 package worker
 
 import (
+	"regexp"
 	"strings"
 	"time"
 
@@ -156,8 +157,9 @@ type Answer struct {
 type Hello struct {
 	Test string `json:"test"` // with the names of subtests
 	Call int    `json:"call"` // in that test, from 1
-	// Planted is Config.Planted.
-	Planted bool `json:"planted,omitempty"`
+	// Planted and Expect are those of sim.Config.
+	Planted bool   `json:"planted,omitempty"`
+	Expect  string `json:"expect,omitempty"`
 }
 
 // An Outcome is what came of one world.
@@ -265,6 +267,12 @@ type Failure struct {
 // Refused reports whether the program was stopped for something that worlds don't have, such as
 // functions written in C. It is no bug of the program, then.
 func (f *Failure) Refused() bool { return strings.Contains(f.Message, "terrella: ") }
+
+// Expected reports whether this is the failure of a planted bug, given the test's sim.Config.Expect.
+func (f *Failure) Expected(pattern string) bool {
+	matches, _ := regexp.MatchString(pattern, f.Title()) // package sim has checked the pattern
+	return matches && !f.Refused()
+}
 
 // Title says in one line what failed.
 func (f *Failure) Title() string {

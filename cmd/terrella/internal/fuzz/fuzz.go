@@ -277,7 +277,7 @@ func (f *fuzz) report(c *campaign.Campaign, config *campaign.Config, trouble err
 	f.reportAccepted(c)
 	if f.nats == "" { // else others may have found it, or have run them
 		for _, t := range c.Missed() {
-			fmt.Fprintf(f.out, "\n%s has a planted bug (Config.Planted), but no world failed.\n", t)
+			fmt.Fprintf(f.out, "\n%s has a planted bug (Config.Planted), but no world failed because of it.\n", t)
 			r.Missed = append(r.Missed, t.String())
 		}
 		r.Untested = c.Untested()

@@ -3,6 +3,7 @@ package worlds
 
 import (
 	"context"
+	"errors"
 	"os"
 	"runtime"
 	"syscall"
@@ -208,6 +209,17 @@ func TestPlantedAndRefused(t *testing.T) {
 
 func TestPlantedAndMissed(t *testing.T) {
 	sim.Config{Planted: true}.Test(t, work)
+}
+
+func TestPlantedAndExpected(t *testing.T) {
+	sim.Config{Planted: true, Expect: `^the books balance: \d+ is missing$`}.Test(t, func(w *sim.World) {
+		w.Invariant("the books balance", func() error { return errors.New("12 is missing\nfrom the ledger") })
+		time.Sleep(time.Second)
+	})
+}
+
+func TestPlantedAndPanics(t *testing.T) {
+	sim.Config{Planted: true, Expect: "^the books balance"}.Test(t, func(*sim.World) { panic("no ledger") })
 }
 
 func TestFresh(t *testing.T) {
