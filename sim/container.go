@@ -32,7 +32,7 @@ type container struct {
 	succeeded bool   // its last step has, since it got its steps
 	said      string // the last words of the process before
 	restarts  restarts
-	sidecars  []handle
+	sidecars  []sidecar
 }
 
 func init() {

@@ -126,8 +126,26 @@ func (n *Node) processEnded(err error, expected bool) {
 	default:
 		n.failAtExit("", fmt.Sprintf("node %s: %v", n.name, err))
 	}
+	n.cleanUpAfter(p)
+}
+
+// endByPanic ends the current process for a panic that is no failure of the world. As under Docker, a restart
+// policy then starts it again, and a health check that panics has only failed. It does not return.
+func (n *Node) endByPanic(values []any) {
+	if n.world.panicIsCrash {
+		err := fmt.Errorf("its process ended by a panic: %s", panicText(values))
+		n.endIfSidecar(err)
+		if p := n.present(); n.goesOn(err, false) {
+			n.cleanUpAfter(p)
+		}
+	}
+	n.goDown("panic", (*simnet.Host).Kill, (*disk.Disk).CrashProcess)
+}
+
+// cleanUpAfter does what a kernel does when the current process has ended. It does not return.
+func (n *Node) cleanUpAfter(p handle) {
 	n.endSidecars()
-	w.log.Add(trace.Exit, n.name, n.name)
+	n.world.log.Add(trace.Exit, n.name, n.name)
 	if n.become(exited) == running {
 		close(p.exited)
 	}

@@ -13,8 +13,9 @@ import (
 // A RestartPolicy says when a process that has ended by itself starts again. The first pause is 100 ms. It
 // doubles up to a minute, and begins anew after a process has run for ten seconds, as with Docker.
 //
-// A panic fails the world under each policy. So does a crash loop: a process that keeps failing for a minute
-// after [World.Heal].
+// A panic fails the world under each policy, unless [Config.PanicIsCrash] is set: then it counts as an exit code
+// other than 0. A crash loop always fails the world. That is a process that keeps failing for a minute after
+// [World.Heal].
 type RestartPolicy uint8
 
 const (
@@ -60,7 +61,10 @@ func (n *Node) neverPanics() bool {
 // what its container does next, and reports whether the world goes on.
 func (n *Node) goesOn(err error, success bool) bool {
 	c := n.container
-	if c == nil || n.present().ending || len(kernel.Panics()) > 0 || !success && !n.tolerates() {
+	if c == nil || n.present().ending {
+		return false
+	}
+	if !success && (!n.tolerates() || len(kernel.Panics()) > 0 && !n.world.panicIsCrash) {
 		return false
 	}
 	var step int

@@ -18,6 +18,12 @@ func init() {
 	}
 }
 
+// A sidecar is a second process of a node, such as a health check.
+type sidecar struct {
+	handle
+	end func(error) // ends it from one of its own goroutines, and does not return
+}
+
 // runBeside runs a step as a second process of the node, as docker exec does. Its output is not logged.
 func (n *Node) runBeside(s hooks.Step, limit time.Duration) error {
 	if !n.Running() {
@@ -49,7 +55,7 @@ func (n *Node) runBeside(s hooks.Step, limit time.Duration) error {
 	var number uint64
 	n.changeFaults(func(*faultState) {
 		n.jobs++
-		n.container.sidecars, number = append(n.container.sidecars, p), n.jobs
+		n.container.sidecars, number = append(n.container.sidecars, sidecar{p, end}), n.jobs
 	})
 	n.world.dir.own(p.group, n)
 	p.group.Go(n.key.Name("sidecar").Num(number), func() {
@@ -70,7 +76,7 @@ func (n *Node) runBeside(s hooks.Step, limit time.Duration) error {
 	}
 	n.changeFaults(func(*faultState) {
 		c := n.container
-		c.sidecars = slices.DeleteFunc(c.sidecars, func(o handle) bool { return o.group == p.group })
+		c.sidecars = slices.DeleteFunc(c.sidecars, func(o sidecar) bool { return o.group == p.group })
 	})
 	n.end(p)
 	p.system.End()
@@ -83,10 +89,25 @@ func (n *Node) endSidecars() {
 	if n.container == nil {
 		return
 	}
-	var all []handle
+	var all []sidecar
 	n.changeFaults(func(*faultState) { all, n.container.sidecars = n.container.sidecars, nil })
 	for _, p := range all {
 		p.system.End()
-		n.end(p)
+		n.end(p.handle)
+	}
+}
+
+// endIfSidecar ends the current process with an error if it is a sidecar of the node. Otherwise it returns.
+func (n *Node) endIfSidecar(err error) {
+	if n.container == nil {
+		return
+	}
+	var all []sidecar
+	n.changeFaults(func(*faultState) { all = slices.Clone(n.container.sidecars) })
+	m, _ := kernel.Now()
+	for _, p := range all {
+		if p.group == m.Group {
+			p.end(err)
+		}
 	}
 }

@@ -8,12 +8,10 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/kernel/patched"
 	"github.com/terrella-go/terrella/internal/plan"
-	simnet "github.com/terrella-go/terrella/net"
 )
 
 // judge returns the failure of a world that ended without reporting one itself.
@@ -152,7 +150,7 @@ func (w *World) panicIn(what string, v any) {
 		mistake := slices.ContainsFunc(values, func(v any) bool { _, is := v.(runtime.Error); return is })
 		if !mistake && !n.neverPanics() && n.gaveUp(errors.New(message)) || w.panicIsCrash {
 			w.Logf("%s\n%s", message, stack)
-			n.goDown("panic", (*simnet.Host).Kill, (*disk.Disk).CrashProcess)
+			n.endByPanic(values)
 		}
 	}
 	w.failWith(&failure{message: message, stack: []byte(stack), site: panicSite(panicked), ended: plan.ByPanic})

@@ -13,10 +13,12 @@ import (
 	"github.com/terrella-go/terrella/sim"
 )
 
+var fewWorlds = sim.Config{Runs: 4, AllowLeaks: true}
+
 // worlds runs a few worlds.
 func worlds(t *testing.T, fn func(*sim.World)) {
 	t.Helper()
-	sim.Config{Runs: 4, AllowLeaks: true}.Test(t, fn)
+	fewWorlds.Test(t, fn)
 }
 
 // get returns the answer to a request on a new connection.
@@ -45,8 +47,13 @@ func answers(w *sim.World, url, want string) {
 // fails runs the present test in another process, where its world must fail with some words.
 func fails(t *testing.T, fn func(*sim.World), words ...string) {
 	t.Helper()
+	failsWith(t, fewWorlds, fn, words...)
+}
+
+func failsWith(t *testing.T, config sim.Config, fn func(*sim.World), words ...string) {
+	t.Helper()
 	if os.Getenv("STACKS_CHILD") != "" {
-		worlds(t, fn)
+		config.Test(t, fn)
 		return
 	}
 	cmd := exec.Command(os.Args[0], "-test.run=^"+strings.ReplaceAll(t.Name(), "/", "$/^")+"$", "-sim.dir=none", "-sim.shrinktime=0")

@@ -20,6 +20,7 @@ var (
 	needs  = flag.String("needs", "", "a `URL` that has to answer")
 	fails  = flag.Int("fails", 0, "how many starts fail")
 	panics = flag.Bool("panic", false, "panic")
+	end    = flag.String("end", "exit", "how a start fails: by exit, by panic, or by a deferred exit during a panic")
 	job    = flag.Bool("job", false, "end instead of listening")
 
 	firstDir, _ = os.Getwd()
@@ -65,6 +66,16 @@ func init() {
 	tell("/fetch", func(url string) any { return either(fetch(url)) })
 }
 
+func fail(why string) {
+	switch *end {
+	case "exit":
+		log.Fatal(why)
+	case "deferred":
+		defer os.Exit(3)
+	}
+	panic(why)
+}
+
 func main() {
 	flag.Parse()
 	starts, _ := read("/starts")
@@ -79,7 +90,7 @@ func main() {
 	}
 	switch {
 	case len(starts) < *fails:
-		log.Fatal("not yet")
+		fail("not yet")
 	case *panics:
 		panic("on purpose")
 	case !*job:
