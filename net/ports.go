@@ -122,14 +122,11 @@ func (h *Host) bind(udp bool, b *binding, port uint16) (uint16, error) {
 		return 0, sysError("bind", syscall.EADDRNOTAVAIL)
 	}
 	as := b.holder()
-	// The listeners that Host returns don't look at connections.
-	checked := !udp && b.tcp.idle
-	if checked {
-		h.endRests()
-	}
+	h.endRests()
+	// A TCP connection holds its port as well, until its TIME-WAIT is over. A dialled UDP socket has a binding.
 	free := func(port uint16) bool {
 		return h.free(portKey{udp, port}, b, as) &&
-			!(checked && slices.ContainsFunc(h.holders[port], func(o holders) bool { return o.conflicts(as) }))
+			(udp || !slices.ContainsFunc(h.holders[port], func(o holders) bool { return o.conflicts(as) }))
 	}
 	if port == 0 {
 		if h.reuses { // not for connections: on Linux, the ports of closed ones rest for a minute

@@ -81,7 +81,7 @@ func (s *tcpSocket) Bind(at hooks.SocketAddr) error {
 
 func (s *tcpSocket) bind(at netip.AddrPort) error {
 	l := s.host.newListener(s.network, at.Addr(), s.opts)
-	l.idle, l.claim.six = true, s.network != "tcp4"
+	l.claim.six = s.network != "tcp4"
 	if err := l.bind(at); err != nil {
 		return errnoOf(err)
 	}
@@ -123,8 +123,7 @@ func (s *tcpSocket) Listen(backlog int) error {
 		if !s.host.free(portKey{false, l.port}, &l.claim, l.claim.holder()) {
 			return syscall.EADDRINUSE // SO_REUSEADDR lets several bind, but only one listen
 		}
-		l.idle = false
-		s.net.log.Add(trace.Listen, s.host.name, l.subject())
+		l.listen()
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
@@ -20,7 +21,9 @@ func (h *Host) dialTCP(ctx context.Context, network string, to netip.AddrPort) (
 	n := h.net
 	n.lock()
 	defer n.unlock()
-	c, err := h.startDial(network, netip.AddrPort{}, to, h.net.tcp.options())
+	opts := h.net.tcp.options()
+	opts.turn(hooks.OnlyIPv6, network == "tcp6") // as package net does
+	c, err := h.startDial(network, netip.AddrPort{}, to, opts)
 	if errors.Is(err, syscall.EHOSTUNREACH) {
 		if slept := n.sleep(ctx, unreachableAfter); slept != nil {
 			return nil, slept

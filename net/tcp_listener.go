@@ -31,12 +31,18 @@ func (h *Host) listenTCP(network string, at netip.AddrPort) (net.Listener, error
 	if err := l.bind(at); err != nil {
 		return nil, err
 	}
-	n.log.Add(trace.Listen, h.name, l.subject())
+	l.listen()
 	return l, nil
 }
 
+// listen has a listener that is bound take connections.
+func (l *tcpListener) listen() {
+	l.idle = false
+	l.net.log.Add(trace.Listen, l.host.name, l.subject())
+}
+
 func (h *Host) newListener(network string, at netip.Addr, opts *options) *tcpListener {
-	l := &tcpListener{host: h, backlog: h.net.tcp.Backlog}
+	l := &tcpListener{host: h, backlog: h.net.tcp.Backlog, idle: true}
 	l.net, l.network = h.net, network
 	l.claim = binding{reach: reachOf(network, at), opts: opts, six: at.Is6(), tcp: l}
 	return l

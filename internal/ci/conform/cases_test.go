@@ -61,7 +61,7 @@ func Cases() []Case {
 	var all []Case
 	for _, group := range [][]Case{
 		streamCases(), closeCases(), deadlineCases(), dialCases(), listenCases(),
-		resetCases(), packetCases(), unixCases(), programCases(),
+		portCases(), resetCases(), packetCases(), unixCases(), programCases(),
 	} {
 		all = append(all, group...)
 	}

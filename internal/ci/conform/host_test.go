@@ -11,7 +11,8 @@ import (
 func skipIfUnmet(t *testing.T, name string) {
 	t.Helper()
 	switch name {
-	case "stream/IPv6", "listen/all addresses", "listen/IPv4 alone", "listen/both families on one port":
+	case "stream/IPv6", "listen/all addresses", "listen/IPv4 alone", "listen/both families on one port",
+		"ports/dialled over IPv6":
 		l, err := net.Listen("tcp6", "[::1]:0")
 		if err != nil {
 			t.Skipf("this machine has no IPv6 on the loopback interface: %v", err)
