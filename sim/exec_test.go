@@ -223,6 +223,39 @@ func TestExecKeepsADaemonRunning(t *testing.T) {
 	})
 }
 
+func TestExecLetsAProgramEndItsChildren(t *testing.T) {
+	const helper = `sh -c 'trap "exit 1" TERM; while :; do sleep 0.1; done' & `
+	for name, text := range map[string]string{
+		"terminated":       "sleep 500 & sleep 1; kill $!",
+		"killed":           "sleep 500 & sleep 1; kill -KILL $!",
+		"any signal":       "sleep 500 & sleep 1; kill -USR2 $!",
+		"by a sibling":     "sleep 500 & p=$!; (sleep 5; kill $p) &",
+		"handles it":       helper + "sleep 1; kill $!",
+		"nobody reads":     "mkfifo p; (sleep 2; exec echo late) >p & exec 3<p",
+		"never waited for": "false & exec sleep 1",
+	} {
+		t.Run(name, func(t *testing.T) { passes(t, 4, func(w *sim.World) { script(w, text) }) })
+	}
+}
+
+func TestExecFailsWithItsDaemon(t *testing.T) {
+	for name, c := range map[string]struct{ text, want string }{
+		"exit code":       {"(sleep 5; exit 3) &", "exit code 3"},
+		"own signal":      {"sh -c 'sleep 5; kill $$' &", `the signal "terminated"`},
+		"crash":           {"sh -c 'sleep 5; kill -SEGV $$' &", "segmentation fault"},
+		"after a reload":  {`sh -c 'trap : HUP; sleep 2; exit 3' & sleep 1; kill -HUP $!`, "exit code 3"},
+		"ignores the end": {`sh -c 'trap "" TERM; sleep 60; exit 3' & sleep 1; kill $!`, "exit code 3"},
+		"ends its child":  {"(sleep 500 & sleep 5; kill $!; exit 3) &", "exit code 3"},
+		"broken pipe":     {"sh -c 'sleep 5; kill -PIPE $$' &", "broken pipe"},
+		"outlived":        {"(sleep 50 & sleep 5; exit 3) &", "exit code 3"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			_, text := failureOf(t, sim.Config{}, func(w *sim.World) { script(w, c.text) })
+			wantAll(t, text, c.want)
+		})
+	}
+}
+
 func TestExecSaysWhyAProgramFails(t *testing.T) {
 	for _, c := range []struct {
 		name    string

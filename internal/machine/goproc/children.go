@@ -128,19 +128,31 @@ func (p *Process) Run(ctx context.Context, program string, args []string) (err e
 			return
 		}
 		defer context.AfterFunc(ctx, func() { kernel.AsThread(nil, p.stopChildren) })()
-		var last process.Change
-		for last.Pid != pid || last.Status == 0 {
-			change, none := p.Wait(func(*process.Process) bool { return true }, process.WaitExited)
-			if none != nil {
-				break
-			}
-			last = change
-		}
-		if p.Flush(); last.Status != 0 {
-			err = &EndError{last.How == process.Killed, last.Fate + p.LastWords() + missingFiles(p, args)}
+		end := p.awaitFamily(pid)
+		if p.Flush(); end.Status != 0 {
+			err = &EndError{end.How == process.Killed, end.Fate + p.LastWords() + missingFiles(p, args)}
 		}
 	})
 	return err
+}
+
+// awaitFamily waits until the first process of a program fails, or all of its processes have ended. It returns
+// the end that decides whether the program has failed. Once the first process has exited with code 0, those that
+// it has left behind are daemons. The first of them to fail decides, unless the program itself has ended it.
+func (p *Process) awaitFamily(first int) (failure process.Change) {
+	for left := false; ; {
+		end, none := p.Wait(func(*process.Process) bool { return true }, process.WaitExited)
+		switch {
+		case none != nil:
+			return failure
+		case end.Pid == first && end.Status != 0:
+			return end
+		case end.Pid == first:
+			left = true
+		case left && failure.Status == 0 && !end.Intended:
+			failure = end
+		}
+	}
 }
 
 // startInstalled starts a program of the real machine, or else one on the node's disk.

@@ -46,6 +46,7 @@ type kin struct {
 	Program        Program // nil for a Go program
 	change         *Change // that its parent has not waited for
 	dead           bool
+	sent           sent
 }
 
 // A Signal is one that was sent, with what siginfo_t says of it.
@@ -66,6 +67,9 @@ type Change struct {
 	How    int32
 	Status int    // an exit code or a signal
 	Fate   string // for people: the program, and how it has ended
+	// Intended says that the child did not fail by itself: another process of the program has ended it, or its
+	// parent has left without asking how it had ended.
+	Intended bool
 }
 
 // The values of Change.How, which are the codes of SIGCHLD.
@@ -146,6 +150,7 @@ func (p *Process) Send(s Signal) {
 	switch {
 	case p.dead || s.Number == 0:
 	case p.Program != nil:
+		p.noteSent(s)
 		p.Program.Receive(s)
 	case p == p.Family.all[0]:
 		p.Raise(s.Number)
@@ -170,6 +175,7 @@ func (p *Process) Discard() {
 
 // Die ends a child, whose threads have ended.
 func (p *Process) Die(c Change) {
+	c.Intended = p.wasEnded(c)
 	p.release()
 	p.dead = true
 	heir := p.Parent
@@ -181,6 +187,7 @@ func (p *Process) Die(c Change) {
 			orphan.Parent = heir
 			orphan.Send(Signal{Number: syscall.Signal(orphan.option(syscall.PR_SET_PDEATHSIG)), Pid: p.Pid})
 			if orphan.dead {
+				orphan.change.Intended = true
 				orphan.Report(*orphan.change)
 			}
 		}
