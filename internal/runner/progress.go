@@ -33,7 +33,9 @@ func (r *Runner) tellProgress(passed *atomic.Int64) (stop func()) {
 		case <-time.After(progressAfter):
 		}
 		interrupts := make(chan os.Signal, 1)
-		signal.Notify(interrupts, os.Interrupt)
+		if !signal.Ignored(os.Interrupt) { // a background job goes on after an interrupt
+			signal.Notify(interrupts, os.Interrupt)
+		}
 		defer signal.Stop(interrupts)
 		tick := time.NewTicker(progressEvery)
 		defer tick.Stop()

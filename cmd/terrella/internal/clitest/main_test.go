@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -26,6 +27,11 @@ func TestMain(m *testing.M) {
 	if answer := os.Getenv(fakeGo); answer != "" {
 		fmt.Println(answer)
 		return
+	}
+	// A background job ignores interrupts. The commands that the tests interrupt must not inherit that, and a signal
+	// that has a handler gets its default action in a child.
+	if signal.Ignored(os.Interrupt) {
+		signal.Notify(make(chan os.Signal, 1), os.Interrupt)
 	}
 	dir, err := os.MkdirTemp("", "terrella-command-")
 	if err != nil {

@@ -7,9 +7,11 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -32,6 +34,35 @@ func TestSameAsLinux(t *testing.T) {
 			checkNodes(t, program, onMachine(t, program))
 		})
 	}
+}
+
+// The tests may be started by nohup, or as a background job, which ignore some signals. That must change neither
+// what Linux is taken to do, nor what a program on a node finds.
+func TestInheritedSignalsDoNotMatter(t *testing.T) {
+	if os.Getenv("PROGRAMS_DEAF") == "" {
+		const again = "-test.run=^Test(SameAsLinux|InheritedSignalsDoNotMatter)$/^(processes|signals|Go)$"
+		cmd := exec.Command(compile(t, "launcher/deaf"), os.Args[0], again, "-test.short", "-test.v")
+		cmd.Env = append(os.Environ(), "PROGRAMS_DEAF=1")
+		if out, err := cmd.CombinedOutput(); err != nil || strings.Count(string(out), "    --- PASS") != 3 {
+			t.Fatalf("with all signals ignored and blocked: %v\n%s", err, out)
+		}
+		return
+	}
+	t.Run("Go", func(t *testing.T) {
+		if !signal.Ignored(syscall.SIGHUP) {
+			t.Fatal("the test has not inherited an ignored SIGHUP")
+		}
+		sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
+			w.Program("node", func() {
+				for sig := syscall.SIGHUP; sig <= syscall.SIGSYS; sig++ {
+					if signal.Ignored(sig) {
+						w.Errorf("a Go program on a node ignores the signal %q", sig)
+					}
+				}
+			})
+			w.Run(time.Second)
+		})
+	})
 }
 
 func TestPromisesOfWorlds(t *testing.T) {
@@ -109,7 +140,7 @@ func compile(t *testing.T, topic string) string {
 	if _, err := exec.LookPath("cc"); err != nil {
 		t.Skip("these programs need a C compiler, and there is no cc on the PATH")
 	}
-	program := filepath.Join(t.TempDir(), topic)
+	program := filepath.Join(t.TempDir(), filepath.Base(topic))
 	cc := exec.Command("cc", "-pthread", "-o", program, "testdata/"+topic+".c", "-lrt")
 	if out, err := cc.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %v\n%s", cc, err, out)
@@ -120,7 +151,7 @@ func compile(t *testing.T, topic string) string {
 func onMachine(t *testing.T, program string) string {
 	dir := t.TempDir()
 	cmd := exec.Command(program, dir)
-	cmd.Env = []string{}
+	cmd.Env = []string{"RESET_SIGNALS=1"}
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %v\n%s", cmd, err, out)
 	}

@@ -10,7 +10,10 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"runtime"
 	"time"
+
+	"golang.org/x/sys/unix"
 )
 
 // programVariable has a process of the test binary run one program, on the machine itself.
@@ -41,7 +44,7 @@ func onMachine(ctx context.Context, p program, dir string) result {
 	cmd.Env = []string{programVariable + "=" + p.String(), "PATH=" + os.Getenv("PATH"), "HOME=/root"}
 	cmd.ExtraFiles = []*os.File{w}
 	cmd.Stdout, cmd.Stderr = &printed, &printed
-	err = cmd.Start()
+	err = startUnblocked(cmd)
 	w.Close()
 	if err != nil {
 		return result{err: err}
@@ -55,4 +58,17 @@ func onMachine(ctx context.Context, p program, dir string) result {
 		return result{err: fmt.Errorf("on the machine: %v\n%s%s", err, output, printed.Bytes())}
 	}
 	return result{text: life{output, printed.Bytes(), cmd.ProcessState.String()}.String()}
+}
+
+// startUnblocked starts a command with no signal blocked, whatever the tests have inherited. A child gets the mask of
+// the thread that starts it.
+func startUnblocked(cmd *exec.Cmd) error {
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	var none, before unix.Sigset_t
+	if err := unix.PthreadSigmask(unix.SIG_SETMASK, &none, &before); err != nil {
+		return err
+	}
+	defer unix.PthreadSigmask(unix.SIG_SETMASK, &before, nil)
+	return cmd.Start()
 }

@@ -9,6 +9,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"os/signal"
 	"reflect"
 	"regexp"
 	"runtime"
@@ -103,6 +104,13 @@ func TestMain(m *testing.M) {
 		place, net.DefaultResolver = "machine", fileResolver()
 		find(name).run(os.NewFile(3, "out"))
 		os.Exit(0)
+	}
+	// Under nohup, or in a background job, some signals are ignored. The programs must not inherit that, and a signal
+	// that has a handler gets its default action in a child.
+	for _, sig := range []os.Signal{syscall.SIGHUP, syscall.SIGINT} {
+		if signal.Ignored(sig) {
+			signal.Notify(make(chan os.Signal, 1), sig)
+		}
 	}
 	os.Exit(m.Run())
 }

@@ -123,8 +123,18 @@ static void nothing(int sig) {}
 // again, if a topic has it, is called when a case has started the program with more arguments.
 __attribute__((weak)) int again(char **argv);
 
+// resetSignals undoes what the program has inherited, as from nohup. A node has to start it that way by itself.
+static void resetSignals(void) {
+	sigset_t none;
+	sigemptyset(&none);
+	must(sigprocmask(SIG_SETMASK, &none, NULL));
+	for (int sig = 1; sig < NSIG; sig++) signal(sig, SIG_DFL); // fails for those that can't be changed
+	unsetenv("RESET_SIGNALS");
+}
+
 int main(int argc, char **argv) {
 	if (argc != 2) return again(argv);
+	if (getenv("RESET_SIGNALS")) resetSignals();
 	must(chdir(argv[1]));
 	must(dup2(must(open("output", O_CREAT | O_WRONLY | O_APPEND | O_CLOEXEC, 0644)), 1));
 	must(setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0}));

@@ -171,3 +171,13 @@ CASE(signalsOfThreads) {
 	mask(SIG_UNBLOCK, SIGUSR1), pthread_kill(t, SIGUSR1), pthread_join(t, NULL);
 	say("the first has taken %d", taken);
 }
+
+CASE(inherited) {
+	sigset_t blocked;
+	sigprocmask(0, NULL, &blocked);
+	for (int sig = 1; sig < NSIG; sig++) {
+		struct sigaction action;
+		if (sigaction(sig, NULL, &action) == 0 && action.sa_handler == SIG_IGN) say("%d is ignored", sig);
+		if (sigismember(&blocked, sig) == 1) say("%d is blocked", sig);
+	}
+}
