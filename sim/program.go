@@ -138,7 +138,9 @@ func (p *program) run(c plan.Case, h how) *outcome {
 		c.Script, h.steered = nil, nil
 		return p.run(c, h)
 	}
-	o.failure = w.failure
+	if o.failure = w.failure; o.failure != nil {
+		o.failure.describeAssertion()
+	}
 	if o.failure == nil && !(cut && o.result.Outcome == kernel.TimeLimit) {
 		p.judgeEnd(o)
 	}

@@ -15,12 +15,16 @@ func callSite() plan.Site {
 	for {
 		f, more := frames.Next()
 		if f.Function != "" && source.Blamed(f.Function) {
-			return plan.Site{Func: f.Function, File: source.ShortFile(f.File), Line: f.Line}
+			return siteOf(f)
 		}
 		if !more {
 			return plan.Site{}
 		}
 	}
+}
+
+func siteOf(f runtime.Frame) plan.Site {
+	return plan.Site{Func: f.Function, File: source.ShortFile(f.File), Line: f.Line}
 }
 
 // panicSite returns the program's own call that panicked, the first one if deferred calls have

@@ -6,10 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/kernel/patched"
-	"github.com/terrella-go/terrella/internal/plan"
 )
 
 // T returns the test as this world sees it: a testing.T for helpers and assertion libraries. Its
@@ -60,11 +58,7 @@ func (w *World) testHooks() *testHooks {
 			if message == "" && w.Failed() { // package testing calls Fail after each message, also an accepted one
 				return
 			}
-			where := callSite()
-			if source.Blamed(at.Function) {
-				where = plan.Site{Func: at.Function, File: source.ShortFile(at.File), Line: at.Line}
-			}
-			w.failAt("", cmp.Or(strings.TrimSuffix(message, "\n"), "the test was marked as failed"), nil, where)
+			w.failCheck(cmp.Or(strings.TrimSuffix(message, "\n"), markedAsFailed), &at)
 		},
 		panicked: func(v any) { w.panicIn("a subtest", v) },
 		end:      kernel.Stop,

@@ -43,6 +43,7 @@ type World struct {
 	checks   checks
 	weakened weakened
 
+	helpers  helpers
 	recorder recorder
 	places   *places      // nil unless all events are kept
 	breakAt  uint64       // see breakFrom
@@ -341,9 +342,6 @@ func (w *World) afterwards(text string) {
 	fmt.Fprintf(w.outer.Output(), "%s:%d: %s\n", at.File, at.Line, text)
 }
 
-// Helper does nothing; it is there for assertion libraries.
-func (w *World) Helper() {}
-
 // Name returns the name of the test.
 func (w *World) Name() string { return w.test }
 
@@ -355,10 +353,10 @@ func (w *World) Failed() bool {
 }
 
 // Error records that the world has failed, and goes on.
-func (w *World) Error(args ...any) { w.fail("", strings.TrimSuffix(fmt.Sprintln(args...), "\n"), nil) }
+func (w *World) Error(args ...any) { w.failCheck(strings.TrimSuffix(fmt.Sprintln(args...), "\n"), nil) }
 
 // Errorf is Error with a format.
-func (w *World) Errorf(format string, args ...any) { w.fail("", fmt.Sprintf(format, args...), nil) }
+func (w *World) Errorf(format string, args ...any) { w.failCheck(fmt.Sprintf(format, args...), nil) }
 
 // Fatal is Error and FailNow.
 func (w *World) Fatal(args ...any) {
@@ -379,7 +377,7 @@ func (w *World) FailNow() {
 		w.outer.FailNow()
 	}
 	if !w.Failed() {
-		w.fail("", "FailNow was called", nil)
+		w.failCheck(failNowCalled, nil)
 	}
 	kernel.Stop()
 }
@@ -393,6 +391,7 @@ type failure struct {
 	site     plan.Site // in the program, where it was found
 	ended    plan.Ended
 	waits    *plan.Site // see plan.File
+	asserted assertion
 	step     uint64
 	at       time.Duration
 

@@ -20,6 +20,7 @@ import (
 type groupKey struct {
 	Target
 	property, function string
+	assertion, inside  string
 	line               int
 	diverged           bool
 }
@@ -62,6 +63,7 @@ func (c *Campaign) note(t *target, f *failure) {
 	key := groupKey{Target: t.Target, diverged: a.Divergence != ""}
 	if x := a.Failure; x != nil {
 		key.property, key.function, key.line = x.Property, x.Site.Func, x.Site.Line
+		key.assertion, key.inside = x.Site.Assertion, x.Site.Inside
 	}
 	r := c.groups[key]
 	if r == nil {

@@ -113,6 +113,11 @@ type Site struct {
 	Func string `json:"func,omitempty"`
 	File string `json:"file,omitempty"`
 	Line int    `json:"line,omitempty"`
+	// Assertion is the code of that line, if the line calls a test helper or a library that reported the failure.
+	Assertion string `json:"assertion,omitempty"`
+	// Inside is the function of that helper or library, unless it marked itself by the Helper of a testing.T.
+	// Earlier releases have it as Func.
+	Inside string `json:"inside,omitempty"`
 }
 
 // A Part is a block of the program's code, with how many worlds came to it: of those that fail and

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"regexp"
 	"strings"
 )
@@ -16,3 +17,6 @@ func (s Site) Declared() string {
 	last := strings.LastIndexByte(s.Func, '/') + 1
 	return s.Func[:last] + inner.ReplaceAllString(s.Func[last:], "")
 }
+
+// Former returns the function at which releases place the failure that know no assertions.
+func (s Site) Former() Site { return Site{Func: cmp.Or(s.Inside, s.Func)} }

@@ -21,7 +21,7 @@ func raceFailure(reports string) *worker.Failure {
 	var text strings.Builder
 	for _, a := range both {
 		if at := a.Place(); f.Site.Func == "" || at.Func < f.Site.Func || at.Func == f.Site.Func && at.Line < f.Site.Line {
-			f.Site = plan.Site(at)
+			f.Site = plan.Site{Func: at.Func, File: at.File, Line: at.Line}
 		}
 		fmt.Fprintf(&text, "\n%s\n", a.How)
 		for _, c := range a.Stack {

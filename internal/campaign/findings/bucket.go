@@ -17,9 +17,9 @@ type Key struct {
 }
 
 // Key returns the key of the finding's bucket. It is made of package, test, kind, property, the
-// function that found the failure, and the kinds of faults. It has no line numbers and no messages,
-// which change with unrelated edits and from seed to seed. If the plan was not minimized, its
-// faults are left out.
+// function and the assertion that found the failure, and the kinds of faults. It has no line numbers
+// and no messages, which change with unrelated edits and from seed to seed. If the plan was not
+// minimized, its faults are left out.
 func (f *Finding) Key() Key {
 	if f.Joins != "" {
 		return Key{Text: f.Joins, ID: idOf(f.Joins)}
@@ -33,7 +33,14 @@ func (f *Finding) Key() Key {
 	case f.Shrunk:
 		faults = strings.Join(f.FaultKinds, "+")
 	}
-	parts := []string{f.Package, f.Test, string(f.Kind), f.Property, cmp.Or(f.Site.Declared(), f.Site.File), faults}
+	place := cmp.Or(f.Site.Declared(), f.Site.File)
+	if f.Site.Assertion != "" {
+		place += ": " + f.Site.Assertion
+	}
+	if f.Site.Inside != "" { // one line may call a whole suite of checks
+		place += " in " + f.Site.Former().Declared()
+	}
+	parts := []string{f.Package, f.Test, string(f.Kind), f.Property, place, faults}
 	for i, p := range parts {
 		parts[i] = strings.NewReplacer("\\", `\\`, "|", `\|`, "\n", `\n`).Replace(p)
 	}

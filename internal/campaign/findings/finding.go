@@ -145,10 +145,19 @@ func (f *Finding) Title() string {
 		return "two runs of one seed differ"
 	case f.Property != "":
 		return oneLine(f.Property)
+	case f.Site.Assertion != "":
+		return oneLine(f.sentence() + ", in " + f.Site.Assertion)
 	case f.Message != "":
 		return oneLine(f.Message)
 	}
 	return string(f.Kind)
+}
+
+// sentence returns the first paragraph of the message as one line. The first line of an assertion's
+// message is often no more than "Not equal:".
+func (f *Finding) sentence() string {
+	text, _, _ := strings.Cut(strings.TrimSpace(f.Message), "\n\n")
+	return strings.Join(strings.Fields(text), " ")
 }
 
 // oneLine returns the first line of a text, shortened if it is long.

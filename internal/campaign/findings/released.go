@@ -65,6 +65,7 @@ func Join(found []*Finding, counted []Counted, record *Record) {
 			homes[current] = own
 		}
 	}
+	adopt(found, record, homes)
 	moved := make(map[string]string)
 	for _, f := range found {
 		if own, home := f.Key().Text, homes[f.currentKey()]; home != "" && home != own && !recorded[own] {
@@ -75,6 +76,42 @@ func Join(found []*Finding, counted []Counted, record *Record) {
 		counted[i].Key = cmp.Or(moved[c.Key], c.Key)
 	}
 }
+
+// adopt finds homes for the failures of assertions. Earlier releases put all those of one function, or
+// of one library, into one bucket. It goes to the assertion that its smallest failure came from, so
+// that the others stop hiding in it.
+func adopt(found []*Finding, record *Record, homes map[string]string) {
+	known := slices.Clone(found)
+	if record != nil {
+		for _, e := range record.Entries {
+			known = append(known, e.finding())
+		}
+	}
+	earlier := make(map[string]*Finding)
+	for _, f := range known {
+		if f.Site.Assertion == "" {
+			earlier[f.currentKey()] = f
+		}
+	}
+	for _, f := range slices.SortedFunc(slices.Values(found), compare) {
+		former := *f
+		former.Site = f.Site.Former()
+		key := former.currentKey()
+		old := earlier[key]
+		if f.Site.Assertion == "" || old == nil || homes[f.currentKey()] != "" {
+			continue
+		}
+		if old.Site.File == f.Site.File && old.Site.Line == f.Site.Line || old.wording() == f.wording() {
+			homes[f.currentKey()] = cmp.Or(homes[key], key)
+			delete(earlier, key)
+		}
+	}
+}
+
+var number = regexp.MustCompile(`\d+`)
+
+// wording returns what a failure says, without its numbers.
+func (f *Finding) wording() string { return number.ReplaceAllString(f.sentence(), "#") }
 
 // These match the stacks in the message of a deadlock, as release aeab153 prints them.
 var (

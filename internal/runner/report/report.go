@@ -23,6 +23,9 @@ func Failure(o *pool.Outcome, told *story.Story) string {
 		fmt.Fprintf(&b, "%s: ", f.Property)
 	}
 	first, rest, _ := strings.Cut(f.Message, "\n")
+	if f.Site.Assertion != "" { // libraries spread one sentence over the lines of a paragraph
+		first, rest, _ = strings.Cut(strings.TrimSpace(f.Message), "\n\n")
+	}
 	fmt.Fprintf(&b, "%s\n", first)
 	switch {
 	case told != nil:
@@ -55,6 +58,9 @@ func Failure(o *pool.Outcome, told *story.Story) string {
 			fmt.Fprintf(&b, ", in %s:%d", f.Site.File, f.Site.Line)
 		}
 		b.WriteByte('\n')
+		if f.Site.Assertion != "" {
+			fmt.Fprintf(&b, "    %s\n", f.Site.Assertion)
+		}
 	}
 	if d.Stack != "" {
 		fmt.Fprintf(&b, "\n%s\n", d.Stack)

@@ -24,6 +24,8 @@ func (f *kept) is(o *worker.Failure) bool {
 		return false
 	case f.Property != "", f.Site.Func == "", f.Site.Declared() == o.Site.Declared():
 		return true
+	case f.Site.Declared() == o.Site.Former().Declared():
+		return true
 	case f.Site.File != "" && f.Site.File == o.Site.File && f.Site.Line == o.Site.Line:
 		return true
 	}
