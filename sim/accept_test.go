@@ -76,7 +76,11 @@ func inOther(t *testing.T, role string, args ...string) (string, bool) {
 
 func TestAcceptedFailuresAreCountedAndShown(t *testing.T) {
 	if role := os.Getenv("TERRELLA_ROLE"); role != "" {
-		sim.Config{Runs: 12, Fresh: role == "fresh", Planted: role == "planted"}.Test(t, func(w *sim.World) {
+		config := sim.Config{Runs: 12, Fresh: role == "fresh"}
+		if role == "planted" {
+			config = sim.Config{Runs: 12, Planted: true, Expect: "^a write is lost$"}
+		}
+		config.Test(t, func(w *sim.World) {
 			w.Accept("is lost", "bug 7")
 			w.Accept("is stale", "bug 8")
 			if w.Seed()%2 == 0 {

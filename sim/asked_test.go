@@ -51,6 +51,11 @@ func TestErrorAfterStopIsNoFailure(t *testing.T) {
 
 // The request excuses no panic, and nothing that the next process does.
 func TestStopExcusesNoMore(t *testing.T) {
+	failures := map[string]string{
+		"panic":                     "^panic in node a: while stopping",
+		"error of the next process": "^node a returned an error: use of closed network connection",
+		"exit of the next process":  "^node a: its process ended with exit code 1",
+	}
 	for name, boot := range map[string]func(context.Context, *sim.Node) error{
 		"panic": func(ctx context.Context, n *sim.Node) error {
 			if <-ctx.Done(); n.Incarnation() == 0 {
@@ -73,7 +78,7 @@ func TestStopExcusesNoMore(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			sim.Config{Runs: 1, Planted: true}.Test(t, func(w *sim.World) {
+			sim.Config{Runs: 1, Planted: true, Expect: failures[name]}.Test(t, func(w *sim.World) {
 				n := w.Node("a", boot)
 				time.Sleep(time.Second)
 				n.Stop()

@@ -193,7 +193,7 @@ func TestFaultsStrikeRealPrograms(t *testing.T) {
 }
 
 func TestPowerFailureLosesWhatARealProgramHasNotSynced(t *testing.T) {
-	sim.Config{Planted: true}.Test(t, func(w *sim.World) {
+	sim.Config{Planted: true, Expect: `^out has ".*", want "text`}.Test(t, func(w *sim.World) {
 		n := script(w, "echo text >/out")
 		n.Crash()
 		wantFile(w, n, "out", "text\n")

@@ -41,7 +41,7 @@ func TestOrdinary(t *testing.T) {
 }
 
 func TestExisting(t *testing.T) {
-	sim.Config{Planted: true}.Existing(t, TestOrdinary)
+	sim.Config{Planted: true, Expect: `^TestOrdinary/b was first$`}.Existing(t, TestOrdinary)
 }
 
 // An ordinary test that uses testing/synctest. It passes outside of worlds, too.

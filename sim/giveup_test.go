@@ -43,7 +43,12 @@ func TestWhichExitsADiskExcuses(t *testing.T) {
 			time.Second, own, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			sim.Config{Runs: 1, ExactTime: true, Planted: !c.excused}.Test(t, func(w *sim.World) {
+			config := sim.Config{Runs: 1, ExactTime: true}
+			if !c.excused {
+				config.Planted = true
+				config.Expect = "^node a(: its process ended with exit code 1| returned an error: two leaders)"
+			}
+			config.Test(t, func(w *sim.World) {
 				ended := false
 				n := w.Node("a", func(ctx context.Context, n *sim.Node) error {
 					if ended {

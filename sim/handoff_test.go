@@ -27,5 +27,5 @@ func TestLockThatIsHandedOnIsNoDeadlockAtTheEnd(t *testing.T) {
 		}
 	}
 	sim.Config{Runs: 4}.Test(t, world(true))
-	sim.Config{Runs: 4, Planted: true}.Test(t, world(false))
+	sim.Config{Runs: 4, Planted: true, Expect: "^deadlock: .* each other's locks"}.Test(t, world(false))
 }

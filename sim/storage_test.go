@@ -196,7 +196,8 @@ func TestClocksAndIDOfABoot(t *testing.T) {
 
 // Operations of a node's Disk are scheduling points, even if they take no time.
 func TestRaceBetweenStatAndCreateIsFound(t *testing.T) {
-	sim.Config{Planted: true, Runs: 200, ExactTime: true}.Test(t, func(w *sim.World) {
+	config := sim.Config{Planted: true, Expect: "^mkdir data: file exists$", Runs: 200, ExactTime: true}
+	config.Test(t, func(w *sim.World) {
 		w.SetDisks(disk.Options{})
 		d, errs := w.Node("a", idle).Disk(), make(chan error, 2)
 		for range 2 {

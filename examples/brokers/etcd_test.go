@@ -24,7 +24,7 @@ func TestEtcdLosesWithItsDisk(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: builds etcd")
 	}
-	sim.Config{Planted: true}.Test(t, etcdWorld(func(w *sim.World, _ *services.Server) {
+	sim.Config{Planted: true, Expect: lostByEtcd}.Test(t, etcdWorld(func(w *sim.World, _ *services.Server) {
 		w.Inject(sim.Plan{"wipe etcd at 5s for 1s"})
 		w.Run(10 * time.Second)
 	}))
@@ -91,3 +91,6 @@ func callEtcd(ctx context.Context, s *services.Server, method string, in, out an
 	}
 	return json.NewDecoder(response.Body).Decode(out)
 }
+
+// lostByEtcd is the failure that TestEtcdLosesWithItsDisk expects.
+const lostByEtcd = `^what is acknowledged stays: `

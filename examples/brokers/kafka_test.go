@@ -27,7 +27,7 @@ func TestKafkaInPowerFailures(t *testing.T) {
 }
 
 func TestKafkaLosesWithoutFsync(t *testing.T) {
-	sim.Config{Planted: true}.Test(t, kafkaWorld(powerFailures, services.Setting("fsync", "false")))
+	sim.Config{Planted: true, Expect: lostRecord}.Test(t, kafkaWorld(powerFailures, services.Setting("fsync", "false")))
 }
 
 // kafkaWorld has a producer, a group that consumes its records, and transactions over two topics.
@@ -258,3 +258,6 @@ func TestAnOlderProducerStaysFenced(t *testing.T) {
 		}
 	})
 }
+
+// lostRecord is the failure that TestKafkaLosesWithoutFsync expects.
+const lostRecord = `^what is acknowledged stays: `

@@ -30,7 +30,7 @@ func TestNATSLosesByItsOwnDefault(t *testing.T) {
 		s.Crash()
 		s.Restart()
 	}
-	sim.Config{Planted: true}.Test(t, natsWorld(crash, services.Setting("sync_interval", "2m")))
+	sim.Config{Planted: true, Expect: lostByNATS}.Test(t, natsWorld(crash, services.Setting("sync_interval", "2m")))
 }
 
 func natsWorld(t trouble, options ...services.Option) func(*sim.World) {
@@ -89,3 +89,7 @@ func readStream(ctx context.Context, js jetstream.JetStream, found map[string]st
 	}
 	return nil
 }
+
+// lostByNATS is the failure that TestNATSLosesByItsOwnDefault expects. The stream itself is as little
+// synced as its messages, so most crashes lose all of it.
+const lostByNATS = `^what is acknowledged stays: |^the server answers again: .*stream not found`

@@ -18,7 +18,7 @@ func TestS3InStorms(t *testing.T)        { sim.Config{Runs: runs()}.Test(t, s3Wo
 func TestS3InPowerFailures(t *testing.T) { sim.Config{Runs: runs()}.Test(t, s3World(powerFailures)) }
 
 func TestS3LosesWithoutFsync(t *testing.T) {
-	sim.Config{Planted: true}.Test(t, s3World(powerFailures, services.Setting("fsync", "false")))
+	sim.Config{Planted: true, Expect: lostByS3}.Test(t, s3World(powerFailures, services.Setting("fsync", "false")))
 }
 
 // s3World has clients that put objects, delete them, and upload them in parts.
@@ -96,3 +96,6 @@ func readObjects(ctx context.Context, c *minio.Core) (map[string]string, error) 
 	}
 	return found, ctx.Err()
 }
+
+// lostByS3 is the failure that TestS3LosesWithoutFsync expects.
+const lostByS3 = `^(what is acknowledged stays|uploads stay|parts stay): `

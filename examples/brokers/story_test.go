@@ -35,7 +35,7 @@ func TestNATSConsumerAcksTooEarly(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: builds nats-server")
 	}
-	sim.Config{Planted: true, Runs: 100}.Test(t, func(w *sim.World) {
+	sim.Config{Planted: true, Expect: unbilledOrder, Runs: 100}.Test(t, func(w *sim.World) {
 		s := services.NATS(w, "nats")
 		must(w, withJetStream(s, func(js jetstream.JetStream) error {
 			shop := jetstream.StreamConfig{Name: "shop", Subjects: []string{"orders", "invoices"}}
@@ -88,3 +88,6 @@ func bill(ctx context.Context, js jetstream.JetStream, billed *sync.Map) error {
 	}
 	return err
 }
+
+// unbilledOrder is the failure that TestNATSConsumerAcksTooEarly expects.
+const unbilledOrder = `^each order is billed: .*: order-\d+ has no invoice`

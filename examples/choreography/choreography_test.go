@@ -28,7 +28,9 @@ func TestChoreography(t *testing.T) { sim.Test(t, world(os.Getenv("CHOREOGRAPHY_
 func TestFix(t *testing.T) { planted.Compare(t, "TestChoreography", "CHOREOGRAPHY_BUG=1") }
 
 // TestOvertaken is TestChoreography with the mistake. Its worlds have to find it.
-func TestOvertaken(t *testing.T) { sim.Config{Planted: true, Runs: 300}.Test(t, world(true)) }
+func TestOvertaken(t *testing.T) {
+	sim.Config{Planted: true, Expect: symptom, Runs: 300}.Test(t, world(true))
+}
 
 // services are the shop's, with those that each follows, and the goods of the stock.
 var services = []struct{ name, follows, goods string }{
@@ -127,3 +129,6 @@ func TestForReal(t *testing.T) {
 		return audit(t.Context(), at("payment"), at("delivery"), []string{"my-lamp", "my-vase"}) == nil
 	})
 }
+
+// symptom is the failure that TestOvertaken expects.
+const symptom = `^money and goods go together: .*: the payment says "\w*", and the delivery "\w*"`

@@ -38,7 +38,7 @@ func TestMistakes(t *testing.T) {
 	for _, p := range programs {
 		if !p.race {
 			t.Run(p.name, func(t *testing.T) {
-				sim.Config{Planted: true, Runs: within}.Test(t, func(w *sim.World) { p.run(w, true) })
+				sim.Config{Planted: true, Expect: p.fails, Runs: within}.Test(t, func(w *sim.World) { p.run(w, true) })
 			})
 		}
 	}

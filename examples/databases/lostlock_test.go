@@ -26,7 +26,7 @@ func TestEdit(t *testing.T) {
 func TestEditUnfenced(t *testing.T) {
 	need.Postgres(t)
 	need.Redis(t)
-	sim.Config{Planted: true, Runs: 100}.Test(t, editingWorld(Editor.EditUnfenced))
+	sim.Config{Planted: true, Expect: lostEdit, Runs: 100}.Test(t, editingWorld(Editor.EditUnfenced))
 }
 
 func editingWorld(edit func(Editor, context.Context, string, func(string) string) error) func(*sim.World) {
@@ -85,3 +85,6 @@ func editingWorld(edit func(Editor, context.Context, string, func(string) string
 		}
 	}
 }
+
+// lostEdit is the failure that TestEditUnfenced expects.
+const lostEdit = `^the edit of \S+ was confirmed, but the report is `

@@ -21,7 +21,7 @@ func TestSpend(t *testing.T) {
 // TestSpendUnlocked has to find the lost update. That takes no fault.
 func TestSpendUnlocked(t *testing.T) {
 	need.Postgres(t)
-	sim.Config{Planted: true, Runs: 100}.Test(t, shoppingWorld(SpendUnlocked))
+	sim.Config{Planted: true, Expect: lostUpdate, Runs: 100}.Test(t, shoppingWorld(SpendUnlocked))
 }
 
 func shoppingWorld(spend func(context.Context, *pgxpool.Pool, string, int) error) func(*sim.World) {
@@ -57,3 +57,6 @@ func shoppingWorld(spend func(context.Context, *pgxpool.Pool, string, int) error
 		}
 	}
 }
+
+// lostUpdate is the failure that TestSpendUnlocked expects.
+const lostUpdate = `has spent \d+ of 1000, but \d+ are left`

@@ -21,7 +21,7 @@ func TestPay(t *testing.T) {
 // TestPayWithoutKey has to find a payment that was made twice.
 func TestPayWithoutKey(t *testing.T) {
 	need.Postgres(t)
-	sim.Config{Planted: true, Runs: 100}.Test(t, payingWorld(PayWithoutKey))
+	sim.Config{Planted: true, Expect: paidTwice, Runs: 100}.Test(t, payingWorld(PayWithoutKey))
 }
 
 func payingWorld(pay func(context.Context, *pgxpool.Pool, int, int) error) func(*sim.World) {
@@ -75,3 +75,6 @@ func invoices(url string) ([]int, error) {
 	}
 	return pgx.CollectRows(rows, pgx.RowTo[int])
 }
+
+// paidTwice is the failure that TestPayWithoutKey expects.
+const paidTwice = `^invoice \d+ was paid [2-9] times`

@@ -22,7 +22,7 @@ func TestItem(t *testing.T) {
 // TestItemFromReplica has to find an order that its customer does not see.
 func TestItemFromReplica(t *testing.T) {
 	need.Postgres(t)
-	sim.Config{Planted: true, Runs: 100}.Test(t, orderingWorld(Shop.ItemFromReplica))
+	sim.Config{Planted: true, Expect: staleRead, Runs: 100}.Test(t, orderingWorld(Shop.ItemFromReplica))
 }
 
 func orderingWorld(item func(Shop, context.Context, Receipt) (string, error)) func(*sim.World) {
@@ -73,3 +73,6 @@ func orderingWorld(item func(Shop, context.Context, Receipt) (string, error)) fu
 		})
 	}
 }
+
+// staleRead is the failure that TestItemFromReplica expects.
+const staleRead = `^order \d+ was placed, but the shop does not find it`

@@ -39,7 +39,7 @@ func TestRepeatableRead(t *testing.T) {
 // TestWriteSkew has to find write skew at REPEATABLE READ. No other anomaly counts.
 func TestWriteSkew(t *testing.T) {
 	need.Postgres(t)
-	sim.Config{Planted: true, Runs: 100}.Test(t, func(w *sim.World) {
+	sim.Config{Planted: true, Expect: `^write skew \(G2-item\)`, Runs: 100}.Test(t, func(w *sim.World) {
 		result := checker.CheckTransactions(record(w, pgx.RepeatableRead), txn.Serializable)
 		if strings.Contains(result.String(), "write skew (G2-item)") {
 			result.Require(w)

@@ -28,7 +28,9 @@ func TestDeltas(t *testing.T) { sim.Test(t, world(os.Getenv("DELTAS_BUG") != "")
 func TestFix(t *testing.T) { planted.Compare(t, "TestDeltas", "DELTAS_BUG=1") }
 
 // TestTooEarly is TestDeltas with the mistake. Its worlds have to find it.
-func TestTooEarly(t *testing.T) { sim.Config{Planted: true, Runs: 300}.Test(t, world(true)) }
+func TestTooEarly(t *testing.T) {
+	sim.Config{Planted: true, Expect: symptom, Runs: 300}.Test(t, world(true))
+}
 
 var machines = []string{"ada", "ben", "cleo"}
 
@@ -149,3 +151,6 @@ func TestForReal(t *testing.T) {
 	want := map[string]bool{"milk": false, "bread": true}
 	loopback.Await(t, func() bool { return compare(ctx, addresses, want) == nil })
 }
+
+// symptom is the failure that TestTooEarly expects.
+const symptom = `^all see the same list: .*(is on the list: | has .*, and \w+ has )`

@@ -19,5 +19,5 @@ func TestDeposedLeaderAnswers(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: searches for a rare bug")
 	}
-	sim.Config{Planted: true, Runs: 5000}.Test(t, world(true))
+	sim.Config{Planted: true, Expect: `^(stale read|lost write): `, Runs: 5000}.Test(t, world(true))
 }

@@ -28,7 +28,9 @@ func TestEvents(t *testing.T) { sim.Test(t, world(os.Getenv("EVENTS_BUG") != "")
 func TestFix(t *testing.T) { planted.Compare(t, "TestEvents", "EVENTS_BUG=1") }
 
 // TestOvertaken is TestEvents with the mistake. Its worlds have to find it.
-func TestOvertaken(t *testing.T) { sim.Config{Planted: true, Runs: 300}.Test(t, world(true)) }
+func TestOvertaken(t *testing.T) {
+	sim.Config{Planted: true, Expect: symptom, Runs: 300}.Test(t, world(true))
+}
 
 // A story is what a driver reports, with a photo of so many kilobytes.
 type story struct {
@@ -129,3 +131,6 @@ func TestForReal(t *testing.T) {
 	loopback.Await(t, func() bool { return report(t.Context(), log, "7", delivered) == nil })
 	loopback.Await(t, func() bool { return look(t.Context(), page, log, map[string]story{"7": delivered}) == nil })
 }
+
+// symptom is the failure that TestOvertaken expects.
+const symptom = `^the page says what was reported: .* was reported as \w+, and the page says `

@@ -42,7 +42,8 @@ func TestFallacies(t *testing.T) {
 		"The network is reliable", "Latency is zero", "Bandwidth is infinite", "The network is secure",
 		"Topology doesn't change", "There is one administrator", "Transport cost is zero", "The network is homogeneous",
 	} {
-		t.Run(fallacy, func(t *testing.T) { sim.Config{Planted: true, Runs: 300}.Test(t, world(1+i)) })
+		config := sim.Config{Planted: true, Expect: symptom(1 + i), Runs: 300}
+		t.Run(fallacy, func(t *testing.T) { config.Test(t, world(1+i)) })
 	}
 }
 
@@ -110,4 +111,15 @@ func TestForReal(t *testing.T) {
 		text, err := (&door{desk: desk}).ask(t.Context(), http.MethodGet, "")
 		return err == nil && text != "0"
 	})
+}
+
+// symptom returns the failure that comes of believing a fallacy.
+func symptom(believe int) string {
+	switch believe {
+	case 4:
+		return `^40 visitors came, and \d+ were counted` // more than came
+	case 7:
+		return `^\d+ packets were sent in a quiet minute`
+	}
+	return `^each visitor is counted: .*: 40 visitors came, and \d+ were counted`
 }

@@ -35,7 +35,7 @@ func TestHalfUpdated(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: searches for a rare bug")
 	}
-	sim.Config{Planted: true, Runs: 1000}.Test(t, world(true))
+	sim.Config{Planted: true, Expect: symptom, Runs: 1000}.Test(t, world(true))
 }
 
 // buses are what the devices are connected by: Ethernet at 10 Mbit/s, CAN at 125 kbit/s, and a serial line at 9,600
@@ -132,3 +132,6 @@ func TestForReal(t *testing.T) {
 		})
 	}
 }
+
+// symptom is the failure that TestHalfUpdated expects.
+const symptom = `^all devices have the same software: .*: version \d+ was confirmed, a has version `

@@ -33,7 +33,7 @@ func TestMajority(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: searches for a rare bug")
 	}
-	sim.Config{Planted: true, Runs: 1000}.Test(t, world(true))
+	sim.Config{Planted: true, Expect: symptom, Runs: 1000}.Test(t, world(true))
 }
 
 func world(majority bool) func(*sim.World) {
@@ -116,3 +116,6 @@ func TestForReal(t *testing.T) {
 		t.Errorf("the messenger says %q, %v", told, err)
 	}
 }
+
+// symptom is the failure that TestMajority expects.
+const symptom = `^the last order is known: order \d+ was confirmed, and the messenger says: \d`

@@ -29,7 +29,9 @@ func TestMembers(t *testing.T) { sim.Test(t, world(os.Getenv("GOSSIP_BUG") != ""
 func TestFix(t *testing.T) { planted.Compare(t, "TestMembers", "GOSSIP_BUG=1") }
 
 // TestLastWins is TestMembers with the mistake. Its worlds have to find it.
-func TestLastWins(t *testing.T) { sim.Config{Planted: true, Runs: 300}.Test(t, world(true)) }
+func TestLastWins(t *testing.T) {
+	sim.Config{Planted: true, Expect: symptom, Runs: 300}.Test(t, world(true))
+}
 
 var servers = []string{"a", "b", "c"}
 
@@ -137,3 +139,6 @@ func TestForReal(t *testing.T) {
 		})
 	}
 }
+
+// symptom is the failure that TestLastWins expects.
+const symptom = `^all servers know the members: .* has (joined, and is not|left, and is) on the list`

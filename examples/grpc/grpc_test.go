@@ -31,7 +31,7 @@ const (
 func TestStorms(t *testing.T) { storms(t, sim.Config{Runs: 16}) }
 
 // TestNoSync has that bug. Its worlds have to find it.
-func TestNoSync(t *testing.T) { storms(t, sim.Config{Planted: true, Runs: 200}) }
+func TestNoSync(t *testing.T) { storms(t, sim.Config{Planted: true, Expect: symptom, Runs: 200}) }
 
 func storms(t *testing.T, c sim.Config) {
 	t.Helper()
@@ -204,3 +204,7 @@ func TestLoopback(t *testing.T) {
 		t.Errorf("Serve returned %v", err)
 	}
 }
+
+// symptom is the failure that TestNoSync expects.
+const symptom = `was acknowledged, but the server has only |was delivered, but the server does not have it|` +
+	`^followers get each message once, in order: `

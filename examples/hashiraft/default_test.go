@@ -27,7 +27,7 @@ func TestForgetfulVoters(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: searches for a rare bug")
 	}
-	sim.Config{Planted: true, Runs: 5000}.Test(t, farApart(true))
+	sim.Config{Planted: true, Expect: unsafeVote, Runs: 5000}.Test(t, farApart(true))
 }
 
 // TestFaithfulVoters is TestForgetfulVoters without the bug. Eight worlds would seldom notice the
@@ -72,3 +72,6 @@ func TestForgottenVoteShrinks(t *testing.T) {
 		Test: "TestDefaultStorm", Env: "HASHIRAFT_FORGET_VOTES=1", Nodes: []string{"a", "b", "c"},
 	})
 }
+
+// unsafeVote is the failure that TestForgetfulVoters expects.
+const unsafeVote = `^(election safety|log matching|state-machine safety|leader completeness): `

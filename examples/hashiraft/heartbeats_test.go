@@ -19,7 +19,7 @@ func TestFastHeartbeats(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: searches for a rare bug")
 	}
-	sim.Config{Planted: true, Runs: 2000}.Test(t, manyWriters(true))
+	sim.Config{Planted: true, Expect: divergingLogs, Runs: 2000}.Test(t, manyWriters(true))
 }
 
 func manyWriters(fast bool) func(*sim.World) {
@@ -32,3 +32,6 @@ func manyWriters(fast bool) func(*sim.World) {
 		c.weather(writers)
 	}
 }
+
+// divergingLogs is the failure that TestFastHeartbeats expects.
+const divergingLogs = `^(log matching|state-machine safety|leader completeness): `

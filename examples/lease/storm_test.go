@@ -124,5 +124,5 @@ func TestTrustedClocks(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: searches for a rare bug")
 	}
-	sim.Config{Planted: true, Runs: 5000}.Test(t, world(true))
+	sim.Config{Planted: true, Expect: `^two holders: `, Runs: 5000}.Test(t, world(true))
 }

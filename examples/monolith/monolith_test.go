@@ -27,7 +27,9 @@ func TestBooks(t *testing.T) { sim.Test(t, world(true, os.Getenv("MONOLITH_BUG")
 func TestFix(t *testing.T) { planted.Compare(t, "TestBooks", "MONOLITH_BUG=1") }
 
 // TestTrust is TestBooks with the mistake. Its worlds have to find it.
-func TestTrust(t *testing.T) { sim.Config{Planted: true, Runs: 300}.Test(t, world(true, true)) }
+func TestTrust(t *testing.T) {
+	sim.Config{Planted: true, Expect: symptom, Runs: 300}.Test(t, world(true, true))
+}
 
 // TestMonolith: as long as both modules run in one process, the mistake is none.
 func TestMonolith(t *testing.T) { sim.Test(t, world(false, true)) }
@@ -104,3 +106,6 @@ func TestForReal(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// symptom is the failure that TestTrust expects.
+const symptom = `^each book is in the stock or was sold: .*: of \d+ books \d+ were sold`

@@ -31,7 +31,7 @@ const (
 func TestStorms(t *testing.T) { storms(t, sim.Config{Runs: 16}) }
 
 // TestNoSync has that bug. Its worlds have to find it.
-func TestNoSync(t *testing.T) { storms(t, sim.Config{Planted: true, Runs: 200}) }
+func TestNoSync(t *testing.T) { storms(t, sim.Config{Planted: true, Expect: symptom, Runs: 200}) }
 
 func storms(t *testing.T, c sim.Config) {
 	t.Helper()
@@ -201,3 +201,7 @@ func TestLoopback(t *testing.T) {
 		})
 	}
 }
+
+// symptom is the failure that TestNoSync expects.
+const symptom = `^each acknowledged increment counts once: |was acknowledged as increment \d+ and is not there|` +
+	`the server's increments have changed`

@@ -31,7 +31,9 @@ func TestObjects(t *testing.T) {
 func TestFix(t *testing.T) { planted.Compare(t, "TestObjects", "OBJECTS_BUG=1") }
 
 // TestLaggingIndex is TestObjects with the mistake. Its worlds have to find it.
-func TestLaggingIndex(t *testing.T) { sim.Config{Planted: true, Runs: 300}.Test(t, world(true)) }
+func TestLaggingIndex(t *testing.T) {
+	sim.Config{Planted: true, Expect: symptom, Runs: 300}.Test(t, world(true))
+}
 
 func world(trust bool) func(*sim.World) {
 	return func(w *sim.World) {
@@ -121,3 +123,6 @@ func TestForReal(t *testing.T) {
 		return err == nil
 	})
 }
+
+// symptom is the failure that TestLaggingIndex expects.
+const symptom = `^the export is not what was stored: \S+ has \d+ photos of \d+`

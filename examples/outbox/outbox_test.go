@@ -84,7 +84,9 @@ func invoices(ctx context.Context, billing string) ([]string, error) {
 }
 
 // TestMarkedTooEarly is TestOutbox with the mistake. Its worlds have to find it.
-func TestMarkedTooEarly(t *testing.T) { sim.Config{Planted: true, Runs: 300}.Test(t, world(true)) }
+func TestMarkedTooEarly(t *testing.T) {
+	sim.Config{Planted: true, Expect: symptom, Runs: 300}.Test(t, world(true))
+}
 
 // The same programs on this machine's own loopback and in a folder of its own.
 func TestForReal(t *testing.T) {
@@ -98,3 +100,6 @@ func TestForReal(t *testing.T) {
 		return err == nil && compare([]string{"7"}, all) == nil
 	})
 }
+
+// symptom is the failure that TestMarkedTooEarly expects.
+const symptom = `^one invoice for each order: .* was confirmed, and has 0 invoices`

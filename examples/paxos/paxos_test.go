@@ -33,7 +33,7 @@ func TestForgottenPromise(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: searches for a rare bug")
 	}
-	sim.Config{Planted: true, Runs: 5000}.Test(t, world(true))
+	sim.Config{Planted: true, Expect: `^a name has one owner: `, Runs: 5000}.Test(t, world(true))
 }
 
 func world(forget bool) func(*sim.World) {

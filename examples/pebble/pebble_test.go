@@ -38,7 +38,7 @@ func TestCrashes(t *testing.T) {
 // TestPOSIX is TestCrashes on a disk that promises no more than POSIX does. Its worlds have to find an
 // acknowledged batch that is gone, or a database that does not open.
 func TestPOSIX(t *testing.T) {
-	sim.Config{Planted: true, Runs: 1000}.Test(t, world(disk.Strict))
+	sim.Config{Planted: true, Expect: symptom, Runs: 1000}.Test(t, world(disk.Strict))
 }
 
 // world returns the world of TestCrashes on a file system.
@@ -162,3 +162,6 @@ func (l *ledger) write(ctx context.Context, db *pebble.DB, n *sim.Node) error {
 	}
 	return db.Close()
 }
+
+// symptom is the failure that TestPOSIX expects.
+const symptom = `^node db returned an error: (open: |pair \d+: )`

@@ -16,5 +16,5 @@ func TestPlanted(t *testing.T) {
 
 // TestCountedTwice is TestQueue with the bug: the till does not know jobs that it has counted. Its worlds have to find it; terrella fuzz reports it.
 func TestCountedTwice(t *testing.T) {
-	sim.Config{Planted: true, Runs: 5000}.Test(t, world(true))
+	sim.Config{Planted: true, Expect: `^job\d+ was counted twice`, Runs: 5000}.Test(t, world(true))
 }

@@ -22,5 +22,5 @@ func TestEarlyAcknowledgement(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: searches for a rare bug")
 	}
-	sim.Config{Planted: true, Runs: 5000}.Test(t, world(true))
+	sim.Config{Planted: true, Expect: `^(stale read|lost write) on the register`, Runs: 5000}.Test(t, world(true))
 }

@@ -16,7 +16,7 @@ func TestWatch(t *testing.T) {
 	type op = checker.Op[int]
 	type result = checker.OpResult[int]
 	var stale, after atomic.Int64 // of several worlds
-	sim.Config{Planted: true}.Test(t, func(w *sim.World) {
+	sim.Config{Planted: true, Expect: illegalRead}.Test(t, func(w *sim.World) {
 		var h checker.History[op, result]
 		checker.Watch(w, checker.Register(0), &h)
 		var value atomic.Int64
@@ -54,3 +54,6 @@ func TestWatch(t *testing.T) {
 		t.Errorf("%d stale reads were made, and worlds went on after %d; want them to stop at the first", stale.Load(), after.Load())
 	}
 }
+
+// illegalRead is the failure that TestWatch expects.
+const illegalRead = `^the history is illegal since the return of operation \d+, read`

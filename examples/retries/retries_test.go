@@ -28,7 +28,9 @@ func TestRetries(t *testing.T) { sim.Test(t, world(os.Getenv("RETRIES_BUG") != "
 func TestFix(t *testing.T) { planted.Compare(t, "TestRetries", "RETRIES_BUG=1") }
 
 // TestKeyPerTry is TestRetries with the mistake. Its worlds have to find it.
-func TestKeyPerTry(t *testing.T) { sim.Config{Planted: true, Runs: 300}.Test(t, world(true)) }
+func TestKeyPerTry(t *testing.T) {
+	sim.Config{Planted: true, Expect: symptom, Runs: 300}.Test(t, world(true))
+}
 
 func world(keyPerTry bool) func(*sim.World) {
 	return func(w *sim.World) {
@@ -87,3 +89,6 @@ func TestForReal(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// symptom is the failure that TestKeyPerTry expects.
+const symptom = `^each deposit is booked once: .* is booked ([2-9]|\d\d+) times`

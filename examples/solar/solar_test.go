@@ -34,7 +34,9 @@ func TestCommands(t *testing.T) {
 func TestFix(t *testing.T) { planted.Compare(t, "TestCommands", "SOLAR_BUG=1") }
 
 // TestForgotten is TestCommands with the mistake. Its worlds have to find it.
-func TestForgotten(t *testing.T) { sim.Config{Planted: true, Runs: 300}.Test(t, world(true)) }
+func TestForgotten(t *testing.T) {
+	sim.Config{Planted: true, Expect: symptom, Runs: 300}.Test(t, world(true))
+}
 
 // distances are how long light takes from Earth, at most.
 var distances = map[string]time.Duration{
@@ -137,3 +139,6 @@ func TestForReal(t *testing.T) {
 		return err == nil && strings.HasSuffix(done, `"turn 7"`)
 	})
 }
+
+// symptom is the failure that TestForgotten expects.
+const symptom = `^each command is carried out once: .* was carried out ([2-9]|\d\d+) times`

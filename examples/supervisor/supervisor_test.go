@@ -28,7 +28,9 @@ func TestSupervisor(t *testing.T) { sim.Test(t, world(os.Getenv("SUPERVISOR_BUG"
 func TestFix(t *testing.T) { planted.Compare(t, "TestSupervisor", "SUPERVISOR_BUG=1") }
 
 // TestNeighbours is TestSupervisor with the mistake. Its worlds have to find it.
-func TestNeighbours(t *testing.T) { sim.Config{Planted: true, Runs: 300}.Test(t, world(true)) }
+func TestNeighbours(t *testing.T) {
+	sim.Config{Planted: true, Expect: symptom, Runs: 300}.Test(t, world(true))
+}
 
 func world(crash bool) func(*sim.World) {
 	return func(w *sim.World) {
@@ -138,3 +140,6 @@ func TestForReal(t *testing.T) {
 	loopback.Start(t, run, "-listen="+address, "elbe="+elbe.URL, "oder="+oder.URL)
 	loopback.Await(t, func() bool { return ask(t.Context(), "http://"+address) == "elbe: 700, flood\noder: no answer\n" })
 }
+
+// symptom is the failure that TestNeighbours expects.
+const symptom = `^the flood is on the board: |^node board: its process ended with exit code 1`

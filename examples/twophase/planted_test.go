@@ -19,5 +19,8 @@ func TestPlanted(t *testing.T) {
 
 // TestForgottenPromise is TestTwoPhase with the bug: banks forget what they have prepared when they start again. Its worlds have to find it; terrella fuzz reports it.
 func TestForgottenPromise(t *testing.T) {
-	sim.Config{Planted: true, Runs: 5000}.Test(t, world(true))
+	sim.Config{Planted: true, Expect: symptom, Runs: 5000}.Test(t, world(true))
 }
+
+// symptom is the failure that TestForgottenPromise expects.
+const symptom = `^the money is what it was: .*: the banks hold \d+ together`

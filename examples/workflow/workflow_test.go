@@ -27,7 +27,9 @@ func TestWorkflow(t *testing.T) { sim.Test(t, world(os.Getenv("WORKFLOW_BUG") !=
 func TestFix(t *testing.T) { planted.Compare(t, "TestWorkflow", "WORKFLOW_BUG=1") }
 
 // TestTwoLaptops is TestWorkflow with the mistake. Its worlds have to find it.
-func TestTwoLaptops(t *testing.T) { sim.Config{Planted: true, Runs: 300}.Test(t, world(true)) }
+func TestTwoLaptops(t *testing.T) {
+	sim.Config{Planted: true, Expect: symptom, Runs: 300}.Test(t, world(true))
+}
 
 func world(redraw bool) func(*sim.World) {
 	return func(w *sim.World) {
@@ -112,3 +114,6 @@ func TestForReal(t *testing.T) {
 	})
 	loopback.Await(t, func() bool { return audit(t.Context(), store, []string{"ada"}) == nil })
 }
+
+// symptom is the failure that TestTwoLaptops expects.
+const symptom = `^each colleague has one of each: .* has got a second `

@@ -186,7 +186,7 @@ func (p *process) find(ctx context.Context, s seeds) (failure, error) {
 			}
 			p.worlds.Add(1)
 			n++
-			if a.Failure != nil && first.after == 0 {
+			if a.Failure != nil && first.after == 0 && (!p.test.Planted || a.Failure.Expected(p.test.Expect)) {
 				first = failure{n, uint64(a.Seed)}
 			}
 			if a.Spent {

@@ -159,7 +159,7 @@ func TestPostgresKeepsCommitsThroughPowerFailures(t *testing.T) {
 
 func TestPostgresLosesCommitsWithoutFsync(t *testing.T) {
 	needPostgres(t)
-	sim.Config{Runs: 20, Planted: true}.Test(t, func(w *sim.World) {
+	sim.Config{Runs: 20, Planted: true, Expect: `^acknowledged writes stay: `}.Test(t, func(w *sim.World) {
 		powerFailures(w, services.Postgres(w, "db", schema, services.Setting("fsync", "off")), insert, selectAll)
 	})
 }
@@ -173,7 +173,7 @@ func TestRedisKeepsWritesThroughPowerFailures(t *testing.T) {
 
 func TestRedisLosesWritesWithoutALog(t *testing.T) {
 	needRedis(t)
-	sim.Config{Runs: 20, Planted: true}.Test(t, func(w *sim.World) {
+	sim.Config{Runs: 20, Planted: true, Expect: `^acknowledged writes stay: `}.Test(t, func(w *sim.World) {
 		powerFailures(w, services.Redis(w, "cache"), appendOne, readAppend)
 	})
 }

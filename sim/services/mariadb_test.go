@@ -122,7 +122,7 @@ func TestMariaDBKeepsCommitsThroughPowerFailures(t *testing.T) {
 
 func TestMariaDBLosesCommitsWithoutFlushing(t *testing.T) {
 	needMariaDB(t)
-	sim.Config{Runs: 20, Planted: true}.Test(t, func(w *sim.World) {
+	sim.Config{Runs: 20, Planted: true, Expect: `^acknowledged writes stay: `}.Test(t, func(w *sim.World) {
 		whileUp(w, services.MariaDB(w, "db", tables, services.Setting("innodb_flush_log_at_trx_commit", "0")))
 	})
 }

@@ -33,7 +33,7 @@ func TestFix(t *testing.T) { planted.Compare(t, "TestQuorumReads", "LEASE_READS=
 // TestLeaseReads: a leader that trusts its lease returns an old value after it has stood still. The
 // documentation of raft.ReadOnlyLeaseBased warns of that. The default storm has to find it.
 func TestLeaseReads(t *testing.T) {
-	sim.Config{Planted: true, Runs: 3000}.Test(t, world(raft.ReadOnlyLeaseBased))
+	sim.Config{Planted: true, Expect: `^(stale read|lost write): `, Runs: 3000}.Test(t, world(raft.ReadOnlyLeaseBased))
 }
 
 func world(reads raft.ReadOnlyOption) func(*sim.World) {

@@ -1,7 +1,7 @@
 // Package concurrency is a corpus of small programs with concurrency bugs. It shows how many worlds
 // Terrella needs to find a bug with default settings:
 //
-//	go test -run TestFailures -v ./internal/bugs/concurrency
+//	go test -run TestMistakes -v ./internal/bugs/concurrency
 //
 // The programs are parts of ordinary services: caches, queues, pools, subscriptions. Each can run
 // with its mistake or repaired. To see both, look for the parameter mistake in its function. The
@@ -25,8 +25,8 @@ type Bug struct {
 	// Run runs the program, with the mistake or repaired. An error says what went wrong. With the
 	// mistake it may also panic, leave goroutines behind, or never return.
 	Run func(mistake bool) error
-	// Fails is a regular expression that matches the failure's property, such as "deadlock", or its
-	// message.
+	// Fails is a regular expression that matches the failure's headline: its property, such as "deadlock",
+	// and its message.
 	Fails string
 }
 

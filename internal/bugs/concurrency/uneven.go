@@ -17,7 +17,7 @@ var unevenBugs = []Bug{
 	{Name: "an update is dropped after ten conflicts", Family: traditional,
 		Run: tenConflicts, Fails: "^the bonus is lost$"},
 	{Name: "twelve workers each hold one buffer and need two", Family: channel,
-		Run: twoBuffers, Fails: "^deadlock$"},
+		Run: twoBuffers, Fails: "^deadlock"},
 	{Name: "a long job ends before it is marked as running", Family: traditional,
 		Run: markedLate, Fails: "^the job is running for ever$"},
 	{Name: "a short and a long upload both finish last", Family: traditional,

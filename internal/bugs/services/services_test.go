@@ -19,30 +19,32 @@ import (
 type bug struct {
 	name  string
 	world func(w *sim.World, mistake bool)
+	fails string // see sim.Config.Expect
 }
 
 var bugs = []bug{
-	{"a journal goes on behind half an event", journalWorld},
-	{"settings are renamed before they are synced", settingsWorld},
-	{"a compaction drops the latest change", storeWorld},
-	{"a message is synced and its folder is not", mailboxWorld},
-	{"a replica counts itself twice", quorumWorld},
-	{"a branch shows what is not committed", noticesWorld},
-	{"an old score is cached after a new one", scoresWorld},
-	{"a missing service is missing forever", discoveryWorld},
-	{"a label is printed again after a time-out", labelsWorld},
-	{"a read is tried on a server that is behind", profileWorld},
-	{"a lock file outlives its process", indexerWorld},
-	{"a request comes after its lock is lost", stockWorld},
-	{"a login ends when the wall clock jumps", loginsWorld},
-	{"a copy expires by the clock of another machine", newsWorld},
+	{"a journal goes on behind half an event", journalWorld, `^reported events are in the journal: .* is not there`},
+	{"settings are renamed before they are synced", settingsWorld, `was set to \d+, and is `},
+	{"a compaction drops the latest change", storeWorld, `was set to \d+, and is `},
+	{"a message is synced and its folder is not", mailboxWorld,
+		`^accepted messages are in the mailbox: .* is not there`},
+	{"a replica counts itself twice", quorumWorld, `^revision \d+ was saved, and \w+ answers with`},
+	{"a branch shows what is not committed", noticesWorld, `^no branch shows a notice that was withdrawn: `},
+	{"an old score is cached after a new one", scoresWorld, `score is \d+, and the cache says`},
+	{"a missing service is missing forever", discoveryWorld, `^a service that runs is found: .*: Not Found`},
+	{"a label is printed again after a time-out", labelsWorld, `^each parcel has one label: .* has two labels`},
+	{"a read is tried on a server that is behind", profileWorld, `^the user has changed his profile to \d+, and`},
+	{"a lock file outlives its process", indexerWorld, `^the indexer runs: .* connection refused`},
+	{"a request comes after its lock is lost", stockWorld, `^what has arrived is in stock: .* are in stock`},
+	{"a login ends when the wall clock jumps", loginsWorld, `^a user is logged out after `},
+	{"a copy expires by the clock of another machine", newsWorld, `^the kiosk shows the latest news: .* shows "`},
 }
 
 // TestMistakes: worlds find each mistake.
 func TestMistakes(t *testing.T) {
 	for _, b := range bugs {
 		t.Run(b.name, func(t *testing.T) {
-			sim.Config{Planted: true, Runs: 1000}.Test(t, func(w *sim.World) { b.world(w, true) })
+			sim.Config{Planted: true, Expect: b.fails, Runs: 1000}.Test(t, func(w *sim.World) { b.world(w, true) })
 		})
 	}
 }

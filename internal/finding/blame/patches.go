@@ -50,7 +50,7 @@ func patched() (bugs []*bug, err error) {
 			return nil, err
 		}
 		// A test that expects to fail makes no report.
-		m.files[filepath.Base(name)] = []byte(strings.ReplaceAll(string(text), "Planted: true, ", ""))
+		m.files[filepath.Base(name)] = []byte(strings.ReplaceAll(string(text), "Planted: true, Expect: b.fails, ", ""))
 	}
 	for _, p := range patches {
 		file := p.name + ".go"

@@ -52,7 +52,7 @@ func get(url string) (string, error) {
 
 // TestExitCode: a program that ends with an error fails the world.
 func TestExitCode(t *testing.T) {
-	sim.Config{Planted: true}.Test(t, func(w *sim.World) {
+	sim.Config{Planted: true, Expect: "^node a: its process ended with exit code 2"}.Test(t, func(w *sim.World) {
 		w.Program("a", main, "an", "argument")
 		time.Sleep(time.Second)
 	})
