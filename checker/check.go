@@ -128,7 +128,12 @@ func Linearizable[S, In, Out any](t T, m Model[S, In, Out], h *History[In, Out])
 	ops := h.refs()
 	r := check(m, ops, c)
 	if checkerclock.Record != nil {
-		checkerclock.Record.Judged(h, r.reasons, func(id int) string { return m.answer(ops[id]) })
+		checkerclock.Record.Judged(h, r.reasons, func(id int) string {
+			if id >= len(ops) { // the history has grown since this verdict
+				ops = h.refs()
+			}
+			return m.answer(ops[id])
+		})
 	}
 	r.Require(t)
 	return r
