@@ -1,9 +1,11 @@
 package workload
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 
 	"github.com/terrella-go/terrella/checker"
@@ -16,6 +18,7 @@ import (
 //   - "wrong total": the balances of a read do not add up to those at the start.
 //   - "negative balance": a read finds one.
 //   - "wrong balance": the transfers that succeeded, and any of unknown outcome, can't have led to a final balance.
+//     Or transfers that succeed after healing change nothing.
 //   - "replicas differ": two servers have different balances at the end.
 type Bank[C any] struct {
 	// Accounts are the balances that the system has when Run is called. There are at least two.
@@ -38,7 +41,7 @@ func total(b balances) (sum int64) {
 	return sum
 }
 
-func (l Bank[C]) begin(r *run[C]) func() {
+func (l Bank[C]) begin(r *run[C]) ending {
 	r.need(l.Transfer != nil && l.Read != nil, "a Bank", "Transfer and Read")
 	r.need(len(l.Accounts) >= 2 && slices.Min(slices.Collect(maps.Values(l.Accounts))) >= 0 && total(l.Accounts) > 0,
 		"a Bank", "at least two Accounts, some money, and no debts")
@@ -50,6 +53,13 @@ func (l Bank[C]) begin(r *run[C]) func() {
 			return maps.Clone(found), err
 		})
 	}
+	transfer := func(c *client[C], from, to string, amount int64) error {
+		op := checker.BankOp{Kind: checker.Transfer, From: from, To: to, Amount: amount}
+		_, err := do(c, &h, op, func(ctx context.Context, conn C) (balances, error) {
+			return nil, l.Transfer(ctx, conn, from, to, amount)
+		})
+		return err
+	}
 	accounts := slices.Sorted(maps.Keys(l.Accounts))
 	anyKind, anyAccount := r.mix("bank", "transfer", "read"), rapid.SampledFrom(accounts)
 	anyAmount := rapid.Int64Range(1, max(total(l.Accounts)/int64(len(accounts)), 1))
@@ -59,19 +69,20 @@ func (l Bank[C]) begin(r *run[C]) func() {
 				read(c)
 				return
 			}
-			op := checker.BankOp{Kind: checker.Transfer, From: sim.Draw(r.w, anyAccount, "from"),
-				To: sim.Draw(r.w, anyAccount, "to"), Amount: sim.Draw(r.w, anyAmount, "amount")}
-			if op.To == op.From {
-				op.To = accounts[(slices.Index(accounts, op.From)+1)%len(accounts)]
+			from, to := sim.Draw(r.w, anyAccount, "from"), sim.Draw(r.w, anyAccount, "to")
+			if to == from {
+				to = accounts[(slices.Index(accounts, from)+1)%len(accounts)]
 			}
-			do(c, &h, op, func(ctx context.Context, conn C) (balances, error) {
-				return nil, l.Transfer(ctx, conn, op.From, op.To, op.Amount)
-			})
+			transfer(c, from, to, sim.Draw(r.w, anyAmount, "amount"))
 		}
 	})
-	return func() {
+	// inspect waits for final balances that are right, and other than the old ones. It returns them if they are right.
+	inspect := func(old balances) balances {
+		right := func(ops []bankOp, final []balances) bool {
+			return holds(func(f *findings) { l.checkFinal(f, ops, r.Servers, final) })
+		}
 		final := settle(r, read, func(final []balances) bool {
-			return holds(func(f *findings) { l.checkFinal(f, h.Operations(), r.Servers, final) })
+			return right(h.Operations(), final) && (old == nil || !maps.Equal(final[0], old))
 		})
 		f, ops := r.verdict.of(&h), h.Operations()
 		for _, op := range ops {
@@ -82,27 +93,74 @@ func (l Bank[C]) begin(r *run[C]) func() {
 			if got, want := total(op.Out), total(l.Accounts); got != want {
 				f.add("wrong total", []int{op.ID}, "%s, which is %d in all; want %d", found, got, want)
 			}
-			if slices.ContainsFunc(accounts, func(a string) bool { return op.Out[a] < 0 }) {
+			if slices.ContainsFunc(slices.Collect(maps.Values(op.Out)), func(n int64) bool { return n < 0 }) {
 				f.add("negative balance", []int{op.ID}, "%s", found)
 			}
 		}
 		l.checkFinal(f, ops, r.Servers, final)
+		if final == nil || !right(ops, final) {
+			return nil
+		}
+		return final[0]
 	}
+	transfers := kindOf("transfer", &h, func(op checker.BankOp, _ balances) bool { return op.Kind == checker.Transfer })
+	// pay moves the least amount between an account and the richest of the others.
+	pay := func(account string) bool {
+		return r.insist(transfers, func(c *client[C]) error {
+			now, err := read(c)
+			if err != nil {
+				return err
+			}
+			others := slices.DeleteFunc(slices.Clone(accounts), func(a string) bool { return a == account })
+			richest := slices.MaxFunc(others, func(a, b string) int { return cmp.Compare(now[a], now[b]) })
+			if now[account] > now[richest] {
+				return transfer(c, account, richest, 1)
+			}
+			return transfer(c, richest, account, 1)
+		})
+	}
+	resume := func() {
+		for _, account := range accounts[:min(len(accounts), mostPaid)] { // a crash may have left any one locked
+			if !pay(account) {
+				return
+			}
+		}
+		if all := total(l.Accounts); all < math.MaxInt64/2 { // this has to be refused
+			r.through(r.Servers[r.writable], func(c *client[C]) error {
+				return transfer(c, accounts[0], accounts[1], all+1)
+			})
+		}
+		// Transfers of unknown outcome can explain nearly any balance, so see that a new one has an effect.
+		old := inspect(nil)
+		for range idleTransfers {
+			if old == nil || !pay(accounts[0]) {
+				return
+			}
+			if now := inspect(old); now == nil || !maps.Equal(now, old) {
+				return
+			}
+		}
+		r.verdict.of(&h).add(wrongBalance, nil, "%d transfers have succeeded after healing, but the balances stay %v",
+			idleTransfers, old)
+	}
+	return ending{func() { inspect(nil) }, resume}
 }
+
+const (
+	wrongBalance = "wrong balance"
+	// mostPaid is how many accounts take part in a transfer after healing.
+	mostPaid = 16
+	// idleTransfers is how many transfers in a row must change nothing to be a violation. One is not enough, because
+	// an earlier transfer may take effect late, and undo it.
+	idleTransfers = 3
+	// mostSums limits the balances that canReach lists for one account.
+	mostSums = 1 << 12
+)
 
 // checkFinal compares the final balances with each other, and with the transfers.
 func (l Bank[C]) checkFinal(f *findings, ops []bankOp, servers []string, final []balances) {
-	least, most := maps.Clone(l.Accounts), maps.Clone(l.Accounts)
-	for _, op := range ops {
-		if op.In.Kind != checker.Transfer || op.Outcome == checker.OutcomeFailed {
-			continue
-		}
-		least[op.In.From] -= op.In.Amount
-		most[op.In.To] += op.In.Amount
-		if op.Outcome == checker.OutcomeOK {
-			most[op.In.From] -= op.In.Amount
-			least[op.In.To] += op.In.Amount
-		}
+	if final == nil {
+		return
 	}
 	for i, found := range final {
 		if !maps.Equal(found, final[0]) {
@@ -111,10 +169,46 @@ func (l Bank[C]) checkFinal(f *findings, ops []bankOp, servers []string, final [
 			return
 		}
 	}
-	for _, a := range slices.Sorted(maps.Keys(l.Accounts)) {
-		if final != nil && (final[0][a] < least[a] || final[0][a] > most[a]) {
-			f.add("wrong balance", nil, "account %s has %d after healing; its transfers allow %d to %d",
-				a, final[0][a], least[a], most[a])
+	certain, unsure := maps.Clone(l.Accounts), make(map[string][]int64)
+	for _, op := range ops {
+		switch in := op.In; {
+		case in.Kind != checker.Transfer:
+		case op.Outcome == checker.OutcomeOK:
+			certain[in.From] -= in.Amount
+			certain[in.To] += in.Amount
+		case op.Outcome == checker.OutcomeUnknown:
+			unsure[in.From] = append(unsure[in.From], -in.Amount)
+			unsure[in.To] = append(unsure[in.To], in.Amount)
 		}
 	}
+	for _, a := range slices.Sorted(maps.Keys(l.Accounts)) {
+		found, least, most := final[0][a], certain[a], certain[a]
+		for _, amount := range unsure[a] {
+			least, most = least+min(amount, 0), most+max(amount, 0)
+		}
+		if found < least || found > most {
+			f.add(wrongBalance, nil, "account %s has %d after healing; its transfers allow %d to %d",
+				a, found, least, most)
+		} else if !canReach(found-certain[a], unsure[a]) {
+			f.add(wrongBalance, nil, "account %s has %d after healing; the transfers that succeeded leave %d, and "+
+				"no choice among the %d of unknown outcome makes up the difference",
+				a, found, certain[a], len(unsure[a]))
+		}
+	}
+}
+
+// canReach reports whether some of the amounts may add up to a sum. If there are too many sums to list, they may.
+func canReach(sum int64, amounts []int64) bool {
+	sums := []int64{0}
+	for _, amount := range amounts {
+		if slices.Contains(sums, sum) || len(sums) > mostSums {
+			return true
+		}
+		for _, s := range sums {
+			sums = append(sums, s+amount)
+		}
+		slices.Sort(sums)
+		sums = slices.Compact(sums)
+	}
+	return slices.Contains(sums, sum)
 }

@@ -23,6 +23,13 @@
 //
 // # Properties
 //
-// Each workload lists the properties that it checks. A failure has the name of its property. All workloads
-// also check "no recovery": after healing, a final operation has to succeed through each server.
+// Each workload lists the properties of safety that it checks. A failure has the name of its property.
+//
+// All workloads also check liveness after healing. Reads have to succeed through each server, and each other kind of
+// operation through at least one, since many systems take writes only at their leader. [Lock.Acquire] and [Watch.Put]
+// have to succeed through each server. The properties are:
+//
+//   - "no recovery": a kind of operation still fails when [System.Recovery] is over.
+//   - "never succeeded": the servers answer, but one kind of operation has not succeeded once in the whole world. That
+//     is often a mistake in the test's function. The message gives the most common error.
 package workload

@@ -6,6 +6,9 @@ import (
 	"time"
 )
 
+// The pause between two rounds of final operations doubles from firstPause to longestPause.
+const firstPause, longestPause = 100 * time.Millisecond, 10 * time.Second
+
 // A reader is a client that makes final operations. It draws nothing, so minimizing leaves it alone.
 type reader[C any] struct {
 	tasks   chan func(*client[C])
@@ -53,18 +56,30 @@ func (r *run[C]) through(server string, f func(*client[C]) error) error {
 // is over. Servers that lag and operations that take effect late thus raise no alarm. It returns the results
 // of the last round in the order of System.Servers, or nil if a server did not answer then.
 func settle[C, T any](r *run[C], read func(*client[C]) (T, error), settled func([]T) bool) []T {
-	deadline := r.w.Elapsed() + r.Recovery
-	for pause := 100 * time.Millisecond; ; pause = min(2*pause, 10*time.Second) {
-		last := r.w.Elapsed() >= deadline
+	return settleWithin(r, func() time.Duration { return r.Recovery }, read, settled)
+}
+
+// settleWithin is settle for results that may take longer than System.Recovery to settle. Errors still must not
+// last longer than that.
+func settleWithin[C, T any](
+	r *run[C], patience func() time.Duration, read func(*client[C]) (T, error), settled func([]T) bool,
+) []T {
+	began := r.w.Elapsed()
+	for pause, answered := firstPause, began; ; {
+		now := r.w.Elapsed()
 		results, err := round(r, read)
+		deadline := began + patience()
 		switch {
-		case err == nil && (last || settled == nil || settled(results)):
+		case err == nil && (now >= deadline || settled == nil || settled(results)):
 			return results
-		case last:
-			r.verdict.unrecovered(fmt.Sprintf("%v after healing, %v", r.Recovery, err))
+		case err == nil:
+			answered = r.w.Elapsed() + pause
+		case now >= min(deadline, answered+r.Recovery):
+			r.verdict.notLive(noRecovery, fmt.Sprintf("%v after healing, %v", r.Recovery, err))
 			return nil
 		}
 		time.Sleep(min(pause, deadline-r.w.Elapsed()))
+		pause = min(2*pause, max(longestPause, (now-began-r.Recovery)/8))
 	}
 }
 

@@ -50,7 +50,7 @@ func (r records) String() string {
 
 type logOp = checker.Operation[call, records]
 
-func (l Log[C]) begin(r *run[C]) func() {
+func (l Log[C]) begin(r *run[C]) ending {
 	r.need(l.Append != nil && l.Read != nil, "a Log", "Append and Read")
 	var h checker.History[call, records]
 	// read returns records, and the offset behind them.
@@ -69,19 +69,23 @@ func (l Log[C]) begin(r *run[C]) func() {
 		}
 		return found, max(from, found[len(found)-1].Offset+1), nil
 	}
+	add := func(c *client[C]) error {
+		in := call{kind: "append", value: r.newValue(), server: c.server}
+		_, err := do(c, &h, in, func(ctx context.Context, conn C) (records, error) {
+			offset, err := l.Append(ctx, conn, r.padded(in.value))
+			return records{{offset, in.value}}, err
+		})
+		return err
+	}
 	anyKind := r.mix("log", "append", "read")
 	r.start(func(c *client[C]) func() {
 		var next int64
 		return func() {
 			if sim.Draw(r.w, anyKind, "op") == "read" {
 				_, next, _ = read(c, next)
-				return
+			} else {
+				add(c)
 			}
-			in := call{kind: "append", value: r.newValue(), server: c.server}
-			do(c, &h, in, func(ctx context.Context, conn C) (records, error) {
-				offset, err := l.Append(ctx, conn, r.padded(in.value))
-				return records{{offset, in.value}}, err
-			})
 		}
 	})
 	readAll := func(c *client[C]) (values []string, _ error) {
@@ -96,7 +100,7 @@ func (l Log[C]) begin(r *run[C]) func() {
 			from = next
 		}
 	}
-	return func() {
+	inspect := func() {
 		final := settle(r, readAll, func(final [][]string) bool {
 			return holds(func(f *findings) { checkFinal(f, r.Servers, final, durable(h.Operations())) })
 		})
@@ -104,6 +108,11 @@ func (l Log[C]) begin(r *run[C]) func() {
 		checkFinal(f, r.Servers, final, durable(ops))
 		checkLog(f, ops)
 	}
+	return ending{inspect, func() {
+		if r.insist(kindOfCall("append", &h), add) {
+			inspect()
+		}
+	}}
 }
 
 // durable returns the values that were acknowledged or read.

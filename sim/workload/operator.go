@@ -15,7 +15,7 @@ import (
 // Each action is left out of a quarter of the worlds. Their errors are recorded, and fail nothing.
 type Operator[C any] map[string]func(ctx context.Context, c C) error
 
-func (l Operator[C]) begin(r *run[C]) func() {
+func (l Operator[C]) begin(r *run[C]) ending {
 	actions := slices.Sorted(maps.Keys(l))
 	r.need(len(actions) > 0, "an Operator", "an action")
 	for _, name := range actions {
@@ -25,8 +25,9 @@ func (l Operator[C]) begin(r *run[C]) func() {
 	rng.Shuffle(len(actions), func(i, j int) { actions[i], actions[j] = actions[j], actions[i] })
 	// An action can hide the bugs of another, or those that need no operator.
 	actions = slices.DeleteFunc(actions, func(string) bool { return rng.IntN(4) == 0 })
+	nothing := ending{inspect: func() {}, resume: func() {}}
 	if len(actions) == 0 {
-		return func() {}
+		return nothing
 	}
 	var h checker.History[call, string]
 	anyAction := r.mix("operator", actions...)
@@ -39,5 +40,5 @@ func (l Operator[C]) begin(r *run[C]) func() {
 			})
 		}
 	})
-	return func() {}
+	return nothing
 }

@@ -12,6 +12,8 @@ import (
 // A Register reads and writes a few keys, and checks that they are linearizable. Its properties are the
 // classes of package checker: "stale read", "lost write", "phantom value", "read from the future",
 // "double compare-and-set" and "impossible result". If the checker gives up, the property is "undecided".
+//
+// A refused Swap is judged too. It is a "false refusal" if no write can have replaced the value that it asked for.
 type Register[C any] struct {
 	// Read returns the value of a key, or "" if it has none.
 	Read  func(ctx context.Context, c C, key string) (string, error)
@@ -25,7 +27,7 @@ type (
 	registerResult = checker.OpResult[string]
 )
 
-func (l Register[C]) begin(r *run[C]) func() {
+func (l Register[C]) begin(r *run[C]) ending {
 	r.need(l.Read != nil && l.Write != nil, "a Register", "Read and Write")
 	var h checker.History[registerOp, registerResult]
 	read := func(c *client[C], key string) (registerResult, error) {
@@ -42,8 +44,7 @@ func (l Register[C]) begin(r *run[C]) func() {
 			}
 			swapped, err := l.Swap(ctx, conn, op.Key, r.padded(op.Old), r.padded(op.Value))
 			if err == nil && !swapped {
-				// As an answer, a refusal would make the checker search, and often give up.
-				err = checker.Failed(errors.New("the key holds another value"))
+				err = checker.Failed(errOtherValue)
 			}
 			return registerResult{OK: swapped}, err
 		})
@@ -72,7 +73,7 @@ func (l Register[C]) begin(r *run[C]) func() {
 			write(c, op)
 		}
 	})
-	return func() {
+	inspect := func() {
 		settle(r, func(c *client[C]) (_ struct{}, err error) {
 			for i := 0; i < len(keys) && err == nil; i++ {
 				_, err = read(c, keys[i])
@@ -83,10 +84,46 @@ func (l Register[C]) begin(r *run[C]) func() {
 		switch result := checker.Linearizable(silent{}, checker.Register(""), &h); result.Verdict {
 		case checker.Illegal: // the checker has recorded its suspects
 			f.add(string(checker.Explain(result).Class), nil, "%s", result)
+			return
 		case checker.Unknown:
 			f.add(undecided, nil, "%s", result)
 		}
+		if l.Swap != nil {
+			checkRefusals(f, h.Operations())
+		}
 	}
+	swap := func(c *client[C]) error {
+		got, err := read(c, keys[0])
+		if err != nil {
+			return err
+		}
+		if got.Value == "" {
+			return errors.New("a key that was just written has no value")
+		}
+		op := registerOp{Kind: checker.CAS, Key: keys[0], Old: got.Value, Value: r.newValue()}
+		if err := write(c, op); err != nil {
+			return err
+		}
+		// The same offer has to be refused now. Clients that never meet would not find that out.
+		op.Value = r.newValue()
+		write(c, op)
+		return nil
+	}
+	return ending{inspect, func() {
+		writes := kindOf("write", &h, func(op registerOp, _ registerResult) bool { return op.Kind == checker.Write })
+		swaps := kindOf("swap", &h, func(op registerOp, _ registerResult) bool { return op.Kind == checker.CAS })
+		for _, key := range keys { // a crash may have left any one of them locked
+			if !r.insist(writes, func(c *client[C]) error {
+				return write(c, registerOp{Kind: checker.Write, Key: key, Value: r.newValue()})
+			}) {
+				return
+			}
+		}
+		if l.Swap != nil {
+			r.insist(swaps, swap)
+		}
+		inspect()
+	}}
 }
 
 // silent is a test that hears nothing: failures are reported later, with their properties.

@@ -35,19 +35,29 @@ type System[C any] struct {
 	Timeout time.Duration
 	// Duration is how long clients work before the world is healed. 0 means 30 seconds.
 	Duration time.Duration
-	// Recovery is how long the servers may take after that to answer and to agree. 0 means two minutes.
+	// Recovery is how long the servers may take after that to answer, to agree, and to accept each kind of
+	// operation again. 0 means two minutes.
 	Recovery time.Duration
 }
 
 // A Workload is what [Run] takes: one of the types of this package.
 type Workload[C any] interface {
-	// begin starts the clients. It returns what makes the final reads and judges.
-	begin(r *run[C]) (finish func())
+	// begin starts the clients, and returns what is left to do after healing.
+	begin(r *run[C]) ending
 }
 
-// Run runs the workloads side by side for System.Duration, heals the world, makes the final reads, and
-// fails the world for each property that does not hold. Call it once in a world, from the test's function,
-// after World.Inject.
+// An ending is what a workload does after healing, in two steps. They are apart because a new write can cover up a
+// lost one, or make a server repair itself.
+type ending struct {
+	// inspect reads what the faults have left, and judges the history.
+	inspect func()
+	// resume checks that each kind of operation works again. It then reads and judges once more.
+	resume func()
+}
+
+// Run runs the workloads side by side for System.Duration, and heals the world. It then reads through each server,
+// checks that each kind of operation works again, and fails the world for each property that does not hold. Call it
+// once in a world, from the test's function, after World.Inject.
 func Run[C any](w *sim.World, s System[C], workloads ...Workload[C]) {
 	switch {
 	case len(s.Servers) == 0 || s.Connect == nil:
@@ -65,33 +75,42 @@ func Run[C any](w *sim.World, s System[C], workloads ...Workload[C]) {
 	s.Recovery = cmp.Or(s.Recovery, 2*time.Minute)
 	r := &run[C]{System: s, w: w, over: over, readers: make(map[string]*reader[C])}
 	r.drawLoad()
-	var finishes []func()
+	var endings []ending
 	for _, load := range workloads {
-		finishes = append(finishes, load.begin(r))
+		endings = append(endings, load.begin(r))
 	}
 	w.Run(s.Duration)
 	w.Heal()
 	for limit := w.Elapsed() + s.Timeout; r.busy.Load() > 0 && w.Elapsed() < limit; {
 		time.Sleep(s.Timeout / 20)
 	}
-	for _, finish := range finishes {
-		finish()
+	for _, e := range endings {
+		e.inspect()
+	}
+	if r.verdict.report(w) || r.verdict.stuck.property != "" {
+		r.verdict.close(w)
+		return
+	}
+	for _, e := range endings {
+		e.resume()
 	}
 	r.verdict.report(w)
+	r.verdict.close(w)
 }
 
 // A run is one call of Run.
 type run[C any] struct {
 	System[C]
-	w       *sim.World
-	over    context.Context // ends when Run returns
-	load    load
-	verdict verdict
-	readers map[string]*reader[C] // by server
-	clients int                   // so far
-	busy    atomic.Int64          // operations that are open
-	values  atomic.Int64          // so far
-	mu      sync.Mutex            // guards what clients share apart from histories
+	w        *sim.World
+	over     context.Context // ends when Run returns
+	load     load
+	verdict  verdict
+	readers  map[string]*reader[C] // by server
+	clients  int                   // so far
+	writable int                   // index of the server that anywhere tries first
+	busy     atomic.Int64          // operations that are open
+	values   atomic.Int64          // so far
+	mu       sync.Mutex            // guards what clients share apart from histories
 }
 
 // need fails the world unless a workload has its required fields.

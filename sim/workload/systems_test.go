@@ -23,6 +23,19 @@ func (s *store) refusal() error {
 	return nil
 }
 
+// idles reports whether a write is to be acknowledged and dropped, as all are that come after the clients' time.
+func (s *store) idles() bool {
+	return s.bug == "drops writes after healing" && s.w.Elapsed() > 5*time.Second
+}
+
+// doubtful returns an error of unknown outcome for each early operation, under a bug that such errors can hide.
+func (s *store) doubtful(bug string) error {
+	if s.bug == bug && s.w.Elapsed() < 5*time.Second {
+		return errors.New("the answer is lost")
+	}
+	return nil
+}
+
 func register(s *store) loads {
 	values, old := make(map[string]string), make(map[string]string)
 	return loads{workload.Register[*conn]{
@@ -41,7 +54,7 @@ func register(s *store) loads {
 		},
 		Write: func(ctx context.Context, c *conn, key, value string) error {
 			return tell(ctx, c, func() error {
-				if !s.strikes("drops a write") {
+				if !s.strikes("drops a write") && !s.idles() {
 					old[key], values[key] = values[key], value
 				}
 				return nil
@@ -49,7 +62,7 @@ func register(s *store) loads {
 		},
 		Swap: func(ctx context.Context, c *conn, key, old, value string) (bool, error) {
 			return ask(ctx, c, func() (bool, error) {
-				if values[key] != old && s.bug != "always swaps" {
+				if values[key] != old && s.bug != "always swaps" || s.strikes("refuses a swap") {
 					return false, nil
 				}
 				values[key] = value
@@ -69,7 +82,7 @@ func writes(s *store) loads {
 	return loads{workload.Writes[*conn]{
 		Write: func(ctx context.Context, c *conn, value string) error {
 			return tell(ctx, c, func() error {
-				if !s.strikes("drops a write") {
+				if !s.strikes("drops a write") && !s.idles() {
 					all = append(all, write{value, c.server, s.w.Elapsed()})
 				}
 				return s.refusal()
@@ -98,7 +111,7 @@ func log(s *store) loads {
 				record := workload.Record{Offset: next, Value: value}
 				next += 2
 				switch {
-				case s.strikes("drops a write"):
+				case s.strikes("drops a write"), s.idles():
 					return record.Offset, nil
 				case s.strikes("forgets to count"):
 					next -= 2
@@ -141,8 +154,11 @@ func queue(s *store) loads {
 			})
 		},
 		Take: func(ctx context.Context, c *conn) (string, error) {
+			if err := s.doubtful("never delivers"); err != nil {
+				return "", err
+			}
 			return ask(ctx, c, func() (value string, _ error) {
-				if len(all) > 0 {
+				if len(all) > 0 && s.bug != "never delivers" {
 					if value = all[0]; !s.strikes("keeps a value") {
 						all = all[1:]
 					}
@@ -170,6 +186,9 @@ func ackedQueue(s *store) loads {
 				for value, at := range due {
 					if at <= s.w.Elapsed() {
 						due[value] = s.w.Elapsed() + 10*time.Second
+						if s.bug == "confirms by itself" {
+							delete(due, value)
+						}
 						return value, nil
 					}
 				}
@@ -178,6 +197,9 @@ func ackedQueue(s *store) loads {
 		},
 		Ack: func(ctx context.Context, c *conn, value string) error {
 			return tell(ctx, c, func() error {
+				if s.bug == "ignores acks" {
+					return nil
+				}
 				if delete(due, value); s.strikes("keeps a value") {
 					due[value] = 0
 				}
@@ -193,11 +215,14 @@ func bank(s *store) loads {
 	return loads{workload.Bank[*conn]{
 		Accounts: start,
 		Transfer: func(ctx context.Context, c *conn, from, to string, amount int64) error {
+			if err := s.doubtful("never transfers"); err != nil {
+				return err
+			}
 			return tell(ctx, c, func() error {
 				if now[from] < amount && s.bug != "overdraws" {
 					return errRefused
 				}
-				if !s.strikes("drops a write") {
+				if !s.strikes("drops a write") && s.bug != "never transfers" {
 					if now[from] -= amount; !s.strikes("only withdraws") {
 						now[to] += amount
 					}
@@ -209,6 +234,9 @@ func bank(s *store) loads {
 			return ask(ctx, c, func() (map[string]int64, error) {
 				if s.bug == "c stays behind" && c.server == "c" {
 					return start, nil
+				}
+				if s.strikes("borrows from a stranger") {
+					return map[string]int64{"x": 21, "stranger": -1}, nil
 				}
 				return maps.Clone(now), nil
 			})
@@ -225,7 +253,7 @@ func locks(s *store, lease time.Duration) loads {
 		Lease: lease,
 		Acquire: func(ctx context.Context, c *conn, lock, holder string) (int64, error) {
 			return ask(ctx, c, func() (int64, error) {
-				expired := lease > 0 && s.w.Elapsed() >= since[lock]+lease
+				expired := lease > 0 && s.w.Elapsed() >= since[lock]+lease && s.bug != "never expires"
 				if holders[lock] != "" && !expired && !s.strikes("forgets the holder") {
 					return 0, errRefused
 				}
@@ -235,13 +263,15 @@ func locks(s *store, lease time.Duration) loads {
 				}
 				if s.strikes("fills a gap") {
 					return tokens[lock] - 3, nil
+				} else if s.strikes("gives no token") {
+					return 0, nil
 				}
 				return tokens[lock], nil
 			})
 		},
 		Release: func(ctx context.Context, c *conn, lock, holder string) error {
 			return tell(ctx, c, func() error {
-				if holders[lock] == holder {
+				if holders[lock] == holder && s.bug != "never releases" {
 					delete(holders, lock)
 				}
 				return nil
@@ -270,7 +300,7 @@ func transactions(s *store) loads {
 						return nil, errRefused
 					}
 				}
-				drops := s.strikes("drops a write")
+				drops := s.strikes("drops a write") || s.idles()
 				for i, op := range asked {
 					if op.Kind == txn.Read {
 						asked[i].List = view[op.Key]

@@ -15,7 +15,8 @@ import (
 // Transactions append numbers to lists and read lists, up to four at a time. The properties are the anomalies of
 // package txn, such as "lost update (G-single)" and "write skew (G2-item)", and:
 //
-//   - "lost write": no server has a number at the end whose transaction was acknowledged.
+//   - "lost write": no server has a number at the end whose transaction was acknowledged, or that a read has
+//     found at a level above txn.ReadUncommitted.
 //   - "replicas differ": one server has a number at the end, and another does not.
 //   - "undecided": the checker gave up.
 type Transactions[C any] struct {
@@ -30,7 +31,7 @@ type Transactions[C any] struct {
 // would make histories grow with the square of their length.
 const listsLast = 100
 
-func (l Transactions[C]) begin(r *run[C]) func() {
+func (l Transactions[C]) begin(r *run[C]) ending {
 	r.need(l.Do != nil, "Transactions", "Do")
 	level := cmp.Or(l.Level, txn.Serializable)
 	if _, err := txn.Check(nil, level); err != nil {
@@ -64,21 +65,10 @@ func (l Transactions[C]) begin(r *run[C]) func() {
 			transact(c, t)
 		}
 	})
-	name := func(key string, n int) string { return fmt.Sprintf("value %d of %s", n, key) }
-	return func() {
-		var wanted []acknowledged
-		keys := []string{"list-1"}
-		for _, op := range h.Operations() {
-			for _, step := range op.In {
-				keys = append(keys, step.Key)
-				if step.Kind == txn.Append && op.Outcome == checker.OutcomeOK {
-					how := fmt.Sprint("acknowledged at ", when(op.Return))
-					wanted = append(wanted, acknowledged{name(step.Key, step.Value), how})
-				}
-			}
-		}
+	inspect := func(readsCount bool) {
+		ops := h.Operations()
+		keys, wanted := listsOf(ops), committed(ops, readsCount)
 		slices.Sort(keys)
-		keys = slices.Compact(keys)
 		final := settle(r, func(c *client[C]) (values []string, _ error) {
 			for _, key := range keys {
 				out, err := transact(c, txn.Txn{{Kind: txn.Read, Key: key}})
@@ -86,7 +76,7 @@ func (l Transactions[C]) begin(r *run[C]) func() {
 					return nil, err
 				}
 				for _, n := range out[0].List {
-					values = append(values, name(key, n))
+					values = append(values, elementName(key, n))
 				}
 			}
 			return values, nil
@@ -103,4 +93,72 @@ func (l Transactions[C]) begin(r *run[C]) func() {
 		}
 		checkFinal(f, r.Servers, final, wanted)
 	}
+	resume := func() {
+		appends := kindOf("transaction that appends", &h, func(t, _ txn.Txn) bool {
+			return slices.ContainsFunc(t, func(op txn.Op) bool { return op.Kind == txn.Append })
+		})
+		keys := listsOf(h.Operations())
+		for _, key := range keys[:min(lists, len(keys))] { // a crash may have left any one of them locked
+			if !r.insist(appends, func(c *client[C]) error {
+				_, err := transact(c, txn.Txn{
+					{Kind: txn.Read, Key: key}, {Kind: txn.Append, Key: key, Value: int(r.values.Add(1))},
+				})
+				return err
+			}) {
+				return
+			}
+		}
+		inspect(level != txn.ReadUncommitted)
+	}
+	return ending{func() { inspect(false) }, resume}
+}
+
+type txnOp = checker.Operation[txn.Txn, txn.Txn]
+
+func elementName(key string, n int) string { return fmt.Sprintf("value %d of %s", n, key) }
+
+// listsOf returns the keys that transactions have used, the latest first. There is at least one.
+func listsOf(ops []txnOp) (keys []string) {
+	seen := make(map[string]bool)
+	for _, op := range slices.Backward(ops) {
+		for _, step := range op.In {
+			if !seen[step.Key] {
+				keys, seen[step.Key] = append(keys, step.Key), true
+			}
+		}
+	}
+	if !seen["list-1"] {
+		keys = append(keys, "list-1")
+	}
+	return keys
+}
+
+// committed returns the numbers whose transactions were acknowledged, and if reads count, those that were read.
+func committed(ops []txnOp, readsCount bool) (wanted []acknowledged) {
+	type element struct {
+		key string
+		n   int
+	}
+	seen := make(map[element]bool)
+	for _, op := range ops {
+		if op.Outcome != checker.OutcomeOK {
+			continue
+		}
+		want := func(key string, n int, how string) {
+			if !seen[element{key, n}] {
+				seen[element{key, n}] = true
+				wanted = append(wanted, acknowledged{elementName(key, n), fmt.Sprint(how, " at ", when(op.Return))})
+			}
+		}
+		for i, step := range op.In {
+			if step.Kind == txn.Append {
+				want(step.Key, step.Value, "acknowledged")
+			} else if readsCount {
+				for _, n := range op.Out[i].List {
+					want(step.Key, n, "read")
+				}
+			}
+		}
+	}
+	return wanted
 }

@@ -19,13 +19,16 @@ const (
 	phantomValue   = string(checker.ClassPhantom)
 	replicasDiffer = "replicas differ"
 	noRecovery     = "no recovery"
+	neverSucceeded = "never succeeded"
 	undecided      = "undecided"
 )
 
 // A verdict collects the violations of a run.
 type verdict struct {
 	findings []*findings
-	stuck    string // why the system has not recovered
+	stuck    violation // the first of liveness
+	failed   bool      // a violation of safety was reported
+	follows  bool      // the report follows a value, which it does only if no history was judged
 }
 
 // Findings are the violations in one history: the first of each property.
@@ -37,46 +40,67 @@ type findings struct {
 type violation struct {
 	property, message string
 	suspects          []int // IDs of the operations that contradict each other
+	reported          bool
 }
 
 // of returns the findings of a history.
 func (v *verdict) of(history any) *findings {
+	if i := slices.IndexFunc(v.findings, func(f *findings) bool { return f.history == history }); i >= 0 {
+		return v.findings[i]
+	}
 	f := &findings{history: history}
 	v.findings = append(v.findings, f)
 	return f
 }
 
-func (v *verdict) unrecovered(why string) { v.stuck = cmp.Or(v.stuck, why) }
+// notLive notes that the system does not work after healing.
+func (v *verdict) notLive(property, message string) {
+	if v.stuck.property == "" {
+		v.stuck = violation{property: property, message: message}
+	}
+}
 
 // add notes a violation. Without suspects, the report follows the first value that the message names.
 func (f *findings) add(property string, suspects []int, format string, args ...any) {
 	if !slices.ContainsFunc(f.list, func(v violation) bool { return v.property == property }) {
-		f.list = append(f.list, violation{property, fmt.Sprintf(format, args...), suspects})
+		message := fmt.Sprintf(format, args...)
+		f.list = append(f.list, violation{property: property, message: message, suspects: suspects})
 	}
 }
 
-// report fails the world for each violation, so that an accepted one does not hide the others. A wrong answer
-// says more than a missing one, and comes first.
-func (v *verdict) report(w *sim.World) {
-	judged := func(history any, suspects []int) {
-		explain := func() (_, _ []int) { return suspects, nil }
-		checkerclock.Record.Judged(history, explain, func(int) string { return "" })
-	}
-	failed, follows := false, false // a report follows no value if a history was judged
+// report fails the world for each new violation of safety, so that an accepted one does not hide the others. It
+// reports whether the test fails by them.
+func (v *verdict) report(w *sim.World) (failsTest bool) {
 	for _, f := range v.findings {
-		for _, bad := range f.list {
-			if failed, follows = true, follows || bad.suspects == nil; !follows {
+		for i := range f.list {
+			bad := &f.list[i]
+			if bad.reported {
+				continue
+			}
+			bad.reported, v.failed = true, true
+			if v.follows = v.follows || bad.suspects == nil; !v.follows {
 				judged(f.history, bad.suspects)
 			}
-			hooks.FailProperty(w, bad.property, bad.message)
+			failsTest = hooks.FailProperty(w, bad.property, bad.message)
 		}
 	}
-	for i := 0; i < len(v.findings) && !failed; i++ {
+	return failsTest
+}
+
+// close ends the verdict. A violation of liveness comes last, because a wrong answer says more than a missing one.
+func (v *verdict) close(w *sim.World) {
+	for i := 0; i < len(v.findings) && !v.failed; i++ {
 		judged(v.findings[i].history, nil)
 	}
-	if v.stuck != "" {
-		hooks.FailProperty(w, noRecovery, v.stuck)
+	if v.stuck.property != "" {
+		hooks.FailProperty(w, v.stuck.property, v.stuck.message)
 	}
+}
+
+// judged tells the recorded run which operations of a history contradict each other.
+func judged(history any, suspects []int) {
+	explain := func() (_, _ []int) { return suspects, nil }
+	checkerclock.Record.Judged(history, explain, func(int) string { return "" })
 }
 
 // A call is the input of an operation.

@@ -20,12 +20,15 @@ import (
 //   - "revision goes back": an operation gets a lower revision than an earlier one.
 //   - "revision reused": two changes have the same revision.
 //   - "write applied twice": one value has two revisions.
-//   - "lost write": a read lacks a change that is not newer than the read's revision.
+//   - "lost write": a read lacks a change that is not newer than the read's revision, or a delete does not find a
+//     key that exists.
 //   - "replicas differ": two reads of the same revision find different keys or values.
 //   - "watch goes back": a watch repeats an event, or delivers events out of order.
 //   - "watch begins too early": a watch delivers an event from before the revision that was asked for.
 //   - "progress overtakes an event": a watch delivers an event that a progress notice has already covered.
 //   - "watch misses an event": a watch passes over changes. If all are deletes, it is "watch misses a delete".
+//   - "watch falls silent": a watch that is open after healing neither catches up nor ends. To notice that its server
+//     has lost power, a client needs keep-alive probes or a timeout for idle connections.
 //   - "phantom value": an event or a read has a change that nobody made, or whose operation failed.
 type Watch[C any] struct {
 	// Put returns the revision of its change.
@@ -36,6 +39,7 @@ type Watch[C any] struct {
 	Read func(ctx context.Context, c C) (values map[string]string, revision int64, err error)
 	// Watch calls deliver for the events of all keys whose revision is at least from, until the context ends or
 	// an error occurs. If these events are no longer kept, it returns [Compacted]. Some calls of deliver are slow.
+	// A watch that is open when the world is healed stays open until it has caught up.
 	// When the context has ended, the connection is used again.
 	Watch func(ctx context.Context, c C, from int64, deliver func(Event)) error
 }
@@ -53,7 +57,10 @@ type Compacted int64
 
 func (c Compacted) Error() string { return fmt.Sprintf("revisions before %d are compacted", int64(c)) }
 
-const watchedPrefix = "key-"
+const (
+	watchedPrefix = "key-"
+	finalKey      = watchedPrefix + "0" // only final operations change it
+)
 
 // A revised is the answer of an operation of a Watch.
 type revised struct {
@@ -79,6 +86,18 @@ type stream struct {
 	client int
 	in     call
 	events []Event
+	next   int64 // the revision at which to resume
+
+	began       time.Duration
+	cancel      func()
+	ended       bool
+	node        *sim.Node
+	incarnation int // of the node, which a plan may restart
+}
+
+// open reports whether the watch is still running.
+func (s *stream) open() bool {
+	return !s.ended && s.node.Running() && s.node.Incarnation() == s.incarnation
 }
 
 // watching is a Watch in a run.
@@ -87,24 +106,36 @@ type watching[C any] struct {
 	r *run[C]
 	h checker.History[call, revised]
 
-	// The run's lock guards these, and the events of the streams.
+	// The run's lock guards these, and the streams.
 	streams []*stream
 	latest  int64 // the highest revision that was acknowledged
 }
 
-func (l Watch[C]) begin(r *run[C]) func() {
+func (l Watch[C]) begin(r *run[C]) ending {
 	r.need(l.Put != nil && l.Watch != nil, "a Watch", "Put and Watch")
 	w := &watching[C]{Watch: l, r: r}
 	r.startAt(r.Clients, r.Every, r.flood(), w.writer)
 	r.startAt(r.Clients+1, max(r.Every, 200*time.Millisecond), nil, w.watcher)
-	return func() {
-		if settle(r, w.probe, nil) != nil && l.Read != nil {
-			settle(r, func(c *client[C]) (struct{}, error) { return struct{}{}, w.read(c) }, nil)
+	inspect := func() {
+		if settle(r, w.probe, nil) != nil {
+			w.readEverywhere()
 		}
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		checkWatches(r.verdict.of(&w.h), w.h.Operations(), w.streams)
+		w.judge()
 	}
+	return ending{inspect, w.resume}
+}
+
+// readEverywhere makes a final read through each server.
+func (w *watching[C]) readEverywhere() {
+	if w.Read != nil {
+		settle(w.r, func(c *client[C]) (struct{}, error) { return struct{}{}, w.read(c) }, nil)
+	}
+}
+
+func (w *watching[C]) judge() {
+	w.r.mu.Lock()
+	defer w.r.mu.Unlock()
+	checkWatches(w.r.verdict.of(&w.h), w.h.Operations(), w.streams)
 }
 
 // writer returns the step of a client that changes keys. In some worlds each key is put only once.
@@ -206,7 +237,7 @@ func (w *watching[C]) watcher(c *client[C]) func() {
 }
 
 // watch makes one watch. It ends after a time, or at an event of the revision until, if that is not 0. It returns
-// the revision at which to resume.
+// the revision at which to resume. A watch that would last until the world is healed stays open until catchUp ends it.
 //
 // In the first half of its time it takes lag for each event. Then it catches up, since only the events behind
 // a backlog show what the server did while its buffers were full.
@@ -214,12 +245,17 @@ func (w *watching[C]) watch(c *client[C], from int64, length, lag time.Duration,
 	if err := c.connect(); err != nil {
 		return from, err
 	}
-	r, next, catchUp := w.r, from, w.r.w.Elapsed()+length/2
-	s := &stream{client: c.id, in: call{kind: "watch", number: from, server: c.server}}
+	r, now := w.r, w.r.w.Elapsed()
+	hurry := now + length/2
+	if until == 0 && now+length >= r.load.began+r.Duration {
+		length = openEnded
+	}
 	ctx, cancel := context.WithTimeout(r.over, length)
 	defer cancel()
+	s := &stream{client: c.id, in: call{kind: "watch", number: from, server: c.server}, next: from,
+		began: now, cancel: cancel, node: c.node, incarnation: c.node.Incarnation()}
 	deliver := func(e Event) {
-		if lag > 0 && e.Key != "" && r.w.Elapsed() < catchUp {
+		if lag > 0 && e.Key != "" && r.w.Elapsed() < hurry {
 			sleep(ctx, lag)
 		}
 		r.mu.Lock()
@@ -228,7 +264,7 @@ func (w *watching[C]) watch(c *client[C], from int64, length, lag time.Duration,
 			return
 		}
 		e.Value = r.nameOf(e.Value)
-		s.events, next = append(s.events, e), max(next, e.Revision+1)
+		s.events, s.next = append(s.events, e), max(s.next, e.Revision+1)
 		if until != 0 && e.Revision >= until {
 			cancel()
 		}
@@ -243,21 +279,22 @@ func (w *watching[C]) watch(c *client[C], from int64, length, lag time.Duration,
 		}
 		r.mu.Lock()
 		defer r.mu.Unlock()
+		s.ended = true
 		changes := slices.DeleteFunc(slices.Clone(s.events), func(e Event) bool { return e.Key == "" })
-		return revised{text: fmt.Sprintf("%d events, up to revision %d", len(changes), next-1)}, err
+		return revised{text: fmt.Sprintf("%d events, up to revision %d", len(changes), s.next-1)}, err
 	})
 	if !errors.As(err, new(Compacted)) {
 		c.ended(err)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return next, err
+	return s.next, err
 }
 
 // probe puts a value, and waits until a watch delivers it.
 func (w *watching[C]) probe(c *client[C]) (none struct{}, _ error) {
 	value := w.r.newValue()
-	revision, err := w.change(c, watchedPrefix+"0", value)
+	revision, err := w.change(c, finalKey, value)
 	if err != nil {
 		return none, err
 	}

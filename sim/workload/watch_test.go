@@ -36,7 +36,7 @@ func watch(s *store) loads {
 
 func (r *revisions) change(ctx context.Context, c *conn, key, value string) (int64, error) {
 	return ask(ctx, c, func() (int64, error) {
-		if value == "" && r.values[key] == "" {
+		if value == "" && (r.values[key] == "" || r.strikes("overlooks a key")) {
 			return 0, nil
 		}
 		if r.strikes("writes twice") {
@@ -60,6 +60,8 @@ func (r *revisions) read(ctx context.Context, c *conn) (map[string]string, int64
 		now := revisions{values: maps.Clone(r.values), revision: r.revision}
 		if r.strikes("reads an old revision") {
 			now.revision -= 2
+		} else if r.bug == "reads nothing" {
+			now = revisions{}
 		} else if r.bug == "c stays behind" && c.server == "c" {
 			clear(now.values)
 		}
@@ -69,7 +71,14 @@ func (r *revisions) read(ctx context.Context, c *conn) (map[string]string, int64
 }
 
 func (r *revisions) watch(ctx context.Context, c *conn, from int64, deliver func(workload.Event)) error {
-	for ; ; time.Sleep(200 * time.Millisecond) {
+	if r.bug == "has no history" && from < r.revision-10 {
+		return errRefused
+	}
+	for began, delivered := r.w.Elapsed(), 0; ctx.Err() == nil; time.Sleep(200 * time.Millisecond) {
+		if r.bug == "old watches hang" && began < time.Second && r.w.Elapsed() > 4*time.Second {
+			<-ctx.Done()
+			return ctx.Err()
+		}
 		next := from
 		events, err := ask(ctx, c, func() ([]workload.Event, error) {
 			if next < r.oldest {
@@ -81,6 +90,10 @@ func (r *revisions) watch(ctx context.Context, c *conn, from int64, deliver func
 			events := slices.DeleteFunc(slices.Clone(r.events), func(e workload.Event) bool {
 				return e.Revision < next || e.Value != "" && r.strikes("skips a put") || r.bug == "delivers nothing"
 			})
+			if r.bug == "repeats a delete" && len(events) > 1 && events[0].Value == "" {
+				again := workload.Event{Revision: events[0].Revision + 1, Key: events[0].Key}
+				events = slices.Insert(events, 1, again)
+			}
 			if r.strikes("sends progress first") {
 				return slices.Insert(events, 0, workload.Event{Revision: r.revision}), nil
 			} else if r.bug == "delivers nothing" {
@@ -92,8 +105,16 @@ func (r *revisions) watch(ctx context.Context, c *conn, from int64, deliver func
 			return err
 		}
 		for _, e := range events {
+			if r.bug == "hangs after 20 events" && delivered >= 20 {
+				<-ctx.Done()
+				return ctx.Err()
+			}
 			deliver(e)
+			if e.Key != "" {
+				delivered++
+			}
 			from = max(from, e.Revision+1)
 		}
 	}
+	return ctx.Err()
 }

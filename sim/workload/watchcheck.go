@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -11,6 +12,11 @@ import (
 type watchOp = checker.Operation[call, revised]
 
 const missesDelete = "watch misses a delete"
+
+// storeProperties are those of a Watch that are about the store, and not about its watches.
+var storeProperties = []string{
+	"revision goes back", "revision reused", "write applied twice", lostWrite, replicasDiffer, phantomValue,
+}
 
 // A change is a put or delete whose revision is known, from its answer or from a watch.
 type change struct {
@@ -44,7 +50,13 @@ type watchCheck struct {
 func checkWatches(f *findings, ops []watchOp, streams []*stream) {
 	c := &watchCheck{findings: f, puts: writesOf(ops, "put"), deletes: make(map[string][]*watchOp),
 		byRevision: make(map[int64]change), byValue: make(map[string]change)}
-	inTimeOrder(ops, func(op *watchOp) int64 { return op.Out.revision }, func(earlier, later *watchOp) {
+	height := func(op *watchOp) int64 {
+		if op.In.kind == "read" {
+			return cmp.Or(op.Out.revision, -1) // a store that has forgotten everything is at revision 0
+		}
+		return op.Out.revision
+	}
+	inTimeOrder(ops, height, func(earlier, later *watchOp) {
 		if later.Out.revision < earlier.Out.revision {
 			f.add("revision goes back", []int{earlier.ID, later.ID},
 				"%v got revision %d at %v, after %v had got %d at %v", later.In, later.Out.revision, when(later.Return),
@@ -76,7 +88,8 @@ func checkWatches(f *findings, ops []watchOp, streams []*stream) {
 	}
 	c.revisions = slices.Sorted(maps.Keys(c.byRevision))
 	c.checkReads(ops)
-	if len(f.list) > 0 {
+	c.checkDeletes(ops)
+	if slices.ContainsFunc(f.list, func(v violation) bool { return slices.Contains(storeProperties, v.property) }) {
 		return // there is no one history that watches could be compared with
 	}
 	for _, s := range streams {
@@ -146,6 +159,9 @@ func (c *watchCheck) checkReads(ops []watchOp) {
 			// A value of unknown revision may be newer than any known change.
 			if found, known := c.byValue[value]; ok && known && found.Revision < last.Revision {
 				lacks(last, value)
+			} else if known && value != "" && found.Revision > read.Out.revision {
+				c.add(phantomValue, []int{found.op.ID, read.ID}, "there is %v, but %v finds that value at revision %d",
+					found, read.In, read.Out.revision)
 			}
 		}
 		for _, key := range slices.Sorted(maps.Keys(state)) {
@@ -162,6 +178,50 @@ func (c *watchCheck) checkReads(ops []watchOp) {
 				read.Out.revision, first.In, first.Out.values, read.In, read.Out.values)
 		}
 	}
+}
+
+// checkDeletes checks that each known delete has its own operation, and that a delete finds a key that exists.
+func (c *watchCheck) checkDeletes(ops []watchOp) {
+	count := make(map[string]int) // by key
+	for _, revision := range c.revisions {
+		if known := c.byRevision[revision]; known.Value == "" {
+			if count[known.Key]++; count[known.Key] > len(c.deletes[known.Key]) {
+				c.add(phantomValue, []int{known.op.ID}, "there is %v, but that key was deleted at most %d times",
+					known, len(c.deletes[known.Key]))
+			}
+		}
+	}
+	puts := make(map[string][]*watchOp) // that succeeded, by key
+	for i := range ops {
+		switch op := &ops[i]; {
+		case op.Outcome != checker.OutcomeOK:
+		case op.In.kind == "put":
+			puts[op.In.key] = append(puts[op.In.key], op)
+		case op.In.kind == "delete" && op.Out.revision == 0:
+			if put := c.survivor(puts[op.In.key], op); put != nil {
+				c.add(lostWrite, []int{put.ID, op.ID}, "%v was acknowledged at %v, but %v finds no such key at %v",
+					put.In, when(put.Return), op.In, when(op.Return))
+			}
+		}
+	}
+}
+
+// survivor returns a put that ended before an operation began, and that no delete can have undone by its end.
+func (c *watchCheck) survivor(puts []*watchOp, op *watchOp) *watchOp {
+	for _, put := range slices.Backward(puts) {
+		if put.Return.Order > op.Call.Order {
+			continue
+		}
+		undoes := func(d *watchOp) bool {
+			return d.Call.Order < op.Return.Order &&
+				(d.Outcome == checker.OutcomeUnknown || d.Out.revision >= put.Out.revision)
+		}
+		if slices.ContainsFunc(c.deletes[op.In.key], undoes) {
+			return nil
+		}
+		return put
+	}
+	return nil
 }
 
 // checkStream judges what one watch has delivered.

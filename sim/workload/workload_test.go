@@ -21,32 +21,42 @@ var systems = []struct {
 }{
 	{"register", register, map[string]string{
 		"reads an old value": "stale read", "drops a write": "lost write", "damages a value": "phantom value",
-		"always swaps": "double compare-and-set", "c never answers": "no recovery"}},
+		"always swaps": "double compare-and-set", "c never answers": "no recovery",
+		"refuses a swap": "false refusal", "drops writes after healing": "lost write"}},
 	{"writes", writes, map[string]string{
-		"drops a write": "lost write", "does not replicate": "replicas differ", "refuses and writes": "phantom value"}},
+		"drops a write": "lost write", "does not replicate": "replicas differ", "refuses and writes": "phantom value",
+		"drops writes after healing": "lost write"}},
 	{"log", log, map[string]string{
 		"drops a write": "lost write", "c stays behind": "replicas differ", "forgets to count": "offset reused",
 		"writes twice": "duplicate record", "fills a gap": "wrong order", "reads backwards": "wrong order",
-		"skips a record": "read skips a record", "refuses and writes": "phantom value"}},
+		"skips a record": "read skips a record", "refuses and writes": "phantom value",
+		"drops writes after healing": "lost write"}},
 	{"queue", queue, map[string]string{
-		"drops a write": "lost write", "keeps a value": "duplicate delivery", "refuses and writes": "phantom value"}},
+		"drops a write": "lost write", "keeps a value": "duplicate delivery", "refuses and writes": "phantom value",
+		"never delivers": "never succeeded"}},
 	{"queue with acks", ackedQueue, map[string]string{
-		"drops a write": "lost write", "keeps a value": "duplicate delivery"}},
+		"drops a write": "lost write", "keeps a value": "duplicate delivery", "confirms by itself": "lost write",
+		"ignores acks": "duplicate delivery"}},
 	{"bank", bank, map[string]string{
 		"only withdraws": "wrong total", "overdraws": "negative balance", "drops a write": "wrong balance",
-		"c stays behind": "replicas differ"}},
+		"c stays behind": "replicas differ", "never transfers": "wrong balance",
+		"borrows from a stranger": "negative balance"}},
 	{"lock", lock, map[string]string{
-		"forgets the holder": "two holders", "forgets to count": "token reused", "fills a gap": "token goes back"}},
-	{"leases", leases, map[string]string{"forgets the holder": "two holders"}},
+		"forgets the holder": "two holders", "forgets to count": "token reused", "fills a gap": "token goes back",
+		"gives no token": "token goes back", "never releases": "no recovery"}},
+	{"leases", leases, map[string]string{"forgets the holder": "two holders", "never expires": "lease never ends"}},
 	{"transactions", transactions, map[string]string{
 		"reads a snapshot": "write skew (G2-item)", "refuses and writes": "aborted read (G1a)",
-		"drops a write": "lost write", "c stays behind": "replicas differ"}},
+		"drops a write": "lost write", "c stays behind": "replicas differ",
+		"drops writes after healing": "lost write"}},
 	{"watch", watch, map[string]string{
 		"reads an old revision": "revision goes back", "forgets to count": "revision reused",
 		"writes twice": "write applied twice", "drops a write": "lost write", "c stays behind": "replicas differ",
 		"goes back": "watch goes back, watch begins too early", "sends progress first": "progress overtakes an event",
 		"skips a put": "watch misses an event", "compacts the last delete": "watch misses a delete",
-		"refuses and writes": "phantom value", "delivers nothing": "no recovery"}},
+		"refuses and writes": "phantom value", "delivers nothing": "no recovery", "has no history": "no recovery",
+		"old watches hang": "watch falls silent", "hangs after 20 events": "watch falls silent",
+		"overlooks a key": "lost write", "reads nothing": "revision goes back", "repeats a delete": "phantom value"}},
 }
 
 func TestCorrectSystemsPass(t *testing.T) {
@@ -74,8 +84,11 @@ func TestWorkloadsRunSideBySide(t *testing.T) {
 // broken runs worlds until all wanted properties have failed, and returns those that have, with their messages.
 func broken(t *testing.T, wanted []string, world func(*sim.World)) map[string]string {
 	seen := make(map[string]string)
-	defer func(before func(any, string, string)) { hooks.FailProperty = before }(hooks.FailProperty)
-	hooks.FailProperty = func(_ any, property, message string) { seen[property] = message }
+	defer func(before func(any, string, string) bool) { hooks.FailProperty = before }(hooks.FailProperty)
+	hooks.FailProperty = func(_ any, property, message string) bool {
+		seen[property] = message
+		return false
+	}
 	missing := func(property string) bool { return seen[property] == "" }
 	for seed := uint64(0); seed < 200 && slices.ContainsFunc(wanted, missing); seed++ {
 		sim.Config{Runs: 1, Seed: seed}.Test(t, world)
@@ -104,7 +117,7 @@ func TestPlantedBugsAreCaught(t *testing.T) {
 }
 
 func TestViolationFailsTheWorld(t *testing.T) {
-	sim.Config{Planted: true}.Test(t, func(w *sim.World) {
+	sim.Config{Planted: true, Expect: "^lost write: "}.Test(t, func(w *sim.World) {
 		s := newStore(w, "drops a write")
 		workload.Run(w, s.system(), log(s)...)
 	})
@@ -128,23 +141,23 @@ func TestFunctionThatNeverReturns(t *testing.T) {
 func TestBadInputFailsTheWorld(t *testing.T) {
 	type system = workload.System[*conn]
 	for name, change := range map[string]func(*system, *loads){
-		"no servers":       func(s *system, _ *loads) { s.Servers = nil },
-		"negative":         func(s *system, _ *loads) { s.Timeout = -1 },
-		"no workload":      func(_ *system, l *loads) { *l = nil },
-		"no functions":     func(_ *system, l *loads) { *l = loads{workload.Log[*conn]{}} },
+		"no servers":   func(s *system, _ *loads) { s.Servers = nil },
+		"negative":     func(s *system, _ *loads) { s.Timeout = -1 },
+		"no workload":  func(_ *system, l *loads) { *l = nil },
+		"no functions": func(_ *system, l *loads) { *l = loads{workload.Log[*conn]{}} },
+		"a negative redelivery": func(_ *system, l *loads) {
+			q := ackedQueue(nil)[0].(workload.Queue[*conn])
+			q.Redelivery = -1
+			*l = loads{q}
+		},
 		"no action":        func(_ *system, l *loads) { *l = append(*l, workload.Operator[*conn]{"compact": nil}) },
 		"an unknown level": func(_ *system, l *loads) { *l = loads{withLevel((*l)[0], "strong")} },
 	} {
 		t.Run(name, func(t *testing.T) {
-			sim.Config{Planted: true, Runs: 1}.Test(t, func(w *sim.World) {
+			sim.Config{Planted: true, Runs: 1, Expect: "^workload: "}.Test(t, func(w *sim.World) {
 				s := newStore(w, "")
 				system, l := s.system(), transactions(s)
 				change(&system, &l)
-				defer func() {
-					if v := recover(); v != nil {
-						w.Log("a panic is no clear error: ", v) // the world passes, so the test fails
-					}
-				}()
 				workload.Run(w, system, l...)
 			})
 		})

@@ -30,16 +30,21 @@ func (n names) String() string {
 	return fmt.Sprint(len(n), " values")
 }
 
-func (l Writes[C]) begin(r *run[C]) func() {
+func (l Writes[C]) begin(r *run[C]) ending {
 	r.need(l.Write != nil && l.Read != nil, "Writes", "Write and Read")
 	var h checker.History[call, names]
+	write := func(c *client[C]) error {
+		in := call{kind: "write", value: r.newValue(), server: c.server}
+		_, err := do(c, &h, in, func(ctx context.Context, conn C) (names, error) {
+			return nil, l.Write(ctx, conn, r.padded(in.value))
+		})
+		return err
+	}
 	anyKind := r.mix("writes", "write")
 	r.start(func(c *client[C]) func() {
 		return func() {
-			in := call{kind: sim.Draw(r.w, anyKind, "op"), value: r.newValue(), server: c.server}
-			do(c, &h, in, func(ctx context.Context, conn C) (names, error) {
-				return nil, l.Write(ctx, conn, r.padded(in.value))
-			})
+			sim.Draw(r.w, anyKind, "op") // so that minimizing can drop the write
+			write(c)
 		}
 	})
 	read := func(c *client[C]) ([]string, error) {
@@ -52,10 +57,10 @@ func (l Writes[C]) begin(r *run[C]) func() {
 			return found, err
 		})
 	}
-	return func() {
+	inspect := func() {
 		var wanted []acknowledged
 		for _, op := range h.Operations() {
-			if op.Outcome == checker.OutcomeOK {
+			if op.In.kind == "write" && op.Outcome == checker.OutcomeOK {
 				wanted = append(wanted, acknowledgedBy(op.In.value, op.In.server, op.Return))
 			}
 		}
@@ -73,4 +78,9 @@ func (l Writes[C]) begin(r *run[C]) func() {
 		}
 		checkFinal(f, r.Servers, final, wanted)
 	}
+	return ending{inspect, func() {
+		if r.insist(kindOfCall("write", &h), write) {
+			inspect()
+		}
+	}}
 }

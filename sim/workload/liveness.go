@@ -1,0 +1,132 @@
+package workload
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"time"
+
+	"github.com/terrella-go/terrella/checker"
+)
+
+// This file checks that each kind of operation works again after healing.
+//
+// The verdict belongs to one world, but it never rests on the operations that clients have drawn: a storm may defeat
+// all of them, and minimizing may drop all of them. It rests on further operations, which are made after healing and
+// repeated for as long as the system may take to recover.
+
+// A kind is a kind of operation, such as the writes of a Register.
+type kind struct {
+	name string
+	// successes returns how many have succeeded in this world, and when the last one did.
+	successes func() (n int, last time.Duration)
+}
+
+// kindOf returns the kind of those operations of a history that match.
+func kindOf[In, Out any](name string, h *checker.History[In, Out], matches func(In, Out) bool) kind {
+	return kind{name, func() (n int, last time.Duration) {
+		for _, op := range h.Operations() {
+			if op.Outcome == checker.OutcomeOK && matches(op.In, op.Out) {
+				n, last = n+1, max(last, when(op.Return))
+			}
+		}
+		return n, last
+	}}
+}
+
+// kindOfCall is kindOf for the calls that have the name as their kind.
+func kindOfCall[Out any](name string, h *checker.History[call, Out]) kind {
+	return kindOf(name, h, func(in call, _ Out) bool { return in.kind == name })
+}
+
+// insist calls f through one server after the other until it succeeds, and reports whether it did so in time. One
+// server is enough, because many systems take writes only at their leader.
+func (r *run[C]) insist(k kind, f func(*client[C]) error) bool {
+	return r.retry(k, r.Recovery, func(errs *errorCounts) bool { return r.anywhere(errs, f) })
+}
+
+// anywhere calls f through each server until it succeeds. It begins with the server that succeeded last.
+func (r *run[C]) anywhere(errs *errorCounts, f func(*client[C]) error) bool {
+	for range r.Servers {
+		server := r.Servers[r.writable]
+		err := r.through(server, f)
+		if err == nil {
+			return true
+		}
+		errs.add(server, err.Error())
+		r.writable = (r.writable + 1) % len(r.Servers)
+	}
+	return false
+}
+
+// retry repeats an attempt until it succeeds. If the time runs out first, it notes a violation and returns false.
+func (r *run[C]) retry(k kind, within time.Duration, attempt func(*errorCounts) bool) bool {
+	errs, ok := r.repeat(within, attempt)
+	if !ok {
+		r.verdict.giveUp(k, within, errs)
+	}
+	return ok
+}
+
+// repeat is retry without a verdict. It returns the errors that the attempts have counted.
+func (r *run[C]) repeat(within time.Duration, attempt func(*errorCounts) bool) (errs errorCounts, ok bool) {
+	deadline := r.w.Elapsed() + within
+	for pause := firstPause; ; pause = min(2*pause, longestPause) {
+		last := r.w.Elapsed() >= deadline
+		if ok = attempt(&errs); ok || last {
+			return errs, ok
+		}
+		time.Sleep(min(pause, deadline-r.w.Elapsed()))
+	}
+}
+
+// giveUp notes that a kind of operation does not work after healing. There are two properties so that minimizing,
+// which keeps the property, can't turn a system that has stopped working into one that seems never to have worked.
+func (v *verdict) giveUp(k kind, waited time.Duration, errs errorCounts) {
+	if n, last := k.successes(); n > 0 {
+		v.notLive(noRecovery, fmt.Sprintf("%v after healing, a final %s still fails, although %d succeeded "+
+			"before, the last at %v; %v", waited, k.name, n, last, errs))
+		return
+	}
+	v.notLive(neverSucceeded, fmt.Sprintf("no %s has succeeded in this world, not even in %v after healing; %v",
+		k.name, waited, errs))
+}
+
+// errorCounts count errors in the order of their first occurrence. Errors that differ only in numbers, such as ports
+// and the names of values, count as one.
+type errorCounts []errorCount
+
+type errorCount struct {
+	shape, text, server string // the last two are of the first occurrence
+	n                   int
+}
+
+// numbers matches a number, with the dots that may pad a value.
+var numbers = regexp.MustCompile(`\d+\.*`)
+
+func (e *errorCounts) add(server, text string) {
+	shape := numbers.ReplaceAllString(text, "#")
+	if i := slices.IndexFunc(*e, func(c errorCount) bool { return c.shape == shape }); i >= 0 {
+		(*e)[i].n++
+		return
+	}
+	*e = append(*e, errorCount{shape, text, server, 1})
+}
+
+// String gives the most common error last, where minimizing looks for the cause of a failure. It gives the runner-up
+// too: if two followers say "not the leader", the error of the leader is the one that matters.
+func (e errorCounts) String() string {
+	if len(e) == 0 {
+		return "there was no error"
+	}
+	sorted, all := slices.Clone(e), 0
+	slices.SortStableFunc(sorted, func(a, b errorCount) int { return b.n - a.n })
+	for _, c := range sorted {
+		all += c.n
+	}
+	text := fmt.Sprintf("the most common error (%d of %d) is: %s", sorted[0].n, all, sorted[0].text)
+	if len(sorted) > 1 {
+		text = fmt.Sprintf("%s says %q, and %s", sorted[1].server, sorted[1].text, text)
+	}
+	return text
+}
