@@ -26,6 +26,7 @@ func (w *World) Exec(name, program string, args ...string) *Node {
 		w.Fatalf("sim: Exec of node %q names no program", name)
 	}
 	args = slices.Clone(args)
+	w.addSettings(commandLine(append([]string{program}, args...)))
 	n := w.addNode(&Node{name: name, installing: true})
 	n.boot = func(ctx context.Context, n *Node) error {
 		if n.isInstalling() {

@@ -124,7 +124,7 @@ func (w *World) linked(p hooks.Program) *link.Linked {
 func (p *program) endIfUnfit(w *World) {
 	p.t.Helper()
 	if w.refused != "" {
-		p.t.Fatal(w.refused)
+		p.t.Fatal(w.secrets().Mask(w.refused))
 	}
 	if len(w.missing) > 0 {
 		p.t.Fatalf("sim: %v", runner.StartAgainWith(link.Union(w.missing)))

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/prng"
+	"github.com/terrella-go/terrella/internal/base/secrets"
 	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
@@ -44,6 +45,7 @@ type outcome struct {
 	returned bool // fn returned
 	halted   bool // by an accepted failure
 	failure  *failure
+	secrets  *secrets.Set // nil unless it failed or was skipped
 }
 
 // Run implements [runner.Program].
@@ -145,6 +147,7 @@ func (p *program) run(c plan.Case, h how) *outcome {
 		p.judgeEnd(o)
 	}
 	w.over.Store(true)
+	o.maskSecrets()
 	return o
 }
 
@@ -180,7 +183,7 @@ func (o *outcome) report() *pool.Outcome {
 			RealStarts:   w.realStarts,
 			Recoveries:   w.recoveries,
 			Weakened:     w.weakened.uses,
-			Skipped:      w.skipReason(),
+			Skipped:      o.skipReason(),
 			Obeyed:       w.obeyed,
 			Uncontrolled: o.uncontrolled(),
 			Answered:     w.answered,
@@ -269,20 +272,22 @@ func (o *outcome) detail() *worker.Detail {
 		c.Chosen, c.Ops = true, ops
 		c.SortOps()
 	}
-	d.Before, d.Story, d.Stack, d.Log = deeds(o), story(o), string(f.stack), w.lines
+	mask := o.secrets.Mask
+	d.Before, d.Story, d.Stack, d.Log = mask(deeds(o)), mask(story(o)), mask(string(f.stack)), o.maskedLog()
 	return d
 }
 
 // trace returns the events that a world has kept.
 func (o *outcome) trace(m trace.Meta) *trace.Run {
 	run := o.world.log.Run(m)
+	run.Secrets = cmp.Or(o.secrets, o.world.secrets())
 	if f := o.failure; f != nil {
 		run.Failure = f.message
 		if f.property != "" {
 			run.Failure = f.property + ": " + f.message
 		}
 		if len(o.world.injector.Begun()) > 0 {
-			run.Story = story(o)
+			run.Story = o.secrets.Mask(story(o))
 		}
 	}
 	o.world.recorder.attach(run)

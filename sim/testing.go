@@ -73,12 +73,13 @@ func (w *World) testHooks() *testHooks {
 }
 
 // skipReason returns what was last logged in a world that was skipped, and "" if it was not.
-func (w *World) skipReason() string {
+func (o *outcome) skipReason() string {
+	w := o.world
 	if !w.skipped || w.failure != nil {
 		return ""
 	}
 	if n := len(w.lines); n > 0 {
-		return strings.TrimSpace(w.lines[n-1])
+		return o.secrets.Mask(strings.TrimSpace(w.lines[n-1]))
 	}
 	return "no reason was given"
 }

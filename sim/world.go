@@ -85,6 +85,7 @@ type World struct {
 	declined      int        // those that failed for certain
 	judged        int        // verdicts on histories
 	accepted      acceptance // see Accept
+	settings      []string   // see hooks.AddSettings
 	lines         []string   // what was logged, for a report
 	t             *testing.T // see T; nil until it is asked for
 	skipped       bool

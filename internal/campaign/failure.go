@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/secrets"
 	"github.com/terrella-go/terrella/internal/campaign/findings"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -174,7 +175,7 @@ func (c *Campaign) investigate(ctx context.Context, r *group, f *failure) {
 			return
 		}
 		if a == nil {
-			died := &worker.Failure{Property: "the process lives", Message: how}
+			died := &worker.Failure{Property: "the process lives", Message: new(secrets.Set).Mask(how)}
 			a = &worker.Answer{Outcome: worker.Outcome{Failure: died}}
 		}
 		twice[i] = a
@@ -243,7 +244,7 @@ func asFound(r *group, f *failure, message string) *findings.Finding {
 		out.Kind, out.Message = findings.Nondeterminism, f.answer.Divergence
 	}
 	if message != "" {
-		out.Message = message
+		out.Message = new(secrets.Set).Mask(message) // it may hold what a worker has printed
 	}
 	if f.plan.Faults != nil || f.plan.Luck != 0 || f.plan.Redraw != 0 {
 		text, err := json.Marshal(f.plan)

@@ -20,6 +20,7 @@ import (
 	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/races"
 	"github.com/terrella-go/terrella/internal/runner/report"
+	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -290,7 +291,11 @@ func (r *Runner) do(t pool.Task) *pool.Outcome {
 	if t.Verify {
 		run = r.twice
 	}
-	return r.judge(run(t))
+	o := r.judge(run(t))
+	if o.Divergence != "" { // it quotes events
+		o.Divergence = o.Trace(trace.Meta{}).Secrets.Mask(o.Divergence)
+	}
+	return o
 }
 
 // judge fails a world that passed, if the test has failed meanwhile.

@@ -129,10 +129,10 @@ func (r *Runner) serveRun(q *worker.Run, warm *bool) error {
 	return nil
 }
 
-// recorded returns the events of a world as a file holds them.
+// recorded returns the events of a world as a file holds them. Only this process knows their secrets.
 func (r *Runner) recorded(o *pool.Outcome) []byte {
 	var b bytes.Buffer
-	if err := o.Trace(r.meta(uint64(o.Seed), "")).WritePacked(&b); err != nil {
+	if err := decoded(o.Trace(r.meta(uint64(o.Seed), ""))).WritePacked(&b); err != nil {
 		panic(err) // it is in memory
 	}
 	return b.Bytes()

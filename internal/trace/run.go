@@ -11,6 +11,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/secrets"
 	"github.com/terrella-go/terrella/internal/base/stored"
 )
 
@@ -27,6 +28,8 @@ type Run struct {
 	// Extra holds the members that a later release has added: by the number of their event, and under
 	// None those of the header.
 	Extra map[uint64]stored.Extra
+	// Secrets are the values that are masked when the traffic is decoded. They are never stored.
+	Secrets *secrets.Set
 }
 
 // Meta is what is known of a run besides its events.

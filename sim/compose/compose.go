@@ -74,6 +74,7 @@ func (s *Stack) load() (chosen []*service, tell func(), err error) {
 	if p.err != nil {
 		return nil, nil, p.err
 	}
+	hooks.AddSettings(s.world, p.settings...)
 	chosen, notes, err := s.options.choose(p.services)
 	if r := new(refusal); errors.As(err, &r) {
 		worker.Leave(worker.Note{Refused: r.Error(), Remedies: r.remedies})

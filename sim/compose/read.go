@@ -57,6 +57,7 @@ func (r reading) read() (*stack.Stack, error) {
 type project struct {
 	services []*service
 	notes    []string
+	settings []string
 	err      error
 	told     sync.Map // notes
 }
@@ -76,7 +77,7 @@ func (r reading) project() *project {
 		for i := range s.Services {
 			p.services = append(p.services, prepare(&s.Services[i]))
 		}
-		p.notes = s.Notes
+		p.notes, p.settings = s.Notes, s.Settings
 	}
 	projects.Store(key, p)
 	return p

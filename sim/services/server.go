@@ -108,6 +108,9 @@ func startIn(w *sim.World, c hooks.Container, k kind, list []Option) *Server {
 	var files *hooks.Image
 	var err error
 	kernel.Unmarked(0, func() { kernel.OnRealMachine(func() { files, err = s.prepare(list) }) })
+	for _, set := range s.options.settings {
+		hooks.AddSettings(w, set.name+"="+set.value)
+	}
 	if err != nil {
 		w.Fatalf("services: node %s: %v", s.name, err)
 	}

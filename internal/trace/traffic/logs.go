@@ -29,7 +29,7 @@ func logs(run *trace.Run) (all []trace.Message) {
 			First: e.Number, Last: e.Number, Arrived: trace.None, From: e.Node, Protocol: "log", Request: -1,
 			Fields: fields,
 		}
-		maskMessage(&m)
+		maskMessage(run.Secrets, &m)
 		describe(&m)
 		all = append(all, m)
 	}

@@ -17,7 +17,7 @@ import (
 // Decoder is the program that knows the protocols.
 const Decoder = "github.com/terrella-go/terrella/internal/trace/wire"
 
-// Decode fills the messages of a run, unless it has some, and masks the secrets in its bytes and log lines. Build
+// Decode fills the messages of a run, unless it has some, and masks its secrets. Build
 // returns the binary of a program, as reexec.Tool does. It is called only if a connection has a known protocol.
 //
 // If the decoder fails, the run gets no messages. Its Undecoded says why, and so does its story.
@@ -34,12 +34,17 @@ func Decode(run *trace.Run, build func(program string) (string, error)) {
 		}
 	}
 	err := ask(known, build)
+	var lines []trace.Message
+	if err == nil {
+		lines = logs(run) // first, since a masked line may be no JSON any more
+		maskMessages(run.Secrets, known)
+	}
 	maskRun(run, conns)
 	if err != nil {
 		run.Undecoded = "traffic is shown as bytes, since " + err.Error()
 		return
 	}
-	run.Messages, run.Undecoded = collect(known, logs(run)), ""
+	run.Messages, run.Undecoded = collect(known, lines), ""
 }
 
 // A span is a part of what one side of a connection has sent.
@@ -101,7 +106,6 @@ func collect(conns []*conn, all []trace.Message) []trace.Message {
 				m.Transaction += before
 				transactions = max(transactions, m.Transaction)
 			}
-			maskMessage(&m)
 			all, ends = append(all, m), append(ends, s.End)
 		}
 	}

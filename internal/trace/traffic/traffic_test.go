@@ -157,21 +157,6 @@ func TestWithoutDecoder(t *testing.T) {
 	}
 }
 
-func TestMasks(t *testing.T) {
-	for _, text := range []string{
-		"postgres://ann:§@db:5432/shop", "redis://:§@cache", "GET / HTTP/1.1\r\nCookie: §\r\nHost: a\r\n",
-		`{"user":"ann","Password": "§"}`, `CONNECT {"pass":"§","auth_token":"§"}`, "user=ann&password=§&n=1",
-		`db_password="§" n=1`, "CREATE ROLE ann PASSWORD '§'", `{"Authorization":["§"]}`, `"{\"password\":\"§\"}"`,
-		"*2\r\n$4\r\nAUTH\r\n$7\r\n§\r\n*1\r\n",
-		"http://shop:80/a@b", "token=34", "WHERE password=$1", "wrong password: try again",
-	} {
-		got, want := maskText(strings.ReplaceAll(text, "§", "hunter2")), strings.ReplaceAll(text, "§", "***")
-		if got != want {
-			t.Errorf("got %q; want %q", got, want)
-		}
-	}
-}
-
 func TestLogLines(t *testing.T) {
 	s := newScript()
 	for _, line := range []string{

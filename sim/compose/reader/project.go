@@ -29,7 +29,7 @@ func newProject(p *types.Project) *project {
 }
 
 func (p *project) stack() stack.Stack {
-	result := stack.Stack{Notes: append(p.notes, p.separations()...)}
+	result := stack.Stack{Notes: append(p.notes, p.separations()...), Settings: p.settings()}
 	for _, name := range startOrder(p.Project) {
 		result.Services = append(result.Services, p.service(p.Services[name]))
 	}

@@ -10,6 +10,7 @@ import (
 type Stack struct {
 	Services []Service // each after those that it depends on, and otherwise by name
 	Notes    []string  // like those of a service, but about the whole file
+	Settings []string  // that may hold secrets; see hooks.AddSettings
 }
 
 // A Service is one of a compose file. Its fields hold what the compose file, the Dockerfile and the
