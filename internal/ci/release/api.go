@@ -77,6 +77,11 @@ func (a api) write(to string) error {
 	return nil
 }
 
+// describedDir returns the directory of the package that a file describes.
+func describedDir(file string) string {
+	return strings.ReplaceAll(strings.TrimSuffix(filepath.Base(file), apiFile), "+", "/")
+}
+
 func readAPI(from string) (api, error) {
 	files, err := filepath.Glob(filepath.Join(from, "*"+apiFile))
 	if err != nil || files == nil {
@@ -89,7 +94,7 @@ func readAPI(from string) (api, error) {
 			return nil, err
 		}
 		path, data, _ := bytes.Cut(text, []byte("\n"))
-		dir := strings.ReplaceAll(strings.TrimSuffix(filepath.Base(file), apiFile), "+", "/")
+		dir := describedDir(file)
 		all[dir], err = gcexportdata.Read(bytes.NewReader(data), token.NewFileSet(), map[string]*types.Package{}, string(path))
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", file, err)

@@ -125,6 +125,8 @@ func namesIn(dir string, file *ast.File) (names []string) {
 			names = append(names, "go test -"+name, "$TERRELLA_"+strings.ToUpper(name[len("sim."):]))
 		case by == "flags" && dir == "nats":
 			names = append(names, "terrella-nats --"+name)
+		case by == "flag" && dir == "mcp":
+			names = append(names, "terrella-mcp -"+name)
 		case by == "add" && dir == "mcp":
 			names = append(names, "terrella mcp: tool "+name)
 		}

@@ -53,13 +53,26 @@ func TestRemovalsAreFound(t *testing.T) {
 	plant("nats/fleet/access.go", `"NATS_NKEY"`, `"NATS_SEED"`)
 	plant("nats/terrella-nats/main.go", `"lease"`, `"term"`)
 	plant("mcp/terrella-mcp/server.go", `"explain"`, `"why"`)
+	plant("mcp/terrella-mcp/main.go", `"command"`, `"program"`)
+	plant("internal/base/cache/limit.go", `"TERRELLA_CACHE_SIZE"`, `"TERRELLA_CACHE_LIMIT"`)
+	plant("sim/compose/options.go", "func EnvFile(", "func VariablesFile(")
+	plant("sim/services/options.go", "func ReplicaOf(", "func FollowerOf(")
+	plant("sim/workload/bank.go", "Accounts", "Ledgers") // a field of a generic type
 	found := must(must(readTreeWith(string(r), overlay))(t).breaks(r.path(releasedDir)))(t)
-	for _, want := range []string{
-		"antithesis/lifecycle: SendEvent", "terrella demo", "terrella init --file", "go test -sim.hashes",
-		"$TERRELLA_HASHES", "$NATS_NKEY", "terrella-nats --lease", "terrella mcp: tool explain",
+	for release, names := range map[string][]string{
+		"903b581": {
+			"antithesis/lifecycle: SendEvent", "terrella demo", "terrella init --file", "go test -sim.hashes",
+			"$TERRELLA_HASHES", "$NATS_NKEY", "terrella-nats --lease", "terrella mcp: tool explain",
+		},
+		"69b53bd": {
+			"sim/compose: EnvFile", "sim/services: ReplicaOf", "sim/workload: Bank.Accounts",
+			"terrella demo", "go test -sim.hashes", "$TERRELLA_CACHE_SIZE", "terrella-mcp -command",
+		},
 	} {
-		if !slices.Contains(found, "903b581: "+want+": removed") {
-			t.Errorf("nobody missed %s; these were found:\n%s", want, strings.Join(found, "\n"))
+		for _, want := range names {
+			if !slices.Contains(found, release+": "+want+": removed") {
+				t.Errorf("nobody missed %s of %s; these were found:\n%s", want, release, strings.Join(found, "\n"))
+			}
 		}
 	}
 }

@@ -27,7 +27,10 @@ func (r repository) release(to io.Writer, version string) error {
 	if broken, err := now.breaks(r.path(releasedDir)); err != nil || broken != nil {
 		return errors.Join(err, fmt.Errorf("this tree breaks earlier releases:\n%s", strings.Join(broken, "\n")))
 	}
-	if err := errors.Join(now.write(r.path(releasedDir, version)), r.require(version)); err != nil {
+	if missed, err := r.unguarded(now.api); err != nil || missed != nil {
+		return errors.Join(err, fmt.Errorf("the guard does not cover this tree:\n%s", strings.Join(missed, "\n")))
+	}
+	if err := errors.Join(now.write(r.path(releasedDir, version)), r.clearUnreleased(), r.require(version)); err != nil {
 		return err
 	}
 	steps := [][]string{{"add", "--all"}, {"commit", "--message=Release " + version}}
