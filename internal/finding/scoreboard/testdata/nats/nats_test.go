@@ -34,10 +34,12 @@ func TestBitRot(t *testing.T) {
 	})
 }
 
+// system gives the servers two minutes to recover. They need up to 90 seconds to give up a connection between them
+// that has gone silent: each sends a ping every 30 seconds, and lets two go unanswered.
 func (c *cluster) system() workload.System[*client] {
 	return workload.System[*client]{
 		Servers: c.names, Connect: connect, Clients: 1, MaxValue: 64,
-		Duration: 20 * time.Second, Recovery: 40 * time.Second,
+		Duration: 20 * time.Second, Recovery: 2 * time.Minute,
 	}
 }
 

@@ -5,6 +5,7 @@ package nats
 import (
 	"context"
 	"errors"
+	"log"
 	"net/url"
 	"os"
 	"sync"
@@ -57,6 +58,7 @@ func serve(ctx context.Context, o *server.Options) error {
 		if err != nil {
 			return err
 		}
+		s.SetLogger(logger{}, false, false)
 		s.Start()
 		for on := true; on && ctx.Err() == nil; on = s.JetStreamEnabled() {
 			select {
@@ -69,6 +71,17 @@ func serve(ctx context.Context, o *server.Options) error {
 	}
 	return nil
 }
+
+// A logger puts a server's warnings and errors into the world's log. It also ends the process at a fatal error, as
+// the logger of the real program does. A server without a logger would stay half started, and never listen.
+type logger struct{}
+
+func (logger) Fatalf(format string, v ...any) { log.Fatalf(format, v...) }
+func (logger) Errorf(format string, v ...any) { log.Printf(format, v...) }
+func (logger) Warnf(format string, v ...any)  { log.Printf(format, v...) }
+func (logger) Noticef(string, ...any)         {}
+func (logger) Debugf(string, ...any)          {}
+func (logger) Tracef(string, ...any)          {}
 
 func (c *cluster) noteBoot(name string) {
 	if id, err := os.ReadFile("/proc/sys/kernel/random/boot_id"); err == nil {
