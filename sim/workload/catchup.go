@@ -40,7 +40,7 @@ func (w *watching[C]) resume() {
 		}
 		revision, err := w.change(c, finalKey, "")
 		if err == nil && revision == 0 {
-			return errors.New("Delete does not find a key that was just put")
+			return errors.New("a delete does not find a key that was just put")
 		}
 		return err
 	}
