@@ -22,6 +22,8 @@ type Host struct {
 	group    int  // in the partition in force
 	heard    hooks.Heard
 
+	listening listening
+
 	ports    map[portKey][]*binding
 	conns    map[connID]*tcpConn
 	oldest   *tcpConn // of a list of all connections, by age

@@ -10,18 +10,6 @@ import (
 
 func init() {
 	hooks.AddName = func(host any, name string) error { return host.(*Host).addName(name) }
-	hooks.Listening = func(host any) (ports []int) {
-		h := host.(*Host)
-		h.net.lock()
-		defer h.net.unlock()
-		for key, bindings := range h.ports {
-			if slices.ContainsFunc(bindings, func(b *binding) bool { return b.tcp != nil }) {
-				ports = append(ports, int(key.port))
-			}
-		}
-		slices.Sort(ports)
-		return ports
-	}
 }
 
 // addName gives the host a further name, which other hosts may have too.

@@ -38,6 +38,7 @@ func (h *Host) listenTCP(network string, at netip.AddrPort) (net.Listener, error
 // listen has a listener that is bound take connections.
 func (l *tcpListener) listen() {
 	l.idle = false
+	l.host.noteListening(&l.claim, l.port)
 	l.net.log.Add(trace.Listen, l.host.name, l.subject())
 }
 

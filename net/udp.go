@@ -92,6 +92,9 @@ func (h *Host) openUDP(network string, local, remote netip.AddrPort, opts *optio
 		return nil, err
 	}
 	u.bound(netip.AddrPortFrom(local.Addr(), port))
+	if local.Port() != 0 {
+		h.noteListening(&u.claim, port)
+	}
 	if remote.IsValid() {
 		u.remote, u.raddr = remote, net.UDPAddrFromAddrPort(remote)
 	}

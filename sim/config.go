@@ -52,6 +52,7 @@ type Config struct {
 	// Preempt takes the turn from a goroutine that spins so long. When it does depends on the machine.
 	Preempt bool
 	// PanicIsCrash has a panic on a node kill its process, as [Node.Kill] does, instead of failing the world.
+	// A restart policy then starts the process again; see [RestartPolicy].
 	PanicIsCrash bool
 	// AllowLeaks lets the test's function return while goroutines that it started still run.
 	AllowLeaks bool

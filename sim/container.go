@@ -32,6 +32,8 @@ type container struct {
 	succeeded bool   // its last step has, since it got its steps
 	said      string // the last words of the process before
 	restarts  restarts
+	history   history
+	ran       []string // the programs of the steps that it has started
 	sidecars  []sidecar
 }
 
@@ -116,7 +118,9 @@ func (n *Node) nextStep() {
 	n.changeFaults(func(*faultState) {
 		c.step, c.next, c.finished = min(c.next, len(c.Steps)-1), 0, false
 		c.restarts.began, s = kernel.WorldTime(), c.Steps[c.step]
+		c.noteStep(s)
 	})
+	n.noteBeginning()
 	l := n.launch(s)
 	n.changeFaults(func(*faultState) {
 		n.args, n.program, n.step = l.Args, s.Func == nil, l

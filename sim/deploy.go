@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"math"
 	"slices"
 	"time"
 
@@ -29,6 +30,9 @@ type Deployment struct {
 	Replicas int
 	// Restart is the restart policy. Faults restart a node under each policy.
 	Restart RestartPolicy
+	// Ports are the TCP or UDP ports that the program serves. A node is not ready before it has one of them open
+	// on an address that other nodes can reach.
+	Ports []int
 	// Health is called for each node until it returns nil. It runs in the goroutine that calls Deploy.
 	Health func(*Node) error
 	// Job says that the program runs to its end, as a migration does. A fault before its end starts it again.
@@ -68,7 +72,9 @@ func (w *World) Deploy(d Deployment) []*Node {
 func (d *Deployment) ready(n *Node) error {
 	switch {
 	case d.Job && !n.finished():
-		return errors.New("its job is not done")
+		return errors.New("its job is not done" + n.lastWords())
+	case len(d.Ports) > 0 && !n.listensAt(n.ports().Open):
+		return n.deafness(n.ports())
 	case d.Health != nil:
 		return d.Health(n)
 	}
@@ -85,10 +91,15 @@ func (d *Deployment) container() (c hooks.Container, err error) {
 		return c, fmt.Errorf("its restart policy is %d; want a constant such as sim.RestartOnFailure", d.Restart)
 	case d.Job && (d.Restart == RestartAlways || d.Health != nil):
 		return c, errors.New("a job ends, so it has neither RestartAlways nor a health check")
+	case d.Job && len(d.Ports) > 0:
+		return c, errors.New("a job ends, so it has no ports")
+	case slices.ContainsFunc(d.Ports, func(port int) bool { return port < 1 || port > math.MaxUint16 }):
+		return c, fmt.Errorf("its ports are %v; want numbers from 1 to %d", d.Ports, math.MaxUint16)
 	}
 	c = hooks.Container{
 		Name: d.Name, Env: slices.Clone(d.Env), Dir: d.Dir, Restart: hooks.Restart(d.Restart),
-		Steps: []hooks.Step{{Program: hooks.Program{Path: d.Program}, Args: append([]string{d.Name}, d.Args...)}},
+		Listen: hooks.Listen{Ports: slices.Compact(slices.Sorted(slices.Values(d.Ports))), Required: true},
+		Steps:  []hooks.Step{{Program: hooks.Program{Path: d.Program}, Args: append([]string{d.Name}, d.Args...)}},
 	}
 	if d.Files != nil {
 		kernel.Unmarked(0, func() { kernel.OnRealMachine(func() { c.Files, err = hooks.ImageOf(d.Files) }) })

@@ -20,6 +20,7 @@ func (w *World) Heal() {
 
 // setHealed notes whether all faults have ended.
 func (w *World) setHealed(healed bool) {
+	w.noteFaults(!healed)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.healed = healed

@@ -110,6 +110,7 @@ func (n *Node) exit(code int, reason string) {
 // with it. It does not return.
 func (n *Node) processEnded(err error, expected bool) {
 	w, p := n.world, n.present()
+	n.noteEnd(err, expected)
 	switch {
 	case n.goesOn(err, expected), expected:
 	case !(n.neverPanics() && len(kernel.Panics()) > 0) && n.gaveUp(err):
@@ -135,6 +136,7 @@ func (n *Node) endByPanic(values []any) {
 	if n.world.panicIsCrash {
 		err := fmt.Errorf("its process ended by a panic: %s", panicText(values))
 		n.endIfSidecar(err)
+		n.noteEnd(err, false)
 		if p := n.present(); n.goesOn(err, false) {
 			n.cleanUpAfter(p)
 		}

@@ -315,9 +315,11 @@ func (n *Node) Kill() {
 }
 
 func (n *Node) goDown(how string, host func(*simnet.Host), survive func(*disk.Disk) *disk.Disk) {
-	if n.become(crashed) == crashed {
+	was := n.become(crashed)
+	if was == crashed {
 		return
 	}
+	n.takenDown(was)
 	n.endInstalling()
 	n.world.log.Add(trace.Crash, n.name, n.name, trace.Text("how", how))
 	n.endSidecars()

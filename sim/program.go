@@ -114,7 +114,7 @@ func (p *program) run(c plan.Case, h how) *outcome {
 		}
 		w.begin()
 		w.initialize()
-		o.returned = w.guard("the test's function", func() { p.fn(w); w.awaitLoops(); w.finishTest() })
+		o.returned = w.guard("the test's function", func() { p.fn(w); w.finishServices(); w.finishTest() })
 		w.mu.Lock()
 		w.completed = o.returned
 		w.mu.Unlock()
@@ -189,6 +189,7 @@ func (o *outcome) report() *pool.Outcome {
 			Answered:     w.answered,
 			Judged:       w.judged,
 			Clients:      w.clientsDid(),
+			Services:     w.stack.summary,
 			Accepted:     w.accepted.kinds,
 			Halted:       o.halted,
 			Redrawn:      w.redraws,

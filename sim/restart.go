@@ -150,9 +150,11 @@ func (w *World) calm() bool {
 	w.mu.Lock()
 	healed := w.healed
 	w.mu.Unlock()
-	if !healed {
-		return false
-	}
+	return healed && w.allAreUp()
+}
+
+// allAreUp reports whether no fault, and no call of the test, keeps a node down or paused.
+func (w *World) allAreUp() bool {
 	nodes := w.dir.all()
 	w.dir.mu.Lock()
 	defer w.dir.mu.Unlock()
@@ -161,18 +163,21 @@ func (w *World) calm() bool {
 	})
 }
 
-// awaitLoops is called at the end of the test. A node that has been failing since the world was healed gets
-// the time to start well, or to show that it is in a crash loop.
+// awaitLoops is called at the end of the test. In a healed world, a node that has been failing gets the time to
+// start well, or to show that it is in a crash loop.
 func (w *World) awaitLoops() {
 	if !w.calm() {
 		return
 	}
+	deadline := w.Now().Add(deployWithin)
 	for _, n := range w.dir.all() {
 		for n.container != nil {
 			var r restarts
 			var up bool
 			n.changeFaults(func(*faultState) { r, up = n.container.restarts, n.state == running })
-			if r.exits < loopExits || up && kernel.Since(r.began) >= steadyAfter || !w.calm() {
+			failing := r.exits >= loopExits && !(up && kernel.Since(r.began) >= steadyAfter)
+			h, suspect := n.suspect() // also by what it did before the world was healed
+			if !failing && !(suspect && h.failed && w.Now().Before(deadline)) || !w.calm() {
 				break
 			}
 			kernel.Sleep(time.Second)

@@ -42,6 +42,7 @@ type World struct {
 	work     workload
 	checks   checks
 	weakened weakened
+	stack    stackState
 
 	helpers  helpers
 	recorder recorder

@@ -20,6 +20,8 @@ type Container struct {
 	Dir   string   // the working directory, which is made; "" for the usual one
 	Files *Image   // what the node's new disks have; may be nil
 	Tmpfs []string // directories that are emptied at each start
+	// Listen has the ports that it names.
+	Listen Listen
 	// Server says that it is a service, not the user's program. Its disks have ext4, as real servers expect,
 	// unless the test or a storm chooses another. It may give up by a panic when its disk fails.
 	Server bool

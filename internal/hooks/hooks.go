@@ -51,9 +51,6 @@ var ReusePorts func(host any)
 // AddName gives a *simnet.Host a further name. A name of several hosts leads to those that are up, in turn.
 var AddName func(host any, name string) error
 
-// Listening returns the TCP ports at which a *simnet.Host accepts connections.
-var Listening func(host any) []int
-
 // A Disk is what a world gives to a disk.
 type Disk struct {
 	Log  *trace.Log // of events; nil records nothing

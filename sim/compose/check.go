@@ -52,8 +52,11 @@ func (o *options) choose(all []*service) (chosen []*service, notes []string, err
 		}
 		chosen = append(chosen, s)
 	}
+	hasNodes := func(s *service) bool { return s.Replicas > 0 || o.replaced[s.Name] != nil }
 	if chosen == nil {
 		r.lines = append(r.lines, "no service is left to start")
+	} else if !slices.ContainsFunc(chosen, hasNodes) {
+		r.lines = append(r.lines, "no service is left to start, since these have no replicas: "+names(chosen))
 	}
 	if r.lines != nil {
 		return nil, nil, r

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/terrella-go/terrella/internal/hooks"
@@ -20,6 +21,7 @@ type Stack struct {
 	world   *sim.World
 	path    string
 	options *options
+	project *project
 	running []*running // each after those that it depends on
 }
 
@@ -34,7 +36,8 @@ type running struct {
 // Up starts the services of a compose file in the order of their dependencies. It returns when they are healthy, and
 // when the jobs that others wait for are done. The path names the file, or its directory.
 //
-// What a world can't run fails it with one error. That names each thing, and the [Option] that removes it.
+// What a world can't run fails it with one error. That names each thing, and the [Option] that removes it. A service
+// that should listen and never does fails the world when the test returns, whether or not it calls [Stack.Healthy].
 func Up(w *sim.World, path string, options ...Option) *Stack {
 	s := &Stack{world: w, path: path, options: optionsOf(path, options)}
 	var chosen []*service
@@ -57,6 +60,7 @@ func Up(w *sim.World, path string, options ...Option) *Stack {
 	}
 	hooks.Need(w, programs...)
 	kernel.Unmarked(0, func() { kernel.OnRealMachine(tell) })
+	s.noteLeftOut()
 	var all sync.WaitGroup
 	for _, r := range s.running {
 		all.Go(func() { s.start(r) })
@@ -71,6 +75,7 @@ const completed = "service_completed_successfully"
 func (s *Stack) load() (chosen []*service, tell func(), err error) {
 	reexec.KeepFromCache()
 	p := s.options.project()
+	s.project = p
 	if p.err != nil {
 		return nil, nil, p.err
 	}
@@ -86,6 +91,23 @@ func (s *Stack) load() (chosen []*service, tell func(), err error) {
 			}
 		}
 	}, err
+}
+
+// noteLeftOut tells the summary of the test which services get no node, and why.
+func (s *Stack) noteLeftOut() {
+	for _, one := range s.project.services {
+		switch r := s.find(one.Name); {
+		case s.options.skips(one):
+			hooks.NoteLeftOut(s.world, one.Name, "compose.Skip")
+		case r == nil:
+			hooks.NoteLeftOut(s.world, one.Name, "a dashboard")
+		case r.Replicas == 0 && s.options.replaced[r.Name] == nil:
+			hooks.NoteLeftOut(s.world, one.Name, "no replicas")
+		}
+	}
+	for _, one := range s.project.inactive {
+		hooks.NoteLeftOut(s.world, one.Name, "profile "+strings.Join(one.Profiles, " or "))
+	}
 }
 
 // start starts a service when those that it depends on allow it, and waits until it is ready.
@@ -105,15 +127,19 @@ func (s *Stack) start(r *running) {
 	}
 	if start := s.options.replaced[r.Name]; start != nil {
 		r.nodes = []*sim.Node{s.replace(r, start)}
+		hooks.NoteService(r.nodes[0], "compose.Replace")
 		close(r.started)
 		return
 	}
+	c.Listen = s.listen(r)
 	for _, replica := range c.Replicas(r.Replicas) {
 		replica.Env = append([]string{"HOSTNAME=" + cmp.Or(replica.Hostname, replica.Name)}, replica.Env...)
 		if r.server != nil {
 			r.nodes = append(r.nodes, r.server.Start(w, replica))
+			hooks.NoteService(r.nodes[len(r.nodes)-1], r.Image)
 		} else {
 			r.nodes = append(r.nodes, hooks.StartContainer(w, replica).(*sim.Node))
+			hooks.NoteService(r.nodes[len(r.nodes)-1])
 		}
 	}
 	close(r.started)
@@ -147,6 +173,9 @@ func (s *Stack) await(r *running, n *sim.Node, patient bool) (err error) {
 		err = r.awaitHealth(s.world, n, patient)
 	case r.server == nil:
 		err = r.awaitStart(s.world, n)
+	}
+	if err == nil && patient && !r.job {
+		err = awaitPorts(s.world, n)
 	}
 	if err != nil {
 		return fmt.Errorf("compose: %w", err)
@@ -185,16 +214,17 @@ func (s *Stack) Nodes(services ...string) (nodes []*sim.Node) {
 }
 
 // Healthy runs each health check once, and returns the first error. A service without a check has to run, or to have
-// ended well. Give it to [sim.World.Eventually].
+// exited with code 0. No service may be in a crash loop, and one that publishes or exposes ports has to listen on one
+// of them. Give Healthy to [sim.World.Eventually].
 func (s *Stack) Healthy() error {
 	for _, r := range s.running {
 		for _, n := range r.nodes {
 			var err error
-			switch {
-			case s.checks(r) && !r.job:
+			if s.checks(r) && !r.job {
 				err = r.checkHealth(n)
-			case !n.Running() && !hooks.Succeeded(n):
-				err = errors.New("its process does not run")
+			}
+			if err == nil && !(r.job && hooks.Succeeded(n)) {
+				err = hooks.ConditionOf(n).Err()
 			}
 			if err != nil {
 				return fmt.Errorf("node %s is unhealthy: %w", n.Name(), err)

@@ -1,6 +1,7 @@
 package compose
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -59,7 +60,10 @@ func (s *service) awaitHealth(w *sim.World, n *sim.Node, patient bool) error {
 	if patient || s.container.Restart != hooks.RestartNever { // each restart begins the count anew
 		limit = max(limit, patience)
 	}
-	if err := poll(w, limit, min(h.Interval, time.Second), func() error { return s.checkHealth(n) }); err != nil {
+	err := poll(w, limit, min(h.Interval, time.Second), func() error {
+		return cmp.Or(s.checkHealth(n), hooks.ConditionOf(n).Loops)
+	})
+	if err != nil {
 		return fmt.Errorf("node %s is unhealthy after %v: %q: %w", n.Name(), limit, strings.Join(h.Args, " "), err)
 	}
 	return nil
@@ -80,7 +84,8 @@ func poll(w *sim.World, limit, longestPause time.Duration, f func() error) error
 }
 
 // A node without a health check is ready when it listens. One that names no port, or does not open it, is ready
-// when its process has run for some time.
+// when its process has run for some time. A closed port is no error yet, because the node may wait for something that
+// the test starts after Up.
 const steadyWithoutPort, steadyWithPort = time.Second, 30 * time.Second
 
 // awaitStart returns when a node without a health check is ready.
@@ -89,20 +94,40 @@ func (s *service) awaitStart(w *sim.World, n *sim.Node) error {
 	if len(s.Ports) > 0 {
 		steady = steadyWithPort
 	}
-	since, incarnation := w.Now(), n.Incarnation()
+	first := n.Incarnation()
+	since, incarnation := w.Now(), first
 	err := poll(w, patience, 250*time.Millisecond, func() error {
 		if !n.Running() || n.Incarnation() != incarnation {
 			since, incarnation = w.Now(), n.Incarnation()
 		}
-		listens := slices.ContainsFunc(hooks.Listening(n.Net()), func(port int) bool {
-			return len(s.Ports) == 0 || slices.Contains(s.Ports, port)
+		listens := slices.ContainsFunc(hooks.PortsOf(n.Net()).Open, func(p hooks.Port) bool {
+			return !p.UDP && (len(s.Ports) == 0 || slices.Contains(s.Ports, p.Number))
 		})
-		if listens || w.Now().Sub(since) >= steady || hooks.Succeeded(n) {
+		switch is := hooks.ConditionOf(n); {
+		case hooks.Succeeded(n):
 			return nil
+		case listens || w.Now().Sub(since) >= steady:
+			return is.Loops
+		case is.Waits || is.Down != nil && n.Incarnation() == first:
+			return is.Down
+		case is.Ended != "":
+			return fmt.Errorf("it keeps ending: %s%s", is.Ended, hooks.LastWords(n))
 		}
-		return errors.New("its process keeps ending" + hooks.LastWords(n))
+		return errors.New("faults keep taking it down" + hooks.LastWords(n))
 	})
 	if err != nil {
+		return fmt.Errorf("node %s is not ready after %v: %w", n.Name(), patience, err)
+	}
+	return nil
+}
+
+// awaitPorts returns when a node that should listen does so.
+func awaitPorts(w *sim.World, n *sim.Node) error {
+	deaf := func() error { return hooks.ConditionOf(n).Deaf }
+	if deaf() == nil {
+		return nil
+	}
+	if err := poll(w, patience, 250*time.Millisecond, deaf); err != nil {
 		return fmt.Errorf("node %s is not ready after %v: %w", n.Name(), patience, err)
 	}
 	return nil

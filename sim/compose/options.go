@@ -61,7 +61,8 @@ func Skip(services ...string) Option {
 	}}
 }
 
-// Ignore starts a service without some of its keys, such as "network_mode", that a world can't honour.
+// Ignore starts a service without some of its keys, such as "network_mode", that a world can't honour. With
+// "ports", the service need not listen on the ports that it publishes or exposes.
 func Ignore(service string, keys ...string) Option {
 	return Option{func(o *options) {
 		o.ignored[service], o.named = append(o.ignored[service], keys...), append(o.named, service)

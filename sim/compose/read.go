@@ -56,6 +56,7 @@ func (r reading) read() (*stack.Stack, error) {
 // A project is what reading has come to. All worlds of a process share it.
 type project struct {
 	services []*service
+	inactive []stack.Service
 	notes    []string
 	settings []string
 	err      error
@@ -77,7 +78,7 @@ func (r reading) project() *project {
 		for i := range s.Services {
 			p.services = append(p.services, prepare(&s.Services[i]))
 		}
-		p.notes, p.settings = s.Notes, s.Settings
+		p.inactive, p.notes, p.settings = s.Inactive, s.Notes, s.Settings
 	}
 	projects.Store(key, p)
 	return p

@@ -26,12 +26,13 @@ func (s *Sum) clients(test string) string {
 	return ""
 }
 
-// Fruitless returns a warning if clients have tried and got nothing done. Otherwise it returns "".
+// Fruitless returns a warning if clients have tried and got nothing done, or if a stack has served nothing.
+// Otherwise it returns "".
 func (s *Sum) Fruitless() string {
 	w, worlds := &s.Work, source.Count(s.worlds, "world")
 	switch {
 	case !w.Fruitless():
-		return ""
+		return s.services.idle()
 	case w.Operations() > 0:
 		return fmt.Sprintf("no operation succeeded in %s (%d failed, %d stayed unknown), so the test may check nothing",
 			worlds, w.Failed, w.Unknown)

@@ -29,6 +29,7 @@ type Sum struct {
 	Accepted         worker.AcceptedCounts
 	faults           map[string]int // by kind
 	sites            sites
+	services         services
 	strategies       map[string]int // worlds, by the name of their strategy
 	checks           map[checkID]worker.Check
 }
@@ -79,6 +80,7 @@ func (s *Sum) Add(o *pool.Outcome) {
 		s.recoveries[rec.Name] = append(s.recoveries[rec.Name], rec.Took)
 	}
 	s.sites.add(o.Sites)
+	s.services.add(o.Services)
 	s.countChecks(o.Checks)
 }
 
@@ -90,6 +92,7 @@ func (s *Sum) Text(test string, seeds int, real time.Duration) string {
 	if s.Skipped > 0 {
 		fmt.Fprintf(&out, "sim: %s: %s skipped\n", test, source.Count(s.Skipped, "world"))
 	}
+	out.WriteString(s.services.text(test))
 	out.WriteString(s.clients(test))
 	if s.worlds > 1 && len(s.strategies) > 0 {
 		fmt.Fprintf(&out, "sim: %s: a sample of schedules: %s; to try more, add -sim.runs=%d\n",

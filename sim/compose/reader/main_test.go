@@ -39,6 +39,7 @@ func describe(t *testing.T, files string, flags ...string) string {
 		line("env %s", short(strings.Join(s.Env, ",")))
 		line("dir %s", s.Dir)
 		line("names %v hosts %v ports %v tmpfs %v", s.Aliases, s.Hosts, s.Ports, s.Tmpfs)
+		line("serves %v published %t own command %t", s.Served, s.Published, s.OwnCommand)
 		line("replicas %d restart %s %d signal %d %v", s.Replicas, s.Restart, s.MaxRestarts, s.StopSignal, s.StopGrace)
 		line("needs %v", s.DependsOn)
 		if h := s.Health; h != nil {
@@ -54,6 +55,9 @@ func describe(t *testing.T, files string, flags ...string) string {
 		for _, text := range s.Notes {
 			line("note %s", short(text))
 		}
+	}
+	for _, s := range result.Inactive {
+		fmt.Fprintf(&b, "%s is off: %v\n", s.Name, s.Profiles)
 	}
 	return fmt.Sprintf("%sorder %v\nnotes %s\n", &b, order, short(strings.Join(result.Notes, "; ")))
 }
@@ -98,7 +102,7 @@ services: {b: {image: y, volumes: ["./f:/f:ro"]}}
   b: {image: x, profiles: [q], env_file: [none]}
   c: {image: x, depends_on: {b: {condition: service_started, required: false}}}
 -- .env --
-COMPOSE_PROFILES=p`, "order [a c]", "c needs []"},
+COMPOSE_PROFILES=p`, "order [a c]", "c needs []", "b is off: [q]"},
 	{"a: {image: x, profiles: [p]}", "choose among p"},
 	{"a: {image: x, depends_on: [b]}\n  c: {}", "b, which is not defined", "c has neither"},
 	{"a: {image: x, depends_on: [b]}\n  b: {image: x, depends_on: [a]}", "a, b lead in a circle"},
@@ -107,7 +111,21 @@ COMPOSE_PROFILES=p`, "order [a c]", "c needs []"},
   b: {image: x}
   c: {image: x, container_name: box, hostname: own, networks: {default: {aliases: [more]}}}`,
 		"order [b c a]", "a needs [{c service_started}]", "c names [box db more own]",
-		"hosts [10.0.0.1 h] ports [2 4]", "g leads nowhere", "notes \n"},
+		"hosts [10.0.0.1 h] ports [2 4]", "g leads nowhere", "notes \n",
+		"a serves [2 3 4] published true", "b serves [] published false"},
+	{`a: {build: ., ports: [2345, 4000], command: "dlv debug --listen=:4000 ."}
+  b: {build: .}
+  c: {build: ., environment: {ONE: "http://b:80/", OTHER: "my-a:80 a:81 c:80"}}
+-- Dockerfile --
+FROM golang
+COPY . .
+EXPOSE 80
+CMD go run .
+-- go.mod --
+module m
+-- main.go --
+package main`, "a serves [80] published false own command false", "b serves [80] published true own command true",
+		"c serves [80] published false"},
 	{"a: {image: x, networks: [n]}\n  b: {image: x}\nnetworks: {n: {}}", "keeps apart: a and b"},
 	{`a: {image: x, restart: unless-stopped, scale: 2, stop_signal: QUIT, stop_grace_period: 1m}
   b: {image: x, restart: "on-failure:3"}

@@ -33,6 +33,9 @@ func (p *project) stack() stack.Stack {
 	for _, name := range startOrder(p.Project) {
 		result.Services = append(result.Services, p.service(p.Services[name]))
 	}
+	for _, name := range slices.Sorted(maps.Keys(p.DisabledServices)) {
+		result.Inactive = append(result.Inactive, p.inactive(p.DisabledServices[name]))
+	}
 	return result
 }
 

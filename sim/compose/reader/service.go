@@ -40,6 +40,8 @@ func (s *service) note(format string, args ...any) {
 func (p *project) service(c types.ServiceConfig) stack.Service {
 	s := &service{project: p, config: c}
 	s.Name, s.Replicas, s.Hostname = c.Name, c.GetScale(), c.Hostname
+	s.Profiles = c.Profiles
+	p.origin(c, &s.Service)
 	s.findImage()
 	env := types.NewMapping(s.image.Env)
 	for name, value := range c.Environment {
@@ -56,7 +58,6 @@ func (p *project) service(c types.ServiceConfig) stack.Service {
 		s.DependsOn = append(s.DependsOn, stack.Dependency{Service: name, Condition: condition})
 	}
 	s.names()
-	s.ports()
 	s.restart()
 	s.stop()
 	s.command()
@@ -125,24 +126,6 @@ func (s *service) names() {
 			}
 		}
 	}
-}
-
-func (s *service) ports() {
-	specs := slices.Concat(s.image.Ports, []string(s.config.Expose))
-	for _, p := range s.config.Ports {
-		specs = append(specs, fmt.Sprintf("%d/%s", p.Target, p.Protocol))
-	}
-	for _, spec := range specs {
-		spec, protocol, _ := strings.Cut(strings.ToLower(spec), "/")
-		low, high, _ := strings.Cut(spec[strings.LastIndex(spec, ":")+1:], "-")
-		from, _ := strconv.Atoi(low)
-		to, _ := strconv.Atoi(cmp.Or(high, low))
-		for port := max(from, 1); port <= min(to, 65535) && cmp.Or(protocol, "tcp") == "tcp"; port++ {
-			s.Ports = append(s.Ports, port)
-		}
-	}
-	slices.Sort(s.Ports)
-	s.Ports = slices.Compact(s.Ports)
 }
 
 func (s *service) restart() {

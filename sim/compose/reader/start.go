@@ -27,7 +27,7 @@ func (s *service) command() {
 	}
 }
 
-// start takes the service's command and its health check apart.
+// start takes the service's command and its health check apart, and finds its ports.
 func (s *service) start() {
 	m := &script.Machine{Files: s.image.Files, Dir: s.Dir, Log: s.image.Log, Env: slices.Clone(s.image.Defaults)}
 	m.User = cmp.Or(s.config.User, s.image.User)
@@ -41,6 +41,7 @@ func (s *service) start() {
 		s.steps(m)
 	}
 	s.image.Files = m.Files
+	s.ports(m.Log.Debuggers)
 	s.health(m)
 
 	for _, text := range m.Log.Failures {

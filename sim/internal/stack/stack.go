@@ -10,6 +10,7 @@ import (
 // A Stack is a compose file with all that it refers to.
 type Stack struct {
 	Services []Service // each after those that it depends on, and otherwise by name
+	Inactive []Service // those whose profiles are off, with Name, Profiles, Published, Dockerfile and OwnCommand only
 	Notes    []string  // like those of a service, but about the whole file
 	Settings []string  // that may hold secrets; see hooks.AddSettings
 }
@@ -40,6 +41,17 @@ type Service struct {
 	Hosts    []string // lines for /etc/hosts
 	Ports    []int    // TCP ports of the container, from "ports", "expose" and EXPOSE
 	Replicas int
+	Profiles []string
+
+	// Served are its TCP and UDP ports, without those of debuggers.
+	Served []int
+	// Published says that the compose file names one of them: by "ports", by "expose", or as an address in the
+	// settings of another service. Otherwise they come from EXPOSE alone.
+	Published bool
+	// Dockerfile is the same for all services that are built from one. It is "" unless the service is built.
+	Dockerfile string
+	// OwnCommand says that the compose file leaves the entrypoint and the command of the image as they are.
+	OwnCommand bool
 
 	Restart     string // "no", "on-failure" or "always"
 	MaxRestarts int    // 0 for any number

@@ -56,13 +56,37 @@ func failsWith(t *testing.T, config sim.Config, fn func(*sim.World), words ...st
 		config.Test(t, fn)
 		return
 	}
-	cmd := exec.Command(os.Args[0], "-test.run=^"+strings.ReplaceAll(t.Name(), "/", "$/^")+"$", "-sim.dir=none", "-sim.shrinktime=0")
-	cmd.Env = append(os.Environ(), "STACKS_CHILD=1")
-	out, err := cmd.CombinedOutput()
+	out, err := runAgain(t)
 	if err == nil {
 		t.Fatalf("the world passes:\n%s", out)
 	}
-	contains(t, string(out), words...)
+	contains(t, out, words...)
+}
+
+// says runs the present test in another process, where it must pass and print each of some texts once.
+func says(t *testing.T, config sim.Config, fn func(*sim.World), texts ...string) {
+	t.Helper()
+	if os.Getenv("STACKS_CHILD") != "" {
+		config.Test(t, fn)
+		return
+	}
+	out, err := runAgain(t, "-test.v")
+	if err != nil {
+		t.Fatalf("%v:\n%s", err, out)
+	}
+	for _, text := range texts {
+		if n := strings.Count(out, text); n != 1 {
+			t.Errorf("%q occurs %d times in:\n%s", text, n, out)
+		}
+	}
+}
+
+func runAgain(t *testing.T, flags ...string) (string, error) {
+	only := "-test.run=^" + strings.ReplaceAll(t.Name(), "/", "$/^") + "$"
+	cmd := exec.Command(os.Args[0], append(flags, only, "-sim.dir=none", "-sim.shrinktime=0")...)
+	cmd.Env = append(os.Environ(), "STACKS_CHILD=1")
+	out, err := cmd.CombinedOutput()
+	return string(out), err
 }
 
 func contains(t *testing.T, text string, words ...string) {

@@ -51,3 +51,16 @@ func TestPanicsCanBeACrashLoop(t *testing.T) {
 		w.Run(time.Hour)
 	}, "crash loop", "ended by a panic: on purpose", "probe/main.go")
 }
+
+func TestUpSaysWhatBecameOfAPanic(t *testing.T) {
+	for profile, want := range map[string]string{
+		"never": "it keeps ending: its process ended by a panic",
+		"once":  "its process does not run, because its process ended by a panic: on purpose",
+	} {
+		t.Run(profile, func(t *testing.T) {
+			failsWith(t, panicsAreCrashes, func(w *sim.World) {
+				compose.Up(w, "testdata/panics.yaml", compose.Profiles(profile))
+			}, want, "on purpose")
+		})
+	}
+}

@@ -32,6 +32,8 @@ type Log struct {
 	Notes    []string
 	Skipped  []string // commands that may have made files
 	Failures []string // why a command of a build was not followed; the program may be missing
+
+	Debuggers []string // the addresses of those that a command starts, and that a world leaves out
 }
 
 // Add takes over the lines of another log that are new.
@@ -39,6 +41,7 @@ func (l *Log) Add(other Log) {
 	add(&l.Notes, other.Notes...)
 	add(&l.Skipped, other.Skipped...)
 	add(&l.Failures, other.Failures...)
+	add(&l.Debuggers, other.Debuggers...)
 }
 
 func add(list *[]string, lines ...string) {

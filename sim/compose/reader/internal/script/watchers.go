@@ -49,7 +49,8 @@ func (sh *shell) watcher(name string, args []string) (int, bool) {
 		if i := slices.Index(own, "--"); i >= 0 {
 			own, passed = own[:i], own[i+1:]
 		}
-		_, words := parseAll(own, "listen l api-version log-output output build-flags wd")
+		f, words := parseAll(own, "listen l api-version log-output output build-flags wd")
+		add(&sh.Log.Debuggers, f.get("listen", "l"))
 		switch target := cmp.Or(first(after(words, 1)), "."); first(words) {
 		case "exec":
 			return sh.spawn(append([]string{sh.abs(target)}, passed...)), true

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"math"
+	"net"
 	"net/http"
 	"os"
 	"time"
@@ -21,6 +23,9 @@ var (
 	fails  = flag.Int("fails", 0, "how many starts fail")
 	panics = flag.Bool("panic", false, "panic")
 	end    = flag.String("end", "exit", "how a start fails: by exit, by panic, or by a deferred exit during a panic")
+	lives  = flag.Duration("lives", 0, "how long it serves before it fails; 0 for ever")
+	hangs  = flag.Int("hangs", 0, "from which start on it waits for ever instead of listening; 0 for none")
+	udp    = flag.Bool("udp", false, "listen for datagrams")
 	job    = flag.Bool("job", false, "end instead of listening")
 
 	firstDir, _ = os.Getwd()
@@ -88,7 +93,19 @@ func main() {
 			log.Fatal("what it needs is not there")
 		}
 	}
+	if *lives > 0 {
+		time.AfterFunc(*lives, func() { fail("worn out") })
+	}
 	switch {
+	case *hangs > 0 && len(starts)+1 >= *hangs:
+		log.Print("waiting for the ledger")
+		time.Sleep(math.MaxInt64 / 2)
+	case *udp:
+		c, err := net.ListenPacket("udp", *listen)
+		for err == nil {
+			_, _, err = c.ReadFrom(make([]byte, 1))
+		}
+		log.Fatal(err)
 	case len(starts) < *fails:
 		fail("not yet")
 	case *panics:

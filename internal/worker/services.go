@@ -1,0 +1,19 @@
+package worker
+
+// A Service is a part of the stack of a world that has passed: a node that runs a program by its path, a server, or
+// a service of a compose file that was left out.
+type Service struct {
+	Name string `json:"name"`
+	// Runs has the programs that the node has started, or its image.
+	Runs []string `json:"runs,omitempty"`
+	// Composed says that it comes from a compose file.
+	Composed bool `json:"composed,omitempty"`
+	// LeftOut says why the world has no node for it. It is empty if there is one.
+	LeftOut string `json:"left_out,omitempty"`
+	// Exited says that its service has ended with exit code 0.
+	Exited bool `json:"exited,omitempty"`
+	// Stuck says that it was in a crash loop at the end of the test, or still waited in its start script.
+	Stuck bool `json:"stuck,omitempty"`
+	// Closed has the ports that it names, and has never opened to other nodes.
+	Closed []int `json:"closed,omitempty"`
+}

@@ -1,0 +1,48 @@
+package simnet
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/terrella-go/terrella/internal/hooks"
+)
+
+// listening is what a host remembers of the ports at which its programs have waited for others.
+type listening struct {
+	ever  []hooks.Port
+	opens int
+}
+
+func init() {
+	hooks.PortsOf = func(host any) hooks.Ports { return host.(*Host).listeningPorts() }
+}
+
+// asPort describes a socket on a port.
+func (b *binding) asPort(port uint16) hooks.Port {
+	return hooks.Port{Number: int(port), UDP: b.udp != nil, Loopback: b.addr.IsLoopback()}
+}
+
+// noteListening is called when a socket begins to wait for others.
+func (h *Host) noteListening(b *binding, port uint16) {
+	if p := b.asPort(port); !slices.Contains(h.listening.ever, p) {
+		h.listening.ever = append(h.listening.ever, p)
+	}
+	h.listening.opens++
+}
+
+func (h *Host) listeningPorts() hooks.Ports {
+	h.net.lock()
+	defer h.net.unlock()
+	ports := hooks.Ports{Ever: slices.Clone(h.listening.ever), Opens: h.listening.opens}
+	for key, bindings := range h.ports {
+		for _, b := range bindings {
+			if p := b.asPort(key.port); slices.Contains(ports.Ever, p) && (b.tcp == nil || !b.tcp.idle) {
+				ports.Open = append(ports.Open, p)
+			}
+		}
+	}
+	byNumber := func(a, b hooks.Port) int { return cmp.Compare(a.Number, b.Number) }
+	slices.SortFunc(ports.Open, byNumber)
+	slices.SortFunc(ports.Ever, byNumber)
+	return ports
+}

@@ -1,0 +1,137 @@
+package sim
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/worker"
+)
+
+// A stackState is what a world knows about its containers as a whole. It is guarded by the directory's lock.
+type stackState struct {
+	faulty       bool // faults were injected, and the world was not healed since
+	disturbances int  // how often that has changed, or a node was taken down
+
+	composed []worker.Service // the nodes of compose files; see hooks.NoteService
+	leftOut  []worker.Service
+	summary  []worker.Service // set at the end of the test
+}
+
+func init() {
+	hooks.NoteService = func(node any, runs ...string) {
+		n := node.(*Node)
+		s, service := &n.world.stack, worker.Service{Name: n.name, Runs: runs, Composed: true}
+		n.changeFaults(func(*faultState) { s.composed = append(s.composed, service) })
+	}
+	hooks.NoteLeftOut = func(world any, service, why string) {
+		w := world.(*World)
+		w.dir.mu.Lock()
+		defer w.dir.mu.Unlock()
+		w.stack.leftOut = append(w.stack.leftOut, worker.Service{Name: service, Composed: true, LeftOut: why})
+	}
+}
+
+// noteFaults is called when faults are injected, and when the world is healed.
+func (w *World) noteFaults(faulty bool) {
+	w.dir.mu.Lock()
+	defer w.dir.mu.Unlock()
+	w.stack.faulty = faulty
+	w.stack.disturbances++
+}
+
+// finishServices is called when the test's function has returned. A test need not ask whether its services are
+// healthy, so this fails the world if one has never come up.
+func (w *World) finishServices() {
+	w.awaitListeners()
+	w.awaitLoops()
+	summary := w.describeServices()
+	w.dir.mu.Lock()
+	defer w.dir.mu.Unlock()
+	w.stack.summary = summary
+}
+
+// awaitListeners fails the world if a service that has to listen never does. Faults may have kept it from that,
+// and it may be slow. So the world is healed first, and the service gets as much time as a deployment.
+func (w *World) awaitListeners() {
+	deaf := func() []*Node {
+		return slices.DeleteFunc(w.dir.all(), func(n *Node) bool {
+			return n.container == nil || !n.shouldListen() || n.hasListened()
+		})
+	}
+	if len(deaf()) == 0 || w.Failed() {
+		return
+	}
+	w.Logf("the test has returned, but node %s has not listened yet; all faults end, and it gets %v more",
+		deaf()[0].name, deployWithin)
+	w.Heal()
+	for began := w.Now(); ; kernel.Sleep(time.Second) {
+		left := deaf()
+		if len(left) == 0 {
+			return
+		}
+		if n := left[0]; w.Now().Sub(began) >= deployWithin {
+			message := fmt.Sprintf("node %s has not come up: %v", n.name, n.deafness(n.ports()))
+			w.failWith(&failure{message: message, where: n.name})
+			kernel.Stop()
+		}
+	}
+}
+
+// describeServices returns what the summary of a passing test says about the world's stack. Servers that the test
+// has started itself are no news, unless programs run beside them.
+func (w *World) describeServices() (all []worker.Service) {
+	isStack := false
+	for _, n := range w.dir.all() {
+		s, server := worker.Service{Name: n.name}, false
+		n.changeFaults(func(*faultState) {
+			for _, noted := range w.stack.composed {
+				if noted.Name == n.name {
+					s = noted
+				}
+			}
+			c := n.container
+			switch server = c != nil && c.Server; {
+			case s.Runs != nil:
+			case server:
+				s.Runs = []string{"a server"}
+			case c != nil:
+				s.Runs = slices.Clone(c.ran)
+			}
+			s.Exited = c != nil && c.succeeded && !c.history.failed
+		})
+		if s.Runs == nil {
+			continue
+		}
+		if n.container != nil {
+			is, ever := n.containerCondition(), n.ports().Ever
+			s.Stuck = is.Loops != nil || is.Waits
+			s.Closed = slices.DeleteFunc(slices.Clone(n.container.Listen.Ports), func(port int) bool {
+				return slices.ContainsFunc(ever, func(p hooks.Port) bool { return p.Number == port && !p.Loopback })
+			})
+		}
+		all, isStack = append(all, s), isStack || s.Composed || !server
+	}
+	if !isStack {
+		return nil
+	}
+	w.dir.mu.Lock()
+	defer w.dir.mu.Unlock()
+	return append(all, w.stack.leftOut...)
+}
+
+// noteStep notes for the summary that the container runs a step.
+func (c *container) noteStep(s hooks.Step) {
+	name := s.Program.Path
+	if s.Func != nil {
+		if name = "a function"; len(s.Args) > 0 {
+			name = path.Base(s.Args[0])
+		}
+	}
+	if !slices.Contains(c.ran, name) {
+		c.ran = append(c.ran, name)
+	}
+}
