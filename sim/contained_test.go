@@ -103,6 +103,9 @@ func TestNoPacketReachesTheRealMachine(t *testing.T) {
 	}
 }
 
+// realPid is the id of this process, which the function of a world is not told.
+var realPid = os.Getpid()
+
 func TestNothingOutlivesAWorld(t *testing.T) {
 	held := func() (all []string) {
 		files, _ := os.ReadDir("/proc/self/fd")
@@ -117,7 +120,7 @@ func TestNothingOutlivesAWorld(t *testing.T) {
 				all = append(all, line)
 			}
 		}
-		for _, pid := range descendants(os.Getpid()) {
+		for _, pid := range descendants(realPid) {
 			all = append(all, fmt.Sprint("process ", pid))
 		}
 		return all
@@ -129,7 +132,7 @@ func TestNothingOutlivesAWorld(t *testing.T) {
 			time.Sleep(time.Second)
 			n.Restart()
 			time.Sleep(time.Second)
-			most = max(most, len(descendants(os.Getpid())))
+			most = max(most, len(descendants(realPid)))
 			end(w)
 		})
 	}
@@ -186,7 +189,7 @@ func TestProcessThatIsKilledFromOutsideIsReported(t *testing.T) {
 			o, text := failureOf(t, sim.Config{}, func(w *sim.World) {
 				w.Exec("a", "sleep", "10")
 				time.Sleep(time.Second)
-				syscall.Kill(descendants(os.Getpid())[victim], syscall.SIGKILL)
+				syscall.Kill(descendants(realPid)[victim], syscall.SIGKILL)
 				time.Sleep(time.Minute)
 			})
 			wantAll(t, text, "lost process: node a: something outside of the world has killed the real process of sleep")

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 
@@ -24,6 +25,9 @@ import (
 func (w *World) Exec(name, program string, args ...string) *Node {
 	if program == "" {
 		w.Fatalf("sim: Exec of node %q names no program", name)
+	}
+	if program == ownProgram {
+		program, _ = os.Executable() // after an error it is not found
 	}
 	args = slices.Clone(args)
 	w.addSettings(commandLine(append([]string{program}, args...)))
@@ -85,14 +89,14 @@ func (w *World) supervisor(n *Node) machine.Supervisor {
 	return machine.Supervisor{
 		Watchdog: w.watchdog,
 		Preempt:  w.preempt,
-		Fail: func(property, message string) {
+		Fail: func(property, message, place string) {
 			w.failWith(&failure{
 				property: property, message: fmt.Sprintf("node %s: %s", n.name, message),
-				ended: plan.ByLimit, byMachine: true,
+				stack: []byte(place), ended: plan.ByLimit, byMachine: true,
 			})
 			kernel.Stop()
 		},
-		Mix:  w.noteCall,
-		Runs: w.noteInstalled,
+		Called: func(c machine.RealCall) { w.noteCall(n, c) },
+		Runs:   w.noteInstalled,
 	}
 }

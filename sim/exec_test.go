@@ -290,7 +290,11 @@ func TestExecReportsAThreadThatSpins(t *testing.T) {
 		time.Sleep(250 * time.Millisecond)
 	}
 	o, text := failureOf(t, sim.Config{Watchdog: 200 * time.Millisecond, ExactTime: true}, spin)
-	wantAll(t, text, "no yield: node a: a thread of sh ran for 200ms of real time without a system call, at ", "+0x")
+	wantAll(t, text, "no yield: node a: a thread of sh ran for 200ms of real time without a system call")
+	wantAll(t, o.Detail().Stack, "the thread was stopped at ", "+0x")
+	if strings.Contains(o.Failure.Message, "+0x") {
+		t.Error("the message, which is part of the hash of events, holds a place that differs from run to run")
+	}
 	if !o.Failure.Machine {
 		t.Error("the failure is taken for one that repeats exactly")
 	}

@@ -115,6 +115,9 @@ func prepare(t *testing.T, c Config, fn func(*World)) (Config, *runner.Runner, *
 			reexec.KeepFromCache()
 		}
 	})
-	p := &program{t: t, config: c, fn: fn}
-	return c, runner.New(t, p, c.worlds(), flags), p
+	p := &program{t: t, config: c, fn: fn, sharing: newSharing()}
+	r := runner.New(t, p, c.worlds(), flags)
+	p.warn = r.Warn
+	t.Cleanup(p.judgeReadsAfterWorlds)
+	return c, r, p
 }

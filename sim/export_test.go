@@ -86,7 +86,7 @@ func programOf(t *testing.T, config Config, fn func(*World)) (*program, []uint64
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := &program{t: t, config: c, fn: fn}
+	p := &program{t: t, config: c, fn: fn, warn: func(text string) { t.Error(text) }}
 	var seeds []uint64
 	for i := range c.Runs {
 		seeds = append(seeds, prng.Worlds(c.Seed, t.Name()).Num(uint64(i)).Uint64())

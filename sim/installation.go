@@ -8,8 +8,10 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/machine"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/pool"
 )
 
 // noteInstalled notes that a real program, or a library of one, runs in the world.
@@ -24,12 +26,20 @@ func (w *World) noteInstalled(f machine.InstalledFile) {
 	}
 }
 
-// noteCall notes a system call of a real program, by the hash of its data.
-func (w *World) noteCall(hash uint64) {
-	w.log.Mix(hash)
+// mostCalls is how many system calls of real programs are kept, to tell where two runs differ.
+const mostCalls = 1 << 20
+
+// noteCall notes a system call of a real program on a node.
+func (w *World) noteCall(n *Node, c machine.RealCall) {
+	w.log.Mix(c.Hash)
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.realCalls++
+	if w.realCalls++; w.keepsCalls && len(w.calls) < mostCalls {
+		m, _ := kernel.Now()
+		w.calls = append(w.calls, pool.Call{
+			Node: n.name, Program: c.Program, Name: c.Name, Result: c.Result, Hash: c.Hash, Step: m.Step, At: m.At.Sub(w.start),
+		})
+	}
 }
 
 // installation returns the real programs of a world that has ended, nil if it had none.

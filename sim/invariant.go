@@ -35,6 +35,7 @@ func (w *World) watchIdle() {
 		return
 	}
 	w.goSystem("invariants", func() {
+		kernel.ActForTest()
 		for {
 			kernel.WaitIdle()
 			w.mu.Lock() // once: this happens as often as time moves

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"os"
 	"slices"
 	"sync"
 	"testing"
@@ -26,6 +27,9 @@ type program struct {
 	config Config
 	fn     func(*World)
 	wanted *worker.Failure // fails worlds, also if they accept it
+
+	sharing sharing
+	warn    func(text string) // see runner.Runner.Warn
 }
 
 // How says how a world is run, for the runner or for a look at one step.
@@ -46,6 +50,7 @@ type outcome struct {
 	halted   bool // by an accepted failure
 	failure  *failure
 	secrets  *secrets.Set // nil unless it failed or was skipped
+	shared   []string     // helper packages
 }
 
 // Run implements [runner.Program].
@@ -57,6 +62,8 @@ func (p *program) Run(c plan.Case, h pool.How) *pool.Outcome {
 func (p *program) run(c plan.Case, h how) *outcome {
 	listenToTLS()
 	restoreVariables(p.config.saved)
+	p.share()
+	args := worldArguments()
 	keep := maxLastEvents
 	switch {
 	case h.Record:
@@ -70,6 +77,7 @@ func (p *program) run(c plan.Case, h how) *outcome {
 	w.watchdog, w.preempt = max(p.config.Watchdog, 0), p.config.Preempt
 	w.injector.Within, w.injector.Meet = h.Within, h.Meet
 	w.breakAt, w.unwanted = h.breakAt, h.Stop
+	w.keepsCalls = h.Steps != nil
 	w.accepted.wanted = p.wanted
 	strategy := kernel.Strategy(p.config.Strategy)
 	if c.FIFO {
@@ -84,7 +92,7 @@ func (p *program) run(c plan.Case, h how) *outcome {
 	if scripted {
 		h.steered = &kernel.Schedule{Script: c.Script}
 	}
-	o := &outcome{input: c, world: w}
+	o := &outcome{input: c, world: w, shared: p.sharing.helpers}
 	o.result = kernel.Run(kernel.Config{
 		Seed:      scheduleSeed(c),
 		Strategy:  strategy,
@@ -114,6 +122,9 @@ func (p *program) run(c plan.Case, h how) *outcome {
 		}
 		w.begin()
 		w.initialize()
+		if !p.config.existing {
+			os.Args = args
+		}
 		o.returned = w.guard("the test's function", func() { p.fn(w); w.finishServices(); w.finishTest() })
 		w.mu.Lock()
 		w.completed = o.returned
@@ -122,8 +133,8 @@ func (p *program) run(c plan.Case, h how) *outcome {
 		if !p.config.AllowLeaks {
 			w.refuseLeaks()
 		}
-		if h.steered == nil && !w.failsTest() {
-			kernel.AwaitCircle()
+		if !w.failsTest() {
+			w.awaitCircle(h.steered != nil)
 		}
 	})
 	for _, n := range w.dir.all() {
@@ -135,6 +146,14 @@ func (p *program) run(c plan.Case, h how) *outcome {
 		endedT(w.t)
 	}
 	p.endIfUnfit(w)
+	if helper := o.result.Helper; helper != "" {
+		w.over.Store(true)
+		p.sharing.helpers = append(p.sharing.helpers, helper)
+		if scripted {
+			h.steered = nil
+		}
+		return p.run(c, h)
+	}
 	if scripted && w.failure == nil && !h.steered.Complete() { // the script is that of another program
 		w.over.Store(true)
 		c.Script, h.steered = nil, nil
@@ -146,6 +165,7 @@ func (p *program) run(c plan.Case, h how) *outcome {
 	if o.failure == nil && !(cut && o.result.Outcome == kernel.TimeLimit) {
 		p.judgeEnd(o)
 	}
+	p.judgeVariables(o)
 	w.over.Store(true)
 	o.maskSecrets()
 	return o
@@ -196,6 +216,9 @@ func (o *outcome) report() *pool.Outcome {
 		},
 		Case:   o.input,
 		Served: o.result.Served,
+		Asked:  o.result.Asked,
+		Shared: o.shared,
+		Calls:  w.calls,
 		States: w.reached,
 		Detail: sync.OnceValue(o.detail),
 		Trace:  o.trace,

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"runtime"
@@ -17,6 +18,9 @@ import (
 // judge returns the failure of a world that ended without reporting one itself.
 func (p *program) judge(o *outcome) *failure {
 	f := &failure{step: o.result.Steps, at: o.result.Elapsed}
+	if end := &o.result.Outcome; o.result.Circled && (*end == kernel.StepLimit || *end == kernel.TimeLimit) {
+		*end = kernel.LockCycle // the limit has come before the patience with that circle ran out
+	}
 	switch o.result.Outcome {
 	case kernel.Deadlock, kernel.LockCycle, kernel.Unserved:
 		f.waits = waitingSite(o.result.Stacks)
@@ -58,12 +62,50 @@ func (p *program) judge(o *outcome) *failure {
 	case kernel.MemoryLimit:
 		f.property = "memory limit"
 		f.message = fmt.Sprintf("the heap of the process grew beyond %d MB (Config.MaxMemory)%s", p.config.MaxMemory>>20, stacks())
+	case kernel.Overflow:
+		o.world.overflowed(f, o.result.Stacks)
 	case kernel.Diverged:
 		return nil // whoever compares runs tells
 	default:
 		f.message = "the world ended for an unknown reason: " + o.result.Outcome.String()
 	}
 	return f
+}
+
+// overflowed describes the failure of a goroutine whose stack has grown too large. That is the goroutine
+// with the longest stack.
+func (w *World) overflowed(f *failure, stacks []kernel.Stack) {
+	s := slices.MaxFunc(stacks, func(a, b kernel.Stack) int { return len(a.Frames) - len(b.Frames) })
+	// The innermost and the outermost calls may be any, but those of the recursion come again and again.
+	times := make(map[kernel.Frame]int)
+	for _, frame := range s.Frames {
+		times[frame]++
+	}
+	repeated := slices.DeleteFunc(slices.Clone(s.Frames), func(frame kernel.Frame) bool { return times[frame] < 3 })
+	slices.SortFunc(repeated, func(a, b kernel.Frame) int { return cmp.Or(cmp.Compare(a.Func, b.Func), a.Line-b.Line) })
+	s.State, s.Frames = "stack overflow", slices.Compact(repeated)
+	f.where, _ = w.dir.owner(s.Group)
+	f.ended, f.site = plan.ByPanic, panicSite(s)
+	f.property, f.message = "stack overflow", "the stack of a goroutine has grown beyond Go's limit (debug.SetMaxStack)"
+	f.stack = []byte("these calls repeat in " + formatStack(w, s))
+}
+
+// awaitCircle is called at the end of a world. If goroutines wait for each other's locks, it lets time pass
+// until that ends or counts as a deadlock. Whoever is to unlock one may wait for a node that is paused or
+// cut off, so such faults end first. A search of all schedules waits only for a circle that may open.
+func (w *World) awaitCircle(steered bool) {
+	if kernel.CircleMayOpen() {
+		w.injector.Heal()
+		w.net.Heal()
+		for _, n := range w.dir.all() {
+			if n.Running() {
+				n.revive()
+			}
+		}
+	} else if steered {
+		return
+	}
+	kernel.AwaitCircle()
 }
 
 // waitingSite returns a place in the program that waits for a lock of another goroutine, or nil. Of

@@ -20,6 +20,7 @@ import (
 	"github.com/terrella-go/terrella/internal/machine/goproc"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/reexec/link"
+	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/worker"
 	simnet "github.com/terrella-go/terrella/net"
@@ -97,6 +98,8 @@ type World struct {
 	installed     []machine.InstalledFile // that have run
 	realStarts    uint64                  // of real programs
 	realCalls     uint64                  // their system calls
+	keepsCalls    bool                    // two runs are compared
+	calls         []pool.Call             // the first of those calls then
 	failure       *failure
 }
 

@@ -1,7 +1,6 @@
 package kernel
 
 import (
-	"os"
 	"slices"
 )
 
@@ -74,8 +73,6 @@ func (e *Explorer) notice() {
 		e.Unseen = "the program has waited for a goroutine or a timer outside of the world"
 	case !simSeesAtomics():
 		e.Unseen = "atomic operations are not seen without the compiler of Terrella's toolchain, which TERRELLA_VARIABLES=shared turns off"
-	case os.Getenv("TERRELLA_SHARED") != "":
-		e.Unseen = "atomic operations are not seen in the packages that TERRELLA_SHARED names"
 	}
 }
 

@@ -2,6 +2,7 @@ package kernel
 
 import (
 	"runtime"
+	"strings"
 	"time"
 )
 
@@ -80,10 +81,34 @@ func caller(pc uintptr) Frame {
 	return Frame{Func: f.Function, File: f.File, Line: f.Line}
 }
 
+// testCaller is caller for a return address in a test file, into which other code may have been inlined.
+func testCaller(pc uintptr) Frame {
+	if pc == 0 {
+		return Frame{}
+	}
+	for frames := runtime.CallersFrames([]uintptr{pc, 0}); ; {
+		if f, more := frames.Next(); !more || strings.HasSuffix(f.File, "_test.go") {
+			return Frame{Func: f.Function, File: f.File, Line: f.Line}
+		}
+	}
+}
+
+// CircleMayOpen reports whether goroutines wait for each other's locks, of which another goroutine may
+// yet unlock one.
+func CircleMayOpen() bool {
+	_, mayOpen := simCircled()
+	return mayOpen
+}
+
 // AwaitCircle returns when no goroutines wait for each other's locks. Any goroutine may unlock a mutex, so a
 // circle that has just formed may still open. One that lasts ends the world with [LockCycle].
 func AwaitCircle() {
-	for simCircled() {
-		Sleep(10 * time.Second)
+	for waited := time.Duration(0); ; {
+		if circled, _ := simCircled(); !circled {
+			return
+		}
+		pause := min(max(10*time.Second, waited/4), 30*24*time.Hour)
+		Sleep(pause)
+		waited += pause
 	}
 }

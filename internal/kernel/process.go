@@ -1,5 +1,7 @@
 package kernel
 
+import "strings"
+
 // SetProcess gives g a process: what is kept for one life of a node's program. If hosted is set, the
 // system calls of the goroutines that g will have are answered by package machine, and not by the
 // machine that the test runs on.
@@ -52,3 +54,9 @@ func Steered() bool { return simSteers() }
 // OnlyFile says that the operation on a descriptor which has just succeeded has read or changed one
 // file, and nothing else. So its order with operations on other files does not matter.
 func OnlyFile(inode uint64, changes bool) { simOnlyFile(inode, changes) }
+
+// HasFunction reports whether this binary holds a function of the package with this import path.
+func HasFunction(pkg, name string) bool {
+	last := strings.LastIndexByte(pkg, '/') + 1
+	return len(simEntries(pkg[:last]+strings.ReplaceAll(pkg[last:], ".", "%2e")+"."+name)) > 0 // as the linker writes it
+}

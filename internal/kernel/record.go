@@ -39,6 +39,8 @@ type config struct {
 
 	redraw     uint64
 	redrawFrom uint64
+
+	maxObject uint64
 }
 
 type strategy struct {
@@ -70,6 +72,12 @@ type result struct {
 	live    int
 	logged  int
 	served  bool
+	asked   bool
+	circled bool
+
+	helper       string
+	unshared     []unshared
+	unregistered unshared
 }
 
 type step struct {
@@ -190,7 +198,7 @@ func PanicStack() Stack {
 	for {
 		f, more := frames.Next()
 		switch {
-		case f.Function != "runtime.gopanic" && f.Function != "runtime.fatal":
+		case f.Function != "runtime.gopanic" && f.Function != "runtime.simFatal":
 			if f.Function != "" && !strings.HasPrefix(f.Function, "runtime.") {
 				s.Frames = append(s.Frames, Frame{Func: f.Function, File: f.File, Line: f.Line})
 			}

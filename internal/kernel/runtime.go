@@ -41,6 +41,8 @@ var (
 	simInitialize   = patched.Func("runtime.simInitialize", func(packages []string) []string { return nil })
 	simMain         = patched.Func("runtime.simMain", func() { noWorld[int]() })
 
+	simEntries = patched.Func("runtime.simEntries", func(name string) []uintptr { return nil })
+
 	simSetProcess = patched.Func("runtime.simSetProcess", func(group uint32, process any, hosted bool) { noWorld[int]() })
 	simProcess    = patched.Func("runtime.simProcess", func() any { return nil })
 	simAsThread   = patched.Func("runtime.simAsThread", func(thread any, f func()) { f() })
@@ -51,7 +53,7 @@ var (
 	simWorks       = patched.Func("runtime.simWorks", func() {})
 	simSteers      = patched.Func("runtime.simSteers", func() bool { return false })
 	simOnlyFile    = patched.Func("runtime.simOnlyFile", func(inode uint64, changes bool) {})
-	simCircled     = patched.Func("runtime.simCircled", func() bool { return false })
+	simCircled     = patched.Func("runtime.simCircled", func() (circled, mayOpen bool) { return })
 	simSeesAtomics = patched.Func("runtime.simSeesAtomics", func() bool { return false })
 
 	simSetClock  = patched.Func("runtime.simSetClock", func(group uint32, c *Clock) { noWorld[int]() })

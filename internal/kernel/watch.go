@@ -10,12 +10,14 @@ import (
 	"sync/atomic"
 	"time"
 	"unsafe"
+
+	"github.com/terrella-go/terrella/internal/base/processes"
 )
 
 // The watchdog looks at all worlds from outside, by a timer: nothing of it is left when there are
 // none. It ends those that go on for too long, use too much memory, or have a goroutine that does
 // not give up its turn. It counts its own ticks, not the time: a process that a debugger has
-// stopped, or a machine that slept, is not late.
+// stopped, or a machine that slept, is not late. Nor is one that a busy machine has not let run.
 var watchdog struct {
 	mu      sync.Mutex
 	watched map[*watched]bool
@@ -37,6 +39,9 @@ type watched struct {
 	step  uint64 // at the latest tick
 	still int64  // ticks since the step changed
 	asked int64  // ticks since the world was told to end
+
+	unserved time.Duration // what the process had waited for a processor when that was last looked at
+	excused  int64         // ticks that have not counted for that reason, since the step changed
 }
 
 // watch has the watchdog look after a world until the function that it returns is called.
@@ -85,12 +90,12 @@ func look() {
 	watchdog.timer.Reset(tick)
 }
 
-// heapSize returns the size of the heap without the ballast. If it looks larger than limit, garbage
+// heapSize returns the size of the heap and the stacks, without the ballast. If it looks larger than limit, garbage
 // is collected first.
 func heapSize(limit uint64) uint64 {
-	sample := []metrics.Sample{{Name: "/memory/classes/heap/objects:bytes"}}
+	sample := []metrics.Sample{{Name: "/memory/classes/heap/objects:bytes"}, {Name: "/memory/classes/heap/stacks:bytes"}}
 	metrics.Read(sample)
-	used := func() uint64 { return sample[0].Value.Uint64() - uint64(len(ballast)) }
+	used := func() uint64 { return sample[0].Value.Uint64() + sample[1].Value.Uint64() - uint64(len(ballast)) }
 	if used() > limit {
 		runtime.GC()
 		metrics.Read(sample)
@@ -111,7 +116,10 @@ func (w *watched) look(heap uint64) {
 	w.age++
 	w.still++
 	if step != w.step {
-		w.step, w.still = step, 0
+		w.step, w.still, w.excused = step, 0, 0
+	}
+	if w.excuse() {
+		return
 	}
 	late := func(limit time.Duration, ticks int64) bool { return limit > 0 && ticks >= int64(limit/tick)+1 }
 	why := running
@@ -134,6 +142,30 @@ func (w *watched) look(heap uint64) {
 	}
 	simInterrupt(w.world, why)
 }
+
+// mostExcused limits the ticks that one turn is excused for. Several threads can wait at once, so their
+// waits may add up to more than the time that has passed.
+const mostExcused = int64(2 * time.Minute / tick)
+
+// excuse takes the latest tick off the count if the process has spent it waiting for a processor.
+func (w *watched) excuse() bool {
+	if w.still == 0 || w.excused >= mostExcused {
+		return false
+	}
+	now := unserved()
+	if w.still == 1 && w.excused == 0 {
+		w.unserved = now
+	}
+	if now-w.unserved < tick {
+		return false
+	}
+	w.unserved += tick
+	w.still--
+	w.excused++
+	return true
+}
+
+var unserved = func() time.Duration { return processes.Unserved(os.Getpid()) }
 
 // yieldTurn is what package runtime is told to take the turn from a goroutine. Keep in sync with it.
 const yieldTurn = Outcome(1<<32 - 1)

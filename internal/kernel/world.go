@@ -26,11 +26,12 @@ const (
 	RealLimit           // it took longer than Config.MaxReal
 	MemoryLimit         // the process used more than Config.MaxMemory
 	Unserved            // all its goroutines wait, some for what was made outside, for longer than Config.Watchdog
+	Overflow            // the stack of a goroutine grew beyond its limit
 )
 
 func (o Outcome) String() string {
 	names := [...]string{"running", "done", "deadlock", "step limit", "time limit", "diverged",
-		"lock cycle", "livelock", "stuck", "real-time limit", "memory limit", "unserved"}
+		"lock cycle", "livelock", "stuck", "real-time limit", "memory limit", "unserved", "stack overflow"}
 	if o < Outcome(len(names)) {
 		return names[o]
 	}
@@ -66,7 +67,7 @@ type Config struct {
 	// MaxReal ends the world when it has taken that much real time; 0 means no limit.
 	MaxReal time.Duration
 	// MaxMemory ends the world when the heap of the process is larger than that many bytes
-	// right after a collection; 0 means no limit.
+	// right after a collection; 0 means no limit. A single allocation of more is a fatal error.
 	MaxMemory uint64
 	// OnPanic, if not nil, is called by a goroutine of the world that panics, or comes upon a fatal
 	// error, when nobody recovers. It must not return: it calls Stop, or kills the goroutine's
@@ -107,6 +108,9 @@ type Result struct {
 	Left     int           // goroutines that were there at the end, the world's function aside
 	Stacks   []Stack       // of those, with Config.Dump
 	Served   bool          // it has waited for somebody outside, or asked a timer from there: it may not run like this again
+	Asked    bool          // its function has asked the real machine for something
+	Circled  bool          // goroutines had waited for each other's locks for a minute when it ended
+	Variables
 }
 
 // Run runs f, in a goroutine of its own, as a world. It returns when f has returned, or
@@ -133,6 +137,7 @@ func Run(c Config, f func()) Result {
 
 		redraw:     c.Redraw,
 		redrawFrom: c.RedrawFrom,
+		maxObject:  c.MaxMemory,
 	}
 	if c.Steered != nil {
 		rc.steer = c.Steered.prepare()
@@ -172,6 +177,10 @@ func Run(c Config, f func()) Result {
 		Created: res.created,
 		Left:    res.live,
 		Served:  res.served,
+		Asked:   res.asked,
+		Circled: res.circled,
+
+		Variables: res.variables(),
 	}
 	if c.Steered == nil {
 		r.Strategy = c.Strategy.String()

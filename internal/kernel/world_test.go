@@ -554,7 +554,7 @@ func TestLocksThatWaitForEachOther(t *testing.T) {
 		{"one locked twice", func() {
 			var a sync.Mutex
 			go abba(&a, &a)
-			time.Sleep(time.Hour)
+			time.Sleep(2 * 365 * 24 * time.Hour)
 		}, kernel.LockCycle, time.Second},
 		{"three", func() {
 			var a, b, c sync.Mutex

@@ -68,12 +68,20 @@ type Supervisor struct {
 	// fails or, if Preempt is set, others get their turn.
 	Watchdog time.Duration
 	Preempt  bool
-	// Fail ends the world for a reason that depends on the real machine. It does not return.
-	Fail func(property, message string)
-	// Mix is given a hash of each system call, with its data and its result.
-	Mix func(hash uint64)
+	// Fail ends the world for a reason that depends on the real machine. It does not return. The place
+	// says where a thread was found. Unlike the message it may differ from run to run.
+	Fail func(property, message, place string)
+	// Called is told of each system call.
+	Called func(RealCall)
 	// Runs is told of each installed program that starts, and of each library that one maps.
 	Runs func(InstalledFile)
+}
+
+// A RealCall is a system call of a real program.
+type RealCall struct {
+	Program, Name string
+	Result        int64  // below 0 for an error
+	Hash          uint64 // of the thread, the call, its data and its result
 }
 
 // An InstalledFile is a program or a library of the real machine.

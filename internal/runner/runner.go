@@ -164,7 +164,7 @@ func (r *Runner) run() {
 		r.replayKept()
 	}
 	var s report.Sum
-	var last *pool.Outcome
+	var last, sample *pool.Outcome
 	var passed atomic.Int64
 	stop := sync.OnceFunc(r.tellProgress(&passed))
 	defer stop() // also if the test ends in the middle
@@ -185,7 +185,9 @@ func (r *Runner) run() {
 		if o.Failure != nil {
 			break
 		}
-		passed.Add(1)
+		if r.repeatsElsewhere(int(passed.Add(1)) - 1) {
+			sample = o
+		}
 	}
 	stop()
 	at := int(passed.Load())
@@ -214,6 +216,7 @@ func (r *Runner) run() {
 		return
 	}
 	r.summary(&s, time.Since(began))
+	r.repeatElsewhere(sample)
 	r.reportUnreached(&s)
 	r.doubt(&s)
 }

@@ -23,6 +23,11 @@ func (r *Runner) twice(t pool.Task) *pool.Outcome {
 	if a.Schedule == b.Schedule && a.Steps == b.Steps && a.Events == b.Events {
 		return a
 	}
+	for _, o := range []*pool.Outcome{a, b} {
+		if o.Failure != nil && o.Failure.Machine { // real time or memory has decided where that run ended
+			return o
+		}
+	}
 	if a.Failure == nil && r.settled < maxSettled {
 		third := t
 		third.Steps, third.Compare = &r.records[2], &r.records[1]

@@ -38,9 +38,9 @@ var compilerInserts embed.FS
 var compilerEdits = []edit{
 	{file: "compile/internal/ir/expr.go", decl: "NewNameOffsetExpr", op: before, anchor: "return NewLinksymOffsetExpr(", text: "simNote(name); "},
 	{file: "compile/internal/ssagen/ssa.go", decl: "(*state).addr", op: replace, anchor: "return linksymOffset(no.Linksym, no.Offset_)",
-		text: "return s.simOwn(linksymOffset(no.Linksym, no.Offset_), ir.SimOwnerOfSym(no.Linksym))"},
+		text: "return s.simOwn(linksymOffset(no.Linksym, no.Offset_), ir.SimNameOf(no.Linksym))"},
 	{file: "compile/internal/ssagen/ssa.go", decl: "(*state).addr", op: replace, anchor: "return linksymOffset(n.Linksym(), 0)",
-		text: "return s.simOwn(linksymOffset(n.Linksym(), 0), ir.SimOwnerOf(n))"},
+		text: "return s.simOwn(linksymOffset(n.Linksym(), 0), n)"},
 	{file: "compile/internal/ssagen/ssa.go", decl: "(*state).intrinsicCall", op: replace, anchor: "v := findIntrinsic(n.Fun.Sym())(s, n, s.intrinsicArgs(n))",
 		text: "args := s.intrinsicArgs(n); s.simAtomic(n, args); v := findIntrinsic(n.Fun.Sym())(s, n, args)"},
 	{file: "compile/internal/ssagen/ssa.go", decl: "(*state).call", op: atEntry, text: "s.simPoint(n, nil); s.simWorkOnMap(n)"},
@@ -53,11 +53,15 @@ var compilerEdits = []edit{
 	{file: "compile/internal/pkginit/init.go", decl: "MakeTask", op: replace, anchor: "objw.Uint32(lsym, ot, 0)", text: "objw.Uint32(lsym, ot, simState())"},
 	{file: "compile/internal/pkginit/init.go", decl: "MakeTask", op: before, anchor: "for _, d := range deps {\n\t\tlsym.AddRel(",
 		text: "if SimListed() { ot = objw.SymPtr(lsym, ot, ir.SimTable(), 0) }; "},
+	{file: "compile/internal/noder/irgen.go", decl: "checkFiles", op: before, anchor: "files := make([]*syntax.File, len(noders))",
+		text: "simNoteImports(noders); "},
 	{file: "compile/internal/gc/obj.go", decl: "dumpdata", op: atEntry, text: "simTable()"},
 	{file: "link/internal/ld/data.go", decl: "(*Link).dodata", op: before, anchor: "fixZeroSizedSymbols(ctxt)", text: "ctxt.simFindOwn(); "},
 	{file: "link/internal/ld/data.go", decl: "(*Link).dodata", op: replace, anchor: "st := state.symType(s)", text: "st := state.simKind(s, state.symType(s))"},
 	{file: "link/internal/ld/data.go", decl: "(*dodataState).dodataSect", op: before, anchor: "isz, jsz := sl[i].sz, sl[j].sz", text: "if c := simOrder(symn, si, sj); c != 0 { return c < 0 }; "},
 	{file: "link/internal/ld/data.go", decl: "(*GCProg).AddSym", op: atEntry, text: "if simOwn[s] { return }"},
+	{file: "link/internal/ld/main.go", decl: "Main", op: replace, anchor: `"runtime.buildVersion="+buildVersion`,
+		text: `"runtime.buildVersion="+simMark(buildVersion)`},
 	// A test can't import a package called main, so package link gives it another name for the go command.
 	{file: "compile/internal/syntax/parser.go", decl: "(*parser).fileOrNil", op: after, anchor: "f.PkgName = p.name()",
 		text: `; if f.PkgName.Value == "terrella_main" { f.PkgName.Value = "main" }`},
@@ -71,12 +75,12 @@ var compilerEdits = []edit{
 			`if p := pkgPath + "/"; len(p) >= len(m) && p[:len(m)] == m { return PkgSpecial{NoInstrument: true} } }`},
 	// The go command tells by this line which compiler has built what lies in its cache.
 	{file: "internal/objabi/flag.go", decl: "(versionFlag).Set", op: before, anchor: `fmt.Printf("%s version %s%s\n", name`,
-		text: `if s == "full" { p += " terrella=" + simVersion + "," + os.Getenv("TERRELLA_SHARED") }; `},
+		text: `if s == "full" { p += " terrella=" + simVersion }; `},
 }
 
 var compilerVersion = sync.OnceValue(func() string {
 	sum := sha256.New()
-	fmt.Fprintln(sum, compilerEdits, simulator, programs)
+	fmt.Fprintln(sum, compilerEdits, simulator, programs, initializedAgain, sharedExports)
 	_ = eachInsert(compilerInserts, "compiler", func(name string, data []byte) error {
 		fmt.Fprintf(sum, "%s %d\n%s", name, len(data), data)
 		return nil
@@ -140,7 +144,7 @@ func (from Installation) compiler(progress *Progress) (string, error) {
 	for _, tool := range compilerTools {
 		args = append(args, "cmd/"+tool)
 	}
-	cmd := exec.Command(filepath.Join(from.Root, "bin", "go"+exeSuffix), args...)
+	cmd := exec.Command(from.command(), args...)
 	cmd.Dir = filepath.Join(root, "src")
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool {
 		name, _, _ := strings.Cut(v, "=")

@@ -182,6 +182,8 @@ var edits = slices.Concat([]edit{
 	{file: "encoding/gob/type.go", decl: "buildTypeInfo", op: atEntry, text: "defer runtime_simMarked(runtime_simUnmarked(0))"},
 	{file: "encoding/gob/encode.go", decl: "buildEncEngine", op: atEntry, text: "defer runtime_simMarked(runtime_simUnmarked(0))"},
 	{file: "encoding/gob/type.go", decl: "RegisterName", op: atExit, text: "simRegistered(name, value)"},
+	{file: "encoding/gob/encode.go", decl: "(*Encoder).encodeInterface", op: replace, anchor: "concreteTypeToName.Load(", text: "simLookUp(&concreteTypeToName, "},
+	{file: "encoding/gob/decode.go", decl: "(*Decoder).decodeInterface", op: replace, anchor: "nameToConcreteType.Load(", text: "simLookUp(&nameToConcreteType, "},
 	{file: "encoding/gob/type.go", decl: "registerBasics", op: atExit, text: "simInherit()"},
 	{file: "crypto/tls/conn.go", decl: "(*Conn).writeRecordLocked", op: atEntry,
 		text: "if simPlain != nil && typ == recordTypeApplicationData { simPlain(c.conn, true, data) }"},
@@ -225,6 +227,18 @@ var edits = slices.Concat([]edit{
 	// A panic that nobody recovers from, and a fatal error, are the world's to report.
 	{file: "runtime/panic.go", decl: "gopanic", op: before, anchor: "preprintpanics(&p)\n", text: "simPanicked(p.arg); "},
 	{file: "runtime/panic.go", decl: "fatal", op: atEntry, text: "simFatal(s)"},
+	{file: "runtime/panic.go", decl: "throw", op: atEntry, text: "if simCanFail() { simFatal(s) }"},
+	{file: "runtime/signal_unix.go", decl: "sigpanic", op: before, anchor: "switch gp.sig {", text: "simFault(gp); "},
+	{file: "runtime/signal_unix.go", decl: "sighandler", op: before, anchor: "if isAbortPC(c.sigpc()) {", text: "if simTraps(sig, gp) { flags |= _SigPanic }; "},
+	{file: "runtime/proc.go", decl: "newproc", op: atEntry, text: `if fn == nil { simFatal("go of nil func value") }`},
+	{file: "runtime/mfinal.go", decl: "SetFinalizer", op: atEntry, text: "simTwice := false"},
+	{file: "runtime/mfinal.go", decl: "SetFinalizer", op: replace, anchor: `throw("runtime.SetFinalizer: finalizer already set")`, text: "simTwice = true"},
+	{file: "runtime/mfinal.go", decl: "SetFinalizer", op: atExit, text: `if simTwice { throw("runtime.SetFinalizer: finalizer already set") }`},
+	// A node has no threads to tell apart. A real one would be lost each time that its goroutine is killed.
+	{file: "runtime/proc.go", decl: "LockOSThread", op: atEntry, text: "if getg().sim.hosted { return }"},
+	{file: "runtime/malloc.go", decl: "mallocgcLarge", op: atEntry, text: "simAllocates(size)"},
+	{file: "runtime/stack.go", decl: "newstack", op: replace, anchor: "newsize > maxstacksize || newsize > maxstackceiling",
+		text: "!simGrows(gp, newsize) && (newsize > maxstacksize || newsize > maxstackceiling)"},
 
 	// What was made outside of a world stays there, and may be served from there.
 	{file: "runtime/time.go", decl: "(*timer).maybeRunChan", op: atEntry, text: "simAsk(c)"},

@@ -15,7 +15,8 @@ func systemEdits() []edit {
 			"if simSeen(trap, a1) { a := [6]uintptr{a1, a2, a3}; runtime_simRealCall(&a); a1, a2, a3 = a[0], a[1], a[2] }"},
 		{file: linux, decl: "Syscall6", op: atEntry, text: "if simAnswers(trap, a1) { r, s, e := runtime_simSystemCall(trap, a1, a2, a3, a4, a5, a6); return r, s, Errno(e) }; " +
 			"if simSeen(trap, a1) { a := [6]uintptr{a1, a2, a3, a4, a5, a6}; runtime_simRealCall(&a); a1, a2, a3, a4, a5, a6 = a[0], a[1], a[2], a[3], a[4], a[5] }"},
-		{file: linux, decl: "RawSyscall6", op: atEntry, text: "if simAnswers(trap, a1) { r, s, e := runtime_simSystemCall(trap, a1, a2, a3, a4, a5, a6); return r, s, Errno(e) }; runtime_simAsks()"},
+		{file: linux, decl: "RawSyscall6", op: atEntry, text: "if simAnswers(trap, a1) { r, s, e := runtime_simSystemCall(trap, a1, a2, a3, a4, a5, a6); return r, s, Errno(e) }; " +
+			"if id := simTestID(trap); id != 0 && runtime_simOfTest() { return id, 0, 0 }; if simTakesID(trap, a1) { a1 = simRealID(a1) }; runtime_simAsks()"},
 		{file: "runtime/runtime.go", decl: "os_runtime_args", op: atEntry, text: "if args := simArgs(); args != nil { return args }"},
 		{file: "runtime/runtime.go", decl: "syscall_Exit", op: atEntry, text: "if getg().sim.hosted { simEndProcess(code) }"},
 		{file: "os/proc.go", decl: "Exit", op: atEntry, text: `if runtime_simHosted() { syscall.Exit(code) }; if runtime_simInWorld() { panic("unexpected call to os.Exit in a world, outside of its nodes") }`},
@@ -30,6 +31,11 @@ func systemEdits() []edit {
 		{file: "syscall/env_unix.go", decl: "Clearenv", op: atEntry, text: "if runtime_simHosted() { simClearenv(); return }"},
 		{file: "syscall/env_unix.go", decl: "Environ", op: atEntry, text: "if runtime_simHosted() { return simEnviron() }"},
 		{file: "syscall/exec_unix.go", decl: "forkExec", op: atEntry, text: `if runtime_simHosted() { return simStart(argv0, argv, attr) }; if simPiped(attr) { return 0, simRefuse(argv0 + " inside of a world and reading its output") }`},
+		// The first of several forks locks ForkLock and the last unlocks it, in whichever world each may be.
+		{file: "syscall/forkpipe2.go", decl: "acquireForkLock", op: atEntry, text: "defer runtime_simReturn(runtime_simLeaveWorld())"},
+		{file: "syscall/forkpipe2.go", decl: "releaseForkLock", op: atEntry, text: "defer runtime_simReturn(runtime_simLeaveWorld())"},
+		{file: "os/sys_linux.go", decl: "hostname", op: atEntry, text: `if runtime_simHidesProcess() { return "test", nil }`},
+		{file: "os/executable_procfs.go", decl: "executable", op: atEntry, text: `if runtime_simHidesProcess() { return "/proc/self/exe", nil }`},
 		{file: "os/pipe2_unix.go", decl: "Pipe", op: replace, anchor: "syscall.Pipe2", text: "syscall_simPipe2"},
 		{file: "syscall/exec_unix.go", decl: "Exec", op: atEntry, text: "if runtime_simHosted() { return simRefuse(argv0) }"},
 		{file: "os/exec/exec.go", decl: "(*Cmd).Start", op: atEntry, text: "if runtime_simHosted() { c.simRefused() }"},
@@ -83,6 +89,9 @@ func systemEdits() []edit {
 		{file: "net/dnsclient_unix.go", decl: "getSystemDNSConfig", op: atEntry, text: `if runtime_simHosted() { return dnsReadConfig("/etc/resolv.conf") }`},
 		{file: "net/nss.go", decl: "getSystemNSS", op: atEntry, text: "if runtime_simHosted() { return parseNSSConfFile(nssConfigPath) }"},
 		{file: "net/hosts.go", decl: "readHosts", op: atEntry, text: "if runtime_simHosted() { hosts.expire, hosts.mtime = time.Time{}, time.Time{} }"},
+		{file: "crypto/crypto.go", decl: "RegisterHash", op: atEntry, text: "hashes := simHashes()"},
+		{file: "crypto/crypto.go", decl: "(Hash).New", op: atEntry, text: "hashes := simHashes()"},
+		{file: "crypto/crypto.go", decl: "(Hash).Available", op: atEntry, text: "hashes := simHashes()"},
 		{file: "crypto/x509/root.go", decl: "systemRootsPool", op: atEntry, text: "if own := simRoots(); own != nil { return own }"},
 
 		{file: "net/http/transport.go", decl: "(*Transport).roundTrip", op: atEntry, text: "t = t.simOwned()"},
@@ -114,7 +123,13 @@ func systemEdits() []edit {
 				arg = "uintptr(mask)"
 			}
 			text := "if runtime_simHosted() { return simNumber(SYS_" + strings.ToUpper(name) + ", " + arg + ") }"
+			if name == "Getpid" || name == "Getppid" || name == "Gettid" {
+				text += "; if runtime_simHidesProcess() { return int(simTestID(SYS_" + strings.ToUpper(name) + ")) }"
+			}
 			edits = append(edits, edit{file: file, decl: name, op: atEntry, text: text})
+		}
+		for _, name := range []string{"openat", "readlinkat", "fstatat"} {
+			edits = append(edits, edit{file: file, decl: name, op: atEntry, text: "path = simRealPath(path)"})
 		}
 	}
 	return edits

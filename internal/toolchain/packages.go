@@ -18,6 +18,19 @@ var simulator = []string{module, "pgregory.net/rapid"}
 // programs are the exceptions: programs under test in Terrella's own module.
 var programs = []string{module + "/examples", module + "/internal/bugs", module + "/internal/ci/conform/variables"}
 
+// initializedAgain are the packages of the standard library that each process initializes for itself: those
+// that have registries, defaults or loggers, and those whose init functions register something there.
+var initializedAgain = []string{
+	"archive/tar", "archive/zip", "crypto/x509", "database/sql", "encoding/gob", "expvar", "flag", "image", "image/gif",
+	"image/jpeg", "image/png", "log", "log/internal", "log/slog", "math/rand", "mime", "net", "net/http", "net/http/pprof",
+	"net/rpc", "os", "runtime/pprof", "uuid",
+}
+
+// Of any other package a process has only the exported variables for itself, unless it is in or below
+// sharedExports. Those of the runtime and of package syscall are about the real process, and package unicode
+// has hundreds of tables. testdata/shared.txt gives the reason for each variable that stays shared.
+var sharedExports = []string{"runtime", "syscall", "unicode", "cmd", "vendor"}
+
 // standardPackages returns the import paths of the standard library and of Go's commands, sorted.
 // The compiler and the runtime tell these from a program's packages by this list, for a module may
 // have any name.
@@ -47,7 +60,8 @@ func packagesForCompiler(std []string) []byte {
 	for _, p := range std {
 		set[p] = true
 	}
-	return fmt.Appendf(nil, "package ir\n\nvar simStd = %#v\n\nvar simSimulator, simPrograms = %#v, %#v\n", set, simulator, programs)
+	return fmt.Appendf(nil, "package ir\n\nvar simStd = %#v\n\nvar simSimulator, simPrograms = %#v, %#v\n\n"+
+		"var simOwnStd, simSharedExports = %#v, %#v\n", set, simulator, programs, initializedAgain, sharedExports)
 }
 
 // packagesForRuntime returns the file that tells the runtime the packages of the standard library.

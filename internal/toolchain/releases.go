@@ -24,7 +24,7 @@ func Releases() (first, last string) {
 func Release(version string) string {
 	version, _, _ = strings.Cut(version, " ")
 	version, _, _ = strings.Cut(version, "-X:")
-	return version
+	return strings.TrimSuffix(version, suffix)
 }
 
 // Minor returns the second number of a release name such as go1.26.8 or go1.27rc1.

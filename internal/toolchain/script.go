@@ -18,6 +18,8 @@ var scriptSuffix = map[string]string{"windows": ".bat"}[runtime.GOOS]
 // becomes. Two variables have to go by which that go command says what it is looking for: the new
 // one takes itself for an ordinary release. The script finds out, too, whether the installation
 // that the toolchain links to has been replaced.
+//
+// What `go build` and `go install` make may be shipped, so the script leaves them to that installation.
 func (t *Toolchain) script() []byte {
 	if runtime.GOOS == "windows" {
 		return t.batch()
@@ -38,14 +40,25 @@ fi
 	}
 	fmt.Fprintf(&b, "{ true >%s; } 2>/dev/null\n", quote(filepath.Join(t.Dir, cache.UsedFile)))
 	fmt.Fprintf(&b, "unset GOTOOLCHAIN_INTERNAL_SWITCH_VERSION GOTOOLCHAIN_INTERNAL_SWITCH_COUNT\n")
+	fmt.Fprintf(&b, `case $1 in -C | --C) subcommand=$3 ;; -C=* | --C=*) subcommand=$2 ;; *) subcommand=$1 ;; esac
+case $subcommand in build | install)
+	export GOROOT=%s GOTOOLCHAIN=local
+	exec %s "$@"
+esac
+`, quote(t.From.Root), quote(t.From.command()))
 	fmt.Fprintf(&b, "export GOROOT=%s GOTOOLCHAIN=local\nexec %s \"$@\"\n", quote(t.Root), quote(t.Command))
 	return b.Bytes()
 }
 
 func (t *Toolchain) batch() []byte {
 	return fmt.Appendf(nil, "@echo off\r\nset GOTOOLCHAIN_INTERNAL_SWITCH_VERSION=\r\n"+
-		"set GOTOOLCHAIN_INTERNAL_SWITCH_COUNT=\r\nset GOTOOLCHAIN=local\r\nset GOROOT=%s\r\n\"%s\" %%*\r\n", t.Root, t.Command)
+		"set GOTOOLCHAIN_INTERNAL_SWITCH_COUNT=\r\nset GOTOOLCHAIN=local\r\nset GOROOT=%s\r\n"+
+		"if \"%%~1\"==\"build\" set GOROOT=%[2]s\r\nif \"%%~1\"==\"install\" set GOROOT=%[2]s\r\n"+
+		"\"%%GOROOT%%\\bin\\go.exe\" %%*\r\n", t.Root, t.From.Root)
 }
+
+// command returns the installation's own go command.
+func (from Installation) command() string { return filepath.Join(from.Root, "bin", "go"+exeSuffix) }
 
 func (t *Toolchain) versionFile() string { return filepath.Join(t.From.Root, "VERSION") }
 

@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/processes"
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/plan"
 )
@@ -181,7 +182,7 @@ func (p *Process) Receive(ctx context.Context, patience time.Duration) (*Answer,
 		defer t.Stop()
 		late = t.C
 		if time.Since(p.noted) > patience/10 { // to ask takes longer than many a world
-			p.queued, p.noted = unserved(p.cmd.Process.Pid), time.Now()
+			p.queued, p.noted = processes.Unserved(p.cmd.Process.Pid), time.Now()
 		}
 	}
 	for {
@@ -196,7 +197,7 @@ func (p *Process) Receive(ctx context.Context, patience time.Duration) (*Answer,
 				t.Reset(max(patience, 2*time.Second))
 				continue
 			}
-			now := unserved(p.cmd.Process.Pid)
+			now := processes.Unserved(p.cmd.Process.Pid)
 			if more := now - p.queued; more > patience/10 {
 				p.queued, p.noted = now, time.Now()
 				t.Reset(more)

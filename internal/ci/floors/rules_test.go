@@ -43,7 +43,7 @@ var rules = []rule{
 
 	{"internal/kernel/patched", "", "it is the ground"},
 	{"internal/kernel/turn", "kernel/patched", "everything locks by it"},
-	{"internal/kernel", "base/prng kernel/patched kernel/turn",
+	{"internal/kernel", "base/prng base/processes kernel/patched kernel/turn",
 		"worlds know nothing of what is simulated in them"},
 	{"internal/kernel/selfcheck", "base/prng kernel", "it checks the kernel alone"},
 	{"internal/trace", "base/outside base/secrets base/stored kernel/turn", "everything writes events"},
@@ -94,7 +94,7 @@ var rules = []rule{
 	{"internal/plan", "base/outside base/stored base/wholefile faults",
 		"it is a case, and the file that holds it"},
 	{"internal/mutants", "base/source kernel/patched", "it changes sources, and counts"},
-	{"internal/worker", "base/outside base/shell mutants plan", "it is what processes have in common"},
+	{"internal/worker", "base/outside base/processes base/shell mutants plan", "it is what processes have in common"},
 	{"internal/viewer", "base/outside trace trace/follow trace/story", "it shows what was recorded, whoever recorded it"},
 	{"internal/runner/shrink", "faults plan", "it is given a function that runs worlds"},
 	{"internal/runner/races", "base/outside base/source kernel/patched", "it reads what the race detector writes"},

@@ -9,7 +9,7 @@ import (
 	"github.com/terrella-go/terrella/internal/machine/memory"
 )
 
-// ownMemory is the memory of this process. It is lent, not copied. Only the address 0 is known to be wrong.
+// ownMemory is the memory of this process. It is lent, not copied.
 type ownMemory struct{}
 
 // address returns the pointer that a number is. The memory belongs to the program, which keeps it.
@@ -32,13 +32,23 @@ func (ownMemory) Read(at memory.Addr, size int) ([]byte, error) {
 	case size < 0, at.Base == nil && at.Offset < firstPage:
 		return nil, syscall.EFAULT
 	}
-	return unsafe.Slice((*byte)(pointer(at)), size), nil
+	b := unsafe.Slice((*byte)(pointer(at)), size)
+	if faulty(b, false) {
+		return nil, syscall.EFAULT
+	}
+	return b, nil
 }
 
-func (m ownMemory) Buffer(at memory.Addr, size int) ([]byte, error) { return m.Read(at, size) }
+func (m ownMemory) Buffer(at memory.Addr, size int) ([]byte, error) {
+	b, err := m.Read(at, size)
+	if faulty(b, true) {
+		return nil, syscall.EFAULT
+	}
+	return b, err
+}
 
 func (m ownMemory) Write(at memory.Addr, b []byte) error {
-	to, err := m.Read(at, len(b))
+	to, err := m.Buffer(at, len(b))
 	if unsafe.SliceData(to) != unsafe.SliceData(b) {
 		copy(to, b)
 	}
@@ -64,6 +74,9 @@ func (m ownMemory) Pointer(at memory.Addr) (memory.Addr, error) {
 }
 
 func (ownMemory) Manage(trap uintptr, a [6]uintptr) (uintptr, error) {
+	if unmapped.intercept(trap, a) {
+		return 0, nil
+	}
 	r, _, errno := syscall.RawSyscall6(trap, a[0], a[1], a[2], a[3], a[4], a[5])
 	if errno != 0 {
 		return 0, errno

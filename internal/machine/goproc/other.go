@@ -35,6 +35,9 @@ func (p *Process) Said() (string, time.Time) { return "", time.Time{} }
 // LastWords returns the last line of the output, as an addition to a sentence.
 func (p *Process) LastWords() string { return "" }
 
+// Environ returns the variables of the process.
+func (p *Process) Environ() []string { return nil }
+
 // CloseFiles closes the descriptors of a process that has ended.
 func (p *Process) CloseFiles() {}
 

@@ -47,6 +47,8 @@ func (s *shortcut) moved(n int, err error, changes bool) {
 
 func (s *shortcut) Read(b []byte) (n, ended int, err error) {
 	switch {
+	case faulty(b, true):
+		return 0, 0, syscall.EFAULT
 	case !s.leads():
 	case s.disk != nil:
 		n, err := s.disk.TryRead(b)
@@ -67,6 +69,9 @@ func (s *shortcut) Read(b []byte) (n, ended int, err error) {
 }
 
 func (s *shortcut) Write(b []byte) (done, ended int, err error) {
+	if faulty(b, false) {
+		return 0, 0, syscall.EFAULT
+	}
 	if s.waits() && s.leads() {
 		if end := s.socket.Sends(b); end != nil {
 			defer end()
@@ -106,7 +111,7 @@ func (s *shortcut) hasAt(b []byte, off int64) bool {
 }
 
 func (s *shortcut) ReadAt(b []byte, off int64) (int, error) {
-	if !s.hasAt(b, off) {
+	if !s.hasAt(b, off) || faulty(b, true) {
 		return syscall.Pread(s.fd, b, off)
 	}
 	n, err := s.disk.Pread(b, off)
@@ -115,7 +120,7 @@ func (s *shortcut) ReadAt(b []byte, off int64) (int, error) {
 }
 
 func (s *shortcut) WriteAt(b []byte, off int64) (int, error) {
-	if !s.hasAt(b, off) {
+	if !s.hasAt(b, off) || faulty(b, false) {
 		return syscall.Pwrite(s.fd, b, off)
 	}
 	n, err := s.disk.Pwrite(b, off)

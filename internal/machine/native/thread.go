@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/machine"
 	"github.com/terrella-go/terrella/internal/machine/native/stub"
 	"github.com/terrella-go/terrella/internal/machine/syscalls"
 	"github.com/terrella-go/terrella/internal/machine/vfs"
@@ -86,13 +87,14 @@ func (t *Thread) answer(stop stub.Stop) {
 		t.answerFault(stop)
 	case stub.Spins:
 		if !watch.Preempt {
-			watch.Fail("no yield", fmt.Sprintf("a thread of %s ran for %v of real time without a system call, at %s "+
-				"(Config.Watchdog; with Config.Preempt it loses its turn instead)", t.name, watch.Watchdog, t.Place()))
+			watch.Fail("no yield", fmt.Sprintf("a thread of %s ran for %v of real time without a system call "+
+				"(Config.Watchdog; with Config.Preempt it loses its turn instead)", t.name, watch.Watchdog),
+				"the thread was stopped at "+t.Place()+"\n")
 		}
 		time.Sleep(watch.Watchdog)
 	case stub.Died:
 		watch.Fail("lost process", fmt.Sprintf("something outside of the world has killed the real process of %s%s. "+
-			"The machine may be short of memory", t.name, bySignal(stop.Signal)))
+			"The machine may be short of memory", t.name, bySignal(stop.Signal)), "")
 	}
 }
 
@@ -131,8 +133,11 @@ func (t *Thread) answerCall(stop stub.Stop) {
 		t.restore = nil
 	}
 	t.notePolling(polled(stop.Trap, result) && kernel.Since(began) < mostLead)
-	if mix := t.Machine.Supervisor.Mix; mix != nil {
-		mix(uint64(t.id)<<48 ^ uint64(stop.Trap)<<32 ^ uint64(t.memory.sum) ^ uint64(result)*0x9e3779b97f4a7c15)
+	if called := t.Machine.Supervisor.Called; called != nil {
+		called(machine.RealCall{
+			Program: t.name, Name: syscalls.Name(stop.Trap), Result: int64(result),
+			Hash: uint64(t.id)<<48 ^ uint64(stop.Trap)<<32 ^ uint64(t.memory.sum) ^ uint64(result)*0x9e3779b97f4a7c15,
+		})
 	}
 }
 

@@ -27,7 +27,7 @@ func (s Step) run() (d *disk.Disk, err error) {
 		Name: "setup", Number: 1, Variables: s.Env,
 		Disk:  func() *disk.Disk { return d },
 		Print: func(line string) { output = append(output, line) },
-		Supervisor: machine.Supervisor{Watchdog: mostComputing, Fail: func(_, message string) {
+		Supervisor: machine.Supervisor{Watchdog: mostComputing, Fail: func(_, message, _ string) {
 			err = errors.New(message)
 			kernel.Stop()
 		}},

@@ -19,14 +19,24 @@ futex_waitv set_mempolicy_home_node cachestat fchmodat2 map_shadow_stack futex_w
 statmount listmount lsm_get_self_attr lsm_set_self_attr lsm_list_modules mseal setxattrat getxattrat listxattrat
 removexattrat open_tree_attr file_getattr file_setattr listns rseq_slice_yield`
 
-// callName returns the name and the number of a system call.
-func callName(trap uintptr) string {
-	names, i := strings.Fields(ownCallNames), trap
+var ownNames, commonNames = strings.Fields(ownCallNames), strings.Fields(commonCallNames)
+
+// Name returns the name of a system call, or "" if it has none.
+func Name(trap uintptr) string {
+	names, i := ownNames, trap
 	if trap >= firstCommonCall {
-		names, i = strings.Fields(commonCallNames), trap-firstCommonCall
+		names, i = commonNames, trap-firstCommonCall
 	}
 	if i < uintptr(len(names)) && names[i] != "-" {
-		return fmt.Sprintf("%s (number %d on %s)", names[i], trap, architecture)
+		return names[i]
+	}
+	return ""
+}
+
+// callName returns the name and the number of a system call.
+func callName(trap uintptr) string {
+	if name := Name(trap); name != "" {
+		return fmt.Sprintf("%s (number %d on %s)", name, trap, architecture)
 	}
 	return fmt.Sprintf("number %d (%s)", trap, architecture)
 }

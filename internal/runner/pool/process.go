@@ -145,7 +145,7 @@ func (p *process) running() (*session, error) {
 		}
 		s.Kill("another takes its place")
 	}
-	w, err := p.test.startWorker(p.program)
+	w, err := p.test.startWorker(context.Background(), p.program)
 	if err != nil {
 		return nil, err
 	}
@@ -214,7 +214,7 @@ func (test Test) RunFresh(ctx context.Context, t Task) *Outcome {
 
 // RunAlone runs a world in a process that ends with it.
 func (test Test) RunAlone(ctx context.Context, t Task) *Outcome {
-	w, err := test.startWorker(worker.Program{})
+	w, err := test.startWorker(ctx, worker.Program{})
 	if err != nil {
 		return Dead(t, err.Error())
 	}
@@ -278,14 +278,14 @@ func received(t Task, a *worker.Answer) *Outcome {
 
 // startWorker starts this test binary again, or another one of the same test if the program has one,
 // and leads it to this call of sim.Config.Test.
-func (test Test) startWorker(p worker.Program) (*worker.Process, error) {
+func (test Test) startWorker(ctx context.Context, p worker.Program) (*worker.Process, error) {
 	if p.Binary == "" {
 		var err error
 		if p.Binary, err = os.Executable(); err != nil {
 			return nil, err
 		}
 	}
-	p.Dir, p.Args, p.Env = options.Home, ownArgs(os.Args[1:], test.Verbose), os.Environ()
+	p.Dir, p.Args, p.Env = options.Home, ownArgs(os.Args[1:], test.Verbose), environment()
 	if at := test.Deadline; !at.IsZero() && test.Fresh {
 		// Less than what is left: its own last words tell more than those of this process, and there
 		// has to be time to see whether it happens again.
@@ -296,7 +296,7 @@ func (test Test) startWorker(p worker.Program) (*worker.Process, error) {
 		return nil, err
 	}
 	for {
-		a, ok := w.Receive(context.Background(), 0)
+		a, ok := w.Receive(ctx, 0)
 		switch {
 		case !ok:
 			w.Wait()
@@ -308,6 +308,19 @@ func (test Test) startWorker(p worker.Program) (*worker.Process, error) {
 			w.Send(worker.Request{Leave: true})
 		}
 	}
+}
+
+// firstEnvironment is that with which this process has started.
+var firstEnvironment = os.Environ()
+
+// environment returns the variables of a worker. It has to start as this process did, and set what the test
+// sets by itself: nodes get only the variables that the test has set. Left out is what Terrella has taken
+// out of its own environment since.
+func environment() []string {
+	now := os.Environ()
+	return slices.DeleteFunc(slices.Clone(firstEnvironment), func(v string) bool {
+		return strings.HasPrefix(v, "TERRELLA_") && !slices.Contains(now, v)
+	})
 }
 
 // ownArgs returns the arguments with which a test binary runs one test again: its own, but for those

@@ -55,10 +55,25 @@ type Outcome struct {
 	Stack func(kernel.Stack) string
 	// Served says that somebody outside has served the world; see kernel.Result.
 	Served bool
+	// Asked says that the test's function has asked the real machine for something. Shared has the helper
+	// packages whose variables the world has shared with earlier ones. Neither comes from a worker.
+	Asked  bool
+	Shared []string
+	// Calls has the first system calls of real programs, if the world was run with How.Steps.
+	Calls []Call
 	// Said is what the worker has printed that ran this world alone.
 	Said string
 	// States identifies the results of the functions of sim.World.State, in this process only.
 	States map[uint64]bool
+}
+
+// A Call is a system call of a real program.
+type Call struct {
+	Node, Program, Name string
+	Result              int64
+	Hash                uint64 // of the thread, the call, its data and its result
+	Step                uint64
+	At                  time.Duration
 }
 
 // DataRace is the property of worlds in which the race detector has found one. It reports each data

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -16,6 +17,11 @@ func Divergence(test string, seed uint64, again string, a, b *pool.Outcome, firs
 	var out strings.Builder
 	fmt.Fprintf(&out, "sim: %s is not deterministic: two runs of seed %s differ\n", test, options.FormatSeed(seed))
 	step := FirstDifference(first, second)
+	if i := firstCall(a.Calls, b.Calls); i >= 0 && (step < 0 || a.Calls[i].Step <= uint64(step)+1) {
+		describeCalls(&out, a.Calls[i], b.Calls[i])
+		fmt.Fprintf(&out, "to see it again:\n%s -sim.verify", again)
+		return out.String()
+	}
 	switch {
 	case step >= 0:
 		fmt.Fprintf(&out, "first at step %d.\n", step+1)
@@ -25,6 +31,7 @@ func Divergence(test string, seed uint64, again string, a, b *pool.Outcome, firs
 			fmt.Fprintf(&out, "The turn before, in which the difference may have come about:\n")
 			describeStep(&out, "both runs", a, first, step-1)
 		}
+		out.WriteString(FirstEvents(a.Trace(trace.Meta{}), b.Trace(trace.Meta{}), "first run: ", "second run:"))
 	case a.Steps != b.Steps:
 		fmt.Fprintf(&out, "after all recorded steps: one ended after %d steps, the other after %d.\n", a.Steps, b.Steps)
 	case a.Schedule != b.Schedule:
@@ -34,6 +41,9 @@ func Divergence(test string, seed uint64, again string, a, b *pool.Outcome, firs
 		describeEvents(&out, a, b)
 	}
 	out.WriteString(SharedState)
+	if len(a.Shared) > 0 {
+		fmt.Fprintf(&out, "They also share those of %s, through which the test observes its nodes.\n", strings.Join(a.Shared, ", "))
+	}
 	fmt.Fprintf(&out, `Likely reasons are what a world can't control: wall-clock time and random numbers from system calls, addresses (as map keys,
 or printed), goroutines outside the world, state that one world leaves to the next.
 to see it again:
@@ -62,18 +72,51 @@ func describeStep(out *strings.Builder, which string, o *pool.Outcome, rec *kern
 	fmt.Fprintf(out, "    %s\n", strings.ReplaceAll(text, "\n", "\n    "))
 }
 
-// describeEvents shows the first kept event in which two runs differ.
-func describeEvents(out *strings.Builder, a, b *pool.Outcome) {
-	was := make(map[uint64]string)
-	for _, e := range a.Trace(trace.Meta{}).Events {
-		was[e.Number] = e.String()
-	}
-	for _, e := range b.Trace(trace.Meta{}).Events {
-		if w, ok := was[e.Number]; ok && w != e.String() {
-			fmt.Fprintf(out, "first run:  %s\nsecond run: %s\n", w, &e)
-			return
+// firstCall returns the index of the first system call in which two runs differ, or -1.
+func firstCall(a, b []pool.Call) int {
+	for i := range min(len(a), len(b)) {
+		if a[i].Hash != b[i].Hash {
+			return i
 		}
 	}
-	fmt.Fprintf(out, "The events that differ are older than those that were kept; -sim.trace keeps all.\n")
-	fmt.Fprintf(out, "If no event differs there either, a real program has given its system calls other data.\n")
+	return -1
+}
+
+// describeCalls names the real program that has done something else.
+func describeCalls(out *strings.Builder, a, b pool.Call) {
+	fmt.Fprintf(out, "first in a system call of the program %s on node %s, at %v:\n", a.Program, a.Node, a.At)
+	fmt.Fprintf(out, "first run:  %s called %s, which returned %d\n", a.Program, a.Name, a.Result)
+	if a.Program == b.Program && a.Name == b.Name && a.Result == b.Result {
+		fmt.Fprintf(out, "second run: the same call, with other data\n")
+	} else {
+		fmt.Fprintf(out, "second run: %s on node %s called %s, which returned %d\n", b.Program, b.Node, b.Name, b.Result)
+	}
+	out.WriteString("All earlier calls were the same, so the program has learnt something that a world can't control. " +
+		"Code that it generates\nwhile it runs, for example, can read the real processor by rdrand, rdtsc or cpuid.\n")
+}
+
+// describeEvents shows the first kept event in which two runs differ.
+func describeEvents(out *strings.Builder, a, b *pool.Outcome) {
+	text := FirstEvents(a.Trace(trace.Meta{}), b.Trace(trace.Meta{}), "first run: ", "second run:")
+	out.WriteString(cmp.Or(text, "The events that differ are older than those that were kept; -sim.trace keeps all.\n"))
+}
+
+// FirstEvents shows the first event that two runs have both kept and that differs, each behind its label.
+// It returns "" if there is none.
+func FirstEvents(a, b *trace.Run, labelA, labelB string) string {
+	was := make(map[uint64]*trace.Event)
+	for i := range a.Events {
+		was[a.Events[i].Number] = &a.Events[i]
+	}
+	for i := range b.Events {
+		e := &b.Events[i]
+		if w := was[e.Number]; w != nil && w.String() != e.String() {
+			text := fmt.Sprintf("%s %s\n%s %s\n", labelA, w, labelB, e)
+			if w.Place != "" {
+				text += fmt.Sprintf("The call that led to it is at %s.\n", w.Place)
+			}
+			return text
+		}
+	}
+	return ""
 }

@@ -35,6 +35,7 @@ func EnvCommand() *cobra.Command {
 editors, gopls, Delve, linters) builds on the patched runtime. Two name Terrella's Go toolchain:
 GOTOOLCHAIN says what it is called, and the go command finds it on the PATH. It is made if need be.
 GOFLAGS keeps your flags and adds the build tag terrella, which Terrella itself does not need.
+"go build" and "go install" keep Go's own runtime, so that the patched one is never shipped.
 
 It prints lines for a shell. With --json it prints an object for editors, which holds the same variables
 under "env".`,

@@ -59,9 +59,10 @@ func TestVariables(t *testing.T) {
 			w.Errorf("the test has seen %v", seen)
 		}
 	})
-	if Starts != 0 {
-		t.Errorf("nodes have changed the test's own variable to %d", Starts)
+	if starts := Start(); starts != 1 {
+		t.Errorf("nodes have changed the test's own variable to %d", starts-1)
 	}
+	Starts = 0
 }
 
 // TestSetInVain: what a test sets, and a process can't begin with, is named in the log of a failure.

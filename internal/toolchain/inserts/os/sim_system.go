@@ -19,3 +19,6 @@ func runtime_simBrokenPipe()
 //
 //go:linkname runtime_simInWorld runtime.simInWorld
 func runtime_simInWorld() bool
+
+//go:linkname runtime_simHidesProcess runtime.simHidesProcess
+func runtime_simHidesProcess() bool

@@ -15,7 +15,7 @@ type simCode uint8
 const (
 	simStdShared simCode = iota // in the standard library, with caches that outlive worlds
 	simStdOwn                   // in the standard library, with variables in each process
-	simHarness                  // the simulator, and what the user has asked to share
+	simHarness                  // the simulator
 	simProgram                  // all else
 	simStdPlain                 // in the standard library, without any state
 	simPassed                   // it acts for its caller

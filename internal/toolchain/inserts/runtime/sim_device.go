@@ -64,7 +64,11 @@ func simSharesMachine(gp *g) bool {
 
 // simPointOfMachine is the scheduling point of a call that reaches the real machine.
 func simPointOfMachine() {
-	if gp := getg(); simSharesMachine(gp) {
+	gp := getg()
+	if simOfTest() && !gp.bubble.sim.asked && gp.sim.hold == 0 && gp == gp.m.curg {
+		gp.bubble.sim.asked = simCaller(simThroughStd) == simProgram
+	}
+	if simSharesMachine(gp) {
 		simPointOfCall()
 		gp.bubble.sim.touch(gp, simChange, simRealMachine)
 	}
@@ -96,6 +100,8 @@ func syscall_simAsks() {
 	gp := getg()
 	if w := simWorldOf(gp); w != nil && gp.sim.group != 0 && gp.sim.group == w.inits {
 		gp.sim.measures = true
+	} else if simOfTest() && gp.syscallsp == 0 && gp.sim.hold == 0 { // simPointOfMachine has seen the other calls
+		w.asked = true
 	}
 }
 

@@ -45,6 +45,7 @@ func simKill(group uint32) {
 		panic(plainError("terrella: Kill of the world's own group"))
 	}
 	w.touch(gp, simStops, uintptr(group))
+	w.noteChanges(group)
 	w.kill(group, gp)
 	if gp.sim.group == group {
 		w.letGo(gp)

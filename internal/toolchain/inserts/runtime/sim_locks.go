@@ -159,6 +159,7 @@ func (s *simG) drop(lock uintptr, reader bool) bool {
 			}
 			s.nheld--
 			s.forget(lock)
+			s.tells() // it may have left a note under that lock
 			return true
 		}
 	}
@@ -192,12 +193,14 @@ func (w *simWorld) dropOther(lock uintptr, reader bool) {
 	}
 	for i := len(w.orphans) - 1; i >= 0; i-- {
 		if o := &w.orphans[i]; !o.waits && o.is(lock, reader) && !w.wokenFor(o) {
+			w.handsOver = w.handsOver || o.num != getg().sim.num
 			w.dropOrphan(i)
 			return
 		}
 	}
 	for gp := w.holders.ptr(); gp != nil; gp = gp.sim.nextHolder.ptr() {
 		if gp.sim.drop(lock, reader) {
+			w.handsOver = true
 			return
 		}
 	}
@@ -304,9 +307,7 @@ func (w *simWorld) await(gp *g) bool {
 		return false
 	}
 	if !w.stillCircled() && w.circle(gp) {
-		w.circled.set(gp)
-		w.circledNum = s.num
-		w.circledAt = gp.bubble.now
+		w.noteCircle(gp)
 	}
 	return true
 }
@@ -330,27 +331,6 @@ func (w *simWorld) has(gp *g, h simHeld) bool {
 	return false
 }
 
-// stillCircled reports whether the circle that was found last is still there. A circle is not the end in
-// itself: whoever likes may unlock a mutex. It is taken for one if it has lasted for simCirclePatience, or
-// until the world's function has returned.
-func (w *simWorld) stillCircled() bool {
-	gp := w.circled.ptr()
-	if gp == nil {
-		return false
-	}
-	if gp.sim.num == w.circledNum && gp.sim.waits.lock != 0 && w.circle(gp) {
-		return true
-	}
-	w.circled = 0
-	return false
-}
-
-// simCircled reports whether goroutines of the current world wait for each other's locks at the moment.
-func simCircled() bool { return simMustWorld("Circled").stillCircled() }
-
-// simCirclePatience is in nanoseconds of virtual time.
-const simCirclePatience = 60e9
-
 // resume puts back what await has taken out.
 func (w *simWorld) resume(gp *g) {
 	s := &gp.sim
@@ -372,35 +352,6 @@ func (s *simG) blocks(h simHeld) bool {
 		}
 	}
 	return false
-}
-
-// circle reports whether gp waits for a lock that is held, in the end, by itself.
-func (w *simWorld) circle(gp *g) bool {
-	if gp.sim.blocks(gp.sim.waits) {
-		return true
-	}
-	w.marks++
-	var todo guintptr
-	at := gp
-	for {
-		for o := w.holders.ptr(); o != nil; o = o.sim.nextHolder.ptr() {
-			s := &o.sim
-			if s.mark == w.marks || s.waits.lock == 0 || !s.blocks(at.sim.waits) {
-				continue
-			}
-			if gp.sim.blocks(s.waits) {
-				return true
-			}
-			s.mark = w.marks
-			s.nextMarked = todo
-			todo.set(o)
-		}
-		at = todo.ptr()
-		if at == nil {
-			return false
-		}
-		todo = at.sim.nextMarked
-	}
 }
 
 // letGo takes the locks of gp, which is killed; release unlocks them. What a dead goroutine has
@@ -432,7 +383,7 @@ func (w *simWorld) letGo(gp *g) {
 	s.waits = simHeld{}
 	w.unlist(gp)
 	if w.circled.ptr() == gp {
-		w.circled = 0
+		w.circledNum = 0 // stillCircled looks for another one
 	}
 }
 

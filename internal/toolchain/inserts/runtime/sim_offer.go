@@ -44,6 +44,9 @@ var simOffers = []simOffer{
 	{"runtime.simNoticesCollections", simNoticesCollections},
 	{"runtime.simNewVariables", simNewVariables},
 	{"runtime.simInitialize", simInitialize},
+	{"runtime.simActForTest", simActForTest},
+	{"runtime.simShare", simShare},
+	{"runtime.simReadAfterWorlds", simReadAfterWorlds},
 	{"runtime.simMain", simMain},
 	{"runtime.simLinked", simLinked},
 
@@ -75,6 +78,7 @@ var simOffers = []simOffer{
 	{"runtime.simSteers", simSteers},
 	{"runtime.simOnlyFile", simOnlyFile},
 	{"runtime.simSeesAtomics", simSeesAtomics},
+	{"runtime.simIsStatic", simIsStatic},
 	{"runtime.simEntries", simEntries},
 	{"runtime.simEnvironment", syscall_runtime_envs},
 }

@@ -41,6 +41,8 @@ type simConfig struct {
 
 	redraw     uint64 // with redrawFrom, see simWorld
 	redrawFrom uint64
+
+	maxObject uint64 // see simWorld
 }
 
 // A simResult tells how a world ended. Keep in sync with internal/kernel.
@@ -53,6 +55,12 @@ type simResult struct {
 	live    int
 	logged  int // steps in the record
 	served  bool
+	asked   bool
+	circled bool // goroutines had waited for each other's locks for simCirclePatience
+
+	helper       string
+	unshared     []simUnshared
+	unregistered simUnshared
 }
 
 // simNew makes a world that has not begun.
@@ -93,6 +101,7 @@ func simNew(c *simConfig) unsafe.Pointer {
 	}
 	w.maxTime = c.maxTime
 	w.ahead = c.ahead
+	w.maxObject = uintptr(c.maxObject)
 	w.onPanic = c.onPanic
 	w.value = c.value
 	w.note = c.note
@@ -140,7 +149,11 @@ func simRun(p unsafe.Pointer, f func(), res *simResult) {
 		live:    w.live,
 		logged:  len(w.log.steps),
 		served:  w.served,
+		asked:   w.asked,
+		circled: w.stillCircled() && b.now-w.circledAt >= simCirclePatience,
 	}
+	res.unshared = w.judgeUses()
+	res.helper, res.unregistered = w.helper, w.unregistered
 }
 
 // simBegin gives a turn, on g0, once the host is parked.
@@ -307,52 +320,6 @@ func simCurrent() unsafe.Pointer {
 
 // simGroupSize returns the number of goroutines of a group.
 func simGroupSize(group uint32) int { return simMustWorld("Size").groups[group].count }
-
-// simPanicked hands a panic that nobody has recovered from to the world. It returns if the world does not
-// want it, or is in the middle of something.
-func simPanicked(arg any) {
-	gp := getg()
-	w := simWorldOf(gp)
-	if w == nil || w.onPanic == nil || gp.sim.hold > 0 || gp.sim.fatal {
-		return
-	}
-	gp.sim.fatal = true // a panic in onPanic ends the process
-	runningPanicDefers.Add(-1)
-	w.onPanic(arg)
-}
-
-// simPanics returns the values of the panics that are under way in the current goroutine, the first
-// one first. A deferred call may panic, too, or panic again with what it has recovered.
-func simPanics() []any {
-	var values []any
-	for p := getg()._panic; p != nil; p = p.link {
-		if !p.goexit {
-			values = append([]any{p.arg}, values...)
-		}
-	}
-	return values
-}
-
-// simFatal is simPanicked for a fatal error of the program's: an unlock of an unlocked mutex, a
-// concurrent write to a map.
-//
-//go:yeswritebarrierrec
-func simFatal(msg string) {
-	gp := getg()
-	mp := gp.m
-	w := simWorldOf(gp)
-	if w == nil || w.onPanic == nil || mp.curg != gp || mp.locks != 0 || mp.mallocing != 0 || gp.sim.hold > 0 || gp.sim.fatal {
-		return
-	}
-	gp.sim.fatal = true
-	w.onPanic(simFatalError(msg))
-}
-
-// A simFatalError is what onPanic is called with for a fatal error.
-type simFatalError string
-
-func (e simFatalError) Error() string { return "fatal error: " + string(e) }
-func (e simFatalError) RuntimeError() {}
 
 // simGoid returns what a goroutine is called in stack dumps: in a world its number there.
 func simGoid(gp *g) uint64 {

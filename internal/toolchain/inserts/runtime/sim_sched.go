@@ -18,6 +18,7 @@ func simSpawned(newg *g) bool {
 	}
 	if gp := getg().m.curg; gp != nil {
 		gp.simWorked = true
+		gp.sim.tells()
 	}
 	w.push(newg)
 	w.idled = false
@@ -469,7 +470,7 @@ func (w *simWorld) idle(b *synctestBubble) (outside bool) {
 		w.outcome = simDeadlock
 		return false
 	}
-	if w.circled != 0 && next-w.circledAt > simCirclePatience && w.stillCircled() {
+	if w.hopeless(next) {
 		w.outcome = simLockCycle
 		return false
 	}

@@ -267,3 +267,40 @@ func os_simHosted() bool { return getg().sim.hosted }
 //go:linkname testlog_simHosted internal/testlog.runtime_simHosted
 //go:nosplit
 func testlog_simHosted() bool { return getg().sim.hosted }
+
+// simOfTest reports whether the current goroutine belongs to the test's function of a world.
+//
+//go:linkname simOfTest
+//go:nosplit
+func simOfTest() bool {
+	gp := getg()
+	w := simWorldOf(gp)
+	return w != nil && !gp.sim.answering && (gp.sim.group == 0 || gp.sim.group == w.inits) && w.groups[0].process != nil
+}
+
+// simHidesProcess reports whether the current goroutine is to be told nothing of the real process, because
+// the test's function asks, and not the simulator on its behalf.
+//
+//go:linkname simHidesProcess
+func simHidesProcess() bool { return simOfTest() && simCaller(simThroughStd) == simProgram }
+
+// simLeaveWorld has the runtime treat the current goroutine as one outside of worlds, until simReturn.
+// It keeps its turn meanwhile, and its world takes no note of its locks.
+//
+//go:linkname simLeaveWorld
+func simLeaveWorld() (world unsafe.Pointer) {
+	gp := getg()
+	if simWorldOf(gp) != nil {
+		simHold()
+		world, gp.bubble = unsafe.Pointer(gp.bubble), nil
+	}
+	return world
+}
+
+//go:linkname simReturn
+func simReturn(world unsafe.Pointer) {
+	if world != nil {
+		getg().bubble = (*synctestBubble)(world)
+		simRelease()
+	}
+}

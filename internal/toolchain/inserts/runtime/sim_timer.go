@@ -38,6 +38,9 @@ func simArm(t *timer, when int64) int64 {
 	if gp.simTests != 0 && when < maxWhen-simSlack && !gp.bubble.sim.bubble.on {
 		when += simSlack
 	}
+	if t != gp.timer { // else it only sleeps
+		gp.sim.tells()
+	}
 	order := t.sim.order
 	known := t.sim.bubble == gp.bubble
 	t.sim = simTimer{bubble: gp.bubble, group: gp.sim.group, key: simChildKey(gp), order: order}

@@ -72,6 +72,13 @@ func (t *simTurnLocks) drop(lock uintptr) {
 	}
 }
 
+// unlockAll unlocks them, for a goroutine that will never come back to where it has locked them.
+func (t *simTurnLocks) unlockAll() {
+	for t.n > 0 {
+		simUnlockInTurn((*syncMutex)(unsafe.Pointer(t.of[t.n-1])))
+	}
+}
+
 // simLockSlow and simUnlockSlow do that for a mutex that somebody outside of the world has or waits
 // for, and for all under the race detector. Package internal/sync sets them.
 var simLockSlow, simUnlockSlow func(m unsafe.Pointer)

@@ -31,6 +31,9 @@ type simImagesType struct {
 
 	byPath  map[string]*initTask // nil unless the binary holds programs
 	dormant map[*initTask]bool
+
+	watches []simWatched // see simUsed
+	shared  simParts     // only its bits: the variables of packages that simShare has named
 }
 
 // simParts are the parts of an image that are in use.
@@ -63,10 +66,10 @@ const (
 // A simVariable is an entry of that list. Keep in sync with the compiler's simTable.
 type simVariable struct {
 	addr uintptr
-	is   uintptr // size<<2 | tuning, simSet and simError
+	is   uintptr // size<<2 | tuning, simSet, simError and simPulled
 }
 
-func (v *simVariable) size() uintptr { return v.is &^ (simSet | simError) >> 2 }
+func (v *simVariable) size() uintptr { return v.is &^ (simSet | simError | simPulled) >> 2 }
 
 func (v *simVariable) tuning() int { return int(v.is & 3) }
 
@@ -86,10 +89,18 @@ const simSet = 1 << (goarch.PtrSize*8 - 1)
 // All processes have the same error there, so that they can compare it.
 const simError = simSet >> 1
 
+// simPulled is set in simVariable.is if a go:linkname directive gives the variable a name of another
+// package, which may list it too.
+const simPulled = simSet >> 2
+
 // A simPackage stands before the list. Keep in sync with the compiler's simTable.
 type simPackage struct {
 	path string
 	code uintptr // a simCode
+
+	sharing *uintptr // see simShare; nil unless the package is the program's
+	helper  uintptr  // simNoHelper or one of the constants that follow it
+	imports string   // those that are named like helpers, between newlines; what test files import is left out
 }
 
 // pkg returns what is known of the package that a task initializes.
@@ -240,6 +251,9 @@ func simKeep(tasks []*initTask) {
 			if v.addr < min(md.data, md.noptrdata) {
 				v.addr = 0 // the linker puts a function's address there if it has left the variable out
 			}
+			if v.is&simPulled != 0 && simListedElsewhere(tasks, v) {
+				v.addr = 0
+			}
 			if v.addr != 0 {
 				lo, hi = min(lo, v.addr), max(hi, v.addr+v.size())
 			}
@@ -250,6 +264,8 @@ func simKeep(tasks []*initTask) {
 		return
 	}
 	s.findSet()
+	s.findHelpers()
+	s.findWatches()
 	s.base = lo &^ (simImageAlign - 1)
 	words := (hi - s.base + goarch.PtrSize - 1) / goarch.PtrSize
 	for i := range s.parts {
@@ -274,9 +290,7 @@ func simKeep(tasks []*initTask) {
 				if v.addr >= md.data && v.addr < md.edata || v.addr >= md.noptrdata && v.addr < md.enoptrdata {
 					parts[i].runs = append(parts[i].runs, simExtent{v.addr - s.base, v.size()})
 				}
-				for a := v.addr - s.base; a < v.addr-s.base+v.size(); a++ {
-					parts[i].own[a/8] |= 1 << (a % 8)
-				}
+				parts[i].add(v.addr-s.base, v.size())
 			}
 			for a := v.addr - s.base; a < v.addr-s.base+v.size(); a++ {
 				if w := a / goarch.PtrSize; a%goarch.PtrSize == 0 && simIsPointer(md, s.base+a) {
@@ -301,6 +315,29 @@ func simKeep(tasks []*initTask) {
 				}
 			}
 		}
+	}
+}
+
+// simListedElsewhere reports whether another entry has the address of v.
+func simListedElsewhere(tasks []*initTask, v *simVariable) bool {
+	for _, t := range tasks {
+		if t.state != simListed {
+			continue
+		}
+		list := t.variables()
+		for i := range list {
+			if other := &list[i]; other != v && other.addr == v.addr {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// add marks a part of an image as belonging to a variable.
+func (p *simParts) add(at, size uintptr) {
+	for a := at; a < at+size; a++ {
+		p.own[a/8] |= 1 << (a % 8)
 	}
 }
 
@@ -381,7 +418,9 @@ func simNewVariables(group uint32, args []string, tests bool) {
 	}
 	delta := uintptr(image) - s.base
 	for _, at := range parts.moved {
-		*(*uintptr)(add(image, at)) += delta
+		if p := (*uintptr)(add(image, at)); !s.shared.has(*p - s.base) {
+			*p += delta
+		}
 	}
 	for _, t := range s.tasks {
 		if t.copied() {
@@ -418,6 +457,8 @@ func simInitialize(packages []string) (anew []string) {
 	}
 	defer simMarked(simUnmarked(simMix(gp.sim.key)))
 	w, s := simWorldOf(gp), &simImages
+	gp.sim.initializes = true
+	defer w.initialized(gp)
 	if gp.sim.group != 0 {
 		s.initialize(packages)
 		begun := w.begun
@@ -444,7 +485,7 @@ func simInitialize(packages []string) (anew []string) {
 
 // again runs the init functions of a package for the current process.
 func (t *initTask) again() {
-	if t.copied() {
+	if t.copied() || t.pkg().shared() {
 		return
 	}
 	first := add(unsafe.Pointer(t), 8)
@@ -484,7 +525,7 @@ func (s *simImagesType) copy(v *simVariable, delta, test uintptr) {
 	for size >= goarch.PtrSize && at%goarch.PtrSize == 0 {
 		if s.isPointer(at - s.base) {
 			p := *(*uintptr)(unsafe.Pointer(at + test))
-			if own.has(p - test - s.base) {
+			if to := p - test - s.base; own.has(to) && !s.shared.has(to) {
 				p += delta - test
 			}
 			*(*unsafe.Pointer)(unsafe.Pointer(at + delta)) = unsafe.Pointer(p)
@@ -495,6 +536,9 @@ func (s *simImagesType) copy(v *simVariable, delta, test uintptr) {
 	}
 	memmove(unsafe.Pointer(at+delta), unsafe.Pointer(at+test), size)
 }
+
+// simActForTest gives the current goroutine the variables of the test's function.
+func simActForTest() { getg().simDelta = simMustWorld("ActForTest").groups[0].delta }
 
 // simMain runs the program's main function.
 func simMain() {

@@ -9,9 +9,10 @@ import (
 
 // What the watchdog, which runs outside of worlds, asks.
 
-// simProgress returns how many steps a world has made.
+// simProgress returns a number that grows while a world gets on.
 func simProgress(p unsafe.Pointer) uint64 {
-	return atomic.Load64(&(*synctestBubble)(p).sim.step)
+	w := &(*synctestBubble)(p).sim
+	return atomic.Load64(&w.step) + atomic.Load64(&w.growths)
 }
 
 // simInterrupt asks the goroutine that has a world's turn to give it up, or the world to

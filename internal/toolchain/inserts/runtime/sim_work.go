@@ -104,7 +104,11 @@ func (w *simWorld) progressed(gp *g) bool {
 // simWorks notes that the current goroutine makes progress.
 //
 //go:nosplit
-func simWorks() { getg().simWorked = true }
+func simWorks() {
+	gp := getg()
+	gp.simWorked = true
+	gp.sim.tells()
+}
 
 // pass does what has to be done when turns have taken time: it runs the timers that are due, and
 // brings back who is late.

@@ -40,6 +40,14 @@ type simWorld struct {
 	beginning bool           // their packages are being initialized
 	inits     uint32         // group of what their init functions have started; 0 if there are no such variables
 
+	uses         []simUse       // of simImages.watches; nil unless the test's function has variables of its own
+	helper       string         // package that has to be shared; see meet
+	gobTypes     unsafe.Pointer // see gob_simRegistrar
+	unregistered simUnshared    // see gob_simLacks
+	asked        bool           // the test's function has asked the real machine for something
+	maxObject    uintptr        // see simAllocates; 0 means no limit
+	growths      uint64         // see simGrows; any thread
+
 	line    simLine    // one part of the queue
 	heap    []simEntry // the other part, smallest first
 	gap     bool       // the first one has been taken out, and the next that comes takes its place; see settle
@@ -79,6 +87,9 @@ type simWorld struct {
 	circled    guintptr // goroutine that has closed a circle of waiting ones; 0 if there is none
 	circledNum uint64
 	circledAt  int64
+	circledIn  uint64 // the step
+	mayOpen    bool   // somebody may yet unlock a lock of that circle; see hopeless
+	handsOver  bool   // a goroutine has unlocked what another had locked
 
 	log simLog
 
@@ -120,6 +131,7 @@ const (
 	simRealLimit   // it took too long
 	simMemoryLimit // it took too much memory
 	simUnserved    // all goroutines wait, some for what was made outside, which nobody there has served
+	simOverflow    // the stack of a goroutine has grown beyond its limit
 )
 
 // simG is what a goroutine keeps for its world. It is zero outside worlds.
@@ -145,6 +157,7 @@ type simG struct {
 	late          bool   // is late, or was when it was last picked
 	nests         bool   // yields with one lock held, before it takes another; see simNesting
 	steered       bool   // its world is
+	initializes   bool   // runs the init functions of its process
 	measures      bool   // see syscall_simAsks
 	answering     bool   // is in a system call of a simulated machine
 	workedBefore  bool   // g.simWorked when the stretch without marks began
@@ -175,6 +188,7 @@ type simG struct {
 	lockRoots  [simHeldMax]unsafe.Pointer // the same locks and that in waits, in any order, for the collector; see simLocking
 	nheld      int32
 	overflows  bool // the world keeps note of the latest lock
+	told       bool // another goroutine may have heard from it since it has held a lock; see hopeless
 	inTurn     simTurnLocks
 	waits      simHeld // lock that is waited for
 	listed     bool    // among the world's holders
@@ -218,6 +232,9 @@ type simGroup struct {
 	delta uintptr        // how far they are from those
 	tests uintptr        // the same for variables of tests: 0 but in a process that runs tests
 	args  []string       // the program's name and arguments; nil for those of the test
+
+	prints []uint64 // of simImages.watches, when the process had been initialized; nil before and after its life
+	began  uint64   // the step at which that was
 
 	process any  // see simSetProcess
 	hosted  bool // its goroutines are

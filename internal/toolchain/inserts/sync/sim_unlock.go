@@ -57,7 +57,11 @@ func runtime_simSetUnlock(f func(lock unsafe.Pointer, way uintptr))
 func init() { runtime_simSetUnlock(simUnlock) }
 
 // simUnlock unlocks what a goroutine held that was killed. The ways are those of package runtime.
+// A goroutine outside of the world may have unlocked it already, which leaves the world's note behind.
 func simUnlock(lock unsafe.Pointer, way uintptr) {
+	if way <= 2 && simIsFree(lock, way) {
+		return
+	}
 	switch way {
 	case 0:
 		(*Mutex)(lock).Unlock()
@@ -80,4 +84,15 @@ func simUnlock(lock unsafe.Pointer, way uintptr) {
 	case 4:
 		(*RWMutex)(lock).readerCount.Add(-1)
 	}
+}
+
+// simIsFree reports whether nobody holds a lock in the given way.
+//
+//go:norace
+func simIsFree(lock unsafe.Pointer, way uintptr) bool {
+	if way == 0 {
+		return *(*int32)(lock)&1 == 0 // the bit mutexLocked of its state
+	}
+	readers := *(*int32)(unsafe.Pointer(&(*RWMutex)(lock).readerCount))
+	return way == 1 && readers == 0 || way == 2 && readers >= 0
 }

@@ -2,7 +2,7 @@
 
 package syscall
 
-import _ "unsafe" // for linkname
+import "unsafe"
 
 // runtime_simHosted reports whether a simulated machine answers the current goroutine's system
 // calls.
@@ -93,3 +93,9 @@ func simSetenvOf(key, value string) error {
 	simSetenv(key, value)
 	return nil
 }
+
+//go:linkname runtime_simLeaveWorld runtime.simLeaveWorld
+func runtime_simLeaveWorld() unsafe.Pointer
+
+//go:linkname runtime_simReturn runtime.simReturn
+func runtime_simReturn(world unsafe.Pointer)

@@ -30,18 +30,32 @@ const (
 	SimTests                   // only processes that run tests have their own
 )
 
-// SimOwnerOfSym is SimOwnerOf for the symbol of a variable, or of anything else.
-func SimOwnerOfSym(s *obj.LSym) SimOwner {
-	if n, ok := simNames.Load(s); ok {
-		return SimOwnerOf(n.(*Name))
+// SimNameOf returns the variable that a symbol stands for, or nil if it stands for something else.
+func SimNameOf(s *obj.LSym) *Name {
+	n, _ := simNames.Load(s)
+	name, _ := n.(*Name)
+	return name
+}
+
+// SimHome returns the package that a variable belongs to, and its name there. A go:linkname directive
+// can make a declaration stand for a variable of another package. For a symbol of C the package is "".
+func SimHome(n *Name) (pkg, name string) {
+	s := n.Sym()
+	if s.Linkname == "" {
+		return s.Pkg.Path, s.Name
 	}
-	return SimShared
+	slash := strings.LastIndexByte(s.Linkname, '/') + 1
+	last, name, ok := strings.Cut(s.Linkname[slash:], ".")
+	if !ok {
+		return "", s.Linkname
+	}
+	return s.Linkname[:slash] + strings.ReplaceAll(last, "%2e", "."), name
 }
 
 // SimOwnerOf returns who has a variable.
 func SimOwnerOf(n *Name) SimOwner {
 	switch {
-	case !SimOwn(n):
+	case n == nil || !SimOwn(n):
 		return SimShared
 	case SimOfTest(n.Pos()) || n.Sym().Pkg.Path == SimTesting:
 		return SimTests
@@ -52,13 +66,13 @@ func SimOwnerOf(n *Name) SimOwner {
 // SimOwn reports whether there are processes that have a package-level variable of their own.
 func SimOwn(n *Name) bool {
 	t, s := n.Type(), n.Sym()
-	if n.Class != PEXTERN || n.Readonly() || t == nil || s == nil || s.Linkname != "" || t.Size() == 0 ||
+	if n.Class != PEXTERN || n.Readonly() || t == nil || s == nil || t.Size() == 0 ||
 		strings.HasPrefix(s.Name, ".") && !strings.HasPrefix(s.Name, obj.StaticNamePrefix) || // the compiler's own, like dictionaries of generics
 		SimCounter(n) || SimOfToolchain(n.Pos()) {
 		return false
 	}
-	if !SimOwnPackage(s.Pkg.Path) {
-		return simOwnExports(s.Pkg.Path) && types.IsExported(s.Name) && t != types.ErrorType
+	if pkg, name := SimHome(n); !SimOwnPackage(pkg) {
+		return simOwnExports(pkg) && types.IsExported(name) && t != types.ErrorType
 	}
 	// What errors.New makes never changes, and programs compare it, also across nodes.
 	return !strings.HasPrefix(s.Name, obj.StaticNamePrefix) || t.Sym() == nil || t.Sym().Pkg.Path != "errors"
@@ -88,6 +102,21 @@ func simFile(pos src.XPos) string {
 
 // SimTable returns the symbol that lists the variables of the package that is being compiled.
 func SimTable() *obj.LSym { return base.PkgLinksym(types.LocalPkg.Path, ".simvars", obj.ABI0) }
+
+// SimSharing returns the symbol of the word that says whether the processes of a world share the
+// variables of a package of the program. It is nil for other packages.
+func SimSharing(pkg string) *obj.LSym {
+	if SimKindOf(pkg) != SimProgram {
+		return nil
+	}
+	s := base.Linkname("go:sim.sharing."+pkg, obj.ABI0)
+	SimSharings.Store(s.Name, s)
+	return s
+}
+
+// SimSharings has the results of SimSharing, by their names. Each package that uses one defines it, and
+// the linker keeps one of the definitions.
+var SimSharings sync.Map
 
 // SimTuning returns how a variable may come to a new process with the value that a test has given
 // it: 0 not at all, for the package's own code changes it; 1 if the test has changed it; 2 if it

@@ -3,35 +3,23 @@
 package ir
 
 import (
-	"os"
 	"slices"
 	"strings"
 )
 
-// A SimKind says what a package is to the processes of a world. The variables simStd, simSimulator
-// and simPrograms are generated: see packages.go of the toolchain. Keep in sync with the runtime's
-// simCode.
+// A SimKind says what a package is to the processes of a world. The lists of packages are
+// generated: see packages.go of the toolchain. Keep in sync with the runtime's simCode.
 type SimKind uint8
 
 const (
 	SimStdShared SimKind = iota // in the standard library, with caches that any process may fill
 	SimStdOwn                   // in the standard library, with state that a program changes
-	SimHarness                  // the simulator, and what the user has asked to share
+	SimHarness                  // the simulator
 	SimProgram                  // all else
 )
 
-// simOwnStd are the packages of the standard library that have registries, defaults or loggers, and
-// those whose init functions register something there.
-var simOwnStd = []string{
-	"archive/zip", "crypto/x509", "database/sql", "encoding/gob", "expvar", "flag", "image", "image/gif", "image/jpeg",
-	"image/png", "log", "log/internal", "log/slog", "math/rand", "mime", "net", "net/http", "net/http/pprof", "net/rpc",
-	"os", "runtime/pprof",
-}
-
 // SimTesting is the package that runs tests. Its variables count as those of a test file.
 const SimTesting = "testing"
-
-var simAskedFor = strings.FieldsFunc(os.Getenv("TERRELLA_SHARED"), func(r rune) bool { return r == ',' })
 
 // SimKindOf returns the kind of a package.
 func SimKindOf(path string) SimKind {
@@ -46,7 +34,7 @@ func SimKindOf(path string) SimKind {
 		return SimHarness
 	case strings.HasSuffix(path, "_test"):
 		return SimProgram
-	case simBelow(path, simAskedFor), simBelow(path, simSimulator) && !simBelow(path, simPrograms):
+	case simBelow(path, simSimulator) && !simBelow(path, simPrograms):
 		return SimHarness
 	}
 	return SimProgram
@@ -67,9 +55,8 @@ func SimOwnPackage(path string) bool {
 }
 
 // simOwnExports reports whether each process has a copy of the exported variables of a shared
-// package: a program may assign to time.Local. Those of the runtime and of package syscall are
-// about the real process, and package unicode has hundreds of tables.
+// package: a program may assign to time.Local.
 func simOwnExports(path string) bool {
-	return simStd[path] && !simBelow(path, []string{"runtime", "syscall", "unicode", "cmd", "vendor"}) &&
+	return simStd[path] && !simBelow(path, simSharedExports) &&
 		!slices.Contains(strings.Split(path, "/"), "internal")
 }

@@ -44,6 +44,9 @@ func simPrepare() {
 			ir.SimErrors[n] = true
 		}
 	}
+	if ir.SimKindOf(types.LocalPkg.Path) == ir.SimProgram {
+		ir.SimFindWatched(typecheck.Target.Funcs, simWatch)
+	}
 }
 
 // simGuard prepares an init function to run again for each process. What the toolchain adds to the

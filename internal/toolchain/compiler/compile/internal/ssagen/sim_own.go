@@ -5,6 +5,7 @@ package ssagen
 import (
 	"cmd/compile/internal/ir"
 	"cmd/compile/internal/ssa"
+	"cmd/compile/internal/typecheck"
 	"cmd/compile/internal/types"
 )
 
@@ -19,15 +20,25 @@ const (
 const simWorked = 72
 
 // simOwn returns the address that a package-level variable has in the process of the current goroutine.
-func (s *state) simOwn(addr *ssa.Value, owner ir.SimOwner) *ssa.Value {
+// The variable is nil if addr is the address of something else.
+func (s *state) simOwn(addr *ssa.Value, variable *ir.Name) *ssa.Value {
 	at := int64(simDelta)
-	switch owner {
+	switch ir.SimOwnerOf(variable) {
 	case ir.SimShared:
 		return addr
 	case ir.SimTests:
 		at = simTests
 	}
+	word := types.Types[types.TUINTPTR]
+	if watch := ir.SimWatchOf(s.curfn, variable); watch != nil {
+		s.rtcall(typecheck.LookupRuntimeFunc("simUsed"), true, nil, s.newValue1A(ssa.OpAddr, types.NewPtr(word), watch, s.sb))
+	}
 	g := s.newValue1(ssa.OpGetG, types.Types[types.TUNSAFEPTR], s.mem())
-	delta := s.load(types.Types[types.TUINTPTR], s.newValue1I(ssa.OpOffPtr, types.NewPtr(types.Types[types.TUINTPTR]), at, g))
+	delta := s.load(word, s.newValue1I(ssa.OpOffPtr, types.NewPtr(word), at, g))
+	pkg, _ := ir.SimHome(variable)
+	if sharing := ir.SimSharing(pkg); sharing != nil { // all its bits are set while the package is shared
+		shared := s.rawLoad(word, s.newValue1A(ssa.OpAddr, types.NewPtr(word), sharing, s.sb))
+		delta = s.newValue2(s.ssaOp(ir.OAND, word), word, delta, s.newValue1(s.ssaOp(ir.OBITNOT, word), word, shared))
+	}
 	return s.newValue2(ssa.OpAddPtr, addr.Type, addr, delta)
 }

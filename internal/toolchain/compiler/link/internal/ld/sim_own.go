@@ -33,7 +33,7 @@ func (ctxt *Link) simFindOwn() {
 			}
 			variables := ldr.Relocs(list)
 			for k := range variables.Count() {
-				if s := variables.At(k).Sym(); ldr.AttrReachable(s) && !strings.HasPrefix(ldr.SymName(s), "go:string.") {
+				if s := variables.At(k).Sym(); ldr.AttrReachable(s) && !strings.HasPrefix(ldr.SymName(s), "go:") {
 					simOwn[s] = false
 				}
 			}

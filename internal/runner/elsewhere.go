@@ -1,0 +1,78 @@
+package runner
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/runner/options"
+	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/runner/report"
+	"github.com/terrella-go/terrella/internal/worker"
+)
+
+// A second run in the same process can't tell whether a world depends on that process. A failure file has to
+// replay in another one, so each test repeats one of its worlds there.
+
+// repeated has the top-level tests that have done so.
+var repeated sync.Map
+
+// repeatsElsewhere reports whether the world with this number is to be repeated in a new process.
+//
+// That process runs TestMain again, which may tear down what the tests of this one still need. So a package
+// with a TestMain has to ask for it, by -sim.verify.
+func (r *Runner) repeatsElsewhere(number int) bool {
+	switch {
+	case r.config.Fresh:
+		return false // its second runs are in other processes anyway
+	case r.options.Verify:
+		return number == 0
+	}
+	return number == 1 && !hasTestMain()
+}
+
+var hasTestMain = sync.OnceValue(func() bool {
+	return kernel.HasFunction(source.TestPackage(), "TestMain") || kernel.HasFunction(source.TestPackage()+"_test", "TestMain")
+})
+
+// repeatElsewhere runs a world that has passed in a new process, and compares the two runs. If the world has
+// asked the real machine for something, a difference fails the test. Otherwise it comes from what the test
+// has made before its worlds, such as a random key. Their verdicts hold for that key, so the user is only
+// warned, unless -sim.verify is set.
+func (r *Runner) repeatElsewhere(here *pool.Outcome) {
+	r.t.Helper()
+	if here == nil || here.Served || r.late() {
+		return
+	}
+	top, _, _ := strings.Cut(r.t.Name(), "/")
+	if _, done := repeated.LoadOrStore(top, true); done && !r.options.Verify {
+		return
+	}
+	// The new process may wait for something that this one holds, such as a port.
+	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second+10*time.Duration(r.longest.Load()))
+	defer cancel()
+	there := r.test().RunAlone(ctx, pool.Task{Case: here.Case, Brief: true})
+	if there.Steps == 0 || there.Failure != nil && there.Failure.Machine ||
+		there.Schedule == here.Schedule && there.Steps == here.Steps && there.Events == here.Events {
+		return
+	}
+	seed := uint64(here.Seed)
+	recorded := pool.Task{Case: here.Case, How: pool.How{Record: true}}
+	ours := r.do(recorded).Trace(r.meta(seed, ""))
+	theirs := r.test().RunAlone(ctx, recorded).Trace(r.meta(seed, ""))
+	text := fmt.Sprintf("seed %s gives another world in a new process, so a failure of this test may not replay\n%s",
+		options.FormatSeed(seed), ours.Secrets.Mask(report.FirstEvents(ours, theirs, "this process:", "the new one: ")))
+	if !here.Asked && !r.options.Verify {
+		r.Warn(text + "Look for a value that is made outside of the world and differs each time, such as a random key, " +
+			"the time or a temporary directory, and make it in the world's function.")
+		return
+	}
+	worker.Leave(worker.Note{Package: source.TestPackage(), Test: r.t.Name(), Seed: here.Seed})
+	r.t.Fatalf("sim: %s is not deterministic: %sThe test's function uses the real machine's files, and can use values that were "+
+		"made outside of the world.\nOne of these differs from process to process. Move the code that reads it to a node, or make "+
+		"the value in the world's function.\nto see it again:\n%s -sim.verify", r.t.Name(), text, r.again(seed, ""))
+}

@@ -1,0 +1,89 @@
+//go:build linux && amd64
+
+package sim_test
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/terrella-go/terrella/internal/toolchain"
+)
+
+var elsewhereBinary = sync.OnceValues(func() (string, error) {
+	tc, err := toolchain.In(".")
+	if err != nil {
+		return "", err
+	}
+	binary := filepath.Join(binaries, "elsewhere.test")
+	if out, err := tc.Go("", "test", "-c", "-vet=off", "-o", binary, "./testdata/elsewhere").CombinedOutput(); err != nil {
+		return "", fmt.Errorf("%w\n%s", err, out)
+	}
+	return binary, nil
+})
+
+// runElsewhere runs tests of testdata/elsewhere, and returns what they print and whether they pass.
+func runElsewhere(t *testing.T, pattern string, args ...string) (string, bool) {
+	t.Helper()
+	binary, err := elsewhereBinary()
+	if err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.Command(binary, append(args, "-test.run=^"+pattern+"$")...)
+	cmd.Dir, cmd.Env = "testdata/elsewhere", append(os.Environ(), "TERRELLA_DIR=none")
+	out, err := cmd.CombinedOutput()
+	return string(out), err == nil
+}
+
+func TestRealProcessIsHiddenFromTheTestsFunction(t *testing.T) {
+	if out, ok := runElsewhere(t, "TestTellsOfItsProcess", "-sim.verify"); !ok {
+		t.Error(out)
+	}
+	if out, ok := runElsewhere(t, "TestUsesItsProcess"); !ok {
+		t.Error(out)
+	}
+}
+
+func TestWorkersGiveNodesTheVariablesThatTheTestSets(t *testing.T) {
+	if out, ok := runElsewhere(t, "TestSetsAVariableForItsNodes"); !ok {
+		t.Error(out)
+	}
+}
+
+func TestWorldIsRepeatedInANewProcess(t *testing.T) {
+	const differs = "gives another world in a new process"
+	out, ok := runElsewhere(t, "TestReadsItsRealProcess")
+	wantAll(t, out, "is not deterministic", differs, "this process: ", "the new one:  ", "my id is", "is at elsewhere_test.go:")
+	if ok {
+		t.Error("a world that reads its real process passes")
+	}
+
+	out, ok = runElsewhere(t, "TestKeyFromOutside")
+	wantAll(t, out, differs, "the key is", "made outside of the world")
+	if !ok {
+		t.Errorf("a key from outside is a reason for a warning, but the test fails:\n%s", out)
+	}
+	if out, ok = runElsewhere(t, "TestKeyFromOutside", "-sim.verify"); ok || !strings.Contains(out, differs) {
+		t.Errorf("with -sim.verify it must fail:\n%s", out)
+	}
+}
+
+func TestRealProgramThatDiffersIsNamed(t *testing.T) {
+	if _, err := exec.LookPath("cc"); err != nil {
+		t.Skip("it needs a C compiler")
+	}
+	program := filepath.Join(t.TempDir(), "counter")
+	if out, err := exec.Command("cc", "-o", program, "testdata/fickle.c").CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	t.Setenv("FICKLE_PROGRAM", program)
+	out, _ := runElsewhere(t, "TestProgramThatDiffers")
+	wantAll(t, out, "is not deterministic", "the program counter on node fickle", "counter called write", "with other data")
+	if strings.Contains(out, "steady") || strings.Contains(out, "_test.go files") {
+		t.Errorf("the report leads elsewhere:\n%s", out)
+	}
+}

@@ -1,0 +1,91 @@
+package sim
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/plan"
+)
+
+// sharing says which package-level variables the processes of a test's worlds share.
+type sharing struct {
+	asked   []string // by TERRELLA_SHARED, when the test began
+	helpers []string // packages through which the test was seen to observe its nodes
+	warned  []string // variables that a warning has named
+}
+
+func newSharing() sharing {
+	return sharing{asked: strings.FieldsFunc(os.Getenv("TERRELLA_SHARED"), func(r rune) bool { return r == ',' })}
+}
+
+// share is called before each world.
+func (p *program) share() {
+	if dormant := kernel.Share(p.sharing.asked, p.sharing.helpers); len(dormant) > 0 {
+		p.t.Fatalf("sim: TERRELLA_SHARED names %s, which the test does not import. Import it, or set the variable before go test starts",
+			dormant[0])
+	}
+}
+
+// unsharedProperty is the property of a test that looks for what only another process has.
+const unsharedProperty = "unshared variable"
+
+// judgeVariables fails a world whose test relies on sharing that an earlier release had and this one has
+// not, because it would pass without checking anything. If the world has failed anyway, its log says this
+// instead. Where no release with the same rules has shared the variable, the user is warned.
+func (p *program) judgeVariables(o *outcome) {
+	w := o.world
+	tell := func(text string, at kernel.Frame) {
+		if o.failure != nil {
+			w.lines = append(w.lines, fmt.Sprintf("%12v -: terrella: %s", o.result.Elapsed, text))
+			return
+		}
+		o.failure = &failure{
+			property: unsharedProperty, message: "terrella: " + text, step: o.result.Steps, at: o.result.Elapsed,
+			site: plan.Site{Func: at.Func, File: source.ShortFile(at.File), Line: at.Line},
+		}
+	}
+	for _, u := range o.result.Unshared {
+		node, _ := w.dir.owner(u.Group)
+		if text := readInVain(u, "only nodes, such as "+node+", have changed it"); u.Helper || o.failure != nil {
+			tell(text, u.Read)
+		} else {
+			p.warnOnce(u.Name, text)
+		}
+	}
+	if u := o.result.Unregistered; u.Name != "" {
+		node, _ := w.dir.owner(u.Group)
+		tell(fmt.Sprintf("node %s needs the type %s in the registry of encoding/gob, but the program has registered it only "+
+			"for the test's function. Each process has a registry of its own. If the node's program should call gob.Register, "+
+			"this is its bug. If not, call gob.Register in a _test.go file, whose types all nodes find", node, u.Name), kernel.Frame{})
+	}
+}
+
+// judgeReadsAfterWorlds does the same at the end of the test, for code that follows the call of Test.
+func (p *program) judgeReadsAfterWorlds() {
+	for _, u := range kernel.ReadAfterWorlds() {
+		if text := readInVain(u, "it was changed only inside of worlds"); u.Helper {
+			p.t.Errorf("sim: %s: %s", p.t.Name(), text)
+		} else {
+			p.warnOnce(u.Name, text)
+		}
+	}
+}
+
+func (p *program) warnOnce(variable, text string) {
+	if s := &p.sharing; !slices.Contains(s.warned, variable) {
+		s.warned = append(s.warned, variable)
+		p.warn(text)
+	}
+}
+
+func readInVain(u kernel.Unshared, changed string) string {
+	pkg := u.Name[:strings.LastIndexByte(u.Name, '.')]
+	return fmt.Sprintf("the test reads the variable %s at %s:%d, but %s. Each process has its own package-level variables, so the "+
+		"test does not see those changes, and checking the variable proves nothing. Move it into a _test.go file, or share "+
+		"its package with all nodes by t.Setenv(\"TERRELLA_SHARED\", %q) before the call of Test",
+		u.Name, source.ShortFile(u.Read.File), u.Read.Line, changed, pkg)
+}
