@@ -35,7 +35,11 @@ func world(operator bool, members ...string) func(*sim.World) {
 		asks := w.Rand("progress").IntN(3) == 0
 		watches := []int{1, 16}[w.Rand("watches").IntN(2)]
 		connect := func(_ context.Context, _ *sim.Node, member string) (client, error) {
-			c, err := clientv3.New(clientv3.Config{Endpoints: []string{member + ":2379"}, Logger: zap.NewNop()})
+			c, err := clientv3.New(clientv3.Config{
+				Endpoints: []string{member + ":2379"}, Logger: zap.NewNop(),
+				// Without keep-alive, a watch on a half-open connection is silent for ever.
+				DialKeepAliveTime: 10 * time.Second, DialKeepAliveTimeout: 5 * time.Second,
+			})
 			return client{c, asks, watches}, err
 		}
 		loads := []workload.Workload[client]{workload.Watch[client]{Put: put, Delete: remove, Read: read, Watch: watch}}

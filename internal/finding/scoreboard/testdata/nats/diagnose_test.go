@@ -16,7 +16,7 @@ import (
 func accept(w *sim.World) {
 	for _, property := range []string{
 		"lost write", "replicas differ", "offset reused", "duplicate record", "wrong order", "read skips a record",
-		"phantom value", "duplicate delivery", "no recovery",
+		"phantom value", "duplicate delivery", "no recovery", "never succeeded",
 	} {
 		w.Accept(property, "several bugs break it, and the test tells them apart")
 	}

@@ -73,7 +73,7 @@ func TestQueue(t *testing.T) {
 			}
 			return err
 		}
-		workload.Run(w, c.system(), workload.Queue[*client]{Put: put, Take: take, Ack: ack})
+		workload.Run(w, c.system(), workload.Queue[*client]{Put: put, Take: take, Ack: ack, Redelivery: time.Second})
 		if again.Load() > 0 {
 			w.Errorf("sequence numbers start again %s: 1 follows %d", c.power(), again.Load())
 		}

@@ -18,7 +18,7 @@ import (
 func accept(w *sim.World) {
 	for _, property := range []string{
 		"lost write", "replicas differ", "offset reused", "duplicate record", "wrong order", "read skips a record",
-		"phantom value", "no recovery",
+		"phantom value", "no recovery", "never succeeded",
 	} {
 		w.Accept(property, "several bugs break it, and diagnose tells them apart")
 	}
