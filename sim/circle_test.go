@@ -6,6 +6,7 @@ import (
 	"context"
 	"net"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -56,6 +57,22 @@ func TestMutexThatIsUnlockedMuchLaterIsNoDeadlock(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestMutexThatIsUnlockedLateInABusyWorldIsNoDeadlock(t *testing.T) {
+	passes(t, 1, func(w *sim.World) {
+		var mu sync.Mutex
+		var unlocked atomic.Bool
+		go func() {
+			mu.Lock()
+			time.AfterFunc(time.Hour, mu.Unlock)
+			mu.Lock()
+			unlocked.Store(true)
+		}()
+		for !unlocked.Load() {
+			time.Sleep(5 * time.Millisecond)
+		}
+	})
 }
 
 // askAndWait has a node wait, by a mutex, for the answer of a server that answers after a second.
@@ -109,7 +126,6 @@ func TestMutexThatNobodyUnlocksIsADeadlock(t *testing.T) {
 		w.Node("a", func(context.Context, *sim.Node) error {
 			var mu sync.Mutex
 			mu.Lock()
-			go time.Sleep(1000 * time.Hour) // it could have been the one to unlock
 			mu.Lock()
 			return nil
 		})

@@ -60,8 +60,7 @@ var compilerEdits = []edit{
 	{file: "link/internal/ld/data.go", decl: "(*Link).dodata", op: replace, anchor: "st := state.symType(s)", text: "st := state.simKind(s, state.symType(s))"},
 	{file: "link/internal/ld/data.go", decl: "(*dodataState).dodataSect", op: before, anchor: "isz, jsz := sl[i].sz, sl[j].sz", text: "if c := simOrder(symn, si, sj); c != 0 { return c < 0 }; "},
 	{file: "link/internal/ld/data.go", decl: "(*GCProg).AddSym", op: atEntry, text: "if simOwn[s] { return }"},
-	{file: "link/internal/ld/main.go", decl: "Main", op: replace, anchor: `"runtime.buildVersion="+buildVersion`,
-		text: `"runtime.buildVersion="+simMark(buildVersion)`},
+	{file: "link/internal/ld/main.go", decl: "Main", op: before, anchor: "libinit(ctxt)", text: "simMark(); "},
 	// A test can't import a package called main, so package link gives it another name for the go command.
 	{file: "compile/internal/syntax/parser.go", decl: "(*parser).fileOrNil", op: after, anchor: "f.PkgName = p.name()",
 		text: `; if f.PkgName.Value == "terrella_main" { f.PkgName.Value = "main" }`},

@@ -16,14 +16,24 @@ const (
 	// After that it is given as long as is cheap: some tenths of a second of real time, or a year of
 	// virtual time. A sleep of days ends within that, unless the rest of the world is busy.
 	simPatientSteps = 200_000
+	// A goroutine that has started another, or a timer, may well wait for that. It is given some seconds.
+	simAwaitedSteps = 5_000_000
 	simMostPatience = 365 * 24 * 3600e9
 )
 
-// tells notes that the goroutine does something that others can notice: it starts a goroutine or a
-// timer, moves data, or unlocks a lock. That may be how it asks for its other locks to be unlocked.
+// tells notes that the goroutine does something that others can notice: it moves data, or unlocks
+// a lock. That may be how it asks for its other locks to be unlocked.
 //
 //go:nosplit
-func (s *simG) tells() { s.told = s.nheld > 0 }
+func (s *simG) tells() {
+	s.told = s.nheld > 0
+	s.started = s.started && s.told
+}
+
+// starts is tells for the start of a goroutine or a timer.
+//
+//go:nosplit
+func (s *simG) starts() { s.told, s.started = s.nheld > 0, s.nheld > 0 }
 
 // hopeless reports whether the circle that was found last is a deadlock if it lasts until a time.
 func (w *simWorld) hopeless(until int64) bool {
@@ -40,7 +50,11 @@ func (w *simWorld) hopeless(until int64) bool {
 			return false
 		}
 	}
-	return age > simMostPatience || age > simLeastPatience && w.step-w.circledIn > simPatientSteps
+	steps := uint64(simPatientSteps)
+	if w.mayAwait {
+		steps = simAwaitedSteps
+	}
+	return age > simMostPatience || age > simLeastPatience && w.step-w.circledIn > steps
 }
 
 func (w *simWorld) noteCircle(gp *g) {
@@ -76,9 +90,9 @@ func simCircled() (circled, mayOpen bool) {
 	return circled, circled && w.mayOpen
 }
 
-// circle reports whether gp waits for a lock that is held, in the end, by itself. It sets mayOpen.
+// circle reports whether gp waits for a lock that is held, in the end, by itself. It sets mayOpen and mayAwait.
 func (w *simWorld) circle(gp *g) bool {
-	w.mayOpen = w.handsOver || gp.sim.told
+	w.mayOpen, w.mayAwait = w.handsOver || gp.sim.told, gp.sim.started
 	if gp.sim.blocks(gp.sim.waits) {
 		w.mayOpen = w.mayOpen || gp.sim.waits.lock&simHeldWay == simMutex // that is how one waits for a signal
 		return true
@@ -92,7 +106,7 @@ func (w *simWorld) circle(gp *g) bool {
 			if s.mark == w.marks || s.waits.lock == 0 || !s.blocks(at.sim.waits) {
 				continue
 			}
-			w.mayOpen = w.mayOpen || s.told
+			w.mayOpen, w.mayAwait = w.mayOpen || s.told, w.mayAwait || s.started
 			if gp.sim.blocks(s.waits) {
 				return true
 			}

@@ -18,7 +18,7 @@ func simSpawned(newg *g) bool {
 	}
 	if gp := getg().m.curg; gp != nil {
 		gp.simWorked = true
-		gp.sim.tells()
+		gp.sim.starts()
 	}
 	w.push(newg)
 	w.idled = false

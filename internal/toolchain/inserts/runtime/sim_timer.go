@@ -39,7 +39,7 @@ func simArm(t *timer, when int64) int64 {
 		when += simSlack
 	}
 	if t != gp.timer { // else it only sleeps
-		gp.sim.tells()
+		gp.sim.starts()
 	}
 	order := t.sim.order
 	known := t.sim.bubble == gp.bubble

@@ -89,6 +89,7 @@ type simWorld struct {
 	circledAt  int64
 	circledIn  uint64 // the step
 	mayOpen    bool   // somebody may yet unlock a lock of that circle; see hopeless
+	mayAwait   bool   // one of its goroutines has started what may do so
 	handsOver  bool   // a goroutine has unlocked what another had locked
 
 	log simLog
@@ -189,6 +190,7 @@ type simG struct {
 	nheld      int32
 	overflows  bool // the world keeps note of the latest lock
 	told       bool // another goroutine may have heard from it since it has held a lock; see hopeless
+	started    bool // it has started a goroutine or a timer since then
 	inTurn     simTurnLocks
 	waits      simHeld // lock that is waited for
 	listed     bool    // among the world's holders
