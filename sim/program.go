@@ -209,6 +209,7 @@ func (o *outcome) report() *pool.Outcome {
 			Answered:     w.answered,
 			Judged:       w.judged,
 			Clients:      w.clientsDid(),
+			Actions:      w.actionsDid(),
 			Services:     w.stack.summary,
 			Accepted:     w.accepted.kinds,
 			Halted:       o.halted,

@@ -81,6 +81,7 @@ type World struct {
 	refused       string         // see hooks.Refuse
 	trusted       []byte         // see hooks.Trust
 	recoveries    []worker.Recovery
+	actions       worker.Actions
 	obeyed        int        // processes that ended when they were told to
 	answered      int        // operations of histories that returned an answer
 	called        int        // all of their operations

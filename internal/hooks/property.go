@@ -4,3 +4,6 @@ package hooks
 // test fails, which it does not if it accepts this failure. The world is a *sim.World. Package sim sets it in an init
 // function.
 var FailProperty func(world any, property, message string) (failsTest bool)
+
+// NoteAction tells a *sim.World what came of an action of a workload's operator.
+var NoteAction func(world any, name string, err error)

@@ -60,6 +60,9 @@ func (r *Runner) TellAbsent(kinds worker.AcceptedCounts, runs string) {
 	}
 }
 
+// manyTries is how often an action has to fail before storms are no explanation for that.
+const manyTries = 100
+
 // doubt says why it means less than it seems that all worlds have passed.
 func (r *Runner) doubt(s *report.Sum) {
 	r.t.Helper()
@@ -73,6 +76,10 @@ func (r *Runner) doubt(s *report.Sum) {
 	r.TellAbsent(s.Accepted, source.Count(s.Worlds(), "world"))
 	if s.Halted == s.Worlds() {
 		r.Warn("each world ended at an accepted failure, so nothing after it was checked")
+	}
+	for _, a := range s.Actions.NeverSucceeded(manyTries) {
+		r.t.Errorf("sim: %s: never succeeded: the operator's action %q failed all %d times in %s, so nothing was checked "+
+			"against it; the most common error is: %s", r.t.Name(), a.Name, a.Times, source.Count(s.Worlds(), "world"), a.Error)
 	}
 	if s.Judged >= manyVerdicts && s.Work.Answered == 0 {
 		r.t.Errorf("sim: %s: %d histories were judged, and none has an operation that got an answer: "+

@@ -204,6 +204,8 @@ type Outcome struct {
 	Judged int `json:"judged,omitempty"`
 	// Clients says what else clients have got done.
 	Clients Clients `json:"clients,omitzero"`
+	// Actions say what came of the actions of a workload's operator.
+	Actions Actions `json:"actions,omitempty"`
 	// Services are the parts of the world's stack, if its test's function has returned.
 	Services []Service `json:"services,omitempty"`
 	// Accepted are the kinds of failures that the world accepts. Halted says that one has ended it.

@@ -7,12 +7,14 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/checker"
+	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/sim"
 )
 
 // An Operator has named actions that must not disturb the other workloads, such as to compact, to defragment or
 // to add a member. One client for each server takes them, at a mean pause that is drawn from 300 ms to 10 s.
-// Each action is left out of a quarter of the worlds. Their errors are recorded, and fail nothing.
+// Each action is left out of a quarter of the worlds. Their errors fail no world. But the test fails if an action
+// was tried a hundred times in all its worlds, and never succeeded.
 type Operator[C any] map[string]func(ctx context.Context, c C) error
 
 func (l Operator[C]) begin(r *run[C]) ending {
@@ -36,7 +38,9 @@ func (l Operator[C]) begin(r *run[C]) ending {
 		return func() {
 			name := sim.Draw(r.w, anyAction, "action")
 			do(c, &h, call{kind: name, server: c.server}, func(ctx context.Context, conn C) (string, error) {
-				return "ok", l[name](ctx, conn)
+				err := l[name](ctx, conn)
+				hooks.NoteAction(r.w, name, err)
+				return "ok", err
 			})
 		}
 	})

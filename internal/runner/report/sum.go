@@ -26,6 +26,7 @@ type Sum struct {
 	Halted           int // worlds that an accepted failure has ended
 	Judged           int // verdicts on histories
 	Work             worker.Work
+	Actions          worker.Actions
 	Accepted         worker.AcceptedCounts
 	faults           map[string]int // by kind
 	sites            sites
@@ -61,6 +62,9 @@ func (s *Sum) Add(o *pool.Outcome) {
 	s.Judged += o.Judged
 	s.Work.Add(&o.Outcome)
 	s.Accepted.Add(&o.Outcome)
+	for _, a := range o.Actions {
+		s.Actions.Add(a)
+	}
 	if o.Strategy != "" {
 		if s.strategies == nil {
 			s.strategies = make(map[string]int)
