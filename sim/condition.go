@@ -36,6 +36,7 @@ type history struct {
 
 	early       []course // of the last processes, which have all ended early; the latest is last
 	undisturbed int      // how many of the latest of these had no fault to blame
+	instant     int      // how many of the last processes have exited with code 0 within a second
 }
 
 // Two early ends in a row make a container suspect. Three are kept, so that one long life among them doesn't raise
@@ -94,6 +95,9 @@ func (n *Node) noteEnd(err error, success bool) {
 		}
 		if c.step < len(c.Steps)-1 && (success || n.step.MayFail) || n.step.Until {
 			return // its start script goes on
+		}
+		if h.instant++; !success || now.lived >= time.Second {
+			h.instant = 0
 		}
 		early := (!success || serves) && now.lived < loopLasts
 		if !early || len(h.early) >= suspectAfter && h.surpassedBy(now) {

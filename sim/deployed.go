@@ -108,7 +108,9 @@ func (w *World) describeServices() (all []worker.Service) {
 		}
 		if n.container != nil {
 			is, ever := n.containerCondition(), n.ports().Ever
-			s.Stuck = is.Loops != nil || is.Waits
+			h, _ := n.suspect()
+			// A worker that prints its usage and exits is no failure, since one that runs like cron does the same.
+			s.Stuck = is.Loops != nil || is.Waits || h.instant >= earlyEndsKept
 			s.Closed = slices.DeleteFunc(slices.Clone(n.container.Listen.Ports), func(port int) bool {
 				return slices.ContainsFunc(ever, func(p hooks.Port) bool { return p.Number == port && !p.Loopback })
 			})

@@ -73,6 +73,10 @@ var fatalMistakes = map[string]struct {
 		size := 1 << 44
 		loaded = make([]byte, size)[size/2]
 	}},
+	"huge map": {"out of memory", func(*sim.World) {
+		size := 1 << 29
+		make(map[int]int, size)[1] = 1
+	}},
 	"misuse of the runtime": {"first argument is int, not pointer", func(*sim.World) { runtime.SetFinalizer(1, func(int) {}) }},
 	"second finalizer": {"finalizer already set", func(*sim.World) {
 		object := new([64]byte)

@@ -127,6 +127,7 @@ func (w *World) Client(run func(context.Context, *Node)) *Node {
 	w.mu.Unlock()
 	n := w.addNode(&Node{name: name, client: true, done: ctx})
 	n.boot = func(own context.Context, n *Node) error {
+		w.clientBegan.Store(true)
 		own, cancel := context.WithCancel(own)
 		context.AfterFunc(ctx, cancel)
 		run(own, n)

@@ -12,6 +12,7 @@ import (
 // clientsDid returns what the clients of a world have got done. The world is over.
 func (w *World) clientsDid() worker.Clients {
 	c := worker.Clients{Failed: w.declined, Unknown: max(w.called-w.answered-w.declined, 0)}
+	c.NoneBegan = w.clients > 0 && !w.clientBegan.Load()
 	for _, n := range w.dir.all() {
 		if n.client && n.host != nil {
 			heard := hooks.HeardBy(n.host)

@@ -65,6 +65,9 @@ func TestPassingTestSaysWhatClientsGotDone(t *testing.T) {
 		{"errors", "no operation succeeded in 3 worlds", true, func(w *sim.World) { recorded(w, false) }},
 		{"greeted", "clients got data on 3 of 6 connections", false, func(w *sim.World) { dialTwice(w, false) }},
 		{"mute", "clients asked for 6 connections in 3 worlds", true, func(w *sim.World) { dialTwice(w, true) }},
+		{"hasty", "worlds ended before any client had begun", true, func(w *sim.World) {
+			w.Client(func(context.Context, *sim.Node) {})
+		}},
 	}
 	for _, c := range cases {
 		switch os.Getenv("TERRELLA_ROLE") {

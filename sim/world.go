@@ -52,6 +52,8 @@ type World struct {
 	unwanted *atomic.Bool // set from outside when the world is to end; nil: never
 	over     atomic.Bool  // it has ended, and what it came to is known
 
+	clientBegan atomic.Bool // the function of some client was called
+
 	exact        bool          // Config.ExactTime
 	panicIsCrash bool          // Config.PanicIsCrash
 	watchdog     time.Duration // Config.Watchdog; 0 for none

@@ -61,7 +61,7 @@ func (fd *feed) begin(number int) error {
 		return errors.New("a storm has no kind of fault left; take out Without or Kinds, or set Damage")
 	}
 	if len(g.names) == 0 {
-		return errors.New("a storm has no nodes to strike; call Inject after Node")
+		return errors.New("a storm has no nodes to strike; call Inject after Node, while a node still runs")
 	}
 	if !in.Given {
 		g.drawModels()

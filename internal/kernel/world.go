@@ -108,7 +108,7 @@ type Result struct {
 	Left     int           // goroutines that were there at the end, the world's function aside
 	Stacks   []Stack       // of those, with Config.Dump
 	Served   bool          // it has waited for somebody outside, or asked a timer from there: it may not run like this again
-	Asked    bool          // its function has asked the real machine for something
+	Asked    bool          // its function has asked about the real process, or for real time or randomness
 	Circled  bool          // goroutines had waited for each other's locks for a minute when it ended
 	Variables
 }

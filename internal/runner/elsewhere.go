@@ -9,6 +9,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/report"
@@ -40,7 +41,7 @@ var hasTestMain = sync.OnceValue(func() bool {
 })
 
 // repeatElsewhere runs a world that has passed in a new process, and compares the two runs. If the world has
-// asked the real machine for something, a difference fails the test. Otherwise it comes from what the test
+// asked about the real process, a difference fails the test. Otherwise it comes from what the test
 // has made before its worlds, such as a random key. Their verdicts hold for that key, so the user is only
 // warned, unless -sim.verify is set.
 func (r *Runner) repeatElsewhere(here *pool.Outcome) {
@@ -61,18 +62,27 @@ func (r *Runner) repeatElsewhere(here *pool.Outcome) {
 		return
 	}
 	seed := uint64(here.Seed)
-	recorded := pool.Task{Case: here.Case, How: pool.How{Record: true}}
-	ours := r.do(recorded).Trace(r.meta(seed, ""))
-	theirs := r.test().RunAlone(ctx, recorded).Trace(r.meta(seed, ""))
 	text := fmt.Sprintf("seed %s gives another world in a new process, so a failure of this test may not replay\n%s",
-		options.FormatSeed(seed), ours.Secrets.Mask(report.FirstEvents(ours, theirs, "this process:", "the new one: ")))
+		options.FormatSeed(seed), r.differenceElsewhere(ctx, here.Case))
 	if !here.Asked && !r.options.Verify {
 		r.Warn(text + "Look for a value that is made outside of the world and differs each time, such as a random key, " +
 			"the time or a temporary directory, and make it in the world's function.")
 		return
 	}
 	worker.Leave(worker.Note{Package: source.TestPackage(), Test: r.t.Name(), Seed: here.Seed})
-	r.t.Fatalf("sim: %s is not deterministic: %sThe test's function uses the real machine's files, and can use values that were "+
-		"made outside of the world.\nOne of these differs from process to process. Move the code that reads it to a node, or make "+
-		"the value in the world's function.\nto see it again:\n%s -sim.verify", r.t.Name(), text, r.again(seed, ""))
+	r.t.Fatalf("sim: %s is not deterministic: %sThe test's function can read the real /proc, clock and random devices, and use values "+
+		"that were made outside of the world.\nOne of these differs from process to process. Move the code that reads it to a node, "+
+		"or make the value in the world's function.\nto see it again:\n%s -sim.verify", r.t.Name(), text, r.again(seed, ""))
+}
+
+// differenceElsewhere shows the first event in which a world differs between this process and a new one. It tries
+// several, since one may be like this one by chance.
+func (r *Runner) differenceElsewhere(ctx context.Context, c plan.Case) (text string) {
+	recorded := pool.Task{Case: c, How: pool.How{Record: true}}
+	ours := r.do(recorded).Trace(r.meta(c.Seed, ""))
+	for try := 0; try < 4 && text == ""; try++ {
+		theirs := r.test().RunAlone(ctx, recorded).Trace(r.meta(c.Seed, ""))
+		text = report.FirstEvents(ours, theirs, "this process:", "the new one: ")
+	}
+	return ours.Secrets.Mask(text)
 }

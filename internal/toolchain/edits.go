@@ -237,6 +237,8 @@ var edits = slices.Concat([]edit{
 	// A node has no threads to tell apart. A real one would be lost each time that its goroutine is killed.
 	{file: "runtime/proc.go", decl: "LockOSThread", op: atEntry, text: "if getg().sim.hosted { return }"},
 	{file: "runtime/malloc.go", decl: "mallocgcLarge", op: atEntry, text: "simAllocates(size)"},
+	{file: "runtime/map.go", decl: "makemap", from: 26, op: atEntry, text: "if hint > 1<<16 { simMakesMap(hint, t.GroupSize) }"},
+	{file: "runtime/map_swiss.go", decl: "makemap", to: 25, op: atEntry, text: "if hint > 1<<16 { simMakesMap(hint, t.GroupSize) }"},
 	{file: "runtime/stack.go", decl: "newstack", op: replace, anchor: "newsize > maxstacksize || newsize > maxstackceiling",
 		text: "!simGrows(gp, newsize) && (newsize > maxstacksize || newsize > maxstackceiling)"},
 

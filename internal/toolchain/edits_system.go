@@ -16,13 +16,14 @@ func systemEdits() []edit {
 		{file: linux, decl: "Syscall6", op: atEntry, text: "if simAnswers(trap, a1) { r, s, e := runtime_simSystemCall(trap, a1, a2, a3, a4, a5, a6); return r, s, Errno(e) }; " +
 			"if simSeen(trap, a1) { a := [6]uintptr{a1, a2, a3, a4, a5, a6}; runtime_simRealCall(&a); a1, a2, a3, a4, a5, a6 = a[0], a[1], a[2], a[3], a[4], a[5] }"},
 		{file: linux, decl: "RawSyscall6", op: atEntry, text: "if simAnswers(trap, a1) { r, s, e := runtime_simSystemCall(trap, a1, a2, a3, a4, a5, a6); return r, s, Errno(e) }; " +
-			"if id := simTestID(trap); id != 0 && runtime_simOfTest() { return id, 0, 0 }; if simTakesID(trap, a1) { a1 = simRealID(a1) }; runtime_simAsks()"},
+			"if id := simTestID(trap); id != 0 && runtime_simOfTest() { return id, 0, 0 }; if simTakesID(trap, a1) { a1 = simRealID(a1) }; " +
+			"if simVaries(trap) { runtime_simAsksOfProcess() }; runtime_simAsks()"},
 		{file: "runtime/runtime.go", decl: "os_runtime_args", op: atEntry, text: "if args := simArgs(); args != nil { return args }"},
 		{file: "runtime/runtime.go", decl: "syscall_Exit", op: atEntry, text: "if getg().sim.hosted { simEndProcess(code) }"},
 		{file: "os/proc.go", decl: "Exit", op: atEntry, text: `if runtime_simHosted() { syscall.Exit(code) }; if runtime_simInWorld() { panic("unexpected call to os.Exit in a world, outside of its nodes") }`},
 
-		{file: "syscall/syscall_linux_amd64.go", decl: "Gettimeofday", op: atEntry, text: "if runtime_simHosted() { return simGettimeofday(tv) }; runtime_simAsks()"},
-		{file: "syscall/syscall_linux_amd64.go", decl: "Time", op: atEntry, text: "if runtime_simHosted() { return simTime(t) }; runtime_simAsks()"},
+		{file: "syscall/syscall_linux_amd64.go", decl: "Gettimeofday", op: atEntry, text: "if runtime_simHosted() { return simGettimeofday(tv) }; runtime_simAsksOfProcess(); runtime_simAsks()"},
+		{file: "syscall/syscall_linux_amd64.go", decl: "Time", op: atEntry, text: "if runtime_simHosted() { return simTime(t) }; runtime_simAsksOfProcess(); runtime_simAsks()"},
 		{file: "internal/testlog/log.go", decl: "Logger", op: atEntry, text: "if runtime_simHosted() { return nil }"},
 
 		{file: "syscall/env_unix.go", decl: "Getenv", op: atEntry, text: "if runtime_simHosted() { return simGetenv(key) }"},

@@ -10,6 +10,8 @@ type Clients struct {
 	Heard   int `json:"heard,omitempty"`
 	// Datagrams counts those that client nodes have received.
 	Datagrams int `json:"datagrams,omitempty"`
+	// NoneBegan says that the world had clients, and ended before any had begun to run.
+	NoneBegan bool `json:"noneBegan,omitempty"`
 }
 
 // Work is what clients have got done in the worlds of one test.
@@ -18,6 +20,8 @@ type Work struct {
 	Answered int
 	// Idle counts the worlds that have operations, and none that succeeded.
 	Idle int
+	// Unbegun counts the worlds with NoneBegan.
+	Unbegun int
 }
 
 // Add counts a world.
@@ -29,6 +33,9 @@ func (w *Work) Add(o *Outcome) {
 	w.Dialled += c.Dialled
 	w.Heard += c.Heard
 	w.Datagrams += c.Datagrams
+	if c.NoneBegan {
+		w.Unbegun++
+	}
 	if o.Answered == 0 && c.Failed+c.Unknown > 0 {
 		w.Idle++
 	}

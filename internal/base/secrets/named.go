@@ -45,6 +45,12 @@ var otherForms = sync.OnceValue(func() *regexp.Regexp {
 	}, "|") + `)`)
 })
 
+// typeOfString matches what assertion libraries print before a string, such as `(string) (len=3) `, `<string>` and
+// `string(`. Its group is the opening quote.
+var typeOfString = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^(?:(?:\([\w.*=]+\)[ (]*)+|<[\w.*]+>:? ?|[\w.]+\()(\\*")`)
+})
+
 // value returns where in p.after the value is. The span is empty if the name stands alone, or in a sentence.
 func (p pair) value() Span {
 	rest := p.after
@@ -152,6 +158,10 @@ func (p pair) quoted(at int) (v Span, ok bool) {
 func (p pair) assigned(at int, enclosed bool) Span {
 	colon, sign := p.after[at-1] == ':', at
 	at += run(p.after[at:], func(c byte) bool { return c == ' ' || c == '\t' })
+	if typed := typeOfString().FindStringSubmatchIndex(p.after[at:min(len(p.after), at+128)]); typed != nil {
+		v, _ := p.quoted(at + typed[2])
+		return v
+	}
 	spaced, rest := at > sign, p.after[at:]
 	list := len(rest) - len(strings.TrimPrefix(strings.TrimPrefix(rest, "[]string{"), "["))
 	if v, ok := p.quoted(at + list); ok {

@@ -30,6 +30,9 @@ var forms = []string{
 	"{User:ann Password:§ Port:5432}", "&{DB:{User:ann APIKey:§} Debug:true}", "map[secret:§ user:ann]",
 	`main.Config{User:"ann", Password:"§"}`, "map[Accept:[*/*] Authorization:[§] X-Api-Key:[§]]",
 	`http.Header{"Cookie":[]string{"§"}}`, `user:"ann" access_token:"§"`,
+	// The output of assertion libraries
+	`(string) (len=8) "password": (string) (len=15) "§",`, `+ Password: (string) (len=15) "§",`,
+	`Password: (*string)((len=15) "§"),`, `- "apiKey": string("§"),`, `{"secret": <string>"§"}`,
 	// HTTP
 	"user=ann&password=§&n=1", "GET /a?apiKey=§&page=2 HTTP/1.1", "/a?X-Amz-Signature=§", "user%5Bpassword%5D=§&n=1",
 	"/login?next=%2Fa%3Faccess_token%3D§%26n%3D1", "GET / HTTP/1.1\r\nCookie: §\r\nHost: a\r\n",

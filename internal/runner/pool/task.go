@@ -55,8 +55,8 @@ type Outcome struct {
 	Stack func(kernel.Stack) string
 	// Served says that somebody outside has served the world; see kernel.Result.
 	Served bool
-	// Asked says that the test's function has asked the real machine for something. Shared has the helper
-	// packages whose variables the world has shared with earlier ones. Neither comes from a worker.
+	// Asked is that of kernel.Result. Shared has the helper packages
+	// whose variables the world has shared with earlier ones. Neither comes from a worker.
 	Asked  bool
 	Shared []string
 	// Calls has the first system calls of real programs, if the world was run with How.Steps.

@@ -31,6 +31,9 @@ func (s *Sum) clients(test string) string {
 func (s *Sum) Fruitless() string {
 	w, worlds := &s.Work, source.Count(s.worlds, "world")
 	switch {
+	case 2*w.Unbegun > s.worlds:
+		return fmt.Sprintf("%d of %s ended before any client had begun, so the test may check nothing; "+
+			"call w.Run to give them time", w.Unbegun, worlds)
 	case !w.Fruitless():
 		return s.services.idle()
 	case w.Operations() > 0:

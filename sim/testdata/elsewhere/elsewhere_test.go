@@ -74,7 +74,10 @@ func TestReadsItsRealProcess(t *testing.T) {
 
 func TestKeyFromOutside(t *testing.T) {
 	key := rand.Text()
-	sim.Config{Runs: 2}.Test(t, func(w *sim.World) { w.Log("the key is", key) })
+	sim.Config{Runs: 2}.Test(t, func(w *sim.World) {
+		os.ReadFile("elsewhere_test.go") // a fixture, which is the same in each process
+		w.Log("the key is", key)
+	})
 }
 
 func TestProgramThatDiffers(t *testing.T) {

@@ -128,6 +128,9 @@ func TestOtherStacksThatDoNothing(t *testing.T) {
 	t.Run("no replicas", func(t *testing.T) {
 		failsWith(t, oneWorld, func(w *sim.World) { upWith(w, "none") }, "these have no replicas: none")
 	})
+	t.Run("exits at once, again and again", func(t *testing.T) {
+		says(t, oneWorld, func(w *sim.World) { upWith(w, "usage"); w.Run(time.Minute) }, "not up at the end of any world")
+	})
 	t.Run("only a job", func(t *testing.T) {
 		says(t, oneWorld, func(w *sim.World) { upWith(w, "job") }, "every service has exited with code 0")
 	})

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/ci/conform/variables/backtest"
+	"github.com/terrella-go/terrella/internal/ci/conform/variables/fakes"
 	"github.com/terrella-go/terrella/internal/ci/conform/variables/testhelpers"
 	"github.com/terrella-go/terrella/internal/ci/conform/variables/testinghooks"
 	"github.com/terrella-go/terrella/internal/ci/conform/variables/testutil"
@@ -155,6 +156,16 @@ func TestReadOfAVariableOfTheProgramIsWarnedOf(t *testing.T) {
 			if Requests() > limit || Starts > limit || Send(nil) != nil {
 				w.Error("too many")
 			}
+		})
+	})
+}
+
+func TestCheckInAPackageOfAnotherNameIsWarnedOf(t *testing.T) {
+	told(t, false, []string{"fakes.lost at", "fakes.doubled at"}, func(t *testing.T) {
+		few.Test(t, func(w *sim.World) {
+			do(w, "a", fakes.Misbehave)
+			fakes.NoneLost(w.T())
+			fakes.NoneDoubled(w.T())
 		})
 	})
 }

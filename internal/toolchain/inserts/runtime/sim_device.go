@@ -64,11 +64,7 @@ func simSharesMachine(gp *g) bool {
 
 // simPointOfMachine is the scheduling point of a call that reaches the real machine.
 func simPointOfMachine() {
-	gp := getg()
-	if simOfTest() && !gp.bubble.sim.asked && gp.sim.hold == 0 && gp == gp.m.curg {
-		gp.bubble.sim.asked = simCaller(simThroughStd) == simProgram
-	}
-	if simSharesMachine(gp) {
+	if gp := getg(); simSharesMachine(gp) {
 		simPointOfCall()
 		gp.bubble.sim.touch(gp, simChange, simRealMachine)
 	}
@@ -100,8 +96,6 @@ func syscall_simAsks() {
 	gp := getg()
 	if w := simWorldOf(gp); w != nil && gp.sim.group != 0 && gp.sim.group == w.inits {
 		gp.sim.measures = true
-	} else if simOfTest() && gp.syscallsp == 0 && gp.sim.hold == 0 { // simPointOfMachine has seen the other calls
-		w.asked = true
 	}
 }
 

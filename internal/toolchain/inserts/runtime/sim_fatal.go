@@ -2,7 +2,10 @@
 
 package runtime
 
-import "internal/runtime/atomic"
+import (
+	"internal/runtime/atomic"
+	"internal/runtime/math"
+)
 
 // What ends a real process must end no more than a simulated one: a panic, a fatal error, a fault of the
 // processor, a stack or an allocation that is too large. The test binary has a report to write, and other
@@ -79,6 +82,14 @@ func simAllocates(size uintptr) {
 		var digits [20]byte
 		simFatal("out of memory: one allocation of " + string(itoa(digits[:], uint64(size>>20))) +
 			" MB is more than a world may use (Config.MaxMemory)")
+	}
+}
+
+// simMakesMap is simAllocates for a map, whose room is allocated in many small parts. Go ignores a hint
+// that no machine could follow.
+func simMakesMap(hint int, groupSize uintptr) {
+	if size, overflow := math.MulUintptr(uintptr(hint/8), groupSize); hint > 0 && !overflow && size < maxAlloc/4 {
+		simAllocates(size)
 	}
 }
 

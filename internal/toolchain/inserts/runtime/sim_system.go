@@ -284,6 +284,17 @@ func simOfTest() bool {
 //go:linkname simHidesProcess
 func simHidesProcess() bool { return simOfTest() && simCaller(simThroughStd) == simProgram }
 
+// simAsksOfProcess is called when a goroutine asks the real machine for something that differs from process
+// to process.
+//
+//go:linkname simAsksOfProcess
+//go:nosplit
+func simAsksOfProcess() {
+	if gp := getg(); simOfTest() && gp.sim.group == 0 && gp.sim.hold == 0 {
+		gp.bubble.sim.asked = true
+	}
+}
+
 // simLeaveWorld has the runtime treat the current goroutine as one outside of worlds, until simReturn.
 // It keeps its turn meanwhile, and its world takes no note of its locks.
 //

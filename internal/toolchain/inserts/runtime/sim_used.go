@@ -125,7 +125,7 @@ func (w *simWorld) usedByTest(v *simWatched) {
 }
 
 // simTestFrame returns the place in a test file that has led to the use of a variable, or 0 if that
-// use is the program's own business. A getter may lie between, or any function of a helper.
+// use is the program's own business. A getter or a check may lie between, or any functions of a helper.
 func simTestFrame(v *simWatched) (pc uintptr) {
 	gp, sp, at := getg(), sys.GetCallerSP(), sys.GetCallerPC()
 	systemstack(func() {

@@ -44,7 +44,7 @@ type simWorld struct {
 	helper       string         // package that has to be shared; see meet
 	gobTypes     unsafe.Pointer // see gob_simRegistrar
 	unregistered simUnshared    // see gob_simLacks
-	asked        bool           // the test's function has asked the real machine for something
+	asked        bool           // see simAsksOfProcess
 	maxObject    uintptr        // see simAllocates; 0 means no limit
 	growths      uint64         // see simGrows; any thread
 

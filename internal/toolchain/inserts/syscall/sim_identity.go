@@ -23,6 +23,18 @@ func runtime_simOfTest() bool
 //go:linkname runtime_simHidesProcess runtime.simHidesProcess
 func runtime_simHidesProcess() bool
 
+//go:linkname runtime_simAsksOfProcess runtime.simAsksOfProcess
+//go:nosplit
+func runtime_simAsksOfProcess()
+
+// simVaries reports whether the answer to a system call differs from one real process to the next.
+//
+//go:nosplit
+func simVaries(trap uintptr) bool {
+	return trap == SYS_GETRUSAGE || trap == SYS_TIMES || trap == SYS_SYSINFO || trap == SYS_CLOCK_GETTIME ||
+		trap == SYS_GETTIMEOFDAY || trap == SYS_GETPGID || trap == SYS_GETSID
+}
+
 // simTestID returns the id that a system call returns to the test's function, or 0 if it returns none.
 //
 //go:nosplit
@@ -59,6 +71,10 @@ func simRealID(id uintptr) uintptr {
 
 // simRealPath returns the path of the real machine that the test's function means.
 func simRealPath(path string) string {
+	varies := stringslite.HasPrefix(path, "/proc/") || stringslite.HasPrefix(path, "/dev/") && stringslite.HasSuffix(path, "random")
+	if varies && runtime_simHidesProcess() {
+		runtime_simAsksOfProcess()
+	}
 	if rest, ok := stringslite.CutPrefix(path, simTestProc); ok && !runtime_simHosted() && (rest == "" || rest[0] == '/') {
 		return "/proc/self" + rest
 	}

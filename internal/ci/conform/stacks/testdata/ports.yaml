@@ -13,6 +13,7 @@ services:
   waits: { <<: *probe, profiles: [waits], command: sh -c "until nc -z ledger 1; do sleep 1; done; probe" }
   none: { <<: *probe, profiles: [none], scale: 0 }
   job: { <<: *probe, profiles: [job], command: probe -job }
+  usage: { <<: *probe, profiles: [usage], command: probe -job, restart: always }
 
   # These come up, and don't stay so.
   once: { <<: *probe, profiles: [once], command: probe -hangs=2, ports: [80] }

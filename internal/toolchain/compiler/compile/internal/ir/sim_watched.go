@@ -7,12 +7,14 @@ import (
 	"slices"
 	"strings"
 
+	"cmd/compile/internal/types"
 	"cmd/internal/obj"
 )
 
 // A test that looks at a variable which only nodes have changed sees nothing, since each process has
 // its own. So the program tells the runtime when it uses a variable in a place where a test could be
-// looking: in a test file, in a getter, or anywhere if the package may be a helper of tests.
+// looking: in a test file, in a getter, in a function that takes a testing.T or the like, or anywhere if
+// the package may be a helper of tests.
 
 // Whether a package is a helper of tests. Keep in sync with the runtime's simPackage.
 const (
@@ -70,7 +72,8 @@ func SimFindWatched(funcs []*Func, record func(*Name) *obj.LSym) {
 				switch n := n.(type) {
 				case *InlinedCallExpr:
 					visit(n.Init(), looks)
-					visit(n.Body, looks && len(n.ReturnVars) > 0 && simOnlyLooks(n.Body))
+					checks := slices.ContainsFunc(n.Init(), func(arg Node) bool { return Any(arg, simIsT) })
+					visit(n.Body, looks && (checks || len(n.ReturnVars) > 0 && simOnlyLooks(n.Body)))
 					return false
 				case *Name:
 					if simWorthWatching(n, looks) {
@@ -83,7 +86,8 @@ func SimFindWatched(funcs []*Func, record func(*Name) *obj.LSym) {
 				each(n)
 			}
 		}
-		visit(fn.Body, test || fn.Type().NumResults() > 0 && simOnlyLooks(fn.Body))
+		checks := slices.ContainsFunc(fn.Type().Params(), func(f *types.Field) bool { return simReports(f.Type) })
+		visit(fn.Body, test || checks || fn.Type().NumResults() > 0 && simOnlyLooks(fn.Body))
 	}
 }
 
@@ -101,6 +105,20 @@ func simWorthWatching(n *Name, looks bool) bool {
 	file := simFile(n.Pos())
 	return SimHelperName(pkg) != SimNoHelper || looks && !strings.Contains(file, "@v") && !strings.Contains(file, "/vendor/")
 }
+
+// simReports reports whether a type is one by which a check fails a test, such as *testing.T.
+func simReports(t *types.Type) bool {
+	if t.IsPtr() && t.Elem().Sym() != nil {
+		s := t.Elem().Sym()
+		return s.Pkg.Path == SimTesting || s.Name == "World" && SimKindOf(s.Pkg.Path) == SimHarness
+	}
+	return t.IsInterface() && slices.ContainsFunc(t.AllMethods(), func(m *types.Field) bool {
+		return m.Sym.Name == "Helper" || m.Sym.Name == "FailNow"
+	})
+}
+
+// simIsT reports whether a node declares a variable of such a type.
+func simIsT(n Node) bool { return n.Op() == ODCL && simReports(n.(*Decl).X.Type()) }
 
 // simActing are the packages of the standard library by which a function does more than look.
 var simActing = []string{"database", "io", "log", "net", "os", "syscall"}
