@@ -37,7 +37,13 @@ func mapTwoPages(w *sim.World, protection int) (*os.File, []byte) {
 
 var loaded byte
 
-func recurse(depth int) int { return recurse(depth+1) + 1 }
+// recurse ends only for a depth below 0.
+func recurse(depth int) int {
+	if depth < 0 {
+		return 0
+	}
+	return recurse(depth+1) + 1
+}
 
 // Each of these would end a real process, and none may end the test binary.
 var fatalMistakes = map[string]struct {
@@ -86,7 +92,7 @@ var fatalMistakes = map[string]struct {
 	}},
 	"endless recursion": {"stack overflow: ", func(*sim.World) {
 		debug.SetMaxStack(1 << 20)
-		recurse(0)
+		loaded = byte(recurse(0))
 	}},
 }
 

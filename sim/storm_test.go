@@ -401,6 +401,7 @@ func TestHealSomeWithoutNodes(t *testing.T) {
 		if core := w.HealSome(); len(core) != 0 {
 			w.Errorf("with a client alone %d nodes are healed; want none", len(core))
 		}
+		w.Run(time.Second)
 	})
 }
 
