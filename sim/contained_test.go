@@ -173,14 +173,15 @@ func TestNoProcessOutlivesAKilledTest(t *testing.T) {
 		t.Fatalf("the test says %q, and has the processes %v", line, all)
 	}
 	for _, pid := range all { // if one stays, this test times out
-		for {
-			stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-			if err != nil || strings.Contains(string(stat), ") Z ") {
-				break
-			}
+		for !hasEnded(pid) {
 			time.Sleep(10 * time.Millisecond)
 		}
 	}
+}
+
+func hasEnded(pid int) bool {
+	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
+	return err != nil || strings.Contains(string(stat), ") Z ")
 }
 
 func TestProcessThatIsKilledFromOutsideIsReported(t *testing.T) {
@@ -189,7 +190,10 @@ func TestProcessThatIsKilledFromOutsideIsReported(t *testing.T) {
 			o, text := failureOf(t, sim.Config{}, func(w *sim.World) {
 				w.Exec("a", "sleep", "10")
 				time.Sleep(time.Second)
-				syscall.Kill(descendants(realPid)[victim], syscall.SIGKILL)
+				all := descendants(realPid)
+				syscall.Kill(all[victim], syscall.SIGKILL)
+				for !hasEnded(all[victim]) { // a signal takes real time, in which the program could finish its work
+				}
 				time.Sleep(time.Minute)
 			})
 			wantAll(t, text, "lost process: node a: something outside of the world has killed the real process of sleep")
