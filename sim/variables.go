@@ -25,17 +25,17 @@ func newSharing() sharing {
 // share is called before each world.
 func (p *program) share() {
 	if dormant := kernel.Share(p.sharing.asked, p.sharing.helpers); len(dormant) > 0 {
-		p.t.Fatalf("sim: TERRELLA_SHARED names %s, which the test does not import. Import it, or set the variable before go test starts",
-			dormant[0])
+		p.t.Fatalf("sim: TERRELLA_SHARED names %s, which the test does not import. "+
+			"Import it, or set the variable before go test starts", dormant[0])
 	}
 }
 
 // unsharedProperty is the property of a test that looks for what only another process has.
 const unsharedProperty = "unshared variable"
 
-// judgeVariables fails a world whose test relies on sharing that an earlier release had and this one has
-// not, because it would pass without checking anything. If the world has failed anyway, its log says this
-// instead. Where no release with the same rules has shared the variable, the user is warned.
+// judgeVariables fails a world whose test counts on a helper or a gob type that is not shared, because it
+// would pass without checking anything. If the world has failed anyway, its log says this instead. For a
+// variable of any other package the user is only warned, since the test may want its own copy.
 func (p *program) judgeVariables(o *outcome) {
 	w := o.world
 	tell := func(text string, at kernel.Frame) {
@@ -58,9 +58,10 @@ func (p *program) judgeVariables(o *outcome) {
 	}
 	if u := o.result.Unregistered; u.Name != "" {
 		node, _ := w.dir.owner(u.Group)
-		tell(fmt.Sprintf("node %s needs the type %s in the registry of encoding/gob, but the program has registered it only "+
-			"for the test's function. Each process has a registry of its own. If the node's program should call gob.Register, "+
-			"this is its bug. If not, call gob.Register in a _test.go file, whose types all nodes find", node, u.Name), kernel.Frame{})
+		tell(fmt.Sprintf("node %s needs the type %s in the registry of encoding/gob, but the program has registered "+
+			"it only for the test's function. Each process has a registry of its own. If the node's program should call "+
+			"gob.Register, this is its bug. If not, call gob.Register in a _test.go file, whose types all nodes find",
+			node, u.Name), kernel.Frame{})
 	}
 }
 
@@ -84,8 +85,8 @@ func (p *program) warnOnce(variable, text string) {
 
 func readInVain(u kernel.Unshared, changed string) string {
 	pkg := u.Name[:strings.LastIndexByte(u.Name, '.')]
-	return fmt.Sprintf("the test reads the variable %s at %s:%d, but %s. Each process has its own package-level variables, so the "+
-		"test does not see those changes, and checking the variable proves nothing. Move it into a _test.go file, or share "+
-		"its package with all nodes by t.Setenv(\"TERRELLA_SHARED\", %q) before the call of Test",
+	return fmt.Sprintf("the test reads the variable %s at %s:%d, but %s. Each process has its own package-level "+
+		"variables, so the test does not see those changes, and checking the variable proves nothing. Move it into a "+
+		"_test.go file, or share its package with all nodes by t.Setenv(\"TERRELLA_SHARED\", %q) before the call of Test",
 		u.Name, source.ShortFile(u.Read.File), u.Read.Line, changed, pkg)
 }

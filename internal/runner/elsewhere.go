@@ -70,9 +70,10 @@ func (r *Runner) repeatElsewhere(here *pool.Outcome) {
 		return
 	}
 	worker.Leave(worker.Note{Package: source.TestPackage(), Test: r.t.Name(), Seed: here.Seed})
-	r.t.Fatalf("sim: %s is not deterministic: %sThe test's function can read the real /proc, clock and random devices, and use values "+
-		"that were made outside of the world.\nOne of these differs from process to process. Move the code that reads it to a node, "+
-		"or make the value in the world's function.\nto see it again:\n%s -sim.verify", r.t.Name(), text, r.again(seed, ""))
+	r.t.Fatalf("sim: %s is not deterministic: %sThe test's function can read the real /proc, clock and random devices, "+
+		"and use values that were made outside of the world.\nOne of these differs from process to process. Move the code "+
+		"that reads it to a node, or make the value in the world's function.\nto see it again:\n%s -sim.verify",
+		r.t.Name(), text, r.again(seed, ""))
 }
 
 // differenceElsewhere shows the first event in which a world differs between this process and a new one. It tries
