@@ -14,7 +14,7 @@ func init() {
 		bugs: []bug{
 			{"13766", "v3.5.2", "v3.5.3", "TestNoOperator",
 				`^(revision goes back|revision reused|lost write|replicas differ)`},
-			{"14370", "v3.5.4", "v3.5.5", one, `^(revision goes back|revision reused|lost write)`},
+			{"14370", "v3.5.4", "v3.5.5", "TestOneMemberNoOperator", `^(revision goes back|revision reused|lost write)`},
 			{"14685", "v3.5.5", "v3.5.6", one, `^write applied twice`},
 			{"15220", "v3.5.7", "v3.5.8", one, `^progress overtakes an event: .* after a notice`},
 			{"15271", "v3.5.7", "v3.5.8", three, `^watch goes back`},

@@ -22,6 +22,9 @@ func TestThreeMembers(t *testing.T) { sim.Test(t, world(true, "a", "b", "c")) }
 // TestNoOperator keeps out the bugs of compaction and defragmentation, which make members disagree too.
 func TestNoOperator(t *testing.T) { sim.Test(t, world(false, "a", "b", "c")) }
 
+// TestOneMemberNoOperator keeps out a bug of compaction that makes the revision go back too.
+func TestOneMemberNoOperator(t *testing.T) { sim.Test(t, world(false, "a")) }
+
 // A client talks to one member.
 type client struct {
 	*clientv3.Client
