@@ -89,7 +89,7 @@ func readSources(list []byte) *sources {
 }
 
 // usedByTest returns the import paths that lead from the test's module past Terrella. The other packages serve only
-// Terrella, such as the libraries of its stand-ins for Kafka and S3. Packages come before those that they import.
+// Terrella, such as the libraries of its fakes of Kafka and S3. Packages come before those that they import.
 func usedByTest(all []*listed) map[string]bool {
 	used := make(map[string]bool)
 	for _, p := range all {

@@ -113,7 +113,7 @@ func Rpk(ctx context.Context, args []string) error {
 		if rest, ok := strings.CutPrefix(option, "brokers="); ok {
 			address = rest
 		} else if !strings.HasPrefix(option, "admin.hosts=") {
-			return fmt.Errorf("rpk: this stand-in has no option -X %s", option)
+			return fmt.Errorf("rpk: this fake has no option -X %s", option)
 		}
 	}
 	ctx, stop := context.WithTimeout(ctx, time.Minute)

@@ -57,7 +57,7 @@ func (a Args) Others(known string) []string {
 // Only returns an error if there is a flag that is not known.
 func (a Args) Only(tool, known string) error {
 	if others := a.Others(known); len(others) > 0 {
-		return fmt.Errorf("%s: this stand-in has no flag --%s", tool, others[0])
+		return fmt.Errorf("%s: this fake has no flag --%s", tool, others[0])
 	}
 	return nil
 }
@@ -73,5 +73,5 @@ func (a Args) Command(name string) (rest []string, ok bool) {
 
 // Unknown is the error for a command that a tool does not have.
 func Unknown(args []string, has string) error {
-	return fmt.Errorf("%s: this stand-in can't run %q; it has only %s", args[0], strings.Join(args[1:], " "), has)
+	return fmt.Errorf("%s: this fake can't run %q; it has only %s", args[0], strings.Join(args[1:], " "), has)
 }
