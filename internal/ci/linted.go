@@ -13,8 +13,8 @@ import (
 	"github.com/terrella-go/terrella/internal/base/cache"
 )
 
-// lintedFile lists the new files of modules with large libraries that have passed staticcheck, with their hashes.
-// These take ten minutes to analyse, so such a file is analysed again only after a change.
+// lintedFile lists, with their hashes, the new files that have passed staticcheck and take long to analyse: those of
+// modules with large libraries, and those for other systems. Such a file is analysed again only after a change.
 const lintedFile = "internal/ci/linted.txt"
 
 // heavy are the directories outside the long tier whose libraries take long.
@@ -41,14 +41,14 @@ func skipLinted(w io.Writer, root string, batches map[lintBatch][]string) (list 
 	passed := slices.Collect(strings.Lines(string(text)))
 	for b, files := range batches {
 		batches[b] = slices.DeleteFunc(files, func(file string) bool {
-			if !isLarge(file) {
+			if b.target.native() && !isLarge(file) {
 				return false
 			}
 			list = append(list, lintedLine(root, file))
 			return slices.Contains(passed, list[len(list)-1])
 		})
 		if len(batches[b]) == 0 {
-			fmt.Fprintf(w, "ci: the new files of %s have not changed since they passed staticcheck\n", b.module)
+			fmt.Fprintf(w, "ci: the new files of %s for %s have not changed since they passed staticcheck\n", b.module, b.target)
 			delete(batches, b)
 		}
 	}

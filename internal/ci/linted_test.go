@@ -3,17 +3,21 @@ package main
 import (
 	"io"
 	"path/filepath"
+	"runtime"
 	"testing"
 )
 
-func TestOnlyUnchangedFilesOfLargeExamplesAreSkipped(t *testing.T) {
+func TestOnlyUnchangedFilesThatTakeLongAreSkipped(t *testing.T) {
 	r := newTestRepository(t)
-	large, small := filepath.FromSlash("examples/real/a.go"), "b.go"
-	for _, name := range []string{large, small, lintedFile} {
+	here, elsewhere := lintTarget{goos: runtime.GOOS, goarch: runtime.GOARCH}, lintTarget{goos: "plan9", goarch: "arm"}
+	large, small, foreign := filepath.FromSlash("examples/real/a.go"), "b.go", "c_plan9.go"
+	for _, name := range []string{large, small, foreign, lintedFile} {
 		r.write(name, "")
 	}
 	left := func() int {
-		batches := map[lintBatch][]string{{module: filepath.Dir(large)}: {large}, {module: "."}: {small}}
+		batches := map[lintBatch][]string{
+			{filepath.Dir(large), here}: {large}, {".", here}: {small}, {".", elsewhere}: {foreign},
+		}
 		list, err := skipLinted(io.Discard, r.dir, batches)
 		if err == nil {
 			err = noteLinted(io.Discard, r.dir, list)
@@ -25,7 +29,8 @@ func TestOnlyUnchangedFilesOfLargeExamplesAreSkipped(t *testing.T) {
 	}
 	first, unchanged := left(), left()
 	r.write(large, "package a\n")
-	if changed := left(); first != 2 || unchanged != 1 || changed != 2 {
-		t.Errorf("%d modules are analysed at first, %d then, and %d after a change", first, unchanged, changed)
+	r.write(foreign, "package c\n")
+	if changed := left(); first != 3 || unchanged != 1 || changed != 3 {
+		t.Errorf("%d batches are analysed at first, %d then, and %d after a change", first, unchanged, changed)
 	}
 }

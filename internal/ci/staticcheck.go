@@ -15,6 +15,8 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+
+	"github.com/terrella-go/terrella/internal/toolchain"
 )
 
 // staticcheckPackage is installed with its version, so that no module has to require it.
@@ -173,6 +175,15 @@ func (b lintBatch) check(w io.Writer, tool, root string, files []string) error {
 		cmd.Env = append(cmd.Env, "GOFLAGS="+os.Getenv("GOFLAGS")+" -race")
 	} else {
 		cmd.Env = append(cmd.Env, environment(b.module)...)
+	}
+	if b.target.native() {
+		// Staticcheck compiles what it analyses, and the tests have done that already with Terrella's toolchain.
+		t, err := toolchain.In(cmd.Dir)
+		if err != nil {
+			return err
+		}
+		cmd.Env = append(cmd.Env, t.Env()...)
+		cmd.Env = append(cmd.Env, "PATH="+filepath.Dir(t.Command)+string(filepath.ListSeparator)+os.Getenv("PATH"))
 	}
 	out, err := cmd.Output()
 	if err != nil && (cmd.ProcessState.ExitCode() != 1 || len(out) == 0) { // 1 means that there are findings

@@ -56,12 +56,12 @@ func steps(emulator string) ([]step, error) {
 		{name: "test . with Terrella's toolchain", run: func(w io.Writer) error { return testRoot(w, patchedGo, false) }},
 		{name: "test . with Go's toolchain", run: func(w io.Writer) error { return testRoot(w, stockGo, true) }},
 	}
-	// It takes longest. Started last, it would leave a core idle.
-	all = append(all, step{name: "staticcheck", tier: lint, run: func(w io.Writer) error { return staticcheck(w, ".", lintBaseline) }})
 	for _, dir := range testedDirs(modules) {
 		test := func(w io.Writer) error { return testDir(w, dir) }
 		all = append(all, step{name: "test " + dir, tier: dirTiers[dir], run: test})
 	}
+	// The linters come after the tests, whose compiled packages they use.
+	all = append(all, step{name: "staticcheck", tier: lint, run: func(w io.Writer) error { return staticcheck(w, ".", lintBaseline) }})
 	for _, dir := range modules {
 		// Vet looks at all that tests are built from: in examples/real at millions of lines.
 		if dir = filepath.ToSlash(dir); dir != "examples/real" {
@@ -69,7 +69,7 @@ func steps(emulator string) ([]step, error) {
 			if dir == "." {
 				t = lint
 			}
-			all = append(all, step{name: "vet " + dir, tier: t, run: func(w io.Writer) error { return stockGo(w, dir, "vet", "./...") }})
+			all = append(all, step{name: "vet " + dir, tier: t, run: func(w io.Writer) error { return patchedGo(w, dir, "vet", "./...") }})
 		}
 	}
 	goRun := func(args ...string) func(io.Writer) error {

@@ -8,13 +8,22 @@ import (
 
 var planted = program{"planted", "worlds", "TestPlanted"}
 
-func TestPlantedDifferenceIsNamed(t *testing.T) {
-	t.Setenv("EXACT_PLANTED", "1")
+func buildPlanted(t *testing.T) *binary {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("long: it compiles the simulator once more, without cgo")
+	}
 	b, err := planted.build(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
-	err = b.compare(3, false)
+	return b
+}
+
+func TestPlantedDifferenceIsNamed(t *testing.T) {
+	t.Setenv("EXACT_PLANTED", "1")
+	b := buildPlanted(t)
+	err := b.compare(3, false)
 	if err == nil {
 		t.Fatal("worlds that lean on the process id passed for the same")
 	}
@@ -31,23 +40,14 @@ func TestPlantedDifferenceIsNamed(t *testing.T) {
 }
 
 func TestSameWorldsPass(t *testing.T) {
-	b, err := planted.build(t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
+	b := buildPlanted(t)
 	if err := b.compare(3, false); err != nil {
 		t.Error(err)
 	}
 }
 
 func TestFailingWorldsAreAnError(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: it links a test binary")
-	}
-	b, err := planted.build(t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
+	b := buildPlanted(t)
 	b.test = "TestThatIsNotThere"
 	if err := b.compare(3, false); err == nil || !strings.Contains(err.Error(), "0 of 3 worlds were run") {
 		t.Errorf("got %v; want an error that no world was run", err)

@@ -17,13 +17,13 @@ import (
 
 // A user can't import internal packages, so no type of theirs may be part of the public API.
 func TestPublicAPIHasNoInternalTypes(t *testing.T) {
-	imports := newImporter(t, "../../..", "./...")
-	checked := 0
-	for _, path := range imports.paths() {
+	public := slices.DeleteFunc(strings.Fields(goList(t, "-find", "./...")), func(path string) bool {
 		own, ok := strings.CutPrefix(path, module+"/")
-		if !ok || isInternal(path) || within(own, "cmd") || within(own, "examples") {
-			continue
-		}
+		return !ok || isInternal(path) || within(own, "cmd") || within(own, "examples")
+	})
+	imports := newImporter(t, public...)
+	checked := 0
+	for _, path := range public {
 		pkg, err := imports.Import(path)
 		if err != nil {
 			t.Errorf("%s: %v", path, err)
@@ -66,7 +66,7 @@ func (*Clean) unexported2(trace.Kind) {}
 	if err != nil {
 		t.Fatal(err)
 	}
-	config := types.Config{Importer: newImporter(t, "../../..", "./internal/trace")}
+	config := types.Config{Importer: newImporter(t, "./internal/trace")}
 	pkg, err := config.Check(module+"/planted", fset, []*ast.File{file}, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -160,36 +160,26 @@ func (s *search) in(t types.Type) (found string) {
 	return ""
 }
 
-// An exports importer reads what the go command has compiled.
-type exports struct {
-	types.Importer
-	files map[string]string
+// newImporter compiles packages, and returns an importer that reads the result.
+func newImporter(t *testing.T, packages ...string) types.Importer {
+	t.Helper()
+	files := make(map[string]string)
+	flags := []string{"-export", "-deps", "-f={{.ImportPath}}\t{{.Export}}"}
+	for line := range strings.Lines(goList(t, append(flags, packages...)...)) {
+		path, file, _ := strings.Cut(strings.TrimSpace(line), "\t")
+		files[path] = file
+	}
+	open := func(path string) (io.ReadCloser, error) { return os.Open(files[path]) }
+	return importer.ForCompiler(token.NewFileSet(), "gc", open)
 }
 
-func newImporter(t *testing.T, dir, packages string) *exports {
+func goList(t *testing.T, args ...string) string {
 	t.Helper()
-	const format = "{{.ImportPath}}\t{{.Export}}"
-	cmd := exec.Command("go", "list", "-export", "-deps", "-f", format, packages)
-	cmd.Dir, cmd.Stderr = dir, os.Stderr
+	cmd := exec.Command("go", append([]string{"list"}, args...)...)
+	cmd.Dir, cmd.Stderr = "../../..", os.Stderr
 	out, err := cmd.Output()
 	if err != nil {
 		t.Fatal(err)
 	}
-	e := &exports{files: make(map[string]string)}
-	for line := range strings.Lines(string(out)) {
-		path, file, _ := strings.Cut(strings.TrimSpace(line), "\t")
-		e.files[path] = file
-	}
-	open := func(path string) (io.ReadCloser, error) { return os.Open(e.files[path]) }
-	e.Importer = importer.ForCompiler(token.NewFileSet(), "gc", open)
-	return e
-}
-
-func (e *exports) paths() []string {
-	var all []string
-	for path := range e.files {
-		all = append(all, path)
-	}
-	slices.Sort(all)
-	return all
+	return string(out)
 }

@@ -33,6 +33,9 @@ func TestReleasesKeepWorking(t *testing.T) {
 
 // The guard must be able to fail: one name of each kind is taken away.
 func TestRemovalsAreFound(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it compiles the simulator and the command once more")
+	}
 	r := here(t)
 	overlay := make(map[string][]byte)
 	plant := func(file, old, new string) {
