@@ -41,14 +41,10 @@ func formatStack(w *World, s kernel.Stack) string {
 		}
 	}
 	for _, h := range s.Holds {
-		if source.Machinery(h.Where.Func) {
-			continue
+		if h.Where.File == "" || source.Machinery(h.Where.Func) {
+			continue // the simulator's own lock
 		}
-		fmt.Fprintf(&b, "    %s", h.How)
-		if h.Where.File != "" {
-			fmt.Fprintf(&b, ", at %s:%d", source.ShortFile(h.Where.File), h.Where.Line)
-		}
-		b.WriteString("\n")
+		fmt.Fprintf(&b, "    %s, at %s:%d\n", h.How, source.ShortFile(h.Where.File), h.Where.Line)
 	}
 	above := b.Len()
 	for _, f := range s.Frames {

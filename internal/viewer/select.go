@@ -38,7 +38,7 @@ func ParseQuery(text string) (Query, error) {
 		field, value := term[1]+term[2], strings.ReplaceAll(term[3], `"`, "")
 		var err error
 		switch field {
-		case "":
+		case "", "msg~":
 			q.Words = append(q.Words, strings.ToLower(value))
 		case "node=":
 			q.Nodes = strings.Split(value, ",")
@@ -58,7 +58,7 @@ func ParseQuery(text string) (Query, error) {
 		case "t<":
 			q.To, err = time.ParseDuration(value)
 		default:
-			return q, fmt.Errorf("%q is no field; there are node=, kind=, conn~, op=, t>= and t<", field)
+			return q, fmt.Errorf("%q is no field; there are node=, kind=, conn~, op=, msg~, t> and t<", field)
 		}
 		if err != nil {
 			return q, fmt.Errorf("%q is no time such as 2.5s", value)
@@ -85,12 +85,13 @@ func place(e *trace.Event) string {
 // Select returns the events that match a query.
 func Select(r *trace.Run, q Query) []*trace.Event {
 	from, to := q.operation(r)
+	describe := eventTexts(r)
 	var all []*trace.Event
 	for i := range r.Events {
 		e := &r.Events[i]
 		text := ""
 		if len(q.Words) > 0 {
-			text = strings.ToLower(e.String())
+			text = strings.ToLower(describe(e))
 		}
 		lacks := func(word string) bool { return !strings.Contains(text, word) }
 		switch {

@@ -11,13 +11,30 @@ import (
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
-// WriteText writes events as text, one a line.
-func WriteText(to io.Writer, events []*trace.Event) error {
-	b := bufio.NewWriter(to)
+// WriteText writes events of a run as text, one a line.
+func WriteText(to io.Writer, r *trace.Run, events []*trace.Event) error {
+	b, text := bufio.NewWriter(to), eventTexts(r)
 	for _, e := range events {
-		fmt.Fprintf(b, "%s\n", outside.Line(e.String()))
+		fmt.Fprintf(b, "%s\n", outside.Line(text(e)))
 	}
 	return b.Flush()
+}
+
+// eventTexts returns a function that describes an event of the run, with the decoded messages that it completes or
+// delivers.
+func eventTexts(r *trace.Run) func(*trace.Event) string {
+	said := make(map[uint64]string)
+	for _, m := range r.Messages {
+		if m.To == "" {
+			continue // a log line, which its event has already
+		}
+		text := fmt.Sprintf(" %s=%q", m.Protocol, m.Text)
+		said[m.Last] += text
+		if m.Arrived != trace.None {
+			said[m.Arrived] += text
+		}
+	}
+	return func(e *trace.Event) string { return e.String() + said[e.Number] }
 }
 
 // maxBrief is how long an event's line may be, in characters.

@@ -94,3 +94,21 @@ func TestParseQuery(t *testing.T) {
 		}
 	}
 }
+
+func TestEventsShowTheirDecodedMessages(t *testing.T) {
+	r := sample()
+	r.Messages = []trace.Message{{First: 1, Last: 1, Arrived: 2, From: "a", To: "b", Protocol: "redis", Text: "XACK orders 7"}}
+	for _, query := range []string{"xack", `msg~"XACK orders"`} {
+		q, err := ParseQuery(query)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var b strings.Builder
+		if err := WriteText(&b, r, Select(r, q)); err != nil {
+			t.Fatal(err)
+		}
+		if got := b.String(); strings.Count(got, "\n") != 2 || strings.Count(got, ` redis="XACK orders 7"`+"\n") != 2 {
+			t.Errorf("%s should select the sending and the delivery, each with the message:\n%s", query, got)
+		}
+	}
+}

@@ -25,7 +25,7 @@ func (q *Inquiry) Explain() (parts []plan.Part, why string) {
 	case !c.Given:
 		return nil, "the failure is not minimized"
 	case len(c.Faults) > MaxFaults:
-		return nil, fmt.Sprintf("the failure needs more than %d faults", MaxFaults)
+		return nil, fmt.Sprintf("more than %d faults are left after minimizing", MaxFaults)
 	case q.Smallest.Size()*uint64((len(c.Faults)+1)*contrastRuns) > oddsSteps:
 		return nil, "the world is too long to be run many times"
 	case !q.affordsOthers() && q.Test.Cost(q.Smallest)*contrastFewest > q.Budget.Nanoseconds():

@@ -86,6 +86,8 @@ func (t *Trial) DescribeFix(test string, v *worker.Verified) string {
 		fmt.Fprintf(&b, "%s fails in another way: %s\n\n", test, report.Title(cmp.Or(t.Shown().Failure, failureOf(t.aside))))
 	case t.Base.Skipped != "":
 		fmt.Fprintf(&b, "%s skips the world of the failure.\n\n", test)
+	case !t.gone():
+		fmt.Fprintf(&b, "%s does not fail now, but the bug may still be there.\n\n", test)
 	default:
 		fmt.Fprintf(&b, "%s no longer fails.\n\n", test)
 	}

@@ -65,7 +65,7 @@ func TestFixIsWorth(t *testing.T) {
 		trial := passedTrial(100, tt.rate)
 		v := trial.verified()
 		got, holds := trial.DescribeFix("TestX", v), strings.Contains(tt.want, "fix holds")
-		if !strings.HasPrefix(got, "TestX no longer fails.\n") || !strings.Contains(got, tt.want) ||
+		if strings.HasPrefix(got, "TestX no longer fails.\n") != (tt.verdict == worker.Passes) || !strings.Contains(got, tt.want) ||
 			strings.Contains(got, "fix holds") != holds || v.Conclusive != holds {
 			t.Errorf("%v: %s\nwant %q", tt.rate, got, tt.want)
 		}

@@ -160,7 +160,8 @@ func (t *Trial) Passing() string {
 		text = f.Name + " does not fail now, but the bug may still be there: " + why
 	}
 	if t.Unfinished() {
-		text += "\nTo find out, run\n    terrella verify " + shell.File(f.Name) + "\nDelete the file when that says that the fix holds."
+		text += "\nTo find out, run this in the test's directory:\n    terrella verify " + shell.File(f.Name) +
+			"\nDelete the file when that says that the fix holds."
 	}
 	return text + t.besides()
 }

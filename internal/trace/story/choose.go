@@ -69,6 +69,7 @@ func (h *history) choose(passing []*deed, known *Known) []*deed {
 	}
 	c.answers()
 	c.origins()
+	c.faultsAfterOrigin()
 	c.follow()
 	return c.pick()
 }
@@ -200,6 +201,20 @@ func (c *chooser) origins() {
 		}
 		if first && d.weight < pinned {
 			d.weight += telling
+		}
+	}
+}
+
+// faultsAfterOrigin makes heavier the faults that can have met such a value, because they were not over when it
+// first appeared. That decides which faults are told if minimizing has left more of them than there is room for.
+func (c *chooser) faultsAfterOrigin() {
+	first := slices.IndexFunc(c.deeds, func(d *deed) bool { return d.named })
+	if first < 0 {
+		return
+	}
+	for _, d := range c.deeds {
+		if d.Kind == Fault && d.weight < pinned && max(d.At, d.Until) >= c.deeds[first].At {
+			d.weight++
 		}
 	}
 }

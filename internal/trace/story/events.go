@@ -13,15 +13,16 @@ func (h *history) tell(chosen []*deed) []Event {
 		e, at := d.Event, slices.Index(h.deeds, d)
 		e.Between = at - last - 1
 		last = at
+		room := maxWords
 		if e.Kind == Fault {
-			e.Nodes = h.struck(d)
+			e.Nodes, room = h.struck(d), 2*maxWords // it may list many nodes
 		}
 		slices.Sort(e.Also)
 		if len(e.Peers) > 0 {
 			slices.Sort(e.Peers)
 			e.Text = strings.Replace(e.Text, " "+e.Peer, " "+e.Peer+", "+strings.Join(e.Peers, ", "), 1)
 		}
-		e.Text, e.Result = short(e.Text, maxWords), short(e.Result, maxWords*3/4)
+		e.Text, e.Result = short(e.Text, room), short(e.Result, maxWords*3/4)
 		events = append(events, e)
 	}
 	f := h.failed

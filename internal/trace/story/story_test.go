@@ -142,6 +142,26 @@ func TestLostInACrash(t *testing.T) {
 }
 
 // Of many requests the one that is lost is told, with the fault, and those that are about the same.
+func TestFaultsThatCanHaveMetTheValueComeFirst(t *testing.T) {
+	l := newScript()
+	fault := func(text string) {
+		l.at += time.Second
+		begun := l.Add(trace.FaultBegin, "", text)
+		l.Attach(begun, trace.AttachedDecoded, []byte(text))
+		l.at += time.Millisecond
+		l.AddCaused(begun, trace.FaultEnd, "", text)
+	}
+	for i := range 2 * most {
+		fault(fmt.Sprint("an early fault on link ", string(rune('a'+i))))
+	}
+	l.request(1, "client", "shop", "POST /orders/239 HTTP/1.1\r\nHost: shop\r\n\r\n", "HTTP/1.1 200 OK\r\n\r\n")
+	fault("the worker crashes")
+	got := Of(l.fail("not shipped: 239"), Known{}).Timeline()
+	if !strings.Contains(got, "POST /orders/239") || !strings.Contains(got, "the worker crashes") {
+		t.Errorf("the timeline lacks the order or the fault after it:\n%s", got)
+	}
+}
+
 func TestRequests(t *testing.T) {
 	l := newScript()
 	for i := range 100 {

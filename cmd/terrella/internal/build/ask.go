@@ -42,6 +42,8 @@ func Ask(ctx context.Context, p *campaign.Package, test string, q worker.Request
 
 func progressText(q *worker.Request, at *worker.Progress) string {
 	switch {
+	case q.Verify != nil && at.Of == 0:
+		return "replaying the failure"
 	case q.Verify != nil:
 		return fmt.Sprintf("%d of %s of the world, %d of them failed", at.Runs, source.Count(at.Of, "run"), at.Failed)
 	case q.Keep != nil && at.Faults+at.Operations > 0:

@@ -60,7 +60,7 @@ func (s *show) print(ctx context.Context, to io.Writer, runs []viewer.Named, res
 		events := viewer.Select(run, query)
 		result.Recorded = events
 		fmt.Fprintln(to)
-		if err := viewer.WriteText(to, events); err != nil {
+		if err := viewer.WriteText(to, run, events); err != nil {
 			return console.OutputError(err)
 		}
 	}
