@@ -29,6 +29,28 @@ func findWords(t *testing.T) (dir, name, out string) {
 	return dir, files[0], out
 }
 
+// wordsFound is the directory of the first search that savedWords has made.
+var wordsFound string
+
+// savedWords returns a copy of what findWords saves. The search takes seconds, so it is made only once.
+func savedWords(t *testing.T) (dir, name string) {
+	t.Helper()
+	if wordsFound == "" {
+		found, _, _ := findWords(t)
+		kept := filepath.Join(binaries, "words")
+		if err := os.CopyFS(kept, os.DirFS(found)); err != nil {
+			t.Fatal(err)
+		}
+		wordsFound = kept
+	}
+	dir = t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS(wordsFound)); err != nil {
+		t.Fatal(err)
+	}
+	files, _ := filepath.Glob(filepath.Join(dir, "TestWords", "*"))
+	return dir, files[0]
+}
+
 func readFile(t *testing.T, name string) *plan.File {
 	t.Helper()
 	f, err := plan.ReadFile(name)
@@ -135,7 +157,7 @@ func TestFailuresAreShrunkKeptAndReplayed(t *testing.T) {
 }
 
 func TestFilesThatCannotBeReplayed(t *testing.T) {
-	dir, name, _ := findWords(t)
+	dir, name := savedWords(t)
 	whole, err := os.ReadFile(name)
 	if err != nil {
 		t.Fatal(err)

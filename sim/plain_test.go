@@ -188,7 +188,11 @@ func TestPlantedFailuresAreReported(t *testing.T) {
 			if testing.Short() && test.name == "TestLivelock" {
 				t.Skip("long: each of its worlds takes millions of steps")
 			}
-			out, code := runPlanted(t, "-run=^"+test.name+"$", "-sim.dir="+t.TempDir())
+			args := []string{"-run=^" + test.name + "$", "-sim.dir=" + t.TempDir()}
+			if testing.Short() {
+				args = append(args, "-sim.shrinktime=0") // minimizing and explaining take most of the time
+			}
+			out, code := runPlanted(t, args...)
 			if code != 1 {
 				t.Errorf("exit code %d; want 1", code)
 			}

@@ -25,7 +25,7 @@ func plantedProgram(t *testing.T, env ...string) *worker.Program {
 // What came of a replay is told by a value: whether the failure is there, and whether the run is
 // the recorded one.
 func TestReplayIsAnsweredByAVerdict(t *testing.T) {
-	_, name, _ := findWords(t)
+	_, name := savedWords(t)
 	file := readFile(t, name)
 	for _, tt := range []struct {
 		name   string
@@ -85,7 +85,7 @@ func TestReplayIsAnsweredByAVerdict(t *testing.T) {
 
 // Why there is no answer is an error.
 func TestRequestsThatCannotBeAnswered(t *testing.T) {
-	_, name, _ := findWords(t)
+	_, name := savedWords(t)
 	for _, tt := range []struct{ test, file, want string }{
 		{"TestNobody", name, "there is no test TestNobody that runs worlds"},
 		{"TestInvariant", name, "is a failure of TestWords, and this test is TestInvariant"},
@@ -101,7 +101,7 @@ func TestRequestsThatCannotBeAnswered(t *testing.T) {
 
 // A failure is minimized in a worker, which says how far it has come.
 func TestKeep(t *testing.T) {
-	_, name, _ := findWords(t)
+	_, name := savedWords(t)
 	file := readFile(t, name)
 	dir, steps := t.TempDir(), 0
 	q := worker.Request{Keep: &worker.Keep{Case: file.Original.Plan, Dir: dir, Work: 30 * time.Second}}

@@ -109,6 +109,9 @@ func climbStairs(t *testing.T, test string, seed uint64) {
 }
 
 func TestGuidanceKeepsToTheFaultsThatATestAllows(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it runs hundreds of guided worlds")
+	}
 	for _, test := range []string{"TestLimits", "TestScripted"} {
 		c := runStairs(t, test, 1, 400, true)
 		for _, b := range c.Found().Buckets() {

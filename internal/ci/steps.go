@@ -25,9 +25,9 @@ type step struct {
 // of its own too, and the step of that module leaves it out.
 var dirTiers = map[string]*tier{
 	"internal/ci/lint": lint, "internal/ci/release": lint, browserModule: browser, "mcp": servers, "nats": servers,
-	"examples/deposed": examples, "examples/goleveldb": examples, "examples/hashiraft": examples,
-	"examples/lease": examples, "examples/nethttp": examples, "examples/queue": examples, "examples/twophase": examples,
-	"examples/grpc": long, "examples/pebble": long, "examples/real": long, "examples/sqlite": long,
+	"examples/deposed": examples, "examples/goleveldb": examples, "examples/lease": examples,
+	"examples/nethttp": examples, "examples/queue": examples, "examples/twophase": examples,
+	"examples/grpc": long, "examples/hashiraft": long, "examples/pebble": long, "examples/real": long, "examples/sqlite": long,
 	"examples/databases": databases, "examples/databases/brokers": databases, "examples/stack": databases,
 	"sim/compose/reader": examples, "sim/services/servers": examples, "internal/ci/conform/stacks": examples,
 	"internal/trace/wire": examples,

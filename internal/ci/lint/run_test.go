@@ -107,6 +107,9 @@ func TestScriptsRun(t *testing.T) {
 		},
 	} {
 		t.Run(f.name, func(t *testing.T) {
+			if testing.Short() && f.name != "github.yml" {
+				t.Skip("long: each file takes four campaigns")
+			}
 			data, err := os.ReadFile(filepath.Join(checkout, "examples", "ci", f.name))
 			if err != nil {
 				t.Fatal(err)

@@ -60,6 +60,9 @@ func naive(r *trace.Run, from uint64) (past, future map[uint64]bool) {
 }
 
 func TestCausality(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it draws the page many times")
+	}
 	for _, r := range []*trace.Run{Synthetic(1500, 3), recorded(t, "hashiraft")} {
 		p := open(t, "", r)
 		choose := rand.New(rand.NewPCG(1, 2))
@@ -119,6 +122,9 @@ func TestFollow(t *testing.T) {
 }
 
 func TestKeyboardAlone(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it draws the page many times")
+	}
 	r := recorded(t, "hashiraft")
 	p := open(t, "", r)
 	before := p.state(t)
@@ -328,6 +334,9 @@ const axeVersion = "4.14.1"
 
 // axe-core, by its npm package, finds nothing to complain of.
 func TestAccessible(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it draws the page many times")
+	}
 	dir := t.TempDir()
 	cmd := exec.Command("npm", "install", "--prefix", dir, "--no-audit", "--no-fund", "--ignore-scripts", "axe-core@"+axeVersion)
 	if out, err := cmd.CombinedOutput(); err != nil {

@@ -345,6 +345,9 @@ func TestPicking(t *testing.T) {
 }
 
 func TestDeepLinks(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it draws the page many times")
+	}
 	r := recorded(t, "hashiraft")
 	p := open(t, "#e=300&q=kind%3Dcrash&axis=event&sel=past", r)
 	s := p.state(t)

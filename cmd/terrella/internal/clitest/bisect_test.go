@@ -162,6 +162,9 @@ func TestBisect(t *testing.T) {
 
 // Where commits can't be judged the answer is not one commit.
 func TestBisectUndecided(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it builds the tests of each commit")
+	}
 	h := newHistory(t)
 	badStore := strings.Replace(goodStore, "1 + 2", "1 + 1", 1)
 	h.commit("begin", goodStore, "")

@@ -6,6 +6,9 @@ import (
 )
 
 func TestGuideRunsVariations(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it searches for up to 20 seconds")
+	}
 	const stairs = "../../../../internal/campaign/testdata/stairs"
 	args := []string{"fuzz", stairs, "--run=TestScripted", "--guide", "--workers=1", "--out", t.TempDir()}
 	varied := regexp.MustCompile(`[1-9][0-9]* of these worlds were variations`)

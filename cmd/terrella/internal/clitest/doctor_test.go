@@ -11,6 +11,9 @@ import (
 )
 
 func TestDoctor(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it builds and runs the self-check, and starts two servers")
+	}
 	a := call{args: []string{"doctor"}}.run(t)
 	a.want(t, 0, "48 seeds agree, each run twice in 3 processes", "!FAIL")
 	line := regexp.MustCompile(`^(ok    |note  |      )[A-Za-z -]{20}[^ ]`)

@@ -77,6 +77,9 @@ func TestMutateSaysWhatDidNotRun(t *testing.T) {
 }
 
 func TestFlakySelectsAndSaysWhatDidNotRun(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it builds the tests twice for each case")
+	}
 	if runtime.GOOS != "linux" {
 		t.Skip("flaky needs simulated machines")
 	}

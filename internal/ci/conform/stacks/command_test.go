@@ -59,6 +59,9 @@ func TestCampaignAndReplayRunPrograms(t *testing.T) {
 	contains(t, out, `got "old 1"`, "the same")
 
 	t.Run("a green campaign names the programs", func(t *testing.T) {
+		if testing.Short() {
+			t.Skip("long: links the test several times")
+		}
 		r := repository{t, r.dir}
 		r.write("e2e/green_test.go", greenTest)
 		r.write("Dockerfile", "FROM golang\nCOPY . .\nRUN go install ./cmd/shop\n")
