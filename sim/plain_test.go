@@ -189,8 +189,9 @@ func TestPlantedFailuresAreReported(t *testing.T) {
 				t.Skip("long: each of its worlds takes millions of steps")
 			}
 			args := []string{"-run=^" + test.name + "$", "-sim.dir=" + t.TempDir()}
-			if testing.Short() {
-				args = append(args, "-sim.shrinktime=0") // minimizing and explaining take most of the time
+			// Minimizing and explaining take most of the time. The node's error needs them for its round time.
+			if testing.Short() && test.name != "TestNodeError" {
+				args = append(args, "-sim.shrinktime=0")
 			}
 			out, code := runPlanted(t, args...)
 			if code != 1 {

@@ -118,6 +118,9 @@ func TestEventsOfPlansAreThoseOfRecords(t *testing.T) {
 
 // A failure that takes a fault point shrinks to the line that has it fire.
 func TestFaultPointsShrink(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it minimizes five failures")
+	}
 	dir := t.TempDir()
 	out, _ := replayPlanted(t, nil, "-test.run=^TestPointFires$", "-sim.dir="+dir)
 	files, _ := filepath.Glob(filepath.Join(dir, "TestPointFires", "*", "*.json"))

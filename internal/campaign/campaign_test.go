@@ -296,6 +296,9 @@ func TestFailuresEverywhere(t *testing.T) {
 
 // What is found depends on the seeds alone.
 func TestSameSeedsSameFindings(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it minimizes the failures of two campaigns")
+	}
 	files := func(workers int) string {
 		r := start(t, 40, func(c *Config, r *run) { c.Workers = workers; r.tally.Sharers = uint64(workers) }, "TestSevens", "TestEverywhere")
 		var text strings.Builder

@@ -14,7 +14,8 @@ import (
 )
 
 // lintedFile lists, with their hashes, the new files that have passed staticcheck and take long to analyse: those of
-// modules with large libraries, and those for other systems. Such a file is analysed again only after a change.
+// the long tier and of modules with large libraries, and those for other systems. Such a file is analysed again only
+// after a change.
 const lintedFile = "internal/ci/linted.txt"
 
 // heavy are the directories outside the long tier whose libraries take long.

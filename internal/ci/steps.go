@@ -25,12 +25,18 @@ type step struct {
 // of its own too, and the step of that module leaves it out.
 var dirTiers = map[string]*tier{
 	"internal/ci/lint": lint, "internal/ci/release": lint, browserModule: browser, "mcp": servers, "nats": servers,
-	"examples/deposed": examples, "examples/goleveldb": examples, "examples/lease": examples,
-	"examples/nethttp": examples, "examples/queue": examples, "examples/twophase": examples,
-	"examples/grpc": long, "examples/hashiraft": long, "examples/pebble": long, "examples/real": long, "examples/sqlite": long,
+
 	"examples/databases": databases, "examples/databases/brokers": databases, "examples/stack": databases,
-	"sim/compose/reader": examples, "sim/services/servers": examples, "internal/ci/conform/stacks": examples,
-	"internal/trace/wire": examples,
+
+	"examples/deposed": examples, "examples/goleveldb": examples, "examples/lease": examples,
+	"examples/twophase": examples, "sim/compose/reader": examples, "sim/services/servers": examples,
+	"internal/ci/conform/stacks": examples, "internal/trace/wire": examples,
+
+	"examples/choreography": long, "examples/deltas": long, "examples/events": long, "examples/fallacies": long,
+	"examples/fleet": long, "examples/generals": long, "examples/grpc": long, "examples/hashiraft": long,
+	"examples/monolith": long, "examples/nethttp": long, "examples/objects": long, "examples/paxos": long,
+	"examples/pebble": long, "examples/queue": long, "examples/real": long, "examples/solar": long,
+	"examples/sqlite": long, "examples/supervisor": long, "examples/workflow": long,
 }
 
 // steps returns all steps, in the order in which they begin.
@@ -202,7 +208,7 @@ func testDir(w io.Writer, dir string) error {
 	case dir == "examples/real":
 		args = append(args, "-sim.runs=2")
 	case dir == "examples/stack" && !long.on:
-		args = append(testFlags(), "./e2e", "-sim.runs=3")
+		args = append(testFlags(), "./e2e", "-sim.runs=2")
 	case dir == "sim/compose/reader" || dir == "internal/trace/wire":
 		return stockGo(w, dir, args...) // it runs in no world
 	}

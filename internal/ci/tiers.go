@@ -17,9 +17,9 @@ var (
 		"and the guard of released names"}
 	browser   = &tier{flag: "browser", what: "the viewer's tests, which need Chromium and npm"}
 	servers   = &tier{flag: "servers", what: "the tests with real NATS and MCP servers"}
-	examples  = &tier{flag: "examples", what: "the slower of the small examples, and the tests of stacks"}
+	examples  = &tier{flag: "examples", what: "a few more examples, and the tests of stacks"}
 	databases = &tier{flag: "databases", what: "the examples on PostgreSQL, Redis, Kafka and S3"}
-	long      = &tier{flag: "long", what: "other Go releases and systems, the race detector, large examples, " +
+	long      = &tier{flag: "long", what: "other Go releases and systems, the race detector, most examples, " +
 		"and the tests that go test -short skips"}
 
 	tiers = []*tier{lint, browser, servers, examples, databases, long}

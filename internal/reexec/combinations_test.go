@@ -90,7 +90,7 @@ var combinations = []combination{
 }
 
 // quick are the combinations that go test -short tries.
-var quick = []string{"here", "-tags", "-ldflags with spaces", "-exec by a shell", "a test that fails", "as GoLand starts it", "-C before test"}
+var quick = []string{"here", "-ldflags with spaces", "a test that fails", "as GoLand starts it"}
 
 // Whatever the flags and surroundings of go test, a package that needs the patched runtime says and
 // writes what the same package says and writes that does not.

@@ -235,6 +235,9 @@ func TestMessages(t *testing.T) {
 }
 
 func TestSearch(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it draws the page many times")
+	}
 	r := recorded(t, "hashiraft")
 	p := open(t, "", r)
 	for query, f := range map[string]viewer.Query{

@@ -56,7 +56,7 @@ func TestReplies(t *testing.T) {
 			if !ok {
 				t.Fatal("there is no run of this verb to look at")
 			}
-			if slices.Contains(strings.Fields("bisect doctor flaky mutate triage verify"), name) && testing.Short() {
+			if slices.Contains(strings.Fields("bisect doctor flaky init mutate triage verify"), name) && testing.Short() {
 				t.Skip("long: builds the tests for each verb")
 			}
 			c := call{dir: filepath.Join(h.dir, "svc"), args: slices.Concat([]string{name, "--json"}, strings.Fields(run.args))}
