@@ -171,6 +171,7 @@ func (b lintBatch) check(w io.Writer, tool, root string, files []string) error {
 	cmd := exec.Command(tool, append([]string{"-f=json"}, slices.Compact(packages)...)...)
 	cmd.Dir, cmd.Stderr = filepath.Join(root, b.module), w
 	cmd.Env = append(cmd.Environ(), "GOOS="+b.target.goos, "GOARCH="+b.target.goarch)
+	cmd.Env = append(cmd.Env, "GOGC=400", "GOMEMLIMIT=3GiB") // the analysis makes much garbage
 	if b.target.race {
 		cmd.Env = append(cmd.Env, "GOFLAGS="+os.Getenv("GOFLAGS")+" -race")
 	} else {

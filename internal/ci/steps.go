@@ -26,17 +26,17 @@ type step struct {
 var dirTiers = map[string]*tier{
 	"internal/ci/lint": lint, "internal/ci/release": lint, browserModule: browser, "mcp": servers, "nats": servers,
 
-	"examples/databases": databases, "examples/databases/brokers": databases, "examples/stack": databases,
+	"examples/databases/brokers": databases, "examples/stack": databases,
 
 	"examples/deposed": examples, "examples/goleveldb": examples, "examples/lease": examples,
 	"examples/twophase": examples, "sim/compose/reader": examples, "sim/services/servers": examples,
 	"internal/ci/conform/stacks": examples, "internal/trace/wire": examples,
 
-	"examples/choreography": long, "examples/deltas": long, "examples/events": long, "examples/fallacies": long,
-	"examples/fleet": long, "examples/generals": long, "examples/grpc": long, "examples/hashiraft": long,
-	"examples/monolith": long, "examples/nethttp": long, "examples/objects": long, "examples/paxos": long,
-	"examples/pebble": long, "examples/queue": long, "examples/real": long, "examples/solar": long,
-	"examples/sqlite": long, "examples/supervisor": long, "examples/workflow": long,
+	"examples/choreography": long, "examples/databases": long, "examples/deltas": long, "examples/events": long,
+	"examples/fallacies": long, "examples/fleet": long, "examples/generals": long, "examples/grpc": long,
+	"examples/hashiraft": long, "examples/monolith": long, "examples/nethttp": long, "examples/objects": long,
+	"examples/paxos": long, "examples/pebble": long, "examples/queue": long, "examples/real": long,
+	"examples/solar": long, "examples/sqlite": long, "examples/supervisor": long, "examples/workflow": long,
 }
 
 // steps returns all steps, in the order in which they begin.
