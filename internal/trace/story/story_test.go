@@ -141,7 +141,6 @@ func TestLostInACrash(t *testing.T) {
 	}
 }
 
-// Of many requests the one that is lost is told, with the fault, and those that are about the same.
 func TestFaultsThatCanHaveMetTheValueComeFirst(t *testing.T) {
 	l := newScript()
 	fault := func(text string) {
@@ -162,6 +161,7 @@ func TestFaultsThatCanHaveMetTheValueComeFirst(t *testing.T) {
 	}
 }
 
+// Of many requests the one that is lost is told, with the fault, and those that are about the same.
 func TestRequests(t *testing.T) {
 	l := newScript()
 	for i := range 100 {
