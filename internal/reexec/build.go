@@ -60,7 +60,8 @@ func (o *origin) rebuild(name string, programs []link.Program) (string, error) {
 		return "", err
 	}
 	cmd := o.build(tc.Command, built, overlay...)
-	cmd.Env = append(cmd.Env, tc.Env()...)
+	// Compilers are faster if they collect garbage less often. The user's own settings come later, and so they win.
+	cmd.Env = slices.Concat([]string{"GOGC=600", "GOMEMLIMIT=768MiB"}, cmd.Env, tc.Env())
 	if out, err := progress.Run(cmd); err != nil && programs != nil {
 		return "", fmt.Errorf("cannot build the test's programs: %w\n%s", err, bytes.TrimSpace(out))
 	} else if err != nil {

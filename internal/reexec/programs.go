@@ -47,7 +47,7 @@ func Link(missing []link.Program, worker bool) (binary string, err error) {
 		o.dir = began.dir
 	}
 	fmt.Fprintln(o.notices(), "terrella: linking the test with the programs that it runs; it then starts again")
-	defer whenStopped(o)()
+	defer whenStopped()()
 	needed := link.Union(link.Held(), missing)
 	binary, err = o.rebuildWith(link.Union(needed, link.Wanted(began.dir)), needed)
 	if err == nil && shares && cache.Keep(binary, beside) == nil {

@@ -22,6 +22,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/base/cache"
 	"github.com/terrella-go/terrella/internal/kernel/patched"
@@ -103,10 +104,14 @@ func become(args []string) error {
 	if err != nil {
 		return fmt.Errorf("%w\n%s", err, remedy)
 	}
-	defer whenStopped(o)()
+	defer whenStopped()()
+	start := time.Now()
 	binary, err := o.rebuildWith(link.Wanted(began.dir), nil)
 	if err != nil {
 		return err
+	}
+	if o.by != nil {
+		fmt.Fprint(os.Stderr, shortOfTime(args, time.Since(start)))
 	}
 	err = replaceProcess(binary, args, append(os.Environ(), rebuiltEnv+"="+identity()))
 	return fmt.Errorf("cannot run the test binary with the patched runtime: %w", err)
@@ -115,7 +120,7 @@ func become(args []string) error {
 // whenStopped says what is going on if the go command ends the process, until the function that it
 // returns is called. The go command does so a minute after the time-out of the tests, in which it
 // counts the second build.
-func whenStopped(o *origin) (undo func()) {
+func whenStopped() (undo func()) {
 	stop := make(chan os.Signal, 1)
 	signal.Notify(stop, syscall.SIGQUIT)
 	go func() {
@@ -126,4 +131,23 @@ func whenStopped(o *origin) (undo func()) {
 		}
 	}()
 	return func() { signal.Stop(stop); close(stop) }
+}
+
+// grace is how long the go command lets a test binary run beyond its -timeout, at least.
+const grace = time.Minute
+
+// shortOfTime returns a warning if the second build took so long that the go command will end the tests before their
+// own time is over. That end is a bare dump of stacks, which the rebuilt binary has no way to explain.
+func shortOfTime(args []string, build time.Duration) string {
+	var timeout time.Duration
+	for _, arg := range args {
+		if value, ok := strings.CutPrefix(arg, "-test.timeout="); ok {
+			timeout, _ = time.ParseDuration(value) // else package testing refuses it
+		}
+	}
+	if timeout <= 0 || build <= grace {
+		return ""
+	}
+	return fmt.Sprintf("terrella: building this test with the patched runtime took %v, which go test counts against -timeout=%v.\n"+
+		"If it ends the tests with SIGQUIT, run them again: the build is kept.\n", build.Round(time.Second), timeout)
 }
