@@ -93,6 +93,9 @@ type tcpConn struct {
 	ackTimer   task
 	endedFirst bool // the peer's FIN came before ours
 
+	asked   bool          // the program has written since it last got data
+	askedAt time.Duration // when it last did
+
 	forgotten   bool   // by a firewall on the way
 	forgottenBy uint64 // the fault's event
 }

@@ -20,6 +20,7 @@ func (c *tcpConn) take(b []byte) (int, bool, error) {
 	switch {
 	case c.rcv.n > 0:
 		got := c.rcv.take(b)
+		c.asked = false
 		if c.rcv.n > 0 {
 			c.rd.pass()
 		}
@@ -78,6 +79,7 @@ func (c *tcpConn) put(b []byte) int {
 	}
 	c.snd.add(b[:k])
 	c.written += uint64(k)
+	c.asked, c.askedAt = true, c.net.now()
 	c.output()
 	c.net.settle()
 	return k

@@ -19,6 +19,7 @@ import (
 //
 // A failure is of that kind if its property has the name, or if the first line of its message contains
 // the name. The name may also be the beginning of a report's first line, "property: first words".
+// The name "stuck work" stands for each [World.Eventually] that fails while a goroutine of a node hangs.
 // The reason is for readers, such as the address of a bug report.
 //
 // After [World.Errorf] the world goes on, and can still fail in another way. Other failures end it.
@@ -56,7 +57,7 @@ func (p *program) Want(f *worker.Failure) { p.wanted = f }
 
 // take reports whether a failure is accepted, and counts it if so.
 func (a *acceptance) take(f *failure) bool {
-	told := &worker.Failure{Property: f.property, Message: f.message}
+	told := &worker.Failure{Property: f.property, Message: f.message, Stuck: f.stuck}
 	if len(a.kinds) == 0 || f.byMachine || told.Refused() || f.property == "" && strings.HasPrefix(f.message, "sim: ") {
 		return false
 	}

@@ -43,7 +43,8 @@ func (p *places) sample(e *trace.Event) {
 	}
 	alike := func(o sample) bool { return o.node == s.node && o.server == s.server && o.size == s.size }
 	if !slices.ContainsFunc(p.samples, alike) {
-		s.stacks = kernel.GroupStacks()
+		m, _ := kernel.Now()
+		s.stacks = m.Group.Stacks()
 		p.samples = append(p.samples, s)
 	}
 }

@@ -325,7 +325,7 @@ func (n *Node) goDown(how string, host func(*simnet.Host), survive func(*disk.Di
 	}
 	n.takenDown(was)
 	n.endInstalling()
-	n.world.log.Add(trace.Crash, n.name, n.name, trace.Text("how", how))
+	n.world.noteCrash(n.world.log.Add(trace.Crash, n.name, n.name, trace.Text("how", how)), n.present().group)
 	n.endSidecars()
 	n.present().system.End()
 	host(n.host)

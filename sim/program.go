@@ -95,6 +95,10 @@ func (p *program) run(c plan.Case, h how) *outcome {
 		h.steered = &kernel.Schedule{Script: c.Script}
 	}
 	o := &outcome{input: c, world: w, shared: p.sharing.helpers}
+	var branches *kernel.Branches
+	if w.code != nil {
+		branches = &w.code.branches
+	}
 	o.result = kernel.Run(kernel.Config{
 		Seed:      scheduleSeed(c),
 		Strategy:  strategy,
@@ -112,6 +116,7 @@ func (p *program) run(c plan.Case, h how) *outcome {
 		OnPanic:   w.panicked,
 		Value:     w,
 		Record:    h.Steps,
+		Branches:  branches,
 		Compare:   h.Compare,
 		Redraw:    c.Redraw, RedrawFrom: c.RedrawFrom,
 		Dump:  true,
@@ -132,6 +137,7 @@ func (p *program) run(c plan.Case, h how) *outcome {
 		w.completed = o.returned
 		w.mu.Unlock()
 		w.holdInvariants()
+		w.noteEnd()
 		if !p.config.AllowLeaks {
 			w.refuseLeaks()
 		}
@@ -239,7 +245,7 @@ func (o *outcome) report() *pool.Outcome {
 	if f := o.failure; f != nil {
 		out.Failure = &worker.Failure{
 			Property: f.property, Message: f.message, Site: f.site, Node: f.where,
-			Ended: f.ended, Waits: f.waits,
+			Ended: f.ended, Waits: f.waits, Stuck: f.stuck,
 			Step: f.step, At: f.at, Machine: o.upToMachine(),
 		}
 	}
@@ -329,6 +335,7 @@ func (o *outcome) trace(m trace.Meta) *trace.Run {
 	o.world.recorder.attach(run)
 	if o.world.places != nil {
 		run.Attach(o.world.places.callers()...)
+		run.Code = o.code(run.Secrets.Mask)
 	}
 	return run.Decode(o.world.decoders)
 }

@@ -4,9 +4,13 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/trace/hang"
 )
 
 // formatStacks prints goroutines, but for the simulator's own.
@@ -57,23 +61,39 @@ func formatStack(w *World, s kernel.Stack) string {
 	return b.String()
 }
 
-// mostWaits is how many places a report names at which goroutines wait.
-const mostWaits = 12
-
-// waits says where goroutines of nodes wait, a line for each place in the program: one of them may
-// be what a property waits for. Servers that wait for connections, who only sleeps, and what
-// libraries do by themselves are left out.
-func (w *World) waits() string {
-	nodes := make(map[string][]string)
-	for _, s := range kernel.Stacks() {
-		s.Frames = slices.DeleteFunc(s.Frames, func(f kernel.Frame) bool { return strings.Contains(f.File, "/pkg/mod/") })
-		node, _ := w.dir.owner(s.Group)
-		at := goesOnAt(s)
-		if node == "" || at == "" || s.State == "sleep" || serves(s) {
+// waitState returns what a goroutine waits for, as Go would say it. The simulator's sockets and pipes wait on channels.
+func waitState(s kernel.Stack) string {
+	for _, f := range s.Frames {
+		switch pkg := source.PackageOf(f.Func); {
+		case strings.HasPrefix(s.State, "runnable"):
+		case pkg == "internal/poll", source.Machinery(f.Func) && strings.HasSuffix(pkg, "terrella/net"):
+			return "IO wait"
+		case source.Machinery(f.Func):
 			continue
 		}
-		if at += " [" + s.State + "]"; !slices.Contains(nodes[at], node) {
-			nodes[at] = append(nodes[at], node)
+		break
+	}
+	return s.State
+}
+
+// mostWaits is how many places a report names at which goroutines wait.
+const mostWaits = 6
+
+// waits says where goroutines of nodes wait, a line for each place in the tests' module: one of them may
+// be what a property waits for. Servers that wait for connections, and who only sleeps, are left out.
+func waits(all []trace.Goroutine) string {
+	nodes := make(map[string][]string)
+	for _, g := range all {
+		at := g.Own()
+		if g.Node == "" || at.Place == "" || g.State == "sleep" {
+			continue
+		}
+		text := fmt.Sprintf("%s (%s) [%s]", at.Place, at.Func, g.State)
+		if s := g.Socket; s != nil {
+			text += fmt.Sprintf(" for %s, since %v", s.Peer, g.Since.Round(time.Millisecond))
+		}
+		if !slices.Contains(nodes[text], g.Node) {
+			nodes[text] = append(nodes[text], g.Node)
 		}
 	}
 	var lines []string
@@ -82,13 +102,27 @@ func (w *World) waits() string {
 		lines = append(lines, "    "+strings.Join(who, ", ")+": "+at+"\n")
 	}
 	slices.Sort(lines)
-	if n := len(lines) - mostWaits; n > 0 {
+	if n := len(lines) - mostWaits; n > 1 {
 		lines = append(lines[:mostWaits], "    and "+source.Count(n, "place")+" more\n")
 	}
 	if len(lines) == 0 {
 		return ""
 	}
 	return "goroutines wait:\n" + strings.Join(lines, "")
+}
+
+// failToCome fails the world because a property has not come true within some time. If a goroutine of a node has hung
+// for at least half of that time, the failure is one of stuck work.
+func (w *World) failToCome(name, message string, within time.Duration, at plan.Site) {
+	f := &failure{property: name, message: unlabelled(message), site: at}
+	kernel.Unmarked(0, func() {
+		all := w.goroutines(kernel.Stacks())
+		hangs := hang.Find(all, w.now()-max(within/2, hang.Long))
+		f.stack = []byte(waits(all))
+		f.stuck = slices.ContainsFunc(hangs, func(h hang.Hang) bool { return h.Certain && h.Chain[0].Node != "" })
+	})
+	w.failWith(f)
+	kernel.Stop()
 }
 
 // serves reports whether a goroutine waits for connections.

@@ -45,9 +45,12 @@ type World struct {
 	weakened weakened
 	stack    stackState
 
+	startNano int64 // start, as the runtime counts
+
 	helpers  helpers
 	recorder recorder
 	places   *places      // nil unless all events are kept
+	code     *codeNotes   // likewise
 	breakAt  uint64       // see breakFrom
 	unwanted *atomic.Bool // set from outside when the world is to end; nil: never
 	over     atomic.Bool  // it has ended, and what it came to is known
@@ -125,6 +128,7 @@ func newWorld(input plan.Case, outer *testing.T, start time.Time, keep int) *Wor
 	w.log = trace.NewLog(keep, w.stamp)
 	if w.log.KeepsAll() {
 		w.places = newPlaces()
+		w.code = &codeNotes{branches: kernel.Branches{Events: w.log.Counter()}, crashes: make(map[uint64]func() []kernel.Stack)}
 	}
 	w.injector = faults.NewInjector(cluster{w}, w.key, w.log)
 	w.injector.Given, w.injector.Plan = input.Given, input.Faults
@@ -134,6 +138,7 @@ func newWorld(input plan.Case, outer *testing.T, start time.Time, keep int) *Wor
 // begin makes what has to be made inside the world.
 func (w *World) begin() {
 	w.start = kernel.WorldTime()
+	w.startNano = kernel.Nano(w.start)
 	kernel.Group(0).SetProcess(goproc.New(w.testsMachine()), false)
 	w.renewClients()
 	w.system = kernel.NewGroup()
@@ -287,8 +292,7 @@ func (w *World) Eventually(within time.Duration, name string, f func() error) {
 	var blocked *time.Timer
 	kernel.Unmarked(0, func() {
 		blocked = kernel.AfterFunc(cmp.Or(2*max(within, 0), time.Second), func() {
-			w.failAt(name, fmt.Sprintf("did not come true within %v, and its function has not returned for as long again", within), nil, at)
-			kernel.Stop()
+			w.failToCome(name, fmt.Sprintf("did not come true within %v, and its function has not returned for as long again", within), within, at)
 		})
 	})
 	defer kernel.Unmarked(0, func() { blocked.Stop() })
@@ -300,10 +304,7 @@ func (w *World) Eventually(within time.Duration, name string, f func() error) {
 			return
 		}
 		if !w.Now().Before(deadline) {
-			var waits string
-			kernel.Unmarked(0, func() { waits = w.waits() })
-			w.fail(name, fmt.Sprintf("did not come true within %v: %v", within, err), []byte(waits))
-			kernel.Stop()
+			w.failToCome(name, fmt.Sprintf("did not come true within %v: %v", within, err), within, at)
 		}
 		kernel.Sleep(pause)
 	}
@@ -407,6 +408,7 @@ type failure struct {
 	site     plan.Site // in the program, where it was found
 	ended    plan.Ended
 	waits    *plan.Site // see plan.File
+	stuck    bool       // likewise
 	asserted assertion
 	step     uint64
 	at       time.Duration
@@ -433,6 +435,7 @@ func (w *World) failWith(f *failure) {
 		w.log.Add(trace.LogLine, "", "accepted: "+(&worker.Failure{Property: f.property, Message: f.message}).Title())
 		return
 	}
+	w.noteEnd()
 	w.log.Add(trace.PropertyFail, "", cmp.Or(f.property, f.message), trace.Text("message", f.message))
 	m, _ := kernel.Now()
 	if f.where == "" {

@@ -44,6 +44,9 @@ var HeardBy func(host any) Heard
 // Flow returns the name of the packets that a *simnet.Host sends on a TCP connection, or "" if it has none such.
 var Flow func(host any, local, remote netip.AddrPort) string
 
+// Waiters describes the TCP connections of a *simnet.Network that goroutines wait for, by kernel.Wait's Channel.
+var Waiters func(network any) map[uintptr]trace.Socket
+
 // ReusePorts has a *simnet.Host give the lowest port that is free to who asks for any: it may just
 // have been closed.
 var ReusePorts func(host any)

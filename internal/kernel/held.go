@@ -12,11 +12,15 @@ type HeldLock struct {
 	Where Frame // the call that locks it; its Func is empty if that is not known
 	// Holders are the numbers of the goroutines for whose unlocking a waiting one waits.
 	Holders []uint64
-	// Left is where one of them has locked it that has ended since.
-	Left Frame
+	// Ended says that one of them has ended since. Left is where that one has locked it, if that is known.
+	Ended bool
+	Left  Frame
 
 	addr uintptr
 }
+
+// Same reports whether two are about the same lock.
+func (l *HeldLock) Same(other *HeldLock) bool { return l.addr == other.addr }
 
 // A LockMode is a way to lock. Keep in sync with package runtime.
 type LockMode uint32
@@ -64,7 +68,7 @@ func addLocks(stacks []Stack, locks []lockInfo) {
 			if !o.waits && o.lock == l.lock && wanted {
 				h.Holders = append(h.Holders, o.num)
 				if byNum[o.num] == nil {
-					h.Left = caller(o.pc)
+					h.Ended, h.Left = true, caller(o.pc)
 				}
 			}
 		}

@@ -41,6 +41,7 @@ type config struct {
 	redrawFrom uint64
 
 	maxObject uint64
+	branches  *branches
 }
 
 type strategy struct {
@@ -143,17 +144,23 @@ func (r *Record) Stack(i int) Stack {
 	if s.stack == 0 {
 		return out
 	}
-	stack := r.stacks[int(s.stack-1)*stackDepth:][:stackDepth]
+	out.Frames = expand(r.stacks[int(s.stack-1)*stackDepth:][:stackDepth])
+	return out
+}
+
+// expand returns the calls of a stack as the runtime has noted it: a word that says what follows, return addresses,
+// and zeros. It leaves out the runtime's own calls.
+func expand(stack []uintptr) (out []Frame) {
 	n := 1
 	for n < len(stack) && stack[n] != 0 {
 		n++
 	}
-	pcs := make([]uintptr, 4*stackDepth) // with the calls that were inlined
+	pcs := make([]uintptr, 4*len(stack)) // with the calls that were inlined
 	frames := runtime.CallersFrames(pcs[:simExpand(pcs, stack[:n])])
 	for {
 		f, more := frames.Next()
 		if f.Function != "" && !strings.HasPrefix(f.Function, "runtime.") {
-			out.Frames = append(out.Frames, Frame{Func: f.Function, File: f.File, Line: f.Line})
+			out = append(out, Frame{Func: f.Function, File: f.File, Line: f.Line})
 		}
 		if !more {
 			return out
@@ -169,6 +176,18 @@ type Stack struct {
 	Frames    []Frame
 	Holds     []HeldLock // locks that it holds
 	Waits     *HeldLock  // lock that it waits for
+	Wait
+}
+
+// A Wait is what is known of a goroutine's latest wait.
+type Wait struct {
+	Since int64  // when its latest turn ended, as [Nano] counts
+	Turns uint64 // how many it has had
+	// Waker is the goroutine that ended its wait before this one. It is 0 for a timer.
+	Waker uint64
+	// Channel is the address of the first channel that it waits for. Timed says that one of them is a timer's.
+	Channel uintptr
+	Timed   bool
 }
 
 // A Frame is one call in a stack, the innermost first.
@@ -215,14 +234,13 @@ func PanicStack() Stack {
 	}
 }
 
-// GroupStacks notes the stacks of the other goroutines of the current group, and leaves no mark in the run. The
+// Stacks notes the stacks of the goroutines of g, but for the current one, and leaves no mark in the run. The
 // function that it returns reads them. Call that after the run.
-func GroupStacks() func() []Stack {
-	m, _ := Now()
-	group := []byte(" " + strconv.Itoa(int(m.Group)) + " [")
+func (g Group) Stacks() func() []Stack {
+	group := []byte(" " + strconv.Itoa(int(g)) + " [")
 	var text []byte
 	for stack := range bytes.SplitAfterSeq(printStacks(simCurrent()), []byte("\n\n")) {
-		if header, _, _ := bytes.Cut(stack, []byte("\n")); bytes.Contains(header, group) {
+		if header, _, _ := bytes.Cut(stack, []byte("]:\n")); bytes.Contains(header, group) {
 			text = append(text, stack...)
 		}
 	}
@@ -251,13 +269,19 @@ var stackHeader = regexp.MustCompile(`^goroutine (\d+) (\d+) \[(.*)\]:$`)
 func parseStacks(text []byte) []Stack {
 	var out []Stack
 	var fn string
+	var wait Wait
 	for line := range bytes.Lines(text) {
 		l := strings.TrimRight(string(line), "\n")
+		if words := strings.Split(l, " "); len(words) == 6 && words[0] == "wait" {
+			number := func(i int) uint64 { n, _ := strconv.ParseUint(words[i], 10, 64); return n }
+			wait = Wait{int64(number(1)), number(2), number(3), uintptr(number(4)), words[5] == "true"}
+			continue
+		}
 		if m := stackHeader.FindStringSubmatch(l); m != nil {
 			num, _ := strconv.ParseUint(m[1], 10, 64)
 			group, _ := strconv.ParseUint(m[2], 10, 32)
 			state := strings.TrimSuffix(m[3], " (durable)")
-			out = append(out, Stack{Goroutine: num, Group: Group(group), State: state})
+			out = append(out, Stack{Goroutine: num, Group: Group(group), State: state, Wait: wait})
 			continue
 		}
 		if len(out) == 0 || l == "" {

@@ -81,6 +81,8 @@ type Config struct {
 	Value any
 	// Record, if not nil, is filled with the steps of this world.
 	Record *Record
+	// Branches, if not nil, is filled with the branches that the program takes.
+	Branches *Branches
 	// Compare, if not nil, is what another world recorded. This one ends at the first step that differs.
 	Compare *Record
 	// Redraw, if it is not 0, has all that goroutines decide drawn anew from step RedrawFrom on:
@@ -153,6 +155,9 @@ func Run(c Config, f func()) Result {
 	}
 	if c.Record != nil {
 		c.Record.prepare(rc)
+	}
+	if c.Branches != nil {
+		rc.branches = c.Branches.prepare()
 	}
 	if c.Compare != nil {
 		rc.expect = c.Compare.steps

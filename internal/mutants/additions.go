@@ -57,18 +57,6 @@ func (w *writer) after(s ast.Stmt, at uint32) {
 	}
 }
 
-// mayHang reports whether a simple statement calls a function or uses a channel, and goes on to the next one.
-func mayHang(s ast.Stmt) bool {
-	switch s := s.(type) {
-	case *ast.ExprStmt:
-		return !ends(s)
-	case *ast.AssignStmt:
-		return !plain(s)
-	}
-	_, sends := s.(*ast.SendStmt)
-	return sends
-}
-
 // receiver returns the variable or field whose method a statement calls without arguments, or nil.
 func (w *writer) receiver(s ast.Stmt, method string) ast.Expr {
 	e, ok := s.(*ast.ExprStmt)

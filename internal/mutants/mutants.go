@@ -30,9 +30,6 @@ var (
 	applies  = hosted                 // whether the current goroutine is to run the mutant
 	most     = uint32(math.MaxUint32) // see Mutant
 	whole    = func() func() { simHold(); return simRelease }
-	order    [MaxPoints]uint16 // the points, as the program came to each for the first time
-	ordered  uint32            // how many they are
-	open     [MaxPoints]int32  // how many goroutines have begun the statement at each point, and not ended it
 	waits    = noteWait
 	rouse    = wakeWaiting
 )
@@ -83,8 +80,7 @@ func Select(m Mutant) {
 		applies = func() bool { return true }
 	}
 	clear(seen[:])
-	clear(open[:])
-	ordered, conds = 0, nil
+	conds = nil
 	most = cmp.Or(m.Most, math.MaxUint32)
 	watching, spared, all = true, m.Line, m.Change == SyncAll
 	writers = make(map[string]bool)
@@ -157,14 +153,6 @@ func Seen(n int) []byte {
 		counts[i] = byte(min(seen[i], 255))
 	}
 	return counts
-}
-
-// Order returns the points in the order in which the program first came to them since Select.
-func Order() []uint16 { return slices.Clone(order[:min(ordered, MaxPoints)]) }
-
-// Open returns the points of the statements that a goroutine has begun since Select, and not ended.
-func Open() []uint16 {
-	return slices.DeleteFunc(Order(), func(point uint16) bool { return open[point] <= 0 })
 }
 
 // conds are the condition variables that goroutines have waited for since Select.

@@ -21,12 +21,8 @@ type Point struct {
 	If   bool
 	Part string // text of the condition, if it is a part of one, or a case; or of an operand
 	Test bool   // it belongs to the test
-	// Func is the line at which its function begins, and Block numbers its list of statements in the file.
-	// The point of a whole function has block 0.
-	Func, Block int
-	Library     bool // it belongs to another module than the test
-	Leaves      bool // it is a return statement, or one like break
-	Reports     bool // it only makes an error, or passes one on
+	// Library says that it belongs to another module than the test.
+	Library bool
 }
 
 // A Program is what has been changed so far.
@@ -75,9 +71,7 @@ func (p *Program) Add(name string, text []byte, mutate bool) (changed []byte, pa
 type writer struct {
 	Program
 	mutate  bool
-	lead    int // the line that leads to the present block
-	fn, in  int // see Point.Func and Point.Block
-	blocks  int
+	lead    int            // the line that leads to the present block
 	results *ast.FieldList // of the present function
 	file    *token.File
 	text    []byte
@@ -110,7 +104,7 @@ func (w *writer) apply() []byte {
 
 func (w *writer) point(at token.Pos, isIf bool) uint32 {
 	place := w.file.Position(at) // a copy names its original
-	p := Point{File: place.Filename, Line: place.Line, Lead: w.lead, If: isIf, Test: !w.mutate, Func: w.fn, Block: w.in}
+	p := Point{File: place.Filename, Line: place.Line, Lead: w.lead, If: isIf, Test: !w.mutate}
 	w.Points = append(w.Points, p)
 	n := uint32(len(w.Points) - 1)
 	if isIf {
@@ -196,16 +190,15 @@ func (w *writer) visit(n ast.Node) {
 func (w *writer) function(at token.Pos, t *ast.FuncType, body *ast.BlockStmt) {
 	defer func(outer *ast.FieldList) { w.results = outer }(w.results)
 	w.results = t.Results
-	outer, outerFn := w.lead, w.fn
-	w.lead, w.fn = 0, w.file.Line(at)
+	outer := w.lead
+	w.lead = 0
 	if w.mutate && len(body.List) > 1 {
 		n := w.point(at, false)
-		w.Points[n].Block = 0
 		w.mutant(n, Whole)
 		w.insert(body.List[0].Pos(), "defer simEnter(%d)(); ", n)
 	}
 	w.list(body.List, false)
-	w.lead, w.fn = outer, outerFn
+	w.lead = outer
 }
 
 // isClause reports whether a statement is a case of a switch or select statement.
@@ -339,9 +332,6 @@ func (w *writer) block(lead token.Pos, list []ast.Stmt, mayReturn bool) {
 // list changes the statements of a block. Those of an if statement without else may return or not:
 // the function does not end with them.
 func (w *writer) list(list []ast.Stmt, mayReturn bool) {
-	defer func(outer int) { w.in = outer }(w.in)
-	w.blocks++
-	w.in = w.blocks
 	for len(list) > 0 {
 		n := 0
 		for w.mutate && n < len(list) && moves(list[n], n == len(list)-1) {
@@ -381,26 +371,15 @@ func (w *writer) statement(s ast.Stmt, at uint32, mayReturn bool) {
 	if _, ok := s.(*ast.EmptyStmt); ok {
 		return
 	}
-	switch s.(type) {
-	case *ast.ReturnStmt, *ast.BranchStmt:
-		w.Points[at].Leaves = true
-	}
-	w.Points[at].Reports = reports(s)
-	skipped, hangs := w.mutate && skips(s, mayReturn), w.mutate && mayHang(s)
+	skipped := w.mutate && skips(s, mayReturn)
 	if skipped {
 		w.mutant(at, Skip)
 		w.insert(s.Pos(), "if simDo(%d) { ", at)
 	} else {
 		w.insert(s.Pos(), "simDo(%d); ", at)
 	}
-	if hangs {
-		w.insert(s.Pos(), "simOpen[%d]++; ", at)
-	}
 	w.before(s, at)
 	w.visit(s)
-	if hangs {
-		w.insert(s.End(), "; simOpen[%d]--", at)
-	}
 	if skipped {
 		w.after(s, at)
 		w.insert(s.End(), " }")

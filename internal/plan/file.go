@@ -44,8 +44,10 @@ type File struct {
 	Site  Site  `json:"site"`
 	// Waits is, in a deadlock, a place in the program that waits for a lock of another goroutine.
 	Waits *Site `json:"waits,omitempty"`
-	// Parts are the places in the program at which worlds that fail part from almost the same ones
-	// that pass, the most telling first.
+	// Stuck says that a property did not come true while a goroutine of a node hung.
+	Stuck bool `json:"stuck,omitempty"`
+	// Parts are the places in the program at which a small change makes the failure go away, the best first.
+	// Earlier releases also name places that few passing worlds come to.
 	Parts []Part `json:"parts,omitempty"`
 	// NoSuspect says why there are no Parts.
 	NoSuspect string `json:"no_suspect,omitempty"`

@@ -16,7 +16,7 @@ import (
 
 // want has the failure of a file fail its worlds, also if the test accepts it: somebody has asked to see it.
 func (r *Runner) want(f *options.File) {
-	r.program.Want(&worker.Failure{Property: f.Property, Message: f.Message})
+	r.program.Want(&worker.Failure{Property: f.Property, Message: f.Message, Stuck: f.Stuck})
 }
 
 // Warn tells the user something, also where the output of tests that pass is dropped.

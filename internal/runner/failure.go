@@ -113,7 +113,7 @@ func (r *Runner) reportFailure(i int, o *pool.Outcome) {
 	f := r.investigate(o, r.worldsTo(i))
 	var b strings.Builder
 	fmt.Fprintf(&b, "sim: %s failed at seed %s (%d of %d)\n", r.t.Name(), options.FormatSeed(uint64(o.Seed)), i+1, len(r.seeds))
-	fmt.Fprintf(&b, "\n%s", report.Failure(f.smallest, f.story))
+	fmt.Fprintf(&b, "\n%s", report.Failure(f.smallest, f.story, report.Screen))
 	if f.turn != "" && (f.story == nil || len(f.story.Events) < 2) { // else the story tells it
 		fmt.Fprintf(&b, "\nfirst difference from a world that passes: %s\n", f.turn)
 	}
@@ -141,7 +141,7 @@ func (r *Runner) worldsTo(i int) int {
 }
 
 func (r *Runner) minimized(f *failure) string {
-	return fmt.Sprintf("sim: %s is shrunk\n\n%s%s", r.t.Name(), report.Failure(f.smallest, f.story), f.describeSearch()+f.doubts())
+	return fmt.Sprintf("sim: %s is shrunk\n\n%s%s", r.t.Name(), report.Failure(f.smallest, f.story, report.Screen), f.describeSearch()+f.doubts())
 }
 
 // describeSearch tells what minimizing the failure has come to.

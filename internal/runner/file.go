@@ -43,6 +43,7 @@ func (r *Runner) file(f *failure) *plan.File {
 		Site:     o.Failure.Site,
 		Ended:    o.Failure.Ended,
 		Waits:    o.Failure.Waits,
+		Stuck:    o.Failure.Stuck,
 		Parts:    f.parts,
 		Turn:     f.turn,
 		Odds:     f.weight.Odds,

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/reexec"
@@ -77,7 +78,7 @@ func (r *Runner) meta(seed uint64, file string) trace.Meta {
 func (r *Runner) picture(f *failure) string {
 	dir, ok := artifactDir(r.t)
 	if !ok {
-		return "\nfor an HTML report, add -sim.trace=run.html and open that file in a browser\n"
+		return "\n" + closer(f.name) + "for an HTML report, add -sim.trace=run.html and open that file in a browser\n"
 	}
 	page := filepath.Join(dir, "run.html")
 	runs := r.recordBoth(f, f.name)
@@ -89,7 +90,15 @@ func (r *Runner) picture(f *failure) string {
 		return fmt.Sprintf("\nthe HTML report could not be written: %v\n", err)
 	}
 	link := url.URL{Scheme: "file", Path: filepath.ToSlash(page)}
-	return fmt.Sprintf("\nfor the HTML report, open\n%s\n", &link)
+	return fmt.Sprintf("\n%sfor the HTML report, open\n%s\n", closer(f.name), &link)
+}
+
+// closer returns the line of a report that leads to all that it has left out.
+func closer(file string) string {
+	if file == "" || source.Library() { // the last line of such a report has the same command
+		return ""
+	}
+	return "for the whole report, and ways to look closer, run terrella replay " + shell.File(file) + "\n"
 }
 
 // artifactDir returns the folder for the artifacts of a test, where this release of Go has one and

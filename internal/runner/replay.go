@@ -178,5 +178,5 @@ func (r *Runner) reportReplay(f *options.File, t *trial.Trial) {
 	again := &failure{first: o, smallest: o, name: f.Name, file: f.File}
 	again.run, again.story = r.tell(o, f.Name, t.Known())
 	r.noteFile(f.Name)
-	r.t.Fatal(t.FailedAgain(again.story) + r.picture(again) + "\nto see it again:\n" + r.again(uint64(o.Seed), f.Name))
+	r.t.Fatal(t.FailedAgain(again.story, report.Screen) + r.picture(again) + "\nto see it again:\n" + r.again(uint64(o.Seed), f.Name))
 }

@@ -384,7 +384,7 @@ func (r *Runner) look() {
 		r.t.Logf("sim: the world passes")
 		return
 	}
-	r.t.Fatalf("sim: %s failed\n\n%s", r.t.Name(), report.Failure(o, nil))
+	r.t.Fatalf("sim: %s failed\n\n%s", r.t.Name(), report.Failure(o, nil, report.Whole))
 }
 
 // reportUnreached names, at the end of a test, the checks in the source that lack something. With

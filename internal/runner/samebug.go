@@ -11,11 +11,12 @@ import (
 )
 
 // A program often has several bugs that fail at one place. A search for a smaller failure must not slip from one
-// to another, which is easier to reach. So it keeps the words of the message, and the disks that the failure needs.
+// to another, which is easier to reach. So it keeps the words of the message, whether work is stuck or lost, and the
+// disks that the failure needs.
 
 // same reports whether a failure is the one that the search is about.
 func (s *search) same(f *worker.Failure) bool {
-	return pool.SameFailure(s.want, f) && sameWords(s.want.Message, f.Message)
+	return pool.SameFailure(s.want, f) && s.want.Stuck == f.Stuck && sameWords(s.want.Message, f.Message)
 }
 
 // sameWords reports whether two messages of one line say the same, and give the same cause: that is what follows

@@ -104,9 +104,6 @@ func (r *Runner) serveRun(q *worker.Run, warm *bool) error {
 		}
 		if q.Points > 0 {
 			o.Seen, o.Most, o.Writers = mutants.Seen(q.Points), mutants.Most(), mutants.Writers()
-			if q.Mutant == nil {
-				o.Order, o.Open = mutants.Order(), mutants.Open()
-			}
 			mutants.Ignore()
 		}
 		a.Outcome = o.Outcome
@@ -188,9 +185,9 @@ func (r *Runner) serveReplay(q *worker.Replay) (*worker.Answer, error) {
 	case o.Failure == nil:
 		a.Report = "sim: " + t.Passing()
 	case q.File == "":
-		a.Report = fmt.Sprintf("sim: %s failed at seed %s\n\n%s\nto see it again:\n%s", name, options.FormatSeed(c.Seed), report.Failure(o, told), r.again(c.Seed, ""))
+		a.Report = fmt.Sprintf("sim: %s failed at seed %s\n\n%s\nto see it again:\n%s", name, options.FormatSeed(c.Seed), report.Failure(o, told, report.Whole), r.again(c.Seed, ""))
 	default:
-		a.Report = t.FailedAgain(told) + "\nto see it again:\n" + r.again(c.Seed, f.Name)
+		a.Report = t.FailedAgain(told, report.Whole) + "\nto see it again:\n" + r.again(c.Seed, f.Name)
 	}
 	if q.Trace == "" {
 		return a, nil

@@ -1,8 +1,6 @@
 package runner
 
 import (
-	"slices"
-
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/cause"
 	"github.com/terrella-go/terrella/internal/runner/pool"
@@ -11,10 +9,8 @@ import (
 	"github.com/terrella-go/terrella/internal/trace/story"
 )
 
-const (
-	toldSteps  = 5_000_000 // a longer run is not recorded for its story
-	neighbours = 4         // schedules that are tried if the failure needs no fault
-)
+// toldSteps is the length of the longest run that is recorded for its story.
+const toldSteps = 5_000_000
 
 // tell records a world that fails, and tells its story. The failure file is the one to name in the
 // command that repeats the run. The story is nil if the world is too long, or does not fail when it
@@ -39,31 +35,26 @@ func (r *Runner) tell(o *pool.Outcome, file string, known story.Known) (*trace.R
 	return run, s
 }
 
-// neighbour returns a run that passes and is almost the same as one that fails: without one fault,
-// the last one if possible; or with another schedule from some step on. It returns nil if it finds
-// none.
+// neighbour returns a run that passes and is almost the same as one that fails. It tries two: without the last fault and
+// without any, or else with another schedule from the middle on and from the start. It returns nil if both fail.
 func (r *Runner) neighbour(o *pool.Outcome, c plan.Case) *trace.Run {
 	c.Until = o.Failure.At
-	var cases []plan.Case
-	if c.Given && len(c.Faults) <= cause.MaxFaults {
-		for i := range slices.Backward(c.Faults) {
-			one := c.Clone()
-			one.Faults = slices.Delete(one.Faults, i, i+1)
-			cases = append(cases, one)
-		}
-	}
-	if len(cases) == 0 {
-		for n := range uint64(neighbours) {
-			one := c.Clone()
-			one.Redraw, one.RedrawFrom = variations.FirstSeed+n, o.Failure.Step*(neighbours-1-n)/neighbours
-			cases = append(cases, one)
-		}
+	near, far := c.Clone(), c.Clone()
+	cases := []*plan.Case{&near, &far}
+	switch n := len(c.Faults); {
+	case !c.Given || n == 0:
+		near.Redraw, near.RedrawFrom = variations.FirstSeed, o.Failure.Step/2
+		far.Redraw, far.RedrawFrom = variations.FirstSeed+1, 0
+	case n == 1 || n > cause.MaxFaults:
+		far.Faults, cases = nil, cases[1:]
+	default:
+		near.Faults, far.Faults = near.Faults[:n-1], nil
 	}
 	for _, one := range cases {
 		if r.late() {
 			return nil
 		}
-		if other := r.do(pool.Task{Case: one, How: pool.How{Record: true}}); other.Passed() {
+		if other := r.do(pool.Task{Case: *one, How: pool.How{Record: true}}); other.Passed() {
 			return decoded(other.Trace(trace.Meta{}))
 		}
 	}

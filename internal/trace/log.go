@@ -88,6 +88,9 @@ func (l *Log) Len() uint64 {
 	return l.number
 }
 
+// Counter returns where the log counts its events, for the runtime, which can call no method.
+func (l *Log) Counter() *uint64 { return &l.number }
+
 // Hash returns the hash of all events so far.
 func (l *Log) Hash() uint64 {
 	if l == nil {

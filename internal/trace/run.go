@@ -48,6 +48,8 @@ type Meta struct {
 	Story string `json:"story,omitempty"`
 	// Undecoded says in a line why the run has no messages, if its traffic could not be decoded.
 	Undecoded string `json:"undecoded,omitempty"`
+	// Code is nil if the run was not recorded in full, and once its story is told.
+	Code *Code `json:"code,omitempty"`
 	// Told is the story of the failure as package story keeps it.
 	Told json.RawMessage `json:"told,omitempty"`
 }

@@ -17,11 +17,14 @@ type Accepted struct {
 	Lifted bool `json:"lifted,omitempty"`
 }
 
+// StuckWork is the name by which a test accepts each failure that is [Failure.Stuck].
+const StuckWork = "stuck work"
+
 // Covers reports whether a failure is of this kind. Only the first line of its message counts: the
 // others hold stacks and histories, in which a name may occur by chance.
 func (a Accepted) Covers(f *Failure) bool {
 	first, _, _ := strings.Cut(strings.TrimSpace(f.Message), "\n")
-	return f.Property == a.Name || strings.Contains(first, a.Name) ||
+	return f.Stuck && a.Name == StuckWork || f.Property == a.Name || strings.Contains(first, a.Name) ||
 		len(a.Name) > len(f.Property) && strings.HasPrefix(f.Title(), a.Name)
 }
 

@@ -188,10 +188,6 @@ type Outcome struct {
 	Weakened map[string]uint64 `json:"weakened,omitempty"`
 	// Seen says how often the program came to each point that Run.Points asks for.
 	Seen []byte `json:"seen,omitempty"`
-	// Order has those points in the order in which it first came to them, unless it was a mutant.
-	Order []uint16 `json:"order,omitempty"`
-	// Open has those of them whose statement a goroutine has begun and not ended.
-	Open []uint16 `json:"open,omitempty"`
 	// Most is how often it came to the point that it was at most often.
 	Most uint32 `json:"most,omitempty"`
 	// Writers are the lines of the program that write to disks, if Run.Points is not 0.
@@ -265,6 +261,8 @@ type Failure struct {
 	Node     string        `json:"node,omitempty"`
 	Step     uint64        `json:"step"`
 	At       time.Duration `json:"at"` // virtual
+	// Stuck says that a property did not come true while a goroutine of a node hung.
+	Stuck bool `json:"stuck,omitempty"`
 	// Machine says that the step depends on the machine: the world reached a limit of real time or
 	// memory.
 	Machine bool `json:"machine,omitempty"`

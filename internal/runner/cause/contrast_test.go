@@ -49,14 +49,13 @@ func watchText(t *testing.T, text string) *comparison {
 	return e
 }
 
-// world returns a world that came to the statements in some lines, in that order.
+// world returns a world that came to the statements in some lines.
 func (e *comparison) world(lines ...int) *pool.Outcome {
 	o := &pool.Outcome{Outcome: worker.Outcome{Seen: make([]byte, len(e.program.Points)), Failure: new(worker.Failure)}}
 	for _, line := range lines {
 		for i, p := range e.program.Points {
 			if p.Line == line && !p.If && !e.program.Points[i-1].If {
 				o.Seen[i]++
-				o.Order = append(o.Order, uint16(i))
 			}
 		}
 	}
@@ -73,53 +72,19 @@ func (e *comparison) said() (text string) {
 	return text
 }
 
-// The branch that all failing worlds take, and no passing one, is named. What it calls is not, nor what all worlds run.
-func TestContrast(t *testing.T) {
+// That only failing worlds take a branch proves nothing. A line is named once a mutant of it makes them pass.
+func TestSuspectsNeedProof(t *testing.T) {
 	e := watchText(t, watchedText)
 	for range 4 {
 		e.failing = append(e.failing, e.world(4, 5, 7, 13, 9))
 		e.near = append(e.near, e.world(4, 5, 9), e.world(4))
 	}
-	want := "7: if torn { … giveUp()    in 4 of 4 runs that fail, and 0 of 8 that pass\n"
-	if got := e.said(); got != want {
-		t.Errorf("it says %s", got)
-	}
-	e.mended = []*mending{{Mutant: mutants.Mutant{Change: mutants.Skip}, place: &e.points[e.world(7).Order[0]]}}
-	want = "7: if torn { … giveUp()    the test would pass without this statement\n"
-	if got := e.said(); got != want {
-		t.Errorf("it says %s", got)
-	}
-}
-
-func TestWeakEvidenceNamesNoLine(t *testing.T) {
-	for name, n := range map[string]struct{ failWith, failWithout, passWith, passWithout int }{
-		"failing worlds do without the branch": {11, 5, 0, 16},
-		"most passing worlds take it":          {16, 0, 50, 10},
-		"there are too few worlds":             {3, 0, 1, 2},
-	} {
-		e := watchText(t, watchedText)
-		with, without := []*pool.Outcome{e.world(4, 5, 7, 9)}, []*pool.Outcome{e.world(4, 5, 9)}
-		e.failing = append(slices.Repeat(with, n.failWith), slices.Repeat(without, n.failWithout)...)
-		e.near = append(slices.Repeat(with, n.passWith), slices.Repeat(without, n.passWithout)...)
-		if got := e.said(); got != "" {
-			t.Errorf("%s, and it says %s", name, got)
-		}
-	}
-}
-
-// A statement that never ends is named in a deadlock only. Other failures stop all goroutines where they are.
-func TestStuck(t *testing.T) {
-	e := watchText(t, watchedText)
-	hung := e.world(4, 5, 9)
-	hung.Open = e.world(9).Order
-	for range 8 {
-		e.failing, e.passing = append(e.failing, hung), append(e.passing, e.world(4, 5, 9))
-	}
 	if got := e.said(); got != "" {
-		t.Errorf("it says %s", got)
+		t.Errorf("without a mutant it says %s", got)
 	}
-	hung.Failure.Property = "deadlock"
-	if got := e.said(); got != "9: retry()    never ends in 8 of 8 runs that fail, and 0 of 8 that pass\n" {
+	e.mended = []*mending{{Mutant: mutants.Mutant{Change: mutants.Skip}, place: &e.points[slices.Index(e.world(7).Seen, 1)]}}
+	want := "7: if torn { … giveUp()    the test would pass without this statement\n"
+	if got := e.said(); got != want {
 		t.Errorf("it says %s", got)
 	}
 }

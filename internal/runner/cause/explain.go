@@ -24,6 +24,8 @@ func (q *Inquiry) Explain() (parts []plan.Part, why string) {
 	switch {
 	case !c.Given:
 		return nil, "the failure is not minimized"
+	case q.Test.Fresh:
+		return nil, "with Config.Fresh, to try small edits would start too many processes"
 	case len(c.Faults) > MaxFaults:
 		return nil, fmt.Sprintf("more than %d faults are left after minimizing", MaxFaults)
 	case q.Smallest.Size()*uint64((len(c.Faults)+1)*contrastRuns) > oddsSteps:
@@ -55,7 +57,7 @@ func (q *Inquiry) Explain() (parts []plan.Part, why string) {
 			break // else the test needs to write elsewhere
 		}
 	}
-	if len(e.failing) >= mendFewest && !q.Test.Fresh { // hundreds of processes would take too long
+	if len(e.failing) >= mendFewest {
 		e.mend()
 	}
 	if parts = e.suspects(); len(parts) > 0 {
@@ -66,10 +68,8 @@ func (q *Inquiry) Explain() (parts []plan.Part, why string) {
 		why = tooLate
 	case len(e.failing) < mendFewest:
 		why = "the failure is too rare to compare runs"
-	case len(e.near)+len(e.passing) == 0:
-		why = "no similar run passes, and no small edit fixed the failure"
 	default:
-		why = "no line separates the failing runs from the passing ones, and no small edit fixed the failure"
+		why = "no small edit fixed the failure"
 	}
 	if p.Lacks != "" {
 		why += "; " + p.Lacks
@@ -107,9 +107,6 @@ const ranSteps = 4096
 
 // ran returns the import paths of the packages in which goroutines of the failing world wait, the latest first.
 func (q *Inquiry) ran() (paths []string) {
-	if q.Test.Fresh { // another process would run the world
-		return nil
-	}
 	steps := &kernel.Record{Room: int(min(q.Smallest.Steps+1, 4*kernel.DefaultRecord))}
 	q.Do(pool.Task{Case: q.Smallest.Case, How: pool.How{Steps: steps}, Brief: true})
 	for i := steps.Len() - 1; i >= 0; i -= 1 + (steps.Len()-i)*8/ranSteps { // early steps are sampled

@@ -3,65 +3,22 @@ package cause
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
 )
 
-const (
-	maxSuspects = 3
-	mostStuck   = 0.2 // the part of the passing worlds that may end in the middle of a statement, too
-)
+const maxSuspects = 3
 
-// hangs are the properties of failures in which goroutines wait for ever. Other failures stop them anywhere.
-var hangs = []string{"deadlock", "goroutine leak"}
-
-// suspects returns the lines that the report names. Mutants come first. But a mutant may only avoid the bug, so each
-// other kind of evidence gets a line before any kind gets one more.
+// suspects returns the lines that the report names: those at which a mutant makes the failing worlds pass, while the
+// passing ones still do their work.
 func (e *comparison) suspects() (parts []plan.Part) {
-	if len(e.failing) < mendFewest {
-		return nil
-	}
-	var mended []plan.Part
 	for _, m := range e.mended {
 		p := e.part(m.place)
 		p.Mended = e.says(m)
-		mended = append(mended, p)
-	}
-	first, more := e.decisions(e.failing[0])
-	kinds := [][]plan.Part{mended, e.parts(first), e.stuck()}
-	for range maxSuspects {
-		for _, kind := range kinds {
-			parts = withOneOf(parts, kind)
+		known := slices.ContainsFunc(parts, func(o plan.Part) bool { return o.Where == p.Where })
+		if len(parts) < maxSuspects && p.Code != "" && !known {
+			parts = append(parts, p)
 		}
-	}
-	for range maxSuspects {
-		parts = withOneOf(parts, e.parts(more))
-	}
-	mends := func(p plan.Part) int { return min(len(p.Mended), 1) }
-	slices.SortStableFunc(parts, func(a, b plan.Part) int { return mends(b) - mends(a) })
-	return parts
-}
-
-// withOneOf adds the first of some lines that is not named yet, if there is room.
-func withOneOf(named, lines []plan.Part) []plan.Part {
-	for _, p := range lines {
-		// What leads to a line is quoted with it.
-		known := func(o plan.Part) bool {
-			return o.Where == p.Where || p.Mended == "" && strings.HasPrefix(o.Code, p.Code+"\n")
-		}
-		if len(named) < maxSuspects && p.Code != "" && !slices.ContainsFunc(named, known) {
-			return append(named, p)
-		}
-	}
-	return named
-}
-
-// parts quotes the first few of some places.
-func (e *comparison) parts(places []*place) (parts []plan.Part) {
-	for _, p := range places[:min(len(places), 2*maxSuspects)] {
-		parts = append(parts, e.part(p))
 	}
 	return parts
 }
@@ -79,34 +36,22 @@ func (e *comparison) part(p *place) plan.Part {
 	return part
 }
 
-// stuck returns the statements that never end in failing worlds, and do in passing ones. Those that run seldom come
-// first: the goroutines at the others more often wait for the one that has made the mistake.
-func (e *comparison) stuck() []plan.Part {
-	if !slices.Contains(hangs, e.failing[0].Failure.Property) {
-		return nil
+// share returns the part of the passing worlds that come to a place. Near ones and others weigh the same.
+func (e *comparison) share(p *place) float64 {
+	if len(e.near) == 0 || len(e.passing) == 0 {
+		return float64(p.near+p.others) / float64(max(len(e.near)+len(e.passing), 1))
 	}
-	var places []*place
-	for _, point := range slices.Backward(e.failing[0].Open) { // a function's statements before its call
-		in := func(worlds []*pool.Outcome) (n int) {
-			for _, o := range worlds {
-				if slices.Contains(o.Open, point) {
-					n++
-				}
-			}
-			return n
+	return (float64(p.near)/float64(len(e.near)) + float64(p.others)/float64(len(e.passing))) / 2
+}
+
+// suspicion orders places for mutants: the test's own module first, then those that few passing worlds come to, and
+// those that run seldom.
+func (e *comparison) suspicion(a, b *place) int {
+	rank := func(p *place) float64 {
+		if e.program.Points[p.point].Library {
+			return e.share(p) + 0.5
 		}
-		p := e.points[point]
-		p.fails, p.near, p.others = in(e.failing)+in(e.alike), in(e.near), in(e.passing)
-		// Near worlds are cut off while their goroutines work, so only the others count.
-		if float64(in(e.failing)) >= needFailing*float64(len(e.failing)) &&
-			float64(p.others) <= mostStuck*float64(len(e.passing)) && e.chance(&p) <= mostChance {
-			places = append(places, &p)
-		}
+		return e.share(p)
 	}
-	slices.SortStableFunc(places, func(a, b *place) int { return cmp.Compare(a.count, b.count) })
-	parts := e.parts(places)
-	for i := range parts {
-		parts[i].Stuck = true
-	}
-	return parts
+	return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.count, b.count), cmp.Compare(a.point, b.point))
 }

@@ -15,68 +15,6 @@ import (
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
-// Failure tells what failed and where, what happened, and all else that is known of the failure itself.
-func Failure(o *pool.Outcome, told *story.Story) string {
-	var b strings.Builder
-	f, d := o.Failure, o.Detail()
-	if f.Property != "" {
-		fmt.Fprintf(&b, "%s: ", f.Property)
-	}
-	first, rest, _ := strings.Cut(f.Message, "\n")
-	if f.Site.Assertion != "" { // libraries spread one sentence over the lines of a paragraph
-		first, rest, _ = strings.Cut(strings.TrimSpace(f.Message), "\n\n")
-	}
-	fmt.Fprintf(&b, "%s\n", first)
-	switch {
-	case told != nil:
-		rest = told.NameClients(rest)
-		if len(told.Lines) > 0 {
-			fmt.Fprintf(&b, "%s\n", Line(&told.Lines[0]))
-		} else if told.NoSuspect != "" {
-			fmt.Fprintf(&b, "no line is suspected: %s\n", told.NoSuspect)
-		}
-		if len(told.Events) > 1 { // the last is the failure itself
-			fmt.Fprintf(&b, "\n%s", told.Timeline())
-		}
-		if len(told.Lines) > 1 {
-			b.WriteString("\nother lines to look at:\n")
-			for i := range told.Lines[1:] {
-				fmt.Fprintf(&b, "    %s\n", Line(&told.Lines[1+i]))
-			}
-		}
-	case d.Before != "":
-		fmt.Fprintf(&b, "\n%s\n", source.Wrap(d.Before, lineWidth))
-	}
-	if rest = strings.TrimLeft(rest, "\n"); rest != "" {
-		fmt.Fprintf(&b, "\n%s\n", rest)
-	}
-	if f.Step > 0 {
-		fmt.Fprintf(&b, "\nat step %d, virtual time %v", f.Step, f.At)
-		if f.Node != "" {
-			fmt.Fprintf(&b, ", on node %s", f.Node)
-		}
-		if f.Property == "" && f.Site.File != "" {
-			fmt.Fprintf(&b, ", in %s:%d", f.Site.File, f.Site.Line)
-		}
-		b.WriteByte('\n')
-		if f.Site.Assertion != "" {
-			fmt.Fprintf(&b, "    %s\n", f.Site.Assertion)
-		}
-	}
-	if d.Stack != "" {
-		fmt.Fprintf(&b, "\n%s\n", d.Stack)
-	}
-	if lines := d.Log; len(lines) > 0 {
-		b.WriteString("\nlogged, by virtual time:\n")
-		if n := len(lines) - maxReported; n > 0 {
-			fmt.Fprintf(&b, "(%s before these)\n", source.Count(n, "line"))
-			lines = lines[n:]
-		}
-		fmt.Fprintf(&b, "%s\n", strings.Join(lines, "\n"))
-	}
-	return outside.Lines(b.String())
-}
-
 // Line returns a line of the program, and why it is named: the change that mends it, or how well
 // it tells runs that fail from those that pass.
 func Line(p *story.Line) string {
@@ -103,35 +41,46 @@ const (
 
 // Plan lists the faults and the operations that a world was given. Beside each fault stands
 // how often the failure occurs without it.
-func Plan(o *pool.Outcome, odds []plan.Odds) string {
-	var b strings.Builder
+func Plan(o *pool.Outcome, odds []plan.Odds, length Length) string {
+	var faults, operations []string
 	width := 0
 	for _, f := range o.Case.Faults {
 		width = max(width, len(f.String()))
 	}
 	for i, f := range o.Case.Faults {
-		if i == maxReported {
-			fmt.Fprintf(&b, "    and %s\n", source.Count(len(o.Case.Faults)-i, "fault"))
-			break
-		}
+		line := f.String()
 		if len(odds) == len(o.Case.Faults)+1 {
-			fmt.Fprintf(&b, "    %-*s    without it %d of %d schedules fail\n", width, f, odds[i+1].Fails, odds[i+1].Of)
-		} else {
-			fmt.Fprintf(&b, "    %s\n", f)
+			line = fmt.Sprintf("%-*s    without it %d of %d schedules fail", width, f, odds[i+1].Fails, odds[i+1].Of)
+		}
+		faults = append(faults, line)
+	}
+	if o.Case.Chosen {
+		for _, op := range o.Detail().Case.Ops {
+			operations = append(operations, fmt.Sprintf("%s: %s at %v", op.Node, op.Text(), op.At))
 		}
 	}
-	if !o.Case.Chosen {
-		return outside.Lines(b.String())
-	}
-	ops := o.Detail().Case.Ops
-	for i, op := range ops {
-		if i == maxReported {
-			fmt.Fprintf(&b, "    and %s\n", source.Count(len(ops)-i, "operation"))
-			break
+	mostFaults, mostOperations := maxReported, maxReported
+	if length == Screen && len(faults)+len(operations) > screenPlan+1 {
+		if mostFaults, mostOperations = 0, 0; len(faults) <= screenPlan { // a part of a long list says nothing
+			mostFaults = screenPlan
 		}
-		fmt.Fprintf(&b, "    %s: %s at %v\n", op.Node, op.Text(), op.At)
 	}
-	return outside.Lines(b.String())
+	var text string
+	var left []string
+	list := func(lines []string, most int, what string) {
+		for _, line := range lines[:min(len(lines), most)] {
+			text += "    " + line + "\n"
+		}
+		if len(lines) > most {
+			left = append(left, source.Count(len(lines)-most, what))
+		}
+	}
+	list(faults, mostFaults, "fault")
+	list(operations, mostOperations, "operation")
+	if left != nil {
+		text += "    (not shown here, but in the failure file: " + source.List(left) + ")\n"
+	}
+	return outside.Lines(text)
 }
 
 // A Search is what has come of minimizing a failure.
@@ -180,7 +129,7 @@ func (s Search) Text() string {
 			b.WriteString("; the budget ran out, and a longer -sim.shrinktime may find a smaller failure")
 		}
 		b.WriteString(")\n")
-		b.WriteString(Plan(s.Smallest, s.Odds))
+		b.WriteString(Plan(s.Smallest, s.Odds, Screen))
 	}
 	if len(s.Odds) > 0 {
 		fmt.Fprintf(&b, "with this plan %d of %d schedules fail\n", s.Odds[0].Fails, s.Odds[0].Of)

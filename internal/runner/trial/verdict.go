@@ -253,15 +253,15 @@ func (t *Trial) Known() story.Known {
 func (t *Trial) moved() bool { return t.Shown() == t.same && t.by.ID != plan.Schedules }
 
 // FailedAgain tells how the failure of the file has occurred again.
-func (t *Trial) FailedAgain(told *story.Story) string {
+func (t *Trial) FailedAgain(told *story.Story, length report.Length) string {
 	f, o := t.file, t.Shown()
-	text := fmt.Sprintf("sim: %s failed again, as saved in %s\n\n%s", t.worlds.Test.Name, f.Name, report.Failure(o, told))
+	text := fmt.Sprintf("sim: %s failed again, as saved in %s\n\n%s", t.worlds.Test.Name, f.Name, report.Failure(o, told, length))
 	if len(o.Case.Faults)+len(o.Case.Ops) > 0 {
 		odds := f.Odds
 		if t.moved() {
 			odds = nil
 		}
-		text += "\nwith these faults and operations:\n" + report.Plan(o, odds)
+		text += "\nwith these faults and operations:\n" + report.Plan(o, odds, length)
 	}
 	if changed := t.Changed(); changed != "" {
 		text += "\n" + changed + "\n"

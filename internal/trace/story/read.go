@@ -31,6 +31,7 @@ type history struct {
 	data    map[uint64]string // the payloads of events, as text
 	sealed  map[uint64]bool   // those that are TLS, and hold no data that is known
 	deeds   []*deed           // by their first events
+	told    []Event           // those that the story has, and the failure
 	writes  []*writing
 	lives   map[string][]Span
 	placed  bool            // the run has the lines of the program

@@ -20,12 +20,17 @@ type Story struct {
 	// Headline says what is wrong, in a line. Message is the whole text of the failure.
 	Headline string `json:"headline"`
 	Message  string `json:"message,omitempty"`
-	// Lines are those of the program that tell runs that fail from runs that pass, the most telling first.
+	// Lines are those of the program at which a small change makes the test pass, the best first. In the
+	// failures of earlier releases they may also be lines that few passing runs come to.
 	Lines []Line `json:"lines,omitempty"`
 	// NoSuspect says why there are no Lines, if any were looked for.
 	NoSuspect string `json:"no_suspect,omitempty"`
 	// Events are what happened, in order. The last one is the failure.
 	Events []Event `json:"events"`
+	// Code is what the program did around these events: its unusual branches, the work that a crash cut off, and the
+	// waits that never ended. Stuck says in a sentence what hangs, if that is certain.
+	Code  []Event `json:"code,omitempty"`
+	Stuck string  `json:"stuck,omitempty"`
 	// Followed is the trail of a value that the message names. The events are then its steps.
 	Followed *follow.Trail `json:"followed,omitempty"`
 	// Undecoded says why the events show bytes and no messages, if the decoder has failed.
@@ -83,6 +88,8 @@ type Event struct {
 	Result string `json:"result,omitempty"`
 	// Place is the line of the program that did it.
 	Place string `json:"place,omitempty"`
+	// Caller has the lines of the tests' module that led to that place, the innermost first.
+	Caller string `json:"caller,omitempty"`
 	// Wrong marks what should not have been: an answer that contradicts others, data that is lost,
 	// the failure.
 	Wrong bool `json:"wrong,omitempty"`
@@ -107,6 +114,11 @@ const (
 	Operation Kind = "operation"
 	Log       Kind = "log"
 	Failure   Kind = "failure"
+
+	// These occur only in Story.Code.
+	Branch Kind = "branch"
+	CutOff Kind = "cut off"
+	Wait   Kind = "wait"
 )
 
 // A Machine is a node that a story is about.
@@ -171,6 +183,9 @@ func Of(run *trace.Run, known Known) *Story {
 			last = &run.Events[n-1]
 		}
 		failed = &trace.Event{Number: last.Number + 1, At: last.At, Kind: trace.PropertyFail, Subject: run.Failure}
+		if run.Code != nil {
+			failed.At = max(failed.At, run.Code.End)
+		}
 	}
 	s := &Story{Test: run.Test, Seed: run.Seed, Again: run.Again, Message: run.Failure}
 	s.Lines, s.NoSuspect, s.Odds, s.Undecoded = known.Lines, known.NoSuspect, known.Odds, run.Undecoded
@@ -193,6 +208,8 @@ func Of(run *trace.Run, known Known) *Story {
 	if s.Followed = follow.NamedBeside(run, known.Passing, headline(s.Message)); s.Followed != nil {
 		s.Events = all.followed(s.Followed)
 	}
+	all.told = s.Events
+	s.Code, s.Stuck = all.code(known.Passing)
 	s.Machines = all.machines(s.Events)
 	if s.Count = len(run.Events); s.Count > 0 {
 		s.Span = run.Events[s.Count-1].At
@@ -235,7 +252,7 @@ func (s *Story) Keep(run *trace.Run) {
 	if err != nil {
 		panic(err) // it is texts and numbers
 	}
-	run.Told = text
+	run.Told, run.Code = text, nil
 }
 
 // Kept returns the story that a run holds, or tells it if there is none.

@@ -152,14 +152,28 @@ func label(text string) string {
 	return strings.Join(words[:min(len(words), 2)], " ")
 }
 
-// short cuts a text in its middle, where it is longer than so many characters.
+// short cuts a text in its middle, where it is longer than so many characters. It keeps words whole, unless they are
+// very long.
 func short(text string, most int) string {
 	r := []rune(text)
 	if len(r) <= most {
 		return text
 	}
-	tail := most / 4
-	return string(r[:most-tail-1]) + "…" + string(r[len(r)-tail:])
+	inWord := func(i int) bool {
+		part := func(c rune) bool { return unicode.IsLetter(c) || unicode.IsDigit(c) || c == '_' || c == '-' }
+		return part(r[i-1]) && part(r[i])
+	}
+	head, tail := most-most/4-1, len(r)-most/4
+	for i := head; i > head/2; i-- {
+		if !inWord(i) {
+			head = i
+			break
+		}
+	}
+	for tail < len(r) && inWord(tail) {
+		tail++
+	}
+	return string(r[:head]) + "…" + string(r[tail:])
 }
 
 var digits = regexp.MustCompile(`[0-9]+`)

@@ -3,7 +3,7 @@
 
 import { el } from "./panel.js";
 import { pathOf, tokenPattern, unpackJSON } from "./paths.js";
-import { storyHead, storyOdds } from "./story.js";
+import { storyCode, storyHead, storyOdds } from "./story.js";
 
 /** @typedef {import("./paths.js").Step} Step @typedef {import("./paths.js").Trail} Trail */
 
@@ -46,6 +46,7 @@ export class SequenceView {
     this.diagram = el("div", { class: "diagram" });
     this.detail = el("div", { class: "detail" });
     const aside = el("div", { class: "beside", tabindex: "0" }, this.detail);
+    if (story?.code?.length) aside.append(storyCode(story));
     if (story?.odds?.length) aside.append(storyOdds(story));
     const all = el("button", { type: "button", class: "noprint", onclick: () => explore() }, "All events (m)");
     place.replaceChildren(

@@ -5,10 +5,10 @@ import { el } from "./panel.js";
 import { labels } from "./layout.js";
 
 /**
- * @typedef {{kind: string, at: number, until?: number, node?: string, also?: string[], peer?: string, peers?: string[], text: string, label?: string, result?: string, place?: string, wrong?: boolean, file?: string, nodes?: string[], first: number, last: number, between?: number}} StoryEvent
+ * @typedef {{kind: string, at: number, until?: number, node?: string, also?: string[], peer?: string, peers?: string[], text: string, label?: string, result?: string, place?: string, caller?: string, wrong?: boolean, file?: string, nodes?: string[], first: number, last: number, between?: number}} StoryEvent
  * @typedef {{name: string, client?: boolean, up?: [number, number][], writes?: {file: string, at: number, bytes: number, state: string, event: number}[]}} Machine
  * @typedef {{where: string, code: string, fail: [number, number], pass: [number, number], mended?: string, stuck?: boolean}} Line
- * @typedef {{test?: string, seed?: string, again?: string, headline: string, events: StoryEvent[], machines?: Machine[], lines?: Line[], odds?: {without?: string, fails: number, of: number}[], steps?: number, marks?: number[][], span?: number, count?: number, followed?: object}} Story
+ * @typedef {{test?: string, seed?: string, again?: string, headline: string, events: StoryEvent[], code?: StoryEvent[], stuck?: string, machines?: Machine[], lines?: Line[], odds?: {without?: string, fails: number, of: number}[], steps?: number, marks?: number[][], span?: number, count?: number, followed?: object}} Story
  */
 
 /** The story in the page, or null. @returns {Story|null} */
@@ -69,6 +69,7 @@ export function storyHead(s, copy) {
     head.append(el("p", { class: "culprit" }, el("b", {}, line.where), el("code", {}, middle(line.code.replace(/\s+/g, " "), 90)),
       el("span", {}, line.mended ? `the test would pass ${line.mended}` : `${line.stuck ? "never ends " : ""}in ${line.fail[0]} of ${line.fail[1]} runs that fail, and ${line.pass[0]} of ${line.pass[1]} that pass`)));
   }
+  if (s.stuck) head.append(el("p", { class: "culprit" }, s.stuck));
   const facts = [s.test, s.seed && "seed " + s.seed, s.count && formatCount(s.count) + " events", s.span && shown(s.span, 3)].filter(Boolean).join(" · ");
   const side = el("div", { class: "meta" });
   if (s.again) side.append(el("button", { type: "button", class: "noprint", title: s.again, onclick: () => copy(s.again ?? "") }, "Copy the command that repeats it"));
@@ -80,6 +81,14 @@ export function storyHead(s, copy) {
 export function storyOdds(story) {
   const rows = (story.odds ?? []).map((o) => el("div", {}, el("span", {}, o.without ? "Without " + o.without : "As it was"), el("b", { class: o.without && o.fails === 0 ? "good" : "" }, `${o.fails} of ${o.of} fail`)));
   return el("div", { class: "odds" }, el("h2", {}, "In other schedules"), ...rows);
+}
+
+/** What the program did around the events. @param {Story} story */
+export function storyCode(story) {
+  const rows = (story.code ?? []).map((e) => el("li", {},
+    el("b", {}, e.node ?? (e.kind === "fault" ? "" : "test")), " " + e.text,
+    el("i", {}, [shown(e.at, 5), e.place, e.caller && "from " + e.caller].filter(Boolean).join(" · "))));
+  return el("div", { class: "code" }, el("h2", {}, "In the code"), el("ul", {}, ...rows));
 }
 
 /** Draws the story into an element. */
@@ -94,6 +103,7 @@ export class StoryView {
     this.stage.append(this.chart);
     this.list = el("ol", { class: "happened" }, ...story.events.map((e, i) => this.item(e, i)));
     const aside = el("div", { class: "beside", tabindex: "0" }, el("h2", {}, "What happened"), this.list);
+    if (story.code?.length) aside.append(storyCode(story));
     if (story.odds?.length) aside.append(storyOdds(story));
     place.replaceChildren(storyHead(story, copy), el("div", { class: "both" }, this.stage, aside), this.foot());
     this.draw();

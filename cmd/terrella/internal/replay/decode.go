@@ -15,6 +15,8 @@ func decodeLate(run *trace.Run) {
 	}
 	before := story.Kept(run)
 	if traffic.Decode(run, reexec.Tool); run.Undecoded == "" && before != nil {
-		story.Of(run, story.Known{Lines: before.Lines, Odds: before.Odds, NoSuspect: before.NoSuspect}).Keep(run)
+		after := story.Of(run, story.Known{Lines: before.Lines, Odds: before.Odds, NoSuspect: before.NoSuspect})
+		after.Code, after.Stuck = before.Code, before.Stuck
+		after.Keep(run)
 	}
 }

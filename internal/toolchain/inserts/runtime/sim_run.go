@@ -43,6 +43,7 @@ type simConfig struct {
 	redrawFrom uint64
 
 	maxObject uint64 // see simWorld
+	branches  *simBranches
 }
 
 // A simResult tells how a world ended. Keep in sync with internal/kernel.
@@ -106,6 +107,7 @@ func simNew(c *simConfig) unsafe.Pointer {
 	w.onPanic = c.onPanic
 	w.value = c.value
 	w.note = c.note
+	w.branches = c.branches
 	w.hash = simMix(c.seed)
 	w.log = simLog{on: c.record, steps: c.steps[:0], stacks: c.stacks[:0], expect: c.expect}
 	w.groups = append(make([]simGroup, 0, 8), simGroup{past: new(uint64)})
@@ -126,6 +128,10 @@ func simRun(p unsafe.Pointer, f func(), res *simResult) {
 	}
 	w.host = gp
 	atomic.Xadd(&simOn, 1)
+	if w.branches != nil {
+		atomic.Xadd(&simNoting, 1)
+		defer atomic.Xadd(&simNoting, -1)
+	}
 	pc := sys.GetCallerPC()
 	systemstack(func() {
 		fv := *(**funcval)(unsafe.Pointer(&f))
@@ -184,7 +190,7 @@ func simEnd(p unsafe.Pointer) {
 	w.heap, w.gap, w.line = nil, false, simLine{}
 	w.numbers = simNumbers{}
 	w.pinned, w.weak = nil, nil
-	w.log = simLog{}
+	w.log, w.branches = simLog{}, nil
 	if w.host != nil {
 		atomic.Xadd(&simOn, -1)
 	}

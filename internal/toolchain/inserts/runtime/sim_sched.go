@@ -151,6 +151,9 @@ func simReady(gp *g, traceskip int) bool {
 		w.touch(mp.curg, simBegets, uintptr(gp.sim.num))
 	}
 	if getg().bubble == b || mp.curg != nil && mp.curg.bubble == b {
+		if gp.sim.waker = 0; mp.curg != nil && mp.curg.bubble == b {
+			gp.sim.waker = mp.curg.sim.num
+		}
 		w.push(gp)
 		if gp != w.idler.ptr() {
 			w.idled = false
@@ -200,6 +203,7 @@ func simPark(gp *g) *simWorld {
 // one at which the goroutine yields.
 func (w *simWorld) left(gp *g) {
 	w.last = gp.sim.rand
+	gp.sim.since = (*synctestBubble)(unsafe.Add(unsafe.Pointer(w), -int(unsafe.Offsetof(synctestBubble{}.sim)))).now
 	if w.steer != nil {
 		w.review(gp)
 	}

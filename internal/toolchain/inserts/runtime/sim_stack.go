@@ -8,8 +8,8 @@ import (
 )
 
 // simStacks writes the stacks of a world's goroutines into buf, in the order in which they were created,
-// each under a line "goroutine NUMBER GROUP [REASON]:". It returns the bytes written. The world
-// has ended, or the current goroutine is the one that has its turn.
+// each under a line "goroutine NUMBER GROUP [REASON]:". Before that stands a line of simPrintWait. It returns the
+// bytes written. The world has ended, or the current goroutine is the one that has its turn.
 func simStacks(p unsafe.Pointer, buf []byte) int {
 	w := &(*synctestBubble)(p).sim
 	var gps []*g
@@ -31,10 +31,31 @@ func simStacks(p unsafe.Pointer, buf []byte) int {
 			if gp == self {
 				continue
 			}
+			n += simPrintWait(gp, buf[n:])
 			n += simPrintStack(gp, buf[n:])
 		}
 	})
 	startTheWorld(stw)
+	return n
+}
+
+// simPrintWait writes the line "wait SINCE TURNS WAKER CHANNEL TIMED". The channel is the first that gp waits for, and
+// TIMED says whether one of them is a timer's.
+func simPrintWait(gp *g, buf []byte) int {
+	g0 := getg()
+	g0.writebuf = buf[0:0:len(buf)]
+	var first *hchan
+	timed := false
+	for sg := gp.waiting; sg != nil; sg = sg.waitlink {
+		if c := simChan(sg); c != nil {
+			if timed = timed || c.timer != nil; first == nil {
+				first = c
+			}
+		}
+	}
+	print("wait ", gp.sim.since, " ", gp.sim.epoch, " ", gp.sim.waker, " ", uint64(uintptr(unsafe.Pointer(first))), " ", timed, "\n")
+	n := len(g0.writebuf)
+	g0.writebuf = nil
 	return n
 }
 

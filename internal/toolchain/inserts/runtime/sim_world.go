@@ -87,7 +87,8 @@ type simWorld struct {
 	circle simCircles
 	ending simOutcome // see simEndAs
 
-	log simLog
+	log      simLog
+	branches *simBranches // nil unless they are noted
 
 	work     simWork
 	bubble   simBubble
@@ -174,6 +175,8 @@ type simG struct {
 	apartRand     uint64   // rand while apart is above 0
 	apartKey      uint64   // inside a shared sync.Once that is a package-level variable: follows from which it is
 	num           uint64   // number in the world's order of creation, from 1
+	since         int64    // when its latest turn ended
+	waker         uint64   // num of the goroutine that has last ended a wait of this one; 0 for a timer
 	parked        uint32   // where the log has its latest stack, plus 1
 	prev          guintptr
 	next          guintptr // the group's list

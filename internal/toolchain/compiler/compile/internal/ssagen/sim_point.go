@@ -63,14 +63,17 @@ func simHasEffect(n ir.Node) bool {
 }
 
 // simInWorlds has the program do something only while its process runs worlds.
-func (s *state) simInWorlds(do func()) {
+func (s *state) simInWorlds(do func()) { s.simWhile("simOn", do) }
+
+// simWhile has the program do something only while a counter of the runtime is not 0.
+func (s *state) simWhile(counter string, do func()) {
 	number := types.Types[types.TUINT32]
-	on := s.rawLoad(number, s.newValue1A(ssa.OpAddr, types.NewPtr(number), typecheck.LookupRuntimeVar("simOn"), s.sb))
-	inWorlds := s.newValue2(s.ssaOp(ir.ONE, number), types.Types[types.TBOOL], on, s.constInt32(number, 0))
+	on := s.rawLoad(number, s.newValue1A(ssa.OpAddr, types.NewPtr(number), typecheck.LookupRuntimeVar(counter), s.sb))
+	counts := s.newValue2(s.ssaOp(ir.ONE, number), types.Types[types.TBOOL], on, s.constInt32(number, 0))
 	b := s.endBlock()
 	b.Kind = ssa.BlockIf
 	b.Likely = ssa.BranchUnlikely
-	b.SetControl(inWorlds)
+	b.SetControl(counts)
 	in, after := s.f.NewBlock(ssa.BlockPlain), s.f.NewBlock(ssa.BlockPlain)
 	b.AddEdgeTo(in)
 	b.AddEdgeTo(after)

@@ -1,0 +1,147 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/trace/story"
+)
+
+// A Length says how much a report tells.
+type Length int
+
+const (
+	// Screen is for go test, whose whole report has at most 50 lines.
+	Screen Length = iota
+	// Whole is for terrella replay, which shows what that has left out.
+	Whole
+)
+
+// Limits of a report of one screen, in lines.
+const (
+	screenFailure = 35 // the rest is for the plan and the commands
+	screenPlan    = 4
+	screenLog     = 10 // a longer log is mostly about other things
+	leastOfPart   = 6  // of a message or a stack, however long the timeline is
+)
+
+// Failure tells what failed and where, what happened, and all else that is known of the failure itself.
+func Failure(o *pool.Outcome, told *story.Story, length Length) string {
+	f, d := o.Failure, o.Detail()
+	first, rest, _ := strings.Cut(f.Message, "\n")
+	if f.Site.Assertion != "" { // libraries spread one sentence over the lines of a paragraph
+		first, rest, _ = strings.Cut(strings.TrimSpace(f.Message), "\n\n")
+	}
+	if f.Property != "" {
+		first = f.Property + ": " + first
+	}
+	text := first + "\n"
+	switch {
+	case told != nil:
+		rest = told.NameClients(rest)
+		text += explanation(told, length)
+	case d.Before != "":
+		text += "\n" + source.Wrap(d.Before, lineWidth) + "\n"
+	}
+	rest, stack, log := strings.Trim(rest, "\n"), strings.Trim(d.Stack, "\n"), d.Log
+	end := where(o)
+	if length == Whole {
+		return outside.Lines(text + paragraph(rest) + end + paragraph(stack) + logged(d.Log, log[max(0, len(log)-maxReported):]))
+	}
+	room := func(more ...string) int { return screenFailure - strings.Count(text+end+strings.Join(more, ""), "\n") }
+	text += paragraph(cut(rest, max(room(paragraph(cut(stack, leastOfPart)))-1, leastOfPart)))
+	if stack != "" && (room() > 3 || !strings.HasPrefix(stack, "goroutines wait")) {
+		end += paragraph(cut(stack, max(room()-1, leastOfPart)))
+	}
+	if len(log) > screenLog && told != nil && told.Tells() {
+		log = related(log, f.Node)
+	}
+	log = slices.Collect(strings.SplitSeq(strings.Join(log, "\n"), "\n"))
+	if n := min(room()-3, len(log)); n > 0 && log[0] != "" {
+		end += logged(d.Log, log[len(log)-n:])
+	}
+	return outside.Lines(text + end)
+}
+
+// explanation returns the suspect, if a mutant has proved one, and the timeline.
+func explanation(told *story.Story, length Length) (text string) {
+	others := told.Lines
+	if len(others) > 0 && others[0].Mended != "" {
+		text, others = Line(&others[0])+"\n", others[1:]
+	}
+	if told.Tells() {
+		text += "\n" + told.Timeline()
+	}
+	if length == Screen {
+		others = slices.DeleteFunc(slices.Clone(others), func(l story.Line) bool { return l.Mended == "" })
+	} else if len(told.Lines) == 0 && told.NoSuspect != "" {
+		text += "\nno line is suspected: " + told.NoSuspect + "\n"
+	}
+	for i := range others {
+		if i == 0 {
+			text += "\nother lines to look at:\n"
+		}
+		text += "    " + Line(&others[i]) + "\n"
+	}
+	return text
+}
+
+// where says at which step a world failed, and in which line.
+func where(o *pool.Outcome) string {
+	f := o.Failure
+	if f.Step == 0 {
+		return ""
+	}
+	text := fmt.Sprintf("\nat step %d, virtual time %v", f.Step, f.At)
+	if f.Node != "" {
+		text += ", on node " + f.Node
+	}
+	if f.Property == "" && f.Site.File != "" {
+		text += fmt.Sprintf(", in %s:%d", f.Site.File, f.Site.Line)
+	}
+	if f.Site.Assertion != "" {
+		text += "\n    " + f.Site.Assertion
+	}
+	return text + "\n"
+}
+
+func paragraph(text string) string {
+	if text == "" {
+		return ""
+	}
+	return "\n" + text + "\n"
+}
+
+// cut returns the beginning of a text, in at most so many lines.
+func cut(text string, most int) string {
+	lines := strings.Split(text, "\n")
+	if len(lines) <= most {
+		return text
+	}
+	return fmt.Sprintf("%s\n(terrella replay shows %d more lines)", strings.Join(lines[:most-1], "\n"), len(lines)-most+1)
+}
+
+// related returns the last lines of a log that the test's function has written, or the node on which the world failed.
+func related(log []string, node string) []string {
+	log = slices.DeleteFunc(slices.Clone(log), func(line string) bool {
+		words := strings.Fields(line) // the time, the node, and the text
+		return len(words) < 2 || words[1] != "-:" && words[1] != node+":"
+	})
+	return log[max(0, len(log)-screenLog):]
+}
+
+// logged returns some lines of a log.
+func logged(all, shown []string) string {
+	if len(shown) == 0 {
+		return ""
+	}
+	text := "\nlogged, by virtual time:\n"
+	if n := len(all) - len(shown); n > 0 {
+		text += fmt.Sprintf("(%s not shown; terrella replay --only kind=log prints all)\n", source.Count(n, "line"))
+	}
+	return text + strings.Join(shown, "\n") + "\n"
+}

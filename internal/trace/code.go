@@ -1,0 +1,82 @@
+package trace
+
+import "time"
+
+// Code is what a recorded run knows of its program beyond events: which branches it took, and where its goroutines
+// stood when a crash or the end of the run stopped them. No hash depends on it.
+type Code struct {
+	// Branches has each time of the rare branches, and the first time of the others, in the order of the run.
+	Branches []Branch `json:"branches,omitempty"`
+	// Times says how often each branch was taken, by its place.
+	Times map[string]int `json:"times,omitempty"`
+	// Crashes has the goroutines that each crash has killed, by the number of its event.
+	Crashes map[uint64][]Goroutine `json:"crashes,omitempty"`
+	// Left are the goroutines at the failure, or at the end of a run that passes. End is that time.
+	Left []Goroutine   `json:"left,omitempty"`
+	End  time.Duration `json:"end"`
+}
+
+// A Frame is a call in the program or in one of its dependencies.
+type Frame struct {
+	Place string `json:"place"` // as in an Event
+	Func  string `json:"func"`  // such as store.(*Store).Ship
+	// Own says that it is in the module of the tests.
+	Own bool `json:"own,omitempty"`
+}
+
+// A Branch is one time that a goroutine entered a function, the body of an if or else, or a case.
+type Branch struct {
+	Frame
+	// Text is its first statement, and Lead the line that leads there, such as "if err != nil {".
+	Text string `json:"text,omitempty"`
+	Lead string `json:"lead,omitempty"`
+	// Caller is the innermost line of the tests' module on the stack, if the branch is in a dependency.
+	Caller    string        `json:"caller,omitempty"`
+	Node      string        `json:"node,omitempty"`
+	Goroutine uint64        `json:"goroutine"`
+	At        time.Duration `json:"at"`
+	// Next is the number of the first event after it.
+	Next uint64 `json:"next"`
+}
+
+// A Goroutine is one that has calls of the program on its stack, or waits for a socket.
+type Goroutine struct {
+	Number uint64  `json:"number"`
+	Node   string  `json:"node,omitempty"`
+	Frames []Frame `json:"frames,omitempty"` // the innermost first
+	// State is Go's own word for its wait, such as "chan receive" or "IO wait".
+	State string        `json:"state"`
+	Since time.Duration `json:"since"`
+	// Timed says that a timer will end the wait.
+	Timed bool `json:"timed,omitempty"`
+	// Waker is the goroutine that ended its previous wait, and Holder the one that has the lock that it wants.
+	Waker  uint64 `json:"waker,omitempty"`
+	Holder uint64 `json:"holder,omitempty"`
+	// Locked is where the holder took that lock. Orphaned says that the holder has ended since.
+	Locked   string  `json:"locked,omitempty"`
+	Orphaned bool    `json:"orphaned,omitempty"`
+	Socket   *Socket `json:"socket,omitempty"`
+}
+
+// Own returns the innermost call in the module of the tests. Its place is empty if there is none.
+func (g *Goroutine) Own() Frame {
+	for _, f := range g.Frames {
+		if f.Own {
+			return f
+		}
+	}
+	return Frame{}
+}
+
+// A Socket is a TCP connection that a goroutine waits for.
+type Socket struct {
+	Peer     string `json:"peer"`
+	Dialled  bool   `json:"dialled,omitempty"`
+	Writes   bool   `json:"writes,omitempty"` // the goroutine waits for room, and not for data
+	Deadline bool   `json:"deadline,omitempty"`
+	// Asked says that the program has written since it last got data, most recently at AskedAt.
+	Asked   bool          `json:"asked,omitempty"`
+	AskedAt time.Duration `json:"asked_at,omitempty"`
+	// Broken says why the connection is half-open. It is empty if it is not.
+	Broken string `json:"broken,omitempty"`
+}

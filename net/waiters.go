@@ -1,0 +1,49 @@
+package simnet
+
+import (
+	"reflect"
+
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/trace"
+)
+
+func init() {
+	hooks.Waiters = func(network any) map[uintptr]trace.Socket { return network.(*Network).waiters() }
+}
+
+// waiters describes the TCP connections that goroutines wait for, by the addresses of the channels on which they wait.
+func (n *Network) waiters() map[uintptr]trace.Socket {
+	n.mu.Lock() // not lock, since to look must deliver no packet
+	defer n.mu.Unlock()
+	all := make(map[uintptr]trace.Socket)
+	for _, h := range n.hosts {
+		for c := h.newest; c != nil; c = c.older {
+			for i, w := range []*waitpoint{&c.rd, &c.wr} {
+				if w.socket != nil {
+					w = w.socket.point(w.writes)
+				}
+				if w.waiting == 0 || c.out.link == nil {
+					continue
+				}
+				all[reflect.ValueOf(w.ch).Pointer()] = trace.Socket{
+					Peer: c.out.link.to.name, Dialled: c.dialer, Writes: i == 1, Deadline: w.limited,
+					Asked: c.asked, AskedAt: c.askedAt, Broken: c.broken(),
+				}
+			}
+		}
+	}
+	return all
+}
+
+// broken says why nothing will come on a connection that this end takes for open, or returns "".
+func (c *tcpConn) broken() string {
+	switch {
+	case c.state != open:
+		return ""
+	case c.forgotten:
+		return "a firewall has forgotten it"
+	case c.peer != nil && c.peer.state == aborted:
+		return "the other end is gone"
+	}
+	return ""
+}

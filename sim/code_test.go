@@ -1,0 +1,190 @@
+//go:build linux
+
+package sim_test
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/runner/report"
+	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/trace/story"
+	"github.com/terrella-go/terrella/sim"
+)
+
+// explained returns a world that must fail, and its report. It also checks that recording leaves the run as it is.
+func explained(t *testing.T, fn func(*sim.World)) (*pool.Outcome, string) {
+	t.Helper()
+	seeds, run := sim.Worlds(t, sim.Config{Runs: 1}, fn)
+	plain, _ := run(plan.Case{Seed: seeds[0]}, pool.How{})
+	o, _ := run(plan.Case{Seed: seeds[0]}, pool.How{Record: true})
+	if o.Failure == nil {
+		t.Fatal("the world passes")
+	}
+	if o.Events != plain.Events {
+		t.Errorf("the event hash is %#x when the world is recorded, and else %#x", o.Events, plain.Events)
+	}
+	var known story.Known
+	if calm, _ := run(plan.Case{Seed: seeds[0], Given: true}, pool.How{Record: true}); calm.Passed() {
+		known.Passing = calm.Trace(trace.Meta{})
+	}
+	return o, report.Failure(o, story.Of(o.Trace(trace.Meta{}), known), report.Screen)
+}
+
+// echoLines answers each line with itself.
+func echoLines(context.Context, *sim.Node) error {
+	l, err := net.Listen("tcp", ":7")
+	for err == nil {
+		var c net.Conn
+		if c, err = l.Accept(); err == nil {
+			go io.Copy(c, c)
+		}
+	}
+	return err
+}
+
+func deliverLine(c net.Conn) error {
+	fmt.Fprintln(c, "parcel")
+	_, err := bufio.NewReader(c).ReadString('\n')
+	return err
+}
+
+// parcels sends twenty parcels, one each second, and wants all of them to be done.
+func parcels(w *sim.World, fault string, deliver func(net.Conn) error) {
+	w.Node("depot", echoLines)
+	time.Sleep(time.Second)
+	next, done := 0, 0
+	w.Node("courier", func(context.Context, *sim.Node) error {
+		for next < 20 {
+			c, err := net.Dial("tcp", "depot:7")
+			if err != nil {
+				return err
+			}
+			for ; err == nil && next < 20; time.Sleep(time.Second) {
+				next++
+				if err = deliver(c); err != nil {
+					c.Close() // and the parcel is forgotten
+					continue
+				}
+				done++
+			}
+		}
+		return nil
+	})
+	w.Inject(sim.Plan{fault})
+	w.Eventually(time.Minute, "all parcels arrive", func() error {
+		if done < 20 {
+			return errors.New("some are missing")
+		}
+		return nil
+	})
+}
+
+func TestReportShowsWhereAnErrorWasDropped(t *testing.T) {
+	o, text := explained(t, func(w *sim.World) { parcels(w, "reset-conns depot courier at 5500ms", deliverLine) })
+	wantAll(t, text, "runs `c.Close()` under `if err = deliver(c); err != nil`")
+	if o.Failure.Stuck || strings.Contains(text, "Stuck work") {
+		t.Errorf("lost work is called stuck:\n%s", text)
+	}
+}
+
+func TestReportShowsTheWorkThatACrashCutOff(t *testing.T) {
+	_, text := explained(t, func(w *sim.World) { parcels(w, "kill courier at end of 5th request of courier for 1s", deliverLine) })
+	wantAll(t, text, "is cut off in sim_test.deliverLine")
+}
+
+func TestReportFollowsAHangToItsConnection(t *testing.T) {
+	const fault = "forget-conns depot courier at 5500ms"
+	var mu *sync.Mutex
+	for name, c := range map[string]struct {
+		deliver func(net.Conn) error
+		want    string
+	}{
+		"a read": {deliverLine, "[IO wait] for depot, since "},
+		"a lock": {func(c net.Conn) error {
+			mu.Lock()
+			go func() {
+				defer mu.Unlock()
+				_ = deliverLine(c)
+			}()
+			return nil
+		}, "waits for a lock that was taken at code_test.go:"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			o, text := explained(t, func(w *sim.World) {
+				mu = new(sync.Mutex)
+				parcels(w, fault, c.deliver)
+			})
+			wantAll(t, text, "Stuck work: courier has waited in code_test.go:", c.want,
+				"waits for an answer from depot, with no deadline; the connection is half-open: a firewall has forgotten it")
+			if !o.Failure.Stuck {
+				t.Error("the failure is not one of stuck work")
+			}
+		})
+	}
+}
+
+// Package http reads answers in a goroutine of its own, so the program's line waits for a channel.
+func TestReportFollowsAHangThroughHTTP(t *testing.T) {
+	_, text := explained(t, func(w *sim.World) {
+		w.Node("depot", func(context.Context, *sim.Node) error { return http.ListenAndServe(":80", http.NotFoundHandler()) })
+		polls := 0
+		w.Node("courier", func(context.Context, *sim.Node) error {
+			for ; ; time.Sleep(time.Second) {
+				if answer, err := http.Get("http://depot/"); err == nil {
+					_, _ = io.Copy(io.Discard, answer.Body)
+					answer.Body.Close()
+					polls++
+				}
+			}
+		})
+		w.Inject(sim.Plan{"forget-conns depot courier at 5500ms"})
+		if time.Sleep(30 * time.Second); polls < 20 {
+			w.Error("the courier has stopped polling")
+		}
+	})
+	wantAll(t, text, "Stuck work: courier has waited in code_test.go:", "waits for an answer from depot")
+}
+
+func TestStuckWorkCanBeAccepted(t *testing.T) {
+	for fault, accepted := range map[string]bool{"forget-conns": true, "reset-conns": false} {
+		seeds, run := sim.Worlds(t, sim.Config{Runs: 1}, func(w *sim.World) {
+			w.Accept("stuck work", "the courier has no deadlines yet")
+			parcels(w, fault+" depot courier at 5500ms", deliverLine)
+		})
+		if o, _ := run(plan.Case{Seed: seeds[0]}, pool.How{}); o.Halted != accepted || (o.Failure == nil) != accepted {
+			t.Errorf("after %s the world has the failure %v, and halted is %v", fault, o.Failure, o.Halted)
+		}
+	}
+}
+
+func TestReportFitsOnAScreen(t *testing.T) {
+	o, text := explained(t, func(w *sim.World) {
+		w.Node("chatter", func(context.Context, *sim.Node) error {
+			for i := range 100 {
+				w.Log("nothing to see", i)
+			}
+			return nil
+		})
+		time.Sleep(time.Second)
+		w.Error("it is wrong" + strings.Repeat("\nin many ways", 100))
+	})
+	if n := strings.Count(text, "\n"); n > 35 {
+		t.Errorf("the failure takes %d lines:\n%s", n, text)
+	}
+	wantAll(t, text, "it is wrong\n", "(terrella replay shows ")
+	if whole := report.Failure(o, nil, report.Whole); strings.Count(whole, "in many ways") != 100 || !strings.Contains(whole, "nothing to see 99") {
+		t.Errorf("the whole report lacks something:\n%s", whole)
+	}
+}
