@@ -9,7 +9,9 @@ import (
 
 // crashed reports whether a crash took the only copy of the value that was written to a disk.
 func (q *inquiry) crashed() bool {
-	writes := slices.DeleteFunc(slices.Clone(q.sure), func(c *carrier) bool { return c.kind != File })
+	// A server may give the value's id to another one after the crash, so only the value's own name counts.
+	own := slices.DeleteFunc(slices.Clone(q.sure), func(c *carrier) bool { return q.renamed[c] != "" })
+	writes := slices.DeleteFunc(slices.Clone(own), func(c *carrier) bool { return c.kind != File })
 	var unseen []*carrier
 	if len(writes) == 0 {
 		unseen = q.writesInAnswer()
@@ -27,7 +29,7 @@ func (q *inquiry) crashed() bool {
 		return c.from == node && c.kind == Message && (c.at > crash && !c.echoes(q.pattern) || c.writes() && c.done())
 	}
 	cameAgain := func(c *carrier) bool { return c.to == node && c.at > crash && c.writes() && c.done() }
-	if request == nil || slices.ContainsFunc(q.sure, passedOn) || slices.ContainsFunc(q.sure, cameAgain) {
+	if request == nil || slices.ContainsFunc(own, passedOn) || slices.ContainsFunc(own, cameAgain) {
 		return false
 	}
 	q.finding, q.path = Lost, append(q.path, unseen...)
@@ -57,13 +59,6 @@ func (c *carrier) has(p pattern) bool {
 		}
 	}
 	return false
-}
-
-// blamed reports whether the failure of the run names the value.
-func (q *inquiry) blamed() bool {
-	headline, _, _ := strings.Cut(q.run.Failure, "\n")
-	_, ok := q.pattern.find(headline)
-	return ok
 }
 
 // brought returns the last message that gave the value to a node before it made a write, or nil.

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"time"
-
-	"github.com/terrella-go/terrella/internal/trace"
 )
 
 // A repeat is a hop that the value took more often than similar values.
@@ -18,8 +16,25 @@ type repeat struct {
 	alike        int // how many of them do so
 }
 
-// doubled reports whether the value was written somewhere more often than similar values are.
+// doubled reports whether the value was written somewhere more often than similar values are. A consumer
+// often confirms its work only once, however often it has done it. So at first such bookkeeping is left out.
 func (q *inquiry) doubled(hops []*usual) bool {
+	hops = slices.DeleteFunc(slices.Clone(hops), func(u *usual) bool { return u.sample.acknowledges() })
+	work := slices.DeleteFunc(slices.Clone(hops), func(u *usual) bool {
+		return !q.survey.used[u.hop] && reportsBack(u.sample, q.survey.paths[u.value])
+	})
+	return q.repeated(work) || q.repeated(hops)
+}
+
+// reportsBack reports whether a write goes to a node from which its sender has fetched the value.
+func reportsBack(write *carrier, path []*carrier) bool {
+	return write.writes() && slices.ContainsFunc(path, func(c *carrier) bool {
+		return c.answer && c.index < write.index && c.from == write.to && c.to == write.from && !slices.Contains(path, c.request)
+	})
+}
+
+// repeated reports whether the value took the last of some hops that writes more often than similar values did.
+func (q *inquiry) repeated(hops []*usual) bool {
 	taken := q.taken()
 	var repeats []*repeat
 	var last *repeat // the last one that changes something
@@ -164,22 +179,6 @@ func (c *carrier) wait() time.Duration {
 		return 0
 	}
 	return c.reply.arrivedAt - c.at
-}
-
-// position returns the place in a log of the record that has the value, if a message says it.
-func (q *inquiry) position(c *carrier) (trace.Position, bool) {
-	if c.message == nil {
-		return trace.Position{}, false
-	}
-	for _, at := range c.message.Positions {
-		if at.Field < 0 || at.Field >= len(c.fields) {
-			continue
-		}
-		if _, ok := q.pattern.find(c.fields[at.Field].Value); ok {
-			return at, true
-		}
-	}
-	return trace.Position{}, false
 }
 
 func times(n int) string {

@@ -53,7 +53,8 @@ func TestLostAfterItsCommit(t *testing.T) {
 	s.commit(18)
 	s.kill("billing")
 	run := s.done()
-	const want = `invoice-18 was last seen on billing. The 17 others went on to mailer.
+	const want = `invoice-18 was last seen on billing. The 17 others went on to mailer. billing had already acknowledged it to
+broker.
 0.277s  web → broker      produce @18 → OK             web.go:1
 0.283s  billing ← broker  fetch @18                    billing.go:1
 0.285s  billing → broker  commit offset 19 → OK        billing.go:1

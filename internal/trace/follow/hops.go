@@ -24,14 +24,40 @@ func role(node string) string { return cmp.Or(strings.TrimRight(node, "012345678
 // A usual hop is one that most of the similar values took.
 type usual struct {
 	hop
-	sample *carrier
-	times  []int         // how often each of the values took it that did so at all
-	delay  time.Duration // the median time from a value's first carrier to this hop
+	sample  *carrier
+	value   string        // the one that the sample carries
+	receipt bool          // it answers a write of the value
+	takers  []int         // the indexes of the values that took it
+	last    time.Duration // when a value last took it for the first time
+	times   []int         // how often each of the values took it that did so at all
+	delay   time.Duration // the median time from a value's first carrier to this hop
 }
 
-// usualHops returns them in the order in which values take them. Log lines don't count. Nor do messages between
-// replicas, because it is chance which replica tells which.
+// usualHops returns the hops that most of the similar values took.
 func (q *inquiry) usualHops() []*usual {
+	return q.hopsOf(func(u *usual) bool { return 2*len(u.times) > len(q.others) })
+}
+
+// formerHops returns the usual hops, and those that were usual until they ceased, as when a consumer gets stuck.
+func (q *inquiry) formerHops() []*usual {
+	return q.hopsOf(func(u *usual) bool {
+		before := 0 // the values that set out no later than the last one that took the hop
+		var latest time.Duration
+		for _, i := range u.takers {
+			latest = max(latest, q.others[i][0].at)
+		}
+		for _, path := range q.others {
+			if path[0].at <= latest {
+				before++
+			}
+		}
+		return 2*len(u.times) > len(q.others) || len(u.times) >= 2 && 4*len(u.times) >= 3*before && !u.sample.checks
+	})
+}
+
+// hopsOf returns the hops of the similar values that pass a test, in the order in which values take them. Log lines
+// don't count. Nor do messages between replicas, because it is chance which replica tells which.
+func (q *inquiry) hopsOf(wanted func(*usual) bool) []*usual {
 	var all []*usual
 	byHop, delays := make(map[hop]*usual), make(map[hop][]time.Duration)
 	last := make(map[hop]int) // the value that took it last, counted from 1
@@ -42,24 +68,29 @@ func (q *inquiry) usualHops() []*usual {
 				continue
 			}
 			if byHop[h] == nil {
-				byHop[h] = &usual{hop: h, sample: c}
+				byHop[h] = &usual{hop: h, sample: c, value: q.otherValues[i], receipt: isReceipt(c, path)}
 				all = append(all, byHop[h])
 			}
 			u := byHop[h]
 			if last[h] != i+1 {
-				last[h] = i + 1
+				last[h], u.takers, u.last = i+1, append(u.takers, i), max(u.last, c.at)
 				u.times, delays[h] = append(u.times, 0), append(delays[h], c.at-path[0].at)
 			}
 			u.times[len(u.times)-1]++
 		}
 	}
-	all = slices.DeleteFunc(all, func(u *usual) bool { return 2*len(u.times) <= len(q.others) })
+	all = slices.DeleteFunc(all, func(u *usual) bool { return !wanted(u) })
 	for _, u := range all {
 		slices.Sort(delays[u.hop])
 		u.delay = delays[u.hop][len(u.times)/2]
 	}
 	slices.SortStableFunc(all, func(a, b *usual) int { return cmp.Compare(a.delay, b.delay) })
 	return all
+}
+
+// isReceipt reports whether a carrier answers a write that is on the same path.
+func isReceipt(c *carrier, path []*carrier) bool {
+	return c.request != nil && c.request.writes() && slices.Contains(path, c.request)
 }
 
 // taken returns the carriers with which the value got through, by hop.

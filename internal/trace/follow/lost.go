@@ -3,20 +3,26 @@ package follow
 import (
 	"fmt"
 	"slices"
-	"time"
 )
 
 // lost reports whether the value stopped on a way that most similar values went to its end.
 func (q *inquiry) lost(hops []*usual) bool {
 	taken := q.taken()
-	gap, due := findGap(hops, taken)
+	gap := q.findGap(hops, taken)
 	if (gap == nil || gap.answer) && q.crashed() { // that says more than a reader who misses it
 		return true
+	}
+	if gap == nil && q.complaint() == tooFew && !q.itself {
+		hops = q.formerHops()
+		gap = q.findGap(hops, taken)
 	}
 	if gap == nil || q.end-q.sure[0].at <= gap.delay { // it may still be on its way
 		return false
 	}
-	had := q.held(gap, hops)
+	if q.outOfSight(gap) {
+		return true
+	}
+	had := q.held(gap.usual, hops)
 	if len(had) == 0 {
 		return false
 	}
@@ -25,9 +31,9 @@ func (q *inquiry) lost(hops []*usual) bool {
 	if role(last.from) == gap.from {
 		holder = last.from
 	}
-	q.finding = Lost
+	q.finding, q.holder = Lost, holder
 	var refused *carrier
-	until := last.at + due
+	until := last.at + gap.due
 	for _, c := range had {
 		q.relate(c, holder)
 		if until = max(until, c.undoneAt); c.hop() == gap.hop && c.arrived() {
@@ -37,54 +43,100 @@ func (q *inquiry) lost(hops []*usual) bool {
 	for _, c := range q.related {
 		until = max(until, c.at)
 	}
-	q.troubles(had[0].at, last.at, until, holder, gap.sample.to)
 	if refused != nil {
-		q.wrong[refused] = true
-		q.summary = fmt.Sprintf("%s reached %s, but %s. %s got through.", q.value, refused.to, refused.refusal(),
-			q.some(len(gap.times)))
+		q.refused(refused, gap.usual, had)
+		if len(q.extra) == 0 || q.extra[0].Kind == Missing {
+			q.troubles(had[0].at, last.at, until, holder, gap.sample.to)
+		}
 		return true
 	}
 	q.summary = fmt.Sprintf("%s was last seen on %s. %s went on to %s.", q.value, holder, q.some(len(gap.times)), to)
-	for _, u := range hops[:slices.Index(hops, gap)] {
+	if 2*len(gap.times) <= len(q.others) {
+		q.summary += fmt.Sprintf(" None did after %s.", clock(gap.last))
+	}
+	if !q.committedLate(gap.usual, had) {
+		q.explainGap(gap.usual, had)
+		q.troubles(had[0].at, last.at, until, holder, gap.sample.to)
+	}
+	for _, u := range hops[:slices.Index(hops, gap.usual)] {
 		written := slices.ContainsFunc(had, func(c *carrier) bool { return c.hop() == u.hop })
 		if u.kind == File && u.from == gap.from && u.sample.place != "" && !written {
 			q.miss(u, holder, "")
 		}
 	}
-	q.miss(gap, holder, to)
+	q.miss(gap.usual, holder, to)
 	return true
 }
 
-// findGap returns the first hop that is missing, and how long after the hop before it is due. It returns nil if the
-// value took the last hop.
-func findGap(hops []*usual, taken map[hop][]*carrier) (gap *usual, due time.Duration) {
-	// To ask for a value does not pass it on.
-	way := slices.DeleteFunc(slices.Clone(hops), func(u *usual) bool { return u.kind != Message || u.sample.asks() })
-	if len(way) == 0 || taken[way[len(way)-1].hop] != nil {
-		return nil, 0
-	}
-	var before time.Duration
-	for i, u := range way {
-		// A hop is not missing if its receiver has passed the value on all the same.
-		passedOn := slices.ContainsFunc(way[i+1:], func(v *usual) bool { return v.from == u.to && taken[v.hop] != nil })
-		if taken[u.hop] == nil && !passedOn {
-			return u, u.delay - before
+// explainGap adds what the messages say of why the value went no further: the answer with it never arrived, or a
+// consumer confirmed it too soon.
+func (q *inquiry) explainGap(gap *usual, had []*carrier) {
+	for _, c := range q.sure {
+		if c.hop() == gap.hop && c.answer && !c.arrived() && !c.inFlight {
+			q.related = append(q.related, c)
+			q.summary += fmt.Sprintf(" The answer that had it never reached %s.", c.to)
+			break
 		}
-		before = u.delay
 	}
-	return nil, 0
+	if ack := q.acknowledgement(had); ack != nil && !gap.sample.acknowledges() {
+		q.summary += fmt.Sprintf(" %s had already acknowledged it to %s.", ack.from, ack.to)
+	} else if skip := q.skipped(gap, had); skip != nil {
+		q.wrong[skip], q.related = true, append(q.related, skip)
+		q.summary += fmt.Sprintf(" %s committed a later offset, though it had never got this record.", skip.from)
+	}
+}
+
+// refused tells of a request that arrived and has had no effect.
+func (q *inquiry) refused(c *carrier, gap *usual, had []*carrier) {
+	q.wrong[c] = true
+	others := q.some(len(gap.times)) + " got through."
+	q.summary = fmt.Sprintf("%s reached %s, but %s. %s", q.value, c.to, c.refusal(), others)
+	open := c.enclosed && c.ending == nil
+	ended := ""
+	if end := q.endAfter(c); open && end != nil {
+		q.troubleAt(end.At, c.from)
+		ended = fmt.Sprintf("%s %s in the middle of that transaction. ", c.from, inThePast[end.Text])
+		q.summary = fmt.Sprintf("%s reached %s, but %s. %s%s", q.value, c.to, c.refusal(), ended, others)
+	}
+	if ack := q.acknowledgement(had); ack != nil && ack.event < c.event && c.enclosed {
+		q.wrong[ack] = true
+		q.summary = fmt.Sprintf("%s acknowledged %s to %s before its work was committed on %s, and the commit never came. %s%s",
+			ack.from, q.value, ack.to, c.to, ended, others)
+	} else if ack != nil {
+		q.summary += fmt.Sprintf(" %s acknowledged it to %s all the same.", ack.from, ack.to)
+	}
+	if commit := gap.sample.ending; open && commit != nil {
+		q.extra = append(q.extra, Step{
+			Kind: Missing, From: c.from, To: c.to, Text: commit.verb, Place: commit.place, Wrong: true,
+		})
+	}
+}
+
+var inThePast = map[string]string{"stops": "stopped", "loses power": "lost power", "is killed": "was killed"}
+
+// endAfter returns the end of a sender's process that came right after the last statement of a transaction, or nil.
+func (r *record) endAfter(c *carrier) *Step {
+	for i, end := range r.ends {
+		if end.From == c.from && end.Event > c.event && c.latest != nil && end.At-c.latest.at <= slow {
+			return &r.ends[i]
+		}
+	}
+	return nil
 }
 
 // held returns the carriers that show that the sender of a missing hop had the value. It returns none if that node has
-// sent the value on an unusual way, or in the same words to another node. That may be its purpose.
+// sent the value on an unusual way, or in the same words to another node. That may be its purpose. What it does with
+// an id of the value, such as to mark a job as failed, is no such way.
 func (q *inquiry) held(gap *usual, hops []*usual) (had []*carrier) {
 	by := gap.from
-	unusual := func(h hop) bool { return !slices.ContainsFunc(hops, func(u *usual) bool { return u.hop == h }) }
+	unusual := func(c *carrier) bool {
+		return q.renamed[c] == "" && !slices.ContainsFunc(hops, func(u *usual) bool { return u.hop == c.hop() })
+	}
 	for _, c := range q.sure {
 		h := c.hop()
 		switch {
-		case c.asks() || c.answer && h.from == by:
-		case h.from == by && c.kind == Message && c.done() && (h.verb == gap.verb && c.message != nil || unusual(h)):
+		case c.asks() || c.answer && h.from == by || c.checks:
+		case h.from == by && c.kind == Message && c.done() && (h.verb == gap.verb && c.message != nil || unusual(c)):
 			return nil
 		case h.from == by || h.to == by && c.arrived():
 			had = append(had, c)
@@ -113,11 +165,14 @@ func (q *inquiry) miss(u *usual, from, to string) {
 	q.extra = append(q.extra, s)
 }
 
-// relate adds what a carrier says of the holder: that it got the value, and committed its offset, or that it ended a
-// transaction without it.
+// relate adds what a carrier says of the holder: that it got the value and acknowledged it, or that a transaction with
+// the value ended without effect, or late.
 func (q *inquiry) relate(c *carrier, holder string) {
-	if end := c.ending; end != nil && !c.done() {
+	if end := c.ending; end != nil && c.writes() && (!c.done() || c.visibleAt()-c.at > slow) {
 		q.related = append(q.related, end)
+	}
+	if c.from == holder && c.acknowledges() {
+		q.related = append(q.related, c)
 	}
 	if c.to == holder {
 		if !slices.ContainsFunc(q.related, func(o *carrier) bool { return o.hop() == c.hop() }) {
@@ -127,25 +182,6 @@ func (q *inquiry) relate(c *carrier, holder string) {
 			q.related = append(q.related, commit)
 		}
 	}
-}
-
-// commitOf returns the first message with which a consumer confirms the value's record, or nil.
-func (q *inquiry) commitOf(delivery *carrier) *carrier {
-	at, ok := q.position(delivery)
-	if !ok {
-		return nil
-	}
-	for _, c := range q.commits[at.Log] {
-		if c.event < delivery.event || role(c.from) != role(delivery.to) || !c.done() {
-			continue
-		}
-		for _, p := range c.message.Positions {
-			if p.Log == at.Log && (p.Field < 0 && p.Offset > at.Offset || p.Field >= 0 && p.Offset == at.Offset) {
-				return c
-			}
-		}
-	}
-	return nil
 }
 
 // nameOf returns the name of a node, or that of its role if it has replicas.

@@ -17,6 +17,7 @@ type pattern struct {
 
 var (
 	nounAndNumber = regexp.MustCompile(`^(?:([A-Za-z_]+) )?([0-9]+)$`)
+	digits        = regexp.MustCompile(`[0-9]+`)
 	randomID      = regexp.MustCompile(`^(?:[0-9a-f-]{16,}|[0-9A-Z-]{16,})$`)
 )
 
@@ -25,6 +26,14 @@ func parse(value string) pattern {
 		return pattern{value: m[2], noun: strings.ToLower(m[1]), number: true}
 	}
 	return pattern{value: value, random: randomID.MatchString(value)}
+}
+
+// shape returns what the patterns of similar values have in common. Which slots a number has depends on that number.
+func (p pattern) shape() string {
+	if p.number || p.random {
+		return p.noun + " " + p.value
+	}
+	return digits.ReplaceAllString(p.value, "0")
 }
 
 // in yields each whole token of the pattern's shape, with its position in the text.

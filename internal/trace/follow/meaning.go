@@ -49,7 +49,7 @@ func searched(f trace.Field) string {
 
 var (
 	redisReads = strings.Fields(`GET MGET HGET HMGET HGETALL EXISTS HEXISTS SISMEMBER SMEMBERS LRANGE LLEN ZSCORE ZRANGE
-		ZRANK XRANGE XREAD XREADGROUP TTL PTTL TYPE KEYS SCAN WATCH SUBSCRIBE PSUBSCRIBE`)
+		ZRANK XRANGE XREAD XREADGROUP XREVRANGE XPENDING XINFO XLEN TTL PTTL TYPE KEYS SCAN WATCH SUBSCRIBE PSUBSCRIBE`)
 	grpcReads = regexp.MustCompile(`/(Get|List|Read|Range|Check|Watch|Query|Search|Find|Lookup|Count|Describe)[^/]*$`)
 )
 
@@ -70,6 +70,45 @@ func (c *carrier) asks() bool {
 		return grpcReads.MatchString(c.verb)
 	}
 	return c.message.Routine
+}
+
+// reads reports whether a carrier is the answer to a request that only reads.
+func (c *carrier) reads() bool { return c.request != nil && c.request.asks() && !c.delivers() }
+
+// acknowledges reports whether a consumer tells a broker that it is done with a message.
+func (c *carrier) acknowledges() bool {
+	if c.message == nil || c.answer {
+		return false
+	}
+	return c.speaks("redis") && (c.verb == "XACK" || c.verb == "XACKDEL") || slices.ContainsFunc(c.message.Positions, c.confirms)
+}
+
+// assignsID reports whether a carrier is an answer that holds nothing but the id of what was written.
+func (c *carrier) assignsID() bool {
+	return c.answer && c.speaks("redis") && c.verb == "XADD" && !c.message.Failed
+}
+
+// beginsItem reports whether a field is one of the rows or records of a message. The headers of a record follow it.
+func beginsItem(f trace.Field) bool { return f.Name == "row" || f.Name == "record" }
+
+// collection returns the table, topic or last part of the route that a verb names, or "".
+func collection(verb string) string {
+	if i := strings.LastIndexAny(verb, " /."); i >= 0 {
+		return verb[i+1:]
+	}
+	return ""
+}
+
+// nested reports whether a position lies in a document that has nothing to do with the table or route of its carrier.
+// Depth is the number of braces that are open there.
+func nested(c *carrier, text string, i, depth int) bool {
+	switch {
+	case c.speaks("postgres"):
+		return depth > 0 && wordBefore(text, i) != ""
+	case c.speaks("http"):
+		return depth > 1
+	}
+	return true
 }
 
 // delivers reports whether a broker hands out a record or a message.
@@ -122,12 +161,17 @@ func holdsNumbers(c *carrier, f trace.Field) bool {
 
 var (
 	inserted = regexp.MustCompile(`(?is)\(([^()]*)\)\s*VALUES\s*\(([^()]*)\)`)
-	compared = regexp.MustCompile(`([A-Za-z_]\w*)"?\s*=\s*(\$\d+|'[^']*'|\d+)`)
+	compared = regexp.MustCompile(`([A-Za-z_]\w*)"?\s*(?:=\s*(?i:ANY\s*\(\s*)?|\s(?i:IN)\s*\(\s*)(\$\d+|'[^']*'|\d+)`)
 )
 
-// labelOf returns what a field says of the number at a position: the word before it, or the column of a parameter.
-func labelOf(c *carrier, field, text string, i int) string {
-	if word := wordBefore(text, i); word != "" || !strings.HasPrefix(field, "$") {
+// labelOf returns what a carrier says of the token at a position of its nth field: the word before it, the argument
+// before it, or the column of a parameter.
+func labelOf(c *carrier, n int, text string, i int) string {
+	field, word := c.fields[n].Name, wordBefore(text, i)
+	if field == "argument" && i == 0 && n > 0 {
+		return wordBefore(c.fields[n-1].Value, len(c.fields[n-1].Value))
+	}
+	if word != "" || !strings.HasPrefix(field, "$") {
 		return word
 	}
 	statement := c.field("statement")

@@ -12,7 +12,8 @@ import (
 // Limits of what a report follows by itself.
 const (
 	mostTried = 6  // values of one message
-	mostSteps = 12 // of its trail
+	fewSteps  = 10 // of a trail with a finding, unless the finding rests on more
+	mostSteps = 14 // of any trail
 	fewOthers = 3  // similar values; fewer may all have met the same trouble
 )
 
@@ -50,23 +51,24 @@ func NamedBeside(run, passing *trace.Run, message string) *Trail {
 		return nil
 	}
 	r := read(run)
+	r.headline, _, _ = strings.Cut(message, "\n")
 	values = slices.DeleteFunc(values, func(v string) bool { return r.nodes[v] })
 	for _, value := range values[:min(len(values), mostTried)] {
 		q := r.follow(value)
 		if len(q.path) == 0 {
 			continue
 		}
-		if q.finding == "" && len(q.sure) > 0 && len(q.others) < fewOthers && passing != nil {
+		if q.summary == "" && len(q.sure) > 0 && len(q.others) < fewOthers && passing != nil {
 			q.against(read(passing))
 		}
 		if !q.tells() {
 			return nil
 		}
-		if q.finding == "" {
+		if q.summary == "" {
 			q.troublesOnTheWay()
 		}
 		t := q.trail()
-		if whole := t.shorten(); whole || t.Finding != "" {
+		if whole := t.shorten(); whole || q.summary != "" {
 			return t
 		}
 		return nil
@@ -86,8 +88,8 @@ func (q *inquiry) tells() bool {
 	case q.finding == Overwritten:
 		return true
 	case q.pattern.number:
-		return q.finding != "" && len(q.others) >= 2
-	case q.finding != "":
+		return q.summary != "" && len(q.others) >= 2
+	case q.summary != "":
 		return true
 	}
 	links := make(map[[2]string]bool)
@@ -111,12 +113,21 @@ func (t *Trail) shorten() (whole bool) {
 		order[i] = i
 	}
 	distance := func(i int) int { return max(i-wrong, wrong-i) }
+	essential := func(i int) int { // the origin, and what is wrong
+		if i == 0 || t.Steps[i].Wrong {
+			return 1
+		}
+		return 0
+	}
 	slices.SortStableFunc(order, func(a, b int) int {
-		return cmp.Or(t.Steps[b].rank-t.Steps[a].rank, distance(a)-distance(b))
+		return cmp.Or(t.Steps[b].rank-t.Steps[a].rank, essential(b)-essential(a), distance(a)-distance(b))
 	})
 	order = slices.DeleteFunc(order, func(i int) bool { return t.Steps[i].rank == inside })
 	n := min(len(order), mostSteps)
-	for n < min(len(order), 2*mostSteps) && t.Steps[order[n]].rank == decisive {
+	if t.Finding != "" {
+		n = min(n, fewSteps)
+	}
+	for n < min(len(order), mostSteps) && t.Steps[order[n]].rank == decisive {
 		n++
 	}
 	whole = n == len(order) || t.Steps[order[n]].rank < passing

@@ -1,6 +1,7 @@
 package follow
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -8,63 +9,143 @@ import (
 
 // A sighting is a value in a carrier.
 type sighting struct {
-	value string
-	by    *carrier
-	slot  slot
+	value  string
+	name   string // what stands there: the value, or another name of it
+	by     *carrier
+	part   *part
+	column *column // nil for the value itself, unless that is a number
 }
 
-// A slot is a place where numbers stand: after a label in the carriers of one hop.
-type slot struct {
-	hop   hop
-	label string
+// An origin is where a value first appears. Similar values have the same.
+type origin struct {
+	hop          hop
+	field, label string // set for random ids, because their shape says little
 }
 
-// findPaths finds the paths of the value and of the similar ones, in one pass over all carriers.
+// A survey has the paths of all values that are alike.
+type survey struct {
+	paths  map[string][]*carrier
+	names  map[string]map[*carrier]string // by value: the carriers that have it only under another name
+	used   map[hop]bool                   // the hops in which any value has its own name
+	values map[*carrier]int               // how many values each write holds
+	known  map[*carrier]bool              // the carriers that are on any path
+	pairs
+}
+
+// findPaths finds the paths of the value and of the similar ones, under all their names.
 func (q *inquiry) findPaths() {
 	p := q.pattern
-	var seen []sighting
-	for _, c := range q.carriers {
-		for _, f := range c.fields {
-			if p.number && !holdsNumbers(c, f) {
-				continue
-			}
-			text := searched(f)
-			for i, value := range p.in(text) {
-				s := sighting{value: value, by: c}
-				if p.number {
-					s.slot = slot{c.hop(), labelOf(c, f.Name, text, i)}
-				}
-				seen = append(seen, s)
-			}
-		}
-	}
-	var sure map[slot]bool
-	if p.number {
-		sure = p.slots(seen)
-	}
-	paths := make(map[string][]*carrier)
-	q.values = make(map[*carrier]int)
-	for _, s := range seen {
-		if !p.number || sure[s.slot] {
-			if path := paths[s.value]; s.by.kind == File && (len(path) == 0 || path[len(path)-1] != s.by) {
-				q.values[s.by]++
-			}
-			paths[s.value] = appendOnce(paths[s.value], s.by)
-		}
-		if s.value == p.value && (p.noun == "" || sure[s.slot]) {
-			q.path = appendOnce(q.path, s.by)
-		}
-	}
-	if q.sure = paths[p.value]; len(q.sure) == 0 {
+	seen, origins := q.sightings()
+	start, ok := origins[p.value]
+	if !ok {
 		return
 	}
-	for _, value := range slices.Sorted(maps.Keys(paths)) {
-		path := paths[value]
+	key := surveyed{p.shape(), start}
+	if q.survey = q.surveys[key]; q.survey == nil {
+		q.survey = q.newSurvey(seen, func(value string) bool { return p.number || origins[value] == start })
+		q.surveys[key] = q.survey
+	}
+	q.sure, q.renamed, q.values = q.survey.paths[p.value], q.survey.names[p.value], maps.Clone(q.survey.values)
+	q.path = inOrder(slices.Concat(q.path, q.sure))
+	for _, value := range slices.Sorted(maps.Keys(origins)) {
+		path := q.survey.paths[value]
 		setOut := slices.ContainsFunc(path, func(c *carrier) bool { return c.kind == Message && c.done() })
-		if value != p.value && setOut && path[0].hop() == q.sure[0].hop() {
-			q.others = append(q.others, path)
+		if value != p.value && setOut && origins[value] == start {
+			q.others, q.otherValues = append(q.others, path), append(q.otherValues, value)
 		}
 	}
+}
+
+// surveyed is what a survey depends on.
+type surveyed struct {
+	shape string
+	start origin
+}
+
+// sightings returns where the values of the pattern's shape stand under their own names, and where each does so first.
+// A number without a noun may stand for anything, so all its places are added to the path.
+func (q *inquiry) sightings() (seen []sighting, origins map[string]origin) {
+	p, origins := q.pattern, make(map[string]origin)
+	if p.number {
+		v := q.vocabulary(true)
+		for _, t := range v.byText[p.value] {
+			if p.noun == "" {
+				q.path = append(append(q.path, t.part.by), v.repeats[t.part.by]...)
+			}
+		}
+		q.path = inOrder(q.path)
+		for _, c := range p.columns(v) {
+			for _, t := range c.tokens {
+				seen = append(seen, sighting{value: t.text, name: t.text, by: t.part.by, part: t.part, column: c})
+			}
+		}
+		slices.SortStableFunc(seen, func(a, b sighting) int { return cmp.Compare(a.by.event, b.by.event) })
+		for _, s := range slices.Backward(seen) {
+			origins[s.value] = origin{hop: s.by.hop()}
+		}
+		return seen, origins
+	}
+	v := q.vocabulary(false)
+	for _, c := range q.carriers {
+		for n, f := range c.fields {
+			text := searched(f)
+			for i, value := range p.in(text) {
+				seen = append(seen, sighting{value: value, name: value, by: c, part: v.partAt(c, n, i)})
+				if _, ok := origins[value]; ok {
+					continue
+				}
+				if origins[value] = (origin{hop: c.hop()}); p.random && c.message != nil {
+					origins[value] = origin{c.hop(), f.Name, labelOf(c, n, text, i)}
+				}
+			}
+		}
+	}
+	return seen, origins
+}
+
+// newSurvey finds the other names of the values that are alike, and the paths of all.
+func (q *inquiry) newSurvey(seen []sighting, alike func(value string) bool) *survey {
+	s := &survey{
+		paths: make(map[string][]*carrier), names: make(map[string]map[*carrier]string), used: make(map[hop]bool),
+		values: make(map[*carrier]int), known: make(map[*carrier]bool),
+	}
+	v := q.vocabulary(q.pattern.number)
+	n := name(v, slices.DeleteFunc(slices.Clone(seen), func(s sighting) bool { return !alike(s.value) }))
+	s.pairs = n.pairs
+	type visit struct {
+		value string
+		by    *carrier
+	}
+	visited := make(map[visit]bool)
+	for _, one := range slices.Concat(seen, n.found) {
+		for _, c := range append([]*carrier{one.by}, v.repeats[one.by]...) {
+			if visited[visit{one.value, c}] {
+				break
+			}
+			visited[visit{one.value, c}], s.known[c] = true, true
+			if s.paths[one.value] = append(s.paths[one.value], c); c.kind == File {
+				s.values[c]++
+			}
+			if one.name == one.value {
+				s.used[c.hop()] = true
+				continue
+			}
+			if s.names[one.value] == nil {
+				s.names[one.value] = make(map[*carrier]string)
+			}
+			s.names[one.value][c] = one.name
+		}
+	}
+	for value, path := range s.paths {
+		s.paths[value] = inOrder(path)
+	}
+	return s
+}
+
+// inOrder sorts carriers as the record has them, and drops those that repeat.
+func inOrder(path []*carrier) []*carrier {
+	slices.SortFunc(path, func(a, b *carrier) int { return a.index - b.index })
+	return slices.Compact(path)
 }
 
 func appendOnce(path []*carrier, c *carrier) []*carrier {
@@ -74,62 +155,42 @@ func appendOnce(path []*carrier, c *carrier) []*carrier {
 	return append(path, c)
 }
 
-// slots returns where numbers stand for the same kind of thing as the pattern's. These are the slots that its noun
-// labels. If there are none, it is the first request that has the number as its id. Without a noun it is the first slot
-// that has the number. Another slot counts too if it has many of their numbers, each later, and hardly any others.
-func (p pattern) slots(seen []sighting) map[slot]bool {
-	sure := make(map[slot]bool)
-	for _, s := range seen {
-		if p.noun != "" && p.names(s.slot.label) {
-			sure[s.slot] = true
+// columns returns where numbers surely stand for the same kind of thing as the pattern's. These are the slots that its
+// noun labels, and the ids of a table or route of that name. If there are none, it is the first request that has the
+// number as its id. Without a noun it is the first slot that has the number.
+func (p pattern) columns(v *vocabulary) (sure []*column) {
+	for _, c := range v.columns {
+		ownID := strings.EqualFold(c.label, "id") && !c.nested && p.names(collection(c.hop.verb))
+		if c.number && p.noun != "" && (p.names(c.label) || ownID) {
+			sure = append(sure, c)
 		}
 	}
-	first := slices.IndexFunc(seen, func(s sighting) bool {
-		return s.value == p.value && (p.noun == "" || strings.EqualFold(s.slot.label, "id") && s.by.writes())
-	})
-	if len(sure) == 0 && first >= 0 {
-		sure[seen[first].slot] = true
+	if len(sure) > 0 {
+		return sure
 	}
-	if label := p.otherName(seen); len(sure) == 0 && label != "" {
-		for _, s := range seen {
-			sure[s.slot] = s.slot.label == label
+	for _, t := range v.byText[p.value] {
+		if p.noun == "" || strings.EqualFold(t.column.label, "id") && t.part.by.writes() {
+			return []*column{t.column}
 		}
 	}
-	type tally struct{ known, unknown int }
-	type placed struct {
-		slot  slot
-		value string
-	}
-	known, counted, tallies := make(map[string]bool), make(map[placed]bool), make(map[slot]tally)
-	for _, s := range seen {
-		if sure[s.slot] {
-			known[s.value] = true
-		} else if key := (placed{s.slot, s.value}); !counted[key] {
-			counted[key] = true
-			t := tallies[s.slot]
-			if known[s.value] {
-				t.known++
-			} else {
-				t.unknown++
-			}
-			tallies[s.slot] = t
-		}
-	}
-	for s, t := range tallies {
-		if t.known >= 2 && 2*t.known >= len(known) && 10*t.unknown <= t.known {
-			sure[s] = true
+	label := p.otherLabel(v)
+	for _, c := range v.columns {
+		if c.number && label != "" && c.label == label {
+			sure = append(sure, c)
 		}
 	}
 	return sure
 }
 
-// otherName returns the label of the numbers in requests that are named after the pattern's noun, such as "turn" for
+// otherLabel returns the label of the numbers in requests that are named after the pattern's noun, such as "turn" for
 // POST /commands with the body "turn 7". It is empty unless just one label has the value, and no number twice.
-func (p pattern) otherName(seen []sighting) (name string) {
+func (p pattern) otherLabel(v *vocabulary) (name string) {
 	numbers := make(map[string][]string) // by label
-	for _, s := range seen {
-		if verb := s.slot.hop.verb; p.noun != "" && s.by.writes() && p.names(verb[strings.LastIndexAny(verb, " /")+1:]) {
-			numbers[s.slot.label] = append(numbers[s.slot.label], s.value)
+	for _, c := range v.columns {
+		if c.number && p.noun != "" && c.tokens[0].part.by.writes() && p.names(collection(c.hop.verb)) {
+			for _, t := range c.tokens {
+				numbers[c.label] = append(numbers[c.label], t.text)
+			}
 		}
 	}
 	for label, all := range numbers {

@@ -14,6 +14,7 @@ import (
 // A carrier is something that can hold a value: a message, a packet that nobody has decoded, a write or a log line.
 type carrier struct {
 	kind     Kind
+	index    int // among those of the record
 	event    uint64
 	at       time.Duration
 	from, to string
@@ -32,6 +33,8 @@ type carrier struct {
 	streamed       bool     // it is sent on a stream of gRPC, where no answer belongs to one request
 	enclosed       bool     // it is a part of a transaction
 	ending         *carrier // the last statement of its transaction, if that has ended
+	latest         *carrier // the same, even if it has not
+	checks         bool     // it is a read of the test, or one that a node makes to answer such a read
 
 	file      string
 	bytes     int64
@@ -48,7 +51,14 @@ type record struct {
 	commits  map[string][]*carrier // of offsets, by log
 	nodes    map[string]bool
 	end      time.Duration
+	headline string // of the failure
+
+	vocabularies map[bool]*vocabulary
+	surveys      map[surveyed]*survey
 }
+
+// tester is the node on which the function of a test runs.
+const tester = "test"
 
 // flight is how long a packet may take on the usual links.
 const flight = 2 * time.Millisecond
@@ -66,13 +76,16 @@ func (c *carrier) line() string {
 // read finds the carriers of a run.
 func read(run *trace.Run) *record {
 	r := &record{run: run, commits: make(map[string][]*carrier), nodes: make(map[string]bool)}
+	r.vocabularies, r.surveys = make(map[bool]*vocabulary), make(map[surveyed]*survey)
+	r.headline, _, _ = strings.Cut(run.Failure, "\n")
 	decoded := r.readMessages()
 	r.readEvents(decoded)
 	slices.SortStableFunc(r.carriers, func(a, b *carrier) int { return cmp.Compare(a.event, b.event) })
 	r.findCallers()
-	for _, c := range r.carriers {
-		c.inFlight = !c.arrived() && r.end-c.at < flight
+	for i, c := range r.carriers {
+		c.index, c.inFlight = i, !c.arrived() && r.end-c.at < flight
 	}
+	r.findChecks()
 	for i := range r.faults {
 		f := &r.faults[i]
 		f.Nodes = slices.DeleteFunc(f.Nodes, func(word string) bool { return !r.nodes[word] })
@@ -133,13 +146,37 @@ func (r *record) readMessages() map[string]uint64 {
 			continue // it commits by itself
 		}
 		last := statements[len(statements)-1]
-		for _, c := range statements[:len(statements)-1] {
+		for _, c := range statements {
+			if c.latest = last; c.endsTransaction() {
+				continue
+			}
 			if c.enclosed = true; last.endsTransaction() {
 				c.ending = last
 			}
 		}
 	}
 	return decoded
+}
+
+// findChecks marks the reads of the test, and those that nodes make to answer them. A read is taken to be of the second
+// kind if all reads of its hop happen while their node is answering a read of the test.
+func (r *record) findChecks() {
+	answering := make(map[string]*carrier) // the last read of the test, by the node that got it
+	other := make(map[hop]bool)
+	for _, c := range r.carriers {
+		if !c.asks() {
+			continue
+		}
+		outer := answering[c.from]
+		if c.from == tester {
+			answering[c.to] = c
+		} else if outer == nil || outer.reply == nil || outer.arrival > c.event || outer.reply.event < c.event {
+			other[c.hop()] = true
+		}
+	}
+	for _, c := range r.carriers {
+		c.checks = c.asks() && !other[c.hop()] || c.request != nil && c.request.checks
+	}
 }
 
 // logged matches what package log writes before a line.

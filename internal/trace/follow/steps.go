@@ -32,6 +32,7 @@ const shownAlike = 3
 // trail turns the path into steps. A request and its answer are one step, and so is what repeats.
 func (q *inquiry) trail() *Trail {
 	t := &Trail{Value: q.value, Finding: q.finding, Summary: q.summary, Similar: len(q.others), Steps: []Step{}}
+	t.OutOfSight = q.unseen
 	carries, related, nodes := make(map[*carrier]bool), make(map[*carrier]bool), make(map[string]bool)
 	for _, c := range q.path {
 		carries[c], nodes[c.from] = true, true
@@ -43,22 +44,38 @@ func (q *inquiry) trail() *Trail {
 		related[c] = true
 	}
 	all := slices.Concat(q.path, q.related)
-	slices.SortStableFunc(all, func(a, b *carrier) int { return cmp.Compare(a.event, b.event) })
+	for _, c := range q.sure {
+		if name := q.renamed[c]; name != "" && !slices.Contains(t.Names, name) {
+			t.Names = append(t.Names, name)
+		}
+		if c.delivers() {
+			if commit := q.commitOf(c); commit != nil {
+				all = append(all, commit)
+			}
+		}
+	}
+	ranks := q.ranks()
 	type likeness struct {
 		hop
 		from, text, result string
 	}
 	shown := make(map[likeness][]int)
-	for i, c := range all {
-		if i > 0 && all[i-1] == c || carries[c.request] && !q.wrong[c] {
+	for _, c := range inOrder(all) {
+		if carries[c.request] && !q.wrong[c] {
 			continue
 		}
-		s := c.step(q.pattern)
+		s := c.step(q.nameIn(c))
+		if rank, ok := ranks[c]; ok {
+			s.rank = rank
+		}
+		if note := q.notes[c]; note != "" {
+			s.Result = short(s.Result, max(widestResult/3, widestResult-len(note)-3)) + " (" + note + ")"
+		}
 		s.Related, s.Wrong = !carries[c], q.wrong[c] || q.finding == Lost && c.undoneAt > 0
 		if q.finding == Overtaken && (related[c] || s.Wrong) { // what matters is when these came
 			s.At, s.Event = c.arrivedAt, c.arrival
 		}
-		if related[c] || s.Wrong {
+		if related[c] || related[c.reply] || s.Wrong {
 			s.rank = decisive
 		}
 		key, most := likeness{c.hop(), c.from + " " + c.to, s.Text, s.Result}, shownAlike
@@ -80,12 +97,32 @@ func (q *inquiry) trail() *Trail {
 		t.Steps[0].rank = decisive // where it came from
 	}
 	t.insert(q.extra)
-	if t.Finding == "" && len(q.path) == 0 {
+	if len(q.path) == 0 {
 		t.Summary = q.value + " is in no message, file or log line of this run."
-	} else if t.Finding == "" {
+	} else if t.Summary == "" {
 		t.Summary = fmt.Sprintf("%s was seen on %s.", q.value, source.Count(len(nodes), "node"))
 	}
 	return t
+}
+
+// ranks returns the steps that matter more, or less, than their kind says. A read matters if it brings the value to a
+// node that then passes it on. Before a lost value came to its last node, log lines and bookkeeping matter little.
+func (q *inquiry) ranks() map[*carrier]int {
+	ranks, brought := make(map[*carrier]int), make(map[string]*carrier)
+	early := q.holder != ""
+	for _, c := range q.sure {
+		early = early && c.to != q.holder && c.from != q.holder
+		switch {
+		case c.checks || c.asks():
+		case c.answer && brought[c.to] == nil && c.arrived():
+			brought[c.to] = c
+		case early && (c.kind == Log || q.renamed[c] != "" && reportsBack(c, q.sure)):
+			ranks[c] = kept
+		case c.writes() && brought[c.from] != nil:
+			ranks[brought[c.from]] = passing
+		}
+	}
+	return ranks
 }
 
 // insert puts faults and ends of processes at their times. Missing steps come after all that the finding rests on.
@@ -159,13 +196,26 @@ func (c *carrier) step(p pattern) Step {
 // outcome returns an answer in a few words, with the part of its data that has the value. Short data is shown anyway.
 func (c *carrier) outcome(p pattern) string {
 	data := strings.Join(contents(c), "; ")
-	switch _, found := p.find(data); {
+	switch i, found := p.find(data); {
+	case found && c.speaks("redis"):
+		return excerpt(elementAt(data, i), p)
 	case data == "" || data == c.text || !found && len(data) > mostExcerpt:
 		return c.text
-	case c.speaks("postgres") && c.text == "1 row":
+	case c.speaks("postgres") && c.text == "1 row", c.speaks("redis"):
 		return excerpt(data, p)
 	}
 	return c.text + ": " + excerpt(data, p)
+}
+
+// elementAt returns the element of a list of documents that has a position, so that an entry is shown with its id.
+// Without such a list it returns all data.
+func elementAt(data string, i int) string {
+	for _, e := range elements(data) {
+		if e[0] <= i && i < e[1] {
+			return "…" + data[e[0]:e[1]] + "…"
+		}
+	}
+	return data
 }
 
 // find returns where a text has the value itself.
@@ -186,6 +236,10 @@ func excerpt(data string, p pattern) string {
 	i, _ := p.find(data)
 	end := min(len(data), max(mostExcerpt, i+len(p.value)+mostExcerpt/4))
 	begin := min(i, max(0, end-mostExcerpt))
+	if i+len(p.value) <= widestResult-2 && begin > 0 { // the beginning often has an id
+		begin, end = 0, min(end, widestResult-2)
+	}
+	begin, end = min(i, wordStart(data, begin)), max(min(len(data), i+len(p.value)), wordEnd(data, end))
 	text := strings.Join(strings.FieldsFunc(data[begin:end], unreadable), " ")
 	if begin > 0 {
 		text = "…" + text

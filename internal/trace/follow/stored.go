@@ -2,17 +2,13 @@ package follow
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 )
-
-// saysTwice matches a failure that is about something that was done more than once.
-var saysTwice = regexp.MustCompile(`(?i)\b(?:twice|a second|duplicate|doubled?|more than once|(?:[2-9]|\d\d+)"? times)`)
 
 // storedTwice reports whether a node got the value again, and wrote it down again, as it did with few others. It needs
 // no decoded message. Logs often hold a record twice without harm, so the failure has to say that something is doubled.
 func (q *inquiry) storedTwice() bool {
-	if !q.blamed() || !saysTwice.MatchString(q.run.Failure) {
+	if q.complaint() != tooMany {
 		return false
 	}
 	for _, first := range slices.Backward(q.sure) {

@@ -4,6 +4,7 @@
 package follow
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -14,12 +15,16 @@ import (
 // A Trail is what happened to a value.
 type Trail struct {
 	Value string `json:"value"`
-	// Finding is empty if nothing is claimed. Summary then only says how often the value was seen.
+	// Finding is empty if nothing is claimed. Summary then only says where the value was seen.
 	Finding Finding `json:"finding,omitempty"`
 	Summary string  `json:"summary"`
 	// Similar counts the other values that have the same shape, and set out in the same way.
 	Similar int    `json:"similar"`
 	Steps   []Step `json:"steps"`
+	// Names are the other names under which the value has travelled, such as the id of its row.
+	Names []string `json:"names,omitempty"`
+	// OutOfSight says that the messages don't show where the value went on. Summary then says where the trail ends.
+	OutOfSight bool `json:"outOfSight,omitempty"`
 	// Omitted counts the steps that a report has left out.
 	Omitted int `json:"omitted,omitempty"`
 }
@@ -95,8 +100,16 @@ type inquiry struct {
 	itself  bool             // the only such path is its own, in a run that passes
 	values  map[*carrier]int // how many values of the shape each write holds
 
+	survey      *survey
+	otherValues []string            // the similar values, in the order of their paths
+	renamed     map[*carrier]string // the value's name in the carriers that have only another one
+
 	finding Finding
 	summary string
+	unseen  bool                // the trail is out of sight
+	holder  string              // the node on which a lost value was last seen
+	notes   map[*carrier]string // what a step says after its result
+	shown   map[*carrier]string // the similar value that a related step is about
 	wrong   map[*carrier]bool
 	related []*carrier
 	extra   []Step // faults, ends of processes, and missing hops
@@ -106,15 +119,26 @@ func (r *record) follow(value string) *inquiry { return r.inquire(value, parse(v
 
 func (r *record) inquire(value string, p pattern) *inquiry {
 	q := &inquiry{record: r, value: value, pattern: p, wrong: make(map[*carrier]bool)}
+	q.notes, q.shown = make(map[*carrier]string), make(map[*carrier]string)
 	if q.findPaths(); len(q.sure) > 0 {
 		q.judge(q.usualHops())
 	}
 	return q
 }
 
-// judge looks for a finding, and reports whether there is one.
+// judge looks for a finding, and reports whether there is one. A repeat does not explain a loss, nor a loss a double.
 func (q *inquiry) judge(hops []*usual) bool {
-	return q.overwritten() || q.lost(hops) || q.doubled(hops) || q.storedTwice() || q.overtaken(hops)
+	says := q.complaint()
+	return q.overwritten() || says != tooMany && q.lost(hops) || says != tooFew && q.doubled(hops) || q.storedTwice() ||
+		q.overtaken(hops)
+}
+
+// nameIn returns the pattern of the name under which a carrier has the value, or the similar value that it is about.
+func (q *inquiry) nameIn(c *carrier) pattern {
+	if name := cmp.Or(q.shown[c], q.renamed[c]); name != "" {
+		return pattern{value: name}
+	}
+	return q.pattern
 }
 
 // against compares the value with itself in a run that passes. A minimized failure often has no other value left.
@@ -125,10 +149,11 @@ func (q *inquiry) against(passing *record) {
 		return
 	}
 	maps.Copy(q.values, other.values)
-	similar := q.others
-	q.others, q.itself = [][]*carrier{other.sure}, true
+	similar, values, survey := q.others, q.otherValues, q.survey
+	q.others, q.otherValues, q.survey, q.itself = [][]*carrier{other.sure}, []string{q.pattern.value}, other.survey, true
 	q.judge(slices.DeleteFunc(q.usualHops(), func(u *usual) bool {
-		return u.kind == Message && (q.mutual(u.hop) || passing.mutual(u.hop))
+		unknown := !other.survey.used[u.hop] && !u.sample.acknowledges() // only many values confirm other names
+		return unknown || u.kind == Message && (q.mutual(u.hop) || passing.mutual(u.hop))
 	}))
-	q.others = similar
+	q.others, q.otherValues, q.survey = similar, values, survey
 }

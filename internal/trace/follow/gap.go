@@ -1,0 +1,70 @@
+package follow
+
+import (
+	"slices"
+	"time"
+)
+
+// A gap is a usual hop that the value did not take.
+type gap struct {
+	*usual
+	due time.Duration // how long after the hop before it the others take it
+}
+
+// findGap returns the first hop that is missing, or nil. The reads at the end of a path are often the test's own, and
+// list a value whether or not it has arrived. So they count only if nothing is missing before them.
+func (q *inquiry) findGap(hops []*usual, taken map[hop][]*carrier) *gap {
+	// To ask for a value does not pass it on, and neither does the receipt for it.
+	way := slices.DeleteFunc(slices.Clone(hops), func(u *usual) bool {
+		return u.kind != Message || u.sample.asks() || u.receipt
+	})
+	work := slices.DeleteFunc(slices.Clone(way), func(u *usual) bool { return u.sample.checks })
+	for len(work) > 0 && work[len(work)-1].sample.reads() {
+		work = work[:len(work)-1]
+	}
+	if g := q.firstGap(work, taken); g != nil {
+		return g
+	}
+	return q.firstGap(way, taken)
+}
+
+// firstGap returns the first hop of a way that is missing. If the value has taken the last hop, it may just have gone
+// another way. Then the failure has to be about it, and nearly all values that came as far have to take the hop.
+func (q *inquiry) firstGap(way []*usual, taken map[hop][]*carrier) *gap {
+	if len(way) == 0 {
+		return nil
+	}
+	last := way[len(way)-1]
+	var before time.Duration
+	has := make(map[string]bool) // the roles that have got the value so far
+	for i, u := range way {
+		// A hop is not missing if its receiver has passed the value on all the same, unless it had the value before.
+		passedOn := !has[u.to] &&
+			slices.ContainsFunc(way[i+1:], func(v *usual) bool { return v.from == u.to && taken[v.hop] != nil })
+		switch {
+		case taken[u.hop] != nil:
+			has[u.to], has[u.from] = true, true
+		case passedOn:
+		case taken[last.hop] == nil || q.misses(u) && u.precedes(last):
+			return &gap{u, u.delay - before}
+		}
+		before = u.delay
+	}
+	return nil
+}
+
+// misses reports whether the failure can be about a hop that the value has skipped. A skipped read needs plain words.
+func (q *inquiry) misses(u *usual) bool {
+	return q.complaint() == tooFew || q.blamed() && !u.answer
+}
+
+// precedes reports whether nine in ten of the values that took a later hop took this one too.
+func (u *usual) precedes(later *usual) bool {
+	both := 0
+	for _, value := range later.takers {
+		if _, ok := slices.BinarySearch(u.takers, value); ok {
+			both++
+		}
+	}
+	return 10*both >= 9*len(later.takers)
+}

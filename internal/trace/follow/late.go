@@ -1,0 +1,85 @@
+package follow
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+)
+
+// committedLate reports whether a reader has passed the value's row while that was not yet committed: it got a row
+// that was written later, and never came back for this one.
+func (q *inquiry) committedLate(gap *usual, had []*carrier) bool {
+	if !gap.sample.speaks("postgres") || !gap.answer {
+		return false
+	}
+	var write *carrier // to the table that is read, or else the last one
+	for _, c := range had {
+		if c.writes() && c.done() && (write == nil || collection(write.verb) != collection(gap.verb)) {
+			write = c
+		}
+	}
+	if write == nil || write.committed() == nil {
+		return false
+	}
+	read, overtaker, value := q.firstLaterRow(gap, write)
+	if read == nil {
+		return false
+	}
+	commit := cmp.Or(write.ending, write)
+	q.wrong[commit], q.wrong[read] = true, true
+	q.related = append(q.related, write, commit, overtaker, read)
+	q.notes[read], q.shown[read] = q.value+" is not committed yet", value
+	var missed, next *carrier
+	for _, c := range q.carriers[write.index:] {
+		if c.request == nil || c.hop() != gap.hop || !c.arrived() {
+			continue
+		}
+		if missed == nil && c.request.event > write.arrival && c.event <= read.event {
+			missed = c
+		}
+		if c.request.event > write.committed().event {
+			next = c
+			break
+		}
+	}
+	if missed != nil && missed != read {
+		q.related, q.notes[missed] = append(q.related, missed), q.value+" is not committed yet"
+	}
+	if next != nil {
+		q.related, q.notes[next] = append(q.related, next), "the first read after the commit"
+	}
+	q.summary = fmt.Sprintf("%s committed %s at %s, %s after it had written it. Meanwhile %s read %s, which was written "+
+		"later, and it never came back for %[2]s. %[7]s went on to %[8]s.", write.from, q.value, clock(write.visibleAt()),
+		(write.visibleAt() - write.at).Round(time.Millisecond), read.to, q.called(value), q.some(len(gap.times)), q.nameOf(read.to))
+	q.troubles(write.at, read.at, write.visibleAt(), write.from, write.to)
+	return true
+}
+
+// firstLaterRow returns the first answer that handed out a similar value which was written after a write, while that
+// write was not yet committed. It also returns the write of that value, and the value.
+func (q *inquiry) firstLaterRow(gap *usual, write *carrier) (read, overtaker *carrier, value string) {
+	for i, path := range q.others {
+		w := slices.IndexFunc(path, func(c *carrier) bool { return c.hop() == write.hop() && c.done() })
+		r := slices.IndexFunc(path, func(c *carrier) bool { return c.hop() == gap.hop && c.done() })
+		if w < 0 || r < w || path[w].arrival <= write.arrival || path[r].request == nil ||
+			path[r].request.arrival > write.committed().event {
+			continue
+		}
+		if read == nil || path[r].index < read.index {
+			read, overtaker, value = path[r], path[w], q.otherValues[i]
+		}
+	}
+	return read, overtaker, value
+}
+
+// committed returns the answer with which a server says that a write has taken effect, or nil.
+func (c *carrier) committed() *carrier { return cmp.Or(c.ending, c).reply }
+
+// visibleAt returns when others could first see a write, as far as the messages say.
+func (c *carrier) visibleAt() time.Duration { return cmp.Or(c.committed(), c.ending, c).at }
+
+// called returns a similar value as the failure would call it.
+func (q *inquiry) called(value string) string {
+	return q.value[:len(q.value)-len(q.pattern.value)] + value
+}
