@@ -4,13 +4,13 @@ package follow
 
 import "github.com/terrella-go/terrella/internal/trace"
 
-// acknowledgement returns the first message with which the holder of a lost value has confirmed it, or nil.
+// acknowledgement returns the first message with which a consumer has confirmed the value, or nil.
 func (q *inquiry) acknowledgement(had []*carrier) *carrier {
 	for _, c := range had {
-		if c.from == q.holder && c.acknowledges() && c.done() {
+		if c.acknowledges() && c.done() {
 			return c
 		}
-		if commit := q.commitOf(c); commit != nil && c.to == q.holder {
+		if commit := q.commitOf(c); commit != nil && c.delivers() {
 			return commit
 		}
 	}

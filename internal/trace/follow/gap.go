@@ -28,6 +28,49 @@ func (q *inquiry) findGap(hops []*usual, taken map[hop][]*carrier) *gap {
 	return q.firstGap(way, taken)
 }
 
+// findFaintGap looks for a gap on weaker evidence, which is enough if the failure says that the value is lost. The hops
+// may be those that have ceased, a commit that was never answered does not count, and a missing log line does.
+func (q *inquiry) findFaintGap(hops []*usual) *gap {
+	if g := q.findGap(hops, q.taken()); g != nil {
+		return g
+	}
+	var doubted []*carrier
+	for _, c := range q.sure {
+		if end := c.ending; end != nil && end.reply == nil && c.writes() && c.done() {
+			doubted = append(doubted, c)
+		}
+	}
+	for _, c := range doubted {
+		c.doubted = true
+	}
+	if g := q.findGap(hops, q.taken()); g != nil {
+		return g
+	}
+	for _, c := range doubted {
+		c.doubted = false
+	}
+	return q.findUndone(hops, q.taken())
+}
+
+// findUndone returns a log line or a write that is missing on the last node that got the value, or nil. Where a
+// consumer sends nothing on, these are the only signs of its work.
+func (q *inquiry) findUndone(hops []*usual, taken map[hop][]*carrier) *gap {
+	var arrival *usual
+	var undone *gap
+	for _, u := range hops {
+		switch {
+		case u.kind == Message:
+			if taken[u.hop] != nil && !u.sample.asks() && !u.sample.checks && !u.receipt && !u.sample.acknowledges() {
+				arrival, undone = u, nil
+			}
+		case undone == nil && arrival != nil && u.from == arrival.to && taken[u.hop] == nil && u.sample.place != "" &&
+			len(u.times) >= 2:
+			undone = &gap{u, u.delay - arrival.delay}
+		}
+	}
+	return undone
+}
+
 // firstGap returns the first hop of a way that is missing. If the value has taken the last hop, it may just have gone
 // another way. Then the failure has to be about it, and nearly all values that came as far have to take the hop.
 func (q *inquiry) firstGap(way []*usual, taken map[hop][]*carrier) *gap {

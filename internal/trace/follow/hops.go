@@ -55,8 +55,8 @@ func (q *inquiry) formerHops() []*usual {
 	})
 }
 
-// hopsOf returns the hops of the similar values that pass a test, in the order in which values take them. Log lines
-// don't count. Nor do messages between replicas, because it is chance which replica tells which.
+// hopsOf returns the hops of the similar values that pass a test, in the order in which values take them. Messages
+// between replicas don't count, because it is chance which replica tells which.
 func (q *inquiry) hopsOf(wanted func(*usual) bool) []*usual {
 	var all []*usual
 	byHop, delays := make(map[hop]*usual), make(map[hop][]time.Duration)
@@ -64,7 +64,7 @@ func (q *inquiry) hopsOf(wanted func(*usual) bool) []*usual {
 	for i, path := range q.others {
 		for _, c := range path {
 			h := c.hop()
-			if !c.done() || h.kind == Log || h.from == h.to {
+			if !c.done() || h.from == h.to {
 				continue
 			}
 			if byHop[h] == nil {

@@ -10,16 +10,8 @@ import (
 // committedLate reports whether a reader has passed the value's row while that was not yet committed: it got a row
 // that was written later, and never came back for this one.
 func (q *inquiry) committedLate(gap *usual, had []*carrier) bool {
-	if !gap.sample.speaks("postgres") || !gap.answer {
-		return false
-	}
-	var write *carrier // to the table that is read, or else the last one
-	for _, c := range had {
-		if c.writes() && c.done() && (write == nil || collection(write.verb) != collection(gap.verb)) {
-			write = c
-		}
-	}
-	if write == nil || write.committed() == nil {
+	write := q.rowWrite(gap, had)
+	if write == nil {
 		return false
 	}
 	read, overtaker, value := q.firstLaterRow(gap, write)

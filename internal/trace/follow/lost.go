@@ -7,14 +7,13 @@ import (
 
 // lost reports whether the value stopped on a way that most similar values went to its end.
 func (q *inquiry) lost(hops []*usual) bool {
-	taken := q.taken()
-	gap := q.findGap(hops, taken)
+	gap := q.findGap(hops, q.taken())
 	if (gap == nil || gap.answer) && q.crashed() { // that says more than a reader who misses it
 		return true
 	}
 	if gap == nil && q.complaint() == tooFew && !q.itself {
 		hops = q.formerHops()
-		gap = q.findGap(hops, taken)
+		gap = q.findFaintGap(hops)
 	}
 	if gap == nil || q.end-q.sure[0].at <= gap.delay { // it may still be on its way
 		return false
@@ -31,6 +30,9 @@ func (q *inquiry) lost(hops []*usual) bool {
 	if role(last.from) == gap.from {
 		holder = last.from
 	}
+	if ack := q.acknowledgement(had); ack != nil && role(ack.from) == gap.from {
+		holder = ack.from // several replicas may have got it
+	}
 	q.finding, q.holder = Lost, holder
 	var refused *carrier
 	until := last.at + gap.due
@@ -44,13 +46,17 @@ func (q *inquiry) lost(hops []*usual) bool {
 		until = max(until, c.at)
 	}
 	if refused != nil {
-		q.refused(refused, gap.usual, had)
-		if len(q.extra) == 0 || q.extra[0].Kind == Missing {
+		if !q.refused(refused, gap.usual, had) {
 			q.troubles(had[0].at, last.at, until, holder, gap.sample.to)
 		}
 		return true
 	}
 	q.summary = fmt.Sprintf("%s was last seen on %s. %s went on to %s.", q.value, holder, q.some(len(gap.times)), to)
+	if gap.kind != Message {
+		to = ""
+		q.summary = fmt.Sprintf("%s was last seen on %s. %s were then %s there.", q.value, holder, q.some(len(gap.times)),
+			map[Kind]string{Log: "logged", File: "written down"}[gap.kind])
+	}
 	if 2*len(gap.times) <= len(q.others) {
 		q.summary += fmt.Sprintf(" None did after %s.", clock(gap.last))
 	}
@@ -58,6 +64,7 @@ func (q *inquiry) lost(hops []*usual) bool {
 		q.explainGap(gap.usual, had)
 		q.troubles(had[0].at, last.at, until, holder, gap.sample.to)
 	}
+	q.swept(gap.usual, had)
 	for _, u := range hops[:slices.Index(hops, gap.usual)] {
 		written := slices.ContainsFunc(had, func(c *carrier) bool { return c.hop() == u.hop })
 		if u.kind == File && u.from == gap.from && u.sample.place != "" && !written {
@@ -78,7 +85,7 @@ func (q *inquiry) explainGap(gap *usual, had []*carrier) {
 			break
 		}
 	}
-	if ack := q.acknowledgement(had); ack != nil && !gap.sample.acknowledges() {
+	if ack := q.acknowledgement(had); ack != nil && ack.from == q.holder && !gap.sample.acknowledges() {
 		q.summary += fmt.Sprintf(" %s had already acknowledged it to %s.", ack.from, ack.to)
 	} else if skip := q.skipped(gap, had); skip != nil {
 		q.wrong[skip], q.related = true, append(q.related, skip)
@@ -86,38 +93,43 @@ func (q *inquiry) explainGap(gap *usual, had []*carrier) {
 	}
 }
 
-// refused tells of a request that arrived and has had no effect.
-func (q *inquiry) refused(c *carrier, gap *usual, had []*carrier) {
+// refused tells of a request that arrived and has had no effect. It reports whether the end of a process has cut it off.
+func (q *inquiry) refused(c *carrier, gap *usual, had []*carrier) (cutOff bool) {
 	q.wrong[c] = true
-	others := q.some(len(gap.times)) + " got through."
-	q.summary = fmt.Sprintf("%s reached %s, but %s. %s", q.value, c.to, c.refusal(), others)
-	open := c.enclosed && c.ending == nil
-	ended := ""
-	if end := q.endAfter(c); open && end != nil {
-		q.troubleAt(end.At, c.from)
-		ended = fmt.Sprintf("%s %s in the middle of that transaction. ", c.from, inThePast[end.Text])
-		q.summary = fmt.Sprintf("%s reached %s, but %s. %s%s", q.value, c.to, c.refusal(), ended, others)
-	}
-	if ack := q.acknowledgement(had); ack != nil && ack.event < c.event && c.enclosed {
+	q.summary = fmt.Sprintf("%s reached %s, but %s.", q.value, c.to, c.refusal())
+	if ack := q.acknowledgement(had); ack != nil && c.enclosed && (c.ending == nil || ack.event < c.ending.event) {
 		q.wrong[ack] = true
-		q.summary = fmt.Sprintf("%s acknowledged %s to %s before its work was committed on %s, and the commit never came. %s%s",
-			ack.from, q.value, ack.to, c.to, ended, others)
+		outcome := "that commit never happened"
+		if c.doubted {
+			outcome = "that commit was never answered"
+		}
+		q.summary = fmt.Sprintf("%s acknowledged %s to %s before its work was committed on %s, and %s.", ack.from,
+			q.value, ack.to, c.to, outcome)
 	} else if ack != nil {
-		q.summary += fmt.Sprintf(" %s acknowledged it to %s all the same.", ack.from, ack.to)
+		q.summary += fmt.Sprintf(" %s has acknowledged it to %s all the same.", ack.from, ack.to)
 	}
+	open := c.enclosed && c.ending == nil
+	if end := q.endAfter(c); end != nil && (open || c.doubted) {
+		q.troubleAt(end.At, end.From)
+		q.summary += fmt.Sprintf(" %s %s in the middle of that transaction.", end.From, inThePast[end.Text])
+		cutOff = true
+	}
+	q.summary += " " + q.some(len(gap.times)) + " got through."
 	if commit := gap.sample.ending; open && commit != nil {
 		q.extra = append(q.extra, Step{
 			Kind: Missing, From: c.from, To: c.to, Text: commit.verb, Place: commit.place, Wrong: true,
 		})
 	}
+	return cutOff
 }
 
 var inThePast = map[string]string{"stops": "stopped", "loses power": "lost power", "is killed": "was killed"}
 
-// endAfter returns the end of a sender's process that came right after the last statement of a transaction, or nil.
+// endAfter returns the end of a client's or server's process right after the last statement of a transaction, or nil.
 func (r *record) endAfter(c *carrier) *Step {
 	for i, end := range r.ends {
-		if end.From == c.from && end.Event > c.event && c.latest != nil && end.At-c.latest.at <= slow {
+		if c.latest != nil && (end.From == c.from || end.From == c.to) && end.Event > c.latest.event &&
+			end.At-c.latest.at <= slow {
 			return &r.ends[i]
 		}
 	}
@@ -125,12 +137,12 @@ func (r *record) endAfter(c *carrier) *Step {
 }
 
 // held returns the carriers that show that the sender of a missing hop had the value. It returns none if that node has
-// sent the value on an unusual way, or in the same words to another node. That may be its purpose. What it does with
-// an id of the value, such as to mark a job as failed, is no such way.
+// sent the value on an unusual way, or in the same words to another node. That may be its purpose. If the failure is
+// about the value, then what the node does with its id, such as to mark a job as failed, is no such way.
 func (q *inquiry) held(gap *usual, hops []*usual) (had []*carrier) {
 	by := gap.from
 	unusual := func(c *carrier) bool {
-		return q.renamed[c] == "" && !slices.ContainsFunc(hops, func(u *usual) bool { return u.hop == c.hop() })
+		return (q.renamed[c] == "" || !q.blamed()) && !slices.ContainsFunc(hops, func(u *usual) bool { return u.hop == c.hop() })
 	}
 	for _, c := range q.sure {
 		h := c.hop()
@@ -152,6 +164,8 @@ func (c *carrier) refusal() string {
 		return "the answer was an error"
 	case c.reply != nil && c.reply.text == "0 rows":
 		return "changed no row"
+	case c.doubted:
+		return "its commit was never answered"
 	}
 	return "its transaction was not committed"
 }
@@ -159,8 +173,11 @@ func (c *carrier) refusal() string {
 // miss adds the step that the value did not take.
 func (q *inquiry) miss(u *usual, from, to string) {
 	s := Step{Kind: Missing, From: from, To: to, Answer: u.answer, Text: u.verb, Place: u.sample.line(), Wrong: true}
-	if u.kind == File {
+	switch u.kind {
+	case File:
 		s.Text = "writes it to " + u.sample.file
+	case Log:
+		s.Text = "logs it, as in: " + excerpt(u.sample.fields[0].Value, pattern{value: u.value})
 	}
 	q.extra = append(q.extra, s)
 }

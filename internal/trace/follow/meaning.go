@@ -141,7 +141,7 @@ func (c *carrier) endsTransaction() bool {
 // undone.
 func (c *carrier) done() bool {
 	switch {
-	case !c.arrived() || c.undoneAt > 0:
+	case !c.arrived() || c.undoneAt > 0 || c.doubted:
 		return false
 	case c.reply != nil && (c.reply.message.Failed || c.writes() && c.speaks("postgres") && c.reply.text == "0 rows"):
 		return false

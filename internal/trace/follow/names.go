@@ -22,11 +22,8 @@ type naming struct {
 	own      map[*column]*family // the numbers that a column has paired with values
 	holds    map[*column]*family // the numbers that a column has been found to repeat
 	found    []sighting          // of values under other names, and of numbers in other slots
-	pairs
-}
 
-// pairs say in which columns values have got their other names.
-type pairs struct {
+	// These say in which columns values have got their other names.
 	pairings map[pairing][]*column
 	paired   map[pairedIn]bool
 }
@@ -50,7 +47,7 @@ func name(v *vocabulary, seen []sighting) *naming {
 	n := &naming{
 		vocabulary: v, about: make(map[*part][]string), names: make(map[string]string),
 		own: make(map[*column]*family), holds: make(map[*column]*family),
-		pairs: pairs{make(map[pairing][]*column), make(map[pairedIn]bool)},
+		pairings: make(map[pairing][]*column), paired: make(map[pairedIn]bool),
 	}
 	for _, s := range seen {
 		if s.part != nil && !slices.Contains(n.about[s.part], s.value) {

@@ -24,12 +24,12 @@ type origin struct {
 
 // A survey has the paths of all values that are alike.
 type survey struct {
-	paths  map[string][]*carrier
-	names  map[string]map[*carrier]string // by value: the carriers that have it only under another name
-	used   map[hop]bool                   // the hops in which any value has its own name
-	values map[*carrier]int               // how many values each write holds
-	known  map[*carrier]bool              // the carriers that are on any path
-	pairs
+	paths   map[string][]*carrier
+	renamed map[string]map[*carrier]string // by value: the carriers that have it only under another name
+	used    map[hop]bool                   // the hops in which any value has its own name
+	values  map[*carrier]int               // how many values each write holds
+	known   map[*carrier]bool              // the carriers that are on any path
+	*naming
 }
 
 // findPaths finds the paths of the value and of the similar ones, under all their names.
@@ -45,7 +45,7 @@ func (q *inquiry) findPaths() {
 		q.survey = q.newSurvey(seen, func(value string) bool { return p.number || origins[value] == start })
 		q.surveys[key] = q.survey
 	}
-	q.sure, q.renamed, q.values = q.survey.paths[p.value], q.survey.names[p.value], maps.Clone(q.survey.values)
+	q.sure, q.renamed, q.values = q.survey.paths[p.value], q.survey.renamed[p.value], maps.Clone(q.survey.values)
 	q.path = inOrder(slices.Concat(q.path, q.sure))
 	for _, value := range slices.Sorted(maps.Keys(origins)) {
 		path := q.survey.paths[value]
@@ -106,18 +106,21 @@ func (q *inquiry) sightings() (seen []sighting, origins map[string]origin) {
 // newSurvey finds the other names of the values that are alike, and the paths of all.
 func (q *inquiry) newSurvey(seen []sighting, alike func(value string) bool) *survey {
 	s := &survey{
-		paths: make(map[string][]*carrier), names: make(map[string]map[*carrier]string), used: make(map[hop]bool),
+		paths: make(map[string][]*carrier), renamed: make(map[string]map[*carrier]string), used: make(map[hop]bool),
 		values: make(map[*carrier]int), known: make(map[*carrier]bool),
 	}
 	v := q.vocabulary(q.pattern.number)
 	n := name(v, slices.DeleteFunc(slices.Clone(seen), func(s sighting) bool { return !alike(s.value) }))
-	s.pairs = n.pairs
+	s.naming = n
 	type visit struct {
 		value string
 		by    *carrier
 	}
 	visited := make(map[visit]bool)
 	for _, one := range slices.Concat(seen, n.found) {
+		if slices.ContainsFunc(v.byText[one.value], func(t *token) bool { return q.pattern.number && t.part == one.part }) {
+			one.name = one.value // another name has shown that the number stands for the value there
+		}
 		for _, c := range append([]*carrier{one.by}, v.repeats[one.by]...) {
 			if visited[visit{one.value, c}] {
 				break
@@ -130,10 +133,10 @@ func (q *inquiry) newSurvey(seen []sighting, alike func(value string) bool) *sur
 				s.used[c.hop()] = true
 				continue
 			}
-			if s.names[one.value] == nil {
-				s.names[one.value] = make(map[*carrier]string)
+			if s.renamed[one.value] == nil {
+				s.renamed[one.value] = make(map[*carrier]string)
 			}
-			s.names[one.value][c] = one.name
+			s.renamed[one.value][c] = one.name
 		}
 	}
 	for value, path := range s.paths {

@@ -34,6 +34,7 @@ type carrier struct {
 	enclosed       bool     // it is a part of a transaction
 	ending         *carrier // the last statement of its transaction, if that has ended
 	latest         *carrier // the same, even if it has not
+	doubted        bool     // its commit was never answered, and the failure says that its value is lost
 	checks         bool     // it is a read of the test, or one that a node makes to answer such a read
 
 	file      string
@@ -262,7 +263,7 @@ func (r *record) readEvents(decoded map[string]uint64) {
 		case trace.Lost:
 			disks.lose(e)
 		case trace.LogLine:
-			r.add(e, Log, "line", logged.ReplaceAllString(e.Subject, ""))
+			r.add(e, Log, "line", logged.ReplaceAllString(e.Subject, "")).verb = e.Place
 		}
 	}
 }

@@ -19,7 +19,7 @@ func (q *inquiry) outOfSight(g *gap) bool {
 	}
 	where := fmt.Sprintf("The trail of %s ends between %s and %s, so it is not known where it stopped.", q.value,
 		last.from, last.to)
-	if other := q.survey.names[g.value][g.sample]; other != "" && !q.survey.used[g.hop] && q.unnamed(g, other) {
+	if other := q.survey.renamed[g.value][g.sample]; other != "" && !q.survey.used[g.hop] && q.unnamed(g, other) {
 		q.summary = fmt.Sprintf("%s Similar values go on from %s under other names, such as %s, and no message pairs "+
 			"such a name with %s.", where, q.nameOf(g.sample.from), other, q.value)
 	} else if q.complaint() == tooFew && !touches(q.sure, g.from) && !q.arrives(g) {

@@ -69,7 +69,7 @@ func (q *inquiry) trail() *Trail {
 			s.rank = rank
 		}
 		if note := q.notes[c]; note != "" {
-			s.Result = short(s.Result, max(widestResult/3, widestResult-len(note)-3)) + " (" + note + ")"
+			s.Result = beginning(s.Result, max(widestResult/3, widestResult-len(note)-4)) + " (" + note + ")"
 		}
 		s.Related, s.Wrong = !carries[c], q.wrong[c] || q.finding == Lost && c.undoneAt > 0
 		if q.finding == Overtaken && (related[c] || s.Wrong) { // what matters is when these came

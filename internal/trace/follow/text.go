@@ -97,6 +97,14 @@ func short(text string, most int) string {
 	return text[:wordEnd(text, head)] + "…" + text[wordStart(text, tail):]
 }
 
+// beginning cuts a text after so many bytes at most, between words.
+func beginning(text string, most int) string {
+	if len(text) <= most {
+		return text
+	}
+	return text[:wordEnd(text, most)] + "…"
+}
+
 // longestWord is the length up to which a word is kept whole or left out. A longer one is data, and no name.
 const longestWord = 72
 
@@ -117,6 +125,9 @@ func outOfWord(text string, i, direction int) int {
 		if at := i + n*direction; !inWord(text, at) {
 			return at
 		}
+	}
+	for i > 0 && !utf8.RuneStart(text[i]) {
+		i--
 	}
 	return i
 }

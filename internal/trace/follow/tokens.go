@@ -113,9 +113,7 @@ func (v *vocabulary) add(c *carrier) {
 			if s.number && !holdsNumbers(c, f) || !s.number && c.kind == File {
 				continue
 			}
-			if s.label, s.nested = labelOf(c, n, text, i), nested(c, text, i, depth); c.kind == Log {
-				s.field = c.place
-			}
+			s.label, s.nested = labelOf(c, n, text, i), nested(c, text, i, depth)
 			col := v.bySlot[s]
 			if col == nil {
 				col = &column{slot: s}

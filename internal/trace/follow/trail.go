@@ -24,7 +24,7 @@ type Trail struct {
 	// Names are the other names under which the value has travelled, such as the id of its row.
 	Names []string `json:"names,omitempty"`
 	// OutOfSight says that the messages don't show where the value went on. Summary then says where the trail ends.
-	OutOfSight bool `json:"outOfSight,omitempty"`
+	OutOfSight bool `json:"out_of_sight,omitempty"`
 	// Omitted counts the steps that a report has left out.
 	Omitted int `json:"omitted,omitempty"`
 }
