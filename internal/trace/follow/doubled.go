@@ -29,7 +29,8 @@ func (q *inquiry) doubled(hops []*usual) bool {
 // reportsBack reports whether a write goes to a node from which its sender has fetched the value.
 func reportsBack(write *carrier, path []*carrier) bool {
 	return write.writes() && slices.ContainsFunc(path, func(c *carrier) bool {
-		return c.answer && c.index < write.index && c.from == write.to && c.to == write.from && !slices.Contains(path, c.request)
+		return c.answer && c.index < write.index && c.from == write.to && c.to == write.from &&
+			!slices.Contains(path, c.request)
 	})
 }
 

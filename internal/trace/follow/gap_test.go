@@ -111,7 +111,7 @@ func TestOffsetIsSkipped(t *testing.T) {
 		"commit offset 8", "missing billing ← broker fetch")
 }
 
-// outbox has two shops that write rows, and a reader that polls. It returns after the first four rows.
+// An outbox has two shops that write rows, and a reader that polls. A new one has had four rows.
 type outbox struct {
 	*script
 	returning bool // an INSERT answers with the row's id

@@ -43,7 +43,8 @@ func (q *inquiry) committedLate(gap *usual, had []*carrier) bool {
 	}
 	q.summary = fmt.Sprintf("%s committed %s at %s, %s after it had written it. Meanwhile %s read %s, which was written "+
 		"later, and it never came back for %[2]s. %[7]s went on to %[8]s.", write.from, q.value, clock(write.visibleAt()),
-		(write.visibleAt() - write.at).Round(time.Millisecond), read.to, q.called(value), q.some(len(gap.times)), q.nameOf(read.to))
+		(write.visibleAt() - write.at).Round(time.Millisecond), read.to, q.called(value),
+		q.some(len(gap.times)), q.nameOf(read.to))
 	q.troubles(write.at, read.at, write.visibleAt(), write.from, write.to)
 	return true
 }

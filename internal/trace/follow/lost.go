@@ -142,7 +142,8 @@ func (r *record) endAfter(c *carrier) *Step {
 func (q *inquiry) held(gap *usual, hops []*usual) (had []*carrier) {
 	by := gap.from
 	unusual := func(c *carrier) bool {
-		return (q.renamed[c] == "" || !q.blamed()) && !slices.ContainsFunc(hops, func(u *usual) bool { return u.hop == c.hop() })
+		return (q.renamed[c] == "" || !q.blamed()) &&
+			!slices.ContainsFunc(hops, func(u *usual) bool { return u.hop == c.hop() })
 	}
 	for _, c := range q.sure {
 		h := c.hop()

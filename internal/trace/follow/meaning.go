@@ -80,7 +80,8 @@ func (c *carrier) acknowledges() bool {
 	if c.message == nil || c.answer {
 		return false
 	}
-	return c.speaks("redis") && (c.verb == "XACK" || c.verb == "XACKDEL") || slices.ContainsFunc(c.message.Positions, c.confirms)
+	return c.speaks("redis") && (c.verb == "XACK" || c.verb == "XACKDEL") ||
+		slices.ContainsFunc(c.message.Positions, c.confirms)
 }
 
 // assignsID reports whether a carrier is an answer that holds nothing but the id of what was written.

@@ -30,7 +30,8 @@ func (s *script) rows(from, verb, statement string, rows ...string) {
 	for _, row := range rows {
 		fields = append(fields, "row", row)
 	}
-	s.answer(s.say(from, "db", "postgres", verb, statement, "statement", statement), fmt.Sprint(len(rows), " rows"), fields...)
+	request := s.say(from, "db", "postgres", verb, statement, "statement", statement)
+	s.answer(request, fmt.Sprint(len(rows), " rows"), fields...)
 }
 
 // begin opens a transaction with a number of its own, and end closes it.
@@ -228,7 +229,8 @@ func TestValueGoesOnUnderItsID(t *testing.T) {
 		})
 	}
 	t.Run("nothing pairs them", func(t *testing.T) {
-		s := underID(numbered, random("id"), func(s *script, name, _ string) { s.call("api", "db", "PUT", "/rows", name, "") }, "queue")
+		nameOnly := func(s *script, name, _ string) { s.call("api", "db", "PUT", "/rows", name, "") }
+		s := underID(numbered, random("id"), nameOnly, "queue")
 		trail := s.fails("order-5 is not sent")
 		check(t, trail, "", "The trail of order-5 ends between api and db", "no message pairs such a name with order-5")
 		if !trail.OutOfSight || slices.ContainsFunc(trail.Steps, func(s Step) bool { return s.Wrong }) {
@@ -260,7 +262,8 @@ func TestNamesAreNeverCut(t *testing.T) {
 		data := strings.Repeat("x ", pad/2) + strings.Repeat("y", pad%2) + strings.Repeat(" "+name+" customer-987654", 6)
 		s.sql("a", "INSERT t", data, "note="+data)
 		s.event(trace.LogLine, "a", data, nil)
-		for _, word := range strings.FieldsFunc(Value(s.done(), name).Text(), func(c rune) bool { return c == '…' || c <= ' ' }) {
+		text := Value(s.done(), name).Text()
+		for _, word := range strings.FieldsFunc(text, func(c rune) bool { return c == '…' || c <= ' ' }) {
 			for _, whole := range []string{name, "customer-987654"} {
 				if len(word) > 2 && word != whole && strings.Contains(whole, word) {
 					t.Fatalf("%q is cut to %q", whole, word)
