@@ -2,6 +2,7 @@ package follow
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/trace"
@@ -85,6 +86,28 @@ func TestCrashTakesTheOnlyCopy(t *testing.T) {
 			rest(s)
 			claimsNothing(t, s.fails("key-7 is wrong"))
 		})
+	}
+}
+
+// The server numbers its records, and hands out the number of the lost one again. A reader asks for them by number.
+func TestCrashTakesARecordWithANumber(t *testing.T) {
+	s := newScript("client", "store", "reader")
+	publish := func(from, body string, n int) {
+		request := s.say(from, "store", "nats", "publish", "publish "+body, "body", body)
+		s.write("store", "log", 100*n, body)
+		s.answer(request, "stored", "body", fmt.Sprintf(`{"seq":%d}`, n))
+	}
+	for n := 1; n <= 6; n++ {
+		publish("client", fmt.Sprint("key-", 10+n), n)
+	}
+	s.lose("store", "log", 6, 0)
+	publish("reader", "probe", 6)
+	for n := 1; n <= 5; n++ {
+		s.answer(s.say("reader", "store", "nats", "get", "get", "body", fmt.Sprintf(`{"seq":%d}`, n)), "answer")
+	}
+	trail := s.fails("key-16 is gone")
+	if check(t, trail, Lost, "A crash took its write to log"); strings.Contains(trail.Text(), "probe") {
+		t.Errorf("another record is on the path:\n%s", trail.Text())
 	}
 }
 

@@ -14,9 +14,10 @@ type gap struct {
 // findGap returns the first hop that is missing, or nil. The reads at the end of a path are often the test's own, and
 // list a value whether or not it has arrived. So they count only if nothing is missing before them.
 func (q *inquiry) findGap(hops []*usual, taken map[hop][]*carrier) *gap {
-	// To ask for a value does not pass it on, and neither does the receipt for it.
+	// To ask for a value does not pass it on, and neither does the receipt for it. What the test does with an id
+	// is a check, even in a protocol whose reads look like writes.
 	way := slices.DeleteFunc(slices.Clone(hops), func(u *usual) bool {
-		return u.kind != Message || u.sample.asks() || u.receipt
+		return u.kind != Message || u.sample.asks() || u.receipt || u.from == tester && !q.survey.used[u.hop]
 	})
 	work := slices.DeleteFunc(slices.Clone(way), func(u *usual) bool { return u.sample.checks })
 	for len(work) > 0 && work[len(work)-1].sample.reads() {

@@ -8,7 +8,8 @@ import (
 // lost reports whether the value stopped on a way that most similar values went to its end.
 func (q *inquiry) lost(hops []*usual) bool {
 	gap := q.findGap(hops, q.taken())
-	if (gap == nil || gap.answer) && q.crashed() { // that says more than a reader who misses it
+	// A crash says more than a reader who misses the value, or a request that lacks its id.
+	if (gap == nil || gap.answer || !q.survey.used[gap.hop]) && q.crashed() {
 		return true
 	}
 	if gap == nil && q.complaint() == tooFew && !q.itself {

@@ -227,8 +227,11 @@ func (n *naming) matchByLabel(c *column) {
 }
 
 // apply marks the numbers of a family in a column. The id of a row is the same at all times. Other numbers count only
-// after they were paired.
+// after they were paired. Where a server hands out the numbers, one that comes again belongs to something new.
 func (n *naming) apply(f *family, c *column) {
+	if request := c.tokens[0].part.by.request; request != nil && request.writes() && c.hop.verb == f.source.hop.verb {
+		return
+	}
 	var matches []*token
 	for _, t := range c.tokens {
 		value, by := f.value[t.text], t.part.by
