@@ -10,7 +10,7 @@ import (
 
 // aim is the [site.Aim] of the world's disks and sockets. Only the calls of nodes count.
 func (w *World) aim(c site.Call) (start, end func()) {
-	if !w.injector.WatchesCalls() {
+	if !w.injector.WatchesCalls() || w.halt.hasBegun() {
 		return nil, nil
 	}
 	m, _ := kernel.Now()

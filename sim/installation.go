@@ -32,6 +32,7 @@ const mostCalls = 1 << 20
 // noteCall notes a system call of a real program on a node.
 func (w *World) noteCall(n *Node, c machine.RealCall) {
 	w.log.Mix(c.Hash)
+	w.halt.called(w, c)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.realCalls++; w.keepsCalls && len(w.calls) < mostCalls {

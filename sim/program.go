@@ -38,6 +38,7 @@ type how struct {
 	pool.How
 	maxSteps uint64 // ends the world, if it is not 0
 	steered  *kernel.Schedule
+	halt     *halt
 	breakAt  uint64 // step from which on breakpoint is called; 0 means never
 	ended    func() // called when the world has ended and its goroutines still stand where they were
 }
@@ -77,6 +78,7 @@ func (p *program) run(c plan.Case, h how) *outcome {
 	w.panicIsCrash, w.checksInput = p.config.PanicIsCrash, h.Check
 	w.watchdog, w.preempt = max(p.config.Watchdog, 0), p.config.Preempt
 	w.maxTime = p.config.MaxTime
+	h.halt.enter(w)
 	w.injector.Within, w.injector.Meet = h.Within, h.Meet
 	w.breakAt, w.unwanted = h.breakAt, h.Stop
 	w.keepsCalls = h.Steps != nil

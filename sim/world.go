@@ -49,6 +49,7 @@ type World struct {
 	recorder recorder
 	places   *places      // nil unless all events are kept
 	breakAt  uint64       // see breakFrom
+	halt     *halt        // nil unless a command is to run on a node
 	unwanted *atomic.Bool // set from outside when the world is to end; nil: never
 	over     atomic.Bool  // it has ended, and what it came to is known
 
@@ -214,6 +215,7 @@ func (w *World) stamp(e *trace.Event) {
 	}
 	w.injector.See(e)
 	w.breakFrom(e)
+	w.halt.mark(w)
 	if w.unwanted != nil && w.unwanted.Load() {
 		kernel.Stop()
 	}
@@ -433,6 +435,7 @@ func (w *World) failWith(f *failure) {
 		w.log.Add(trace.LogLine, "", "accepted: "+(&worker.Failure{Property: f.property, Message: f.message}).Title())
 		return
 	}
+	w.halt.failing(w, f)
 	w.log.Add(trace.PropertyFail, "", cmp.Or(f.property, f.message), trace.Text("message", f.message))
 	m, _ := kernel.Now()
 	if f.where == "" {

@@ -1,8 +1,11 @@
 package runner
 
 import (
+	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/reexec"
 	"github.com/terrella-go/terrella/internal/reexec/link"
+	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // StartAgainWith builds the test binary with more programs, and turns this process into it. The tests then
@@ -24,4 +27,15 @@ func StartAgainWith(programs []link.Program) error {
 		return err
 	}
 	return reexec.StartAgain(binary, handOver)
+}
+
+// servePrograms names the programs of a binary that can run a world. Only a run can tell, and if it lacks one, the
+// request comes again to the binary that has it.
+func (r *Runner) servePrograms(c plan.Case) *worker.Answer {
+	r.program.Run(c, pool.How{})
+	a := new(worker.Answer)
+	for _, p := range link.Held() {
+		a.Programs = append(a.Programs, worker.MainPackage(p))
+	}
+	return a
 }

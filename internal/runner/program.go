@@ -19,6 +19,9 @@ type Program interface {
 	Simplify(c plan.Case, alone sync.Locker, fails func(plan.Case) bool)
 	// Show describes the world of a case as it stands before a step.
 	Show(c plan.Case, step uint64) (string, error)
+	// Exec runs a command on a node of the world of a case: before a step if that is not 0, and else as the request
+	// says. It returns the last news of the command. The terminal gets the others.
+	Exec(c plan.Case, step uint64, q worker.Exec, terminal worker.Terminal) (*worker.Executed, error)
 	// Turn tells what the failing world of a case does first that the most similar of others that
 	// pass does not.
 	Turn(c plan.Case, others []plan.Case) string

@@ -38,10 +38,13 @@ func (p *fake) Run(c plan.Case, _ pool.How) *pool.Outcome {
 }
 
 func (p *fake) Simplify(plan.Case, sync.Locker, func(plan.Case) bool) {}
-func (p *fake) Show(plan.Case, uint64) (string, error)                { return "", nil }
-func (*fake) Turn(plan.Case, []plan.Case) string                      { return "" }
-func (*fake) Want(*worker.Failure)                                    {}
-func (p *fake) Debug(plan.Case, uint64) *pool.Outcome                 { return nil }
+func (p *fake) Exec(plan.Case, uint64, worker.Exec, worker.Terminal) (*worker.Executed, error) {
+	return nil, nil
+}
+func (p *fake) Show(plan.Case, uint64) (string, error) { return "", nil }
+func (*fake) Turn(plan.Case, []plan.Case) string       { return "" }
+func (*fake) Want(*worker.Failure)                     {}
+func (p *fake) Debug(plan.Case, uint64) *pool.Outcome  { return nil }
 
 // minimizeWith minimizes a failure with so many worlds at a time, and returns the failure file.
 func minimizeWith(t *testing.T, members int, run func(plan.Case, pool.How) *pool.Outcome) (string, *failure) {

@@ -158,7 +158,14 @@ func (r *Runner) serveReplay(q *worker.Replay) (*worker.Answer, error) {
 	}
 	r.want(f)
 	defer r.program.Want(nil)
+	if q.Programs {
+		return r.servePrograms(c), nil
+	}
 	r.warm(c)
+	if q.Exec != nil {
+		last, err := r.program.Exec(c, q.Step, *q.Exec, r.server.Terminal)
+		return &worker.Answer{Executed: last}, err
+	}
 	if q.Step > 0 {
 		text, err := r.program.Show(c, q.Step)
 		return &worker.Answer{Outcome: worker.Outcome{Seed: plan.Number(c.Seed)}, Report: text}, err

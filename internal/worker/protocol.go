@@ -27,6 +27,8 @@ type Request struct {
 	Replay *Replay `json:"replay,omitempty"`
 	Keep   *Keep   `json:"keep,omitempty"`
 	Verify *Verify `json:"verify,omitempty"`
+	// Input answers Executed.Reads.
+	Input *Input `json:"input,omitempty"`
 	// Source asks for the checks and marked points in the source of the package under test.
 	Source bool `json:"source,omitempty"`
 	// Leave has the call of sim.Config.Test return.
@@ -89,6 +91,17 @@ type Replay struct {
 	Verify bool `json:"verify,omitempty"`
 	// Brief leaves the timeline out of the report. It takes several more runs.
 	Brief bool `json:"brief,omitempty"`
+	// Exec, if it is not nil, runs a command on a node instead. The answers hold Executed.
+	Exec *Exec `json:"exec,omitempty"`
+	// Programs asks only which programs the world needs in its test binary.
+	Programs bool `json:"programs,omitempty"`
+}
+
+// A MainPackage is a program that a test runs by its path. It has the fields of link.Program.
+type MainPackage struct {
+	Path  string `json:"path"`
+	Tags  string `json:"tags,omitempty"`
+	Files string `json:"files,omitempty"`
 }
 
 // Keep asks for a failure to be minimized and written to files. The worker ends after the answer.
@@ -138,6 +151,9 @@ type Answer struct {
 	Report  string  `json:"report,omitempty"`
 	// Fails is the plan that fails, if it is not the one that Replay was given.
 	Fails *plan.Plan `json:"fails,omitempty"`
+
+	Executed *Executed     `json:"executed,omitempty"` // answers Replay.Exec
+	Programs []MainPackage `json:"programs,omitempty"` // answers Replay.Programs
 
 	Kept     *Kept     `json:"kept,omitempty"`     // answers Keep
 	Verified *Verified `json:"verified,omitempty"` // answers Verify

@@ -5,6 +5,7 @@ package goproc
 import (
 	"context"
 	"errors"
+	"io"
 	"os"
 	"time"
 
@@ -45,6 +46,14 @@ func (p *Process) CloseFiles() {}
 func (p *Process) Run(context.Context, string, []string) error {
 	return errors.New("terrella: this system can't run real programs in a world: they need linux/amd64")
 }
+
+// RunShell refuses to run the shell.
+func (p *Process) RunShell(string, string, io.Reader, io.Writer, io.Writer) (int, error) {
+	return 0, p.Run(context.Background(), "sh", nil)
+}
+
+// PutOnPath does nothing.
+func (p *Process) PutOnPath(string) {}
 
 // Variables returns the environment of a program.
 func Variables([]string) []string { return nil }

@@ -32,10 +32,21 @@ type Container struct {
 	// faults, as an operator would.
 	RestartAtHeal bool
 
+	// Console is how a user looks inside the node.
+	Console Console
+
 	Restart     Restart
 	MaxRestarts int            // 0 for any number
 	StopSignal  syscall.Signal // 0 for SIGTERM
 	StopGrace   time.Duration  // 0 for the usual time
+}
+
+// A Console prepares the commands that a user runs on a node, so that they reach its server without flags. The
+// node's own processes see nothing of it.
+type Console struct {
+	Client  string   // the command that runs if the user names none; "" for a shell
+	Env     []string // in addition to the node's
+	Prelude string   // lines for the shell that come before the command
 }
 
 // Replicas returns so many containers like c. Several have numbers after the name, and the name as an alias.

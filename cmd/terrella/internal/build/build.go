@@ -7,12 +7,15 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"os/exec"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/tree"
 	"github.com/terrella-go/terrella/internal/campaign"
+	"github.com/terrella-go/terrella/internal/reexec/link"
 )
 
 // Options say how tests are built.
@@ -23,6 +26,8 @@ type Options struct {
 	Once bool     // the binary is not kept for later builds
 	// Existing has the tests run in worlds that know nothing of them.
 	Existing bool
+	// Programs are linked into the binary, which otherwise does that itself when a world asks for them.
+	Programs []link.Program
 }
 
 // Register adds the flags --race and --tags to a verb.
@@ -66,7 +71,10 @@ func (ts Toolchains) Tests(
 		return nil, err
 	}
 	p := &campaign.Package{Path: pkg, Dir: folder, Once: o.Once, Variant: o.variant()}
-	err = p.Build(tc.Build, o.Flags(), dir)
+	goBuild, err := tc.linking(o, folder, dir)
+	if err == nil {
+		err = p.Build(goBuild, o.Flags(), dir)
+	}
 	switch {
 	case ctx.Err() != nil: // which may have ended the go command, too
 		return nil, console.Interruption(ctx, "the tests were not built yet")
@@ -74,6 +82,25 @@ func (ts Toolchains) Tests(
 		return nil, console.Environment(err)
 	}
 	return p, nil
+}
+
+// linking returns a function like Build that links the programs of the options into the tests of a folder. It writes
+// the overlay for that into dir.
+func (t *Toolchain) linking(o Options, folder, dir string) (func(args ...string) ([]byte, error), error) {
+	if len(o.Programs) == 0 {
+		return t.Build, nil
+	}
+	goCommand := func(dir string, args ...string) *exec.Cmd {
+		there := *t
+		there.dir = dir
+		return there.GoCommand(args...)
+	}
+	overlay, err := link.Build{Go: goCommand, Dir: folder, Flags: o.Flags()}.Overlay(o.Programs)
+	if err != nil {
+		return nil, err
+	}
+	flag, err := overlay.Write(dir)
+	return func(args ...string) ([]byte, error) { return t.Build(slices.Insert(args, 1, flag)...) }, err
 }
 
 // Temporary makes a directory for a verb's builds. The caller removes it.

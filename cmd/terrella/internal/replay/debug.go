@@ -10,13 +10,18 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
 	"github.com/terrella-go/terrella/internal/base/shell"
+	"github.com/terrella-go/terrella/internal/campaign"
+	"github.com/terrella-go/terrella/internal/reexec/link"
+	"github.com/terrella-go/terrella/internal/worker"
 )
 
-// openDebugger runs the world under Delve, which stops at the step.
-func (r *replay) openDebugger(ctx context.Context, w *world, dir string) error {
+// openDebugger runs the world under Delve, which stops at the step. Ordinary is the optimized build of the tests, or nil
+// if there is none yet.
+func (r *replay) openDebugger(ctx context.Context, w *world, ordinary *campaign.Package, dir string) error {
 	step := r.step
 	switch {
 	case r.stepped:
@@ -31,14 +36,7 @@ func (r *replay) openDebugger(ctx context.Context, w *world, dir string) error {
 			"  go install github.com/go-delve/delve/cmd/dlv@latest\n" +
 			"and put the directory bin of $(go env GOPATH) on the path"))
 	}
-	_, module, ok := w.tree.Find(w.pkg)
-	if !ok {
-		return console.Usage("there is no package %s in %s", w.pkg, w.tree.Root)
-	}
-	// What the user steps through is not optimized: the module's own code, and the function for the
-	// breakpoint.
-	r.build.More = []string{"-gcflags=" + module.Path + "/...=-N -l", "-gcflags=" + self.Module + "/sim=-N -l"}
-	p, err := w.build(ctx, r.build, dir)
+	p, err := r.buildForDebugger(ctx, w, ordinary, dir)
 	if err != nil {
 		return err
 	}
@@ -67,6 +65,10 @@ func (r *replay) openDebugger(ctx context.Context, w *world, dir string) error {
 	cmd.Dir, cmd.Env = p.Dir, slices.DeleteFunc(os.Environ(), func(v string) bool {
 		return strings.HasPrefix(v, "TERRELLA_") // flags of package sim
 	})
+	// Delve sets CGO_CFLAGS unless it is set. Whatever the test then builds would be compiled from scratch.
+	if flags, err := build.Output(exec.Command("go", "env", "CGO_CFLAGS")); err == nil {
+		cmd.Env = append(cmd.Env, "CGO_CFLAGS="+strings.TrimSpace(string(flags)))
+	}
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, r.out, os.Stderr
 	fmt.Fprintf(r.out, debugHelp, w.test, step)
 	if err := cmd.Run(); err != nil {
@@ -77,6 +79,41 @@ func (r *replay) openDebugger(ctx context.Context, w *world, dir string) error {
 		return console.Environment(err)
 	}
 	return nil
+}
+
+// buildForDebugger builds the tests with the programs that the world runs. Delve knows only the binary that it starts,
+// so that must not replace itself with another.
+func (r *replay) buildForDebugger(ctx context.Context, w *world, ordinary *campaign.Package, dir string) (_ *campaign.Package, err error) {
+	if ordinary == nil {
+		if ordinary, err = w.build(ctx, r.build, dir); err != nil {
+			return nil, err
+		}
+	}
+	q, err := w.request()
+	if err != nil {
+		return nil, console.Environment(err)
+	}
+	q.Programs = true
+	o := r.build
+	switch a, err := build.Ask(ctx, ordinary, w.test, worker.Request{Replay: q}); {
+	case ctx.Err() != nil:
+		return nil, err
+	case err != nil: // the world may end its process, which is a reason to debug it
+		o.Programs = link.Wanted(ordinary.Dir)
+	default:
+		for _, p := range a.Programs {
+			o.Programs = append(o.Programs, link.Program(p))
+		}
+	}
+	// What the user steps through is not optimized: the code of the repository, and the function for the breakpoint.
+	_, home, _ := w.tree.Find(w.pkg) // it has been built
+	o.More = []string{"-gcflags=" + self.Module + "/sim=-N -l"}
+	for _, m := range w.tree.Modules() {
+		if m.Path == home.Path || m.Path != self.Module {
+			o.More = append(o.More, "-gcflags="+m.Path+"/...=-N -l", "-gcflags="+link.CopiesOf(m.Path)+"=-N -l")
+		}
+	}
+	return w.build(ctx, o, dir)
 }
 
 // stops has Delve begin in the program's own line, which the function for the breakpoint is told.

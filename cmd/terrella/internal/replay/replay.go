@@ -48,19 +48,23 @@ To look closer at the same run:
   --against OTHER  compare the run with another one, and show where they diverge
   --at TIME        show every node and goroutine at this virtual time
   --step N         show the same just before step N
+  --exec 'NODE: COMMAND'
+                   run a command on a node at the failure, or at --at or --step, while all other
+                   nodes stand still. With only NODE, open psql, redis-cli or a shell there
   --debug          open Delve at the failure, or at --at or --step
   --smaller        minimize the failure further, and write the result to a new file
 
 Exit codes:
   0  the world passes now, or it was only shown
-  1  the world fails
+  1  the world fails, or the command of --exec does
   2  the arguments are wrong
-  3  the tests can't be built, or they don't run this world
+  3  the tests can't be built, or they don't run this world or the command of --exec
   4  two runs of the world differ`,
 		Example: `  terrella replay testdata/sim/TestRegister/failure-c318ecdbe88f0812.json
   terrella replay failure.json --follow order-18
   terrella replay failure.json --events --only 'node=b kind=drop,crash t>2s'
   terrella replay failure.json --at 5.87s
+  terrella replay failure.json --at 13.7s --exec 'db: psql -c "select * from orders"'
   terrella replay 0x5eed ./register --test TestRegister --page run.html
   terrella replay 7 ./register --test TestRegister --against 8
   terrella replay failure.json --smaller --work 10m`,
@@ -68,6 +72,7 @@ Exit codes:
 		RunE: func(cmd *cobra.Command, args []string) error {
 			r.out = cmd.OutOrStdout()
 			r.stepped = cmd.Flags().Changed("step")
+			r.executes = cmd.Flags().Changed("exec")
 			return r.run(args)
 		},
 	}
@@ -78,6 +83,8 @@ Exit codes:
 		"write all events to this `file`, as JSON lines, or compressed if the name ends in .trace")
 	f.Uint64Var(&r.step, "step", 0, "show every node and goroutine just before this `step`")
 	f.DurationVar(&r.at, "at", 0, "show every node and goroutine at this virtual `time`, such as 5.87s")
+	f.StringVar(&r.exec, "exec", "",
+		"run this `command` on a node at the failure, or at --at or --step, such as 'db: psql -l'")
 	f.BoolVar(&r.debug, "debug", false, "open Delve at the failure, or at --at or --step")
 	f.BoolVar(&r.smaller, "smaller", false, "minimize the failure further, and write the result to FILE-smaller.json")
 	f.DurationVar(&r.work, "work", 5*time.Minute,
@@ -86,13 +93,13 @@ Exit codes:
 	console.WithJSON(cmd, &r.result)
 	r.withOutput(cmd)
 	for _, other := range []string{"trace", "events", "page", "serve", "against", "follow"} {
-		for _, alone := range []string{"at", "step", "debug", "smaller"} {
+		for _, alone := range []string{"at", "step", "exec", "debug", "smaller"} {
 			cmd.MarkFlagsMutuallyExclusive(alone, other)
 		}
 	}
 	cmd.MarkFlagsMutuallyExclusive("page", "serve")
 	cmd.MarkFlagsMutuallyExclusive("smaller", "step")
-	cmd.MarkFlagsMutuallyExclusive("smaller", "debug")
+	cmd.MarkFlagsMutuallyExclusive("smaller", "debug", "exec")
 	cmd.MarkFlagsMutuallyExclusive("json", "serve") // these two talk to people
 	cmd.MarkFlagsMutuallyExclusive("json", "debug")
 	cmd.MarkFlagsMutuallyExclusive("at", "step")
@@ -102,16 +109,18 @@ Exit codes:
 
 // A replay holds the flags of the verb.
 type replay struct {
-	test    string
-	show    show
-	trace   string
-	step    uint64
-	stepped bool
-	at      time.Duration
-	debug   bool
-	smaller bool
-	work    time.Duration
-	build   build.Options
+	test     string
+	show     show
+	trace    string
+	step     uint64
+	stepped  bool
+	at       time.Duration
+	exec     string
+	executes bool
+	debug    bool
+	smaller  bool
+	work     time.Duration
+	build    build.Options
 	// smallerFile is where the smaller failure goes. Empty means a new file beside the given one.
 	smallerFile string
 
@@ -128,6 +137,7 @@ type told struct {
 	*story.Story
 	Followed   *follow.Trail  `json:"followed,omitempty"`   // with --follow, or else that of the story
 	State      string         `json:"state,omitempty"`      // of the world, with --at or --step
+	Exec       *executed      `json:"exec,omitempty"`       // with --exec
 	Recorded   []*trace.Event `json:"recorded,omitempty"`   // with --events or --only
 	Difference string         `json:"difference,omitempty"` // with --against
 	// Files that were written, as the flags ask for.
@@ -139,6 +149,13 @@ type told struct {
 func (r *replay) run(args []string) error {
 	if r.stepped && r.step == 0 {
 		return console.Usage("--step is 0; steps are counted from 1")
+	}
+	var command *worker.Exec
+	var err error
+	if r.executes {
+		if command, err = parseExec(r.exec, r.at); err != nil {
+			return err
+		}
 	}
 	dir, err := build.Temporary("replay")
 	if err != nil {
@@ -157,7 +174,7 @@ func (r *replay) run(args []string) error {
 		return err
 	}
 	if r.debug && r.at == 0 {
-		return r.openDebugger(ctx, w, dir)
+		return r.openDebugger(ctx, w, nil, dir)
 	}
 	p, err := w.build(ctx, r.build, dir)
 	if err != nil {
@@ -167,12 +184,16 @@ func (r *replay) run(args []string) error {
 	if err != nil {
 		return console.Environment(err)
 	}
+	if command != nil {
+		q.Step, q.Exec = r.step, command
+		return r.execute(ctx, w, p, q)
+	}
 	if r.at > 0 {
 		if err := r.findStep(ctx, w, p, *q, filepath.Join(dir, "times.trace")); err != nil {
 			return err
 		}
 		if r.debug {
-			return r.openDebugger(ctx, w, dir)
+			return r.openDebugger(ctx, w, p, dir)
 		}
 	}
 	q.Step = r.step
@@ -250,7 +271,7 @@ func recorded(name string) (*trace.Run, error) {
 }
 
 func (r *replay) showTrace(ctx context.Context, run *trace.Run, args []string, dir string) error {
-	if r.stepped || r.at > 0 || r.debug || r.smaller {
+	if r.stepped || r.at > 0 || r.executes || r.debug || r.smaller {
 		return console.Usage("%s is a trace, which can't be run again: give the failure file or the seed", args[0])
 	}
 	decodeLate(run)

@@ -66,6 +66,9 @@ func OfModule(path, dir string) *Tree {
 	return &Tree{Root: dir, modules: []Module{{path, dir}}}
 }
 
+// Modules returns the modules of the tree.
+func (t *Tree) Modules() []Module { return slices.Clone(t.modules) }
+
 // notSource reports whether a folder of that name holds none of the repository's own modules.
 func notSource(name string) bool {
 	return strings.HasPrefix(name, ".") || name == "testdata" || name == "vendor" || name == "node_modules"

@@ -54,6 +54,7 @@ func (k *kind) Prepare(s *server.Instance) (*hooks.Image, error) {
 		p.Command = append(p.Command, "-c", setting)
 	}
 	p.Port, p.BeforeStart = s.Options.Value("port", "5432"), markStandby
+	p.offerClient(p.Port, "PATH="+p.bin+":"+recipe.SystemPath, "PGDATA="+dataDir, "PGHOST=127.0.0.1")
 	k.Recipe, k.bin = p.Recipe, p.bin
 	return k.Runner.Prepare(s)
 }

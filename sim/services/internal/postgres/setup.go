@@ -57,6 +57,12 @@ func (p *postgres) serve() {
 	p.Stop = syscall.SIGINT // the fast shutdown
 }
 
+// offerClient lets a user's psql on the node log in without flags, as the user who has made the schema.
+func (p *postgres) offerClient(port string, variables ...string) {
+	p.Console.Client = "psql"
+	p.Console.Env = append(variables, "PGPORT="+port, "PGUSER="+p.user, "PGPASSWORD="+p.userPassword, "PGDATABASE="+p.database)
+}
+
 // isReady reads the server's state where pg_ctl does. To connect would fill the log with refusals.
 func isReady(data string) bool {
 	const stateLine = 7
@@ -85,6 +91,8 @@ func (p *postgres) finish(variables ...string) *recipe.Recipe {
 			p.Stale = append(p.Stale, dir+"/.s.PGSQL.*.lock") // a crash can tear it
 		}
 	}
+	host, _, _ := strings.Cut(strings.TrimPrefix(sockets, ","), ",")
+	p.offerClient(cmp.Or(p.flag("-p"), p.setting("port"), p.Getenv("PGPORT"), "5432"), "PGHOST="+strings.TrimSpace(host))
 	p.Done()
 
 	// The defaults are lines of postgresql.conf, so that all settings of the service replace them.

@@ -15,6 +15,7 @@ import (
 	"github.com/terrella-go/terrella/internal/kernel/turn"
 	"github.com/terrella-go/terrella/internal/machine/provision"
 	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/internal/stack"
 	"github.com/terrella-go/terrella/sim/services/internal/server"
 )
@@ -29,6 +30,8 @@ type Recipe struct {
 	Dir     string
 	Tmpfs   []string
 	Stop    syscall.Signal
+
+	Console control.Console // for a user's commands on the node
 
 	Dirs  []string // that must be there at each start
 	Stale []string // files to remove before each start; a name may have a star

@@ -88,6 +88,7 @@ func (r *redis) serve() appendLog {
 	} else if r.Port == "0" {
 		r.Port = r.setting("tls-port")
 	}
+	r.offerClient()
 	log := appendLog{r.Absolute(cmp.Or(r.setting("dir"), ".")), cmp.Or(r.setting("appenddirname"), "appendonlydir"),
 		cmp.Or(r.setting("appendfilename"), "appendonly.aof")}
 	folder := r.Absolute(log.directory())
@@ -96,4 +97,15 @@ func (r *redis) serve() appendLog {
 		return isData && !r.Service.Built
 	})
 	return log
+}
+
+// offerClient lets a user's redis-cli on the node reach the server without flags. No variable names the port, so an
+// alias does. It also gives the installed client the names of both brands.
+func (r *redis) offerClient() {
+	client := recipe.Quoted(strings.TrimSuffix(r.server, "server")+"cli") + " -p " + recipe.Quoted(r.Port)
+	r.Console.Client = "redis-cli"
+	r.Console.Prelude = recipe.Line("alias", "redis-cli="+client, "valkey-cli="+client)
+	if password := r.setting("requirepass"); password != "" {
+		r.Console.Env = []string{"REDISCLI_AUTH=" + password}
+	}
 }
