@@ -14,7 +14,8 @@ in simulated worlds. One seed decides every delay, crash, lost packet and gorout
 can be replayed exactly.
 
 1. Use test to run Go tests, and fuzz to search many more worlds. Both return a failure file for each failure.
-2. Use explain to see what went wrong in a failure and which lines are suspect. Use events and state to look closer.
+2. Use explain to see what went wrong in a failure and which lines are suspect. Use events and state to look closer,
+   follow to see where a value went, and exec to query a database or read files as they were at any moment.
 3. After a fix, use verify. One passing test proves little, because a failure may need one schedule in thousands.
 
 Keep a failure file until verify says that the fix holds.`
@@ -36,6 +37,10 @@ func newServer(command string) *mcp.Server {
 	add(s, command, "events",
 		"List the events of a failing run: messages, disk operations, crashes, faults and logs.", events)
 	add(s, command, "state", "Show every node and goroutine of a failing run at a given time or step.", state)
+	add(s, command, "follow",
+		"List the messages, rows, files and log lines that carried a value, and say where its path is unusual.", follow)
+	add(s, command, "exec",
+		"Run a command such as psql, redis-cli or cat on a simulated node, as it stands at a given time or at the failure.", execute)
 	add(s, command, "verify", "Check whether a fix holds, by replaying the failure and many variations of it.", verify)
 	return s
 }

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -35,11 +36,22 @@ func (a *Account) Deposit(n int) {
 const accountTest = `package bank
 
 import (
+	"context"
 	"sync"
 	"testing"
+	"time"
 
+	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/sim"
 )
+
+func TestVault(t *testing.T) {
+	sim.Test(t, func(w *sim.World) {
+		n := w.Node("vault", func(ctx context.Context, _ *sim.Node) error { <-ctx.Done(); return nil })
+		disk.WriteFile(n.Disk(), "gold", []byte("7 bars"), 0o644)
+		w.Run(3 * time.Second)
+	})
+}
 
 func TestDeposits(t *testing.T) {
 	sim.Test(t, func(w *sim.World) {
@@ -168,6 +180,21 @@ func TestFromBugToFix(t *testing.T) {
 		t.Errorf("state: %s", world.State)
 	}
 
+	var path followed
+	use(t, s, false, "follow", map[string]any{"file": ran.Failed[0].File, "value": "deposits"}, &path)
+	if len(path.Steps) == 0 || !strings.Contains(fmt.Sprint(path.Steps), "the deposits are made") {
+		t.Errorf("followed: %+v", path)
+	}
+	if runtime.GOOS == "linux" && runtime.GOARCH == "amd64" {
+		var did executed
+		use(t, s, false, "exec", map[string]any{
+			"seed": "1", "package": ".", "test": "TestVault", "at": "2s", "node": "vault", "command": "cat /gold; exit 3",
+		}, &did)
+		if did.At != "2s" || did.Stdout != "7 bars" || did.ExitCode != 3 {
+			t.Errorf("executed: %+v", did)
+		}
+	}
+
 	var fix verified
 	use(t, s, false, "verify", map[string]any{"file": ran.Failed[0].File, "runs": 50}, &fix)
 	if fix.Holds || fix.Still == "" {
@@ -212,7 +239,9 @@ func TestFlagsAreNoNames(t *testing.T) {
 	_, file := explain(t.Context(), none, failure{File: flag})
 	_, seed := events(t.Context(), none, eventsInput{failure: failure{Seed: "7", Package: flag, Test: "TestA"}})
 	_, fix := verify(t.Context(), none, verifyInput{File: flag})
-	for i, err := range []error{test, search, file, seed, fix} {
+	_, path := follow(t.Context(), none, followInput{failure: failure{File: flag}, Value: "a"})
+	_, did := execute(t.Context(), none, execInput{failure: failure{File: flag}, Node: "a", Command: "ls"})
+	for i, err := range []error{test, search, file, seed, fix, path, did} {
 		if err == nil || !strings.Contains(err.Error(), "is a flag") {
 			t.Errorf("%d: %v", i, err)
 		}

@@ -87,17 +87,36 @@ func (r listed) cut(bytes, entries int) listed {
 	r.Events = last(r.Events, entries)
 	for i := range r.Events {
 		e := &r.Events[i]
-		detail := make(map[string]any, len(e.Detail))
-		for key, value := range e.Detail {
-			if text, ok := value.(string); ok {
-				value = clip(text, bytes)
-			} else if data, _ := json.Marshal(value); len(data) > bytes {
-				value = clip(string(data), bytes)
-			}
-			detail[key] = value
-		}
-		e.Subject, e.Detail = clip(e.Subject, bytes), detail
+		e.Subject, e.Detail = clip(e.Subject, bytes), clipValues(e.Detail, bytes)
 	}
+	return r
+}
+
+func clipValues(object map[string]any, bytes int) map[string]any {
+	clipped := make(map[string]any, len(object))
+	for key, value := range object {
+		if text, ok := value.(string); ok {
+			value = clip(text, bytes)
+		} else if data, _ := json.Marshal(value); len(data) > bytes {
+			value = clip(string(data), bytes)
+		}
+		clipped[key] = value
+	}
+	return clipped
+}
+
+func (r followed) cut(bytes, entries int) followed {
+	r.Omitted += max(len(r.Steps)-entries, 0)
+	r.Summary, r.Steps = clip(r.Summary, bytes), first(r.Steps, entries)
+	for i, step := range r.Steps {
+		r.Steps[i] = clipValues(step, bytes)
+	}
+	return r
+}
+
+// cut gives the standard output more room than other texts, since it is nearly all of the result.
+func (r executed) cut(bytes, entries int) executed {
+	r.Stdout, r.Stderr, r.Faults = clip(r.Stdout, 8*bytes), clip(r.Stderr, bytes), clipAll(first(r.Faults, entries), bytes)
 	return r
 }
 

@@ -63,7 +63,7 @@ type finding struct {
 	Test    string `json:"test"`
 	Message string `json:"message"`
 	Where   string `json:"where,omitempty"`
-	File    string `json:"file,omitempty" jsonschema:"failure file for explain, events, state and verify"`
+	File    string `json:"file,omitempty" jsonschema:"failure file for explain, verify and the other tools"`
 	Seed    string `json:"seed"`
 }
 

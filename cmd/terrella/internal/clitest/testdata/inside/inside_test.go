@@ -12,6 +12,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/installed"
 	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/compose"
 	"github.com/terrella-go/terrella/sim/services"
 )
 
@@ -48,5 +49,12 @@ func TestServers(t *testing.T) {
 		})
 		w.Run(35 * time.Second)
 		w.Fatal("an order is missing")
+	})
+}
+
+func TestCompose(t *testing.T) {
+	sim.Test(t, func(w *sim.World) {
+		compose.Up(w, "compose.yaml")
+		w.Run(10 * time.Second)
 	})
 }
