@@ -237,6 +237,9 @@ func (d *Disk) begin(op Op, name string, size int) (outcome, error) {
 			return o, err
 		}
 	}
+	if d.world.Changes != nil && op&(OpRead|OpStat|OpReadDir) == 0 {
+		d.world.Changes()
+	}
 	if d.world.Spare != nil && op&(OpRead|OpStat|OpReadDir) == 0 {
 		if op == OpRename { // it makes data known, as a message does
 			d.st.syncSome(&d.spared)

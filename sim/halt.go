@@ -12,9 +12,9 @@ import (
 
 // A halt stops all goroutines of a world at a chosen moment, and has a function run in their place.
 //
-// The simulator gets control only at marks, which are events and system calls of real programs. Nothing that a
-// command could see changes between two marks. So one run counts the marks before the moment, and a second run halts
-// at the last of them.
+// The simulator gets control only at marks, which are events, changes of disks and system calls of real programs.
+// Between two marks, only the memory of Go programs changes. So one run counts the marks before the moment, and a
+// second run halts at the last of them.
 type halt struct {
 	// The first run counts the marks before this step and this time.
 	step uint64
@@ -90,7 +90,7 @@ func (h *halt) enter(w *World) {
 
 // mark is called at each mark, perhaps with locks held.
 func (h *halt) mark(w *World) {
-	if h == nil || h.halted {
+	if h == nil || h.halted || !kernel.InWorld() {
 		return
 	}
 	if h.then == nil {
@@ -100,6 +100,14 @@ func (h *halt) mark(w *World) {
 	} else if h.marks++; h.marks == h.last && !h.atFailure {
 		h.begin(w)
 	}
+}
+
+// marker returns a function that calls mark, or nil without a halt.
+func (h *halt) marker(w *World) func() {
+	if h == nil {
+		return nil
+	}
+	return func() { h.mark(w) }
 }
 
 // failing is called by a goroutine that is about to fail the world. In the second run it does not return, because the

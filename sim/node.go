@@ -297,6 +297,7 @@ func (n *Node) simDisk() *disk.Disk {
 		n.disk = disk.New(o)
 		hooks.SetDisk(n.disk, hooks.Disk{
 			Log: n.world.log, Node: n.name, Weak: n.world.weakDisk(), Spare: mutants.Spare(), Aim: n.world.aim,
+			Changes: n.world.halt.marker(n.world),
 		})
 		if n.installing {
 			n.installed = hooks.BeginEquip(n.disk)

@@ -62,6 +62,8 @@ type Disk struct {
 	Spare func() (own, others bool)
 	// Aim, unless it is nil, is told of the calls that faults can be aimed at. It must not use the disk.
 	Aim site.Aim
+	// Changes, unless it is nil, is called just before an operation changes something. It must not use the disk.
+	Changes func()
 }
 
 // Sends tells a *disk.Disk with Disk.Spare that its machine is about to send data.

@@ -21,6 +21,9 @@ func TestExecOnServers(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: builds one more package, and starts PostgreSQL many times")
 	}
+	if runtime.GOARCH != "amd64" {
+		t.Skip("real programs need linux/amd64")
+	}
 	for _, find := range []func() (string, error){installed.Postgres, installed.Redis} {
 		if _, err := find(); err != nil {
 			t.Skip(err)
@@ -48,6 +51,11 @@ func TestExecOnServers(t *testing.T) {
 		e.At != 25*time.Second || e.Stdout != "7\n" || !strings.Contains(e.Stderr, "division by zero") || e.ExitCode != 1 {
 		t.Errorf("exit code %d, %v:\n%s", a.code, err, a.stdout)
 	}
+
+	trace := filepath.Join(t.TempDir(), "run.trace")
+	inside("TestProgram", "--trace", trace).run(t).want(t, 0)
+	call{args: []string{"replay", trace, "--exec", "counter"}}.run(t).want(t, 2, "is a trace, which can't be run again")
+	inside("TestProgram", "--at=1.5s", "--exec", "counter: cat /tmp/count").run(t).want(t, 0, "seconds: 1\n")
 
 	// The clients of a compose file's servers log in by themselves, and read the user's input.
 	for node, c := range map[string]struct{ input, want string }{
