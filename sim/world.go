@@ -52,6 +52,7 @@ type World struct {
 	places   *places      // nil unless all events are kept
 	code     *codeNotes   // likewise
 	breakAt  uint64       // see breakFrom
+	halt     *halt        // nil unless a command is to run on a node
 	unwanted *atomic.Bool // set from outside when the world is to end; nil: never
 	over     atomic.Bool  // it has ended, and what it came to is known
 
@@ -219,6 +220,7 @@ func (w *World) stamp(e *trace.Event) {
 	}
 	w.injector.See(e)
 	w.breakFrom(e)
+	w.halt.mark(w)
 	if w.unwanted != nil && w.unwanted.Load() {
 		kernel.Stop()
 	}
@@ -436,6 +438,7 @@ func (w *World) failWith(f *failure) {
 		return
 	}
 	w.noteEnd()
+	w.halt.failing(w, f)
 	w.log.Add(trace.PropertyFail, "", cmp.Or(f.property, f.message), trace.Text("message", f.message))
 	m, _ := kernel.Now()
 	if f.where == "" {
