@@ -38,7 +38,8 @@ func newPlaces() *places {
 }
 
 // find returns the innermost line on the stack that belongs to the module of the tests. If there is none, it
-// returns the innermost of a dependency. Events of the simulator's own goroutines have no place.
+// returns the innermost of the package that runs the goroutine: of a subscriber, say, and not of the client below it.
+// Events of the simulator's own goroutines have no place.
 func (p *places) find() place {
 	var pcs [deepest]uintptr
 	n := runtime.Callers(3, pcs[:])
@@ -62,7 +63,7 @@ func (p *places) look(pcs []uintptr) (call *runtime.Frame) {
 		if p.owns(f.Function) {
 			return &f
 		}
-		if call == nil && p.inProgram(f.Function) {
+		if p.inProgram(f.Function) && (call == nil || source.PackageOf(f.Function) != source.PackageOf(call.Function)) {
 			call = &f
 		}
 	}

@@ -147,6 +147,7 @@ type explained struct {
 	Message  string   `json:"message,omitempty" jsonschema:"the whole message, if it is longer"`
 	Lines    []string `json:"lines,omitempty" jsonschema:"suspect lines of the program, the most likely first"`
 	Events   []string `json:"events,omitempty" jsonschema:"timeline of the events that led to the failure"`
+	Code     []string `json:"code,omitempty" jsonschema:"what the program did around these events: unusual branches, work that a crash cut off, and waits that never ended"`
 	Odds     string   `json:"odds,omitempty" jsonschema:"how often the failure occurs in other schedules"`
 	Omitted  int      `json:"omitted,omitempty" jsonschema:"how many lines and events are left out"`
 }
@@ -167,6 +168,10 @@ func explain(ctx context.Context, t *terrella, in failure) (out explained, err e
 			At                              time.Duration
 			Node, Peer, Text, Result, Place string
 			Between                         int
+		}
+		Code []struct {
+			At                        time.Duration
+			Node, Text, Place, Caller string
 		}
 		Odds []struct {
 			Without   string
@@ -202,6 +207,10 @@ func explain(ctx context.Context, t *terrella, in failure) (out explained, err e
 			line += " (" + e.Place + ")"
 		}
 		out.Events = append(out.Events, line)
+	}
+	for _, e := range r.Code {
+		where := strings.TrimSuffix(e.Place+", from "+e.Caller, ", from ")
+		out.Code = append(out.Code, fmt.Sprintf("%v %s: %s (%s)", e.At, e.Node, e.Text, where))
 	}
 	var odds []string
 	for _, o := range r.Odds {
