@@ -81,7 +81,7 @@ func (s *session) open(w *World) error {
 	var inForce []string
 	for _, f := range w.injector.Active() {
 		if slices.Contains(f.Victims(), n.name) {
-			inForce = append(inForce, fmt.Sprintf("%s (since %v)", f.Fault, f.Began))
+			inForce = append(inForce, fmt.Sprintf("%s since %v", f.Fault.What(), f.Began))
 		}
 	}
 	if n.status() == crashed {

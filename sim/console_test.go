@@ -73,7 +73,7 @@ func TestCommandOnNode(t *testing.T) {
 		{name: "secret", world: fails(), q: worker.Exec{Command: `printf tiger-; echo "${API_TOKEN#tiger-}"`}, want: "***\n|0|"},
 		{name: "endless", world: fails(), q: worker.Exec{Command: "echo begun; sleep 999"}, want: "begun\n|0|the command did not end within"},
 		{name: "unknown", world: fails(), q: worker.Exec{Node: "c", At: ms}, want: `there is no node "c" at 1ms; the nodes are a, b`},
-		{name: "down", world: fails("crash a at 10ms for 1s"), q: worker.Exec{At: 20 * ms}, want: "node a is down at 20ms, because of crash a at 10ms"},
+		{name: "down", world: fails("crash a at 10ms for 1s"), q: worker.Exec{At: 20 * ms}, want: "node a is down at 20ms, because of crash a since 10ms"},
 		{name: "too late", world: fails(), q: worker.Exec{At: time.Hour}, want: "the world ends at 50.5ms"},
 		{name: "step too late", world: fails(), step: 1 << 30, want: "is not reached"},
 		{name: "passes", world: func(w *World) { countTicks(w); w.Run(ms) }, want: "the world does not fail"},
