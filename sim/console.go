@@ -3,7 +3,6 @@ package sim
 import (
 	"bytes"
 	"cmp"
-	"errors"
 	"fmt"
 	"io"
 	"runtime"
@@ -15,6 +14,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/secrets"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/kernel/turn"
 	"github.com/terrella-go/terrella/internal/machine"
 	"github.com/terrella-go/terrella/internal/machine/goproc"
 	"github.com/terrella-go/terrella/internal/plan"
@@ -56,13 +56,15 @@ type session struct {
 	node     *Node
 	console  control.Console
 	secrets  *secrets.Set
+	group    kernel.Group // of the command
+	ended    chan struct{}
 
+	mu       turn.Lock        // guards what follows
 	news     *worker.Executed // that the terminal has not had yet
 	printed  int              // bytes in the news
 	input    []byte           // that the command has not read yet
 	atEnd    bool             // of the input
 	deadline time.Time
-	ended    chan struct{}
 }
 
 const (
@@ -102,7 +104,7 @@ func (s *session) open(w *World) error {
 // run runs the command as a second process of the node, as docker exec does.
 func (s *session) run() {
 	n, w := s.node, s.node.world
-	s.ended, s.deadline = make(chan struct{}, 1), w.Now().Add(commandPatience)
+	s.ended, s.deadline = make(chan struct{}), w.Now().Add(commandPatience)
 	n.wake() // a suspended machine runs no command
 	n.host.Resume()
 	stderr := sessionOutput{s, true}
@@ -113,38 +115,53 @@ func (s *session) run() {
 	hooks.GovernTime(n.clock, group)
 	group.SetProcess(system, goproc.Hosted)
 	w.dir.own(group, n)
-	// The node's own process stands still too, until the command needs an answer from it.
-	w.halt.connected = func(g kernel.Group) {
-		if g == group {
-			n.present().group.Thaw()
-		}
-	}
-	w.halt.failed = func(f *failure) { s.end(0, errors.New("the world failed while the command ran: "+f.message)) }
+	s.group = group
+	w.halt.attach(s)
 	group.Go(n.key.Name("command"), func() {
 		program, _, _ := strings.Cut(s.Command, " ")
 		system.PutOnPath(program)
 		s.end(system.RunShell(s.console.Prelude+s.Command, n.step.Dir, s, sessionOutput{s, false}, stderr))
 	})
-	for w.Now().Before(s.deadline) {
+	for s.timeLeft() > 0 {
 		select {
 		case <-s.ended:
 			return
-		case <-time.After(s.deadline.Sub(w.Now())):
+		case <-time.After(s.timeLeft()):
 		}
 	}
 	s.end(0, fmt.Errorf("the command did not end within %v of virtual time. It may be waiting for another node, "+
 		"or for a lock that one holds, and those stand still", commandPatience))
 }
 
+func (s *session) timeLeft() time.Duration {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.deadline.Sub(kernel.WorldTime())
+}
+
+// called lets the node's own process run again once the command has connected to a socket, and so needs an answer.
+func (s *session) called(c machine.RealCall) {
+	connected := c.Name == "connect" && (c.Result == 0 || c.Result == -int64(syscall.EINPROGRESS))
+	if m, _ := kernel.Now(); connected && m.Group == s.group {
+		s.node.present().group.Thaw()
+	}
+}
+
 // end notes how the command has ended. The first call counts.
 func (s *session) end(code int, trouble error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.endLocked(code, trouble)
+}
+
+func (s *session) endLocked(code int, trouble error) {
 	if s.news.Ended {
 		return
 	}
 	if s.news.Ended, s.news.ExitCode = true, code; trouble != nil {
 		s.news.Trouble = strings.TrimPrefix(trouble.Error(), "terrella: ")
 	}
-	s.ended <- struct{}{}
+	close(s.ended)
 }
 
 // takeNews returns the news so far. Output is masked only now, since a secret may be written in several pieces.
@@ -159,12 +176,15 @@ func (s *session) takeNews() *worker.Executed {
 
 // tell passes on the news, and returns the terminal's answer. The world stands still meanwhile.
 func (s *session) tell() (input []byte) {
-	kernel.Outside(func() { input = s.terminal(s.takeNews()) })
+	news := s.takeNews()
+	kernel.Outside(func() { input = s.terminal(news) })
 	return input
 }
 
 // Read is the command's standard input.
 func (s *session) Read(b []byte) (int, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	if len(s.input) == 0 && !s.atEnd && !s.news.Ended {
 		s.news.Reads = true
 		s.input = s.tell()
@@ -186,8 +206,10 @@ type sessionOutput struct {
 
 func (o sessionOutput) Write(b []byte) (int, error) {
 	s := o.s
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	if s.printed += len(b); s.printed > mostPrinted {
-		s.end(0, fmt.Errorf("the command was ended after %d MB of output; have it print less", mostPrinted>>20))
+		s.endLocked(0, fmt.Errorf("the command was ended after %d MB of output; have it print less", mostPrinted>>20))
 		return 0, syscall.EPIPE
 	}
 	if all := s.news.Output; len(all) > 0 && all[len(all)-1].IsError == o.isError {
@@ -196,16 +218,4 @@ func (o sessionOutput) Write(b []byte) (int, error) {
 		s.news.Output = append(all, worker.Printed{Data: bytes.Clone(b), IsError: o.isError})
 	}
 	return len(b), nil
-}
-
-// called is told of each system call of a real program.
-func (h *halt) called(w *World, c machine.RealCall) {
-	if h == nil {
-		return
-	}
-	h.mark(w)
-	if h.connected != nil && c.Name == "connect" && (c.Result == 0 || c.Result == -int64(syscall.EINPROGRESS)) {
-		m, _ := kernel.Now()
-		h.connected(m.Group)
-	}
 }

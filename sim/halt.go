@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/kernel/turn"
+	"github.com/terrella-go/terrella/internal/machine"
 	"github.com/terrella-go/terrella/internal/plan"
 )
 
@@ -20,17 +22,16 @@ type halt struct {
 	step uint64
 	at   time.Duration
 
-	marks     uint64 // so far
 	last      uint64 // the mark at which the second run halts
 	atFailure bool   // it halts at the failure instead
 
 	maxTime time.Duration // Config.MaxTime, which the test still goes by
 	then    func(*World)  // nil in the first run
+
+	mu      turn.Lock // guards what follows
+	marks   uint64    // so far
 	halted  bool
-	// connected is called when a real program of a group has connected to a socket. It may be nil.
-	connected func(kernel.Group)
-	// failed is called for a failure that comes after the halt. It may be nil.
-	failed func(*failure)
+	session *session // that runs since the halt; may be nil
 }
 
 // findMoment runs a world once, and returns the halt that stops it before a step, or else at a time. If both are 0,
@@ -90,15 +91,28 @@ func (h *halt) enter(w *World) {
 
 // mark is called at each mark, perhaps with locks held.
 func (h *halt) mark(w *World) {
-	if h == nil || h.halted || !kernel.InWorld() {
+	if h == nil {
 		return
 	}
-	if h.then == nil {
-		if m, _ := kernel.Now(); m.Step < h.step && kernel.Since(w.start) < h.at {
-			h.marks++
+	m, inWorld := kernel.Now()
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	switch {
+	case h.halted || !inWorld:
+	case h.then != nil:
+		if h.marks++; h.marks == h.last && !h.atFailure {
+			h.begin(w)
 		}
-	} else if h.marks++; h.marks == h.last && !h.atFailure {
-		h.begin(w)
+	case m.Step < h.step && kernel.Since(w.start) < h.at:
+		h.marks++
+	}
+}
+
+// called is told of each system call of a real program.
+func (h *halt) called(w *World, c machine.RealCall) {
+	h.mark(w)
+	if _, s := h.state(); s != nil {
+		s.called(c)
 	}
 }
 
@@ -116,17 +130,21 @@ func (h *halt) failing(w *World, f *failure) {
 	if h == nil || h.then == nil || !kernel.InWorld() {
 		return
 	}
-	switch {
-	case !h.halted && !h.atFailure:
-		return // the test goes on after an error, or the moment will not come
-	case !h.halted:
+	switch halted, s := h.state(); {
+	case s != nil:
+		s.end(0, errors.New("the world failed while the command ran: "+f.message))
+	case halted:
+	case h.atFailure:
+		h.mu.Lock()
 		h.begin(w)
-	case h.failed != nil:
-		h.failed(f)
+		h.mu.Unlock()
+	default:
+		return // the test goes on after an error, or the moment will not come
 	}
 	kernel.Unmarked(0, func() { select {} })
 }
 
+// begin is called with the lock held.
 func (h *halt) begin(w *World) {
 	h.halted = true
 	kernel.Alone(w.key.Name("halt"), func() {
@@ -136,5 +154,24 @@ func (h *halt) begin(w *World) {
 	})
 }
 
+// attach has a session told of what happens from now on.
+func (h *halt) attach(s *session) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.session = s
+}
+
+func (h *halt) state() (halted bool, s *session) {
+	if h == nil {
+		return false, nil
+	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.halted, h.session
+}
+
 // hasBegun reports whether the world has halted, so that no further fault may begin.
-func (h *halt) hasBegun() bool { return h != nil && h.halted }
+func (h *halt) hasBegun() bool {
+	halted, _ := h.state()
+	return halted
+}
