@@ -1,12 +1,12 @@
 package sim
 
 import (
-	"os"
 	"runtime"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/trace"
@@ -96,7 +96,13 @@ func (w *World) since(nano int64) time.Duration { return time.Duration(max(0, na
 func (p *places) frame(f kernel.Frame) trace.Frame {
 	name := p.name(&runtime.Frame{Function: f.Func, File: f.File, Line: f.Line})
 	fn := strings.ReplaceAll(f.Func, "[...]", "")
-	return trace.Frame{Place: name, Func: fn[strings.LastIndexByte(fn, '/')+1:], Own: p.owns(f.Func)}
+	return trace.Frame{Place: name, Func: fn[strings.LastIndexByte(fn, '/')+1:], Own: p.written(f)}
+}
+
+// written reports whether the user has written a call: it is in the module of the tests, or in another one that is
+// neither downloaded nor vendored.
+func (p *places) written(f kernel.Frame) bool {
+	return p.owns(f.Func) || p.inProgram(f.Func) && !strings.Contains(f.File, "@v") && !strings.Contains(f.File, "/vendor/")
 }
 
 // code returns what a recorded world has noted of its program.
@@ -127,7 +133,7 @@ func (o *outcome) code(mask func(string) string) *trace.Code {
 		if slices.ContainsFunc(frames, func(f kernel.Frame) bool { return fake(f.Func) }) {
 			continue
 		}
-		if i := slices.IndexFunc(frames, func(f kernel.Frame) bool { return ownCode.owns(f.Func) }); i >= 0 && !b.Own {
+		if i := slices.IndexFunc(frames, ownCode.written); i >= 0 && !b.Own {
 			b.Caller = ownCode.frame(frames[i]).Place
 		}
 		b.Node, _ = w.dir.owner(t.Group)
@@ -141,6 +147,9 @@ func (o *outcome) code(mask func(string) string) *trace.Code {
 // fake reports whether a function belongs to one of Terrella's own servers.
 func fake(fn string) bool { return strings.Contains(fn, "/sim/services/servers/") }
 
+// mostSource is the size of the largest file that is quoted from.
+const mostSource = 64 << 20
+
 // sources has the lines of the source files that were read.
 type sources map[string][]string
 
@@ -148,7 +157,7 @@ type sources map[string][]string
 func (s sources) quote(f kernel.Frame) (lead, text string) {
 	lines, ok := s[f.File]
 	if !ok {
-		data, _ := os.ReadFile(f.File) // a build with -trimpath names no real file
+		data, _ := outside.ReadFile(f.File, mostSource) // a build with -trimpath names no real file
 		lines = strings.Split(string(data), "\n")
 		s[f.File] = lines
 	}

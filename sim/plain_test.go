@@ -158,7 +158,7 @@ func TestPlantedFailuresAreReported(t *testing.T) {
 		{"TestFatalError", []string{"panic in goroutine", "of node a: fatal error: sync: unlock of unlocked mutex", "on node a", "planted_test.go:"}},
 		{"TestPanicIsCrash", []string{"comes true: did not come true within 10s: a is down", "panic in node a: oh dear"}},
 		{"TestStuck", []string{"a is done: did not come true within 10s: it is not", "goroutines wait:\n",
-			"a: planted/planted_test.go:" + lineOf(t, "nobody answers") + " (planted.TestStuck.func1.1) [chan receive]"}},
+			"a: planted_test.go:" + lineOf(t, "nobody answers") + " (planted.TestStuck.func1.1) [chan receive]"}},
 		{"TestMistakeOnAFullDisk", []string{"panic in node a: runtime error: invalid memory address", "on node a", "planted_test.go:"}},
 		{"TestPartialDeadlock", []string{"deadlock: goroutines wait for each other's locks, while others go on",
 			"waits for a lock of goroutine ", "has locked, at ", "[sync.Mutex.Lock] (node a)", "virtual time 1m1s", "planted_test.go:"}},

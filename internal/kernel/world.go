@@ -281,7 +281,7 @@ func Unmarked(seed uint64, f func()) {
 }
 
 // A Group is a set of goroutines that can be killed or frozen together. Group 0 is that
-// of the world's function; it can be neither.
+// of the world's function; it can't be killed.
 type Group uint32
 
 // NewGroup makes an empty group in the current goroutine's world.

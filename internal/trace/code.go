@@ -20,7 +20,7 @@ type Code struct {
 type Frame struct {
 	Place string `json:"place"` // as in an Event
 	Func  string `json:"func"`  // such as store.(*Store).Ship
-	// Own says that it is in the module of the tests.
+	// Own says that it is the user's code, and no dependency's.
 	Own bool `json:"own,omitempty"`
 }
 
@@ -30,7 +30,7 @@ type Branch struct {
 	// Text is its first statement, and Lead the line that leads there, such as "if err != nil {".
 	Text string `json:"text,omitempty"`
 	Lead string `json:"lead,omitempty"`
-	// Caller is the innermost line of the tests' module on the stack, if the branch is in a dependency.
+	// Caller is the user's innermost line on the stack, if the branch is in a dependency.
 	Caller    string        `json:"caller,omitempty"`
 	Node      string        `json:"node,omitempty"`
 	Goroutine uint64        `json:"goroutine"`
@@ -58,7 +58,7 @@ type Goroutine struct {
 	Socket   *Socket `json:"socket,omitempty"`
 }
 
-// Own returns the innermost call in the module of the tests. Its place is empty if there is none.
+// Own returns the user's innermost call. Its place is empty if there is none.
 func (g *Goroutine) Own() Frame {
 	for _, f := range g.Frames {
 		if f.Own {

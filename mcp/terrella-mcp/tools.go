@@ -209,7 +209,10 @@ func explain(ctx context.Context, t *terrella, in failure) (out explained, err e
 		out.Events = append(out.Events, line)
 	}
 	for _, e := range r.Code {
-		where := strings.TrimSuffix(e.Place+", from "+e.Caller, ", from ")
+		where := e.Place
+		if e.Caller != "" {
+			where += ", from " + e.Caller
+		}
 		out.Code = append(out.Code, fmt.Sprintf("%v %s: %s (%s)", e.At, e.Node, e.Text, where))
 	}
 	var odds []string

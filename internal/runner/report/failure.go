@@ -54,7 +54,7 @@ func Failure(o *pool.Outcome, told *story.Story, length Length) string {
 	}
 	room := func(more ...string) int { return screenFailure - strings.Count(text+end+strings.Join(more, ""), "\n") }
 	text += paragraph(cut(rest, max(room(paragraph(cut(stack, leastOfPart)))-1, leastOfPart)))
-	if stack != "" && (room() > 3 || !strings.HasPrefix(stack, "goroutines wait")) {
+	if room() > 3 || f.Ended != "" { // the stack of a panic matters more than where goroutines wait
 		end += paragraph(cut(stack, max(room()-1, leastOfPart)))
 	}
 	if len(log) > screenLog && told != nil && told.Tells() {

@@ -12,7 +12,7 @@ import (
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
-// A Hang is a chain of goroutines, each of which waits for the next. The first has a call of the tests' own module.
+// A Hang is a chain of goroutines, each of which waits for the next. The first has a call of the user's own code.
 type Hang struct {
 	Chain []*trace.Goroutine
 	// Certain says that the end of the chain shows why nothing will wake it. Other goroutines may only be idle.

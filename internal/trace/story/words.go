@@ -170,8 +170,11 @@ func short(text string, most int) string {
 			break
 		}
 	}
-	for tail < len(r) && inWord(tail) {
-		tail++
+	for i := tail; i < len(r); i++ {
+		if !inWord(i) {
+			tail = i
+			break
+		}
 	}
 	return string(r[:head]) + "…" + string(r[tail:])
 }

@@ -17,7 +17,7 @@ var simNoting uint32
 type simBranches struct {
 	events *uint64          // how many events the world has recorded
 	counts []simBranchCount // a hash table, whose length is a power of two
-	taken  []simBranchTaken       // the first few times of each branch
+	taken  []simBranchTaken // the first few times of each branch
 	first  uint32           // how many times that is
 	known  int              // entries of counts that are in use
 }
