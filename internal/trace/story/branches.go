@@ -29,6 +29,11 @@ type episode struct {
 func (p *episode) first() *trace.Branch { return p.branches[0] }
 func (p *episode) last() *trace.Branch  { return p.branches[len(p.branches)-1] }
 
+// handlesError reports whether an error has led to one of the branches.
+func (p *episode) handlesError() bool {
+	return slices.ContainsFunc(p.branches, func(b *trace.Branch) bool { return onError.MatchString(b.Lead) })
+}
+
 // unusual returns the branches that a run took before it failed, and the passing run did not. Without such a run
 // they are those that it first took after a fault had begun. Each comes once.
 func (h *history) unusual(passing *trace.Code) (all []*trace.Branch) {
@@ -42,7 +47,8 @@ func (h *history) unusual(passing *trace.Code) (all []*trace.Branch) {
 		b := &h.run.Code.Branches[i]
 		usual := passing != nil && passing.Times[b.Place] > 0 || passing == nil && b.At < begun
 		seen[b.Place] = seen[b.Place] || usual
-		if seen[b.Place] || b.Next > h.failed.Number || b.Text == "" || b.Place == h.failed.Place {
+		checks := b.Place == h.failed.Place || b.Node == "" && len(h.lives) > 0 // the test only looks at its nodes
+		if seen[b.Place] || b.Next > h.failed.Number || b.Text == "" || checks {
 			continue
 		}
 		if n, ok := latest[b.Place]; !ok {
@@ -59,7 +65,11 @@ func (h *history) unusual(passing *trace.Code) (all []*trace.Branch) {
 func (h *history) nearness(node string, at time.Duration) (weight int) {
 	for _, e := range h.told {
 		there := node == e.Node || node == e.Peer || slices.Contains(e.Nodes, node)
-		switch during := e.At-near <= at && at <= max(e.At, e.Until)+near; {
+		end := e.At
+		if e.Kind == Fault || e.Kind == Process { // a request may stand for minutes of polling
+			end = max(end, e.Until)
+		}
+		switch during := e.At-near <= at && at <= end+near; {
 		case !during:
 		case e.Kind == Failure:
 			if there && e.At-at < pause {
@@ -89,6 +99,10 @@ func (h *history) episodes(branches []*trace.Branch) (all []*episode) {
 	}
 	for _, p := range all {
 		p.weight = 2 * max(h.nearness(p.first().Node, p.first().At), h.nearness(p.first().Node, p.last().At))
+		if p.weight == 0 && len(h.told) > 1 && !p.handlesError() {
+			p.weight = -1 // any long run takes some branch for the first time
+			continue
+		}
 		if slices.ContainsFunc(p.branches, func(b *trace.Branch) bool { return b.Own || b.Caller != "" }) {
 			p.weight++ // the program has asked for it, and it is no library's housekeeping
 		}
@@ -96,6 +110,7 @@ func (h *history) episodes(branches []*trace.Branch) (all []*episode) {
 			p.weight += 2
 		}
 	}
+	all = slices.DeleteFunc(all, func(p *episode) bool { return p.weight < 0 })
 	slices.SortStableFunc(all, func(a, b *episode) int { return b.weight - a.weight })
 	return all
 }
@@ -111,6 +126,7 @@ const (
 var (
 	returnsError = regexp.MustCompile(`^(?:return\b.*\b[eE]rr\w*\b.*|return\b.*Errorf\(.*|panic\(err\))$`)
 	condition    = regexp.MustCompile(`^(?:} )?(?:if|else|for|case|default|switch|select)\b`)
+	onError      = regexp.MustCompile(`[eE]rr\w* != nil|errors\.(?:Is|As)\(|\.Done\(\):`)
 	comment      = regexp.MustCompile(`\s+//[^"]*$`)
 	logs         = regexp.MustCompile(`(?i)^[\w.()]*(?:\blog\w*|logger|debug|trace|print|warn|info)\w*[.(]`)
 )
