@@ -122,7 +122,7 @@ func (o *outcome) code(mask func(string) string) *trace.Code {
 	for f, n := range notes.branches.Counts() {
 		c.Times[ownCode.frame(f).Place] += n
 	}
-	files, told := make(sources), make(map[string]bool)
+	files, told, fakes := make(sources), make(map[string]bool), make(map[kernel.Group]bool)
 	for t := range notes.branches.First() {
 		b := trace.Branch{Frame: ownCode.frame(t.Branch), Goroutine: t.Goroutine, At: w.since(t.At), Next: t.Events}
 		if c.Times[b.Place] > kernel.Rare && told[b.Place] || !b.Own && !ownCode.inProgram(t.Branch.Func) {
@@ -130,22 +130,23 @@ func (o *outcome) code(mask func(string) string) *trace.Code {
 		}
 		told[b.Place] = true
 		frames := t.Frames()
-		if slices.ContainsFunc(frames, func(f kernel.Frame) bool { return fake(f.Func) }) {
+		fakes[t.Group] = fakes[t.Group] || slices.ContainsFunc(frames, fake)
+		lead, text := files.quote(t.Branch)
+		if fakes[t.Group] || strings.HasPrefix(text, "case ") { // such a line may only have been asked whether it applies
 			continue
 		}
 		if i := slices.IndexFunc(frames, ownCode.written); i >= 0 && !b.Own {
 			b.Caller = ownCode.frame(frames[i]).Place
 		}
 		b.Node, _ = w.dir.owner(t.Group)
-		lead, text := files.quote(t.Branch)
 		b.Lead, b.Text = mask(lead), mask(text)
 		c.Branches = append(c.Branches, b)
 	}
 	return c
 }
 
-// fake reports whether a function belongs to one of Terrella's own servers.
-func fake(fn string) bool { return strings.Contains(fn, "/sim/services/servers/") }
+// fake reports whether a call belongs to one of Terrella's own servers.
+func fake(f kernel.Frame) bool { return strings.Contains(f.Func, "/sim/services/servers/") }
 
 // mostSource is the size of the largest file that is quoted from.
 const mostSource = 64 << 20

@@ -137,7 +137,7 @@ func worth(b *trace.Branch) int {
 		return nothingNew
 	case returnsError.MatchString(b.Text) || logs.MatchString(b.Text):
 		return passesOn
-	case b.Lead == "" || strings.HasPrefix(b.Text, "case "):
+	case b.Lead == "":
 		return goesOn
 	}
 	return decides
