@@ -41,7 +41,7 @@ const mostBranches = 1 << 15
 
 func (b *Branches) prepare() *branches {
 	b.noted = branches{
-		events: b.Events, first: Rare,
+		events: b.Events, first: Rare, known: 0,
 		counts: make([]branchCount, 2*mostBranches), taken: make([]branchTaken, 0, 2*mostBranches),
 	}
 	return &b.noted
