@@ -78,7 +78,7 @@ func (r *Runner) meta(seed uint64, file string) trace.Meta {
 func (r *Runner) picture(f *failure) string {
 	dir, ok := artifactDir(r.t)
 	if !ok {
-		return "\n" + closer(f.name) + "for an HTML report, add -sim.trace=run.html and open that file in a browser\n"
+		return "\n" + replayHint(f.name) + "for an HTML report, add -sim.trace=run.html and open that file in a browser\n"
 	}
 	page := filepath.Join(dir, "run.html")
 	runs := r.recordBoth(f, f.name)
@@ -90,11 +90,11 @@ func (r *Runner) picture(f *failure) string {
 		return fmt.Sprintf("\nthe HTML report could not be written: %v\n", err)
 	}
 	link := url.URL{Scheme: "file", Path: filepath.ToSlash(page)}
-	return fmt.Sprintf("\n%sfor the HTML report, open\n%s\n", closer(f.name), &link)
+	return fmt.Sprintf("\n%sfor the HTML report, open\n%s\n", replayHint(f.name), &link)
 }
 
-// closer returns the line of a report that leads to all that it has left out.
-func closer(file string) string {
+// replayHint returns the line of a report that leads to all that it has left out.
+func replayHint(file string) string {
 	if file == "" || source.Library() { // the last line of such a report has the same command
 		return ""
 	}

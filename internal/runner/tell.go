@@ -35,8 +35,8 @@ func (r *Runner) tell(o *pool.Outcome, file string, known story.Known) (*trace.R
 	return run, s
 }
 
-// neighbour returns a run that passes and is almost the same as one that fails. It tries two: without the last fault and
-// without any, or else with another schedule from the middle on and from the start. It returns nil if both fail.
+// neighbour returns a run that passes and is almost the same as one that fails, or nil. It tries at
+// most two. They lack the last fault or all faults, and without faults they have other schedules.
 func (r *Runner) neighbour(o *pool.Outcome, c plan.Case) *trace.Run {
 	c.Until = o.Failure.At
 	near, far := c.Clone(), c.Clone()

@@ -15,7 +15,7 @@ import (
 type Length int
 
 const (
-	// Screen is for go test, whose whole report has at most 50 lines.
+	// Screen is for go test. It shortens messages, stacks, logs and plans to aim at 50 lines.
 	Screen Length = iota
 	// Whole is for terrella replay, which shows what that has left out.
 	Whole

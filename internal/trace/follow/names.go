@@ -213,7 +213,8 @@ func (n *naming) contradicts(f *family, c *column) bool {
 	return 10*differ > agree
 }
 
-// matchByLabel finds the numbers of a column in the families that are called the same, as order_id and the id of orders are.
+// matchByLabel finds the numbers of a column in the families that are called the same, as order_id
+// and the id of orders are.
 func (n *naming) matchByLabel(c *column) {
 	if !c.number {
 		return
