@@ -132,7 +132,7 @@ func (o *outcome) code(mask func(string) string) *trace.Code {
 		frames := t.Frames()
 		fakes[t.Group] = fakes[t.Group] || slices.ContainsFunc(frames, fake)
 		lead, text := files.quote(t.Branch)
-		if fakes[t.Group] || strings.HasPrefix(text, "case ") { // such a line may only have been asked whether it applies
+		if fakes[t.Group] {
 			continue
 		}
 		if i := slices.IndexFunc(frames, ownCode.written); i >= 0 && !b.Own {

@@ -4,72 +4,105 @@ package ssagen
 
 import (
 	"slices"
-	"strings"
 
 	"cmd/compile/internal/base"
 	"cmd/compile/internal/ir"
 	"cmd/compile/internal/typecheck"
+	"cmd/internal/src"
 )
 
 // A recorded run notes which branches of the program it takes, so that a report can show the code that handled
 // a fault. A branch is the body of a function, of an if or else, or of a case, or what follows an early return.
 // Other runs pay one comparison for each.
 
-// simBranches is what the compiler keeps about the branches of one function.
-type simBranches struct {
-	begun  bool
-	starts []ir.Node // the first statements of branches that are still to be compiled
-	due    bool      // a branch has begun, and has no call of the runtime yet
-}
+// simBranchLabel is the name of the labels that stand at the beginnings of branches.
+const simBranchLabel = ".branch"
 
-// simStmt compiles a statement. If it is the first of a branch, a call of the runtime comes before it.
-func (s *state) simStmt(n ir.Node) {
-	fn, b := s.curfn, &s.simBranches
-	if base.Flag.Std || fn.Pragma&ir.Nosplit != 0 || fn.Wrapper() || !s.simCalls() { // a leaf would need a frame for the call
-		s.stmt(n)
+// SimLabelBranches labels the branches of a function. It comes before the compiler lowers switches and selects,
+// after which the program's branches can't be told from the compiler's.
+func SimLabelBranches(fn *ir.Func) {
+	if base.Flag.Std || fn.Pragma&ir.Nosplit != 0 || fn.Wrapper() {
 		return
 	}
-	if !b.begun {
-		b.begun, b.due = true, true
-	}
-	if i := slices.Index(b.starts, n); i >= 0 {
-		b.starts, b.due = slices.Delete(b.starts, i, i+1), true
-	}
-	if b.due && s.curBlock != nil && simWritten(n) {
-		if b.due = false; ir.SimKindOf(simPackageAt(fn, n.Pos())) == ir.SimProgram {
-			s.pushLine(n.Pos())
-			s.simWhile("simNoting", func() { s.rtcall(typecheck.LookupRuntimeFunc("simBranch"), true, nil) })
-			s.popLine()
+	// begin labels a branch at its first statement, or else at the given place.
+	begin := func(list ir.Nodes, empty src.XPos) ir.Nodes {
+		pos := simFirstPos(list, empty)
+		if !pos.IsKnown() || ir.SimKindOf(simPackageAt(fn, pos)) != ir.SimProgram {
+			return list
 		}
+		return append(ir.Nodes{ir.NewLabelStmt(pos, typecheck.Lookup(simBranchLabel))}, list...)
 	}
-	after := false
-	switch n := n.(type) {
-	case *ir.IfStmt:
-		for _, body := range []ir.Nodes{n.Body, n.Else} {
-			if simBelow(body, n) {
-				b.starts = append(b.starts, body[0])
+	afterReturns := func(list *ir.Nodes) {
+		for i := len(*list) - 2; i >= 0; i-- {
+			if n, ok := (*list)[i].(*ir.IfStmt); ok && simBelow(n.Body, n) && simLeaves(n.Body) {
+				*list = append((*list)[:i+1:i+1], begin((*list)[i+1:], src.NoXPos)...)
 			}
 		}
-		after = simBelow(n.Body, n) && simLeaves(n.Body)
-	case *ir.LabelStmt:
-		after = strings.HasPrefix(n.Label.Name, ".s") // a case of a switch
 	}
-	s.stmt(n)
-	b.due = b.due || after
+	branch := func(list *ir.Nodes, empty src.XPos) {
+		afterReturns(list)
+		*list = begin(*list, empty)
+	}
+	branch(&fn.Body, src.NoXPos)
+	ir.VisitList(fn.Body, func(n ir.Node) {
+		switch n := n.(type) {
+		case *ir.IfStmt:
+			if simBelow(n.Body, n) {
+				branch(&n.Body, src.NoXPos)
+			}
+			if elseIf := len(n.Else) == 1 && n.Else[0].Op() == ir.OIF; !elseIf && simBelow(n.Else, n) {
+				branch(&n.Else, src.NoXPos)
+			}
+		case *ir.CaseClause:
+			branch(&n.Body, n.Pos())
+		case *ir.CommClause:
+			branch(&n.Body, n.Pos())
+		case *ir.BlockStmt:
+			afterReturns(&n.List)
+		case *ir.ForStmt:
+			afterReturns(&n.Body)
+		case *ir.RangeStmt:
+			afterReturns(&n.Body)
+		case *ir.InlinedCallExpr:
+			afterReturns(&n.Body)
+		}
+	})
 }
 
-// simWritten reports whether a statement stands for a line of the source, and is no mere glue of the compiler's.
-func simWritten(n ir.Node) bool {
-	switch n.Op() {
-	case ir.ODCL, ir.OLABEL, ir.OBLOCK, ir.OINLMARK, ir.OFALL, ir.OTAILCALL:
-		return false
+// simStmt compiles a statement. The label of a branch becomes a call of the runtime.
+func (s *state) simStmt(n ir.Node) {
+	if label, ok := n.(*ir.LabelStmt); !ok || label.Label.Name != simBranchLabel {
+		s.stmt(n)
+	} else if s.curBlock != nil && s.simCalls() { // a leaf would need a frame for the call
+		s.pushLine(n.Pos())
+		s.simWhile("simNoting", func() { s.rtcall(typecheck.LookupRuntimeFunc("simBranch"), true, nil) })
+		s.popLine()
 	}
-	return n.Pos().IsKnown()
+}
+
+// simFirstPos returns the place of the first statement that stands for a line of the source, and is no mere glue of
+// the compiler's.
+func simFirstPos(list ir.Nodes, otherwise src.XPos) src.XPos {
+	for _, n := range list {
+		pos := n.Pos()
+		switch n.Op() {
+		case ir.ODCL, ir.OLABEL, ir.OINLMARK, ir.OFALL, ir.OTAILCALL:
+			continue
+		case ir.OBLOCK:
+			pos = simFirstPos(n.(*ir.BlockStmt).List, src.NoXPos)
+		}
+		if pos.IsKnown() {
+			return pos
+		}
+	}
+	return otherwise
 }
 
 // simBelow reports whether a body stands on other lines than its if. Those that the compiler makes up do not.
 func simBelow(body ir.Nodes, head *ir.IfStmt) bool {
-	return slices.ContainsFunc(body, func(n ir.Node) bool { return n.Pos().IsKnown() && n.Pos().Line() > head.Pos().Line() })
+	return slices.ContainsFunc(body, func(n ir.Node) bool {
+		return n.Pos().IsKnown() && n.Pos().Line() > head.Pos().Line()
+	})
 }
 
 // simLeaves reports whether a body never comes to its end.
