@@ -57,6 +57,13 @@ func init() {
 		p := s.pieces.at(now).from(now)
 		return p.mono, p.asleep
 	}
+	hooks.WallTime = func(clock any, at time.Time) time.Time {
+		s := clock.(*Skewed)
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		wall, _ := s.read(at.Sub(s.start))
+		return wall
+	}
 	hooks.CorrectClock = func(clock any) { clock.(*Skewed).correct() }
 }
 

@@ -75,6 +75,15 @@ func init() {
 		d.equip(func() { err = fill(d) })
 		return &hooks.Image{State: d.st}, err
 	}
+	hooks.ImageOfDisk = func(disk any) *hooks.Image {
+		d := New(Options{})
+		if st := disk.(*Disk).st; st != nil {
+			d.st = st.fork()
+			d.st.closeAll(nil)
+			_ = d.syncAll() // it has no faults
+		}
+		return &hooks.Image{State: d.st}
+	}
 	hooks.ImageOf = func(files fs.FS) (*hooks.Image, error) {
 		return hooks.NewImage(func(d any) error { return d.(*Disk).fill(files) })
 	}

@@ -338,6 +338,9 @@ func (o *outcome) trace(m trace.Meta) *trace.Run {
 	if o.world.places != nil {
 		run.Attach(o.world.places.callers()...)
 		run.Code = o.code(run.Secrets.Mask)
+		if o.failure != nil || o.input.Until == 0 { // else it is only compared with one that fails
+			run.Changes = o.world.changeLogs(run)
+		}
 	}
 	return run.Decode(o.world.decoders)
 }

@@ -70,6 +70,9 @@ var MoveFaults func(from, to any)
 // MoveDisk tells a *disk.Disk the name and the clock of the machine that has it now.
 var MoveDisk func(disk any, node string, now func() time.Time)
 
+// WallTime returns what a *clock.Skewed showed at a time of its world. It does not know of strobes that are over.
+var WallTime func(clock any, at time.Time) time.Time
+
 // ReadClock returns the monotonic time of a *clock.Skewed, and how long that has stood still.
 var ReadClock func(clock any) (monotonic, stopped time.Duration)
 

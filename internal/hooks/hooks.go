@@ -88,6 +88,9 @@ var NewImage func(fill func(disk any) error) (*Image, error)
 // ImageOf returns an image with the files of a file system.
 var ImageOf func(files fs.FS) (*Image, error)
 
+// ImageOfDisk returns an image with the files that a program would see on a *disk.Disk, which nobody uses any more.
+var ImageOfDisk func(disk any) *Image
+
 // MakeSpecialFile makes the file of a Unix socket or a named pipe on a *disk.Disk.
 var MakeSpecialFile func(disk any, name string, mode fs.FileMode) error
 

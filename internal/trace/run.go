@@ -50,6 +50,8 @@ type Meta struct {
 	Undecoded string `json:"undecoded,omitempty"`
 	// Code is nil if the run was not recorded in full, and once its story is told.
 	Code *Code `json:"code,omitempty"`
+	// Changes are the logs of the run's databases.
+	Changes []ChangeLog `json:"changes,omitempty"`
 	// Told is the story of the failure as package story keeps it.
 	Told json.RawMessage `json:"told,omitempty"`
 }

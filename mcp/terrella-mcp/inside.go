@@ -57,6 +57,7 @@ type followInput struct {
 type followed struct {
 	Summary string           `json:"summary" jsonschema:"how the value's path differs from those of similar values"`
 	Steps   []map[string]any `json:"steps,omitempty" jsonschema:"messages, rows, files and log lines that carried the value, in order"`
+	Rows    []map[string]any `json:"rows,omitempty" jsonschema:"the history of each row or key that held the value, from the log of its database"`
 	Omitted int              `json:"omitted,omitempty" jsonschema:"how many steps are left out"`
 }
 
@@ -74,11 +75,23 @@ func follow(ctx context.Context, t *terrella, in followInput) (out followed, err
 		return out, err
 	}
 	for _, step := range r.Followed.Steps {
-		for _, key := range []string{"at", "until"} {
-			if at, ok := step[key].(float64); ok {
-				step[key] = time.Duration(at).String() // as the other tools take it
-			}
+		spellTimes(step)
+	}
+	for _, row := range r.Followed.Rows {
+		changes, _ := row["changes"].([]any)
+		for _, c := range changes {
+			change, _ := c.(map[string]any)
+			spellTimes(change)
 		}
 	}
 	return r.Followed, nil
+}
+
+// spellTimes writes the times of a step as the other tools take them.
+func spellTimes(step map[string]any) {
+	for _, key := range []string{"at", "until", "committed"} {
+		if at, ok := step[key].(float64); ok {
+			step[key] = time.Duration(at).String()
+		}
+	}
 }

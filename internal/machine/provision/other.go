@@ -10,3 +10,6 @@ import (
 
 // Cached fails, because only Linux runs real programs in worlds.
 func Cached(kind, name string, s Step) (*hooks.Image, error) { return nil, errors.ErrUnsupported }
+
+// Output fails for the same reason.
+func Output(s Step) ([]byte, error) { return nil, errors.ErrUnsupported }

@@ -76,3 +76,14 @@ func (s Step) newDisk() (*disk.Disk, error) {
 	}
 	return d, nil
 }
+
+// Output runs a step that makes one file, and returns what that holds. A world may call it, and does not notice.
+func Output(s Step) (data []byte, err error) {
+	kernel.Outside(func() {
+		var d *disk.Disk
+		if d, err = s.run(); err == nil {
+			data, err = disk.ReadFile(d, s.Keep[1:])
+		}
+	})
+	return data, err
+}

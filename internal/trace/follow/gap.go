@@ -37,7 +37,7 @@ func (q *inquiry) findFaintGap(hops []*usual) *gap {
 	}
 	var doubted []*carrier
 	for _, c := range q.sure {
-		if end := c.ending; end != nil && end.reply == nil && c.writes() && c.done() {
+		if end := c.ending; end != nil && end.reply == nil && !end.logged && c.writes() && c.done() {
 			doubted = append(doubted, c)
 		}
 	}

@@ -167,31 +167,3 @@ func TestLateCommit(t *testing.T) {
 		t.Error(trail.Text())
 	}
 }
-
-// The reader gets row 6 and misses row 5. Then it deletes a range.
-func TestRangeHitsTheRow(t *testing.T) {
-	for _, c := range []struct {
-		returning           bool
-		where, result, want string
-	}{
-		{true, "id <= 6", "2 rows", "The DELETE of a range by reader covered its row (id 5)"},
-		{true, "id BETWEEN 5 AND 6", "2 rows", "covered its row (id 5)"},
-		{false, "id <= 6", "2 rows", "changed 2 rows, though reader had read only 1."},
-		{false, "id <= 6", "1 row", ""},
-		{true, "id > 5 AND id <= 6", "1 row", ""},
-		{true, "id < 5", "2 rows", ""},
-	} {
-		o := newOutbox(c.returning)
-		o.sql("reader", "DELETE outbox", "DELETE FROM outbox WHERE id <= $1", "4 rows", "4")
-		o.end("shop1", o.insert("shop1", 5))
-		o.end("shop2", o.insert("shop2", 6))
-		o.poll(4, 6)
-		o.sql("reader", "DELETE outbox", "DELETE FROM outbox WHERE "+c.where, c.result)
-		trail := o.fails("order-5 was never shipped")
-		if c.want != "" {
-			check(t, trail, Lost, c.want, "DELETE FROM outbox WHERE "+c.where)
-		} else if check(t, trail, Lost); strings.Contains(trail.Summary, "DELETE") {
-			t.Errorf("%s:\n%s", c.where, trail.Text())
-		}
-	}
-}

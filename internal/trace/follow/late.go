@@ -49,6 +49,21 @@ func (q *inquiry) committedLate(gap *usual, had []*carrier) bool {
 	return true
 }
 
+// rowWrite returns the committed statement that has written the row which a reader has missed, or nil. It is the one
+// for the table that is read, or else the last one.
+func (q *inquiry) rowWrite(gap *usual, had []*carrier) (write *carrier) {
+	if !gap.sample.speaks("postgres") || !gap.answer {
+		return nil
+	}
+	for _, c := range had {
+		if c.writes() && c.done() && c.committed() != nil &&
+			(write == nil || collection(write.verb) != collection(gap.verb)) {
+			write = c
+		}
+	}
+	return write
+}
+
 // firstLaterRow returns the first answer that handed out a similar value which was written after a write, while that
 // write was not yet committed. It also returns the write of that value, and the value.
 func (q *inquiry) firstLaterRow(gap *usual, write *carrier) (read, overtaker *carrier, value string) {

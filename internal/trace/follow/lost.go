@@ -65,7 +65,7 @@ func (q *inquiry) lost(hops []*usual) bool {
 		q.explainGap(gap.usual, had)
 		q.troubles(had[0].at, last.at, until, holder, gap.sample.to)
 	}
-	q.swept(gap.usual, had)
+	q.missed = gap.usual
 	for _, u := range hops[:slices.Index(hops, gap.usual)] {
 		written := slices.ContainsFunc(had, func(c *carrier) bool { return c.hop() == u.hop })
 		if u.kind == File && u.from == gap.from && u.sample.place != "" && !written {

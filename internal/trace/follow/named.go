@@ -85,7 +85,7 @@ func NamedBeside(run, passing *trace.Run, message string) *Trail {
 // needs a finding and several similar values. A name without a finding has to pass between services as similar ones do.
 func (q *inquiry) tells() bool {
 	switch {
-	case q.finding == Overwritten:
+	case q.finding == Overwritten || q.altered != nil:
 		return true
 	case q.pattern.number:
 		return q.summary != "" && len(q.others) >= 2

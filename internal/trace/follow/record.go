@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
+	"sort"
 	"strconv"
 	"strings"
 	"time"
@@ -37,6 +38,11 @@ type carrier struct {
 	doubted        bool     // its commit was never answered, and the failure says that its value is lost
 	checks         bool     // it is a read of the test, or one that a node makes to answer such a read
 
+	// These are known only of requests to a database whose log was read.
+	targets []string // the tables or keys that it says it changes
+	calls   bool     // it runs a function or a script
+	logged  bool     // it ends a transaction that the log has
+
 	file      string
 	bytes     int64
 	undoneAt  time.Duration // when a crash took the write
@@ -47,6 +53,7 @@ type carrier struct {
 type record struct {
 	run      *trace.Run
 	carriers []*carrier // in the order of their events
+	changes  []*change  // of one log after the other
 	faults   []Step
 	ends     []Step                // of processes
 	commits  map[string][]*carrier // of offsets, by log
@@ -87,6 +94,7 @@ func read(run *trace.Run) *record {
 		c.index, c.inFlight = i, !c.arrived() && r.end-c.at < flight
 	}
 	r.findChecks()
+	r.readChanges()
 	for i := range r.faults {
 		f := &r.faults[i]
 		f.Nodes = slices.DeleteFunc(f.Nodes, func(word string) bool { return !r.nodes[word] })
@@ -273,6 +281,13 @@ func (r *record) add(e *trace.Event, kind Kind, name, data string) *carrier {
 	c.fields = []trace.Field{{Name: name, Value: data}}
 	r.carriers = append(r.carriers, c)
 	return c
+}
+
+// eventAt returns the number of the first event at or after a time.
+func (r *record) eventAt(at time.Duration) uint64 {
+	events := r.run.Events
+	i := sort.Search(len(events)-1, func(i int) bool { return events[i].At >= at })
+	return events[i].Number
 }
 
 func ending(e *trace.Event) string {

@@ -32,7 +32,7 @@ const shownAlike = 3
 // trail turns the path into steps. A request and its answer are one step, and so is what repeats.
 func (q *inquiry) trail() *Trail {
 	t := &Trail{Value: q.value, Finding: q.finding, Summary: q.summary, Similar: len(q.others), Steps: []Step{}}
-	t.OutOfSight = q.unseen
+	t.OutOfSight, t.Rows, t.Unread = q.unseen, q.rows(), q.unread()
 	carries, related, nodes := make(map[*carrier]bool), make(map[*carrier]bool), make(map[string]bool)
 	for _, c := range q.path {
 		carries[c], nodes[c.from] = true, true
@@ -176,6 +176,8 @@ func (c *carrier) step(p pattern) Step {
 		} else if took := c.reply.arrivedAt - c.at; took > slow {
 			s.Result += ", after " + seconds(took)
 		}
+	case c.logged:
+		s.Result = "no answer, but it is committed"
 	case c.expectsAnswer():
 		s.Result = "no answer"
 	}

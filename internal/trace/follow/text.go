@@ -21,9 +21,8 @@ const (
 
 // Text returns the summary, and then a line for each step: time, nodes, what happened, and the line of the program.
 func (t *Trail) Text() string {
-	rows := make([][4]string, len(t.Steps))
-	var widths [3]int
-	for i, s := range t.Steps {
+	var lines [][]string
+	for _, s := range t.Steps {
 		at, who, what := clock(s.At), s.who(), s.line()
 		switch s.Kind {
 		case Missing:
@@ -31,22 +30,36 @@ func (t *Trail) Text() string {
 		case Fault:
 			who = "fault"
 		}
-		rows[i] = [4]string{at, outside.Line(who), outside.Line(what), outside.Line(s.Place)}
-		for n := range widths {
-			if width := utf8.RuneCountInString(rows[i][n]); n < 2 || s.Place != "" && width <= widestColumn {
+		lines = append(lines, []string{at, who, what, s.Place})
+	}
+	var b strings.Builder
+	b.WriteString(source.Wrap(outside.Line(t.Summary), widestSummary) + "\n" + table(lines))
+	if t.Omitted > 0 {
+		fmt.Fprintf(&b, "(terrella replay --follow %s lists %s)\n", outside.Line(shell.Quote(t.Value)),
+			source.Count(t.Omitted, "more step"))
+	}
+	return b.String()
+}
+
+// table aligns the columns of some lines. The last column has places, and the one before is only as wide as they need.
+func table(lines [][]string) string {
+	widths := make(map[int]int)
+	for _, cells := range lines {
+		last := len(cells) - 1
+		for n := range cells {
+			cells[n] = outside.Line(cells[n])
+			if width := utf8.RuneCountInString(cells[n]); n < last-1 || cells[last] != "" && width <= widestColumn {
 				widths[n] = max(widths[n], width)
 			}
 		}
 	}
 	var b strings.Builder
-	b.WriteString(source.Wrap(outside.Line(t.Summary), widestSummary) + "\n")
-	for _, r := range rows {
-		line := fmt.Sprintf("%-*s  %-*s  %-*s  %s", widths[0], r[0], widths[1], r[1], widths[2], r[2], r[3])
+	for _, cells := range lines {
+		line := ""
+		for n, cell := range cells {
+			line += fmt.Sprintf("%-*s  ", widths[n], cell)
+		}
 		b.WriteString(strings.TrimRight(line, " ") + "\n")
-	}
-	if t.Omitted > 0 {
-		fmt.Fprintf(&b, "(terrella replay --follow %s lists %s)\n", outside.Line(shell.Quote(t.Value)),
-			source.Count(t.Omitted, "more step"))
 	}
 	return b.String()
 }

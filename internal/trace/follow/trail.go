@@ -25,6 +25,9 @@ type Trail struct {
 	Names []string `json:"names,omitempty"`
 	// OutOfSight says that the messages don't show where the value went on. Summary then says where the trail ends.
 	OutOfSight bool `json:"out_of_sight,omitempty"`
+	// Rows are the histories of the rows and keys that have held the value. Unread says which logs could not be read.
+	Rows   []Row    `json:"rows,omitempty"`
+	Unread []string `json:"unread,omitempty"`
 	// Omitted counts the steps that a report has left out.
 	Omitted int `json:"omitted,omitempty"`
 }
@@ -81,6 +84,7 @@ const (
 	Message Kind = "message"
 	File    Kind = "file"
 	Log     Kind = "log"
+	Change  Kind = "change" // of a row or a key, by the log of its server
 	Fault   Kind = "fault"
 	Process Kind = "process" // it ends
 	Missing Kind = "missing" // a hop that similar values took
@@ -103,6 +107,7 @@ type inquiry struct {
 	survey      *survey
 	otherValues []string            // the similar values, in the order of their paths
 	renamed     map[*carrier]string // the value's name in the carriers that have only another one
+	own         *traveller          // nil if no log of a database was read
 
 	finding Finding
 	summary string
@@ -110,6 +115,8 @@ type inquiry struct {
 	holder  string              // the node on which a lost value was last seen
 	notes   map[*carrier]string // what a step says after its result
 	shown   map[*carrier]string // the similar value that a related step is about
+	missed  *usual              // the hop that a lost value did not take
+	altered *change             // the one that the finding is about
 	wrong   map[*carrier]bool
 	related []*carrier
 	extra   []Step // faults, ends of processes, and missing hops
@@ -120,17 +127,22 @@ func (r *record) follow(value string) *inquiry { return r.inquire(value, parse(v
 func (r *record) inquire(value string, p pattern) *inquiry {
 	q := &inquiry{record: r, value: value, pattern: p, wrong: make(map[*carrier]bool)}
 	q.notes, q.shown = make(map[*carrier]string), make(map[*carrier]string)
-	if q.findPaths(); len(q.sure) > 0 {
-		q.judge(q.usualHops())
+	if q.findPaths(); len(q.sure) == 0 {
+		return q
 	}
+	if r.changes != nil {
+		q.own = q.traveller(p.value, q.sure)
+	}
+	q.judge(q.usualHops())
 	return q
 }
 
 // judge looks for a finding, and reports whether there is one. A repeat does not explain a loss, nor a loss a double.
 func (q *inquiry) judge(hops []*usual) bool {
 	says := q.complaint()
-	return q.overwritten() || says != tooMany && q.lost(hops) || says != tooFew && q.doubled(hops) || q.storedTwice() ||
-		q.overtaken(hops)
+	found := q.overwritten() || says != tooMany && (q.commitLost() || q.lost(hops)) ||
+		says != tooFew && q.doubled(hops) || q.storedTwice() || q.overtaken(hops)
+	return q.alteredUnseen(q.missed) || found
 }
 
 // nameIn returns the pattern of the name under which a carrier has the value, or the similar value that it is about.

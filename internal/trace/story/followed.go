@@ -4,6 +4,7 @@ import "github.com/terrella-go/terrella/internal/trace/follow"
 
 var kindsOfSteps = map[follow.Kind]Kind{
 	follow.Message: Request, follow.File: Disk, follow.Log: Log, follow.Fault: Fault, follow.Process: Process,
+	follow.Change: Log,
 }
 
 // followed returns the steps of a trail as the events of a story. The last one is the failure.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/trace"
 )
 
 // A Container is all that a deployment says about one node.
@@ -34,6 +35,8 @@ type Container struct {
 
 	// Console is how a user looks inside the node.
 	Console Console
+	// Changes may be nil. It reads a database's own log of changes from the files that a world has left.
+	Changes func(files *hooks.Image) []trace.ChangeLog
 
 	Restart     Restart
 	MaxRestarts int            // 0 for any number

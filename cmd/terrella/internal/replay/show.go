@@ -48,7 +48,7 @@ func (s *show) print(ctx context.Context, to io.Writer, runs []viewer.Named, res
 	if s.follow != "" {
 		result.Followed = follow.Value(run, s.follow)
 		runs[0].Followed = result.Followed
-		if _, err := io.WriteString(to, result.Followed.Text()); err != nil {
+		if _, err := io.WriteString(to, result.Followed.Text()+result.Followed.History()); err != nil {
 			return console.OutputError(err)
 		}
 	}

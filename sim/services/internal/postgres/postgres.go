@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -53,6 +54,10 @@ func (k *kind) Prepare(s *server.Instance) (*hooks.Image, error) {
 	for _, setting := range p.plainSettings(s) {
 		p.Command = append(p.Command, "-c", setting)
 	}
+	chosen := func(set server.Setting) bool { return slices.Contains(logSettings, set.Name) }
+	if s.Options.Primary != nil || slices.ContainsFunc(s.Options.Settings, chosen) {
+		p.dropLog()
+	}
 	p.Port, p.BeforeStart = s.Options.Value("port", "5432"), markStandby
 	p.offerClient(p.Port, "PATH="+p.bin+":"+recipe.SystemPath, "PGDATA="+dataDir, "PGHOST=127.0.0.1")
 	k.Recipe, k.bin = p.Recipe, p.bin
@@ -86,11 +91,7 @@ func (p *postgres) plain(schema []provision.File) {
 		p.files = append(p.files, f.Name)
 	}
 	p.serve()
-	script := p.configureScript()
-	if len(schema) > 0 {
-		script += "export PGHOST=/tmp\n" + p.fillScript("-k", "/tmp", "-c", "fsync=off")
-	}
-	p.addSteps(script)
+	p.addSteps(p.configureScript() + "export PGHOST=/tmp\n" + p.fillScript("-k", "/tmp", "-c", "fsync=off"))
 }
 
 // plainSettings returns the parameters of a server without an image, as "name=value". The last of a name holds.

@@ -55,6 +55,7 @@ func (p *postgres) serve() {
 	p.Stale = []string{p.data + "/postmaster.pid"} // no other server runs here, and a crash can tear it
 	p.Ready = func() bool { return isReady(p.data) }
 	p.Stop = syscall.SIGINT // the fast shutdown
+	p.Changes = p.changes
 }
 
 // offerClient lets a user's psql on the node log in without flags, as the user who has made the schema.
@@ -249,6 +250,6 @@ func (p *postgres) fillScript(args ...string) string {
 		" || { cat /tmp/log >&2; exit 1; }\n" + p.setup +
 		"export PGPASSWORD=" + recipe.Quoted(p.userPassword) + "\n" +
 		"init_user=${init_as:-" + recipe.Quoted(p.user) + "} init_database=" + recipe.Quoted(p.database) + "\n" +
-		postgresFunctions + p.RunFiles(p.files) +
+		postgresFunctions + p.RunFiles(p.files) + p.keepLogScript() +
 		recipe.Line("pg_ctl", "stop", "-s", "-t", "3600", "-m", "fast", "-D", p.data)
 }

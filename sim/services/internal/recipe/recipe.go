@@ -14,6 +14,7 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel/turn"
 	"github.com/terrella-go/terrella/internal/machine/provision"
+	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/internal/stack"
@@ -31,7 +32,8 @@ type Recipe struct {
 	Tmpfs   []string
 	Stop    syscall.Signal
 
-	Console control.Console // for a user's commands on the node
+	Console control.Console                            // for a user's commands on the node
+	Changes func(files *hooks.Image) []trace.ChangeLog // see control.Container
 
 	Dirs  []string // that must be there at each start
 	Stale []string // files to remove before each start; a name may have a star

@@ -47,6 +47,7 @@ func (r *Runner) Prepare(s *server.Instance) (*hooks.Image, error) {
 	}
 	c := &s.Container
 	c.Env, c.Dir, c.Tmpfs, c.Console = Merge(c.Env, r.Env), r.Dir, r.Tmpfs, r.Console
+	c.Changes = r.Changes
 	return r.Disk()
 }
 

@@ -96,6 +96,7 @@ func (r *redis) serve() appendLog {
 		isData := recipe.Within(name, folder) || path.Ext(name) == ".rdb" || path.Base(name) == log.Name
 		return isData && !r.Service.Built
 	})
+	r.Changes = log.changes
 	return log
 }
 

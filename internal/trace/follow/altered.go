@@ -1,0 +1,165 @@
+package follow
+
+// This file finds what only the log of a database shows: a change of the value's row by a statement that does not
+// carry the value, and a commit that the database has confirmed and then lost.
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// mostCompared is with how many similar values the changes of a row are compared.
+const mostCompared = 50
+
+// An alteration is what the changes of different rows have in common.
+type alteration struct{ verb, table, columns, from, statement string }
+
+func (c *change) alteration() alteration {
+	a := alteration{verb: c.Verb, table: cmp.Or(c.Table, withoutDigits(c.Key))}
+	for _, old := range c.Old {
+		a.columns += old.Name + " "
+	}
+	if c.by != nil {
+		a.from, a.statement = role(c.by.from), c.by.verb
+	}
+	return a
+}
+
+// unseen returns the changes that replace or remove data, and that the path of the value does not show. If a reader
+// has missed the value that is followed, they are those before that reader got this one.
+func (t *traveller) unseen(missed *usual) (all []*change) {
+	var read *carrier
+	for c := range t.path {
+		if missed != nil && c.hop() == missed.hop && c.done() && (read == nil || c.index < read.index) {
+			read = c
+		}
+	}
+	for _, c := range t.changes {
+		shown := c.by != nil && (t.path[c.by] || t.path[c.by.reply]) && (!c.indirect || c.Table == "")
+		if (c.Verb == "UPDATE" || removes(c.Verb)) && !shown && (read == nil || c.commit.At < read.at) {
+			all = append(all, c)
+		}
+	}
+	return all
+}
+
+// alteredUnseen reports whether something has happened to the value's row that did not happen to most others. It adds
+// that to what was found so far. Missed is the hop that the value did not take, or nil.
+func (q *inquiry) alteredUnseen(missed *usual) bool {
+	if q.own == nil || q.finding != "" && q.finding != Doubled && missed == nil {
+		return false
+	}
+	suspects := slices.DeleteFunc(q.own.unseen(nil), func(c *change) bool {
+		switch {
+		case missed != nil:
+			sameTable := c.Table == "" || tableOf(c.Table) == tableOf(collection(missed.verb))
+			return !missed.answer || missed.from != role(c.log.Node) || !sameTable && !removes(c.Verb)
+		case q.itself || len(q.others) == 0:
+			return !q.blamed() || !removes(c.Verb) || q.complaint() == tooMany
+		}
+		return !q.blamed()
+	})
+	if len(suspects) == 0 {
+		return false
+	}
+	others, alike := min(len(q.others), mostCompared), make(map[alteration]int)
+	if q.itself {
+		others = 0
+	}
+	for i := range others {
+		had := make(map[alteration]bool)
+		for _, c := range q.traveller(q.otherValues[i], q.others[i]).unseen(missed) {
+			if a := c.alteration(); !had[a] {
+				had[a] = true
+				alike[a]++
+			}
+		}
+	}
+	c := slices.MinFunc(suspects, func(a, b *change) int { return alike[a.alteration()] - alike[b.alteration()] })
+	n := alike[c.alteration()]
+	if others > 0 && 2*n >= others {
+		return false
+	}
+	q.tellChange(c, missed != nil)
+	if others > 1 {
+		q.summary += fmt.Sprintf(" That happened to %s of %d others.", cmp.Or(strings.TrimLeft(fmt.Sprint(n), "0"), "none"), others)
+	}
+	if q.finding == "" {
+		q.finding = map[bool]Finding{true: Lost, false: Overwritten}[removes(c.Verb)]
+	}
+	return true
+}
+
+// tellChange adds a change, and the statement that has made it.
+func (q *inquiry) tellChange(c *change, unread bool) {
+	what, did := "the row of "+q.value+" in "+c.Table, "changed"
+	if c.Table == "" {
+		what = q.value + " from " + c.name()
+	}
+	if removes(c.Verb) {
+		did = map[bool]string{true: "removed", false: "deleted"}[c.Table == ""]
+	}
+	if unread {
+		what += " before it was read"
+	}
+	step := Step{Kind: Change, At: c.at(), Event: q.eventAt(c.at()), From: c.log.Node, Wrong: true}
+	step.Text, step.Fields = c.name()+": "+c.text(q.pattern), shortened(c.Fields)
+	var sentence string
+	switch {
+	case c.by == nil && c.Table == "" && !c.commit.Untimed:
+		sentence = fmt.Sprintf("%s %s %s with no command, as it does when a key expires or is evicted.", c.log.Node, did, what)
+	case c.by == nil:
+		sentence = fmt.Sprintf("%s %s %s, by a statement that is not known.", c.log.Node, did, what)
+	case c.indirect && c.Table == "":
+		sentence = fmt.Sprintf("A script of %s %s %s.", c.by.from, did, what)
+	case c.indirect:
+		sentence = fmt.Sprintf("A trigger, a cascade or a function %s %s, when %s ran %s.", did, what, c.by.from, c.by.verb)
+	default:
+		verb, _, _ := strings.Cut(c.by.verb, " ")
+		sentence = fmt.Sprintf("The %s of %s %s %s, without naming it.", verb, c.by.from, did, what)
+	}
+	if c.by != nil {
+		step.Event, q.wrong[c.by], q.related = c.by.event, true, append(q.related, c.by)
+	}
+	q.summary, q.altered, q.extra = strings.TrimSpace(q.summary+" "+sentence), c, append(q.extra, step)
+}
+
+// commitLost reports whether PostgreSQL has confirmed a write of the value, and has lost it in a crash.
+func (q *inquiry) commitLost() bool {
+	for _, write := range q.sure {
+		if !write.writes() || write.affected() <= 0 || !write.done() || write.committed() == nil {
+			continue
+		}
+		answer := write.committed()
+		i := slices.IndexFunc(q.ends, func(end Step) bool { return end.From == write.to && end.Event > answer.event })
+		again := func(c *carrier) bool { return c.hop() == write.hop() && c.index > write.index && c.done() }
+		if i < 0 || !q.logEndsBefore(write, q.ends[i]) || slices.ContainsFunc(q.sure, again) {
+			continue
+		}
+		end := q.ends[i]
+		q.finding, q.wrong[answer.request] = Lost, true
+		q.related = append(q.related, write, answer.request)
+		q.summary = fmt.Sprintf("%s confirmed the commit of %s at %s, but it %s at %s, and that commit is not in its log.",
+			write.to, q.value, clock(answer.at), inThePast[end.Text], clock(end.At))
+		q.troubleAt(end.At, end.From)
+		return true
+	}
+	return false
+}
+
+// logEndsBefore reports whether the logs of a server have nothing from a write until the end of its process, though
+// they have other changes of that table. A crash takes the end of a log, and never its middle.
+func (r *record) logEndsBefore(write *carrier, end Step) (logged bool) {
+	for _, c := range r.changes {
+		if c.log.Node != write.to {
+			continue
+		}
+		if !c.log.Whole || c.commit.Untimed || c.commit.At >= write.arrivedAt-precision && c.commit.At <= end.At {
+			return false
+		}
+		logged = logged || slices.Contains(write.targets, tableOf(c.Table))
+	}
+	return logged
+}

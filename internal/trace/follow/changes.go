@@ -1,0 +1,269 @@
+package follow
+
+// This file ties the changes in the logs of databases to the statements that made them. A log has no statements, but
+// it says when each transaction was committed, and only a few requests were at the server at that moment.
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/trace"
+)
+
+// A change is one in a log, with what the messages say of it.
+type change struct {
+	*trace.Change
+	log    *trace.ChangeLog
+	commit *trace.Commit
+	by     *carrier // the statement; nil if none is known
+	// indirect says that the statement has not asked for it, but has run a trigger, a cascade, a function or a script.
+	indirect bool
+}
+
+// at returns the time of a change's statement, or else that of its commit.
+func (c *change) at() time.Duration {
+	if c.by != nil {
+		return c.by.at
+	}
+	return c.commit.At
+}
+
+// A batch is the statements that a server commits together.
+type batch []*carrier
+
+func (b batch) last() *carrier { return b[len(b)-1] }
+
+const (
+	precision = 2 * time.Microsecond // of the time of a commit
+	postponed = 2 * time.Second      // is how long Redis may put off a write to its log
+)
+
+// readChanges adds the changes of all logs.
+func (r *record) readChanges() {
+	for i := range r.run.Changes {
+		log := &r.run.Changes[i]
+		tables := make(map[string]bool)
+		for _, commit := range log.Commits {
+			for _, c := range commit.Changes {
+				tables[tableOf(c.Table)] = true
+			}
+		}
+		coming := r.batches(log, tables)
+		var open []batch
+		for n := range log.Commits {
+			commit := &log.Commits[n]
+			for ; len(coming) > 0 && coming[0].last().arrivedAt <= commit.At+precision; coming = coming[1:] {
+				open = append(open, coming[0])
+			}
+			open = slices.DeleteFunc(open, func(b batch) bool {
+				return b.last().logged || b.last().reply != nil && b.last().reply.at < commit.At-postponed
+			})
+			changes := make([]*change, len(commit.Changes))
+			for j := range changes {
+				changes[j] = &change{Change: &commit.Changes[j], log: log, commit: commit}
+			}
+			if b := likeliest(open, changes); b != nil {
+				b.last().logged = true
+				b.assign(changes)
+			}
+			r.changes = append(r.changes, changes...)
+		}
+	}
+}
+
+// batches returns those that may have changed something on a server, in the order in which their ends arrived.
+func (r *record) batches(log *trace.ChangeLog, tables map[string]bool) (all []batch) {
+	places := make(map[int]int) // by transaction
+	for _, c := range r.carriers {
+		if c.to != log.Node || !c.speaks(log.Protocol) || c.answer || c.message.Routine || !c.arrived() {
+			continue
+		}
+		i, ok := places[c.message.Transaction]
+		if !ok || c.message.Transaction == 0 {
+			i, places[c.message.Transaction], all = len(all), len(all), append(all, nil)
+		}
+		if c.verb == "ROLLBACK" { // to the last savepoint, or of everything
+			for len(all[i]) > 0 && all[i].last().verb != "SAVEPOINT" {
+				all[i] = all[i][:len(all[i])-1]
+			}
+			continue
+		}
+		c.targets, c.calls = c.reach(tables)
+		all[i] = append(all[i], c)
+	}
+	all = slices.DeleteFunc(all, func(b batch) bool {
+		open := len(b) > 1 && b.last().enclosed
+		return open || !slices.ContainsFunc(b, func(c *carrier) bool { return c.targets != nil || c.calls })
+	})
+	slices.SortStableFunc(all, func(a, b batch) int { return cmp.Compare(a.last().arrival, b.last().arrival) })
+	return all
+}
+
+var (
+	targeted = regexp.MustCompile(`(?i)\b(?:INSERT\s+INTO|(FOR\s+(?:NO\s+KEY\s+)?|DO\s+)?UPDATE|DELETE\s+FROM|` +
+		`MERGE\s+INTO|COPY|TRUNCATE(?:\s+TABLE)?)\s+(?:ONLY\s+)?([\pL\pN_."]+)`)
+	redisScripts  = strings.Fields("EVAL EVALSHA FCALL")
+	redisDeleters = regexp.MustCompile(`^(?:DEL|UNLINK|GETDEL|GETEX|P?EXPIRE(?:AT)?)$`)
+)
+
+// reach returns the tables or keys that a request says it changes, and whether it runs code that may change any.
+// The tables are those that ever change.
+func (c *carrier) reach(tables map[string]bool) (targets []string, calls bool) {
+	if c.speaks("redis") {
+		if c.asks() && c.verb != "XREADGROUP" || c.endsTransaction() || c.verb == "MULTI" {
+			return nil, false
+		}
+		for _, f := range c.fields {
+			targets = append(targets, f.Value)
+		}
+		return append(targets, ""), slices.Contains(redisScripts, c.verb) // FLUSHALL has no key
+	}
+	text := c.field("statement")
+	for _, m := range targeted.FindAllStringSubmatch(text, -1) {
+		if m[1] == "" {
+			targets = append(targets, tableOf(m[2]))
+		}
+	}
+	verb, table, _ := strings.Cut(c.verb, " ")
+	selects := verb == "SELECT" && !tables[tableOf(table)] && strings.Contains(text, "(")
+	return targets, targets == nil && (selects || verb == "CALL" || verb == "DO" || verb == "EXECUTE")
+}
+
+// tableOf returns the name of a table without its schema, as it is compared.
+func tableOf(name string) string {
+	return strings.ToLower(strings.ReplaceAll(name[strings.LastIndexByte(name, '.')+1:], `"`, ""))
+}
+
+// asksFor reports whether a statement itself asks for such a change.
+func (c *carrier) asksFor(ch *change) bool {
+	if c.speaks("redis") {
+		expires := redisDeleters.MatchString(ch.Verb) && removes(ch.Verb) && !redisDeleters.MatchString(c.verb)
+		return !c.calls && !expires && slices.Contains(c.targets, ch.Key)
+	}
+	verb, _, _ := strings.Cut(c.verb, " ")
+	text := strings.ToUpper(c.field("statement"))
+	return slices.Contains(c.targets, tableOf(ch.Table)) && (strings.Contains(text, ch.Verb) || verb == "COPY")
+}
+
+// shares counts the values of a change that a request or its answer has too.
+func (c *carrier) shares(ch *change) (n int) {
+	fields := c.fields
+	if c.reply != nil {
+		fields = slices.Concat(fields, c.reply.fields[:min(len(c.reply.fields), mostFields)])
+	}
+	for _, f := range append(slices.Clip(ch.Fields), trace.Field{Value: ch.Key}) {
+		has := func(o trace.Field) bool {
+			_, ok := pattern{value: f.Value}.find(o.Value)
+			return ok
+		}
+		if slices.ContainsFunc(fields, has) {
+			n++
+		}
+	}
+	return n
+}
+
+// affected returns how many rows a plain statement has changed, or -1 if its answer does not say.
+func (c *carrier) affected() int {
+	if !c.speaks("postgres") || c.reply == nil || len(c.targets) != 1 || c.asks() {
+		return -1
+	}
+	number, _, _ := strings.Cut(c.reply.text, " row")
+	n, err := strconv.Atoi(number)
+	if err != nil || strings.Contains(c.reply.text, ";") {
+		return -1
+	}
+	return n
+}
+
+// likeliest returns the batch that has made a commit, or nil. Of those that fit equally, the one that was answered
+// first has made it, while the others waited for its locks.
+func likeliest(open []batch, changes []*change) (best batch) {
+	const enough = 20 // changes to compare
+	commit, most := changes[0].commit, 0
+	changes = changes[:min(len(changes), enough)]
+	for _, b := range open {
+		end := b.last()
+		if commit.Untimed || end.reply != nil && end.reply.message.Failed && end.speaks("postgres") {
+			continue
+		}
+		there := end.reply != nil && end.reply.at >= commit.At-precision
+		if !there && end.reply != nil && end.speaks("postgres") {
+			continue
+		}
+		fit := b.fit(changes, there)
+		if fit > most || fit == most && best != nil && there && (best.last().reply == nil || end.reply.event < best.last().reply.event) {
+			best, most = b, fit
+		}
+	}
+	return best
+}
+
+// fit says how well some changes match a batch, and is 0 if they don't. The mere call of a function matches any, if
+// the server is known to have been at work on it.
+func (b batch) fit(changes []*change, there bool) (fit int) {
+	for _, c := range b {
+		asked := slices.ContainsFunc(changes, c.asksFor)
+		if !asked && !c.calls {
+			if c.affected() > 0 && there && len(b) == 1 {
+				fit++ // it may write to a view
+			}
+			continue
+		}
+		if asked && c.affected() != 0 {
+			fit += 4
+		} else if c.calls && there {
+			fit += 2
+		}
+		for _, ch := range changes {
+			if asked && c.asksFor(ch) || c.calls {
+				fit += 2 * c.shares(ch)
+			}
+		}
+	}
+	return fit
+}
+
+// assign gives each change of a commit its statement. Both are in order, and answers say how many rows each statement
+// has changed. The changes in between are indirect.
+func (b batch) assign(changes []*change) {
+	b = slices.DeleteFunc(slices.Clone(b), func(c *carrier) bool {
+		return c.targets == nil && !c.calls || c.affected() == 0
+	})
+	if len(b) == 0 {
+		return
+	}
+	left := make([]int, len(b)) // changes that each statement still has to get; below 0 for any number
+	for i, c := range b {
+		if left[i] = -1; slices.ContainsFunc(changes, c.asksFor) {
+			left[i] = c.affected()
+		}
+	}
+	at := 0
+	for _, ch := range changes {
+		direct, next := -1, at
+		for ; next < len(b); next++ {
+			better := direct < 0 || b[next].shares(ch) > b[direct].shares(ch)
+			if left[next] != 0 && b[next].asksFor(ch) && better {
+				direct = next
+			}
+			if left[next] > 0 {
+				break // no later statement has run before this one is done
+			}
+		}
+		if direct >= 0 {
+			ch.by, at = b[direct], direct
+			left[at]--
+			continue
+		}
+		rank := func(c *carrier) int { return c.shares(ch) + map[bool]int{true: 1}[c.calls] }
+		ch.by = slices.MaxFunc(b[at:min(next+1, len(b))], func(x, y *carrier) int { return rank(x) - rank(y) })
+		if ch.indirect = true; ch.by.speaks("redis") && !ch.by.calls {
+			ch.by, ch.indirect = nil, false
+		}
+	}
+}
