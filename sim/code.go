@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/trace"
@@ -148,9 +148,6 @@ func (o *outcome) code(mask func(string) string) *trace.Code {
 // fake reports whether a call belongs to one of Terrella's own servers.
 func fake(f kernel.Frame) bool { return strings.Contains(f.Func, "/sim/services/servers/") }
 
-// mostSource is the size of the largest file that is quoted from.
-const mostSource = 64 << 20
-
 // sources has the lines of the source files that were read.
 type sources map[string][]string
 
@@ -158,8 +155,7 @@ type sources map[string][]string
 func (s sources) quote(f kernel.Frame) (lead, text string) {
 	lines, ok := s[f.File]
 	if !ok {
-		data, _ := outside.ReadFile(f.File, mostSource) // a build with -trimpath names no real file
-		lines = strings.Split(string(data), "\n")
+		lines = source.Lines(f.File)
 		s[f.File] = lines
 	}
 	if f.Line < 1 || f.Line > len(lines) {

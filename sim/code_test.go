@@ -99,6 +99,28 @@ func TestReportShowsWhereAnErrorWasDropped(t *testing.T) {
 	}
 }
 
+// The compiler turns switches and selects into chains of comparisons, which are no branches of the program.
+func TestReportShowsTheCaseThatWasTaken(t *testing.T) {
+	_, text := explained(t, func(w *sim.World) {
+		parcels(w, "reset-conns depot courier at 5500ms", func(c net.Conn) error {
+			switch err := deliverLine(c).(type) {
+			case nil:
+				return nil
+			case *net.DNSError:
+				return errors.New("no such depot")
+			case *net.OpError:
+				return errors.New("try again")
+			default:
+				return err
+			}
+		})
+	})
+	wantAll(t, text, "runs `return errors.New(\"try again\")` under `case *net.OpError`")
+	if strings.Contains(text, "DNSError") {
+		t.Errorf("a case that was not taken is shown:\n%s", text)
+	}
+}
+
 func TestReportShowsTheWorkThatACrashCutOff(t *testing.T) {
 	_, text := explained(t, func(w *sim.World) { parcels(w, "kill courier at end of 5th request of courier for 1s", deliverLine) })
 	wantAll(t, text, "is cut off in sim_test.deliverLine")

@@ -125,13 +125,17 @@ func TestImageOfPostgres(t *testing.T) {
 		PGPASSWORD=wrong psql -c 'select 1'
 		PGPASSWORD="it's \$ecret" psql -At -c "select string_agg(a, '' order by n) from t" -c 'show work_mem' \
 			-c 'show timezone' -c 'show data_checksums'`)
-	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
+	run := recorded(t, func(w *sim.World) {
 		db := start(w)
 		restarted(db)
 		healthy(w, db, "pg_isready", "-U", "app")
 		healthy(w, db, "/bin/sh", "-c", `psql -U "$POSTGRES_USER" -d "$POSTGRES_DB" -c 'table t'`)
 		wantAll(w, ask(w), `password authentication failed for user "app"`, "abcd\n5MB\nAsia/Tokyo\non\n")
+		healthy(w, db, "/bin/sh", "-c", `psql -U "$POSTGRES_USER" -d "$POSTGRES_DB" -c "update t set a = 'e' where n = 2"`)
 	})
+	if logs := fmt.Sprint(run.Changes); !strings.Contains(logs, "false [{UPDATE t n=2 1 [{n 2} {a e}]") {
+		t.Errorf("the logs of changes are %s", logs)
+	}
 }
 
 func TestImageOfPostgresWithItsOwnSettings(t *testing.T) {

@@ -6,6 +6,8 @@ import (
 	"reflect"
 	"runtime/debug"
 	"strings"
+
+	"github.com/terrella-go/terrella/internal/base/outside"
 )
 
 // module begins the names of Terrella's own functions.
@@ -109,4 +111,14 @@ func TestPackage() string {
 func ShortFile(name string) string {
 	parts := strings.Split(name, "/")
 	return strings.Join(parts[max(0, len(parts)-2):], "/")
+}
+
+// Lines returns those of a source file, or nil if it can't be read. A build with -trimpath names no real files.
+func Lines(file string) []string {
+	const mostBytes = 64 << 20
+	data, err := outside.ReadFile(file, mostBytes)
+	if err != nil {
+		return nil
+	}
+	return strings.Split(string(data), "\n")
 }

@@ -56,6 +56,9 @@ func (r *record) readChanges() {
 		var open []batch
 		for n := range log.Commits {
 			commit := &log.Commits[n]
+			if len(commit.Changes) == 0 {
+				continue
+			}
 			for ; len(coming) > 0 && coming[0].last().arrivedAt <= commit.At+precision; coming = coming[1:] {
 				open = append(open, coming[0])
 			}

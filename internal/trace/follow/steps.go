@@ -241,7 +241,7 @@ func excerpt(data string, p pattern) string {
 	if i+len(p.value) <= widestResult-2 && begin > 0 { // the beginning often has an id
 		begin, end = 0, min(end, widestResult-2)
 	}
-	begin, end = min(i, wordStart(data, begin)), max(min(len(data), i+len(p.value)), wordEnd(data, end))
+	begin, end = min(i, source.WordStart(data, begin)), max(min(len(data), i+len(p.value)), source.WordEnd(data, end))
 	text := strings.Join(strings.FieldsFunc(data[begin:end], unreadable), " ")
 	if begin > 0 {
 		text = "…" + text

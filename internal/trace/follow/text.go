@@ -100,14 +100,9 @@ func seconds(d time.Duration) string { return d.Round(10 * time.Millisecond).Str
 // short cuts a text in its middle, between words. If the decoder has cut its end, the rest of that word goes too.
 func short(text string, most int) string {
 	if rest, ok := strings.CutSuffix(text, "…"); ok && len(rest) > most {
-		text = rest[:wordEnd(rest, len(rest)-1)] + "…"
+		text = rest[:source.WordEnd(rest, len(rest)-1)] + "…"
 	}
-	r := []rune(text)
-	if len(r) <= most {
-		return text
-	}
-	head, tail := len(string(r[:most/2-1])), len(text)-len(string(r[len(r)-most/2:]))
-	return text[:wordEnd(text, head)] + "…" + text[wordStart(text, tail):]
+	return source.Shorten(text, most, most/2)
 }
 
 // beginning cuts a text after so many bytes at most, between words.
@@ -115,32 +110,5 @@ func beginning(text string, most int) string {
 	if len(text) <= most {
 		return text
 	}
-	return text[:wordEnd(text, most)] + "…"
-}
-
-// longestWord is the length up to which a word is kept whole or left out. A longer one is data, and no name.
-const longestWord = 72
-
-// inWord reports whether a cut before byte i would split a word.
-func inWord(text string, i int) bool {
-	part := func(c byte) bool { return wordy(c) || c == '-' || c == '.' || c >= utf8.RuneSelf }
-	return i > 0 && i < len(text) && part(text[i-1]) && part(text[i])
-}
-
-// wordEnd moves the end of a piece of text back, out of a word.
-func wordEnd(text string, i int) int { return outOfWord(text, i, -1) }
-
-// wordStart moves the beginning of a piece of text forward, out of a word.
-func wordStart(text string, i int) int { return outOfWord(text, i, +1) }
-
-func outOfWord(text string, i, direction int) int {
-	for n := range longestWord {
-		if at := i + n*direction; !inWord(text, at) {
-			return at
-		}
-	}
-	for i > 0 && !utf8.RuneStart(text[i]) {
-		i--
-	}
-	return i
+	return text[:source.WordEnd(text, most)] + "…"
 }

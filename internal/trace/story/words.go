@@ -154,30 +154,7 @@ func label(text string) string {
 
 // short cuts a text in its middle, where it is longer than so many characters. It keeps words whole, unless they are
 // very long.
-func short(text string, most int) string {
-	r := []rune(text)
-	if len(r) <= most {
-		return text
-	}
-	inWord := func(i int) bool {
-		part := func(c rune) bool { return unicode.IsLetter(c) || unicode.IsDigit(c) || c == '_' || c == '-' }
-		return part(r[i-1]) && part(r[i])
-	}
-	head, tail := most-most/4-1, len(r)-most/4
-	for i := head; i > head/2; i-- {
-		if !inWord(i) {
-			head = i
-			break
-		}
-	}
-	for i := tail; i < len(r); i++ {
-		if !inWord(i) {
-			tail = i
-			break
-		}
-	}
-	return string(r[:head]) + "…" + string(r[tail:])
-}
+func short(text string, most int) string { return source.Shorten(text, most, most/4) }
 
 var digits = regexp.MustCompile(`[0-9]+`)
 

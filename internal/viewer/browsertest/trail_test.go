@@ -94,6 +94,25 @@ func TestPageOpensOnTheTrail(t *testing.T) {
 	}
 }
 
+func TestPageShowsTheHistoryOfARow(t *testing.T) {
+	run, err := readExample("outbox")
+	must(t, err)
+	trail := follow.Value(run, "order 13")
+	trail.Rows = []follow.Row{{Server: "db", Name: "the row of orders with id=13", Changes: []follow.RowChange{
+		{Text: "INSERT note=<b>x</b>", From: "shop", Statement: "INSERT INTO orders", Place: "main.go:7", Transaction: "735"},
+		{Text: "DELETE", From: "janitor", Statement: "DELETE FROM customers", Indirect: true, Wrong: true},
+	}}}
+	p := openTrail(t, viewer.Named{Name: "outbox", Run: run, Followed: trail})
+	for _, want := range []string{"the row of orders with id=13", "note=<b>x</b>", "main.go:7", "transaction 735"} {
+		if text := p.textOf(t, "#followed .history"); !strings.Contains(text, want) {
+			t.Errorf("the history lacks %q:\n%s", want, text)
+		}
+	}
+	if text := p.textOf(t, "#followed .history .wrong"); !strings.Contains(text, "janitor, during DELETE FROM customers") {
+		t.Errorf("the change that is wrong is %q", text)
+	}
+}
+
 func TestClickAndSearch(t *testing.T) {
 	run, err := readExample("outbox")
 	must(t, err)

@@ -8,7 +8,14 @@
  * @property {string} [from] @property {string} [to] @property {string[]} [nodes]
  * @property {boolean} [answer] @property {boolean} [related] @property {boolean} [undelivered]
  * @property {boolean} [wrong] @property {Field[]} [fields] @property {Field[]} [reply]
- * @typedef {{value: string, finding?: string, summary: string, steps: Step[], omitted?: number}} Trail
+ * @typedef {object} RowChange
+ * @property {number} at @property {number} committed @property {string} text @property {string} [transaction]
+ * @property {string} [from] @property {string} [statement] @property {string} [place]
+ * @property {boolean} [indirect] @property {boolean} [wrong]
+ * @typedef {{server: string, name: string, changes: RowChange[], omitted?: number}} Row
+ * @typedef {object} Trail
+ * @property {string} value @property {string} summary @property {Step[]} steps @property {string} [finding]
+ * @property {number} [omitted] @property {Row[]} [rows] @property {string[]} [unread]
  * @typedef {{steps: Step[], omitted?: number}} Index
  */
 

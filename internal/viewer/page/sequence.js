@@ -17,6 +17,20 @@ function between(e, left = 0, right = 1) {
   return e;
 }
 
+/** The history of a row, as a table. @param {import("./paths.js").Row} row */
+function rowHistory(row) {
+  const head = el("tr", {}, ...["time", "change", "statement", "committed"].map((name) => el("th", {}, name)));
+  const lines = row.changes.map((c) => el("tr", { class: c.wrong ? "wrong" : "" },
+    el("td", {}, seconds(c.at)), el("td", {}, c.text),
+    c.statement ? el("td", {}, el("b", {}, c.from ?? ""), (c.indirect ? ", during " : ": ") + c.statement + " ",
+      el("i", {}, c.place ?? "")) : el("td", {}, "no known statement"),
+    el("td", {}, seconds(c.committed) + (c.transaction ? ", transaction " + c.transaction : ""))));
+  const more = el("tr", {}, el("td", { colspan: "4" }, `${row.omitted} more`));
+  if (row.omitted) lines.splice(lines.length / 2, 0, more);
+  const title = el("caption", {}, `The history of ${row.name}, from the log of ${row.server}`);
+  return el("table", { class: "history" }, title, head, ...lines);
+}
+
 export class SequenceView {
   /**
    * @param {import("./story.js").Story|null} story @param {HTMLElement} place
@@ -76,6 +90,7 @@ export class SequenceView {
     const rows = el("ol", {}, ...trail.steps.map((s, i) => el("li", {}, this.row(s, i, nodes))));
     this.diagram.replaceChildren(names, el("div", { class: "steps" }, lines, rows));
     if (trail.omitted) this.diagram.append(el("p", {}, `terrella replay --follow lists ${trail.omitted} more.`));
+    this.diagram.append(...(trail.rows ?? []).map(rowHistory), ...(trail.unread ?? []).map((text) => el("p", {}, text)));
     const decisive = trail.steps.findLastIndex((s) => s.wrong);
     this.pick(decisive >= 0 ? decisive : Math.min(0, trail.steps.length - 1));
   }

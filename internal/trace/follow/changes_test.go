@@ -1,0 +1,93 @@
+package follow
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/terrella-go/terrella/internal/trace"
+)
+
+// ask sends db a statement, which is not answered yet.
+func (s *script) ask(from, verb, statement string) int {
+	return s.say(from, "db", "postgres", verb, statement, "statement", statement)
+}
+
+// logs adds a commit to the log of db. A change is written as "UPDATE jobs id=1".
+func (s *script) logs(changes ...string) {
+	if s.Changes == nil {
+		s.Changes = []trace.ChangeLog{{Node: "db", Protocol: "postgres", Whole: true}}
+	}
+	commit := trace.Commit{At: s.now}
+	for _, text := range changes {
+		words := strings.Fields(text)
+		name, value, _ := strings.Cut(words[2], "=")
+		fields := []trace.Field{{Name: name, Value: value}}
+		commit.Changes = append(commit.Changes, trace.Change{Verb: words[0], Table: words[1], Fields: fields})
+	}
+	s.Changes[0].Commits = append(s.Changes[0].Commits, commit)
+}
+
+// wantAuthors checks who has made each change of the log, and by which statement.
+func (s *script) wantAuthors(t *testing.T, want ...string) {
+	t.Helper()
+	var got []string
+	for _, c := range read(s.done()).changes {
+		switch {
+		case c.by == nil:
+			got = append(got, "nobody")
+		case c.indirect:
+			got = append(got, c.by.from+" during "+c.by.text)
+		default:
+			got = append(got, c.by.from+" "+c.by.text)
+		}
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Error(diff)
+	}
+}
+
+func TestCommitsAtTheSameTimeFindTheirSenders(t *testing.T) {
+	s := newScript("a", "b", "c", "db")
+	const count = "UPDATE counters SET n = n + 1"
+	poll := s.ask("c", "SELECT counters", "SELECT max(n) FROM counters")
+	first, second := s.ask("a", "UPDATE counters", count), s.ask("b", "UPDATE counters", count)
+	s.logs("UPDATE counters n=8") // b has got the lock
+	s.answer(poll, "1 row", "row", "max=8")
+	s.answer(second, "1 row")
+	s.logs("UPDATE counters n=9")
+	s.answer(first, "1 row")
+
+	first, second = s.ask("a", "INSERT jobs", "INSERT INTO jobs VALUES ('x')"), s.ask("b", "INSERT jobs", "INSERT INTO jobs VALUES ('y')")
+	s.logs("INSERT jobs name=y")
+	s.logs("INSERT jobs name=x")
+	s.answer(first, "1 row")
+	s.answer(second, "1 row")
+
+	poll = s.ask("c", "SELECT jobs", "SELECT count(*) FROM jobs")
+	s.logs("DELETE jobs name=x") // through a Unix socket
+	s.answer(poll, "1 row")
+	call := s.ask("c", "SELECT", "SELECT sweep()")
+	s.logs("DELETE jobs name=y")
+	s.answer(call, "1 row")
+	s.wantAuthors(t, "b "+count, "a "+count, "b INSERT INTO jobs VALUES ('y')", "a INSERT INTO jobs VALUES ('x')", "nobody",
+		"c during SELECT sweep()")
+}
+
+func TestChangesOfATransactionFindTheirStatements(t *testing.T) {
+	s := newScript("a", "db")
+	s.transaction = 1
+	s.sql("a", "BEGIN", "BEGIN", "BEGIN")
+	s.sql("a", "UPDATE jobs", "UPDATE jobs SET late = true", "2 rows")
+	s.sql("a", "SAVEPOINT", "SAVEPOINT p", "SAVEPOINT")
+	s.sql("a", "UPDATE jobs", "UPDATE jobs SET undone = true", "1 row")
+	s.sql("a", "ROLLBACK", "ROLLBACK TO p", "ROLLBACK")
+	s.sql("a", "UPDATE jobs", "UPDATE jobs SET none = true", "0 rows")
+	s.sql("a", "UPDATE jobs", "UPDATE jobs SET first = true", "1 row")
+	s.sql("a", "SELECT gone", "WITH gone AS (DELETE FROM jobs RETURNING id) SELECT id FROM gone FOR UPDATE OF gone", "1 row")
+	s.ask("a", "COMMIT", "COMMIT") // the answer is lost
+	s.logs("UPDATE jobs id=1", "UPDATE jobs id=2", "INSERT audit id=7", "UPDATE jobs id=1", "DELETE jobs id=2")
+	s.wantAuthors(t, "a UPDATE jobs SET late = true", "a UPDATE jobs SET late = true", "a during UPDATE jobs SET late = true",
+		"a UPDATE jobs SET first = true", "a WITH gone AS (DELETE FROM jobs RETURNING id) SELECT id FROM gone FOR UPDATE OF gone")
+}
