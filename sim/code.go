@@ -125,6 +125,9 @@ func (o *outcome) code(mask func(string) string) *trace.Code {
 	files, told, fakes := make(sources), make(map[string]bool), make(map[kernel.Group]bool)
 	for t := range notes.branches.First() {
 		b := trace.Branch{Frame: ownCode.frame(t.Branch), Goroutine: t.Goroutine, At: w.since(t.At), Next: t.Events}
+		if f := o.failure; f != nil && f.stack != nil && b.At == f.at && t.Panics() {
+			break // all else is the cleanup after the panic that has failed the world
+		}
 		if c.Times[b.Place] > kernel.Rare && told[b.Place] || !b.Own && !ownCode.inProgram(t.Branch.Func) {
 			continue
 		}

@@ -108,16 +108,35 @@ func TestReportShowsTheCaseThatWasTaken(t *testing.T) {
 				return nil
 			case *net.DNSError:
 				return errors.New("no such depot")
-			case *net.OpError:
+			case interface{ Error() string }:
 				return errors.New("try again")
 			default:
 				return err
 			}
 		})
 	})
-	wantAll(t, text, "runs `return errors.New(\"try again\")` under `case *net.OpError`")
+	wantAll(t, text, "runs `return errors.New(\"try again\")` under `case interface{ Error() string }`")
 	if strings.Contains(text, "DNSError") {
 		t.Errorf("a case that was not taken is shown:\n%s", text)
+	}
+}
+
+func TestReportLeavesOutTheCleanupOfAPanic(t *testing.T) {
+	_, text := explained(t, func(w *sim.World) {
+		parcels(w, "reset-conns depot courier at 5500ms", func(c net.Conn) (err error) {
+			defer func() {
+				if err != nil {
+					c.Close()
+				}
+			}()
+			if err = deliverLine(c); err != nil {
+				panic(err)
+			}
+			return nil
+		})
+	})
+	if wantAll(t, text, "panic in node courier"); strings.Contains(text, "runs `c.Close()`") {
+		t.Errorf("a deferred call is shown:\n%s", text)
 	}
 }
 

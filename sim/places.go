@@ -84,7 +84,7 @@ func (p *places) inProgram(fn string) bool {
 
 // name returns file and line, with the directory unless it is that of the tests.
 func (p *places) name(f *runtime.Frame) string {
-	file := source.ShortFile(f.File)
+	file := source.PackageFile(f.File)
 	if strings.TrimSuffix(source.PackageOf(f.Function), "_test") == p.tests {
 		file = file[strings.LastIndexByte(file, '/')+1:]
 	}

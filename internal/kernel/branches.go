@@ -1,6 +1,10 @@
 package kernel
 
-import "iter"
+import (
+	"iter"
+	"runtime"
+	"slices"
+)
 
 // Branches are the branches of the program that a world has taken: the bodies of its functions, of if and else, and of
 // cases. The compiler of the toolchain marks them. To note them leaves no mark in the run.
@@ -65,8 +69,16 @@ type Taken struct {
 	Group     Group
 	At        int64  // as [Nano] counts
 	Events    uint64 // how many had been recorded by then
-	// Frames returns the stack, which begins with the branch.
-	Frames func() []Frame
+
+	stack []uintptr
+}
+
+// Frames returns the stack, which begins with the branch.
+func (t Taken) Frames() []Frame { return expand(t.stack) }
+
+// Panics reports whether the branch is in a deferred call that a panic has started.
+func (t Taken) Panics() bool {
+	return slices.ContainsFunc(t.stack, func(pc uintptr) bool { return runtime.FuncForPC(pc).Name() == "runtime.gopanic" })
 }
 
 // First yields the first times of all branches, in the order of the run.
@@ -74,8 +86,7 @@ func (b *Branches) First() iter.Seq[Taken] {
 	return func(yield func(Taken) bool) {
 		for i := range b.noted.taken {
 			t := &b.noted.taken[i]
-			frames := func() []Frame { return expand(t.stack[:]) }
-			if !yield(Taken{caller(t.stack[1]), t.num, Group(t.group), t.now, t.event, frames}) {
+			if !yield(Taken{caller(t.stack[1]), t.num, Group(t.group), t.now, t.event, t.stack[:]}) {
 				return
 			}
 		}

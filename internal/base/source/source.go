@@ -4,6 +4,7 @@ package source
 import (
 	"net/url"
 	"reflect"
+	"regexp"
 	"runtime/debug"
 	"strings"
 
@@ -112,6 +113,12 @@ func ShortFile(name string) string {
 	parts := strings.Split(name, "/")
 	return strings.Join(parts[max(0, len(parts)-2):], "/")
 }
+
+// PackageFile is ShortFile for people. The folder of a downloaded module loses its version, so pq@v1.10.9/conn.go
+// becomes pq/conn.go, and pgx/v5@v5.7.5/conn.go becomes pgx/conn.go.
+func PackageFile(name string) string { return ShortFile(moduleVersion.ReplaceAllString(name, "$1")) }
+
+var moduleVersion = regexp.MustCompile(`(?:/v\d+)?@v\d[^/]*(/[^/]*)$`)
 
 // Lines returns those of a source file, or nil if it can't be read. A build with -trimpath names no real files.
 func Lines(file string) []string {

@@ -77,3 +77,16 @@ func TestTexts(t *testing.T) {
 		}
 	}
 }
+
+func TestPackageFile(t *testing.T) {
+	for name, want := range map[string]string{
+		"/mod/github.com/lib/pq@v0.0.0-20180201184707-88edab080323/conn.go": "pq/conn.go",
+		"/mod/github.com/jackc/pgx/v5@v5.7.5/conn.go":                       "pgx/conn.go",
+		"/mod/github.com/jackc/pgx/v5@v5.7.5/pgconn/pgconn.go":              "pgconn/pgconn.go",
+		"/shop/api/v2/orders.go":                                            "v2/orders.go",
+	} {
+		if got := PackageFile(name); got != want {
+			t.Errorf("%s is called %s, want %s", name, got, want)
+		}
+	}
+}

@@ -234,7 +234,7 @@ func Quote(file string, line, lead int) (where, text string) {
 	if line < 1 || line > len(lines) || lead > len(lines) {
 		return "", "" // somebody is changing it
 	}
-	name := source.ShortFile(filepath.ToSlash(file))
+	name := source.PackageFile(filepath.ToSlash(file))
 	if rel, err := filepath.Rel(options.Home, file); err == nil && !strings.HasPrefix(rel, "..") {
 		name = rel
 	}

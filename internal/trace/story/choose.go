@@ -108,7 +108,9 @@ func (c *chooser) weigh(d *deed, seen int) int {
 			weight = 3 * telling
 		}
 	case Log:
-		weight = 1
+		if weight = 1; d.foreign && !trouble.MatchString(d.Text) {
+			weight = -3 // a server tells each step of its checkpoints and shutdowns
+		}
 	}
 	if len(c.before) > 0 && seen > c.before[d.key] {
 		weight += 3
