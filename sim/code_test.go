@@ -176,6 +176,22 @@ func TestReportFollowsAHangToItsConnection(t *testing.T) {
 	}
 }
 
+func TestReportNamesAWaitThatThePassingRunLacks(t *testing.T) {
+	o, text := explained(t, func(w *sim.World) {
+		parcels(w, "reset-conns depot courier at 5500ms", func(c net.Conn) error {
+			done := make(chan struct{})
+			if deliverLine(c) != nil {
+				<-done
+			}
+			return nil
+		})
+	})
+	wantAll(t, text, "courier has waited in code_test.go:", "Nothing waits there at the end of a similar run that passes.")
+	if o.Failure.Stuck {
+		t.Error("a wait without a certain reason counts as stuck work")
+	}
+}
+
 // Package http reads answers in a goroutine of its own, so the program's line waits for a channel.
 func TestReportFollowsAHangThroughHTTP(t *testing.T) {
 	_, text := explained(t, func(w *sim.World) {

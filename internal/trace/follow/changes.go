@@ -199,7 +199,8 @@ func likeliest(open []batch, changes []*change) (best batch) {
 			continue
 		}
 		fit := b.fit(changes, there)
-		if fit > most || fit == most && best != nil && there && (best.last().reply == nil || end.reply.event < best.last().reply.event) {
+		sooner := best != nil && there && (best.last().reply == nil || end.reply.event < best.last().reply.event)
+		if fit > most || fit == most && sooner {
 			best, most = b, fit
 		}
 	}

@@ -119,7 +119,7 @@ func (h *history) episodes(branches []*trace.Branch) (all []*episode) {
 const (
 	nothingNew = iota // it is the body of a function that another branch has called
 	passesOn          // it returns an error, or logs
-	goesOn            // it follows an early return that was not taken
+	goesOn            // it follows an early return that was not taken, or only asks the next question
 	decides           // it is one side of a condition, and does something
 )
 
@@ -137,7 +137,7 @@ func worth(b *trace.Branch) int {
 		return nothingNew
 	case returnsError.MatchString(b.Text) || logs.MatchString(b.Text):
 		return passesOn
-	case b.Lead == "":
+	case b.Lead == "" || condition.MatchString(b.Text):
 		return goesOn
 	}
 	return decides

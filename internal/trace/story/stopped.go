@@ -49,11 +49,8 @@ func (h *history) hangs(passing *trace.Code) (events []Event, stuck string) {
 	told := make(map[uint64]bool)
 	for i, x := range all[:min(len(all), mostHangs)] {
 		head, end := x.Chain[0], x.Chain[len(x.Chain)-1]
-		if x.Certain && i == 0 {
-			stuck = fmt.Sprintf("%s has waited in %s since %s.", cmp.Or(head.Node, "The test"), head.Own().Place, shortTime(head.Since))
-			if head.Node != "" {
-				stuck = "Stuck work: " + stuck
-			}
+		if i == 0 {
+			stuck = sentence(x)
 		}
 		for _, g := range x.Chain {
 			if told[g.Number] || g.Frames == nil {
@@ -68,6 +65,19 @@ func (h *history) hangs(passing *trace.Code) (events []Event, stuck string) {
 		events = append(events, h.faultsBefore(head, end)...)
 	}
 	return events, stuck
+}
+
+// sentence says what hangs.
+func sentence(x hang.Hang) string {
+	g := x.Chain[0]
+	text := fmt.Sprintf("%s has waited in %s since %s", cmp.Or(g.Node, "The test"), g.Own().Place, shortTime(g.Since))
+	switch {
+	case !x.Certain:
+		return text + ". Nothing waits there at the end of a similar run that passes."
+	case g.Node != "":
+		return "Stuck work: " + text + "."
+	}
+	return text + "."
 }
 
 // stoppedAt returns an event at the innermost call of a goroutine, with the line of the tests' module that led there.
@@ -114,7 +124,8 @@ func (h *history) cutOff() (events []Event) {
 		}
 		var last *trace.Goroutine
 		for _, g := range h.run.Code.Crashes[crash.Number] {
-			busy := g.Own().Place != "" && g.State != "sleep" && crash.At-g.Since < near && (len(g.Frames) > 1 || g.State == "IO wait")
+			inCall := len(g.Frames) > 1 || g.State == "IO wait"
+			busy := g.Own().Place != "" && g.State != "sleep" && crash.At-g.Since < near && inCall
 			if busy && (last == nil || g.Since > last.Since) {
 				last = &g
 			}

@@ -28,7 +28,7 @@ type Story struct {
 	// Events are what happened, in order. The last one is the failure.
 	Events []Event `json:"events"`
 	// Code is what the program did around these events: its unusual branches, the work that a crash cut off, and the
-	// waits that never ended. Stuck says in a sentence what hangs, if that is certain.
+	// waits that never ended. Stuck says in a sentence what hangs.
 	Code  []Event `json:"code,omitempty"`
 	Stuck string  `json:"stuck,omitempty"`
 	// Followed is the trail of a value that the message names. The events are then its steps.
