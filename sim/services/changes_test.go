@@ -165,6 +165,11 @@ func TestKeysAreFollowedInTheLogOfRedis(t *testing.T) {
 				job := fmt.Sprint("job-", i)
 				do(resp("set", "job:"+job, "new", "ex", map[bool]int{true: 1, false: 600}[i == 3]))
 				do(resp("zadd", "leases", i, job))
+				if do(resp("rpush", "queue", job)); i == 8 {
+					do(resp("ltrim", "queue", 1, 0))
+				} else {
+					on(w, fmt.Sprint("worker", i), cache, func(do func(string, ...any) string) { do(resp("lpop", "queue")) })
+				}
 			}
 		})
 		time.Sleep(5 * time.Second)
@@ -173,5 +178,6 @@ func TestKeysAreFollowedInTheLogOfRedis(t *testing.T) {
 		})
 	})
 	wantTrail(t, run, "job-3 is missing", "cache removed job-3 from the key job:job-3 with no command, as it does when a key expires")
+	wantTrail(t, run, "job-8 is missing", "While it still waited in the key queue, cache ran LTRIM 1 0 on that key.")
 	wantTrail(t, run, "job-5 is missing", "A script of reaper removed job-5 from the key job:job-5.", "shop ZADD 5 job-5 ZADD leases")
 }

@@ -38,7 +38,7 @@ func (t *traveller) unseen(missed *usual) (all []*change) {
 	}
 	for _, c := range t.changes {
 		shown := c.by != nil && (t.path[c.by] || t.path[c.by.reply]) && (!c.indirect || c.Table == "")
-		if (c.Verb == "UPDATE" || removes(c.Verb)) && !shown && (read == nil || c.commit.At < read.at) {
+		if (c.Verb == "UPDATE" || removes(c.Verb) || c.sweeps()) && !shown && (read == nil || c.commit.At < read.at) {
 			all = append(all, c)
 		}
 	}
@@ -59,7 +59,7 @@ func (q *inquiry) alteredUnseen(missed *usual) bool {
 		case q.itself || len(q.others) == 0:
 			return !q.blamed() || !removes(c.Verb) || q.complaint() == tooMany
 		}
-		return !q.blamed()
+		return !q.blamed() || c.sweeps()
 	})
 	if len(suspects) == 0 {
 		return false
@@ -108,6 +108,8 @@ func (q *inquiry) tellChange(c *change, unread bool) {
 	step.Text, step.Fields = c.name()+": "+c.text(q.pattern), shortened(c.Fields)
 	var sentence string
 	switch {
+	case c.sweeps():
+		sentence = fmt.Sprintf("While it still waited in %s, %s ran %s on that key.", c.name(), c.log.Node, c.text(q.pattern))
 	case c.by == nil && c.Table == "" && !c.commit.Untimed:
 		sentence = fmt.Sprintf("%s %s %s with no command, as it does when a key expires or is evicted.", c.log.Node, did, what)
 	case c.by == nil:

@@ -57,6 +57,14 @@ func removes(verb string) bool {
 	return verb == "DELETE" || verb == "TRUNCATE" || slices.Contains(redisRemovals, verb)
 }
 
+var redisSweeps = strings.Fields("LTRIM XTRIM ZREMRANGEBYSCORE ZREMRANGEBYRANK ZREMRANGEBYLEX RENAME")
+
+// sweeps reports whether a command of Redis takes entries of a key out of a reader's reach, without saying which.
+func (c *change) sweeps() bool {
+	groups := c.Verb == "XGROUP" && !strings.HasPrefix(strings.ToUpper(fieldOf(c.Fields, "argument")), "CREATE")
+	return groups || slices.Contains(redisSweeps, c.Verb)
+}
+
 // A traveller is a value with its path, and its other names there.
 type traveller struct {
 	pattern
@@ -82,6 +90,7 @@ func (q *inquiry) traveller(value string, path []*carrier) *traveller {
 		if c.log.Protocol == "redis" {
 			has = has || t.takenWith(c, held)
 			held[id] = held[id] && !has || has && !removes(c.Verb)
+			has = has || held[id] && c.sweeps()
 		} else if c.Verb == "INSERT" && c.Row > 0 && c.by != nil && t.path[c.by] && c.by.affected() == 1 &&
 			!strings.Contains(strings.ToUpper(c.by.field("statement")), "DO UPDATE") {
 			owned[id] = true // even if it has the value only under a number
