@@ -3,6 +3,7 @@ package sim
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -83,6 +84,8 @@ func (n *Node) launch(s control.Step) launch {
 	return l
 }
 
+var errSilentExit = errors.New("its server has exited with code 0")
+
 // nextStep makes the next step of the node's container that of its next process.
 func (n *Node) nextStep() {
 	var s control.Step
@@ -98,6 +101,9 @@ func (n *Node) nextStep() {
 		n.args, n.program, n.step = l.Args, s.Func == nil, l
 		n.boot = func(ctx context.Context, n *Node) error {
 			err := l.run(ctx)
+			if err == nil && ctx.Err() == nil && c.Daemon && n.blamesDisk(errSilentExit) {
+				err = errSilentExit
+			}
 			if ctx.Err() == nil && (err == nil || n.tolerates()) {
 				n.processEnded(err, err == nil)
 			}

@@ -95,6 +95,21 @@ func TestRedisWithAPassword(t *testing.T) {
 	})
 }
 
+// Redis checks a snapshot that it could not read. If the check finds nothing wrong, it exits with code 0.
+func TestRedisComesBackAfterAReadOfItsSnapshotFails(t *testing.T) {
+	needRedis(t)
+	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
+		cache := services.Redis(w, "cache")
+		holds(w, answers(cache, "set a b", "OK"))
+		w.Inject(sim.Plan{"stop cache at 3s for 1ms",
+			"io-error cache times=1 at start of 1st read of cache named var/lib/redis/dump.rdb after 3s for 1ms"})
+		time.Sleep(10 * time.Second)
+		if holds(w, answers(cache, "get a", "b")); cache.Incarnation() != 2 {
+			w.Errorf("it was restarted %d times, want twice", cache.Incarnation())
+		}
+	})
+}
+
 func TestRedisStartsWithZerosAtTheEndOfItsLog(t *testing.T) {
 	needRedis(t)
 	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {

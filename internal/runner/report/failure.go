@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/source"
@@ -57,8 +58,8 @@ func Failure(o *pool.Outcome, told *story.Story, length Length) string {
 	if room() > 3 || f.Ended != "" { // the stack of a panic matters more than where goroutines wait
 		end += paragraph(cut(stack, max(room()-1, leastOfPart)))
 	}
-	if len(log) > screenLog && told != nil && told.Tells() {
-		log = related(log, f.Node)
+	if told != nil && told.Tells() {
+		log = related(log, f.Node, told.Events)
 	}
 	log = slices.Collect(strings.SplitSeq(strings.Join(log, "\n"), "\n"))
 	if n := min(room()-3, len(log)); n > 0 && log[0] != "" {
@@ -126,10 +127,17 @@ func cut(text string, most int) string {
 }
 
 // related returns the last lines of a log that the test's function has written, or the node on which the world failed.
-func related(log []string, node string) []string {
+// Of a short log it also keeps what other nodes wrote within a second of some events.
+func related(log []string, node string, events []story.Event) []string {
+	short := len(log) <= screenLog
 	log = slices.DeleteFunc(slices.Clone(log), func(line string) bool {
 		words := strings.Fields(line) // the time, the node, and the text
-		return len(words) < 2 || words[1] != "-:" && words[1] != node+":"
+		if len(words) < 2 {
+			return true
+		}
+		at, _ := time.ParseDuration(words[0]) // else it counts as the beginning
+		near := slices.ContainsFunc(events, func(e story.Event) bool { return (e.At - at).Abs() <= time.Second })
+		return words[1] != "-:" && words[1] != node+":" && !(short && near)
 	})
 	return log[max(0, len(log)-screenLog):]
 }

@@ -47,12 +47,15 @@ func (r *Runner) Prepare(s *server.Instance) (*hooks.Image, error) {
 	}
 	c := &s.Container
 	c.Env, c.Dir, c.Tmpfs, c.Console = Merge(c.Env, r.Env), r.Dir, r.Tmpfs, r.Console
-	c.Changes = r.Changes
+	c.Changes, c.Daemon = r.Changes, r.serves()
 	return r.Disk()
 }
 
+// serves reports whether the command is a server, and no job that uses its image.
+func (r *Runner) serves() bool { return r.Ready != nil || r.PidFile+r.Recipe.Port != "" }
+
 func (r *Runner) Serve(ctx context.Context, s *server.Instance, n *sim.Node) error {
-	if r.Ready == nil && r.PidFile+r.Recipe.Port == "" {
+	if !r.serves() {
 		s.CountAsReady() // it may end before it is asked
 	}
 	if err := r.tidy(); err != nil {
