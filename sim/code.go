@@ -2,11 +2,9 @@ package sim
 
 import (
 	"runtime"
-	"slices"
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/trace"
@@ -95,8 +93,13 @@ func (w *World) since(nano int64) time.Duration { return time.Duration(max(0, na
 
 func (p *places) frame(f kernel.Frame) trace.Frame {
 	name := p.name(&runtime.Frame{Function: f.Func, File: f.File, Line: f.Line})
-	fn := strings.ReplaceAll(f.Func, "[...]", "")
-	return trace.Frame{Place: name, Func: fn[strings.LastIndexByte(fn, '/')+1:], Own: p.written(f)}
+	return trace.Frame{Place: name, Func: shortFunc(f.Func), Own: p.written(f)}
+}
+
+// shortFunc returns the name of a function with only the last part of its package's path.
+func shortFunc(name string) string {
+	name = strings.ReplaceAll(name, "[...]", "")
+	return name[strings.LastIndexByte(name, '/')+1:]
 }
 
 // written reports whether the user has written a call: it is in the module of the tests, or in another one that is
@@ -119,60 +122,6 @@ func (o *outcome) code(mask func(string) string) *trace.Code {
 			}
 		}
 	}
-	for f, n := range notes.branches.Counts() {
-		c.Times[ownCode.frame(f).Place] += n
-	}
-	files, told, fakes := make(sources), make(map[string]bool), make(map[kernel.Group]bool)
-	for t := range notes.branches.First() {
-		b := trace.Branch{Frame: ownCode.frame(t.Branch), Goroutine: t.Goroutine, At: w.since(t.At), Next: t.Events}
-		if f := o.failure; f != nil && f.stack != nil && b.At == f.at && t.Panics() {
-			break // all else is the cleanup after the panic that has failed the world
-		}
-		if c.Times[b.Place] > kernel.Rare && told[b.Place] || !b.Own && !ownCode.inProgram(t.Branch.Func) {
-			continue
-		}
-		told[b.Place] = true
-		frames := t.Frames()
-		fakes[t.Group] = fakes[t.Group] || slices.ContainsFunc(frames, fake)
-		lead, text := files.quote(t.Branch)
-		if fakes[t.Group] {
-			continue
-		}
-		if i := slices.IndexFunc(frames, ownCode.written); i >= 0 && !b.Own {
-			b.Caller = ownCode.frame(frames[i]).Place
-		}
-		b.Node, _ = w.dir.owner(t.Group)
-		b.Lead, b.Text = mask(lead), mask(text)
-		c.Branches = append(c.Branches, b)
-	}
+	o.addBranches(c, mask)
 	return c
-}
-
-// fake reports whether a call belongs to one of Terrella's own servers.
-func fake(f kernel.Frame) bool { return strings.Contains(f.Func, "/sim/services/servers/") }
-
-// sources has the lines of the source files that were read.
-type sources map[string][]string
-
-// quote returns the line of a frame, and the line above it that opens its block. Both are empty without the file.
-func (s sources) quote(f kernel.Frame) (lead, text string) {
-	lines, ok := s[f.File]
-	if !ok {
-		lines = source.Lines(f.File)
-		s[f.File] = lines
-	}
-	if f.Line < 1 || f.Line > len(lines) {
-		return "", ""
-	}
-	indent := func(line string) int { return len(line) - len(strings.TrimLeft(line, "\t ")) }
-	line := lines[f.Line-1]
-	for _, above := range slices.Backward(lines[:f.Line-1]) {
-		if t := strings.TrimSpace(above); t != "" && !strings.HasPrefix(t, "//") {
-			if indent(above) < indent(line) && strings.ContainsAny(t, "{:") {
-				lead = t
-			}
-			break
-		}
-	}
-	return lead, strings.TrimSpace(line)
 }

@@ -99,6 +99,42 @@ func TestReportShowsWhereAnErrorWasDropped(t *testing.T) {
 	}
 }
 
+func deliverOrFail(c net.Conn, result *error) error {
+	if *result = deliverLine(c); *result != nil {
+		c.Close()
+	}
+	if err := *result; err != nil {
+		return err
+	}
+	return nil
+}
+
+func deliverInto(c net.Conn, result *error) *error {
+	_ = deliverOrFail(c, result)
+	return result
+}
+
+func TestReportShowsACallThatIgnoresErrors(t *testing.T) {
+	for want, deliver := range map[string]func(net.Conn, *error){
+		"`_ = deliverOrFail(c, &lost)`": func(c net.Conn, result *error) {
+			var lost error
+			_ = deliverOrFail(c, &lost)
+			*result = lost
+		},
+		"`deliverOrFail(c, result)`": func(c net.Conn, result *error) {
+			deliverOrFail(c, result)
+		},
+		"": func(c net.Conn, result *error) { *result = *deliverInto(c, new(error)) },
+	} {
+		_, text := explained(t, func(w *sim.World) {
+			parcels(w, "reset-conns depot courier at 5500ms", func(c net.Conn) (err error) { deliver(c, &err); return })
+		})
+		if strings.Contains(text, want+", which ignores errors") != (want != "") {
+			t.Errorf("want %q to be the call that ignores errors:\n%s", want, text)
+		}
+	}
+}
+
 // The compiler turns switches and selects into chains of comparisons, which are no branches of the program.
 func TestReportShowsTheCaseThatWasTaken(t *testing.T) {
 	_, text := explained(t, func(w *sim.World) {

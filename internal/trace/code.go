@@ -31,12 +31,22 @@ type Branch struct {
 	Text string `json:"text,omitempty"`
 	Lead string `json:"lead,omitempty"`
 	// Caller is the user's innermost line on the stack, if the branch is in a dependency.
-	Caller    string        `json:"caller,omitempty"`
+	Caller string `json:"caller,omitempty"`
+	// Calls are the functions on the stack, which begin with its own.
+	Calls []string `json:"calls,omitempty"`
+	// Ignored is set if the branch deals with an error, and a call on the stack throws its error away.
+	Ignored   *Statement    `json:"ignored,omitempty"`
 	Node      string        `json:"node,omitempty"`
 	Goroutine uint64        `json:"goroutine"`
 	At        time.Duration `json:"at"`
 	// Next is the number of the first event after it.
 	Next uint64 `json:"next"`
+}
+
+// A Statement is a line of the source.
+type Statement struct {
+	Place string `json:"place"`
+	Text  string `json:"text"`
 }
 
 // A Goroutine is one that has calls of the program on its stack, or waits for a socket.

@@ -27,6 +27,11 @@ func (c *change) alteration() alteration {
 	return a
 }
 
+// unanswered reports whether the sender of a change's statement has never learnt of its result.
+func (c *change) unanswered() bool {
+	return c.by != nil && (c.by.reply == nil || !c.by.reply.arrived() && !c.by.reply.inFlight)
+}
+
 // unseen returns the changes that replace or remove data, and that the path of the value does not show. If a reader
 // has missed the value that is followed, they are those before that reader got this one.
 func (t *traveller) unseen(missed *usual) (all []*change) {
@@ -38,7 +43,8 @@ func (t *traveller) unseen(missed *usual) (all []*change) {
 	}
 	for _, c := range t.changes {
 		shown := c.by != nil && (t.path[c.by] || t.path[c.by.reply]) && (!c.indirect || c.Table == "")
-		if (c.Verb == "UPDATE" || removes(c.Verb) || c.sweeps()) && !shown && (read == nil || c.commit.At < read.at) {
+		alters := c.Verb == "UPDATE" || removes(c.Verb) || c.sweeps() || c.Table == "" && c.unanswered()
+		if alters && !shown && (read == nil || c.commit.At < read.at) {
 			all = append(all, c)
 		}
 	}
@@ -96,7 +102,7 @@ func (q *inquiry) alteredUnseen(missed *usual) bool {
 func (q *inquiry) tellChange(c *change, unread bool) {
 	what, did := "the row of "+q.value+" in "+c.Table, "changed"
 	if c.Table == "" {
-		what = q.value + " from " + c.name()
+		what = q.value + map[bool]string{true: " from ", false: " in "}[removes(c.Verb)] + c.name()
 	}
 	if removes(c.Verb) {
 		did = map[bool]string{true: "removed", false: "deleted"}[c.Table == ""]
@@ -121,6 +127,9 @@ func (q *inquiry) tellChange(c *change, unread bool) {
 	default:
 		verb, _, _ := strings.Cut(c.by.verb, " ")
 		sentence = fmt.Sprintf("The %s of %s %s %s, without naming it.", verb, c.by.from, did, what)
+	}
+	if c.unanswered() {
+		sentence += fmt.Sprintf(" %s never got the answer.", c.by.from)
 	}
 	if c.by != nil {
 		step.Event, q.wrong[c.by], q.related = c.by.event, true, append(q.related, c.by)

@@ -195,10 +195,14 @@ func likeliest(open []batch, changes []*change) (best batch) {
 			continue
 		}
 		there := end.reply != nil && end.reply.at >= commit.At-precision
-		if !there && end.reply != nil && end.speaks("postgres") {
-			continue
-		}
 		fit := b.fit(changes, there)
+		if !there && end.reply != nil { // only Redis answers before it logs, and seldom
+			names := func(c *carrier) bool { return c.speaks("redis") && slices.Contains(c.targets, changes[0].Key) }
+			if !slices.ContainsFunc(b, names) || changes[0].Key == "" {
+				continue
+			}
+			fit = min(fit, 1)
+		}
 		sooner := best != nil && there && (best.last().reply == nil || end.reply.event < best.last().reply.event)
 		if fit > most || fit == most && sooner {
 			best, most = b, fit

@@ -1,6 +1,7 @@
 package follow
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -90,4 +91,26 @@ func TestChangesOfATransactionFindTheirStatements(t *testing.T) {
 	s.logs("UPDATE jobs id=1", "UPDATE jobs id=2", "INSERT audit id=7", "UPDATE jobs id=1", "DELETE jobs id=2")
 	s.wantAuthors(t, "a UPDATE jobs SET late = true", "a UPDATE jobs SET late = true", "a during UPDATE jobs SET late = true",
 		"a UPDATE jobs SET first = true", "a WITH gone AS (DELETE FROM jobs RETURNING id) SELECT id FROM gone FOR UPDATE OF gone")
+}
+
+// A script takes a job by its id, which only the log pairs with the value. Its answer is lost.
+func TestScriptTakesAJobUnanswered(t *testing.T) {
+	s := newScript("shop", "redis", "worker")
+	log := trace.ChangeLog{Node: "redis", Protocol: "redis"}
+	runs := func(from string, job int, arguments ...string) int {
+		request := s.say(from, "redis", "redis", "EVALSHA", "EVALSHA "+from, arguments...)
+		c := trace.Change{Verb: "HSET", Key: "jobs:" + hashOf(fmt.Sprint(job)), Row: job, Fields: s.Messages[request].Fields}
+		log.Commits = append(log.Commits, trace.Commit{At: s.now, Changes: []trace.Change{c}})
+		return request
+	}
+	for i := 1; i <= 6; i++ {
+		mail := fmt.Sprint("mail-", i)
+		s.answer(runs("shop", i, "argument", mail), "1")
+		if taken := runs("worker", i, "argument", "active"); i != 4 {
+			s.answer(taken, mail, "reply", mail)
+		}
+	}
+	s.Changes = append(s.Changes, log)
+	check(t, s.fails("mail-4 was never sent"), Lost, "A script of worker changed mail-4 in the key jobs:",
+		"worker never got the answer", "HSET active")
 }

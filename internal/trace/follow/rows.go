@@ -3,6 +3,7 @@ package follow
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -65,6 +66,9 @@ func (c *change) sweeps() bool {
 	return groups || slices.Contains(redisSweeps, c.Verb)
 }
 
+// idInKey matches a random id as a part of a key.
+var idInKey = regexp.MustCompile(`\b(?:[0-9a-f][0-9a-f-]{15,}|[0-9A-Z]{16,})\b`)
+
 // A traveller is a value with its path, and its other names there.
 type traveller struct {
 	pattern
@@ -88,6 +92,11 @@ func (q *inquiry) traveller(value string, path []*carrier) *traveller {
 	for _, c := range q.changes {
 		id, has := c.id(), t.in(c)
 		if c.log.Protocol == "redis" {
+			if _, known := held[id]; has && !known { // a key that begins with the value gives it its id
+				for _, name := range idInKey.FindAllString(c.Key, -1) {
+					t.names = append(t.names, pattern{value: name})
+				}
+			}
 			has = has || t.takenWith(c, held)
 			held[id] = held[id] && !has || has && !removes(c.Verb)
 			has = has || held[id] && c.sweeps()

@@ -15,6 +15,7 @@ import (
 
 const (
 	mostBranches  = 8                      // that a story tells
+	besideFinding = 5                      // if the path of a value explains the failure
 	mostOfEpisode = 4                      // of them from one episode, while others wait for their turn
 	pause         = 100 * time.Millisecond // that ends an episode
 	near          = time.Second            // an event is to an episode, for them to belong together
@@ -127,6 +128,7 @@ var (
 	returnsError = regexp.MustCompile(`^(?:return\b.*\b[eE]rr\w*\b.*|return\b.*Errorf\(.*|panic\(err\))$`)
 	condition    = regexp.MustCompile(`^(?:} )?(?:if|else|for|case|default|switch|select)\b`)
 	onError      = regexp.MustCompile(`[eE]rr\w* != nil|errors\.(?:Is|As)\(|\.Done\(\):`)
+	aboutError   = regexp.MustCompile(`[eE]rr`)
 	comment      = regexp.MustCompile(`\s+//[^"]*$`)
 	logs         = regexp.MustCompile(`(?i)^[\w.()]*(?:\blog\w*|logger|debug|trace|print|warn|info)\w*[.(]`)
 )
@@ -149,15 +151,22 @@ func enters(b *trace.Branch) bool {
 }
 
 // telling returns the branches of an episode, the most telling first, and one of each function. A function that has
-// never run before takes only new branches, so these say nothing, unless it is the program's own.
+// never run before takes only new branches, so these say nothing, unless it is the program's own. An error goes up the
+// stack on which it came to light. What these functions call is mostly cleanup, unless it looks at the error too.
 func (p *episode) telling() (all []*trace.Branch) {
 	fresh := make(map[string]bool)
 	for _, b := range p.branches {
 		fresh[b.Func] = fresh[b.Func] || enters(b) && !b.Own
 	}
+	handles := p.handlesError()
 	rank := func(b *trace.Branch) int {
 		n := 2 * worth(b)
-		if fresh[b.Func] {
+		switch onTheWay := slices.Contains(p.first().Calls, b.Func); {
+		case fresh[b.Func]:
+			n = nothingNew
+		case handles && onTheWay && n > nothingNew:
+			n++
+		case handles && !b.Own && !aboutError.MatchString(b.Lead+b.Text):
 			n = nothingNew
 		}
 		if b == p.first() {
@@ -181,9 +190,13 @@ func (p *episode) telling() (all []*trace.Branch) {
 func (h *history) branches(passing *trace.Code, most int) (events []Event) {
 	episodes := h.episodes(h.unusual(passing))
 	var chosen, rest []*trace.Branch
+	var ignored *trace.Branch // the first one whose error is thrown away
 	for _, p := range episodes {
 		if 2*p.weight < episodes[0].weight {
 			break // it has too little to do with the story
+		}
+		if i := slices.IndexFunc(p.branches, func(b *trace.Branch) bool { return b.Ignored != nil }); i >= 0 && ignored == nil {
+			ignored = p.branches[i]
 		}
 		all := p.telling()
 		n := min(len(all), mostOfEpisode)
@@ -194,14 +207,18 @@ func (h *history) branches(passing *trace.Code, most int) (events []Event) {
 	callers := make(map[uint64]string)
 	for i := range h.run.Code.Branches { // in the order of the run
 		b := &h.run.Code.Branches[i]
-		if !slices.Contains(chosen, b) {
-			continue
+		e := Event{Kind: Branch, At: b.At, Node: b.Node, Place: b.Place, First: b.Next, Last: b.Next}
+		if slices.Contains(chosen, b) {
+			if e.Text = "runs " + quoted(b); b.Caller != callers[b.Goroutine] {
+				e.Caller, callers[b.Goroutine] = b.Caller, b.Caller
+			}
+			events = append(events, e)
 		}
-		e := Event{Kind: Branch, At: b.At, Node: b.Node, Place: b.Place, Text: "runs " + quoted(b), First: b.Next, Last: b.Next}
-		if b.Caller != callers[b.Goroutine] {
-			e.Caller, callers[b.Goroutine] = b.Caller, b.Caller
+		if b == ignored {
+			e.Text = "meets an error inside `" + short(b.Ignored.Text, maxWords*3/4) + "`, which ignores errors"
+			e.Place, e.Caller = b.Ignored.Place, ""
+			events = append(events, e)
 		}
-		events = append(events, e)
 	}
 	return events
 }

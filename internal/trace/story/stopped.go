@@ -13,8 +13,9 @@ import (
 
 // This file tells of work that never came to its end: it hangs, or a crash has cut it off.
 
-// code returns what the program did around the events that are told, in order. It also says in a sentence what hangs.
-func (h *history) code(passing *trace.Run) (events []Event, stuck string) {
+// code returns what the program did around the events that are told, in order and with at most so many
+// branches. It also says in a sentence what hangs.
+func (h *history) code(passing *trace.Run, most int) (events []Event, stuck string) {
 	if h.run.Code == nil {
 		return nil, ""
 	}
@@ -24,7 +25,7 @@ func (h *history) code(passing *trace.Run) (events []Event, stuck string) {
 	}
 	events, stuck = h.hangs(other)
 	events = append(events, h.cutOff()...)
-	events = append(events, h.branches(other, mostBranches-len(events)/2)...)
+	events = append(events, h.branches(other, max(most-len(events)/2, 1))...)
 	slices.SortStableFunc(events, func(a, b Event) int { return cmp.Compare(a.At, b.At) })
 	return events, stuck
 }

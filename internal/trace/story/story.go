@@ -209,7 +209,11 @@ func Of(run *trace.Run, known Known) *Story {
 		s.Events = all.followed(s.Followed)
 	}
 	all.told = s.Events
-	s.Code, s.Stuck = all.code(known.Passing)
+	room := mostBranches
+	if s.Followed != nil && s.Followed.Finding != "" {
+		room = besideFinding
+	}
+	s.Code, s.Stuck = all.code(known.Passing, room)
 	s.Machines = all.machines(s.Events)
 	if s.Count = len(run.Events); s.Count > 0 {
 		s.Span = run.Events[s.Count-1].At
