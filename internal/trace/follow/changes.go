@@ -63,7 +63,9 @@ func (r *record) readChanges() {
 				open = append(open, coming[0])
 			}
 			open = slices.DeleteFunc(open, func(b batch) bool {
-				return b.last().logged || b.last().reply != nil && b.last().reply.at < commit.At-postponed
+				end := b.last()
+				died := func(s Step) bool { return s.From == log.Node && end.arrivedAt < s.At && s.At < commit.At }
+				return end.logged || end.reply != nil && end.reply.at < commit.At-postponed || slices.ContainsFunc(r.ends, died)
 			})
 			changes := make([]*change, len(commit.Changes))
 			for j := range changes {
@@ -202,6 +204,8 @@ func likeliest(open []batch, changes []*change) (best batch) {
 				continue
 			}
 			fit = min(fit, 1)
+		} else if end.reply == nil && commit.At-end.arrivedAt > slow { // it may have ended long ago, without effect
+			fit = min(fit, 3)
 		}
 		sooner := best != nil && there && (best.last().reply == nil || end.reply.event < best.last().reply.event)
 		if fit > most || fit == most && sooner {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -74,6 +75,18 @@ func TestCommitsAtTheSameTimeFindTheirSenders(t *testing.T) {
 	s.answer(call, "1 row")
 	s.wantAuthors(t, "b "+count, "a "+count, "b INSERT INTO jobs VALUES ('y')", "a INSERT INTO jobs VALUES ('x')", "nobody",
 		"c during SELECT sweep()")
+}
+
+func TestUnansweredStatementIsNotBlamedLater(t *testing.T) {
+	for _, then := range []func(*script){func(s *script) { s.kill("db") }, func(s *script) { s.now += time.Second }} {
+		s := newScript("a", "b", "db")
+		s.ask("a", "DELETE jobs", "DELETE FROM jobs WHERE name = 'x' AND done")
+		then(s)
+		sweep := s.ask("b", "DELETE jobs", "DELETE FROM jobs WHERE old")
+		s.logs("DELETE jobs name=x")
+		s.answer(sweep, "1 row")
+		s.wantAuthors(t, "b DELETE FROM jobs WHERE old")
+	}
 }
 
 func TestChangesOfATransactionFindTheirStatements(t *testing.T) {
