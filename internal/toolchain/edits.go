@@ -54,6 +54,7 @@ var edits = slices.Concat([]edit{
 
 	// Randomness comes from the world's seed.
 	{file: "runtime/rand.go", decl: "rand", op: atEntry, text: "if simOn != 0 || !simMainBegun { if x, ok := simRand(); ok { return x } }"},
+	{file: "runtime/select.go", decl: "selectgo", op: before, anchor: "// lock all the channels involved in the select", text: "if simOn != 0 { simOrderTwins(scases, pollorder, lockorder) } "},
 	{file: "runtime/select.go", decl: "selectgo", op: replace, anchor: "cheaprandn(uint32(norder + 1))", text: "simRandn(uint32(norder + 1))"},
 	{file: "crypto/internal/sysrand/rand.go", decl: "Read", op: atEntry, text: "if runtime_simFill(b) { return }"},
 	{file: "runtime/debug.go", decl: "GOMAXPROCS", op: atEntry, text: "if s := simSettingsNow(); s != nil { return int(s.procs.set(simProcs, int64(n), n > 0)) }"},

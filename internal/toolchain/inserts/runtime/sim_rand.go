@@ -55,3 +55,21 @@ func simRandn(n uint32) uint32 {
 	}
 	return cheaprandn(n)
 }
+
+// simOrderTwins puts the cases of a select that have the same channel into their polling order. The first of them is
+// taken if the select waits, and the sort by address leaves them in an order that depends on the other addresses.
+func simOrderTwins(scases []scase, pollorder, lockorder []uint16) {
+	for i := 0; i+1 < len(lockorder); {
+		c := scases[lockorder[i]].c
+		if scases[lockorder[i+1]].c != c {
+			i++
+			continue
+		}
+		for _, o := range pollorder {
+			if scases[o].c == c {
+				lockorder[i] = o
+				i++
+			}
+		}
+	}
+}
