@@ -39,8 +39,9 @@ func (o *outcome) addBranches(c *trace.Code, mask func(string) string) {
 			b.Calls = append(b.Calls, shortFunc(f.Func))
 		}
 		lead, text := files.quote(t.Branch)
-		if f, ok := files.ignoring(lead, text, frames); ok {
-			b.Ignored = &trace.Statement{Place: ownCode.frame(f).Place, Text: mask(strings.TrimSpace(files.line(f)))}
+		if i := files.ignoring(lead, text, frames); i > 0 {
+			line := mask(strings.TrimSpace(files.line(frames[i])))
+			b.Ignored = &trace.Statement{Place: ownCode.frame(frames[i]).Place, Text: line, Depth: i}
 		}
 		b.Node, _ = w.dir.owner(t.Group)
 		b.Lead, b.Text = mask(lead), mask(text)
@@ -102,28 +103,32 @@ func (s sources) quote(f kernel.Frame) (lead, text string) {
 }
 
 var (
-	findsError  = regexp.MustCompile(`[eE]rr\w* != nil`)
-	givesError  = regexp.MustCompile(`^return\b.*(?:\b[eE]rr\w*|Errorf\(.*)$`)
-	blankResult = regexp.MustCompile(`^\s*(?:[\w.]+, )*_ :?= [\w.]+\(`)
-	bareCall    = regexp.MustCompile(`^\s*[\w.]+\([^{]*\)\s*(?://.*)?$`)
+	findsError   = regexp.MustCompile(`[eE]rr\w* != nil`)
+	givesError   = regexp.MustCompile(`^return\b.*(?:\b[eE]rr\w*|Errorf\(.*)$`)
+	blankResults = regexp.MustCompile(`^\s*(?:_, )*_ = [\w.]+\(`)
+	blankError   = regexp.MustCompile(`^\s*(?:[\w.]+, )+_ :?= [\w.]+\(`)
+	bareCall     = regexp.MustCompile(`^\s*[\w.]+\([^{]*\)\s*(?://.*)?$`)
 )
 
-// ignoring returns the call that throws away the error with which a branch deals. It assigns its last result to _, or
-// it is the direct caller of a branch that returns the error, and takes no result. That Close fails too is no news.
-func (s sources) ignoring(lead, text string, frames []kernel.Frame) (kernel.Frame, bool) {
-	if !findsError.MatchString(lead) {
-		return kernel.Frame{}, false
-	}
-	for i, f := range frames {
-		if i == 0 || standard(f) || !ownCode.written(f) && !ownCode.inProgram(f.Func) {
+// ignoring returns the index of the call that throws away the error with which a branch deals, or 0. That call assigns
+// its last result to _, or it takes no result and has called the branch directly. Libraries often keep an error in
+// another result, so theirs have to throw away all. That Close fails too is no news.
+func (s sources) ignoring(lead, text string, frames []kernel.Frame) int {
+	for i := 1; i < len(frames) && findsError.MatchString(lead); i++ {
+		f := frames[i]
+		if standard(f) || !ownCode.written(f) && !ownCode.inProgram(f.Func) {
 			continue
 		}
 		line := s.line(f)
-		if blankResult.MatchString(line) && !s.returnsArgument(f) || i == 1 && givesError.MatchString(text) && bareCall.MatchString(line) {
-			return f, !strings.Contains(strings.ToLower(line), "close(")
+		blank := blankResults.MatchString(line) && !s.returnsArgument(f) || blankError.MatchString(line) && ownCode.written(f)
+		if blank || i == 1 && givesError.MatchString(text) && bareCall.MatchString(line) {
+			if strings.Contains(strings.ToLower(line), "close(") {
+				break
+			}
+			return i
 		}
 	}
-	return kernel.Frame{}, false
+	return 0
 }
 
 // returnsArgument reports whether the line after a call returns one of its arguments, which then carries the error.

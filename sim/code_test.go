@@ -99,35 +99,38 @@ func TestReportShowsWhereAnErrorWasDropped(t *testing.T) {
 	}
 }
 
-func deliverOrFail(c net.Conn, result *error) error {
-	if *result = deliverLine(c); *result != nil {
-		c.Close()
-	}
-	if err := *result; err != nil {
+// A receipt has the error of a delivery too, as the commands of some libraries do.
+type receipt struct{ err error }
+
+func deliverOrFail(c net.Conn, r *receipt) error {
+	r.err = deliverLine(c)
+	if err := r.err; err != nil {
 		return err
 	}
 	return nil
 }
 
-func deliverInto(c net.Conn, result *error) *error {
-	_ = deliverOrFail(c, result)
-	return result
+func deliverWith(c net.Conn, r *receipt) *receipt {
+	_ = deliverOrFail(c, r)
+	return r
 }
 
 func TestReportShowsACallThatIgnoresErrors(t *testing.T) {
-	for want, deliver := range map[string]func(net.Conn, *error){
-		"`_ = deliverOrFail(c, &lost)`": func(c net.Conn, result *error) {
-			var lost error
-			_ = deliverOrFail(c, &lost)
-			*result = lost
+	for want, deliver := range map[string]func(net.Conn, *receipt){
+		"`_ = deliverOrFail(c, r)`": func(c net.Conn, r *receipt) {
+			_ = deliverOrFail(c, r)
 		},
-		"`deliverOrFail(c, result)`": func(c net.Conn, result *error) {
-			deliverOrFail(c, result)
+		"`deliverOrFail(c, r)`": func(c net.Conn, r *receipt) {
+			deliverOrFail(c, r)
 		},
-		"": func(c net.Conn, result *error) { *result = *deliverInto(c, new(error)) },
+		"": func(c net.Conn, r *receipt) { r.err = deliverWith(c, r).err },
 	} {
 		_, text := explained(t, func(w *sim.World) {
-			parcels(w, "reset-conns depot courier at 5500ms", func(c net.Conn) (err error) { deliver(c, &err); return })
+			last := new(receipt)
+			parcels(w, "reset-conns depot courier at 5500ms", func(c net.Conn) error { deliver(c, last); return nil })
+			if last.err != nil {
+				w.Error("the last parcel is lost")
+			}
 		})
 		if strings.Contains(text, want+", which ignores errors") != (want != "") {
 			t.Errorf("want %q to be the call that ignores errors:\n%s", want, text)

@@ -46,6 +46,7 @@ var compilerEdits = []edit{
 	{file: "compile/internal/ssagen/ssa.go", decl: "(*state).call", op: atEntry, text: "s.simPoint(n, nil); s.simWorkOnMap(n)"},
 	{file: "compile/internal/ssagen/ssa.go", decl: "state", op: addField, text: "simCalling *bool"},
 	{file: "compile/internal/ssagen/ssa.go", decl: "(*state).stmtList", op: replace, anchor: "s.stmt(n)", text: "s.simStmt(n)"},
+	{file: "compile/internal/noder/reader.go", decl: "(*reader).inlReturn", op: replace, anchor: "ir.NewBlockStmt(pos, block)", text: "ir.NewBlockStmt(ret.Pos(), block)"},
 	{file: "compile/internal/gc/compile.go", decl: "prepareFunc", op: before, anchor: "walk.Walk(fn)", text: "ssagen.SimLabelBranches(fn); "},
 	{file: "compile/internal/ssagen/ssa.go", decl: "(*state).stmt", op: before, anchor: "if n.X == n.Y && n.X.Op() == ir.ONAME {", text: "s.simWork(n); "},
 	{file: "compile/internal/staticdata/data.go", decl: "WriteFuncSyms", op: before, anchor: "objw.SymPtr(sf, 0, target, 0)", text: "target = simTarget(s, target); "},

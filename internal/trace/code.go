@@ -43,10 +43,11 @@ type Branch struct {
 	Next uint64 `json:"next"`
 }
 
-// A Statement is a line of the source.
+// A Statement is a line of the source, on the stack of a branch.
 type Statement struct {
 	Place string `json:"place"`
 	Text  string `json:"text"`
+	Depth int    `json:"depth"` // its index in the branch's Calls
 }
 
 // A Goroutine is one that has calls of the program on its stack, or waits for a socket.

@@ -116,7 +116,7 @@ func TestRowsAreFollowedInTheLogOfPostgres(t *testing.T) {
 	})
 	wantTrail(t, run, "order-3 is missing",
 		"A trigger, a cascade or a function deleted the row of order-3 in orders before it was read, when janitor ran DELETE customers.",
-		"That happened to none of 7 others.", "janitor DELETE during delete from customers where idle; transaction",
+		"That happened so early to none of 7 others.", "janitor DELETE during delete from customers where idle; transaction",
 		"The history of the row of audit with id=3, from the log of db:",
 		"shop INSERT id=3, line=order-3 is new during insert into orders", "clients_test.go:", "!hunter2")
 	wantTrail(t, run, "order-5 was never sent",

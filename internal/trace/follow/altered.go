@@ -33,7 +33,7 @@ func (c *change) unanswered() bool {
 }
 
 // unseen returns the changes that replace or remove data, and that the path of the value does not show. If a reader
-// has missed the value that is followed, they are those before that reader got this one.
+// has missed the value that is followed, or a write has missed its row, they are those before this one took that hop.
 func (t *traveller) unseen(missed *usual) (all []*change) {
 	var read *carrier
 	for c := range t.path {
@@ -61,6 +61,9 @@ func (q *inquiry) alteredUnseen(missed *usual) bool {
 		switch {
 		case missed != nil:
 			sameTable := c.Table == "" || tableOf(c.Table) == tableOf(collection(missed.verb))
+			if q.vain != nil {
+				return q.vain.to != c.log.Node || !sameTable || c.commit.At > q.vain.reply.at
+			}
 			return !missed.answer || missed.from != role(c.log.Node) || !sameTable && !removes(c.Verb)
 		case q.itself || len(q.others) == 0:
 			return !q.blamed() || !removes(c.Verb) || q.complaint() == tooMany
@@ -88,9 +91,15 @@ func (q *inquiry) alteredUnseen(missed *usual) bool {
 	if others > 0 && 2*n >= others {
 		return false
 	}
-	q.tellChange(c, missed != nil)
-	if others > 1 {
-		q.summary += fmt.Sprintf(" That happened to %s of %d others.", cmp.Or(strings.TrimLeft(fmt.Sprint(n), "0"), "none"), others)
+	when, early := "", ""
+	if q.vain != nil {
+		when, early = " before that", " so early"
+	} else if missed != nil {
+		when, early = " before it was read", " so early"
+	}
+	if q.tellChange(c, when); others > 1 {
+		some := cmp.Or(strings.TrimLeft(fmt.Sprint(n), "0"), "none")
+		q.summary += fmt.Sprintf(" That happened%s to %s of %d others.", early, some, others)
 	}
 	if q.finding == "" {
 		q.finding = map[bool]Finding{true: Lost, false: Overwritten}[removes(c.Verb)]
@@ -99,7 +108,7 @@ func (q *inquiry) alteredUnseen(missed *usual) bool {
 }
 
 // tellChange adds a change, and the statement that has made it.
-func (q *inquiry) tellChange(c *change, unread bool) {
+func (q *inquiry) tellChange(c *change, when string) {
 	what, did := "the row of "+q.value+" in "+c.Table, "changed"
 	if c.Table == "" {
 		what = q.value + map[bool]string{true: " from ", false: " in "}[removes(c.Verb)] + c.name()
@@ -107,9 +116,7 @@ func (q *inquiry) tellChange(c *change, unread bool) {
 	if removes(c.Verb) {
 		did = map[bool]string{true: "removed", false: "deleted"}[c.Table == ""]
 	}
-	if unread {
-		what += " before it was read"
-	}
+	what += when
 	step := Step{Kind: Change, At: c.at(), Event: q.eventAt(c.at()), From: c.log.Node, Wrong: true}
 	step.Text, step.Fields = c.name()+": "+c.text(q.pattern), shortened(c.Fields)
 	var sentence string
@@ -125,11 +132,12 @@ func (q *inquiry) tellChange(c *change, unread bool) {
 	case c.indirect:
 		sentence = fmt.Sprintf("A trigger, a cascade or a function %s %s, when %s ran %s.", did, what, c.by.from, c.by.verb)
 	default:
-		verb, _, _ := strings.Cut(c.by.verb, " ")
-		sentence = fmt.Sprintf("The %s of %s %s %s, without naming it.", verb, c.by.from, did, what)
+		sentence = fmt.Sprintf("The %s of %s %s %s, without naming it.", c.Verb, c.by.from, did, what)
 	}
 	if c.unanswered() {
 		sentence += fmt.Sprintf(" %s never got the answer.", c.by.from)
+		q.extra = slices.DeleteFunc(q.extra, func(s Step) bool { return s.Kind == Fault || s.Kind == Process })
+		q.troubles(c.by.at, c.by.at, c.commit.At+slow, c.by.from, c.by.to)
 	}
 	if c.by != nil {
 		step.Event, q.wrong[c.by], q.related = c.by.event, true, append(q.related, c.by)

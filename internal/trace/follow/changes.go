@@ -91,13 +91,9 @@ func (r *record) batches(log *trace.ChangeLog, tables map[string]bool) (all []ba
 		if !ok || c.message.Transaction == 0 {
 			i, places[c.message.Transaction], all = len(all), len(all), append(all, nil)
 		}
-		if c.verb == "ROLLBACK" { // to the last savepoint, or of everything
-			for len(all[i]) > 0 && all[i].last().verb != "SAVEPOINT" {
-				all[i] = all[i][:len(all[i])-1]
-			}
-			continue
+		if c.ending == nil || c.ending.verb != "ROLLBACK" {
+			c.targets, c.calls = c.reach(tables)
 		}
-		c.targets, c.calls = c.reach(tables)
 		all[i] = append(all[i], c)
 	}
 	all = slices.DeleteFunc(all, func(b batch) bool {

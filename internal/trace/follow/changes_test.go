@@ -2,6 +2,7 @@ package follow
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -126,4 +127,27 @@ func TestScriptTakesAJobUnanswered(t *testing.T) {
 	s.Changes = append(s.Changes, log)
 	check(t, s.fails("mail-4 was never sent"), Lost, "A script of worker changed mail-4 in the key jobs:",
 		"worker never got the answer", "HSET active")
+}
+
+// Jobs are deleted when they are done. The janitor deletes the fourth while a worker has it.
+func TestRowIsDeletedBeforeItsUpdate(t *testing.T) {
+	s := newScript("shop", "db", "worker", "janitor")
+	for i := 1; i <= 6; i++ {
+		job := fmt.Sprint("job-", i)
+		does := func(from, verb, statement string, parameters ...string) {
+			request := s.say(from, "db", "postgres", verb, statement, slices.Concat([]string{"statement", statement}, parameters)...)
+			s.logs(verb + " name=" + job)
+			s.answer(request, "1 row")
+		}
+		does("shop", "INSERT jobs", "INSERT INTO jobs VALUES ($1)", "$1", job)
+		s.sql("worker", "SELECT jobs", "SELECT name FROM jobs", "name="+job)
+		if i != 4 {
+			does("worker", "UPDATE jobs", "UPDATE jobs SET done = true WHERE name = $1", "$1", job)
+		}
+		if does("janitor", "DELETE jobs", "DELETE FROM jobs WHERE old"); i == 4 {
+			s.sql("worker", "UPDATE jobs", "UPDATE jobs SET done = true WHERE name = $1", "0 rows", job)
+		}
+	}
+	check(t, s.fails("job-4 was never done"), Lost, "but the UPDATE jobs of worker changed no row",
+		"The DELETE of janitor deleted the row of job-4 in jobs before that", "DELETE FROM jobs WHERE old")
 }

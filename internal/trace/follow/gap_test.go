@@ -167,3 +167,36 @@ func TestLateCommit(t *testing.T) {
 		t.Error(trail.Text())
 	}
 }
+
+func TestRollbackToASavepoint(t *testing.T) {
+	s := newScript("shop", "db", "worker")
+	for i := 1; i <= 6; i++ {
+		order := fmt.Sprint("order-", i)
+		s.http("shop", "worker", "POST", "/jobs/"+order)
+		transaction := s.begin("worker")
+		s.sql("worker", "SAVEPOINT", "SAVEPOINT p", "SAVEPOINT")
+		if s.sql("worker", "INSERT sent", "INSERT INTO sent VALUES ($1)", "1 row", order); i == 4 {
+			s.sql("worker", "UPDATE totals", "UPDATE totals SET n = n + 1", "ERROR 40P01: deadlock detected").Failed = true
+			s.sql("worker", "ROLLBACK", "ROLLBACK TO p", "ROLLBACK")
+		}
+		s.end("worker", transaction)
+	}
+	check(t, s.fails("order-4 was never sent"), Lost, "it was rolled back to a savepoint", "deadlock detected", "ROLLBACK TO p")
+}
+
+// One job takes the worker much longer than the others, and meanwhile it is killed. Many faults come later.
+func TestHolderIsKilledDuringLongWork(t *testing.T) {
+	s := newScript("shop", "worker", "mailer")
+	for i := 1; i <= 6; i++ {
+		if s.http("shop", "worker", "POST", fmt.Sprint("/jobs/mail-", i)); i == 4 {
+			s.now += time.Second
+			s.kill("worker")
+			continue
+		}
+		s.http("worker", "mailer", "POST", fmt.Sprint("/send/mail-", i))
+	}
+	for range fewFaults {
+		s.kill("shop")
+	}
+	check(t, s.fails("mail-4 was never sent"), Lost, "worker is killed")
+}

@@ -50,6 +50,9 @@ func (q *inquiry) lost(hops []*usual) bool {
 		if !q.refused(refused, gap.usual, had) {
 			q.troubles(had[0].at, last.at, until, holder, gap.sample.to)
 		}
+		if refused.affected() == 0 {
+			q.missed, q.vain = gap.usual, refused
+		}
 		return true
 	}
 	q.summary = fmt.Sprintf("%s was last seen on %s. %s went on to %s.", q.value, holder, q.some(len(gap.times)), to)
@@ -62,8 +65,14 @@ func (q *inquiry) lost(hops []*usual) bool {
 		q.summary += fmt.Sprintf(" None did after %s.", clock(gap.last))
 	}
 	if !q.committedLate(gap.usual, had) {
-		q.explainGap(gap.usual, had)
-		q.troubles(had[0].at, last.at, until, holder, gap.sample.to)
+		if c := q.explainGap(gap.usual, had); c != nil {
+			q.troubles(c.at, c.at, c.at+slow, c.from, c.to)
+		} else {
+			q.troubles(had[0].at, last.at, until, holder, gap.sample.to)
+		}
+	}
+	if !gap.answer {
+		q.endOfHolder(last, until)
 	}
 	q.missed = gap.usual
 	for _, u := range hops[:slices.Index(hops, gap.usual)] {
@@ -77,11 +86,11 @@ func (q *inquiry) lost(hops []*usual) bool {
 }
 
 // explainGap adds what the messages say of why the value went no further: the answer with it never arrived, or a
-// consumer confirmed it too soon.
-func (q *inquiry) explainGap(gap *usual, had []*carrier) {
+// consumer confirmed it too soon. It returns such an answer, or nil.
+func (q *inquiry) explainGap(gap *usual, had []*carrier) (undelivered *carrier) {
 	for _, c := range q.sure {
 		if c.hop() == gap.hop && c.answer && !c.arrived() && !c.inFlight {
-			q.related = append(q.related, c)
+			q.related, undelivered = append(q.related, c), c
 			q.summary += fmt.Sprintf(" The answer that had it never reached %s.", c.to)
 			break
 		}
@@ -92,6 +101,7 @@ func (q *inquiry) explainGap(gap *usual, had []*carrier) {
 		q.wrong[skip], q.related = true, append(q.related, skip)
 		q.summary += fmt.Sprintf(" %s committed a later offset, though it had never got this record.", skip.from)
 	}
+	return undelivered
 }
 
 // refused tells of a request that arrived and has had no effect. It reports whether the end of a process has cut it off.
@@ -165,7 +175,9 @@ func (c *carrier) refusal() string {
 	case c.reply != nil && c.reply.message.Failed:
 		return "the answer was an error"
 	case c.reply != nil && c.reply.text == "0 rows":
-		return "changed no row"
+		return fmt.Sprintf("the %s of %s changed no row", c.verb, c.from)
+	case c.ending != nil && c.ending != c.latest:
+		return "it was rolled back to a savepoint"
 	case c.doubted:
 		return "its commit was never answered"
 	}
@@ -189,6 +201,9 @@ func (q *inquiry) miss(u *usual, from, to string) {
 func (q *inquiry) relate(c *carrier, holder string) {
 	if end := c.ending; end != nil && c.writes() && (!c.done() || c.visibleAt()-c.at > slow) {
 		q.related = append(q.related, end)
+	}
+	if c.spoiler != nil && c.writes() {
+		q.related = append(q.related, c.spoiler)
 	}
 	if c.from == holder && c.acknowledges() {
 		q.related = append(q.related, c)

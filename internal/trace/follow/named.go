@@ -67,6 +67,7 @@ func NamedBeside(run, passing *trace.Run, message string) *Trail {
 		if q.summary == "" {
 			q.troublesOnTheWay()
 		}
+		q.allTroubles()
 		t := q.trail()
 		if whole := t.shorten(); whole || q.summary != "" {
 			return t

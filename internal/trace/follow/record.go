@@ -35,6 +35,7 @@ type carrier struct {
 	enclosed       bool     // it is a part of a transaction
 	ending         *carrier // the last statement of its transaction, if that has ended
 	latest         *carrier // the same, even if it has not
+	spoiler        *carrier // the first statement that has failed between it and the rollback that undid it
 	doubted        bool     // its commit was never answered, and the failure says that its value is lost
 	checks         bool     // it is a read of the test, or one that a node makes to answer such a read
 
@@ -163,9 +164,34 @@ func (r *record) readMessages() map[string]uint64 {
 				c.ending = last
 			}
 		}
+		findRollbacks(statements)
 	}
 	return decoded
 }
+
+// findRollbacks notes which statements of a transaction are undone, by a rollback to a savepoint or of everything.
+func findRollbacks(statements []*carrier) {
+	for i, rollback := range statements {
+		if rollback.verb != "ROLLBACK" && (rollback.verb != "COMMIT" || rollback.done()) {
+			continue
+		}
+		var failed *carrier
+		partly := toSavepoint.MatchString(rollback.field("statement"))
+		for _, c := range slices.Backward(statements[:i]) {
+			if c.verb == "SAVEPOINT" && partly {
+				break
+			}
+			if c.reply != nil && c.reply.message.Failed {
+				failed = c
+			}
+			if c.enclosed && (c.ending == nil || c.ending.event >= rollback.event) {
+				c.ending, c.spoiler = rollback, failed
+			}
+		}
+	}
+}
+
+var toSavepoint = regexp.MustCompile(`(?i)\sTO\s`)
 
 // findChecks marks the reads of the test, and those that nodes make to answer them. A read is taken to be of the second
 // kind if all reads of its hop happen while their node is answering a read of the test.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
@@ -214,14 +215,24 @@ func (c *change) text(p pattern) string {
 			parts = append(parts, strings.TrimPrefix(f.Name+"=", "argument=")+excerpt(f.Value, p))
 		}
 	}
-	return strings.TrimSpace(c.Verb + " " + strings.Join(parts, separator))
+	text := c.Verb
+	for i, part := range parts {
+		if i == 0 {
+			text += " " + part
+		} else if len(text)+len(part) < widestColumn {
+			text += separator + part
+		} else {
+			return text + separator + "…"
+		}
+	}
+	return text
 }
 
 // cause says how a change came about, and when it was committed if that was later.
 func (c *RowChange) cause() string {
 	text := "no known statement"
 	if c.Statement != "" {
-		text = short(c.Statement, widestText)
+		text = c.Statement
 	}
 	if c.Indirect {
 		text = "during " + text
@@ -244,7 +255,7 @@ func (t *Trail) History() string {
 			if r.Omitted > 0 && i == mostOfRow/2 {
 				lines = append(lines, []string{"", "", fmt.Sprintf("(%d more)", r.Omitted), "", ""})
 			}
-			lines = append(lines, []string{clock(c.At), cmp.Or(c.From, r.Server), short(c.Text, widestText), c.cause(), c.Place})
+			lines = append(lines, []string{clock(c.At), cmp.Or(c.From, r.Server), c.Text, c.cause(), c.Place})
 		}
 		fmt.Fprintf(&b, "\nThe history of %s, from the log of %s:\n%s", outside.Line(r.Name), outside.Line(r.Server), table(lines))
 	}
@@ -262,4 +273,12 @@ func (r *record) unread() (all []string) {
 		}
 	}
 	return all
+}
+
+// Hint tells the reader of a report how to see the histories, unless the trail's text has that command already.
+func (t *Trail) Hint() string {
+	if len(t.Rows) == 0 || t.Omitted > 0 {
+		return ""
+	}
+	return fmt.Sprintf("(terrella replay --follow %s has the history of its rows)\n", outside.Line(shell.Quote(t.Value)))
 }

@@ -116,6 +116,7 @@ type inquiry struct {
 	notes   map[*carrier]string // what a step says after its result
 	shown   map[*carrier]string // the similar value that a related step is about
 	missed  *usual              // the hop that a lost value did not take
+	vain    *carrier            // its request of that hop, if that has changed no row
 	altered *change             // the one that the finding is about
 	wrong   map[*carrier]bool
 	related []*carrier

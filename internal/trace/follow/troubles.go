@@ -53,3 +53,27 @@ func (q *inquiry) troubleAt(moment time.Duration, node string) {
 		}
 	}
 }
+
+// longWork is how long a node may work on a value that takes it much longer than most.
+const longWork = 5 * time.Second
+
+// endOfHolder adds the next end of the process that had a lost value, if that came a little after the value was due.
+func (q *inquiry) endOfHolder(last *carrier, due time.Duration) {
+	i := slices.IndexFunc(q.ends, func(end Step) bool { return end.From == q.holder && end.At >= last.at })
+	if i >= 0 && due < q.ends[i].At && q.ends[i].At <= due+longWork {
+		q.troubleAt(q.ends[i].At, q.holder)
+	}
+}
+
+// fewFaults is how many faults a run may have for all of them to be shown. Minimizing leaves only those that matter.
+const fewFaults = 3
+
+// allTroubles adds the faults of a run that has only a few.
+func (q *inquiry) allTroubles() {
+	for _, f := range q.faults {
+		told := func(s Step) bool { return s.Kind == Fault && s.Event == f.Event }
+		if len(q.faults) <= fewFaults && !slices.ContainsFunc(q.extra, told) {
+			q.extra = append(q.extra, f)
+		}
+	}
+}

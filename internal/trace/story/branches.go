@@ -190,13 +190,9 @@ func (p *episode) telling() (all []*trace.Branch) {
 func (h *history) branches(passing *trace.Code, most int) (events []Event) {
 	episodes := h.episodes(h.unusual(passing))
 	var chosen, rest []*trace.Branch
-	var ignored *trace.Branch // the first one whose error is thrown away
 	for _, p := range episodes {
 		if 2*p.weight < episodes[0].weight {
 			break // it has too little to do with the story
-		}
-		if i := slices.IndexFunc(p.branches, func(b *trace.Branch) bool { return b.Ignored != nil }); i >= 0 && ignored == nil {
-			ignored = p.branches[i]
 		}
 		all := p.telling()
 		n := min(len(all), mostOfEpisode)
@@ -204,6 +200,7 @@ func (h *history) branches(passing *trace.Code, most int) (events []Event) {
 	}
 	chosen = append(chosen, rest...)
 	chosen = chosen[:min(len(chosen), most)]
+	ignored := firstIgnored(episodes, chosen)
 	callers := make(map[uint64]string)
 	for i := range h.run.Code.Branches { // in the order of the run
 		b := &h.run.Code.Branches[i]
@@ -221,6 +218,27 @@ func (h *history) branches(passing *trace.Code, most int) (events []Event) {
 		}
 	}
 	return events
+}
+
+// firstIgnored returns a branch whose error is thrown away, from the episodes of some branches, or nil. If a function
+// further up the stack deals with an error afterwards, that error has got past the call in another way.
+func firstIgnored(episodes []*episode, told []*trace.Branch) *trace.Branch {
+	for _, p := range episodes {
+		if !slices.ContainsFunc(p.branches, func(b *trace.Branch) bool { return slices.Contains(told, b) }) {
+			continue
+		}
+		for i, b := range p.branches {
+			if b.Ignored == nil {
+				continue
+			}
+			above := b.Calls[min(b.Ignored.Depth, len(b.Calls)):]
+			handles := func(o *trace.Branch) bool { return slices.Contains(above, o.Func) && onError.MatchString(o.Lead) }
+			if !slices.ContainsFunc(p.branches[i+1:], handles) {
+				return b
+			}
+		}
+	}
+	return nil
 }
 
 // quoted returns the code of a branch in one line: its condition, and its first statement.

@@ -16,7 +16,7 @@ import (
 // Timeline returns the events as text, one a line: time, node, what happened, and the line of the program.
 func (s *Story) Timeline() string {
 	if s.Followed != nil {
-		return s.stuck() + s.trailWithCode().Text() + s.undecoded()
+		return s.stuck() + s.trailWithCode().Text() + s.Followed.Hint() + s.undecoded()
 	}
 	type row struct{ at, node, text, place string }
 	var rows []row

@@ -89,7 +89,10 @@ func simFirstPos(list ir.Nodes, otherwise src.XPos) src.XPos {
 		case ir.ODCL, ir.OLABEL, ir.OINLMARK, ir.OFALL, ir.OTAILCALL:
 			continue
 		case ir.OBLOCK:
-			pos = simFirstPos(n.(*ir.BlockStmt).List, src.NoXPos)
+			// An inlined return is a block that ends in a goto. Its statements have the place of the call.
+			if inner := n.(*ir.BlockStmt).List; len(inner) == 0 || inner[len(inner)-1].Op() != ir.OGOTO {
+				pos = simFirstPos(inner, src.NoXPos)
+			}
 		}
 		if pos.IsKnown() {
 			return pos
