@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/trace"
 )
@@ -72,7 +72,7 @@ type sources map[string][]string
 func (s sources) line(f kernel.Frame) string {
 	lines, ok := s[f.File]
 	if !ok {
-		lines = source.Lines(f.File)
+		lines = outside.SourceLines(f.File)
 		s[f.File] = lines
 	}
 	if f.Line < 1 || f.Line > len(lines) {
@@ -103,7 +103,7 @@ func (s sources) quote(f kernel.Frame) (lead, text string) {
 }
 
 var (
-	findsError   = regexp.MustCompile(`[eE]rr\w* != nil`)
+	findsError   = regexp.MustCompile(`[eE]rr\w*\s*!=\s*nil`)
 	givesError   = regexp.MustCompile(`^return\b.*(?:\b[eE]rr\w*|Errorf\(.*)$`)
 	blankResults = regexp.MustCompile(`^\s*(?:_, )*_ = [\w.]+\(`)
 	blankError   = regexp.MustCompile(`^\s*(?:[\w.]+, )+_ :?= [\w.]+\(`)

@@ -11,6 +11,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 )
 
 // ReadFile returns the contents of a file that the user has named, which may be a pipe. More than so
@@ -125,4 +126,14 @@ func (f *Folders) ReadFile(name string, most int64) ([]byte, error) {
 	}
 	defer file.Close()
 	return readAll(file, most)
+}
+
+// SourceLines returns the lines of a source file, or nil if it can't be read. A build with -trimpath names no real files.
+func SourceLines(file string) []string {
+	const mostBytes = 64 << 20
+	data, err := ReadFile(file, mostBytes)
+	if err != nil {
+		return nil
+	}
+	return strings.Split(string(data), "\n")
 }

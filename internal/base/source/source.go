@@ -7,8 +7,6 @@ import (
 	"regexp"
 	"runtime/debug"
 	"strings"
-
-	"github.com/terrella-go/terrella/internal/base/outside"
 )
 
 // module begins the names of Terrella's own functions.
@@ -119,13 +117,3 @@ func ShortFile(name string) string {
 func PackageFile(name string) string { return ShortFile(moduleVersion.ReplaceAllString(name, "$1")) }
 
 var moduleVersion = regexp.MustCompile(`(?:/v\d+)?@v\d[^/]*(/[^/]*)$`)
-
-// Lines returns those of a source file, or nil if it can't be read. A build with -trimpath names no real files.
-func Lines(file string) []string {
-	const mostBytes = 64 << 20
-	data, err := outside.ReadFile(file, mostBytes)
-	if err != nil {
-		return nil
-	}
-	return strings.Split(string(data), "\n")
-}

@@ -123,7 +123,7 @@ var rules = []rule{
 	{"sim/prop", "sim/internal/hook", "production code imports it"},
 	{"sim/services", "kernel kernel/patched sim sim/internal/control sim/internal/image sim/services/...",
 		"it is the API, and leaves each server to its package"},
-	{"sim/services/internal", "base/installed base/outside disk hooks kernel kernel/turn machine machine/provision sim " +
+	{"sim/services/internal", "base/installed base/outside disk hooks kernel kernel/turn machine machine/provision trace sim " +
 		"sim/internal/control sim/internal/image sim/internal/stack sim/services/internal/goserver " +
 		"sim/services/internal/recipe sim/services/internal/server sim/services/internal/tools",
 		"servers start as a test could, and don't know each other"},
@@ -134,7 +134,7 @@ var rules = []rule{
 	{"sim/internal/stack", "", "it is only data"},
 	{"sim/internal/image", "base/outside disk hooks sim sim/internal/control sim/internal/stack",
 		"it is what services and compose have in common"},
-	{"sim/internal/control", "hooks", "package sim implements it for its subpackages, so it knows none of them"},
+	{"sim/internal/control", "hooks trace", "package sim implements it for its subpackages, so it knows none of them"},
 	{"sim/internal/hook", "", "production code imports it"},
 	{"sim", product + " checker/... clock disk net sim/...", "it puts a world together"},
 	{"internal/existing", "base/source kernel/patched sim", "it is linked into the tests of others"},

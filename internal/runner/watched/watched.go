@@ -230,7 +230,7 @@ func (p *Program) Quote(point int) (where, text string) {
 // Quote returns how a report names a line, and its text, with that of the line that leads to it, if
 // there is one.
 func Quote(file string, line, lead int) (where, text string) {
-	lines := source.Lines(file)
+	lines := outside.SourceLines(file)
 	if line < 1 || line > len(lines) || lead > len(lines) {
 		return "", "" // somebody is changing it
 	}
