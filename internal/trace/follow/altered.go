@@ -17,7 +17,7 @@ const mostCompared = 50
 type alteration struct{ verb, table, columns, from, statement string }
 
 func (c *change) alteration() alteration {
-	a := alteration{verb: c.Verb, table: cmp.Or(c.Table, withoutDigits(c.Key))}
+	a := alteration{verb: c.Verb, table: cmp.Or(c.Table, withoutDigits(idInKey.ReplaceAllString(c.Key, "")))}
 	for _, old := range c.Old {
 		a.columns += old.Name + " "
 	}
@@ -123,7 +123,7 @@ func (q *inquiry) tellChange(c *change, when string) {
 	switch {
 	case c.sweeps():
 		sentence = fmt.Sprintf("While it still waited in %s, %s ran %s on that key.", c.name(), c.log.Node, c.text(q.pattern))
-	case c.by == nil && c.Table == "" && !c.commit.Untimed:
+	case c.by == nil && (c.Verb == "DEL" || c.Verb == "UNLINK") && !c.commit.Untimed:
 		sentence = fmt.Sprintf("%s %s %s with no command, as it does when a key expires or is evicted.", c.log.Node, did, what)
 	case c.by == nil:
 		sentence = fmt.Sprintf("%s %s %s, by a statement that is not known.", c.log.Node, did, what)

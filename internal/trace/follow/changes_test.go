@@ -151,3 +151,21 @@ func TestRowIsDeletedBeforeItsUpdate(t *testing.T) {
 	check(t, s.fails("job-4 was never done"), Lost, "but the UPDATE jobs of worker changed no row",
 		"The DELETE of janitor deleted the row of job-4 in jobs before that", "DELETE FROM jobs WHERE old")
 }
+
+// Each key has a random id, and all of them expire. That is no news about one of them.
+func TestUsualChangeIsNotBlamed(t *testing.T) {
+	s := newScript("shop", "redis")
+	log := trace.ChangeLog{Node: "redis", Protocol: "redis"}
+	for i := 1; i <= 6; i++ {
+		key, mail := "jobs:"+hashOf(fmt.Sprint(i)), fmt.Sprint("mail-", i)
+		s.redis("shop", "OK", "SET", key, mail)
+		set := trace.Change{Verb: "SET", Key: key, Row: i, Fields: []trace.Field{{Name: "argument", Value: mail}}}
+		log.Commits = append(log.Commits, trace.Commit{At: s.now - 2*time.Millisecond, Changes: []trace.Change{set}},
+			trace.Commit{At: s.now, Changes: []trace.Change{{Verb: "DEL", Key: key, Row: i}}})
+	}
+	s.Changes = append(s.Changes, log)
+	claimsNothing(t, s.fails("mail-4 was never sent"))
+	if history := Value(&s.Run, "mail-4").History(); !strings.Contains(history, "DEL") {
+		t.Errorf("the history is %q", history)
+	}
+}
