@@ -198,7 +198,7 @@ func (p *project) wantNamed(test, place, said string) {
 func TestDependency(t *testing.T) {
 	p := newProject(t)
 	said := p.fail(".")
-	p.wantNamed("TestLostSeat", "seats@v1.0.0/seats.go:13", said)
+	p.wantNamed("TestLostSeat", "seats/seats.go:13", said)
 	if lines := p.suspects("TestOwnMistake", said); lines != "" {
 		t.Errorf("a mistake of the test has the suspects %q; want none:\n%s", lines, said)
 	}
