@@ -29,7 +29,8 @@ func (o *outcome) addBranches(c *trace.Code, mask func(string) string) {
 		}
 		told[b.Place] = true
 		frames := t.Frames()
-		if fakes[t.Group] = fakes[t.Group] || slices.ContainsFunc(frames, fake); fakes[t.Group] || standard(t.Branch) {
+		fakes[t.Group] = fakes[t.Group] || slices.ContainsFunc(frames, fake)
+		if fakes[t.Group] || inStandardLibrary(t.Branch) {
 			continue
 		}
 		if i := slices.IndexFunc(frames, ownCode.written); i >= 0 && !b.Own {
@@ -52,9 +53,9 @@ func (o *outcome) addBranches(c *trace.Code, mask func(string) string) {
 // fake reports whether a call belongs to one of Terrella's own servers.
 func fake(f kernel.Frame) bool { return strings.Contains(f.Func, "/sim/services/servers/") }
 
-// standard reports whether a line is the standard library's. Its function need not be: a closure takes the name of
-// the function into which it was inlined.
-func standard(f kernel.Frame) bool {
+// inStandardLibrary reports whether a line is there. Its function's name does not tell, because a closure
+// takes the name of the function into which it was inlined.
+func inStandardLibrary(f kernel.Frame) bool {
 	return standardDir != "" && strings.HasPrefix(f.File, standardDir)
 }
 
@@ -116,7 +117,7 @@ var (
 func (s sources) ignoring(lead, text string, frames []kernel.Frame) int {
 	for i := 1; i < len(frames) && findsError.MatchString(lead); i++ {
 		f := frames[i]
-		if standard(f) || !ownCode.written(f) && !ownCode.inProgram(f.Func) {
+		if inStandardLibrary(f) || !ownCode.written(f) && !ownCode.inProgram(f.Func) {
 			continue
 		}
 		line := s.line(f)

@@ -37,7 +37,8 @@ func (n *Node) timeCommits(commits []trace.Commit, events []*trace.Event) {
 	if len(commits) > 0 && commits[0].File != "" {
 		timeByWrites(commits, events)
 	} else {
-		timeByClock(commits, events, func(at time.Duration) time.Time { return hooks.WallTime(n.clock, n.world.start.Add(at)) })
+		shows := func(at time.Duration) time.Time { return hooks.WallTime(n.clock, n.world.start.Add(at)) }
+		timeByClock(commits, events, shows)
 	}
 	for i := 1; i < len(commits); i++ {
 		if commits[i].Untimed {

@@ -128,7 +128,8 @@ func (f *Folders) ReadFile(name string, most int64) ([]byte, error) {
 	return readAll(file, most)
 }
 
-// SourceLines returns the lines of a source file, or nil if it can't be read. A build with -trimpath names no real files.
+// SourceLines returns the lines of a source file, or nil if it can't be read.
+// A build with -trimpath names no real files.
 func SourceLines(file string) []string {
 	const mostBytes = 64 << 20
 	data, err := ReadFile(file, mostBytes)

@@ -34,7 +34,7 @@ func (c *change) unanswered() bool {
 
 // unseen returns the changes that replace or remove data, and that the path of the value does not show. If a reader
 // has missed the value that is followed, or a write has missed its row, they are those before this one took that hop.
-func (t *traveller) unseen(missed *usual) (all []*change) {
+func (t *valueChanges) unseen(missed *usual) (all []*change) {
 	var read *carrier
 	for c := range t.path {
 		if missed != nil && c.hop() == missed.hop && c.done() && (read == nil || c.index < read.index) {
@@ -54,15 +54,15 @@ func (t *traveller) unseen(missed *usual) (all []*change) {
 // alteredUnseen reports whether something has happened to the value's row that did not happen to most others. It adds
 // that to what was found so far. Missed is the hop that the value did not take, or nil.
 func (q *inquiry) alteredUnseen(missed *usual) bool {
-	if q.own == nil || q.finding != "" && q.finding != Doubled && missed == nil {
+	if q.changed == nil || q.finding != "" && q.finding != Doubled && missed == nil {
 		return false
 	}
-	suspects := slices.DeleteFunc(q.own.unseen(nil), func(c *change) bool {
+	suspects := slices.DeleteFunc(q.changed.unseen(nil), func(c *change) bool {
 		switch {
 		case missed != nil:
 			sameTable := c.Table == "" || tableOf(c.Table) == tableOf(collection(missed.verb))
-			if q.vain != nil {
-				return q.vain.to != c.log.Node || !sameTable || c.commit.At > q.vain.reply.at
+			if q.unmatched != nil {
+				return q.unmatched.to != c.log.Node || !sameTable || c.commit.At > q.unmatched.reply.at
 			}
 			return !missed.answer || missed.from != role(c.log.Node) || !sameTable && !removes(c.Verb)
 		case q.itself || len(q.others) == 0:
@@ -79,7 +79,7 @@ func (q *inquiry) alteredUnseen(missed *usual) bool {
 	}
 	for i := range others {
 		had := make(map[alteration]bool)
-		for _, c := range q.traveller(q.otherValues[i], q.others[i]).unseen(missed) {
+		for _, c := range q.changesOf(q.otherValues[i], q.others[i]).unseen(missed) {
 			if a := c.alteration(); !had[a] {
 				had[a] = true
 				alike[a]++
@@ -92,7 +92,7 @@ func (q *inquiry) alteredUnseen(missed *usual) bool {
 		return false
 	}
 	when, early := "", ""
-	if q.vain != nil {
+	if q.unmatched != nil {
 		when, early = " before that", " so early"
 	} else if missed != nil {
 		when, early = " before it was read", " so early"

@@ -65,7 +65,8 @@ func (r *record) readChanges() {
 			open = slices.DeleteFunc(open, func(b batch) bool {
 				end := b.last()
 				died := func(s Step) bool { return s.From == log.Node && end.arrivedAt < s.At && s.At < commit.At }
-				return end.logged || end.reply != nil && end.reply.at < commit.At-postponed || slices.ContainsFunc(r.ends, died)
+				longOver := end.reply != nil && end.reply.at < commit.At-postponed
+				return end.logged || longOver || slices.ContainsFunc(r.ends, died)
 			})
 			changes := make([]*change, len(commit.Changes))
 			for j := range changes {

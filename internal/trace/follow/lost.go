@@ -51,7 +51,7 @@ func (q *inquiry) lost(hops []*usual) bool {
 			q.troubles(had[0].at, last.at, until, holder, gap.sample.to)
 		}
 		if refused.affected() == 0 {
-			q.missed, q.vain = gap.usual, refused
+			q.missed, q.unmatched = gap.usual, refused
 		}
 		return true
 	}
@@ -202,8 +202,8 @@ func (q *inquiry) relate(c *carrier, holder string) {
 	if end := c.ending; end != nil && c.writes() && (!c.done() || c.visibleAt()-c.at > slow) {
 		q.related = append(q.related, end)
 	}
-	if c.spoiler != nil && c.writes() {
-		q.related = append(q.related, c.spoiler)
+	if c.failedNext != nil && c.writes() {
+		q.related = append(q.related, c.failedNext)
 	}
 	if c.from == holder && c.acknowledges() {
 		q.related = append(q.related, c)

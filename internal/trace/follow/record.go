@@ -35,7 +35,7 @@ type carrier struct {
 	enclosed       bool     // it is a part of a transaction
 	ending         *carrier // the last statement of its transaction, if that has ended
 	latest         *carrier // the same, even if it has not
-	spoiler        *carrier // the first statement that has failed between it and the rollback that undid it
+	failedNext     *carrier // the first statement that has failed between it and the rollback that undid it
 	doubted        bool     // its commit was never answered, and the failure says that its value is lost
 	checks         bool     // it is a read of the test, or one that a node makes to answer such a read
 
@@ -185,7 +185,7 @@ func findRollbacks(statements []*carrier) {
 				failed = c
 			}
 			if c.enclosed && (c.ending == nil || c.ending.event >= rollback.event) {
-				c.ending, c.spoiler = rollback, failed
+				c.ending, c.failedNext = rollback, failed
 			}
 		}
 	}

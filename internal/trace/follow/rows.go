@@ -70,17 +70,17 @@ func (c *change) sweeps() bool {
 // idInKey matches a random id as a part of a key.
 var idInKey = regexp.MustCompile(`\b(?:[0-9a-f][0-9a-f-]{15,}|[0-9A-Z]{16,})\b`)
 
-// A traveller is a value with its path, and its other names there.
-type traveller struct {
+// valueChanges are the changes that concern a value. They are found by its path, and by its other names there.
+type valueChanges struct {
 	pattern
 	path    map[*carrier]bool
 	names   []pattern
 	changes []*change
 }
 
-// traveller finds the changes that concern a value.
-func (q *inquiry) traveller(value string, path []*carrier) *traveller {
-	t := &traveller{pattern: q.pattern, path: make(map[*carrier]bool)}
+// changesOf finds those of a value.
+func (q *inquiry) changesOf(value string, path []*carrier) *valueChanges {
+	t := &valueChanges{pattern: q.pattern, path: make(map[*carrier]bool)}
 	t.value = value
 	for _, c := range path {
 		t.path[c] = true
@@ -114,7 +114,7 @@ func (q *inquiry) traveller(value string, path []*carrier) *traveller {
 
 // takenWith reports whether a command of Redis has replaced or removed a whole key that held the value. It also notes
 // when the value leaves a key as the answer to a command.
-func (t *traveller) takenWith(c *change, held map[rowID]bool) (taken bool) {
+func (t *valueChanges) takenWith(c *change, held map[rowID]bool) (taken bool) {
 	switch {
 	case c.Key == "":
 		for id, has := range held {
@@ -131,7 +131,7 @@ func (t *traveller) takenWith(c *change, held map[rowID]bool) (taken bool) {
 }
 
 // in reports whether a change has the value, or a name of it that is no mere number.
-func (t *traveller) in(c *change) bool {
+func (t *valueChanges) in(c *change) bool {
 	label := ""
 	for _, f := range slices.Concat([]trace.Field{{Value: c.Key}}, c.Fields, c.Old) {
 		if f.Name != "argument" {
@@ -154,11 +154,11 @@ func (t *traveller) in(c *change) bool {
 
 // rows returns the histories of the value's rows.
 func (q *inquiry) rows() (all []Row) {
-	if q.own == nil {
+	if q.changed == nil {
 		return nil
 	}
 	places := make(map[rowID]int)
-	for _, c := range q.own.changes {
+	for _, c := range q.changed.changes {
 		i, ok := places[c.id()]
 		if !ok && (len(all) < mostRows || c == q.altered) {
 			i, ok = len(all), true

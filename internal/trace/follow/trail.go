@@ -107,20 +107,20 @@ type inquiry struct {
 	survey      *survey
 	otherValues []string            // the similar values, in the order of their paths
 	renamed     map[*carrier]string // the value's name in the carriers that have only another one
-	own         *traveller          // nil if no log of a database was read
+	changed     *valueChanges       // nil if no log of a database was read
 
-	finding Finding
-	summary string
-	unseen  bool                // the trail is out of sight
-	holder  string              // the node on which a lost value was last seen
-	notes   map[*carrier]string // what a step says after its result
-	shown   map[*carrier]string // the similar value that a related step is about
-	missed  *usual              // the hop that a lost value did not take
-	vain    *carrier            // its request of that hop, if that has changed no row
-	altered *change             // the one that the finding is about
-	wrong   map[*carrier]bool
-	related []*carrier
-	extra   []Step // faults, ends of processes, and missing hops
+	finding   Finding
+	summary   string
+	unseen    bool                // the trail is out of sight
+	holder    string              // the node on which a lost value was last seen
+	notes     map[*carrier]string // what a step says after its result
+	shown     map[*carrier]string // the similar value that a related step is about
+	missed    *usual              // the hop that a lost value did not take
+	unmatched *carrier            // its request of that hop, if that has changed no row
+	altered   *change             // the one that the finding is about
+	wrong     map[*carrier]bool
+	related   []*carrier
+	extra     []Step // faults, ends of processes, and missing hops
 }
 
 func (r *record) follow(value string) *inquiry { return r.inquire(value, parse(value)) }
@@ -132,7 +132,7 @@ func (r *record) inquire(value string, p pattern) *inquiry {
 		return q
 	}
 	if r.changes != nil {
-		q.own = q.traveller(p.value, q.sure)
+		q.changed = q.changesOf(p.value, q.sure)
 	}
 	q.judge(q.usualHops())
 	return q

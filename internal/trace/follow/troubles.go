@@ -65,14 +65,17 @@ func (q *inquiry) endOfHolder(last *carrier, due time.Duration) {
 	}
 }
 
-// fewFaults is how many faults a run may have for all of them to be shown. Minimizing leaves only those that matter.
+// fewFaults is how many faults a run may have for all of them to be shown. So few are likely to matter.
 const fewFaults = 3
 
 // allTroubles adds the faults of a run that has only a few.
 func (q *inquiry) allTroubles() {
+	if len(q.faults) > fewFaults {
+		return
+	}
 	for _, f := range q.faults {
 		told := func(s Step) bool { return s.Kind == Fault && s.Event == f.Event }
-		if len(q.faults) <= fewFaults && !slices.ContainsFunc(q.extra, told) {
+		if !slices.ContainsFunc(q.extra, told) {
 			q.extra = append(q.extra, f)
 		}
 	}

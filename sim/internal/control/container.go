@@ -29,8 +29,8 @@ type Container struct {
 	// unless the test or a storm chooses another. It may give up by a panic when its disk fails.
 	Server bool
 
-	// Daemon says that it never ends by itself. If it does so right after an error of its disk, it has given up, whatever
-	// its exit code says.
+	// Daemon says that it never ends by itself. If it does so right after an error of its disk,
+	// it has given up, whatever its exit code says.
 	Daemon bool
 
 	// RestartAtHeal is for a server that an error of its disk can leave stuck. World.Heal restarts it after such
