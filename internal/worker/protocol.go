@@ -133,7 +133,7 @@ type Answer struct {
 	Hello    *Hello    `json:"hello,omitempty"`
 	Begun    bool      `json:"begun,omitempty"`    // the worlds of a Run begin
 	Busy     bool      `json:"busy,omitempty"`     // it builds its binary again
-	Progress *Progress `json:"progress,omitempty"` // of a Keep or a Verify
+	Progress *Progress `json:"progress,omitempty"` // of a Keep, a Replay or a Verify
 
 	// Outcome answers Run, together with Number, and Replay.
 	Outcome
@@ -354,8 +354,11 @@ const (
 // Fails reports whether the failure is still there.
 func (v Verdict) Fails() bool { return v == Same || v == Changed || v == Diverges }
 
-// Progress is how far a Keep or a Verify has come.
+// Progress is how far a Keep, a Replay or a Verify has come.
 type Progress struct {
+	// Stage says what is being done, such as "recording the events".
+	Stage string `json:"stage,omitempty"`
+
 	Runs int `json:"runs"` // of the world
 	// Faults and Operations are those of the smallest failure that a Keep has found.
 	Faults     int `json:"faults,omitempty"`
