@@ -80,6 +80,9 @@ func (p *program) run(c plan.Case, h how) *outcome {
 	w.maxTime = p.config.MaxTime
 	h.halt.enter(w)
 	w.injector.Within, w.injector.Meet = h.Within, h.Meet
+	if h.Hits {
+		w.injector.NoteCalls()
+	}
 	w.breakAt, w.unwanted = h.breakAt, h.Stop
 	w.keepsCalls = h.Steps != nil
 	w.accepted.wanted = p.wanted
@@ -240,6 +243,7 @@ func (o *outcome) report() *pool.Outcome {
 		Shared: o.shared,
 		Calls:  w.calls,
 		States: w.reached,
+		Hits:   w.injector.Hits(),
 		Detail: sync.OnceValue(o.detail),
 		Trace:  o.trace,
 		Stack:  func(s kernel.Stack) string { return formatStack(w, s) },

@@ -288,7 +288,8 @@ func (w *World) renewClients() {
 // recover.
 func (w *World) Eventually(within time.Duration, name string, f func() error) {
 	began := w.Now()
-	deadline := began.Add(within)
+	patience := w.input.Haste.Patience(name, within)
+	deadline := began.Add(patience)
 	pause := max(within/100, 1)
 	at := callSite()
 	var blocked *time.Timer
@@ -306,7 +307,7 @@ func (w *World) Eventually(within time.Duration, name string, f func() error) {
 			return
 		}
 		if !w.Now().Before(deadline) {
-			w.failToCome(name, fmt.Sprintf("did not come true within %v: %v", within, err), within, at)
+			w.failToCome(name, fmt.Sprintf("did not come true within %v: %v", within, err), patience, at)
 		}
 		kernel.Sleep(pause)
 	}

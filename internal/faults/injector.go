@@ -46,6 +46,7 @@ type Injector struct {
 	points   points
 	sites    sites
 	aimers   []*aimer // all that there have been; guarded by the lock of sites
+	hits     *Hits    // nil unless NoteCalls was called; guarded likewise
 }
 
 // An Active fault is one that has begun.

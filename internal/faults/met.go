@@ -75,6 +75,9 @@ func named(k trace.Kind) bool {
 // and by the latest of any other node. Events count from the fault's call of Inject on, as they do
 // for a fault that waits for one. The lock is held.
 func (in *Injector) met(a *Active) (moments []When) {
+	if a.Fault.When.Edge != 0 {
+		return around(a.Fault.When)
+	}
 	events := slices.SortedFunc(maps.Values(in.history.latest), func(x, y pastEvent) int {
 		return cmp.Compare(y.order, x.order)
 	})
@@ -91,4 +94,15 @@ func (in *Injector) met(a *Active) (moments []When) {
 		}
 	}
 	return slices.Concat(own[:min(len(own), mostMet)], others[:min(len(others), 1)])
+}
+
+// around returns the call at which a fault begins, and ever looser names of it. They find the calls of the same
+// function and of the same node, also after an edit has moved or renamed this one.
+func around(call When) []When {
+	inCaller, anywhere := call, call
+	inCaller.In, anywhere.In = [3]string{}, [3]string{}
+	for _, name := range call.In {
+		inCaller.In[0] = cmp.Or(name, inCaller.In[0])
+	}
+	return slices.Compact([]When{call, inCaller, anywhere})
 }

@@ -53,7 +53,7 @@ func (c *reached) matches(w *When) bool {
 }
 
 // WatchesCalls reports whether Reach has to be called.
-func (in *Injector) WatchesCalls() bool { return in.sites.watched.Load() }
+func (in *Injector) WatchesCalls() bool { return in.sites.watched.Load() || in.hits != nil }
 
 // Reach is a [site.Aim] for the calls of a node's process.
 func (in *Injector) Reach(call site.Call, who Caller) (start, end func()) {
@@ -84,6 +84,9 @@ func (in *Injector) due(c *reached) (due []Fault, stall chan struct{}) {
 	s := &in.sites
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if in.hits != nil {
+		in.hits.add(c)
+	}
 	for _, a := range s.ambushes {
 		if a.left > 0 && c.matches(&a.When) {
 			if a.left--; a.left == 0 {
@@ -100,7 +103,7 @@ func (in *Injector) due(c *reached) (due []Fault, stall chan struct{}) {
 		}
 	}
 	for _, f := range due {
-		f.When = When{At: c.at}
+		f.When = When{At: c.at + f.When.Plus}
 		s.struck = append(s.struck, f)
 	}
 	if stall = s.stalls[c.Node]; stall != nil {
@@ -121,7 +124,7 @@ func (in *Injector) strike(f Fault) {
 		defer in.mu.Unlock()
 		healed = in.healed
 	})
-	if !in.WatchesCalls() {
+	if !in.sites.watched.Load() {
 		return // all was healed during the call
 	}
 	goOn := make(chan struct{})

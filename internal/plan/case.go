@@ -37,6 +37,26 @@ type Case struct {
 	// Until, if it is not 0, is when the run ends, if it has not failed by then: a search for
 	// failures need not wait longer.
 	Until time.Duration
+	// Haste has a run give up early where the failure only shows after a long wait.
+	Haste Haste `json:",omitzero"`
+}
+
+// A Haste shortens the wait for a property that is to come true eventually. The zero Haste shortens none.
+type Haste struct {
+	Property string
+	// Part is by how much the wait is divided.
+	Part int
+}
+
+// leastPatience is how long a run waits in any case. A shorter wait would not tell work that hangs from slow work.
+const leastPatience = 10 * time.Second
+
+// Patience returns how long a run waits for a property, if the test waits so long.
+func (h Haste) Patience(property string, within time.Duration) time.Duration {
+	if h.Part <= 1 || property != h.Property {
+		return within
+	}
+	return min(within, max(within/time.Duration(h.Part), leastPatience))
 }
 
 // An Op is one operation of a client: what it drew from one draw of its first label to the next.

@@ -18,7 +18,7 @@ func (r *Runner) confirm(f *failure) {
 		f.mismatch = "it can't be read: " + err.Error()
 		return
 	}
-	was, o := f.smallest, r.rerun(f, pool.Task{Case: c, How: pool.How{Check: true, Meet: true}})
+	was, o := f.smallest, r.replayed(f, pool.Task{Case: c, How: pool.How{Check: true, Meet: true}})
 	f.replayed = o
 	switch {
 	case o.Failure == nil:
@@ -32,6 +32,20 @@ func (r *Runner) confirm(f *failure) {
 		f.mismatch = fmt.Sprintf("it has the same schedule, but its event hash is %#x, not %#x; "+
 			"a message or a log line may hold an address", o.Events, was.Events)
 	}
+}
+
+// replayed runs the case of a failure's file. If the first failure is costly, the same run gives the search its clues.
+func (r *Runner) replayed(f *failure, t pool.Task) *pool.Outcome {
+	if f.smallest != f.first || f.seedOnly || !r.costly(f.first) || f.first.Failure.Property == pool.DataRace {
+		return r.rerun(f, t)
+	}
+	watched := t
+	watched.Hits, watched.Record = true, f.first.Steps <= toldSteps
+	if o := r.do(watched); pool.SameRun(f.first, o) {
+		f.witness = o
+		return o
+	}
+	return r.do(t)
 }
 
 // reread returns the case that a reader of a file gets.
@@ -83,6 +97,7 @@ func (r *Runner) confirmSmallest(f *failure) {
 	if f.smallest == f.first {
 		return
 	}
+	r.doing("replaying the failure file")
 	replayed, mismatch := f.replayed, f.mismatch
 	if r.confirm(f); f.replayed != nil && pool.SameFailure(f.smallest.Failure, f.replayed.Failure) {
 		return

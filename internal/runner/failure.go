@@ -24,6 +24,7 @@ import (
 type failure struct {
 	first       *pool.Outcome // as it was found
 	smallest    *pool.Outcome // as it was minimized; the first if nothing smaller was found
+	witness     *pool.Outcome // a recorded run of the first, if that is costly
 	repeats     bool          // a second run failed in the same way
 	search      *shrink.Search
 	finished    bool   // the search has ended before its budget
@@ -34,6 +35,7 @@ type failure struct {
 	turn        string           // see Program.Turn
 	parts       []plan.Part      // the lines that are to blame
 	took        [2]time.Duration // minimizing it, and looking for the line that is to blame
+	witnessed   *trace.Run       // the events of the witness, once they are decoded
 	run         *trace.Run       // the events of the smallest; nil if it was not recorded
 	story       *story.Story     // what they tell; it may be nil
 
@@ -80,7 +82,7 @@ func (r *Runner) investigate(o *pool.Outcome, worlds int) *failure {
 		began := time.Now()
 		s.minimize(f, start)
 		r.confirmSmallest(f)
-		r.stage.set("measuring which faults matter")
+		r.doing("measuring how often it occurs")
 		q := s.inquiry(f)
 		if !r.brief && (f.finished || len(f.smallest.Case.Faults) <= cause.MaxFaults) {
 			f.weight = q.Weigh()
@@ -97,12 +99,15 @@ func (r *Runner) investigate(o *pool.Outcome, worlds int) *failure {
 	}
 	if minimize {
 		began := time.Now()
-		r.stage.set("looking for a suspect line")
+		r.doing("looking for a suspect line")
 		f.parts, f.noSuspect = s.inquiry(f).Explain()
 		r.keep(f)
 		f.took[1] = time.Since(began)
 	}
-	f.run, f.story = r.tell(f.smallest, f.name, report.Known(f.file))
+	if f.smallest == f.first && f.witness != nil && f.first.Steps <= toldSteps {
+		r.recording = recording{f.first.Case, f.firstRun(r)}
+	}
+	f.run, f.story = r.tell(f.smallest, f.name, report.Known(f.file), inAllSchedules(f.file))
 	return f
 }
 

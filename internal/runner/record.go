@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/url"
 	"path/filepath"
+	"reflect"
 	"sync"
 	"testing"
 
@@ -35,8 +36,20 @@ func (r *Runner) writeTrace(c plan.Case) {
 	}
 }
 
-// record runs a world with all its events kept. The world is that of a failure file, if one is named.
+// A recording is a run that was recorded for another reason than its story.
+type recording struct {
+	of  plan.Case
+	run *trace.Run
+}
+
+// record runs a world with all its events kept, unless that has just been done. The world is that of a failure file,
+// if one is named.
 func (r *Runner) record(c plan.Case, file string) *trace.Run {
+	if last := r.recording; last.run != nil && reflect.DeepEqual(last.of, c) {
+		r.recording, last.run.Again = recording{}, r.again(c.Seed, file) // a story changes its run
+		return last.run
+	}
+	r.doing("recording the events")
 	return decoded(r.do(pool.Task{Case: c, How: pool.How{Record: true}}).Trace(r.meta(c.Seed, file)))
 }
 

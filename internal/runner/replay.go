@@ -16,6 +16,7 @@ import (
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/reexec"
 	"github.com/terrella-go/terrella/internal/runner/options"
+	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/runner/trial"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -36,7 +37,30 @@ func (r *Runner) foreign(f *options.File) error {
 
 // worlds returns what a trial needs of this test.
 func (r *Runner) worlds() trial.Worlds {
-	return trial.Worlds{Test: r.test(), Do: r.do, Late: r.late, Again: func(seed uint64) string { return r.again(seed, "") }}
+	w := trial.Worlds{Test: r.test(), Do: r.do, Late: r.late, Again: func(seed uint64) string { return r.again(seed, "") }}
+	if r.server != nil {
+		w.Varying = func(now worker.Progress) { r.progress(now.Stage, func(at *worker.Progress) { *at = now }) }
+	}
+	return w
+}
+
+// retry runs the plan of a file as the first world of this process, and variations of it if that passes.
+//
+// The first run only warms up, as a rule. But if it has the file's hashes, it is the run that failed. So where its
+// story is wanted, it is recorded, and one run does the work of three.
+func (r *Runner) retry(f *options.File, c plan.Case, twice, told bool) *trial.Trial {
+	r.doing("running the world")
+	w := r.worlds()
+	if !told || twice || options.Versions().Race || f.Found.Schedule == 0 || f.Found.Step > toldSteps {
+		r.warm(c)
+		return trial.Retry(w, f, c, twice)
+	}
+	o := r.do(pool.Task{Case: c, How: pool.How{Record: true, Check: true, MaxSteps: 2 * toldSteps}})
+	if o.Failure != nil && o.Schedule == f.Found.Schedule && o.Events == f.Found.Events {
+		r.doing("decoding the messages")
+		w.First, r.recording = o, recording{c, decoded(o.Trace(r.meta(c.Seed, "")))}
+	}
+	return trial.Retry(w, f, c, false)
 }
 
 // replay runs the failure of a file, and fails the test if it fails again.
@@ -49,8 +73,7 @@ func (r *Runner) replay(f *options.File) {
 	c, _ := f.Plan.Case() // was read already
 	r.seeds = []uint64{c.Seed}
 	began := time.Now()
-	r.warm(c)
-	t := trial.Retry(r.worlds(), f, c, r.options.Verify)
+	t := r.retry(f, c, r.options.Verify, true)
 	o := t.Shown()
 	if o.Divergence != "" {
 		r.reportDivergence(o)
@@ -176,7 +199,7 @@ func (r *Runner) reportReplay(f *options.File, t *trial.Trial) {
 	r.t.Helper()
 	o := t.Shown()
 	again := &failure{first: o, smallest: o, name: f.Name, file: f.File}
-	again.run, again.story = r.tell(o, f.Name, t.Known())
+	again.run, again.story = r.tell(o, f.Name, t.Known(), o == t.Base && inAllSchedules(f.File))
 	r.noteFile(f.Name)
 	r.t.Fatal(t.FailedAgain(again.story, report.Screen) + r.picture(again) + "\nto see it again:\n" + r.again(uint64(o.Seed), f.Name))
 }

@@ -33,7 +33,7 @@ type Runner struct {
 	seeds     []uint64
 	chosen    bool // the seeds are not drawn
 	call      int  // of sim.Config.Test in the test, from 1
-	stage     stage
+	news      news
 	interrupt atomic.Pointer[os.Signal] // that has come during the work on a failure
 	server    *worker.Server            // nil unless this process is a worker
 	owned     bool                      // this process was started for the world that it runs
@@ -46,7 +46,8 @@ type Runner struct {
 	settled int          // worlds that were another only when they ran first
 	failed  bool         // the test had failed when the last world began
 
-	novelty *novelty // nil unless a guided campaign asks
+	recording recording // the latest that may be wanted again
+	novelty   *novelty  // nil unless a guided campaign asks
 }
 
 // New returns a runner.

@@ -15,7 +15,9 @@ import (
 	"github.com/terrella-go/terrella/internal/runner/cause"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/runner/shrink"
+	"github.com/terrella-go/terrella/internal/trace/story"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -29,6 +31,7 @@ func (s *search) inquiry(f *failure) *cause.Inquiry {
 	return &cause.Inquiry{
 		First: f.first, Smallest: f.smallest,
 		Test: r.test(), Seed: r.config.Seed, Workers: r.searchers(), Budget: left,
+		Costly: s.lean, Turns: source.Library(),
 		Each: s.run, Do: r.do, Late: r.late,
 	}
 }
@@ -76,9 +79,12 @@ type search struct {
 	want   *worker.Failure
 	within bool
 	ext4   bool // all cases are tried with ext4
-	// lean says that the budget allows few runs. Only the result of the search is then run a second time.
-	lean  bool
-	alone bool // no other process ran worlds beside the last one
+	// lean says that the budget allows few runs. Trial runs then end early, and only some are confirmed.
+	lean      bool
+	haste     plan.Haste
+	cause     *story.Cause  // of the first failure, if the search has read its story
+	confirmed *pool.Outcome // the last full run that has shown the bug
+	alone     bool          // no other process ran worlds beside the last one
 	// broken says that a failure did not occur in a second run.
 	broken atomic.Bool
 }
@@ -99,7 +105,7 @@ func (r *Runner) searchers() int {
 func (s *search) join() {
 	n := s.runner.searchers()
 	if testing.Verbose() && n > 1 {
-		fmt.Fprintf(s.runner.t.Output(), "sim: %s: shrinking: %d worlds at a time\n", s.runner.t.Name(), n)
+		fmt.Fprintf(s.runner.t.Output(), "sim: %s: minimizing with %d worlds at a time\n", s.runner.t.Name(), n)
 	}
 	s.Workers.Join(s.runner.test(), n-1)
 }
@@ -124,9 +130,9 @@ func (s *search) run(tasks []pool.Task) iter.Seq[*pool.Outcome] {
 func (s *search) try(cases []plan.Case) iter.Seq[shrink.Result] {
 	tasks := make([]pool.Task, len(cases))
 	for i, c := range cases {
-		if c.Until == 0 {
-			// What has not failed some time after the failure was seen is as good as passing.
-			c.Until = s.want.At + s.want.At/4 + time.Second
+		// What has not failed some time after the failure was seen is as good as passing.
+		if c.Haste = s.haste; c.Until == 0 || s.lean && s.haste.Part < hastePart {
+			c.Until = max(c.Until, s.want.At+s.want.At/4+time.Second)
 		}
 		if s.ext4 {
 			c = onExt4(c)
@@ -164,21 +170,29 @@ func (s *search) repeat(again pool.Func, t pool.Task, o *pool.Outcome) {
 
 // minimize looks for a smaller case that fails in the same way.
 func (s *search) minimize(f *failure, start plan.Case) {
-	s.lean = s.newSearch(f).Lean()
+	if s.lean = s.runner.costly(f.first); s.lean {
+		s.haste = plan.Haste{Property: s.want.Property, Part: hastePart}
+	}
 	fails := func(c plan.Case) bool {
 		for r := range s.try([]plan.Case{c}) {
 			return r.Fails
 		}
 		return false
 	}
-	if s.runner.late() || !fails(start) {
+	switch {
+	case s.runner.late():
+		return
+	case f.witness != nil: // it has replayed the plan, and has checked its limits
+		s.within = !f.witness.Fit.Exceeded
+	case !fails(start):
 		if !s.runner.late() && s.want.Property != pool.DataRace { // a process reports a race once
 			f.notes = append(f.notes, "The failure is not minimized: it does not occur when its faults and operations are replayed from a plan.")
 		}
 		return
+	default:
+		s.within = true
+		s.within = fails(start) // unless a file, written by hand, is more than a storm to begin with
 	}
-	s.within = true
-	s.within = fails(start) // unless a file, written by hand, is more than a storm to begin with
 	s.shrink(f, start)
 	if f.strict = s.needsStrictDisk(f.smallest); f.strict == 0 {
 		return
@@ -195,14 +209,21 @@ func (s *search) shrink(f *failure, start plan.Case) {
 	s.Then = s.repeat
 	defer func() { s.Then = nil }()
 	for {
-		f.search = s.newSearch(f)
+		f.search, s.confirmed = s.newSearch(f), nil
 		best, finished := f.search.Run(start)
 		s.Wait()
 		best.Until = 0
 		if s.ext4 {
 			best = onExt4(best)
 		}
-		o := s.runner.do(pool.Task{Case: best, How: pool.How{Within: s.within}})
+		o := s.confirmed
+		switch {
+		case !s.lean:
+			o = s.runner.do(pool.Task{Case: best, How: pool.How{Within: s.within}})
+		case o == nil: // nothing smaller was found
+			f.finished = finished
+			return
+		}
 		switch {
 		case !s.broken.Load() && s.same(o.Failure):
 			f.smallest, f.finished, f.late = o, finished, s.runner.late()
@@ -221,9 +242,8 @@ func (s *search) shrink(f *failure, start plan.Case) {
 func (s *search) newSearch(f *failure) *shrink.Search {
 	r := s.runner
 	out := &shrink.Search{
-		Try:     s.try,
 		MaxRuns: maxShrinkRuns * max(1, int(r.options.Shrink/options.ShrinkTime)),
-		MaxWork: int64(r.minimizing()),
+		MaxWork: int64(r.budget(f.first)),
 		RunWork: r.test().Cost(f.first),
 		Until:   int64(s.want.At),
 		Values: func(best plan.Case, try func(plan.Case) bool) {
@@ -233,29 +253,24 @@ func (s *search) newSearch(f *failure) *shrink.Search {
 			r.program.Simplify(best, &r.here, try)
 		},
 	}
-	switch {
-	case r.server != nil:
-		var at worker.Progress
-		tell := func() {
-			at.Runs, at.Done = out.Runs(), float64(out.Work())/float64(max(out.MaxWork, 1))
-			r.server.Answer(&worker.Answer{Progress: &at})
-		}
-		out.Progress = func(best plan.Case, _ int) {
-			at.Faults, at.Operations = len(best.Faults), len(best.Ops)
-			tell()
-		}
-		out.Try = func(cases []plan.Case) iter.Seq[shrink.Result] {
-			tell()
-			return s.try(cases)
-		}
-	default:
-		out.Progress = func(best plan.Case, runs int) {
-			text := fmt.Sprintf("shrinking: %s, %s after %s of the world",
-				source.Count(len(best.Faults), "fault"), source.Count(len(best.Ops), "operation"), source.Count(runs, "run"))
-			if r.stage.set("%s", text); testing.Verbose() {
-				fmt.Fprintf(r.t.Output(), "sim: %s: %s\n", r.t.Name(), text)
-			}
-		}
+	if s.lean {
+		out.Clues = func() shrink.Clues { return s.clues(f) }
+		out.Confirm = func(c plan.Case) shrink.Result { return s.confirm(f, c) }
+	}
+	stage, size := "", f.before
+	tell := func() {
+		done := min(float64(out.Work())/float64(max(out.MaxWork, 1)), 1)
+		r.progress(report.Minimizing(stage, size, done), func(at *worker.Progress) {
+			*at = worker.Progress{Stage: stage, Runs: out.Runs(), Faults: size[0], Operations: size[1], Done: done}
+		})
+	}
+	out.Progress = func(now string, best plan.Case) {
+		stage, size = now, [2]int{len(best.Faults), len(best.Ops)}
+		tell()
+	}
+	out.Try = func(cases []plan.Case) iter.Seq[shrink.Result] {
+		tell()
+		return s.try(cases)
 	}
 	return out
 }

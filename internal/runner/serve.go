@@ -158,16 +158,17 @@ func (r *Runner) serveReplay(q *worker.Replay) (*worker.Answer, error) {
 	if q.Programs {
 		return r.servePrograms(c), nil
 	}
-	r.warm(c)
 	if q.Exec != nil {
+		r.warm(c)
 		last, err := r.program.Exec(c, q.Step, *q.Exec, r.server.Terminal)
 		return &worker.Answer{Executed: last}, err
 	}
 	if q.Step > 0 {
+		r.warm(c)
 		text, err := r.program.Show(c, q.Step)
 		return &worker.Answer{Outcome: worker.Outcome{Seed: plan.Number(c.Seed)}, Report: text}, err
 	}
-	t := trial.Retry(r.worlds(), f, c, q.Verify)
+	t := r.retry(f, c, q.Verify, !q.Brief)
 	o := t.Shown()
 	a := &worker.Answer{Outcome: o.Outcome, Verdict: t.Judge()}
 	if o != t.Base {
@@ -178,7 +179,7 @@ func (r *Runner) serveReplay(q *worker.Replay) (*worker.Answer, error) {
 	var run *trace.Run
 	var told *story.Story
 	if o.Failure != nil && o.Divergence == "" && !q.Brief {
-		run, told = r.tell(o, q.File, t.Known())
+		run, told = r.tell(o, q.File, t.Known(), o == t.Base && inAllSchedules(f.File))
 	}
 	switch {
 	case o.Divergence != "":
@@ -261,9 +262,10 @@ func (r *Runner) serveVerify(q *worker.Verify) (*worker.Answer, error) {
 	}
 	r.want(f)
 	defer r.program.Want(nil)
+	r.doing("running the world")
 	r.warm(c)
 	t := trial.New(r.worlds(), f, c, false)
-	v := t.Verify(q.Runs, func(at worker.Progress) { r.server.Answer(&worker.Answer{Progress: &at}) })
+	v := t.Verify(q.Runs)
 	if v == nil {
 		return &worker.Answer{Verdict: worker.Misfit, Report: "sim: " + t.Passing()}, nil
 	}

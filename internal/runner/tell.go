@@ -14,8 +14,8 @@ const toldSteps = 5_000_000
 
 // tell records a world that fails, and tells its story. The failure file is the one to name in the
 // command that repeats the run. The story is nil if the world is too long, or does not fail when it
-// is recorded.
-func (r *Runner) tell(o *pool.Outcome, file string, known story.Known) (*trace.Run, *story.Story) {
+// is recorded. Always says that the failure is known to occur in all schedules.
+func (r *Runner) tell(o *pool.Outcome, file string, known story.Known, always bool) (*trace.Run, *story.Story) {
 	if o.Steps > toldSteps || o.Failure.Machine || r.late() {
 		return nil, nil
 	}
@@ -24,7 +24,9 @@ func (r *Runner) tell(o *pool.Outcome, file string, known story.Known) (*trace.R
 		return run, nil
 	}
 	c := o.Detail().Case
-	known.Passing = r.neighbour(o, c)
+	if len(c.Faults) > 0 || !always {
+		known.Passing = r.neighbour(o, c)
+	}
 	if c.Chosen {
 		for _, op := range c.Ops {
 			known.Operations = append(known.Operations, op.Text())
@@ -50,6 +52,7 @@ func (r *Runner) neighbour(o *pool.Outcome, c plan.Case) *trace.Run {
 	default:
 		near.Faults, far.Faults = near.Faults[:n-1], nil
 	}
+	r.doing("looking for a similar run that passes")
 	for _, one := range cases {
 		if r.late() {
 			return nil
@@ -59,4 +62,10 @@ func (r *Runner) neighbour(o *pool.Outcome, c plan.Case) *trace.Run {
 		}
 	}
 	return nil
+}
+
+// inAllSchedules reports whether the failure of a file has occurred in each of several schedules that were tried.
+func inAllSchedules(f *plan.File) bool {
+	rate := f.Rate(plan.Schedules)
+	return rate.Of > 1 && rate.Fails == rate.Of && !f.Edited()
 }

@@ -106,9 +106,9 @@ var rules = []rule{
 	{"internal/runner/watched", "base/cache base/outside base/source base/wholefile mutants reexec/link runner/options " +
 		"toolchain",
 		"it builds a binary, and does not run it"},
-	{"internal/runner/pool", "base/shell kernel mutants plan runner/options trace worker",
+	{"internal/runner/pool", "base/shell faults kernel mutants plan runner/options trace worker",
 		"it hands tasks on, and does not judge what comes of them"},
-	{"internal/runner/variations", "base/prng faults plan runner/pool", "it makes cases, and runs none"},
+	{"internal/runner/variations", "base/prng faults hooks/site plan runner/pool", "it makes cases, and runs none"},
 	{"internal/runner/report", "base/outside base/shell base/source base/wholefile faults kernel plan " +
 		"runner/catalogue runner/options runner/pool trace trace/story viewer worker",
 		"it is given values, and runs no world"},

@@ -32,6 +32,8 @@ type Inquiry struct {
 	Seed    uint64        // from which the seeds of the test follow
 	Workers int           // processes that may run the watched program at a time
 	Budget  time.Duration // of work, as -sim.shrinktime gives it
+	Costly  bool          // the budget allows only few runs of the first
+	Turns   bool          // Weight.Siblings will be asked for
 
 	// Each runs worlds in a pool, and yields their outcomes in order. Do runs one without the pool.
 	Each func([]pool.Task) iter.Seq[*pool.Outcome]
@@ -57,7 +59,8 @@ func (q *Inquiry) Weigh() (w Weight) {
 			w.Odds, w.Near = nil, [2]int{}
 		}
 	}()
-	if !c.Given || len(c.Faults) > MaxFaults || q.Smallest.Size()*uint64((len(c.Faults)+1)*oddsRuns) > oddsSteps {
+	if !c.Given || len(c.Faults) > MaxFaults || q.Smallest.Size()*uint64((len(c.Faults)+1)*oddsRuns) > oddsSteps ||
+		!q.affords((len(c.Faults)+2)*oddsRuns) {
 		return w
 	}
 	w.Odds = append(w.Odds, q.oddsOf(c, ""))
@@ -74,10 +77,15 @@ func (q *Inquiry) Weigh() (w Weight) {
 		near[i] = variations.Nearby(c, uint64(i))
 	}
 	w.Near = [2]int{q.fails(near), oddsRuns}
-	if all := w.Odds[0]; all.Fails < all.Of {
+	if all := w.Odds[0]; all.Fails < all.Of && q.Turns {
 		w.open = q.openUntil(q.Smallest)
 	}
 	return w
+}
+
+// affords reports whether so many runs of the smallest failure are worth their cost. Cheap worlds always are.
+func (q *Inquiry) affords(runs int) bool {
+	return !q.Costly || q.Test.Cost(q.Smallest)*int64(runs) <= q.Budget.Nanoseconds()
 }
 
 // exactTime matches a duration or time that a message tells to the microsecond or more exactly.

@@ -12,6 +12,10 @@ const (
 	// rateFails is how many failures tell a rate well enough, and rateRuns when to give up.
 	rateFails = 8
 	rateRuns  = 20_000
+	// However costly runs are, they go on until leastFails have failed or leastRuns are done. With fewer, no number of
+	// later runs could show that a fix holds.
+	leastFails = 3
+	leastRuns  = 10
 	// ratePart is the part of the work of minimizing that may go into a rate as well.
 	ratePart = 8
 )
@@ -39,7 +43,7 @@ func (q *Inquiry) Measure(base *pool.Outcome, w Weight) (rarity []plan.Rate) {
 // rate runs cases until enough of them have failed, or the work is done.
 func (q *Inquiry) rate(in plan.Variation, base *pool.Outcome, vary func(number uint64) plan.Case) plan.Rate {
 	rate := plan.Rate{In: in}
-	left := q.Budget / ratePart
+	left, bare := q.Budget/ratePart, len(base.Case.Faults)+len(base.Case.Ops) == 0
 	for {
 		tasks := make([]pool.Task, oddsRuns)
 		for i := range tasks {
@@ -51,7 +55,8 @@ func (q *Inquiry) rate(in plan.Variation, base *pool.Outcome, vary func(number u
 				rate.Fails++
 			}
 			left -= time.Duration(q.Test.Cost(o))
-			if rate.Fails == rateFails || rate.Of == rateRuns || left <= 0 || q.Late() {
+			told := rate.Fails >= leastFails || rate.Of >= leastRuns || rate.Of > 1 && rate.Fails == rate.Of && bare
+			if rate.Fails == rateFails || rate.Of == rateRuns || left <= 0 && (told || !q.Costly) || q.Late() {
 				return rate
 			}
 		}

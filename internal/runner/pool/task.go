@@ -4,6 +4,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/mutants"
 	"github.com/terrella-go/terrella/internal/plan"
@@ -31,6 +32,8 @@ type How struct {
 	Check bool
 	// Meet notes which events the faults meet, for Outcome.Met.
 	Meet bool
+	// Hits notes the calls of nodes, for Outcome.Hits.
+	Hits bool
 	// Exact has work take no time, as with sim.Config.ExactTime.
 	Exact bool
 	// Steps, if it is not nil, is filled with the steps of the world. Compare, if it is not nil,
@@ -61,6 +64,8 @@ type Outcome struct {
 	Shared []string
 	// Calls has the first system calls of real programs, if the world was run with How.Steps.
 	Calls []Call
+	// Hits is set if the world was run in this process, with How.Hits.
+	Hits *faults.Hits
 	// Said is what the worker has printed that ran this world alone.
 	Said string
 	// States identifies the results of the functions of sim.World.State, in this process only.

@@ -154,3 +154,13 @@ func Known(f *plan.File) (k story.Known) {
 	}
 	return k
 }
+
+// Minimizing says in a line what a search does, how many faults and operations its best case has, and which part of
+// its budget is used.
+func Minimizing(stage string, size [2]int, done float64) string {
+	text := fmt.Sprintf("%s; the smallest so far has %s", stage, source.Count(size[0], "fault"))
+	if size[1] > 0 {
+		text += " and " + source.Count(size[1], "operation")
+	}
+	return fmt.Sprintf("%s (%d %% of the budget used)", text, 10*int(10*done))
+}

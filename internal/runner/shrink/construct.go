@@ -127,6 +127,7 @@ func (d *drawer) takeApart(c plan.Case, at int64) {
 	if len(s.best.Faults) > len(best.Faults) {
 		s.best, s.Until = best, until
 	}
+	s.adopt(s.best, Result{})
 }
 
 // rate tells in how many of so many other schedules a case fails, up to some time after it has

@@ -11,6 +11,9 @@
 // (construct). What fails in one schedule only is varied until it does in more (vary): it can be
 // made smaller then, and outlives edits to the program.
 //
+// Where the budget allows few runs, the search first guesses from the run that failed (guess), and
+// then spends its runs where they tell most (lean).
+//
 // The result does not depend on how many cases are run at once: of those that fail, the first in order is
 // taken, and what was run beyond it is neither counted nor used.
 package shrink
@@ -40,16 +43,21 @@ type Search struct {
 	// Try runs cases and yields their results in order. The search may stop listening at any of
 	// them; those to come may be run ahead.
 	Try func(cases []plan.Case) iter.Seq[Result]
+	// Confirm runs a case in full, and looks closer than Try whether it shows the same bug. Nil means that the
+	// results of Try hold.
+	Confirm func(c plan.Case) Result
+	// Clues reads the run that failed. It may be nil, and is called at most once.
+	Clues func() Clues
 	// MaxRuns and MaxWork bound the search; 0 means no bound.
 	MaxRuns int
 	MaxWork int64
-	// RunWork is about what one run costs. 0 means that it is not known.
+	// RunWork is about what one run of the best case costs. 0 means that it is not known.
 	RunWork int64
 	// Values makes drawn values smaller. It may be nil. It calls try for each case that it wants to
 	// know about.
 	Values func(best plan.Case, try func(plan.Case) bool)
-	// Progress, if not nil, is told of each smaller case.
-	Progress func(best plan.Case, runs int)
+	// Progress, if not nil, is told of each smaller case, and of each new stage of the search.
+	Progress func(stage string, best plan.Case)
 	// Until is when the case failed: what begins later is cut off first. 0 means that nothing is known.
 	Until int64
 
@@ -60,6 +68,11 @@ type Search struct {
 	pace *pace           // that reduce has to keep; nil: any
 	keep int             // in how many schedules, see vary, a smaller case has to fail as well
 	luck uint64          // the last that nextLuck has returned
+
+	doing       string    // the stage
+	unconfirmed []adopted // the last case that was confirmed, and those that were adopted since
+	careful     bool      // each case is confirmed before it is adopted
+	lastNeeded  bool      // the last fault of the best case is known to be needed
 }
 
 // Run returns the smallest failing case found, and whether the search came to its end, as opposed to
@@ -67,9 +80,24 @@ type Search struct {
 func (s *Search) Run(c plan.Case) (best plan.Case, finished bool) {
 	s.best = c.Clone()
 	s.seen = make(map[string]bool)
-	if s.Lean() && len(s.best.Faults) > fewFaults {
-		s.guess()
+	s.unconfirmed = []adopted{{s.best, s.Until, s.RunWork}}
+	if s.Lean() && s.lean() {
+		return s.best, len(s.best.Faults) <= enoughFaults && len(s.best.Ops) <= enoughOps || !s.spent()
 	}
+	s.confirmed(s.passes)
+	return s.best, !s.spent()
+}
+
+// stage says what the search does from now on.
+func (s *Search) stage(doing string) {
+	if s.doing = doing; s.Progress != nil {
+		s.Progress(doing, s.best)
+	}
+}
+
+// passes is the whole search for a budget that allows many runs.
+func (s *Search) passes() {
+	s.stage("leaving out faults and operations")
 	s.cutOff()
 	s.settings()
 	first, at := s.best.Clone(), s.Until
@@ -114,7 +142,6 @@ func (s *Search) Run(c plan.Case) (best plan.Case, finished bool) {
 		s.shorten()
 		s.round()
 	}
-	return s.best, !s.spent()
 }
 
 // forEver lets a world run to its own end.
@@ -181,8 +208,8 @@ func (s *Search) try(candidates []plan.Case) int {
 		if i < 0 {
 			return -1
 		}
-		if from += i; s.keeps(candidates[from], r.At) {
-			s.adopt(candidates[from], r.At)
+		if from += i; s.keeps(candidates[from], r.At) && (!s.careful || s.confirms(candidates[from])) {
+			s.adopt(candidates[from], r)
 			return from
 		}
 		s.seen[keyOf(candidates[from])] = true
@@ -190,31 +217,38 @@ func (s *Search) try(candidates []plan.Case) int {
 	}
 }
 
-// adopt makes a case the best, which has failed then.
-func (s *Search) adopt(c plan.Case, at int64) {
+// adopt makes a case the best, which has failed with this result.
+func (s *Search) adopt(c plan.Case, r Result) {
 	s.best = c.Clone()
-	if at > 0 {
-		s.Until = at
+	if r.At > 0 {
+		s.Until = r.At
 	}
-	if s.Progress != nil {
-		s.Progress(s.best, s.runs)
+	if r.Runs > 0 {
+		s.RunWork = r.Work / int64(r.Runs)
+	}
+	s.stage(s.doing)
+	if s.careful && r.Runs > 0 { // only try has a whole result, and it has confirmed the case
+		s.unconfirmed = nil
+	}
+	if s.Confirm != nil || len(s.unconfirmed) == 0 {
+		s.unconfirmed = append(s.unconfirmed, adopted{s.best, s.Until, s.RunWork})
 	}
 }
 
 // first runs candidates in order up to the first that fails, and returns its number, -1 if none does.
 func (s *Search) first(candidates []plan.Case) (int, Result) {
-	type candidate struct {
+	type untried struct {
 		number int
 		key    string
 	}
-	var fresh []candidate
+	var fresh []untried
 	var cases []plan.Case
 	for i, c := range candidates {
-		if key := keyOf(c); !s.seen[key] {
+		if key := keyOf(c); !s.seen[key] && !slices.ContainsFunc(fresh, func(u untried) bool { return u.key == key }) {
 			if c.Until == 0 && s.Until > 0 {
 				c.Until = later(s.Until) + time.Second // what has not failed by then is as good as passing
 			}
-			fresh, cases = append(fresh, candidate{i, key}), append(cases, c)
+			fresh, cases = append(fresh, untried{i, key}), append(cases, c)
 		}
 	}
 	if len(fresh) == 0 || s.spent() {

@@ -41,8 +41,10 @@ func (s *Search) each(simpler func(faults.Fault) []faults.Fault) {
 			var candidates []plan.Case
 			for _, f := range simpler(s.best.Faults[i]) {
 				c := s.best.Clone()
-				c.Faults[i] = f
-				candidates = append(candidates, c)
+				if f.String() != c.Faults[i].String() {
+					c.Faults[i] = f
+					candidates = append(candidates, c)
+				}
 			}
 			if s.try(candidates) < 0 {
 				break

@@ -52,7 +52,7 @@ func (s *Search) vary(all []faults.Fault, eighths int) bool {
 	if len(v.base.Faults) > max(len(s.best.Faults), enoughFaults) {
 		return false
 	}
-	s.adopt(v.base, v.at)
+	s.adopt(v.base, Result{At: v.at})
 	s.keep = v.rate * 2 / 3
 	return v.found
 }
@@ -103,7 +103,7 @@ func (v *variation) tries() int {
 func (v *variation) consider(c plan.Case, at int64) bool {
 	rate := v.s.rate(c, varyRate, at)
 	if len(c.Faults) < len(v.s.best.Faults) {
-		v.s.adopt(c, at)
+		v.s.adopt(c, Result{At: at})
 	}
 	switch n := len(v.base.Faults); {
 	case rate > v.rate:

@@ -6,27 +6,21 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
-// Verify runs each variation so often, and tells its progress after each run. With 0 it runs as many
-// worlds as it takes to tell. It returns nil if the file does not fit the program any more.
-func (t *Trial) Verify(runs int, tell func(worker.Progress)) *worker.Verified {
+// Verify runs each variation so often. With 0 it runs as many worlds as it takes to tell.
+// It returns nil if the file does not fit the program any more.
+func (t *Trial) Verify(runs int) *worker.Verified {
 	if len(t.Base.Unused) > 0 {
 		return nil
 	}
-	t.progress = func() {
-		at := worker.Progress{Runs: 1 + t.runs(), Of: 1}
-		for _, n := range t.tallies {
-			at.Of += max(cmp.Or(runs, max(n.want, fewRuns)), n.Runs)
-			at.Failed += n.Same + n.Other
-		}
-		at.Done = float64(at.Runs) / float64(at.Of)
-		tell(at)
-	}
+	t.asked = runs
 	t.verify(runs)
 	if t.Shown().Failure == nil && len(t.unused()) > 0 {
 		return nil
@@ -43,6 +37,10 @@ func (t *Trial) verify(runs int) {
 		t.inTurn(func(n *tally) bool { return n.Runs < runs })
 		return
 	}
+	if t.costly() {
+		t.verifyCostly()
+		return
+	}
 	t.inTurn(func(n *tally) bool {
 		if n.Runs < fewRuns && (!n.Wide || n.work < wideWork) {
 			return true
@@ -50,6 +48,23 @@ func (t *Trial) verify(runs int) {
 		return t.Shown().Failure == nil && t.wants(n, patience)
 	})
 	t.settle(patience * mostWork)
+}
+
+// costly reports whether the usual number of runs would take minutes.
+func (t *Trial) costly() bool {
+	return time.Duration(t.worlds.Test.Cost(t.Base))*fewRuns*time.Duration(len(t.tallies)) > 2*mostWork
+}
+
+// verifyCostly gives each variation a few runs, and most of the work to the one that is closest to the place that
+// failed. It ends soon after a run has failed, since that answers the question.
+func (t *Trial) verifyCostly() {
+	open := func() bool { return t.Shown().Failure == nil }
+	t.inTurn(func(n *tally) bool { return t.work < trialWork/3 && (open() || n.Runs == 0) })
+	aimed := slices.ContainsFunc(t.tallies, func(n *tally) bool { return n.ID == plan.Events })
+	t.inTurn(func(n *tally) bool {
+		return open() && t.work < 3*mostWork/4 && n.Runs < fewRuns && (n.ID == plan.Events || !aimed && !n.Wide)
+	})
+	t.settle(mostWork)
 }
 
 // patience is how many times the work of a replay a verification may take.

@@ -3,6 +3,7 @@
 package trial
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math"
@@ -23,6 +24,10 @@ type Worlds struct {
 	Test pool.Test
 	// Do runs a world.
 	Do func(pool.Task) *pool.Outcome
+	// First is a run of the file's plan that was the recorded one, or nil. It stands for the trial's own.
+	First *pool.Outcome
+	// Varying, if it is not nil, is told after each run of a variation how far the trial is.
+	Varying func(worker.Progress)
 	// Late reports whether the time is nearly over.
 	Late func() bool
 	// Again returns the command that runs the world of a seed.
@@ -49,8 +54,7 @@ type Trial struct {
 	by    *tally        // which it is of
 	other *pool.Outcome // the first that fails in another way, in another schedule of the same plan
 	aside *pool.Outcome // the first of any other variation that does
-
-	progress func() // called after each run; may be nil
+	asked int           // runs of each variation, if the user has said how many
 }
 
 // A tally counts the runs of one variation.
@@ -86,7 +90,9 @@ const (
 // New runs the plan of a file as it is.
 func New(w Worlds, f *options.File, c plan.Case, twice bool) *Trial {
 	t := &Trial{worlds: w, file: (*kept)(f), edited: f.Edited(), points: make(map[string]bool)}
-	t.Base = t.run(pool.Task{Case: c, Verify: twice})
+	if t.Base = w.First; t.Base == nil {
+		t.Base = t.run(pool.Task{Case: c, Verify: twice})
+	}
 	t.varier = variations.Of(c, f.Met, max(t.Base.Elapsed, time.Duration(f.Found.Time)))
 	for _, v := range t.varier.All(!t.Base.Fit.Scripted && !t.Base.Fit.Exceeded) {
 		// Whoever edits a plan asks about that plan, and not whether any other fails.
@@ -224,9 +230,23 @@ func (t *Trial) vary(n *tally) {
 		n.passed++
 	}
 	n.work += t.work - before
-	if t.progress != nil {
-		t.progress()
+	if t.worlds.Varying != nil {
+		t.worlds.Varying(t.progress())
 	}
+}
+
+// progress says how far the trial is. Where runs are costly, the work ends it before the number of runs does.
+func (t *Trial) progress() worker.Progress {
+	at := worker.Progress{Stage: "trying variations of the failure", Runs: 1 + t.runs(), Of: 1}
+	for _, n := range t.tallies {
+		at.Of += max(cmp.Or(t.asked, max(n.want, fewRuns)), n.Runs)
+		at.Failed += n.Same + n.Other
+	}
+	if t.asked == 0 && t.costly() {
+		at.Of = max(at.Runs, min(at.Of, int(float64(at.Runs)*float64(mostWork)/float64(t.work))))
+	}
+	at.Done = float64(at.Runs) / float64(at.Of)
+	return at
 }
 
 func (t *Trial) failsOtherwise(n *tally, o *pool.Outcome) {

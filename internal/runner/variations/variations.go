@@ -8,6 +8,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/faults"
+	"github.com/terrella-go/terrella/internal/hooks/site"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/pool"
 )
@@ -114,6 +115,9 @@ func (v *Varier) AtEvents(number uint64) plan.Case {
 // comes later by shift.
 func (m met) draw(s *prng.Stream, shift time.Duration) faults.When {
 	w := m.moments[0]
+	if w.Edge != 0 {
+		return m.nearCall(s, shift)
+	}
 	if s.Chance(1, 2) {
 		w = m.moments[s.IntN(len(m.moments))]
 	}
@@ -127,6 +131,24 @@ func (m met) draw(s *prng.Stream, shift time.Duration) faults.When {
 		early := time.Duration(s.IntN(int(time.Millisecond) << s.IntN(6)))
 		w.Nth, w.At = 1, max(m.began-w.Plus+shift-early, 0)
 	}
+	return w
+}
+
+// nearCall returns the call that a fault has hit, or one of the calls around it. A fix that only moves the weak spot
+// leaves it close by.
+func (m met) nearCall(s *prng.Stream, shift time.Duration) faults.When {
+	w := m.moments[0]
+	if s.Chance(1, 2) {
+		w = m.moments[s.IntN(len(m.moments))]
+		if w.In[0] == "" { // the node may make many calls of other kinds before
+			w.At = max(w.At, m.began-w.Plus-time.Duration(s.IntN(int(time.Millisecond)<<s.IntN(6))))
+		}
+		w.Nth, w.Plus = max(w.Nth-1+s.IntN(8), 1), 0
+		if w.Event != site.Receive {
+			w.Edge = []faults.Edge{faults.AtStart, faults.AtEnd}[s.IntN(2)]
+		}
+	}
+	w.At = max(w.At+shift, 0)
 	return w
 }
 

@@ -1,0 +1,78 @@
+package story
+
+import (
+	"slices"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/trace/follow"
+	"github.com/terrella-go/terrella/internal/trace/hang"
+)
+
+// This file gives minimizing what it needs of a story: where to look, and how to know the bug again.
+
+// A Cause is what the runs of one bug have in common, beyond the words of their failures.
+type Cause struct {
+	fate  *follow.Fate
+	waits []string // the lines at which the holder of a lost value has waited for long
+}
+
+// CauseOf returns the cause of a run that has failed. It is nil if the run says nothing about it.
+func CauseOf(run *trace.Run) *Cause {
+	c := &Cause{fate: follow.FateOf(run, headline(run.Failure))}
+	if c.fate == nil {
+		return nil
+	}
+	c.waits = waitsOf(run, c.fate)
+	return c
+}
+
+func waitsOf(run *trace.Run, fate *follow.Fate) (places []string) {
+	if run.Code == nil {
+		return nil
+	}
+	for _, h := range hang.Find(run.Code.Left, run.Code.End-hang.Long) {
+		if g := h.Chain[0]; fate.Holds(g.Node) {
+			places = append(places, g.Own().Place)
+		}
+	}
+	return places
+}
+
+// Contradicts reports whether a smaller run fails by another bug: its value has another fate, or the service that had
+// lost the value is stuck instead.
+func (c *Cause) Contradicts(run *trace.Run) bool {
+	if c == nil {
+		return false
+	}
+	unusual := func(place string) bool { return !slices.Contains(c.waits, place) }
+	return c.fate.Contradicts(follow.FateOf(run, headline(run.Failure))) || slices.ContainsFunc(waitsOf(run, c.fate), unusual)
+}
+
+// A Link is a part of the chain of events that leads to a failure: something that a node does, or a fault that begins.
+type Link struct {
+	Node  string // empty for a fault
+	At    time.Duration
+	Fault bool
+}
+
+// Chain returns the events of which the story is sure. These are the path of the value that the failure names, or else
+// the operations that contradict each other and the data that a disk has lost.
+func (s *Story) Chain() (links []Link) {
+	if s == nil {
+		return nil
+	}
+	for _, e := range s.Events {
+		switch {
+		case e.Kind == Failure, s.Followed == nil && e.Kind != Operation && (e.Kind != Disk || !e.Wrong):
+		case e.Kind == Fault:
+			links = append(links, Link{At: e.At, Fault: true})
+		case e.Node != "" && e.Node != testNode && e.Peer != testNode: // the test only looks at the result
+			links = append(links, Link{Node: e.Node, At: e.At})
+		}
+	}
+	return links
+}
+
+// testNode is the machine from which the test's function uses the network.
+const testNode = "test"
