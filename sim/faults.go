@@ -123,6 +123,7 @@ func (s *Storm) plain(w *World) faults.Storm {
 	if nodes == nil {
 		nodes = slices.DeleteFunc(w.servers(), (*Node).finished)
 	}
+	servers := slices.DeleteFunc(w.dir.all(), func(n *Node) bool { return n.container == nil || !n.container.Server })
 	members := make(map[string][]string)
 	names := func(roles []Role) (names []string) {
 		for _, r := range roles {
@@ -135,7 +136,7 @@ func (s *Storm) plain(w *World) faults.Storm {
 		return names
 	}
 	return faults.Storm{
-		Nodes: namesOf(nodes), Tolerate: s.Tolerate.limit, Damage: s.Damage.limit,
+		Nodes: namesOf(nodes), Servers: namesOf(servers), Tolerate: s.Tolerate.limit, Damage: s.Damage.limit,
 		Aim: names(s.Aim), Zones: names(s.Zones), Members: members,
 		Versions: s.Versions, Kinds: s.Kinds, Without: s.Without,
 		Every: s.Every, Length: s.Length, MaxDrift: s.MaxDrift, Duration: cmp.Or(s.Duration, s.Lasts),

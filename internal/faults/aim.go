@@ -18,13 +18,14 @@ import (
 type aimer struct {
 	*generator
 	key      prng.Key
-	strikes  []strike
-	every    float64 // mean seconds between faults
-	down     float64 // mean seconds for which a process is gone
-	delay    float64 // mean seconds of the other faults
-	focus    float64 // about so many sites are chosen
-	together bool    // half of the crashes and kills strike all nodes
-	collects float64 // mean seconds between the collections of a process; 0 for none
+	allowed  []strike // by the storm
+	strikes  []strike // those of them that this world has
+	every    float64  // mean seconds between faults
+	down     float64  // mean seconds for which a process is gone
+	delay    float64  // mean seconds of the other faults
+	focus    float64  // about so many sites are chosen
+	together bool     // half of the crashes and kills strike all nodes
+	collects float64  // mean seconds between the collections of a process; 0 for none
 
 	targets map[targetID]*target
 	all     []*target      // in the order in which they were first called
@@ -37,6 +38,9 @@ type aimer struct {
 type targetID struct {
 	call, subject string
 	stack         *site.Stack
+	server        bool // it is a server's
+	border        border
+	after         *site.Stack // the request before a commit, or nil
 }
 
 // A target is a site of one world.
@@ -54,8 +58,10 @@ type target struct {
 // A callerState is what an aimer knows of one node.
 type callerState struct {
 	struck      bool // it is one of the storm's nodes
+	server      bool
 	incarnation int
 	recent      map[string]*recentCalls // by kind
+	talks       talks
 
 	// Of the present process, if it began during the storm:
 	recovers  time.Duration    // until then
@@ -76,10 +82,16 @@ const (
 func (g *generator) drawAim() {
 	s, r := &g.storm, g.key.Name("aim").Stream()
 	a := &aimer{generator: g, key: g.key.Name("aim"), strikes: s.strikes()}
-	on, calm, one, only := r.Chance(1, 2), r.Chance(1, 2), r.Chance(1, 2), family(r.IntN(int(families)))
+	on, calm, one, only := r.Chance(1, 2), r.Chance(1, 2), r.Chance(1, 2), family(r.IntN(int(outages)))
 	a.every, a.focus = logUniform(r, 0.3, 4), logUniform(r, 4, 100)
 	a.down, a.delay, a.collects = logUniform(r, 0.005, 1.5), logUniform(r, 0.1, 6), logUniform(r, 1, 15)
 	a.together = r.Chance(1, 2)
+	calm = calm && !g.theme.whole && s.Kinds == nil
+	if g.stack != nil {
+		on, calm, one, only = true, g.stack.calm, true, g.stack.family
+		a.strikes, a.every = g.stackStrikes(), g.stack.pace
+	}
+	a.allowed = a.strikes
 	if r.Chance(1, 2) && len(g.kinds) > 0 || !s.aims(collect) {
 		a.collects = 0
 	}
@@ -95,7 +107,7 @@ func (g *generator) drawAim() {
 		a.every = g.every
 	case s.Every > 0 && len(a.strikes) > 0: // together they keep the test's pace
 		g.every, a.every = 1.5*g.every, 3*g.every
-	case calm && !g.theme.whole && s.Kinds == nil:
+	case calm:
 		g.every = max(4*g.every, 4)
 	}
 	if s.Length > 0 {
@@ -110,11 +122,14 @@ func (a *aimer) see(c *reached) (f Fault, ok bool) {
 		return f, false
 	}
 	who := a.caller(c)
-	if !who.struck && (a.collects == 0 || !c.Group.NoticesCollections()) {
+	id := targetID{call: c.Kind, stack: c.stack, server: who.server}
+	if !who.struck && (a.collects == 0 || !c.Group.NoticesCollections()) ||
+		who.struck && a.stack != nil && !a.stack.locate(&id, c, who) {
 		who.recent[c.Kind].skip(c.at)
 		return f, false
 	}
-	t := a.target(c, who.struck)
+	id.subject = c.Subject(c.stack)
+	t := a.target(id, who.struck)
 	who.recent[c.Kind].add(c, t)
 	if t == nil {
 		return f, false
@@ -132,7 +147,7 @@ func (a *aimer) caller(c *reached) *callerState {
 	who := a.callers[c.Node]
 	if who == nil {
 		who = &callerState{struck: slices.Contains(a.names, c.Node), recent: make(map[string]*recentCalls)}
-		who.collect = a.began + a.pause(c.Node, 0)
+		who.server, who.collect = a.storm.isServer(c.Node), a.began+a.pause(c.Node, 0)
 		if a.callers == nil {
 			a.callers = make(map[string]*callerState)
 		}
@@ -157,8 +172,7 @@ func (a *aimer) caller(c *reached) *callerState {
 }
 
 // target returns the site of a call, or nil if there are too many.
-func (a *aimer) target(c *reached, struck bool) *target {
-	id := targetID{c.Kind, c.Subject(c.stack), c.stack}
+func (a *aimer) target(id targetID, struck bool) *target {
 	t := a.targets[id]
 	if t == nil && len(a.all) < mostTargets {
 		if a.targets == nil {
@@ -187,7 +201,8 @@ func (a *aimer) prepare(t *target) {
 	t.rand = a.key.Name(name).Num(uint64(a.alike[name])).Stream()
 	t.lot = t.rand.Float64()
 	for _, st := range a.strikes {
-		if st.fits(t.call) {
+		// A storm that favours the user's code uses the answers of a server only to break its connections.
+		if t.suits(st) && (a.stack == nil || !t.server || byName[st.kind].Victims != Nodes) {
 			t.strikes = append(t.strikes, st)
 		}
 	}
@@ -198,11 +213,16 @@ func (a *aimer) prepare(t *target) {
 	if t.weight = callWeights[t.call]; t.weight == 0 {
 		t.weight = 1
 	}
-	// A buffer may be flushed from a hundred places, which must not take all faults.
-	const few = 16
-	a.kin[inner]++
-	t.weight *= min(1, few/float64(a.kin[inner]))
-	a.weight += t.weight
+	// A buffer may be flushed from a hundred places, which must not take all faults. But all queries of a service
+	// end in one function of its driver.
+	if a.stack == nil || t.call != site.Request && t.call != site.Receive {
+		const few = 16
+		a.kin[inner]++
+		t.weight *= min(1, few/float64(a.kin[inner]))
+	}
+	if a.weight += t.weight; a.stack != nil {
+		a.stack.weigh(t, a.alike[name])
+	}
 }
 
 // chooses reports whether a call is struck.
@@ -215,6 +235,9 @@ func (a *aimer) chooses(c *reached, t *target, who *callerState) bool {
 		first := !who.recovery[t]
 		who.recovery[t] = true
 		return first && len(who.recovery) == who.second
+	}
+	if a.stack != nil {
+		return c.at >= a.stack.quiet && t.rand.Float64() < min(idle/a.every*a.stack.share(t), 0.5)
 	}
 	share := t.weight / a.weight
 	if t.lot >= a.focus*share {
@@ -234,7 +257,7 @@ func (a *aimer) strike(c *reached, t *target, who *callerState) (Fault, bool) {
 		next, at := t.tries%len(t.strikes), (t.tries+i)%len(t.strikes)
 		st := t.strikes[at]
 		f := Fault{Kind: st.kind, Inject: a.call, Groups: st.victims(c, machines), When: When{At: c.at}}
-		if f.Groups == nil {
+		if f.Groups == nil || st.family == outages && !a.takesDown(f.Groups[0][0], c.at) {
 			continue
 		}
 		a.lengthen(&f, &st, t.rand)
@@ -243,11 +266,18 @@ func (a *aimer) strike(c *reached, t *target, who *callerState) (Fault, bool) {
 			continue
 		}
 		t.strikes[next], t.strikes[at] = t.strikes[at], t.strikes[next] // those that were passed over stay untried
-		t.tries++
+		if t.tries++; a.stack != nil {
+			a.stack.began(&f, &st, c.at)
+		}
 		t.met, f.When = append(t.met, f.Kind), when
 		return f, true
 	}
 	return Fault{}, false
+}
+
+// takesDown reports whether a node is a server that the storm may take down now.
+func (a *aimer) takesDown(node string, now time.Duration) bool {
+	return now >= a.stack.rested && a.storm.isServer(node) && slices.Contains(a.names, node)
 }
 
 // admit counts a fault if the budget allows it. With all, it strikes the storm's other nodes too, if that is allowed.
@@ -255,7 +285,9 @@ func (a *aimer) strike(c *reached, t *target, who *callerState) (Fault, bool) {
 func (a *aimer) admit(f *Fault, all bool) bool {
 	if all {
 		wide, first := *f, f.Groups[0][0]
-		others := slices.DeleteFunc(slices.Clone(a.names), func(name string) bool { return name == first })
+		others := slices.DeleteFunc(slices.Clone(a.names), func(name string) bool {
+			return name == first || a.stack != nil && a.storm.isServer(name)
+		})
 		wide.Groups = [][]string{slices.Concat(f.Groups[0], others)}
 		if wide.Validate() == nil && a.budget.admit(&wide) {
 			*f = wide
@@ -268,10 +300,13 @@ func (a *aimer) admit(f *Fault, all bool) bool {
 // lengthen draws how long a fault lasts.
 func (a *aimer) lengthen(f *Fault, st *strike, r *prng.Stream) {
 	mean, k := a.delay, f.Spec()
-	if st.family == ends {
+	if st.family == ends || st.family == outages {
 		mean = a.down
 	}
 	f.For = round(mean * min(r.ExpFloat64(), 4))
+	if a.stack != nil && st.family == delays && a.storm.Length == 0 {
+		f.For = drawDelay(r)
+	}
 	switch {
 	case k.Instant:
 		f.For = 0

@@ -77,6 +77,8 @@ func (g *generator) victims(k *Kind, r *prng.Stream) []string {
 		return []string{"@" + g.storm.Aim[int(role*float64(len(g.storm.Aim)))]}
 	case zoned && len(g.storm.Zones) > 0:
 		return []string{"@" + g.storm.Zones[int(zone*float64(len(g.storm.Zones)))]}
+	case g.stack != nil && g.stack.calm:
+		return []string{g.stack.own[r.IntN(len(g.stack.own))]}
 	case several:
 		return g.some(r, 1+r.IntN(len(g.names)))
 	}

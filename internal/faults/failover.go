@@ -33,7 +33,11 @@ func (g *generator) relay(draw bool) (list []Fault) {
 		return nil
 	}
 	leader, most := "", int64(0)
-	for _, name := range g.names {
+	names := g.names
+	if g.stack != nil { // else a database would always lead
+		names = g.stack.own
+	}
+	for _, name := range names {
 		if n := sent[name] - g.sent[name]; n > most {
 			leader, most = name, n
 		}

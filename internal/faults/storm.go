@@ -10,10 +10,11 @@ import (
 	"github.com/terrella-go/terrella/internal/base/prng"
 )
 
-// A Storm says what random faults to draw. See sim.Storm, which has the same fields.
+// A Storm says what random faults to draw. See sim.Storm, which has nearly the same fields.
 type Storm struct {
 	Nodes                    []string
-	Tolerate, Damage         *Limit // nil allows all, or none
+	Servers                  []string // the world's nodes that run a server such as PostgreSQL, not the user's code
+	Tolerate, Damage         *Limit   // nil allows all, or none
 	Aim, Zones               []string
 	Members                  map[string][]string // of zones, by @name
 	Versions, Kinds, Without []string
@@ -91,8 +92,9 @@ type generator struct {
 	every  float64 // mean seconds between faults
 	length float64 // mean seconds of a fault
 	budget budget
-	theme  theme  // zero if it has none
-	aimer  *aimer // nil if it aims at no calls
+	theme  theme     // zero if it has none
+	aimer  *aimer    // nil if it aims at no calls
+	stack  *stackAim // nil if it treats servers like other nodes
 
 	sent map[string]int64 // packets, when a relay began to watch them; nil while it does not
 
@@ -127,6 +129,7 @@ func (fd *feed) generator(number int) *generator {
 	if s.Length > 0 {
 		g.length = s.Length.Seconds()
 	}
+	g.drawStack()
 	g.drawAim()
 	g.began, g.until, g.next = fd.began, fd.began, fd.began
 	if s.Duration > 0 {

@@ -20,10 +20,11 @@ type strike struct {
 type family uint8
 
 const (
-	ends   family = iota // the process
-	delays               // the call, the process or its messages
-	fails                // the call
-	families
+	ends    family = iota // the process
+	delays                // the call, the process or its messages
+	fails                 // the call
+	outages               // the server at the other end; only in stackStrikes
+	mixed                 // stands for a mix of them
 )
 
 var strikes = []strike{
@@ -49,6 +50,25 @@ var strikes = []strike{
 	{"forget-conns", AtStart, "answer", fails},
 }
 
+// atBorders stands in the calls of a strike that is only for borders.
+const atBorders = "border"
+
+// stackStrikes are the further strikes of a storm that favours the user's code.
+var stackStrikes = []strike{
+	{"stop", AtEnd, "request", ends},
+	{"kill", AtEnd, "border receive", ends},
+
+	{stall, AtStart, "border request", delays}, // twice as often, so that a later commit overtakes this one
+
+	{"reset-conns", AtStart, "request", fails},
+	{"reset-conns", AtEnd, "border receive", fails},
+	{"forget-conns", AtEnd, "request receive", fails},
+
+	{"stop", AtEnd, "request", outages},
+	{"kill", AtEnd, "request", outages},
+	{"crash", AtEnd, "request receive", outages},
+}
+
 // strikes returns those that a storm may aim.
 func (s *Storm) strikes() []strike {
 	return slices.DeleteFunc(slices.Clone(strikes), func(st strike) bool { return !s.aims(st.kind) })
@@ -61,15 +81,18 @@ func (s *Storm) aims(kind string) bool {
 	return s.uses(kind) && (s.Kinds != nil || s.uses(like)) && (byName[kind].Harm != Damages || s.Damage != nil)
 }
 
-// fits reports whether the strike is one for a kind of call.
-func (st *strike) fits(call string) bool { return slices.Contains(strings.Fields(st.calls), call) }
+// suits reports whether a strike is one for a site.
+func (t *target) suits(st strike) bool {
+	calls := strings.Fields(st.calls)
+	return slices.Contains(calls, t.call) && (t.border != noBorder || !slices.Contains(calls, atBorders))
+}
 
 // victims returns whom the strike hits at a call. It returns nil if it can't be aimed at that one.
 func (st *strike) victims(c *reached, machines []string) [][]string {
 	switch shape := byName[st.kind].Victims; {
 	case st.kind == "short-write" && !c.Grows: // a disk has room for what it overwrites
 		return nil
-	case shape == Nodes:
+	case shape == Nodes && st.family != outages:
 		return [][]string{{c.Node}}
 	case c.Conn == nil:
 		return nil
@@ -78,6 +101,8 @@ func (st *strike) victims(c *reached, machines []string) [][]string {
 	switch {
 	case peer == c.Node || !slices.Contains(machines, peer):
 		return nil
+	case st.family == outages:
+		return [][]string{{peer}}
 	case st.kind != "cut":
 		return [][]string{{c.Node, peer}}
 	case c.Kind == site.Request: // the answer does not get through

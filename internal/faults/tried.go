@@ -17,12 +17,11 @@ type Site struct {
 	Met []string
 }
 
-// Sites returns those that the storms of a world have seen. The world has ended.
+// Sites returns those that the storms of a world have seen, other than those of servers. The world has ended.
 func (in *Injector) Sites() (list []Site) {
 	for _, a := range in.aimers {
-		allowed := a.storm.strikes()
 		for _, t := range a.all {
-			if t.rand == nil || !slices.ContainsFunc(allowed, func(st strike) bool { return st.fits(t.call) }) {
+			if t.rand == nil || t.server || !slices.ContainsFunc(a.allowed, t.suits) {
 				continue
 			}
 			name := strings.TrimSpace(t.call + " " + t.subject)

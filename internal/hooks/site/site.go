@@ -39,6 +39,10 @@ type Call struct {
 	Request string
 	// Conn is nil unless the call uses a TCP connection.
 	Conn Stream
+	// Size is how many bytes a call on a socket sends or has received, and Head has the first of them. It is a copy,
+	// so that nothing keeps the program's buffer.
+	Size int
+	Head [24]byte
 }
 
 // An Aim is told of each call. It returns what the caller has to run at the start of the call, and what at its

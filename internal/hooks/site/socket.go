@@ -27,9 +27,9 @@ type Latest struct {
 func (s Socket) Sends(data []byte) (end func()) {
 	switch {
 	case s.Stream == nil:
-		return s.reach(Send, nil)
+		return s.reach(Send, data)
 	case s.Accepted:
-		return s.reach(Answer, nil)
+		return s.reach(Answer, data)
 	}
 	return s.reach(Request, data)
 }
@@ -39,21 +39,22 @@ func (s Socket) Received(data []byte) {
 	if len(data) == 0 {
 		return
 	}
-	if !s.Accepted {
-		data = nil
-	}
 	if end := s.reach(Receive, data); end != nil {
 		end()
 	}
 }
 
-// reach tells the Aim of a call. The data is what the client of a connection sends, or nil.
+// reach tells the Aim of a call.
 func (s Socket) reach(kind string, data []byte) (end func()) {
 	if s.Aim == nil {
 		return nil
 	}
-	c := Call{Kind: kind, Conn: s.Stream}
+	c := Call{Kind: kind, Conn: s.Stream, Size: len(data)}
+	copy(c.Head[:], data)
 	if l := s.Latest; l != nil {
+		if fromClient := kind == Request || kind == Receive && s.Accepted; !fromClient {
+			data = nil
+		}
 		l.mu.Lock()
 		if request := RequestIn(data); request != nil && string(request) != l.request {
 			l.request = string(request)

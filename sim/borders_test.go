@@ -1,0 +1,142 @@
+//go:build linux
+
+package sim_test
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"net"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/faults"
+	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/runner/report"
+	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/internal/control"
+)
+
+// serveRows starts a server that numbers rows when they are inserted, and tells of each commit. Like a database, it
+// has many more call sites than its clients.
+func serveRows(w *sim.World, committed func(row int)) {
+	rows := 0
+	session := func(conn net.Conn) {
+		defer conn.Close()
+		for row, lines := 0, bufio.NewScanner(conn); lines.Scan(); fmt.Fprintln(conn, "ok") {
+			switch lines.Text() {
+			case "insert":
+				rows++
+				row = rows
+			case "commit":
+				os.WriteFile(fmt.Sprintf("table-%c", 'a'+row%26), []byte("row"), 0o600)
+				committed(row)
+			}
+		}
+	}
+	serve := func(ctx context.Context) error {
+		l, err := net.Listen("tcp", ":1")
+		if err != nil {
+			return err
+		}
+		context.AfterFunc(ctx, func() { l.Close() })
+		for {
+			conn, err := l.Accept()
+			if err != nil {
+				return nil
+			}
+			go session(conn)
+		}
+	}
+	control.OfWorld(w).StartContainer(control.Container{Name: "db", Server: true, Steps: []control.Step{{Func: serve}}})
+}
+
+func insertRow() {
+	conn, err := net.DialTimeout("tcp", "db:1", time.Second)
+	if err != nil {
+		return
+	}
+	defer conn.Close()
+	conn.SetDeadline(time.Now().Add(5 * time.Second))
+	answers := bufio.NewScanner(conn)
+	ask := func(request string) bool {
+		fmt.Fprintln(conn, request)
+		return answers.Scan()
+	}
+	_ = ask("begin") && ask("select") && ask("insert") && ask("commit")
+}
+
+// overtaking fails if a row is committed half a second after a later one, so that a reader which polls for higher
+// numbers would miss it.
+func overtaking(w *sim.World) {
+	commits := make(map[int]time.Duration)
+	serveRows(w, func(row int) {
+		if at, ok := commits[row+1]; ok && w.Elapsed()-at > 500*time.Millisecond {
+			w.Fatalf("row %d is overtaken", row)
+		}
+		commits[row] = w.Elapsed()
+	})
+	for _, name := range []string{"shop1", "shop2"} {
+		w.Node(name, func(ctx context.Context, _ *sim.Node) error {
+			for r := w.Rand(name); ctx.Err() == nil; insertRow() {
+				time.Sleep(time.Duration(r.IntN(1000)) * time.Millisecond)
+			}
+			return nil
+		})
+	}
+	w.Inject(sim.Storm{})
+	w.Run(15 * time.Second)
+}
+
+func TestStormsFavourTheUsersCode(t *testing.T) {
+	const worlds = 200
+	seeds, run := sim.Worlds(t, sim.Config{Runs: worlds}, overtaking)
+	var sum report.Sum
+	overtaken, own, servers, serverStruck := 0, 0, 0, make(map[string]int)
+	for i, seed := range seeds {
+		drawn, _ := run(plan.Case{Seed: seed}, pool.How{})
+		sum.Add(drawn)
+		if drawn.Failure != nil && strings.Contains(drawn.Failure.Message, "overtaken") {
+			overtaken++
+		} else if drawn.Failure != nil {
+			t.Fatalf("seed %#x: %s", seed, drawn.Failure.Message)
+		}
+		c := drawn.Detail().Case
+		for _, f := range c.Faults {
+			if f.When.Edge != 0 && f.When.Of == "db" {
+				servers++
+			} else if f.When.Edge != 0 {
+				own++
+			}
+			if slices.Contains(f.Victims(), "db") {
+				serverStruck[f.Kind]++
+			}
+		}
+		if i%4 != 0 {
+			continue
+		}
+		given, _ := run(throughFile(t, c), pool.How{Within: true})
+		if drawn.Schedule != given.Schedule || drawn.Events != given.Events {
+			t.Fatalf("seed %#x is not the same run as its plan:\n%s", seed, strings.Join(faults.Texts(c.Faults), "\n"))
+		}
+	}
+	t.Logf("%d worlds overtake; %d faults at the shops' calls, %d at the server's", overtaken, own, servers)
+	if overtaken < worlds/20 {
+		t.Errorf("a commit is overtaken in %d of %d worlds; want one in twenty at least", overtaken, worlds)
+	}
+	if own < 3*servers {
+		t.Errorf("%d faults begin at the shops' calls, and %d at the server's; want far more of the first", own, servers)
+	}
+	for _, kind := range []string{"crash", "kill", "stop", "isolate", "disk-full"} {
+		if serverStruck[kind] == 0 {
+			t.Errorf("the server never gets a fault of the kind %s", kind)
+		}
+	}
+	if text := sum.Text("T", worlds, 0); strings.Contains(text, "serveRows") || !strings.Contains(text, "call sites") {
+		t.Errorf("the summary should have the sites of the shops alone:\n%s", text)
+	}
+}
