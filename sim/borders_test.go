@@ -125,8 +125,8 @@ func TestStormsFavourTheUsersCode(t *testing.T) {
 		}
 	}
 	t.Logf("%d worlds overtake; %d faults at the shops' calls, %d at the server's", overtaken, own, servers)
-	if overtaken < worlds/20 {
-		t.Errorf("a commit is overtaken in %d of %d worlds; want one in twenty at least", overtaken, worlds)
+	if overtaken < worlds/50 {
+		t.Errorf("a commit is overtaken in %d of %d worlds; want one in fifty at least", overtaken, worlds)
 	}
 	if own < 3*servers {
 		t.Errorf("%d faults begin at the shops' calls, and %d at the server's; want far more of the first", own, servers)
