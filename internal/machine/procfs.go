@@ -47,6 +47,7 @@ func (m *Machine) Special(p *process.Process, name string, flags int) (vfs.File,
 		}
 		return nil, syscall.ENOENT
 	}
+	// Listing the system's files draws random numbers. Stored failures rely on that, whichever file is asked for.
 	files, entry := m.systemFiles(p), name
 	if ofProcess {
 		files, entry = m.processFiles(s), s.Entry
@@ -57,15 +58,21 @@ func (m *Machine) Special(p *process.Process, name string, flags int) (vfs.File,
 	case !ok:
 		return nil, syscall.ENOENT
 	case flags&syscall.O_ACCMODE == syscall.O_RDONLY:
-		return vfs.NewProcFile(name, text, nil), nil
+		return vfs.NewProcFile(name, text(), nil), nil
 	case ofProcess && entry == "comm":
-		return vfs.NewProcFile(name, text, func(to string) { s.SetThreadName(s.Thread, to) }), nil
+		return vfs.NewProcFile(name, text(), func(to string) { s.SetThreadName(s.Thread, to) }), nil
 	}
 	return nil, syscall.EACCES
 }
 
+// texts has a function for each file that returns its text. So only the file that is opened is formatted, which
+// matters because servers poll some of them: Redis reads /proc/self/stat ten times a second.
+type texts map[string]func() string
+
+func fixed(text string) func() string { return func() string { return text } }
+
 // below returns what a directory has of some files. The name of the top one is "".
-func below(files map[string]string, dir string) (names []vfs.Name) {
+func below(files texts, dir string) (names []vfs.Name) {
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		if rest, ok := strings.CutPrefix(name, dir+"/"); ok || dir == "" {
 			first, _, isDir := strings.Cut(rest, "/")
@@ -119,83 +126,115 @@ const (
 )
 
 // systemFiles returns what a process reads of the whole machine.
-func (m *Machine) systemFiles(p *process.Process) map[string]string {
+func (m *Machine) systemFiles(p *process.Process) texts {
+	const total = "cpu  0 0 0 0 0 0 0 0 0 0\n"
 	uptime := p.Now(process.ClockBoot)
-	files := map[string]string{
-		"proc/sys/net/core/somaxconn":    "4096\n",
-		"proc/sys/kernel/hostname":       m.Name + "\n",
-		"proc/sys/kernel/osrelease":      KernelRelease + "\n",
-		"proc/sys/fs/file-max":           "1048576\n",
-		"proc/sys/vm/max_map_count":      "65530\n",
-		"proc/sys/vm/overcommit_memory":  "1\n",
-		"proc/sys/kernel/random/boot_id": m.bootID() + "\n",
-		"proc/loadavg":                   "0.00 0.00 0.00 1/1 1\n",
-		"proc/meminfo":                   memory,
-		"proc/cpuinfo":                   strings.Repeat("processor\t: 0\n\n", Processors),
-		"proc/mounts":                    mounts,
-		"proc/stat":                      "cpu  0 0 0 0 0 0 0 0 0 0\n",
-		"proc/uptime":                    fmt.Sprintf("%.2f 0.00\n", uptime.Seconds()),
+	files := texts{
+		"proc/sys/net/core/somaxconn":    fixed("4096\n"),
+		"proc/sys/kernel/hostname":       fixed(m.Name + "\n"),
+		"proc/sys/kernel/osrelease":      fixed(KernelRelease + "\n"),
+		"proc/sys/fs/file-max":           fixed("1048576\n"),
+		"proc/sys/vm/max_map_count":      fixed("65530\n"),
+		"proc/sys/vm/overcommit_memory":  fixed("1\n"),
+		"proc/sys/kernel/random/boot_id": func() string { return m.bootID() + "\n" },
+		"proc/loadavg":                   fixed("0.00 0.00 0.00 1/1 1\n"),
+		"proc/meminfo":                   fixed(memory),
+		"proc/cpuinfo":                   func() string { return strings.Repeat("processor\t: 0\n\n", Processors) },
+		"proc/mounts":                    fixed(mounts),
+		"proc/stat":                      fixed(total),
+		"proc/uptime":                    func() string { return fmt.Sprintf("%.2f 0.00\n", uptime.Seconds()) },
 
-		"sys/devices/system/cpu/online":   allProcessors,
-		"sys/devices/system/cpu/possible": allProcessors,
+		"sys/devices/system/cpu/online":   fixed(allProcessors),
+		"sys/devices/system/cpu/possible": fixed(allProcessors),
 	}
 	if p.Program == nil { // with longer texts, stored failures of Go programs would replay as other runs
 		return files
 	}
-	files["proc/cpuinfo"] = ""
-	for i := range Processors {
-		files["proc/stat"] += fmt.Sprintf("cpu%d 0 0 0 0 0 0 0 0 0 0\n", i)
-		files["proc/cpuinfo"] += fmt.Sprintf("processor\t: %d\nmodel name\t: Terrella simulated processor\n"+
-			"cpu MHz\t\t: 2000.000\nphysical id\t: 0\ncore id\t\t: %[1]d\ncpu cores\t: %d\n\n", i, Processors)
-	}
 	booted := p.Now(process.ClockRealtime) - uptime
-	files["proc/stat"] += fmt.Sprintf("intr 0\nctxt 0\nbtime %d\nprocesses 0\n", int64(booted.Seconds()))
-	for _, field := range strings.Fields("Buffers Cached Active Inactive SwapTotal SwapFree Shmem") {
-		files["proc/meminfo"] += fmt.Sprintf("%-23s0 kB\n", field+":")
+	files["proc/cpuinfo"] = func() string {
+		return forProcessors("processor\t: %d\nmodel name\t: Terrella simulated processor\ncpu MHz\t\t: 2000.000\n" +
+			"physical id\t: 0\ncore id\t\t: %[1]d\ncpu cores\t: " + strconv.Itoa(Processors) + "\n\n")
 	}
-	maps.Copy(files, map[string]string{
-		"proc/version":                   "Linux version " + KernelRelease + " #1 SMP\n",
-		"proc/filesystems":               "\text4\n",
-		"proc/sys/kernel/pid_max":        "4194304\n",
-		"proc/sys/kernel/ngroups_max":    "65536\n",
-		"proc/sys/kernel/random/uuid":    uuid(rand.Uint64(), rand.Uint64()) + "\n",
-		"sys/devices/system/cpu/present": allProcessors,
+	files["proc/stat"] = func() string {
+		return total + forProcessors("cpu%d 0 0 0 0 0 0 0 0 0 0\n") +
+			fmt.Sprintf("intr 0\nctxt 0\nbtime %d\nprocesses 0\n", int64(booted.Seconds()))
+	}
+	files["proc/meminfo"] = func() string {
+		text := memory
+		for _, field := range strings.Fields("Buffers Cached Active Inactive SwapTotal SwapFree Shmem") {
+			text += fmt.Sprintf("%-23s0 kB\n", field+":")
+		}
+		return text
+	}
+	// Go draws random numbers to make a map of up to eight entries on the stack, and to walk it. So stored failures
+	// would replay as other runs without this map, or with a larger one.
+	maps.Copy(files, texts{
+		"proc/version":                   fixed("Linux version " + KernelRelease + " #1 SMP\n"),
+		"proc/filesystems":               fixed("\text4\n"),
+		"proc/sys/kernel/pid_max":        fixed("4194304\n"),
+		"proc/sys/kernel/ngroups_max":    fixed("65536\n"),
+		"proc/sys/kernel/random/uuid":    randomUUID(),
+		"sys/devices/system/cpu/present": fixed(allProcessors),
 	})
 	return files
 }
 
+// randomUUID draws its numbers at once, whether the text is read or not.
+func randomUUID() func() string {
+	high, low := rand.Uint64(), rand.Uint64()
+	return func() string { return uuid(high, low) + "\n" }
+}
+
+// forProcessors repeats a format with the number of each processor.
+func forProcessors(format string) (text string) {
+	for i := range Processors {
+		text += fmt.Sprintf(format, i)
+	}
+	return text
+}
+
 // processFiles returns what the directory of a process or a thread has.
-func (m *Machine) processFiles(s process.Subject) map[string]string {
+func (m *Machine) processFiles(s process.Subject) texts {
 	const limitLine = "%-25v %-20v %-20v %-10v\n"
 	most, name := s.Limit(syscall.RLIMIT_NOFILE), s.ThreadName(s.Thread)
-	files := map[string]string{
-		"mounts":    mounts,
-		"mountinfo": "1 1 8:1 / / rw,noatime - ext4 /dev/sda1 rw\n",
-		"cgroup":    "0::/\n",
-		"cmdline":   "/" + m.Program() + "\x00",
-		"comm":      name + "\n",
-		"maps":      "",
-		"stat":      fmt.Sprintf("%d (%s) R 1 1 1 0 -1 0 0 0 0 0 0 0 0 0 20 0 4 0 0 16777216 1024 0\n", s.Pid, m.Name),
-		"statm":     "4096 1024 512 256 0 512 0\n",
-		"status": fmt.Sprintf("Name:\t%s\nPid:\t%d\nUid:\t%d\t%[3]d\t%[3]d\t%[3]d\nVmRSS:\t4096 kB\n",
-			m.Name, s.Pid, vfs.UserID),
-		"limits": fmt.Sprintf(limitLine+limitLine,
-			"Limit", "Soft Limit", "Hard Limit", "Units", "Max open files", most.Cur, most.Max, "files"),
-		"task/": "", // list has its entries
+	files := texts{
+		"mounts":    fixed(mounts),
+		"mountinfo": fixed("1 1 8:1 / / rw,noatime - ext4 /dev/sda1 rw\n"),
+		"cgroup":    fixed("0::/\n"),
+		"cmdline":   fixed("/" + m.Program() + "\x00"),
+		"comm":      fixed(name + "\n"),
+		"maps":      fixed(""),
+		"stat": func() string {
+			return fmt.Sprintf("%d (%s) R 1 1 1 0 -1 0 0 0 0 0 0 0 0 0 20 0 4 0 0 16777216 1024 0\n", s.Pid, m.Name)
+		},
+		"statm": fixed("4096 1024 512 256 0 512 0\n"),
+		"status": func() string {
+			return fmt.Sprintf("Name:\t%s\nPid:\t%d\nUid:\t%d\t%[3]d\t%[3]d\t%[3]d\nVmRSS:\t4096 kB\n",
+				m.Name, s.Pid, vfs.UserID)
+		},
+		"limits": func() string {
+			return fmt.Sprintf(limitLine+limitLine,
+				"Limit", "Soft Limit", "Hard Limit", "Units", "Max open files", most.Cur, most.Max, "files")
+		},
+		"task/": fixed(""), // list has its entries
 	}
 	if s.Program == nil {
 		return files
 	}
 	state, threads := s.State(), max(len(s.Threads()), 1)
-	files["maps"] = s.Program.Maps()
-	files["cmdline"], files["environ"] = s.Program.Command()
-	files["stat"] = fmt.Sprintf("%d (%s) %.1s %d %d %d 0 -1 0 0 0 0 0 0 0 0 0 20 0 %d 0 %d 16777216 1024 %d%s\n",
-		s.Thread, name, state, s.ParentID(), s.Group, s.Session, threads, s.Began.Milliseconds()/10, process.Unlimited,
-		strings.Repeat(" 0", 27))
-	files["status"] = fmt.Sprintf("Name:\t%s\nState:\t%s\nTgid:\t%d\nPid:\t%d\nPPid:\t%d\nTracerPid:\t0\n"+
-		"Uid:\t%d\t%[6]d\t%[6]d\t%[6]d\nGid:\t%[6]d\t%[6]d\t%[6]d\t%[6]d\n"+
-		"VmSize:\t16384 kB\nVmHWM:\t4096 kB\nVmRSS:\t4096 kB\nThreads:\t%d\n",
-		name, state, s.Pid, s.Thread, s.ParentID(), vfs.UserID, threads)
+	args, env := s.Program.Command()
+	files["maps"], files["cmdline"], files["environ"] = s.Program.Maps, fixed(args), fixed(env)
+	files["stat"] = func() string {
+		return fmt.Sprintf("%d (%s) %.1s %d %d %d 0 -1 0 0 0 0 0 0 0 0 0 20 0 %d 0 %d 16777216 1024 %d%s\n",
+			s.Thread, name, state, s.ParentID(), s.Group, s.Session, threads, s.Began.Milliseconds()/10,
+			process.Unlimited, strings.Repeat(" 0", 27))
+	}
+	files["status"] = func() string {
+		return fmt.Sprintf("Name:\t%s\nState:\t%s\nTgid:\t%d\nPid:\t%d\nPPid:\t%d\nTracerPid:\t0\n"+
+			"Uid:\t%d\t%[6]d\t%[6]d\t%[6]d\nGid:\t%[6]d\t%[6]d\t%[6]d\t%[6]d\n"+
+			"VmSize:\t16384 kB\nVmHWM:\t4096 kB\nVmRSS:\t4096 kB\nThreads:\t%d\n",
+			name, state, s.Pid, s.Thread, s.ParentID(), vfs.UserID, threads)
+	}
 	return files
 }
 
