@@ -28,8 +28,7 @@ func Cached(kind, name string, s Step) (image *hooks.Image, err error) {
 		defer entry.Release()
 		file := filepath.Join(entry.Dir, "files.zip")
 		if noCache == nil {
-			archive, _ := os.ReadFile(file) // one that is missing or damaged is made again
-			if image, err = s.unpack(archive); err == nil {
+			if image, err = s.load(file); err == nil { // one that is missing or damaged is made again
 				return
 			}
 		}
@@ -40,7 +39,7 @@ func Cached(kind, name string, s Step) (image *hooks.Image, err error) {
 		if noCache == nil && os.MkdirAll(entry.Dir, 0o755) == nil && wholefile.Write(file, archive) == nil {
 			cache.Trim()
 		}
-		image, err = s.unpack(archive)
+		image, err = s.unpack(bytes.NewReader(archive), int64(len(archive)))
 	})
 	return image, err
 }
@@ -110,14 +109,29 @@ func contents(d *disk.Disk, name string, mode fs.FileMode) ([]byte, error) {
 	return disk.ReadFile(d, name)
 }
 
-func (s Step) unpack(archive []byte) (*hooks.Image, error) {
-	r, err := zip.NewReader(bytes.NewReader(archive), int64(len(archive)))
+// load unpacks an archive of the cache.
+func (s Step) load(file string) (*hooks.Image, error) {
+	f, err := os.Open(file)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	info, err := f.Stat()
+	if err != nil {
+		return nil, err
+	}
+	return s.unpack(f, info.Size())
+}
+
+func (s Step) unpack(archive io.ReaderAt, size int64) (*hooks.Image, error) {
+	r, err := zip.NewReader(archive, size)
 	if err != nil {
 		return nil, err
 	}
 	return hooks.NewImage(func(to any) error {
+		var buffer bytes.Buffer // for all files, because fresh memory costs more than the copying
 		for _, f := range r.File {
-			if err := unpackFile(to.(*disk.Disk), f); err != nil {
+			if err := unpackFile(to.(*disk.Disk), f, &buffer); err != nil {
 				return err
 			}
 		}
@@ -128,14 +142,14 @@ func (s Step) unpack(archive []byte) (*hooks.Image, error) {
 	})
 }
 
-func unpackFile(d *disk.Disk, f *zip.File) error {
+func unpackFile(d *disk.Disk, f *zip.File, buffer *bytes.Buffer) error {
 	from, err := f.Open()
 	if err != nil {
 		return err
 	}
 	defer from.Close()
-	data, err := io.ReadAll(from)
-	if err == nil {
+	buffer.Reset()
+	if _, err = buffer.ReadFrom(from); err == nil {
 		err = d.MkdirAll(path.Dir(f.Name), 0o755)
 	}
 	switch mode := f.Mode(); {
@@ -144,8 +158,8 @@ func unpackFile(d *disk.Disk, f *zip.File) error {
 	case mode.IsDir():
 		return d.Mkdir(f.Name, mode.Perm())
 	case mode&fs.ModeSymlink != 0:
-		return d.Symlink(string(data), f.Name)
+		return d.Symlink(buffer.String(), f.Name)
 	default:
-		return disk.WriteFile(d, f.Name, data, mode.Perm())
+		return disk.WriteFile(d, f.Name, buffer.Bytes(), mode.Perm())
 	}
 }
