@@ -49,7 +49,7 @@ func (t *Thread) resume() (stub.Stop, time.Duration) {
 	show(bootClocks, int64(suspended))
 	patience := 0
 	if limit := t.Machine.Supervisor.Watchdog; limit > 0 {
-		patience = int(limit/stub.Tick) + 2 // the first tick may be an old one
+		patience = int(limit/stub.Tick) + 1
 	}
 	stop := t.thread.Run(patience)
 	read := min(max(time.Duration(c.Now)-s.shown, 0), (readings+1)*stub.Step) // a program can overwrite anything

@@ -67,8 +67,9 @@ func (k *Keeper) newThread(p *process, tid int) *Thread {
 func (k *Keeper) await(t *Thread, patience int) bool {
 	n := &k.received
 	var watch stopwatch
+	ticks, silent := 0, t == k.self || k.self.waits // a keeper that is borrowed does not tick
 	for !t.waits && !t.process.dead {
-		switch err := k.listener.receive(n); {
+		switch err := k.listener.receive(n, ticks > 0 || silent); {
 		case err != nil:
 			k.self.process.dead, t.process.dead, t.process.status = true, true, syscall.WaitStatus(syscall.SIGKILL)
 		case int(n.tid) == t.tid:
@@ -83,7 +84,7 @@ func (k *Keeper) await(t *Thread, patience int) bool {
 			if k.Ticked != nil {
 				k.Ticked()
 			}
-			if patience == 0 {
+			if ticks++; patience == 0 || ticks == 1 { // the first tick may be older than this wait
 				continue
 			}
 			if watch.tick(t); watch.used >= time.Duration(patience)*Tick {

@@ -20,12 +20,20 @@ type notification struct {
 	args       [6]uintptr
 }
 
-// receive waits for a notification. The goroutine keeps its turn, and the collector can run meanwhile.
-func (l listener) receive(n *notification) error {
+// receive waits for a notification, and the goroutine keeps its turn.
+//
+// Go's runtime is told only of a wait that may be long, so that the collector can run meanwhile. If it knew of all
+// waits, its monitor would keep taking the processor away, and then wake up every 20 µs to do so again.
+func (l listener) receive(n *notification, long bool) error {
+	const trap, request = syscall.SYS_IOCTL, _SECCOMP_IOCTL_NOTIF_RECV
 	for {
 		*n = notification{}
-		_, _, errno := syscall.Syscall(syscall.SYS_IOCTL, uintptr(l), _SECCOMP_IOCTL_NOTIF_RECV,
-			uintptr(unsafe.Pointer(n)))
+		var errno syscall.Errno
+		if long {
+			_, _, errno = syscall.Syscall(trap, uintptr(l), request, uintptr(unsafe.Pointer(n)))
+		} else {
+			_, _, errno = syscall.RawSyscall(trap, uintptr(l), request, uintptr(unsafe.Pointer(n)))
+		}
 		switch {
 		case errno == 0:
 			return nil

@@ -18,7 +18,7 @@ type stopwatch struct {
 	set  bool          // cpu is known
 }
 
-// tick is called for each tick that the supervisor waits for a thread. Most waits are over before their first.
+// tick is called for each tick that the supervisor waits for a thread, from the second on.
 func (s *stopwatch) tick(t *Thread) {
 	runnable, cpu, ok := parseStat(t.stat())
 	switch {
