@@ -84,9 +84,10 @@ type Campaign struct {
 	groupOrder    []*group
 	used          Usage
 	weakened      map[string]uint64
-	investigating int   // workers that look into failures
-	failed        int   // workers in a row that did not start
-	err           error // that has ended the campaign
+	investigating int       // workers that look into failures
+	doing         []*string // about each failure that is looked into, the oldest first
+	failed        int       // workers in a row that did not start
+	err           error     // that has ended the campaign
 }
 
 // A root is a top-level test.
@@ -134,6 +135,8 @@ type Status struct {
 	Deaths   int // of workers
 	Targets  int
 	Looking  int // failures that are being looked into, or wait for it
+	// Doing says what is done about the failure that has been looked into for the longest time.
+	Doing string
 }
 
 // New returns a campaign.
@@ -272,6 +275,9 @@ func (c *Campaign) Status() Status {
 	s.Buckets = c.store.buckets()
 	s.Checks = len(c.checks)
 	s.Targets = len(c.targets)
+	if len(c.doing) > 0 {
+		s.Doing = *c.doing[0]
+	}
 	for _, r := range c.groupOrder {
 		s.Looking += r.active
 		if c.eligible(r, true) {

@@ -355,12 +355,15 @@ func (c *Campaign) ask(
 func (c *Campaign) askOne(
 	ctx context.Context, p *worker.Process, t *target, q worker.Request, patience time.Duration,
 ) *worker.Answer {
+	tell, end := c.announce(t, &q)
+	defer end()
 	for {
 		a, ok := p.Receive(ctx, patience)
 		switch {
 		case !ok:
 			return nil
-		case a.Progress != nil: // it is alive
+		case a.Progress != nil:
+			tell(*a.Progress)
 		case a.Hello == nil:
 			return a
 		case a.Hello.Test == t.Test && a.Hello.Call == t.Call:

@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/cache"
+	"github.com/terrella-go/terrella/internal/base/project"
+	"github.com/terrella-go/terrella/internal/base/wholefile"
 	"github.com/terrella-go/terrella/internal/kernel/patched"
 	"github.com/terrella-go/terrella/internal/reexec/link"
 	"github.com/terrella-go/terrella/internal/toolchain"
@@ -53,22 +55,24 @@ func (o *origin) rebuild(name string, programs []link.Program) (string, error) {
 		}
 	}
 	built, final := filepath.Join(tmp, name), filepath.Join(folder, name)
+	if _, err := os.Stat(final); err != nil || !slices.Equal(programs, link.Wanted(began.dir)) {
+		defer leadOrWait(tc)()
+	}
 	cache.Reuse(final, built)
-	began := time.Now()
+	start := time.Now()
 	overlay, err := o.overlay(tc, programs, tmp)
 	if err != nil {
 		return "", err
 	}
 	cmd := o.build(tc.Command, built, overlay...)
-	// Compilers are faster if they collect garbage less often. The user's own settings come later, and so they win.
-	cmd.Env = slices.Concat([]string{"GOGC=600", "GOMEMLIMIT=768MiB"}, cmd.Env, tc.Env())
+	cmd.Env = link.ForCompilers(append(cmd.Env, tc.Env()...))
 	if out, err := progress.Run(cmd); err != nil && programs != nil {
 		return "", fmt.Errorf("cannot build the test's programs: %w\n%s", err, bytes.TrimSpace(out))
 	} else if err != nil {
 		return "", fmt.Errorf("cannot build this package with the patched runtime: %w\n%s",
 			err, bytes.TrimSpace(out))
 	}
-	if time.Since(began) > long && programs == nil {
+	if time.Since(start) > long && programs == nil {
 		fmt.Fprintln(o.notices(), "terrella: go test has all packages compiled twice; `terrella test` compiles them once")
 	}
 	if err := cache.Keep(built, final); err != nil {
@@ -76,6 +80,26 @@ func (o *origin) rebuild(name string, programs []link.Program) (string, error) {
 	}
 	return final, nil
 }
+
+// leadOrWait is called before a test's first build. Go test starts the tests of several packages at once, and go
+// commands that run at the same time each compile what the cache lacks. So one build of a module goes ahead, and the
+// others wait for it and then run side by side. To take turns would keep them from linking in parallel.
+func leadOrWait(tc *toolchain.Toolchain) (done func()) {
+	entry, err := cache.Use("tests", "lead-"+hashOf(strings.NewReader(tc.Dir+project.ModuleRoot(began.dir))))
+	if err != nil {
+		return func() {}
+	}
+	if unlock, err := wholefile.Lock(entry.Dir, 0); err == nil {
+		return unlock
+	}
+	if unlock, err := wholefile.Lock(entry.Dir, maxWait); err == nil {
+		unlock()
+	}
+	return func() {}
+}
+
+// maxWait is how long a build waits for another, which may have been suspended.
+const maxWait = 5 * time.Minute
 
 // long is how long a build takes before it is worth saying how to do with one.
 const long = time.Minute

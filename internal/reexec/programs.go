@@ -9,8 +9,11 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/base/cache"
+	"github.com/terrella-go/terrella/internal/base/inputs"
+	"github.com/terrella-go/terrella/internal/base/wholefile"
 	"github.com/terrella-go/terrella/internal/reexec/link"
 	"github.com/terrella-go/terrella/internal/toolchain"
 )
@@ -36,8 +39,13 @@ func Link(missing []link.Program, worker bool) (binary string, err error) {
 	self, _ := os.Executable()
 	beside := self + ".linked"
 	shares := worker && !cache.Holds(self)
-	if _, err := os.Stat(beside); shares && err == nil {
-		return beside, nil
+	if shares {
+		if unlock, err := wholefile.Lock(beside, time.Hour); err == nil { // else each of them compiles the programs
+			defer unlock()
+		}
+		if _, err := os.Stat(beside); err == nil {
+			return beside, nil
+		}
 	}
 	o, err := trace(began.args)
 	if err != nil {
@@ -113,7 +121,7 @@ func Tool(program string) (string, error) {
 			Notify("terrella: building " + program + ", which is done once\n")
 		}
 		cmd := exec.Command("go", args...)
-		cmd.Dir, cmd.Env = dir, append(slices.Clone(began.env), "PWD="+dir)
+		cmd.Dir, cmd.Env = dir, append(link.ForCompilers(began.env), "PWD="+dir)
 		return cmd
 	}
 	return link.Build{Go: goCommand, Dir: began.dir}.Tool(program)
@@ -125,7 +133,7 @@ func Home() string { return began.dir }
 // KeepFromCache has the go command run this test again next time. It would repeat the result after a
 // program has changed, since it does not know that the test is built from that.
 func KeepFromCache() {
-	if f := flag.Lookup("test.testlogfile"); f != nil && f.Value.String() != "" {
+	if f := flag.Lookup("test.testlogfile"); f != nil && f.Value.String() != "" && !inputs.Logging() {
 		_ = os.Remove(f.Value.String()) // it is gone after the first call
 	}
 }

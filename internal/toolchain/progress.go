@@ -20,8 +20,6 @@ import (
 type Progress struct {
 	// Ordinary has it tell of ordinary builds, too, if they take longer than two seconds.
 	Ordinary bool
-	// Stock says that the user's own toolchain builds.
-	Stock bool
 
 	to    io.Writer
 	began time.Time
@@ -82,7 +80,7 @@ func (p *Progress) Watch(id int) (stop func()) {
 		tick := time.NewTicker(look)
 		defer tick.Stop()
 		var said time.Time
-		shown := false
+		shown, logged := false, make(map[string]bool)
 		hide := func() {
 			if shown {
 				shown = !p.status("")
@@ -103,7 +101,7 @@ func (p *Progress) Watch(id int) (stop func()) {
 			}
 			step, std := stepOf(children)
 			if std {
-				p.begin(p.library())
+				p.begin("compiling the standard library with the patched runtime")
 			}
 			told := p.isOnce() || p.Ordinary && time.Since(p.began) >= ordinary
 			switch line := fmt.Sprintf("%v: %s", time.Since(p.began).Round(time.Second), step); {
@@ -111,20 +109,13 @@ func (p *Progress) Watch(id int) (stop func()) {
 				hide()
 			case p.status(line):
 				shown = true
-			case time.Since(said) >= pause:
+			case time.Since(said) >= pause && !logged[step]:
 				p.say("%s", line)
-				said = time.Now()
+				said, logged[step] = time.Now(), true
 			}
 		}
 	})
 	return func() { close(ended); wait.Wait() }
-}
-
-func (p *Progress) library() string {
-	if p.Stock {
-		return "compiling the standard library"
-	}
-	return "compiling the standard library with the patched runtime"
 }
 
 // begin says that something is built which is built only once. Until end, what else begins is a part of that.

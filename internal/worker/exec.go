@@ -79,6 +79,7 @@ func (p *Program) Exec(ctx context.Context, test string, q *Replay, terminal Ter
 			return w.unanswered(ctx, test)
 		case a.Hello != nil:
 			w.Send(Request{Replay: q})
+		case a.Progress != nil:
 		case a.Refused != "":
 			return Refusal(a.Refused)
 		case a.Executed == nil:

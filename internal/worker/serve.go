@@ -9,6 +9,8 @@ import (
 	"os"
 	"sync"
 	"sync/atomic"
+
+	"github.com/terrella-go/terrella/internal/base/inputs"
 )
 
 // A Server is the worker's side of the conversation.
@@ -89,6 +91,10 @@ func (s *Server) Unwanted() *atomic.Bool {
 
 // Answer sends an answer. If nobody reads it, the process ends.
 func (s *Server) Answer(a *Answer) {
+	if a.Progress != nil { // it does not count, since the next binary may say more or less
+		s.send(a)
+		return
+	}
 	if s.answered++; s.answered > s.Answered {
 		s.send(a)
 	}
@@ -96,6 +102,9 @@ func (s *Server) Answer(a *Answer) {
 }
 
 func (s *Server) send(a *Answer) {
+	if a.Verdict != "" {
+		inputs.Flush()
+	}
 	line, err := json.Marshal(a)
 	if err == nil {
 		_, err = s.answers.Write(append(line, '\n'))

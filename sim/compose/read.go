@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"sync"
 
+	"github.com/terrella-go/terrella/internal/base/inputs"
 	"github.com/terrella-go/terrella/internal/reexec"
 	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/internal/stack"
@@ -46,6 +47,7 @@ func (r reading) read() (*stack.Stack, error) {
 	if err != nil && said.Len() > 0 {
 		return nil, errors.New(string(bytes.TrimSpace(said.Bytes())))
 	}
+	inputs.NoteOutput(cmd, out)
 	s := new(stack.Stack)
 	if err == nil {
 		err = json.Unmarshal(out, s)

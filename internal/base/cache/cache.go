@@ -1,6 +1,6 @@
-// Package cache keeps what takes long to make in the user's cache directory: toolchains, compilers
-// and test binaries. The cache has a size limit. What was used least recently goes first, and nothing
-// goes while a process uses it.
+// Package cache keeps what takes long to make in the user's cache directory: toolchains, compilers,
+// test binaries and recorded runs. The cache has a size limit. What was used least recently goes first,
+// and nothing goes while a process uses it.
 //
 // An entry is a directory KIND/NAME. Its mark is the file used/KIND+NAME: the time of the mark says
 // when the entry was last used, and each process that uses the entry holds a shared lock on the mark.
@@ -104,6 +104,24 @@ const unfinished = ".new-"
 // it or a part of it to the entry, and calls Trim.
 func (e Entry) Temp() (string, error) {
 	return os.MkdirTemp(filepath.Dir(e.Dir), filepath.Base(e.Dir)+unfinished)
+}
+
+// Put replaces the entry with some files that only this user can read.
+func (e Entry) Put(files map[string][]byte) error {
+	temp, err := e.Temp()
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(temp)
+	for name, data := range files {
+		if err := os.WriteFile(filepath.Join(temp, name), data, 0o600); err != nil {
+			return err
+		}
+	}
+	if err := os.RemoveAll(e.Dir); err != nil {
+		return err
+	}
+	return os.Rename(temp, e.Dir)
 }
 
 // marksDir holds the marks of all entries, and sweptFile, whose time is that of the last Trim.

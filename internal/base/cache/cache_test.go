@@ -224,3 +224,33 @@ func FuzzParseSize(f *testing.F) {
 		}
 	})
 }
+
+func TestAKindHasALimitOfItsOwn(t *testing.T) {
+	root := emptyCache(t, "1MiB")
+	put(t, root, "toolchains/oldest", 3*time.Hour)
+	put(t, root, "recordings/old", 2*time.Hour)
+	put(t, root, "recordings/young", time.Hour)
+	TrimKind("recordings", 1500)
+	wantEntries(t, root, "recordings/young", "toolchains/oldest")
+}
+
+func TestPutIsPrivateAndWhole(t *testing.T) {
+	root := emptyCache(t, "")
+	e, err := Use("recordings", "one")
+	must(t, err)
+	must(t, e.Put(map[string][]byte{"old": nil}))
+	must(t, e.Put(map[string][]byte{"new": nil}))
+	if _, err := os.Stat(filepath.Join(e.Dir, "old")); err == nil {
+		t.Error("a file of the entry before is left")
+	}
+	for _, name := range []string{e.Dir, filepath.Join(e.Dir, "new")} {
+		info, err := os.Stat(name)
+		if must(t, err); runtime.GOOS != "windows" && info.Mode().Perm()&0o077 != 0 {
+			t.Errorf("%s has the mode %v", name, info.Mode())
+		}
+	}
+	e.Release()
+	_, err = Clean()
+	must(t, err)
+	wantEntries(t, root)
+}

@@ -26,8 +26,16 @@ const UsedFile = "used"
 func Trim() {
 	limit, err := Limit()
 	if root, rootErr := Root(); err == nil && rootErr == nil {
-		_, _ = sweep(root, limit)
+		_, _ = sweep(root, "", limit)
 	}
+}
+
+// TrimKind is Trim, but first brings the entries of one kind within a limit of their own.
+func TrimKind(kind string, limit int64) {
+	if root, err := Root(); err == nil {
+		_, _ = sweep(root, kind, limit)
+	}
+	Trim()
 }
 
 // A Swept says how many entries, and bytes in them, were removed and were left.
@@ -42,11 +50,13 @@ func Clean() (Swept, error) {
 	if err != nil {
 		return Swept{}, err
 	}
-	return sweep(root, -1)
+	return sweep(root, "", -1)
 }
 
-func sweep(root string, limit int64) (s Swept, err error) {
+// sweep brings the entries of a kind within a limit, or all entries if the kind is empty.
+func sweep(root, kind string, limit int64) (s Swept, err error) {
 	all, err := list(root)
+	all = slices.DeleteFunc(all, func(e *listed) bool { return kind != "" && filepath.Base(filepath.Dir(e.Dir)) != kind })
 	if err != nil || len(all) == 0 {
 		return s, err
 	}

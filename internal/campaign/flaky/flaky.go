@@ -104,6 +104,7 @@ var fifo = plan.Plan{Schedule: "fifo"}
 func (w *Worker) Test(ctx context.Context, test string) *Result {
 	r := &Result{Package: w.Package.Path, Test: test}
 	w.uncontrolled = ""
+	w.tell("running the first world")
 	usual := w.worlds(ctx, test, false, w.Runs, nil)
 	calm := w.worlds(ctx, test, true, 1, &fifo)
 	r.Calm = calm.count == 1 && calm.failed == 0
@@ -138,6 +139,7 @@ func (w *Worker) Test(ctx context.Context, test string) *Result {
 			w.keep(ctx, test, failing, r)
 		}
 	default:
+		w.tell("running it outside of worlds")
 		r.Verdict, r.Why = w.outside(ctx, test)
 		r.Why = cmp.Or(r.Why, w.uncontrolled, usual.first.Failure.Message)
 		return r // go test has had the last word
@@ -167,11 +169,11 @@ func (j *Judge) program() worker.Program {
 }
 
 // keep minimizes a failure, and leaves its files in the folder for them.
-func (j *Judge) keep(ctx context.Context, test string, failing worker.Keep, r *Result) {
-	if j.Out == "" {
+func (w *Worker) keep(ctx context.Context, test string, failing worker.Keep, r *Result) {
+	if w.Out == "" {
 		return
 	}
-	dir := filepath.Join(j.Out, filepath.FromSlash(j.Package.Path), test)
+	dir := filepath.Join(w.Out, filepath.FromSlash(w.Package.Path), test)
 	dir, err := filepath.Abs(dir)
 	if err == nil {
 		err = os.MkdirAll(dir, 0o777)
@@ -180,9 +182,10 @@ func (j *Judge) keep(ctx context.Context, test string, failing worker.Keep, r *R
 		r.Why = err.Error()
 		return
 	}
-	program := j.program()
-	failing.Dir, failing.Work = dir, j.Work
-	answer, err := program.Ask(ctx, test, worker.Request{Keep: &failing}, nil)
+	program := w.program()
+	failing.Dir, failing.Work = dir, w.Work
+	q := worker.Request{Keep: &failing}
+	answer, err := program.Ask(ctx, test, q, func(at worker.Progress) { w.tell(campaign.Describe(&q, at)) })
 	if err == nil && !answer.Kept.Repeats {
 		err = errors.New("a second run of the seed did not fail in the same way")
 	}

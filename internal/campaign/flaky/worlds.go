@@ -19,10 +19,19 @@ const perProcess = 100
 // A Worker judges tests of a package in their order, in one process as long as that lasts.
 type Worker struct {
 	*Judge
+	// Tell, unless it is nil, is told what is being done for the present test.
+	Tell func(doing string)
+
 	process *worker.Process
 	at      string // the test that it has reached
 	// uncontrolled is the first thing that any world of the present test could not simulate.
 	uncontrolled string
+}
+
+func (w *Worker) tell(doing string) {
+	if w.Tell != nil {
+		w.Tell(doing)
+	}
 }
 
 // A tally is what came of some worlds of a test.
@@ -106,7 +115,9 @@ func (w *Worker) worlds(ctx context.Context, test string, exact bool, n int, one
 				}
 				return t
 			}
-			t.add(a)
+			if t.add(a); one == nil {
+				w.tell(fmt.Sprintf("%d of %d worlds, %d failed", t.count, n, t.failed))
+			}
 			w.uncontrolled = cmp.Or(w.uncontrolled, uncontrolled(a))
 			if a.Spent {
 				w.End()

@@ -27,6 +27,7 @@ var doors = []struct{ why, functions string }{
 	{"it is the door for what others have written", "internal/base/outside"},
 	{"it is the door for what is written", "internal/base/wholefile"},
 	{"its files are the toolchain's, in a folder of the cache that internal/base/cache checks", "internal/base/cache internal/toolchain internal/reexec"},
+	{"it writes its log where the process was told to, and only lists the directories of others", "internal/base/inputs"},
 	{"it reads what the system says of processes",
 		"internal/base/processes internal/worker.resident internal/machine/native/stub.Thread.stat"},
 	{"it runs in this repository alone", "internal/bugs internal/ci internal/exact internal/finding internal/flakytable internal/exact/replays"},
@@ -39,8 +40,8 @@ var doors = []struct{ why, functions string }{
 	{"it reads the sources of the tests that are run", "sim.copyFolder cmd/terrella/internal/self.Command internal/runner/catalogue.cataloguer.folder internal/runner.Runner.renamed"},
 	{"the file or folder is one that this process has made", "cmd/terrella/internal/triage.bisection.close cmd/terrella/internal/replay.replay.openDebugger cmd/terrella/internal/replay.replay.minimize cmd/terrella/internal/replay.replay.run cmd/terrella/internal/replay.verification.run cmd/terrella/internal/setup.doctor.examine " +
 		"cmd/terrella/internal/fuzz.fuzz.main cmd/terrella/internal/fuzz.flakyVerb.main cmd/terrella/internal/fuzz.fuzz.join cmd/terrella/internal/build.runGoTest cmd/terrella/internal/fuzz.mutation.run cmd/terrella/internal/triage.rerun.close cmd/terrella/internal/fuzz.newToken internal/runner/cause.Inquiry.Explain internal/runner/watched.Find internal/campaign.Package.Build internal/campaign.removeAll " +
-		"cmd/terrella/internal/setup.tryOneWorld internal/worker.Server.input internal/worker.Leave internal/worker.ReadJournal internal/worker.confine internal/runner/options.Options.Note"},
-	{"names follow from what was found, below the folder that the user names", "internal/campaign.store internal/campaign/flaky.Judge.keep internal/campaign/findings.Set.Collect nats/fleet.Fleet.Fetch nats/fleet.StartServer"},
+		"cmd/terrella/internal/replay.slot.forget cmd/terrella/internal/setup.tryOneWorld internal/worker.Server.input internal/worker.Leave internal/worker.ReadJournal internal/worker.confine internal/runner/options.Options.Note"},
+	{"names follow from what was found, below the folder that the user names", "internal/campaign.store internal/campaign/flaky.Worker.keep internal/campaign/findings.Set.Collect nats/fleet.Fleet.Fetch nats/fleet.StartServer"},
 	{"the user names the directory, or this process has made it", "cmd/terrella/internal/deprecated.writeManuals cmd/terrella/internal/replay.replay.recordEach"},
 	{"it is the folder that the process was in", "internal/runner.surroundings.restore sim.Config.Existing"},
 	{"it reads the source that this command was built from", "cmd/terrella/internal/build.Toolchain.library cmd/terrella/internal/self"},

@@ -33,14 +33,15 @@ var rules = []rule{
 	{"internal/base/source", "", "it is the ground"},
 	{"internal/base/project", "base/outside", "it only looks"},
 	{"internal/base/installed", "", "it only looks"},
+	{"internal/base/inputs", "base/outside", "it lists files, whatever is in them"},
 
 	{"internal/toolchain/gotest", "", "it only reads command lines"},
 	{"internal/toolchain", "base/cache base/processes base/shell base/wholefile",
 		"it works on a toolchain, not in a world"},
-	{"internal/reexec/link", "base/cache base/outside base/project base/wholefile kernel/patched",
+	{"internal/reexec/link", "base/cache base/inputs base/outside base/project base/wholefile kernel/patched",
 		"it is given a go command, and builds no test"},
-	{"internal/reexec", "base/cache base/processes kernel/patched reexec/link toolchain toolchain/gotest",
-		"it runs before any world"},
+	{"internal/reexec", "base/cache base/inputs base/processes base/project base/wholefile kernel/patched " +
+		"reexec/link toolchain toolchain/gotest", "it runs before any world"},
 
 	{"internal/kernel/patched", "", "it is the ground"},
 	{"internal/kernel/turn", "kernel/patched", "everything locks by it"},
@@ -67,7 +68,7 @@ var rules = []rule{
 		"it judges histories from production too: no simulator"},
 
 	{"internal/machine/memory", "", "it knows addresses, and nothing of what is at them"},
-	{"internal/machine/hostfs", "kernel", "it only reads the real machine"},
+	{"internal/machine/hostfs", "base/inputs kernel", "it only reads the real machine"},
 	{"internal/machine/vfs", "disk hooks kernel kernel/turn machine/hostfs machine/memory net",
 		"open files know no process and no call"},
 	{"internal/machine/fdtable", "kernel/turn machine/vfs", "it only numbers open files"},
@@ -96,7 +97,7 @@ var rules = []rule{
 	{"internal/plan", "base/outside base/stored base/wholefile faults",
 		"it is a case, and the file that holds it"},
 	{"internal/mutants", "base/source kernel/patched", "it changes sources, and counts"},
-	{"internal/worker", "base/outside base/processes base/shell base/source mutants plan",
+	{"internal/worker", "base/inputs base/outside base/processes base/shell base/source mutants plan",
 		"it is what processes have in common"},
 	{"internal/viewer", "base/outside trace trace/follow trace/story", "it shows what was recorded, whoever recorded it"},
 	{"internal/runner/shrink", "faults plan", "it is given a function that runs worlds"},
@@ -127,7 +128,7 @@ var rules = []rule{
 		"sim/internal/control sim/internal/image sim/internal/stack sim/services/internal/goserver " +
 		"sim/services/internal/recipe sim/services/internal/server sim/services/internal/tools",
 		"servers start as a test could, and don't know each other"},
-	{"sim/compose", "base/installed base/outside disk hooks kernel reexec sim sim/internal/control " +
+	{"sim/compose", "base/inputs base/installed base/outside disk hooks kernel reexec sim sim/internal/control " +
 		"sim/internal/image sim/internal/stack sim/services worker", "it starts what the reader has described"},
 	{"sim/workload", "checker checker/txn hooks/checkerclock sim sim/internal/control",
 		"it drives and judges a system as a test could"},
@@ -142,8 +143,8 @@ var rules = []rule{
 	{"internal/campaign/findings", "base/outside base/shell base/source base/stored base/wholefile faults plan worker",
 		"it orders what was found, whoever ran it"},
 	{"internal/campaign/shard", "", "it only counts"},
-	{"internal/campaign", "base/cache base/outside base/prng base/secrets campaign/findings campaign/guide " +
-		"campaign/shard faults plan worker",
+	{"internal/campaign", "base/cache base/outside base/prng base/secrets base/source campaign/findings " +
+		"campaign/guide campaign/shard faults plan worker",
 		"it runs processes, and no world"},
 	{"internal/campaign/guide", "base/prng faults plan worker", "it chooses worlds, and runs none"},
 	{"internal/campaign/remote", "campaign plan worker",

@@ -7,6 +7,8 @@ import (
 	"io/fs"
 	"syscall"
 	"time"
+
+	"github.com/terrella-go/terrella/internal/base/inputs"
 )
 
 // A File is a regular file, a directory or a symbolic link of the real machine.
@@ -21,6 +23,7 @@ type File struct {
 
 // stat describes a file of the real machine. It returns nil for none, and for devices, sockets and pipes.
 func stat(name, real string) *File {
+	inputs.NoteFile(real)
 	var s syscall.Stat_t
 	if syscall.Lstat(real, &s) != nil {
 		return nil

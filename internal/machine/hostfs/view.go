@@ -10,6 +10,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/terrella-go/terrella/internal/base/inputs"
 	"github.com/terrella-go/terrella/internal/kernel"
 )
 
@@ -211,6 +212,7 @@ func (v *View) List(dir string) (files []*File) {
 }
 
 func isProgram(real string) bool {
+	inputs.NoteFile(real)
 	var s syscall.Stat_t
 	return syscall.Stat(real, &s) == nil && s.Mode&syscall.S_IFMT == syscall.S_IFREG && s.Mode&0o111 != 0
 }

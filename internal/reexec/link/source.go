@@ -27,6 +27,8 @@ type source struct {
 	// id tells the versions of a package apart, and is the same on each machine. It is "" for the packages
 	// that the test could import.
 	id string
+	// repository is a directory of the git repository, if the source is one of its revisions.
+	repository string
 }
 
 const terrella = "github.com/terrella-go/terrella"
@@ -88,7 +90,7 @@ func (b Build) inModule(dir, id string) (source, error) {
 	case id == "" && root == project.ModuleRoot(b.Dir):
 		return source{root: b.Dir, pattern: dir}, nil
 	}
-	return source{root, dir, project.ModulePath(root) + "@" + id}, nil
+	return source{root: root, pattern: dir, id: project.ModulePath(root) + "@" + id}, nil
 }
 
 // ofTerrella returns the source of a program in one of Terrella's nested modules.
@@ -144,7 +146,7 @@ func (b Build) release(path, version string) (source, error) {
 		}
 		return err
 	})
-	return source{root, path, id}, err
+	return source{root: root, pattern: path, id: id}, err
 }
 
 // revision returns the source of a directory as a commit of its repository has it.
@@ -180,7 +182,9 @@ func (b Build) revision(dir, version string) (source, error) {
 	if dir = filepath.Join(top, inRepository); !exists(dir) {
 		return source{}, fmt.Errorf("the commit %.12s has no directory %s", commit, inRepository)
 	}
-	return b.inModule(dir, commit)
+	s, err := b.inModule(dir, commit)
+	s.repository = near
+	return s, err
 }
 
 // commitOf returns the commit that a revision names. The tags of a nested module begin with its directory.

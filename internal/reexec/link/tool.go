@@ -1,27 +1,30 @@
 package link
 
 import (
-	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"runtime"
+	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/cache"
 )
 
 // Tool returns an ordinary binary of a program, for the real machine. It is built once for each state of
-// its module, and stays in the cache.
+// its module, wherever that lies, and stays in the cache.
 func (b Build) Tool(program string) (string, error) {
 	s, err := b.find(program)
 	if err != nil {
 		return "", err
 	}
-	state := []string{s.id, s.pattern}
+	state := []string{s.id, strings.TrimPrefix(s.pattern, s.root)}
 	if !cache.Holds(s.root) {
 		err = filepath.WalkDir(s.root, func(name string, d fs.DirEntry, err error) error {
-			if info, _ := os.Stat(name); info != nil && !d.IsDir() {
-				state = append(state, fmt.Sprint(name, info.Size(), info.ModTime().UnixNano()))
+			switch {
+			case err != nil:
+			case d.Name() == "testdata" && d.IsDir():
+				return fs.SkipDir
+			case !d.IsDir() && !strings.HasSuffix(name, "_test.go"):
+				state = append(state, strings.TrimPrefix(name, s.root), cache.Sum(name))
 			}
 			return err
 		})

@@ -52,7 +52,7 @@ func Packages(
 		return nil, err
 	}
 	b := &Builder{limit: make(chan struct{}, runtime.NumCPU()), dir: dir, discover: campaign.Discover, variant: o.variant()}
-	b.Homes = make(map[*campaign.Package]string)
+	b.Homes, b.modules = make(map[*campaign.Package]string), len(runs)
 	if o.Existing {
 		b.discover = campaign.DiscoverExisting
 	}
@@ -88,6 +88,9 @@ type Builder struct {
 	dir     string
 	wait    sync.WaitGroup
 	variant string
+	modules int // in which it builds
+	// compiling is held by the one go command that compiles. That uses all cores by itself.
+	compiling sync.Mutex
 	// discover finds the packages of some patterns.
 	discover func(goCommand func(...string) *exec.Cmd, flags, patterns []string, match func(string) bool) ([]*campaign.Package, error)
 
@@ -120,6 +123,9 @@ func (b *Builder) packages(ctx context.Context, tc *Toolchain, flags, patterns [
 	b.mu.Lock()
 	b.found += len(found)
 	b.mu.Unlock()
+	if len(found) > 1 || b.modules > 1 && len(found) > 0 {
+		b.compile(ctx, tc, flags, found)
+	}
 	for _, p := range found {
 		p.Variant = b.variant
 		b.wait.Go(func() {
@@ -137,6 +143,20 @@ func (b *Builder) packages(ctx context.Context, tc *Toolchain, flags, patterns [
 			b.Built = append(b.Built, p)
 			b.Homes[p] = tc.dir
 		})
+	}
+}
+
+// compile compiles the tests of some packages by one go command, and links nothing. The commands that follow run
+// at the same time, so each of them would compile what the packages have in common.
+func (b *Builder) compile(ctx context.Context, tc *Toolchain, flags []string, packages []*campaign.Package) {
+	b.compiling.Lock()
+	defer b.compiling.Unlock()
+	args := append([]string{"list", "-e", "-export", "-test", "-f={{.Name}}"}, flags...)
+	for _, p := range packages {
+		args = append(args, p.Path)
+	}
+	if ctx.Err() == nil && !b.failed() {
+		_, _ = tc.Build(args...) // the builds say what is wrong
 	}
 }
 

@@ -90,17 +90,22 @@ func (t *Toolchain) linking(o Options, folder, dir string) (func(args ...string)
 	if len(o.Programs) == 0 {
 		return t.Build, nil
 	}
-	goCommand := func(dir string, args ...string) *exec.Cmd {
-		there := *t
-		there.dir = dir
-		return there.GoCommand(args...)
-	}
-	overlay, err := link.Build{Go: goCommand, Dir: folder, Flags: o.Flags()}.Overlay(o.Programs)
+	overlay, err := t.linker(o, folder).Overlay(o.Programs)
 	if err != nil {
 		return nil, err
 	}
 	flag, err := overlay.Write(dir)
 	return func(args ...string) ([]byte, error) { return t.Build(slices.Insert(args, 1, flag)...) }, err
+}
+
+// linker returns the build of the tests in a directory, as package link needs it.
+func (t *Toolchain) linker(o Options, folder string) link.Build {
+	goCommand := func(dir string, args ...string) *exec.Cmd {
+		there := *t
+		there.dir = dir
+		return there.GoCommand(args...)
+	}
+	return link.Build{Go: goCommand, Dir: folder, Flags: o.Flags()}
 }
 
 // Temporary makes a directory for a verb's builds. The caller removes it.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/internal/base/project"
+	"github.com/terrella-go/terrella/internal/reexec/link"
 	patched "github.com/terrella-go/terrella/internal/toolchain"
 )
 
@@ -117,6 +118,7 @@ func (t *Toolchain) GoCommand(args ...string) *exec.Cmd {
 // that this is a part of is watched.
 func (t *Toolchain) Build(args ...string) ([]byte, error) {
 	cmd := t.GoCommand(args...)
+	cmd.Env = link.ForCompilers(cmd.Env)
 	if console.Screen.Watching() {
 		return cmd.CombinedOutput()
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"regexp"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -12,8 +13,8 @@ import (
 	"github.com/terrella-go/terrella/internal/base/outside"
 )
 
-// A progress says how far a verb has come: on a terminal in one line that is updated, elsewhere in
-// a line now and then.
+// A progress says how far a verb has come: on a terminal in one line that is updated, and in a log
+// by a line for each change.
 type progress struct {
 	to       io.Writer
 	terminal bool
@@ -21,6 +22,8 @@ type progress struct {
 	mu    sync.Mutex
 	shown bool // the line on the terminal
 	busy  bool // something is watched
+
+	log history // only the one that watches uses it
 }
 
 // Screen is where all of the command say how far they have come.
@@ -42,10 +45,31 @@ func IsTerminal(f *os.File) bool {
 
 const (
 	progressAfter = 2 * time.Second // until the first line; what is over sooner needs none
-	// Pauses between lines.
-	progressTerminal = 500 * time.Millisecond
-	progressElse     = 10 * time.Second
+	progressLook  = 500 * time.Millisecond
+	progressPause = 10 * time.Second // between lines of a log that differ only in their numbers
 )
+
+// A history is what a log has been told.
+type history struct {
+	texts, stages map[string]bool // a stage is a text without its numbers
+	last          time.Time
+}
+
+var numbers = regexp.MustCompile(`[0-9][0-9.hmsµn]*`)
+
+// admit reports whether a text is worth a line now, and notes it if so. A new stage gets its line at once, new
+// numbers get one after a pause, and no text gets a second one.
+func (h *history) admit(text string, now time.Time) bool {
+	stage := numbers.ReplaceAllString(text, "")
+	if h.texts[text] || h.stages[stage] && now.Sub(h.last) < progressPause {
+		return false
+	}
+	if h.texts == nil {
+		h.texts, h.stages = make(map[string]bool), make(map[string]bool)
+	}
+	h.texts[text], h.stages[stage], h.last = true, true, now
+	return true
+}
 
 // Watch shows what is done until the function that it returns is called, with the time that has
 // passed and the time that is left. The status is a text, and the part of the work that is done,
@@ -55,20 +79,17 @@ func (p *progress) Watch(status func() (text string, done float64)) (stop func()
 	if !p.begin() {
 		return func() {}
 	}
-	pause := progressElse
-	if p.terminal {
-		pause = progressTerminal
-	}
 	began, ended := time.Now(), make(chan struct{})
 	var wait sync.WaitGroup
 	wait.Go(func() {
-		for next := progressAfter; ; next = pause {
+		for next := progressAfter; ; next = progressLook {
 			select {
 			case <-ended:
 				return
 			case <-time.After(next):
-				text, done := status()
-				p.show(progressLine(text, time.Since(began), done))
+				if text, done := status(); p.terminal || p.log.admit(text, time.Now()) {
+					p.show(progressLine(text, time.Since(began), done))
+				}
 			}
 		}
 	})

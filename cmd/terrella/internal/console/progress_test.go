@@ -83,3 +83,24 @@ func TestFilesAreNoTerminals(t *testing.T) {
 		f.Close()
 	}
 }
+
+func TestALogGetsEachChangeOnce(t *testing.T) {
+	var h history
+	for _, tt := range []struct {
+		second int64
+		text   string
+		want   bool
+	}{
+		{0, "running the world", true},
+		{60, "running the world", false},
+		{61, "minimizing: 27 faults", true},
+		{62, "minimizing: 9 faults", false},
+		{71, "minimizing: 9 faults", true},
+		{72, "recording the events", true},
+		{99, "minimizing: 9 faults", false},
+	} {
+		if got := h.admit(tt.text, time.Unix(tt.second, 0)); got != tt.want {
+			t.Errorf("%q at %ds gets a line: %t; want %t", tt.text, tt.second, got, tt.want)
+		}
+	}
+}

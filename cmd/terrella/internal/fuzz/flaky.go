@@ -133,11 +133,11 @@ func (f *flakyVerb) main(patterns []string) error {
 			}
 		}
 	}
-	judged := console.Count{What: "%d of %d tests judged"}
+	judged := &judging{Count: console.Count{What: "%d of %d tests judged"}}
 	judged.Of.Store(int64(tests(packages)))
-	told := console.Screen.Watch(judged.Status)
+	told := console.Screen.Watch(judged.status)
 	verdicts := make(map[flaky.Verdict]int)
-	for r := range f.results(ctx, built) {
+	for r := range f.results(ctx, built, judged) {
 		if ctx.Err() != nil {
 			break
 		}
@@ -160,7 +160,7 @@ func (f *flakyVerb) main(patterns []string) error {
 	f.summary(verdicts)
 	switch {
 	case ctx.Err() != nil:
-		return f.interrupted(ctx, packages, &judged)
+		return f.interrupted(ctx, packages, &judged.Count)
 	case verdicts[flaky.Flaky]+verdicts[flaky.Late]+verdicts[flaky.Dependent]+verdicts[flaky.Broken] > 0:
 		return &console.ExitError{Code: console.ExitFailed}
 	case verdicts[flaky.Skipped] == len(f.result.Tests):
@@ -197,7 +197,7 @@ func (f *flakyVerb) interrupted(ctx context.Context, packages []*campaign.Packag
 }
 
 // results judges all tests, several at a time, and yields them in order.
-func (f *flakyVerb) results(ctx context.Context, built *build.Builder) func(func(*flaky.Result) bool) {
+func (f *flakyVerb) results(ctx context.Context, built *build.Builder, judged *judging) func(func(*flaky.Result) bool) {
 	return func(yield func(*flaky.Result) bool) {
 		var wait sync.WaitGroup
 		defer wait.Wait()
@@ -206,6 +206,7 @@ func (f *flakyVerb) results(ctx context.Context, built *build.Builder) func(func
 		type job struct {
 			judge *flaky.Judge
 			test  string
+			place int
 			done  chan *flaky.Result
 		}
 		var order []job
@@ -215,7 +216,7 @@ func (f *flakyVerb) results(ctx context.Context, built *build.Builder) func(func
 				Run: f.pattern.TopLevel(), GoTest: nativeTest(built.Homes[p], p.Path, f.env, f.build.Flags()),
 			}
 			for _, test := range p.Tests {
-				order = append(order, job{j, test, make(chan *flaky.Result, 1)})
+				order = append(order, job{j, test, len(order), make(chan *flaky.Result, 1)})
 			}
 		}
 		jobs := make(chan job, len(order))
@@ -231,7 +232,10 @@ func (f *flakyVerb) results(ctx context.Context, built *build.Builder) func(func
 						w.End()
 						w = &flaky.Worker{Judge: j.judge}
 					}
-					j.done <- w.Test(ctx, j.test)
+					w.Tell = func(doing string) { judged.doing.Store(j.place, j.test+": "+doing) }
+					r := w.Test(ctx, j.test)
+					judged.doing.Delete(j.place)
+					j.done <- r
 				}
 				w.End()
 			})

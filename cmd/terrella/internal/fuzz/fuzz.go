@@ -184,7 +184,7 @@ func (f *fuzz) main(patterns []string, seeded bool) error {
 	}
 	console.Screen.Note(fmt.Sprintf("seed 0x%x, %s; %s of %s", config.Seed, source.Count(config.Workers, "worker"),
 		source.Count(tests(config.Packages), "test"), source.Count(len(config.Packages), "package")))
-	told := console.Screen.Watch(func() (string, float64) { return f.status(c.Status()) })
+	told := console.Screen.Watch(f.status(c.Status))
 	err = c.Run(ctx)
 	if told(); ctx.Err() != nil {
 		how := "run the command again"
@@ -242,16 +242,6 @@ func (f *fuzz) config(seeded bool) (*campaign.Config, error) {
 		Queue:  &campaign.Local{Limit: f.runs, Shard: f.share, Sharers: uint64(f.workers)},
 		Memory: uint64(memory), Patience: f.patience, Work: f.shrink, Out: f.folder, Guide: f.guide,
 	}, nil
-}
-
-func (f *fuzz) status(s campaign.Status) (string, float64) {
-	if left := f.duration + campaign.Grace(f.duration) - s.Elapsed; f.duration > 0 && s.Elapsed > f.duration {
-		return fmt.Sprintf("%s; the last failures are investigated, for up to %v more", summaryOf(s), left.Round(time.Second)), 1
-	}
-	if f.duration > 0 {
-		return summaryOf(s), float64(s.Elapsed) / float64(f.duration)
-	}
-	return summaryOf(s), float64(s.Seeds) / float64(max(f.runs*uint64(s.Targets), 1))
 }
 
 func (f *fuzz) report(c *campaign.Campaign, config *campaign.Config, trouble error) error {
@@ -357,29 +347,4 @@ func tests(packages []*campaign.Package) int {
 		n += len(p.Tests)
 	}
 	return n
-}
-
-func summaryOf(s campaign.Status) string {
-	rate := 0.0
-	if s.Elapsed > 0 {
-		rate = float64(s.Seeds) / s.Elapsed.Seconds()
-	}
-	text := fmt.Sprintf("%s, %.0f worlds/s, virtual %v, %s in %s", source.Count(s.Seeds, "seed"), rate,
-		s.Virtual.Round(time.Second), source.Count(s.Failures, "failure"), source.Count(s.Buckets, "bucket"))
-	if s.Looking > 0 {
-		text += fmt.Sprintf(" (%d being looked into)", s.Looking)
-	}
-	if s.Skipped > 0 {
-		text += fmt.Sprintf(", %s skipped", source.Count(s.Skipped, "world"))
-	}
-	if s.Accepted > 0 {
-		text += fmt.Sprintf(", %s with accepted failures", source.Count(s.Accepted, "world"))
-	}
-	if s.Checks > 0 {
-		text += fmt.Sprintf(", %s reached", source.Count(s.Checks, "check"))
-	}
-	if s.Deaths > 0 {
-		text += fmt.Sprintf(", %s replaced", source.Count(s.Deaths, "worker"))
-	}
-	return text
 }

@@ -14,3 +14,32 @@ func TestSummaryOfAStatus(t *testing.T) {
 		t.Errorf("%s; want %s", got, want)
 	}
 }
+
+func TestRatesOfSlowWorlds(t *testing.T) {
+	for took, want := range map[time.Duration]string{
+		time.Second: "10 worlds/s", 20 * time.Second: "30 worlds/min", 20 * time.Minute: "30 worlds/h",
+	} {
+		if got := rate(10, took); got != want {
+			t.Errorf("10 worlds in %v: %s; want %s", took, got, want)
+		}
+	}
+}
+
+func TestStatusChangesOnlyWithTheCampaign(t *testing.T) {
+	s := campaign.Status{Elapsed: 5 * time.Second}
+	status := (&fuzz{duration: time.Minute}).status(func() campaign.Status { return s })
+	check := func(want string) {
+		t.Helper()
+		if got, _ := status(); got != want {
+			t.Errorf("at %v: %s; want %s", s.Elapsed, got, want)
+		}
+	}
+	check("running the first worlds")
+	const one = "1 seed, 6 worlds/min, virtual 0s, 0 failures in 0 buckets"
+	s.Elapsed, s.Seeds = 10*time.Second, 1
+	check(one)
+	s.Elapsed = 30 * time.Second
+	check(one)
+	s.Doing = "TestShop: minimizing"
+	check(one + "; TestShop: minimizing")
+}

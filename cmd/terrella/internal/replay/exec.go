@@ -53,7 +53,7 @@ func (r *replay) execute(ctx context.Context, w *world, p *campaign.Package, q *
 		node: q.Exec.Node, in: bufio.NewReader(os.Stdin), out: r.out, errs: os.Stderr,
 		prompts: console.IsTerminal(os.Stdin),
 	}
-	stop := console.Screen.Watch(func() (string, float64) { return "the world runs", 0 })
+	stop := console.Screen.Watch(func() (string, float64) { return "running the world up to the moment of the command", 0 })
 	program := p.Program()
 	err := program.Exec(ctx, w.test, q, func(news *worker.Executed) []byte {
 		stop()

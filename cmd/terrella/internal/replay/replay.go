@@ -54,6 +54,10 @@ To look closer at the same run:
   --debug          open Delve at the failure, or at --at or --step
   --smaller        minimize the failure further, and write the result to a new file
 
+A plain replay always runs the world, and keeps the run in Terrella's cache. --follow, --events,
+--only, --page and --serve then use that run, as long as no file of the repository, nothing else that
+the test has read, and no environment variable has changed.
+
 Exit codes:
   0  the world passes now, or it was only shown
   1  the world fails, or the command of --exec does
@@ -134,6 +138,7 @@ type told struct {
 	Verdict      worker.Verdict `json:"verdict,omitempty"`
 	ScheduleHash plan.Number    `json:"schedule_hash,omitempty"`
 	EventHash    plan.Number    `json:"event_hash,omitempty"`
+	Cached       bool           `json:"cached,omitempty"` // the run is that of an earlier replay
 	*story.Story
 	Followed   *follow.Trail  `json:"followed,omitempty"`   // with --follow, or else that of the story
 	State      string         `json:"state,omitempty"`      // of the world, with --at or --step
@@ -162,6 +167,7 @@ func (r *replay) run(args []string) error {
 		return err
 	}
 	defer os.RemoveAll(dir)
+	defer func() { noteOutputs(r.result.Trace, r.result.Page, r.result.Smaller) }()
 	ctx, stop := console.Interrupted()
 	defer stop()
 	if run, err := recorded(args[0]); err != nil {
@@ -175,6 +181,9 @@ func (r *replay) run(args []string) error {
 	}
 	if r.debug && r.at == 0 {
 		return r.openDebugger(ctx, w, nil, dir)
+	}
+	if command == nil && r.at <= 0 && !r.stepped && !r.smaller {
+		return r.judge(ctx, w, args, dir)
 	}
 	p, err := w.build(ctx, r.build, dir)
 	if err != nil {
@@ -200,19 +209,21 @@ func (r *replay) run(args []string) error {
 	if r.smaller {
 		return r.minimize(ctx, w, p, q)
 	}
-	if !r.stepped {
-		q.Trace = filepath.Join(dir, "run.trace")
-	}
 	a, err := build.Ask(ctx, p, w.test, worker.Request{Replay: q})
 	if err != nil {
 		return err
 	}
 	fmt.Fprintln(r.out, outside.Lines(a.Report))
-	if r.stepped {
-		r.result.State = a.Report
-		return nil
+	r.result.State = a.Report
+	return nil
+}
+
+// judge says what comes of a world, and shows of its run what the flags ask for.
+func (r *replay) judge(ctx context.Context, w *world, args []string, dir string) error {
+	a, run, err := r.runWorld(ctx, w, dir)
+	if a != nil {
+		fmt.Fprintln(r.out, outside.Lines(a.Report))
 	}
-	run, err := ReadTrace(q.Trace, trace.ReadRun)
 	if err != nil {
 		return err
 	}

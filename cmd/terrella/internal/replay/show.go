@@ -40,6 +40,9 @@ func (s *show) register(cmd *cobra.Command) {
 
 func (s *show) listed() bool { return s.events || s.only != "" }
 
+// onlyLooks reports whether the user asks for a closer look at one run, and not for a verdict or a comparison.
+func (s *show) onlyLooks() bool { return *s != show{} && s.against == "" }
+
 func (s *show) print(ctx context.Context, to io.Writer, runs []viewer.Named, result *told) error {
 	run := runs[0].Run
 	if result.Story != nil {

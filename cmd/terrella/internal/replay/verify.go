@@ -88,6 +88,7 @@ func (v *verification) run(args []string) error {
 		return err
 	}
 	defer os.RemoveAll(dir)
+	defer func() { noteOutputs(v.result.Still) }()
 	ctx, stop := console.Interrupted()
 	defer stop()
 	p, err := w.build(ctx, v.build, dir)

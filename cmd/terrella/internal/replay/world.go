@@ -126,9 +126,14 @@ func (w *world) lookIn(dir string) error {
 }
 
 func (w *world) build(ctx context.Context, o build.Options, dir string) (*campaign.Package, error) {
+	return make(build.Toolchains).Tests(ctx, w.tree, w.pkg, w.options(o), dir)
+}
+
+// options adds to the user's options those with which the failure was found.
+func (w *world) options(o build.Options) build.Options {
 	o.Race = o.Race || w.file != nil && w.file.Versions.Race
 	o.Existing = o.Existing || w.file != nil && w.file.Existing
-	return make(build.Toolchains).Tests(ctx, w.tree, w.pkg, o, dir)
+	return o
 }
 
 func (w *world) request() (*worker.Replay, error) {

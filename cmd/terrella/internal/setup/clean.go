@@ -20,9 +20,9 @@ func CleanCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "clean",
 		Short: "Empty Terrella's cache",
-		Long: `Clean frees disk space by removing the toolchains, compilers and test binaries from Terrella's
-cache. They are rebuilt when they are next needed. It keeps whatever a running test or command is
-using, and does not touch Go's own caches.
+		Long: `Clean frees disk space by removing the toolchains, compilers, test binaries and recorded runs from
+Terrella's cache. They are made again when they are next needed. It keeps whatever a running test or
+command is using, and does not touch Go's own caches.
 
 You rarely need this command, because the cache trims itself to 1 GiB, or to the size that you set
 in ` + cache.LimitVariable + `.

@@ -13,7 +13,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -26,7 +25,6 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/tree"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
-	patched "github.com/terrella-go/terrella/internal/toolchain"
 )
 
 // InitCommand returns the verb init.
@@ -38,8 +36,8 @@ func InitCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "init [directory]",
 		Short: "Write a first simulation test for a package or a compose file",
-		Long: `Init writes a first simulation test in a directory (default "."). The test passes as it is, and its
-comments tell you what to adapt.
+		Long: `Init writes a first simulation test in a directory (default "."). The test passes as it is, runs its
+worlds on all cores, and has comments that tell you what to adapt.
 
 The test depends on what the directory holds:
   a compose file  it starts the services, and injects random faults into them
@@ -55,7 +53,7 @@ does not start, and tells you why.
 If your module does not require ` + self.Module + ` yet, init adds it to go.mod, with
 this command as a tool, and runs go mod tidy. It creates the directory and the module if they don't
 exist, and updates go.work and the vendor directory if you have them. It changes no other file.
-Finally it builds the test, so that your first go test is quick.
+Finally it builds the test, so that your first terrella test is quick.
 
 Exit codes:
   0  the test was written
@@ -145,11 +143,12 @@ func writeFirstTest(to io.Writer, dir, name string, result *initialized) error {
 	if err := build.RequireTerrella(to, dir); err != nil {
 		return err
 	}
-	if err := buildFirstTest(dir); err != nil {
+	tc, err := buildFirstTest(dir)
+	if err != nil {
 		return err
 	}
 	if stack != nil {
-		err := stack.fit(to, dir, test, func() error {
+		err := stack.fit(to, tc, test, func() error {
 			os.Remove(file) // or its own names would count as taken
 			source, _, err := render()
 			return cmp.Or(err, wholefile.Write(file, source))
@@ -158,25 +157,28 @@ func writeFirstTest(to io.Writer, dir, name string, result *initialized) error {
 			return console.Environment(err)
 		}
 	}
+	run := fmt.Sprintf("test -v -run '^%s$' %s", test, tree.Pattern(dir))
 	result.Next = []string{
-		fmt.Sprintf("go test -v -run '^%s$' %s", test, tree.Pattern(dir)),
+		self.Command() + " " + run,
 		fmt.Sprintf("%s fuzz %s --for 1m", self.Command(), tree.Pattern(dir)),
 	}
-	fmt.Fprintf(to, "\nTo run it:\n  %s\nTo run many worlds, on all cores:\n  %s\n", result.Next[0], result.Next[1])
+	fmt.Fprintf(to, "\nTo run it:\n  %s\nThis works too, but compiles your packages a second time:\n  go %s\n"+
+		"To search many more worlds:\n  %s\n", result.Next[0], run, result.Next[1])
 	return nil
 }
 
-// buildFirstTest builds the tests of a package. The first build on a machine takes up to a minute,
-// of which go test would say nothing.
-func buildFirstTest(dir string) error {
-	cmd := exec.Command("go", "test", "-c", "-o="+os.DevNull, ".")
-	cmd.Dir = dir
-	p := patched.NewProgress(console.Screen)
-	p.Ordinary, p.Stock = true, true
-	if out, err := p.Run(cmd); err != nil {
-		return console.Environment(fmt.Errorf("the tests of the package can't be built yet: %w\n%s", err, bytes.TrimSpace(out)))
+// buildFirstTest builds the tests of a package, and returns the toolchain. That is the patched one, because
+// worlds need it in any case, and only plain go test also needs a build by the user's own.
+func buildFirstTest(dir string) (*build.Toolchain, error) {
+	tc, err := build.Prepare(dir)
+	if err != nil {
+		return nil, err
 	}
-	return nil
+	if out, err := tc.Build("test", "-c", "-vet=off", "-o="+os.DevNull, "."); err != nil {
+		return nil, console.Environment(
+			fmt.Errorf("the tests of the package can't be built yet: %w\n%s", err, bytes.TrimSpace(out)))
+	}
+	return tc, nil
 }
 
 // listenPort returns the port in the first address of the package's files that looks like one to

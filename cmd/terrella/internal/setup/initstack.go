@@ -6,7 +6,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"slices"
@@ -97,13 +96,13 @@ func hasCode(dir string) bool {
 const maxTries = 20
 
 // fit runs the test without a storm, and leaves out what does not start, until it passes. Write writes the file anew.
-func (s *stackTest) fit(to io.Writer, dir, test string, write func() error) error {
+func (s *stackTest) fit(to io.Writer, tc *build.Toolchain, test string, write func() error) error {
 	s.Calm = true
 	for try := 0; try < maxTries && !s.Empty; try++ {
 		if err := write(); err != nil {
 			return err
 		}
-		r, err := tryOneWorld(dir, test)
+		r, err := tryOneWorld(tc, test)
 		if err != nil {
 			return err
 		}
@@ -131,15 +130,15 @@ type attempt struct {
 	failure *plan.File // nil unless the world ran, and failed
 }
 
-func tryOneWorld(dir, test string) (*attempt, error) {
+func tryOneWorld(tc *build.Toolchain, test string) (*attempt, error) {
 	tmp, err := build.Temporary("init")
 	if err != nil {
 		return nil, err
 	}
 	defer os.RemoveAll(tmp)
 	journal := filepath.Join(tmp, "journal")
-	cmd := exec.Command("go", "test", "-vet=off", "-run=^"+test+"$", ".", "-sim.runs=1", "-sim.dir="+tmp, "-sim.shrinktime=0")
-	cmd.Dir = dir
+	cmd := tc.GoCommand("test", "-vet=off", "-run=^"+test+"$", ".",
+		"-sim.runs=1", "-sim.dir="+tmp, "-sim.shrinktime=0")
 	cmd.Env = append(cmd.Environ(), worker.Journal+"="+journal)
 	p := patched.NewProgress(console.Screen)
 	p.Ordinary = true
