@@ -112,9 +112,9 @@ func slotOf(w *world, o build.Options) *slot {
 	}
 	limit, _ := cache.Limit() // Use has checked it
 	s.limit = limit / recordingsShare
-	// A shell sets these two by itself, for each command and at each cd.
+	// A shell sets these by itself, and they differ from one command to the next.
 	env := slices.DeleteFunc(os.Environ(), func(v string) bool {
-		return strings.HasPrefix(v, "_=") || strings.HasPrefix(v, "OLDPWD=")
+		return strings.HasPrefix(v, "_=") || strings.HasPrefix(v, "OLDPWD=") || strings.HasPrefix(v, "SHLVL=")
 	})
 	slices.Sort(env)
 	s.key = hashOf(name, s.root, cache.Sum(q.File), s.settings, env)
