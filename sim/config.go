@@ -57,7 +57,8 @@ type Config struct {
 	// AllowLeaks lets the test's function return while goroutines that it started still run.
 	AllowLeaks bool
 	// Parallel is how many worlds run at a time, above 1 each in another process. 0 means one in this
-	// process, but one for each core with Fresh, and up to eight while a failure is minimized. Results are the same.
+	// process, but one for each core with Fresh, and up to eight while a failure is minimized. Costly worlds get all
+	// cores too, if the test is a single call of Test and can't see what they leave behind. Results are the same.
 	Parallel int
 	// ExactTime has virtual time pass only while all goroutines wait. Otherwise a goroutine's turn takes
 	// up to some microseconds, and now and then one is late by up to 100 ms, as on a busy machine. With

@@ -6,7 +6,6 @@ import (
 	"io"
 	"iter"
 	"os"
-	"runtime"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -37,6 +36,7 @@ type Runner struct {
 	interrupt atomic.Pointer[os.Signal] // that has come during the work on a failure
 	server    *worker.Server            // nil unless this process is a worker
 	owned     bool                      // this process was started for the world that it runs
+	spread    bool                      // see spreads
 	brief     bool                      // see worker.Keep
 
 	around  surroundings
@@ -169,6 +169,7 @@ func (r *Runner) run() {
 	var passed atomic.Int64
 	stop := sync.OnceFunc(r.tellProgress(&passed))
 	defer stop() // also if the test ends in the middle
+	r.spread = first != nil && r.spreads(first)
 	worlds := r.each(tasks)
 	if first != nil && first.Served {
 		worlds = r.eachAfter(first, tasks[1:])
@@ -238,14 +239,6 @@ const verifyShare = 16
 
 // verified reports whether the i-th world is run twice without being asked for.
 func verified(i uint64) bool { return i%verifyShare == 1 }
-
-// atATime returns how many worlds of a test run at a time. Those that are in other processes anyway use all cores.
-func (r *Runner) atATime() int {
-	if r.config.Fresh && r.config.Parallel == 0 && !r.owned {
-		return runtime.GOMAXPROCS(0)
-	}
-	return r.config.Parallel
-}
 
 // each yields what came of tasks, in their order.
 func (r *Runner) each(tasks []pool.Task) iter.Seq[*pool.Outcome] {

@@ -1,4 +1,5 @@
-// Package catalogue finds the checks and the marked points in the source of the package under test.
+// Package catalogue finds the checks and the marked points in the source of the package under test. It also tells
+// from that source whether the worlds of a test may run in other processes.
 package catalogue
 
 import (

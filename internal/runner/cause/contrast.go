@@ -20,6 +20,7 @@ const (
 	contrastCheap  = 64  // and at most, if they cost little
 	contrastCalm   = 4   // of them once more, without any
 	contrastFewest = 48  // runs that the budget has to allow, if there are no worlds of other seeds
+	contrastUsual  = 150 // runs that it takes to compare worlds, and then to try edits
 	othersShare    = 60  // the part of the budget for more than the least
 )
 

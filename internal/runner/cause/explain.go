@@ -30,7 +30,7 @@ func (q *Inquiry) Explain() (parts []plan.Part, why string) {
 		return nil, fmt.Sprintf("more than %d faults are left after minimizing", MaxFaults)
 	case q.Smallest.Size()*uint64((len(c.Faults)+1)*contrastRuns) > oddsSteps:
 		return nil, "the world is too long to be run many times"
-	case !q.affordsOthers() && q.Test.Cost(q.Smallest)*contrastFewest > q.Budget.Nanoseconds():
+	case !q.affordsOthers() && q.Test.Cost(q.Smallest)*contrastFewest > q.Budget.Nanoseconds(), !q.affords(contrastUsual):
 		// A few runs with and without a fault would only show what that fault does.
 		return nil, "the world is too long to be run many times; a longer -sim.shrinktime allows more"
 	case q.Late():

@@ -58,7 +58,7 @@ func (o *Options) Register() error {
 	flag.Func("sim.runs", "run `N` worlds of each test, each with a different seed", number(&o.Runs))
 	flag.Func("sim.parallel",
 		"run `N` worlds at a time in separate processes; by default they run one at a time, except with "+
-			"Config.Fresh and while a failure is minimized", number(&o.Parallel))
+			"Config.Fresh, while a failure is minimized, and in a costly test that is a single call of sim.Test", number(&o.Parallel))
 	flag.StringVar(&o.Trace, "sim.trace", "",
 		"write the last world's events to this `file`: as an HTML report if the name ends in .html, compressed if "+
 			"it ends in .trace, and otherwise as JSON lines")

@@ -187,7 +187,16 @@ func TestOverwritten(t *testing.T) {
 			s.sql("b", "SELECT wallets", read, c.second, "ann")
 			s.sql("a", "UPDATE wallets", c.write, "1 row", "ann", "9")
 			s.sql("b", "UPDATE wallets", c.write, c.result, "ann", "9")
-			check(t, Value(s.done(), "ann"), c.want)
+			run := s.done()
+			check(t, Value(run, "ann"), c.want)
+			if got := Named(run, "the wallet of ann has too much"); c.want == "" && got != nil {
+				t.Errorf("a plain word is followed without a lost update: %s", got.Summary)
+			} else if c.want != "" {
+				check(t, got, c.want, "wallets (owner=ann)")
+			}
+			if got := Named(run, "the wallet of bob has too much"); got != nil {
+				t.Errorf("a row that the message does not name is blamed: %s", got.Summary)
+			}
 		})
 	}
 	for order, want := range map[string]Finding{"a:GET b:GET a:SET b:SET": Overwritten, "a:GET a:SET b:GET b:SET": ""} {

@@ -42,17 +42,29 @@ func Named(run *trace.Run, message string) *Trail { return NamedBeside(run, nil,
 
 // NamedBeside is Named with a run that is almost the same, and passes. It may be nil.
 func NamedBeside(run, passing *trace.Run, message string) *Trail {
-	values := candidates(message)
 	checked := func(a trace.Attachment) bool { return a.Key == trace.AttachedFinding }
 	if slices.ContainsFunc(run.Attachments, checked) { // a checker knows better which operations matter
 		return nil
 	}
-	if len(values) == 0 && !count.MatchString(message) {
+	if len(candidates(message)) == 0 && !count.MatchString(message) && len(run.Messages) == 0 {
 		return nil
 	}
 	r := read(run)
 	r.headline, _, _ = strings.Cut(message, "\n")
-	values = slices.DeleteFunc(values, func(v string) bool { return r.nodes[v] })
+	if t := r.named(passing, message); t != nil {
+		return t
+	}
+	if q := r.overwrittenByWord(); q != nil {
+		t := q.trail()
+		t.shorten()
+		return t
+	}
+	return nil
+}
+
+// named follows the values and the counts of a message.
+func (r *record) named(passing *trace.Run, message string) *Trail {
+	values := slices.DeleteFunc(candidates(message), func(v string) bool { return r.nodes[v] })
 	for _, value := range values[:min(len(values), mostTried)] {
 		q := r.follow(value)
 		if len(q.path) == 0 {

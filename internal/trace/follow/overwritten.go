@@ -57,6 +57,28 @@ func (q *inquiry) overwritten() bool {
 	return false
 }
 
+// word matches what may be the key of a row in a message.
+var word = regexp.MustCompile(`[A-Za-z_]{3,}`)
+
+// overwrittenByWord finds a lost update of a row or key that the headline names by a plain word, as in "157 of kettle".
+// Such a word could be anything, so no other finding counts. It returns nil if there is none.
+func (r *record) overwrittenByWord() *inquiry {
+	keys := make(map[string]bool)
+	for _, c := range r.carriers {
+		if at, _, ok := cellOf(c); ok && c.writes() {
+			_, key, _ := strings.Cut(at.name, "=")
+			keys[strings.TrimSuffix(key, ")")], keys[strings.TrimPrefix(at.name, "the key ")] = true, true
+		}
+	}
+	words := slices.DeleteFunc(word.FindAllString(r.headline, -1), func(w string) bool { return !keys[w] })
+	for _, w := range words[:min(len(words), mostTried)] {
+		if q := r.follow(w); q.finding == Overwritten {
+			return q
+		}
+	}
+	return nil
+}
+
 // collide reports whether the second update rests on what was there before the first.
 func collide(first, second update) bool {
 	a, b := first.read.reply, second.read.reply

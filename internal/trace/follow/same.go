@@ -42,6 +42,9 @@ func FateOf(run *trace.Run, message string) *Fate {
 		}
 		return f
 	}
+	if q := r.overwrittenByWord(); q != nil {
+		return &Fate{finding: q.finding}
+	}
 	return nil
 }
 

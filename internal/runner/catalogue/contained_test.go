@@ -1,0 +1,40 @@
+package catalogue
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+)
+
+func TestSelfContained(t *testing.T) {
+	const (
+		begin = "func TestIt(t *testing.T) {\n"
+		call  = "sim.Test(t, func(w *sim.World) { n++ })\n"
+	)
+	for name, c := range map[string]struct {
+		source string
+		want   bool
+	}{
+		"one call":               {begin + call + "}", true},
+		"a configuration":        {begin + "sim.Config{Runs: 9}.Test(t, func(w *sim.World) {})}", true},
+		"a skip":                 {begin + "if testing.Short() { t.Skip() }\n" + call + "}", true},
+		"a variable of worlds":   {"var n int\n" + begin + call + "}\nfunc f(w *sim.World) { n-- }", true},
+		"a local variable":       {begin + "n := 0\n" + call + "}", false},
+		"code after the call":    {begin + call + "check()\n}", false},
+		"other code before it":   {begin + "if x { setUp() }\n" + call + "}", false},
+		"a function from a call": {begin + "sim.Test(t, world())}", false},
+		"another test reads":     {"var n int\n" + begin + call + "}\nfunc TestLater(t *testing.T) { print(n) }", false},
+		"a function in a var":    {"var n int\nvar get = func() int { return n }\n" + begin + call + "}\nfunc f() { get() }", false},
+		"a real file":            {begin + `sim.Test(t, func(w *sim.World) { os.WriteFile("f", nil, 0) })}`, false},
+		"no such test":           {"func TestOther(t *testing.T) {\n" + call + "}", false},
+		"no Go":                  {begin, false},
+	} {
+		dir := t.TempDir()
+		if err := os.WriteFile(filepath.Join(dir, "it_test.go"), []byte("package it\n"+c.source), 0o666); err != nil {
+			t.Fatal(err)
+		}
+		if got := SelfContained(dir, "TestIt"); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
