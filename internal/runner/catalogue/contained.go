@@ -2,6 +2,7 @@ package catalogue
 
 import (
 	"go/ast"
+	"go/build"
 	"go/parser"
 	"go/token"
 	"path/filepath"
@@ -13,10 +14,13 @@ import (
 // The test must be a single call, after any number of conditions that skip it. And only the functions of worlds may
 // name the variables of the test files, since each world has its own copy of all others.
 func SelfContained(dir, test string) bool {
-	names, _ := filepath.Glob(filepath.Join(dir, "*_test.go"))
+	pkg, err := build.ImportDir(dir, 0)
+	if err != nil {
+		return false
+	}
 	var decls []ast.Decl
-	for _, name := range names {
-		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
+	for _, name := range slices.Concat(pkg.TestGoFiles, pkg.XTestGoFiles, pkg.IgnoredGoFiles) { // tags may bring these in
+		file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(dir, name), nil, parser.SkipObjectResolution)
 		if err != nil {
 			return false
 		}

@@ -4,13 +4,17 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
 )
 
 // A cell is a row of a table, a key of Redis, or a resource of HTTP.
-type cell struct{ server, name string }
+type cell struct {
+	server, name string
+	key          string // the value that picks it, or the last of several
+}
 
 // An update is a write, with the read of the same cell that its sender made before.
 type update struct{ read, write *carrier }
@@ -66,8 +70,7 @@ func (r *record) overwrittenByWord() *inquiry {
 	keys := make(map[string]bool)
 	for _, c := range r.carriers {
 		if at, _, ok := cellOf(c); ok && c.writes() {
-			_, key, _ := strings.Cut(at.name, "=")
-			keys[strings.TrimSuffix(key, ")")], keys[strings.TrimPrefix(at.name, "the key ")] = true, true
+			keys[at.key] = true
 		}
 	}
 	words := slices.DeleteFunc(word.FindAllString(r.headline, -1), func(w string) bool { return !keys[w] })
@@ -143,9 +146,9 @@ func cellOf(c *carrier) (at cell, columns []string, ok bool) {
 	switch {
 	case c.speaks("redis"):
 		plain := verb == "SET" && !c.enclosed && c.reply != nil && c.reply.text == "OK"
-		return cell{c.to, "the key " + c.field("argument")}, nil, verb == "GET" || plain
+		return cell{c.to, "the key " + c.field("argument"), c.field("argument")}, nil, verb == "GET" || plain
 	case c.speaks("http"):
-		return cell{c.to, c.field("path")}, nil, verb == "GET" || verb == "PUT"
+		return cell{c.to, c.field("path"), path.Base(c.field("path"))}, nil, verb == "GET" || verb == "PUT"
 	case !c.speaks("postgres") || verb != "SELECT" && verb != "UPDATE":
 		return at, nil, false
 	}
@@ -171,6 +174,7 @@ func cellOf(c *carrier) (at cell, columns []string, ok bool) {
 			columns = append(columns, strings.ToLower(pair[1]))
 		}
 	}
-	at = cell{c.to, fmt.Sprintf("%s (%s)", table, strings.Join(key, ", "))}
+	_, value, _ := strings.Cut(key[len(key)-1], "=")
+	at = cell{c.to, fmt.Sprintf("%s (%s)", table, strings.Join(key, ", ")), value}
 	return at, columns, verb == "SELECT" || columns != nil
 }

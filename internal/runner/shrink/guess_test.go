@@ -1,0 +1,75 @@
+package shrink
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/faults"
+	"github.com/terrella-go/terrella/internal/plan"
+)
+
+// hitsOf says that each fault of a case began at its time.
+func hitsOf(c plan.Case) *faults.Hits {
+	h := new(faults.Hits)
+	for _, f := range c.Faults {
+		h.Faults = append(h.Faults, faults.Hit{Fault: f, Groups: f.Groups, Began: f.When.At, Ended: f.When.At + f.For})
+	}
+	return h
+}
+
+// lostAt returns a world that fails if it has the operation and the crash of one second.
+func lostAt(second int) func(plan.Case) Result {
+	return func(c plan.Case) Result {
+		asked := slices.ContainsFunc(c.Ops, func(op plan.Op) bool { return op.At == plan.Duration(second)*plan.Duration(time.Second) })
+		return Result{Fails: asked && has(c, name(second)), Runs: 1, Work: 1000}
+	}
+}
+
+func TestGuessing(t *testing.T) {
+	for what, test := range map[string]struct {
+		chain func(second int) []faults.Mark
+		runs  int
+	}{
+		"a chain": {func(second int) []faults.Mark { return marksOf(second) }, 12},
+		"none":    {func(int) []faults.Mark { return nil }, 32},
+		// The guesses that follow from it pass, and the search goes on without it.
+		"a wrong chain": {func(second int) []faults.Mark { return marksOf(second + 20) }, 60},
+	} {
+		for second := 3; second < 70; second += 11 {
+			start, world := storm(1, 100), lostAt(second)
+			s := Search{MaxWork: 100_000, RunWork: 1000, Try: each(world), Confirm: world, Clues: func() Clues {
+				return Clues{Hits: hitsOf(start), Chain: test.chain(second)}
+			}}
+			best, finished := s.Run(start)
+			if !world(best).Fails || len(best.Faults) != 1 || len(best.Ops) != 1 || !finished || s.Runs() > test.runs {
+				t.Errorf("%s, second %d: %d faults and %d operations after %d runs", what, second, len(best.Faults), len(best.Ops), s.Runs())
+			}
+		}
+	}
+}
+
+// marksOf returns the chain of the operation at a second: its client asks, and a node that is about to crash gets it.
+func marksOf(second int) []faults.Mark {
+	at := time.Duration(second) * time.Second
+	return []faults.Mark{{Node: "client" + string(rune('1'+second%3)), At: at}, {Node: name(second), At: at + 120*time.Millisecond}}
+}
+
+// Trial runs can't tell a second bug from the one that was found, which needs two crashes. A full run can.
+func TestResultIsConfirmed(t *testing.T) {
+	for _, clues := range []bool{true, false} {
+		start, trial := storm(1, 8), lostAt(5)
+		full := func(c plan.Case) Result {
+			r := trial(c)
+			r.Fails = r.Fails && has(c, name(2))
+			return r
+		}
+		s := Search{MaxWork: 140_000, RunWork: 1000, Try: each(trial), Confirm: full}
+		if clues {
+			s.Clues = func() Clues { return Clues{Hits: hitsOf(start), Chain: marksOf(5)} }
+		}
+		if best, _ := s.Run(start); !full(best).Fails || len(best.Faults) != 2 {
+			t.Errorf("with clues: %t; the result has the faults %v", clues, faults.Texts(best.Faults))
+		}
+	}
+}

@@ -1,0 +1,30 @@
+package follow
+
+import "testing"
+
+func TestFatesTellBugsApart(t *testing.T) {
+	fate := func(others int, rest func(*script)) *Fate {
+		s := invoices(others)
+		s.produce("invoice-9", 9)
+		rest(s)
+		return FateOf(s.done(), "invoice-9 was never mailed")
+	}
+	unread := func(*script) {}
+	dropped := func(s *script) {
+		s.fetch("invoice-9", 9)
+		s.commit(9)
+		s.kill("billing")
+	}
+	first := fate(5, dropped)
+	if first == nil || !first.Holds("billing-2") {
+		t.Fatalf("the invoice should be lost on billing: %+v", first)
+	}
+	for _, others := range []int{0, 4} {
+		if small := fate(others, dropped); first.Contradicts(small) {
+			t.Errorf("beside %d others, the same loss counts as another bug: %+v", others, small)
+		}
+		if small := fate(others, unread); !first.Contradicts(small) {
+			t.Errorf("beside %d others, an invoice that billing never got counts as the same bug: %+v", others, small)
+		}
+	}
+}

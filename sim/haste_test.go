@@ -1,0 +1,31 @@
+package sim_test
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/sim"
+)
+
+func TestTrialRunsGiveUpEarlyOnOneProperty(t *testing.T) {
+	seeds, run := sim.Worlds(t, sim.Config{Runs: 1}, func(w *sim.World) {
+		w.Eventually(5*time.Minute, "slow", func() error {
+			if w.Elapsed() < time.Minute {
+				return errors.New("not yet")
+			}
+			return nil
+		})
+		w.Eventually(10*time.Minute, "lost", func() error { return errors.New("it is gone") })
+	})
+	full, _ := run(plan.Case{Seed: seeds[0]}, pool.How{})
+	hasty, _ := run(plan.Case{Seed: seeds[0], Haste: plan.Haste{Property: "lost", Part: 10}}, pool.How{})
+	if !pool.SameFailure(full.Failure, hasty.Failure) {
+		t.Fatalf("the trial run fails with %+v, and the full one with %+v", hasty.Failure, full.Failure)
+	}
+	if hasty.Failure.At > 3*time.Minute || full.Failure.At < 11*time.Minute {
+		t.Errorf("the trial run ends at %v of virtual time, and the full one at %v", hasty.Failure.At, full.Failure.At)
+	}
+}
