@@ -78,9 +78,7 @@ func (k *Keeper) boot(file int) error {
 	const closed = ^uintptr(0)
 	pid, err := syscall.ForkExec("/proc/self/fd/"+strconv.Itoa(fileFD), []string{"terrella-node"}, &syscall.ProcAttr{
 		Files: []uintptr{0: closed, 1: closed, 2: closed, fileFD: uintptr(file), socketFD: uintptr(pair[1])},
-		// A session of its own would also be a group of its own for Linux's scheduler (see autogroup in sched(7)).
-		// Each call of a program would then switch between two groups, which costs a quarter more.
-		Sys: &syscall.SysProcAttr{Setpgid: true},
+		Sys:   &syscall.SysProcAttr{Setsid: true},
 	})
 	syscall.Close(pair[1])
 	if err != nil {
