@@ -93,29 +93,48 @@ func (in *Injector) Hits() *Hits {
 
 // Pins returns faults that do what a hit did, but begin at a call that came shortly before it. The best come first.
 // These calls are the fault's own, the latest at a mark, the latest of a victim, and rare ones of a victim.
-func (h *Hits) Pins(hit Hit, marks []Mark) (pins []Fault) {
-	victims, own := slices.Concat(hit.Groups...), hit.Fault.When
+func (h *Hits) Pins(hit Hit, marks []Mark) []Fault {
+	own := hit.Fault.When
 	marked := func(c pastCall) bool {
 		return slices.ContainsFunc(marks, func(m Mark) bool { return m.Node == c.node && m.At == c.at })
 	}
 	onChain := func(c pastCall) bool {
 		return slices.ContainsFunc(marks, func(m Mark) bool { return m.Node == c.node })
 	}
-	// Real programs have no stacks, so their calls say little.
-	ofVictim := func(c pastCall) bool { return len(c.stack.Funcs) > 0 && slices.Contains(victims, c.node) }
 	wanted := []func(pastCall) bool{
 		func(c pastCall) bool { return own.Edge != 0 && c.fits(&own) },
 		func(c pastCall) bool { return len(c.stack.Funcs) > 0 && c.kind != site.Receive && marked(c) },
-		func(c pastCall) bool { return ofVictim(c) && c.calls <= rareCalls && c.kind == site.Rename },
-		func(c pastCall) bool { return ofVictim(c) && c.kind != site.Receive && (onChain(c) || len(marks) == 0) },
-		func(c pastCall) bool { return ofVictim(c) && c.calls <= rareCalls },
+		hit.rareRename,
+		func(c pastCall) bool {
+			return hit.strikes(c) && c.kind != site.Receive && (onChain(c) || len(marks) == 0)
+		},
+		hit.rareCall,
 	}
 	if hit.Fault.Kind == stall && own.Edge != 0 { // it holds up that very call
 		wanted = wanted[:1]
 	}
+	return h.pins(hit, wanted)
+}
+
+// RarePins is Pins for the rare calls of a victim alone.
+func (h *Hits) RarePins(hit Hit) []Fault {
+	return h.pins(hit, []func(pastCall) bool{hit.rareRename, hit.rareCall})
+}
+
+// strikes reports whether a victim made a call. Real programs have no stacks, so their calls say little.
+func (hit Hit) strikes(c pastCall) bool {
+	return len(c.stack.Funcs) > 0 && slices.ContainsFunc(hit.Groups, func(g []string) bool { return slices.Contains(g, c.node) })
+}
+
+func (hit Hit) rareCall(c pastCall) bool   { return c.calls <= rareCalls && hit.strikes(c) }
+func (hit Hit) rareRename(c pastCall) bool { return c.kind == site.Rename && hit.rareCall(c) }
+
+// pins ties a hit to the latest call before it of each wanted sort.
+func (h *Hits) pins(hit Hit, wanted []func(pastCall) bool) (pins []Fault) {
+	own := hit.Fault.When
 	end, _ := slices.BinarySearchFunc(h.calls, hit.Began+1, func(c pastCall, at time.Duration) int { return cmp.Compare(c.at, at) })
 	var used []int
-	for k, want := range wanted {
+	for _, want := range wanted {
 		i := end - 1
 		for i >= 0 && hit.Began-h.calls[i].at <= reach && !want(h.calls[i]) {
 			i--
@@ -125,7 +144,7 @@ func (h *Hits) Pins(hit Hit, marks []Mark) (pins []Fault) {
 		}
 		f := hit.Fault.Clone()
 		f.Groups, f.When = Fault{Groups: hit.Groups}.Clone().Groups, h.moment(i, hit.Earliest)
-		if f.When.Plus = (hit.Began - h.calls[i].at).Round(10 * time.Microsecond); k == 0 {
+		if f.When.Plus = (hit.Began - h.calls[i].at).Round(10 * time.Microsecond); own.Edge != 0 && h.calls[i].fits(&own) {
 			f.When.Edge, f.When.Plus = own.Edge, own.Plus
 		}
 		if used = append(used, i); f.Validate() == nil {

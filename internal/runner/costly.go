@@ -43,20 +43,24 @@ func (f *failure) firstRun(r *Runner) *trace.Run {
 
 // clues reads the recorded run of the first failure.
 func (s *search) clues(f *failure) (c shrink.Clues) {
-	if f.witness == nil {
+	if f.witness == nil || f.witness.Hits == nil {
 		return c
 	}
-	c.Hits = f.witness.Hits
+	c.Hits, c.Calls = f.witness.Hits.Faults, f.witness.Hits
 	if f.witness.Steps > toldSteps {
 		return c
 	}
 	run := f.firstRun(s.runner)
 	s.cause = story.CauseOf(run)
 	for _, link := range story.Of(run, story.Known{}).Chain() {
-		if link.Fault {
+		switch mark := (faults.Mark{Node: link.Node, At: link.At}); {
+		case link.Fault:
 			c.Blamed = append(c.Blamed, link.At)
-		} else {
-			c.Chain = append(c.Chain, faults.Mark{Node: link.Node, At: link.At})
+		case link.Down > 0:
+			c.Outages = append(c.Outages, shrink.Outage{Mark: mark, For: link.Down})
+			fallthrough
+		default:
+			c.Chain = append(c.Chain, mark)
 		}
 	}
 	return c

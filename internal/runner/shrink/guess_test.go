@@ -10,12 +10,11 @@ import (
 )
 
 // hitsOf says that each fault of a case began at its time.
-func hitsOf(c plan.Case) *faults.Hits {
-	h := new(faults.Hits)
+func hitsOf(c plan.Case) (hits []faults.Hit) {
 	for _, f := range c.Faults {
-		h.Faults = append(h.Faults, faults.Hit{Fault: f, Groups: f.Groups, Began: f.When.At, Ended: f.When.At + f.For})
+		hits = append(hits, faults.Hit{Fault: f, Groups: f.Groups, Began: f.When.At, Ended: f.When.At + f.For})
 	}
-	return h
+	return hits
 }
 
 // lostAt returns a world that fails if it has the operation and the crash of one second.
@@ -39,7 +38,7 @@ func TestGuessing(t *testing.T) {
 		for second := 3; second < 70; second += 11 {
 			start, world := storm(1, 100), lostAt(second)
 			s := Search{MaxWork: 100_000, RunWork: 1000, Try: each(world), Confirm: world, Clues: func() Clues {
-				return Clues{Hits: hitsOf(start), Chain: test.chain(second)}
+				return Clues{Hits: hitsOf(start), Calls: new(faults.Hits), Chain: test.chain(second)}
 			}}
 			best, finished := s.Run(start)
 			if !world(best).Fails || len(best.Faults) != 1 || len(best.Ops) != 1 || !finished || s.Runs() > test.runs {
@@ -66,10 +65,66 @@ func TestResultIsConfirmed(t *testing.T) {
 		}
 		s := Search{MaxWork: 140_000, RunWork: 1000, Try: each(trial), Confirm: full}
 		if clues {
-			s.Clues = func() Clues { return Clues{Hits: hitsOf(start), Chain: marksOf(5)} }
+			s.Clues = func() Clues { return Clues{Hits: hitsOf(start), Calls: new(faults.Hits), Chain: marksOf(5)} }
 		}
 		if best, _ := s.Run(start); !full(best).Fails || len(best.Faults) != 2 {
 			t.Errorf("with clues: %t; the result has the faults %v", clues, faults.Texts(best.Faults))
 		}
+	}
+}
+
+// restarts returns a case in which the node n0 crashes once a second.
+func restarts(n int) plan.Case {
+	c := storm(1, n)
+	for i := range c.Faults {
+		c.Faults[i].Groups = [][]string{{name(0)}}
+	}
+	return c
+}
+
+func downtime(c plan.Case) (sum time.Duration) {
+	for _, f := range c.Faults {
+		sum += f.For
+	}
+	return sum
+}
+
+// After many crashes a node ends by itself, and its next start is delayed. No few of those crashes do that.
+func TestOutageBecomesAFault(t *testing.T) {
+	start, at := restarts(40), 45*time.Second
+	world := func(c plan.Case) Result {
+		long := slices.ContainsFunc(c.Faults, func(f faults.Fault) bool { return f.When.At <= at && f.For >= 5*time.Second })
+		return Result{Fails: long || len(c.Faults) == len(start.Faults), Runs: 1, Work: 1000}
+	}
+	mark := faults.Mark{Node: name(0), At: at}
+	s := Search{MaxWork: 30_000, RunWork: 1000, Try: each(world), Confirm: world, Clues: func() Clues {
+		return Clues{Hits: hitsOf(start), Calls: new(faults.Hits), Chain: []faults.Mark{mark}, Outages: []Outage{{mark, 6 * time.Second}}}
+	}}
+	if best, _ := s.Run(start); !world(best).Fails || len(best.Faults) != 1 {
+		t.Errorf("%d faults are left", len(best.Faults))
+	}
+}
+
+// renames stands for a run in which each fault comes a little after a rare rename of its victim.
+type renames struct{ faults.Hits }
+
+func (renames) RarePins(h faults.Hit) []faults.Fault {
+	f := h.Fault.Clone()
+	f.When = faults.When{Nth: 1, Event: "rename", Of: name(0), Edge: faults.AtStart, Plus: 200 * time.Millisecond}
+	return []faults.Fault{f}
+}
+
+// A node that was down for half a minute catches up by a rename, which the next crash undoes. Each crash adds to that time.
+func TestManyOutagesBecomeOne(t *testing.T) {
+	start := restarts(40)
+	world := func(c plan.Case) Result {
+		struck := slices.ContainsFunc(c.Faults, func(f faults.Fault) bool { return f.When.Event == "rename" || f.When.At > 39*time.Second })
+		return Result{Fails: struck && downtime(c) > 31*time.Second, Runs: 1, Work: 1000}
+	}
+	s := Search{MaxWork: 100_000, RunWork: 1000, Try: each(world), Confirm: world, Clues: func() Clues {
+		return Clues{Hits: hitsOf(start), Calls: new(renames)}
+	}}
+	if best, _ := s.Run(start); !world(best).Fails || len(best.Faults) != 2 {
+		t.Errorf("%d faults are left", len(best.Faults))
 	}
 }

@@ -62,6 +62,9 @@ func (s *Search) trim() {
 	s.settings()
 	s.firstOperations()
 	s.singleFaults(nil)
+	if len(s.best.Ops) > enoughOps { // they may take the rest of the budget
+		s.weaken()
+	}
 	s.operationsByTime(nil)
 	if len(s.best.Faults) > enoughFaults {
 		s.singleFaults(otherLuck[:1])

@@ -92,6 +92,9 @@ func read(run *trace.Run) *record {
 	slices.SortStableFunc(r.carriers, func(a, b *carrier) int { return cmp.Compare(a.event, b.event) })
 	r.findCallers()
 	for i, c := range r.carriers {
+		if c.message != nil && !c.answer && c.reply == nil && c.arrived() && r.down(c.to, c.arrival) {
+			c.arrival = trace.None // it has reached a machine, but no process
+		}
 		c.index, c.inFlight = i, !c.arrived() && r.end-c.at < flight
 	}
 	r.findChecks()
@@ -101,6 +104,14 @@ func read(run *trace.Run) *record {
 		f.Nodes = slices.DeleteFunc(f.Nodes, func(word string) bool { return !r.nodes[word] })
 	}
 	return r
+}
+
+// down reports whether the process of a node had ended before an event, and had not started again.
+func (r *record) down(node string, event uint64) bool {
+	e := r.run.At(event)
+	return e != nil && slices.ContainsFunc(r.ends, func(end Step) bool {
+		return end.From == node && end.Event < event && (end.Until == 0 || e.At < end.Until)
+	})
 }
 
 // readMessages adds the decoded messages. It returns the last event that is decoded, by sender and connection.

@@ -1,6 +1,11 @@
 package follow
 
-import "testing"
+import (
+	"fmt"
+	"testing"
+
+	"github.com/terrella-go/terrella/internal/trace"
+)
 
 func TestFatesTellBugsApart(t *testing.T) {
 	fate := func(others int, rest func(*script)) *Fate {
@@ -26,5 +31,25 @@ func TestFatesTellBugsApart(t *testing.T) {
 		if small := fate(others, unread); !first.Contradicts(small) {
 			t.Errorf("beside %d others, an invoice that billing never got counts as the same bug: %+v", others, small)
 		}
+	}
+}
+
+// A machine takes the packets of a request even if its process is gone.
+func TestEndedProcessHoldsNothing(t *testing.T) {
+	s := newScript("shop", "web", "broker", "billing")
+	for i := 1; i <= 6; i++ {
+		value := fmt.Sprint("invoice-", i)
+		s.http("shop", "web", "POST", "/bill/"+value)
+		if i < 6 {
+			s.produce(value, i)
+			s.fetch(value, i)
+			continue
+		}
+		s.event(trace.Exit, "broker", "", nil)
+		s.say("web", "broker", "kafka", "produce invoices", "produce", "record", value)
+		s.event(trace.Restart, "broker", "", nil)
+	}
+	if fate := FateOf(s.done(), "invoice-6 was never billed"); !fate.Holds("web") {
+		t.Errorf("the invoice should be lost on web: %+v", fate)
 	}
 }

@@ -54,6 +54,8 @@ type Link struct {
 	Node  string // empty for a fault
 	At    time.Duration
 	Fault bool
+	// Down is for how long the node's process is gone from then on, if it ends there and comes back.
+	Down time.Duration
 }
 
 // Chain returns the events of which the story is sure. These are the path of the value that the failure names, or else
@@ -67,6 +69,8 @@ func (s *Story) Chain() (links []Link) {
 		case e.Kind == Failure, s.Followed == nil && e.Kind != Operation && (e.Kind != Disk || !e.Wrong):
 		case e.Kind == Fault:
 			links = append(links, Link{At: e.At, Fault: true})
+		case e.Kind == Process && e.Until > e.At:
+			links = append(links, Link{Node: e.Node, At: e.At, Down: e.Until - e.At})
 		case e.Node != "" && e.Node != testNode && e.Peer != testNode: // the test only looks at the result
 			links = append(links, Link{Node: e.Node, At: e.At})
 		}
