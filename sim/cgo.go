@@ -52,14 +52,14 @@ func (w *World) stubCalled() {
 	kernel.Stop()
 }
 
-// withC has the programs that the world of a case runs with C. A second run of that world begins with them, since its
-// steps are compared with those of the first.
-type withC struct {
+// A choiceOfC has the programs that the world of a case runs with C. A second run of that world begins with them,
+// since its steps are compared with those of the first.
+type choiceOfC struct {
 	input    plan.Case
 	programs []control.Program
 }
 
-func (known withC) of(c plan.Case) []control.Program {
+func (known choiceOfC) of(c plan.Case) []control.Program {
 	if known.programs == nil || !reflect.DeepEqual(known.input, c) {
 		return nil
 	}
@@ -90,10 +90,10 @@ func (n *Node) runWithC(l launch) {
 		w.ranWithC = append(w.ranWithC, l.Program.Path)
 	}
 	w.mu.Unlock()
-	var last goproc.CrashLog
+	var stderr goproc.CrashLog
 	cmd := exec.Command(kernel.Process().(*goproc.Process).Show(l.linked.Binary))
 	cmd.Args, cmd.Stdin, cmd.Stdout = os.Args, os.NewFile(0, "input"), os.NewFile(1, "output")
-	cmd.Stderr = io.MultiWriter(&last, os.NewFile(2, "log"))
+	cmd.Stderr = io.MultiWriter(&stderr, os.NewFile(2, "log"))
 	signals := make(chan os.Signal, 8)
 	signal.Notify(signals, syscall.SIGHUP, syscall.SIGINT, syscall.SIGQUIT, syscall.SIGTERM,
 		cmp.Or(n.container.StopSignal, syscall.SIGTERM))
@@ -110,7 +110,7 @@ func (n *Node) runWithC(l launch) {
 		os.Exit(0)
 	}
 	status := exit.Sys().(syscall.WaitStatus)
-	if report := last.Crash(); report != "" && (status.Signaled() || status.ExitStatus() == 2) {
+	if report := stderr.Crash(); report != "" && (status.Signaled() || status.ExitStatus() == 2) {
 		panic(report) // a restart policy must not hide it
 	} else if status.Signaled() {
 		fmt.Fprintf(os.NewFile(2, "log"), "%s has ended by the signal %q\n", l.Program.Path, status.Signal())

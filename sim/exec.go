@@ -78,10 +78,10 @@ func (w *World) supervisor(n *Node) machine.Supervisor {
 			})
 			kernel.Stop()
 		},
-		Called: func(c machine.RealCall) { w.noteCall(n, c) },
-		Runs:   w.noteInstalled,
-		Shows:  w.noteProcessor,
-		Loops:  w.noteLoop,
+		Called:    func(c machine.RealCall) { w.noteCall(n, c) },
+		Runs:      w.noteInstalled,
+		Generates: w.noteProcessor,
+		Loops:     w.noteLoop,
 	}
 }
 

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"io"
@@ -30,7 +31,7 @@ func (w *World) noteInstalled(f machine.InstalledFile) {
 func (w *World) noteProcessor(name string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.processor = name
+	w.processor = cmp.Or(name, plan.SimulatedProcessor)
 }
 
 // mostCalls is how many system calls of real programs are kept, to tell where two runs differ.

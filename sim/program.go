@@ -30,7 +30,7 @@ type program struct {
 	wanted *worker.Failure // fails worlds, also if they accept it
 
 	sharing sharing
-	lastC   withC             // of the latest world that has needed C
+	lastC   choiceOfC         // of the latest world that has needed C
 	warn    func(text string) // see runner.Runner.Warn
 	warned  []string          // what warnings were about
 }
@@ -176,7 +176,8 @@ func (p *program) run(c plan.Case, h how) *outcome {
 	if w.needsC != nil {
 		w.over.Store(true)
 		h.withC = slices.Concat(w.withC, w.needsC)
-		if p.lastC = (withC{c, h.withC}); scripted {
+		p.lastC = choiceOfC{c, h.withC}
+		if scripted {
 			h.steered = nil
 		}
 		return p.run(c, h)

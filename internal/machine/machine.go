@@ -74,9 +74,9 @@ type Supervisor struct {
 	// Loops is told again and again of a thread that has long been waiting in a loop without a system call. It
 	// may be nil.
 	Loops func()
-	// Shows is told which processor the code that a program generates gets to see. That is the real one unless this
-	// machine can trap cpuid. It may be nil.
-	Shows func(processor string)
+	// Generates is told when a program has generated code. That code sees the real processor, which is named here,
+	// unless this machine can trap cpuid. The name is then empty. Generates may be nil.
+	Generates func(processor string)
 	// Called is told of each system call.
 	Called func(RealCall)
 	// Runs is told of each installed program that starts, and of each library that one maps.
@@ -86,9 +86,6 @@ type Supervisor struct {
 // A thread that waits in a loop without a system call gets a turn at least once in each LoopPause. It fails the world
 // after LoopLimit. Both are virtual time.
 const LoopPause, LoopLimit = 100 * time.Millisecond, time.Minute
-
-// SimulatedProcessor is the name of the one that is the same on all machines.
-const SimulatedProcessor = "simulated"
 
 // A RealCall is a system call of a real program.
 type RealCall struct {

@@ -10,14 +10,16 @@ import (
 type Installation struct {
 	Programs  map[string]string `json:"programs,omitempty"`
 	Libraries map[string]string `json:"libraries,omitempty"`
-	// Processor names the one that generated code could see. It is "simulated" if the machine hid its own, and empty if
-	// there was no such code.
+	// Processor names the one that generated code could see. It is empty if there was no such code.
 	Processor string `json:"processor,omitempty"`
 }
 
+// SimulatedProcessor is the Processor of a machine that has hidden its own.
+const SimulatedProcessor = "simulated"
+
 // ShowsRealProcessor reports whether the run may depend on the processor of its machine.
 func (i *Installation) ShowsRealProcessor() bool {
-	return i != nil && i.Processor != "" && i.Processor != "simulated"
+	return i != nil && i.Processor != "" && i.Processor != SimulatedProcessor
 }
 
 // OtherProcessor reports whether generated code has seen different processors in two installations.

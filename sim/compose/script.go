@@ -46,7 +46,8 @@ exit 1`,
 // Files are those of the image, and tag is its tag.
 func scriptStep(from *stack.Script, files []stack.File, env []string, tag string) (s control.Step, missing []string) {
 	script := &control.Script{Init: from.Init, Group: from.Group, Files: map[string]string{}, Links: map[string]string{}}
-	s, script.Files["/.dockerenv"] = control.Step{Args: from.Args, Script: script}, ""
+	script.Files["/.dockerenv"] = "" // scripts look for it to tell that they are in a container
+	s = control.Step{Args: from.Args, Script: script}
 	if !slices.ContainsFunc(env, func(v string) bool { return strings.HasPrefix(v, "PATH=") }) {
 		s.Env = []string{"PATH=" + from.Path}
 	}

@@ -8,7 +8,6 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/machine"
 	"github.com/terrella-go/terrella/internal/machine/native/stub"
 	"github.com/terrella-go/terrella/internal/machine/native/x86"
 	"github.com/terrella-go/terrella/internal/machine/process"
@@ -26,16 +25,16 @@ func (t *Thread) trapInstructions() {
 	if more&x86.TrapCPUID != 0 {
 		t.thread.Call(syscall.SYS_ARCH_PRCTL, _ARCH_SET_CPUID, 0)
 	}
-	if shows := t.Machine.Supervisor.Shows; t.space.generates && !t.system.generates && shows != nil {
+	if tell := t.Machine.Supervisor.Generates; t.space.generates && !t.system.generates && tell != nil {
 		t.system.generates = true
-		shows(t.processorShown())
+		tell(t.realProcessor())
 	}
 }
 
-// processorShown returns a name for what cpuid tells a thread that has asked for its trap.
-func (t *Thread) processorShown() string {
+// realProcessor returns a name for the real processor if the thread can still see it, and "" if cpuid traps.
+func (t *Thread) realProcessor() string {
 	if runs, _ := t.thread.Call(syscall.SYS_ARCH_PRCTL, _ARCH_GET_CPUID); runs == 0 {
-		return machine.SimulatedProcessor
+		return ""
 	}
 	one, seven := x86.Real(1, 0), x86.Real(7, 0) // the other registers tell cores apart
 	return fmt.Sprintf("%x-%x-%x-%x-%x", one[0], one[2], one[3], seven[1], seven[2])

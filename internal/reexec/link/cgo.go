@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"go/parser"
 	"go/token"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -65,16 +66,34 @@ func (t *tree) onlyWithoutC(path string) []string {
 	return slices.DeleteFunc(slices.Clone(without.GoFiles), func(name string) bool { return slices.Contains(with.GoFiles, name) })
 }
 
-// needsC reports whether a program of the tree has to be built with cgo. Main is its package in that build.
-func (b Build) needsC(t *tree, program Program, main *pkg) bool {
-	var callsC, lacksFallback bool
-	for path := range t.withC.closure(main.ImportPath) {
-		if p := t.withC[path]; !p.Standard && len(p.CgoFiles) > 0 {
-			callsC, lacksFallback = true, lacksFallback || len(t.onlyWithoutC(path)) == 0
+// findReal notes which programs of a tree have to run as real ones.
+func (b Build) findReal(t *tree) (err error) {
+	if !t.packages.mayCallC() && !(Program{Tags: t.tags}).wantsC() {
+		return nil
+	}
+	env, flags := b.settings(t)
+	if t.withC, err = b.list(t.root, env, flags, slices.Sorted(maps.Values(t.patterns))...); err != nil {
+		return err
+	}
+	for program, pattern := range t.patterns {
+		main := cmp.Or(t.withC[pattern], t.withC.in(pattern))
+		if main != nil && main.Name == "main" && (program.wantsC() || b.needsC(t, program, main)) {
+			t.real[program] = main
 		}
 	}
-	if program.wantsC() || !callsC || !lacksFallback {
-		return program.wantsC()
+	return nil
+}
+
+// needsC reports whether a program of the tree can't be built without cgo. Main is its package with cgo.
+func (b Build) needsC(t *tree, program Program, main *pkg) bool {
+	lacksFallback := false
+	for path := range t.withC.closure(main.ImportPath) {
+		if p := t.withC[path]; !p.Standard && len(p.CgoFiles) > 0 && len(t.onlyWithoutC(path)) == 0 {
+			lacksFallback = true
+		}
+	}
+	if !lacksFallback {
+		return false
 	}
 	// The other files may do without those that call C. Only the compiler can tell.
 	env, flags := b.settings(t)

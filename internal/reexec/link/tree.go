@@ -77,43 +77,27 @@ const noCgo = "CGO_ENABLED=0"
 // fill lists the packages of a tree. A node can't call C, so they are those of a build without cgo. It sets the programs
 // apart that need it.
 func (b Build) fill(t *tree) (err error) {
-	env, plain := b.settings(t)
-	flags := plain
+	env, flags := b.settings(t)
+	env = append(env, noCgo)
 	if slices.Contains(b.Flags, "-race") || b.flag("race") == "true" {
-		flags = append(slices.Clip(plain), "-tags="+strings.Join(strings.Fields(b.flag("tags")+" "+t.tags+" race"), ","))
+		flags = append(flags, "-tags="+strings.Join(strings.Fields(b.flag("tags")+" "+t.tags+" race"), ","))
 	}
-	patterns := slices.Sorted(maps.Values(t.patterns))
-	if t.packages, err = b.list(t.root, append(slices.Clip(env), noCgo), flags, patterns...); err != nil {
+	if t.packages, err = b.list(t.root, env, flags, slices.Sorted(maps.Values(t.patterns))...); err != nil {
 		return err
 	}
-	if t.packages.mayCallC() || (Program{Tags: t.tags}).wantsC() {
-		if t.withC, err = b.list(t.root, env, plain, patterns...); err != nil {
+	if err := b.findReal(t); err != nil {
+		return err
+	}
+	linked := maps.Clone(t.patterns)
+	maps.DeleteFunc(linked, func(p Program, _ string) bool { return t.real[p] != nil })
+	if len(linked) == 0 {
+		t.packages = nil
+	} else if len(t.real) > 0 { // the packages that only those programs have must not get into the test
+		if t.packages, err = b.list(t.root, env, flags, slices.Sorted(maps.Values(linked))...); err != nil {
 			return err
 		}
 	}
-	env = append(env, noCgo)
-	for program, pattern := range t.patterns {
-		if p := cmp.Or(t.withC[pattern], t.withC.in(pattern)); p != nil && p.Name == "main" && b.needsC(t, program, p) {
-			t.real[program] = p
-		}
-	}
-	if len(t.real) > 0 { // the packages that only those programs have must not get into the test
-		patterns = nil
-		for program, pattern := range t.patterns {
-			if t.real[program] == nil {
-				patterns = append(patterns, pattern)
-			}
-		}
-		if t.packages = nil; patterns == nil {
-			return nil
-		} else if t.packages, err = b.list(t.root, env, flags, patterns...); err != nil {
-			return err
-		}
-	}
-	for program, pattern := range t.patterns {
-		if t.real[program] != nil {
-			continue
-		}
+	for program, pattern := range linked {
 		p := t.packages[pattern]
 		if p == nil {
 			p = t.packages.in(pattern)

@@ -3,7 +3,6 @@ package follow
 import (
 	"fmt"
 	"slices"
-	"strings"
 )
 
 // lost reports whether the value stopped on a way that most similar values went to its end.
@@ -177,8 +176,10 @@ func (c *carrier) refusal() string {
 	switch {
 	case c.reply != nil && c.reply.message.Failed:
 		return "the answer was an error"
+	case c.reply != nil && c.reply.empty() && c.speaksSQL():
+		return fmt.Sprintf("the %s of %s changed no row", c.verb, c.from)
 	case c.reply != nil && c.reply.empty():
-		return fmt.Sprintf("the %s of %s changed no %s", c.verb, c.from, strings.Trim(c.reply.text, "0 s"))
+		return fmt.Sprintf("the %s of %s changed no document", c.verb, c.from)
 	case c.ending != nil && c.ending != c.latest:
 		return "it was rolled back to a savepoint"
 	case c.doubted:
