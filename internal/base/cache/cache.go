@@ -106,6 +106,17 @@ func (e Entry) Temp() (string, error) {
 	return os.MkdirTemp(filepath.Dir(e.Dir), filepath.Base(e.Dir)+unfinished)
 }
 
+// RemoveUnfinished removes the directories of Temp that killed processes have left. The caller holds a lock that keeps
+// other processes from making the entry meanwhile.
+func (e Entry) RemoveUnfinished() {
+	beside, _ := os.ReadDir(filepath.Dir(e.Dir))
+	for _, f := range beside {
+		if strings.HasPrefix(f.Name(), filepath.Base(e.Dir)+unfinished) {
+			_ = os.RemoveAll(filepath.Join(filepath.Dir(e.Dir), f.Name()))
+		}
+	}
+}
+
 // Put replaces the entry with some files that only this user can read.
 func (e Entry) Put(files map[string][]byte) error {
 	temp, err := e.Temp()

@@ -27,6 +27,21 @@ func Limit() (int64, error) {
 	return n, nil
 }
 
+// Images is the kind of the entries that hold container images.
+const Images = "images"
+
+// defaultImageLimit is what images may take beyond defaultLimit. Without an allowance of their own, one large image
+// would push out the toolchain.
+const defaultImageLimit = 10 << 30
+
+// ImageLimit returns how many bytes images may take. A limit that the user has set is shared with all other entries.
+func ImageLimit() (int64, error) {
+	if os.Getenv(LimitVariable) == "" {
+		return defaultImageLimit, nil
+	}
+	return Limit()
+}
+
 var sizeForm = regexp.MustCompile(`^(\d+(?:\.\d+)?) ?(?:([kmgt])(ib?|b)?|b)$`)
 
 // ParseSize reads a size such as 512MiB, 1.5GB or 2g. A letter alone is a power of 1,024, as for du.

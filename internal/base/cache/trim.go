@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -21,19 +22,29 @@ const (
 // UsedFile is a file in an entry that a shell script writes to say that it uses the entry.
 const UsedFile = "used"
 
+// SizeFile is a file in which an entry may state its size in bytes, so that Trim need not look at all its files.
+const SizeFile = "entry-size"
+
 // Trim removes the entries that were used least recently, until the cache is within its limit. It is
 // called after an entry has grown. What can't be removed stays.
 func Trim() {
 	limit, err := Limit()
-	if root, rootErr := Root(); err == nil && rootErr == nil {
-		_, _ = sweep(root, "", limit)
+	switch root, rootErr := Root(); {
+	case err != nil || rootErr != nil:
+	case os.Getenv(LimitVariable) != "":
+		_, _ = sweep(root, anyKind, limit)
+	default:
+		_, _ = sweep(root, func(kind string) bool { return kind != Images }, limit)
+		_, _ = sweep(root, func(kind string) bool { return kind == Images }, defaultImageLimit)
 	}
 }
+
+func anyKind(string) bool { return true }
 
 // TrimKind is Trim, but first brings the entries of one kind within a limit of their own.
 func TrimKind(kind string, limit int64) {
 	if root, err := Root(); err == nil {
-		_, _ = sweep(root, kind, limit)
+		_, _ = sweep(root, func(k string) bool { return k == kind }, limit)
 	}
 	Trim()
 }
@@ -50,13 +61,12 @@ func Clean() (Swept, error) {
 	if err != nil {
 		return Swept{}, err
 	}
-	return sweep(root, "", -1)
+	return sweep(root, anyKind, -1)
 }
 
-// sweep brings the entries of a kind within a limit, or all entries if the kind is empty.
-func sweep(root, kind string, limit int64) (s Swept, err error) {
-	all, err := list(root)
-	all = slices.DeleteFunc(all, func(e *listed) bool { return kind != "" && filepath.Base(filepath.Dir(e.Dir)) != kind })
+// sweep brings the entries of some kinds within a limit.
+func sweep(root string, counts func(kind string) bool, limit int64) (s Swept, err error) {
+	all, err := list(root, counts)
 	if err != nil || len(all) == 0 {
 		return s, err
 	}
@@ -97,8 +107,8 @@ type listed struct {
 	used  time.Time
 }
 
-// list returns all entries, also those of other releases, which may have other kinds and no marks.
-func list(root string) ([]*listed, error) {
+// list returns the entries of some kinds, also those of other releases, which may have other kinds and no marks.
+func list(root string, counts func(kind string) bool) ([]*listed, error) {
 	kinds, err := os.ReadDir(root)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -114,14 +124,14 @@ func list(root string) ([]*listed, error) {
 		return known[e]
 	}
 	for _, kind := range kinds {
-		if !kind.IsDir() {
+		if !kind.IsDir() || kind.Name() != marksDir && !counts(kind.Name()) {
 			continue
 		}
 		dir := filepath.Join(root, kind.Name())
 		files, _ := os.ReadDir(dir)
 		for _, f := range files {
 			if kind.Name() == marksDir {
-				if e, ok := entryOf(root, f.Name()); ok {
+				if e, ok := entryOf(root, f.Name()); ok && counts(filepath.Base(filepath.Dir(e.Dir))) {
 					find(e)
 				}
 				continue
@@ -137,6 +147,11 @@ func (e *listed) add(path string) {
 	e.paths = append(e.paths, path)
 	e.usedAt(path)
 	e.usedAt(filepath.Join(path, UsedFile))
+	text, _ := os.ReadFile(filepath.Join(path, SizeFile))
+	if size, err := strconv.ParseUint(string(text), 10, 48); err == nil {
+		e.size += int64(size)
+		return
+	}
 	_ = filepath.WalkDir(path, func(_ string, d fs.DirEntry, err error) error {
 		if err == nil && d.Type().IsRegular() {
 			if info, err := d.Info(); err == nil {
