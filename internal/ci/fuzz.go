@@ -14,7 +14,7 @@ import (
 var readers = []struct{ module, folder string }{
 	{".", "internal"}, {".", "checker"}, {"nats", "fleet"},
 	{".", "sim/services/internal"}, {"sim/compose/reader", "."}, {"sim/services/servers", "."},
-	{"internal/trace/wire", "."},
+	{"internal/trace/wire", "."}, {"internal/images/pull", "."},
 }
 
 // fuzzInputs is how many inputs each fuzz test tries beyond its corpus: some seconds' worth.
@@ -30,7 +30,7 @@ func fuzzReaders(w io.Writer) error {
 			switch {
 			case err != nil:
 				return err
-			case d.Name() == "testdata":
+			case d.Name() == "testdata", d.IsDir() && moduleOf(".", filepath.Join(name, "go.mod")) != r.module:
 				return filepath.SkipDir
 			case !strings.HasSuffix(name, "_test.go"):
 				return nil

@@ -30,7 +30,7 @@ var dirTiers = map[string]*tier{
 
 	"examples/deposed": examples, "examples/goleveldb": examples, "examples/lease": examples,
 	"examples/twophase": examples, "sim/compose/reader": examples, "sim/services/servers": examples,
-	"internal/ci/conform/stacks": examples, "internal/trace/wire": examples,
+	"internal/ci/conform/stacks": examples, "internal/trace/wire": examples, "internal/images/pull": examples,
 
 	"examples/choreography": long, "examples/databases": long, "examples/deltas": long, "examples/events": long,
 	"examples/fallacies": long, "examples/fleet": long, "examples/generals": long, "examples/grpc": long,
@@ -209,7 +209,7 @@ func testDir(w io.Writer, dir string) error {
 		args = append(args, "-sim.runs=2")
 	case dir == "examples/stack" && !long.on:
 		args = append(testFlags(), "./e2e", "-sim.runs=2")
-	case dir == "sim/compose/reader" || dir == "internal/trace/wire":
+	case dir == "sim/compose/reader" || dir == "internal/trace/wire" || dir == "internal/images/pull":
 		return stockGo(w, dir, args...) // it runs in no world
 	}
 	return patchedGo(w, dir, args...)

@@ -252,7 +252,8 @@ func unpack(dir string, c configuration, config []byte, nextLayer func() io.Read
 	for name, data := range map[string][]byte{configFile: config, listFile: list, sumsFile: sums, cache.SizeFile: size} {
 		err = errors.Join(err, os.WriteFile(u.image.file(name), data, 0o444))
 	}
-	return err
+	// With an old time on the directory, checkSizes notices a removal even within the same tick of the clock.
+	return errors.Join(err, os.Chtimes(u.image.file(contentsDir), time.Time{}, time.Now().Add(-time.Minute)))
 }
 
 // name records that a reference and some digests mean this image. The first digest becomes the image's Digest, unless

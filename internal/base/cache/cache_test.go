@@ -234,6 +234,21 @@ func TestAKindHasALimitOfItsOwn(t *testing.T) {
 	wantEntries(t, root, "recordings/young", "toolchains/oldest")
 }
 
+func TestImagesHaveAnAllowanceOfTheirOwn(t *testing.T) {
+	root := emptyCache(t, "")
+	put(t, root, "toolchains/oldest", 3*time.Hour)
+	for entry, ago := range map[string]time.Duration{"images/old": 2 * time.Hour, "images/young": time.Hour} {
+		put(t, root, entry, ago)
+		must(t, os.WriteFile(filepath.Join(root, entry, SizeFile), []byte("6000000000"), 0o644))
+		put(t, root, entry, ago) // the new file has changed its time
+	}
+	Trim()
+	wantEntries(t, root, "images/young", "toolchains/oldest")
+	t.Setenv(LimitVariable, "6000000000B")
+	Trim()
+	wantEntries(t, root, "images/young")
+}
+
 func TestPutIsPrivateAndWhole(t *testing.T) {
 	root := emptyCache(t, "")
 	e, err := Use("recordings", "one")

@@ -42,6 +42,8 @@ var rules = []rule{
 		"it is given a go command, and builds no test"},
 	{"internal/reexec", "base/cache base/inputs base/processes base/project base/wholefile kernel/patched " +
 		"reexec/link toolchain toolchain/gotest", "it runs before any world"},
+	{"internal/images", "base/cache base/outside base/shell base/wholefile", "it stores images, and runs none"},
+	{"internal/images/imagetest", "images", "it assembles images for tests"},
 
 	{"internal/kernel/patched", "", "it is the ground"},
 	{"internal/kernel/turn", "kernel/patched", "everything locks by it"},
@@ -161,7 +163,7 @@ var rules = []rule{
 	{"cmd/terrella/internal/fuzz", product + command("self console deprecated build"), "it runs campaigns"},
 	{"cmd/terrella/internal/triage", product + command("tree self console build replay"),
 		"it replays what others have found"},
-	{"cmd/terrella/internal/setup", product + command("tree self console deprecated build replay"),
+	{"cmd/terrella/internal/setup", product + " images" + command("tree self console deprecated build replay"),
 		"no verb needs it"},
 	{"cmd", "base/outside" + command("console deprecated build replay fuzz triage setup"),
 		"it only puts the verbs together"},

@@ -24,7 +24,8 @@ const mainModule = "github.com/terrella-go/terrella"
 
 // published are the directories of the modules that users can install or require.
 var published = []string{
-	".", "antithesis", "internal/trace/wire", "mcp", "nats", "sim/compose/reader", "sim/services/servers",
+	".", "antithesis", "internal/images/pull", "internal/trace/wire", "mcp", "nats", "sim/compose/reader",
+	"sim/services/servers",
 }
 
 // releasedDir holds a directory for each release, with what that release promises.
