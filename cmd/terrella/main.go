@@ -10,6 +10,7 @@
 //	terrella verify    check whether a fix holds
 //	terrella bisect    find the commit that introduced a failure
 //	terrella mutate    find gaps in your tests by breaking guarantees of the platform
+//	terrella pull      fetch container images, so that tests can run them
 //	terrella doctor    check that this machine can run worlds deterministically
 //	terrella env       print the variables that make other tools use the patched runtime
 //	terrella mcp       run a Model Context Protocol server for coding agents
@@ -109,6 +110,7 @@ Exit codes:
 		triage.Command(),
 		triage.BisectCommand(),
 		fuzz.MutateCommand(),
+		setup.PullCommand(),
 		setup.DoctorCommand(),
 		setup.EnvCommand(),
 		setup.MCPCommand(),

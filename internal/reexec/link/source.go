@@ -114,10 +114,16 @@ func (b Build) ofTerrella(path string) (source, error) {
 	if dir := m.Dir + strings.TrimPrefix(path, terrella); m.Dir != "" && exists(dir) { // only a clone has it
 		return b.inModule(dir, b.Dir, "")
 	}
-	if commit := pseudoVersion.FindStringSubmatch(m.Version); commit != nil {
-		return b.release(path, commit[1])
+	return b.release(split(Published(path, m.Version)))
+}
+
+// Published names a program of a nested module as it was at a version of the main module. Each module has
+// pseudo-versions of its own, so the commit stands in for one.
+func Published(path, version string) string {
+	if commit := pseudoVersion.FindStringSubmatch(version); commit != nil {
+		version = commit[1]
 	}
-	return b.release(path, m.Version)
+	return path + "@" + version
 }
 
 var (

@@ -21,11 +21,12 @@ func CleanCommand() *cobra.Command {
 		Use:   "clean",
 		Short: "Empty Terrella's cache",
 		Long: `Clean frees disk space by removing the toolchains, compilers, test binaries and recorded runs from
-Terrella's cache. They are made again when they are next needed. It keeps whatever a running test or
-command is using, and does not touch Go's own caches.
+Terrella's cache. They are made again when they are next needed. It also removes container images,
+which you then have to pull again. It keeps whatever a running test or command is using, and does not
+touch Go's own caches.
 
-You rarely need this command, because the cache trims itself to 1 GiB, or to the size that you set
-in ` + cache.LimitVariable + `.
+You rarely need this command, because the cache trims itself to 1 GiB plus 10 GiB of images, or to the
+size that you set in ` + cache.LimitVariable + `.
 
 Exit codes:
   0  everything that is not in use was removed

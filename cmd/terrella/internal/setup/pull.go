@@ -1,0 +1,238 @@
+package setup
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"sync/atomic"
+
+	"github.com/spf13/cobra"
+
+	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
+	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/images"
+	"github.com/terrella-go/terrella/internal/reexec/link"
+)
+
+// A pullVerb is one run of terrella pull.
+type pullVerb struct {
+	archive      string
+	composeFiles []string
+	result       struct {
+		console.Reply
+		Images []pulledImage `json:"images"`
+	}
+}
+
+type pulledImage struct {
+	Name     string `json:"name"`
+	Digest   string `json:"digest"`
+	ID       string `json:"id"`
+	Source   string `json:"source"`
+	Files    int    `json:"files"`
+	Bytes    int64  `json:"bytes"`
+	Unpacked bool   `json:"unpacked"`
+}
+
+// PullCommand returns the verb pull.
+func PullCommand() *cobra.Command {
+	v := new(pullVerb)
+	cmd := &cobra.Command{
+		Use:   "pull [IMAGE...]",
+		Short: "Fetch container images, so that tests can run them",
+		Long: `Pull fetches container images for linux/amd64, verifies their digests, and unpacks them into
+Terrella's cache. Tests then run them without Docker, and without a network.
+
+It takes each image from the first of these that has it: your local Docker or Podman, the registry
+mirrors in Docker's daemon.json, and the image's registry, with the credentials of docker login. Pull
+again to follow a tag that has moved. See docs/pulling.md for CI and for the limits.
+
+With --archive, it reads the images from a file instead. If you name no image, each one keeps the name
+that it has in the archive.
+
+Exit codes:
+  0  all images are in the cache
+  2  the arguments are wrong
+  3  an image can't be fetched, is damaged, or is too large`,
+		Example: `  terrella pull rabbitmq:3.13 mongo:7
+  terrella pull -f compose.yaml
+  terrella pull --archive api.tar registry.example.com/team/api:1.4`,
+		RunE: func(cmd *cobra.Command, names []string) error { return v.run(cmd.OutOrStdout(), names) },
+	}
+	cmd.Flags().StringVar(&v.archive, "archive", "",
+		"read images from this `file`, which is the output of docker save or an OCI image layout, and may be compressed")
+	cmd.Flags().StringArrayVarP(&v.composeFiles, "file", "f", nil,
+		"pull the images of the services in this compose `file` that are not built; repeat it to add override files")
+	console.WithJSON(cmd, &v.result)
+	return cmd
+}
+
+func (v *pullVerb) run(out io.Writer, names []string) error {
+	v.result.Images = []pulledImage{}
+	switch {
+	case v.archive != "" && (len(names) > 1 || v.composeFiles != nil):
+		return console.Usage("with --archive, name one image or none, and no compose file")
+	case v.archive == "" && len(names) == 0 && v.composeFiles == nil:
+		return console.Usage("name an image, a compose file or an archive, as in: terrella pull rabbitmq:3.13")
+	}
+	for _, name := range names {
+		if err := images.CheckName(name); err != nil {
+			return console.Usage("%w", err)
+		}
+	}
+	for _, file := range append(slices.Clone(v.composeFiles), v.archive) {
+		if _, err := os.Stat(file); err != nil && file != "" {
+			return console.Usage("cannot read %s: %w", file, errors.Unwrap(err))
+		}
+	}
+	if v.composeFiles != nil {
+		more, err := composeImages(v.composeFiles)
+		if err != nil {
+			return err
+		}
+		if names = append(names, more...); len(names) == 0 {
+			_, err := fmt.Fprintln(out, "There is nothing to pull, because all services are built from source.")
+			return console.OutputError(err)
+		}
+	}
+	if len(names) == 0 {
+		names = []string{""} // all images of the archive
+	}
+	puller, err := ownTool(images.Puller, "fetches images")
+	if err != nil {
+		return console.Environment(err)
+	}
+
+	ctx, stop := console.Interrupted()
+	defer stop()
+	var failures []error
+	for i, name := range names {
+		if slices.Contains(names[:i], name) {
+			continue
+		}
+		pulled, err := v.pull(ctx, puller, name)
+		failures = append(failures, err)
+		for _, p := range pulled {
+			if err := v.report(out, p); err != nil {
+				return console.OutputError(err)
+			}
+		}
+		if ctx.Err() != nil {
+			return console.Interruption(ctx, "the images that were complete are in the cache")
+		}
+	}
+	if err := errors.Join(failures...); err != nil {
+		return console.Environment(err)
+	}
+	return nil
+}
+
+// pull fetches one image, or all of an archive, and shows its progress.
+func (v *pullVerb) pull(ctx context.Context, puller, name string) ([]images.Pulled, error) {
+	var latest atomic.Pointer[images.Progress]
+	latest.Store(&images.Progress{Source: v.archive})
+	defer console.Screen.Watch(func() (string, float64) {
+		p, text := latest.Load(), "pulling"
+		if name != "" {
+			text += " " + name
+		}
+		if p.Source != "" {
+			text += " from " + outside.Line(p.Source)
+		}
+		switch {
+		case p.Total > 0:
+			text += fmt.Sprintf(": %s of %s", images.Size(p.Done), images.Size(p.Total))
+			return text, float64(p.Done) / float64(p.Total)
+		case p.Done > 0:
+			text += ": " + images.Size(p.Done)
+		}
+		return text, 0
+	})()
+	progress := func(p images.Progress) { latest.Store(&p) }
+	return images.Pull(ctx, puller, images.Request{Name: name, Archive: v.archive, Progress: progress})
+}
+
+func (v *pullVerb) report(out io.Writer, p images.Pulled) error {
+	row := pulledImage{Name: p.Name, Digest: p.Digest, ID: p.ID, Source: p.Source, Unpacked: p.Unpacked}
+	counted := make(map[int]bool)
+	for _, f := range p.Files {
+		if f.Mode.IsRegular() && !counted[f.Contents] {
+			counted[f.Contents] = true
+			row.Files, row.Bytes = row.Files+1, row.Bytes+f.Size
+		}
+	}
+	v.result.Images = append(v.result.Images, row)
+	source := outside.Line(p.Source)
+	text := fmt.Sprintf("Pulled %s from %s (%s unpacked).", p.Name, source, images.Size(row.Bytes))
+	if !p.Unpacked {
+		text = fmt.Sprintf("The cache already has %s as it is in %s.", p.Name, source)
+	}
+	_, err := fmt.Fprintf(out, "%s\n  digest: %s\n", text, p.Digest)
+	return err
+}
+
+// composeImages returns the published images that the services of some compose files run.
+func composeImages(files []string) (names []string, _ error) {
+	reader, err := ownTool("sim/compose/reader", "reads compose files")
+	if err != nil {
+		return nil, console.Environment(err)
+	}
+	var said bytes.Buffer
+	cmd := exec.Command(reader, append([]string{"--"}, files...)...)
+	cmd.Stderr = &said
+	out, err := cmd.Output()
+	if err != nil && said.Len() > 0 {
+		return nil, console.Usage("%s", bytes.TrimSpace(said.Bytes()))
+	}
+	var stack struct {
+		Services []struct {
+			Image string
+			Built bool
+		}
+	}
+	if err == nil {
+		err = json.Unmarshal(out, &stack)
+	}
+	if err != nil {
+		return nil, console.Environment(fmt.Errorf("cannot read %s: %w", files[0], err))
+	}
+	for _, s := range stack.Services {
+		if !s.Built && s.Image != "" {
+			names = append(names, s.Image)
+		}
+	}
+	return names, nil
+}
+
+// ownTool returns the binary of a program in one of Terrella's nested modules, built from the same source as this
+// command. The job completes the words "the program that".
+func ownTool(dir, job string) (binary string, err error) {
+	origin, err := self.Find()
+	if err != nil {
+		return "", err
+	}
+	program := link.Published(self.Module+"/"+dir, origin.Version)
+	if origin.Clone != "" {
+		program = filepath.Join(origin.Clone, dir)
+	}
+	goCommand := func(dir string, args ...string) *exec.Cmd {
+		if args[0] == "build" {
+			console.Screen.Note("building the program that " + job + ", which is done once")
+		}
+		cmd := exec.Command("go", args...)
+		cmd.Dir, cmd.Env = dir, append(link.ForCompilers(os.Environ()), "PWD="+dir)
+		return cmd
+	}
+	if binary, err = (link.Build{Go: goCommand, Dir: os.TempDir()}).Tool(program); err != nil {
+		return "", fmt.Errorf("cannot build the program that %s: %w", job, err)
+	}
+	return binary, nil
+}
