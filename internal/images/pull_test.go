@@ -274,7 +274,7 @@ func TestLogins(t *testing.T) {
 		settings object
 		want     string
 	}{
-		{object{}, "wants a login, or has no such repository (HTTP 401); check the name, or run: docker login " + r.host},
+		{object{}, "has no such repository (HTTP 401); check the name, or run: docker login " + r.host},
 		{login("wrong-secret"), "refused the login"},
 		{object{"credsStore": "absent"}, "docker-credential-absent"},
 		{login("right-secret"), "<nil>"},

@@ -186,7 +186,7 @@ func (i *Image) Open(f File) (*os.File, error) {
 		return nil, err
 	}
 	_ = os.Remove(i.file(checkedFile))
-	return nil, fmt.Errorf("the cache's copy of %q in the image %.19s is damaged; run terrella pull for that image again",
+	return nil, fmt.Errorf("the cache's copy of %q in the image %.19s is damaged; run terrella pull for it again",
 		"/"+f.Name, i.ID)
 }
 
@@ -249,10 +249,11 @@ func unpack(dir string, c configuration, config []byte, nextLayer func() io.Read
 	files, sums, err := u.finish()
 	list := encodeList(files)
 	size := strconv.AppendInt(nil, u.kept+int64(len(config)+len(list)+len(sums)), 10)
-	for name, data := range map[string][]byte{configFile: config, listFile: list, sumsFile: sums, cache.SizeFile: size} {
+	parts := map[string][]byte{configFile: config, listFile: list, sumsFile: sums, cache.SizeFile: size}
+	for name, data := range parts {
 		err = errors.Join(err, os.WriteFile(u.image.file(name), data, 0o444))
 	}
-	// With an old time on the directory, checkSizes notices a removal even within the same tick of the clock.
+	// With an old time on the directory, checkSizes notices a removal even within the same clock tick.
 	return errors.Join(err, os.Chtimes(u.image.file(contentsDir), time.Time{}, time.Now().Add(-time.Minute)))
 }
 

@@ -125,7 +125,8 @@ func TestMirrors(t *testing.T) {
 	for _, test := range []struct{ mirrors, image, want string }{
 		{`"down.invalid", "http://good.invalid/hub/"`, "redis", "from good.invalid, the only layer, L"},
 		{`"http://good.invalid"`, "other.invalid/a", "from other.invalid, the only layer, L"},
-		{`"https://damaged.invalid"`, "redis", "from damaged.invalid, THE ONLY LAYER, R, from docker.io, the only layer, L"},
+		{`"https://damaged.invalid"`, "redis",
+			"from damaged.invalid, THE ONLY LAYER, R, from docker.io, the only layer, L"},
 	} {
 		file := filepath.Join(t.TempDir(), "daemon.json")
 		if err := os.WriteFile(file, []byte(`{"registry-mirrors": [`+test.mirrors+`]}`), 0o644); err != nil {
@@ -202,8 +203,8 @@ func layoutFiles() fstest.MapFS {
 		describe("absent", `,"platform":{"os":"linux","architecture":"amd64","variant":"v3"}`),
 		describe(manifest, `,"platform":{"os":"linux","architecture":"amd64"}`),
 	}, ",") + `]}`
-	files := fstest.MapFS{"index.json": {Data: []byte(`{"manifests":[` + describe(index,
-		`,"annotations":{"io.containerd.image.name":"docker.io/a/b:1","org.opencontainers.image.ref.name":"1"}`) + `]}`)}}
+	names := `,"annotations":{"io.containerd.image.name":"docker.io/a/b:1","org.opencontainers.image.ref.name":"1"}`
+	files := fstest.MapFS{"index.json": {Data: []byte(`{"manifests":[` + describe(index, names) + `]}`)}}
 	for _, blob := range []string{index, manifest, config, layer} {
 		files["blobs/"+strings.Replace(digestOf([]byte(blob)), ":", "/", 1)] = &fstest.MapFile{Data: []byte(blob)}
 	}

@@ -68,7 +68,7 @@ Exit codes:
 		RunE: func(cmd *cobra.Command, names []string) error { return v.run(cmd.OutOrStdout(), names) },
 	}
 	cmd.Flags().StringVar(&v.archive, "archive", "",
-		"read images from this `file`, which is the output of docker save or an OCI image layout, and may be compressed")
+		"read images from this `file`, the output of docker save or an OCI image layout; it may be compressed")
 	cmd.Flags().StringArrayVarP(&v.composeFiles, "file", "f", nil,
 		"pull the images of the services in this compose `file` that are not built; repeat it to add override files")
 	console.WithJSON(cmd, &v.result)
