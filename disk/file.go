@@ -126,6 +126,9 @@ func (f *file) beginRead(most int, from int64) (n *inode, off int64, size int, e
 	if there <= 0 {
 		return nil, 0, 0, nil
 	}
+	if n.origin != "" {
+		return n, off, int(there), nil
+	}
 	if o.has(LatentError) || o.has(BitRot) {
 		n = f.st.own(f.number)
 		f.st.harm(n, off, there, &o)
@@ -287,7 +290,7 @@ func (f *file) Stat() (fs.FileInfo, error) {
 	if err != nil {
 		return nil, f.fail("stat", err)
 	}
-	return f.st.node(f.number).info(f.path), nil
+	return f.st.info(f.st.node(f.number), f.path), nil
 }
 
 func (f *file) ReadDir(n int) ([]fs.DirEntry, error) {

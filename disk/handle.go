@@ -71,11 +71,12 @@ func (d *Disk) openUnnamed(dir string, flag int, perm fs.FileMode) (*file, error
 		case flag&(os.O_WRONLY|os.O_RDWR) == 0:
 			return syscall.EINVAL
 		}
-		if err := cmp.Or(d.readOnly(), place{dir: parent}.mayChange()); err != nil {
+		if err := cmp.Or(d.readOnly(), d.st.mayChange(place{dir: parent})); err != nil {
 			return err
 		}
 		name := path.Join(clean, "unnamed")
 		n := d.st.add(perm&modeBits, name, d.now())
+		d.st.adopt(n, parent)
 		n.unnamed = flag&os.O_EXCL == 0
 		f = d.handle(n, dir, name, flag)
 		return nil
@@ -100,7 +101,7 @@ func (d *Disk) exchange(a, b string) error {
 		return syscall.EINVAL
 	case p.node == q.node:
 		return nil
-	case p.mayChange() != nil || q.mayChange() != nil || !p.mayLeaveFor(q) || !q.mayLeaveFor(p):
+	case d.st.mayChange(p) != nil || d.st.mayChange(q) != nil || !d.st.mayMove(p, q) || !d.st.mayMove(q, p):
 		return syscall.EACCES
 	}
 	d.alter(p.node, b,
@@ -169,6 +170,9 @@ func (f *file) Reopen(flag int) (File, error) {
 	if err := f.d.mayOpen(n, flag); err != nil {
 		return nil, err
 	}
+	if n.pristine && flag&(os.O_WRONLY|os.O_RDWR) != 0 {
+		n = f.st.copyUp(f.number)
+	}
 	if flag&os.O_TRUNC != 0 {
 		if err := f.d.truncate(f.number, f.path, 0); err != nil {
 			return nil, err
@@ -194,7 +198,7 @@ func (f *file) Info() (fs.FileInfo, error) {
 	if err := f.usable(); err != nil {
 		return nil, err
 	}
-	return f.st.node(f.number).info(f.path), nil
+	return f.st.info(f.st.node(f.number), f.path), nil
 }
 
 // Target returns where the file leads, if it is a symbolic link.
@@ -260,6 +264,9 @@ func (f *file) ReadPages(each func(off int64, data []byte)) error {
 	if err != nil {
 		return f.fail("read", err)
 	}
+	if n.origin != "" {
+		n.eachBlockOfOrigin(func(i int64, data []byte) { each(i*pageSize, data) })
+	}
 	n.pages.each(func(i int64, p *page) {
 		if data := p.slice(0, int(min(pageSize, int64(size)-i*pageSize))); len(data) > 0 {
 			each(i*pageSize, data)
@@ -270,20 +277,19 @@ func (f *file) ReadPages(each func(off int64, data []byte)) error {
 
 // Chmod sets the file's permission bits.
 func (f *file) Chmod(mode fs.FileMode) error {
-	f.d.mu.Lock()
-	defer f.d.mu.Unlock()
-	o, err := f.begin(OpChmod, 0)
-	if err == nil {
-		err = o.err
-	}
-	if err == nil {
-		f.d.chmod(f.st.node(f.number), f.path, mode)
-	}
-	return err
+	return f.describeAnew(func(n *inode) error { return f.d.chmod(n, f.path, mode) })
 }
 
 // Chtimes sets the file's times. A zero time changes nothing.
 func (f *file) Chtimes(atime, mtime time.Time) error {
+	return f.describeAnew(func(*inode) error {
+		f.st.own(f.number).setTimes(atime, mtime, f.d.now())
+		return nil
+	})
+}
+
+// describeAnew carries out an operation that changes the file's mode, owner or times.
+func (f *file) describeAnew(change func(*inode) error) error {
 	f.d.mu.Lock()
 	defer f.d.mu.Unlock()
 	o, err := f.begin(OpChmod, 0)
@@ -291,7 +297,7 @@ func (f *file) Chtimes(atime, mtime time.Time) error {
 		err = o.err
 	}
 	if err == nil {
-		f.st.own(f.number).setTimes(atime, mtime, f.d.now())
+		err = change(f.st.node(f.number))
 	}
 	return err
 }
@@ -309,6 +315,11 @@ func (f *file) Next(off int64, data bool) (int64, error) {
 		return 0, syscall.ENXIO
 	}
 	at := n.pages.next(off/pageSize, data)
+	if n.origin != "" && data { // it has no holes
+		return off, nil
+	} else if n.origin != "" {
+		return n.size, nil
+	}
 	if at < 0 || data && at*pageSize >= n.size {
 		return 0, syscall.ENXIO
 	}
@@ -345,8 +356,8 @@ func (d *Disk) linkNode(node *inode, to, from string) error {
 		return err
 	case p.node != nil:
 		return syscall.EEXIST
-	case p.mayChange() != nil:
-		return p.mayChange()
+	case d.st.mayChange(p) != nil:
+		return d.st.mayChange(p)
 	case node.isDir():
 		return syscall.EPERM
 	case node.links == 0 && !node.unnamed:

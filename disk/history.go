@@ -232,6 +232,10 @@ func (p *page) slice(at, n int) []byte {
 
 // read copies contents of a file to b, which must lie within its size.
 func (n *inode) read(b []byte, off int64) {
+	if n.origin != "" {
+		n.readOrigin(b, off)
+		return
+	}
 	for len(b) > 0 {
 		at := int(off % pageSize)
 		k := min(len(b), pageSize-at)

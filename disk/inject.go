@@ -242,7 +242,9 @@ func (d *Disk) strike(op Op, name string, effects uint16) outcome {
 	return o
 }
 
-func (d *Disk) immune(name string) bool { return d.world.Immune != nil && d.world.Immune(name) }
+func (d *Disk) immune(name string) bool {
+	return d.world.Immune != nil && d.world.Immune(name) || d.st.isOfImage(name)
+}
 
 func orErrno(err, otherwise syscall.Errno) error {
 	if err != 0 {

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/terrella-go/terrella/internal/base/users"
 )
 
 const rootNumber = 1
@@ -25,12 +27,16 @@ type inode struct {
 	ctime  time.Time // of the latest change of the file or of what is told of it
 	path   string    // a name that it had, for events
 
-	unnamed bool // it was made without a name, and may still get one
+	belongs users.Owner // counts only if the state has owners
+
+	unnamed  bool // it was made without a name, and may still get one
+	pristine bool // it holds what the container's image has there
 
 	target string // of a symbolic link
 
 	// Of a file:
 	size     int64
+	origin   string // the file of the real machine that has the contents in place of pages; see roots.go
 	pages    table
 	unsynced *history // nil if all contents are durable
 	damage   *damage  // nil if the medium holds what the cache does
@@ -83,6 +89,7 @@ type state struct {
 	free      []*page // pages to be used again
 	staleSeed uint64
 	ancient   bool // changes of names and modes are no changes: they were always so
+	hasOwners bool // see owners.go
 }
 
 func newState(o *Options) *state {
@@ -105,6 +112,7 @@ func newState(o *Options) *state {
 func (s *state) hold(files *state) {
 	f := files.fork()
 	s.me, s.nodes, s.used, s.last, s.seq = f.me, f.nodes, f.used, f.last, f.seq
+	s.hasOwners = f.hasOwners
 }
 
 func (s *state) fork() *state {
@@ -152,7 +160,7 @@ func (s *state) child(dir *inode, elem string) (*inode, error) {
 	if !dir.isDir() {
 		return nil, syscall.ENOTDIR
 	}
-	if dir.mode&0o100 == 0 {
+	if !s.may(users.Execute, dir) {
 		return nil, syscall.EACCES
 	}
 	number, ok := dir.entries[elem]
@@ -187,14 +195,6 @@ func (s *state) find(name string) (place, error) {
 		return place{}, err
 	}
 	return place{dir: dir, name: elem, node: node}, nil
-}
-
-// mayChange tells whether entries of the directory may be added and removed.
-func (p place) mayChange() error {
-	if p.dir.mode&0o200 == 0 {
-		return syscall.EACCES
-	}
-	return nil
 }
 
 // point lets an entry lead to an inode, or to nothing if to is 0.

@@ -3,6 +3,8 @@ package disk
 import (
 	"io/fs"
 	"slices"
+
+	"github.com/terrella-go/terrella/internal/base/users"
 )
 
 // A change is a change of metadata that is not durable yet: of entries of directories, of the size
@@ -17,7 +19,8 @@ type change struct {
 	mode  fs.FileMode // the mode before
 	tied  bool        // a crash keeps or loses it with the change before it: they are one rename
 
-	creates bool // node is new
+	creates bool        // node is new
+	belongs users.Owner // the owner before
 }
 
 type changeKind uint8
@@ -121,7 +124,8 @@ func (s *state) undo(c *change) {
 			s.point(p.dir, p.name, p.from)
 		}
 	case changeMode:
-		s.own(c.node).mode = c.mode
+		n := s.own(c.node)
+		n.mode, n.belongs = c.mode, c.belongs
 	}
 }
 

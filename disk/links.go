@@ -57,7 +57,7 @@ func (d *Disk) Lstat(name string) (info fs.FileInfo, err error) {
 	err = d.onName(OpStat, name, func(clean string) error {
 		n, _, err := d.st.resolve(clean, false)
 		if err == nil {
-			info = n.info(clean)
+			info = d.st.info(n, clean)
 		}
 		return err
 	})

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/prng"
+	"github.com/terrella-go/terrella/internal/base/users"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
@@ -65,12 +66,17 @@ func (d *Disk) open(name, clean string, flag int, perm fs.FileMode) (*file, erro
 		n = d.st.own(n.number)
 		n.path = clean
 	}
+	if n.pristine && flag&(os.O_WRONLY|os.O_RDWR|os.O_TRUNC) != 0 {
+		n = d.st.copyUp(n.number)
+	}
 	if flag&os.O_TRUNC != 0 {
 		n = d.st.own(n.number)
 		d.st.resize(n, 0)
 		n.written(d.now())
 	}
-	d.log(trace.Open, clean)
+	if !n.pristine {
+		d.log(trace.Open, clean)
+	}
 	return d.handle(n, name, clean, flag), nil
 }
 
@@ -81,7 +87,7 @@ func (d *Disk) mayOpen(n *inode, flag int) error {
 	switch {
 	case n.isDir() && (writes || flag&os.O_CREATE != 0):
 		return syscall.EISDIR
-	case writes && n.mode&0o200 == 0, access != os.O_WRONLY && n.mode&0o400 == 0:
+	case writes && !d.st.may(users.Write, n), access != os.O_WRONLY && !d.st.may(users.Read, n):
 		return syscall.EACCES
 	case writes:
 		return d.readOnly()
@@ -91,13 +97,14 @@ func (d *Disk) mayOpen(n *inode, flag int) error {
 
 // create makes a file or, with [fs.ModeDir], a directory.
 func (d *Disk) create(p place, clean string, mode fs.FileMode) (*inode, error) {
-	if err := cmp.Or(d.readOnly(), p.mayChange()); err != nil {
+	if err := cmp.Or(d.readOnly(), d.st.mayChange(p)); err != nil {
 		return nil, err
 	}
 	if mode.IsDir() && d.full(OpMkdir, clean) || mode&fs.ModeSymlink != 0 && d.full(OpLink, clean) {
 		return nil, syscall.ENOSPC
 	}
 	n := d.st.add(mode, clean, d.now())
+	d.st.adopt(n, p.dir)
 	d.alter(n, clean, entryChange{dir: p.dir.number, name: p.name, to: n.number})
 	return n, nil
 }
@@ -113,7 +120,7 @@ func (d *Disk) alter(n *inode, clean string, parts ...entryChange) {
 }
 
 // written notes when the contents of a file or directory have changed.
-func (n *inode) written(now time.Time) { n.mtime, n.ctime = now, now }
+func (n *inode) written(now time.Time) { n.mtime, n.ctime, n.pristine = now, now, false }
 
 // Stat describes a file.
 func (d *Disk) Stat(name string) (info fs.FileInfo, err error) {
@@ -122,7 +129,7 @@ func (d *Disk) Stat(name string) (info fs.FileInfo, err error) {
 		if err != nil {
 			return err
 		}
-		info = n.info(clean)
+		info = d.st.info(n, clean)
 		return nil
 	})
 	return info, pathError("stat", name, err)
@@ -135,7 +142,7 @@ func (d *Disk) ReadDir(name string) (list []fs.DirEntry, err error) {
 		switch {
 		case err != nil:
 			return err
-		case n.mode&0o400 == 0:
+		case !d.st.may(users.Read, n):
 			return syscall.EACCES
 		case !n.isDir():
 			return syscall.ENOTDIR
@@ -151,7 +158,7 @@ func (s *state) list(n *inode) []fs.DirEntry {
 	names := sortedKeys(n.entries)
 	list := make([]fs.DirEntry, len(names))
 	for i, name := range names {
-		list[i] = fs.FileInfoToDirEntry(s.node(n.entries[name]).info(name))
+		list[i] = fs.FileInfoToDirEntry(s.info(s.node(n.entries[name]), name))
 	}
 	return list
 }
@@ -256,14 +263,14 @@ func (d *Disk) rename(from, to string, overDir bool) error {
 	case n.node == o.node:
 		return nil
 	}
-	switch err := cmp.Or(o.mayChange(), n.mayChange()); {
+	switch err := cmp.Or(d.st.mayChange(o), d.st.mayChange(n)); {
 	case err != nil:
 		return err
 	case n.node != nil && o.node.isDir() && !n.node.isDir():
 		return syscall.ENOTDIR
 	case n.node != nil && !o.node.isDir() && n.node.isDir():
 		return syscall.EISDIR
-	case !o.mayLeaveFor(n):
+	case !d.st.mayMove(o, n):
 		return syscall.EACCES
 	case n.node != nil && len(n.node.entries) > 0:
 		return syscall.ENOTEMPTY
@@ -271,12 +278,6 @@ func (d *Disk) rename(from, to string, overDir bool) error {
 	d.move(o, n, from, to)
 	d.log(trace.Rename, to, trace.Text("from", from))
 	return nil
-}
-
-// mayLeaveFor reports whether the permission bits of what is at p let it move to q. A directory that
-// gets another parent has its entry ".." changed.
-func (p place) mayLeaveFor(q place) bool {
-	return !p.node.isDir() || p.dir.number == q.dir.number || p.node.mode&0o200 != 0
 }
 
 // below reports whether a name is below a directory, also if symbolic links lead there.
@@ -340,7 +341,7 @@ func (d *Disk) Remove(name string) error {
 		case p.node == nil:
 			return syscall.ENOENT
 		case p.node.isDir() && len(p.node.entries) > 0:
-			return cmp.Or(p.mayChange(), error(syscall.ENOTEMPTY))
+			return cmp.Or(d.st.mayChange(p), error(syscall.ENOTEMPTY))
 		}
 		return d.unlink(p, clean)
 	})
@@ -349,7 +350,7 @@ func (d *Disk) Remove(name string) error {
 
 // unlink takes an entry away.
 func (d *Disk) unlink(p place, clean string) error {
-	if err := p.mayChange(); err != nil {
+	if err := d.st.mayChange(p); err != nil {
 		return err
 	}
 	d.alter(p.node, clean, entryChange{dir: p.dir.number, name: p.name, from: p.node.number})
@@ -401,7 +402,7 @@ func (d *Disk) Truncate(name string, size int64) error {
 			return err
 		case n.isDir():
 			return syscall.EISDIR
-		case n.mode&0o200 == 0:
+		case !d.st.may(users.Write, n):
 			return syscall.EACCES
 		}
 		return d.truncate(n.number, clean, size)
@@ -416,7 +417,7 @@ func (d *Disk) truncate(number uint64, clean string, size int64) error {
 	if size > maxSize {
 		return syscall.EFBIG
 	}
-	n := d.st.own(number)
+	n := d.st.copyUp(number)
 	n.written(d.now())
 	d.st.resize(n, size)
 	if d.world.Log != nil {
@@ -429,10 +430,10 @@ func (d *Disk) truncate(number uint64, clean string, size int64) error {
 func (d *Disk) Chmod(name string, mode fs.FileMode) error {
 	err := d.onName(OpChmod, name, func(clean string) error {
 		n, err := d.st.lookup(clean)
-		if err == nil {
-			d.chmod(n, clean, mode)
+		if err != nil {
+			return err
 		}
-		return err
+		return d.chmod(n, clean, mode)
 	})
 	return pathError("chmod", name, err)
 }
@@ -440,11 +441,21 @@ func (d *Disk) Chmod(name string, mode fs.FileMode) error {
 // modeBits are those of a mode that programs choose.
 const modeBits = fs.ModePerm | fs.ModeSetuid | fs.ModeSetgid | fs.ModeSticky
 
-func (d *Disk) chmod(n *inode, clean string, mode fs.FileMode) {
+func (d *Disk) chmod(n *inode, clean string, mode fs.FileMode) error {
+	if !d.st.owns(n) {
+		return syscall.EPERM
+	}
+	d.setMode(n, clean, mode)
+	return nil
+}
+
+// setMode changes the mode of a file, and returns its inode. A crash that takes this back restores the owner too.
+func (d *Disk) setMode(n *inode, clean string, mode fs.FileMode) *inode {
 	n = d.st.own(n.number)
-	d.st.record(change{kind: changeMode, node: n.number, path: clean, mode: n.mode})
+	d.st.record(change{kind: changeMode, node: n.number, path: clean, mode: n.mode, belongs: n.belongs})
 	n.mode = n.mode&^modeBits | mode&modeBits
 	n.ctime = d.now()
+	return n
 }
 
 // Space returns the capacity and what of it is free. A disk without limit pretends to have a large
@@ -465,10 +476,14 @@ func (d *Disk) Space() (s Space, err error) {
 	return s, pathError("statfs", ".", err)
 }
 
-func (n *inode) info(name string) fs.FileInfo {
+func (s *state) info(n *inode, name string) fs.FileInfo {
 	i := &fileInfo{
 		name: path.Base(name), size: n.size, mode: n.mode, mtime: n.mtime, atime: n.atime, ctime: n.ctime,
 		inode: n.number, links: n.links, blocks: n.pages.count * pageSize / 512,
+		belongs: n.belongs, hasOwner: s.hasOwners,
+	}
+	if n.origin != "" {
+		i.blocks = blocksOf(0, n.size).to * pageSize / 512
 	}
 	if n.isDir() && n.links > 0 {
 		i.links = 2 + n.folders // its name, its own ".", and the ".." of each directory in it
@@ -491,6 +506,9 @@ type fileInfo struct {
 	inode  uint64
 	links  int
 	blocks int64
+
+	belongs  users.Owner
+	hasOwner bool
 }
 
 // AccessTime returns what was set by Chtimes, or when the file was made.

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/terrella-go/terrella/internal/base/users"
 	"github.com/terrella-go/terrella/internal/hooks"
 )
 
@@ -64,7 +65,7 @@ func (s *state) locate(name string, follow bool, foreign func(string) bool) (*in
 	for links := 0; ; {
 		elem, rest, slash := strings.Cut(strings.TrimLeft(name, "/"), "/")
 		last := strings.TrimLeft(rest, "/") == ""
-		e := hooks.Entry{Name: at, Slash: slash, Fixed: dir.mode&0o200 == 0}
+		e := hooks.Entry{Name: at, Slash: slash, Fixed: !s.may(users.Write, dir)}
 		if at == "." && foreign != nil && foreign(elem) {
 			e.Name, e.Slash = rooted(name), strings.HasSuffix(name, "/")
 			if top, _, _ := strings.Cut(e.Name, "/"); foreign(top) {
@@ -106,7 +107,7 @@ func (s *state) locate(name string, follow bool, foreign func(string) bool) (*in
 			}
 		case last:
 			if n != nil {
-				e.Exists, e.Mode, e.Target = true, n.mode, n.target
+				e.Exists, e.Mode, e.Target, e.Sticks = true, n.mode, n.target, s.sticks(n, dir)
 			}
 			return n, e, nil
 		case n == nil:

@@ -38,6 +38,7 @@ type container struct {
 	ran       []string // the programs of the steps that it has started
 	sidecars  []*sidecar
 	guests    guests
+	image     imageState
 	between   bool // its process has ended, and another of its steps follows
 	renew     bool // its next start is that of a new container
 
@@ -66,6 +67,9 @@ func (w *World) startContainer(c *container) *Node {
 		if err := hooks.FixAddress(n.host, c.Address); err != nil {
 			w.Fatalf("sim: node %q: %v", c.Name, err)
 		}
+	}
+	if c.Image != nil {
+		n.prepareImage()
 	}
 	n.inherit(c.Inherited)
 	n.start(trace.Start)
@@ -117,6 +121,9 @@ func (n *Node) nextStep() {
 	}
 	if renew {
 		n.keepOnlyVolumes()
+	}
+	if c.Image != nil {
+		n.machine.ChangeDisk() // Docker writes /etc/hosts and its like at each start
 	}
 	n.noteBeginning()
 	l := n.launch(s)
@@ -171,7 +178,7 @@ func (l launch) enter(n *Node) {
 	}
 	if l.linked != nil && l.linked.Binary == "" {
 		n.world.initialize(l.linked.Packages...)
-	} else if l.Script == nil {
+	} else if l.Script == nil && !l.InImage {
 		n.world.initialize()
 	}
 }
@@ -181,6 +188,8 @@ func (l launch) run(ctx context.Context, n *Node) error {
 	switch {
 	case l.Script != nil:
 		return n.runScript(ctx, l.Step)
+	case l.InImage:
+		return n.runImage(ctx, l.Step)
 	case l.Func != nil:
 		return l.Func(ctx)
 	case l.linked == nil:

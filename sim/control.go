@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim/internal/control"
@@ -57,6 +58,8 @@ func (c worldControl) Trust(certificate []byte) {
 
 func (c worldControl) AddSettings(settings ...string) { c.w.addSettings(settings...) }
 
+func (c worldControl) ImageDigest(name string) string { return c.w.input.Images[name] }
+
 func (c worldControl) ClockJumps() time.Duration { return c.w.injector.ClockJumps() }
 
 func (c worldControl) Refuse(reason string) {
@@ -91,6 +94,9 @@ func (c worldControl) NoteLeftOut(service, why string) {
 func (c nodeControl) ReplaceSteps(steps []control.Step) { c.n.replaceSteps(steps) }
 
 func (c nodeControl) RunBeside(s control.Step, limit time.Duration) error {
+	if s.InImage {
+		return c.n.runBesideInImage(s, limit)
+	}
 	return c.n.runBeside(s, limit)
 }
 
@@ -123,6 +129,11 @@ func (c nodeControl) ForgetLines() {
 		_, said, _ := strings.Cut(strings.TrimLeft(line, " "), " ") // after the time
 		return !refused && strings.HasPrefix(said, n.name+": ")
 	})
+}
+
+func (c nodeControl) Settle() {
+	d := c.n.simDisk()
+	hooks.Equip(d, func() { _ = hooks.SyncAll(d) }) // it fails only if a fault has taken the disk meanwhile
 }
 
 func (c nodeControl) NoteService(runs ...string) {

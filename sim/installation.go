@@ -13,6 +13,7 @@ import (
 	"github.com/terrella-go/terrella/internal/machine"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/sim/internal/control"
 )
 
 // noteInstalled notes that a real program, or a library of one, runs in the world.
@@ -22,9 +23,16 @@ func (w *World) noteInstalled(f machine.InstalledFile) {
 	if !f.Library {
 		w.realStarts++
 	}
-	if !slices.Contains(w.installed, f) {
+	if f.Path != "" && !slices.Contains(w.installed, f) {
 		w.installed = append(w.installed, f)
 	}
+}
+
+// noteImage notes that a container image runs in the world.
+func (w *World) noteImage(image *control.Image) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.images = append(w.images, image)
 }
 
 // noteProcessor notes which processor generated code can see.
@@ -53,10 +61,16 @@ func (w *World) noteCall(n *Node, c machine.RealCall) {
 
 // installation returns the real programs of a world that has ended, nil if it had none.
 func (w *World) installation() *plan.Installation {
-	if len(w.installed) == 0 {
+	if len(w.installed)+len(w.images) == 0 {
 		return nil
 	}
 	all := &plan.Installation{Programs: make(map[string]string), Libraries: make(map[string]string), Processor: w.processor}
+	for i, image := range w.images {
+		if i == 0 {
+			all.Images = make(map[string]string)
+		}
+		all.Images[image.Name] = image.Digest
+	}
 	for _, f := range w.installed {
 		if f.Library {
 			all.Libraries[f.Name] = hashOf(f)

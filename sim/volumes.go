@@ -8,6 +8,7 @@ import (
 
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/base/users"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/sim/internal/control"
 )
@@ -99,12 +100,32 @@ func (n *Node) inherit(volumes []control.Inherited) {
 					if err != nil {
 						return err
 					}
-					return copyEntry(to, path.Join(diskName(v.To), strings.TrimPrefix(name, dir)), from, name)
+					copied := path.Join(diskName(v.To), strings.TrimPrefix(name, dir))
+					if err = copyEntry(to, copied, from, name); err == nil && n.container.Image != nil {
+						n.passOn(to, copied, from, name)
+					}
+					return err
 				})
 				if err != nil {
 					n.world.Logf("node %s does not get all that %s has left in %s: %v", n.name, v.Node, v.From, err)
 				}
 			})
 		})
+	}
+}
+
+// passOn gives a copy on the node's disk the mode and the owner of the file that a job has left. If the job's files have
+// no owners, the copy goes to the container's user.
+func (n *Node) passOn(to *disk.Disk, name string, from *disk.Disk, old string) {
+	info, err := from.Lstat(old)
+	if err != nil {
+		return
+	}
+	owner, ok := hooks.OwnerOf(info)
+	if user := n.container.Image.User; !ok {
+		owner = users.Owner{User: user.User.Real, Group: user.Group.Real}
+	}
+	if hooks.Chown(to, name, owner) == nil && info.Mode()&fs.ModeSymlink == 0 {
+		to.Chmod(name, info.Mode())
 	}
 }

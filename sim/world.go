@@ -109,6 +109,7 @@ type World struct {
 	completed     bool                    // the test's function has returned
 	surroundings  string                  // see surround
 	installed     []machine.InstalledFile // that have run
+	images        []*control.Image        // of its containers
 	processor     string                  // see plan.Installation
 	loopSeen      time.Duration           // when a real thread last waited in a loop without a system call; 0 for never
 	realStarts    uint64                  // of real programs

@@ -36,7 +36,8 @@ var dirTiers = map[string]*tier{
 	"examples/fallacies": long, "examples/fleet": long, "examples/generals": long, "examples/grpc": long,
 	"examples/hashiraft": long, "examples/monolith": long, "examples/nethttp": long, "examples/objects": long,
 	"examples/paxos": long, "examples/pebble": long, "examples/queue": long, "examples/real": long,
-	"examples/solar": long, "examples/sqlite": long, "examples/supervisor": long, "examples/workflow": long,
+	"examples/images": long, "examples/solar": long, "examples/sqlite": long, "examples/supervisor": long,
+	"examples/workflow": long,
 }
 
 // steps returns all steps, in the order in which they begin.

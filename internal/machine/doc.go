@@ -21,10 +21,13 @@
 //
 // # Limits
 //
-// There are no extended attributes, no io_uring, no terminals and no ownership: all programs run as
-// one user, who owns all files of the disk. A path is walked from the root, so each directory above the
-// working directory must be searchable. Direct I/O does not check the address of its buffer. A store to
-// mapped memory for which the disk has no room fails the next sync, where Linux sends SIGBUS.
+// There are no extended attributes, no io_uring and no terminals. All programs run as one user, who owns
+// all files of the disk, unless the machine has a container's image. Then the threads of a process share
+// their credentials, which count for files but not for signals, ports or the times of files.
+//
+// A path is walked from the root, so each directory above the working directory must be searchable.
+// Direct I/O does not check the address of its buffer. A store to mapped memory for which the disk has no
+// room fails the next sync, where Linux sends SIGBUS.
 //
 // The descriptors of a Go program have large numbers, which differ between processes, so the sets of
 // select can't hold them. Its clocks of CPU time show how long it has run. Its call of a function written

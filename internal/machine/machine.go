@@ -49,6 +49,11 @@ type Machine struct {
 	// Refused, if it is not nil, is called once for each thing that a program asks for and that is not
 	// simulated.
 	Refused func(err error)
+	// Dials, if it is not nil, is called when a program turns to another machine, or to the name server.
+	Dials func()
+	// FromImage says that the disk has the root file system of a container. Programs then see no file of the real
+	// machine, and run as different users.
+	FromImage bool
 	// NoChildren refuses real programs.
 	NoChildren bool
 	// Supervisor is how real programs are watched.
@@ -79,8 +84,12 @@ type Supervisor struct {
 	Generates func(processor string)
 	// Called is told of each system call.
 	Called func(RealCall)
-	// Runs is told of each installed program that starts, and of each library that one maps.
+	// Runs is told of each installed program that starts, and of each library that one maps. For a program of an
+	// image, the path is empty.
 	Runs func(InstalledFile)
+	// Starts may be nil. It is called when the main process of a container runs another program, at a moment when
+	// the argument and the disk hold the container's whole state.
+	Starts func(Start)
 }
 
 // A thread that waits in a loop without a system call gets a turn at least once in each LoopPause. It fails the world
@@ -147,6 +156,10 @@ func (m *Machine) needsInstalling() bool {
 
 // install writes the files of a fresh installation, where there are none of these names.
 func (m *Machine) install(d *disk.Disk) {
+	if m.FromImage {
+		m.installContainer(d)
+		return
+	}
 	for _, dir := range []string{"etc", "home", "tmp", "usr/bin", "var/lib", "var/log", "var/tmp"} {
 		d.MkdirAll(dir, 0o755)
 	}
@@ -168,16 +181,21 @@ func (m *Machine) install(d *disk.Disk) {
 			m.hosts = readHosts(string(text))
 		}
 	}
+	m.trust(d)
+	d.Chmod("tmp", fs.ModePerm|fs.ModeSticky)
+	if _, err := d.Stat(m.Program()); err != nil {
+		disk.WriteFile(d, m.Program(), nil, 0o755)
+	}
+}
+
+// trust adds the world's certificates to those of the system.
+func (m *Machine) trust(d *disk.Disk) {
 	const roots = "etc/ssl/certs/ca-certificates.crt"
 	if m.Trusted != nil {
 		if text, _ := disk.ReadFile(d, roots); !bytes.Contains(text, m.Trusted) {
 			d.MkdirAll(path.Dir(roots), 0o755)
 			disk.WriteFile(d, roots, slices.Concat(m.Trusted, text), 0o644)
 		}
-	}
-	d.Chmod("tmp", fs.ModePerm|fs.ModeSticky)
-	if _, err := d.Stat(m.Program()); err != nil {
-		disk.WriteFile(d, m.Program(), nil, 0o755)
 	}
 }
 
@@ -192,7 +210,7 @@ func (m *Machine) Program() string {
 // NameServer is the address in /etc/resolv.conf.
 const NameServer = "10.255.255.254"
 
-// User is who runs all programs.
+// User is who runs all programs, unless they come from an image.
 const User = "terrella"
 
 // Release gives back what the machine's processes had of the real one. It is called when the world

@@ -8,6 +8,7 @@ import (
 	"syscall"
 
 	"github.com/terrella-go/terrella/disk"
+	"github.com/terrella-go/terrella/internal/base/users"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/machine/fdtable"
 	"github.com/terrella-go/terrella/internal/machine/hostfs"
@@ -83,7 +84,9 @@ func (m *Machine) NewProcess() *process.Process {
 		Print:           m.Print,
 		Exit:            m.Exit,
 	})
-	p.FS.Holds = p.Family.Holds
+	if p.FS.Holds = p.Family.Holds; m.FromImage {
+		p.Credentials, p.FS.HasOwners, p.FS.Placeholder = users.Root, true, ""
+	}
 	m.processes.firsts = append(m.processes.firsts, p)
 	return p
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/terrella-go/terrella/internal/base/users"
 	"github.com/terrella-go/terrella/internal/machine/process"
 	"github.com/terrella-go/terrella/internal/machine/vfs"
 )
@@ -176,6 +177,9 @@ func (m *Machine) systemFiles(p *process.Process) texts {
 		"proc/sys/kernel/random/uuid":    randomUUID(),
 		"sys/devices/system/cpu/present": fixed(allProcessors),
 	})
+	if m.FromImage {
+		files["proc/sys/kernel/cap_last_cap"] = fixed(fmt.Sprintln(users.Last))
+	}
 	return files
 }
 
@@ -210,7 +214,7 @@ func (m *Machine) processFiles(s process.Subject) texts {
 		"statm": fixed("4096 1024 512 256 0 512 0\n"),
 		"status": func() string {
 			return fmt.Sprintf("Name:\t%s\nPid:\t%d\nUid:\t%d\t%[3]d\t%[3]d\t%[3]d\nVmRSS:\t4096 kB\n",
-				m.Name, s.Pid, vfs.UserID)
+				m.Name, s.Pid, s.Is().User.Real)
 		},
 		"limits": func() string {
 			return fmt.Sprintf(limitLine+limitLine,
@@ -231,11 +235,24 @@ func (m *Machine) processFiles(s process.Subject) texts {
 	}
 	files["status"] = func() string {
 		return fmt.Sprintf("Name:\t%s\nState:\t%s\nTgid:\t%d\nPid:\t%d\nPPid:\t%d\nTracerPid:\t0\n"+
-			"Uid:\t%d\t%[6]d\t%[6]d\t%[6]d\nGid:\t%[6]d\t%[6]d\t%[6]d\t%[6]d\n"+
-			"VmSize:\t16384 kB\nVmHWM:\t4096 kB\nVmRSS:\t4096 kB\nThreads:\t%d\n",
-			name, state, s.Pid, s.Thread, s.ParentID(), vfs.UserID, threads)
+			"Uid:\t%s\nGid:\t%s\nVmSize:\t16384 kB\nVmHWM:\t4096 kB\nVmRSS:\t4096 kB\nThreads:\t%d\n",
+			name, state, s.Pid, s.Thread, s.ParentID(), idsText(s.Is().User), idsText(s.Is().Group), threads) +
+			m.capabilitiesText(s.Is())
 	}
 	return files
+}
+
+func idsText(ids users.IDs) string {
+	return fmt.Sprintf("%d\t%d\t%d\t%d", ids.Real, ids.Effective, ids.Saved, ids.Files)
+}
+
+// capabilitiesText returns the lines of /proc/self/status about them. Only a container's processes can have any.
+func (m *Machine) capabilitiesText(c *users.Credentials) string {
+	if !m.FromImage {
+		return ""
+	}
+	return fmt.Sprintf("CapInh:\t%016x\nCapPrm:\t%016x\nCapEff:\t%016x\nCapBnd:\t%016x\nCapAmb:\t%016x\n",
+		c.Inheritable, c.Permitted, c.Effective, c.Bounding, c.Ambient)
 }
 
 // SpecialLink returns where the symbolic links of /proc lead.

@@ -39,6 +39,8 @@ type Case struct {
 	Until time.Duration
 	// Haste has a run give up early where the failure only shows after a long wait.
 	Haste Haste `json:",omitzero"`
+	// Images has the digests of the container images that run, by name. Other names mean what their tags say.
+	Images map[string]string `json:",omitempty"`
 }
 
 // A Haste shortens the wait for a property that is to come true eventually. The zero Haste shortens none.

@@ -98,6 +98,8 @@ type Plan struct {
 	Faults *[]string `json:"faults,omitempty"`
 	// Operations are what the clients do; without them they are drawn from the seed.
 	Operations *[]Op `json:"operations,omitempty"`
+	// Images has the digests of the container images that run, by name.
+	Images map[string]string `json:"images,omitempty"`
 }
 
 // Found tells where in the run the failure was, and by which hashes to know the run again.
@@ -206,7 +208,7 @@ func (d *Duration) UnmarshalText(text []byte) error {
 
 // PlanOf returns a case as a file has it.
 func PlanOf(c Case) Plan {
-	p := Plan{Seed: Number(c.Seed), Luck: Number(c.Luck), Script: c.Script}
+	p := Plan{Seed: Number(c.Seed), Luck: Number(c.Luck), Script: c.Script, Images: c.Images}
 	p.Redraw, p.RedrawFrom = Number(c.Redraw), c.RedrawFrom
 	if c.FIFO {
 		p.Schedule = "fifo"
@@ -237,7 +239,7 @@ const (
 
 // Case returns what a file's plan says.
 func (p *Plan) Case() (Case, error) {
-	c := Case{Seed: uint64(p.Seed), Luck: uint64(p.Luck), Script: p.Script}
+	c := Case{Seed: uint64(p.Seed), Luck: uint64(p.Luck), Script: p.Script, Images: p.Images}
 	if p.Faults != nil && len(*p.Faults) > MaxFaults {
 		return c, fmt.Errorf("plan.faults has %d faults; the limit is %d", len(*p.Faults), MaxFaults)
 	}

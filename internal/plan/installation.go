@@ -10,6 +10,8 @@ import (
 type Installation struct {
 	Programs  map[string]string `json:"programs,omitempty"`
 	Libraries map[string]string `json:"libraries,omitempty"`
+	// Images has the digest of each container image, by the name that the test has for it.
+	Images map[string]string `json:"images,omitempty"`
 	// Processor names the one that generated code could see. It is empty if there was no such code.
 	Processor string `json:"processor,omitempty"`
 }
@@ -27,12 +29,15 @@ func (i *Installation) OtherProcessor(other *Installation) bool {
 	return i != nil && other != nil && i.Processor != "" && other.Processor != "" && i.Processor != other.Processor
 }
 
-// Differences returns the files that both installations have, with other contents. Programs come first.
+// Differences returns the files that both installations have, with other contents. Images come first,
+// and then programs.
 func (i *Installation) Differences(other *Installation) (names []string) {
 	if i == nil || other == nil {
 		return nil
 	}
-	for _, pair := range [][2]map[string]string{{i.Programs, other.Programs}, {i.Libraries, other.Libraries}} {
+	for _, pair := range [][2]map[string]string{
+		{i.Images, other.Images}, {i.Programs, other.Programs}, {i.Libraries, other.Libraries},
+	} {
 		for _, name := range slices.Sorted(maps.Keys(pair[0])) {
 			if hash, ok := pair[1][name]; ok && hash != pair[0][name] {
 				names = append(names, name)

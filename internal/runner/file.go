@@ -54,6 +54,9 @@ func (r *Runner) file(f *failure) *plan.File {
 		Installation: o.Installation,
 		NoSuspect:    f.noSuspect,
 	}
+	if o.Installation != nil {
+		file.Plan.Images = o.Installation.Images
+	}
 	if f.replayed != nil {
 		file.Met = f.replayed.Met
 	}
@@ -74,6 +77,7 @@ func (r *Runner) file(f *failure) *plan.File {
 	}
 	first := f.first.Detail().Case
 	first.Chosen, first.Ops = false, nil // the seed gives them again
+	first.Images = file.Plan.Images
 	first.Given = f.first.Case.Given || !f.seedOnly && len(first.Faults) <= plan.MaxFaults
 	file.Original = &plan.Original{Message: f.first.Failure.Message, Found: foundAt(f.first), Plan: plan.PlanOf(first)}
 	return file

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/sim/internal/image"
 	"github.com/terrella-go/terrella/sim/internal/stack"
 )
 
@@ -28,9 +29,14 @@ func (o *options) choose(all []*service) (*choice, error) {
 	}
 	all = slices.DeleteFunc(slices.Clone(all), o.skips)
 	for _, s := range all {
-		if _, replaced := o.replaced[s.Name]; !replaced && s.side != nil {
+		switch _, replaced := o.replaced[s.Name]; {
+		case replaced:
+		case o.asksForImage(s) && s.Overrides == nil && s.server == nil:
+			r.lines = append(r.lines, fmt.Sprintf("%s: the option Images names it, but it is built from the repository", s.Name))
+		case o.asksForImage(s):
+		case s.side != nil:
 			c.sides[s] = s.side
-		} else if !replaced && isUnneeded(s, all) {
+		case isUnneeded(s, all):
 			c.sides[s] = unneeded
 		}
 	}
@@ -52,6 +58,7 @@ func (o *options) choose(all []*service) (*choice, error) {
 				continue
 			}
 		default:
+			s = o.asItIs(s)
 			r.addProblems(s, o.ignored[s.Name])
 			for _, note := range s.Notes {
 				c.notes = append(c.notes, s.Name+": "+note)
@@ -121,19 +128,31 @@ func (r *refusal) Error() string { return "it can't start as it is:\n" + strings
 // add adds a problem of a service, with the options that remove it. Those that keep the service come first.
 func (r *refusal) add(s *service, p stack.Problem) {
 	code, advice := fmt.Sprintf("compose.Ignore(%q, %q)", s.Name, p.Key), "add "
+	var pull string
 	switch {
 	case p.Variable != "":
 		code = fmt.Sprintf("compose.Variable(%q, %q)", p.Variable, "for-tests-only")
 	case p.Key == "":
-		code = fmt.Sprintf("compose.Skip(%q)", s.Name)
-		if s.unknown && !s.Built && !s.HasGo {
-			advice = `if it is yours, give it "build" in a further file, and add that by compose.File;` + "\n    else add "
+		code, advice = fmt.Sprintf("compose.Skip(%q)", s.Name), ""
+		if s.unpulled {
+			pull = fmt.Sprintf("`%s` lets the image run as it is", image.PullCommand(s.Image))
+			advice = pull + ";\n    "
 		}
+		if s.unknown && !s.Built && !s.HasGo {
+			advice += `if it is yours, give it "build" in a further file, and add that by compose.File;` + "\n    "
+		}
+		if advice != "" {
+			advice += "else "
+		}
+		advice += "add "
 		advice += fmt.Sprintf("compose.Replace(%q, start) with a node of your own, or leave it out by ", s.Name)
 	}
 	text := s.Name + ": " + p.Text
 	drops := p.Key == "" && (s.mayBeOwnCode() || s.server != nil) || p.Key == "secrets" && p.Variable == ""
 	r.lines = append(r.lines, text, "    "+advice+code)
+	if pull != "" {
+		text += "; " + pull
+	}
 	r.remedies = append(r.remedies, worker.Remedy{Code: code, Problem: text, Drops: drops})
 }
 

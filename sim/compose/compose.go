@@ -45,6 +45,7 @@ type running struct {
 // that should listen and never does fails the world when the test returns, whether or not it calls [Stack.Healthy].
 func Up(w *sim.World, path string, options ...Option) *Stack {
 	s := &Stack{world: w, path: path, options: optionsOf(path, options)}
+	s.options.digestOf = control.OfWorld(w).ImageDigest
 	var tell func()
 	var err error
 	kernel.Outside(func() { tell, err = s.load() })
@@ -165,7 +166,7 @@ func (s *Stack) start(r *running) {
 	}
 	replicas := s.container(r).Replicas(r.Replicas)
 	for i, replica := range replicas {
-		if !r.OnHost {
+		if !r.OnHost && r.real == nil {
 			replica.Env = append([]string{"HOSTNAME=" + cmp.Or(replica.Hostname, replica.Name)}, replica.Env...)
 		}
 		// A server takes time to answer, and those that depend on it don't wait for that.
@@ -179,8 +180,10 @@ func (s *Stack) start(r *running) {
 		}
 		if r.server != nil {
 			control.OfNode(r.server.Start(w, replica)).NoteService(r.Image)
+		} else if n := control.OfWorld(w).StartContainer(replica); r.real != nil {
+			control.OfNode(n).NoteService(r.Image)
 		} else {
-			control.OfNode(control.OfWorld(w).StartContainer(replica)).NoteService()
+			control.OfNode(n).NoteService()
 		}
 	}
 	if replicas == nil {
@@ -197,6 +200,7 @@ func (s *Stack) start(r *running) {
 func (s *Stack) container(r *running) control.Container {
 	c := r.container
 	c.Steps, c.Listen, c.Advice = s.steps(r, s.options.version), s.listen(r), s.adviceOnOrder(r)
+	c.Daemon = c.Daemon && !r.job
 	if s.options.restart && c.Restart == control.RestartNever {
 		c.Restart = control.RestartOnFailure
 	}
@@ -257,13 +261,17 @@ func (s *Stack) replace(r *running, start func(string) *sim.Node) *sim.Node {
 
 // await returns when a node of a service is ready.
 func (s *Stack) await(r *running, n *sim.Node, patient bool) (err error) {
+	// A restart policy does nothing for an unhealthy container. But Docker gives up on one only if others wait for it.
+	waitsOn := patient || r.container.Restart != control.RestartNever && !s.isAwaited(r, healthy)
 	switch {
 	case r.job:
 		err = awaitEnd(s.world, n)
+	case r.real != nil:
+		if err = r.real.Await(s.world, n, s.wanted(r, r.Promised), s.checks(r), waitsOn); err == nil {
+			control.OfNode(n).ForgetLines() // a start that has worked explains no failure
+		}
 	case s.checks(r):
-		// A restart policy does nothing for an unhealthy container. But Docker gives up on one only if others wait for it.
-		restarts := r.container.Restart != control.RestartNever
-		err = r.awaitHealth(s.world, n, patient || restarts && !s.isAwaited(r, healthy))
+		err = r.awaitHealth(s.world, n, waitsOn)
 	case r.server == nil:
 		err = r.awaitStart(s.world, n)
 	}

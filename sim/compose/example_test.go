@@ -28,7 +28,7 @@ func ExampleOption() {
 		options := []compose.Option{
 			compose.File("../compose.test.yaml"), compose.EnvFile("../test.env"),
 			compose.Profiles("workers"), compose.Variable("LOG_LEVEL", "debug"),
-			compose.Restart(), compose.Skip("frontend"), compose.Ignore("api", "read_only"),
+			compose.Restart(), compose.Skip("frontend"), compose.Ignore("api", "read_only"), compose.Images("db"),
 			compose.Replace("geocoder", func(name string) *sim.Node {
 				return services.API(w, "http://"+name+":8000", http.NotFoundHandler())
 			}),

@@ -12,13 +12,17 @@ type Option struct{ apply func(*options) }
 type options struct {
 	reading // what the reader is told
 
-	args     [][]string // of each of reading.programs
-	version  string
-	restart  bool
-	skipped  []string
-	ignored  map[string][]string // keys, by service
-	replaced map[string]func(name string) *sim.Node
-	named    []string // services that options name
+	args      [][]string // of each of reading.programs
+	version   string
+	restart   bool
+	skipped   []string
+	images    []string            // the services whose images run as they are
+	allImages bool                // those of all servers do
+	ignored   map[string][]string // keys, by service
+	replaced  map[string]func(name string) *sim.Node
+	named     []string // services that options name
+
+	digestOf func(image string) string // see control.World.ImageDigest
 }
 
 // reading is what decides how the files are read.
@@ -72,6 +76,16 @@ func Skip(services ...string) Option {
 	}}
 }
 
+// Images runs the images of some services as they are, where Terrella would otherwise use an installed server or a fake,
+// or leave the service out. Without arguments it does so for all databases and brokers. That is slower, but gives you
+// the very versions and settings of your compose file. Put the images into the cache with `terrella pull`.
+func Images(services ...string) Option {
+	return Option{func(o *options) {
+		o.images, o.named = append(o.images, services...), append(o.named, services...)
+		o.allImages = o.allImages || len(services) == 0
+	}}
+}
+
 // Ignore starts a service without some of its keys, such as "network_mode", that a world can't honour. With
 // "ports", the service need not listen on the ports that it publishes or exposes. With a key such as "port 9090",
 // that port may stay closed without a warning, and the others are still checked.
@@ -89,7 +103,7 @@ func Replace(service string, start func(name string) *sim.Node) Option {
 
 func optionsOf(path string, list []Option) *options {
 	o := &options{ignored: make(map[string][]string), replaced: make(map[string]func(string) *sim.Node)}
-	o.files = []string{path}
+	o.files, o.digestOf = []string{path}, func(string) string { return "" }
 	for _, option := range list {
 		if option.apply != nil {
 			option.apply(o)

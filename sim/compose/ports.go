@@ -17,13 +17,13 @@ func (s *Stack) listen(r *running) control.Listen {
 	if r.server != nil || r.job || slices.Contains(s.options.ignored[r.Name], "ports") {
 		return control.Listen{}
 	}
-	wanted := func(ports []int) []int {
-		return slices.DeleteFunc(slices.Clone(ports), func(port int) bool {
-			return slices.Contains(s.options.ignored[r.Name], fmt.Sprint("port ", port))
-		})
+	l := control.Listen{Service: r.Name, Composed: true, Ports: s.wanted(r, r.Served), Promised: s.wanted(r, r.Promised)}
+	if l.Required = len(l.Promised) > 0; r.real != nil {
+		if !l.Required {
+			l.Ports = s.wanted(r, r.real.Ports)
+		}
+		return l
 	}
-	l := control.Listen{Service: r.Name, Composed: true, Ports: wanted(r.Served), Promised: wanted(r.Promised)}
-	l.Required = len(l.Promised) > 0
 	if r.Published || !r.OwnCommand || s.checks(r) {
 		return l
 	}
@@ -53,4 +53,11 @@ func (s *Stack) listen(r *running) control.Listen {
 		l.Promised = slices.Compact(slices.Sorted(slices.Values(slices.Concat(l.Promised, l.Ports))))
 	}
 	return l
+}
+
+// wanted returns those of some ports of a service that no option ignores.
+func (s *Stack) wanted(r *running, ports []int) []int {
+	return slices.DeleteFunc(slices.Clone(ports), func(port int) bool {
+		return slices.Contains(s.options.ignored[r.Name], fmt.Sprint("port ", port))
+	})
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/inputs"
 	"github.com/terrella-go/terrella/internal/reexec"
 	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/sim/internal/image"
 	"github.com/terrella-go/terrella/sim/internal/stack"
 )
 
@@ -86,7 +87,7 @@ func (r reading) project() *project {
 	var s *stack.Stack
 	if s, p.err = r.read(); p.err == nil {
 		for i := range s.Services {
-			p.services = append(p.services, prepare(&s.Services[i], realPrograms))
+			p.services = append(p.services, prepare(&s.Services[i], image.CanRun))
 		}
 		p.inactive, p.notes, p.settings = s.Inactive, s.Notes, s.Settings
 	}

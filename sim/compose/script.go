@@ -10,16 +10,11 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"sync"
 
-	"github.com/terrella-go/terrella/internal/machine/native/stub"
 	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/internal/image"
 	"github.com/terrella-go/terrella/sim/internal/stack"
 )
-
-// realPrograms returns why this machine can't run a shell in a world, and nil if it can.
-var realPrograms = sync.OnceValue(stub.Probe)
 
 // toolDir is where a node has what stands in for the tools of its image.
 const toolDir = "/usr/local/bin/"

@@ -26,6 +26,10 @@ type service struct {
 	ownCode   bool           // it runs a Go program that is built from source
 	general   bool           // its image is one for any program, such as alpine
 	unknown   bool           // nothing is known of its image
+	lacking   bool           // it needs a program that this machine lacks
+	unpulled  bool           // it could run if its image were in the cache
+	real      *image.Real    // nil unless its image runs as it is
+	read      stack.Service  // as the reader has it
 }
 
 // clients are the images that jobs use for their commands, with their entrypoints.
@@ -45,6 +49,8 @@ func prepare(from *stack.Service, canRun func() error) *service {
 		MaxRestarts: from.MaxRestarts, StopSignal: syscall.Signal(from.StopSignal), StopGrace: from.StopGrace,
 		Restart: policies[from.Restart],
 	}}
+	s.read = *from
+	s.read.Problems = slices.Clone(from.Problems)
 	s.container.Address, _ = netip.ParseAddr(from.Address) // "" is none
 	name, tag := splitImage(s.Image)
 	kind := kindOf(name)
@@ -67,7 +73,7 @@ func prepare(from *stack.Service, canRun func() error) *service {
 	case kind != nil && !hasGo && !isJob:
 		s.readSteps()
 		server := kind.Prepare(from, tag)
-		s.server = &server
+		s.server, s.lacking = &server, server.NotInstalled
 		s.Problems, s.Notes = append(s.Problems, server.Problems...), append(s.Notes, server.Notes...)
 	case len(steps) == 0 && !opaque || !hasGo && kind == nil && !isClient:
 		s.readSteps()
@@ -107,6 +113,7 @@ func (s *service) prepareSteps(steps []stack.Step, tag string) {
 }
 
 func (s *service) lacks(command string) {
+	s.lacking = true
 	s.problem("", "it runs %s, which is neither built from Go nor installed on this machine", command)
 }
 

@@ -51,3 +51,19 @@ func ExampleServer_Promote() {
 		})
 	}
 }
+
+// Any server that has a container image can run, once `terrella pull` has fetched that.
+func ExampleImage() {
+	_ = func(t *testing.T) {
+		sim.Test(t, func(w *sim.World) {
+			broker := services.Image(w, "broker", "rabbitmq:3.13", services.Port(5672),
+				services.Variable("RABBITMQ_DEFAULT_USER", "shop"), services.Variable("RABBITMQ_DEFAULT_PASS", "secret"))
+			cache := services.Image(w, "cache", "memcached:1.6", services.Command("memcached", "-m", "64"))
+			w.Client(func(ctx context.Context, _ *sim.Node) { work(ctx, "amqp://shop:secret@"+broker.Addr()) })
+			w.Client(func(ctx context.Context, _ *sim.Node) { work(ctx, cache.Addr()) })
+			w.Inject(sim.Storm{})
+			w.Run(30 * time.Second)
+			w.Heal()
+		})
+	}
+}

@@ -18,6 +18,13 @@ func newOption(name string, apply func(*server.Options) error) Option {
 	return Option{server.Option{Name: name, Apply: apply}}
 }
 
+func listOf(options []Option) (list []server.Option) {
+	for _, o := range options {
+		list = append(list, o.option)
+	}
+	return list
+}
+
 // Setting sets a parameter of postgresql.conf, of redis.conf or of MariaDB's my.cnf, such as "fsync" or "maxmemory".
 func Setting(name, value string) Option {
 	return newOption("Setting", func(o *server.Options) error {

@@ -20,11 +20,7 @@ type Server struct {
 }
 
 func start(w *sim.World, name string, k server.Kind, options []Option) *Server {
-	var list []server.Option
-	for _, o := range options {
-		list = append(list, o.option)
-	}
-	s := server.Start(w, control.Container{Name: name}, k, list...)
+	s := server.Start(w, control.Container{Name: name}, k, listOf(options)...)
 	return &Server{s.Node, s}
 }
 

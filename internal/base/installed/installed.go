@@ -44,7 +44,7 @@ func PostgresExtension(bin, name, debian, conda string) error {
 	if conda != "" {
 		text += "\nWith those of conda-forge, run\n    micromamba install -n postgresql -c conda-forge " + conda
 	}
-	return errors.New(text)
+	return absence(text)
 }
 
 // MariaDB returns the path of mariadbd, and the directory of its other programs. It looks on the PATH, then
@@ -83,14 +83,23 @@ func Nginx() (server string, err error) {
 	return "", missing("nginx", "nginx-light", "")
 }
 
+// ErrMissing is what the errors of this package are to [errors.Is].
+var ErrMissing = errors.New("not installed")
+
+// An absence says what is missing, and how to install it.
+type absence string
+
+func (a absence) Error() string { return string(a) }
+func (absence) Unwrap() error   { return ErrMissing }
+
 // missing says how to install a server. Conda is "" if no package of conda-forge serves.
 func missing(name, debian, conda string) error {
 	if conda == "" {
-		return fmt.Errorf("%s is not installed. On Debian or Ubuntu, run\n    sudo apt-get install %s\n"+
-			"Elsewhere, or without root, put the directory of its server on the PATH", name, debian)
+		return absence(fmt.Sprintf("%s is not installed. On Debian or Ubuntu, run\n    sudo apt-get install %s\n"+
+			"Elsewhere, or without root, put the directory of its server on the PATH", name, debian))
 	}
-	return fmt.Errorf("%s is not installed. On Debian or Ubuntu, run\n    sudo apt-get install %s\n"+
-		"Elsewhere, or without root, run\n    micromamba create -n %s -c conda-forge %[3]s", name, debian, conda)
+	return absence(fmt.Sprintf("%s is not installed. On Debian or Ubuntu, run\n    sudo apt-get install %s\n"+
+		"Elsewhere, or without root, run\n    micromamba create -n %s -c conda-forge %[3]s", name, debian, conda))
 }
 
 func onPath() []string {

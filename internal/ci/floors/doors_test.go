@@ -48,7 +48,8 @@ var doors = []struct{ why, functions string }{
 	{"it reads the source that this command was built from", "cmd/terrella/internal/build.Toolchain.library cmd/terrella/internal/self"},
 	{"it reads the programs that are installed", "internal/base/installed internal/machine/hostfs sim.hashOf"},
 	{"its files are in a folder of the cache that internal/base/cache checks", "internal/machine/provision"},
-	{"it keeps images in the cache, under numbers and digests instead of their own names", "internal/images"},
+	{"it keeps images in the cache, under numbers and digests instead of their own names",
+		"internal/images disk.inode.readOrigin"},
 	{"the test names its schema, and all else is on a simulated node", "sim/services"},
 	{"it is a file that the race detector writes to", "internal/runner/races"},
 }

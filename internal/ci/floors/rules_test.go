@@ -33,6 +33,7 @@ var rules = []rule{
 	{"internal/base/source", "", "it is the ground"},
 	{"internal/base/project", "base/outside", "it only looks"},
 	{"internal/base/installed", "", "it only looks"},
+	{"internal/base/users", "", "it only has rules"},
 	{"internal/base/inputs", "base/outside", "it lists files, whatever is in them"},
 
 	{"internal/toolchain/gotest", "", "it only reads command lines"},
@@ -56,13 +57,13 @@ var rules = []rule{
 	{"internal/trace/story", "base/outside base/source trace trace/follow trace/hang",
 		"it tells what was recorded, whoever recorded it"},
 	{"internal/trace/traffic", "base/secrets trace", "it reads what was recorded, and is given the means to build"},
-	{"internal/hooks", "hooks/site kernel trace", "clock, net and disk set it, and it knows none of them"},
+	{"internal/hooks", "base/users hooks/site kernel trace", "clock, net and disk set it, and it knows none of them"},
 	{"internal/hooks/site", "base/source kernel kernel/turn", "it names calls, and knows no fault"},
 	{"internal/hooks/checkerclock", "", "it is what checker and sim have in common"},
 
 	{"clock", "hooks kernel kernel/turn", "clock, net and disk stand side by side"},
 	{"net", "base/prng hooks hooks/site kernel kernel/turn trace", "clock, net and disk stand side by side"},
-	{"disk", "base/prng hooks hooks/site kernel kernel/turn trace", "clock, net and disk stand side by side"},
+	{"disk", "base/prng base/users hooks hooks/site kernel kernel/turn trace", "clock, net and disk stand side by side"},
 	{"checker/jepsen", "base/outside", "it reads files, whoever judges them"},
 	{"checker/internal/txndetail", "", "it is what checker and txn have in common"},
 	{"checker/txn", "checker/internal/txndetail", "it judges transactions, whoever recorded them"},
@@ -71,24 +72,25 @@ var rules = []rule{
 
 	{"internal/machine/memory", "", "it knows addresses, and nothing of what is at them"},
 	{"internal/machine/hostfs", "base/inputs kernel", "it only reads the real machine"},
-	{"internal/machine/vfs", "disk hooks kernel kernel/turn machine/hostfs machine/memory net",
+	{"internal/machine/vfs", "base/users disk hooks kernel kernel/turn machine/hostfs machine/memory net",
 		"open files know no process and no call"},
 	{"internal/machine/fdtable", "kernel/turn machine/vfs", "it only numbers open files"},
-	{"internal/machine/process", "hooks kernel kernel/turn machine/fdtable machine/vfs",
+	{"internal/machine/process", "base/users hooks kernel kernel/turn machine/fdtable machine/vfs",
 		"processes know no call"},
-	{"internal/machine", "base/source disk hooks hooks/site kernel kernel/turn machine/fdtable machine/hostfs " +
+	{"internal/machine", "base/source base/users disk hooks hooks/site kernel kernel/turn machine/fdtable machine/hostfs " +
 		"machine/process machine/vfs net",
 		"it is the operating system between programs and their disk and network"},
 	{"internal/machine/socket", "hooks hooks/site machine machine/memory machine/process machine/vfs net",
 		"sockets know no call"},
-	{"internal/machine/syscalls", "hooks kernel machine machine/fdtable machine/memory machine/process machine/socket machine/vfs",
+	{"internal/machine/syscalls", "base/users hooks kernel machine machine/fdtable machine/memory " +
+		"machine/process machine/socket machine/vfs",
 		"handlers don't know whether goroutines call them"},
 	{"internal/machine/native/x86", "", "it knows instructions, and no file"},
 	{"internal/machine/native/image", "machine/native/x86", "it knows files, and no process"},
 	{"internal/machine/native/stub", "", "it knows real processes, and no world"},
-	{"internal/machine/native", "kernel kernel/turn machine machine/fdtable machine/hostfs machine/memory " +
-		"machine/native/... machine/process machine/syscalls machine/vfs", "it joins real threads to the same handlers"},
-	{"internal/machine/goproc", "hooks kernel kernel/patched kernel/turn machine machine/fdtable machine/hostfs " +
+	{"internal/machine/native", "base/users hooks kernel kernel/turn machine machine/fdtable machine/hostfs " +
+		"machine/memory machine/native/... machine/process machine/syscalls machine/vfs", "it joins real threads to the same handlers"},
+	{"internal/machine/goproc", "base/users hooks kernel kernel/patched kernel/turn machine machine/fdtable machine/hostfs " +
 		"machine/memory machine/native machine/process machine/socket machine/syscalls machine/vfs",
 		"it is the only part of a machine that the patched standard library calls"},
 	{"internal/machine/provision", "base/cache base/wholefile disk hooks kernel machine machine/goproc net",
@@ -124,20 +126,22 @@ var rules = []rule{
 		"it is given a function that runs a world, and knows nothing of what is in one"},
 
 	{"sim/prop", "sim/internal/hook", "production code imports it"},
-	{"sim/services", "kernel kernel/patched sim sim/internal/control sim/internal/image sim/services/...",
+	{"sim/services", "kernel kernel/patched sim sim/internal/control sim/internal/image sim/internal/stack " +
+		"sim/services/...",
 		"it is the API, and leaves each server to its package"},
 	{"sim/services/internal", "base/installed base/outside disk hooks kernel kernel/turn machine machine/provision trace sim " +
 		"sim/internal/control sim/internal/image sim/internal/stack sim/services/internal/goserver " +
 		"sim/services/internal/recipe sim/services/internal/server sim/services/internal/tools",
 		"servers start as a test could, and don't know each other"},
-	{"sim/compose", "base/inputs base/installed base/outside disk hooks kernel machine/native/stub reexec sim sim/internal/control " +
+	{"sim/compose", "base/inputs base/installed base/outside disk hooks kernel reexec sim sim/internal/control " +
 		"sim/internal/image sim/internal/stack sim/services worker", "it starts what the reader has described"},
 	{"sim/workload", "checker checker/txn hooks/checkerclock sim sim/internal/control",
 		"it drives and judges a system as a test could"},
 	{"sim/internal/stack", "", "it is only data"},
-	{"sim/internal/image", "base/outside disk hooks sim sim/internal/control sim/internal/stack",
+	{"sim/internal/image", "base/outside base/shell base/users disk hooks images machine/native/stub reexec " +
+		"sim sim/internal/control sim/internal/stack",
 		"it is what services and compose have in common"},
-	{"sim/internal/control", "hooks trace", "package sim implements it for its subpackages, so it knows none of them"},
+	{"sim/internal/control", "base/users hooks trace", "package sim implements it for its subpackages, so it knows none of them"},
 	{"sim/internal/hook", "", "production code imports it"},
 	{"sim", product + " checker/... clock disk net sim/...", "it puts a world together"},
 	{"internal/existing", "base/source kernel/patched sim", "it is linked into the tests of others"},

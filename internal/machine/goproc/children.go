@@ -12,12 +12,12 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/terrella-go/terrella/internal/base/users"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/kernel/patched"
 	"github.com/terrella-go/terrella/internal/machine/hostfs"
 	"github.com/terrella-go/terrella/internal/machine/native"
 	"github.com/terrella-go/terrella/internal/machine/process"
-	"github.com/terrella-go/terrella/internal/machine/vfs"
 )
 
 func init() {
@@ -96,7 +96,7 @@ func unsimulated(sys *syscall.SysProcAttr) string {
 	switch c := sys.Credential; {
 	case sys.Chroot != "":
 		return "Chroot"
-	case c != nil && (c.Uid != vfs.UserID || c.Gid != vfs.UserID):
+	case c != nil && (c.Uid != users.OrdinaryID || c.Gid != users.OrdinaryID):
 		return "Credential"
 	case sys.Ptrace:
 		return "Ptrace"
@@ -123,7 +123,9 @@ func (p *Process) start(c native.Command) (pid int, err error) {
 			return 0, fmt.Errorf("terrella: this system can't run real programs in a world: %w", err)
 		}
 	}
-	p.FS.Host, p.children.Host = p.Machine.Installed(), p.host
+	if p.children.Host = p.host; !p.Machine.FromImage {
+		p.FS.Host = p.Machine.Installed()
+	}
 	return p.children.Start(c)
 }
 
@@ -205,6 +207,10 @@ func (p *Process) stopChildren() {
 // LastWords returns the last line of the output, as an addition to a sentence.
 func (p *Process) LastWords() string {
 	said, _ := p.Said()
+	return lastWords(said)
+}
+
+func lastWords(said string) string {
 	if said = strings.TrimSpace(said); said == "" {
 		return ""
 	}

@@ -58,6 +58,16 @@ func (p *Process) RunScript(ctx context.Context, _ Script) (machine.Exit, error)
 	return machine.Exit{}, p.Run(ctx, "sh", nil)
 }
 
+// RunContainer refuses to run a container.
+func (p *Process) RunContainer(ctx context.Context, _ machine.Start, _ syscall.Signal, _ bool) error {
+	return p.Run(ctx, "sh", nil)
+}
+
+// RunBeside refuses to run a program of a container.
+func (p *Process) RunBeside(machine.Start, time.Duration) error {
+	return p.Run(context.Background(), "sh", nil)
+}
+
 // Show returns "".
 func (p *Process) Show(string) string { return "" }
 

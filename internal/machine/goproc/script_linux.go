@@ -51,9 +51,7 @@ func (p *Process) Inherit(call machine.Exec) {
 	from := call.Caller.(*process.Process)
 	kernel.AsThread(nil, func() {
 		p.Pid, p.Holder.Pid = from.Pid, from.Pid
-		mask := from.SetUmask(0)
-		from.SetUmask(mask)
-		p.SetUmask(mask)
+		p.SetUmask(from.Umask())
 		for fd := range 3 {
 			if o, err := from.Files.GetAny(fd); err == nil {
 				p.Files.DuplicateTo(o, fd, false)

@@ -83,7 +83,7 @@ func (s *System) tooManyFor(t *Thread) bool {
 
 // fork returns a child without threads.
 func (p *program) fork(sameMemory bool) *program {
-	c := p.system.newProgram(p.NewChild())
+	c := p.system.newProgram(p.NewChild(p.Machine.NewID()))
 	c.Files.Inherit(p.Files)
 	c.space, c.name, c.path, c.real, c.args, c.env = p.space, p.name, p.path, p.real, p.args, p.env
 	c.actions, c.signalFiles = p.actions, slices.Clone(p.signalFiles)

@@ -5,6 +5,7 @@ package native
 import (
 	"syscall"
 
+	"github.com/terrella-go/terrella/internal/machine"
 	"github.com/terrella-go/terrella/internal/machine/vfs"
 )
 
@@ -14,6 +15,9 @@ type Command struct {
 	Args, Env []string
 	Dir       string      // "" for that of the parent
 	Files     []*vfs.Open // by descriptor; nil for one that is closed
+
+	// Start, unless it is nil, has the user and the other settings of a process in a container.
+	Start *machine.Start
 
 	First       bool // it is process 1 of a container
 	NewSession  bool

@@ -3,17 +3,21 @@
 package native
 
 import (
+	"io/fs"
 	"path"
 	"slices"
 	"strconv"
 	"syscall"
 
+	"github.com/terrella-go/terrella/internal/base/users"
+	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/machine"
 	"github.com/terrella-go/terrella/internal/machine/hostfs"
 	"github.com/terrella-go/terrella/internal/machine/memory"
 	"github.com/terrella-go/terrella/internal/machine/native/image"
 	"github.com/terrella-go/terrella/internal/machine/native/stub"
 	"github.com/terrella-go/terrella/internal/machine/process"
+	"github.com/terrella-go/terrella/internal/machine/syscalls"
 	"github.com/terrella-go/terrella/internal/machine/vfs"
 )
 
@@ -62,8 +66,8 @@ type executable struct {
 }
 
 // exec replaces the program. The process gets a new real one, which is simpler than to empty the old.
-func (t *Thread) exec(dir int, name string, args, env []string) error {
-	main, args, err := t.findProgram(dir, name, args)
+func (t *Thread) exec(dir int, name string, given, env []string) error {
+	main, args, err := t.findProgram(dir, name, given)
 	if err != nil {
 		return err
 	}
@@ -84,6 +88,7 @@ func (t *Thread) exec(dir int, name string, args, env []string) error {
 	if t.ended() { // while the disk was read
 		return syscall.EINTR
 	}
+	t.offerStart(dir, name, given, env)
 	fresh, err := t.system.keeper.Spawn()
 	if err != nil {
 		return err
@@ -96,6 +101,9 @@ func (t *Thread) exec(dir int, name string, args, env []string) error {
 		t.real = f.Real
 		t.tellRuns(main.name, f, false)
 		t.Machine.Furnish(t.name)
+	} else if f := main.Node(); f != nil && t.FS.HasOwners {
+		t.takeCredentials(f.Info())
+		t.tellRuns(main.name, new(hostfs.File), false)
 	}
 	if err := t.load(main, linker, name, env); err != nil {
 		t.kill(syscall.SIGSEGV, " while it was loaded: "+err.Error()) // as on Linux, there is no way back
@@ -103,6 +111,16 @@ func (t *Thread) exec(dir int, name string, args, env []string) error {
 	t.Files.CloseAll(true)
 	t.releaseParent()
 	return nil
+}
+
+// takeCredentials gives the process those that it has with the program in a file.
+func (t *Thread) takeCredentials(file fs.FileInfo) {
+	mode := file.Mode()
+	if on, _ := t.Option(syscalls.NoNewPrivileges); on != 0 {
+		mode &= fs.ModePerm
+	}
+	owner, _ := hooks.OwnerOf(file)
+	t.Credentials = t.Is().AfterExec(mode, owner)
 }
 
 // forgetProgram gives up all that belongs to the old program, and goes on in a new real process.
@@ -164,7 +182,7 @@ func (t *Thread) findProgram(dir int, name string, args []string) (executable, [
 func (t *Thread) openProgram(dir int, name string) (*vfs.Open, error) {
 	const flags = syscall.O_RDONLY | syscall.O_NONBLOCK
 	o, err := t.Open(dir, name, flags, 0)
-	if err != nil && vfs.Errno(err) == syscall.ENOENT && path.IsAbs(name) {
+	if err != nil && vfs.Errno(err) == syscall.ENOENT && path.IsAbs(name) && t.FS.Host != nil {
 		if shown := t.FS.Host.Show(name); shown != "" {
 			o, err = t.Open(dir, shown, flags, 0)
 		}
@@ -174,7 +192,8 @@ func (t *Thread) openProgram(dir int, name string) (*vfs.Open, error) {
 	}
 	var s syscall.Stat_t
 	_, readable := o.File.(vfs.Positioned)
-	if o.Fstat(&s) != nil || !readable || s.Mode&syscall.S_IFMT != syscall.S_IFREG || s.Mode&0o111 == 0 {
+	if o.Fstat(&s) != nil || !readable || s.Mode&syscall.S_IFMT != syscall.S_IFREG || s.Mode&0o111 == 0 ||
+		t.FS.HasOwners && !t.FS.Permits(users.Execute, &s) {
 		o.Leave()
 		return nil, syscall.EACCES
 	}

@@ -91,7 +91,7 @@ func (t *Thread) enterHandler(s process.Signal) {
 	t.finishCall(t.restartable(a))
 	r := t.thread.Registers()
 	frame := stub.Frame{
-		Return: a.restorer, Stack: t.altStackAt(r.SP), Registers: *r, Mask: uint64(t.blocked), Info: describe(s),
+		Return: a.restorer, Stack: t.altStackAt(r.SP), Registers: *r, Mask: uint64(t.blocked), Info: t.describe(s),
 	}
 	if t.restore != nil {
 		frame.Mask, t.restore = uint64(*t.restore), nil

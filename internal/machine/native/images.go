@@ -28,7 +28,7 @@ type version struct {
 
 // imageOf reads an open file as a program.
 func imageOf(o *vfs.Open) (m *image.Image, err error) {
-	if f := o.Installed(); f != nil {
+	if f := o.OnRealMachine(); f != nil {
 		quietly(func() { m, err = installedImage(f) })
 		return m, err
 	}

@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"unsafe"
 
+	"github.com/terrella-go/terrella/internal/base/users"
 	"github.com/terrella-go/terrella/internal/machine/native/stub"
 	"github.com/terrella-go/terrella/internal/machine/vfs"
 )
@@ -36,7 +37,7 @@ func (t *Thread) load(main, linker executable, name string, env []string) error 
 	if err := t.growStack(); err != nil {
 		return err
 	}
-	first := firstStack(t.args, env, name, []uint64{
+	first := firstStack(t.args, env, name, t.Is(), []uint64{
 		_AT_PHDR, main.Headers + bias, _AT_PHENT, uint64(unsafe.Sizeof(elf.Prog64{})),
 		_AT_PHNUM, uint64(main.Count), _AT_ENTRY, main.Entry + bias, _AT_BASE, linkerBias,
 	})
@@ -78,7 +79,7 @@ func (t *Thread) mapSegments(e executable, bias uint64) error {
 }
 
 // firstStack returns what a program finds at the end of its stack, as the System V ABI describes it.
-func firstStack(args, env []string, name string, auxiliary []uint64) []byte {
+func firstStack(args, env []string, name string, is *users.Credentials, auxiliary []uint64) []byte {
 	const platform, randomSize = "x86_64", 16
 	size := randomSize + len(platform) + len(name) + 2 + 8
 	for _, list := range [][]string{args, env} {
@@ -101,11 +102,12 @@ func firstStack(args, env []string, name string, auxiliary []uint64) []byte {
 		}
 		words = append(words, 0)
 	}
-	const user = vfs.UserID
+	secure := vfs.Bit(is.User.Real != is.User.Effective || is.Group.Real != is.Group.Effective)
 	words = append(append(words, auxiliary...),
-		_AT_PAGESZ, pageSize, _AT_UID, user, _AT_EUID, user, _AT_GID, user, _AT_EGID, user,
-		_AT_PLATFORM, platformAt, _AT_HWCAP, uint64(processor.CPUID(1, 0)[3]), _AT_CLKTCK, 100, _AT_SECURE, 0,
-		_AT_RANDOM, stackEnd-uint64(size), _AT_EXECFN, add(name),
+		_AT_PAGESZ, pageSize, _AT_UID, uint64(is.User.Real), _AT_EUID, uint64(is.User.Effective),
+		_AT_GID, uint64(is.Group.Real), _AT_EGID, uint64(is.Group.Effective),
+		_AT_PLATFORM, platformAt, _AT_HWCAP, uint64(processor.CPUID(1, 0)[3]), _AT_CLKTCK, 100,
+		_AT_SECURE, uint64(secure), _AT_RANDOM, stackEnd-uint64(size), _AT_EXECFN, add(name),
 		_AT_SYSINFO_EHDR, stub.VDSO, _AT_MINSIGSTKSZ, _MINSIGSTKSZ, 0, 0)
 	if len(words)%2 != 0 {
 		words = append(words, 0)

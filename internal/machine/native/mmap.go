@@ -53,7 +53,7 @@ func (t *Thread) mapFile(a arguments, o *vfs.Open, m *image.Image) (uintptr, err
 		return 0, err
 	}
 	mapped := t.space.at(uint64(start))
-	mapped.name, mapped.installed, mapped.offset = "/"+o.Path, o.Installed(), a.word(5)
+	mapped.name, mapped.installed, mapped.offset = "/"+o.Path, o.OnRealMachine(), a.word(5)
 	if f := o.Node(); a[3]&syscall.MAP_SHARED != 0 && f != nil {
 		mapped.shared = f.Inode()
 	}
@@ -62,7 +62,7 @@ func (t *Thread) mapFile(a arguments, o *vfs.Open, m *image.Image) (uintptr, err
 		return start, nil
 	}
 	t.space.missed |= m.Missed
-	if f := mapped.installed; f != nil && f.Real != t.real {
+	if f := o.Installed(); f != nil && f.Real != t.real {
 		t.tellRuns(f.Name, f, true)
 	}
 	from, _ := slices.BinarySearch(m.Traps, a.word(5))

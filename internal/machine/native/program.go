@@ -33,6 +33,7 @@ type program struct {
 
 	guest *guest // nil unless it is the proxy of one
 	first bool   // it is process 1 of a container
+	main  bool   // it is the process that runs the command of a container's image
 
 	stopped bool
 	ending  *process.Change // its real process is gone, and its goroutines are about to end

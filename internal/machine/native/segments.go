@@ -122,7 +122,7 @@ func shmctl(t *Thread, a arguments) (uintptr, error) {
 			creator, last int32
 			attached      [3]uint64
 		}{
-			permissions: permissionsOf(g.key, g.mode),
+			permissions: t.permissionsOf(g.key, g.mode),
 			size:        g.size, creator: int32(g.creator), attached: [3]uint64{t.system.attached(g)},
 		})
 	}

@@ -43,9 +43,9 @@ type ipcPermissions [12]uint32
 
 const ipcMode = 5 // its place there
 
-func permissionsOf(key int, mode uint32) ipcPermissions {
-	const user = vfs.UserID
-	return ipcPermissions{uint32(key), user, user, user, user, mode}
+func (p *program) permissionsOf(key int, mode uint32) ipcPermissions {
+	user, group := p.Is().User.Effective, p.Is().Group.Effective
+	return ipcPermissions{uint32(key), user, group, user, group, mode}
 }
 
 func semget(t *Thread, a arguments) (uintptr, error) {
@@ -209,7 +209,7 @@ func semctl(t *Thread, a arguments, g *semaphoreSet) (uintptr, error) {
 			permissions ipcPermissions
 			times       [4]int64
 			count       [3]int
-		}{permissionsOf(g.key, g.mode), [4]int64{g.operated}, [3]int{len(g.values)}})
+		}{t.permissionsOf(g.key, g.mode), [4]int64{g.operated}, [3]int{len(g.values)}})
 	case _GETPID:
 		return uintptr(g.last[i]), nil
 	case _GETVAL:

@@ -97,7 +97,7 @@ func rtSigtimedwait(t *Thread, a arguments) (uintptr, error) {
 	} else if err != nil {
 		return 0, err
 	}
-	put(t, a.word(1), describe(s))
+	put(t, a.word(1), t.describe(s))
 	return uintptr(s.Number), nil
 }
 

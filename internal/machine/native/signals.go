@@ -12,7 +12,6 @@ import (
 
 	"github.com/terrella-go/terrella/internal/machine/native/stub"
 	"github.com/terrella-go/terrella/internal/machine/process"
-	"github.com/terrella-go/terrella/internal/machine/vfs"
 )
 
 // Signals are simulated. The real process has its own handlers, and gets none of them.
@@ -123,8 +122,8 @@ func (p *program) post(s process.Signal, to *Thread) {
 	case p.guest != nil:
 		p.guest.receive(sig)
 		return
-	case p.first && p.actions[sig].handler == _SIG_DFL && !(faults | harmless | unblockable).has(sig):
-		return // process 1 gets only the signals that it handles
+	case p.first && p.actions[sig].handler == _SIG_DFL && !(faults | harmless | unblockable | p.threads[0].blocked).has(sig):
+		return // process 1 gets only the signals that it handles, or blocks in order to wait for them
 	case sig == syscall.SIGKILL:
 		p.kill(sig, "")
 		return
@@ -202,7 +201,7 @@ func (t *Thread) setBlocked(set signalSet) {
 }
 
 // describe returns the siginfo_t of a signal.
-func describe(s process.Signal) stub.Info {
+func (p *program) describe(s process.Signal) stub.Info {
 	info := stub.Info{Signal: int32(s.Number), Code: s.Code}
 	switch {
 	case isFault(s):
@@ -210,7 +209,7 @@ func describe(s process.Signal) stub.Info {
 	case s.Code == _SI_TIMER:
 		info.Fields[0], info.Fields[1] = uint64(s.Pid)|uint64(s.Missed)<<32, s.Value
 	case s.Pid != 0:
-		info.Fields[0], info.Fields[1] = uint64(s.Pid)|vfs.UserID<<32, s.Value
+		info.Fields[0], info.Fields[1] = uint64(s.Pid)|uint64(p.Is().User.Real)<<32, s.Value
 	}
 	return info
 }
@@ -228,7 +227,7 @@ func (t *Thread) TakeSignal(mask uint64) []byte {
 	// The offsets in struct signalfd_siginfo.
 	const ssiSigno, ssiCode, ssiPid, ssiUID, ssiOverrun, ssiStatus, ssiInt, ssiPtr = 0, 8, 12, 16, 32, 40, 44, 48
 	for _, field := range [][2]int{
-		{ssiSigno, int(s.Number)}, {ssiCode, int(s.Code)}, {ssiPid, s.Pid}, {ssiUID, vfs.UserID},
+		{ssiSigno, int(s.Number)}, {ssiCode, int(s.Code)}, {ssiPid, s.Pid}, {ssiUID, int(t.Is().User.Real)},
 		{ssiOverrun, s.Missed}, {ssiStatus, int(s.Value)}, {ssiInt, int(s.Value)},
 	} {
 		le.PutUint32(b[field[0]:], uint32(field[1]))

@@ -62,7 +62,10 @@ var firstLimits = []struct {
 
 // Start starts a child of the first process, and returns its id. It is called as a system call is answered.
 func (s *System) Start(c Command) (pid int, err error) {
-	p := s.newProgram(s.first.NewChild())
+	if pid = 1; !c.First || c.Start == nil {
+		pid = s.first.Machine.NewID()
+	}
+	p := s.newProgram(s.first.NewChild(pid))
 	t := p.newThread(p.Pid)
 	kernel.AsThread(t, func() {
 		if err = p.prepare(c); err == nil {
@@ -101,7 +104,12 @@ func (p *program) prepare(c Command) error {
 		}
 	}
 	if c.Dir != "" {
-		return p.ChangeDir(c.Dir)
+		if err := p.ChangeDir(c.Dir); err != nil {
+			return err
+		}
+	}
+	if c.Start != nil {
+		p.adopt(c.Start)
 	}
 	return nil
 }

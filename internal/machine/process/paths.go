@@ -8,6 +8,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/terrella-go/terrella/internal/base/users"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/machine/vfs"
 )
@@ -173,7 +174,7 @@ func (p *Process) Enter(o *vfs.Open) error {
 	if s.Mode&syscall.S_IFMT != syscall.S_IFDIR {
 		return syscall.ENOTDIR
 	}
-	if s.Mode&syscall.S_IXUSR == 0 {
+	if !p.FS.Permits(users.Execute, &s) {
 		return syscall.EACCES
 	}
 	p.mu.Lock()

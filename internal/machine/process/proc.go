@@ -134,6 +134,9 @@ func (p *Process) State() string {
 
 // ParentID answers getppid.
 func (p *Process) ParentID() int {
+	if p.Pid == 1 { // its parent is outside of the container
+		return 0
+	}
 	if p.Parent == nil {
 		return 1
 	}

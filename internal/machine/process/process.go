@@ -3,11 +3,13 @@
 package process
 
 import (
+	"cmp"
 	"io/fs"
 	"strings"
 	"syscall"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/users"
 	"github.com/terrella-go/terrella/internal/kernel/turn"
 	"github.com/terrella-go/terrella/internal/machine/fdtable"
 	"github.com/terrella-go/terrella/internal/machine/vfs"
@@ -21,6 +23,8 @@ type Config struct {
 	FileSystem      uint64   // the number of the device that it sees
 	Variables       []string // as "name=value"
 	FS              *vfs.FS
+	// Credentials say who the process is. Nil stands for users.Ordinary. Its threads share them.
+	Credentials *users.Credentials
 	// Uptime returns how long the machine's kernel has run, and how long it was suspended besides.
 	Uptime func() (running, suspended time.Duration)
 	Began  time.Duration // by CLOCK_MONOTONIC
@@ -73,6 +77,9 @@ func (p *Process) mostDescriptors() uint64 { return p.Limit(syscall.RLIMIT_NOFIL
 // Interrupt implements vfs.Caller.
 func (p *Process) Interrupt() *vfs.Interrupt { return nil }
 
+// Is implements vfs.Caller.
+func (p *Process) Is() *users.Credentials { return cmp.Or(p.Credentials, users.Ordinary) }
+
 // Device implements vfs.Caller.
 func (p *Process) Device() uint64 { return p.FileSystem }
 
@@ -90,6 +97,13 @@ func (p *Process) SetUmask(mask uint32) uint32 {
 	old := p.umask
 	p.umask = mask & 0o777
 	return old
+}
+
+// Umask returns the mask for the modes of new files.
+func (p *Process) Umask() uint32 {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.umask
 }
 
 // End is called when the process is to run no more, and before its machine's disk crashes: what the

@@ -13,3 +13,6 @@ func Cached(kind, name string, s Step) (*hooks.Image, error) { return nil, error
 
 // Output fails for the same reason.
 func Output(s Step) ([]byte, error) { return nil, errors.ErrUnsupported }
+
+// FirstStart returns no shortcut.
+func FirstStart(Container) (*Shortcut, error) { return nil, nil }

@@ -5,8 +5,11 @@
 package provision
 
 import (
+	"time"
+
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/machine"
 )
 
 // A Step is a script that makes a directory.
@@ -28,4 +31,22 @@ type Step struct {
 type File struct {
 	Name string
 	Data []byte
+}
+
+// A Container is all that decides how a container starts for the first time.
+type Container struct {
+	Root     *hooks.Image
+	RootName string // tells roots apart
+	Hostname string
+	Hosts    []string // further lines of /etc/hosts
+	Start    machine.Start
+	Init     bool      // the main process is not process 1
+	Time     time.Time // at which its world begins
+}
+
+// A Shortcut skips the part of a container's first start in which an entry script only prepares the disk.
+type Shortcut struct {
+	Files *hooks.Image  // the disk after that part
+	Start machine.Start // how the main process goes on
+	Takes time.Duration // in virtual time
 }

@@ -29,6 +29,7 @@ func (n *Stack) divert(to hooks.SocketAddr) hooks.SocketAddr {
 	if to.Inet != nameServer {
 		return to
 	}
+	n.noteDial(to)
 	if host := n.Machine.Network(); !n.resolver.at.IsValid() {
 		conn, err := host.ListenPacket("udp4", "127.0.0.53:0")
 		if err != nil {

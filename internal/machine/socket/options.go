@@ -263,7 +263,7 @@ func (s *Socket) structure(key optionKey) []byte {
 		if _, connected := s.Peer(); s.family != syscall.AF_UNIX || !connected && !s.listens() {
 			return memory.BytesOf(&syscall.Ucred{Uid: ^uint32(0), Gid: ^uint32(0)})
 		}
-		return memory.BytesOf(&syscall.Ucred{Pid: int32(s.peer), Uid: vfs.UserID, Gid: vfs.UserID})
+		return memory.BytesOf(&s.peer)
 	case optionKey{tcp, syscall.TCP_INFO}:
 		i := s.Socket.(hooks.Stream).Info()
 		return memory.BytesOf(&syscall.TCPInfo{

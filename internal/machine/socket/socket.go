@@ -37,16 +37,16 @@ type Socket struct {
 	latest   site.Latest
 
 	// Of a Unix socket:
-	address string // on the network
-	peer    int    // the process at the other end, as SO_PEERCRED tells it
-	callers []int  // the processes whose connections wait
+	address string          // on the network
+	peer    syscall.Ucred   // the process at the other end, as SO_PEERCRED tells it
+	callers []syscall.Ucred // the processes whose connections wait
 }
 
 func (n *Stack) newSocket(p *process.Process, s hooks.Socket, family, kind int) *Socket {
 	if stream, ok := s.(hooks.Stream); ok {
 		s = signallingStream{stream}
 	}
-	return &Socket{Socket: s, stack: n, peer: p.Pid, serial: p.FS.NewInode(), family: family, kind: kind}
+	return &Socket{Socket: s, stack: n, peer: credentialsOf(p), serial: p.FS.NewInode(), family: family, kind: kind}
 }
 
 // A signallingStream raises SIGPIPE also for writes that make no system call: see shortcut.
@@ -259,7 +259,7 @@ func (s *Socket) ConnectTo(p *process.Process, o *vfs.Open, name []byte) error {
 		}
 		for _, l := range s.stack.unix.listeners {
 			if err == nil && l.address == to.Path && l.kind == s.kind {
-				s.peer, l.callers = l.peer, append(l.callers, p.Pid)
+				s.peer, l.callers = l.peer, append(l.callers, credentialsOf(p))
 			}
 		}
 		return err
@@ -287,8 +287,21 @@ func (s *Socket) ConnectTo(p *process.Process, o *vfs.Open, name []byte) error {
 	return err
 }
 
+// credentialsOf returns what the other end of a Unix socket learns about a process.
+func credentialsOf(p *process.Process) syscall.Ucred {
+	return syscall.Ucred{Pid: int32(p.Pid), Uid: p.Is().User.Effective, Gid: p.Is().Group.Effective}
+}
+
+// noteDial tells the machine when a program turns to another one, or to the name server.
+func (n *Stack) noteDial(to hooks.SocketAddr) {
+	if at := to.Inet.Addr().Unmap(); n.Machine.Dials != nil && at.IsValid() && !at.IsLoopback() && !at.IsUnspecified() {
+		n.Machine.Dials()
+	}
+}
+
 // mayReach says so, once for each address, when a program wants to talk to a real machine.
 func (n *Stack) mayReach(to hooks.SocketAddr) {
+	n.noteDial(to)
 	at := to.Inet.Addr()
 	if at.IsValid() && !hooks.Reaches(n.Machine.Network(), at) && n.Machine.First(at.String()) {
 		n.Machine.Refuse("reaching " + to.Inet.String() + ", an address that no node has,")

@@ -7,6 +7,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/users"
 	"github.com/terrella-go/terrella/internal/machine/process"
 	"github.com/terrella-go/terrella/internal/machine/vfs"
 )
@@ -98,23 +99,35 @@ func chmodFile(p *Task, c *Call, o *vfs.Open) (uintptr, error) {
 	return 0, nil
 }
 
-// chown accepts what changes nothing, and the user that all programs have.
+// chown gives a file another owner. Where files have none, it accepts what changes nothing.
 func chown(p *Task, at process.Place, c *Call, next int) error {
+	if p.FS.HasOwners && (at.Open == nil && !vfs.Virtual(at.Name) || at.Open != nil && at.Open.Node() != nil) {
+		return p.change(at, func(f *vfs.DiskFile) error { return f.Chown(c.owner(next)) })
+	}
 	if err := p.statPlace(at, new(syscall.Stat_t)); err != nil {
 		return err
 	}
-	return mayOwn(c, next)
+	return p.mayOwn(c.owner(next))
 }
 
-func chownFile(p *Task, c *Call, _ *vfs.Open) (uintptr, error) { return 0, mayOwn(c, 1) }
-
-func mayOwn(c *Call, i int) error {
-	for _, id := range []int{c.int(i), c.int(i + 1)} {
-		if id != -1 && id != vfs.UserID {
-			return syscall.EPERM
-		}
+func chownFile(p *Task, c *Call, o *vfs.Open) (uintptr, error) {
+	if f := o.Node(); f != nil && p.FS.HasOwners {
+		return 0, f.Chown(c.owner(1))
 	}
-	return nil
+	return 0, p.mayOwn(c.owner(1))
+}
+
+// owner returns the user in argument i, and the group in the next.
+func (c *Call) owner(i int) users.Owner { return users.Owner{User: c.id(i), Group: c.id(i + 1)} }
+
+// mayOwn answers chown for a file that has no owner of its own, such as a pipe.
+func (p *Task) mayOwn(to users.Owner) error {
+	is := p.Is()
+	if is.Can(users.Chown) || (to.User == users.Keep || to.User == is.User.Files) &&
+		(to.Group == users.Keep || is.InGroup(to.Group)) {
+		return nil
+	}
+	return syscall.EPERM
 }
 
 func access(p *Task, at process.Place, c *Call, next int) error {
@@ -126,11 +139,10 @@ func access(p *Task, at process.Place, c *Call, next int) error {
 	if err := p.statPlace(at, &s); err != nil {
 		return err
 	}
-	const write = 2
-	if want&write != 0 && at.Open.Installed() != nil {
+	if want&users.Write != 0 && at.Open.Installed() != nil {
 		return syscall.EROFS
 	}
-	if s.Mode>>6&want != want {
+	if !p.FS.Permits(fs.FileMode(want), &s) {
 		return syscall.EACCES
 	}
 	return nil

@@ -40,8 +40,8 @@ func NewTask(m *machine.Machine) *Task {
 }
 
 // NewChild returns a child without descriptors.
-func (p *Task) NewChild() *Task {
-	return &Task{Process: p.Process.NewChild(p.Machine.NewID()), Machine: p.Machine, net: p.net}
+func (p *Task) NewChild(pid int) *Task {
+	return &Task{Process: p.Process.NewChild(pid), Machine: p.Machine, net: p.net}
 }
 
 // Answer answers a system call. It may wait as any goroutine does, and it may end the process.

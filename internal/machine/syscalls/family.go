@@ -122,7 +122,7 @@ func waitForID(p *Task, c *Call) (uintptr, error) {
 	}
 	var info [7]int32 // the beginning of a siginfo_t
 	if change.Pid != 0 {
-		info = [7]int32{int32(syscall.SIGCHLD), 0, change.How, 0, int32(change.Pid), vfs.UserID, int32(change.Status)}
+		info = [7]int32{int32(syscall.SIGCHLD), 0, change.How, 0, int32(change.Pid), int32(p.Is().User.Real), int32(change.Status)}
 	}
 	storeOptional(c, 2, &info)
 	storeOptional(c, 4, new(syscall.Rusage))

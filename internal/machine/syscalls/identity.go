@@ -48,49 +48,6 @@ func usage(p *Task, c *Call) (uintptr, error) {
 	return 0, nil
 }
 
-func groups(p *Task, c *Call) (uintptr, error) {
-	if c.int(0) > 0 {
-		store(c, 1, uint32(vfs.UserID))
-	}
-	return 1, nil
-}
-
-// allIDs answers getresuid and getresgid.
-func allIDs(p *Task, c *Call) (uintptr, error) {
-	for i := range 3 {
-		store(c, i, uint32(vfs.UserID))
-	}
-	return 0, nil
-}
-
-// setIDs returns the handler of a call that sets so many ids. A process can only keep the one that it has.
-func setIDs(count int) handler {
-	return func(p *Task, c *Call) (uintptr, error) {
-		for i := range count {
-			if id := c.int(i); id != -1 && id != vfs.UserID {
-				return 0, syscall.EPERM
-			}
-		}
-		return 0, nil
-	}
-}
-
-// capabilities answers capget: a process has none.
-func capabilities(p *Task, c *Call) (uintptr, error) {
-	const first, second, third = 0x19980330, 0x20071026, 0x20080522
-	switch version := load[uint32](c, 0); {
-	case version == first:
-		storeOptional(c, 1, new([3]uint32))
-	case version == second || version == third:
-		storeOptional(c, 1, new([6]uint32))
-	default:
-		if store(c, 0, uint32(third)); c.Args[1] != 0 {
-			return 0, syscall.EINVAL
-		}
-	}
-	return 0, nil
-}
-
 // times answers the call of that name, in hundredths of a second.
 func times(p *Task, c *Call) (uintptr, error) {
 	storeOptional(c, 0, new(syscall.Tms))

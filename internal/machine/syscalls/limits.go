@@ -57,28 +57,10 @@ var storedOptions = []struct {
 }{
 	{set: syscall.PR_SET_PDEATHSIG, get: syscall.PR_GET_PDEATHSIG, indirect: true},
 	{set: syscall.PR_SET_DUMPABLE, get: syscall.PR_GET_DUMPABLE, first: 1},
-	{set: syscall.PR_SET_KEEPCAPS, get: syscall.PR_GET_KEEPCAPS},
 	{set: syscall.PR_SET_TIMERSLACK, get: syscall.PR_GET_TIMERSLACK, first: 50_000},
 	{set: process.Subreaper, get: 37, indirect: true},
-	{set: 38, get: 39}, // PR_SET_NO_NEW_PRIVS
+	{set: NoNewPrivileges, get: 39},
 	{set: 41, get: 42}, // PR_SET_THP_DISABLE
-}
-
-// ambient is PR_CAP_AMBIENT.
-const ambient = 47
-
-// askCapability answers the options of prctl about capabilities. A process has none, and could get all.
-func askCapability(option, argument int) (uintptr, error) {
-	const last, raise = 40, 2
-	switch {
-	case option == syscall.PR_CAPBSET_READ && (argument < 0 || argument > last):
-		return 0, syscall.EINVAL
-	case option == syscall.PR_CAPBSET_READ:
-		return 1, nil
-	case option == ambient && argument == raise:
-		return 0, syscall.EPERM
-	}
-	return 0, nil
 }
 
 // controlProcess answers prctl.
@@ -88,8 +70,12 @@ func controlProcess(p *Task, c *Call) (uintptr, error) {
 	switch option {
 	case nameMemory, setTracer: // only debuggers see these
 		return 0, nil
-	case syscall.PR_CAPBSET_READ, syscall.PR_GET_SECUREBITS, ambient:
-		return askCapability(option, c.int(1))
+	case syscall.PR_GET_KEEPCAPS, syscall.PR_SET_KEEPCAPS, syscall.PR_GET_SECUREBITS, syscall.PR_SET_SECUREBITS:
+		return secureBits(p, c)
+	case syscall.PR_CAPBSET_READ, syscall.PR_CAPBSET_DROP:
+		return boundingSet(p, c)
+	case ambient:
+		return ambientSet(p, c)
 	case syscall.PR_SET_NAME:
 		p.SetThreadName(p.Pid, c.text(1))
 		return 0, nil

@@ -33,7 +33,7 @@ func (p *Task) Map(m memory.Memory, a [6]uintptr, o *vfs.Open) (start uintptr, e
 		return start, err
 	}
 	f, onDisk := o.File.(*vfs.DiskFile)
-	installed := o.Installed()
+	installed := o.OnRealMachine()
 	if _, zeros := o.File.(vfs.Zero); zeros {
 		return 0, p.refuseWith(syscall.ENODEV, "mmap of /dev/zero instead of MAP_ANONYMOUS")
 	} else if !onDisk && installed == nil {

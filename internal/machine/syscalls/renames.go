@@ -51,6 +51,8 @@ func (p *Task) remove(dir int, name string, flags int) error {
 		return err
 	case at.Fixed && (wantDir || !at.Slash):
 		return syscall.EACCES
+	case at.Sticks:
+		return syscall.EPERM
 	case !wantDir && info.IsDir():
 		return syscall.EISDIR
 	case (wantDir || at.Slash) && !info.IsDir():

@@ -56,7 +56,7 @@ func init() {
 		syscall.SYS_CHMOD:    nameCall{}.then(chmod),
 		syscall.SYS_CHOWN:    nameCall{}.then(chown),
 		syscall.SYS_LCHOWN:   nameCall{link: true}.then(chown),
-		syscall.SYS_ACCESS:   nameCall{}.then(access),
+		syscall.SYS_ACCESS:   asRealUser(0, nameCall{}.then(access)),
 		syscall.SYS_UTIME:    setCoarseTimes, syscall.SYS_UTIMES: setCoarseTimes, syscall.SYS_FUTIMESAT: setCoarseTimes,
 		syscall.SYS_DUP2: duplicateTo, syscall.SYS_PIPE: pipe,
 		syscall.SYS_POLL: poll, syscall.SYS_SELECT: selectFiles, syscall.SYS_EPOLL_WAIT: on(syscall.EINVAL, waitEpoll),

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/disk"
+	"github.com/terrella-go/terrella/internal/base/users"
 	"github.com/terrella-go/terrella/internal/hooks"
 )
 
@@ -30,6 +31,8 @@ type handle interface {
 	Target() (string, error)
 	LinkTo(name string) error
 	Chmod(mode fs.FileMode) error
+	Chown(to users.Owner) error
+	Origin() string
 	Chtimes(atime, mtime time.Time) error
 	Next(off int64, data bool) (int64, error)
 }
@@ -218,6 +221,15 @@ func (f *DiskFile) Handle() handle { return f.File.(handle) }
 
 func (f *DiskFile) Chmod(mode uint32) error {
 	err := f.Handle().Chmod(FileModeOf(mode))
+	if err == nil {
+		f.Tell(syscall.IN_ATTRIB)
+	}
+	return err
+}
+
+// Chown gives the file another owner.
+func (f *DiskFile) Chown(to users.Owner) error {
+	err := f.Handle().Chown(to)
 	if err == nil {
 		f.Tell(syscall.IN_ATTRIB)
 	}

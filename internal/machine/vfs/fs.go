@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/disk"
+	"github.com/terrella-go/terrella/internal/base/users"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/kernel/turn"
@@ -27,6 +28,8 @@ type FS struct {
 	Host *hostfs.View
 	// Placeholder is the empty file that stands for the Go program. An installed file of that name hides it.
 	Placeholder string
+	// HasOwners says that the disk has begun with a container's image. Its files then belong to different users.
+	HasOwners bool
 
 	mu       turn.Lock
 	inMemory *disk.Disk // see memory
@@ -40,6 +43,7 @@ type FS struct {
 
 // A Caller is the process or the thread that makes a system call. Files belong to no process, so they ask it.
 type Caller interface {
+	hooks.User
 	// Device returns the number of the file system.
 	Device() uint64
 	// LargestFile returns the size up to which it may write a file.
@@ -79,8 +83,17 @@ func (v *FS) NewInode() uint64 {
 // Watched reports whether anybody may want to know what happens to files.
 func (v *FS) Watched() bool { return len(v.watchers) > 0 }
 
-// UserID is that of the user who runs all programs and owns all files.
-const UserID = 1000
+// Permits reports whether the caller may use a file in some ways, such as users.Execute.
+func (v *FS) Permits(ways fs.FileMode, s *syscall.Stat_t) bool {
+	mode := fs.FileMode(s.Mode) & fs.ModePerm
+	if !v.HasOwners {
+		return mode>>6&ways == ways
+	}
+	if s.Mode&syscall.S_IFMT == syscall.S_IFDIR {
+		mode |= fs.ModeDir
+	}
+	return caller().Is().May(ways, mode, users.Owner{User: s.Uid, Group: s.Gid})
+}
 
 func Bit(b bool) int {
 	if b {

@@ -109,3 +109,12 @@ func (o *Open) Installed() *hostfs.File {
 	}
 	return nil
 }
+
+// OnRealMachine returns the real file that has the contents of an open one, which is installed or is part of a
+// container's image. It returns nil for other files.
+func (o *Open) OnRealMachine() *hostfs.File {
+	if f, ok := o.File.(*DiskFile); ok && f.fs.HasOwners && f.Handle().Origin() != "" {
+		return &hostfs.File{Name: o.Path, Real: f.Handle().Origin(), Size: f.Size()}
+	}
+	return o.Installed()
+}

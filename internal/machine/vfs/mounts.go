@@ -34,11 +34,24 @@ func (v *FS) memory() *disk.Disk {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if v.inMemory == nil {
-		d := disk.New(disk.Options{Now: time.Now})
+		o := disk.Options{Now: time.Now}
+		if v.HasOwners {
+			o.Files, _ = hooks.NewRoot([]hooks.RootFile{{Name: ".", Mode: fs.ModePerm}}) // it has no name that can be wrong
+		}
+		d := disk.New(o)
 		hooks.Equip(d, func() { d.MkdirAll(sharedDir, fs.ModePerm|fs.ModeSticky) })
 		v.inMemory = d
 	}
 	return v.inMemory
+}
+
+// UsesMemory reports whether /dev/shm has files.
+func (v *FS) UsesMemory() bool {
+	if v.inMemory == nil {
+		return false
+	}
+	files, _ := v.inMemory.ReadDir(sharedDir) // no fault strikes it
+	return len(files) > 0
 }
 
 // DiskOf returns the disk that has a clean name.

@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/machine/memory"
 )
 
@@ -36,7 +37,12 @@ func Describe(to *syscall.Stat_t, info fs.FileInfo) {
 		mode |= syscall.S_IFREG
 	}
 	memory.Set(&to.Mode, int64(mode))
-	to.Uid, to.Gid = UserID, UserID
+	if owner, ok := hooks.OwnerOf(info); ok {
+		to.Uid, to.Gid = owner.User, owner.Group
+	} else { // whoever looks at such a file owns it
+		c := caller().Is()
+		to.Uid, to.Gid = c.User.Files, c.Group.Files
+	}
 	to.Size = info.Size()
 	memory.Set(&to.Blksize, BlockSize)
 	to.Blocks = (info.Size() + BlockSize - 1) / BlockSize * (BlockSize / 512)

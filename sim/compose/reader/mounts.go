@@ -36,6 +36,7 @@ func (s *service) mounts() {
 		node   *tree.Node
 	}
 	var list []mount
+	var named []string // the volumes that start with what the image has at their place
 	add := func(target string, n *tree.Node) {
 		if n != nil {
 			list = append(list, mount{tree.Abs("/", target), n})
@@ -59,6 +60,9 @@ func (s *service) mounts() {
 			add(v.Target, s.bind(v))
 		case v.Type == types.VolumeTypeVolume:
 			s.Volumes = append(s.Volumes, v.Target)
+			if _, isBind := s.device(v); !isBind && (v.Volume == nil || !v.Volume.NoCopy) {
+				named = append(named, v.Target)
+			}
 			add(v.Target, s.volume(v))
 		case v.Type == types.VolumeTypeTmpfs:
 			s.Tmpfs = append(s.Tmpfs, v.Target)
@@ -79,17 +83,19 @@ func (s *service) mounts() {
 	slices.SortStableFunc(list, func(a, b mount) int { return cmp.Compare(len(a.target), len(b.target)) })
 	for _, m := range list {
 		s.image.Files.Put(m.target, m.node)
+		if !slices.Contains(named, m.target) {
+			s.hidden = append(s.hidden, m.target)
+		}
 	}
 }
 
 // volume returns a named or an anonymous volume. It starts with what the image has at its place.
 func (s *service) volume(v types.ServiceVolumeConfig) *tree.Node {
-	config := s.project.Volumes[v.Source]
-	if device := config.DriverOpts["device"]; device != "" && strings.Contains(config.DriverOpts["o"], "bind") {
+	if device, isBind := s.device(v); isBind {
 		v.Source = absolute(s.project.WorkingDir, device)
 		return s.bind(v)
 	}
-	if config.External {
+	if s.project.Volumes[v.Source].External {
 		s.note("the external volume %s starts empty", v.Source)
 	}
 	if users := s.sharers(v); users != "" && v.Source != "" {
@@ -102,6 +108,12 @@ func (s *service) volume(v types.ServiceVolumeConfig) *tree.Node {
 	}
 	n.Volume, n.Base = true, false
 	return n
+}
+
+// device returns the directory of the host that a named volume stands for, and reports whether it does so.
+func (s *service) device(v types.ServiceVolumeConfig) (string, bool) {
+	options := s.project.Volumes[v.Source].DriverOpts
+	return options["device"], options["device"] != "" && strings.Contains(options["o"], "bind")
 }
 
 // bind returns the files of a bind mount.

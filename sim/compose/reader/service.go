@@ -25,6 +25,7 @@ type service struct {
 	project *project
 	config  types.ServiceConfig
 	image   *image.Image // the service's own copy
+	hidden  []string     // the paths at which mounts hide the image's files
 }
 
 func (s *service) problem(key, format string, args ...any) {
@@ -68,6 +69,7 @@ func (p *project) service(c types.ServiceConfig) stack.Service {
 	s.stop()
 	s.command()
 	s.mounts()
+	s.overrides()
 	s.start()
 	s.otherKeys()
 	s.Files = s.image.Files.Files()
@@ -161,10 +163,6 @@ func (s *service) restart() {
 	}
 }
 
-// signals are those of Linux, from number 1 on.
-var signals = strings.Fields(`HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT
-	STOP TSTP TTIN TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR SYS`)
-
 func (s *service) stop() {
 	s.StopGrace = 10 * time.Second
 	if d := s.config.StopGracePeriod; d != nil {
@@ -173,7 +171,7 @@ func (s *service) stop() {
 	name := cmp.Or(s.config.StopSignal, s.image.StopSignal, "TERM")
 	number, err := strconv.Atoi(name)
 	if err != nil {
-		number = slices.Index(signals, strings.TrimPrefix(strings.ToUpper(name), "SIG")) + 1
+		number = slices.Index(strings.Fields(stack.Signals), strings.TrimPrefix(strings.ToUpper(name), "SIG")) + 1
 	}
 	if number <= 0 {
 		s.problem("stop_signal", "%q is no signal that a node knows", name)

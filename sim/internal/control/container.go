@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/users"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/trace"
 )
@@ -25,6 +26,8 @@ type Container struct {
 	Dir   string       // the working directory, which is made; "" for the usual one
 	Files *hooks.Image // what the node's new disks have; may be nil
 	Tmpfs []string     // directories that are emptied at each start
+	// Image is nil unless Files are those of a container image.
+	Image *Image
 	// Composed says that it is a container of a compose file. Its names resolve only while it runs, and an upgrade
 	// keeps only the directories in Volumes.
 	Composed bool
@@ -68,6 +71,16 @@ type Container struct {
 	StopGrace   time.Duration  // 0 for the usual time
 }
 
+// An Image is a container image as one container runs it.
+type Image struct {
+	Name, Digest string
+	// RootName tells the container's Files from others.
+	RootName string
+	User     *users.Credentials
+	// Init says that a process such as tini is process 1, and passes signals on.
+	Init bool
+}
+
 // An Inherited volume begins with what the job on a node has left in a directory.
 type Inherited struct{ Node, From, To string }
 
@@ -92,10 +105,12 @@ func (c Container) Replicas(count int) (all []Container) {
 	return all
 }
 
-// A Step is one process of a container. It has a Program, a Script or a Func.
+// A Step is one process of a container. It has a Program, a Script or a Func, or is InImage.
 type Step struct {
 	Program Program
 	Script  *Script
+	// InImage says that a program of the container's image carries out the arguments.
+	InImage bool
 	// Func runs with the variables of the test's packages, like the boot function of a node. An error is the same
 	// as an exit code other than 0.
 	Func       func(ctx context.Context) error
@@ -109,7 +124,7 @@ type Step struct {
 }
 
 // IsProgram reports whether the step is a linked Go program.
-func (s Step) IsProgram() bool { return s.Func == nil && s.Script == nil }
+func (s Step) IsProgram() bool { return s.Func == nil && s.Script == nil && !s.InImage }
 
 // Programs returns those that the step may run.
 func (s Step) Programs() (all []Program) {

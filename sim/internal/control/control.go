@@ -27,6 +27,8 @@ type World[N any] interface {
 	// AddSettings tells the world of settings that are in no container's variables or arguments, so that it can
 	// mask the secret ones. Each is "NAME=value", or a command line with NUL between its arguments.
 	AddSettings(settings ...string)
+	// ImageDigest returns the digest that a failure file has recorded for a container image, or "".
+	ImageDigest(name string) string
 	// ClockJumps returns by how much faults can have moved a wall clock so far.
 	ClockJumps() time.Duration
 
@@ -62,6 +64,8 @@ type Node interface {
 	// ForgetLines leaves out of reports what the node's programs have logged so far, unless one was refused
 	// something. Traces keep those lines.
 	ForgetLines()
+	// Settle makes all on the node's disk durable, as on a machine that was set up long ago.
+	Settle()
 	// NoteService tells the summary of a passing test that the node runs a service of a compose file. Runs
 	// describes the service if its steps can't, as with an image.
 	NoteService(runs ...string)

@@ -1,5 +1,5 @@
-// Package image has the published images that a world can run. Package services adds them, and package
-// compose starts them.
+// Package image has the two ways in which a world runs a published image. A [Kind] is a server that stands in for
+// some images: package services adds those, and package compose starts them. A [Real] image runs as it is.
 package image
 
 import (
@@ -24,6 +24,8 @@ type Server struct {
 	// Problems and Notes add to those of the service. A version that differs from the tag is a note.
 	Problems []stack.Problem
 	Notes    []string
+	// NotInstalled says that a problem is a program that this machine lacks.
+	NotInstalled bool
 	// Programs are the Go programs that Start needs.
 	Programs []control.Program
 	// Start adds the node, and returns when the server answers. The container has the node's name, its

@@ -5,12 +5,14 @@ package recipe
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path"
 	"slices"
 	"strings"
 	"syscall"
 
+	"github.com/terrella-go/terrella/internal/base/installed"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel/turn"
 	"github.com/terrella-go/terrella/internal/machine/provision"
@@ -25,6 +27,8 @@ import (
 type Recipe struct {
 	Problems []stack.Problem
 	Notes    []string
+	// NotInstalled says that a problem is a program that this machine lacks.
+	NotInstalled bool
 
 	Command []string // nil if a problem leaves nothing to run
 	Env     []string // that the image sets, as "NAME=value"; it has the PATH
@@ -92,6 +96,7 @@ func (r *Reader) Note(format string, args ...any) {
 // Fail returns the recipe of a service that can't run at all.
 func (r *Reader) Fail(err error) *Recipe {
 	r.Problem("", "%v", err)
+	r.NotInstalled = errors.Is(err, installed.ErrMissing)
 	return r.Recipe
 }
 

@@ -25,8 +25,8 @@ type Options struct {
 // A Setting is a parameter of a server. Its name is in lower case.
 type Setting struct{ Name, Value string }
 
-// apply takes a list of options, and refuses those that a kind does not have.
-func (o *Options) apply(k Kind, list []Option) error {
+// Apply takes a list of options, and refuses those that a kind does not have.
+func (o *Options) Apply(k Described, list []Option) error {
 	title, names := k.Takes()
 	for _, option := range list {
 		switch {

@@ -24,21 +24,26 @@ type Instance struct {
 	Node      *sim.Node
 	Name      string
 	Options   Options
-	Kind      Kind
+	Kind      Described
 	Container control.Container
 
 	ready, promote, promoted *Event
 }
 
-// A Kind is what differs between servers. Each is also a RealKind or a GoKind.
-type Kind interface {
+// Described is what users see of a kind of server.
+type Described interface {
 	// Takes returns what the server is called, and the names of the options that it has.
 	Takes() (title string, options []string)
+	Port(s *Instance) string
+	URL(s *Instance) string
+}
+
+// A Kind is what differs between the servers that Start starts. Each is also a RealKind or a GoKind.
+type Kind interface {
+	Described
 	// Prepare reads the options, and returns what a new disk has, or nil. It uses the real machine. It may
 	// change the server's container.
 	Prepare(s *Instance) (*hooks.Image, error)
-	Port(s *Instance) string
-	URL(s *Instance) string
 	// Answers reports whether the server is ready. It is asked until it is.
 	Answers(ctx context.Context, s *Instance) bool
 }
@@ -135,7 +140,7 @@ func (s *Instance) Prepare(list []Option) (*hooks.Image, error) {
 			return nil, err
 		}
 	}
-	if err := s.Options.apply(s.Kind, list); err != nil {
+	if err := s.Options.Apply(s.Kind, list); err != nil {
 		return nil, err
 	}
 	if p := s.Options.Primary; p != nil {
@@ -146,7 +151,7 @@ func (s *Instance) Prepare(list []Option) (*hooks.Image, error) {
 		waits := func(s Setting) bool { return s.Name == "synchronous_standby_names" }
 		s.Options.Settings = append(slices.DeleteFunc(slices.Clone(p.Options.Settings), waits), s.Options.Settings...)
 	}
-	return s.Kind.Prepare(s)
+	return s.Kind.(Kind).Prepare(s)
 }
 
 // CanRunRealPrograms returns an error on a system whose worlds run only Go programs.
@@ -167,7 +172,7 @@ func (s *Instance) boot(ctx context.Context, n *sim.Node) error {
 
 // watch notes when the server first answers, and promotes it when it is told to.
 func (s *Instance) watch(ctx context.Context) {
-	s.retry(ctx, s.ready, s.Kind.Answers)
+	s.retry(ctx, s.ready, s.Kind.(Kind).Answers)
 	select {
 	case <-s.promote.done:
 		s.retry(ctx, s.promoted, s.Kind.(ReplicaKind).Lead)
@@ -188,7 +193,7 @@ func (s *Instance) retry(ctx context.Context, until *Event, done func(context.Co
 func (s *Instance) askFromOutside() bool {
 	ctx, stop := context.WithTimeout(context.Background(), Patience)
 	defer stop()
-	s.retry(ctx, s.ready, s.Kind.Answers)
+	s.retry(ctx, s.ready, s.Kind.(Kind).Answers)
 	return s.ready.occurred()
 }
 

@@ -36,6 +36,8 @@ type Service struct {
 	StepNotes  []string
 	// Script, unless it is nil, lets a real shell run the command. It then replaces the fields above, and Files.
 	Script *Script
+	// Overrides are nil if the service is built.
+	Overrides *Overrides
 	// OnHost says that it is no service of the file, but a program that runs beside them.
 	OnHost bool
 
@@ -80,6 +82,29 @@ type Service struct {
 
 	Problems []Problem
 	Notes    []string // differences from Docker that are worth one line, and stop nothing
+}
+
+// Overrides are what a compose file changes about a published image. They count if the image itself runs, and then
+// replace what the reader has made of the service's command, files and health check.
+type Overrides struct {
+	Entrypoint, Command []string // nil where the image decides
+	Env                 []string // as "NAME=value"; a name alone removes the image's variable
+	Dir, User           string   // "" where the image decides
+	Groups              []string // further ones of the user
+	Init                bool
+	StopSignal          string
+
+	Hidden []string // the paths at which mounts hide the image's files
+	Files  []File   // that mounts bring
+	Tmpfs  []string
+
+	// Test is the health check as the compose file has it, with its first word: NONE, CMD or CMD-SHELL. It is nil,
+	// and the numbers are 0, where the image decides.
+	Test                           []string
+	Interval, Timeout, StartPeriod time.Duration
+	Retries                        int
+
+	Notes []string
 }
 
 // A Step is one command.
@@ -155,3 +180,7 @@ type Problem struct {
 	Variable string
 	Text     string // a sentence without the service's name and without a full stop
 }
+
+// Signals are the names of those of Linux, from number 1 on.
+const Signals = `HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT
+	STOP TSTP TTIN TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR SYS`

@@ -1,0 +1,30 @@
+package images
+
+import (
+	"context"
+	"testing"
+
+	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/workload"
+)
+
+func TestPlaceUnconfirmed(t *testing.T) {
+	need(t, "rabbitmq:3")
+	sim.Config{Runs: 30, Planted: true, Expect: "lost write"}.Test(t, orders((*Orders).PlaceUnconfirmed))
+}
+
+func TestRabbitMQInStorms(t *testing.T) {
+	need(t, "rabbitmq:3")
+	sim.Config{Runs: 30}.Test(t, orders((*Orders).Place))
+}
+
+func orders(place func(*Orders, context.Context, string) error) func(*sim.World) {
+	connect := func(ctx context.Context, _ *sim.Node, server string) (*Orders, error) {
+		return Dial(ctx, server, "shop", password)
+	}
+	return storm("rabbitmq", workload.System[*Orders]{Servers: []string{"rabbitmq:5672"}, Connect: connect},
+		workload.Writes[*Orders]{
+			Write: func(ctx context.Context, o *Orders, order string) error { return place(o, ctx, order) },
+			Read:  func(ctx context.Context, o *Orders) ([]string, error) { return o.All(ctx) },
+		})
+}

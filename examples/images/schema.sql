@@ -1,0 +1,1 @@
+CREATE TABLE notes (body VARCHAR(64) PRIMARY KEY);

@@ -1,0 +1,116 @@
+//go:build linux
+
+package provision
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"hash/fnv"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/terrella-go/terrella/disk"
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/machine"
+	"github.com/terrella-go/terrella/internal/machine/goproc"
+	simnet "github.com/terrella-go/terrella/net"
+)
+
+// An entry script usually prepares its data, and then replaces itself with the server. At such an exec, the disk and a
+// machine.Start often hold the container's whole state. So the container is started once in a world of its own, until
+// it shows itself to other machines. The last such exec before that is its shortcut.
+
+// A container gets so much virtual time, and so many system calls, to reach its shortcut.
+const mostPreparing, mostCalls = 2 * time.Minute, 3_000_000
+
+// ownAddress is that of the container meanwhile. A shortcut is useless if it has kept this address.
+const ownAddress = "10.254.253.252"
+
+// A firstStart is a shortcut as the cache has it. It has no files if the container has no shortcut.
+type firstStart struct {
+	Files []hooks.RootFile
+	Start machine.Start
+	Takes time.Duration
+}
+
+// rehearse starts the container, outside of any world.
+func (c Container) rehearse() (found firstStart, err error) {
+	var d *disk.Disk
+	var files *hooks.Image
+	var dialled bool
+	m := &machine.Machine{
+		Name: c.Hostname, Number: 1, MoreHosts: c.Hosts, FromImage: true,
+		Disk: func() *disk.Disk { return d }, Print: func(string) {}, Dials: func() { dialled = true },
+	}
+	defer m.Release()
+	isAlone := func() bool {
+		return !dialled && !slices.ContainsFunc(hooks.PortsOf(m.Host).Ever, func(p hooks.Port) bool { return !p.Loopback })
+	}
+	var began time.Time
+	var calls int
+	m.Supervisor = machine.Supervisor{
+		Watchdog: mostComputing,
+		Fail:     func(string, string, string) { kernel.Stop() }, // a world will meet that too, and report it
+		Called: func(machine.RealCall) {
+			if calls++; calls == mostCalls {
+				kernel.Stop()
+			}
+		},
+		Starts: func(s machine.Start) {
+			if began.IsZero() { // that is the entry script itself
+				began = kernel.WorldTime()
+			} else if isAlone() {
+				files, found.Start, found.Takes = hooks.ImageOfDisk(d), s, kernel.Since(began)
+			}
+		},
+	}
+	seed := fnv.New64a() // replicas must not draw the same ids
+	seed.Write([]byte(c.Hostname))
+	kernel.Run(kernel.Config{Seed: seed.Sum64(), Strategy: kernel.FIFO, Start: c.Time, MaxTime: mostPreparing}, func() {
+		d = disk.New(disk.Options{Now: time.Now, Files: c.Root})
+		network, _ := simnet.New(simnet.Config{}) // the zero configuration and the name are valid
+		m.Host, _ = network.AddHost("setup")
+		if err = hooks.FixAddress(m.Host, netip.MustParseAddr(ownAddress)); err != nil {
+			return
+		}
+		group, p, done := kernel.NewGroup(), goproc.New(m), make(chan error, 1)
+		group.SetProcess(p, goproc.Hosted)
+		group.Go(0, func() { done <- p.RunContainer(context.Background(), c.Start, 0, c.Init) })
+		for len(done) == 0 && isAlone() {
+			time.Sleep(10 * time.Millisecond)
+		}
+		if len(done) > 0 {
+			if err = <-done; errors.As(err, new(*goproc.EndError)) {
+				err = nil
+			}
+		}
+		kernel.Stop()
+	})
+	if files != nil {
+		found.Files = hooks.FilesOfRoot(files)
+	}
+	if found.keepsAddress() {
+		return firstStart{}, err
+	}
+	return found, err
+}
+
+// keepsAddress reports whether the container has noted its address anywhere. A world gives it another.
+func (s firstStart) keepsAddress() bool {
+	for _, f := range s.Files {
+		var before []byte // the address may lie across two blocks
+		for _, b := range f.Blocks {
+			border := append(before, b.Data[:min(len(b.Data), len(ownAddress))]...)
+			if f.Name != "etc/hosts" && (bytes.Contains(b.Data, []byte(ownAddress)) || bytes.Contains(border, []byte(ownAddress))) {
+				return true
+			}
+			before = slices.Clone(b.Data[max(0, len(b.Data)-len(ownAddress)):])
+		}
+	}
+	return strings.Contains(fmt.Sprint(s.Start.Args, s.Start.Env), ownAddress)
+}

@@ -1,0 +1,50 @@
+package main
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/compose-spec/compose-go/v2/types"
+
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/stack"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/tree"
+)
+
+// overrides notes what the compose file changes about a published image. It is called before any script is read.
+func (s *service) overrides() {
+	if s.Built {
+		return
+	}
+	c := s.config
+	o := &stack.Overrides{
+		Entrypoint: c.Entrypoint, Command: c.Command, User: c.User, Groups: c.GroupAdd, Init: c.Init != nil && *c.Init,
+		StopSignal: c.StopSignal, Hidden: s.hidden, Files: s.image.Files.Files(), Tmpfs: s.Tmpfs, Notes: slices.Clone(s.Notes),
+	}
+	if c.WorkingDir != "" {
+		o.Dir = tree.Abs("/", c.WorkingDir)
+	}
+	for _, name := range slices.Sorted(maps.Keys(c.Environment)) {
+		if value := c.Environment[name]; value != nil {
+			name += "=" + *value
+		}
+		o.Env = append(o.Env, name)
+	}
+	if h := c.HealthCheck; h != nil {
+		if o.Test = h.Test; h.Disable {
+			o.Test = []string{"NONE"}
+		}
+		o.Interval, o.Timeout, o.StartPeriod = orZero(h.Interval), orZero(h.Timeout), orZero(h.StartPeriod)
+		if h.Retries != nil {
+			o.Retries = int(*h.Retries)
+		}
+	}
+	s.Overrides = o
+}
+
+func orZero(d *types.Duration) time.Duration {
+	if d == nil {
+		return 0
+	}
+	return time.Duration(*d)
+}

@@ -1,0 +1,51 @@
+package compose
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/sim/internal/image"
+	"github.com/terrella-go/terrella/sim/internal/stack"
+)
+
+// asItIs returns the service that runs the image of s as it is. It returns s if something else stands in for the image.
+func (o *options) asItIs(s *service) *service {
+	digest, isAsked := o.digestOf(s.Image), o.asksForImage(s)
+	isNeeded := (s.unknown || s.lacking) && !s.mayBeOwnCode()
+	if s.Overrides == nil || !isAsked && !isNeeded && (digest == "" || s.mayBeOwnCode()) {
+		return s
+	}
+	real, err := image.Load(s.Image, digest, s.Overrides)
+	missing := errors.Is(err, image.ErrMissing)
+	if missing && isNeeded { // its own problems say what else would help
+		unpulled := *s
+		unpulled.unpulled = true
+		return &unpulled
+	}
+	described := s.read
+	chosen := &service{Service: &described, container: s.container, real: real, unpulled: missing}
+	// The other problems are those of reading scripts that now run.
+	chosen.Problems = slices.DeleteFunc(slices.Clone(described.Problems), func(p stack.Problem) bool { return p.Key == "" })
+	chosen.Notes = slices.Clone(s.Overrides.Notes)
+	switch {
+	case missing:
+		chosen.problem("", "the image %s has not been pulled", s.Image)
+		return chosen
+	case err != nil:
+		chosen.problem("", "%s", err)
+		return chosen
+	case s.lacking && !isAsked:
+		chosen.Notes = append(chosen.Notes, fmt.Sprintf("the image %s runs as it is, since this machine lacks its programs", s.Image))
+	}
+	if chosen.container, chosen.Health = real.Fill(s.container), real.Health; real.Health != nil {
+		chosen.health = []control.Step{real.Check()}
+	}
+	return chosen
+}
+
+// asksForImage reports whether the option Images is about a service.
+func (o *options) asksForImage(s *service) bool {
+	return slices.ContainsFunc(o.images, s.isCalled) || o.allImages && s.server != nil
+}

@@ -1,0 +1,140 @@
+package image
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+	"syscall"
+
+	"github.com/terrella-go/terrella/disk"
+	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/base/users"
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/images"
+	"github.com/terrella-go/terrella/sim/internal/stack"
+)
+
+// A root is the file system of a container: an image with its mounts.
+type root struct {
+	files     *hooks.Image
+	name      string // tells it from others
+	user      *users.Credentials
+	home, dir string // of that user, and the working directory
+}
+
+// mount lays the mounts of a container over an image.
+func mount(m *images.Image, o *stack.Overrides) (r root, err error) {
+	list := make([]hooks.RootFile, len(m.Files))
+	for i, f := range m.Files {
+		list[i] = hooks.RootFile{
+			Name: f.Name, Mode: f.Mode, Owner: users.Owner{User: f.UID, Group: f.GID}, ModTime: f.ModTime,
+			Size: f.Size, Target: f.Target, Inode: uint64(f.Contents),
+		}
+		if f.Mode.IsRegular() {
+			list[i].Origin = m.Path(f)
+		}
+	}
+	if r.files, err = hooks.NewRoot(list); err != nil {
+		return r, err
+	}
+	files, sum := slices.Clone(o.Files), sha256.New()
+	for i := range files {
+		f := &files[i]
+		if f.Source != "" {
+			if f.Data, err = outside.ReadFile(f.Source, maxFile); err != nil {
+				return r, err
+			}
+		}
+		fmt.Fprintf(sum, "%q %v %x\n", f.Path, f.Mode, sha256.Sum256(f.Data))
+	}
+	r.dir = path.Join("/", cmp.Or(o.Dir, m.Config.WorkingDir))
+	r.name = fmt.Sprintf("%s %q %q %q %x", m.ID, m.Path(images.File{}), o.Hidden, o.Tmpfs, sum.Sum(nil))
+	r.files, err = hooks.Extend(r.files, func(to any) error {
+		d := to.(*disk.Disk)
+		passwd, _ := disk.ReadFile(d, "etc/passwd") // an image needs neither
+		groups, _ := disk.ReadFile(d, "etc/group")
+		r.user, r.home, err = users.Lookup(cmp.Or(o.User, m.Config.User), o.Groups, string(passwd), string(groups))
+		if err != nil {
+			return err
+		}
+		mounts := mounter{d, users.Owner{User: r.user.User.Real, Group: r.user.Group.Real}, o}
+		return mounts.all(files, slices.Concat([]string{"/dev", "/proc", "/sys", r.dir}, m.Config.Volumes))
+	})
+	return r, err
+}
+
+// A mounter changes the disk of an image. What comes from the host belongs to the container's user, as it does with
+// Docker Desktop.
+type mounter struct {
+	disk  *disk.Disk
+	owner users.Owner
+	*stack.Overrides
+}
+
+// all mounts some files, and makes those of some directories that are missing.
+func (m mounter) all(files []stack.File, dirs []string) error {
+	for _, name := range m.Hidden {
+		if at, err := hooks.Locate(m.disk, name, true, nil); err == nil && at.Exists && at.Name != "." {
+			if err := m.disk.RemoveAll(at.Name); err != nil {
+				return err
+			}
+		}
+	}
+	for _, f := range files {
+		if err := m.put(f); err != nil {
+			return fmt.Errorf("cannot mount %s: %w", f.Path, err)
+		}
+	}
+	for _, dir := range dirs {
+		if _, err := m.makeDir(dir); err != nil {
+			return fmt.Errorf("cannot make the directory %s: %w", dir, err)
+		}
+	}
+	return nil
+}
+
+func (m mounter) put(f stack.File) error {
+	name, err := m.place(f.Path, f.Mode&fs.ModeSymlink == 0)
+	switch {
+	case err != nil:
+	case f.Mode.IsDir():
+		_, err = m.makeDir(name)
+	case f.Mode&fs.ModeSymlink != 0:
+		err = m.disk.Symlink(string(f.Data), name)
+	default:
+		err = disk.WriteFile(m.disk, name, f.Data, f.Mode.Perm())
+	}
+	isMounted := func(dir string) bool { return strings.HasPrefix(f.Path+"/", dir+"/") }
+	switch {
+	case err != nil || !slices.ContainsFunc(m.Hidden, isMounted):
+		return err
+	case slices.Contains(m.Tmpfs, f.Path):
+		return m.disk.Chmod(name, fs.ModePerm|fs.ModeSticky)
+	}
+	return hooks.Chown(m.disk, name, m.owner)
+}
+
+// place returns the name that a path has on the disk, once the image's symbolic links are followed. It makes the
+// directories on the way.
+func (m mounter) place(name string, follow bool) (string, error) {
+	at, err := hooks.Locate(m.disk, name, follow, nil)
+	if err == syscall.ENOENT {
+		if _, err = m.makeDir(path.Dir(path.Join("/", name))); err == nil {
+			at, err = hooks.Locate(m.disk, name, follow, nil)
+		}
+	}
+	return at.Name, err
+}
+
+// makeDir makes a directory unless it exists, and returns its name on the disk.
+func (m mounter) makeDir(name string) (string, error) {
+	name, err := m.place(name, true)
+	if err != nil {
+		return "", err
+	}
+	return name, m.disk.MkdirAll(name, 0o755)
+}
