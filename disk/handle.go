@@ -282,7 +282,10 @@ func (f *file) Chmod(mode fs.FileMode) error {
 
 // Chtimes sets the file's times. A zero time changes nothing.
 func (f *file) Chtimes(atime, mtime time.Time) error {
-	return f.describeAnew(func(*inode) error {
+	return f.describeAnew(func(n *inode) error {
+		if f.st.frozen(n) {
+			return syscall.EROFS
+		}
 		f.st.own(f.number).setTimes(atime, mtime, f.d.now())
 		return nil
 	})

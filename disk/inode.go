@@ -29,8 +29,9 @@ type inode struct {
 
 	belongs users.Owner // counts only if the state has owners
 
-	unnamed  bool // it was made without a name, and may still get one
-	pristine bool // it holds what the container's image has there
+	unnamed              bool // it was made without a name, and may still get one
+	mountPoint, readOnly bool // see hooks.MarkMount
+	pristine             bool // it holds what the container's image has there
 
 	target string // of a symbolic link
 

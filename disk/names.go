@@ -87,6 +87,8 @@ func (d *Disk) mayOpen(n *inode, flag int) error {
 	switch {
 	case n.isDir() && (writes || flag&os.O_CREATE != 0):
 		return syscall.EISDIR
+	case writes && d.st.frozen(n):
+		return syscall.EROFS
 	case writes && !d.st.may(users.Write, n), access != os.O_WRONLY && !d.st.may(users.Read, n):
 		return syscall.EACCES
 	case writes:
@@ -442,6 +444,9 @@ func (d *Disk) Chmod(name string, mode fs.FileMode) error {
 const modeBits = fs.ModePerm | fs.ModeSetuid | fs.ModeSetgid | fs.ModeSticky
 
 func (d *Disk) chmod(n *inode, clean string, mode fs.FileMode) error {
+	if d.st.frozen(n) {
+		return syscall.EROFS
+	}
 	if !d.st.owns(n) {
 		return syscall.EPERM
 	}

@@ -50,8 +50,12 @@ func (s *state) owns(n *inode) bool { return !s.hasOwners || s.caller().Owns(n.b
 // mayChange tells whether an entry may be added to a directory, or be removed from it.
 func (s *state) mayChange(p place) error {
 	switch {
+	case s.frozen(p.dir):
+		return syscall.EROFS
 	case !s.may(users.Write, p.dir):
 		return syscall.EACCES
+	case p.node != nil && p.node.mountPoint:
+		return syscall.EBUSY
 	case p.node != nil && s.sticks(p.node, p.dir):
 		return syscall.EPERM
 	}
@@ -84,6 +88,9 @@ func (s *state) adopt(n, dir *inode) {
 
 // chown gives a file another owner. Either id may be users.Keep.
 func (d *Disk) chown(n *inode, clean string, to users.Owner) error {
+	if d.st.frozen(n) {
+		return syscall.EROFS
+	}
 	asks := to != users.Owner{User: users.Keep, Group: users.Keep}
 	if to.User == users.Keep {
 		to.User = n.belongs.User

@@ -20,6 +20,17 @@ func init() {
 		s := root.State.(*state)
 		return s.appendFiles(nil, ".", s.node(rootNumber))
 	}
+	hooks.MarkMount = func(disk any, name string, readOnly bool) error {
+		d := disk.(*Disk)
+		return d.onName(OpChmod, name, func(clean string) error {
+			n, err := d.st.lookup(clean)
+			if err == nil {
+				d.st.own(n.number).mountPoint = true
+				d.st.setReadOnly(n.number, readOnly)
+			}
+			return err
+		})
+	}
 	hooks.Extend = func(image *hooks.Image, change func(disk any) error) (*hooks.Image, error) {
 		d := New(Options{Files: image})
 		var err error
@@ -57,6 +68,7 @@ func newRoot(files []hooks.RootFile) (*hooks.Image, error) {
 func (s *state) addRootFile(f hooks.RootFile) *inode {
 	n := s.add(f.Mode, f.Name, time.Unix(0, f.ModTime))
 	n.belongs, n.target, n.pristine = f.Owner, f.Target, !f.Changed
+	n.mountPoint, n.readOnly = f.MountPoint, f.ReadOnly
 	if f.Mode.IsRegular() && f.Size > 0 {
 		n.size, n.origin = f.Size, f.Origin
 	}
@@ -70,7 +82,7 @@ func (s *state) addRootFile(f hooks.RootFile) *inode {
 func (s *state) appendFiles(files []hooks.RootFile, name string, n *inode) []hooks.RootFile {
 	f := hooks.RootFile{
 		Name: name, Mode: n.mode, Owner: n.belongs, ModTime: n.mtime.UnixNano(), Size: n.size, Target: n.target,
-		Inode: n.number, Origin: n.origin, Changed: !n.pristine,
+		Inode: n.number, Origin: n.origin, Changed: !n.pristine, MountPoint: n.mountPoint, ReadOnly: n.readOnly,
 	}
 	n.pages.each(func(i int64, p *page) { f.Blocks = append(f.Blocks, hooks.Block{Number: i, Data: trimZeros(p.buf)}) })
 	for _, e := range n.pages.reserved {
@@ -86,6 +98,18 @@ func (s *state) appendFiles(files []hooks.RootFile, name string, n *inode) []hoo
 	}
 	return files
 }
+
+func (s *state) setReadOnly(number uint64, readOnly bool) {
+	if s.node(number).readOnly != readOnly {
+		s.own(number).readOnly = readOnly
+	}
+	for _, child := range s.node(number).entries { // the order has no effect
+		s.setReadOnly(child, readOnly)
+	}
+}
+
+// frozen reports whether a file lies in a read-only mount. The simulator itself may still write there.
+func (s *state) frozen(n *inode) bool { return n.readOnly && !s.ancient }
 
 // readOrigin fills b from the real machine. The world does not notice.
 func (n *inode) readOrigin(b []byte, off int64) {
@@ -125,14 +149,14 @@ func (s *state) copyUp(number uint64) *inode {
 }
 
 // isOfImage reports whether a name is that of a file which is as the container's image has it, or would lie in such a
-// directory. Faults spare these, as they spare installed programs.
+// directory. A read-only mount counts too. Faults spare these, as they spare installed programs.
 func (s *state) isOfImage(name string) bool {
 	if s == nil || !s.hasOwners {
 		return false
 	}
 	for ; ; name = path.Dir(name) {
 		if n, err := s.lookup(name); err == nil || name == "." {
-			return err == nil && n.pristine
+			return err == nil && (n.pristine || n.readOnly)
 		}
 	}
 }

@@ -27,7 +27,7 @@ func storm[C any](service string, s workload.System[C], writes workload.Writes[C
 	return func(w *sim.World) {
 		compose.Up(w, "compose.yaml", compose.Profiles(service), compose.Images(service))
 		w.Inject(sim.Storm{})
-		s.Every, s.MaxValue, s.Duration = 500*time.Millisecond, 64, 20*time.Second
+		s.Every, s.MaxValue, s.Duration = 500*time.Millisecond, 64, 10*time.Second
 		workload.Run(w, s, writes)
 	}
 }

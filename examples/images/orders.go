@@ -32,7 +32,7 @@ func Dial(ctx context.Context, address, user, password string) (*Orders, error) 
 	}
 	if err == nil {
 		const durable = true
-		_, err = o.channel.QueueDeclare(queue, durable, false, false, false, amqp.Table{"x-queue-type": "quorum"})
+		_, err = o.channel.QueueDeclare(queue, durable, false, false, false, nil)
 	}
 	if err != nil {
 		socket.Close()
@@ -76,13 +76,17 @@ func persistent(order string) amqp.Publishing {
 	return amqp.Publishing{DeliveryMode: amqp.Persistent, Body: []byte(order)}
 }
 
-// All returns the orders in the queue. It acknowledges none, so they return to the queue when the connection ends.
+// All returns the orders in the queue. It has to take them out for that, and then puts them back.
 func (o *Orders) All(ctx context.Context) (orders []string, err error) {
 	defer o.closeWith(ctx)()
 	for {
 		m, ok, err := o.channel.Get(queue, false)
+		if err != nil {
+			return nil, err
+		}
 		if !ok {
-			return orders, err
+			const allOfThem, requeue = true, true
+			return orders, o.channel.Nack(0, allOfThem, requeue)
 		}
 		orders = append(orders, string(m.Body))
 	}

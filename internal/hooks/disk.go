@@ -16,6 +16,7 @@ type Entry struct {
 	Target string      // of a symbolic link that has the name
 	Fixed  bool        // the entry's directory may not be changed
 	Sticks bool        // the sticky bit of its directory keeps the caller from removing it
+	Frozen bool        // it lies in a read-only mount
 	Slash  bool        // the path ends with a slash, or the target of its last link does
 	Dots   string      // "." or "..", if that is the path's last element
 	Err    error       // of looking up the last element, but never ENOENT

@@ -25,6 +25,8 @@ type RootFile struct {
 	Blocks []Block
 	// Changed says that it is not as the container's image has it.
 	Changed bool
+	// MountPoint and ReadOnly are what MarkMount has said.
+	MountPoint, ReadOnly bool
 }
 
 // A Block holds a part of a file. Zeros at its end may be missing.
@@ -41,6 +43,10 @@ var FilesOfRoot func(root *Image) []RootFile
 
 // Extend returns a copy of an image, with the changes that change makes to a *disk.Disk.
 var Extend func(image *Image, change func(disk any) error) (*Image, error)
+
+// MarkMount makes a file of a *disk.Disk a mount point, which can't be removed or replaced. It also says whether that
+// file and all below it are read-only.
+var MarkMount func(disk any, name string, readOnly bool) error
 
 // Chown gives a file of a *disk.Disk another owner. It follows no symbolic link.
 var Chown func(disk any, name string, to users.Owner) error

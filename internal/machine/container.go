@@ -8,6 +8,7 @@ import (
 
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/base/users"
+	"github.com/terrella-go/terrella/internal/hooks"
 )
 
 // A Start is all that a process of a container begins with. It can be stored.
@@ -26,6 +27,9 @@ type Start struct {
 	NoNewPrivileges bool
 }
 
+// DockerNameServer is the address of the name server in a container. The settings of proxies often name it.
+const DockerNameServer = "127.0.0.11"
+
 // installContainer writes the files that Docker gives to a container at each start.
 func (m *Machine) installContainer(d *disk.Disk) {
 	hosts := slices.Concat([]string{"127.0.0.1\tlocalhost", "::1\tlocalhost ip6-localhost ip6-loopback"}, m.MoreHosts,
@@ -34,7 +38,7 @@ func (m *Machine) installContainer(d *disk.Disk) {
 	for _, f := range []struct{ name, text string }{
 		{"etc/hostname", m.Name + "\n"},
 		{"etc/hosts", strings.Join(hosts, "\n") + "\n"},
-		{"etc/resolv.conf", "nameserver " + NameServer + "\noptions ndots:0\n"},
+		{"etc/resolv.conf", "nameserver " + DockerNameServer + "\noptions ndots:0\n"},
 		{".dockerenv", ""},
 	} {
 		if info, err := d.Lstat(f.name); err == nil && info.Mode()&fs.ModeSymlink != 0 {
@@ -43,4 +47,19 @@ func (m *Machine) installContainer(d *disk.Disk) {
 		disk.WriteFile(d, f.name, []byte(f.text), 0o644)
 	}
 	m.trust(d)
+}
+
+// listenersText returns /proc/net/tcp with only the sockets that listen. In an image without tools, a health check
+// may look for its port there.
+func (m *Machine) listenersText() string {
+	const line = "%4d: %08X:%04X 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 0\n"
+	text := "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode\n"
+	for i, p := range slices.DeleteFunc(hooks.PortsOf(m.Host).Open, func(p hooks.Port) bool { return p.UDP }) {
+		address := 0
+		if p.Loopback {
+			address = 0x0100007f
+		}
+		text += fmt.Sprintf(line, i, address, p.Number)
+	}
+	return text
 }

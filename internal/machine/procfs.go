@@ -99,7 +99,9 @@ func (m *Machine) list(p *process.Process, dir string) (names []vfs.Name) {
 	case dir == "proc":
 		add(fs.ModeSymlink, "self")
 		for _, other := range p.Family.All() {
-			add(fs.ModeDir, strconv.Itoa(other.Pid))
+			if other.Program != nil || !m.FromImage { // a container does not see its runtime
+				add(fs.ModeDir, strconv.Itoa(other.Pid))
+			}
 		}
 		fallthrough
 	case !ofProcess:
@@ -179,6 +181,7 @@ func (m *Machine) systemFiles(p *process.Process) texts {
 	})
 	if m.FromImage {
 		files["proc/sys/kernel/cap_last_cap"] = fixed(fmt.Sprintln(users.Last))
+		files["proc/net/tcp"], files["proc/net/tcp6"] = m.listenersText, fixed("")
 	}
 	return files
 }

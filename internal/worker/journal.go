@@ -41,6 +41,8 @@ type Remedy struct {
 	Problem string `json:"problem"`
 	// Drops says that the code leaves out a program of the user, a secret, or a server that a world could run.
 	Drops bool `json:"drops,omitempty"`
+	// Pull is the command that fetches an image, if the problem would go away with that too.
+	Pull string `json:"pull,omitempty"`
 }
 
 // A Stack says what a compose file has of the user's code.

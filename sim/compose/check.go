@@ -40,6 +40,7 @@ func (o *options) choose(all []*service) (*choice, error) {
 			c.sides[s] = unneeded
 		}
 	}
+	o.keepNeeded(all, c.sides)
 	var runs, leftOut []*service
 	for _, s := range all {
 		start, replaced := o.replaced[s.Name]
@@ -69,8 +70,8 @@ func (o *options) choose(all []*service) (*choice, error) {
 		}
 	}
 	if leftOut != nil {
-		c.notes = append(c.notes,
-			"these dashboards, front ends and tools are left out, since no Go service needs them: "+names(leftOut))
+		c.notes = append(c.notes, "these dashboards, front ends and tools are left out, since no Go service needs them: "+
+			names(leftOut)+". To run one from its image, add compose.Images")
 	}
 	hasNodes := func(s *service) bool { return s.Replicas > 0 || o.replaced[s.Name] != nil }
 	if runs == nil {
@@ -127,16 +128,15 @@ func (r *refusal) Error() string { return "it can't start as it is:\n" + strings
 
 // add adds a problem of a service, with the options that remove it. Those that keep the service come first.
 func (r *refusal) add(s *service, p stack.Problem) {
-	code, advice := fmt.Sprintf("compose.Ignore(%q, %q)", s.Name, p.Key), "add "
-	var pull string
+	code, advice, pull := fmt.Sprintf("compose.Ignore(%q, %q)", s.Name, p.Key), "add ", ""
 	switch {
 	case p.Variable != "":
 		code = fmt.Sprintf("compose.Variable(%q, %q)", p.Variable, "for-tests-only")
 	case p.Key == "":
 		code, advice = fmt.Sprintf("compose.Skip(%q)", s.Name), ""
 		if s.unpulled {
-			pull = fmt.Sprintf("`%s` lets the image run as it is", image.PullCommand(s.Image))
-			advice = pull + ";\n    "
+			pull = image.PullCommand(s.Image)
+			advice = fmt.Sprintf("`%s` lets the image run as it is;\n    ", pull)
 		}
 		if s.unknown && !s.Built && !s.HasGo {
 			advice += `if it is yours, give it "build" in a further file, and add that by compose.File;` + "\n    "
@@ -150,10 +150,7 @@ func (r *refusal) add(s *service, p stack.Problem) {
 	text := s.Name + ": " + p.Text
 	drops := p.Key == "" && (s.mayBeOwnCode() || s.server != nil) || p.Key == "secrets" && p.Variable == ""
 	r.lines = append(r.lines, text, "    "+advice+code)
-	if pull != "" {
-		text += "; " + pull
-	}
-	r.remedies = append(r.remedies, worker.Remedy{Code: code, Problem: text, Drops: drops})
+	r.remedies = append(r.remedies, worker.Remedy{Code: code, Problem: text, Drops: drops, Pull: pull})
 }
 
 // addProblems adds the problems of a service, except those of some keys.
@@ -165,7 +162,7 @@ func (r *refusal) addProblems(s *service, ignored []string) {
 			"give it a command such as \"go run ./cmd/api\" in a further file, and add that by compose.File",
 			strings.Join(s.Steps[len(s.Steps)-1].Args, " "))})
 	case s.unknown && !s.Built && !(explained && s.general):
-		r.add(s, stack.Problem{Text: fmt.Sprintf("the image %s is not known", s.Image)})
+		r.add(s, stack.Problem{Text: fmt.Sprintf("the image %s is not known, and has not been pulled", s.Image)})
 	case s.unknown && !explained:
 		r.add(s, stack.Problem{Text: fmt.Sprintf("its Dockerfile starts no Go program, and its image %s is not known", s.Image)})
 	default:

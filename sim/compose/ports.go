@@ -20,7 +20,7 @@ func (s *Stack) listen(r *running) control.Listen {
 	l := control.Listen{Service: r.Name, Composed: true, Ports: s.wanted(r, r.Served), Promised: s.wanted(r, r.Promised)}
 	if l.Required = len(l.Promised) > 0; r.real != nil {
 		if !l.Required {
-			l.Ports = s.wanted(r, r.real.Ports)
+			l.Ports, l.Required = s.wanted(r, r.real.Ports), r.real.Serves
 		}
 		return l
 	}

@@ -20,7 +20,8 @@ import (
 // `terrella pull` has to put the image into the cache first. It needs linux/amd64; see docs/images.md.
 //
 // The node has come up when the image's health check succeeds. Without one, it has to listen on its [Port], or on the
-// ports that the image exposes. Image takes the options [Variable], [Command] and [Port].
+// ports that the image exposes. If it never does, the world fails at its end. Image takes the options
+// [Variable], [Command] and [Port].
 //
 // [Server.Addr] has that port, or the only one that the image exposes. [Server.URL] is the same, after "tcp://".
 func Image(w *sim.World, name, reference string, options ...Option) *Server {
@@ -38,7 +39,9 @@ func Image(w *sim.World, name, reference string, options ...Option) *Server {
 	}
 	s.Kind, s.Container = k, k.real.Fill(control.Container{Name: name})
 	ports := portsOf(&s.Options)
-	s.Container.Listen = control.Listen{Service: name, Ports: ports, Required: ports != nil}
+	if s.Container.Listen = (control.Listen{Service: name, Ports: ports, Required: true}); ports == nil {
+		s.Container.Listen.Ports, s.Container.Listen.Required = k.real.Ports, k.real.Serves
+	}
 	s.Node = control.OfWorld(w).StartContainer(s.Container)
 	if err := k.real.Await(w, s.Node, ports, true, false); err != nil {
 		control.OfNode(s.Node).Fail("services: " + err.Error())

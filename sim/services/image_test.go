@@ -149,6 +149,21 @@ func composeFile(t *testing.T, text string) string {
 	return dir
 }
 
+// The settings of proxies rely on the address of Docker's name server.
+func TestImageHasDockersNetwork(t *testing.T) {
+	installRedis(t, "terrella.test/cache")
+	tools := installImage(t, "terrella.test/network", images.Config{}, imagetest.Programs(t, "getent", "grep")...)
+	dir := composeFile(t, `services:
+  cache: {image: terrella.test/cache}
+  tools:
+    image: `+tools+`
+    command: [sh, -c, 'sleep 1; (grep -o "127.*" /etc/resolv.conf; getent hosts cache | grep -o cache) >/tmp/said; exec sleep 1d']
+`)
+	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
+		hasFile(w, compose.Up(w, dir).Nodes("tools")[0], "tmp/said", "127.0.0.11\ncache\n")
+	})
+}
+
 func TestImagesOfAComposeFile(t *testing.T) {
 	installImage(t, "terrella.test/tools", images.Config{Env: []string{"A=image", "B=image"}})
 	installRedis(t, "terrella.test/redis") // a recipe stands in for an image of this name
@@ -164,6 +179,7 @@ func TestImagesOfAComposeFile(t *testing.T) {
     depends_on: [cache]
   cache:
     image: terrella.test/redis
+    healthcheck: {test: 'case $$(cat /proc/net/tcp) in *:18EB*) ;; *) exit 1 ;; esac'}
 `)
 	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
 		stack := compose.Up(w, dir, compose.Images("cache"))
@@ -177,8 +193,40 @@ func TestImagesOfAComposeFile(t *testing.T) {
 	})
 }
 
+func TestMountsOfAnImage(t *testing.T) {
+	tools := installImage(t, "terrella.test/mounts", images.Config{}, imagetest.Programs(t, "stat", "rm")...)
+	dir := composeFile(t, `services:
+  tools:
+    image: `+tools+`
+    init: true
+    volumes: [./app.d:/etc/app.d:ro, ./key:/data/key]
+    command:
+      - sh
+      - -c
+      - |
+        exec >/tmp/said 2>&1
+        echo >>/etc/app.d/new; echo >/etc/app.d/more; [ -w /etc/app.d/new ] || echo read-only
+        stat -c %a key; rm -f key
+        cat /proc/1/comm
+        exec sleep 1d
+`)
+	if err := os.WriteFile(filepath.Join(dir, "key"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
+		hasFile(w, compose.Up(w, dir).Nodes()[0], "tmp/said", `sh: 2: cannot create /etc/app.d/new: Read-only file system
+sh: 2: cannot create /etc/app.d/more: Read-only file system
+read-only
+600
+rm: cannot remove 'key': Device or resource busy
+sh
+`)
+	})
+}
+
 func TestMistakesWithImagesAreNamed(t *testing.T) {
 	name := installImage(t, "terrella.test/tools", images.Config{Env: []string{"A=image", "B=image"}})
+	deaf := installImage(t, "terrella.test/deaf", images.Config{Cmd: []string{"sleep", "1d"}, ExposedPorts: []string{"80/tcp"}})
 	run := func(args ...string) func(*sim.World) {
 		return func(w *sim.World) { services.Image(w, "node", name, services.Command(args...)).Addr() }
 	}
@@ -191,8 +239,9 @@ func TestMistakesWithImagesAreNamed(t *testing.T) {
 		want  string
 	}{
 		"not pulled":  {func(w *sim.World) { services.Image(w, "node", "terrella.test/none") }, "terrella pull terrella.test/none"},
-		"in a file":   {up("{image: terrella.test/none}"), "is not known\n            `terrella pull terrella.test/none`"},
+		"in a file":   {up("{image: terrella.test/none}"), "has not been pulled\n            `terrella pull terrella.test/none`"},
 		"exit":        {run("sh", "-c", "echo no password; exit 7"), "exit code 7; its last line is: no password"},
+		"deaf":        {func(w *sim.World) { services.Image(w, "node", deaf) }, "never listened on port 80"},
 		"no port":     {run("sleep", "1d"), "add the option Port"},
 		"no program":  {up("{image: " + name + ", entrypoint: [env]}"), `the image has no program "env" on its PATH`},
 		"no user":     {up("{image: " + name + ", user: ann}"), `has no user "ann"`},

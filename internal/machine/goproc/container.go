@@ -19,7 +19,8 @@ import (
 )
 
 // RunContainer runs the main process of a container, and returns when that has ended. The process gets the signal stop
-// when the context ends. It is process 1, unless init says that a program such as tini is.
+// when the context ends. As process 1 it ignores signals that it does not handle, unless init says that a program such
+// as tini passes them on.
 func (p *Process) RunContainer(ctx context.Context, s machine.Start, stop syscall.Signal, init bool) (err error) {
 	kernel.AsThread(nil, func() {
 		c := native.Command{First: !init}

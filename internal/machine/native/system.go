@@ -62,7 +62,7 @@ var firstLimits = []struct {
 
 // Start starts a child of the first process, and returns its id. It is called as a system call is answered.
 func (s *System) Start(c Command) (pid int, err error) {
-	if pid = 1; !c.First || c.Start == nil {
+	if pid = 1; c.Start == nil || !c.Start.Main {
 		pid = s.first.Machine.NewID()
 	}
 	p := s.newProgram(s.first.NewChild(pid))

@@ -52,6 +52,7 @@ func (c Container) rehearse() (found firstStart, err error) {
 		return !dialled && !slices.ContainsFunc(hooks.PortsOf(m.Host).Ever, func(p hooks.Port) bool { return !p.Loopback })
 	}
 	var began time.Time
+	var started bool
 	var calls int
 	m.Supervisor = machine.Supervisor{
 		Watchdog: mostComputing,
@@ -62,17 +63,18 @@ func (c Container) rehearse() (found firstStart, err error) {
 			}
 		},
 		Starts: func(s machine.Start) {
-			if began.IsZero() { // that is the entry script itself
-				began = kernel.WorldTime()
-			} else if isAlone() {
+			if started && isAlone() { // the first program is the entry script itself
 				files, found.Start, found.Takes = hooks.ImageOfDisk(d), s, kernel.Since(began)
 			}
+			started = true
 		},
 	}
-	seed := fnv.New64a() // replicas must not draw the same ids
+	// Replicas must not draw the same ids, whether from random numbers or from the time.
+	seed := fnv.New64a()
 	seed.Write([]byte(c.Hostname))
 	kernel.Run(kernel.Config{Seed: seed.Sum64(), Strategy: kernel.FIFO, Start: c.Time, MaxTime: mostPreparing}, func() {
-		d = disk.New(disk.Options{Now: time.Now, Files: c.Root})
+		d, began = disk.New(disk.Options{Now: time.Now, Files: c.Root}), kernel.WorldTime()
+		time.Sleep(time.Duration(seed.Sum64() % uint64(50*time.Millisecond)))
 		network, _ := simnet.New(simnet.Config{}) // the zero configuration and the name are valid
 		m.Host, _ = network.AddHost("setup")
 		if err = hooks.FixAddress(m.Host, netip.MustParseAddr(ownAddress)); err != nil {

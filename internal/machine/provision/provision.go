@@ -40,7 +40,7 @@ type Container struct {
 	Hostname string
 	Hosts    []string // further lines of /etc/hosts
 	Start    machine.Start
-	Init     bool      // the main process is not process 1
+	Init     bool      // a program such as tini passes signals on
 	Time     time.Time // at which its world begins
 }
 

@@ -37,7 +37,7 @@ func FirstStart(c Container) (s *Shortcut, err error) {
 }
 
 func (c Container) shortcut(name string) (*Shortcut, error) {
-	entry, noCache := cache.Use("first-start", name)
+	entry, noCache := cache.Use(cache.Images, "start-"+name)
 	defer entry.Release()
 	file := filepath.Join(entry.Dir, "start.gob")
 	if noCache == nil {

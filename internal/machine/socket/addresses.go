@@ -46,7 +46,7 @@ func (s *Socket) parse(b []byte) (a hooks.SocketAddr, err error) {
 // Format returns a sockaddr. A socket of IPv6 sees IPv4 addresses as mapped ones.
 func (s *Socket) Format(a hooks.SocketAddr) []byte {
 	b := binary.NativeEndian.AppendUint16(nil, uint16(s.family))
-	switch a.Inet = s.stack.resolver.shown(a.Inet); s.family {
+	switch a.Inet = s.stack.shown(a.Inet); s.family {
 	case syscall.AF_UNIX:
 		a.Path = s.stack.unix.shown(a.Path)
 		switch {

@@ -22,14 +22,25 @@ type resolver struct {
 	at netip.AddrPort // where it really listens; not valid before the first query
 }
 
-var nameServer = netip.AddrPortFrom(netip.MustParseAddr(machine.NameServer), 53)
+var usualServer, dockersServer = netip.MustParseAddrPort(machine.NameServer + ":53"),
+	netip.MustParseAddrPort(machine.DockerNameServer + ":53")
+
+// nameServer returns the address in /etc/resolv.conf.
+func (n *Stack) nameServer() netip.AddrPort {
+	if n.Machine.FromImage {
+		return dockersServer
+	}
+	return usualServer
+}
 
 // divert returns where a datagram really goes.
 func (n *Stack) divert(to hooks.SocketAddr) hooks.SocketAddr {
-	if to.Inet != nameServer {
+	if to.Inet != n.nameServer() {
 		return to
 	}
-	n.noteDial(to)
+	if n.Machine.Dials != nil {
+		n.Machine.Dials()
+	}
 	if host := n.Machine.Network(); !n.resolver.at.IsValid() {
 		conn, err := host.ListenPacket("udp4", "127.0.0.53:0")
 		if err != nil {
@@ -43,9 +54,9 @@ func (n *Stack) divert(to hooks.SocketAddr) hooks.SocketAddr {
 }
 
 // shown returns the address by which programs know another.
-func (r *resolver) shown(a netip.AddrPort) netip.AddrPort {
-	if a == r.at && a.IsValid() {
-		return nameServer
+func (n *Stack) shown(a netip.AddrPort) netip.AddrPort {
+	if a == n.resolver.at && a.IsValid() {
+		return n.nameServer()
 	}
 	return a
 }

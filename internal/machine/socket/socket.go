@@ -292,17 +292,12 @@ func credentialsOf(p *process.Process) syscall.Ucred {
 	return syscall.Ucred{Pid: int32(p.Pid), Uid: p.Is().User.Effective, Gid: p.Is().Group.Effective}
 }
 
-// noteDial tells the machine when a program turns to another one, or to the name server.
-func (n *Stack) noteDial(to hooks.SocketAddr) {
-	if at := to.Inet.Addr().Unmap(); n.Machine.Dials != nil && at.IsValid() && !at.IsLoopback() && !at.IsUnspecified() {
-		n.Machine.Dials()
-	}
-}
-
 // mayReach says so, once for each address, when a program wants to talk to a real machine.
 func (n *Stack) mayReach(to hooks.SocketAddr) {
-	n.noteDial(to)
 	at := to.Inet.Addr()
+	if n.Machine.Dials != nil && at.IsValid() && !at.IsLoopback() && !at.Unmap().IsUnspecified() {
+		n.Machine.Dials()
+	}
 	if at.IsValid() && !hooks.Reaches(n.Machine.Network(), at) && n.Machine.First(at.String()) {
 		n.Machine.Refuse("reaching " + to.Inet.String() + ", an address that no node has,")
 	}

@@ -36,7 +36,6 @@ func (s *service) mounts() {
 		node   *tree.Node
 	}
 	var list []mount
-	var named []string // the volumes that start with what the image has at their place
 	add := func(target string, n *tree.Node) {
 		if n != nil {
 			list = append(list, mount{tree.Abs("/", target), n})
@@ -60,9 +59,6 @@ func (s *service) mounts() {
 			add(v.Target, s.bind(v))
 		case v.Type == types.VolumeTypeVolume:
 			s.Volumes = append(s.Volumes, v.Target)
-			if _, isBind := s.device(v); !isBind && (v.Volume == nil || !v.Volume.NoCopy) {
-				named = append(named, v.Target)
-			}
 			add(v.Target, s.volume(v))
 		case v.Type == types.VolumeTypeTmpfs:
 			s.Tmpfs = append(s.Tmpfs, v.Target)
@@ -83,9 +79,7 @@ func (s *service) mounts() {
 	slices.SortStableFunc(list, func(a, b mount) int { return cmp.Compare(len(a.target), len(b.target)) })
 	for _, m := range list {
 		s.image.Files.Put(m.target, m.node)
-		if !slices.Contains(named, m.target) {
-			s.hidden = append(s.hidden, m.target)
-		}
+		s.mounted = append(s.mounted, s.describeMount(m.target, volumes))
 	}
 }
 

@@ -19,7 +19,7 @@ func (s *service) overrides() {
 	c := s.config
 	o := &stack.Overrides{
 		Entrypoint: c.Entrypoint, Command: c.Command, User: c.User, Groups: c.GroupAdd, Init: c.Init != nil && *c.Init,
-		StopSignal: c.StopSignal, Hidden: s.hidden, Files: s.image.Files.Files(), Tmpfs: s.Tmpfs, Notes: slices.Clone(s.Notes),
+		StopSignal: c.StopSignal, Mounts: s.mounted, Files: s.image.Files.Files(), Notes: slices.Clone(s.Notes),
 	}
 	if c.WorkingDir != "" {
 		o.Dir = tree.Abs("/", c.WorkingDir)
@@ -47,4 +47,16 @@ func orZero(d *types.Duration) time.Duration {
 		return 0
 	}
 	return time.Duration(*d)
+}
+
+// describeMount returns what is mounted at a path: one of some volumes, or else a config or a secret.
+func (s *service) describeMount(target string, volumes []types.ServiceVolumeConfig) stack.Mount {
+	for _, v := range volumes {
+		if tree.Abs("/", v.Target) == target {
+			_, isBind := s.device(v)
+			copies := v.Type == types.VolumeTypeVolume && !isBind && (v.Volume == nil || !v.Volume.NoCopy)
+			return stack.Mount{Path: target, Hides: !copies, ReadOnly: v.ReadOnly, Tmpfs: v.Type == types.VolumeTypeTmpfs}
+		}
+	}
+	return stack.Mount{Path: target, Hides: true, ReadOnly: true}
 }

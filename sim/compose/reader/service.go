@@ -25,7 +25,7 @@ type service struct {
 	project *project
 	config  types.ServiceConfig
 	image   *image.Image // the service's own copy
-	hidden  []string     // the paths at which mounts hide the image's files
+	mounted []stack.Mount
 }
 
 func (s *service) problem(key, format string, args ...any) {

@@ -24,6 +24,8 @@ import (
 type Real struct {
 	Ports  []int         // the TCP ports that it exposes
 	Health *stack.Health // nil without a check
+	// Serves says that it has to open one of its ports. They bind only the image's own command, without a health check.
+	Serves bool
 
 	container control.Container // what the image decides of one
 }
@@ -111,6 +113,7 @@ func configure(m *images.Image, o *stack.Overrides) (*Real, error) {
 		}
 	}
 	slices.Sort(r.Ports)
+	r.Serves = r.Ports != nil && r.Health == nil && o.Entrypoint == nil && o.Command == nil
 	return r, nil
 }
 

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"io/fs"
+	"os"
 	"path"
 	"slices"
 	"strings"
@@ -48,11 +49,14 @@ func mount(m *images.Image, o *stack.Overrides) (r root, err error) {
 			if f.Data, err = outside.ReadFile(f.Source, maxFile); err != nil {
 				return r, err
 			}
+			if info, err := os.Stat(f.Source); err == nil { // servers refuse a key that others can read
+				f.Mode &^= 0o077 &^ info.Mode()
+			}
 		}
 		fmt.Fprintf(sum, "%q %v %x\n", f.Path, f.Mode, sha256.Sum256(f.Data))
 	}
 	r.dir = path.Join("/", cmp.Or(o.Dir, m.Config.WorkingDir))
-	r.name = fmt.Sprintf("%s %q %q %q %x", m.ID, m.Path(images.File{}), o.Hidden, o.Tmpfs, sum.Sum(nil))
+	r.name = fmt.Sprintf("%s %q %#v %x", m.ID, m.Path(images.File{}), o.Mounts, sum.Sum(nil))
 	r.files, err = hooks.Extend(r.files, func(to any) error {
 		d := to.(*disk.Disk)
 		passwd, _ := disk.ReadFile(d, "etc/passwd") // an image needs neither
@@ -61,7 +65,12 @@ func mount(m *images.Image, o *stack.Overrides) (r root, err error) {
 		if err != nil {
 			return err
 		}
-		mounts := mounter{d, users.Owner{User: r.user.User.Real, Group: r.user.Group.Real}, o}
+		mounts := mounter{d, users.Owner{User: r.user.User.Real, Group: r.user.Group.Real}, nil}
+		for _, dir := range m.Config.Volumes {
+			mounts.list = append(mounts.list, stack.Mount{Path: path.Join("/", dir)})
+		}
+		mounts.list = append(mounts.list, o.Mounts...)
+		slices.SortStableFunc(mounts.list, func(a, b stack.Mount) int { return len(a.Path) - len(b.Path) })
 		return mounts.all(files, slices.Concat([]string{"/dev", "/proc", "/sys", r.dir}, m.Config.Volumes))
 	})
 	return r, err
@@ -72,13 +81,13 @@ func mount(m *images.Image, o *stack.Overrides) (r root, err error) {
 type mounter struct {
 	disk  *disk.Disk
 	owner users.Owner
-	*stack.Overrides
+	list  []stack.Mount // an outer one comes before those in it
 }
 
 // all mounts some files, and makes those of some directories that are missing.
 func (m mounter) all(files []stack.File, dirs []string) error {
-	for _, name := range m.Hidden {
-		if at, err := hooks.Locate(m.disk, name, true, nil); err == nil && at.Exists && at.Name != "." {
+	for _, mount := range m.list {
+		if at, err := hooks.Locate(m.disk, mount.Path, true, nil); mount.Hides && err == nil && at.Exists && at.Name != "." {
 			if err := m.disk.RemoveAll(at.Name); err != nil {
 				return err
 			}
@@ -92,6 +101,11 @@ func (m mounter) all(files []stack.File, dirs []string) error {
 	for _, dir := range dirs {
 		if _, err := m.makeDir(dir); err != nil {
 			return fmt.Errorf("cannot make the directory %s: %w", dir, err)
+		}
+	}
+	for _, mount := range m.list {
+		if err := hooks.MarkMount(m.disk, mount.Path, mount.ReadOnly); err != nil {
+			return fmt.Errorf("cannot mount %s: %w", mount.Path, err)
 		}
 	}
 	return nil
@@ -108,11 +122,16 @@ func (m mounter) put(f stack.File) error {
 	default:
 		err = disk.WriteFile(m.disk, name, f.Data, f.Mode.Perm())
 	}
-	isMounted := func(dir string) bool { return strings.HasPrefix(f.Path+"/", dir+"/") }
+	var in stack.Mount
+	for _, mount := range m.list {
+		if strings.HasPrefix(f.Path+"/", mount.Path+"/") {
+			in = mount
+		}
+	}
 	switch {
-	case err != nil || !slices.ContainsFunc(m.Hidden, isMounted):
+	case err != nil || !in.Hides:
 		return err
-	case slices.Contains(m.Tmpfs, f.Path):
+	case in.Tmpfs && in.Path == f.Path:
 		return m.disk.Chmod(name, fs.ModePerm|fs.ModeSticky)
 	}
 	return hooks.Chown(m.disk, name, m.owner)

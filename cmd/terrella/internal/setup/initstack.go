@@ -168,6 +168,9 @@ func (s *stackTest) addOptions(to io.Writer, a *attempt) (added bool) {
 			r.Problem = outside.Line(r.Problem)
 			s.Options, added = append(slices.Clip(s.Options), r), true
 			fmt.Fprintf(to, "It gets %s (%s).\n", r.Code, r.Problem)
+			if r.Pull != "" {
+				fmt.Fprintf(to, "To keep that service, remove the option and run `%s`.\n", outside.Line(r.Pull))
+			}
 		}
 	}
 	return added

@@ -95,7 +95,12 @@ func (s *stackTest) verdict(to io.Writer, a *attempt, file string) error {
 	default:
 		fmt.Fprintf(to, "\n%s\n\n", outside.Lines(a.output))
 	}
-	advice := []string{why, "Nothing of yours was left out to get around that. You can change this in " + file + ":"}
+	advice := []string{why}
+	if pulls := pullsOf(slices.Concat(s.Options, a.remedies)); pulls != nil {
+		advice = append(advice, "Some services can run only from their images. Get those, and remove any compose.Skip for them:")
+		advice = append(advice, pulls...)
+	}
+	advice = append(advice, "Nothing of yours was left out to get around that. You can change this in "+file+":")
 	if s.files == nil {
 		advice = append(advice, "  give a deployment Args, Env or Files, or start its servers with package sim/services",
 			"  delete the line of a program that is no service")
@@ -154,4 +159,14 @@ func (s *stackTest) summary(a *attempt) string {
 		lines[i] = source.Wrap(outside.Line(line), 120)
 	}
 	return strings.Join(lines, "\n")
+}
+
+// pullsOf returns a line for each image whose absence has caused one of some problems.
+func pullsOf(remedies []worker.Remedy) (lines []string) {
+	for _, r := range remedies {
+		if line := "  " + outside.Line(r.Pull); r.Pull != "" && !slices.Contains(lines, line) {
+			lines = append(lines, line)
+		}
+	}
+	return lines
 }

@@ -94,9 +94,8 @@ type Overrides struct {
 	Init                bool
 	StopSignal          string
 
-	Hidden []string // the paths at which mounts hide the image's files
-	Files  []File   // that mounts bring
-	Tmpfs  []string
+	Mounts []Mount // an outer one comes before those in it
+	Files  []File  // that mounts bring
 
 	// Test is the health check as the compose file has it, with its first word: NONE, CMD or CMD-SHELL. It is nil,
 	// and the numbers are 0, where the image decides.
@@ -105,6 +104,13 @@ type Overrides struct {
 	Retries                        int
 
 	Notes []string
+}
+
+// A Mount is a volume, a bind mount, a tmpfs, a config or a secret.
+type Mount struct {
+	Path            string
+	Hides           bool // it does not start with what the image has at its place
+	ReadOnly, Tmpfs bool
 }
 
 // A Step is one command.
