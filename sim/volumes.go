@@ -114,8 +114,8 @@ func (n *Node) inherit(volumes []control.Inherited) {
 	}
 }
 
-// passOn gives a copy on the node's disk the mode and the owner of the file that a job has left. If the job's files have
-// no owners, the copy goes to the container's user.
+// passOn gives a copy on the node's disk the mode and the owner of the file that a job has left. If the job's files
+// have no owners, the copy goes to the container's user.
 func (n *Node) passOn(to *disk.Disk, name string, from *disk.Disk, old string) {
 	info, err := from.Lstat(old)
 	if err != nil {

@@ -16,8 +16,8 @@ func TestMySQLInStorms(t *testing.T) {
 	connect := func(_ context.Context, _ *sim.Node, server string) (*sql.DB, error) {
 		return sql.Open("mysql", "root:"+password+"@tcp("+server+")/shop")
 	}
-	sim.Config{Runs: 30}.Test(t, storm("mysql", workload.System[*sql.DB]{Servers: []string{"mysql:3306"}, Connect: connect},
-		workload.Writes[*sql.DB]{Write: insertNote, Read: selectNotes}))
+	system := workload.System[*sql.DB]{Servers: []string{"mysql:3306"}, Connect: connect}
+	sim.Config{Runs: 30}.Test(t, storm("mysql", system, workload.Writes[*sql.DB]{Write: insertNote, Read: selectNotes}))
 }
 
 func insertNote(ctx context.Context, db *sql.DB, note string) error {

@@ -31,8 +31,8 @@ func (o *options) choose(all []*service) (*choice, error) {
 	for _, s := range all {
 		switch _, replaced := o.replaced[s.Name]; {
 		case replaced:
-		case o.asksForImage(s) && s.Overrides == nil && s.server == nil:
-			r.lines = append(r.lines, fmt.Sprintf("%s: the option Images names it, but it is built from the repository", s.Name))
+		case s.Overrides == nil && slices.ContainsFunc(o.images, s.isCalled):
+			r.lines = append(r.lines, s.Name+": the option Images names it, but it is built from the repository")
 		case o.asksForImage(s):
 		case s.side != nil:
 			c.sides[s] = s.side
@@ -70,8 +70,8 @@ func (o *options) choose(all []*service) (*choice, error) {
 		}
 	}
 	if leftOut != nil {
-		c.notes = append(c.notes, "these dashboards, front ends and tools are left out, since no Go service needs them: "+
-			names(leftOut)+". To run one from its image, add compose.Images")
+		c.notes = append(c.notes, "these dashboards, front ends and tools are left out, since no Go service needs "+
+			"them: "+names(leftOut)+". To run one from its image, add compose.Images")
 	}
 	hasNodes := func(s *service) bool { return s.Replicas > 0 || o.replaced[s.Name] != nil }
 	if runs == nil {

@@ -76,9 +76,9 @@ func Skip(services ...string) Option {
 	}}
 }
 
-// Images runs the images of some services as they are, where Terrella would otherwise use an installed server or a fake,
-// or leave the service out. Without arguments it does so for all databases and brokers. That is slower, but gives you
-// the very versions and settings of your compose file. Put the images into the cache with `terrella pull`.
+// Images runs the images of some services as they are, where Terrella would otherwise use an installed server or a
+// fake, or leave the service out. Without arguments it does so for all databases and brokers. That can be slower, but
+// gives you the very versions and settings of your compose file. Put the images into the cache with `terrella pull`.
 func Images(services ...string) Option {
 	return Option{func(o *options) {
 		o.images, o.named = append(o.images, services...), append(o.named, services...)

@@ -2,7 +2,6 @@ package compose
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/terrella-go/terrella/sim/internal/control"
@@ -26,8 +25,9 @@ func (o *options) asItIs(s *service) *service {
 	}
 	described := s.read
 	chosen := &service{Service: &described, container: s.container, real: real, unpulled: missing}
-	// The other problems are those of reading scripts that now run.
-	chosen.Problems = slices.DeleteFunc(slices.Clone(described.Problems), func(p stack.Problem) bool { return p.Key == "" })
+	// A problem without a key comes from reading a script, which now runs instead.
+	isOfScript := func(p stack.Problem) bool { return p.Key == "" }
+	chosen.Problems = slices.DeleteFunc(slices.Clone(described.Problems), isOfScript)
 	chosen.Notes = slices.Clone(s.Overrides.Notes)
 	switch {
 	case missing:
@@ -37,7 +37,7 @@ func (o *options) asItIs(s *service) *service {
 		chosen.problem("", "%s", err)
 		return chosen
 	case s.lacking && !isAsked:
-		chosen.Notes = append(chosen.Notes, fmt.Sprintf("the image %s runs as it is, since this machine lacks its programs", s.Image))
+		chosen.Notes = append(chosen.Notes, s.Image+" runs from its image, since this machine lacks its programs")
 	}
 	if chosen.container, chosen.Health = real.Fill(s.container), real.Health; real.Health != nil {
 		chosen.health = []control.Step{real.Check()}

@@ -111,7 +111,8 @@ func TestFirstStartKeepsNoAddress(t *testing.T) {
 	name := installImage(t, "terrella.test/tools", images.Config{Env: []string{"A=image", "B=image"}})
 	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
 		s := services.Image(w, "node", name, services.Command("sh", "-c", "cat /etc/hosts >hosts; exec sleep 1d"))
-		if hosts, _ := disk.ReadFile(s.Disk(), "data/hosts"); !strings.Contains(string(hosts), s.Net().Addrs()[0].String()+"\tnode") {
+		hosts, _ := disk.ReadFile(s.Disk(), "data/hosts")
+		if !strings.Contains(string(hosts), s.Net().Addrs()[0].String()+"\tnode") {
 			w.Errorf("the first start has seen these hosts:\n%s", hosts)
 		}
 	})
@@ -122,7 +123,8 @@ func installRedis(t *testing.T, name string) string {
 	needRedis(t)
 	server, _ := installed.Redis()
 	return installImage(t, name, images.Config{
-		Cmd:          []string{filepath.Base(server), "--appendonly", "yes", "--appendfsync", "always", "--protected-mode", "no"},
+		Cmd: []string{filepath.Base(server), "--appendonly", "yes", "--appendfsync", "always",
+			"--protected-mode", "no"},
 		ExposedPorts: []string{"6379/tcp"},
 	}, imagetest.Programs(t, server)...)
 }
@@ -226,7 +228,8 @@ sh
 
 func TestMistakesWithImagesAreNamed(t *testing.T) {
 	name := installImage(t, "terrella.test/tools", images.Config{Env: []string{"A=image", "B=image"}})
-	deaf := installImage(t, "terrella.test/deaf", images.Config{Cmd: []string{"sleep", "1d"}, ExposedPorts: []string{"80/tcp"}})
+	deaf := installImage(t, "terrella.test/deaf",
+		images.Config{Cmd: []string{"sleep", "1d"}, ExposedPorts: []string{"80/tcp"}})
 	run := func(args ...string) func(*sim.World) {
 		return func(w *sim.World) { services.Image(w, "node", name, services.Command(args...)).Addr() }
 	}
@@ -238,14 +241,16 @@ func TestMistakesWithImagesAreNamed(t *testing.T) {
 		world func(*sim.World)
 		want  string
 	}{
-		"not pulled":  {func(w *sim.World) { services.Image(w, "node", "terrella.test/none") }, "terrella pull terrella.test/none"},
-		"in a file":   {up("{image: terrella.test/none}"), "has not been pulled\n            `terrella pull terrella.test/none`"},
-		"exit":        {run("sh", "-c", "echo no password; exit 7"), "exit code 7; its last line is: no password"},
-		"deaf":        {func(w *sim.World) { services.Image(w, "node", deaf) }, "never listened on port 80"},
-		"no port":     {run("sleep", "1d"), "add the option Port"},
-		"no program":  {up("{image: " + name + ", entrypoint: [env]}"), `the image has no program "env" on its PATH`},
-		"no user":     {up("{image: " + name + ", user: ann}"), `has no user "ann"`},
-		"never ready": {up("{image: " + name + ", command: [sleep, 1d], healthcheck: {test: exit 1}}"), "unhealthy after 1m30s"},
+		"not pulled": {func(w *sim.World) { services.Image(w, "node", "terrella.test/none") },
+			"terrella pull terrella.test/none"},
+		"in a file":  {up("{image: terrella.test/none}"), "has not been pulled\n            `terrella pull terrella.test/none`"},
+		"exit":       {run("sh", "-c", "echo no password; exit 7"), "exit code 7; its last line is: no password"},
+		"deaf":       {func(w *sim.World) { services.Image(w, "node", deaf) }, "never listened on port 80"},
+		"no port":    {run("sleep", "1d"), "add the option Port"},
+		"no program": {up("{image: " + name + ", entrypoint: [env]}"), `the image has no program "env" on its PATH`},
+		"no user":    {up("{image: " + name + ", user: ann}"), `has no user "ann"`},
+		"never ready": {up("{image: " + name + ", command: [sleep, 1d], healthcheck: {test: exit 1}}"),
+			"unhealthy after 1m30s"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if os.Getenv("TERRELLA_ROLE") != "" {
@@ -282,7 +287,8 @@ func TestReplayUsesTheRecordedDigest(t *testing.T) {
 	if out := failure("2", "-sim.dir="); !strings.Contains(out, "version 2") {
 		t.Errorf("a new world does not run what the tag stands for now:\n%s", out)
 	}
-	if out := failure("2", "-sim.dir=", "-sim.replay="+file); !strings.Contains(out, "version 1") || strings.Contains(out, "version 2") {
+	out := failure("2", "-sim.dir=", "-sim.replay="+file)
+	if !strings.Contains(out, "version 1") || strings.Contains(out, "version 2") {
 		t.Errorf("the replay of %q does not run the image that has failed:\n%s", file, out)
 	}
 }

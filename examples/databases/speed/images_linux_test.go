@@ -51,14 +51,17 @@ func BenchmarkPostgresImage(b *testing.B) {
 	image := func(w *sim.World) *services.Server {
 		return services.Image(w, "db", "postgres:15", services.Variable("POSTGRES_HOST_AUTH_METHOD", "trust"))
 	}
-	ratio(b, "installed", func() time.Duration { return perWorld(image) }, func() time.Duration { return perWorld(installed) })
+	ratio(b, "installed", func() time.Duration { return perWorld(image) },
+		func() time.Duration { return perWorld(installed) })
 }
 
 // BenchmarkRabbitMQStart compares the start of RabbitMQ's image in a world with that of the installed server outside.
 func BenchmarkRabbitMQStart(b *testing.B) {
 	needImage(b, "rabbitmq:3")
 	ratio(b, "outside", func() time.Duration {
-		c := worlds(b, sim.Config{Runs: 1}, func(w *sim.World) { services.Image(w, "broker", "rabbitmq:3", services.Port(5672)) })
+		c := worlds(b, sim.Config{Runs: 1}, func(w *sim.World) {
+			services.Image(w, "broker", "rabbitmq:3", services.Port(5672))
+		})
 		return c.cpu / time.Duration(c.worlds)
 	}, func() time.Duration { return rabbitMQOutside(b) })
 }

@@ -42,7 +42,8 @@ func FuzzLookup(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if home == "" || c.User.Real == Keep || !slices.Contains(c.Groups, c.Group.Real) || c.Can(SetUID) != (c.User.Real == 0) {
+		if home == "" || c.User.Real == Keep || !slices.Contains(c.Groups, c.Group.Real) ||
+			c.Can(SetUID) != (c.User.Real == 0) {
 			t.Errorf("got %+v and the home %q", c, home)
 		}
 	})

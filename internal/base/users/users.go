@@ -168,5 +168,6 @@ func (c *Credentials) May(ways, mode fs.FileMode, o Owner) bool {
 
 // MayGive reports whether the process may give a file another owner.
 func (c *Credentials) MayGive(from, to Owner) bool {
-	return c.Can(Chown) || c.User.Files == from.User && to.User == from.User && (to.Group == from.Group || c.InGroup(to.Group))
+	keepsIt := c.User.Files == from.User && to.User == from.User
+	return c.Can(Chown) || keepsIt && (to.Group == from.Group || c.InGroup(to.Group))
 }

@@ -77,8 +77,8 @@ var rules = []rule{
 	{"internal/machine/fdtable", "kernel/turn machine/vfs", "it only numbers open files"},
 	{"internal/machine/process", "base/users hooks kernel kernel/turn machine/fdtable machine/vfs",
 		"processes know no call"},
-	{"internal/machine", "base/source base/users disk hooks hooks/site kernel kernel/turn machine/fdtable machine/hostfs " +
-		"machine/process machine/vfs net",
+	{"internal/machine", "base/source base/users disk hooks hooks/site kernel kernel/turn machine/fdtable " +
+		"machine/hostfs machine/process machine/vfs net",
 		"it is the operating system between programs and their disk and network"},
 	{"internal/machine/socket", "hooks hooks/site machine machine/memory machine/process machine/vfs net",
 		"sockets know no call"},
@@ -89,9 +89,10 @@ var rules = []rule{
 	{"internal/machine/native/image", "machine/native/x86", "it knows files, and no process"},
 	{"internal/machine/native/stub", "", "it knows real processes, and no world"},
 	{"internal/machine/native", "base/users hooks kernel kernel/turn machine machine/fdtable machine/hostfs " +
-		"machine/memory machine/native/... machine/process machine/syscalls machine/vfs", "it joins real threads to the same handlers"},
-	{"internal/machine/goproc", "base/users hooks kernel kernel/patched kernel/turn machine machine/fdtable machine/hostfs " +
-		"machine/memory machine/native machine/process machine/socket machine/syscalls machine/vfs",
+		"machine/memory machine/native/... machine/process machine/syscalls machine/vfs",
+		"it joins real threads to the same handlers"},
+	{"internal/machine/goproc", "base/users hooks kernel kernel/patched kernel/turn machine machine/fdtable " +
+		"machine/hostfs machine/memory machine/native machine/process machine/socket machine/syscalls machine/vfs",
 		"it is the only part of a machine that the patched standard library calls"},
 	{"internal/machine/provision", "base/cache base/wholefile disk hooks kernel machine machine/goproc net",
 		"it runs one machine, and no test"},
@@ -141,7 +142,8 @@ var rules = []rule{
 	{"sim/internal/image", "base/outside base/shell base/users disk hooks images machine/native/stub reexec " +
 		"sim sim/internal/control sim/internal/stack",
 		"it is what services and compose have in common"},
-	{"sim/internal/control", "base/users hooks trace", "package sim implements it for its subpackages, so it knows none of them"},
+	{"sim/internal/control", "base/users hooks trace",
+		"package sim implements it for its subpackages, so it knows none of them"},
 	{"sim/internal/hook", "", "production code imports it"},
 	{"sim", product + " checker/... clock disk net sim/...", "it puts a world together"},
 	{"internal/existing", "base/source kernel/patched sim", "it is linked into the tests of others"},

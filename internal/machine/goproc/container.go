@@ -47,8 +47,9 @@ func (p *Process) RunBeside(s machine.Start, limit time.Duration) (err error) {
 	kernel.AsThread(nil, func() {
 		var said tail
 		out := &vfs.Open{File: stream{out: &said}, Flags: syscall.O_WRONLY}
+		c := native.Command{Files: []*vfs.Open{{File: vfs.Null{}}, out, out}}
 		var pid int
-		if pid, err = p.startInContainer(native.Command{Files: []*vfs.Open{{File: vfs.Null{}}, out, out}}, s); err != nil {
+		if pid, err = p.startInContainer(c, s); err != nil {
 			return
 		}
 		late := time.AfterFunc(limit, func() { p.signalChild(pid, syscall.SIGKILL) })
@@ -93,7 +94,8 @@ func (p *Process) findOnPath(s machine.Start) string {
 		dirs, isPath := strings.CutPrefix(v, "PATH=")
 		for dir := range strings.SplitSeq(dirs, ":") {
 			if name := path.Join(dir, s.Path); isPath && path.IsAbs(name) {
-				if at, err := p.Locate(process.AtWorkingDir, name, true); err == nil && at.Mode.IsRegular() && at.Mode&0o111 != 0 {
+				at, err := p.Locate(process.AtWorkingDir, name, true)
+				if err == nil && at.Mode.IsRegular() && at.Mode&0o111 != 0 {
 					return name
 				}
 			}

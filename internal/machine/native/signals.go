@@ -122,7 +122,8 @@ func (p *program) post(s process.Signal, to *Thread) {
 	case p.guest != nil:
 		p.guest.receive(sig)
 		return
-	case p.first && p.actions[sig].handler == _SIG_DFL && !(faults | harmless | unblockable | p.threads[0].blocked).has(sig):
+	case p.first && p.actions[sig].handler == _SIG_DFL &&
+		!(faults | harmless | unblockable | p.threads[0].blocked).has(sig):
 		return // process 1 gets only the signals that it handles, or blocks in order to wait for them
 	case sig == syscall.SIGKILL:
 		p.kill(sig, "")

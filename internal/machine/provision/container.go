@@ -49,7 +49,8 @@ func (c Container) rehearse() (found firstStart, err error) {
 	}
 	defer m.Release()
 	isAlone := func() bool {
-		return !dialled && !slices.ContainsFunc(hooks.PortsOf(m.Host).Ever, func(p hooks.Port) bool { return !p.Loopback })
+		isPublic := func(p hooks.Port) bool { return !p.Loopback }
+		return !dialled && !slices.ContainsFunc(hooks.PortsOf(m.Host).Ever, isPublic)
 	}
 	var began time.Time
 	var started bool
@@ -104,11 +105,12 @@ func (c Container) rehearse() (found firstStart, err error) {
 
 // keepsAddress reports whether the container has noted its address anywhere. A world gives it another.
 func (s firstStart) keepsAddress() bool {
+	address := []byte(ownAddress)
 	for _, f := range s.Files {
 		var before []byte // the address may lie across two blocks
 		for _, b := range f.Blocks {
 			border := append(before, b.Data[:min(len(b.Data), len(ownAddress))]...)
-			if f.Name != "etc/hosts" && (bytes.Contains(b.Data, []byte(ownAddress)) || bytes.Contains(border, []byte(ownAddress))) {
+			if f.Name != "etc/hosts" && (bytes.Contains(b.Data, address) || bytes.Contains(border, address)) {
 				return true
 			}
 			before = slices.Clone(b.Data[max(0, len(b.Data)-len(ownAddress)):])

@@ -122,7 +122,8 @@ func waitForID(p *Task, c *Call) (uintptr, error) {
 	}
 	var info [7]int32 // the beginning of a siginfo_t
 	if change.Pid != 0 {
-		info = [7]int32{int32(syscall.SIGCHLD), 0, change.How, 0, int32(change.Pid), int32(p.Is().User.Real), int32(change.Status)}
+		user := int32(p.Is().User.Real)
+		info = [7]int32{int32(syscall.SIGCHLD), 0, change.How, 0, int32(change.Pid), user, int32(change.Status)}
 	}
 	storeOptional(c, 2, &info)
 	storeOptional(c, 4, new(syscall.Rusage))

@@ -36,7 +36,7 @@ func (v *FS) memory() *disk.Disk {
 	if v.inMemory == nil {
 		o := disk.Options{Now: time.Now}
 		if v.HasOwners {
-			o.Files, _ = hooks.NewRoot([]hooks.RootFile{{Name: ".", Mode: fs.ModePerm}}) // it has no name that can be wrong
+			o.Files, _ = hooks.NewRoot([]hooks.RootFile{{Name: ".", Mode: fs.ModePerm}}) // that name is valid
 		}
 		d := disk.New(o)
 		hooks.Equip(d, func() { d.MkdirAll(sharedDir, fs.ModePerm|fs.ModeSticky) })

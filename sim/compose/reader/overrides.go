@@ -55,7 +55,8 @@ func (s *service) describeMount(target string, volumes []types.ServiceVolumeConf
 		if tree.Abs("/", v.Target) == target {
 			_, isBind := s.device(v)
 			copies := v.Type == types.VolumeTypeVolume && !isBind && (v.Volume == nil || !v.Volume.NoCopy)
-			return stack.Mount{Path: target, Hides: !copies, ReadOnly: v.ReadOnly, Tmpfs: v.Type == types.VolumeTypeTmpfs}
+			isTmpfs := v.Type == types.VolumeTypeTmpfs
+			return stack.Mount{Path: target, Hides: !copies, ReadOnly: v.ReadOnly, Tmpfs: isTmpfs}
 		}
 	}
 	return stack.Mount{Path: target, Hides: true, ReadOnly: true}

@@ -22,9 +22,9 @@ const (
 	steadyWithoutPort, steadyWithPort = time.Second, 30 * time.Second
 )
 
-// Await returns when the node of the image has come up, or an error when Docker would call it unhealthy. Ports are those
-// that the node has to open, if the user names any. The health check runs only with check. A patient caller waits on
-// where Docker gives up.
+// Await returns when the node of the image has come up, or an error when Docker would call it unhealthy. Ports are
+// those that the node has to open, if the user names any. The health check runs only with check. A patient caller waits
+// on where Docker gives up.
 func (r *Real) Await(w *sim.World, n *sim.Node, ports []int, check, patient bool) error {
 	node, began := control.OfNode(n), w.Now()
 	watch := watcher{world: w, node: n, wanted: ports}
@@ -53,7 +53,8 @@ func (r *Real) Await(w *sim.World, n *sim.Node, ports []int, check, patient bool
 				return nil
 			}
 			err, asked = fmt.Errorf("%q: %w", strings.Join(h.Args, " "), err), w.Now()
-			if limit := h.StartPeriod + time.Duration(h.Retries)*h.Interval; !patient && asked.Sub(watch.since) >= limit {
+			limit := h.StartPeriod + time.Duration(h.Retries)*h.Interval
+			if !patient && asked.Sub(watch.since) >= limit {
 				return fmt.Errorf("node %s is unhealthy after %v: %w", n.Name(), limit, err)
 			}
 		}

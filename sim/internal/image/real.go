@@ -42,8 +42,8 @@ var CanRun = sync.OnceValue(stub.Probe)
 // loaded has a function for each result of Load.
 var loaded sync.Map
 
-// Load returns an image with some overrides. Digest, unless it is "", says which image the name stood for when a failure
-// was found. Load uses the real machine, once in a process.
+// Load returns an image with some overrides. Digest, unless it is "", says which image the name stood for when a
+// failure was found. Load uses the real machine, once in a process.
 func Load(name, digest string, o *stack.Overrides) (*Real, error) {
 	key, _ := json.Marshal([]any{name, digest, o}) // these are plain data
 	get, _ := loaded.LoadOrStore(string(key), sync.OnceValues(func() (*Real, error) { return load(name, digest, o) }))
@@ -56,7 +56,7 @@ func load(name, digest string, o *stack.Overrides) (*Real, error) {
 		return nil, err
 	}
 	if err := CanRun(); err != nil {
-		return nil, fmt.Errorf("the image %s can't run, since this system can't run real programs in a world: %w", name, err)
+		return nil, fmt.Errorf("this system can't run real programs in a world, so it can't run %s: %w", name, err)
 	}
 	r, err := configure(m, o)
 	if err != nil {
@@ -82,8 +82,8 @@ func find(name, digest string) (*images.Image, error) {
 	if err != nil {
 		return nil, missing
 	}
-	reexec.Notify(fmt.Sprintf("%s is not the image with which the failure was found. To replay with that one, run\n    %s\n",
-		name, PullCommand(pinned)))
+	reexec.Notify(name + " is not the image with which the failure was found. To replay with that one, run\n    " +
+		PullCommand(pinned) + "\n")
 	return m, nil
 }
 
@@ -123,7 +123,8 @@ const usualPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 // Fill returns a container that runs the image. It keeps what the image says nothing about, such as the name.
 func (r *Real) Fill(c control.Container) control.Container {
 	own := r.container
-	c.Steps, c.Env, c.Dir, c.Files, c.StopSignal, c.Image = own.Steps, own.Env, own.Dir, own.Files, own.StopSignal, own.Image
+	c.Image, c.Files, c.Dir = own.Image, own.Files, own.Dir
+	c.Steps, c.Env, c.StopSignal = own.Steps, own.Env, own.StopSignal
 	c.Server, c.Daemon, c.Programs = true, len(r.Ports) > 0, nil
 	return c
 }

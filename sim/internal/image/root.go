@@ -87,7 +87,8 @@ type mounter struct {
 // all mounts some files, and makes those of some directories that are missing.
 func (m mounter) all(files []stack.File, dirs []string) error {
 	for _, mount := range m.list {
-		if at, err := hooks.Locate(m.disk, mount.Path, true, nil); mount.Hides && err == nil && at.Exists && at.Name != "." {
+		at, err := hooks.Locate(m.disk, mount.Path, true, nil)
+		if mount.Hides && err == nil && at.Exists && at.Name != "." {
 			if err := m.disk.RemoveAll(at.Name); err != nil {
 				return err
 			}

@@ -97,7 +97,8 @@ func (s *stackTest) verdict(to io.Writer, a *attempt, file string) error {
 	}
 	advice := []string{why}
 	if pulls := pullsOf(slices.Concat(s.Options, a.remedies)); pulls != nil {
-		advice = append(advice, "Some services can run only from their images. Get those, and remove any compose.Skip for them:")
+		advice = append(advice,
+			"Some services can run only from their images. Get those, and remove any compose.Skip for them:")
 		advice = append(advice, pulls...)
 	}
 	advice = append(advice, "Nothing of yours was left out to get around that. You can change this in "+file+":")
