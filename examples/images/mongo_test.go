@@ -42,7 +42,8 @@ func documents(concern *writeconcern.WriteConcern) func(*sim.World) {
 		}
 		return collection{client.Database("shop").Collection("notes")}, nil
 	}
-	return storm("mongo", workload.System[collection]{Servers: []string{"mongodb://mongo"}, Connect: connect},
+	system := workload.System[collection]{Servers: []string{"mongodb://mongo"}, Connect: connect}
+	return storm("mongo", sim.Storm{}, system,
 		workload.Writes[collection]{
 			Write: func(ctx context.Context, c collection, note string) error {
 				_, err := c.InsertOne(ctx, bson.D{{Key: "_id", Value: note}})

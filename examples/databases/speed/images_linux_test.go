@@ -97,7 +97,7 @@ func rabbitMQOutside(b *testing.B) time.Duration {
 	for _, name := range []string{"MNESIA_BASE", "LOG_BASE", "ENABLED_PLUGINS_FILE"} {
 		server.Env = append(server.Env, fmt.Sprintf("RABBITMQ_%s=%s/%[1]s", name, o.dir))
 	}
-	server.Env = append(server.Env, "RABBITMQ_ALLOW_INPUT=1") // the script then replaces itself with the server
+	server.Env = append(server.Env, "RUNNING_UNDER_SYSTEMD=true") // the script then replaces itself with the server
 	began := cpuTime()
 	must(b, server.Start())
 	ctx, stop := context.WithTimeout(b.Context(), time.Minute)
