@@ -3,16 +3,17 @@ package images
 import (
 	"context"
 	"testing"
+	"time"
 
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/workload"
 )
 
-// The bug needs only a broken connection. Crashes would show it too, but each start of RabbitMQ takes seconds.
+// This storm has only a few power failures, because each start of RabbitMQ takes seconds of real time.
 func TestPlaceUnconfirmed(t *testing.T) {
 	need(t, "rabbitmq:3")
-	network := sim.Storm{Kinds: []string{"isolate", "reset-conns"}}
-	sim.Config{Runs: 30, Planted: true, Expect: "lost write"}.Test(t, orders(network, (*Orders).PlaceUnconfirmed))
+	crashes := sim.Storm{Kinds: []string{"crash"}, Every: 5 * time.Second, Length: time.Second}
+	sim.Config{Runs: 30, Planted: true, Expect: "lost write"}.Test(t, orders(crashes, (*Orders).PlaceUnconfirmed))
 }
 
 func TestRabbitMQInStorms(t *testing.T) {
