@@ -59,7 +59,7 @@ func (o *options) choose(all []*service) (*choice, error) {
 				continue
 			}
 		default:
-			s = o.asItIs(s)
+			s = o.asItIs(s, all)
 			r.addProblems(s, o.ignored[s.Name])
 			for _, note := range s.Notes {
 				c.notes = append(c.notes, s.Name+": "+note)

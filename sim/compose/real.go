@@ -10,10 +10,14 @@ import (
 )
 
 // asItIs returns the service that runs the image of s as it is. It returns s if something else stands in for the image.
-func (o *options) asItIs(s *service) *service {
+func (o *options) asItIs(s *service, all []*service) *service {
 	digest, isAsked := o.digestOf(s.Image), o.asksForImage(s)
-	isNeeded := (s.unknown || s.lacking) && !s.mayBeOwnCode()
-	if s.Overrides == nil || !isAsked && !isNeeded && (digest == "" || s.mayBeOwnCode()) {
+	isNeeded := s.needsImage()
+	// A failure file may name an image that no service needs here. The machine that found the failure lacked its server.
+	isReplayed := digest != "" && !s.mayBeOwnCode() && !slices.ContainsFunc(all, func(other *service) bool {
+		return other.Image == s.Image && (other.needsImage() || o.asksForImage(other))
+	})
+	if s.Overrides == nil || !isAsked && !isNeeded && !isReplayed {
 		return s
 	}
 	real, err := image.Load(s.Image, digest, s.Overrides)
@@ -44,6 +48,9 @@ func (o *options) asItIs(s *service) *service {
 	}
 	return chosen
 }
+
+// needsImage reports whether nothing but its image can run the service.
+func (s *service) needsImage() bool { return (s.unknown || s.lacking) && !s.mayBeOwnCode() }
 
 // asksForImage reports whether the option Images is about a service.
 func (o *options) asksForImage(s *service) bool {
