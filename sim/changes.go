@@ -77,7 +77,8 @@ func timeByWrites(commits []trace.Commit, events []*trace.Event) {
 		c := &commits[i]
 		c.Untimed = true
 		for j := last; c.Untimed && j >= 0; j-- {
-			if e := events[j]; e.Kind == trace.Write && e.Subject == c.File {
+			// A truncation is a write too, but has only a size.
+			if e := events[j]; e.Kind == trace.Write && e.Subject == c.File && len(e.Detail) >= 2 {
 				if offset, size := e.Detail[0].Number, e.Detail[1].Number; offset < c.End && c.End <= offset+size {
 					c.At, c.Untimed, last = e.At, false, j
 				}
