@@ -10,6 +10,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"runtime/pprof"
+	"slices"
 	"sync"
 	"syscall"
 	"testing"
@@ -162,6 +163,43 @@ func TestSystemCallsWithBadMemoryReturnEFAULT(t *testing.T) {
 			return nil
 		})
 	})
+}
+
+// An allocator unmaps what lies before the next aligned address, so its calls depend on the low bits of an address.
+func TestMappingsAreAlignedAlikeInEveryRun(t *testing.T) {
+	var runs [][]uintptr
+	for run := range 3 {
+		// Linux would put the world's mappings below this one.
+		other, err := syscall.Mmap(-1, 0, 1<<30+run*4096, syscall.PROT_NONE, syscall.MAP_PRIVATE|syscall.MAP_ANON)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer syscall.Munmap(other)
+		passes(t, 1, func(w *sim.World) {
+			var low []uintptr
+			note := func(b []byte) { low = append(low, uintptr(unsafe.Pointer(&b[0]))%(64<<20)) }
+			runOnNode(w, func(context.Context) error {
+				for _, size := range []int{1, 128 << 10, 100 << 20, 4096} {
+					b, err := syscall.Mmap(-1, 0, size, syscall.PROT_WRITE, syscall.MAP_PRIVATE|syscall.MAP_ANON)
+					if err != nil {
+						return err
+					}
+					defer syscall.Munmap(b)
+					b[0], b[size-1] = 1, 1
+					note(b)
+					_, file := mapTwoPages(w, syscall.PROT_READ)
+					note(file)
+				}
+				return nil
+			})
+			runs = append(runs, low)
+		})
+	}
+	for _, low := range runs {
+		if len(low) != 8 || !slices.Equal(low, runs[0]) {
+			t.Errorf("the addresses end in %x, and in the first run in %x", low, runs[0])
+		}
+	}
 }
 
 // Go ends a process that has 10,000 threads.

@@ -10,7 +10,7 @@ import (
 )
 
 // ownMemory is the memory of this process. It is lent, not copied.
-type ownMemory struct{}
+type ownMemory struct{ placement *placement }
 
 // address returns the pointer that a number is. The memory belongs to the program, which keeps it.
 func address(a uintptr) unsafe.Pointer { return *(*unsafe.Pointer)(unsafe.Pointer(&a)) }
@@ -73,10 +73,18 @@ func (m ownMemory) Pointer(at memory.Addr) (memory.Addr, error) {
 	return memory.Addr{Base: *(*unsafe.Pointer)(pointer(at))}, nil
 }
 
-func (ownMemory) Manage(trap uintptr, a [6]uintptr) (uintptr, error) {
-	if unmapped.intercept(trap, a) {
+func (m ownMemory) Manage(trap uintptr, a [6]uintptr) (uintptr, error) {
+	switch {
+	case unmapped.intercept(trap, a):
 		return 0, nil
+	case trap == syscall.SYS_MMAP && leavesAddressOpen(a):
+		return m.placement.mmap(a)
 	}
+	return manage(trap, a)
+}
+
+// manage has Linux make a call.
+func manage(trap uintptr, a [6]uintptr) (uintptr, error) {
 	r, _, errno := syscall.RawSyscall6(trap, a[0], a[1], a[2], a[3], a[4], a[5])
 	if errno != 0 {
 		return 0, errno

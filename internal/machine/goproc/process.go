@@ -24,6 +24,8 @@ type Process struct {
 	children *native.System                  // nil before the first
 	host     func(machine.Exec) machine.Exit // nil unless its children can start guests
 
+	placement placement
+
 	ownMu turn.Lock
 	own   map[unsafe.Pointer]any // see owned
 }
@@ -78,7 +80,7 @@ const failed = ^uintptr(0)
 
 func answerRuntime(from *runtimeCall) (r1, r2, errno uintptr) {
 	p := kernel.Process().(*Process)
-	c := syscalls.Call{Trap: from.trap, Args: from.args, Stack: from.stack, Memory: ownMemory{}}
+	c := syscalls.Call{Trap: from.trap, Args: from.args, Stack: from.stack, Memory: ownMemory{&p.placement}}
 	switch c.Trap {
 	case exitCall:
 		c.Trap = syscall.SYS_EXIT_GROUP

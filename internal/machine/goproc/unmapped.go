@@ -58,7 +58,7 @@ func (r *reservations) release(with addressRange) {
 	r.ranges = slices.DeleteFunc(r.ranges, func(held addressRange) bool {
 		overlaps := with.start != 0 && held.start < with.start+with.size && with.start < held.start+held.size
 		if overlaps {
-			syscall.RawSyscall(syscall.SYS_MUNMAP, held.start, held.size, 0)
+			release(held.start, held.size)
 		}
 		return overlaps
 	})
