@@ -73,6 +73,10 @@
 //
 // With [ProtectedCache] instead of [VolatileCache], blocks of 4096 bytes are never torn.
 //
+// On a node, a write with O_DIRECT has reached the drive when it returns. So it is durable at once
+// with ProtectedCache, and otherwise after the next sync of any file. This holds only while the
+// size and the blocks of the file are durable, and not on Strict.
+//
 // # Directories
 //
 // [Disk.ReadDir] sorts by name. ReadDir of an open directory does not, as with [os.File]: the order

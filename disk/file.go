@@ -211,8 +211,11 @@ func (f *file) writeAt(b []byte, off int64, how hooks.Write) (int, error) {
 	if moves {
 		f.off = end
 	}
+	if how.Direct {
+		f.st.wroteDirect(n, blocksOf(off, end), f.d.opts.Drive)
+	}
 	if how.Sync != hooks.SyncNothing {
-		if err := f.sync(how.Sync, blocksOf(off, end)); err != nil {
+		if err := f.sync(how.Sync, blocksOf(off, end), !how.Direct); err != nil {
 			if moves && f.off == end {
 				f.off = before
 			}

@@ -17,6 +17,7 @@ type history struct {
 	layout  uint64          // number of the last operation that changed the size or the blocks
 	resized bool            // an operation changed the size, or took blocks away
 	synced  map[int64]int32 // the last operation that a sync of a range has made durable, by page
+	inDrive map[int64]int32 // the last direct write that only the drive's cache has, by page
 }
 
 // A contentOp is a write to a file or a change of its size.
@@ -57,9 +58,20 @@ func (h *history) copy() *history {
 	c.undo = c.undo[:len(c.undo):len(c.undo)]
 	c.arena = c.arena[:len(c.arena):len(c.arena)]
 	c.floors = c.floors[:len(c.floors):len(c.floors)]
-	c.synced = maps.Clone(c.synced)
+	c.synced, c.inDrive = maps.Clone(c.synced), maps.Clone(c.inDrive)
 	c.shared = true
 	return &c
+}
+
+// withLatest returns a map in which some pages have the latest operation.
+func (h *history) withLatest(ops map[int64]int32, pages []int64) map[int64]int32 {
+	if ops == nil {
+		ops = make(map[int64]int32)
+	}
+	for _, i := range pages {
+		ops[i] = int32(len(h.ops) - 1)
+	}
+	return ops
 }
 
 // reset empties the history and keeps its memory, if no one else uses it.

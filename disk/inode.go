@@ -91,6 +91,8 @@ type state struct {
 	staleSeed uint64
 	ancient   bool // changes of names and modes are no changes: they were always so
 	hasOwners bool // see owners.go
+
+	anyInDrive bool // see direct.go
 }
 
 func newState(o *Options) *state {

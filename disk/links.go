@@ -2,6 +2,7 @@ package disk
 
 import (
 	"io/fs"
+	"maps"
 	"os"
 	"syscall"
 	"time"
@@ -146,15 +147,15 @@ func (d *Disk) equip(f func()) {
 	}
 	ancient := st.ancient
 	st.ancient = true
-	before := st.last
+	unsynced := maps.Clone(st.dirty)
 	d.mu.Unlock()
 	f()
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.opts, d.world, d.faults = o, world, faults
 	st.ancient = ancient
-	for number := before + 1; number <= st.last; number++ {
-		if st.nodes[number] != nil {
+	for _, number := range sortedKeys(st.dirty) {
+		if !unsynced[number] {
 			st.commitContents(st.own(number))
 		}
 	}

@@ -108,7 +108,7 @@ func (s *state) locate(name string, follow bool, foreign func(string) bool) (*in
 		case last:
 			if n != nil {
 				e.Exists, e.Mode, e.Target, e.Sticks = true, n.mode, n.target, s.sticks(n, dir)
-				e.Frozen = s.frozen(n)
+				e.Frozen, e.Mount = s.frozen(n), n.mountPoint
 			}
 			return n, e, nil
 		case n == nil:

@@ -19,7 +19,7 @@ func (f *file) Sync() error {
 	turn.Point()
 	f.d.mu.Lock()
 	defer f.d.mu.Unlock()
-	return f.fail("sync", f.sync(hooks.SyncFile, everything))
+	return f.fail("sync", f.sync(hooks.SyncFile, everything, true))
 }
 
 // SyncRange makes a range of bytes durable. With SyncNothing it only takes the time of a sync, and
@@ -27,7 +27,7 @@ func (f *file) Sync() error {
 func (f *file) SyncRange(how hooks.Sync, off, end int64) error {
 	f.d.mu.Lock()
 	defer f.d.mu.Unlock()
-	return f.sync(how, blocksOf(off, min(end, maxSize)))
+	return f.sync(how, blocksOf(off, min(end, maxSize)), true)
 }
 
 // syncs returns what each write of the file makes durable. On Linux, O_DSYNC is a part of O_SYNC.
@@ -41,7 +41,8 @@ func (f *file) syncs() hooks.Sync {
 	return hooks.SyncData
 }
 
-func (f *file) sync(how hooks.Sync, blocks extent) error {
+// sync makes blocks of the file durable. Unless it flushes the drive's whole cache, it writes them past that cache.
+func (f *file) sync(how hooks.Sync, blocks extent, flushes bool) error {
 	defer f.d.leave(f.d.reach(site.Call{Kind: site.Sync, File: f.path}))
 	o, err := f.begin(OpSync, 0)
 	switch {
@@ -54,7 +55,9 @@ func (f *file) sync(how hooks.Sync, blocks extent) error {
 		}
 	default:
 		if how != hooks.SyncNothing && !o.has(LostSync) && !f.d.skips(f.dir) {
-			f.st.sync(f.number, how, blocks)
+			if f.st.sync(f.number, how, blocks); flushes {
+				f.st.flushDrive()
+			}
 		}
 		err = f.failure()
 	}
@@ -117,12 +120,7 @@ func (s *state) sync(number uint64, how hooks.Sync, blocks extent) {
 		s.commitContents(n)
 		return
 	}
-	if h.synced == nil {
-		h.synced = make(map[int64]int32)
-	}
-	for _, i := range n.pages.within(blocks) {
-		h.synced[i] = int32(len(h.ops) - 1)
-	}
+	h.synced = h.withLatest(h.synced, n.pages.within(blocks))
 }
 
 // commitLayout makes the journal durable as far as fdatasync(2) does: up to the last change that is

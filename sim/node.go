@@ -284,6 +284,9 @@ func (n *Node) simDisk() *disk.Disk {
 	o, chosen := n.world.diskOptions()
 	if n.container != nil && n.container.Server && !chosen {
 		o.Personality = disk.Ext4Ordered
+		if n.container.Image != nil { // some servers, such as MySQL 8.4, survive a power failure only on such a drive
+			o.Drive = disk.ProtectedCache
+		}
 	}
 	n.world.injector.SetModel(n.name, !chosen, &o)
 	n.world.dir.mu.Lock()

@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/kernel"
@@ -114,7 +115,11 @@ func (n *Node) restartByPolicy(err error, success bool) {
 	if !success {
 		why = err.Error()
 	}
-	switch said := n.lastWords(); {
+	said := n.lastWords()
+	if strings.Contains(why, said) { // the error of a real program has them already
+		said = ""
+	}
+	switch {
 	case r.exits >= loopExits && now.Sub(r.firstExit) >= loopLasts:
 		n.failAtExit("crash loop", fmt.Sprintf("node %s has failed %d times in %v after healing: %s%s",
 			n.name, r.exits, now.Sub(r.firstExit).Round(time.Second), why, said))

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -84,6 +85,42 @@ func TestSyncFileRangeFailsAndKeepsNothing(t *testing.T) {
 	})
 	if lost == 0 {
 		t.Error("no world has lost the write")
+	}
+}
+
+// A direct write has reached the drive, so it is as durable as that drive's cache.
+func TestDirectWritesReachTheDrive(t *testing.T) {
+	for _, c := range []struct {
+		model             string
+		flags             int
+		syncsOther, keeps bool
+	}{
+		{"fs=xfs drive=protected-cache", syscall.O_DIRECT, false, true},
+		{"fs=xfs drive=volatile-cache", syscall.O_DIRECT, true, true},
+		{"fs=xfs drive=volatile-cache", syscall.O_DIRECT, false, false},
+		{"fs=xfs drive=protected-cache", 0, true, false},
+		{"fs=strict drive=protected-cache", syscall.O_DIRECT, true, false},
+	} {
+		lost := 0
+		sim.Config{Runs: 40}.Test(t, func(w *sim.World) {
+			page := strings.Repeat("x", os.Getpagesize())
+			n := withPage(w, c.flags, sim.Plan{"disk-model a " + c.model}, func(file *os.File) {
+				_, err := file.WriteString(page)
+				if c.syncsOther {
+					other, _ := os.Create("other")
+					err = errors.Join(err, other.Sync())
+				}
+				if err != nil {
+					w.Error(err)
+				}
+			})
+			if n.Crash(); !strings.HasPrefix(string(content(n.Disk())), page) {
+				lost++
+			}
+		})
+		if c.keeps != (lost == 0) {
+			t.Errorf("%+v: %d worlds have lost the write", c, lost)
+		}
 	}
 }
 

@@ -17,6 +17,7 @@ type Entry struct {
 	Fixed  bool        // the entry's directory may not be changed
 	Sticks bool        // the sticky bit of its directory keeps the caller from removing it
 	Frozen bool        // it lies in a read-only mount
+	Mount  bool        // something is mounted there
 	Slash  bool        // the path ends with a slash, or the target of its last link does
 	Dots   string      // "." or "..", if that is the path's last element
 	Err    error       // of looking up the last element, but never ENOENT
@@ -51,6 +52,7 @@ const (
 // A Write says how a file of a disk is written.
 type Write struct {
 	Append bool
+	Direct bool // with O_DIRECT
 	Sync   Sync
 	Limit  int64 // the size beyond which the file may not be written
 	// Written, unless it is nil, is called when data is in the page cache. It must not use the disk.

@@ -41,7 +41,11 @@ func (m *Machine) installContainer(d *disk.Disk) {
 		{"etc/resolv.conf", "nameserver " + DockerNameServer + "\noptions ndots:0\n"},
 		{".dockerenv", ""},
 	} {
-		if info, err := d.Lstat(f.name); err == nil && info.Mode()&fs.ModeSymlink != 0 {
+		at, _ := hooks.Locate(d, f.name, false, nil)
+		if at.Mount { // the user's own
+			continue
+		}
+		if at.Mode&fs.ModeSymlink != 0 {
 			d.Remove(f.name)
 		}
 		disk.WriteFile(d, f.name, []byte(f.text), 0o644)

@@ -11,6 +11,7 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/sim/internal/image"
 )
 
 // prepareHealth works out how the health check of a service runs.
@@ -81,8 +82,7 @@ func (s *service) awaitHealth(w *sim.World, n *sim.Node, patient bool) error {
 	}
 }
 
-// patience is how much virtual time a node gets to be ready, unless its health check says less.
-const patience = 10 * time.Minute
+const patience = image.Patience
 
 // poll calls f until it returns nil, at first often. After the limit it returns f's error.
 func poll(w *sim.World, limit, longestPause time.Duration, f func() error) error {
@@ -95,16 +95,13 @@ func poll(w *sim.World, limit, longestPause time.Duration, f func() error) error
 	}
 }
 
-// A node without a health check is ready when it listens. One that names no port, or does not open it, is ready
-// when its process has run for some time. A closed port is no error yet, because the node may wait for something that
-// the test starts after Up.
-const steadyWithoutPort, steadyWithPort = time.Second, 30 * time.Second
-
-// awaitStart returns when a node without a health check is ready.
+// awaitStart returns when a node without a health check is ready, which is when it listens. One that names no port, or
+// does not open it, is ready when its process has run for some time. A closed port is no error yet, because the node may
+// wait for something that the test starts after Up.
 func (s *service) awaitStart(w *sim.World, n *sim.Node) error {
-	steady := steadyWithoutPort
+	steady := image.SteadyWithoutPort
 	if len(s.Ports) > 0 {
-		steady = steadyWithPort
+		steady = image.SteadyWithPort
 	}
 	first := n.Incarnation()
 	since, incarnation := w.Now(), first

@@ -166,6 +166,36 @@ func TestImageHasDockersNetwork(t *testing.T) {
 	})
 }
 
+// Docker writes these files outside of the container, unless the user mounts them.
+func TestFilesOfDocker(t *testing.T) {
+	tools := installImage(t, "terrella.test/tools", images.Config{Env: []string{"A=image", "B=image"}})
+	dir := composeFile(t, `services:
+  tools:
+    image: `+tools+`
+    command: [sleep, 1d]
+    volumes: [./app.d/new:/etc/resolv.conf]
+`)
+	sim.Config{Runs: runs(5, 30)}.Test(t, func(w *sim.World) {
+		n := compose.Up(w, dir).Nodes("tools")[0]
+		n.Restart()
+		w.Run(time.Second)
+		n.Crash()
+		hasFile(w, n, "etc/hostname", "tools\n")
+		hasFile(w, n, "etc/resolv.conf", "new")
+	})
+}
+
+func TestImageRunsIfItsServerIsNotInstalled(t *testing.T) {
+	if bin, err := installed.Postgres(); err == nil && installed.PostgresExtension(bin, "timescaledb", "", "") == nil {
+		t.Skip("TimescaleDB is installed")
+	}
+	name := installImage(t, "terrella.test/timescale/timescaledb", images.Config{Cmd: []string{"sleep", "1d"}})
+	dir := composeFile(t, "services: {db: {image: "+name+", environment: {POSTGRES_PASSWORD: x}}}")
+	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
+		hasFile(w, compose.Up(w, dir).Nodes("db")[0], "data/starts", "1\n")
+	})
+}
+
 func TestImagesOfAComposeFile(t *testing.T) {
 	installImage(t, "terrella.test/tools", images.Config{Env: []string{"A=image", "B=image"}})
 	installRedis(t, "terrella.test/redis") // a recipe stands in for an image of this name

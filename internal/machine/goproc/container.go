@@ -23,11 +23,7 @@ import (
 // as tini passes them on.
 func (p *Process) RunContainer(ctx context.Context, s machine.Start, stop syscall.Signal, init bool) (err error) {
 	kernel.AsThread(nil, func() {
-		c := native.Command{First: !init}
-		for fd := range 3 {
-			o, _ := p.Files.Get(fd) // they stay open for good
-			c.Files = append(c.Files, o)
-		}
+		c := native.Command{Files: p.standardFiles(), WithoutInit: !init}
 		var pid int
 		if pid, err = p.startInContainer(c, s); err != nil {
 			return
@@ -39,6 +35,15 @@ func (p *Process) RunContainer(ctx context.Context, s machine.Start, stop syscal
 		}
 	})
 	return err
+}
+
+// standardFiles returns the standard input, output and error, for a child.
+func (p *Process) standardFiles() (files []*vfs.Open) {
+	for fd := range 3 {
+		o, _ := p.Files.Get(fd) // they stay open for good
+		files = append(files, o)
+	}
+	return files
 }
 
 // RunBeside runs a further process in the container, as docker exec does. It returns an error unless the process

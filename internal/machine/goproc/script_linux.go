@@ -18,11 +18,7 @@ func (p *Process) RunScript(ctx context.Context, s Script) (exit machine.Exit, e
 		p.host = s.Host
 		// The shell finds the command on the PATH.
 		c := native.Command{Path: "/bin/sh", Args: append([]string{"sh", "-c", `exec "$@"`, "sh"}, s.Args...)}
-		c.Env, c.First, c.NewSession = p.Environ(), !s.Init, true
-		for fd := range 3 {
-			o, _ := p.Files.Get(fd) // they stay open for good
-			c.Files = append(c.Files, o)
-		}
+		c.Env, c.Files, c.WithoutInit, c.NewSession = p.Environ(), p.standardFiles(), !s.Init, true
 		var pid int
 		if pid, err = p.start(c); err != nil {
 			err = fmt.Errorf("cannot start the shell: %w", err)

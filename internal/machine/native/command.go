@@ -19,7 +19,7 @@ type Command struct {
 	// Start, unless it is nil, has the user and the other settings of a process in a container.
 	Start *machine.Start
 
-	First       bool // it is process 1 of a container, and no program such as tini stands before it
+	WithoutInit bool // it is process 1 of a container, and no program such as tini stands before it
 	NewSession  bool
 	SetGroup    bool
 	Group       int            // with SetGroup; 0 for a new one

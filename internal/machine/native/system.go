@@ -94,7 +94,7 @@ func (p *program) prepare(c Command) error {
 			}
 		}
 	}
-	p.first = c.First
+	p.first = c.WithoutInit
 	p.SetOption(syscall.PR_SET_PDEATHSIG, uintptr(c.DeathSignal))
 	if c.NewSession {
 		p.Group, p.Session = p.Pid, p.Pid

@@ -36,9 +36,11 @@ func (o output) TryWrite(b []byte) (int, error) {
 	p := o.p
 	p.mu.Lock()
 	all := append(p.output[o.fd], b...)
-	end := bytes.LastIndexByte(all, '\n') + 1
-	p.output[o.fd] = bytes.Clone(all[end:])
+	p.output[o.fd] = all
+	end := bytes.LastIndexByte(b, '\n') + 1 // a long line may come in many small writes
 	if end > 0 {
+		end += len(all) - len(b)
+		p.output[o.fd] = bytes.Clone(all[end:])
 		p.said, p.saidAt = all[:end], kernel.WorldTime()
 	}
 	p.mu.Unlock()

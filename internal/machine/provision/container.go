@@ -36,6 +36,8 @@ type firstStart struct {
 	Files []hooks.RootFile
 	Start machine.Start
 	Takes time.Duration
+
+	cutShort bool // the real machine may have ended the search for it, so the cache does not keep it
 }
 
 // rehearse starts the container, outside of any world.
@@ -57,7 +59,10 @@ func (c Container) rehearse() (found firstStart, err error) {
 	var calls int
 	m.Supervisor = machine.Supervisor{
 		Watchdog: mostComputing,
-		Fail:     func(string, string, string) { kernel.Stop() }, // a world will meet that too, and report it
+		Fail: func(string, string, string) { // a world that meets that too will report it
+			found.cutShort = true
+			kernel.Stop()
+		},
 		Called: func(machine.RealCall) {
 			if calls++; calls == mostCalls {
 				kernel.Stop()
@@ -98,7 +103,7 @@ func (c Container) rehearse() (found firstStart, err error) {
 		found.Files = hooks.FilesOfRoot(files)
 	}
 	if found.keepsAddress() {
-		return firstStart{}, err
+		return firstStart{cutShort: found.cutShort}, err
 	}
 	return found, err
 }

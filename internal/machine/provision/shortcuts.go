@@ -55,7 +55,7 @@ func (c Container) shortcut(name string) (*Shortcut, error) {
 		return nil, err
 	}
 	stored := binary.BigEndian.AppendUint32(b.Bytes(), crc32.ChecksumIEEE(b.Bytes()))
-	if noCache == nil && os.MkdirAll(entry.Dir, 0o700) == nil && wholefile.Write(file, stored) == nil {
+	if noCache == nil && !found.cutShort && os.MkdirAll(entry.Dir, 0o700) == nil && wholefile.Write(file, stored) == nil {
 		cache.Trim()
 	}
 	return decodeShortcut(stored)

@@ -66,6 +66,7 @@ func (f *DiskFile) Put(b []byte, off int64, flags int) (int, error) {
 	how := hooks.Write{
 		// With O_APPEND, Linux appends whatever the offset is.
 		Append:  f.Flags&syscall.O_APPEND != 0 && flags&RwfNoAppend == 0 || flags&RwfAppend != 0,
+		Direct:  f.Flags&syscall.O_DIRECT != 0,
 		Limit:   caller().LargestFile(),
 		Written: f.wrote,
 	}
@@ -81,7 +82,7 @@ func (f *DiskFile) Put(b []byte, off int64, flags int) (int, error) {
 	case len(b) == 0:
 		return 0, nil
 	case off > math.MaxInt64-int64(len(b)),
-		f.Flags&syscall.O_DIRECT != 0 && !aligned(f.Position(off, how.Append), len(b)):
+		how.Direct && !aligned(f.Position(off, how.Append), len(b)):
 		return 0, syscall.EINVAL
 	}
 	n, err := f.Handle().Put(b, off, how)

@@ -18,8 +18,9 @@ const (
 	Patience = 10 * time.Minute
 	// settledAfter is how long a server has to open no further port. Images expose the ports of features that are off.
 	settledAfter = 5 * time.Second
-	// A container without an open port counts as started when its process has run for some time.
-	steadyWithoutPort, steadyWithPort = time.Second, 30 * time.Second
+	// SteadyWithoutPort and SteadyWithPort are how long a process that listens nowhere has to run to count as started,
+	// if its container names no port, and if it names one.
+	SteadyWithoutPort, SteadyWithPort = time.Second, 30 * time.Second
 )
 
 // Await returns when the node of the image has come up, or an error when Docker would call it unhealthy. Ports are
@@ -90,11 +91,11 @@ func (w *watcher) hasStarted() bool {
 	closed := slices.DeleteFunc(slices.Clone(w.wanted), func(port int) bool { return slices.Contains(open, port) })
 	switch {
 	case len(w.wanted) == 0:
-		return len(open) > 0 || now.Sub(w.since) >= steadyWithoutPort
+		return len(open) > 0 || now.Sub(w.since) >= SteadyWithoutPort
 	case len(closed) == 0:
 		return true
 	case len(closed) < len(w.wanted):
 		return now.Sub(w.opened) >= settledAfter
 	}
-	return now.Sub(w.since) >= steadyWithPort
+	return now.Sub(w.since) >= SteadyWithPort
 }

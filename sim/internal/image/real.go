@@ -104,7 +104,7 @@ func configure(m *images.Image, o *stack.Overrides) (*Real, error) {
 	}
 	r := &Real{Health: healthOf(from.Healthcheck, o), container: control.Container{
 		Steps: []control.Step{{InImage: true, Args: args}}, Dir: root.dir, Files: root.files, StopSignal: stop,
-		Env:   variablesOf(slices.Concat([]string{"PATH=" + usualPath, "HOME=" + root.home}, from.Env, o.Env)),
+		Env:   Merge([]string{"PATH=" + SystemPath, "HOME=" + root.home}, from.Env, o.Env),
 		Image: &control.Image{Digest: m.Digest, RootName: root.name, User: root.user, Init: o.Init},
 	}}
 	for _, exposed := range from.ExposedPorts {
@@ -117,8 +117,8 @@ func configure(m *images.Image, o *stack.Overrides) (*Real, error) {
 	return r, nil
 }
 
-// usualPath is the PATH of an image that sets none.
-const usualPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+// SystemPath is the PATH of an image that sets none, and of most others.
+const SystemPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 // Fill returns a container that runs the image. It keeps what the image says nothing about, such as the name.
 func (r *Real) Fill(c control.Container) control.Container {
@@ -145,9 +145,9 @@ func commandOf(c images.Config, o *stack.Overrides) []string {
 	return slices.Concat(c.Entrypoint, c.Cmd)
 }
 
-// variablesOf returns the last of each name in a list. A name without a value removes that variable.
-func variablesOf(list []string) (all []string) {
-	for _, v := range list {
+// Merge returns the variables of some lists. The last of a name holds, and a name without "=" removes that variable.
+func Merge(lists ...[]string) (all []string) {
+	for _, v := range slices.Concat(lists...) {
 		name, _, hasValue := strings.Cut(v, "=")
 		if all = slices.DeleteFunc(all, func(old string) bool { return strings.HasPrefix(old, name+"=") }); hasValue {
 			all = append(all, v)

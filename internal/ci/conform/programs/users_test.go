@@ -23,8 +23,12 @@ func TestUsersAreThoseOfLinux(t *testing.T) {
 		sequences = "40"
 	}
 	program, dir := compile(t, "apart/users"), t.TempDir()
-	if out, err := exec.Command(program, dir, sequences).CombinedOutput(); err != nil {
-		t.Skipf("the real kernel can only be asked by root, with the capabilities of a container: %v %s", err, out)
+	const lacksRights = 3 // its exit code
+	native := exec.Command(program, dir, sequences)
+	if out, err := native.CombinedOutput(); native.ProcessState.ExitCode() == lacksRights {
+		t.Skip("the real kernel can only be asked by root, with the capabilities of a container")
+	} else if err != nil {
+		t.Fatalf("on the real kernel: %v %s", err, out)
 	}
 	want, err := os.ReadFile(filepath.Join(dir, "output"))
 	if err != nil {

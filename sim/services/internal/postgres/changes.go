@@ -14,6 +14,7 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/machine/provision"
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/sim/internal/image"
 	"github.com/terrella-go/terrella/sim/services/internal/recipe"
 )
 
@@ -70,11 +71,11 @@ ask() { psql -XAtqw -v ON_ERROR_STOP=1 -c "$1"; }
 ask "$2" | while read -r PGDATABASE; do ask "$3" || exit; done >` + output
 	env := []string{"PGHOST=/tmp", "PGPORT=5432", "PGUSER=" + p.superuser, "PGDATABASE=template1", "PGTZ=UTC",
 		"PGDATESTYLE=ISO", "PGCLIENTENCODING=UTF8", "PGOPTIONS=-c statement_timeout=0 -c bytea_output=escape",
-		"PGDATA=" + p.data, "PATH=" + p.bin + ":" + recipe.SystemPath}
+		"PGDATA=" + p.data, "PATH=" + p.bin + ":" + image.SystemPath}
 	flags := strings.TrimSpace(recipe.Line(slices.Concat(p.Command[1:], private)...))
 	text, err := provision.Output(provision.Step{
 		Script: script, Args: []string{flags, databasesQuery, fmt.Sprintf(changesQuery, trace.MostChanges)},
-		Env: recipe.Merge(p.Environment(p.Service.Env), env), Program: p.Command[0], Before: files, Keep: output,
+		Env: image.Merge(p.Environment(p.Service.Env), env), Program: p.Command[0], Before: files, Keep: output,
 	})
 	if err != nil {
 		return []trace.ChangeLog{{Protocol: "postgres", Unread: strings.Join(strings.Fields(err.Error()), " ")}}

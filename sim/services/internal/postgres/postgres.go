@@ -15,6 +15,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/machine/provision"
+	"github.com/terrella-go/terrella/sim/internal/image"
 	"github.com/terrella-go/terrella/sim/internal/stack"
 	"github.com/terrella-go/terrella/sim/services/internal/recipe"
 	"github.com/terrella-go/terrella/sim/services/internal/server"
@@ -59,7 +60,7 @@ func (k *kind) Prepare(s *server.Instance) (*hooks.Image, error) {
 		p.dropLog()
 	}
 	p.Port, p.BeforeStart = s.Options.Value("port", "5432"), markStandby
-	p.offerClient(p.Port, "PATH="+p.bin+":"+recipe.SystemPath, "PGDATA="+dataDir, "PGHOST=127.0.0.1")
+	p.offerClient(p.Port, "PATH="+p.bin+":"+image.SystemPath, "PGDATA="+dataDir, "PGHOST=127.0.0.1")
 	k.Recipe, k.bin = p.Recipe, p.bin
 	return k.Runner.Prepare(s)
 }

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/terrella-go/terrella/sim/internal/image"
 )
 
 // entrypoints are the scripts of images that set a server up, and then run their arguments.
@@ -20,7 +22,7 @@ func (r *Reader) Arguments(names ...string) (args []string, serves bool) {
 		words = r.unwrap(slices.Clone(r.Service.Steps[0].Args))
 		r.Env = append(r.Env, r.Service.Steps[0].Env...)
 		own := *r.Service
-		own.Env = Merge(own.Env, own.Steps[0].Env)
+		own.Env = image.Merge(own.Env, own.Steps[0].Env)
 		r.Service = &own
 	}
 	switch {
@@ -70,7 +72,7 @@ func (r *Reader) script(name string) (text string, ok bool) {
 	if strings.Contains(name, "/") {
 		return r.Read(name)
 	}
-	for dir := range strings.SplitSeq(SystemPath+":.", ":") {
+	for dir := range strings.SplitSeq(image.SystemPath+":.", ":") {
 		if text, ok := r.Read(dir + "/" + name); ok {
 			return text, true
 		}

@@ -19,6 +19,7 @@ import (
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/sim/internal/image"
 	"github.com/terrella-go/terrella/sim/internal/stack"
 	"github.com/terrella-go/terrella/sim/services/internal/server"
 )
@@ -112,9 +113,6 @@ func (r *Reader) Done() *Recipe {
 	return r.Recipe
 }
 
-// SystemPath is the PATH of most images.
-const SystemPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
-
 // PlainPath is the only variable that a server without an image needs.
 const PlainPath = "PATH=/usr/bin:/bin"
 
@@ -122,7 +120,7 @@ const PlainPath = "PATH=/usr/bin:/bin"
 // wrappers in /usr/bin.
 func (r *Reader) SetPath(dirs ...string) {
 	var all []string
-	for _, dir := range slices.Concat(dirs, strings.Split(r.Getenv("PATH")+":"+SystemPath, ":")) {
+	for _, dir := range slices.Concat(dirs, strings.Split(r.Getenv("PATH")+":"+image.SystemPath, ":")) {
 		if path.IsAbs(dir) && !slices.Contains(all, dir) {
 			all = append(all, dir)
 		}
@@ -134,18 +132,9 @@ func (r *Reader) SetPath(dirs ...string) {
 func (r *Recipe) Environment(container []string) []string {
 	// The machine may lack the locale that they name.
 	own := slices.DeleteFunc(slices.Clone(container), isLocale)
-	return Merge([]string{"HOME=/home", "TZ=UTC", "LC_ALL=C"}, own, r.Env)
+	return image.Merge([]string{"HOME=/home", "TZ=UTC", "LC_ALL=C"}, own, r.Env)
 }
 
 func isLocale(variable string) bool {
 	return strings.HasPrefix(variable, "LC_") || strings.HasPrefix(variable, "LANG=")
-}
-
-// Merge returns the variables of some lists. The last of a name holds.
-func Merge(lists ...[]string) (all []string) {
-	for _, v := range slices.Concat(lists...) {
-		name, _, _ := strings.Cut(v, "=")
-		all = append(slices.DeleteFunc(all, func(old string) bool { return strings.HasPrefix(old, name+"=") }), v)
-	}
-	return all
 }
