@@ -24,13 +24,14 @@ func need(t *testing.T, image string) {
 	}
 }
 
-// storm returns a world in which clients write to one server of the compose file during a storm. It fails if a write
-// that has succeeded is missing at the end.
-func storm[C any](service string, faults sim.Storm, s workload.System[C], writes workload.Writes[C]) func(*sim.World) {
-	return func(w *sim.World) {
-		compose.Up(w, "compose.yaml", compose.Profiles(service), compose.Images(service))
-		w.Inject(faults)
-		s.Every, s.MaxValue, s.Duration = 500*time.Millisecond, 64, 10*time.Second
-		workload.Run(w, s, writes)
-	}
+// up starts one server of the compose file.
+func up(w *sim.World, service string) {
+	compose.Up(w, "compose.yaml", compose.Profiles(service), compose.Images(service))
+}
+
+// storm has clients write during a storm. It fails the world if a write that has succeeded is missing at the end.
+func storm[C any](w *sim.World, faults sim.Storm, s workload.System[C], writes workload.Writes[C]) {
+	w.Inject(faults)
+	s.Every, s.MaxValue, s.Duration = 500*time.Millisecond, 64, 10*time.Second
+	workload.Run(w, s, writes)
 }

@@ -43,15 +43,18 @@ func documents(concern *writeconcern.WriteConcern) func(*sim.World) {
 		return collection{client.Database("shop").Collection("notes")}, nil
 	}
 	system := workload.System[collection]{Servers: []string{"mongodb://mongo"}, Connect: connect}
-	return storm("mongo", sim.Storm{}, system,
-		workload.Writes[collection]{
-			Write: func(ctx context.Context, c collection, note string) error {
-				_, err := c.InsertOne(ctx, bson.D{{Key: "_id", Value: note}})
-				return err
-			},
-			Read: func(ctx context.Context, c collection) (notes []string, err error) {
-				err = c.Distinct(ctx, "_id", bson.D{}).Decode(&notes)
-				return notes, err
-			},
-		})
+	return func(w *sim.World) {
+		up(w, "mongo")
+		storm(w, sim.Storm{}, system,
+			workload.Writes[collection]{
+				Write: func(ctx context.Context, c collection, note string) error {
+					_, err := c.InsertOne(ctx, bson.D{{Key: "_id", Value: note}})
+					return err
+				},
+				Read: func(ctx context.Context, c collection) (notes []string, err error) {
+					err = c.Distinct(ctx, "_id", bson.D{}).Decode(&notes)
+					return notes, err
+				},
+			})
+	}
 }

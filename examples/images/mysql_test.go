@@ -17,8 +17,10 @@ func TestMySQLInStorms(t *testing.T) {
 		return sql.Open("mysql", "root:"+password+"@tcp("+server+")/shop")
 	}
 	system := workload.System[*sql.DB]{Servers: []string{"mysql:3306"}, Connect: connect}
-	sim.Config{Runs: 30}.Test(t, storm("mysql", sim.Storm{}, system,
-		workload.Writes[*sql.DB]{Write: insertNote, Read: selectNotes}))
+	sim.Config{Runs: 30}.Test(t, func(w *sim.World) {
+		up(w, "mysql")
+		storm(w, sim.Storm{}, system, workload.Writes[*sql.DB]{Write: insertNote, Read: selectNotes})
+	})
 }
 
 func insertNote(ctx context.Context, db *sql.DB, note string) error {

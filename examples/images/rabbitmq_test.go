@@ -2,12 +2,15 @@ package images
 
 import (
 	"context"
+	"os"
 	"testing"
 	"time"
 
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/workload"
 )
+
+var newQueue = os.Getenv("NEW_QUEUE") != ""
 
 // This storm has only a few power failures, because each start of RabbitMQ takes seconds of real time.
 func TestPlaceUnconfirmed(t *testing.T) {
@@ -26,9 +29,31 @@ func orders(faults sim.Storm, place func(*Orders, context.Context, string) error
 		return Dial(ctx, server, "shop", password)
 	}
 	system := workload.System[*Orders]{Servers: []string{"rabbitmq:5672"}, Connect: connect}
-	return storm("rabbitmq", faults, system,
-		workload.Writes[*Orders]{
+	return func(w *sim.World) {
+		up(w, "rabbitmq")
+		if err := declareQueues(); err != nil {
+			w.Fatal(err)
+		}
+		storm(w, faults, system, workload.Writes[*Orders]{
 			Write: func(ctx context.Context, o *Orders, order string) error { return place(o, ctx, order) },
 			Read:  func(ctx context.Context, o *Orders) ([]string, error) { return o.All(ctx) },
 		})
+	}
+}
+
+// declareQueues makes the queue of orders, and then another. RabbitMQ 3.10 can forget the last queue that it has declared,
+// with all its messages. To search for that bug instead, set NEW_QUEUE=1.
+func declareQueues() error {
+	if newQueue {
+		return nil
+	}
+	o, err := Dial(context.Background(), "rabbitmq:5672", "shop", password)
+	if err != nil {
+		return err
+	}
+	defer o.Close()
+	time.Sleep(100 * time.Millisecond)
+	const durable = true
+	_, err = o.channel.QueueDeclare("unused", durable, false, false, false, nil)
+	return err
 }
