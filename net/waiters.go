@@ -1,6 +1,7 @@
 package simnet
 
 import (
+	"net/netip"
 	"reflect"
 
 	"github.com/terrella-go/terrella/internal/hooks"
@@ -9,6 +10,7 @@ import (
 
 func init() {
 	hooks.Waiters = func(network any) map[uintptr]trace.Socket { return network.(*Network).waiters() }
+	hooks.ClientAt = func(host any, remote netip.AddrPort) string { return host.(*Host).clientAt(remote) }
 }
 
 // waiters describes the TCP connections that goroutines wait for, by the addresses of the channels on which they wait.
@@ -33,6 +35,18 @@ func (n *Network) waiters() map[uintptr]trace.Socket {
 		}
 	}
 	return all
+}
+
+// clientAt implements [hooks.ClientAt].
+func (h *Host) clientAt(remote netip.AddrPort) string {
+	h.net.mu.Lock() // not lock, since to look must deliver no packet
+	defer h.net.mu.Unlock()
+	for c := h.newest; c != nil; c = c.older {
+		if client := c.peer; c.remote == remote && client != nil && client.state == open && !client.shut && c.broken() == "" {
+			return client.host.name
+		}
+	}
+	return ""
 }
 
 // broken says why nothing will come on a connection that this end takes for open, or returns "".

@@ -54,6 +54,9 @@ type Config struct {
 	// PanicIsCrash has a panic on a node kill its process, as [Node.Kill] does, instead of failing the world.
 	// A restart policy then starts the process again; see [RestartPolicy].
 	PanicIsCrash bool
+	// FailOnRecover fails the world if a node logs a panic while it recovers from it, as net/http and most middleware
+	// do. That counts for all panics of HTTP handlers, and elsewhere for run-time errors such as a nil pointer.
+	FailOnRecover bool
 	// AllowLeaks lets the test's function return while goroutines that it started still run.
 	AllowLeaks bool
 	// Parallel is how many worlds run at a time, above 1 each in another process. 0 means one in this

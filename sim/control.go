@@ -62,6 +62,15 @@ func (c worldControl) ImageDigest(name string) string { return c.w.input.Images[
 
 func (c worldControl) ClockJumps() time.Duration { return c.w.injector.ClockJumps() }
 
+func (c worldControl) Patience(property string, within time.Duration) time.Duration {
+	return c.w.input.Haste.Patience(property, within)
+}
+
+func (c worldControl) Hangs(waited time.Duration) (hangs bool) {
+	kernel.Unmarked(0, func() { hangs = c.w.hangs(c.w.goroutines(kernel.Stacks()), waited) })
+	return hangs
+}
+
 func (c worldControl) Refuse(reason string) {
 	c.w.refused = reason
 	kernel.Stop()
@@ -82,6 +91,21 @@ func (c worldControl) NoteAction(name string, err error) {
 		defer w.mu.Unlock()
 		w.actions.Add(a)
 	})
+}
+
+func (c worldControl) NoteProgress(accepted, checked int) {
+	w := c.w
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.requests.Accepted += accepted
+	w.requests.Checked += checked
+}
+
+func (c worldControl) NoteRequest(name string, status int) {
+	w := c.w
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.requests.Note(name, status)
 }
 
 func (c worldControl) NoteLeftOut(service, why string) {

@@ -35,6 +35,9 @@ type Deployment struct {
 	// on an address that other nodes can reach. If another one stays closed, the test prints a warning, or fails
 	// if the program is evidently stuck in its start.
 	Ports []int
+	// Await has Deploy wait for a program without Ports as it would for a service of a compose file: until the program
+	// listens on any port, or else until it has run for a second.
+	Await bool
 	// Health is called for each node until it returns nil. It runs in the goroutine that calls Deploy.
 	Health func(*Node) error
 	// Job says that the program runs to its end, as a migration does. A fault before its end starts it again.
@@ -77,10 +80,18 @@ func (d *Deployment) ready(n *Node) error {
 		return errors.New("its job is not done" + n.lastWords())
 	case len(d.Ports) > 0 && !n.listensAt(n.ports().Open):
 		return n.deafness(n.ports())
+	case d.Await && !d.Job && len(d.Ports) == 0 && !n.hasStarted():
+		return errors.New("it neither listens nor keeps running" + n.lastWords())
 	case d.Health != nil:
 		return d.Health(n)
 	}
 	return nil
+}
+
+// hasStarted reports whether the node's program listens, has run for a second, or has done its work.
+func (n *Node) hasStarted() bool {
+	listens := slices.ContainsFunc(n.ports().Open, func(p hooks.Port) bool { return !p.UDP })
+	return n.finished() || n.Running() && (listens || n.course().lived >= time.Second)
 }
 
 func (d *Deployment) container() (c control.Container, err error) {

@@ -87,7 +87,7 @@ func (n *Node) runBesideInImage(s control.Step, limit time.Duration) error {
 		return errors.New("its process does not run")
 	}
 	p, result := n.present(), make(chan error, 1)
-	go n.do(p, "command", func() { result <- p.system.RunBeside(n.container.startOf(s, false), limit) })
+	go n.do(p, "command", func() { result <- p.system.RunBeside(n.container.startOf(s, false), s.Output, limit) })
 	late := time.NewTimer(limit) // the node may be paused
 	defer late.Stop()
 	select {

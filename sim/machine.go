@@ -23,6 +23,10 @@ func (w *World) newMachine(n *Node) *machine.Machine {
 	if mutants.Spare() != nil {
 		sends = func() { hooks.Sends(n.simDisk()) }
 	}
+	print := w.addLine
+	if w.failOnRecover {
+		print = func(line string) { w.addLine(line); n.refuseRecovery() }
+	}
 	return &machine.Machine{
 		Name:      n.name,
 		Host:      n.host,
@@ -32,7 +36,7 @@ func (w *World) newMachine(n *Node) *machine.Machine {
 		Clock:     func() (monotonic, stopped time.Duration) { return hooks.ReadClock(n.clock) },
 		Variables: goproc.Variables(os.Environ()),
 		Trusted:   w.trusted,
-		Print:     w.addLine,
+		Print:     print,
 		Exit:      n.exit,
 		Sends:     sends,
 		Aim:       w.aim,

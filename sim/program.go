@@ -78,7 +78,7 @@ func (p *program) run(c plan.Case, h how) *outcome {
 	}
 	w := newWorld(c, p.t, p.config.Start, keep)
 	w.exact = p.config.ExactTime || h.Exact
-	w.panicIsCrash, w.checksInput = p.config.PanicIsCrash, h.Check
+	w.panicIsCrash, w.failOnRecover, w.checksInput = p.config.PanicIsCrash, p.config.FailOnRecover, h.Check
 	w.watchdog, w.preempt = max(p.config.Watchdog, 0), p.config.Preempt
 	w.maxTime, w.withC = p.config.MaxTime, h.withC
 	if w.withC == nil {
@@ -196,6 +196,7 @@ func (p *program) run(c plan.Case, h how) *outcome {
 	p.judgeVariables(o)
 	p.warnOfCutCircle(o)
 	p.warnOfC(w)
+	p.warnOfUnclosed(w)
 	w.over.Store(true)
 	o.maskSecrets()
 	return o
@@ -247,6 +248,7 @@ func (o *outcome) report() *pool.Outcome {
 			Judged:       w.judged,
 			Clients:      w.clientsDid(),
 			Actions:      w.masked(w.actions),
+			Requests:     w.requests,
 			Kinds:        w.masked(w.kinds.outcomes),
 			Services:     w.stack.summary,
 			Accepted:     w.accepted.kinds,

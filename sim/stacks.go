@@ -117,12 +117,16 @@ func (w *World) failToCome(name, message string, within time.Duration, at plan.S
 	f := &failure{property: name, message: unlabelled(message), site: at}
 	kernel.Unmarked(0, func() {
 		all := w.goroutines(kernel.Stacks())
-		hangs := hang.Find(all, w.now()-max(within/2, hang.Long))
-		f.stack = []byte(waits(all))
-		f.stuck = slices.ContainsFunc(hangs, func(h hang.Hang) bool { return h.Certain && h.Chain[0].Node != "" })
+		f.stack, f.stuck = []byte(waits(all)), w.hangs(all, within)
 	})
 	w.failWith(f)
 	kernel.Stop()
+}
+
+// hangs reports whether a goroutine of a node has hung for certain, for at least half of the time that the test has waited.
+func (w *World) hangs(all []trace.Goroutine, waited time.Duration) bool {
+	hangs := hang.Find(all, w.now()-max(waited/2, hang.Long))
+	return slices.ContainsFunc(hangs, func(h hang.Hang) bool { return h.Certain && h.Chain[0].Node != "" })
 }
 
 // serves reports whether a goroutine waits for connections.

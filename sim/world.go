@@ -59,15 +59,16 @@ type World struct {
 
 	clientBegan atomic.Bool // the function of some client was called
 
-	exact        bool          // Config.ExactTime
-	panicIsCrash bool          // Config.PanicIsCrash
-	watchdog     time.Duration // Config.Watchdog; 0 for none
-	maxTime      time.Duration // Config.MaxTime
-	preempt      bool          // Config.Preempt
-	roles        map[string]Role
-	versions     map[string]func(context.Context, *Node) error
-	system       kernel.Group // the simulator's own goroutines
-	closeIdle    func()       // see closeIdle
+	exact         bool          // Config.ExactTime
+	panicIsCrash  bool          // Config.PanicIsCrash
+	failOnRecover bool          // Config.FailOnRecover
+	watchdog      time.Duration // Config.Watchdog; 0 for none
+	maxTime       time.Duration // Config.MaxTime
+	preempt       bool          // Config.Preempt
+	roles         map[string]Role
+	versions      map[string]func(context.Context, *Node) error
+	system        kernel.Group // the simulator's own goroutines
+	closeIdle     func()       // see closeIdle
 
 	mu            turn.Lock // guards what follows
 	decoders      []func([]byte) (string, bool)
@@ -93,6 +94,8 @@ type World struct {
 	trusted       []byte            // see control.World.Trust
 	recoveries    []worker.Recovery
 	actions       worker.Actions
+	requests      worker.Requests
+	unclosed      string // the package of a goroutine that refuseLeaks has let pass
 	kinds         kinds
 	obeyed        int        // processes that ended when they were told to
 	answered      int        // operations of histories that returned an answer

@@ -41,6 +41,10 @@ type Heard struct {
 // HeardBy returns the counts of a *simnet.Host whose world is over.
 var HeardBy func(host any) Heard
 
+// ClientAt returns the name of the host that has a TCP connection from an address to a *simnet.Host. It returns "" unless
+// that connection works, and the client has not closed it.
+var ClientAt func(host any, remote netip.AddrPort) string
+
 // Flow returns the name of the packets that a *simnet.Host sends on a TCP connection, or "" if it has none such.
 var Flow func(host any, local, remote netip.AddrPort) string
 

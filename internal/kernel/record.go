@@ -212,7 +212,7 @@ var DeferredFrame = Frame{Func: "panic"}
 func PanicStack() Stack {
 	m, _ := Now()
 	s := Stack{Goroutine: m.Goroutine, Group: m.Group, State: "panicked"}
-	pcs := make([]uintptr, 64)
+	pcs := make([]uintptr, 128)
 	frames := runtime.CallersFrames(pcs[:runtime.Callers(1, pcs)])
 	panicked := false
 	for {

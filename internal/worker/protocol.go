@@ -216,6 +216,8 @@ type Outcome struct {
 	Judged int `json:"judged,omitempty"`
 	// Clients says what else clients have got done.
 	Clients Clients `json:"clients,omitzero"`
+	// Requests say what came of the requests and jobs of workloads.
+	Requests Requests `json:"requests,omitzero"`
 	// Actions say what came of the actions of a workload's operator.
 	Actions Actions `json:"actions,omitempty"`
 	// Kinds say the same of each kind of operation in its histories.

@@ -21,6 +21,7 @@ type service struct {
 	*stack.Service
 	container control.Container
 	server    *image.Server  // nil unless a server stands in for its image
+	login     image.Login    // of that server
 	health    []control.Step // nil without a check that can run
 	side      *sideKind      // nil unless it is a side service
 	ownCode   bool           // it runs a Go program that is built from source
@@ -73,7 +74,7 @@ func prepare(from *stack.Service, canRun func() error) *service {
 	case kind != nil && !hasGo && !isJob:
 		s.readSteps()
 		server := kind.Prepare(from, tag)
-		s.server, s.lacking = &server, server.NotInstalled
+		s.server, s.login, s.lacking = &server, server.Login, server.NotInstalled
 		s.Problems, s.Notes = append(s.Problems, server.Problems...), append(s.Notes, server.Notes...)
 	case len(steps) == 0 && !opaque || !hasGo && kind == nil && !isClient:
 		s.readSteps()

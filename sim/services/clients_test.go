@@ -38,9 +38,12 @@ func needMariaDB(t testing.TB) {
 // A client sends a server one line at a time, and connects again after an error. The main module has no
 // drivers.
 type client struct {
-	server *services.Server
-	conn   net.Conn
-	in     *bufio.Reader
+	server interface {
+		URL() string
+		Addr() string
+	}
+	conn net.Conn
+	in   *bufio.Reader
 }
 
 // do returns the last value of the answer to an SQL statement, or to an inline command of Redis.

@@ -1,6 +1,7 @@
 package services
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -45,6 +46,21 @@ func Schema(files ...string) Option {
 			return errors.New("the option Schema names no file")
 		}
 		o.Schema = append(o.Schema, files...)
+		return nil
+	})
+}
+
+// SchemaFunc is like [Schema] for migrations that are written in Go. The function gets a URL like [Server.URL], and runs
+// after the files of Schema. An error fails the world.
+//
+// Each process of a test calls the function once, before its first world has the server, and all worlds begin with the
+// data that it has left. So it must do the same each time, and must not use the World. It may read the test's files.
+func SchemaFunc(migrate func(ctx context.Context, url string) error) Option {
+	return newOption("SchemaFunc", func(o *server.Options) error {
+		if migrate == nil {
+			return errors.New("the option SchemaFunc has no function")
+		}
+		o.SchemaFuncs = append(o.SchemaFuncs, migrate)
 		return nil
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"io"
 	"path"
 	"strings"
 	"syscall"
@@ -47,12 +48,15 @@ func (p *Process) standardFiles() (files []*vfs.Open) {
 }
 
 // RunBeside runs a further process in the container, as docker exec does. It returns an error unless the process
-// succeeds within the limit. Its output is not logged.
-func (p *Process) RunBeside(s machine.Start, limit time.Duration) (err error) {
+// succeeds within the limit. Its output is not logged. Stdout may be nil.
+func (p *Process) RunBeside(s machine.Start, stdout io.Writer, limit time.Duration) (err error) {
 	kernel.AsThread(nil, func() {
 		var said tail
 		out := &vfs.Open{File: stream{out: &said}, Flags: syscall.O_WRONLY}
 		c := native.Command{Files: []*vfs.Open{{File: vfs.Null{}}, out, out}}
+		if stdout != nil {
+			c.Files[1] = &vfs.Open{File: stream{out: stdout}, Flags: syscall.O_WRONLY}
+		}
 		var pid int
 		if pid, err = p.startInContainer(c, s); err != nil {
 			return

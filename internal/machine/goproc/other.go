@@ -64,7 +64,7 @@ func (p *Process) RunContainer(ctx context.Context, _ machine.Start, _ syscall.S
 }
 
 // RunBeside refuses to run a program of a container.
-func (p *Process) RunBeside(machine.Start, time.Duration) error {
+func (p *Process) RunBeside(machine.Start, io.Writer, time.Duration) error {
 	return p.Run(context.Background(), "sh", nil)
 }
 

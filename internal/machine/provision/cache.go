@@ -27,7 +27,8 @@ func Cached(kind, name string, s Step) (image *hooks.Image, err error) {
 		entry, noCache := cache.Use(kind, name+release())
 		defer entry.Release()
 		file := filepath.Join(entry.Dir, "files.zip")
-		if noCache == nil {
+		keeps := noCache == nil && s.Client == nil
+		if keeps {
 			if image, err = s.load(file); err == nil { // one that is missing or damaged is made again
 				return
 			}
@@ -36,7 +37,7 @@ func Cached(kind, name string, s Step) (image *hooks.Image, err error) {
 		if archive, err = s.archive(); err != nil {
 			return
 		}
-		if noCache == nil && os.MkdirAll(entry.Dir, 0o755) == nil && wholefile.Write(file, archive) == nil {
+		if keeps && os.MkdirAll(entry.Dir, 0o755) == nil && wholefile.Write(file, archive) == nil {
 			cache.Trim()
 		}
 		image, err = s.unpack(bytes.NewReader(archive), int64(len(archive)))

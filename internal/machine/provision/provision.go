@@ -5,6 +5,7 @@
 package provision
 
 import (
+	"context"
 	"time"
 
 	"github.com/terrella-go/terrella/disk"
@@ -25,7 +26,19 @@ type Step struct {
 	First func() (*hooks.Image, error)
 	// Around, unless it is nil, writes files outside the directory. The script sees them, and the result has them.
 	Around func(*disk.Disk) error
+	// Client, unless it is nil, runs on another machine while the script waits in AwaitClient. It reaches the script's
+	// servers at Host. Nobody knows which files it reads, so the user's cache does not keep the result of such a step.
+	Client func(context.Context) error
 }
+
+// Host is the name of the machine on which a script runs.
+const Host = "setup"
+
+// The script and the client tell each other by these files how far they have come.
+const asked, answered = "tmp/client-asked", "tmp/client-answered"
+
+// AwaitClient is the part of a script that lets the step's client run.
+const AwaitClient = ": >/" + asked + "\nuntil [ -e /" + answered + " ]; do sleep 0.2; done\n"
 
 // A File is one that a step reads. Its name is absolute.
 type File struct {

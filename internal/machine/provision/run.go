@@ -23,23 +23,30 @@ const mostComputing, mostWaiting = 10 * time.Minute, 24 * time.Hour
 // run runs a step, outside of any world, and returns its disk.
 func (s Step) run() (d *disk.Disk, err error) {
 	var output []string
+	fail := func(why error) {
+		err = why
+		kernel.Stop()
+	}
 	m := &machine.Machine{
-		Name: "setup", Number: 1, Variables: s.Env,
-		Disk:  func() *disk.Disk { return d },
-		Print: func(line string) { output = append(output, line) },
-		Supervisor: machine.Supervisor{Watchdog: mostComputing, Fail: func(_, message, _ string) {
-			err = errors.New(message)
-			kernel.Stop()
-		}},
+		Name: Host, Number: 1, Variables: s.Env,
+		Disk:       func() *disk.Disk { return d },
+		Print:      func(line string) { output = append(output, line) },
+		Supervisor: machine.Supervisor{Watchdog: mostComputing, Fail: func(_, message, _ string) { fail(errors.New(message)) }},
 	}
 	defer m.Release()
-	result := kernel.Run(kernel.Config{Strategy: kernel.FIFO, MaxTime: mostWaiting}, func() {
+	config := kernel.Config{Strategy: kernel.FIFO, MaxTime: mostWaiting}
+	if s.Client != nil {
+		config.OnPanic = func(v any) { fail(panicked(v)) }
+	}
+	result := kernel.Run(config, func() {
 		if d, err = s.newDisk(); err != nil {
 			return
 		}
 		network, _ := simnet.New(simnet.Config{}) // the zero configuration and the name are valid
 		m.Host, _ = network.AddHost(m.Name)
-		m.Installed().Show(s.Program)
+		if m.Installed().Show(s.Program); s.Client != nil {
+			becomeClient(network)
+		}
 		group, p, done := kernel.NewGroup(), goproc.New(m), make(chan struct{})
 		group.SetProcess(p, goproc.Hosted)
 		group.Go(0, func() {
@@ -47,6 +54,11 @@ func (s Step) run() (d *disk.Disk, err error) {
 			p.End()
 			close(done)
 		})
+		if s.Client != nil {
+			if err := s.runClient(d, done); err != nil {
+				fail(err)
+			}
+		}
 		<-done
 	})
 	var end *goproc.EndError

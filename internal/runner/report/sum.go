@@ -26,6 +26,7 @@ type Sum struct {
 	Halted           int // worlds that an accepted failure has ended
 	Judged           int // verdicts on histories
 	Work             worker.Work
+	Requests         worker.Requests
 	Actions, Kinds   worker.Actions
 	Accepted         worker.AcceptedCounts
 	Services         worker.ServiceCounts
@@ -62,6 +63,7 @@ func (s *Sum) Add(o *pool.Outcome) {
 	s.Judged += o.Judged
 	s.Work.Add(&o.Outcome)
 	s.Accepted.Add(&o.Outcome)
+	s.Requests.Add(o.Requests)
 	for _, a := range o.Actions {
 		s.Actions.Add(a)
 	}
@@ -103,6 +105,9 @@ func (s *Sum) Text(test string, seeds int, real time.Duration) string {
 		fmt.Fprintf(&out, "sim: %s: %s\n", test, line)
 	}
 	out.WriteString(s.clients(test))
+	for _, line := range s.Requests.Lines() {
+		fmt.Fprintf(&out, "sim: %s: %s\n", test, line)
+	}
 	if s.worlds > 1 && len(s.strategies) > 0 {
 		fmt.Fprintf(&out, "sim: %s: a sample of schedules: %s; to try more, add -sim.runs=%d\n",
 			test, byFrequency(s.strategies), 10*s.worlds)

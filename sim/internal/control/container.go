@@ -3,6 +3,7 @@ package control
 import (
 	"context"
 	"fmt"
+	"io"
 	"net/netip"
 	"slices"
 	"syscall"
@@ -114,13 +115,14 @@ type Step struct {
 	// Func runs with the variables of the test's packages, like the boot function of a node. An error is the same
 	// as an exit code other than 0.
 	Func       func(ctx context.Context) error
-	Args       []string // os.Args
-	Executable string   // the absolute path at which a Program finds itself; "" for the usual one
-	Env        []string // in addition to the container's
-	Unset      []string // names of variables that it lacks
-	Dir        string   // "" for the container's
-	Until      bool     // it is repeated each second until it succeeds
-	MayFail    bool     // the next step runs even if it fails
+	Args       []string  // os.Args
+	Output     io.Writer // gets the standard output of a step InImage that runs beside the container's; may be nil
+	Executable string    // the absolute path at which a Program finds itself; "" for the usual one
+	Env        []string  // in addition to the container's
+	Unset      []string  // names of variables that it lacks
+	Dir        string    // "" for the container's
+	Until      bool      // it is repeated each second until it succeeds
+	MayFail    bool      // the next step runs even if it fails
 }
 
 // IsProgram reports whether the step is a linked Go program.

@@ -31,6 +31,10 @@ type World[N any] interface {
 	ImageDigest(name string) string
 	// ClockJumps returns by how much faults can have moved a wall clock so far.
 	ClockJumps() time.Duration
+	// Patience returns how long to wait for a property. That is less than the test's time in runs that minimize it.
+	Patience(property string, within time.Duration) time.Duration
+	// Hangs reports whether a goroutine of a node hangs for certain, after the test has waited so long in vain.
+	Hangs(waited time.Duration) bool
 
 	// Refuse ends a test that can't be set up. That is no failure to minimize or to save.
 	Refuse(reason string)
@@ -39,6 +43,10 @@ type World[N any] interface {
 	FailProperty(property, message string) (failsTest bool)
 	// NoteAction tells the world what came of an action of a workload's operator.
 	NoteAction(name string, err error)
+	// NoteProgress tells the summary of a passing test how many jobs were accepted, and how many results were checked.
+	NoteProgress(accepted, checked int)
+	// NoteRequest tells it which status an HTTP request has got: 200 for any success, and 0 for none.
+	NoteRequest(name string, status int)
 	// NoteLeftOut tells the summary of a passing test that the world does without a service, and why.
 	NoteLeftOut(service, why string)
 }

@@ -28,9 +28,27 @@ type Server struct {
 	NotInstalled bool
 	// Programs are the Go programs that Start needs.
 	Programs []control.Program
+	Login    Login
 	// Start adds the node, and returns when the server answers. The container has the node's name, its
 	// aliases, variables and hosts. Start fills in the rest.
 	Start func(w *sim.World, c control.Container) *sim.Node
+}
+
+// A Login says how a test reaches a server, whether that or its image runs. Each field may be missing.
+type Login struct {
+	Port   string
+	Scheme string                   // of its URL, if the user and the password are not known
+	URL    func(addr string) string // with the user and the password
+	SQL    *SQL
+}
+
+// SQL says how to use the client program of a database on the database's node.
+type SQL struct {
+	Script string                       // for sh; it runs the statement in $1
+	Rows   func(output string) []string // splits what that prints into rows, with tabs between their columns
+	// OpenTransactions selects those that wait for their clients. A row has an id that changes when the transaction goes
+	// on, the client's address and port, and the last statement if that is known.
+	OpenTransactions string
 }
 
 // Kinds has all servers.

@@ -69,6 +69,34 @@ func TestDeploymentHasItsSurroundings(t *testing.T) {
 	})
 }
 
+func TestDeploymentCanBeAwaited(t *testing.T) {
+	worlds(t, func(w *sim.World) {
+		n := w.Deploy(sim.Deployment{Name: "a", Program: probe, Args: []string{"-wait=500ms"}, Await: true})[0]
+		if err := healthy(n); err != nil {
+			w.Errorf("Deploy has returned too early: %v", err)
+		}
+		began := w.Elapsed()
+		w.Deploy(sim.Deployment{Name: "worker", Program: probe, Args: []string{"-wait=1h"}, Await: true})
+		if waited := w.Elapsed() - began; waited < time.Second || waited > 5*time.Second {
+			w.Errorf("Deploy has waited %v for a program that does not listen", waited)
+		}
+	})
+}
+
+func TestUnclosedClientIsNoLeak(t *testing.T) {
+	world := func(leak func()) func(*sim.World) {
+		return func(w *sim.World) {
+			w.Deploy(sim.Deployment{Name: "a", Program: probe, Await: true})
+			if r, err := (&http.Client{Transport: new(http.Transport)}).Get("http://a/host"); err == nil {
+				io.Copy(io.Discard, r.Body) // the connection stays open
+			}
+			leak()
+		}
+	}
+	sim.Config{Runs: 1}.Test(t, world(func() {}))
+	sim.Config{Runs: 1, Planted: true, Expect: "^goroutine leak"}.Test(t, world(func() { go func() { select {} }() }))
+}
+
 func TestReplicasShareAName(t *testing.T) {
 	worlds(t, func(w *sim.World) {
 		nodes := w.Deploy(sim.Deployment{Name: "web", Program: probe, Replicas: 3, Health: healthy})

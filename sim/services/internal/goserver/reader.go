@@ -127,6 +127,11 @@ func contentsOf(f stack.File) ([]byte, error) {
 // Runs has the service start a kind of server. Each start gets a kind of its own, and may add variables.
 func (r *Reader) Runs(p control.Program, fresh func(*control.Container) server.Kind) {
 	r.Result.Programs = []control.Program{p}
+	if len(r.Result.Problems) == 0 {
+		sample := &server.Instance{Kind: fresh(new(control.Container))}
+		r.Result.Login.Port = sample.Kind.Port(sample)
+		r.Result.Login.Scheme, _, _ = strings.Cut(sample.Kind.URL(sample), ":")
+	}
 	r.Result.Start = func(w *sim.World, c control.Container) *sim.Node {
 		if len(r.Steps) > 0 {
 			c.Env = slices.Concat(c.Env, r.Steps[len(r.Steps)-1].Env)

@@ -37,14 +37,24 @@ func (d Dialect) find(s *stack.Service, tag string) (m *mariadb, serves bool) {
 // Official reads a service with the image mariadb or mysql.
 func (d Dialect) Official(s *stack.Service, tag string) *recipe.Recipe {
 	m, serves := d.find(s, tag)
-	if !serves {
-		return m.Done()
-	}
 	get := func(name string) string {
 		if d == MySQL {
 			return m.Variable("MYSQL_" + name)
 		}
 		return m.Variable("MARIADB_"+name, "MYSQL_"+name)
+	}
+	if serves || m.NotInstalled {
+		root, owner := account{"root", get("ROOT_PASSWORD")}, account{get("USER"), get("PASSWORD")}
+		if get("RANDOM_ROOT_PASSWORD")+get("ROOT_PASSWORD_HASH") != "" {
+			root = account{}
+		}
+		if owner.user == "" || owner.password == "" {
+			owner = account{}
+		}
+		defer m.offerLogin(root, owner, get("DATABASE")) // once the port is known
+	}
+	if !serves {
+		return m.Done()
 	}
 	m.readOptions(d, nil, "/etc/my.cnf", "/etc/my.cnf.d/", "/etc/mysql/my.cnf", "/etc/mysql/mariadb.cnf",
 		"/etc/mysql/mariadb.conf.d/", "/etc/mysql/conf.d/", "/etc/mysql/mysql.conf.d/")
@@ -97,11 +107,18 @@ func (d Dialect) Official(s *stack.Service, tag string) *recipe.Recipe {
 // Bitnami reads a service with the image bitnami/mariadb or bitnami/mysql.
 func (d Dialect) Bitnami(s *stack.Service, tag string) *recipe.Recipe {
 	m, serves := d.find(s, tag)
+	name, prefix := strings.ToLower(string(d)), strings.ToUpper(string(d))+"_"
+	get := func(name string) string { return m.Variable(prefix + name) }
+	if serves || m.NotInstalled {
+		root, owner := account{cmp.Or(get("ROOT_USER"), "root"), get("ROOT_PASSWORD")}, account{}
+		if get("USER") != "" {
+			owner = account{get("USER"), get("PASSWORD")}
+		}
+		defer m.offerLogin(root, owner, get("DATABASE")) // once the port is known
+	}
 	if !serves {
 		return m.Done()
 	}
-	name, prefix := strings.ToLower(string(d)), strings.ToUpper(string(d))+"_"
-	get := func(name string) string { return m.Variable(prefix + name) }
 	var flags []string
 	for _, f := range [][2]string{
 		{"PORT_NUMBER", "port"}, {"CHARACTER_SET", "character-set-server"}, {"COLLATE", "collation-server"},

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/machine/provision"
 	"github.com/terrella-go/terrella/sim/internal/stack"
 	"github.com/terrella-go/terrella/sim/services/internal/recipe"
 	"github.com/terrella-go/terrella/sim/services/internal/server"
@@ -17,9 +18,13 @@ func New() server.Kind { return new(kind) }
 
 type kind struct{ recipe.Runner }
 
-func (m *kind) Takes() (string, []string) { return "MariaDB", []string{"Schema", "Setting"} }
+func (m *kind) Takes() (string, []string) {
+	return "MariaDB", []string{"Schema", "SchemaFunc", "Setting"}
+}
 
-func (m *kind) URL(s *server.Instance) string { return "root@tcp(" + s.Addr() + ")/test" }
+func (m *kind) URL(s *server.Instance) string { return plainURL(s.Addr()) }
+
+func plainURL(addr string) string { return "root@tcp(" + addr + ")/test" }
 
 func (m *kind) Prepare(s *server.Instance) (*hooks.Image, error) {
 	var flags []string
@@ -37,7 +42,8 @@ func (m *kind) Prepare(s *server.Instance) (*hooks.Image, error) {
 	if err != nil {
 		return nil, err
 	}
-	if m.Recipe, err = plain(flags, "test", schema); err != nil {
+	migration := s.Migration(plainURL(provision.Host + ":" + s.Options.Value("port", "3306")))
+	if m.Recipe, err = plain(flags, "test", schema, migration); err != nil {
 		return nil, err
 	}
 	return m.Runner.Prepare(s)

@@ -10,6 +10,7 @@ import (
 	"github.com/terrella-go/terrella/sim/internal/image"
 	"github.com/terrella-go/terrella/sim/internal/stack"
 	"github.com/terrella-go/terrella/sim/services/internal/recipe"
+	"github.com/terrella-go/terrella/sim/services/internal/server"
 )
 
 // A mariadb is what the images of MariaDB and MySQL differ in.
@@ -54,7 +55,7 @@ func newMariaDB(s *stack.Service, tag string) (m *mariadb, err error) {
 
 // plain returns the recipe of a server without an image. Its root has no password. Each file of
 // the schema has a name of its own.
-func plain(flags []string, database string, schema []stack.File) (*recipe.Recipe, error) {
+func plain(flags []string, database string, schema []stack.File, migration *server.Migration) (*recipe.Recipe, error) {
 	m, err := newMariaDB(&stack.Service{Files: schema}, "")
 	if err != nil {
 		return nil, err
@@ -62,7 +63,7 @@ func plain(flags []string, database string, schema []stack.File) (*recipe.Recipe
 	for _, f := range schema {
 		m.files = append(m.files, f.Path)
 	}
-	m.args, m.database = flags, database
+	m.args, m.database, m.Migration = flags, database, migration
 	m.addRoot("%", "by ''")
 	return m.finish(nil), nil
 }
@@ -147,7 +148,7 @@ func (m *mariadb) finish(variables []string) *recipe.Recipe {
 	m.args = slices.Concat(mariadbFlags, m.args, []string{"--datadir=" + m.data, "--pid-file=/run/mysqld/mysqld.pid"})
 	socket := m.option("socket")
 	m.Command = slices.Concat([]string{m.server, "--no-defaults"}, m.args)
-	m.Port, m.PidFile = cmp.Or(m.option("port"), m.Getenv("MYSQL_TCP_PORT"), "3306"), m.option("pid-file")
+	m.Port, m.PidFile = m.port(), m.option("pid-file")
 	m.Env = append(m.Env, "MYSQL_UNIX_PORT="+socket)
 	m.Stale = []string{m.PidFile}
 	for _, dir := range []string{"/run/mysqld", "/var/log/mysql", "/var/lib/mysql-files", path.Dir(socket)} {
@@ -176,17 +177,19 @@ func (m *mariadb) installScript() string {
 			"--auth-root-authentication-method=normal"})...)
 	if m.zones {
 		script += "if [ -d /usr/share/zoneinfo ]; then\nmkdir -p /run/mysqld\n" +
-			startMariaDB(append([]string{m.server}, flags...)) +
+			startMariaDB(append([]string{m.server}, flags...), false) +
 			"mariadb-tzinfo-to-sql /usr/share/zoneinfo 2>/dev/null | mariadb --no-defaults -uroot -S " +
 			"/run/mysqld/mysqld.sock mysql\n" + stopMariaDB + "fi\n"
 	}
 	return script
 }
 
-// startMariaDB returns the part of a script that starts a server, which only the script can reach.
-func startMariaDB(command []string) string {
-	command = append(slices.Clone(command), "--skip-networking", "--skip-slave-start", "--pid-file=/tmp/mysqld.pid",
-		"--skip-log-error", "--read-only=0")
+// startMariaDB returns the part of a script that starts a server. Only the script can reach it, unless it is public.
+func startMariaDB(command []string, public bool) string {
+	if command = slices.Clone(command); !public {
+		command = append(command, "--skip-networking")
+	}
+	command = append(command, "--skip-slave-start", "--pid-file=/tmp/mysqld.pid", "--skip-log-error", "--read-only=0")
 	return strings.TrimSpace(recipe.Line(command...)) + ` >/tmp/log 2>&1 &
 server=$!
 until [ -e /tmp/mysqld.pid ]; do kill -0 $server 2>/dev/null || { cat /tmp/log >&2; exit 1; }
@@ -209,12 +212,12 @@ func (m *mariadb) setupScript() string {
 		statements = append(statements, "create database if not exists "+mysqlName(m.database))
 		asRoot = append(asRoot, "--database="+m.database)
 	}
-	return "exec >/dev/null\nunset MYSQL_HOST MYSQL_PWD\n" + recipe.Line("cd", m.Dir) + startMariaDB(m.Command) +
+	return "exec >/dev/null\nunset MYSQL_HOST MYSQL_PWD\n" + recipe.Line("cd", m.Dir) + startMariaDB(m.Command, m.Migration != nil) +
 		recipe.Line(append(client, "--user=root", "--execute="+strings.Join(statements, ";\n"))...) +
 		"docker_process_sql() { MYSQL_PWD=" + recipe.Quoted(m.rootPassword) + " " +
 		strings.TrimSpace(recipe.Line(asRoot...)) + ` "$@"; }` + "\nmysql=(docker_process_sql)\n" +
 		`sql_file() { if [ "$1" = - ]; then docker_process_sql; else docker_process_sql <"$1"; fi; }` + "\n" +
-		m.RunFiles(m.files) + stopMariaDB
+		m.RunFiles(m.files) + m.RunMigration() + stopMariaDB
 }
 
 // schemaFile returns a file for plain. Number is its place among those of the schema.

@@ -18,7 +18,9 @@ var bitnamiSettings = strings.Fields(`client_min_messages default_toast_compress
 // Bitnami reads a service with the image bitnami/postgresql.
 func Bitnami(s *stack.Service, tag string) *recipe.Recipe {
 	p, err := newPostgres(s, tag, NoExtension)
-	if err != nil {
+	if p.ownPort = p.bitnami("PORT_NUMBER"); err != nil { // the image itself may run
+		p.bitnamiUsers()
+		p.offerLogin()
 		return p.Fail(err)
 	}
 	args, serves := p.Arguments("postgres", "run.sh")
@@ -32,7 +34,7 @@ func Bitnami(s *stack.Service, tag string) *recipe.Recipe {
 	for _, name := range bitnamiSettings {
 		p.set(name, p.bitnami(strings.ToUpper(name)))
 	}
-	p.set("port", p.bitnami("PORT_NUMBER"))
+	p.set("port", p.ownPort)
 	p.set("synchronous_commit", p.bitnami("SYNCHRONOUS_COMMIT_MODE"))
 	libraries := strings.FieldsFunc(p.bitnami("SHARED_PRELOAD_LIBRARIES"), func(c rune) bool { return c == ',' || c == ' ' })
 	if i := slices.Index(libraries, "pgaudit"); i >= 0 {

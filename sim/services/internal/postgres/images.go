@@ -33,6 +33,7 @@ type postgres struct {
 	files               []string
 	user, userPassword  string // who runs the files
 	database            string // and where
+	ownPort             string // that a variable of the image sets
 }
 
 // An Extension is what an image adds to PostgreSQL.
@@ -83,7 +84,10 @@ func newPostgres(s *stack.Service, tag string, e Extension) (p *postgres, err er
 // Official reads a service with the image postgres, or with one that adds an extension to that.
 func (e Extension) Official(s *stack.Service, tag string) *recipe.Recipe {
 	p, err := newPostgres(s, tag, e)
-	if err != nil {
+	if err != nil { // the image itself may run
+		p.officialUsers()
+		p.args = s.Command
+		p.offerLogin()
 		return p.Fail(err)
 	}
 	var serves bool
@@ -91,8 +95,7 @@ func (e Extension) Official(s *stack.Service, tag string) *recipe.Recipe {
 		return p.Done()
 	}
 	p.data = cmp.Or(p.Getenv("PGDATA"), dataDir)
-	p.superuser, p.password = cmp.Or(p.Variable("POSTGRES_USER"), "postgres"), p.Variable("POSTGRES_PASSWORD")
-	p.user, p.userPassword, p.database = p.superuser, p.password, cmp.Or(p.Variable("POSTGRES_DB"), p.superuser)
+	p.officialUsers()
 	p.initdb, p.method = p.Flags("POSTGRES_INITDB_ARGS"), p.Getenv("POSTGRES_HOST_AUTH_METHOD")
 	if p.password == "" && p.method != "trust" {
 		p.Problem("environment", "the image does not start without POSTGRES_PASSWORD or POSTGRES_HOST_AUTH_METHOD=trust")
@@ -110,6 +113,11 @@ func (e Extension) Official(s *stack.Service, tag string) *recipe.Recipe {
 		e.setup(p)
 	}
 	return p.finish("POSTGRES_USER="+p.superuser, "POSTGRES_PASSWORD="+p.password, "POSTGRES_DB="+p.database)
+}
+
+func (p *postgres) officialUsers() {
+	p.superuser, p.password = cmp.Or(p.Variable("POSTGRES_USER"), "postgres"), p.Variable("POSTGRES_PASSWORD")
+	p.user, p.userPassword, p.database = p.superuser, p.password, cmp.Or(p.Variable("POSTGRES_DB"), p.superuser)
 }
 
 func (p *postgres) addPostGIS() {

@@ -31,11 +31,13 @@ type kind struct {
 }
 
 func (k *kind) Takes() (string, []string) {
-	return "PostgreSQL", []string{"Schema", "Setting", "ReplicaOf"}
+	return "PostgreSQL", []string{"Schema", "SchemaFunc", "Setting", "ReplicaOf"}
 }
 
-func (k *kind) URL(s *server.Instance) string {
-	u := url.URL{Scheme: "postgres", User: url.User("postgres"), Host: s.Addr(), Path: "/postgres"}
+func (k *kind) URL(s *server.Instance) string { return plainURL(s.Addr()) }
+
+func plainURL(addr string) string {
+	u := url.URL{Scheme: "postgres", User: url.User("postgres"), Host: addr, Path: "/postgres"}
 	return u.String() + "?sslmode=disable"
 }
 
@@ -49,6 +51,9 @@ func (k *kind) Prepare(s *server.Instance) (*hooks.Image, error) {
 	}
 	if err := k.readSchema(&s.Options); err != nil {
 		return nil, err
+	}
+	if p.Migration = s.Migration(plainURL(provision.Host + ":5432")); s.Options.Primary != nil {
+		p.Migration = s.Options.Primary.Kind.(*kind).Migration
 	}
 	p.plain(k.schema)
 	p.Command, p.Env = append(p.Command, "-D", dataDir), []string{recipe.PlainPath}
@@ -74,7 +79,7 @@ func (k *kind) readSchema(o *server.Options) error {
 			k.schema = append(k.schema, provision.File{Name: name, Data: text})
 		})
 	}
-	if o.Schema != nil {
+	if o.Schema != nil || o.SchemaFuncs != nil {
 		return errors.New("a replica has the schema of its primary, and none of its own")
 	}
 	k.schema = o.Primary.Kind.(*kind).schema
@@ -92,7 +97,11 @@ func (p *postgres) plain(schema []provision.File) {
 		p.files = append(p.files, f.Name)
 	}
 	p.serve()
-	p.addSteps(p.configureScript() + "export PGHOST=/tmp\n" + p.fillScript("-k", "/tmp", "-c", "fsync=off"))
+	args := []string{"-k", "/tmp", "-c", "fsync=off"}
+	if p.Migration != nil {
+		args = append(args, "-c", "listen_addresses=*")
+	}
+	p.addSteps(p.configureScript() + "export PGHOST=/tmp\n" + p.fillScript(args...))
 }
 
 // plainSettings returns the parameters of a server without an image, as "name=value". The last of a name holds.

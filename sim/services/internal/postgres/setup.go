@@ -90,6 +90,7 @@ func (p *postgres) finish(variables ...string) *recipe.Recipe {
 	}
 	host, _, _ := strings.Cut(strings.TrimPrefix(sockets, ","), ",")
 	p.offerClient(cmp.Or(p.flag("-p"), p.setting("port"), p.Getenv("PGPORT"), "5432"), "PGHOST="+strings.TrimSpace(host))
+	p.offerLogin()
 	p.Done()
 
 	// The defaults are lines of postgresql.conf, so that all settings of the service replace them.
@@ -213,6 +214,6 @@ func (p *postgres) fillScript(args ...string) string {
 		" || { cat /tmp/log >&2; exit 1; }\n" + p.setup +
 		"export PGPASSWORD=" + recipe.Quoted(p.userPassword) + "\n" +
 		"init_user=${init_as:-" + recipe.Quoted(p.user) + "} init_database=" + recipe.Quoted(p.database) + "\n" +
-		postgresFunctions + p.RunFiles(p.files) + p.keepLogScript() +
+		postgresFunctions + p.RunFiles(p.files) + p.RunMigration() + p.keepLogScript() +
 		recipe.Line("pg_ctl", "stop", "-s", "-t", "3600", "-m", "fast", "-D", p.data)
 }

@@ -43,7 +43,10 @@ func (r *Recipe) makeDisk() (*hooks.Image, error) {
 	}
 	steps := slices.Clone(r.steps)
 	last := &steps[len(steps)-1]
-	last.Around, last.Files = r.fill, r.input
+	if last.Around, last.Files = r.fill, r.input; r.Migration != nil {
+		fmt.Fprintf(hash, "migration %q", r.Migration.Key)
+		last.Client = r.Migration.Run
+	}
 	image, err := resultOf(steps, fmt.Sprintf("%x", hash.Sum(nil)))
 	if err != nil {
 		return nil, fmt.Errorf("cannot make the data directory: %w", err)
@@ -126,4 +129,12 @@ func (r *Reader) AddStep(server, data, script string, env []string, files ...pro
 // AddInput gives the last step a file that the server's disk does not keep.
 func (r *Reader) AddInput(name string, data []byte) {
 	r.input = append(r.input, provision.File{Name: name, Data: data})
+}
+
+// RunMigration returns the part of the last step's script that lets the migration run, if there is one.
+func (r *Reader) RunMigration() string {
+	if r.Migration == nil {
+		return ""
+	}
+	return provision.AwaitClient
 }

@@ -37,8 +37,12 @@ type Recipe struct {
 	Tmpfs   []string
 	Stop    syscall.Signal
 
+	Login   image.Login                                // it may be set even if the server is not installed
 	Console control.Console                            // for a user's commands on the node
 	Changes func(files *hooks.Image) []trace.ChangeLog // see control.Container
+
+	// Migration may be nil. It runs while the script of the last step waits in provision.AwaitClient.
+	Migration *server.Migration
 
 	Dirs  []string // that must be there at each start
 	Stale []string // files to remove before each start; a name may have a star

@@ -2,12 +2,14 @@ package redis
 
 import (
 	"cmp"
+	"net/url"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/installed"
+	"github.com/terrella-go/terrella/sim/internal/image"
 	"github.com/terrella-go/terrella/sim/internal/stack"
 	"github.com/terrella-go/terrella/sim/services/internal/recipe"
 )
@@ -116,7 +118,11 @@ func (r *redis) offerClient() {
 	client := recipe.Quoted(strings.TrimSuffix(r.server, "server")+"cli") + " -p " + recipe.Quoted(r.Port)
 	r.Console.Client = "redis-cli"
 	r.Console.Prelude = recipe.Line("alias", "redis-cli="+client, "valkey-cli="+client)
+	var user *url.Userinfo
 	if password := r.setting("requirepass"); password != "" {
-		r.Console.Env = []string{"REDISCLI_AUTH=" + password}
+		r.Console.Env, user = []string{"REDISCLI_AUTH=" + password}, url.UserPassword("", password)
 	}
+	r.Login = image.Login{Port: r.Port, URL: func(addr string) string {
+		return (&url.URL{Scheme: "redis", User: user, Host: addr}).String()
+	}}
 }

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -18,8 +19,10 @@ type Option struct {
 type Options struct {
 	Settings []Setting // the last of a name holds
 	Schema   []string
-	Primary  *Instance
-	More     []any // what the options of one kind add, in types of its own; see Given
+	// SchemaFuncs run after the files of Schema.
+	SchemaFuncs []func(ctx context.Context, url string) error
+	Primary     *Instance
+	More        []any // what the options of one kind add, in types of its own; see Given
 }
 
 // A Setting is a parameter of a server. Its name is in lower case.

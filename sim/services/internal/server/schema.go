@@ -1,9 +1,11 @@
 package server
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -30,6 +32,31 @@ func (o *Options) ReadSchema(each func(name string, text []byte)) error {
 		}
 	}
 	return nil
+}
+
+// A Migration runs the functions that the option SchemaFunc has given to a server.
+type Migration struct {
+	Key string // is the same in each world of a test
+	Run func(context.Context) error
+}
+
+// Migration returns that of the server, or nil if it has none. URL is what the functions connect to.
+func (s *Instance) Migration(url string) *Migration {
+	if s.Options.SchemaFuncs == nil {
+		return nil
+	}
+	key := fmt.Sprintf("%q %q", s.test, s.Name)
+	for _, f := range s.Options.SchemaFuncs {
+		key += fmt.Sprint(" ", reflect.ValueOf(f).Pointer())
+	}
+	return &Migration{key, func(ctx context.Context) error {
+		for _, f := range s.Options.SchemaFuncs {
+			if err := f(ctx, url); err != nil {
+				return fmt.Errorf("the function of SchemaFunc: %w", err)
+			}
+		}
+		return nil
+	}}
 }
 
 // maxSchemaSize is the size of the largest schema file.

@@ -27,6 +27,7 @@ type Instance struct {
 	Kind      Described
 	Container control.Container
 
+	test                     string // the name of the world's test
 	ready, promote, promoted *Event
 }
 
@@ -107,7 +108,7 @@ func (e *Event) Await() bool {
 // and its disk.
 func Start(w *sim.World, c control.Container, k Kind, list ...Option) *Instance {
 	s := &Instance{
-		Name: c.Name, Kind: k, Container: c,
+		Name: c.Name, Kind: k, Container: c, test: w.Name(),
 		ready: NewEvent(), promote: NewEvent(), promoted: NewEvent(),
 	}
 	var files *hooks.Image

@@ -1,0 +1,39 @@
+package sim
+
+import (
+	"errors"
+	"fmt"
+	"runtime"
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/plan"
+)
+
+// Servers recover from the panics of their handlers, and log them. A panic lasts until the deferred call that recovers
+// has returned. So at that line of the log, the goroutine still has the panic's value and stack.
+
+// refuseRecovery fails the world if the goroutine that logs is recovering from a mistake; see Config.FailOnRecover.
+func (n *Node) refuseRecovery() {
+	values := kernel.Panics()
+	if len(values) == 0 {
+		return
+	}
+	w, stack, text := n.world, kernel.PanicStack(), panicText(values)
+	serves := slices.ContainsFunc(stack.Frames, func(f kernel.Frame) bool { return strings.HasSuffix(f.Func, ".ServeHTTP") })
+	mistake := slices.ContainsFunc(values, func(v any) bool { _, is := v.(runtime.Error); return is })
+	switch {
+	case text == "net/http: abort Handler": // that is how a handler drops its connection
+	case !serves && (!mistake || w.panicIsCrash): // the panic may be a way to unwind, or may be about to end the process
+	case !mistake && n.blamesDisk(errors.New(text)):
+	default:
+		w.failWith(&failure{
+			property: "recovered panic", message: fmt.Sprintf("node %s: %s", n.name, text),
+			stack: []byte(formatStack(w, stack)), site: panicSite(stack), ended: plan.ByPanic,
+		})
+		if w.failsTest() {
+			kernel.Stop()
+		}
+	}
+}

@@ -1,0 +1,40 @@
+package postgres
+
+import (
+	"cmp"
+	"net/url"
+	"strings"
+
+	"github.com/terrella-go/terrella/sim/internal/image"
+	"github.com/terrella-go/terrella/sim/services/internal/recipe"
+)
+
+// openTransactions is for [image.SQL].
+const openTransactions = `select pid || ' ' || state_change, host(client_addr), client_port, query from pg_stat_activity
+where state like 'idle in transaction%' order by xact_start`
+
+// offerLogin lets a test log in as the user who has made the schema.
+func (p *postgres) offerLogin() {
+	port := cmp.Or(p.flag("-p"), p.setting("port"), p.Getenv("PGPORT"), p.ownPort, "5432")
+	user, database := url.UserPassword(p.user, p.userPassword), p.database
+	if p.userPassword == "" {
+		user = url.User(p.user)
+	}
+	script := "unset PGHOST PGHOSTADDR\n"
+	if dir, _, _ := strings.Cut(cmp.Or(p.flag("-k"), p.setting("unix_socket_directories")), ","); dir != "" {
+		script += recipe.Line("export", "PGHOST="+strings.TrimSpace(dir))
+	}
+	script += recipe.Line("export", "LC_ALL=C", "PGCLIENTENCODING=UTF8", "PGPORT="+port, "PGUSER="+p.user,
+		"PGPASSWORD="+p.userPassword, "PGDATABASE="+database) +
+		"exec psql -XwqAt0 -F '\t' -P null=NULL -v ON_ERROR_STOP=1 -c \"$1\""
+	p.Login = image.Login{
+		Port: port,
+		URL: func(addr string) string {
+			return (&url.URL{Scheme: "postgres", User: user, Host: addr, Path: "/" + database, RawQuery: "sslmode=disable"}).String()
+		},
+		SQL: &image.SQL{Script: script, OpenTransactions: openTransactions, Rows: func(output string) []string {
+			rows := strings.Split(output, "\x00")
+			return rows[:len(rows)-1]
+		}},
+	}
+}

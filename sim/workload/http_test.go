@@ -1,0 +1,104 @@
+//go:build linux
+
+package workload_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/terrella-go/terrella/checker"
+	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/workload"
+)
+
+// serve adds the node api, and returns when it listens.
+func serve(w *sim.World, routes map[string]http.HandlerFunc) {
+	w.Node("api", func(context.Context, *sim.Node) error {
+		mux := http.NewServeMux()
+		for pattern, handler := range routes {
+			mux.Handle(pattern, handler)
+		}
+		return http.ListenAndServe(":80", mux)
+	})
+	time.Sleep(time.Second)
+}
+
+func TestHTTPMarksOutcomes(t *testing.T) {
+	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
+		serve(w, map[string]http.HandlerFunc{
+			"/status/{code}": func(w http.ResponseWriter, r *http.Request) {
+				code, _ := strconv.Atoi(r.PathValue("code"))
+				w.WriteHeader(code)
+			},
+			"/moved": func(w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, "/status/404", http.StatusSeeOther) },
+			"/away": func(w http.ResponseWriter, r *http.Request) {
+				http.Redirect(w, r, "http://api:81/", http.StatusSeeOther)
+			},
+			"/drop": func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) },
+		})
+		c, _ := workload.ConnectHTTP(context.Background(), nil, "api")
+		defer c.Close()
+		const ok, failed, unknown = checker.OutcomeOK, checker.OutcomeFailed, checker.OutcomeUnknown
+		for path, want := range map[string]checker.Outcome{
+			"/status/201": ok, "/status/400": failed, "/status/429": failed, "http://api:81/": failed, "/status/409": unknown,
+			"/status/503": unknown, "/moved": unknown, "/away": unknown, "/drop": unknown,
+		} {
+			var h checker.History[string, string]
+			h.Do(0, path, func() (string, error) { return "", c.Do(context.Background(), "POST", path, nil, nil) })
+			if op := h.Operations()[0]; op.Outcome != want {
+				w.Errorf("%s: the outcome is %v (%s); want %v", path, op.Outcome, op.Err, want)
+			}
+		}
+	})
+}
+
+func TestHTTPKeepsALogin(t *testing.T) {
+	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
+		serve(w, map[string]http.HandlerFunc{
+			"/login": func(w http.ResponseWriter, _ *http.Request) { http.SetCookie(w, &http.Cookie{Name: "a", Value: "b"}) },
+			"/echo": func(w http.ResponseWriter, r *http.Request) {
+				body, _ := io.ReadAll(r.Body)
+				fmt.Fprintf(w, `[%q, %q, %q, %q]`, r.Header.Get("Cookie"), r.Header.Get("Token"), r.Header.Get("Content-Type"), body)
+			},
+		})
+		ctx := context.Background()
+		c, _ := workload.ConnectHTTP(ctx, nil, "http://api/")
+		defer c.Close()
+		c.Header.Set("Token", "t")
+		var got []string
+		err := errors.Join(c.Do(ctx, "GET", "/login", nil, nil), c.Do(ctx, "PUT", "/echo", map[string]int{"n": 1}, &got))
+		if want := `a=b t application/json {"n":1}`; err != nil || strings.Join(got, " ") != want {
+			w.Errorf("the server got %q (%v); want %s", got, err, want)
+		}
+	})
+}
+
+func TestRequestsHaveToBeAnsweredAfterHealing(t *testing.T) {
+	world := func(breaks bool) func(*sim.World) {
+		return func(w *sim.World) {
+			seen := make(map[string]bool)
+			serve(w, map[string]http.HandlerFunc{"POST /notes": func(to http.ResponseWriter, r *http.Request) {
+				body, _ := io.ReadAll(r.Body)
+				if seen[string(body)] {
+					w.Errorf("%s comes twice", body)
+				}
+				if seen[string(body)] = true; breaks && w.Elapsed() > 4*time.Second {
+					http.Error(to, "the pool is closed", http.StatusInternalServerError)
+				}
+			}})
+			system := workload.System[*workload.HTTP]{
+				Servers: []string{"api"}, Connect: workload.ConnectHTTP, Every: 50 * time.Millisecond, Duration: 5 * time.Second,
+			}
+			workload.Run(w, system, workload.Requests{`POST /notes {"note": "$value"}`, "GET /missing"})
+		}
+	}
+	sim.Config{Runs: 3}.Test(t, world(false))
+	sim.Config{Runs: 1, Planted: true, Expect: "^no recovery: .*POST /notes.*the pool is closed"}.Test(t, world(true))
+}

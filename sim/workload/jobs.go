@@ -1,0 +1,228 @@
+package workload
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/terrella-go/terrella/checker"
+	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/internal/control"
+)
+
+// Jobs is for asynchronous work: each job that the system has accepted has to get its result. The workers are the
+// system's own, so storms crash them too. A job has a name such as job-18, which is never padded. Its properties are:
+//
+//   - "lost job": an accepted job has no result, although the system works and shows no sign of still having it.
+//   - "stuck job": an accepted job has no result, and is still Pending, or a worker hangs, or new jobs get none either.
+//   - "doubled job": a job has several results. This counts only with ExactlyOnce.
+//   - "phantom value": a job has a result, although its Submit has failed for certain.
+type Jobs[C any] struct {
+	// Submit hands in a job. It returns nil if the system has accepted it.
+	Submit func(ctx context.Context, c C, job string) error
+	// Results returns the name of the job for each result, in any order. Other names are ignored, so the system need
+	// not be empty at first.
+	Results func(ctx context.Context, c C) ([]string, error)
+	// Pending, which may be nil, returns the jobs that the system has and has not finished: those that wait, run, or
+	// have been set aside. Without it, a job that waits for longer than Redelivery counts as lost.
+	Pending func(ctx context.Context, c C) ([]string, error)
+	// ExactlyOnce says that a job may have only one result. Otherwise it must have at least one.
+	ExactlyOnce bool
+	// Redelivery is the longest time after healing that the system may take to run an interrupted job again, as when a
+	// lease ends. A world that misses a result waits for so long, and with ExactlyOnce every world does. 0 means five
+	// minutes.
+	Redelivery time.Duration
+}
+
+const lostJob, stuckJob, doubledJob = "lost job", "stuck job", "doubled job"
+
+// working is Jobs in a run.
+type working[C any] struct {
+	Jobs[C]
+	r       *run[C]
+	h       checker.History[call, names]
+	results map[string]int // by job, as last read
+}
+
+func (l Jobs[C]) begin(r *run[C]) ending {
+	r.need(l.Submit != nil && l.Results != nil && l.Redelivery >= 0, "Jobs", "Submit, Results and no negative Redelivery")
+	l.Redelivery = cmp.Or(l.Redelivery, 5*time.Minute)
+	j := &working[C]{Jobs: l, r: r}
+	anyKind := r.mix("jobs", "submit")
+	r.start(func(c *client[C]) func() {
+		return func() {
+			sim.Draw(r.w, anyKind, "op") // so that minimizing can drop the job
+			j.submit(c)
+		}
+	})
+	var done bool
+	inspect := func() { done = j.await() && j.judge() }
+	resume := func() {
+		if done && j.r.insist(kindOfCall("submit", &j.h), j.submit) && j.await() && j.judge() && j.awaitDoubles() {
+			j.judge()
+		}
+		control.OfWorld(r.w).NoteProgress(len(j.accepted()), len(j.accepted())-len(j.missing()))
+	}
+	return ending{inspect, resume}
+}
+
+func (j *working[C]) submit(c *client[C]) error {
+	in := call{kind: "submit", value: fmt.Sprint("job-", j.r.values.Add(1)), server: c.server}
+	_, err := do(c, &j.h, in, func(ctx context.Context, conn C) (names, error) { return nil, j.Submit(ctx, conn, in.value) })
+	return err
+}
+
+// list returns a function that makes an operation of Results or Pending.
+func (j *working[C]) list(kind string, f func(context.Context, C) ([]string, error)) func(*client[C]) (names, error) {
+	return func(c *client[C]) (names, error) {
+		return do(c, &j.h, call{kind: kind, server: c.server}, func(ctx context.Context, conn C) (names, error) {
+			found, err := f(ctx, conn)
+			return append(names{}, found...), err
+		})
+	}
+}
+
+// watch reads the results until enough reports true, or the time is over. It reports whether they could be read.
+func (j *working[C]) watch(patience func() time.Duration, enough func() bool) bool {
+	count := func(lists []names) {
+		j.results = make(map[string]int)
+		for _, list := range lists { // each server may list the same results
+			times := make(map[string]int)
+			for _, job := range list {
+				times[job]++
+				j.results[job] = max(j.results[job], times[job])
+			}
+		}
+	}
+	final := settleWithin(j.r, kindOfCall("results", &j.h), patience, j.list("results", j.Results), func(lists []names) bool {
+		count(lists)
+		return enough() || j.doubled() != nil
+	})
+	count(final)
+	return final != nil
+}
+
+// hasty shortens a wait in the trial runs that minimize a missing result.
+func (j *working[C]) hasty(d time.Duration) time.Duration {
+	w := control.OfWorld(j.r.w)
+	return min(w.Patience(lostJob, d), w.Patience(stuckJob, d))
+}
+
+// await waits for the missing results. The system gets more time as long as it works off a backlog.
+func (j *working[C]) await() bool {
+	r := j.r
+	began, fewest := r.w.Elapsed(), len(j.accepted())
+	progress := began
+	patience := func() time.Duration {
+		return max(j.hasty(j.Redelivery+r.clockJumps()), progress-began+j.hasty(r.Recovery))
+	}
+	return j.watch(patience, func() bool {
+		if n := len(j.missing()); n < fewest {
+			fewest, progress = n, r.w.Elapsed()
+		}
+		return len(j.missing()) == 0
+	})
+}
+
+// awaitDoubles gives the system time to run a job again whose worker died just after its work.
+func (j *working[C]) awaitDoubles() bool {
+	return j.ExactlyOnce && j.watch(func() time.Duration { return j.hasty(j.Redelivery) }, func() bool { return false })
+}
+
+type submission = checker.Operation[call, names]
+
+// submissions returns those for which a function reports true.
+func (j *working[C]) submissions(keep func(submission) bool) (some []submission) {
+	for _, op := range j.h.Operations() {
+		if op.In.kind == "submit" && keep(op) {
+			some = append(some, op)
+		}
+	}
+	return some
+}
+
+func (j *working[C]) accepted() []submission {
+	return j.submissions(func(op submission) bool { return op.Outcome == checker.OutcomeOK })
+}
+
+func (j *working[C]) missing() []submission {
+	return slices.DeleteFunc(j.accepted(), func(op submission) bool { return j.results[op.In.value] > 0 })
+}
+
+func (j *working[C]) doubled() []submission {
+	return j.submissions(func(op submission) bool { return j.ExactlyOnce && j.results[op.In.value] > 1 })
+}
+
+// judge judges the results that were read last, and reports whether they are right.
+func (j *working[C]) judge() bool {
+	f := j.r.verdict.of(&j.h)
+	refused := func(op submission) bool { return op.Outcome == checker.OutcomeFailed && j.results[op.In.value] > 0 }
+	if phantoms := j.submissions(refused); phantoms != nil {
+		f.add(phantomValue, nil, "%s has a result, but its submission had failed: %s", phantoms[0].In.value, phantoms[0].Err)
+	}
+	if doubled := j.doubled(); doubled != nil {
+		job := doubled[0].In.value
+		f.add(doubledJob, nil, "%s was submitted once, at %v, but was done %d times", job, when(doubled[0].Call), j.results[job])
+	} else if missing := j.missing(); len(missing) > 0 {
+		j.explain(f, missing)
+	}
+	return len(f.list) == 0
+}
+
+// explain tells lost jobs from stuck ones. Its last resort is a new job, which comes only now because it may wake a
+// worker up.
+func (j *working[C]) explain(f *findings, missing []submission) {
+	r, accepted := j.r, len(j.accepted())
+	tell := func(property string, op submission, why string) {
+		f.add(property, nil, "%s was accepted at %v, and has no result after healing%s (%d of %d have none)",
+			op.In.value, when(op.Return), why, len(missing), accepted)
+	}
+	var pending []string
+	if j.Pending != nil {
+		lists := settle(r, kindOfCall("pending", &j.h), j.list("pending", j.Pending), nil)
+		if lists == nil {
+			return
+		}
+		pending = slices.Concat(lists...)
+		// A job that has ended between the two reads is in neither list.
+		if !j.watch(func() time.Duration { return r.Recovery }, func() bool { return true }) {
+			return
+		}
+		if missing = j.missing(); len(missing) == 0 {
+			return
+		}
+	}
+	i := slices.IndexFunc(missing, func(op submission) bool { return !slices.Contains(pending, op.In.value) })
+	if i < 0 {
+		tell(stuckJob, missing[0], "; it is still pending")
+		return
+	}
+	if j.Pending == nil && control.OfWorld(r.w).Hangs(j.hasty(j.Redelivery)) {
+		tell(stuckJob, missing[i], "; a goroutine of the system hangs")
+		return
+	}
+	if !r.insist(kindOfCall("submit", &j.h), j.submit) {
+		return
+	}
+	all := j.accepted()
+	job, newest := missing[i].In.value, all[len(all)-1].In.value
+	if !j.watch(func() time.Duration { return j.hasty(r.Recovery) }, func() bool { return j.results[newest] > 0 }) {
+		return
+	}
+	switch {
+	case len(j.missing()) == len(all) && len(j.results) > 0:
+		r.verdict.notLive(neverSucceeded, fmt.Sprintf("no job has got a result in this world; Results returns only other "+
+			"names than those of jobs, such as %q", slices.Min(slices.Collect(maps.Keys(j.results)))))
+	case j.results[job] > 0:
+		tell(stuckJob, missing[i], ", until a new job is submitted")
+	case j.results[newest] == 0 && j.Pending == nil:
+		tell(stuckJob, missing[i], "; a new job gets none either")
+	case j.Pending != nil:
+		tell(lostJob, missing[i], "; it is not pending either")
+	default:
+		tell(lostJob, missing[i], fmt.Sprintf(", not even in %v; a new job does get one", j.Redelivery))
+	}
+}

@@ -1,0 +1,114 @@
+package workload_test
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/workload"
+)
+
+// jobs get their results a second after they were submitted.
+func jobs(s *store) workload.Jobs[*conn] {
+	type job struct {
+		name string
+		due  time.Duration
+	}
+	const never = 1000 * time.Hour
+	var all []job
+	list := func(done bool) func(context.Context, *conn) ([]string, error) {
+		return func(ctx context.Context, c *conn) ([]string, error) {
+			return ask(ctx, c, func() (names []string, _ error) {
+				for _, j := range all {
+					if j.due <= s.w.Elapsed() == done {
+						names = append(names, j.name)
+					}
+				}
+				if s.bug == "lists other names" {
+					names = nil
+				}
+				return append(names, "a row from before the test"), nil
+			})
+		}
+	}
+	submit := func(name string) error {
+		now := s.w.Elapsed()
+		switch due := now + time.Second; {
+		case s.strikes("drops a job"):
+		case s.strikes("runs a job again"):
+			all = append(all, job{name, due}, job{name, now + 4*time.Minute})
+		case s.strikes("retries late"):
+			all = append(all, job{name, now + 4*time.Minute})
+		case s.strikes("sets a job aside"), s.strikes("misses a wake-up") && now < time.Minute,
+			s.bug == "stops working" && now > 2*time.Second:
+			all = append(all, job{name, never})
+		case s.bug == "has a backlog":
+			all = append(all, job{name, time.Duration(len(all)) * 30 * time.Second})
+		default:
+			all = append(all, job{name, due})
+		}
+		for i := range all {
+			if s.bug == "misses a wake-up" && now > time.Minute {
+				all[i].due = now
+			}
+		}
+		return s.refusal()
+	}
+	return workload.Jobs[*conn]{
+		Submit: func(ctx context.Context, c *conn, name string) error {
+			return tell(ctx, c, func() error { return submit(name) })
+		},
+		Results: list(true), Pending: list(false), ExactlyOnce: true,
+	}
+}
+
+func TestJobsTellLostDoubledAndStuckApart(t *testing.T) {
+	for _, c := range []struct {
+		bug            string
+		pending, once  bool
+		property, says string // "" if the system is right
+	}{
+		{"drops a job", false, false, "lost job", "a new job does get one"},
+		{"drops a job", true, false, "lost job", "it is not pending either"},
+		{"runs a job again", false, true, "doubled job", "was done 2 times"},
+		{"runs a job again", false, false, "", ""},
+		{"sets a job aside", true, false, "stuck job", "it is still pending"},
+		{"stops working", false, false, "stuck job", "a new job gets none either"},
+		{"misses a wake-up", false, false, "stuck job", "until a new job is submitted"},
+		{"refuses and writes", false, false, "phantom value", "its submission had failed"},
+		{"lists other names", false, false, "never succeeded", "a row from before the test"},
+		{"retries late", true, true, "", ""},
+		{"has a backlog", true, true, "", ""},
+	} {
+		t.Run(c.bug, func(t *testing.T) {
+			world := func(w *sim.World) {
+				s := newStore(w, c.bug)
+				l := jobs(s)
+				if l.ExactlyOnce = c.once; !c.pending {
+					l.Pending = nil
+				}
+				workload.Run(w, s.system(), l)
+			}
+			if c.property == "" {
+				sim.Config{Runs: 3}.Test(t, world)
+				return
+			}
+			seen := broken(t, []string{c.property}, world)
+			if len(seen) != 1 || !strings.Contains(seen[c.property], c.says) {
+				t.Errorf("%q fail, and %s says %q; want only that, with %q", slices.Sorted(maps.Keys(seen)), c.property, seen[c.property], c.says)
+			}
+		})
+	}
+}
+
+func TestCorrectJobsPassStorms(t *testing.T) {
+	sim.Test(t, func(w *sim.World) {
+		s := newStore(w, "")
+		w.Inject(sim.Storm{})
+		workload.Run(w, s.system(), jobs(s))
+	})
+}

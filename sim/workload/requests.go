@@ -1,0 +1,77 @@
+package workload
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/terrella-go/terrella/checker"
+	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/internal/control"
+)
+
+// Requests keep an HTTP service busy, so that faults meet its handlers. Each is a method, a path or a URL, and perhaps a
+// body, in which $value stands for a name that no other request has:
+//
+//	workload.Requests{"GET /orders", `POST /orders {"note": "$value"}`}
+//
+// Their answers during a storm are not judged. After healing, each has to get a status below 500 again, so the only
+// properties are those of liveness. To find handlers that panic, set [sim.Config.FailOnRecover].
+type Requests []string
+
+func (l Requests) begin(r *run[*HTTP]) ending {
+	r.need(len(l) > 0, "Requests", "a request")
+	for _, line := range l {
+		r.need(len(strings.Fields(line)) > 1, "Requests", fmt.Sprintf(`a method and a path, as in "GET /", but has %q`, line))
+	}
+	var h checker.History[call, string]
+	send := func(c *client[*HTTP], line string) error {
+		in := call{kind: nameOfRequest(line), server: c.server}
+		if strings.Contains(line, "$value") {
+			in.value = r.newValue()
+		}
+		method, rest, _ := strings.Cut(strings.TrimSpace(strings.ReplaceAll(line, "$value", in.value)), " ")
+		path, body, _ := strings.Cut(strings.TrimSpace(rest), " ")
+		_, err := do(c, &h, in, func(ctx context.Context, conn *HTTP) (string, error) {
+			err := conn.Do(ctx, method, path, body, nil)
+			control.OfWorld(r.w).NoteRequest(in.kind, statusOf(err))
+			return "ok", err
+		})
+		return err
+	}
+	anyRequest := r.mix("requests", l...)
+	r.start(func(c *client[*HTTP]) func() {
+		return func() { send(c, sim.Draw(r.w, anyRequest, "request")) }
+	})
+	return ending{inspect: func() {}, resume: func() {
+		for _, line := range l {
+			answered := r.insist(kindOfCall(nameOfRequest(line), &h), func(c *client[*HTTP]) error {
+				err := send(c, line)
+				if status := statusOf(err); status > 0 && status < http.StatusInternalServerError {
+					return nil
+				}
+				return err
+			})
+			if !answered {
+				return
+			}
+		}
+	}}
+}
+
+// nameOfRequest returns a request without its body.
+func nameOfRequest(line string) string { return strings.Join(strings.Fields(line)[:2], " ") }
+
+// statusOf returns the status that a request has got, which is 200 for each success. It returns 0 if there was no answer.
+func statusOf(err error) int {
+	var answer *statusError
+	switch {
+	case err == nil:
+		return http.StatusOK
+	case errors.As(err, &answer):
+		return answer.status
+	}
+	return 0
+}
