@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -116,6 +117,7 @@ func (w *World) describeServices() (all []worker.Service) {
 			// A worker that prints its usage and exits is no failure, since one that runs like cron does the same.
 			s.Stuck = is.Loops != nil || is.Waits || h.instant >= earlyEndsKept || n.waitsInVain()
 			s.Of, s.Closed = listen.Service, n.neverOpened(listen.Promised)
+			s.Addrs = n.addrs(cmp.Or(s.Of, n.name))
 		}
 		all, isStack = append(all, s), isStack || s.Composed || !server
 	}
@@ -125,6 +127,18 @@ func (w *World) describeServices() (all []worker.Service) {
 	w.dir.mu.Lock()
 	defer w.dir.mu.Unlock()
 	return append(all, w.stack.leftOut...)
+}
+
+// addrs returns where the test reaches the node's open TCP ports, given a name of the node.
+func (n *Node) addrs(name string) (all []string) {
+	for _, p := range n.ports().Open {
+		if !p.UDP && !p.Loopback {
+			all = append(all, fmt.Sprint(name, ":", p.Number))
+		} else if !p.UDP && !n.container.Composed { // a program beside a compose file shares the test's localhost
+			all = append(all, fmt.Sprint("localhost:", p.Number))
+		}
+	}
+	return slices.Compact(all)
 }
 
 // noteStep notes for the summary that the container runs a step.

@@ -51,6 +51,8 @@ type Stack struct {
 	Programs []string `json:"programs,omitempty"`
 	// Packages are the absolute directories of those programs.
 	Packages []string `json:"packages,omitempty"`
+	// Database is the first service that answers SQL.
+	Database string `json:"database,omitempty"`
 	// Profiles would each add a service that is built from the user's repository.
 	Profiles []string `json:"profiles,omitempty"`
 }

@@ -16,6 +16,8 @@ type Service struct {
 	Stuck bool `json:"stuck,omitempty"`
 	// Closed has the ports that it was given, and has never opened to other nodes.
 	Closed []int `json:"closed,omitempty"`
+	// Addrs are the hosts and ports at which the test reaches it at the end.
+	Addrs []string `json:"addrs,omitempty"`
 	// Of names the service or the deployment that gave it these ports.
 	Of string `json:"of,omitempty"`
 }

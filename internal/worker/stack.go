@@ -24,6 +24,8 @@ type ServiceCount struct {
 	Stuck  int `json:"stuck,omitempty"`
 	// Closed has the ports that it has opened in none of them.
 	Closed []int `json:"closed,omitempty"`
+	// Addrs are those of the first world that has run it.
+	Addrs []string `json:"addrs,omitempty"`
 
 	of       string
 	composed bool
@@ -47,6 +49,7 @@ func (all *ServiceCounts) Add(o *Outcome) {
 func (s *ServiceCount) add(one Service) {
 	if s.Worlds++; s.Worlds == 1 {
 		s.LeftOut, s.Closed, s.of, s.composed = "", slices.Clone(one.Closed), one.Of, one.Composed
+		s.Addrs = one.Addrs
 	}
 	s.Closed = slices.DeleteFunc(s.Closed, func(port int) bool { return !slices.Contains(one.Closed, port) })
 	for _, program := range one.Runs {

@@ -37,6 +37,9 @@ func (s *Stack) describe() *worker.Stack {
 		if s.options.skips(one) || one.Replicas == 0 {
 			continue
 		}
+		if one.login.SQL != nil && d.Database == "" {
+			d.Database = one.Name
+		}
 		programs := one.localPrograms()
 		if programs != nil || one.HasGo && one.server == nil && s.choice.sides[one] == nil {
 			d.Programs = append(d.Programs, one.Name)

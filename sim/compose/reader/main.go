@@ -2,6 +2,8 @@
 //
 //	reader [-profile NAME]... [-env NAME=value]... [-env-file FILE]... [-known IMAGES] [-program DIR]... FILE|DIR [MORE FILES]
 //
+// With -yaml it only turns the YAML on its standard input into JSON, so that terrella init can read OpenAPI files.
+//
 // It is a module of its own, so that its libraries stay out of the go.mod of those who use Terrella.
 package main
 
@@ -37,6 +39,7 @@ func run(args []string, out io.Writer) error {
 	var o options
 	flags := flag.NewFlagSet("reader", flag.ContinueOnError)
 	flags.SetOutput(io.Discard)
+	onlyYAML := flags.Bool("yaml", false, "")
 	flags.Func("profile", "", func(name string) error {
 		o.profiles = append(o.profiles, name)
 		return nil
@@ -62,6 +65,9 @@ func run(args []string, out io.Writer) error {
 	})
 	if err := flags.Parse(args); err != nil {
 		return fmt.Errorf("%w\n%s", err, usage)
+	}
+	if *onlyYAML {
+		return yamlToJSON(os.Stdin, out)
 	}
 	if o.paths = flags.Args(); len(o.paths) == 0 {
 		return errors.New(usage)

@@ -42,7 +42,7 @@ func InitCommand() *cobra.Command {
 cores, and has comments that tell you what to adapt.
 
 The test depends on what init finds:
-  a compose file  it starts the services and your programs, and injects random faults into them
+  a compose file  it starts the services and your programs, and sends them requests during random faults
   cmd/*           it does the same with these programs alone
   package main    it runs the program on three nodes under random faults, while two clients send
                   requests and a checker judges the answers
@@ -55,6 +55,8 @@ directory has Go code, the test goes into ` + ownDir + ` below it.
 
 For a compose file or the programs under cmd, init runs one world, and adds the options that it needs.
 It never leaves out a program of yours. If one does not start, init shows why, and exits with code 1.
+It takes the requests from an OpenAPI file, or else from the routes in your code, and keeps those that
+your programs answer.
 
 If your module does not require ` + self.Module + ` yet, init adds it to go.mod, with
 this command as a tool, and runs go mod tidy. It creates the directory and the module if they don't
@@ -241,7 +243,10 @@ func writeFirstTest(to io.Writer, dir, name string, files []string, result *init
 		tried, err = stack.fit(to, tc, test, func() error {
 			os.Remove(file) // or its own names would count as taken
 			source, _, err := render()
-			return cmp.Or(err, wholefile.Write(file, source))
+			if err = cmp.Or(err, wholefile.Write(file, source)); err == nil && stack.Requests != nil {
+				err = build.RequireTerrella(to, dir) // workloads need further modules
+			}
+			return err
 		})
 		if err != nil {
 			return console.Environment(err)

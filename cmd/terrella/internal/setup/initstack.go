@@ -26,6 +26,11 @@ type stackTest struct {
 	PanicIsCrash string // why it is set; "" if it is not
 	Empty        bool   // it has none of the user's code
 	Calm         bool   // it has no storm
+	Probe        string // a file of requests that it only tries; see initrequests.go
+
+	Requests           []request
+	Database           string // a service that answers SQL, or ""
+	ChecksTransactions bool
 
 	// These are absolute.
 	dir, top string   // of the test, and of the module or the repository
@@ -105,7 +110,7 @@ func (s *stackTest) Programs() (all []stackProgram) {
 const maxTries = 20
 
 // fit runs the test without a storm, and adds the options that it needs to pass. It never leaves out a program of the
-// user. It returns the attempt that stands for the test. Write writes the file anew.
+// user. Then it adds requests. It returns the attempt that stands for the test. Write writes the file anew.
 func (s *stackTest) fit(to io.Writer, tc *build.Toolchain, test string, write func() error) (a *attempt, err error) {
 	s.Calm = true
 	defer func() {
@@ -126,7 +131,17 @@ func (s *stackTest) fit(to io.Writer, tc *build.Toolchain, test string, write fu
 		}
 		return a, err
 	}
-	if a, err = settle(to); err != nil || a.failure == nil {
+	if a, err = s.start(to, settle); err == nil && !s.Empty && a.passed && a.serving() {
+		err = s.addRequests(to, a, try)
+	}
+	return a, err
+}
+
+// start returns the attempt in which the programs have started, or else the first in which they have not. Settle runs
+// the test until it needs no further options.
+func (s *stackTest) start(to io.Writer, settle func(io.Writer) (*attempt, error)) (*attempt, error) {
+	a, err := settle(to)
+	if err != nil || a.failure == nil {
 		return a, err
 	}
 	// The team may rely on something that the test does not have yet. A guess stays only if it makes the test pass.

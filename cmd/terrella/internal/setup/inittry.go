@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -67,6 +68,14 @@ func tryOneWorld(tc *build.Toolchain, test string) (*attempt, error) {
 	}
 	a.output = strings.TrimSpace(strings.Join(lines, "\n"))
 	return a, nil
+}
+
+// headline says in one line why an attempt has failed.
+func (a *attempt) headline() string {
+	if a.failure == nil {
+		return outside.Line(source.FirstLine(a.output))
+	}
+	return outside.Line(strings.TrimPrefix(a.failure.Property+": ", ": ") + source.FirstLine(a.failure.Message))
 }
 
 // panicked reports whether a panic on a node has ended the world. An exit would be a crash loop, which has a property.
@@ -155,11 +164,47 @@ func (s *stackTest) summary(a *attempt) string {
 	if s.PanicIsCrash != "" {
 		checks = "all programs come back after a storm. A panic only counts as a crash"
 	}
-	lines = append(lines, "The test checks that "+checks+". It sends no requests yet, so add a client where its comment says.")
+	lines = append(lines, s.requestsSent(), "The test checks that "+checks+"."+s.furtherChecks())
 	for i, line := range lines {
 		lines[i] = source.Wrap(outside.Line(line), 120)
 	}
 	return strings.Join(lines, "\n")
+}
+
+// requestsSent says which requests the test sends.
+func (s *stackTest) requestsSent() string {
+	sent := slices.DeleteFunc(slices.Clone(s.Requests), func(r request) bool { return !r.works() })
+	if len(sent) == 0 {
+		return "No HTTP route was found that your programs answer, so the test sends no requests. Add a client where its comment says."
+	}
+	accepted, needLogin, from := 0, 0, "the routes in your code"
+	for _, r := range sent {
+		if r.accepted() {
+			accepted++
+		} else if r.status == http.StatusUnauthorized || r.status == http.StatusForbidden {
+			needLogin++
+		}
+	}
+	if filepath.IsAbs(sent[0].File) {
+		from = shown(sent[0].File)
+	}
+	text := fmt.Sprintf("Clients send %s from %s, and your programs accept %d.", source.Count(len(sent), "request"), from, accepted)
+	if needLogin > 0 {
+		text += " Others need a login, which you can add to the function connect."
+	}
+	return text
+}
+
+// furtherChecks returns the sentences on what the test checks with requests and databases.
+func (s *stackTest) furtherChecks() (text string) {
+	if s.ChecksTransactions {
+		text = " No transaction may be left open."
+	}
+	if s.Requests != nil {
+		text += " Each request has to be answered again after the storm. To find data that goes missing, fill in the two " +
+			"places that the test marks: your request, and your check."
+	}
+	return text
 }
 
 // pullsOf returns a line for each image whose absence has caused one of some problems.

@@ -1,0 +1,80 @@
+package stacks
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+const storeMain = `package main
+
+import "net/http"
+
+func main() { http.ListenAndServe(":9000", http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})) }
+`
+
+// apiMain ignores an error, so its handler panics when the store is away.
+const apiMain = `package main
+
+import (
+	"encoding/json"
+	"net/http"
+	"time"
+)
+
+var store = http.Client{Timeout: time.Second}
+
+func main() {
+	api := http.NewServeMux()
+	api.HandleFunc("POST /notes", func(w http.ResponseWriter, r *http.Request) {
+		var note struct{ Text string }
+		if json.NewDecoder(r.Body).Decode(&note); note.Text == "" {
+			w.WriteHeader(http.StatusBadRequest)
+			return
+		}
+		stored, _ := store.Get("http://store:9000/")
+		stored.Body.Close()
+	})
+	api.HandleFunc("GET /broken", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusBadGateway) })
+	http.Handle("/v1/", http.StripPrefix("/v1", api))
+	http.ListenAndServe(":8080", nil)
+}
+`
+
+const apiDocument = `openapi: 3.0.0
+servers: [{url: /v1}]
+paths:
+  /gone: {get: {}}
+  /notes:
+    post:
+      requestBody: {content: {application/json: {schema: {properties: {text: {type: string}}}}}}
+      responses: {200: {description: stored}}
+`
+
+func TestInitFindsAHandlerThatPanics(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: links the test several times")
+	}
+	r := newRepository(t, map[string]string{
+		"cmd/api/main.go": apiMain, "cmd/store/main.go": storeMain, "Dockerfile": "FROM golang\nCOPY . .\nRUN go install ./cmd/...\n",
+		"compose.yaml": "services:\n  api: {build: ., command: api}\n  store: {build: ., command: store}\n",
+	})
+	terrella := r.command()
+	written := func(dir string) string {
+		text, _ := os.ReadFile(filepath.Join(r.dir, dir, "world_test.go"))
+		return string(text)
+	}
+	contains(t, r.must(terrella, "init", "e2e"), "from the routes in your code")
+	contains(t, written("e2e"), "`POST /v1/notes {\"Text\":\"$value\"}`,", `// "GET /v1/broken", // gets status 502`)
+	out, _ := r.run(terrella, "test", "./e2e", "-sim.runs=32", "-sim.shrinktime=0")
+	contains(t, out, "recovered panic: node api: runtime error: invalid memory address", "api/main.go:20")
+
+	r.write("cmd/api/main.go", strings.Replace(apiMain, "stored.Body.Close()", "if stored != nil { stored.Body.Close() }", 1))
+	r.write("docs/openapi.yaml", apiDocument)
+	contains(t, r.must(terrella, "init", "described"), "Clients send 1 request from docs/openapi.yaml, and your programs accept 1.")
+	contains(t, r.must(terrella, "test", "-v", "./described"), "requests accepted: ", "results checked: 0")
+	if out := r.must("gofmt", "-l", "e2e", "described"); out != "" {
+		t.Errorf("gofmt would change %s", out)
+	}
+}
