@@ -96,7 +96,7 @@ func TestRequestsHaveToBeAnsweredAfterHealing(t *testing.T) {
 			system := workload.System[*workload.HTTP]{
 				Servers: []string{"api"}, Connect: workload.ConnectHTTP, Every: 50 * time.Millisecond, Duration: 5 * time.Second,
 			}
-			workload.Run(w, system, workload.Requests{`POST /notes {"note": "$value"}`, "GET /missing"})
+			workload.Run(w, system, workload.Requests{`POST /notes {"note": "$value"}`, "POST /notes $number", "GET /missing"})
 		}
 	}
 	sim.Config{Runs: 3}.Test(t, world(false))

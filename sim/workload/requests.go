@@ -13,12 +13,12 @@ import (
 )
 
 // Requests keep an HTTP service busy, so that faults meet its handlers. Each is a method, a path or a URL, and perhaps a
-// body, in which $value stands for a name that no other request has:
+// body, in which $value stands for a name such as value-18 that no other request has, and $number for its 18:
 //
 //	workload.Requests{"GET /orders", `POST /orders {"note": "$value"}`}
 //
-// Their answers during a storm are not judged. After healing, each has to get a status below 500 again, so the only
-// properties are those of liveness. To find handlers that panic, set [sim.Config.FailOnRecover].
+// Their answers during a storm are not judged. After healing, each has to get a status below 500 again through each
+// server, or else the property is "no recovery". To find handlers that panic, set [sim.Config.FailOnRecover].
 type Requests []string
 
 func (l Requests) begin(r *run[*HTTP]) ending {
@@ -29,10 +29,11 @@ func (l Requests) begin(r *run[*HTTP]) ending {
 	var h checker.History[call, string]
 	send := func(c *client[*HTTP], line string) error {
 		in := call{kind: nameOfRequest(line), server: c.server}
-		if strings.Contains(line, "$value") {
+		if strings.Contains(line, "$value") || strings.Contains(line, "$number") {
 			in.value = r.newValue()
 		}
-		method, rest, _ := strings.Cut(strings.TrimSpace(strings.ReplaceAll(line, "$value", in.value)), " ")
+		filled := strings.NewReplacer("$value", in.value, "$number", strings.TrimPrefix(in.value, "value-")).Replace(line)
+		method, rest, _ := strings.Cut(strings.TrimSpace(filled), " ")
 		path, body, _ := strings.Cut(strings.TrimSpace(rest), " ")
 		_, err := do(c, &h, in, func(ctx context.Context, conn *HTTP) (string, error) {
 			err := conn.Do(ctx, method, path, body, nil)
@@ -47,7 +48,7 @@ func (l Requests) begin(r *run[*HTTP]) ending {
 	})
 	return ending{inspect: func() {}, resume: func() {
 		for _, line := range l {
-			answered := r.insist(kindOfCall(nameOfRequest(line), &h), func(c *client[*HTTP]) error {
+			answered := r.insistEverywhere(kindOfCall(nameOfRequest(line), &h), r.Recovery, func(c *client[*HTTP]) error {
 				err := send(c, line)
 				if status := statusOf(err); status > 0 && status < http.StatusInternalServerError {
 					return nil

@@ -116,6 +116,9 @@ func (c call) String() string {
 	if c.number != 0 {
 		args = append(args, fmt.Sprint(c.number))
 	}
+	if strings.Contains(c.kind, " /") { // a request of HTTP
+		return fmt.Sprintf("%s through %s", strings.Join(append([]string{c.kind}, args...), " "), c.server)
+	}
 	return fmt.Sprintf("%s(%s) through %s", c.kind, strings.Join(args, ", "), c.server)
 }
 

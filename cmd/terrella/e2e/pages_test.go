@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -26,7 +27,7 @@ const guide = "docs/debugging.md"
 //	text            what the commands before it print, or a part of that
 //	text A ... B    the part from a line that holds A to the next one that holds B
 //	quote A ... B   the same of what the guide shows, without its indentation
-//	go FILE         a file to write
+//	go FILE         a file to write; the same for yaml, sql and dotenv
 //	diff FILE       lines to replace in a file
 //
 // Blocks of any other kind are for readers alone.
@@ -104,7 +105,7 @@ type reader struct {
 
 func newReader(t *testing.T, page string) *reader {
 	r := &reader{temp: t.TempDir(), once: page != "README.md"}
-	r.dir = filepath.Join(r.temp, map[string]string{"README.md": "account", "tutorial.md": "store", "recipes.md": "recipes"}[page])
+	r.dir = filepath.Join(r.temp, map[string]string{"README.md": "account", "tutorial.md": "invoices", "recipes.md": "recipes"}[page])
 	if err := os.MkdirAll(r.dir, 0o777); err != nil {
 		t.Fatal(err)
 	}
@@ -117,11 +118,17 @@ func newReader(t *testing.T, page string) *reader {
 	return r
 }
 
+// newDirectory matches the commands with which a page goes on in another directory.
+var newDirectory = regexp.MustCompile(`^mkdir \S+ && cd (\S+)\n$`)
+
 // follow does what one block says. It returns the block's text as it should be.
 func (r *reader) follow(t *testing.T, b block) string {
 	t.Helper()
 	file := filepath.Join(r.dir, b.arg)
 	switch {
+	case b.kind == "sh" && newDirectory.MatchString(b.text):
+		r.run(t, b.text, 0, b.line)
+		r.dir = filepath.Join(r.dir, newDirectory.FindStringSubmatch(b.text)[1])
 	case b.kind == "sh":
 		want := 0
 		if b.arg != "" {
@@ -141,7 +148,7 @@ func (r *reader) follow(t *testing.T, b block) string {
 		return now
 	case b.kind == "quote":
 		return r.quote(t, b)
-	case b.kind == "go" && b.arg != "":
+	case slices.Contains([]string{"go", "yaml", "sql", "dotenv"}, b.kind) && b.arg != "":
 		write(t, file, b.text)
 	case b.kind == "diff" && b.arg != "":
 		data, err := os.ReadFile(file)

@@ -19,9 +19,9 @@ func TestBugsAreFound(t *testing.T) {
 		committed   bool   // both versions have it
 		want        string // "" if all worlds pass
 	}{
-		{"marked too early", "marked-too-early", true, `(?s)"0" times.* missing +api\S* → kafka produce placed`},
-		{"shipped twice", "shipped-twice", true, `(?s)"[2-9]" times.* went from shipping to db (twice|\d times)`},
-		{"renamed field", "renamed-field", false, `(?s)"0" times.* last seen on (billing|shipping).* → kafka +commit `},
+		{"marked too early", "marked-too-early", true, `(?s)lost job.* missing +api\S* → kafka produce placed`},
+		{"shipped twice", "shipped-twice", true, `(?s)doubled job.* went from shipping to db (twice|\d times)`},
+		{"renamed field", "renamed-field", false, `(?s)lost job.* last seen on (billing|shipping).* → kafka +commit `},
 		{"renamed field without an upgrade", "renamed-field", true, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -35,7 +35,7 @@ func TestBugsAreFound(t *testing.T) {
 			if (err != nil) != (c.want != "") || !regexp.MustCompile(c.want).MatchString(out) {
 				t.Fatalf("want %q; the test says (%v):\n%s", c.want, err, out)
 			}
-			t.Log(regexp.MustCompile(`(?m)^ok.*|sim: .*failed.*|every order ships once: .*`).FindAllString(out, 2))
+			t.Log(regexp.MustCompile(`(?m)^ok.*|sim: .*failed.*|\w+ job: .*`).FindAllString(out, 2))
 		})
 	}
 }

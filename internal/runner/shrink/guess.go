@@ -2,6 +2,7 @@ package shrink
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"time"
 
@@ -139,10 +140,13 @@ func (g *guesser) around(sc scene, eighths int) bool {
 		}
 		guesses = append(guesses, guess{g.opsIn(from-prelude, sc.until+aftermath), hits, 0, 3})
 	}
-	for _, one := range guesses {
+	for i, one := range guesses {
 		var cases []plan.Case
 		for k := one.from; k < one.to; k++ {
 			cases = append(cases, g.variant(one.ops, one.hits, k))
+		}
+		if i == 1 {
+			cases = append(cases, g.withoutDelay(sc.ops, top(3))...)
 		}
 		if g.used(eighths) {
 			return false
@@ -152,6 +156,43 @@ func (g *guesser) around(sc scene, eighths int) bool {
 		}
 	}
 	return false
+}
+
+// withoutDelay returns cases in which a process ends right after its last call on the chain. In the run that failed, it may
+// have ended long after that call, because another fault held it up. In a quieter world another replica may get the work,
+// so one of those is tried too.
+func (g *guesser) withoutDelay(ops []plan.Op, suspects []faults.Hit) (cases []plan.Case) {
+	for _, h := range suspects {
+		pins := g.Calls.Pins(h, g.Chain)
+		i := slices.IndexFunc(pins, func(f faults.Fault) bool { return f.When.Edge == faults.AtEnd && f.When.Plus > 0 })
+		if i < 0 || !endsProcess(h) {
+			continue
+		}
+		pin := pins[i].Clone()
+		pin.When.Plus = 0
+		for _, node := range []string{pin.When.Of, g.replicaOf(pin.When.Of)} {
+			if pin.When.Of, pin.Groups = node, [][]string{{node}}; node != "" {
+				cases = append(cases, g.caseOf(ops, g.withSettings([]faults.Fault{countedFrom(pin, ops, h, 1)})))
+			}
+		}
+		break
+	}
+	return cases
+}
+
+// replicaNumber matches the end of a name such as api-2.
+var replicaNumber = regexp.MustCompile(`-\d+$`)
+
+// replicaOf returns another replica of a node among those that faults have struck, or "".
+func (g *guesser) replicaOf(node string) string {
+	for _, h := range g.hits {
+		for _, other := range slices.Concat(h.Groups...) {
+			if other != node && replicaNumber.ReplaceAllString(other, "-") == replicaNumber.ReplaceAllString(node, "-") {
+				return other
+			}
+		}
+	}
+	return ""
 }
 
 // ended returns faults that end the victim's process where some milder ones struck it. A service that retries may give
@@ -252,11 +293,7 @@ func (g *guesser) variant(ops []plan.Op, hits []faults.Hit, k int) plan.Case {
 		if f = ways[0]; i == 0 {
 			f, round = ways[k%len(ways)], k/len(ways)
 		}
-		if w := &f.When; w.Edge != 0 && len(ops) > 0 && len(ops) <= fewOps {
-			// No other operation makes such calls any more, so the count can begin with these.
-			w.At, w.Nth = min(w.At, max(time.Duration(ops[0].At).Truncate(time.Millisecond), h.Earliest)), 1+round%2
-		}
-		list = append(list, f)
+		list = append(list, countedFrom(f, ops, h, 1+round%2))
 	}
 	slices.SortStableFunc(list, func(a, b faults.Fault) int { return cmp.Compare(a.When.At, b.When.At) })
 	c := g.caseOf(ops, g.withSettings(list))
@@ -264,6 +301,15 @@ func (g *guesser) variant(ops []plan.Op, hits []faults.Hit, k int) plan.Case {
 		c.Luck = uint64(round)
 	}
 	return c
+}
+
+// countedFrom has a fault at a call begin at the nth such call since the first of a few operations. No other operation
+// makes such calls any more.
+func countedFrom(f faults.Fault, ops []plan.Op, h faults.Hit, nth int) faults.Fault {
+	if w := &f.When; w.Edge != 0 && len(ops) > 0 && len(ops) <= fewOps {
+		w.At, w.Nth = min(w.At, max(time.Duration(ops[0].At).Truncate(time.Millisecond), h.Earliest)), nth
+	}
+	return f
 }
 
 // withSettings adds what the machines are like, if that bears on a fault.

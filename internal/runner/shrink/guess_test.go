@@ -152,3 +152,30 @@ func TestKillStandsInForManyMildFaults(t *testing.T) {
 		}
 	}
 }
+
+// receives stands for a run in which each fault comes long after the last receive of its victim.
+type receives struct{ faults.Hits }
+
+func (receives) Pins(h faults.Hit, _ []faults.Mark) []faults.Fault {
+	f := h.Fault.Clone()
+	f.When = faults.When{Nth: 1, Event: "receive", Of: h.Groups[0][0], Edge: faults.AtEnd, Plus: 200 * time.Millisecond}
+	return []faults.Fault{f}
+}
+
+// In the storm, api-2 gets the work and is held up until it crashes. In a quiet world api-1 gets it, and is quick.
+func TestCrashComesRightAfterItsCall(t *testing.T) {
+	start := restarts(40)
+	for i := range start.Faults {
+		start.Faults[i].Groups = [][]string{{[]string{"api-2", "api-1"}[i%2]}}
+	}
+	world := func(c plan.Case) Result {
+		struck := func(f faults.Fault) bool { return f.When.Of == "api-1" && f.When.Plus == 0 }
+		return Result{Fails: slices.ContainsFunc(c.Faults, struck) || len(c.Faults) == len(start.Faults), Runs: 1, Work: 1000}
+	}
+	s := Search{MaxWork: 60_000, RunWork: 1000, Try: each(world), Confirm: world, Clues: func() Clues {
+		return Clues{Hits: hitsOf(start), Calls: new(receives), Chain: []faults.Mark{{Node: "api-2", At: start.Faults[20].When.At}}}
+	}}
+	if best, _ := s.Run(start); !world(best).Fails || len(best.Faults) != 1 {
+		t.Errorf("%d faults are left", len(best.Faults))
+	}
+}

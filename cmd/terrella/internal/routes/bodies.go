@@ -105,9 +105,8 @@ func typeOf(e ast.Expr) ast.Expr {
 
 var (
 	number = regexp.MustCompile(`^(u?int|float)\d*$`)
-	// These match rules of go-playground/validator and its like.
+	// oneOf matches a rule of go-playground/validator and its like.
 	oneOf      = regexp.MustCompile(`oneof=([^ ,"]+)`)
-	plain      = regexp.MustCompile(`\balpha(num)?\b`)
 	serversOwn = regexp.MustCompile(`^(ID|Id|CreatedAt|UpdatedAt|DeletedAt)$`) // the server fills them in
 )
 
@@ -132,8 +131,6 @@ func (s *source) sample(words string, t ast.Expr, file string, depth int) any {
 	switch name, choice := nameOf(t), oneOf.FindStringSubmatch(words); {
 	case name == "string" && choice != nil:
 		return choice[1]
-	case name == "string" && plain.MatchString(words):
-		return "sample"
 	case name == "string":
 		return sampleText(words)
 	case name == "bool":

@@ -83,7 +83,7 @@ func (d *document) inputOf(operation object, parameters []any) (query, body stri
 				schema = p["schema"]
 			}
 			value := url.QueryEscape(fmt.Sprint(d.sample(p.text("name"), schema, 0)))
-			query += "&" + url.QueryEscape(p.text("name")) + "=" + strings.ReplaceAll(value, "%24value", "$value")
+			query += "&" + url.QueryEscape(p.text("name")) + "=" + strings.ReplaceAll(value, "%24", "$")
 		}
 	}
 	content := d.resolve(operation["requestBody"]).object("content")

@@ -14,7 +14,7 @@ type Route struct {
 	Method string
 	// Paths are its guesses, the likeliest first. Their parameters are filled in.
 	Paths []string
-	Body  string // JSON in which $value stands for a unique name; may be ""
+	Body  string // JSON with the placeholders of workload.Requests; may be ""
 	// HasParameter says that it names a thing which may not exist, so that status 404 proves nothing.
 	HasParameter bool
 	File         string // that tells of it

@@ -18,6 +18,8 @@ var texts = []struct {
 }{
 	{regexp.MustCompile(`(?i)e-?mail`), "$value@example.com"},
 	{regexp.MustCompile(`(?i)password`), "Sample-password-1"},
+	{regexp.MustCompile(`(?i)user_?name|login|\balphanum\b`), "user$number"},
+	{regexp.MustCompile(`(?i)(full|first|last)_?name|\balpha\b`), "Sample"},
 	{regexp.MustCompile(`(?i)uuid`), sampleUUID},
 	{regexp.MustCompile(`(?i)ur[li]\b|website`), "https://example.com/$value"},
 	{regexp.MustCompile(`(?i)date-?time|timestamp|_at\b|[a-z](?-i:At)\b`), "2030-01-02T03:04:05Z"},

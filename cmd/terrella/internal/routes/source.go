@@ -126,7 +126,8 @@ func isMethod(name string) bool {
 	return slices.Contains(methods, strings.ToUpper(name)) || slices.Contains(others, strings.ToUpper(name))
 }
 
-// nearest returns the declaration that a file most likely means: one of the package that it names, or of its own.
+// nearest returns the declaration that a file most likely means: one of the package that it names, its own, or
+// one nearby.
 func nearest[T any](all []declared[T], file, pkg string) (best declared[T], ok bool) {
 	score := func(d declared[T]) (n int) {
 		dir := path.Dir(d.file)
@@ -135,6 +136,8 @@ func nearest[T any](all []declared[T], file, pkg string) (best declared[T], ok b
 		}
 		if path.Base(dir) == pkg {
 			n += 1000
+		} else if d.file == file {
+			n += 700
 		} else if dir == path.Dir(file) {
 			n += 500
 		}

@@ -73,7 +73,7 @@ func (s *stackTest) Submit() string {
 			best = r
 		}
 	}
-	parts := strings.Split(best.Body, "$value")
+	parts := strings.Split(strings.ReplaceAll(best.Body, "$number", "1"), "$value")
 	for i := range parts {
 		parts[i] = goString(parts[i])
 	}
@@ -293,7 +293,7 @@ func (s *stackTest) addRequests(to io.Writer, started *attempt, try func() (*att
 		return nil
 	}
 	described, found := s.findRoutes(to)
-	p := newProbe(servers, slices.Concat(described, found, []routes.Route{root}))
+	p := newProbe(servers, slices.Concat(described, found, usual))
 	a, err := p.run(s, try)
 	if err != nil {
 		return err
@@ -302,7 +302,7 @@ func (s *stackTest) addRequests(to io.Writer, started *attempt, try func() (*att
 		return nil
 	}
 	// The source is only read where no document tells of the running programs.
-	for _, all := range [][]routes.Route{described, found, {root}} {
+	for _, all := range [][]routes.Route{described, found, usual} {
 		if s.Requests = choose(p.answered(servers, all)); s.Requests != nil {
 			break
 		}
@@ -314,8 +314,11 @@ func (s *stackTest) addRequests(to io.Writer, started *attempt, try func() (*att
 	return s.dropFailingRequests(to, try)
 }
 
-// root is the request of last resort.
-var root = routes.Route{Method: http.MethodGet, Paths: []string{"/"}}
+// usual are the requests of last resort, for a program whose routes come from another module.
+var usual = []routes.Route{
+	{Method: http.MethodGet, Paths: []string{"/"}},
+	{Method: http.MethodGet, Paths: []string{"/health", "/healthz", "/readyz", "/ping"}},
+}
 
 // dropFailingRequests runs the test without a storm. A request that has worked once may fail when it is repeated.
 func (s *stackTest) dropFailingRequests(to io.Writer, try func() (*attempt, error)) error {
@@ -329,7 +332,7 @@ func (s *stackTest) dropFailingRequests(to io.Writer, try func() (*attempt, erro
 		i := slices.IndexFunc(s.Requests, func(r request) bool {
 			return r.works() && strings.Contains(a.failure.Message, " "+r.Method+" "+r.target()+" ")
 		})
-		if i < 0 || a.failure.Property != "no recovery" && a.failure.Property != "never succeeded" {
+		if i < 0 || a.failure.Property != "no recovery" {
 			fmt.Fprintf(to, "The test already fails without faults, and will show you why: %s\n", a.headline())
 			return nil
 		}

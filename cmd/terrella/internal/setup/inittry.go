@@ -187,6 +187,8 @@ func (s *stackTest) requestsSent() string {
 	}
 	if filepath.IsAbs(sent[0].File) {
 		from = shown(sent[0].File)
+	} else if sent[0].File == "" {
+		from = "a list of usual paths, since no route was found"
 	}
 	text := fmt.Sprintf("Clients send %s from %s, and your programs accept %d.", source.Count(len(sent), "request"), from, accepted)
 	if needLogin > 0 {
