@@ -7,9 +7,9 @@
 //		workload.System[*Client]{Servers: []string{"a", "b", "c"}, Connect: connect},
 //		workload.Register[*Client]{Read: get, Write: put})
 //
-// The workloads are [Register], [Writes], [Queue], [Log], [Watch], [Bank], [Lock] and [Transactions].
-// An [Operator] takes part with actions of your own. The seed decides the number of clients, their pace
-// and bursts, the mix of operations, the number of keys and the size of values.
+// The workloads are [Requests], [Jobs], [Register], [Writes], [Queue], [Log], [Watch], [Bank], [Lock] and
+// [Transactions]. An [Operator] takes part with actions of your own, and [HTTP] is a ready client. The seed decides
+// the number of clients, their pace and bursts, the mix of operations, the number of keys and the size of values.
 //
 // # Errors
 //

@@ -79,7 +79,7 @@ func TestReadme(t *testing.T) {
 					outputs++
 				}
 				if now := r.follow(t, b); now != b.text {
-					page = strings.Replace(page, b.text, now, 1)
+					page = strings.Replace(page, "\n"+b.text+"```", "\n"+now+"```", 1)
 				}
 			}
 			if outputs == 0 {

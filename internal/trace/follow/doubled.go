@@ -26,6 +26,21 @@ func (q *inquiry) doubled(hops []*usual) bool {
 	return q.repeated(work) || q.repeated(hops)
 }
 
+// doubledAlone is doubled for a value without similar ones, as in a failure that is minimized to one operation. The
+// failure has to say that the value was doubled. Its own hops then stand for the usual ones, each taken once.
+func (q *inquiry) doubledAlone() {
+	if q.summary != "" || len(q.sure) == 0 || len(q.others) > 0 || q.complaint() != tooMany {
+		return
+	}
+	q.others, q.otherValues = [][]*carrier{q.sure}, []string{q.pattern.value}
+	hops := q.usualHops()
+	q.others, q.otherValues = nil, nil
+	for _, u := range hops {
+		u.times = []int{1}
+	}
+	q.doubled(hops)
+}
+
 // reportsBack reports whether a write goes to a node from which its sender has fetched the value.
 func reportsBack(write *carrier, path []*carrier) bool {
 	return write.writes() && slices.ContainsFunc(path, func(c *carrier) bool {
@@ -55,8 +70,11 @@ func (q *inquiry) repeated(hops []*usual) bool {
 		return false
 	}
 	q.finding = Doubled
-	q.summary = fmt.Sprintf("%s went from %s to %s %s. %s did so %s.", q.value, q.nameOf(last.again.from),
-		q.nameOf(last.again.to), times(last.count), q.some(last.alike), times(last.normal))
+	q.summary = fmt.Sprintf("%s went from %s to %s %s.", q.value, q.nameOf(last.again.from), q.nameOf(last.again.to),
+		times(last.count))
+	if len(q.others) > 0 {
+		q.summary += fmt.Sprintf(" %s did so %s.", q.some(last.alike), times(last.normal))
+	}
 	q.wrong[last.again] = true
 	origin := last
 	for _, r := range slices.Backward(repeats[:slices.Index(repeats, last)]) {

@@ -170,6 +170,24 @@ func TestAgainstAPassingRun(t *testing.T) {
 		"last seen on billing. In a similar run that passes, it went on to mailer.", "missing billing → mailer")
 }
 
+// A failure that is minimized to one operation has no other value to compare with.
+func TestDoubledAlone(t *testing.T) {
+	visits := func(atDesk, inBook int) *script {
+		s := newScript("door", "desk", "book")
+		for range atDesk {
+			s.http("door", "desk", "POST", "/visitors/guest-1")
+		}
+		for range inBook {
+			s.http("desk", "book", "POST", "/entries/guest-1")
+		}
+		return s
+	}
+	check(t, visits(2, 2).fails("guest-1 was entered twice"), Doubled,
+		"guest-1 went from desk to book twice.", "door → desk")
+	claimsNothing(t, visits(2, 2).fails("guest-1 has a wrong name"))
+	claimsNothing(t, visits(2, 1).fails("guest-1 was entered twice"))
+}
+
 func TestCountsLeadToTheValue(t *testing.T) {
 	visitors := func(trouble func(*script)) *script {
 		s := newScript("door", "desk")

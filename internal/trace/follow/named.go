@@ -73,7 +73,7 @@ func (r *record) named(passing *trace.Run, message string) *Trail {
 		if q.summary == "" && len(q.sure) > 0 && len(q.others) < fewOthers && passing != nil {
 			q.against(read(passing))
 		}
-		if !q.tells() {
+		if q.doubledAlone(); !q.tells() {
 			return nil
 		}
 		if q.summary == "" {

@@ -91,7 +91,11 @@ const (
 )
 
 // Value follows a value through a run. A word before a number, as in "order 18", says what the number stands for.
-func Value(run *trace.Run, value string) *Trail { return read(run).follow(value).trail() }
+func Value(run *trace.Run, value string) *Trail {
+	q := read(run).follow(value)
+	q.doubledAlone()
+	return q.trail()
+}
 
 // An inquiry is the work on one value.
 type inquiry struct {
