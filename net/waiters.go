@@ -3,6 +3,7 @@ package simnet
 import (
 	"net/netip"
 	"reflect"
+	"syscall"
 
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/trace"
@@ -11,6 +12,7 @@ import (
 func init() {
 	hooks.Waiters = func(network any) map[uintptr]trace.Socket { return network.(*Network).waiters() }
 	hooks.ClientAt = func(host any, remote netip.AddrPort) string { return host.(*Host).clientAt(remote) }
+	hooks.EndHalfOpen = func(network any) [][2]string { return network.(*Network).endHalfOpen() }
 }
 
 // waiters describes the TCP connections that goroutines wait for, by the addresses of the channels on which they wait.
@@ -47,6 +49,24 @@ func (h *Host) clientAt(remote netip.AddrPort) string {
 		}
 	}
 	return ""
+}
+
+// endHalfOpen implements [hooks.EndHalfOpen].
+func (n *Network) endHalfOpen() (ends [][2]string) {
+	n.lock()
+	defer n.unlock()
+	var all []*tcpConn
+	for _, h := range n.hosts {
+		for c := h.oldest; c != nil; c = c.younger {
+			if c.broken() != "" && c.peer != nil && c.peer.host != h {
+				all, ends = append(all, c), append(ends, [2]string{h.name, c.peer.host.name})
+			}
+		}
+	}
+	for _, c := range all {
+		c.reset(syscall.ETIMEDOUT)
+	}
+	return ends
 }
 
 // broken says why nothing will come on a connection that this end takes for open, or returns "".

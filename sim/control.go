@@ -71,6 +71,16 @@ func (c worldControl) Hangs(waited time.Duration) (hangs bool) {
 	return hangs
 }
 
+func (c worldControl) EndHalfOpen() (ends []string) {
+	servers := namesOf(c.w.servers())
+	for _, e := range hooks.EndHalfOpen(c.w.net) {
+		if slices.Contains(servers, e[0]) && slices.Contains(servers, e[1]) {
+			ends = append(ends, "of "+e[0]+" to "+e[1])
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(ends)))
+}
+
 func (c worldControl) Refuse(reason string) {
 	c.w.refused = reason
 	kernel.Stop()

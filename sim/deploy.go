@@ -90,7 +90,7 @@ func (d *Deployment) ready(n *Node) error {
 
 // hasStarted reports whether the node's program listens, has run for a second, or has done its work.
 func (n *Node) hasStarted() bool {
-	listens := slices.ContainsFunc(n.ports().Open, func(p hooks.Port) bool { return !p.UDP })
+	listens := slices.ContainsFunc(n.ports().Open, func(p hooks.Port) bool { return !p.UDP && !p.Loopback })
 	return n.finished() || n.Running() && (listens || n.course().lived >= time.Second)
 }
 

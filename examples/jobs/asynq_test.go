@@ -33,7 +33,9 @@ func withAsynq(t *testing.T, sync string) func(*sim.World) {
 				_, err := asynq.NewClientFromRedisClient(c).EnqueueContext(ctx, asynq.NewTask(Topic, []byte(job)))
 				return err
 			},
-			Results: func(ctx context.Context, c *redis.Client) ([]string, error) { return c.LRange(ctx, "sent", 0, -1).Result() },
+			Results: func(ctx context.Context, c *redis.Client) ([]string, error) {
+				return c.LRange(ctx, "sent", 0, -1).Result()
+			},
 		})
 	}
 }

@@ -45,6 +45,10 @@ var HeardBy func(host any) Heard
 // that connection works, and the client has not closed it.
 var ClientAt func(host any, remote netip.AddrPort) string
 
+// EndHalfOpen times out the TCP connections of a *simnet.Network on which nothing can come any more, as keep-alive would
+// some day. It returns the names of each one's host and peer.
+var EndHalfOpen func(network any) [][2]string
+
 // Flow returns the name of the packets that a *simnet.Host sends on a TCP connection, or "" if it has none such.
 var Flow func(host any, local, remote netip.AddrPort) string
 

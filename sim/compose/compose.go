@@ -297,7 +297,11 @@ func (s *Stack) find(service string) *running {
 func (s *Stack) named(services []string) []*running {
 	for _, name := range services {
 		if s.find(name) == nil {
-			s.world.Fatalf("compose: no service %q of %s runs", name, s.path)
+			var all []string
+			for _, r := range s.running {
+				all = append(all, r.Name)
+			}
+			s.world.Fatalf("compose: no service %q of %s runs; these do: %s", name, s.path, strings.Join(all, ", "))
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(s.running), func(r *running) bool {

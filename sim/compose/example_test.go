@@ -19,6 +19,7 @@ func ExampleUp() {
 		w.Run(time.Minute)
 		w.Heal()
 		w.Eventually(time.Minute, "all services are healthy", stack.Healthy)
+		w.Eventually(time.Minute, "no transaction is left open", stack.NoOpenTransaction)
 	})
 }
 

@@ -101,3 +101,16 @@ func ExampleWatch() {
 	}
 	_ = workload.Watch[*Client]{Put: put, Watch: watch}
 }
+
+// Clients keep a service busy during a storm, and no handler may panic.
+func ExampleRequests() {
+	_ = func(t *testing.T) {
+		sim.Config{FailOnRecover: true}.Test(t, func(w *sim.World) {
+			w.Deploy(sim.Deployment{Name: "api", Program: "./cmd/api", Await: true})
+			w.Inject(sim.Storm{})
+			workload.Run(w,
+				workload.System[*workload.HTTP]{Servers: []string{"api:8080"}, Connect: workload.ConnectHTTP},
+				workload.Requests{"GET /orders", `POST /orders {"note": "$value"}`})
+		})
+	}
+}

@@ -2,6 +2,7 @@ package workload
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"sync/atomic"
 
 	"github.com/terrella-go/terrella/checker"
+	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/sim"
 )
 
@@ -40,9 +42,10 @@ func ConnectHTTP(_ context.Context, _ *sim.Node, server string) (*HTTP, error) {
 // Close closes the client's connections.
 func (c *HTTP) Close() { c.client.CloseIdleConnections() }
 
-// Do sends a request for a path of the server, or for a whole URL. The body is a string or nil, or else it is encoded as
-// JSON. Its content type is JSON unless Header has another. The answer is stored in a *string as it is, and decoded
-// from JSON into any other pointer; nil drops it.
+// Do sends a request for a path of the server, or for a whole URL. A body that is a string, a []byte or an io.Reader
+// is sent as it is, and any other but nil is encoded as JSON. Its content type is JSON unless Header has another. The answer
+// is stored in a *string as it is, and decoded from JSON into any other pointer, unless it is empty; nil drops it. Do follows
+// redirects, so look at the answer if one may lead to a login page.
 //
 // A status of 400 or more is an error. The error is marked by [checker.Failed] if the request was never sent, or if the
 // status is below 500 and says that the server has refused it. That excludes 408, 409 and 499, which servers also
@@ -61,7 +64,7 @@ func (c *HTTP) Do(ctx context.Context, method, path string, body, answer any) er
 		return err
 	}
 	defer response.Body.Close()
-	text, err := io.ReadAll(response.Body)
+	text, err := outside.ReadAll(response.Body, largestBody)
 	if response.StatusCode >= http.StatusBadRequest {
 		err = &statusError{response.StatusCode, fmt.Sprintf("%s %s: %s: %.200s", method, path, response.Status, bytes.TrimSpace(text))}
 		if redirected := response.Request.Response != nil; isRefusal(response.StatusCode) && !redirected {
@@ -73,35 +76,48 @@ func (c *HTTP) Do(ctx context.Context, method, path string, body, answer any) er
 	}
 	if to, ok := answer.(*string); ok {
 		*to = string(text)
-	} else if err := json.Unmarshal(text, answer); err != nil {
+	} else if err := json.Unmarshal(text, answer); err != nil && len(text) > 0 {
 		return fmt.Errorf("%s %s: the answer %.200q: %w", method, path, text, err)
 	}
 	return nil
 }
 
 func (c *HTTP) newRequest(ctx context.Context, method, path string, body any) (*http.Request, error) {
-	text, isText := body.(string)
-	if !isText && body != nil {
-		encoded, err := json.Marshal(body)
-		if err != nil {
-			return nil, err
-		}
-		text = string(encoded)
+	text, err := bytesOf(body)
+	if err != nil {
+		return nil, err
 	}
 	if !strings.HasPrefix(path, "http://") && !strings.HasPrefix(path, "https://") {
 		path = c.base + "/" + strings.TrimPrefix(path, "/")
 	}
-	request, err := http.NewRequestWithContext(ctx, method, path, strings.NewReader(text))
+	request, err := http.NewRequestWithContext(ctx, method, path, bytes.NewReader(text))
 	if err != nil {
 		return nil, err
 	}
 	if request.Header = c.Header.Clone(); request.Header == nil {
 		request.Header = make(http.Header)
 	}
-	if text != "" && request.Header.Get("Content-Type") == "" {
+	request.Host = cmp.Or(request.Header.Get("Host"), request.Host)
+	if len(text) > 0 && request.Header.Get("Content-Type") == "" {
 		request.Header.Set("Content-Type", "application/json")
 	}
 	return request, nil
+}
+
+const largestBody = 256 << 20
+
+func bytesOf(body any) ([]byte, error) {
+	switch body := body.(type) {
+	case nil:
+		return nil, nil
+	case string:
+		return []byte(body), nil
+	case []byte:
+		return body, nil
+	case io.Reader:
+		return outside.ReadAll(body, largestBody)
+	}
+	return json.Marshal(body)
 }
 
 func isRefusal(status int) bool {

@@ -80,16 +80,50 @@ func TestHTTPKeepsALogin(t *testing.T) {
 	})
 }
 
+func TestHTTPSendsBytesAsTheyAre(t *testing.T) {
+	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
+		var got []string
+		serve(w, map[string]http.HandlerFunc{"/": func(w http.ResponseWriter, r *http.Request) {
+			body, _ := io.ReadAll(r.Body)
+			got = append(got, r.Host+" "+string(body))
+			w.WriteHeader(http.StatusNoContent)
+		}})
+		c, _ := workload.ConnectHTTP(context.Background(), nil, "api")
+		defer c.Close()
+		c.Header.Set("Host", "shop.example")
+		for _, body := range []any{"a", []byte("b"), strings.NewReader("c")} {
+			if err := c.Do(context.Background(), "PUT", "/", body, new(struct{})); err != nil {
+				w.Error(err)
+			}
+		}
+		if want := "shop.example a,shop.example b,shop.example c"; strings.Join(got, ",") != want {
+			w.Errorf("the server got %q; want %s", got, want)
+		}
+	})
+}
+
+func TestRequestsAreSometimesRepeated(t *testing.T) {
+	sim.Config{Runs: 20, Planted: true, Expect: "^recovered panic: .*value-[0-9]+ is taken", FailOnRecover: true}.Test(t, func(w *sim.World) {
+		taken := make(map[string]bool)
+		serve(w, map[string]http.HandlerFunc{"POST /users/{name}": func(_ http.ResponseWriter, r *http.Request) {
+			if name := r.PathValue("name"); taken[name] {
+				panic(name + " is taken")
+			}
+			taken[r.PathValue("name")] = true
+		}})
+		system := workload.System[*workload.HTTP]{Servers: []string{"api"}, Connect: workload.ConnectHTTP, Duration: 5 * time.Second}
+		workload.Run(w, system, workload.Requests{"POST /users/$value"})
+	})
+}
+
 func TestRequestsHaveToBeAnsweredAfterHealing(t *testing.T) {
 	world := func(breaks bool) func(*sim.World) {
 		return func(w *sim.World) {
-			seen := make(map[string]bool)
 			serve(w, map[string]http.HandlerFunc{"POST /notes": func(to http.ResponseWriter, r *http.Request) {
-				body, _ := io.ReadAll(r.Body)
-				if seen[string(body)] {
-					w.Errorf("%s comes twice", body)
+				if body, _ := io.ReadAll(r.Body); strings.Contains(string(body), "$") {
+					w.Errorf("%s is not filled in", body)
 				}
-				if seen[string(body)] = true; breaks && w.Elapsed() > 4*time.Second {
+				if breaks && w.Elapsed() > 4*time.Second {
 					http.Error(to, "the pool is closed", http.StatusInternalServerError)
 				}
 			}})

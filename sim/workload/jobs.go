@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/terrella-go/terrella/checker"
@@ -17,7 +18,8 @@ import (
 // system's own, so storms crash them too. A job has a name such as job-18, which is never padded. Its properties are:
 //
 //   - "lost job": an accepted job has no result, although the system works and shows no sign of still having it.
-//   - "stuck job": an accepted job has no result, and is still Pending, or a worker hangs, or new jobs get none either.
+//   - "stuck job": an accepted job has no result, and is still Pending, or a worker hangs, or new jobs get none either,
+//     or the job waits for a half-open connection to time out.
 //   - "doubled job": a job has several results. This counts only with ExactlyOnce.
 //   - "phantom value": a job has a result, although its Submit has failed for certain.
 type Jobs[C any] struct {
@@ -197,7 +199,7 @@ func (j *working[C]) explain(f *findings, missing []submission) {
 	}
 	i := slices.IndexFunc(missing, func(op submission) bool { return !slices.Contains(pending, op.In.value) })
 	if i < 0 {
-		tell(stuckJob, missing[0], "; it is still pending")
+		tell(stuckJob, missing[0], cmp.Or(j.behindHalfOpen(missing[0].In.value), "; it is still pending"))
 		return
 	}
 	if j.Pending == nil && control.OfWorld(r.w).Hangs(j.hasty(j.Redelivery)) {
@@ -223,6 +225,22 @@ func (j *working[C]) explain(f *findings, missing []submission) {
 	case j.Pending != nil:
 		tell(lostJob, missing[i], "; it is not pending either")
 	default:
-		tell(lostJob, missing[i], fmt.Sprintf(", not even in %v; a new job does get one", j.Redelivery))
+		if why := j.behindHalfOpen(job); why != "" {
+			tell(stuckJob, missing[i], why)
+		} else {
+			tell(lostJob, missing[i], fmt.Sprintf(", not even in %v; a new job does get one", j.Redelivery))
+		}
 	}
+}
+
+// behindHalfOpen finds out whether a job waits for a half-open connection, such as the session of a worker that has lost
+// power while it held a lock. It ends all such connections. If the result then comes, it returns a clause that says so.
+func (j *working[C]) behindHalfOpen(job string) string {
+	ends := control.OfWorld(j.r.w).EndHalfOpen()
+	done := func() bool { return j.results[job] > 0 }
+	if len(ends) == 0 || !j.watch(func() time.Duration { return j.hasty(j.r.Recovery) }, done) || !done() {
+		return ""
+	}
+	return ", until the half-open connections " + strings.Join(ends, " and ") +
+		" time out; the session of a client that is gone may hold a lock for so long"
 }

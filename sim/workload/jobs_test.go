@@ -105,6 +105,42 @@ func TestJobsTellLostDoubledAndStuckApart(t *testing.T) {
 	}
 }
 
+// The store keeps a job back as long as a session is open, whose client loses power.
+func TestJobBehindADeadSessionIsStuck(t *testing.T) {
+	seen := broken(t, []string{"stuck job"}, func(w *sim.World) {
+		s, locked := newStore(w, ""), true
+		w.Node("db", func(ctx context.Context, n *sim.Node) error {
+			l, _ := n.Net().Listen("tcp", ":1")
+			session, err := l.Accept()
+			if err == nil {
+				session.(interface{ SetKeepAlive(bool) error }).SetKeepAlive(false)
+				session.Read(make([]byte, 1))
+				locked = false
+				<-ctx.Done()
+			}
+			return err
+		})
+		time.Sleep(time.Second)
+		worker := w.Node("worker", func(ctx context.Context, n *sim.Node) error {
+			_, err := n.Net().Dial("tcp", "db:1")
+			<-ctx.Done()
+			return err
+		})
+		time.Sleep(time.Second)
+		worker.Crash()
+		l := jobs(s)
+		results := l.Results
+		l.Pending, l.Results = nil, func(ctx context.Context, c *conn) ([]string, error) {
+			names, err := results(ctx, c)
+			return slices.DeleteFunc(names, func(name string) bool { return locked && name == "job-1" }), err
+		}
+		workload.Run(w, s.system(), l)
+	})
+	if want := "until the half-open connections of db to worker time out"; !strings.Contains(seen["stuck job"], want) {
+		t.Errorf("the failures are %q; want a stuck job, with %q", seen, want)
+	}
+}
+
 func TestCorrectJobsPassStorms(t *testing.T) {
 	sim.Test(t, func(w *sim.World) {
 		s := newStore(w, "")

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/terrella-go/terrella/checker"
@@ -13,12 +14,13 @@ import (
 )
 
 // Requests keep an HTTP service busy, so that faults meet its handlers. Each is a method, a path or a URL, and perhaps a
-// body, in which $value stands for a name such as value-18 that no other request has, and $number for its 18:
+// body, in which $value stands for a new name such as value-18, and $number for its 18:
 //
 //	workload.Requests{"GET /orders", `POST /orders {"note": "$value"}`}
 //
-// Their answers during a storm are not judged. After healing, each has to get a status below 500 again through each
-// server, or else the property is "no recovery". To find handlers that panic, set [sim.Config.FailOnRecover].
+// Now and then a client repeats its last request, which leads handlers into their code for conflicts. Answers during a
+// storm are not judged. After healing, each request has to get a status below 500 again through each server, or else
+// the property is "no recovery". To find handlers that panic, set [sim.Config.FailOnRecover].
 type Requests []string
 
 func (l Requests) begin(r *run[*HTTP]) ending {
@@ -27,11 +29,14 @@ func (l Requests) begin(r *run[*HTTP]) ending {
 		r.need(len(strings.Fields(line)) > 1, "Requests", fmt.Sprintf(`a method and a path, as in "GET /", but has %q`, line))
 	}
 	var h checker.History[call, string]
-	send := func(c *client[*HTTP], line string) error {
-		in := call{kind: nameOfRequest(line), server: c.server}
+	valueFor := func(line string) string {
 		if strings.Contains(line, "$value") || strings.Contains(line, "$number") {
-			in.value = r.newValue()
+			return r.newValue()
 		}
+		return ""
+	}
+	send := func(c *client[*HTTP], line, value string) error {
+		in := call{kind: nameOfRequest(line), value: value, server: c.server}
 		filled := strings.NewReplacer("$value", in.value, "$number", strings.TrimPrefix(in.value, "value-")).Replace(line)
 		method, rest, _ := strings.Cut(strings.TrimSpace(filled), " ")
 		path, body, _ := strings.Cut(strings.TrimSpace(rest), " ")
@@ -42,14 +47,23 @@ func (l Requests) begin(r *run[*HTTP]) ending {
 		})
 		return err
 	}
-	anyRequest := r.mix("requests", l...)
+	const again = "the last one again"
+	anyRequest := r.mix("requests", slices.Concat(l, []string{again})...)
 	r.start(func(c *client[*HTTP]) func() {
-		return func() { send(c, sim.Draw(r.w, anyRequest, "request")) }
+		var line, value string
+		return func() {
+			if next := sim.Draw(r.w, anyRequest, "request"); next != again {
+				line, value = next, valueFor(next)
+			} else if line == "" {
+				line, value = l[0], valueFor(l[0])
+			}
+			send(c, line, value)
+		}
 	})
 	return ending{inspect: func() {}, resume: func() {
 		for _, line := range l {
 			answered := r.insistEverywhere(kindOfCall(nameOfRequest(line), &h), r.Recovery, func(c *client[*HTTP]) error {
-				err := send(c, line)
+				err := send(c, line, valueFor(line))
 				if status := statusOf(err); status > 0 && status < http.StatusInternalServerError {
 					return nil
 				}

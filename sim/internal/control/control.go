@@ -35,6 +35,8 @@ type World[N any] interface {
 	Patience(property string, within time.Duration) time.Duration
 	// Hangs reports whether a goroutine of a node hangs for certain, after the test has waited so long in vain.
 	Hangs(waited time.Duration) bool
+	// EndHalfOpen times out all half-open connections. It describes those between servers, as in "of db to worker".
+	EndHalfOpen() []string
 
 	// Refuse ends a test that can't be set up. That is no failure to minimize or to save.
 	Refuse(reason string)

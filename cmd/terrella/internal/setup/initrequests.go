@@ -188,7 +188,7 @@ func (p *probe) run(s *stackTest, try func() (*attempt, error)) (*attempt, error
 		return nil, err
 	}
 	a, err := try()
-	text, _ := os.ReadFile(s.Probe + ".answers")
+	text, _ := outside.ReadFile(s.Probe+".answers", 16<<20)
 	for i, line := range strings.Split(string(text), "\n") {
 		if first, rest, _ := strings.Cut(line, " "); i < len(p.questions) {
 			status, _ := strconv.Atoi(first)

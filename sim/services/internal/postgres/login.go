@@ -26,7 +26,7 @@ func (p *postgres) offerLogin() {
 	}
 	script += recipe.Line("export", "LC_ALL=C", "PGCLIENTENCODING=UTF8", "PGPORT="+port, "PGUSER="+p.user,
 		"PGPASSWORD="+p.userPassword, "PGDATABASE="+database) +
-		"exec psql -XwqAt0 -F '\t' -P null=NULL -v ON_ERROR_STOP=1 -c \"$1\""
+		"exec psql -XwqAt0 -F '\t' -P null=NULL -v ON_ERROR_STOP=1 -v VERBOSITY=terse -c \"$1\""
 	p.Login = image.Login{
 		Port: port,
 		URL: func(addr string) string {
