@@ -136,7 +136,7 @@ var rules = []rule{
 		"servers start as a test could, and don't know each other"},
 	{"sim/compose", "base/inputs base/installed base/outside disk hooks kernel reexec sim sim/internal/control " +
 		"sim/internal/image sim/internal/stack sim/services worker", "it starts what the reader has described"},
-	{"sim/workload", "checker checker/txn hooks/checkerclock sim sim/internal/control",
+	{"sim/workload", "base/outside checker checker/txn hooks/checkerclock sim sim/internal/control",
 		"it drives and judges a system as a test could"},
 	{"sim/internal/stack", "", "it is only data"},
 	{"sim/internal/image", "base/outside base/shell base/users disk hooks images machine/native/stub reexec " +
