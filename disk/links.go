@@ -147,14 +147,22 @@ func (d *Disk) equip(f func()) {
 	}
 	ancient := st.ancient
 	st.ancient = true
-	unsynced := maps.Clone(st.dirty)
+	before, unsynced := st.last, maps.Clone(st.dirty)
 	d.mu.Unlock()
 	f()
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.opts, d.world, d.faults = o, world, faults
 	st.ancient = ancient
-	for _, number := range sortedKeys(st.dirty) {
+	for number := before + 1; number <= st.last; number++ {
+		if st.nodes[number] != nil {
+			st.commitContents(st.own(number))
+		}
+	}
+	if len(st.dirty) <= len(unsynced) { // ranging over a map draws from the seed, which would move other worlds
+		return
+	}
+	for _, number := range sortedKeys(st.dirty) { // f has changed files that were there already
 		if !unsynced[number] {
 			st.commitContents(st.own(number))
 		}
