@@ -48,8 +48,8 @@ func (r *Requests) Add(more Requests) {
 	}
 }
 
-// Code returns 200 if a request was ever accepted, and otherwise its most common status. That is 0 if it got none.
-func (r *Requests) Code(request string) int {
+// code returns 200 if a request was ever accepted, and otherwise its most common status. That is 0 if it got none.
+func (r *Requests) code(request string) int {
 	var best Status
 	for _, s := range r.Statuses {
 		if s.Request == request && s.Code != 0 && best.Code != success && (s.Code == success || s.Times > best.Times) {
@@ -67,7 +67,7 @@ func (r *Requests) Lines() (lines []string) {
 	lines = append(lines, fmt.Sprintf("requests accepted: %d; results checked: %d", r.Accepted, r.Checked))
 	var refused []string
 	for _, s := range r.Statuses {
-		if s.Code != success && s.Code != 0 && r.Code(s.Request) == s.Code {
+		if s.Code != success && s.Code != 0 && r.code(s.Request) == s.Code {
 			refused = append(refused, fmt.Sprintf("%s (%d)", s.Request, s.Code))
 		}
 	}

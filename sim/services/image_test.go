@@ -187,7 +187,7 @@ func TestFilesOfDocker(t *testing.T) {
 
 func TestImageRunsIfItsServerIsNotInstalled(t *testing.T) {
 	if bin, err := installed.Postgres(); err == nil && installed.PostgresExtension(bin, "timescaledb", "", "") == nil {
-		t.Skip("TimescaleDB is installed")
+		t.Skip("the test needs a server that this machine lacks, but TimescaleDB is installed")
 	}
 	name := installImage(t, "terrella.test/timescale/timescaledb", images.Config{Cmd: []string{"sleep", "1d"}})
 	dir := composeFile(t, "services: {db: {image: "+name+", environment: {POSTGRES_PASSWORD: x}}}")

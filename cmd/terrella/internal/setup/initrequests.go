@@ -142,7 +142,8 @@ type answer struct {
 type probe struct {
 	questions []string // a method, a URL, a space and a body
 	answers   map[string]answer
-	closed    bool // no transaction was left open
+	// transactions is the error of the check for open transactions, as it is printed.
+	transactions string
 }
 
 // nowhere is a path that no program has. The answer to it tells how a program says so.
@@ -194,7 +195,9 @@ func (p *probe) run(s *stackTest, try func() (*attempt, error)) (*attempt, error
 			status, _ := strconv.Atoi(first)
 			p.answers[p.questions[i]] = answer{status, rest}
 		}
-		p.closed = p.closed || line == "transactions true"
+		if said, ok := strings.CutPrefix(line, "transactions "); ok {
+			p.transactions = said
+		}
 	}
 	return a, err
 }
@@ -307,9 +310,10 @@ func (s *stackTest) addRequests(to io.Writer, started *attempt, try func() (*att
 			break
 		}
 	}
-	s.ChecksTransactions = s.Database != "" && p.closed
-	if s.Database != "" && !p.closed {
-		fmt.Fprintln(to, "The test does not look for open transactions, because your programs keep one open even without faults.")
+	s.ChecksTransactions = s.Database != "" && p.transactions == "<nil>"
+	if s.Database != "" && !s.ChecksTransactions {
+		fmt.Fprintln(to, "The test does not look for open transactions, because that check fails even without faults:",
+			outside.Line(p.transactions))
 	}
 	return s.dropFailingRequests(to, try)
 }
