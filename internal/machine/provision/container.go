@@ -36,6 +36,7 @@ type firstStart struct {
 	Files []hooks.RootFile
 	Start machine.Start
 	Takes time.Duration
+	Lines []string
 
 	cutShort bool // the real machine may have ended the search for it, so the cache does not keep it
 }
@@ -45,9 +46,11 @@ func (c Container) rehearse() (found firstStart, err error) {
 	var d *disk.Disk
 	var files *hooks.Image
 	var dialled bool
+	var lines []string
 	m := &machine.Machine{
 		Name: c.Hostname, Number: 1, MoreHosts: c.Hosts, FromImage: true,
-		Disk: func() *disk.Disk { return d }, Print: func(string) {}, Dials: func() { dialled = true },
+		Disk: func() *disk.Disk { return d }, Dials: func() { dialled = true },
+		Print: func(line string) { lines = append(lines, line) },
 	}
 	defer m.Release()
 	isAlone := func() bool {
@@ -71,6 +74,7 @@ func (c Container) rehearse() (found firstStart, err error) {
 		Starts: func(s machine.Start) {
 			if started && isAlone() { // the first program is the entry script itself
 				files, found.Start, found.Takes = hooks.ImageOfDisk(d), s, kernel.Since(began)
+				found.Lines = slices.Clone(lines)
 			}
 			started = true
 		},

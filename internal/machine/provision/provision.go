@@ -62,4 +62,5 @@ type Shortcut struct {
 	Files *hooks.Image  // the disk after that part
 	Start machine.Start // how the main process goes on
 	Takes time.Duration // in virtual time
+	Lines []string      // that the script has printed
 }

@@ -28,7 +28,8 @@ var shortcuts sync.Map
 // call FirstStart, and does not notice whether the container had to run.
 func FirstStart(c Container) (s *Shortcut, err error) {
 	kernel.Outside(func() {
-		all, _ := json.Marshal([]any{c.RootName, c.Hostname, c.Hosts, c.Start, c.Init, c.Time}) // these are plain data
+		const format = 2                                                                                // of a firstStart
+		all, _ := json.Marshal([]any{format, c.RootName, c.Hostname, c.Hosts, c.Start, c.Init, c.Time}) // plain data
 		name := fmt.Sprintf("%.16x%s", sha256.Sum256(all), release())
 		get, _ := shortcuts.LoadOrStore(name, sync.OnceValues(func() (*Shortcut, error) { return c.shortcut(name) }))
 		s, err = get.(func() (*Shortcut, error))()
@@ -72,5 +73,5 @@ func decodeShortcut(stored []byte) (*Shortcut, error) {
 		return nil, err
 	}
 	files, err := hooks.NewRoot(found.Files)
-	return &Shortcut{files, found.Start, found.Takes}, err
+	return &Shortcut{files, found.Start, found.Takes, found.Lines}, err
 }
