@@ -37,6 +37,11 @@ func init() {
 	hooks.Publish = func(host any, published, port uint16) {
 		locked(host, func(h *Host) { h.net.published = append(h.net.published, publication{h, published, port}) })
 	}
+	hooks.Unpublish = func(host any) {
+		locked(host, func(h *Host) {
+			h.net.published = slices.DeleteFunc(h.net.published, func(p publication) bool { return p.host == h })
+		})
+	}
 	hooks.IsHidden = func(host any, name string) (hidden bool) {
 		locked(host, func(h *Host) {
 			hidden = slices.ContainsFunc(h.net.called(canonical(name)), func(o *Host) bool { return o.hidden })

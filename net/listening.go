@@ -2,6 +2,7 @@ package simnet
 
 import (
 	"cmp"
+	"net/netip"
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/hooks"
@@ -11,6 +12,7 @@ import (
 type listening struct {
 	ever  []hooks.Port
 	opens int
+	local []int // the first ports of its own loopback that it has dialled
 }
 
 func init() {
@@ -31,6 +33,15 @@ func (h *Host) noteListening(b *binding, port uint16) {
 	h.listening.opens++
 }
 
+// noteLocalDial is called when the host dials an address that no published port leads away from.
+func (h *Host) noteLocalDial(to netip.AddrPort) {
+	const most = 256
+	l, port := &h.listening, int(to.Port())
+	if to.Addr().IsLoopback() && len(l.local) < most && !slices.Contains(l.local, port) {
+		l.local = append(l.local, port)
+	}
+}
+
 func (h *Host) listeningPorts() hooks.Ports {
 	h.net.lock()
 	defer h.net.unlock()
@@ -42,6 +53,9 @@ func (h *Host) listeningPorts() hooks.Ports {
 			}
 		}
 	}
+	ports.Missed = slices.DeleteFunc(slices.Clone(h.listening.local), func(port int) bool {
+		return slices.ContainsFunc(ports.Ever, func(p hooks.Port) bool { return p.Number == port && !p.UDP })
+	})
 	byNumber := func(a, b hooks.Port) int { return cmp.Compare(a.Number, b.Number) }
 	slices.SortFunc(ports.Open, byNumber)
 	slices.SortFunc(ports.Ever, byNumber)

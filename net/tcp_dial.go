@@ -82,6 +82,7 @@ func (h *Host) startDial(network string, from, to netip.AddrPort, opts *options)
 		return nil, sysError("connect", syscall.ECONNREFUSED)
 	}
 	to = h.forwarded(to)
+	h.noteLocalDial(to)
 	target, err := h.route(to.Addr())
 	if err != nil {
 		h.noteAttempt(to.String(), nil)

@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"testing"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/runner"
 	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim/internal/control"
 )
@@ -24,6 +26,10 @@ var _ control.World[*Node] = worldControl{}
 func init() {
 	control.ConvertWorld = func(world any) any { return worldControl{world.(*World)} }
 	control.ConvertNode = func(node any) control.Node { return nodeControl{node.(*Node)} }
+	control.Integration = func(config, t, test any, earlier []string, begin func(any) control.Servers) {
+		t.(*testing.T).Helper()
+		config.(Config).runExisting(t.(*testing.T), test.(func(*testing.T)), earlier, begin)
+	}
 }
 
 func (c worldControl) Need(programs ...control.Program) {
@@ -81,6 +87,17 @@ func (c worldControl) EndHalfOpen() (ends []string) {
 	return slices.Compact(slices.Sorted(slices.Values(ends)))
 }
 
+func (c worldControl) IsExact() bool { return c.w.exact }
+
+func (c worldControl) Outside(f func()) {
+	kernel.Outside(func() {
+		defer runner.Busy()()
+		f()
+	})
+}
+
+func (c worldControl) Go(name string, f func()) { c.w.goSystem(name, f) }
+
 func (c worldControl) Refuse(reason string) {
 	c.w.refused = reason
 	kernel.Stop()
@@ -125,6 +142,21 @@ func (c worldControl) NoteLeftOut(service, why string) {
 	w.stack.leftOut = append(w.stack.leftOut, worker.Service{Name: service, Composed: true, LeftOut: why})
 }
 
+func (c worldControl) NoteServers(docker, stack bool) {
+	c.w.mu.Lock()
+	defer c.w.mu.Unlock()
+	s := &c.w.integration.noted
+	s.Docker, s.Stack = s.Docker || docker, s.Stack || stack
+}
+
+func (c worldControl) NoteDifference(text string) {
+	c.w.mu.Lock()
+	defer c.w.mu.Unlock()
+	if s := &c.w.integration.noted; !slices.Contains(s.Differences, text) {
+		s.Differences = append(s.Differences, text)
+	}
+}
+
 func (c nodeControl) ReplaceSteps(steps []control.Step) { c.n.replaceSteps(steps) }
 
 func (c nodeControl) RunBeside(s control.Step, limit time.Duration) error {
@@ -132,6 +164,29 @@ func (c nodeControl) RunBeside(s control.Step, limit time.Duration) error {
 		return c.n.runBesideInImage(s, limit)
 	}
 	return c.n.runBeside(s, limit)
+}
+
+func (c nodeControl) Exec(command control.Command) (int, error) {
+	if command.InImage {
+		return c.n.execInImage(command)
+	}
+	return c.n.execBeside(command)
+}
+
+func (c nodeControl) Halt(grace time.Duration) bool {
+	n, began := c.n, kernel.WorldTime()
+	n.changeFaults(func(*faultState) { n.container.StopGrace, n.container.finished = grace, true })
+	if grace > 0 {
+		n.Stop()
+	} else {
+		n.Kill()
+	}
+	return kernel.Since(began) < grace
+}
+
+func (c nodeControl) NoteRefusal(err error) {
+	c.n.noteRefusal(err)
+	c.n.world.addLine("terrella: " + err.Error())
 }
 
 func (c nodeControl) Condition() (is control.Condition) {

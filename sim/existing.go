@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -16,6 +17,7 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/machine/goproc"
+	"github.com/terrella-go/terrella/sim/internal/control"
 )
 
 // Existing runs another test of the package in worlds, as it is. Each world has one node, which
@@ -23,12 +25,25 @@ import (
 // folders of its module.
 func (c Config) Existing(t *testing.T, test func(*testing.T)) {
 	t.Helper()
+	c.runExisting(t, test, nil, nil)
+}
+
+// runExisting runs a test after some others. Begin returns the servers of a world, and is nil for a test without any.
+func (c Config) runExisting(t *testing.T, test func(*testing.T), earlier []string, begin func(any) control.Servers) {
+	t.Helper()
 	if !goproc.Hosted {
 		t.Fatalf("sim: existing tests need simulated machines, which there are on Linux: run them in a container")
 	}
 	name := runtime.FuncForPC(reflect.ValueOf(test).Pointer()).Name()
 	name = name[strings.LastIndexByte(name, '.')+1:]
-	files, err := packageFiles()
+	if earlier != nil {
+		name = "(" + strings.Join(earlier, "|") + "|" + name + ")"
+	}
+	read := packageFiles
+	if begin != nil {
+		read = repositoryFiles
+	}
+	files, err := read()
 	if err != nil {
 		t.Fatalf("sim: the files of the package can't be read: %v", err)
 	}
@@ -47,8 +62,13 @@ func (c Config) Existing(t *testing.T, test func(*testing.T)) {
 		if !w.exact {
 			o.Latency = usualDisk
 		}
-		w.SetDisks(o)
-		n := w.newNode("test")
+		var n *Node
+		if begin == nil {
+			w.SetDisks(o)
+			n = w.newNode("test")
+		} else {
+			n = w.addNodeWithServers(begin(w), o)
+		}
 		n.tests = true
 		n.machine.NoChildren = true // they would not find the files that they have under go test
 		n.args = []string{filepath.Base(os.Args[0]), "-test.run=^" + name + "$"}
@@ -61,6 +81,9 @@ func (c Config) Existing(t *testing.T, test func(*testing.T)) {
 			kernel.Main()
 		})
 		kernel.Group(0).Hide() // a test that looks for leaks must not find this goroutine
+		if begin != nil {
+			w.integration.servers.Run()
+		}
 		<-n.present().exited
 		w.mu.Lock()
 		ran := w.t != nil // package testing asks for it when it runs tests
@@ -104,7 +127,9 @@ var packageFiles = sync.OnceValues(func() (*hooks.Image, error) {
 // copyFolder copies a folder of the real machine to the same place of a disk, with the files that are wanted.
 func copyFolder(d *disk.Disk, from string, wanted func(name string) bool) error {
 	return filepath.WalkDir(from, func(name string, e fs.DirEntry, err error) error {
-		if err != nil {
+		if errors.Is(err, fs.ErrPermission) && name != from { // such as the volume of a container
+			return nil
+		} else if err != nil {
 			return err
 		}
 		to := strings.TrimPrefix(filepath.ToSlash(name), "/")
@@ -127,7 +152,9 @@ func copyFolder(d *disk.Disk, from string, wanted func(name string) bool) error 
 			return err
 		}
 		data, err := os.ReadFile(name)
-		if err != nil {
+		if errors.Is(err, fs.ErrPermission) {
+			return nil
+		} else if err != nil {
 			return err
 		}
 		return disk.WriteFile(d, to, data, info.Mode()|0o600)

@@ -10,6 +10,9 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/terrella-go/terrella/disk"
+	"github.com/terrella-go/terrella/internal/base/users"
+	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/machine"
 	"github.com/terrella-go/terrella/internal/machine/goproc"
@@ -65,6 +68,11 @@ func (n *Node) runImage(ctx context.Context, s control.Step) error {
 	if shortcut != nil {
 		start = shortcut.Start
 		kernel.Sleep(shortcut.Takes) // the times of its files must not lie in the future
+		for _, line := range shortcut.Lines {
+			if c.Printed != nil {
+				c.Printed(line)
+			}
+		}
 	}
 	n.changeFaults(func(*faultState) { c.image.runs = true })
 	err := n.present().system.RunContainer(ctx, start, cmp.Or(c.StopSignal, syscall.SIGTERM), c.Image.Init)
@@ -98,4 +106,38 @@ func (n *Node) runBesideInImage(s control.Step, limit time.Duration) error {
 	case <-p.killed:
 		return errors.New("the node's process has ended")
 	}
+}
+
+// execInImage is runBesideInImage for a command with its own streams, variables and user.
+func (n *Node) execInImage(c control.Command) (code int, err error) {
+	start, p := n.container.startOf(c.Step, false), n.present()
+	start.Env, start.Dir = slices.Concat(start.Env, c.Env), cmp.Or(c.Dir, start.Dir)
+	for i := len(start.Env) - 1; i >= 0; i-- { // the last of a name holds
+		name, _, _ := strings.Cut(start.Env[i], "=")
+		if slices.ContainsFunc(start.Env[i+1:], func(v string) bool { return strings.HasPrefix(v, name+"=") }) {
+			start.Env = slices.Delete(start.Env, i, i+1)
+		}
+	}
+	if d := n.simDisk(); c.User != "" {
+		hooks.Equip(d, func() {
+			passwd, _ := disk.ReadFile(d, "etc/passwd") // an image needs neither
+			groups, _ := disk.ReadFile(d, "etc/group")
+			start.Credentials, _, err = users.Lookup(c.User, nil, string(passwd), string(groups))
+		})
+		if err != nil {
+			return 0, err
+		}
+	}
+	// The part of the first start that the cache skips takes time too, and has no process to run a command beside.
+	for runs := false; !runs; kernel.Sleep(time.Millisecond) {
+		if n.changeFaults(func(*faultState) { runs = n.container.image.runs }); !n.Running() {
+			return 0, errors.New("the container does not run")
+		}
+	}
+	code = killedCode
+	n.do(p, "command", func() { code, err = p.system.RunAttached(start, c.Stdin, c.Stdout, c.Stderr, c.Limit) })
+	if err != nil {
+		code = exitCode(err, false)
+	}
+	return code, err
 }

@@ -27,6 +27,10 @@ func (w *World) newMachine(n *Node) *machine.Machine {
 	if w.failOnRecover {
 		print = func(line string) { w.addLine(line); n.refuseRecovery() }
 	}
+	if c := n.container; c != nil && c.Printed != nil {
+		add := print
+		print = func(line string) { add(line); c.Printed(line) }
+	}
 	return &machine.Machine{
 		Name:      n.name,
 		Host:      n.host,

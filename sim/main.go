@@ -130,7 +130,9 @@ func (w *World) linked(p control.Program) *link.Linked {
 func (p *program) endIfUnfit(w *World) {
 	p.t.Helper()
 	if w.refused != "" {
-		p.t.Fatal(w.secrets().Mask(w.refused))
+		why := w.secrets().Mask(w.refused)
+		runner.Refuse(why)
+		p.t.Fatal(why)
 	}
 	if len(w.missing) > 0 {
 		p.t.Fatalf("sim: %v", runner.StartAgainWith(link.Union(w.missing)))

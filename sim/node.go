@@ -36,6 +36,7 @@ type Node struct {
 	done   context.Context
 	// container is nil unless the node runs the steps of a deployment.
 	container *container
+	ownDisk   *disk.Options // nil unless it has others than the world's
 
 	// What follows is guarded by the directory's lock.
 	boot        func(context.Context, *Node) error
@@ -282,6 +283,9 @@ func (n *Node) simDisk() *disk.Disk {
 		return d
 	}
 	o, chosen := n.world.diskOptions()
+	if n.ownDisk != nil {
+		o, chosen = *n.ownDisk, true
+	}
 	if n.container != nil && n.container.Server && !chosen {
 		o.Personality = disk.Ext4Ordered
 		if n.container.Image != nil { // some servers, such as MySQL 8.4, survive a power failure only on such a drive

@@ -156,6 +156,9 @@ func (p *program) run(c plan.Case, h how) *outcome {
 			w.awaitCircle(h.steered != nil)
 		}
 	})
+	if w.integration.servers != nil {
+		w.integration.servers.End(w.integration.unknown)
+	}
 	for _, n := range w.dir.all() {
 		if n.machine != nil { // the world may have ended while the node was added
 			n.machine.Release()
@@ -244,6 +247,7 @@ func (o *outcome) report() *pool.Outcome {
 			Skipped:      o.skipReason(),
 			Obeyed:       w.obeyed,
 			Uncontrolled: o.uncontrolled(),
+			Servers:      w.serversNoted(),
 			Answered:     w.answered,
 			Judged:       w.judged,
 			Clients:      w.clientsDid(),

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -50,7 +51,8 @@ func (n *Node) tolerates() bool {
 	if c == nil {
 		return false
 	}
-	return c.Restart != control.RestartNever || n.step.Until || n.step.MayFail && c.step < len(c.Steps)-1
+	return c.Restart != control.RestartNever || c.Ended != nil || n.step.Until ||
+		n.step.MayFail && c.step < len(c.Steps)-1
 }
 
 // neverPanics reports whether a panic on the node is a failure even if its disk has failed.
@@ -81,12 +83,27 @@ func (n *Node) goesOn(err error, success bool) bool {
 		n.startStepAfter(time.Second, step)
 	case !last && (success || n.step.MayFail):
 		n.startStepAfter(0, step+1)
-	case success && c.Restart != control.RestartAlways:
+	case success && c.Restart != control.RestartAlways, c.Ended != nil && c.Restart == control.RestartNever:
 		n.changeFaults(func(*faultState) { c.finished, c.restarts = !c.endless, restarts{} })
+		if c.Ended != nil {
+			c.Ended(exitCode(err, success))
+		}
 	default:
 		n.restartByPolicy(err, success)
 	}
 	return true
+}
+
+// exitCode returns that of a process that has ended with an error, or with success.
+func exitCode(err error, success bool) int {
+	var exit interface{ ExitCode() int }
+	switch {
+	case success:
+		return 0
+	case errors.As(err, &exit) && exit.ExitCode() > 0:
+		return exit.ExitCode()
+	}
+	return 1
 }
 
 // restartByPolicy starts the container again after a pause, unless it fails too often.

@@ -128,6 +128,33 @@ func (n *Node) runBeside(s control.Step, limit time.Duration) (err error) {
 	return err
 }
 
+// execBeside is runBeside for a command with its own streams.
+func (n *Node) execBeside(c control.Command) (code int, err error) {
+	if !n.Running() {
+		return 0, errors.New("the container does not run")
+	}
+	p := n.newSidecar(c.Step, func(*machine.Machine, *sidecar) {})
+	p.system.Attach(c.Stdin, c.Stdout, c.Stderr)
+	n.startSidecar(p, func() {})
+	var late <-chan time.Time
+	if c.Limit > 0 {
+		late = time.After(c.Limit)
+	}
+	code = killedCode
+	select {
+	case how := <-p.result:
+		code = how.Status()
+	case <-late:
+	case <-p.killed:
+		return code, nil
+	}
+	n.removeSidecar(p)
+	return code, nil
+}
+
+// killedCode is what a shell says of a process that SIGKILL has ended.
+const killedCode = 128 + 9
+
 // endSidecars kills the node's other processes. The caller may be in one of them, and has more to do. So that one is
 // left to the function that it returns, which does not return then.
 func (n *Node) endSidecars() (endOwn func()) {

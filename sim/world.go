@@ -31,20 +31,21 @@ import (
 // goroutines may call its methods. Assertion libraries accept it in place of a testing.TB. The
 // first failure is reported.
 type World struct {
-	seed     uint64
-	key      prng.Key
-	start    time.Time
-	test     string
-	outer    *testing.T // that the world is run by
-	log      *trace.Log
-	net      *simnet.Network
-	dir      directory
-	input    plan.Case // what is not drawn from the seed
-	injector *faults.Injector
-	work     workload
-	checks   checks
-	weakened weakened
-	stack    stackState
+	seed        uint64
+	key         prng.Key
+	start       time.Time
+	test        string
+	outer       *testing.T // that the world is run by
+	log         *trace.Log
+	net         *simnet.Network
+	dir         directory
+	input       plan.Case // what is not drawn from the seed
+	injector    *faults.Injector
+	work        workload
+	checks      checks
+	weakened    weakened
+	stack       stackState
+	integration integration
 
 	startNano int64 // start, as the runtime counts
 

@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -27,10 +28,19 @@ type Package struct {
 	// Variant tells binaries apart that are built by different toolchains.
 	Variant string
 	Tests   []string // top-level tests, in order
+	// Library is set for existing tests, and Integration if those get servers.
+	Library     worker.Library
+	Integration *plan.Integration
 }
 
 // Program returns the program that workers of the package are started from.
-func (p *Package) Program() worker.Program { return worker.Program{Binary: p.Binary, Dir: p.Dir} }
+func (p *Package) Program() worker.Program {
+	program := worker.Program{Binary: p.Binary, Dir: p.Dir}
+	if p.Integration != nil {
+		program.Integration = &worker.Integration{Integration: *p.Integration, Library: p.Library}
+	}
+	return program
+}
 
 // simPath is the package by whose importers tests with worlds are found.
 const simPath = "github.com/terrella-go/terrella/sim"

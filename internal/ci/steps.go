@@ -37,7 +37,7 @@ var dirTiers = map[string]*tier{
 	"examples/hashiraft": long, "examples/monolith": long, "examples/nethttp": long, "examples/objects": long,
 	"examples/paxos": long, "examples/pebble": long, "examples/queue": long, "examples/real": long,
 	"examples/images": long, "examples/solar": long, "examples/sqlite": long, "examples/supervisor": long,
-	"examples/jobs": long, "examples/workflow": long,
+	"examples/jobs": long, "examples/workflow": long, "internal/ci/conform/docker": long,
 }
 
 // steps returns all steps, in the order in which they begin.

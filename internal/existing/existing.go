@@ -7,8 +7,12 @@ import (
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel/patched"
+	"github.com/terrella-go/terrella/internal/reexec"
+	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/compose"
 )
 
 // instead has package testing run other tests than those of the program.
@@ -22,9 +26,45 @@ func init() {
 
 // inWorlds returns tests of the same names that run those given in worlds.
 func inWorlds(tests []testing.InternalTest) []testing.InternalTest {
+	servers := worker.OwnIntegration()
+	if servers != nil {
+		reexec.UseLibrary(servers.Library.Toolchain, servers.Library.Source, servers.Library.Version)
+	}
 	in := make([]testing.InternalTest, len(tests))
 	for i, test := range tests {
-		in[i] = testing.InternalTest{Name: test.Name, F: func(t *testing.T) { sim.Config{}.Existing(t, test.F) }}
+		in[i] = testing.InternalTest{Name: test.Name, F: func(t *testing.T) {
+			if servers == nil {
+				sim.Config{}.Existing(t, test.F)
+			} else {
+				integrationOf(servers, tests[:i]).Existing(t, test.F)
+			}
+		}}
 	}
 	return in
+}
+
+// integrationOf returns the servers of a test that has some others before it.
+func integrationOf(from *worker.Integration, before []testing.InternalTest) compose.Integration {
+	var earlier []string
+	for _, test := range before {
+		if from.AfterOthers {
+			earlier = append(earlier, test.Name)
+		}
+	}
+	options := []compose.Option{hooks.TrialOption(from.Probe, earlier).(compose.Option), compose.Skip(from.Skip...)}
+	for _, file := range from.EnvFiles {
+		options = append(options, compose.EnvFile(file))
+	}
+	if from.Images {
+		options = append(options, compose.Images())
+	}
+	var path string
+	for i, file := range from.Compose {
+		if i == 0 {
+			path = file
+		} else {
+			options = append(options, compose.File(file))
+		}
+	}
+	return compose.Integration{Path: path, Options: options, Faults: from.Faults}
 }

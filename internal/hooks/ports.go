@@ -13,6 +13,8 @@ type Port struct {
 type Ports struct {
 	Open, Ever []Port
 	Opens      int // how often the host has opened one
+	// Missed are TCP ports that the host has dialled at its own loopback, and has never opened.
+	Missed []int
 }
 
 // PortsOf returns the ports of a *simnet.Host.

@@ -214,6 +214,9 @@ var Contain func(host any, sink bool)
 // containers and don't serve it themselves. With the port 0, all ports that the host serves lead there.
 var Publish func(host any, published, port uint16)
 
+// Unpublish undoes all calls of Publish for a *simnet.Host.
+var Unpublish func(host any)
+
 // HideNames says whether the name service denies the names of a *simnet.Host.
 var HideNames func(host any, hidden bool)
 

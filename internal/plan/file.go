@@ -32,7 +32,10 @@ type File struct {
 	// Call says which call of sim.Config.Test in the test has failed, from 1. 0 means any.
 	Call int `json:"call,omitempty"`
 	// Existing says that the test knows nothing of worlds: terrella flaky has found the failure.
-	Existing bool   `json:"existing,omitempty"`
+	Existing bool `json:"existing,omitempty"`
+	// Integration says which servers such a test has. It is nil for one that needs none.
+	Integration *Integration `json:"integration,omitempty"`
+
 	Property string `json:"property"`
 	Message  string `json:"message,omitempty"`
 	// Node is where it failed; "" for the test's function.

@@ -35,9 +35,11 @@ func (o *origin) rebuild(name string, programs []link.Program) (string, error) {
 		return "", fmt.Errorf("this test was built by %s, and the go command in %s is now %s\n%s",
 			built, o.dir, from.Release, remedy)
 	}
-	tc, err := toolchain.Make(from)
-	if err != nil {
-		return "", err
+	tc := toolchain.MadeIn(from, libraryToolchain)
+	if libraryToolchain == "" {
+		if tc, err = toolchain.Make(from); err != nil {
+			return "", err
+		}
 	}
 	folder, err := o.folder(tc)
 	var tmp string

@@ -32,6 +32,16 @@ func workingDirectory() string {
 	return dir
 }
 
+// libraryToolchain is the directory of the toolchain whose standard library holds this copy of Terrella, if one does.
+var libraryToolchain string
+
+// UseLibrary is called by tests that have Terrella from their toolchain, and not from their module. It says where that
+// toolchain and Terrella's main module are. The version is "" for a clone.
+func UseLibrary(toolchain, source, version string) {
+	libraryToolchain = toolchain
+	link.UseSource(source, version)
+}
+
 // Link returns a test binary that holds more programs than this one. Worker says that another process has
 // started this one, to run its worlds.
 func Link(missing []link.Program, worker bool) (binary string, err error) {

@@ -9,6 +9,7 @@ import (
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/worker"
 )
 
 func (r *Runner) keep(f *failure) {
@@ -53,6 +54,9 @@ func (r *Runner) file(f *failure) *plan.File {
 
 		Installation: o.Installation,
 		NoSuspect:    f.noSuspect,
+	}
+	if i := worker.OwnIntegration(); i != nil && file.Existing {
+		file.Integration = &i.Integration
 	}
 	if o.Installation != nil {
 		file.Plan.Images = o.Installation.Images

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/reexec"
 	"github.com/terrella-go/terrella/internal/reexec/link"
@@ -8,13 +9,25 @@ import (
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
+// Busy tells the client of a worker that it is alive, until the function that it returns is called.
+func Busy() (done func()) {
+	if served == nil {
+		return func() {}
+	}
+	return served.Busy()
+}
+
+// Refuse tells terrella flaky why no world of an existing test can be set up. Others read that in the test's output.
+func Refuse(why string) {
+	if served != nil && source.Library() {
+		served.Answer(&worker.Answer{Refused: why})
+	}
+}
+
 // StartAgainWith builds the test binary with more programs, and turns this process into it. The tests then
 // begin anew. It returns only in failure.
 func StartAgainWith(programs []link.Program) error {
-	done := func() {}
-	if served != nil {
-		done = served.Busy()
-	}
+	done := Busy()
 	binary, err := reexec.Link(programs, served != nil)
 	if done(); err != nil {
 		return err

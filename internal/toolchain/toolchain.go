@@ -122,6 +122,18 @@ func withoutMissing(env []string) []string {
 	return env
 }
 
+// MadeIn returns the toolchain that has been made in a directory.
+func MadeIn(from Installation, dir string) *Toolchain {
+	return &Toolchain{
+		From:    from,
+		Name:    from.Release + suffix,
+		Dir:     dir,
+		Path:    filepath.Join(dir, "bin"),
+		Root:    filepath.Join(dir, "goroot"),
+		Command: filepath.Join(dir, "goroot", "bin", "go"+exeSuffix),
+	}
+}
+
 // Make returns the patched toolchain for an installation. It makes it if the cache does not hold
 // it, and mends it if it is damaged there.
 func Make(from Installation) (*Toolchain, error) { return MakeWith(from, nil) }
@@ -140,15 +152,7 @@ func MakeWith(from Installation, more map[string][]byte) (*Toolchain, error) {
 	if err != nil {
 		return nil, fmt.Errorf("no place for Terrella's Go toolchain: %w", err)
 	}
-	dir := entry.Dir
-	t := &Toolchain{
-		From:    from,
-		Name:    from.Release + suffix,
-		Dir:     dir,
-		Path:    filepath.Join(dir, "bin"),
-		Root:    filepath.Join(dir, "goroot"),
-		Command: filepath.Join(dir, "goroot", "bin", "go"+exeSuffix),
-	}
+	t := MadeIn(from, entry.Dir)
 	if t.whole() {
 		_, _ = from.compilerEntry() // the next toolchain needs it, so it counts as used
 		return t, nil

@@ -36,6 +36,8 @@ type Program struct {
 	// Confined, if it is not empty, is a folder: workers can write nowhere else, and have their temporary
 	// files there. Where that can't be seen to, Start fails.
 	Confined string
+	// Integration is nil unless the binary has existing tests, and these get servers.
+	Integration *Integration
 	// Config is told to each worker; Answers is filled in.
 	Config Config
 }
@@ -115,12 +117,16 @@ func (p *Program) environment() []string {
 	env := p.Env
 	if env == nil {
 		for _, v := range os.Environ() {
-			if !strings.HasPrefix(v, "TERRELLA_") {
+			name, _, _ := strings.Cut(v, "=")
+			if !strings.HasPrefix(name, "TERRELLA_") || name == "TERRELLA_CACHE_SIZE" || name == "TERRELLA_PULL" {
 				env = append(env, v)
 			}
 		}
 	}
 	env = env[:len(env):len(env)]
+	if p.Integration != nil {
+		env = append(env, p.Integration.variable())
+	}
 	if p.Memory > 0 {
 		// Below the limit, so that the collector works harder before a worker is lost.
 		env = append(env, fmt.Sprint("GOMEMLIMIT=", p.Memory/4*3))

@@ -236,6 +236,8 @@ type Outcome struct {
 	// Uncontrolled is the first thing that the program did and that the world could not simulate, such
 	// as a call of C. It is empty if there was none.
 	Uncontrolled string `json:"uncontrolled,omitempty"`
+	// Servers says which ones an existing test has asked for.
+	Servers Servers `json:"servers,omitzero"`
 	// Unused is what the world was given and had no use for, such as a fault of a node that it has
 	// not. Redrawn are given values that the program could not have drawn, so others were. Both hold
 	// sentences for people.

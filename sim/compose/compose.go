@@ -48,7 +48,7 @@ func Up(w *sim.World, path string, options ...Option) *Stack {
 	s.options.digestOf = control.OfWorld(w).ImageDigest
 	var tell func()
 	var err error
-	kernel.Outside(func() { tell, err = s.load() })
+	control.OfWorld(w).Outside(func() { tell, err = s.load() })
 	if err != nil {
 		control.OfWorld(w).Refuse(fmt.Sprintf("compose: %s: %v", path, err))
 	}

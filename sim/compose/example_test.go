@@ -65,3 +65,9 @@ func ExampleStack_Mail() {
 		}
 	})
 }
+
+func ExampleIntegration() {
+	// This stands for a test of the package that uses DATABASE_URL, testcontainers-go or dockertest.
+	var TestTransfer func(*testing.T)
+	compose.Integration{Path: "../compose.yaml", Faults: []string{"reset-conns"}}.Existing(t, TestTransfer)
+}

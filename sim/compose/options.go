@@ -3,6 +3,7 @@ package compose
 import (
 	"slices"
 
+	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/sim"
 )
 
@@ -23,6 +24,9 @@ type options struct {
 	named     []string // services that options name
 
 	digestOf func(image string) string // see control.World.ImageDigest
+
+	probe   bool     // see hooks.TrialOption
+	earlier []string // the same
 }
 
 // reading is what decides how the files are read.
@@ -99,6 +103,12 @@ func Ignore(service string, keys ...string) Option {
 // name for the node, and returns when the node is ready. The node gets the aliases of the service.
 func Replace(service string, start func(name string) *sim.Node) Option {
 	return Option{func(o *options) { o.replaced[service], o.named = start, append(o.named, service) }}
+}
+
+func init() {
+	hooks.TrialOption = func(probe bool, earlier []string) any {
+		return Option{func(o *options) { o.probe, o.earlier = probe, earlier }}
+	}
 }
 
 func optionsOf(path string, list []Option) *options {

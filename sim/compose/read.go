@@ -2,15 +2,19 @@ package compose
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync"
 
 	"github.com/terrella-go/terrella/internal/base/inputs"
+	modules "github.com/terrella-go/terrella/internal/base/project"
 	"github.com/terrella-go/terrella/internal/reexec"
 	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/internal/image"
@@ -28,10 +32,6 @@ var reader = sync.OnceValues(func() (string, error) {
 
 // read returns what some compose files say.
 func (r reading) read() (*stack.Stack, error) {
-	binary, err := reader()
-	if err != nil {
-		return nil, err
-	}
 	var args []string
 	for _, p := range r.profiles {
 		args = append(args, "-profile="+p)
@@ -43,25 +43,58 @@ func (r reading) read() (*stack.Stack, error) {
 		args = append(args, "-env="+v)
 	}
 	for _, dir := range r.programs {
-		if dir, err = filepath.Abs(dir); err != nil {
+		dir, err := filepath.Abs(dir)
+		if err != nil {
 			return nil, err
 		}
 		args = append(args, "-program="+dir)
 	}
 	args = append(args, "-known="+strings.Join(knownImages(), " "))
-	cmd := exec.Command(binary, append(append(args, "--"), r.files...)...)
+	s := new(stack.Stack)
+	return s, askReader(s, append(append(args, "--"), r.files...))
+}
+
+// askReader runs the reader, and decodes what it prints.
+func askReader(to any, args []string) error {
+	binary, err := reader()
+	if err != nil {
+		return err
+	}
+	cmd := exec.Command(binary, args...)
 	var said bytes.Buffer
 	cmd.Stderr = &said
 	out, err := cmd.Output()
 	if err != nil && said.Len() > 0 {
-		return nil, errors.New(string(bytes.TrimSpace(said.Bytes())))
+		return errors.New(string(bytes.TrimSpace(said.Bytes())))
 	}
 	inputs.NoteOutput(cmd, out)
-	s := new(stack.Stack)
 	if err == nil {
-		err = json.Unmarshal(out, s)
+		err = json.Unmarshal(out, to)
 	}
-	return s, err
+	return err
+}
+
+// testVariables returns those that an integration test gets. They come from the files that options name, or else
+// from the .env beside the compose file or in the root of the module. It uses the real machine.
+func (r reading) testVariables() (env []string, err error) {
+	args, found := []string{"-dotenv"}, r.envFiles != nil
+	for _, f := range r.envFiles {
+		args = append(args, "-env-file="+f)
+	}
+	args = append(args, "--")
+	if dir := r.files[0]; dir != "" {
+		if info, err := os.Stat(dir); err != nil || !info.IsDir() {
+			dir = filepath.Dir(dir)
+		}
+		for _, dir := range []string{dir, cmp.Or(modules.ModuleRoot(reexec.Home()), dir)} {
+			names, _ := fs.Glob(os.DirFS(dir), "*env*") // without any, the reader need not be built
+			args, found = append(args, dir), found || names != nil
+		}
+	}
+	if found {
+		err = askReader(&env, args)
+	}
+	return append(env, r.variables...), err
 }
 
 // A project is what reading has come to. All worlds of a process share it.

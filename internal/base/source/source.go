@@ -25,7 +25,7 @@ const library = "vendor/"
 // Stacks are printed without them.
 func Machinery(fn string) bool {
 	if own, ok := strings.CutPrefix(strings.TrimPrefix(fn, library), module); ok {
-		return hasPrefix(own, "sim.", "sim/services.", "sim/services/internal/", "sim/compose.", "net.", "disk.", "clock.", "internal/kernel.",
+		return hasPrefix(own, "sim.", "sim/services.", "sim/services/internal/", "sim/compose.", "sim/internal/docker.", "net.", "disk.", "clock.", "internal/kernel.",
 			"internal/faults.", "internal/machine.", "internal/machine/")
 	}
 	return hasPrefix(fn, "runtime.", "internal/sync.", "sync.runtime_", "syscall.runtime_", "sync.(*WaitGroup).Go",

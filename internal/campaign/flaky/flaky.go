@@ -34,6 +34,8 @@ const (
 	Dependent Verdict = "dependent"
 	// Broken means that the test fails in all worlds, and outside of them.
 	Broken Verdict = "broken"
+	// Failing means that a test with servers fails in all worlds. Nobody knows how it fares outside of them.
+	Failing Verdict = "failing"
 	// Unfit means that worlds can't judge the test: it does something that they don't simulate, or it
 	// fares otherwise in all of them than under go test.
 	Unfit Verdict = "unfit"
@@ -62,6 +64,9 @@ type Result struct {
 	File  string `json:"file,omitempty"`
 	Trace string `json:"trace,omitempty"`
 	Page  string `json:"page,omitempty"`
+	// Integration says which servers its worlds have, and Differences how those differ from what it has asked for.
+	Integration *plan.Integration `json:"integration,omitempty"`
+	Differences []string          `json:"differences,omitempty"`
 	// Took is the real time of a world on average.
 	Took time.Duration `json:"took"`
 }
@@ -91,7 +96,11 @@ type Judge struct {
 	// GoTest returns the command go test for the package, with more flags.
 	GoTest func(ctx context.Context, flags ...string) *exec.Cmd
 
+	// Servers are those that a test gets if it asks for any.
+	Servers Servers
+
 	native native
+	survey survey
 }
 
 // enough is how many worlds tell how often a test fails.
@@ -103,8 +112,12 @@ var fifo = plan.Plan{Schedule: "fifo"}
 // Test judges a test by its worlds. The result is final after [Judge.Confirm].
 func (w *Worker) Test(ctx context.Context, test string) *Result {
 	r := &Result{Package: w.Package.Path, Test: test}
-	w.uncontrolled = ""
 	w.tell("running the first world")
+	w.use(w.serversOf(ctx, test))
+	if w.uncontrolled, w.differences = "", nil; w.servers != nil {
+		r.Integration = &w.servers.Integration
+		defer func() { r.Differences = w.differences }()
+	}
 	usual := w.worlds(ctx, test, false, w.Runs, nil)
 	calm := w.worlds(ctx, test, true, 1, &fifo)
 	r.Calm = calm.count == 1 && calm.failed == 0
@@ -138,6 +151,8 @@ func (w *Worker) Test(ctx context.Context, test string) *Result {
 		if w.uncontrolled == "" {
 			w.keep(ctx, test, failing, r)
 		}
+	case w.servers != nil:
+		r.Verdict, r.Why = w.afterOthers(ctx, test)
 	default:
 		w.tell("running it outside of worlds")
 		r.Verdict, r.Why = w.outside(ctx, test)
@@ -162,9 +177,10 @@ func (w *Worker) kind(ctx context.Context, test string, usual *tally, calm bool)
 }
 
 // program returns the test binary.
-func (j *Judge) program() worker.Program {
-	p := j.Package.Program()
-	p.Memory, p.Cores, p.Config = campaign.DefaultMemory, 1, worker.Config{Base: plan.Number(j.Seed)}
+func (w *Worker) program() worker.Program {
+	p := w.Package.Program()
+	p.Integration = w.servers
+	p.Memory, p.Cores, p.Config = campaign.DefaultMemory, 1, worker.Config{Base: plan.Number(w.Seed)}
 	return p
 }
 

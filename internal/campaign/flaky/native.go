@@ -33,9 +33,9 @@ type nativeRun struct {
 
 // Confirm compares a test that passes or is skipped in all worlds with what go test says of it. If
 // they differ, the worlds have run other code than go test does, and the test is unfit. Other
-// results stay as they are.
+// results stay as they are, and so do those of tests with servers.
 func (j *Judge) Confirm(ctx context.Context, r *Result) {
-	if r.Verdict != Steady && r.Verdict != Skipped {
+	if r.Verdict != Steady && r.Verdict != Skipped || r.Integration != nil {
 		return
 	}
 	run := j.goTest(ctx, j.Run)
@@ -99,6 +99,10 @@ func (j *Judge) alone(ctx context.Context, test string) (out string, err error) 
 // goTest runs the tests that a pattern matches, once for each pattern. It gives up when no test has
 // begun or ended for as long as a world may take.
 func (j *Judge) goTest(ctx context.Context, pattern string) *nativeRun {
+	flags := []string{"-json", "-run=" + pattern}
+	if skipped := j.withServers(ctx); skipped != nil {
+		flags = append(flags, "-skip=^("+strings.Join(skipped, "|")+")$")
+	}
 	j.native.mu.Lock()
 	defer j.native.mu.Unlock()
 	if run := j.native.runs[pattern]; run != nil {
@@ -112,7 +116,7 @@ func (j *Judge) goTest(ctx context.Context, pattern string) *nativeRun {
 
 	limited, cancel := context.WithCancel(ctx)
 	defer cancel()
-	cmd := j.GoTest(limited, "-json", "-run="+pattern)
+	cmd := j.GoTest(limited, flags...)
 	var stderr strings.Builder
 	cmd.Stderr = &stderr
 	events, err := cmd.StdoutPipe()

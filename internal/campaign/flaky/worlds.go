@@ -23,9 +23,27 @@ type Worker struct {
 	Tell func(doing string)
 
 	process *worker.Process
-	at      string // the test that it has reached
+	servers *worker.Integration // that it gives to tests; nil for none
+	at      string              // the test that it has reached
 	// uncontrolled is the first thing that any world of the present test could not simulate.
 	uncontrolled string
+	differences  []string // of its servers
+}
+
+// use has the next worlds run with some servers, or with none.
+func (w *Worker) use(servers *worker.Integration) {
+	if servers != w.servers {
+		w.End()
+		w.servers = servers
+	}
+}
+
+// patience returns how much real time a world may take. One with servers has to start them, at first without a cache.
+func (w *Worker) patience() time.Duration {
+	if w.servers != nil && !w.servers.Probe {
+		return 5 * w.Patience
+	}
+	return w.Patience
 }
 
 func (w *Worker) tell(doing string) {
@@ -41,6 +59,7 @@ type tally struct {
 	first         *worker.Answer // that failed
 	skipped       string         // why, in one of them
 	differs       string         // where two runs of a seed differ
+	docker, stack bool           // whether one has asked for these
 	ran           time.Duration
 	err           error // why there are no worlds, or no more
 }
@@ -105,7 +124,7 @@ func (w *Worker) worlds(ctx context.Context, test string, exact bool, n int, one
 		}
 		p.Send(worker.Request{Run: q})
 		for range max(q.Count, uint64(len(q.Cases))) {
-			a, ok := p.Receive(ctx, w.Patience)
+			a, ok := p.Receive(ctx, w.patience())
 			if !ok {
 				p.Wait()
 				w.process = nil
@@ -115,10 +134,18 @@ func (w *Worker) worlds(ctx context.Context, test string, exact bool, n int, one
 				}
 				return t
 			}
+			if a.Refused != "" {
+				w.End()
+				t.err = errors.New(a.Refused)
+				return t
+			}
 			if t.add(a); one == nil {
 				w.tell(fmt.Sprintf("%d of %d worlds, %d failed", t.count, n, t.failed))
 			}
 			w.uncontrolled = cmp.Or(w.uncontrolled, uncontrolled(a))
+			if w.differences == nil {
+				w.differences = a.Servers.Differences
+			}
 			if a.Spent {
 				w.End()
 				return t
@@ -130,6 +157,7 @@ func (w *Worker) worlds(ctx context.Context, test string, exact bool, n int, one
 
 func (t *tally) add(a *worker.Answer) {
 	t.count++
+	t.docker, t.stack = t.docker || a.Servers.Docker, t.stack || a.Servers.Stack
 	if a.Divergence != "" && t.differs == "" {
 		t.differs = a.Divergence
 	}

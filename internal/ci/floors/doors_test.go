@@ -35,8 +35,8 @@ var doors = []struct{ why, functions string }{
 	{"the caller chooses folder and names", "disk.dirFS checker/jepsen.Read"},
 
 	{"the user names the file or folder", "cmd/terrella/internal/triage.bisection.prepare cmd/terrella/internal/replay.ReadTrace cmd/terrella/internal/setup.demo cmd/terrella/internal/setup.writeFirstTest cmd/terrella/internal/fuzz.keepTest cmd/terrella/internal/fuzz.packageOfTest " +
-		"cmd/terrella/internal/setup.stackTest.setApart cmd/terrella/internal/setup.hasCode cmd/terrella/internal/setup.packageName cmd/terrella/internal/setup.withFreeNames cmd/terrella/internal/setup.listenPort internal/campaign/findings.Report.AppendSummary internal/runner.appendLine"},
-	{"it lists a folder that the user names, and opens nothing", "cmd/terrella/internal/setup.walk cmd/terrella/internal/triage.gather cmd/terrella/internal/build.withModulesBelow cmd/terrella/internal/tree.Open " +
+		"cmd/terrella/internal/setup.stackTest.setApart cmd/terrella/internal/tree.HasCode cmd/terrella/internal/setup.packageName cmd/terrella/internal/setup.withFreeNames cmd/terrella/internal/setup.listenPort internal/campaign/findings.Report.AppendSummary internal/runner.appendLine"},
+	{"it lists a folder that the user names, and opens nothing", "cmd/terrella/internal/tree.Walk sim/compose.reading.testVariables cmd/terrella/internal/triage.gather cmd/terrella/internal/build.withModulesBelow cmd/terrella/internal/tree.Open " +
 		"cmd/terrella/internal/build.Toolchains.Tests internal/runner.Runner.keptFiles"},
 	{"it reads the sources of the tests that are run", "sim.copyFolder cmd/terrella/internal/self.Command internal/runner/catalogue.cataloguer.folder internal/runner.Runner.renamed"},
 	{"the file or folder is one that this process has made", "cmd/terrella/internal/triage.bisection.close cmd/terrella/internal/replay.replay.openDebugger cmd/terrella/internal/replay.replay.minimize cmd/terrella/internal/replay.replay.run cmd/terrella/internal/replay.verification.run cmd/terrella/internal/setup.doctor.examine " +
@@ -44,8 +44,8 @@ var doors = []struct{ why, functions string }{
 		"cmd/terrella/internal/replay.slot.forget cmd/terrella/internal/setup.tryOneWorld cmd/terrella/internal/setup.probe.run internal/worker.Server.input internal/worker.Leave internal/worker.ReadJournal internal/worker.confine internal/runner/options.Options.Note"},
 	{"names follow from what was found, below the folder that the user names", "internal/campaign.store internal/campaign/flaky.Worker.keep internal/campaign/findings.Set.Collect nats/fleet.Fleet.Fetch nats/fleet.StartServer"},
 	{"the user names the directory, or this process has made it", "cmd/terrella/internal/deprecated.writeManuals cmd/terrella/internal/replay.replay.recordEach"},
-	{"it is the folder that the process was in", "internal/runner.surroundings.restore sim.Config.Existing"},
-	{"it reads the source that this command was built from", "cmd/terrella/internal/build.Toolchain.library cmd/terrella/internal/self"},
+	{"it is the folder that the process was in", "internal/runner.surroundings.restore sim.Config.runExisting"},
+	{"it reads the source that this command was built from", "cmd/terrella/internal/build.Toolchain.libraryFiles cmd/terrella/internal/self"},
 	{"it reads the programs that are installed", "internal/base/installed internal/machine/hostfs sim.hashOf"},
 	{"its files are in a folder of the cache that internal/base/cache checks", "internal/machine/provision"},
 	{"it keeps images in the cache, under numbers and digests instead of their own names",

@@ -134,8 +134,11 @@ var rules = []rule{
 		"sim/internal/control sim/internal/image sim/internal/stack sim/services/internal/goserver " +
 		"sim/services/internal/recipe sim/services/internal/server sim/services/internal/tools",
 		"servers start as a test could, and don't know each other"},
-	{"sim/compose", "base/inputs base/installed base/outside disk hooks kernel reexec sim sim/internal/control " +
-		"sim/internal/image sim/internal/stack sim/services worker", "it starts what the reader has described"},
+	{"sim/compose", "base/inputs base/installed base/outside base/project disk faults hooks kernel reexec sim " +
+		"sim/internal/control sim/internal/docker sim/internal/image sim/internal/stack sim/services worker",
+		"it starts what the reader has described"},
+	{"sim/internal/docker", "disk hooks kernel kernel/turn net sim sim/internal/control sim/internal/image " +
+		"sim/internal/stack", "it speaks Docker's API, and is told what runs for an image"},
 	{"sim/workload", "base/outside checker checker/txn hooks/checkerclock sim sim/internal/control",
 		"it drives and judges a system as a test could"},
 	{"sim/internal/stack", "", "it is only data"},
@@ -146,7 +149,8 @@ var rules = []rule{
 		"package sim implements it for its subpackages, so it knows none of them"},
 	{"sim/internal/hook", "", "production code imports it"},
 	{"sim", product + " checker/... clock disk net sim/...", "it puts a world together"},
-	{"internal/existing", "base/source kernel/patched sim", "it is linked into the tests of others"},
+	{"internal/existing", "base/source hooks kernel/patched reexec sim sim/compose worker",
+		"it is linked into the tests of others"},
 
 	{"internal/campaign/findings", "base/outside base/shell base/source base/stored base/wholefile faults plan worker",
 		"it orders what was found, whoever ran it"},
@@ -159,14 +163,15 @@ var rules = []rule{
 		"it is what campaigns and programs that keep queues have in common"},
 	{"internal/campaign/flaky", "campaign plan worker", "it runs processes, and no world"},
 
-	{"cmd/terrella/internal/tree", "base/project base/source campaign/findings", "it only reads directories"},
+	{"cmd/terrella/internal/tree", "base/outside base/project base/source campaign/findings",
+		"it only reads directories"},
 	{"cmd/terrella/internal/self", "base/cache base/project", "it knows the command's source, and no verb"},
 	{"cmd/terrella/internal/console", "base/... campaign/findings" + command("self"), "all verbs print by it"},
 	{"cmd/terrella/internal/deprecated", product + " checker" + command("console"),
 		"verbs call it, and it calls none"},
 	{"cmd/terrella/internal/build", product + command("tree self console"), "it builds tests for all verbs"},
 	{"cmd/terrella/internal/replay", product + command("tree self console deprecated build"), "it runs one world"},
-	{"cmd/terrella/internal/fuzz", product + command("self console deprecated build"), "it runs campaigns"},
+	{"cmd/terrella/internal/fuzz", product + command("tree self console deprecated build"), "it runs campaigns"},
 	{"cmd/terrella/internal/triage", product + command("tree self console build replay"),
 		"it replays what others have found"},
 	{"cmd/terrella/internal/routes", "", "it only reads the files that it is given"},

@@ -23,11 +23,7 @@ func (p *Process) RunShell(script, dir string, in io.Reader, out, errs io.Writer
 		const shell = "/bin/sh"
 		p.Machine.Installed().Show(shell)
 		c := native.Command{Path: shell, Args: []string{"sh", "-c", script}, Env: p.Environ(), Dir: dir, NewSession: true}
-		c.Files = []*vfs.Open{
-			{File: stream{in: in}, Flags: syscall.O_RDONLY},
-			{File: stream{out: out}, Flags: syscall.O_WRONLY},
-			{File: stream{out: errs}, Flags: syscall.O_WRONLY},
-		}
+		c.Files = streams(in, out, errs)
 		var pid int
 		if pid, err = p.start(c); err != nil {
 			return
@@ -39,6 +35,23 @@ func (p *Process) RunShell(script, dir string, in io.Reader, out, errs io.Writer
 		}
 	})
 	return code, err
+}
+
+// Attach gives a new process other standard streams, which must keep the turn.
+func (p *Process) Attach(in io.Reader, out, errs io.Writer) {
+	kernel.AsThread(nil, func() {
+		for fd, o := range streams(in, out, errs) {
+			p.Files.DuplicateTo(o, fd, false)
+		}
+	})
+}
+
+func streams(in io.Reader, out, errs io.Writer) []*vfs.Open {
+	return []*vfs.Open{
+		{File: stream{in: in}, Flags: syscall.O_RDONLY},
+		{File: stream{out: out}, Flags: syscall.O_WRONLY},
+		{File: stream{out: errs}, Flags: syscall.O_WRONLY},
+	}
 }
 
 // PutOnPath lets the process find a program that is on the real machine's PATH, wherever it is installed.

@@ -141,7 +141,7 @@ func (p *Process) Run(ctx context.Context, program string, args []string) (err e
 		defer context.AfterFunc(ctx, func() { kernel.AsThread(nil, p.stopChildren) })()
 		end := p.awaitFamily(pid)
 		if p.Flush(); end.Status != 0 {
-			err = &EndError{end.How == process.Killed, end.Fate + p.LastWords() + missingFiles(p, args)}
+			err = &EndError{end.How == process.Killed, end.Fate + p.LastWords() + missingFiles(p, args), end.Status}
 		}
 	})
 	return err

@@ -32,7 +32,7 @@ func (p *Process) RunContainer(ctx context.Context, s machine.Start, stop syscal
 		defer context.AfterFunc(ctx, func() { p.signalChild(pid, stop) })()
 		end := p.awaitChild(pid)
 		if p.Flush(); end.Status != 0 {
-			err = &EndError{end.How == process.Killed, end.Fate + p.LastWords()}
+			err = &EndError{end.How == process.Killed, end.Fate + p.LastWords(), end.Status}
 		}
 	})
 	return err
@@ -71,6 +71,25 @@ func (p *Process) RunBeside(s machine.Start, stdout io.Writer, limit time.Durati
 	return err
 }
 
+// RunAttached is RunBeside for a process with its own standard streams, which must keep the turn. It returns the exit
+// code as a shell would. A limit of 0 means none.
+func (p *Process) RunAttached(
+	s machine.Start, in io.Reader, out, errs io.Writer, limit time.Duration,
+) (code int, err error) {
+	kernel.AsThread(nil, func() {
+		var pid int
+		if pid, err = p.startInContainer(native.Command{Files: streams(in, out, errs)}, s); err != nil {
+			return
+		}
+		if limit > 0 {
+			defer time.AfterFunc(limit, func() { p.signalChild(pid, syscall.SIGKILL) }).Stop()
+		}
+		end := p.awaitChild(pid)
+		code = (&EndError{BySignal: end.How != process.Exited, Status: end.Status}).ExitCode()
+	})
+	return code, err
+}
+
 // A tail keeps the end of what is written to it.
 type tail []byte
 
@@ -85,11 +104,11 @@ func (t *tail) Write(b []byte) (int, error) {
 func (p *Process) startInContainer(c native.Command, s machine.Start) (int, error) {
 	c.Path, c.Args, c.Env, c.Dir, c.Start, c.NewSession = p.findOnPath(s), s.Args, s.Env, s.Dir, &s, true
 	if c.Path == "" {
-		return 0, &EndError{Text: fmt.Sprintf("the image has no program %q on its PATH", s.Path)}
+		return 0, &EndError{Text: fmt.Sprintf("the image has no program %q on its PATH", s.Path), Status: 127}
 	}
 	pid, err := p.start(c)
 	if errno, ok := err.(syscall.Errno); ok {
-		err = &EndError{Text: fmt.Sprintf("cannot start %s of the image: %v", c.Path, errno)}
+		err = &EndError{Text: fmt.Sprintf("cannot start %s of the image: %v", c.Path, errno), Status: 126}
 	}
 	return pid, err
 }

@@ -68,6 +68,14 @@ func (p *Process) RunBeside(machine.Start, io.Writer, time.Duration) error {
 	return p.Run(context.Background(), "sh", nil)
 }
 
+// RunAttached refuses to run a program of a container.
+func (p *Process) RunAttached(machine.Start, io.Reader, io.Writer, io.Writer, time.Duration) (int, error) {
+	return 0, p.Run(context.Background(), "sh", nil)
+}
+
+// Attach does nothing.
+func (p *Process) Attach(io.Reader, io.Writer, io.Writer) {}
+
 // Show returns "".
 func (p *Process) Show(string) string { return "" }
 

@@ -70,7 +70,11 @@ func (g *glue) add(t *tree) {
 		name := t.path(path)
 		g.awake[name] = g.awake[name] || awake[path] || g.test[name] != nil
 	}
-	base := g.test.initOrder(terrella + "/sim") // the simulator's code runs in each process
+	simulator := terrella + "/sim" // its code runs in each process
+	if g.test[simulator] == nil {
+		simulator = "vendor/" + simulator // the standard library has it
+	}
+	base := g.test.initOrder(simulator)
 	for _, p := range slices.SortedFunc(maps.Keys(t.mains), compare) {
 		main := t.mains[p].ImportPath
 		var order []string

@@ -100,15 +100,24 @@ func (b Build) inModule(dir, top, id string) (source, error) {
 	return source{root: root, pattern: dir, id: name + "@" + id}, nil
 }
 
+// ownSource is Terrella's main module. It is nil where the go.mod of the tests names that.
+var ownSource *module
+
+// UseSource says where Terrella's main module is, for tests whose go.mod does not.
+func UseSource(dir, version string) { ownSource = &module{Dir: dir, Version: version} }
+
 // ofTerrella returns the source of a program in one of Terrella's nested modules.
 func (b Build) ofTerrella(path string) (source, error) {
-	out, err := b.run(b.Dir, nil, append(append([]string{"list", "-m", "-json"}, b.listFlags()...), terrella)...)
-	if err != nil {
-		return source{}, err
-	}
-	m := new(module)
-	if err := json.Unmarshal(out, m); err != nil {
-		return source{}, err
+	m := ownSource
+	if m == nil {
+		out, err := b.run(b.Dir, nil, append(append([]string{"list", "-m", "-json"}, b.listFlags()...), terrella)...)
+		if err != nil {
+			return source{}, err
+		}
+		m = new(module)
+		if err := json.Unmarshal(out, m); err != nil {
+			return source{}, err
+		}
 	}
 	m = cmp.Or(m.Replace, m)
 	if dir := m.Dir + strings.TrimPrefix(path, terrella); m.Dir != "" && exists(dir) { // only a clone has it

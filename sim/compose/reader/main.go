@@ -3,6 +3,7 @@
 //	reader [-profile NAME]... [-env NAME=value]... [-env-file FILE]... [-known IMAGES] [-program DIR]... FILE|DIR [MORE FILES]
 //
 // With -yaml it only turns the YAML on its standard input into JSON, so that terrella init can read OpenAPI files.
+// With -dotenv its arguments are directories, and it prints the variables of the first .env in them as a list.
 //
 // It is a module of its own, so that its libraries stay out of the go.mod of those who use Terrella.
 package main
@@ -39,7 +40,7 @@ func run(args []string, out io.Writer) error {
 	var o options
 	flags := flag.NewFlagSet("reader", flag.ContinueOnError)
 	flags.SetOutput(io.Discard)
-	onlyYAML := flags.Bool("yaml", false, "")
+	onlyYAML, onlyDotenv := flags.Bool("yaml", false, ""), flags.Bool("dotenv", false, "")
 	flags.Func("profile", "", func(name string) error {
 		o.profiles = append(o.profiles, name)
 		return nil
@@ -68,6 +69,9 @@ func run(args []string, out io.Writer) error {
 	}
 	if *onlyYAML {
 		return yamlToJSON(os.Stdin, out)
+	}
+	if *onlyDotenv {
+		return printDotenv(o.envFiles, flags.Args(), out)
 	}
 	if o.paths = flags.Args(); len(o.paths) == 0 {
 		return errors.New(usage)

@@ -45,6 +45,11 @@ type Container struct {
 	Sink bool
 	// Started, unless it is nil, is called once its node exists.
 	Started func(node any)
+	// Printed, unless it is nil, gets each line of its output. It is called inside a system call, and must not wait.
+	Printed func(line string)
+	// Ended, unless it is nil, is called when its process has ended and no policy starts it again. No exit code fails
+	// the world then, and neither does a server that never answers: the test has started it, and judges it.
+	Ended func(code int)
 	// Advice, unless it is nil, returns a line that may explain why its process has given up, or "".
 	Advice func() string
 	// Listen has the ports that it names.
@@ -150,6 +155,16 @@ func (s Step) WithPrograms(other func(Program) Program) Step {
 		s.Script = &script
 	}
 	return s
+}
+
+// A Command is a step that runs beside those of a container, with its own standard streams. They are called inside
+// system calls, and must not wait.
+type Command struct {
+	Step
+	User           string // of an image; "" for the container's
+	Stdin          io.Reader
+	Stdout, Stderr io.Writer
+	Limit          time.Duration // after which it is killed; 0 for none
 }
 
 // A Script says that the installed shell and tools carry out the arguments of a step.

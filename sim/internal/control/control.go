@@ -37,6 +37,12 @@ type World[N any] interface {
 	Hangs(waited time.Duration) bool
 	// EndHalfOpen times out all half-open connections. It describes those between servers, as in "of db to worker".
 	EndHalfOpen() []string
+	// IsExact reports whether work takes no time in this world, and nothing is meant to be late.
+	IsExact() bool
+	// Outside calls f on the real machine, where it may take long. The world does not notice.
+	Outside(f func())
+	// Go starts a goroutine that belongs to no process, and ends with the world. No other may have its name.
+	Go(name string, f func())
 
 	// Refuse ends a test that can't be set up. That is no failure to minimize or to save.
 	Refuse(reason string)
@@ -51,6 +57,10 @@ type World[N any] interface {
 	NoteRequest(name string, status int)
 	// NoteLeftOut tells the summary of a passing test that the world does without a service, and why.
 	NoteLeftOut(service, why string)
+	// NoteServers tells terrella flaky that the test has asked for Docker, or for a service of its compose file.
+	NoteServers(docker, stack bool)
+	// NoteDifference tells it how a server differs from what the test has asked for.
+	NoteDifference(text string)
 }
 
 // A Node is the inside of a *sim.Node.
@@ -61,6 +71,11 @@ type Node interface {
 	// RunBeside runs a step as a second process of the node's container, as docker exec does. It returns an error
 	// unless the step succeeds within the limit.
 	RunBeside(s Step, limit time.Duration) error
+	// Exec runs a command as RunBeside does, and returns its exit code. The error says why it has not run to its end.
+	Exec(c Command) (code int, err error)
+	// Halt stops the node's container, as docker stop does, and no fault starts it again. It reports whether the
+	// process has ended within the grace period. With a period of 0 it is killed at once.
+	Halt(grace time.Duration) (obeyed bool)
 
 	// Condition says what is wrong with the node.
 	Condition() Condition
@@ -69,6 +84,8 @@ type Node interface {
 	// LastWords returns the last line that the node has printed, as an addition to a sentence.
 	LastWords() string
 
+	// NoteRefusal notes and logs that the node's programs have asked for something that is not simulated.
+	NoteRefusal(err error)
 	// Fail ends the world with a failure of this node.
 	Fail(message string)
 	// ForgetLines leaves out of reports what the node's programs have logged so far, unless one was refused

@@ -17,6 +17,21 @@ type Kind struct {
 	// Prepare reads the variables, the command and the files of a service. It runs on the real machine,
 	// once in a process. Tag is the image's, "" if there is none.
 	Prepare func(s *stack.Service, tag string) Server
+	Outside
+}
+
+// Outside is what a client of Docker sees of an image, and its stand-in does not show by itself.
+type Outside struct {
+	Ports []int // that it exposes
+	// First and Ready are lines of its output that tests wait for: those of the entry script at the first start, and
+	// those of a server that has come up.
+	First, Ready []string
+}
+
+// Seen returns the kind with what is seen of its images from outside.
+func (k Kind) Seen(o Outside) Kind {
+	k.Outside = o
+	return k
 }
 
 // A Server is what a service with a known image becomes.

@@ -94,7 +94,7 @@ func configure(m *images.Image, o *stack.Overrides) (*Real, error) {
 	if len(args) == 0 {
 		return nil, errors.New("it has no command")
 	}
-	stop, err := signalOf(cmp.Or(o.StopSignal, from.StopSignal, "TERM"))
+	stop, err := SignalOf(cmp.Or(o.StopSignal, from.StopSignal, "TERM"))
 	if err != nil {
 		return nil, err
 	}
@@ -156,6 +156,9 @@ func Merge(lists ...[]string) (all []string) {
 	return all
 }
 
+// HealthOf returns the health check that some overrides give to an image without one, or nil.
+func HealthOf(o *stack.Overrides) *stack.Health { return healthOf(nil, o) }
+
 // healthOf returns the health check of a container, with Docker's defaults. It returns nil if there is none.
 func healthOf(image *images.Healthcheck, o *stack.Overrides) *stack.Health {
 	const usualTime, usualRetries = 30 * time.Second, 3
@@ -179,8 +182,8 @@ func healthOf(image *images.Healthcheck, o *stack.Overrides) *stack.Health {
 	return h
 }
 
-// signalOf reads a signal of Linux, such as "SIGINT", "INT", "2" or "SIGRTMIN+3".
-func signalOf(text string) (syscall.Signal, error) {
+// SignalOf reads a signal of Linux, such as "SIGINT", "INT", "2" or "SIGRTMIN+3".
+func SignalOf(text string) (syscall.Signal, error) {
 	const firstRealTime, last = 34, 64
 	name := strings.TrimPrefix(strings.ToUpper(text), "SIG")
 	number, err := strconv.Atoi(name)

@@ -127,7 +127,7 @@ func (b *Builder) packages(ctx context.Context, tc *Toolchain, flags, patterns [
 		b.compile(ctx, tc, flags, found)
 	}
 	for _, p := range found {
-		p.Variant = b.variant
+		p.Variant, p.Library = b.variant, tc.library
 		b.wait.Go(func() {
 			b.limit <- struct{}{}
 			defer func() { <-b.limit }()

@@ -15,6 +15,7 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/tree"
 	"github.com/terrella-go/terrella/internal/campaign"
+	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/reexec/link"
 )
 
@@ -26,6 +27,8 @@ type Options struct {
 	Once bool     // the binary is not kept for later builds
 	// Existing has the tests run in worlds that know nothing of them.
 	Existing bool
+	// Integration has the servers of such tests. It is nil if they need none.
+	Integration *plan.Integration
 	// Programs are linked into the binary, which otherwise does that itself when a world asks for them.
 	Programs []link.Program
 }
@@ -71,6 +74,7 @@ func (ts Toolchains) Tests(
 		return nil, err
 	}
 	p := &campaign.Package{Path: pkg, Dir: folder, Once: o.Once, Variant: o.variant()}
+	p.Library, p.Integration = tc.library, o.Integration
 	goBuild, err := tc.linking(o, folder, dir)
 	if err == nil {
 		err = p.Build(goBuild, o.Flags(), dir)

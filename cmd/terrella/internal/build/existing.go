@@ -32,7 +32,7 @@ const linkedBy = "testing/internal/testdeps/sim_existing.go"
 
 // forExisting returns the toolchain for tests that know nothing of Terrella.
 func (t *Toolchain) forExisting() (*Toolchain, error) {
-	files, err := t.library()
+	files, err := t.libraryFiles()
 	if err != nil {
 		return nil, console.Environment(err)
 	}
@@ -41,13 +41,16 @@ func (t *Toolchain) forExisting() (*Toolchain, error) {
 	if more.Toolchain, err = patched.MakeWith(t.From, files); err != nil {
 		return nil, console.Environment(err)
 	}
+	origin, _ := self.Find() // both have worked for the files
+	more.library.Toolchain, more.library.Version = more.Dir, origin.Version
+	more.library.Source, _ = self.Source()
 	// Modules of before Go 1.23 ask for timers that worlds don't have.
 	os.Setenv("GODEBUG", strings.TrimPrefix(os.Getenv("GODEBUG")+",asynctimerchan=0", ","))
 	return &more, nil
 }
 
-// library returns the source of package existing and of what it imports, as the standard library vendors it.
-func (t *Toolchain) library() (map[string][]byte, error) {
+// libraryFiles returns the source of package existing and of what it imports, as the standard library vendors it.
+func (t *Toolchain) libraryFiles() (map[string][]byte, error) {
 	root, err := self.Source()
 	if err != nil {
 		return nil, err

@@ -14,6 +14,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/project"
 	"github.com/terrella-go/terrella/internal/reexec/link"
 	patched "github.com/terrella-go/terrella/internal/toolchain"
+	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // A Toolchain is Terrella's Go toolchain as it is used in a folder.
@@ -23,6 +24,8 @@ type Toolchain struct {
 	Flags GoFlags // from the environment or go env -w
 	work  string  // go.work file in use
 	alone bool    // there is one above, but it does not list the module
+	// library is set if its standard library holds Terrella.
+	library worker.Library
 }
 
 func init() { patched.Notices = console.Screen }

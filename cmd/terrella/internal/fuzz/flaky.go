@@ -34,6 +34,8 @@ type flakyVerb struct {
 	seed            uint64
 	verbose, keep   bool
 	build           build.Options
+	servers         serverFlags
+	said            map[string]bool // the long reasons that have been printed
 	pattern         *gotest.Pattern
 	env             []string // the user's own, for go test
 	out, err        io.Writer
@@ -59,21 +61,28 @@ package's directory and the module's testdata directories, and its only network 
 command also runs go test on the real machine, so that it never calls a test steady that fails
 there, or broken that passes there.
 
+Integration tests run as they are, and need no Docker. A container that a test starts through
+testcontainers-go or dockertest becomes a node of the world. If a test connects to a port of the
+repository's compose file, its worlds start that file, and it gets the variables of .env. Such tests
+meet only short delays unless you add --faults, and go test does not run them.
+
 A test that is neither steady nor skipped gets one of these verdicts:
   flaky      the result depends on the order of goroutines, or on the machine, such as its time zone
   late       it fails only if the scheduler delays a goroutine by up to 100 ms, as on a busy machine
   dependent  it fails alone, but passes after other tests of its package
   broken     it fails in all worlds, and also under go test
+  failing    it has servers and fails in all worlds, which may differ from the real servers
   unfit      the simulation can't judge it, for example because it starts a process
 
 Exit codes:
-  0  no test is flaky, late, dependent or broken
+  0  no test is flaky, late, dependent, broken or failing
   1  at least one test is
   2  the flags are wrong
   3  a package can't be built, or no test ran`,
 		Example: `  terrella flaky ./...
   terrella flaky ./store --run '^TestCache' --runs 2000
-  terrella flaky --race ./store`,
+  terrella flaky --race ./store
+  terrella flaky --tags=integration --compose=compose.test.yaml ./...`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			f.out, f.err = cmd.OutOrStdout(), cmd.ErrOrStderr()
 			return f.main(args)
@@ -95,6 +104,7 @@ Exit codes:
 	flags.BoolVar(&f.keep, "keep", false,
 		"write a regression test for each failure, next to the original test")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "also list the tests that are steady or skipped")
+	f.servers.register(cmd)
 	f.build.Register(cmd)
 	console.WithJSON(cmd, &f.result)
 	return cmd
@@ -106,6 +116,9 @@ func (f *flakyVerb) main(patterns []string) error {
 	}
 	var err error
 	if f.pattern, err = build.ParseRun(f.run); err != nil {
+		return err
+	}
+	if err := f.servers.check(); err != nil {
 		return err
 	}
 	ctx, stop := console.Interrupted()
@@ -137,6 +150,7 @@ func (f *flakyVerb) main(patterns []string) error {
 	judged.Of.Store(int64(tests(packages)))
 	told := console.Screen.Watch(judged.status)
 	verdicts := make(map[flaky.Verdict]int)
+	f.said = make(map[string]bool)
 	for r := range f.results(ctx, built, judged) {
 		if ctx.Err() != nil {
 			break
@@ -161,7 +175,8 @@ func (f *flakyVerb) main(patterns []string) error {
 	switch {
 	case ctx.Err() != nil:
 		return f.interrupted(ctx, packages, &judged.Count)
-	case verdicts[flaky.Flaky]+verdicts[flaky.Late]+verdicts[flaky.Dependent]+verdicts[flaky.Broken] > 0:
+	case verdicts[flaky.Flaky]+verdicts[flaky.Late]+verdicts[flaky.Dependent]+verdicts[flaky.Broken] > 0,
+		verdicts[flaky.Failing] > 0:
 		return &console.ExitError{Code: console.ExitFailed}
 	case verdicts[flaky.Skipped] == len(f.result.Tests):
 		return console.Environment(errors.New("each test was skipped, so nothing was tested; --verbose says why"))
@@ -214,7 +229,9 @@ func (f *flakyVerb) results(ctx context.Context, built *build.Builder, judged *j
 			j := &flaky.Judge{
 				Package: p, Runs: f.runs, Limit: f.limit, Patience: f.patience, Seed: f.seed, Work: f.shrink, Out: f.folder,
 				Run: f.pattern.TopLevel(), GoTest: nativeTest(built.Homes[p], p.Path, f.env, f.build.Flags()),
+				Servers: f.servers.of(p.Dir),
 			}
+			defer func() { cancel(); j.Wait() }()
 			for _, test := range p.Tests {
 				order = append(order, job{j, test, len(order), make(chan *flaky.Result, 1)})
 			}
@@ -275,7 +292,9 @@ func (f *flakyVerb) print(r *flaky.Result) error {
 		fmt.Fprintf(&b, "    %s: in %d of %d worlds that fail, and %d of %d that pass: %s\n",
 			p.Where, p.Fail[0], p.Fail[1], p.Pass[0], p.Pass[1], strings.Join(strings.Fields(p.Code), " "))
 	}
-	if r.Why != "" {
+	if r.Integration != nil {
+		f.explainServers(&b, r)
+	} else if r.Why != "" {
 		fmt.Fprintf(&b, "    %s\n", outside.Line(source.FirstLine(r.Why)))
 	}
 	if r.File != "" {
@@ -285,7 +304,13 @@ func (f *flakyVerb) print(r *flaky.Result) error {
 				file = rel
 			}
 		}
-		fmt.Fprintf(&b, "    again: terrella replay %s\n", shell.File(file))
+		fmt.Fprintf(&b, "    again: terrella replay %s", shell.File(file))
+		for _, flag := range f.build.Flags() {
+			if strings.HasPrefix(flag, "-tags=") { // the test may not exist without them
+				b.WriteString(" " + shell.Quote("-"+flag))
+			}
+		}
+		b.WriteByte('\n')
 	}
 	_, err := io.WriteString(f.out, b.String())
 	return err
@@ -294,11 +319,13 @@ func (f *flakyVerb) print(r *flaky.Result) error {
 func (f *flakyVerb) summary(verdicts map[flaky.Verdict]int) {
 	var parts []string
 	total := 0
-	for _, v := range []flaky.Verdict{flaky.Flaky, flaky.Late, flaky.Dependent, flaky.Broken, flaky.Unfit, flaky.Skipped, flaky.Steady} {
+	for _, v := range []flaky.Verdict{flaky.Flaky, flaky.Late, flaky.Dependent, flaky.Broken, flaky.Failing, flaky.Unfit, flaky.Skipped,
+		flaky.Steady} {
 		total += verdicts[v]
 		if verdicts[v] > 0 {
 			parts = append(parts, fmt.Sprintf("%d %s", verdicts[v], v))
 		}
 	}
 	fmt.Fprintf(f.err, "terrella: %s: %s\n", source.Count(total, "test"), strings.Join(parts, ", "))
+	f.summarizeServers()
 }

@@ -133,6 +133,9 @@ func (w *world) build(ctx context.Context, o build.Options, dir string) (*campai
 func (w *world) options(o build.Options) build.Options {
 	o.Race = o.Race || w.file != nil && w.file.Versions.Race
 	o.Existing = o.Existing || w.file != nil && w.file.Existing
+	if w.file != nil {
+		o.Integration = w.file.Integration
+	}
 	return o
 }
 

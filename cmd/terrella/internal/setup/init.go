@@ -130,7 +130,7 @@ func (s *stackTest) setApart(to io.Writer, dir string) (string, error) {
 		dir, s.dir = filepath.Join(dir, ownDir), filepath.Join(s.dir, ownDir)
 		return os.MkdirAll(dir, 0o777)
 	}
-	if hasCode(s.dir) {
+	if tree.HasCode(s.dir) {
 		if err := descend(); err != nil {
 			return "", console.Environment(err)
 		}
@@ -144,7 +144,7 @@ func (s *stackTest) setApart(to io.Writer, dir string) (string, error) {
 	}
 	// A new go.mod would take all packages below it out of the user's module.
 	hasPackages := s.dir == root
-	walk(s.dir, 100, func(name string) { hasPackages = hasPackages || filepath.Ext(name) == ".go" })
+	tree.Walk(s.dir, 100, func(name string) { hasPackages = hasPackages || filepath.Ext(name) == ".go" })
 	var err error
 	if hasPackages && filepath.Base(s.dir) != ownDir {
 		err = descend()

@@ -16,6 +16,7 @@ import (
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/routes"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/tree"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -95,7 +96,7 @@ var (
 // findRoutes returns the routes of the repository's OpenAPI files, and then those of its Go files.
 func (s *stackTest) findRoutes(to io.Writer) (described, found []routes.Route) {
 	code := make(map[string][]byte)
-	walk(s.top, 8, func(name string) {
+	tree.Walk(s.top, 8, func(name string) {
 		isCode := path.Ext(name) == ".go" && !strings.HasSuffix(name, "_test.go")
 		if !isCode && !mayBeOpenAPI.MatchString(name) || strings.Contains("/"+name, "/.") {
 			return

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/tree"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/project"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -45,19 +46,19 @@ func findStack(dir string, files []string) *stackTest {
 	root := usersModule(dir)
 	s := &stackTest{dir: dir, top: cmp.Or(root, project.RepositoryRoot(dir), dir), files: files}
 	if files == nil {
-		s.others = findComposeFiles(dir)
+		s.others = tree.ComposeFiles(dir, usersModule(dir))
 	}
 	if s.others != nil {
 		s.files, s.others = s.others[:1:1], s.others[1:]
 	}
 	if s.files != nil {
 		s.top = cmp.Or(project.ModuleRoot(filepath.Dir(s.files[0])), s.top)
-	} else if hasCode(dir) || root == "" {
+	} else if tree.HasCode(dir) || root == "" {
 		return nil
 	}
 	s.mains = findMains(s.top)
 	// A library's compose file is there for its own tests.
-	isLibrary := s.mains == nil && hasCode(dir) && files == nil && !slices.Contains(usualNames, s.Compose())
+	isLibrary := s.mains == nil && tree.HasCode(dir) && files == nil && !slices.Contains(tree.ComposeNames, s.Compose())
 	if isLibrary || s.files == nil && s.Programs() == nil {
 		return nil
 	}

@@ -102,6 +102,11 @@ func (e Extension) Official(s *stack.Service, tag string) *recipe.Recipe {
 		p.method = "trust"
 	}
 	p.Mention("POSTGRES_INITDB_WALDIR", "POSTGRES_INITDB_XLOGDIR")
+	if closedSince := 15; recipe.Before(p.version, closedSince) && p.major >= closedSince {
+		for _, database := range []string{"template1", "postgres"} { // as the image's version has it
+			p.sql(database, "grant create on schema public to public")
+		}
+	}
 	if !slices.Contains([]string{"postgres", "template0", "template1"}, p.database) {
 		p.sql("postgres", "create database "+identifier(p.database))
 	}

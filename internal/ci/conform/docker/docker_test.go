@@ -1,0 +1,222 @@
+package docker
+
+import (
+	"context"
+	"io"
+	"net/http"
+	"os"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/ory/dockertest/v3"
+	"github.com/testcontainers/testcontainers-go"
+	tcexec "github.com/testcontainers/testcontainers-go/exec"
+	"github.com/testcontainers/testcontainers-go/modules/kafka"
+	"github.com/testcontainers/testcontainers-go/modules/mysql"
+	"github.com/testcontainers/testcontainers-go/modules/postgres"
+	"github.com/testcontainers/testcontainers-go/network"
+	"github.com/testcontainers/testcontainers-go/wait"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/terrella-go/terrella/internal/base/installed"
+	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/compose"
+)
+
+// inWorlds runs the calling test in worlds, and reports false. There it reports true. So no test reaches a real Docker.
+func inWorlds(t *testing.T, test func(*testing.T), servers ...func() (string, error)) bool {
+	if os.Getenv("IN_WORLD") != "" {
+		return true
+	}
+	if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" {
+		t.Skip("real programs need linux/amd64")
+	}
+	for _, find := range servers {
+		if _, err := find(); err != nil {
+			t.Skip(err)
+		}
+	}
+	options := []compose.Option{compose.Variable("IN_WORLD", "yes")}
+	compose.Integration{Config: sim.Config{Runs: 4}, Options: options}.Existing(t, test)
+	return false
+}
+
+func check(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func expectOutput(t *testing.T, c testcontainers.Container, want string, command ...string) {
+	t.Helper()
+	code, output, err := c.Exec(t.Context(), command, tcexec.Multiplexed())
+	check(t, err)
+	if got, _ := io.ReadAll(output); code != 0 || !strings.Contains(string(got), want) {
+		t.Fatalf("%q ends with %d and %q; want %q", command, code, got, want)
+	}
+}
+
+const schema = "create table orders (id serial primary key, item text not null)"
+
+func startPostgres(t *testing.T) (*postgres.PostgresContainer, string) {
+	db, err := postgres.Run(t.Context(), "postgres:16-alpine", postgres.WithDatabase("shop"), postgres.BasicWaitStrategies(),
+		testcontainers.WithFiles(testcontainers.ContainerFile{
+			Reader: strings.NewReader(schema), ContainerFilePath: "/docker-entrypoint-initdb.d/schema.sql", FileMode: 0o644,
+		}))
+	testcontainers.CleanupContainer(t, db)
+	check(t, err)
+	return db, db.MustConnectionString(t.Context(), "sslmode=disable")
+}
+
+// placeOrders adds so many, and returns how many there are then.
+func placeOrders(t testing.TB, url string, n int) (count int) {
+	conn, err := pgx.Connect(t.Context(), url)
+	check(t, err)
+	defer conn.Close(t.Context())
+	for range n {
+		_, err := conn.Exec(t.Context(), "insert into orders (item) values ($1)", "bread")
+		check(t, err)
+	}
+	check(t, conn.QueryRow(t.Context(), "select count(*) from orders").Scan(&count))
+	return count
+}
+
+const orders = 300
+
+func TestPostgres(t *testing.T) {
+	if inWorlds(t, TestPostgres, installed.Postgres) {
+		if _, url := startPostgres(t); placeOrders(t, url, orders) != orders {
+			t.Error("orders are missing")
+		}
+	}
+}
+
+// Without a driver for database/sql, the module makes its snapshots by running psql in the container.
+func TestSnapshotsOfPostgres(t *testing.T) {
+	if !inWorlds(t, TestSnapshotsOfPostgres, installed.Postgres) {
+		return
+	}
+	db, url := startPostgres(t)
+	placeOrders(t, url, 1)
+	time.Sleep(time.Second) // a database that is in use can't be copied
+	check(t, db.Snapshot(t.Context()))
+	placeOrders(t, url, 2)
+	check(t, db.Restore(t.Context()))
+	if n := placeOrders(t, url, 0); n != 1 {
+		t.Errorf("the snapshot has %d orders; want 1", n)
+	}
+}
+
+func TestMySQL(t *testing.T) {
+	mariaDB := func() (string, error) { server, _, err := installed.MariaDB(); return server, err }
+	if !inWorlds(t, TestMySQL, mariaDB) {
+		return
+	}
+	db, err := mysql.Run(t.Context(), "mysql:8.4", mysql.WithDatabase("shop"))
+	testcontainers.CleanupContainer(t, db)
+	check(t, err)
+	expectOutput(t, db, "shop", "mysql", "-utest", "-ptest", "-e", "show databases")
+}
+
+// The module tells the broker its published port by a script, which it copies into the running container.
+func TestKafka(t *testing.T) {
+	if !inWorlds(t, TestKafka) {
+		return
+	}
+	broker, err := kafka.Run(t.Context(), "confluentinc/confluent-local:7.5.0")
+	testcontainers.CleanupContainer(t, broker)
+	check(t, err)
+	expectOutput(t, broker, "orders", "kafka-topics", "--bootstrap-server", "localhost:9092", "--create", "--topic", "orders")
+	addresses, err := broker.Brokers(t.Context())
+	check(t, err)
+	client, err := kgo.NewClient(kgo.SeedBrokers(addresses...), kgo.ConsumeTopics("orders"))
+	check(t, err)
+	defer client.Close()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	check(t, client.ProduceSync(ctx, &kgo.Record{Topic: "orders", Value: []byte("bread")}).FirstErr())
+	if got := client.PollFetches(ctx).Records(); len(got) != 1 || string(got[0].Value) != "bread" {
+		t.Errorf("the consumer gets %v", got)
+	}
+}
+
+func TestS3(t *testing.T) {
+	if !inWorlds(t, TestS3) {
+		return
+	}
+	store, err := testcontainers.Run(t.Context(), "minio/minio", testcontainers.WithCmd("server", "/data"),
+		testcontainers.WithWaitStrategy(wait.ForHTTP("/minio/health/live"), wait.ForListeningPort("9000/tcp")))
+	testcontainers.CleanupContainer(t, store)
+	check(t, err)
+	url, err := store.Endpoint(t.Context(), "http")
+	check(t, err)
+	answer, err := http.Get(url + "/no-such-bucket/key")
+	check(t, err)
+	defer answer.Body.Close()
+	if text, _ := io.ReadAll(answer.Body); !strings.Contains(string(text), "<Error>") {
+		t.Errorf("the answer is %q; want an error of S3", text)
+	}
+}
+
+// lines is a consumer of a container's log.
+type lines chan string
+
+func (l lines) Accept(line testcontainers.Log) { l <- string(line.Content) }
+
+func TestNetworksAndLogs(t *testing.T) {
+	if !inWorlds(t, TestNetworksAndLogs, installed.Redis) {
+		return
+	}
+	shared, err := network.New(t.Context())
+	check(t, err)
+	testcontainers.CleanupNetwork(t, shared)
+	start := func(options ...testcontainers.ContainerCustomizer) testcontainers.Container {
+		ready := testcontainers.WithWaitStrategy(wait.ForExec([]string{"redis-cli", "ping"}))
+		c, err := testcontainers.Run(t.Context(), "redis:7", append(options, ready)...)
+		testcontainers.CleanupContainer(t, c)
+		check(t, err)
+		return c
+	}
+	log := make(lines, 100)
+	start(network.WithNetwork([]string{"cache"}, shared), testcontainers.WithLogConsumers(log))
+	for !strings.Contains(<-log, "Ready to accept connections") {
+	}
+	expectOutput(t, start(network.WithNetwork(nil, shared)), "PONG", "redis-cli", "-h", "cache", "ping")
+	expectOutput(t, start(), "apart", "sh", "-c", "timeout 2 redis-cli -h cache ping || echo apart")
+}
+
+func TestDockertest(t *testing.T) {
+	if !inWorlds(t, TestDockertest, installed.Postgres) {
+		return
+	}
+	pool, err := dockertest.NewPool("")
+	check(t, err)
+	check(t, pool.Client.Ping())
+	db, err := pool.Run("postgres", "13", []string{"POSTGRES_PASSWORD=secret"})
+	check(t, err)
+	check(t, db.Expire(120))
+	url := "postgres://postgres:secret@" + db.GetHostPort("5432/tcp") + "/postgres?sslmode=disable"
+	check(t, pool.Retry(func() error {
+		conn, err := pgx.Connect(t.Context(), url)
+		if err == nil {
+			conn.Close(t.Context())
+		}
+		return err
+	}))
+	// Before version 15, any user may create tables in the schema public.
+	script := strings.NewReader("create role shop; set role shop; " + schema + "; select 6 * 7;")
+	var output strings.Builder
+	command := []string{"psql", "-U", "postgres", "-v", "ON_ERROR_STOP=1"}
+	code, err := db.Exec(command, dockertest.ExecOptions{StdIn: script, StdOut: &output, StdErr: &output})
+	if err != nil || code != 0 || !strings.Contains(output.String(), "42") {
+		t.Fatalf("psql ends with %d and %q (%v)", code, &output, err)
+	}
+	if n := placeOrders(t, url, 1); n != 1 {
+		t.Errorf("there are %d orders; want 1", n)
+	}
+	check(t, pool.Purge(db))
+}

@@ -1,0 +1,49 @@
+package worker
+
+import (
+	"encoding/json"
+	"os"
+	"sync"
+
+	"github.com/terrella-go/terrella/internal/plan"
+)
+
+// An Integration tells the workers of existing tests to give them servers.
+type Integration struct {
+	plan.Integration
+	// Probe says that no server starts. The worlds only note which ones a test asks for.
+	Probe bool
+	// AfterOthers says that each world first runs the tests that come before in the package.
+	AfterOthers bool
+	Library     Library
+}
+
+// A Library says where a binary of existing tests has got Terrella from. Their module does not say so.
+type Library struct {
+	Toolchain string // its directory
+	Source    string // the directory of the main module
+	Version   string // of that, unless it is a clone
+}
+
+// Servers says what an existing test has asked for in a world, and how what it has got differs from that.
+type Servers struct {
+	Docker      bool     `json:"docker,omitempty"`
+	Stack       bool     `json:"stack,omitempty"` // a service of its compose file
+	Differences []string `json:"differences,omitempty"`
+}
+
+// integrationVariable holds an Integration. Unlike the variable of a Config, a worker's own workers inherit it.
+const integrationVariable = "TERRELLA_INTEGRATION"
+
+func (i *Integration) variable() string {
+	text, _ := json.Marshal(i) // it is plain data
+	return integrationVariable + "=" + string(text)
+}
+
+// OwnIntegration returns that of this process, or nil if it has none.
+var OwnIntegration = sync.OnceValue(func() (i *Integration) {
+	if json.Unmarshal([]byte(os.Getenv(integrationVariable)), &i) != nil {
+		return nil
+	}
+	return i
+})

@@ -1,0 +1,4 @@
+services:
+  cache:
+    image: redis
+    ports: ["${PORT}:6379"]
