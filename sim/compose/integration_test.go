@@ -181,7 +181,7 @@ func TestContainerWithATimeToLive(t *testing.T) {
 	}
 	run(t, "cache", `{"Image": "redis", "StopSignal": "SIGWINCH", "HostConfig": {"PublishAllPorts": true, "AutoRemove": true}}`)
 	address := awaitRedis(t, "cache", 1)
-	go call(t, 204, "POST /containers/cache/stop?t=5", "")
+	go dockerClient.Post("http://docker/containers/cache/stop?t=5", "", nil)
 	time.Sleep(3 * time.Second)
 	expect(t, "before its time", ask(address, "ping"), "PONG")
 	expect(t, "its end", call(t, 200, "POST /containers/cache/wait?condition=removed", ""), "137")
