@@ -68,7 +68,8 @@ func initializingLibrary() string {
 	for frames, more := runtime.CallersFrames(pcs[:runtime.Callers(0, pcs)]), true; more; {
 		var f runtime.Frame
 		f, more = frames.Next()
-		if initFunction.MatchString(f.Function) && !runsOwnCode(kernel.Stack{Frames: []kernel.Frame{{Func: f.Function}}}) {
+		alone := kernel.Stack{Frames: []kernel.Frame{{Func: f.Function}}}
+		if initFunction.MatchString(f.Function) && !runsOwnCode(alone) {
 			return source.PackageOf(f.Function)
 		}
 	}

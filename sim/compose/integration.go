@@ -58,7 +58,7 @@ func (i Integration) Existing(t *testing.T, test func(*testing.T)) {
 	})
 }
 
-// extraFaults are the kinds of Integration.Faults. Those of links need the test's node too, and the others must spare it.
+// extraFaults are the kinds of Integration.Faults. Those of links need the test's node, and the others spare it.
 type extraFaults struct{ ofServers, ofLinks []string }
 
 // servers are those of an integration test in one world. They implement [control.Servers].

@@ -99,8 +99,8 @@ func inspect(t *testing.T, name string) inspection {
 // execute runs a script in a container.
 func execute(t *testing.T, name, user, script string) (code int, output string) {
 	t.Helper()
-	config := fmt.Sprintf(`{"Cmd": ["sh", "-c", %q], "User": %q, "Env": ["MORE=more"], "Tty": true, "AttachStdout": true}`,
-		script, user)
+	config := fmt.Sprintf(`{"Cmd": ["sh", "-c", %q], "User": %q, "Env": ["MORE=more"],
+		"Tty": true, "AttachStdout": true}`, script, user)
 	id := decode(call(t, 201, "POST /containers/"+name+"/exec", config)).ID
 	output = call(t, 200, "POST /exec/"+id+"/start", "{}")
 	return decode(call(t, 200, "GET /exec/"+id+"/json", "")).ExitCode, output
@@ -150,10 +150,11 @@ func TestLifeOfAContainer(t *testing.T) {
 		return
 	}
 	run(t, "cache", redisConfig)
-	expect(t, "a second one of that name", call(t, 409, "POST /containers/create?name=cache", redisConfig), "already in use")
+	expect(t, "a namesake", call(t, 409, "POST /containers/create?name=cache", redisConfig), "already in use")
 	first := awaitRedis(t, "cache", 1)
 	expect(t, "incr", ask(first, "incr n"), ":1")
-	if code, output := execute(t, "cache", "", "redis-cli get n; echo $MORE; exit 3"); code != 3 || output != "1\nmore\n" {
+	code, output := execute(t, "cache", "", "redis-cli get n; echo $MORE; exit 3")
+	if code != 3 || output != "1\nmore\n" {
 		t.Fatalf("a command ends with %d and %q", code, output)
 	}
 
@@ -179,7 +180,8 @@ func TestContainerWithATimeToLive(t *testing.T) {
 	if !inWorlds(t, TestContainerWithATimeToLive, compose.Integration{}, needRedis(t)) {
 		return
 	}
-	run(t, "cache", `{"Image": "redis", "StopSignal": "SIGWINCH", "HostConfig": {"PublishAllPorts": true, "AutoRemove": true}}`)
+	run(t, "cache", `{"Image": "redis", "StopSignal": "SIGWINCH",
+		"HostConfig": {"PublishAllPorts": true, "AutoRemove": true}}`)
 	address := awaitRedis(t, "cache", 1)
 	go dockerClient.Post("http://docker/containers/cache/stop?t=5", "", nil)
 	time.Sleep(3 * time.Second)
@@ -211,7 +213,8 @@ func TestContainerOfAnImage(t *testing.T) {
 	if err := os.WriteFile("/tmp/word", []byte("mounted\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	run(t, "tools", `{"Image": "example.test/tools:1", "Cmd": ["sh", "-c", "until [ -e /done ]; do sleep 1; done; exit 7"],
+	run(t, "tools", `{"Image": "example.test/tools:1",
+		"Cmd": ["sh", "-c", "until [ -e /done ]; do sleep 1; done; exit 7"],
 		"HostConfig": {"Binds": ["/tmp/word:/in/word:ro"]},
 		"Healthcheck": {"Test": ["CMD-SHELL", "[ -e /well ]"], "Interval": 1000000000, "Retries": 2}}`)
 	awaitLine(t, "tools", "mounted", 1) // although the first start comes from the cache
@@ -239,7 +242,7 @@ func TestRefusalsHaveNames(t *testing.T) {
 		return
 	}
 	expect(t, "a build", call(t, 501, "POST /build", ""), "the call POST /build of Docker's API is not simulated")
-	expect(t, "an image", call(t, 404, "GET /images/example.test/absent:1/json", ""), "terrella pull example.test/absent:1")
+	expect(t, "an image", call(t, 404, "GET /images/example.test/none/json", ""), "terrella pull example.test/none")
 }
 
 // The test takes for granted that a command which is sent 2 ms later is served later.

@@ -25,8 +25,8 @@ const library = "vendor/"
 // Stacks are printed without them.
 func Machinery(fn string) bool {
 	if own, ok := strings.CutPrefix(strings.TrimPrefix(fn, library), module); ok {
-		return hasPrefix(own, "sim.", "sim/services.", "sim/services/internal/", "sim/compose.", "sim/internal/docker.", "net.", "disk.", "clock.", "internal/kernel.",
-			"internal/faults.", "internal/machine.", "internal/machine/")
+		return hasPrefix(own, "sim.", "sim/services.", "sim/services/internal/", "sim/compose.", "net.", "disk.", "clock.", "internal/kernel.",
+			"sim/internal/docker.", "internal/faults.", "internal/machine.", "internal/machine/")
 	}
 	return hasPrefix(fn, "runtime.", "internal/sync.", "sync.runtime_", "syscall.runtime_", "sync.(*WaitGroup).Go",
 		"context.(*cancelCtx).propagateCancel")

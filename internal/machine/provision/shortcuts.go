@@ -21,6 +21,9 @@ import (
 	"github.com/terrella-go/terrella/internal/kernel"
 )
 
+// startFormat changes whenever a firstStart gets another field, so that the cache gives none without it.
+const startFormat = 2
+
 // shortcuts has a function that returns each one, by its name in the cache.
 var shortcuts sync.Map
 
@@ -28,8 +31,7 @@ var shortcuts sync.Map
 // call FirstStart, and does not notice whether the container had to run.
 func FirstStart(c Container) (s *Shortcut, err error) {
 	kernel.Outside(func() {
-		const format = 2                                                                                // of a firstStart
-		all, _ := json.Marshal([]any{format, c.RootName, c.Hostname, c.Hosts, c.Start, c.Init, c.Time}) // plain data
+		all, _ := json.Marshal([]any{startFormat, c.RootName, c.Hostname, c.Hosts, c.Start, c.Init, c.Time}) // plain data
 		name := fmt.Sprintf("%.16x%s", sha256.Sum256(all), release())
 		get, _ := shortcuts.LoadOrStore(name, sync.OnceValues(func() (*Shortcut, error) { return c.shortcut(name) }))
 		s, err = get.(func() (*Shortcut, error))()

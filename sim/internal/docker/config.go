@@ -76,8 +76,7 @@ func (w *words) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
-// A setting has to be in one of these lists. Those after the blank line have no effect in a world, as docs/integration.md
-// says.
+// A setting has to be in one of these lists. Those after the blank line have no effect in a world.
 const (
 	knownSettings = `Image Hostname User WorkingDir StopSignal Entrypoint Cmd Env Labels ExposedPorts Tty StopTimeout
 		Healthcheck HostConfig NetworkingConfig

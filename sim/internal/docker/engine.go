@@ -254,6 +254,11 @@ func (e *engine) describe(err error) (code int, answer any) {
 	return known.status, object{"message": text}
 }
 
+// noteDifference tells the world how a container differs from a real one. That may explain why a test fails.
+func (e *engine) noteDifference(c *container, format string, args ...any) {
+	control.OfWorld(e.world).NoteDifference(c.config.Image + ": " + fmt.Sprintf(format, args...))
+}
+
 // unlocked calls f, which waits for something, while other requests are answered.
 func (e *engine) unlocked(f func()) {
 	e.mu.Unlock()
@@ -262,5 +267,6 @@ func (e *engine) unlocked(f func()) {
 }
 
 func (e *engine) newID() string {
-	return fmt.Sprintf("%016x%016x%016x%016x", e.random.Uint64(), e.random.Uint64(), e.random.Uint64(), e.random.Uint64())
+	next := e.random.Uint64
+	return fmt.Sprintf("%016x%016x%016x%016x", next(), next(), next(), next())
 }

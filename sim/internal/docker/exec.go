@@ -117,8 +117,7 @@ func (e *engine) execute(x *command, input []byte, limit time.Duration) (code in
 		code = cmp.Or(code, cannotExecute)
 	}
 	if code == notFound && c.image.standIn {
-		control.OfWorld(e.world).NoteDifference(fmt.Sprintf("%s: its stand-in lacks a program for the command %.80q",
-			c.config.Image, strings.Join(x.Cmd, " ")))
+		e.noteDifference(c, "its stand-in lacks a program for the command %.80q", strings.Join(x.Cmd, " "))
 	}
 	all.mu.Lock()
 	defer all.mu.Unlock()

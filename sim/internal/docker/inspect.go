@@ -76,7 +76,7 @@ func (e *engine) endpointsOf(c *container) object {
 	all := make(object)
 	for _, p := range c.endpoints {
 		all[p.name] = object{
-			"NetworkID": p.id, "Aliases": slices.Clone(p.aliases), "IPAddress": c.address(), "Gateway": addressOf(e.host),
+			"NetworkID": p.id, "Aliases": p.aliases, "IPAddress": c.address(), "Gateway": addressOf(e.host),
 		}
 	}
 	return all
@@ -96,7 +96,9 @@ func (e *engine) listContainers(r *request) (any, error) {
 		}
 		ports := []object{}
 		for _, b := range c.bindings() {
-			ports = append(ports, object{"IP": "0.0.0.0", "PrivatePort": b.number, "PublicPort": b.published, "Type": "tcp"})
+			ports = append(ports, object{
+				"IP": "0.0.0.0", "PrivatePort": b.number, "PublicPort": b.published, "Type": "tcp",
+			})
 		}
 		list = append(list, object{
 			"Id": c.id, "Names": []string{"/" + c.name}, "Image": c.config.Image, "ImageID": c.image.id,

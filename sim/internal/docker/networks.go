@@ -70,7 +70,7 @@ func (e *engine) createNetwork(r *request) (any, error) {
 
 func (e *engine) removeNetwork(n *network, _ *request) (any, error) {
 	if n.name == defaultNetwork || slices.ContainsFunc(e.containers, n.isUsedBy) {
-		return nil, failure(http.StatusForbidden, "error while removing network: network %s has active endpoints", n.name)
+		return nil, failure(http.StatusForbidden, "network %s has active endpoints", n.name)
 	}
 	e.networks = slices.DeleteFunc(e.networks, func(other *network) bool { return other == n })
 	return nil, nil

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/internal/image"
 	"github.com/terrella-go/terrella/sim/internal/stack"
 )
@@ -29,7 +28,7 @@ func (e *engine) describeService(c *container) (*stack.Service, error) {
 	env := from.Env
 	if script := c.awaitedScript(); script != "" {
 		o.Entrypoint, o.Command, env = nil, nil, slices.Concat(env, c.exportsOf(script))
-		control.OfWorld(e.world).NoteDifference(from.Image + ": of the script " + script + ", only the exports count")
+		e.noteDifference(c, "of the script %s, only the exports count", script)
 	}
 	o.Env = slices.Sorted(slices.Values(image.Merge(env)))
 	if err := e.addMounts(c, s); err != nil {
@@ -87,7 +86,7 @@ func (e *engine) addMounts(c *container, s *stack.Service) error {
 				files = found
 			}
 			if len(files) == 1 && files[0].Mode.IsDir() && !m.ReadOnly {
-				control.OfWorld(e.world).NoteDifference(s.Image + ": the test does not see what is written to " + m.Target)
+				e.noteDifference(c, "the test does not see what is written to %s", m.Target)
 			}
 		case m.Type == "tmpfs":
 			s.Tmpfs = append(s.Tmpfs, m.Target)

@@ -18,7 +18,9 @@ func (e *engine) ping(*request) (any, error) {
 }
 
 func (e *engine) version(*request) (any, error) {
-	return object{"Version": release, "ApiVersion": apiVersion, "MinAPIVersion": "1.24", "Os": "linux", "Arch": "amd64"}, nil
+	return object{
+		"Version": release, "ApiVersion": apiVersion, "MinAPIVersion": "1.24", "Os": "linux", "Arch": "amd64",
+	}, nil
 }
 
 func (e *engine) info(*request) (any, error) {

@@ -319,8 +319,9 @@ func (f *flakyVerb) print(r *flaky.Result) error {
 func (f *flakyVerb) summary(verdicts map[flaky.Verdict]int) {
 	var parts []string
 	total := 0
-	for _, v := range []flaky.Verdict{flaky.Flaky, flaky.Late, flaky.Dependent, flaky.Broken, flaky.Failing, flaky.Unfit, flaky.Skipped,
-		flaky.Steady} {
+	for _, v := range []flaky.Verdict{
+		flaky.Flaky, flaky.Late, flaky.Dependent, flaky.Broken, flaky.Failing, flaky.Unfit, flaky.Skipped, flaky.Steady,
+	} {
 		total += verdicts[v]
 		if verdicts[v] > 0 {
 			parts = append(parts, fmt.Sprintf("%d %s", verdicts[v], v))

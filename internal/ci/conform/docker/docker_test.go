@@ -63,10 +63,11 @@ func expectOutput(t *testing.T, c testcontainers.Container, want string, command
 const schema = "create table orders (id serial primary key, item text not null)"
 
 func startPostgres(t *testing.T) (*postgres.PostgresContainer, string) {
-	db, err := postgres.Run(t.Context(), "postgres:16-alpine", postgres.WithDatabase("shop"), postgres.BasicWaitStrategies(),
-		testcontainers.WithFiles(testcontainers.ContainerFile{
-			Reader: strings.NewReader(schema), ContainerFilePath: "/docker-entrypoint-initdb.d/schema.sql", FileMode: 0o644,
-		}))
+	script := testcontainers.ContainerFile{
+		Reader: strings.NewReader(schema), ContainerFilePath: "/docker-entrypoint-initdb.d/schema.sql", FileMode: 0o644,
+	}
+	db, err := postgres.Run(t.Context(), "postgres:16-alpine",
+		postgres.WithDatabase("shop"), postgres.BasicWaitStrategies(), testcontainers.WithFiles(script))
 	testcontainers.CleanupContainer(t, db)
 	check(t, err)
 	return db, db.MustConnectionString(t.Context(), "sslmode=disable")
@@ -130,7 +131,8 @@ func TestKafka(t *testing.T) {
 	broker, err := kafka.Run(t.Context(), "confluentinc/confluent-local:7.5.0")
 	testcontainers.CleanupContainer(t, broker)
 	check(t, err)
-	expectOutput(t, broker, "orders", "kafka-topics", "--bootstrap-server", "localhost:9092", "--create", "--topic", "orders")
+	expectOutput(t, broker, "orders",
+		"kafka-topics", "--bootstrap-server", "localhost:9092", "--create", "--topic", "orders")
 	addresses, err := broker.Brokers(t.Context())
 	check(t, err)
 	client, err := kgo.NewClient(kgo.SeedBrokers(addresses...), kgo.ConsumeTopics("orders"))
