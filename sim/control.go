@@ -157,6 +157,14 @@ func (c worldControl) NoteDifference(text string) {
 	}
 }
 
+func (c worldControl) NoteRefusal(err error) {
+	w := c.w
+	w.addLine("terrella: " + err.Error())
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.integration.refusal = cmp.Or(w.integration.refusal, err)
+}
+
 func (c nodeControl) ReplaceSteps(steps []control.Step) { c.n.replaceSteps(steps) }
 
 func (c nodeControl) RunBeside(s control.Step, limit time.Duration) error {
@@ -182,11 +190,6 @@ func (c nodeControl) Halt(grace time.Duration) bool {
 		n.Kill()
 	}
 	return kernel.Since(began) < grace
-}
-
-func (c nodeControl) NoteRefusal(err error) {
-	c.n.noteRefusal(err)
-	c.n.world.addLine("terrella: " + err.Error())
 }
 
 func (c nodeControl) Condition() (is control.Condition) {

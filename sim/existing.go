@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"runtime"
 	"strings"
 	"sync"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/base/project"
+	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/machine/goproc"
@@ -71,6 +73,7 @@ func (c Config) runExisting(t *testing.T, test func(*testing.T), earlier []strin
 		}
 		n.tests = true
 		n.machine.NoChildren = true // they would not find the files that they have under go test
+		n.machine.MayLookFor = initializesLibrary
 		n.args = []string{filepath.Base(os.Args[0]), "-test.run=^" + name + "$"}
 		around := w.surround(n)
 		n.startProgram(func() {
@@ -93,6 +96,23 @@ func (c Config) runExisting(t *testing.T, test func(*testing.T), earlier []strin
 		}
 	})
 }
+
+// initializesLibrary reports whether the current goroutine runs the initialization of a package of another module.
+// Some libraries look for optional programs then, whether or not the test uses them.
+func initializesLibrary() bool {
+	pcs := make([]uintptr, 100)
+	for frames, more := runtime.CallersFrames(pcs[:runtime.Callers(0, pcs)]), true; more; {
+		var f runtime.Frame
+		f, more = frames.Next()
+		alone := kernel.Stack{Frames: []kernel.Frame{{Func: f.Function}}}
+		if initFunction.MatchString(f.Function) && !source.Machinery(f.Function) {
+			return !runsOwnCode(alone)
+		}
+	}
+	return false
+}
+
+var initFunction = regexp.MustCompile(`[^)]\.init(\.\d+)?$`)
 
 // existingMaxStill is more than the default of other tests: some move gigabytes without a pause.
 const existingMaxStill = 10_000_000

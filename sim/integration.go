@@ -2,20 +2,15 @@ package sim
 
 import (
 	"cmp"
-	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
-	"runtime"
 	"slices"
 	"strings"
 	"sync"
 
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/base/project"
-	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim/internal/control"
 )
@@ -27,6 +22,7 @@ type integration struct {
 	// What follows is guarded by the world's lock.
 	noted   worker.Servers
 	unknown []string // the names that the test has looked up in vain
+	refusal error    // the first of Docker's API, which says more than what a client does on its way there
 }
 
 // serversNoted returns what the test has asked for. A difference may quote its settings.
@@ -50,33 +46,9 @@ func (w *World) addNodeWithServers(servers control.Servers, o disk.Options) *Nod
 		defer w.mu.Unlock()
 		w.integration.unknown = append(w.integration.unknown, name)
 	}
-	// Docker's client libraries look for optional programs as they are initialized, whatever the test does.
-	n.machine.Refused = func(err error) {
-		if library := initializingLibrary(); library != "" {
-			worldControl{w}.NoteDifference(fmt.Sprintf("as %s is initialized: %v", library, err))
-		} else {
-			n.noteRefusal(err)
-		}
-	}
 	servers.Attach(n)
 	return n
 }
-
-// initializingLibrary returns the package of another module whose initialization the current goroutine runs, or "".
-func initializingLibrary() string {
-	pcs := make([]uintptr, 100)
-	for frames, more := runtime.CallersFrames(pcs[:runtime.Callers(0, pcs)]), true; more; {
-		var f runtime.Frame
-		f, more = frames.Next()
-		alone := kernel.Stack{Frames: []kernel.Frame{{Func: f.Function}}}
-		if initFunction.MatchString(f.Function) && !runsOwnCode(alone) {
-			return source.PackageOf(f.Function)
-		}
-	}
-	return ""
-}
-
-var initFunction = regexp.MustCompile(`[^)]\.init(\.\d+)?$`)
 
 // repositoryFiles is packageFiles for an integration test, whose migrations and settings may lie anywhere in its
 // repository.

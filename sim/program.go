@@ -305,6 +305,9 @@ func (o *outcome) report() *pool.Outcome {
 
 // uncontrolled returns the first thing of a world that it could not simulate, "" if there was none.
 func (o *outcome) uncontrolled() string {
+	if err := o.world.integration.refusal; err != nil {
+		return err.Error()
+	}
 	for _, n := range o.world.dir.all() {
 		if n.refusal != nil {
 			return n.refusal.Error()

@@ -137,7 +137,7 @@ func (w When) String() string {
 	if w.Nth == 0 {
 		return w.At.String()
 	}
-	text := ordinal(w.Nth) + " " + w.Event
+	text := Ordinal(w.Nth) + " " + w.Event
 	if w.Edge != 0 {
 		text = w.Edge.String() + " of " + text
 	}
@@ -196,7 +196,8 @@ func (f *Fault) what(quote func(string) string) string {
 	return b.String()
 }
 
-func ordinal(n int) string {
+// Ordinal returns a number as plans write it, such as "3rd".
+func Ordinal(n int) string {
 	suffix := "th"
 	if n%100 < 11 || n%100 > 13 {
 		switch n % 10 {

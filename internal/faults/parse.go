@@ -291,5 +291,5 @@ func parseOrdinal(text string) (int, bool) {
 		return 0, false
 	}
 	n, err := strconv.Atoi(text[:len(text)-2])
-	return n, err == nil && n > 0 && ordinal(n) == text
+	return n, err == nil && n > 0 && Ordinal(n) == text
 }

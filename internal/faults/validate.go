@@ -159,13 +159,13 @@ func (f *Fault) validateMoment(k *Kind) error {
 		return fmt.Errorf("%s happens at the visit itself; take out \"named\" and \"plus\"", k.Name)
 	case w.Edge == 0 && w.In[0] != "":
 		return fmt.Errorf("only a call is \"in\" a function; want \"at start of %s %s\" or \"at end of\"",
-			ordinal(w.Nth), w.Event)
+			Ordinal(w.Nth), w.Event)
 	case w.Edge != 0:
 		return w.validateCall()
 	case w.Nth == 0 || k.Layer == Point:
 		return nil
 	case w.Event == "":
-		return fmt.Errorf("the %s what? want a kind of event, such as sync", ordinal(w.Nth))
+		return fmt.Errorf("the %s what? want a kind of event, such as sync", Ordinal(w.Nth))
 	case !slices.Contains(Events, w.Event):
 		known := strings.Join(Events, ", ")
 		return fmt.Errorf("there are no events of kind %q; there are %s", w.Event, known)

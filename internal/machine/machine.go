@@ -58,6 +58,9 @@ type Machine struct {
 	FromImage bool
 	// NoChildren refuses real programs.
 	NoChildren bool
+	// MayLookFor, if it is not nil, reports whether the calling goroutine may look for a missing program without that
+	// being refused.
+	MayLookFor func() bool
 	// Supervisor is how real programs are watched.
 	Supervisor Supervisor
 

@@ -42,14 +42,29 @@ func (c containers) Inspect(ref string) (ports []int, standIn bool, err error) {
 	w := control.OfWorld(c.world)
 	w.Outside(func() { real, err = image.Load(ref, w.ImageDigest(ref), &stack.Overrides{Command: []string{"any"}}) })
 	if err != nil {
-		return nil, false, withRemedy(ref, err)
+		return nil, false, c.refuseIfMissing(withRemedy(ref, err))
 	}
 	return real.Ports, false, nil
 }
 
 func withRemedy(ref string, err error) error {
 	if errors.Is(err, image.ErrMissing) {
-		return fmt.Errorf("the image %s has not been pulled; run `%s`", ref, image.PullCommand(ref))
+		return unpulled(ref)
+	}
+	return err
+}
+
+// unpulled is the error for an image of that name which the cache lacks.
+type unpulled string
+
+func (ref unpulled) Error() string {
+	return fmt.Sprintf("the image %s has not been pulled; run `%s`", string(ref), image.PullCommand(string(ref)))
+}
+
+// refuseIfMissing ends a test whose image has to be pulled first, and returns any other error.
+func (c containers) refuseIfMissing(err error) error {
+	if errors.As(err, new(unpulled)) {
+		control.OfWorld(c.world).Refuse(err.Error())
 	}
 	return err
 }
@@ -81,7 +96,7 @@ func (c containers) Prepare(s *stack.Service) (*docker.Prepared, error) {
 		w.NoteDifference(s.Image + ": " + note)
 	}
 	w.Need(p.programs...)
-	return p.Prepared, p.err
+	return p.Prepared, c.refuseIfMissing(p.err)
 }
 
 func (c containers) Up(n *sim.Node) { c.strike(n) }

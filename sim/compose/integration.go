@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/sim"
@@ -40,26 +39,18 @@ func (i Integration) Existing(t *testing.T, test func(*testing.T)) {
 	if i.Path == "" && len(o.files)+len(o.named)+len(o.profiles)+len(o.programs) > 1 {
 		t.Fatal("compose: an option is about a compose file, but Integration.Path names none")
 	}
-	var extra extraFaults
-	for _, name := range i.Faults {
-		kind, err := faults.KindNamed(name)
-		switch {
-		case err != nil:
-			t.Fatalf("compose: Integration.Faults: %v", err)
-		case kind.Layer == faults.Network:
-			extra.ofLinks = append(extra.ofLinks, kind.Name)
-		default:
-			extra.ofServers = append(extra.ofServers, kind.Name)
-		}
+	extra, err := sortFaults(i.Faults)
+	if err != nil {
+		t.Fatalf("compose: Integration.Faults: %v", err)
+	}
+	if i.Path != "" && i.Config.MaxTime == 0 { // a service that never comes up has to be named before the time is over
+		i.Config.MaxTime = 2*patience + time.Minute
 	}
 	variables := sync.OnceValues(o.testVariables)
 	control.Integration(i.Config, t, test, o.earlier, func(w any) control.Servers {
 		return &servers{Integration: i, world: w.(*sim.World), options: o, variables: variables, extra: extra}
 	})
 }
-
-// extraFaults are the kinds of Integration.Faults. Those of links need the test's node, and the others spare it.
-type extraFaults struct{ ofServers, ofLinks []string }
 
 // servers are those of an integration test in one world. They implement [control.Servers].
 type servers struct {
@@ -122,29 +113,6 @@ func (s *servers) Run() {
 	}
 }
 
-// strike begins the faults of some servers, and with the first ones those of the test. A call of the test that hangs
-// for a moment lets later ones overtake it, so commits come in other orders.
-func (s *servers) strike(nodes ...*sim.Node) {
-	w := s.world
-	if control.OfWorld(w).IsExact() || len(nodes) == 0 {
-		return
-	}
-	// No fault lasts more than six times its mean length, and together they slow a test down by a fraction.
-	paces := []time.Duration{5 * time.Millisecond, 20 * time.Millisecond, 80 * time.Millisecond}
-	s.delaying.Do(func() {
-		every := paces[w.Rand("delays").IntN(len(paces))]
-		w.Inject(sim.Storm{Nodes: []*sim.Node{s.test}, Kinds: []string{"stall"}, Every: every, Length: every / 5})
-	})
-	const every, length = 250 * time.Millisecond, 15 * time.Millisecond
-	w.Inject(sim.Storm{Nodes: nodes, Kinds: []string{"pause", "stall"}, Every: every, Length: length})
-	if kinds := s.extra.ofServers; kinds != nil {
-		w.Inject(sim.Storm{Nodes: nodes, Kinds: kinds})
-	}
-	if kinds := s.extra.ofLinks; kinds != nil {
-		w.Inject(sim.Storm{Nodes: append(nodes, s.test), Kinds: kinds})
-	}
-}
-
 // End notes whether a probe has looked for a service of the compose file: at a port that the file publishes, or by
 // its name. A port is the test's own if the test has ever listened there.
 func (s *servers) End(unknown []string) {
@@ -157,8 +125,7 @@ func (s *servers) End(unknown []string) {
 	}
 	var p *project
 	control.OfWorld(s.world).Outside(func() { p = s.options.project() })
-	const firstChosen = 32768 // of the ports that a kernel chooses by itself
-	isWanted := p.err != nil && slices.ContainsFunc(missed, func(port int) bool { return port < firstChosen })
+	isWanted := p.err != nil // Up will say what is wrong with the file
 	for _, one := range p.services {
 		isDialled := func(m stack.Mapping) bool { return slices.Contains(missed, m.Published) }
 		isAsked := func(name string) bool { return slices.Contains(unknown, name) }

@@ -242,24 +242,23 @@ func TestRefusalsHaveNames(t *testing.T) {
 		return
 	}
 	expect(t, "a build", call(t, 501, "POST /build", ""), "the call POST /build of Docker's API is not simulated")
-	expect(t, "an image", call(t, 404, "GET /images/example.test/none/json", ""), "terrella pull example.test/none")
+	config := `{"Image": "redis", "HostConfig": {"NetworkMode": "host"}}`
+	expect(t, "a setting", call(t, 501, "POST /containers/create", config), "the network mode host")
 }
 
-// The test takes for granted that a command which is sent 2 ms later is served later.
-func TestDelaysChangeTheOrderOfWrites(t *testing.T) {
-	planted := compose.Integration{Config: sim.Config{Runs: 60, Planted: true, Expect: "the later write came first"}}
-	if !inWorlds(t, TestDelaysChangeTheOrderOfWrites, planted, needRedis(t)) {
+// The test sleeps where it should wait. The scheduler alone seldom holds a goroutine up for so long.
+func TestDelaysOutlastASleep(t *testing.T) {
+	planted := compose.Integration{Config: sim.Config{Runs: 150, Planted: true, Expect: "the read has overtaken the write"}}
+	if !inWorlds(t, TestDelaysOutlastASleep, planted, needRedis(t)) {
 		return
 	}
 	run(t, "cache", redisConfig)
 	address := awaitRedis(t, "cache", 1)
-	for round := range 10 {
-		first := make(chan string)
-		go func() { first <- ask(address, fmt.Sprint("incr n", round)) }()
-		time.Sleep(2 * time.Millisecond)
-		if second := ask(address, fmt.Sprint("incr n", round)); <-first != ":1" && second == ":1" {
-			t.Fatal("the later write came first")
-		}
+	expect(t, "ping", ask(address, "ping"), "PONG")
+	go ask(address, "set key 1")
+	time.Sleep(20 * time.Millisecond)
+	if ask(address, "exists key") == ":0" {
+		t.Fatal("the read has overtaken the write")
 	}
 }
 

@@ -67,6 +67,8 @@ type Result struct {
 	// Integration says which servers its worlds have, and Differences how those differ from what it has asked for.
 	Integration *plan.Integration `json:"integration,omitempty"`
 	Differences []string          `json:"differences,omitempty"`
+	// Refused says that its servers can't start.
+	Refused bool `json:"refused,omitempty"`
 	// Took is the real time of a world on average.
 	Took time.Duration `json:"took"`
 }
@@ -139,7 +141,7 @@ func (w *Worker) Test(ctx context.Context, test string) *Result {
 	case ctx.Err() != nil:
 		r.Verdict, r.Why = Unfit, "interrupted"
 	case usual.err != nil:
-		r.Verdict, r.Why = Unfit, usual.err.Error()
+		r.Verdict, r.Why, r.Refused = Unfit, usual.err.Error(), errors.As(usual.err, new(worker.Refusal))
 	case usual.differs != "":
 		r.Verdict, r.Why = Unfit, "two runs of one seed differ: "+usual.differs
 	case usual.failed == 0 && usual.skips == usual.count:
@@ -167,7 +169,7 @@ func (w *Worker) Test(ctx context.Context, test string) *Result {
 
 // kind tells whether failures need late goroutines.
 func (w *Worker) kind(ctx context.Context, test string, usual *tally, calm bool) Verdict {
-	if !calm {
+	if !calm || w.servers != nil { // real servers always take their time, so a race with them needs no busy machine
 		return Flaky
 	}
 	if w.worlds(ctx, test, true, max(w.Runs, usual.count), nil).failed > 0 {

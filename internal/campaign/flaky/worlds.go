@@ -116,7 +116,7 @@ func (w *Worker) worlds(ctx context.Context, test string, exact bool, n int, one
 	}
 	p := w.process
 	began := time.Now()
-	defer func() { t.ran = time.Since(began) }()
+	defer func(first time.Time) { t.ran = time.Since(first) }(began)
 	for size := 1; t.count < n && (t.failed == 0 || t.count < enough) && (t.count == 0 || time.Since(began) < w.Limit); size = min(2*size, 16) {
 		q := &worker.Run{First: uint64(t.count), Stride: 1, Count: uint64(min(size, n-t.count)), Exact: exact}
 		if one != nil {
@@ -136,7 +136,7 @@ func (w *Worker) worlds(ctx context.Context, test string, exact bool, n int, one
 			}
 			if a.Refused != "" {
 				w.End()
-				t.err = errors.New(a.Refused)
+				t.err = worker.Refusal(a.Refused)
 				return t
 			}
 			if t.add(a); one == nil {
@@ -150,6 +150,12 @@ func (w *Worker) worlds(ctx context.Context, test string, exact bool, n int, one
 				w.End()
 				return t
 			}
+		}
+		if w.servers != nil && w.uncontrolled != "" { // further worlds are costly, and can't change the verdict
+			break
+		}
+		if w.servers != nil && t.count == 1 { // that one has filled caches, and may have linked programs
+			began = time.Now()
 		}
 	}
 	return t

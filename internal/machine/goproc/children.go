@@ -49,7 +49,10 @@ func (p *Process) lookFor(file string) {
 	}
 	base := path.Base(file)
 	has := func(dir string) bool { return exists(dir + "/" + base) }
-	if !exists(file) && !slices.ContainsFunc(filepath.SplitList(onPath), has) {
+	if exists(file) || slices.ContainsFunc(filepath.SplitList(onPath), has) {
+		return
+	}
+	if may := p.Machine.MayLookFor; may == nil || !may() {
 		p.Machine.Refuse("starting " + base)
 	}
 }

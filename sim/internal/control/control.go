@@ -61,6 +61,8 @@ type World[N any] interface {
 	NoteServers(docker, stack bool)
 	// NoteDifference tells it how a server differs from what the test has asked for.
 	NoteDifference(text string)
+	// NoteRefusal tells it, and the log, that the test has asked Docker for something that is not simulated.
+	NoteRefusal(err error)
 }
 
 // A Node is the inside of a *sim.Node.
@@ -84,8 +86,6 @@ type Node interface {
 	// LastWords returns the last line that the node has printed, as an addition to a sentence.
 	LastWords() string
 
-	// NoteRefusal notes and logs that the node's programs have asked for something that is not simulated.
-	NoteRefusal(err error)
 	// Fail ends the world with a failure of this node.
 	Fail(message string)
 	// ForgetLines leaves out of reports what the node's programs have logged so far, unless one was refused

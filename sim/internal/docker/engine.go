@@ -248,7 +248,7 @@ func (e *engine) describe(err error) (code int, answer any) {
 	known := &apiError{status: http.StatusInternalServerError, text: err.Error()}
 	text := known.text
 	if errors.As(err, &known) && known.refuses {
-		control.OfNode(e.host).NoteRefusal(err)
+		control.OfWorld(e.world).NoteRefusal(err)
 		text = "terrella: " + text
 	}
 	return known.status, object{"message": text}

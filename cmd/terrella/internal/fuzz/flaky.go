@@ -78,7 +78,7 @@ Exit codes:
   0  no test is flaky, late, dependent, broken or failing
   1  at least one test is
   2  the flags are wrong
-  3  a package can't be built, or no test ran`,
+  3  a package can't be built, the servers of a test can't start, or no test ran`,
 		Example: `  terrella flaky ./...
   terrella flaky ./store --run '^TestCache' --runs 2000
   terrella flaky --race ./store
@@ -178,6 +178,8 @@ func (f *flakyVerb) main(patterns []string) error {
 	case verdicts[flaky.Flaky]+verdicts[flaky.Late]+verdicts[flaky.Dependent]+verdicts[flaky.Broken] > 0,
 		verdicts[flaky.Failing] > 0:
 		return &console.ExitError{Code: console.ExitFailed}
+	case slices.ContainsFunc(f.result.Tests, func(r *flaky.Result) bool { return r.Refused }):
+		return console.Environment(errors.New("the servers of some tests can't start, for the reason above"))
 	case verdicts[flaky.Skipped] == len(f.result.Tests):
 		return console.Environment(errors.New("each test was skipped, so nothing was tested; --verbose says why"))
 	case verdicts[flaky.Steady] == 0:
@@ -192,6 +194,9 @@ func (f *flakyVerb) interrupted(ctx context.Context, packages []*campaign.Packag
 	done, _ := judged.Status()
 	e := console.Interruption(ctx, done)
 	e.Next = fmt.Sprintf("%s flaky --runs %d", self.Command(), f.runs)
+	for _, flag := range slices.Concat(f.servers.flags(), f.build.Flags()) {
+		e.Next += " " + shell.Quote("-"+flag)
+	}
 	var names []string
 	skip := len(f.result.Tests)
 	for _, p := range packages {
@@ -276,6 +281,8 @@ func (f *flakyVerb) print(r *flaky.Result) error {
 	fmt.Fprintf(&b, "%-9s %s %s", r.Verdict, r.Package, r.Test)
 	if r.Failed > 0 {
 		fmt.Fprintf(&b, ": fails in %d of %s", r.Failed, source.Count(r.Worlds, "world"))
+	} else if r.Verdict == flaky.Steady && r.Integration != nil { // there may be few
+		fmt.Fprintf(&b, ": passes in %s", source.Count(r.Worlds, "world"))
 	}
 	b.WriteByte('\n')
 	if r.Message != "" {

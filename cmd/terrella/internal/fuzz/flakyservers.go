@@ -57,6 +57,22 @@ func (s *serverFlags) check() error {
 	return nil
 }
 
+// flags returns those that are set, each with one dash.
+func (s *serverFlags) flags() (all []string) {
+	add := func(name string, values ...string) {
+		for _, value := range values {
+			all = append(all, "-"+name+"="+value)
+		}
+	}
+	add("compose", s.Compose...)
+	add("env-file", s.EnvFiles...)
+	add("skip", s.Skip...)
+	if add("faults", s.Faults...); s.Images {
+		add("images", "true")
+	}
+	return all
+}
+
 // of returns the servers that the tests in a directory may get.
 func (s *serverFlags) of(dir string) flaky.Servers {
 	servers := flaky.Servers{Integration: s.Integration, Named: s.Compose != nil}
@@ -123,21 +139,21 @@ func (f *flakyVerb) explainServers(b *strings.Builder, r *flaky.Result) {
 // summarizeServers says which tests had servers, since the user has not asked for them.
 func (f *flakyVerb) summarizeServers() {
 	var kinds []string
-	counts := make(map[string]int)
+	worlds := make(map[string][]int) // of each test
 	for _, r := range f.result.Tests {
-		if r.Integration == nil {
+		if r.Integration == nil || r.Refused {
 			continue
 		}
 		kind := "containers"
 		if files := r.Integration.Compose; files != nil {
 			kind = "the services of " + outside.Line(filepath.Base(files[0]))
 		}
-		if counts[kind]++; counts[kind] == 1 {
+		if worlds[kind] = append(worlds[kind], r.Worlds); len(worlds[kind]) == 1 {
 			kinds = append(kinds, kind)
 		}
 	}
 	for _, kind := range kinds {
-		tests := source.Count(counts[kind], "test")
-		fmt.Fprintf(f.err, "terrella: %s ran only in worlds, with %s\n", tests, kind)
+		tests, most := source.Count(len(worlds[kind]), "test"), source.Count(slices.Max(worlds[kind]), "world")
+		fmt.Fprintf(f.err, "terrella: %s ran only in worlds, with %s, in up to %s each\n", tests, kind, most)
 	}
 }
