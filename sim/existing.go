@@ -60,6 +60,7 @@ func (c Config) runExisting(t *testing.T, test func(*testing.T), earlier []strin
 	}
 	c.existing = true
 	c.Test(t, func(w *World) {
+		w.mayLookFor = initializesLibrary // the processes of servers initialize the test's packages too
 		o := disk.Options{Files: files}
 		if !w.exact {
 			o.Latency = usualDisk
@@ -73,7 +74,6 @@ func (c Config) runExisting(t *testing.T, test func(*testing.T), earlier []strin
 		}
 		n.tests = true
 		n.machine.NoChildren = true // they would not find the files that they have under go test
-		n.machine.MayLookFor = initializesLibrary
 		n.args = []string{filepath.Base(os.Args[0]), "-test.run=^" + name + "$"}
 		around := w.surround(n)
 		n.startProgram(func() {

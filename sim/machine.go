@@ -45,6 +45,7 @@ func (w *World) newMachine(n *Node) *machine.Machine {
 		Sends:     sends,
 		Aim:       w.aim,
 
+		MayLookFor: w.mayLookFor,
 		Supervisor: w.supervisor(n),
 	}
 }

@@ -135,6 +135,8 @@ func (p *program) endIfUnfit(w *World) {
 		p.t.Fatal(why)
 	}
 	if len(w.missing) > 0 {
-		p.t.Fatalf("sim: %v", runner.StartAgainWith(link.Union(w.missing)))
+		err := runner.StartAgainWith(link.Union(w.missing))
+		runner.Refuse(err.Error())
+		p.t.Fatalf("sim: %v", err)
 	}
 }

@@ -46,6 +46,7 @@ type World struct {
 	weakened    weakened
 	stack       stackState
 	integration integration
+	mayLookFor  func() bool // see machine.Machine
 
 	startNano int64 // start, as the runtime counts
 

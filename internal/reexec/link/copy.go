@@ -75,7 +75,7 @@ func (b Build) place(t *tree, home *pkg, vendored bool, o Overlay) error {
 			return nil
 		})
 	}
-	dir, err := t.writeModule()
+	dir, err := t.writeModule(home.Module.GoVersion)
 	if err != nil {
 		return fmt.Errorf("cannot copy the packages of %s: %w", t.pattern, err)
 	}
@@ -99,8 +99,13 @@ func (p *pkg) files() []string {
 }
 
 // writeModule returns a module of the cache that has the copies. Its directory stays the same after an
-// edit, so that only what has changed is compiled again.
-func (t *tree) writeModule() (string, error) {
+// edit, so that only what has changed is compiled again. Its go line is no newer than that of the test's module, or the
+// go command would have to update that.
+func (t *tree) writeModule(testsGo string) (string, error) {
+	goLine := "1.21" // from then on, the constraint of a file can ask for an older version of the language too
+	if testsGo = cmp.Or(testsGo, "1.16"); version.Compare("go"+testsGo, "go"+goLine) < 0 {
+		goLine = testsGo
+	}
 	var paths, states []string
 	for _, p := range t.copies() {
 		paths, states = append(paths, p.Dir), append(states, t.onlyWithoutC(p.ImportPath)...)
@@ -110,7 +115,7 @@ func (t *tree) writeModule() (string, error) {
 			}
 		}
 	}
-	entry, err := cache.Use("sources", "copy-"+hashOf(t.prefix, paths))
+	entry, err := cache.Use("sources", "copy-"+hashOf(t.prefix, paths)+strings.TrimPrefix(goLine, "1.21"))
 	if err != nil {
 		return "", err
 	}
@@ -118,7 +123,7 @@ func (t *tree) writeModule() (string, error) {
 		defer unlock()
 	}
 	modFile := filepath.Join(entry.Dir, "go.mod")
-	text := fmt.Sprintf("module %s // %s\n\ngo 1.21\n", t.prefix, hashOf(states))
+	text := fmt.Sprintf("module %s // %s\n\ngo %s\n", t.prefix, hashOf(states), goLine)
 	if old, _ := Overlay(nil).Read(modFile); string(old) == text {
 		return entry.Dir, nil
 	}

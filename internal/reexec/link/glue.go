@@ -130,7 +130,7 @@ func (g *glue) source() []byte {
 		}
 	}
 	fmt.Fprintf(&b, "\n//go:linkname terrellaDormant runtime.simDormant\nvar terrellaDormant = %q\n", dormant)
-	b.WriteString("\n//go:linkname terrellaOffer runtime.simAddOffer\nfunc terrellaOffer(name string, value any)\n")
+	b.WriteString("\n//go:linkname terrellaOffer runtime.simAddOffer\nfunc terrellaOffer(name string, value interface{})\n")
 	fmt.Fprintf(&b, "\nfunc init() {\n\tterrellaOffer(\"programs\", %T{\n", g.programs)
 	for i, p := range g.programs {
 		main := "nil"

@@ -123,11 +123,18 @@ func (f *flakyVerb) explainServers(b *strings.Builder, r *flaky.Result) {
 	if first != "" {
 		fmt.Fprintf(b, "    %s\n", outside.Line(first))
 	}
-	if rest != "" && f.said[rest] {
+	switch {
+	case rest == "":
+	case f.said[rest]:
 		b.WriteString("    as above\n")
-	} else if f.said[rest] = true; rest != "" {
-		b.WriteString(outside.Lines(rest) + "\n")
-		b.WriteString("    Here, --skip stands for compose.Skip, and --compose for compose.File.\n")
+	default:
+		f.said[rest] = true
+		for line := range strings.SplitSeq(rest, "\n") {
+			fmt.Fprintf(b, "    %s\n", outside.Lines(line))
+		}
+		if r.Integration.Compose != nil {
+			b.WriteString("    Here, --skip stands for compose.Skip, and --compose for compose.File.\n")
+		}
 	}
 	if r.Verdict == flaky.Failing {
 		for _, difference := range r.Differences {
