@@ -74,7 +74,8 @@ func (j *Judge) probe(ctx context.Context) {
 	for _, test := range j.Package.Tests {
 		n := j.survey.tests[test]
 		for i := 0; i < len(probes) && n.servers == nil && ctx.Err() == nil; i++ {
-			if t := probes[i].worlds(ctx, test, false, 1, &plan.Plan{}); t.docker || t.stack {
+			// A test that passes although nobody answers may be about just that.
+			if t := probes[i].worlds(ctx, test, false, 1, &plan.Plan{}); t.docker || t.stack && t.failed+t.skips > 0 {
 				n.servers = candidates[i]
 			} else if t.err != nil { // the test's own worlds will say what is wrong
 				break

@@ -119,6 +119,13 @@ func findCompose(dir string) []string {
 
 // explainServers adds what is known of the servers of a test to its verdict. Many tests may have the same long reason.
 func (f *flakyVerb) explainServers(b *strings.Builder, r *flaky.Result) {
+	if r.Verdict == flaky.Failing { // it has no failure file that could say more
+		const most = 4
+		lines := strings.Split(r.Message, "\n")
+		for _, line := range lines[1:min(len(lines), most)] {
+			fmt.Fprintf(b, "        %s\n", outside.Line(line))
+		}
+	}
 	first, rest, _ := strings.Cut(r.Why, "\n")
 	if first != "" {
 		fmt.Fprintf(b, "    %s\n", outside.Line(first))
