@@ -19,6 +19,7 @@ func init() { reexec.Init() }
 // Structures that are passed to the patched standard library are declared there again. Nothing but
 // this test compares the two.
 func TestTypesAreTheSame(t *testing.T) {
+	patched.Func("net/http.simCloseIdle", func() {}) // package sim asks for it only when a test has left goroutines
 	compared := patched.Compare()
 	for name, difference := range compared {
 		if difference != "" {
