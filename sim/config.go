@@ -90,6 +90,7 @@ type Config struct {
 	saved    *[]savedVariable // see Restore
 	maxWait  uint64           // MaxSteps while the test's function waits for anything but time
 	existing bool             // see Existing
+	servers  bool             // such a test has some; they share caches with the real process, unlike the test
 }
 
 // Defaults of a Config.
@@ -159,7 +160,7 @@ func (c Config) validate() (Config, error) {
 func (c Config) worlds() runner.Config {
 	return runner.Config{
 		Runs: c.Runs, Seed: c.Seed, Parallel: c.Parallel, Fresh: c.Fresh,
-		Planted: c.Planted, Expect: c.Expect, Cold: c.existing,
+		Planted: c.Planted, Expect: c.Expect, Cold: c.existing && !c.servers,
 	}
 }
 

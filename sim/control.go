@@ -26,9 +26,11 @@ var _ control.World[*Node] = worldControl{}
 func init() {
 	control.ConvertWorld = func(world any) any { return worldControl{world.(*World)} }
 	control.ConvertNode = func(node any) control.Node { return nodeControl{node.(*Node)} }
-	control.Integration = func(config, t, test any, earlier []string, begin func(any) control.Servers) {
+	control.Integration = func(config, t, test any, probe bool, earlier []string, begin func(any) control.Servers) {
 		t.(*testing.T).Helper()
-		config.(Config).runExisting(t.(*testing.T), test.(func(*testing.T)), earlier, begin)
+		c := config.(Config)
+		c.servers = !probe
+		c.runExisting(t.(*testing.T), test.(func(*testing.T)), earlier, begin)
 	}
 }
 

@@ -47,7 +47,7 @@ func (i Integration) Existing(t *testing.T, test func(*testing.T)) {
 		i.Config.MaxTime = 2*patience + time.Minute
 	}
 	variables := sync.OnceValues(o.testVariables)
-	control.Integration(i.Config, t, test, o.earlier, func(w any) control.Servers {
+	control.Integration(i.Config, t, test, o.probe, o.earlier, func(w any) control.Servers {
 		return &servers{Integration: i, world: w.(*sim.World), options: o, variables: variables, extra: extra}
 	})
 }

@@ -13,5 +13,5 @@ type Servers interface {
 }
 
 // Integration is sim.Config.Existing for a test that has servers. Its first arguments are those of that method.
-// Earlier names tests that run before it, and begin returns the servers of a *sim.World.
-var Integration func(config, t, test any, earlier []string, begin func(world any) Servers)
+// Earlier names tests that run before it, and begin returns the servers of a *sim.World. In a probe none starts.
+var Integration func(config, t, test any, probe bool, earlier []string, begin func(world any) Servers)

@@ -5,6 +5,8 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"os/exec"
+	"path/filepath"
 	"runtime"
 	"strings"
 	"testing"
@@ -31,6 +33,14 @@ func inWorlds(t *testing.T, test func(*testing.T), servers ...func() (string, er
 	if os.Getenv("IN_WORLD") != "" {
 		return true
 	}
+	need(t, servers...)
+	options := []compose.Option{compose.Variable("IN_WORLD", "yes")}
+	compose.Integration{Config: sim.Config{Runs: 4}, Options: options}.Existing(t, test)
+	return false
+}
+
+// need skips a test whose servers can't run.
+func need(t *testing.T, servers ...func() (string, error)) {
 	if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" {
 		t.Skip("real programs need linux/amd64")
 	}
@@ -39,9 +49,6 @@ func inWorlds(t *testing.T, test func(*testing.T), servers ...func() (string, er
 			t.Skip(err)
 		}
 	}
-	options := []compose.Option{compose.Variable("IN_WORLD", "yes")}
-	compose.Integration{Config: sim.Config{Runs: 4}, Options: options}.Existing(t, test)
-	return false
 }
 
 func check(t testing.TB, err error) {
@@ -92,6 +99,29 @@ func TestPostgres(t *testing.T) {
 	if inWorlds(t, TestPostgres, installed.Postgres) {
 		if _, url := startPostgres(t); placeOrders(t, url, orders) != orders {
 			t.Error("orders are missing")
+		}
+	}
+}
+
+// Docker's API is served with the variables of the real process, so its first use there fills caches.
+func TestFirstWorldOfAProcessIsLikeTheOthers(t *testing.T) {
+	need(t, installed.Postgres)
+	worlds := func(flags ...string) []string {
+		file := filepath.Join(t.TempDir(), "hashes")
+		flags = append(flags, "-test.run=^TestPostgres$", "-sim.hashes="+file)
+		if out, err := exec.Command(os.Args[0], flags...).CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+		text, _ := os.ReadFile(file) // the check sees what is missing
+		return strings.Split(strings.TrimSpace(string(text)), "\n")
+	}
+	all := worlds()
+	if len(all) < 4 {
+		t.Fatalf("the worlds are %q; want four", all)
+	}
+	for _, later := range all[1:] {
+		if alone := worlds("-sim.seed=" + strings.Fields(later)[1]); alone[0] != later {
+			t.Errorf("after other worlds it is\n%s\nand alone\n%s", later, alone[0])
 		}
 	}
 }
