@@ -33,6 +33,7 @@ type container struct {
 	finished  bool   // its last step has succeeded, and no policy starts it again
 	succeeded bool   // its last step has, since it got its steps
 	said      string // the last words of the process before
+	stopCode  int    // the exit code with which its process has obeyed a stop
 	restarts  restarts
 	history   history
 	ran       []string // the programs of the steps that it has started

@@ -183,15 +183,21 @@ func (c nodeControl) Exec(command control.Command) (int, error) {
 	return c.n.execBeside(command)
 }
 
-func (c nodeControl) Halt(grace time.Duration) bool {
+func (c nodeControl) Halt(grace time.Duration) (code int) {
 	n, began := c.n, kernel.WorldTime()
-	n.changeFaults(func(*faultState) { n.container.StopGrace, n.container.finished = grace, true })
+	n.changeFaults(func(*faultState) {
+		n.container.StopGrace, n.container.finished, n.container.stopCode = grace, true, 0
+	})
 	if grace > 0 {
 		n.Stop()
 	} else {
 		n.Kill()
 	}
-	return kernel.Since(began) < grace
+	if kernel.Since(began) >= grace {
+		return control.Killed
+	}
+	kernel.Unmarked(0, func() { n.changeFaults(func(*faultState) { code = n.container.stopCode }) })
+	return code
 }
 
 func (c nodeControl) Condition() (is control.Condition) {

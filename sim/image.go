@@ -81,6 +81,7 @@ func (n *Node) runImage(ctx context.Context, s control.Step) error {
 	case !errors.As(err, &end):
 		return err
 	case ctx.Err() != nil: // it has done what it was told, whatever its exit code
+		n.noteStopCode(end.ExitCode())
 		return nil
 	}
 	n.processEnded(err, false)
@@ -111,13 +112,7 @@ func (n *Node) runBesideInImage(s control.Step, limit time.Duration) error {
 // execInImage is runBesideInImage for a command with its own streams, variables and user.
 func (n *Node) execInImage(c control.Command) (code int, err error) {
 	start, p := n.container.startOf(c.Step, false), n.present()
-	start.Env, start.Dir = slices.Concat(start.Env, c.Env), cmp.Or(c.Dir, start.Dir)
-	for i := len(start.Env) - 1; i >= 0; i-- { // the last of a name holds
-		name, _, _ := strings.Cut(start.Env[i], "=")
-		if slices.ContainsFunc(start.Env[i+1:], func(v string) bool { return strings.HasPrefix(v, name+"=") }) {
-			start.Env = slices.Delete(start.Env, i, i+1)
-		}
-	}
+	start.Env, start.Dir = control.MergeEnv(start.Env, c.Env), cmp.Or(c.Dir, start.Dir)
 	if d := n.simDisk(); c.User != "" {
 		hooks.Equip(d, func() {
 			passwd, _ := disk.ReadFile(d, "etc/passwd") // an image needs neither
@@ -134,7 +129,7 @@ func (n *Node) execInImage(c control.Command) (code int, err error) {
 			return 0, errors.New("the container does not run")
 		}
 	}
-	code = killedCode
+	code = control.Killed
 	n.do(p, "command", func() { code, err = p.system.RunAttached(start, c.Stdin, c.Stdout, c.Stderr, c.Limit) })
 	if err != nil {
 		code = exitCode(err, false)

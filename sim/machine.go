@@ -99,7 +99,7 @@ func (n *Node) exit(code int, reason string) {
 	if values := kernel.Panics(); len(values) > 0 {
 		err = fmt.Errorf("%w, after a panic: %s", err, panicText(values))
 	}
-	n.processEnded(err, code == 0 || reason != "" && n.present().ending)
+	n.processEnded(exitError{err, code}, code == 0 || reason != "" && n.present().ending)
 }
 
 // processEnded is called by the node's process at its end. Unless that is expected, err says what is wrong
@@ -107,6 +107,7 @@ func (n *Node) exit(code int, reason string) {
 func (n *Node) processEnded(err error, expected bool) {
 	w, p := n.world, n.present()
 	n.noteEnd(err, expected)
+	n.noteStopCode(exitCode(err, expected))
 	switch {
 	case n.goesOn(err, expected), expected:
 	case !(n.neverPanics() && len(kernel.Panics()) > 0) && n.gaveUp(err):

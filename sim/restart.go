@@ -71,11 +71,12 @@ func (n *Node) goesOn(err error, success bool) bool {
 		return false
 	}
 	var step int
-	var last bool
+	var last, staysDown bool
 	said := n.lastWords()
 	n.changeFaults(func(*faultState) {
 		step, last = c.step, c.step >= len(c.Steps)-1
 		c.said, c.succeeded = said, c.succeeded || success && last
+		staysDown = c.Restart == control.RestartNever || c.MaxRestarts > 0 && c.restarts.count >= c.MaxRestarts
 		c.between = !success && n.step.Until || !last && (success || n.step.MayFail)
 	})
 	switch {
@@ -83,7 +84,7 @@ func (n *Node) goesOn(err error, success bool) bool {
 		n.startStepAfter(time.Second, step)
 	case !last && (success || n.step.MayFail):
 		n.startStepAfter(0, step+1)
-	case success && c.Restart != control.RestartAlways, c.Ended != nil && c.Restart == control.RestartNever:
+	case success && c.Restart != control.RestartAlways, c.Ended != nil && staysDown:
 		n.changeFaults(func(*faultState) { c.finished, c.restarts = !c.endless, restarts{} })
 		if c.Ended != nil {
 			c.Ended(exitCode(err, success))
@@ -92,6 +93,26 @@ func (n *Node) goesOn(err error, success bool) bool {
 		n.restartByPolicy(err, success)
 	}
 	return true
+}
+
+// An exitError is the end of a Go program that has called os.Exit.
+type exitError struct {
+	error
+	code int
+}
+
+func (e exitError) Unwrap() error { return e.error }
+func (e exitError) ExitCode() int { return e.code }
+
+// noteStopCode keeps the exit code of a container's process that was asked to stop. The first one holds.
+func (n *Node) noteStopCode(code int) {
+	kernel.Unmarked(0, func() {
+		n.changeFaults(func(*faultState) {
+			if c := n.container; c != nil && n.process.ending && c.stopCode == 0 {
+				c.stopCode = code
+			}
+		})
+	})
 }
 
 // exitCode returns that of a process that has ended with an error, or with success.

@@ -45,6 +45,7 @@ func (n *Node) runScript(ctx context.Context, s control.Step) error {
 		return err
 	}
 	if exit.Signal != 0 && ctx.Err() != nil {
+		n.noteStopCode(exit.Status())
 		syscall.Exit(0) // it has done what it was told
 	}
 	syscall.Exit(exit.Status())

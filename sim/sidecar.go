@@ -140,7 +140,7 @@ func (n *Node) execBeside(c control.Command) (code int, err error) {
 	if c.Limit > 0 {
 		late = time.After(c.Limit)
 	}
-	code = killedCode
+	code = control.Killed
 	select {
 	case how := <-p.result:
 		code = how.Status()
@@ -151,9 +151,6 @@ func (n *Node) execBeside(c control.Command) (code int, err error) {
 	n.removeSidecar(p)
 	return code, nil
 }
-
-// killedCode is what a shell says of a process that SIGKILL has ended.
-const killedCode = 128 + 9
 
 // endSidecars kills the node's other processes. The caller may be in one of them, and has more to do. So that one is
 // left to the function that it returns, which does not return then.

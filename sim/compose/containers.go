@@ -145,8 +145,8 @@ var shellOfStandIn = sync.OnceValue(func() control.Step {
 // reaper stands in for the container by which testcontainers removes the others after a test. The end of the world
 // does that here, so it only confirms each line that it gets.
 var reaper = image.Kind{
-	Names:   []string{"testcontainers/ryuk"},
-	Outside: image.Outside{Ports: []int{reaperPort}, Ready: []string{"Started!"}},
+	Names: []string{"testcontainers/ryuk"},
+	Signs: image.Signs{Ports: []int{reaperPort}, Ready: []string{"Started!"}},
 	Prepare: func(*stack.Service, string) image.Server {
 		return image.Server{Start: func(w *sim.World, c control.Container) *sim.Node {
 			c.Steps, c.Sink, c.Server = []control.Step{{Func: confirmLines}}, true, true

@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/netip"
 	"slices"
+	"strings"
 	"syscall"
 	"time"
 
@@ -75,6 +76,18 @@ type Container struct {
 	MaxRestarts int            // 0 for any number
 	StopSignal  syscall.Signal // 0 for SIGTERM
 	StopGrace   time.Duration  // 0 for the usual time
+}
+
+// MergeEnv returns the variables of some lists. The last of a name holds, and a name without "=" removes that
+// variable.
+func MergeEnv(lists ...[]string) (all []string) {
+	for _, v := range slices.Concat(lists...) {
+		name, _, hasValue := strings.Cut(v, "=")
+		if all = slices.DeleteFunc(all, func(old string) bool { return strings.HasPrefix(old, name+"=") }); hasValue {
+			all = append(all, v)
+		}
+	}
+	return all
 }
 
 // An Image is a container image as one container runs it.
@@ -188,6 +201,9 @@ type Program struct {
 	Tags  string // build tags, with commas between them
 	Files string // the same for its Go files, if it has only some of those in its directory
 }
+
+// Killed is the exit code of a process that SIGKILL has ended.
+const Killed = 128 + 9
 
 // Restart is a restart policy.
 type Restart uint8

@@ -75,9 +75,9 @@ type Node interface {
 	RunBeside(s Step, limit time.Duration) error
 	// Exec runs a command as RunBeside does, and returns its exit code. The error says why it has not run to its end.
 	Exec(c Command) (code int, err error)
-	// Halt stops the node's container, as docker stop does, and no fault starts it again. It reports whether the
-	// process has ended within the grace period. With a period of 0 it is killed at once.
-	Halt(grace time.Duration) (obeyed bool)
+	// Halt stops the node's container, as docker stop does, and no fault starts it again. It returns the exit code.
+	// The process is killed unless it ends within the grace period, which may be 0.
+	Halt(grace time.Duration) (code int)
 
 	// Condition says what is wrong with the node.
 	Condition() Condition

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/terrella-go/terrella/sim/internal/control"
 )
 
 // A config is the body of a request that creates a container.
@@ -108,6 +110,13 @@ func readConfig(r *request) (*config, error) {
 	}
 	if mode := c.HostConfig.NetworkMode; mode == "host" || strings.HasPrefix(mode, "container:") {
 		return nil, refusal("the network mode %s of a container", mode)
+	}
+	switch p := c.HostConfig.RestartPolicy; {
+	case policies[p.Name] == control.RestartNever && p.Name != "" && p.Name != "no":
+		return nil, failure(http.StatusBadRequest, "invalid restart policy: unknown policy '%s'", p.Name)
+	case p.MaximumRetryCount < 0 || p.MaximumRetryCount > 0 && p.Name != "on-failure" && p.Name != "":
+		return nil, failure(http.StatusBadRequest,
+			"invalid restart policy: a maximum retry count needs on-failure, and cannot be negative")
 	}
 	delete(c.given, "HostConfig")
 	delete(c.given, "NetworkingConfig")

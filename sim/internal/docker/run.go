@@ -25,9 +25,6 @@ type run struct {
 	ended           chan struct{}
 }
 
-// killed is the exit code after SIGKILL.
-const killed = 128 + 9
-
 func (e *engine) startContainer(c *container, _ *request) (any, error) {
 	if c.isRunning() {
 		return status(http.StatusNotModified), nil
@@ -86,6 +83,7 @@ func (e *engine) addNode(c *container) error {
 	}
 	n, policy := c.prepared.Container, c.config.HostConfig.RestartPolicy
 	n.Name, n.Hostname, n.Restart = c.nodeName, c.config.Hostname, policies[policy.Name]
+	n.MaxRestarts = policy.MaximumRetryCount
 	if n.Hosts, err = e.hostsOf(c); err != nil {
 		return err
 	}
@@ -168,7 +166,7 @@ func (e *engine) kill(c *container) {
 		if c.node != nil {
 			control.OfNode(c.node).Halt(0)
 		}
-		e.end(c, c.run, killed)
+		e.end(c, c.run, control.Killed)
 	}
 }
 
@@ -191,7 +189,7 @@ func (e *engine) stop(c *container, q *request) error {
 	if seconds < 0 || seconds > forEver {
 		seconds = forEver
 	}
-	r, n, grace, code := c.run, c.node, time.Duration(seconds)*time.Second, killed
+	r, n, grace := c.run, c.node, time.Duration(seconds)*time.Second
 	// Programs ignore SIGWINCH, so tests use it to give a container a time to live.
 	if isSignal(c.config.StopSignal, "WINCH") || n == nil {
 		e.unlocked(func() {
@@ -205,11 +203,8 @@ func (e *engine) stop(c *container, q *request) error {
 		}
 		return nil
 	}
-	e.unlocked(func() {
-		if control.OfNode(n).Halt(grace) {
-			code = 0
-		}
-	})
+	var code int
+	e.unlocked(func() { code = control.OfNode(n).Halt(grace) })
 	e.end(c, r, code)
 	return nil
 }

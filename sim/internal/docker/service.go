@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/internal/image"
 	"github.com/terrella-go/terrella/sim/internal/stack"
 )
@@ -30,7 +31,7 @@ func (e *engine) describeService(c *container) (*stack.Service, error) {
 		o.Entrypoint, o.Command, env = nil, nil, slices.Concat(env, c.exportsOf(script))
 		e.noteDifference(c, "of the script %s, only the exports count", script)
 	}
-	o.Env = slices.Sorted(slices.Values(image.Merge(env)))
+	o.Env = slices.Sorted(slices.Values(control.MergeEnv(env)))
 	if err := e.addMounts(c, s); err != nil {
 		return nil, err
 	}

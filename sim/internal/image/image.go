@@ -17,20 +17,20 @@ type Kind struct {
 	// Prepare reads the variables, the command and the files of a service. It runs on the real machine,
 	// once in a process. Tag is the image's, "" if there is none.
 	Prepare func(s *stack.Service, tag string) Server
-	Outside
+	Signs
 }
 
-// Outside is what a client of Docker sees of an image, and its stand-in does not show by itself.
-type Outside struct {
+// Signs are how a client of Docker tells that an image has started. Its stand-in does not show them by itself.
+type Signs struct {
 	Ports []int // that it exposes
 	// First and Ready are lines of its output that tests wait for: those of the entry script at the first start, and
 	// those of a server that has come up.
 	First, Ready []string
 }
 
-// Seen returns the kind with what is seen of its images from outside.
-func (k Kind) Seen(o Outside) Kind {
-	k.Outside = o
+// WithSigns returns the kind with the signs of its images.
+func (k Kind) WithSigns(s Signs) Kind {
+	k.Signs = s
 	return k
 }
 

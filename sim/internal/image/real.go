@@ -104,7 +104,7 @@ func configure(m *images.Image, o *stack.Overrides) (*Real, error) {
 	}
 	r := &Real{Health: healthOf(from.Healthcheck, o), container: control.Container{
 		Steps: []control.Step{{InImage: true, Args: args}}, Dir: root.dir, Files: root.files, StopSignal: stop,
-		Env:   Merge([]string{"PATH=" + SystemPath, "HOME=" + root.home}, from.Env, o.Env),
+		Env:   control.MergeEnv([]string{"PATH=" + SystemPath, "HOME=" + root.home}, from.Env, o.Env),
 		Image: &control.Image{Digest: m.Digest, RootName: root.name, User: root.user, Init: o.Init},
 	}}
 	for _, exposed := range from.ExposedPorts {
@@ -143,17 +143,6 @@ func commandOf(c images.Config, o *stack.Overrides) []string {
 		c.Cmd = o.Command
 	}
 	return slices.Concat(c.Entrypoint, c.Cmd)
-}
-
-// Merge returns the variables of some lists. The last of a name holds, and a name without "=" removes that variable.
-func Merge(lists ...[]string) (all []string) {
-	for _, v := range slices.Concat(lists...) {
-		name, _, hasValue := strings.Cut(v, "=")
-		if all = slices.DeleteFunc(all, func(old string) bool { return strings.HasPrefix(old, name+"=") }); hasValue {
-			all = append(all, v)
-		}
-	}
-	return all
 }
 
 // HealthOf returns the health check that some overrides give to an image without one, or nil.

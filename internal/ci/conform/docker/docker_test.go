@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/moby/moby/api/types/container"
 	"github.com/ory/dockertest/v3"
 	"github.com/testcontainers/testcontainers-go"
 	tcexec "github.com/testcontainers/testcontainers-go/exec"
@@ -24,6 +25,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/terrella-go/terrella/internal/base/installed"
+	"github.com/terrella-go/terrella/internal/images"
+	"github.com/terrella-go/terrella/internal/images/imagetest"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/compose"
 )
@@ -219,6 +222,45 @@ func TestNetworksAndLogs(t *testing.T) {
 	}
 	expectOutput(t, start(network.WithNetwork(nil, shared)), "PONG", "redis-cli", "-h", "cache", "ping")
 	expectOutput(t, start(), "apart", "sh", "-c", "timeout 2 redis-cli -h cache ping || echo apart")
+}
+
+func TestExitCodesAndRestarts(t *testing.T) {
+	const image = "terrella.test/shell"
+	if os.Getenv("IN_WORLD") == "" {
+		need(t)
+		imagetest.Install(t, image, images.Config{}, imagetest.Programs(t, "dash", "sleep")...)
+	}
+	if !inWorlds(t, TestExitCodesAndRestarts) {
+		return
+	}
+	start := func(policy container.RestartPolicy, script string) testcontainers.Container {
+		c, err := testcontainers.Run(t.Context(), image, testcontainers.WithCmd("dash", "-c", script),
+			testcontainers.WithHostConfigModifier(func(h *container.HostConfig) { h.RestartPolicy = policy }))
+		testcontainers.CleanupContainer(t, c)
+		check(t, err)
+		return c
+	}
+	expectEnd := func(c testcontainers.Container, code, starts int) {
+		t.Helper()
+		state, err := c.State(t.Context())
+		check(t, err)
+		logs, err := c.Logs(t.Context())
+		check(t, err)
+		defer logs.Close()
+		text, _ := io.ReadAll(logs) // the count shows what is missing
+		if n := strings.Count(string(text), "started"); state.Running || state.ExitCode != code || n != starts {
+			t.Errorf("after %d starts the state is %+v; want %d starts and the exit code %d", n, state, starts, code)
+		}
+	}
+	failing := start(container.RestartPolicy{Name: "on-failure", MaximumRetryCount: 2}, "echo started; exit 3")
+	obeying := start(container.RestartPolicy{}, "trap 'exit 7' TERM; echo started; while true; do sleep 1; done")
+	deaf := start(container.RestartPolicy{}, "trap '' TERM; echo started; while true; do sleep 1; done")
+	time.Sleep(time.Minute)
+	expectEnd(failing, 3, 3)
+	check(t, obeying.Stop(t.Context(), nil))
+	expectEnd(obeying, 7, 1)
+	check(t, deaf.Stop(t.Context(), nil))
+	expectEnd(deaf, 137, 1)
 }
 
 func TestDockertest(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/installed"
-	"github.com/terrella-go/terrella/sim/internal/image"
+	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/internal/stack"
 	"github.com/terrella-go/terrella/sim/services/internal/recipe"
 	"github.com/terrella-go/terrella/sim/services/internal/server"
@@ -157,7 +157,7 @@ func (m *mariadb) finish(variables []string) *recipe.Recipe {
 	m.Done()
 	env := []string{"PATH=" + recipe.LookUp(m.Env, "PATH"), "LC_ALL=C", "TZ=UTC"}
 	m.AddStep(m.server, m.data, m.installScript(), env)
-	m.AddStep(m.server, m.data, m.setupScript(), image.Merge(m.Environment(m.Service.Env), variables))
+	m.AddStep(m.server, m.data, m.setupScript(), control.MergeEnv(m.Environment(m.Service.Env), variables))
 	return m.Recipe
 }
 

@@ -13,7 +13,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/installed"
 	"github.com/terrella-go/terrella/internal/machine"
-	"github.com/terrella-go/terrella/sim/internal/image"
+	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/internal/stack"
 	"github.com/terrella-go/terrella/sim/services/internal/recipe"
 )
@@ -148,7 +148,7 @@ func fillTemplates(r *recipe.Reader) {
 	}
 	env := r.Service.Env
 	if r.Getenv("NGINX_ENTRYPOINT_LOCAL_RESOLVERS") != "" {
-		env = image.Merge(env, []string{"NGINX_LOCAL_RESOLVERS=" + machine.NameServer})
+		env = control.MergeEnv(env, []string{"NGINX_LOCAL_RESOLVERS=" + machine.NameServer})
 	}
 	for _, name := range r.List(from, true) {
 		if strings.HasSuffix(name, get("STREAM_TEMPLATE_SUFFIX", ".stream-template")) {

@@ -14,6 +14,7 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/machine/provision"
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/internal/image"
 	"github.com/terrella-go/terrella/sim/services/internal/recipe"
 )
@@ -75,7 +76,7 @@ ask "$2" | while read -r PGDATABASE; do ask "$3" || exit; done >` + output
 	flags := strings.TrimSpace(recipe.Line(slices.Concat(p.Command[1:], private)...))
 	text, err := provision.Output(provision.Step{
 		Script: script, Args: []string{flags, databasesQuery, fmt.Sprintf(changesQuery, trace.MostChanges)},
-		Env: image.Merge(p.Environment(p.Service.Env), env), Program: p.Command[0], Before: files, Keep: output,
+		Env: control.MergeEnv(p.Environment(p.Service.Env), env), Program: p.Command[0], Before: files, Keep: output,
 	})
 	if err != nil {
 		return []trace.ChangeLog{{Protocol: "postgres", Unread: strings.Join(strings.Fields(err.Error()), " ")}}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/internal/image"
 	"github.com/terrella-go/terrella/sim/services/internal/recipe"
 	"github.com/terrella-go/terrella/sim/services/internal/server"
@@ -71,7 +72,7 @@ func isReady(data string) bool {
 func (p *postgres) addSteps(setup string, variables ...string) {
 	env := []string{"PATH=" + p.bin + ":" + image.SystemPath, "LC_ALL=C", "TZ=" + cmp.Or(p.Getenv("TZ"), "UTC")}
 	p.AddStep(p.Command[0], p.data, p.initdbScript(), env, p.locales.files...)
-	p.AddStep(p.Command[0], p.data, setup, image.Merge(p.Environment(p.Service.Env), variables))
+	p.AddStep(p.Command[0], p.data, setup, control.MergeEnv(p.Environment(p.Service.Env), variables))
 }
 
 // finish completes the recipe of an image. The files of the setup get some more variables.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/internal/image"
 )
 
@@ -22,7 +23,7 @@ func (r *Reader) Arguments(names ...string) (args []string, serves bool) {
 		words = r.unwrap(slices.Clone(r.Service.Steps[0].Args))
 		r.Env = append(r.Env, r.Service.Steps[0].Env...)
 		own := *r.Service
-		own.Env = image.Merge(own.Env, own.Steps[0].Env)
+		own.Env = control.MergeEnv(own.Env, own.Steps[0].Env)
 		r.Service = &own
 	}
 	switch {

@@ -136,7 +136,7 @@ func (r *Reader) SetPath(dirs ...string) {
 func (r *Recipe) Environment(container []string) []string {
 	// The machine may lack the locale that they name.
 	own := slices.DeleteFunc(slices.Clone(container), isLocale)
-	return image.Merge([]string{"HOME=/home", "TZ=UTC", "LC_ALL=C"}, own, r.Env)
+	return control.MergeEnv([]string{"HOME=/home", "TZ=UTC", "LC_ALL=C"}, own, r.Env)
 }
 
 func isLocale(variable string) bool {

@@ -46,7 +46,7 @@ func (r *Runner) Prepare(s *server.Instance) (*hooks.Image, error) {
 		return nil, errors.New(r.Problems[len(r.Problems)-1].Text)
 	}
 	c := &s.Container
-	c.Env, c.Dir, c.Tmpfs, c.Console = image.Merge(c.Env, r.Env), r.Dir, r.Tmpfs, r.Console
+	c.Env, c.Dir, c.Tmpfs, c.Console = control.MergeEnv(c.Env, r.Env), r.Dir, r.Tmpfs, r.Console
 	c.Changes, c.Daemon = r.Changes, r.serves()
 	return r.Disk()
 }

@@ -6,11 +6,11 @@ import "github.com/terrella-go/terrella/sim/internal/image"
 // starts a container waits for such a line. The entry script of a database first runs a temporary server, so tests
 // count how often a server has said that it is ready.
 var (
-	postgresImage = image.Outside{Ports: []int{5432}, First: []string{
+	postgresSigns = image.Signs{Ports: []int{5432}, First: []string{
 		"LOG:  database system is ready to accept connections",
 		"PostgreSQL init process complete; ready for start up.",
 	}}
-	mysqlImage = image.Outside{
+	mysqlSigns = image.Signs{
 		Ports: []int{3306, 33060},
 		First: []string{
 			"X Plugin ready for connections.",
@@ -19,7 +19,7 @@ var (
 		},
 		Ready: []string{"X Plugin ready for connections.", "port: 3306  MySQL Community Server - GPL."},
 	}
-	mariadbImage = image.Outside{
+	mariadbSigns = image.Signs{
 		Ports: []int{3306},
 		First: []string{
 			"mariadbd: ready for connections.",
@@ -28,18 +28,18 @@ var (
 		},
 		Ready: []string{"port: 3306  mariadb.org binary distribution"},
 	}
-	kafkaImage = image.Outside{Ports: []int{9092}, Ready: []string{
+	kafkaSigns = image.Signs{Ports: []int{9092}, Ready: []string{
 		"Transitioning from RECOVERY to RUNNING.",
 		"started (kafka.server.KafkaServer)",
 		"Kafka Server started",
 	}}
-	redpandaImage   = image.Outside{Ports: []int{9092}, Ready: []string{"Successfully started Redpanda!"}}
-	minioImage      = image.Outside{Ports: []int{9000}, Ready: []string{"MinIO Object Storage Server", "API: "}}
-	localStackImage = image.Outside{Ports: []int{4566}, Ready: []string{"Ready."}}
-	nginxImage      = image.Outside{Ports: []int{80}, First: []string{"Configuration complete; ready for start up"}}
+	redpandaSigns   = image.Signs{Ports: []int{9092}, Ready: []string{"Successfully started Redpanda!"}}
+	minioSigns      = image.Signs{Ports: []int{9000}, Ready: []string{"MinIO Object Storage Server", "API: "}}
+	localStackSigns = image.Signs{Ports: []int{4566}, Ready: []string{"Ready."}}
+	nginxSigns      = image.Signs{Ports: []int{80}, First: []string{"Configuration complete; ready for start up"}}
 
-	redisImage     = image.Outside{Ports: []int{6379}}
-	zookeeperImage = image.Outside{Ports: []int{2181}}
-	natsImage      = image.Outside{Ports: []int{4222, 6222, 8222}}
-	etcdImage      = image.Outside{Ports: []int{2379, 2380}}
+	redisSigns     = image.Signs{Ports: []int{6379}}
+	zookeeperSigns = image.Signs{Ports: []int{2181}}
+	natsSigns      = image.Signs{Ports: []int{4222, 6222, 8222}}
+	etcdSigns      = image.Signs{Ports: []int{2379, 2380}}
 )
