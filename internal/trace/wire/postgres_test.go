@@ -2,6 +2,7 @@ package main
 
 import (
 	"slices"
+	"testing"
 	"time"
 
 	pg "github.com/jackc/pgx/v5/pgproto3"
@@ -15,22 +16,29 @@ func postgresBytes(messages ...pg.Message) (data []byte) {
 	return data
 }
 
-func postgresSamples() []sample {
-	ready := func(status byte) pg.Message { return &pg.ReadyForQuery{TxStatus: status} }
-	done := func(tag string) pg.Message { return &pg.CommandComplete{CommandTag: []byte(tag)} }
-	refusal := func(code, text string) pg.Message {
-		return &pg.ErrorResponse{Severity: "ERROR", Code: code, Message: text}
-	}
-	startup := &pg.StartupMessage{ProtocolVersion: pg.ProtocolVersion30, Parameters: map[string]string{"user": "ann"}}
-	hello := postgresBytes(&pg.SSLRequest{}, startup, &pg.PasswordMessage{Password: secret})
-	welcome := postgresBytes(&pg.AuthenticationCleartextPassword{}, &pg.AuthenticationOk{}, ready('I'))
-	of := func(name string, client, server []pg.Message, want string) sample {
-		return sample{
-			"postgres " + name, "postgres", slices.Concat(hello, postgresBytes(client...)),
-			slices.Concat([]byte("N"), welcome, postgresBytes(server...)), want,
-		}
-	}
+func postgresReady(status byte) pg.Message { return &pg.ReadyForQuery{TxStatus: status} }
+func postgresDone(tag string) pg.Message   { return &pg.CommandComplete{CommandTag: []byte(tag)} }
 
+func postgresRefusal(code, text string) pg.Message {
+	return &pg.ErrorResponse{Severity: "ERROR", Code: code, Message: text}
+}
+
+var postgresStartup = &pg.StartupMessage{
+	ProtocolVersion: pg.ProtocolVersion30, Parameters: map[string]string{"user": "ann"},
+}
+
+// postgresSample returns a connection that has some messages after its handshake.
+func postgresSample(name string, client, server []pg.Message, want string) sample {
+	hello := postgresBytes(&pg.SSLRequest{}, postgresStartup, &pg.PasswordMessage{Password: secret})
+	welcome := postgresBytes(&pg.AuthenticationCleartextPassword{}, &pg.AuthenticationOk{}, postgresReady('I'))
+	return sample{
+		"postgres " + name, "postgres", slices.Concat(hello, postgresBytes(client...)),
+		slices.Concat([]byte("N"), welcome, postgresBytes(server...)), want,
+	}
+}
+
+func postgresSamples() []sample {
+	of, ready, done, refusal := postgresSample, postgresReady, postgresDone, postgresRefusal
 	oids := []uint32{
 		pgtype.TextOID, pgtype.Int8OID, pgtype.NumericOID, pgtype.UUIDOID, pgtype.TimestamptzOID, pgtype.Int4ArrayOID,
 		pgtype.BoolOID, pgtype.JSONBOID, pgtype.Float8OID, pgtype.TextOID,
@@ -45,7 +53,7 @@ func postgresSamples() []sample {
 	columns := &pg.RowDescription{Fields: []pg.FieldDescription{{Name: []byte("n"), DataTypeOID: pgtype.Int8OID}}}
 	binary := []int16{pgtype.BinaryFormatCode}
 
-	return []sample{
+	return slices.Concat(postgresArraySamples(), postgresCopySamples(), []sample{
 		of("prepared", []pg.Message{
 			&pg.Query{String: "begin"},
 			&pg.Parse{Name: "s", Query: "-- name: Add\nINSERT INTO orders VALUES ($1,$2,$3,$4,$5,$6,$7,$8,$9,$10)"},
@@ -102,9 +110,11 @@ func postgresSamples() []sample {
 <! DELETE a | ERROR 23503: still referenced`),
 
 		{
-			"postgres refused", "postgres", postgresBytes(startup, &pg.PasswordMessage{Password: secret}),
+			"postgres refused", "postgres", postgresBytes(postgresStartup, &pg.PasswordMessage{Password: secret}),
 			postgresBytes(&pg.AuthenticationCleartextPassword{}, refusal("28P01", "wrong password")),
 			"<! connect | ERROR 28P01: wrong password",
 		},
-	}
+	})
 }
+
+func FuzzPostgres(f *testing.F) { fuzz(f, postgresSamples()) }

@@ -49,6 +49,7 @@ type session struct {
 	client, server side
 	statements     map[string]*statement
 	portals        map[string]*portal
+	catalog        catalog
 
 	transaction, transactions int // the open one or 0, and how many there were
 
@@ -64,7 +65,7 @@ type session struct {
 func Decode(c *talk.Conn) {
 	s := &session{
 		Conn: c, client: side{data: c.Client}, server: side{data: c.Server, server: true},
-		statements: make(map[string]*statement), portals: make(map[string]*portal),
+		statements: make(map[string]*statement), portals: make(map[string]*portal), catalog: make(catalog),
 	}
 	if !s.start() {
 		return
@@ -232,7 +233,11 @@ func (s *session) until(kinds string, f func(kind byte, body []byte)) byte {
 
 func (s *session) await(kinds string) byte { return s.until(kinds, func(byte, []byte) {}) }
 
-func (s *session) describe(st *statement) { s.until("Tn", st.learn) }
+func (s *session) describe(st *statement) {
+	if s.until("Tn", st.learn) == 'T' {
+		s.catalog.learn(st)
+	}
+}
 
 // execute adds a statement, and the answer that ends with one of some kinds.
 func (s *session) execute(p *portal, ends string) {
@@ -245,20 +250,25 @@ func (s *session) execute(p *portal, ends string) {
 	request.Transaction, request.Routine = s.transaction, p.routine
 	var result talk.Message
 	var tags []string
+	copies := copier{session: s, text: p.text}
 	end := s.until(ends, func(kind byte, body []byte) {
 		switch kind {
 		case 'T':
 			p.learn(kind, body)
+			s.catalog.learn(p.statement)
 		case 'D':
 			result.Add("row", p.row(body))
 		case 'd':
-			result.Add("row", talk.Show(body))
+			copies.out = append(copies.out, body)
+		case 'c':
+			copies.copyOut(&result)
 		case 'C':
 			tags = append(tags, strings.TrimRight(string(body), "\x00"))
 		case 'G':
-			s.copyIn(request)
+			copies.copyIn(request)
 		}
 	})
+	copies.finish(request, &result)
 	if p.ends {
 		s.transaction = 0
 	}
@@ -273,19 +283,6 @@ func (s *session) execute(p *portal, ends string) {
 	}
 	s.report(answer)
 	s.answers = append(s.answers, answer)
-}
-
-// copyIn adds to a request the data of COPY FROM STDIN.
-func (s *session) copyIn(request *talk.Message) {
-	for {
-		kind, body := s.client.next()
-		if kind == 'd' {
-			request.Add("body", talk.Show(body))
-		} else if kind != 'S' && kind != 'H' {
-			request.End = s.client.take().End
-			return
-		}
-	}
 }
 
 // report makes an answer tell of the server's error, if there was one.

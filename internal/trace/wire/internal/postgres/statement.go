@@ -2,7 +2,6 @@ package postgres
 
 import (
 	"cmp"
-	"encoding/binary"
 	"regexp"
 	"slices"
 	"strconv"
@@ -77,6 +76,13 @@ func newStatement(text string, types []uint32) *statement {
 		st.verb, st.ends = "ROLLBACK", find("TO") < 0 && find("CHAIN") < 0
 	case "DEALLOCATE", "DISCARD":
 		st.routine = true
+	case "COPY":
+		if find("TO") == 1 { // it copies a query, which is in parentheses
+			return st
+		}
+		if find("BINARY") == 1 {
+			words = slices.Delete(words, 1, 2)
+		}
 	}
 	if i := find(before[st.verb]); i >= 0 && i+1 < len(words) && words[i+1] != ";" {
 		st.verb += " " + strings.ReplaceAll(words[i+1], `"`, "")
@@ -136,13 +142,18 @@ func (p *portal) row(body []byte) string {
 	if row.Decode(body) != nil {
 		return talk.Show(body)
 	}
-	parts := make([]string, len(row.Values))
-	for i, data := range row.Values {
-		name, oid, code := "", uint32(0), format(p.bind.ResultFormatCodes, i)
-		if i < len(p.columns) {
-			name, oid = talk.Cut(string(p.columns[i].Name), 64)+"=", p.columns[i].DataTypeOID
+	return showRow(p.columns, p.bind.ResultFormatCodes, row.Values)
+}
+
+// showRow returns values with the names of their columns, as far as those are known.
+func showRow(columns []pgproto3.FieldDescription, formats []int16, values [][]byte) string {
+	parts := make([]string, len(values))
+	for i, data := range values {
+		name, oid := "", uint32(0)
+		if i < len(columns) {
+			name, oid = talk.Cut(string(columns[i].Name), 64)+"=", columns[i].DataTypeOID
 		}
-		parts[i] = name + value(oid, code, data)
+		parts[i] = name + value(oid, format(formats, i), data)
 	}
 	return strings.Join(parts, ", ")
 }
@@ -166,30 +177,4 @@ func format(codes []int16, i int) int16 {
 		return pgtype.TextFormatCode
 	}
 	return codes[min(i, len(codes)-1)]
-}
-
-var types = pgtype.NewMap()
-
-// value returns a parameter or a column as text.
-func value(oid uint32, format int16, data []byte) string {
-	switch {
-	case data == nil:
-		return "NULL"
-	case format == pgtype.TextFormatCode, oid == pgtype.ByteaOID, oid == pgtype.JSONOID:
-		return talk.Show(data)
-	case oid == pgtype.JSONBOID && len(data) > 0:
-		return talk.Show(data[1:]) // after the version
-	case oid == pgtype.BoolOID && len(data) == 1:
-		return strconv.FormatBool(data[0] != 0)
-	case oid == 0 && len(data) == 8 && !talk.IsText(data):
-		return strconv.FormatInt(int64(binary.BigEndian.Uint64(data)), 10)
-	}
-	if t, ok := types.TypeForOID(oid); ok {
-		if v, err := t.Codec.DecodeValue(types, oid, format, data); err == nil {
-			if text, err := types.Encode(oid, pgtype.TextFormatCode, v, []byte{}); err == nil {
-				return talk.Show(text)
-			}
-		}
-	}
-	return talk.Show(data)
 }
