@@ -24,7 +24,8 @@ const secret = "hunter2"
 
 func samples() []sample {
 	return slices.Concat(
-		postgresSamples(), textSamples(), webSamples(), kafkaSamples(), mysqlSamples(), amqpSamples(), mongoSamples(),
+		postgresSamples(), redisSamples(), textSamples(), webSamples(), kafkaSamples(), mysqlSamples(), amqpSamples(),
+		mongoSamples(),
 	)
 }
 
@@ -170,7 +171,7 @@ func fuzz(f *testing.F, all []sample) {
 }
 
 func FuzzDecode(f *testing.F) {
-	protocols := []string{"postgres", "redis", "http", "http2", "kafka", "nats"}
+	protocols := []string{"http", "http2", "kafka", "nats"}
 	for _, s := range samples() {
 		if i := slices.Index(protocols, s.protocol); i >= 0 { // the others have fuzz tests of their own
 			f.Add(uint8(i), s.client, s.server)

@@ -1,4 +1,6 @@
-// Package redis decodes RESP2 and RESP3.
+// Package redis decodes RESP2 and RESP3. Nothing in an answer names its command, so the decoder pairs them by their
+// order. For that it follows the state of the connection, which decides whether a command gets no answer, one or
+// several, and what the server may send without being asked.
 package redis
 
 import (
@@ -16,53 +18,51 @@ var (
 
 type session struct {
 	*talk.Conn
-	server     reader
-	subscribed bool
+	client, server reader
+
+	resp3         bool
+	monitoring    bool
+	subscriptions subscriptions
+
+	// What CLIENT REPLY has asked for: no answers at all, none to this command, or none to the next one.
+	off, skip, skipNext bool
+
+	transaction, transactions int // the open one or 0, and how many there were
+	queued                    []command
 }
 
 // Decode finds the messages of a connection.
 func Decode(c *talk.Conn) {
-	s := &session{Conn: c, server: reader{data: c.Server, server: true}}
-	client := reader{data: c.Client}
-	open, transactions := 0, 0
-	for {
-		command, ok := client.value(0)
-		if !ok || command.kind != '*' || len(command.parts) == 0 {
-			break
+	s := &session{Conn: c, client: reader{data: c.Client}, server: reader{data: c.Server, server: true}}
+	for next, ok := s.client.command(); ok; next, ok = s.client.command() {
+		if len(next.parts) > 0 { // the server ignores an empty command, except that it uses up a SKIP
+			request := s.request(next)
+			if s.startsReplica(next) {
+				s.replicate(request)
+				return
+			}
+			s.answer(request, next)
 		}
-		request := s.request(command)
-		if request.Verb == "MULTI" && open == 0 {
-			transactions++
-			open = transactions
-		}
-		if request.Transaction = open; request.Verb == "EXEC" || request.Verb == "DISCARD" {
-			open = 0
-		}
-		switch request.Verb {
-		case "PSYNC":
-			s.replicate(request, &client)
-			return
-		case "SYNC", "MONITOR":
-			return // what follows are no answers
-		}
-		s.answer(request, len(command.parts)-1)
+		s.skip, s.skipNext = s.skipNext, false
 	}
-	for ok := true; ok; {
-		_, ok = s.hear(false)
+	for v := s.hear(); v.exists(); v = s.hear() {
+		if v.failed() { // as when the server is full, or can't parse what the client has sent
+			s.Say(v.Span, "error", "").Fail(v.String())
+		}
 	}
 }
 
-func (s *session) request(command value) *talk.Message {
-	words := make([]string, len(command.parts))
-	for i, p := range command.parts {
+func (s *session) request(c command) *talk.Message {
+	words := make([]string, len(c.parts))
+	for i, p := range c.parts {
 		words[i] = p.String()
 	}
 	words[0] = strings.ToUpper(words[0])
 	for i := secretsFrom(words); i < len(words); i++ {
 		words[i] = talk.Masked
-		s.Hide(command.parts[i].content)
+		s.Hide(c.parts[i].content)
 	}
-	m := s.Say(command.Span, talk.Line(words[0]), strings.Join(words, " "))
+	m := s.Say(c.Span, talk.Line(words[0]), strings.Join(words, " "))
 	m.Routine = slices.Contains(routine, m.Verb)
 	for _, w := range words[1:] {
 		m.Add("argument", w)
@@ -86,58 +86,30 @@ func secretsFrom(words []string) int {
 	return len(words)
 }
 
-// answer adds the answer to a command with so many arguments.
-func (s *session) answer(request *talk.Message, arguments int) {
-	subscribes := strings.HasSuffix(request.Verb, "SUBSCRIBE")
-	v, ok := s.hear(subscribes)
-	if !ok {
+// answer adds the answer to a command, or notes that the client expects none.
+func (s *session) answer(request *talk.Message, c command) {
+	before := s.transaction
+	v, expected := s.submit(c)
+	request.Transaction = max(before, s.transaction) // MULTI and EXEC both belong to their transaction
+	if !expected {
+		request.Add("answer", "none")
+	}
+	if !v.exists() {
 		return
 	}
 	text := v.String()
 	m := s.Reply(request, v.Span, text)
 	m.Add("reply", text)
 	switch {
-	case v.kind == '-' || v.kind == '!':
+	case v.failed():
 		m.Fail(text)
 		// Clients try what older servers don't know.
 		m.Routine = request.Routine && strings.HasPrefix(strings.ToLower(text), "err unknown")
 	case request.Verb == "EXEC" && v.null:
 		m.Fail("aborted: a watched key has changed")
 	case request.Verb == "EXEC":
-		m.Failed = slices.ContainsFunc(v.parts, func(p value) bool { return p.kind == '-' })
+		m.Failed = slices.ContainsFunc(v.parts, value.failed)
 	case v.null && slices.Contains(polls, request.Verb):
 		request.Routine, m.Routine = true, true
-	case subscribes: // each channel is confirmed
-		for s.subscribed = true; arguments > 1; arguments-- {
-			if v, ok = s.hear(true); ok {
-				m.End = v.End
-			}
-		}
-	}
-}
-
-// hear returns the next answer. It adds the messages before it that the server has sent by itself.
-func (s *session) hear(confirmation bool) (value, bool) {
-	for {
-		v, ok := s.server.value(0)
-		if !ok || len(v.parts) == 0 || v.kind != '>' && !s.subscribed {
-			return v, ok
-		}
-		switch kind := string(v.parts[0].data); {
-		case len(v.parts) >= 3 && (kind == "message" || kind == "pmessage" || kind == "smessage"):
-			channel := v.parts[len(v.parts)-2].String()
-			m := s.Say(v.Span, "message", "message "+channel)
-			m.Add("channel", channel)
-			m.Add("body", v.parts[len(v.parts)-1].String())
-		case len(v.parts) == 3 && strings.HasSuffix(kind, "subscribe"):
-			if confirmation {
-				return v, true
-			}
-			s.Routine(v.Span, kind)
-		case v.kind == '>':
-			s.Say(v.Span, talk.Line(kind), v.String()).Add("reply", v.String())
-		default:
-			return v, true
-		}
 	}
 }

@@ -7,26 +7,40 @@ import (
 	"github.com/terrella-go/terrella/internal/trace/wire/internal/talk"
 )
 
-// replicate reads what follows PSYNC. The primary sends its data, and then each command that changes it. The
-// replica only says how far it has come.
-func (s *session) replicate(request *talk.Message, client *reader) {
-	for v, ok := client.value(0); ok; v, ok = client.value(0) {
-		s.Routine(v.Span, "REPLCONF")
+// startsReplica reports whether a command is a PSYNC or SYNC that the server has not refused. After a refusal the
+// connection goes on as before, and a replica may try the other command.
+func (s *session) startsReplica(c command) bool {
+	if verb := c.word(0); verb != "PSYNC" && verb != "SYNC" || s.transaction != 0 {
+		return false
 	}
+	s.passPushes(noConfirmation)
 	s.server.skipLines()
-	v, ok := s.server.value(0)
-	if !ok {
-		return
+	return s.server.next() != '-'
+}
+
+// replicate reads what follows PSYNC or SYNC. The primary sends its data, and then each command that changes it. The
+// replica only says how far it has come.
+func (s *session) replicate(request *talk.Message) {
+	for c, ok := s.client.command(); ok; c, ok = s.client.command() {
+		if len(c.parts) > 0 {
+			s.Routine(c.Span, "REPLCONF")
+		}
 	}
-	answer := s.Reply(request, v.Span, v.String())
-	if answer.Failed = v.kind == '-'; bytes.HasPrefix(v.data, []byte("FULLRESYNC")) {
+	full := request.Verb == "SYNC"
+	if full {
+		request.Add("answer", "none")
+	} else if v, ok := s.server.value(0); ok {
+		s.Reply(request, v.Span, v.String())
+		full = bytes.HasPrefix(v.data, []byte("FULLRESYNC"))
+	}
+	if begin := s.server.at; full {
 		if !s.server.skipSnapshot() {
 			return
 		}
-		s.Routine(talk.Span{Server: true, Begin: v.End, End: s.server.at}, "snapshot")
+		s.Routine(talk.Span{Server: true, Begin: begin, End: s.server.at}, "snapshot")
 	}
 	for v, ok := s.server.value(0); ok && len(v.parts) > 0; v, ok = s.server.value(0) {
-		m := s.request(v)
+		m := s.request(command{v})
 		m.Verb, m.Text = "replicate "+m.Verb, "replicate "+m.Text
 	}
 }

@@ -17,6 +17,11 @@ type value struct {
 	parts   []value
 }
 
+// exists reports whether a value was read. The zero value stands for an answer that has not come.
+func (v value) exists() bool { return v.kind != 0 }
+
+func (v value) failed() bool { return v.kind == '-' || v.kind == '!' }
+
 type reader struct {
 	data   []byte
 	server bool
@@ -24,6 +29,32 @@ type reader struct {
 }
 
 const deepest = 32
+
+// next returns the byte that comes next, or 0 at the end.
+func (r *reader) next() byte {
+	if r.at == len(r.data) {
+		return 0
+	}
+	return r.data[r.at]
+}
+
+// skip reads a text if it comes next, and reports whether it did.
+func (r *reader) skip(text string) bool {
+	ok := bytes.HasPrefix(r.data[r.at:], []byte(text))
+	if ok {
+		r.at += len(text)
+	}
+	return ok
+}
+
+// peek returns the value that comes next, without reading it.
+func (r *reader) peek() value {
+	ahead := *r
+	if v, ok := ahead.value(0); ok {
+		return v
+	}
+	return value{}
+}
 
 // value reads a value. After one that does not parse, it reads no more.
 func (r *reader) value(depth int) (v value, ok bool) {
@@ -83,6 +114,8 @@ func (v value) String() string {
 		return "nil"
 	case v.kind == '#':
 		return strconv.FormatBool(string(v.data) == "t")
+	case v.kind == '=' && len(v.data) >= len("txt:"): // a verbatim string begins with its format
+		return talk.Show(v.data[len("txt:"):])
 	case v.data != nil:
 		return talk.Show(v.data)
 	}
