@@ -1,12 +1,15 @@
 // S3 is an object store that speaks the protocol of Amazon S3, with the bucket in the path. What it
-// acknowledges survives a power failure. It checks no signature.
+// acknowledges survives a power failure. It checks when a signature is valid, but not who has made it.
 //
-// Package gofakes3 answers the requests, and all state is in memory. The program keeps a journal of the
-// requests that change something, holds each answer back until the journal is durable, and repeats the
-// journal when it starts.
+// All state is in memory. The program keeps a journal of the requests that change something, holds each answer
+// back until the journal is durable, and repeats the journal when it starts.
+//
+// Where Amazon and MinIO differ, the program follows Amazon's documentation. The test in internal/ci/conform/s3
+// compares it with MinIO, and lists those differences.
 package main
 
 import (
+	"errors"
 	"flag"
 	"log"
 	"net"
@@ -15,8 +18,6 @@ import (
 	"os/signal"
 	"syscall"
 	"time"
-
-	"github.com/johannesboyne/gofakes3"
 )
 
 func main() {
@@ -26,8 +27,11 @@ func main() {
 	fsync := flag.Bool("fsync", true, "sync the journal before each answer")
 	var first [][]byte
 	flag.Func("bucket", "the `name` of a first bucket; may be repeated", func(name string) error {
-		first = append(first, (&request{Time: time.Now(), Method: http.MethodPut, Path: "/" + name}).encode())
-		return gofakes3.ValidateBucketName(name)
+		if !isBucketName(name) {
+			return errors.New(bucketNameRule)
+		}
+		first = append(first, (&request{time: time.Now(), method: http.MethodPut, bucket: name}).encode())
+		return nil
 	})
 	if flag.Parse(); flag.NArg() > 0 {
 		log.Fatal("want only flags")
