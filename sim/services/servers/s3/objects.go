@@ -72,11 +72,27 @@ func (*store) getObject(b *bucket, r *request) *answer {
 	if a.body = o.data; asked != nil {
 		a.status, a.body = http.StatusPartialContent, o.data[asked.start:asked.end]
 		a.header.Set("Content-Range", fmt.Sprintf("bytes %d-%d/%d", asked.start, asked.end-1, len(o.data)))
-	} else if r.header.Get(checksumPrefix+"Mode") == "ENABLED" && o.checksum.algorithm != nil {
-		o.checksum.addTo(a.header)
+	}
+	if sum := o.checksumOf(r, a.body); sum.algorithm != nil {
+		sum.addTo(a.header)
 		a.header.Set(checksumType, o.checksum.kind())
 	}
 	return a
+}
+
+// checksumOf returns the checksum that a reader gets with some bytes of the object. There is one for the whole object,
+// and one for each part if the object's is made of them, but none for a range.
+func (o *object) checksumOf(r *request, data []byte) checksum {
+	switch {
+	case r.header.Get(checksumPrefix+"Mode") != "ENABLED":
+	case r.query.Has("partNumber") && o.checksum.kind() == composite:
+		return o.checksum.algorithm.of(data)
+	case len(data) == len(o.data):
+		if _, isRange := parseRange(r.header.Get("Range")); !isRange {
+			return o.checksum
+		}
+	}
+	return checksum{}
 }
 
 func (*store) deleteObject(b *bucket, r *request) *answer {

@@ -131,6 +131,7 @@ func TestChecksumsOfParts(t *testing.T) {
 	c.complete(at, withSum(1, helloCRC), checksumType+": "+fullObject).is("400 BadDigest")
 	c.complete(at, withSum(1, helloCRC), crc+ofParts).is("200").has(ofParts + "-1")
 	c.send("HEAD /box/a", "", "X-Amz-Checksum-Mode: ENABLED").has(ofParts+"-1", composite)
+	c.send("HEAD /box/a?partNumber=1", "", "X-Amz-Checksum-Mode: ENABLED").has(helloCRC)
 
 	at = c.begin("a", checksumAlgorithm+": CRC32", checksumType+": "+fullObject)
 	list := c.part(at, 1, "hello")
