@@ -11,13 +11,15 @@ import (
 	"github.com/terrella-go/terrella/internal/base/installed"
 )
 
-// databaseServers are those that tests run in worlds, with the names of their packages.
+// databaseServers are those that tests run in worlds or compare fakes with, and the names of their packages.
+// Debian has no MinIO.
 var databaseServers = []struct {
 	name, debian, conda string
 	find                func() (string, error)
 }{
 	{"PostgreSQL", "postgresql", "postgresql", installed.Postgres},
 	{"Redis", "redis-server", "redis-server", installed.Redis},
+	{"MinIO", "", "minio-server", installed.MinIO},
 }
 
 // needDatabases installs the servers that are missing: Debian's if it may, or else those of conda-forge.
@@ -26,8 +28,11 @@ func needDatabases(w io.Writer) error {
 		if _, missing := s.find(); missing == nil {
 			continue
 		}
-		err := aptInstall(w, s.debian)
-		if err != nil {
+		var err error
+		if s.debian != "" {
+			err = aptInstall(w, s.debian)
+		}
+		if err != nil || s.debian == "" {
 			err = errors.Join(err, command(w, ".", nil,
 				"micromamba", "create", "-y", "-q", "-n", s.conda, "--override-channels", "-c", "conda-forge", s.conda))
 		}

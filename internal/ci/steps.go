@@ -26,7 +26,7 @@ type step struct {
 var dirTiers = map[string]*tier{
 	"internal/ci/lint": lint, "internal/ci/release": lint, browserModule: browser, "mcp": servers, "nats": servers,
 
-	"examples/databases/brokers": databases, "examples/stack": databases,
+	"examples/databases/brokers": databases, "examples/stack": databases, "internal/ci/conform/s3": databases,
 
 	"examples/deposed": examples, "examples/goleveldb": examples, "examples/lease": examples,
 	"examples/twophase": examples, "sim/compose/reader": examples, "sim/services/servers": examples,

@@ -194,6 +194,7 @@ var rules = []rule{
 	{"internal/flakytable", "campaign/flaky", "it runs the command, and counts"},
 	{"internal/ci/conform", "", "there are only tests in it"},
 	{"internal/ci/conform/programs", "", "there are only tests in it"},
+	{"internal/ci/conform/s3", "base/installed", "it speaks to both servers as a client does"},
 	{"internal/ci", "base/cache base/installed kernel/selfcheck toolchain",
 		"it runs commands, and compares what they say"},
 	{"internal/ci/floors", "", "it only reads"},
