@@ -211,6 +211,16 @@ var knownDifferences = []difference{
 			}
 		},
 	},
+	{
+		what:   "MinIO takes a form's greatest size of 0 for no limit",
+		source: "POST Policy; SetExpectedMax in internal/hash/reader.go, as called in bucket-handlers.go",
+		avoid: func(c *call) bool {
+			return slices.ContainsFunc(c.rules, func(rule any) bool {
+				list, ok := rule.([]any)
+				return ok && list[0] == "content-length-range" && list[2] == 0
+			})
+		},
+	},
 
 	// Conditions
 	{
