@@ -20,7 +20,12 @@ type cluster struct{ *World }
 
 var _ faults.Cluster = cluster{}
 
-func (c cluster) Machines() []string { return c.dir.names() }
+func (c cluster) Machines() []string {
+	return namesOf(slices.DeleteFunc(c.dir.all(), (*Node).isInternal))
+}
+
+// isInternal reports whether the node is a part of the simulator, and no machine of the system under test.
+func (n *Node) isInternal() bool { return n.container != nil && n.container.Internal }
 
 func (c cluster) Net() *simnet.Network { return c.net }
 
@@ -198,6 +203,8 @@ type faultState struct {
 	clock   bool          // there were faults of its clock since it was healed
 	disk    bool          // there were faults of its disk
 	gaveUp  bool          // the process ended because of its disk, and is to be started again
+
+	service serviceFaults
 
 	// thawed is when faults last kept the process from running.
 	thawed struct{ from, to time.Time }

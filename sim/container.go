@@ -56,6 +56,9 @@ func (w *World) startContainer(c *container) *Node {
 	n := w.addNode(&Node{name: c.Name, container: c})
 	c.variables = n.machine.Variables
 	n.machine.Name, n.machine.MoreHosts = cmp.Or(c.Hostname, c.Name), c.Hosts
+	if c.Faults != nil || c.Internal {
+		n.machine.Faults = n.readFaults
+	}
 	for _, alias := range c.Aliases {
 		if err := hooks.AddName(n.host, alias); err != nil {
 			w.Fatalf("sim: node %q: %v", c.Name, err)

@@ -41,8 +41,8 @@ func (f parsedFault) inject(_ *World, call *injection) error {
 	return nil
 }
 
-// FaultKinds returns the names of all kinds of faults: of processes, the network, disks, clocks and
-// fault points, in this order.
+// FaultKinds returns the names of all kinds of faults: of processes, the network, disks, clocks,
+// services and fault points, in this order.
 //
 // Deprecated: The file docs/faults.md lists them.
 func FaultKinds() []string {

@@ -94,7 +94,7 @@ func (d *directory) all() []*Node {
 
 // servers returns the nodes that are no clients, in the order in which they were added.
 func (w *World) servers() []*Node {
-	return slices.DeleteFunc(w.dir.all(), func(n *Node) bool { return n.client })
+	return slices.DeleteFunc(w.dir.all(), func(n *Node) bool { return n.client || n.isInternal() })
 }
 
 func (d *directory) node(name string) *Node {

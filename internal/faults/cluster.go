@@ -27,6 +27,10 @@ type Cluster interface {
 	SwapDisk(machine string, d *disk.Disk) *disk.Disk
 	// FailDisk begins a fault on a machine's disk. It lasts until end is called.
 	FailDisk(machine string, f disk.Fault) (end func(), err error)
+	// CanErr reports whether a machine runs a service that carries out a kind of fault.
+	CanErr(machine, kind string) bool
+	// Err has a machine's service carry out a fault until end is called. End is nil if it can't.
+	Err(machine, kind string, amount int64) (end func())
 	// Clock returns a machine's clock.
 	Clock(machine string) *clock.Skewed
 	// Net returns the network.

@@ -71,6 +71,8 @@ func (g *generator) victims(k *Kind, r *prng.Stream) []string {
 	aimed, zoned, several := r.Chance(1, 2), r.Chance(1, 4), r.Chance(1, 8)
 	role, zone := r.Float64(), r.Float64()
 	switch {
+	case k.Layer == Service:
+		return g.service(k, r)
 	case k.Storm.All:
 		return g.some(r, len(g.names))
 	case aimed && len(g.storm.Aim) > 0:

@@ -160,6 +160,9 @@ func (in *Injector) check(f *Fault, given bool) (err error) {
 			return fmt.Errorf("there is no node %q; there are %v", name, machines)
 		}
 	}
+	if k.Layer == Service && !given {
+		return in.checkService(f)
+	}
 	if to := f.Param("to"); k.Amount.Unit == Version && in.cluster.Version(to) == nil {
 		return unknownVersion(to)
 	}

@@ -65,6 +65,7 @@ const (
 	Network
 	Disk
 	Clock
+	Service
 	Point
 )
 
@@ -136,7 +137,7 @@ var (
 
 func init() {
 	for layer, rows := range [...][]Kind{
-		processKinds, networkKinds, diskKinds, clockKinds, pointKinds,
+		processKinds, networkKinds, diskKinds, clockKinds, serviceKinds, pointKinds,
 	} {
 		for i := range rows {
 			k := &rows[i]

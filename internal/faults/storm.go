@@ -58,7 +58,8 @@ func (fd *feed) begin(number int) error {
 		return err
 	}
 	g := fd.generator(number)
-	if len(g.kinds) == 0 && g.aimer == nil && !s.uses(model) && !s.uses(fire) {
+	services := g.services()
+	if len(g.kinds) == 0 && services == nil && g.aimer == nil && !s.uses(model) && !s.uses(fire) {
 		return errors.New("a storm has no kind of fault left; take out Without or Kinds, or set Damage")
 	}
 	if len(g.names) == 0 {
@@ -77,6 +78,9 @@ func (fd *feed) begin(number int) error {
 	}
 	if len(g.kinds) > 0 {
 		fd.live = append(fd.live, g)
+	}
+	if services != nil {
+		fd.live = append(fd.live, services)
 	}
 	return nil
 }
@@ -123,27 +127,37 @@ func (fd *feed) generator(number int) *generator {
 	g.kinds = s.swarm(r)
 	g.every, g.length = logUniform(r, 0.1, 5), logUniform(r, 0.05, 8)
 	g.drawTheme()
-	if s.Every > 0 {
-		g.every = s.Every.Seconds()
-	}
-	if s.Length > 0 {
-		g.length = s.Length.Seconds()
-	}
+	g.obey()
 	g.drawStack()
 	g.drawAim()
-	g.began, g.until, g.next = fd.began, fd.began, fd.began
-	if s.Duration > 0 {
-		g.end = fd.began + s.Duration
+	g.start(fd.began)
+	return g
+}
+
+// obey takes the pace and the length of faults from the storm, as far as that gives them.
+func (g *generator) obey() {
+	if g.storm.Every > 0 {
+		g.every = g.storm.Every.Seconds()
+	}
+	if g.storm.Length > 0 {
+		g.length = g.storm.Length.Seconds()
+	}
+}
+
+// start draws the time of the first fault.
+func (g *generator) start(now time.Duration) {
+	g.began, g.until, g.next = now, now, now
+	if g.storm.Duration > 0 {
+		g.end = now + g.storm.Duration
 	}
 	g.next += g.gap()
-	return g
 }
 
 // swarm draws which kinds of faults there are in this world, and how often each strikes.
 func (s *Storm) swarm(r *prng.Stream) []weighted {
 	var possible, on []weighted
 	for _, k := range kinds {
-		if k.Setting || k.Storm.AtCalls {
+		if k.Setting || k.Storm.AtCalls || k.Layer == Service {
 			continue
 		}
 		// They are drawn for all kinds, so that another kind moves no other.

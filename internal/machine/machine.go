@@ -37,6 +37,8 @@ type Machine struct {
 	MoreHosts []string
 	// Trusted, unless it is nil, are the certificates that the machine trusts, in PEM.
 	Trusted []byte
+	// Faults, if it is not nil, returns the text of /proc/faults. That lists the faults that a fake has to carry out.
+	Faults func() string
 	// Print is called for each line that a process writes to standard output or error.
 	Print func(line string)
 	// Exit ends the current process, for which it is called. It does not return. Reason is empty for a

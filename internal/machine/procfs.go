@@ -40,6 +40,11 @@ func (m *Machine) Special(p *process.Process, name string, flags int) (vfs.File,
 	}
 	s, ofProcess := p.SubjectOf(name)
 	switch {
+	case name == "proc/faults" && m.Faults != nil && flags != 0:
+		if text := m.Faults(); text != "" {
+			return vfs.NewProcFile(name, text, nil), nil
+		}
+		return nil, syscall.ENOENT
 	case name == "dev/tty": // no process has a terminal
 		return nil, syscall.ENXIO
 	case strings.HasPrefix(name, "dev/") && !ofProcess:

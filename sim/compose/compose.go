@@ -15,6 +15,7 @@ import (
 	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/sim/internal/image"
 	"github.com/terrella-go/terrella/sim/internal/stack"
 )
 
@@ -33,6 +34,7 @@ type Stack struct {
 // A running service is one of a world.
 type running struct {
 	*service
+	start          image.Start // of its server
 	nodes          []*sim.Node
 	job            bool          // another service waits for its end
 	started, ready chan struct{} // closed when that is so
@@ -65,6 +67,9 @@ func Up(w *sim.World, path string, options ...Option) *Stack {
 			programs = slices.Concat(programs, r.programs(s.options.version), r.programs(""))
 		}
 	}
+	if err := s.formClusters(); err != nil {
+		control.OfWorld(w).Refuse(fmt.Sprintf("compose: %s: %v", path, err))
+	}
 	control.OfWorld(w).Need(programs...)
 	kernel.Unmarked(0, func() { kernel.OnRealMachine(tell) })
 	for _, one := range s.leftOut() {
@@ -79,6 +84,28 @@ func Up(w *sim.World, path string, options ...Option) *Stack {
 	}
 	all.Wait()
 	return s
+}
+
+// formClusters decides how each server starts. Some do so as a part of a cluster, with others that run in this world.
+func (s *Stack) formClusters() error {
+	var members []image.Member
+	var of []*running
+	for _, r := range s.running {
+		if r.server == nil {
+			continue
+		}
+		if r.start = r.server.Start; r.server.Member != nil && s.options.replaced[r.Name] == nil && r.Replicas > 0 {
+			members, of = append(members, r.server.Member), append(of, r)
+		}
+	}
+	if members == nil {
+		return nil
+	}
+	starts, err := members[0].Form(members)
+	for i, start := range starts {
+		of[i].start = start
+	}
+	return err
 }
 
 // isAwaited reports whether a service depends on r under a condition.
@@ -179,7 +206,7 @@ func (s *Stack) start(r *running) {
 			}
 		}
 		if r.server != nil {
-			control.OfNode(r.server.Start(w, replica)).NoteService(r.Image)
+			control.OfNode(r.start(w, replica)).NoteService(r.Image)
 		} else if n := control.OfWorld(w).StartContainer(replica); r.real != nil {
 			control.OfNode(n).NoteService(r.Image)
 		} else {

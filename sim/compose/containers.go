@@ -107,6 +107,10 @@ func prepareContainer(s *stack.Service, kind *image.Kind, digest string) *prepar
 	problems := s.Problems
 	if _, tag := splitImage(s.Image); kind != nil && (digest == "" || kind == &reaper) {
 		server := kind.Prepare(s, tag)
+		if server.NeedsOthers != "" {
+			text := server.NeedsOthers + ", and only the brokers of a compose file form a cluster"
+			server.Problems = append(server.Problems, stack.Problem{Text: text})
+		}
 		if problems = append(problems, server.Problems...); problems == nil || kind == &reaper {
 			return &preparation{programs: server.Programs, notes: server.Notes, Prepared: &docker.Prepared{
 				Container: base, Shell: shellOfStandIn(), Health: image.HealthOf(s.Overrides),

@@ -47,7 +47,7 @@ func Image(w *sim.World, name, reference string, options ...Option) *Server {
 		control.OfNode(s.Node).Fail("services: " + err.Error())
 	}
 	control.OfNode(s.Node).ForgetLines() // a start that has worked explains no failure
-	return &Server{s.Node, s}
+	return &Server{Node: s.Node, instance: s}
 }
 
 // What the options of an image add.

@@ -95,6 +95,13 @@ func Topic(name string, partitions int) Option {
 	return newOption("Topic", func(o *server.Options) error { return kafka.AddTopic(o, name, partitions) })
 }
 
+// Brokers makes Kafka a cluster of so many brokers, at most nine. The nodes of a Kafka with the name "kafka" are called
+// kafka-1, kafka-2 and so on, and "kafka" leads to all of them. Topics have three replicas by default, or one on each
+// broker if there are fewer.
+func Brokers(count int) Option {
+	return newOption("Brokers", func(o *server.Options) error { return kafka.SetBrokers(o, count) })
+}
+
 // Bucket gives a new S3 a bucket.
 func Bucket(name string) Option {
 	return newOption("Bucket", func(o *server.Options) error { return s3.AddBucket(o, name) })

@@ -9,7 +9,6 @@ import (
 	"github.com/terrella-go/terrella/sim/internal/image"
 	"github.com/terrella-go/terrella/sim/internal/stack"
 	"github.com/terrella-go/terrella/sim/services/internal/etcd"
-	"github.com/terrella-go/terrella/sim/services/internal/kafka"
 	"github.com/terrella-go/terrella/sim/services/internal/nats"
 	"github.com/terrella-go/terrella/sim/services/internal/s3"
 	"github.com/terrella-go/terrella/sim/services/internal/server"
@@ -27,13 +26,11 @@ func TestWhatFakesLackIsSaid(t *testing.T) {
 	for _, c := range []struct{ image, env, command, problem, note string }{
 		{"apache/kafka", "", "", "", "advertises only localhost"},
 		{"confluentinc/confluent-local", "", "", "", "advertises only localhost"},
-		{"bitnami/kafka", "KAFKA_CFG_LOG_RETENTION_MS=1 KAFKA_OPTS=-Da", "", "", "no effect: log.retention.ms]"},
+		{"bitnami/kafka", "KAFKA_CFG_QUOTA_WINDOW_NUM=1 KAFKA_OPTS=-Da", "", "", "no effect: quota.window.num]"},
 		{"bitnami/kafka", "KAFKA_CFG_LISTENERS=SASL_SSL://:9092", "", "uses SASL_SSL", ""},
 		{"apache/kafka", "KAFKA_LISTENERS=A://:1 KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=A:SSL", "", "A uses SSL", ""},
 		{"apache/kafka", "KAFKA_LISTENERS=A://host", "", "want a name", ""},
-		{"apache/kafka", "KAFKA_CONTROLLER_QUORUM_VOTERS=1@a:1,2@b:1", "", "several voters", ""},
 		{"apache/kafka", "KAFKA_NUM_PARTITIONS=many", "", "want a number", ""},
-		{"confluentinc/cp-kafka", "KAFKA_BROKER_ID=2 KAFKA_ZOOKEEPER_CONNECT=z", "", "is broker 2", ""},
 		{"confluentinc/cp-kafka", "", "bash -c setup", "can't run", ""},
 		{"wurstmeister/kafka", "KAFKA_CREATE_TOPICS=a:1:1,b:2:1:compact", "", "", ""},
 		{"wurstmeister/kafka", "KAFKA_CREATE_TOPICS=a:0:1", "", "has 0 partitions", ""},
@@ -65,10 +62,6 @@ func TestOptionsOfBrokersAreChecked(t *testing.T) {
 		option Option
 		want   string
 	}{
-		{kafka.New(), Bucket("abc"), "Kafka has no option Bucket"},
-		{kafka.New(), Topic("a b", 1), "no name of a topic"},
-		{kafka.New(), Topic("a", 0), "has 0 partitions"},
-		{kafka.New(), Setting("log.dirs", "/a"), "no setting log.dirs"},
 		{s3.New(), Bucket("a"), "no name of a bucket"},
 		{s3.New(), Setting("fsync", "off"), `want "true" or "false"`},
 		{nats.New(), Setting("config", "a"), "belongs to this package"},
@@ -104,7 +97,7 @@ func TestUnknownCommandsAreNamed(t *testing.T) {
 		"kafka-topics --list --zookeeper z":  "no flag --zookeeper",
 		"kafka-topics --list":                "want --bootstrap-server",
 		"kafka-broker-api-versions":          "it has only --bootstrap-server",
-		"cub kafka-ready -b k 3 20":          "1 broker",
+		"cub kafka-ready -b k all 20":        "a number of brokers",
 		"cub sr-ready":                       "it has only kafka-ready",
 		"rpk acl user create a":              "it has only topic create",
 		"rpk topic create a -X user=u":       "no option -X user=u",

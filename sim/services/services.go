@@ -17,11 +17,12 @@ import (
 type Server struct {
 	*sim.Node
 	instance *server.Instance
+	others   []*sim.Node // of a cluster
 }
 
 func start(w *sim.World, name string, k server.Kind, options []Option) *Server {
 	s := server.Start(w, control.Container{Name: name}, k, listOf(options)...)
-	return &Server{s.Node, s}
+	return &Server{Node: s.Node, instance: s}
 }
 
 // Addr returns the node's name and the server's port, such as "db:5432".
@@ -30,6 +31,9 @@ func (s *Server) Addr() string { return s.instance.Addr() }
 // URL returns what clients connect to, such as "postgres://postgres@db:5432/postgres?sslmode=disable",
 // "root@tcp(db:3306)/test" or "redis://cache:6379".
 func (s *Server) URL() string { return s.instance.Kind.URL(s.instance) }
+
+// Nodes returns all nodes of the server. Only a Kafka with [Brokers] has several, and the first is the Server's own.
+func (s *Server) Nodes() []*sim.Node { return append([]*sim.Node{s.Node}, s.others...) }
 
 // Promote makes a replica a primary, for good, and returns when it takes writes. It does not stop the old
 // primary. A replica that is down is promoted when it is back. If that takes ten minutes of virtual time,
@@ -57,24 +61,30 @@ func MariaDB(w *sim.World, name string, options ...Option) *Server {
 	return start(w, name, mariadb.New(), options)
 }
 
-// Kafka adds a node with one broker, and returns when that answers. Give [Server.Addr] to clients.
+// Kafka adds a node with one broker, or a cluster if it has the option [Brokers]. It returns when the brokers answer.
+// Give [Server.Addr] to clients.
 //
-// The broker is not Apache Kafka. It is built on kfake of franz-go, and speaks the protocol of Kafka 3.9,
-// with consumer groups and transactions. What it acknowledges survives a power failure, as in a cluster with
-// replicas. It makes the topics that clients ask for.
+// The brokers are not Apache Kafka. They are built on kfake of franz-go, and speak the protocol of Kafka 3.9, with
+// consumer groups and transactions. They make the topics that clients ask for. A single broker loses nothing that it
+// has acknowledged. In a cluster that depends on acks and min.insync.replicas, as it does in Kafka.
 //
-// [Setting] takes auto.create.topics.enable, num.partitions, message.max.bytes, group.min.session.timeout.ms,
-// group.max.session.timeout.ms, transaction.max.timeout.ms and cluster.id. With Setting("fsync", "false") a
-// power failure loses recent writes, as it does in a single real broker.
+// [Setting] takes the common settings of a broker, such as min.insync.replicas and num.partitions. The file
+// docs/kafka.md lists them. With Setting("fsync", "false") a power failure loses a broker's recent writes, as it does
+// in a real broker.
 func Kafka(w *sim.World, name string, options ...Option) *Server {
-	return start(w, name, kafka.New(), options)
+	all := kafka.Start(w, name, listOf(options))
+	s := &Server{Node: all[0].Node, instance: all[0]}
+	for _, other := range all[1:] {
+		s.others = append(s.others, other.Node)
+	}
+	return s
 }
 
 // S3 adds a node with an object store, and returns when that answers. Give [Server.URL] to clients as their
 // endpoint, and have them put the bucket in the path. Any credentials and any region will do.
 //
-// The store is neither Amazon's nor MinIO. It is built on gofakes3, and has no versions of objects. What it
-// acknowledges survives a power failure, unless you give it Setting("fsync", "false").
+// The store is neither Amazon's nor MinIO, and has no versions of objects. The file docs/s3.md says what it checks.
+// What it acknowledges survives a power failure, unless you give it Setting("fsync", "false").
 func S3(w *sim.World, name string, options ...Option) *Server {
 	return start(w, name, s3.New(), options)
 }

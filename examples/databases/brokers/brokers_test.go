@@ -91,8 +91,12 @@ func powerFailures(w *sim.World, s *services.Server) {
 	})
 	w.Run(30 * time.Second)
 	w.Heal()
-	s.Crash()
-	s.Restart()
+	for _, n := range s.Nodes() {
+		n.Crash()
+	}
+	for _, n := range s.Nodes() {
+		n.Restart()
+	}
 }
 
 // strictDisks keep only what POSIX promises.
@@ -110,13 +114,13 @@ func TestSeedsAreTheSameRuns(t *testing.T) {
 		t.Skip("long: starts the tests twice more")
 	}
 	hashes := func() []string {
-		cmd := exec.Command(os.Args[0], "-test.v", "-test.run=^Test(Kafka|S3)InStorms$", "-sim.runs=4")
+		cmd := exec.Command(os.Args[0], "-test.v", "-test.run=^Test(Kafka|Cluster|S3)InStorms$", "-sim.runs=4")
 		out, err := cmd.CombinedOutput()
 		found := regexp.MustCompile(`schedule hash .*`).FindAllString(string(out), -1)
-		if err != nil || len(found) < 2 {
+		if err != nil || len(found) < 3 {
 			t.Fatalf("%v\n%s", err, out)
 		}
-		return found[len(found)-2:] // tests start again when a server is linked
+		return found[len(found)-3:] // tests start again when a server is linked
 	}
 	if first, second := hashes(), hashes(); !slices.Equal(first, second) {
 		t.Errorf("the hashes are %q, and then %q", first, second)

@@ -200,7 +200,7 @@ func TestTransactionsOutliveTheBroker(t *testing.T) {
 // The storm strikes the members too. Afterwards they share the partitions, and have read everything.
 func TestGroupsRecover(t *testing.T) {
 	sim.Config{Runs: runs()}.Test(t, func(w *sim.World) {
-		k := services.Kafka(w, "kafka", services.Topic("orders", 3))
+		k := services.Kafka(w, "kafka", services.Topic("orders", 3), services.Brokers(1+2*w.Rand("brokers").IntN(2)))
 		sent, read := newLedger(), newLedger()
 		w.Client(func(ctx context.Context, n *sim.Node) {
 			c := connect(k)

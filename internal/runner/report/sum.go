@@ -140,7 +140,8 @@ func byFrequency(counts map[string]int) string {
 func tried(struck map[string]int) string {
 	var none []string
 	for _, k := range faults.Kinds() {
-		if struck[k.Name] == 0 && !k.Storm.OnRequest && !k.Storm.AtCalls && !k.Setting && k.Layer != faults.Point {
+		usual := !k.Storm.OnRequest && !k.Storm.AtCalls && !k.Setting && k.Layer != faults.Point
+		if struck[k.Name] == 0 && usual && k.Layer != faults.Service { // few worlds have such services
 			none = append(none, k.Name)
 		}
 	}

@@ -161,7 +161,7 @@ func suspicion(f *faults.Fault) float64 {
 		return 0.5
 	case k.Layer == faults.Process:
 		return 4
-	case k.Layer == faults.Network:
+	case k.Layer == faults.Network || k.Layer == faults.Service:
 		return 2
 	}
 	return 1

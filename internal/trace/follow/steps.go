@@ -161,6 +161,8 @@ func (c *carrier) step(p pattern) Step {
 		if s.rank = kept; c.place == "" {
 			s.rank = inside
 		}
+	case c.kind == Log && tellsOfLeaders(c.fields[0].Value):
+		s.Text = "logs: " + c.fields[0].Value
 	case c.kind == Log:
 		s.Text = "logs: " + excerpt(c.fields[0].Value, p)
 	case c.message == nil:

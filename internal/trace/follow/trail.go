@@ -145,7 +145,7 @@ func (r *record) inquire(value string, p pattern) *inquiry {
 // judge looks for a finding, and reports whether there is one. A repeat does not explain a loss, nor a loss a double.
 func (q *inquiry) judge(hops []*usual) bool {
 	says := q.complaint()
-	found := q.overwritten() || says != tooMany && (q.commitLost() || q.lost(hops)) ||
+	found := q.overwritten() || says != tooMany && (q.commitLost() || q.truncated() || q.lost(hops)) ||
 		says != tooFew && q.doubled(hops) || q.storedTwice() || q.overtaken(hops)
 	return q.alteredUnseen(q.missed) || found
 }

@@ -42,6 +42,12 @@ type Container struct {
 	Address netip.Addr
 	// Spared says that storms leave it alone, unless they name it.
 	Spared bool
+	// Internal says that it is a part of the simulator. No fault reaches it or its links, even through * in a plan.
+	Internal bool
+	// Faults are the kinds of faults that its program carries out itself. FaultsAt names the node whose program does
+	// that in its place; "" for none.
+	Faults   []string
+	FaultsAt string
 	// Sink says that what is sent to it explains no failure, and stays out of reports.
 	Sink bool
 	// Started, unless it is nil, is called once its node exists.

@@ -46,7 +46,20 @@ type Server struct {
 	Login    Login
 	// Start adds the node, and returns when the server answers. The container has the node's name, its
 	// aliases, variables and hosts. Start fills in the rest.
-	Start func(w *sim.World, c control.Container) *sim.Node
+	Start Start
+	// Member is nil unless the server can form a cluster with those of other services. NeedsOthers then says why
+	// Start, which runs it alone, would be wrong; "" if it is not.
+	Member      Member
+	NeedsOthers string
+}
+
+// A Start adds the node of a server.
+type Start func(w *sim.World, c control.Container) *sim.Node
+
+// A Member is a server that can be a part of a cluster.
+type Member interface {
+	// Form returns how each member of a world starts. It is called once, on any of them.
+	Form(all []Member) ([]Start, error)
 }
 
 // A Login says how a test reaches a server, whether that or its image runs. Each field may be missing.

@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -63,32 +64,41 @@ func exchange(ctx context.Context, address string, request []byte) ([]byte, erro
 
 var errResponse = errors.New("the response is not that of a Kafka broker")
 
-// topics returns the number of partitions of each topic.
-func (b brokers) topics(ctx context.Context) (map[string]int, error) {
-	r, err := b.ask(ctx, 3, 1, message{}.int32(-1))
-	if err != nil {
-		return nil, err
-	}
-	return readTopics(r)
+// Metadata are what the tools show of a cluster.
+type metadata struct {
+	brokers int
+	topics  map[string]shape
 }
 
-// readTopics reads version 1 of the response to Metadata.
-func readTopics(r *fieldReader) (map[string]int, error) {
-	r.each(func() { r.take(4); r.text(); r.take(4); r.text() }) // the brokers
-	r.take(4)                                                   // the controller
-	topics := make(map[string]int)
+// A shape is that of a topic.
+type shape struct{ partitions, replicas int }
+
+func (b brokers) metadata(ctx context.Context) (metadata, error) {
+	r, err := b.ask(ctx, 3, 1, message{}.int32(-1))
+	if err != nil {
+		return metadata{}, err
+	}
+	return readMetadata(r)
+}
+
+// readMetadata reads version 1 of the response to Metadata.
+func readMetadata(r *fieldReader) (metadata, error) {
+	m := metadata{topics: make(map[string]shape)}
+	r.each(func() { r.take(4); r.text(); r.take(4); r.text(); m.brokers++ })
+	r.take(4) // the controller
 	r.each(func() {
 		r.take(2)
 		name := r.text()
 		r.take(1)
 		r.each(func() {
-			topics[name]++
+			t := shape{partitions: m.topics[name].partitions + 1}
 			r.take(10)
-			r.each(func() { r.take(4) }) // the replicas
+			r.each(func() { r.take(4); t.replicas++ })
 			r.each(func() { r.take(4) }) // those that are in sync
+			m.topics[name] = t
 		})
 	})
-	return topics, r.err
+	return m, r.err
 }
 
 var errTopicExists = errors.New("it exists already")
@@ -106,15 +116,13 @@ func (b brokers) create(ctx context.Context, name string, partitions, replicas i
 	}
 	r.take(8)
 	r.text()
-	switch code := r.int16(); {
+	switch code, why := r.int16(), r.text(); {
 	case r.err != nil || code == 0:
 		err = r.err
 	case code == 36:
 		err = errTopicExists
-	case code == 38:
-		err = fmt.Errorf("it can't have %d replicas on one broker", replicas)
 	default:
-		err = fmt.Errorf("the broker answers with the error %d", code)
+		err = errors.New(cmp.Or(why, fmt.Sprint("the broker answers with the error ", code)))
 	}
 	if err != nil {
 		return fmt.Errorf("topic %s: %w", name, err)

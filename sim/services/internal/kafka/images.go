@@ -3,14 +3,17 @@ package kafka
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"net"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/sim/internal/image"
 	"github.com/terrella-go/terrella/sim/services/internal/goserver"
 	"github.com/terrella-go/terrella/sim/services/internal/server"
 	"github.com/terrella-go/terrella/sim/services/internal/tools"
@@ -19,9 +22,9 @@ import (
 // properties are the settings of a broker, by Kafka's names.
 type properties map[string]string
 
-// idleProperties are parts of the names of settings that no client of one broker can tell the effect of.
+// idleProperties are parts of the names of settings whose effect no client can tell, or that are read in other ways.
 const idleProperties = `node.id broker.id broker.rack process.roles controller. zookeeper kraft inter.broker. listener
-	replication.factor min.isr min.insync.replicas threads buffer.bytes log.dir opts jmx log4j confluent. metric
+	replication.factor min.isr threads buffer.bytes log.dir opts jmx log4j confluent. metric
 	offsets.topic. transaction.state.log. share.coordinator. advertised. create.topics rest. rebalance.delay`
 
 // ConfluentLocal reads a service with the image confluentinc/confluent-local.
@@ -67,20 +70,41 @@ func readBroker(r *goserver.Reader, p properties) {
 	p.runs(r)
 }
 
-// runs has a service run a broker with these settings.
+// inMilliseconds has the settings whose unit is a longer time, in the order in which they yield to the next.
+var inMilliseconds = []struct {
+	name, as string
+	unit     time.Duration
+}{
+	{"log.retention.minutes", "log.retention.ms", time.Minute},
+	{"log.retention.hours", "log.retention.ms", time.Hour},
+	{"log.roll.hours", "log.roll.ms", time.Hour},
+}
+
+// runs has a service run a broker or a controller with these settings.
 func (p properties) runs(r *goserver.Reader) {
-	r.Note("a fake runs, with the protocol of Kafka 3.9; what it acknowledges survives a power failure")
-	p.refuseClusters(r)
-	k := kind{listeners: p.listeners(r)}
+	r.Note("a fake runs, with the protocol of Kafka 3.9; it syncs each write to its disk")
+	for _, long := range inMilliseconds {
+		if n, err := strconv.ParseInt(p[long.name], 10, 32); err == nil {
+			p[long.as] = cmp.Or(p[long.as], strconv.FormatInt(max(n*long.unit.Milliseconds(), -1), 10))
+			delete(p, long.name)
+		}
+	}
+	roles := cmp.Or(p["process.roles"], "broker")
+	s := &service{replicas: max(r.Replicas, 1), topics: p.topics(r), member: member{
+		ID: p.id(), Name: r.Name, PeerPort: p.peerPort(),
+		Broker: strings.Contains(roles, "broker"), Voter: strings.Contains(roles, "controller"),
+	}}
+	if s.quorum, s.voters = p.quorum(); s.Broker {
+		s.Listeners = p.listeners(r)
+		r.Result.Login = image.Login{Scheme: "kafka", Port: s.Listeners[len(s.Listeners)-1].Port}
+	}
 	var ignored []string
 	for _, name := range slices.Sorted(maps.Keys(p)) {
 		set := server.Setting{Name: name, Value: p[name]}
 		switch {
-		case slices.Contains(settings, name):
-			if err := checkSetting(set); err != nil {
-				r.Problem("environment", "%v", err)
-			} else {
-				k.Args = append(k.Args, goserver.AsFlags([]server.Setting{set})...)
+		case settings[name] != nil:
+			if s.settings = append(s.settings, set); checkSetting(set) != nil {
+				r.Problem("environment", "%v", checkSetting(set))
 			}
 		case name == "allow.everyone.if.no.acl.found":
 		case name == "authorizer.class.name" && strings.EqualFold(p["allow.everyone.if.no.acl.found"], "true"):
@@ -91,32 +115,11 @@ func (p properties) runs(r *goserver.Reader) {
 		}
 	}
 	r.NoteIgnored(ignored)
-	for _, t := range p.topics(r) {
-		k.Args = append(k.Args, t.flag())
-	}
-	r.Runs(program, func(*control.Container) server.Kind { fresh := k; return &fresh })
-}
-
-// refuseClusters looks for signs that the broker is one of several. Fakes would not find each other.
-func (p properties) refuseClusters(r *goserver.Reader) {
-	const alone = "; the fake is one broker, so keep one and skip the others"
-	id, _ := strconv.Atoi(p["broker.id"])
-	switch {
-	case p["process.roles"] == "controller":
-		r.Problem("", "it is only a controller, which the fake of Kafka does not need")
-	case r.Replicas > 1:
-		r.Problem("deploy", "it has %d replicas"+alone, r.Replicas)
-	case strings.Contains(p["controller.quorum.voters"]+p["controller.quorum.bootstrap.servers"], ","):
-		r.Problem("environment", "its quorum has several voters"+alone)
-	case p["zookeeper.connect"] != "" && id > 1 && id < 10:
-		r.Problem("environment", "it is broker %d, which suggests that there are others"+alone, id)
-	default:
-		for _, name := range []string{"default.replication.factor", "offsets.topic.replication.factor"} {
-			if n, _ := strconv.Atoi(p[name]); n > 1 {
-				r.Problem("environment", "%s is %d"+alone, name, n)
-				return
-			}
-		}
+	r.Result.Programs, r.Result.Member, r.Result.Start = []control.Program{program}, s, s.startAlone
+	if _, err := clusterOf([]*service{s}); err != nil {
+		r.Result.NeedsOthers = err.Error()
+	} else if p["zookeeper.connect"] != "" && s.ID > 1 && s.ID < 10 {
+		r.Result.NeedsOthers = fmt.Sprintf("it is broker %d, which suggests that there are others", s.ID)
 	}
 }
 
@@ -140,6 +143,21 @@ func (p properties) endpoints(r *goserver.Reader, setting string) (list []endpoi
 	return list
 }
 
+func (p properties) isForControllers(e endpoint) bool {
+	names := strings.ToUpper(cmp.Or(p["controller.listener.names"], "CONTROLLER"))
+	return slices.Contains(strings.Split(names, ","), e.name)
+}
+
+// peerPort returns the port of the listener for controllers, so that health checks find that open.
+func (p properties) peerPort() string {
+	for _, e := range p.endpoints(new(goserver.Reader), "listeners") {
+		if p.isForControllers(e) {
+			return e.port
+		}
+	}
+	return peerPort
+}
+
 // listeners returns those that are for clients. There is at least one.
 func (p properties) listeners(r *goserver.Reader) (list []listener) {
 	own, advertised := p.endpoints(r, "listeners"), p.endpoints(r, "advertised.listeners")
@@ -148,10 +166,9 @@ func (p properties) listeners(r *goserver.Reader) (list []listener) {
 	}
 	protocolMap := strings.ToUpper(p["listener.security.protocol.map"])
 	protocols := goserver.ParseProperties(strings.ReplaceAll(protocolMap, ",", "\n"))
-	controllers := strings.Split(strings.ToUpper(cmp.Or(p["controller.listener.names"], "CONTROLLER")), ",")
 	for _, e := range own {
-		taken := slices.ContainsFunc(list, func(l listener) bool { return l.port == e.port })
-		if taken || slices.Contains(controllers, e.name) {
+		taken := slices.ContainsFunc(list, func(l listener) bool { return l.Port == e.port })
+		if taken || p.isForControllers(e) {
 			continue
 		}
 		if protocol := cmp.Or(protocols[e.name], e.name); goserver.ContainsAny(protocol, "SASL SSL") {
@@ -164,14 +181,14 @@ func (p properties) listeners(r *goserver.Reader) (list []listener) {
 		if net.ParseIP(told.host).IsUnspecified() {
 			told.host = ""
 		}
-		list = append(list, listener{e.port, told.host, told.port})
+		list = append(list, listener{e.name, e.port, told.host, told.port})
 	}
 	if list == nil {
 		port := cmp.Or(p["port"], "9092")
-		list = []listener{{port, p["advertised.host.name"], cmp.Or(p["advertised.port"], port)}}
+		list = []listener{{"PLAINTEXT", port, p["advertised.host.name"], cmp.Or(p["advertised.port"], port)}}
 	}
 	if !slices.ContainsFunc(list, func(l listener) bool {
-		return l.advertisedHost != "localhost" && !net.ParseIP(l.advertisedHost).IsLoopback()
+		return l.AdvertisedHost != "localhost" && !net.ParseIP(l.AdvertisedHost).IsLoopback()
 	}) {
 		r.Note("it advertises only localhost, so other nodes can't use it; add a listener with its name")
 	}
@@ -189,7 +206,8 @@ func (p properties) topics(r *goserver.Reader) (list []topic) {
 		}
 		fields := strings.Split(element+":::", ":")
 		partitions, _ := strconv.Atoi(cmp.Or(fields[1], p["num.partitions"], "1"))
-		t := topic{fields[0], partitions, fields[3]}
+		replicas, _ := strconv.Atoi(fields[2])
+		t := topic{fields[0], partitions, replicas, fields[3]}
 		if err := t.check(); err != nil {
 			r.Problem("environment", "KAFKA_CREATE_TOPICS: %v", err)
 			continue
@@ -244,7 +262,7 @@ func Redpanda(r *goserver.Reader) {
 		p["--"+name] = ""
 	}
 	if a.Value("seeds") != "" || r.Vars["REDPANDA_SEEDS"] != "" {
-		r.Problem("command", "it joins a cluster; the fake is one broker, so keep one and skip the others")
+		r.Problem("command", "it joins a cluster, but the fake replicates as Kafka does; keep one broker and skip the others")
 	}
 	if _, ok := r.File("redpanda.yaml", ".bootstrap.yaml"); ok {
 		r.Problem("volumes", "the fake reads no configuration of Redpanda; give it --kafka-addr and --set")

@@ -4,103 +4,151 @@ package kafka
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
-	"net"
-	"regexp"
 	"slices"
 	"strconv"
-	"strings"
+	"sync"
 
 	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/services/internal/goserver"
 	"github.com/terrella-go/terrella/sim/services/internal/server"
 )
 
-// AddTopic applies the option Topic.
-func AddTopic(o *server.Options, name string, partitions int) error {
-	t := topic{name: name, partitions: partitions}
-	o.More = append(o.More, t)
-	return t.check()
-}
-
-type topic struct {
-	name       string
-	partitions int
-	policy     string // of cleanup; "" for the usual one
-}
-
-var topicName = regexp.MustCompile(`^[a-zA-Z0-9._-]+$`)
-
-func (t topic) check() error {
-	if !topicName.MatchString(t.name) || len(t.name) > 249 {
-		return fmt.Errorf("%q is no name of a topic; want letters, digits, dots, hyphens and underscores", t.name)
-	}
-	if t.partitions < 1 || t.partitions > 10000 {
-		return fmt.Errorf("the topic %s has %d partitions; want 1 to 10000", t.name, t.partitions)
-	}
-	return nil
-}
-
-func (t topic) flag() string { return fmt.Sprintf("--topic=%s:%d:%s", t.name, t.partitions, t.policy) }
-
 var program = control.OwnProgram("sim/services/servers/kafka")
 
-// settings are those that the program has as flags.
-var settings = []string{
-	"auto.create.topics.enable", "cluster.id", "fsync", "group.max.session.timeout.ms", "group.min.session.timeout.ms",
-	"message.max.bytes", "num.partitions", "transaction.max.timeout.ms",
+// A cluster is one broker or several, in one world. Several have a hub, as the program's comment explains.
+type cluster struct {
+	members  []member
+	settings []server.Setting
+	topics   []topic
+	hub      string
+	startHub sync.Once
 }
 
-// checkSetting returns an error if the program would refuse a setting.
-func checkSetting(s server.Setting) error {
-	switch {
-	case !slices.Contains(settings, s.Name):
-		return fmt.Errorf("this Kafka has no setting %s; it has %s", s.Name, strings.Join(settings, ", "))
-	case s.Name == "cluster.id":
-	case s.Name == "fsync" || s.Name == "auto.create.topics.enable":
-		return s.CheckBool()
-	default:
-		if n, err := strconv.ParseInt(s.Value, 10, 32); err != nil || n < 1 {
-			return fmt.Errorf("the setting %s is %q; want a number above 0", s.Name, s.Value)
+// A member is a broker, a controller, or both. The program gets the members as JSON.
+type member struct {
+	ID            int
+	Name          string // of its node
+	Broker, Voter bool
+	PeerPort      string
+	Listeners     []listener
+}
+
+// A listener is a port, and where its clients are sent. An empty host is the node.
+type listener struct{ Name, Port, AdvertisedHost, AdvertisedPort string }
+
+// The ports of the hub, and of a member without a listener for controllers.
+const hubPort, peerPort = "49091", "49092"
+
+// Start adds the nodes of services.Kafka.
+func Start(w *sim.World, name string, list []server.Option) (all []*server.Instance) {
+	c, count, err := describe(list)
+	if err != nil {
+		w.Fatalf("services: node %s: %v", name, err)
+	}
+	containers := control.Container{Name: name}.Replicas(count)
+	for i, container := range containers {
+		c.members = append(c.members, member{
+			ID: i + 1, Name: container.Name, Broker: true, Voter: true, PeerPort: peerPort,
+			Listeners: []listener{{Name: "PLAINTEXT", Port: "9092", AdvertisedPort: "9092"}},
+		})
+	}
+	c.hub = name + "-cluster"
+	for _, container := range containers {
+		s := c.start(w, container)
+		s.Alias, all = name, append(all, s)
+	}
+	return all
+}
+
+// describe returns a cluster without members, and how many the options ask for.
+func describe(list []server.Option) (c *cluster, count int, err error) {
+	var o server.Options
+	if err := o.Apply(new(kind), list); err != nil {
+		return nil, 0, err
+	}
+	count = 1
+	for _, n := range server.Given[brokerCount](&o) {
+		count = int(n)
+	}
+	usual := server.Setting{Name: "default.replication.factor", Value: strconv.Itoa(min(count, 3))}
+	c = &cluster{settings: append([]server.Setting{usual}, o.Settings...), topics: server.Given[topic](&o)}
+	for _, set := range o.Settings {
+		if err := checkSetting(set); err != nil {
+			return nil, 0, err
+		}
+	}
+	return c, count, c.checkReplicas(count)
+}
+
+// checkReplicas returns an error if the settings ask for more replicas than there are brokers.
+func (c *cluster) checkReplicas(brokers int) error {
+	o := server.Options{Settings: c.settings}
+	for _, name := range []string{"default.replication.factor", "offsets.topic.replication.factor"} {
+		if n, _ := strconv.Atoi(o.Value(name, "1")); n > brokers {
+			return fmt.Errorf("%s is %d, but the number of brokers is %d", name, n, brokers)
 		}
 	}
 	return nil
 }
 
-// New returns the server of services.Kafka.
-func New() server.Kind {
-	return &kind{listeners: []listener{{port: "9092", advertisedPort: "9092"}}}
+// start adds the node of the member with the container's name.
+func (c *cluster) start(w *sim.World, container control.Container) *server.Instance {
+	i := slices.IndexFunc(c.members, func(m member) bool { return m.Name == container.Name })
+	m, k := c.members[i], &kind{goserver.Base{Args: c.flags()}}
+	if k.At = m.PeerPort; m.Broker {
+		k.At = m.Listeners[len(m.Listeners)-1].Port // the last one is opened last
+		container.Faults = []string{"move-leader", "move-coordinator", "produce-timeout", "partial-produce", "retention"}
+	}
+	if len(c.members) > 1 {
+		c.startHub.Do(func() {
+			hub := control.Container{Name: c.hub, Internal: true, Spared: true, Composed: true, Sink: true}
+			server.Start(w, hub, &kind{goserver.Base{Args: k.Args, At: hubPort}})
+		})
+		k.Args = slices.Concat(k.Args, []string{"--member=" + strconv.Itoa(i), "--hub=" + c.hub})
+		if container.FaultsAt = c.hub; m.Broker {
+			container.Faults = append(container.Faults, "few-replicas")
+		}
+	}
+	return server.Start(w, container, k)
 }
 
-type kind struct {
-	goserver.Base
-	listeners []listener
+// flags returns those that all members have. A single broker has the ID 0.
+func (c *cluster) flags() []string {
+	members := slices.Clone(c.members)
+	for i := range members {
+		m := &members[i]
+		if m.Listeners = slices.Clone(m.Listeners); len(members) == 1 {
+			m.ID = 0
+		}
+		for k, l := range m.Listeners {
+			m.Listeners[k].AdvertisedHost = cmp.Or(l.AdvertisedHost, m.Name)
+		}
+	}
+	var text []byte
+	kernel.Unmarked(0, func() { text, _ = json.Marshal(members) }) // these are plain data
+	flags := append(goserver.AsFlags(c.settings), "--members="+string(text))
+	for _, t := range c.topics {
+		flags = append(flags, t.flag())
+	}
+	return flags
 }
 
-// A listener is a port, and where its clients are sent. An empty host is the node.
-type listener struct{ port, advertisedHost, advertisedPort string }
+type kind struct{ goserver.Base }
 
-func (k *kind) Takes() (string, []string)          { return "Kafka", []string{"Topic", "Setting"} }
+func (k *kind) Takes() (string, []string)          { return "Kafka", []string{"Topic", "Brokers", "Setting"} }
 func (k *kind) URL(s *server.Instance) string      { return "kafka://" + s.Addr() }
 func (k *kind) Step(*server.Instance) control.Step { return k.StepOf(program, "kafka") }
 
 func (k *kind) Answers(ctx context.Context, s *server.Instance) bool { return s.Listens(ctx, k.At) }
 
 func (k *kind) Prepare(s *server.Instance) (*hooks.Image, error) {
-	for _, set := range s.Options.Settings {
-		if err := checkSetting(set); err != nil {
-			return nil, err
-		}
-	}
-	k.Args = slices.Concat(k.Args, goserver.AsFlags(s.Options.Settings))
-	for _, t := range server.Given[topic](&s.Options) {
-		k.Args = append(k.Args, t.flag())
-	}
-	for _, l := range k.listeners {
-		k.At = l.port // the last one is opened last
-		advertised := net.JoinHostPort(cmp.Or(l.advertisedHost, s.Name), l.advertisedPort)
-		k.Args = append(k.Args, "--listener=:"+l.port+"="+advertised)
+	if s.Container.Internal { // a new hub would know nothing, so the end of this one fails the world
+		return nil, nil
 	}
 	return k.Supervise(s)
 }

@@ -53,15 +53,15 @@ func (b brokers) createFrom(ctx context.Context, name, partitions, replicas stri
 
 // list prints all topics, or one. To describe one that is missing is an error.
 func (b brokers) list(ctx context.Context, only string, describe bool) error {
-	topics, err := b.topics(ctx)
-	if err == nil && describe && only != "" && topics[only] == 0 {
+	m, err := b.metadata(ctx)
+	if err == nil && describe && only != "" && m.topics[only].partitions == 0 {
 		return fmt.Errorf("the topic %s does not exist", only)
 	}
-	for _, name := range slices.Sorted(maps.Keys(topics)) {
-		switch {
+	for _, name := range slices.Sorted(maps.Keys(m.topics)) {
+		switch t := m.topics[name]; {
 		case only != "" && name != only:
 		case describe:
-			fmt.Printf("Topic: %s\tPartitionCount: %d\tReplicationFactor: 1\n", name, topics[name])
+			fmt.Printf("Topic: %s\tPartitionCount: %d\tReplicationFactor: %d\n", name, t.partitions, t.replicas)
 		default:
 			fmt.Println(name)
 		}
@@ -69,15 +69,20 @@ func (b brokers) list(ctx context.Context, only string, describe bool) error {
 	return err
 }
 
-// await returns when a broker answers, and prints a line then.
-func (b brokers) await(ctx context.Context, patience time.Duration, line string) error {
+// await returns when a broker knows of so many brokers, and prints a line then.
+func (b brokers) await(ctx context.Context, count int, patience time.Duration, line string) error {
 	ctx, stop := context.WithTimeout(ctx, patience)
 	defer stop()
-	_, err := b.topics(ctx)
-	if err == nil {
-		fmt.Println(line)
+	for {
+		switch m, err := b.metadata(ctx); {
+		case err != nil:
+			return err
+		case m.brokers >= count:
+			fmt.Println(line)
+			return nil
+		}
+		time.Sleep(time.Second)
 	}
-	return err
 }
 
 // BrokerAPIVersions is kafka-broker-api-versions. It only finds out whether the broker answers.
@@ -87,19 +92,20 @@ func BrokerAPIVersions(ctx context.Context, args []string) error {
 	if address == "" || len(a.Flags) > 1 {
 		return tools.Unknown(args, "--bootstrap-server")
 	}
-	return brokers(address).await(ctx, 10*time.Second, address+" (id: 0 rack: null)")
+	return brokers(address).await(ctx, 1, 10*time.Second, address+" (id: 0 rack: null)")
 }
 
 // Cub is Confluent's cub.
 func Cub(ctx context.Context, args []string) error {
 	a := tools.Parse(args[1:], "")
 	if rest, ok := a.Command("kafka-ready"); ok && len(rest) == 2 && len(a.Others("b bootstrap_broker_list")) == 0 {
-		seconds, err := strconv.ParseUint(rest[1], 10, 31)
+		count, err1 := strconv.Atoi(rest[0])
+		seconds, err2 := strconv.ParseUint(rest[1], 10, 31)
 		address := a.Value("b", "bootstrap_broker_list")
-		if rest[0] != "1" || err != nil || address == "" {
-			return errors.New("cub kafka-ready: want -b and an address, 1 broker, and a number of seconds")
+		if err1 != nil || err2 != nil || address == "" {
+			return errors.New("cub kafka-ready: want -b and an address, a number of brokers, and a number of seconds")
 		}
-		return brokers(address).await(ctx, time.Duration(seconds)*time.Second, "Kafka is ready.")
+		return brokers(address).await(ctx, count, time.Duration(seconds)*time.Second, "Kafka is ready.")
 	}
 	return tools.Unknown(args, "kafka-ready -b")
 }
@@ -121,7 +127,7 @@ func Rpk(ctx context.Context, args []string) error {
 	b := brokers(address)
 	switch strings.Join(a.Words[:min(2, len(a.Words))], " ") {
 	case "cluster health", "cluster info", "cluster status", "cluster metadata":
-		return b.await(ctx, 10*time.Second, "Healthy: true")
+		return b.await(ctx, 1, 10*time.Second, "Healthy: true")
 	case "topic list", "topic ls":
 		return b.list(ctx, "", false)
 	case "topic create":

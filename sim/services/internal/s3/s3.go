@@ -59,5 +59,6 @@ func (k *kind) Prepare(s *server.Instance) (*hooks.Image, error) {
 	for _, b := range server.Given[bucket](&s.Options) {
 		k.Args = append(k.Args, b.flag())
 	}
+	s.Container.Faults = []string{"internal-error", "slow-down", "write-conflict"}
 	return k.Supervise(s)
 }

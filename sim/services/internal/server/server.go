@@ -3,6 +3,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -23,6 +24,7 @@ import (
 type Instance struct {
 	Node      *sim.Node
 	Name      string
+	Alias     string // what clients call it, if that is not its name
 	Options   Options
 	Kind      Described
 	Container control.Container
@@ -208,7 +210,7 @@ func (s *Instance) HasAnswered() bool { return s.ready.occurred() }
 func (s *Instance) Follows() bool { return s.Options.Primary != nil && !s.promote.occurred() }
 
 // Addr returns the node's name and the server's port.
-func (s *Instance) Addr() string { return net.JoinHostPort(s.Name, s.Kind.Port(s)) }
+func (s *Instance) Addr() string { return net.JoinHostPort(cmp.Or(s.Alias, s.Name), s.Kind.Port(s)) }
 
 // Promote makes a replica a primary, and waits until it is one.
 func (s *Instance) Promote() {

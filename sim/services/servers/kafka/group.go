@@ -14,9 +14,10 @@ import (
 // A group has the members of a consumer group. Its offsets are in kfake. The members are not, since kfake
 // drops a member that waits for an answer, and can then stay in a rebalance for good.
 //
-// Members do not outlive the process: they join again. The caller of each method holds the broker's lock.
+// Members do not outlive a single broker's process: they join again. The caller of each method holds the server's lock.
 type group struct {
 	lock       sync.Locker
+	term       func() (epoch int32, hears bool) // see server.term
 	state      string
 	generation int32
 	protocol   string
@@ -129,10 +130,8 @@ func (g *group) join(client string, r *kmsg.JoinGroupRequest,
 			out.MemberID = r.MemberID
 			return nil, kerr.MemberIDRequired
 		}
-		for _, old := range slices.Clone(g.members) {
-			if r.InstanceID != nil && old.is(*r.InstanceID) {
-				g.remove(old, kerr.FencedInstanceID)
-			}
+		if g.takeOver(client, r, out) {
+			return nil, nil
 		}
 	}
 	m, err := g.find(r.MemberID, r.InstanceID)
@@ -157,6 +156,34 @@ func (g *group) join(client string, r *kmsg.JoinGroupRequest,
 	answered := g.hold(m, out)
 	g.rebalance()
 	return answered, nil
+}
+
+// takeOver puts the new process of a static member in the place of the old one. It reports whether the group goes on
+// without a rebalance, which it does if it is stable and keeps its protocol (KIP-345; GroupCoordinator.scala,
+// updateStaticMemberAndRebalance). It has filled in the response then.
+func (g *group) takeOver(client string, r *kmsg.JoinGroupRequest, out *kmsg.JoinGroupResponse) bool {
+	i := slices.IndexFunc(g.members, func(m *member) bool { return r.InstanceID != nil && m.is(*r.InstanceID) })
+	if i < 0 {
+		return false
+	}
+	m, leader := g.members[i], g.members[0].id
+	if g.state != stable {
+		g.remove(m, kerr.FencedInstanceID)
+		return false
+	}
+	delete(g.invited, r.MemberID)
+	m.id, m.client, m.join = r.MemberID, client, r
+	if g.renew(m); g.common(g.members[0].join) != g.protocol {
+		g.prepare()
+		return false
+	}
+	// A leader must not assign anew. It is told so (KIP-814), or else takes its old self for the leader.
+	if g.describe(m, out); r.Version >= 9 {
+		out.SkipAssignment = i == 0
+	} else {
+		out.LeaderID, out.Members = leader, nil
+	}
+	return true
 }
 
 // describe tells a member of the present generation.
@@ -239,9 +266,22 @@ func (g *group) release(m *member, err *kerr.Error) {
 
 // renew begins a member's session anew. It does not end while the member waits for the broker.
 func (g *group) renew(m *member) {
-	m.session.set(g.lock, m.join.SessionTimeoutMillis, func() {
+	g.after(&m.session, m.join.SessionTimeoutMillis, func() {
 		if m.waiting == nil {
 			g.leave(m.id, nil)
+		}
+	})
+}
+
+// after sets an alarm that gives members some time to reach their coordinator. A new coordinator gives them that time
+// again (GroupCoordinator.scala, onGroupLoaded).
+func (g *group) after(a *alarm, milliseconds int32, f func()) {
+	began, _ := g.term()
+	a.set(g.lock, milliseconds, func() {
+		if epoch, hears := g.term(); hears && epoch == began {
+			f()
+		} else {
+			g.after(a, max(milliseconds, 1000), f)
 		}
 	})
 }
@@ -271,7 +311,7 @@ func (g *group) setDeadline() {
 	for _, m := range g.members {
 		longest = max(longest, m.join.RebalanceTimeoutMillis)
 	}
-	g.deadline.set(g.lock, longest, func() {
+	g.after(&g.deadline, longest, func() {
 		for _, m := range slices.Clone(g.members) {
 			if m.waiting == nil {
 				g.remove(m, nil)

@@ -10,17 +10,28 @@ import (
 
 const hour = 3600000 // in milliseconds
 
-// start returns a function that asks a new broker, which has the journal in a directory.
-func start(t *testing.T, dir string) func(kmsg.Request) kmsg.Response {
-	b, err := open(config{dir: dir, autoCreate: true, partitions: 2, maxMessage: 1000, maxTransaction: hour})
+// configOf returns the flags of a single broker that has the journal in a directory.
+func configOf(t *testing.T, dir string) config {
+	const members = `[{"Broker":true,"Listeners":[{"AdvertisedHost":"outside","AdvertisedPort":"1"}]}]`
+	c, err := parseFlags([]string{
+		"-log.dirs=" + dir, "-fsync=false", "-num.partitions=2", "-transaction.max.timeout.ms=3600000", "-members=" + members,
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := b.pipes.dial()
+	return c
+}
+
+// start returns a function that asks a new broker.
+func start(t *testing.T, dir string) func(kmsg.Request) kmsg.Response {
+	s, err := open(configOf(t, dir))
+	if err != nil {
+		t.Fatal(err)
+	}
 	return func(r kmsg.Request) kmsg.Response {
 		t.Helper()
-		frame, err := b.answer(p, listener{host: "outside", port: 1}, encodeRequest(header{}, r))
-		if b.settle(); err != nil {
+		frame, err := s.answer(client{broker: s.cluster.Members[0]}, encodeRequest(header{}, r))
+		if err != nil {
 			t.Fatal(err)
 		}
 		response := r.ResponseKind()
@@ -38,6 +49,9 @@ func TestRefusedCommitsAreNotRepeated(t *testing.T) {
 	dir := t.TempDir()
 	ask := start(t, dir)
 	topics := &kmsg.MetadataRequest{Version: 1, Topics: []kmsg.MetadataRequestTopic{{Topic: new("t")}}}
+	if m := ask(topics).(*kmsg.MetadataResponse); m.Topics[0].ErrorCode != kerr.UnknownTopicOrPartition.Code {
+		t.Fatalf("the first answer about a new topic is %+v", m)
+	}
 	if m := ask(topics).(*kmsg.MetadataResponse); m.Brokers[0].Host != "outside" || len(m.Topics[0].Partitions) != 2 {
 		t.Fatalf("the metadata are %+v", m)
 	}
@@ -99,11 +113,9 @@ func FuzzDecodeRequest(f *testing.F) {
 	})
 }
 
-func FuzzFlags(f *testing.F) {
-	f.Add("orders:3:compact")
-	f.Add(":9092=kafka:9092")
+func FuzzParseTopic(f *testing.F) {
+	f.Add("orders:3:2:compact")
 	f.Fuzz(func(t *testing.T, text string) {
-		parseListener(text)
 		if r, err := parseTopic(text); err == nil && r.Topics[0].NumPartitions < 1 {
 			t.Errorf("%q has no partitions", text)
 		}

@@ -1,120 +1,75 @@
-// Kafka is one broker that speaks the protocol of Apache Kafka 3.9. What it acknowledges survives a power
-// failure.
+// Kafka speaks the protocol of Apache Kafka 3.9, as a single broker or as a part of a cluster.
 //
-// Package kfake answers the requests, and keeps all state in memory. Its own files are not used, since it
-// syncs no directory, ignores failed syncs, and saves the state of producers only when it is closed. This
-// program stands between the clients and kfake. It keeps a journal of the requests that change something,
-// holds each answer back until the journal is durable, and repeats the journal when it starts. It also
-// coordinates the members of groups.
+// A server answers the requests. It has the partitions in package cluster, coordinates the members of groups itself,
+// and leaves the rest to package kfake: the settings of topics, committed offsets and the state of transactions.
+//
+// A single broker is such a server with a journal. It adds each request that changes something, holds the answer back
+// until the journal is durable, and repeats the journal when it starts. The files of kfake are not used, since it syncs
+// no directory, ignores failed syncs, and saves the state of producers only when it is closed.
+//
+// A cluster has one server for all brokers, on a node that no fault reaches: the hub. The process of each broker is a
+// relay, which passes requests to the hub. It also writes to its disk and polls the other brokers, and tells the hub
+// what came of that. So faults of the brokers, their disks and their links decide who leads and what is lost.
 //
 // The flags have the names of Kafka's settings.
 package main
 
 import (
-	"errors"
-	"flag"
-	"fmt"
 	"log"
 	"net"
 	"os"
 	"os/signal"
-	"regexp"
-	"strconv"
-	"strings"
 	"syscall"
-
-	"github.com/twmb/franz-go/pkg/kmsg"
 )
-
-// A config has the flags.
-type config struct {
-	dir, clusterID         string
-	fsync, autoCreate      bool
-	partitions, maxMessage int
-	minSession, maxSession int // in milliseconds, like the next
-	maxTransaction         int
-	listeners              []listener
-	topics                 []*kmsg.CreateTopicsRequest
-}
-
-// A listener is an address to listen at, and what its clients are told to connect to.
-type listener struct {
-	addr string
-	host string
-	port int32
-}
 
 func main() {
 	log.SetFlags(0)
-	var c config
-	flag.StringVar(&c.dir, "log.dirs", "/var/lib/kafka/data", "the directory of the journal")
-	flag.StringVar(&c.clusterID, "cluster.id", "kafka", "the name of the cluster")
-	flag.BoolVar(&c.fsync, "fsync", true, "sync the journal before each answer")
-	flag.BoolVar(&c.autoCreate, "auto.create.topics.enable", true, "make the topics that clients ask for")
-	flag.IntVar(&c.partitions, "num.partitions", 1, "the partitions of a topic that names no number")
-	flag.IntVar(&c.maxMessage, "message.max.bytes", 1048588, "the size of the largest batch")
-	flag.IntVar(&c.minSession, "group.min.session.timeout.ms", 6000, "the shortest session of a consumer")
-	flag.IntVar(&c.maxSession, "group.max.session.timeout.ms", 1800000, "the longest session of a consumer")
-	flag.IntVar(&c.maxTransaction, "transaction.max.timeout.ms", 900000, "the longest transaction")
-	flag.Func("listener", "`address=advertised`, such as :9092=kafka:9092; may be repeated", func(text string) error {
-		l, err := parseListener(text)
-		c.listeners = append(c.listeners, l)
-		return err
-	})
-	flag.Func("topic", "`name:partitions[:cleanup.policy]` of a first topic; may be repeated", func(text string) error {
-		t, err := parseTopic(text)
-		c.topics = append(c.topics, t)
-		return err
-	})
-	flag.Parse()
-	if flag.NArg() > 0 || len(c.listeners) == 0 || c.partitions < 1 {
-		log.Fatal("want only flags, with at least one -listener, and a -num.partitions above 0")
-	}
-	stop := make(chan os.Signal, 1)
-	signal.Notify(stop, syscall.SIGTERM, os.Interrupt)
-	b, err := open(c)
+	c, err := parseFlags(os.Args[1:])
 	if err != nil {
 		log.Fatal(err)
 	}
-	for _, l := range c.listeners {
-		socket, err := net.Listen("tcp", l.addr)
-		if err != nil {
-			log.Fatal(err)
-		}
-		go b.accept(socket, l)
+	stop := make(chan os.Signal, 1)
+	signal.Notify(stop, syscall.SIGTERM, os.Interrupt)
+	switch {
+	case len(c.members) == 1:
+		runAlone(c)
+		<-stop
+	case c.own < 0:
+		runHub(c)
+		<-stop
+	default:
+		r := runRelay(c)
+		<-stop
+		r.leave()
 	}
-	<-stop
 }
 
-func parseListener(text string) (listener, error) {
-	addr, advertised, _ := strings.Cut(text, "=")
-	host, port, err := net.SplitHostPort(advertised)
+func runAlone(c config) {
+	s, err := open(c)
 	if err != nil {
-		return listener{}, errors.New("want an address, =, and the host and port for clients")
+		log.Fatal(err)
 	}
-	number, err := strconv.ParseUint(port, 10, 16)
-	return listener{addr, host, int32(number)}, err
+	for _, l := range c.members[0].Listeners {
+		listen(l.Port, func(conn net.Conn) { s.serveAlone(conn, l.Name) })
+	}
 }
 
-func parseTopic(text string) (*kmsg.CreateTopicsRequest, error) {
-	name, rest, _ := strings.Cut(text, ":")
-	count, policy, _ := strings.Cut(rest, ":")
-	partitions, err := strconv.ParseInt(count, 10, 32)
-	if !topicName.MatchString(name) {
-		return nil, fmt.Errorf("%q is no name of a topic", name)
-	} else if err != nil || partitions < 1 {
-		return nil, fmt.Errorf("%q is no number of partitions", count)
+// listen has a function serve each connection to a port.
+func listen(port string, serve func(net.Conn)) {
+	socket, err := net.Listen("tcp", ":"+port)
+	if err != nil {
+		log.Fatal(err)
 	}
-	r := createTopic(name, int32(partitions))
-	if policy != "" {
-		r.Topics[0].Configs = []kmsg.CreateTopicsRequestTopicConfig{{Name: "cleanup.policy", Value: &policy}}
-	}
-	return r, nil
-}
-
-var topicName = regexp.MustCompile(`^[a-zA-Z0-9._-]+$`)
-
-func createTopic(name string, partitions int32) *kmsg.CreateTopicsRequest {
-	topic := kmsg.CreateTopicsRequestTopic{Topic: name, NumPartitions: partitions, ReplicationFactor: 1}
-	return &kmsg.CreateTopicsRequest{Version: 4, Topics: []kmsg.CreateTopicsRequestTopic{topic}}
+	go func() {
+		for {
+			conn, err := socket.Accept()
+			if err != nil {
+				log.Fatal(err)
+			}
+			go func() {
+				defer conn.Close()
+				serve(conn)
+			}()
+		}
+	}()
 }

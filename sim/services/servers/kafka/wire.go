@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 
 	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -77,41 +76,4 @@ func finish(frame []byte, tagged bool, fields func([]byte) []byte) []byte {
 	frame = fields(frame)
 	binary.BigEndian.PutUint32(frame, uint32(len(frame)-4))
 	return frame
-}
-
-// A pipe is a connection to kfake.
-type pipe struct{ net.Conn }
-
-// exchange sends a frame, and returns the answer.
-func (p pipe) exchange(frame []byte) ([]byte, error) {
-	if _, err := p.Write(frame); err != nil {
-		return nil, err
-	}
-	return readFrame(p)
-}
-
-// ask sends a request, and returns the response. It is not for ApiVersions, whose header is another.
-func (p pipe) ask(h header, r kmsg.Request) (kmsg.Response, error) {
-	frame, err := p.exchange(encodeRequest(h, r))
-	if err != nil {
-		return nil, err
-	}
-	response, fields := r.ResponseKind(), frame[8:]
-	if response.IsFlexible() {
-		fields = fields[1:]
-	}
-	return response, response.ReadFrom(fields)
-}
-
-// pipes is the listener of kfake.
-type pipes chan net.Conn
-
-func (p pipes) Accept() (net.Conn, error) { return <-p, nil }
-func (p pipes) Close() error              { return nil }
-func (p pipes) Addr() net.Addr            { return &net.TCPAddr{} }
-
-func (p pipes) dial() pipe {
-	near, far := net.Pipe()
-	p <- far
-	return pipe{near}
 }

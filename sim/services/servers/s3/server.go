@@ -44,7 +44,7 @@ func (s *server) ServeHTTP(w http.ResponseWriter, from *http.Request) {
 	}
 	r, a := read(from, time.Now())
 	if a == nil {
-		a = s.respond(r)
+		a = s.respondOrFail(r)
 	}
 	if a.status == http.StatusNotImplemented {
 		log.Printf("%s %s: %s", from.Method, from.URL.Path, a.message)

@@ -136,6 +136,9 @@ func (t Topics) produce(m *talk.Message, r *kmsg.ProduceRequest, response kmsg.R
 	if r.TransactionID != nil {
 		m.Add("transaction", *r.TransactionID)
 	}
+	if r.Acks >= 0 { // all is the usual choice
+		m.Add("acks", fmt.Sprint(r.Acks))
+	}
 	var s summary
 	for _, topic := range r.Topics {
 		name := t.name(topic.Topic, topic.TopicID)

@@ -1,0 +1,47 @@
+package acks
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/terrella-go/terrella/examples/internal/planted"
+	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/services"
+	"github.com/terrella-go/terrella/sim/workload"
+)
+
+var (
+	loses = sim.Config{Runs: 50, Planted: true, Expect: "lost write"}
+	keeps = sim.Config{Runs: 20}
+)
+
+func TestFranzLoses(t *testing.T)   { loses.Test(t, orders(Franz, Leader)) }
+func TestSaramaLoses(t *testing.T)  { loses.Test(t, orders(Sarama, Leader)) }
+func TestKafkaGoLoses(t *testing.T) { loses.Test(t, orders(KafkaGo, Leader)) }
+
+func TestFranzKeeps(t *testing.T)   { keeps.Test(t, orders(Franz, All)) }
+func TestSaramaKeeps(t *testing.T)  { keeps.Test(t, orders(Sarama, All)) }
+func TestKafkaGoKeeps(t *testing.T) { keeps.Test(t, orders(KafkaGo, All)) }
+
+// orders has clients place orders in a storm. It fails the world if one that was acknowledged is missing at the end.
+func orders(dial func(string, Acks) (Orders, error), acks Acks) func(*sim.World) {
+	return func(w *sim.World) {
+		k := services.Kafka(w, "kafka", services.Brokers(3), services.Topic(topic, partitions),
+			services.Setting("min.insync.replicas", "2"))
+		w.Inject(sim.Storm{})
+		workload.Run(w, workload.System[Orders]{
+			Servers: []string{k.Addr()},
+			Connect: func(_ context.Context, _ *sim.Node, broker string) (Orders, error) { return dial(broker, acks) },
+			Every:   500 * time.Millisecond, Duration: 20 * time.Second,
+		}, workload.Writes[Orders]{
+			Write: func(ctx context.Context, o Orders, order string) error { return o.Place(ctx, order) },
+			Read:  func(ctx context.Context, o Orders) ([]string, error) { return o.All(ctx) },
+		})
+	}
+}
+
+// The report blames what the cluster has logged about its change of leader.
+func TestStory(t *testing.T) {
+	planted.Tells(t, planted.Story{Test: "TestFranzLoses", Value: `value-\d+`, Finding: "lost", Hop: "kafka-cluster → "})
+}

@@ -1,0 +1,128 @@
+package faults
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/terrella-go/terrella/internal/base/prng"
+)
+
+// requests is the part of a service's requests that fail.
+var requests = Amount{Ratio, 0, 10_000, 1000, 10_000}
+
+// serviceKinds are the errors that Kafka and S3 return while all machines work. The fakes carry them out.
+var serviceKinds = []Kind{
+	{Name: "move-leader", Victims: Nodes,
+		Example: "move-leader b at 3s for 1s",
+		Does: "the broker's followers fall behind, and take over its partitions at the end; " +
+			"a partition without followers has no leader meanwhile",
+		Begins: "the partitions of %s begin to move, and its followers fall behind",
+		Ends:   "the partitions of %s get new leaders",
+		Apply:  errs},
+	{Name: "move-coordinator", Victims: Nodes,
+		Example: "move-coordinator b at 3s for 1s",
+		Does:    "the broker answers `NOT_COORDINATOR`, and another one takes over its groups and transactions at the end",
+		Begins:  "%s stops coordinating groups and transactions", Ends: "those of %s have a coordinator again",
+		Apply: errs},
+	{Name: "few-replicas", Victims: Nodes,
+		Example: "few-replicas b at 3s for 1s",
+		Does: "the broker's followers are out of sync, so a write with `acks=all` gets `NOT_ENOUGH_REPLICAS` " +
+			"if `min.insync.replicas` is above 1",
+		Begins: "the followers of %s drop out of sync", Ends: "the followers of %s catch up",
+		Apply: errs},
+	{Name: "produce-timeout", Victims: Nodes,
+		Example: "produce-timeout b at 3s for 1s",
+		Does:    "the broker appends each write with `acks=all`, and answers `REQUEST_TIMED_OUT` at once",
+		Begins:  "writes to %s time out after they are appended", Ends: "%s acknowledges writes again",
+		Apply: errs},
+	{Name: "partial-produce", Victims: Nodes,
+		Example: "partial-produce b at 3s for 1s",
+		Does:    "the broker refuses the writes to every other partition, with `NOT_LEADER_OR_FOLLOWER`",
+		Begins:  "%s refuses the writes to some partitions", Ends: "%s takes all writes again",
+		Apply: errs},
+	{Name: "retention", Victims: Nodes, Instant: true,
+		Example: "retention b at 3s",
+		Does:    "the broker removes all records that `retention.ms` and `retention.bytes` let it remove",
+		Begins:  "%s removes the records that are past their retention",
+		Apply:   errs},
+	{Name: "internal-error", Victims: Nodes, Amount: requests,
+		Example: "internal-error b 20% at 3s for 1s",
+		Does:    "20% of the requests get 500 `InternalError`, and half of those have taken effect",
+		Begins:  "%s answers %a of its requests with 500 InternalError", Ends: "%s has no more such errors",
+		Apply: errs},
+	{Name: "slow-down", Victims: Nodes, Amount: requests,
+		Example: "slow-down b 20% at 3s for 1s",
+		Does:    "20% of the requests get 503 `SlowDown`, and have no effect",
+		Begins:  "%s answers %a of its requests with 503 SlowDown", Ends: "%s takes all requests again",
+		Apply: errs},
+	{Name: "write-conflict", Victims: Nodes, Amount: requests,
+		Example: "write-conflict b 20% at 3s for 1s",
+		Does:    "20% of the conditional writes get 409 `ConditionalRequestConflict`, and have no effect",
+		Begins:  "%s answers %a of its conditional writes with 409 ConditionalRequestConflict",
+		Ends:    "%s has no more conflicts",
+		Apply:   errs},
+}
+
+var errs = each(func(c Cluster, a *Active, machine string) (func(), error) {
+	return c.Err(machine, a.Fault.Kind, a.Fault.Amount), nil
+})
+
+// checkService returns an error if a fault of a service names a node that can't carry it out.
+func (in *Injector) checkService(f *Fault) error {
+	able := in.able(f.Kind, in.cluster.Machines())
+	for _, name := range f.Victims() {
+		switch {
+		case name == "*" || name[0] == '@' || slices.Contains(able, name):
+		case able == nil:
+			return fmt.Errorf("%s is for the fake of Kafka or of S3, and no node of this world can have it", f.Kind)
+		default:
+			return fmt.Errorf("%s can't have this fault; %s can", name, List(able))
+		}
+	}
+	return nil
+}
+
+// able returns those of some nodes that carry out a kind of fault.
+func (in *Injector) able(kind string, nodes []string) (able []string) {
+	for _, name := range nodes {
+		if in.cluster.CanErr(name, kind) {
+			able = append(able, name)
+		}
+	}
+	return able
+}
+
+// services returns a generator for the errors of the services among a storm's nodes, or nil if this world has none.
+// They come beside the storm's other faults, and take the place of none.
+func (g *generator) services() *generator {
+	s := &generator{in: g.in, storm: g.storm, key: g.key.Name("services"), call: g.call}
+	r := s.key.Name("swarm").Stream()
+	var possible []weighted
+	for _, k := range kinds {
+		if k.Layer != Service {
+			continue
+		}
+		heads, one := r.Chance(1, 2), weighted{k, 1 << r.IntN(3)}
+		if g.storm.uses(k.Name) && g.in.able(k.Name, g.names) != nil {
+			if possible = append(possible, one); heads {
+				s.kinds = append(s.kinds, one)
+			}
+		}
+	}
+	if s.kinds == nil && g.storm.Kinds != nil {
+		s.kinds = possible
+	}
+	if s.kinds == nil {
+		return nil
+	}
+	s.names, s.every, s.length = g.names, logUniform(r, 0.5, 8), logUniform(r, 0.1, 4)
+	s.obey()
+	s.start(g.began)
+	return s
+}
+
+// service draws the victim of a service's fault.
+func (g *generator) service(k *Kind, r *prng.Stream) []string {
+	able := g.in.able(k.Name, g.names)
+	return []string{able[r.IntN(len(able))]}
+}

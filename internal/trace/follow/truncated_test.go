@@ -1,0 +1,37 @@
+package follow
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/terrella-go/terrella/internal/trace"
+)
+
+func TestARecordThatANewLeaderLacks(t *testing.T) {
+	const cut = "broker truncates invoices-0: spare lacks the offsets 2 to 3, which broker had acknowledged"
+	s := newScript("web", "broker", "spare", "cluster")
+	for i, value := range []string{"invoice-0", "invoice-1", "invoice-2", "invoice-3"} {
+		s.produce(value, i)
+	}
+	s.kill("broker")
+	s.event(trace.LogLine, "cluster", "the leader of invoices-0 changes from broker to spare", nil)
+	s.event(trace.LogLine, "cluster", cut, nil)
+	s.produce("invoice-3", 7) // it is sent again, and stays
+	s.produce("invoice-4", 2) // its offset is used anew
+	run := s.done()
+
+	trail := Value(run, "invoice-2")
+	var steps []string
+	for _, step := range trail.Steps {
+		steps = append(steps, step.Text)
+	}
+	want := "produce @2|broker is killed|logs: the leader of invoices-0 changes from broker to spare|logs: " + cut
+	if got := strings.Join(steps, "|"); trail.Finding != Lost || got != want {
+		t.Errorf("the finding is %q, with the steps\n%s\nwant\n%s", trail.Finding, got, want)
+	}
+	for _, value := range []string{"invoice-1", "invoice-3", "invoice-4"} {
+		if trail := Value(run, value); strings.Contains(trail.Summary, "next leader") {
+			t.Errorf("%s is not truncated, but %s", value, trail.Summary)
+		}
+	}
+}
