@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -19,7 +20,7 @@ import (
 // native holds what go test has said of a package.
 type native struct {
 	mu   sync.Mutex            // held while go test runs: two runs might share files and ports
-	runs map[string]*nativeRun // by the pattern of -run
+	runs map[string]*nativeRun // by their flags
 }
 
 // A nativeRun is what came of one go test -json.
@@ -38,9 +39,10 @@ func (j *Judge) Confirm(ctx context.Context, r *Result) {
 	if r.Verdict != Steady && r.Verdict != Skipped || r.Integration != nil {
 		return
 	}
-	run := j.goTest(ctx, j.Run)
+	skipped := slices.DeleteFunc(j.withServers(ctx, true), func(test string) bool { return test == r.Test })
+	run := j.goTest(ctx, j.Run, skipped)
 	if run.ends[r.Test] == "" && !run.passed { // another test has ended the run
-		run = j.goTest(ctx, "^"+r.Test+"$")
+		run = j.goTest(ctx, "^"+r.Test+"$", nil)
 	}
 	switch end := run.ends[r.Test]; {
 	case end == "fail" && r.Verdict == Steady:
@@ -78,7 +80,7 @@ func (j *Judge) outside(ctx context.Context, test string) (v Verdict, why string
 			return Unfit, "go test can't run it: " + firstFailure(out+"\n"+err.Error())
 		}
 	}
-	switch all := j.goTest(ctx, ""); {
+	switch all := j.goTest(ctx, "", j.withServers(ctx, false)); {
 	case all.ends[test] == "pass" || all.ends[test] == "skip" || all.passed:
 		return Dependent, "it passes after the other tests of its package, and fails alone: " + firstFailure(out)
 	case all.ends[test] == "" && all.hung:
@@ -96,23 +98,24 @@ func (j *Judge) alone(ctx context.Context, test string) (out string, err error) 
 	return string(text), err
 }
 
-// goTest runs the tests that a pattern matches, once for each pattern. It gives up when no test has
-// begun or ended for as long as a world may take.
-func (j *Judge) goTest(ctx context.Context, pattern string) *nativeRun {
+// goTest runs the tests that a pattern matches, except the skipped ones, once for each such choice. It gives up when no
+// test has begun or ended for as long as a world may take.
+func (j *Judge) goTest(ctx context.Context, pattern string, skipped []string) *nativeRun {
 	flags := []string{"-json", "-run=" + pattern}
-	if skipped := j.withServers(ctx); skipped != nil {
+	if len(skipped) > 0 {
 		flags = append(flags, "-skip=^("+strings.Join(skipped, "|")+")$")
 	}
 	j.native.mu.Lock()
 	defer j.native.mu.Unlock()
-	if run := j.native.runs[pattern]; run != nil {
+	choice := strings.Join(flags, " ")
+	if run := j.native.runs[choice]; run != nil {
 		return run
 	}
 	run := &nativeRun{ends: make(map[string]string), messages: make(map[string]string)}
 	if j.native.runs == nil {
 		j.native.runs = make(map[string]*nativeRun)
 	}
-	j.native.runs[pattern] = run
+	j.native.runs[choice] = run
 
 	limited, cancel := context.WithCancel(ctx)
 	defer cancel()

@@ -29,6 +29,7 @@ type survey struct {
 type need struct {
 	known   chan struct{}
 	servers *worker.Integration // nil for none
+	unsure  bool                // its probe has ended with an error, perhaps before it could ask for any
 }
 
 // serversOf returns what the worlds of a test have, or nil if it needs no servers.
@@ -78,6 +79,7 @@ func (j *Judge) probe(ctx context.Context) {
 			if t := probes[i].worlds(ctx, test, false, 1, &plan.Plan{}); t.docker || t.stack && t.failed+t.skips > 0 {
 				n.servers = candidates[i]
 			} else if t.err != nil { // the test's own worlds will say what is wrong
+				n.unsure = true
 				break
 			}
 		}
@@ -85,10 +87,11 @@ func (j *Judge) probe(ctx context.Context) {
 	}
 }
 
-// withServers returns the tests that need some. Go test must not run those, since it would need the real ones.
-func (j *Judge) withServers(ctx context.Context) (tests []string) {
+// withServers returns the tests that need some, and if asked those that may. Go test must not run them, since it would
+// need the real ones.
+func (j *Judge) withServers(ctx context.Context, orUnsure bool) (tests []string) {
 	for _, test := range j.Package.Tests {
-		if j.serversOf(ctx, test) != nil {
+		if j.serversOf(ctx, test) != nil || orUnsure && j.survey.tests[test].unsure {
 			tests = append(tests, test)
 		}
 	}
