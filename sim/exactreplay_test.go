@@ -165,6 +165,9 @@ func TestPlansAreTheRunsThatWereDrawn(t *testing.T) {
 			runs = 24
 		}
 		check(k.Name, runs, func(w *sim.World, nodes []*sim.Node) {
+			if k.Layer == faults.Service {
+				fake(w, "fake", k.Name, func(string) {})
+			}
 			w.Inject(sim.Storm{
 				Kinds: []string{k.Name}, Damage: sim.AtMost(3, nodes), Versions: []string{"v2"},
 				Every: 400 * time.Millisecond, Length: 300 * time.Millisecond,

@@ -5,6 +5,7 @@ package follow
 // sim/services/servers writes those lines.
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"strconv"
@@ -14,7 +15,7 @@ import (
 var (
 	elects    = regexp.MustCompile(`^the leader of (\S+) changes (?:from \S+ )?to (\S+)( in an unclean election)?$`)
 	truncates = regexp.MustCompile(
-		`^\S+ truncates (\S+)-(\d+): \S+ lacks the offsets (\d+) to (\d+), which (\S+) had acknowledged$`)
+		`^\S+ truncates (\S+)-(\d+): \S+ lacks the offsets? (\d+)(?: to (\d+))? that (\S+) had acknowledged$`)
 )
 
 // tellsOfLeaders reports whether a log line is one of those, which a trail shows whole.
@@ -64,7 +65,7 @@ func (q *inquiry) truncationOf(write *carrier) *carrier {
 		}
 		if line := truncates.FindStringSubmatch(c.fields[0].Value); line != nil {
 			first, _ := strconv.ParseInt(line[3], 10, 64)
-			last, _ := strconv.ParseInt(line[4], 10, 64)
+			last, _ := strconv.ParseInt(cmp.Or(line[4], line[3]), 10, 64)
 			if line[1]+"/"+line[2] == at.Log && first <= at.Offset && at.Offset <= last && line[5] == write.to {
 				return c
 			}

@@ -8,7 +8,7 @@ import (
 )
 
 func TestARecordThatANewLeaderLacks(t *testing.T) {
-	const cut = "broker truncates invoices-0: spare lacks the offsets 2 to 3, which broker had acknowledged"
+	const cut = "broker truncates invoices-0: spare lacks the offsets 2 to 3 that broker had acknowledged"
 	s := newScript("web", "broker", "spare", "cluster")
 	for i, value := range []string{"invoice-0", "invoice-1", "invoice-2", "invoice-3"} {
 		s.produce(value, i)

@@ -93,7 +93,7 @@ func TestWhatOnlyTheOldLeaderHadIsTruncated(t *testing.T) {
 		r.run(time.Second, r.a, r.b, r.c)
 		r.want("b [a b c] 1")
 		r.logged("the leader of t-0 changes from a to b")
-		r.logged("a truncates t-0: b lacks the offsets 1 to 1, which a had acknowledged")
+		r.logged("a truncates t-0: b lacks the offset 1 that a had acknowledged")
 	})
 }
 

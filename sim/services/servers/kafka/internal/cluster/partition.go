@@ -96,12 +96,20 @@ func (c *Cluster) Clean(m *Member, eager bool) (shortened []*Partition) {
 	for _, p := range c.partitions {
 		if r := p.Leader(); r != nil && r.On == m {
 			if start := r.Committed().Clean(p.Start, p.Settings.Retention, eager); start > p.Start {
-				c.Logf("retention removes offsets %d to %d of %s", p.Start, start-1, p)
+				c.Logf("retention removes %s of %s", offsets(p.Start, start), p)
 				p.Start, shortened = start, append(shortened, p)
 			}
 		}
 	}
 	return shortened
+}
+
+// offsets names those from one up to another, without that one.
+func offsets(from, end int64) string {
+	if end == from+1 {
+		return fmt.Sprint("the offset ", from)
+	}
+	return fmt.Sprintf("the offsets %d to %d", from, end-1)
 }
 
 // Preferred returns the broker that leads the partition while all is well.

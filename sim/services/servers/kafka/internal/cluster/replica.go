@@ -120,8 +120,8 @@ func (p *Partition) logLoss(r *Replica, from int64) {
 		for ; n < len(lost) && lost[n].AcknowledgedBy == by; n++ {
 			lost[n].AcknowledgedBy = "" // other replicas may have it too
 		}
-		p.cluster.Logf("%s truncates %s: %s lacks the offsets %d to %d, which %s had acknowledged",
-			r.On.Name, p, r.On.view.States[p].Leader.Name, lost[0].FirstOffset, lost[n-1].End()-1, by)
+		p.cluster.Logf("%s truncates %s: %s lacks %s that %s had acknowledged",
+			r.On.Name, p, r.On.view.States[p].Leader.Name, offsets(lost[0].FirstOffset, lost[n-1].End()), by)
 		lost = lost[n:]
 	}
 }
