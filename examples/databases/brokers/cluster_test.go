@@ -65,7 +65,8 @@ func TestClustersOfComposeFiles(t *testing.T) {
 	for _, file := range []string{"kraft", "zookeeper"} {
 		sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
 			compose.Up(w, "testdata/"+file)
-			c, err := kgo.NewClient(kgo.SeedBrokers("kafka1:9092", "kafka2:9092"), kgo.RecordPartitioner(kgo.ManualPartitioner()))
+			c, err := kgo.NewClient(kgo.SeedBrokers("kafka1:9092", "kafka2:9092"),
+				kgo.RecordPartitioner(kgo.ManualPartitioner()))
 			must(w, err)
 			defer c.Close()
 			before := partitionOf(w, c, 0)

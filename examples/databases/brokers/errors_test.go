@@ -78,7 +78,8 @@ func TestACoordinatorMoves(t *testing.T) {
 		before := beat(old)
 		w.Inject(sim.Plan{fmt.Sprintf("move-coordinator kafka-%d at 1s for 1s", old)})
 		time.Sleep(5 * time.Second)
-		if after, next := beat(old), beat(find()); before != kerr.UnknownMemberID || after != kerr.NotCoordinator || next != before {
+		after, next := beat(old), beat(find())
+		if before != kerr.UnknownMemberID || after != kerr.NotCoordinator || next != before {
 			w.Errorf("the old coordinator says %v, and then %v; the new one says %v", before, after, next)
 		}
 	})

@@ -118,7 +118,8 @@ func TestAStaticMemberRestartsWithoutARebalance(t *testing.T) {
 			if got := assigned(i); got != *name {
 				t.Errorf("the new %s is assigned %q", *name, got)
 			}
-			if own, other := beat(b, old, name), beat(b, members[1-i], names[1-i]); own != kerr.FencedInstanceID || other != nil {
+			own, other := beat(b, old, name), beat(b, members[1-i], names[1-i])
+			if own != kerr.FencedInstanceID || other != nil {
 				t.Errorf("the old %s gets %v, and the other member %v", *name, own, other)
 			}
 		}

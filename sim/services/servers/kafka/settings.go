@@ -19,11 +19,13 @@ type topicSetting struct {
 	set func(s *cluster.Settings, value string) bool
 }
 
+const unclean = "unclean.leader.election.enable"
+
 var topicSettings = []topicSetting{
 	{"min.insync.replicas", "min.insync.replicas", "1", func(s *cluster.Settings, v string) bool {
 		return setNumber(&s.MinISR, v, 1)
 	}},
-	{"unclean.leader.election.enable", "unclean.leader.election.enable", "false", func(s *cluster.Settings, v string) bool {
+	{unclean, unclean, "false", func(s *cluster.Settings, v string) bool {
 		s.Unclean = strings.EqualFold(v, "true")
 		return s.Unclean || strings.EqualFold(v, "false")
 	}},

@@ -103,8 +103,8 @@ func (c *Cluster) heartbeat(m *Member) {
 // Leave notes that a broker wants to shut down. It no longer Serves when its partitions have other leaders.
 func (m *Member) Leave() { m.leaving = true }
 
-// fence takes a broker out of the cluster. The last in-sync replica of a partition stays in its set, since only that one
-// is sure to have all records (ReplicationControlManager.java).
+// fence takes a broker out of the cluster. The last in-sync replica of a partition stays in its set, since only that
+// one is sure to have all records (ReplicationControlManager.java).
 func (c *Cluster) fence(m *Member, why string) {
 	c.Logf("%s %s, and leaves the cluster", m.Name, why)
 	c.change(nil, func(next *Metadata) {

@@ -114,7 +114,8 @@ func (p *Partition) fetch(m, from *Member, number uint64) {
 // logLoss tells of the acknowledged records that a replica has from an offset on, and is about to drop. Reports read
 // these lines, and those about elections, in package follow.
 func (p *Partition) logLoss(r *Replica, from int64) {
-	lost := slices.DeleteFunc(slices.Clone(r.Log.From(from)), func(b *records.Batch) bool { return b.AcknowledgedBy == "" })
+	unknown := func(b *records.Batch) bool { return b.AcknowledgedBy == "" }
+	lost := slices.DeleteFunc(slices.Clone(r.Log.From(from)), unknown)
 	for len(lost) > 0 {
 		by, n := lost[0].AcknowledgedBy, 0
 		for ; n < len(lost) && lost[n].AcknowledgedBy == by; n++ {
