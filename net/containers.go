@@ -13,8 +13,9 @@ import (
 // A container is what a host has if Docker runs it.
 type container struct {
 	contained bool
-	hidden    bool // its names
-	sink      bool // traces keep nothing of what its packets say
+	hidden    bool   // its names
+	sink      bool   // traces keep nothing of what its packets say
+	sinkPort  uint16 // the same for the connections to one port
 	fixed     netip.Addr
 }
 
@@ -33,6 +34,7 @@ func init() {
 		f(h)
 	}
 	hooks.Contain = func(host any, sink bool) { locked(host, func(h *Host) { h.contained, h.sink = true, sink }) }
+	hooks.SinkPort = func(host any, port uint16) { locked(host, func(h *Host) { h.sinkPort = port }) }
 	hooks.HideNames = func(host any, hidden bool) { locked(host, func(h *Host) { h.hidden = hidden }) }
 	hooks.Publish = func(host any, published, port uint16) {
 		locked(host, func(h *Host) { h.net.published = append(h.net.published, publication{h, published, port}) })

@@ -27,7 +27,9 @@ func (n *Network) attachPayload(p *packet) {
 		return
 	}
 	var data []byte
-	switch {
+	switch link := p.flow.link; {
+	case p.kind == segmentData && (p.from.local.Port() == link.from.sinkPort || p.from.remote.Port() == link.to.sinkPort):
+		return
 	case p.kind == segmentData && p.length > 0 && p.seq >= p.from.unacked:
 		a, b := p.from.snd.span(int(p.seq-p.from.unacked), int(p.length))
 		data = append(append(data, a...), b...)

@@ -67,6 +67,9 @@ func (w *World) startContainer(c *container) *Node {
 	if c.Composed {
 		kernel.Unmarked(0, func() { hooks.Contain(n.host, c.Sink) })
 	}
+	if c.SinkPort != 0 {
+		kernel.Unmarked(0, func() { hooks.SinkPort(n.host, uint16(c.SinkPort)) })
+	}
 	if c.Address.IsValid() {
 		if err := hooks.FixAddress(n.host, c.Address); err != nil {
 			w.Fatalf("sim: node %q: %v", c.Name, err)

@@ -37,7 +37,7 @@ var serviceKinds = []Kind{
 		Apply: errs},
 	{Name: "partial-produce", Victims: Nodes,
 		Example: "partial-produce b at 3s for 1s",
-		Does:    "the broker refuses the writes to every other partition, with `NOT_LEADER_OR_FOLLOWER`",
+		Does:    "the broker refuses the writes to half of its partitions, with `NOT_LEADER_OR_FOLLOWER`",
 		Begins:  "%s refuses the writes to some partitions", Ends: "%s takes all writes again",
 		Apply: errs},
 	{Name: "retention", Victims: Nodes, Instant: true,

@@ -210,6 +210,9 @@ var Share func(host any)
 // traces keep nothing of what its packets say.
 var Contain func(host any, sink bool)
 
+// SinkPort has traces keep nothing of what is said on the connections to a TCP port of a *simnet.Host.
+var SinkPort func(host any, port uint16)
+
 // Publish has a TCP port of the loopback addresses lead to a port of a *simnet.Host, for all hosts that are no
 // containers and don't serve it themselves. With the port 0, all ports that the host serves lead there.
 var Publish func(host any, published, port uint16)

@@ -24,21 +24,39 @@ func TestFranzKeeps(t *testing.T)   { keeps.Test(t, orders(Franz, All)) }
 func TestSaramaKeeps(t *testing.T)  { keeps.Test(t, orders(Sarama, All)) }
 func TestKafkaGoKeeps(t *testing.T) { keeps.Test(t, orders(KafkaGo, All)) }
 
-// orders has clients place orders in a storm. It fails the world if one that was acknowledged is missing at the end.
+// Brokers that don't sync need a second replica even if only one of them fails at a time.
+func TestOneReplicaInSyncLoses(t *testing.T) { loses.Test(t, unsynced("1")) }
+
+func unsynced(inSync string) func(*sim.World) {
+	return func(w *sim.World) {
+		k := services.Kafka(w, "kafka", services.Brokers(3), services.Topic(topic, partitions),
+			services.Setting("min.insync.replicas", inSync), services.Setting("fsync", "false"))
+		w.Inject(sim.Storm{Tolerate: sim.AtMost(1, k.Nodes())})
+		place(w, k, Franz, All)
+	}
+}
+
+func TestTwoReplicasInSyncKeep(t *testing.T) { keeps.Test(t, unsynced("2")) }
+
 func orders(dial func(string, Acks) (Orders, error), acks Acks) func(*sim.World) {
 	return func(w *sim.World) {
 		k := services.Kafka(w, "kafka", services.Brokers(3), services.Topic(topic, partitions),
 			services.Setting("min.insync.replicas", "2"))
 		w.Inject(sim.Storm{})
-		workload.Run(w, workload.System[Orders]{
-			Servers: []string{k.Addr()},
-			Connect: func(_ context.Context, _ *sim.Node, broker string) (Orders, error) { return dial(broker, acks) },
-			Every:   500 * time.Millisecond, Duration: 20 * time.Second,
-		}, workload.Writes[Orders]{
-			Write: func(ctx context.Context, o Orders, order string) error { return o.Place(ctx, order) },
-			Read:  func(ctx context.Context, o Orders) ([]string, error) { return o.All(ctx) },
-		})
+		place(w, k, dial, acks)
 	}
+}
+
+// place has clients place orders. It fails the world if one that was acknowledged is missing after healing.
+func place(w *sim.World, k *services.Server, dial func(string, Acks) (Orders, error), acks Acks) {
+	workload.Run(w, workload.System[Orders]{
+		Servers: []string{k.Addr()},
+		Connect: func(_ context.Context, _ *sim.Node, broker string) (Orders, error) { return dial(broker, acks) },
+		Every:   500 * time.Millisecond, Duration: 20 * time.Second,
+	}, workload.Writes[Orders]{
+		Write: func(ctx context.Context, o Orders, order string) error { return o.Place(ctx, order) },
+		Read:  func(ctx context.Context, o Orders) ([]string, error) { return o.All(ctx) },
+	})
 }
 
 // The report blames what the cluster has logged about its change of leader.

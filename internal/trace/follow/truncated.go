@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -21,18 +22,22 @@ var (
 // tellsOfLeaders reports whether a log line is one of those, which a trail shows whole.
 func tellsOfLeaders(line string) bool { return elects.MatchString(line) || truncates.MatchString(line) }
 
-// truncated reports whether each copy of the value that a broker has acknowledged was truncated.
+// truncated reports whether the value went no further than a topic, since each copy that a broker had acknowledged
+// there was truncated. Of several topics on its way, only the last one counts.
 func (q *inquiry) truncated() bool {
 	var write, cut *carrier
-	for _, c := range q.sure {
-		switch _, placed := q.position(c); {
-		case !c.speaks("kafka") || !placed:
-		case c.writes():
-			if write, cut = c, q.truncationOf(c); cut == nil {
-				return false
-			}
-		case cut != nil && c.event > cut.event: // a consumer still gets it
+	topic := ""
+	for _, c := range slices.Backward(q.sure) {
+		at, placed := q.position(c)
+		name, _, _ := strings.Cut(at.Log, "/")
+		if !c.speaks("kafka") || !placed || topic != "" && name != topic {
+			continue
+		}
+		if topic = name; !c.writes() || q.truncationOf(c) == nil {
 			return false
+		}
+		if write == nil {
+			write, cut = c, q.truncationOf(c)
 		}
 	}
 	if write == nil {

@@ -10,6 +10,9 @@ import (
 func TestARecordThatANewLeaderLacks(t *testing.T) {
 	const cut = "broker truncates invoices-0: spare lacks the offsets 2 to 3 that broker had acknowledged"
 	s := newScript("web", "broker", "spare", "cluster")
+	first := s.say("web", "spare", "kafka", "produce drafts", "produce drafts", "record", "invoice-2") // an earlier topic
+	s.Messages[first].Positions = []trace.Position{{Log: "drafts/0"}}
+	s.answer(first, "OK")
 	for i, value := range []string{"invoice-0", "invoice-1", "invoice-2", "invoice-3"} {
 		s.produce(value, i)
 	}
@@ -25,7 +28,8 @@ func TestARecordThatANewLeaderLacks(t *testing.T) {
 	for _, step := range trail.Steps {
 		steps = append(steps, step.Text)
 	}
-	want := "produce @2|broker is killed|logs: the leader of invoices-0 changes from broker to spare|logs: " + cut
+	want := "produce drafts|produce @2|broker is killed|" +
+		"logs: the leader of invoices-0 changes from broker to spare|logs: " + cut
 	if got := strings.Join(steps, "|"); trail.Finding != Lost || got != want {
 		t.Errorf("the finding is %q, with the steps\n%s\nwant\n%s", trail.Finding, got, want)
 	}

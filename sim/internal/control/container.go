@@ -50,6 +50,8 @@ type Container struct {
 	FaultsAt string
 	// Sink says that what is sent to it explains no failure, and stays out of reports.
 	Sink bool
+	// SinkPort says the same of one of its TCP ports; 0 for none.
+	SinkPort int
 	// Started, unless it is nil, is called once its node exists.
 	Started func(node any)
 	// Printed, unless it is nil, gets each line of its output. It is called inside a system call, and must not wait.

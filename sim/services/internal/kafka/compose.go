@@ -75,6 +75,9 @@ func clusterOf(services []*service) (*cluster, error) {
 	c := &cluster{hub: services[0].Name + "-cluster"}
 	brokers, voters := 0, 0
 	for _, s := range services {
+		if own, others := clusterID(s.settings), clusterID(c.settings); own != "" && others != "" && own != others {
+			return nil, fmt.Errorf("%s has the cluster ID %s, but others of its quorum have %s", s.Name, own, others)
+		}
 		c.settings, c.topics = slices.Concat(s.settings, c.settings), append(c.topics, s.topics...)
 		for _, replica := range (control.Container{Name: s.Name}).Replicas(s.replicas) {
 			m := s.member
@@ -102,6 +105,10 @@ func clusterOf(services []*service) (*cluster, error) {
 		return nil, fmt.Errorf("its quorum has %d voters, and with %d of them it can't elect a controller", asked, voters)
 	}
 	return c, c.checkReplicas(brokers)
+}
+
+func clusterID(settings []server.Setting) string {
+	return (&server.Options{Settings: settings}).Value("cluster.id", "")
 }
 
 // startAlone starts a broker that no other one joins.

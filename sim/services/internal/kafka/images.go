@@ -96,7 +96,8 @@ func (p properties) runs(r *goserver.Reader) {
 	}}
 	if s.quorum, s.voters = p.quorum(); s.Broker {
 		s.Listeners = p.listeners(r)
-		r.Result.Login = image.Login{Scheme: "kafka", Port: s.Listeners[len(s.Listeners)-1].Port}
+		usable := max(slices.IndexFunc(s.Listeners, listener.isForAll), 0)
+		r.Result.Login = image.Login{Scheme: "kafka", Port: s.Listeners[usable].Port}
 	}
 	var ignored []string
 	for _, name := range slices.Sorted(maps.Keys(p)) {
@@ -187,12 +188,15 @@ func (p properties) listeners(r *goserver.Reader) (list []listener) {
 		port := cmp.Or(p["port"], "9092")
 		list = []listener{{"PLAINTEXT", port, p["advertised.host.name"], cmp.Or(p["advertised.port"], port)}}
 	}
-	if !slices.ContainsFunc(list, func(l listener) bool {
-		return l.AdvertisedHost != "localhost" && !net.ParseIP(l.AdvertisedHost).IsLoopback()
-	}) {
+	if !slices.ContainsFunc(list, listener.isForAll) {
 		r.Note("it advertises only localhost, so other nodes can't use it; add a listener with its name")
 	}
 	return list
+}
+
+// isForAll reports whether a listener sends its clients to an address that other nodes can use.
+func (l listener) isForAll() bool {
+	return l.AdvertisedHost != "localhost" && !net.ParseIP(l.AdvertisedHost).IsLoopback()
 }
 
 // topics reads KAFKA_CREATE_TOPICS, whose elements are name:partitions:replicas:policy.

@@ -110,6 +110,7 @@ func (c *cluster) start(w *sim.World, container control.Container) *server.Insta
 			server.Start(w, hub, &kind{goserver.Base{Args: k.Args, At: hubPort}})
 		})
 		k.Args = slices.Concat(k.Args, []string{"--member=" + strconv.Itoa(i), "--hub=" + c.hub})
+		container.SinkPort, _ = strconv.Atoi(m.PeerPort)
 		if container.FaultsAt = c.hub; m.Broker {
 			container.Faults = append(container.Faults, "few-replicas")
 		}

@@ -63,6 +63,9 @@ func TestClustersThatCanNotWork(t *testing.T) {
 		"with 1 of them it can't elect": {voters + "broker,controller", voters + "broker KAFKA_NODE_ID=4"},
 		"no broker of its cluster":      {voters + "controller KAFKA_NODE_ID=1", voters + "controller KAFKA_NODE_ID=2"},
 		"s0 and s1 have the same ID, 1": slices.Repeat([]string{"KAFKA_BROKER_ID=1 KAFKA_ZOOKEEPER_CONNECT=z"}, 2),
+		"s1 has the cluster ID y": {
+			voters + "broker,controller KAFKA_NODE_ID=1 CLUSTER_ID=x", voters + "broker,controller KAFKA_NODE_ID=2 CLUSTER_ID=y",
+		},
 		"the number of brokers is 1": {
 			"KAFKA_ZOOKEEPER_CONNECT=y KAFKA_DEFAULT_REPLICATION_FACTOR=2", "KAFKA_ZOOKEEPER_CONNECT=z",
 		},

@@ -58,8 +58,16 @@ func (s *server) isMoving(p *cluster.Partition) bool {
 	return len(p.Replicas) == 1 && s.has(moveLeader, p.Preferred())
 }
 
-// turnsAway reports whether a fault has a broker refuse the writes to a partition. Each refuses every other one.
-func (s *server) turnsAway(m *cluster.Member, index int32) bool {
+// turnsAway reports whether a fault has a broker refuse the writes to a partition. Of the partitions that get writes
+// while it lasts, it refuses the first, the third, and so on.
+func (s *server) turnsAway(m *cluster.Member, p *cluster.Partition) bool {
 	i := slices.IndexFunc(s.faults, is(partialProduce, m))
-	return i >= 0 && (s.faults[i].Number+int(index))%2 == 0
+	if i < 0 {
+		return false
+	}
+	fault := s.faults[i].Number
+	if !slices.Contains(s.written[fault], p) {
+		s.written[fault] = append(s.written[fault], p)
+	}
+	return slices.Index(s.written[fault], p)%2 == 0
 }

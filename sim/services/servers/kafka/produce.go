@@ -79,7 +79,7 @@ func (s *server) write(m *cluster.Member, r *kmsg.ProduceRequest, topic string,
 		return write{}, kerr.InvalidRequiredAcks
 	case err != nil:
 		return write{}, err
-	case s.turnsAway(m, p.Partition):
+	case s.turnsAway(m, replica.Partition()):
 		return write{}, kerr.NotLeaderForPartition
 	case r.Acks == allAcks && !replica.HasEnough():
 		return write{}, kerr.NotEnoughReplicas

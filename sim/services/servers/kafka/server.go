@@ -35,6 +35,7 @@ type server struct {
 	// coordinators has the partitions whose leaders are coordinators, by the type of their keys.
 	coordinators [2][]*cluster.Partition
 	faults       []injected.Fault
+	written      map[int][]*cluster.Partition // during each fault of the kind partialProduce
 	cleaned      time.Time
 }
 
@@ -65,7 +66,7 @@ var oldest = map[kmsg.Key]int16{kmsg.Produce: 3, kmsg.Fetch: 4}
 
 // open returns a server in the state that its journal describes.
 func open(c config) (_ *server, err error) {
-	s := &server{config: c, versions: versions(), cleaned: time.Now()}
+	s := &server{config: c, versions: versions(), written: make(map[int][]*cluster.Partition), cleaned: time.Now()}
 	s.producers, s.groups = make(map[string]*producer), make(map[string]*group)
 	var entries [][]byte
 	for _, topic := range c.topics {
