@@ -73,7 +73,7 @@ func kafkaSamples() (all []sample) {
 	for _, v := range []struct{ sasl, produce, fetch, commit int16 }{{0, 3, 4, 2}, {1, 13, 17, 10}} {
 		s := sample{name: fmt.Sprint("kafka ", v.produce), protocol: "kafka", want: `
 > produce orders | produce orders/0 | v0 | v1
-> produce orders | produce orders/0 @41..42 | v0 | v1 {orders/0 41 0} {orders/0 42 1}
+> produce orders | produce orders/0 @41..42 | v0 | v1 {orders/0 41 1} {orders/0 42 2}
 < produce orders | OK
 < fetch orders | fetch orders/0 @1..11 | v1 | v2 | v3 | v4 | v5 | v6 | v7 | v8 | v9 | v10 | v11`}
 		for i := range 11 {
