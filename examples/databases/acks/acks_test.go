@@ -24,19 +24,15 @@ func TestFranzKeeps(t *testing.T)   { keeps.Test(t, orders(Franz, All)) }
 func TestSaramaKeeps(t *testing.T)  { keeps.Test(t, orders(Sarama, All)) }
 func TestKafkaGoKeeps(t *testing.T) { keeps.Test(t, orders(KafkaGo, All)) }
 
-// Brokers that don't sync need a second replica even if only one of them fails at a time.
-func TestOneReplicaInSyncLoses(t *testing.T) { loses.Test(t, unsynced("1")) }
-
-func unsynced(inSync string) func(*sim.World) {
-	return func(w *sim.World) {
+// If brokers don't sync, acks=all is not enough even though only one of them fails at a time.
+func TestUnsyncedBrokersLose(t *testing.T) {
+	loses.Test(t, func(w *sim.World) {
 		k := services.Kafka(w, "kafka", services.Brokers(3), services.Topic(topic, partitions),
-			services.Setting("min.insync.replicas", inSync), services.Setting("fsync", "false"))
-		w.Inject(sim.Storm{Tolerate: sim.AtMost(1, k.Nodes())})
+			services.Setting("fsync", "false"))
+		w.Inject(sim.Storm{Kinds: []string{"few-replicas", "crash"}, Tolerate: sim.AtMost(1, k.Nodes())})
 		place(w, k, Franz, All)
-	}
+	})
 }
-
-func TestTwoReplicasInSyncKeep(t *testing.T) { keeps.Test(t, unsynced("2")) }
 
 func orders(dial func(string, Acks) (Orders, error), acks Acks) func(*sim.World) {
 	return func(w *sim.World) {

@@ -40,7 +40,7 @@ func (q *inquiry) truncated() bool {
 			write, cut = c, q.truncationOf(c)
 		}
 	}
-	if write == nil {
+	if write == nil || strings.Contains(cut.fields[0].Value, ": "+write.to+" lacks") { // its own disk has lost it
 		return false
 	}
 	line := truncates.FindStringSubmatch(cut.fields[0].Value)

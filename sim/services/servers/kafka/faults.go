@@ -37,8 +37,13 @@ func (s *server) catchUp() {
 		if eager := hasEnded(retention); eager || due {
 			s.clean(m, eager)
 		}
-		if s.cluster.Stall(m, s.has(moveLeader, m) || s.has(fewReplicas, m)); s.has(fewReplicas, m) {
-			s.cluster.DropFollowers(m)
+		switch {
+		case s.has(fewReplicas, m):
+			s.cluster.SetLag(m, cluster.OutOfSync)
+		case s.has(moveLeader, m):
+			s.cluster.SetLag(m, cluster.Behind)
+		default:
+			s.cluster.SetLag(m, cluster.NoLag)
 		}
 	}
 }

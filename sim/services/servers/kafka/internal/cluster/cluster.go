@@ -40,7 +40,7 @@ type Member struct {
 	heard   map[*Member]time.Time // by the process that runs now
 	beat    time.Time             // when the controller last had its heartbeat
 	leaving bool
-	stalled bool   // its followers get nothing from it
+	lag     Lag    // of its followers
 	number  uint64 // of its latest change
 	news    chan struct{}
 	written uint64 // the entries of its journal
@@ -164,9 +164,12 @@ func (c *Cluster) Hear(m, from *Member, number uint64) {
 		c.heartbeat(m)
 	}
 	for _, p := range c.partitions {
-		if from != m && (!from.stalled || p.Topic == "") {
+		if from != m && (from.lag == NoLag || p.Topic == "") {
 			p.fetch(m, from, number)
 		}
+	}
+	if m.lag == OutOfSync { // only a leader that runs can ask for that
+		c.dropFollowers(m)
 	}
 }
 
@@ -175,12 +178,22 @@ func (c *Cluster) Runs(m *Member) bool {
 	return len(c.Members) == 1 || time.Since(m.heard[m]) < silence
 }
 
-// Stall keeps the followers of a broker from fetching its records, or lets them go on.
-func (c *Cluster) Stall(m *Member, stalled bool) {
-	if m.stalled && !stalled {
-		c.announce(m)
+// A Lag is what a fault does to the followers of a broker.
+type Lag int
+
+// The lags.
+const (
+	NoLag     Lag = iota
+	Behind        // they get no records, but count as in sync for MaxLag
+	OutOfSync     // they get none, and the leader drops them at once
+)
+
+// SetLag keeps the followers of a broker from fetching its records, or lets them go on.
+func (c *Cluster) SetLag(m *Member, lag Lag) {
+	if m.lag != lag {
+		m.lag = lag
+		c.AnnounceAll()
 	}
-	m.stalled = stalled
 }
 
 // change makes the controller's next metadata. A broker that has asked for them has them at once; it may be nil.

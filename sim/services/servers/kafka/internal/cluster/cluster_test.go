@@ -103,9 +103,13 @@ func TestElectionsWithoutAReplicaInSync(t *testing.T) {
 		true:  {"b [b c] 0", "b [a b c] 0"},
 	} {
 		inRig(t, Settings{MinISR: 1, Unclean: unclean}, func(r *rig) {
-			r.DropFollowers(r.a)
+			r.SetLag(r.a, OutOfSync)
+			r.run(time.Second, r.b, r.c)
+			r.want("a [a b c] 0") // a has not run yet
+			r.run(time.Second, r.a, r.b, r.c)
 			r.write(r.a)
 			r.want("a [a] 1")
+			r.SetLag(r.a, NoLag)
 			r.run(15*time.Second, r.b, r.c)
 			r.want(want[0])
 			r.run(time.Second, r.a, r.b, r.c)
@@ -116,7 +120,7 @@ func TestElectionsWithoutAReplicaInSync(t *testing.T) {
 
 func TestFollowersThatLagAreDropped(t *testing.T) {
 	inRig(t, Settings{MinISR: 2}, func(r *rig) {
-		r.Stall(r.a, true)
+		r.SetLag(r.a, Behind)
 		r.write(r.a)
 		r.run(28*time.Second, r.a, r.b, r.c)
 		r.want("a [a b c] 0")
@@ -124,7 +128,7 @@ func TestFollowersThatLagAreDropped(t *testing.T) {
 		if r.want("a [a] 0"); r.p.Leader().HasEnough() {
 			t.Error("one replica is enough")
 		}
-		r.Stall(r.a, false)
+		r.SetLag(r.a, NoLag)
 		r.run(time.Second, r.a, r.b, r.c)
 		r.want("a [a b c] 1")
 	})

@@ -187,8 +187,8 @@ func (c *Cluster) MoveFrom(m *Member, moves func(*Partition) bool) {
 	c.Move(nil, choices)
 }
 
-// DropFollowers has a broker be the only in-sync replica of the partitions that it leads.
-func (c *Cluster) DropFollowers(m *Member) {
+// dropFollowers has a broker be the only in-sync replica of the partitions that it leads.
+func (c *Cluster) dropFollowers(m *Member) {
 	for _, p := range c.partitions {
 		if s := c.metadata.States[p]; s.Leader == m && len(s.ISR) > 1 && p.Topic != "" {
 			p.setISR(m, []*Member{m})
