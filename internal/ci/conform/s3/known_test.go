@@ -17,8 +17,10 @@ type difference struct {
 }
 
 // knownDifferences are those of MinIO's release of 2025-01-20. In the sources, a name such as GetObject is a page of
-// Amazon's API reference, and a file is one in the directory cmd of MinIO's repository. The fake's own tests say what
-// it answers to the calls that are avoided here.
+// Amazon's API reference or user guide, and a file is one in the directory cmd of MinIO's repository. LocalStack's
+// tests, in tests/aws/services/s3 of its repository, were checked against Amazon and record its answers. Where a source
+// leaves a case open, the fake's answer is our choice. The fake's own tests say what it answers to the calls that are
+// avoided here.
 var knownDifferences = []difference{
 	{
 		what:   "Of several flaws of one call, MinIO may name another than the fake does",
@@ -33,15 +35,17 @@ var knownDifferences = []difference{
 
 	// Keys and listings
 	{
-		what:   "Amazon takes any key. In MinIO keys are paths: two slashes are refused, and a hides a/b",
-		source: "Naming Amazon S3 objects; IsValidObjectPrefix in object-api-utils.go",
+		what: "Amazon takes any key. In MinIO keys are paths: two slashes are refused, and a hides a/b",
+		source: "Naming Amazon S3 objects; " +
+			"IsValidObjectPrefix in object-api-utils.go, and WalkDir in metacache-walk.go",
 		avoid: func(c *call) bool {
 			return c.key == "a/b" || strings.Contains(c.key, "//") || strings.HasSuffix(c.key, "/")
 		},
 	},
 	{
-		what:   "Amazon lists from any marker. MinIO refuses one that does not begin with the prefix, or lists nothing",
-		source: "ListObjects; validateListObjectsArgs in bucket-listobjects-handlers.go",
+		what: "Amazon lists from any marker. MinIO refuses one that does not begin with the prefix, or lists nothing",
+		source: "ListObjects; " +
+			"validateListObjectsArgs in bucket-listobjects-handlers.go, and listPath in metacache-server-pool.go",
 		avoid: func(c *call) bool {
 			return c.marker() != "" && !strings.HasPrefix(c.marker(), c.query["prefix"])
 		},
@@ -84,12 +88,13 @@ var knownDifferences = []difference{
 		},
 	},
 	{
-		what:   "If a listing asks for no keys, MinIO does not look for the bucket. After a marker it may list some",
-		source: "ListObjects; listPath in metacache-server-pool.go, and listObjectsGeneric in erasure-server-pool.go",
-		avoid:  func(c *call) bool { return c.query["max-keys"] == "0" && (c.noBucket || c.marker() != "") },
+		what: "If a listing asks for no keys, MinIO does not look for the bucket. After a marker it may list some",
+		source: "ListObjects, which leaves the missing bucket open; " +
+			"listPath in metacache-server-pool.go, and maxKeysPlusOne in erasure-server-pool.go",
+		avoid: func(c *call) bool { return c.query["max-keys"] == "0" && (c.noBucket || c.marker() != "") },
 	},
 	{
-		what:   "A page has at most 1,000 entries in Amazon, and more in MinIO",
+		what:   "A page has at most 1,000 entries in Amazon. MinIO names higher limits, and allows 10,000 parts",
 		source: "ListObjects, ListParts and ListMultipartUploads; maxPartsList and its neighbours in api-response.go",
 		align: func(_ *call, _, minio answer) {
 			for _, name := range []string{"MaxKeys", "MaxParts", "MaxUploads"} {
@@ -103,7 +108,7 @@ var knownDifferences = []difference{
 	// Objects
 	{
 		what:   "A wrong checksum is BadDigest in Amazon. MinIO has a code of its own",
-		source: "Error responses; api-errors.go",
+		source: "LocalStack's test_put_object_checksum; api-errors.go",
 		align: func(_ *call, _, minio answer) {
 			if minio["code"] == "XAmzContentChecksumMismatch" {
 				minio["code"] = "BadDigest"
@@ -112,7 +117,7 @@ var knownDifferences = []difference{
 	},
 	{
 		what:   "Both refuse to delete many objects without Content-MD5, but MinIO says InternalError",
-		source: "DeleteObjects; DeleteMultipleObjectsHandler in bucket-handlers.go",
+		source: "DeleteObjects, which names no code; validateLengthAndChecksum in utils.go, which panics",
 		align: func(c *call, _, minio answer) {
 			if c.is("DeleteObjects") && c.header["content-md5"] == "" && minio["code"] == "InternalError" {
 				minio["status"], minio["code"] = "400", "InvalidRequest"
@@ -128,7 +133,7 @@ var knownDifferences = []difference{
 	},
 	{
 		what:   "A copy that keeps the metadata of its source loses Expires in MinIO",
-		source: "CopyObject; getCpObjMetadataFromHeader in object-handlers.go",
+		source: "CopyObject; cleanMetadata in object-api-utils.go",
 		avoid:  func(c *call) bool { return c.is("CopyObject") && !c.replaces("metadata") && c.source.has("expires") },
 	},
 	{
@@ -148,8 +153,9 @@ var knownDifferences = []difference{
 		},
 	},
 	{
-		what:   "A copy onto itself may change only the class in Amazon, and only the tags in MinIO",
-		source: "CopyObject; CopyObjectHandler in object-handlers.go",
+		what: "Onto itself, Amazon takes a copy that only repeats the class, and MinIO one that only replaces tags",
+		source: "LocalStack's test_s3_copy_object_in_place, where the error omits tags from what may change; " +
+			"CopyObjectHandler in object-handlers.go",
 		avoid: func(c *call) bool {
 			return c.is("CopyObject") && c.ontoItself && !c.replaces("metadata") &&
 				(c.header["x-amz-storage-class"] != "" || c.replaces("tagging"))
@@ -161,8 +167,9 @@ var knownDifferences = []difference{
 		avoid:  func(c *call) bool { return c.is("CopyObject") && c.ontoItself && c.source.inParts() },
 	},
 	{
-		what:   "An object without a type is binary/octet-stream in Amazon. MinIO guesses one for some uploads",
-		source: "newMultipartUpload in erasure-multipart.go, and putObject in erasure-object.go",
+		what: "An object without a type is binary/octet-stream in Amazon. MinIO guesses one for some uploads",
+		source: "LocalStack's test_s3_get_response_default_content_type; " +
+			"newMultipartUpload in erasure-multipart.go, and putObject in erasure-object.go",
 		align: func(_ *call, fake, minio answer) {
 			if fake["content-type"] == "binary/octet-stream" && minio["content-type"] == "application/octet-stream" {
 				minio["content-type"] = fake["content-type"]
@@ -171,23 +178,24 @@ var knownDifferences = []difference{
 	},
 	{
 		what:   "Amazon ignores a range that ends before it begins. MinIO refuses it",
-		source: "RFC 7233, section 2.1, which calls it invalid; parseRequestRangeSpec in httprange.go",
+		source: "LocalStack's test_get_object_range; parseRequestRangeSpec in httprange.go",
 		avoid: func(c *call) bool {
 			first, last, ok := numbersOf(c.header["range"])
 			return ok && first > last
 		},
 	},
 	{
-		what:   "MinIO refuses the last 0 bytes, and a range of an empty object, before it looks at anything else",
-		source: "RFC 7233, section 3.1; parseRequestRangeSpec in httprange.go",
+		what: "MinIO refuses the last 0 bytes, and a range of an empty object, before it looks at conditions",
+		source: "RFC 7233, section 3.1; " +
+			"parseRequestRangeSpec in httprange.go, and GetObjectNInfo in erasure-object.go",
 		avoid: func(c *call) bool {
 			empty := c.target != nil && c.target.size == 0 && c.header["range"] != ""
 			return (empty || c.header["range"] == "bytes=-0") && (c.target == nil || c.hasCondition(""))
 		},
 	},
 	{
-		what:   "A range of no bytes can't be written, so an empty object comes whole. MinIO sends \"bytes 0--1/0\"",
-		source: "RFC 7233, section 4.2; GetOffsetLength in httprange.go",
+		what:   "A range of no bytes can't be written, so the fake sends an empty object whole. MinIO sends 0--1/0",
+		source: "RFC 9110, section 14.2, to which GetObject refers, leaves this open; GetOffsetLength in httprange.go",
 		avoid: func(c *call) bool {
 			fromEnd := strings.HasPrefix(c.header["range"], "bytes=-")
 			return c.target != nil && c.target.size == 0 && (fromEnd || c.query["partNumber"] == "1")
@@ -195,7 +203,7 @@ var knownDifferences = []difference{
 	},
 	{
 		what:   "Part 1 of an object in one piece is the object. MinIO sends it without the object's checksum",
-		source: "GetObject, which leaves this open; getObjectHandler in object-handlers.go",
+		source: "LocalStack's test_get_object_part; decryptChecksums in encryption-v1.go",
 		align: func(c *call, fake, _ answer) {
 			if c.is("GetObject", "HeadObject") && c.query["partNumber"] == "1" && !c.target.inParts() {
 				fake.drop("x-amz-checksum-")
@@ -225,15 +233,16 @@ var knownDifferences = []difference{
 	// Conditions
 	{
 		what:   "MinIO takes a list of ETags in a condition for one ETag",
-		source: "RFC 7232, section 3.1, to which GetObject refers; isETagEqual in object-handlers-common.go",
+		source: "RFC 7232, section 3.1, though GetObject speaks of one ETag; isETagEqual in object-handlers-common.go",
 		avoid: func(c *call) bool {
 			return strings.Contains(c.header["if-match"]+c.header["if-none-match"]+
 				c.header[ofSource+"if-match"]+c.header[ofSource+"if-none-match"], ",")
 		},
 	},
 	{
-		what:   "If-None-Match takes the place of If-Modified-Since. MinIO wants both to hold",
-		source: "RFC 7232, section 3.3; checkPreconditions and its twin for copies in object-handlers-common.go",
+		what: "In the fake, If-None-Match takes the place of If-Modified-Since. MinIO wants both to hold",
+		source: "RFC 7232, section 3.3, as GetObject and CopyObject leave this case open; " +
+			"checkPreconditions and its twin for copies in object-handlers-common.go",
 		avoid: func(c *call) bool {
 			return slices.ContainsFunc([]string{"", ofSource}, func(prefix string) bool {
 				return c.header[prefix+"if-none-match"] != "" && !c.matches(prefix, "if-none-match") &&
@@ -243,7 +252,7 @@ var knownDifferences = []difference{
 	},
 	{
 		what:   "If one condition of a read asks for status 412 and another for 304, Amazon says 412 and MinIO 304",
-		source: "RFC 7232, section 6; checkPreconditions in object-handlers-common.go",
+		source: "LocalStack's test_s3_get_object_preconditions; checkPreconditions in object-handlers-common.go",
 		align: func(c *call, fake, minio answer) {
 			notModified := c.matches("", "if-none-match") || notModifiedSince(c.header["if-modified-since"])
 			if notModified && c.fails("") && fake["status"] == "412" && minio["status"] == "304" {
@@ -260,8 +269,9 @@ var knownDifferences = []difference{
 		},
 	},
 	{
-		what:   "A write in Amazon takes either If-Match or If-None-Match with a star. MinIO takes more, or ignores it",
-		source: "PutObject; checkPreconditionsPUT in object-handlers-common.go",
+		what: "A write in Amazon takes either If-Match or If-None-Match with a star. MinIO takes more, or ignores it",
+		source: "PutObject, and LocalStack's test_put_object_if_match_and_if_none_match_validation; " +
+			"checkPreconditionsPUT in object-handlers-common.go",
 		avoid: func(c *call) bool {
 			none := c.header["if-none-match"]
 			return !c.is("GetObject", "HeadObject") &&
@@ -269,8 +279,9 @@ var knownDifferences = []difference{
 		},
 	},
 	{
-		what:   "Amazon refuses a write with If-Match if there is no object. MinIO writes",
-		source: "Amazon's guide to conditional writes; the callers of CheckPrecondFn in erasure-multipart.go",
+		what: "Amazon refuses a write with If-Match if there is no object. MinIO writes",
+		source: "How to prevent object overwrites with conditional writes; " +
+			"the callers of CheckPrecondFn in erasure-object.go and erasure-multipart.go",
 		avoid: func(c *call) bool {
 			return c.is("PutObject", "CreateMultipartUpload", "CompleteMultipartUpload") &&
 				c.header["if-match"] != "" && c.target == nil
@@ -287,8 +298,9 @@ var knownDifferences = []difference{
 
 	// Uploads in parts
 	{
-		what:   "Amazon refuses to abort an upload that does not exist. MinIO says that it has aborted it",
-		source: "AbortMultipartUpload; AbortMultipartUploadHandler in object-multipart-handlers.go",
+		what: "Amazon refuses to abort an upload that does not exist. MinIO says that it has aborted it",
+		source: "Error responses, and LocalStack's test_multipart_no_such_upload; " +
+			"AbortMultipartUploadHandler in object-multipart-handlers.go",
 		align: func(c *call, _, minio answer) {
 			if c.is("AbortMultipartUpload") && !c.upload.open && minio["status"] == "204" {
 				minio["status"], minio["code"] = "404", "NoSuchUpload"
@@ -296,13 +308,14 @@ var knownDifferences = []difference{
 		},
 	},
 	{
-		what:   "Uploads end with their bucket. MinIO keeps them apart from it, and finds them again",
-		source: "DeleteBucket; getMultipartSHADir in erasure-multipart.go",
+		what:   "In the fake, uploads end with their bucket. MinIO keeps them apart from it, and finds them again",
+		source: "DeleteBucket, which leaves this open; getMultipartSHADir in erasure-multipart.go",
 		avoid:  func(c *call) bool { return c.is("DeleteBucket") && c.upload != nil },
 	},
 	{
-		what:   "MinIO has other codes for no parts, part 0, a part without its checksum, and a range of nothing",
-		source: "Error responses; the handlers in object-multipart-handlers.go",
+		what: "MinIO and the fake differ in the codes for no parts, part 0, a missing checksum, and an empty range",
+		source: "Error responses, which leaves this open; " +
+			"the handlers in object-multipart-handlers.go, and PutObjectPart in erasure-multipart.go",
 		align: func(c *call, fake, minio answer) {
 			switch c.operation + " " + fake["code"] + " " + minio["code"] {
 			case "CompleteMultipartUpload MalformedXML InvalidRequest", "UploadPart InvalidRequest InvalidArgument",
@@ -313,9 +326,10 @@ var knownDifferences = []difference{
 		},
 	},
 	{
-		what:   "The parts that complete an upload must ascend. MinIO takes the same part twice",
-		source: "CompleteMultipartUpload; CompleteMultipartUploadHandler in object-multipart-handlers.go",
-		avoid:  func(c *call) bool { return len(c.listed) == 2 && c.listed[0] == c.listed[1] },
+		what: "The fake wants the parts that complete an upload to ascend strictly. MinIO takes the same part twice",
+		source: "CompleteMultipartUpload, which wants them to ascend but leaves repeats open; " +
+			"CompleteMultipartUploadHandler in object-multipart-handlers.go",
+		avoid: func(c *call) bool { return len(c.listed) == 2 && c.listed[0] == c.listed[1] },
 	},
 	{
 		what:   "In Amazon, parts with checksums must have the numbers from 1 on, without gaps",
@@ -330,9 +344,10 @@ var knownDifferences = []difference{
 		avoid:  func(c *call) bool { return c.is("GetObject", "HeadObject") && c.query["partNumber"] != "" && c.gaps },
 	},
 	{
-		what:   "MinIO can't copy a part into an upload with checksums",
-		source: "CopyPartResult; CopyObjectPartHandler in object-multipart-handlers.go",
-		avoid:  func(c *call) bool { return c.is("UploadPartCopy") && c.upload.checksums },
+		what: "MinIO can't copy a part into an upload with checksums",
+		source: "CopyPartResult; " +
+			"CopyObjectPartHandler in object-multipart-handlers.go, and PutObjectPart in erasure-multipart.go",
+		avoid: func(c *call) bool { return c.is("UploadPartCopy") && c.upload.checksums },
 	},
 	{
 		what:   "MinIO lists the uploads of one key, or else those of all buckets. It has no prefixes",
@@ -340,8 +355,9 @@ var knownDifferences = []difference{
 		avoid:  func(c *call) bool { return c.is("ListMultipartUploads") && !c.wholeKey },
 	},
 	{
-		what:   "MinIO's answers about uploads lack the storage class, the checksum's type, and the last markers",
-		source: "ListMultipartUploads, ListParts and CompleteMultipartUpload; api-response.go",
+		what: "MinIO's answers about uploads lack the real storage class, the checksum's type, and the last markers",
+		source: "ListParts, CompleteMultipartUpload, and LocalStack's test_list_multiparts_next_marker; " +
+			"api-response.go, and the listings in erasure-multipart.go",
 		align: func(c *call, fake, minio answer) {
 			if c.is("CompleteMultipartUpload") {
 				fake.drop("ChecksumType")
