@@ -104,7 +104,7 @@ func clusterOf(services []*service) (*cluster, error) {
 	case asked > 1 && 2*voters <= asked:
 		return nil, fmt.Errorf("its quorum has %d voters, and with %d of them it can't elect a controller", asked, voters)
 	}
-	return c, c.checkReplicas(brokers)
+	return c, c.check(len(c.members), brokers)
 }
 
 func clusterID(settings []server.Setting) string {

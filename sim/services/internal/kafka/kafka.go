@@ -82,15 +82,21 @@ func describe(list []server.Option) (c *cluster, count int, err error) {
 			return nil, 0, err
 		}
 	}
-	return c, count, c.checkReplicas(count)
+	return c, count, c.check(count, count)
 }
 
-// checkReplicas returns an error if the settings ask for more replicas than there are brokers.
-func (c *cluster) checkReplicas(brokers int) error {
+// check returns an error if the settings don't suit a cluster of so many members, some of which are brokers.
+func (c *cluster) check(members, brokers int) error {
 	o := server.Options{Settings: c.settings}
 	for _, name := range []string{"default.replication.factor", "offsets.topic.replication.factor"} {
 		if n, _ := strconv.Atoi(o.Value(name, "1")); n > brokers {
 			return fmt.Errorf("%s is %d, but the number of brokers is %d", name, n, brokers)
+		}
+	}
+	// Members poll each other only once a second, so they could miss a shorter timeout while all is well.
+	for _, name := range []string{"broker.session.timeout.ms", "replica.lag.time.max.ms"} {
+		if n, err := strconv.Atoi(o.Value(name, "")); err == nil && n < 3000 && members > 1 {
+			return fmt.Errorf("%s is %d, but a cluster needs at least 3000", name, n)
 		}
 	}
 	return nil

@@ -42,7 +42,7 @@ func TestBadOptionsAreNamed(t *testing.T) {
 		"has 0 partitions":           option("Topic", func(o *server.Options) error { return AddTopic(o, "a", 0) }),
 		"want 1 to 9":                option("Brokers", func(o *server.Options) error { return SetBrokers(o, 0) }),
 		"no setting log.dirs":        setting("log.dirs", "/a"),
-		"at least 3000":              setting("broker.session.timeout.ms", "100"),
+		"a number above 0":           setting("broker.session.timeout.ms", "soon"),
 		"the number of brokers is 1": setting("default.replication.factor", "3"),
 	} {
 		if _, _, err := describe([]server.Option{o}); err == nil || !strings.Contains(err.Error(), want) {
@@ -66,6 +66,9 @@ func TestClustersThatCanNotWork(t *testing.T) {
 		"s1 has the cluster ID y": {
 			voters + "broker,controller KAFKA_NODE_ID=1 CLUSTER_ID=x", voters + "broker,controller KAFKA_NODE_ID=2 CLUSTER_ID=y",
 		},
+		"a cluster needs at least 3000": {
+			"KAFKA_ZOOKEEPER_CONNECT=z KAFKA_REPLICA_LAG_TIME_MAX_MS=500", "KAFKA_ZOOKEEPER_CONNECT=z",
+		},
 		"the number of brokers is 1": {
 			"KAFKA_ZOOKEEPER_CONNECT=y KAFKA_DEFAULT_REPLICATION_FACTOR=2", "KAFKA_ZOOKEEPER_CONNECT=z",
 		},
@@ -80,6 +83,14 @@ func TestClustersThatCanNotWork(t *testing.T) {
 	}
 	if why := read("k", "KAFKA_BROKER_ID=2 KAFKA_ZOOKEEPER_CONNECT=z").NeedsOthers; !strings.Contains(why, "broker 2") {
 		t.Errorf("the second broker needs others because %q", why)
+	}
+}
+
+func TestSingleBrokerTakesWhatKafkaTakes(t *testing.T) {
+	env := []string{"KAFKA_REPLICA_LAG_TIME_MAX_MS=500", "KAFKA_LOG_CLEANUP_POLICY=compact, delete"}
+	s := goserver.Images(Read).Prepare(&stack.Service{Name: "k", Image: "bitnami/kafka", Env: env, Replicas: 1}, "")
+	if s.Problems != nil || s.NeedsOthers != "" {
+		t.Errorf("the broker has the problems %v, and needs others because %q", s.Problems, s.NeedsOthers)
 	}
 }
 

@@ -28,8 +28,8 @@ var settings = map[string]func(server.Setting) error{
 	"offsets.topic.replication.factor":         positive,
 	"transaction.state.log.replication.factor": positive,
 	"transaction.state.log.min.isr":            positive,
-	"broker.session.timeout.ms":                timeout,
-	"replica.lag.time.max.ms":                  timeout,
+	"broker.session.timeout.ms":                positive,
+	"replica.lag.time.max.ms":                  positive,
 
 	"log.retention.ms":                limit,
 	"log.retention.bytes":             limit,
@@ -47,14 +47,6 @@ func positive(s server.Setting) error {
 	return nil
 }
 
-// timeout refuses one that brokers could miss while all is well, since they poll each other only once a second.
-func timeout(s server.Setting) error {
-	if n, err := strconv.ParseInt(s.Value, 10, 32); err != nil || n < 3000 {
-		return fmt.Errorf("the setting %s is %q; want at least 3000", s.Name, s.Value)
-	}
-	return nil
-}
-
 func limit(s server.Setting) error {
 	if n, err := strconv.ParseInt(s.Value, 10, 64); err != nil || n < -1 {
 		return fmt.Errorf("the setting %s is %q; want a number, or -1 for no limit", s.Name, s.Value)
@@ -64,7 +56,7 @@ func limit(s server.Setting) error {
 
 func oneOf(values ...string) func(server.Setting) error {
 	return func(s server.Setting) error {
-		if !slices.Contains(values, s.Value) {
+		if !slices.Contains(values, strings.ReplaceAll(s.Value, ", ", ",")) {
 			return fmt.Errorf("the setting %s is %q; want one of %q", s.Name, s.Value, values)
 		}
 		return nil
