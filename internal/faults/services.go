@@ -57,10 +57,11 @@ var serviceKinds = []Kind{
 		Apply: errs},
 	{Name: "write-conflict", Victims: Nodes, Amount: requests,
 		Example: "write-conflict b 20% at 3s for 1s",
-		Does:    "20% of the conditional writes get 409 `ConditionalRequestConflict`, and have no effect",
-		Begins:  "%s answers %a of its conditional writes with 409 ConditionalRequestConflict",
-		Ends:    "%s has no more conflicts",
-		Apply:   errs},
+		Does: "20% of the conditional writes get 409 `ConditionalRequestConflict` and store nothing; " +
+			"an upload in parts has to begin anew",
+		Begins: "%s answers %a of its conditional writes with 409 ConditionalRequestConflict",
+		Ends:   "%s has no more conflicts",
+		Apply:  errs},
 }
 
 var errs = each(func(c Cluster, a *Active, machine string) (func(), error) {

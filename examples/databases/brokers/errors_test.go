@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/minio/minio-go/v7"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/services"
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -166,4 +167,30 @@ func TestErrorsOfS3(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestConflictEndsAnUploadInParts(t *testing.T) {
+	sim.Config{Runs: 1, AllowLeaks: true}.Test(t, func(w *sim.World) {
+		ctx, s := context.Background(), services.S3(w, "s3", services.Bucket("files"))
+		c := storeClient(s)
+		id, err := c.NewMultipartUpload(ctx, "files", "lock", minio.PutObjectOptions{})
+		must(w, err)
+		part, err := c.PutObjectPart(ctx, "files", "lock", id, 1, strings.NewReader("mine"), 4,
+			minio.PutObjectPartOptions{})
+		must(w, err)
+		complete := func(want string) {
+			var options minio.PutObjectOptions
+			options.SetMatchETagExcept("*")
+			parts := []minio.CompletePart{{PartNumber: 1, ETag: part.ETag}}
+			_, err := c.CompleteMultipartUpload(ctx, "files", "lock", id, parts, options)
+			if minio.ToErrorResponse(err).Code != want {
+				w.Errorf("the upload ends with the error %v; want the code %s", err, want)
+			}
+		}
+		w.Inject(sim.Plan{"write-conflict s3 100% at 1s"})
+		time.Sleep(2 * time.Second)
+		complete("ConditionalRequestConflict")
+		w.Heal()
+		complete("NoSuchUpload")
+	})
 }

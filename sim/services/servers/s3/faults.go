@@ -23,7 +23,7 @@ func (s *server) respondOrFail(r *request) *answer {
 		case f.Kind == "slow-down":
 			return slowDown.saying("Please reduce your request rate.")
 		case f.Kind == "write-conflict" && r.isConditionalWrite():
-			return conditionalRequestConflict.saying("Another request was changing this key. Send this one again.")
+			return s.conflict(r)
 		case f.Kind == "internal-error":
 			if rand.IntN(2) == 0 { // a client can't know whether such a request has taken effect
 				s.respond(r)
@@ -36,4 +36,16 @@ func (s *server) respondOrFail(r *request) *answer {
 
 func (r *request) isConditionalWrite() bool {
 	return r.operation.conditions == onWrite && r.header.Get(ifMatch)+r.header.Get(ifNoneMatch) != ""
+}
+
+// conflict refuses a conditional write. If that was to complete an upload in parts, the upload is gone, since Amazon's
+// reference has clients begin such an upload anew.
+func (s *server) conflict(r *request) *answer {
+	if r.operation.name == "CompleteMultipartUpload" {
+		abort := &request{method: http.MethodDelete, bucket: r.bucket, key: r.key, query: r.query}
+		if abort.findOperation() == nil {
+			s.respond(abort)
+		}
+	}
+	return conditionalRequestConflict.saying("Another request was changing this key. Upload the object again.")
 }
