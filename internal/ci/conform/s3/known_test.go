@@ -313,14 +313,13 @@ var knownDifferences = []difference{
 		avoid:  func(c *call) bool { return c.is("DeleteBucket") && c.upload != nil },
 	},
 	{
-		what: "MinIO and the fake differ in the codes for no parts, part 0, a missing checksum, and an empty range",
+		what: "MinIO and the fake differ in the codes for part 0, a missing checksum, and an empty range",
 		source: "Error responses, which leaves this open; " +
 			"the handlers in object-multipart-handlers.go, and PutObjectPart in erasure-multipart.go",
 		align: func(c *call, fake, minio answer) {
 			switch c.operation + " " + fake["code"] + " " + minio["code"] {
-			case "CompleteMultipartUpload MalformedXML InvalidRequest", "UploadPart InvalidRequest InvalidArgument",
-				"UploadPart InvalidArgument InvalidPart", "UploadPartCopy InvalidArgument InvalidPart",
-				"UploadPartCopy InvalidArgument InvalidRange":
+			case "UploadPart InvalidRequest InvalidArgument", "UploadPart InvalidArgument InvalidPart",
+				"UploadPartCopy InvalidArgument InvalidPart", "UploadPartCopy InvalidArgument InvalidRange":
 				minio["status"], minio["code"] = "400", fake["code"]
 			}
 		},

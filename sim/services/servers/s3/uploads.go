@@ -124,8 +124,11 @@ func (p listedPart) checksum(a *algorithm) string {
 
 func parsePartList(body []byte) ([]listedPart, *answer) {
 	var list struct{ Part []listedPart }
-	if err := xml.Unmarshal(body, &list); err != nil || len(list.Part) == 0 {
-		return nil, malformedXML.saying("The body must be a CompleteMultipartUpload with at least one part")
+	switch {
+	case len(body) > 0 && xml.Unmarshal(body, &list) != nil:
+		return nil, malformedXML.saying("The body is no CompleteMultipartUpload")
+	case len(list.Part) == 0:
+		return nil, invalidRequest.saying("An upload needs at least one part")
 	}
 	for i, p := range list.Part[1:] {
 		if before := list.Part[i].PartNumber; p.PartNumber <= before {
