@@ -297,7 +297,7 @@ func TestDataRacesAreKept(t *testing.T) {
 	}{
 		{[]string{"-race"}, 1, "TestDataRace failed at seed 0x"},
 		{[]string{"-race"}, 1, "TestDataRace failed again, as saved in "},
-		{[]string{"-v"}, 0, "races are not seen: add -race to see it again"},
+		{[]string{"-v"}, 0, "it was found with the race detector, without which the run differs"},
 	} {
 		out, code := goTest(t, nil, append(run.args, "-run=^TestDataRace$", dir)...)
 		if code != run.code {
@@ -445,6 +445,13 @@ func TestTroubleWithTheEnvironmentIsSaid(t *testing.T) {
 	}
 	// The stock binary is built first: what is tried is the rebuilding.
 	bin := filepath.Join(t.TempDir(), "planted.test")
+	stock, err := toolchain.Find(".") // this test itself may be run by Terrella's toolchain
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("GOROOT", stock.Root)
+	t.Setenv("GOTOOLCHAIN", "local")
+	t.Setenv("PATH", filepath.Join(stock.Root, "bin")+string(filepath.ListSeparator)+os.Getenv("PATH"))
 	if out, err := exec.Command("go", "test", "-c", "-vet=off", "-o", bin, "./testdata/planted").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}

@@ -120,7 +120,7 @@ func twoFaults(w *sim.World) {
 			if _, err := fmt.Fscan(c, &start); err == nil && start > heard {
 				heard = start
 				off := n.Clock().Now().Sub(w.Now()).Abs()
-				if off > time.Millisecond && w.Elapsed() > 7*time.Second { // by then there were 40 faults
+				if off > time.Millisecond && w.Elapsed() > 8*time.Second { // by then there were 40 faults
 					w.Fatalf("a has started again, and the clock of b is wrong by %v", off)
 				}
 			}
