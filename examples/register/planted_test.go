@@ -13,7 +13,7 @@ func TestFix(t *testing.T) { planted.Compare(t, "TestRegister", "REGISTER_BUG=1"
 func TestPlanted(t *testing.T) {
 	planted.Check(t, planted.Bug{
 		Test: "TestRegister", Env: "REGISTER_BUG=1", Faults: 3, Operations: 6, Nodes: []string{"a", "b", "c"},
-		Culprit: "if c.AckBeforeSync",
+		Timeline: `undone by the crash: the directory was not synced +statefile/statefile.go:\d+`,
 	})
 }
 

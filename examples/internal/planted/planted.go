@@ -26,6 +26,8 @@ type Bug struct {
 	Faults, Operations int
 	// Culprit is a text in the code that the report has to name first, if any.
 	Culprit string
+	// Timeline is a pattern that a line of the report has to match, if any.
+	Timeline string
 	// Nodes are the servers: one that the failure does not name gets a goroutine more; see [edit.Variable].
 	Nodes []string
 }
@@ -83,6 +85,9 @@ func Check(t *testing.T, b Bug) {
 	f := read(t, files[0])
 	if b.Culprit != "" && (len(f.Parts) == 0 || !strings.Contains(f.Parts[0].Code, b.Culprit)) {
 		t.Errorf("the report does not name %q first, where the mistake is:\n%s", b.Culprit, out)
+	}
+	if !regexp.MustCompile(b.Timeline).Match(out) {
+		t.Errorf("no line of the report matches %q:\n%s", b.Timeline, out)
 	}
 	t.Logf("%s\n%s", regexp.MustCompile(`seed 0x\S+ \(\d+ of \d+\)`).Find(out), f.Story)
 	b.Faults, b.Operations = cmp.Or(b.Faults, f.Shrunk.Faults[0]-1), cmp.Or(b.Operations, f.Shrunk.Operations[0]-1)
