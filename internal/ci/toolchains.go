@@ -77,7 +77,7 @@ func eachWay(w io.Writer, releases []release, err error) error {
 func buildFor(w io.Writer, system string) error {
 	link := []string{"-o", os.DevNull, "./internal/kernel/selfcheck/run"}
 	if system != "darwin/amd64" {
-		if err := build(w, system, ".", "list", "-export", `-f={{""}}`, "./..."); err != nil {
+		if err := build(w, system, ".", "list", "-export", `-f={{""}}`, "std", "./..."); err != nil {
 			return err
 		}
 		link = append(link, "./cmd/terrella")

@@ -1,4 +1,4 @@
-//go:build ignore && cgo && !osusergo && unix && !android && !darwin
+//go:build ignore && (cgo || darwin) && !osusergo && unix && !android
 
 package user
 
