@@ -221,7 +221,10 @@ func (s *search) shrink(f *failure, start plan.Case) {
 		case !s.lean:
 			o = s.runner.do(pool.Task{Case: best, How: pool.How{Within: s.within}})
 		case o == nil: // nothing smaller was found
-			f.finished = finished
+			if f.finished = finished; !finished && !s.runner.late() {
+				f.notes = append(f.notes, "The failure is not minimized: the budget ran out before a smaller plan had failed in a full run.\n"+
+					"To go on, give its file to terrella replay --smaller.")
+			}
 			return
 		}
 		switch {
