@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/reexec"
 	"github.com/terrella-go/terrella/internal/runner"
 	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim/internal/control"
@@ -69,6 +71,15 @@ func (c worldControl) AddSettings(settings ...string) { c.w.addSettings(settings
 func (c worldControl) ImageDigest(name string) string { return c.w.input.Images[name] }
 
 func (c worldControl) ClockJumps() time.Duration { return c.w.injector.ClockJumps() }
+
+func (c worldControl) Calm() (healed bool, starts int) {
+	for _, n := range c.w.servers() {
+		starts += n.Incarnation()
+	}
+	c.w.mu.Lock()
+	defer c.w.mu.Unlock()
+	return c.w.healed, starts
+}
 
 func (c worldControl) Patience(property string, within time.Duration) time.Duration {
 	return c.w.input.Haste.Patience(property, within)
@@ -157,6 +168,19 @@ func (c worldControl) NoteDifference(text string) {
 	if s := &c.w.integration.noted; !slices.Contains(s.Differences, text) {
 		s.Differences = append(s.Differences, text)
 	}
+}
+
+// announced has the lines that Announce has printed.
+var announced sync.Map
+
+func (c worldControl) Announce(line string) {
+	kernel.Unmarked(0, func() {
+		kernel.OnRealMachine(func() {
+			if _, told := announced.LoadOrStore(line, true); !told {
+				reexec.Notify(line + "\n")
+			}
+		})
+	})
 }
 
 func (c worldControl) NoteRefusal(err error) {

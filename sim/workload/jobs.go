@@ -20,13 +20,14 @@ import (
 //   - "lost job": an accepted job has no result, although the system works and shows no sign of still having it.
 //   - "stuck job": an accepted job has no result, and is still Pending, or a worker hangs, or new jobs get none either,
 //     or the job waits for a half-open connection to time out.
-//   - "doubled job": a job has several results. This counts only with ExactlyOnce.
+//   - "doubled job": with ExactlyOnce, a job has several results. Without it, new jobs still get more results than
+//     others had when Redelivery and System.Recovery have passed since healing.
 //   - "phantom value": a job has a result, although its Submit has failed for certain.
 type Jobs[C any] struct {
 	// Submit hands in a job. It returns nil if the system has accepted it.
 	Submit func(ctx context.Context, c C, job string) error
 	// Results returns the name of the job for each result, in any order. Other names are ignored, so the system need
-	// not be empty at first.
+	// not be empty at first. If jobs have different numbers of results by design, list each job only once.
 	Results func(ctx context.Context, c C) ([]string, error)
 	// Pending, which may be nil, returns the jobs that the system has and has not finished: those that wait, run, or
 	// have been set aside. Without it, a job that waits for longer than Redelivery counts as lost.
@@ -34,8 +35,8 @@ type Jobs[C any] struct {
 	// ExactlyOnce says that a job may have only one result. Otherwise it must have at least one.
 	ExactlyOnce bool
 	// Redelivery is the longest time after healing that the system may take to run an interrupted job again, as when a
-	// lease ends. A world that misses a result waits for so long, and with ExactlyOnce every world does. 0 means five
-	// minutes.
+	// lease ends. A world that misses a result or keeps doubling jobs waits for so long, and with ExactlyOnce every
+	// world does. 0 means five minutes.
 	Redelivery time.Duration
 }
 
@@ -63,8 +64,12 @@ func (l Jobs[C]) begin(r *run[C]) ending {
 	var done bool
 	inspect := func() { done = j.await() && j.judge() }
 	resume := func() {
-		if done && j.r.insist(kindOfCall("submit", &j.h), j.submit) && j.await() && j.judge() && j.awaitDoubles() {
-			j.judge()
+		if done && j.r.insist(kindOfCall("submit", &j.h), j.submit) && j.await() && j.judge() {
+			if !j.ExactlyOnce {
+				j.checkDoublingEnds()
+			} else if j.awaitDoubles() {
+				j.judge()
+			}
 		}
 		control.OfWorld(r.w).NoteProgress(len(j.accepted()), len(j.accepted())-len(j.missing()))
 	}
@@ -131,7 +136,7 @@ func (j *working[C]) await() bool {
 
 // awaitDoubles gives the system time to run a job again whose worker died just after its work.
 func (j *working[C]) awaitDoubles() bool {
-	return j.ExactlyOnce && j.watch(func() time.Duration { return j.hasty(j.Redelivery) }, func() bool { return false })
+	return j.watch(func() time.Duration { return j.hasty(j.Redelivery) }, func() bool { return false })
 }
 
 type submission = checker.Operation[call, names]

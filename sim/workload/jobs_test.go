@@ -41,6 +41,16 @@ func jobs(s *store) workload.Jobs[*conn] {
 		case s.strikes("drops a job"):
 		case s.strikes("runs a job again"):
 			all = append(all, job{name, due}, job{name, now + 4*time.Minute})
+		case s.bug == "fans out", s.bug == "has two owners" && now > 2*time.Second && len(all)%2 == 0,
+			s.bug == "has two owners until a lease ends" && now > 2*time.Second && now < 5*time.Minute,
+			s.bug == "doubles now and then" && strings.HasSuffix(name, "0"):
+			all = append(all, job{name, due}, job{name, due}, job{"another row", due})
+		case s.bug == "stops confirming" && now > 2*time.Second: // the pause before the second run grows
+			all = append(all, job{name, due}, job{name, due + min(now-2*time.Second, 30*time.Second)})
+		case s.bug == "fans out, and doubles" && now > 2*time.Second:
+			all = append(all, job{name, due}, job{name, due}, job{name, due})
+		case s.bug == "fans out, and doubles":
+			all = append(all, job{name, due}, job{name, due})
 		case s.strikes("retries late"):
 			all = append(all, job{name, now + 4*time.Minute})
 		case s.strikes("sets a job aside"), s.strikes("misses a wake-up") && now < time.Minute,
@@ -76,6 +86,12 @@ func TestJobsTellLostDoubledAndStuckApart(t *testing.T) {
 		{"drops a job", true, false, "lost job", "it is not pending either"},
 		{"runs a job again", false, true, "doubled job", "was done 2 times"},
 		{"runs a job again", false, false, "", ""},
+		{"has two owners", false, false, "doubled job", "was done 2 times, long after"},
+		{"stops confirming", false, false, "doubled job", "was done 2 times, long after"},
+		{"fans out, and doubles", false, false, "doubled job", "was done 3 times, long after"},
+		{"fans out", false, false, "", ""},
+		{"has two owners until a lease ends", false, false, "", ""},
+		{"doubles now and then", false, false, "", ""},
 		{"sets a job aside", true, false, "stuck job", "it is still pending"},
 		{"stops working", false, false, "stuck job", "a new job gets none either"},
 		{"misses a wake-up", false, false, "stuck job", "until a new job is submitted"},
@@ -138,6 +154,25 @@ func TestJobBehindADeadSessionIsStuck(t *testing.T) {
 	})
 	if want := "until the half-open connections of db to worker time out"; !strings.Contains(seen["stuck job"], want) {
 		t.Errorf("the failures are %q; want a stuck job, with %q", seen, want)
+	}
+}
+
+// A test may go on with faults of its own after healing, and those may double any job.
+func TestJobsMayDoubleWhileFaultsGoOn(t *testing.T) {
+	for name, fault := range map[string]func(*sim.World, *sim.Node){
+		"by hand":   func(_ *sim.World, n *sim.Node) { n.Kill(); n.Restart() },
+		"by a plan": func(w *sim.World, _ *sim.Node) { w.Inject(sim.Plan{"pause worker at 1s for 1s"}) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
+				s := newStore(w, "has two owners")
+				worker := w.Node("worker", func(ctx context.Context, _ *sim.Node) error { <-ctx.Done(); return nil })
+				defer time.AfterFunc(2*time.Minute, func() { fault(w, worker) }).Stop()
+				l := jobs(s)
+				l.ExactlyOnce = false
+				workload.Run(w, s.system(), l)
+			})
+		})
 	}
 }
 

@@ -31,6 +31,8 @@ type World[N any] interface {
 	ImageDigest(name string) string
 	// ClockJumps returns by how much faults can have moved a wall clock so far.
 	ClockJumps() time.Duration
+	// Calm reports whether no fault was injected since World.Heal, and how often servers have started so far.
+	Calm() (healed bool, starts int)
 	// Patience returns how long to wait for a property. That is less than the test's time in runs that minimize it.
 	Patience(property string, within time.Duration) time.Duration
 	// Hangs reports whether a goroutine of a node hangs for certain, after the test has waited so long in vain.
@@ -63,6 +65,8 @@ type World[N any] interface {
 	NoteDifference(text string)
 	// NoteRefusal tells it, and the log, that the test has asked Docker for something that is not simulated.
 	NoteRefusal(err error)
+	// Announce prints a line in the test's output, once for all worlds, whether they pass or not.
+	Announce(line string)
 }
 
 // A Node is the inside of a *sim.Node.
