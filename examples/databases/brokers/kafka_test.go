@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"os"
+	"os/exec"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -255,6 +257,61 @@ func TestAnOlderProducerStaysFenced(t *testing.T) {
 		k.Restart()
 		if code := begin(older.ProducerID, older.ProducerEpoch).ErrorCode; code != kerr.ProducerFenced.Code {
 			w.Fatalf("the older producer gets the error %v", kerr.ErrorForCode(code))
+		}
+	})
+}
+
+// A service that keeps its client after a transaction has timed out stays down, as it would in production.
+func TestATimeoutFencesTheProducerForGood(t *testing.T) {
+	sim.Config{Runs: 2}.Test(t, func(w *sim.World) {
+		k := services.Kafka(w, "kafka", services.Topic("orders", 1), services.Brokers(1+2*w.Rand("brokers").IntN(2)))
+		ctx := context.Background()
+		options := []kgo.Opt{kgo.TransactionalID("shop"), kgo.TransactionTimeout(3 * time.Second)}
+		ship := func(c *kgo.Client, work time.Duration) error {
+			if err := c.BeginTransaction(); err != nil {
+				return err
+			}
+			err := c.ProduceSync(ctx, record("orders", "packed")).FirstErr()
+			time.Sleep(work)
+			err = errors.Join(err, c.ProduceSync(ctx, record("orders", "sent")).FirstErr())
+			return errors.Join(err, c.EndTransaction(ctx, err == nil))
+		}
+		slow, fresh := connect(k, options...), connect(k, options...)
+		defer slow.Close()
+		defer fresh.Close()
+		if late, next := ship(slow, 15*time.Second), ship(slow, 0); late == nil || next == nil {
+			w.Fatalf("the late transaction ends with %v, and the next with %v; want errors", late, next)
+		}
+		must(w, ship(fresh, 0))
+	})
+}
+
+// A setting that a client gives to a topic is named in the output of a passing test, once, if it has no effect.
+func TestSettingsWithoutEffectAreNamed(t *testing.T) {
+	const variable = "TEST_SETTINGS_WITHOUT_EFFECT"
+	if os.Getenv(variable) == "" {
+		child := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+		child.Env = append(os.Environ(), variable+"=1")
+		output, err := child.CombinedOutput()
+		for text, want := range map[string]int{
+			"alone: the topic setting min.compaction.lag.ms has no effect":  1,
+			"many-1: the topic setting min.compaction.lag.ms has no effect": 1,
+			"retention.ms": 0,
+		} {
+			if n := strings.Count(string(output), text); err != nil || n != want {
+				t.Errorf("the output has %q %d times, with the error %v; want %d:\n%s", text, n, err, want, output)
+			}
+		}
+		return
+	}
+	sim.Config{Runs: 2}.Test(t, func(w *sim.World) {
+		alone, many := services.Kafka(w, "alone"), services.Kafka(w, "many", services.Brokers(2))
+		for _, k := range []*services.Server{alone, many} {
+			c := connect(k)
+			defer c.Close()
+			settings := map[string]*string{"min.compaction.lag.ms": new("1000"), "retention.ms": new("1000")}
+			_, err := kadm.NewClient(c).CreateTopic(context.Background(), 1, 1, settings, "orders")
+			must(w, err)
 		}
 	})
 }

@@ -78,6 +78,12 @@ func clusterOf(services []*service) (*cluster, error) {
 		if own, others := clusterID(s.settings), clusterID(c.settings); own != "" && others != "" && own != others {
 			return nil, fmt.Errorf("%s has the cluster ID %s, but others of its quorum have %s", s.Name, own, others)
 		}
+		for _, set := range s.settings {
+			if first := (&server.Options{Settings: c.settings}).Value(set.Name, set.Value); first != set.Value &&
+				!slices.Contains(c.overruled, set.Name) {
+				c.overruled = append(c.overruled, set.Name)
+			}
+		}
 		c.settings, c.topics = slices.Concat(s.settings, c.settings), append(c.topics, s.topics...)
 		for _, replica := range (control.Container{Name: s.Name}).Replicas(s.replicas) {
 			m := s.member

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"net"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,10 +23,29 @@ import (
 // properties are the settings of a broker, by Kafka's names.
 type properties map[string]string
 
-// idleProperties are parts of the names of settings whose effect no client can tell, or that are read in other ways.
-const idleProperties = `node.id broker.id broker.rack process.roles controller. zookeeper kraft inter.broker. listener
-	replication.factor min.isr threads buffer.bytes log.dir opts jmx log4j confluent. metric
-	offsets.topic. transaction.state.log. share.coordinator. advertised. create.topics rest. rebalance.delay`
+// Each setting of a broker is of one of four kinds. Those in the table settings take effect in the program, and
+// readProperties do here. No client can tell the effect of idleProperties. All others get a note. Both lists have
+// patterns for path.Match.
+const (
+	readProperties = `node.id broker.id process.roles kraft.cluster.id zookeeper.connect port listeners
+		controller.quorum.voters controller.quorum.bootstrap.servers controller.listener.names
+		listener.security.protocol.map advertised.listeners advertised.host.name advertised.port
+		create.topics create.topics.separator`
+	idleProperties = `enable.kraft kraft.mode inter.broker.listener.name security.inter.broker.protocol
+		zookeeper.protocol zookeeper.connection.timeout.ms log.dir log.dirs metadata.log.dir
+		*.threads *.threads.per.data.dir num.replica.fetchers socket.*.buffer.bytes
+		offsets.topic.num.partitions offsets.topic.segment.bytes offsets.topic.compression.codec
+		transaction.state.log.num.partitions transaction.state.log.segment.bytes share.coordinator.*
+		opts *.opts jmx.* log4j.* tools.log4j.* metric.reporters metrics.* rest.*
+		confluent.metrics.* confluent.support.* confluent.*.replication.factor confluent.*.min.isr`
+)
+
+func matches(name, patterns string) bool {
+	return slices.ContainsFunc(strings.Fields(patterns), func(pattern string) bool {
+		ok, _ := path.Match(pattern, name) // the patterns are well formed
+		return ok
+	})
+}
 
 // ConfluentLocal reads a service with the image confluentinc/confluent-local.
 func ConfluentLocal(r *goserver.Reader) {
@@ -80,8 +100,8 @@ var inMilliseconds = []struct {
 	{"log.roll.hours", "log.roll.ms", time.Hour},
 }
 
-// runs has a service run a broker or a controller with these settings.
-func (p properties) runs(r *goserver.Reader) {
+// runs has a service run a broker or a controller with these settings, and with more flags of the program.
+func (p properties) runs(r *goserver.Reader, flags ...server.Setting) {
 	r.Note("a fake runs, with the protocol of Kafka 3.9; it syncs each write to its disk")
 	for _, long := range inMilliseconds {
 		if n, err := strconv.ParseInt(p[long.name], 10, 32); err == nil {
@@ -90,7 +110,7 @@ func (p properties) runs(r *goserver.Reader) {
 		}
 	}
 	roles := cmp.Or(p["process.roles"], "broker")
-	s := &service{replicas: max(r.Replicas, 1), topics: p.topics(r), member: member{
+	s := &service{replicas: max(r.Replicas, 1), settings: flags, topics: p.topics(r), member: member{
 		ID: p.id(), Name: r.Name, PeerPort: p.peerPort(),
 		Broker: strings.Contains(roles, "broker"), Voter: strings.Contains(roles, "controller"),
 	}}
@@ -111,7 +131,7 @@ func (p properties) runs(r *goserver.Reader) {
 		case name == "authorizer.class.name" && strings.EqualFold(p["allow.everyone.if.no.acl.found"], "true"):
 		case name == "authorizer.class.name":
 			r.Problem("environment", "the broker has an authorizer, but the fake allows everything")
-		case name != "port" && !goserver.ContainsAny(name, idleProperties):
+		case !matches(name, readProperties) && !matches(name, idleProperties):
 			ignored = append(ignored, name)
 		}
 	}
@@ -274,6 +294,6 @@ func Redpanda(r *goserver.Reader) {
 	if r.Vars["RP_BOOTSTRAP_USER"] != "" {
 		r.Problem("environment", "it has RP_BOOTSTRAP_USER, but the fake has no users")
 	}
-	p.runs(r)
+	p.runs(r, server.Setting{Name: "any-name", Value: "true"})
 	r.Note("it has no admin API, no schema registry and no HTTP proxy")
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 
 	"github.com/terrella-go/terrella/internal/hooks"
@@ -22,11 +23,12 @@ var program = control.OwnProgram("sim/services/servers/kafka")
 
 // A cluster is one broker or several, in one world. Several have a hub, as the program's comment explains.
 type cluster struct {
-	members  []member
-	settings []server.Setting
-	topics   []topic
-	hub      string
-	startHub sync.Once
+	members   []member
+	settings  []server.Setting
+	topics    []topic
+	hub       string
+	overruled []string // the settings in which its services differ
+	startHub  sync.Once
 }
 
 // A member is a broker, a controller, or both. The program gets the members as JSON.
@@ -43,6 +45,9 @@ type listener struct{ Name, Port, AdvertisedHost, AdvertisedPort string }
 
 // The ports of the hub, and of a member without a listener for controllers.
 const hubPort, peerPort = "49091", "49092"
+
+// notePrefix begins the lines in which the program tells the user of a setting, such as one that has no effect.
+const notePrefix = "note: "
 
 // Start adds the nodes of services.Kafka.
 func Start(w *sim.World, name string, list []server.Option) (all []*server.Instance) {
@@ -110,9 +115,31 @@ func (c *cluster) start(w *sim.World, container control.Container) *server.Insta
 		k.At = m.Listeners[len(m.Listeners)-1].Port // the last one is opened last
 		container.Faults = []string{"move-leader", "move-coordinator", "produce-timeout", "partial-produce", "retention"}
 	}
+	world := control.OfWorld(w)
+	note := func(text string) {
+		text = c.members[0].Name + ": " + text
+		world.Announce("services: " + text)
+		world.NoteDifference(text)
+	}
+	passNote := func(line string) {
+		if text, ok := strings.CutPrefix(line, notePrefix); ok {
+			note(strings.TrimSpace(text))
+		}
+	}
+	printed := container.Printed
+	container.Printed = func(line string) {
+		if passNote(line); printed != nil {
+			printed(line)
+		}
+	}
 	if len(c.members) > 1 {
 		c.startHub.Do(func() {
+			if c.overruled != nil {
+				note("all brokers share their settings, so the values of the first service count for " +
+					strings.Join(c.overruled, ", "))
+			}
 			hub := control.Container{Name: c.hub, Internal: true, Spared: true, Composed: true, Sink: true}
+			hub.Printed = passNote
 			server.Start(w, hub, &kind{goserver.Base{Args: k.Args, At: hubPort}})
 		})
 		k.Args = slices.Concat(k.Args, []string{"--member=" + strconv.Itoa(i), "--hub=" + c.hub})

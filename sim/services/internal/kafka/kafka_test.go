@@ -94,6 +94,30 @@ func TestSingleBrokerTakesWhatKafkaTakes(t *testing.T) {
 	}
 }
 
+func TestSettingsTakeEffectOrGetANote(t *testing.T) {
+	const quiet = "KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS=0 KAFKA_NUM_IO_THREADS=2 KAFKA_HEAP_OPTS=-Xmx1g "
+	for _, name := range []string{
+		"broker.rack", "zookeeper.session.timeout.ms", "controller.quorum.election.timeout.ms", "delete.topic.enable",
+		"listener.name.inside.max.connections", "log.message.timestamp.after.max.ms", "confluent.schema.registry.url",
+	} {
+		s := read("k", quiet+"KAFKA_"+strings.ToUpper(strings.ReplaceAll(name, ".", "_"))+"=1")
+		if !slices.Contains(s.Notes, "these settings have no effect: "+name) {
+			t.Errorf("with %s, the notes are %q", name, s.Notes)
+		}
+		if got := fmt.Sprint(s.Member.(*service).settings); got != "[{group.initial.rebalance.delay.ms 0}]" {
+			t.Errorf("with %s, the program gets %s", name, got)
+		}
+	}
+	var services []*service
+	for i := range 3 {
+		env := fmt.Sprint("KAFKA_ZOOKEEPER_CONNECT=z KAFKA_GROUP_MAX_SIZE=5 KAFKA_NUM_PARTITIONS=", i+1)
+		services = append(services, read(fmt.Sprint("s", i), env).Member.(*service))
+	}
+	if c, err := clusterOf(services); err != nil || !slices.Equal(c.overruled, []string{"num.partitions"}) {
+		t.Errorf("brokers that differ make the cluster %+v, with the error %v", c, err)
+	}
+}
+
 func FuzzReadMetadata(f *testing.F) {
 	f.Add([]byte(message{}.int32(0).int32(0).int32(1).int16(0).text("t").int32(1 << 30)))
 	f.Fuzz(func(t *testing.T, response []byte) {

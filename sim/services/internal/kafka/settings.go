@@ -31,6 +31,17 @@ var settings = map[string]func(server.Setting) error{
 	"broker.session.timeout.ms":                positive,
 	"replica.lag.time.max.ms":                  positive,
 
+	"group.initial.rebalance.delay.ms":         notNegative,
+	"group.max.size":                           positive,
+	"offset.metadata.max.bytes":                notNegative,
+	"offsets.retention.minutes":                positive,
+	"offsets.retention.check.interval.ms":      positiveLong,
+	"producer.id.expiration.ms":                positive,
+	"producer.id.expiration.check.interval.ms": positive,
+	"transactional.id.expiration.ms":           positive,
+
+	"transaction.remove.expired.transaction.cleanup.interval.ms": positive,
+
 	"log.retention.ms":                limit,
 	"log.retention.bytes":             limit,
 	"log.retention.check.interval.ms": positive,
@@ -43,6 +54,20 @@ var settings = map[string]func(server.Setting) error{
 func positive(s server.Setting) error {
 	if n, err := strconv.ParseInt(s.Value, 10, 32); err != nil || n < 1 {
 		return fmt.Errorf("the setting %s is %q; want a number above 0", s.Name, s.Value)
+	}
+	return nil
+}
+
+func positiveLong(s server.Setting) error {
+	if n, err := strconv.ParseInt(s.Value, 10, 64); err == nil && n > 0 {
+		return nil
+	}
+	return positive(s)
+}
+
+func notNegative(s server.Setting) error {
+	if _, err := strconv.ParseUint(s.Value, 10, 31); err != nil {
+		return fmt.Errorf("the setting %s is %q; want a number, which may be 0", s.Name, s.Value)
 	}
 	return nil
 }

@@ -1,13 +1,16 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
+	"math"
 	"regexp"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -19,9 +22,15 @@ type config struct {
 	partitions, replicas   int
 	minSession, maxSession int
 	maxTransaction         int
+	initialDelay, maxGroup int
+	maxMetadata            int
+	anyName                bool // of a topic's setting
 	cleanEvery             int
 	topics                 []*kmsg.CreateTopicsRequest
 	usual                  map[string]*string // the settings of topics, by their names in a topic
+	described              map[string]string  // the settings of brokers, as clients are told
+
+	transactionalIDs, producerIDs, offsets expiry
 
 	members                []host
 	own                    int    // the index of a relay's member, or -1
@@ -58,11 +67,21 @@ func parseFlags(args []string) (c config, err error) {
 	f.IntVar(&c.minSession, "group.min.session.timeout.ms", 6000, "the shortest session of a consumer")
 	f.IntVar(&c.maxSession, "group.max.session.timeout.ms", 1800000, "the longest session of a consumer")
 	f.IntVar(&c.maxTransaction, "transaction.max.timeout.ms", 900000, "the longest transaction")
+	f.IntVar(&c.initialDelay, "group.initial.rebalance.delay.ms", 3000, "how long a first rebalance waits")
+	f.IntVar(&c.maxGroup, "group.max.size", math.MaxInt32, "the most members of a group")
+	f.IntVar(&c.maxMetadata, "offset.metadata.max.bytes", 4096, "the longest text beside a committed offset")
+	f.Int64Var(&c.offsets.after, "offsets.retention.minutes", 10080, "how long unused offsets stay")
+	f.Int64Var(&c.offsets.every, "offsets.retention.check.interval.ms", 600000, "how often they are looked for")
+	f.Int64Var(&c.producerIDs.after, "producer.id.expiration.ms", 86400000, "how long a log knows a silent producer")
+	f.Int64Var(&c.producerIDs.every, "producer.id.expiration.check.interval.ms", 600000, "how often one is looked for")
+	f.Int64Var(&c.transactionalIDs.after, "transactional.id.expiration.ms", 604800000, "how long an unused ID stays")
+	f.Int64Var(&c.transactionalIDs.every, "transaction.remove.expired.transaction.cleanup.interval.ms", 3600000,
+		"how often one is looked for")
 	f.IntVar(&c.cleanEvery, "log.retention.check.interval.ms", 300000, "how often retention and compaction work")
 	f.IntVar(&c.brokerSession, "broker.session.timeout.ms", 9000, "how long a silent broker stays in the cluster")
 	f.IntVar(&c.maxLag, "replica.lag.time.max.ms", 30000, "how long a follower that is behind counts as in sync")
 	f.IntVar(&c.groupReplicas, "offsets.topic.replication.factor", 3, "the brokers that can coordinate a group")
-	f.IntVar(&c.txnReplicas, "transaction.state.log.replication.factor", 3, "the same for a transaction")
+	f.IntVar(&c.txnReplicas, "transaction.state.log.replication.factor", 0, "the same for a transaction; 0 for up to 3")
 	f.IntVar(&c.txnMinISR, "transaction.state.log.min.isr", 2, "how many of those have to be in sync")
 	c.usual = make(map[string]*string)
 	for _, s := range topicSettings {
@@ -77,11 +96,20 @@ func parseFlags(args []string) (c config, err error) {
 	f.Func("members", "all brokers and controllers, as `JSON`", func(text string) error {
 		return json.Unmarshal([]byte(text), &c.members)
 	})
+	f.BoolVar(&c.anyName, "any-name", false, "take settings of topics that Kafka does not know, as Redpanda does")
 	f.IntVar(&c.own, "member", -1, "which of several members this is, from 0; the hub is none")
 	f.StringVar(&c.hub, "hub", "", "the node of the hub")
 	if err = f.Parse(args); err == nil && (f.NArg() > 0 || len(c.members) == 0 || c.own >= len(c.members)) {
 		err = errors.New("want only flags, with -members")
 	}
+	c.described = make(map[string]string)
+	f.VisitAll(func(one *flag.Flag) {
+		if strings.Contains(one.Name, ".") {
+			c.described[one.Name] = one.Value.String()
+		}
+	})
+	c.described["transaction.state.log.replication.factor"] = strconv.Itoa(cmp.Or(c.txnReplicas, 3))
+	c.offsets.after *= time.Minute.Milliseconds()
 	return c, err
 }
 

@@ -1,12 +1,13 @@
 package main
 
 import (
+	"cmp"
 	"hash/crc32"
+	"log"
 	"strconv"
 
 	"github.com/terrella-go/terrella/sim/services/servers/kafka/internal/cluster"
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -22,7 +23,7 @@ func (s *server) addCoordinators() {
 	}
 	minISR, _ := strconv.Atoi(*s.usual["min.insync.replicas"])
 	s.coordinators[groupKey] = add(s.groupReplicas, minISR)
-	s.coordinators[transactionKey] = add(s.txnReplicas, s.txnMinISR)
+	s.coordinators[transactionKey] = add(cmp.Or(s.txnReplicas, 3), s.txnMinISR)
 }
 
 func (s *server) partitionOf(kind int8, key string) *cluster.Partition {
@@ -35,6 +36,12 @@ func (s *server) findCoordinator(c client, r *kmsg.FindCoordinatorRequest) kmsg.
 		out := kmsg.FindCoordinatorResponseCoordinator{Key: key, NodeID: -1, Port: -1}
 		if r.CoordinatorType != groupKey && r.CoordinatorType != transactionKey {
 			out.ErrorCode = kerr.InvalidRequest.Code
+			return out
+		}
+		if brokers := len(s.cluster.Brokers()); r.CoordinatorType == transactionKey && s.txnReplicas > brokers {
+			log.Printf("%stransactions have no coordinator, since transaction.state.log.replication.factor is %d, "+
+				"but the number of brokers is %d", notePrefix, s.txnReplicas, brokers)
+			out.ErrorCode = kerr.CoordinatorNotAvailable.Code
 			return out
 		}
 		m := c.broker.View().States[s.partitionOf(r.CoordinatorType, key)].Leader
@@ -66,68 +73,11 @@ func (s *server) coordinates(m *cluster.Member, kind int8, key string, writes bo
 	return nil
 }
 
-// term returns a number that changes with a group's coordinator, and whether that one can hear the members.
-func (s *server) term(group string) (epoch int32, hears bool) {
-	r := s.partitionOf(groupKey, group).Leader()
+// term returns a number that changes with a key's coordinator, and whether that one can hear its clients.
+func (s *server) term(kind int8, key string) (epoch int32, hears bool) {
+	r := s.partitionOf(kind, key).Leader()
 	if r == nil {
 		return -1, false
 	}
 	return r.Epoch, s.cluster.Runs(r.On) && !s.has(moveCoordinator, r.On)
-}
-
-// refusals returns the parts of a request for kfake that a broker is not in the position to answer.
-func (s *server) refusals(m *cluster.Member, request kmsg.Request) (list []kfake.Fault) {
-	writes := changes(kmsg.Key(request.Key()))
-	ofGroups := func(names ...string) {
-		for _, name := range names {
-			if err := s.coordinates(m, groupKey, name, writes); err != nil {
-				list = append(list, kfake.Fault{Group: name, Err: err, Count: -1})
-			}
-		}
-	}
-	ofTransactions := func(names ...string) {
-		for _, name := range names {
-			err := s.coordinates(m, transactionKey, name, writes)
-			if err == nil && writes && s.isEnding(name) {
-				err = kerr.ConcurrentTransactions
-			}
-			if err != nil {
-				list = append(list, kfake.Fault{TxnID: name, Err: err, Count: -1})
-			}
-		}
-	}
-	switch r := request.(type) {
-	case *kmsg.OffsetCommitRequest:
-		ofGroups(r.Group)
-	case *kmsg.OffsetDeleteRequest:
-		ofGroups(r.Group)
-	case *kmsg.TxnOffsetCommitRequest:
-		ofGroups(r.Group)
-	case *kmsg.DescribeGroupsRequest:
-		ofGroups(r.Groups...)
-	case *kmsg.OffsetFetchRequest:
-		if r.Version < 8 {
-			ofGroups(r.Group)
-		}
-		for _, g := range r.Groups {
-			ofGroups(g.Group)
-		}
-	case *kmsg.InitProducerIDRequest:
-		if r.TransactionalID != nil {
-			ofTransactions(*r.TransactionalID)
-		}
-	case *kmsg.AddPartitionsToTxnRequest:
-		ofTransactions(r.TransactionalID)
-	case *kmsg.AddOffsetsToTxnRequest:
-		ofTransactions(r.TransactionalID)
-	case *kmsg.EndTxnRequest:
-		ofTransactions(r.TransactionalID)
-	case *kmsg.DescribeTransactionsRequest:
-		ofTransactions(r.TransactionalIDs...)
-	case *kmsg.CreateTopicsRequest, *kmsg.DeleteTopicsRequest, *kmsg.CreatePartitionsRequest:
-		if !s.cluster.Reaches(m) {
-			list = append(list, refuseAll(kerr.NotController))
-		}
-	}
-	return list
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"net"
 	"slices"
+	"sync"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -20,7 +21,7 @@ func (p *pipe) exchange(frame []byte) (answer []byte, err error) {
 	if p.conn == nil {
 		var far net.Conn
 		p.conn, far = net.Pipe()
-		p.to <- far
+		p.to.conns <- far
 	}
 	if _, err = p.conn.Write(frame); err == nil {
 		answer, err = readFrame(p.conn)
@@ -33,11 +34,24 @@ func (p *pipe) exchange(frame []byte) (answer []byte, err error) {
 }
 
 // pipes is the listener of kfake.
-type pipes chan net.Conn
+type pipes struct {
+	conns chan net.Conn
+	once  sync.Once
+}
 
-func (p pipes) Accept() (net.Conn, error) { return <-p, nil }
-func (p pipes) Close() error              { return nil }
-func (p pipes) Addr() net.Addr            { return &net.TCPAddr{} }
+func (p *pipes) Accept() (net.Conn, error) {
+	if conn, ok := <-p.conns; ok {
+		return conn, nil
+	}
+	return nil, net.ErrClosed
+}
+
+func (p *pipes) Close() error {
+	p.once.Do(func() { close(p.conns) })
+	return nil
+}
+
+func (p *pipes) Addr() net.Addr { return &net.TCPAddr{} }
 
 // ask returns kfake's response to a request. It is not for ApiVersions, whose header is another.
 //
@@ -57,9 +71,6 @@ func (s *server) ask(request kmsg.Request, refusals ...kfake.Fault) (kmsg.Respon
 	}
 	err = response.ReadFrom(fields)
 	restore(response)
-	if r, ok := response.(*kmsg.OffsetFetchResponse); ok {
-		noOffsets(request.(*kmsg.OffsetFetchRequest), r)
-	}
 	return response, err
 }
 
@@ -114,36 +125,4 @@ func brokerNames(message any) (names []*string) {
 		}
 	}
 	return names
-}
-
-// noOffsets says that an unknown group has committed nothing.
-func noOffsets(request *kmsg.OffsetFetchRequest, r *kmsg.OffsetFetchResponse) {
-	if r.ErrorCode == kerr.GroupIDNotFound.Code || r.Version < 2 && len(r.Topics) == 0 {
-		r.ErrorCode, r.Topics = 0, nil
-		for _, asked := range request.Topics {
-			t := kmsg.OffsetFetchResponseTopic{Topic: asked.Topic}
-			for _, p := range asked.Partitions {
-				none := kmsg.OffsetFetchResponseTopicPartition{Partition: p, Offset: -1, LeaderEpoch: -1}
-				none.Metadata = new(string)
-				t.Partitions = append(t.Partitions, none)
-			}
-			r.Topics = append(r.Topics, t)
-		}
-	}
-	for i := range min(len(r.Groups), len(request.Groups)) {
-		g := &r.Groups[i]
-		if g.ErrorCode != kerr.GroupIDNotFound.Code {
-			continue
-		}
-		g.ErrorCode, g.Topics = 0, nil
-		for _, asked := range request.Groups[i].Topics {
-			t := kmsg.OffsetFetchResponseGroupTopic{Topic: asked.Topic}
-			for _, p := range asked.Partitions {
-				none := kmsg.OffsetFetchResponseGroupTopicPartition{Partition: p, Offset: -1, LeaderEpoch: -1}
-				none.Metadata = new(string)
-				t.Partitions = append(t.Partitions, none)
-			}
-			g.Topics = append(g.Topics, t)
-		}
-	}
 }

@@ -46,6 +46,8 @@ func (s *server) catchUp() {
 			s.cluster.SetLag(m, cluster.NoLag)
 		}
 	}
+	s.moveGroups()
+	s.expire()
 }
 
 func is(kind string, m *cluster.Member) func(injected.Fault) bool {

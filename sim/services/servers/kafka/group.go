@@ -2,101 +2,132 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/rand"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// A group has the members of a consumer group. Its offsets are in kfake. The members are not, since kfake
-// drops a member that waits for an answer, and can then stay in a rebalance for good.
-//
-// Members do not outlive a single broker's process: they join again. The caller of each method holds the server's lock.
+// A group is a consumer group. It follows GroupCoordinator.scala and GroupMetadata.scala. The caller of each method
+// holds the server's lock.
 type group struct {
-	lock       sync.Locker
-	term       func() (epoch int32, hears bool) // see server.term
-	state      string
-	generation int32
-	protocol   string
-	members    []*member       // the first is the leader
-	invited    map[string]bool // IDs that are given out, and have not joined yet
-	deadline   alarm           // of the present state
+	server         *server
+	name, state    string
+	generation     int32
+	kind, protocol string            // kind is the protocol type, or "" if the group has never had a member
+	members        []*member         // the first is the leader
+	invited        map[string]*alarm // IDs that are given out, and have not joined yet
+	deadline       alarm             // of the present step of a rebalance
+	delayed, grown bool              // the first rebalance waits for more members, and one has come
+	term           int32             // of the coordinator that has loaded it
+	stored         storedGroup
+
+	offsets map[place]offset
+	pending map[int64]map[place]offset // by the producers whose transactions they wait for
+	commits uint64                     // so far
 }
 
-// The states, by Kafka's names.
-const empty, joining, syncing, stable = "Empty", "PreparingRebalance", "CompletingRebalance", "Stable"
+// The states, by Kafka's names. Transactional IDs can be empty and dead too.
+const empty, joining, syncing, stable, dead = "Empty", "PreparingRebalance", "CompletingRebalance", "Stable", "Dead"
 
 type member struct {
-	id, client string
-	join       *kmsg.JoinGroupRequest
-	assignment []byte
-	session    alarm
+	storedMember
+	session  alarm
+	isNew    bool // it has not been in a generation yet
+	unsynced bool // it has not asked for its assignment in this generation
 
 	// waiting is the response to a JoinGroup or a SyncGroup that is held back until answered is closed.
 	waiting  kmsg.Response
 	answered chan struct{}
 }
 
-// An alarm calls a function under a lock, unless it is stopped or set anew before.
-type alarm struct{ timer *time.Timer }
-
-func (a *alarm) set(lock sync.Locker, milliseconds int32, f func()) {
-	a.stop()
-	var timer *time.Timer
-	timer = time.AfterFunc(time.Duration(milliseconds)*time.Millisecond, func() {
-		lock.Lock()
-		defer lock.Unlock()
-		if a.timer == timer {
-			a.timer = nil
-			f()
-		}
-	})
-	a.timer = timer
+// A storedGroup is what outlives a coordinator: the last generation that has become stable or empty.
+type storedGroup struct {
+	Name, Kind, Protocol string
+	Generation           int32
+	Members              []storedMember
+	Time                 int64 // in milliseconds
+	Dead                 bool
 }
 
-func (a *alarm) stop() {
-	if a.timer != nil {
-		a.timer.Stop()
-		a.timer = nil
+type storedMember struct {
+	ID, Client string
+	Join       *kmsg.JoinGroupRequest
+	Assignment []byte
+}
+
+// store makes the present generation outlive the coordinator.
+func (g *group) store() {
+	next := storedGroup{
+		Name: g.name, Kind: g.kind, Protocol: g.protocol, Generation: g.generation, Time: time.Now().UnixMilli(),
 	}
+	for _, m := range g.members {
+		next.Members = append(next.Members, m.storedMember)
+	}
+	g.server.store(fact{Group: &next})
+}
+
+// unload ends all that a coordinator has under way (onGroupUnloaded).
+func (g *group) unload() {
+	for len(g.members) > 0 {
+		g.remove(g.members[0], kerr.NotCoordinator)
+	}
+	for id := range g.invited {
+		g.disinvite(id)
+	}
+	g.deadline.stop()
+}
+
+// load has a new coordinator begin with what is stored. It knows nothing of a rebalance that was under way, and gives
+// the members a new session (onGroupLoaded).
+func (g *group) load() {
+	g.unload()
+	g.term, _ = g.server.term(groupKey, g.name)
+	g.state, g.generation, g.kind, g.protocol = empty, g.stored.Generation, g.stored.Kind, g.stored.Protocol
+	for _, stored := range g.stored.Members {
+		m := &member{storedMember: stored}
+		g.state, g.members = stable, append(g.members, m)
+		g.renew(m)
+	}
+}
+
+// static returns the member that has an instance ID, or nil.
+func (g *group) static(instance *string) *member {
+	for _, m := range g.members {
+		if instance != nil && m.Join.InstanceID != nil && *m.Join.InstanceID == *instance {
+			return m
+		}
+	}
+	return nil
 }
 
 // find returns a member, or why a request of it is refused. An instance is that of a static member, or nil.
 func (g *group) find(id string, instance *string) (*member, *kerr.Error) {
-	for _, m := range g.members {
-		if instance != nil && m.is(*instance) && m.id != id {
-			return nil, kerr.FencedInstanceID
-		}
+	i := slices.IndexFunc(g.members, func(m *member) bool { return m.ID == id })
+	switch static := g.static(instance); {
+	case static != nil && static.ID != id:
+		return nil, kerr.FencedInstanceID
+	case i < 0 || instance != nil && static == nil:
+		return nil, kerr.UnknownMemberID
 	}
-	if i := slices.IndexFunc(g.members, func(m *member) bool { return m.id == id }); i >= 0 {
-		return g.members[i], nil
-	}
-	return nil, kerr.UnknownMemberID
+	return g.members[i], nil
 }
 
-// current is find for a request that names a generation. It renews the member's session.
+// current is find for a request that names a generation.
 func (g *group) current(id string, instance *string, generation int32) (*member, *kerr.Error) {
 	m, err := g.find(id, instance)
-	if err != nil {
-		return nil, err
-	}
-	if generation != g.generation {
+	if err == nil && generation != g.generation {
 		return nil, kerr.IllegalGeneration
 	}
-	g.renew(m)
-	return m, nil
-}
-
-func (m *member) is(instance string) bool {
-	return m.join.InstanceID != nil && *m.join.InstanceID == instance
+	return m, err
 }
 
 // metadata returns what a member says for a protocol, and whether it has that protocol.
 func (m *member) metadata(protocol string) ([]byte, bool) {
-	for _, p := range m.join.Protocols {
+	for _, p := range m.Join.Protocols {
 		if p.Name == protocol {
 			return p.Metadata, true
 		}
@@ -104,12 +135,12 @@ func (m *member) metadata(protocol string) ([]byte, bool) {
 	return nil, false
 }
 
-// common returns the first protocol of a request that all other members have, or "".
+// common returns the first protocol of a request that all members have, or "".
 func (g *group) common(r *kmsg.JoinGroupRequest) string {
 	for _, p := range r.Protocols {
 		lacks := func(m *member) bool {
 			_, has := m.metadata(p.Name)
-			return m.id != r.MemberID && (!has || m.join.ProtocolType != r.ProtocolType)
+			return !has
 		}
 		if !slices.ContainsFunc(g.members, lacks) {
 			return p.Name
@@ -118,84 +149,140 @@ func (g *group) common(r *kmsg.JoinGroupRequest) string {
 	return ""
 }
 
+// vote returns the protocol that most members prefer among those that all have.
+func (g *group) vote() (chosen string) {
+	votes := make(map[string]int)
+	for _, m := range g.members {
+		p := g.common(m.Join)
+		if votes[p]++; votes[p] > votes[chosen] {
+			chosen = p
+		}
+	}
+	return chosen
+}
+
+// hasRoom reports whether group.max.size lets a member join. In a rebalance, those that come first stay.
+func (g *group) hasRoom(id string) bool {
+	counted := g.members
+	if g.state == joining {
+		counted = slices.DeleteFunc(slices.Clone(counted), isAway)
+	}
+	return len(counted) < g.server.maxGroup || slices.ContainsFunc(counted, func(m *member) bool { return m.ID == id })
+}
+
+// newMemberWait is how long a new member waits for its first generation at most (NewMemberJoinTimeoutMs).
+const newMemberWait = 5 * 60 * 1000
+
 // join fills in a response, or returns a channel that is closed when it has.
 func (g *group) join(client string, r *kmsg.JoinGroupRequest,
 	out *kmsg.JoinGroupResponse) (chan struct{}, *kerr.Error) {
-	if g.common(r) == "" {
+	m, err := g.find(r.MemberID, r.InstanceID)
+	switch {
+	case !g.hasRoom(r.MemberID):
+		if g.disinvite(r.MemberID); m != nil {
+			g.remove(m, nil)
+		}
+		g.completeIfAllJoined()
+		out.MemberID = ""
+		return nil, kerr.GroupMaxSizeReached
+	case g.common(r) == "" || r.ProtocolType == "" || g.state != empty && r.ProtocolType != g.kind:
 		return nil, kerr.InconsistentGroupProtocol
-	}
-	if r.MemberID == "" {
-		r.MemberID = client + "-" + rand.Text()
-		if g.invited[r.MemberID] = true; r.Version >= 4 && r.InstanceID == nil {
+	case r.MemberID == "":
+		r.MemberID = *cmp.Or(r.InstanceID, &client) + "-" + rand.Text()
+		if r.Version >= 4 && r.InstanceID == nil {
+			g.invite(r)
 			out.MemberID = r.MemberID
 			return nil, kerr.MemberIDRequired
 		}
-		if g.takeOver(client, r, out) {
-			return nil, nil
+		if m = g.static(r.InstanceID); m == nil {
+			m = g.add(client, r)
+		} else if done, err := g.takeOver(m, r, out); done {
+			return nil, err
 		}
-	}
-	m, err := g.find(r.MemberID, r.InstanceID)
-	same := func(a, b kmsg.JoinGroupRequestProtocol) bool {
-		return a.Name == b.Name && bytes.Equal(a.Metadata, b.Metadata)
-	}
-	switch {
-	case g.invited[r.MemberID]:
-		delete(g.invited, r.MemberID)
-		m = &member{id: r.MemberID, client: client}
-		g.members = append(g.members, m)
+	case g.disinvite(r.MemberID):
+		m = g.add(client, r)
 	case err != nil:
 		return nil, err
-	case slices.EqualFunc(m.join.Protocols, r.Protocols, same):
+	case slices.EqualFunc(m.Join.Protocols, r.Protocols, sameProtocol):
 		if g.state == syncing || g.state == stable && m != g.members[0] { // it has missed the answer
 			g.describe(m, out)
 			return nil, nil
 		}
 	}
-	m.join = r
+	r.InstanceID, m.Join = m.Join.InstanceID, r
 	g.prepare()
 	answered := g.hold(m, out)
-	g.rebalance()
+	g.completeIfAllJoined()
 	return answered, nil
 }
 
+func sameProtocol(a, b kmsg.JoinGroupRequestProtocol) bool {
+	return a.Name == b.Name && bytes.Equal(a.Metadata, b.Metadata)
+}
+
+// invite gives out an ID, which lasts for a session (KIP-394).
+func (g *group) invite(r *kmsg.JoinGroupRequest) {
+	g.invited[r.MemberID] = new(alarm)
+	g.after(g.invited[r.MemberID], r.SessionTimeoutMillis, func() { g.leave(r.MemberID, nil) })
+}
+
+// disinvite takes back an ID that was given out, and reports whether there was such an ID.
+func (g *group) disinvite(id string) bool {
+	a := g.invited[id]
+	if a != nil {
+		a.stop()
+		delete(g.invited, id)
+	}
+	return a != nil
+}
+
+func (g *group) add(client string, r *kmsg.JoinGroupRequest) *member {
+	m := &member{storedMember: storedMember{ID: r.MemberID, Client: client, Join: r}, isNew: true}
+	g.grown = g.state == joining && g.generation == 0
+	g.kind, g.members = r.ProtocolType, append(g.members, m)
+	g.after(&m.session, newMemberWait, func() { g.leave(m.ID, nil) })
+	return m
+}
+
 // takeOver puts the new process of a static member in the place of the old one. It reports whether the group goes on
-// without a rebalance, which it does if it is stable and keeps its protocol (KIP-345; GroupCoordinator.scala,
-// updateStaticMemberAndRebalance). It has filled in the response then.
-func (g *group) takeOver(client string, r *kmsg.JoinGroupRequest, out *kmsg.JoinGroupResponse) bool {
-	i := slices.IndexFunc(g.members, func(m *member) bool { return r.InstanceID != nil && m.is(*r.InstanceID) })
-	if i < 0 {
-		return false
+// without a rebalance, which it does if it is stable and keeps its protocol (KIP-345; updateStaticMemberAndRebalance).
+// It has filled in the response then.
+func (g *group) takeOver(m *member, r *kmsg.JoinGroupRequest, out *kmsg.JoinGroupResponse) (bool, *kerr.Error) {
+	old, leader := m.storedMember, g.members[0].ID
+	g.release(m, kerr.FencedInstanceID)
+	m.ID, m.Join = r.MemberID, r
+	if g.renew(m); g.state != stable || g.vote() != g.protocol {
+		return false, nil
 	}
-	m, leader := g.members[i], g.members[0].id
-	if g.state != stable {
-		g.remove(m, kerr.FencedInstanceID)
-		return false
+	if !g.canStore() {
+		m.storedMember = old
+		return true, kerr.CoordinatorNotAvailable
 	}
-	delete(g.invited, r.MemberID)
-	m.id, m.client, m.join = r.MemberID, client, r
-	if g.renew(m); g.common(g.members[0].join) != g.protocol {
-		g.prepare()
-		return false
-	}
+	g.store()
 	// A leader must not assign anew. It is told so (KIP-814), or else takes its old self for the leader.
 	if g.describe(m, out); r.Version >= 9 {
-		out.SkipAssignment = i == 0
+		out.SkipAssignment = m == g.members[0]
 	} else {
 		out.LeaderID, out.Members = leader, nil
 	}
-	return true
+	return true, nil
+}
+
+func (g *group) canStore() bool {
+	r := g.server.partitionOf(groupKey, g.name).Leader()
+	return r != nil && r.HasEnough()
 }
 
 // describe tells a member of the present generation.
 func (g *group) describe(to *member, out *kmsg.JoinGroupResponse) {
-	out.Generation, out.MemberID, out.LeaderID = g.generation, to.id, g.members[0].id
-	out.ProtocolType, out.Protocol = new(to.join.ProtocolType), new(g.protocol)
+	out.Generation, out.MemberID, out.LeaderID = g.generation, to.ID, g.members[0].ID
+	out.ProtocolType, out.Protocol = new(g.kind), new(g.protocol)
 	if to != g.members[0] {
 		return
 	}
 	for _, m := range g.members {
 		metadata, _ := m.metadata(g.protocol)
-		one := kmsg.JoinGroupResponseMember{MemberID: m.id, InstanceID: m.join.InstanceID, ProtocolMetadata: metadata}
+		one := kmsg.JoinGroupResponseMember{MemberID: m.ID, InstanceID: m.Join.InstanceID, ProtocolMetadata: metadata}
 		out.Members = append(out.Members, one)
 	}
 }
@@ -203,145 +290,69 @@ func (g *group) describe(to *member, out *kmsg.JoinGroupResponse) {
 // sync is like join. The leader's request has the assignments that the others wait for.
 func (g *group) sync(r *kmsg.SyncGroupRequest, out *kmsg.SyncGroupResponse) (chan struct{}, *kerr.Error) {
 	m, err := g.current(r.MemberID, r.InstanceID, r.Generation)
-	if err != nil {
+	switch {
+	case err != nil:
 		return nil, err
-	} else if g.state == joining {
+	case r.ProtocolType != nil && *r.ProtocolType != g.kind, r.Protocol != nil && *r.Protocol != g.protocol:
+		return nil, kerr.InconsistentGroupProtocol
+	case g.state == joining:
 		return nil, kerr.RebalanceInProgress
 	}
-	out.ProtocolType, out.Protocol = new(m.join.ProtocolType), new(g.protocol)
+	out.ProtocolType, out.Protocol, m.unsynced = new(g.kind), new(g.protocol), false
 	answered := g.hold(m, out)
 	if g.state == syncing && m == g.members[0] {
-		for _, a := range r.GroupAssignment {
-			if to, _ := g.find(a.MemberID, nil); to != nil {
-				to.assignment = a.MemberAssignment
-			}
-		}
-		g.state = stable
-		g.deadline.stop()
+		g.assign(r.GroupAssignment)
 	}
 	for _, m := range g.members {
 		if waiting, ok := m.waiting.(*kmsg.SyncGroupResponse); ok && g.state == stable {
-			waiting.MemberAssignment = m.assignment
+			waiting.MemberAssignment = m.Assignment
 			g.release(m, nil)
 		}
 	}
 	return answered, nil
 }
 
+// assign makes the group stable, if its coordinator can store that.
+func (g *group) assign(plan []kmsg.SyncGroupRequestGroupAssignment) {
+	if !g.canStore() {
+		for _, m := range g.members {
+			g.release(m, kerr.CoordinatorNotAvailable)
+		}
+		g.prepare()
+		return
+	}
+	for _, a := range plan {
+		if to, _ := g.find(a.MemberID, nil); to != nil {
+			to.Assignment = a.MemberAssignment
+		}
+	}
+	g.state = stable
+	g.store()
+}
+
+func (g *group) heartbeat(r *kmsg.HeartbeatRequest) *kerr.Error {
+	m, err := g.current(r.MemberID, r.InstanceID, r.Generation)
+	if err != nil {
+		return err
+	}
+	if g.renew(m); g.state == joining {
+		return kerr.RebalanceInProgress
+	}
+	return nil
+}
+
 func (g *group) leave(id string, instance *string) *kerr.Error {
-	for _, m := range g.members {
-		if id == "" && instance != nil && m.is(*instance) {
-			id = m.id
-		}
+	if m := g.static(instance); m != nil && id == "" {
+		id = m.ID
 	}
-	m, err := g.find(id, instance)
-	if err == nil {
+	if !g.disinvite(id) {
+		m, err := g.find(id, instance)
+		if err != nil {
+			return err
+		}
 		g.remove(m, kerr.UnknownMemberID)
-		g.rebalance()
+		g.prepare()
 	}
-	return err
-}
-
-// hold has a member wait for a response. An earlier request of it waits no longer.
-func (g *group) hold(m *member, response kmsg.Response) chan struct{} {
-	g.release(m, kerr.RebalanceInProgress)
-	m.waiting, m.answered = response, make(chan struct{})
-	return m.answered
-}
-
-// release sends the response that a member waits for, if there is one.
-func (g *group) release(m *member, err *kerr.Error) {
-	switch r := m.waiting.(type) {
-	case nil:
-		return
-	case *kmsg.JoinGroupResponse:
-		r.ErrorCode = code(err)
-	case *kmsg.SyncGroupResponse:
-		r.ErrorCode = code(err)
-	}
-	close(m.answered)
-	m.waiting = nil
-	g.renew(m)
-}
-
-// renew begins a member's session anew. It does not end while the member waits for the broker.
-func (g *group) renew(m *member) {
-	g.after(&m.session, m.join.SessionTimeoutMillis, func() {
-		if m.waiting == nil {
-			g.leave(m.id, nil)
-		}
-	})
-}
-
-// after sets an alarm that gives members some time to reach their coordinator. A new coordinator gives them that time
-// again (GroupCoordinator.scala, onGroupLoaded).
-func (g *group) after(a *alarm, milliseconds int32, f func()) {
-	began, _ := g.term()
-	a.set(g.lock, milliseconds, func() {
-		if epoch, hears := g.term(); hears && epoch == began {
-			f()
-		} else {
-			g.after(a, max(milliseconds, 1000), f)
-		}
-	})
-}
-
-func (g *group) remove(m *member, why *kerr.Error) {
-	g.release(m, why)
-	m.session.stop()
-	g.members = slices.DeleteFunc(g.members, func(other *member) bool { return other == m })
-}
-
-// prepare begins a rebalance, unless one is under way.
-func (g *group) prepare() {
-	if g.state == joining {
-		return
-	}
-	g.state = joining
-	for _, m := range g.members {
-		m.assignment = nil
-		g.release(m, kerr.RebalanceInProgress)
-	}
-	g.setDeadline()
-}
-
-// setDeadline has the members removed that do not come to the present step of a rebalance in time.
-func (g *group) setDeadline() {
-	var longest int32
-	for _, m := range g.members {
-		longest = max(longest, m.join.RebalanceTimeoutMillis)
-	}
-	g.after(&g.deadline, longest, func() {
-		for _, m := range slices.Clone(g.members) {
-			if m.waiting == nil {
-				g.remove(m, nil)
-			}
-		}
-		g.rebalance()
-	})
-}
-
-// rebalance has all members join. If they have, it begins the next generation.
-func (g *group) rebalance() {
-	if g.prepare(); slices.ContainsFunc(g.members, func(m *member) bool { return m.waiting == nil }) {
-		return
-	}
-	if g.generation++; len(g.members) == 0 {
-		g.state = empty
-		g.deadline.stop()
-		return
-	}
-	g.state, g.protocol = syncing, g.common(g.members[0].join)
-	for _, m := range g.members {
-		g.describe(m, m.waiting.(*kmsg.JoinGroupResponse))
-		g.release(m, nil)
-	}
-	g.setDeadline()
-}
-
-func code(err *kerr.Error) int16 {
-	if err == nil {
-		return 0
-	}
-	return err.Code
+	g.completeIfAllJoined()
+	return nil
 }

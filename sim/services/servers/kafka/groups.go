@@ -1,21 +1,50 @@
 package main
 
 import (
+	"cmp"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/terrella-go/terrella/sim/services/servers/kafka/internal/cluster"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// group returns a group, which is new and not kept if nobody has joined it.
+// group returns a group, which is new and not kept if nobody has used it.
 func (s *server) group(name string) *group {
 	if g := s.groups[name]; g != nil {
 		return g
 	}
-	term := func() (int32, bool) { return s.term(name) }
-	return &group{lock: &s.mu, term: term, state: empty, invited: make(map[string]bool)}
+	g := &group{
+		server: s, name: name, invited: make(map[string]*alarm),
+		offsets: make(map[place]offset), pending: make(map[int64]map[place]offset),
+	}
+	g.load()
+	return g
+}
+
+// keep returns a group, which exists from then on.
+func (s *server) keep(name string) *group {
+	s.groups[name] = s.group(name)
+	return s.groups[name]
+}
+
+// moveGroups loads the groups that have a new coordinator, or none.
+func (s *server) moveGroups() {
+	for _, name := range slices.Sorted(maps.Keys(s.groups)) {
+		if term, _ := s.term(groupKey, name); term != s.groups[name].term {
+			s.groups[name].load()
+		}
+	}
+}
+
+// serves is coordinates for the requests that need the name of a group.
+func (s *server) serves(m *cluster.Member, group string, writes bool) *kerr.Error {
+	if group == "" {
+		return kerr.InvalidGroupID
+	}
+	return s.coordinates(m, groupKey, group, writes)
 }
 
 // coordinate answers a request of a member. It gives up the lock while it waits for other members.
@@ -24,27 +53,25 @@ func (s *server) coordinate(m *cluster.Member, h header, request kmsg.Request) k
 	var answered chan struct{}
 	var err *kerr.Error
 	isOwn := func(group string) bool {
-		err = s.coordinates(m, groupKey, group, false)
+		err = s.serves(m, group, false)
 		return err == nil
 	}
 	switch r := request.(type) {
 	case *kmsg.JoinGroupRequest:
 		out := response.(*kmsg.JoinGroupResponse)
-		if out.Generation, out.Protocol = -1, new(""); isOwn(r.Group) {
+		if out.Generation, out.Protocol, out.MemberID = -1, new(""), r.MemberID; isOwn(r.Group) {
 			answered, err = s.join(h, r, out)
 		}
-		out.ErrorCode = code(err)
+		out.ErrorCode = cmp.Or(out.ErrorCode, code(err))
 	case *kmsg.SyncGroupRequest:
 		out := response.(*kmsg.SyncGroupResponse)
 		if isOwn(r.Group) {
 			answered, err = s.group(r.Group).sync(r, out)
 		}
-		out.ErrorCode = code(err)
+		out.ErrorCode = cmp.Or(out.ErrorCode, code(err))
 	case *kmsg.HeartbeatRequest:
-		if g := s.group(r.Group); isOwn(r.Group) {
-			if _, err = g.current(r.MemberID, r.InstanceID, r.Generation); err == nil && g.state == joining {
-				err = kerr.RebalanceInProgress
-			}
+		if isOwn(r.Group) {
+			err = s.group(r.Group).heartbeat(r)
 		}
 		response.(*kmsg.HeartbeatResponse).ErrorCode = code(err)
 	case *kmsg.LeaveGroupRequest:
@@ -70,108 +97,76 @@ func (s *server) coordinate(m *cluster.Member, h header, request kmsg.Request) k
 }
 
 func (s *server) join(h header, r *kmsg.JoinGroupRequest, out *kmsg.JoinGroupResponse) (chan struct{}, *kerr.Error) {
-	if r.Group == "" {
-		return nil, kerr.InvalidGroupID
-	}
-	if session := int(r.SessionTimeoutMillis); session < s.minSession || session > s.maxSession {
+	switch session := int(r.SessionTimeoutMillis); {
+	case session < s.minSession || session > s.maxSession:
 		return nil, kerr.InvalidSessionTimeout
-	}
-	if r.Version == 0 {
+	case r.MemberID != "" && s.groups[r.Group] == nil:
+		return nil, kerr.UnknownMemberID
+	case r.Version == 0:
 		r.RebalanceTimeoutMillis = r.SessionTimeoutMillis
 	}
-	client := ""
-	if h.client != nil {
-		client = *h.client
-	}
-	s.groups[r.Group] = s.group(r.Group)
-	return s.groups[r.Group].join(client, r, out)
+	return s.keep(r.Group).join(*cmp.Or(h.client, new("")), r, out)
 }
 
-// checkMembers returns why the members of a group forbid a change, or nil. It takes the member out of the request,
-// since for kfake no group has any.
-func (s *server) checkMembers(request kmsg.Request) (err *kerr.Error) {
-	switch r := request.(type) {
-	case *kmsg.OffsetCommitRequest:
-		if g := s.group(r.Group); r.Generation >= 0 || g.state != empty {
-			if _, err = g.current(r.MemberID, r.InstanceID, r.Generation); err == nil && g.state == syncing {
-				err = kerr.RebalanceInProgress
-			}
-		}
-		r.Generation, r.MemberID, r.InstanceID = -1, "", nil
-	case *kmsg.TxnOffsetCommitRequest:
-		if r.Generation >= 0 || r.MemberID != "" {
-			_, err = s.group(r.Group).current(r.MemberID, r.InstanceID, r.Generation)
-		}
-		r.Generation, r.MemberID, r.InstanceID = -1, "", nil
-	case *kmsg.OffsetDeleteRequest:
-		if s.group(r.Group).state != empty {
-			err = kerr.NonEmptyGroup
-		}
-	}
-	return err
-}
-
-// deleteGroups deletes those groups of a request that have no members.
-func (s *server) deleteGroups(m *cluster.Member, r *kmsg.DeleteGroupsRequest) (kmsg.Response, error) {
+// deleteGroups deletes those groups of a request that have no members, with their offsets.
+func (s *server) deleteGroups(m *cluster.Member, r *kmsg.DeleteGroupsRequest) kmsg.Response {
 	out := r.ResponseKind().(*kmsg.DeleteGroupsResponse)
 	for _, name := range r.Groups {
-		result := kmsg.DeleteGroupsResponseGroup{Group: name, ErrorCode: kerr.NonEmptyGroup.Code}
-		if err := s.coordinates(m, groupKey, name, true); err != nil {
-			result.ErrorCode = err.Code
-		} else if s.group(name).state == empty {
-			response, err := s.record(m, &kmsg.DeleteGroupsRequest{Groups: []string{name}})
-			if err != nil {
-				return nil, err
-			}
-			if result = response.(*kmsg.DeleteGroupsResponse).Groups[0]; s.groups[name] != nil {
-				result.ErrorCode = 0
-			}
-			delete(s.groups, name)
+		err := s.coordinates(m, groupKey, name, true)
+		switch g := s.groups[name]; {
+		case err != nil:
+		case g == nil:
+			err = kerr.GroupIDNotFound
+		case g.state != empty:
+			err = kerr.NonEmptyGroup
+		default:
+			s.store(fact{Group: &storedGroup{Name: name, Dead: true}})
 		}
-		out.Groups = append(out.Groups, result)
+		out.Groups = append(out.Groups, kmsg.DeleteGroupsResponseGroup{Group: name, ErrorCode: code(err)})
 	}
-	return out, nil
+	return out
 }
 
-// addMembers adds to what kfake says of groups. A broker lists only the groups and transactions that it coordinates.
-func (s *server) addMembers(broker *cluster.Member, request kmsg.Request, response kmsg.Response) {
-	isOwn := func(kind int8, key string) bool { return s.coordinates(broker, kind, key, false) == nil }
-	switch r := response.(type) {
-	case *kmsg.DescribeGroupsResponse:
-		for i := range r.Groups {
-			out := &r.Groups[i]
-			g := s.groups[out.Group]
-			if g == nil || !isOwn(groupKey, out.Group) {
-				continue
-			}
-			out.ErrorCode, out.State, out.Protocol = 0, g.state, g.protocol
+// describeGroups calls a group dead that does not exist. Only a stable one shows its protocol and assignments.
+func (s *server) describeGroups(m *cluster.Member, r *kmsg.DescribeGroupsRequest) kmsg.Response {
+	response := r.ResponseKind().(*kmsg.DescribeGroupsResponse)
+	for _, name := range r.Groups {
+		out := kmsg.NewDescribeGroupsResponseGroup()
+		out.Group, out.ErrorCode = name, code(s.coordinates(m, groupKey, name, false))
+		if g := s.groups[name]; out.ErrorCode == 0 && g == nil {
+			out.State = dead
+		} else if out.ErrorCode == 0 {
+			out.State, out.ProtocolType = g.state, g.kind
 			for _, m := range g.members {
-				metadata, _ := m.metadata(g.protocol)
-				out.ProtocolType = m.join.ProtocolType
-				out.Members = append(out.Members, kmsg.DescribeGroupsResponseGroupMember{
-					MemberID: m.id, InstanceID: m.join.InstanceID, ClientID: m.client,
-					ProtocolMetadata: metadata, MemberAssignment: m.assignment,
-				})
+				one := kmsg.NewDescribeGroupsResponseGroupMember()
+				one.MemberID, one.InstanceID, one.ClientID = m.ID, m.Join.InstanceID, m.Client
+				if g.state == stable {
+					out.Protocol, one.MemberAssignment = g.protocol, m.Assignment
+					one.ProtocolMetadata, _ = m.metadata(g.protocol)
+				}
+				out.Members = append(out.Members, one)
 			}
 		}
-	case *kmsg.ListGroupsResponse:
-		known := func(g kmsg.ListGroupsResponseGroup) bool { return s.groups[g.Group] != nil }
-		r.Groups = slices.DeleteFunc(r.Groups, known)
-		states := request.(*kmsg.ListGroupsRequest).StatesFilter
-		for _, name := range slices.Sorted(maps.Keys(s.groups)) {
-			if state := s.groups[name].state; len(states) == 0 || slices.Contains(states, state) {
-				r.Groups = append(r.Groups, kmsg.ListGroupsResponseGroup{
-					Group: name, ProtocolType: "consumer", GroupState: state, GroupType: "classic",
-				})
-			}
-		}
-		r.Groups = slices.DeleteFunc(r.Groups, func(g kmsg.ListGroupsResponseGroup) bool {
-			return !isOwn(groupKey, g.Group)
-		})
-	case *kmsg.ListTransactionsResponse:
-		r.TransactionStates = slices.DeleteFunc(r.TransactionStates,
-			func(t kmsg.ListTransactionsResponseTransactionState) bool {
-				return !isOwn(transactionKey, t.TransactionalID)
-			})
+		response.Groups = append(response.Groups, out)
 	}
+	return response
+}
+
+// listGroups lists those that a broker coordinates.
+func (s *server) listGroups(m *cluster.Member, r *kmsg.ListGroupsRequest) kmsg.Response {
+	passes := func(filter []string, value string) bool {
+		isValue := func(one string) bool { return strings.EqualFold(one, value) }
+		return len(filter) == 0 || slices.ContainsFunc(filter, isValue)
+	}
+	response := r.ResponseKind().(*kmsg.ListGroupsResponse)
+	for _, name := range slices.Sorted(maps.Keys(s.groups)) {
+		g := s.groups[name]
+		if s.coordinates(m, groupKey, name, false) == nil && passes(r.StatesFilter, g.state) &&
+			passes(r.TypesFilter, "classic") {
+			response.Groups = append(response.Groups, kmsg.ListGroupsResponseGroup{
+				Group: name, ProtocolType: g.kind, GroupState: g.state, GroupType: "classic",
+			})
+		}
+	}
+	return response
 }

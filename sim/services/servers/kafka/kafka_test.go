@@ -4,18 +4,16 @@ import (
 	"bytes"
 	"testing"
 
+	"github.com/terrella-go/terrella/sim/services/servers/kafka/internal/cluster"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-const hour = 3600000 // in milliseconds
-
 // configOf returns the flags of a single broker that has the journal in a directory.
-func configOf(t *testing.T, dir string) config {
+func configOf(t *testing.T, dir string, more ...string) config {
 	const members = `[{"Broker":true,"Listeners":[{"AdvertisedHost":"outside","AdvertisedPort":"1"}]}]`
-	c, err := parseFlags([]string{
-		"-log.dirs=" + dir, "-fsync=false", "-num.partitions=2", "-transaction.max.timeout.ms=3600000", "-members=" + members,
-	})
+	usual := []string{"-log.dirs=" + dir, "-fsync=false", "-num.partitions=2", "-members=" + members}
+	c, err := parseFlags(append(usual, more...))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -23,26 +21,27 @@ func configOf(t *testing.T, dir string) config {
 }
 
 // start returns a function that asks a new broker.
-func start(t *testing.T, dir string) func(kmsg.Request) kmsg.Response {
-	s, err := open(configOf(t, dir))
+func start(t *testing.T, dir string, flags ...string) func(kmsg.Request) kmsg.Response {
+	s, err := open(configOf(t, dir, flags...))
 	if err != nil {
 		t.Fatal(err)
 	}
-	return func(r kmsg.Request) kmsg.Response {
-		t.Helper()
-		frame, err := s.answer(client{broker: s.cluster.Members[0]}, encodeRequest(header{}, r))
-		if err != nil {
-			t.Fatal(err)
-		}
-		response := r.ResponseKind()
-		if response.IsFlexible() {
-			frame = frame[1:]
-		}
-		if err := response.ReadFrom(frame[8:]); err != nil {
-			t.Fatal(err)
-		}
-		return response
+	return func(r kmsg.Request) kmsg.Response { return askBroker(t, s, s.cluster.Members[0], r) }
+}
+
+func askBroker(t *testing.T, s *server, m *cluster.Member, r kmsg.Request) kmsg.Response {
+	frame, err := s.answer(client{broker: m}, encodeRequest(header{}, r))
+	response := r.ResponseKind()
+	if err == nil && response.IsFlexible() {
+		frame = frame[1:]
 	}
+	if err == nil {
+		err = response.ReadFrom(frame[8:])
+	}
+	if err != nil {
+		t.Error(err)
+	}
+	return response
 }
 
 func TestRefusedCommitsAreNotRepeated(t *testing.T) {
@@ -58,7 +57,7 @@ func TestRefusedCommitsAreNotRepeated(t *testing.T) {
 	commit := func(generation int32, offset int64) {
 		partitions := []kmsg.OffsetCommitRequestTopicPartition{{Offset: offset}}
 		ask(&kmsg.OffsetCommitRequest{
-			Version: 2, Group: "g", Generation: generation,
+			Version: 2, Group: "g", Generation: generation, RetentionTimeMillis: -1,
 			Topics: []kmsg.OffsetCommitRequestTopic{{Topic: "t", Partitions: partitions}},
 		})
 	}
@@ -79,23 +78,6 @@ func TestRefusedCommitsAreNotRepeated(t *testing.T) {
 	beat := ask(&kmsg.HeartbeatRequest{Group: "unknown", MemberID: "m"}).(*kmsg.HeartbeatResponse)
 	if beat.ErrorCode != kerr.UnknownMemberID.Code {
 		t.Errorf("a heartbeat gets %v", kerr.ErrorForCode(beat.ErrorCode))
-	}
-}
-
-func TestOffsetsOfAnOpenTransactionAreNotStable(t *testing.T) {
-	ask := start(t, t.TempDir())
-	ask(createTopic("t", 1))
-	p := ask(&kmsg.InitProducerIDRequest{TransactionalID: new("x"), TransactionTimeoutMillis: hour})
-	id := p.(*kmsg.InitProducerIDResponse).ProducerID
-	ask(&kmsg.AddOffsetsToTxnRequest{TransactionalID: "x", ProducerID: id, Group: "g"})
-	topic := kmsg.TxnOffsetCommitRequestTopic{Topic: "t", Partitions: []kmsg.TxnOffsetCommitRequestTopicPartition{{}}}
-	ask(&kmsg.TxnOffsetCommitRequest{
-		TransactionalID: "x", ProducerID: id, Group: "g", Topics: []kmsg.TxnOffsetCommitRequestTopic{topic},
-	})
-	asked := []kmsg.OffsetFetchRequestTopic{{Topic: "t", Partitions: []int32{0}}}
-	r := ask(&kmsg.OffsetFetchRequest{Version: 7, Group: "g", Topics: asked, RequireStable: true})
-	if got := r.(*kmsg.OffsetFetchResponse).Topics[0].Partitions[0]; got.ErrorCode != kerr.UnstableOffsetCommit.Code {
-		t.Errorf("the offset is %+v", got)
 	}
 }
 

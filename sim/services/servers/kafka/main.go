@@ -1,11 +1,11 @@
 // Kafka speaks the protocol of Apache Kafka 3.9, as a single broker or as a part of a cluster.
 //
-// A server answers the requests. It has the partitions in package cluster, coordinates the members of groups itself,
-// and leaves the rest to package kfake: the settings of topics, committed offsets and the state of transactions.
+// A server answers the requests. It has the partitions in package cluster, and coordinates groups and transactions
+// itself. It leaves the rest to package kfake, above all keeping and describing settings.
 //
-// A single broker is such a server with a journal. It adds each request that changes something, holds the answer back
-// until the journal is durable, and repeats the journal when it starts. The files of kfake are not used, since it syncs
-// no directory, ignores failed syncs, and saves the state of producers only when it is closed.
+// A single broker is such a server with a journal. It adds each change, holds the answer back until the journal is
+// durable, and repeats the journal when it starts. The files of kfake are not used, since it syncs no directory, and
+// ignores failed syncs.
 //
 // A cluster has one server for all brokers, on a node that no fault reaches: the hub. The process of each broker is a
 // relay, which passes requests to the hub. It also writes to its disk and polls the other brokers, and tells the hub

@@ -84,12 +84,14 @@ func (s *server) write(m *cluster.Member, r *kmsg.ProduceRequest, topic string,
 	case r.Acks == allAcks && !replica.HasEnough():
 		return write{}, kerr.NotEnoughReplicas
 	}
-	b, err := s.admit(replica.Partition(), r.TransactionID, p.Records)
+	b, err := s.admit(replica, r, p.Records)
 	if err != nil {
 		return write{}, err
 	}
-	if earlier, err := replica.Log.Check(b); earlier != nil || err != nil {
-		return write{replica: replica, epoch: replica.Epoch, batch: earlier}, err
+	if !replica.Log.Forgets(b.ProducerID, s.producerIDs.looked, s.producerIDs.after) {
+		if earlier, err := replica.Log.Check(b); earlier != nil || err != nil {
+			return write{replica: replica, epoch: replica.Epoch, batch: earlier}, err
+		}
 	}
 	if replica.Partition().Settings.AppendTime {
 		b.SetAppendTime(time.Now().UnixMilli())
@@ -104,9 +106,9 @@ func (s *server) write(m *cluster.Member, r *kmsg.ProduceRequest, topic string,
 }
 
 // admit returns the batch in some bytes, if the topic's settings and the producer's transaction allow it.
-func (s *server) admit(p *cluster.Partition, transaction *string, data []byte) (*records.Batch, *kerr.Error) {
+func (s *server) admit(replica *cluster.Replica, r *kmsg.ProduceRequest, data []byte) (*records.Batch, *kerr.Error) {
 	b, err := records.Parse(data)
-	switch {
+	switch p := replica.Partition(); {
 	case err != nil:
 		return nil, err
 	case b.Size() > p.Settings.MaxMessage:
@@ -114,7 +116,7 @@ func (s *server) admit(p *cluster.Partition, transaction *string, data []byte) (
 	case p.Settings.Compact && !b.HasKeys():
 		return nil, kerr.InvalidRecord
 	case b.IsTransactional():
-		return b, s.verify(p, transaction, b)
+		return b, s.verifyBatch(replica, r, b)
 	}
 	return b, nil
 }

@@ -5,15 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"log"
-	"math"
 	"net"
-	"strconv"
 	"sync"
 	"time"
 
 	"github.com/terrella-go/terrella/sim/services/servers/internal/injected"
 	"github.com/terrella-go/terrella/sim/services/servers/internal/journal"
 	"github.com/terrella-go/terrella/sim/services/servers/kafka/internal/cluster"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
@@ -37,6 +36,7 @@ type server struct {
 	faults       []injected.Fault
 	written      map[int][]*cluster.Partition // during each fault of the kind partialProduce
 	cleaned      time.Time
+	started      int64 // in milliseconds
 }
 
 // A client is a connection to a broker.
@@ -68,6 +68,9 @@ var oldest = map[kmsg.Key]int16{kmsg.Produce: 3, kmsg.Fetch: 4}
 func open(c config) (_ *server, err error) {
 	s := &server{config: c, versions: versions(), written: make(map[int][]*cluster.Partition), cleaned: time.Now()}
 	s.producers, s.groups = make(map[string]*producer), make(map[string]*group)
+	s.started = time.Now().UnixMilli()
+	s.transactionalIDs.looked, s.producerIDs.looked = s.started, s.started
+	s.offsets.looked = s.started - s.offsets.every // Kafka looks at these at once
 	var entries [][]byte
 	for _, topic := range c.topics {
 		entries = append(entries, encodeRequest(header{}, topic))
@@ -85,35 +88,26 @@ func open(c config) (_ *server, err error) {
 	defer s.mu.Unlock()
 	s.startCluster()
 	for i, entry := range entries {
-		_, r, err := decodeRequest(entry)
-		if err == nil {
-			err = s.repeat(r)
-		}
-		if err != nil {
+		if err := s.repeat(entry); err != nil {
 			return nil, fmt.Errorf("entry %d of the journal in %s: %w", i+1, c.dir, err)
 		}
 	}
 	s.cluster.InformAll()
+	for _, g := range s.groups {
+		g.load()
+	}
 	s.journal = j
 	return s, nil
 }
 
 func (s *server) startFake() (err error) {
-	never := strconv.Itoa(math.MaxInt32)
-	settings := map[string]string{
-		"transaction.max.timeout.ms": never, "transactional.id.expiration.ms": never,
-		"default.replication.factor": strconv.Itoa(s.replicas),
-	}
-	for _, t := range topicSettings {
-		settings[t.ofBroker] = *s.usual[t.name]
-	}
-	s.pipe.to = make(pipes)
+	s.pipe.to.conns = make(chan net.Conn)
 	s.fake, err = kfake.NewCluster(
 		kfake.NumBrokers(1),
 		kfake.ClusterID(s.clusterID),
-		kfake.ListenFn(func(_, _ string) (net.Listener, error) { return s.pipe.to, nil }),
+		kfake.ListenFn(func(_, _ string) (net.Listener, error) { return &s.pipe.to, nil }),
 		kfake.MaxVersions(s.versions),
-		kfake.BrokerConfigs(settings),
+		kfake.BrokerConfigs(s.described),
 	)
 	return err
 }
@@ -212,17 +206,35 @@ func (s *server) handle(c client, h header, request kmsg.Request) (kmsg.Response
 	case *kmsg.JoinGroupRequest, *kmsg.SyncGroupRequest, *kmsg.HeartbeatRequest, *kmsg.LeaveGroupRequest:
 		return s.coordinate(c.broker, h, request), nil
 	case *kmsg.DeleteGroupsRequest:
-		return s.deleteGroups(c.broker, r)
+		return s.deleteGroups(c.broker, r), nil
+	case *kmsg.DescribeGroupsRequest:
+		return s.describeGroups(c.broker, r), nil
+	case *kmsg.ListGroupsRequest:
+		return s.listGroups(c.broker, r), nil
+	case *kmsg.OffsetCommitRequest:
+		return s.commitOffsets(c.broker, r), nil
+	case *kmsg.TxnOffsetCommitRequest:
+		return s.commitInTransaction(c.broker, r), nil
+	case *kmsg.OffsetFetchRequest:
+		return s.fetchOffsets(c.broker, r), nil
+	case *kmsg.OffsetDeleteRequest:
+		return s.deleteOffsets(c.broker, r), nil
+	case *kmsg.InitProducerIDRequest, *kmsg.AddPartitionsToTxnRequest, *kmsg.AddOffsetsToTxnRequest,
+		*kmsg.EndTxnRequest:
+		return s.transact(c.broker, request), nil
+	case *kmsg.DescribeTransactionsRequest:
+		return s.describeTransactions(c.broker, r), nil
+	case *kmsg.ListTransactionsRequest:
+		return s.listTransactions(c.broker, r), nil
+	case *kmsg.CreateTopicsRequest, *kmsg.DeleteTopicsRequest, *kmsg.CreatePartitionsRequest:
+		if !s.cluster.Reaches(c.broker) {
+			return s.ask(request, refuseAll(kerr.NotController))
+		}
 	}
-	refusals := s.refusals(c.broker, request)
-	if refusals == nil && changes(kmsg.Key(request.Key())) {
-		return s.change(c.broker, request)
+	if changes(kmsg.Key(request.Key())) {
+		return s.record(c.broker, request)
 	}
-	response, err := s.ask(request, refusals...)
-	if err == nil {
-		s.addMembers(c.broker, request, response)
-	}
-	return response, err
+	return s.ask(request)
 }
 
 // await gives up the lock until a condition holds, or until so many milliseconds have passed. It looks again whenever

@@ -1,7 +1,9 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
+	"log"
 	"maps"
 	"slices"
 	"strconv"
@@ -63,19 +65,57 @@ func setNumber[T int | int64](to *T, text string, least int64) bool {
 	return err == nil && n >= least
 }
 
-// checkSetting returns an error for a value that a topic's setting can't have.
-func checkSetting(name string, value *string) error {
+// idleSettings are those of a topic, or of a broker, whose effect no client can tell.
+var idleSettings = strings.Fields(`index.interval.bytes preallocate file.delete.delay.ms
+	leader.replication.throttled.replicas follower.replication.throttled.replicas`)
+
+// otherSettings are the remaining ones of Kafka's topics (TopicConfig.java). They have no effect. Some have the value
+// that describes what the fake does anyway.
+var otherSettings = map[string]string{
+	"compression.type":       "producer",
+	"compression.gzip.level": "", "compression.lz4.level": "", "compression.zstd.level": "",
+	"delete.retention.ms":   "",
+	"min.compaction.lag.ms": "0", "max.compaction.lag.ms": "", "min.cleanable.dirty.ratio": "",
+	"flush.messages": "", "flush.ms": "", "segment.jitter.ms": "0", "segment.index.bytes": "",
+	"message.format.version": "", "message.downconversion.enable": "", "message.timestamp.difference.max.ms": noLimit,
+	"message.timestamp.before.max.ms": noLimit, "message.timestamp.after.max.ms": noLimit,
+	"remote.storage.enable": "false", "local.retention.ms": "-2", "local.retention.bytes": "-2",
+	"remote.log.copy.disable": "false", "remote.log.delete.on.disable": "false",
+}
+
+const noLimit = "9223372036854775807"
+
+// notePrefix begins a line of the log that the test's output has to show. Package sim/services/internal/kafka looks
+// for it.
+const notePrefix = "note: "
+
+// checkSetting returns an error for a setting that a client can't give to a topic or a broker. It prints a note for one
+// that has no effect, although a client could tell.
+func (s *server) checkSetting(of kmsg.ConfigResourceType, name string, value *string) error {
+	isTopic, text := of == kmsg.ConfigResourceTypeTopic, strings.TrimSpace(*cmp.Or(value, new("")))
 	for _, t := range topicSettings {
-		if t.name == name && value != nil && !t.set(new(cluster.Settings), strings.TrimSpace(*value)) {
-			return fmt.Errorf("the setting %s can't be %q", name, *value)
+		if isTopic && name == t.name || !isTopic && name == t.ofBroker {
+			if value != nil && !t.set(new(cluster.Settings), text) {
+				return fmt.Errorf("the setting %s can't be %q", name, *value)
+			}
+			return nil
 		}
+	}
+	switch anyway, known := otherSettings[name]; {
+	case slices.Contains(idleSettings, name), value == nil, known && text == anyway:
+	case !isTopic:
+		log.Printf("%sthe broker setting %s has no effect when a client changes it", notePrefix, name)
+	case known || s.anyName || strings.HasPrefix(name, "confluent."):
+		log.Printf("%sthe topic setting %s has no effect", notePrefix, name)
+	default:
+		return fmt.Errorf("a topic has no setting %s", name)
 	}
 	return nil
 }
 
 // settingsOf returns the settings of a topic. Its own come before those of the brokers, which clients can change too.
 func (s *server) settingsOf(topic string) (all cluster.Settings, err error) {
-	resource := kmsg.DescribeConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: topic}
+	resource := kmsg.DescribeConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeBroker, ResourceName: "0"}
 	response, err := s.ask(&kmsg.DescribeConfigsRequest{
 		Version: 1, Resources: []kmsg.DescribeConfigsRequestResource{resource},
 	})
@@ -101,7 +141,7 @@ func (s *server) settingsOf(topic string) (all cluster.Settings, err error) {
 
 // alterConfigs has kfake change settings, and has them take effect.
 func (s *server) alterConfigs(request kmsg.Request) (kmsg.Response, error) {
-	if hasBadSetting(request) {
+	if s.hasBadSetting(request) {
 		return s.ask(request, refuseAll(kerr.InvalidConfig))
 	}
 	response, err := s.ask(request)
@@ -115,18 +155,20 @@ func (s *server) alterConfigs(request kmsg.Request) (kmsg.Response, error) {
 	return response, err
 }
 
-func hasBadSetting(request kmsg.Request) (bad bool) {
+func (s *server) hasBadSetting(request kmsg.Request) (bad bool) {
 	switch r := request.(type) {
 	case *kmsg.AlterConfigsRequest:
 		for _, resource := range r.Resources {
 			for _, c := range resource.Configs {
-				bad = bad || checkSetting(c.Name, c.Value) != nil
+				bad = bad || s.checkSetting(resource.ResourceType, c.Name, c.Value) != nil
 			}
 		}
 	case *kmsg.IncrementalAlterConfigsRequest:
 		for _, resource := range r.Resources {
 			for _, c := range resource.Configs {
-				bad = bad || c.Op != kmsg.IncrementalAlterConfigOpDelete && checkSetting(c.Name, c.Value) != nil
+				if c.Op != kmsg.IncrementalAlterConfigOpDelete {
+					bad = bad || s.checkSetting(resource.ResourceType, c.Name, c.Value) != nil
+				}
 			}
 		}
 	}

@@ -60,7 +60,7 @@ func (s *server) placeTopic(t kmsg.CreateTopicsRequestTopic) ([][]*cluster.Membe
 		return nil, &refusal{kerr.TopicAlreadyExists, fmt.Sprintf("Topic '%s' already exists.", t.Topic)}
 	}
 	for _, c := range t.Configs {
-		if err := checkSetting(c.Name, c.Value); err != nil {
+		if err := s.checkSetting(kmsg.ConfigResourceTypeTopic, c.Name, c.Value); err != nil {
 			return nil, &refusal{kerr.InvalidConfig, err.Error()}
 		}
 	}
@@ -170,6 +170,7 @@ func (s *server) deleteTopics(m *cluster.Member, r *kmsg.DeleteTopicsRequest) (k
 	for i, t := range outs {
 		if outs[i].TopicID = [16]byte{}; t.ErrorCode == 0 {
 			s.cluster.Delete(m, *t.Topic)
+			s.forgetTopic(*t.Topic)
 		}
 	}
 	return response, nil

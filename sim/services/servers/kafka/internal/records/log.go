@@ -141,6 +141,20 @@ func (l Log) Check(b *Batch) (earlier *Batch, err *kerr.Error) {
 	return nil, nil
 }
 
+// Forgets reports whether a producer had expired at some time, since it had written nothing for so long before. A
+// broker then takes any batch of it, even a retry (ProducerStateManager.java). Times are in milliseconds.
+func (l Log) Forgets(producer, at, after int64) bool {
+	if producer < 0 || slices.ContainsFunc(l.Open(), func(t Transaction) bool { return t.Producer == producer }) {
+		return false
+	}
+	for _, b := range slices.Backward(l) {
+		if b.ProducerID == producer {
+			return b.appended.UnixMilli() < at && at-b.MaxTimestamp >= after
+		}
+	}
+	return false
+}
+
 func (b *Batch) nextSequence() int32 {
 	return (b.FirstSequence + b.LastOffsetDelta + 1) & math.MaxInt32
 }
