@@ -34,6 +34,32 @@ func TestUnsyncedBrokersLose(t *testing.T) {
 	})
 }
 
+// unsynced starts brokers that don't sync, and acknowledge a record only when two of them have it.
+func unsynced(w *sim.World) *services.Server {
+	return services.Kafka(w, "kafka", services.Brokers(3), services.Topic(topic, partitions),
+		services.Setting("fsync", "false"), services.Setting("min.insync.replicas", "2"))
+}
+
+// One broker loses power again and again. What its disk loses, it gets back from the others.
+func TestTwoReplicasInSyncKeep(t *testing.T) {
+	keeps.Test(t, func(w *sim.World) {
+		k := unsynced(w)
+		victim := k.Nodes()[w.Rand("victim").IntN(3)]
+		w.Inject(sim.Storm{Kinds: []string{"crash"}, Nodes: []*sim.Node{victim}})
+		place(w, k, Franz, All)
+	})
+}
+
+// That fails if the others have dropped out of sync just before. They have the records, but only the last in-sync
+// replica may lead, so they truncate what its disk has lost.
+func TestLastReplicaInSyncLoses(t *testing.T) {
+	loses.Test(t, func(w *sim.World) {
+		k := unsynced(w)
+		w.Inject(sim.Plan{"few-replicas kafka-1 at 10s for 5s", "crash kafka-1 at 13s for 1s"})
+		place(w, k, Franz, All)
+	})
+}
+
 func orders(dial func(string, Acks) (Orders, error), acks Acks) func(*sim.World) {
 	return func(w *sim.World) {
 		k := services.Kafka(w, "kafka", services.Brokers(3), services.Topic(topic, partitions),
