@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/users"
+	"github.com/terrella-go/terrella/internal/hooks"
 )
 
 const rootNumber = 1
@@ -28,6 +29,9 @@ type inode struct {
 	path   string    // a name that it had, for events
 
 	belongs users.Owner // counts only if the state has owners
+
+	attributes []hooks.Attribute // never changed in place
+	device     uint64            // the number of one
 
 	unnamed              bool // it was made without a name, and may still get one
 	mountPoint, readOnly bool // see hooks.MarkMount

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/base/users"
+	"github.com/terrella-go/terrella/internal/hooks"
 )
 
 // A change is a change of metadata that is not durable yet: of entries of directories, of the size
@@ -21,6 +22,8 @@ type change struct {
 
 	creates bool        // node is new
 	belongs users.Owner // the owner before
+
+	attributes []hooks.Attribute // those before
 }
 
 type changeKind uint8
@@ -125,7 +128,7 @@ func (s *state) undo(c *change) {
 		}
 	case changeMode:
 		n := s.own(c.node)
-		n.mode, n.belongs = c.mode, c.belongs
+		n.mode, n.belongs, n.attributes = c.mode, c.belongs, c.attributes
 	}
 }
 

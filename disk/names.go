@@ -12,6 +12,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/base/users"
+	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
@@ -55,7 +56,7 @@ func (d *Disk) open(name, clean string, flag int, perm fs.FileMode) (*file, erro
 		}
 	case flag&os.O_CREATE != 0 && flag&os.O_EXCL != 0:
 		return nil, syscall.EEXIST
-	case n.mode&(fs.ModeSocket|fs.ModeNamedPipe) != 0:
+	case n.mode&(fs.ModeSocket|fs.ModeNamedPipe|fs.ModeDevice) != 0:
 		return nil, syscall.ENXIO
 	default:
 		if err := d.mayOpen(n, flag); err != nil {
@@ -457,7 +458,9 @@ func (d *Disk) chmod(n *inode, clean string, mode fs.FileMode) error {
 // setMode changes the mode of a file, and returns its inode. A crash that takes this back restores the owner too.
 func (d *Disk) setMode(n *inode, clean string, mode fs.FileMode) *inode {
 	n = d.st.own(n.number)
-	d.st.record(change{kind: changeMode, node: n.number, path: clean, mode: n.mode, belongs: n.belongs})
+	d.st.record(change{
+		kind: changeMode, node: n.number, path: clean, mode: n.mode, belongs: n.belongs, attributes: n.attributes,
+	})
 	n.mode = n.mode&^modeBits | mode&modeBits
 	n.ctime = d.now()
 	return n
@@ -485,7 +488,7 @@ func (s *state) info(n *inode, name string) fs.FileInfo {
 	i := &fileInfo{
 		name: path.Base(name), size: n.size, mode: n.mode, mtime: n.mtime, atime: n.atime, ctime: n.ctime,
 		inode: n.number, links: n.links, blocks: n.pages.count * pageSize / 512,
-		belongs: n.belongs, hasOwner: s.hasOwners,
+		belongs: n.belongs, hasOwner: s.hasOwners, attributes: n.attributes, device: n.device,
 	}
 	if n.origin != "" {
 		i.blocks = blocksOf(0, n.size).to * pageSize / 512
@@ -514,6 +517,9 @@ type fileInfo struct {
 
 	belongs  users.Owner
 	hasOwner bool
+
+	attributes []hooks.Attribute
+	device     uint64
 }
 
 // AccessTime returns what was set by Chtimes, or when the file was made.

@@ -2,6 +2,7 @@ package disk
 
 import (
 	"io/fs"
+	"slices"
 	"syscall"
 
 	"github.com/terrella-go/terrella/internal/base/users"
@@ -107,7 +108,11 @@ func (d *Disk) chown(n *inode, clean string, to users.Owner) error {
 	if !d.st.hasOwners || asks && !d.st.caller().MayGive(n.belongs, to) || mode != n.mode && !d.st.owns(n) {
 		return syscall.EPERM
 	}
-	d.setMode(n, clean, mode).belongs = to
+	n = d.setMode(n, clean, mode)
+	if n.belongs = to; !n.isDir() {
+		grants := func(a hooks.Attribute) bool { return a.Name == users.FileCapabilities }
+		n.attributes = slices.DeleteFunc(slices.Clone(n.attributes), grants)
+	}
 	return nil
 }
 

@@ -69,6 +69,7 @@ func (s *state) addRootFile(f hooks.RootFile) *inode {
 	n := s.add(f.Mode, f.Name, time.Unix(0, f.ModTime))
 	n.belongs, n.target, n.pristine = f.Owner, f.Target, !f.Changed
 	n.mountPoint, n.readOnly = f.MountPoint, f.ReadOnly
+	n.attributes, n.device = f.Attributes, f.Device
 	if f.Mode.IsRegular() && f.Size > 0 {
 		n.size, n.origin = f.Size, f.Origin
 	}
@@ -83,6 +84,7 @@ func (s *state) appendFiles(files []hooks.RootFile, name string, n *inode) []hoo
 	f := hooks.RootFile{
 		Name: name, Mode: n.mode, Owner: n.belongs, ModTime: n.mtime.UnixNano(), Size: n.size, Target: n.target,
 		Inode: n.number, Origin: n.origin, Changed: !n.pristine, MountPoint: n.mountPoint, ReadOnly: n.readOnly,
+		Attributes: n.attributes, Device: n.device,
 	}
 	n.pages.each(func(i int64, p *page) { f.Blocks = append(f.Blocks, hooks.Block{Number: i, Data: trimZeros(p.buf)}) })
 	for _, e := range n.pages.reserved {

@@ -271,8 +271,8 @@ func TestExecSaysWhyAProgramFails(t *testing.T) {
 		{"not installed", []string{"no-such-program"}, []string{`the program "no-such-program" is not installed`}},
 		{"no program", []string{"/tmp"}, []string{"cannot start /tmp: permission denied"}},
 		{"file of the test", []string{"cat", "exec_test.go"}, []string{"The node has no file exec_test.go"}},
-		{"missing call", []string{"chroot", "/"},
-			[]string{"system call chroot (number 161 on x86_64) is not possible", "; asked for by chroot, at "}},
+		{"missing call", []string{"unshare", "--mount", "true"},
+			[]string{"system call unshare (number 272 on x86_64) is not possible", "; asked for by unshare, at "}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			_, text := failureOf(t, sim.Config{}, func(w *sim.World) {

@@ -27,6 +27,8 @@ type RootFile struct {
 	Changed bool
 	// MountPoint and ReadOnly are what MarkMount has said.
 	MountPoint, ReadOnly bool
+	Attributes           []Attribute
+	Device               uint64 // the number of one
 }
 
 // A Block holds a part of a file. Zeros at its end may be missing.
@@ -60,4 +62,21 @@ func OwnerOf(info fs.FileInfo) (users.Owner, bool) {
 		return i.Owner()
 	}
 	return users.Owner{}, false
+}
+
+// MakeDevice makes the node of a device on a *disk.Disk.
+var MakeDevice func(disk any, name string, mode fs.FileMode, number uint64) error
+
+// An Attribute is an extended attribute of a file.
+type Attribute struct {
+	Name  string
+	Value []byte // never changed in place
+}
+
+// AttributesOf returns those of a file of a disk. The caller must not change them.
+func AttributesOf(info fs.FileInfo) []Attribute {
+	if i, ok := info.(interface{ Attributes() []Attribute }); ok {
+		return i.Attributes()
+	}
+	return nil
 }

@@ -52,18 +52,3 @@ func (m *Machine) installContainer(d *disk.Disk) {
 	}
 	m.trust(d)
 }
-
-// listenersText returns /proc/net/tcp with only the sockets that listen. In an image without tools, a health check
-// may look for its port there.
-func (m *Machine) listenersText() string {
-	const line = "%4d: %08X:%04X 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 0\n"
-	text := "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode\n"
-	for i, p := range slices.DeleteFunc(hooks.PortsOf(m.Host).Open, func(p hooks.Port) bool { return p.UDP }) {
-		address := 0
-		if p.Loopback {
-			address = 0x0100007f
-		}
-		text += fmt.Sprintf(line, i, address, p.Number)
-	}
-	return text
-}

@@ -21,9 +21,10 @@
 //
 // # Limits
 //
-// There are no extended attributes, no io_uring and no terminals. All programs run as one user, who owns
-// all files of the disk, unless the machine has a container's image. Then the threads of a process share
-// their credentials, which count for files but not for signals, ports or the times of files.
+// There is no io_uring, and there are no terminals or raw sockets. Only real programs have extended attributes
+// and chroot. All programs run as one user, who owns all files of the disk, unless the machine has a
+// container's image. Then the threads of a process share their credentials, which count for files and
+// signals, but not for the times of files.
 //
 // A path is walked from the root, so each directory above the working directory must be searchable.
 // Direct I/O does not check the address of its buffer. A store to mapped memory for which the disk has no

@@ -55,6 +55,8 @@ type Machine struct {
 	Dials func()
 	// Misses, if it is not nil, is called once for each name that a Go program looks up, and that no node has.
 	Misses func(name string)
+	// Discards, if it is not nil, is called before a program removes or renames a file of the disk.
+	Discards func(name string)
 	// FromImage says that the disk has the root file system of a container. Programs then see no file of the real
 	// machine, and run as different users.
 	FromImage bool

@@ -6,13 +6,12 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"math/rand/v2"
 	"slices"
 	"strconv"
 	"strings"
 	"syscall"
+	"time"
 
-	"github.com/terrella-go/terrella/internal/base/users"
 	"github.com/terrella-go/terrella/internal/machine/process"
 	"github.com/terrella-go/terrella/internal/machine/vfs"
 )
@@ -53,22 +52,58 @@ func (m *Machine) Special(p *process.Process, name string, flags int) (vfs.File,
 		}
 		return nil, syscall.ENOENT
 	}
-	// Listing the system's files draws random numbers. Stored failures rely on that, whichever file is asked for.
-	files, entry := m.systemFiles(p), name
+	text, isDir := m.textOf(p, name, s, ofProcess)
+	var set func(string) error
 	if ofProcess {
-		files, entry = m.processFiles(s), s.Entry
+		set = setter(s)
 	}
-	switch text, ok := files[entry]; {
-	case !ok && (entry == "dev" || ofProcess && entry == "fd" || len(below(files, entry)) > 0):
+	switch {
+	case text == nil && (isDir || name == "dev" || ofProcess && s.Entry == "fd"):
 		return vfs.NewFolder(name, func() []vfs.Name { return m.list(p, name) }), nil
-	case !ok:
+	case text == nil:
 		return nil, syscall.ENOENT
-	case flags&syscall.O_ACCMODE == syscall.O_RDONLY:
+	case flags&syscall.O_ACCMODE == syscall.O_RDONLY && flags != 0:
 		return vfs.NewProcFile(name, text(), nil), nil
-	case ofProcess && entry == "comm":
-		return vfs.NewProcFile(name, text(), func(to string) { s.SetThreadName(s.Thread, to) }), nil
+	case flags == 0 || set != nil:
+		return vfs.NewProcFile(name, text(), set), nil
+	case m.ReadOnly(name):
+		m.Refuse("writing to /" + name)
+		return nil, syscall.EROFS
 	}
 	return nil, syscall.EACCES
+}
+
+// ReadOnly reports whether a clean name is among the kernel's settings, which Docker mounts that way.
+func (m *Machine) ReadOnly(name string) bool {
+	return m.FromImage && (strings.HasPrefix(name, "proc/sys/") || strings.HasPrefix(name, "sys/"))
+}
+
+// textOf returns what a file below /proc or /sys says. Without such a file, it reports whether there is a directory.
+func (m *Machine) textOf(p *process.Process, name string, s process.Subject, ofProcess bool) (func() string, bool) {
+	var files texts
+	if p.Program == nil { // this draws random numbers, and stored failures rely on that whichever file is asked for
+		files = m.systemFiles(p)
+	} else if name, ok := ofMachine(name, s, ofProcess); ok {
+		if text := ofHost[name]; text != nil {
+			return func() string { return text(reader{m, p}) }, false
+		}
+		return nil, len(below(hostNames, name)) > 0
+	}
+	if ofProcess {
+		files, name = m.processFiles(s), s.Entry
+	}
+	if text := files[name]; text != nil || name == "dev" || ofProcess && name == "fd" {
+		return text, false
+	}
+	return nil, len(below(files.names(), name)) > 0
+}
+
+// ofMachine returns the name of a file that is about the whole machine, as /proc/self/net/dev is.
+func ofMachine(name string, s process.Subject, ofProcess bool) (string, bool) {
+	if ofProcess {
+		return "proc/" + s.Entry, strings.HasPrefix(s.Entry+"/", "net/")
+	}
+	return name, true
 }
 
 // texts has a function for each file that returns its text. So only the file that is opened is formatted, which
@@ -77,9 +112,13 @@ type texts map[string]func() string
 
 func fixed(text string) func() string { return func() string { return text } }
 
-// below returns what a directory has of some files. The name of the top one is "".
-func below(files texts, dir string) (names []vfs.Name) {
-	for _, name := range slices.Sorted(maps.Keys(files)) {
+func (files texts) names() []string { return slices.Sorted(maps.Keys(files)) }
+
+var hostNames = slices.Sorted(maps.Keys(ofHost))
+
+// below returns what a directory has of some files, whose names are sorted. The name of the top one is "".
+func below(files []string, dir string) (names []vfs.Name) {
+	for _, name := range files {
 		if rest, ok := strings.CutPrefix(name, dir+"/"); ok || dir == "" {
 			first, _, isDir := strings.Cut(rest, "/")
 			names = append(names, vfs.Name{Name: first, Type: fs.ModeDir * fs.FileMode(vfs.Bit(isDir))})
@@ -96,6 +135,7 @@ func (m *Machine) list(p *process.Process, dir string) (names []vfs.Name) {
 		}
 	}
 	s, ofProcess := p.SubjectOf(dir)
+	name, aboutAll := ofMachine(dir, s, ofProcess)
 	switch {
 	case dir == "dev":
 		add(fs.ModeDevice|fs.ModeCharDevice, "full", "null", "random", "urandom", "zero")
@@ -109,8 +149,11 @@ func (m *Machine) list(p *process.Process, dir string) (names []vfs.Name) {
 			}
 		}
 		fallthrough
-	case !ofProcess:
-		names = append(names, below(m.systemFiles(p), dir)...)
+	case aboutAll:
+		if p.Program != nil {
+			return append(names, below(hostNames, name)...)
+		}
+		names = append(names, below(m.systemFiles(p).names(), dir)...)
 	case s.Entry == "fd":
 		fds := s.Files.Numbers()
 		for _, fd := range fds {
@@ -123,7 +166,7 @@ func (m *Machine) list(p *process.Process, dir string) (names []vfs.Name) {
 	default:
 		add(fs.ModeSymlink, "cwd", "exe", "root")
 		add(fs.ModeDir, "fd")
-		names = append(names, below(m.processFiles(s), "")...)
+		names = append(names, below(m.processFiles(s).names(), "")...)
 	}
 	return names
 }
@@ -131,13 +174,17 @@ func (m *Machine) list(p *process.Process, dir string) (names []vfs.Name) {
 const (
 	mounts = "/dev/sda1 / ext4 rw,noatime 0 0\n"
 	memory = "MemTotal:        8388608 kB\nMemFree:         4194304 kB\nMemAvailable:    6291456 kB\n"
+	idle   = "cpu  0 0 0 0 0 0 0 0 0 0\n"
+	load   = "0.00 0.00 0.00 1/1 1\n"
 )
 
-// systemFiles returns what a process reads of the whole machine.
+func uptimeText(d time.Duration) string { return fmt.Sprintf("%.2f 0.00\n", d.Seconds()) }
+
+// systemFiles returns what a Go program reads of the whole machine. With the longer texts that real programs get,
+// stored failures would replay as other runs.
 func (m *Machine) systemFiles(p *process.Process) texts {
-	const total = "cpu  0 0 0 0 0 0 0 0 0 0\n"
 	uptime := p.Now(process.ClockBoot)
-	files := texts{
+	return texts{
 		"proc/sys/net/core/somaxconn":    fixed("4096\n"),
 		"proc/sys/kernel/hostname":       fixed(m.Name + "\n"),
 		"proc/sys/kernel/osrelease":      fixed(KernelRelease + "\n"),
@@ -145,69 +192,20 @@ func (m *Machine) systemFiles(p *process.Process) texts {
 		"proc/sys/vm/max_map_count":      fixed("65530\n"),
 		"proc/sys/vm/overcommit_memory":  fixed("1\n"),
 		"proc/sys/kernel/random/boot_id": func() string { return m.bootID() + "\n" },
-		"proc/loadavg":                   fixed("0.00 0.00 0.00 1/1 1\n"),
+		"proc/loadavg":                   fixed(load),
 		"proc/meminfo":                   fixed(memory),
 		"proc/cpuinfo":                   func() string { return strings.Repeat("processor\t: 0\n\n", Processors) },
 		"proc/mounts":                    fixed(mounts),
-		"proc/stat":                      fixed(total),
-		"proc/uptime":                    func() string { return fmt.Sprintf("%.2f 0.00\n", uptime.Seconds()) },
+		"proc/stat":                      fixed(idle),
+		"proc/uptime":                    func() string { return uptimeText(uptime) },
 
 		"sys/devices/system/cpu/online":   fixed(allProcessors),
 		"sys/devices/system/cpu/possible": fixed(allProcessors),
 	}
-	if p.Program == nil { // with longer texts, stored failures of Go programs would replay as other runs
-		return files
-	}
-	booted := p.Now(process.ClockRealtime) - uptime
-	files["proc/cpuinfo"] = func() string {
-		return forProcessors("processor\t: %d\nmodel name\t: Terrella simulated processor\ncpu MHz\t\t: 2000.000\n" +
-			"physical id\t: 0\ncore id\t\t: %[1]d\ncpu cores\t: " + strconv.Itoa(Processors) + "\n\n")
-	}
-	files["proc/stat"] = func() string {
-		return total + forProcessors("cpu%d 0 0 0 0 0 0 0 0 0 0\n") +
-			fmt.Sprintf("intr 0\nctxt 0\nbtime %d\nprocesses 0\n", int64(booted.Seconds()))
-	}
-	files["proc/meminfo"] = func() string {
-		text := memory
-		for _, field := range strings.Fields("Buffers Cached Active Inactive SwapTotal SwapFree Shmem") {
-			text += fmt.Sprintf("%-23s0 kB\n", field+":")
-		}
-		return text
-	}
-	// Go draws random numbers to make a map of up to eight entries on the stack, and to walk it. So stored failures
-	// would replay as other runs without this map, or with a larger one.
-	maps.Copy(files, texts{
-		"proc/version":                   fixed("Linux version " + KernelRelease + " #1 SMP\n"),
-		"proc/filesystems":               fixed("\text4\n"),
-		"proc/sys/kernel/pid_max":        fixed("4194304\n"),
-		"proc/sys/kernel/ngroups_max":    fixed("65536\n"),
-		"proc/sys/kernel/random/uuid":    randomUUID(),
-		"sys/devices/system/cpu/present": fixed(allProcessors),
-	})
-	if m.FromImage {
-		files["proc/sys/kernel/cap_last_cap"] = fixed(fmt.Sprintln(users.Last))
-		files["proc/net/tcp"], files["proc/net/tcp6"] = m.listenersText, fixed("")
-	}
-	return files
-}
-
-// randomUUID draws its numbers at once, whether the text is read or not.
-func randomUUID() func() string {
-	high, low := rand.Uint64(), rand.Uint64()
-	return func() string { return uuid(high, low) + "\n" }
-}
-
-// forProcessors repeats a format with the number of each processor.
-func forProcessors(format string) (text string) {
-	for i := range Processors {
-		text += fmt.Sprintf(format, i)
-	}
-	return text
 }
 
 // processFiles returns what the directory of a process or a thread has.
 func (m *Machine) processFiles(s process.Subject) texts {
-	const limitLine = "%-25v %-20v %-20v %-10v\n"
 	most, name := s.Limit(syscall.RLIMIT_NOFILE), s.ThreadName(s.Thread)
 	files := texts{
 		"mounts":    fixed(mounts),
@@ -230,37 +228,10 @@ func (m *Machine) processFiles(s process.Subject) texts {
 		},
 		"task/": fixed(""), // list has its entries
 	}
-	if s.Program == nil {
-		return files
-	}
-	state, threads := s.State(), max(len(s.Threads()), 1)
-	args, env := s.Program.Command()
-	files["maps"], files["cmdline"], files["environ"] = s.Program.Maps, fixed(args), fixed(env)
-	files["stat"] = func() string {
-		return fmt.Sprintf("%d (%s) %.1s %d %d %d 0 -1 0 0 0 0 0 0 0 0 0 20 0 %d 0 %d 16777216 1024 %d%s\n",
-			s.Thread, name, state, s.ParentID(), s.Group, s.Session, threads, s.Began.Milliseconds()/10,
-			process.Unlimited, strings.Repeat(" 0", 27))
-	}
-	files["status"] = func() string {
-		return fmt.Sprintf("Name:\t%s\nState:\t%s\nTgid:\t%d\nPid:\t%d\nPPid:\t%d\nTracerPid:\t0\n"+
-			"Uid:\t%s\nGid:\t%s\nVmSize:\t16384 kB\nVmHWM:\t4096 kB\nVmRSS:\t4096 kB\nThreads:\t%d\n",
-			name, state, s.Pid, s.Thread, s.ParentID(), idsText(s.Is().User), idsText(s.Is().Group), threads) +
-			m.capabilitiesText(s.Is())
+	if s.Program != nil {
+		addRealFiles(files, s)
 	}
 	return files
-}
-
-func idsText(ids users.IDs) string {
-	return fmt.Sprintf("%d\t%d\t%d\t%d", ids.Real, ids.Effective, ids.Saved, ids.Files)
-}
-
-// capabilitiesText returns the lines of /proc/self/status about them. Only a container's processes can have any.
-func (m *Machine) capabilitiesText(c *users.Credentials) string {
-	if !m.FromImage {
-		return ""
-	}
-	return fmt.Sprintf("CapInh:\t%016x\nCapPrm:\t%016x\nCapEff:\t%016x\nCapBnd:\t%016x\nCapAmb:\t%016x\n",
-		c.Inheritable, c.Permitted, c.Effective, c.Bounding, c.Ambient)
 }
 
 // SpecialLink returns where the symbolic links of /proc lead.

@@ -48,3 +48,13 @@ func FuzzLookup(f *testing.F) {
 		}
 	})
 }
+
+func FuzzParseGrant(f *testing.F) {
+	f.Add([]byte{0: 1, 3: 2, 5: 4, 19: 0})
+	f.Fuzz(func(t *testing.T, b []byte) {
+		g, _ := ParseGrant(b)
+		if c := InContainer(7, 7, nil).AfterExec(0o755, Owner{}, g); c.Permitted&^c.Bounding != 0 {
+			t.Errorf("%x grants %x, which is beyond the bounding set", b, c.Permitted)
+		}
+	})
+}

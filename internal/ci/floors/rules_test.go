@@ -75,12 +75,12 @@ var rules = []rule{
 	{"internal/machine/vfs", "base/users disk hooks kernel kernel/turn machine/hostfs machine/memory net",
 		"open files know no process and no call"},
 	{"internal/machine/fdtable", "kernel/turn machine/vfs", "it only numbers open files"},
-	{"internal/machine/process", "base/users hooks kernel kernel/turn machine/fdtable machine/vfs",
+	{"internal/machine/process", "base/users hooks kernel kernel/turn machine/fdtable machine/memory machine/vfs",
 		"processes know no call"},
 	{"internal/machine", "base/source base/users disk hooks hooks/site kernel kernel/turn machine/fdtable " +
 		"machine/hostfs machine/process machine/vfs net",
 		"it is the operating system between programs and their disk and network"},
-	{"internal/machine/socket", "hooks hooks/site machine machine/memory machine/process machine/vfs net",
+	{"internal/machine/socket", "base/users hooks hooks/site machine machine/memory machine/process machine/vfs net",
 		"sockets know no call"},
 	{"internal/machine/syscalls", "base/users hooks kernel machine machine/fdtable machine/memory " +
 		"machine/process machine/socket machine/vfs",

@@ -9,7 +9,6 @@ import (
 	"github.com/terrella-go/terrella/internal/machine"
 	"github.com/terrella-go/terrella/internal/machine/fdtable"
 	"github.com/terrella-go/terrella/internal/machine/process"
-	"github.com/terrella-go/terrella/internal/machine/syscalls"
 	"github.com/terrella-go/terrella/internal/machine/vfs"
 )
 
@@ -28,7 +27,7 @@ func (p *program) adopt(s *machine.Start) {
 	for _, sig := range s.Ignored {
 		p.actions[sig].handler = _SIG_IGN
 	}
-	p.SetOption(syscalls.NoNewPrivileges, uintptr(vfs.Bit(s.NoNewPrivileges)))
+	p.SetOption(process.NoNewPrivileges, uintptr(vfs.Bit(s.NoNewPrivileges)))
 	if p.first {
 		p.SetOption(process.Subreaper, 1)
 	}
@@ -39,7 +38,7 @@ func (p *program) adopt(s *machine.Start) {
 // that there is to the container, it tells the supervisor.
 func (t *Thread) offerStart(dir int, name string, args, env []string) {
 	offer, s := t.Machine.Supervisor.Starts, t.system
-	if offer == nil || !t.main || dir != process.AtWorkingDir || !t.isAlone() || t.blocked != 0 ||
+	if offer == nil || !t.main || dir != process.AtWorkingDir || !t.isAlone() || t.blocked != 0 || t.Confined() ||
 		slices.ContainsFunc(s.segments, func(g *segment) bool { return !g.removed }) ||
 		slices.ContainsFunc(s.semaphores, func(g *semaphoreSet) bool { return !g.removed }) ||
 		slices.ContainsFunc(t.timers, func(m *timer) bool { return m.left() > 0 }) || t.FS.UsesMemory() {
@@ -59,7 +58,7 @@ func (t *Thread) offerStart(dir int, name string, args, env []string) {
 			start.Ignored = append(start.Ignored, sig)
 		}
 	}
-	on, _ := t.Option(syscalls.NoNewPrivileges)
+	on, _ := t.Option(process.NoNewPrivileges)
 	start.NoNewPrivileges = on != 0
 	t.FS.Store()
 	offer(start)

@@ -7,6 +7,7 @@ package native
 
 // The numbers of system calls.
 const (
+	_SYS_SETNS          = 308
 	_SYS_GETCPU         = 309
 	_SYS_EXECVEAT       = 322
 	_SYS_MEMBARRIER     = 324
@@ -26,6 +27,9 @@ const (
 	_ARCH_GET_CPUID    = 0x1011
 	_ARCH_SET_CPUID    = 0x1012
 	_RLIMIT_NPROC      = 6
+	_RLIMIT_MSGQUEUE   = 12
+	_RLIMIT_NICE       = 13
+	_RLIMIT_RTPRIO     = 14
 	_ADDR_NO_RANDOMIZE = 0x40000
 	_BINPRM_BUF_SIZE   = 256
 	_MAX_ARG_STRLEN    = 32 * pageSize

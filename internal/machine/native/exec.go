@@ -17,7 +17,6 @@ import (
 	"github.com/terrella-go/terrella/internal/machine/native/image"
 	"github.com/terrella-go/terrella/internal/machine/native/stub"
 	"github.com/terrella-go/terrella/internal/machine/process"
-	"github.com/terrella-go/terrella/internal/machine/syscalls"
 	"github.com/terrella-go/terrella/internal/machine/vfs"
 )
 
@@ -115,12 +114,17 @@ func (t *Thread) exec(dir int, name string, given, env []string) error {
 
 // takeCredentials gives the process those that it has with the program in a file.
 func (t *Thread) takeCredentials(file fs.FileInfo) {
-	mode := file.Mode()
-	if on, _ := t.Option(syscalls.NoNewPrivileges); on != 0 {
-		mode &= fs.ModePerm
+	mode, grant := file.Mode(), users.Grant{}
+	for _, a := range hooks.AttributesOf(file) {
+		if a.Name == users.FileCapabilities {
+			grant, _ = users.ParseGrant(a.Value) // it was checked when it was set
+		}
+	}
+	if on, _ := t.Option(process.NoNewPrivileges); on != 0 {
+		mode, grant = mode&fs.ModePerm, users.Grant{}
 	}
 	owner, _ := hooks.OwnerOf(file)
-	t.Credentials = t.Is().AfterExec(mode, owner)
+	t.Credentials = t.Is().AfterExec(mode, owner, grant)
 }
 
 // forgetProgram gives up all that belongs to the old program, and goes on in a new real process.

@@ -3,6 +3,7 @@
 package native
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -49,6 +50,23 @@ func (s *System) newProgram(task *syscalls.Task) *program {
 func (p *program) Path() string  { return p.path }
 func (p *program) Stopped() bool { return p.stopped }
 func (p *program) Maps() string  { return p.space.String() }
+
+func (p *program) Processor() string { return processor.Info() }
+
+func (p *program) ThreadStatus(id int) string {
+	t := cmp.Or(p.find(id), &Thread{affinity: allCPUs}) // a zombie has none
+	var ignored, caught signalSet
+	for sig, a := range p.actions {
+		if a.handler == _SIG_IGN {
+			ignored |= setOf(syscall.Signal(sig))
+		} else if a.handler > _SIG_IGN {
+			caught |= setOf(syscall.Signal(sig))
+		}
+	}
+	return fmt.Sprintf("SigPnd:\t%016x\nShdPnd:\t%016x\nSigBlk:\t%016x\nSigIgn:\t%016x\nSigCgt:\t%016x\n"+
+		"Cpus_allowed:\t%x\nCpus_allowed_list:\t%s\n",
+		t.own.set, p.pending.set, t.blocked, ignored, caught, t.affinity, listOfCPUs(t.affinity))
+}
 
 func (p *program) Command() (args, env string) {
 	join := func(list []string) string { return strings.Join(append(slices.Clip(list), ""), "\x00") }

@@ -4,6 +4,8 @@ package native
 
 import (
 	"math/bits"
+	"strconv"
+	"strings"
 	"syscall"
 
 	"github.com/terrella-go/terrella/internal/machine"
@@ -62,6 +64,20 @@ func schedGetaffinity(t *Thread, a arguments) (uintptr, error) {
 
 // cpu returns the number of the CPU that the thread seems to run on.
 func (t *Thread) cpu() int { return bits.TrailingZeros8(t.affinity) }
+
+// listOfCPUs returns an affinity in the form "0-1,3".
+func listOfCPUs(set uint8) string {
+	var ranges []string
+	for set != 0 {
+		first := bits.TrailingZeros8(set)
+		last := first + bits.TrailingZeros8(^(set >> first)) - 1
+		if ranges = append(ranges, strconv.Itoa(first)); last > first {
+			ranges[len(ranges)-1] += "-" + strconv.Itoa(last)
+		}
+		set &^= 1<<(last+1) - 1
+	}
+	return strings.Join(ranges, ",")
+}
 
 func getcpu(t *Thread, a arguments) (uintptr, error) {
 	if _, err := t.shared(); err != nil || t.cpu() == 0 {

@@ -3,7 +3,6 @@
 package native
 
 import (
-	"strings"
 	"syscall"
 
 	"github.com/terrella-go/terrella/internal/machine/memory"
@@ -52,14 +51,19 @@ func (t *Thread) growStack() error {
 	return nil
 }
 
-// noXattrs answers as a file system without extended attributes does. Tools such as ls and cp ask each file.
-func noXattrs(*Thread, arguments) (uintptr, error) { return 0, syscall.ENOTSUP }
+// ioPriority is the option under which a process keeps what ionice has set. That has no effect on a disk.
+const ioPriority = -100
 
-// setxattr names the refusal only for a program's own attributes. Tools set those of the system in
-// place of chmod, and fall back on it.
-func setxattr(t *Thread, a arguments) (uintptr, error) {
-	if name, _ := t.memory.Text(memory.Addr{Offset: a[1]}); strings.HasPrefix(name, "user.") {
-		return t.shared()
+func ioprioSet(t *Thread, a arguments) (uintptr, error) {
+	const classShift, realTime = 13, 1
+	if a[2]>>classShift == realTime {
+		return 0, syscall.EPERM
 	}
-	return 0, syscall.ENOTSUP
+	t.SetOption(ioPriority, a[2])
+	return 0, nil
+}
+
+func ioprioGet(t *Thread, _ arguments) (uintptr, error) {
+	value, _ := t.Option(ioPriority)
+	return value, nil
 }

@@ -135,6 +135,8 @@ func rtSigqueueinfo(t *Thread, a arguments) (uintptr, error) {
 		return 0, syscall.EINVAL
 	case to == nil:
 		return 0, syscall.ESRCH
+	case !t.MaySignal(to, s.Number):
+		return 0, syscall.EPERM
 	}
 	to.Send(s)
 	return 0, nil

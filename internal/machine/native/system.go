@@ -58,6 +58,9 @@ var firstLimits = []struct {
 	{syscall.RLIMIT_NOFILE, syscall.Rlimit{Cur: 1024, Max: fdtable.DescriptorsEach}},
 	{syscall.RLIMIT_STACK, syscall.Rlimit{Cur: 8 << 20, Max: process.Unlimited}},
 	{syscall.RLIMIT_CORE, syscall.Rlimit{Cur: 0, Max: process.Unlimited}},
+	{_RLIMIT_MSGQUEUE, syscall.Rlimit{Cur: 819200, Max: 819200}},
+	{_RLIMIT_NICE, syscall.Rlimit{}},
+	{_RLIMIT_RTPRIO, syscall.Rlimit{}},
 }
 
 // Start starts a child of the first process, and returns its id. It is called as a system call is answered.

@@ -46,25 +46,14 @@ func init() {
 		syscall.SYS_SEMOP:      onSemaphores(semop),
 		syscall.SYS_SEMTIMEDOP: onSemaphores(semop),
 
+		syscall.SYS_IOPRIO_SET:        ioprioSet,
+		syscall.SYS_IOPRIO_GET:        ioprioGet,
 		syscall.SYS_PRCTL:             prctl,
 		syscall.SYS_SETRLIMIT:         setrlimit,
 		syscall.SYS_PRLIMIT64:         setrlimit,
 		syscall.SYS_SCHED_GETAFFINITY: schedGetaffinity, syscall.SYS_SCHED_SETAFFINITY: schedSetaffinity, _SYS_GETCPU: getcpu,
 		syscall.SYS_SCHED_GETSCHEDULER: aboutThread, syscall.SYS_SCHED_SETSCHEDULER: aboutThread,
 		syscall.SYS_SCHED_GETPARAM: aboutThread, syscall.SYS_SCHED_SETPARAM: aboutThread,
-
-		syscall.SYS_SETXATTR:     setxattr,
-		syscall.SYS_LSETXATTR:    setxattr,
-		syscall.SYS_FSETXATTR:    setxattr,
-		syscall.SYS_GETXATTR:     noXattrs,
-		syscall.SYS_LGETXATTR:    noXattrs,
-		syscall.SYS_FGETXATTR:    noXattrs,
-		syscall.SYS_LISTXATTR:    noXattrs,
-		syscall.SYS_LLISTXATTR:   noXattrs,
-		syscall.SYS_FLISTXATTR:   noXattrs,
-		syscall.SYS_REMOVEXATTR:  noXattrs,
-		syscall.SYS_LREMOVEXATTR: noXattrs,
-		syscall.SYS_FREMOVEXATTR: noXattrs,
 
 		syscall.SYS_RT_SIGACTION:      rtSigaction,
 		syscall.SYS_RT_SIGPROCMASK:    rtSigprocmask,
@@ -110,9 +99,25 @@ func init() {
 
 		len(table) - 1: nil,
 	}
+	for _, trap := range privileged {
+		table[trap] = forbidden
+	}
 }
 
 func absent(*Thread, arguments) (uintptr, error) { return 0, syscall.ENOSYS }
+
+// privileged are the calls that need a capability which Docker does not grant by default.
+var privileged = []uintptr{
+	syscall.SYS_MOUNT, syscall.SYS_UMOUNT2, syscall.SYS_PIVOT_ROOT, syscall.SYS_UNSHARE, _SYS_SETNS,
+	syscall.SYS_SETHOSTNAME, syscall.SYS_SETDOMAINNAME, syscall.SYS_SETTIMEOFDAY, syscall.SYS_CLOCK_SETTIME,
+	syscall.SYS_SWAPON, syscall.SYS_SWAPOFF, syscall.SYS_REBOOT, syscall.SYS_SYSLOG, syscall.SYS_ACCT,
+}
+
+// forbidden fails as such a call does in a container, since scripts are ready for that error.
+func forbidden(t *Thread, _ arguments) (uintptr, error) {
+	t.Answer(&t.call) // which names the call
+	return 0, syscall.EPERM
+}
 
 // shared has package syscalls answer the present call.
 func (t *Thread) shared() (uintptr, error) {

@@ -34,6 +34,10 @@ type Program interface {
 	Stopped() bool
 	// Maps returns the text of /proc/self/maps.
 	Maps() string
+	// Processor returns the lines of /proc/cpuinfo that all cores have.
+	Processor() string
+	// ThreadStatus returns the lines of /proc/self/status about the signals and the affinity of a thread.
+	ThreadStatus(id int) string
 	// ForgetsChildren reports whether it has said that it will wait for none.
 	ForgetsChildren() bool
 }
@@ -92,6 +96,9 @@ const (
 // Subreaper is the option of prctl by which a process adopts the orphans among its descendants.
 const Subreaper = 36
 
+// NoNewPrivileges is the option of prctl after which exec grants none.
+const NoNewPrivileges = 38
+
 // All returns the processes, those that have ended and were not waited for included.
 func (f *Family) All() []*Process { return slices.Clone(f.all) }
 
@@ -141,8 +148,16 @@ func (p *Process) NewChild(pid int) *Process {
 	if c.folder != nil {
 		c.folder.Hold()
 	}
+	if c.root = p.root; c.root != nil {
+		c.root.Hold()
+	}
 	p.Family.all = append(p.Family.all, c)
 	return c
+}
+
+// MaySignal reports whether the process has the right to send a signal to another. Only a container has several users.
+func (p *Process) MaySignal(to *Process, sig syscall.Signal) bool {
+	return !p.FS.HasOwners || p.Is().MaySignal(to.Is()) || sig == syscall.SIGCONT && p.Session == to.Session
 }
 
 // Send sends the process a signal. One that ends a Go program ends all processes, and Send does not return.
@@ -164,6 +179,10 @@ func (p *Process) release() {
 	if folder := p.folder; folder != nil {
 		p.folder = nil
 		folder.Leave()
+	}
+	if root := p.root; root != nil {
+		p.root = nil
+		root.Leave()
 	}
 }
 

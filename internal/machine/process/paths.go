@@ -45,19 +45,31 @@ func (p *Process) locate(dir int, name string, follow bool, links int) (at Place
 	if err := CheckPath(name); err != nil {
 		return at, err
 	}
+	from := "."
 	if name[0] != '/' {
 		o, err := p.base(dir)
 		if err != nil {
 			return at, err
 		}
-		from, err := o.DirName()
+		from, err = o.DirName()
 		if err == syscall.ENOENT {
 			return p.locateInRemoved(o, name, follow)
 		} else if err != nil {
 			return at, err
 		}
+	}
+	if p.root != nil {
+		if name, err = p.confine(from, name, follow); err != nil {
+			return at, err
+		}
+	} else if name[0] != '/' {
 		name = from + "/" + name
 	}
+	return p.locateFromTop(name, follow, links)
+}
+
+// locateFromTop walks a path from the top of the disk, whatever the root of the process is.
+func (p *Process) locateFromTop(name string, follow bool, links int) (at Place, err error) {
 	if at.Entry, err = p.FS.Locate(name, follow); err != nil {
 		return at, err
 	}
@@ -73,6 +85,9 @@ func (p *Process) locate(dir int, name string, follow bool, links int) (at Place
 	case to != "" && links == 0:
 		return at, syscall.ELOOP
 	case to != "":
+		if to[0] == '/' {
+			return p.locateFromTop(to, follow, links-1)
+		}
 		return p.locate(AtWorkingDir, to, follow, links-1)
 	case follow:
 		at.Open = s.handle(s.Entry)
@@ -89,7 +104,8 @@ func (p *Process) locateInRemoved(o *vfs.Open, name string, follow bool) (Place,
 		elem, rest, slash := strings.Cut(name, "/")
 		switch rest = strings.TrimLeft(rest, "/"); {
 		case elem == "..":
-			at, err := p.Locate(AtWorkingDir, "/"+path.Dir(o.Path)+"/."+name[len(elem):], follow)
+			parent, _ := p.Seen("/" + path.Dir(o.Path))
+			at, err := p.Locate(AtWorkingDir, parent+"/."+name[len(elem):], follow)
 			if rest == "" {
 				at.Dots = elem
 			}
@@ -165,8 +181,8 @@ func (p *Process) WorkingName() (string, error) {
 	return path.Clean("/" + name), err
 }
 
-// Enter makes a folder the working directory, and keeps it open.
-func (p *Process) Enter(o *vfs.Open) error {
+// maySearch tells whether paths of the process may begin at an open file.
+func (p *Process) maySearch(o *vfs.Open) error {
 	var s syscall.Stat_t
 	if err := o.Fstat(&s); err != nil {
 		return err
@@ -176,6 +192,14 @@ func (p *Process) Enter(o *vfs.Open) error {
 	}
 	if !p.FS.Permits(users.Execute, &s) {
 		return syscall.EACCES
+	}
+	return nil
+}
+
+// Enter makes a folder the working directory, and keeps it open.
+func (p *Process) Enter(o *vfs.Open) error {
+	if err := p.maySearch(o); err != nil {
+		return err
 	}
 	p.mu.Lock()
 	before := p.folder

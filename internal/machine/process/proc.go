@@ -4,6 +4,7 @@ package process
 
 import (
 	"fmt"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -63,7 +64,8 @@ func (s Subject) handle(entry string) *vfs.Open {
 func (s Subject) Link(entry string) (target string, ok bool) {
 	switch {
 	case entry == "root":
-		return "/", true
+		target, _ = s.root.DirName()
+		return path.Clean("/" + target), true
 	case entry == "cwd":
 		target, _ = s.WorkingName()
 		return target, true

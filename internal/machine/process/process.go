@@ -43,6 +43,7 @@ type Process struct {
 	Mappings mappings
 	Signals  signals
 	settings settings
+	root     *vfs.Open // nil for the top of the disk; the turn guards it
 
 	mu     turn.Lock // guards what follows
 	ended  bool

@@ -6,6 +6,8 @@ import (
 	"bytes"
 	"encoding/binary"
 	"syscall"
+
+	"github.com/terrella-go/terrella/internal/machine"
 )
 
 // An InterfaceRequest is a struct ifreq; see netdevice(7).
@@ -14,29 +16,11 @@ type InterfaceRequest struct {
 	Value [24]byte
 }
 
-// A link is a network interface, with its IPv4 address in a network of 8 bits.
-type link struct {
-	name              string
-	kind, flags, mtu  uint32
-	hardware, address []byte
-}
-
-// links returns the interfaces of the machine, by their indices from 1.
-func (n *Stack) links() []link {
-	const up = syscall.IFF_UP | syscall.IFF_RUNNING
-	own := n.Machine.Network().Addrs()[0].AsSlice()
-	return []link{
-		{"lo", syscall.ARPHRD_LOOPBACK, up | syscall.IFF_LOOPBACK, 65536, make([]byte, 6), []byte{127, 0, 0, 1}},
-		{"eth0", syscall.ARPHRD_ETHER, up | syscall.IFF_BROADCAST | syscall.IFF_MULTICAST, 1500,
-			append([]byte{2, 0}, own...), own}, // 02: locally administered
-	}
-}
-
 // Interfaces answers SIOCGIFCONF.
 func (n *Stack) Interfaces() (all []InterfaceRequest) {
-	for _, l := range n.links() {
+	for _, l := range n.Machine.Links() {
 		var r InterfaceRequest
-		copy(r.Name[:], l.name)
+		copy(r.Name[:], l.Name)
 		_ = n.AskInterface(syscall.SIOCGIFADDR, &r) // it exists
 		all = append(all, r)
 	}
@@ -46,7 +30,14 @@ func (n *Stack) Interfaces() (all []InterfaceRequest) {
 // InterfaceRequests are those of ioctl that AskInterface answers.
 var InterfaceRequests = []uint32{
 	syscall.SIOCGIFNAME, syscall.SIOCGIFINDEX, syscall.SIOCGIFFLAGS, syscall.SIOCGIFMTU, syscall.SIOCGIFHWADDR,
-	syscall.SIOCGIFADDR, syscall.SIOCGIFNETMASK, syscall.SIOCGIFBRDADDR,
+	syscall.SIOCGIFADDR, syscall.SIOCGIFNETMASK, syscall.SIOCGIFBRDADDR, syscall.SIOCGIFDSTADDR,
+	syscall.SIOCGIFMETRIC, syscall.SIOCGIFMAP, syscall.SIOCGIFTXQLEN,
+}
+
+// InterfaceChanges are the requests of ioctl that need CAP_NET_ADMIN.
+var InterfaceChanges = []uint32{
+	syscall.SIOCSIFFLAGS, syscall.SIOCSIFMTU, syscall.SIOCSIFHWADDR, syscall.SIOCSIFADDR, syscall.SIOCSIFNETMASK,
+	syscall.SIOCSIFBRDADDR, syscall.SIOCSIFTXQLEN, syscall.SIOCSIFNAME, syscall.SIOCADDRT, syscall.SIOCDELRT,
 }
 
 // AskInterface fills in what a request asks about one interface.
@@ -56,25 +47,27 @@ func (n *Stack) AskInterface(request uint32, r *InterfaceRequest) error {
 	address := func(family uint32, data ...byte) []byte {
 		return append(order.AppendUint16(nil, uint16(family)), data...)
 	}
-	for i, l := range n.links() {
-		if request == syscall.SIOCGIFNAME && int(order.Uint32(r.Value[:])) == i+1 {
-			copy(r.Name[:], l.name+"\x00")
+	for _, l := range n.Machine.Links() {
+		if request == syscall.SIOCGIFNAME && int(order.Uint32(r.Value[:])) == l.Index {
+			copy(r.Name[:], l.Name+"\x00")
 			return nil
 		}
-		if request == syscall.SIOCGIFNAME || string(name) != l.name {
+		if request == syscall.SIOCGIFNAME || string(name) != l.Name {
 			continue
 		}
-		broadcast := []byte{0, 0, l.address[0], 255, 255, 255}
-		if l.flags&syscall.IFF_BROADCAST == 0 {
+		broadcast := append([]byte{0, 0}, l.Broadcast().AsSlice()...)
+		if l.Flags&syscall.IFF_BROADCAST == 0 {
 			broadcast = nil
 		}
 		clear(r.Value[:])
 		copy(r.Value[:], map[uint32][]byte{
-			syscall.SIOCGIFINDEX:   order.AppendUint32(nil, uint32(i+1)),
-			syscall.SIOCGIFFLAGS:   order.AppendUint16(nil, uint16(l.flags)),
-			syscall.SIOCGIFMTU:     order.AppendUint32(nil, l.mtu),
-			syscall.SIOCGIFHWADDR:  address(l.kind, l.hardware...),
-			syscall.SIOCGIFADDR:    append(address(syscall.AF_INET, 0, 0), l.address...),
+			syscall.SIOCGIFINDEX:   order.AppendUint32(nil, uint32(l.Index)),
+			syscall.SIOCGIFFLAGS:   order.AppendUint16(nil, uint16(l.Flags)),
+			syscall.SIOCGIFMTU:     order.AppendUint32(nil, l.MTU),
+			syscall.SIOCGIFHWADDR:  address(l.Kind, l.Hardware...),
+			syscall.SIOCGIFADDR:    append(address(syscall.AF_INET, 0, 0), l.Addresses[0].Addr().AsSlice()...),
+			syscall.SIOCGIFDSTADDR: append(address(syscall.AF_INET, 0, 0), l.Addresses[0].Addr().AsSlice()...),
+			syscall.SIOCGIFTXQLEN:  word(machine.QueueLength),
 			syscall.SIOCGIFNETMASK: address(syscall.AF_INET, 0, 0, 255),
 			syscall.SIOCGIFBRDADDR: address(syscall.AF_INET, broadcast...),
 		}[request])

@@ -4,84 +4,160 @@ package socket
 
 import (
 	"encoding/binary"
+	"fmt"
 	"io/fs"
-	"net/netip"
-	"strconv"
 	"syscall"
-	"unsafe"
 
 	"github.com/terrella-go/terrella/internal/machine/memory"
 	"github.com/terrella-go/terrella/internal/machine/vfs"
 )
 
-// A Netlink socket tells programs about the interfaces of their machine: lo and eth0.
+// A Netlink socket tells programs about the interfaces and routes of their machine. See netlink(7).
 type Netlink struct {
-	stack  *Stack
-	Pid    int // of the process that has made it
-	answer []byte
+	vfs.Waiter          // count, which lets programs wait for an answer
+	count      vfs.File // of the answers
+	answers    [][]byte
+	stack      *Stack
+	Pid        int    // of the process that has made it
+	user       uint32 // of that process
+	options    map[[2]int]int32
+}
+
+func (n *Stack) newNetlink(pid int, user uint32) *Netlink {
+	count := vfs.NewCounter(0, true)
+	return &Netlink{Waiter: count.(vfs.Waiter), count: count, stack: n, Pid: pid, user: user}
 }
 
 func (n *Netlink) TryRead(b []byte) (int, error) {
-	if n.answer == nil {
-		return 0, syscall.EAGAIN
-	}
-	k := copy(b, n.answer)
-	n.answer = nil
-	return k, nil
+	answer, err := n.Take(false)
+	return copy(b, answer), err
 }
 
-func (n *Netlink) TryWrite(b []byte) (int, error) { return len(b), n.ask(b) }
-func (n *Netlink) Release()                       {}
+// TryWrite answers the requests in a datagram. As Linux does, it ignores the rest after one that is cut off.
+func (n *Netlink) TryWrite(b []byte) (int, error) {
+	for rest := b; ; {
+		var h syscall.NlMsghdr
+		_, err := binary.Decode(rest, binary.NativeEndian, &h)
+		if err != nil || h.Len < syscall.NLMSG_HDRLEN || int(h.Len) > len(rest) {
+			return len(b), nil
+		}
+		n.answer(h, rest[:h.Len])
+		rest = rest[min(aligned(int(h.Len)), len(rest)):]
+	}
+}
+
+func (n *Netlink) Release() {}
+
 func (n *Netlink) Fstat(to *syscall.Stat_t) error {
 	vfs.DescribeSpecial(to, "socket", fs.ModeSocket|0o777)
 	return nil
 }
 
-// Take returns the answer that waits, if any. It stays for who only peeks.
-func (n *Netlink) Take(peek bool) []byte {
-	answer := n.answer
-	if !peek {
-		n.answer = nil
+// Take returns the next answer. It stays for who only peeks.
+func (n *Netlink) Take(peek bool) ([]byte, error) {
+	if len(n.answers) == 0 {
+		return nil, syscall.EAGAIN
 	}
-	return answer
+	answer := n.answers[0]
+	if !peek {
+		n.answers = n.answers[1:]
+		_, _ = n.count.TryRead(make([]byte, 8)) // it is not 0
+	}
+	return answer, nil
 }
 
-// ask answers a request for all links or all addresses.
-func (n *Netlink) ask(request []byte) error {
-	if len(request) < syscall.NLMSG_HDRLEN {
+func (n *Netlink) send(answer []byte) {
+	n.answers = append(n.answers, answer)
+	_, _ = n.count.TryWrite(binary.NativeEndian.AppendUint64(nil, 1)) // it is never full
+}
+
+// Subscribe is called when a program joins a group. It then waits in vain, even if the node gets a new address.
+func (n *Netlink) Subscribe() { n.stack.Machine.Refuse("getting notices of changes through netlink") }
+
+const solNetlink, addMembership = 270, 1
+
+// Setsockopt stores an option. None changes the answers.
+func (n *Netlink) Setsockopt(level, name int, value []byte) error {
+	switch {
+	case level != syscall.SOL_SOCKET && level != solNetlink:
+		return syscall.ENOPROTOOPT
+	case len(value) < 4:
 		return syscall.EINVAL
+	case level == solNetlink && name == addMembership:
+		n.Subscribe()
 	}
-	header := (*syscall.NlMsghdr)(unsafe.Pointer(&request[0]))
-	var out []byte
-	switch header.Type {
-	case syscall.RTM_GETLINK:
-		for _, l := range n.links() {
-			out = n.message(out, header.Seq, syscall.RTM_NEWLINK, l)
-		}
-	case syscall.RTM_GETADDR:
-		for _, a := range n.addresses() {
-			out = n.message(out, header.Seq, syscall.RTM_NEWADDR, a)
-		}
-	case syscall.RTM_GETROUTE:
-	default:
-		n.stack.Machine.Refuse("a netlink request of type " + strconv.Itoa(int(header.Type)))
-		return syscall.EOPNOTSUPP
+	if n.options == nil {
+		n.options = make(map[[2]int]int32)
 	}
-	n.answer = n.message(out, header.Seq, syscall.NLMSG_DONE, make([]byte, 4))
+	n.options[[2]int{level, name}] = int32(binary.NativeEndian.Uint32(value))
 	return nil
 }
 
-func (n *Netlink) message(out []byte, seq uint32, kind uint16, body []byte) []byte {
-	size := syscall.NLMSG_HDRLEN + len(body)
-	out = binary.NativeEndian.AppendUint32(out, uint32(size))
-	out = binary.NativeEndian.AppendUint16(out, kind)
-	out = binary.NativeEndian.AppendUint16(out, syscall.NLM_F_MULTI)
-	out = binary.NativeEndian.AppendUint32(out, seq)
-	out = binary.NativeEndian.AppendUint32(out, uint32(n.Pid))
-	return padded(append(out, body...))
+// Getsockopt returns an option.
+func (n *Netlink) Getsockopt(level, name int) int32 {
+	const usualBuffer = 212992
+	value := n.options[[2]int{level, name}]
+	switch {
+	case level != syscall.SOL_SOCKET:
+	case name == syscall.SO_TYPE:
+		return syscall.SOCK_RAW
+	case name == syscall.SO_DOMAIN:
+		return syscall.AF_NETLINK
+	case (name == syscall.SO_SNDBUF || name == syscall.SO_RCVBUF) && value == 0:
+		return usualBuffer
+	case name == syscall.SO_SNDBUF || name == syscall.SO_RCVBUF:
+		return 2 * value
+	}
+	return value
 }
 
-func padded(b []byte) []byte { return append(b, make([]byte, -len(b)&3)...) }
+// answer queues what a request gets. The types of requests come in fours: new, delete, get and set.
+func (n *Netlink) answer(h syscall.NlMsghdr, request []byte) {
+	const get = 2
+	body, dump := request[syscall.NLMSG_HDRLEN:], h.Flags&syscall.NLM_F_DUMP != 0
+	var found [][]byte
+	var errno syscall.Errno
+	switch {
+	case h.Type < syscall.RTM_BASE || len(body) == 0:
+	case h.Type%4 != get: // Docker grants no CAP_NET_ADMIN either, and iproute2 tries an empty change first
+		if errno = syscall.EPERM; h.Type != syscall.RTM_NEWLINK || len(body) > syscall.SizeofIfInfomsg ||
+			string(body) != string(make([]byte, len(body))) {
+			n.stack.Machine.Refuse("changing the network's settings")
+		}
+	default:
+		if found, errno = n.stack.find(h.Type, body, dump, n.user); errno == syscall.EOPNOTSUPP {
+			n.stack.Machine.Refuse(fmt.Sprintf("a netlink request of type %d", h.Type))
+		}
+	}
+	var out []byte
+	add := func(kind, flags uint16, body []byte) {
+		head := syscall.NlMsghdr{
+			Len: uint32(syscall.NLMSG_HDRLEN + len(body)), Type: kind, Flags: flags, Seq: h.Seq, Pid: uint32(n.Pid),
+		}
+		out = padded(append(append(out, memory.BytesOf(&head)...), body...))
+	}
+	if errno == 0 && h.Type%4 == get && dump {
+		for _, one := range found {
+			add(h.Type-get, syscall.NLM_F_MULTI, one)
+		}
+		add(syscall.NLMSG_DONE, syscall.NLM_F_MULTI, make([]byte, 4))
+		n.send(out)
+		return
+	}
+	if len(found) > 0 {
+		add(h.Type-get, 0, found[0])
+		n.send(out)
+	}
+	if out = nil; errno != 0 || h.Flags&syscall.NLM_F_ACK != 0 {
+		add(syscall.NLMSG_ERROR, 0, append(word(-uint32(errno)), request...))
+		n.send(out)
+	}
+}
+
+func aligned(size int) int     { return (size + 3) &^ 3 }
+func padded(b []byte) []byte   { return append(b, make([]byte, -len(b)&3)...) }
+func word(n uint32) []byte     { return binary.NativeEndian.AppendUint32(nil, n) }
+func ended(text string) []byte { return append([]byte(text), 0) }
 
 func attribute(out []byte, kind uint16, value []byte) []byte {
 	out = binary.NativeEndian.AppendUint16(out, uint16(4+len(value)))
@@ -89,35 +165,17 @@ func attribute(out []byte, kind uint16, value []byte) []byte {
 	return padded(append(out, value...))
 }
 
-func (n *Netlink) links() (all [][]byte) {
-	for i, l := range n.stack.links() {
-		m := syscall.IfInfomsg{Type: uint16(l.kind), Index: int32(i + 1), Flags: l.flags}
-		b := attribute(memory.BytesOf(&m), syscall.IFLA_IFNAME, append([]byte(l.name), 0))
-		b = attribute(b, syscall.IFLA_MTU, binary.NativeEndian.AppendUint32(nil, l.mtu))
-		all = append(all, attribute(b, syscall.IFLA_ADDRESS, l.hardware))
-	}
-	return all
-}
-
-func (n *Netlink) addresses() [][]byte {
-	own := n.stack.Machine.Network().Addrs()
-	var out [][]byte
-	for _, a := range []struct {
-		at    netip.Prefix
-		index uint32
-	}{
-		{netip.MustParsePrefix("127.0.0.1/8"), 1}, {netip.PrefixFrom(own[0], 8), 2},
-		{netip.MustParsePrefix("::1/128"), 1}, {netip.PrefixFrom(own[1], 64), 2},
-	} {
-		m := syscall.IfAddrmsg{Family: syscall.AF_INET, Prefixlen: uint8(a.at.Bits()), Index: a.index}
-		if a.at.Addr().Is6() {
-			m.Family = syscall.AF_INET6
+// attributeIn returns the value of an attribute in a message whose fixed part has some size, nil if it has none.
+func attributeIn(message []byte, fixed int, kind uint16) []byte {
+	for rest := message[min(fixed, len(message)):]; len(rest) >= 4; {
+		size := int(binary.NativeEndian.Uint16(rest))
+		if size < 4 || size > len(rest) {
+			break
 		}
-		b := attribute(memory.BytesOf(&m), syscall.IFA_ADDRESS, a.at.Addr().AsSlice())
-		if a.at.Addr().Is4() {
-			b = attribute(b, syscall.IFA_LOCAL, a.at.Addr().AsSlice())
+		if binary.NativeEndian.Uint16(rest[2:]) == kind {
+			return rest[4:size]
 		}
-		out = append(out, b)
+		rest = rest[min(aligned(size), len(rest)):]
 	}
-	return out
+	return nil
 }

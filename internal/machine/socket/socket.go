@@ -9,6 +9,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/users"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/hooks/site"
 	"github.com/terrella-go/terrella/internal/machine"
@@ -125,11 +126,17 @@ func (s *Socket) Fstat(to *syscall.Stat_t) error {
 // Open returns a new socket.
 func (n *Stack) Open(p *process.Process, family, kind, protocol int) (vfs.File, error) {
 	if family == syscall.AF_NETLINK {
-		if protocol != syscall.NETLINK_ROUTE {
+		if protocol == syscall.NETLINK_AUDIT { // as on a kernel without auditing, which su and sshd are ready for
+			return nil, syscall.EPROTONOSUPPORT
+		} else if protocol != syscall.NETLINK_ROUTE {
 			n.Machine.Refuse(fmt.Sprintf("a netlink socket of protocol %d", protocol))
 			return nil, syscall.EPROTONOSUPPORT
 		}
-		return &Netlink{stack: n, Pid: p.Pid}, nil
+		return n.newNetlink(p.Pid, p.Is().User.Real), nil
+	}
+	raw := family == syscall.AF_PACKET || kind == syscall.SOCK_RAW && family != syscall.AF_UNIX
+	if raw && p.Is().Can(users.NetRaw) {
+		n.Machine.Refuse("a raw socket, as for ping,")
 	}
 	k, kind, err := n.socketKind(family, kind, protocol)
 	if err != nil {
@@ -162,7 +169,7 @@ func (n *Stack) socketKind(family, kind, protocol int) (hooks.SocketKind, int, e
 	case family <= 0 || family >= families:
 		return 0, 0, syscall.EAFNOSUPPORT
 	case family == syscall.AF_PACKET, internet && kind == syscall.SOCK_RAW:
-		return 0, 0, syscall.EPERM // programs don't run as root
+		return 0, 0, syscall.EPERM // as without CAP_NET_RAW
 	case !local && !internet:
 		n.Machine.Refuse(fmt.Sprintf("a socket of address family %d", family))
 		return 0, 0, syscall.EAFNOSUPPORT

@@ -139,7 +139,7 @@ func access(p *Task, at process.Place, c *Call, next int) error {
 	if err := p.statPlace(at, &s); err != nil {
 		return err
 	}
-	if want&users.Write != 0 && (at.Open.Installed() != nil || at.Frozen) {
+	if want&users.Write != 0 && (at.Open.Installed() != nil || at.Frozen || p.Machine.ReadOnly(at.Name)) {
 		return syscall.EROFS
 	}
 	if !p.FS.Permits(fs.FileMode(want), &s) {

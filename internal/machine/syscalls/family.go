@@ -147,6 +147,10 @@ func kill(p *Task, c *Call) (uintptr, error) {
 	case sig < 0 || sig > 64:
 		return 0, syscall.EINVAL
 	}
+	all = slices.DeleteFunc(all, func(o *process.Process) bool { return !p.MaySignal(o, sig) })
+	if len(all) == 0 && pid != -1 {
+		return 0, syscall.EPERM
+	}
 	for _, to := range all {
 		to.Send(process.Signal{Number: sig, Pid: p.Pid})
 	}

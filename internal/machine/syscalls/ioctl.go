@@ -45,6 +45,8 @@ func ioctl(p *Task, c *Call, o *vfs.Open) (uintptr, error) {
 			err := p.net.AskInterface(request, &r)
 			store(c, 2, r)
 			return 0, err
+		} else if slices.Contains(socket.InterfaceChanges, request) {
+			return 0, p.refuseWith(syscall.EPERM, "changing the network's settings")
 		}
 	}
 	n, err := 0, error(syscall.ENOTTY)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"syscall"
 
+	"github.com/terrella-go/terrella/internal/machine/fdtable"
 	"github.com/terrella-go/terrella/internal/machine/process"
 )
 
@@ -35,7 +36,7 @@ func limits(p *Task, c *Call) (uintptr, error) {
 		switch {
 		case l.Cur > l.Max:
 			return 0, syscall.EINVAL
-		case l.Max > now.Max:
+		case l.Max > now.Max && !p.mayRaise(resource, now.Max, l.Max):
 			return 0, syscall.EPERM
 		case unenforced[resource] != "" && l.Cur != process.Unlimited:
 			return 0, p.refuseWith(syscall.ENOSYS, "setting "+unenforced[resource])
@@ -46,6 +47,13 @@ func limits(p *Task, c *Call) (uintptr, error) {
 		storeOptional(c, get, &now)
 	}
 	return 0, nil
+}
+
+// mayRaise reports whether a hard limit may grow. Docker lets a container have a million descriptors, and scripts ask
+// for them. A real program begins with fewer, because some servers fill a table of that size, or close each one.
+func (p *Task) mayRaise(resource int, from, to uint64) bool {
+	return p.Program != nil && resource == syscall.RLIMIT_NOFILE && from == fdtable.DescriptorsEach &&
+		to <= process.MostDescriptors
 }
 
 // storedOptions are the options of prctl that a process can set and read back. Most concern only
@@ -59,7 +67,7 @@ var storedOptions = []struct {
 	{set: syscall.PR_SET_DUMPABLE, get: syscall.PR_GET_DUMPABLE, first: 1},
 	{set: syscall.PR_SET_TIMERSLACK, get: syscall.PR_GET_TIMERSLACK, first: 50_000},
 	{set: process.Subreaper, get: 37, indirect: true},
-	{set: NoNewPrivileges, get: 39},
+	{set: process.NoNewPrivileges, get: 39},
 	{set: 41, get: 42}, // PR_SET_THP_DISABLE
 }
 

@@ -95,11 +95,12 @@ func (p *Task) toOpen(dir int, name string, flags int) (process.Place, error) {
 		case at.Mode&fs.ModeSymlink == 0:
 			return p.Existing(dir, name, 0)
 		}
+		parent, _ := path.Split(name)
 		if name, err = p.target(at); err != nil {
 			return at, err
 		}
 		if name[0] != '/' {
-			name = "/" + path.Dir(at.Name) + "/" + name
+			name = parent + name
 		}
 	}
 	return process.Place{}, syscall.ELOOP
@@ -125,7 +126,7 @@ func creating(at, isDir bool, f func(p *Task, name string, c *Call, next int) er
 			return 0, err
 		}
 		if vfs.Virtual(name) {
-			return 0, syscall.EACCES
+			return 0, p.unchangeable(name)
 		}
 		if err := f(p, name, c, i+1); err != nil {
 			return 0, err
@@ -139,7 +140,7 @@ func makeDir(p *Task, name string, c *Call, next int) error {
 	return p.FS.DiskOf(name).Mkdir(name, p.Masked(uint32(c.Args[next])&^(syscall.S_ISUID|syscall.S_ISGID)))
 }
 
-// makeNode answers mknodat and mknod for the files that are no devices.
+// makeNode answers mknodat and mknod.
 func makeNode(p *Task, name string, c *Call, next int) error {
 	mode := uint32(c.Args[next])
 	switch mode & syscall.S_IFMT {
@@ -149,6 +150,8 @@ func makeNode(p *Task, name string, c *Call, next int) error {
 		return hooks.MakeSpecialFile(p.FS.DiskOf(name), name, fs.ModeNamedPipe|p.Masked(mode))
 	case syscall.S_IFSOCK:
 		return hooks.MakeSpecialFile(p.FS.DiskOf(name), name, fs.ModeSocket|p.Masked(mode))
+	case syscall.S_IFCHR, syscall.S_IFBLK:
+		return p.makeDevice(name, mode, uint64(c.id(next+1)))
 	}
 	return syscall.EPERM
 }
@@ -181,6 +184,10 @@ func workingDir(p *Task, c *Call) (uintptr, error) {
 	name, err := p.WorkingName()
 	if err != nil {
 		return 0, err
+	}
+	name, inside := p.Seen(name)
+	if !inside {
+		name = "(unreachable)" + name
 	}
 	if len(name) >= int(c.Args[1]) {
 		return 0, syscall.ERANGE

@@ -40,7 +40,7 @@ func (p *Task) remove(dir int, name string, flags int) error {
 	case at.Err != nil:
 		return at.Err
 	case vfs.Virtual(at.Name):
-		return syscall.EACCES
+		return p.unchangeable(at.Name)
 	case at.ReadOnly:
 		return syscall.EROFS
 	}
@@ -58,6 +58,7 @@ func (p *Task) remove(dir int, name string, flags int) error {
 	case (wantDir || at.Slash) && !info.IsDir():
 		return syscall.ENOTDIR
 	}
+	p.discards(at.Name)
 	err = d.Remove(at.Name)
 	if err == nil && p.FS.Watched() {
 		if !info.IsDir() {
@@ -67,6 +68,12 @@ func (p *Task) remove(dir int, name string, flags int) error {
 		p.FS.Lost(info)
 	}
 	return err
+}
+
+func (p *Task) discards(name string) {
+	if tell := p.Machine.Discards; tell != nil {
+		tell(name)
+	}
 }
 
 // A relativePath is a path, and the directory from which it is seen.
@@ -111,6 +118,7 @@ func rename(p *Task, oldPath, newPath relativePath, flags int) error {
 	if err != nil {
 		return err
 	}
+	p.discards(from.Name)
 	d := p.FS.DiskOf(from.Name)
 	var old, now fs.FileInfo
 	if p.FS.Watched() {
@@ -215,7 +223,7 @@ func symlink(at bool) handler {
 			return 0, err
 		}
 		if vfs.Virtual(name) {
-			return 0, syscall.EACCES
+			return 0, p.unchangeable(name)
 		}
 		err = p.FS.DiskOf(name).Symlink(c.text(0), name)
 		if err == nil {

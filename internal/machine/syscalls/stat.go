@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"syscall"
 
+	"github.com/terrella-go/terrella/internal/machine"
 	"github.com/terrella-go/terrella/internal/machine/memory"
 	"github.com/terrella-go/terrella/internal/machine/process"
 	"github.com/terrella-go/terrella/internal/machine/vfs"
@@ -93,17 +94,20 @@ func statSystem(p *Task, at process.Place, c *Call, _ int) error {
 	if err := p.statPlace(at, new(syscall.Stat_t)); err != nil {
 		return err
 	}
-	_, err := statOpenSystem(p, c, nil)
+	_, err := statOpenSystem(p, c, &vfs.Open{Path: at.Name})
 	return err
 }
 
-func statOpenSystem(p *Task, c *Call, _ *vfs.Open) (uintptr, error) {
+func statOpenSystem(p *Task, c *Call, o *vfs.Open) (uintptr, error) {
 	space, err := p.FS.Disk().Space()
 	if err != nil {
 		return 0, err
 	}
 	to := syscall.Statfs_t{Files: 1 << 32, Ffree: 1 << 31, Namelen: 255}
 	memory.Set(&to.Type, 0xef53) // ext4
+	if p.Program != nil {
+		memory.Set(&to.Type, machine.FileSystemType(o.Path))
+	}
 	memory.Set(&to.Bsize, vfs.BlockSize)
 	memory.Set(&to.Frsize, vfs.BlockSize)
 	to.Blocks, to.Bfree, to.Bavail = uint64(space.Total/vfs.BlockSize), uint64(space.Free/vfs.BlockSize), uint64(space.Free/vfs.BlockSize)

@@ -62,7 +62,7 @@ func onSocket(f func(p *Task, c *Call, s *socket.Socket, o *vfs.Open) (uintptr, 
 }
 
 // table has the handlers of all system calls that are simulated, by their numbers. Calls that only
-// some processors have are added by the file of that processor.
+// some processors have are added by the file of that processor, and xattrs.go adds its own.
 var table = [512]handler{
 	syscall.SYS_READ: onFile(read), syscall.SYS_WRITE: onFile(write),
 	syscall.SYS_PREAD64: readAt, syscall.SYS_PWRITE64: writeAt,
@@ -97,17 +97,12 @@ var table = [512]handler{
 	syscall.SYS_UTIMENSAT:  setTimes,
 	syscall.SYS_GETCWD:     workingDir,
 	syscall.SYS_CHDIR:      nameCall{}.then(changeDir),
+	syscall.SYS_CHROOT:     nameCall{}.then(changeRoot),
 	syscall.SYS_FCHDIR:     onAny(changeToOpenDir),
 	sysMemfdCreate:         makeMemoryFile,
 	sysCopyFileRange:       onFile(copyFileRange),
 	syscall.SYS_SENDFILE:   sendFile,
 	syscall.SYS_SPLICE:     splice,
-
-	syscall.SYS_GETXATTR: noAttributes, syscall.SYS_LGETXATTR: noAttributes, syscall.SYS_FGETXATTR: noAttributes,
-	syscall.SYS_SETXATTR: noAttributes, syscall.SYS_LSETXATTR: noAttributes, syscall.SYS_FSETXATTR: noAttributes,
-	syscall.SYS_LISTXATTR: noAttributes, syscall.SYS_LLISTXATTR: noAttributes, syscall.SYS_FLISTXATTR: noAttributes,
-	syscall.SYS_REMOVEXATTR: noAttributes, syscall.SYS_LREMOVEXATTR: noAttributes,
-	syscall.SYS_FREMOVEXATTR: noAttributes,
 
 	syscall.SYS_FSYNC: on(syscall.EINVAL, syncFile), syscall.SYS_FDATASYNC: on(syscall.EINVAL, syncData),
 	syscall.SYS_SYNC: syncAll, sysSyncfs: onFile(syncFileSystem), syscall.SYS_SYNC_FILE_RANGE: onFile(startWriteback),
@@ -122,12 +117,13 @@ var table = [512]handler{
 	syscall.SYS_CONNECT: onSocket(connect), syscall.SYS_SHUTDOWN: onSocket(shutdown),
 	syscall.SYS_GETSOCKNAME: orNetlink(nameNetlink, onSocket(localName)),
 	syscall.SYS_GETPEERNAME: onSocket(peerName),
-	syscall.SYS_SETSOCKOPT:  onSocket(setOption), syscall.SYS_GETSOCKOPT: onSocket(getOption),
-	syscall.SYS_SENDTO:   orNetlink(sendNetlink, onSocket(sendTo)),
-	syscall.SYS_RECVFROM: orNetlink(receiveNetlink, onSocket(receiveFrom)),
-	syscall.SYS_SENDMSG:  orNetlink(sendNetlinkMessage, onSocket(sendMessage)),
-	syscall.SYS_RECVMSG:  orNetlink(receiveNetlinkMessage, onSocket(receiveMessage)),
-	sysSendmmsg:          onSocket(sendMessages), sysRecvmmsg: onSocket(receiveMessages),
+	syscall.SYS_SETSOCKOPT:  orNetlink(setNetlinkOption, onSocket(setOption)),
+	syscall.SYS_GETSOCKOPT:  orNetlink(getNetlinkOption, onSocket(getOption)),
+	syscall.SYS_SENDTO:      orNetlink(sendNetlink, onSocket(sendTo)),
+	syscall.SYS_RECVFROM:    orNetlink(receiveNetlink, onSocket(receiveFrom)),
+	syscall.SYS_SENDMSG:     orNetlink(sendNetlinkMessage, onSocket(sendMessage)),
+	syscall.SYS_RECVMSG:     orNetlink(receiveNetlinkMessage, onSocket(receiveMessage)),
+	sysSendmmsg:             onSocket(sendMessages), sysRecvmmsg: onSocket(receiveMessages),
 
 	sysPpoll: poll, syscall.SYS_PSELECT6: selectFiles,
 	syscall.SYS_EPOLL_CREATE1: makeEpoll, syscall.SYS_EPOLL_CTL: on(syscall.EINVAL, changeEpoll),
@@ -178,9 +174,6 @@ const (
 	sysFaccessat2 = 439
 	sysFchmodat2  = 452
 )
-
-// noAttributes answers as a file system without extended attributes does.
-var noAttributes = refused(syscall.ENOTSUP)
 
 // number returns a handler of a call that always has the same answer.
 func number(n uintptr) handler { return func(*Task, *Call) (uintptr, error) { return n, nil } }

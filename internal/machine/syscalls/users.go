@@ -12,11 +12,8 @@ import (
 	"github.com/terrella-go/terrella/internal/machine/vfs"
 )
 
-// The options of prctl that package syscall lacks.
-const (
-	NoNewPrivileges = 38 // PR_SET_NO_NEW_PRIVS
-	ambient         = 47 // PR_CAP_AMBIENT
-)
+// ambient is PR_CAP_AMBIENT, an option of prctl that package syscall lacks.
+const ambient = 47
 
 // become gives the process other credentials, unless there is an error.
 func (p *Task) become(c *users.Credentials, err error) (uintptr, error) {

@@ -32,6 +32,7 @@ type handle interface {
 	LinkTo(name string) error
 	Chmod(mode fs.FileMode) error
 	Chown(to users.Owner) error
+	ChangeAttributes(edit func([]hooks.Attribute) ([]hooks.Attribute, error)) error
 	Origin() string
 	Chtimes(atime, mtime time.Time) error
 	Next(off int64, data bool) (int64, error)
@@ -140,6 +141,8 @@ func (v *FS) OpenOnDisk(at hooks.Entry, flags int, mode fs.FileMode) (File, erro
 		if Errno(err) == syscall.ENXIO { // it is no file or folder
 			if info, e := d.Stat(at.Name); e == nil && info.Mode()&fs.ModeNamedPipe != 0 {
 				return v.openFifo(info, flags)
+			} else if e == nil && info.Mode()&fs.ModeDevice != 0 {
+				return openDevice(info)
 			}
 		}
 		return nil, err

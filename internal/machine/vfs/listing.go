@@ -100,6 +100,7 @@ var entryTypes = map[fs.FileMode]byte{
 	0: syscall.DT_REG, fs.ModeDir: syscall.DT_DIR, fs.ModeSymlink: syscall.DT_LNK,
 	fs.ModeSocket: syscall.DT_SOCK, fs.ModeNamedPipe: syscall.DT_FIFO,
 	fs.ModeDevice | fs.ModeCharDevice: syscall.DT_CHR,
+	fs.ModeDevice:                     syscall.DT_BLK,
 }
 
 func appendEntry(list []byte, name string, inode uint64, kind fs.FileMode) []byte {

@@ -29,6 +29,9 @@ func Virtual(name string) bool {
 	return top == "dev" && !InMemory(name) || top == "proc" || top == "sys"
 }
 
+// InDev reports whether a clean name is that of a device, if anything.
+func InDev(name string) bool { return strings.HasPrefix(name, "dev/") && !InMemory(name) }
+
 // memory returns the disk of the files in memory. No fault strikes it.
 func (v *FS) memory() *disk.Disk {
 	v.mu.Lock()

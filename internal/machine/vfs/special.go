@@ -50,6 +50,18 @@ func (Zero) Fstat(to *syscall.Stat_t) error   { return describeDevice(to, "zero"
 func (Full) Fstat(to *syscall.Stat_t) error   { return describeDevice(to, "full", 7) }
 func (Random) Fstat(to *syscall.Stat_t) error { return describeDevice(to, "urandom", 9) }
 
+// openDevice opens a node that mknod has made. Docker lets a container open only harmless devices.
+func openDevice(info fs.FileInfo) (File, error) {
+	var s syscall.Stat_t
+	Describe(&s, info)
+	const memoryDevices = 1 << 8
+	byMinor := [...]File{3: Null{}, 5: Zero{}, 7: Full{}, 8: Random{}, 9: Random{}}
+	if minor := s.Rdev - memoryDevices; info.Mode()&fs.ModeCharDevice != 0 && minor < 10 && byMinor[minor] != nil {
+		return byMinor[minor], nil
+	}
+	return nil, syscall.EPERM
+}
+
 func describeDevice(to *syscall.Stat_t, name string, minor int64) error {
 	DescribeSpecial(to, "dev/"+name, fs.ModeDevice|fs.ModeCharDevice|0o666)
 	memory.Set(&to.Rdev, 1<<8|minor)
@@ -99,11 +111,11 @@ func (f *folder) Fstat(to *syscall.Stat_t) error {
 type procFile struct {
 	name string
 	*strings.Reader
-	set func(string)
+	set func(string) error
 }
 
 // NewProcFile returns a file with a text. It can be written if there is a function to set that.
-func NewProcFile(name, text string, set func(string)) File {
+func NewProcFile(name, text string, set func(string) error) File {
 	return &procFile{name, strings.NewReader(text), set}
 }
 
@@ -111,7 +123,9 @@ func (f *procFile) TryWrite(b []byte) (int, error) {
 	if f.set == nil {
 		return 0, syscall.EBADF
 	}
-	f.set(string(b))
+	if err := f.set(string(b)); err != nil {
+		return 0, err
+	}
 	return len(b), nil
 }
 
@@ -129,7 +143,7 @@ func (f *procFile) Pwrite([]byte, int64) (int, error) { return 0, syscall.EBADF 
 func (f *procFile) Release()                          {}
 
 func (f *procFile) Fstat(to *syscall.Stat_t) error {
-	DescribeSpecial(to, f.name, 0o444)
+	DescribeSpecial(to, f.name, 0o444|0o200*fs.FileMode(Bit(f.set != nil)))
 	return nil
 }
 

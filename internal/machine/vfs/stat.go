@@ -33,6 +33,8 @@ func Describe(to *syscall.Stat_t, info fs.FileInfo) {
 		mode |= syscall.S_IFIFO
 	case fs.ModeDevice | fs.ModeCharDevice:
 		mode |= syscall.S_IFCHR
+	case fs.ModeDevice:
+		mode |= syscall.S_IFBLK
 	default:
 		mode |= syscall.S_IFREG
 	}
@@ -64,6 +66,9 @@ func Describe(to *syscall.Stat_t, info fs.FileInfo) {
 	}
 	if i, ok := info.(interface{ ChangeTime() time.Time }); ok {
 		to.Ctim = syscall.NsecToTimespec(i.ChangeTime().UnixNano())
+	}
+	if i, ok := info.(interface{ Device() uint64 }); ok {
+		memory.Set(&to.Rdev, int64(i.Device()))
 	}
 	to.Dev = caller().Device()
 }

@@ -1,6 +1,10 @@
 package x86
 
-import "encoding/binary"
+import (
+	"encoding/binary"
+	"fmt"
+	"strings"
+)
 
 // Registers are the results of CPUID: EAX, EBX, ECX and EDX.
 type Registers [4]uint32
@@ -19,6 +23,8 @@ const (
 	extendedECX   = 1<<0 | 1<<5           // LAHF, LZCNT
 	extendedEDX   = 1<<11 | 1<<27 | 1<<29 // SYSCALL, RDTSCP, long mode
 )
+
+const maker, model = "AuthenticAMD", "Terrella simulated processor"
 
 // extended is the first of the extended leaves.
 const extended = 0x80000000
@@ -39,11 +45,10 @@ func NewProcessor(real func(leaf, sub uint32) Registers) Processor {
 
 // CPUID answers that instruction.
 func (p Processor) CPUID(leaf, sub uint32) Registers {
-	const name = "Terrella simulated processor                   \x00"
+	const name = model + "                   \x00"
 	text := func(s string, i uint32) uint32 { return binary.LittleEndian.Uint32([]byte(s[4*i:])) }
 	vendor := func(last uint32) Registers { // C libraries know no third one
-		const s = "AuthenticAMD"
-		return Registers{last, text(s, 0), text(s, 2), text(s, 1)}
+		return Registers{last, text(maker, 0), text(maker, 2), text(maker, 1)}
 	}
 	switch {
 	case leaf == 0:
@@ -74,4 +79,30 @@ func (p Processor) CPUID(leaf, sub uint32) Registers {
 		return Registers{48<<8 | 48, 0, 3, 0} // bits of addresses, and four cores
 	}
 	return Registers{}
+}
+
+// Info returns the lines of /proc/cpuinfo that describe the processor.
+func (p Processor) Info() string {
+	var flags []string
+	add := func(register uint32, names []string) {
+		for bit, name := range names {
+			if register>>bit&1 != 0 {
+				flags = append(flags, name)
+			}
+		}
+	}
+	add(p.basic[3], []string{
+		0: "fpu", 4: "tsc", 8: "cx8", 15: "cmov", 19: "clflush", 23: "mmx", 24: "fxsr", 25: "sse", 26: "sse2",
+	})
+	add(p.extended[3], []string{11: "syscall", 27: "rdtscp", 29: "lm"})
+	add(p.basic[2]&^(1<<27), []string{ // Linux does not list OSXSAVE
+		0: "pni", 1: "pclmulqdq", 9: "ssse3", 12: "fma", 13: "cx16", 19: "sse4_1", 20: "sse4_2", 22: "movbe",
+		23: "popcnt", 25: "aes", 26: "xsave", 28: "avx", 29: "f16c",
+	})
+	add(p.extended[2], []string{0: "lahf_lm", 5: "abm"})
+	add(p.structured[1], []string{3: "bmi1", 5: "avx2", 8: "bmi2"})
+	return fmt.Sprintf("vendor_id\t: %s\ncpu family\t: 23\nmodel\t\t: 49\nmodel name\t: %s\nstepping\t: 0\n"+
+		"cpu MHz\t\t: 2000.000\ncache size\t: 512 KB\nfpu\t\t: yes\ncpuid level\t: 13\nflags\t\t: %s\n"+
+		"bogomips\t: 4000.00\nclflush size\t: 64\ncache_alignment\t: 64\n"+
+		"address sizes\t: 48 bits physical, 48 bits virtual\n", maker, model, strings.Join(flags, " "))
 }

@@ -2,7 +2,9 @@ package x86
 
 import (
 	"encoding/hex"
+	"math/bits"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -63,4 +65,20 @@ func FuzzDecode(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestInfoNamesEachFeature(t *testing.T) {
+	flags := func(register uint32) []string {
+		p := NewProcessor(func(uint32, uint32) Registers { return Registers{7, register, register, register} })
+		_, rest, _ := strings.Cut(p.Info(), "flags\t\t:")
+		line, _, _ := strings.Cut(rest, "\n")
+		return strings.Fields(line)
+	}
+	want := -1 // OSXSAVE has no name
+	for _, set := range []uint32{basicECX, basicEDX, structuredEBX, extendedECX, extendedEDX} {
+		want += bits.OnesCount32(set)
+	}
+	if all, none := flags(^uint32(0)), flags(0); len(all) != want || len(none) != 0 {
+		t.Errorf("with all features: %q, want %d; with none: %q", all, want, none)
+	}
 }
