@@ -83,6 +83,9 @@ func (m ownMemory) Manage(trap uintptr, a [6]uintptr) (uintptr, error) {
 	return manage(trap, a)
 }
 
+// Track implements memory.Trackable.
+func (ownMemory) Track() *memory.Tracker { return memory.TrackSelf() }
+
 // manage has Linux make a call.
 func manage(trap uintptr, a [6]uintptr) (uintptr, error) {
 	r, _, errno := syscall.RawSyscall6(trap, a[0], a[1], a[2], a[3], a[4], a[5])

@@ -44,6 +44,9 @@ func clone(t *Thread, a arguments) (uintptr, error) {
 		c = p.newThread(p.Pid)
 	}
 	c.thread, c.blocked, c.trapping, c.affinity = real, t.blocked, t.trapping, t.affinity
+	if flags&syscall.CLONE_VM == 0 {
+		c.Mappings.Inherit(&t.Mappings, &c.memory)
+	}
 	if flags&(syscall.CLONE_VM|syscall.CLONE_VFORK) != syscall.CLONE_VM {
 		c.altStack = t.altStack
 	}
@@ -89,7 +92,6 @@ func (p *program) fork(sameMemory bool) *program {
 	c.actions, c.signalFiles = p.actions, slices.Clone(p.signalFiles)
 	if !sameMemory {
 		c.space = p.space.fork()
-		c.Mappings.Inherit(&p.Mappings)
 	}
 	return c
 }

@@ -84,6 +84,15 @@ func (m *callMemory) Pointer(at memory.Addr) (memory.Addr, error) {
 	return memory.Addr{Offset: to}, err
 }
 
+// Track implements memory.Trackable.
+func (m *callMemory) Track() *memory.Tracker {
+	fd, pid, err := m.t.thread.Take(memory.SysUserfaultfd, memory.UserfaultfdFlags)
+	if err != nil {
+		return nil
+	}
+	return memory.NewTracker(fd, pid)
+}
+
 func bytesOf[T any](v *T) []byte { return unsafe.Slice((*byte)(unsafe.Pointer(v)), unsafe.Sizeof(*v)) }
 
 // get returns the structure at an address. If there is none, the call fails with EFAULT.

@@ -68,9 +68,11 @@ func (p *Task) Map(m memory.Memory, a [6]uintptr, o *vfs.Open) (start uintptr, e
 		return 0, err
 	}
 	mayWrite := shared && o.Flags&access == syscall.O_RDWR
-	p.Mappings.Replace(start, a[1], process.Area{
+	area := process.Area{
 		Start: start, Size: process.Pages(a[1]), Twin: t, Shared: shared, MayWrite: mayWrite, Offset: int64(a[5]),
-	})
+	}
+	p.Mappings.Track(area, m)
+	p.Mappings.Replace(start, a[1], area)
 	return start, nil
 }
 
@@ -83,9 +85,17 @@ func unmapMemory(p *Task, c *Call) (uintptr, error) {
 	return 0, err
 }
 
+// distrust is called before Linux drops the pages that a call is about, and with them the record of writes.
+func (p *Task) distrust(c *Call) {
+	for _, a := range p.Mappings.Within(c.Args[0], c.Args[1]) {
+		a.View.Distrust()
+	}
+}
+
 // remapMemory moves a mapping, or gives it another size.
 func remapMemory(p *Task, c *Call) (uintptr, error) {
 	const keepOld = 4 // MREMAP_DONTUNMAP
+	p.distrust(c)
 	start, err := real(p, c)
 	if err != nil {
 		return 0, err
@@ -144,6 +154,7 @@ func adviseMemory(p *Task, c *Call) (uintptr, error) {
 	const free, lastHint = 8, 23 // MADV_FREE, MADV_POPULATE_WRITE
 	switch advice := c.int(2); {
 	case advice == syscall.MADV_DONTNEED:
+		p.distrust(c)
 		return real(p, c)
 	case advice == syscall.MADV_REMOVE:
 		for _, a := range p.Mappings.Within(c.Args[0], c.Args[1]) {
@@ -151,7 +162,9 @@ func adviseMemory(p *Task, c *Call) (uintptr, error) {
 				return 0, syscall.EACCES
 			}
 			p.FS.Twins.AllowWrites(a.Twin)
+			a.Twin.Punched()
 		}
+		p.distrust(c)
 		return real(p, c)
 	case advice > lastHint:
 		return 0, p.refuseWith(syscall.EINVAL, fmt.Sprintf("advice %d of madvise", advice))

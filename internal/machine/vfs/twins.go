@@ -3,7 +3,6 @@
 package vfs
 
 import (
-	"bytes"
 	"runtime"
 	"slices"
 	"syscall"
@@ -71,14 +70,17 @@ type Twin struct {
 	inMemory bool
 	writable bool
 	known    map[int64][]byte // what both sides had last, by the number of the block, if it is writable; zeros may be missing
+	blocks   []int64          // the numbers that known has had
+
+	// See views.go.
+	views    []*View
+	suspects []span
+	punched  bool
+	buffer   []byte
 }
 
-// small is up to which size a file is compared as a whole. Larger ones can have large holes:
-// databases make files of gigabytes, and map them, before they write the first byte.
-const small = 1 << 26
-
-// zeros is what a hole reads as.
-var zeros [BlockSize]byte
+// InMemory reports whether the file is on no disk.
+func (t *Twin) InMemory() bool { return t.inMemory }
 
 // MakeTwin returns the twin of a file. It must get an area before another goroutine runs.
 func (f *DiskFile) MakeTwin(writable bool) (*Twin, error) {
@@ -106,19 +108,27 @@ func (f *DiskFile) MakeTwin(writable bool) (*Twin, error) {
 // memfdCreate has the number of that system call.
 var memfdCreate = map[string]uintptr{"amd64": 319, "arm64": 279}
 
+func newMemoryFile() (int, error) {
+	name := []byte("terrella\x00")
+	const closeOnExec = 1
+	fd, _, errno := syscall.RawSyscall(memfdCreate[runtime.GOARCH], uintptr(unsafe.Pointer(&name[0])), closeOnExec, 0)
+	if errno != 0 {
+		return 0, errno
+	}
+	return int(fd), nil
+}
+
 func newTwin(f *DiskFile) (*Twin, error) {
 	own, err := f.Handle().Hold()
 	if err != nil {
 		return nil, err
 	}
-	name := []byte("terrella\x00")
-	const closeOnExec = 1
-	fd, _, errno := syscall.RawSyscall(memfdCreate[runtime.GOARCH], uintptr(unsafe.Pointer(&name[0])), closeOnExec, 0)
-	if errno != 0 {
+	fd, err := newMemoryFile()
+	if err != nil {
 		own.Close()
-		return nil, errno
+		return nil, err
 	}
-	t := &Twin{inode: f.Inode(), FD: int(fd), File: own.(handle), inMemory: f.InMemory}
+	t := &Twin{inode: f.Inode(), FD: fd, File: own.(handle), inMemory: f.InMemory}
 	err = t.File.ReadPages(func(off int64, data []byte) { syscall.Pwrite(t.FD, data, off) })
 	if err != nil {
 		t.close()
@@ -140,6 +150,7 @@ func (m *Twins) AllowWrites(t *Twin) {
 	defer m.mu.Unlock()
 	if !t.writable {
 		t.writable, t.known = true, make(map[int64][]byte)
+		t.suspect(span{0, t.size})
 		t.changes(t.learn)
 	}
 }
@@ -151,7 +162,7 @@ func (t *Twin) learn(off int64, data []byte) {
 		b := t.known[block]
 		if b == nil {
 			b = make([]byte, BlockSize)
-			t.known[block] = b
+			t.known[block], t.blocks = b, append(t.blocks, block)
 		}
 		n := copy(b[from:], data)
 		data, off = data[n:], off+int64(n)
@@ -165,11 +176,19 @@ func (f *DiskFile) wrote(b []byte, off int64) {
 	defer m.mu.Unlock()
 	if t := m.find(f.Inode()); t != nil {
 		kernel.OnRealMachine(func() { syscall.Pwrite(t.FD, b, off) })
-		t.size = max(t.size, off+int64(len(b)))
+		t.resize(max(t.size, off+int64(len(b))))
 		if t.writable {
 			t.learn(off, b)
 		}
 	}
+}
+
+// resize notes the size. When the file grows, what a program has stored behind its end may become a part of it.
+func (t *Twin) resize(size int64) {
+	if last := t.size / BlockSize * BlockSize; size > t.size && last < t.size {
+		t.suspect(span{last, last + BlockSize})
+	}
+	t.size = size
 }
 
 // resized shows mapped memory that a file has another size.
@@ -181,7 +200,7 @@ func (m *Twins) resized(inode uint64, size int64) {
 		return
 	}
 	syscall.Ftruncate(t.FD, size)
-	t.size = size
+	t.resize(size)
 	for block, b := range t.known { // the order has no effect
 		if left := size - block*BlockSize; left <= 0 {
 			delete(t.known, block)
@@ -241,46 +260,4 @@ func (t *Twin) store() {
 			t.learn(off, b)
 		})
 	}
-}
-
-// changes calls f for each block of the memory that differs from what is known.
-func (t *Twin) changes(f func(off int64, b []byte)) {
-	var now []byte
-	for at := int64(0); at < t.size; at += int64(len(now)) {
-		var end int64
-		if at, end = t.stored(at); at >= end {
-			return
-		}
-		now = make([]byte, min(end-at, small))
-		n := 0
-		kernel.OnRealMachine(func() { n, _ = syscall.Pread(t.FD, now, at) })
-		if n < len(now) {
-			return
-		}
-		for off := 0; off < len(now); off += BlockSize {
-			b := now[off:min(off+BlockSize, len(now))]
-			before := t.known[(at+int64(off))/BlockSize]
-			if before == nil {
-				before = zeros[:]
-			}
-			if !bytes.Equal(b, before[:len(b)]) {
-				f(at+int64(off), b)
-			}
-		}
-	}
-}
-
-// stored returns where there may be something in the memory, from an offset on.
-func (t *Twin) stored(at int64) (from, to int64) {
-	if t.size <= small {
-		return at, t.size
-	}
-	const data, hole = 3, 4 // SEEK_DATA, SEEK_HOLE
-	kernel.OnRealMachine(func() {
-		var err error
-		if from, err = syscall.Seek(t.FD, at, data); err == nil {
-			to, _ = syscall.Seek(t.FD, from, hole)
-		}
-	})
-	return from, min(to, t.size)
 }
