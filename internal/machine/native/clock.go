@@ -15,9 +15,10 @@ import (
 // be slow. So the clock that programs see runs a little ahead of the machine's, and a thread sleeps when
 // that lead is large, or before a call that deals with time.
 const (
-	callTakes = time.Microsecond
-	mostLead  = 20 * time.Microsecond
-	readings  = 200 // of the clock, after which a thread yields
+	callTakes    = time.Microsecond
+	mostLead     = 20 * time.Microsecond
+	readings     = 200 // of the clock, after which a thread yields
+	patientPolls = 64  // after which it begins to sleep
 )
 
 // The clocks that the vDSO shows, by what they follow.
@@ -37,9 +38,10 @@ func (t *Thread) resume() (stub.Stop, time.Duration) {
 		return t.thread.Run(0, nil), 0
 	}
 	t.trapInstructions()
+	t.guardGenerated()
 	s.shown = max(s.shown, running)
 	c := s.keeper.Clock()
-	c.Now, c.Left = int64(s.shown), readings
+	c.Now, c.Step, c.Left = int64(s.shown), stub.Step, readings
 	show := func(clocks []int, offset int64) {
 		for _, id := range clocks {
 			c.Shown, c.Offsets[id] = c.Shown|1<<id, offset
@@ -52,7 +54,9 @@ func (t *Thread) resume() (stub.Stop, time.Duration) {
 	if limit := t.Machine.Supervisor.Watchdog; limit > 0 {
 		patience = int(limit/stub.Tick) + 1
 	}
-	stop := t.thread.Run(patience, t.writable)
+	run := func() stub.Stop { return t.thread.Run(patience, t.writable) }
+	stop := t.tellWorkFromWaiting(run(), run)
+	t.noteActivity(stop)
 	read := min(max(time.Duration(c.Now)-s.shown, 0), (readings+1)*stub.Step) // a program can overwrite anything
 	s.shown += read + callTakes
 	return stop, s.shown - running
@@ -61,10 +65,10 @@ func (t *Thread) resume() (stub.Stop, time.Duration) {
 // pace is the scheduling point before a thread's call. A thread that only polls sleeps longer and longer:
 // what it waits for may need a timer.
 func (t *Thread) pace(stop stub.Stop, lead time.Duration) {
-	const patience, longest = 64, 10 // the longest sleep is about a millisecond
+	const longest = 10 // the longest sleep is about a millisecond
 	switch {
-	case t.polls >= patience && t.readings == 0:
-		time.Sleep(lead + time.Microsecond<<min(t.polls/patience, longest))
+	case t.polls >= patientPolls && t.readings == 0:
+		time.Sleep(lead + time.Microsecond<<min(t.polls/patientPolls, longest))
 	case lead >= mostLead, stop.Why == stub.Called && timed(stop.Trap):
 		time.Sleep(lead)
 	default:

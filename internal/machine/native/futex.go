@@ -38,7 +38,7 @@ func (t *Thread) futexAt(address uint64, private bool) futexKey {
 func (s *System) wake(key futexKey, most int, bits uint32) (n uintptr) {
 	s.futexes = slices.DeleteFunc(s.futexes, func(w *futexWaiter) bool {
 		if int(n) < most && w.key == key && w.bits&bits != 0 && !w.thread.ended() {
-			w.woken = true
+			w.woken, w.thread.activity.stops = true, 0
 			w.thread.interrupt.Ring()
 			n++
 		}

@@ -34,12 +34,20 @@ func (t *Thread) giveWay(still bool) {
 	time.Sleep(pause)
 }
 
-// writable returns the memory that the thread may change, in as few ranges as it can.
-func (t *Thread) writable() (all []stub.Range) {
+// writable returns the memory that the thread may change.
+func (t *Thread) writable() []stub.Range {
+	return t.ranges(func(a *area) bool { return a.protection&syscall.PROT_WRITE != 0 })
+}
+
+// ranges returns some areas with the protection that they really have, in as few ranges as it can.
+func (t *Thread) ranges(wanted func(*area) bool) (all []stub.Range) {
 	for _, a := range t.space.areas {
 		r, last := stub.Range{Start: uintptr(a.start), Size: uintptr(a.end - a.start), Protection: a.protection}, len(all)-1
+		if t.space.hidden && a.isGenerated() {
+			r.Protection &^= syscall.PROT_EXEC
+		}
 		switch {
-		case a.protection&syscall.PROT_WRITE == 0:
+		case !wanted(&a):
 		case last >= 0 && all[last].Start+all[last].Size == r.Start && all[last].Protection == r.Protection:
 			all[last].Size += r.Size
 		default:

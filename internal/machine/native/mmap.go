@@ -86,7 +86,7 @@ func (t *Thread) mapFile(a arguments, o *vfs.Open, m *image.Image) (uintptr, err
 // probably writes code there, as a JVM does.
 func (s *space) mayGenerate(protection uintptr) {
 	if protection&syscall.PROT_EXEC != 0 {
-		s.missed, s.generates = x86.TrapCPUID|x86.TrapCounter, true
+		s.missed, s.generates, s.exposed = x86.TrapCPUID|x86.TrapCounter, true, true
 	}
 }
 

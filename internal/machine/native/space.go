@@ -33,6 +33,8 @@ type space struct {
 	vectors   map[uint64][]byte
 	missed    x86.Traps // the instructions that its code may have without a trap of ours
 	generates bool      // it has executable memory that is no program's file
+	hidden    bool      // its generated code can't be executed; see generated.go
+	exposed   bool      // some of that can, since the program has asked for it
 }
 
 // An area is a range of mapped memory.
@@ -49,7 +51,9 @@ func newSpace() *space { return &space{vectors: make(map[uint64][]byte)} }
 
 // fork returns a copy for a child.
 func (s *space) fork() *space {
-	return &space{slices.Clone(s.areas), s.heap, s.breakPoint, s.stack, maps.Clone(s.vectors), s.missed, s.generates}
+	c := *s
+	c.areas, c.vectors = slices.Clone(s.areas), maps.Clone(s.vectors)
+	return &c
 }
 
 // pages rounds a size or an address up.

@@ -28,6 +28,8 @@ type Thread struct {
 	polls     int  // see pace
 	readings  int  // of clocks, since it has last polled or worked
 
+	yields   int // in the vDSO, in a row
+	activity activity
 	counter  counter
 	looped   time.Duration // for how long it has waited in its present loop
 	trapping x86.Traps     // what the processor traps in the real thread
@@ -66,13 +68,19 @@ func (t *Thread) awaitDeaf(done func() bool) {
 // run is the goroutine of a thread. Others may run before each call, and after it.
 func (t *Thread) run() {
 	kernel.AsThread(t, func() {
-		for t.guest == nil && t.takeSignals() {
+		for t.guest == nil {
+			if t.awaitOthers(); !t.takeSignals() {
+				break
+			}
 			stop, lead := t.resume()
 			t.pace(stop, lead)
 			if t.ended() {
 				break
 			}
-			t.answer(stop)
+			if !t.activity.enters {
+				t.activity.stops++
+				t.answer(stop)
+			}
 			kernel.Point()
 		}
 		if t.guest == nil || t.gone {
@@ -145,6 +153,9 @@ func (t *Thread) answerCall(stop stub.Stop) {
 	if t.unfinished = errno == syscall.EINTR; !t.unfinished && t.restore != nil {
 		t.setBlocked(*t.restore)
 		t.restore = nil
+	}
+	if waitsForFiles(stop.Trap) && kernel.Since(began) >= mostLead {
+		t.activity.stops = 0
 	}
 	if readsClock(stop.Trap) {
 		t.noteReading()

@@ -19,10 +19,14 @@ type Interrupt struct {
 
 	broken  time.Time // the limit of the last wait that was interrupted
 	resumes bool      // the next wait goes on with that one
+	asleep  bool      // the turn guards it
 }
 
 // Timed reports whether the last wait that was interrupted had a limit.
 func (i *Interrupt) Timed() bool { return !i.broken.IsZero() }
+
+// Asleep reports whether the thread waits, and nobody has rung since it has begun to.
+func (i *Interrupt) Asleep() bool { return i.asleep }
 
 // Resume says whether the next call is the interrupted one again. Then its time does not begin anew.
 func (i *Interrupt) Resume(again bool) { i.resumes = again }
@@ -44,6 +48,7 @@ func interrupt() *Interrupt {
 func (i *Interrupt) Ring() {
 	i.mu.Lock()
 	defer i.mu.Unlock()
+	i.asleep = false
 	select {
 	case i.bell <- struct{}{}:
 	default:
@@ -59,6 +64,7 @@ func (i *Interrupt) wait(ch <-chan struct{}, done func() bool, until time.Time) 
 		until = i.broken
 	}
 	i.resumes = false
+	defer func() { i.asleep = false }()
 	for {
 		switch {
 		case done != nil && done():
@@ -75,6 +81,7 @@ func (i *Interrupt) wait(ch <-chan struct{}, done func() bool, until time.Time) 
 			defer t.Stop()
 			late = t.C
 		}
+		i.asleep = len(i.bell) == 0
 		select {
 		case <-ch:
 			return nil

@@ -73,6 +73,10 @@ a second has passed
 a second has passed
 == timedWork
 less than 100 ms: 1
+== workThatReadsTheClock
+less than 50 ms: 1
+== loopInGeneratedCode
+the loop has ended
 == loopOnFlag
 the flag is set
 == processor

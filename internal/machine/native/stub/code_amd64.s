@@ -114,7 +114,7 @@ orphaned:
 	SYSCALL; \
 show: \
 	MOVQ	Clock_Now(R8), AX; \
-	ADDQ	$const_Step, AX; \
+	ADDQ	Clock_Step(R8), AX; \
 	MOVQ	AX, Clock_Now(R8); \
 	ADDQ	Clock_Offsets(R8)(R9*8), AX; \
 	JS	call; \

@@ -40,12 +40,13 @@ const poke = syscall.SIGUSR1
 // A Clock is what the vDSO shows.
 type Clock struct {
 	Now     int64     // nanoseconds; each reading adds Step
+	Step    int64     // 0 lets the clock stand still
 	Left    int64     // readings, until one calls sched_yield first
 	Shown   uint64    // has a bit for each clock that needs no system call
 	Offsets [16]int64 // of each clock from Now
 }
 
-// Step is how many nanoseconds a reading of the clock takes.
+// Step is how many nanoseconds a reading of the clock usually takes.
 const Step = 100
 
 // A command is a system call for the agent.

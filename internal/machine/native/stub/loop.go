@@ -62,9 +62,33 @@ func (t *Thread) park(steps int, writable func() []Range) bool {
 // stillRound is round for a loop that has to leave memory and the vector registers as they were too.
 func (t *Thread) stillRound(steps int, writable []Range) []state {
 	w := &writes{t: t, ranges: writable, vectors: slices.Clone(t.usedVectors())}
-	defer w.protect(false)
 	w.protect(true)
-	return t.round(steps, w)
+	round := t.round(steps, w)
+	if w.protect(false); t.watched != nil {
+		t.watched.protect(true)
+	}
+	return round
+}
+
+// ComesBack reports whether a thread that has stopped in a call soon has the same registers and memory again. Next
+// lets it Run, and reports whether it has stopped for the same reason.
+func (t *Thread) ComesBack(tries int, next func() bool, writable []Range) bool {
+	w := &writes{t: t, ranges: writable, vectors: slices.Clone(t.usedVectors())}
+	if w.protect(true); t.Gone() {
+		return false
+	}
+	t.watched = w
+	defer func() {
+		t.watched = nil
+		w.protect(false)
+	}()
+	t.SetResult(0)
+	for before := t.state(); tries > 0 && next() && t.enter() && t.watched != nil; tries-- {
+		if t.SetResult(0); t.state() == before && w.undone() {
+			return true
+		}
+	}
+	return false
 }
 
 // round steps until the thread is as it was, and returns the states on the way. It returns nil if that does not happen.
@@ -139,11 +163,13 @@ type writes struct {
 	t       *Thread
 	ranges  []Range
 	pages   map[uintptr][]byte
+	open    []uintptr // the pages that may be written at present
 	vectors []byte
 }
 
 // protect takes the right to write away, or gives it back. A process that would be left without it is killed.
 func (w *writes) protect(on bool) {
+	w.open = nil
 	for _, r := range w.ranges {
 		if on {
 			r.Protection = r.Protection&^syscall.PROT_WRITE | syscall.PROT_READ
@@ -156,15 +182,23 @@ func (w *writes) protect(on bool) {
 
 // allow lets the thread write to the page of an address. It reports false if the fault has another reason.
 func (w *writes) allow(address uintptr) bool {
+	const mostPages = 1024
+	if w == w.t.watched && len(w.pages) >= mostPages { // so much work is no wait
+		w.protect(false)
+		w.t.watched = nil
+		return true
+	}
 	page, before := address&^(pageSize-1), make([]byte, pageSize)
 	i := slices.IndexFunc(w.ranges, func(r Range) bool { return page-r.Start < r.Size })
-	if i < 0 || w.pages[page] != nil || w.t.Read(uint64(page), before) != nil {
+	if i < 0 || slices.Contains(w.open, page) || w.t.Read(uint64(page), before) != nil {
 		return false
 	}
 	if w.pages == nil {
 		w.pages = make(map[uintptr][]byte)
 	}
-	w.pages[page] = before
+	if w.open = append(w.open, page); w.pages[page] == nil {
+		w.pages[page] = before
+	}
 	_, err := w.t.Call(syscall.SYS_MPROTECT, page, pageSize, w.ranges[i].Protection)
 	return err == nil
 }

@@ -23,6 +23,8 @@ type Thread struct {
 
 	parked bool // its last stop was in a loop
 	period int  // the instructions in a round of its last such loop; 0 if it has had none
+
+	watched *writes // nil except during ComesBack
 }
 
 // A Stop is why a thread has stopped running.
@@ -108,6 +110,7 @@ func (t *Thread) Run(patience int, writable func() []Range) Stop {
 			}
 			steps, nextLook = min(2*steps, mostSteps), 2*watch.ticks
 		case f.Info.Code <= 0: // a poke that came late, or a signal from outside
+		case sig == syscall.SIGSEGV && t.watched != nil && t.watched.allow(uintptr(f.Info.Fields[0])):
 		case sig != syscall.SIGSYS || f.Info.Code != _SYS_SECCOMP:
 			return Stop{Why: Faulted, Signal: sig, Code: f.Info.Code, Fault: f.Info.Fields[0]}
 		case f.Info.Fields[1]>>32 != _AUDIT_ARCH_X86_64:

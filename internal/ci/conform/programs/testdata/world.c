@@ -24,6 +24,32 @@ CASE(timedWork) {
 	say("less than 100 ms: %d", now(CLOCK_MONOTONIC) - began < 100000000);
 }
 
+// Only memory shows that this loop gets on.
+static volatile int rows;
+static __attribute__((noinline)) int nextRow(void) { return ++rows < 200000; }
+
+CASE(workThatReadsTheClock) {
+	int64_t began = now(CLOCK_MONOTONIC);
+	while (nextRow()) now(CLOCK_REALTIME);
+	say("less than 50 ms: %d", now(CLOCK_MONOTONIC) - began < 50000000);
+}
+
+// The generated loop counts its rounds, until another thread has had some calls to replace it, as a compiler does.
+static volatile int compiled, rounds;
+static void *compileLoop(void *unused) {
+	for (int i = 0; i < 50; i++) getppid();
+	return compiled = 1, NULL;
+}
+
+CASE(loopInGeneratedCode) {
+	void *code = (void *)must(mmap(NULL, 4096, PROT_READ | PROT_WRITE | PROT_EXEC, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0));
+	memcpy(code, "\xff\x06\x83\x3f\x00\x74\xf9\xc3", 8); // 0: incl (%rsi); cmpl $0, (%rdi); je 0; ret
+	start(compileLoop, NULL);
+	((void (*)(volatile int *, volatile int *))code)(&compiled, &rounds);
+	say("the loop has ended");
+	say("# %d", rounds);
+}
+
 static volatile int flag;
 static void *setLater(void *unused) { return usleep(100000), flag = 1, NULL; }
 
