@@ -23,6 +23,24 @@ func init() {
 		_, e, err := d.st.locate(name, follow, foreign)
 		return e, err
 	}
+	hooks.Peek = func(disk any, name string) []byte {
+		d := disk.(*Disk)
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		if d.usable() != nil {
+			return nil
+		}
+		n, err := d.st.lookup(name)
+		if err != nil || n.size == 0 {
+			return nil
+		}
+		data := make([]byte, n.size)
+		if n.origin != "" {
+			n.readOrigin(data, 0)
+		}
+		n.pages.each(func(i int64, p *page) { copy(data[min(i*pageSize, n.size):], p.buf) })
+		return data
+	}
 }
 
 // resolve returns the inode that a clean name leads to, and the name without symbolic links. With

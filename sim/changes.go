@@ -1,11 +1,14 @@
 package sim
 
 import (
+	"path"
 	"slices"
 	"time"
 
+	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/base/secrets"
 	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
@@ -22,7 +25,11 @@ func (w *World) changeLogs(run *trace.Run) (all []trace.ChangeLog) {
 				events = append(events, &run.Events[i])
 			}
 		}
-		for _, log := range n.container.Changes(hooks.ImageOfDisk(n.disk)) {
+		files, err := n.withRecycled(hooks.ImageOfDisk(n.disk), false)
+		if err != nil { // a fault has taken their directory
+			continue
+		}
+		for _, log := range n.container.Changes(files) {
 			log.Node = n.name
 			n.timeCommits(log.Commits, events)
 			maskLog(run.Secrets, &log)
@@ -30,6 +37,53 @@ func (w *World) changeLogs(run *trace.Run) (all []trace.ChangeLog) {
 		}
 	}
 	return all
+}
+
+// A recycledFile is a part of a database's log that the node's disk has no more.
+type recycledFile struct {
+	name string
+	data []byte
+}
+
+// keepRecycled has the node copy the files that match a pattern before its programs discard them. The run can't notice.
+func (n *Node) keepRecycled(pattern string, always bool) {
+	const most = 1 << 30 // bytes
+	if pattern == "" || !always && n.world.places == nil {
+		return
+	}
+	size := 0
+	n.machine.Discards = func(name string) {
+		if is, _ := path.Match(pattern, "/"+name); is && size < most { // a wrong pattern matches nothing
+			kernel.Unmarked(0, func() {
+				f := recycledFile{name, hooks.Peek(n.machine.Disk(), name)}
+				n.recycled, size = append(n.recycled, f), size+len(f.data)
+			})
+		}
+	}
+}
+
+// withRecycled returns a copy of some files that has the recycled ones too. They replace others of the same
+// name only if they are newer.
+func (n *Node) withRecycled(files *hooks.Image, newer bool) (*hooks.Image, error) {
+	if len(n.recycled) == 0 {
+		return files, nil
+	}
+	had := disk.New(disk.Options{Files: files})
+	return hooks.Extend(files, func(d any) error {
+		for _, f := range n.recycled { // a crash can bring a file back, so its last copy counts
+			if _, err := had.Stat(f.name); err == nil && !newer {
+				continue
+			}
+			if err := disk.WriteFile(d.(*disk.Disk), f.name, f.data, 0o600); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+func (c nodeControl) AddRecycled(to *hooks.Image) (*hooks.Image, error) {
+	return c.n.withRecycled(to, true)
 }
 
 // timeCommits says when in the world the commits of a log happened.

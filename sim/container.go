@@ -56,6 +56,7 @@ func (w *World) startContainer(c *container) *Node {
 	n := w.addNode(&Node{name: c.Name, container: c})
 	c.variables = n.machine.Variables
 	n.machine.Name, n.machine.MoreHosts = cmp.Or(c.Hostname, c.Name), c.Hosts
+	n.keepRecycled(c.Recycles, c.Replicable)
 	if c.Faults != nil || c.Internal {
 		n.machine.Faults = n.readFaults
 	}

@@ -29,8 +29,9 @@ type Node struct {
 	key   prng.Key
 	host  *simnet.Host
 	// machine is what programs see of the node through packages os, net and syscall.
-	machine *machine.Machine
-	clock   *clock.Skewed
+	machine  *machine.Machine
+	recycled []recycledFile // the turn guards it
+	clock    *clock.Skewed
 	// client tells that the node was added by World.Client. Its context, done, ends when it is to do no more.
 	client bool
 	done   context.Context

@@ -36,6 +36,9 @@ var OpenPath func(disk any, name string) (any, error)
 // nothing is replaced unless replace is set.
 var Rename func(disk any, from, to string, replace bool) error
 
+// Peek returns the contents of a file of a *disk.Disk, and nil if it has none. It is no operation of the disk.
+var Peek func(disk any, name string) []byte
+
 // SyncAll makes everything on a *disk.Disk durable, as syncfs(2) does.
 var SyncAll func(disk any) error
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -151,11 +152,94 @@ func TestLostCommitOfPostgresIsNamed(t *testing.T) {
 	}
 }
 
-func TestPostgresHasNoSlotsIfItsReplicationIsSet(t *testing.T) {
+func TestPostgresHasNoHistoryAtALowerLevel(t *testing.T) {
+	needPostgres(t)
+	run := recorded(t, func(w *sim.World) {
+		db := services.Postgres(w, "db", services.Setting("wal_level", "minimal"), services.Setting("max_wal_senders", "0"))
+		on(w, "shop", db, func(do func(string, ...any) string) { do("create table a as select 1") })
+	})
+	if len(run.Changes) > 0 {
+		t.Errorf("a log that leaves rows out was read: %+v", run.Changes)
+	}
+}
+
+// churn writes about 10 MB to the log, and has the server recycle it.
+func churn(do func(string, ...any) string) {
+	for range 5 {
+		do("select count(pg_logical_emit_message(false, 'filler', repeat('x', 2000000)))")
+		do("checkpoint")
+	}
+}
+
+var smallLog = []services.Option{services.Setting("min_wal_size", "2MB"), services.Setting("max_wal_size", "2MB")}
+
+func TestHistoryDoesNotChangePostgres(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: starts a server many times")
+	}
+	needPostgres(t)
+	var ends []string
+	world := func(w *sim.World) {
+		db := services.Postgres(w, "db", smallLog...)
+		on(w, "shop", db, func(do func(string, ...any) string) {
+			do("create table orders (name text primary key); insert into orders values ('order-1')")
+			churn(do)
+			do("alter system reset all")
+		})
+		db.Crash()
+		db.Restart()
+		w.Eventually(time.Minute, "it is back", answers(db, "select count(*) from pg_replication_slots", "0"))
+		holds(w, answers(db, "select sum(size) < 6e6 from pg_ls_waldir()", "t"))
+		on(w, "janitor", db, func(do func(string, ...any) string) {
+			do("insert into orders values ('order-2')")
+			do("truncate orders") // which gives the table another file
+			do("insert into orders values ('order-3')")
+			do("vacuum pg_class") // and now the catalog has forgotten the first
+			ends = append(ends, do("select clock_timestamp() || ' ' || random() || ' ' || pg_current_wal_lsn()"))
+		})
+	}
+	run := recorded(t, world)
+	sim.Config{Runs: 1}.Test(t, world)
+	if len(slices.Compact(ends)) != 1 {
+		t.Errorf("recorded and unrecorded runs end differently: %q", ends)
+	}
+	var got []string
+	for _, log := range run.Changes {
+		for _, commit := range log.Commits {
+			for _, c := range commit.Changes {
+				got = append(got, c.Key)
+			}
+		}
+		if !log.Whole {
+			t.Errorf("the log is not whole: %q", log.Unread)
+		}
+	}
+	want := []string{"name=order-1", "name=order-2", "name=order-1", "name=order-2", "name=order-3"}
+	if !slices.Equal(got, want) {
+		t.Errorf("the log has changes of %q; want %q", got, want)
+	}
+}
+
+func TestLateReplicaGetsTheRecycledLog(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: writes much to the log")
+	}
 	needPostgres(t)
 	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
-		db := services.Postgres(w, "db", services.Setting("wal_level", "minimal"), services.Setting("max_wal_senders", "0"))
-		holds(w, answers(db, "select count(*) from pg_replication_slots", "0"))
+		db := services.Postgres(w, "db", smallLog...)
+		write := func(node, statement string) {
+			on(w, node, db, func(do func(string, ...any) string) {
+				do(statement)
+				churn(do)
+			})
+		}
+		write("first", "create table a as select 1")
+		replica := services.Postgres(w, "replica", services.ReplicaOf(db))
+		time.Sleep(time.Second)
+		replica.Crash()
+		write("second", "insert into a values (2)")
+		replica.Restart()
+		w.Eventually(time.Minute, "it has caught up", answers(replica, "select count(*) from a", "2"))
 	})
 }
 

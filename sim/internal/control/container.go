@@ -79,6 +79,11 @@ type Container struct {
 	Console Console
 	// Changes may be nil. It reads a database's own log of changes from the files that a world has left.
 	Changes func(files *hooks.Image) []trace.ChangeLog
+	// Recycles may be "". It is a pattern for the absolute paths of log files that the database removes or renames
+	// when it is done with them. A recorded run keeps those outside of the node's disk, and Changes gets them back.
+	// With Replicable every run keeps them, for Node.AddRecycled.
+	Recycles   string
+	Replicable bool
 
 	Restart     Restart
 	MaxRestarts int            // 0 for any number

@@ -11,6 +11,8 @@ package control
 import (
 	"context"
 	"time"
+
+	"github.com/terrella-go/terrella/internal/hooks"
 )
 
 // A World is the inside of a *sim.World. N is always *sim.Node.
@@ -97,6 +99,8 @@ type Node interface {
 	ForgetLines()
 	// Settle makes all on the node's disk durable, as on a machine that was set up long ago.
 	Settle()
+	// AddRecycled returns a copy of some files that also has those which the node has recycled; see Container.Recycles.
+	AddRecycled(to *hooks.Image) (*hooks.Image, error)
 	// NoteService tells the summary of a passing test that the node runs a service of a compose file. Runs
 	// describes the service if its steps can't, as with an image.
 	NoteService(runs ...string)

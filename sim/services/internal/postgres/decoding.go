@@ -20,6 +20,7 @@ import (
 
 // A database is what the server says of one.
 type database struct {
+	Name   string
 	Tables map[string]table // by the names that the lines have
 	Lines  []string
 
@@ -37,16 +38,23 @@ type row struct {
 	fields []trace.Field
 }
 
-// readLogs returns a log for each database.
-func readLogs(text []byte) (logs []trace.ChangeLog) {
-	whole := true
+// readLogs returns a log for each database. The text may speak of one several times, for one stretch of the log after
+// the other. Whole says that no stretch is missing.
+func readLogs(text []byte, whole bool) (logs []trace.ChangeLog) {
+	var all []*database
 	for in := json.NewDecoder(bytes.NewReader(text)); in.More(); {
-		d := database{rows: make(map[[2]string]*row)}
-		if err := in.Decode(&d); err != nil {
+		var part database
+		if err := in.Decode(&part); err != nil {
 			return []trace.ChangeLog{{Protocol: "postgres", Unread: err.Error()}}
 		}
-		whole = whole && len(d.Lines) < trace.MostChanges
-		logs = append(logs, trace.ChangeLog{Protocol: "postgres", Commits: d.commits()})
+		whole = whole && len(part.Lines) < trace.MostChanges
+		i := slices.IndexFunc(all, func(d *database) bool { return d.Name == part.Name })
+		if i < 0 {
+			i, all = len(all), append(all, &database{Name: part.Name, rows: make(map[[2]string]*row)})
+			logs = append(logs, trace.ChangeLog{Protocol: "postgres"})
+		}
+		all[i].Tables, all[i].Lines = part.Tables, part.Lines
+		logs[i].Commits = append(logs[i].Commits, all[i].commits()...)
 	}
 	for i := range logs {
 		logs[i].Whole = whole

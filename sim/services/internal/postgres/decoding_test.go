@@ -14,7 +14,7 @@ func decoded(lines string) (all []string) {
 		Tables: map[string]table{"public.t": {"t", []string{"id"}}, `"a: b"."c"".d"`: {"odd", []string{`k "1"`}}},
 		Lines:  append(strings.Split(lines, "\x00"), "COMMIT 7 (at 2000-01-01 00:00:01.5+00)"),
 	})
-	for _, commit := range readLogs(text)[0].Commits {
+	for _, commit := range readLogs(text, true)[0].Commits {
 		for _, c := range commit.Changes {
 			all = append(all, fmt.Sprint(c))
 		}

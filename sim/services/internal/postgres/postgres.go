@@ -9,12 +9,15 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
+	"sync"
 	"syscall"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/machine/provision"
+	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/internal/image"
 	"github.com/terrella-go/terrella/sim/internal/stack"
 	"github.com/terrella-go/terrella/sim/services/internal/recipe"
@@ -22,12 +25,20 @@ import (
 )
 
 // New returns the server of services.Postgres.
-func New() server.Kind { return new(kind) }
+func New() server.Kind {
+	followed := make(chan struct{})
+	return &kind{followed: followed, follow: sync.OnceFunc(func() { close(followed) })}
+}
 
 type kind struct {
 	recipe.Runner
 	bin    string // the directory of its programs
 	schema []provision.File
+
+	// A replica may be down for long, and then needs all of the log. So a server that has one, or is one, keeps that.
+	keepLog  string        // the setting for it
+	followed chan struct{} // closed when its first replica starts
+	follow   func()        // does that
 }
 
 func (k *kind) Takes() (string, []string) {
@@ -60,14 +71,20 @@ func (k *kind) Prepare(s *server.Instance) (*hooks.Image, error) {
 	for _, setting := range p.plainSettings(s) {
 		p.Command = append(p.Command, "-c", setting)
 	}
-	chosen := func(set server.Setting) bool { return slices.Contains(logSettings, set.Name) }
-	if s.Options.Primary != nil || slices.ContainsFunc(s.Options.Settings, chosen) {
-		p.dropLog()
+	primary := s.Options.Primary
+	if s.Container.Replicable = true; primary != nil {
+		p.Changes = nil
 	}
-	p.Port, p.BeforeStart = s.Options.Value("port", "5432"), markStandby
+	p.Port, p.BeforeStart = s.Options.Value("port", "5432"), k.beforeStart
 	p.offerClient(p.Port, "PATH="+p.bin+":"+image.SystemPath, "PGDATA="+dataDir, "PGHOST=127.0.0.1")
-	k.Recipe, k.bin = p.Recipe, p.bin
-	return k.Runner.Prepare(s)
+	if k.Recipe, k.bin, k.keepLog = p.Recipe, p.bin, "wal_keep_size=1GB"; p.major < 13 {
+		k.keepLog = "wal_keep_segments=1024"
+	}
+	files, err := k.Runner.Prepare(s)
+	if err != nil || primary == nil {
+		return files, err
+	}
+	return control.OfNode(primary.Node).AddRecycled(files) // it begins with the files that its primary began with
 }
 
 // readSchema takes the files of the schema. A replica takes those of its primary, so that both begin with the
@@ -109,12 +126,6 @@ func (p *postgres) plainSettings(s *server.Instance) (all []string) {
 	for _, d := range defaults("") { // all its clients use TCP
 		all = append(all, d.Name+"="+d.Value)
 	}
-	// A replica begins with the files that its primary began with, so it needs all of the log.
-	if p.major >= 13 {
-		all = append(all, "wal_keep_size=1GB")
-	} else {
-		all = append(all, "wal_keep_segments=1024")
-	}
 	if primary := s.Options.Primary; primary != nil {
 		quote := strings.NewReplacer(`\`, `\\`, `'`, `\'`).Replace
 		const format = "primary_conninfo=user=postgres sslmode=disable host='%s' port='%s' application_name='%s'"
@@ -129,11 +140,47 @@ func (p *postgres) plainSettings(s *server.Instance) (all []string) {
 // standbySignal is the file that has a server start as a replica. Promotion removes it.
 const standbySignal = dataDir + "/standby.signal"
 
-func markStandby(s *server.Instance) (args []string, err error) {
+func (k *kind) beforeStart(s *server.Instance) (args []string, err error) {
+	if s.Options.Primary != nil {
+		s.Options.Primary.Kind.(*kind).follow()
+	}
+	name, _, _ := strings.Cut(k.keepLog, "=")
+	if (s.Options.Primary != nil || k.isFollowed()) && s.Options.Value(name, "") == "" {
+		args = []string{"-c", k.keepLog}
+	}
 	if s.Follows() {
 		err = createDurably(standbySignal)
 	}
-	return nil, err
+	return args, err
+}
+
+func (k *kind) isFollowed() bool {
+	select {
+	case <-k.followed:
+		return true
+	default:
+		return false
+	}
+}
+
+// Serve also has the running server keep its log when it gets its first replica.
+func (k *kind) Serve(ctx context.Context, s *server.Instance, n *sim.Node) error {
+	if s.Options.Primary == nil && !k.isFollowed() {
+		serving, stop := context.WithCancel(ctx)
+		defer stop()
+		go func() {
+			select {
+			case <-k.followed:
+			case <-serving.Done():
+			}
+			const script = `printf '\n%s\n' "$1" >>` + dataDir + `/postgresql.conf && "$2" reload --silent -D ` + dataDir
+			for serving.Err() == nil && (!k.Answers(serving, s) ||
+				k.Run(serving, s, syscall.SIGKILL, "/bin/sh", "-c", script, "sh", k.keepLog, k.bin+"/pg_ctl") != nil) {
+				time.Sleep(100 * time.Millisecond)
+			}
+		}()
+	}
+	return k.Runner.Serve(ctx, s, n)
 }
 
 // createDurably makes an empty file, unless it is there.

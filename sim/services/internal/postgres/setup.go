@@ -3,6 +3,7 @@ package postgres
 import (
 	"cmp"
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -51,7 +52,7 @@ func (p *postgres) serve() {
 	p.Stale = []string{p.data + "/postmaster.pid"} // no other server runs here, and a crash can tear it
 	p.Ready = func() bool { return isReady(p.data) }
 	p.Stop = syscall.SIGINT // the fast shutdown
-	p.Changes = p.changes
+	p.Changes, p.Recycles = p.changes, path.Join(p.data, logDir, "0*")
 }
 
 // offerClient lets a user's psql on the node log in without flags, as the user who has made the schema.
@@ -211,10 +212,11 @@ func (p *postgres) configureScript() string {
 
 // fillScript runs the server for a while with some arguments, makes the users and the database, and runs the files.
 func (p *postgres) fillScript(args ...string) string {
-	return "pg_ctl start -s -t 3600 -l /tmp/log -o " + recipe.Quoted(strings.TrimSpace(recipe.Line(args...))) +
+	flags := strings.TrimSpace(recipe.Line(args...))
+	return "pg_ctl start -s -t 3600 -l /tmp/log -o " + recipe.Quoted(flags) +
 		" || { cat /tmp/log >&2; exit 1; }\n" + p.setup +
 		"export PGPASSWORD=" + recipe.Quoted(p.userPassword) + "\n" +
 		"init_user=${init_as:-" + recipe.Quoted(p.user) + "} init_database=" + recipe.Quoted(p.database) + "\n" +
-		postgresFunctions + p.RunFiles(p.files) + p.RunMigration() + p.keepLogScript() +
-		recipe.Line("pg_ctl", "stop", "-s", "-t", "3600", "-m", "fast", "-D", p.data)
+		postgresFunctions + p.RunFiles(p.files) + p.RunMigration() + p.makeSlotsScript(flags) +
+		recipe.Line("pg_ctl", "stop", "-s", "-t", "3600", "-m", "fast", "-D", p.data) + p.hideSlotsScript()
 }

@@ -37,9 +37,10 @@ type Recipe struct {
 	Tmpfs   []string
 	Stop    syscall.Signal
 
-	Login   image.Login                                // it may be set even if the server is not installed
-	Console control.Console                            // for a user's commands on the node
-	Changes func(files *hooks.Image) []trace.ChangeLog // see control.Container
+	Login    image.Login                                // it may be set even if the server is not installed
+	Console  control.Console                            // for a user's commands on the node
+	Changes  func(files *hooks.Image) []trace.ChangeLog // see control.Container
+	Recycles string                                     // the same
 
 	// Migration may be nil. It runs while the script of the last step waits in provision.AwaitClient.
 	Migration *server.Migration

@@ -47,7 +47,7 @@ func (r *Runner) Prepare(s *server.Instance) (*hooks.Image, error) {
 	}
 	c := &s.Container
 	c.Env, c.Dir, c.Tmpfs, c.Console = control.MergeEnv(c.Env, r.Env), r.Dir, r.Tmpfs, r.Console
-	c.Changes, c.Daemon = r.Changes, r.serves()
+	c.Changes, c.Recycles, c.Daemon = r.Changes, r.Recycles, r.serves()
 	return r.Disk()
 }
 
