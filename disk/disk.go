@@ -40,8 +40,8 @@ type Disk struct {
 	ops      uint64 // counts operations
 	crashes  uint64
 	spared   spared
-	harmed   map[kernel.Group]hooks.DiskError // the last error that a fault gave to each group
-	next     *Disk                            // what a crash has left of it
+	harmed   map[kernel.Group]hooks.DiskHarm // what faults have done to each group
+	next     *Disk                           // what a crash has left of it
 }
 
 var _ FS = (*Disk)(nil)

@@ -104,12 +104,11 @@ func init() {
 			f.mu.Unlock()
 		}
 	}
-	hooks.LastDiskError = func(disk any, g kernel.Group) (hooks.DiskError, bool) {
+	hooks.DiskHarmOf = func(disk any, g kernel.Group) hooks.DiskHarm {
 		d := disk.(*Disk)
 		d.mu.Lock()
 		defer d.mu.Unlock()
-		e, ok := d.harmed[g]
-		return e, ok
+		return d.harmed[g]
 	}
 }
 
@@ -117,10 +116,14 @@ func init() {
 func (d *Disk) harms(err error) error {
 	if m, ok := kernel.Now(); ok {
 		if d.harmed == nil {
-			d.harmed = make(map[kernel.Group]hooks.DiskError)
+			d.harmed = make(map[kernel.Group]hooks.DiskHarm)
 		}
-		errno, _ := err.(syscall.Errno)
-		d.harmed[m.Group] = hooks.DiskError{At: m.At, Errno: errno}
+		harm := hooks.DiskHarm{Damaged: m.At}
+		if errno, ok := err.(syscall.Errno); ok {
+			harm = hooks.DiskHarm{Failed: m.At, Errnos: []syscall.Errno{errno}}
+		}
+		harm.Add(d.harmed[m.Group])
+		d.harmed[m.Group] = harm
 	}
 	return err
 }

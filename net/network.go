@@ -75,6 +75,8 @@ type Network struct {
 	aim        site.Aim       // nil outside of worlds
 	lastSerial uint64         // of addresses
 
+	sent func(from, to string, data []byte) // see hooks.Network
+
 	details [128][]trace.Attr // of recent departures, by size: their events share them
 }
 
@@ -85,7 +87,7 @@ func init() {
 		n := network.(*Network)
 		n.lock()
 		defer n.unlock()
-		n.log, n.keep, n.aim = to.Log, to.KeepCuts, to.Aim
+		n.log, n.keep, n.aim, n.sent = to.Log, to.KeepCuts, to.Aim, to.Sent
 		if to.Redraw != nil {
 			n.redraw = to.Redraw
 		}

@@ -20,6 +20,13 @@ func init() {
 	}
 }
 
+// noteSent tells the world of data that a program writes to a link, if the world has asked for that.
+func (n *Network) noteSent(l *link, data []byte) {
+	if n.sent != nil && l != nil {
+		n.sent(l.from.name, l.to.name, data)
+	}
+}
+
 // attachPayload attaches the data of a packet to the event of its sending, if the whole run is
 // recorded.
 func (n *Network) attachPayload(p *packet) {

@@ -78,6 +78,7 @@ func (c *tcpConn) put(b []byte) int {
 		return 0
 	}
 	c.snd.add(b[:k])
+	c.net.noteSent(c.out.link, b[:k])
 	c.written += uint64(k)
 	c.asked, c.askedAt = true, c.net.now()
 	c.output()

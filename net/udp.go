@@ -249,6 +249,7 @@ func (u *udpConn) sendOne(b []byte, k flowKey, m marks) {
 	f := u.flowTo(k)
 	p := u.net.newPacket(f, datagram)
 	p.payload = bytes.Clone(b)
+	u.net.noteSent(f.link, b)
 	p.size, p.marks = int32(datagramSize(b, k.to.Addr())), m
 	p.key = f.key.Num(f.count)
 	u.net.send(p)

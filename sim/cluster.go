@@ -1,9 +1,7 @@
 package sim
 
 import (
-	"errors"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/terrella-go/terrella/clock"
@@ -224,70 +222,6 @@ func (n *Node) frozen() bool {
 	n.world.dir.mu.Lock()
 	defer n.world.dir.mu.Unlock()
 	return n.faults.freezes > 0
-}
-
-// superviseAfter is how long a process is down that gave up because of its disk.
-const superviseAfter = time.Second
-
-// giveUpWithin is how long after an error of its disk a process may end because of it. A process
-// that is asked to stop has as long.
-const giveUpWithin = stopGrace
-
-// blamesDisk reports whether the end of the node's process, with an error, plausibly follows from a
-// fault of its disk. A fault must have given this process an error or damaged data. That must have
-// been a moment ago, or the process must name the error as it ends: libraries keep an error, and
-// return it from a later call.
-func (n *Node) blamesDisk(err error) bool {
-	w := n.world
-	nodes := w.dir.all()
-	w.dir.mu.Lock()
-	// Any node counts, since disks may be swapped. What a test injects by itself is its own business.
-	planned := slices.ContainsFunc(nodes, func(n *Node) bool { return n.faults.disk })
-	d, p, thawed := n.disk, n.process, n.faults.thawed
-	w.dir.mu.Unlock()
-	if !planned || d == nil {
-		return false
-	}
-	got, ok := n.lastDiskError(d, p)
-	if !ok {
-		return false
-	}
-	recent := func(t time.Time) bool {
-		since := kernel.WorldTime().Sub(t)
-		if !thawed.from.Before(t) { // a pause does not count
-			since -= thawed.to.Sub(thawed.from)
-		}
-		return since <= giveUpWithin
-	}
-	names := func(text string) bool { return got.Errno != 0 && strings.Contains(text, got.Errno.Error()) }
-	said, saidAt := p.system.Said()
-	return recent(got.At) || got.Errno != 0 && errors.Is(err, got.Errno) || names(err.Error()) || names(said) && recent(saidAt)
-}
-
-// gaveUp reports whether an error with which a process ends is no failure of the world: a process
-// may give up when its disk fails. It is then started again, as an init system does, until it stays.
-func (n *Node) gaveUp(err error) bool {
-	w, excused := n.world, n.blamesDisk(err)
-	var incarnation int
-	n.changeFaults(func(s *faultState) { s.gaveUp, incarnation = excused, n.incarnation })
-	if !excused {
-		return false
-	}
-	w.Logf("node %s gives up: %v", n.name, err)
-	healed := w.injector.Healed()
-	w.system.Go(n.key.Name("supervisor").Num(uint64(incarnation)), func() {
-		if !faults.Wait(superviseAfter, healed) {
-			return // Heal has started it
-		}
-		again := false
-		n.changeFaults(func(s *faultState) {
-			again = n.incarnation == incarnation && s.gaveUp && s.holds == 0 && !n.process.ending
-		})
-		if again {
-			n.comeBack()
-		}
-	})
-	return true
 }
 
 // revive ends what faults do to the node, and starts it if it is down.

@@ -61,7 +61,7 @@ type Config struct {
 	AllowLeaks bool
 	// Parallel is how many worlds run at a time, above 1 each in another process. 0 means one in this
 	// process, but one for each core with Fresh, and up to eight while a failure is minimized. Costly worlds get all
-	// cores too, if the test is a single call of Test and can't see what they leave behind. Results are the same.
+	// cores too, if the test is a single call of Test and they leave nothing behind. With -v a test says where they run.
 	Parallel int
 	// ExactTime has virtual time pass only while all goroutines wait. Otherwise a goroutine's turn takes
 	// up to some microseconds, and now and then one is late by up to 100 ms, as on a busy machine. With

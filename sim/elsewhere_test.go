@@ -90,3 +90,26 @@ func TestRealProgramThatDiffersIsNamed(t *testing.T) {
 		t.Errorf("the report leads elsewhere:\n%s", out)
 	}
 }
+
+func TestSenderOfOtherDataIsNamed(t *testing.T) {
+	out, _ := runElsewhere(t, "TestSendsTheRealTime")
+	wantAll(t, out, "is not deterministic", "first in what test sends", "test sent 21 bytes to echo, from sender_test.go:",
+		"the same write, with other data", "has read the real machine's clock", "Two new processes differ from each other too")
+	if strings.Contains(out, "_test.go files") || strings.Contains(out, "processor") {
+		t.Errorf("the report offers a cause without evidence:\n%s", out)
+	}
+}
+
+func TestCostlyWorldsLeaveTheProcessOnlyIfNobodyCanTell(t *testing.T) {
+	t.Setenv("GOMAXPROCS", "2")
+	t.Setenv("COSTLY_DIRECTORY", filepath.Join(t.TempDir(), "made"))
+	out, ok := runElsewhere(t, "TestCostly.*", "-test.v")
+	wantAll(t, out,
+		"TestCostlyNotes: the worlds run in this process, because the test can reach the variable toiled of its test files",
+		"TestCostlyReads: the worlds run in this process, because they are cheap",
+		"TestCostlyMakesADirectory: the worlds run in this process, because the test's function has changed a real file",
+		"TestCostlyAlone: the worlds run in 2 other processes")
+	if !ok {
+		t.Error(out)
+	}
+}

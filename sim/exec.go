@@ -80,7 +80,7 @@ func (w *World) supervisor(n *Node) machine.Supervisor {
 		},
 		Called:    func(c machine.RealCall) { w.noteCall(n, c) },
 		Runs:      w.noteInstalled,
-		Generates: w.noteProcessor,
+		Generates: func(processor string) { w.noteProcessor(n, processor) },
 		Loops:     w.noteLoop,
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"log"
+	"log/slog"
 	"os"
 	"testing"
 	"time"
@@ -71,5 +72,73 @@ func TestWhichExitsADiskExcuses(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+// Each process meets a fault of its disk, and panics some time later.
+func TestWhichPanicsADiskExcuses(t *testing.T) {
+	const full, rot = "disk-full a at 1s for 2s", "bit-rot a at 1s for 2s"
+	assertion := func(error) { panic("two leaders") }
+	for _, c := range []struct {
+		name, fault string
+		after       time.Duration
+		end         func(got error)
+		excused     bool
+	}{
+		{"with the error", full, 0, func(got error) { panic(got) }, true},
+		{"much later, quoting the error", full, time.Minute, func(got error) { log.Panicf("flush: %v", got) }, true},
+		{"with an error that only wraps it", full, 0, func(got error) { panic(silent{got}) }, true},
+		{"by a structured logger", full, 0, func(got error) {
+			slog.Error("can't save", "error", got)
+			panic("can't save")
+		}, true},
+		{"at a check of damaged data", rot, 0, func(error) { panic("wrong checksum") }, true},
+		{"an assertion at once", full, 0, assertion, false},
+		{"an assertion two seconds later", full, 2 * time.Second, assertion, false},
+		{"an assertion after the error was logged", full, 0, func(got error) { log.Print(got); assertion(got) }, false},
+		{"an assertion that is turned into an exit", full, 0, func(got error) {
+			defer func() { recover(); os.Exit(2) }()
+			assertion(got)
+		}, false},
+		{"an assertion two seconds after damaged data", rot, 2 * time.Second, assertion, false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			config := sim.Config{Runs: 1, ExactTime: true}
+			if !c.excused {
+				config.Planted, config.Expect = true, "two leaders"
+			}
+			config.Test(t, func(w *sim.World) {
+				ended := false
+				n := w.Node("a", func(ctx context.Context, n *sim.Node) error {
+					if !ended {
+						time.Sleep(2 * time.Second)
+						err := os.WriteFile("state", []byte("x"), 0o644)
+						os.ReadFile("state")
+						time.Sleep(c.after)
+						ended = true
+						c.end(err)
+					}
+					return idle(ctx, n)
+				})
+				w.Inject(sim.Plan{c.fault})
+				if time.Sleep(2 * time.Minute); !ended || !n.Running() {
+					w.Errorf("the process has ended: %v; another one runs: %v", ended, n.Running())
+				}
+			})
+		})
+	}
+}
+
+// silent is an error whose text leaves out its cause.
+type silent struct{ cause error }
+
+func (silent) Error() string   { return "the store is broken" }
+func (s silent) Unwrap() error { return s.cause }
+
+func TestPassingTestSaysWhatItHasExcused(t *testing.T) {
+	out, code := replayPlanted(t, nil, "-test.run=^TestGivesUpOnAFullDisk$")
+	wantAll(t, out, "excused 3 exits after faults of disks: ", "excused_test.go:18 (3)")
+	if code != 0 {
+		t.Errorf("exit code %d, of\n%s", code, out)
 	}
 }

@@ -9,10 +9,8 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/machine"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/sim/internal/control"
 )
 
@@ -35,15 +33,15 @@ func (w *World) noteImage(image *control.Image) {
 	w.images = append(w.images, image)
 }
 
-// noteProcessor notes which processor generated code can see.
-func (w *World) noteProcessor(name string) {
+// noteProcessor notes which processor generated code on a node can see.
+func (w *World) noteProcessor(n *Node, name string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.processor = cmp.Or(name, plan.SimulatedProcessor)
+	if c := w.compared; c != nil {
+		c.generators = append(c.generators, n)
+	}
 }
-
-// mostCalls is how many system calls of real programs are kept, to tell where two runs differ.
-const mostCalls = 1 << 20
 
 // noteCall notes a system call of a real program on a node.
 func (w *World) noteCall(n *Node, c machine.RealCall) {
@@ -51,12 +49,8 @@ func (w *World) noteCall(n *Node, c machine.RealCall) {
 	w.halt.called(w, c)
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.realCalls++; w.keepsCalls && len(w.calls) < mostCalls {
-		m, _ := kernel.Now()
-		w.calls = append(w.calls, pool.Call{
-			Node: n.name, Program: c.Program, Name: c.Name, Result: c.Result, Hash: c.Hash, Step: m.Step, At: m.At.Sub(w.start),
-		})
-	}
+	w.realCalls++
+	w.compared.addCall(n, c)
 }
 
 // installation returns the real programs of a world that has ended, nil if it had none.

@@ -110,7 +110,7 @@ func (n *Node) processEnded(err error, expected bool) {
 	n.noteStopCode(exitCode(err, expected))
 	switch {
 	case n.goesOn(err, expected), expected:
-	case !(n.neverPanics() && len(kernel.Panics()) > 0) && n.gaveUp(err):
+	case !(n.neverPanics() && len(kernel.Panics()) > 0) && n.gaveUp(err, kernel.Panics()...):
 	case p.ending && len(kernel.Panics()) == 0:
 		w.Logf("node %s was asked to stop: %v", n.name, err)
 	case w.panicIsCrash:

@@ -90,7 +90,9 @@ func (p *program) run(c plan.Case, h how) *outcome {
 		w.injector.NoteCalls()
 	}
 	w.breakAt, w.unwanted = h.breakAt, h.Stop
-	w.keepsCalls = h.Steps != nil
+	if h.Steps != nil {
+		w.compared = &comparison{places: newPlaces()}
+	}
 	w.accepted.wanted = p.wanted
 	strategy := kernel.Strategy(p.config.Strategy)
 	if c.FIFO {
@@ -257,18 +259,22 @@ func (o *outcome) report() *pool.Outcome {
 			Services:     w.stack.summary,
 			Accepted:     w.accepted.kinds,
 			Halted:       o.halted,
+			Excused:      w.excused,
 			Redrawn:      w.redraws,
 		},
 		Case:   o.input,
 		Served: o.result.Served,
 		Asked:  o.result.Asked,
 		Shared: o.shared,
-		Calls:  w.calls,
+		Wrote:  o.result.Wrote,
 		States: w.reached,
 		Hits:   w.injector.Hits(),
 		Detail: sync.OnceValue(o.detail),
 		Trace:  o.trace,
 		Stack:  func(s kernel.Stack) string { return formatStack(w, s) },
+	}
+	if c := w.compared; c != nil {
+		out.Calls, out.Sends = c.calls, c.sends
 	}
 	if f := o.failure; f != nil {
 		out.Failure = &worker.Failure{

@@ -3,7 +3,6 @@ package sim
 import (
 	"errors"
 	"fmt"
-	"runtime"
 	"slices"
 	"strings"
 
@@ -22,11 +21,11 @@ func (n *Node) refuseRecovery() {
 	}
 	w, stack, text := n.world, kernel.PanicStack(), panicText(values)
 	serves := slices.ContainsFunc(stack.Frames, func(f kernel.Frame) bool { return strings.HasSuffix(f.Func, ".ServeHTTP") })
-	mistake := slices.ContainsFunc(values, func(v any) bool { _, is := v.(runtime.Error); return is })
+	mistake := slices.ContainsFunc(values, isMistake)
 	switch {
 	case text == "net/http: abort Handler": // that is how a handler drops its connection
 	case !serves && (!mistake || w.panicIsCrash): // the panic may be a way to unwind, or may be about to end the process
-	case !mistake && n.blamesDisk(errors.New(text)):
+	case n.blamesDisk(errors.New(text), values...):
 	default:
 		w.failWith(&failure{
 			property: "recovered panic", message: fmt.Sprintf("node %s: %s", n.name, text),

@@ -239,18 +239,13 @@ func (n *Node) whyDeaf(p handle) (why string) {
 	return why
 }
 
-// lastDiskError returns the last error that a fault of the disk has given to the process p, or to a guest of it.
-func (n *Node) lastDiskError(d *disk.Disk, p handle) (last hooks.DiskError, ok bool) {
+// groupsOfProcess returns the goroutines of the node's own process p, with those of its last guest.
+func (n *Node) groupsOfProcess(p handle) []kernel.Group {
 	groups := n.serviceGroups(p)
 	if c := n.container; c != nil && c.guests.last != nil {
 		groups = append(groups, c.guests.last.group)
 	}
-	for _, g := range groups {
-		if e, harmed := hooks.LastDiskError(d, g); harmed && (!ok || e.At.After(last.At)) {
-			last, ok = e, true
-		}
-	}
-	return last, ok
+	return groups
 }
 
 // isProgram returns what tells the files of the container's scripts and guests, or nil if it has none. Faults of the

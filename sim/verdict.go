@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"runtime"
 	"slices"
 	"strings"
 
@@ -166,10 +165,8 @@ func (w *World) panicIn(what string, v any) {
 	panicked := kernel.PanicStack()
 	stack := formatStack(w, panicked)
 	if n := w.dir.at(m.Group); n != nil {
-		// Programs give up by a panic, too. A nil pointer or a wrong index is a mistake also when
-		// the disk fails.
-		mistake := slices.ContainsFunc(values, func(v any) bool { _, is := v.(runtime.Error); return is })
-		if !mistake && !n.neverPanics() && n.gaveUp(errors.New(message)) || w.panicIsCrash {
+		// Programs give up by a panic, too.
+		if !n.neverPanics() && n.gaveUp(errors.New(message), values...) || w.panicIsCrash {
 			w.Logf("%s\n%s", message, stack)
 			n.endByPanic(values)
 		}

@@ -20,7 +20,6 @@ import (
 	"github.com/terrella-go/terrella/internal/machine/goproc"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/reexec/link"
-	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/worker"
 	simnet "github.com/terrella-go/terrella/net"
@@ -119,8 +118,8 @@ type World struct {
 	loopSeen      time.Duration           // when a real thread last waited in a loop without a system call; 0 for never
 	realStarts    uint64                  // of real programs
 	realCalls     uint64                  // their system calls
-	keepsCalls    bool                    // two runs are compared
-	calls         []pool.Call             // the first of those calls then
+	compared      *comparison             // nil unless two runs are compared
+	excused       worker.Excused          // see Node.gaveUp
 	failure       *failure
 }
 
@@ -166,7 +165,7 @@ func (w *World) begin() {
 		if err != nil {
 			panic(err) // the configuration is ours
 		}
-		hooks.SetNetwork(network, hooks.Network{Log: w.log, Redraw: w.redraw(), KeepCuts: w.keepCuts(), Aim: w.aim})
+		hooks.SetNetwork(network, hooks.Network{Log: w.log, Redraw: w.redraw(), KeepCuts: w.keepCuts(), Aim: w.aim, Sent: w.noteSends()})
 		w.net = network
 		close(made)
 	})

@@ -30,6 +30,26 @@ func (c *Campaign) Accepted() []Accepted {
 	return out
 }
 
+// An Excused has the exits of a target's processes that faults of disks have explained.
+type Excused struct {
+	Target
+	Exits worker.Excused `json:"exits"`
+}
+
+// Excused returns the targets that had such exits.
+func (c *Campaign) Excused() []Excused {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	var out []Excused
+	for _, t := range c.targets {
+		if t.excused != nil {
+			out = append(out, Excused{t.Target, slices.Clone(t.excused)})
+		}
+	}
+	slices.SortFunc(out, func(a, b Excused) int { return cmp.Compare(a.String(), b.String()) })
+	return out
+}
+
 // Fruitless returns the targets whose clients have tried, and got no answer in any world.
 func (c *Campaign) Fruitless() []Target {
 	c.mu.Lock()

@@ -114,6 +114,7 @@ type target struct {
 	guide   *guide.Guide      // nil without Config.Guide
 
 	accepted worker.AcceptedCounts
+	excused  worker.Excused
 	work     worker.Work
 	services worker.ServiceCounts
 }
@@ -391,6 +392,7 @@ func (c *Campaign) add(t *target, a *worker.Answer, f *failure) {
 	c.sums.Steps += a.Steps
 	c.sums.Virtual += a.Elapsed
 	c.countAccepted(t, &a.Outcome)
+	t.excused.Add(a.Excused...)
 	t.work.Add(&a.Outcome)
 	t.services.Add(&a.Outcome)
 	for _, ch := range a.Checks {

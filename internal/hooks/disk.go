@@ -2,6 +2,7 @@ package hooks
 
 import (
 	"io/fs"
+	"slices"
 	"syscall"
 	"time"
 
@@ -62,14 +63,33 @@ type Write struct {
 	Written func(data []byte, off int64)
 }
 
-// A DiskError is what a fault did to an operation of a disk.
-type DiskError struct {
-	At    time.Time     // the world's time
-	Errno syscall.Errno // 0 if the operation returned damaged data
+// A DiskHarm is what faults have done to operations of a disk. Its times are the world's, and zero for never.
+type DiskHarm struct {
+	Errnos  []syscall.Errno // each that an operation has returned
+	Failed  time.Time       // when the last of these did
+	Damaged time.Time       // when an operation last returned damaged data
 }
 
-// LastDiskError returns the last error that a fault of a *disk.Disk gave to a group of goroutines.
-var LastDiskError func(disk any, g kernel.Group) (DiskError, bool)
+// Any reports whether there was any harm.
+func (h DiskHarm) Any() bool { return !h.Failed.IsZero() || !h.Damaged.IsZero() }
+
+// Add takes in more harm.
+func (h *DiskHarm) Add(more DiskHarm) {
+	for _, errno := range more.Errnos {
+		if !slices.Contains(h.Errnos, errno) {
+			h.Errnos = append(h.Errnos, errno)
+		}
+	}
+	if more.Failed.After(h.Failed) {
+		h.Failed = more.Failed
+	}
+	if more.Damaged.After(h.Damaged) {
+		h.Damaged = more.Damaged
+	}
+}
+
+// DiskHarmOf returns what the faults of a *disk.Disk have done to a group of goroutines.
+var DiskHarmOf func(disk any, g kernel.Group) DiskHarm
 
 // MoveFaults moves the active faults of one *disk.Disk to another.
 var MoveFaults func(from, to any)

@@ -24,6 +24,8 @@ type Network struct {
 	KeepCuts func()
 	// Aim, unless it is nil, is told of reads and writes on the connections of hosts.
 	Aim site.Aim
+	// Sent, unless it is nil, is told of the data that a host writes for another. It must not use the network.
+	Sent func(from, to string, data []byte)
 }
 
 // SetNetwork connects a *simnet.Network, which has no hosts yet, to its world.

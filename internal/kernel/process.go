@@ -19,6 +19,10 @@ func Initialize(packages ...string) (anew []string) { return simInitialize(packa
 // OwnVariables reports whether processes have package-level variables of their own.
 func OwnVariables() bool { return simSeesAtomics() }
 
+// Bypasses has a line for each package of the binary that refers to a part of the runtime which no world
+// simulates: the package, a space, and the name of that part.
+func Bypasses() string { return *simBypasses }
+
 // Main runs the main function of the program that this process was built from.
 func Main() { simMain() }
 

@@ -74,6 +74,7 @@ type result struct {
 	logged  int
 	served  bool
 	asked   bool
+	wrote   bool
 	circled bool
 	cut     uintptr
 

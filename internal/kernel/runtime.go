@@ -41,7 +41,8 @@ var (
 	simInitialize   = patched.Func("runtime.simInitialize", func(packages []string) []string { return nil })
 	simMain         = patched.Func("runtime.simMain", func() { noWorld[int]() })
 
-	simEntries = patched.Func("runtime.simEntries", func(name string) []uintptr { return nil })
+	simEntries  = patched.Func("runtime.simEntries", func(name string) []uintptr { return nil })
+	simBypasses = patched.Func("runtime.simBypasses", new(string))
 
 	simSetProcess = patched.Func("runtime.simSetProcess", func(group uint32, process any, hosted bool) { noWorld[int]() })
 	simProcess    = patched.Func("runtime.simProcess", func() any { return nil })

@@ -111,6 +111,7 @@ type Result struct {
 	Stacks   []Stack       // of those, with Config.Dump
 	Served   bool          // it has waited for somebody outside, or asked a timer from there: it may not run like this again
 	Asked    bool          // its function has asked about the real process, or for real time or randomness
+	Wrote    bool          // its function has changed files of the real machine, or started a program there
 	Circled  bool          // goroutines had waited for each other's locks for a minute when it ended
 	Cut      Frame         // where one had waited like that when its process was killed; empty if none had
 	Variables
@@ -184,6 +185,7 @@ func Run(c Config, f func()) Result {
 		Left:    res.live,
 		Served:  res.served,
 		Asked:   res.asked,
+		Wrote:   res.wrote,
 		Circled: res.circled,
 		Cut:     caller(res.cut),
 

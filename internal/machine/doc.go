@@ -32,8 +32,7 @@
 //
 // The descriptors of a Go program have large numbers, which differ between processes, so the sets of
 // select can't hold them. Its clocks of CPU time show how long it has run. Its call of a function written
-// in C is refused. On arm64 the calls of golang.org/x/sys/unix that return no error (Getpid, Getuid, Exit
-// and others) still reach the real machine.
+// in C is refused.
 //
 // Real programs need linux/amd64. A thread loses its turn only at a system call, a reading of the clock, or
 // an instruction such as PAUSE. A real program with the runtime of Go sees one CPU, and can spin if

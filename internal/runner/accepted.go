@@ -76,6 +76,9 @@ func (r *Runner) doubt(s *report.Sum) {
 	for _, text := range s.Services.ClosedPorts() {
 		r.Warn(text)
 	}
+	if s.Excused.OfProgram() || s.Excused != nil && testing.Verbose() {
+		r.Warn(s.Excused.String())
+	}
 	if r.chosen { // one world tells little
 		return
 	}

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -67,16 +68,17 @@ func (r *Runner) repeatElsewhere(here *pool.Outcome) {
 	text := fmt.Sprintf("seed %s gives another world in a new process, so a failure of this test may not replay\n%s",
 		options.FormatSeed(seed), r.differenceElsewhere(ctx, here.Case))
 	if !here.Asked && !r.options.Verify {
-		r.Warn(text + "Look for a value that is made outside of the world and differs each time, such as a random key, " +
-			"the time or a temporary directory, and make it in the world's function.")
+		r.Warn(text + madeOutside)
 		return
 	}
 	worker.Leave(worker.Note{Package: source.TestPackage(), Test: r.t.Name(), Seed: here.Seed})
-	r.t.Fatalf("sim: %s is not deterministic: %sThe test's function can read the real /proc, clock and random devices, "+
-		"and use values that were made outside of the world.\nOne of these differs from process to process. Move the code "+
-		"that reads it to a node, or make the value in the world's function.\nto see it again:\n%s -sim.verify",
-		r.t.Name(), text, r.again(seed, ""))
+	r.t.Fatalf("sim: %s is not deterministic: %s%sto see it again:\n%s -sim.verify",
+		r.t.Name(), text, cmp.Or(report.Leaks(here), madeOutside+"\n"), r.again(seed, ""))
 }
+
+// madeOutside is the advice for a world that is the same in each run of one process, but not in another.
+const madeOutside = "Two runs in one process are the same. So look for a value that is made outside of the world and differs each time, " +
+	"such as a random key, the time or a temporary directory, and make it in the world's function."
 
 // differenceElsewhere shows the first event in which a world differs between this process and a new one. It tries
 // several, since one may be like this one by chance.

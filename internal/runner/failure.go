@@ -71,7 +71,7 @@ func (r *Runner) investigate(o *pool.Outcome, worlds int) *failure {
 	minimize := r.options.Shrink > 0 && start.Given && !o.Failure.Machine
 	if minimize {
 		s.join()
-		defer func() { go s.Kill() }() // one may be about to start
+		defer s.Kill()
 	}
 	if f.repeats = r.confirmFirst(f); !f.repeats {
 		return f
@@ -124,8 +124,10 @@ func (r *Runner) reportFailure(i int, o *pool.Outcome) {
 	}
 	b.WriteString(f.describeSearch() + f.doubts())
 	if !f.repeats {
-		fmt.Fprintf(&b, "\nA second run of the seed did not fail in the same way. Some state survives from one world to the next; -sim.verify shows the first step that differs.\n%s",
-			report.SharedState)
+		fmt.Fprintf(&b, "\nA second run of the seed did not fail in the same way; -sim.verify shows where two runs differ first.\n%s", report.Leaks(o))
+		if !o.Failure.Machine {
+			b.WriteString(r.tryNewProcesses(o.Case))
+		}
 	}
 	if f.trouble != nil {
 		fmt.Fprintf(&b, "\nThe failure could not be saved to a file: %v\n", f.trouble)

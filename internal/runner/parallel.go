@@ -1,12 +1,16 @@
 package runner
 
 import (
+	"errors"
 	"flag"
+	"fmt"
+	"os"
 	"runtime"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/runner/catalogue"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/runner/pool"
@@ -30,14 +34,54 @@ func (r *Runner) atATime() int {
 	return r.config.Parallel
 }
 
-// spreads reports whether worlds like the first run in parallel although nobody has asked for it. They have to be
-// costly, and the test must have no way to notice that they run in other processes.
-func (r *Runner) spreads(first *pool.Outcome) bool {
+// place decides whether worlds like the first run in other processes although nobody has asked for that. Under
+// -v it says where they run, and why.
+func (r *Runner) place(first *pool.Outcome) {
+	where := ""
+	switch parallel := r.config.Parallel; {
+	case r.config.Fresh:
+		where = "each in a new process, because of Config.Fresh"
+	case len(r.seeds) < 2 || first == nil || first.Failure != nil:
+		return
+	case parallel > 1:
+		where = fmt.Sprintf("in %d other processes, as Config.Parallel or -sim.parallel says", min(parallel, len(r.seeds)))
+	case parallel != 0:
+		where = "in this process, as Config.Parallel or -sim.parallel says"
+	default:
+		if why := r.whyHere(first); why != nil {
+			where = "in this process, because " + why.Error()
+			break
+		}
+		r.spread = true
+		where = fmt.Sprintf("in %d other processes, because they are costly and leave nothing behind", r.atATime())
+	}
+	if testing.Verbose() {
+		fmt.Fprintf(r.t.Output(), "sim: %s: the worlds run %s\n", r.t.Name(), where)
+	}
+}
+
+// whyHere returns the reason to keep worlds like the first in this process. It returns nil if they are costly,
+// and neither they nor any test could notice that they run elsewhere.
+func (r *Runner) whyHere(first *pool.Outcome) error {
 	switch {
-	case r.config.Parallel != 0, first.Failure != nil, time.Duration(r.test().Cost(first)) < spreadCost:
-		return false
-	case first.Served, len(first.Shared) > 0, hasTestMain(), measured():
-		return false
+	case time.Duration(r.test().Cost(first)) < spreadCost:
+		return errors.New("they are cheap")
+	case len(r.seeds) < 2*spreadWorlds:
+		return errors.New("they are few")
+	case runtime.GOMAXPROCS(0) == 1:
+		return errors.New("it has one core")
+	case first.Served:
+		return errors.New("the first one has waited for something outside of it")
+	case first.Wrote:
+		return errors.New("the test's function has changed a real file, or started a real program")
+	case len(first.Shared) > 0:
+		return fmt.Errorf("they share the variables of %s", strings.Join(first.Shared, ", "))
+	case !kernel.OwnVariables() || os.Getenv("TERRELLA_SHARED") != "":
+		return errors.New("they share the program's variables")
+	case hasTestMain():
+		return errors.New("the package has a TestMain")
+	case measured():
+		return errors.New("the run has coverage, a profile or the race detector")
 	}
 	return catalogue.SelfContained(".", r.t.Name())
 }

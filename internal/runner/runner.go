@@ -37,7 +37,7 @@ type Runner struct {
 	interrupt atomic.Pointer[os.Signal] // that has come during the work on a failure
 	server    *worker.Server            // nil unless this process is a worker
 	owned     bool                      // this process was started for the world that it runs
-	spread    bool                      // see spreads
+	spread    bool                      // see place
 	brief     bool                      // see worker.Keep
 
 	around  surroundings
@@ -170,7 +170,7 @@ func (r *Runner) run() {
 	var passed atomic.Int64
 	stop := sync.OnceFunc(r.tellProgress(&passed))
 	defer stop() // also if the test ends in the middle
-	r.spread = first != nil && r.spreads(first)
+	r.place(first)
 	worlds := r.each(tasks)
 	if first != nil && first.Served {
 		worlds = r.eachAfter(first, tasks[1:])

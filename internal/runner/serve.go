@@ -277,7 +277,7 @@ func (r *Runner) serveVerify(q *worker.Verify) (*worker.Answer, error) {
 		}
 		still.repeats = r.confirmFirst(still)
 		if text += still.doubts(); !still.repeats {
-			text += "\nA second run did not fail in the same way. Some state survives from one world to the next."
+			text += "\nA second run did not fail in the same way."
 		} else if err := r.file(still).WriteFile(q.Still); err != nil {
 			return nil, err
 		} else {

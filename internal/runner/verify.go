@@ -54,5 +54,5 @@ const maxSettled = 3
 func (r *Runner) reportDivergence(o *pool.Outcome) {
 	r.t.Helper()
 	worker.Leave(worker.Note{Package: source.TestPackage(), Test: r.t.Name(), Seed: o.Seed})
-	r.t.Fatal(o.Divergence)
+	r.t.Fatal(report.WithFinding(o.Divergence, r.tryNewProcesses(o.Case)))
 }

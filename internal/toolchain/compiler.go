@@ -71,7 +71,11 @@ var compilerEdits = []edit{
 		text: `; if f.PkgName.Value == "terrella_main" { f.PkgName.Value = "main" }`},
 	{file: "link/internal/ld/pcln.go", decl: "(*pclntab).generateFuncnametab", op: replace,
 		anchor: "symtab.AddCStringAt(int64(off), ctxt.loader.SymName(s))",
-		text:   "symtab.AddCStringAt(int64(off), simOriginal(ctxt.loader.SymName(s)))"},
+		text:   "symtab.AddCStringAt(int64(off), loader.SimOriginal(ctxt.loader.SymName(s)))"},
+	// What a program asks of the runtime by go:linkname is answered by its world. See bypasses.go.
+	{file: "link/internal/loader/loader.go", decl: "loadObjRefs", op: before, anchor: "gi := l.LookupOrCreateSym(name, v)",
+		text: "name = l.simRedirect(r.unit.Lib.Pkg, name, v); "},
+	{file: "link/internal/ld/main.go", decl: "Main", op: before, anchor: "ctxt.dostrdata()", text: "simNoteBypasses(ctxt); "},
 	// Only the turn protects a simulated machine, so the race detector must not look at it. See also
 	// simRaceEnterCall in inserts/runtime.
 	{file: "internal/objabi/pkgspecial.go", decl: "LookupPkgSpecial", op: atEntry,
@@ -84,7 +88,7 @@ var compilerEdits = []edit{
 
 var compilerVersion = sync.OnceValue(func() string {
 	sum := sha256.New()
-	fmt.Fprintln(sum, compilerEdits, simulator, programs, initializedAgain, sharedExports)
+	fmt.Fprintln(sum, compilerEdits, simulator, programs, initializedAgain, sharedExports, redirected, unsimulated)
 	_ = eachInsert(compilerInserts, "compiler", func(name string, data []byte) error {
 		fmt.Fprintf(sum, "%s %d\n%s", name, len(data), data)
 		return nil
@@ -187,5 +191,6 @@ func (from Installation) compilerFiles() (map[string][]byte, error) {
 		return nil, err
 	}
 	files["cmd/compile/internal/ir/sim_packages.go"] = packagesForCompiler(std)
+	files["cmd/link/internal/loader/sim_tables.go"] = bypassesForLinker(std)
 	return files, addInserts(files, "cmd/", compilerInserts, "compiler")
 }

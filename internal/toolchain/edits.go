@@ -13,7 +13,11 @@ var edits = slices.Concat([]edit{
 
 	// What a goroutine, a timer and a bubble keep for their world.
 	{file: "runtime/runtime2.go", decl: "g", op: addField, text: "sim simG"},
-	{file: "runtime/runtime2.go", decl: "g", op: before, anchor: "sched     gobuf", text: "simDelta, simTests uintptr; simWorked bool; "}, // their places are known to the compiler
+	// Libraries read a goroutine's id from the offset that it usually has, so simID takes that place. The
+	// offsets of the other three fields are known to the compiler.
+	{file: "runtime/runtime2.go", decl: "g", op: after, anchor: "stackLock    uint32", text: "; simID uint64; simDelta, simTests uintptr; simWorked bool"},
+	{file: "runtime/proc.go", decl: "newproc1", op: after, anchor: "newg.goid = pp.goidcache", text: "; newg.simID = simGoid(newg)"},
+	{file: "runtime/proc.go", decl: "oneNewExtraM", op: after, anchor: "gp.goid = sched.goidgen.Add(1)", text: "; gp.simID = gp.goid"},
 	{file: "runtime/proc.go", decl: "main", op: before, anchor: "doInit(m.inittasks)", text: "if m == &firstmoduledata { simKeep(m.inittasks) }; "},
 	{file: "runtime/proc.go", decl: "doInit1", op: before, anchor: "if t.nfns == 0 {", text: "if t.nfns == 0 { t.state = 2; return }; "},
 	{file: "runtime/time.go", decl: "timer", op: addField, text: "sim simTimer"},
@@ -290,6 +294,7 @@ var edits = slices.Concat([]edit{
 	{file: "runtime/mgc.go", decl: "goroutineLeakGC", from: 26, op: atEntry, text: "if simWorldOf(getg()) != nil { return }"},
 	{file: "runtime/cpuprof.go", decl: "SetCPUProfileRate", op: atEntry, text: "if simWorldOf(getg()) != nil { return }"},
 	{file: "runtime/cpuprof.go", decl: "runtime_pprof_readProfile", op: atEntry, text: "if simWorldOf(getg()) != nil { return simNoSamples() }"},
+	{file: "runtime/heapdump.go", decl: "runtime_debug_WriteHeapDump", op: atEntry, text: "if simWorldOf(getg()) != nil { return }"},
 	{file: "runtime/trace.go", decl: "traceAdvance", op: atEntry, text: "if simWorldOf(getg()) != nil { return }"},
 	{file: "runtime/trace/subscribe.go", decl: "(*traceMultiplexer).subscribeFlightRecorder", op: atEntry, text: "if runtime_simInWorld() { return nil }"},
 	{file: "runtime/trace/subscribe.go", decl: "(*traceMultiplexer).unsubscribeFlightRecorder", op: atEntry, text: "if runtime_simInWorld() { return nil }"},

@@ -18,6 +18,9 @@ func systemEdits() []edit {
 		{file: linux, decl: "RawSyscall6", op: atEntry, text: "if simAnswers(trap, a1) { r, s, e := runtime_simSystemCall(trap, a1, a2, a3, a4, a5, a6); return r, s, Errno(e) }; " +
 			"if id := simTestID(trap); id != 0 && runtime_simOfTest() { return id, 0, 0 }; if simTakesID(trap, a1) { a1 = simRealID(a1) }; " +
 			"if simVaries(trap) { runtime_simAsksOfProcess() }; runtime_simAsks()"},
+		{file: linux, decl: "AllThreadsSyscall", op: atEntry, text: "if runtime_simHosted() { return RawSyscall(trap, a1, a2, a3) }"},
+		{file: linux, decl: "AllThreadsSyscall6", op: atEntry, text: "if runtime_simHosted() { return RawSyscall6(trap, a1, a2, a3, a4, a5, a6) }"},
+		{file: linux, decl: "Setgroups", op: atEntry, text: "if runtime_simHosted() { return simSetgroups(gids) }"},
 		{file: "runtime/runtime.go", decl: "os_runtime_args", op: atEntry, text: "if args := simArgs(); args != nil { return args }"},
 		{file: "runtime/runtime.go", decl: "syscall_Exit", op: atEntry, text: "if getg().sim.hosted { simEndProcess(code) }"},
 		{file: "os/proc.go", decl: "Exit", op: atEntry, text: `if runtime_simHosted() { syscall.Exit(code) }; if runtime_simInWorld() { panic("unexpected call to os.Exit in a world, outside of its nodes") }`},
@@ -31,7 +34,7 @@ func systemEdits() []edit {
 		{file: "syscall/env_unix.go", decl: "Unsetenv", op: atEntry, text: "if runtime_simHosted() { simUnsetenv(key); return nil }"},
 		{file: "syscall/env_unix.go", decl: "Clearenv", op: atEntry, text: "if runtime_simHosted() { simClearenv(); return }"},
 		{file: "syscall/env_unix.go", decl: "Environ", op: atEntry, text: "if runtime_simHosted() { return simEnviron() }"},
-		{file: "syscall/exec_unix.go", decl: "forkExec", op: atEntry, text: `if runtime_simHosted() { return simStart(argv0, argv, attr) }; if simPiped(attr) { return 0, simRefuse(argv0 + " inside of a world and reading its output") }`},
+		{file: "syscall/exec_unix.go", decl: "forkExec", op: atEntry, text: `if runtime_simHosted() { return simStart(argv0, argv, attr) }; if simPiped(attr) { return 0, simRefuse(argv0 + " inside of a world and reading its output") }; runtime_simWritesReal()`},
 		// The first of several forks locks ForkLock and the last unlocks it, in whichever world each may be.
 		{file: "syscall/forkpipe2.go", decl: "acquireForkLock", op: atEntry, text: "defer runtime_simReturn(runtime_simLeaveWorld())"},
 		{file: "syscall/forkpipe2.go", decl: "releaseForkLock", op: atEntry, text: "defer runtime_simReturn(runtime_simLeaveWorld())"},
@@ -52,6 +55,7 @@ func systemEdits() []edit {
 		{file: "os/user/cgo_listgroups_unix.go", decl: "listGroups", op: atEntry, text: "if runtime_simHosted() { return []string{u.Gid}, nil }"},
 		{file: "os/pidfd_linux.go", decl: "pidfdWorks", op: atEntry, text: "if runtime_simHosted() { return false }"},
 		{file: "internal/syscall/unix/fcntl_unix.go", decl: "Fcntl", op: atEntry, text: "if simHas(uintptr(fd)) { return simFcntl(fd, cmd, arg) }"},
+		{file: "runtime/sema.go", decl: "sync_runtime_Semacquire", op: replace, anchor: "waitReasonSemacquire", text: "simSemaReason()"},
 		{file: "runtime/sema.go", decl: "poll_runtime_Semacquire", op: replace, anchor: "waitReasonSemacquire", text: "simSemaReason()"},
 
 		{file: "internal/poll/fd_poll_runtime.go", decl: "pollDesc", op: addField, text: "sim simPoller; file simFile"},
@@ -109,6 +113,14 @@ func systemEdits() []edit {
 		{file: "time/zoneinfo.go", decl: "(*Location).get", op: atEntry, text: "if l == &localLoc && runtime_simInWorld() { return simLocal() }"},
 		{file: "fmt/print.go", decl: "(*pp).fmtPointer", op: after, anchor: "u = uintptr(value.UnsafePointer())", text: "; u = simAddress(u)"},
 	}
+	for _, set := range []struct{ name, args string }{
+		{"Setuid", "sys_SETUID, uid, 0, 0"}, {"Seteuid", "sys_SETRESUID, -1, euid, -1"},
+		{"Setreuid", "sys_SETREUID, ruid, euid, 0"}, {"Setresuid", "sys_SETRESUID, ruid, euid, suid"},
+		{"Setgid", "sys_SETGID, gid, 0, 0"}, {"Setegid", "sys_SETRESGID, -1, egid, -1"},
+		{"Setregid", "sys_SETREGID, rgid, egid, 0"}, {"Setresgid", "sys_SETRESGID, rgid, egid, sgid"},
+	} {
+		edits = append(edits, edit{file: linux, decl: set.name, op: atEntry, text: "if runtime_simHosted() { return simSetIDs(" + set.args + ") }"})
+	}
 	for _, m := range []struct{ enter, leave string }{{"incref", "decref"}, {"readLock", "readUnlock"}, {"writeLock", "writeUnlock"}} {
 		const file = "internal/poll/fd_mutex.go"
 		edits = append(edits,
@@ -131,6 +143,10 @@ func systemEdits() []edit {
 		}
 		for _, name := range []string{"openat", "readlinkat", "fstatat"} {
 			edits = append(edits, edit{file: file, decl: name, op: atEntry, text: "path = simRealPath(path)"})
+		}
+		edits = append(edits, edit{file: file, decl: "openat", op: atEntry, text: "if flags&(O_WRONLY|O_RDWR|O_CREAT) != 0 { runtime_simWritesReal() }"})
+		for _, name := range []string{"Mkdirat", "Renameat", "Truncate", "linkat", "symlinkat", "unlinkat"} {
+			edits = append(edits, edit{file: file, decl: name, op: atEntry, text: "runtime_simWritesReal()"})
 		}
 	}
 	return edits

@@ -56,12 +56,8 @@ func (from Installation) standardPackages() ([]string, error) {
 
 // packagesForCompiler returns the file that tells the compiler which packages are not the program's.
 func packagesForCompiler(std []string) []byte {
-	set := make(map[string]bool)
-	for _, p := range std {
-		set[p] = true
-	}
 	return fmt.Appendf(nil, "package ir\n\nvar simStd = %#v\n\nvar simSimulator, simPrograms = %#v, %#v\n\n"+
-		"var simOwnStd, simSharedExports = %#v, %#v\n", set, simulator, programs, initializedAgain, sharedExports)
+		"var simOwnStd, simSharedExports = %#v, %#v\n", setOf(std), simulator, programs, initializedAgain, sharedExports)
 }
 
 // packagesForRuntime returns the file that tells the runtime the packages of the standard library.

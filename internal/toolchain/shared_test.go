@@ -20,7 +20,7 @@ import (
 // right for a table or a cache, and wrong for a registry or a setting. So each such variable that can change
 // needs a line in testdata/shared.txt, which says why no process learns anything of another by it.
 func TestSharedVariablesHaveDecisions(t *testing.T) {
-	decisions := readDecisions(t)
+	decisions := readDecisions(t, "testdata/shared.txt")
 	needed := make(map[string]bool)
 	releases := make(map[int]bool)
 	for _, from := range available(t) {
@@ -98,9 +98,9 @@ func Change(local int) *int {
 	}
 }
 
-// readDecisions returns the names and patterns of the file. Lines that are not indented are its reasons.
-func readDecisions(t *testing.T) (patterns []string) {
-	text, err := os.ReadFile("testdata/shared.txt")
+// readDecisions returns the names and patterns of a file. Lines that are not indented are its reasons.
+func readDecisions(t *testing.T, file string) (patterns []string) {
+	text, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -227,6 +227,8 @@ type Outcome struct {
 	// Accepted are the kinds of failures that the world accepts. Halted says that one has ended it.
 	Accepted []Accepted `json:"accepted,omitempty"`
 	Halted   bool       `json:"halted,omitempty"`
+	// Excused are the exits that faults of disks have explained.
+	Excused Excused `json:"excused,omitempty"`
 	// Faults counts, by kind, those that have struck.
 	Faults map[string]int `json:"faults,omitempty"`
 	// Sites are those that storms have aimed at, or could have.

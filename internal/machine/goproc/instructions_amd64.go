@@ -13,7 +13,8 @@ import (
 
 // Package golang.org/x/sys/unix passes package syscall by where a call can't fail: Getpid, Getuid,
 // Exit and others have system call instructions of their own. Those two functions get a jump to
-// answerRaw, so that a node's programs do not reach the real machine, nor end the test.
+// answerRaw, so that a node's programs do not reach the real machine, nor end the test. Terrella's linker leaves
+// no use of them, so this matters only to a toolchain without it, as with TERRELLA_VARIABLES=shared.
 func init() {
 	entries := patched.Func("runtime.simEntries", func(string) []uintptr { return nil })
 	for _, name := range []string{"RawSyscallNoError", "SyscallNoError"} {

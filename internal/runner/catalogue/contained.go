@@ -1,6 +1,8 @@
 package catalogue
 
 import (
+	"errors"
+	"fmt"
 	"go/ast"
 	"go/build"
 	"go/parser"
@@ -10,112 +12,126 @@ import (
 	"strings"
 )
 
-// SelfContained reports whether the source in a directory shows that a test can't see what its worlds leave behind.
-// The test must be a single call, after any number of conditions that skip it. And only the functions of worlds may
-// name the variables of the test files, since each world has its own copy of all others.
-func SelfContained(dir, test string) bool {
-	pkg, err := build.ImportDir(dir, 0)
+// SelfContained returns nil if the source in a directory shows that the worlds of a test leave nothing behind
+// in their process. Otherwise it says why they might. The test must be a single call, after any number of
+// conditions that skip it. And nothing that it can reach may name a variable of the test files, since those
+// are the only ones that outlive a world.
+func SelfContained(dir, test string) error {
+	declared, err := readTestFiles(dir)
 	if err != nil {
-		return false
+		return errors.New("the source of the test can't be read")
 	}
-	var decls []ast.Decl
-	for _, name := range slices.Concat(pkg.TestGoFiles, pkg.XTestGoFiles, pkg.IgnoredGoFiles) { // tags may bring these in
-		file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(dir, name), nil, parser.SkipObjectResolution)
-		if err != nil {
-			return false
-		}
-		decls = append(decls, file.Decls...)
+	if len(declared[test]) == 0 || slices.ContainsFunc(declared[test], func(n ast.Node) bool { return !isOneCall(n) }) {
+		return errors.New("the test is more than one call of sim.Test with a function literal")
 	}
-	variables, found := make(map[string]bool), false
-	for _, d := range decls {
-		switch d := d.(type) {
-		case *ast.FuncDecl:
-			if d.Name.Name == test && d.Recv == nil {
-				if found = isOneCall(d.Body); !found {
-					return false
-				}
+	// An init function or a variable's first value may hand a function to other packages, where worlds find it.
+	names := []string{test, "init", "_"}
+	for i := 0; i < len(names) && err == nil; i++ {
+		for _, decl := range declared[names[i]] {
+			if _, is := decl.(*ast.ValueSpec); is && names[i] != "_" {
+				return fmt.Errorf("the test can reach the variable %s of its test files", names[i])
 			}
-		case *ast.GenDecl:
-			for _, spec := range d.Specs {
-				if v, ok := spec.(*ast.ValueSpec); ok && d.Tok == token.VAR {
-					for _, name := range v.Names {
-						variables[name.Name] = name.Name != "_"
-					}
+			ast.Inspect(decl, func(n ast.Node) bool {
+				if name, ok := n.(*ast.Ident); ok && declared[name.Name] != nil && !slices.Contains(names, name.Name) {
+					names = append(names, name.Name)
 				}
-			}
+				if isQualified(n, "os", "Create", "OpenFile", "WriteFile", "Stdout", "Stderr") {
+					err = fmt.Errorf("%s may write a real file", names[i])
+				}
+				return true
+			})
 		}
 	}
-	return found && !slices.ContainsFunc(decls, func(d ast.Decl) bool {
-		f, ok := d.(*ast.FuncDecl)
-		return ok && namesOutsideWorlds(f, variables) || writesFiles(d)
-	})
+	return err
 }
 
-// isOneCall reports whether the body of a test is a call of Test with a function literal, and may skip before it.
-func isOneCall(body *ast.BlockStmt) bool {
-	if body == nil || len(body.List) == 0 {
+// readTestFiles returns the functions, types and variables of the test files by their names. A method goes by
+// the name of its type, since any package may call it through an interface.
+func readTestFiles(dir string) (map[string][]ast.Node, error) {
+	pkg, err := build.ImportDir(dir, 0)
+	if err != nil {
+		return nil, err
+	}
+	declared := make(map[string][]ast.Node)
+	for _, name := range slices.Concat(pkg.TestGoFiles, pkg.XTestGoFiles, pkg.IgnoredGoFiles) { // tags may bring these in
+		if !strings.HasSuffix(name, "_test.go") {
+			continue
+		}
+		file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(dir, name), nil, parser.SkipObjectResolution)
+		if err != nil {
+			return nil, err
+		}
+		for _, decl := range file.Decls {
+			declare(declared, decl)
+		}
+	}
+	return declared, nil
+}
+
+func declare(declared map[string][]ast.Node, decl ast.Decl) {
+	add := func(name string, n ast.Node) { declared[name] = append(declared[name], n) }
+	switch d := decl.(type) {
+	case *ast.FuncDecl:
+		if d.Recv == nil {
+			add(d.Name.Name, d)
+			return
+		}
+		add(d.Name.Name, d) // its type may be one of the program
+		ast.Inspect(d.Recv.List[0].Type, func(n ast.Node) bool {
+			if name, ok := n.(*ast.Ident); ok {
+				add(name.Name, d)
+			}
+			return true
+		})
+	case *ast.GenDecl:
+		for _, spec := range d.Specs {
+			if t, ok := spec.(*ast.TypeSpec); ok {
+				add(t.Name.Name, t)
+			} else if v, ok := spec.(*ast.ValueSpec); ok && d.Tok == token.VAR {
+				for _, name := range v.Names {
+					add(name.Name, v)
+				}
+			}
+		}
+	}
+}
+
+// isOneCall reports whether a declaration is a test that calls Test of package sim with a function literal,
+// and may skip before that.
+func isOneCall(decl ast.Node) bool {
+	f, ok := decl.(*ast.FuncDecl)
+	if !ok || f.Body == nil || len(f.Body.List) == 0 {
 		return false
 	}
-	last := len(body.List) - 1
-	for _, s := range body.List[:last] {
+	last := len(f.Body.List) - 1
+	for _, s := range f.Body.List[:last] {
 		skip, ok := s.(*ast.IfStmt)
 		if !ok || skip.Else != nil || len(skip.Body.List) != 1 {
 			return false
 		}
-		if name, _ := called(skip.Body.List[0]); !strings.HasPrefix(name, "Skip") {
+		if method, _ := called(skip.Body.List[0]); method == nil || !strings.HasPrefix(method.Sel.Name, "Skip") {
 			return false
 		}
 	}
-	name, args := called(body.List[last])
-	if name != "Test" || len(args) != 2 {
+	method, args := called(f.Body.List[last])
+	if method == nil || method.Sel.Name != "Test" || len(args) != 2 {
 		return false
 	}
+	config, _ := ast.Unparen(method.X).(*ast.CompositeLit)
 	_, literal := args[1].(*ast.FuncLit)
-	return literal
+	return literal && (isQualified(method, "sim", "Test") || config != nil && isQualified(config.Type, "sim", "Config"))
 }
 
-// called returns the name and the arguments, if a statement is a call such as x.Name(arguments).
-func called(s ast.Stmt) (name string, args []ast.Expr) {
+// called returns the function and the arguments, if a statement is a call such as x.Name(arguments).
+func called(s ast.Stmt) (*ast.SelectorExpr, []ast.Expr) {
 	if e, ok := s.(*ast.ExprStmt); ok {
 		if call, ok := e.X.(*ast.CallExpr); ok {
 			if f, ok := call.Fun.(*ast.SelectorExpr); ok {
-				return f.Sel.Name, call.Args
+				return f, call.Args
 			}
 		}
 	}
-	return "", nil
-}
-
-// namesOutsideWorlds reports whether code that may run without a world has one of some names.
-func namesOutsideWorlds(f *ast.FuncDecl, names map[string]bool) (yes bool) {
-	ast.Inspect(f, func(n ast.Node) bool {
-		switch n := n.(type) {
-		case *ast.FuncDecl:
-			return !takesWorld(n.Type)
-		case *ast.FuncLit:
-			return !takesWorld(n.Type)
-		case *ast.Ident:
-			yes = yes || names[n.Name]
-		}
-		return true
-	})
-	return yes
-}
-
-func takesWorld(f *ast.FuncType) bool {
-	return slices.ContainsFunc(f.Params.List, func(p *ast.Field) bool {
-		pointer, ok := p.Type.(*ast.StarExpr)
-		return ok && isQualified(pointer.X, "sim", "World")
-	})
-}
-
-// writesFiles reports whether a declaration may write a real file, which a later test could read.
-func writesFiles(d ast.Decl) (yes bool) {
-	ast.Inspect(d, func(n ast.Node) bool {
-		yes = yes || isQualified(n, "os", "Create", "OpenFile", "WriteFile", "Stdout", "Stderr")
-		return !yes
-	})
-	return yes
+	return nil, nil
 }
 
 func isQualified(n ast.Node, pkg string, names ...string) bool {

@@ -18,7 +18,13 @@ func TestSelfContained(t *testing.T) {
 		"one call":               {begin + call + "}", true},
 		"a configuration":        {begin + "sim.Config{Runs: 9}.Test(t, func(w *sim.World) {})}", true},
 		"a skip":                 {begin + "if testing.Short() { t.Skip() }\n" + call + "}", true},
-		"a variable of worlds":   {"var n int\n" + begin + call + "}\nfunc f(w *sim.World) { n-- }", true},
+		"a variable of others":   {"var m int\n" + begin + call + "}\nfunc TestOther(t *testing.T) { m++ }", true},
+		"a file of another test": {begin + call + "}\nfunc TestOther(t *testing.T) { os.Create(`f`) }", true},
+		"a variable of worlds":   {"var n int\n" + begin + call + "}", false},
+		"by way of a function":   {"var m int\n" + begin + "sim.Test(t, func(w *sim.World) { f() })}\nfunc f() { g() }\nfunc g() { m++ }", false},
+		"by way of a method":     {"var m int\ntype T struct{}\nfunc (*T) Close() { m++ }\n" + begin + "sim.Test(t, func(w *sim.World) { use(&T{}) })}", false},
+		"by way of init":         {"var m int\nfunc init() { store.Hook = func() { m++ } }\n" + begin + call + "}", false},
+		"a Test of a helper":     {begin + "helper.Test(t, func(w *sim.World) {})}", false},
 		"a local variable":       {begin + "n := 0\n" + call + "}", false},
 		"code after the call":    {begin + call + "check()\n}", false},
 		"other code before it":   {begin + "if x { setUp() }\n" + call + "}", false},
@@ -33,8 +39,8 @@ func TestSelfContained(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(dir, "it_test.go"), []byte("package it\n"+c.source), 0o666); err != nil {
 			t.Fatal(err)
 		}
-		if got := SelfContained(dir, "TestIt"); got != c.want {
-			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		if got := SelfContained(dir, "TestIt"); (got == nil) != c.want {
+			t.Errorf("%s: got %v, want it to be self-contained: %v", name, got, c.want)
 		}
 	}
 }

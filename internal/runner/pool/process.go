@@ -40,7 +40,7 @@ func (w *Workers) Join(test Test, count int) *sync.WaitGroup {
 			w.Add(test.RunFresh)
 			continue
 		}
-		p := &process{test: test}
+		p := newProcess(test, worker.Program{})
 		w.processes = append(w.processes, p)
 		started.Go(func() {
 			_, _ = p.running() // it is tried again, and reported, when there is a world to run
@@ -53,7 +53,7 @@ func (w *Workers) Join(test Test, count int) *sync.WaitGroup {
 
 // AddProgram adds a worker that runs another binary of the test. It starts with its first world.
 func (w *Workers) AddProgram(test Test, program worker.Program) {
-	p := &process{test: test, program: program}
+	p := newProcess(test, program)
 	w.processes = append(w.processes, p)
 	w.Add(p.run)
 	w.Add(p.run) // has the next world at hand when one has ended
@@ -75,9 +75,11 @@ func (w *Workers) Close(wanted bool) string {
 	return said.String()
 }
 
-// Kill ends the workers at once.
+// Kill ends the workers at once, also those that are about to start. It waits for them, since the system adds
+// the CPU time of a process to its parent's only then.
 func (w *Workers) Kill() {
 	for _, p := range w.processes {
+		p.dismiss()
 		p.mu.Lock()
 		if p.session != nil {
 			p.session.Kill("it is not needed any more")
@@ -91,8 +93,17 @@ type process struct {
 	test    Test
 	program worker.Program // see startWorker
 
+	wanted  context.Context // no worker starts once it is done
+	dismiss context.CancelFunc
+
 	mu      sync.Mutex
 	session *session
+}
+
+func newProcess(test Test, program worker.Program) *process {
+	p := &process{test: test, program: program}
+	p.wanted, p.dismiss = context.WithCancel(context.Background())
+	return p
 }
 
 // A session is what one worker is asked and answers, in the order of the requests.
@@ -145,7 +156,7 @@ func (p *process) running() (*session, error) {
 		}
 		s.Kill("another takes its place")
 	}
-	w, err := p.test.startWorker(context.Background(), p.program)
+	w, err := p.test.startWorker(p.wanted, p.program)
 	if err != nil {
 		return nil, err
 	}
@@ -279,6 +290,9 @@ func received(t Task, a *worker.Answer) *Outcome {
 // startWorker starts this test binary again, or another one of the same test if the program has one,
 // and leads it to this call of sim.Config.Test.
 func (test Test) startWorker(ctx context.Context, p worker.Program) (*worker.Process, error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
 	if p.Binary == "" {
 		var err error
 		if p.Binary, err = os.Executable(); err != nil {
@@ -298,6 +312,9 @@ func (test Test) startWorker(ctx context.Context, p worker.Program) (*worker.Pro
 	for {
 		a, ok := w.Receive(ctx, 0)
 		switch {
+		case !ok && ctx.Err() != nil:
+			w.Kill("it is not needed any more")
+			return nil, ctx.Err()
 		case !ok:
 			w.Wait()
 			return nil, fmt.Errorf("its process ended before the world began: %s\n%s", w.How(), withoutFraming(w.Said()))

@@ -58,12 +58,14 @@ type Outcome struct {
 	Stack func(kernel.Stack) string
 	// Served says that somebody outside has served the world; see kernel.Result.
 	Served bool
-	// Asked is that of kernel.Result. Shared has the helper packages
-	// whose variables the world has shared with earlier ones. Neither comes from a worker.
-	Asked  bool
-	Shared []string
-	// Calls has the first system calls of real programs, if the world was run with How.Steps.
+	// Asked and Wrote are those of kernel.Result. Shared has the helper packages
+	// whose variables the world has shared with earlier ones. None of them comes from a worker.
+	Asked, Wrote bool
+	Shared       []string
+	// Calls has the first system calls of real programs, and Sends the first writes to the network, if the
+	// world was run with How.Steps.
 	Calls []Call
+	Sends []Send
 	// Hits is set if the world was run in this process, with How.Hits.
 	Hits *faults.Hits
 	// Said is what the worker has printed that ran this world alone.
@@ -79,6 +81,17 @@ type Call struct {
 	Hash                uint64 // of the thread, the call, its data and its result
 	Step                uint64
 	At                  time.Duration
+	Generated           bool // a program on its node has generated code before
+}
+
+// A Send is a write to a socket whose data goes to a host.
+type Send struct {
+	From, To string
+	Size     int
+	Hash     uint32 // of the data
+	Place    string // in the program; empty if it is not known
+	Step     uint64
+	At       time.Duration
 }
 
 // DataRace is the property of worlds in which the race detector has found one. It reports each data

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/runner/pool"
@@ -17,12 +18,14 @@ func Divergence(test string, seed uint64, again string, a, b *pool.Outcome, firs
 	var out strings.Builder
 	fmt.Fprintf(&out, "sim: %s is not deterministic: two runs of seed %s differ\n", test, options.FormatSeed(seed))
 	step := FirstDifference(first, second)
-	if i := firstCall(a.Calls, b.Calls); i >= 0 && (step < 0 || a.Calls[i].Step <= uint64(step)+1) {
-		describeCalls(&out, a.Calls[i], b.Calls[i])
-		fmt.Fprintf(&out, "to see it again:\n%s -sim.verify", again)
-		return out.String()
-	}
+	call, send := firstData(a, b, step)
+	known := Leaks(a)
 	switch {
+	case send >= 0:
+		describeSends(&out, a.Sends[send], b.Sends[send])
+	case call >= 0:
+		describeCalls(&out, a.Calls[call], b.Calls[call])
+		known = ""
 	case step >= 0:
 		fmt.Fprintf(&out, "first at step %d.\n", step+1)
 		describeStep(&out, "first run", a, first, step)
@@ -40,20 +43,43 @@ func Divergence(test string, seed uint64, again string, a, b *pool.Outcome, firs
 		fmt.Fprintf(&out, "in their events alone: the schedules are the same, what was recorded of the network, the nodes or the log is not.\n")
 		describeEvents(&out, a, b)
 	}
-	out.WriteString(SharedState)
-	if len(a.Shared) > 0 {
-		fmt.Fprintf(&out, "They also share those of %s, through which the test observes its nodes.\n",
-			strings.Join(a.Shared, ", "))
-	}
-	fmt.Fprintf(&out, `Likely reasons are what a world can't control: wall-clock time and random numbers from system calls, addresses (as map keys,
-or printed), goroutines outside the world, state that one world leaves to the next.
-to see it again:
-%s -sim.verify`, again)
+	fmt.Fprintf(&out, "%s%s%s -sim.verify", known, seeAgain, again)
 	return out.String()
 }
 
-// SharedState says what outlives a world. All else is new in each.
-const SharedState = `Worlds share the package-level variables of _test.go files: set them where the test's function begins.
+const seeAgain = "to see it again:\n"
+
+// WithFinding adds lines to the result of Divergence, before its command.
+func WithFinding(divergence, finding string) string {
+	i := strings.LastIndex(divergence, seeAgain)
+	if i < 0 {
+		return divergence
+	}
+	return divergence[:i] + finding + divergence[i:]
+}
+
+// Leaks says in which ways something real is known to have reached a world. It does not guess.
+func Leaks(o *pool.Outcome) string {
+	var out strings.Builder
+	if o.Asked {
+		out.WriteString("The test's function has read the real machine's clock, random devices or /proc. On a node these are simulated.\n")
+	}
+	if o.Served {
+		out.WriteString("The world has waited for a goroutine or a timer outside of it.\n")
+	}
+	if len(o.Shared) > 0 {
+		fmt.Fprintf(&out, "Worlds share the variables of %s, through which the test observes its nodes.\n", strings.Join(o.Shared, ", "))
+	}
+	for line := range strings.Lines(kernel.Bypasses()) {
+		pkg, name, _ := strings.Cut(strings.TrimSpace(line), " ")
+		fmt.Fprintf(&out, "Package %s refers to %s, which belongs to the real process even on a node.\n", pkg, name)
+	}
+	return out.String()
+}
+
+// SharedState says what outlives a world, for a test whose runs were seen to leave something to the next.
+const SharedState = `New processes agree with each other until they have run a world, so each run leaves something to the next.
+Worlds share the package-level variables of _test.go files, and those that the test's function captures: set them where it begins.
 Config.Fresh runs each world in a process of its own.
 `
 
@@ -73,14 +99,51 @@ func describeStep(out *strings.Builder, which string, o *pool.Outcome, rec *kern
 	fmt.Fprintf(out, "    %s\n", strings.ReplaceAll(text, "\n", "\n    "))
 }
 
-// firstCall returns the index of the first system call in which two runs differ, or -1.
-func firstCall(a, b []pool.Call) int {
+// firstData returns the index of the system call or of the write to the network in which two runs differ first.
+// Other data moves the schedule only later, if at all. Each result is -1 if something else has differed before.
+// Step is the index of the first step that differs, or -1.
+func firstData(a, b *pool.Outcome, step int) (call, send int) {
+	call = firstUnequal(a.Calls, b.Calls, func(a, b pool.Call) bool { return a.Hash == b.Hash })
+	if call >= 0 && step >= 0 && a.Calls[call].Step > uint64(step)+1 {
+		call = -1
+	}
+	send = firstUnequal(a.Sends, b.Sends, func(a, b pool.Send) bool { return a.Hash == b.Hash && a.Size == b.Size && a.To == b.To })
+	if send < 0 || step >= 0 && a.Sends[send].Step > uint64(step) {
+		return call, -1
+	}
+	// If a real program has sent it, its call names the program too.
+	if s := a.Sends[send]; call >= 0 && (a.Calls[call].Step < s.Step || a.Calls[call].Step == s.Step && a.Calls[call].Node == s.From) {
+		return call, -1
+	}
+	return -1, send
+}
+
+// firstUnequal returns the first index at which two lists differ, or -1.
+func firstUnequal[T any](a, b []T, equal func(a, b T) bool) int {
 	for i := range min(len(a), len(b)) {
-		if a[i].Hash != b[i].Hash {
+		if !equal(a[i], b[i]) {
 			return i
 		}
 	}
 	return -1
+}
+
+// describeSends names the node that has sent something else. Whoever receives that only reacts to it.
+func describeSends(out *strings.Builder, a, b pool.Send) {
+	fmt.Fprintf(out, "first in what %s sends, at %v:\n", a.From, a.At)
+	describe := func(s pool.Send) string {
+		text := fmt.Sprintf("%s sent %s to %s", s.From, source.Count(s.Size, "byte"), s.To)
+		if s.Place != "" {
+			text += ", from " + s.Place
+		}
+		return text
+	}
+	first, second := describe(a), describe(b)
+	if first == second {
+		second = "the same write, with other data"
+	}
+	fmt.Fprintf(out, "first run:  %s\nsecond run: %s\n", first, second)
+	fmt.Fprintf(out, "All that was sent before was the same, so look for the cause on %s.\n", a.From)
 }
 
 // describeCalls names the real program that has done something else.
@@ -92,8 +155,10 @@ func describeCalls(out *strings.Builder, a, b pool.Call) {
 	} else {
 		fmt.Fprintf(out, "second run: %s on node %s called %s, which returned %d\n", b.Program, b.Node, b.Name, b.Result)
 	}
-	out.WriteString("All earlier calls were the same, so the program has learnt something that a world can't control. " +
-		"Code that it generates\nwhile it runs, for example, can read the real processor by rdrand, rdtsc or cpuid.\n")
+	out.WriteString("All earlier calls were the same, and so was all that nodes have sent before.\n")
+	if a.Generated {
+		out.WriteString("A program on that node has generated code, which can read the real processor by rdrand, rdtsc or cpuid.\n")
+	}
 }
 
 // describeEvents shows the first kept event in which two runs differ.

@@ -29,6 +29,7 @@ type Sum struct {
 	Requests         worker.Requests
 	Actions, Kinds   worker.Actions
 	Accepted         worker.AcceptedCounts
+	Excused          worker.Excused
 	Services         worker.ServiceCounts
 	faults           map[string]int // by kind
 	sites            sites
@@ -63,6 +64,7 @@ func (s *Sum) Add(o *pool.Outcome) {
 	s.Judged += o.Judged
 	s.Work.Add(&o.Outcome)
 	s.Accepted.Add(&o.Outcome)
+	s.Excused.Add(o.Excused...)
 	s.Requests.Add(o.Requests)
 	for _, a := range o.Actions {
 		s.Actions.Add(a)

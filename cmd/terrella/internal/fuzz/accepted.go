@@ -9,7 +9,8 @@ import (
 	"github.com/terrella-go/terrella/internal/campaign"
 )
 
-// reportAccepted says which accepted failures the worlds had, and in which tests clients got nothing done.
+// reportAccepted says which accepted failures and excused exits the worlds had, and in which tests clients got
+// nothing done.
 func (f *fuzz) reportAccepted(c *campaign.Campaign) {
 	f.result.Accepted = c.Accepted()
 	for _, a := range f.result.Accepted {
@@ -21,6 +22,10 @@ func (f *fuzz) reportAccepted(c *campaign.Campaign) {
 		fmt.Fprintf(f.out, "\n%s. It occurred in %d of %s. To see it:\n", what, a.Worlds, source.Count(a.Of, "world"))
 		fmt.Fprintf(f.out, "    go test %s -run %s -sim.seed=%#x -sim.unaccept=%s\n",
 			a.Package, shell.Quote(shell.RunPattern(a.Test)), uint64(*a.Seed), shell.Quote(a.Name))
+	}
+	f.result.Excused = c.Excused()
+	for _, e := range f.result.Excused {
+		fmt.Fprintf(f.out, "\n%s %s.\n", e.Target, outside.Line(e.Exits.String()))
 	}
 	for _, t := range c.Fruitless() {
 		fmt.Fprintf(f.out, "\nThe clients of %s got nothing done in any world, so it may check nothing.\n", t)

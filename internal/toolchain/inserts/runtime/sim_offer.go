@@ -81,6 +81,7 @@ var simOffers = []simOffer{
 	{"runtime.simSeesAtomics", simSeesAtomics},
 	{"runtime.simIsStatic", simIsStatic},
 	{"runtime.simEntries", simEntries},
+	{"runtime.simBypasses", &simBypasses},
 	{"runtime.simEnvironment", syscall_runtime_envs},
 }
 

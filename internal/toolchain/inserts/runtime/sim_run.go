@@ -57,6 +57,7 @@ type simResult struct {
 	logged  int // steps in the record
 	served  bool
 	asked   bool
+	wrote   bool
 	circled bool    // goroutines had waited for each other's locks for simCirclePatience
 	cut     uintptr // see simCircles
 
@@ -157,6 +158,7 @@ func simRun(p unsafe.Pointer, f func(), res *simResult) {
 		logged:  len(w.log.steps),
 		served:  w.served,
 		asked:   w.asked,
+		wrote:   w.wrote,
 		circled: w.circledFor(b.now + 1),
 		cut:     w.circle.cut,
 	}

@@ -64,7 +64,7 @@ func simChildKey(gp *g) uint64 {
 // adopt numbers newg, enters it into its group's list and makes room for it in the queue.
 func (w *simWorld) adopt(newg *g) {
 	w.created++
-	newg.sim.num = w.created
+	newg.sim.num, newg.simID = w.created, w.created
 	w.live++
 	if cap(w.heap) < w.live {
 		heap := make([]simEntry, len(w.heap), 2*w.live)

@@ -295,6 +295,16 @@ func simAsksOfProcess() {
 	}
 }
 
+// simWritesReal is called before a goroutine changes a file or starts a program. It notes whether the test's
+// function does that to the real machine, where other worlds may notice.
+//
+//go:linkname simWritesReal
+func simWritesReal() {
+	if simHidesProcess() {
+		getg().bubble.sim.wrote = true
+	}
+}
+
 // simLeaveWorld has the runtime treat the current goroutine as one outside of worlds, until simReturn.
 // It keeps its turn meanwhile, and its world takes no note of its locks.
 //

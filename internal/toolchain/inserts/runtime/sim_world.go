@@ -45,6 +45,7 @@ type simWorld struct {
 	gobTypes     unsafe.Pointer // see gob_simRegistrar
 	unregistered simUnshared    // see gob_simLacks
 	asked        bool           // see simAsksOfProcess
+	wrote        bool           // see simWritesReal
 	maxObject    uintptr        // see simAllocates; 0 means no limit
 	growths      uint64         // see simGrows; any thread
 

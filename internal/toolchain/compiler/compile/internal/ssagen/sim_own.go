@@ -12,12 +12,12 @@ import (
 // Here runtime.g has the distance from a program's variables to those of a process, and from those
 // of its tests. Keep in sync with edits of the runtime.
 const (
-	simDelta = 56
-	simTests = 64
+	simDelta = 160
+	simTests = 168
 )
 
 // simWorked is where runtime.g has the byte that says that the goroutine has made progress.
-const simWorked = 72
+const simWorked = 176
 
 // simOwn returns the address that a package-level variable has in the process of the current goroutine.
 // The variable is nil if addr is the address of something else.

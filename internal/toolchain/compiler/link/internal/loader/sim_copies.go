@@ -1,12 +1,12 @@
 //go:build ignore
 
-package ld
+package loader
 
 import "strings"
 
-// simOriginal returns the name that a function has in its own module. Packages of other versions are
+// SimOriginal returns the name that a function has in its own module. Packages of other versions are
 // linked as copies, whose paths begin with a mark and eight digits. Keep in sync with package link.
-func simOriginal(name string) string {
+func SimOriginal(name string) string {
 	const mark, digits = "terrella.copy/", 8
 	pkg, _, _ := strings.Cut(name, "[") // type arguments have paths, too
 	if i := strings.Index(pkg, mark); i >= 0 && len(pkg) > i+len(mark)+digits {

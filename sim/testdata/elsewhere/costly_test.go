@@ -1,0 +1,44 @@
+package elsewhere_test
+
+import (
+	"os"
+	"runtime"
+	"testing"
+
+	"github.com/terrella-go/terrella/sim"
+)
+
+// toil makes a world costly, by its number of steps.
+func toil() {
+	for range 350_000 {
+		runtime.Gosched()
+	}
+}
+
+var toiled = make(map[uint64]bool)
+
+func TestCostlyNotes(t *testing.T) {
+	sim.Config{Runs: 6}.Test(t, func(w *sim.World) {
+		toil()
+		toiled[w.Seed()] = true
+	})
+}
+
+func TestCostlyReads(t *testing.T) {
+	sim.Config{Runs: 2}.Test(t, func(w *sim.World) {
+		if len(toiled) != 6 {
+			w.Errorf("%d worlds have left a note here, want 6", len(toiled))
+		}
+	})
+}
+
+func TestCostlyMakesADirectory(t *testing.T) {
+	sim.Config{Runs: 6}.Test(t, func(*sim.World) {
+		toil()
+		os.Mkdir(os.Getenv("COSTLY_DIRECTORY"), 0o777)
+	})
+}
+
+func TestCostlyAlone(t *testing.T) {
+	sim.Config{Runs: 6}.Test(t, func(*sim.World) { toil() })
+}
