@@ -74,6 +74,28 @@ func TestReleasedTracesOpenWhole(t *testing.T) {
 	}
 }
 
+// The trace of 74a451b2 has each field of the program's code and of the databases' changes, and three new protocols.
+func TestReleasedCodeAndChangesOpenWhole(t *testing.T) {
+	data := released(t, "74a451b2.trace")
+	run, err := ReadOthers(bytes.NewReader(data))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var again bytes.Buffer
+	if err := run.WritePacked(&again); err != nil || run.Extra != nil || unpack(t, again.Bytes()) != unpack(t, data) {
+		t.Errorf("%v; the unknown fields are %q, and it is written again as\n%s", err, run.Extra, unpack(t, again.Bytes()))
+	}
+	got := []string{
+		run.Code.Branches[0].Ignored.Text, run.Code.Crashes[6][0].State, run.Code.Left[0].Socket.Broken, run.Code.Left[1].Locked,
+		run.Changes[0].Commits[0].Changes[0].Old[0].Value, run.Changes[1].Unread,
+		run.Messages[0].Protocol, run.Messages[1].Protocol, run.Messages[2].Protocol,
+	}
+	want := []string{"l.Book(entry)", "sleep", "half-open", "ledger.go:29", "false", "the log is damaged", "mysql", "amqp", "mongodb"}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
 func packed(text string) []byte {
 	var b bytes.Buffer
 	z := gzip.NewWriter(&b)

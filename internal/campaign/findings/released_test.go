@@ -96,6 +96,25 @@ func TestReleasedFilesOpenWhole(t *testing.T) {
 	}
 }
 
+// The record of 74a451b2 has one bucket, with the fields that this release has added.
+func TestReleasedAssertionKeepsItsBucket(t *testing.T) {
+	r := releasedRecord(t, "74a451b2")
+	if got := written(t, r.Write); !bytes.Equal(got, released(t, "74a451b2", "findings.json")) {
+		t.Errorf("it is written again as\n%s", got)
+	}
+	e := r.Entries[0]
+	file, err := plan.Decode(e.Failure)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if e.Extra != nil || file.Notice() != "" || !file.Stuck || e.Smallest.Site.Inside != "example.com/check.Equal" {
+		t.Errorf("the bucket is read as %+v; its failure has the notice %q", e, file.Notice())
+	}
+	if a, b := e.Smallest.Key().ID, FromFile(file, "x.json").Key().ID; a != "8a6f58bb" || b != a {
+		t.Errorf("its finding is in the bucket %s, and its failure file in %s", a, b)
+	}
+}
+
 func setOf(t *testing.T, found []*Finding, counted []Counted) *Set {
 	t.Helper()
 	s := new(Set)

@@ -60,6 +60,7 @@ func TestRemovalsAreFound(t *testing.T) {
 	plant("internal/base/cache/limit.go", `"TERRELLA_CACHE_SIZE"`, `"TERRELLA_CACHE_LIMIT"`)
 	plant("sim/compose/options.go", "func EnvFile(", "func VariablesFile(")
 	plant("sim/services/options.go", "func ReplicaOf(", "func FollowerOf(")
+	plant("cmd/terrella/internal/setup/pull.go", `"archive"`, `"tar"`)
 	plant("sim/workload/bank.go", "Accounts", "Ledgers") // a field of a generic type
 	found := must(must(readTreeWith(string(r), overlay))(t).breaks(r.path(releasedDir)))(t)
 	for release, names := range map[string][]string{
@@ -71,6 +72,7 @@ func TestRemovalsAreFound(t *testing.T) {
 			"sim/compose: EnvFile", "sim/services: ReplicaOf", "sim/workload: Bank.Accounts",
 			"terrella demo", "go test -sim.hashes", "$TERRELLA_CACHE_SIZE", "terrella-mcp -command",
 		},
+		"74a451b2": {"terrella pull --archive", "sim/compose: EnvFile"},
 	} {
 		for _, want := range names {
 			if !slices.Contains(found, release+": "+want+": removed") {
