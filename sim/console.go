@@ -3,6 +3,7 @@ package sim
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"runtime"
@@ -11,6 +12,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/installed"
 	"github.com/terrella-go/terrella/internal/base/secrets"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
@@ -25,7 +27,7 @@ import (
 // Exec implements [runner.Program]: it halts a world, and runs a user's command on one of its nodes.
 func (p *program) Exec(c plan.Case, step uint64, q worker.Exec, terminal worker.Terminal) (*worker.Executed, error) {
 	if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" {
-		return &worker.Executed{Ended: true, Trouble: "this system can't run real programs in a world: they need linux/amd64"}, nil
+		return &worker.Executed{Ended: true, Trouble: installed.NoRealPrograms(errors.New("they need linux/amd64")).Error()}, nil
 	}
 	h, err := p.findMoment(c, step, q.At)
 	if err != nil {

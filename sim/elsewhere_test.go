@@ -113,3 +113,17 @@ func TestCostlyWorldsLeaveTheProcessOnlyIfNobodyCanTell(t *testing.T) {
 		t.Error(out)
 	}
 }
+
+func TestMachineThatCannotRunAProgramBlamesNoSeed(t *testing.T) {
+	const advice = "Run the test on Linux with an amd64 processor"
+	for test, want := range map[string]string{
+		"TestUnableToFind": `the program "no-such-program" is not installed`,
+		"TestUnableToExec": advice, "TestUnableToStartAChild": advice, "TestUnableToServe": advice,
+	} {
+		dir := t.TempDir()
+		out, ok := runElsewhere(t, test, "-sim.dir="+dir)
+		if saved, _ := os.ReadDir(dir); ok || strings.Count(out, want) != 1 || strings.Contains(out, "seed") || len(saved) > 0 {
+			t.Errorf("%s should fail with one message %q, and save nothing; it saves %v, and prints\n%s", test, want, saved, out)
+		}
+	}
+}

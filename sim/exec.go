@@ -7,6 +7,7 @@ import (
 	"os"
 	"slices"
 
+	"github.com/terrella-go/terrella/internal/base/installed"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/machine"
 	"github.com/terrella-go/terrella/internal/machine/goproc"
@@ -31,7 +32,8 @@ func (w *World) Exec(name, program string, args ...string) *Node {
 	w.addSettings(commandLine(append([]string{program}, args...)))
 	n := w.addNode(&Node{name: name, installing: true})
 	n.boot = func(ctx context.Context, n *Node) error {
-		if n.isInstalling() {
+		first := n.isInstalling()
+		if first {
 			w.whenIdle(func() {})
 			n.endInstalling()
 		}
@@ -40,6 +42,8 @@ func (w *World) Exec(name, program string, args ...string) *Node {
 		switch {
 		case err == nil:
 			n.processEnded(nil, true)
+		case first && errors.Is(err, installed.ErrMissing): // later a fault may have taken it from the disk
+			worldControl{w}.Refuse(fmt.Sprintf("sim: node %s: %v", name, err))
 		case errors.As(err, &end):
 			n.processEnded(err, end.BySignal && n.present().ending)
 		}
@@ -82,6 +86,7 @@ func (w *World) supervisor(n *Node) machine.Supervisor {
 		Runs:      w.noteInstalled,
 		Generates: func(processor string) { w.noteProcessor(n, processor) },
 		Loops:     w.noteLoop,
+		Unable:    func(err error) { w.unable = fmt.Sprintf("sim: node %s: %v", n.name, err) },
 	}
 }
 

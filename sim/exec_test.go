@@ -268,7 +268,6 @@ func TestExecSaysWhyAProgramFails(t *testing.T) {
 			[]string{`sh ended by the signal "segmentation fault" at `, "+0x"}},
 		{"crash of a child", []string{"sh", "-c", "sh -c 'kill -ABRT $$'; exit 1"},
 			[]string{`: sh ended by the signal "aborted" at `}},
-		{"not installed", []string{"no-such-program"}, []string{`the program "no-such-program" is not installed`}},
 		{"no program", []string{"/tmp"}, []string{"cannot start /tmp: permission denied"}},
 		{"file of the test", []string{"cat", "exec_test.go"}, []string{"The node has no file exec_test.go"}},
 		{"missing call", []string{"unshare", "--mount", "true"},

@@ -129,6 +129,9 @@ func (w *World) linked(p control.Program) *link.Linked {
 // the tests start again.
 func (p *program) endIfUnfit(w *World) {
 	p.t.Helper()
+	if w.refused == "" && w.failure != nil {
+		w.refused = w.unable // another machine would have run another world, so the seed is not to blame
+	}
 	if w.refused != "" {
 		why := w.secrets().Mask(w.refused)
 		runner.Refuse(why)

@@ -92,6 +92,7 @@ type World struct {
 	needsC        []control.Program // that have called one in this run
 	ranWithC      []string          // the paths of all that have run as real programs
 	refused       string            // see control.World.Refuse
+	unable        string            // why this machine could not start a real program; see endIfUnfit
 	trusted       []byte            // see control.World.Trust
 	recoveries    []worker.Recovery
 	actions       worker.Actions

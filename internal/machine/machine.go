@@ -91,6 +91,8 @@ type Supervisor struct {
 	// Generates is told when a program has generated code. That code sees the real processor, which is named here,
 	// unless this machine can trap cpuid. The name is then empty. Generates may be nil.
 	Generates func(processor string)
+	// Unable is told why a program could not be started, if the real machine can start none. It may be nil.
+	Unable func(error)
 	// Called is told of each system call.
 	Called func(RealCall)
 	// Runs is told of each installed program that starts, and of each library that one maps. For a program of an

@@ -154,6 +154,9 @@ type Versions struct {
 	Module   string `json:"module,omitempty"`
 	Terrella string `json:"terrella,omitempty"`
 	Random   string `json:"random"` // the algorithm from seeds to numbers
+	// Platform is the system and the architecture, such as linux/amd64. The same source can compute other
+	// results on another one. Files of release 74a451b2 and before lack it.
+	Platform string `json:"platform,omitempty"`
 	// Race tells that the tests were built with the race detector. It sees more, and has scheduling
 	// points of its own: without it the run is another.
 	Race bool `json:"race,omitempty"`

@@ -142,7 +142,7 @@ func packages(given []string) ([]string, error) {
 }
 
 type explained struct {
-	Verdict  string   `json:"verdict" jsonschema:"passes: the failure no longer occurs. same: it does, in the recorded run. changed: it does, and the program has changed. different: the test fails in another way. diverges: the test is not deterministic. unclear: it did not occur, but that may be chance. misfit: the file no longer fits the program"`
+	Verdict  string   `json:"verdict" jsonschema:"passes: the failure no longer occurs. same: it does, in the recorded run. changed: it does, in another run, since the program or the platform has changed. different: the test fails in another way. diverges: the test is not deterministic. unclear: it did not occur, but that may be chance. misfit: the file no longer fits the program"`
 	Headline string   `json:"headline,omitempty" jsonschema:"what is wrong"`
 	Message  string   `json:"message,omitempty" jsonschema:"the whole message, if it is longer"`
 	Lines    []string `json:"lines,omitempty" jsonschema:"suspect lines of the program, the most likely first"`

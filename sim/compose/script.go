@@ -147,7 +147,7 @@ func (s *service) prepareScript(tag string, canRun func() error) bool {
 	readable, why := s.Unfollowed == "" && needed == nil, canRun()
 	switch {
 	case why != nil:
-		why = fmt.Errorf("this system can't run real programs in a world (%w)", why)
+		why = errors.New("this system can't run real programs in a world")
 	case missing != nil && readable:
 		why = fmt.Errorf("it uses %s, which this machine lacks", strings.Join(missing, " and "))
 	case missing != nil:

@@ -92,6 +92,18 @@ type absence string
 func (a absence) Error() string { return string(a) }
 func (absence) Unwrap() error   { return ErrMissing }
 
+// NoRealPrograms returns the error of a system whose worlds run only Go programs, given the reason for that.
+func NoRealPrograms(why error) error {
+	return absence(fmt.Sprintf("this system can't run real programs in a world: %v.\n"+
+		"Run the test on Linux with an amd64 processor, for example in CI. An emulator of amd64, such as Rosetta or "+
+		"qemu-user, is not enough, because it lacks seccomp", why))
+}
+
+// NoProgram returns the error for a program that a node is to run, and that can't be found.
+func NoProgram(name string) error {
+	return absence(fmt.Sprintf("the program %q is not installed on this machine, and not on the node's disk", name))
+}
+
 // missing says how to install a server. Conda is "" if no package of conda-forge serves.
 func missing(name, debian, conda string) error {
 	if conda == "" {

@@ -91,7 +91,7 @@ var rules = []rule{
 	{"internal/machine/native", "base/users hooks kernel kernel/turn machine machine/fdtable machine/hostfs " +
 		"machine/memory machine/native/... machine/process machine/syscalls machine/vfs",
 		"it joins real threads to the same handlers"},
-	{"internal/machine/goproc", "base/users hooks kernel kernel/patched kernel/turn machine machine/fdtable " +
+	{"internal/machine/goproc", "base/installed base/users hooks kernel kernel/patched kernel/turn machine machine/fdtable " +
 		"machine/hostfs machine/memory machine/native machine/process machine/socket machine/syscalls machine/vfs",
 		"it is the only part of a machine that the patched standard library calls"},
 	{"internal/machine/provision", "base/cache base/wholefile disk hooks kernel machine machine/goproc net",
@@ -142,7 +142,7 @@ var rules = []rule{
 	{"sim/workload", "base/outside checker checker/txn hooks/checkerclock sim sim/internal/control",
 		"it drives and judges a system as a test could"},
 	{"sim/internal/stack", "", "it is only data"},
-	{"sim/internal/image", "base/outside base/shell base/users disk hooks images machine/native/stub reexec " +
+	{"sim/internal/image", "base/installed base/outside base/shell base/users disk hooks images machine/native/stub reexec " +
 		"sim sim/internal/control sim/internal/stack",
 		"it is what services and compose have in common"},
 	{"sim/internal/control", "base/users hooks trace",

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/terrella-go/terrella/internal/base/installed"
 	"github.com/terrella-go/terrella/internal/base/users"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/kernel/patched"
@@ -123,7 +124,11 @@ func (p *Process) start(c native.Command) (pid int, err error) {
 	if p.children == nil {
 		if p.children, err = native.NewSystem(p.Task); err != nil {
 			p.Machine.Refuse("starting " + c.Path)
-			return 0, fmt.Errorf("terrella: this system can't run real programs in a world: %w", err)
+			err = installed.NoRealPrograms(err)
+			if tell := p.Machine.Supervisor.Unable; tell != nil {
+				tell(err)
+			}
+			return 0, fmt.Errorf("terrella: %w", err)
 		}
 	}
 	if p.children.Host = p.host; !p.Machine.FromImage {
@@ -192,7 +197,7 @@ func (p *Process) startInstalled(program string, args []string) (int, error) {
 		pid, err = p.start(c)
 	}
 	if errors.Is(err, syscall.ENOENT) && c.Path == program && !hostfs.Exists(program) {
-		return 0, fmt.Errorf("the program %q is not installed on this machine, and not on the node's disk", program)
+		return 0, installed.NoProgram(program)
 	} else if errno, ok := err.(syscall.Errno); ok {
 		return 0, fmt.Errorf("cannot start %s: %w", c.Path, errno)
 	}

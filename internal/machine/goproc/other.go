@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/installed"
 	"github.com/terrella-go/terrella/internal/machine"
 )
 
@@ -45,7 +46,7 @@ func (p *Process) CloseFiles() {}
 
 // Run refuses to run a real program.
 func (p *Process) Run(context.Context, string, []string) error {
-	return errors.New("terrella: this system can't run real programs in a world: they need linux/amd64")
+	return installed.NoRealPrograms(errors.New("they need linux/amd64"))
 }
 
 // RunShell refuses to run the shell.

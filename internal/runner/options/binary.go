@@ -15,7 +15,7 @@ var Home = workingDirectory()
 
 // Versions says what this test binary was built from.
 func Versions() plan.Versions {
-	v := plan.Versions{Go: runtime.Version(), Random: prng.Algorithm}
+	v := plan.Versions{Go: runtime.Version(), Random: prng.Algorithm, Platform: runtime.GOOS + "/" + runtime.GOARCH}
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
 		return v

@@ -144,8 +144,8 @@ func (t *Trial) worth(v *worker.Verified) string {
 	switch f := t.file; {
 	case v.Conclusive:
 		return t.evidence() + "\nSo this is not chance: the fix holds."
-	case f.otherDetector() != "":
-		return "That says little: " + f.otherDetector() + "."
+	case f.otherBuild() != "":
+		return "That says little: " + f.otherBuild() + "."
 	case t.Base.Skipped != "":
 		return "That says little, because the world was skipped: " + t.Base.Skipped
 	case len(t.Base.Redrawn) > 0:

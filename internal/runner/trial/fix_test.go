@@ -110,3 +110,23 @@ func TestFailuresAreKnownAfterEdits(t *testing.T) {
 		}
 	}
 }
+
+// The same program may compute something else on another platform, so runs that pass there show no fix.
+func TestFailureOfAnotherPlatform(t *testing.T) {
+	trial := passedTrial(100, plan.Rate{In: plan.Schedules, Fails: 8, Of: 12})
+	trial.file.Versions.Platform = "plan9/386"
+	v := trial.verified()
+	if trial.Judge() != worker.Unclear || v.Conclusive || trial.Unfinished() {
+		t.Errorf("the verdict is %s; it is conclusive: %t; the test fails: %t", trial.Judge(), v.Conclusive, trial.Unfinished())
+	}
+	texts := []string{trial.Passing(), trial.DescribeFix("TestX", v)}
+	for _, property := range []string{"p", "another"} {
+		trial.Base.Failure = &worker.Failure{Property: property, Step: 7}
+		texts = append(texts, trial.Changed())
+	}
+	for _, text := range texts {
+		if !strings.Contains(text, "found on plan9/386 and this is "+options.Versions().Platform) || strings.Contains(text, "has changed") {
+			t.Errorf("it should name both platforms, and claim no change:\n%s", text)
+		}
+	}
+}

@@ -88,7 +88,7 @@ func (t *Trial) Unfinished() bool {
 
 // blind reports whether the file's world could not have shown the failure.
 func (t *Trial) blind() bool {
-	return t.file.otherDetector() != "" || len(t.Base.Redrawn) > 0 || t.Base.Skipped != "" ||
+	return t.file.otherBuild() != "" || len(t.Base.Redrawn) > 0 || t.Base.Skipped != "" ||
 		t.Base.Halted && t.chance() > doubt
 }
 
@@ -107,7 +107,7 @@ func (t *Trial) what() string {
 		return "the file's plan has changed"
 	case t.otherInstallation() != "":
 		return "the installation has changed (" + t.otherInstallation() + ")"
-	case f.Schema < plan.Schema, was.Terrella != now.Terrella, was.Random != now.Random:
+	case was.Platform == "", f.Schema < plan.Schema, was.Terrella != now.Terrella, was.Random != now.Random:
 		return "Terrella or the program has changed"
 	case was.Go != now.Go:
 		return fmt.Sprintf("Go (%s, now %s) or the program has changed", was.Go, now.Go)
@@ -146,8 +146,8 @@ func (t *Trial) Passing() string {
 		others = fmt.Sprintf(", and %s with other schedules and timings don't show it either", source.Count(t.runs(), "run"))
 	}
 	switch {
-	case f.otherDetector() != "":
-		why = f.otherDetector()
+	case f.otherBuild() != "":
+		why = f.otherBuild()
 	case t.Base.Skipped != "":
 		why = "its world was skipped: " + t.Base.Skipped
 	case t.Base.Halted && t.blind():
@@ -211,8 +211,10 @@ func (t *Trial) Changed() string {
 		return "the run is the same as when it was found: schedule and events"
 	case verdict == worker.Same && f.Found.Schedule == o.Schedule:
 		return "the run is the same as when it was found in its schedule, but its events differ"
-	case f.otherDetector() != "":
-		return f.otherDetector()
+	case f.otherBuild() != "" && verdict == worker.Different:
+		return "it fails in another way, but " + f.otherBuild()
+	case f.otherBuild() != "":
+		return f.otherBuild()
 	case verdict == worker.Different:
 		return t.what() + " since it was found, and fails in another way: it was " + strings.TrimSuffix(report.Title(f.failure()), ":")
 	case !recorded:
@@ -231,14 +233,19 @@ func (t *Trial) Changed() string {
 	return text + ": " + t.by.Label + ", as shown above"
 }
 
-// otherDetector tells that a failure was found with the race detector and is run without it, or the
-// other way round. It returns "" if neither is so.
-func (f *kept) otherDetector() string {
-	race := options.Versions().Race
+// otherBuild tells that a failure was found on another platform, or that only one of the two runs has the
+// race detector. It returns "" if neither is so.
+func (f *kept) otherBuild() string {
+	now := options.Versions()
 	switch {
-	case f.Found.Schedule == 0 || f.Versions.Race == race: // a file that was written by hand tells nothing
+	case f.Found.Schedule == 0: // a file that was written by hand tells nothing
 		return ""
-	case race:
+	case f.Versions.Platform != "" && f.Versions.Platform != now.Platform:
+		return fmt.Sprintf("it was found on %s and this is %s, where the same program may run differently: "+
+			"replay it on %[1]s to be sure", f.Versions.Platform, now.Platform)
+	case f.Versions.Race == now.Race:
+		return ""
+	case now.Race:
 		return "it was found without the race detector, which changes the run: leave out -race to see it again"
 	}
 	return "it was found with the race detector, without which the run differs and races go unseen: add -race to see it again"

@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/installed"
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/images"
 	"github.com/terrella-go/terrella/internal/machine/native/stub"
@@ -37,7 +38,12 @@ var ErrMissing = images.ErrMissing
 func PullCommand(name string) string { return "terrella pull " + shell.Quote(name) }
 
 // CanRun returns why this machine can't run real programs in a world, and nil if it can.
-var CanRun = sync.OnceValue(stub.Probe)
+var CanRun = sync.OnceValue(func() error {
+	if err := stub.Probe(); err != nil {
+		return installed.NoRealPrograms(err)
+	}
+	return nil
+})
 
 // loaded has a function for each result of Load.
 var loaded sync.Map
@@ -56,7 +62,7 @@ func load(name, digest string, o *stack.Overrides) (*Real, error) {
 		return nil, err
 	}
 	if err := CanRun(); err != nil {
-		return nil, fmt.Errorf("this system can't run real programs in a world, so it can't run %s: %w", name, err)
+		return nil, fmt.Errorf("the image %s can't run: %w", name, err)
 	}
 	r, err := configure(m, o)
 	if err != nil {

@@ -390,7 +390,7 @@ func VerdictText(v worker.Verdict) string {
 		worker.Unclear:   "does not fail now, which may be chance",
 		worker.Misfit:    "does not fit the program any more",
 		worker.Same:      "fails, in the recorded run",
-		worker.Changed:   "still fails; the program has changed",
+		worker.Changed:   "still fails, in another run",
 		worker.Different: "fails in another way",
 		worker.Diverges:  "is not deterministic",
 	}[v]

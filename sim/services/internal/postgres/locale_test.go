@@ -6,15 +6,15 @@ import (
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/base/installed"
+	"github.com/terrella-go/terrella/sim/internal/image"
 	"github.com/terrella-go/terrella/sim/internal/stack"
 	"github.com/terrella-go/terrella/sim/services/internal/recipe"
-	"github.com/terrella-go/terrella/sim/services/internal/server"
 )
 
 func TestMachineWithoutLocales(t *testing.T) {
 	bin, err := installed.Postgres()
 	if err == nil {
-		err = server.CanRunRealPrograms()
+		err = image.CanRun()
 	}
 	if err != nil {
 		t.Skip(err)

@@ -24,8 +24,8 @@ import (
 // Images returns the kind of some images, whose services a function reads.
 func Images(read func(s *stack.Service, tag string) *Recipe, names ...string) image.Kind {
 	return image.Kind{Names: names, Prepare: func(s *stack.Service, tag string) image.Server {
-		if err := server.CanRunRealPrograms(); err != nil {
-			return image.Server{Problems: []stack.Problem{{Text: strings.TrimPrefix(err.Error(), "terrella: ")}}}
+		if err := image.CanRun(); err != nil {
+			return image.Server{Problems: []stack.Problem{{Text: err.Error()}}}
 		}
 		r := read(s, tag)
 		start := func(w *sim.World, c control.Container) *sim.Node { return server.Start(w, c, &Runner{r}).Node }

@@ -9,15 +9,16 @@ import (
 	"fmt"
 	"net"
 	"reflect"
-	"runtime"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/installed"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/sim/internal/image"
 )
 
 // An Instance is one server of a world.
@@ -119,7 +120,9 @@ func Start(w *sim.World, c control.Container, k Kind, list ...Option) *Instance 
 	for _, set := range s.Options.Settings {
 		control.OfWorld(w).AddSettings(set.Name + "=" + set.Value)
 	}
-	if err != nil {
+	if errors.Is(err, installed.ErrMissing) {
+		control.OfWorld(w).Refuse(fmt.Sprintf("services: node %s: %v", s.Name, err))
+	} else if err != nil {
 		w.Fatalf("services: node %s: %v", s.Name, err)
 	}
 	boot := func(ctx context.Context) error { return s.boot(ctx, control.OfWorld(w).CurrentNode()) }
@@ -139,7 +142,7 @@ func Start(w *sim.World, c control.Container, k Kind, list ...Option) *Instance 
 // Prepare takes the options, and returns what a new disk of the server has.
 func (s *Instance) Prepare(list []Option) (*hooks.Image, error) {
 	if _, ok := s.Kind.(RealKind); ok {
-		if err := CanRunRealPrograms(); err != nil {
+		if err := image.CanRun(); err != nil {
 			return nil, err
 		}
 	}
@@ -155,14 +158,6 @@ func (s *Instance) Prepare(list []Option) (*hooks.Image, error) {
 		s.Options.Settings = append(slices.DeleteFunc(slices.Clone(p.Options.Settings), waits), s.Options.Settings...)
 	}
 	return s.Kind.(Kind).Prepare(s)
-}
-
-// CanRunRealPrograms returns an error on a system whose worlds run only Go programs.
-func CanRunRealPrograms() error {
-	if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" {
-		return errors.New("terrella: this system can't run real programs in a world: they need linux/amd64")
-	}
-	return nil
 }
 
 // boot is the process of a real program's node. It does what an init system and an operator do.
