@@ -72,7 +72,7 @@ func (c Config) runExisting(t *testing.T, test func(*testing.T), earlier []strin
 		} else {
 			n = w.addNodeWithServers(begin(w), o)
 		}
-		n.tests = true
+		n.tests, w.integration.test, n.machine.Misses = true, n, w.noteMiss
 		n.machine.NoChildren = true // they would not find the files that they have under go test
 		n.args = []string{filepath.Base(os.Args[0]), "-test.run=^" + name + "$"}
 		around := w.surround(n)

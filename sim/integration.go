@@ -15,19 +15,22 @@ import (
 	"github.com/terrella-go/terrella/sim/internal/control"
 )
 
-// An integration is what a world has for an existing test with servers.
+// An integration is what a world has for an existing test.
 type integration struct {
 	servers control.Servers // nil if it has none
+	test    *Node           // nil unless the world runs an existing test
 
 	// What follows is guarded by the world's lock.
-	noted   worker.Servers
-	unknown []string // the names that the test has looked up in vain
-	refusal error    // the first of Docker's API, which says more than what a client does on its way there
+	noted     worker.Servers
+	unknown   []string // the names that the test has looked up in vain
+	lookedFor []string // the same for variables, whoever has asked
+	refusal   error    // the first of Docker's API, which says more than what a client does on its way there
 }
 
 // serversNoted returns what the test has asked for. A difference may quote its settings.
 func (w *World) serversNoted() worker.Servers {
 	s := w.integration.noted
+	s.Unreached = append(w.missedPorts(), s.Unreached...)
 	s.Differences = slices.Clone(s.Differences)
 	for i, text := range s.Differences {
 		s.Differences[i] = w.secrets().Mask(text)
@@ -41,11 +44,6 @@ func (w *World) addNodeWithServers(servers control.Servers, o disk.Options) *Nod
 	env := servers.Start()
 	n := w.addNode(&Node{name: "test", ownDisk: &o})
 	n.machine.Variables = append(n.machine.Variables, env...)
-	n.machine.Misses = func(name string) {
-		w.mu.Lock()
-		defer w.mu.Unlock()
-		w.integration.unknown = append(w.integration.unknown, name)
-	}
 	servers.Attach(n)
 	return n
 }

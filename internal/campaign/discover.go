@@ -28,6 +28,8 @@ type Package struct {
 	// Variant tells binaries apart that are built by different toolchains.
 	Variant string
 	Tests   []string // top-level tests, in order
+	// Unselected has the other top-level tests, which the user's pattern does not match.
+	Unselected []string
 	// Library is set for existing tests, and Integration if those get servers.
 	Library     worker.Library
 	Integration *plan.Integration
@@ -111,8 +113,9 @@ func discover(
 		if err != nil {
 			return nil, err
 		}
+		others := slices.DeleteFunc(slices.Clone(tests), match)
 		if tests = slices.DeleteFunc(tests, func(t string) bool { return !match(t) }); len(tests) > 0 {
-			packages = append(packages, &Package{Path: l.ImportPath, Dir: l.Dir, Tests: tests})
+			packages = append(packages, &Package{Path: l.ImportPath, Dir: l.Dir, Tests: tests, Unselected: others})
 		}
 	}
 	return packages, nil

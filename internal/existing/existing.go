@@ -4,6 +4,8 @@
 package existing
 
 import (
+	"maps"
+	"slices"
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/base/source"
@@ -54,6 +56,9 @@ func integrationOf(from *worker.Integration, before []testing.InternalTest) comp
 	options := []compose.Option{hooks.TrialOption(from.Probe, earlier).(compose.Option), compose.Skip(from.Skip...)}
 	for _, file := range from.EnvFiles {
 		options = append(options, compose.EnvFile(file))
+	}
+	for _, name := range slices.Sorted(maps.Keys(from.Variables)) {
+		options = append(options, compose.Variable(name, from.Variables[name]))
 	}
 	if from.Images {
 		options = append(options, compose.Images())

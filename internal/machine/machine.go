@@ -53,10 +53,10 @@ type Machine struct {
 	Refused func(err error)
 	// Dials, if it is not nil, is called when a program turns to another machine, or to the name server.
 	Dials func()
-	// Misses, if it is not nil, is called once for each name that a Go program looks up, and that no node has.
-	Misses func(name string)
 	// Discards, if it is not nil, is called before a program removes or renames a file of the disk.
 	Discards func(name string)
+	// Misses, if it is not nil, is told what programs look for in vain.
+	Misses func(what Missing, name string)
 	// FromImage says that the disk has the root file system of a container. Programs then see no file of the real
 	// machine, and run as different users.
 	FromImage bool

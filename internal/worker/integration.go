@@ -15,7 +15,9 @@ type Integration struct {
 	Probe bool
 	// AfterOthers says that each world first runs the tests that come before in the package.
 	AfterOthers bool
-	Library     Library
+	// Variables are given to the test, besides those of its files.
+	Variables map[string]string
+	Library   Library
 }
 
 // A Library says where a binary of existing tests has got Terrella from. Their module does not say so.
@@ -30,6 +32,11 @@ type Servers struct {
 	Docker      bool     `json:"docker,omitempty"`
 	Stack       bool     `json:"stack,omitempty"` // a service of its compose file
 	Differences []string `json:"differences,omitempty"`
+	// Unreached has the addresses, hosts and commands of Docker that it has tried in vain.
+	Unreached []string `json:"unreached,omitempty"`
+	// Unset has the variables that the test's own module has looked for in vain, and UnsetForLibraries those of other modules.
+	Unset             []string `json:"unset,omitempty"`
+	UnsetForLibraries []string `json:"unset_for_libraries,omitempty"`
 }
 
 // integrationVariable holds an Integration. Unlike the variable of a Config, a worker's own workers inherit it.

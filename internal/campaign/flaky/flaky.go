@@ -9,7 +9,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/campaign"
@@ -67,6 +69,10 @@ type Result struct {
 	// Integration says which servers its worlds have, and Differences how those differ from what it has asked for.
 	Integration *plan.Integration `json:"integration,omitempty"`
 	Differences []string          `json:"differences,omitempty"`
+	// Unreached has the servers, and Unset the variables, that a test has looked for in vain. They are given only for a test
+	// that passes in no world.
+	Unreached []string `json:"unreached,omitempty"`
+	Unset     []string `json:"unset,omitempty"`
 	// Refused says that its servers can't start.
 	Refused bool `json:"refused,omitempty"`
 	// Took is the real time of a world on average.
@@ -103,6 +109,10 @@ type Judge struct {
 
 	native native
 	survey survey
+	others struct {
+		sync.Once
+		tests []string // see othersOnlyInWorlds
+	}
 }
 
 // enough is how many worlds tell how often a test fails.
@@ -115,7 +125,8 @@ var fifo = plan.Plan{Schedule: "fifo"}
 func (w *Worker) Test(ctx context.Context, test string) *Result {
 	r := &Result{Package: w.Package.Path, Test: test}
 	w.tell("running the first world")
-	w.use(w.serversOf(ctx, test))
+	need := w.needOf(ctx, test)
+	w.use(need.servers)
 	if w.uncontrolled, w.differences = "", nil; w.servers != nil {
 		r.Integration = &w.servers.Integration
 		defer func() { r.Differences = w.differences }()
@@ -133,6 +144,7 @@ func (w *Worker) Test(ctx context.Context, test string) *Result {
 			failing.Case = fifo
 		}
 	}
+	lacks := w.noteLacks(ctx, r, need, usual, calm)
 	r.Worlds, r.Failed, r.Took = usual.count, usual.failed, usual.took()
 	if first := cmp.Or(usual.first, calm.first); first != nil {
 		r.Message, r.Site = strings.TrimPrefix(first.Failure.Property+": "+first.Failure.Message, ": "), first.Failure.Site
@@ -144,6 +156,8 @@ func (w *Worker) Test(ctx context.Context, test string) *Result {
 		r.Verdict, r.Why, r.Refused = Unfit, usual.err.Error(), errors.As(usual.err, new(worker.Refusal))
 	case usual.differs != "":
 		r.Verdict, r.Why = Unfit, "two runs of one seed differ: "+usual.differs
+	case usual.failed == 0 && usual.skips == usual.count && lacks && slices.ContainsFunc(r.Unset, isSet):
+		r.Verdict, r.Why = Unfit, "it skips itself in all worlds for lack of a variable that your shell has"
 	case usual.failed == 0 && usual.skips == usual.count:
 		r.Verdict, r.Why = Skipped, usual.skipped
 	case usual.failed == 0:
@@ -153,8 +167,10 @@ func (w *Worker) Test(ctx context.Context, test string) *Result {
 		if w.uncontrolled == "" {
 			w.keep(ctx, test, failing, r)
 		}
-	case w.servers != nil:
+	case w.servers != nil && !lacks:
 		r.Verdict, r.Why = w.afterOthers(ctx, test)
+	case w.staysInWorlds(ctx, test):
+		r.Verdict, r.Why = Unfit, "it may fail only for lack of a server or a variable, and go test does not run such a test"
 	default:
 		w.tell("running it outside of worlds")
 		r.Verdict, r.Why = w.outside(ctx, test)
@@ -165,6 +181,28 @@ func (w *Worker) Test(ctx context.Context, test string) *Result {
 		r.Verdict, r.Why = Unfit, w.uncontrolled
 	}
 	return r
+}
+
+// noteLacks adds to a result what the test has looked for in vain, unless it has passed in some world. It reports whether
+// that may be why the test does not pass.
+func (w *Worker) noteLacks(ctx context.Context, r *Result, n *need, usual, calm *tally) bool {
+	unreached := union(slices.Clone(usual.unreached), calm.unreached)
+	if unreached != nil {
+		w.survey.later.Store(r.Test, true)
+	}
+	if usual.count == 0 || usual.failed+usual.skips < usual.count || calm.passed() {
+		return false
+	}
+	unset, matter := n.unset, n.depends
+	if w.servers == nil {
+		unreached = union(unreached, n.unreached) // its probes may have had more variables
+	} else if len(usual.unset)+len(usual.optional) > 0 { // its probes have ended before it had its servers
+		unset, matter = w.tryVariables(ctx, r.Test, w.once(ctx, r.Test))
+	}
+	if r.Unreached = unreached; matter || usual.failed == 0 {
+		r.Unset = unset
+	}
+	return matter || unreached != nil
 }
 
 // kind tells whether failures need late goroutines.

@@ -33,13 +33,12 @@ type nativeRun struct {
 
 // Confirm compares a test that passes or is skipped in all worlds with what go test says of it. If
 // they differ, the worlds have run other code than go test does, and the test is unfit. Other
-// results stay as they are, and so do those of tests with servers.
+// results stay as they are, and so do those of tests that have asked for servers.
 func (j *Judge) Confirm(ctx context.Context, r *Result) {
-	if r.Verdict != Steady && r.Verdict != Skipped || r.Integration != nil {
+	if r.Verdict != Steady && r.Verdict != Skipped || j.staysInWorlds(ctx, r.Test) {
 		return
 	}
-	skipped := slices.DeleteFunc(j.withServers(ctx, true), func(test string) bool { return test == r.Test })
-	run := j.goTest(ctx, j.Run, skipped)
+	run := j.goTest(ctx, j.Run, j.onlyInWorlds(ctx))
 	if run.ends[r.Test] == "" && !run.passed { // another test has ended the run
 		run = j.goTest(ctx, "^"+r.Test+"$", nil)
 	}
@@ -79,7 +78,7 @@ func (j *Judge) outside(ctx context.Context, test string) (v Verdict, why string
 			return Unfit, "go test can't run it: " + firstFailure(out+"\n"+err.Error())
 		}
 	}
-	switch all := j.goTest(ctx, "", j.withServers(ctx, false)); {
+	switch all := j.goTest(ctx, "", slices.Concat(j.onlyInWorlds(ctx), j.othersOnlyInWorlds(ctx))); {
 	case all.ends[test] == "pass" || all.ends[test] == "skip" || all.passed:
 		return Dependent, "it passes after the other tests of its package, and fails alone: " + firstFailure(out)
 	case all.ends[test] == "" && all.hung:

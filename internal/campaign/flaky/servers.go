@@ -2,6 +2,7 @@ package flaky
 
 import (
 	"context"
+	"slices"
 	"sync"
 
 	"github.com/terrella-go/terrella/internal/plan"
@@ -23,6 +24,7 @@ type survey struct {
 	begin sync.Once
 	tests map[string]*need
 	done  chan struct{}
+	later sync.Map // has the tests that have looked for a server only after their probes
 }
 
 // A need is known once its channel is closed.
@@ -30,10 +32,15 @@ type need struct {
 	known   chan struct{}
 	servers *worker.Integration // nil for none
 	unsure  bool                // its probe has ended with an error, perhaps before it could ask for any
+
+	// What follows is for a test without servers.
+	unreached []string // see worker.Servers
+	unset     []string // the variables that it has looked for, if it fails or skips itself
+	depends   bool     // it ends in another way if they are set
 }
 
-// serversOf returns what the worlds of a test have, or nil if it needs no servers.
-func (j *Judge) serversOf(ctx context.Context, test string) *worker.Integration {
+// needOf waits for the probes of a test.
+func (j *Judge) needOf(ctx context.Context, test string) *need {
 	s := &j.survey
 	s.begin.Do(func() {
 		s.tests, s.done = make(map[string]*need), make(chan struct{})
@@ -43,7 +50,7 @@ func (j *Judge) serversOf(ctx context.Context, test string) *worker.Integration 
 		go j.probe(ctx)
 	})
 	<-s.tests[test].known
-	return s.tests[test].servers
+	return s.tests[test]
 }
 
 // Wait returns when the judge has no process of its own any more. Its context has to be done, or its tests judged.
@@ -72,30 +79,66 @@ func (j *Judge) probe(ctx context.Context) {
 		defer w.End()
 		probes = append(probes, w)
 	}
+	bare := &Worker{Judge: j}
+	defer bare.End()
 	for _, test := range j.Package.Tests {
-		n := j.survey.tests[test]
-		for i := 0; i < len(probes) && n.servers == nil && ctx.Err() == nil; i++ {
+		n, last := j.survey.tests[test], new(tally)
+		for i := 0; i < len(probes) && n.servers == nil && !n.unsure && ctx.Err() == nil; i++ {
+			last = probes[i].once(ctx, test)
 			// A test that passes although nobody answers may be about just that.
-			if t := probes[i].worlds(ctx, test, false, 1, &plan.Plan{}); t.docker || t.stack && t.failed+t.skips > 0 {
+			if last.docker || last.stack && !last.passed() {
 				n.servers = candidates[i]
-			} else if t.err != nil { // the test's own worlds will say what is wrong
-				n.unsure = true
-				break
 			}
+			n.unsure = n.servers == nil && last.err != nil // the test's own worlds will say what is wrong
+			n.unreached = union(n.unreached, last.unreached)
+		}
+		switch {
+		case n.servers != nil || n.unsure || last.count == 0:
+		case !last.passed():
+			n.unset, n.depends = probes[len(probes)-1].tryVariables(ctx, test, last)
+		case alone.EnvFiles != nil && !bare.once(ctx, test).passed(): // it needs only the user's variables
+			n.servers = &alone
 		}
 		close(n.known)
 	}
 }
 
-// withServers returns the tests that need some, and if asked those that may. Go test must not run them, since it would
-// need the real ones.
-func (j *Judge) withServers(ctx context.Context, orUnsure bool) (tests []string) {
-	for _, test := range j.Package.Tests {
-		if j.serversOf(ctx, test) != nil || orUnsure && j.survey.tests[test].unsure {
-			tests = append(tests, test)
+// once runs a test in one world, which is the same each time.
+func (w *Worker) once(ctx context.Context, test string) *tally {
+	return w.worlds(ctx, test, false, 1, &plan.Plan{})
+}
+
+func union(a, b []string) []string {
+	for _, text := range b {
+		if !slices.Contains(a, text) {
+			a = append(a, text)
 		}
 	}
-	return tests
+	return a
+}
+
+// staysInWorlds reports whether go test must not run a test, because it would or might reach real servers.
+func (j *Judge) staysInWorlds(ctx context.Context, test string) bool {
+	n := j.needOf(ctx, test)
+	_, later := j.survey.later.Load(test)
+	return n.servers != nil || n.unsure || n.unreached != nil || n.depends || later
+}
+
+// onlyInWorlds returns all tests that stay in worlds.
+func (j *Judge) onlyInWorlds(ctx context.Context) []string {
+	return slices.DeleteFunc(slices.Clone(j.Package.Tests), func(test string) bool { return !j.staysInWorlds(ctx, test) })
+}
+
+// othersOnlyInWorlds does the same for the tests that the user has not selected. It probes them when it is first called.
+func (j *Judge) othersOnlyInWorlds(ctx context.Context) []string {
+	j.others.Do(func() {
+		rest := *j.Package
+		rest.Tests = j.Package.Unselected
+		other := &Judge{Package: &rest, Patience: j.Patience, Seed: j.Seed, Servers: j.Servers}
+		j.others.tests = other.onlyInWorlds(ctx)
+		other.Wait()
+	})
+	return j.others.tests
 }
 
 // afterOthers judges a test with servers that fails in all worlds. It may need what earlier tests leave in a database.
@@ -105,7 +148,7 @@ func (w *Worker) afterOthers(ctx context.Context, test string) (v Verdict, why s
 	other := &Worker{Judge: w.Judge, servers: &servers}
 	defer other.End()
 	w.tell("running it after the other tests")
-	if t := other.worlds(ctx, test, true, 1, &fifo); t.count == 1 && t.failed == 0 && t.skips == 0 {
+	if t := other.worlds(ctx, test, true, 1, &fifo); t.passed() {
 		return Dependent, "it passes after the other tests of its package, and fails alone"
 	}
 	return Failing, "it needs servers, so it is not compared with go test"

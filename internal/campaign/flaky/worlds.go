@@ -60,8 +60,22 @@ type tally struct {
 	skipped       string         // why, in one of them
 	differs       string         // where two runs of a seed differ
 	docker, stack bool           // whether one has asked for these
+	unreached     []string       // see worker.Servers
+	unset         []string       // the same
+	optional      []string       // its UnsetForLibraries
 	ran           time.Duration
 	err           error // why there are no worlds, or no more
+}
+
+// passed reports whether there were worlds, and all have run the test to its end.
+func (t *tally) passed() bool { return t.count > 0 && t.failed+t.skips == 0 }
+
+// ending says how the first world has failed, or else why one was skipped.
+func (t *tally) ending() string {
+	if t.first != nil {
+		return fmt.Sprint(t.first.Failure.Site, t.first.Failure.Title())
+	}
+	return t.skipped
 }
 
 func (t *tally) took() time.Duration { return t.ran / time.Duration(max(t.count, 1)) }
@@ -164,6 +178,8 @@ func (w *Worker) worlds(ctx context.Context, test string, exact bool, n int, one
 func (t *tally) add(a *worker.Answer) {
 	t.count++
 	t.docker, t.stack = t.docker || a.Servers.Docker, t.stack || a.Servers.Stack
+	t.unreached, t.unset = union(t.unreached, a.Servers.Unreached), union(t.unset, a.Servers.Unset)
+	t.optional = union(t.optional, a.Servers.UnsetForLibraries)
 	if a.Divergence != "" && t.differs == "" {
 		t.differs = a.Divergence
 	}

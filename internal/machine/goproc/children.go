@@ -16,6 +16,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/users"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/kernel/patched"
+	"github.com/terrella-go/terrella/internal/machine"
 	"github.com/terrella-go/terrella/internal/machine/hostfs"
 	"github.com/terrella-go/terrella/internal/machine/native"
 	"github.com/terrella-go/terrella/internal/machine/process"
@@ -23,7 +24,7 @@ import (
 
 func init() {
 	*patched.Func("syscall.simRefuse", new(func(string) error)) = func(program string) error {
-		return current().Machine.Refuse("starting " + program)
+		return current().refuseProgram(program)
 	}
 	*patched.Func("syscall.simLookFor", new(func(string))) = func(file string) {
 		kernel.AsThread(nil, func() { current().lookFor(file) })
@@ -54,8 +55,14 @@ func (p *Process) lookFor(file string) {
 		return
 	}
 	if may := p.Machine.MayLookFor; may == nil || !may() {
-		p.Machine.Refuse("starting " + base)
+		p.refuseProgram(base)
 	}
+}
+
+// refuseProgram notes that the process has asked for a program that it can't start, and returns the error.
+func (p *Process) refuseProgram(name string) error {
+	p.Machine.Miss(machine.MissingProgram, name)
+	return p.Machine.Refuse("starting " + name)
 }
 
 // Show lets the process see a program of the real machine, and returns its path on the node.
@@ -119,11 +126,11 @@ func unsimulated(sys *syscall.SysProcAttr) string {
 // start starts a child.
 func (p *Process) start(c native.Command) (pid int, err error) {
 	if p.Machine.NoChildren {
-		return 0, p.Machine.Refuse("starting " + c.Path)
+		return 0, p.refuseProgram(c.Path)
 	}
 	if p.children == nil {
 		if p.children, err = native.NewSystem(p.Task); err != nil {
-			p.Machine.Refuse("starting " + c.Path)
+			p.refuseProgram(c.Path)
 			err = installed.NoRealPrograms(err)
 			if tell := p.Machine.Supervisor.Unable; tell != nil {
 				tell(err)

@@ -21,6 +21,7 @@ func init() {
 		value, ok := current().Getenv(name)
 		if !ok {
 			missed(name)
+			current().Machine.Miss(machine.MissingVariable, name)
 		}
 		return value, ok
 	}

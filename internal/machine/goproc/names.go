@@ -12,6 +12,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel/patched"
+	"github.com/terrella-go/terrella/internal/machine"
 )
 
 func init() {
@@ -37,9 +38,7 @@ func lookUp(ctx context.Context, host string) ([]netip.Addr, error) {
 	var missing *net.DNSError
 	if errors.As(err, &missing) && missing.IsNotFound && !hooks.IsHidden(p.Machine.Network(), host) && p.Machine.First(host) {
 		p.Machine.Refuse("looking up " + strconv.Quote(host) + ", which is no node's name,")
-		if p.Machine.Misses != nil {
-			p.Machine.Misses(host)
-		}
+		p.Machine.Miss(machine.MissingHost, host)
 	}
 	addrs := make([]netip.Addr, len(texts))
 	for i, t := range texts {

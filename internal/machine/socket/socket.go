@@ -255,7 +255,10 @@ func (s *Socket) ConnectTo(p *process.Process, o *vfs.Open, name []byte) error {
 		if to.Path == "" && s.kind != syscall.SOCK_DGRAM {
 			return syscall.EINVAL
 		}
-		to, err = s.stack.findUnix(p, to)
+		path := to.Path
+		if to, err = s.stack.findUnix(p, to); err == syscall.ENOENT && s.kind == syscall.SOCK_STREAM {
+			s.stack.Machine.Miss(machine.MissingAddress, path)
+		}
 		foreign := err == syscall.ECONNREFUSED && to.Path != ""
 		if err != nil && !foreign {
 			return err
@@ -307,6 +310,7 @@ func (n *Stack) mayReach(to hooks.SocketAddr) {
 	}
 	if at.IsValid() && !hooks.Reaches(n.Machine.Network(), at) && n.Machine.First(at.String()) {
 		n.Machine.Refuse("reaching " + to.Inet.String() + ", an address that no node has,")
+		n.Machine.Miss(machine.MissingAddress, to.Inet.String())
 	}
 }
 

@@ -64,7 +64,7 @@ there, or broken that passes there.
 Integration tests run as they are, and need no Docker. A container that a test starts through
 testcontainers-go or dockertest becomes a node of the world. If a test connects to a port of the
 repository's compose file, its worlds start that file, and it gets the variables of .env. Such tests
-meet only short delays unless you add --faults, and go test does not run them.
+meet only short delays unless you add --faults. Go test runs no test that has asked for a server.
 
 A test that is neither steady nor skipped gets one of these verdicts:
   flaky      the result depends on the order of goroutines, or on the machine, such as its time zone
@@ -72,7 +72,7 @@ A test that is neither steady nor skipped gets one of these verdicts:
   dependent  it fails alone, but passes after other tests of its package
   broken     it fails in all worlds, and also under go test
   failing    it has servers and fails in all worlds, which may differ from the real servers
-  unfit      the simulation can't judge it, for example because it starts a process
+  unfit      the simulation can't judge it, for example because it starts a process, or lacks a server
 
 Exit codes:
   0  no test is flaky, late, dependent, broken or failing
@@ -304,6 +304,7 @@ func (f *flakyVerb) print(r *flaky.Result) error {
 	} else if r.Why != "" {
 		fmt.Fprintf(&b, "    %s\n", outside.Line(source.FirstLine(r.Why)))
 	}
+	explainLacks(&b, r)
 	if r.File != "" {
 		file := r.File
 		if here, err := os.Getwd(); err == nil {
@@ -336,4 +337,5 @@ func (f *flakyVerb) summary(verdicts map[flaky.Verdict]int) {
 	}
 	fmt.Fprintf(f.err, "terrella: %s: %s\n", source.Count(total, "test"), strings.Join(parts, ", "))
 	f.summarizeServers()
+	f.summarizeLacks()
 }

@@ -32,7 +32,7 @@ func (s *serverFlags) register(cmd *cobra.Command) {
 	flags.StringArrayVar(&s.Compose, "compose", nil,
 		"start this compose `file` for tests that need it, or none; repeat it to add further files")
 	flags.StringArrayVar(&s.EnvFiles, "env-file", nil,
-		"give tests with servers the variables of this `file`, and not of .env")
+		"give the variables of this `file` to tests that need them, and not those of .env")
 	flags.StringSliceVar(&s.Skip, "skip", nil, "leave these `services` of the compose file out")
 	flags.BoolVar(&s.Images, "images", false, "run the pulled images of servers, and no installed servers or fakes")
 	flags.StringSliceVar(&s.Faults, "faults", nil,
@@ -159,6 +159,9 @@ func (f *flakyVerb) summarizeServers() {
 			continue
 		}
 		kind := "containers"
+		if r.Integration.EnvFiles != nil {
+			kind = "containers or the variables of " + outside.Line(filepath.Base(r.Integration.EnvFiles[0]))
+		}
 		if files := r.Integration.Compose; files != nil {
 			kind = "the services of " + outside.Line(filepath.Base(files[0]))
 		}

@@ -1,0 +1,18 @@
+package machine
+
+// A Missing is a kind of thing that a program may look for in vain.
+type Missing int
+
+const (
+	MissingHost     Missing = iota // a name that a Go program looks up, and that no node has
+	MissingAddress                 // one that no node has, or the path of a Unix socket that is not there
+	MissingProgram                 // one that can't be started
+	MissingVariable                // of a Go program's environment
+)
+
+// Miss tells Misses of something.
+func (m *Machine) Miss(what Missing, name string) {
+	if m.Misses != nil {
+		m.Misses(what, name)
+	}
+}

@@ -1,0 +1,78 @@
+package sim
+
+import (
+	"path"
+	"runtime"
+	"slices"
+	"strconv"
+
+	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/machine"
+)
+
+// An existing test may fail only because its world lacks a server or a variable. So the world notes what the test
+// has looked for in vain, and terrella flaky names that instead of blaming the test.
+
+// dockerCommands are the programs by which a test asks for containers without Docker's API.
+var dockerCommands = []string{"docker", "docker-compose", "podman", "podman-compose", "nerdctl"}
+
+// noteMiss is told what the node of an existing test does not have.
+func (w *World) noteMiss(what machine.Missing, name string) {
+	const most = 256
+	add := func(list *[]string, text string) (added bool) {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		if added = len(*list) < most && !slices.Contains(*list, text); added {
+			*list = append(*list, text)
+		}
+		return added
+	}
+	kernel.Unmarked(0, func() {
+		switch noted := &w.integration.noted; what {
+		case machine.MissingVariable:
+			if !add(&w.integration.lookedFor, name) { // a program may ask in a loop, and a stack is costly
+				return
+			}
+			asker := askerOfVariable()
+			if runsOwnCode(kernel.Stack{Frames: []kernel.Frame{{Func: asker}}}) {
+				add(&noted.Unset, name)
+			} else if !source.Standard(asker, source.TestPackage()) && !initializesLibrary() {
+				add(&noted.UnsetForLibraries, name)
+			}
+		case machine.MissingProgram:
+			if slices.Contains(dockerCommands, path.Base(name)) {
+				add(&noted.Unreached, "the command "+path.Base(name))
+			}
+		case machine.MissingHost:
+			add(&w.integration.unknown, name)
+			add(&noted.Unreached, name)
+		case machine.MissingAddress:
+			add(&noted.Unreached, name)
+		}
+	})
+}
+
+// askerOfVariable returns the function that is calling os.Getenv, or one of its relatives.
+func askerOfVariable() string {
+	pcs := make([]uintptr, 32)
+	for frames, more := runtime.CallersFrames(pcs[:runtime.Callers(0, pcs)]), true; more; {
+		var f runtime.Frame
+		f, more = frames.Next()
+		if pkg := source.PackageOf(f.Function); !source.Machinery(f.Function) && pkg != "os" && pkg != "syscall" {
+			return f.Function
+		}
+	}
+	return ""
+}
+
+// missedPorts returns the ports of its own machine that an existing test has dialled, and has never opened.
+func (w *World) missedPorts() (addresses []string) {
+	if n := w.integration.test; n != nil {
+		for _, port := range hooks.PortsOf(n.host).Missed {
+			addresses = append(addresses, "localhost:"+strconv.Itoa(port))
+		}
+	}
+	return addresses
+}
