@@ -115,6 +115,30 @@ func TestGeneratedCode(t *testing.T) {
 	}
 }
 
+func TestJavaThreadsThatSpin(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it starts a JVM several times")
+	}
+	if _, err := exec.LookPath("javac"); err != nil {
+		t.Skip("Java is not installed")
+	}
+	dir := t.TempDir()
+	if out, err := exec.Command("javac", "-d", dir, "testdata/apart/Spin.java").CombinedOutput(); err != nil {
+		t.Fatalf("javac: %v\n%s", err, out)
+	}
+	class, err := os.ReadFile(filepath.Join(dir, "Spin.class"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	sim.Config{Runs: 4}.Test(t, func(w *sim.World) {
+		n := w.Exec("node", "java", "-cp", "/", "Spin")
+		disk.WriteFile(n.Disk(), "Spin.class", class, 0o644)
+		if w.Run(10 * time.Second); n.Running() {
+			w.Errorf("the program has not ended")
+		}
+	})
+}
+
 func TestTimersFollowAJumpOfTheClock(t *testing.T) {
 	program := compile(t, "apart/jumps")
 	sim.Config{Runs: 2}.Test(t, func(w *sim.World) {

@@ -36,16 +36,21 @@ CASE(workThatReadsTheClock) {
 
 // The generated loop counts its rounds, until another thread has had some calls to replace it, as a compiler does.
 static volatile int compiled, rounds;
-static void *compileLoop(void *unused) {
-	for (int i = 0; i < 50; i++) getppid();
+static void *compileLoop(void *nothing) {
+	for (int i = 0; i < 20; i++) getppid(), ((void (*)(void))nothing)();
 	return compiled = 1, NULL;
 }
 
+static void *stub; // generated code that only returns
+static void askCompiler(void) { start(compileLoop, stub); }
+
 CASE(loopInGeneratedCode) {
 	void *code = (void *)must(mmap(NULL, 4096, PROT_READ | PROT_WRITE | PROT_EXEC, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0));
-	memcpy(code, "\xff\x06\x83\x3f\x00\x74\xf9\xc3", 8); // 0: incl (%rsi); cmpl $0, (%rdi); je 0; ret
-	start(compileLoop, NULL);
-	((void (*)(volatile int *, volatile int *))code)(&compiled, &rounds);
+	// push %rdi; push %rsi; push %rax; call *%rdx; pop %rax; pop %rsi; pop %rdi
+	// 0: incl (%rsi); cmpl $0, (%rdi); je 0; ret
+	memcpy(code, "\x57\x56\x50\xff\xd2\x58\x5e\x5f" "\xff\x06\x83\x3f\x00\x74\xf9\xc3", 16);
+	stub = code + 15;
+	((void (*)(volatile int *, volatile int *, void *))code)(&compiled, &rounds, askCompiler);
 	say("the loop has ended");
 	say("# %d", rounds);
 }
