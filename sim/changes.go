@@ -9,6 +9,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/secrets"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/kernel/turn"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
@@ -39,6 +40,13 @@ func (w *World) changeLogs(run *trace.Run) (all []trace.ChangeLog) {
 	return all
 }
 
+// recycledFiles are those of a node, oldest first.
+type recycledFiles struct {
+	mu   turn.Lock
+	all  []recycledFile
+	size int
+}
+
 // A recycledFile is a part of a database's log that the node's disk has no more.
 type recycledFile struct {
 	name string
@@ -51,26 +59,33 @@ func (n *Node) keepRecycled(pattern string, always bool) {
 	if pattern == "" || !always && n.world.places == nil {
 		return
 	}
-	size := 0
 	n.machine.Discards = func(name string) {
-		if is, _ := path.Match(pattern, "/"+name); is && size < most { // a wrong pattern matches nothing
-			kernel.Unmarked(0, func() {
-				f := recycledFile{name, hooks.Peek(n.machine.Disk(), name)}
-				n.recycled, size = append(n.recycled, f), size+len(f.data)
-			})
+		if is, _ := path.Match(pattern, "/"+name); !is { // a wrong pattern matches nothing
+			return
 		}
+		kernel.Unmarked(0, func() {
+			r, data := &n.recycled, hooks.Peek(n.machine.Disk(), name)
+			r.mu.Lock()
+			defer r.mu.Unlock()
+			if r.size < most {
+				r.all, r.size = append(r.all, recycledFile{name, data}), r.size+len(data)
+			}
+		})
 	}
 }
 
 // withRecycled returns a copy of some files that has the recycled ones too. They replace others of the same
 // name only if they are newer.
 func (n *Node) withRecycled(files *hooks.Image, newer bool) (*hooks.Image, error) {
-	if len(n.recycled) == 0 {
+	n.recycled.mu.Lock()
+	all := n.recycled.all
+	n.recycled.mu.Unlock()
+	if len(all) == 0 {
 		return files, nil
 	}
 	had := disk.New(disk.Options{Files: files})
 	return hooks.Extend(files, func(d any) error {
-		for _, f := range n.recycled { // a crash can bring a file back, so its last copy counts
+		for _, f := range all { // a crash can bring a file back, so its last copy counts
 			if _, err := had.Stat(f.name); err == nil && !newer {
 				continue
 			}

@@ -30,7 +30,7 @@ type Node struct {
 	host  *simnet.Host
 	// machine is what programs see of the node through packages os, net and syscall.
 	machine  *machine.Machine
-	recycled []recycledFile // the turn guards it
+	recycled recycledFiles
 	clock    *clock.Skewed
 	// client tells that the node was added by World.Client. Its context, done, ends when it is to do no more.
 	client bool
