@@ -106,7 +106,7 @@ func (t *Tracker) protect(start, size uintptr) bool {
 // Written calls f for the watched pages that were written since it was last asked. If it reports false, any of them
 // may have been. Nobody may write meanwhile.
 func (t *Tracker) Written(start, size uintptr, f func(start, end uintptr)) bool {
-	type region struct{ start, end, categories uint64 }
+	type region struct{ start, end, _ uint64 }
 	regions := new([64]region)
 	for at, end := uint64(start), uint64(start+size); at < end; {
 		scan := struct { // a struct pm_scan_arg
