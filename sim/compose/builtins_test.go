@@ -9,6 +9,17 @@ import (
 	"github.com/terrella-go/terrella/sim/internal/stack"
 )
 
+func TestOnlyAStandInDoesWithoutDockersSocket(t *testing.T) {
+	for image, refused := range map[string]bool{"localstack/localstack": false, "example.test/agent": true} {
+		mount := []stack.Problem{{Key: "volumes", Text: "it mounts a socket", Docker: true}}
+		from := &stack.Service{Image: image, Env: []string{"SERVICES=s3"}, Problems: mount}
+		s := prepare(from, func() error { return nil })
+		if (len(s.Problems) > 0) != refused || len(s.read.Problems) != 1 {
+			t.Errorf("%s has the problems %v, and as an image %v", image, s.Problems, s.read.Problems)
+		}
+	}
+}
+
 func TestCommandLines(t *testing.T) {
 	for line, want := range map[string]string{
 		"x -qO- url":          "[url] map[-O:- -q:]",

@@ -2,6 +2,7 @@ package compose
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -104,26 +105,27 @@ func (c containers) Up(n *sim.Node) { c.strike(n) }
 // prepareContainer prefers a stand-in, unless that can't honour the settings, or a failure was found with the image.
 func prepareContainer(s *stack.Service, kind *image.Kind, digest string) *preparation {
 	base := control.Container{Env: s.Env, Dir: s.Dir, Tmpfs: s.Tmpfs, Composed: true, Spared: kind == &reaper}
-	problems := s.Problems
+	var problems []stack.Problem
 	if _, tag := splitImage(s.Image); kind != nil && (digest == "" || kind == &reaper) {
 		server := kind.Prepare(s, tag)
-		if server.NeedsOthers != "" {
+		if problems = server.Problems; server.NeedsOthers != "" {
 			text := server.NeedsOthers + ", and only the brokers of a compose file form a cluster"
-			server.Problems = append(server.Problems, stack.Problem{Text: text})
+			problems = append(problems, stack.Problem{Text: text})
 		}
-		if problems = append(problems, server.Problems...); problems == nil || kind == &reaper {
-			return &preparation{programs: server.Programs, notes: server.Notes, Prepared: &docker.Prepared{
+		if problems == nil {
+			p := &preparation{programs: server.Programs, Prepared: &docker.Prepared{
 				Container: base, Shell: shellOfStandIn(), Health: image.HealthOf(s.Overrides),
-				First: kind.First, Ready: kind.Ready,
+				Log: *cmp.Or(server.Log, &kind.Log), Missing: server.Missing,
 				Start: func(w *sim.World, c control.Container) { server.Start(w, c) },
 			}}
+			if kind != &reaper {
+				p.notes = append(server.Notes, server.Caveat())
+			}
+			return p
 		}
 	}
-	if s.Problems != nil {
-		return &preparation{err: fmt.Errorf("a container of %s can't run: %s", s.Image, s.Problems[0].Text)}
-	}
-	real, err := image.Load(s.Image, digest, s.Overrides)
-	if err = withRemedy(s.Image, err); err != nil && problems != nil {
+	real, err := loadImage(s, digest)
+	if err != nil && problems != nil {
 		err = fmt.Errorf("no server can stand in for %s, since %s; and %w", s.Image, problems[0].Text, err)
 	}
 	if err != nil {
@@ -133,6 +135,15 @@ func prepareContainer(s *stack.Service, kind *image.Kind, digest string) *prepar
 		Container: real.Fill(base), Shell: control.Step{InImage: true}, Health: real.Health,
 		Start: func(w *sim.World, c control.Container) { control.OfWorld(w).StartContainer(c) },
 	}}
+}
+
+// loadImage returns the image of a container. Unlike a stand-in, that may need what the service's problems are about.
+func loadImage(s *stack.Service, digest string) (*image.Real, error) {
+	if s.Problems != nil {
+		return nil, fmt.Errorf("a container of %s can't run: %s", s.Image, s.Problems[0].Text)
+	}
+	real, err := image.Load(s.Image, digest, s.Overrides)
+	return real, withRemedy(s.Image, err)
 }
 
 // shellOfStandIn returns the step that runs a command beside a server, with the installed programs and the fakes of
@@ -150,7 +161,7 @@ var shellOfStandIn = sync.OnceValue(func() control.Step {
 // does that here, so it only confirms each line that it gets.
 var reaper = image.Kind{
 	Names: []string{"testcontainers/ryuk"},
-	Signs: image.Signs{Ports: []int{reaperPort}, Ready: []string{"Started!"}},
+	Signs: image.Signs{Ports: []int{reaperPort}, Log: image.Log{Ready: []string{"Started!"}}},
 	Prepare: func(*stack.Service, string) image.Server {
 		return image.Server{Start: func(w *sim.World, c control.Container) *sim.Node {
 			c.Steps, c.Sink, c.Server = []control.Step{{Func: confirmLines}}, true, true

@@ -79,6 +79,11 @@ func (s *servers) Start() (env []string) {
 		for _, note := range s.stack.choice.notes {
 			w.NoteDifference(note)
 		}
+		for _, r := range s.stack.running {
+			if r.server != nil {
+				w.NoteDifference(r.Name + ": " + r.server.Caveat())
+			}
+		}
 	}
 	return env
 }

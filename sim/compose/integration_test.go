@@ -176,6 +176,18 @@ func TestLifeOfAContainer(t *testing.T) {
 	expect(t, "removed", ask(second, "ping"), "refused")
 }
 
+func TestStandInPrintsTheLineOfItsTag(t *testing.T) {
+	if !inWorlds(t, TestStandInPrintsTheLineOfItsTag, compose.Integration{}, needRedis(t)) {
+		return
+	}
+	run(t, "cache", `{"Image": "redis:7-alpine",
+		"HostConfig": {"Binds": ["/var/run/docker.sock:/var/run/docker.sock"]}}`)
+	awaitLine(t, "cache", "* Ready to accept connections tcp\n", 1)
+	if log := call(t, 200, "GET /containers/cache/logs?stdout=1", ""); strings.Count(log, "Ready to accept") != 1 {
+		t.Errorf("the server is ready more than once: %s", log)
+	}
+}
+
 func TestContainerWithATimeToLive(t *testing.T) {
 	if !inWorlds(t, TestContainerWithATimeToLive, compose.Integration{}, needRedis(t)) {
 		return

@@ -75,6 +75,7 @@ func prepare(from *stack.Service, canRun func() error) *service {
 		s.readSteps()
 		server := kind.Prepare(from, tag)
 		s.server, s.login, s.lacking = &server, server.Login, server.NotInstalled
+		s.Problems = slices.DeleteFunc(s.Problems, func(p stack.Problem) bool { return p.Docker })
 		s.Problems, s.Notes = append(s.Problems, server.Problems...), append(s.Notes, server.Notes...)
 	case len(steps) == 0 && !opaque || !hasGo && kind == nil && !isClient:
 		s.readSteps()

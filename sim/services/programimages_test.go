@@ -56,6 +56,27 @@ func TestWhatFakesLackIsSaid(t *testing.T) {
 	}
 }
 
+func TestFilesOfRedpandaAreHonouredOrRefused(t *testing.T) {
+	const listener = "redpanda:\n  kafka_api:\n  - port: 19092\n    authentication_method: "
+	for _, c := range []struct{ file, text, want string }{
+		{"redpanda.yaml", listener + "none", "port 19092, problems []"},
+		{"redpanda.yaml", listener + "sasl", "sets kafka_api.0.authentication_method"},
+		{"redpanda.yaml", "redpanda:\n  kafka_api_tls:\n  - enabled: true", "sets kafka_api_tls.0.enabled"},
+		{"redpanda.yaml", "redpanda:\n  seed_servers:\n  - host:\n      address: a", "joins a cluster"},
+		{"redpanda.yaml", "redpanda: {a: 1}", "can't read redpanda.yaml: line 1"},
+		{".bootstrap.yaml", "kafka_enable_authorization: true", "sets kafka_enable_authorization"},
+		{".bootstrap.yaml", "default_topic_partitions: many", "want a number"},
+		{".bootstrap.yaml", "superusers:\n  []\nlog_segment_ms: 1", "no effect: log_segment_ms ("},
+	} {
+		file := stack.File{Path: "/etc/redpanda/" + c.file, Mode: 0o644, Data: []byte(c.text)}
+		s := prepareImage("redpandadata/redpanda", "", "redpanda start", file)
+		got := fmt.Sprintf("port %s, problems %v, notes %s", s.Login.Port, s.Problems, strings.Join(s.Notes, " ("))
+		if !strings.Contains(got, c.want) {
+			t.Errorf("%q gives %s; want %q", c.text, got, c.want)
+		}
+	}
+}
+
 func TestOptionsOfBrokersAreChecked(t *testing.T) {
 	for _, c := range []struct {
 		kind   server.Kind
@@ -81,7 +102,8 @@ func FuzzImagesOfPrograms(f *testing.F) {
 		for _, name := range strings.Fields(`apache/kafka redpandadata/redpanda zookeeper minio/minio bitnami/minio
 			localstack/localstack nats bitnami/etcd`) {
 			var files []stack.File
-			for _, path := range []string{"/server.properties", "/etcd.yaml", "/etc/localstack/init/ready.d/a.sh"} {
+			for _, path := range []string{"/server.properties", "/etcd.yaml", "/redpanda.yaml",
+				"/etc/localstack/init/ready.d/a.sh"} {
 				files = append(files, stack.File{Path: path, Mode: 0o644, Data: []byte(text)})
 			}
 			if prepareImage(name, env, command, files...).Start == nil {

@@ -22,7 +22,7 @@ func init() {
 		recipe.Images(postgres.PostGIS.Official, "postgis/postgis", "imresamu/postgis").WithSigns(postgresSigns),
 		recipe.Images(postgres.Vector.Official, "pgvector/pgvector", "ankane/pgvector").WithSigns(postgresSigns),
 		recipe.Images(postgres.Timescale.Official, "timescale/timescaledb").WithSigns(postgresSigns),
-		recipe.Images(postgres.Bitnami, "bitnami/postgresql", "bitnamilegacy/postgresql").WithSigns(postgresSigns),
+		recipe.Images(postgres.Bitnami, "bitnami/postgresql", "bitnamilegacy/postgresql").WithSigns(bitnamiPGSigns),
 		recipe.Images(redis.Redis.Official, "redis").WithSigns(redisSigns),
 		recipe.Images(redis.Valkey.Official, "valkey/valkey").WithSigns(redisSigns),
 		recipe.Images(redis.Redis.Bitnami, "bitnami/redis", "bitnamilegacy/redis").WithSigns(redisSigns),

@@ -12,6 +12,7 @@ import (
 	"github.com/compose-spec/compose-go/v2/types"
 
 	"github.com/terrella-go/terrella/sim/compose/reader/internal/script"
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/stack"
 	"github.com/terrella-go/terrella/sim/compose/reader/internal/tree"
 )
 
@@ -113,7 +114,10 @@ func (s *service) device(v types.ServiceVolumeConfig) (string, bool) {
 // bind returns the files of a bind mount.
 func (s *service) bind(v types.ServiceVolumeConfig) *tree.Node {
 	if strings.HasSuffix(v.Source, ".sock") || path.Base(v.Target) == "docker.sock" {
-		s.problem("volumes", "it mounts the socket %s, which a world does not have", v.Source)
+		s.Problems = append(s.Problems, stack.Problem{
+			Key: "volumes", Text: "it mounts the socket " + v.Source + ", which a world does not have",
+			Docker: path.Base(v.Source) == "docker.sock" || path.Base(v.Target) == "docker.sock",
+		})
 		return nil
 	}
 	n := tree.Dir()

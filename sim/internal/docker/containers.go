@@ -30,7 +30,7 @@ type container struct {
 
 	endpoints []endpoint
 	prepared  *Prepared
-	node      *sim.Node // nil before the first start, and while it waits for its script
+	node      *sim.Node // nil before the first start, and while it waits for a file
 	run       *run      // the latest; nil before the first start
 	output    output
 	launched  atomic.Pointer[run] // the same as run, for the node, which can't wait for the engine's lock
@@ -112,7 +112,7 @@ func (c *container) checkRunning() error {
 	case !c.isRunning():
 		return failure(http.StatusConflict, "container %s is not running", c.id)
 	case c.node == nil:
-		return refusal("using a container that still waits for its start script")
+		return refusal("using a container that still waits for a file of the test")
 	}
 	return nil
 }

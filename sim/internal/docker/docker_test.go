@@ -75,9 +75,30 @@ func TestScriptOfAWaitingCommand(t *testing.T) {
 	}
 }
 
+func TestSettingsOfAWaitingEntryScript(t *testing.T) {
+	const script = "#!/bin/sh\n# wait\nuntil grep -q \"# done\" /a.conf; do\n sleep 1\ndone\nexec /run.sh \"$@\"\n"
+	c := &container{image: &imageInfo{standIn: true}, config: &config{Entrypoint: words{"/wait.sh"}}}
+	for _, step := range []struct {
+		file, text string
+		waits      bool
+	}{{"/wait.sh", script, true}, {"/a.conf", "a=1", true}, {"/a.conf", "a=2 # done", false}} {
+		if c.files = append(c.files, stack.File{Path: step.file, Data: []byte(step.text)}); c.waits() != step.waits {
+			t.Errorf("after %q in %s, waits is %v", step.text, step.file, !step.waits)
+		}
+	}
+	if _, _, program := c.awaitedSettings(); program != "/run.sh" {
+		t.Errorf("it then runs %q", program)
+	}
+	c.files[0].Data = []byte(strings.Replace(script, "exec", "rm /a.conf\nexec", 1))
+	if _, _, program := c.awaitedSettings(); program != "" {
+		t.Error("a script that does more than wait is left out")
+	}
+}
+
 func FuzzRequest(f *testing.F) {
 	f.Add(`{"Image": "db", "Cmd": "run", "ExposedPorts": {"1/udp": {}}, "HostConfig": {"Binds": ["/a:/b:ro", "/c"],
 		"PublishAllPorts": true, "PortBindings": {"80": [{"HostPort": "8080"}]}}}`)
+	f.Add(`{"Image": "db", "Entrypoint": "/entry"}`)
 	f.Add(`{"label": {"a=b": true}, "name": ["^/db$"]}`)
 	f.Fuzz(func(t *testing.T, text string) {
 		route(text)
@@ -89,6 +110,7 @@ func FuzzRequest(f *testing.F) {
 			return
 		}
 		c := &container{config: config, image: &imageInfo{standIn: true}}
+		c.files = []stack.File{{Path: "/entry", Data: []byte(text)}}
 		c.mounts()
 		if c.waits(); c.readPorts() != nil {
 			return

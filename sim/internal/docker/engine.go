@@ -21,6 +21,7 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/sim/internal/image"
 	"github.com/terrella-go/terrella/sim/internal/stack"
 )
 
@@ -33,7 +34,7 @@ const apiVersion = "1.44"
 type Runtime interface {
 	// Inspect returns the TCP ports that an image exposes, and whether something else stands in for the image.
 	Inspect(image string) (ports []int, standIn bool, err error)
-	// Prepare works out what runs for a container.
+	// Prepare works out what runs for a container. The service's problems only keep the image itself from running.
 	Prepare(s *stack.Service) (*Prepared, error)
 	// Up is called when a new node has come up, unless storms spare it.
 	Up(n *sim.Node)
@@ -47,9 +48,9 @@ type Prepared struct {
 	// Shell is the step that runs a command on the node. It only lacks the arguments.
 	Shell  control.Step
 	Health *stack.Health // nil without a check
-	// First and Ready are lines that the image would print and its stand-in does not: before the first start, and
-	// whenever the server has come up.
-	First, Ready []string
+	// Log and Missing say how a stand-in differs from its image.
+	Log     image.Log
+	Missing []image.MissingAPI
 }
 
 // An engine is the Docker daemon of one world.

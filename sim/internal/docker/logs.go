@@ -31,6 +31,17 @@ func (o *output) add(text string) {
 	o.lines = append(o.lines, line{at, text})
 }
 
+// print adds a line of the container's process, in the words of its image.
+func (c *container) print(text string) {
+	lines := []string{text}
+	if reword := c.prepared.Log.Reword; reword != nil {
+		kernel.Unmarked(0, func() { lines = reword(text) })
+	}
+	for _, text := range lines {
+		c.output.add(text)
+	}
+}
+
 // from returns the lines after the first n.
 func (o *output) from(n int) []line {
 	o.mu.Lock()

@@ -3,6 +3,7 @@ package docker
 import (
 	"cmp"
 	"encoding/json"
+	"net"
 	"net/http"
 	"slices"
 	"strconv"
@@ -23,6 +24,7 @@ type run struct {
 	health          *health // nil without a check
 	code            int
 	ended           chan struct{}
+	listeners       []net.Listener // that the engine serves for it
 }
 
 func (e *engine) startContainer(c *container, _ *request) (any, error) {
@@ -41,21 +43,20 @@ func (e *engine) startContainer(c *container, _ *request) (any, error) {
 	return nil, err
 }
 
-// launch starts the process of a container's new run, unless that has to wait for its script.
+// launch starts the process of a container's new run, unless that has to wait for a file.
 func (e *engine) launch(c *container) error {
 	isNew := c.node == nil
 	c.launched.Store(c.run)
-	switch {
-	case c.waits():
-		return nil
-	case isNew:
-		if err := e.addNode(c); err != nil {
-			return err
-		}
-	default:
-		c.node.Restart()
-	}
 	r := c.run
+	if c.waits() {
+		e.holdPorts(r)
+		return nil
+	}
+	if r.closeListeners(); !isNew {
+		c.node.Restart()
+	} else if err := e.addNode(c); err != nil {
+		return err
+	}
 	for _, b := range r.bindings {
 		hooks.Publish(c.node.Net(), uint16(b.published), uint16(b.number))
 	}
@@ -87,11 +88,11 @@ func (e *engine) addNode(c *container) error {
 	if n.Hosts, err = e.hostsOf(c); err != nil {
 		return err
 	}
-	for _, line := range c.prepared.First {
+	for _, line := range c.prepared.Log.First {
 		c.output.add(line)
 	}
 	added := make(chan *sim.Node, 1)
-	n.Started, n.Printed = func(node any) { added <- node.(*sim.Node) }, c.output.add
+	n.Started, n.Printed = func(node any) { added <- node.(*sim.Node) }, c.print
 	n.Ended = func(code int) {
 		r := c.launched.Load()
 		control.OfWorld(e.world).Go("end of "+c.id+r.began.String(), func() {
@@ -141,7 +142,8 @@ func (e *engine) awaitPort(c *container, r *run, isNew bool) {
 			break
 		}
 	}
-	for _, line := range c.prepared.Ready {
+	e.refuseMissing(c, r)
+	for _, line := range c.prepared.Log.Ready {
 		c.output.add(line)
 	}
 	if isNew && !c.prepared.Container.Spared {
@@ -155,6 +157,7 @@ func (e *engine) end(c *container, r *run, code int) {
 		return
 	}
 	r.code, r.finished, r.paused = code, e.world.Now(), false
+	r.closeListeners()
 	if close(r.ended); c.node != nil {
 		hooks.Unpublish(c.node.Net())
 	}

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"net/http"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -30,6 +29,8 @@ func (e *engine) describeService(c *container) (*stack.Service, error) {
 	if script := c.awaitedScript(); script != "" {
 		o.Entrypoint, o.Command, env = nil, nil, slices.Concat(env, c.exportsOf(script))
 		e.noteDifference(c, "of the script %s, only the exports count", script)
+	} else if _, _, program := c.awaitedSettings(); program != "" {
+		o.Entrypoint, o.Command = []string{program}, slices.Concat(from.Entrypoint, from.Cmd)[1:]
 	}
 	o.Env = slices.Sorted(slices.Values(control.MergeEnv(env)))
 	if err := e.addMounts(c, s); err != nil {
@@ -75,7 +76,7 @@ func (e *engine) addMounts(c *container, s *stack.Service) error {
 		m.Target = path.Join("/", m.Target)
 		files := []stack.File{{Path: m.Target, Mode: fs.ModeDir | 0o755}}
 		switch {
-		case m.Type == "bind" && path.Clean(m.Source) == Socket:
+		case m.Type == "bind" && path.Base(m.Source) == path.Base(Socket):
 			s.Problems = append(s.Problems, stack.Problem{Key: "volumes", Text: "it mounts Docker's socket"})
 			continue
 		case m.Type == "bind":
@@ -104,41 +105,4 @@ func (e *engine) addMounts(c *container, s *stack.Service) error {
 		})
 	}
 	return nil
-}
-
-// A server that tells its clients its own address, as Kafka does, has to know its published port before it starts.
-// So tests give it a command that waits for a script, and copy that in once they know the port.
-var waitsForScript = regexp.MustCompile(
-	`^while\s+\[\s+!\s+-f\s+(/\S+)\s+\];\s*do\s+sleep\s+[0-9.]+;\s*done;\s*(?:exec )?(?:(?:/bin/)?(?:ba)?sh )?(/\S+)$`)
-
-// awaitedScript returns the script that the command of a stand-in waits for and then runs, or "".
-func (c *container) awaitedScript() string {
-	args := slices.Concat(c.config.Entrypoint, c.config.Cmd)
-	if !c.image.standIn || len(args) != 3 || args[1] != "-c" {
-		return ""
-	}
-	if m := waitsForScript.FindStringSubmatch(strings.TrimSpace(args[2])); m != nil && m[1] == m[2] {
-		return path.Clean(m[1])
-	}
-	return ""
-}
-
-// waits reports whether the container's command still waits for its script.
-func (c *container) waits() bool {
-	script := c.awaitedScript()
-	return script != "" && !slices.ContainsFunc(c.files, func(f stack.File) bool { return f.Path == script })
-}
-
-var export = regexp.MustCompile(`(?m)^[ \t]*export[ \t]+(\w+)=["']?([^"'\s$]*)["']?[ \t]*$`)
-
-// exportsOf returns the variables that one of the container's files sets to plain values.
-func (c *container) exportsOf(script string) (env []string) {
-	for _, f := range c.files {
-		if f.Path == script {
-			for _, m := range export.FindAllSubmatch(f.Data, -1) {
-				env = append(env, string(m[1])+"="+string(m[2]))
-			}
-		}
-	}
-	return env
 }

@@ -23,9 +23,30 @@ type Kind struct {
 // Signs are how a client of Docker tells that an image has started. Its stand-in does not show them by itself.
 type Signs struct {
 	Ports []int // that it exposes
-	// First and Ready are lines of its output that tests wait for: those of the entry script at the first start, and
-	// those of a server that has come up.
+	Log   Log   // for all tags and settings, unless the Server has one of its own
+}
+
+// A Log has the lines of an image's output that tests wait for.
+type Log struct {
+	// First are those of the entry script at the first start, and Ready those of a server that has come up.
 	First, Ready []string
+	// Reword may be nil. It returns what the image prints in the place of a line of its stand-in. Tests count lines,
+	// so one that the stand-in has in other words must be replaced, and not added.
+	Reword func(line string) []string
+}
+
+// A MissingAPI is one of HTTP that an image serves and its stand-in lacks. Its port is open for tests that only wait
+// for it, and each request is refused by name.
+type MissingAPI struct {
+	Name, Port string
+	// Probes has the answers to GET that only tell that the server is up, by their paths.
+	Probes map[string]Answer
+}
+
+// An Answer is a response of HTTP with JSON.
+type Answer struct {
+	Status int
+	Body   string
 }
 
 // WithSigns returns the kind with the signs of its images.
@@ -39,6 +60,11 @@ type Server struct {
 	// Problems and Notes add to those of the service. A version that differs from the tag is a note.
 	Problems []stack.Problem
 	Notes    []string
+	// Version names the program that runs, as in "Redis 7.0.15", if the tag leaves open whether the image has the same.
+	Version string
+	// Log and Missing are for the clients of Docker. Log may be nil.
+	Log     *Log
+	Missing []MissingAPI
 	// NotInstalled says that a problem is a program that this machine lacks.
 	NotInstalled bool
 	// Programs are the Go programs that Start needs.
@@ -51,6 +77,15 @@ type Server struct {
 	// Start, which runs it alone, would be wrong; "" if it is not.
 	Member      Member
 	NeedsOthers string
+}
+
+// Caveat returns the last note for a test that fails with this server, which says how to rule the server out.
+func (s *Server) Caveat() string {
+	const remedy = "--images runs the image itself"
+	if s.Version != "" {
+		return s.Version + " runs, although the tag may stand for a newer version; " + remedy
+	}
+	return "a stand-in runs; " + remedy
 }
 
 // A Start adds the node of a server.

@@ -186,6 +186,8 @@ type Problem struct {
 	// Variable is the name of one that would solve the problem if it were set, or "".
 	Variable string
 	Text     string // a sentence without the service's name and without a full stop
+	// Docker says that the service mounts Docker's socket. A server that stands in for its image has no use for that.
+	Docker bool `json:",omitempty"`
 }
 
 // Signals are the names of those of Linux, from number 1 on.

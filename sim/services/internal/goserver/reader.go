@@ -73,6 +73,8 @@ func (r *Reader) NoteVersion(title, version string) {
 	asked, _, _ := strings.Cut(strings.TrimPrefix(r.Tag, "v"), "-")
 	if asked != "" && asked[0] >= '0' && asked[0] <= '9' && !strings.HasPrefix(version+".", asked+".") {
 		r.Note("the tag is %s, but %s %s runs", r.Tag, title, version)
+	} else if asked != version {
+		r.Result.Version = title + " " + version
 	}
 }
 

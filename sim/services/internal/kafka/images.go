@@ -2,7 +2,6 @@ package kafka
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"maps"
 	"net"
@@ -12,12 +11,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/internal/image"
 	"github.com/terrella-go/terrella/sim/services/internal/goserver"
 	"github.com/terrella-go/terrella/sim/services/internal/server"
-	"github.com/terrella-go/terrella/sim/services/internal/tools"
 )
 
 // properties are the settings of a broker, by Kafka's names.
@@ -53,6 +50,8 @@ func ConfluentLocal(r *goserver.Reader) {
 		"listeners":            "PLAINTEXT://:29092,CONTROLLER://:29093,PLAINTEXT_HOST://:9092",
 		"advertised.listeners": "PLAINTEXT://localhost:29092,PLAINTEXT_HOST://localhost:9092",
 	})
+	r.Result.Missing = []image.MissingAPI{{Name: "Confluent's REST proxy", Port: "8082"}}
+	r.Result.Log.Ready = append(r.Result.Log.Ready, "INFO Server started, listening for requests...")
 }
 
 // Read reads a service with an image of Apache Kafka.
@@ -88,6 +87,31 @@ func readBroker(r *goserver.Reader, p properties) {
 		p["cluster.id"] = id
 	}
 	p.runs(r)
+	r.Result.Log = p.imageLog(r.Result.Member.(*service))
+}
+
+// imageLog returns what a broker prints when it is up. If the settings don't tell whether it has a ZooKeeper, it gets
+// the lines of both kinds.
+func (p properties) imageLog(s *service) *image.Log {
+	log := new(image.Log)
+	add := func(format string, args ...any) { log.Ready = append(log.Ready, "INFO "+fmt.Sprintf(format, args...)) }
+	for _, l := range s.Listeners {
+		add("Awaiting socket connections on 0.0.0.0:%s.", l.Port)
+	}
+	withZooKeeper, withKRaft := s.ID, s.ID
+	if s.ID < 0 {
+		withZooKeeper, withKRaft = 1001, 1
+	}
+	if p["process.roles"] == "" {
+		add("[KafkaServer id=%d] started (kafka.server.KafkaServer)", withZooKeeper)
+	}
+	if p["process.roles"] != "" || p["zookeeper.connect"] == "" {
+		add("[BrokerLifecycleManager id=%d] The broker has been unfenced. Transitioning from RECOVERY to RUNNING.",
+			withKRaft)
+		add("[BrokerServer id=%d] Transition from STARTING to STARTED (kafka.server.BrokerServer)", withKRaft)
+		add("[KafkaRaftServer nodeId=%d] Kafka Server started (kafka.server.KafkaRaftServer)", withKRaft)
+	}
+	return log
 }
 
 // inMilliseconds has the settings whose unit is a longer time, in the order in which they yield to the next.
@@ -240,60 +264,4 @@ func (p properties) topics(r *goserver.Reader) (list []topic) {
 	}
 	r.Result.Notes = slices.Compact(r.Result.Notes)
 	return list
-}
-
-// redpandaSettings has Kafka's names for those of Redpanda.
-var redpandaSettings = map[string]string{
-	"auto_create_topics_enabled": "auto.create.topics.enable", "default_topic_partitions": "num.partitions",
-	"default_topic_replications": "default.replication.factor", "kafka_batch_max_bytes": "message.max.bytes",
-	"group_min_session_timeout_ms": "group.min.session.timeout.ms",
-	"group_max_session_timeout_ms": "group.max.session.timeout.ms",
-}
-
-// Redpanda reads a service with an image of Redpanda.
-func Redpanda(r *goserver.Reader) {
-	// Compose files often have a flag and its value in one element.
-	r.Args = strings.Fields(strings.Join(r.Args, " "))
-	// The image's entrypoint is rpk, so a job needs only its arguments.
-	if args := r.Args; len(args) > 0 && (args[0] == "topic" || args[0] == "cluster") {
-		job := func(ctx context.Context) error { return Rpk(ctx, append([]string{"rpk"}, args...)) }
-		r.Result.Start = func(w *sim.World, c control.Container) *sim.Node {
-			c.Steps = []control.Step{{Func: job}}
-			return control.OfWorld(w).StartContainer(c)
-		}
-		return
-	}
-	a := tools.Parse(r.Arguments("entrypoint.sh", "rpk", "redpanda", "start"), "overprovisioned check")
-	if len(a.Words) > 0 {
-		r.RefuseCommand(r.Args)
-	}
-	p := properties{
-		"listeners":            cmp.Or(strings.Join(a.Flags["kafka-addr"], ","), r.Vars["REDPANDA_KAFKA_ADDRESS"]),
-		"advertised.listeners": strings.Join(a.Flags["advertise-kafka-addr"], ","),
-	}
-	if p["advertised.listeners"] == "" {
-		p["advertised.listeners"] = cmp.Or(r.Vars["REDPANDA_ADVERTISE_KAFKA_ADDRESS"], "127.0.0.1:9092")
-	}
-	for _, set := range a.Flags["set"] {
-		name, value, _ := strings.Cut(strings.TrimPrefix(set, "redpanda."), "=")
-		if goserver.ContainsAny(name, "sasl tls authorization authentication") && value != "false" {
-			r.Problem("command", "it sets %s, but the fake has only PLAINTEXT, and allows everything", name)
-		}
-		p[cmp.Or(redpandaSettings[name], name)] = value
-	}
-	for _, name := range a.Others(`kafka-addr advertise-kafka-addr set seeds smp memory reserve-memory overprovisioned
-		check node-id mode rpc-addr advertise-rpc-addr default-log-level`) {
-		p["--"+name] = ""
-	}
-	if a.Value("seeds") != "" || r.Vars["REDPANDA_SEEDS"] != "" {
-		r.Problem("command", "it joins a cluster, but the fake replicates as Kafka does; keep one broker and skip the others")
-	}
-	if _, ok := r.File("redpanda.yaml", ".bootstrap.yaml"); ok {
-		r.Problem("volumes", "the fake reads no configuration of Redpanda; give it --kafka-addr and --set")
-	}
-	if r.Vars["RP_BOOTSTRAP_USER"] != "" {
-		r.Problem("environment", "it has RP_BOOTSTRAP_USER, but the fake has no users")
-	}
-	p.runs(r, server.Setting{Name: "any-name", Value: "true"})
-	r.Note("it has no admin API, no schema registry and no HTTP proxy")
 }

@@ -31,6 +31,9 @@ func (d Dialect) find(s *stack.Service, tag string) (m *mariadb, serves bool) {
 		m.Note("the installed MariaDB %s runs in the place of MySQL", m.version)
 	}
 	m.args, serves = m.Arguments("mariadbd", "mysqld", "run.sh")
+	if serves {
+		m.Log = d.imageLog(strings.Contains(s.Image, "bitnami"), tag, m.version)
+	}
 	return m, serves
 }
 

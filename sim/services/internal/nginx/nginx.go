@@ -107,12 +107,15 @@ func directive(text, name string) (word string, ok bool) {
 
 // addFiles adds the files of the image, and those that its entrypoint makes.
 func addFiles(r *recipe.Reader, conf string) {
-	const sites = "/etc/nginx/conf.d"
+	const sites, pages = "/etc/nginx/conf.d", "/usr/share/nginx/html"
 	fillTemplates(r)
 	r.Provide("/etc/nginx/nginx.conf", 0o644, nginxConf)
 	// A Dockerfile with a site of its own has often removed the image's.
 	if !r.Hides(sites) && !(r.Service.Built && r.List(sites, false) != nil) {
 		r.Provide(sites+"/default.conf", 0o644, nginxSite)
+	}
+	if !r.Hides(pages) && r.List(pages, true) == nil {
+		r.Provide(pages+"/index.html", 0o644, "<!DOCTYPE html>\n<title>Welcome to nginx!</title>\n")
 	}
 	for _, link := range [][2]string{
 		{"/var/log/nginx/access.log", "/dev/stdout"}, {"/var/log/nginx/error.log", "/dev/stderr"},

@@ -30,6 +30,9 @@ type Recipe struct {
 	Notes    []string
 	// NotInstalled says that a problem is a program that this machine lacks.
 	NotInstalled bool
+	// Version and Log are those of [image.Server].
+	Version string
+	Log     *image.Log
 
 	Command []string // nil if a problem leaves nothing to run
 	Env     []string // that the image sets, as "NAME=value"; it has the PATH

@@ -95,6 +95,15 @@ func TestVersionsAreComparedAsFarAsTheTagSays(t *testing.T) {
 	}
 }
 
+func TestVersionIsNamedIfTheTagLeavesItOpen(t *testing.T) {
+	for tag, open := range map[string]bool{"": true, "latest": true, "7-alpine": true, "7.0.15": false, "8": false} {
+		r := NewReader(new(stack.Service), tag)
+		if r.Compare("it", "7.0.15", tag); (r.Version == "the installed it 7.0.15") != open {
+			t.Errorf("the tag %q gives the version %q", tag, r.Version)
+		}
+	}
+}
+
 // The order is what the C library gives for en_US.utf8.
 func TestEnglishOrder(t *testing.T) {
 	want := strings.Fields("01_a.sql 01.sql 10-a.sql 1-b.sql 1_c.sql 2.sql a.sql B.sql init2.sql init-a.sql init.sql")

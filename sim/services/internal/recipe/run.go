@@ -29,7 +29,10 @@ func Images(read func(s *stack.Service, tag string) *Recipe, names ...string) im
 		}
 		r := read(s, tag)
 		start := func(w *sim.World, c control.Container) *sim.Node { return server.Start(w, c, &Runner{r}).Node }
-		return image.Server{Problems: r.Problems, Notes: r.Notes, NotInstalled: r.NotInstalled, Login: r.Login, Start: start}
+		return image.Server{
+			Problems: r.Problems, Notes: r.Notes, NotInstalled: r.NotInstalled, Version: r.Version, Log: r.Log,
+			Login: r.Login, Start: start,
+		}
 	}}
 }
 

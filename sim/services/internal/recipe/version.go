@@ -36,6 +36,8 @@ func (r *Reader) Compare(title, installed, tag string) {
 	have, wanted := strings.Split(installed, "."), strings.Split(want, ".")
 	if n := min(len(have), len(wanted)); want != "" && !slices.Equal(have[:n], wanted[:n]) {
 		r.Note("the installed %s %s runs in the place of version %s", title, installed, want)
+	} else if want == "" || len(wanted) < len(have) {
+		r.Recipe.Version = "the installed " + title + " " + installed
 	}
 }
 

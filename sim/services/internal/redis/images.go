@@ -42,6 +42,7 @@ func (b Brand) find(s *stack.Service, tag string) (r *redis, err error) {
 	r.ProvideCommand("/usr/local/bin/"+strings.ToLower(string(other))+"-cli",
 		"exec "+recipe.Quoted(strings.TrimSuffix(r.server, "server")+"cli")+` "$@"`+"\n")
 	r.SetPath(filepath.Dir(r.server))
+	r.brand = b
 	return r, nil
 }
 
@@ -151,6 +152,7 @@ func (r *redis) finish() *recipe.Recipe {
 		r.Note("unlike the image, the server takes writes after a failed snapshot; --%s yes makes it refuse them", stopWrites)
 	}
 	r.Done()
+	r.Log = r.imageLog()
 	log := r.serve()
 	r.Dirs = append(r.Dirs, r.Absolute(log.directory()))
 	r.Repair = func(ctx context.Context, n *sim.Node) bool { return ctx.Err() == nil && r.repairLog(ctx, n, log) }

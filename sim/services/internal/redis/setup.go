@@ -17,6 +17,7 @@ import (
 // A redis writes a recipe. Its fields are what the images, and the server without one, differ in.
 type redis struct {
 	*recipe.Reader
+	brand  Brand // of the image; "" without one
 	server string
 	conf   string   // the file that is the server's first argument; may be ""
 	args   []string // the others

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/sim/internal/image"
 	"github.com/terrella-go/terrella/sim/services/internal/goserver"
 	"github.com/terrella-go/terrella/sim/services/internal/server"
 	"github.com/terrella-go/terrella/sim/services/internal/tools"
@@ -90,6 +91,9 @@ func runsMinIO(r *goserver.Reader, port string, buckets, ignored []string) {
 		r.Problem("volumes", "it has a certificate, but the fake has no TLS")
 	}
 	r.NoteIgnored(ignored)
+	r.Result.Log = &image.Log{Ready: []string{
+		"MinIO Object Storage Server", "Status:         1 Online, 0 Offline.", "API: http://127.0.0.1:" + port,
+	}}
 	runsS3(r, port, buckets)
 }
 
@@ -104,7 +108,7 @@ func LocalStack(r *goserver.Reader) {
 	}
 	if services := cmp.Or(r.Vars["SERVICES"], r.Vars["LOCALSTACK_SERVICES"]); strings.Trim(services, ", ") != "s3" {
 		if services != "" || !strings.HasPrefix(r.Tag, "s3") {
-			r.Problem("environment", "SERVICES is %q, but only s3 has a fake", services)
+			r.Problem("environment", "SERVICES is %q, but only s3 has a fake, which SERVICES=s3 selects", services)
 		}
 	}
 	var buckets []string

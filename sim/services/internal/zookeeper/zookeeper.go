@@ -11,6 +11,7 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/sim/internal/image"
 	"github.com/terrella-go/terrella/sim/services/internal/goserver"
 	"github.com/terrella-go/terrella/sim/services/internal/server"
 )
@@ -22,6 +23,7 @@ func Read(r *goserver.Reader) {
 	if !goserver.IsPort(port) {
 		r.Problem("environment", "its port is %q; want a number", port)
 	}
+	r.Result.Log = &image.Log{Ready: []string{"INFO binding to port 0.0.0.0/0.0.0.0:" + port}}
 	r.Result.Start = func(w *sim.World, c control.Container) *sim.Node {
 		return server.Start(w, c, &zooKeeper{goserver.Base{At: port}}).Node
 	}
