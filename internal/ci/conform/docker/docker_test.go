@@ -1,9 +1,7 @@
 package docker
 
 import (
-	"context"
 	"io"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -17,12 +15,9 @@ import (
 	"github.com/ory/dockertest/v3"
 	"github.com/testcontainers/testcontainers-go"
 	tcexec "github.com/testcontainers/testcontainers-go/exec"
-	"github.com/testcontainers/testcontainers-go/modules/kafka"
-	"github.com/testcontainers/testcontainers-go/modules/mysql"
 	"github.com/testcontainers/testcontainers-go/modules/postgres"
 	"github.com/testcontainers/testcontainers-go/network"
 	"github.com/testcontainers/testcontainers-go/wait"
-	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/terrella-go/terrella/internal/base/installed"
 	"github.com/terrella-go/terrella/internal/images"
@@ -142,58 +137,6 @@ func TestSnapshotsOfPostgres(t *testing.T) {
 	check(t, db.Restore(t.Context()))
 	if n := placeOrders(t, url, 0); n != 1 {
 		t.Errorf("the snapshot has %d orders; want 1", n)
-	}
-}
-
-func TestMySQL(t *testing.T) {
-	mariaDB := func() (string, error) { server, _, err := installed.MariaDB(); return server, err }
-	if !inWorlds(t, TestMySQL, mariaDB) {
-		return
-	}
-	db, err := mysql.Run(t.Context(), "mysql:8.4", mysql.WithDatabase("shop"))
-	testcontainers.CleanupContainer(t, db)
-	check(t, err)
-	expectOutput(t, db, "shop", "mysql", "-utest", "-ptest", "-e", "show databases")
-}
-
-// The module tells the broker its published port by a script, which it copies into the running container.
-func TestKafka(t *testing.T) {
-	if !inWorlds(t, TestKafka) {
-		return
-	}
-	broker, err := kafka.Run(t.Context(), "confluentinc/confluent-local:7.5.0")
-	testcontainers.CleanupContainer(t, broker)
-	check(t, err)
-	expectOutput(t, broker, "orders",
-		"kafka-topics", "--bootstrap-server", "localhost:9092", "--create", "--topic", "orders")
-	addresses, err := broker.Brokers(t.Context())
-	check(t, err)
-	client, err := kgo.NewClient(kgo.SeedBrokers(addresses...), kgo.ConsumeTopics("orders"))
-	check(t, err)
-	defer client.Close()
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
-	check(t, client.ProduceSync(ctx, &kgo.Record{Topic: "orders", Value: []byte("bread")}).FirstErr())
-	if got := client.PollFetches(ctx).Records(); len(got) != 1 || string(got[0].Value) != "bread" {
-		t.Errorf("the consumer gets %v", got)
-	}
-}
-
-func TestS3(t *testing.T) {
-	if !inWorlds(t, TestS3) {
-		return
-	}
-	store, err := testcontainers.Run(t.Context(), "minio/minio", testcontainers.WithCmd("server", "/data"),
-		testcontainers.WithWaitStrategy(wait.ForHTTP("/minio/health/live"), wait.ForListeningPort("9000/tcp")))
-	testcontainers.CleanupContainer(t, store)
-	check(t, err)
-	url, err := store.Endpoint(t.Context(), "http")
-	check(t, err)
-	answer, err := http.Get(url + "/no-such-bucket/key")
-	check(t, err)
-	defer answer.Body.Close()
-	if text, _ := io.ReadAll(answer.Body); !strings.Contains(string(text), "<Error>") {
-		t.Errorf("the answer is %q; want an error of S3", text)
 	}
 }
 
