@@ -15,6 +15,9 @@ func runtime_simHosted() bool
 //go:nosplit
 func runtime_simHas(fd uintptr) bool
 
+//go:linkname runtime_simWritesReal runtime.simWritesReal
+func runtime_simWritesReal()
+
 //go:linkname runtime_simAddOffer runtime.simAddOffer
 func runtime_simAddOffer(name string, value any)
 

@@ -27,9 +27,6 @@ func runtime_simHidesProcess() bool
 //go:nosplit
 func runtime_simAsksOfProcess()
 
-//go:linkname runtime_simWritesReal runtime.simWritesReal
-func runtime_simWritesReal()
-
 // simVaries reports whether the answer to a system call differs from one real process to the next.
 //
 //go:nosplit
