@@ -13,6 +13,7 @@ type listening struct {
 	ever  []hooks.Port
 	opens int
 	local []int // the first ports of its own loopback that it has dialled
+	asked []int // the first ports that other hosts have dialled
 }
 
 func init() {
@@ -35,11 +36,18 @@ func (h *Host) noteListening(b *binding, port uint16) {
 
 // noteLocalDial is called when the host dials an address that no published port leads away from.
 func (h *Host) noteLocalDial(to netip.AddrPort) {
-	const most = 256
-	l, port := &h.listening, int(to.Port())
-	if to.Addr().IsLoopback() && len(l.local) < most && !slices.Contains(l.local, port) {
-		l.local = append(l.local, port)
+	if to.Addr().IsLoopback() {
+		h.listening.local = withPort(h.listening.local, to)
 	}
+}
+
+// withPort adds the port of an address to a list, unless that has it, or is long.
+func withPort(ports []int, of netip.AddrPort) []int {
+	const most = 256
+	if port := int(of.Port()); len(ports) < most && !slices.Contains(ports, port) {
+		return append(ports, port)
+	}
+	return ports
 }
 
 func (h *Host) listeningPorts() hooks.Ports {
@@ -53,9 +61,11 @@ func (h *Host) listeningPorts() hooks.Ports {
 			}
 		}
 	}
-	ports.Missed = slices.DeleteFunc(slices.Clone(h.listening.local), func(port int) bool {
+	opened := func(port int) bool {
 		return slices.ContainsFunc(ports.Ever, func(p hooks.Port) bool { return p.Number == port && !p.UDP })
-	})
+	}
+	ports.Missed = slices.DeleteFunc(slices.Clone(h.listening.local), opened)
+	ports.Lacking = slices.DeleteFunc(slices.Clone(h.listening.asked), opened)
 	byNumber := func(a, b hooks.Port) int { return cmp.Compare(a.Number, b.Number) }
 	slices.SortFunc(ports.Open, byNumber)
 	slices.SortFunc(ports.Ever, byNumber)

@@ -88,6 +88,9 @@ func (h *Host) startDial(network string, from, to netip.AddrPort, opts *options)
 		h.noteAttempt(to.String(), nil)
 		return nil, err
 	}
+	if target != h {
+		target.listening.asked = withPort(target.listening.asked, to)
+	}
 	source := h.source(to.Addr())
 	if from.IsValid() && !from.Addr().IsUnspecified() {
 		source = from.Addr()

@@ -67,11 +67,23 @@ func askerOfVariable() string {
 	return ""
 }
 
-// missedPorts returns the ports of its own machine that an existing test has dialled, and has never opened.
+// missedPorts returns the ports that an existing test has dialled, and that were never open: those of its own machine,
+// and those that a stand-in lacks although it has come up, such as the console of MinIO.
 func (w *World) missedPorts() (addresses []string) {
-	if n := w.integration.test; n != nil {
-		for _, port := range hooks.PortsOf(n.host).Missed {
-			addresses = append(addresses, "localhost:"+strconv.Itoa(port))
+	if w.integration.test == nil {
+		return nil
+	}
+	for _, port := range hooks.PortsOf(w.integration.test.host).Missed {
+		addresses = append(addresses, "localhost:"+strconv.Itoa(port))
+	}
+	for _, n := range w.dir.all() {
+		if !n.isServer() || n.host == nil {
+			continue
+		}
+		if ports := hooks.PortsOf(n.host); ports.Ever != nil {
+			for _, port := range ports.Lacking {
+				addresses = append(addresses, n.name+":"+strconv.Itoa(port))
+			}
 		}
 	}
 	return addresses

@@ -15,6 +15,8 @@ type Ports struct {
 	Opens      int // how often the host has opened one
 	// Missed are TCP ports that the host has dialled at its own loopback, and has never opened.
 	Missed []int
+	// Lacking are TCP ports that other hosts have dialled, and that this one has never opened.
+	Lacking []int
 }
 
 // PortsOf returns the ports of a *simnet.Host.

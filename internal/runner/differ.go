@@ -28,10 +28,18 @@ func (r *Runner) tryNewProcesses(c plan.Case) string {
 	}
 	a, b := runs[0], runs[1]
 	differs := func(o *pool.Outcome) bool { return o.Schedule != a.Schedule || o.Events != a.Events }
-	switch again := (pool.Task{Case: c}); {
+	keepsDiffering := func() bool {
+		for range 2 {
+			if !differs(r.do(pool.Task{Case: c})) {
+				return false
+			}
+		}
+		return true
+	}
+	switch {
 	case differs(b):
 		return "Two new processes differ from each other too, so the cause is not just something that one run leaves to the next.\n"
-	case a.Divergence != "" && b.Divergence != "", differs(r.do(again)) && differs(r.do(again)):
+	case a.Divergence != "" && b.Divergence != "", keepsDiffering():
 		return report.SharedState
 	}
 	return "Two new processes agreed with each other and with another run in this one, so the difference seems to be rare.\n"

@@ -143,7 +143,7 @@ func (f *flakyVerb) explainServers(b *strings.Builder, r *flaky.Result) {
 			b.WriteString("    Here, --skip stands for compose.Skip, and --compose for compose.File.\n")
 		}
 	}
-	if r.Verdict == flaky.Failing {
+	if r.Verdict == flaky.Failing || r.Unreached != nil {
 		for _, difference := range r.Differences {
 			fmt.Fprintf(b, "    note: %s\n", outside.Line(difference))
 		}
