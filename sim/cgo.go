@@ -110,8 +110,8 @@ func (n *Node) runWithC(l launch) {
 		os.Exit(0)
 	}
 	status := exit.Sys().(syscall.WaitStatus)
-	if report := stderr.Crash(); report != "" && (status.Signaled() || status.ExitStatus() == 2) {
-		panic(report) // a restart policy must not hide it
+	if crash, ok := stderr.Crash(); ok && (status.Signaled() || status.ExitStatus() == 2) {
+		panic(crash) // a restart policy must not hide it
 	} else if status.Signaled() {
 		fmt.Fprintf(os.NewFile(2, "log"), "%s has ended by the signal %q\n", l.Program.Path, status.Signal())
 		os.Exit(128 + int(status.Signal()))

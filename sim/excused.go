@@ -13,6 +13,7 @@ import (
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/machine/goproc"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -84,12 +85,20 @@ func (n *Node) blamesDisk(err error, panics ...any) bool {
 		return false
 	}
 	said, saidAt := n.present().system.Said()
+	var message string
+	if len(panics) > 0 {
+		message = fmt.Sprint(panics[0])
+		if crash, ok := panics[0].(goproc.Crash); ok { // a program with C has printed the panic's stack since
+			said = crash.Logged
+			message, _, _ = strings.Cut(crash.Report, "\n")
+		}
+	}
 	saidIt := h.isIn(said) && h.within(giveUpWithin, saidAt)
 	if len(panics) == 0 || n.isServer() { // the panics of a server that Terrella supplies are not the user's to fix
 		return h.within(giveUpWithin, h.Failed) || h.within(giveUpWithin, h.Damaged) || h.isIn(err) || saidIt
 	}
 	// A structured logger writes the error in a field of its line, and then panics with the message alone.
-	message := strings.TrimSpace(fmt.Sprint(panics[0]))
+	message = strings.TrimSpace(message)
 	logged := saidIt && message != "" && strings.Contains(said, message)
 	return h.isIn(panics[0]) || logged || h.within(checkWithin, h.Damaged)
 }
@@ -97,7 +106,8 @@ func (n *Node) blamesDisk(err error, panics ...any) bool {
 // isMistake reports whether the value of a panic stands for a bug whatever has led to it, as a nil pointer does.
 func isMistake(value any) bool {
 	_, is := value.(runtime.Error)
-	return is
+	crash, _ := value.(goproc.Crash)
+	return is || crash.Mistake
 }
 
 func (n *Node) isServer() bool { return n.container != nil && n.container.Server }

@@ -17,15 +17,29 @@ func (l *CrashLog) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-var crashLine = regexp.MustCompile(`(?m)^(panic: |fatal error: |SIG[A-Z]+: )`)
+// A Crash is what Go's runtime has said about the end of a real program, and what the program had said before.
+type Crash struct {
+	Report  string // up to the end of the first stack
+	Logged  string // the line before the report
+	Mistake bool   // the runtime has found the fault, as it does with a nil pointer
+}
 
-// Crash returns what Go's runtime has said about a crash, up to the end of the first stack. It is "" if there was none.
-func (l *CrashLog) Crash() string {
-	at := crashLine.FindIndex(l.text)
+func (c Crash) String() string { return c.Report }
+
+// These are the ways in which the runtime begins a report. Only a panic with another value is the program's own.
+var crashLine = regexp.MustCompile(`(?m)^(?:(panic: runtime error: |fatal error: |SIG[A-Z]+: )|panic: )`)
+
+// Crash returns the crash that the log tells of, if there was one.
+func (l *CrashLog) Crash() (Crash, bool) {
+	at := crashLine.FindSubmatchIndex(l.text)
 	if at == nil {
-		return ""
+		return Crash{}, false
 	}
-	report := bytes.TrimPrefix(l.text[at[0]:], []byte("panic: "))
-	paragraphs := bytes.SplitN(report, []byte("\n\n"), 3)
-	return string(bytes.TrimSpace(bytes.Join(paragraphs[:min(len(paragraphs), 2)], []byte("\n"))))
+	before := bytes.TrimSpace(l.text[:at[0]])
+	paragraphs := bytes.SplitN(bytes.TrimPrefix(l.text[at[0]:], []byte("panic: ")), []byte("\n\n"), 3)
+	return Crash{
+		Report:  string(bytes.TrimSpace(bytes.Join(paragraphs[:min(len(paragraphs), 2)], []byte("\n")))),
+		Logged:  string(before[bytes.LastIndexByte(before, '\n')+1:]),
+		Mistake: at[2] >= 0,
+	}, true
 }

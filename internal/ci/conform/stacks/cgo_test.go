@@ -58,6 +58,26 @@ func main() {
 	os.WriteFile("/saved", []byte(", saved"), 0o644)
 }
 `,
+	"cmd/store/main.go": `package main
+
+import (
+	"log/slog"
+	"os"
+	"time"
+
+	"example.com/shop/checksum"
+)
+
+func main() {
+	time.Sleep(2 * time.Second)
+	err := os.WriteFile("/state", []byte{byte(checksum.Of())}, 0o644)
+	if err == nil {
+		time.Sleep(time.Hour)
+	}
+	slog.Error("can't save", "error", err)
+	panic(os.Args[1])
+}
+`,
 	"Dockerfile":   "FROM golang\nCOPY . .\nRUN go install ./cmd/api\n",
 	"compose.yaml": `services: { api: { build: ., command: sh -c "touch /x; exec api open", restart: always, ports: [80] } }`,
 	"e2e/more_test.go": `package e2e
@@ -80,6 +100,18 @@ func TestUnused(t *testing.T) {
 
 func TestExit(t *testing.T) {
 	sim.Test(t, func(w *sim.World) { w.Main("a", "./cmd/sum"); w.Run(time.Second) })
+}
+
+func TestPanicOnFullDisk(t *testing.T) {
+	for name, message := range map[string]string{"logged": "can't save", "assertion": "two leaders"} {
+		t.Run(name, func(t *testing.T) {
+			sim.Test(t, func(w *sim.World) {
+				w.Main("a", "./cmd/store", message)
+				w.Inject(sim.Plan{"disk-full a at 1s for 2s"})
+				w.Run(10 * time.Second)
+			})
+		})
+	}
 }
 
 func TestPanic(t *testing.T) {
@@ -124,4 +156,5 @@ func TestProgramsThatCallC(t *testing.T) {
 	contains(t, out, "exit code 9")
 	out, _ = test("-run=Panic")
 	contains(t, out, "panic in node api: on purpose", "cmd/api/main.go:")
+	contains(t, out, "--- PASS: TestPanicOnFullDisk/logged", "excused ", "panic in node a: two leaders")
 }
