@@ -16,6 +16,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/terrella-go/terrella/internal/ci/conform/system/bypass"
+	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/sim"
 )
 
@@ -156,4 +158,12 @@ func TestWaitForTheRuntimesSemaphoreLetsOthersRun(t *testing.T) {
 			}
 		})
 	})
+}
+
+func TestReportNamesWhoReachesTheRealProcess(t *testing.T) {
+	sim.Config{Runs: 1}.Test(t, func(w *sim.World) { bypass.Thread() })
+	const want = "conform/system/bypass refers to runtime.getm"
+	if got := report.Leaks(new(pool.Outcome)); !strings.Contains(got, want) || strings.Count(got, "\n") != 1 {
+		t.Errorf("a report of two runs that differ would say %q; want one line with %q", got, want)
+	}
 }

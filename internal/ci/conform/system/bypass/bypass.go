@@ -55,6 +55,14 @@ func Semrelease(s *uint32, handoff bool, skipframes int)
 //go:linkname Environ syscall.runtime_envs
 func Environ() []string
 
+// Thread returns the runtime's record of the real thread, which no world can simulate.
+//
+//go:noinline
+func Thread() uintptr { return getm() }
+
+//go:linkname getm runtime.getm
+func getm() uintptr
+
 // NanotimeByJump is Nanotime, but reaches the runtime from assembly.
 func NanotimeByJump() int64
 
