@@ -166,7 +166,9 @@ func (w *World) begin() {
 		if err != nil {
 			panic(err) // the configuration is ours
 		}
-		hooks.SetNetwork(network, hooks.Network{Log: w.log, Redraw: w.redraw(), KeepCuts: w.keepCuts(), Aim: w.aim, Sent: w.noteSends()})
+		hooks.SetNetwork(network, hooks.Network{
+			Log: w.log, Redraw: w.redraw(), KeepCuts: w.keepCuts(), Aim: w.aim, Sent: w.noteSends(),
+		})
 		w.net = network
 		close(made)
 	})

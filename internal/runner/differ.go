@@ -38,9 +38,11 @@ func (r *Runner) tryNewProcesses(c plan.Case) string {
 	}
 	switch {
 	case differs(b):
-		return "Two new processes differ from each other too, so the cause is not just something that one run leaves to the next.\n"
+		return "Two new processes differ from each other too, so the cause is not just " +
+			"something that one run leaves to the next.\n"
 	case a.Divergence != "" && b.Divergence != "", keepsDiffering():
 		return report.SharedState
 	}
-	return "Two new processes agreed with each other and with another run in this one, so the difference seems to be rare.\n"
+	return "Two new processes agreed with each other and with another run in this one, " +
+		"so the difference seems to be rare.\n"
 }

@@ -124,7 +124,8 @@ func (r *Runner) reportFailure(i int, o *pool.Outcome) {
 	}
 	b.WriteString(f.describeSearch() + f.doubts())
 	if !f.repeats {
-		fmt.Fprintf(&b, "\nA second run of the seed did not fail in the same way; -sim.verify shows where two runs differ first.\n%s", report.Leaks(o))
+		b.WriteString("\nA second run of the seed did not fail in the same way; " +
+			"-sim.verify shows where two runs differ first.\n" + report.Leaks(o))
 		if !o.Failure.Machine {
 			b.WriteString(r.tryNewProcesses(o.Case))
 		}

@@ -22,25 +22,11 @@ import (
 // say why it lets nothing of the real machine into a world.
 func TestReachableNamesHaveDecisions(t *testing.T) {
 	found := make(map[string]string) // by name, where it was seen
-	releases := make(map[int]bool)
-	for _, from := range available(t) {
-		n, _ := Minor(from.Release)
-		if releases[n] || testing.Short() && len(releases) > 0 {
-			continue
+	all := eachStandardPackage(t, func(from Installation, pkg string) {
+		for _, name := range readLinks(from.source(pkg), pkg).offered {
+			found[name] = from.Release
 		}
-		releases[n] = true
-		packages, err := from.standardPackages()
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, pkg := range packages {
-			if !strings.HasPrefix(pkg, "cmd/") && !strings.Contains(pkg, "/_") {
-				for _, name := range readLinks(from.source(pkg), pkg).offered {
-					found[name] = from.Release
-				}
-			}
-		}
-	}
+	})
 	for _, version := range versionsOfSys() {
 		for _, name := range reachedBySys(t, version) {
 			found[name] = "golang.org/x/sys" + version
@@ -59,7 +45,7 @@ func TestReachableNamesHaveDecisions(t *testing.T) {
 		}
 	}
 	for _, name := range slices.Concat(harmless, unsimulated, slices.Sorted(maps.Keys(redirected))) {
-		if len(releases) == newest-oldest+1 && !needed[name] {
+		if all && !needed[name] {
 			t.Errorf("no supported release lets a program reach %s", name)
 		}
 	}

@@ -22,6 +22,26 @@ import (
 func TestSharedVariablesHaveDecisions(t *testing.T) {
 	decisions := readDecisions(t, "testdata/shared.txt")
 	needed := make(map[string]bool)
+	all := eachStandardPackage(t, func(from Installation, pkg string) {
+		for _, name := range sharedVariables(from.source(pkg), pkg) {
+			i := slices.IndexFunc(decisions, func(pattern string) bool { return decides(pattern, name) })
+			if i < 0 {
+				t.Errorf("%s: all processes share %s, and testdata/shared.txt does not say why that is right", from.Release, name)
+			} else {
+				needed[decisions[i]] = true
+			}
+		}
+	})
+	for _, pattern := range decisions {
+		if all && !needed[pattern] {
+			t.Errorf("no supported release needs %s in testdata/shared.txt", pattern)
+		}
+	}
+}
+
+// eachStandardPackage visits the packages that programs can be built from, in each release of Go that the machine
+// has, or in one under -short. It reports whether those were all supported releases.
+func eachStandardPackage(t *testing.T, visit func(from Installation, pkg string)) (all bool) {
 	releases := make(map[int]bool)
 	for _, from := range available(t) {
 		n, _ := Minor(from.Release)
@@ -34,24 +54,12 @@ func TestSharedVariablesHaveDecisions(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, pkg := range packages {
-			if strings.HasPrefix(pkg, "cmd/") || strings.Contains(pkg, "/_") {
-				continue
-			}
-			for _, name := range sharedVariables(from.source(pkg), pkg) {
-				i := slices.IndexFunc(decisions, func(pattern string) bool { return decides(pattern, name) })
-				if i < 0 {
-					t.Errorf("%s: all processes share %s, and testdata/shared.txt does not say why that is right", from.Release, name)
-				} else {
-					needed[decisions[i]] = true
-				}
+			if !strings.HasPrefix(pkg, "cmd/") && !strings.Contains(pkg, "/_") {
+				visit(from, pkg)
 			}
 		}
 	}
-	for _, pattern := range decisions {
-		if len(releases) == newest-oldest+1 && !needed[pattern] {
-			t.Errorf("no supported release needs %s in testdata/shared.txt", pattern)
-		}
-	}
+	return len(releases) == newest-oldest+1
 }
 
 func TestSharedVariablesAreFound(t *testing.T) {

@@ -16,12 +16,16 @@ import (
 // they matter: a message names one, or the test ends in another way when they are set.
 func (w *Worker) tryVariables(ctx context.Context, test string, without *tally) (names []string, matter bool) {
 	const rounds = 4 // a test may look for the next variable only when it has found one
-	words := strings.FieldsFunc(without.ending(), func(r rune) bool { return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	words := strings.FieldsFunc(without.ending(), func(r rune) bool {
+		return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r)
+	})
 	isNamed := func(name string) bool { return slices.Contains(words, name) }
 	given := make(map[string]string)
 	for last, round := without, 0; round < rounds && !matter; round++ {
 		// A made-up value would only break a library, which does well without most of its variables.
-		next := slices.DeleteFunc(slices.Clone(last.optional), func(name string) bool { return !isSet(name) && !isNamed(name) })
+		next := slices.DeleteFunc(slices.Clone(last.optional), func(name string) bool {
+			return !isSet(name) && !isNamed(name)
+		})
 		if next = slices.Concat(last.unset, next); len(next) == 0 {
 			break
 		}
@@ -38,7 +42,8 @@ func (w *Worker) tryVariables(ctx context.Context, test string, without *tally) 
 		other := &Worker{Judge: w.Judge, servers: &servers}
 		last = other.once(ctx, test)
 		other.End()
-		matter = last.docker != without.docker || len(last.unreached) > len(without.unreached) || last.ending() != without.ending()
+		matter = last.docker != without.docker || len(last.unreached) > len(without.unreached) ||
+			last.ending() != without.ending()
 	}
 	if names == nil && without.skips > 0 { // a library may read the test's settings
 		names = without.optional

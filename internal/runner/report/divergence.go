@@ -62,13 +62,15 @@ func WithFinding(divergence, finding string) string {
 func Leaks(o *pool.Outcome) string {
 	var out strings.Builder
 	if o.Asked {
-		out.WriteString("The test's function has read the real machine's clock, random devices or /proc. On a node these are simulated.\n")
+		out.WriteString("The test's function has read the real machine's clock, random devices or /proc. " +
+			"On a node these are simulated.\n")
 	}
 	if o.Served {
 		out.WriteString("The world has waited for a goroutine or a timer outside of it.\n")
 	}
 	if len(o.Shared) > 0 {
-		fmt.Fprintf(&out, "Worlds share the variables of %s, through which the test observes its nodes.\n", strings.Join(o.Shared, ", "))
+		fmt.Fprintf(&out, "Worlds share the variables of %s, through which the test observes its nodes.\n",
+			strings.Join(o.Shared, ", "))
 	}
 	for line := range strings.Lines(kernel.Bypasses()) {
 		pkg, name, _ := strings.Cut(strings.TrimSpace(line), " ")
@@ -107,13 +109,17 @@ func firstData(a, b *pool.Outcome, step int) (call, send int) {
 	if call >= 0 && step >= 0 && a.Calls[call].Step > uint64(step)+1 {
 		call = -1
 	}
-	send = firstUnequal(a.Sends, b.Sends, func(a, b pool.Send) bool { return a.Hash == b.Hash && a.Size == b.Size && a.To == b.To })
+	send = firstUnequal(a.Sends, b.Sends, func(a, b pool.Send) bool {
+		return a.Hash == b.Hash && a.Size == b.Size && a.To == b.To
+	})
 	if send < 0 || step >= 0 && a.Sends[send].Step > uint64(step) {
 		return call, -1
 	}
 	// If a real program has sent it, its call names the program too.
-	if s := a.Sends[send]; call >= 0 && (a.Calls[call].Step < s.Step || a.Calls[call].Step == s.Step && a.Calls[call].Node == s.From) {
-		return call, -1
+	if call >= 0 {
+		if c, s := a.Calls[call], a.Sends[send]; c.Step < s.Step || c.Step == s.Step && c.Node == s.From {
+			return call, -1
+		}
 	}
 	return -1, send
 }
@@ -157,7 +163,8 @@ func describeCalls(out *strings.Builder, a, b pool.Call) {
 	}
 	out.WriteString("All earlier calls were the same, and so was all that nodes have sent before.\n")
 	if a.Generated {
-		out.WriteString("A program on that node has generated code, which can read the real processor by rdrand, rdtsc or cpuid.\n")
+		out.WriteString("A program on that node has generated code, " +
+			"which can read the real processor by rdrand, rdtsc or cpuid.\n")
 	}
 }
 
