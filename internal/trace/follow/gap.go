@@ -90,7 +90,7 @@ func (q *inquiry) firstGap(way []*usual, taken map[hop][]*carrier) *gap {
 			has[u.to], has[u.from] = true, true
 		case passedOn:
 		case taken[last.hop] == nil || q.misses(u) && u.precedes(last):
-			return &gap{u, u.delay - before}
+			return &gap{u, max(u.delay-before, 0)}
 		}
 		before = u.delay
 	}

@@ -47,6 +47,21 @@ func TestRepeatDoesNotExplainALoss(t *testing.T) {
 	check(t, fetching(5).fails("order-15 was stored twice"), Doubled)
 }
 
+// Most invoices are fetched late, and several of those go no further. So the median fetch is later than the median mail.
+func TestSlowLossesDoNotReorderTheWay(t *testing.T) {
+	s := newScript("web", "broker", "billing", "mailer")
+	for i := 1; i <= 20; i++ {
+		value := fmt.Sprint("invoice-", i)
+		if s.produce(value, i); i > 8 {
+			s.now += 10 * time.Second
+		}
+		if s.fetch(value, i); i <= 13 {
+			s.http("billing", "mailer", "POST", "/send/"+value)
+		}
+	}
+	check(t, s.fails("invoice-15 was never sent"), Lost, "last seen on billing", "missing billing → mailer POST /send")
+}
+
 func TestJobsAndResultsInOneStore(t *testing.T) {
 	skipping := func(skips func(int) bool) *script {
 		s, results := newScript("shop", "store", "worker", "client1"), ""

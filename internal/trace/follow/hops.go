@@ -28,6 +28,7 @@ type usual struct {
 	value   string        // the one that the sample carries
 	receipt bool          // it answers a write of the value
 	takers  []int         // the indexes of the values that took it
+	steps   []int         // where it first comes in the path of each of them
 	last    time.Duration // when a value last took it for the first time
 	times   []int         // how often each of the values took it that did so at all
 	delay   time.Duration // the median time from a value's first carrier to this hop
@@ -62,7 +63,7 @@ func (q *inquiry) hopsOf(wanted func(*usual) bool) []*usual {
 	byHop, delays := make(map[hop]*usual), make(map[hop][]time.Duration)
 	last := make(map[hop]int) // the value that took it last, counted from 1
 	for i, path := range q.others {
-		for _, c := range path {
+		for step, c := range path {
 			h := c.hop()
 			if !c.done() || h.from == h.to {
 				continue
@@ -74,6 +75,7 @@ func (q *inquiry) hopsOf(wanted func(*usual) bool) []*usual {
 			u := byHop[h]
 			if last[h] != i+1 {
 				last[h], u.takers, u.last = i+1, append(u.takers, i), max(u.last, c.at)
+				u.steps = append(u.steps, step)
 				u.times, delays[h] = append(u.times, 0), append(delays[h], c.at-path[0].at)
 			}
 			u.times[len(u.times)-1]++
@@ -85,7 +87,26 @@ func (q *inquiry) hopsOf(wanted func(*usual) bool) []*usual {
 		u.delay = delays[u.hop][len(u.times)/2]
 	}
 	slices.SortStableFunc(all, func(a, b *usual) int { return cmp.Compare(a.delay, b.delay) })
+	// The delays of two hops are those of different values, so slow values that stop halfway can put them out of order.
+	for i, u := range all {
+		if at := slices.IndexFunc(all[:i], u.alwaysBefore); at >= 0 {
+			copy(all[at+1:], all[at:i])
+			all[at] = u
+		}
+	}
 	return all
+}
+
+// alwaysBefore reports whether some values took both hops, and each of them took this one first.
+func (u *usual) alwaysBefore(other *usual) (some bool) {
+	for i, value := range u.takers {
+		if j, both := slices.BinarySearch(other.takers, value); both {
+			if some = u.steps[i] < other.steps[j]; !some {
+				return false
+			}
+		}
+	}
+	return some
 }
 
 // isReceipt reports whether a carrier answers a write that is on the same path.
