@@ -1,10 +1,12 @@
 package sim
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -26,7 +28,8 @@ const (
 	// giveUpWithin is how long after an error of its disk a process may exit without naming that error. A process
 	// that is asked to stop has as long.
 	giveUpWithin = stopGrace
-	// checkWithin is how long after a read of damaged data a panic counts as the check of that data.
+	// checkWithin is how long after a read of damaged data a panic counts as the check of that data, and how long
+	// after a logger's line as that logger's.
 	checkWithin = time.Second
 )
 
@@ -84,23 +87,40 @@ func (n *Node) blamesDisk(err error, panics ...any) bool {
 	if !h.Any() || slices.ContainsFunc(panics, isMistake) {
 		return false
 	}
-	said, saidAt := n.present().system.Said()
-	var message string
-	if len(panics) > 0 {
-		message = fmt.Sprint(panics[0])
-		if crash, ok := panics[0].(goproc.Crash); ok { // a program with C has printed the panic's stack since
-			said = crash.Logged
-			message, _, _ = strings.Cut(crash.Report, "\n")
+	if len(panics) == 0 || n.isServer() { // the panics of a server that Terrella supplies are not the user's to fix
+		said, at := n.present().system.Said()
+		return h.within(giveUpWithin, h.Failed) || h.within(giveUpWithin, h.Damaged) || h.isIn(err) ||
+			h.isIn(said) && h.within(giveUpWithin, at)
+	}
+	for i, later := range panics[1:] { // a deferred call may pass a panic on, or may have a bug of its own
+		if !h.isIn(later) && !strings.Contains(fmt.Sprint(later), fmt.Sprint(panics[i])) {
+			return false
 		}
 	}
-	saidIt := h.isIn(said) && h.within(giveUpWithin, saidAt)
-	if len(panics) == 0 || n.isServer() { // the panics of a server that Terrella supplies are not the user's to fix
-		return h.within(giveUpWithin, h.Failed) || h.within(giveUpWithin, h.Damaged) || h.isIn(err) || saidIt
+	return h.isIn(panics[0]) || h.isLoggedWith(panics[0]) || h.within(checkWithin, h.Damaged)
+}
+
+// isLoggedWith reports whether the value of a panic is the message of a line that has one of the errors too.
+// A structured logger writes such a line, and then panics with the message alone.
+func (h diskHarm) isLoggedWith(value any) bool {
+	system := h.node.present().system
+	line, at := system.SaidBeforePanic()
+	message, isText := value.(string)
+	switch v := value.(type) {
+	case goproc.Crash: // a program with C has printed the panic's stack since
+		line, isText = v.Logged, true
+		message, _, _ = strings.Cut(v.Report, "\n")
+		_, at = system.Said()
+	case error:
+		message, isText = v.Error(), true
 	}
-	// A structured logger writes the error in a field of its line, and then panics with the message alone.
+	if !isText || !h.isIn(line) || !h.within(checkWithin, at) {
+		return false
+	}
 	message = strings.TrimSpace(message)
-	logged := saidIt && message != "" && strings.Contains(said, message)
-	return h.isIn(panics[0]) || logged || h.within(checkWithin, h.Damaged)
+	inJSON, _ := json.Marshal(message) // any string has such a form
+	isQuoted := func(form string) bool { return strings.Contains(line, form[1:len(form)-1]) }
+	return strings.Contains(line, message) || isQuoted(strconv.Quote(message)) || isQuoted(string(inJSON))
 }
 
 // isMistake reports whether the value of a panic stands for a bug whatever has led to it, as a nil pointer does.
@@ -119,6 +139,7 @@ func (n *Node) gaveUp(err error, panics ...any) bool {
 	var incarnation int
 	n.changeFaults(func(s *faultState) { s.gaveUp, incarnation = excused, n.incarnation })
 	if !excused {
+		n.explainNoExcuse(panics)
 		return false
 	}
 	n.noteExcused()
@@ -139,12 +160,31 @@ func (n *Node) gaveUp(err error, panics ...any) bool {
 	return true
 }
 
+// explainNoExcuse tells the reader of a report why a panic fails the world although the disk has just failed.
+func (n *Node) explainNoExcuse(panics []any) {
+	if len(panics) == 0 || slices.ContainsFunc(panics, isMistake) {
+		return
+	}
+	kernel.Unmarked(0, func() {
+		if h := n.diskHarm(); h.within(giveUpWithin, h.Failed) {
+			n.world.keepLine("sim: the disk has just failed, but this panic does not name that error. " +
+				"If the program means to give up, let it panic with the error.")
+		}
+	})
+}
+
 // noteExcused counts the end of the current process, so that a test which passes can say what it has let pass.
 func (n *Node) noteExcused() {
 	exit := worker.Exit{Where: "node " + n.name, Server: n.isServer(), Times: 1}
 	stack := n.exitStack()
+	isForeign := func(f kernel.Frame) bool { return source.Standard(f.Func, source.TestPackage()) } // such as log.Panic
+	if len(stack.Frames) > 0 && runsOwnCode(stack) {                                                // its line says more than that of a logger
+		isForeign = func(f kernel.Frame) bool { // a library's closure that is inlined bears its caller's name
+			return !runsOwnCode(kernel.Stack{Frames: []kernel.Frame{f}}) || strings.Contains(f.File, "@v")
+		}
+	}
 	stack.Frames = slices.DeleteFunc(slices.Clone(stack.Frames), func(f kernel.Frame) bool {
-		return f != kernel.DeferredFrame && source.Standard(f.Func, source.TestPackage()) // such as log.Panic
+		return f != kernel.DeferredFrame && isForeign(f)
 	})
 	if site := panicSite(stack); site.File != "" && !exit.Server {
 		exit.Where = fmt.Sprintf("%s:%d", site.File, site.Line)

@@ -9,6 +9,7 @@ import (
 	"log"
 	"log/slog"
 	"os"
+	"sync"
 	"testing"
 	"time"
 
@@ -92,10 +93,33 @@ func TestWhichPanicsADiskExcuses(t *testing.T) {
 			slog.Error("can't save", "error", got)
 			panic("can't save")
 		}, true},
+		{"by a logger that escapes its message", full, 0, func(got error) {
+			slog.New(slog.NewJSONHandler(os.Stderr, nil)).Error(`can't save "state"`, "error", got)
+			panic(`can't save "state"`)
+		}, true},
+		{"by a logger, while others log too", full, 0, func(got error) {
+			defer log.Print("shutting down")
+			slog.Error("can't save", "error", got)
+			var other sync.WaitGroup
+			other.Go(func() { log.Print("all is well here") })
+			other.Wait()
+			panic("can't save")
+		}, true},
+		{"again, in a deferred call", full, 0, func(got error) {
+			defer func() { panic(fmt.Sprint("worker: ", recover())) }()
+			slog.Error("can't save", "error", got)
+			panic("can't save")
+		}, true},
 		{"at a check of damaged data", rot, 0, func(error) { panic("wrong checksum") }, true},
 		{"an assertion at once", full, 0, assertion, false},
 		{"an assertion two seconds later", full, 2 * time.Second, assertion, false},
 		{"an assertion after the error was logged", full, 0, func(got error) { log.Print(got); assertion(got) }, false},
+		{"an assertion whose words were logged earlier", full, 0, func(got error) {
+			log.Print("retrying, to avoid two leaders: ", got)
+			time.Sleep(8 * time.Second)
+			assertion(got)
+		}, false},
+		{"an assertion in a deferred call", full, 0, func(got error) { defer assertion(got); panic(got) }, false},
 		{"an assertion that is turned into an exit", full, 0, func(got error) {
 			defer func() { recover(); os.Exit(2) }()
 			assertion(got)

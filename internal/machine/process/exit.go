@@ -6,9 +6,7 @@ import (
 	"bytes"
 	"io/fs"
 	"syscall"
-	"time"
 
-	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/machine/vfs"
 )
 
@@ -41,20 +39,13 @@ func (o output) TryWrite(b []byte) (int, error) {
 	if end > 0 {
 		end += len(all) - len(b)
 		p.output[o.fd] = bytes.Clone(all[end:])
-		p.said, p.saidAt = all[:end], kernel.WorldTime()
+		p.noteSaid(all[:end])
 	}
 	p.mu.Unlock()
 	for line := range bytes.Lines(all[:end]) {
 		p.Print(string(bytes.TrimSuffix(line, []byte("\n"))))
 	}
 	return len(b), nil
-}
-
-// Said returns what the process printed last, and the world's time then.
-func (p *Process) Said() (string, time.Time) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return string(p.said), p.saidAt
 }
 
 // Flush prints what was written after the last line break.
@@ -64,7 +55,7 @@ func (p *Process) Flush() {
 		rest := p.output[fd]
 		p.output[fd] = nil
 		if len(rest) > 0 {
-			p.said, p.saidAt = rest, kernel.WorldTime()
+			p.noteSaid(rest)
 		}
 		p.mu.Unlock()
 		if len(rest) > 0 {

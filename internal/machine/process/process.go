@@ -52,9 +52,8 @@ type Process struct {
 	env    map[string]string
 	order  []string // of env, as they were set
 	zone   *time.Location
-	output [3][]byte // what was written after the last line break
-	said   []byte    // the lines of the last write
-	saidAt time.Time
+	output [3][]byte   // what was written after the last line break
+	said   []utterance // the last few
 }
 
 // New returns the first process of a family. It has the standard descriptors, and is in the root directory.
