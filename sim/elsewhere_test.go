@@ -100,15 +100,25 @@ func TestSenderOfOtherDataIsNamed(t *testing.T) {
 	}
 }
 
+func TestDataThatChangesNothingGetsAWarning(t *testing.T) {
+	out, ok := runElsewhere(t, "TestSendsASerialNumber", "-test.v")
+	wantAll(t, out, "take the same steps, but differ first in what a sends", "sender_test.go:", "with other data")
+	if !ok {
+		t.Error(out)
+	}
+}
+
 func TestCostlyWorldsLeaveTheProcessOnlyIfNobodyCanTell(t *testing.T) {
 	t.Setenv("GOMAXPROCS", "2")
 	t.Setenv("COSTLY_DIRECTORY", filepath.Join(t.TempDir(), "made"))
 	out, ok := runElsewhere(t, "TestCostly.*", "-test.v")
 	wantAll(t, out,
 		"TestCostlyNotes: the worlds run in this process, because the test can reach the variable toiled of its test files",
-		"TestCostlyReads: the worlds run in this process, because they are cheap",
+		"TestCostlyReads: the worlds run in this process, because they take few steps",
 		"TestCostlyMakesADirectory: the worlds run in this process, because the test's function has changed a real file",
-		"TestCostlyAlone: the worlds run in 2 other processes")
+		"TestCostlyAlone: the worlds run in 2 other processes",
+		"TestCostlyNeedsThat: the worlds run in this process after all",
+		"TestCostlyAfterThat: the worlds run in this process, because its environment")
 	if !ok {
 		t.Error(out)
 	}

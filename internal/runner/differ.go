@@ -17,17 +17,22 @@ func (r *Runner) tryNewProcesses(c plan.Case) string {
 	if r.config.Fresh || r.late() {
 		return ""
 	}
-	var runs [2]*pool.Outcome
-	for i := range runs {
+	alone := func() *pool.Outcome {
 		ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second+10*time.Duration(r.longest.Load()))
-		runs[i] = r.test().RunAlone(ctx, pool.Task{Case: c, Verify: true, Brief: true})
-		cancel()
-		if runs[i].Steps == 0 {
+		defer cancel()
+		return r.test().RunAlone(ctx, pool.Task{Case: c, Verify: true, Brief: true})
+	}
+	a, b := alone(), alone()
+	if a.Steps == 0 || b.Steps == 0 {
+		return ""
+	}
+	differs := func(o *pool.Outcome) bool { return o.Schedule != a.Schedule || o.Events != a.Events }
+	// Something real may have few values, so that two processes agree by chance.
+	for more := 6; more > 0 && (a.Asked || a.Served) && !differs(b); more-- {
+		if b = alone(); b.Steps == 0 {
 			return ""
 		}
 	}
-	a, b := runs[0], runs[1]
-	differs := func(o *pool.Outcome) bool { return o.Schedule != a.Schedule || o.Events != a.Events }
 	keepsDiffering := func() bool {
 		for range 2 {
 			if !differs(r.do(pool.Task{Case: c})) {

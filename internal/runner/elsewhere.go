@@ -60,8 +60,7 @@ func (r *Runner) repeatElsewhere(here *pool.Outcome) {
 	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second+10*time.Duration(r.longest.Load()))
 	defer cancel()
 	there := r.test().RunAlone(ctx, pool.Task{Case: here.Case, Brief: true})
-	if there.Steps == 0 || there.Failure != nil && there.Failure.Machine ||
-		there.Schedule == here.Schedule && there.Steps == here.Steps && there.Events == here.Events {
+	if there.Steps == 0 || there.Failure != nil && there.Failure.Machine || sameRun(there, here) {
 		return
 	}
 	seed := uint64(here.Seed)

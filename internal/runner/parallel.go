@@ -4,6 +4,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"iter"
 	"os"
 	"runtime"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"github.com/terrella-go/terrella/internal/runner/catalogue"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/runner/report"
 )
 
 const (
@@ -55,9 +57,43 @@ func (r *Runner) place(first *pool.Outcome) {
 		r.spread = true
 		where = fmt.Sprintf("in %d other processes, because they are costly and leave nothing behind", r.atATime())
 	}
+	r.tellPlace(where)
+}
+
+func (r *Runner) tellPlace(where string) {
 	if testing.Verbose() {
 		fmt.Fprintf(r.t.Output(), "sim: %s: the worlds run %s\n", r.t.Name(), where)
 	}
+}
+
+// eachSpread is each for worlds that place has sent to other processes. Those have not run the earlier tests, which may
+// have set a variable of the program. So their first world must be like ours, and a failure must occur here too.
+// Otherwise the remaining worlds run in this process.
+func (r *Runner) eachSpread(first *pool.Outcome, tasks []pool.Task) iter.Seq[*pool.Outcome] {
+	return func(yield func(*pool.Outcome) bool) {
+		done := 0
+		for o := range r.each(tasks) {
+			if done == 0 && o.Divergence == "" && !sameRun(o, first) {
+				break
+			}
+			if o.Failure != nil && !o.Failure.Machine && o.Failure.Property != pool.Lives && o.Divergence == "" &&
+				r.do(pool.Task{Case: o.Case}).Failure == nil {
+				r.Warn(fmt.Sprintf("seed %s fails in a new process, but not in this one: %s",
+					options.FormatSeed(uint64(o.Seed)), report.Title(o.Failure)))
+				break
+			}
+			if done++; !yield(o) || done == len(tasks) {
+				return
+			}
+		}
+		r.spread = false
+		r.tellPlace("in this process after all, because one of them was different in a new process")
+		r.each(tasks[done:])(yield)
+	}
+}
+
+func sameRun(a, b *pool.Outcome) bool {
+	return a.Schedule == b.Schedule && a.Steps == b.Steps && a.Events == b.Events
 }
 
 // whyHere returns the reason to keep worlds like the first in this process. It returns nil if they are costly,
@@ -65,7 +101,7 @@ func (r *Runner) place(first *pool.Outcome) {
 func (r *Runner) whyHere(first *pool.Outcome) error {
 	switch {
 	case time.Duration(r.test().Cost(first)) < spreadCost:
-		return errors.New("they are cheap")
+		return errors.New("they take few steps")
 	case len(r.seeds) < 2*spreadWorlds:
 		return errors.New("they are few")
 	case runtime.GOMAXPROCS(0) == 1:
@@ -80,6 +116,8 @@ func (r *Runner) whyHere(first *pool.Outcome) error {
 		return errors.New("they share the program's variables")
 	case hasTestMain():
 		return errors.New("the package has a TestMain")
+	case r.around.dir != options.Home || !pool.SameEnvironment(r.around.env):
+		return errors.New("its environment or its working directory has changed since it started")
 	case measured():
 		return errors.New("the run has coverage, a profile or the race detector")
 	}

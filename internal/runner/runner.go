@@ -47,6 +47,8 @@ type Runner struct {
 	settled int          // worlds that were another only when they ran first
 	failed  bool         // the test had failed when the last world began
 
+	otherData bool // see warnOfOtherData
+
 	recording recording // the latest that may be wanted again
 	novelty   *novelty  // nil unless a guided campaign asks
 }
@@ -174,6 +176,8 @@ func (r *Runner) run() {
 	worlds := r.each(tasks)
 	if first != nil && first.Served {
 		worlds = r.eachAfter(first, tasks[1:])
+	} else if r.spread {
+		worlds = r.eachSpread(first, tasks)
 	}
 	for o := range worlds {
 		last = o

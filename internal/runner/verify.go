@@ -20,7 +20,8 @@ func (r *Runner) twice(t pool.Task) *pool.Outcome {
 	first, second := t, t
 	first.Steps, second.Steps, second.Compare = &r.records[0], &r.records[1], &r.records[0]
 	a, b := r.once(first), r.once(second)
-	if a.Schedule == b.Schedule && a.Steps == b.Steps && a.Events == b.Events {
+	if sameRun(a, b) {
+		r.warnOfOtherData(second, a, b)
 		return a
 	}
 	for _, o := range []*pool.Outcome{a, b} {
@@ -44,6 +45,19 @@ func (r *Runner) twice(t pool.Task) *pool.Outcome {
 	}
 	a.Divergence = report.Divergence(r.t.Name(), t.Seed, r.again(t.Seed, ""), a, b, &r.records[0], &r.records[1])
 	return a
+}
+
+// warnOfOtherData tells, once, of two runs that are the same except for the bytes that a node sends. Nothing has depended
+// on those in this world, so its verdict holds. The first run may have filled a cache, so a third one has to differ too.
+func (r *Runner) warnOfOtherData(again pool.Task, a, b *pool.Outcome) {
+	if r.otherData || r.server != nil || report.OtherData(a, b) == "" {
+		return
+	}
+	if text := report.OtherData(b, r.once(again)); text != "" {
+		r.otherData = true
+		r.Warn(fmt.Sprintf("two runs of seed %s take the same steps, but differ %s%s"+
+			"A failure that depends on such data would not replay.", options.FormatSeed(again.Seed), text, report.Leaks(b)))
+	}
 }
 
 // maxSettled is how many worlds may be another when they run first. A cache is filled a few times, and what

@@ -340,6 +340,15 @@ func environment() []string {
 	})
 }
 
+// SameEnvironment reports whether a worker starts with these variables, apart from Terrella's own.
+func SameEnvironment(env []string) bool {
+	others := func(all []string) []string {
+		own := func(v string) bool { return strings.HasPrefix(v, "TERRELLA_") }
+		return slices.DeleteFunc(slices.Sorted(slices.Values(all)), own)
+	}
+	return slices.Equal(others(env), others(firstEnvironment))
+}
+
 // ownArgs returns the arguments with which a test binary runs one test again: its own, but for those
 // that choose tests, repeat them, or name files that the first process writes.
 func ownArgs(args []string, verbose bool) []string {

@@ -124,6 +124,15 @@ func firstData(a, b *pool.Outcome, step int) (call, send int) {
 	return -1, send
 }
 
+// OtherData names the first write to the network in which two compared runs differ. It is "" if there is none.
+func OtherData(a, b *pool.Outcome) string {
+	var out strings.Builder
+	if _, send := firstData(a, b, -1); send >= 0 {
+		describeSends(&out, a.Sends[send], b.Sends[send])
+	}
+	return out.String()
+}
+
 // firstUnequal returns the first index at which two lists differ, or -1.
 func firstUnequal[T any](a, b []T, equal func(a, b T) bool) int {
 	for i := range min(len(a), len(b)) {

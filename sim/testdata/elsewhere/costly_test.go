@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/testdata/elsewhere/program"
 )
 
 // toil makes a world costly, by its number of steps.
@@ -40,5 +41,23 @@ func TestCostlyMakesADirectory(t *testing.T) {
 }
 
 func TestCostlyAlone(t *testing.T) {
+	sim.Config{Runs: 6}.Test(t, func(*sim.World) { toil() })
+}
+
+// The next tests set up something that a new process lacks, and rely on it.
+
+func TestCostlySetsALimit(t *testing.T) { program.Limit = 5 }
+
+func TestCostlyNeedsThat(t *testing.T) {
+	sim.Config{Runs: 6}.Test(t, func(w *sim.World) {
+		if toil(); program.Limit != 5 {
+			w.Error("there is no limit")
+		}
+	})
+}
+
+func TestCostlySetsAVariable(t *testing.T) { os.Setenv("COSTLY_MODE", "ready") }
+
+func TestCostlyAfterThat(t *testing.T) {
 	sim.Config{Runs: 6}.Test(t, func(*sim.World) { toil() })
 }

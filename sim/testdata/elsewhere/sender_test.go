@@ -37,3 +37,19 @@ func TestSendsTheRealTime(t *testing.T) {
 		time.Sleep(time.Second)
 	})
 }
+
+var serial = 100_000
+
+// Each run sends another number of the same length, and nobody reads it.
+func TestSendsASerialNumber(t *testing.T) {
+	sim.Config{Runs: 2}.Test(t, func(w *sim.World) {
+		w.Node("a", func(ctx context.Context, _ *sim.Node) error {
+			c, _ := net.Dial("udp", "localhost:7")
+			serial++
+			fmt.Fprint(c, serial)
+			<-ctx.Done()
+			return nil
+		})
+		time.Sleep(time.Second)
+	})
+}
