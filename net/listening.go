@@ -13,6 +13,7 @@ type listening struct {
 	ever  []hooks.Port
 	opens int
 	local []int // the first ports of its own loopback that it has dialled
+	sent  []int // the same for ports at which its datagrams have found nobody
 	asked []int // the first ports that other hosts have dialled
 }
 
@@ -41,6 +42,13 @@ func (h *Host) noteLocalDial(to netip.AddrPort) {
 	}
 }
 
+// noteLocalDatagram is called when a datagram arrives at a port that has no socket.
+func (h *Host) noteLocalDatagram(to netip.AddrPort) {
+	if to.Addr().IsLoopback() && h.opened[to.Port()] == 0 {
+		h.listening.sent = withPort(h.listening.sent, to)
+	}
+}
+
 // withPort adds the port of an address to a list, unless that has it, or is long.
 func withPort(ports []int, of netip.AddrPort) []int {
 	const most = 256
@@ -65,6 +73,11 @@ func (h *Host) listeningPorts() hooks.Ports {
 		return slices.ContainsFunc(ports.Ever, func(p hooks.Port) bool { return p.Number == port && !p.UDP })
 	}
 	ports.Missed = slices.DeleteFunc(slices.Clone(h.listening.local), opened)
+	for _, port := range h.listening.sent {
+		if h.opened[uint16(port)] == 0 && !slices.Contains(ports.Missed, port) {
+			ports.Missed = append(ports.Missed, port)
+		}
+	}
 	ports.Lacking = slices.DeleteFunc(slices.Clone(h.listening.asked), opened)
 	byNumber := func(a, b hooks.Port) int { return cmp.Compare(a.Number, b.Number) }
 	slices.SortFunc(ports.Open, byNumber)

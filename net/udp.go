@@ -268,6 +268,7 @@ func (n *Network) arriveDatagram(p *packet) {
 	}
 	b := h.receiver(true, f.to, f.from)
 	if b == nil {
+		h.noteLocalDatagram(f.to)
 		n.lose(p, h, LostToPort, trace.None)
 		if back := f.socket.host.receiver(true, f.from, f.to); back != nil && back.udp.remote.IsValid() {
 			back.udp.unreached(h)

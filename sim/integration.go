@@ -31,6 +31,7 @@ type integration struct {
 func (w *World) serversNoted() worker.Servers {
 	s := w.integration.noted
 	s.Unreached = append(w.missedPorts(), s.Unreached...)
+	s.Listened = w.openedPorts()
 	s.Differences = slices.Clone(s.Differences)
 	for i, text := range s.Differences {
 		s.Differences[i] = w.secrets().Mask(text)

@@ -74,7 +74,7 @@ func (w *World) missedPorts() (addresses []string) {
 		return nil
 	}
 	for _, port := range hooks.PortsOf(w.integration.test.host).Missed {
-		addresses = append(addresses, "localhost:"+strconv.Itoa(port))
+		addresses = append(addresses, localPort(port))
 	}
 	for _, n := range w.dir.all() {
 		if !n.isServer() || n.host == nil {
@@ -88,3 +88,15 @@ func (w *World) missedPorts() (addresses []string) {
 	}
 	return addresses
 }
+
+// openedPorts returns the ports at which an existing test has listened.
+func (w *World) openedPorts() (addresses []string) {
+	if w.integration.test != nil {
+		for _, port := range hooks.PortsOf(w.integration.test.host).Ever {
+			addresses = append(addresses, localPort(port.Number))
+		}
+	}
+	return addresses
+}
+
+func localPort(port int) string { return "localhost:" + strconv.Itoa(port) }

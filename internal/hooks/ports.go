@@ -13,7 +13,7 @@ type Port struct {
 type Ports struct {
 	Open, Ever []Port
 	Opens      int // how often the host has opened one
-	// Missed are TCP ports that the host has dialled at its own loopback, and has never opened.
+	// Missed are ports of its own loopback that the host has dialled or sent datagrams to, and has never opened.
 	Missed []int
 	// Lacking are TCP ports that other hosts have dialled, and that this one has never opened.
 	Lacking []int

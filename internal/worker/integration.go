@@ -34,7 +34,10 @@ type Servers struct {
 	Differences []string `json:"differences,omitempty"`
 	// Unreached has the addresses, hosts and commands of Docker that it has tried in vain.
 	Unreached []string `json:"unreached,omitempty"`
-	// Unset has the variables that the test's own module has looked for in vain, and UnsetForLibraries those of other modules.
+	// Listened has the ports that it has opened, in the same form.
+	Listened []string `json:"listened,omitempty"`
+	// Unset has the variables that the test's own module has looked for in vain, and UnsetForLibraries those
+	// of other modules.
 	Unset             []string `json:"unset,omitempty"`
 	UnsetForLibraries []string `json:"unset_for_libraries,omitempty"`
 }

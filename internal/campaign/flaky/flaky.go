@@ -69,8 +69,8 @@ type Result struct {
 	// Integration says which servers its worlds have, and Differences how those differ from what it has asked for.
 	Integration *plan.Integration `json:"integration,omitempty"`
 	Differences []string          `json:"differences,omitempty"`
-	// Unreached has the servers, and Unset the variables, that a test has looked for in vain. They are given only for a test
-	// that passes in no world.
+	// Unreached has the servers, and Unset the variables, that a test has looked for in vain. They are given only
+	// if that may be why it fails, or skips itself.
 	Unreached []string `json:"unreached,omitempty"`
 	Unset     []string `json:"unset,omitempty"`
 	// Refused says that its servers can't start.
@@ -162,6 +162,8 @@ func (w *Worker) Test(ctx context.Context, test string) *Result {
 		r.Verdict, r.Why = Skipped, usual.skipped
 	case usual.failed == 0:
 		r.Verdict = Steady
+	case usual.failed < usual.count && len(usual.fatal()) > 0:
+		r.Verdict, r.Why, r.Unreached = Unfit, "it fails only in the worlds in which it asks for a server", usual.fatal()
 	case usual.failed < usual.count || r.Calm:
 		r.Verdict = w.kind(ctx, test, usual, r.Calm)
 		if w.uncontrolled == "" {
@@ -183,8 +185,8 @@ func (w *Worker) Test(ctx context.Context, test string) *Result {
 	return r
 }
 
-// noteLacks adds to a result what the test has looked for in vain, unless it has passed in some world. It reports whether
-// that may be why the test does not pass.
+// noteLacks adds to a result what the test has looked for in vain, unless it has passed in some world. It
+// reports whether that may be why the test does not pass.
 func (w *Worker) noteLacks(ctx context.Context, r *Result, n *need, usual, calm *tally) bool {
 	unreached := union(slices.Clone(usual.unreached), calm.unreached)
 	if unreached != nil {

@@ -39,6 +39,10 @@ type need struct {
 	depends   bool     // it ends in another way if they are set
 }
 
+func (n *need) staysInWorlds() bool {
+	return n.servers != nil || n.unsure || n.unreached != nil || n.depends
+}
+
 // needOf waits for the probes of a test.
 func (j *Judge) needOf(ctx context.Context, test string) *need {
 	s := &j.survey
@@ -81,6 +85,10 @@ func (j *Judge) probe(ctx context.Context) {
 	}
 	bare := &Worker{Judge: j}
 	defer bare.End()
+	asInShell := &Worker{Judge: j, servers: &worker.Integration{
+		Library: alone.Library, Probe: true, Variables: shellVariables(),
+	}}
+	defer asInShell.End()
 	for _, test := range j.Package.Tests {
 		n, last := j.survey.tests[test], new(tally)
 		for i := 0; i < len(probes) && n.servers == nil && !n.unsure && ctx.Err() == nil; i++ {
@@ -98,6 +106,10 @@ func (j *Judge) probe(ctx context.Context) {
 			n.unset, n.depends = probes[len(probes)-1].tryVariables(ctx, test, last)
 		case alone.EnvFiles != nil && !bare.once(ctx, test).passed(): // it needs only the user's variables
 			n.servers = &alone
+		}
+		if !n.staysInWorlds() && ctx.Err() == nil { // go test has the shell's variables, which may lead it to a server
+			last = asInShell.once(ctx, test)
+			n.unreached, n.depends = last.unreached, last.docker
 		}
 		close(n.known)
 	}
@@ -121,7 +133,7 @@ func union(a, b []string) []string {
 func (j *Judge) staysInWorlds(ctx context.Context, test string) bool {
 	n := j.needOf(ctx, test)
 	_, later := j.survey.later.Load(test)
-	return n.servers != nil || n.unsure || n.unreached != nil || n.depends || later
+	return n.staysInWorlds() || later
 }
 
 // onlyInWorlds returns all tests that stay in worlds.

@@ -56,3 +56,17 @@ func isSet(variable string) bool {
 	_, ok := os.LookupEnv(variable)
 	return ok
 }
+
+// shellVariables returns the variables that go test would have. It leaves out Terrella's own, and those that name
+// directories of the real machine for which a world has its own.
+func shellVariables() map[string]string {
+	all := make(map[string]string)
+	for _, v := range os.Environ() {
+		name, value, _ := strings.Cut(v, "=")
+		if name != "" && !strings.HasPrefix(name, "TERRELLA_") &&
+			!slices.Contains([]string{"HOME", "PATH", "PWD", "TMPDIR", "GOTMPDIR"}, name) {
+			all[name] = value
+		}
+	}
+	return all
+}

@@ -56,13 +56,15 @@ func (w *Worker) tell(doing string) {
 type tally struct {
 	count, failed int
 	skips         int
-	first         *worker.Answer // that failed
-	skipped       string         // why, in one of them
-	differs       string         // where two runs of a seed differ
-	docker, stack bool           // whether one has asked for these
-	unreached     []string       // see worker.Servers
-	unset         []string       // the same
-	optional      []string       // its UnsetForLibraries
+	first         *worker.Answer  // that failed
+	skipped       string          // why, in one of them
+	differs       string          // where two runs of a seed differ
+	docker, stack bool            // whether one has asked for these
+	unreached     []string        // see worker.Servers
+	unset         []string        // the same
+	optional      []string        // its UnsetForLibraries
+	failedAt      map[string]int  // how many failing worlds have tried each address in vain
+	harmless      map[string]bool // addresses that a world has opened, or has passed without
 	ran           time.Duration
 	err           error // why there are no worlds, or no more
 }
@@ -76,6 +78,15 @@ func (t *tally) ending() string {
 		return fmt.Sprint(t.first.Failure.Site, t.first.Failure.Title())
 	}
 	return t.skipped
+}
+
+// fatal returns the addresses that a test has tried in vain in just those worlds in which it fails. If some world
+// has opened one, that is the test's own server, and dialling it too early is a true race. One failure is too little to
+// go by, since the test may draw its port.
+func (t *tally) fatal() []string {
+	return slices.DeleteFunc(slices.Clone(t.unreached), func(address string) bool {
+		return t.failed < 2 || t.failedAt[address] < t.failed || t.harmless[address]
+	})
 }
 
 func (t *tally) took() time.Duration { return t.ran / time.Duration(max(t.count, 1)) }
@@ -185,6 +196,19 @@ func (t *tally) add(a *worker.Answer) {
 	}
 	if a.Skipped != "" {
 		t.skips, t.skipped = t.skips+1, a.Skipped
+	}
+	if t.harmless == nil {
+		t.failedAt, t.harmless = make(map[string]int), make(map[string]bool)
+	}
+	for _, address := range a.Servers.Listened {
+		t.harmless[address] = true
+	}
+	for _, address := range a.Servers.Unreached {
+		if a.Failure != nil {
+			t.failedAt[address]++
+		} else if a.Skipped == "" {
+			t.harmless[address] = true
+		}
 	}
 	if a.Failure == nil {
 		return

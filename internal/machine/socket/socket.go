@@ -246,7 +246,7 @@ func (s *Socket) Accepted(p *process.Process, conn hooks.Socket) *Socket {
 }
 
 // ConnectTo connects the socket, which is open as o, to the address in a sockaddr.
-func (s *Socket) ConnectTo(p *process.Process, o *vfs.Open, name []byte) error {
+func (s *Socket) ConnectTo(p *process.Process, o *vfs.Open, name []byte) (err error) {
 	to, err := s.parse(name)
 	if err != nil {
 		return err
@@ -256,9 +256,12 @@ func (s *Socket) ConnectTo(p *process.Process, o *vfs.Open, name []byte) error {
 			return syscall.EINVAL
 		}
 		path := to.Path
-		if to, err = s.stack.findUnix(p, to); err == syscall.ENOENT && s.kind == syscall.SOCK_STREAM {
-			s.stack.Machine.Miss(machine.MissingAddress, path)
-		}
+		defer func() {
+			if err == syscall.ENOENT && s.kind == syscall.SOCK_STREAM {
+				s.stack.Machine.Miss(machine.MissingAddress, path)
+			}
+		}()
+		to, err = s.stack.findUnix(p, to)
 		foreign := err == syscall.ECONNREFUSED && to.Path != ""
 		if err != nil && !foreign {
 			return err
