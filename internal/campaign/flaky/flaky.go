@@ -172,7 +172,8 @@ func (w *Worker) Test(ctx context.Context, test string) *Result {
 	case w.servers != nil && !lacks:
 		r.Verdict, r.Why = w.afterOthers(ctx, test)
 	case w.staysInWorlds(ctx, test):
-		r.Verdict, r.Why = Unfit, "it may fail only for lack of a server or a variable, and go test does not run such a test"
+		r.Verdict, r.Why = Unfit, cmp.Or(w.uncontrolled,
+			"it may fail only for lack of a server or a variable, and go test does not run such a test")
 	default:
 		w.tell("running it outside of worlds")
 		r.Verdict, r.Why = w.outside(ctx, test)

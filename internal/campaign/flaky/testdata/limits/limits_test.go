@@ -13,8 +13,11 @@ import (
 	"time"
 )
 
-// inWorld tells by a variable that only the real machine has.
-func inWorld() bool { return os.Getenv("LIMITS_DIR") == "" }
+// inWorld tells by the machine's name. If it asked for a variable, go test would not run these tests.
+func inWorld() bool {
+	name, _ := os.Hostname()
+	return name == "test"
+}
 
 func TestSteady(t *testing.T) {}
 
