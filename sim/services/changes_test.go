@@ -243,6 +243,23 @@ func TestLateReplicaGetsTheRecycledLog(t *testing.T) {
 	})
 }
 
+// A primary gets a new setting with its first replica, and the power fails while that is stored.
+func TestPrimarySurvivesACrashAsItGetsAReplica(t *testing.T) {
+	needPostgres(t)
+	for _, call := range []string{"write", "rename"} {
+		sim.Config{Runs: runs(2, 20)}.Test(t, func(w *sim.World) {
+			db := services.Postgres(w, "db")
+			w.Inject(sim.Plan{"crash db at end of 1st " + call + " of db named var/lib/postgresql/data/postgresql.conf* for 1s"})
+			services.Postgres(w, "replica", services.ReplicaOf(db))
+			time.Sleep(5 * time.Second)
+			w.Eventually(time.Minute, "it keeps its log", answers(db, "show wal_keep_size", "1GB"))
+			if db.Incarnation() == 0 {
+				w.Errorf("the power has not failed at a %s", call)
+			}
+		})
+	}
+}
+
 func TestKeysAreFollowedInTheLogOfRedis(t *testing.T) {
 	needRedis(t)
 	run := recorded(t, func(w *sim.World) {

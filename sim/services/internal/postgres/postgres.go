@@ -2,6 +2,7 @@
 package postgres
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -173,14 +174,32 @@ func (k *kind) Serve(ctx context.Context, s *server.Instance, n *sim.Node) error
 			case <-k.followed:
 			case <-serving.Done():
 			}
-			const script = `printf '\n%s\n' "$1" >>` + dataDir + `/postgresql.conf && "$2" reload --silent -D ` + dataDir
-			for serving.Err() == nil && (!k.Answers(serving, s) ||
-				k.Run(serving, s, syscall.SIGKILL, "/bin/sh", "-c", script, "sh", k.keepLog, k.bin+"/pg_ctl") != nil) {
+			for serving.Err() == nil && (!k.Answers(serving, s) || addSetting(k.keepLog) != nil ||
+				k.Run(serving, s, syscall.SIGKILL, k.bin+"/pg_ctl", "reload", "--silent", "-D", dataDir) != nil) {
 				time.Sleep(100 * time.Millisecond)
 			}
 		}()
 	}
 	return k.Runner.Serve(ctx, s, n)
+}
+
+// addSetting adds a line to postgresql.conf. It replaces the whole file, because a crash or a full disk could
+// leave half of a line that is appended, and the server would never start again.
+func addSetting(line string) error {
+	const name = dataDir + "/postgresql.conf"
+	text, err := os.ReadFile(name)
+	if err != nil {
+		return err
+	}
+	f, err := os.OpenFile(name+".new", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(f, "%s\n%s\n", text, line)
+	if err = cmp.Or(err, f.Sync(), f.Close()); err != nil {
+		return err
+	}
+	return os.Rename(f.Name(), name)
 }
 
 // createDurably makes an empty file, unless it is there.
