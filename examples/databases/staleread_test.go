@@ -64,8 +64,8 @@ func orderingWorld(item func(Shop, context.Context, Receipt) (string, error)) fu
 		shop := Shop{Primary: connect(w, primary), Replica: connect(w, replica)}
 		defer shop.Primary.Close()
 		defer shop.Replica.Close()
-		// After a storm, the replica may wait for minutes on a dead connection to its primary.
-		w.Eventually(10*time.Minute, "the replica answers again", func() error {
+		// After a storm, the replica may wait on a dead connection to its primary until TCP gives up, after 15 minutes.
+		w.Eventually(20*time.Minute, "the replica answers again", func() error {
 			if !visit(context.Background(), shop, "pen") {
 				return errors.New("it is down or behind")
 			}
