@@ -303,6 +303,9 @@ func TestExecReportsAThreadThatSpins(t *testing.T) {
 // A program outside of the system's directories has a path on the node that is the same in each run.
 // A loop that changes nothing gives way. If nothing ends it, it fails the world even after the test has returned.
 func TestExecReportsALoopThatNothingEnds(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: steps through the loop many times, which is slow in a virtual machine")
+	}
 	_, text := failureOf(t, sim.Config{}, func(w *sim.World) {
 		w.Exec("a", "sh", "-c", "while :; do :; done")
 		time.Sleep(250 * time.Millisecond)
