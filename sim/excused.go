@@ -117,7 +117,9 @@ func (h diskHarm) isLoggedWith(value any) bool {
 	if !isText || !h.isIn(line) || !h.within(checkWithin, at) {
 		return false
 	}
-	message = strings.TrimSpace(message)
+	if message = strings.TrimSpace(message); message == "" { // a logger may have none, but any line would match
+		return !isOwnFrame(panicFrame(h.node.exitStack()))
+	}
 	inJSON, _ := json.Marshal(message) // any string has such a form
 	isQuoted := func(form string) bool { return strings.Contains(line, form[1:len(form)-1]) }
 	return strings.Contains(line, message) || isQuoted(strconv.Quote(message)) || isQuoted(string(inJSON))
@@ -177,14 +179,12 @@ func (n *Node) explainNoExcuse(panics []any) {
 func (n *Node) noteExcused() {
 	exit := worker.Exit{Where: "node " + n.name, Server: n.isServer(), Times: 1}
 	stack := n.exitStack()
-	isForeign := func(f kernel.Frame) bool { return source.Standard(f.Func, source.TestPackage()) } // such as log.Panic
-	if len(stack.Frames) > 0 && runsOwnCode(stack) {                                                // its line says more than that of a logger
-		isForeign = func(f kernel.Frame) bool { // a library's closure that is inlined bears its caller's name
-			return !runsOwnCode(kernel.Stack{Frames: []kernel.Frame{f}}) || strings.Contains(f.File, "@v")
-		}
+	isWanted := isOwnFrame // its line says more than that of a logger
+	if !slices.ContainsFunc(stack.Frames, isOwnFrame) {
+		isWanted = func(f kernel.Frame) bool { return !source.Standard(f.Func, source.TestPackage()) }
 	}
 	stack.Frames = slices.DeleteFunc(slices.Clone(stack.Frames), func(f kernel.Frame) bool {
-		return f != kernel.DeferredFrame && isForeign(f)
+		return f != kernel.DeferredFrame && !isWanted(f)
 	})
 	if site := panicSite(stack); site.File != "" && !exit.Server {
 		exit.Where = fmt.Sprintf("%s:%d", site.File, site.Line)
@@ -192,4 +192,10 @@ func (n *Node) noteExcused() {
 	n.world.mu.Lock()
 	defer n.world.mu.Unlock()
 	n.world.excused.Add(exit)
+}
+
+// isOwnFrame reports whether a frame runs code of the test's module. A library's closure that is inlined bears the
+// name of its caller, so the file counts too: those of other modules have a version in their paths.
+func isOwnFrame(f kernel.Frame) bool {
+	return runsOwnCode(kernel.Stack{Frames: []kernel.Frame{f}}) && !strings.Contains(f.File, "@v")
 }

@@ -119,6 +119,12 @@ func TestWhichPanicsADiskExcuses(t *testing.T) {
 			time.Sleep(8 * time.Second)
 			assertion(got)
 		}, false},
+		{"an assertion without a message", full, 0, func(got error) {
+			if got != nil {
+				log.Print(got)
+				panic("")
+			}
+		}, false},
 		{"an assertion in a deferred call", full, 0, func(got error) { defer assertion(got); panic(got) }, false},
 		{"an assertion that is turned into an exit", full, 0, func(got error) {
 			defer func() { recover(); os.Exit(2) }()
@@ -129,7 +135,7 @@ func TestWhichPanicsADiskExcuses(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			config := sim.Config{Runs: 1, ExactTime: true}
 			if !c.excused {
-				config.Planted, config.Expect = true, "two leaders"
+				config.Planted, config.Expect = true, "two leaders|node a: *$"
 			}
 			config.Test(t, func(w *sim.World) {
 				ended := false

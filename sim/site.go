@@ -29,14 +29,23 @@ func siteOf(f runtime.Frame) plan.Site {
 
 // panicSite returns the program's own call that panicked, the first one if deferred calls have
 // panicked after it.
-func panicSite(s kernel.Stack) (site plan.Site) {
+func panicSite(s kernel.Stack) plan.Site {
+	f := panicFrame(s)
+	if f.Func == "" {
+		return plan.Site{}
+	}
+	return plan.Site{Func: f.Func, File: source.ShortFile(f.File), Line: f.Line}
+}
+
+// panicFrame returns the frame of that place.
+func panicFrame(s kernel.Stack) (frame kernel.Frame) {
 	found := false
 	for _, f := range s.Frames {
 		if f == kernel.DeferredFrame {
 			found = false
 		} else if !found && source.Blamed(f.Func) {
-			site, found = plan.Site{Func: f.Func, File: source.ShortFile(f.File), Line: f.Line}, true
+			frame, found = f, true
 		}
 	}
-	return site
+	return frame
 }
