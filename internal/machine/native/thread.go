@@ -111,7 +111,9 @@ func (t *Thread) answer(stop stub.Stop) {
 		if !watch.Preempt {
 			watch.Fail("no yield", fmt.Sprintf("a thread of %s ran for %v of real time without a system call "+
 				"(Config.Watchdog; with Config.Preempt it loses its turn instead)", t.name, watch.Watchdog),
-				"the thread was stopped at "+t.Place()+"\n")
+				"the thread was stopped at "+t.Place()+"\n"+
+					"If it waits for another thread in a loop that counts its rounds, the program may be right: "+
+					"a world can't run such a loop repeatably.\n")
 		}
 		time.Sleep(watch.Watchdog)
 	case stub.Died:
