@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"io/fs"
+	"os"
 	"path"
 	"runtime"
 	"slices"
@@ -50,8 +52,21 @@ func (w *World) noteMiss(what machine.Missing, name string) {
 			add(&noted.Unreached, name)
 		case machine.MissingAddress:
 			add(&noted.Unreached, name)
+		case machine.MissingFile:
+			if isRealSocket(name) { // go test would find it, and go on to dial it
+				add(&noted.Unreached, name)
+			}
 		}
 	})
+}
+
+// isRealSocket reports whether the real machine has a Unix socket at a path.
+func isRealSocket(name string) (is bool) {
+	kernel.OnRealMachine(func() {
+		info, err := os.Stat(name)
+		is = err == nil && info.Mode().Type() == fs.ModeSocket
+	})
+	return is
 }
 
 // askerOfVariable returns the function that is calling os.Getenv, or one of its relatives.

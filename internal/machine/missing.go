@@ -6,6 +6,7 @@ type Missing int
 const (
 	MissingHost     Missing = iota // a name that a Go program looks up, and that no node has
 	MissingAddress                 // one that no node has, or the path of a Unix socket that is not there
+	MissingFile                    // one that a program asks about, as with stat
 	MissingProgram                 // one that can't be started
 	MissingVariable                // of a Go program's environment
 )

@@ -70,7 +70,7 @@ type Result struct {
 	Integration *plan.Integration `json:"integration,omitempty"`
 	Differences []string          `json:"differences,omitempty"`
 	// Unreached has the servers, and Unset the variables, that a test has looked for in vain. They are given only
-	// if that may be why it fails, or skips itself.
+	// if it passes in no world, or fails just where it asks for a server.
 	Unreached []string `json:"unreached,omitempty"`
 	Unset     []string `json:"unset,omitempty"`
 	// Refused says that its servers can't start.
@@ -202,9 +202,7 @@ func (w *Worker) noteLacks(ctx context.Context, r *Result, n *need, usual, calm 
 	} else if len(usual.unset)+len(usual.optional) > 0 { // its probes have ended before it had its servers
 		unset, matter = w.tryVariables(ctx, r.Test, w.once(ctx, r.Test))
 	}
-	if r.Unreached = unreached; matter || usual.failed == 0 {
-		r.Unset = unset
-	}
+	r.Unreached, r.Unset = unreached, unset
 	return matter || unreached != nil
 }
 

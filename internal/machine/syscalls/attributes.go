@@ -3,11 +3,13 @@
 package syscalls
 
 import (
+	"errors"
 	"io/fs"
 	"syscall"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/users"
+	"github.com/terrella-go/terrella/internal/machine"
 	"github.com/terrella-go/terrella/internal/machine/process"
 	"github.com/terrella-go/terrella/internal/machine/vfs"
 )
@@ -36,11 +38,15 @@ func (n nameCall) then(f func(p *Task, at process.Place, c *Call, next int) erro
 		if n.link {
 			flags |= process.AtNoFollow
 		}
-		at, err := p.Existing(dir, c.text(i), flags)
-		if err != nil {
-			return 0, err
+		name := c.text(i)
+		at, err := p.Existing(dir, name, flags)
+		if err == nil {
+			err = f(p, at, c, i+1)
 		}
-		return 0, f(p, at, c, i+1)
+		if errors.Is(err, fs.ErrNotExist) {
+			p.Machine.Miss(machine.MissingFile, name)
+		}
+		return 0, err
 	}
 }
 
