@@ -117,7 +117,9 @@ func TestCostlyWorldsLeaveTheProcessOnlyIfNobodyCanTell(t *testing.T) {
 		"TestCostlyReads: the worlds run in this process, because they take few steps",
 		"TestCostlyMakesADirectory: the worlds run in this process, because the test's function has changed a real file",
 		"TestCostlyAlone: the worlds run in 2 other processes",
-		"TestCostlyNeedsThat: the worlds run in this process after all",
+		"TestCostlyCounts: the worlds run in this process after all",
+		"TestCostlyFindsIt: the worlds run in this process after all",
+		"TestCostlyNeedsThat: the worlds run in this process, because TestCostlySetsALimit may have set up something",
 		"TestCostlyAfterThat: the worlds run in this process, because its environment")
 	if !ok {
 		t.Error(out)

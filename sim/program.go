@@ -261,6 +261,7 @@ func (o *outcome) report() *pool.Outcome {
 			Halted:       o.halted,
 			Excused:      w.excused,
 			Redrawn:      w.redraws,
+			Escaped:      len(o.shared) > 0 || o.result.Wrote || o.result.Served,
 		},
 		Case:   o.input,
 		Served: o.result.Served,

@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"iter"
 	"os"
+	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -66,20 +68,13 @@ func (r *Runner) tellPlace(where string) {
 	}
 }
 
-// eachSpread is each for worlds that place has sent to other processes. Those have not run the earlier tests, which may
-// have set a variable of the program. So their first world must be like ours, and a failure must occur here too.
-// Otherwise the remaining worlds run in this process.
+// eachSpread is each for worlds that place has sent to other processes. It judged them by their source and by the
+// first one, so it may have been wrong. As soon as that shows, the remaining worlds run in this process.
 func (r *Runner) eachSpread(first *pool.Outcome, tasks []pool.Task) iter.Seq[*pool.Outcome] {
 	return func(yield func(*pool.Outcome) bool) {
 		done := 0
 		for o := range r.each(tasks) {
-			if done == 0 && o.Divergence == "" && !sameRun(o, first) {
-				break
-			}
-			if o.Failure != nil && !o.Failure.Machine && o.Failure.Property != pool.Lives && o.Divergence == "" &&
-				r.do(pool.Task{Case: o.Case}).Failure == nil {
-				r.Warn(fmt.Sprintf("seed %s fails in a new process, but not in this one: %s",
-					options.FormatSeed(uint64(o.Seed)), report.Title(o.Failure)))
+			if o.Divergence == "" && (o.Escaped || done == 0 && !sameRun(o, first) || r.failsOnlyElsewhere(o)) {
 				break
 			}
 			if done++; !yield(o) || done == len(tasks) {
@@ -87,9 +82,19 @@ func (r *Runner) eachSpread(first *pool.Outcome, tasks []pool.Task) iter.Seq[*po
 			}
 		}
 		r.spread = false
-		r.tellPlace("in this process after all, because one of them was different in a new process")
+		r.tellPlace("in this process after all, because one of them depends on it")
 		r.each(tasks[done:])(yield)
 	}
+}
+
+// failsOnlyElsewhere reports, with a warning, whether a world that has failed in another process passes in this one.
+func (r *Runner) failsOnlyElsewhere(o *pool.Outcome) bool {
+	if f := o.Failure; f == nil || f.Machine || f.Property == pool.Lives || r.do(pool.Task{Case: o.Case}).Failure != nil {
+		return false
+	}
+	r.Warn(fmt.Sprintf("seed %s fails in a new process, but not in this one: %s",
+		options.FormatSeed(uint64(o.Seed)), report.Title(o.Failure)))
+	return true
 }
 
 func sameRun(a, b *pool.Outcome) bool {
@@ -121,7 +126,20 @@ func (r *Runner) whyHere(first *pool.Outcome) error {
 	case measured():
 		return errors.New("the run has coverage, a profile or the race detector")
 	}
-	return catalogue.SelfContained(".", r.t.Name())
+	return catalogue.SelfContained(".", r.t.Name(), r.earlierTests)
+}
+
+// earlierTests returns those of the package's tests that may have run in this process before the current one.
+func (r *Runner) earlierTests(all []string) []string {
+	value := func(name string) string { return flag.Lookup("test." + name).Value.String() }
+	if i := slices.Index(all, r.t.Name()); i >= 0 && value("shuffle") == "off" && value("count") == "1" {
+		all = all[:i]
+	}
+	selected, err := regexp.Compile(value("run"))
+	if err != nil || strings.Contains(value("run"), "/") { // it has a pattern for each level of subtests
+		return all
+	}
+	return slices.DeleteFunc(all, func(test string) bool { return !selected.MatchString(test) })
 }
 
 // measured reports whether the go command wants to know what happens in this very process.

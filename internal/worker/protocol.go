@@ -238,6 +238,9 @@ type Outcome struct {
 	// Uncontrolled is the first thing that the program did and that the world could not simulate, such
 	// as a call of C. It is empty if there was none.
 	Uncontrolled string `json:"uncontrolled,omitempty"`
+	// Escaped says that the world has reached beyond itself: it has shared the variables of a helper package,
+	// changed a real file, or waited for something outside. So it matters in which process it runs.
+	Escaped bool `json:"escaped,omitempty"`
 	// Servers says which ones an existing test has asked for.
 	Servers Servers `json:"servers,omitzero"`
 	// Unused is what the world was given and had no use for, such as a fault of a node that it has

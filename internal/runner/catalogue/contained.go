@@ -16,13 +16,24 @@ import (
 // in their process. Otherwise it says why they might. The test must be a single call, after any number of
 // conditions that skip it. And nothing that it can reach may name a variable of the test files, since those
 // are the only ones that outlive a world.
-func SelfContained(dir, test string) error {
-	declared, err := readTestFiles(dir)
+//
+// The tests that run before it must be single calls too, or they may have set up something that a new process lacks.
+// Earlier is given all tests in the order of the source, and returns those.
+func SelfContained(dir, test string, earlier func(tests []string) []string) error {
+	declared, tests, err := readTestFiles(dir)
 	if err != nil {
 		return errors.New("the source of the test can't be read")
 	}
-	if len(declared[test]) == 0 || slices.ContainsFunc(declared[test], func(n ast.Node) bool { return !isOneCall(n) }) {
+	doesMore := func(test string) bool {
+		return len(declared[test]) == 0 || slices.ContainsFunc(declared[test], func(n ast.Node) bool { return !isOneCall(n) })
+	}
+	if doesMore(test) {
 		return errors.New("the test is more than one call of sim.Test with a function literal")
+	}
+	for _, other := range earlier(tests) {
+		if doesMore(other) {
+			return fmt.Errorf("%s may have set up something for them", other)
+		}
 	}
 	// An init function or a variable's first value may hand a function to other packages, where worlds find it.
 	names := []string{test, "init", "_"}
@@ -46,26 +57,30 @@ func SelfContained(dir, test string) error {
 }
 
 // readTestFiles returns the functions, types and variables of the test files by their names. A method goes by
-// the name of its type, since any package may call it through an interface.
-func readTestFiles(dir string) (map[string][]ast.Node, error) {
+// the name of its type, since any package may call it through an interface. It also lists the tests.
+func readTestFiles(dir string) (declared map[string][]ast.Node, tests []string, err error) {
 	pkg, err := build.ImportDir(dir, 0)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	declared := make(map[string][]ast.Node)
-	for _, name := range slices.Concat(pkg.TestGoFiles, pkg.XTestGoFiles, pkg.IgnoredGoFiles) { // tags may bring these in
+	declared = make(map[string][]ast.Node)
+	// Tags may bring ignored files in, and their tests may then be the first.
+	for _, name := range slices.Concat(pkg.IgnoredGoFiles, pkg.TestGoFiles, pkg.XTestGoFiles) {
 		if !strings.HasSuffix(name, "_test.go") {
 			continue
 		}
 		file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(dir, name), nil, parser.SkipObjectResolution)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		for _, decl := range file.Decls {
 			declare(declared, decl)
+			if f, ok := decl.(*ast.FuncDecl); ok && f.Recv == nil && strings.HasPrefix(f.Name.Name, "Test") {
+				tests = append(tests, f.Name.Name)
+			}
 		}
 	}
-	return declared, nil
+	return declared, tests, nil
 }
 
 func declare(declared map[string][]ast.Node, decl ast.Decl) {

@@ -3,6 +3,7 @@ package catalogue
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 )
 
@@ -32,6 +33,8 @@ func TestSelfContained(t *testing.T) {
 		"another test reads":     {"var n int\n" + begin + call + "}\nfunc TestLater(t *testing.T) { print(n) }", false},
 		"a function in a var":    {"var n int\nvar get = func() int { return n }\n" + begin + call + "}\nfunc f() { get() }", false},
 		"a real file":            {begin + `sim.Test(t, func(w *sim.World) { os.WriteFile("f", nil, 0) })}`, false},
+		"a test that sets up":    {"func TestFirst(t *testing.T) { store.SetLimit(5) }\n" + begin + call + "}", false},
+		"an earlier single call": {"func TestFirst(t *testing.T) {\n" + call + "}\n" + begin + call + "}", true},
 		"no such test":           {"func TestOther(t *testing.T) {\n" + call + "}", false},
 		"no Go":                  {begin, false},
 	} {
@@ -39,7 +42,8 @@ func TestSelfContained(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(dir, "it_test.go"), []byte("package it\n"+c.source), 0o666); err != nil {
 			t.Fatal(err)
 		}
-		if got := SelfContained(dir, "TestIt"); (got == nil) != c.want {
+		earlier := func(all []string) []string { return all[:slices.Index(all, "TestIt")] }
+		if got := SelfContained(dir, "TestIt", earlier); (got == nil) != c.want {
 			t.Errorf("%s: got %v, want it to be self-contained: %v", name, got, c.want)
 		}
 	}

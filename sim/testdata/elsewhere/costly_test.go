@@ -44,6 +44,31 @@ func TestCostlyAlone(t *testing.T) {
 	sim.Config{Runs: 6}.Test(t, func(*sim.World) { toil() })
 }
 
+// The first world makes no directory.
+func TestCostlyCounts(t *testing.T) {
+	sim.Config{Runs: 6}.Test(t, func(w *sim.World) {
+		if toil(); w.Seed()%2 == 1 {
+			os.Mkdir(os.Getenv("COSTLY_DIRECTORY")+"2", 0o777)
+		}
+	})
+}
+
+// Its source does not show that this test sets something up.
+func TestCostlyHidesALimit(t *testing.T) {
+	if program.Limit = 3; testing.Short() {
+		t.Skip()
+	}
+	sim.Config{Runs: 1}.Test(t, func(*sim.World) {})
+}
+
+func TestCostlyFindsIt(t *testing.T) {
+	sim.Config{Runs: 6}.Test(t, func(w *sim.World) {
+		if toil(); program.Limit != 3 {
+			w.Error("there is no limit")
+		}
+	})
+}
+
 // The next tests set up something that a new process lacks, and rely on it.
 
 func TestCostlySetsALimit(t *testing.T) { program.Limit = 5 }
