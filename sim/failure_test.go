@@ -157,6 +157,9 @@ func TestFailuresAreShrunkKeptAndReplayed(t *testing.T) {
 }
 
 func TestFilesThatCannotBeReplayed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: starts a process for each file")
+	}
 	dir, name := savedWords(t)
 	whole, err := os.ReadFile(name)
 	if err != nil {

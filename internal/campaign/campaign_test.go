@@ -369,6 +369,9 @@ func TestTargets(t *testing.T) {
 
 // Workers are killed again and again, and each seed counts once all the same.
 func TestKilledWorkers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: starts many workers")
+	}
 	var mu sync.Mutex
 	var alive []int
 	leases, kills := 0, 0

@@ -28,8 +28,7 @@ var dirTiers = map[string]*tier{
 
 	"examples/databases/brokers": databases, "examples/stack": databases, "internal/ci/conform/s3": databases,
 
-	"examples/deposed": examples, "examples/goleveldb": examples, "examples/lease": examples,
-	"examples/twophase": examples, "sim/compose/reader": examples, "sim/services/servers": examples,
+	"examples/lease": examples, "sim/compose/reader": examples, "sim/services/servers": examples,
 	"internal/ci/conform/stacks": examples, "internal/trace/wire": examples, "internal/images/pull": examples,
 
 	"examples/choreography": long, "examples/databases": long, "examples/deltas": long, "examples/events": long,
@@ -37,7 +36,8 @@ var dirTiers = map[string]*tier{
 	"examples/hashiraft": long, "examples/monolith": long, "examples/nethttp": long, "examples/objects": long,
 	"examples/paxos": long, "examples/pebble": long, "examples/queue": long, "examples/real": long,
 	"examples/images": long, "examples/solar": long, "examples/sqlite": long, "examples/supervisor": long,
-	"examples/jobs": long, "examples/workflow": long, "internal/ci/conform/docker": long,
+	"examples/jobs": long, "examples/workflow": long, "examples/deposed": long, "examples/goleveldb": long,
+	"examples/twophase": long, "internal/ci/conform/docker": long,
 }
 
 // steps returns all steps, in the order in which they begin.
@@ -72,11 +72,8 @@ func steps(emulator string) ([]step, error) {
 	for _, dir := range modules {
 		// Vet looks at all that tests are built from: in examples/real at millions of lines.
 		if dir = filepath.ToSlash(dir); dir != "examples/real" {
-			t := long // staticcheck has looked at their new files
-			if dir == "." {
-				t = lint
-			}
-			all = append(all, step{name: "vet " + dir, tier: t, run: func(w io.Writer) error { return patchedGo(w, dir, "vet", "./...") }})
+			vet := func(w io.Writer) error { return patchedGo(w, dir, "vet", "./...") }
+			all = append(all, step{name: "vet " + dir, tier: long, run: vet}) // staticcheck has looked at the new files
 		}
 	}
 	goRun := func(args ...string) func(io.Writer) error {

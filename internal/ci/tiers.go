@@ -13,14 +13,14 @@ type tier struct {
 }
 
 var (
-	lint = &tier{flag: "lint", what: "vet, staticcheck, the checks of documents and workflows, " +
+	lint = &tier{flag: "lint", what: "staticcheck, the checks of documents and workflows, " +
 		"and the guard of released names"}
 	browser   = &tier{flag: "browser", what: "the viewer's tests, which need Chromium and npm"}
 	servers   = &tier{flag: "servers", what: "the tests with real NATS and MCP servers"}
 	examples  = &tier{flag: "examples", what: "a few more examples, and the tests of stacks"}
 	databases = &tier{flag: "databases", what: "the example of a whole stack, the tests of Kafka and S3, " +
 		"and the comparison with MinIO"}
-	long = &tier{flag: "long", what: "other Go releases and systems, the race detector, most examples, " +
+	long = &tier{flag: "long", what: "other Go releases and systems, vet, the race detector, most examples, " +
 		"and the tests that go test -short skips"}
 
 	tiers = []*tier{lint, browser, servers, examples, databases, long}

@@ -111,6 +111,9 @@ func TestCopyOfRetries(t *testing.T) {
 }
 
 func TestCopyOfGossip(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: builds and runs a second copy")
+	}
 	binary := buildCopy(t, "gossip")
 	planted.CompareIn(t, binary, "TestJoins", "GOSSIP_BUG=1")
 	planted.CompareIn(t, binary, "TestMembers", "GOSSIP_BUG=1")

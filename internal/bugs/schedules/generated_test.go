@@ -221,6 +221,9 @@ func (p program) concurrently() string {
 // for more programs.
 func TestExhaustiveAgreesWithBruteForce(t *testing.T) {
 	programs := 120
+	if testing.Short() {
+		programs = 40
+	}
 	if n, err := strconv.Atoi(os.Getenv("TERRELLA_EXHAUSTIVE_PROGRAMS")); err == nil {
 		programs = n
 	}

@@ -121,6 +121,9 @@ var mistaken = os.Getenv("SCHEDULES_MISTAKEN") != ""
 
 // TestProven: the repaired forms pass in all schedules.
 func TestProven(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: tries every schedule of many programs")
+	}
 	all := concurrency.All()
 	for _, name := range proven {
 		t.Run(name, func(t *testing.T) {
