@@ -43,6 +43,16 @@ type Case struct {
 	Images map[string]string `json:",omitempty"`
 }
 
+// Operations returns the operations that the clients are given, in words. It is nil if they draw their own.
+func (c Case) Operations() (texts []string) {
+	if c.Chosen {
+		for _, op := range c.Ops {
+			texts = append(texts, op.Text())
+		}
+	}
+	return texts
+}
+
 // A Haste shortens the wait for a property that is to come true eventually. The zero Haste shortens none.
 type Haste struct {
 	Property string

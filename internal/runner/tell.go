@@ -4,7 +4,6 @@ import (
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/cause"
 	"github.com/terrella-go/terrella/internal/runner/pool"
-	"github.com/terrella-go/terrella/internal/runner/variations"
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/trace/story"
 )
@@ -27,37 +26,20 @@ func (r *Runner) tell(o *pool.Outcome, file string, known story.Known, always bo
 	if len(c.Faults) > 0 || !always {
 		known.Passing = r.neighbour(o, c)
 	}
-	if c.Chosen {
-		for _, op := range c.Ops {
-			known.Operations = append(known.Operations, op.Text())
-		}
-	}
+	known.Operations = c.Operations()
 	s := story.Of(run, known)
 	s.Keep(run)
 	return run, s
 }
 
-// neighbour returns a run that passes and is almost the same as one that fails, or nil. It tries at
-// most two. They lack the last fault or all faults, and without faults they have other schedules.
+// neighbour returns a run that passes and is almost the same as one that fails, or nil.
 func (r *Runner) neighbour(o *pool.Outcome, c plan.Case) *trace.Run {
-	c.Until = o.Failure.At
-	near, far := c.Clone(), c.Clone()
-	cases := []*plan.Case{&near, &far}
-	switch n := len(c.Faults); {
-	case !c.Given || n == 0:
-		near.Redraw, near.RedrawFrom = variations.FirstSeed, o.Failure.Step/2
-		far.Redraw, far.RedrawFrom = variations.FirstSeed+1, 0
-	case n == 1 || n > cause.MaxFaults:
-		far.Faults, cases = nil, cases[1:]
-	default:
-		near.Faults, far.Faults = near.Faults[:n-1], nil
-	}
 	r.doing("looking for a similar run that passes")
-	for _, one := range cases {
+	for _, one := range cause.Twins(c, o.Failure) {
 		if r.late() {
 			return nil
 		}
-		if other := r.do(pool.Task{Case: *one, How: pool.How{Record: true}}); other.Passed() {
+		if other := r.do(pool.Task{Case: one, How: pool.How{Record: true}}); other.Passed() {
 			return decoded(other.Trace(trace.Meta{}))
 		}
 	}

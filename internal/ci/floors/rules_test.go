@@ -188,7 +188,10 @@ var rules = []rule{
 	{"internal/exact/replays", "base/wholefile ci/measure plan worker",
 		"it builds tests, and replays their failures"},
 	{"internal/finding", "ci/measure plan worker", "it builds and measures tests"},
-	{"internal/finding/blame", "ci/measure plan worker", "it builds and runs tests, and reads their failure files"},
+	{"internal/finding/corpus", "ci/measure worker", "it builds tests, and runs none"},
+	{"internal/finding/blame", "ci/measure finding/corpus plan", "it runs tests, and reads their failure files"},
+	{"internal/finding/sight", "ci/measure finding/corpus plan runner/cause runner/options runner/pool runner/report " +
+		"trace trace/story worker", "it records failures, and writes their reports as the runner does"},
 	{"internal/finding/scoreboard", "base/prng base/source ci/measure plan worker",
 		"it builds tests, and runs their worlds"},
 	{"internal/flakytable", "campaign/flaky", "it runs the command, and counts"},

@@ -19,6 +19,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/ci/measure"
+	"github.com/terrella-go/terrella/internal/finding/corpus"
 	"github.com/terrella-go/terrella/internal/plan"
 )
 
@@ -40,32 +41,32 @@ func run(ctx context.Context, dir, only string, fixed bool) error {
 		return err
 	}
 	defer cleanup()
-	libraries, err := released(fixed)
+	libraries, err := corpus.Released(fixed)
 	if err != nil {
 		return err
 	}
-	var services []*bug
+	var services []*corpus.Bug
 	if fixed {
 		dir = filepath.Join(dir, "fixed")
-	} else if services, err = patched(); err != nil {
+	} else if services, err = corpus.Patched(); err != nil {
 		return err
 	}
 	var sums []string
 	all := make(tally)
-	for i, bugs := range [][]*bug{libraries, services} {
+	for i, bugs := range [][]*corpus.Bug{libraries, services} {
 		group := make(tally)
 		for _, b := range bugs {
-			if !wanted.MatchString(b.name) {
+			if !wanted.MatchString(b.Name) {
 				continue
 			}
-			f, took, err := b.measure(ctx, dir)
+			f, took, err := failureOf(ctx, b, dir)
 			if err != nil {
-				return fmt.Errorf("%s: %w", b.name, err)
+				return fmt.Errorf("%s: %w", b.Name, err)
 			}
-			v, says := b.judge(f)
+			v, says := judge(b, f)
 			group[v]++
 			all[v]++
-			fmt.Printf("%-20s %5s  %-16s %s\n", b.name, took, v, says)
+			fmt.Printf("%-20s %5s  %-16s %s\n", b.Name, took, v, says)
 		}
 		sums = append(sums, []string{"released libraries", "patched services"}[i]+": "+group.String())
 	}
@@ -88,11 +89,11 @@ const (
 )
 
 // judge compares a failure file with the culprit. The file is nil if no world has failed.
-func (b *bug) judge(f *plan.File) (v verdict, says string) {
+func judge(b *corpus.Bug, f *plan.File) (v verdict, says string) {
 	switch {
 	case f == nil:
 		return notFound, ""
-	case !b.symptom.MatchString(f.Property + ": " + f.Message):
+	case !b.Shows(f.Property, f.Message):
 		says, _, _ = strings.Cut(f.Message, "\n")
 		return otherFailure, says
 	case len(f.Parts) == 0:
@@ -101,7 +102,7 @@ func (b *bug) judge(f *plan.File) (v verdict, says string) {
 	v = onlyWrong
 	for _, p := range f.Parts[:min(len(f.Parts), 3)] {
 		place := filepath.Base(p.Where)
-		if b.guilty(place) {
+		if b.Near(place, 0) {
 			v, place = named, "*"+place
 		}
 		says += place + " "

@@ -1,4 +1,4 @@
-package main
+package corpus
 
 import (
 	"fmt"
@@ -36,8 +36,8 @@ var patches = []patch{
 // nearby is how many lines belong to the culprit on each side of where a fix adds some.
 const nearby = 2
 
-// patched returns the bugs of the services in internal/bugs. One module has them all.
-func patched() (bugs []*bug, err error) {
+// Patched returns the bugs of the services in internal/bugs. One module has them all.
+func Patched() (bugs []*Bug, err error) {
 	names, err := filepath.Glob(filepath.Join("internal", "bugs", "services", "*.go"))
 	if err != nil {
 		return nil, err
@@ -67,9 +67,9 @@ func patched() (bugs []*bug, err error) {
 		if p.adds {
 			s.first, s.last = s.first-nearby, s.last+nearby
 		}
-		bugs = append(bugs, &bug{
-			name: p.name, module: m, test: "^TestMistakes$/" + p.test,
-			symptom: regexp.MustCompile(""), culprit: []span{s},
+		bugs = append(bugs, &Bug{
+			Name: p.name, Test: "^TestMistakes$/" + p.test, Worlds: smallWorlds,
+			module: m, symptom: regexp.MustCompile(""), culprit: []span{s},
 		})
 	}
 	return bugs, nil

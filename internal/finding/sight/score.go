@@ -1,0 +1,65 @@
+package main
+
+import (
+	"bytes"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/runner/report"
+	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/trace/story"
+	"github.com/terrella-go/terrella/internal/worker"
+)
+
+// A recording is all that the report of a failure is written from.
+type recording struct {
+	Case    plan.Case
+	Failing *worker.Answer
+	Twin    []byte // the trace of a similar run that passes; nil if there is none
+}
+
+// report returns what go test prints of the failure, apart from its plan and its suspect lines.
+func (r *recording) report() (string, error) {
+	run, err := trace.ReadRun(bytes.NewReader(r.Failing.Trace))
+	if err != nil {
+		return "", err
+	}
+	known := story.Known{Operations: r.Failing.Detail.Case.Operations()}
+	if r.Twin != nil {
+		if known.Passing, err = trace.ReadRun(bytes.NewReader(r.Twin)); err != nil {
+			return "", err
+		}
+	}
+	o := &pool.Outcome{Outcome: r.Failing.Outcome, Case: r.Case, Detail: func() *worker.Detail { return r.Failing.Detail }}
+	return report.Failure(o, story.Of(run, known), report.Screen), nil
+}
+
+// A tired reader looks at one screen, and opens a few of the places there. Each shows some lines around it.
+const (
+	screenLines = 40
+	placesTried = 10
+	linesAround = 10
+)
+
+var placeInText = regexp.MustCompile(`[\w.-]+\.go:\d+`)
+
+// inSight returns the first place of a report at which such a reader sees the culprit, or "". Places in tests don't count.
+func inSight(report string, near func(place string, lines int) bool) string {
+	lines := strings.Split(report, "\n")
+	var tried []string
+	for _, place := range placeInText.FindAllString(strings.Join(lines[:min(len(lines), screenLines)], "\n"), -1) {
+		switch {
+		case strings.Contains(place, "_test.go:") || slices.Contains(tried, place):
+		case len(tried) == placesTried:
+			return ""
+		case near(place, linesAround):
+			return place
+		default:
+			tried = append(tried, place)
+		}
+	}
+	return ""
+}
