@@ -40,12 +40,22 @@ const maxRoom = 1 << 20
 func (p *program) Debug(c plan.Case, step uint64) *pool.Outcome {
 	p.run(c, how{maxSteps: step, ended: func() { frozen(step) }})
 	stoppedAt = 0
-	return p.run(c, how{breakAt: step, ended: func() {
+	o := p.run(c, how{breakAt: step, ended: func() {
 		if stoppedAt == 0 {
 			breakpoint(step, "", 0)
 		}
 	}}).report()
+	worldEnds(uint64(o.Schedule), uint64(o.Events))
+	return o
 }
+
+// worldBegins and worldEnds tell a debugger when that run begins, as the runtime counts time, and which run it was.
+//
+//go:noinline
+func worldBegins(start int64) { runtime.KeepAlive(start) }
+
+//go:noinline
+func worldEnds(schedule, events uint64) { runtime.KeepAlive(schedule + events) }
 
 // stoppedAt is written by breakpoint, or the compiler would do without calling it.
 var stoppedAt uint64

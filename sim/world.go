@@ -152,6 +152,9 @@ func newWorld(input plan.Case, outer *testing.T, start time.Time, keep int) *Wor
 func (w *World) begin() {
 	w.start = kernel.WorldTime()
 	w.startNano = kernel.Nano(w.start)
+	if w.breakAt > 0 {
+		worldBegins(w.startNano)
+	}
 	kernel.Group(0).SetProcess(goproc.New(w.testsMachine()), false)
 	w.renewClients()
 	w.system = kernel.NewGroup()

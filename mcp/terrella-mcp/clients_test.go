@@ -208,6 +208,17 @@ func TestResultsAreShort(t *testing.T) {
 		t.Errorf("%d events, and %d before them", n, list.Before)
 	}
 
+	value := object{"at": 2e9, "node": "api", "goroutine": 5, "place": "pool.go:15", "expression": "n", "value": "1"}
+	unknown := object{"at": 3e9, "goroutine": 1, "place": "pool.go:15", "expression": "m", "error": "no such symbol"}
+	reply(t, object{"difference": "another run", "printed": append(slices.Repeat([]object{value}, 5000), unknown)})
+	var values prints
+	text := use(t, s, false, "print", object{"file": "f.json", "lines": []string{"pool.go:15 n"}}, &values)
+	want := []string{"2s api, goroutine 5, pool.go:15: n = 1", "3s test, goroutine 1, pool.go:15: m = (no such symbol)"}
+	if len(text) > largestResult || len(values.Printed)+values.Before != 5001 || values.Warning != "another run" ||
+		!slices.Equal(last(values.Printed, 2), want) {
+		t.Errorf("%d bytes, %d values before %q", len(text), values.Before, last(values.Printed, 2))
+	}
+
 	reply(t, object{"verdict": "same", "message": long, "report": long, "events": []object{{"text": long}}})
 	call("explain", false, new(explained))
 	call("verify", false, new(verified))

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -46,6 +47,49 @@ func execute(ctx context.Context, t *terrella, in execInput) (out executed, err 
 	err = t.run(ctx, &r, append([]string{"replay", "--exec=" + in.Node + ": " + in.Command}, args...)...)
 	out = r.Exec.executed
 	out.At = r.Exec.At.String()
+	return out, err
+}
+
+type printInput struct {
+	failure
+	Lines []string `json:"lines" jsonschema:"each is a line and a Go expression without calls, such as: pool.go:393 len(p.ch)"`
+}
+
+type prints struct {
+	Printed []string `json:"printed" jsonschema:"time, node, goroutine, line and value, for each time that a line is about to run"`
+	Before  int      `json:"before,omitempty" jsonschema:"how many come before these"`
+	Warning string   `json:"warning,omitempty"`
+}
+
+// printAt evaluates expressions at lines of the program, in the run of a failure.
+func printAt(ctx context.Context, t *terrella, in printInput) (out prints, err error) {
+	args, err := in.arguments()
+	if err != nil {
+		return out, err
+	}
+	if len(in.Lines) == 0 {
+		return out, errors.New("give a line and an expression, such as: pool.go:393 len(p.ch)")
+	}
+	for _, line := range in.Lines {
+		args = append(args, "--print="+line)
+	}
+	var r struct {
+		Difference string
+		Printed    []struct {
+			At                                    time.Duration
+			Goroutine                             uint64
+			Node, Place, Expression, Value, Error string
+		}
+	}
+	err = t.run(ctx, &r, append([]string{"replay"}, args...)...)
+	out = prints{Printed: []string{}, Warning: r.Difference}
+	for _, p := range r.Printed {
+		line := fmt.Sprintf("%v %s, goroutine %d, %s", p.At, cmp.Or(p.Node, "test"), p.Goroutine, p.Place)
+		if p.Expression != "" {
+			line += fmt.Sprintf(": %s = %s", p.Expression, cmp.Or(p.Value, "("+p.Error+")"))
+		}
+		out.Printed = append(out.Printed, line)
+	}
 	return out, err
 }
 

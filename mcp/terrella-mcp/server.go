@@ -41,6 +41,8 @@ func newServer(command string) *mcp.Server {
 		"List the messages, rows, files and log lines that carried a value, and say where its path is unusual.", follow)
 	add(s, command, "exec",
 		"Run a command such as psql, redis-cli or cat on a simulated node, as it stands at a given time or at the failure.", execute)
+	add(s, command, "print",
+		"Print expressions each time that given lines run in a failing run, without editing the program. It needs Delve.", printAt)
 	add(s, command, "verify", "Check whether a fix holds, by replaying the failure and many variations of it.", verify)
 	return s
 }

@@ -121,6 +121,13 @@ func (r executed) cut(bytes, entries int) executed {
 	return r
 }
 
+// cut keeps the last values, which are nearest to the failure.
+func (r prints) cut(bytes, entries int) prints {
+	r.Before += max(len(r.Printed)-entries, 0)
+	r.Printed = clipAll(last(r.Printed, entries), bytes)
+	return r
+}
+
 // cut has nothing to do: a state comes in pages that fit.
 func (r stated) cut(int, int) stated { return r }
 

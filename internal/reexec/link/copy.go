@@ -27,8 +27,8 @@ const copyMark, mainName = "terrella.copy/", "terrella_main"
 // IsCopy reports whether an import path is that of a copy.
 func IsCopy(path string) bool { return strings.Contains(path, copyMark) }
 
-// CopiesOf returns a pattern for the go command that matches all copies of a module's packages.
-func CopiesOf(module string) string { return "..." + copyMark + ".../" + module + "/..." }
+// CopiesOf returns a pattern for the go command that matches all copies of the packages of another pattern.
+func CopiesOf(pattern string) string { return "..." + copyMark + ".../" + pattern }
 
 // Original returns the import path of the package that a copy was made of. Any other path stays as it is.
 func Original(path string) string {

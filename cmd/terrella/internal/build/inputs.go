@@ -57,3 +57,13 @@ func (ts Toolchains) Inputs(module, dir string, o Options) (inputs.Set, error) {
 	}
 	return all, err
 }
+
+// GoFiles maps the Go files of the tests in a directory of a module to their packages. It includes those of the
+// programs in the options, and leaves out the standard library.
+func (ts Toolchains) GoFiles(module, dir string, o Options) (map[string]string, error) {
+	t, err := ts.in(module)
+	if err != nil {
+		return nil, err
+	}
+	return t.linker(o, dir).GoFiles(o.Programs)
+}

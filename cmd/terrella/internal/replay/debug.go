@@ -12,6 +12,7 @@ import (
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/delve"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/campaign"
@@ -30,13 +31,15 @@ func (r *replay) openDebugger(ctx context.Context, w *world, ordinary *campaign.
 	default:
 		return console.Usage("--debug needs a --step: %s does not say at which step it fails", w.name)
 	}
-	dlv, err := exec.LookPath("dlv")
+	dlv, err := delve.Find()
 	if err != nil {
-		return console.Environment(errors.New("--debug needs Delve, and there is no dlv on the path: install it with\n" +
-			"  go install github.com/go-delve/delve/cmd/dlv@latest\n" +
-			"and put the directory bin of $(go env GOPATH) on the path"))
+		return console.Environment(fmt.Errorf("--debug needs Delve, and %w", err))
 	}
-	p, err := r.buildForDebugger(ctx, w, ordinary, dir)
+	o, _, err := r.optionsForDebugger(ctx, w, ordinary, dir)
+	if err != nil {
+		return err
+	}
+	p, err := w.build(ctx, o, dir)
 	if err != nil {
 		return err
 	}
@@ -46,28 +49,13 @@ func (r *replay) openDebugger(ctx context.Context, w *world, ordinary *campaign.
 			return console.Environment(err)
 		}
 	}
-	args := []string{"exec", p.Binary, "--init", first, "--wd", p.Dir}
+	flags := []string{"--init", first}
 	if !console.IsTerminal(os.Stdin) {
-		args = append(args, "--allow-non-terminal-interactive=true")
+		flags = append(flags, "--allow-non-terminal-interactive=true")
 	}
-	args = append(args, "--", "-test.v", "-test.timeout=0", "-test.run="+shell.RunPattern(w.test),
-		"-sim.dir=none", fmt.Sprint("-sim.debug=", step))
-	if w.file != nil {
-		file, err := filepath.Abs(w.name)
-		if err != nil {
-			return console.Environment(err)
-		}
-		args = append(args, "-sim.replay="+file)
-	} else {
-		args = append(args, fmt.Sprintf("-sim.seed=0x%x", w.seed), "-sim.shrinktime=0")
-	}
-	cmd := exec.Command(dlv, args...)
-	cmd.Dir, cmd.Env = p.Dir, slices.DeleteFunc(os.Environ(), func(v string) bool {
-		return strings.HasPrefix(v, "TERRELLA_") // flags of package sim
-	})
-	// Delve sets CGO_CFLAGS unless it is set. Whatever the test then builds would be compiled from scratch.
-	if flags, err := build.Output(exec.Command("go", "env", "CGO_CFLAGS")); err == nil {
-		cmd.Env = append(cmd.Env, "CGO_CFLAGS="+strings.TrimSpace(string(flags)))
+	cmd, err := w.underDelve(dlv, p, step, flags...)
+	if err != nil {
+		return err
 	}
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, r.out, os.Stderr
 	fmt.Fprintf(r.out, debugHelp, w.test, step)
@@ -81,23 +69,50 @@ func (r *replay) openDebugger(ctx context.Context, w *world, ordinary *campaign.
 	return nil
 }
 
-// buildForDebugger builds the tests with the programs that the world runs. Delve knows only the binary that it starts,
-// so that must not replace itself with another.
-func (r *replay) buildForDebugger(ctx context.Context, w *world, ordinary *campaign.Package, dir string) (_ *campaign.Package, err error) {
-	if ordinary == nil {
-		if ordinary, err = w.build(ctx, r.build, dir); err != nil {
-			return nil, err
+// underDelve returns the command that runs the world with -sim.debug at a step.
+func (w *world) underDelve(dlv string, p *campaign.Package, step uint64, flags ...string) (*exec.Cmd, error) {
+	args := slices.Concat([]string{"exec", p.Binary, "--wd", p.Dir}, flags, []string{
+		"--", "-test.v", "-test.timeout=0", "-test.run=" + shell.RunPattern(w.test),
+		"-sim.dir=none", fmt.Sprint("-sim.debug=", step),
+	})
+	if w.file != nil {
+		file, err := filepath.Abs(w.name)
+		if err != nil {
+			return nil, console.Environment(err)
+		}
+		args = append(args, "-sim.replay="+file)
+	} else {
+		args = append(args, fmt.Sprintf("-sim.seed=0x%x", w.seed), "-sim.shrinktime=0")
+	}
+	cmd := exec.Command(dlv, args...)
+	cmd.Dir, cmd.Env = p.Dir, slices.DeleteFunc(os.Environ(), func(v string) bool {
+		return strings.HasPrefix(v, "TERRELLA_") // flags of package sim
+	})
+	// Delve sets CGO_CFLAGS unless it is set. Whatever the test then builds would be compiled from scratch.
+	if flags, err := build.Output(exec.Command("go", "env", "CGO_CFLAGS")); err == nil {
+		cmd.Env = append(cmd.Env, "CGO_CFLAGS="+strings.TrimSpace(string(flags)))
+	}
+	return cmd, nil
+}
+
+// optionsForDebugger returns those that build the tests with the programs that the world runs. Delve knows only the
+// binary that it starts, so that must not replace itself with another. The ordinary build is made if it is nil.
+func (r *replay) optionsForDebugger(
+	ctx context.Context, w *world, ordinary *campaign.Package, dir string,
+) (o build.Options, _ *campaign.Package, err error) {
+	if o = r.build; ordinary == nil {
+		if ordinary, err = w.build(ctx, o, dir); err != nil {
+			return o, nil, err
 		}
 	}
 	q, err := w.request()
 	if err != nil {
-		return nil, console.Environment(err)
+		return o, nil, console.Environment(err)
 	}
 	q.Programs = true
-	o := r.build
 	switch a, err := build.Ask(ctx, ordinary, w.test, worker.Request{Replay: q}); {
 	case ctx.Err() != nil:
-		return nil, err
+		return o, nil, err
 	case err != nil: // the world may end its process, which is a reason to debug it
 		o.Programs = link.Wanted(ordinary.Dir)
 	default:
@@ -105,15 +120,20 @@ func (r *replay) buildForDebugger(ctx context.Context, w *world, ordinary *campa
 			o.Programs = append(o.Programs, link.Program(p))
 		}
 	}
-	// What the user steps through is not optimized: the code of the repository, and the function for the breakpoint.
+	// What the user steps through is not optimized: the code of the repository, and the functions for breakpoints.
 	_, home, _ := w.tree.Find(w.pkg) // it has been built
 	o.More = []string{"-gcflags=" + self.Module + "/sim=-N -l"}
 	for _, m := range w.tree.Modules() {
 		if m.Path == home.Path || m.Path != self.Module {
-			o.More = append(o.More, "-gcflags="+m.Path+"/...=-N -l", "-gcflags="+link.CopiesOf(m.Path)+"=-N -l")
+			o.More = append(o.More, unoptimized(m.Path+"/...")...)
 		}
 	}
-	return w.build(ctx, o, dir)
+	return o, ordinary, nil
+}
+
+// unoptimized returns the flags that keep the variables of some packages readable, and those of their copies.
+func unoptimized(pattern string) []string {
+	return []string{"-gcflags=" + pattern + "=-N -l", "-gcflags=" + link.CopiesOf(pattern) + "=-N -l"}
 }
 
 // stops has Delve begin in the program's own line, which the function for the breakpoint is told.

@@ -51,6 +51,9 @@ To look closer at the same run:
   --exec 'NODE: COMMAND'
                    run a command on a node at the failure, or at --at or --step, while all other
                    nodes stand still. With only NODE, open psql, redis-cli or a shell there
+  --print 'FILE:LINE EXPRESSION'
+                   print an expression each time that a line is about to run, with the virtual
+                   time, the node and the goroutine. This needs Delve, and no edit of the program
   --debug          open Delve at the failure, or at --at or --step
   --smaller        minimize the failure further, and write the result to a new file
 
@@ -69,6 +72,7 @@ Exit codes:
   terrella replay failure.json --events --only 'node=b kind=drop,crash t>2s'
   terrella replay failure.json --at 5.87s
   terrella replay failure.json --at 13.7s --exec 'db: psql -c "select * from orders"'
+  terrella replay failure.json --print 'pool.go:393 len(p.ch)'
   terrella replay 0x5eed ./register --test TestRegister --page run.html
   terrella replay 7 ./register --test TestRegister --against 8
   terrella replay failure.json --smaller --work 10m`,
@@ -89,6 +93,8 @@ Exit codes:
 	f.DurationVar(&r.at, "at", 0, "show every node and goroutine at this virtual `time`, such as 5.87s")
 	f.StringVar(&r.exec, "exec", "",
 		"run this `command` on a node at the failure, or at --at or --step, such as 'db: psql -l'")
+	f.StringArrayVar(&r.print, "print", nil,
+		"print an `expression` each time that a line runs, such as 'pool.go:393 len(p.ch)'; can be repeated")
 	f.BoolVar(&r.debug, "debug", false, "open Delve at the failure, or at --at or --step")
 	f.BoolVar(&r.smaller, "smaller", false, "minimize the failure further, and write the result to FILE-smaller.json")
 	f.DurationVar(&r.work, "work", 5*time.Minute,
@@ -97,9 +103,12 @@ Exit codes:
 	console.WithJSON(cmd, &r.result)
 	r.withOutput(cmd)
 	for _, other := range []string{"trace", "events", "page", "serve", "against", "follow"} {
-		for _, alone := range []string{"at", "step", "exec", "debug", "smaller"} {
+		for _, alone := range []string{"at", "step", "exec", "debug", "smaller", "print"} {
 			cmd.MarkFlagsMutuallyExclusive(alone, other)
 		}
+	}
+	for _, other := range []string{"at", "step", "exec", "debug", "smaller", "only"} {
+		cmd.MarkFlagsMutuallyExclusive("print", other)
 	}
 	cmd.MarkFlagsMutuallyExclusive("page", "serve")
 	cmd.MarkFlagsMutuallyExclusive("smaller", "step")
@@ -121,6 +130,7 @@ type replay struct {
 	at       time.Duration
 	exec     string
 	executes bool
+	print    []string
 	debug    bool
 	smaller  bool
 	work     time.Duration
@@ -144,7 +154,8 @@ type told struct {
 	State      string         `json:"state,omitempty"`      // of the world, with --at or --step
 	Exec       *executed      `json:"exec,omitempty"`       // with --exec
 	Recorded   []*trace.Event `json:"recorded,omitempty"`   // with --events or --only
-	Difference string         `json:"difference,omitempty"` // with --against
+	Printed    []printed      `json:"printed,omitempty"`    // with --print
+	Difference string         `json:"difference,omitempty"` // with --against, or with --print if the run is another
 	// Files that were written, as the flags ask for.
 	Trace   string `json:"trace,omitempty"`
 	Page    string `json:"page,omitempty"`
@@ -159,6 +170,12 @@ func (r *replay) run(args []string) error {
 	var err error
 	if r.executes {
 		if command, err = parseExec(r.exec, r.at); err != nil {
+			return err
+		}
+	}
+	probes := make([]*probe, len(r.print))
+	for i, value := range r.print {
+		if probes[i], err = parseProbe(value); err != nil {
 			return err
 		}
 	}
@@ -178,6 +195,9 @@ func (r *replay) run(args []string) error {
 	w, err := openWorld(args, r.test)
 	if err != nil {
 		return err
+	}
+	if len(probes) > 0 {
+		return r.printProbes(ctx, w, probes, dir)
 	}
 	if r.debug && r.at == 0 {
 		return r.openDebugger(ctx, w, nil, dir)
@@ -282,7 +302,7 @@ func recorded(name string) (*trace.Run, error) {
 }
 
 func (r *replay) showTrace(ctx context.Context, run *trace.Run, args []string, dir string) error {
-	if r.stepped || r.at > 0 || r.executes || r.debug || r.smaller {
+	if r.stepped || r.at > 0 || r.executes || r.debug || r.smaller || r.print != nil {
 		return console.Usage("%s is a trace, which can't be run again: give the failure file or the seed", args[0])
 	}
 	decodeLate(run)
