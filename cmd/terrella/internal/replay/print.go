@@ -122,7 +122,8 @@ func (t *tracer) trace(ctx context.Context, probes []*probe) (hashes [2]plan.Num
 	}
 	begins, err := breakIn("worldBegins", "start")
 	if err != nil {
-		return hashes, err
+		return hashes, console.Environment(fmt.Errorf("--print needs the test's module to use a release of %s "+
+			"that is as new as this command: %w", self.Module, err))
 	}
 	ends, err := breakIn("worldEnds", "schedule", "events")
 	if err != nil {

@@ -1,7 +1,10 @@
 package replay
 
 import (
+	"cmp"
+	"go/ast"
 	"go/parser"
+	"go/types"
 	"maps"
 	"path"
 	"path/filepath"
@@ -32,8 +35,15 @@ func parseProbe(value string) (*probe, error) {
 	if p.line, err = strconv.Atoi(number); err != nil || p.line < 1 || file == "" {
 		return nil, console.Usage("--print is %q; want a line and an expression, such as 'pool.go:393 len(p.ch)'", value)
 	}
-	if _, err := parser.ParseExpr(p.expression); err != nil && p.expression != "" {
+	tree, err := parser.ParseExpr(cmp.Or(p.expression, "true"))
+	if err != nil {
 		return nil, console.Usage("--print has %q, which is no expression of Go: %v", p.expression, err)
+	}
+	for n := range ast.Preorder(tree) {
+		if call, ok := n.(*ast.CallExpr); ok && len(call.Args) == 0 { // with an argument it may be a conversion
+			return nil, console.Usage("--print can't call a function, since that could change the run; "+
+				"in place of %s, name a variable or a field", types.ExprString(call))
+		}
 	}
 	return p, nil
 }
