@@ -18,7 +18,7 @@ import (
 // are the only ones that outlive a world.
 //
 // The tests that run before it must be single calls too, or they may have set up something that a new process lacks.
-// Earlier is given all tests in the order of the source, and returns those.
+// The function earlier is given all tests in their usual order, and returns those.
 func SelfContained(dir, test string, earlier func(tests []string) []string) error {
 	declared, tests, err := readTestFiles(dir)
 	if err != nil {
@@ -57,15 +57,17 @@ func SelfContained(dir, test string, earlier func(tests []string) []string) erro
 }
 
 // readTestFiles returns the functions, types and variables of the test files by their names. A method goes by
-// the name of its type, since any package may call it through an interface. It also lists the tests.
+// the name of its type, since any package may call it through an interface. It also lists the tests in the
+// order in which they run.
 func readTestFiles(dir string) (declared map[string][]ast.Node, tests []string, err error) {
 	pkg, err := build.ImportDir(dir, 0)
 	if err != nil {
 		return nil, nil, err
 	}
 	declared = make(map[string][]ast.Node)
-	// Tags may bring ignored files in, and their tests may then be the first.
-	for _, name := range slices.Concat(pkg.IgnoredGoFiles, pkg.TestGoFiles, pkg.XTestGoFiles) {
+	var external []string                                                         // go test runs those of a package p_test last
+	names := slices.Concat(pkg.TestGoFiles, pkg.XTestGoFiles, pkg.IgnoredGoFiles) // tags may bring these in
+	for _, name := range slices.Sorted(slices.Values(names)) {
 		if !strings.HasSuffix(name, "_test.go") {
 			continue
 		}
@@ -73,14 +75,18 @@ func readTestFiles(dir string) (declared map[string][]ast.Node, tests []string, 
 		if err != nil {
 			return nil, nil, err
 		}
+		list := &tests
+		if strings.HasSuffix(file.Name.Name, "_test") {
+			list = &external
+		}
 		for _, decl := range file.Decls {
 			declare(declared, decl)
 			if f, ok := decl.(*ast.FuncDecl); ok && f.Recv == nil && strings.HasPrefix(f.Name.Name, "Test") {
-				tests = append(tests, f.Name.Name)
+				*list = append(*list, f.Name.Name)
 			}
 		}
 	}
-	return declared, tests, nil
+	return declared, append(tests, external...), nil
 }
 
 func declare(declared map[string][]ast.Node, decl ast.Decl) {

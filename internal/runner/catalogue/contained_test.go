@@ -48,3 +48,21 @@ func TestSelfContained(t *testing.T) {
 		}
 	}
 }
+
+func TestOrderOfTests(t *testing.T) {
+	dir := t.TempDir()
+	for name, text := range map[string]string{
+		"a_test.go": "package it_test\nfunc TestFourth(t *testing.T) {}",
+		"b_test.go": "package it\nfunc TestFirst(t *testing.T) {}",
+		"c_test.go": "//go:build worlds\n\npackage it\nfunc TestSecond(t *testing.T) {}",
+		"d_test.go": "package it\nfunc TestThird(t *testing.T) {}",
+	} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	_, got, err := readTestFiles(dir)
+	if want := []string{"TestFirst", "TestSecond", "TestThird", "TestFourth"}; err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %v, %v; want %v", got, err, want)
+	}
+}
