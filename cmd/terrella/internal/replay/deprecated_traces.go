@@ -24,7 +24,7 @@ import (
 
 // replayFlags are the flags of replay, but for --output and --serve, which view has too.
 var replayFlags = []string{
-	"against", "at", "debug", "events", "exec", "follow", "json", "only", "page", "race", "smaller",
+	"against", "at", "debug", "events", "exec", "follow", "json", "only", "page", "print", "race", "smaller",
 	"step", "tags", "test", "trace", "work",
 }
 
