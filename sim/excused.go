@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
 	"runtime"
 	"slices"
 	"strconv"
@@ -121,8 +122,17 @@ func (h diskHarm) isLoggedWith(value any) bool {
 		return !isOwnFrame(panicFrame(h.node.exitStack()))
 	}
 	inJSON, _ := json.Marshal(message) // any string has such a form
-	isQuoted := func(form string) bool { return strings.Contains(line, form[1:len(form)-1]) }
-	return strings.Contains(line, message) || isQuoted(strconv.Quote(message)) || isQuoted(string(inJSON))
+	return hasField(line, message) || strings.Contains(line, strconv.Quote(message)) || strings.Contains(line, string(inJSON))
+}
+
+// hasField reports whether a text is a whole field of a line, and not some words of a longer sentence. What may
+// stand directly before it is a level in capitals or a time, and what may follow it is a key with its value.
+func hasField(line, text string) bool {
+	const before, after = `(^|[^\pL\pN ]|[^\p{Ll} ] +)`, `($|[^\pL\pN ]| +($|[^\pL\pN ]|[\w.-]+=))`
+	const colour = `\x1b\[[0-9;]*m`
+	line = regexp.MustCompile(colour).ReplaceAllString(line, "")
+	is, _ := regexp.MatchString(before+regexp.QuoteMeta(text)+after, line) // a text that is no UTF-8 is quoted in the line
+	return is
 }
 
 // isMistake reports whether the value of a panic stands for a bug whatever has led to it, as a nil pointer does.

@@ -97,6 +97,14 @@ func TestWhichPanicsADiskExcuses(t *testing.T) {
 			slog.New(slog.NewJSONHandler(os.Stderr, nil)).Error(`can't save "state"`, "error", got)
 			panic(`can't save "state"`)
 		}, true},
+		{"by a logger with colours", full, 0, func(got error) {
+			fmt.Fprintf(os.Stderr, "\x1b[31mPNC\x1b[0m \x1b[1mcan't save\x1b[0m \x1b[36merror=\x1b[0m%v\n", got)
+			panic("can't save")
+		}, true},
+		{"by a logger with tabs", full, 0, func(got error) {
+			fmt.Fprintf(os.Stderr, "panic\tcan't save\t{\"error\": %q}\n", got)
+			panic("can't save")
+		}, true},
 		{"by a logger, while others log too", full, 0, func(got error) {
 			defer log.Print("shutting down")
 			slog.Error("can't save", "error", got)
@@ -117,6 +125,14 @@ func TestWhichPanicsADiskExcuses(t *testing.T) {
 		{"an assertion whose words were logged earlier", full, 0, func(got error) {
 			log.Print("retrying, to avoid two leaders: ", got)
 			time.Sleep(8 * time.Second)
+			assertion(got)
+		}, false},
+		{"an assertion whose words end a logged message", full, 0, func(got error) {
+			log.Print("retrying, to avoid two leaders: ", got)
+			assertion(got)
+		}, false},
+		{"an assertion whose words begin a logged message", full, 0, func(got error) {
+			slog.Error("two leaders are avoided by a retry", "error", got)
 			assertion(got)
 		}, false},
 		{"an assertion without a message", full, 0, func(got error) {
