@@ -297,10 +297,33 @@ func TestExecReportsAThreadThatSpins(t *testing.T) {
 	if !o.Failure.Machine {
 		t.Error("the failure is taken for one that repeats exactly")
 	}
+	if o.Failure.Refused() {
+		t.Error("the thread has nobody to wait for, so its loop is the program's fault")
+	}
 	sim.Config{Runs: 1, Watchdog: 200 * time.Millisecond, Preempt: true}.Test(t, spin)
 }
 
-// A program outside of the system's directories has a path on the node that is the same in each run.
+func TestExecRefusesAWaitThatCountsItsRounds(t *testing.T) {
+	if _, err := exec.LookPath("cc"); err != nil {
+		t.Skip("it needs a C compiler")
+	}
+	program := filepath.Join(t.TempDir(), "counting")
+	if out, err := exec.Command("cc", "-pthread", "-o", program, "testdata/counting.c").CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	wait := func(w *sim.World) {
+		n := w.Exec("a", program)
+		if time.Sleep(time.Minute); n.Running() {
+			w.Error("the program has not ended")
+		}
+	}
+	o, text := failureOf(t, sim.Config{Watchdog: 200 * time.Millisecond}, wait)
+	if !o.Failure.Refused() {
+		t.Errorf("a correct program is blamed:\n%s", text)
+	}
+	sim.Config{Runs: 1, Watchdog: 200 * time.Millisecond, Preempt: true}.Test(t, wait)
+}
+
 // A loop that changes nothing gives way. If nothing ends it, it fails the world even after the test has returned.
 func TestExecReportsALoopThatNothingEnds(t *testing.T) {
 	if testing.Short() {
@@ -313,6 +336,7 @@ func TestExecReportsALoopThatNothingEnds(t *testing.T) {
 	wantAll(t, text, "no yield: node a: a thread of sh has waited for 1m0s in a loop without a system call")
 }
 
+// A program outside of the system's directories has a path on the node that is the same in each run.
 func TestExecRunsAProgramOfTheTest(t *testing.T) {
 	program := filepath.Join(t.TempDir(), "where")
 	if err := os.WriteFile(program, []byte("#!/bin/sh\necho $0 >/out\n"), 0o755); err != nil {

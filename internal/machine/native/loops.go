@@ -34,6 +34,25 @@ func (t *Thread) giveWay(still bool) {
 	time.Sleep(pause)
 }
 
+// spins ends the world for a thread that has computed for too long, unless it may be preempted. If another thread can
+// write its memory, it may be waiting for that one in a loop that counts its rounds. The program would then be right, so
+// the world refuses it and does not blame it.
+func (t *Thread) spins() {
+	watch := &t.Machine.Supervisor
+	if watch.Preempt {
+		time.Sleep(watch.Watchdog)
+		return
+	}
+	message := fmt.Sprintf("a thread of %s ran for %v of real time without a system call "+
+		"(Config.Watchdog; with Config.Preempt it loses its turn instead)", t.name, watch.Watchdog)
+	isShared := func(a *area) bool { return a.shared != nil && a.protection&syscall.PROT_WRITE != 0 }
+	if len(t.threads) > 1 || len(t.ranges(isShared)) > 0 {
+		message += "\nterrella: a loop that counts its rounds while it waits for another thread is not possible in a world. " +
+			"If this is such a loop, the program may be right"
+	}
+	watch.Fail("no yield", message, "the thread was stopped at "+t.Place()+"\n")
+}
+
 // writable returns the memory that the thread may change.
 func (t *Thread) writable() []stub.Range {
 	return t.ranges(func(a *area) bool { return a.protection&syscall.PROT_WRITE != 0 })

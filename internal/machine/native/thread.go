@@ -108,14 +108,7 @@ func (t *Thread) answer(stop stub.Stop) {
 	case stub.Waits, stub.StillWaits:
 		t.giveWay(stop.Why == stub.StillWaits)
 	case stub.Spins:
-		if !watch.Preempt {
-			watch.Fail("no yield", fmt.Sprintf("a thread of %s ran for %v of real time without a system call "+
-				"(Config.Watchdog; with Config.Preempt it loses its turn instead)", t.name, watch.Watchdog),
-				"the thread was stopped at "+t.Place()+"\n"+
-					"If it waits for another thread in a loop that counts its rounds, the program may be right: "+
-					"a world can't run such a loop repeatably.\n")
-		}
-		time.Sleep(watch.Watchdog)
+		t.spins()
 	case stub.Died:
 		watch.Fail("lost process", fmt.Sprintf("something outside of the world has killed the real process of %s%s. "+
 			"The machine may be short of memory", t.name, bySignal(stop.Signal)), "")
