@@ -32,7 +32,7 @@ type testHooks struct {
 	fail     func(message string, at runtime.Frame)
 	panicked func(v any)
 	end      func()
-	skip     func()
+	skip     func(output string)
 	onNode   func(f func()) func()
 	folders  []string
 	reported bool
@@ -63,7 +63,10 @@ func (w *World) testHooks() *testHooks {
 		panicked: func(v any) { w.panicIn("a subtest", v) },
 		end:      kernel.Stop,
 		onNode:   w.cleanupOnNode,
-		skip: func() {
+		skip: func(output string) {
+			for line := range strings.Lines(output) {
+				w.keepLine(strings.TrimSpace(line))
+			}
 			w.mu.Lock()
 			w.skipped = true
 			w.mu.Unlock()

@@ -23,7 +23,7 @@ type simTest struct {
 	fail     func(message string, at runtime.Frame) // records a failure
 	panicked func(v any)                            // ends the world for a panic
 	end      func()                                 // ends the world as failed
-	skip     func()                                 // ends the world as skipped
+	skip     func(output string)                    // ends the world as skipped
 	onNode   func(f func()) func()                  // has f run on the current goroutine's node
 	folders  []string                               // to be removed after the world
 	reported bool                                   // what is written now was told by fail
@@ -203,10 +203,10 @@ func (c *common) simEnds() {
 	}
 }
 
-// simSkips ends the world if it is skipped as a whole. A subtest just ends.
+// simSkips ends the world if it is skipped as a whole, and hands over what is not yet printed. A subtest just ends.
 func (c *common) simSkips() {
 	if c.sim != nil && (c.parent == nil || c.sim.own && c.parent.parent == nil) {
-		c.sim.skip()
+		c.sim.skip(string(c.output))
 	}
 }
 
