@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"regexp"
 	"runtime"
 	"slices"
@@ -77,8 +78,30 @@ func (h diskHarm) isIn(value any) bool {
 	err, _ := value.(error)
 	text := fmt.Sprint(value)
 	return slices.ContainsFunc(h.Errnos, func(errno syscall.Errno) bool {
-		return errors.Is(err, errno) || strings.Contains(text, errno.Error())
+		return errors.Is(err, errno) || strings.Contains(text, errno.Error()) || holds(reflect.ValueOf(value), errno, deepestError)
 	})
+}
+
+// deepestError ends the search in errors that refer to each other.
+const deepestError = 16
+
+// holds reports whether a value is an errno, or a struct that leads to it through fields that are errors. Neither
+// errors.Is nor fmt looks into a field that is not exported, as in panic(abort{err}).
+func holds(v reflect.Value, errno syscall.Errno, depth int) bool {
+	switch {
+	case !v.IsValid() || depth == 0:
+	case v.Type() == reflect.TypeOf(errno):
+		return v.Uint() == uint64(errno)
+	case v.Kind() == reflect.Pointer || v.Kind() == reflect.Interface:
+		return holds(v.Elem(), errno, depth-1)
+	case v.Kind() == reflect.Struct:
+		for i := range v.NumField() {
+			if f := v.Field(i); f.Type().Implements(reflect.TypeFor[error]()) && holds(f, errno, depth-1) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // blamesDisk reports whether a fault of its disk explains that the node's process ends with an error. Panics

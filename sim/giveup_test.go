@@ -89,6 +89,7 @@ func TestWhichPanicsADiskExcuses(t *testing.T) {
 		{"with the error", full, 0, func(got error) { panic(got) }, true},
 		{"much later, quoting the error", full, time.Minute, func(got error) { log.Panicf("flush: %v", got) }, true},
 		{"with an error that only wraps it", full, 0, func(got error) { panic(silent{got}) }, true},
+		{"with a struct that hides it", full, 0, func(got error) { panic(struct{ cause error }{got}) }, true},
 		{"by a structured logger", full, 0, func(got error) {
 			slog.Error("can't save", "error", got)
 			panic("can't save")
