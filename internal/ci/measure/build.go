@@ -3,6 +3,7 @@ package measure
 import (
 	"bytes"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -26,6 +27,10 @@ const NoCgo = "CGO_ENABLED=0"
 
 // Build writes the package's test binary to an absolute path. Workers of the result use one core each.
 func (p Package) Build(binary string) (*worker.Program, error) {
+	// Workers share the programs that they link beside a binary, and would go on running those of an earlier build.
+	if err := errors.Join(os.RemoveAll(binary+".linked"), os.RemoveAll(binary+".linked.sum")); err != nil {
+		return nil, err
+	}
 	dir, err := filepath.Abs(p.Dir)
 	if err != nil {
 		return nil, err
