@@ -14,6 +14,7 @@ import (
 type codeNotes struct {
 	branches kernel.Branches
 	crashes  map[uint64][]func() []kernel.Stack
+	errors   []trace.FailedCall
 	left     []trace.Goroutine
 	end      time.Duration // when left was noted; 0 before
 }
@@ -31,6 +32,31 @@ func (w *World) noteCrash(event uint64, groups []kernel.Group) {
 				c.crashes[event] = append(c.crashes[event], g.Stacks())
 			}
 		}
+	}
+}
+
+// mostErrors is how many failed calls a world notes.
+const mostErrors = 10_000
+
+// failedCalls returns the function that notes them, or nil if the world is not recorded.
+func (w *World) failedCalls() func(call, file string, err error) {
+	if w.code == nil {
+		return nil
+	}
+	return func(call, file string, err error) {
+		kernel.Unmarked(0, func() {
+			m, _ := kernel.Now()
+			c := trace.FailedCall{Call: call, File: file, Error: err.Error(), Goroutine: m.Goroutine, At: w.now(), Next: w.log.Len()}
+			if c.Node, _ = w.dir.owner(m.Group); w.supplies(m.Group) {
+				return
+			}
+			c.Place = ownCode.ofCaller()
+			w.recorder.mu.Lock()
+			defer w.recorder.mu.Unlock()
+			if c.Place != "" && len(w.code.errors) < mostErrors {
+				w.code.errors = append(w.code.errors, c)
+			}
+		})
 	}
 }
 
@@ -82,12 +108,19 @@ func (w *World) goroutines(stacks []kernel.Stack) (all []trace.Goroutine) {
 func (w *World) describe(s kernel.Stack) trace.Goroutine {
 	g := trace.Goroutine{Number: s.Goroutine, State: waitState(s), Since: w.since(s.Since), Timed: s.Timed, Waker: s.Waker}
 	g.Node, _ = w.dir.owner(s.Group)
+	g.Supplied = w.supplies(s.Group)
 	for _, f := range s.Frames[:max(0, len(s.Frames)-1)] { // the last has only started it
 		if ownCode.owns(f.Func) || ownCode.inProgram(f.Func) {
 			g.Frames = append(g.Frames, ownCode.frame(f))
 		}
 	}
 	return g
+}
+
+// supplies reports whether a group of goroutines is a process of a server that Terrella supplies.
+func (w *World) supplies(g kernel.Group) bool {
+	n := w.dir.at(g)
+	return n != nil && n.isServer()
 }
 
 // since returns the virtual time of a moment that the runtime has noted.
@@ -113,7 +146,7 @@ func (p *places) written(f kernel.Frame) bool {
 // code returns what a recorded world has noted of its program.
 func (o *outcome) code(mask func(string) string) *trace.Code {
 	w, notes := o.world, o.world.code
-	c := &trace.Code{Times: make(map[string]int), Crashes: make(map[uint64][]trace.Goroutine), Left: notes.left, End: notes.end}
+	c := &trace.Code{Errors: notes.errors, Crashes: make(map[uint64][]trace.Goroutine), Left: notes.left, End: notes.end}
 	if c.End == 0 { // the kernel has ended it
 		c.Left, c.End = w.goroutines(o.result.Stacks), o.result.Elapsed
 	}

@@ -93,7 +93,8 @@ func parcels(w *sim.World, fault string, deliver func(net.Conn) error) {
 
 func TestReportShowsWhereAnErrorWasDropped(t *testing.T) {
 	o, text := explained(t, func(w *sim.World) { parcels(w, "reset-conns depot courier at 5500ms", deliverLine) })
-	wantAll(t, text, "runs `c.Close()` under `if err = deliver(c); err != nil`")
+	wantAll(t, text, "write fails → connection reset by peer", "1 vs 0",
+		"runs `c.Close(); continue` under `if err = deliver(c); err != nil`")
 	if o.Failure.Stuck || strings.Contains(text, "Stuck work") {
 		t.Errorf("lost work is called stuck:\n%s", text)
 	}
@@ -132,7 +133,7 @@ func TestReportShowsACallThatIgnoresErrors(t *testing.T) {
 				w.Error("the last parcel is lost")
 			}
 		})
-		if strings.Contains(text, want+", which ignores errors") != (want != "") {
+		if want != "" && !strings.Contains(text, "ignores the error of "+want) || want == "" && strings.Contains(text, "ignores the error of `r.err") {
 			t.Errorf("want %q to be the call that ignores errors:\n%s", want, text)
 		}
 	}
@@ -229,6 +230,50 @@ func TestReportNamesAWaitThatThePassingRunLacks(t *testing.T) {
 	if o.Failure.Stuck {
 		t.Error("a wait without a certain reason counts as stuck work")
 	}
+}
+
+func TestReportShowsTheLastStepsOfAGoroutineThatKeptALock(t *testing.T) {
+	_, text := explained(t, func(w *sim.World) {
+		mu := new(sync.Mutex)
+		parcels(w, "reset-conns depot courier at 5500ms", func(c net.Conn) error {
+			mu.Lock()
+			go func() {
+				if deliverLine(c) != nil {
+					return // and it is never unlocked
+				}
+				mu.Unlock()
+			}()
+			return nil
+		})
+	})
+	wantAll(t, text, "by a goroutine that has ended", "runs `return` under `if deliverLine(c) != nil`")
+}
+
+func TestReportShowsAGoroutineThatHasGivenUp(t *testing.T) {
+	_, text := explained(t, func(w *sim.World) {
+		w.Node("depot", echoLines)
+		time.Sleep(time.Second)
+		done := 0
+		w.Node("courier", func(ctx context.Context, n *sim.Node) error {
+			c, err := net.Dial("tcp", "depot:7")
+			if err != nil {
+				return err
+			}
+			go func() {
+				for ; ; done++ {
+					if time.Sleep(time.Second); deliverLine(c) != nil {
+						return
+					}
+				}
+			}()
+			return idle(ctx, n)
+		})
+		w.Inject(sim.Plan{"reset-conns depot courier at 5500ms"})
+		if time.Sleep(30 * time.Second); done < 20 {
+			w.Error("the courier has stopped")
+		}
+	})
+	wantAll(t, text, "runs `return` under `if time.Sleep(time.Second); deliverLine(c) != nil`", "0 vs 1", "the goroutine that runs sim_test.")
 }
 
 // Package http reads answers in a goroutine of its own, so the program's line waits for a channel.

@@ -12,6 +12,7 @@ import (
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/reexec"
 	"github.com/terrella-go/terrella/internal/runner"
+	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim/internal/control"
 )
@@ -116,8 +117,8 @@ func (c worldControl) Refuse(reason string) {
 	kernel.Stop()
 }
 
-func (c worldControl) FailProperty(property, message string) bool {
-	c.w.fail(property, message, nil)
+func (c worldControl) FailProperty(property, message string, problem trace.Problem) bool {
+	c.w.failWith(&failure{property: property, message: unlabelled(message), problem: problem, site: callSite()})
 	return c.w.failsTest()
 }
 

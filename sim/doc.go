@@ -39,6 +39,9 @@
 // goroutines wait, or virtual time stands still. The failure is then minimized and saved in
 // testdata/sim/<Test>/. Later runs replay it first, so it serves as a regression test.
 //
+// The report compares the failing run with one that passes. If a check returns [Lost] or [Doubled], the
+// report also follows that value through all nodes.
+//
 // # Related packages
 //
 //   - [github.com/terrella-go/terrella/sim/compose] starts the services of a compose file.
@@ -63,6 +66,7 @@
 //	-sim.replay=FILE     run the failure of this file only
 //	-sim.dir=DIR         save failure files in this directory; with none, don't save them
 //	-sim.shrinktime=30s  bound the work put into minimizing a failure; 0 means none
+//	-sim.suspects        look for a line at which a small edit fixes a failure
 //	-sim.reach           fail if a check in the source was never reached, or a Sometimes never true
 //	-sim.unaccept=NAME   fail at a kind of failure that the test accepts
 //	-sim.trace=FILE      write the events of the last world: as JSON lines, .trace or .html

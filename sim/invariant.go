@@ -66,7 +66,7 @@ func (w *World) checkInvariants(all []invariant) {
 	for i := range all {
 		inv = &all[i]
 		if err := inv.check(); err != nil {
-			w.failAt(inv.name, err.Error(), nil, inv.at)
+			w.failWith(&failure{property: inv.name, message: unlabelled(err.Error()), problem: problemIn(err), site: inv.at})
 			kernel.Stop()
 		}
 	}

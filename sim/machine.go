@@ -44,6 +44,7 @@ func (w *World) newMachine(n *Node) *machine.Machine {
 		Exit:      n.exit,
 		Sends:     sends,
 		Aim:       w.aim,
+		Failed:    w.failedCalls(),
 
 		MayLookFor: w.mayLookFor,
 		Supervisor: w.supervisor(n),
@@ -64,7 +65,8 @@ func (w *World) testsMachine() *machine.Machine {
 			hooks.Share(host)
 			return host
 		},
-		Print: w.addLine,
+		Print:  w.addLine,
+		Failed: w.failedCalls(),
 	}
 }
 

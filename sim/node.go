@@ -213,7 +213,8 @@ func (n *Node) start(kind trace.Kind) {
 				w.Logf("node %s was asked to stop, and returned: %v", n.name, err)
 			}
 		case !n.gaveUp(err):
-			w.fail("", fmt.Sprintf("node %s returned an error: %v", n.name, err), nil)
+			message := unlabelled(fmt.Sprintf("node %s returned an error: %v", n.name, err))
+			w.failWith(&failure{message: message, problem: problemIn(err), site: callSite()})
 			kernel.Stop()
 		}
 		w.log.Add(trace.Exit, n.name, n.name)

@@ -54,6 +54,15 @@ func (p *places) find() place {
 	return found
 }
 
+// ofCaller is find without its cache, which only the lock of the log protects.
+func (p *places) ofCaller() string {
+	var pcs [deepest]uintptr
+	if f := p.look(pcs[:runtime.Callers(2, pcs[:])]); f != nil {
+		return p.name(f)
+	}
+	return ""
+}
+
 // look returns the call that find is about, or nil.
 func (p *places) look(pcs []uintptr) (call *runtime.Frame) {
 	frames := runtime.CallersFrames(pcs)

@@ -352,6 +352,7 @@ func (o *outcome) detail() *worker.Detail {
 		c.Chosen, c.Ops = true, ops
 		c.SortOps()
 	}
+	d.Begun = w.injector.Order(c.Faults)
 	mask := o.secrets.Mask
 	d.Before, d.Story, d.Stack, d.Log = mask(deeds(o)), mask(story(o)), mask(string(f.stack)), o.maskedLog()
 	return d
@@ -362,7 +363,7 @@ func (o *outcome) trace(m trace.Meta) *trace.Run {
 	run := o.world.log.Run(m)
 	run.Secrets = cmp.Or(o.secrets, o.world.secrets())
 	if f := o.failure; f != nil {
-		run.Failure = f.message
+		run.Failure, run.Problem = f.message, f.stated(run.Secrets.Mask)
 		if f.property != "" {
 			run.Failure = f.property + ": " + f.message
 		}

@@ -113,8 +113,8 @@ func waits(all []trace.Goroutine) string {
 
 // failToCome fails the world because a property has not come true within some time. If a goroutine of a node has hung
 // for at least half of that time, the failure is one of stuck work.
-func (w *World) failToCome(name, message string, within time.Duration, at plan.Site) {
-	f := &failure{property: name, message: unlabelled(message), site: at}
+func (w *World) failToCome(name, message string, err error, within time.Duration, at plan.Site) {
+	f := &failure{property: name, message: unlabelled(message), problem: problemIn(err), site: at}
 	kernel.Unmarked(0, func() {
 		all := w.goroutines(kernel.Stacks())
 		f.stack, f.stuck = []byte(waits(all)), w.hangs(all, within)

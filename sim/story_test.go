@@ -9,7 +9,7 @@ import (
 // one that is sent after 0.8 seconds.
 func TestTellsThePacketThatIsLost(t *testing.T) {
 	out, _ := replayPlanted(t, nil, "-test.run=^TestPacketIsLost$")
-	if !regexp.MustCompile(`\n *80\dms +a +sends b: 1 byte → lost: loss +storm_test.go:\d+\n`).MatchString(out) {
+	if !regexp.MustCompile(`\n *0\.80\ds +\d+ vs \d+ +a → b +1 byte → lost: loss +storm_test.go:\d+\n`).MatchString(out) {
 		t.Errorf("the packet is not in the story:\n%s", out)
 	}
 }

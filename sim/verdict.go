@@ -10,6 +10,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/trace"
 )
 
 // judge returns the failure of a world that ended without reporting one itself.
@@ -20,7 +21,7 @@ func (p *program) judge(o *outcome) *failure {
 	}
 	switch o.result.Outcome {
 	case kernel.Deadlock, kernel.LockCycle, kernel.Unserved:
-		f.waits = waitingSite(o.result.Stacks)
+		f.waits, f.problem.Wrong = waitingSite(o.result.Stacks), trace.Deadlock
 	case kernel.Livelock, kernel.Stuck, kernel.StepLimit, kernel.TimeLimit, kernel.RealLimit, kernel.MemoryLimit:
 		f.ended = plan.ByLimit
 	}

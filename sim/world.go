@@ -312,7 +312,7 @@ func (w *World) Eventually(within time.Duration, name string, f func() error) {
 	var blocked *time.Timer
 	kernel.Unmarked(0, func() {
 		blocked = kernel.AfterFunc(cmp.Or(2*max(within, 0), time.Second), func() {
-			w.failToCome(name, fmt.Sprintf("did not come true within %v, and its function has not returned for as long again", within), within, at)
+			w.failToCome(name, fmt.Sprintf("did not come true within %v, and its function has not returned for as long again", within), nil, within, at)
 		})
 	})
 	defer kernel.Unmarked(0, func() { blocked.Stop() })
@@ -324,7 +324,7 @@ func (w *World) Eventually(within time.Duration, name string, f func() error) {
 			return
 		}
 		if !w.Now().Before(deadline) {
-			w.failToCome(name, fmt.Sprintf("did not come true within %v: %v", within, err), patience, at)
+			w.failToCome(name, fmt.Sprintf("did not come true within %v: %v", within, err), err, patience, at)
 		}
 		kernel.Sleep(pause)
 	}
@@ -390,10 +390,14 @@ func (w *World) Failed() bool {
 }
 
 // Error records that the world has failed, and goes on.
-func (w *World) Error(args ...any) { w.failCheck(strings.TrimSuffix(fmt.Sprintln(args...), "\n"), nil) }
+func (w *World) Error(args ...any) {
+	w.failCheck(strings.TrimSuffix(fmt.Sprintln(args...), "\n"), nil, args...)
+}
 
 // Errorf is Error with a format.
-func (w *World) Errorf(format string, args ...any) { w.failCheck(fmt.Sprintf(format, args...), nil) }
+func (w *World) Errorf(format string, args ...any) {
+	w.failCheck(fmt.Sprintf(format, args...), nil, args...)
+}
 
 // Fatal is Error and FailNow.
 func (w *World) Fatal(args ...any) {
@@ -423,6 +427,7 @@ func (w *World) FailNow() {
 type failure struct {
 	property string // its name, if it has one
 	message  string
+	problem  trace.Problem
 	stack    []byte    // of a panic
 	where    string    // node
 	site     plan.Site // in the program, where it was found
@@ -437,11 +442,7 @@ type failure struct {
 }
 
 func (w *World) fail(property, message string, stack []byte) {
-	w.failAt(property, message, stack, callSite())
-}
-
-func (w *World) failAt(property, message string, stack []byte, at plan.Site) {
-	w.failWith(&failure{property: property, message: unlabelled(message), stack: stack, site: at})
+	w.failWith(&failure{property: property, message: unlabelled(message), stack: stack, site: callSite()})
 }
 
 // failWith records a failure, with where in the run it is, unless there is one already.

@@ -96,6 +96,20 @@ func (in *Injector) Planned() []Fault { return in.planned }
 // Begun returns the faults that have begun, Active those that last.
 func (in *Injector) Begun() []*Active { return in.begun }
 
+// Order returns the indexes of those faults of a plan that have begun, in the order in which they did.
+func (in *Injector) Order(plan []Fault) (order []int) {
+	waiting := make(map[string][]int)
+	for i, f := range plan {
+		waiting[f.String()] = append(waiting[f.String()], i)
+	}
+	for _, a := range in.begun {
+		if text := a.Fault.String(); len(waiting[text]) > 0 {
+			order, waiting[text] = append(order, waiting[text][0]), waiting[text][1:]
+		}
+	}
+	return order
+}
+
 // Active returns the faults that have begun and last.
 func (in *Injector) Active() []*Active { return in.active }
 

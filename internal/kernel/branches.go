@@ -1,6 +1,7 @@
 package kernel
 
 import (
+	"cmp"
 	"iter"
 	"runtime"
 	"slices"
@@ -15,8 +16,9 @@ type Branches struct {
 	noted branches
 }
 
-// Rare is how many times of each branch are noted one by one. Later times are only counted.
-const Rare = 4
+// rare is how many times a group of goroutines may take a branch for each of them to be noted. Of more frequent
+// branches only the first and the last time are known.
+const rare = 4
 
 // These three types are declared again in package runtime.
 
@@ -26,40 +28,31 @@ type branches struct {
 	taken  []branchTaken
 	first  uint32
 	known  int
+	total  uint64
 }
 
 type branchCount struct {
-	pc    uintptr
-	count uint32
+	pc           uintptr
+	group, count uint32
+	first, last  uint32
 }
 
 type branchTaken struct {
-	event, num uint64
-	now        int64
-	group      uint32
-	stack      [24]uintptr
+	order, event, num uint64
+	now               int64
+	entry             uint32
+	stack             [32]uintptr
 }
 
-// mostBranches is how many different branches a world notes.
-const mostBranches = 1 << 15
+// mostBranches is how many different branches a world notes. Those of each group count apart.
+const mostBranches = 1 << 16
 
 func (b *Branches) prepare() *branches {
 	b.noted = branches{
-		events: b.Events, first: Rare, known: 0,
-		counts: make([]branchCount, 2*mostBranches), taken: make([]branchTaken, 0, 2*mostBranches),
+		events: b.Events, first: rare - 1, known: 0, total: 0,
+		counts: make([]branchCount, 2*mostBranches), taken: make([]branchTaken, 0, 3*mostBranches),
 	}
 	return &b.noted
-}
-
-// Counts yields each branch that was taken, and how often. A line that was inlined may come several times.
-func (b *Branches) Counts() iter.Seq2[Frame, int] {
-	return func(yield func(Frame, int) bool) {
-		for _, c := range b.noted.counts {
-			if c.pc != 0 && !yield(caller(c.pc), int(c.count)) {
-				return
-			}
-		}
-	}
 }
 
 // A Taken is one time that a goroutine has taken a branch.
@@ -69,24 +62,42 @@ type Taken struct {
 	Group     Group
 	At        int64  // as [Nano] counts
 	Events    uint64 // how many had been recorded by then
+	// Times is how often the group has taken the branch in the whole run. It is set only at the first time.
+	Times int
 
 	stack []uintptr
 }
 
-// Frames returns the stack, which begins with the branch.
+// Frames returns the stack, which begins with the branch. A deep one lacks some calls in its middle.
 func (t Taken) Frames() []Frame { return expand(t.stack) }
 
 // Panics reports whether the branch is in a deferred call that a panic has started.
 func (t Taken) Panics() bool {
-	return slices.ContainsFunc(t.stack, func(pc uintptr) bool { return runtime.FuncForPC(pc).Name() == "runtime.gopanic" })
+	end := slices.Index(t.stack[1:], 0) + 1
+	return slices.ContainsFunc(t.stack[:cmp.Or(end, len(t.stack))], func(pc uintptr) bool {
+		return runtime.FuncForPC(pc).Name() == "runtime.gopanic"
+	})
 }
 
-// First yields the first times of all branches, in the order of the run.
-func (b *Branches) First() iter.Seq[Taken] {
+// All yields the times that were noted in some groups, in the order of the run.
+func (b *Branches) All(wanted func(Group) bool) iter.Seq[Taken] {
+	var order []uint32
+	for i := range uint32(len(b.noted.taken)) {
+		c := &b.noted.counts[b.noted.taken[i].entry]
+		if (c.count <= rare || i == c.first || i == c.last) && wanted(Group(c.group)) {
+			order = append(order, i)
+		}
+	}
+	slices.SortFunc(order, func(i, j uint32) int { return cmp.Compare(b.noted.taken[i].order, b.noted.taken[j].order) })
 	return func(yield func(Taken) bool) {
-		for i := range b.noted.taken {
+		for _, i := range order {
 			t := &b.noted.taken[i]
-			if !yield(Taken{caller(t.stack[1]), t.num, Group(t.group), t.now, t.event, t.stack[:]}) {
+			c := &b.noted.counts[t.entry]
+			one := Taken{caller(t.stack[1]), t.num, Group(c.group), t.now, t.event, 0, t.stack[:]}
+			if i == c.first {
+				one.Times = int(c.count)
+			}
+			if !yield(one) {
 				return
 			}
 		}

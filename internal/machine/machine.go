@@ -48,6 +48,8 @@ type Machine struct {
 	Sends func()
 	// Aim, if it is not nil, is told of the calls on sockets that faults can be aimed at.
 	Aim site.Aim
+	// Failed, if it is not nil, is told of the calls of Go programs that meet trouble on a socket or a disk. The file may be "".
+	Failed func(call, file string, err error)
 	// Refused, if it is not nil, is called once for each thing that a program asks for and that is not
 	// simulated.
 	Refused func(err error)

@@ -52,7 +52,7 @@ func (s *search) clues(f *failure) (c shrink.Clues) {
 	}
 	run := f.firstRun(s.runner)
 	s.cause = story.CauseOf(run)
-	for _, link := range story.Of(run, story.Known{}).Chain() {
+	for _, link := range story.Chain(run) {
 		switch mark := (faults.Mark{Node: link.Node, At: link.At}); {
 		case link.Fault:
 			c.Blamed = append(c.Blamed, link.At)

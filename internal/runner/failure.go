@@ -97,7 +97,7 @@ func (r *Runner) investigate(o *pool.Outcome, worlds int) *failure {
 	if r.keep(f); r.brief {
 		return f
 	}
-	if minimize {
+	if minimize && r.options.Suspects {
 		began := time.Now()
 		r.doing("looking for a suspect line")
 		f.parts, f.noSuspect = s.inquiry(f).Explain()

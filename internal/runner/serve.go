@@ -179,7 +179,7 @@ func (r *Runner) serveReplay(q *worker.Replay) (*worker.Answer, error) {
 	var run *trace.Run
 	var told *story.Story
 	if o.Failure != nil && o.Divergence == "" && !q.Brief {
-		run, told = r.tell(o, q.File, t.Known(), o == t.Base && inAllSchedules(f.File))
+		run, told = r.tell(o, q.File, r.known(t, q.Suspects), o == t.Base && inAllSchedules(f.File))
 	}
 	switch {
 	case o.Divergence != "":
@@ -218,7 +218,7 @@ func (r *Runner) serveKeep(q *worker.Keep) *worker.Kept {
 	}
 	r.owned = false // with Config.Fresh each world gets another process
 	r.options.Dir, r.options.Shrink, r.config.Parallel = q.Dir, q.Work, max(q.Workers, 1)
-	r.brief = q.Brief
+	r.brief, r.options.Suspects = q.Brief, !q.NoSuspects
 	r.warm(c)
 	o := r.do(pool.Task{Case: c})
 	if o.Failure == nil {

@@ -4,6 +4,8 @@ import (
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/cause"
 	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/runner/report"
+	"github.com/terrella-go/terrella/internal/runner/trial"
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/trace/story"
 )
@@ -22,28 +24,46 @@ func (r *Runner) tell(o *pool.Outcome, file string, known story.Known, always bo
 	if run.Failure == "" {
 		return run, nil
 	}
-	c := o.Detail().Case
-	if len(c.Faults) > 0 || !always {
-		known.Passing = r.neighbour(o, c)
+	if len(o.Detail().Case.Faults) > 0 || !always {
+		known.Passing = r.twin(o)
 	}
-	known.Operations = c.Operations()
 	s := story.Of(run, known)
 	s.Keep(run)
 	return run, s
 }
 
-// neighbour returns a run that passes and is almost the same as one that fails, or nil.
-func (r *Runner) neighbour(o *pool.Outcome, c plan.Case) *trace.Run {
-	r.doing("looking for a similar run that passes")
-	for _, one := range cause.Twins(c, o.Failure) {
-		if r.late() {
-			return nil
-		}
-		if other := r.do(pool.Task{Case: one, How: pool.How{Record: true}}); other.Passed() {
-			return decoded(other.Trace(trace.Meta{}))
-		}
+// known returns what a saved failure adds to the story of its run. If suspect lines are asked for, it looks for them now.
+func (r *Runner) known(t *trial.Trial, suspects bool) story.Known {
+	k, o := t.Known(), t.Shown()
+	if suspects && !o.Failure.Machine {
+		r.doing("looking for a suspect line")
+		s := &search{runner: r, want: o.Failure}
+		s.Add(r.doUnless)
+		parts, why := s.inquiry(&failure{first: o, smallest: o}).Explain()
+		found := report.Known(&plan.File{Parts: parts})
+		k.Lines, k.NoSuspect = found.Lines, why
 	}
-	return nil
+	return k
+}
+
+// twin returns a run that passes and is almost the same as one that fails, or nil.
+func (r *Runner) twin(o *pool.Outcome) *trace.Run {
+	r.doing("looking for a similar run that passes")
+	var nearest *pool.Outcome
+	cause.FindTwin(o.Detail(), o.Failure, func(one plan.Case) bool {
+		if r.late() {
+			return false
+		}
+		other := r.do(pool.Task{Case: one, How: pool.How{Record: true}})
+		if other.Passed() {
+			nearest = other
+		}
+		return other.Passed()
+	})
+	if nearest == nil {
+		return nil
+	}
+	return decoded(nearest.Trace(trace.Meta{}))
 }
 
 // inAllSchedules reports whether the failure of a file has occurred in each of several schedules that were tried.

@@ -5,10 +5,13 @@ import "time"
 // Code is what a recorded run knows of its program beyond events: which branches it took, and where its goroutines
 // stood when a crash or the end of the run stopped them. No hash depends on it.
 type Code struct {
-	// Branches has each time of the rare branches, and the first time of the others, in the order of the run.
+	// Branches has each time of the rare branches, and the first and last time of the others, in the order of the run.
+	// Each process counts apart. The code of the servers that Terrella supplies is left out.
 	Branches []Branch `json:"branches,omitempty"`
-	// Times says how often each branch was taken, by its place.
+	// Times says how often each branch was taken, by its place. Newer traces have [Branch.Times] instead.
 	Times map[string]int `json:"times,omitempty"`
+	// Errors are the calls on sockets and files that have failed, in the order of the run.
+	Errors []FailedCall `json:"errors,omitempty"`
 	// Crashes has the goroutines that each crash has killed, by the number of its event.
 	Crashes map[uint64][]Goroutine `json:"crashes,omitempty"`
 	// Left are the goroutines at the failure, or at the end of a run that passes. End is that time.
@@ -27,14 +30,21 @@ type Frame struct {
 // A Branch is one time that a goroutine entered a function, the body of an if or else, or a case.
 type Branch struct {
 	Frame
-	// Text is its first statement, and Lead the line that leads there, such as "if err != nil {".
+	// Text is its first statement, and the one that leaves it. Lead is the condition, such as "if err != nil".
 	Text string `json:"text,omitempty"`
 	Lead string `json:"lead,omitempty"`
+	// Past says that the condition was false. Entry says that the branch is the body of a function.
+	Past  bool `json:"past,omitempty"`
+	Entry bool `json:"entry,omitempty"`
+	// Fails says that it returns an error.
+	Fails bool `json:"fails,omitempty"`
+	// Times is how often the process has taken it in the whole run. It is set only at the first time.
+	Times int `json:"times,omitempty"`
 	// Caller is the user's innermost line on the stack, if the branch is in a dependency.
 	Caller string `json:"caller,omitempty"`
-	// Calls are the functions on the stack, which begin with its own.
+	// Calls are the functions of the program on the stack, from its own to the one that the goroutine runs.
 	Calls []string `json:"calls,omitempty"`
-	// Ignored is set if the branch deals with an error, and a call on the stack throws its error away.
+	// Ignored is set if the branch returns an error, and its caller throws that away.
 	Ignored   *Statement    `json:"ignored,omitempty"`
 	Node      string        `json:"node,omitempty"`
 	Goroutine uint64        `json:"goroutine"`
@@ -48,6 +58,20 @@ type Statement struct {
 	Place string `json:"place"`
 	Text  string `json:"text"`
 	Depth int    `json:"depth"` // its index in the branch's Calls
+}
+
+// A FailedCall is a call on a socket or a file that has returned an error.
+type FailedCall struct {
+	Call  string `json:"call"`           // such as "write"
+	File  string `json:"file,omitempty"` // if that is known
+	Error string `json:"error"`
+	Place string `json:"place"` // as in an Event
+
+	Node      string        `json:"node,omitempty"`
+	Goroutine uint64        `json:"goroutine"`
+	At        time.Duration `json:"at"`
+	// Next is the number of the first event after it.
+	Next uint64 `json:"next"`
 }
 
 // A Goroutine is one that has calls of the program on its stack, or waits for a socket.
@@ -67,6 +91,8 @@ type Goroutine struct {
 	Locked   string  `json:"locked,omitempty"`
 	Orphaned bool    `json:"orphaned,omitempty"`
 	Socket   *Socket `json:"socket,omitempty"`
+	// Supplied says that it belongs to a server that Terrella supplies.
+	Supplied bool `json:"supplied,omitempty"`
 }
 
 // Own returns the user's innermost call. Its place is empty if there is none.

@@ -38,6 +38,16 @@ type Event struct {
 	Place string
 }
 
+// Attr returns the attribute with a key. It is empty if the event has none.
+func (e *Event) Attr(key string) Attr {
+	for _, a := range e.Detail {
+		if a.Key == key {
+			return a
+		}
+	}
+	return Attr{}
+}
+
 // An Attr is an attribute of an event: a text or, where Text is empty, a number.
 type Attr struct {
 	Key    string

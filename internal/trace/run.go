@@ -44,6 +44,8 @@ type Meta struct {
 	// Failure is the report of the failure, or empty. Its first line has the name of the property
 	// and the message.
 	Failure string `json:"failure,omitempty"`
+	// Problem is what the failure states as data.
+	Problem Problem `json:"problem,omitzero"`
 	// Story describes in words how the failure came about. It may be empty.
 	Story string `json:"story,omitempty"`
 	// Undecoded says in a line why the run has no messages, if its traffic could not be decoded.

@@ -91,6 +91,8 @@ type Replay struct {
 	Verify bool `json:"verify,omitempty"`
 	// Brief leaves the timeline out of the report. It takes several more runs.
 	Brief bool `json:"brief,omitempty"`
+	// Suspects has the report look for suspect lines, as -sim.suspects does.
+	Suspects bool `json:"suspects,omitempty"`
 	// Exec, if it is not nil, runs a command on a node instead. The answers hold Executed.
 	Exec *Exec `json:"exec,omitempty"`
 	// Programs asks only which programs the world needs in its test binary.
@@ -113,6 +115,8 @@ type Keep struct {
 	Work time.Duration `json:"work"`
 	// Brief asks for the failure file alone, without the odds of its faults and the line to blame.
 	Brief bool `json:"brief,omitempty"`
+	// NoSuspects leaves out only the search for that line, which compiles the program again.
+	NoSuspects bool `json:"no_suspects,omitempty"`
 	// Worlds is how many seeds were run to find the failure. 0 means that it is not known.
 	Worlds int `json:"worlds,omitempty"`
 	// Workers is how many worlds run at a time. 0 means one.
@@ -320,6 +324,9 @@ type Detail struct {
 	// Case is the world's case with all that was drawn written out: the faults, and the operations
 	// of clients up to the failure.
 	Case plan.Case `json:"case"`
+	// Begun has the indexes of its faults that have begun, in that order. One that waits for a call may begin much
+	// later than its place in the plan says.
+	Begun []int `json:"begun,omitempty"`
 	// Before tells in sentences what happened before the failure, and Story the failure too.
 	Before string `json:"before,omitempty"`
 	Story  string `json:"story,omitempty"`

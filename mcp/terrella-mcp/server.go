@@ -14,7 +14,7 @@ in simulated worlds. One seed decides every delay, crash, lost packet and gorout
 can be replayed exactly.
 
 1. Use test to run Go tests, and fuzz to search many more worlds. Both return a failure file for each failure.
-2. Use explain to see what went wrong in a failure and which lines are suspect. Use events and state to look closer,
+2. Use explain to see what went wrong in a failure and how it differs from a run that passes. Use events and state to look closer,
    follow to see where a value went, and exec to query a database or read files as they were at any moment.
 3. After a fix, use verify. One passing test proves little, because a failure may need one schedule in thousands.
 
@@ -33,7 +33,7 @@ func newServer(command string) *mcp.Server {
 	add(s, command, "fuzz",
 		"Search for rare bugs by running the simulation tests with new seeds for a given time.", fuzz)
 	add(s, command, "explain",
-		"Replay a failure. Returns what went wrong, the suspect lines, and a timeline.", explain)
+		"Replay a failure. Returns what went wrong, and a timeline of how the run differs from one that passes.", explain)
 	add(s, command, "events",
 		"List the events of a failing run: messages, disk operations, crashes, faults and logs.", events)
 	add(s, command, "state", "Show every node and goroutine of a failing run at a given time or step.", state)

@@ -146,34 +146,65 @@ type explained struct {
 	Headline string   `json:"headline,omitempty" jsonschema:"what is wrong"`
 	Message  string   `json:"message,omitempty" jsonschema:"the whole message, if it is longer"`
 	Lines    []string `json:"lines,omitempty" jsonschema:"suspect lines of the program, the most likely first"`
+	Twin     string   `json:"twin,omitempty" jsonschema:"the run with which this one is compared"`
 	Events   []string `json:"events,omitempty" jsonschema:"timeline of the events that led to the failure"`
 	Code     []string `json:"code,omitempty" jsonschema:"what the program did around these events: unusual branches, work that a crash cut off, and waits that never ended"`
 	Odds     string   `json:"odds,omitempty" jsonschema:"how often the failure occurs in other schedules"`
 	Omitted  int      `json:"omitted,omitempty" jsonschema:"how many lines and events are left out"`
 }
 
-func explain(ctx context.Context, t *terrella, in failure) (out explained, err error) {
+// A toldEvent is a line of the timeline.
+type toldEvent struct {
+	At                                      time.Duration
+	Node, Text, Result, Note, Place, Caller string
+	Counts                                  []int
+}
+
+func (e toldEvent) String() string {
+	line := fmt.Sprintf("%v %s: %s", e.At, e.Node, e.Text)
+	if e.Node == "" {
+		line = fmt.Sprintf("%v %s", e.At, e.Text)
+	}
+	if e.Result != "" {
+		line += " → " + e.Result
+	}
+	if e.Note != "" {
+		line += "; " + e.Note
+	}
+	if len(e.Counts) == 2 {
+		line += fmt.Sprintf(" [%d vs %d]", e.Counts[0], e.Counts[1])
+	}
+	if e.Caller != "" {
+		e.Place += ", from " + e.Caller
+	}
+	if e.Place != "" {
+		line += " (" + e.Place + ")"
+	}
+	return line
+}
+
+type explainInput struct {
+	failure
+	Suspects bool `json:"suspects,omitempty" jsonschema:"also look for a line at which a small edit fixes the failure; this compiles the program again"`
+}
+
+func explain(ctx context.Context, t *terrella, in explainInput) (out explained, err error) {
 	args, err := in.arguments()
 	if err != nil {
 		return out, err
 	}
+	if in.Suspects {
+		args = append([]string{"--suspects"}, args...)
+	}
 	var r struct {
-		Verdict, Headline, Message string
-		Lines                      []struct {
+		Verdict, Headline, Message, Twin string
+		Lines                            []struct {
 			Where, Code, Mended string
 			Fail, Pass          [2]int
 			Stuck               bool
 		}
-		Events []struct {
-			At                              time.Duration
-			Node, Peer, Text, Result, Place string
-			Between                         int
-		}
-		Code []struct {
-			At                        time.Duration
-			Node, Text, Place, Caller string
-		}
-		Odds []struct {
+		Events, Code []toldEvent
+		Odds         []struct {
 			Without   string
 			Fails, Of int
 		}
@@ -181,7 +212,7 @@ func explain(ctx context.Context, t *terrella, in failure) (out explained, err e
 	if err := t.run(ctx, &r, append([]string{"replay"}, args...)...); err != nil {
 		return out, err
 	}
-	out.Verdict, out.Headline = r.Verdict, r.Headline
+	out.Verdict, out.Headline, out.Twin = r.Verdict, r.Headline, r.Twin
 	if r.Message != r.Headline {
 		out.Message = r.Message
 	}
@@ -196,24 +227,10 @@ func explain(ctx context.Context, t *terrella, in failure) (out explained, err e
 		out.Lines = append(out.Lines, fmt.Sprintf("%s: %s    %s", l.Where, strings.Join(strings.Fields(l.Code), " "), why))
 	}
 	for _, e := range r.Events {
-		line := fmt.Sprintf("%v %s: %s", e.At, e.Node, e.Text)
-		if e.Node == "" {
-			line = fmt.Sprintf("%v %s", e.At, e.Text)
-		}
-		if e.Result != "" {
-			line += " → " + e.Result
-		}
-		if e.Place != "" {
-			line += " (" + e.Place + ")"
-		}
-		out.Events = append(out.Events, line)
+		out.Events = append(out.Events, e.String())
 	}
 	for _, e := range r.Code {
-		where := e.Place
-		if e.Caller != "" {
-			where += ", from " + e.Caller
-		}
-		out.Code = append(out.Code, fmt.Sprintf("%v %s: %s (%s)", e.At, e.Node, e.Text, where))
+		out.Code = append(out.Code, e.String())
 	}
 	var odds []string
 	for _, o := range r.Odds {

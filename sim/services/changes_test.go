@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/trace/action"
 	"github.com/terrella-go/terrella/internal/trace/follow"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/services"
@@ -46,7 +47,8 @@ func resp(words ...any) string {
 func wantTrail(t *testing.T, run *trace.Run, message string, wanted ...string) {
 	t.Helper()
 	run.Failure = message
-	trail := follow.Named(run, message)
+	run.Failure = message
+	trail := follow.Failure(action.Of(run), nil)
 	if trail == nil {
 		t.Fatalf("%q has no trail; the logs are %+v", message, run.Changes)
 	}

@@ -41,7 +41,7 @@ func (j *working[C]) checkDoublingEnds() {
 			job := doubled[0].In.value
 			r.verdict.of(&j.h).add(doubledJob, nil, "%s was submitted once, at %v, but was done %d times, long after "+
 				"healing; new jobs were doubled in %d rounds in a row, as when two workers own the same jobs, "+
-				"or finished work is not committed", job, when(doubled[0].Call), j.results[job], rounds)
+				"or finished work is not committed", doubledValue(job), when(doubled[0].Call), j.results[job], rounds)
 			return
 		}
 	}

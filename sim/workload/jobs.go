@@ -168,11 +168,13 @@ func (j *working[C]) judge() bool {
 	f := j.r.verdict.of(&j.h)
 	refused := func(op submission) bool { return op.Outcome == checker.OutcomeFailed && j.results[op.In.value] > 0 }
 	if phantoms := j.submissions(refused); phantoms != nil {
-		f.add(phantomValue, nil, "%s has a result, but its submission had failed: %s", phantoms[0].In.value, phantoms[0].Err)
+		f.add(phantomValue, nil, "%s has a result, but its submission had failed: %s",
+			wrongValue(phantoms[0].In.value), phantoms[0].Err)
 	}
 	if doubled := j.doubled(); doubled != nil {
 		job := doubled[0].In.value
-		f.add(doubledJob, nil, "%s was submitted once, at %v, but was done %d times", job, when(doubled[0].Call), j.results[job])
+		f.add(doubledJob, nil, "%s was submitted once, at %v, but was done %d times",
+			doubledValue(job), when(doubled[0].Call), j.results[job])
 	} else if missing := j.missing(); len(missing) > 0 {
 		j.explain(f, missing)
 	}
@@ -185,7 +187,7 @@ func (j *working[C]) explain(f *findings, missing []submission) {
 	r, accepted := j.r, len(j.accepted())
 	tell := func(property string, op submission, why string) {
 		f.add(property, nil, "%s was accepted at %v, and has no result after healing%s (%d of %d have none)",
-			op.In.value, when(op.Return), why, len(missing), accepted)
+			lostValue(op.In.value), when(op.Return), why, len(missing), accepted)
 	}
 	var pending []string
 	if j.Pending != nil {

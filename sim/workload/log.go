@@ -162,7 +162,7 @@ func checkLog(f *findings, ops []logOp) {
 				byValue[s.Value] = s
 			} else if first.Offset != s.Offset {
 				f.add("duplicate record", nil, "%s has offset %d (%s) and offset %d (%s)",
-					s.Value, first.Offset, where(first), s.Offset, where(s))
+					doubledValue(s.Value), first.Offset, where(first), s.Offset, where(s))
 			}
 		}
 	}

@@ -227,7 +227,7 @@ func (q *queueing[C]) checkConfirmed(f *findings, ops []queueOp, began time.Dura
 	take, refusals := takes[0], errorsSince(ops, "ack", began)
 	if away := now - take.Return.At; away >= q.Redelivery+q.r.clockJumps()+q.r.Recovery/2 || len(refusals) == 0 {
 		f.add(lostWrite, nil, "%s was delivered through %s at %v and never confirmed, but it has not come back in "+
-			"%v (see Queue.Redelivery)", take.Out, take.In.server, when(take.Return), away.Round(time.Second))
+			"%v (see Queue.Redelivery)", lostValue(take.Out), take.In.server, when(take.Return), away.Round(time.Second))
 		return
 	}
 	q.r.verdict.giveUp(kindOfCall("ack", &q.h), (now - began).Round(time.Second), refusals)
@@ -249,7 +249,7 @@ func checkDelivered(f *findings, ops []queueOp, acks bool) {
 	if len(lost) > excused {
 		f.add(lostWrite, nil, "%s was acknowledged through %s at %v, and never delivered (%d were not; "+
 			"takes of unknown outcome explain %d)",
-			lost[0].In.value, lost[0].In.server, when(lost[0].Return), len(lost), excused)
+			lostValue(lost[0].In.value), lost[0].In.server, when(lost[0].Return), len(lost), excused)
 	}
 }
 
@@ -268,7 +268,7 @@ func checkTakes(f *findings, ops []queueOp, acks bool) {
 			if first := gone[op.Out]; first != nil && (!acks || first.Return.Order < op.Call.Order) {
 				f.add(string(checker.ClassDuplicate), nil,
 					"%s was delivered through %s at %v, though %v succeeded at %v",
-					op.Out, op.In.server, when(op.Return), first.In, when(first.Return))
+					doubledValue(op.Out), op.In.server, when(op.Return), first.In, when(first.Return))
 			}
 			if !acks {
 				gone[op.Out] = op

@@ -9,6 +9,7 @@ import (
 
 	"github.com/terrella-go/terrella/checker"
 	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
+	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/internal/control"
 )
@@ -40,6 +41,7 @@ type findings struct {
 type violation struct {
 	property, message string
 	suspects          []int // IDs of the operations that contradict each other
+	problem           trace.Problem
 	reported          bool
 }
 
@@ -60,12 +62,30 @@ func (v *verdict) notLive(property, message string) {
 	}
 }
 
-// add notes a violation. Without suspects, the report follows the first value that the message names.
+// These arguments of a message are the values that a violation is about. They are printed as they are.
+type (
+	lostValue    string
+	doubledValue string
+	wrongValue   string // neither lost nor doubled
+)
+
+// add notes a violation. Without suspects, the report follows the value that it is about.
 func (f *findings) add(property string, suspects []int, format string, args ...any) {
-	if !slices.ContainsFunc(f.list, func(v violation) bool { return v.property == property }) {
-		message := fmt.Sprintf(format, args...)
-		f.list = append(f.list, violation{property: property, message: message, suspects: suspects})
+	if slices.ContainsFunc(f.list, func(v violation) bool { return v.property == property }) {
+		return
 	}
+	v := violation{property: property, message: fmt.Sprintf(format, args...), suspects: suspects}
+	for _, arg := range args {
+		switch value := arg.(type) {
+		case lostValue:
+			v.problem = trace.Problem{Wrong: trace.Missing, Values: []string{string(value)}}
+		case doubledValue:
+			v.problem = trace.Problem{Wrong: trace.Doubled, Values: []string{string(value)}}
+		case wrongValue:
+			v.problem = trace.Problem{Values: []string{string(value)}}
+		}
+	}
+	f.list = append(f.list, v)
 }
 
 // report fails the world for each new violation of safety, so that an accepted one does not hide the others. It
@@ -81,7 +101,7 @@ func (v *verdict) report(w *sim.World) (failsTest bool) {
 			if v.follows = v.follows || bad.suspects == nil; !v.follows {
 				judged(f.history, bad.suspects)
 			}
-			failsTest = control.OfWorld(w).FailProperty(bad.property, bad.message)
+			failsTest = control.OfWorld(w).FailProperty(bad.property, bad.message, bad.problem)
 		}
 	}
 	return failsTest
@@ -93,7 +113,7 @@ func (v *verdict) close(w *sim.World) {
 		judged(v.findings[i].history, nil)
 	}
 	if v.stuck.property != "" {
-		control.OfWorld(w).FailProperty(v.stuck.property, v.stuck.message)
+		control.OfWorld(w).FailProperty(v.stuck.property, v.stuck.message, trace.Problem{})
 	}
 }
 
@@ -140,9 +160,9 @@ func writesOf[Out any](ops []checker.Operation[call, Out], kind string) map[stri
 func checkWritten[Out any](f *findings, writes map[string]*checker.Operation[call, Out], value, server string) {
 	switch write := writes[value]; {
 	case write == nil:
-		f.add(phantomValue, nil, "%s was seen through %s, but nobody wrote it", value, server)
+		f.add(phantomValue, nil, "%s was seen through %s, but nobody wrote it", wrongValue(value), server)
 	case write.Outcome == checker.OutcomeFailed:
-		f.add(phantomValue, nil, "%s was seen through %s, but its write had failed: %s", value, server, write.Err)
+		f.add(phantomValue, nil, "%s was seen through %s, but its write had failed: %s", wrongValue(value), server, write.Err)
 	}
 }
 
@@ -202,14 +222,14 @@ func checkFinal(f *findings, servers []string, final [][]string, wanted []acknow
 	})
 	if len(final) > 0 && len(lost) > 0 {
 		f.add(lostWrite, nil, "%s was %s, and no server has it after healing (%d of %d are lost)",
-			lost[0].value, lost[0].how, len(lost), len(wanted))
+			lostValue(lost[0].value), lost[0].how, len(lost), len(wanted))
 	}
 	for i, values := range final {
 		for j := range final {
 			if k := slices.IndexFunc(values, func(value string) bool { return !has[j][value] }); k >= 0 {
 				f.add(replicasDiffer, nil,
 					"%s is read through %s after healing, but not through %s (they have %d and %d)",
-					values[k], servers[i], servers[j], len(has[i]), len(has[j]))
+					wrongValue(values[k]), servers[i], servers[j], len(has[i]), len(has[j]))
 			}
 		}
 	}

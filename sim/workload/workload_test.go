@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/workload"
@@ -87,7 +88,7 @@ type lenient struct {
 	seen map[string]string
 }
 
-func (l lenient) FailProperty(property, message string) bool {
+func (l lenient) FailProperty(property, message string, _ trace.Problem) bool {
 	l.seen[property] = message
 	return false
 }

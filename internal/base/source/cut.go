@@ -43,3 +43,22 @@ func inWord(text string, i int) bool {
 	}
 	return i > 0 && i < len(text) && part(text[i-1]) && part(text[i])
 }
+
+// Apart returns about so many bytes of two texts, from the word in which they first differ.
+func Apart(a, b string, most int) (string, string) {
+	same := 0
+	for same < min(len(a), len(b)) && a[same] == b[same] {
+		same++
+	}
+	from := 0
+	if max(len(a), len(b)) > most {
+		from = min(WordEnd(a, same), WordEnd(b, same))
+	}
+	part := func(text string) string {
+		if text = Shorten(text[from:], most, 0); from > 0 {
+			return "…" + text
+		}
+		return text
+	}
+	return part(a), part(b)
+}

@@ -44,7 +44,8 @@ func runTest(ctx context.Context, b *corpus.Bug, work, dir string) (time.Duratio
 	if err != nil {
 		return 0, err
 	}
-	cmd := exec.CommandContext(ctx, program.Binary, "-test.run="+b.Test, fmt.Sprint("-sim.runs=", b.Worlds), "-sim.dir="+dir)
+	cmd := exec.CommandContext(ctx, program.Binary, "-test.run="+b.Test, fmt.Sprint("-sim.runs=", b.Worlds),
+		"-sim.suspects", "-sim.dir="+dir)
 	cmd.Dir, cmd.Env = program.Dir, append(os.Environ(), "GOWORK=off")
 	out, err := cmd.CombinedOutput()
 	if left, _ := os.ReadDir(dir); ctx.Err() != nil || err != nil && len(left) == 0 {

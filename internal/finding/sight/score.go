@@ -27,7 +27,7 @@ func (r *recording) report() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	known := story.Known{Operations: r.Failing.Detail.Case.Operations()}
+	var known story.Known
 	if r.Twin != nil {
 		if known.Passing, err = trace.ReadRun(bytes.NewReader(r.Twin)); err != nil {
 			return "", err

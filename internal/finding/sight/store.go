@@ -114,15 +114,13 @@ func (s *store) record(ctx context.Context, b *corpus.Bug, test string, failure 
 	} else if r.Failing.Failure == nil {
 		return nil, errors.New("its world passes now; delete its results, so that it is searched for again")
 	}
-	for _, c := range cause.Twins(r.Failing.Detail.Case, r.Failing.Failure) {
-		twin, err := run(c)
-		if err != nil {
-			return nil, err
+	cause.FindTwin(r.Failing.Detail, r.Failing.Failure, func(c plan.Case) bool {
+		twin, trouble := run(c)
+		if err = errors.Join(err, trouble); err != nil || !twin.Passed() {
+			return false
 		}
-		if twin.Passed() {
-			r.Twin = twin.Trace
-			break
-		}
-	}
-	return r, nil
+		r.Twin = twin.Trace
+		return true
+	})
+	return r, err
 }

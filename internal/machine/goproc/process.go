@@ -94,6 +94,9 @@ func answerRuntime(from *runtimeCall) (r1, r2, errno uintptr) {
 	// The call has to stay in this stack. The compiler would move it to the heap if it saw where it goes.
 	r, err := p.Answer((*syscalls.Call)(address(uintptr(unsafe.Pointer(&c)))))
 	if err != 0 {
+		if p.Machine.Failed != nil {
+			p.Machine.NoteError(syscalls.Name(c.Trap), "", err)
+		}
 		return failed, 0, uintptr(err)
 	}
 	return r, c.Args[untouched()], 0

@@ -3,6 +3,7 @@
 package goproc
 
 import (
+	"os"
 	"syscall"
 
 	"github.com/terrella-go/terrella/internal/hooks"
@@ -53,11 +54,12 @@ func (s *shortcut) Read(b []byte) (n, ended int, err error) {
 	case s.disk != nil:
 		n, err := s.disk.TryRead(b)
 		s.moved(n, err, true) // the offset changes
-		return n, 0, asErrno(err)
+		return n, 0, s.onDisk("read", err)
 	case s.waits():
 		n, why, err := s.stream.Receive(b, s.evicted)
 		s.moved(n, err, true)
 		s.socket.Received(b[:n])
+		s.onSocket("read", why, err)
 		return n, results[why], err
 	default:
 		if why := s.stream.Expired(false, s.evicted); why != hooks.IsReady {
@@ -93,9 +95,11 @@ func (s *shortcut) write(b []byte) (int, hooks.Woken, error) {
 	case !s.leads():
 	case s.disk != nil:
 		n, err := s.disk.TryWrite(b)
-		return n, hooks.IsReady, asErrno(err)
+		return n, hooks.IsReady, s.onDisk("write", err)
 	case s.waits():
-		return s.stream.Send(b, s.evicted)
+		n, why, err := s.stream.Send(b, s.evicted)
+		s.onSocket("write", why, err)
+		return n, why, err
 	default:
 		if why := s.stream.Expired(true, s.evicted); why != hooks.IsReady {
 			return 0, why, nil
@@ -116,7 +120,7 @@ func (s *shortcut) ReadAt(b []byte, off int64) (int, error) {
 	}
 	n, err := s.disk.Pread(b, off)
 	s.moved(n, err, false)
-	return n, asErrno(err)
+	return n, s.onDisk("read", err)
 }
 
 func (s *shortcut) WriteAt(b []byte, off int64) (int, error) {
@@ -125,20 +129,32 @@ func (s *shortcut) WriteAt(b []byte, off int64) (int, error) {
 	}
 	n, err := s.disk.Pwrite(b, off)
 	s.moved(n, err, true)
-	return n, asErrno(err)
+	return n, s.onDisk("write", err)
 }
 
 func (s *shortcut) Sync() error {
 	if s.disk == nil || !s.leads() {
 		return syscall.Fsync(s.fd)
 	}
-	return asErrno(s.disk.Fsync())
+	return s.onDisk("fsync", s.disk.Fsync())
 }
 
-// asErrno returns what a system call fails with.
-func asErrno(err error) error {
+// onDisk returns what a system call would fail with, and tells the machine of it.
+func (s *shortcut) onDisk(call string, err error) error {
 	if err == nil {
 		return nil
 	}
-	return vfs.Errno(err)
+	errno := vfs.Errno(err)
+	s.p.Machine.NoteError(call, s.d.Path, errno)
+	return errno
+}
+
+// onSocket tells the machine if a call has failed, or its deadline has passed.
+func (s *shortcut) onSocket(call string, why hooks.Woken, err error) {
+	if why == hooks.IsLate {
+		err = os.ErrDeadlineExceeded
+	}
+	if err != nil {
+		s.p.Machine.NoteError(call, "", err)
+	}
 }

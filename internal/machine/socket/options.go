@@ -215,7 +215,9 @@ func (s *Socket) number(key optionKey) (int64, error) {
 	six := hooks.SocketOption(vfs.Bit(key.level == ip6))
 	switch key {
 	case optionKey{sol, syscall.SO_ERROR}:
-		return int64(s.TakeError()), nil
+		errno := s.TakeError()
+		s.stack.Machine.NoteError("connect", "", errno)
+		return int64(errno), nil
 	case optionKey{sol, syscall.SO_TYPE}:
 		return int64(s.kind), nil
 	case optionKey{sol, soDomain}:

@@ -1,25 +1,52 @@
 package cause
 
 import (
+	"slices"
+	"time"
+
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/variations"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
-// Twins returns one or two cases that are almost the same as that of a failure and may pass, the more similar one first.
-// They lack the last fault or all faults. If there are no faults, they have other schedules.
-func Twins(c plan.Case, f *worker.Failure) []plan.Case {
-	c.Until = f.At
-	near, far := c.Clone(), c.Clone()
-	switch n := len(c.Faults); {
-	case !c.Given || n == 0:
-		near.Redraw, near.RedrawFrom = variations.FirstSeed, f.Step/2
-		far.Redraw, far.RedrawFrom = variations.FirstSeed+1, 0
-	case n == 1 || n > MaxFaults:
-		far.Faults = nil
-		return []plan.Case{far}
-	default:
-		near.Faults, far.Faults = near.Faults[:n-1], nil
+// twinRuns is how many runs the search for a twin may take.
+const twinRuns = 4
+
+// FindTwin looks for the case that is most like that of a failure, and passes. The last call of passes that returns
+// true has that case.
+//
+// The twin has only the faults that began before the last one that is needed. That is the last of all in a minimized failure.
+// Otherwise a binary search comes as close to it as it can. If no fault is needed, the twin has another schedule.
+func FindTwin(d *worker.Detail, f *worker.Failure, passes func(plan.Case) bool) {
+	c := d.Case
+	c.Until = f.At + f.At/8 + time.Second // the same check may come a little later
+	runs, found := 0, false
+	if c.Given {
+		for low, high := 0, len(d.Begun)-1; low <= high && runs < twinRuns; runs++ {
+			kept := (low + high + 1) / 2
+			if runs == 0 {
+				kept = high
+			} else if runs == twinRuns-1 && !found {
+				kept = 0
+			}
+			twin := c.Clone()
+			twin.Faults = nil
+			for _, i := range slices.Sorted(slices.Values(d.Begun[:kept])) {
+				twin.Faults = append(twin.Faults, c.Faults[i])
+			}
+			if passes(twin) {
+				low, found = kept+1, true
+			} else {
+				high = kept - 1
+			}
+		}
 	}
-	return []plan.Case{near, far}
+	for _, from := range []uint64{f.Step - f.Step/8, f.Step / 2, 0, 0} { // a late change leaves more in common
+		if found || runs == twinRuns {
+			return
+		}
+		twin := c.Clone()
+		twin.Redraw, twin.RedrawFrom = variations.FirstSeed+uint64(runs), from
+		runs, found = runs+1, passes(twin)
+	}
 }

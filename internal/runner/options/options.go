@@ -31,7 +31,9 @@ type Options struct {
 	Dir      string
 	// Shrink is how much work is put into minimizing a failure.
 	Shrink time.Duration
-	Reach  bool // checks that are never reached fail the test
+	// Suspects asks for the search for a suspect line.
+	Suspects bool
+	Reach    bool // checks that are never reached fail the test
 	// Unaccept names a kind of failure that fails the test although the test accepts it.
 	Unaccept string
 	// Stop and Debug are steps at which one world is looked at. 0 means none.
@@ -72,6 +74,8 @@ func (o *Options) Register() error {
 	flag.DurationVar(&o.Shrink, "sim.shrinktime", ShrinkTime,
 		"the `budget` for minimizing and explaining a failure, or 0 to skip that; it is written as a duration but "+
 			"counted in simulation steps, so every machine reaches the same result")
+	flag.BoolVar(&o.Suspects, "sim.suspects", false,
+		"look for a line at which a small edit fixes a failure; this compiles the program a second time")
 	flag.BoolVar(&o.Reach, "sim.reach", false,
 		"fail a test if one of its checks was never reached, a Sometimes was never true, or an accepted failure "+
 			"never occurred")
@@ -131,7 +135,7 @@ func workingDirectory() string {
 	return dir
 }
 
-var flagNames = []string{"seed", "runs", "parallel", "trace", "hashes", "verify", "replay", "dir", "shrinktime", "reach", "unaccept", "stop", "debug", "mutate"}
+var flagNames = []string{"seed", "runs", "parallel", "trace", "hashes", "verify", "replay", "dir", "shrinktime", "suspects", "reach", "unaccept", "stop", "debug", "mutate"}
 
 var allFlagNames = slices.Concat(flagNames, deprecatedFlagNames)
 

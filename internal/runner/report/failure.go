@@ -79,7 +79,8 @@ func explanation(told *story.Story, length Length) (text string) {
 	}
 	if length == Screen {
 		others = slices.DeleteFunc(slices.Clone(others), func(l story.Line) bool { return l.Mended == "" })
-	} else if len(told.Lines) == 0 && told.NoSuspect != "" {
+	}
+	if len(told.Lines) == 0 && told.NoSuspect != "" {
 		text += "\nno line is suspected: " + told.NoSuspect + "\n"
 	}
 	for i := range others {

@@ -161,7 +161,7 @@ func (p *project) fail(pattern string) string {
 	if err != nil {
 		p.Fatal(err)
 	}
-	out, _ := tc.Go(shop, "test", "-vet=off", "-run="+pattern, ".", "-sim.runs=500", "-sim.dir="+p.dir).CombinedOutput()
+	out, _ := tc.Go(shop, "test", "-vet=off", "-run="+pattern, ".", "-sim.runs=500", "-sim.suspects", "-sim.dir="+p.dir).CombinedOutput()
 	return string(out)
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/trace/action"
 )
 
 // acknowledgement returns the first message with which a consumer has confirmed the value, or nil.
@@ -15,7 +16,7 @@ func (q *inquiry) acknowledgement(had []*carrier) *carrier {
 		if c.acknowledges() && c.done() {
 			return c
 		}
-		if commit := q.commitOf(c); commit != nil && c.delivers() {
+		if commit := q.commitOf(c); commit != nil && c.Delivers() {
 			return commit
 		}
 	}
@@ -28,7 +29,7 @@ func (q *inquiry) commitOf(delivery *carrier) *carrier {
 	if !ok {
 		return nil
 	}
-	return q.commitAfter(delivery, at, role(delivery.to))
+	return q.commitAfter(delivery, at, action.Service(delivery.To))
 }
 
 // requeueOf returns the message with which a consumer of AMQP has given a delivery back, or nil.
@@ -36,7 +37,7 @@ func (q *inquiry) requeueOf(delivery *carrier) *carrier {
 	at, ok := q.position(delivery)
 	same := func(p trace.Position) bool { return ok && p.Log == at.Log && p.Offset == at.Offset }
 	for _, c := range q.carriers[delivery.index:] {
-		if c.speaks("amqp") && strings.HasPrefix(c.verb, "requeue ") && slices.ContainsFunc(c.message.Positions, same) {
+		if c.Speaks("amqp") && strings.HasPrefix(c.Verb, "requeue ") && slices.ContainsFunc(c.Decoded.Positions, same) {
 			return c
 		}
 	}
@@ -46,7 +47,7 @@ func (q *inquiry) requeueOf(delivery *carrier) *carrier {
 // skipped returns the commit with which a consumer has passed the value's record without having got it, or nil.
 func (q *inquiry) skipped(gap *usual, had []*carrier) *carrier {
 	for _, c := range had {
-		if at, ok := q.position(c); ok && c.writes() && gap.sample.delivers() {
+		if at, ok := q.position(c); ok && c.writes() && gap.sample.Delivers() {
 			return q.commitAfter(c, at, gap.to)
 		}
 	}
@@ -56,10 +57,10 @@ func (q *inquiry) skipped(gap *usual, had []*carrier) *carrier {
 // commitAfter returns the first message after a carrier with which a role confirms a position, or nil.
 func (r *record) commitAfter(after *carrier, at trace.Position, consumer string) *carrier {
 	for _, c := range r.commits[at.Log] {
-		if c.event < after.event || role(c.from) != consumer || !c.done() {
+		if c.Event < after.Event || action.Service(c.From) != consumer || !c.done() {
 			continue
 		}
-		for _, p := range c.message.Positions {
+		for _, p := range c.Decoded.Positions {
 			if p.Log == at.Log && (p.Field < 0 && p.Offset > at.Offset || p.Field >= 0 && p.Offset == at.Offset) {
 				return c
 			}
@@ -70,14 +71,14 @@ func (r *record) commitAfter(after *carrier, at trace.Position, consumer string)
 
 // position returns the place in a log of the record that has the value, if a message says it.
 func (q *inquiry) position(c *carrier) (trace.Position, bool) {
-	if c.message == nil {
+	if c.Decoded == nil {
 		return trace.Position{}, false
 	}
-	for _, at := range c.message.Positions {
-		if at.Field < 0 || at.Field >= len(c.fields) {
+	for _, at := range c.Decoded.Positions {
+		if at.Field < 0 || at.Field >= len(c.Fields) {
 			continue
 		}
-		if _, ok := q.nameIn(c).find(c.fields[at.Field].Value); ok {
+		if _, ok := q.nameIn(c).find(c.Fields[at.Field].Value); ok {
 			return at, true
 		}
 	}
@@ -85,4 +86,4 @@ func (q *inquiry) position(c *carrier) (trace.Position, bool) {
 }
 
 // needsNoAck reports whether a carrier is a delivery of AMQP that the broker forgets as soon as it has sent it.
-func needsNoAck(c *carrier) bool { return c.speaks("amqp") && c.field("no-ack") != "" }
+func needsNoAck(c *carrier) bool { return c.Speaks("amqp") && c.Field("no-ack") != "" }

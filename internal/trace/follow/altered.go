@@ -8,6 +8,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/trace/action"
 )
 
 // mostCompared is with how many similar values the changes of a row are compared.
@@ -17,19 +20,19 @@ const mostCompared = 50
 type alteration struct{ verb, table, columns, from, statement string }
 
 func (c *change) alteration() alteration {
-	a := alteration{verb: c.Verb, table: cmp.Or(c.Table, withoutDigits(idInKey.ReplaceAllString(c.Key, "")))}
+	a := alteration{verb: c.Verb, table: cmp.Or(c.Table, action.WithoutDigits(idInKey.ReplaceAllString(c.Key, "")))}
 	for _, old := range c.Old {
 		a.columns += old.Name + " "
 	}
 	if c.by != nil {
-		a.from, a.statement = role(c.by.from), c.by.verb
+		a.from, a.statement = action.Service(c.by.From), c.by.Verb
 	}
 	return a
 }
 
 // unanswered reports whether the sender of a change's statement has never learnt of its result.
 func (c *change) unanswered() bool {
-	return c.by != nil && (c.by.reply == nil || !c.by.reply.arrived() && !c.by.reply.inFlight)
+	return c.by != nil && (c.by.reply == nil || !c.by.reply.Arrived() && !c.by.reply.InFlight)
 }
 
 // unseen returns the changes that replace or remove data, and that the path of the value does not show. If a reader
@@ -44,7 +47,7 @@ func (t *valueChanges) unseen(missed *usual) (all []*change) {
 	for _, c := range t.changes {
 		shown := c.by != nil && (t.path[c.by] || t.path[c.by.reply]) && (!c.indirect || c.Table == "")
 		alters := c.Verb == "UPDATE" || removes(c.Verb) || c.sweeps() || c.Table == "" && c.unanswered()
-		if alters && !shown && (read == nil || c.commit.At < read.at) {
+		if alters && !shown && (read == nil || c.commit.At < read.At) {
 			all = append(all, c)
 		}
 	}
@@ -62,11 +65,11 @@ func (q *inquiry) alteredUnseen(missed *usual) bool {
 		case missed != nil:
 			sameTable := c.Table == "" || tableOf(c.Table) == tableOf(collection(missed.verb))
 			if q.unmatched != nil {
-				return q.unmatched.to != c.log.Node || !sameTable || c.commit.At > q.unmatched.reply.at
+				return q.unmatched.To != c.log.Node || !sameTable || c.commit.At > q.unmatched.reply.At
 			}
-			return !missed.answer || missed.from != role(c.log.Node) || !sameTable && !removes(c.Verb)
+			return !missed.answer || missed.from != action.Service(c.log.Node) || !sameTable && !removes(c.Verb)
 		case q.itself || len(q.others) == 0:
-			return !q.blamed() || !removes(c.Verb) || q.complaint() == tooMany
+			return !q.blamed() || !removes(c.Verb) || q.said == trace.Doubled
 		}
 		return !q.blamed() || c.sweeps()
 	})
@@ -117,7 +120,7 @@ func (q *inquiry) tellChange(c *change, when string) {
 		did = map[bool]string{true: "removed", false: "deleted"}[c.Table == ""]
 	}
 	what += when
-	step := Step{Kind: Change, At: c.at(), Event: q.eventAt(c.at()), From: c.log.Node, Wrong: true}
+	step := Step{Kind: Change, At: c.at(), Event: q.EventAt(c.at()), From: c.log.Node, Wrong: true}
 	step.Text, step.Fields = c.name()+": "+c.text(q.pattern), shortened(c.Fields)
 	var sentence string
 	switch {
@@ -128,19 +131,19 @@ func (q *inquiry) tellChange(c *change, when string) {
 	case c.by == nil:
 		sentence = fmt.Sprintf("%s %s %s, by a statement that is not known.", c.log.Node, did, what)
 	case c.indirect && c.Table == "":
-		sentence = fmt.Sprintf("A script of %s %s %s.", c.by.from, did, what)
+		sentence = fmt.Sprintf("A script of %s %s %s.", c.by.From, did, what)
 	case c.indirect:
-		sentence = fmt.Sprintf("A trigger, a cascade or a function %s %s, when %s ran %s.", did, what, c.by.from, c.by.verb)
+		sentence = fmt.Sprintf("A trigger, a cascade or a function %s %s, when %s ran %s.", did, what, c.by.From, c.by.Verb)
 	default:
-		sentence = fmt.Sprintf("The %s of %s %s %s, without naming it.", c.Verb, c.by.from, did, what)
+		sentence = fmt.Sprintf("The %s of %s %s %s, without naming it.", c.Verb, c.by.From, did, what)
 	}
 	if c.unanswered() {
-		sentence += fmt.Sprintf(" %s never got the answer.", c.by.from)
+		sentence += fmt.Sprintf(" %s never got the answer.", c.by.From)
 		q.extra = slices.DeleteFunc(q.extra, func(s Step) bool { return s.Kind == Fault || s.Kind == Process })
-		q.troubles(c.by.at, c.by.at, c.commit.At+slow, c.by.from, c.by.to)
+		q.troubles(c.by.At, c.by.At, c.commit.At+slow, c.by.From, c.by.To)
 	}
 	if c.by != nil {
-		step.Event, q.wrong[c.by], q.related = c.by.event, true, append(q.related, c.by)
+		step.Event, q.wrong[c.by], q.related = c.by.Event, true, append(q.related, c.by)
 	}
 	q.summary, q.altered, q.extra = strings.TrimSpace(q.summary+" "+sentence), c, append(q.extra, step)
 }
@@ -152,7 +155,7 @@ func (q *inquiry) commitLost() bool {
 			continue
 		}
 		answer := write.committed()
-		i := slices.IndexFunc(q.ends, func(end Step) bool { return end.From == write.to && end.Event > answer.event })
+		i := slices.IndexFunc(q.ends, func(end Step) bool { return end.From == write.To && end.Event > answer.Event })
 		again := func(c *carrier) bool { return c.hop() == write.hop() && c.index > write.index && c.done() }
 		if i < 0 || !q.logEndsBefore(write, q.ends[i]) || slices.ContainsFunc(q.sure, again) {
 			continue
@@ -161,7 +164,7 @@ func (q *inquiry) commitLost() bool {
 		q.finding, q.wrong[answer.request] = Lost, true
 		q.related = append(q.related, write, answer.request)
 		q.summary = fmt.Sprintf("%s confirmed the commit of %s at %s, but it %s at %s, and that commit is not in its log.",
-			write.to, q.value, clock(answer.at), inThePast[end.Text], clock(end.At))
+			write.To, q.value, clock(answer.At), inThePast[end.Text], clock(end.At))
 		q.troubleAt(end.At, end.From)
 		return true
 	}
@@ -172,10 +175,10 @@ func (q *inquiry) commitLost() bool {
 // they have other changes of that table. A crash takes the end of a log, and never its middle.
 func (r *record) logEndsBefore(write *carrier, end Step) (logged bool) {
 	for _, c := range r.changes {
-		if c.log.Node != write.to {
+		if c.log.Node != write.To {
 			continue
 		}
-		if !c.log.Whole || c.commit.Untimed || c.commit.At >= write.arrivedAt-precision && c.commit.At <= end.At {
+		if !c.log.Whole || c.commit.Untimed || c.commit.At >= write.ArrivedAt-precision && c.commit.At <= end.At {
 			return false
 		}
 		logged = logged || slices.Contains(write.targets, tableOf(c.Table))

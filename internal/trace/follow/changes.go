@@ -27,7 +27,7 @@ type change struct {
 // at returns the time of a change's statement, or else that of its commit.
 func (c *change) at() time.Duration {
 	if c.by != nil {
-		return c.by.at
+		return c.by.At
 	}
 	return c.commit.At
 }
@@ -44,8 +44,8 @@ const (
 
 // readChanges adds the changes of all logs.
 func (r *record) readChanges() {
-	for i := range r.run.Changes {
-		log := &r.run.Changes[i]
+	for i := range r.Run.Changes {
+		log := &r.Run.Changes[i]
 		tables := make(map[string]bool)
 		for _, commit := range log.Commits {
 			for _, c := range commit.Changes {
@@ -59,13 +59,13 @@ func (r *record) readChanges() {
 			if len(commit.Changes) == 0 {
 				continue
 			}
-			for ; len(coming) > 0 && coming[0].last().arrivedAt <= commit.At+precision; coming = coming[1:] {
+			for ; len(coming) > 0 && coming[0].last().ArrivedAt <= commit.At+precision; coming = coming[1:] {
 				open = append(open, coming[0])
 			}
 			open = slices.DeleteFunc(open, func(b batch) bool {
 				end := b.last()
-				died := func(s Step) bool { return s.From == log.Node && end.arrivedAt < s.At && s.At < commit.At }
-				longOver := end.reply != nil && end.reply.at < commit.At-postponed
+				died := func(s Step) bool { return s.From == log.Node && end.ArrivedAt < s.At && s.At < commit.At }
+				longOver := end.reply != nil && end.reply.At < commit.At-postponed
 				return end.logged || longOver || slices.ContainsFunc(r.ends, died)
 			})
 			changes := make([]*change, len(commit.Changes))
@@ -85,14 +85,14 @@ func (r *record) readChanges() {
 func (r *record) batches(log *trace.ChangeLog, tables map[string]bool) (all []batch) {
 	places := make(map[int]int) // by transaction
 	for _, c := range r.carriers {
-		if c.to != log.Node || !c.speaks(log.Protocol) || c.answer || c.message.Routine || !c.arrived() {
+		if c.To != log.Node || !c.Speaks(log.Protocol) || c.answer || c.Decoded.Routine || !c.Arrived() {
 			continue
 		}
-		i, ok := places[c.message.Transaction]
-		if !ok || c.message.Transaction == 0 {
-			i, places[c.message.Transaction], all = len(all), len(all), append(all, nil)
+		i, ok := places[c.Decoded.Transaction]
+		if !ok || c.Decoded.Transaction == 0 {
+			i, places[c.Decoded.Transaction], all = len(all), len(all), append(all, nil)
 		}
-		if c.ending == nil || c.ending.verb != "ROLLBACK" {
+		if c.ending == nil || c.ending.Verb != "ROLLBACK" {
 			c.targets, c.calls = c.reach(tables)
 		}
 		all[i] = append(all[i], c)
@@ -101,7 +101,7 @@ func (r *record) batches(log *trace.ChangeLog, tables map[string]bool) (all []ba
 		open := len(b) > 1 && b.last().enclosed
 		return open || !slices.ContainsFunc(b, func(c *carrier) bool { return c.targets != nil || c.calls })
 	})
-	slices.SortStableFunc(all, func(a, b batch) int { return cmp.Compare(a.last().arrival, b.last().arrival) })
+	slices.SortStableFunc(all, func(a, b batch) int { return cmp.Compare(a.last().Arrival, b.last().Arrival) })
 	return all
 }
 
@@ -115,22 +115,22 @@ var (
 // reach returns the tables or keys that a request says it changes, and whether it runs code that may change any.
 // The tables are those that ever change.
 func (c *carrier) reach(tables map[string]bool) (targets []string, calls bool) {
-	if c.speaks("redis") {
-		if c.asks() && c.verb != "XREADGROUP" || c.endsTransaction() || c.verb == "MULTI" {
+	if c.Speaks("redis") {
+		if c.OnlyReads() && c.Verb != "XREADGROUP" || c.endsTransaction() || c.Verb == "MULTI" {
 			return nil, false
 		}
-		for _, f := range c.fields {
+		for _, f := range c.Fields {
 			targets = append(targets, f.Value)
 		}
-		return append(targets, ""), slices.Contains(redisScripts, c.verb) // FLUSHALL has no key
+		return append(targets, ""), slices.Contains(redisScripts, c.Verb) // FLUSHALL has no key
 	}
-	text := c.field("statement")
+	text := c.Field("statement")
 	for _, m := range targeted.FindAllStringSubmatch(text, -1) {
 		if m[1] == "" {
 			targets = append(targets, tableOf(m[2]))
 		}
 	}
-	verb, table, _ := strings.Cut(c.verb, " ")
+	verb, table, _ := strings.Cut(c.Verb, " ")
 	selects := verb == "SELECT" && !tables[tableOf(table)] && strings.Contains(text, "(")
 	return targets, targets == nil && (selects || verb == "CALL" || verb == "DO" || verb == "EXECUTE")
 }
@@ -142,20 +142,20 @@ func tableOf(name string) string {
 
 // asksFor reports whether a statement itself asks for such a change.
 func (c *carrier) asksFor(ch *change) bool {
-	if c.speaks("redis") {
-		expires := redisDeleters.MatchString(ch.Verb) && removes(ch.Verb) && !redisDeleters.MatchString(c.verb)
+	if c.Speaks("redis") {
+		expires := redisDeleters.MatchString(ch.Verb) && removes(ch.Verb) && !redisDeleters.MatchString(c.Verb)
 		return !c.calls && !expires && slices.Contains(c.targets, ch.Key)
 	}
-	verb, _, _ := strings.Cut(c.verb, " ")
-	text := strings.ToUpper(c.field("statement"))
+	verb, _, _ := strings.Cut(c.Verb, " ")
+	text := strings.ToUpper(c.Field("statement"))
 	return slices.Contains(c.targets, tableOf(ch.Table)) && (strings.Contains(text, ch.Verb) || verb == "COPY")
 }
 
 // shares counts the values of a change that a request or its answer has too.
 func (c *carrier) shares(ch *change) (n int) {
-	fields := c.fields
+	fields := c.Fields
 	if c.reply != nil {
-		fields = slices.Concat(fields, c.reply.fields[:min(len(c.reply.fields), mostFields)])
+		fields = slices.Concat(fields, c.reply.Fields[:min(len(c.reply.Fields), mostFields)])
 	}
 	for _, f := range append(slices.Clip(ch.Fields), trace.Field{Value: ch.Key}) {
 		has := func(o trace.Field) bool {
@@ -171,12 +171,12 @@ func (c *carrier) shares(ch *change) (n int) {
 
 // affected returns how many rows a plain statement has changed, or -1 if its answer does not say.
 func (c *carrier) affected() int {
-	if !c.speaks("postgres") || c.reply == nil || len(c.targets) != 1 || c.asks() {
+	if !c.Speaks("postgres") || c.reply == nil || len(c.targets) != 1 || c.OnlyReads() {
 		return -1
 	}
-	number, _, _ := strings.Cut(c.reply.text, " row")
+	number, _, _ := strings.Cut(c.reply.Text, " row")
 	n, err := strconv.Atoi(number)
-	if err != nil || strings.Contains(c.reply.text, ";") {
+	if err != nil || strings.Contains(c.reply.Text, ";") {
 		return -1
 	}
 	return n
@@ -190,21 +190,21 @@ func likeliest(open []batch, changes []*change) (best batch) {
 	changes = changes[:min(len(changes), enough)]
 	for _, b := range open {
 		end := b.last()
-		if commit.Untimed || end.reply != nil && end.reply.message.Failed && end.speaks("postgres") {
+		if commit.Untimed || end.reply != nil && end.reply.Decoded.Failed && end.Speaks("postgres") {
 			continue
 		}
-		there := end.reply != nil && end.reply.at >= commit.At-precision
+		there := end.reply != nil && end.reply.At >= commit.At-precision
 		fit := b.fit(changes, there)
 		if !there && end.reply != nil { // only Redis answers before it logs, and seldom
-			names := func(c *carrier) bool { return c.speaks("redis") && slices.Contains(c.targets, changes[0].Key) }
+			names := func(c *carrier) bool { return c.Speaks("redis") && slices.Contains(c.targets, changes[0].Key) }
 			if !slices.ContainsFunc(b, names) || changes[0].Key == "" {
 				continue
 			}
 			fit = min(fit, 1)
-		} else if end.reply == nil && commit.At-end.arrivedAt > slow { // it may have ended long ago, without effect
+		} else if end.reply == nil && commit.At-end.ArrivedAt > slow { // it may have ended long ago, without effect
 			fit = min(fit, 3)
 		}
-		sooner := best != nil && there && (best.last().reply == nil || end.reply.event < best.last().reply.event)
+		sooner := best != nil && there && (best.last().reply == nil || end.reply.Event < best.last().reply.Event)
 		if fit > most || fit == most && sooner {
 			best, most = b, fit
 		}
@@ -271,7 +271,7 @@ func (b batch) assign(changes []*change) {
 		}
 		rank := func(c *carrier) int { return c.shares(ch) + map[bool]int{true: 1}[c.calls] }
 		ch.by = slices.MaxFunc(b[at:min(next+1, len(b))], func(x, y *carrier) int { return rank(x) - rank(y) })
-		if ch.indirect = true; ch.by.speaks("redis") && !ch.by.calls {
+		if ch.indirect = true; ch.by.Speaks("redis") && !ch.by.calls {
 			ch.by, ch.indirect = nil, false
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/trace/action"
 )
 
 // ask sends db a statement, which is not answered yet.
@@ -36,14 +37,14 @@ func (s *script) logs(changes ...string) {
 func (s *script) wantAuthors(t *testing.T, want ...string) {
 	t.Helper()
 	var got []string
-	for _, c := range read(s.done()).changes {
+	for _, c := range read(action.Of(s.done())).changes {
 		switch {
 		case c.by == nil:
 			got = append(got, "nobody")
 		case c.indirect:
-			got = append(got, c.by.from+" during "+c.by.text)
+			got = append(got, c.by.From+" during "+c.by.Text)
 		default:
-			got = append(got, c.by.from+" "+c.by.text)
+			got = append(got, c.by.From+" "+c.by.Text)
 		}
 	}
 	if diff := cmp.Diff(want, got); diff != "" {

@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+
+	"github.com/terrella-go/terrella/internal/trace/action"
 )
 
 var (
@@ -39,7 +41,7 @@ func (r *record) counted(message string) *inquiry {
 		}
 		found := make(map[Finding][]*inquiry)
 		for _, value := range values {
-			q := r.inquire(value, pattern{value: value})
+			q := r.inquire(value, pattern{value: value}, "")
 			found[q.finding] = append(found[q.finding], q)
 		}
 		lost, doubled := found[Lost], found[Doubled]
@@ -59,7 +61,7 @@ func (r *record) series() (all [][]string) {
 	numbers, known := make(map[kind]int), make(map[string]bool)
 	for _, c := range r.carriers {
 		value := ""
-		for _, f := range c.fields {
+		for _, f := range c.Fields {
 			if value == "" && c.writes() && holdsNumbers(c, f) {
 				value = numbered.FindString(searched(f))
 			}
@@ -67,7 +69,7 @@ func (r *record) series() (all [][]string) {
 		if value == "" || known[value] {
 			continue
 		}
-		k := kind{role(c.to), c.verb}
+		k := kind{action.Service(c.To), c.Verb}
 		if _, ok := numbers[k]; !ok {
 			numbers[k], all = len(all), append(all, nil)
 		}

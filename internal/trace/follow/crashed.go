@@ -18,28 +18,28 @@ func (q *inquiry) crashed() bool {
 		writes = unseen
 	}
 	// A write in a damaged file may have survived. It counts only if the failure is about this value.
-	gone := func(c *carrier) bool { return c.undoneAt > 0 || c.damagedAt > 0 && q.blamed() }
+	gone := func(c *carrier) bool { return c.UndoneAt > 0 || c.DamagedAt > 0 && q.blamed() }
 	if len(writes) == 0 || slices.ContainsFunc(writes, func(c *carrier) bool { return !gone(c) }) {
 		return false
 	}
 	write := writes[len(writes)-1]
-	node, crash := write.from, max(write.undoneAt, write.damagedAt)
+	node, crash := write.From, max(write.UndoneAt, write.DamagedAt)
 	request := q.brought(write)
 	passedOn := func(c *carrier) bool {
-		return c.from == node && c.kind == Message && (c.at > crash && !c.echoes(q.pattern) || c.writes() && c.done())
+		return c.From == node && c.kind == Message && (c.At > crash && !c.echoes(q.pattern) || c.writes() && c.done())
 	}
-	cameAgain := func(c *carrier) bool { return c.to == node && c.at > crash && c.writes() && c.done() }
+	cameAgain := func(c *carrier) bool { return c.To == node && c.At > crash && c.writes() && c.done() }
 	if request == nil || slices.ContainsFunc(own, passedOn) || slices.ContainsFunc(own, cameAgain) {
 		return false
 	}
 	q.finding, q.path = Lost, append(q.path, unseen...)
 	q.wrong[write], q.related = true, append(q.related, request)
-	what := "took its write to " + path.Base(write.file) + ", which was not synced."
-	if write.undoneAt == 0 {
-		what = "damaged " + path.Base(write.file) + " before its write was synced."
+	what := "took its write to " + path.Base(write.File) + ", which was not synced."
+	if write.UndoneAt == 0 {
+		what = "damaged " + path.Base(write.File) + " before its write was synced."
 	}
-	q.summary = fmt.Sprintf("%s went from %s to %s, and was lost there. A crash %s", q.value, request.from, node, what)
-	if a := request.reply; a != nil && !a.message.Failed && a.arrived() && a.event > write.event {
+	q.summary = fmt.Sprintf("%s went from %s to %s, and was lost there. A crash %s", q.value, request.From, node, what)
+	if a := request.reply; a != nil && !a.Decoded.Failed && a.Arrived() && a.Event > write.Event {
 		q.summary += fmt.Sprintf(" %s had already answered.", node)
 	}
 	q.troubleAt(crash, node)
@@ -48,12 +48,12 @@ func (q *inquiry) crashed() bool {
 
 // echoes reports whether a carrier answers a request that had the value itself.
 func (c *carrier) echoes(p pattern) bool {
-	return c.request != nil && c.message.Failed && c.request.has(p)
+	return c.request != nil && c.Decoded.Failed && c.request.has(p)
 }
 
 // has reports whether a carrier holds the value of a pattern.
 func (c *carrier) has(p pattern) bool {
-	for _, f := range c.fields {
+	for _, f := range c.Fields {
 		if _, ok := p.find(searched(f)); ok {
 			return true
 		}
@@ -64,7 +64,7 @@ func (c *carrier) has(p pattern) bool {
 // brought returns the last message that gave the value to a node before it made a write, or nil.
 func (q *inquiry) brought(write *carrier) *carrier {
 	for _, c := range slices.Backward(q.sure) {
-		if c.kind == Message && c.to == write.from && c.arrival < write.event && !c.asks() {
+		if c.kind == Message && c.To == write.From && c.Arrival < write.Event && !c.OnlyReads() {
 			return c
 		}
 	}
@@ -85,8 +85,8 @@ func (q *inquiry) writesInAnswer() (writes []*carrier) {
 				working = c
 			}
 		}
-		if working != nil && c.kind == File && c.from == working.to && working.arrival < c.event &&
-			c.event < working.reply.event && strings.Contains(c.fields[0].Value, q.value) {
+		if working != nil && c.kind == File && c.From == working.To && working.Arrival < c.Event &&
+			c.Event < working.reply.Event && strings.Contains(c.Fields[0].Value, q.value) {
 			writes = append(writes, c)
 		}
 	}

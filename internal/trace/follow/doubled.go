@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/terrella-go/terrella/internal/trace"
 )
 
 // A repeat is a hop that the value took more often than similar values.
@@ -29,7 +31,7 @@ func (q *inquiry) doubled(hops []*usual) bool {
 // doubledAlone is doubled for a value without similar ones, as in a failure that is minimized to one operation. The
 // failure has to say that the value was doubled. Its own hops then stand for the usual ones, each taken once.
 func (q *inquiry) doubledAlone() {
-	if q.summary != "" || len(q.sure) == 0 || len(q.others) > 0 || q.complaint() != tooMany {
+	if q.summary != "" || len(q.sure) == 0 || len(q.others) > 0 || q.said != trace.Doubled {
 		return
 	}
 	q.others, q.otherValues = [][]*carrier{q.sure}, []string{q.pattern.value}
@@ -44,7 +46,7 @@ func (q *inquiry) doubledAlone() {
 // reportsBack reports whether a write goes to a node from which its sender has fetched the value.
 func reportsBack(write *carrier, path []*carrier) bool {
 	return write.writes() && slices.ContainsFunc(path, func(c *carrier) bool {
-		return c.answer && c.index < write.index && c.from == write.to && c.to == write.from &&
+		return c.answer && c.index < write.index && c.From == write.To && c.To == write.From &&
 			!slices.Contains(path, c.request)
 	})
 }
@@ -55,7 +57,7 @@ func (q *inquiry) repeated(hops []*usual) bool {
 	var repeats []*repeat
 	var last *repeat // the last one that changes something
 	for _, u := range hops {
-		if !u.sample.writes() && !u.sample.delivers() {
+		if !u.sample.writes() && !u.sample.Delivers() {
 			continue
 		}
 		r := newRepeat(u, taken[u.hop])
@@ -70,7 +72,7 @@ func (q *inquiry) repeated(hops []*usual) bool {
 		return false
 	}
 	q.finding = Doubled
-	q.summary = fmt.Sprintf("%s went from %s to %s %s.", q.value, q.nameOf(last.again.from), q.nameOf(last.again.to),
+	q.summary = fmt.Sprintf("%s went from %s to %s %s.", q.value, q.nameOf(last.again.From), q.nameOf(last.again.To),
 		times(last.count))
 	if len(q.others) > 0 {
 		q.summary += fmt.Sprintf(" %s did so %s.", q.some(last.alike), times(last.normal))
@@ -78,7 +80,7 @@ func (q *inquiry) repeated(hops []*usual) bool {
 	q.wrong[last.again] = true
 	origin := last
 	for _, r := range slices.Backward(repeats[:slices.Index(repeats, last)]) {
-		if r.to == origin.from && r.again.event < origin.again.event && !q.explains(origin) {
+		if r.to == origin.from && r.again.Event < origin.again.Event && !q.explains(origin) {
 			origin = r
 		}
 	}
@@ -92,11 +94,11 @@ func (q *inquiry) repeated(hops []*usual) bool {
 			q.related = append(q.related, c)
 		}
 	}
-	until := origin.again.at
-	if wait := origin.first.wait(); wait > slow && !q.restarted(origin.first.from, origin) {
-		until = min(until, origin.first.at+wait)
+	until := origin.again.At
+	if wait := origin.first.wait(); wait > slow && !q.restarted(origin.first.From, origin) {
+		until = min(until, origin.first.At+wait)
 	}
-	q.troubles(origin.first.at, origin.first.at, until, origin.first.from, origin.first.to)
+	q.troubles(origin.first.At, origin.first.At, until, origin.first.From, origin.first.To)
 	return true
 }
 
@@ -119,7 +121,7 @@ func newRepeat(u *usual, taken []*carrier) *repeat {
 	// If the hop is normally taken several times, the two neighbours that are most alike are the double.
 	best := -1
 	for i := 1; i < len(taken); i++ {
-		if n := likeness(taken[i-1].text, taken[i].text); n > best && (best < 0 || r.normal > 1) {
+		if n := likeness(taken[i-1].Text, taken[i].Text); n > best && (best < 0 || r.normal > 1) {
 			best, r.first, r.again = n, taken[i-1], taken[i]
 		}
 	}
@@ -141,7 +143,7 @@ func likeness(a, b string) int {
 // explains reports whether a repeat began at its own hop, whatever came before it.
 func (q *inquiry) explains(r *repeat) bool {
 	if r.first.writes() {
-		return r.first.from == r.again.from && !q.restarted(r.first.from, r) &&
+		return r.first.From == r.again.From && !q.restarted(r.first.From, r) &&
 			(q.unanswered(r) || r.first.wait() > slow)
 	}
 	return q.sameRecord(r) || r.again.redelivered()
@@ -152,32 +154,32 @@ func (q *inquiry) why(r *repeat) string {
 	a, b := r.first, r.again
 	switch {
 	case q.sameRecord(r):
-		if commit := q.commitOf(a); commit != nil && commit.event < b.event {
-			return fmt.Sprintf("%s got the record again, though its offset was committed.", b.to)
+		if commit := q.commitOf(a); commit != nil && commit.Event < b.Event {
+			return fmt.Sprintf("%s got the record again, though its offset was committed.", b.To)
 		}
-		if q.restarted(a.to, r) {
-			return fmt.Sprintf("%s restarted before it had committed the offset, and the record came again.", a.to)
+		if q.restarted(a.To, r) {
+			return fmt.Sprintf("%s restarted before it had committed the offset, and the record came again.", a.To)
 		}
-		return fmt.Sprintf("%s had not committed the offset, and the record came again.", a.to)
+		return fmt.Sprintf("%s had not committed the offset, and the record came again.", a.To)
 	case b.redelivered() && q.requeueOf(a) != nil:
 		q.related = append(q.related, q.requeueOf(a))
-		return fmt.Sprintf("%s put the message back into its queue, and it came again.", a.to)
+		return fmt.Sprintf("%s put the message back into its queue, and it came again.", a.To)
 	case b.redelivered() && q.commitOf(a) != nil:
-		return fmt.Sprintf("%s delivered the message again, though %s had sent its acknowledgement.", b.from, a.to)
-	case b.redelivered() && q.restarted(a.to, r):
-		return fmt.Sprintf("%s restarted before it had acknowledged the message, and it came again.", a.to)
+		return fmt.Sprintf("%s delivered the message again, though %s had sent its acknowledgement.", b.From, a.To)
+	case b.redelivered() && q.restarted(a.To, r):
+		return fmt.Sprintf("%s restarted before it had acknowledged the message, and it came again.", a.To)
 	case b.redelivered():
-		return fmt.Sprintf("%s had no acknowledgement from %s, and delivered the message again.", b.from, a.to)
-	case a.message != nil && !a.writes():
+		return fmt.Sprintf("%s had no acknowledgement from %s, and delivered the message again.", b.From, a.To)
+	case a.Decoded != nil && !a.writes():
 		return ""
-	case a.from != b.from:
-		return fmt.Sprintf("Both %s and %s sent it to %s.", a.from, b.from, b.to)
-	case q.restarted(a.from, r):
-		return fmt.Sprintf("%s restarted, and sent it to %s again.", a.from, b.to)
+	case a.From != b.From:
+		return fmt.Sprintf("Both %s and %s sent it to %s.", a.From, b.From, b.To)
+	case q.restarted(a.From, r):
+		return fmt.Sprintf("%s restarted, and sent it to %s again.", a.From, b.To)
 	case q.unanswered(r):
-		return fmt.Sprintf("%s got no answer from %s, and sent it again.", a.from, a.to)
+		return fmt.Sprintf("%s got no answer from %s, and sent it again.", a.From, a.To)
 	case a.wait() > slow:
-		return fmt.Sprintf("The answer of %s took %s, and %s sent it again.", a.to, seconds(a.wait()), a.from)
+		return fmt.Sprintf("The answer of %s took %s, and %s sent it again.", a.To, seconds(a.wait()), a.From)
 	}
 	return ""
 }
@@ -191,22 +193,22 @@ func (q *inquiry) sameRecord(r *repeat) bool {
 
 func (q *inquiry) restarted(node string, r *repeat) bool {
 	return slices.ContainsFunc(q.ends, func(s Step) bool {
-		return s.From == node && r.first.event < s.Event && s.Event < r.again.event
+		return s.From == node && r.first.Event < s.Event && s.Event < r.again.Event
 	})
 }
 
 // unanswered reports whether the sender had no answer to the first request, or to its commit, when it sent the second.
 func (q *inquiry) unanswered(r *repeat) bool {
 	c := cmp.Or(r.first.ending, r.first)
-	return c.expectsAnswer() && (c.reply == nil || !c.reply.arrived() || c.reply.unread || c.reply.arrival > r.again.event)
+	return c.expectsAnswer() && (c.reply == nil || !c.reply.Arrived() || c.reply.Unread || c.reply.Arrival > r.again.Event)
 }
 
 // wait returns how long the answer to a request took, or that to its commit. It is 0 if none arrived.
 func (c *carrier) wait() time.Duration {
-	if c = cmp.Or(c.ending, c); c.reply == nil || !c.reply.arrived() {
+	if c = cmp.Or(c.ending, c); c.reply == nil || !c.reply.Arrived() {
 		return 0
 	}
-	return c.reply.arrivedAt - c.at
+	return c.reply.ArrivedAt - c.At
 }
 
 func times(n int) string {

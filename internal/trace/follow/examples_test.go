@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/trace/action"
 )
 
 // recorded returns the failure of an example with its planted bug, as terrella replay --trace has written it.
@@ -47,7 +48,7 @@ func TestExamples(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			run := recorded(t, c.name)
-			check(t, Named(run, run.Failure), c.finding, c.parts...)
+			check(t, failing(run, run.Failure), c.finding, c.parts...)
 		})
 	}
 }
@@ -56,7 +57,7 @@ func TestExamples(t *testing.T) {
 func TestExamplesThatNameNoValue(t *testing.T) {
 	for _, name := range []string{"retries", "lostupdate"} {
 		run := recorded(t, name)
-		if trail := Named(run, run.Failure); trail != nil {
+		if trail := failing(run, run.Failure); trail != nil {
 			t.Errorf("%s: %s", name, trail.Text())
 		}
 	}
@@ -65,7 +66,7 @@ func TestExamplesThatNameNoValue(t *testing.T) {
 
 // The shop has logged that two orders are lost. Nothing is claimed of the others.
 func TestOnlyLostOrdersAreLost(t *testing.T) {
-	r := read(recorded(t, "outbox"))
+	r := read(action.Of(recorded(t, "outbox")))
 	for i := range 40 {
 		q := r.follow(fmt.Sprint("order ", i))
 		if lost := i == 13 || i == 14; (q.finding == Lost) != lost || !lost && q.finding != "" || len(q.path) == 0 {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/trace/action"
 )
 
 func (s *script) write(node, file string, offset int, data string) {
@@ -22,10 +23,21 @@ func (s *script) lose(node, file string, bytes, units int64) {
 }
 
 // fails ends the run with a message, and follows what that names.
-func (s *script) fails(message string) *Trail {
-	run := s.done()
-	run.Failure = message
-	return Named(run, message)
+func (s *script) fails(message string) *Trail { return failing(s.done(), message) }
+
+// states is fails for a check that says what is wrong as data.
+func (s *script) states(wrong trace.Wrong, value string) *Trail {
+	s.Problem = trace.Problem{Wrong: wrong, Values: []string{value}}
+	return s.fails("it fails")
+}
+
+func failing(run *trace.Run, message string) *Trail { return failingBeside(run, nil, message) }
+
+func failingBeside(run, passing *trace.Run, message string) *Trail {
+	if run.Failure = message; passing == nil {
+		return Failure(action.Of(run), nil)
+	}
+	return Failure(action.Of(run), action.Of(passing))
 }
 
 func claimsNothing(t *testing.T, trail *Trail) {
@@ -127,7 +139,7 @@ func TestWrittenTwice(t *testing.T) {
 	twice := []string{"job1", "job2", "job3", "job3"}
 	check(t, jobs(false, twice...).fails("job3 was counted twice"), Doubled, "job3 went from worker2 to till again",
 		"The 2 others went to disk once. Both worker1 and worker2 sent it to till.")
-	claimsNothing(t, jobs(false, twice...).fails("job3 has a wrong amount"))
+	claimsNothing(t, jobs(false, twice...).states(trace.Missing, "job3"))
 	claimsNothing(t, jobs(true, twice...).fails("job3 was counted twice"))
 	claimsNothing(t, jobs(false, "job1", "job1", "job2", "job2", "job3", "job3").fails("job3 was counted twice"))
 }
@@ -159,14 +171,14 @@ func TestOvertaken(t *testing.T) {
 // A minimized failure has no other value, so the same value in a run that passes stands in.
 func TestAgainstAPassingRun(t *testing.T) {
 	run, passing := newScript().shop("o-1", true).done(), newScript().shop("o-1", false).done()
-	claimsNothing(t, Named(run, "o-1 is paid"))
-	claimsNothing(t, NamedBeside(run, run, "o-1 is paid"))
-	check(t, NamedBeside(run, passing, "o-1 is paid"), Overtaken, "In a similar run that passes, it came from order")
+	claimsNothing(t, failing(run, "o-1 is paid"))
+	claimsNothing(t, failingBeside(run, run, "o-1 is paid"))
+	check(t, failingBeside(run, passing, "o-1 is paid"), Overtaken, "In a similar run that passes, it came from order")
 
 	s := invoices(0)
 	s.produce("invoice-1", 1)
 	s.fetch("invoice-1", 1)
-	check(t, NamedBeside(s.done(), invoices(1).done(), "invoice-1 is not sent"), Lost,
+	check(t, failingBeside(s.done(), invoices(1).done(), "invoice-1 is not sent"), Lost,
 		"last seen on billing. In a similar run that passes, it went on to mailer.", "missing billing → mailer")
 }
 
@@ -182,10 +194,10 @@ func TestDoubledAlone(t *testing.T) {
 		}
 		return s
 	}
-	check(t, visits(2, 2).fails("guest-1 was entered twice"), Doubled,
+	check(t, visits(2, 2).states(trace.Doubled, "guest-1"), Doubled,
 		"guest-1 went from desk to book twice.", "door → desk")
-	claimsNothing(t, visits(2, 2).fails("guest-1 has a wrong name"))
-	claimsNothing(t, visits(2, 1).fails("guest-1 was entered twice"))
+	claimsNothing(t, visits(2, 2).fails("guest-1 was entered twice"))
+	claimsNothing(t, visits(2, 1).states(trace.Doubled, "guest-1"))
 }
 
 func TestCountsLeadToTheValue(t *testing.T) {

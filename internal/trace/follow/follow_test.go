@@ -120,7 +120,7 @@ func TestLostInARollback(t *testing.T) {
 		s.sql("shop", "INSERT sales", "INSERT INTO sales (id, cents) VALUES ($1, $2)", "1 row", fmt.Sprint(i), "995")
 		s.sql("shop", end, end, end)
 	}
-	check(t, Named(s.done(), "order 2 is gone"), Lost, "order 2 reached db, but its transaction was not committed.",
+	check(t, failing(s.done(), "order 2 is gone"), Lost, "order 2 reached db, but its transaction was not committed.",
 		"INSERT", "ROLLBACK")
 }
 
@@ -136,7 +136,7 @@ func TestLostInACrash(t *testing.T) {
 	}
 	s.kill("store")
 	s.event(trace.Lost, "store", "journal", nil, trace.Text("what", "contents"), trace.Number("bytes", 16))
-	check(t, Named(s.done(), "123456789abcdef0 is gone"), Lost, "last seen on store. The 2 others went on to index.",
+	check(t, failing(s.done(), "123456789abcdef0 is gone"), Lost, "last seen on store. The 2 others went on to index.",
 		"writes to journal: 123456789abcdef0 → lost in the crash", "store is killed", "missing store → index")
 }
 
@@ -189,12 +189,12 @@ func TestOverwritten(t *testing.T) {
 			s.sql("b", "UPDATE wallets", c.write, c.result, "ann", "9")
 			run := s.done()
 			check(t, Value(run, "ann"), c.want)
-			if got := Named(run, "the wallet of ann has too much"); c.want == "" && got != nil {
+			if got := failing(run, "the wallet of ann has too much"); c.want == "" && got != nil {
 				t.Errorf("a plain word is followed without a lost update: %s", got.Summary)
 			} else if c.want != "" {
 				check(t, got, c.want, "wallets (owner=ann)")
 			}
-			if got := Named(run, "the wallet of bob has too much"); got != nil {
+			if got := failing(run, "the wallet of bob has too much"); got != nil {
 				t.Errorf("a row that the message does not name is blamed: %s", got.Summary)
 			}
 		})
@@ -240,8 +240,8 @@ func TestOnlyTheFirstValueIsFollowed(t *testing.T) {
 	s.produce("invoice-6", 6)
 	s.http("web", "billing", "POST", "/users/user-1")
 	run := s.done()
-	check(t, Named(run, "on web, invoice-6 of user-1 is gone"), Lost, "invoice-6")
-	if trail := Named(run, "user-1 has got invoice-6"); trail != nil {
+	check(t, failing(run, "on web, invoice-6 of user-1 is gone"), Lost, "invoice-6")
+	if trail := failing(run, "user-1 has got invoice-6"); trail != nil {
 		t.Error(trail.Text())
 	}
 }
@@ -251,7 +251,7 @@ func TestNumberAsID(t *testing.T) {
 	for _, id := range []string{"1", "2", "3", "3"} {
 		s.http("client", "bank", "POST", "/pay?id="+id)
 	}
-	check(t, Named(s.done(), "payment 3 was made 2 times"), Doubled, "payment 3 went from client to bank twice.")
+	check(t, failing(s.done(), "payment 3 was made 2 times"), Doubled, "payment 3 went from client to bank twice.")
 }
 
 func TestCandidates(t *testing.T) {

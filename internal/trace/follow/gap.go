@@ -3,6 +3,10 @@ package follow
 import (
 	"slices"
 	"time"
+
+	"github.com/terrella-go/terrella/internal/trace"
+
+	"github.com/terrella-go/terrella/internal/trace/action"
 )
 
 // A gap is a usual hop that the value did not take.
@@ -17,7 +21,7 @@ func (q *inquiry) findGap(hops []*usual, taken map[hop][]*carrier) *gap {
 	// To ask for a value does not pass it on, and neither does the receipt for it. What the test does with an id
 	// is a check, even in a protocol whose reads look like writes.
 	way := slices.DeleteFunc(slices.Clone(hops), func(u *usual) bool {
-		return u.kind != Message || u.sample.asks() || u.receipt || u.from == tester && !q.survey.used[u.hop]
+		return u.kind != Message || u.sample.OnlyReads() || u.receipt || u.from == action.Tester && !q.survey.used[u.hop]
 	})
 	work := slices.DeleteFunc(slices.Clone(way), func(u *usual) bool { return u.sample.checks })
 	for len(work) > 0 && work[len(work)-1].sample.reads() {
@@ -29,7 +33,7 @@ func (q *inquiry) findGap(hops []*usual, taken map[hop][]*carrier) *gap {
 	return q.firstGap(way, taken)
 }
 
-// findFaintGap looks for a gap on weaker evidence, which is enough if the failure says that the value is lost. The hops
+// findFaintGap looks for a gap on weaker evidence, which is enough if the failure is about the value. The hops
 // may be those that have ceased, a commit that was never answered does not count, and a missing log line does.
 func (q *inquiry) findFaintGap(hops []*usual) *gap {
 	if g := q.findGap(hops, q.taken()); g != nil {
@@ -61,10 +65,10 @@ func (q *inquiry) findUndone(hops []*usual, taken map[hop][]*carrier) *gap {
 	for _, u := range hops {
 		switch {
 		case u.kind == Message:
-			if taken[u.hop] != nil && !u.sample.asks() && !u.sample.checks && !u.receipt && !u.sample.acknowledges() {
+			if taken[u.hop] != nil && !u.sample.OnlyReads() && !u.sample.checks && !u.receipt && !u.sample.acknowledges() {
 				arrival, undone = u, nil
 			}
-		case undone == nil && arrival != nil && u.from == arrival.to && taken[u.hop] == nil && u.sample.place != "" &&
+		case undone == nil && arrival != nil && u.from == arrival.to && taken[u.hop] == nil && u.sample.Place != "" &&
 			len(u.times) >= 2:
 			undone = &gap{u, u.delay - arrival.delay}
 		}
@@ -97,9 +101,9 @@ func (q *inquiry) firstGap(way []*usual, taken map[hop][]*carrier) *gap {
 	return nil
 }
 
-// misses reports whether the failure can be about a hop that the value has skipped. A skipped read needs plain words.
+// misses reports whether the failure can be about a hop that the value has skipped. For a read it has to say that the value is lost.
 func (q *inquiry) misses(u *usual) bool {
-	return q.complaint() == tooFew || q.blamed() && !u.answer
+	return q.said == trace.Missing || q.blamed() && !u.answer
 }
 
 // precedes reports whether nine in ten of the values that took a later hop took this one too.

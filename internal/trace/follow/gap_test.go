@@ -9,24 +9,6 @@ import (
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
-func TestComplaints(t *testing.T) {
-	for headline, want := range map[string]complaint{
-		"order-1 was placed, and never shipped":                              tooFew,
-		`each ships: did not come true within 1m0s: order-1 has "0" times`:   tooFew,
-		"not shipped: order-1 waits":                                         tooFew,
-		"no order is lost or doubled: order-1 is gone":                       tooFew,
-		"no order is lost: order-1 was shipped 2 times":                      tooMany,
-		"each ships once: did not come true within 1m0s: order-1 has 2 rows": unclear,
-		"the sum is not right for order-1":                                   unclear,
-		"order-2 is gone":                                                    unclear,
-	} {
-		q := inquiry{record: &record{headline: headline}, pattern: parse("order-1")}
-		if got := q.complaint(); got != want {
-			t.Errorf("%q: got %v; want %v", headline, got, want)
-		}
-	}
-}
-
 // The consumer fetches so many of twenty orders. The producer sends the fifteenth twice.
 func TestRepeatDoesNotExplainALoss(t *testing.T) {
 	fetching := func(n int) *script {
@@ -41,10 +23,14 @@ func TestRepeatDoesNotExplainALoss(t *testing.T) {
 		}
 		return s
 	}
-	check(t, fetching(5).fails("order-15 was never shipped"), Lost,
-		"last seen on queue. 5 of the 19 others went on to shipping. None did after", "missing shipping ← queue GET /at")
-	claimsNothing(t, fetching(0).fails("order-15 was never shipped"))
-	check(t, fetching(5).fails("order-15 was stored twice"), Doubled)
+	for _, message := range []string{"order-15 was never shipped", "shipments(order-15) = 0", "order-15: missing 10 times"} {
+		check(t, fetching(5).fails(message), Lost,
+			"last seen on queue. 5 of the 19 others went on to shipping. None did after", "missing shipping ← queue GET /at")
+		check(t, failingBeside(fetching(0).done(), fetching(20).done(), message), Lost, "In a similar run that passes, it went on")
+		check(t, fetching(0).fails(message), Doubled, "The check does not say whether it is doubled or lost")
+	}
+	claimsNothing(t, fetching(0).states(trace.Missing, "order-15"))
+	check(t, fetching(5).states(trace.Doubled, "order-15"), Doubled)
 }
 
 // Most invoices are fetched late, and several of those go no further. So the median fetch is later than the median mail.
@@ -113,7 +99,7 @@ func TestWorkThatIsOnlyLogged(t *testing.T) {
 	}
 	check(t, s.fails("invoice-4 was never booked"), Lost, "The 5 others were then logged there.", "commit offset 5",
 		"missing billing logs it, as in: booked invoice-1")
-	claimsNothing(t, s.fails("invoice-4 has a wrong amount"))
+	claimsNothing(t, s.states(trace.Doubled, "invoice-4"))
 }
 
 func TestOffsetIsSkipped(t *testing.T) {

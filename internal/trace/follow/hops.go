@@ -4,8 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
+
+	"github.com/terrella-go/terrella/internal/trace/action"
 )
 
 // A hop is what the carriers of different values have in common: who says what to whom.
@@ -16,10 +17,9 @@ type hop struct {
 	answer   bool
 }
 
-func (c *carrier) hop() hop { return hop{c.kind, role(c.from), role(c.to), c.verb, c.answer} }
-
-// role returns the name that replicas share: api for api-1 and api-2.
-func role(node string) string { return cmp.Or(strings.TrimRight(node, "0123456789-_."), node) }
+func (c *carrier) hop() hop {
+	return hop{c.kind, action.Service(c.From), action.Service(c.To), c.Verb, c.answer}
+}
 
 // A usual hop is one that most of the similar values took.
 type usual struct {
@@ -45,10 +45,10 @@ func (q *inquiry) formerHops() []*usual {
 		before := 0 // the values that set out no later than the last one that took the hop
 		var latest time.Duration
 		for _, i := range u.takers {
-			latest = max(latest, q.others[i][0].at)
+			latest = max(latest, q.others[i][0].At)
 		}
 		for _, path := range q.others {
-			if path[0].at <= latest {
+			if path[0].At <= latest {
 				before++
 			}
 		}
@@ -74,9 +74,9 @@ func (q *inquiry) hopsOf(wanted func(*usual) bool) []*usual {
 			}
 			u := byHop[h]
 			if last[h] != i+1 {
-				last[h], u.takers, u.last = i+1, append(u.takers, i), max(u.last, c.at)
+				last[h], u.takers, u.last = i+1, append(u.takers, i), max(u.last, c.At)
 				u.steps = append(u.steps, step)
-				u.times, delays[h] = append(u.times, 0), append(delays[h], c.at-path[0].at)
+				u.times, delays[h] = append(u.times, 0), append(delays[h], c.At-path[0].At)
 			}
 			u.times[len(u.times)-1]++
 		}

@@ -1,6 +1,9 @@
 package follow
 
-import "github.com/terrella-go/terrella/internal/trace"
+import (
+	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/trace/action"
+)
 
 // mostIndexed is how many bytes an index may take, roughly.
 const mostIndexed = 16 << 20
@@ -15,9 +18,9 @@ type Index struct {
 // NewIndex returns the index of a run.
 func NewIndex(run *trace.Run) *Index {
 	index, size := &Index{Steps: []Step{}}, 0
-	for _, c := range read(run).carriers {
+	for _, c := range read(action.Of(run)).carriers {
 		switch {
-		case len(c.fields) == 0 || c.message != nil && c.message.Routine:
+		case len(c.Fields) == 0 || c.Decoded != nil && c.Decoded.Routine:
 		case size > mostIndexed:
 			index.Omitted++
 		default:

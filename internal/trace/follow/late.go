@@ -24,13 +24,13 @@ func (q *inquiry) committedLate(gap *usual, had []*carrier) bool {
 	q.notes[read], q.shown[read] = q.value+" is not committed yet", value
 	var missed, next *carrier
 	for _, c := range q.carriers[write.index:] {
-		if c.request == nil || c.hop() != gap.hop || !c.arrived() {
+		if c.request == nil || c.hop() != gap.hop || !c.Arrived() {
 			continue
 		}
-		if missed == nil && c.request.event > write.arrival && c.event <= read.event {
+		if missed == nil && c.request.Event > write.Arrival && c.Event <= read.Event {
 			missed = c
 		}
-		if c.request.event > write.committed().event {
+		if c.request.Event > write.committed().Event {
 			next = c
 			break
 		}
@@ -42,22 +42,22 @@ func (q *inquiry) committedLate(gap *usual, had []*carrier) bool {
 		q.related, q.notes[next] = append(q.related, next), "the first read after the commit"
 	}
 	q.summary = fmt.Sprintf("%s committed %s at %s, %s after it had written it. Meanwhile %s read %s, which was written "+
-		"later, and it never came back for %[2]s. %[7]s went on to %[8]s.", write.from, q.value, clock(write.visibleAt()),
-		(write.visibleAt() - write.at).Round(time.Millisecond), read.to, q.called(value),
-		q.some(len(gap.times)), q.nameOf(read.to))
-	q.troubles(write.at, read.at, write.visibleAt(), write.from, write.to)
+		"later, and it never came back for %[2]s. %[7]s went on to %[8]s.", write.From, q.value, clock(write.visibleAt()),
+		(write.visibleAt() - write.At).Round(time.Millisecond), read.To, q.called(value),
+		q.some(len(gap.times)), q.nameOf(read.To))
+	q.troubles(write.At, read.At, write.visibleAt(), write.From, write.To)
 	return true
 }
 
 // rowWrite returns the committed statement that has written the row which a reader has missed, or nil. It is the one
 // for the table that is read, or else the last one.
 func (q *inquiry) rowWrite(gap *usual, had []*carrier) (write *carrier) {
-	if !gap.sample.speaksSQL() && !gap.sample.speaks("mongodb") || !gap.answer {
+	if !gap.sample.speaksSQL() && !gap.sample.Speaks("mongodb") || !gap.answer {
 		return nil
 	}
 	for _, c := range had {
 		if c.writes() && c.done() && c.committed() != nil &&
-			(write == nil || collection(write.verb) != collection(gap.verb)) {
+			(write == nil || collection(write.Verb) != collection(gap.verb)) {
 			write = c
 		}
 	}
@@ -70,8 +70,8 @@ func (q *inquiry) firstLaterRow(gap *usual, write *carrier) (read, overtaker *ca
 	for i, path := range q.others {
 		w := slices.IndexFunc(path, func(c *carrier) bool { return c.hop() == write.hop() && c.done() })
 		r := slices.IndexFunc(path, func(c *carrier) bool { return c.hop() == gap.hop && c.done() })
-		if w < 0 || r < w || path[w].arrival <= write.arrival || path[r].request == nil ||
-			path[r].request.arrival > write.committed().event {
+		if w < 0 || r < w || path[w].Arrival <= write.Arrival || path[r].request == nil ||
+			path[r].request.Arrival > write.committed().Event {
 			continue
 		}
 		if read == nil || path[r].index < read.index {
@@ -85,7 +85,7 @@ func (q *inquiry) firstLaterRow(gap *usual, write *carrier) (read, overtaker *ca
 func (c *carrier) committed() *carrier { return cmp.Or(c.ending, c).reply }
 
 // visibleAt returns when others could first see a write, as far as the messages say.
-func (c *carrier) visibleAt() time.Duration { return cmp.Or(c.committed(), c.ending, c).at }
+func (c *carrier) visibleAt() time.Duration { return cmp.Or(c.committed(), c.ending, c).At }
 
 // called returns a similar value as the failure would call it.
 func (q *inquiry) called(value string) string {

@@ -3,6 +3,8 @@ package follow
 import (
 	"fmt"
 	"slices"
+
+	"github.com/terrella-go/terrella/internal/trace/action"
 )
 
 // lost reports whether the value stopped on a way that most similar values went to its end.
@@ -12,11 +14,11 @@ func (q *inquiry) lost(hops []*usual) bool {
 	if (gap == nil || gap.answer || !q.survey.used[gap.hop]) && q.crashed() {
 		return true
 	}
-	if gap == nil && q.complaint() == tooFew && !q.itself {
+	if gap == nil && q.mayBeLost() && !q.itself {
 		hops = q.formerHops()
 		gap = q.findFaintGap(hops)
 	}
-	if gap == nil || q.end-q.sure[0].at <= gap.delay { // it may still be on its way
+	if gap == nil || q.End-q.sure[0].At <= gap.delay { // it may still be on its way
 		return false
 	}
 	if q.outOfSight(gap) {
@@ -27,28 +29,28 @@ func (q *inquiry) lost(hops []*usual) bool {
 		return false
 	}
 	last := had[len(had)-1]
-	holder, to := last.to, q.nameOf(gap.sample.to)
-	if role(last.from) == gap.from {
-		holder = last.from
+	holder, to := last.To, q.nameOf(gap.sample.To)
+	if action.Service(last.From) == gap.from {
+		holder = last.From
 	}
-	if ack := q.acknowledgement(had); ack != nil && role(ack.from) == gap.from {
-		holder = ack.from // several replicas may have got it
+	if ack := q.acknowledgement(had); ack != nil && action.Service(ack.From) == gap.from {
+		holder = ack.From // several replicas may have got it
 	}
 	q.finding, q.holder = Lost, holder
 	var refused *carrier
-	until := last.at + gap.due
+	until := last.At + gap.due
 	for _, c := range had {
 		q.relate(c, holder)
-		if until = max(until, c.undoneAt); c.hop() == gap.hop && c.arrived() {
+		if until = max(until, c.UndoneAt); c.hop() == gap.hop && c.Arrived() {
 			refused = c
 		}
 	}
 	for _, c := range q.related {
-		until = max(until, c.at)
+		until = max(until, c.At)
 	}
 	if refused != nil {
 		if !q.refused(refused, gap.usual, had) {
-			q.troubles(had[0].at, last.at, until, holder, gap.sample.to)
+			q.troubles(had[0].At, last.At, until, holder, gap.sample.To)
 		}
 		if refused.affected() == 0 {
 			q.missed, q.unmatched = gap.usual, refused
@@ -66,9 +68,9 @@ func (q *inquiry) lost(hops []*usual) bool {
 	}
 	if !q.committedLate(gap.usual, had) {
 		if c := q.explainGap(gap.usual, had); c != nil {
-			q.troubles(c.at, c.at, c.at+slow, c.from, c.to)
+			q.troubles(c.At, c.At, c.At+slow, c.From, c.To)
 		} else {
-			q.troubles(had[0].at, last.at, until, holder, gap.sample.to)
+			q.troubles(had[0].At, last.At, until, holder, gap.sample.To)
 		}
 	}
 	if !gap.answer {
@@ -77,7 +79,7 @@ func (q *inquiry) lost(hops []*usual) bool {
 	q.missed = gap.usual
 	for _, u := range hops[:slices.Index(hops, gap.usual)] {
 		written := slices.ContainsFunc(had, func(c *carrier) bool { return c.hop() == u.hop })
-		if u.kind == File && u.from == gap.from && u.sample.place != "" && !written {
+		if u.kind == File && u.from == gap.from && u.sample.Place != "" && !written {
 			q.miss(u, holder, "")
 		}
 	}
@@ -89,19 +91,19 @@ func (q *inquiry) lost(hops []*usual) bool {
 // consumer confirmed it too soon. It returns such an answer, or nil.
 func (q *inquiry) explainGap(gap *usual, had []*carrier) (undelivered *carrier) {
 	for _, c := range q.sure {
-		if c.hop() == gap.hop && c.answer && !c.arrived() && !c.inFlight {
+		if c.hop() == gap.hop && c.answer && !c.Arrived() && !c.InFlight {
 			q.related, undelivered = append(q.related, c), c
-			q.summary += fmt.Sprintf(" The answer that had it never reached %s.", c.to)
+			q.summary += fmt.Sprintf(" The answer that had it never reached %s.", c.To)
 			break
 		}
 	}
-	if ack := q.acknowledgement(had); ack != nil && ack.from == q.holder && !gap.sample.acknowledges() {
-		q.summary += fmt.Sprintf(" %s had already %s it to %s.", ack.from, ack.verdict(), ack.to)
-	} else if i := slices.IndexFunc(had, needsNoAck); i >= 0 && had[i].to == q.holder {
-		q.summary += fmt.Sprintf(" %s consumes without acknowledgements, so %s did not keep it.", q.holder, had[i].from)
+	if ack := q.acknowledgement(had); ack != nil && ack.From == q.holder && !gap.sample.acknowledges() {
+		q.summary += fmt.Sprintf(" %s had already %s it to %s.", ack.From, ack.verdict(), ack.To)
+	} else if i := slices.IndexFunc(had, needsNoAck); i >= 0 && had[i].To == q.holder {
+		q.summary += fmt.Sprintf(" %s consumes without acknowledgements, so %s did not keep it.", q.holder, had[i].From)
 	} else if skip := q.skipped(gap, had); skip != nil {
 		q.wrong[skip], q.related = true, append(q.related, skip)
-		q.summary += fmt.Sprintf(" %s committed a later offset, though it had never got this record.", skip.from)
+		q.summary += fmt.Sprintf(" %s committed a later offset, though it had never got this record.", skip.From)
 	}
 	return undelivered
 }
@@ -109,17 +111,17 @@ func (q *inquiry) explainGap(gap *usual, had []*carrier) (undelivered *carrier) 
 // refused tells of a request that arrived and has had no effect. It reports whether the end of a process has cut it off.
 func (q *inquiry) refused(c *carrier, gap *usual, had []*carrier) (cutOff bool) {
 	q.wrong[c] = true
-	q.summary = fmt.Sprintf("%s reached %s, but %s.", q.value, c.to, c.refusal())
-	if ack := q.acknowledgement(had); ack != nil && c.enclosed && (c.ending == nil || ack.event < c.ending.event) {
+	q.summary = fmt.Sprintf("%s reached %s, but %s.", q.value, c.To, c.refusal())
+	if ack := q.acknowledgement(had); ack != nil && c.enclosed && (c.ending == nil || ack.Event < c.ending.Event) {
 		q.wrong[ack] = true
 		outcome := "that commit never happened"
 		if c.doubted {
 			outcome = "that commit was never answered"
 		}
-		q.summary = fmt.Sprintf("%s %s %s to %s before its work was committed on %s, and %s.", ack.from,
-			ack.verdict(), q.value, ack.to, c.to, outcome)
+		q.summary = fmt.Sprintf("%s %s %s to %s before its work was committed on %s, and %s.", ack.From,
+			ack.verdict(), q.value, ack.To, c.To, outcome)
 	} else if ack != nil {
-		q.summary += fmt.Sprintf(" %s has %s it to %s all the same.", ack.from, ack.verdict(), ack.to)
+		q.summary += fmt.Sprintf(" %s has %s it to %s all the same.", ack.From, ack.verdict(), ack.To)
 	}
 	open := c.enclosed && c.ending == nil
 	if end := q.endAfter(c); end != nil && (open || c.doubted) {
@@ -130,19 +132,19 @@ func (q *inquiry) refused(c *carrier, gap *usual, had []*carrier) (cutOff bool) 
 	q.summary += " " + q.some(len(gap.times)) + " got through."
 	if commit := gap.sample.ending; open && commit != nil {
 		q.extra = append(q.extra, Step{
-			Kind: Missing, From: c.from, To: c.to, Text: commit.verb, Place: commit.place, Wrong: true,
+			Kind: Missing, From: c.From, To: c.To, Text: commit.Verb, Place: commit.Place, Wrong: true,
 		})
 	}
 	return cutOff
 }
 
-var inThePast = map[string]string{"stops": "stopped", "loses power": "lost power", "is killed": "was killed"}
+var inThePast = map[string]string{action.Stops: "stopped", action.LosesPower: "lost power", action.IsKilled: "was killed"}
 
 // endAfter returns the end of a client's or server's process right after the last statement of a transaction, or nil.
 func (r *record) endAfter(c *carrier) *Step {
 	for i, end := range r.ends {
-		if c.latest != nil && (end.From == c.from || end.From == c.to) && end.Event > c.latest.event &&
-			end.At-c.latest.at <= slow {
+		if c.latest != nil && (end.From == c.From || end.From == c.To) && end.Event > c.latest.Event &&
+			end.At-c.latest.At <= slow {
 			return &r.ends[i]
 		}
 	}
@@ -161,10 +163,10 @@ func (q *inquiry) held(gap *usual, hops []*usual) (had []*carrier) {
 	for _, c := range q.sure {
 		h := c.hop()
 		switch {
-		case c.asks() || c.answer && h.from == by || c.checks:
-		case h.from == by && c.kind == Message && c.done() && (h.verb == gap.verb && c.message != nil || unusual(c)):
+		case c.OnlyReads() || c.answer && h.from == by || c.checks:
+		case h.from == by && c.kind == Message && c.done() && (h.verb == gap.verb && c.Decoded != nil || unusual(c)):
 			return nil
-		case h.from == by || h.to == by && c.arrived():
+		case h.from == by || h.to == by && c.Arrived():
 			had = append(had, c)
 		}
 	}
@@ -174,12 +176,12 @@ func (q *inquiry) held(gap *usual, hops []*usual) (had []*carrier) {
 // refusal says why a request that arrived has had no effect.
 func (c *carrier) refusal() string {
 	switch {
-	case c.reply != nil && c.reply.message.Failed:
+	case c.reply != nil && c.reply.Decoded.Failed:
 		return "the answer was an error"
 	case c.reply != nil && c.reply.empty() && c.speaksSQL():
-		return fmt.Sprintf("the %s of %s changed no row", c.verb, c.from)
+		return fmt.Sprintf("the %s of %s changed no row", c.Verb, c.From)
 	case c.reply != nil && c.reply.empty():
-		return fmt.Sprintf("the %s of %s changed no document", c.verb, c.from)
+		return fmt.Sprintf("the %s of %s changed no document", c.Verb, c.From)
 	case c.ending != nil && c.ending != c.latest:
 		return "it was rolled back to a savepoint"
 	case c.doubted:
@@ -193,9 +195,9 @@ func (q *inquiry) miss(u *usual, from, to string) {
 	s := Step{Kind: Missing, From: from, To: to, Answer: u.answer, Text: u.verb, Place: u.sample.line(), Wrong: true}
 	switch u.kind {
 	case File:
-		s.Text = "writes it to " + u.sample.file
+		s.Text = "writes it to " + u.sample.File
 	case Log:
-		s.Text = "logs it, as in: " + excerpt(u.sample.fields[0].Value, pattern{value: u.value})
+		s.Text = "logs it, as in: " + excerpt(u.sample.Fields[0].Value, pattern{value: u.value})
 	}
 	q.extra = append(q.extra, s)
 }
@@ -203,16 +205,16 @@ func (q *inquiry) miss(u *usual, from, to string) {
 // relate adds what a carrier says of the holder: that it got the value and acknowledged it, or that a transaction with
 // the value ended without effect, or late.
 func (q *inquiry) relate(c *carrier, holder string) {
-	if end := c.ending; end != nil && c.writes() && (!c.done() || c.visibleAt()-c.at > slow) {
+	if end := c.ending; end != nil && c.writes() && (!c.done() || c.visibleAt()-c.At > slow) {
 		q.related = append(q.related, end)
 	}
 	if c.failedNext != nil && c.writes() {
 		q.related = append(q.related, c.failedNext)
 	}
-	if c.from == holder && c.acknowledges() {
+	if c.From == holder && c.acknowledges() {
 		q.related = append(q.related, c)
 	}
-	if c.to == holder {
+	if c.To == holder {
 		if !slices.ContainsFunc(q.related, func(o *carrier) bool { return o.hop() == c.hop() }) {
 			q.related = append(q.related, c)
 		}
@@ -224,9 +226,9 @@ func (q *inquiry) relate(c *carrier, holder string) {
 
 // nameOf returns the name of a node, or that of its role if it has replicas.
 func (r *record) nameOf(node string) string {
-	for other := range r.nodes {
-		if other != node && role(other) == role(node) {
-			return role(node)
+	for other := range r.Up {
+		if other != node && action.Service(other) == action.Service(node) {
+			return action.Service(node)
 		}
 	}
 	return node

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/trace/action"
 )
 
 // Limits of what a report follows by itself.
@@ -35,23 +36,25 @@ func candidates(message string) (values []string) {
 	return values
 }
 
-// Named follows the first value in a failure's message that the run has carried. Later values are often those that
-// were found instead. If the message has only counts, it follows a value that explains them. It returns nil unless the
-// trail tells something. The trail is short enough for a report.
-func Named(run *trace.Run, message string) *Trail { return NamedBeside(run, nil, message) }
+// values returns those that a failure is about: the ones that it states, or else those that its message may name.
+func (r *record) values() []string {
+	values := r.Run.Problem.Values
+	if len(values) == 0 {
+		values = slices.DeleteFunc(candidates(r.headline), func(v string) bool { return r.Up[v] != nil })
+	}
+	return values[:min(len(values), mostTried)]
+}
 
-// NamedBeside is Named with a run that is almost the same, and passes. It may be nil.
-func NamedBeside(run, passing *trace.Run, message string) *Trail {
+// Failure follows the first value of a run's failure that the run has carried. Later values are often those that were
+// found instead. If the message has only counts, it follows a value that explains them. It returns nil unless the trail
+// tells something. The trail is short enough for a report. The twin is a similar run that passes, and may be nil.
+func Failure(h, twin *action.History) *Trail {
 	checked := func(a trace.Attachment) bool { return a.Key == trace.AttachedFinding }
-	if slices.ContainsFunc(run.Attachments, checked) { // a checker knows better which operations matter
+	if slices.ContainsFunc(h.Run.Attachments, checked) { // a checker knows better which operations matter
 		return nil
 	}
-	if len(candidates(message)) == 0 && !count.MatchString(message) && len(run.Messages) == 0 {
-		return nil
-	}
-	r := read(run)
-	r.headline, _, _ = strings.Cut(message, "\n")
-	if t := r.named(passing, message); t != nil {
+	r := read(h)
+	if t := r.named(twin); t != nil {
 		return t
 	}
 	if q := r.overwrittenByWord(); q != nil {
@@ -62,16 +65,26 @@ func NamedBeside(run, passing *trace.Run, message string) *Trail {
 	return nil
 }
 
-// named follows the values and the counts of a message.
-func (r *record) named(passing *trace.Run, message string) *Trail {
-	values := slices.DeleteFunc(candidates(message), func(v string) bool { return r.nodes[v] })
-	for _, value := range values[:min(len(values), mostTried)] {
+// named follows the values and the counts of the failure.
+func (r *record) named(twin *action.History) *Trail {
+	for _, value := range r.values() {
 		q := r.follow(value)
-		if len(q.path) == 0 {
+		switch {
+		case len(q.path) == 0:
 			continue
-		}
-		if q.summary == "" && len(q.sure) > 0 && len(q.others) < fewOthers && passing != nil {
-			q.against(read(passing))
+		case twin == nil && q.finding == Doubled && q.said == "":
+			q.summary += " The check does not say whether it is doubled or lost, as sim.Doubled and sim.Lost would."
+		case twin == nil || len(q.sure) == 0:
+		case q.summary == "" && len(q.others) < fewOthers:
+			q.against(read(twin))
+		case q.finding == Doubled && q.said == "": // a repeat does not explain a value that goes further in the twin
+			lost := r.inquire(value, q.pattern, trace.Missing)
+			if lost.summary == "" {
+				lost.against(read(twin))
+			}
+			if lost.finding == Lost {
+				q = lost
+			}
 		}
 		if q.doubledAlone(); !q.tells() {
 			return nil
@@ -86,7 +99,7 @@ func (r *record) named(passing *trace.Run, message string) *Trail {
 		}
 		return nil
 	}
-	if q := r.counted(message); q != nil {
+	if q := r.counted(r.headline); q != nil {
 		t := q.trail()
 		t.shorten()
 		return t
@@ -107,7 +120,7 @@ func (q *inquiry) tells() bool {
 	}
 	links := make(map[[2]string]bool)
 	for _, c := range q.sure {
-		if h := c.hop(); c.message != nil && h.from != h.to && !c.asks() {
+		if h := c.hop(); c.Decoded != nil && h.from != h.to && !c.OnlyReads() {
 			links[[2]string{min(h.from, h.to), max(h.from, h.to)}] = true
 		}
 		if len(links) >= 3 {

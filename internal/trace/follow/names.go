@@ -54,7 +54,7 @@ func name(v *vocabulary, seen []sighting) *naming {
 			n.about[s.part] = append(n.about[s.part], s.value)
 		}
 		if s.column != nil { // the values are numbers themselves
-			n.family(s.column).add(s.value, s.value, s.by.event)
+			n.family(s.column).add(s.value, s.value, s.by.Event)
 		} else {
 			n.names[s.value] = s.value
 		}
@@ -62,7 +62,7 @@ func name(v *vocabulary, seen []sighting) *naming {
 	// What a read asks with is often a cursor, which names the value before. So such columns are the last to pair.
 	var columns, questions []*column
 	for _, c := range v.columns {
-		if c.tokens[0].part.by.asks() {
+		if c.tokens[0].part.by.OnlyReads() {
 			questions = append(questions, c)
 		} else {
 			columns = append(columns, c)
@@ -122,7 +122,7 @@ func (n *naming) mark(t *token, value string) {
 
 // pair takes the tokens of a column as names, if they and the values beside them belong together one to one.
 func (n *naming) pair(c *column) {
-	if c.tokens[0].part.by.message == nil {
+	if c.tokens[0].part.by.Decoded == nil {
 		return
 	}
 	var pairs []*token // the first for each text
@@ -156,7 +156,7 @@ func (n *naming) pair(c *column) {
 		}
 		switch {
 		case c.number:
-			n.family(c).add(t.text, value, later(t.part).event)
+			n.family(c).add(t.text, value, later(t.part).Event)
 		case n.names[t.text] == "":
 			n.names[t.text] = value
 			for _, same := range n.byText[t.text] {
@@ -236,7 +236,7 @@ func (n *naming) apply(f *family, c *column) {
 	var matches []*token
 	for _, t := range c.tokens {
 		value, by := f.value[t.text], t.part.by
-		inTime := by.event >= f.since[t.text] || c.identifies() && f.source.identifies() && n.holds[c] != f
+		inTime := by.Event >= f.since[t.text] || c.identifies() && f.source.identifies() && n.holds[c] != f
 		if value != "" && inTime && len(n.about[t.part]) == 0 && (by.kind != File || value == t.text) {
 			matches = append(matches, t)
 		}
@@ -250,7 +250,7 @@ func (n *naming) apply(f *family, c *column) {
 // one. Nearly each number has to be one that its sender had as the name of a value, and mostly as the last use of it.
 func (n *naming) matchByFlow(c *column) bool {
 	free := func(t *token) bool { return len(n.about[t.part]) == 0 }
-	if !c.number || n.holds[c] != nil || c.tokens[0].part.by.asks() || !slices.ContainsFunc(c.tokens, free) {
+	if !c.number || n.holds[c] != nil || c.tokens[0].part.by.OnlyReads() || !slices.ContainsFunc(c.tokens, free) {
 		return false
 	}
 	var firsts []*token
@@ -287,7 +287,7 @@ func (n *naming) matchByFlow(c *column) bool {
 
 // covered reports whether a column has at least half of the numbers that a family had by the column's end.
 func (f *family) covered(c *column, firsts []*token) bool {
-	end, due, present := c.tokens[len(c.tokens)-1].part.by.event, 0, 0
+	end, due, present := c.tokens[len(c.tokens)-1].part.by.Event, 0, 0
 	for _, event := range f.since {
 		if event <= end {
 			due++
@@ -307,11 +307,11 @@ func (n *naming) had(t *token, value string) (had, last bool) {
 	if value == "" {
 		return false, false
 	}
-	node, event := t.part.by.from, t.part.by.event
+	node, event := t.part.by.From, t.part.by.Event
 	var latest *carrier
 	for _, o := range slices.Backward(n.byText[t.text]) {
 		by := o.part.by
-		if o.column == t.column || by.event >= event || by.from != node && (by.to != node || by.arrival > event) {
+		if o.column == t.column || by.Event >= event || by.From != node && (by.To != node || by.Arrival > event) {
 			continue
 		}
 		if latest == nil {

@@ -10,20 +10,20 @@ import (
 // similar values. That node has heard of a consequence before its cause.
 func (q *inquiry) overtaken(hops []*usual) bool {
 	hops = slices.DeleteFunc(slices.Clone(hops), func(u *usual) bool {
-		return u.sample.message == nil || u.sample.asks()
+		return u.sample.Decoded == nil || u.sample.OnlyReads()
 	})
 	mine := firstArrivals(q.sure)
 	for _, direct := range hops {
 		for _, detour := range hops {
 			late, early := mine[direct.hop], mine[detour.hop]
-			if late == nil || early == nil || late.to != early.to || early.arrival >= late.arrival ||
-				direct.from == detour.from || !q.gave(late.from, early) || q.mutual(detour.hop) {
+			if late == nil || early == nil || late.To != early.To || early.Arrival >= late.Arrival ||
+				direct.from == detour.from || !q.gave(late.From, early) || q.mutual(detour.hop) {
 				continue
 			}
 			inOrder := 0
 			for _, path := range q.others {
 				first := firstArrivals(path)
-				if a, b := first[direct.hop], first[detour.hop]; a != nil && b != nil && a.arrival < b.arrival {
+				if a, b := first[direct.hop], first[detour.hop]; a != nil && b != nil && a.Arrival < b.Arrival {
 					inOrder++
 				}
 			}
@@ -32,10 +32,10 @@ func (q *inquiry) overtaken(hops []*usual) bool {
 			}
 			q.finding = Overtaken
 			q.summary = fmt.Sprintf("%s reached %s from %s first, and from %s %s later. %s came from %s first.",
-				q.value, late.to, early.from, late.from, (late.arrivedAt - early.arrivedAt).Round(100*time.Microsecond),
-				q.some(inOrder), q.nameOf(late.from))
+				q.value, late.To, early.From, late.From, (late.ArrivedAt - early.ArrivedAt).Round(100*time.Microsecond),
+				q.some(inOrder), q.nameOf(late.From))
 			q.wrong[late], q.related = true, append(q.related, early)
-			q.troubles(min(late.at, early.at), late.at, late.arrivedAt, late.from, late.to)
+			q.troubles(min(late.At, early.At), late.At, late.ArrivedAt, late.From, late.To)
 			return true
 		}
 	}
@@ -46,7 +46,7 @@ func (q *inquiry) overtaken(hops []*usual) bool {
 func firstArrivals(path []*carrier) map[hop]*carrier {
 	first := make(map[hop]*carrier)
 	for _, c := range path {
-		if before := first[c.hop()]; c.message != nil && c.done() && (before == nil || c.arrival < before.arrival) {
+		if before := first[c.hop()]; c.Decoded != nil && c.done() && (before == nil || c.Arrival < before.Arrival) {
 			first[c.hop()] = c
 		}
 	}
@@ -56,7 +56,7 @@ func firstArrivals(path []*carrier) map[hop]*carrier {
 // gave reports whether the sender of a message had got the value from a node.
 func (q *inquiry) gave(node string, passed *carrier) bool {
 	return slices.ContainsFunc(q.sure, func(c *carrier) bool {
-		return c.kind == Message && c.from == node && c.to == passed.from && c.arrival < passed.event && !c.asks()
+		return c.kind == Message && c.From == node && c.To == passed.From && c.Arrival < passed.Event && !c.OnlyReads()
 	})
 }
 
@@ -64,5 +64,5 @@ func (q *inquiry) gave(node string, passed *carrier) bool {
 // way between them.
 func (r *record) mutual(h hop) bool {
 	h.from, h.to = h.to, h.from
-	return slices.ContainsFunc(r.carriers, func(c *carrier) bool { return c.message != nil && c.hop() == h })
+	return slices.ContainsFunc(r.carriers, func(c *carrier) bool { return c.Decoded != nil && c.hop() == h })
 }

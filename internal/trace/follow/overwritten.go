@@ -42,8 +42,8 @@ func (q *inquiry) overwritten() bool {
 		if !ok || !cells[at] || !c.done() || c.reply == nil {
 			continue
 		}
-		who := reader{at, c.from, c.message.Transaction}
-		if c.asks() {
+		who := reader{at, c.From, c.Decoded.Transaction}
+		if c.OnlyReads() {
 			reads[who] = c
 			continue
 		}
@@ -86,7 +86,7 @@ func (r *record) overwrittenByWord() *inquiry {
 func collide(first, second update) bool {
 	a, b := first.read.reply, second.read.reply
 	done := cmp.Or(first.write.ending, first.write)
-	if done.reply == nil || second.read.event > done.reply.event || !a.arrived() || !b.arrived() {
+	if done.reply == nil || second.read.Event > done.reply.Event || !a.Arrived() || !b.Arrived() {
 		return false
 	}
 	return slices.Equal(contents(a), contents(b))
@@ -94,7 +94,7 @@ func collide(first, second update) bool {
 
 // contents returns the data of an answer, without headers.
 func contents(answer *carrier) (all []string) {
-	for _, f := range answer.fields {
+	for _, f := range answer.Fields {
 		if f.Name == "row" || f.Name == "reply" || f.Name == "body" {
 			all = append(all, f.Value)
 		}
@@ -104,13 +104,13 @@ func contents(answer *carrier) (all []string) {
 
 // sees reports whether a read has returned one of the columns that a write sets. Without columns it has.
 func sees(read *carrier, columns []string) bool {
-	row := ", " + read.reply.field("row")
+	row := ", " + read.reply.Field("row")
 	returned := func(column string) bool { return strings.Contains(row, ", "+column+"=") }
 	return columns == nil || slices.ContainsFunc(columns, returned)
 }
 
 func (q *inquiry) overwrite(at cell, first, second update) {
-	a, b := first.write.from, second.write.from
+	a, b := first.write.From, second.write.From
 	both, loser, winner := a+" and "+b, a, b
 	if a == b {
 		both, loser, winner = "Two transactions of "+a, "the first", "The second"
@@ -126,8 +126,8 @@ func (q *inquiry) overwrite(at cell, first, second update) {
 		}
 	}
 	// Any node may have had the lock that should have kept the second from reading.
-	from, until := min(first.read.at, second.read.at), max(first.read.at, second.read.at)
-	q.troubles(from, until, until, slices.Collect(maps.Keys(q.nodes))...)
+	from, until := min(first.read.At, second.read.At), max(first.read.At, second.read.At)
+	q.troubles(from, until, until, slices.Collect(maps.Keys(q.Up))...)
 }
 
 var (
@@ -139,20 +139,20 @@ var (
 
 // cellOf returns the cell that a request reads, or replaces without a condition. Columns are those that an UPDATE sets.
 func cellOf(c *carrier) (at cell, columns []string, ok bool) {
-	if c.message == nil || c.answer {
+	if c.Decoded == nil || c.answer {
 		return at, nil, false
 	}
-	verb, table, _ := strings.Cut(c.verb, " ")
+	verb, table, _ := strings.Cut(c.Verb, " ")
 	switch {
-	case c.speaks("redis"):
-		plain := verb == "SET" && !c.enclosed && c.reply != nil && c.reply.text == "OK"
-		return cell{c.to, "the key " + c.field("argument"), c.field("argument")}, nil, verb == "GET" || plain
-	case c.speaks("http"):
-		return cell{c.to, c.field("path"), path.Base(c.field("path"))}, nil, verb == "GET" || verb == "PUT"
+	case c.Speaks("redis"):
+		plain := verb == "SET" && !c.enclosed && c.reply != nil && c.reply.Text == "OK"
+		return cell{c.To, "the key " + c.Field("argument"), c.Field("argument")}, nil, verb == "GET" || plain
+	case c.Speaks("http"):
+		return cell{c.To, c.Field("path"), path.Base(c.Field("path"))}, nil, verb == "GET" || verb == "PUT"
 	case !c.speaksSQL() || verb != "SELECT" && verb != "UPDATE":
 		return at, nil, false
 	}
-	m := clauses.FindStringSubmatch(strings.ReplaceAll(c.field("statement"), "`", ""))
+	m := clauses.FindStringSubmatch(strings.ReplaceAll(c.Field("statement"), "`", ""))
 	if m == nil {
 		return at, nil, false
 	}
@@ -164,7 +164,7 @@ func cellOf(c *carrier) (at cell, columns []string, ok bool) {
 		}
 		value := strings.Trim(pair[2], "'")
 		if pair[2][0] == '$' {
-			value = c.field(pair[2])
+			value = c.Field(pair[2])
 		}
 		key = append(key, pair[1]+"="+value)
 	}
@@ -175,6 +175,6 @@ func cellOf(c *carrier) (at cell, columns []string, ok bool) {
 		}
 	}
 	_, value, _ := strings.Cut(key[len(key)-1], "=")
-	at = cell{c.to, fmt.Sprintf("%s (%s)", table, strings.Join(key, ", ")), value}
+	at = cell{c.To, fmt.Sprintf("%s (%s)", table, strings.Join(key, ", ")), value}
 	return at, columns, verb == "SELECT" || columns != nil
 }

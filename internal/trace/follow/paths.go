@@ -79,7 +79,7 @@ func (q *inquiry) sightings() (seen []sighting, origins map[string]origin) {
 				seen = append(seen, sighting{value: t.text, name: t.text, by: t.part.by, part: t.part, column: c})
 			}
 		}
-		slices.SortStableFunc(seen, func(a, b sighting) int { return cmp.Compare(a.by.event, b.by.event) })
+		slices.SortStableFunc(seen, func(a, b sighting) int { return cmp.Compare(a.by.Event, b.by.Event) })
 		for _, s := range slices.Backward(seen) {
 			origins[s.value] = origin{hop: s.by.hop()}
 		}
@@ -87,14 +87,14 @@ func (q *inquiry) sightings() (seen []sighting, origins map[string]origin) {
 	}
 	v := q.vocabulary(false)
 	for _, c := range q.carriers {
-		for n, f := range c.fields {
+		for n, f := range c.Fields {
 			text := searched(f)
 			for i, value := range p.in(text) {
 				seen = append(seen, sighting{value: value, name: value, by: c, part: v.partAt(c, n, i)})
 				if _, ok := origins[value]; ok {
 					continue
 				}
-				if origins[value] = (origin{hop: c.hop()}); p.random && c.message != nil {
+				if origins[value] = (origin{hop: c.hop()}); p.random && c.Decoded != nil {
 					origins[value] = origin{c.hop(), f.Name, labelOf(c, n, text, i)}
 				}
 			}

@@ -11,6 +11,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/trace/action"
 )
 
 // A Row is the history of a row or a key that has held a value, as the log of its server has it.
@@ -63,7 +64,7 @@ var redisSweeps = strings.Fields("LTRIM XTRIM ZREMRANGEBYSCORE ZREMRANGEBYRANK Z
 
 // sweeps reports whether a command of Redis takes entries of a key out of a reader's reach, without saying which.
 func (c *change) sweeps() bool {
-	groups := c.Verb == "XGROUP" && !strings.HasPrefix(strings.ToUpper(fieldOf(c.Fields, "argument")), "CREATE")
+	groups := c.Verb == "XGROUP" && !strings.HasPrefix(strings.ToUpper(action.FieldOf(c.Fields, "argument")), "CREATE")
 	return groups || slices.Contains(redisSweeps, c.Verb)
 }
 
@@ -102,7 +103,7 @@ func (q *inquiry) changesOf(value string, path []*carrier) *valueChanges {
 			held[id] = held[id] && !has || has && !removes(c.Verb)
 			has = has || held[id] && c.sweeps()
 		} else if c.Verb == "INSERT" && c.Row > 0 && c.by != nil && t.path[c.by] && c.by.affected() == 1 &&
-			!strings.Contains(strings.ToUpper(c.by.field("statement")), "DO UPDATE") {
+			!strings.Contains(strings.ToUpper(c.by.Field("statement")), "DO UPDATE") {
 			owned[id] = true // even if it has the value only under a number
 		}
 		if has || owned[id] {
@@ -172,7 +173,7 @@ func (q *inquiry) rows() (all []Row) {
 			Indirect: c.indirect, Wrong: c == q.altered,
 		}
 		if c.by != nil {
-			line.From, line.Statement, line.Place = c.by.from, c.by.text, c.by.place
+			line.From, line.Statement, line.Place = c.by.From, c.by.Text, c.by.Place
 		}
 		r := &all[i]
 		if r.Changes = append(r.Changes, line); len(r.Changes) > mostOfRow {
@@ -203,7 +204,7 @@ func (c *change) name() string {
 func (c *change) text(p pattern) string {
 	var parts []string
 	for _, old := range c.Old {
-		now := fieldOf(c.Fields, old.Name)
+		now := action.FieldOf(c.Fields, old.Name)
 		parts = append(parts, fmt.Sprintf("%s: %s → %s", old.Name, excerpt(old.Value, p), excerpt(now, p)))
 	}
 	separator := ", "
@@ -219,7 +220,7 @@ func (c *change) text(p pattern) string {
 	for i, part := range parts {
 		if i == 0 {
 			text += " " + part
-		} else if len(text)+len(part) < widestColumn {
+		} else if len(text)+len(part) < widestChange {
 			text += separator + part
 		} else {
 			return text + separator + "…"
@@ -267,7 +268,7 @@ func (t *Trail) History() string {
 
 // unread says which logs could not be read.
 func (r *record) unread() (all []string) {
-	for _, log := range r.run.Changes {
+	for _, log := range r.Run.Changes {
 		if log.Unread != "" {
 			all = append(all, fmt.Sprintf("The log of %s could not be read: %s", log.Node, log.Unread))
 		}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/trace/action"
 )
 
 // Two bugs may break one check in the same words. An order that is never published and one that is dropped after its
@@ -18,23 +19,21 @@ type Fate struct {
 	reached      []string // the services that got it
 }
 
-// FateOf returns the fate of the first value in a failure's message that the run has carried, or nil.
-func FateOf(run *trace.Run, message string) *Fate {
-	r := read(run)
-	r.headline = message
-	values := slices.DeleteFunc(candidates(message), func(v string) bool { return r.nodes[v] })
-	for _, value := range values[:min(len(values), mostTried)] {
+// FateOf returns the fate of the first value of a run's failure that the run has carried, or nil.
+func FateOf(run *trace.Run) *Fate {
+	r := read(action.Of(run))
+	for _, value := range r.values() {
 		q := r.follow(value)
 		if len(q.path) == 0 {
 			continue
 		}
 		f := &Fate{finding: q.finding}
 		if q.finding == Lost && q.holder != "" {
-			f.Holder = role(q.holder)
+			f.Holder = action.Service(q.holder)
 		}
 		for _, c := range q.path {
-			if c.kind == Message && c.arrived() && !c.checks {
-				f.reached = append(f.reached, role(c.to), role(c.from))
+			if c.kind == Message && c.Arrived() && !c.checks {
+				f.reached = append(f.reached, action.Service(c.To), action.Service(c.From))
 			}
 		}
 		if ack := q.acknowledgement(q.sure); ack != nil {
@@ -65,4 +64,6 @@ func (f *Fate) Contradicts(small *Fate) bool {
 }
 
 // Holds reports whether a node is a replica of the service that had the value last.
-func (f *Fate) Holds(node string) bool { return f != nil && f.Holder != "" && role(node) == f.Holder }
+func (f *Fate) Holds(node string) bool {
+	return f != nil && f.Holder != "" && action.Service(node) == f.Holder
+}

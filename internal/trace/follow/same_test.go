@@ -12,7 +12,8 @@ func TestFatesTellBugsApart(t *testing.T) {
 		s := invoices(others)
 		s.produce("invoice-9", 9)
 		rest(s)
-		return FateOf(s.done(), "invoice-9 was never mailed")
+		s.Failure = "invoice-9 was never mailed"
+		return FateOf(s.done())
 	}
 	unread := func(*script) {}
 	dropped := func(s *script) {
@@ -49,7 +50,8 @@ func TestEndedProcessHoldsNothing(t *testing.T) {
 		s.say("web", "broker", "kafka", "produce invoices", "produce", "record", value)
 		s.event(trace.Restart, "broker", "", nil)
 	}
-	if fate := FateOf(s.done(), "invoice-6 was never billed"); !fate.Holds("web") {
+	s.Failure = "invoice-6 was never billed"
+	if fate := FateOf(s.done()); !fate.Holds("web") {
 		t.Errorf("the invoice should be lost on web: %+v", fate)
 	}
 }

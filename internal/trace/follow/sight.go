@@ -3,6 +3,8 @@ package follow
 import (
 	"fmt"
 	"slices"
+
+	"github.com/terrella-go/terrella/internal/trace/action"
 )
 
 // outOfSight reports whether the messages can't tell if the value took a hop that seems to be missing. The summary
@@ -13,18 +15,18 @@ func (q *inquiry) outOfSight(g *gap) bool {
 	}
 	last := q.sure[0]
 	for _, c := range q.sure {
-		if c.kind == Message && c.done() && !c.asks() && !c.checks && !isReceipt(c, q.sure) {
+		if c.kind == Message && c.done() && !c.OnlyReads() && !c.checks && !isReceipt(c, q.sure) {
 			last = c
 		}
 	}
 	where := fmt.Sprintf("The trail of %s ends between %s and %s, so it is not known where it stopped.", q.value,
-		last.from, last.to)
+		last.From, last.To)
 	if other := q.survey.renamed[g.value][g.sample]; other != "" && !q.survey.used[g.hop] && q.unnamed(g, other) {
 		q.summary = fmt.Sprintf("%s Similar values go on from %s under other names, such as %s, and no message pairs "+
-			"such a name with %s.", where, q.nameOf(g.sample.from), other, q.value)
-	} else if q.complaint() == tooFew && !touches(q.sure, g.from) && !q.arrives(g) {
+			"such a name with %s.", where, q.nameOf(g.sample.From), other, q.value)
+	} else if q.mayBeLost() && !touches(q.sure, g.from) && !q.arrives(g) {
 		q.summary = fmt.Sprintf("%s Similar values next appear on %s, but no message shows how they get there.", where,
-			q.nameOf(g.sample.from))
+			q.nameOf(g.sample.From))
 	}
 	q.unseen = q.summary != ""
 	return q.unseen
@@ -49,5 +51,5 @@ func (q *inquiry) arrives(g *gap) bool {
 
 // touches reports whether a role has sent or received any carrier of a path.
 func touches(path []*carrier, who string) bool {
-	return slices.ContainsFunc(path, func(c *carrier) bool { return role(c.from) == who || role(c.to) == who })
+	return slices.ContainsFunc(path, func(c *carrier) bool { return action.Service(c.From) == who || action.Service(c.To) == who })
 }

@@ -35,9 +35,9 @@ func (q *inquiry) trail() *Trail {
 	t.OutOfSight, t.Rows, t.Unread = q.unseen, q.rows(), q.unread()
 	carries, related, nodes := make(map[*carrier]bool), make(map[*carrier]bool), make(map[string]bool)
 	for _, c := range q.path {
-		carries[c], nodes[c.from] = true, true
-		if c.kind == Message && c.arrived() {
-			nodes[c.to] = true
+		carries[c], nodes[c.From] = true, true
+		if c.kind == Message && c.Arrived() {
+			nodes[c.To] = true
 		}
 	}
 	for _, c := range q.related {
@@ -48,7 +48,7 @@ func (q *inquiry) trail() *Trail {
 		if name := q.renamed[c]; name != "" && !slices.Contains(t.Names, name) {
 			t.Names = append(t.Names, name)
 		}
-		if c.delivers() {
+		if c.Delivers() {
 			if commit := q.commitOf(c); commit != nil {
 				all = append(all, commit)
 			}
@@ -71,14 +71,14 @@ func (q *inquiry) trail() *Trail {
 		if note := q.notes[c]; note != "" {
 			s.Result = beginning(s.Result, max(widestResult/3, widestResult-len(note)-4)) + " (" + note + ")"
 		}
-		s.Related, s.Wrong = !carries[c], q.wrong[c] || q.finding == Lost && c.undoneAt > 0
+		s.Related, s.Wrong = !carries[c], q.wrong[c] || q.finding == Lost && c.UndoneAt > 0
 		if q.finding == Overtaken && (related[c] || s.Wrong) { // what matters is when these came
-			s.At, s.Event = c.arrivedAt, c.arrival
+			s.At, s.Event = c.ArrivedAt, c.Arrival
 		}
 		if related[c] || related[c.reply] || s.Wrong {
 			s.rank = decisive
 		}
-		key, most := likeness{c.hop(), c.from + " " + c.to, s.Text, s.Result}, shownAlike
+		key, most := likeness{c.hop(), c.From + " " + c.To, s.Text, s.Result}, shownAlike
 		if s.rank <= polling {
 			most = 1
 			if c.kind == File || c.answer { // these change with the other values that they hold
@@ -87,9 +87,9 @@ func (q *inquiry) trail() *Trail {
 		}
 		if steps := shown[key]; len(steps) >= most && s.rank != decisive {
 			before := &t.Steps[steps[len(steps)-1]]
-			before.Times, before.Until = max(before.Times, 1)+1, c.at
+			before.Times, before.Until = max(before.Times, 1)+1, c.At
 			if c.kind == File && before.Text != s.Text { // the count is true only of the file, and not of the data
-				before.Text = "writes to " + path.Base(c.file)
+				before.Text = "writes to " + path.Base(c.File)
 			}
 			continue
 		}
@@ -114,15 +114,15 @@ func (q *inquiry) ranks() map[*carrier]int {
 	ranks, brought := make(map[*carrier]int), make(map[string]*carrier)
 	early := q.holder != ""
 	for _, c := range q.sure {
-		early = early && c.to != q.holder && c.from != q.holder
+		early = early && c.To != q.holder && c.From != q.holder
 		switch {
-		case c.checks || c.asks():
-		case c.answer && brought[c.to] == nil && c.arrived():
-			brought[c.to] = c
+		case c.checks || c.OnlyReads():
+		case c.answer && brought[c.To] == nil && c.Arrived():
+			brought[c.To] = c
 		case early && (c.kind == Log || q.renamed[c] != "" && reportsBack(c, q.sure)):
 			ranks[c] = kept
-		case c.writes() && brought[c.from] != nil:
-			ranks[brought[c.from]] = passing
+		case c.writes() && brought[c.From] != nil:
+			ranks[brought[c.From]] = passing
 		}
 	}
 	return ranks
@@ -152,35 +152,35 @@ func (t *Trail) insert(extra []Step) {
 // step returns a carrier as a step. Long data is shown around the value.
 func (c *carrier) step(p pattern) Step {
 	s := Step{
-		Kind: c.kind, At: c.at, From: c.from, To: c.to, Answer: c.answer, Text: c.text, Result: c.result,
-		Place: c.line(), Undelivered: !c.arrived(), Event: c.event, Fields: shortened(c.fields), rank: passing,
+		Kind: c.kind, At: c.At, From: c.From, To: c.To, Answer: c.answer, Text: c.Text, Result: c.Result,
+		Place: c.line(), Undelivered: !c.Arrived(), Event: c.Event, Fields: shortened(c.Fields), rank: passing,
 	}
 	switch {
 	case c.kind == File:
-		s.Text = "writes to " + path.Base(c.file) + ": " + excerpt(c.fields[0].Value, p)
-		if s.rank = kept; c.place == "" {
+		s.Text = "writes to " + path.Base(c.File) + ": " + excerpt(c.Fields[0].Value, p)
+		if s.rank = kept; c.Place == "" {
 			s.rank = inside
 		}
-	case c.kind == Log && tellsOfLeaders(c.fields[0].Value):
-		s.Text = "logs: " + c.fields[0].Value
+	case c.tellsOfLeaders():
+		s.Text = "logs: " + c.fact("msg")
 	case c.kind == Log:
-		s.Text = "logs: " + excerpt(c.fields[0].Value, p)
-	case c.message == nil:
-		s.Text = excerpt(c.fields[0].Value, p)
+		s.Text = "logs: " + excerpt(c.Fields[0].Value, p)
+	case c.Decoded == nil:
+		s.Text = excerpt(c.Fields[0].Value, p)
 	case c.request != nil:
-		s.Fields, s.Reply = shortened(c.request.fields), s.Fields
-		if !c.delivers() {
-			s.Text, s.Result, s.rank = c.request.text, c.outcome(p), polling
+		s.Fields, s.Reply = shortened(c.request.Fields), s.Fields
+		if !c.Delivers() {
+			s.Text, s.Result, s.rank = c.request.Text, c.outcome(p), polling
 		}
 	case c.reply != nil:
-		s.Result, s.Reply = c.reply.outcome(p), shortened(c.reply.fields)
-		if c.reply.inFlight {
+		s.Result, s.Reply = c.reply.outcome(p), shortened(c.reply.Fields)
+		if c.reply.InFlight {
 			s.Result += ", still on its way at the end"
-		} else if !c.reply.arrived() {
+		} else if !c.reply.Arrived() {
 			s.Result += ", but the answer is lost"
-		} else if c.reply.unread {
-			s.Result += ", but " + c.from + " had hung up"
-		} else if took := c.reply.arrivedAt - c.at; took > slow {
+		} else if c.reply.Unread {
+			s.Result += ", but " + c.From + " had hung up"
+		} else if took := c.reply.ArrivedAt - c.At; took > slow {
 			s.Result += ", after " + seconds(took)
 		}
 	case c.logged:
@@ -188,13 +188,13 @@ func (c *carrier) step(p pattern) Step {
 	case c.expectsAnswer():
 		s.Result = "no answer"
 	}
-	if c.asks() {
+	if c.OnlyReads() {
 		s.rank = polling
 	}
-	if c.enclosed && c.writes() && c.reply != nil && !c.reply.message.Failed && c.ending == nil {
+	if c.enclosed && c.writes() && c.reply != nil && !c.reply.Decoded.Failed && c.ending == nil {
 		s.Result += ", never committed"
 	}
-	if c.inFlight {
+	if c.InFlight {
 		s.Result = "still on its way at the end"
 	} else if s.Undelivered {
 		s.Result = "never arrives"
@@ -206,14 +206,14 @@ func (c *carrier) step(p pattern) Step {
 func (c *carrier) outcome(p pattern) string {
 	data := strings.Join(contents(c), "; ")
 	switch i, found := p.find(data); {
-	case found && c.speaks("redis"):
+	case found && c.Speaks("redis"):
 		return excerpt(elementAt(data, i), p)
-	case data == "" || data == c.text || !found && len(data) > mostExcerpt:
-		return c.text
-	case c.speaksSQL() && c.text == "1 row", c.speaks("mongodb") && c.text == "1 document", c.speaks("redis"):
+	case data == "" || data == c.Text || !found && len(data) > mostExcerpt:
+		return c.Text
+	case c.speaksSQL() && c.Text == "1 row", c.Speaks("mongodb") && c.Text == "1 document", c.Speaks("redis"):
 		return excerpt(data, p)
 	}
-	return c.text + ": " + excerpt(data, p)
+	return c.Text + ": " + excerpt(data, p)
 }
 
 // elementAt returns the element of a list of documents that has a position, so that an entry is shown with its id.

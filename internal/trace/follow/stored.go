@@ -3,12 +3,14 @@ package follow
 import (
 	"fmt"
 	"slices"
+
+	"github.com/terrella-go/terrella/internal/trace"
 )
 
 // storedTwice reports whether a node got the value again, and wrote it down again, as it did with few others. It needs
-// no decoded message. Logs often hold a record twice without harm, so the failure has to say that something is doubled.
+// no decoded message. Logs often hold a record twice without harm, so the failure has to be about this value.
 func (q *inquiry) storedTwice() bool {
-	if q.complaint() != tooMany {
+	if !q.blamed() || q.said == trace.Missing {
 		return false
 	}
 	for _, first := range slices.Backward(q.sure) {
@@ -30,13 +32,13 @@ func (q *inquiry) storedTwice() bool {
 		}
 		q.finding = Doubled
 		q.summary = fmt.Sprintf("%s went from %s to %s again, and %s wrote it down %s. %s went to disk once.",
-			q.value, r.again.from, first.from, first.from, times(len(writes)), q.some(once))
+			q.value, r.again.From, first.From, first.From, times(len(writes)), q.some(once))
 		if why := q.why(r); why != "" {
 			q.summary += " " + why
 		}
 		q.wrong[r.again], q.wrong[writes[1]] = true, true
 		q.related = append(q.related, r.first, first)
-		q.troubles(r.first.at, r.first.at, r.again.at, r.first.from, r.first.to)
+		q.troubles(r.first.At, r.first.At, r.again.At, r.first.From, r.first.To)
 		return true
 	}
 	return false
@@ -47,8 +49,8 @@ func (q *inquiry) storedTwice() bool {
 func counterpart(write *carrier, path []*carrier) *carrier {
 	found := write
 	for _, c := range path {
-		if c.kind == File && c.verb == write.verb && c.place == write.place {
-			if found = c; c.from == write.from {
+		if c.kind == File && c.Verb == write.Verb && c.Place == write.Place {
+			if found = c; c.From == write.From {
 				break
 			}
 		}
@@ -63,7 +65,7 @@ func (q *inquiry) writesLike(like *carrier, path []*carrier) (writes []*carrier)
 		return nil
 	}
 	for _, c := range path {
-		if c.kind == File && c.from == like.from && c.verb == like.verb && c.done() && q.values[c] == 1 {
+		if c.kind == File && c.From == like.From && c.Verb == like.Verb && c.done() && q.values[c] == 1 {
 			writes = append(writes, c)
 		}
 	}

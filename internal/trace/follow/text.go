@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/shell"
@@ -16,53 +15,41 @@ const (
 	widestText    = 80
 	widestResult  = 76
 	widestSummary = 110
-	widestColumn  = 100 // the places stand behind the lines that are no longer
+	widestChange  = 100
 )
 
 // Text returns the summary, and then a line for each step: time, nodes, what happened, and the line of the program.
 func (t *Trail) Text() string {
 	var lines [][]string
 	for _, s := range t.Steps {
-		at, who, what := clock(s.At), s.who(), s.line()
-		switch s.Kind {
-		case Missing:
-			at, who, what = "", "missing", who+" "+what
-		case Fault:
-			who = "fault"
-		}
-		lines = append(lines, []string{at, who, what, s.Place})
+		lines = append(lines, s.Cells())
 	}
-	var b strings.Builder
-	b.WriteString(source.Wrap(outside.Line(t.Summary), widestSummary) + "\n" + table(lines))
-	if t.Omitted > 0 {
-		fmt.Fprintf(&b, "(terrella replay --follow %s lists %s)\n", outside.Line(shell.Quote(t.Value)),
-			source.Count(t.Omitted, "more step"))
-	}
-	return b.String()
+	return t.Heading() + table(lines) + t.Footing()
 }
 
-// table aligns the columns of some lines. The last column has places, and the one before is only as wide as they need.
-func table(lines [][]string) string {
-	widths := make(map[int]int)
-	for _, cells := range lines {
-		last := len(cells) - 1
-		for n := range cells {
-			cells[n] = outside.Line(cells[n])
-			if width := utf8.RuneCountInString(cells[n]); n < last-1 || cells[last] != "" && width <= widestColumn {
-				widths[n] = max(widths[n], width)
-			}
-		}
+// Heading returns the summary, as the lines above the steps.
+func (t *Trail) Heading() string { return source.Wrap(outside.Line(t.Summary), widestSummary) + "\n" }
+
+// Footing says how to see the steps that are left out, if there are any.
+func (t *Trail) Footing() string {
+	if t.Omitted == 0 {
+		return ""
 	}
-	var b strings.Builder
-	for _, cells := range lines {
-		line := ""
-		for n, cell := range cells {
-			line += fmt.Sprintf("%-*s  ", widths[n], cell)
-		}
-		b.WriteString(strings.TrimRight(line, " ") + "\n")
-	}
-	return b.String()
+	return fmt.Sprintf("(terrella replay --follow %s lists %s)\n", outside.Line(shell.Quote(t.Value)), source.Count(t.Omitted, "more step"))
 }
+
+// Cells returns the columns of a step's line.
+func (s *Step) Cells() []string {
+	switch s.Kind {
+	case Missing:
+		return []string{"", "missing", s.who() + " " + s.line(), s.Place}
+	case Fault:
+		return []string{clock(s.At), "fault", s.line(), s.Place}
+	}
+	return []string{clock(s.At), s.who(), s.line(), s.Place}
+}
+
+func table(lines [][]string) string { return source.Table(lines, outside.Line) }
 
 // who returns the nodes of a step. The one that took the initiative is first.
 func (s *Step) who() string {

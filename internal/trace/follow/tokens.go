@@ -62,11 +62,11 @@ func (r *record) vocabulary(files bool) *vocabulary {
 	type saying struct{ to, question, data string }
 	said := make(map[saying]*carrier)
 	for _, c := range r.carriers {
-		if len(c.fields) == 0 || c.kind == File && !files {
+		if len(c.Fields) == 0 || c.kind == File && !files {
 			continue
 		}
 		if data := contents(c); c.reads() && len(data) > 0 {
-			key := saying{c.to, c.from + " " + c.request.text, strings.Join(data, "\n")}
+			key := saying{c.To, c.From + " " + c.request.Text, strings.Join(data, "\n")}
 			if first := said[key]; first != nil {
 				v.repeats[first] = append(v.repeats[first], c)
 				continue
@@ -87,20 +87,20 @@ func (v *vocabulary) add(c *carrier) {
 		main.partner.partner = main
 	}
 	items := 0
-	for _, f := range c.fields {
+	for _, f := range c.Fields {
 		if beginsItem(f) {
 			items++
 		}
 	}
 	h, current := c.hop(), main
-	for n, f := range c.fields {
+	for n, f := range c.Fields {
 		text := searched(f)
 		if items > 1 && beginsItem(f) {
 			current = &part{by: c}
 		}
 		if current != main {
 			v.spans[c] = append(v.spans[c], span{n, 0, len(text), current})
-		} else if c.message != nil {
+		} else if c.Decoded != nil {
 			for _, e := range elements(text) {
 				v.spans[c] = append(v.spans[c], span{n, e[0], e[1], &part{by: c}})
 			}

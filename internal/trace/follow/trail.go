@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/trace/action"
 )
 
 // A Trail is what happened to a value.
@@ -92,7 +93,7 @@ const (
 
 // Value follows a value through a run. A word before a number, as in "order 18", says what the number stands for.
 func Value(run *trace.Run, value string) *Trail {
-	q := read(run).follow(value)
+	q := read(action.Of(run)).follow(value)
 	q.doubledAlone()
 	return q.trail()
 }
@@ -102,6 +103,7 @@ type inquiry struct {
 	*record
 	value   string
 	pattern pattern
+	said    trace.Wrong      // what the failure states of it; empty if nothing
 	path    []*carrier       // what carried it, in order
 	sure    []*carrier       // the same, without places where a number may stand for something else
 	others  [][]*carrier     // the paths of similar values
@@ -127,10 +129,28 @@ type inquiry struct {
 	extra     []Step // faults, ends of processes, and missing hops
 }
 
-func (r *record) follow(value string) *inquiry { return r.inquire(value, parse(value)) }
+func (r *record) follow(value string) *inquiry {
+	return r.inquire(value, parse(value), r.saidOf(value))
+}
 
-func (r *record) inquire(value string, p pattern) *inquiry {
-	q := &inquiry{record: r, value: value, pattern: p, wrong: make(map[*carrier]bool)}
+// saidOf returns what the failure of the run states of a value.
+func (r *record) saidOf(value string) trace.Wrong {
+	if p := r.Run.Problem; slices.Contains(p.Values, value) {
+		return p.Wrong
+	}
+	return ""
+}
+
+// blamed reports whether the failure of the run is about the value.
+func (q *inquiry) blamed() bool {
+	_, named := q.pattern.find(q.headline)
+	return named || slices.Contains(q.Run.Problem.Values, q.value)
+}
+
+func (q *inquiry) mayBeLost() bool { return q.blamed() && q.said != trace.Doubled }
+
+func (r *record) inquire(value string, p pattern, said trace.Wrong) *inquiry {
+	q := &inquiry{record: r, value: value, pattern: p, said: said, wrong: make(map[*carrier]bool)}
 	q.notes, q.shown = make(map[*carrier]string), make(map[*carrier]string)
 	if q.findPaths(); len(q.sure) == 0 {
 		return q
@@ -144,9 +164,8 @@ func (r *record) inquire(value string, p pattern) *inquiry {
 
 // judge looks for a finding, and reports whether there is one. A repeat does not explain a loss, nor a loss a double.
 func (q *inquiry) judge(hops []*usual) bool {
-	says := q.complaint()
-	found := q.overwritten() || says != tooMany && (q.commitLost() || q.truncated() || q.lost(hops)) ||
-		says != tooFew && q.doubled(hops) || q.storedTwice() || q.overtaken(hops)
+	found := q.overwritten() || q.said != trace.Doubled && (q.commitLost() || q.truncated() || q.lost(hops)) ||
+		q.said != trace.Missing && q.doubled(hops) || q.storedTwice() || q.overtaken(hops)
 	return q.alteredUnseen(q.missed) || found
 }
 

@@ -35,10 +35,10 @@ func (q *inquiry) troubles(from, moment, until time.Duration, nodes ...string) {
 // troublesOnTheWay adds the troubles of all nodes that had the value, up to the last time that it was written.
 func (q *inquiry) troublesOnTheWay() {
 	nodes := make(map[string]bool)
-	from, until := q.path[0].at, q.path[0].at
+	from, until := q.path[0].At, q.path[0].At
 	for _, c := range q.path {
 		if c.writes() || c.kind == File {
-			nodes[c.from], nodes[c.to], until = true, true, c.at
+			nodes[c.From], nodes[c.To], until = true, true, c.At
 		}
 	}
 	q.troubles(from, until, until, slices.Collect(maps.Keys(nodes))...)
@@ -59,7 +59,7 @@ const longWork = 5 * time.Second
 
 // endOfHolder adds the next end of the process that had a lost value, if that came a little after the value was due.
 func (q *inquiry) endOfHolder(last *carrier, due time.Duration) {
-	i := slices.IndexFunc(q.ends, func(end Step) bool { return end.From == q.holder && end.At >= last.at })
+	i := slices.IndexFunc(q.ends, func(end Step) bool { return end.From == q.holder && end.At >= last.At })
 	if i >= 0 && due < q.ends[i].At && q.ends[i].At <= due+longWork {
 		q.troubleAt(q.ends[i].At, q.holder)
 	}

@@ -1,26 +1,27 @@
 package follow
 
 // This file finds a record that a cluster of Kafka has acknowledged, and has dropped after a change of its leader.
-// Brokers tell clients nothing of that, so the evidence is what the cluster logs. Package cluster of the module
-// sim/services/servers writes those lines.
+// Brokers tell clients nothing of that, so the evidence is the events that the cluster logs. Package cluster of the
+// module sim/services/servers writes them.
 
 import (
-	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/terrella-go/terrella/internal/trace/action"
 )
 
-var (
-	elects    = regexp.MustCompile(`^the leader of (\S+) changes (?:from \S+ )?to (\S+)( in an unclean election)?$`)
-	truncates = regexp.MustCompile(
-		`^\S+ truncates (\S+)-(\d+): \S+ lacks the offsets? (\d+)(?: to (\d+))? that (\S+) had acknowledged$`)
-)
+func (c *carrier) fact(key string) string { return action.FieldOf(c.Facts, key) }
 
-// tellsOfLeaders reports whether a log line is one of those, which a trail shows whole.
-func tellsOfLeaders(line string) bool { return elects.MatchString(line) || truncates.MatchString(line) }
+// partition returns the one that a log line of a cluster is about, as messages name it.
+func (c *carrier) partition() string { return c.fact("topic") + "/" + c.fact("partition") }
+
+// tellsOfLeaders reports whether a log line is one of those events, whose message a trail shows whole.
+func (c *carrier) tellsOfLeaders() bool {
+	return c.fact("leader") != "" && (c.fact("event") == "election" || c.fact("event") == "truncation")
+}
 
 // truncated reports whether the value went no further than a topic, since each copy that a broker had acknowledged
 // there was truncated. Of several topics on its way, only the last one counts.
@@ -30,7 +31,7 @@ func (q *inquiry) truncated() bool {
 	for _, c := range slices.Backward(q.sure) {
 		at, placed := q.position(c)
 		name, _, _ := strings.Cut(at.Log, "/")
-		if !c.speaks("kafka") || !placed || topic != "" && name != topic {
+		if !c.Speaks("kafka") || !placed || topic != "" && name != topic {
 			continue
 		}
 		if topic = name; !c.writes() || q.truncationOf(c) == nil {
@@ -40,24 +41,23 @@ func (q *inquiry) truncated() bool {
 			write, cut = c, q.truncationOf(c)
 		}
 	}
-	if write == nil || strings.Contains(cut.fields[0].Value, ": "+write.to+" lacks") { // its own disk has lost it
+	if write == nil || cut.fact("leader") == write.To { // its own disk has lost it
 		return false
 	}
-	line := truncates.FindStringSubmatch(cut.fields[0].Value)
-	partition := line[1] + "-" + line[2]
-	q.finding, q.holder, q.wrong[cut], q.related = Lost, write.to, true, append(q.related, write, cut)
-	q.summary = fmt.Sprintf("%s acknowledged %s, but the next leader of %s did not have it.", write.to, q.value, partition)
-	if write.field("acks") == "1" {
+	partition := cut.fact("topic") + "-" + cut.fact("partition")
+	q.finding, q.holder, q.wrong[cut], q.related = Lost, write.To, true, append(q.related, write, cut)
+	q.summary = fmt.Sprintf("%s acknowledged %s, but the next leader of %s did not have it.", write.To, q.value, partition)
+	if write.Field("acks") == "1" {
 		q.summary += " With acks=1 a leader answers before its followers have a record."
 	}
-	elected := cut.at
-	if e := q.election(partition, write, cut); e != nil {
-		elected, q.related = e.at, append(q.related, e)
-		if strings.HasSuffix(e.fields[0].Value, "unclean election") {
+	elected := cut.At
+	if e := q.election(write, cut); e != nil {
+		elected, q.related = e.At, append(q.related, e)
+		if e.fact("unclean") == "true" {
 			q.summary += " An unclean election took a replica that was not in sync."
 		}
 	}
-	q.troubles(write.at, write.at, elected, write.to)
+	q.troubles(write.At, write.At, elected, write.To)
 	return true
 }
 
@@ -65,15 +65,13 @@ func (q *inquiry) truncated() bool {
 func (q *inquiry) truncationOf(write *carrier) *carrier {
 	at, _ := q.position(write)
 	for _, c := range q.carriers[write.index:] {
-		if c.kind != Log {
+		if c.fact("event") != "truncation" || c.partition() != at.Log || c.fact("acknowledged_by") != write.To {
 			continue
 		}
-		if line := truncates.FindStringSubmatch(c.fields[0].Value); line != nil {
-			first, _ := strconv.ParseInt(line[3], 10, 64)
-			last, _ := strconv.ParseInt(cmp.Or(line[4], line[3]), 10, 64)
-			if line[1]+"/"+line[2] == at.Log && first <= at.Offset && at.Offset <= last && line[5] == write.to {
-				return c
-			}
+		first, _ := strconv.ParseInt(c.fact("first"), 10, 64) // the fake has written numbers
+		last, _ := strconv.ParseInt(c.fact("last"), 10, 64)
+		if first <= at.Offset && at.Offset <= last {
+			return c
 		}
 	}
 	return nil
@@ -81,14 +79,11 @@ func (q *inquiry) truncationOf(write *carrier) *carrier {
 
 // election returns the log line that tells of the successor of the leader that took a write, or nil. That leader may
 // have been replaced before the write, without knowing it.
-func (q *inquiry) election(partition string, write, cut *carrier) (found *carrier) {
+func (q *inquiry) election(write, cut *carrier) (found *carrier) {
 	for _, c := range q.carriers[:cut.index] {
-		if c.kind != Log || c.from != cut.from {
-			continue
-		}
-		switch line := elects.FindStringSubmatch(c.fields[0].Value); {
-		case line == nil || line[1] != partition:
-		case line[2] == write.to:
+		switch {
+		case c.fact("event") != "election" || c.From != cut.From || c.partition() != cut.partition():
+		case c.fact("leader") == write.To:
 			found = nil
 		case found == nil:
 			found = c

@@ -17,8 +17,17 @@ func TestARecordThatANewLeaderLacks(t *testing.T) {
 		s.produce(value, i)
 	}
 	s.kill("broker")
-	s.event(trace.LogLine, "cluster", "the leader of invoices-0 changes from broker to spare", nil)
-	s.event(trace.LogLine, "cluster", cut, nil)
+	logs := func(message, facts string) {
+		n := s.event(trace.LogLine, "cluster", message, nil)
+		m := trace.Message{First: n, Last: n, From: "cluster", Protocol: "log", Fields: []trace.Field{{Name: "msg", Value: message}}}
+		for fact := range strings.FieldsSeq("topic=invoices partition=0 leader=spare " + facts) {
+			name, value, _ := strings.Cut(fact, "=")
+			m.Fields = append(m.Fields, trace.Field{Name: name, Value: value})
+		}
+		s.Messages = append(s.Messages, m)
+	}
+	logs("the leader of invoices-0 changes from broker to spare", "event=election unclean=false")
+	logs(cut, "event=truncation first=2 last=3 acknowledged_by=broker")
 	s.produce("invoice-3", 7) // it is sent again, and stays
 	s.produce("invoice-4", 2) // its offset is used anew
 	run := s.done()

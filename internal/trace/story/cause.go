@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/trace/action"
 	"github.com/terrella-go/terrella/internal/trace/follow"
 	"github.com/terrella-go/terrella/internal/trace/hang"
 )
@@ -19,7 +20,7 @@ type Cause struct {
 
 // CauseOf returns the cause of a run that has failed. It is nil if the run says nothing about it.
 func CauseOf(run *trace.Run) *Cause {
-	c := &Cause{fate: follow.FateOf(run, headline(run.Failure))}
+	c := &Cause{fate: follow.FateOf(run)}
 	if c.fate == nil {
 		return nil
 	}
@@ -46,7 +47,7 @@ func (c *Cause) Contradicts(run *trace.Run) bool {
 		return false
 	}
 	unusual := func(place string) bool { return !slices.Contains(c.waits, place) }
-	return c.fate.Contradicts(follow.FateOf(run, headline(run.Failure))) || slices.ContainsFunc(waitsOf(run, c.fate), unusual)
+	return c.fate.Contradicts(follow.FateOf(run)) || slices.ContainsFunc(waitsOf(run, c.fate), unusual)
 }
 
 // A Link is a part of the chain of events that leads to a failure: something that a node does, or a fault that begins.
@@ -58,9 +59,10 @@ type Link struct {
 	Down time.Duration
 }
 
-// Chain returns the events of which the story is sure. These are the path of the value that the failure names, or else
+// Chain returns the events of which a story is sure. These are the path of the value that the failure is about, or else
 // the operations that contradict each other and the data that a disk has lost.
-func (s *Story) Chain() (links []Link) {
+func Chain(run *trace.Run) (links []Link) {
+	s := Of(run, Known{})
 	if s == nil {
 		return nil
 	}
@@ -71,12 +73,9 @@ func (s *Story) Chain() (links []Link) {
 			links = append(links, Link{At: e.At, Fault: true})
 		case e.Kind == Process && e.Until > e.At:
 			links = append(links, Link{Node: e.Node, At: e.At, Down: e.Until - e.At})
-		case e.Node != "" && e.Node != testNode && e.Peer != testNode: // the test only looks at the result
+		case e.Node != "" && e.Node != action.Tester && e.Peer != action.Tester: // the test only looks at the result
 			links = append(links, Link{Node: e.Node, At: e.At})
 		}
 	}
 	return links
 }
-
-// testNode is the machine from which the test's function uses the network.
-const testNode = "test"

@@ -20,7 +20,7 @@ func clientNodes(run *trace.Run) map[int64]string {
 		if e.Kind != trace.Call {
 			continue
 		}
-		client := number(e, "client")
+		client := e.Attr("client").Number
 		node, seen := nodes[client]
 		other, taken := clients[e.Node]
 		if e.Node == "" || seen && node != e.Node || taken && other != client {

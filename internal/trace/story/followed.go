@@ -7,8 +7,8 @@ var kindsOfSteps = map[follow.Kind]Kind{
 	follow.Change: Log,
 }
 
-// followed returns the steps of a trail as the events of a story. The last one is the failure.
-func (h *history) followed(t *follow.Trail) (events []Event) {
+// followed returns the steps of a trail as the events of a story.
+func followed(t *follow.Trail) (events []Event) {
 	for _, s := range t.Steps {
 		if s.Kind == follow.Missing {
 			continue // it is no event
@@ -25,7 +25,5 @@ func (h *history) followed(t *follow.Trail) (events []Event) {
 		}
 		events = append(events, e)
 	}
-	failure := h.tell(nil)[0]
-	failure.Between = 0
-	return append(events, failure)
+	return events
 }

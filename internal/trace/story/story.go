@@ -1,12 +1,10 @@
-// Package story tells how a world came to fail, in a few events that people understand: what was
-// asked and answered, what a disk kept and lost, which processes ended, which faults were active.
-// It makes them of the events of a recorded run. The report of a failure, its JSON and its picture
-// all show the same story.
+// Package story tells how a world came to fail. It answers three questions about a recorded run: what the fault has
+// changed, compared with a twin that passes; who wrote what the failing check has read; and what the program is waiting for.
+// The report of a failure, its JSON and its picture all show the same story.
 package story
 
 import (
 	"encoding/json"
-	"strings"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/trace"
@@ -25,10 +23,14 @@ type Story struct {
 	Lines []Line `json:"lines,omitempty"`
 	// NoSuspect says why there are no Lines, if any were looked for.
 	NoSuspect string `json:"no_suspect,omitempty"`
+	// Contradiction says in a sentence what a checker has found, if two operations are enough for that.
+	Contradiction string `json:"contradiction,omitempty"`
+	// Twin says in a sentence with which run this one is compared, or that there is none.
+	Twin string `json:"twin,omitempty"`
 	// Events are what happened, in order. The last one is the failure.
 	Events []Event `json:"events"`
-	// Code is what the program did around these events: its unusual branches, the work that a crash cut off, and the
-	// waits that never ended. Stuck says in a sentence what hangs.
+	// Code is what the program did around these events: its unusual branches, the goroutines that have ended, the work
+	// that a crash cut off, and the waits that never ended. Stuck says in a sentence what hangs.
 	Code  []Event `json:"code,omitempty"`
 	Stuck string  `json:"stuck,omitempty"`
 	// Followed is the trail of a value that the message names. The events are then its steps.
@@ -90,6 +92,10 @@ type Event struct {
 	Place string `json:"place,omitempty"`
 	// Caller has the lines of the tests' module that led to that place, the innermost first.
 	Caller string `json:"caller,omitempty"`
+	// Counts say how often such a thing happens in this run, and in its twin. They are set if it is told for that
+	// difference. Note says how a request differs from an earlier one.
+	Counts *[2]int `json:"counts,omitempty"`
+	Note   string  `json:"note,omitempty"`
 	// Wrong marks what should not have been: an answer that contradicts others, data that is lost,
 	// the failure.
 	Wrong bool `json:"wrong,omitempty"`
@@ -113,12 +119,15 @@ const (
 	Process   Kind = "process"
 	Operation Kind = "operation"
 	Log       Kind = "log"
+	Error     Kind = "error"   // a call on a socket or a file fails
+	Missing   Kind = "missing" // only the twin does it, and the text begins with that
 	Failure   Kind = "failure"
 
 	// These occur only in Story.Code.
 	Branch Kind = "branch"
 	CutOff Kind = "cut off"
 	Wait   Kind = "wait"
+	Ended  Kind = "ended"
 )
 
 // A Machine is a node that a story is about.
@@ -149,103 +158,6 @@ const (
 	Unsynced = "not synced"
 	Lost     = "lost"
 )
-
-// How long texts may be, in characters.
-const (
-	maxHeadline = 300
-	maxMessage  = 20_000
-)
-
-// Known is what is known of a failure beyond its run.
-type Known struct {
-	Lines []Line
-	Odds  []Odds
-	// Passing is a run that is almost the same and passes. It may be nil. What only the failing run
-	// did is told first.
-	Passing *trace.Run
-	// Operations are those that clients were given.
-	Operations []string
-	// NoSuspect says why there are no Lines.
-	NoSuspect string
-}
-
-// Of tells the story of a run. It returns nil if the run did not fail.
-func Of(run *trace.Run, known Known) *Story {
-	failed := run.Failed()
-	if failed == nil {
-		if run.Failure == "" {
-			return nil
-		}
-		// It ended otherwise than by a check: in a deadlock, say. Goroutines without machines leave
-		// no events.
-		last := new(trace.Event)
-		if n := len(run.Events); n > 0 {
-			last = &run.Events[n-1]
-		}
-		failed = &trace.Event{Number: last.Number + 1, At: last.At, Kind: trace.PropertyFail, Subject: run.Failure}
-		if run.Code != nil {
-			failed.At = max(failed.At, run.Code.End)
-		}
-	}
-	s := &Story{Test: run.Test, Seed: run.Seed, Again: run.Again, Message: run.Failure}
-	s.Lines, s.NoSuspect, s.Odds, s.Undecoded = known.Lines, known.NoSuspect, known.Odds, run.Undecoded
-	if s.Message == "" {
-		s.Message = detail(failed, "message")
-		if failed.Subject != s.Message {
-			s.Message = strings.TrimSuffix(failed.Subject+": "+s.Message, ": ")
-		}
-	}
-	s.clients = clientNodes(run)
-	s.Headline, s.Message = short(headline(s.Message), maxHeadline), short(s.NameClients(s.Message), maxMessage)
-	all := read(run, failed)
-	all.message = s.Message
-	var other []*deed
-	if known.Passing != nil {
-		other = read(known.Passing, nil).deeds
-	}
-	chosen := all.choose(other, &known)
-	s.Events = all.tell(chosen)
-	if s.Followed = follow.NamedBeside(run, known.Passing, headline(s.Message)); s.Followed != nil {
-		s.Events = all.followed(s.Followed)
-	}
-	all.told = s.Events
-	room := mostBranches
-	if all.found = s.Followed != nil && s.Followed.Finding != ""; all.found {
-		room = besideFinding
-	}
-	s.Code, s.Stuck = all.code(known.Passing, room)
-	s.Machines = all.machines(s.Events)
-	if s.Count = len(run.Events); s.Count > 0 {
-		s.Span = run.Events[s.Count-1].At
-		s.Marks = marks(run, s.Machines)
-	}
-	return s
-}
-
-// steps is how many parts the marks of a run have.
-const steps = 120
-
-// marks says in which parts of a run something happened on each machine.
-func marks(run *trace.Run, machines []Machine) [][]int {
-	rows := make(map[string]int)
-	all := make([][]int, len(machines))
-	for i, m := range machines {
-		rows[m.Name] = i
-	}
-	end := run.Events[len(run.Events)-1].At + 1
-	for i := range run.Events {
-		e := &run.Events[i]
-		row, ok := rows[e.Node]
-		if !ok {
-			continue
-		}
-		at := int(float64(e.At) / float64(end) * steps)
-		if n := len(all[row]); n == 0 || all[row][n-1] < at {
-			all[row] = append(all[row], at)
-		}
-	}
-	return all
-}
 
 // Keep puts the story into what a run says of itself, so that whoever reads the run has it.
 func (s *Story) Keep(run *trace.Run) {

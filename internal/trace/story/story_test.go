@@ -49,6 +49,21 @@ func (s *script) fail(message string) *trace.Run {
 	return s.Run(trace.Meta{Test: "TestX", Failure: "safety: " + message})
 }
 
+// fault injects one that ends a millisecond later.
+func (s *script) fault(subject, text string) {
+	begun := s.Add(trace.FaultBegin, "", subject)
+	s.Attach(begun, trace.AttachedDecoded, []byte(text))
+	s.at += time.Millisecond
+	s.AddCaused(begun, trace.FaultEnd, "", subject)
+}
+
+// twin returns the script as that of a run which passes, and ends no sooner than the one that fails.
+func (s *script) twin() Known {
+	s.at += time.Hour
+	s.Add(trace.PropertyHeld, "", "safety")
+	return Known{Passing: s.Run(trace.Meta{})}
+}
+
 func want(t *testing.T, s *Story, lines ...string) {
 	t.Helper()
 	got := strings.Split(strings.TrimSpace(s.Timeline()), "\n")
@@ -74,9 +89,10 @@ func TestNoAnswer(t *testing.T) {
 		l.Attach(sent, trace.AttachedPayload, []byte("POST /buy HTTP/1.1\r\nHost: shop\r\n\r\n"))
 		l.AddCaused(sent, trace.Deliver, "shop", "tcp a:49152->shop:80#1/3", trace.Text("packet", "data"))
 		cut(l)
-		want(t, Of(l.fail("bought 1, paid 2"), Known{}),
-			"1s a asks shop: POST /buy → no answer",
-			"1s ✗ the test fails")
+		want(t, Of(l.fail("bought 1, paid 2"), newScript().twin()),
+			"The same run passes in another schedule. The counts compare this run with that one.",
+			"1.000s 1 vs 0 a → shop POST /buy → no answer",
+			"1.000s ✗ the test fails")
 	}
 }
 
@@ -93,9 +109,10 @@ func TestReadsKeepTheirResults(t *testing.T) {
 	}
 	l.Attach(calls[1], trace.AttachedFinding, fmt.Appendf(nil, `{"suspects":[%d,%d]}`, calls[0], calls[1]))
 	want(t, Of(l.fail("stale read: read() -> 1"), Known{}),
-		"1s client read() → 2",
-		"2s client read() → 1",
-		"2s ✗ the test fails")
+		"read() returned 1, although read() had returned 2 before it began.",
+		"1.000s client read() → 2",
+		"2.000s client read() → 1",
+		"2.000s ✗ the test fails")
 }
 
 // A name that was not synced before the power failed is the story, not the packets around it.
@@ -127,9 +144,10 @@ func TestLostInACrash(t *testing.T) {
 	l.Attach(r, trace.AttachedFinding, fmt.Appendf(nil, `{"suspects":[%d,%d]}`, n, read))
 	s := Of(l.fail("lost write:\n2 of 2 operations"), Known{})
 	want(t, s,
-		"1s client write(1) → done register.go:69",
-		"1s a renames version.new to version → undone by the crash: the directory was not synced register.go:69",
-		"2s fault the power fails on a, until 2.001s",
+		"read() returned value:0, ok:false, although write(1) had been acknowledged before it began.",
+		"1.000s client write(1) → done register.go:69",
+		"1.000s a renames version.new to version → undone by the crash: the directory was not synced register.go:69",
+		"2.000s fault the power fails on a, until 2.001s",
 		"2.001s client read() → value:0, ok:false",
 		"2.001s ✗ the test fails")
 	if s.Headline != "safety: lost write" {
@@ -138,79 +156,6 @@ func TestLostInACrash(t *testing.T) {
 	i := slices.IndexFunc(s.Machines, func(m Machine) bool { return m.Name == "a" })
 	if i < 0 || len(s.Machines[i].Up) != 2 || s.Machines[i].Writes[1].State != Lost {
 		t.Errorf("the machines are %+v", s.Machines)
-	}
-}
-
-func TestFaultsThatCanHaveMetTheValueComeFirst(t *testing.T) {
-	l := newScript()
-	fault := func(text string) {
-		l.at += time.Second
-		begun := l.Add(trace.FaultBegin, "", text)
-		l.Attach(begun, trace.AttachedDecoded, []byte(text))
-		l.at += time.Millisecond
-		l.AddCaused(begun, trace.FaultEnd, "", text)
-	}
-	for i := range 2 * most {
-		fault(fmt.Sprint("an early fault on link ", string(rune('a'+i))))
-	}
-	l.request(1, "client", "shop", "POST /orders/239 HTTP/1.1\r\nHost: shop\r\n\r\n", "HTTP/1.1 200 OK\r\n\r\n")
-	fault("the worker crashes")
-	got := Of(l.fail("not shipped: 239"), Known{}).Timeline()
-	if !strings.Contains(got, "POST /orders/239") || !strings.Contains(got, "the worker crashes") {
-		t.Errorf("the timeline lacks the order or the fault after it:\n%s", got)
-	}
-}
-
-// Of many requests the one that is lost is told, with the fault, and those that are about the same.
-func TestRequests(t *testing.T) {
-	l := newScript()
-	for i := range 100 {
-		l.at = time.Duration(i) * time.Second
-		l.request(i, "client", "bank", `{"Verb":"balance"}`, `{"Body":{"Money":100}}`)
-	}
-	l.place = "bank.go:12"
-	l.request(100, "client", "bank", `{"Verb":"commit","Transfer":{"ID":"t7","Amount":1,"Note":""}}`, "")
-	l.request(101, "client", "bank", "POST /pay HTTP/1.1\r\nHost: bank\r\n\r\nt7", "HTTP/1.1 200 OK\r\n\r\n")
-	s := Of(l.fail("t7 was not paid"), Known{})
-	lost := slices.IndexFunc(s.Events, func(e Event) bool { return e.Wrong && e.Kind == Request })
-	if lost < 0 || s.Events[lost].Label != "commit" || s.Events[lost].Place != "bank.go:12" ||
-		s.Events[lost].Line() != "asks bank: Verb:commit, Transfer:{ID:t7, Amount:1} → lost: no such port" {
-		t.Errorf("the lost request is not told:\n%s", s.Timeline())
-	}
-	text := s.Timeline()
-	if !strings.Contains(text, "asks bank: POST /pay t7 → 200 OK") || strings.Count(text, "balance") > 3 {
-		t.Errorf("it tells\n%s", text)
-	}
-	sum := len(s.Events) - 1
-	for _, e := range s.Events {
-		sum += e.Between
-	}
-	if sum != 102 {
-		t.Errorf("%d requests are told or counted; want 102", sum)
-	}
-}
-
-// What a run does that almost passes goes before what both do.
-func TestNeighbour(t *testing.T) {
-	record := func(paths ...string) *script {
-		l := newScript()
-		for i, p := range paths {
-			l.at += time.Second
-			l.request(i, "client", "server", "GET "+p+" HTTP/1.1\r\n\r\n", "HTTP/1.1 200 OK\r\n\r\n")
-		}
-		return l
-	}
-	var both []string
-	for i := range 10 {
-		both = append(both, "/"+string(rune('a'+i)))
-	}
-	passing := record(both...).Run(trace.Meta{})
-	s := Of(record(slices.Insert(slices.Clone(both), 7, "/evil")...).fail("no"), Known{Passing: passing})
-	if !strings.Contains(s.Timeline(), "GET /evil") {
-		t.Errorf("what only the failing run did is not told:\n%s", s.Timeline())
-	}
-	if Of(passing, Known{}) != nil {
-		t.Error("a run that passes has a story")
 	}
 }
 
@@ -293,8 +238,8 @@ func TestGreetingIsNoRequest(t *testing.T) {
 		l.Attach(sent, trace.AttachedPayload, []byte(text))
 		l.AddCaused(sent, trace.Deliver, to, packet, trace.Text("packet", "data"))
 	}
-	text := Of(l.fail("RCPT was refused"), Known{}).Timeline()
-	if !strings.Contains(text, "asks mail: RCPT TO:<order-7> → 550 unknown") || strings.Contains(text, "asks a") {
+	text := Of(l.fail("RCPT was refused"), newScript().twin()).Timeline()
+	if !strings.Contains(text, " RCPT TO:<order-7> → 550 unknown") || strings.Contains(text, "220 ready →") {
 		t.Errorf("the timeline is:\n%s", text)
 	}
 }

@@ -7,46 +7,84 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
-	"github.com/terrella-go/terrella/internal/trace/follow"
+	"github.com/terrella-go/terrella/internal/base/source"
 )
 
-// Timeline returns the events as text, one a line: time, node, what happened, and the line of the program.
+// A row is a line of the timeline.
+type row struct {
+	at    time.Duration
+	event uint64
+	cells []string // time, counts, nodes, what happened, and the line of the program
+	note  string
+}
+
+// Timeline returns the story as text, with one event in each line.
 func (s *Story) Timeline() string {
-	if s.Followed != nil {
-		return s.stuck() + s.trailWithCode().Text() + s.Followed.Hint() + s.undecoded()
-	}
-	type row struct{ at, node, text, place string }
-	var rows []row
-	var at, node, text int
-	for _, e := range merge(s.Events, s.Code, func(e Event) (time.Duration, uint64) { return e.At, e.First }) {
-		nodes := strings.Join(append([]string{e.Node}, e.Also...), ", ")
-		r := row{shortTime(e.At), outside.Line(nodes), outside.Line(e.Line()), outside.Line(e.Where())}
-		if e.Kind == Fault {
-			r.node = "fault"
-		} else if e.Node == "" && (e.Kind == Branch || e.Kind == Wait) {
-			r.node = "test"
+	var above, below string
+	var rows, code []row
+	if t := s.Followed; t != nil {
+		above, below = t.Heading(), t.Footing()+t.Hint()
+		for _, step := range t.Steps {
+			rows = append(rows, row{at: step.At, event: step.Event, cells: slices.Insert(step.Cells(), 1, "")})
 		}
-		if e.Kind == Failure {
-			r.node = strings.TrimSpace("✗ " + r.node)
-			if strings.HasSuffix(s.Headline, e.Text) {
-				r.text = "the test fails" // why is said above
-			}
-		}
-		rows = append(rows, r)
-		at, node = max(at, len(r.at)), max(node, utf8.RuneCountInString(r.node))
-		if n := utf8.RuneCountInString(r.text); n <= widest && r.place != "" {
-			text = max(text, n)
+	} else {
+		for _, e := range s.Events {
+			rows = append(rows, s.row(e))
 		}
 	}
-	var b strings.Builder
-	for _, r := range rows {
-		line := fmt.Sprintf("%-*s  %-*s  %-*s  %s", at, r.at, node, r.node, text, r.text, r.place)
-		b.WriteString(strings.TrimRight(line, " ") + "\n")
+	for _, e := range s.Code {
+		code = append(code, s.row(e))
 	}
-	return s.stuck() + b.String() + s.undecoded()
+	var lines [][]string
+	for _, r := range merge(rows, code, func(r row) (time.Duration, uint64) { return r.at, r.event }) {
+		if lines = append(lines, r.cells); r.note != "" {
+			lines = append(lines, []string{"", "", "", r.note, ""})
+		}
+	}
+	above = paragraph(s.Contradiction) + paragraph(s.Stuck) + above + paragraph(s.Twin)
+	return above + source.Table(lines, outside.Line) + below + paragraph(s.Undecoded)
+}
+
+func (s *Story) row(e Event) row {
+	who, what, counts := strings.Join(append([]string{e.Node}, e.Also...), ", "), e.Line(), ""
+	if _, rest, ok := strings.Cut(what, " "+e.Peer+": "); ok && e.Peer != "" {
+		who, what = who+" → "+e.Peer, rest
+	}
+	switch e.Kind {
+	case Fault:
+		if who = "fault"; e.Until > e.At && s.clock(e.Until) != s.clock(e.At) {
+			what += ", until " + s.clock(e.Until)
+		}
+	case Missing:
+		who, what = "missing", who+" "+strings.TrimPrefix(what, onlyInTwin)
+	case Failure:
+		return row{at: math.MaxInt64, cells: []string{s.clock(e.At), "", strings.TrimSpace("✗ " + who), "the test fails", e.Place}}
+	}
+	if e.Counts != nil {
+		counts = fmt.Sprintf("%d vs %d", e.Counts[0], e.Counts[1])
+	}
+	return row{e.At, e.First, []string{s.clock(e.At), counts, cmp.Or(who, "test"), what, e.Where()}, e.Note}
+}
+
+func (s *Story) clock(at time.Duration) string { return clock(at, s.Events[len(s.Events)-1].At) }
+
+// clock returns a time in a run that fails at another. A very short run needs more digits.
+func clock(at, end time.Duration) string {
+	if end < 100*time.Millisecond {
+		return fmt.Sprintf("%.6fs", at.Seconds())
+	} else if at >= time.Hour {
+		return at.Round(time.Millisecond).String()
+	}
+	return fmt.Sprintf("%.3fs", at.Seconds())
+}
+
+func paragraph(sentence string) string {
+	if sentence == "" {
+		return ""
+	}
+	return outside.Line(sentence) + "\n"
 }
 
 // Tells reports whether the timeline has more than the failure itself.
@@ -54,41 +92,15 @@ func (s *Story) Tells() bool { return len(s.Events)+len(s.Code) > 1 }
 
 // merge puts what the code did among other things that happened. It comes before the event that is its First.
 func merge[T any](events, code []T, when func(T) (time.Duration, uint64)) (all []T) {
-	for i, e := range events {
-		at, number := when(e)
-		for len(code) > 0 {
-			if t, n := when(code[0]); (t > at || t == at && n > number) && i < len(events)-1 {
+	for _, e := range events {
+		for at, number := when(e); len(code) > 0; all, code = append(all, code[0]), code[1:] {
+			if t, n := when(code[0]); t > at || t == at && n > number {
 				break
 			}
-			all, code = append(all, code[0]), code[1:]
 		}
 		all = append(all, e)
 	}
-	return all
-}
-
-// trailWithCode returns the trail of the value, with what the code did among its steps.
-func (s *Story) trailWithCode() *follow.Trail {
-	var code []follow.Step
-	for _, e := range s.Code {
-		step := follow.Step{Kind: follow.Process, At: e.At, From: cmp.Or(e.Node, "test"), Text: e.Text, Place: e.Where(), Event: e.First}
-		if e.Kind == Fault {
-			step.Kind, step.Until = follow.Fault, e.Until
-		}
-		code = append(code, step)
-	}
-	t := *s.Followed
-	end := follow.Step{At: math.MaxInt64} // what the code did after the last step comes before it
-	t.Steps = merge(append(slices.Clip(t.Steps), end), code, func(s follow.Step) (time.Duration, uint64) { return s.At, s.Event })
-	t.Steps = t.Steps[:len(t.Steps)-1]
-	return &t
-}
-
-func (s *Story) stuck() string {
-	if s.Stuck == "" {
-		return ""
-	}
-	return outside.Line(s.Stuck) + "\n"
+	return append(all, code...)
 }
 
 // Where returns the place of an event, and the lines that led there.
@@ -99,24 +111,10 @@ func (e *Event) Where() string {
 	return e.Place + ", from " + e.Caller
 }
 
-func (s *Story) undecoded() string {
-	if s.Undecoded == "" {
-		return ""
-	}
-	return outside.Line(s.Undecoded) + "\n"
-}
-
-// widest is how long the texts may be that the column of places stands behind.
-const widest = 90
-
 // Line returns what happened, and what came of it.
 func (e *Event) Line() string {
-	text := e.Text
-	if e.Result != "" {
-		text += " → " + e.Result
+	if e.Result == "" {
+		return e.Text
 	}
-	if e.Kind == Fault && e.Until > e.At {
-		text += ", until " + shortTime(e.Until)
-	}
-	return text
+	return e.Text + " → " + e.Result
 }

@@ -156,11 +156,6 @@ func label(text string) string {
 // very long.
 func short(text string, most int) string { return source.Shorten(text, most, most/4) }
 
-var digits = regexp.MustCompile(`[0-9]+`)
-
-// withoutNumbers makes texts equal that differ in numbers alone: times, ports, counters.
-func withoutNumbers(text string) string { return digits.ReplaceAllString(text, "0") }
-
 // headline returns the first sentence of a message.
 func headline(message string) string {
 	return strings.TrimSuffix(source.FirstLine(message), ":")

@@ -5,10 +5,10 @@ import { el } from "./panel.js";
 import { labels } from "./layout.js";
 
 /**
- * @typedef {{kind: string, at: number, until?: number, node?: string, also?: string[], peer?: string, peers?: string[], text: string, label?: string, result?: string, place?: string, caller?: string, wrong?: boolean, file?: string, nodes?: string[], first: number, last: number, between?: number}} StoryEvent
+ * @typedef {{kind: string, at: number, until?: number, node?: string, also?: string[], peer?: string, peers?: string[], text: string, label?: string, result?: string, place?: string, caller?: string, wrong?: boolean, file?: string, nodes?: string[], first: number, last: number, between?: number, counts?: [number, number], note?: string}} StoryEvent
  * @typedef {{name: string, client?: boolean, up?: [number, number][], writes?: {file: string, at: number, bytes: number, state: string, event: number}[]}} Machine
  * @typedef {{where: string, code: string, fail: [number, number], pass: [number, number], mended?: string, stuck?: boolean}} Line
- * @typedef {{test?: string, seed?: string, again?: string, headline: string, events: StoryEvent[], code?: StoryEvent[], stuck?: string, machines?: Machine[], lines?: Line[], odds?: {without?: string, fails: number, of: number}[], steps?: number, marks?: number[][], span?: number, count?: number, followed?: object}} Story
+ * @typedef {{test?: string, seed?: string, again?: string, headline: string, events: StoryEvent[], code?: StoryEvent[], stuck?: string, twin?: string, contradiction?: string, machines?: Machine[], lines?: Line[], odds?: {without?: string, fails: number, of: number}[], steps?: number, marks?: number[][], span?: number, count?: number, followed?: object}} Story
  */
 
 /** The story in the page, or null. @returns {Story|null} */
@@ -69,7 +69,7 @@ export function storyHead(s, copy) {
     head.append(el("p", { class: "culprit" }, el("b", {}, line.where), el("code", {}, middle(line.code.replace(/\s+/g, " "), 90)),
       el("span", {}, line.mended ? `the test would pass ${line.mended}` : `${line.stuck ? "never ends " : ""}in ${line.fail[0]} of ${line.fail[1]} runs that fail, and ${line.pass[0]} of ${line.pass[1]} that pass`)));
   }
-  if (s.stuck) head.append(el("p", { class: "culprit" }, s.stuck));
+  for (const sentence of [s.contradiction, s.stuck, s.twin]) if (sentence) head.append(el("p", { class: "culprit" }, sentence));
   const facts = [s.test, s.seed && "seed " + s.seed, s.count && formatCount(s.count) + " events", s.span && shown(s.span, 3)].filter(Boolean).join(" · ");
   const side = el("div", { class: "meta" });
   if (s.again) side.append(el("button", { type: "button", class: "noprint", title: s.again, onclick: () => copy(s.again ?? "") }, "Copy the command that repeats it"));
@@ -83,11 +83,14 @@ export function storyOdds(story) {
   return el("div", { class: "odds" }, el("h2", {}, "In other schedules"), ...rows);
 }
 
+/** How often an event occurs in this run and in its twin, if it is told for that. @param {StoryEvent} e */
+const counts = (e) => e.counts && `${e.counts[0]} vs ${e.counts[1]}`;
+
 /** What the program did around the events. @param {Story} story */
 export function storyCode(story) {
   const rows = (story.code ?? []).map((e) => el("li", {},
-    el("b", {}, e.node ?? (e.kind === "fault" ? "" : "test")), " " + e.text,
-    el("i", {}, [shown(e.at, 5), e.place, e.caller && "from " + e.caller].filter(Boolean).join(" · "))));
+    el("b", {}, e.node ?? (e.kind === "fault" ? "" : "test")), " " + [e.text, e.result].filter(Boolean).join(" → ") + (e.note ? `: ${e.note}` : ""),
+    el("i", {}, [shown(e.at, 5), counts(e), e.place, e.caller && "from " + e.caller].filter(Boolean).join(" · "))));
   return el("div", { class: "code" }, el("h2", {}, "In the code"), el("ul", {}, ...rows));
 }
 
@@ -117,7 +120,9 @@ export class StoryView {
     const b = el("button", { type: "button", onclick: () => this.pick(i), ondblclick: () => this.explore(e.first) },
       el("span", { class: "number" + (e.wrong ? " wrong" : e.kind === "fault" ? " fault" : "") }, String(i + 1)), what);
     if (e.result) what.append(" → ", el("span", { class: e.wrong ? "result wrong" : "result" }, e.result));
-    const when = shown(e.at, 5) + (e.kind === "fault" && e.until ? " to " + shown(e.until, 5) : "");
+    if (e.note) what.append(`: ${e.note}`);
+    const until = e.kind === "fault" && e.until ? " to " + shown(e.until, 5) : "";
+    const when = [shown(e.at, 5) + until, counts(e)].filter(Boolean).join(" · ");
     b.append(el("span", { class: "when" }, when, e.place ? el("i", {}, e.place) : ""));
     return el("li", {}, b);
   }
@@ -286,6 +291,7 @@ export class StoryView {
    */
   event(e, i, lanes, cols, size, unit, right) {
     if (e.kind === "fault") return;
+    if (e.kind === "missing") e = { ...e, peer: undefined, label: "missing: " + (e.label ?? ""), result: undefined };
     const x = cols.xs[i], kind = e.wrong ? "wrong" : "plain", room = Math.floor(cols.step * 0.94 / (size * wide));
     const lane = lanes.get(e.node ?? "") ?? lanes.get("");
     if (!lane) return;

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/trace"
 )
 
 // A World is the inside of a *sim.World. N is always *sim.Node.
@@ -52,7 +53,7 @@ type World[N any] interface {
 	Refuse(reason string)
 	// FailProperty records that the world has failed, under the name of a property, and goes on. It reports whether
 	// the test fails, which it does not if it accepts this failure.
-	FailProperty(property, message string) (failsTest bool)
+	FailProperty(property, message string, problem trace.Problem) (failsTest bool)
 	// NoteAction tells the world what came of an action of a workload's operator.
 	NoteAction(name string, err error)
 	// NoteProgress tells the summary of a passing test how many jobs were accepted, and how many results were checked.

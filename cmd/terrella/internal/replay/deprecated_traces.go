@@ -25,7 +25,7 @@ import (
 // replayFlags are the flags of replay, but for --output and --serve, which view has too.
 var replayFlags = []string{
 	"against", "at", "debug", "events", "exec", "follow", "json", "only", "page", "print", "race", "smaller",
-	"step", "tags", "test", "trace", "work",
+	"step", "suspects", "tags", "test", "trace", "work",
 }
 
 // changed returns the first of some flags that the command line has, or "".

@@ -44,7 +44,7 @@ func (r *replay) minimize(ctx context.Context, w *world, p *campaign.Package, q 
 		return err
 	}
 	defer os.RemoveAll(scratch)
-	keep := worker.Keep{Case: *cmp.Or(a.Fails, &w.file.Plan), Dir: scratch, Work: r.work}
+	keep := worker.Keep{Case: *cmp.Or(a.Fails, &w.file.Plan), Dir: scratch, Work: r.work, NoSuspects: !r.suspects}
 	keep.Worlds = w.file.Rate(plan.Seeds).Of
 	k, err := Minimize(ctx, p, w.test, keep)
 	if err != nil {

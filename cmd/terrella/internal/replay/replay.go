@@ -32,8 +32,8 @@ func Command() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "replay FILE|SEED [package]",
 		Short: "Replay a failure, and show what went wrong and why",
-		Long: `Replay runs a failing world again and explains it. It prints what went wrong, the suspect lines of
-your program, a timeline of the events that matter, and whether the run matches the recorded one.
+		Long: `Replay runs a failing world again and explains it. It prints what went wrong, a timeline of how the
+run differs from one that passes, and whether the run matches the recorded one.
 
 FILE is a failure file from testdata/sim or from terrella fuzz. It knows its own package and test.
 To run a SEED instead, name the package (default ".") and pass --test. FILE may also be a trace that
@@ -55,6 +55,7 @@ To look closer at the same run:
                    print an expression each time that a line is about to run, with the virtual
                    time, the node and the goroutine. This needs Delve, and no edit of the program
   --debug          open Delve at the failure, or at --at or --step
+  --suspects       look for a line at which a small edit fixes the failure
   --smaller        minimize the failure further, and write the result to a new file
 
 A plain replay always runs the world, and keeps the run in Terrella's cache. --follow, --events,
@@ -96,6 +97,8 @@ Exit codes:
 	f.StringArrayVar(&r.print, "print", nil,
 		"print an `expression` each time that a line runs, such as 'pool.go:393 len(p.ch)'; can be repeated")
 	f.BoolVar(&r.debug, "debug", false, "open Delve at the failure, or at --at or --step")
+	f.BoolVar(&r.suspects, "suspects", false,
+		"look for a line at which a small edit fixes the failure; this compiles the program a second time")
 	f.BoolVar(&r.smaller, "smaller", false, "minimize the failure further, and write the result to FILE-smaller.json")
 	f.DurationVar(&r.work, "work", 5*time.Minute,
 		"the `budget` of --smaller, written as a duration but counted in simulation steps; go test uses 30s")
@@ -109,6 +112,9 @@ Exit codes:
 	}
 	for _, other := range []string{"at", "step", "exec", "debug", "smaller", "only"} {
 		cmd.MarkFlagsMutuallyExclusive("print", other)
+	}
+	for _, other := range []string{"at", "step", "exec", "debug", "print"} {
+		cmd.MarkFlagsMutuallyExclusive("suspects", other)
 	}
 	cmd.MarkFlagsMutuallyExclusive("page", "serve")
 	cmd.MarkFlagsMutuallyExclusive("smaller", "step")
@@ -132,6 +138,7 @@ type replay struct {
 	executes bool
 	print    []string
 	debug    bool
+	suspects bool
 	smaller  bool
 	work     time.Duration
 	build    build.Options
@@ -302,7 +309,7 @@ func recorded(name string) (*trace.Run, error) {
 }
 
 func (r *replay) showTrace(ctx context.Context, run *trace.Run, args []string, dir string) error {
-	if r.stepped || r.at > 0 || r.executes || r.debug || r.smaller || r.print != nil {
+	if r.stepped || r.at > 0 || r.executes || r.debug || r.smaller || r.suspects || r.print != nil {
 		return console.Usage("%s is a trace, which can't be run again: give the failure file or the seed", args[0])
 	}
 	decodeLate(run)

@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -127,7 +128,8 @@ func (d *demo) run() error {
 	d.say("World %d fails: seed 0x%x.", c.Status().Seeds, uint64(seed))
 
 	d.say("\nWhich of its faults and operations matter?")
-	k, err := replay.Minimize(ctx, p, demoBroken, worker.Keep{Case: plan.Plan{Seed: seed}, Dir: temp, Work: 10 * time.Second})
+	keep := worker.Keep{Case: plan.Plan{Seed: seed}, Dir: temp, Work: 10 * time.Second, NoSuspects: true}
+	k, err := replay.Minimize(ctx, p, demoBroken, keep)
 	if err != nil {
 		return err
 	}
@@ -150,7 +152,9 @@ func (d *demo) run() error {
 		return err
 	}
 	if s := story.Kept(run); s != nil {
-		d.say("\nWhat happened:\n\n    %s\n\n%s\n", s.Headline, source.Indent("    ", strings.TrimSpace(s.Timeline())))
+		verdict := cmp.Or(s.Contradiction, s.Headline)
+		s.Contradiction = ""
+		d.say("\nWhat happened:\n\n    %s\n\n%s\n", verdict, source.Indent("    ", strings.TrimSpace(s.Timeline())))
 	}
 
 	abs, err := filepath.Abs(failure)

@@ -17,22 +17,28 @@ var simNoting uint32
 type simBranches struct {
 	events *uint64          // how many events the world has recorded
 	counts []simBranchCount // a hash table, whose length is a power of two
-	taken  []simBranchTaken // the first few times of each branch
-	first  uint32           // how many times that is
+	taken  []simBranchTaken // the first few times of each entry of counts, and its last time
+	first  uint32           // how many the first few are
 	known  int              // entries of counts that are in use
+	total  uint64           // how many branches were taken so far
 }
 
+// A simBranchCount is one branch in one group of goroutines.
 type simBranchCount struct {
-	pc    uintptr
-	count uint32
+	pc           uintptr
+	group, count uint32
+	first, last  uint32 // indexes in taken
 }
 
 type simBranchTaken struct {
-	event, num uint64
-	now        int64
-	group      uint32
-	stack      [24]uintptr // 0, and then return addresses
+	order, event, num uint64
+	now               int64
+	entry             uint32      // in counts
+	stack             [32]uintptr // 0, and then return addresses
 }
+
+// A deep stack loses its middle, because its outermost calls say what the goroutine is for.
+const simOutermost, simDeepest = 8, 256
 
 // simBranch is called at the beginning of a branch. It leaves no mark in the run, and never moves the stack.
 //
@@ -43,33 +49,41 @@ func simBranch() {
 	if w == nil || w.branches == nil || gp.sim.initializes {
 		return
 	}
-	b, pc := w.branches, sys.GetCallerPC()
+	b, pc, group := w.branches, sys.GetCallerPC(), gp.sim.group
 	mask := uint64(len(b.counts) - 1)
-	at := uint64(pc) * simGolden >> 40 & mask
-	for b.counts[at].pc != pc && b.counts[at].pc != 0 {
+	at := (uint64(pc) ^ uint64(group)<<32) * simGolden >> 40 & mask
+	for b.counts[at].pc != 0 && (b.counts[at].pc != pc || b.counts[at].group != group) {
 		at = (at + 1) & mask
 	}
-	c := &b.counts[at]
+	c, room := &b.counts[at], len(b.taken) < cap(b.taken)
 	if c.pc == 0 {
-		if 2*b.known >= len(b.counts) {
+		if 2*b.known >= len(b.counts) || !room {
 			return
 		}
-		c.pc = pc
+		c.pc, c.group, c.first = pc, group, uint32(len(b.taken))
 		b.known++
+	}
+	if c.count <= b.first && room {
+		c.last, b.taken = uint32(len(b.taken)), b.taken[:len(b.taken)+1]
 	}
 	if c.count < 1<<32-1 {
 		c.count++
 	}
-	n := len(b.taken)
-	if c.count > b.first || n == cap(b.taken) {
-		return
-	}
-	b.taken = b.taken[:n+1]
-	t := &b.taken[n]
-	t.event, t.num, t.now, t.group, t.stack[1] = *b.events, gp.sim.num, gp.bubble.now, gp.sim.group, pc
-	depth := gp.stack.hi - getfp()
-	for i := 1; i < len(t.stack) && depth > goarch.PtrSize && depth < gp.stack.hi-gp.stack.lo; i++ {
+	b.total++
+	t := &b.taken[c.last]
+	t.order, t.event, t.num, t.now, t.entry, t.stack[1] = b.total, *b.events, gp.sim.num, gp.bubble.now, uint32(at), pc
+	n, depth := 1, gp.stack.hi-getfp()
+	for i := 0; i < simDeepest && depth > goarch.PtrSize && depth < gp.stack.hi-gp.stack.lo; i++ {
+		if n == len(t.stack) {
+			for n -= simOutermost; n < len(t.stack)-1; n++ {
+				t.stack[n] = t.stack[n+1]
+			}
+		}
 		frame := (*[2]uintptr)(unsafe.Pointer(gp.stack.hi - depth))
-		t.stack[i], depth = frame[1], gp.stack.hi-frame[0]
+		t.stack[n], depth = frame[1], gp.stack.hi-frame[0]
+		n++
+	}
+	if n = max(n, 2); n < len(t.stack) {
+		t.stack[n] = 0
 	}
 }

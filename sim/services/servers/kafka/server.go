@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"log"
+	"log/slog"
 	"net"
+	"os"
 	"sync"
 	"time"
 
@@ -114,7 +116,8 @@ func (s *server) startFake() (err error) {
 
 func (s *server) startCluster() {
 	c := &s.cluster
-	c.Session, c.MaxLag, c.Logf = milliseconds(s.brokerSession), milliseconds(s.maxLag), log.Printf
+	c.Session, c.MaxLag = milliseconds(s.brokerSession), milliseconds(s.maxLag)
+	c.Log = slog.New(slog.NewTextHandler(os.Stderr, nil)).Info
 	for _, h := range s.members {
 		c.Members = append(c.Members, &cluster.Member{ID: h.ID, Name: h.Name, Broker: h.Broker, Voter: h.Voter})
 	}

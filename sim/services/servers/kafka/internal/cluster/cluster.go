@@ -19,8 +19,9 @@ type Cluster struct {
 	Members []*Member
 	// Session is broker.session.timeout.ms, and MaxLag is replica.lag.time.max.ms.
 	Session, MaxLag time.Duration
-	// Logf tells the user of an election, or of records that are lost.
-	Logf func(format string, args ...any)
+	// Log tells the user of an election, or of records that are lost. The facts are keys and values in turn. Reports
+	// read those of the events "election" and "truncation", and never the message.
+	Log func(message string, facts ...any)
 
 	metadata   *Metadata
 	partitions []*Partition

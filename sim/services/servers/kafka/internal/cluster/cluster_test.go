@@ -24,7 +24,7 @@ type rig struct {
 func inRig(t *testing.T, s Settings, test func(*rig)) {
 	synctest.Test(t, func(t *testing.T) {
 		r := &rig{Cluster: &Cluster{Session: 9 * time.Second, MaxLag: 30 * time.Second}, T: t}
-		r.Cluster.Logf = func(format string, args ...any) { r.log = append(r.log, fmt.Sprintf(format, args...)) }
+		r.Cluster.Log = func(message string, _ ...any) { r.log = append(r.log, message) }
 		for _, name := range []string{"a", "b", "c"} {
 			r.Members = append(r.Members, &Member{Name: name, Broker: true, Voter: true})
 		}

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -106,7 +107,7 @@ func (m *Member) Leave() { m.leaving = true }
 // fence takes a broker out of the cluster. The last in-sync replica of a partition stays in its set, since only that
 // one is sure to have all records (ReplicationControlManager.java).
 func (c *Cluster) fence(m *Member, why string) {
-	c.Logf("%s %s, and leaves the cluster", m.Name, why)
+	c.Log(fmt.Sprintf("%s %s, and leaves the cluster", m.Name, why))
 	c.change(nil, func(next *Metadata) {
 		next.Live = without(next.Live, m)
 		for p, s := range next.States {
@@ -200,16 +201,21 @@ func (c *Cluster) dropFollowers(m *Member) {
 func (c *Cluster) logElections(old *Metadata) {
 	for _, p := range c.partitions {
 		before, known := old.States[p]
-		switch now := c.metadata.States[p]; {
+		now := c.metadata.States[p]
+		elects := func(how string, unclean bool) {
+			c.Log(fmt.Sprintf("the leader of %s changes %s", p, how),
+				"event", "election", "topic", p.Topic, "partition", p.Index, "leader", now.Leader.Name, "unclean", unclean)
+		}
+		switch {
 		case !known || before.Leader == now.Leader || p.Topic == "":
 		case now.Leader == nil:
-			c.Logf("%s has no leader, since no other replica than %s is in sync", p, before.Leader.Name)
+			c.Log(fmt.Sprintf("%s has no leader, since no other replica than %s is in sync", p, before.Leader.Name))
 		case !slices.Contains(before.ISR, now.Leader):
-			c.Logf("the leader of %s changes to %s in an unclean election", p, now.Leader.Name)
+			elects("to "+now.Leader.Name+" in an unclean election", true)
 		case before.Leader == nil:
-			c.Logf("the leader of %s changes to %s", p, now.Leader.Name)
+			elects("to "+now.Leader.Name, false)
 		default:
-			c.Logf("the leader of %s changes from %s to %s", p, before.Leader.Name, now.Leader.Name)
+			elects("from "+before.Leader.Name+" to "+now.Leader.Name, false)
 		}
 	}
 }

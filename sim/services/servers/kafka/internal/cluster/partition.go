@@ -96,7 +96,7 @@ func (c *Cluster) Clean(m *Member, eager bool) (shortened []*Partition) {
 	for _, p := range c.partitions {
 		if r := p.Leader(); r != nil && r.On == m {
 			if start := r.Committed().Clean(p.Start, p.Settings.Retention, eager); start > p.Start {
-				c.Logf("retention removes %s of %s", offsets(p.Start, start), p)
+				c.Log(fmt.Sprintf("retention removes %s of %s", offsets(p.Start, start), p))
 				p.Start, shortened = start, append(shortened, p)
 			}
 		}

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -121,8 +122,11 @@ func (p *Partition) logLoss(r *Replica, from int64) {
 		for ; n < len(lost) && lost[n].AcknowledgedBy == by; n++ {
 			lost[n].AcknowledgedBy = "" // other replicas may have it too
 		}
-		p.cluster.Logf("%s truncates %s: %s lacks %s that %s had acknowledged",
-			r.On.Name, p, r.On.view.States[p].Leader.Name, offsets(lost[0].FirstOffset, lost[n-1].End()), by)
+		first, end := lost[0].FirstOffset, lost[n-1].End()
+		message := fmt.Sprintf("%s truncates %s: %s lacks %s that %s had acknowledged",
+			r.On.Name, p, r.On.view.States[p].Leader.Name, offsets(first, end), by)
+		p.cluster.Log(message, "event", "truncation", "topic", p.Topic, "partition", p.Index, "first", first, "last", end-1,
+			"acknowledged_by", by, "leader", r.On.view.States[p].Leader.Name)
 		lost = lost[n:]
 	}
 }

@@ -1,11 +1,9 @@
-package follow
+package action
 
 import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/terrella-go/terrella/internal/trace"
 )
 
 // waiters match the functions in which a caller waits for a request, by its protocol or by the first word of its verb.
@@ -19,23 +17,19 @@ var waiters = map[string]*regexp.Regexp{
 }
 
 // findCallers gives the program's line to requests that a library has sent from a goroutine of its own. A run knows
-// who waited for some of them. If one line alone waited for all such requests of a hop, it is the line of that hop.
-func (r *record) findCallers() {
-	waiting := make(map[uint64]string)
-	for _, a := range r.run.Attachments {
-		if a.Key == trace.AttachedCallers {
-			waiting[a.Event] = string(a.Data)
-		}
-	}
-	lines := make(map[hop][]string)
-	sampled := make(map[hop]string) // the place in the library
-	for _, c := range r.carriers {
-		text, ok := waiting[c.event]
-		if !ok || c.message == nil || c.answer {
+// who waited for some of them. If one line alone waited for all such requests of a kind, it is the line of that kind.
+func findCallers(messages []*Action, waiting map[uint64]string) {
+	kind := func(a *Action) [3]string { return [3]string{Service(a.From), Service(a.To), a.Verb} }
+	messages = slices.DeleteFunc(slices.Clone(messages), func(a *Action) bool { return a.Decoded == nil || a.Decoded.Answer })
+	lines := make(map[[3]string][]string)
+	sampled := make(map[[3]string]string) // the place in the library
+	for _, a := range messages {
+		text, ok := waiting[a.Event]
+		if !ok {
 			continue
 		}
-		waiter := waiters[c.message.Protocol]
-		if first, _, _ := strings.Cut(c.verb, " "); waiter == nil {
+		waiter := waiters[a.Decoded.Protocol]
+		if first, _, _ := strings.Cut(a.Verb, " "); waiter == nil {
 			waiter = waiters[first]
 		}
 		var found []string
@@ -48,15 +42,15 @@ func (r *record) findCallers() {
 		if len(found) == 0 {
 			continue
 		}
-		h := c.hop()
-		if before, ok := lines[h]; ok {
+		k := kind(a)
+		if before, ok := lines[k]; ok {
 			found = slices.DeleteFunc(found, func(place string) bool { return !slices.Contains(before, place) })
 		}
-		lines[h], sampled[h] = found, c.place
+		lines[k], sampled[k] = found, a.Place
 	}
-	for _, c := range r.carriers {
-		if h := c.hop(); len(lines[h]) == 1 && (c.place == sampled[h] || c.place == "") {
-			c.place = lines[h][0]
+	for _, a := range messages {
+		if k := kind(a); len(lines[k]) == 1 && (a.Place == sampled[k] || a.Place == "") {
+			a.Place = lines[k][0]
 		}
 	}
 }

@@ -1,0 +1,41 @@
+package cause
+
+import (
+	"testing"
+
+	"github.com/terrella-go/terrella/internal/faults"
+	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/worker"
+)
+
+func TestFindTwin(t *testing.T) {
+	for _, c := range []struct {
+		name           string
+		faults, needed int // the world fails if it has the first so many
+		kept, runs     int
+		redrawn        bool
+	}{
+		{"a minimized failure", 3, 3, 2, 1, false},
+		{"harmless faults follow", 8, 3, 2, 4, false},
+		{"only the first of many is needed", 70, 1, 0, 4, false},
+		{"no fault", 0, 0, 1, 1, true},
+		{"a fault that is not needed", 1, 0, 2, 2, true},
+	} {
+		var twin *plan.Case
+		runs := 0
+		d := &worker.Detail{Case: plan.Case{Given: true, Faults: make([]faults.Fault, c.faults+1)}} // one never begins
+		for i := range c.faults {
+			d.Begun = append(d.Begun, c.faults-i)
+		}
+		FindTwin(d, &worker.Failure{Step: 80}, func(one plan.Case) bool {
+			passes := len(one.Faults) < c.needed || one.Redraw != 0
+			if runs++; passes {
+				twin = &one
+			}
+			return passes
+		})
+		if twin == nil || len(twin.Faults) != c.kept || (twin.Redraw != 0) != c.redrawn || runs != c.runs {
+			t.Errorf("%s: after %d runs the twin is %+v; want %d faults after %d", c.name, runs, twin, c.kept, c.runs)
+		}
+	}
+}

@@ -1,0 +1,72 @@
+package action
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/trace"
+)
+
+// Speaks reports whether it is a message of a protocol.
+func (a *Action) Speaks(protocol string) bool {
+	return a.Decoded != nil && a.Decoded.Protocol == protocol
+}
+
+// Field returns the first one of a name, or "".
+func (a *Action) Field(name string) string { return FieldOf(a.Fields, name) }
+
+// FieldOf returns the first of some fields that has a name, or "".
+func FieldOf(fields []trace.Field, name string) string {
+	for _, f := range fields {
+		if f.Name == name {
+			return f.Value
+		}
+	}
+	return ""
+}
+
+// Delivers reports whether a broker hands out a record or a message.
+func (a *Action) Delivers() bool {
+	m := a.Decoded
+	first, _, _ := strings.Cut(a.Verb, " ")
+	return m != nil && (m.Answer && len(m.Positions) > 0 || !m.Answer && (first == "message" || first == "deliver"))
+}
+
+// ExpectsAnswer reports whether its protocol answers such a message.
+func (a *Action) ExpectsAnswer() bool {
+	if a.Decoded == nil {
+		return a.Kind == Message && a.Request == nil && !a.OneWay
+	}
+	return !a.Decoded.Answer && !a.Delivers() && !a.OneWay && !a.Speaks("nats") && a.Field("answer") != "none"
+}
+
+var (
+	redisReads = strings.Fields(`GET MGET HGET HMGET HGETALL EXISTS HEXISTS SISMEMBER SMEMBERS LRANGE LLEN ZSCORE ZRANGE
+		ZRANK XRANGE XREAD XREADGROUP XREVRANGE XPENDING XINFO XLEN TTL PTTL TYPE KEYS SCAN WATCH SUBSCRIBE PSUBSCRIBE`)
+	mongoReads = strings.Fields("find aggregate count distinct explain listCollections listDatabases listIndexes")
+	grpcReads  = regexp.MustCompile(`/(Get|List|Read|Range|Check|Watch|Query|Search|Find|Lookup|Count|Describe)[^/]*$`)
+)
+
+// OnlyReads reports whether it is a request that only reads.
+func (a *Action) OnlyReads() bool {
+	if a.Decoded == nil || a.Decoded.Answer {
+		return false
+	}
+	first, _, _ := strings.Cut(a.Verb, " ")
+	switch a.Decoded.Protocol {
+	case "http":
+		return first == "GET" || first == "HEAD" || first == "OPTIONS"
+	case "postgres":
+		return first == "SELECT" || first == "SHOW" || first == "FETCH"
+	case "mysql":
+		return first == "SELECT" || first == "SHOW" || a.Decoded.Routine
+	case "mongodb":
+		return slices.Contains(mongoReads, first) || a.Decoded.Routine
+	case "redis":
+		return slices.Contains(redisReads, first)
+	case "grpc":
+		return grpcReads.MatchString(a.Verb)
+	}
+	return a.Decoded.Routine
+}

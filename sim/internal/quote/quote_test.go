@@ -1,0 +1,103 @@
+package quote
+
+import (
+	"strings"
+	"testing"
+)
+
+const program = `package p
+
+func (c *conn) receive() (msg Message, err error) {
+	c.mu.Lock() // entry
+	msg, err = c.frontend.Receive()
+	if err != nil {
+		var netErr net.Error // declaration
+		if !errors.As(err, &netErr) {
+			c.close() // inner
+		}
+		c.mu.Unlock()
+		return nil, err
+	}
+	switch msg.(type) { // past
+	case *Ready: // empty case
+	case *Notice:
+		log.Printf("the server has sent a notice that nobody has asked for: %v", // long
+			msg)
+	}
+	if c.busy {
+		defer func() { c.wake() }() // two on a line
+	} else {
+		c.idle++ // else
+	}
+	if c.done {
+		if c.idle > 0 { // may leave
+			return msg, nil
+		}
+		return nil, io.EOF
+	}
+	c.mu.Unlock()
+	c.flush() // ignores
+	_, _ = c.write(nil) // blank
+	err = c.flush() // keeps
+	return msg, nil
+}
+`
+
+func lineOf(mark string) int {
+	return 1 + strings.Count(program[:strings.Index(program, "// "+mark+"\n")], "\n")
+}
+
+func TestBranch(t *testing.T) {
+	const method, received = "p.(*conn).receive", "if msg, err = c.frontend.Receive(); err != nil"
+	failed := Branch{Lead: received, Text: "if !errors.As(err, &netErr) {…}; …; return nil, err", Fails: true}
+	files := Files{"p.go": parse(program)}
+	for _, c := range []struct {
+		mark, function string
+		want           Branch
+	}{
+		{"entry", method, Branch{Text: "c.mu.Lock()", Entry: true}},
+		{"declaration", method, failed},
+		{"inner", method, Branch{Lead: "if !errors.As(err, &netErr)", Text: "c.close()"}},
+		{"past", method, Branch{Lead: received, Text: "switch msg.(type) {…}", Past: true}},
+		{"empty case", method, Branch{Lead: "case *Ready"}},
+		{"long", method, Branch{Lead: "case *Notice", Text: "log.Printf(…)"}},
+		{"two on a line", method, Branch{Lead: "if c.busy", Text: "defer func() {…}()"}},
+		{"two on a line", method + ".func1", Branch{Text: "c.wake()", Entry: true}},
+		{"else", method, Branch{Lead: "if c.busy", Text: "c.idle++", Past: true}},
+		{"may leave", method, Branch{Lead: "if c.done", Text: "if c.idle > 0 {…}; …"}},
+		{"keeps", method, Branch{}},
+	} {
+		if got := files.Branch("p.go", lineOf(c.mark), c.function); got != c.want {
+			t.Errorf("%s: got %+v; want %+v", c.mark, got, c.want)
+		}
+	}
+	if got := files.Branch("no such file.go", 1, method); got != (Branch{}) {
+		t.Errorf("without its file a branch is %+v", got)
+	}
+}
+
+func TestIgnoring(t *testing.T) {
+	files := Files{"p.go": parse(program)}
+	for _, c := range []struct{ mark, function, want string }{
+		{"ignores", "p.(*conn).flush", "c.flush()"},
+		{"blank", "p.(*conn).write", "_, _ = c.write(nil)"},
+		{"keeps", "p.(*conn).flush", ""},
+		{"ignores", "p.(*conn).other", ""},
+	} {
+		if got := files.Ignoring("p.go", lineOf(c.mark), c.function); got != c.want {
+			t.Errorf("%s in %s: got %q; want %q", c.function, c.mark, got, c.want)
+		}
+	}
+}
+
+func FuzzBranch(f *testing.F) {
+	f.Add(program)
+	f.Fuzz(func(t *testing.T, text string) {
+		files := Files{"p.go": parse(text)}
+		for line := range strings.Count(text, "\n") + 2 {
+			if b := files.Branch("p.go", line, "p.f"); strings.Contains(b.Lead+b.Text+files.Ignoring("p.go", line, "p.f"), "\n") {
+				t.Errorf("line %d is quoted in several lines: %+v", line, b)
+			}
+		}
+	})
+}

@@ -1,0 +1,68 @@
+package sim
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+
+	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/trace"
+)
+
+// Lost returns an error which says that some values are missing, such as the ids of orders that have never shipped.
+// The report then follows the first of them through the run, and looks for the step at which it went missing.
+//
+// Return the error from a check of [World.Eventually] or [World.Invariant], or pass it to [World.Errorf] and the
+// like. It may be wrapped. Without values, Lost returns nil.
+func Lost(values ...string) error { return newProblem(trace.Missing, values) }
+
+// Doubled is like [Lost], for values that are there more often than they should be, such as a payment that was
+// made twice.
+func Doubled(values ...string) error { return newProblem(trace.Doubled, values) }
+
+// A problem is an error that states what is wrong as data.
+type problem trace.Problem
+
+func newProblem(wrong trace.Wrong, values []string) error {
+	if len(values) == 0 {
+		return nil
+	}
+	return &problem{Wrong: wrong, Values: slices.Clone(values)}
+}
+
+func (p *problem) Error() string {
+	if n := len(p.Values) - 1; n > 0 {
+		return fmt.Sprintf("%s and %d more are %s", p.Values[0], n, p.Wrong)
+	}
+	return fmt.Sprintf("%s is %s", p.Values[0], p.Wrong)
+}
+
+// problemIn returns the first problem that one of some values is or wraps.
+func problemIn(values ...any) trace.Problem {
+	p := new(problem)
+	kernel.Unmarked(0, func() { // an error's own methods may take locks
+		for _, v := range values {
+			if err, ok := v.(error); ok && !isNilPointer(err) && errors.As(err, &p) {
+				return
+			}
+		}
+	})
+	return trace.Problem(*p)
+}
+
+// isNilPointer reports whether an error is one that fmt can print, but whose Unwrap would panic.
+func isNilPointer(err error) bool {
+	v := reflect.ValueOf(err)
+	return v.Kind() == reflect.Pointer && v.IsNil()
+}
+
+// stated returns what a failure says as data, for a recorded run.
+func (f *failure) stated(mask func(string) string) trace.Problem {
+	const most = 20
+	p := trace.Problem{Wrong: f.problem.Wrong}
+	for _, v := range f.problem.Values[:min(len(f.problem.Values), most)] {
+		p.Values = append(p.Values, mask(v))
+	}
+	return p
+}

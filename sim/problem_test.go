@@ -1,0 +1,49 @@
+package sim_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/sim"
+)
+
+func TestChecksStateWhatIsWrong(t *testing.T) {
+	wrapped := fmt.Errorf("%w, twice or never", sim.Lost("order-1", "order-2"))
+	lost := trace.Problem{Wrong: trace.Missing, Values: []string{"order-1", "order-2"}}
+	for name, c := range map[string]struct {
+		fail func(*sim.World)
+		want trace.Problem
+	}{
+		"Eventually": {func(w *sim.World) { w.Eventually(time.Second, "it ships", func() error { return wrapped }) }, lost},
+		"Invariant":  {func(w *sim.World) { w.Invariant("it ships", func() error { return wrapped }) }, lost},
+		"Errorf":     {func(w *sim.World) { w.Errorf("after %v: %v", time.Second, wrapped) }, lost},
+		"a node":     {func(w *sim.World) { w.Node("a", func(context.Context, *sim.Node) error { return wrapped }) }, lost},
+		"Fatal": {func(w *sim.World) { w.Fatal(sim.Doubled("order-3")) },
+			trace.Problem{Wrong: trace.Doubled, Values: []string{"order-3"}}},
+		"words":         {func(w *sim.World) { w.Error(errors.New("order-1 is lost")) }, trace.Problem{}},
+		"a nil pointer": {func(w *sim.World) { w.Error((*fs.PathError)(nil)) }, trace.Problem{}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			seeds, run := sim.Worlds(t, sim.Config{Runs: 1}, func(w *sim.World) {
+				c.fail(w)
+				time.Sleep(time.Second)
+			})
+			o, _ := run(plan.Case{Seed: seeds[0]}, pool.How{Record: true})
+			if diff := cmp.Diff(c.want, o.Trace(trace.Meta{}).Problem); o.Failure == nil || diff != "" {
+				t.Errorf("the failure is %v, and its problem (-want +got):\n%s", o.Failure, diff)
+			}
+		})
+	}
+	if err := sim.Lost(); err != nil {
+		t.Errorf("no value is lost, but the error is %v", err)
+	}
+}
