@@ -47,3 +47,22 @@ func TestChecksStateWhatIsWrong(t *testing.T) {
 		t.Errorf("no value is lost, but the error is %v", err)
 	}
 }
+
+// A check that says which value is lost or doubled gets a report with the path of that value.
+func ExampleLost() {
+	shipments := map[string]int{"order-1": 1, "order-3": 2}
+	check := func(order string) error { // for World.Eventually, say
+		switch n := shipments[order]; {
+		case n == 0:
+			return fmt.Errorf("%w, although it was paid", sim.Lost(order))
+		case n > 1:
+			return sim.Doubled(order)
+		}
+		return nil
+	}
+	fmt.Println(check("order-2"))
+	fmt.Println(check("order-3"))
+	// Output:
+	// order-2 is lost, although it was paid
+	// order-3 is doubled
+}

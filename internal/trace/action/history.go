@@ -28,6 +28,7 @@ type reader struct {
 	network network
 	disks   disks
 	begun   map[uint64]*Action        // faults and operations, by their events
+	fault   *Action                   // the latest
 	ends    map[string]*Action        // of each node: the last end of its process
 	said    map[uint64]*trace.Message // structured log lines, by their events
 }
@@ -90,10 +91,12 @@ func (r *reader) read(e *trace.Event, with attached) {
 	case trace.Write, trace.Read, trace.Sync, trace.Rename, trace.Remove, trace.Lost:
 		r.disk(e, with)
 	case trace.FaultBegin:
-		if text := with.get(trace.AttachedDecoded); text != nil { // else it is a part of another fault
-			a := r.add(e, Fault, e.Subject, string(text))
+		// One without a text is a part of another. If there is no other, the test has injected it by hand.
+		text := string(with.get(trace.AttachedDecoded))
+		if byHand := r.fault == nil || r.fault.Text == r.fault.Verb && r.fault.Last != r.fault.Event; text != "" || byHand {
+			a := r.add(e, Fault, e.Subject, cmp.Or(text, e.Subject))
 			a.Nodes = strings.FieldsFunc(e.Subject, func(c rune) bool { return c == ' ' || c == ',' })
-			r.begun[e.Number] = a
+			r.begun[e.Number], r.fault = a, a
 		}
 	case trace.Call:
 		r.begun[e.Number] = r.add(e, Operation, "", cmp.Or(string(with.get(trace.AttachedInput)), e.Subject))

@@ -16,6 +16,7 @@ type network struct {
 	dialers  map[string]string  // by connection: the address that has opened it, or has spoken first
 	requests map[string]*Action // by connection: the last one that nobody has decoded
 	packets  map[uint64]*Action // what is under way, by the events that sent it
+	sent     map[string]uint64  // those events, by the names of packets
 	opened   map[string]bool    // the connections with TLS whose data is known
 	callers  map[uint64]string  // see [trace.AttachedCallers]
 }
@@ -61,7 +62,8 @@ func (r *reader) readMessages() {
 	n := &r.network
 	*n = network{
 		flows: make(map[flow]*flowState), dialers: make(map[string]string), requests: make(map[string]*Action),
-		packets: make(map[uint64]*Action), opened: make(map[string]bool), callers: make(map[uint64]string),
+		packets: make(map[uint64]*Action), sent: make(map[string]uint64),
+		opened: make(map[string]bool), callers: make(map[uint64]string),
 	}
 	all := make([]*Action, len(r.Run.Messages))
 	for i := range r.Run.Messages {
@@ -123,6 +125,7 @@ func (r *reader) packet(e *trace.Event, with attached) {
 		n.dialers[way.conn] = way.address
 	case trace.Send:
 		r.send(e, with)
+		n.sent[e.Subject] = e.Number
 	case trace.Close:
 		n.flow(e.Node, routeOf(e.Subject).conn).closed = e.Number
 	case trace.Deliver:
@@ -133,11 +136,8 @@ func (r *reader) packet(e *trace.Event, with attached) {
 			n.flow(e.Node, routeOf(e.Subject).conn).reset = e.Number
 		}
 	case trace.Drop:
-		if f := n.flow(routeOf(e.Subject).from, routeOf(e.Subject).conn); a == nil && e.Attr("packet").Text == "data" {
-			a = f.latest // its cause is the fault
-		}
-		if a != nil {
-			a.Dropped = e.Attr("reason").Text
+		if sent, ok := n.sent[e.Subject]; ok && n.packets[sent] != nil { // its cause may be a fault instead
+			n.packets[sent].Dropped = e.Attr("reason").Text
 		}
 	}
 }

@@ -16,11 +16,11 @@ func TestReplayTrace(t *testing.T) {
 		lines int
 		want  []string
 	}{
-		{nil, 6, []string{"greeting: b was greeted twice", "sends b: hello → lost: cut off", "loses power", "the test fails", "!#8"}},
+		{nil, 7, []string{"greeting: b was greeted twice", "hello → lost: cut off", "loses power", "the test fails", "!#8"}},
 		{[]string{"--json"}, 0, []string{`"headline": "greeting: b was greeted twice"`, `"kind": "fault"`}},
 		{[]string{"--events"}, 13, []string{"#4 step 4 1.5ms b drop udp a:9->b:9/1", `reason="cut off"`, "because of #2"}},
 		{[]string{"--only", "node=b"}, 5, []string{"#10 ", "!a send"}},
-		{[]string{"--against", sampleTrace}, 8, []string{"the runs are the same: 12 events"}},
+		{[]string{"--against", sampleTrace}, 9, []string{"the runs are the same: 12 events"}},
 	} {
 		got := call{args: append([]string{"replay", sampleTrace}, tt.args...)}.run(t)
 		got.want(t, 0, tt.want...)
