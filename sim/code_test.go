@@ -236,13 +236,16 @@ func TestReportShowsTheLastStepsOfAGoroutineThatKeptALock(t *testing.T) {
 	_, text := explained(t, func(w *sim.World) {
 		mu := new(sync.Mutex)
 		parcels(w, "reset-conns depot courier at 5500ms", func(c net.Conn) error {
-			mu.Lock()
+			done := make(chan struct{})
 			go func() {
+				defer close(done)
+				mu.Lock()
 				if deliverLine(c) != nil {
 					return // and it is never unlocked
 				}
 				mu.Unlock()
 			}()
+			<-done
 			return nil
 		})
 	})

@@ -93,7 +93,7 @@ func (b *Branches) All(wanted func(Group) bool) iter.Seq[Taken] {
 		for _, i := range order {
 			t := &b.noted.taken[i]
 			c := &b.noted.counts[t.entry]
-			one := Taken{caller(t.stack[1]), t.num, Group(c.group), t.now, t.event, 0, t.stack[:]}
+			one := Taken{caller(c.pc), t.num, Group(c.group), t.now, t.event, 0, t.stack[:]}
 			if i == c.first {
 				one.Times = int(c.count)
 			}

@@ -18,16 +18,23 @@ import (
 	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/trace/story"
 	"github.com/terrella-go/terrella/internal/trace/traffic"
 )
 
-// writeTrace runs a world again and writes its events to the file of -sim.trace.
-func (r *Runner) writeTrace(c plan.Case) {
+// writeTrace runs a world again and writes its events to the file of -sim.trace. A failure is told as in its report.
+func (r *Runner) writeTrace(o *pool.Outcome) {
 	r.t.Helper()
 	if r.options.Trace == "" {
 		return
 	}
-	run := r.record(c, "")
+	var run *trace.Run
+	if o.Failure != nil {
+		run, _ = r.tell(o, "", story.Known{}, false)
+	}
+	if run == nil {
+		run = r.record(o.Case, "")
+	}
 	if run.Undecoded != "" && run.Failure == "" { // else the report says it
 		r.t.Logf("sim: %s", run.Undecoded)
 	}

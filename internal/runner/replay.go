@@ -81,7 +81,7 @@ func (r *Runner) replay(f *options.File) {
 	var s report.Sum
 	s.Add(o)
 	r.writeHashes(o)
-	r.writeTrace(o.Case)
+	r.writeTrace(o)
 	if o.Failure != nil {
 		r.summary(&s, time.Since(began))
 		r.reportReplay(f, t)
@@ -120,7 +120,7 @@ func (r *Runner) replayKept() {
 		r.notice(f)
 		t := trial.Retry(r.worlds(), f, c, false)
 		if o := t.Shown(); o.Failure != nil {
-			r.writeTrace(o.Case)
+			r.writeTrace(o)
 			r.reportReplay(f, t)
 		}
 		if kind := t.Accepted(); kind != "" {

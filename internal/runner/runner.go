@@ -216,7 +216,7 @@ func (r *Runner) run() {
 		fmt.Fprintf(r.t.Output(), "sim: %s: a world fails, but not by the planted bug: "+
 			"Config.Expect is %#q, which does not match %#q\n", r.t.Name(), r.config.Expect, report.Title(last.Failure))
 	}
-	r.writeTrace(last.Case)
+	r.writeTrace(last)
 	r.noteWorlds(min(at+1, len(r.seeds)))
 	if last.Failure != nil {
 		r.reportFailure(at, last)

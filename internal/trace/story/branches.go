@@ -93,7 +93,7 @@ func (t *teller) decisions() (all []*trace.Branch) {
 // mayExplain reports whether a branch comes before the failure, and is no part of the check.
 func (t *teller) mayExplain(b *trace.Branch) bool {
 	checks := b.Place == t.failed.Place || b.Node == "" && len(t.Up) > 0 // the test only looks at its nodes
-	return b.Next <= t.failed.Number && b.At <= t.failed.At && !checks
+	return b.Next <= t.failed.Number && b.At <= t.last && !checks
 }
 
 // twinCode is empty if there is no twin.

@@ -74,6 +74,7 @@ type difference struct {
 	first  *action.Action
 	own    [2][]*action.Action // what only the failing run has, and only its twin
 	counts [2]int              // of all actions, up to the end of the comparison
+	total  int                 // of the failing run
 	usual  bool                // it occurs before any fault
 }
 
@@ -98,7 +99,7 @@ func (t *teller) counted() (all []counted) {
 			if inServer {
 				c.verb, c.place = "", ""
 			}
-			if c != (class{}) && (!inServer || a.Lost()) && a.At <= t.failed.At && (run > 0 || a.Event <= t.failed.Number) {
+			if c != (class{}) && (!inServer || a.Lost()) && a.At <= t.last && (run > 0 || a.Event <= t.failed.Number) {
 				all = append(all, counted{a, c, run})
 			}
 		}
@@ -123,7 +124,7 @@ func (t *teller) subtract() (all []*difference) {
 			d = &difference{class: a.class, first: a.Action}
 			of[a.class], all = d, append(all, d)
 		}
-		if a.At <= t.end {
+		if d.total += 1 - a.run; a.At <= t.end {
 			d.counts[a.run]++
 		}
 		early := max(a.At, a.Until, a.UndoneAt, a.DamagedAt) < t.calm && d.outcome != noAnswer
@@ -156,6 +157,9 @@ func (d *difference) isUndecoded() bool {
 // isNew reports whether only the fault has brought such actions about. That they go on after the twin has ended is no news.
 func (d *difference) isNew() bool {
 	more := d.counts[0] > d.counts[1] && !d.isUndecoded()
+	if len(d.own[0]) > 0 && d.own[0][0].Dropped != "" && d.own[0][0].OneWay && d.outcome == noAnswer {
+		return true // nothing makes up for a lost datagram, even if the twin loses others
+	}
 	return len(d.own[0]) > 0 && len(d.own[1]) == 0 && !d.usual && (d.counts[1] == 0 || more)
 }
 
@@ -189,7 +193,7 @@ func (t *teller) differences() []Event {
 		case d.isNew():
 			e := t.eventOf(d.own[0][0])
 			if t.twin != nil {
-				e.Counts = &[2]int{d.counts[1] + len(d.own[0]), d.counts[1]}
+				e.Counts = &[2]int{d.total, d.counts[1]}
 			}
 			added = append(added, e)
 		case d.isMissing() && !slices.ContainsFunc(t.Actions, endsOtherwise):
@@ -200,6 +204,9 @@ func (t *teller) differences() []Event {
 		case !d.usual && d.first.At < t.fork && d.first.Kind == action.Write && t.eventOf(d.first).Wrong:
 			earlier = append(earlier, t.eventOf(d.first))
 		}
+	}
+	if t.twin == nil && slices.ContainsFunc(added, func(e Event) bool { return e.Wrong }) { // much is new after a fault
+		added = slices.DeleteFunc(added, func(e Event) bool { return !e.Wrong && (e.Kind == Disk || e.Kind == Request) })
 	}
 	for _, list := range [][]Event{added, fromBothEnds(inOrder(missing), mostMissing), earlier} {
 		list = slices.DeleteFunc(inOrder(list), func(e Event) bool { return slices.ContainsFunc(events, e.same) })

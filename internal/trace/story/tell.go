@@ -40,8 +40,9 @@ type teller struct {
 	fork time.Duration
 	// calm is when the first fault begins, or else the fork. What a program does until then is its usual work.
 	calm time.Duration
-	// end is up to when the runs are compared: until this one fails, or its twin ends.
-	end time.Duration
+	// last is when the harm is done: at the failure, or when the last of the operations returns that contradict each other.
+	// The runs are compared until end, which is the same unless the twin ends sooner.
+	last, end time.Duration
 }
 
 // Of tells the story of a run. It returns nil if the run did not fail.
@@ -97,7 +98,11 @@ func failureOf(run *trace.Run) *trace.Event {
 }
 
 func newTeller(run *trace.Run, failed *trace.Event, passing *trace.Run) *teller {
-	t := &teller{History: action.Of(run), failed: failed, fork: failed.At, calm: failed.At, end: failed.At}
+	t := &teller{History: action.Of(run), failed: failed, fork: failed.At, calm: failed.At, last: failed.At}
+	if all := t.suspects(); len(all) > 0 && !slices.ContainsFunc(all, func(a *action.Action) bool { return a.Until == 0 }) {
+		t.last = slices.MaxFunc(all, func(a, b *action.Action) int { return cmp.Compare(a.Until, b.Until) }).Until
+	}
+	t.end = t.last
 	if faults := t.All(action.Fault); len(faults) > 0 {
 		t.fork, t.calm = faults[0].At, faults[0].At
 	}
@@ -105,7 +110,7 @@ func newTeller(run *trace.Run, failed *trace.Event, passing *trace.Run) *teller 
 		t.twin, t.fork = action.Of(passing), min(forkOf(run, passing), failed.At)
 		t.calm, t.end = min(t.calm, t.fork), min(t.end, t.twin.End)
 		if passing.Code != nil {
-			t.end = min(failed.At, passing.Code.End)
+			t.end = min(t.last, passing.Code.End)
 		}
 	}
 	return t
