@@ -276,7 +276,7 @@ func TestReportShowsAGoroutineThatHasGivenUp(t *testing.T) {
 			w.Error("the courier has stopped")
 		}
 	})
-	wantAll(t, text, "runs `return` under `if time.Sleep(time.Second); deliverLine(c) != nil`", "0 vs 1", "the goroutine that runs sim_test.")
+	wantAll(t, text, "runs `return` under `if time.Sleep(time.Second); deliverLine(c) != nil`", "0 vs 1", "the last goroutine that runs sim_test.")
 }
 
 // Package http reads answers in a goroutine of its own, so the program's line waits for a channel.

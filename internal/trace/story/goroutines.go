@@ -103,7 +103,7 @@ func (t *teller) ended(unusual []*trace.Branch) (events []Event, numbers []uint6
 					e.At, e.First, e.Last = later.At+1, later.Next, later.Next // just after its last branch
 				}
 			}
-			e.Text, here[k] = "the goroutine that runs "+k.function+" ends", there[k]
+			e.Text, here[k] = "the last goroutine that runs "+k.function+" ends", there[k]
 			events, numbers = append(events, e), append(numbers, b.Goroutine)
 		}
 	}
