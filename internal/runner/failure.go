@@ -107,7 +107,7 @@ func (r *Runner) investigate(o *pool.Outcome, worlds int) *failure {
 	if f.smallest == f.first && f.witness != nil && f.first.Steps <= toldSteps {
 		r.recording = recording{f.first.Case, f.firstRun(r)}
 	}
-	f.run, f.story = r.tell(f.smallest, f.name, report.Known(f.file), inAllSchedules(f.file))
+	f.run, f.story = r.tell(f.smallest, f.name, report.Known(f.file), inAllSchedules(f.file), cause.TwinRuns)
 	return f
 }
 

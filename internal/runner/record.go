@@ -30,7 +30,7 @@ func (r *Runner) writeTrace(o *pool.Outcome) {
 	}
 	var run *trace.Run
 	if o.Failure != nil {
-		run, _ = r.tell(o, "", story.Known{}, false)
+		run, _ = r.tellAgain(o, "", story.Known{}, false)
 	}
 	if run == nil {
 		run = r.record(o.Case, "")

@@ -179,7 +179,7 @@ func (r *Runner) serveReplay(q *worker.Replay) (*worker.Answer, error) {
 	var run *trace.Run
 	var told *story.Story
 	if o.Failure != nil && o.Divergence == "" && !q.Brief {
-		run, told = r.tell(o, q.File, r.known(t, q.Suspects), o == t.Base && inAllSchedules(f.File))
+		run, told = r.tellAgain(o, q.File, r.known(t, q.Suspects), o == t.Base && inAllSchedules(f.File))
 	}
 	switch {
 	case o.Divergence != "":

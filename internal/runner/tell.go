@@ -15,8 +15,8 @@ const toldSteps = 5_000_000
 
 // tell records a world that fails, and tells its story. The failure file is the one to name in the
 // command that repeats the run. The story is nil if the world is too long, or does not fail when it
-// is recorded. Always says that the failure is known to occur in all schedules.
-func (r *Runner) tell(o *pool.Outcome, file string, known story.Known, always bool) (*trace.Run, *story.Story) {
+// is recorded. Always says that the failure is known to occur in all schedules. Runs limits the search for its twin.
+func (r *Runner) tell(o *pool.Outcome, file string, known story.Known, always bool, runs int) (*trace.Run, *story.Story) {
 	if o.Steps > toldSteps || o.Failure.Machine || r.late() {
 		return nil, nil
 	}
@@ -25,11 +25,16 @@ func (r *Runner) tell(o *pool.Outcome, file string, known story.Known, always bo
 		return run, nil
 	}
 	if len(o.Detail().Case.Faults) > 0 || !always {
-		known.Passing = r.twin(o)
+		known.Passing = r.twin(o, runs)
 	}
 	s := story.Of(run, known)
 	s.Keep(run)
 	return run, s
+}
+
+// tellAgain is tell for a failure that is replayed.
+func (r *Runner) tellAgain(o *pool.Outcome, file string, known story.Known, always bool) (*trace.Run, *story.Story) {
+	return r.tell(o, file, known, always, cause.TwinRunsAgain(o.Detail()))
 }
 
 // known returns what a saved failure adds to the story of its run. If suspect lines are asked for, it looks for them now.
@@ -47,10 +52,10 @@ func (r *Runner) known(t *trial.Trial, suspects bool) story.Known {
 }
 
 // twin returns a run that passes and is almost the same as one that fails, or nil.
-func (r *Runner) twin(o *pool.Outcome) *trace.Run {
+func (r *Runner) twin(o *pool.Outcome, runs int) *trace.Run {
 	r.doing("looking for a similar run that passes")
 	var nearest *pool.Outcome
-	cause.FindTwin(o.Detail(), o.Failure, func(one plan.Case) bool {
+	cause.FindTwin(o.Detail(), o.Failure, runs, func(one plan.Case) bool {
 		if r.late() {
 			return false
 		}

@@ -9,25 +9,33 @@ import (
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
-// twinRuns is how many runs the search for a twin may take.
-const twinRuns = 4
+// TwinRuns is how many runs the search for a twin may take when a failure is found.
+const TwinRuns = 4
 
-// FindTwin looks for the case that is most like that of a failure, and passes. The last call of passes that returns
+// TwinRunsAgain returns how many it may take when a failure is only shown again, which users do for each question.
+func TwinRunsAgain(d *worker.Detail) int {
+	if len(d.Begun) > MaxFaults {
+		return 1
+	}
+	return 2
+}
+
+// FindTwin looks for the case that is most like that of a failure, and passes, in at most so many runs. The last call of passes that returns
 // true has that case.
 //
 // The twin has only the faults that began before the last one that is needed. That is the last of all in a minimized failure.
 // Otherwise a binary search comes as close to it as it can. If no fault is needed, the twin has another schedule.
-func FindTwin(d *worker.Detail, f *worker.Failure, passes func(plan.Case) bool) {
+func FindTwin(d *worker.Detail, f *worker.Failure, most int, passes func(plan.Case) bool) {
 	c := d.Case
 	c.Until = f.At + f.At/8 + time.Second // the same check may come a little later
 	runs, found := 0, false
 	if c.Given {
-		for low, high := 0, len(d.Begun)-1; low <= high && runs < twinRuns; runs++ {
+		for low, high := 0, len(d.Begun)-1; low <= high && runs < most; runs++ {
 			kept := (low + high + 1) / 2
-			if runs == 0 {
-				kept = high
-			} else if runs == twinRuns-1 && !found {
+			if runs == most-1 && !found {
 				kept = 0
+			} else if runs == 0 {
+				kept = high
 			}
 			twin := c.Clone()
 			twin.Faults = nil
@@ -41,12 +49,10 @@ func FindTwin(d *worker.Detail, f *worker.Failure, passes func(plan.Case) bool) 
 			}
 		}
 	}
-	for _, from := range []uint64{f.Step - f.Step/8, f.Step / 2, 0, 0} { // a late change leaves more in common
-		if found || runs == twinRuns {
-			return
-		}
+	from := []uint64{f.Step - f.Step/8, f.Step / 2, 0, 0} // a late change leaves more in common
+	for i := (TwinRuns - most) / 2; !found && runs < most; i, runs = i+1, runs+1 {
 		twin := c.Clone()
-		twin.Redraw, twin.RedrawFrom = variations.FirstSeed+uint64(runs), from
-		runs, found = runs+1, passes(twin)
+		twin.Redraw, twin.RedrawFrom = variations.FirstSeed+uint64(i), from[i]
+		found = passes(twin)
 	}
 }

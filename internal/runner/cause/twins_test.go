@@ -27,7 +27,7 @@ func TestFindTwin(t *testing.T) {
 		for i := range c.faults {
 			d.Begun = append(d.Begun, c.faults-i)
 		}
-		FindTwin(d, &worker.Failure{Step: 80}, func(one plan.Case) bool {
+		FindTwin(d, &worker.Failure{Step: 80}, TwinRuns, func(one plan.Case) bool {
 			passes := len(one.Faults) < c.needed || one.Redraw != 0
 			if runs++; passes {
 				twin = &one
@@ -37,5 +37,17 @@ func TestFindTwin(t *testing.T) {
 		if twin == nil || len(twin.Faults) != c.kept || (twin.Redraw != 0) != c.redrawn || runs != c.runs {
 			t.Errorf("%s: after %d runs the twin is %+v; want %d faults after %d", c.name, runs, twin, c.kept, c.runs)
 		}
+	}
+}
+
+func TestReplayOfManyFaultsTriesOnlyNone(t *testing.T) {
+	d := &worker.Detail{Case: plan.Case{Given: true, Faults: make([]faults.Fault, 70)}, Begun: make([]int, 70)}
+	var tried []int
+	FindTwin(d, new(worker.Failure), TwinRunsAgain(d), func(one plan.Case) bool {
+		tried = append(tried, len(one.Faults))
+		return false
+	})
+	if len(tried) != 1 || tried[0] != 0 {
+		t.Errorf("the runs have %v faults; want one run without any", tried)
 	}
 }
