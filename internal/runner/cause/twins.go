@@ -20,8 +20,8 @@ func TwinRunsAgain(d *worker.Detail) int {
 	return 2
 }
 
-// FindTwin looks for the case that is most like that of a failure, and passes, in at most so many runs. The last call of passes that returns
-// true has that case.
+// FindTwin looks for the case that is most like that of a failure and passes. It calls passes at most so often, and the
+// last call that returns true has that case.
 //
 // The twin has only the faults that began before the last one that is needed. That is the last of all in a minimized failure.
 // Otherwise a binary search comes as close to it as it can. If no fault is needed, the twin has another schedule.

@@ -25,7 +25,7 @@ func isTold(a *action.Action) bool {
 	return !isRoutine(a) && (a.Request == nil || isRoutine(a.Request))
 }
 
-// eventOf tells an action. Only the data in its text is ever shortened.
+// eventOf tells an action of a run that ends at some time. Only the data in its text is ever shortened.
 func eventOf(a *action.Action, end time.Duration) Event {
 	e := Event{
 		Kind: kindsOfActions[a.Kind], At: a.At, Until: a.Until, Node: a.From, Peer: a.To, Nodes: a.Nodes, Text: a.Text,
@@ -55,6 +55,7 @@ func eventOf(a *action.Action, end time.Duration) Event {
 	return e
 }
 
+// eventOf tells an action of the run that fails.
 func (t *teller) eventOf(a *action.Action) Event { return eventOf(a, t.End) }
 
 // slow is how long an answer may take before that is told.

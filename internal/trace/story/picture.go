@@ -52,8 +52,8 @@ func (t *teller) machine(name string, withDisk bool) Machine {
 		if !changes || !withDisk || a.Event > t.failed.Number {
 			continue
 		}
-		w, n := Write{a.File, a.At, a.Bytes, stateOf(a), a.Event}, len(m.Writes)-1
-		if n >= 0 && w.Bytes > 0 && m.Writes[n].Bytes > 0 && m.Writes[n].File == w.File && m.Writes[n].State == w.State && w.At-m.Writes[n].At < together {
+		w := Write{a.File, a.At, a.Bytes, stateOf(a), a.Event}
+		if n := len(m.Writes) - 1; n >= 0 && w.continues(m.Writes[n]) {
 			m.Writes[n].Bytes += w.Bytes
 		} else {
 			m.Writes = append(m.Writes, w)
@@ -61,6 +61,11 @@ func (t *teller) machine(name string, withDisk bool) Machine {
 	}
 	m.Writes = m.Writes[max(0, len(m.Writes)-mostWrites):]
 	return m
+}
+
+// continues reports whether a write is a further part of the one before it.
+func (w Write) continues(before Write) bool {
+	return w.Bytes > 0 && before.Bytes > 0 && w.File == before.File && w.State == before.State && w.At-before.At < together
 }
 
 // steps is how many parts the marks of a run have.

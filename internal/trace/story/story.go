@@ -80,7 +80,7 @@ type Event struct {
 	Node  string        `json:"node,omitempty"`
 	Also  []string      `json:"also,omitempty"`  // nodes that did the same at that time
 	Peer  string        `json:"peer,omitempty"`  // whom a request went to
-	Peers []string      `json:"peers,omitempty"` // others that got the same from it
+	Peers []string      `json:"peers,omitempty"` // others that got the same from it, in the stories of earlier releases
 	// Nodes are those that a fault struck.
 	Nodes []string `json:"nodes,omitempty"`
 	// Text says what happened; its subject is the node. Result says what came of it. Label is the

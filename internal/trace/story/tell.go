@@ -227,9 +227,11 @@ func (t *teller) contradiction() (events []Event) {
 	return events
 }
 
+// describeContradiction returns a sentence for two operations that have succeeded one after the other, and else "".
 func (t *teller) describeContradiction() string {
 	all := t.suspects()
-	if len(all) != 2 || all[0].Last > all[1].Event || slices.ContainsFunc(all, func(a *action.Action) bool { return a.Last == a.Event || a.Result != "" }) {
+	isUnsure := func(a *action.Action) bool { return a.Last == a.Event || a.Result != "" }
+	if len(all) != 2 || all[0].Last > all[1].Event || slices.ContainsFunc(all, isUnsure) {
 		return ""
 	}
 	first, second := t.eventOf(all[0]), t.eventOf(all[1])
