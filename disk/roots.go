@@ -126,9 +126,15 @@ func (n *inode) readOrigin(b []byte, off int64) {
 		})
 	})
 	if err != nil { // an error of the simulated disk would be blamed on the program
-		panic(fmt.Sprintf("terrella: the cache has lost /%s of an image (%v); pull the image again", n.path, err))
+		panic(cacheError(fmt.Sprintf("the cache has lost /%s of an image (%v); pull the image again", n.path, err)))
 	}
 }
+
+// A cacheError is a runtime.Error, as the runtime's own refusals are, so that a world does not blame its program.
+type cacheError string
+
+func (e cacheError) Error() string { return "terrella: " + string(e) }
+func (cacheError) RuntimeError()   {}
 
 // eachBlockOfOrigin calls f with the contents of a file that has an origin, in order.
 func (n *inode) eachBlockOfOrigin(f func(number int64, data []byte)) {

@@ -30,9 +30,9 @@ import (
 func (w *World) Accept(name, reason string) {
 	switch {
 	case strings.TrimSpace(name) == "" || strings.Contains(name, "\n"):
-		w.Fatalf("sim: Accept: the name is %q; want a property, or words from the first line of a failure", name)
+		w.misused("Accept: the name is %q; want a property, or words from the first line of a failure", name)
 	case strings.TrimSpace(reason) == "":
-		w.Fatalf("sim: Accept: %q has no reason; say why the failure is accepted, or where it is reported", name)
+		w.misused("Accept: %q has no reason; say why the failure is accepted, or where it is reported", name)
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -58,7 +58,7 @@ func (p *program) Want(f *worker.Failure) { p.wanted = f }
 // take reports whether a failure is accepted, and counts it if so.
 func (a *acceptance) take(f *failure) bool {
 	told := &worker.Failure{Property: f.property, Message: f.message, Stuck: f.stuck}
-	if len(a.kinds) == 0 || f.byMachine || told.Refused() || f.property == "" && strings.HasPrefix(f.message, "sim: ") {
+	if len(a.kinds) == 0 || f.byMachine || f.refusal || f.misuse {
 		return false
 	}
 	covers := func(k worker.Accepted) bool { return k.Covers(told) }

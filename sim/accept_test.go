@@ -14,9 +14,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/internal/control"
 )
 
 func TestWhichFailuresAreAccepted(t *testing.T) {
@@ -45,7 +47,13 @@ func TestWhichFailuresAreAccepted(t *testing.T) {
 		}, "stale", false},
 		{"another before", "lost", func(w *sim.World) { w.Errorf("stale"); w.Fatalf("lost") }, "stale", false},
 		{"a deadlock afterwards", "lost", func(w *sim.World) { w.Errorf("lost"); select {} }, "deadlock", false},
-		{"a refusal", "terrella", func(w *sim.World) { w.Fatalf("terrella: no C") }, "terrella: no C", false},
+		{"a refusal", "terrella", func(*sim.World) { kernel.Group(0).Kill() }, "terrella: ", false},
+		{"a refusal that the test passes on", "terrella", func(w *sim.World) {
+			control.OfWorld(w).NoteRefusal(errors.ErrUnsupported)
+			w.Fatalf("no container: terrella: %v", errors.ErrUnsupported)
+		}, "no container", false},
+		{"the words of a refusal", "down", func(w *sim.World) { w.Fatalf("host terrella: down") }, "", true},
+		{"the words of a wrong use", "card", func(w *sim.World) { w.Fatalf("sim: the card is locked") }, "", true},
 		{"a wrong use", "client", func(w *sim.World) { w.Client(nil) }, "a client has no function", false},
 		{"no name", " ", func(*sim.World) {}, `Accept: the name is " "`, false},
 		{"no reason", "reason", func(w *sim.World) { w.Accept("lost", "") }, `"lost" has no reason`, false},

@@ -91,7 +91,7 @@ type assertion struct {
 // failCheck records a failure that a test reports by Error or the like. If it did so on a T, unmarked is
 // the first caller that package testing does not know as a helper. The message was made of the arguments.
 func (w *World) failCheck(message string, unmarked *runtime.Frame, args ...any) {
-	f := &failure{message: unlabelled(message), problem: problemIn(args...)}
+	f := &failure{message: unlabelled(message), problem: problemIn(args...), misuse: isMisuse(args)}
 	kernel.Unmarked(0, func() {
 		f.site, f.asserted = placeCheck(blamedCallers(), unmarked, w.helperNames())
 		if f.asserted.called != "" && (message == failNowCalled || message == markedAsFailed) {

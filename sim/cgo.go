@@ -98,7 +98,7 @@ func (n *Node) runWithC(l launch) {
 	signal.Notify(signals, syscall.SIGHUP, syscall.SIGINT, syscall.SIGQUIT, syscall.SIGTERM,
 		cmp.Or(n.container.StopSignal, syscall.SIGTERM))
 	if err := cmd.Start(); err != nil {
-		w.Fatalf("sim: the program %s needs C, and so has to run as a real program: %v", l.Program.Path, err)
+		w.misused("the program %s needs C, and so has to run as a real program: %v", l.Program.Path, err)
 	}
 	go func() {
 		for sig := range signals {

@@ -29,7 +29,7 @@ func (c cluster) Net() *simnet.Network { return c.net }
 
 func (c cluster) Go(key prng.Key, f func()) { c.system.Go(key, f) }
 
-func (c cluster) Fail(err error) { c.Fatalf("sim: %v", err) }
+func (c cluster) Fail(err error) { c.misused("%v", err) }
 
 func (c cluster) WhenIdle(f func()) { c.whenIdle(f) }
 

@@ -62,7 +62,7 @@ func (w *World) startContainer(c *container) *Node {
 	}
 	for _, alias := range c.Aliases {
 		if err := hooks.AddName(n.host, alias); err != nil {
-			w.Fatalf("sim: node %q: %v", c.Name, err)
+			w.misused("node %q: %v", c.Name, err)
 		}
 	}
 	if c.Composed {
@@ -73,7 +73,7 @@ func (w *World) startContainer(c *container) *Node {
 	}
 	if c.Address.IsValid() {
 		if err := hooks.FixAddress(n.host, c.Address); err != nil {
-			w.Fatalf("sim: node %q: %v", c.Name, err)
+			w.misused("node %q: %v", c.Name, err)
 		}
 	}
 	if c.Image != nil {

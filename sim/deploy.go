@@ -53,7 +53,7 @@ const deployWithin = 10 * time.Minute
 func (w *World) Deploy(d Deployment) []*Node {
 	c, err := d.container()
 	if err != nil {
-		w.Fatalf("sim: deployment %q: %v", d.Name, err)
+		w.misused("deployment %q: %v", d.Name, err)
 	}
 	var nodes []*Node
 	for _, replica := range c.Replicas(max(d.Replicas, 1)) {
@@ -66,7 +66,7 @@ func (w *World) Deploy(d Deployment) []*Node {
 				break
 			}
 			if w.Now().After(deadline) {
-				w.Fatalf("sim: node %s is not ready after %v: %v", n.name, deployWithin, err)
+				w.misused("node %s is not ready after %v: %v", n.name, deployWithin, err)
 			}
 			kernel.Sleep(pause)
 		}

@@ -65,13 +65,13 @@ func Actions(ctx context.Context, w *World, actions map[string]func()) {
 		}
 	}
 	if len(names) == 0 {
-		w.Fatalf("sim: Actions needs an action that has a name")
+		w.misused("Actions needs an action that has a name")
 	}
 	gen := rapid.SampledFrom(names)
 	for ctx.Err() == nil {
 		do := actions[Draw(w, gen, "action")]
 		if do == nil {
-			w.Fatalf("sim: the plan has an action that is none; there are %v", names)
+			w.misused("the plan has an action that is none; there are %v", names)
 		}
 		do()
 		if after := actions[""]; after != nil {

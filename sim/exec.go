@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/installed"
 	"github.com/terrella-go/terrella/internal/kernel"
@@ -23,7 +24,7 @@ import (
 // there, and survives a crash. [Node.Stop] sends SIGTERM. An exit code other than 0 fails the world.
 func (w *World) Exec(name, program string, args ...string) *Node {
 	if program == "" {
-		w.Fatalf("sim: Exec of node %q names no program", name)
+		w.misused("Exec of node %q names no program", name)
 	}
 	if program == ownProgram {
 		program, _ = os.Executable() // after an error it is not found
@@ -79,6 +80,7 @@ func (w *World) supervisor(n *Node) machine.Supervisor {
 			w.failWith(&failure{
 				property: property, message: fmt.Sprintf("node %s: %s", n.name, message),
 				stack: []byte(place), ended: plan.ByLimit, byMachine: true,
+				refusal: strings.Contains(message, refusalMark), // the machine has written all of it
 			})
 			kernel.Stop()
 		},

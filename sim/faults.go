@@ -164,7 +164,7 @@ func (s Storm) inject(w *World, call *injection) error {
 // Version names a boot function for upgrades: w.Inject(sim.Plan{"upgrade a b c v2 at 10s"}).
 func (w *World) Version(name string, boot func(context.Context, *Node) error) {
 	if name == "" || boot == nil {
-		w.Fatalf("sim: Version needs a name and a boot function")
+		w.misused("Version needs a name and a boot function")
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -181,7 +181,7 @@ func (w *World) Inject(list ...Fault) {
 	// what follows comes at the same time.
 	kernel.Unmarked(w.seed, func() {
 		if err := w.inject(list); err != nil {
-			w.Fatalf("sim: Inject: %v", err)
+			w.misused("Inject: %v", err)
 		}
 	})
 }

@@ -60,7 +60,7 @@ func (w *World) testsMachine() *machine.Machine {
 		Join: func() *simnet.Host {
 			host, err := w.net.AddHost("test")
 			if err != nil {
-				w.Fatalf("sim: the test's function uses the network, on a machine called \"test\": %v", err)
+				w.misused("the test's function uses the network, on a machine called \"test\": %v", err)
 			}
 			hooks.Share(host)
 			return host

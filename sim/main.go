@@ -31,7 +31,7 @@ func (w *World) Main(name, program string, args ...string) *Node {
 func (n *Node) UpgradeTo(program string) {
 	steps := n.steps()
 	if len(steps) == 0 || !steps[len(steps)-1].IsProgram() {
-		n.world.Fatalf("sim: UpgradeTo: node %s runs no program by its path; use Upgrade", n.name)
+		n.world.misused("UpgradeTo: node %s runs no program by its path; use Upgrade", n.name)
 	}
 	steps[len(steps)-1].Program.Path = program
 	n.replaceSteps(steps)
@@ -105,11 +105,11 @@ func (w *World) need(steps []control.Step) {
 func (w *World) linked(p control.Program) *link.Linked {
 	switch {
 	case p.Path == "":
-		w.Fatalf("sim: the path of a program is empty")
+		w.misused("the path of a program is empty")
 	case !goproc.Hosted:
-		w.Fatalf("sim: the program %s needs Linux: run the test in a container", p.Path)
+		w.misused("the program %s needs Linux: run the test in a container", p.Path)
 	case !kernel.OwnVariables():
-		w.Fatalf("sim: the program %s needs variables of its own, but processes share them; see TERRELLA_VARIABLES", p.Path)
+		w.misused("the program %s needs variables of its own, but processes share them; see TERRELLA_VARIABLES", p.Path)
 	}
 	found := link.Find(w.build(p))
 	if found != nil {

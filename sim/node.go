@@ -85,7 +85,7 @@ const stopGrace = 10 * time.Second
 // before Node returns, so set what it reads first.
 func (w *World) Node(name string, boot func(context.Context, *Node) error) *Node {
 	if boot == nil {
-		w.Fatalf("sim: node %q has no boot function", name)
+		w.misused("node %q has no boot function", name)
 	}
 	n := w.newNode(name)
 	n.boot = boot
@@ -98,7 +98,7 @@ func (w *World) Node(name string, boot func(context.Context, *Node) error) *Node
 // SIGTERM, which ends a program that does not handle it.
 func (w *World) Program(name string, main func(), args ...string) *Node {
 	if main == nil {
-		w.Fatalf("sim: program %q has no main function", name)
+		w.misused("program %q has no main function", name)
 	}
 	n := w.newNode(name)
 	n.args = append(n.args, args...)
@@ -122,7 +122,7 @@ func (n *Node) startProgram(main func()) {
 // Faults do not strike clients unless a plan names them. The context ends with [World.Run].
 func (w *World) Client(run func(context.Context, *Node)) *Node {
 	if run == nil {
-		w.Fatalf("sim: a client has no function")
+		w.misused("a client has no function")
 	}
 	w.mu.Lock()
 	w.clients++
@@ -148,11 +148,11 @@ func (w *World) addNode(n *Node) *Node {
 	name := n.name
 	n.world, n.args, n.key, n.clock = w, []string{name}, w.key.Name("node").Name(name), w.newClock()
 	if !w.dir.add(n) {
-		w.Fatalf("sim: two nodes are called %q; names are unique in a world", name)
+		w.misused("two nodes are called %q; names are unique in a world", name)
 	}
 	host, err := w.net.AddHost(name)
 	if err != nil {
-		w.Fatalf("sim: node %q: %v", name, err)
+		w.misused("node %q: %v", name, err)
 	}
 	n.host = host
 	// Faults can find the node by now, so they must not run before it has a process.

@@ -280,7 +280,7 @@ func (o *outcome) report() *pool.Outcome {
 	if f := o.failure; f != nil {
 		out.Failure = &worker.Failure{
 			Property: f.property, Message: f.message, Site: f.site, Node: f.where,
-			Ended: f.ended, Waits: f.waits, Stuck: f.stuck,
+			Ended: f.ended, Waits: f.waits, Stuck: f.stuck, Refusal: f.refusal, Wrong: string(f.problem.Wrong),
 			Step: f.step, At: f.at, Machine: o.upToMachine(),
 		}
 	}
@@ -312,13 +312,8 @@ func (o *outcome) report() *pool.Outcome {
 
 // uncontrolled returns the first thing of a world that it could not simulate, "" if there was none.
 func (o *outcome) uncontrolled() string {
-	if err := o.world.integration.refusal; err != nil {
+	if err := o.world.firstRefusal(); err != nil {
 		return err.Error()
-	}
-	for _, n := range o.world.dir.all() {
-		if n.refusal != nil {
-			return n.refusal.Error()
-		}
 	}
 	if o.result.Served {
 		return "it uses a channel or a timer that was made outside of the world"

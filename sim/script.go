@@ -3,6 +3,7 @@ package sim
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -96,6 +97,9 @@ func (n *Node) runGuest(s *control.Script, call machine.Exec, parent kernel.Grou
 	if f := step.Func; f != nil {
 		step.Func = func(ctx context.Context) error {
 			err := f(ctx)
+			if errors.As(err, new(control.Refusal)) {
+				n.noteRefusal(err)
+			}
 			if err != nil {
 				fmt.Fprintf(os.NewFile(2, "log"), "%s: %v\n", path.Base(call.Args[0]), err)
 			}

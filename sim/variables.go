@@ -42,7 +42,8 @@ func (p *program) judgeVariables(o *outcome) {
 			return
 		}
 		o.failure = &failure{
-			property: unsharedProperty, message: "terrella: " + text, step: o.result.Steps, at: o.result.Elapsed,
+			property: unsharedProperty, message: refusalMark + text, refusal: true,
+			step: o.result.Steps, at: o.result.Elapsed,
 			site: plan.Site{Func: at.Func, File: source.ShortFile(at.File), Line: at.Line},
 		}
 	}

@@ -173,7 +173,10 @@ func (w *World) panicIn(what string, v any) {
 		}
 	}
 	message += w.dir.at(m.Group).advice()
-	w.failWith(&failure{message: message, stack: []byte(stack), site: panicSite(panicked), ended: plan.ByPanic})
+	w.failWith(&failure{
+		message: message, stack: []byte(stack), site: panicSite(panicked), ended: plan.ByPanic,
+		refusal: w.passesOnRefusal(message, values),
+	})
 	kernel.Stop()
 }
 

@@ -261,7 +261,7 @@ func (w *World) Net() *simnet.Network { return w.net }
 // on. Storms draw no other models then. Seed and Now of the options have no effect.
 func (w *World) SetDisks(o disk.Options) {
 	if err := o.Validate(); err != nil {
-		w.Fatalf("sim: SetDisks: %v", err)
+		w.misused("SetDisks: %v", err)
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -439,6 +439,8 @@ type failure struct {
 	at       time.Duration
 
 	byMachine bool // whether and when it occurs depends on the real machine
+	refusal   bool // the program has asked for something that worlds don't have
+	misuse    bool // the test has used this package wrongly
 }
 
 func (w *World) fail(property, message string, stack []byte) {
@@ -452,6 +454,7 @@ func (w *World) failWith(f *failure) {
 		w.outer.Fail()
 		return
 	}
+	f.refusal = f.refusal || w.passesOnRefusal(f.message, kernel.Panics())
 	if w.accepts(f) {
 		w.log.Add(trace.LogLine, "", "accepted: "+(&worker.Failure{Property: f.property, Message: f.message}).Title())
 		return

@@ -11,12 +11,15 @@ import (
 )
 
 // A program often has several bugs that fail at one place. A search for a smaller failure must not slip from one
-// to another, which is easier to reach. So it keeps the words of the message, whether work is stuck or lost, and the
-// disks that the failure needs.
+// to another, which is easier to reach. So it keeps what the check says is wrong, whether work is stuck or lost, and
+// the disks that the failure needs.
 
 // same reports whether a failure is the one that the search is about.
 func (s *search) same(f *worker.Failure) bool {
-	return pool.SameFailure(s.want, f) && s.want.Stuck == f.Stuck && sameWords(s.want.Message, f.Message)
+	if !pool.SameFailure(s.want, f) || s.want.Stuck != f.Stuck || s.want.Wrong != f.Wrong {
+		return false
+	}
+	return f.Wrong != "" || sameWords(s.want.Message, f.Message) // a check that states no data has only its words
 }
 
 // sameWords reports whether two messages of one line say the same, and give the same cause: that is what follows

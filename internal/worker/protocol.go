@@ -295,11 +295,15 @@ type Failure struct {
 	// Machine says that the step depends on the machine: the world reached a limit of real time or
 	// memory.
 	Machine bool `json:"machine,omitempty"`
+	// Refusal is what Refused reports.
+	Refusal bool `json:"refusal,omitempty"`
+	// Wrong is what the check has stated as data, such as "lost". It is empty if the check has only a message.
+	Wrong string `json:"wrong,omitempty"`
 }
 
 // Refused reports whether the program was stopped for something that worlds don't have, such as
 // functions written in C. It is no bug of the program, then.
-func (f *Failure) Refused() bool { return strings.Contains(f.Message, "terrella: ") }
+func (f *Failure) Refused() bool { return f.Refusal }
 
 // Expected reports whether this is the failure of a planted bug, given the test's sim.Config.Expect.
 func (f *Failure) Expected(pattern string) bool {

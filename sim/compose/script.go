@@ -120,7 +120,8 @@ func guestTool(name, installed string) func(context.Context) error {
 		case builtins[name] != nil && builtins[name](args) != nil:
 			return builtins[name](args)(ctx)
 		case installed == "":
-			return fmt.Errorf("terrella: its stand-in does not know the arguments %q, and %s is not installed", args[1:], name)
+			const format = "its stand-in does not know the arguments %q, and %s is not installed"
+			return control.Refusal(fmt.Sprintf(format, args[1:], name))
 		}
 		cmd := exec.Command(installed, args[1:]...)
 		cmd.Stdin, cmd.Stdout, cmd.Stderr = os.NewFile(0, "input"), os.NewFile(1, "output"), os.NewFile(2, "log")

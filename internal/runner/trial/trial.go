@@ -156,7 +156,7 @@ func Retry(w Worlds, f *options.File, c plan.Case, twice bool) *Trial {
 // Accepted returns the name by which the test accepts the failure of the file, or "" if it does not.
 func (t *Trial) Accepted() string {
 	for _, a := range t.Base.Accepted {
-		if !a.Lifted && a.Covers(t.file.failure()) && !t.file.failure().Refused() {
+		if !a.Lifted && a.Covers(t.file.failure()) {
 			return a.Name
 		}
 	}

@@ -231,3 +231,8 @@ const (
 // OwnProgram returns a main package in one of Terrella's nested modules, by its directory in the
 // repository, such as "sim/services/servers/kafka". It has the version of the Terrella that runs.
 func OwnProgram(dir string) Program { return Program{Path: "github.com/terrella-go/terrella/" + dir} }
+
+// A Refusal is the error of a guest that can't do what the real program would.
+type Refusal string
+
+func (r Refusal) Error() string { return "terrella: " + string(r) }
