@@ -58,7 +58,9 @@ type File struct {
 	Turn string `json:"turn,omitempty"`
 	// Odds say how often it occurs in other schedules: as the plan is, and without each of its faults.
 	Odds []Odds `json:"odds,omitempty"`
-	Plan Plan   `json:"plan"`
+	// Twin is the similar run that passes, with which the report has compared the failure.
+	Twin *Twin `json:"twin,omitempty"`
+	Plan Plan  `json:"plan"`
 	// PlanHash tells whether somebody has edited the plan; see Edited.
 	PlanHash Number `json:"plan_hash,omitempty"`
 	// Met are the events that faults of the plan have met.
@@ -146,6 +148,15 @@ type Odds struct {
 	Without string `json:"without,omitempty"`
 	Fails   int    `json:"fails"`
 	Of      int    `json:"of"`
+}
+
+// A Twin says how a run that passes differs from one that fails.
+type Twin struct {
+	// Faults is how many it keeps, of those that have begun first.
+	Faults int `json:"faults"`
+	// Redraw, if it is not 0, says that it keeps all faults and has another schedule, as in a Plan.
+	Redraw     Number `json:"redraw,omitempty"`
+	RedrawFrom uint64 `json:"redraw_from,omitempty"`
 }
 
 // Versions are those of all that a run depends on.

@@ -16,7 +16,6 @@ import (
 	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/runner/shrink"
 	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/trace/story"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -36,8 +35,7 @@ type failure struct {
 	parts       []plan.Part      // the lines that are to blame
 	took        [2]time.Duration // minimizing it, and looking for the line that is to blame
 	witnessed   *trace.Run       // the events of the witness, once they are decoded
-	run         *trace.Run       // the events of the smallest; nil if it was not recorded
-	story       *story.Story     // what they tell; it may be nil
+	account                      // of the smallest
 
 	strict    int    // see needsStrictDisk
 	noSuspect string // why there are no parts
@@ -107,7 +105,10 @@ func (r *Runner) investigate(o *pool.Outcome, worlds int) *failure {
 	if f.smallest == f.first && f.witness != nil && f.first.Steps <= toldSteps {
 		r.recording = recording{f.first.Case, f.firstRun(r)}
 	}
-	f.run, f.story = r.tell(f.smallest, f.name, report.Known(f.file), inAllSchedules(f.file), cause.TwinRuns)
+	f.account = r.tell(f.smallest, f.name, report.Known(f.file), cause.TwinSearch{Always: inAllSchedules(f.file)})
+	if f.twin != nil {
+		r.keep(f)
+	}
 	return f
 }
 

@@ -48,6 +48,7 @@ func (r *Runner) file(f *failure) *plan.File {
 		Parts:    f.parts,
 		Turn:     f.turn,
 		Odds:     f.weight.Odds,
+		Twin:     f.twin,
 		Plan:     plan.PlanOf(c),
 		Rarity:   f.rarity,
 		Versions: options.Versions(),

@@ -14,6 +14,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/reexec"
+	"github.com/terrella-go/terrella/internal/runner/cause"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/report"
@@ -30,7 +31,7 @@ func (r *Runner) writeTrace(o *pool.Outcome) {
 	}
 	var run *trace.Run
 	if o.Failure != nil {
-		run, _ = r.tellAgain(o, "", story.Known{}, false)
+		run = r.tell(o, "", story.Known{}, cause.TwinSearch{Replay: true}).run
 	}
 	if run == nil {
 		run = r.record(o.Case, "")

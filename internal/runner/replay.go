@@ -199,7 +199,7 @@ func (r *Runner) reportReplay(f *options.File, t *trial.Trial) {
 	r.t.Helper()
 	o := t.Shown()
 	again := &failure{first: o, smallest: o, name: f.Name, file: f.File}
-	again.run, again.story = r.tellAgain(o, f.Name, r.known(t, r.options.Suspects), o == t.Base && inAllSchedules(f.File))
+	again.account = r.tellTrial(t, f.File, f.Name, r.options.Suspects)
 	r.noteFile(f.Name)
 	r.t.Fatal(t.FailedAgain(again.story, report.Screen) + r.picture(again) + "\nto see it again:\n" + r.again(uint64(o.Seed), f.Name))
 }

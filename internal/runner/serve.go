@@ -17,8 +17,6 @@ import (
 	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/runner/trial"
-	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/trace/story"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -176,10 +174,9 @@ func (r *Runner) serveReplay(q *worker.Replay) (*worker.Answer, error) {
 		a.Fails = &fails
 	}
 	name := r.t.Name()
-	var run *trace.Run
-	var told *story.Story
+	var told account
 	if o.Failure != nil && o.Divergence == "" && !q.Brief {
-		run, told = r.tellAgain(o, q.File, r.known(t, q.Suspects), o == t.Base && inAllSchedules(f.File))
+		told = r.tellTrial(t, f.File, q.File, q.Suspects)
 	}
 	switch {
 	case o.Divergence != "":
@@ -193,18 +190,18 @@ func (r *Runner) serveReplay(q *worker.Replay) (*worker.Answer, error) {
 	case o.Failure == nil:
 		a.Report = "sim: " + t.Passing()
 	case q.File == "":
-		a.Report = fmt.Sprintf("sim: %s failed at seed %s\n\n%s\nto see it again:\n%s", name, options.FormatSeed(c.Seed), report.Failure(o, told, report.Whole), r.again(c.Seed, ""))
+		a.Report = fmt.Sprintf("sim: %s failed at seed %s\n\n%s\nto see it again:\n%s", name, options.FormatSeed(c.Seed), report.Failure(o, told.story, report.Whole), r.again(c.Seed, ""))
 	default:
-		a.Report = t.FailedAgain(told, report.Whole) + "\nto see it again:\n" + r.again(c.Seed, f.Name)
+		a.Report = t.FailedAgain(told.story, report.Whole) + "\nto see it again:\n" + r.again(c.Seed, f.Name)
 	}
 	if q.Trace == "" {
 		return a, nil
 	}
 	// A run of its own: to keep all events may move the schedule hash.
-	if run == nil {
-		run = r.record(o.Case, q.File)
+	if told.run == nil {
+		told.run = r.record(o.Case, q.File)
 	}
-	if err := report.WriteRuns(q.Trace, run); err != nil {
+	if err := report.WriteRuns(q.Trace, told.run); err != nil {
 		return nil, fmt.Errorf("the trace can't be written: %w", err)
 	}
 	return a, nil

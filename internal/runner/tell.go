@@ -13,62 +13,56 @@ import (
 // toldSteps is the length of the longest run that is recorded for its story.
 const toldSteps = 5_000_000
 
-// tell records a world that fails, and tells its story. The failure file is the one to name in the
-// command that repeats the run. The story is nil if the world is too long, or does not fail when it
-// is recorded. Always says that the failure is known to occur in all schedules. Runs limits the search for its twin.
-func (r *Runner) tell(o *pool.Outcome, file string, known story.Known, always bool, runs int) (*trace.Run, *story.Story) {
+// An account is a failing world as it was recorded, and what it tells.
+type account struct {
+	run   *trace.Run   // nil if the world is too long to be recorded
+	story *story.Story // nil then, and also if the world does not fail when it is recorded
+	twin  *plan.Twin   // nil if no similar run passes
+}
+
+// tell records a world that fails, and compares it with its twin. The failure file is the one to name in the
+// command that repeats the run.
+func (r *Runner) tell(o *pool.Outcome, file string, known story.Known, search cause.TwinSearch) (a account) {
 	if o.Steps > toldSteps || o.Failure.Machine || r.late() {
-		return nil, nil
+		return a
 	}
-	run := r.record(o.Case, file)
-	if run.Failure == "" {
-		return run, nil
+	if a.run = r.record(o.Case, file); a.run.Failure == "" {
+		return a
 	}
-	if len(o.Detail().Case.Faults) > 0 || !always {
-		known.Passing = r.twin(o, runs)
+	var passing *pool.Outcome
+	a.twin = search.Find(o.Detail(), o.Failure, func(c plan.Case) bool {
+		if r.late() {
+			return false
+		}
+		r.doing("looking for a similar run that passes")
+		other := r.do(pool.Task{Case: c, How: pool.How{Record: true}})
+		if other.Passed() {
+			passing = other
+		}
+		return other.Passed()
+	})
+	if passing != nil {
+		known.Passing = decoded(passing.Trace(trace.Meta{}))
 	}
-	s := story.Of(run, known)
-	s.Keep(run)
-	return run, s
+	a.story = story.Of(a.run, known)
+	a.story.Keep(a.run)
+	return a
 }
 
-// tellAgain is tell for a failure that is replayed.
-func (r *Runner) tellAgain(o *pool.Outcome, file string, known story.Known, always bool) (*trace.Run, *story.Story) {
-	return r.tell(o, file, known, always, cause.TwinRunsAgain(o.Detail()))
-}
-
-// known returns what a saved failure adds to the story of its run. If suspect lines are asked for, it looks for them now.
-func (r *Runner) known(t *trial.Trial, suspects bool) story.Known {
-	k, o := t.Known(), t.Shown()
+// tellTrial tells how a saved failure has occurred again. If suspect lines are asked for, it looks for them now.
+func (r *Runner) tellTrial(t *trial.Trial, f *plan.File, name string, suspects bool) account {
+	known, o, twins := t.Known(), t.Shown(), cause.TwinSearch{Replay: true}
+	if o == t.Base {
+		twins.Saved, twins.Always = f.Twin, inAllSchedules(f)
+	}
 	if suspects && !o.Failure.Machine {
 		r.doing("looking for a suspect line")
 		s := &search{runner: r, want: o.Failure}
 		s.Add(r.doUnless)
 		parts, why := s.inquiry(&failure{first: o, smallest: o}).Explain()
-		found := report.Known(&plan.File{Parts: parts})
-		k.Lines, k.NoSuspect = found.Lines, why
+		known.Lines, known.NoSuspect = report.Lines(parts), why
 	}
-	return k
-}
-
-// twin returns a run that passes and is almost the same as one that fails, or nil.
-func (r *Runner) twin(o *pool.Outcome, runs int) *trace.Run {
-	r.doing("looking for a similar run that passes")
-	var nearest *pool.Outcome
-	cause.FindTwin(o.Detail(), o.Failure, runs, func(one plan.Case) bool {
-		if r.late() {
-			return false
-		}
-		other := r.do(pool.Task{Case: one, How: pool.How{Record: true}})
-		if other.Passed() {
-			nearest = other
-		}
-		return other.Passed()
-	})
-	if nearest == nil {
-		return nil
-	}
-	return decoded(nearest.Trace(trace.Meta{}))
+	return r.tell(o, name, known, twins)
 }
 
 // inAllSchedules reports whether the failure of a file has occurred in each of several schedules that were tried.

@@ -114,7 +114,7 @@ func (s *store) record(ctx context.Context, b *corpus.Bug, test string, failure 
 	} else if r.Failing.Failure == nil {
 		return nil, errors.New("its world passes now; delete its results, so that it is searched for again")
 	}
-	cause.FindTwin(r.Failing.Detail, r.Failing.Failure, cause.TwinRuns, func(c plan.Case) bool {
+	cause.TwinSearch{}.Find(r.Failing.Detail, r.Failing.Failure, func(c plan.Case) bool {
 		twin, trouble := run(c)
 		if err = errors.Join(err, trouble); err != nil || !twin.Passed() {
 			return false

@@ -9,50 +9,78 @@ import (
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
-// TwinRuns is how many runs the search for a twin may take when a failure is found.
-const TwinRuns = 4
+// A TwinSearch looks for the case that is most like that of a failure and passes.
+//
+// The twin has only the faults that began before the last one that is needed. That is the last of all in a minimized
+// failure. Otherwise a binary search comes as close to it as it can. If no fault is needed, the twin has another
+// schedule.
+type TwinSearch struct {
+	// Replay says that the failure is only shown again. Users do that for each question, so it gets fewer runs.
+	Replay bool
+	// Saved is the twin that a failure file has, or nil. It is tried first.
+	Saved *plan.Twin
+	// Always says that the failure has occurred in every schedule that was tried.
+	Always bool
+}
 
-// TwinRunsAgain returns how many it may take when a failure is only shown again, which users do for each question.
-func TwinRunsAgain(d *worker.Detail) int {
-	if len(d.Begun) > MaxFaults {
+// runs returns how many the search may take.
+func (s TwinSearch) runs(d *worker.Detail) int {
+	switch {
+	case s.Always && len(d.Case.Faults) == 0:
+		return 0
+	case !s.Replay:
+		return 4
+	case len(d.Begun) > MaxFaults:
 		return 1
 	}
 	return 2
 }
 
-// FindTwin looks for the case that is most like that of a failure and passes. It calls passes at most so often, and the
-// last call that returns true has that case.
-//
-// The twin has only the faults that began before the last one that is needed. That is the last of all in a minimized failure.
-// Otherwise a binary search comes as close to it as it can. If no fault is needed, the twin has another schedule.
-func FindTwin(d *worker.Detail, f *worker.Failure, most int, passes func(plan.Case) bool) {
-	c := d.Case
-	c.Until = f.At + f.At/8 + time.Second // the same check may come a little later
-	runs, found := 0, false
-	if c.Given {
-		for low, high := 0, len(d.Begun)-1; low <= high && runs < most; runs++ {
-			kept := (low + high + 1) / 2
-			if runs == most-1 && !found {
-				kept = 0
-			} else if runs == 0 {
-				kept = high
-			}
-			twin := c.Clone()
-			twin.Faults = nil
-			for _, i := range slices.Sorted(slices.Values(d.Begun[:kept])) {
-				twin.Faults = append(twin.Faults, c.Faults[i])
-			}
-			if passes(twin) {
-				low, found = kept+1, true
-			} else {
-				high = kept - 1
-			}
+// Find returns the twin, or nil. Its case is that of the last call of passes that has returned true.
+func (s TwinSearch) Find(d *worker.Detail, f *worker.Failure, passes func(plan.Case) bool) (found *plan.Twin) {
+	left := s.runs(d)
+	try := func(twin plan.Twin) bool {
+		left--
+		ok := passes(caseOfTwin(d, f, twin))
+		if ok {
+			found = &twin
+		}
+		return ok
+	}
+	if t := s.Saved; t != nil && left > 0 && t.Faults >= 0 && t.Faults <= len(d.Begun) && try(*t) {
+		return found
+	}
+	for low, high, first := 0, len(d.Begun)-1, true; d.Case.Given && low <= high && left > 0; first = false {
+		kept := (low + high + 1) / 2
+		if left == 1 && found == nil {
+			kept = 0
+		} else if first {
+			kept = high
+		}
+		if try(plan.Twin{Faults: kept}) {
+			low = kept + 1
+		} else {
+			high = kept - 1
 		}
 	}
-	from := []uint64{f.Step - f.Step/8, f.Step / 2, 0, 0} // a late change leaves more in common
-	for i := (TwinRuns - most) / 2; !found && runs < most; i, runs = i+1, runs+1 {
-		twin := c.Clone()
-		twin.Redraw, twin.RedrawFrom = variations.FirstSeed+uint64(i), from[i]
-		found = passes(twin)
+	// A late change of the schedule leaves more in common, but an early one is more likely to pass.
+	from := []uint64{f.Step - f.Step/8, f.Step / 2, 0, 0}
+	for i := len(from) - left; found == nil && i < len(from); i++ {
+		try(plan.Twin{Redraw: plan.Number(variations.FirstSeed + uint64(i)), RedrawFrom: from[i]})
 	}
+	return found
+}
+
+func caseOfTwin(d *worker.Detail, f *worker.Failure, twin plan.Twin) plan.Case {
+	c := d.Case.Clone()
+	c.Until = f.At + f.At/8 + time.Second // the same check may come a little later
+	if twin.Redraw != 0 {
+		c.Redraw, c.RedrawFrom = uint64(twin.Redraw), twin.RedrawFrom
+		return c
+	}
+	c.Faults = nil
+	for _, i := range slices.Sorted(slices.Values(d.Begun[:twin.Faults])) {
+		c.Faults = append(c.Faults, d.Case.Faults[i])
+	}
+	return c
 }

@@ -1,6 +1,7 @@
 package cause
 
 import (
+	"reflect"
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/faults"
@@ -27,15 +28,22 @@ func TestFindTwin(t *testing.T) {
 		for i := range c.faults {
 			d.Begun = append(d.Begun, c.faults-i)
 		}
-		FindTwin(d, &worker.Failure{Step: 80}, TwinRuns, func(one plan.Case) bool {
-			passes := len(one.Faults) < c.needed || one.Redraw != 0
-			if runs++; passes {
+		passes := func(one plan.Case) bool {
+			ok := len(one.Faults) < c.needed || one.Redraw != 0
+			if runs++; ok {
 				twin = &one
 			}
-			return passes
-		})
+			return ok
+		}
+		saved := TwinSearch{}.Find(d, &worker.Failure{Step: 80}, passes)
 		if twin == nil || len(twin.Faults) != c.kept || (twin.Redraw != 0) != c.redrawn || runs != c.runs {
 			t.Errorf("%s: after %d runs the twin is %+v; want %d faults after %d", c.name, runs, twin, c.kept, c.runs)
+		}
+		first := twin
+		twin, runs = nil, 0
+		TwinSearch{Replay: true, Saved: saved}.Find(d, &worker.Failure{Step: 80}, passes)
+		if !reflect.DeepEqual(twin, first) || runs != 1 {
+			t.Errorf("%s: after %d runs a replay has the twin %+v; want %+v after one", c.name, runs, twin, first)
 		}
 	}
 }
@@ -43,7 +51,8 @@ func TestFindTwin(t *testing.T) {
 func TestReplayOfManyFaultsTriesOnlyNone(t *testing.T) {
 	d := &worker.Detail{Case: plan.Case{Given: true, Faults: make([]faults.Fault, 70)}, Begun: make([]int, 70)}
 	var tried []int
-	FindTwin(d, new(worker.Failure), TwinRunsAgain(d), func(one plan.Case) bool {
+	edited := &plan.Twin{Faults: 71}
+	TwinSearch{Replay: true, Saved: edited}.Find(d, new(worker.Failure), func(one plan.Case) bool {
 		tried = append(tried, len(one.Faults))
 		return false
 	})

@@ -145,14 +145,19 @@ func Title(f *worker.Failure) string { return outside.Line(f.Title()) }
 
 // Known returns what a failure file adds to the story of its run.
 func Known(f *plan.File) (k story.Known) {
-	k.NoSuspect = f.NoSuspect
-	for _, p := range f.Parts {
-		k.Lines = append(k.Lines, story.Line(p))
-	}
+	k.Lines, k.NoSuspect = Lines(f.Parts), f.NoSuspect
 	for _, o := range f.Odds {
 		k.Odds = append(k.Odds, story.Odds(o))
 	}
 	return k
+}
+
+// Lines returns suspect lines as a story has them.
+func Lines(parts []plan.Part) (lines []story.Line) {
+	for _, p := range parts {
+		lines = append(lines, story.Line(p))
+	}
+	return lines
 }
 
 // Minimizing says in a line what a search does, how many faults and operations its best case has, and which part of
