@@ -332,3 +332,26 @@ func TestReportFitsOnAScreen(t *testing.T) {
 		t.Errorf("the whole report lacks something:\n%s", whole)
 	}
 }
+
+// A handler returns early with its lock held, so all later requests wait for ever.
+func TestHandlerThatHangsIsStuckWork(t *testing.T) {
+	o, text := explained(t, func(w *sim.World) {
+		w.Node("store", func(context.Context, *sim.Node) error {
+			var mu sync.Mutex
+			return http.ListenAndServe(":80", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+				mu.Lock()
+				w.Header().Set("Connection", "close")
+			}))
+		})
+		time.Sleep(time.Second)
+		client := &http.Client{Timeout: time.Second}
+		client.Get("http://store/")
+		w.Eventually(time.Minute, "the store answers", func() error {
+			_, err := client.Get("http://store/")
+			return err
+		})
+	})
+	if wantAll(t, text, "Stuck work: store has waited in", "by a goroutine that has ended"); !o.Failure.Stuck {
+		t.Error("the failure is not one of stuck work")
+	}
+}

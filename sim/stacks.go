@@ -129,11 +129,18 @@ func (w *World) hangs(all []trace.Goroutine, waited time.Duration) bool {
 	return slices.ContainsFunc(hangs, func(h hang.Hang) bool { return h.Certain && h.Chain[0].Node != "" })
 }
 
-// serves reports whether a goroutine waits for connections.
+// serves reports whether a goroutine waits for connections or requests. One that a server has started, and that is in a
+// call of the user's code, is at work.
 func serves(s kernel.Stack) bool {
-	return slices.ContainsFunc(s.Frames, func(f kernel.Frame) bool {
-		return strings.HasSuffix(f.Func, ".Accept") || strings.HasSuffix(f.Func, ".Serve") || strings.HasSuffix(f.Func, ".ListenAndServe")
-	})
+	for _, f := range s.Frames {
+		switch name := f.Func[strings.LastIndexByte(f.Func, '.')+1:]; {
+		case name == "Accept" || name == "Serve" || name == "ListenAndServe":
+			return true
+		case ownCode.written(f):
+			return false
+		}
+	}
+	return false
 }
 
 // holders tells a goroutine who holds the lock that it waits for.
