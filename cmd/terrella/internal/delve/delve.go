@@ -106,9 +106,10 @@ func (s *Session) Break(ctx context.Context, b Breakpoint) (int, error) {
 
 // A Stop is a goroutine that has come to a breakpoint.
 type Stop struct {
-	ID     int
-	Values []Value // of the breakpoint's Variables
-	Labels map[string]string
+	ID        int
+	Values    []Value // of the breakpoint's Variables
+	Labels    map[string]string
+	goroutine int64
 }
 
 type command struct {
@@ -124,6 +125,7 @@ func (s *Session) Continue(ctx context.Context) (stops []Stop, err error) {
 		State struct {
 			Exited  bool
 			Threads []struct {
+				GoroutineID    int64
 				BreakPoint     *Breakpoint
 				BreakPointInfo struct {
 					Goroutine struct{ Labels map[string]string }
@@ -140,8 +142,22 @@ func (s *Session) Continue(ctx context.Context) (stops []Stop, err error) {
 	}
 	for _, t := range out.State.Threads {
 		if t.BreakPoint != nil {
-			stops = append(stops, Stop{t.BreakPoint.ID, t.BreakPointInfo.Variables, t.BreakPointInfo.Goroutine.Labels})
+			info := t.BreakPointInfo
+			stops = append(stops, Stop{t.BreakPoint.ID, info.Variables, info.Goroutine.Labels, t.GoroutineID})
 		}
 	}
 	return stops, nil
+}
+
+// Deeply evaluates an expression at a stop, and loads more levels of its value than a breakpoint does.
+func (s *Session) Deeply(ctx context.Context, at Stop, expression string) (Value, error) {
+	in := map[string]any{
+		"Scope": map[string]any{"GoroutineID": at.goroutine}, "Expr": expression,
+		"Cfg": map[string]any{
+			"FollowPointers": true, "MaxVariableRecurse": 5, "MaxStringLen": 200, "MaxArrayValues": 16, "MaxStructFields": -1,
+		},
+	}
+	var out struct{ Variable Value }
+	err := s.call(ctx, "Eval", in, &out)
+	return out.Variable, err
 }

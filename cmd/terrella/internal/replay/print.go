@@ -142,7 +142,7 @@ func (t *tracer) trace(ctx context.Context, probes []*probe) (hashes [2]plan.Num
 			case s.ID == ends:
 				return [2]plan.Number{plan.Number(numberOf(s.Values[0])), plan.Number(numberOf(s.Values[1]))}, nil
 			case lines[s.ID] != nil:
-				err = t.show(s, lines[s.ID])
+				err = t.show(ctx, s, lines[s.ID])
 			}
 		}
 	}
@@ -177,7 +177,7 @@ func (t *tracer) breakAt(ctx context.Context, probes []*probe) (map[int][]*probe
 	return lines, nil
 }
 
-func (t *tracer) show(s delve.Stop, probes []*probe) error {
+func (t *tracer) show(ctx context.Context, s delve.Stop, probes []*probe) error {
 	now, err := strconv.ParseInt(s.Values[0].Value, 10, 64)
 	if err != nil {
 		return nil // the goroutine is in no world
@@ -185,7 +185,13 @@ func (t *tracer) show(s delve.Stop, probes []*probe) error {
 	for i, p := range probes {
 		one := printed{At: time.Duration(now - t.start), Node: s.Labels["node"], Goroutine: numberOf(s.Values[1])}
 		one.Place, one.Expression = p.place(), p.expression
-		if v := s.Values[len(whereAndWhen)+i]; v.Unreadable != "" {
+		v := s.Values[len(whereAndWhen)+i]
+		if v.Type == "error" { // its cause is at the end of a chain
+			if v, err = t.session.Deeply(ctx, s, p.expression); err != nil {
+				return err
+			}
+		}
+		if v.Unreadable != "" {
 			one.Error = v.Unreadable
 		} else if p.expression != "" {
 			one.Value = t.secrets.Mask(v.String())
