@@ -14,6 +14,7 @@ import (
 // addBranches adds the branches that a recorded world has taken, with their lines of the source.
 func (o *outcome) addBranches(c *trace.Code, mask func(string) string) {
 	w, files, quoted := o.world, make(quote.Files), make(map[kernel.Frame]quote.Branch)
+	c.Sets = make(map[string][]trace.Assignment)
 	for t := range w.code.branches.All(func(g kernel.Group) bool { return !w.supplies(g) }) {
 		b := trace.Branch{Frame: ownCode.frame(t.Branch), Times: t.Times, Goroutine: t.Goroutine, At: w.since(t.At), Next: t.Events}
 		if f := o.failure; f != nil && f.stack != nil && b.At == f.at && t.Panics() {
@@ -27,8 +28,11 @@ func (o *outcome) addBranches(c *trace.Code, mask func(string) string) {
 			q = files.Branch(t.Branch.File, t.Branch.Line, t.Branch.Func)
 			q.Lead, q.Text = mask(q.Lead), mask(q.Text)
 			quoted[t.Branch] = q
+			if len(q.Sets) > 0 {
+				c.Sets[b.Place] = assignments(t.Branch, q.Sets, mask)
+			}
 		}
-		b.Lead, b.Text, b.Past, b.Entry, b.Fails = q.Lead, q.Text, q.Past, q.Entry, q.Fails
+		b.Lead, b.Text, b.Past, b.Entry, b.Fails, b.Tests = q.Lead, q.Text, q.Past, q.Entry, q.Fails, q.Tests
 		frames := t.Frames()
 		if q.Fails && len(frames) > 1 && ofProgram(frames[1]) {
 			if text := files.Ignoring(frames[1].File, frames[1].Line, t.Branch.Func); text != "" {
@@ -45,6 +49,15 @@ func (o *outcome) addBranches(c *trace.Code, mask func(string) string) {
 		b.Node, _ = w.dir.owner(t.Group)
 		c.Branches = append(c.Branches, b)
 	}
+}
+
+// assignments returns those of a branch as a trace has them.
+func assignments(branch kernel.Frame, quoted []quote.Assignment, mask func(string) string) (all []trace.Assignment) {
+	for _, a := range quoted {
+		branch.Line = a.Line
+		all = append(all, trace.Assignment{Field: a.Field, Place: ownCode.frame(branch).Place, Text: mask(a.Text)})
+	}
+	return all
 }
 
 // ofProgram reports whether a line is the user's, or that of a dependency.

@@ -17,7 +17,7 @@ type Branches struct {
 }
 
 // rare is how many times a group of goroutines may take a branch for each of them to be noted. Of more frequent
-// branches only the first and the last time are known.
+// branches only the first and the last time are known. It is the same as trace.RareTimes.
 const rare = 4
 
 // These three types are declared again in package runtime.

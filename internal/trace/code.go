@@ -10,6 +10,8 @@ type Code struct {
 	Branches []Branch `json:"branches,omitempty"`
 	// Times says how often each branch was taken, by its place. Newer traces have [Branch.Times] instead.
 	Times map[string]int `json:"times,omitempty"`
+	// Sets has the statements of each branch that change a field, by the branch's place.
+	Sets map[string][]Assignment `json:"sets,omitempty"`
 	// Errors are the calls on sockets and files that have failed, in the order of the run.
 	Errors []FailedCall `json:"errors,omitempty"`
 	// Crashes has the goroutines that each crash has killed, by the number of its event.
@@ -18,6 +20,9 @@ type Code struct {
 	Left []Goroutine   `json:"left,omitempty"`
 	End  time.Duration `json:"end"`
 }
+
+// RareTimes is how often a process may take a branch for it to count as rare.
+const RareTimes = 4
 
 // A Frame is a call in the program or in one of its dependencies.
 type Frame struct {
@@ -38,6 +43,8 @@ type Branch struct {
 	Entry bool `json:"entry,omitempty"`
 	// Fails says that it returns an error.
 	Fails bool `json:"fails,omitempty"`
+	// Tests are the names of the fields that its condition reads.
+	Tests []string `json:"tests,omitempty"`
 	// Times is how often the process has taken it in the whole run. It is set only at the first time.
 	Times int `json:"times,omitempty"`
 	// Caller is the user's innermost line on the stack, if the branch is in a dependency.
@@ -58,6 +65,13 @@ type Statement struct {
 	Place string `json:"place"`
 	Text  string `json:"text"`
 	Depth int    `json:"depth"` // its index in the branch's Calls
+}
+
+// An Assignment is a statement that changes a field of some struct.
+type Assignment struct {
+	Field string `json:"field"`
+	Place string `json:"place"`
+	Text  string `json:"text"`
 }
 
 // A FailedCall is a call on a socket or a file that has returned an error.

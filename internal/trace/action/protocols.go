@@ -26,6 +26,27 @@ func FieldOf(fields []trace.Field, name string) string {
 	return ""
 }
 
+// Key returns the resource of HTTP or the key of Redis that a request is about, or "".
+func (a *Action) Key() string {
+	switch {
+	case a.Speaks("http"):
+		path, _, _ := strings.Cut(a.Field("path"), "?")
+		return path
+	case a.Speaks("redis"):
+		return a.Field("argument")
+	}
+	return ""
+}
+
+// Table returns the table or the collection that a statement is about, or "".
+func (a *Action) Table() string {
+	if !a.Speaks("postgres") && !a.Speaks("mysql") && !a.Speaks("mongodb") {
+		return ""
+	}
+	_, table, _ := strings.Cut(a.Verb, " ")
+	return table
+}
+
 // Delivers reports whether a broker hands out a record or a message.
 func (a *Action) Delivers() bool {
 	m := a.Decoded

@@ -23,7 +23,7 @@ type repeat struct {
 func (q *inquiry) doubled(hops []*usual) bool {
 	hops = slices.DeleteFunc(slices.Clone(hops), func(u *usual) bool { return u.sample.acknowledges() })
 	work := slices.DeleteFunc(slices.Clone(hops), func(u *usual) bool {
-		return !q.survey.used[u.hop] && reportsBack(u.sample, q.survey.paths[u.value])
+		return (!q.survey.used[u.hop] || q.said == trace.Doubled) && reportsBack(u.sample, q.survey.paths[u.value])
 	})
 	return q.repeated(work) || q.repeated(hops)
 }

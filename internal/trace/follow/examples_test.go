@@ -40,9 +40,6 @@ func TestExamples(t *testing.T) {
 		{"retriedcommit", Doubled, []string{"invoice 10 went from client1 to db twice.", "The answer of db took"}},
 		{"lostlock", Overwritten, []string{"documents (name=report)", "client2 overwrote what client1 had written.",
 			"primary is killed"}},
-		{"choreography", Overtaken, []string{"client2-1 reached payment from stock first, and from order",
-			"payment ← stock", `"sold out"`, "payment ← order", `"paid"`}},
-		{"solar", Doubled, []string{"command 9 went from earth to neptune again, and neptune wrote it down 3 times."}},
 		{"nethttp", Lost, []string{"client1-2-2 went from client1 to server, and was lost there.",
 			"server had already answered.", "writes to counters", "the power fails on server"}},
 	} {

@@ -2,6 +2,7 @@ package follow
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -123,58 +124,8 @@ func TestCrashTakesARecordWithANumber(t *testing.T) {
 	}
 }
 
-// Nothing is decoded here.
-func TestWrittenTwice(t *testing.T) {
-	jobs := func(whole bool, keys ...string) *script {
-		s, all := newScript("worker1", "worker2", "till"), ""
-		for i, key := range keys {
-			s.packet(fmt.Sprint("worker", 1+i%2), "till", []byte(key))
-			if all += " " + key; !whole {
-				all = key
-			}
-			s.write("till", "journal", 100, all)
-		}
-		return s
-	}
-	twice := []string{"job1", "job2", "job3", "job3"}
-	check(t, jobs(false, twice...).fails("job3 was counted twice"), Doubled, "job3 went from worker2 to till again",
-		"The 2 others went to disk once. Both worker1 and worker2 sent it to till.")
-	claimsNothing(t, jobs(false, twice...).states(trace.Missing, "job3"))
-	claimsNothing(t, jobs(true, twice...).fails("job3 was counted twice"))
-	claimsNothing(t, jobs(false, "job1", "job1", "job2", "job2", "job3", "job3").fails("job3 was counted twice"))
-}
-
-// shop passes an order to payment, directly and by way of stock. Late says that the direct way is the slower.
-func (s *script) shop(order string, late bool) *script {
-	s.http("client", "order", "POST", "/orders/"+order)
-	if !late {
-		s.http("order", "payment", "POST", "/pay/"+order)
-	}
-	s.http("order", "stock", "POST", "/reserve/"+order)
-	s.http("stock", "payment", "POST", "/refund/"+order)
-	if late {
-		s.http("order", "payment", "POST", "/pay/"+order)
-	}
-	return s
-}
-
-func TestOvertaken(t *testing.T) {
-	usually := func(late bool) *script { return newScript().shop("o-1", late).shop("o-2", late).shop("o-3", true) }
-	check(t, Value(usually(false).done(), "o-3"), Overtaken,
-		"o-3 reached payment from stock first, and from order 4ms later. The 2 others came from order first.")
-	claimsNothing(t, Value(usually(true).done(), "o-3"))
-	peers := usually(false)
-	peers.http("payment", "stock", "POST", "/refund/o-0")
-	claimsNothing(t, Value(peers.done(), "o-3"))
-}
-
 // A minimized failure has no other value, so the same value in a run that passes stands in.
 func TestAgainstAPassingRun(t *testing.T) {
-	run, passing := newScript().shop("o-1", true).done(), newScript().shop("o-1", false).done()
-	claimsNothing(t, failing(run, "o-1 is paid"))
-	claimsNothing(t, failingBeside(run, run, "o-1 is paid"))
-	check(t, failingBeside(run, passing, "o-1 is paid"), Overtaken, "In a similar run that passes, it came from order")
-
 	s := invoices(0)
 	s.produce("invoice-1", 1)
 	s.fetch("invoice-1", 1)
@@ -200,26 +151,6 @@ func TestDoubledAlone(t *testing.T) {
 	claimsNothing(t, visits(2, 1).states(trace.Doubled, "guest-1"))
 }
 
-func TestCountsLeadToTheValue(t *testing.T) {
-	visitors := func(trouble func(*script)) *script {
-		s := newScript("door", "desk")
-		for i := range 9 {
-			s.http("door", "desk", "POST", fmt.Sprint("/visitors/guest-", i))
-		}
-		trouble(s)
-		return s
-	}
-	lost := visitors(func(s *script) {
-		i := s.say("door", "desk", "http", "POST", "POST", "path", "/visitors/guest-9")
-		s.Messages[i].Arrived = trace.None
-	})
-	check(t, lost.fails("10 came, and 9 were counted"), Lost, "guest-9 was last seen on door.", "missing door → desk")
-	claimsNothing(t, lost.fails("10 came, and 8 were counted"))
-	claimsNothing(t, lost.fails("the score is 17, and the cache says 16"))
-	doubled := visitors(func(s *script) { s.http("door", "desk", "POST", "/visitors/guest-4") })
-	check(t, doubled.fails("9 came, and 10 were counted"), Doubled, "guest-4 went from door to desk twice.")
-}
-
 // An answer on a stream does not belong to the first message of that stream.
 func TestStreamsOfGRPC(t *testing.T) {
 	s := newScript("client", "server")
@@ -232,4 +163,33 @@ func TestStreamsOfGRPC(t *testing.T) {
 			t.Errorf("%s: %+v", value, steps)
 		}
 	}
+}
+
+// The answer that was sent first has come last, which is what its receiver has acted on.
+func TestDelayedAnswerStandsAtItsArrival(t *testing.T) {
+	trail := Value(recorded(t, "choreography"), "client2-1")
+	var senders []string
+	for _, s := range trail.Steps {
+		if s.To == "payment" && s.Answer {
+			senders = append(senders, s.From)
+		}
+	}
+	if !slices.Equal(senders, []string{"stock", "order"}) {
+		t.Errorf("payment hears from %v; want from stock, and then from order\n%s", senders, trail.Text())
+	}
+}
+
+// The worker takes each mail off its list once, under the mail's own name, however often it has sent it.
+func TestBookkeepingHidesNoDouble(t *testing.T) {
+	s := newScript("worker", "queue", "provider")
+	for i, times := range []int{1, 1, 1, 2} {
+		mail := fmt.Sprint("mail-", i)
+		s.http("client", "queue", "POST", "/push/"+mail)
+		s.http("worker", "queue", "GET", "/next").Fields = []trace.Field{{Name: "body", Value: mail}}
+		for range times {
+			s.http("worker", "provider", "POST", "/send/"+mail)
+		}
+		s.http("worker", "queue", "POST", "/done/"+mail)
+	}
+	check(t, s.states(trace.Doubled, "mail-3"), Doubled, "mail-3 went from worker to provider twice.")
 }

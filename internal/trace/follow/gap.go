@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/trace"
-
 	"github.com/terrella-go/terrella/internal/trace/action"
 )
 
@@ -27,7 +26,8 @@ func (q *inquiry) findGap(hops []*usual, taken map[hop][]*carrier) *gap {
 	for len(work) > 0 && work[len(work)-1].sample.reads() {
 		work = work[:len(work)-1]
 	}
-	if g := q.firstGap(work, taken); g != nil {
+	// That a read lists the value in the twin is no sign of a loss, unless the check says that it is lost.
+	if g := q.firstGap(work, taken); g != nil || q.itself && q.said != trace.Missing {
 		return g
 	}
 	return q.firstGap(way, taken)

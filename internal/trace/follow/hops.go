@@ -137,3 +137,10 @@ func (q *inquiry) some(n int) string {
 	}
 	return fmt.Sprintf("%d of the %d others", n, len(q.others))
 }
+
+// mutual reports whether a hop is also taken in the other direction. Its nodes are then peers, and news may take any
+// way between them.
+func (r *record) mutual(h hop) bool {
+	h.from, h.to = h.to, h.from
+	return slices.ContainsFunc(r.carriers, func(c *carrier) bool { return c.Decoded != nil && c.hop() == h })
+}

@@ -46,8 +46,8 @@ func (r *record) values() []string {
 }
 
 // Failure follows the first value of a run's failure that the run has carried. Later values are often those that were
-// found instead. If the message has only counts, it follows a value that explains them. It returns nil unless the trail
-// tells something. The trail is short enough for a report. The twin is a similar run that passes, and may be nil.
+// found instead. It returns nil unless the trail tells something. The trail is short enough for a report. The twin is
+// a similar run that passes, and may be nil.
 func Failure(h, twin *action.History) *Trail {
 	checked := func(a trace.Attachment) bool { return a.Key == trace.AttachedFinding }
 	if slices.ContainsFunc(h.Run.Attachments, checked) { // a checker knows better which operations matter
@@ -65,7 +65,7 @@ func Failure(h, twin *action.History) *Trail {
 	return nil
 }
 
-// named follows the values and the counts of the failure.
+// named follows the values of the failure.
 func (r *record) named(twin *action.History) *Trail {
 	for _, value := range r.values() {
 		q := r.follow(value)
@@ -89,20 +89,12 @@ func (r *record) named(twin *action.History) *Trail {
 		if q.doubledAlone(); !q.tells() {
 			return nil
 		}
-		if q.summary == "" {
-			q.troublesOnTheWay()
-		}
 		q.allTroubles()
 		t := q.trail()
 		if whole := t.shorten(); whole || q.summary != "" {
 			return t
 		}
 		return nil
-	}
-	if q := r.counted(r.headline); q != nil {
-		t := q.trail()
-		t.shorten()
-		return t
 	}
 	return nil
 }

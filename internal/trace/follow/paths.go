@@ -27,7 +27,6 @@ type survey struct {
 	paths   map[string][]*carrier
 	renamed map[string]map[*carrier]string // by value: the carriers that have it only under another name
 	used    map[hop]bool                   // the hops in which any value has its own name
-	values  map[*carrier]int               // how many values each write holds
 	known   map[*carrier]bool              // the carriers that are on any path
 	*naming
 }
@@ -45,7 +44,7 @@ func (q *inquiry) findPaths() {
 		q.survey = q.newSurvey(seen, func(value string) bool { return p.number || origins[value] == start })
 		q.surveys[key] = q.survey
 	}
-	q.sure, q.renamed, q.values = q.survey.paths[p.value], q.survey.renamed[p.value], maps.Clone(q.survey.values)
+	q.sure, q.renamed = q.survey.paths[p.value], q.survey.renamed[p.value]
 	q.path = inOrder(slices.Concat(q.path, q.sure))
 	for _, value := range slices.Sorted(maps.Keys(origins)) {
 		path := q.survey.paths[value]
@@ -107,7 +106,7 @@ func (q *inquiry) sightings() (seen []sighting, origins map[string]origin) {
 func (q *inquiry) newSurvey(seen []sighting, alike func(value string) bool) *survey {
 	s := &survey{
 		paths: make(map[string][]*carrier), renamed: make(map[string]map[*carrier]string), used: make(map[hop]bool),
-		values: make(map[*carrier]int), known: make(map[*carrier]bool),
+		known: make(map[*carrier]bool),
 	}
 	v := q.vocabulary(q.pattern.number)
 	n := name(v, slices.DeleteFunc(slices.Clone(seen), func(s sighting) bool { return !alike(s.value) }))
@@ -126,9 +125,7 @@ func (q *inquiry) newSurvey(seen []sighting, alike func(value string) bool) *sur
 				break
 			}
 			visited[visit{one.value, c}], s.known[c] = true, true
-			if s.paths[one.value] = append(s.paths[one.value], c); c.kind == File {
-				s.values[c]++
-			}
+			s.paths[one.value] = append(s.paths[one.value], c)
 			if one.name == one.value {
 				s.used[c.hop()] = true
 				continue

@@ -72,7 +72,7 @@ func (q *inquiry) trail() *Trail {
 			s.Result = beginning(s.Result, max(widestResult/3, widestResult-len(note)-4)) + " (" + note + ")"
 		}
 		s.Related, s.Wrong = !carries[c], q.wrong[c] || q.finding == Lost && c.UndoneAt > 0
-		if q.finding == Overtaken && (related[c] || s.Wrong) { // what matters is when these came
+		if c.answer && c.ArrivedAt-c.At > delayed { // what matters is when it came
 			s.At, s.Event = c.ArrivedAt, c.Arrival
 		}
 		if related[c] || related[c.reply] || s.Wrong {
@@ -164,7 +164,11 @@ func (c *carrier) step(p pattern) Step {
 	case c.tellsOfLeaders():
 		s.Text = "logs: " + c.fact("msg")
 	case c.kind == Log:
-		s.Text = "logs: " + excerpt(c.Fields[0].Value, p)
+		line := short(c.Fields[0].Value, widestText) // its end often has the reason of an error
+		if _, ok := p.find(line); !ok {
+			line = excerpt(c.Fields[0].Value, p)
+		}
+		s.Text = "logs: " + line
 	case c.Decoded == nil:
 		s.Text = excerpt(c.Fields[0].Value, p)
 	case c.request != nil:
@@ -239,6 +243,9 @@ func (p pattern) find(text string) (int, bool) {
 
 // mostExcerpt is how many bytes of data a step's text shows.
 const mostExcerpt = 56
+
+// delayed is how long an answer may be under way before its step has the time of its arrival.
+const delayed = 20 * time.Millisecond
 
 // excerpt returns the part of some data that has the value, as one line.
 func excerpt(data string, p pattern) string {

@@ -5,7 +5,6 @@ package follow
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"time"
 
@@ -41,7 +40,6 @@ const (
 	Lost        Finding = "lost"
 	Doubled     Finding = "doubled"
 	Overwritten Finding = "overwritten"
-	Overtaken   Finding = "overtaken"
 )
 
 // A Step is a line of a trail.
@@ -103,12 +101,11 @@ type inquiry struct {
 	*record
 	value   string
 	pattern pattern
-	said    trace.Wrong      // what the failure states of it; empty if nothing
-	path    []*carrier       // what carried it, in order
-	sure    []*carrier       // the same, without places where a number may stand for something else
-	others  [][]*carrier     // the paths of similar values
-	itself  bool             // the only such path is its own, in a run that passes
-	values  map[*carrier]int // how many values of the shape each write holds
+	said    trace.Wrong  // what the failure states of it; empty if nothing
+	path    []*carrier   // what carried it, in order
+	sure    []*carrier   // the same, without places where a number may stand for something else
+	others  [][]*carrier // the paths of similar values
+	itself  bool         // the only such path is its own, in a run that passes
 
 	survey      *survey
 	otherValues []string            // the similar values, in the order of their paths
@@ -165,7 +162,7 @@ func (r *record) inquire(value string, p pattern, said trace.Wrong) *inquiry {
 // judge looks for a finding, and reports whether there is one. A repeat does not explain a loss, nor a loss a double.
 func (q *inquiry) judge(hops []*usual) bool {
 	found := q.overwritten() || q.said != trace.Doubled && (q.commitLost() || q.truncated() || q.lost(hops)) ||
-		q.said != trace.Missing && q.doubled(hops) || q.storedTwice() || q.overtaken(hops)
+		q.said != trace.Missing && q.doubled(hops)
 	return q.alteredUnseen(q.missed) || found
 }
 
@@ -184,7 +181,6 @@ func (q *inquiry) against(passing *record) {
 	if other.findPaths(); len(other.sure) == 0 {
 		return
 	}
-	maps.Copy(q.values, other.values)
 	similar, values, survey := q.others, q.otherValues, q.survey
 	q.others, q.otherValues, q.survey, q.itself = [][]*carrier{other.sure}, []string{q.pattern.value}, other.survey, true
 	q.judge(slices.DeleteFunc(q.usualHops(), func(u *usual) bool {

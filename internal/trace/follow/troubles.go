@@ -2,7 +2,6 @@ package follow
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"time"
 )
@@ -30,18 +29,6 @@ func (q *inquiry) troubles(from, moment, until time.Duration, nodes ...string) {
 		return concerned(s.From) && !slices.ContainsFunc(faults, told)
 	})
 	q.extra = slices.Concat(q.extra, faults, ends)
-}
-
-// troublesOnTheWay adds the troubles of all nodes that had the value, up to the last time that it was written.
-func (q *inquiry) troublesOnTheWay() {
-	nodes := make(map[string]bool)
-	from, until := q.path[0].At, q.path[0].At
-	for _, c := range q.path {
-		if c.writes() || c.kind == File {
-			nodes[c.From], nodes[c.To], until = true, true, c.At
-		}
-	}
-	q.troubles(from, until, until, slices.Collect(maps.Keys(nodes))...)
 }
 
 // troubleAt adds what ended the process of a node at a moment: the fault, or else the end itself.

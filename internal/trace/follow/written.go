@@ -87,7 +87,7 @@ func (r *record) writesOf(read *carrier, twin *action.History) []*carrier {
 	var found [3][]*carrier
 	data := strings.Join(contents(read.reply), "")
 	for _, c := range r.carriers[:read.reply.index] {
-		there, same := action.Service(c.To) == action.Service(read.To), nameOf(c) == nameOf(read) && nameOf(c) != ""
+		there, same := action.Service(c.To) == action.Service(read.To), c.Key() == read.Key() && c.Key() != ""
 		switch {
 		case !c.writes() || !c.Arrived():
 		case there && same:
@@ -99,18 +99,6 @@ func (r *record) writesOf(read *carrier, twin *action.History) []*carrier {
 		}
 	}
 	return found[max(0, slices.IndexFunc(found[:], func(writes []*carrier) bool { return writes != nil }))]
-}
-
-// nameOf returns the resource of HTTP or the key of Redis that a request is about, or "".
-func nameOf(c *carrier) string {
-	switch {
-	case c.Speaks("http"):
-		path, _, _ := strings.Cut(c.Field("path"), "?")
-		return path
-	case c.Speaks("redis"):
-		return c.Field("argument")
-	}
-	return ""
 }
 
 // writesOfRow returns the statements that have changed a row which a query has read. Of several rows it takes the one
@@ -154,7 +142,7 @@ func (r *record) readBefore(node string, event uint64, like *carrier) *carrier {
 		if c.From != node || c.Event >= event || !c.OnlyReads() || c.reply == nil {
 			continue
 		}
-		if like.enclosed && c.Decoded.Transaction == like.Decoded.Transaction || nameOf(c) != "" && nameOf(c) == nameOf(like) {
+		if like.enclosed && c.Decoded.Transaction == like.Decoded.Transaction || c.Key() != "" && c.Key() == like.Key() {
 			return c
 		}
 	}

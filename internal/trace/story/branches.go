@@ -42,7 +42,10 @@ func (t *teller) code(told []Event, followed bool) (events []Event, stuck string
 	case !differs && stuck == "" && !slices.ContainsFunc(chosen, outsideTests):
 		chosen = addBranches(chosen, t.lastSteps(told, decisions))
 	}
-	events = append(events, t.tellBranches(chosen[:min(len(chosen), room)], unusual)...)
+	if chosen = chosen[:min(len(chosen), room)]; !followed {
+		events = append(events, t.assignments(chosen)...)
+	}
+	events = append(events, t.tellBranches(chosen, unusual)...)
 	slices.SortStableFunc(events, func(a, b Event) int { return cmp.Compare(a.At, b.At) })
 	return events, stuck
 }

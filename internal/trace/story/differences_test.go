@@ -177,3 +177,71 @@ func TestLastWritersOfAFile(t *testing.T) {
 		t.Errorf("the events are at %q; want %q", places, wanted)
 	}
 }
+
+// Two bookings share a field by chance, and the twin never comes to make the second.
+func TestRequestForAnotherItemIsNoRepeat(t *testing.T) {
+	bookings := func() *talk {
+		s := newTalk("guest", "hotel", "ledger")
+		s.http("guest", "hotel", "POST /book", "cedar for ann", "200 OK")
+		s.http("guest", "hotel", "POST /book", "atlas for bob", "200 OK")
+		s.http("hotel", "ledger", "POST /bill", "ann", "200 OK", "day", "monday")
+		return s
+	}
+	s := bookings()
+	s.http("hotel", "ledger", "POST /bill", "bob", "200 OK", "day", "monday")
+	if text := s.story(bookings()).Timeline(); strings.Contains(text, "again") {
+		t.Errorf("the report claims a repeat:\n%s", text)
+	}
+}
+
+func TestRaceShowsTheRequestsThatChangedPlaces(t *testing.T) {
+	s, twin := newTalk("east", "west", "store"), newTalk("east", "west", "store")
+	s.http("east", "store", "GET /count", "", "200 OK: 5")
+	s.http("west", "store", "GET /count", "", "200 OK: 5")
+	s.http("east", "store", "PUT /count", "4", "200 OK")
+	s.http("west", "store", "PUT /count", "4", "200 OK")
+	twin.http("east", "store", "GET /count", "", "200 OK: 5")
+	twin.http("east", "store", "PUT /count", "4", "200 OK")
+	twin.http("west", "store", "GET /count", "", "200 OK: 4")
+	twin.http("west", "store", "PUT /count", "3", "200 OK")
+	text := strings.Join(strings.Fields(s.story(twin).Timeline()), " ")
+	const race = "1 vs 0 west → store GET /count → 200 OK 5 " +
+		"in the run that passes, it comes after the PUT /count at 3.004s, and gets: 200 OK 4 " +
+		"3.004s east → store PUT /count 4 → 200 OK"
+	if !strings.Contains(text, race) {
+		t.Errorf("got %s\nwant %s", text, race)
+	}
+}
+
+func TestAssignmentToATestedField(t *testing.T) {
+	branch := func(function, place string, at time.Duration, times int) trace.Branch {
+		return trace.Branch{
+			Frame: trace.Frame{Func: function, Place: place, Own: true}, Node: "api", At: at * time.Second, Times: times,
+			Lead: "if p.closed", Text: "return errClosed", Tests: []string{"closed"},
+		}
+	}
+	closes, refuses := branch("pool.Close", "pool.go:10", 1, 1), branch("pool.Get", "pool.go:30", 2, 1)
+	for _, c := range []struct {
+		name     string
+		branches []trace.Branch
+		told     bool
+	}{
+		{"one time", []trace.Branch{closes, refuses}, true},
+		{"only afterwards", []trace.Branch{refuses, branch("pool.Close", "pool.go:10", 3, 1)}, false},
+		{"in another package", []trace.Branch{branch("file.Close", "pool.go:10", 1, 1), refuses}, false},
+		{"at times that are not noted", []trace.Branch{
+			branch("pool.Close", "pool.go:10", 1, 9), refuses, branch("pool.Close", "pool.go:10", 3, 0),
+		}, false},
+	} {
+		s := newScript()
+		s.at = time.Minute
+		run := s.fail("the pool is closed")
+		run.Code = &trace.Code{Branches: c.branches, Sets: map[string][]trace.Assignment{
+			"pool.go:10": {{Field: "closed", Place: "pool.go:12", Text: "p.closed = true"}},
+		}}
+		text := Of(run, Known{}).Timeline()
+		if strings.Contains(text, "changes the field closed by `p.closed = true`") != c.told {
+			t.Errorf("%s: want the assignment to be told: %v\n%s", c.name, c.told, text)
+		}
+	}
+}

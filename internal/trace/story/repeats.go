@@ -68,7 +68,7 @@ func (t *teller) repeats() (events []Event) {
 		alike := func(r []*action.Action) bool {
 			return r[0].Verb == a.Verb && action.Service(r[0].From) == action.Service(a.From)
 		}
-		if same != nil && len(stands) == 1 && a.At >= t.fork && !slices.ContainsFunc(found, alike) {
+		if same != nil && len(stands) == 1 && a.At >= t.fork && !slices.ContainsFunc(found, alike) && !t.isOtherWork(a, same[0]) {
 			found = append(found, same)
 		}
 	}
@@ -81,6 +81,16 @@ func (t *teller) repeats() (events []Event) {
 		events = append(events, t.eventOf(r[0]), again)
 	}
 	return events
+}
+
+// isOtherWork reports whether a request differs from an earlier one by a name that the twin has too, such as that of
+// another order. What a program makes up when it tries again, such as a key, is new.
+func (t *teller) isOtherWork(a, earlier *action.Action) bool {
+	return slices.ContainsFunc(a.Fields, func(f trace.Field) bool {
+		has := func(g trace.Field) bool { return strings.Contains(g.Value, f.Value) }
+		return len(action.WithoutDigits(f.Value)) > 2 && !slices.Contains(earlier.Fields, f) &&
+			slices.ContainsFunc(t.twin.Actions, func(o *action.Action) bool { return slices.ContainsFunc(o.Fields, has) })
+	})
 }
 
 // differingFields says in which fields a request differs from an earlier one.

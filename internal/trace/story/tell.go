@@ -62,7 +62,8 @@ func Of(run *trace.Run, known Known) *Story {
 	s.Headline, s.Message = short(headline(s.Message), maxHeadline), short(s.NameClients(s.Message), maxMessage)
 	t := newTeller(run, failed, known.Passing)
 	if s.Followed = follow.Failure(t.History, t.twin); s.Followed == nil {
-		s.Events = inOrder(slices.Concat(t.faults(), t.contradiction(), t.differences(), t.lastWriters()))
+		read := slices.Concat(t.contradiction(), t.lastWriters())
+		s.Events = inOrder(slices.Concat(t.faults(), t.reordered(read), t.contradiction(), t.differences(), read))
 	} else {
 		s.Events = followed(s.Followed)
 		s.Code = slices.DeleteFunc(t.besideTrail(s.Followed), func(e Event) bool { return slices.ContainsFunc(s.Events, e.same) })
@@ -161,13 +162,17 @@ func (t *teller) faults() (events []Event) {
 	return events
 }
 
-// besideTrail returns what the path of a value must not lack: the fault that is needed, and the repeats unless it is lost.
+// besideTrail returns what the path of a value must not lack: the fault that is needed, the repeats unless it is lost,
+// and a swap of requests unless the path has a finding.
 func (t *teller) besideTrail(trail *follow.Trail) (events []Event) {
 	if i := t.neededFault(); i >= 0 {
 		events = append(events, t.eventOf(t.All(action.Fault)[i]))
 	}
 	if trail.Finding != follow.Lost {
 		events = append(events, t.repeats()...)
+	}
+	if trail.Finding == "" {
+		events = append(events, t.reordered(followed(trail))...)
 	}
 	return inOrder(events)
 }

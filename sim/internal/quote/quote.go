@@ -21,6 +21,10 @@ type Branch struct {
 	Past, Entry bool
 	// Fails says that it returns an error.
 	Fails bool
+	// Tests are the names of the fields that the condition reads. Sets are the statements that change a field, as far as
+	// they are sure to run.
+	Tests []string
+	Sets  []Assignment
 }
 
 // Files has the source files that were read, by their paths.
@@ -138,16 +142,21 @@ func (f *file) addStarts(n ast.Node, list []ast.Stmt, stack []ast.Node, before m
 		s.describe = func() Branch {
 			whole := !b.Past && !b.Entry // else the rest may be long, and have many ways out
 			b.Lead, b.Text, b.Fails = lead(), f.summary(rest, whole), (whole || len(rest) == 1) && returnsError(function, rest)
+			b.Sets = f.assignments(rest)
 			return b
 		}
 		f.starts = append(f.starts, s)
 	}
 	condition := func(s *ast.IfStmt) func() string { return func() string { return f.condition(s, before[s]) } }
+	addCase := func(colon token.Pos) {
+		lead := func() string { return f.show(n.Pos(), colon, n, longestCondition) }
+		add(n, list, Branch{Tests: testedByCase(n, stack)}, lead)
+	}
 	switch n := n.(type) {
 	case *ast.CaseClause:
-		add(n, list, Branch{}, func() string { return f.show(n.Pos(), n.Colon, n, longestCondition) })
+		addCase(n.Colon)
 	case *ast.CommClause:
-		add(n, list, Branch{}, func() string { return f.show(n.Pos(), n.Colon, n, longestCondition) })
+		addCase(n.Colon)
 	case *ast.BlockStmt:
 		if len(list) == 0 {
 			return
@@ -156,12 +165,12 @@ func (f *file) addStarts(n ast.Node, list []ast.Stmt, stack []ast.Node, before m
 		case *ast.FuncDecl, *ast.FuncLit:
 			add(list[0], list, Branch{Entry: true}, func() string { return "" })
 		case *ast.IfStmt:
-			add(list[0], list, Branch{Past: n != parent.Body}, condition(parent))
+			add(list[0], list, Branch{Past: n != parent.Body, Tests: fieldsIn(parent.Init, parent.Cond)}, condition(parent))
 		}
 	}
 	for i := 1; i < len(list); i++ {
 		if s, ok := list[i-1].(*ast.IfStmt); ok && leaves(s.Body.List) {
-			add(list[i], list[i:], Branch{Past: true}, condition(s))
+			add(list[i], list[i:], Branch{Past: true, Tests: fieldsIn(s.Init, s.Cond)}, condition(s))
 		}
 	}
 }

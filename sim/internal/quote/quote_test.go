@@ -1,8 +1,12 @@
 package quote
 
 import (
+	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 )
 
 const program = `package p
@@ -47,6 +51,8 @@ func lineOf(mark string) int {
 	return 1 + strings.Count(program[:strings.Index(program, "// "+mark+"\n")], "\n")
 }
 
+var withoutFields = cmpopts.IgnoreFields(Branch{}, "Tests", "Sets")
+
 func TestBranch(t *testing.T) {
 	const method, received = "p.(*conn).receive", "if msg, err = c.frontend.Receive(); err != nil"
 	failed := Branch{Lead: received, Text: "if !errors.As(err, &netErr) {…}; …; return nil, err", Fails: true}
@@ -67,12 +73,51 @@ func TestBranch(t *testing.T) {
 		{"may leave", method, Branch{Lead: "if c.done", Text: "if c.idle > 0 {…}; …"}},
 		{"keeps", method, Branch{}},
 	} {
-		if got := files.Branch("p.go", lineOf(c.mark), c.function); got != c.want {
+		if got := files.Branch("p.go", lineOf(c.mark), c.function); !cmp.Equal(got, c.want, withoutFields) {
 			t.Errorf("%s: got %+v; want %+v", c.mark, got, c.want)
 		}
 	}
-	if got := files.Branch("no such file.go", 1, method); got != (Branch{}) {
+	if got := files.Branch("no such file.go", 1, method); !cmp.Equal(got, Branch{}) {
 		t.Errorf("without its file a branch is %+v", got)
+	}
+}
+
+func TestFields(t *testing.T) {
+	files := Files{"p.go": parse(`package p
+
+func (p *pool) release() {
+	p.idle, local = nil, state{open: true}
+	p.byName[name]++
+	p.tokens <- token
+	<-p.turn
+	close(p.done)
+	atomic.StoreInt32(&p.closed, 1)
+	p.count.Add(1)
+	p.lock.Unlock()
+	if n := p.size; n > p.limit {
+		return
+	}
+	p.size = 0
+	select {
+	case <-p.done:
+	case p.tokens <- token:
+	}
+}
+`)}
+	for line, want := range map[int]string{
+		4:  "tests [], sets [idle open byName tokens turn done closed count]",
+		13: "tests [size limit], sets []",
+		15: "tests [size limit], sets [size]",
+		17: "tests [done tokens], sets []",
+	} {
+		b := files.Branch("p.go", line, "p.(*pool).release")
+		var sets []string
+		for _, a := range b.Sets {
+			sets = append(sets, a.Field)
+		}
+		if got := fmt.Sprintf("tests %v, sets %v", b.Tests, sets); got != want {
+			t.Errorf("line %d %s; want %s", line, got, want)
+		}
 	}
 }
 
