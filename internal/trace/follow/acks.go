@@ -44,16 +44,6 @@ func (q *inquiry) requeueOf(delivery *carrier) *carrier {
 	return nil
 }
 
-// skipped returns the commit with which a consumer has passed the value's record without having got it, or nil.
-func (q *inquiry) skipped(gap *usual, had []*carrier) *carrier {
-	for _, c := range had {
-		if at, ok := q.position(c); ok && c.writes() && gap.sample.Delivers() {
-			return q.commitAfter(c, at, gap.to)
-		}
-	}
-	return nil
-}
-
 // commitAfter returns the first message after a carrier with which a role confirms a position, or nil.
 func (r *record) commitAfter(after *carrier, at trace.Position, consumer string) *carrier {
 	for _, c := range r.commits[at.Log] {

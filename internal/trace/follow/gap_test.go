@@ -108,8 +108,7 @@ func TestOffsetIsSkipped(t *testing.T) {
 	s.produce("invoice-7", 7)
 	s.fetch("invoice-7", 7)
 	s.commit(7)
-	check(t, s.fails("invoice-6 is gone"), Lost, "billing committed a later offset, though it had never got this record.",
-		"commit offset 8", "missing billing ← broker fetch")
+	check(t, s.fails("invoice-6 is gone"), Lost, "missing billing ← broker fetch")
 }
 
 // An outbox has two shops that write rows, and a reader that polls. A new one has had four rows.
@@ -183,21 +182,4 @@ func TestRollbackToASavepoint(t *testing.T) {
 		s.end("worker", transaction)
 	}
 	check(t, s.fails("order-4 was never sent"), Lost, "it was rolled back to a savepoint", "deadlock detected", "ROLLBACK TO p")
-}
-
-// One job takes the worker much longer than the others, and meanwhile it is killed. Many faults come later.
-func TestHolderIsKilledDuringLongWork(t *testing.T) {
-	s := newScript("shop", "worker", "mailer")
-	for i := 1; i <= 6; i++ {
-		if s.http("shop", "worker", "POST", fmt.Sprint("/jobs/mail-", i)); i == 4 {
-			s.now += time.Second
-			s.kill("worker")
-			continue
-		}
-		s.http("worker", "mailer", "POST", fmt.Sprint("/send/mail-", i))
-	}
-	for range fewFaults {
-		s.kill("shop")
-	}
-	check(t, s.fails("mail-4 was never sent"), Lost, "worker is killed")
 }

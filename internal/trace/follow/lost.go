@@ -73,9 +73,6 @@ func (q *inquiry) lost(hops []*usual) bool {
 			q.troubles(had[0].At, last.At, until, holder, gap.sample.To)
 		}
 	}
-	if !gap.answer {
-		q.endOfHolder(last, until)
-	}
 	q.missed = gap.usual
 	for _, u := range hops[:slices.Index(hops, gap.usual)] {
 		written := slices.ContainsFunc(had, func(c *carrier) bool { return c.hop() == u.hop })
@@ -101,9 +98,6 @@ func (q *inquiry) explainGap(gap *usual, had []*carrier) (undelivered *carrier) 
 		q.summary += fmt.Sprintf(" %s had already %s it to %s.", ack.From, ack.verdict(), ack.To)
 	} else if i := slices.IndexFunc(had, needsNoAck); i >= 0 && had[i].To == q.holder {
 		q.summary += fmt.Sprintf(" %s consumes without acknowledgements, so %s did not keep it.", q.holder, had[i].From)
-	} else if skip := q.skipped(gap, had); skip != nil {
-		q.wrong[skip], q.related = true, append(q.related, skip)
-		q.summary += fmt.Sprintf(" %s committed a later offset, though it had never got this record.", skip.From)
 	}
 	return undelivered
 }

@@ -41,17 +41,6 @@ func (q *inquiry) troubleAt(moment time.Duration, node string) {
 	}
 }
 
-// longWork is how long a node may work on a value that takes it much longer than most.
-const longWork = 5 * time.Second
-
-// endOfHolder adds the next end of the process that had a lost value, if that came a little after the value was due.
-func (q *inquiry) endOfHolder(last *carrier, due time.Duration) {
-	i := slices.IndexFunc(q.ends, func(end Step) bool { return end.From == q.holder && end.At >= last.At })
-	if i >= 0 && due < q.ends[i].At && q.ends[i].At <= due+longWork {
-		q.troubleAt(q.ends[i].At, q.holder)
-	}
-}
-
 // fewFaults is how many faults a run may have for all of them to be shown. So few are likely to matter.
 const fewFaults = 3
 

@@ -63,7 +63,7 @@ func Of(run *trace.Run, known Known) *Story {
 	t := newTeller(run, failed, known.Passing)
 	if s.Followed = follow.Failure(t.History, t.twin); s.Followed == nil {
 		read := slices.Concat(t.contradiction(), t.lastWriters())
-		s.Events = inOrder(slices.Concat(t.faults(), t.reordered(read), t.contradiction(), t.differences(), read))
+		s.Events = inOrder(slices.Concat(t.faults(), t.reordered(read), t.differences(), read))
 	} else {
 		s.Events = followed(s.Followed)
 		s.Code = slices.DeleteFunc(t.besideTrail(s.Followed), func(e Event) bool { return slices.ContainsFunc(s.Events, e.same) })
