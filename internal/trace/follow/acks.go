@@ -25,11 +25,10 @@ func (q *inquiry) acknowledgement(had []*carrier) *carrier {
 
 // commitOf returns the first message with which a consumer confirms the value's record, or nil.
 func (q *inquiry) commitOf(delivery *carrier) *carrier {
-	at, ok := q.position(delivery)
-	if !ok {
-		return nil
+	if at, ok := q.position(delivery); ok {
+		return q.commitAfter(delivery, at)
 	}
-	return q.commitAfter(delivery, at, action.Service(delivery.To))
+	return nil
 }
 
 // requeueOf returns the message with which a consumer of AMQP has given a delivery back, or nil.
@@ -44,10 +43,10 @@ func (q *inquiry) requeueOf(delivery *carrier) *carrier {
 	return nil
 }
 
-// commitAfter returns the first message after a carrier with which a role confirms a position, or nil.
-func (r *record) commitAfter(after *carrier, at trace.Position, consumer string) *carrier {
+// commitAfter returns the first message after a delivery with which its receiver confirms a position, or nil.
+func (r *record) commitAfter(delivery *carrier, at trace.Position) *carrier {
 	for _, c := range r.commits[at.Log] {
-		if c.Event < after.Event || action.Service(c.From) != consumer || !c.done() {
+		if c.Event < delivery.Event || action.Service(c.From) != action.Service(delivery.To) || !c.done() {
 			continue
 		}
 		for _, p := range c.Decoded.Positions {

@@ -130,6 +130,16 @@ func TestScriptTakesAJobUnanswered(t *testing.T) {
 		"worker never got the answer", "HSET active")
 }
 
+func TestSweepOfNoEntryIsNotBlamed(t *testing.T) {
+	for answer, blamed := range map[string]bool{"1": true, "0": false} {
+		by := &carrier{reply: &carrier{Action: &action.Action{Text: answer}}}
+		c := &change{Change: &trace.Change{Verb: "XGROUP"}, by: by}
+		if c.sweeps() != blamed {
+			t.Errorf("after the answer %s, the command counts as a sweep: %v", answer, !blamed)
+		}
+	}
+}
+
 // Jobs are deleted when they are done. The janitor deletes the fourth while a worker has it.
 func TestRowIsDeletedBeforeItsUpdate(t *testing.T) {
 	s := newScript("shop", "db", "worker", "janitor")

@@ -65,7 +65,8 @@ var redisSweeps = strings.Fields("LTRIM XTRIM ZREMRANGEBYSCORE ZREMRANGEBYRANK Z
 // sweeps reports whether a command of Redis takes entries of a key out of a reader's reach, without saying which.
 func (c *change) sweeps() bool {
 	groups := c.Verb == "XGROUP" && !strings.HasPrefix(strings.ToUpper(action.FieldOf(c.Fields, "argument")), "CREATE")
-	return groups || slices.Contains(redisSweeps, c.Verb)
+	none := c.by != nil && c.by.reply != nil && c.by.reply.Text == "0" // the answer counts them
+	return (groups || slices.Contains(redisSweeps, c.Verb)) && !none
 }
 
 // idInKey matches a random id as a part of a key.
