@@ -60,6 +60,9 @@ func TestAssertionsArePlacedAtTheLineOfTheTest(t *testing.T) {
 // Earlier releases placed a failure inside the library. Their files are still of the same failure, even if
 // the message is of no help in telling that.
 func TestFailureThatWasPlacedInTheLibrary(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: builds and replays another test")
+	}
 	_, f := failedAssertion(t, 3)
 	const library = "github.com/terrella-go/terrella/sim/testdata/planted/verify."
 	for fn, want := range map[string]string{"report": "the run is the same", "Equal": "fails in another way"} {

@@ -284,6 +284,9 @@ func checkFiles(t *testing.T, dir string, failures int) {
 
 // Of a test that fails at many lines a few failures are investigated, and the others are counted.
 func TestFailuresEverywhere(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: runs a campaign")
+	}
 	r := start(t, 200, nil, "TestEverywhere")
 	failures := r.Status().Failures
 	if all, looked := r.Seen(); looked != perGroup+otherLines || all != failures || all < 100 {
@@ -590,6 +593,9 @@ func TestInterrupt(t *testing.T) {
 
 // Where files can't be saved there is one message, and the campaign goes on and tells the seeds.
 func TestNowhereToKeep(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: runs a campaign")
+	}
 	r := start(t, 30, func(c *Config, r *run) { c.Out = filepath.Join(os.DevNull, "out") }, "TestSevens")
 	r.wantUnkept(t)
 }

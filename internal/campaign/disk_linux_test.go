@@ -30,6 +30,9 @@ func mount(t *testing.T, size string, flags uintptr) (dir string, ok bool) {
 // The disk is full when the first failure is to be kept. Where this process may not mount one, a
 // folder that can't be made stands for it.
 func TestFullDisk(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: runs a campaign")
+	}
 	out, ok := mount(t, "64k", 0)
 	if !ok {
 		out = filepath.Join(os.DevNull, "out")
@@ -50,6 +53,9 @@ func TestFullDisk(t *testing.T) {
 }
 
 func TestReadOnlyFolder(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: runs a campaign")
+	}
 	out, ok := mount(t, "1m", syscall.MS_RDONLY)
 	if !ok {
 		out = t.TempDir()

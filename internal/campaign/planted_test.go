@@ -18,7 +18,7 @@ func TestPlantedOutsideOfCampaigns(t *testing.T) {
 		{"-test.run=^TestPlantedAndFound$ -test.v", false, "the planted bug is found at seed 0x"},
 		{"-test.run=^TestPlantedAndFound$ -sim.runs=1", false, "PASS"},
 		{"-test.run=^TestPlantedAndFound$ -sim.seed=7 -sim.dir=none", true, "failed at seed 0x7 (1 of 1)"},
-		{"-test.run=^TestPlantedAndRefused$ -sim.dir=none", true, "a function written in C"},
+		{"-test.run=^TestPlantedAndRefused$ -sim.dir=none", true, "terrella: Kill of the world's own group"},
 		{"-test.run=^TestPlantedAndExpected$ -test.v", false, "the planted bug is found at seed 0x"},
 		{"-test.run=^TestPlantedAndPanics$ -sim.dir=none", true, "`^the books balance`, which does not match `panic in"},
 		{"-test.run=^TestPlantedAndPanics$ -sim.dir=none", true, "TestPlantedAndPanics failed at seed 0x"},

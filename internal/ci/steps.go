@@ -26,7 +26,7 @@ type step struct {
 var dirTiers = map[string]*tier{
 	"internal/ci/lint": lint, "internal/ci/release": lint, browserModule: browser, "mcp": servers, "nats": servers,
 
-	"examples/databases/brokers": databases, "examples/stack": databases, "internal/ci/conform/s3": databases,
+	"examples/stack": databases, "internal/ci/conform/s3": databases,
 
 	"examples/lease": examples, "sim/compose/reader": examples, "sim/services/servers": examples,
 	"internal/ci/conform/stacks": examples, "internal/trace/wire": examples, "internal/images/pull": examples,

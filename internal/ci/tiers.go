@@ -18,8 +18,7 @@ var (
 	browser   = &tier{flag: "browser", what: "the viewer's tests, which need Chromium and npm"}
 	servers   = &tier{flag: "servers", what: "the tests with real NATS and MCP servers"}
 	examples  = &tier{flag: "examples", what: "a few more examples, and the tests of stacks"}
-	databases = &tier{flag: "databases", what: "the example of a whole stack, the tests of Kafka and S3, " +
-		"and the comparison with MinIO"}
+	databases = &tier{flag: "databases", what: "the example of a whole stack, and the comparison of S3 with MinIO"}
 	long = &tier{flag: "long", what: "other Go releases and systems, vet, the race detector, most examples, " +
 		"and the tests that go test -short skips"}
 

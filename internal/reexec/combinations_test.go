@@ -133,6 +133,9 @@ func TestBinaryOfAnOlderSource(t *testing.T) {
 
 // A test binary that was damaged in the cache is linked again.
 func TestDamagedBinary(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: builds a test several times")
+	}
 	w := newWorkspace(t)
 	c := combination{dir: "app", args: "-count=1 -v ./PKG"}
 	_, rest, _ := strings.Cut(w.run(t, c, "patched/p").raw, "on the patched runtime by ")

@@ -247,6 +247,9 @@ func TestLateReplicaGetsTheRecycledLog(t *testing.T) {
 
 // A primary gets a new setting with its first replica, and the power fails while that is stored.
 func TestPrimarySurvivesACrashAsItGetsAReplica(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: runs two servers in many worlds")
+	}
 	needPostgres(t)
 	for _, call := range []string{"write", "rename"} {
 		sim.Config{Runs: runs(2, 20)}.Test(t, func(w *sim.World) {

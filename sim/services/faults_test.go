@@ -91,6 +91,9 @@ func TestPostgresInStorms(t *testing.T) {
 }
 
 func TestRedisInStorms(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: runs Redis in many storms")
+	}
 	needRedis(t)
 	sim.Config{Runs: runs(8, 200)}.Test(t, func(w *sim.World) {
 		cache, l := services.Redis(w, "cache", services.AppendOnly("always")), new(ledger)

@@ -257,6 +257,9 @@ sh
 }
 
 func TestMistakesWithImagesAreNamed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: starts the test binary for each mistake")
+	}
 	name := installImage(t, "terrella.test/tools", images.Config{Env: []string{"A=image", "B=image"}})
 	deaf := installImage(t, "terrella.test/deaf",
 		images.Config{Cmd: []string{"sleep", "1d"}, ExposedPorts: []string{"80/tcp"}})

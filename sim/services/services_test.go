@@ -49,6 +49,9 @@ func TestSchemaAsEditorsSaveIt(t *testing.T) {
 }
 
 func TestPromotedReplicaStaysAPrimary(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: runs two servers in many worlds")
+	}
 	for _, kind := range []struct {
 		name              string
 		need              func(testing.TB)

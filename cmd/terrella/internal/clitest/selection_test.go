@@ -118,6 +118,9 @@ func onlyFailure(t *testing.T, dir string) string {
 }
 
 func TestSkippedWorldIsNoFix(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: builds a module several times")
+	}
 	file := crashFile(t)
 	run := func(mode string, args ...string) answer {
 		return call{env: []string{"CRASH=" + mode}, args: args}.run(t)

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/prop"
 )
@@ -202,9 +203,9 @@ func TestPlantedAndFound(t *testing.T) {
 	sim.Config{Planted: true}.Test(t, func(w *sim.World) { w.Fatal("the bug") })
 }
 
-// The runtime panics so. The planted bug is not found then.
+// The runtime refuses that. The planted bug is not found then.
 func TestPlantedAndRefused(t *testing.T) {
-	sim.Config{Planted: true}.Test(t, func(*sim.World) { panic("terrella: a program called a function written in C") })
+	sim.Config{Planted: true}.Test(t, func(*sim.World) { kernel.Group(0).Kill() })
 }
 
 func TestPlantedAndMissed(t *testing.T) {

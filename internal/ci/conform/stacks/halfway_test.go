@@ -21,6 +21,9 @@ const (
 )
 
 func TestServiceThatIsStuckHalfwayFails(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: runs a stack in many worlds")
+	}
 	for name, c := range map[string]struct{ awaits, peer string }{
 		"unknown name":       {"db:5432", "db"},
 		"refused":            {"ledger:5432", "ledger:5432"},

@@ -129,6 +129,9 @@ func newShop(t *testing.T, test string) repository {
 }
 
 func TestVersionsOfOneProgram(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: links several versions of a program")
+	}
 	r := newShop(t, shopTest("", `
 		a, b := w.Main("a", "./cmd/shop@v1.0.0"), w.Main("b", "../cmd/shop")
 		w.Main("c", "example.com/shop/cmd/shop@HEAD")
