@@ -20,8 +20,7 @@ const lintedFile = "internal/ci/linted.txt"
 
 // heavy are the directories outside the long tier whose libraries take long.
 var heavy = []string{
-	"examples/databases/brokers", "examples/stack", "internal/trace/wire", "sim/compose/reader", "sim/services/servers",
-	"internal/images/pull",
+	"examples/stack", "internal/trace/wire", "sim/compose/reader", "sim/services/servers", "internal/images/pull",
 }
 
 func isLarge(file string) bool {

@@ -19,7 +19,7 @@ var (
 	servers   = &tier{flag: "servers", what: "the tests with real NATS and MCP servers"}
 	examples  = &tier{flag: "examples", what: "a few more examples, and the tests of stacks"}
 	databases = &tier{flag: "databases", what: "the example of a whole stack, and the comparison of S3 with MinIO"}
-	long = &tier{flag: "long", what: "other Go releases and systems, vet, the race detector, most examples, " +
+	long      = &tier{flag: "long", what: "other Go releases and systems, vet, the race detector, most examples, " +
 		"and the tests that go test -short skips"}
 
 	tiers = []*tier{lint, browser, servers, examples, databases, long}

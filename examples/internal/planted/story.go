@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -24,7 +25,8 @@ type Story struct {
 	Binary string
 	// Value is a pattern. Its first match in the failure's message is the value that has to be followed.
 	Value string
-	// Finding is what has happened to the value, such as "lost".
+	// Finding is what has happened to the value, such as "lost". If it is empty, the value need not be followed, and the
+	// story has to show a request of the hop as repeated.
 	Finding follow.Finding
 	// Hop is a pattern for a step that is marked as wrong: "edge → leader", or "server → disk" for a write.
 	Hop string
@@ -57,7 +59,7 @@ func Tells(t *testing.T, s Story) {
 		told := story.Kept(run)
 		if err := s.check(told); err != nil {
 			t.Errorf("seed %#x: %v:\n%s\n%s", uint64(failed.Seed), err, told.Headline, told.Timeline())
-		} else {
+		} else if told.Followed != nil {
 			t.Logf("seed %#x: %s", uint64(failed.Seed), told.Followed.Summary)
 		}
 	}
@@ -87,13 +89,20 @@ func (s *Story) record(ctx context.Context, dir string, seed uint64) (*trace.Run
 
 func (s *Story) check(told *story.Story) error {
 	trail, value := told.Followed, regexp.MustCompile(s.Value).FindString(told.Headline)
+	hop := regexp.MustCompile("^(?:" + s.Hop + ")$")
+	repeats := func(e story.Event) bool {
+		return e.Note != "" && strings.Contains(e.Text, value) && hop.MatchString(e.Node+" → "+e.Peer)
+	}
 	wrong := func(step follow.Step) bool {
 		if step.Kind == follow.File {
 			step.To = "disk"
 		}
-		return step.Wrong && regexp.MustCompile("^(?:"+s.Hop+")$").MatchString(step.From+" → "+step.To)
+		return step.Wrong && hop.MatchString(step.From+" → "+step.To)
 	}
 	switch {
+	case s.Finding == "" && !slices.ContainsFunc(told.Events, repeats):
+		return fmt.Errorf("the story shows no repeat of %q on the hop %s", value, s.Hop)
+	case s.Finding == "":
 	case trail == nil || trail.Value != value:
 		return fmt.Errorf("the story is not about %q", value)
 	case trail.Finding != s.Finding:

@@ -245,3 +245,18 @@ func TestAssignmentToATestedField(t *testing.T) {
 		}
 	}
 }
+
+func TestRepeatOfBytesThatAreNotDecoded(t *testing.T) {
+	jobs := func(keys ...string) *script {
+		s := newScript()
+		for i, key := range keys {
+			s.at += time.Second
+			s.request(i, "worker", "till", key, "ok")
+		}
+		return s
+	}
+	text := Of(jobs("job1", "job2", "job2").fail("it is wrong"), jobs("job1", "job2").twin()).Timeline()
+	if !strings.Contains(text, "2 vs 1") || !strings.Contains(text, "the same request again") {
+		t.Errorf("the repeat is not told:\n%s", text)
+	}
+}

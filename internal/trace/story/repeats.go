@@ -22,9 +22,9 @@ type mark struct {
 	trace.Field
 }
 
-// marksOf returns those of a request that changes something. A number in a header, such as a length, identifies nothing.
+// marksOf returns those of a request that may change something. A number in a header, such as a length, is none.
 func marksOf(a *action.Action) (marks []mark) {
-	if a.Decoded == nil || a.Decoded.Answer || a.Decoded.Routine || a.OnlyReads() || !a.Arrived() {
+	if a.Kind != action.Message || a.Request != nil || !isTold(a) || a.Decoded != nil && a.Decoded.Answer || a.OnlyReads() || !a.Arrived() {
 		return nil
 	}
 	for _, f := range a.Fields {
