@@ -12,6 +12,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/reexec"
 	"github.com/terrella-go/terrella/internal/runner/options"
+	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -105,6 +106,14 @@ func (r *Runner) announce(f *failure) (stop func()) {
 	return func() {
 		close(ended)
 		wait.Wait()
+	}
+}
+
+// announceLate tells of a failure that is found when the time of the test binary is nearly over.
+func (r *Runner) announceLate(o *pool.Outcome) {
+	if seed := uint64(o.Seed); r.server == nil {
+		tellNow(fmt.Sprintf("sim: %s fails at seed %s: %s\nsim: -timeout leaves no time to minimize it; to see it again:\n%s\n",
+			r.t.Name(), options.FormatSeed(seed), report.Title(o.Failure), r.again(seed, "")))
 	}
 }
 

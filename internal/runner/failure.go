@@ -67,6 +67,10 @@ func (r *Runner) investigate(o *pool.Outcome, worlds int) *failure {
 	s.Add(r.doUnless)
 	// A world that ended by real time would end each run of a search by it, or none.
 	minimize := r.options.Shrink > 0 && start.Given && !o.Failure.Machine
+	if r.late() { // even the run that confirms the failure may not come to its end
+		minimize = false
+		r.announceLate(o)
+	}
 	if minimize {
 		s.join()
 		defer s.Kill()
