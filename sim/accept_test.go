@@ -179,3 +179,24 @@ func TestExhaustiveGoesOnAfterAcceptedFailures(t *testing.T) {
 		}
 	}
 }
+
+func TestRecoveredRefusalOfTheRuntimeIsNotAccepted(t *testing.T) {
+	var old chan bool
+	seeds, run := sim.Worlds(t, sim.Config{Runs: 1}, func(w *sim.World) {
+		w.Accept("the job fails", "known")
+		if old == nil {
+			old = make(chan bool, 1)
+			return
+		}
+		var recovered any
+		func() {
+			defer func() { recovered = recover() }()
+			old <- true
+		}()
+		w.Errorf("the job fails: %v", recovered)
+	})
+	run(plan.Case{Seed: seeds[0]}, pool.How{})
+	if o, _ := run(plan.Case{Seed: seeds[0]}, pool.How{}); o.Failure == nil || !o.Failure.Refused() {
+		t.Errorf("the failure is %+v; want a refusal", o.Failure)
+	}
+}

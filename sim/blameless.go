@@ -26,6 +26,10 @@ func isMisuse(args []any) bool {
 // refusalMark begins the errors and panics with which the simulator refuses something.
 const refusalMark = "terrella: "
 
+// foreignMark is in the runtime's panic about a channel or a timer of another world. A program may recover from that
+// and report it later, and the world hears of neither.
+const foreignMark = " that was made in another world: "
+
 // passesOnRefusal reports whether a message tells of something that this world has refused. The program may have
 // wrapped that in any way, so the world has to know of a refusal, and the message has to have its mark. The runtime
 // refuses by a panic.
@@ -37,7 +41,7 @@ func (w *World) passesOnRefusal(message string, panics []any) bool {
 		err, ok := v.(runtime.Error)
 		return ok && strings.HasPrefix(err.Error(), refusalMark)
 	}
-	return w.firstRefusal() != nil || slices.ContainsFunc(panics, ofRuntime)
+	return w.firstRefusal() != nil || slices.ContainsFunc(panics, ofRuntime) || strings.Contains(message, foreignMark)
 }
 
 // firstRefusal returns the first thing that the world could not simulate, or nil.
