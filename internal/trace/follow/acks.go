@@ -25,8 +25,19 @@ func (q *inquiry) acknowledgement(had []*carrier) *carrier {
 
 // commitOf returns the first message with which a consumer confirms the value's record, or nil.
 func (q *inquiry) commitOf(delivery *carrier) *carrier {
-	if at, ok := q.position(delivery); ok {
-		return q.commitAfter(delivery, at)
+	at, ok := q.position(delivery)
+	if !ok {
+		return nil
+	}
+	for _, c := range q.commits[at.Log] {
+		if c.Event < delivery.Event || action.Service(c.From) != action.Service(delivery.To) || !c.done() {
+			continue
+		}
+		for _, p := range c.Decoded.Positions {
+			if p.Log == at.Log && (p.Field < 0 && p.Offset > at.Offset || p.Field >= 0 && p.Offset == at.Offset) {
+				return c
+			}
+		}
 	}
 	return nil
 }
@@ -38,21 +49,6 @@ func (q *inquiry) requeueOf(delivery *carrier) *carrier {
 	for _, c := range q.carriers[delivery.index:] {
 		if c.Speaks("amqp") && strings.HasPrefix(c.Verb, "requeue ") && slices.ContainsFunc(c.Decoded.Positions, same) {
 			return c
-		}
-	}
-	return nil
-}
-
-// commitAfter returns the first message after a delivery with which its receiver confirms a position, or nil.
-func (r *record) commitAfter(delivery *carrier, at trace.Position) *carrier {
-	for _, c := range r.commits[at.Log] {
-		if c.Event < delivery.Event || action.Service(c.From) != action.Service(delivery.To) || !c.done() {
-			continue
-		}
-		for _, p := range c.Decoded.Positions {
-			if p.Log == at.Log && (p.Field < 0 && p.Offset > at.Offset || p.Field >= 0 && p.Offset == at.Offset) {
-				return c
-			}
 		}
 	}
 	return nil

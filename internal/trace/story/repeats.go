@@ -24,7 +24,8 @@ type mark struct {
 
 // marksOf returns those of a request that may change something. A number in a header, such as a length, is none.
 func marksOf(a *action.Action) (marks []mark) {
-	if a.Kind != action.Message || a.Request != nil || !isTold(a) || a.Decoded != nil && a.Decoded.Answer || a.OnlyReads() || !a.Arrived() {
+	isAnswer := a.Request != nil || a.Decoded != nil && a.Decoded.Answer
+	if a.Kind != action.Message || isAnswer || !isTold(a) || a.OnlyReads() || !a.Arrived() {
 		return nil
 	}
 	for _, f := range a.Fields {

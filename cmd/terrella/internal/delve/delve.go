@@ -149,8 +149,8 @@ func (s *Session) Continue(ctx context.Context) (stops []Stop, err error) {
 	return stops, nil
 }
 
-// Deeply evaluates an expression at a stop, and loads more levels of its value than a breakpoint does.
-func (s *Session) Deeply(ctx context.Context, at Stop, expression string) (Value, error) {
+// Eval evaluates an expression at a stop, and loads more levels of its value than a breakpoint does.
+func (s *Session) Eval(ctx context.Context, at Stop, expression string) (Value, error) {
 	in := map[string]any{
 		"Scope": map[string]any{"GoroutineID": at.goroutine}, "Expr": expression,
 		"Cfg": map[string]any{

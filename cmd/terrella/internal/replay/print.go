@@ -187,7 +187,7 @@ func (t *tracer) show(ctx context.Context, s delve.Stop, probes []*probe) error 
 		one.Place, one.Expression = p.place(), p.expression
 		v := s.Values[len(whereAndWhen)+i]
 		if v.Type == "error" { // its cause is at the end of a chain
-			if v, err = t.session.Deeply(ctx, s, p.expression); err != nil {
+			if v, err = t.session.Eval(ctx, s, p.expression); err != nil {
 				return err
 			}
 		}
