@@ -81,3 +81,19 @@
 // It does not generate operations or run them. It sees only what clients saw: a bug that leaves no
 // trace in their answers leaves none in the verdict. It does not judge liveness.
 package checker
+
+// How the package is built
+//
+// The file job.go splits a history by key, and gives each part a small budget first, because one
+// illegal part settles the verdict. For each part, route.go picks the cheapest algorithm that
+// applies. Registers (zones.go), queues and other familiar objects have fast ones, and everything
+// else goes to the general search in search.go. The files levels*.go judge the weaker levels of
+// consistency.
+//
+// For an illegal history, shrink.go removes operations in ways that would keep a legal history legal,
+// and explain.go describes what is left.
+//
+// No algorithm is trusted when it says that a history is linearizable. It has to produce an order,
+// which verify.go replays on the model. If a fast algorithm's order fails, the search takes over. A
+// verdict of Illegal has no such proof, so a new algorithm must join the tests in agree*_test.go,
+// which compare it with a search over all orders of small random histories.

@@ -125,3 +125,28 @@
 // kernel, so a bug of ext4 itself is not found. It does not count the cost of seeks, and the blocks
 // of directories need no room.
 package disk
+
+// How the package is built
+//
+// A Disk models what a file system promises about crashes, not how it is implemented. It holds the
+// state that programs see now, together with a record of what is not durable yet. The file history.go
+// keeps that record for the contents of each file, and journal.go for names and other metadata. A
+// sync (sync.go) shortens the record. So a crash costs as much as was left unsynced, however large
+// the disk is.
+//
+// A power failure has two steps. It first chooses which changes of metadata survive, within the order
+// that the file system guarantees. For each file, versions.go then works out which sizes and which
+// contents of each sector are still possible. The file crash.go draws one of these outcomes, and
+// states.go lists all of them. Faults such as a failing sync are in inject.go, and writes that bypass
+// the page cache in direct.go.
+//
+// Put a new rule of a file system into journal.go or versions.go, which drawing and listing share,
+// and add it with its source to the comment above. Take care in both directions, because a state that
+// the real file system can't produce is a false alarm, and a missing state hides bugs. The tests in
+// planted_test.go check that faulty write-ahead logs are caught, and that a correct one passes.
+//
+// On a node that runs a container's image, the image is the first state of the disk, with no layer
+// above it. Each of its files only names its origin in the cache until a program opens it for writing
+// (roots.go), and real processes map programs straight from there. Only on such a disk do files have
+// owners, and each call is then checked against the caller's credentials (owners.go). The tests in
+// internal/ci/conform/programs compare those rules with the real kernel's.

@@ -70,3 +70,22 @@
 // unixpacket and file descriptors (SyscallConn). Code that needs a *net.TCPConn can't use these
 // connections.
 package simnet
+
+// How the package is built
+//
+// The network simulates packets rather than streams of bytes. So a partition or a lossy link has the
+// effects that it has on Linux, such as retransmissions, closed windows and half-open connections,
+// without special code for each.
+//
+// The file path.go decides what happens to a packet on its link, and wire.go keeps all packets under
+// way and all socket timers on one agenda. The files tcp*.go, udp*.go and unix*.go implement the
+// protocols, which have two front ends. Host returns connections that block, like those of the
+// standard library. The sockets in socket*.go never block, and serve the system calls of
+// internal/machine.
+//
+// One lock guards the whole network, and a packet without latency is delivered just before that lock
+// is released. The two goroutines that run the agenda belong to no node, so they survive crashes.
+//
+// When you add a random decision, derive it from the packet's key, and never draw from a shared
+// generator. Minimizing relies on this, since leaving out one fault must not change which other
+// packets are lost. TestOneFaultMovesNothingElse guards that rule.

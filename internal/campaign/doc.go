@@ -12,4 +12,7 @@
 // A failure is run twice more, each time in a new process. If the runs differ, the test is not
 // deterministic. Otherwise another process minimizes and keeps the failure. Of failures that look
 // alike (same target, property and place) four are investigated, and the others are counted.
+//
+// Several machines can share one queue. Stride scheduling gives more time to the targets that may
+// still find something (schedule.go).
 package campaign

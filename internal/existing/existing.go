@@ -1,6 +1,10 @@
 // Package existing has a test binary run its tests in worlds, as they are. Their packages need not
 // import it: terrella flaky puts it into the standard library of a toolchain, where it is linked
 // into each test.
+//
+// Such a test binary has Terrella from its toolchain, and not from its module. So its worker is also
+// told where that toolchain and Terrella's source are, which it needs to link programs and to build
+// the reader of compose files.
 package existing
 
 import (

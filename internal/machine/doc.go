@@ -19,6 +19,22 @@
 // The programs in internal/ci/conform/system (Go) and internal/ci/conform/programs (C) print the same on
 // a node as on a real machine.
 //
+// # The path of a system call
+//
+// On Linux, the patched standard library sends each system call of a node to package goproc, which
+// passes it to the handler that syscalls/table.go names. The handler finds the open file in the
+// process's table of descriptors, and reaches its arguments through memory.Memory. So it does not
+// know whether its caller is a goroutine or a thread of a real program.
+//
+// A mapped file is real memory, which vfs/views.go compares with the disk at each sync or read. Where
+// Linux can tell which pages were written, only those are compared, and the run is the same either
+// way. The ranges that a Go program has unmapped last stay reserved, so that a later access faults in
+// every run (goproc/unmapped.go).
+//
+// A machine's state is safe from races because only one goroutine runs at a time. So the compiler
+// does not instrument these packages for the race detector, and the runtime tells the detector that
+// the system calls of a process come one at a time.
+//
 // # Limits
 //
 // There is no io_uring, and there are no terminals or raw sockets. Only real programs have extended attributes

@@ -5,6 +5,9 @@
 //
 // All mutants are compiled into one binary. Which of them is in effect, and which points the program
 // has come to, is said by variables that the changed packages share with this one.
+//
+// The constants of [Change] list the kinds of mutants. None of them ignores an error or leaves out an
+// answer.
 package mutants
 
 import (

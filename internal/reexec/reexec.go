@@ -1,16 +1,3 @@
-// Package reexec makes plain `go test` exact: a test binary that was built without the patched
-// runtime builds its own package again with it, and becomes that binary.
-//
-// How the package is built a second time is not guessed from what the binary is like. It is read
-// from the go command that runs the test, which is among the process's ancestors: its arguments,
-// the folder in which it runs, its environment. A binary that was built by `go test -c` and is run
-// by hand tells its flags itself. It is built the same way once more, without the patch, and what
-// comes of that has to be the same file: so its source has not changed, and nothing is missing.
-//
-// The process is replaced before flags are parsed and before TestMain runs. All that a test binary
-// does (output, exit code, profiles, coverage, caching by the go command) is then done by the
-// patched one, under the same arguments and environment. There is no fallback: what can't be
-// rebuilt does not run.
 package reexec
 
 import (

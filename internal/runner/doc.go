@@ -18,4 +18,28 @@
 //   - catalogue: the checks in the source
 //   - races: what the race detector has found
 //   - report: the texts
+//
+// # Where worlds run
+//
+// By default, worlds run in the test's own process, so that coverage, debuggers and the test's
+// variables work as usual. Costly worlds use all cores if they leave nothing behind that a test could
+// notice (parallel.go).
+//
+// # Checking determinism
+//
+// When a world runs twice, the second run stops at the first step that differs, and the report shows
+// both stacks (verify.go). Both runs also note a hash of each write to the network, so that the
+// report can name the sender, and not the server that only reacts. The first seed of a test gets an
+// extra run that does not count, because it fills caches that outlive worlds.
+//
+// One world of each test also runs in a new process (elsewhere.go). A package with a TestMain has to
+// ask for that by -sim.verify, because a second TestMain could tear down what the first still needs.
+//
+// # Saved failures
+//
+// The runner replays a failure file from its bytes before it reports the failure (confirm.go). That
+// run also notes which events each fault meets. If a later replay passes, the edit may only have
+// moved the schedule, so package trial runs variations of the case. The rarer the failure was, the
+// more variations it runs. The commands go test, terrella replay and terrella verify share that
+// search.
 package runner

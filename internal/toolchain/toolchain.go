@@ -1,16 +1,3 @@
-// Package toolchain makes Terrella's Go toolchain: the user's own, with a patched standard library.
-//
-// It is a GOROOT in the user's cache that consists of symbolic links to the user's, and of copies
-// of the packages that are patched. The changes are anchored edits, so nothing of Go's source is
-// kept here. The folder's name holds a hash of all that went into it: another GOROOT or another
-// edit makes another folder, and several processes may make the same one at once.
-//
-// Go has a place for such a toolchain. The go command looks up the value of GOTOOLCHAIN on the path
-// before it thinks of downloading anything, so a program called go1.26.8-terrella, which starts the
-// go command of that GOROOT, makes everything that calls the go command use it.
-//
-// A Go release that the edits were not made for is refused with an error that names the file and
-// the anchor. Nothing falls back to the runtime as it was.
 package toolchain
 
 import (

@@ -11,3 +11,24 @@
 // their Go code. Kafka and S3 are fakes. All faults reach them, and the seed decides all that they do. The
 // file docs/servers.md has the details and the limits.
 package services
+
+// How the package is built
+//
+// A test starts a server either by a function such as Postgres, or by an image in a compose file.
+// Both ways end in server.Start, which adds the node and waits until the server answers. Each server
+// has one package in the directory internal, with its options, the reader of its images, and the
+// fakes of its client programs, such as kafka-topics and mc. The file registry.go lists which image
+// and which command lead to which package.
+//
+// PostgreSQL, Redis, MariaDB and nginx are the installed servers, and run as real programs. They
+// share package recipe. The others are Go programs, and share package goserver:
+//
+//   - NATS and etcd are pinned releases, which are linked into the test.
+//   - Kafka and S3 are fakes from the directory servers, which are linked in the same way. That is a
+//     module of its own, because their libraries must stay out of users' go.mod.
+//   - ZooKeeper is a fake that only answers health checks.
+//
+// The fakes of Kafka and S3 hold all state in memory, and survive a power failure by a journal on the
+// node's disk. The tests in examples/databases/brokers check that through the usual clients. The
+// fakes themselves carry out faults such as move-leader and slow-down, which they read from the
+// node's /proc/faults.

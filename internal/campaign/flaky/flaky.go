@@ -1,5 +1,3 @@
-// Package flaky judges ordinary tests by how they fare in many worlds. Their binary is built with
-// package existing, which has each of them run in worlds.
 package flaky
 
 import (

@@ -2,6 +2,9 @@
 //
 // A name holds functions and no lines, so it survives most edits. It is the same in each build of a program,
 // whatever the compiler has inlined.
+//
+// A stack is recognised by a hash of its return addresses, which are found through the frame
+// pointers. So a process has to resolve each stack only once.
 package site
 
 import (

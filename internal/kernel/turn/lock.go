@@ -1,5 +1,8 @@
 // Package turn holds the lock that the simulator's own parts share: networks, disks,
 // clocks, the record of events.
+//
+// Only one goroutine of a world runs at a time, but the race detector does not know that. So those
+// parts guard their state with a [Lock] all the same.
 package turn
 
 import "sync"

@@ -2,6 +2,10 @@
 //
 // A step runs in a world of its own. So it works as root, needs no port and no directory of the real
 // machine, and makes the same bytes wherever the same programs are installed.
+//
+// The first start of a container's image is rehearsed in the same way (container.go). The cache keeps
+// the disk at the last exec at which nothing else holds any state. Worlds always begin from that
+// copy, so they can't tell whether the cache had it already.
 package provision
 
 import (

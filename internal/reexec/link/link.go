@@ -1,12 +1,3 @@
-// Package link puts main packages into a test binary, so that nodes can run them.
-//
-// The test is built once more, with an overlay for the go command. The overlay adds a test file that
-// imports the programs, and offers their main functions through the patched runtime.
-//
-// A program of the test's own module stays in place, so that coverage and mutants reach it. Only its package
-// clause changes, since a test can't import a package called main. Any other program is listed in its own
-// module, with its own versions of libraries. The packages that differ from the test's are copied, under
-// other import paths. So one binary can hold several versions of a package, and go.mod does not change.
 package link
 
 import (

@@ -1,5 +1,3 @@
-// Package cause finds out why a minimized failure occurs: which faults it needs, how rare it is, and
-// which lines of the program are to blame. An [Inquiry] is given the means to run worlds.
 package cause
 
 import (

@@ -1,5 +1,14 @@
 // Package watched builds the test once more, with the points and mutants of package mutants in the
 // program, and keeps that binary in the cache.
+//
+// Up to 100 packages of the test's module are instrumented (choose.go). Dependencies and the copies
+// of linked programs are instrumented if they are on a stack of the failing world, up to 1 MiB of
+// source. Code that never waits appears on no stack, so another 256 KiB go to what the module
+// imports, and to the other packages of the chosen modules. What only Terrella's fakes import is
+// never instrumented.
+//
+// The go command accepts no overlay for its module cache. So a module from there is copied to
+// Terrella's cache, and an overlay of go.mod or go.work replaces it with the copy (modules.go).
 package watched
 
 import (

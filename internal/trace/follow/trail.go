@@ -1,6 +1,3 @@
-// Package follow finds where a value went in a recorded run: each message, file and log line that carried it. It
-// compares that path with the paths of similar values, and says where they part. Without clear evidence it lists
-// the path and claims nothing.
 package follow
 
 import (

@@ -1,5 +1,10 @@
 // Package hang follows the wait of a goroutine to its end: through locks and channels, to a connection on which
 // nothing will come, or to a goroutine that is gone. It reads the goroutines as they stood at a failure.
+//
+// An idle worker waits just as a stuck one does. So a hang is certain only if its chain ends at a
+// half-open connection, or at a lock whose holder has ended or hangs too. World.Eventually asks for
+// certain hangs in every world that it fails, so that minimizing and Accept can tell stuck work from
+// lost work.
 package hang
 
 import (

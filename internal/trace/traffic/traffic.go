@@ -1,5 +1,3 @@
-// Package traffic reads the messages of a recorded run. It puts the packets of each connection together, and
-// recognises the protocol. The program in internal/trace/wire decodes the bytes, and this package finds their events.
 package traffic
 
 import (

@@ -1,6 +1,14 @@
 // Package docker answers the part of the Docker Engine API that testcontainers-go and dockertest use, so that each
 // container of a test becomes a node of its world. It follows version 1.44 of that API. A call or a setting that it
 // lacks is refused by name.
+//
+// The API is served on a Unix socket of the test's node. Its goroutines belong to the simulator, so
+// faults don't target them and no packet shows them. Each container is described as a stack.Service,
+// as the reader of compose files would do it, and a [Runtime] chooses what runs for it. The test is
+// the judge of its own containers, so their exits fail no world.
+//
+// If a server runs in the place of an image, an image.Log adds or rewords the lines that tests wait
+// for, and requests to each image.MissingAPI are refused by name.
 package docker
 
 import (

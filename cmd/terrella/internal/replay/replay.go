@@ -1,4 +1,3 @@
-// Package replay has the verbs that look at one world: replay and verify.
 package replay
 
 import (

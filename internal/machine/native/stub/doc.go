@@ -1,4 +1,5 @@
-// Package stub controls real processes, one system call at a time. It knows nothing of worlds.
+// Package stub controls real processes, one system call at a time. It knows nothing of worlds,
+// and does not use ptrace.
 //
 // Linux executes one program only: the stub, a few instructions that this package writes to a file in
 // memory. The stub installs a seccomp filter, which all its descendants keep. Its process is the keeper.

@@ -1,6 +1,11 @@
 // Package recipe has what the installed servers share. A [Recipe] says how to make a server's disk and how to run
 // the server. A [Reader] helps to write one from the variables, the command and the files of a service, as the
 // entrypoint of its image would.
+//
+// A function such as services.Postgres writes the recipe from its options instead, and a [Runner]
+// follows either kind. Package machine/provision caches the data directory, so that initdb does not
+// run for each world. A migration in Go is the test's function of the world that makes this
+// directory. A recipe also has an image.Login, from which a stack makes URLs and runs queries.
 package recipe
 
 import (
