@@ -1,6 +1,7 @@
-// Package story tells how a world came to fail. It answers three questions about a recorded run: what the fault has
-// changed, compared with a twin that passes; who wrote what the failing check has read; and what the program is waiting for.
-// The report of a failure, its JSON and its picture all show the same story.
+// Package story tells how a world came to fail. It answers three questions about a recorded run: what
+// the fault has changed, compared with a twin that passes; who wrote what the failing check has read;
+// and what the program is waiting for. The report of a failure, its JSON and its picture all show the
+// same story.
 //
 // A deterministic simulator need not guess which events matter, because it can run the same world
 // without the fault, and subtract. Package action reads both recordings.
