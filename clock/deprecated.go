@@ -95,7 +95,7 @@ func (s *Skewed) Timeline() Timeline {
 // Govern has package time follow the clock for a group of goroutines of a world.
 //
 // Deprecated: A world does this for the clock of each node.
-func (s *Skewed) Govern(group uint32) { hooks.GovernTime(s, kernel.Group(group)) }
+func (s *Skewed) Govern(group uint32) { hooks.OfClock(s).GovernTime(kernel.Group(group)) }
 
 // An Overlay begins faults of a clock that may overlap and end in any order.
 //

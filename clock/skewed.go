@@ -42,43 +42,51 @@ type Skewed struct {
 
 var _ Clock = (*Skewed)(nil)
 
-func init() {
-	hooks.GovernTime = func(clock any, g kernel.Group) {
-		s := clock.(*Skewed)
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		s.group, s.guests = g, nil
-		s.group.SetClock(s.table())
-	}
-	hooks.ShareTime = func(clock any, g kernel.Group) (end func()) {
-		s := clock.(*Skewed)
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		s.guests = append(s.guests, g)
-		g.SetClock(s.table())
-		return func() {
-			s.mu.Lock()
-			defer s.mu.Unlock()
-			s.guests = slices.DeleteFunc(s.guests, func(other kernel.Group) bool { return other == g })
-		}
-	}
-	hooks.ReadClock = func(clock any) (monotonic, stopped time.Duration) {
-		s := clock.(*Skewed)
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		now := s.elapsed()
-		p := s.pieces.at(now).from(now)
-		return p.mono, p.asleep
-	}
-	hooks.WallTime = func(clock any, at time.Time) time.Time {
-		s := clock.(*Skewed)
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		wall, _ := s.read(at.Sub(s.start))
-		return wall
-	}
-	hooks.CorrectClock = func(clock any) { clock.(*Skewed).correct() }
+// A clockInside has the methods that the simulator needs, and that are no part of the public API. Package hooks documents
+// them.
+type clockInside struct{ s *Skewed }
+
+func init() { hooks.OfClock = func(clock any) hooks.Clock { return clockInside{clock.(*Skewed)} } }
+
+func (in clockInside) GovernTime(g kernel.Group) {
+	s := in.s
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.group, s.guests = g, nil
+	s.group.SetClock(s.table())
 }
+
+func (in clockInside) ShareTime(g kernel.Group) (end func()) {
+	s := in.s
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.guests = append(s.guests, g)
+	g.SetClock(s.table())
+	return func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.guests = slices.DeleteFunc(s.guests, func(other kernel.Group) bool { return other == g })
+	}
+}
+
+func (in clockInside) Read() (monotonic, stopped time.Duration) {
+	s := in.s
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	now := s.elapsed()
+	p := s.pieces.at(now).from(now)
+	return p.mono, p.asleep
+}
+
+func (in clockInside) WallTime(at time.Time) time.Time {
+	s := in.s
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	wall, _ := s.read(at.Sub(s.start))
+	return wall
+}
+
+func (in clockInside) Correct() { in.s.correct() }
 
 // NewSkewed returns a clock whose wall time is ahead of true time by offset, or behind if offset is
 // negative.

@@ -11,23 +11,21 @@ import (
 // Real programs can give files extended attributes, and make the nodes of devices. A crash treats an attribute as it
 // treats the permission bits.
 
-func init() {
-	hooks.MakeDevice = func(disk any, name string, mode fs.FileMode, number uint64) error {
-		d := disk.(*Disk)
-		return d.onName(OpOpen, name, func(clean string) error {
-			p, err := d.st.find(clean)
-			if err != nil {
-				return err
-			} else if p.node != nil {
-				return syscall.EEXIST
-			}
-			n, err := d.create(p, clean, mode)
-			if err == nil {
-				d.st.own(n.number).device = number
-			}
+func (in diskInside) MakeDevice(name string, mode fs.FileMode, number uint64) error {
+	d := in.d
+	return d.onName(OpOpen, name, func(clean string) error {
+		p, err := d.st.find(clean)
+		if err != nil {
 			return err
-		})
-	}
+		} else if p.node != nil {
+			return syscall.EEXIST
+		}
+		n, err := d.create(p, clean, mode)
+		if err == nil {
+			d.st.own(n.number).device = number
+		}
+		return err
+	})
 }
 
 // ChangeAttributes replaces the extended attributes by what edit makes of a copy of them. Edit must not use the disk.

@@ -32,7 +32,7 @@ func (crashed) Is(target error) bool { return target == fs.ErrClosed }
 type Disk struct {
 	mu       kernel.Lock
 	opts     Options
-	world    hooks.Disk
+	world    hooks.DiskConfig
 	err      error  // of all operations: the options make no sense
 	st       *state // nil after a crash
 	faults   []*activeFault
@@ -46,52 +46,56 @@ type Disk struct {
 
 var _ FS = (*Disk)(nil)
 
-func init() {
-	hooks.SetDisk = func(disk any, to hooks.Disk) {
-		d := disk.(*Disk)
-		d.mu.Lock()
-		defer d.mu.Unlock()
-		d.world = to
+func (in diskInside) Configure(to hooks.DiskConfig) {
+	d := in.d
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.world = to
+}
+
+func (in diskInside) Move(node string, now func() time.Time) {
+	d := in.d
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.world.Node, d.opts.Now = node, now
+}
+
+func (in diskInside) Sends() {
+	d := in.d
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.endSpared()
+	if d.st != nil {
+		d.st.syncSome(&d.spared)
 	}
-	hooks.MoveDisk = func(disk any, node string, now func() time.Time) {
-		d := disk.(*Disk)
-		d.mu.Lock()
-		defer d.mu.Unlock()
-		d.world.Node, d.opts.Now = node, now
+}
+
+func (in diskInside) BeginEquip() func() { return in.d.beginEquip() }
+
+func (imageMaker) New(fill func(disk any) error) (*hooks.Image, error) {
+	d := New(Options{})
+	var err error
+	d.equip(func() { err = fill(d) })
+	return &hooks.Image{State: d.st}, err
+}
+
+func (in diskInside) Image() *hooks.Image {
+	d := New(Options{})
+	if st := in.d.st; st != nil {
+		d.st = st.fork()
+		d.st.closeAll(nil)
+		_ = d.syncAll() // it has no faults
 	}
-	hooks.Sends = func(disk any) {
-		d := disk.(*Disk)
-		d.mu.Lock()
-		defer d.mu.Unlock()
-		d.endSpared()
-		if d.st != nil {
-			d.st.syncSome(&d.spared)
-		}
-	}
-	hooks.BeginEquip = func(disk any) func() { return disk.(*Disk).beginEquip() }
-	hooks.NewImage = func(fill func(disk any) error) (*hooks.Image, error) {
-		d := New(Options{})
-		var err error
-		d.equip(func() { err = fill(d) })
-		return &hooks.Image{State: d.st}, err
-	}
-	hooks.ImageOfDisk = func(disk any) *hooks.Image {
-		d := New(Options{})
-		if st := disk.(*Disk).st; st != nil {
-			d.st = st.fork()
-			d.st.closeAll(nil)
-			_ = d.syncAll() // it has no faults
-		}
-		return &hooks.Image{State: d.st}
-	}
-	hooks.ImageOf = func(files fs.FS) (*hooks.Image, error) {
-		return hooks.NewImage(func(d any) error { return d.(*Disk).fill(files) })
-	}
+	return &hooks.Image{State: d.st}
+}
+
+func (imageMaker) Of(files fs.FS) (*hooks.Image, error) {
+	return hooks.Images.New(func(d any) error { return d.(*Disk).fill(files) })
 }
 
 // New returns an empty disk.
 func New(o Options) *Disk {
-	d := &Disk{opts: o, err: o.Validate(), world: hooks.Disk{Node: o.Node}}
+	d := &Disk{opts: o, err: o.Validate(), world: hooks.DiskConfig{Node: o.Node}}
 	if d.err == nil {
 		d.st = newState(&o)
 	}

@@ -16,39 +16,40 @@ import (
 // System calls can do more to an open file than a [File] offers. The methods here are for simulated
 // machines.
 
-func init() {
-	hooks.OpenUnnamed = func(disk any, dir string, flag int, perm fs.FileMode) (any, error) {
-		return disk.(*Disk).openUnnamed(dir, flag, perm)
+func (in diskInside) OpenUnnamed(dir string, flag int, perm fs.FileMode) (any, error) {
+	return in.d.openUnnamed(dir, flag, perm)
+}
+
+func (in diskInside) Exchange(a, b string) error {
+	d := in.d
+	to, err := cleanName(b)
+	if err != nil {
+		return err
 	}
-	hooks.Exchange = func(disk any, a, b string) error {
-		d := disk.(*Disk)
-		to, err := cleanName(b)
-		if err != nil {
-			return err
+	return d.onName(OpRename, a, func(from string) error { return d.exchange(from, to) })
+}
+
+func (in diskInside) Rename(from, to string, replace bool) error {
+	d := in.d
+	return d.onNames("rename", OpRename, from, to, func(from, to string) error {
+		if p, err := d.st.find(to); !replace && err == nil && p.node != nil {
+			return syscall.EEXIST
 		}
-		return d.onName(OpRename, a, func(from string) error { return d.exchange(from, to) })
-	}
-	hooks.Rename = func(disk any, from, to string, replace bool) error {
-		d := disk.(*Disk)
-		return d.onNames("rename", OpRename, from, to, func(from, to string) error {
-			if p, err := d.st.find(to); !replace && err == nil && p.node != nil {
-				return syscall.EEXIST
-			}
-			return d.rename(from, to, true)
-		})
-	}
-	hooks.OpenPath = func(disk any, name string) (any, error) {
-		d := disk.(*Disk)
-		var f *file
-		err := d.onName(OpStat, name, func(clean string) error {
-			n, _, err := d.st.resolve(clean, false)
-			if err == nil {
-				f = d.handle(n, name, clean, os.O_RDONLY)
-			}
-			return err
-		})
-		return f, err
-	}
+		return d.rename(from, to, true)
+	})
+}
+
+func (in diskInside) OpenPath(name string) (any, error) {
+	d := in.d
+	var f *file
+	err := d.onName(OpStat, name, func(clean string) error {
+		n, _, err := d.st.resolve(clean, false)
+		if err == nil {
+			f = d.handle(n, name, clean, os.O_RDONLY)
+		}
+		return err
+	})
+	return f, err
 }
 
 // handle opens an inode, without asking whether that is allowed.

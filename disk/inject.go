@@ -89,27 +89,26 @@ func (f *activeFault) stall() {
 	}
 }
 
-func init() {
-	hooks.MoveFaults = func(from, to any) {
-		a := from.(*Disk).lockLatest()
-		faults := a.faults
-		a.faults = nil
-		a.mu.Unlock()
-		b := to.(*Disk).lockLatest()
-		defer b.mu.Unlock()
-		b.faults = append(b.faults, faults...)
-		for _, f := range faults {
-			f.mu.Lock()
-			f.disk = b
-			f.mu.Unlock()
-		}
+func (in diskInside) MoveFaults(to any) {
+	a := in.d.lockLatest()
+	faults := a.faults
+	a.faults = nil
+	a.mu.Unlock()
+	b := to.(*Disk).lockLatest()
+	defer b.mu.Unlock()
+	b.faults = append(b.faults, faults...)
+	for _, f := range faults {
+		f.mu.Lock()
+		f.disk = b
+		f.mu.Unlock()
 	}
-	hooks.DiskHarmOf = func(disk any, g kernel.Group) hooks.DiskHarm {
-		d := disk.(*Disk)
-		d.mu.Lock()
-		defer d.mu.Unlock()
-		return d.harmed[g]
-	}
+}
+
+func (in diskInside) HarmTo(g kernel.Group) hooks.DiskHarm {
+	d := in.d
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.harmed[g]
 }
 
 // harms notes that a fault gives the caller an error, or damaged data if err is nil. It returns err.

@@ -146,7 +146,7 @@ var journalPromises = []promise{
 	{
 		name: "ordered: a directory replaces an empty one at once", personality: disk.Ext4Ordered,
 		prepare: func(w *world) { w.mkdir("d"); w.mkdir("e"); w.durable("d/a", "A") },
-		change:  func(w *world) { w.check(hooks.Rename(w.FS, "d", "e", true)) },
+		change:  func(w *world) { w.check(hooks.OfDisk(w.FS).Rename("d", "e", true)) },
 		want:    "d/ d/a=A e/\ne/ e/a=A",
 	},
 	{
@@ -173,7 +173,12 @@ var journalPromises = []promise{
 	},
 	{
 		name: "strict: syncfs keeps everything", prepare: old,
-		change: func(w *world) { w.mkdir("d"); w.write("d/b", "B", 0); w.remove("a"); w.check(hooks.SyncAll(w.FS)) },
-		want:   "d/ d/b=B",
+		change: func(w *world) {
+			w.mkdir("d")
+			w.write("d/b", "B", 0)
+			w.remove("a")
+			w.check(hooks.OfDisk(w.FS).SyncAll())
+		},
+		want: "d/ d/b=B",
 	},
 }

@@ -87,22 +87,21 @@ func (n *inode) setTimes(atime, mtime, now time.Time) {
 	}
 }
 
-func init() {
-	hooks.MakeSpecialFile = func(disk any, name string, mode fs.FileMode) error {
-		d := disk.(*Disk)
-		return d.onName(OpOpen, name, func(clean string) error {
-			p, err := d.st.find(clean)
-			if err == nil && p.node != nil {
-				err = syscall.EEXIST
-			}
-			if err == nil {
-				_, err = d.create(p, clean, mode)
-			}
-			return err
-		})
-	}
-	hooks.Equip = func(disk any, f func()) { disk.(*Disk).equip(f) }
+func (in diskInside) MakeSpecialFile(name string, mode fs.FileMode) error {
+	d := in.d
+	return d.onName(OpOpen, name, func(clean string) error {
+		p, err := d.st.find(clean)
+		if err == nil && p.node != nil {
+			err = syscall.EEXIST
+		}
+		if err == nil {
+			_, err = d.create(p, clean, mode)
+		}
+		return err
+	})
 }
+
+func (in diskInside) Equip(f func()) { in.d.equip(f) }
 
 func (d *Disk) fill(files fs.FS) error {
 	return fs.WalkDir(files, ".", func(name string, e fs.DirEntry, err error) error {
@@ -140,7 +139,7 @@ func (d *Disk) equip(f func()) {
 	defer alone.Unlock()
 	d.mu.Lock()
 	o, world, faults, st := d.opts, d.world, d.faults, d.st
-	d.opts.Latency, d.opts.Weakness, d.world, d.faults = Latency{}, nil, hooks.Disk{}, nil
+	d.opts.Latency, d.opts.Weakness, d.world, d.faults = Latency{}, nil, hooks.DiskConfig{}, nil
 	if st == nil {
 		d.mu.Unlock()
 		return
@@ -169,7 +168,7 @@ func (d *Disk) equip(f func()) {
 	}
 }
 
-// beginEquip implements [hooks.BeginEquip].
+// beginEquip implements [hooks.Disk.BeginEquip].
 func (d *Disk) beginEquip() (end func()) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

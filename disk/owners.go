@@ -13,17 +13,15 @@ import (
 // Files have owners only on a disk that has begun with a container's root file system. On any other disk, whoever
 // calls owns all files.
 
-func init() {
-	hooks.Chown = func(disk any, name string, to users.Owner) error {
-		d := disk.(*Disk)
-		return d.onName(OpChmod, name, func(clean string) error {
-			n, _, err := d.st.resolve(clean, false)
-			if err != nil {
-				return err
-			}
-			return d.chown(n, clean, to)
-		})
-	}
+func (in diskInside) Chown(name string, to users.Owner) error {
+	d := in.d
+	return d.onName(OpChmod, name, func(clean string) error {
+		n, _, err := d.st.resolve(clean, false)
+		if err != nil {
+			return err
+		}
+		return d.chown(n, clean, to)
+	})
 }
 
 // caller returns who uses a disk whose files have owners. The test and the simulator act as root.

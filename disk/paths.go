@@ -12,35 +12,34 @@ import (
 // maxLinks is how many symbolic links Linux follows for one name.
 const maxLinks = 40
 
-func init() {
-	hooks.Locate = func(disk any, name string, follow bool, foreign func(string) bool) (hooks.Entry, error) {
-		d := disk.(*Disk)
-		d.mu.Lock()
-		defer d.mu.Unlock()
-		if err := d.usable(); err != nil {
-			return hooks.Entry{}, err
-		}
-		_, e, err := d.st.locate(name, follow, foreign)
-		return e, err
+func (in diskInside) Locate(name string, follow bool, foreign func(string) bool) (hooks.Entry, error) {
+	d := in.d
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if err := d.usable(); err != nil {
+		return hooks.Entry{}, err
 	}
-	hooks.Peek = func(disk any, name string) []byte {
-		d := disk.(*Disk)
-		d.mu.Lock()
-		defer d.mu.Unlock()
-		if d.usable() != nil {
-			return nil
-		}
-		n, err := d.st.lookup(name)
-		if err != nil || n.size == 0 {
-			return nil
-		}
-		data := make([]byte, n.size)
-		if n.origin != "" {
-			n.readOrigin(data, 0)
-		}
-		n.pages.each(func(i int64, p *page) { copy(data[min(i*pageSize, n.size):], p.buf) })
-		return data
+	_, e, err := d.st.locate(name, follow, foreign)
+	return e, err
+}
+
+func (in diskInside) Peek(name string) []byte {
+	d := in.d
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.usable() != nil {
+		return nil
 	}
+	n, err := d.st.lookup(name)
+	if err != nil || n.size == 0 {
+		return nil
+	}
+	data := make([]byte, n.size)
+	if n.origin != "" {
+		n.readOrigin(data, 0)
+	}
+	n.pages.each(func(i int64, p *page) { copy(data[min(i*pageSize, n.size):], p.buf) })
+	return data
 }
 
 // resolve returns the inode that a clean name leads to, and the name without symbolic links. With
@@ -77,7 +76,7 @@ func (s *state) direct(name string) (n *inode, err error) {
 	return n, nil
 }
 
-// locate implements [hooks.Locate]. It also returns the inode, nil if there is none.
+// locate implements [hooks.Disk.Locate]. It also returns the inode, nil if there is none.
 func (s *state) locate(name string, follow bool, foreign func(string) bool) (*inode, hooks.Entry, error) {
 	dir, at := s.node(rootNumber), "."
 	for links := 0; ; {

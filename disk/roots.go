@@ -14,29 +14,30 @@ import (
 // A disk can begin with the root file system of a container. That may have gigabytes, so the contents of its files
 // stay at their origin on the real machine. As with overlayfs, a file is copied when it is opened for writing.
 
-func init() {
-	hooks.NewRoot = newRoot
-	hooks.FilesOfRoot = func(root *hooks.Image) []hooks.RootFile {
-		s := root.State.(*state)
-		return s.appendFiles(nil, ".", s.node(rootNumber))
-	}
-	hooks.MarkMount = func(disk any, name string, readOnly bool) error {
-		d := disk.(*Disk)
-		return d.onName(OpChmod, name, func(clean string) error {
-			n, err := d.st.lookup(clean)
-			if err == nil {
-				d.st.own(n.number).mountPoint = true
-				d.st.setReadOnly(n.number, readOnly)
-			}
-			return err
-		})
-	}
-	hooks.Extend = func(image *hooks.Image, change func(disk any) error) (*hooks.Image, error) {
-		d := New(Options{Files: image})
-		var err error
-		d.equip(func() { err = change(d) })
-		return hooks.ImageOfDisk(d), err
-	}
+func (imageMaker) NewRoot(files []hooks.RootFile) (*hooks.Image, error) { return newRoot(files) }
+
+func (imageMaker) FilesOfRoot(root *hooks.Image) []hooks.RootFile {
+	s := root.State.(*state)
+	return s.appendFiles(nil, ".", s.node(rootNumber))
+}
+
+func (in diskInside) MarkMount(name string, readOnly bool) error {
+	d := in.d
+	return d.onName(OpChmod, name, func(clean string) error {
+		n, err := d.st.lookup(clean)
+		if err == nil {
+			d.st.own(n.number).mountPoint = true
+			d.st.setReadOnly(n.number, readOnly)
+		}
+		return err
+	})
+}
+
+func (imageMaker) Extend(image *hooks.Image, change func(disk any) error) (*hooks.Image, error) {
+	d := New(Options{Files: image})
+	var err error
+	d.equip(func() { err = change(d) })
+	return hooks.OfDisk(d).Image(), err
 }
 
 func newRoot(files []hooks.RootFile) (*hooks.Image, error) {

@@ -17,7 +17,7 @@ func TestSpared(t *testing.T) {
 		for seed := range uint64(40) {
 			d := disk.New(disk.Options{Seed: seed})
 			present := ""
-			hooks.SetDisk(d, hooks.Disk{Spare: func() (bool, bool) { return own && present == "second", others }})
+			hooks.OfDisk(d).Configure(hooks.DiskConfig{Spare: func() (bool, bool) { return own && present == "second", others }})
 			for _, present = range []string{"first", "second"} {
 				f, err := d.OpenFile(present, os.O_CREATE|os.O_RDWR, 0o666)
 				if err != nil {
@@ -28,7 +28,7 @@ func TestSpared(t *testing.T) {
 				}
 			}
 			if sends {
-				hooks.Sends(d)
+				hooks.OfDisk(d).Sends()
 			}
 			if renames {
 				d.Rename("second", "second")

@@ -11,9 +11,7 @@ import (
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
-func init() {
-	hooks.SyncAll = func(disk any) error { return disk.(*Disk).syncAll() }
-}
+func (in diskInside) SyncAll() error { return in.d.syncAll() }
 
 func (f *file) Sync() error {
 	turn.Point()

@@ -296,7 +296,7 @@ func TestDirtyLimitWritesBack(t *testing.T) {
 func TestEvents(t *testing.T) {
 	log := trace.NewLog(0, nil)
 	d := disk.New(disk.Options{})
-	hooks.SetDisk(d, hooks.Disk{Log: log, Node: "n"})
+	hooks.OfDisk(d).Configure(hooks.DiskConfig{Log: log, Node: "n"})
 	w := &world{t, d}
 	w.durable("a", "hello")
 	w.rename("a", "b")

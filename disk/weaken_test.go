@@ -74,7 +74,7 @@ func TestWeakness(t *testing.T) {
 			used := 0
 			test.weak.Used = func() { used++ }
 			d := disk.New(disk.Options{Personality: p})
-			hooks.SetDisk(d, hooks.Disk{Weak: test.weak})
+			hooks.OfDisk(d).Configure(hooks.DiskConfig{Weak: test.weak})
 			replace(t, d)
 			got := states(t, d, "x")
 			for _, want := range test.may {
@@ -104,7 +104,7 @@ func TestWeakSyncs(t *testing.T) {
 		for _, weak := range []bool{false, true} {
 			d := disk.New(disk.Options{})
 			if weak {
-				hooks.SetDisk(d, hooks.Disk{Weak: test.weak})
+				hooks.OfDisk(d).Configure(hooks.DiskConfig{Weak: test.weak})
 			}
 			if err := disk.WriteFile(d, "x", []byte("all of it"), 0o644); err != nil {
 				t.Fatal(err)

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
-
-	"github.com/terrella-go/terrella/internal/hooks"
 )
 
 // This file has what Docker adds to a network: published ports, fixed addresses, and names that come and go.
@@ -26,34 +24,41 @@ type publication struct {
 	published, port uint16
 }
 
-func init() {
-	locked := func(host any, f func(h *Host)) {
-		h := host.(*Host)
-		h.net.lock()
-		defer h.net.unlock()
-		f(h)
-	}
-	hooks.Contain = func(host any, sink bool) { locked(host, func(h *Host) { h.contained, h.sink = true, sink }) }
-	hooks.SinkPort = func(host any, port uint16) { locked(host, func(h *Host) { h.sinkPort = port }) }
-	hooks.HideNames = func(host any, hidden bool) { locked(host, func(h *Host) { h.hidden = hidden }) }
-	hooks.Publish = func(host any, published, port uint16) {
-		locked(host, func(h *Host) { h.net.published = append(h.net.published, publication{h, published, port}) })
-	}
-	hooks.Unpublish = func(host any) {
-		locked(host, func(h *Host) {
-			h.net.published = slices.DeleteFunc(h.net.published, func(p publication) bool { return p.host == h })
-		})
-	}
-	hooks.IsHidden = func(host any, name string) (hidden bool) {
-		locked(host, func(h *Host) {
-			hidden = slices.ContainsFunc(h.net.called(canonical(name)), func(o *Host) bool { return o.hidden })
-		})
-		return hidden
-	}
-	hooks.FixAddress = func(host any, address netip.Addr) (err error) {
-		locked(host, func(h *Host) { err = h.fixAddress(address) })
-		return err
-	}
+// locked calls f with the lock of the network held.
+func (in hostInside) locked(f func(h *Host)) {
+	in.h.net.lock()
+	defer in.h.net.unlock()
+	f(in.h)
+}
+
+func (in hostInside) Contain(sink bool) {
+	in.locked(func(h *Host) { h.contained, h.sink = true, sink })
+}
+
+func (in hostInside) SinkPort(port uint16) { in.locked(func(h *Host) { h.sinkPort = port }) }
+
+func (in hostInside) HideNames(hidden bool) { in.locked(func(h *Host) { h.hidden = hidden }) }
+
+func (in hostInside) Publish(published, port uint16) {
+	in.locked(func(h *Host) { h.net.published = append(h.net.published, publication{h, published, port}) })
+}
+
+func (in hostInside) Unpublish() {
+	in.locked(func(h *Host) {
+		h.net.published = slices.DeleteFunc(h.net.published, func(p publication) bool { return p.host == h })
+	})
+}
+
+func (in hostInside) IsHidden(name string) (hidden bool) {
+	in.locked(func(h *Host) {
+		hidden = slices.ContainsFunc(h.net.called(canonical(name)), func(o *Host) bool { return o.hidden })
+	})
+	return hidden
+}
+
+func (in hostInside) FixAddress(address netip.Addr) (err error) {
+	in.locked(func(h *Host) { err = h.fixAddress(address) })
+	return err
 }
 
 func (h *Host) fixAddress(address netip.Addr) error {

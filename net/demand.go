@@ -26,10 +26,9 @@ type attempts struct {
 	conn        *tcpConn // of the last one; nil for a look-up
 }
 
-func init() {
-	hooks.WatchDemand = func(host any, ports []int, forMain func() bool) { host.(*Host).watchDemand(ports, forMain) }
-	hooks.DemandOf = func(host any) hooks.Demand { return host.(*Host).notedDemand() }
-}
+func (in hostInside) WatchDemand(ports []int, forMain func() bool) { in.h.watchDemand(ports, forMain) }
+
+func (in hostInside) Demand() hooks.Demand { return in.h.notedDemand() }
 
 func (h *Host) watchDemand(ports []int, forMain func() bool) {
 	h.net.lock()

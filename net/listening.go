@@ -17,9 +17,7 @@ type listening struct {
 	asked []int // the first ports that other hosts have dialled
 }
 
-func init() {
-	hooks.PortsOf = func(host any) hooks.Ports { return host.(*Host).listeningPorts() }
-}
+func (in hostInside) Ports() hooks.Ports { return in.h.listeningPorts() }
 
 // asPort describes a socket on a port.
 func (b *binding) asPort(port uint16) hooks.Port {

@@ -4,13 +4,9 @@ import (
 	"net/netip"
 	"slices"
 	"time"
-
-	"github.com/terrella-go/terrella/internal/hooks"
 )
 
-func init() {
-	hooks.AddName = func(host any, name string) error { return host.(*Host).addName(name) }
-}
+func (in hostInside) AddName(name string) error { return in.h.addName(name) }
 
 // addName gives the host a further name, which other hosts may have too.
 func (h *Host) addName(name string) error {

@@ -43,8 +43,8 @@ type Network struct {
 	mu     kernel.Lock
 	key    prng.Key
 	log    *trace.Log    // nil records nothing
-	redraw func() uint64 // see hooks.Network; may be nil
-	keep   func()        // see hooks.Network.KeepCuts; may be nil
+	redraw func() uint64 // see hooks.NetworkConfig; may be nil
+	keep   func()        // see hooks.NetworkConfig.KeepCuts; may be nil
 	tcp    tcpSettings
 	start  time.Time
 	clock  time.Duration // what now returns; -1 if the clock has not been read
@@ -75,25 +75,26 @@ type Network struct {
 	aim        site.Aim       // nil outside of worlds
 	lastSerial uint64         // of addresses
 
-	sent func(from, to string, data []byte) // see hooks.Network
+	sent func(from, to string, data []byte) // see hooks.NetworkConfig
 
 	details [128][]trace.Attr // of recent departures, by size: their events share them
 }
 
-func init() {
-	hooks.PacketsSent = func(network any) map[string]int64 { return network.(*Network).packetsSent() }
-	hooks.HeardBy = func(host any) hooks.Heard { return host.(*Host).heard }
-	hooks.SetNetwork = func(network any, to hooks.Network) {
-		n := network.(*Network)
-		n.lock()
-		defer n.unlock()
-		n.log, n.keep, n.aim, n.sent = to.Log, to.KeepCuts, to.Aim, to.Sent
-		if to.Redraw != nil {
-			n.redraw = to.Redraw
-		}
+func (in networkInside) PacketsSent() map[string]int64 { return in.n.packetsSent() }
+
+func (in hostInside) Heard() hooks.Heard { return in.h.heard }
+
+func (in networkInside) Configure(to hooks.NetworkConfig) {
+	n := in.n
+	n.lock()
+	defer n.unlock()
+	n.log, n.keep, n.aim, n.sent = to.Log, to.KeepCuts, to.Aim, to.Sent
+	if to.Redraw != nil {
+		n.redraw = to.Redraw
 	}
-	hooks.ReusePorts = func(host any) { host.(*Host).reuses = true }
 }
+
+func (in hostInside) ReusePorts() { in.h.reuses = true }
 
 // New returns a network without hosts. It starts two goroutines, which end when the network is
 // closed. An error names the setting that is out of range.

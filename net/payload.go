@@ -4,20 +4,17 @@ import (
 	"net/netip"
 	"strconv"
 
-	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
-func init() {
-	hooks.Flow = func(host any, local, remote netip.AddrPort) string {
-		h := host.(*Host)
-		h.net.mu.Lock() // not lock, since to look must deliver no packet
-		defer h.net.mu.Unlock()
-		if c := h.conns[connID{local, remote}]; c != nil {
-			return c.out.name
-		}
-		return ""
+func (in hostInside) Flow(local, remote netip.AddrPort) string {
+	h := in.h
+	h.net.mu.Lock() // not lock, since to look must deliver no packet
+	defer h.net.mu.Unlock()
+	if c := h.conns[connID{local, remote}]; c != nil {
+		return c.out.name
 	}
+	return ""
 }
 
 // noteSent tells the world of data that a program writes to a link, if the world has asked for that.

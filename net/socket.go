@@ -13,64 +13,67 @@ import (
 // programs that use packages net and syscall. They stand on the same connections as those that Host
 // returns, but never wait.
 
-func init() {
-	hooks.NewSocket = func(host any, kind hooks.SocketKind) hooks.Socket {
-		h := host.(*Host)
-		switch kind {
-		case hooks.TCP4, hooks.TCP6, hooks.TCP:
-			return newTCPSocket(h, networks[kind], linuxOptions.clone())
-		case hooks.UDP4, hooks.UDP6, hooks.UDP:
-			s := &udpSocket{network: networks[kind]}
-			s.begin(h, s, linuxOptions.clone())
-			return s
-		case hooks.UnixStream, hooks.UnixPacket:
-			return newUnixSocket(h, nil, kind == hooks.UnixPacket)
+func (in hostInside) NewSocket(kind hooks.SocketKind) hooks.Socket {
+	h := in.h
+	switch kind {
+	case hooks.TCP4, hooks.TCP6, hooks.TCP:
+		return newTCPSocket(h, networks[kind], linuxOptions.clone())
+	case hooks.UDP4, hooks.UDP6, hooks.UDP:
+		s := &udpSocket{network: networks[kind]}
+		s.begin(h, s, linuxOptions.clone())
+		return s
+	case hooks.UnixStream, hooks.UnixPacket:
+		return newUnixSocket(h, nil, kind == hooks.UnixPacket)
+	}
+	return newUnixgramSocket(h)
+}
+
+func (in hostInside) Reaches(to netip.Addr) bool {
+	h := in.h
+	h.net.lock()
+	defer h.net.unlock()
+	_, err := h.route(to)
+	return err == nil || h.net.assigned(to) || to.IsUnspecified() || isGroup(to)
+}
+
+func (in hostInside) Serves(at netip.AddrPort) (found bool, others []string) {
+	h := in.h
+	h.net.lock()
+	defer h.net.unlock()
+	if h.serves(at) || h.forwarded(at) != at {
+		return true, nil
+	}
+	for _, o := range h.net.hosts {
+		if o.serves(at) {
+			others = append(others, o.name)
 		}
-		return newUnixgramSocket(h)
 	}
-	hooks.Reaches = func(host any, to netip.Addr) bool {
-		h := host.(*Host)
-		h.net.lock()
-		defer h.net.unlock()
-		_, err := h.route(to)
-		return err == nil || h.net.assigned(to) || to.IsUnspecified() || isGroup(to)
+	return false, others
+}
+
+func (in hostInside) Share() { h := in.h; h.net.shared = h }
+
+func (in hostInside) SocketPair(kind hooks.SocketKind) (a, b hooks.Socket) {
+	h := in.h
+	h.net.lock()
+	defer h.net.unlock()
+	if kind == hooks.UnixDatagram {
+		one, other := newUnixgramSocket(h), newUnixgramSocket(h)
+		one.conn.peer, other.conn.peer = other.conn, one.conn
+		return one, other
 	}
-	hooks.Serves = func(host any, at netip.AddrPort) (found bool, others []string) {
-		h := host.(*Host)
-		h.net.lock()
-		defer h.net.unlock()
-		if h.serves(at) || h.forwarded(at) != at {
-			return true, nil
-		}
-		for _, o := range h.net.hosts {
-			if o.serves(at) {
-				others = append(others, o.name)
-			}
-		}
-		return false, others
-	}
-	hooks.Share = func(host any) { h := host.(*Host); h.net.shared = h }
-	hooks.SocketPair = func(host any, kind hooks.SocketKind) (a, b hooks.Socket) {
-		h := host.(*Host)
-		h.net.lock()
-		defer h.net.unlock()
-		if kind == hooks.UnixDatagram {
-			one, other := newUnixgramSocket(h), newUnixgramSocket(h)
-			one.conn.peer, other.conn.peer = other.conn, one.conn
-			return one, other
-		}
-		packets := kind == hooks.UnixPacket
-		one, other := h.unixPair("", unixBuffer, packets)
-		return newUnixSocket(h, one, packets), newUnixSocket(h, other, packets)
-	}
-	hooks.Pipe = func(host any, size, atomic int) (reader, writer hooks.Socket) {
-		h := host.(*Host)
-		h.net.lock()
-		defer h.net.unlock()
-		one, other := h.unixPair("", size, false)
-		other.atomic = atomic
-		return newUnixSocket(h, one, false), newUnixSocket(h, other, false)
-	}
+	packets := kind == hooks.UnixPacket
+	one, other := h.unixPair("", unixBuffer, packets)
+	return newUnixSocket(h, one, packets), newUnixSocket(h, other, packets)
+}
+
+func (in hostInside) Pipe(size, atomic int) (reader, writer hooks.Socket) {
+	h := in.h
+	h.net.lock()
+	defer h.net.unlock()
+	one, other := h.unixPair("", size, false)
+	other.atomic = atomic
+	return newUnixSocket(h, one, false), newUnixSocket(h, other, false)
 }
 
 // networks are the kinds of sockets as package net calls them.

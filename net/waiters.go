@@ -5,15 +5,14 @@ import (
 	"reflect"
 	"syscall"
 
-	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
-func init() {
-	hooks.Waiters = func(network any) map[uintptr]trace.Socket { return network.(*Network).waiters() }
-	hooks.ClientAt = func(host any, remote netip.AddrPort) string { return host.(*Host).clientAt(remote) }
-	hooks.EndHalfOpen = func(network any) [][2]string { return network.(*Network).endHalfOpen() }
-}
+func (in networkInside) Waiters() map[uintptr]trace.Socket { return in.n.waiters() }
+
+func (in hostInside) ClientAt(remote netip.AddrPort) string { return in.h.clientAt(remote) }
+
+func (in networkInside) EndHalfOpen() [][2]string { return in.n.endHalfOpen() }
 
 // waiters describes the TCP connections that goroutines wait for, by the addresses of the channels on which they wait.
 func (n *Network) waiters() map[uintptr]trace.Socket {
@@ -39,7 +38,7 @@ func (n *Network) waiters() map[uintptr]trace.Socket {
 	return all
 }
 
-// clientAt implements [hooks.ClientAt].
+// clientAt implements [hooks.Host.ClientAt].
 func (h *Host) clientAt(remote netip.AddrPort) string {
 	h.net.mu.Lock() // not lock, since to look must deliver no packet
 	defer h.net.mu.Unlock()
@@ -51,7 +50,7 @@ func (h *Host) clientAt(remote netip.AddrPort) string {
 	return ""
 }
 
-// endHalfOpen implements [hooks.EndHalfOpen].
+// endHalfOpen implements [hooks.Network.EndHalfOpen].
 func (n *Network) endHalfOpen() (ends [][2]string) {
 	n.lock()
 	defer n.unlock()

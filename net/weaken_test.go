@@ -45,7 +45,7 @@ func TestKeepCuts(t *testing.T) {
 			inWorld(t, Config{}, func(w *world) {
 				used := 0
 				if keep {
-					hooks.SetNetwork(w.net, hooks.Network{Log: w.log, KeepCuts: func() { used++ }})
+					hooks.OfNetwork(w.net).Configure(hooks.NetworkConfig{Log: w.log, KeepCuts: func() { used++ }})
 				}
 				end := w.begin(test.cut(w))
 				if !w.cutOff() {

@@ -41,7 +41,7 @@ func inWorldKeeping(t *testing.T, keep int, c Config, f func(w *world)) {
 			t.Fatal(err)
 		}
 		defer n.Close()
-		hooks.SetNetwork(n, hooks.Network{Log: log})
+		hooks.OfNetwork(n).Configure(hooks.NetworkConfig{Log: log})
 		for _, name := range []string{"a", "b", "c"} {
 			if _, err := n.AddHost(name); err != nil {
 				t.Fatal(err)

@@ -75,7 +75,7 @@ func (a *acceptance) take(f *failure) bool {
 
 // accepts reports whether a failure that occurs now is accepted. None is after one that was not.
 func (w *World) accepts(f *failure) bool {
-	nodes := len(w.dir.all())
+	nodes := len(w.nodes.All())
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.failure != nil || !w.accepted.take(f) {

@@ -49,10 +49,5 @@ func (w *World) firstRefusal() error {
 	w.mu.Lock()
 	err := w.integration.refusal
 	w.mu.Unlock()
-	w.dir.mu.Lock()
-	defer w.dir.mu.Unlock()
-	for _, n := range w.dir.nodes {
-		err = cmp.Or(err, n.refusal)
-	}
-	return err
+	return cmp.Or(err, w.nodes.FirstRefusal())
 }

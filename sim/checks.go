@@ -94,6 +94,6 @@ func fires(name string) bool {
 		return false
 	}
 	m, _ := kernel.Now()
-	node, _ := w.dir.owner(m.Group)
+	node, _ := w.nodes.Owner(m.Group)
 	return w.injector.Fires(name, node)
 }

@@ -15,11 +15,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/explain/story"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/trace/story"
 	"github.com/terrella-go/terrella/sim"
 )
 

@@ -21,7 +21,9 @@ import (
 	"github.com/terrella-go/terrella/internal/machine/goproc"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/sim/internal/container"
 	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/sim/internal/node"
 )
 
 // Exec implements [runner.Program]: it halts a world, and runs a user's command on one of its nodes.
@@ -55,8 +57,10 @@ func (p *program) Exec(c plan.Case, step uint64, q worker.Exec, terminal worker.
 type session struct {
 	worker.Exec
 	terminal worker.Terminal
-	node     *Node
+	node     *node.Node
+	world    *World
 	console  control.Console
+	dir      string // "" for the usual one
 	secrets  *secrets.Set
 	group    kernel.Group // of the command
 	ended    chan struct{}
@@ -78,22 +82,23 @@ const (
 
 // open finds the node, and tells the terminal what is about to run there.
 func (s *session) open(w *World) error {
-	at, n := w.halt.at, w.dir.node(s.Node)
-	if n == nil || n.present().system == nil {
-		return fmt.Errorf("there is no node %q at %v; the nodes are %s", s.Node, at, strings.Join(w.dir.names(), ", "))
+	at, n := w.halt.at, w.nodes.Named(s.Node)
+	if n == nil || n.Process().System == nil {
+		return fmt.Errorf("there is no node %q at %v; the nodes are %s", s.Node, at, strings.Join(w.nodes.Names(), ", "))
 	}
 	var inForce []string
 	for _, f := range w.injector.Active() {
-		if slices.Contains(f.Victims(), n.name) {
+		if slices.Contains(f.Victims(), n.Name) {
 			inForce = append(inForce, fmt.Sprintf("%s since %v", f.Fault.What(), f.Began))
 		}
 	}
-	if n.status() == crashed {
+	if n.State() == node.Crashed {
 		why := cmp.Or(strings.Join(inForce, " and "), "a crash or a stop")
-		return fmt.Errorf("node %s is down at %v, because of %s; choose a moment at which it runs, with --at or --step", n.name, at, why)
+		return fmt.Errorf("node %s is down at %v, because of %s; choose a moment at which it runs, with --at or --step", n.Name, at, why)
 	}
-	if s.node = n; n.container != nil {
-		s.console = n.container.Console
+	s.world, s.node = w, n
+	if c := container.Of(n); c != nil {
+		s.console, s.dir = c.Console, c.WorkingDir()
 	}
 	s.Command = cmp.Or(s.Command, s.console.Client, "sh")
 	w.addSettings(s.console.Env...)
@@ -105,24 +110,24 @@ func (s *session) open(w *World) error {
 
 // run runs the command as a second process of the node, as docker exec does.
 func (s *session) run() {
-	n, w := s.node, s.node.world
+	n, w := s.node, s.world
 	s.ended, s.deadline = make(chan struct{}), w.Now().Add(commandPatience)
-	n.wake() // a suspended machine runs no command
-	n.host.Resume()
+	n.Wake() // a suspended machine runs no command
+	n.Host.Resume()
 	stderr := sessionOutput{s, true}
-	m := n.machine
-	m.Variables = slices.Concat(n.present().system.Environ(), s.console.Env)
+	m := n.Machine
+	m.Variables = slices.Concat(n.Process().System.Environ(), s.console.Env)
 	m.Print = func(line string) { fmt.Fprintln(stderr, line) } // such as what the machine refuses
 	group, system := kernel.NewGroup(), goproc.New(m)
-	hooks.GovernTime(n.clock, group)
+	hooks.OfClock(n.Clock).GovernTime(group)
 	group.SetProcess(system, goproc.Hosted)
-	w.dir.own(group, n)
+	n.Adopt(group)
 	s.group = group
 	w.halt.attach(s)
-	group.Go(n.key.Name("command"), func() {
+	group.Go(n.Key.Name("command"), func() {
 		program, _, _ := strings.Cut(s.Command, " ")
 		system.PutOnPath(program)
-		s.end(system.RunShell(s.console.Prelude+s.Command, n.step.Dir, s, sessionOutput{s, false}, stderr))
+		s.end(system.RunShell(s.console.Prelude+s.Command, s.dir, s, sessionOutput{s, false}, stderr))
 	})
 	for s.timeLeft() > 0 {
 		select {
@@ -145,7 +150,7 @@ func (s *session) timeLeft() time.Duration {
 func (s *session) called(c machine.RealCall) {
 	connected := c.Name == "connect" && (c.Result == 0 || c.Result == -int64(syscall.EINPROGRESS))
 	if m, _ := kernel.Now(); connected && m.Group == s.group {
-		s.node.thaw(s.node.present())
+		s.node.Thaw(s.node.Process())
 	}
 }
 

@@ -14,21 +14,31 @@ import (
 	"github.com/terrella-go/terrella/internal/runner"
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/sim/internal/container"
 	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/sim/internal/node"
+	"github.com/terrella-go/terrella/sim/internal/place"
 )
 
 // These types have the methods that packages compose, services and workload need, and that are no part of the public
 // API. Package control documents them.
 type (
 	worldControl struct{ w *World }
-	nodeControl  struct{ n *Node }
+	nodeControl  struct {
+		w                    *World
+		n                    *node.Node
+		*container.Container // nil if the node has none
+	}
 )
 
 var _ control.World[*Node] = worldControl{}
 
 func init() {
 	control.ConvertWorld = func(world any) any { return worldControl{world.(*World)} }
-	control.ConvertNode = func(node any) control.Node { return nodeControl{node.(*Node)} }
+	control.ConvertNode = func(handle any) control.Node {
+		n := handle.(*Node)
+		return nodeControl{n.world, n.node, container.Of(n.node)}
+	}
 	control.Integration = func(config, t, test any, probe bool, earlier []string, begin func(any) control.Servers) {
 		t.(*testing.T).Helper()
 		c := config.(Config)
@@ -40,7 +50,7 @@ func init() {
 func (c worldControl) Need(programs ...control.Program) {
 	complete := true
 	for _, p := range programs {
-		complete = c.w.linked(p) != nil && complete
+		complete = c.w.containers.Link(p) != nil && complete
 	}
 	if !complete {
 		kernel.Stop()
@@ -48,22 +58,19 @@ func (c worldControl) Need(programs ...control.Program) {
 }
 
 func (c worldControl) StartContainer(described control.Container) *Node {
-	return c.w.startContainer(&container{Container: described})
+	return c.w.startContainer(described)
 }
 
-func (c worldControl) CurrentNode() *Node {
-	m, _ := kernel.Now()
-	return c.w.dir.at(m.Group)
-}
+func (c worldControl) CurrentNode() *Node { return handleOf(c.w.nodes.Current()) }
 
 func (c worldControl) Trust(certificate []byte) {
 	w := c.w
 	w.mu.Lock()
 	w.trusted = certificate
 	w.mu.Unlock()
-	for _, n := range w.dir.all() {
-		n.machine.Trusted = certificate
-		n.machine.ChangeDisk()
+	for _, n := range w.nodes.All() {
+		n.Machine.Trusted = certificate
+		n.Machine.ChangeDisk()
 	}
 }
 
@@ -74,12 +81,10 @@ func (c worldControl) ImageDigest(name string) string { return c.w.input.Images[
 func (c worldControl) ClockJumps() time.Duration { return c.w.injector.ClockJumps() }
 
 func (c worldControl) Calm() (healed bool, starts int) {
-	for _, n := range c.w.servers() {
+	for _, n := range c.w.nodes.Servers() {
 		starts += n.Incarnation()
 	}
-	c.w.mu.Lock()
-	defer c.w.mu.Unlock()
-	return c.w.healed, starts
+	return c.w.nodes.Weather().Healed, starts
 }
 
 func (c worldControl) Patience(property string, within time.Duration) time.Duration {
@@ -87,13 +92,13 @@ func (c worldControl) Patience(property string, within time.Duration) time.Durat
 }
 
 func (c worldControl) Hangs(waited time.Duration) (hangs bool) {
-	kernel.Unmarked(0, func() { hangs = c.w.hangs(c.w.goroutines(kernel.Stacks()), waited) })
+	kernel.Unmarked(0, func() { hangs = c.w.hangs(c.w.nodes.Goroutines(kernel.Stacks()), waited) })
 	return hangs
 }
 
 func (c worldControl) EndHalfOpen() (ends []string) {
-	servers := namesOf(c.w.servers())
-	for _, e := range hooks.EndHalfOpen(c.w.net) {
+	servers := nodeNames(c.w.nodes.Servers())
+	for _, e := range hooks.OfNetwork(c.w.nodes.Net).EndHalfOpen() {
 		if slices.Contains(servers, e[0]) && slices.Contains(servers, e[1]) {
 			ends = append(ends, "of "+e[0]+" to "+e[1])
 		}
@@ -101,7 +106,7 @@ func (c worldControl) EndHalfOpen() (ends []string) {
 	return slices.Compact(slices.Sorted(slices.Values(ends)))
 }
 
-func (c worldControl) IsExact() bool { return c.w.exact }
+func (c worldControl) IsExact() bool { return c.w.config.ExactTime }
 
 func (c worldControl) Outside(f func()) {
 	kernel.Outside(func() {
@@ -110,15 +115,12 @@ func (c worldControl) Outside(f func()) {
 	})
 }
 
-func (c worldControl) Go(name string, f func()) { c.w.goSystem(name, f) }
+func (c worldControl) Go(name string, f func()) { c.w.nodes.Go(name, f) }
 
-func (c worldControl) Refuse(reason string) {
-	c.w.refused = reason
-	kernel.Stop()
-}
+func (c worldControl) Refuse(reason string) { c.w.refuse(reason) }
 
 func (c worldControl) FailProperty(property, message string, problem trace.Problem) bool {
-	c.w.failWith(&failure{property: property, message: unlabelled(message), problem: problem, site: callSite()})
+	c.w.failWith(&failure{property: property, message: unlabelled(message), problem: problem, site: place.Caller()})
 	return c.w.failsTest()
 }
 
@@ -130,7 +132,7 @@ func (c worldControl) NoteAction(name string, err error) {
 		}
 		w.mu.Lock()
 		defer w.mu.Unlock()
-		w.actions.Add(a)
+		w.progress.actions.Add(a)
 	})
 }
 
@@ -138,22 +140,19 @@ func (c worldControl) NoteProgress(accepted, checked int) {
 	w := c.w
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.requests.Accepted += accepted
-	w.requests.Checked += checked
+	w.progress.requests.Accepted += accepted
+	w.progress.requests.Checked += checked
 }
 
 func (c worldControl) NoteRequest(name string, status int) {
 	w := c.w
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.requests.Note(name, status)
+	w.progress.requests.Note(name, status)
 }
 
 func (c worldControl) NoteLeftOut(service, why string) {
-	w := c.w
-	w.dir.mu.Lock()
-	defer w.dir.mu.Unlock()
-	w.stack.leftOut = append(w.stack.leftOut, worker.Service{Name: service, Composed: true, LeftOut: why})
+	c.w.containers.NoteService(worker.Service{Name: service, Composed: true, LeftOut: why})
 }
 
 func (c worldControl) NoteServers(docker, stack bool) {
@@ -192,77 +191,41 @@ func (c worldControl) NoteRefusal(err error) {
 	w.integration.refusal = cmp.Or(w.integration.refusal, err)
 }
 
-func (c nodeControl) ReplaceSteps(steps []control.Step) { c.n.replaceSteps(steps) }
-
-func (c nodeControl) RunBeside(s control.Step, limit time.Duration) error {
-	if s.InImage {
-		return c.n.runBesideInImage(s, limit)
-	}
-	return c.n.runBeside(s, limit)
-}
-
-func (c nodeControl) Exec(command control.Command) (int, error) {
-	if command.InImage {
-		return c.n.execInImage(command)
-	}
-	return c.n.execBeside(command)
-}
-
-func (c nodeControl) Halt(grace time.Duration) (code int) {
-	n, began := c.n, kernel.WorldTime()
-	n.changeFaults(func(*faultState) {
-		n.container.StopGrace, n.container.finished, n.container.stopCode = grace, true, 0
-	})
-	if grace > 0 {
-		n.Stop()
-	} else {
-		n.Kill()
-	}
-	if kernel.Since(began) >= grace {
-		return control.Killed
-	}
-	kernel.Unmarked(0, func() { n.changeFaults(func(*faultState) { code = n.container.stopCode }) })
-	return code
-}
-
 func (c nodeControl) Condition() (is control.Condition) {
-	kernel.Unmarked(0, func() { is = c.n.containerCondition() })
+	if c.Container != nil {
+		kernel.Unmarked(0, func() { is = c.Container.Condition() })
+	} else if !c.n.Running() {
+		is.Down = container.ErrDown
+	}
 	return is
 }
 
-func (c nodeControl) Succeeded() (yes bool) {
-	n := c.n
-	n.changeFaults(func(*faultState) { yes = n.container != nil && n.container.succeeded })
-	return yes
-}
-
-func (c nodeControl) LastWords() string { return c.n.lastWords() }
+func (c nodeControl) Succeeded() bool { return c.Container != nil && c.Container.Succeeded() }
 
 func (c nodeControl) Fail(message string) {
-	c.n.world.failWith(&failure{message: message, site: callSite(), where: c.n.name})
+	c.w.failWith(&failure{message: message, site: place.Caller(), where: c.n.Name})
 	kernel.Stop()
 }
 
 func (c nodeControl) ForgetLines() {
-	n, w := c.n, c.n.world
-	w.dir.mu.Lock()
-	refused := n.refusal != nil
-	w.dir.mu.Unlock()
+	w, refused := c.w, c.n.Refusal() != nil
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.lines = slices.DeleteFunc(w.lines, func(line string) bool {
 		_, said, _ := strings.Cut(strings.TrimLeft(line, " "), " ") // after the time
-		return !refused && strings.HasPrefix(said, n.name+": ")
+		return !refused && strings.HasPrefix(said, c.n.Name+": ")
 	})
 }
 
-func (c nodeControl) Settle() {
-	d := c.n.simDisk()
-	hooks.Equip(d, func() { _ = hooks.SyncAll(d) }) // it fails only if a fault has taken the disk meanwhile
+func (c nodeControl) AddRecycled(to *hooks.Image) (*hooks.Image, error) {
+	return c.WithRecycled(to, true)
 }
 
 func (c nodeControl) NoteService(runs ...string) {
-	n := c.n
-	s, service := &n.world.stack, worker.Service{Name: n.name, Runs: runs, Composed: true}
-	n.changeFaults(func(*faultState) { s.composed = append(s.composed, service) })
+	c.w.containers.NoteService(worker.Service{Name: c.n.Name, Runs: runs, Composed: true})
+}
+
+func (c nodeControl) Settle() {
+	d := c.n.Disk()
+	hooks.OfDisk(d).Equip(func() { _ = hooks.OfDisk(d).SyncAll() }) // it fails only if a fault has taken the disk meanwhile
 }

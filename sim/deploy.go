@@ -10,7 +10,23 @@ import (
 
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/sim/internal/container"
 	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/sim/internal/node"
+)
+
+// A RestartPolicy says when a process that has ended by itself starts again. The first pause is 100 ms. It
+// doubles up to a minute, and begins anew after a process has run for ten seconds, as with Docker.
+//
+// A panic fails the world under each policy, unless [Config.PanicIsCrash] is set: then it counts as an exit code
+// other than 0. A crash loop always fails the world. That is a process that keeps failing for a minute after
+// [World.Heal].
+type RestartPolicy uint8
+
+const (
+	RestartNever     = RestartPolicy(control.RestartNever)     // an exit code other than 0 fails the world
+	RestartOnFailure = RestartPolicy(control.RestartOnFailure) // after an exit code other than 0
+	RestartAlways    = RestartPolicy(control.RestartAlways)    // after each exit
 )
 
 // A Deployment is a program with what it has in production. Only Name and Program are required.
@@ -45,28 +61,28 @@ type Deployment struct {
 	Job bool
 }
 
-// deployWithin is how much virtual time a deployment gets to be ready.
-const deployWithin = 10 * time.Minute
-
 // Deploy adds the nodes of a deployment. It returns when they are healthy, or when their job is done. If that
 // takes ten minutes of virtual time, the world fails.
 func (w *World) Deploy(d Deployment) []*Node {
-	c, err := d.container()
+	c, err := d.described()
 	if err != nil {
 		w.misused("deployment %q: %v", d.Name, err)
 	}
 	var nodes []*Node
 	for _, replica := range c.Replicas(max(d.Replicas, 1)) {
-		nodes = append(nodes, w.startContainer(&container{Container: replica, endless: !d.Job}))
+		nodes = append(nodes, w.startContainer(replica))
 	}
-	deadline := w.Now().Add(deployWithin)
+	deadline := w.Now().Add(container.ReadyWithin)
 	for _, n := range nodes {
 		for pause := 10 * time.Millisecond; ; pause = min(2*pause, time.Second) {
-			if err = d.ready(n); err == nil {
+			if err = container.Of(n.node).Ready(d.Job, d.Await); err == nil && d.Health != nil {
+				err = d.Health(n)
+			}
+			if err == nil {
 				break
 			}
 			if w.Now().After(deadline) {
-				w.misused("node %s is not ready after %v: %v", n.name, deployWithin, err)
+				w.misused("node %s is not ready after %v: %v", n.Name(), container.ReadyWithin, err)
 			}
 			kernel.Sleep(pause)
 		}
@@ -74,27 +90,7 @@ func (w *World) Deploy(d Deployment) []*Node {
 	return nodes
 }
 
-func (d *Deployment) ready(n *Node) error {
-	switch {
-	case d.Job && !n.finished():
-		return errors.New("its job is not done" + n.lastWords())
-	case len(d.Ports) > 0 && !n.listensAt(n.ports().Open):
-		return n.deafness(n.ports())
-	case d.Await && !d.Job && len(d.Ports) == 0 && !n.hasStarted():
-		return errors.New("it neither listens nor keeps running" + n.lastWords())
-	case d.Health != nil:
-		return d.Health(n)
-	}
-	return nil
-}
-
-// hasStarted reports whether the node's program listens, has run for a second, or has done its work.
-func (n *Node) hasStarted() bool {
-	listens := slices.ContainsFunc(n.ports().Open, func(p hooks.Port) bool { return !p.UDP && !p.Loopback })
-	return n.finished() || n.Running() && (listens || n.course().lived >= time.Second)
-}
-
-func (d *Deployment) container() (c control.Container, err error) {
+func (d *Deployment) described() (c control.Container, err error) {
 	switch {
 	case d.Replicas < 0:
 		return c, fmt.Errorf("it has %d replicas", d.Replicas)
@@ -111,12 +107,36 @@ func (d *Deployment) container() (c control.Container, err error) {
 	}
 	ports := slices.Compact(slices.Sorted(slices.Values(d.Ports)))
 	c = control.Container{
-		Name: d.Name, Env: slices.Clone(d.Env), Dir: d.Dir, Restart: control.Restart(d.Restart),
+		Name: d.Name, Env: slices.Clone(d.Env), Dir: d.Dir, Restart: control.Restart(d.Restart), Endless: !d.Job,
 		Listen: control.Listen{Service: d.Name, Ports: ports, Promised: ports, Required: true},
 		Steps:  []control.Step{{Program: control.Program{Path: d.Program}, Args: append([]string{d.Name}, d.Args...)}},
 	}
 	if d.Files != nil {
-		kernel.Unmarked(0, func() { kernel.OnRealMachine(func() { c.Files, err = hooks.ImageOf(d.Files) }) })
+		kernel.Unmarked(0, func() { kernel.OnRealMachine(func() { c.Files, err = hooks.Images.Of(d.Files) }) })
 	}
 	return c, err
+}
+
+// startContainer adds a node that runs the steps of a container.
+func (w *World) startContainer(described control.Container) *Node {
+	w.containers.Check(&described)
+	n := &Node{world: w}
+	var c *container.Container
+	c, n.node = w.containers.New(described, node.Options{Name: described.Name, Handle: n, Clock: w.newClock()})
+	c.Start(w.recorder != nil)
+	return n
+}
+
+// finishServices is called when the test's function has returned. A test need not ask whether its services are
+// healthy, so this fails the world if one has never come up.
+func (w *World) finishServices() {
+	if !w.Failed() {
+		w.containers.AwaitListeners(w.config.MaxTime, w.Heal)
+	}
+	w.containers.AwaitLoops()
+	w.awaitRealLoops()
+	summary := w.containers.Summary()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.progress.services = summary
 }

@@ -83,9 +83,9 @@ func (b Budget) And(other Budget) Budget { return Budget{b.limit.And(other.limit
 // worlds reach it.
 func (w *World) State(digest func() uint64) {
 	w.mu.Lock()
-	w.digests = append(w.digests, digest)
-	if w.reached == nil {
-		w.reached = make(map[uint64]bool)
+	w.idle.digests = append(w.idle.digests, digest)
+	if w.idle.reached == nil {
+		w.idle.reached = make(map[uint64]bool)
 	}
 	w.mu.Unlock()
 	w.watchIdle()
@@ -98,8 +98,8 @@ const maxStates = 1 << 14
 // world is the same with and without a guided campaign.
 func (w *World) sampleState(i int, digest func() uint64) {
 	w.guard("the function of World.State", func() {
-		if state := digest(); len(w.reached) < maxStates {
-			w.reached[state+uint64(i)*0x9e3779b97f4a7c15] = true // far apart for different functions
+		if state := digest(); len(w.idle.reached) < maxStates {
+			w.idle.reached[state+uint64(i)*0x9e3779b97f4a7c15] = true // far apart for different functions
 		}
 	})
 }

@@ -180,9 +180,9 @@ func (l *workload) next(w *World, label string) draw {
 	if !ok {
 		panic("sim: Draw was called outside its world")
 	}
-	name, _ := w.dir.owner(m.Group)
-	node := w.dir.node(name)
-	skips := w.input.Chosen && node != nil && node.client
+	name, _ := w.nodes.Owner(m.Group)
+	client := handleOf(w.nodes.Named(name))
+	skips := w.input.Chosen && client != nil && client.node.Client
 	l.mu.Lock()
 	var nw *nodeWork
 	kernel.Unmarked(0, func() { nw = l.of(name) }) // it is there already if operations are given
@@ -208,13 +208,13 @@ func (l *workload) next(w *World, label string) draw {
 	}
 	l.mu.Unlock()
 	if over {
-		<-node.done.Done()
+		<-client.done.Done()
 		runtime.Goexit()
 	}
 	late := false
 	if wait := due - w.now(); wait > 0 {
 		kernel.Sleep(wait)
-		kernel.Unmarked(0, func() { late = node.done.Err() != nil })
+		kernel.Unmarked(0, func() { late = client.done.Err() != nil })
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -263,8 +263,7 @@ func (nw *nodeWork) fixed(n int, label string, index int) json.RawMessage {
 func (l *workload) done(w *World, until time.Duration) []plan.Op {
 	var ops []plan.Op
 	for _, nw := range l.order {
-		node := w.dir.node(nw.node)
-		if node == nil || !node.client {
+		if n := w.nodes.Named(nw.node); n == nil || !n.Client {
 			continue
 		}
 		for _, rec := range nw.ops {

@@ -13,7 +13,8 @@ import (
 	"github.com/terrella-go/terrella/internal/machine"
 	"github.com/terrella-go/terrella/internal/machine/goproc"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/sim/internal/node"
 )
 
 // Exec adds a machine that runs an installed Linux program, now and after each restart. Its sockets,
@@ -30,55 +31,38 @@ func (w *World) Exec(name, program string, args ...string) *Node {
 		program, _ = os.Executable() // after an error it is not found
 	}
 	args = slices.Clone(args)
-	w.addSettings(commandLine(append([]string{program}, args...)))
-	n := w.addNode(&Node{name: name, installing: true})
-	n.boot = func(ctx context.Context, n *Node) error {
-		first := n.isInstalling()
+	w.addSettings(control.CommandLine(append([]string{program}, args...)))
+	handle := w.addNode(node.Options{Name: name, Installing: true})
+	n := handle.node
+	handle.start(node.Launch{Boot: func(ctx context.Context) error {
+		first := n.IsInstalling()
 		if first {
 			w.whenIdle(func() {})
-			n.endInstalling()
+			n.EndInstalling()
 		}
-		err := n.present().system.Run(ctx, program, args)
+		err := n.Process().System.Run(ctx, program, args)
 		var end *goproc.EndError
 		switch {
 		case err == nil:
-			n.processEnded(nil, true)
+			n.Ended(nil, true)
 		case first && errors.Is(err, installed.ErrMissing): // later a fault may have taken it from the disk
-			worldControl{w}.Refuse(fmt.Sprintf("sim: node %s: %v", name, err))
+			w.refuse(fmt.Sprintf("sim: node %s: %v", name, err))
 		case errors.As(err, &end):
-			n.processEnded(err, end.BySignal && n.present().ending)
+			n.Ended(err, end.BySignal && n.Process().Ending)
 		}
 		return err
-	}
-	n.start(trace.Start)
-	return n
-}
-
-func (n *Node) isInstalling() bool {
-	n.world.dir.mu.Lock()
-	defer n.world.dir.mu.Unlock()
-	return n.installing
-}
-
-// endInstalling makes the node's disk an ordinary one.
-func (n *Node) endInstalling() {
-	n.world.dir.mu.Lock()
-	end := n.installed
-	n.installing, n.installed = false, nil
-	n.world.dir.mu.Unlock()
-	if end != nil {
-		end()
-	}
+	}})
+	return handle
 }
 
 // supervisor returns how the real programs of a node are watched.
-func (w *World) supervisor(n *Node) machine.Supervisor {
+func (w *World) supervisor(n *node.Node) machine.Supervisor {
 	return machine.Supervisor{
-		Watchdog: w.watchdog,
-		Preempt:  w.preempt,
+		Watchdog: max(w.config.Watchdog, 0),
+		Preempt:  w.config.Preempt,
 		Fail: func(property, message, place string) {
 			w.failWith(&failure{
-				property: property, message: fmt.Sprintf("node %s: %s", n.name, message),
+				property: property, message: fmt.Sprintf("node %s: %s", n.Name, message),
 				stack: []byte(place), ended: plan.ByLimit, byMachine: true,
 				refusal: strings.Contains(message, refusalMark), // the machine has written all of it
 			})
@@ -88,7 +72,7 @@ func (w *World) supervisor(n *Node) machine.Supervisor {
 		Runs:      w.noteInstalled,
 		Generates: func(processor string) { w.noteProcessor(n, processor) },
 		Loops:     w.noteLoop,
-		Unable:    func(err error) { w.unable = fmt.Sprintf("sim: node %s: %v", n.name, err) },
+		Unable:    func(err error) { w.real.unable = fmt.Sprintf("sim: node %s: %v", n.Name, err) },
 	}
 }
 
@@ -97,7 +81,7 @@ func (w *World) noteLoop() {
 	now := w.Elapsed()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.loopSeen = now
+	w.real.loopSeen = now
 }
 
 // awaitRealLoops is called when the test has returned. If a real thread still waits in a loop, the world goes on
@@ -107,7 +91,7 @@ func (w *World) awaitRealLoops() {
 		now := w.Elapsed()
 		w.mu.Lock()
 		defer w.mu.Unlock()
-		return w.loopSeen > 0 && now-w.loopSeen <= 2*machine.LoopPause
+		return w.real.loopSeen > 0 && now-w.real.loopSeen <= 2*machine.LoopPause
 	}
 	if !loops() || w.Failed() {
 		return

@@ -20,6 +20,8 @@ import (
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/machine/goproc"
 	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/sim/internal/node"
+	"github.com/terrella-go/terrella/sim/internal/place"
 )
 
 // Existing runs another test of the package in worlds, as it is. Each world has one node, which
@@ -60,34 +62,35 @@ func (c Config) runExisting(t *testing.T, test func(*testing.T), earlier []strin
 	}
 	c.existing = true
 	c.Test(t, func(w *World) {
-		w.mayLookFor = initializesLibrary // the processes of servers initialize the test's packages too
+		w.integration.mayLookFor = initializesLibrary // the processes of servers initialize the test's packages too
 		o := disk.Options{Files: files}
-		if !w.exact {
+		if !w.config.ExactTime {
 			o.Latency = usualDisk
 		}
 		var n *Node
 		if begin == nil {
 			w.SetDisks(o)
-			n = w.newNode("test")
+			n = w.addNode(node.Options{Name: "test"})
 		} else {
 			n = w.addNodeWithServers(begin(w), o)
 		}
-		n.tests, w.integration.test, n.machine.Misses = true, n, w.noteMiss
-		n.machine.NoChildren = true // they would not find the files that they have under go test
-		n.args = []string{filepath.Base(os.Args[0]), "-test.run=^" + name + "$"}
-		around := w.surround(n)
-		n.startProgram(func() {
+		w.integration.test, n.node.Machine.Misses = n.node, w.noteMiss
+		n.node.Machine.NoChildren = true // they would not find the files that they have under go test
+		around := w.surround(n.node)
+		tests := launchOf(func() {
 			around.enter()
 			if err := os.Chdir(packageFolder); err != nil {
 				panic(err)
 			}
 			kernel.Main()
-		})
+		}, []string{filepath.Base(os.Args[0]), "-test.run=^" + name + "$"})
+		tests.Tests = true
+		n.start(tests)
 		kernel.Group(0).Hide() // a test that looks for leaks must not find this goroutine
 		if begin != nil {
 			w.integration.servers.Run()
 		}
-		<-n.present().exited
+		<-n.node.Process().Exited
 		w.mu.Lock()
 		ran := w.t != nil // package testing asks for it when it runs tests
 		w.mu.Unlock()
@@ -104,9 +107,8 @@ func initializesLibrary() bool {
 	for frames, more := runtime.CallersFrames(pcs[:runtime.Callers(0, pcs)]), true; more; {
 		var f runtime.Frame
 		f, more = frames.Next()
-		alone := kernel.Stack{Frames: []kernel.Frame{{Func: f.Function}}}
 		if initFunction.MatchString(f.Function) && !source.Machinery(f.Function) {
-			return !runsOwnCode(alone)
+			return !place.RunsOwnCode(kernel.Frame{Func: f.Function})
 		}
 	}
 	return false
@@ -125,7 +127,7 @@ const maxTestFile = 16 << 20
 
 // packageFiles returns what the disks of nodes hold that run tests of this package.
 var packageFiles = sync.OnceValues(func() (*hooks.Image, error) {
-	return hooks.NewImage(func(to any) error {
+	return hooks.Images.New(func(to any) error {
 		d := to.(*disk.Disk)
 		if err := copyFolder(d, packageFolder, func(string) bool { return true }); err != nil {
 			return err

@@ -10,6 +10,8 @@ import (
 
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/sim/internal/container"
+	"github.com/terrella-go/terrella/sim/internal/node"
 )
 
 // A Fault is what [World.Inject] takes: a [Storm], a [Plan], or a [Role] to aim faults at.
@@ -75,7 +77,14 @@ func AtMost(most int, nodes []*Node) Budget {
 func namesOf(nodes []*Node) []string {
 	var names []string
 	for _, n := range nodes {
-		names = append(names, n.name)
+		names = append(names, n.Name())
+	}
+	return names
+}
+
+func nodeNames(nodes []*node.Node) (names []string) {
+	for _, n := range nodes {
+		names = append(names, n.Name)
 	}
 	return names
 }
@@ -119,11 +128,14 @@ type Storm struct {
 
 // plain returns the storm as package faults knows it, and makes its roles known.
 func (s *Storm) plain(w *World) faults.Storm {
-	nodes := s.Nodes
-	if nodes == nil {
-		nodes = slices.DeleteFunc(w.servers(), func(n *Node) bool { return n.finished() || n.container != nil && n.container.Spared })
+	victims := namesOf(s.Nodes)
+	if s.Nodes == nil {
+		victims = nodeNames(slices.DeleteFunc(w.nodes.Servers(), func(n *node.Node) bool {
+			c := container.Of(n)
+			return c != nil && (c.Finished() || c.Spared)
+		}))
 	}
-	servers := slices.DeleteFunc(w.dir.all(), func(n *Node) bool { return n.container == nil || !n.container.Server })
+	servers := slices.DeleteFunc(w.nodes.All(), func(n *node.Node) bool { return !n.Server })
 	members := make(map[string][]string)
 	names := func(roles []Role) (names []string) {
 		for _, r := range roles {
@@ -136,7 +148,7 @@ func (s *Storm) plain(w *World) faults.Storm {
 		return names
 	}
 	return faults.Storm{
-		Nodes: namesOf(nodes), Servers: namesOf(servers), Tolerate: s.Tolerate.limit, Damage: s.Damage.limit,
+		Nodes: victims, Servers: nodeNames(servers), Tolerate: s.Tolerate.limit, Damage: s.Damage.limit,
 		Aim: names(s.Aim), Zones: names(s.Zones), Members: members,
 		Versions: s.Versions, Kinds: s.Kinds, Without: s.Without,
 		Every: s.Every, Length: s.Length, MaxDrift: s.MaxDrift, Duration: cmp.Or(s.Duration, s.Lasts),
@@ -145,9 +157,9 @@ func (s *Storm) plain(w *World) faults.Storm {
 
 // holders returns the names of the nodes that hold a role.
 func (w *World) holders(r Role) (names []string) {
-	for _, n := range w.servers() {
-		if r.holds(n) {
-			names = append(names, n.name)
+	for _, n := range w.nodes.Servers() {
+		if r.holds(handleOf(n)) {
+			names = append(names, n.Name)
 		}
 	}
 	return names
@@ -179,7 +191,7 @@ func (w *World) Inject(list ...Fault) {
 	// The function below would bear its caller's name if this one were inlined, and be blamed for
 	// faults without sense. However many faults there are, and whether they are drawn or given,
 	// what follows comes at the same time.
-	kernel.Unmarked(w.seed, func() {
+	kernel.Unmarked(w.input.Seed, func() {
 		if err := w.inject(list); err != nil {
 			w.misused("Inject: %v", err)
 		}
@@ -194,7 +206,7 @@ func (w *World) inject(list []Fault) error {
 		}
 	}
 	if len(call.lines)+len(call.storms) > 0 {
-		w.setHealed(false)
+		w.nodes.SetHealed(false)
 	}
 	return w.injector.Inject(call.lines, call.storms)
 }

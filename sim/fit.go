@@ -105,7 +105,7 @@ func (w *World) tellFit(o *worker.Outcome) {
 // unused returns what the world was given and had no use for: faults that strike nobody, operations of
 // clients that are not there. The world has ended.
 func (w *World) unused() (out []string) {
-	names := w.dir.names()
+	names := w.nodes.Names()
 	there := func(name string) bool {
 		if role, ok := strings.CutPrefix(name, "@"); ok {
 			_, ok = w.roles[role]

@@ -85,7 +85,7 @@ func (p *program) runUntil(c plan.Case, h *halt, f func(*World)) bool {
 // enter is called before a world begins. Like mark and failing, it does nothing without a halt.
 func (h *halt) enter(w *World) {
 	if h != nil {
-		w.halt, w.maxTime, h.marks = h, h.maxTime, 0
+		w.halt, w.config.MaxTime, h.marks = h, h.maxTime, 0
 	}
 }
 
@@ -103,7 +103,7 @@ func (h *halt) mark(w *World) {
 		if h.marks++; h.marks == h.last && !h.atFailure {
 			h.begin(w)
 		}
-	case m.Step < h.step && kernel.Since(w.start) < h.at:
+	case m.Step < h.step && kernel.Since(w.nodes.Start) < h.at:
 		h.marks++
 	}
 }

@@ -4,26 +4,19 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/sim/internal/node"
 )
 
 // Heal ends all faults: those of storms and plans, what the test did to the network, and pauses.
 // Nodes that are down start again.
 func (w *World) Heal() {
 	w.injector.Heal()
-	w.net.Heal()
-	for _, n := range w.dir.all() {
-		n.revive()
+	w.nodes.Net.Heal()
+	for _, n := range w.nodes.All() {
+		n.Revive()
 	}
 	w.markHealed()
-	w.setHealed(true)
-}
-
-// setHealed notes whether all faults have ended.
-func (w *World) setHealed(healed bool) {
-	w.noteFaults(!healed)
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.healed = healed
+	w.nodes.SetHealed(true)
 }
 
 // HealSome heals a majority of the nodes, drawn from the seed, and returns it. The others stay as
@@ -31,18 +24,20 @@ func (w *World) setHealed(healed bool) {
 // except clients.
 func (w *World) HealSome(nodes ...*Node) []*Node {
 	if len(nodes) == 0 {
-		nodes = w.servers()
+		for _, n := range w.nodes.Servers() {
+			nodes = append(nodes, handleOf(n))
+		}
 	}
 	nodes = slices.Clone(nodes)
 	w.key.Name("heal some").Stream().Shuffle(len(nodes), func(i, j int) {
 		nodes[i], nodes[j] = nodes[j], nodes[i]
 	})
 	core := nodes[:min(len(nodes)/2+1, len(nodes))]
-	w.injector.HealAmong(namesOf(slices.DeleteFunc(w.dir.all(), func(n *Node) bool {
-		return !n.client && !slices.Contains(core, n)
+	w.injector.HealAmong(nodeNames(slices.DeleteFunc(w.nodes.All(), func(n *node.Node) bool {
+		return !n.Client && !slices.Contains(core, handleOf(n))
 	})))
 	for _, n := range core {
-		n.revive()
+		n.node.Revive()
 	}
 	w.markHealed()
 	return core
@@ -52,15 +47,15 @@ func (w *World) HealSome(nodes ...*Node) []*Node {
 func (w *World) markHealed() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.healedAt = w.Now()
+	w.progress.healedAt = w.Now()
 }
 
 // recovered notes how long it took a property to come true again.
 func (w *World) recovered(name string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if !w.healedAt.IsZero() {
-		took := w.Now().Sub(w.healedAt)
-		w.recoveries = append(w.recoveries, worker.Recovery{Name: name, Took: took})
+	if !w.progress.healedAt.IsZero() {
+		took := w.Now().Sub(w.progress.healedAt)
+		w.progress.recoveries = append(w.progress.recoveries, worker.Recovery{Name: name, Took: took})
 	}
 }

@@ -13,12 +13,14 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/sim/internal/node"
 )
 
 // An integration is what a world has for an existing test.
 type integration struct {
-	servers control.Servers // nil if it has none
-	test    *Node           // nil unless the world runs an existing test
+	servers    control.Servers // nil if it has none
+	test       *node.Node      // nil unless the world runs an existing test
+	mayLookFor func() bool     // see machine.Machine
 
 	// What follows is guarded by the world's lock.
 	noted     worker.Servers
@@ -43,8 +45,8 @@ func (w *World) serversNoted() worker.Servers {
 func (w *World) addNodeWithServers(servers control.Servers, o disk.Options) *Node {
 	w.integration.servers = servers
 	env := servers.Start()
-	n := w.addNode(&Node{name: "test", ownDisk: &o})
-	n.machine.Variables = append(n.machine.Variables, env...)
+	n := w.addNode(node.Options{Name: "test", DiskOptions: &o})
+	n.node.Machine.Variables = append(n.node.Machine.Variables, env...)
 	servers.Attach(n)
 	return n
 }
@@ -57,7 +59,7 @@ var repositoryFiles = sync.OnceValues(func() (*hooks.Image, error) {
 	if err != nil {
 		return nil, err
 	}
-	return hooks.Extend(files, func(to any) error {
+	return hooks.Images.Extend(files, func(to any) error {
 		return copyFolder(to.(*disk.Disk), cmp.Or(project.RepositoryRoot(module), module), func(name string) bool {
 			const maxOutside = 1 << 20 // the repository may have much else
 			if filepath.Ext(name) == ".go" || strings.HasPrefix(name, filepath.Join(module, "vendor")+"/") {

@@ -4,6 +4,7 @@ import (
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/sim/internal/place"
 )
 
 // An invariant is a property that holds at all times.
@@ -14,11 +15,22 @@ type invariant struct {
 	check func() error
 }
 
+// idle has what is done whenever all goroutines of a world wait.
+type idle struct {
+	invariants []invariant
+	questions  []*question
+	digests    []func() uint64 // see State
+	reached    map[uint64]bool // their results
+
+	watching, ending bool
+	lastCheck        chan struct{} // closed when the invariants were checked for the last time
+}
+
 // Invariant has check called whenever all goroutines wait, before time passes, and at the end. An
 // error ends the world as failed. The function may read without locks. It must not block.
 func (w *World) Invariant(name string, check func() error) {
 	w.mu.Lock()
-	w.invariants = append(w.invariants, invariant{name, "invariant " + name, callSite(), check})
+	w.idle.invariants = append(w.idle.invariants, invariant{name, "invariant " + name, place.Caller(), check})
 	w.mu.Unlock()
 	w.watchIdle()
 }
@@ -26,30 +38,30 @@ func (w *World) Invariant(name string, check func() error) {
 // watchIdle begins to look at the world whenever all its goroutines wait, unless that has begun.
 func (w *World) watchIdle() {
 	w.mu.Lock()
-	first := !w.watching
+	first := !w.idle.watching
 	if first {
-		w.watching, w.lastCheck = true, make(chan struct{})
+		w.idle.watching, w.idle.lastCheck = true, make(chan struct{})
 	}
 	w.mu.Unlock()
 	if !first {
 		return
 	}
-	w.goSystem("invariants", func() {
+	w.nodes.Go("invariants", func() {
 		kernel.ActForTest()
 		for {
 			kernel.WaitIdle()
 			w.mu.Lock() // once: this happens as often as time moves
-			invariants, digests, questions, ending := w.invariants, w.digests, w.questions, w.ending
-			w.questions = nil
+			invariants, digests, questions, ending := w.idle.invariants, w.idle.digests, w.idle.questions, w.idle.ending
+			w.idle.questions = nil
 			w.mu.Unlock()
 			w.checkInvariants(invariants)
 			for i, digest := range digests {
 				w.sampleState(i, digest)
 			}
-			w.recordStates()
+			w.recorder.NoteStates()
 			w.answer(questions)
 			if ending {
-				close(w.lastCheck)
+				close(w.idle.lastCheck)
 				return
 			}
 		}
@@ -76,8 +88,8 @@ func (w *World) checkInvariants(all []invariant) {
 // records that the invariants have held.
 func (w *World) holdInvariants() {
 	w.mu.Lock()
-	w.ending = true
-	last, invariants := w.lastCheck, w.invariants
+	w.idle.ending = true
+	last, invariants := w.idle.lastCheck, w.idle.invariants
 	w.mu.Unlock()
 	if last == nil {
 		return
@@ -98,7 +110,7 @@ type question struct {
 func (w *World) whenIdle(f func()) {
 	q := &question{ask: f, answer: make(chan struct{})}
 	w.mu.Lock()
-	w.questions = append(w.questions, q)
+	w.idle.questions = append(w.idle.questions, q)
 	w.mu.Unlock()
 	w.watchIdle()
 	<-q.answer

@@ -12,6 +12,7 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/machine"
+	"github.com/terrella-go/terrella/sim/internal/place"
 )
 
 // An existing test may fail only because its world lacks a server or a variable. So the world notes what the test
@@ -38,7 +39,7 @@ func (w *World) noteMiss(what machine.Missing, name string) {
 				return
 			}
 			asker := askerOfVariable()
-			if runsOwnCode(kernel.Stack{Frames: []kernel.Frame{{Func: asker}}}) {
+			if place.RunsOwnCode(kernel.Frame{Func: asker}) {
 				add(&noted.Unset, name)
 			} else if !source.Standard(asker, source.TestPackage()) && !initializesLibrary() {
 				add(&noted.UnsetForLibraries, name)
@@ -88,16 +89,16 @@ func (w *World) missedPorts() (addresses []string) {
 	if w.integration.test == nil {
 		return nil
 	}
-	for _, port := range hooks.PortsOf(w.integration.test.host).Missed {
+	for _, port := range hooks.OfHost(w.integration.test.Host).Ports().Missed {
 		addresses = append(addresses, localPort(port))
 	}
-	for _, n := range w.dir.all() {
-		if !n.isServer() || n.host == nil {
+	for _, n := range w.nodes.All() {
+		if !n.Server || n.Host == nil {
 			continue
 		}
-		if ports := hooks.PortsOf(n.host); ports.Ever != nil {
+		if ports := hooks.OfHost(n.Host).Ports(); ports.Ever != nil {
 			for _, port := range ports.Lacking {
-				addresses = append(addresses, n.name+":"+strconv.Itoa(port))
+				addresses = append(addresses, n.Name+":"+strconv.Itoa(port))
 			}
 		}
 	}
@@ -107,7 +108,7 @@ func (w *World) missedPorts() (addresses []string) {
 // openedPorts returns the ports at which an existing test has listened.
 func (w *World) openedPorts() (addresses []string) {
 	if w.integration.test != nil {
-		for _, port := range hooks.PortsOf(w.integration.test.host).Ever {
+		for _, port := range hooks.OfHost(w.integration.test.Host).Ports().Ever {
 			addresses = append(addresses, localPort(port.Number))
 		}
 	}

@@ -2,14 +2,13 @@ package sim
 
 import (
 	"fmt"
-	"runtime/debug"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/kernel/patched"
+	"github.com/terrella-go/terrella/sim/internal/place"
 )
 
 // closeIdle closes the connections that http.DefaultClient keeps for later requests.
@@ -27,7 +26,7 @@ func (w *World) refuseLeaks() {
 	kernel.WaitIdle()
 	var left []kernel.Stack
 	for _, s := range kernel.Stacks() {
-		if s.Group == own && !ours(s) {
+		if s.Group == own && !place.OfSimulator(s) {
 			left = append(left, s)
 		}
 	}
@@ -35,8 +34,8 @@ func (w *World) refuseLeaks() {
 		return
 	}
 	// Where the programs run on nodes, a library's goroutine in the test belongs to a client that was not closed.
-	deployed := slices.ContainsFunc(w.dir.all(), func(n *Node) bool { return n.container != nil })
-	if deployed && !slices.ContainsFunc(left, runsOwnCode) {
+	deployed := w.containers.All() != nil
+	if deployed && !slices.ContainsFunc(left, func(s kernel.Stack) bool { return place.RunsOwnCode(s.Frames...) }) {
 		w.unclosed = source.PackageOf(left[0].Frames[len(left[0].Frames)-1].Func)
 		return
 	}
@@ -44,23 +43,7 @@ func (w *World) refuseLeaks() {
 	if len(left) == 1 {
 		who = "a goroutine that the test's function started is still there after it has returned"
 	}
-	w.fail("goroutine leak", who+"; wait for it to end, or set Config.AllowLeaks:\n"+formatStacks(w, left), nil)
-}
-
-// testModule is the path of the module that has the tests, or "" if that is not known.
-var testModule = func() string {
-	if info, ok := debug.ReadBuildInfo(); ok {
-		return info.Main.Path
-	}
-	return ""
-}()
-
-// runsOwnCode reports whether a goroutine may have a call of the test's module.
-func runsOwnCode(s kernel.Stack) bool {
-	return testModule == "" || len(s.Frames) == 0 || slices.ContainsFunc(s.Frames, func(f kernel.Frame) bool {
-		path := strings.TrimSuffix(source.PackageOf(f.Func), "_test")
-		return !source.Machinery(f.Func) && (strings.HasPrefix(path+"/", testModule+"/") || path == "main")
-	})
+	w.fail("goroutine leak", who+"; wait for it to end, or set Config.AllowLeaks:\n"+w.nodes.FormatStacks(left), nil)
 }
 
 // warnOfUnclosed tells of the goroutines that refuseLeaks has let pass.

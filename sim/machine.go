@@ -1,54 +1,67 @@
 package sim
 
 import (
-	"errors"
-	"fmt"
-	"os"
-	"time"
-
 	"github.com/terrella-go/terrella/disk"
+	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/hooks/site"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/machine"
-	"github.com/terrella-go/terrella/internal/machine/goproc"
 	"github.com/terrella-go/terrella/internal/mutants"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/trace"
 	simnet "github.com/terrella-go/terrella/net"
+	"github.com/terrella-go/terrella/sim/internal/container"
+	"github.com/terrella-go/terrella/sim/internal/node"
 )
 
-// newMachine returns what programs see of a node through packages os, net and syscall.
-func (w *World) newMachine(n *Node) *machine.Machine {
-	var sends func()
-	if mutants.Spare() != nil {
-		sends = func() { hooks.Sends(n.simDisk()) }
-	}
-	print := w.addLine
-	if w.failOnRecover {
-		print = func(line string) { w.addLine(line); n.refuseRecovery() }
-	}
-	if c := n.container; c != nil && c.Printed != nil {
-		add := print
-		print = func(line string) { add(line); c.Printed(line) }
-	}
-	return &machine.Machine{
-		Name:      n.name,
-		Host:      n.host,
-		Disk:      n.simDisk,
-		Number:    len(w.dir.all()),
-		Seed:      n.key.Name("boot").Uint64(),
-		Clock:     func() (monotonic, stopped time.Duration) { return hooks.ReadClock(n.clock) },
-		Variables: goproc.Variables(os.Environ()),
-		Trusted:   w.trusted,
-		Print:     print,
-		Exit:      n.exit,
-		Sends:     sends,
-		Aim:       w.aim,
-		Failed:    w.failedCalls(),
+// A nodeWorld is a world as its nodes and containers see it. Their packages document its methods.
+type nodeWorld struct{ *World }
 
-		MayLookFor: w.mayLookFor,
-		Supervisor: w.supervisor(n),
+var _ container.World = nodeWorld{}
+
+func (w nodeWorld) Note(line string)                   { w.keepLine(line) }
+func (w nodeWorld) Print(line string)                  { w.addLine(line) }
+func (w nodeWorld) Misused(format string, args ...any) { w.misused(format, args...) }
+func (w nodeWorld) Guard(what string, f func())        { w.guard(what, f) }
+func (w nodeWorld) Initialize(packages ...string)      { w.initialize(packages...) }
+func (w nodeWorld) AddSettings(settings ...string)     { w.addSettings(settings...) }
+func (w nodeWorld) Refuse(reason string)               { w.refuse(reason) }
+func (w nodeWorld) WhenIdle(f func())                  { w.whenIdle(f) }
+
+func (w nodeWorld) Crashing(event uint64, groups []kernel.Group) { w.recorder.Crashing(event, groups) }
+
+func (w nodeWorld) Fail(f node.Failure) {
+	if f.Returned != nil {
+		f.Message = unlabelled(f.Message)
 	}
+	w.failWith(&failure{
+		property: f.Property, message: f.Message, problem: problemIn(f.Returned),
+		where: f.Node, stack: f.Stack, site: f.Site, ended: f.Ended,
+	})
+	kernel.Stop()
+}
+
+func (w nodeWorld) ConnectMachine(n *node.Node, m *machine.Machine) {
+	m.Trusted, m.Print, m.Aim, m.Failed = w.trusted, w.addLine, w.aim, w.recorder.FailedCalls()
+	m.MayLookFor, m.Supervisor = w.integration.mayLookFor, w.supervisor(n)
+	if w.config.FailOnRecover {
+		m.Print = func(line string) { w.addLine(line); w.refuseRecovery(n) }
+	}
+}
+
+func (w nodeWorld) DiskOptions() (o disk.Options, chosen bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	switch {
+	case w.disks != nil:
+		return *w.disks, true
+	case !w.config.ExactTime:
+		o.Latency = usualDisk
+	}
+	return o, false
+}
+
+func (w nodeWorld) DiskHooks() hooks.DiskConfig {
+	return hooks.DiskConfig{Log: w.log, Weak: w.weakDisk(), Spare: mutants.Spare(), Aim: w.aim, Changes: w.halt.marker(w.World)}
 }
 
 // testsMachine returns the machine of the test's function, which has the real machine's files and a
@@ -58,28 +71,16 @@ func (w *World) testsMachine() *machine.Machine {
 	return &machine.Machine{
 		Name: "test",
 		Join: func() *simnet.Host {
-			host, err := w.net.AddHost("test")
+			host, err := w.nodes.Net.AddHost("test")
 			if err != nil {
 				w.misused("the test's function uses the network, on a machine called \"test\": %v", err)
 			}
-			hooks.Share(host)
+			hooks.OfHost(host).Share()
 			return host
 		},
 		Print:  w.addLine,
-		Failed: w.failedCalls(),
+		Failed: w.recorder.FailedCalls(),
 	}
-}
-
-// losePower is a power failure, also of a machine whose process is already down.
-func (n *Node) losePower() {
-	if wasOn := n.machine.PowerOff(); wasOn && n.status() == crashed {
-		n.world.log.Add(trace.Crash, n.name, n.name, trace.Text("how", "power failure"))
-		n.host.Crash()
-		if d := n.swapDisk(nil); d != nil {
-			n.swapDisk(d.Crash())
-		}
-	}
-	n.goDown("power failure", (*simnet.Host).Crash, (*disk.Disk).Crash)
 }
 
 // initialize gives the variables of the current process their first values. The log names those for
@@ -91,83 +92,15 @@ func (w *World) initialize(packages ...string) {
 	}
 }
 
-// exit is called by a process that ends itself: by os.Exit, or by a signal, which is the reason then.
-// It does not return.
-func (n *Node) exit(code int, reason string) {
-	err := fmt.Errorf("its process ended with exit code %d", code)
-	if reason != "" {
-		err = fmt.Errorf("its process ended by the signal %q, which it sent to itself", reason)
+// aim is the [site.Aim] of the world's disks and sockets. Only the calls of nodes count.
+func (w *World) aim(c site.Call) (start, end func()) {
+	if !w.injector.WatchesCalls() || w.halt.hasBegun() {
+		return nil, nil
 	}
-	if values := kernel.Panics(); len(values) > 0 {
-		err = fmt.Errorf("%w, after a panic: %s", err, panicText(values))
+	m, _ := kernel.Now()
+	node, incarnation := w.nodes.Owner(m.Group)
+	if node == "" {
+		return nil, nil
 	}
-	n.processEnded(exitError{err, code}, code == 0 || reason != "" && n.present().ending)
-}
-
-// processEnded is called by the node's process at its end. Unless that is expected, err says what is wrong
-// with it. It does not return.
-func (n *Node) processEnded(err error, expected bool) {
-	w, p := n.world, n.present()
-	n.noteEnd(err, expected)
-	n.noteStopCode(exitCode(err, expected))
-	switch {
-	case n.goesOn(err, expected), expected:
-	case !(n.neverPanics() && len(kernel.Panics()) > 0) && n.gaveUp(err, kernel.Panics()...):
-	case p.ending && len(kernel.Panics()) == 0:
-		w.Logf("node %s was asked to stop: %v", n.name, err)
-	case w.panicIsCrash:
-		w.Logf("node %s: %v", n.name, err)
-		n.goDown("exit", (*simnet.Host).Kill, (*disk.Disk).CrashProcess)
-	case errors.As(err, new(*goproc.EndError)): // no goroutine has a part in it
-		w.failWith(&failure{message: fmt.Sprintf("node %s: %v", n.name, err), ended: plan.ByPanic})
-		kernel.Stop()
-	case n.container != nil && len(kernel.Panics()) == 0:
-		n.failAtExit("", fmt.Sprintf("node %s: %v, and it has no restart policy%s", n.name, err, p.system.LastWords()))
-	default:
-		n.failAtExit("", fmt.Sprintf("node %s: %v", n.name, err))
-	}
-	n.cleanUpAfter(p)
-}
-
-// endByPanic ends the current process for a panic that is no failure of the world. As under Docker, a restart
-// policy then starts it again, and a health check that panics has only failed. It does not return.
-func (n *Node) endByPanic(values []any) {
-	if n.world.panicIsCrash {
-		err := fmt.Errorf("its process ended by a panic: %s", panicText(values))
-		n.endIfSidecar(err)
-		n.noteEnd(err, false)
-		if p := n.present(); n.goesOn(err, false) {
-			n.cleanUpAfter(p)
-		}
-	}
-	n.goDown("panic", (*simnet.Host).Kill, (*disk.Disk).CrashProcess)
-}
-
-// cleanUpAfter does what a kernel does when the current process has ended. It does not return.
-func (n *Node) cleanUpAfter(p handle) {
-	if c := n.container; c != nil && !c.between {
-		n.hideNames()
-	}
-	endOwn := n.endSidecars()
-	n.world.log.Add(trace.Exit, n.name, n.name)
-	if n.become(exited) == running {
-		close(p.exited)
-	}
-	p.system.End()
-	n.host.Kill()
-	if d := n.swapDisk(nil); d != nil {
-		n.swapDisk(d.CrashProcess())
-	}
-	n.end(p)
-	endOwn()
-}
-
-// failAtExit ends the world for the end of the current process.
-func (n *Node) failAtExit(property, message string) {
-	w, stack := n.world, n.exitStack()
-	w.failWith(&failure{
-		property: property, message: message + n.advice(),
-		stack: []byte(formatStack(w, stack)), site: panicSite(stack), ended: plan.ByPanic,
-	})
-	kernel.Stop()
+	return w.injector.Reach(c, faults.Caller{Node: node, Incarnation: incarnation, Group: m.Group})
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/sim/internal/record"
 )
 
 // A program is a test's function with its configuration. It implements [runner.Program].
@@ -42,7 +43,7 @@ type how struct {
 	steered  *kernel.Schedule
 	halt     *halt
 	breakAt  uint64            // step from which on breakpoint is called; 0 means never
-	withC    []control.Program // see World.stubCalled
+	withC    []control.Program // see container.Runtime.StubCalled
 	ended    func()            // called when the world has ended and its goroutines still stand where they were
 }
 
@@ -76,13 +77,10 @@ func (p *program) run(c plan.Case, h how) *outcome {
 	case h.Steps != nil: // two runs are compared
 		keep = trace.DefaultKeep
 	}
-	w := newWorld(c, p.t, p.config.Start, keep)
-	w.exact = p.config.ExactTime || h.Exact
-	w.panicIsCrash, w.failOnRecover, w.checksInput = p.config.PanicIsCrash, p.config.FailOnRecover, h.Check
-	w.watchdog, w.preempt = max(p.config.Watchdog, 0), p.config.Preempt
-	w.maxTime, w.withC = p.config.MaxTime, h.withC
-	if w.withC == nil {
-		w.withC = p.lastC.of(c)
+	w := newWorld(p.config, c, p.t, keep)
+	w.config.ExactTime, w.checksInput = p.config.ExactTime || h.Exact, h.Check
+	if w.containers.WithC = h.withC; h.withC == nil {
+		w.containers.WithC = p.lastC.of(c)
 	}
 	h.halt.enter(w)
 	w.injector.Within, w.injector.Meet = h.Within, h.Meet
@@ -91,7 +89,7 @@ func (p *program) run(c plan.Case, h how) *outcome {
 	}
 	w.breakAt, w.unwanted = h.breakAt, h.Stop
 	if h.Steps != nil {
-		w.compared = &comparison{places: newPlaces()}
+		w.compared = record.NewComparison(w.nodes)
 	}
 	w.accepted.wanted = p.wanted
 	strategy := kernel.Strategy(p.config.Strategy)
@@ -108,16 +106,12 @@ func (p *program) run(c plan.Case, h how) *outcome {
 		h.steered = &kernel.Schedule{Script: c.Script}
 	}
 	o := &outcome{input: c, world: w, shared: p.sharing.helpers}
-	var branches *kernel.Branches
-	if w.code != nil {
-		branches = &w.code.branches
-	}
 	o.result = kernel.Run(kernel.Config{
 		Seed:      scheduleSeed(c),
 		Strategy:  strategy,
 		Start:     p.config.Start,
 		MaxTime:   maxTime,
-		Work:      !w.exact,
+		Work:      !w.config.ExactTime,
 		Steered:   h.steered,
 		MaxSteps:  cmp.Or(h.maxSteps, h.MaxSteps, p.config.MaxSteps),
 		MaxWait:   p.config.maxWait,
@@ -129,7 +123,7 @@ func (p *program) run(c plan.Case, h how) *outcome {
 		OnPanic:   w.panicked,
 		Value:     w,
 		Record:    h.Steps,
-		Branches:  branches,
+		Branches:  w.recorder.Branches(),
 		Compare:   h.Compare,
 		Redraw:    c.Redraw, RedrawFrom: c.RedrawFrom,
 		Dump:  true,
@@ -150,7 +144,7 @@ func (p *program) run(c plan.Case, h how) *outcome {
 		w.completed = o.returned
 		w.mu.Unlock()
 		w.holdInvariants()
-		w.noteEnd()
+		w.recorder.NoteEnd()
 		if !p.config.AllowLeaks {
 			w.refuseLeaks()
 		}
@@ -161,9 +155,9 @@ func (p *program) run(c plan.Case, h how) *outcome {
 	if w.integration.servers != nil {
 		w.integration.servers.End(w.integration.unknown)
 	}
-	for _, n := range w.dir.all() {
-		if n.machine != nil { // the world may have ended while the node was added
-			n.machine.Release()
+	for _, n := range w.nodes.All() {
+		if n.Machine != nil { // the world may have ended while the node was added
+			n.Machine.Release()
 		}
 	}
 	if w.t != nil {
@@ -178,9 +172,9 @@ func (p *program) run(c plan.Case, h how) *outcome {
 		}
 		return p.run(c, h)
 	}
-	if w.needsC != nil {
+	if needC := w.containers.Builds().NeedC; needC != nil {
 		w.over.Store(true)
-		h.withC = slices.Concat(w.withC, w.needsC)
+		h.withC = slices.Concat(w.containers.WithC, needC)
 		p.lastC = choiceOfC{c, h.withC}
 		if scripted {
 			h.steered = nil
@@ -213,7 +207,7 @@ func init() {
 		if !ok {
 			return 0, 0, false
 		}
-		return m.Step, m.At.Sub(kernel.Value().(*World).start), true
+		return m.Step, m.At.Sub(kernel.Value().(*World).nodes.Start), true
 	}
 }
 
@@ -242,24 +236,22 @@ func (o *outcome) report() *pool.Outcome {
 			Elapsed:      o.result.Elapsed,
 			Schedule:     plan.Number(o.result.Hash),
 			Events:       plan.Number(w.log.Hash()),
-			RealCalls:    w.realCalls,
-			RealStarts:   w.realStarts,
-			Recoveries:   w.recoveries,
+			RealCalls:    w.real.calls,
+			RealStarts:   w.real.starts,
+			Recoveries:   w.progress.recoveries,
 			Weakened:     w.weakened.uses,
 			Skipped:      o.skipReason(),
-			Obeyed:       w.obeyed,
 			Uncontrolled: o.uncontrolled(),
 			Servers:      w.serversNoted(),
-			Answered:     w.answered,
-			Judged:       w.judged,
+			Answered:     w.progress.answered,
+			Judged:       w.progress.judged,
 			Clients:      w.clientsDid(),
-			Actions:      w.masked(w.actions),
-			Requests:     w.requests,
-			Kinds:        w.masked(w.kinds.outcomes),
-			Services:     w.stack.summary,
+			Actions:      w.masked(w.progress.actions),
+			Requests:     w.progress.requests,
+			Kinds:        w.masked(w.progress.kinds.outcomes),
+			Services:     w.progress.services,
 			Accepted:     w.accepted.kinds,
 			Halted:       o.halted,
-			Excused:      w.excused,
 			Redrawn:      w.redraws,
 			Escaped:      len(o.shared) > 0 || o.result.Wrote || o.result.Served,
 		},
@@ -268,14 +260,15 @@ func (o *outcome) report() *pool.Outcome {
 		Asked:  o.result.Asked,
 		Shared: o.shared,
 		Wrote:  o.result.Wrote,
-		States: w.reached,
+		States: w.idle.reached,
 		Hits:   w.injector.Hits(),
 		Detail: sync.OnceValue(o.detail),
 		Trace:  o.trace,
-		Stack:  func(s kernel.Stack) string { return formatStack(w, s) },
+		Stack:  w.nodes.FormatStack,
 	}
+	out.Obeyed, out.Excused = w.nodes.Exits()
 	if c := w.compared; c != nil {
-		out.Calls, out.Sends = c.calls, c.sends
+		out.Calls, out.Sends = c.Calls, c.Sends
 	}
 	if f := o.failure; f != nil {
 		out.Failure = &worker.Failure{
@@ -366,13 +359,14 @@ func (o *outcome) trace(m trace.Meta) *trace.Run {
 			run.Story = o.secrets.Mask(story(o))
 		}
 	}
-	o.world.recorder.attach(run)
-	if o.world.places != nil {
-		run.Attach(o.world.places.callers()...)
-		run.Code = o.code(run.Secrets.Mask)
-		if o.failure != nil || o.input.Until == 0 { // else it is only compared with one that fails
-			run.Changes = o.world.changeLogs(run)
+	w, panicked := o.world, time.Duration(-1)
+	if f := o.failure; f != nil && f.stack != nil {
+		panicked = f.at
+	}
+	if w.recorder != nil && (o.failure != nil || o.input.Until == 0) { // else it is only compared with one that fails
+		for _, c := range w.containers.All() {
+			w.recorder.AddChanges(run, w.nodes.Named(c.Name), c.ChangeLogs())
 		}
 	}
-	return run.Decode(o.world.decoders)
+	return w.recorder.Complete(run, o.result, panicked)
 }

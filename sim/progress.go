@@ -5,18 +5,32 @@ import (
 	"reflect"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
+// progress is what the summary of a passing test says of a world.
+type progress struct {
+	called, answered, declined int // operations of histories: all, those with an answer, and those that failed for certain
+	judged                     int // verdicts on histories
+	kinds                      kinds
+	actions                    worker.Actions
+	requests                   worker.Requests
+	services                   []worker.Service
+	healedAt                   time.Time // when the last faults ended; zero before
+	recoveries                 []worker.Recovery
+}
+
 // clientsDid returns what the clients of a world have got done. The world is over.
 func (w *World) clientsDid() worker.Clients {
-	c := worker.Clients{Failed: w.declined, Unknown: max(w.called-w.answered-w.declined, 0)}
-	c.NoneBegan = w.clients > 0 && !w.clientBegan.Load()
-	for _, n := range w.dir.all() {
-		if n.client && n.host != nil {
-			heard := hooks.HeardBy(n.host)
+	p := &w.progress
+	c := worker.Clients{Failed: p.declined, Unknown: max(p.called-p.answered-p.declined, 0)}
+	c.NoneBegan = w.clients.count > 0 && !w.clients.began.Load()
+	for _, n := range w.nodes.All() {
+		if n.Client && n.Host != nil {
+			heard := hooks.OfHost(n.Host).Heard()
 			c.Dialled += heard.Dialled
 			c.Heard += heard.Answered
 			c.Datagrams += heard.Datagrams
@@ -46,7 +60,7 @@ func (w *World) noteKind(call uint64, in any) {
 	for i := range v.NumField() {
 		if v.Field(i).Kind() == reflect.String && v.Type().Field(i).Name == "Kind" {
 			w.mu.Lock()
-			w.kinds.open = append(w.kinds.open, openCall{call, v.Field(i).String()})
+			w.progress.kinds.open = append(w.progress.kinds.open, openCall{call, v.Field(i).String()})
 			w.mu.Unlock()
 		}
 	}
@@ -55,7 +69,7 @@ func (w *World) noteKind(call uint64, in any) {
 func (w *World) noteOutcome(call uint64, outcome, err string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	k := &w.kinds
+	k := &w.progress.kinds
 	if i := slices.IndexFunc(k.open, func(c openCall) bool { return c.event == call }); i >= 0 {
 		a := worker.Action{Name: k.open[i].kind, Times: 1}
 		if outcome != "ok" {

@@ -13,9 +13,9 @@ import (
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
-// record runs a world twice, once with all events kept, and returns what the latter left. Recording
+// recorded runs a world twice, once with all events kept, and returns what the latter left. Recording
 // may change nothing.
-func record(t *testing.T, sameSchedule bool, fn func(*World)) *trace.Run {
+func recorded(t *testing.T, sameSchedule bool, fn func(*World)) *trace.Run {
 	t.Helper()
 	p, _ := programOf(t, Config{Runs: 1}, fn)
 	c := plan.Case{Seed: 5}
@@ -41,7 +41,7 @@ func attached(r *trace.Run, key string) []string {
 }
 
 func TestRecordsOperations(t *testing.T) {
-	r := record(t, true, func(w *World) {
+	r := recorded(t, true, func(w *World) {
 		var h checker.History[checker.Op[int], checker.OpResult[int]]
 		value := 0
 		w.Client(func(ctx context.Context, c *Node) {
@@ -136,7 +136,7 @@ func TestLongSearch(t *testing.T) {
 }
 
 func TestRecordsPayloadsAndStates(t *testing.T) {
-	r := record(t, false, func(w *World) {
+	r := recorded(t, false, func(w *World) {
 		w.Decode(func(b []byte) (string, bool) { return "greeting " + string(b), strings.HasPrefix(string(b), "hello") })
 		w.Node("b", func(ctx context.Context, n *Node) error {
 			got := map[string]int{}

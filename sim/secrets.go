@@ -6,7 +6,10 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/secrets"
+	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/sim/internal/container"
+	"github.com/terrella-go/terrella/sim/internal/control"
 )
 
 // Secrets are masked after a world has ended, in what is told about it. So no hash depends on the masks.
@@ -19,24 +22,21 @@ func (w *World) addSettings(settings ...string) {
 	})
 }
 
-// commandLine returns arguments as a setting.
-func commandLine(args []string) string { return strings.Join(args, "\x00") }
-
 // secrets returns the secret values among the variables and arguments of a world that has ended.
 func (w *World) secrets() *secrets.Set {
-	settings, public := slices.Concat(w.settings, os.Environ()), []string{w.test, ownCode.tests}
-	for _, n := range w.dir.all() {
-		public, settings = append(public, n.name), append(settings, commandLine(n.args))
-		if p := n.present(); p.system != nil { // it may have set variables itself, from a .env file
-			settings = append(settings, p.system.Environ()...)
+	settings, public := slices.Concat(w.settings, os.Environ()), []string{w.Name(), source.TestPackage()}
+	for _, n := range w.nodes.All() {
+		public, settings = append(public, n.Name), append(settings, control.CommandLine(n.Args()))
+		if p := n.Process(); p.System != nil { // it may have set variables itself, from a .env file
+			settings = append(settings, p.System.Environ()...)
 		}
-		if n.machine != nil {
-			settings = append(settings, n.machine.Variables...)
+		if n.Machine != nil {
+			settings = append(settings, n.Machine.Variables...)
 		}
-		if c := n.container; c != nil {
+		if c := container.Of(n); c != nil {
 			public, settings = append(public, c.Aliases...), append(settings, c.Env...)
 			for _, s := range c.Steps {
-				settings = append(append(settings, s.Env...), commandLine(s.Args))
+				settings = append(append(settings, s.Env...), control.CommandLine(s.Args))
 			}
 		}
 	}

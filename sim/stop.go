@@ -2,10 +2,8 @@ package sim
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"runtime"
-	"runtime/pprof"
 	"slices"
 	"strings"
 
@@ -16,6 +14,7 @@ import (
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/sim/internal/place"
 )
 
 // Show implements [runner.Program]: it runs a world up to a step, in which nothing has happened yet.
@@ -74,8 +73,7 @@ func (w *World) breakFrom(e *trace.Event) {
 	if w.breakAt == 0 || e.Step < w.breakAt && e.Kind != trace.PropertyFail {
 		return
 	}
-	var pcs [deepest]uintptr
-	if f := newPlaces().look(pcs[:runtime.Callers(1, pcs[:])]); f != nil {
+	if f := place.Responsible(); f != nil {
 		w.breakAt = 0
 		breakpoint(e.Step, source.ShortFile(f.File), f.Line)
 		alive(e.Step)
@@ -97,20 +95,20 @@ func (p *program) state(o *outcome, rec *kernel.Record, step uint64) string {
 	}
 
 	b.WriteString("\nnodes:\n")
-	for _, n := range w.dir.all() {
-		fmt.Fprintf(&b, "    %s: %s\n", n.name, n.condition())
+	for _, n := range w.nodes.All() {
+		fmt.Fprintf(&b, "    %s\n", n)
 	}
 
 	if i := int(step) - 1; i < rec.Len() {
 		next := "one of the simulator's own goroutines\n"
-		if s := rec.Stack(i); len(s.Frames) > 0 && !ours(s) {
-			next = formatStack(w, s)
+		if s := rec.Stack(i); len(s.Frames) > 0 && !place.OfSimulator(s) {
+			next = w.nodes.FormatStack(s)
 		}
 		fmt.Fprintf(&b, "\nruns in this step:\n%s", indent(next))
 	}
 
 	b.WriteString("\ngoroutines:\n")
-	b.WriteString(indent(cmp.Or(formatStacks(w, w.byNode(o.result.Stacks)), "none") + "\n"))
+	b.WriteString(indent(cmp.Or(w.nodes.FormatStacks(w.byNode(o.result.Stacks)), "none") + "\n"))
 
 	b.WriteString("\nthe last events before it:\n")
 	var last []*trace.Event
@@ -128,32 +126,15 @@ func (p *program) state(o *outcome, rec *kernel.Record, step uint64) string {
 
 // byNode orders goroutines: the world's own, then those of the nodes, as these were added.
 func (w *World) byNode(stacks []kernel.Stack) []kernel.Stack {
-	nodes := w.dir.all()
-	place := func(s kernel.Stack) int { return slices.Index(nodes, w.dir.at(s.Group)) }
+	nodes := w.nodes.All()
+	order := func(s kernel.Stack) int { return slices.Index(nodes, w.nodes.At(s.Group)) }
 	return slices.SortedStableFunc(slices.Values(stacks), func(a, b kernel.Stack) int {
-		return cmp.Or(cmp.Compare(place(a), place(b)), cmp.Compare(a.Goroutine, b.Goroutine))
+		return cmp.Or(cmp.Compare(order(a), order(b)), cmp.Compare(a.Goroutine, b.Goroutine))
 	})
 }
 
 // maxLastEvents is how many events a state ends with.
 const maxLastEvents = 20
-
-// labelGoroutine has debuggers and profiles show which node the current goroutine is of, and those
-// that it starts.
-func labelGoroutine(node string) {
-	pprof.SetGoroutineLabels(pprof.WithLabels(context.Background(), pprof.Labels("node", node)))
-}
-
-// condition says in a few words how a node is.
-func (n *Node) condition() string {
-	n.world.dir.mu.Lock()
-	defer n.world.dir.mu.Unlock()
-	how := [...]string{running: "runs", exited: "its process has ended", crashed: "down"}[n.state]
-	if n.paused {
-		how = "paused"
-	}
-	return fmt.Sprintf("%s, start %d", how, n.incarnation+1)
-}
 
 // indent moves lines to the right.
 func indent(text string) string {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/sim/internal/node"
 )
 
 // testsBegin is the time at which worlds of existing tests begin, unless the test says otherwise.
@@ -23,7 +24,7 @@ type surroundings struct {
 var zones = []string{"America/New_York", "Asia/Kolkata", "Pacific/Auckland"}
 
 // surround draws the surroundings of a node that runs tests. The world of seed 0 has none.
-func (w *World) surround(n *Node) (s surroundings) {
+func (w *World) surround(n *node.Node) (s surroundings) {
 	r := w.Rand("surroundings")
 	if w.Seed() == 0 {
 		return s
@@ -34,11 +35,11 @@ func (w *World) surround(n *Node) (s surroundings) {
 		s.text = "the time zone of the machine is " + s.zone
 	case 2, 3:
 		left := time.Microsecond << r.IntN(17)
-		now := n.clock.Now()
-		n.clock.Jump(now.Truncate(24 * time.Hour).Add(24*time.Hour - left).Sub(now))
+		now := n.Clock.Now()
+		n.Clock.Jump(now.Truncate(24 * time.Hour).Add(24*time.Hour - left).Sub(now))
 		s.text = fmt.Sprintf("the day ends %v after the test has begun", left)
 	case 4, 5:
-		hooks.ReusePorts(n.host)
+		hooks.OfHost(n.Host).ReusePorts()
 		s.text = "the machine gives a port that was closed to the next program that asks for any"
 	}
 	if s.text != "" {

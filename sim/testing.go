@@ -101,10 +101,10 @@ func (w *World) finishTest() {
 // belongs to. If that process has been killed, there is nothing left to clean up.
 func (w *World) cleanupOnNode(f func()) func() {
 	m, _ := kernel.Now()
-	n := w.dir.at(m.Group)
+	n := w.nodes.At(m.Group)
 	if n == nil {
 		return f
 	}
-	p := n.present()
-	return func() { n.do(p, "cleanup", f) }
+	p := n.Process()
+	return func() { n.Do(p, "cleanup", f) }
 }

@@ -15,9 +15,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/decode/traffic"
 	"github.com/terrella-go/terrella/internal/reexec"
 	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/trace/traffic"
 )
 
 // Requests are read through TLS, in both versions of TLS and of HTTP. That changes no hash.
@@ -30,7 +30,7 @@ func TestMessagesThroughTLS(t *testing.T) {
 	}
 	body := strings.Repeat("order-18 ", 3000) // for several records
 	var world *World
-	run := record(t, true, func(w *World) {
+	run := recorded(t, true, func(w *World) {
 		world = w
 		w.Node("shop", func(context.Context, *Node) error {
 			l, err := net.Listen("tcp", ":443")
@@ -90,7 +90,7 @@ func TestMessagesThroughTLS(t *testing.T) {
 	for _, node := range []string{"shop", "client1"} {
 		t.Run(node+" alone", func(t *testing.T) {
 			run := world.log.Run(trace.Meta{})
-			traffic.Uncover(run, slices.DeleteFunc(slices.Clone(world.recorder.plain), func(p traffic.Plain) bool {
+			traffic.Uncover(run, slices.DeleteFunc(world.recorder.Plain(), func(p traffic.Plain) bool {
 				return !strings.HasPrefix(p.Flow, "tcp "+node)
 			}))
 			check(t, run)

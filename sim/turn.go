@@ -9,6 +9,7 @@ import (
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/sim/internal/node"
 )
 
 // Turn implements [runner.Program]. If none of the others passes, the surroundings of the tests have decided.
@@ -50,7 +51,7 @@ func (p *program) Turn(c plan.Case, others []plan.Case) string {
 		return fmt.Sprintf("the goroutine at %s was interrupted there, and %s went on", at, another(p.placeIn(c, own, common-1)))
 	}
 	after := p.run(c, how{maxSteps: first.step + 1}).result.Stacks
-	held := goroutine(after, instead.goroutine)
+	held := node.Goroutine(after, instead.goroutine)
 	if at := goesOnAt(held); held.State == late && at != "" {
 		for _, t := range own[common:] {
 			if t.goroutine == instead.goroutine {
@@ -112,7 +113,7 @@ func another(place string) string {
 // placeIn returns where the goroutine of a step goes on, or comes to next if it is a new one.
 func (p *program) placeIn(c plan.Case, steps []ownStep, i int) string {
 	if steps[i].calls != "" && steps[i].place == "" { // the record of a step holds the innermost calls only
-		if at := goesOnAt(goroutine(p.run(c, how{maxSteps: steps[i].step}).result.Stacks, steps[i].goroutine)); at != "" {
+		if at := goesOnAt(node.Goroutine(p.run(c, how{maxSteps: steps[i].step}).result.Stacks, steps[i].goroutine)); at != "" {
 			return at
 		}
 	}
@@ -153,15 +154,6 @@ func turnsOf(r *kernel.Record) (turns []ownStep) {
 		turns = append(turns, ownStep{s.Goroutine, uint64(i) + 1, r.Time(i), place, calls})
 	}
 	return turns
-}
-
-func goroutine(all []kernel.Stack, number uint64) kernel.Stack {
-	for _, s := range all {
-		if s.Goroutine == number {
-			return s
-		}
-	}
-	return kernel.Stack{}
 }
 
 // goesOnAt returns where in the program a goroutine goes on, "" if it is none of the program's.

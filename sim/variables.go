@@ -48,7 +48,7 @@ func (p *program) judgeVariables(o *outcome) {
 		}
 	}
 	for _, u := range o.result.Unshared {
-		node, _ := w.dir.owner(u.Group)
+		node, _ := w.nodes.Owner(u.Group)
 		text := readInVain(u, "only nodes, such as "+node+", have changed it")
 		if u.Set {
 			text = setInVain(u, node)
@@ -64,7 +64,7 @@ func (p *program) judgeVariables(o *outcome) {
 			"registers elsewhere, such as flags and drivers", kernel.Frame{})
 	}
 	if u := o.result.Unregistered; u.Name != "" {
-		node, _ := w.dir.owner(u.Group)
+		node, _ := w.nodes.Owner(u.Group)
 		tell(fmt.Sprintf("node %s needs the type %s in the registry of encoding/gob, but the program has registered "+
 			"it only for the test's function. Each process has a registry of its own. If the node's program should call "+
 			"gob.Register, this is its bug. If not, call gob.Register in a _test.go file, whose types all nodes find",

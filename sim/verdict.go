@@ -2,15 +2,15 @@ package sim
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/sim/internal/node"
+	"github.com/terrella-go/terrella/sim/internal/place"
 )
 
 // judge returns the failure of a world that ended without reporting one itself.
@@ -25,7 +25,9 @@ func (p *program) judge(o *outcome) *failure {
 	case kernel.Livelock, kernel.Stuck, kernel.StepLimit, kernel.TimeLimit, kernel.RealLimit, kernel.MemoryLimit:
 		f.ended = plan.ByLimit
 	}
-	stacks := func() string { return "; the goroutines at that point:\n" + formatStacks(o.world, o.result.Stacks) }
+	stacks := func() string {
+		return "; the goroutines at that point:\n" + o.world.nodes.FormatStacks(o.result.Stacks)
+	}
 	switch o.result.Outcome {
 	case kernel.Done:
 		if o.returned || o.world.skipped {
@@ -34,14 +36,14 @@ func (p *program) judge(o *outcome) *failure {
 		f.message = "the test's function ended by runtime.Goexit"
 	case kernel.Deadlock:
 		f.property = "deadlock"
-		f.message = "all goroutines wait, and no timer is pending\n" + formatStacks(o.world, o.result.Stacks)
+		f.message = "all goroutines wait, and no timer is pending\n" + o.world.nodes.FormatStacks(o.result.Stacks)
 	case kernel.Unserved:
 		f.property = "deadlock"
 		f.message = fmt.Sprintf("all goroutines wait, some of them for a channel, timer or WaitGroup that was made outside of the world, which nobody there has served in %v of real time (Config.Watchdog):\n%s",
-			p.config.Watchdog, formatStacks(o.world, o.result.Stacks))
+			p.config.Watchdog, o.world.nodes.FormatStacks(o.result.Stacks))
 	case kernel.LockCycle:
 		f.property = "deadlock"
-		f.message = "goroutines wait for each other's locks, while others go on:\n" + formatStacks(o.world, waiting(o.result.Stacks))
+		f.message = "goroutines wait for each other's locks, while others go on:\n" + o.world.nodes.FormatStacks(waiting(o.result.Stacks))
 	case kernel.Livelock:
 		f.property = "livelock"
 		f.message = fmt.Sprintf("at least %d scheduling decisions were made, and nobody waited (Config.MaxStill)%s", p.config.MaxStill, stacks())
@@ -82,10 +84,10 @@ func (w *World) overflowed(f *failure, stacks []kernel.Stack) {
 	repeated := slices.DeleteFunc(slices.Clone(s.Frames), func(frame kernel.Frame) bool { return times[frame] < 3 })
 	slices.SortFunc(repeated, func(a, b kernel.Frame) int { return cmp.Or(cmp.Compare(a.Func, b.Func), a.Line-b.Line) })
 	s.State, s.Frames = "stack overflow", slices.Compact(repeated)
-	f.where, _ = w.dir.owner(s.Group)
-	f.ended, f.site = plan.ByPanic, panicSite(s)
+	f.where, _ = w.nodes.Owner(s.Group)
+	f.ended, f.site = plan.ByPanic, place.OfPanic(s)
 	f.property, f.message = "stack overflow", "the stack of a goroutine has grown beyond Go's limit (debug.SetMaxStack)"
-	f.stack = []byte("these calls repeat in " + formatStack(w, s))
+	f.stack = []byte("these calls repeat in " + w.nodes.FormatStack(s))
 }
 
 // awaitCircle is called at the end of a world. If goroutines wait for each other's locks, it lets time pass
@@ -94,10 +96,10 @@ func (w *World) overflowed(f *failure, stacks []kernel.Stack) {
 func (w *World) awaitCircle(steered bool) {
 	if kernel.CircleMayOpen() {
 		w.injector.Heal()
-		w.net.Heal()
-		for _, n := range w.dir.all() {
+		w.nodes.Net.Heal()
+		for _, n := range w.nodes.All() {
 			if n.Running() {
-				n.revive()
+				n.Revive()
 			}
 		}
 	} else if steered {
@@ -152,8 +154,8 @@ func (w *World) panicked(v any) {
 	if m.Goroutine > 1 {
 		who = fmt.Sprintf("goroutine %d", m.Goroutine)
 	}
-	if n := w.dir.at(m.Group); n != nil {
-		who += " of node " + n.name
+	if n := w.nodes.At(m.Group); n != nil {
+		who += " of node " + n.Name
 	}
 	w.panicIn(who, v)
 }
@@ -161,31 +163,16 @@ func (w *World) panicked(v any) {
 // panicIn fails the world for a panic, or crashes the node if that is what the configuration wants.
 func (w *World) panicIn(what string, v any) {
 	values := append(kernel.Panics(), v)
-	message := fmt.Sprintf("panic in %s: %s", what, panicText(values))
-	m, _ := kernel.Now()
+	message := fmt.Sprintf("panic in %s: %s", what, node.PanicText(values))
 	panicked := kernel.PanicStack()
-	stack := formatStack(w, panicked)
-	if n := w.dir.at(m.Group); n != nil {
-		// Programs give up by a panic, too.
-		if !n.neverPanics() && n.gaveUp(errors.New(message), values...) || w.panicIsCrash {
-			w.Logf("%s\n%s", message, stack)
-			n.endByPanic(values)
-		}
+	stack := w.nodes.FormatStack(panicked)
+	if n := w.nodes.Current(); n != nil {
+		n.Panicked(values, message, stack)
+		message += n.Advice()
 	}
-	message += w.dir.at(m.Group).advice()
 	w.failWith(&failure{
-		message: message, stack: []byte(stack), site: panicSite(panicked), ended: plan.ByPanic,
+		message: message, stack: []byte(stack), site: place.OfPanic(panicked), ended: plan.ByPanic,
 		refusal: w.passesOnRefusal(message, values),
 	})
 	kernel.Stop()
-}
-
-// panicText says with which values a goroutine has panicked. Who panics again with what was
-// recovered says it once.
-func panicText(values []any) string {
-	var texts []string
-	for _, v := range values {
-		texts = append(texts, fmt.Sprint(v))
-	}
-	return strings.Join(slices.Compact(texts), "; then, in a deferred call: ")
 }

@@ -96,7 +96,7 @@ func (w *World) weakDisk() hooks.Weakness {
 
 func (w *World) newClock() *clock.Skewed {
 	ahead := time.Duration(0)
-	if mutate.what == weakClock && len(w.dir.all())%2 == 1 {
+	if mutate.what == weakClock && len(w.nodes.All())%2 == 1 {
 		ahead = hourAhead
 		w.use()
 	}

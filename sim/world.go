@@ -16,122 +16,85 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/kernel/turn"
-	"github.com/terrella-go/terrella/internal/machine"
 	"github.com/terrella-go/terrella/internal/machine/goproc"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/reexec/link"
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/worker"
 	simnet "github.com/terrella-go/terrella/net"
-	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/sim/internal/container"
+	"github.com/terrella-go/terrella/sim/internal/node"
+	"github.com/terrella-go/terrella/sim/internal/place"
+	"github.com/terrella-go/terrella/sim/internal/record"
 )
 
 // A World is one run of a test: nodes, the network between them, a clock and a seed. All its
 // goroutines may call its methods. Assertion libraries accept it in place of a testing.TB. The
 // first failure is reported.
 type World struct {
-	seed        uint64
-	key         prng.Key
-	start       time.Time
-	test        string
-	outer       *testing.T // that the world is run by
-	log         *trace.Log
-	net         *simnet.Network
-	dir         directory
-	input       plan.Case // what is not drawn from the seed
-	injector    *faults.Injector
-	work        workload
-	checks      checks
-	weakened    weakened
-	stack       stackState
+	config Config
+	input  plan.Case  // what is not drawn from the seed
+	outer  *testing.T // that the world is run by
+	key    prng.Key
+
+	log        *trace.Log
+	nodes      *node.Cluster
+	containers *container.Runtime
+	injector   *faults.Injector
+	recorder   *record.Recorder   // nil unless all events are kept
+	compared   *record.Comparison // nil unless two runs are compared
+
+	work      workload
+	checks    checks
+	weakened  weakened
+	helpers   helpers
+	histories histories
+
+	checksInput bool         // see pool.How.Check
+	breakAt     uint64       // see breakFrom
+	halt        *halt        // nil unless a command is to run on a node
+	unwanted    *atomic.Bool // set from outside when the world is to end; nil: never
+	over        atomic.Bool  // it has ended, and what it came to is known
+	closeIdle   func()       // see closeIdle
+
+	mu          turn.Lock // guards what follows
+	roles       map[string]Role
+	versions    map[string]func(context.Context, *Node) error
+	disks       *disk.Options // nil unless SetDisks has chosen them
+	trusted     []byte        // see control.World.Trust
+	settings    []string      // see control.World.AddSettings
+	clients     clients
+	idle        idle
 	integration integration
-	mayLookFor  func() bool // see machine.Machine
+	real        realPrograms
+	progress    progress
+	accepted    acceptance
 
-	startNano int64 // start, as the runtime counts
-
-	helpers  helpers
-	recorder recorder
-	places   *places      // nil unless all events are kept
-	code     *codeNotes   // likewise
-	breakAt  uint64       // see breakFrom
-	halt     *halt        // nil unless a command is to run on a node
-	unwanted *atomic.Bool // set from outside when the world is to end; nil: never
-	over     atomic.Bool  // it has ended, and what it came to is known
-
-	clientBegan atomic.Bool // the function of some client was called
-
-	exact         bool          // Config.ExactTime
-	panicIsCrash  bool          // Config.PanicIsCrash
-	failOnRecover bool          // Config.FailOnRecover
-	watchdog      time.Duration // Config.Watchdog; 0 for none
-	maxTime       time.Duration // Config.MaxTime
-	preempt       bool          // Config.Preempt
-	roles         map[string]Role
-	versions      map[string]func(context.Context, *Node) error
-	system        kernel.Group // the simulator's own goroutines
-	closeIdle     func()       // see closeIdle
-
-	mu            turn.Lock // guards what follows
-	decoders      []func([]byte) (string, bool)
-	clientContext context.Context
-	stopClients   context.CancelFunc
-	clients       int
-	disks         disk.Options
-	chosenDisks   bool // by SetDisks
-	invariants    []invariant
-	digests       []func() uint64 // see State
-	reached       map[uint64]bool // their results
-	lastCheck     chan struct{}   // closed when the invariants were checked for the last time
-	watching      bool            // for moments in which all goroutines wait
-	ending        bool
-	questions     []*question
-	healedAt      time.Time         // when the last faults ended; zero before
-	healed        bool              // all of them have, and none was injected since
-	missing       []link.Program    // that the world has asked for, and the binary lacks
-	withC         []control.Program // that it runs with C, since they have called a stub in an earlier run
-	needsC        []control.Program // that have called one in this run
-	ranWithC      []string          // the paths of all that have run as real programs
-	refused       string            // see control.World.Refuse
-	unable        string            // why this machine could not start a real program; see endIfUnfit
-	trusted       []byte            // see control.World.Trust
-	recoveries    []worker.Recovery
-	actions       worker.Actions
-	requests      worker.Requests
-	unclosed      string // the package of a goroutine that refuseLeaks has let pass
-	kinds         kinds
-	obeyed        int        // processes that ended when they were told to
-	answered      int        // operations of histories that returned an answer
-	called        int        // all of their operations
-	declined      int        // those that failed for certain
-	judged        int        // verdicts on histories
-	accepted      acceptance // see Accept
-	settings      []string   // see control.World.AddSettings
-	lines         []string   // what was logged, for a report
-	t             *testing.T // see T; nil until it is asked for
-	skipped       bool
-	checksInput   bool                    // see pool.How.Check
-	redraws       []string                // values of the input that were drawn again
-	completed     bool                    // the test's function has returned
-	surroundings  string                  // see surround
-	installed     []machine.InstalledFile // that have run
-	images        []*control.Image        // of its containers
-	processor     string                  // see plan.Installation
-	loopSeen      time.Duration           // when a real thread last waited in a loop without a system call; 0 for never
-	realStarts    uint64                  // of real programs
-	realCalls     uint64                  // their system calls
-	compared      *comparison             // nil unless two runs are compared
-	excused       worker.Excused          // see Node.gaveUp
-	failure       *failure
+	t            *testing.T // see T; nil until it is asked for
+	lines        []string   // what was logged, for a report
+	redraws      []string   // values of the input that were drawn again
+	surroundings string     // see surround
+	unclosed     string     // the package of a goroutine that refuseLeaks has let pass
+	refused      string     // see control.World.Refuse
+	skipped      bool
+	completed    bool // the test's function has returned
+	failure      *failure
 }
 
-func newWorld(input plan.Case, outer *testing.T, start time.Time, keep int) *World {
+// clients are those that [World.Client] has added.
+type clients struct {
+	count   int
+	context context.Context // for those to come
+	stop    context.CancelFunc
+	began   atomic.Bool // the function of one was called
+}
+
+// newWorld returns a world whose log keeps so many events.
+func newWorld(config Config, input plan.Case, outer *testing.T, keep int) *World {
 	w := &World{
-		seed:  input.Seed,
-		key:   prng.Seed(input.Seed),
-		input: input,
-		start: start,
-		test:  outer.Name(),
-		outer: outer,
+		config: config,
+		input:  input,
+		outer:  outer,
+		key:    prng.Seed(input.Seed),
 
 		closeIdle: closeIdle(),
 
@@ -139,40 +102,43 @@ func newWorld(input plan.Case, outer *testing.T, start time.Time, keep int) *Wor
 		versions: make(map[string]func(context.Context, *Node) error),
 	}
 	w.log = trace.NewLog(keep, w.stamp)
-	if w.log.KeepsAll() {
-		w.places = newPlaces()
-		w.code = &codeNotes{branches: kernel.Branches{Events: w.log.Counter()}, crashes: make(map[uint64][]func() []kernel.Stack)}
-	}
 	w.injector = faults.NewInjector(cluster{w}, w.key, w.log)
 	w.injector.Given, w.injector.Plan = input.Given, input.Faults
+	w.nodes = &node.Cluster{
+		World: nodeWorld{w}, Key: w.key, Log: w.log, Injector: w.injector, Start: config.Start, PanicIsCrash: config.PanicIsCrash,
+	}
+	w.containers = &container.Runtime{World: nodeWorld{w}, Nodes: w.nodes}
+	if w.log.KeepsAll() {
+		w.recorder = record.New(w.nodes, w.log)
+	}
 	return w
 }
 
 // begin makes what has to be made inside the world.
 func (w *World) begin() {
-	w.start = kernel.WorldTime()
-	w.startNano = kernel.Nano(w.start)
+	w.nodes.Start = kernel.WorldTime()
+	w.nodes.StartNano = kernel.Nano(w.nodes.Start)
 	if w.breakAt > 0 {
-		worldBegins(w.startNano)
+		worldBegins(w.nodes.StartNano)
 	}
 	kernel.Group(0).SetProcess(goproc.New(w.testsMachine()), false)
 	w.renewClients()
-	w.system = kernel.NewGroup()
-	w.system.Hide()
+	w.nodes.System = kernel.NewGroup()
+	w.nodes.System.Hide()
 	made := make(chan struct{})
-	w.goSystem("net", func() {
+	w.nodes.Go("net", func() {
 		config := simnet.Config{Seed: uint64(w.luck("net"))}
-		if !w.exact {
+		if !w.config.ExactTime {
 			config.Link = localNetwork
 		}
 		network, err := simnet.New(config)
 		if err != nil {
 			panic(err) // the configuration is ours
 		}
-		hooks.SetNetwork(network, hooks.Network{
-			Log: w.log, Redraw: w.redraw(), KeepCuts: w.keepCuts(), Aim: w.aim, Sent: w.noteSends(),
+		hooks.OfNetwork(network).Configure(hooks.NetworkConfig{
+			Log: w.log, Redraw: w.redraw(), KeepCuts: w.keepCuts(), Aim: w.aim, Sent: w.compared.Sent(),
 		})
-		w.net = network
+		w.nodes.Net = network
 		close(made)
 	})
 	<-made
@@ -212,9 +178,6 @@ func (w *World) redraw() func() uint64 {
 	}
 }
 
-// goSystem starts a goroutine of the simulator's own, and of that name alone.
-func (w *World) goSystem(name string, f func()) { w.system.Go(w.key.Name("system").Name(name), f) }
-
 // stamp fills in what the kernel knows of an event.
 func (w *World) stamp(e *trace.Event) {
 	m, ok := kernel.Now()
@@ -222,19 +185,14 @@ func (w *World) stamp(e *trace.Event) {
 		return
 	}
 	e.Step = m.Step
-	e.At = kernel.Since(w.start)
+	e.At = kernel.Since(w.nodes.Start)
 	e.Goroutine = m.Goroutine
 	if e.Node == "" {
-		e.Node, e.Incarnation = w.dir.owner(m.Group)
+		e.Node, e.Incarnation = w.nodes.Owner(m.Group)
 	} else {
-		e.Incarnation = w.dir.incarnation(e.Node)
+		e.Incarnation = w.nodes.Incarnation(e.Node)
 	}
-	if w.places != nil {
-		place := w.places.find()
-		if e.Place = place.name; !place.own {
-			w.places.sample(e)
-		}
-	}
+	w.recorder.Place(e)
 	w.injector.See(e)
 	w.breakFrom(e)
 	w.halt.mark(w)
@@ -243,19 +201,19 @@ func (w *World) stamp(e *trace.Event) {
 	}
 }
 
-func (w *World) now() time.Duration { return w.Now().Sub(w.start) }
+func (w *World) now() time.Duration { return w.Now().Sub(w.nodes.Start) }
 
 // Seed returns the seed of this world.
-func (w *World) Seed() uint64 { return w.seed }
+func (w *World) Seed() uint64 { return w.input.Seed }
 
 // Now returns the world's time, in UTC, whatever the clocks of nodes show.
 func (w *World) Now() time.Time { return kernel.WorldTime() }
 
 // Elapsed returns the virtual time since the world began.
-func (w *World) Elapsed() time.Duration { return w.Now().Sub(w.start) }
+func (w *World) Elapsed() time.Duration { return w.Now().Sub(w.nodes.Start) }
 
 // Net returns the network between the nodes.
-func (w *World) Net() *simnet.Network { return w.net }
+func (w *World) Net() *simnet.Network { return w.nodes.Net }
 
 // SetDisks chooses the file system, drive, size and latency of disks that nodes ask for from now
 // on. Storms draw no other models then. Seed and Now of the options have no effect.
@@ -265,17 +223,7 @@ func (w *World) SetDisks(o disk.Options) {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.disks, w.chosenDisks = o, true
-}
-
-// diskOptions returns what was chosen by SetDisks, and whether it was called.
-func (w *World) diskOptions() (o disk.Options, chosen bool) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if !w.chosenDisks && !w.exact {
-		return disk.Options{Latency: usualDisk}, false
-	}
-	return w.disks, w.chosenDisks
+	w.disks = &o
 }
 
 // Rand returns random numbers by seed and name, the same in each call.
@@ -293,7 +241,7 @@ func (w *World) Run(d time.Duration) {
 func (w *World) renewClients() {
 	ctx, stop := context.WithCancel(context.Background())
 	w.mu.Lock()
-	w.clientContext, stop, w.stopClients = ctx, w.stopClients, stop
+	w.clients.context, stop, w.clients.stop = ctx, w.clients.stop, stop
 	w.mu.Unlock()
 	if stop != nil {
 		stop()
@@ -308,7 +256,7 @@ func (w *World) Eventually(within time.Duration, name string, f func() error) {
 	patience := w.input.Haste.Patience(name, within)
 	deadline := began.Add(patience)
 	pause := max(within/100, 1)
-	at := callSite()
+	at := place.Caller()
 	var blocked *time.Timer
 	kernel.Unmarked(0, func() {
 		blocked = kernel.AfterFunc(cmp.Or(2*max(within, 0), time.Second), func() {
@@ -352,7 +300,7 @@ func (w *World) addLine(text string) {
 	completed := w.completed
 	w.mu.Unlock()
 	if completed && m.Group == 0 && m.Goroutine > 1 {
-		panic("a goroutine logs after " + w.test + " has completed: " + text) // as in package testing
+		panic("a goroutine logs after " + w.outer.Name() + " has completed: " + text) // as in package testing
 	}
 	w.keepLine(text)
 }
@@ -360,11 +308,11 @@ func (w *World) addLine(text string) {
 // keepLine adds a line to the log of a report. Unlike addLine it makes no event, so it changes no hash.
 func (w *World) keepLine(text string) {
 	m, _ := kernel.Now()
-	who, _ := w.dir.owner(m.Group)
+	who, _ := w.nodes.Owner(m.Group)
 	if who == "" {
 		who = "-"
 	}
-	line := fmt.Sprintf("%12v %s: %s", m.At.Sub(w.start), who, text)
+	line := fmt.Sprintf("%12v %s: %s", m.At.Sub(w.nodes.Start), who, text)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if len(w.lines) == maxLines {
@@ -375,12 +323,12 @@ func (w *World) keepLine(text string) {
 
 // afterwards tells the test outside what somebody says who has kept a world that is over.
 func (w *World) afterwards(text string) {
-	at := callSite()
+	at := place.Caller()
 	fmt.Fprintf(w.outer.Output(), "%s:%d: %s\n", at.File, at.Line, text)
 }
 
 // Name returns the name of the test.
-func (w *World) Name() string { return w.test }
+func (w *World) Name() string { return w.outer.Name() }
 
 // Failed reports whether the world has failed, also by a failure that it accepts.
 func (w *World) Failed() bool {
@@ -434,7 +382,8 @@ type failure struct {
 	ended    plan.Ended
 	waits    *plan.Site // see plan.File
 	stuck    bool       // likewise
-	asserted assertion
+	asserted place.Assertion
+	logged   string // just before an assertion that has no message
 	step     uint64
 	at       time.Duration
 
@@ -444,7 +393,7 @@ type failure struct {
 }
 
 func (w *World) fail(property, message string, stack []byte) {
-	w.failWith(&failure{property: property, message: unlabelled(message), stack: stack, site: callSite()})
+	w.failWith(&failure{property: property, message: unlabelled(message), stack: stack, site: place.Caller()})
 }
 
 // failWith records a failure, with where in the run it is, unless there is one already.
@@ -459,14 +408,14 @@ func (w *World) failWith(f *failure) {
 		w.log.Add(trace.LogLine, "", "accepted: "+(&worker.Failure{Property: f.property, Message: f.message}).Title())
 		return
 	}
-	w.noteEnd()
+	w.recorder.NoteEnd()
 	w.halt.failing(w, f)
 	w.log.Add(trace.PropertyFail, "", cmp.Or(f.property, f.message), trace.Text("message", f.message))
 	m, _ := kernel.Now()
 	if f.where == "" {
-		f.where, _ = w.dir.owner(m.Group)
+		f.where, _ = w.nodes.Owner(m.Group)
 	}
-	f.step, f.at = m.Step, m.At.Sub(w.start)
+	f.step, f.at = m.Step, m.At.Sub(w.nodes.Start)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.failure = cmp.Or(w.failure, f)

@@ -14,7 +14,7 @@ import (
 var readers = []struct{ module, folder string }{
 	{".", "internal"}, {".", "checker"}, {"nats", "fleet"},
 	{".", "sim/services/internal"}, {"sim/compose/reader", "."}, {"sim/services/servers", "."},
-	{"internal/trace/wire", "."}, {"internal/images/pull", "."},
+	{"internal/decode/wire", "."}, {"internal/images/pull", "."},
 }
 
 // fuzzInputs is how many inputs each fuzz test tries beyond its corpus: some seconds' worth.

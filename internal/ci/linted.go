@@ -20,7 +20,7 @@ const lintedFile = "internal/ci/linted.txt"
 
 // heavy are the directories outside the long tier whose libraries take long.
 var heavy = []string{
-	"examples/stack", "internal/trace/wire", "sim/compose/reader", "sim/services/servers", "internal/images/pull",
+	"examples/stack", "internal/decode/wire", "sim/compose/reader", "sim/services/servers", "internal/images/pull",
 }
 
 func isLarge(file string) bool {

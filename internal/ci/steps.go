@@ -29,7 +29,7 @@ var dirTiers = map[string]*tier{
 	"examples/stack": databases, "internal/ci/conform/s3": databases,
 
 	"examples/lease": examples, "sim/compose/reader": examples, "sim/services/servers": examples,
-	"internal/ci/conform/stacks": examples, "internal/trace/wire": examples, "internal/images/pull": examples,
+	"internal/ci/conform/stacks": examples, "internal/decode/wire": examples, "internal/images/pull": examples,
 
 	"examples/choreography": long, "examples/databases": long, "examples/deltas": long, "examples/events": long,
 	"examples/fallacies": long, "examples/fleet": long, "examples/generals": long, "examples/grpc": long,
@@ -207,7 +207,7 @@ func testDir(w io.Writer, dir string) error {
 		args = append(args, "-sim.runs=2")
 	case dir == "examples/stack" && !long.on:
 		args = append(testFlags(), "./e2e", "-sim.runs=2")
-	case dir == "sim/compose/reader" || dir == "internal/trace/wire" || dir == "internal/images/pull":
+	case dir == "sim/compose/reader" || dir == "internal/decode/wire" || dir == "internal/images/pull":
 		return stockGo(w, dir, args...) // it runs in no world
 	}
 	return patchedGo(w, dir, args...)

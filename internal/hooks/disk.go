@@ -6,8 +6,84 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/users"
+	"github.com/terrella-go/terrella/internal/hooks/site"
 	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/trace"
 )
+
+// A Disk is the inside of a *disk.Disk.
+type Disk interface {
+	// Sends tells a disk that has DiskConfig.Spare that its machine is about to send data.
+	Sends()
+	// Configure connects the new disk to its world.
+	Configure(to DiskConfig)
+	// Image returns an image with the files that a program would see on the disk, which nobody uses any more.
+	Image() *Image
+	// MakeSpecialFile makes the file of a Unix socket or a named pipe on the disk.
+	MakeSpecialFile(name string, mode fs.FileMode) error
+	// OpenUnnamed opens a new file of the disk that has no name. It is a disk.File.
+	OpenUnnamed(dir string, flag int, perm fs.FileMode) (any, error)
+	// Exchange has two names of the disk lead to what the other did.
+	Exchange(a, b string) error
+	// Equip calls f, which writes to the disk what it has held for ever: that is durable.
+	Equip(f func())
+	// BeginEquip is Equip for all that anybody writes until end is called. Faults still strike.
+	BeginEquip() (end func())
+	// Locate walks a path of the disk from the root, as Linux does. It follows a symbolic link in the last element
+	// only if follow is set. It stops at a name in the root for which foreign is true, and appends the rest of the
+	// path. It takes no time, and no fault strikes it.
+	Locate(path string, follow bool, foreign func(name string) bool) (Entry, error)
+	// OpenPath opens any file of the disk without access to its contents, as O_PATH does. It follows no symbolic link.
+	// The result is a disk.File.
+	OpenPath(name string) (any, error)
+	// Rename works as renameat2(2) does: a directory may replace an empty one, and nothing is replaced
+	// unless replace is set.
+	Rename(from, to string, replace bool) error
+	// Peek returns the contents of a file of the disk, and nil if it has none. It is no operation of the disk.
+	Peek(name string) []byte
+	// SyncAll makes everything on the disk durable, as syncfs(2) does.
+	SyncAll() error
+	// HarmTo returns what the faults of the disk have done to a group of goroutines.
+	HarmTo(g kernel.Group) DiskHarm
+	// MoveFaults moves the active faults of the disk to another.
+	MoveFaults(to any)
+	// Move tells the disk the name and the clock of the machine that has it now.
+	Move(node string, now func() time.Time)
+	// MarkMount makes a file of the disk a mount point, which can't be removed or replaced. It also says whether that
+	// file and all below it are read-only.
+	MarkMount(name string, readOnly bool) error
+	// Chown gives a file of the disk another owner. It follows no symbolic link.
+	Chown(name string, to users.Owner) error
+	// MakeDevice makes the node of a device on the disk.
+	MakeDevice(name string, mode fs.FileMode, number uint64) error
+}
+
+// A DiskConfig is what a world gives to a disk.
+type DiskConfig struct {
+	Log  *trace.Log // of events; nil records nothing
+	Node string     // the machine that it belongs to, in events
+	Weak Weakness
+	// Spare, unless it is nil, says whether what the current goroutine is about to change will be durable
+	// when the machine next sends data or renames a file, and whether all others' changes will. It must
+	// not use the disk.
+	Spare func() (own, others bool)
+	// Aim, unless it is nil, is told of the calls that faults can be aimed at. It must not use the disk.
+	Aim site.Aim
+	// Changes, unless it is nil, is called just before an operation changes something. It must not use the disk.
+	Changes func()
+	// Immune, unless it is nil, reports whether a file is a program that faults leave alone. It must not use the disk.
+	Immune func(name string) bool
+}
+
+// A Weakness is a set of promises that a disk breaks. `terrella mutate` tests tests with it: one
+// that relies on a promise must fail without it.
+type Weakness struct {
+	Sync    bool   // syncs of files succeed and do nothing
+	SyncDir bool   // syncs of directories succeed and do nothing
+	Rename  bool   // replacing a file by a rename is no longer atomic for crashes
+	Used    func() // called whenever a promise is broken; it must not use the disk
+}
 
 // An Entry is where a path leads on a disk.
 type Entry struct {
@@ -23,25 +99,6 @@ type Entry struct {
 	Dots   string      // "." or "..", if that is the path's last element
 	Err    error       // of looking up the last element, but never ENOENT
 }
-
-// Locate walks a path of a *disk.Disk from the root, as Linux does. It follows a symbolic link in the
-// last element only if follow is set. It stops at a name in the root for which foreign is true, and
-// appends the rest of the path. It takes no time, and no fault strikes it.
-var Locate func(disk any, path string, follow bool, foreign func(name string) bool) (Entry, error)
-
-// OpenPath opens any file of a *disk.Disk without access to its contents, as O_PATH does. It follows
-// no symbolic link. The result is a disk.File.
-var OpenPath func(disk any, name string) (any, error)
-
-// Rename is that of a *disk.Disk as renameat2(2) has it: a directory may replace an empty one, and
-// nothing is replaced unless replace is set.
-var Rename func(disk any, from, to string, replace bool) error
-
-// Peek returns the contents of a file of a *disk.Disk, and nil if it has none. It is no operation of the disk.
-var Peek func(disk any, name string) []byte
-
-// SyncAll makes everything on a *disk.Disk durable, as syncfs(2) does.
-var SyncAll func(disk any) error
 
 // A Sync says what a write or a sync makes durable.
 type Sync uint8
@@ -87,22 +144,3 @@ func (h *DiskHarm) Add(more DiskHarm) {
 		h.Damaged = more.Damaged
 	}
 }
-
-// DiskHarmOf returns what the faults of a *disk.Disk have done to a group of goroutines.
-var DiskHarmOf func(disk any, g kernel.Group) DiskHarm
-
-// MoveFaults moves the active faults of one *disk.Disk to another.
-var MoveFaults func(from, to any)
-
-// MoveDisk tells a *disk.Disk the name and the clock of the machine that has it now.
-var MoveDisk func(disk any, node string, now func() time.Time)
-
-// WallTime returns what a *clock.Skewed showed at a time of its world. It does not know of strobes that are over.
-var WallTime func(clock any, at time.Time) time.Time
-
-// ReadClock returns the monotonic time of a *clock.Skewed, and how long that has stood still.
-var ReadClock func(clock any) (monotonic, stopped time.Duration)
-
-// CorrectClock takes back what drifts and leap seconds have done to the wall time of a
-// *clock.Skewed, as a time service does.
-var CorrectClock func(clock any)

@@ -19,9 +19,6 @@ type Ports struct {
 	Lacking []int
 }
 
-// PortsOf returns the ports of a *simnet.Host.
-var PortsOf func(host any) Ports
-
 // Demand says who has asked a host for connections, and whom its main goroutine has asked in vain.
 type Demand struct {
 	Dials     map[Dial]int // how often each was made, whatever became of it
@@ -40,11 +37,3 @@ type Wait struct {
 	Peer        string        // a name that was looked up, or a host and a port
 	First, Last time.Duration // how long ago the attempts were made; Last is 0 while one is under way
 }
-
-// WatchDemand has a *simnet.Host note its [Demand] until it has opened all of some ports, or any if the list is
-// empty. It is called for each new process.
-// ForMain reports whether the calling goroutine works for the main goroutine of that process.
-var WatchDemand func(host any, ports []int, forMain func() bool)
-
-// DemandOf returns what a *simnet.Host has noted.
-var DemandOf func(host any) Demand

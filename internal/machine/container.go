@@ -41,7 +41,7 @@ func (m *Machine) installContainer(d *disk.Disk) {
 		{"etc/resolv.conf", "nameserver " + DockerNameServer + "\noptions ndots:0\n"},
 		{".dockerenv", ""},
 	} {
-		at, _ := hooks.Locate(d, f.name, false, nil)
+		at, _ := hooks.OfDisk(d).Locate(f.name, false, nil)
 		if at.Mount { // the user's own
 			continue
 		}

@@ -165,7 +165,7 @@ func (m *Machine) listenersText(udp bool) (text string) {
 		state = 7 // TCP_CLOSE
 	}
 	other := func(p hooks.Port) bool { return p.UDP != udp }
-	for i, p := range slices.DeleteFunc(hooks.PortsOf(m.Network()).Open, other) {
+	for i, p := range slices.DeleteFunc(hooks.OfHost(m.Network()).Ports().Open, other) {
 		var address netip.Addr
 		if p.Loopback {
 			address = netip.AddrFrom4([4]byte{127, 0, 0, 1})

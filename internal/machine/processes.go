@@ -106,7 +106,7 @@ func (t *processTable) release() {
 func (m *Machine) installedDisk() *disk.Disk {
 	d := m.Disk()
 	if m.needsInstalling() {
-		hooks.Equip(d, func() { m.install(d) })
+		hooks.OfDisk(d).Equip(func() { m.install(d) })
 	}
 	return d
 }
@@ -115,8 +115,8 @@ func (m *Machine) installedDisk() *disk.Disk {
 func (m *Machine) Furnish(program string) {
 	d := m.installedDisk()
 	for _, dir := range append([]string{"run", "var/run"}, m.Installed().Package(program)...) {
-		if e, err := hooks.Locate(d, dir, false, nil); err == syscall.ENOENT || err == nil && !e.Exists {
-			hooks.Equip(d, func() {
+		if e, err := hooks.OfDisk(d).Locate(dir, false, nil); err == syscall.ENOENT || err == nil && !e.Exists {
+			hooks.OfDisk(d).Equip(func() {
 				if dir == "var/run" {
 					d.Symlink("/run", dir)
 				} else {

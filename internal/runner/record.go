@@ -12,6 +12,8 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/decode/traffic"
+	"github.com/terrella-go/terrella/internal/explain/story"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/reexec"
 	"github.com/terrella-go/terrella/internal/runner/cause"
@@ -19,8 +21,6 @@ import (
 	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/trace/story"
-	"github.com/terrella-go/terrella/internal/trace/traffic"
 )
 
 // writeTrace runs a world again and writes its events to the file of -sim.trace. A failure is told as in its report.

@@ -8,8 +8,8 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/terrella-go/terrella/internal/trace/follow"
-	"github.com/terrella-go/terrella/internal/trace/story"
+	"github.com/terrella-go/terrella/internal/explain/follow"
+	"github.com/terrella-go/terrella/internal/explain/story"
 )
 
 // writeTrail writes the trail that the page opens on, if there is one, and the index in which it finds other values.

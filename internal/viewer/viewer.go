@@ -20,9 +20,9 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/explain/follow"
+	"github.com/terrella-go/terrella/internal/explain/story"
 	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/trace/follow"
-	"github.com/terrella-go/terrella/internal/trace/story"
 )
 
 //go:embed page

@@ -155,7 +155,7 @@ func (s *Stack) startSideService(r *running) {
 	s.publish(r, n)
 	if ports := slices.Concat(kind.ports, r.Served); kind != unneeded && ports != nil {
 		last := hooks.Port{Number: slices.Max(ports)}
-		for !slices.Contains(hooks.PortsOf(n.Net()).Open, last) && n.Running() {
+		for !slices.Contains(hooks.OfHost(n.Net()).Ports().Open, last) && n.Running() {
 			time.Sleep(time.Millisecond)
 		}
 	}
@@ -165,10 +165,10 @@ func (s *Stack) startSideService(r *running) {
 func (s *Stack) publish(r *running, n *sim.Node) {
 	kernel.Unmarked(0, func() {
 		for _, m := range r.Mappings {
-			hooks.Publish(n.Net(), uint16(m.Published), uint16(m.Port))
+			hooks.OfHost(n.Net()).Publish(uint16(m.Published), uint16(m.Port))
 		}
 		if r.OnHost {
-			hooks.Publish(n.Net(), 0, 0)
+			hooks.OfHost(n.Net()).Publish(0, 0)
 		}
 	})
 }
@@ -279,7 +279,7 @@ func (s *Stack) replace(r *running, start func(string) *sim.Node) *sim.Node {
 		s.world.Fatalf("compose: the function that replaces %s returns no node", r.Name)
 	}
 	for _, name := range append([]string{r.Name}, r.Aliases...) {
-		if err := hooks.AddName(n.Net(), name); err != nil {
+		if err := hooks.OfHost(n.Net()).AddName(name); err != nil {
 			s.world.Fatalf("compose: %s: %v", r.Name, err)
 		}
 	}

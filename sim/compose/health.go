@@ -109,7 +109,7 @@ func (s *service) awaitStart(w *sim.World, n *sim.Node) error {
 		if !n.Running() || n.Incarnation() != incarnation || control.OfNode(n).Condition().Waits {
 			since, incarnation = w.Now(), n.Incarnation()
 		}
-		listens := slices.ContainsFunc(hooks.PortsOf(n.Net()).Open, func(p hooks.Port) bool {
+		listens := slices.ContainsFunc(hooks.OfHost(n.Net()).Ports().Open, func(p hooks.Port) bool {
 			return !p.UDP && (len(s.Ports) == 0 || slices.Contains(s.Ports, p.Number))
 		})
 		switch is := control.OfNode(n).Condition(); {

@@ -124,7 +124,7 @@ func (s *servers) End(unknown []string) {
 	if !s.options.probe || s.Path == "" || s.test == nil {
 		return
 	}
-	missed := hooks.PortsOf(s.test.Net()).Missed
+	missed := hooks.OfHost(s.test.Net()).Ports().Missed
 	if len(missed)+len(unknown) == 0 {
 		return
 	}

@@ -44,7 +44,7 @@ func (s *Stack) URL(service string) string {
 func (s *Stack) addrByPorts(r *running) string {
 	var opened []hooks.Port
 	for _, n := range r.nodes {
-		opened = append(opened, hooks.PortsOf(n.Net()).Ever...)
+		opened = append(opened, hooks.OfHost(n.Net()).Ports().Ever...)
 	}
 	opened = slices.DeleteFunc(opened, func(p hooks.Port) bool { return p.UDP || p.Loopback && !r.OnHost })
 	rank := func(p hooks.Port) int {

@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/explain/follow"
+	"github.com/terrella-go/terrella/internal/explain/story"
 	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/trace/follow"
-	"github.com/terrella-go/terrella/internal/trace/story"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 

@@ -39,7 +39,7 @@ func inWorld(t *testing.T, seed uint64, link simnet.Link, f func(n *simnet.Netwo
 			return
 		}
 		defer n.Close()
-		hooks.SetNetwork(n, hooks.Network{Log: log})
+		hooks.OfNetwork(n).Configure(hooks.NetworkConfig{Log: log})
 		f(n)
 		finished = true
 	})

@@ -176,7 +176,7 @@ func TestForbiddenImportsAreFound(t *testing.T) {
 		{"internal/runner", module + "/sim", false},
 		{"internal/runner", module + "/net", false},
 		{"net", module + "/internal/kernel/selfcheck", false},
-		{"internal/trace", module + "/internal/trace/story", false},
+		{"internal/trace", module + "/internal/explain/story", false},
 		{"internal/machine/vfs", module + "/internal/machine/process", false},
 		{"sim", module + "/internal/ci", false},
 		{"sim/workload", module + "/internal/hooks", false},

@@ -12,8 +12,8 @@ type rule struct {
 }
 
 // product stands for all packages below internal that are no tools for development.
-const product = "base/... toolchain/... reexec/... kernel/... trace/... hooks/... machine/... faults plan mutants " +
-	"worker viewer runner/... campaign/..."
+const product = "base/... toolchain/... reexec/... kernel/... trace decode/... explain/... hooks/... machine/... " +
+	"faults plan mutants worker viewer runner/... campaign/..."
 
 // command returns the directories of some packages of the command.
 func command(names string) string {
@@ -52,12 +52,6 @@ var rules = []rule{
 		"worlds know nothing of what is simulated in them"},
 	{"internal/kernel/selfcheck", "base/prng kernel", "it checks the kernel alone"},
 	{"internal/trace", "base/outside base/secrets base/stored kernel/turn", "everything writes events"},
-	{"internal/trace/action", "trace", "it is the one reader of events"},
-	{"internal/trace/follow", "base/outside base/shell base/source trace trace/action", "it reads what was recorded, and no story"},
-	{"internal/trace/hang", "trace", "a world asks it too, when a property does not come true"},
-	{"internal/trace/story", "base/outside base/source trace trace/action trace/follow trace/hang",
-		"it tells what was recorded, whoever recorded it"},
-	{"internal/trace/traffic", "base/secrets trace", "it reads what was recorded, and is given the means to build"},
 	{"internal/hooks", "base/users hooks/site kernel trace", "clock, net and disk set it, and it knows none of them"},
 	{"internal/hooks/site", "base/source kernel kernel/turn", "it names calls, and knows no fault"},
 	{"internal/hooks/checkerclock", "", "it is what checker and sim have in common"},
@@ -105,7 +99,13 @@ var rules = []rule{
 	{"internal/mutants", "base/source kernel/patched", "it changes sources, and counts"},
 	{"internal/worker", "base/inputs base/outside base/processes base/shell base/source mutants plan",
 		"it is what processes have in common"},
-	{"internal/viewer", "base/outside trace trace/follow trace/story", "it shows what was recorded, whoever recorded it"},
+	{"internal/decode/traffic", "base/secrets trace", "it reads what was recorded, and is given the means to build"},
+	{"internal/explain/action", "trace", "it is the one reader of events"},
+	{"internal/explain/follow", "base/outside base/shell base/source trace explain/action", "it reads what was recorded, and no story"},
+	{"internal/explain/hang", "trace", "a world asks it too, when a property does not come true"},
+	{"internal/explain/story", "base/outside base/source trace explain/action explain/follow explain/hang",
+		"it tells what was recorded, whoever recorded it"},
+	{"internal/viewer", "base/outside trace explain/follow explain/story", "it shows what was recorded, whoever recorded it"},
 	{"internal/runner/shrink", "faults plan", "it is given a function that runs worlds"},
 	{"internal/runner/races", "base/outside base/source kernel/patched", "it reads what the race detector writes"},
 	{"internal/runner/options", "base/prng plan worker", "it only reads how the test binary was started and built"},
@@ -117,14 +117,14 @@ var rules = []rule{
 		"it hands tasks on, and does not judge what comes of them"},
 	{"internal/runner/variations", "base/prng faults hooks/site plan runner/pool", "it makes cases, and runs none"},
 	{"internal/runner/report", "base/outside base/shell base/source base/wholefile faults kernel plan " +
-		"runner/catalogue runner/options runner/pool trace trace/story viewer worker",
+		"runner/catalogue runner/options runner/pool trace explain/story viewer worker",
 		"it is given values, and runs no world"},
 	{"internal/runner/cause", "base/prng base/source kernel mutants plan runner/pool runner/variations " +
 		"runner/watched worker", "it is given a pool, and writes no report"},
 	{"internal/runner/trial", "base/shell base/source faults plan runner/options runner/pool runner/report " +
-		"runner/variations trace/story worker", "it is given a function that runs worlds"},
+		"runner/variations explain/story worker", "it is given a function that runs worlds"},
 	{"internal/runner", "base/outside base/prng base/shell base/source faults kernel mutants plan reexec/... runner/... " +
-		"trace/... worker",
+		"trace decode/... explain/... worker",
 		"it is given a function that runs a world, and knows nothing of what is in one"},
 
 	{"sim/prop", "sim/internal/hook", "production code imports it"},
@@ -149,6 +149,14 @@ var rules = []rule{
 		"it is what services and compose have in common"},
 	{"sim/internal/control", "base/users hooks trace",
 		"package sim implements it for its subpackages, so it knows none of them"},
+	{"sim/internal/place", "base/outside base/source kernel plan runner/options trace", "it only reads stacks and sources"},
+	{"sim/internal/node", "base/prng base/source clock disk faults hooks kernel kernel/turn machine machine/goproc mutants " +
+		"net plan sim/internal/control sim/internal/place trace worker", "nodes know no container, and no recorder"},
+	{"sim/internal/container", "base/source base/users disk hooks kernel kernel/turn machine machine/goproc " +
+		"machine/provision reexec/link sim/internal/control sim/internal/node trace worker",
+		"it supervises nodes, and sees its world through an interface"},
+	{"sim/internal/record", "base/secrets decode/traffic hooks kernel kernel/turn machine runner/pool sim/internal/node " +
+		"sim/internal/place sim/internal/quote trace", "it only looks on, and changes no run"},
 	{"sim/internal/hook", "", "production code imports it"},
 	{"sim", product + " checker/... clock disk net sim/...", "it puts a world together"},
 	{"internal/existing", "base/source hooks kernel/patched reexec sim sim/compose worker",
@@ -194,7 +202,7 @@ var rules = []rule{
 	{"internal/finding/corpus", "ci/measure worker", "it builds tests, and runs none"},
 	{"internal/finding/blame", "ci/measure finding/corpus plan", "it runs tests, and reads their failure files"},
 	{"internal/finding/sight", "ci/measure finding/corpus plan runner/cause runner/options runner/pool runner/report " +
-		"trace trace/story worker", "it records failures, and writes their reports as the runner does"},
+		"trace explain/story worker", "it records failures, and writes their reports as the runner does"},
 	{"internal/finding/scoreboard", "base/prng base/source ci/measure plan worker",
 		"it builds tests, and runs their worlds"},
 	{"internal/flakytable", "campaign/flaky", "it runs the command, and counts"},

@@ -36,7 +36,7 @@ func lookUp(ctx context.Context, host string) ([]netip.Addr, error) {
 	}
 	texts, err := p.Machine.Network().LookupHost(ctx, host)
 	var missing *net.DNSError
-	if errors.As(err, &missing) && missing.IsNotFound && !hooks.IsHidden(p.Machine.Network(), host) && p.Machine.First(host) {
+	if errors.As(err, &missing) && missing.IsNotFound && !hooks.OfHost(p.Machine.Network()).IsHidden(host) && p.Machine.First(host) {
 		p.Machine.Refuse("looking up " + strconv.Quote(host) + ", which is no node's name,")
 		p.Machine.Miss(machine.MissingHost, host)
 	}

@@ -129,7 +129,7 @@ func (s Step) unpack(archive io.ReaderAt, size int64) (*hooks.Image, error) {
 	if err != nil {
 		return nil, err
 	}
-	return hooks.NewImage(func(to any) error {
+	return hooks.Images.New(func(to any) error {
 		var buffer bytes.Buffer // for all files, because fresh memory costs more than the copying
 		for _, f := range r.File {
 			if err := unpackFile(to.(*disk.Disk), f, &buffer); err != nil {

@@ -55,7 +55,7 @@ func (c Container) rehearse() (found firstStart, err error) {
 	defer m.Release()
 	isAlone := func() bool {
 		isPublic := func(p hooks.Port) bool { return !p.Loopback }
-		return !dialled && !slices.ContainsFunc(hooks.PortsOf(m.Host).Ever, isPublic)
+		return !dialled && !slices.ContainsFunc(hooks.OfHost(m.Host).Ports().Ever, isPublic)
 	}
 	var began time.Time
 	var started bool
@@ -73,7 +73,7 @@ func (c Container) rehearse() (found firstStart, err error) {
 		},
 		Starts: func(s machine.Start) {
 			if started && isAlone() { // the first program is the entry script itself
-				files, found.Start, found.Takes = hooks.ImageOfDisk(d), s, kernel.Since(began)
+				files, found.Start, found.Takes = hooks.OfDisk(d).Image(), s, kernel.Since(began)
 				found.Lines = slices.Clone(lines)
 			}
 			started = true
@@ -87,7 +87,7 @@ func (c Container) rehearse() (found firstStart, err error) {
 		time.Sleep(time.Duration(seed.Sum64() % uint64(50*time.Millisecond)))
 		network, _ := simnet.New(simnet.Config{}) // the zero configuration and the name are valid
 		m.Host, _ = network.AddHost("setup")
-		if err = hooks.FixAddress(m.Host, netip.MustParseAddr(ownAddress)); err != nil {
+		if err = hooks.OfHost(m.Host).FixAddress(netip.MustParseAddr(ownAddress)); err != nil {
 			return
 		}
 		group, p, done := kernel.NewGroup(), goproc.New(m), make(chan error, 1)
@@ -104,7 +104,7 @@ func (c Container) rehearse() (found firstStart, err error) {
 		kernel.Stop()
 	})
 	if files != nil {
-		found.Files = hooks.FilesOfRoot(files)
+		found.Files = hooks.Images.FilesOfRoot(files)
 	}
 	if found.keepsAddress() {
 		return firstStart{cutShort: found.cutShort}, err

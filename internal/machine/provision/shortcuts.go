@@ -74,6 +74,6 @@ func decodeShortcut(stored []byte) (*Shortcut, error) {
 	if err := gob.NewDecoder(bytes.NewReader(stored[:end])).Decode(&found); err != nil || found.Files == nil {
 		return nil, err
 	}
-	files, err := hooks.NewRoot(found.Files)
+	files, err := hooks.Images.NewRoot(found.Files)
 	return &Shortcut{files, found.Start, found.Takes, found.Lines}, err
 }

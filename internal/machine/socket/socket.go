@@ -142,7 +142,7 @@ func (n *Stack) Open(p *process.Process, family, kind, protocol int) (vfs.File, 
 	if err != nil {
 		return nil, err
 	}
-	return n.newSocket(p, hooks.NewSocket(n.Machine.Network(), k), family, kind), nil
+	return n.newSocket(p, hooks.OfHost(n.Machine.Network()).NewSocket(k), family, kind), nil
 }
 
 var socketKinds = map[[2]int]hooks.SocketKind{
@@ -203,7 +203,7 @@ func (n *Stack) Pair(p *process.Process, family, kind, protocol int) (one, other
 	if family != syscall.AF_UNIX {
 		return nil, nil, syscall.EOPNOTSUPP
 	}
-	a, b := hooks.SocketPair(n.Machine.Network(), k)
+	a, b := hooks.OfHost(n.Machine.Network()).SocketPair(k)
 	return n.newSocket(p, a, family, kind), n.newSocket(p, b, family, kind), nil
 }
 
@@ -311,7 +311,7 @@ func (n *Stack) mayReach(to hooks.SocketAddr) {
 	if n.Machine.Dials != nil && at.IsValid() && !at.IsLoopback() && !at.Unmap().IsUnspecified() {
 		n.Machine.Dials()
 	}
-	if at.IsValid() && !hooks.Reaches(n.Machine.Network(), at) && n.Machine.First(at.String()) {
+	if at.IsValid() && !hooks.OfHost(n.Machine.Network()).Reaches(at) && n.Machine.First(at.String()) {
 		n.Machine.Refuse("reaching " + to.Inet.String() + ", an address that no node has,")
 		n.Machine.Miss(machine.MissingAddress, to.Inet.String())
 	}
@@ -326,7 +326,7 @@ func (n *Stack) mayMean(to hooks.SocketAddr) {
 	if port < chosen || !to.Inet.Addr().IsLoopback() {
 		return
 	}
-	found, others := hooks.Serves(n.Machine.Network(), to.Inet)
+	found, others := hooks.OfHost(n.Machine.Network()).Serves(to.Inet)
 	if found || !n.Machine.First(to.Inet.String()) {
 		return
 	}

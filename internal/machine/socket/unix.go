@@ -50,7 +50,7 @@ func (s *Socket) bindUnix(p *process.Process, path string) error {
 	if _, err := p.FS.DiskOf(name).Lstat(name); err != nil && named {
 		return syscall.EINVAL
 	}
-	err = hooks.MakeSpecialFile(p.FS.DiskOf(name), name, fs.ModeSocket|p.Masked(0o777))
+	err = hooks.OfDisk(p.FS.DiskOf(name)).MakeSpecialFile(name, fs.ModeSocket|p.Masked(0o777))
 	if err == syscall.EEXIST {
 		return syscall.EADDRINUSE
 	}

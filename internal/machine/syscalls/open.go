@@ -145,11 +145,11 @@ func makeNode(p *Task, name string, c *Call, next int) error {
 	mode := uint32(c.Args[next])
 	switch mode & syscall.S_IFMT {
 	case 0, syscall.S_IFREG:
-		return hooks.MakeSpecialFile(p.FS.DiskOf(name), name, p.Masked(mode))
+		return hooks.OfDisk(p.FS.DiskOf(name)).MakeSpecialFile(name, p.Masked(mode))
 	case syscall.S_IFIFO:
-		return hooks.MakeSpecialFile(p.FS.DiskOf(name), name, fs.ModeNamedPipe|p.Masked(mode))
+		return hooks.OfDisk(p.FS.DiskOf(name)).MakeSpecialFile(name, fs.ModeNamedPipe|p.Masked(mode))
 	case syscall.S_IFSOCK:
-		return hooks.MakeSpecialFile(p.FS.DiskOf(name), name, fs.ModeSocket|p.Masked(mode))
+		return hooks.OfDisk(p.FS.DiskOf(name)).MakeSpecialFile(name, fs.ModeSocket|p.Masked(mode))
 	case syscall.S_IFCHR, syscall.S_IFBLK:
 		return p.makeDevice(name, mode, uint64(c.id(next+1)))
 	}

@@ -44,7 +44,7 @@ func (p *Task) makeDevice(name string, mode uint32, number uint64) error {
 	if mode&syscall.S_IFMT == syscall.S_IFCHR {
 		kind |= fs.ModeCharDevice
 	}
-	return hooks.MakeDevice(p.FS.DiskOf(name), name, kind|p.Masked(mode), number)
+	return hooks.OfDisk(p.FS.DiskOf(name)).MakeDevice(name, kind|p.Masked(mode), number)
 }
 
 // unchangeable returns the error for making or removing a name below /dev, /proc or /sys. Under Docker, root may

@@ -127,9 +127,9 @@ func rename(p *Task, oldPath, newPath relativePath, flags int) error {
 	}
 	switch flags {
 	case exchange:
-		err = hooks.Exchange(d, from.Name, to.Name)
+		err = hooks.OfDisk(d).Exchange(from.Name, to.Name)
 	default:
-		err = hooks.Rename(d, from.Name, to.Name, flags != noReplace)
+		err = hooks.OfDisk(d).Rename(from.Name, to.Name, flags != noReplace)
 	}
 	if err != nil || old == nil || now != nil && vfs.InodeOf(now) == vfs.InodeOf(old) {
 		return err

@@ -20,7 +20,7 @@ func syncData(p *Task, c *Call, f *vfs.DiskFile) (uintptr, error) {
 // syncAll answers sync, which can't fail.
 func syncAll(p *Task, c *Call) (uintptr, error) {
 	p.FS.Store()
-	hooks.SyncAll(p.FS.Disk())
+	hooks.OfDisk(p.FS.Disk()).SyncAll()
 	return 0, nil
 }
 
@@ -29,7 +29,7 @@ func syncFileSystem(p *Task, c *Call, o *vfs.Open) (uintptr, error) {
 		return 0, nil
 	}
 	p.FS.Store()
-	return 0, hooks.SyncAll(p.FS.Disk())
+	return 0, hooks.OfDisk(p.FS.Disk()).SyncAll()
 }
 
 // startWriteback answers sync_file_range. That call makes nothing durable: it writes no metadata,

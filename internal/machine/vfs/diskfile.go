@@ -130,7 +130,7 @@ func (v *FS) OpenOnDisk(at hooks.Entry, flags int, mode fs.FileMode) (File, erro
 	case at.Mode&fs.ModeSymlink != 0:
 		return nil, syscall.ELOOP
 	case flags&Unnamed != 0:
-		f, err := hooks.OpenUnnamed(d, at.Name, diskFlags(flags), mode)
+		f, err := hooks.OfDisk(d).OpenUnnamed(at.Name, diskFlags(flags), mode)
 		if err != nil {
 			return nil, err
 		}
@@ -179,7 +179,7 @@ func (f PathFile) Fstat(to *syscall.Stat_t) error { return f.To.Fstat(to) }
 
 // OpenPath opens any file of the disk, without access to its contents.
 func (v *FS) OpenPath(name string) (*DiskFile, error) {
-	f, err := hooks.OpenPath(v.DiskOf(name), name)
+	f, err := hooks.OfDisk(v.DiskOf(name)).OpenPath(name)
 	if err != nil {
 		return nil, err
 	}

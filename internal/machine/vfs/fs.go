@@ -67,7 +67,7 @@ func TooLarge() error {
 
 // OpenInMemory returns a new file without a name. Such files lie on a disk that no fault strikes.
 func (v *FS) OpenInMemory(flags int, mode fs.FileMode) (*DiskFile, error) {
-	f, err := hooks.OpenUnnamed(v.memory(), ".", syscall.O_RDWR, mode)
+	f, err := hooks.OfDisk(v.memory()).OpenUnnamed(".", syscall.O_RDWR, mode)
 	if err != nil {
 		return nil, err
 	}

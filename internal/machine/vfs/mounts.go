@@ -39,10 +39,10 @@ func (v *FS) memory() *disk.Disk {
 	if v.inMemory == nil {
 		o := disk.Options{Now: time.Now}
 		if v.HasOwners {
-			o.Files, _ = hooks.NewRoot([]hooks.RootFile{{Name: ".", Mode: fs.ModePerm}}) // that name is valid
+			o.Files, _ = hooks.Images.NewRoot([]hooks.RootFile{{Name: ".", Mode: fs.ModePerm}}) // that name is valid
 		}
 		d := disk.New(o)
-		hooks.Equip(d, func() { d.MkdirAll(sharedDir, fs.ModePerm|fs.ModeSticky) })
+		hooks.OfDisk(d).Equip(func() { d.MkdirAll(sharedDir, fs.ModePerm|fs.ModeSticky) })
 		v.inMemory = d
 	}
 	return v.inMemory
@@ -88,14 +88,14 @@ func (v *FS) Locate(name string, follow bool) (Entry, error) {
 func (v *FS) locateOnDisks(name string, follow bool) (e hooks.Entry, err error) {
 	e.Name, e.Slash = rooted(name), strings.HasSuffix(name, "/")
 	if !Virtual(e.Name) && !InMemory(e.Name) || strings.Contains(name, "..") { // else the disk need not even exist
-		if e, err = hooks.Locate(v.Disk(), name, follow, Virtual); err != nil {
+		if e, err = hooks.OfDisk(v.Disk()).Locate(name, follow, Virtual); err != nil {
 			return e, err
 		}
 	} else if Virtual(e.Name) {
 		e.Slash = false
 	}
 	if InMemory(e.Name) {
-		return hooks.Locate(v.memory(), e.Name+strings.Repeat("/", Bit(e.Slash)), follow, nil)
+		return hooks.OfDisk(v.memory()).Locate(e.Name+strings.Repeat("/", Bit(e.Slash)), follow, nil)
 	}
 	return e, nil
 }
@@ -141,7 +141,7 @@ func (v *FS) locateInBoth(name string, follow bool) (Entry, error) {
 
 // entry returns what has a name. Its directory exists, on the disk or among installed files.
 func (v *FS) entry(name string) (Entry, error) {
-	e, err := hooks.Locate(v.Disk(), name, false, nil)
+	e, err := hooks.OfDisk(v.Disk()).Locate(name, false, nil)
 	if e.Exists && name != v.Placeholder || err != nil && err != syscall.ENOENT {
 		return Entry{Entry: e}, err
 	}

@@ -31,7 +31,7 @@ const (
 
 // NewPipe returns the two ends of a pipe.
 func NewPipe(host *simnet.Host, inode uint64) (r, w File) {
-	a, b := hooks.Pipe(host, PipeBuffer, pipeAtomic)
+	a, b := hooks.OfHost(host).Pipe(PipeBuffer, pipeAtomic)
 	state := &pipeState{a, b, inode}
 	return &PipeEnd{a, false, state}, &PipeEnd{b, true, state}
 }

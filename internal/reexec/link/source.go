@@ -45,7 +45,7 @@ func (b Build) find(program string) (source, error) {
 		return source{}, fmt.Errorf("there is no directory %s", dir)
 	case isDir:
 		return b.inModule(dir, b.Dir, "")
-	case version == "" && (strings.HasPrefix(path, terrella+"/sim/") || path == terrella+"/internal/trace/wire" ||
+	case version == "" && (strings.HasPrefix(path, terrella+"/sim/") || path == terrella+"/internal/decode/wire" ||
 		path == terrella+"/internal/images/pull"):
 		return b.ofTerrella(path)
 	case version == "":

@@ -6,15 +6,15 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/terrella-go/terrella/internal/explain/follow"
+	"github.com/terrella-go/terrella/internal/explain/story"
 	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/trace/follow"
-	"github.com/terrella-go/terrella/internal/trace/story"
 	"github.com/terrella-go/terrella/internal/viewer"
 )
 
 // readExample returns one of the recorded failures with which package follow is tested.
 func readExample(name string) (*trace.Run, error) {
-	f, err := os.Open(filepath.Join("..", "..", "trace", "follow", "testdata", name+".trace"))
+	f, err := os.Open(filepath.Join("..", "..", "explain", "follow", "testdata", name+".trace"))
 	if err != nil {
 		return nil, err
 	}

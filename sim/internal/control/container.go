@@ -56,9 +56,9 @@ type Container struct {
 	Started func(node any)
 	// Printed, unless it is nil, gets each line of its output. It is called inside a system call, and must not wait.
 	Printed func(line string)
-	// Ended, unless it is nil, is called when its process has ended and no policy starts it again. No exit code fails
+	// OnEnd, unless it is nil, is called when its process has ended and no policy starts it again. No exit code fails
 	// the world then, and neither does a server that never answers: the test has started it, and judges it.
-	Ended func(code int)
+	OnEnd func(code int)
 	// Advice, unless it is nil, returns a line that may explain why its process has given up, or "".
 	Advice func() string
 	// Listen has the ports that it names.
@@ -84,6 +84,9 @@ type Container struct {
 	// With Replicable every run keeps them, for Node.AddRecycled.
 	Recycles   string
 	Replicable bool
+
+	// Endless says that its program runs again after each fault, even if it has finished.
+	Endless bool
 
 	Restart     Restart
 	MaxRestarts int            // 0 for any number
@@ -236,3 +239,6 @@ func OwnProgram(dir string) Program { return Program{Path: "github.com/terrella-
 type Refusal string
 
 func (r Refusal) Error() string { return "terrella: " + string(r) }
+
+// CommandLine returns arguments as a setting; see World.AddSettings.
+func CommandLine(args []string) string { return strings.Join(args, "\x00") }

@@ -27,7 +27,7 @@ func (e *engine) putArchive(c *container, r *request) (any, error) {
 	case err != nil:
 	case c.node != nil:
 		d := c.node.Disk().(*disk.Disk)
-		hooks.Equip(d, func() {
+		hooks.OfDisk(d).Equip(func() {
 			for _, f := range files {
 				err = cmp.Or(err, image.Put(d, f))
 			}
@@ -151,7 +151,7 @@ func readTree(from disk.FS, name, at string) (files []stack.File, err error) {
 		return err
 	}
 	name = cmp.Or(strings.TrimPrefix(path.Join("/", name), "/"), ".")
-	hooks.Equip(d, func() {
+	hooks.OfDisk(d).Equip(func() {
 		var info fs.FileInfo
 		if info, err = d.Stat(name); err == nil {
 			err = add(name, at, info)

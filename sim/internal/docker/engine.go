@@ -86,9 +86,9 @@ func Listen(host *sim.Node, runtime Runtime, used func()) {
 	}
 	e.networks = []*network{{id: e.newID(), name: defaultNetwork, created: w.Now()}}
 	d := host.Disk()
-	hooks.Equip(d, func() {
+	hooks.OfDisk(d).Equip(func() {
 		d.MkdirAll(path.Dir(Socket[1:]), 0o755)
-		hooks.MakeSpecialFile(d, Socket[1:], fs.ModeSocket|0o666) // a client that misses it says so
+		hooks.OfDisk(d).MakeSpecialFile(Socket[1:], fs.ModeSocket|0o666) // a client that misses it says so
 	})
 	listener, err := host.Net().Listen("unix", Socket)
 	if err != nil {

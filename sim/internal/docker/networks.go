@@ -123,7 +123,7 @@ func (c *container) addNames() {
 		names = append(names, p.aliases...)
 	}
 	for _, name := range names {
-		hooks.AddName(c.node.Net(), name) // nobody can look up one that is no host name
+		hooks.OfHost(c.node.Net()).AddName(name) // nobody can look up one that is no host name
 	}
 }
 

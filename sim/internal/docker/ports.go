@@ -94,7 +94,7 @@ func (e *engine) allocate(c *container) ([]binding, error) {
 			}
 			b.published = e.lastPort
 		}
-		taken := slices.ContainsFunc(hooks.PortsOf(e.host.Net()).Open, func(p hooks.Port) bool {
+		taken := slices.ContainsFunc(hooks.OfHost(e.host.Net()).Ports().Open, func(p hooks.Port) bool {
 			return p.Number == b.published && !p.UDP
 		})
 		for _, other := range e.containers {

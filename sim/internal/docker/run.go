@@ -58,7 +58,7 @@ func (e *engine) launch(c *container) error {
 		return err
 	}
 	for _, b := range r.bindings {
-		hooks.Publish(c.node.Net(), uint16(b.published), uint16(b.number))
+		hooks.OfHost(c.node.Net()).Publish(uint16(b.published), uint16(b.number))
 	}
 	e.rewire()
 	go e.awaitPort(c, r, isNew)
@@ -93,7 +93,7 @@ func (e *engine) addNode(c *container) error {
 	}
 	added := make(chan *sim.Node, 1)
 	n.Started, n.Printed = func(node any) { added <- node.(*sim.Node) }, c.print
-	n.Ended = func(code int) {
+	n.OnEnd = func(code int) {
 		r := c.launched.Load()
 		control.OfWorld(e.world).Go("end of "+c.id+r.began.String(), func() {
 			e.mu.Lock()
@@ -138,7 +138,7 @@ func (e *engine) awaitPort(c *container, r *run, isNew bool) {
 		if time.Sleep(pause); isClosed(r.ended) {
 			return
 		}
-		if slices.ContainsFunc(hooks.PortsOf(c.node.Net()).Open, isOpen) {
+		if slices.ContainsFunc(hooks.OfHost(c.node.Net()).Ports().Open, isOpen) {
 			break
 		}
 	}
@@ -159,7 +159,7 @@ func (e *engine) end(c *container, r *run, code int) {
 	r.code, r.finished, r.paused = code, e.world.Now(), false
 	r.closeListeners()
 	if close(r.ended); c.node != nil {
-		hooks.Unpublish(c.node.Net())
+		hooks.OfHost(c.node.Net()).Unpublish()
 	}
 }
 

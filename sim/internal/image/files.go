@@ -16,7 +16,7 @@ const maxFile = 1 << 30
 
 // Disk returns the files of a service, as its disks have them.
 func Disk(files []stack.File) (*hooks.Image, error) {
-	return hooks.NewImage(func(to any) error {
+	return hooks.Images.New(func(to any) error {
 		d := to.(*disk.Disk)
 		for _, f := range files {
 			if err := Put(d, f); err != nil {

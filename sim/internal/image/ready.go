@@ -77,7 +77,7 @@ type watcher struct {
 func (w *watcher) hasStarted() bool {
 	now := w.world.Now()
 	var open []int
-	for _, p := range hooks.PortsOf(w.node.Net()).Open {
+	for _, p := range hooks.OfHost(w.node.Net()).Ports().Open {
 		if !p.UDP && !p.Loopback {
 			open = append(open, p.Number)
 		}

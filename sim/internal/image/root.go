@@ -39,7 +39,7 @@ func mount(m *images.Image, o *stack.Overrides) (r root, err error) {
 			list[i].Origin = m.Path(f)
 		}
 	}
-	if r.files, err = hooks.NewRoot(list); err != nil {
+	if r.files, err = hooks.Images.NewRoot(list); err != nil {
 		return r, err
 	}
 	files, sum := slices.Clone(o.Files), sha256.New()
@@ -57,7 +57,7 @@ func mount(m *images.Image, o *stack.Overrides) (r root, err error) {
 	}
 	r.dir = path.Join("/", cmp.Or(o.Dir, m.Config.WorkingDir))
 	r.name = fmt.Sprintf("%s %q %#v %x", m.ID, m.Path(images.File{}), o.Mounts, sum.Sum(nil))
-	r.files, err = hooks.Extend(r.files, func(to any) error {
+	r.files, err = hooks.Images.Extend(r.files, func(to any) error {
 		d := to.(*disk.Disk)
 		passwd, _ := disk.ReadFile(d, "etc/passwd") // an image needs neither
 		groups, _ := disk.ReadFile(d, "etc/group")
@@ -87,7 +87,7 @@ type mounter struct {
 // all mounts some files, and makes those of some directories that are missing.
 func (m mounter) all(files []stack.File, dirs []string) error {
 	for _, mount := range m.list {
-		at, err := hooks.Locate(m.disk, mount.Path, true, nil)
+		at, err := hooks.OfDisk(m.disk).Locate(mount.Path, true, nil)
 		if mount.Hides && err == nil && at.Exists && at.Name != "." {
 			if err := m.disk.RemoveAll(at.Name); err != nil {
 				return err
@@ -105,7 +105,7 @@ func (m mounter) all(files []stack.File, dirs []string) error {
 		}
 	}
 	for _, mount := range m.list {
-		if err := hooks.MarkMount(m.disk, mount.Path, mount.ReadOnly); err != nil {
+		if err := hooks.OfDisk(m.disk).MarkMount(mount.Path, mount.ReadOnly); err != nil {
 			return fmt.Errorf("cannot mount %s: %w", mount.Path, err)
 		}
 	}
@@ -135,16 +135,16 @@ func (m mounter) put(f stack.File) error {
 	case in.Tmpfs && in.Path == f.Path:
 		return m.disk.Chmod(name, fs.ModePerm|fs.ModeSticky)
 	}
-	return hooks.Chown(m.disk, name, m.owner)
+	return hooks.OfDisk(m.disk).Chown(name, m.owner)
 }
 
 // place returns the name that a path has on the disk, once the image's symbolic links are followed. It makes the
 // directories on the way.
 func (m mounter) place(name string, follow bool) (string, error) {
-	at, err := hooks.Locate(m.disk, name, follow, nil)
+	at, err := hooks.OfDisk(m.disk).Locate(name, follow, nil)
 	if err == syscall.ENOENT {
 		if _, err = m.makeDir(path.Dir(path.Join("/", name))); err == nil {
-			at, err = hooks.Locate(m.disk, name, follow, nil)
+			at, err = hooks.OfDisk(m.disk).Locate(name, follow, nil)
 		}
 	}
 	return at.Name, err

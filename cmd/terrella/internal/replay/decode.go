@@ -1,10 +1,10 @@
 package replay
 
 import (
+	"github.com/terrella-go/terrella/internal/decode/traffic"
+	"github.com/terrella-go/terrella/internal/explain/story"
 	"github.com/terrella-go/terrella/internal/reexec"
 	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/trace/story"
-	"github.com/terrella-go/terrella/internal/trace/traffic"
 )
 
 // decodeLate reads the messages of a trace that was recorded without the decoder, as happens offline. If that works,

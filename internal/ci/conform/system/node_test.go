@@ -52,7 +52,7 @@ func watchedOnNode(t *testing.T, p program) []string {
 		network, err := simnet.New(simnet.Config{Seed: 1})
 		check(err)
 		defer network.Close()
-		hooks.SetNetwork(network, hooks.Network{})
+		hooks.OfNetwork(network).Configure(hooks.NetworkConfig{})
 		host, err := network.AddHost("node")
 		check(err)
 		d := disk.New(disk.Options{Seed: 1})

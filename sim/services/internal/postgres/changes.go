@@ -188,12 +188,12 @@ func (d *decoder) firstWithLog() (*hooks.Image, error) {
 		return nil, err
 	}
 	last, dir := disk.New(disk.Options{Files: d.last}), path.Join(d.data[1:], logDir)
-	return hooks.Extend(first, func(files any) error {
+	return hooks.Images.Extend(first, func(files any) error {
 		to := files.(*disk.Disk)
 		segments, err := last.ReadDir(dir)
 		for _, s := range segments {
 			if name := path.Join(dir, s.Name()); err == nil && !s.IsDir() {
-				err = disk.WriteFile(to, name, hooks.Peek(last, name), 0o600)
+				err = disk.WriteFile(to, name, hooks.OfDisk(last).Peek(name), 0o600)
 			}
 		}
 		return cmp.Or(err, disk.WriteFile(to, path.Join(d.data[1:], "recovery.signal"), nil, 0o600))

@@ -25,7 +25,7 @@ func (r *Recipe) Disk() (*hooks.Image, error) {
 // makeDisk runs the steps. Only the last sees the service's files, so an edit of those repeats no other.
 func (r *Recipe) makeDisk() (*hooks.Image, error) {
 	if len(r.steps) == 0 {
-		return hooks.NewImage(func(d any) error { return r.fill(d.(*disk.Disk)) })
+		return hooks.Images.New(func(d any) error { return r.fill(d.(*disk.Disk)) })
 	}
 	hash := sha256.New()
 	fmt.Fprintf(hash, "%q", r.Dirs)

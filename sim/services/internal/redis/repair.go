@@ -38,7 +38,7 @@ func (r *redis) repairLog(ctx context.Context, n *sim.Node, at appendLog) bool {
 	said, _ := cmd.Output() // it fails if it finds damage
 	found := damage.FindStringSubmatch(string(said))
 	now, _ := kernel.Now()
-	if hooks.DiskHarmOf(n.Disk(), now.Group).Any() || found == nil {
+	if hooks.OfDisk(n.Disk()).HarmTo(now.Group).Any() || found == nil {
 		return false // a read that fails looks like damage too
 	}
 	if found[1] != "" && strings.HasPrefix(log, dir) {

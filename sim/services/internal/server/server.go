@@ -132,7 +132,7 @@ func Start(w *sim.World, c control.Container, k Kind, list ...Option) *Instance 
 	}
 	s.Container.Steps, s.Container.Files, s.Container.Server = []control.Step{step}, files, true
 	s.Node = control.OfWorld(w).StartContainer(s.Container)
-	if !ready() && c.Ended == nil {
+	if !ready() && c.OnEnd == nil {
 		w.Fatalf("services: the server of node %s does not answer after %v; its log may say why", s.Name, Patience)
 	}
 	control.OfNode(s.Node).ForgetLines() // a start that has worked explains no failure

@@ -1,0 +1,178 @@
+package story
+
+import (
+	"encoding/json"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/explain/follow"
+	"github.com/terrella-go/terrella/internal/trace"
+)
+
+// A Story is all that is told of a failure.
+type Story struct {
+	Test string `json:"test,omitempty"`
+	Seed string `json:"seed,omitempty"`
+	// Headline says what is wrong, in a line. Message is the whole text of the failure.
+	Headline string `json:"headline"`
+	Message  string `json:"message,omitempty"`
+	// Lines are those of the program at which a small change makes the test pass, the best first. In the
+	// failures of earlier releases they may also be lines that few passing runs come to.
+	Lines []Line `json:"lines,omitempty"`
+	// NoSuspect says why there are no Lines, if any were looked for.
+	NoSuspect string `json:"no_suspect,omitempty"`
+	// Contradiction says in a sentence what a checker has found, if two operations are enough for that.
+	Contradiction string `json:"contradiction,omitempty"`
+	// Twin says in a sentence with which run this one is compared, or that there is none.
+	Twin string `json:"twin,omitempty"`
+	// Events are what happened, in order. The last one is the failure.
+	Events []Event `json:"events"`
+	// Code is what the program did around these events: its unusual branches, the goroutines that have ended, the work
+	// that a crash cut off, and the waits that never ended. Stuck says in a sentence what hangs.
+	Code  []Event `json:"code,omitempty"`
+	Stuck string  `json:"stuck,omitempty"`
+	// Followed is the trail of a value that the message names. The events are then its steps.
+	Followed *follow.Trail `json:"followed,omitempty"`
+	// Undecoded says why the events show bytes and no messages, if the decoder has failed.
+	Undecoded string `json:"undecoded,omitempty"`
+	// Odds say how often the failure occurs in other schedules: first with the plan as it is, then
+	// without each of its faults.
+	Odds []Odds `json:"odds,omitempty"`
+	// Machines are the nodes in the story, clients first.
+	Machines []Machine `json:"machines,omitempty"`
+	// Marks say when something happened on each machine, in steps of 1/120 of the run.
+	Marks [][]int `json:"marks,omitempty"`
+	// Count is how many events were recorded, and Span the time of the last.
+	Count int           `json:"count"`
+	Span  time.Duration `json:"span"`
+	// Again is the command that repeats the run.
+	Again string `json:"again,omitempty"`
+
+	clients map[int64]string // see clientNodes
+}
+
+// A Line is one of the program, with how many runs came to it: of those that fail and of those that pass.
+type Line struct {
+	Where string `json:"where"` // file and line
+	Code  string `json:"code"`
+	Fail  [2]int `json:"fail"` // how many came to it, and of how many
+	Pass  [2]int `json:"pass"`
+	// Mended is a change of that line with which the test passes.
+	Mended string `json:"mended,omitempty"`
+	// Stuck says that the numbers count the runs in which a goroutine never gets past the line.
+	Stuck bool `json:"stuck,omitempty"`
+}
+
+// Odds say how often a failure occurs in other schedules.
+type Odds struct {
+	Without string `json:"without,omitempty"` // the fault that is left out, or empty: none is
+	Fails   int    `json:"fails"`
+	Of      int    `json:"of"`
+}
+
+// An Event is a part of a story. Times are in nanoseconds since the start of the world.
+type Event struct {
+	Kind  Kind          `json:"kind"`
+	At    time.Duration `json:"at"`
+	Until time.Duration `json:"until,omitempty"` // when it was over, if that was later
+	Node  string        `json:"node,omitempty"`
+	Also  []string      `json:"also,omitempty"`  // nodes that did the same at that time
+	Peer  string        `json:"peer,omitempty"`  // whom a request went to
+	Peers []string      `json:"peers,omitempty"` // others that got the same from it, in the stories of earlier releases
+	// Nodes are those that a fault struck.
+	Nodes []string `json:"nodes,omitempty"`
+	// Text says what happened; its subject is the node. Result says what came of it. Label is the
+	// text in a word or two, for a picture.
+	Text   string `json:"text"`
+	Label  string `json:"label,omitempty"`
+	Result string `json:"result,omitempty"`
+	// Place is the line of the program that did it.
+	Place string `json:"place,omitempty"`
+	// Caller has the lines of the tests' module that led to that place, the innermost first.
+	Caller string `json:"caller,omitempty"`
+	// Counts say how often such a thing happens in this run, and in its twin. They are set if it is told for that
+	// difference. Note says how a request differs from an earlier one.
+	Counts *[2]int `json:"counts,omitempty"`
+	Note   string  `json:"note,omitempty"`
+	// Wrong marks what should not have been: an answer that contradicts others, data that is lost,
+	// the failure.
+	Wrong bool `json:"wrong,omitempty"`
+	// File is what a disk event is about.
+	File string `json:"file,omitempty"`
+	// First and Last are the numbers of the recorded events that this one stands for.
+	First uint64 `json:"first"`
+	Last  uint64 `json:"last"`
+	// Between counts what happened since the event before, and is not told.
+	Between int `json:"between,omitempty"`
+}
+
+// A Kind is a kind of events of a story.
+type Kind string
+
+// The kinds.
+const (
+	Fault     Kind = "fault"
+	Request   Kind = "request"
+	Disk      Kind = "disk"
+	Process   Kind = "process"
+	Operation Kind = "operation"
+	Log       Kind = "log"
+	Error     Kind = "error"   // a call on a socket or a file fails
+	Missing   Kind = "missing" // only the twin does it, and the text begins with that
+	Failure   Kind = "failure"
+
+	// These occur only in Story.Code.
+	Branch Kind = "branch"
+	CutOff Kind = "cut off"
+	Wait   Kind = "wait"
+	Ended  Kind = "ended"
+)
+
+// A Machine is a node that a story is about.
+type Machine struct {
+	Name   string `json:"name"`
+	Client bool   `json:"client,omitempty"` // it only asks
+	// Up are the times in which a process ran on it.
+	Up []Span `json:"up,omitempty"`
+	// Writes are what its disk got, if the story is about that.
+	Writes []Write `json:"writes,omitempty"`
+}
+
+// A Span is a time from the first to the second.
+type Span [2]time.Duration
+
+// A Write is data on a disk.
+type Write struct {
+	File  string        `json:"file"`
+	At    time.Duration `json:"at"`
+	Bytes int64         `json:"bytes"`
+	State string        `json:"state"` // see the constants
+	Event uint64        `json:"event"`
+}
+
+// The states of data.
+const (
+	Synced   = "synced"
+	Unsynced = "not synced"
+	Lost     = "lost"
+)
+
+// Keep puts the story into what a run says of itself, so that whoever reads the run has it.
+func (s *Story) Keep(run *trace.Run) {
+	if s == nil {
+		return
+	}
+	text, err := json.Marshal(s)
+	if err != nil {
+		panic(err) // it is texts and numbers
+	}
+	run.Told, run.Code = text, nil
+}
+
+// Kept returns the story that a run holds, or tells it if there is none.
+func Kept(run *trace.Run) *Story {
+	s := new(Story)
+	if len(run.Told) > 0 && json.Unmarshal(run.Told, s) == nil && len(s.Events) > 0 {
+		return s
+	}
+	return Of(run, Known{})
+}

@@ -1,0 +1,10 @@
+// Package node runs the machines of a world. A [Node] has a network interface, a disk and a clock, and runs one process
+// after the other. It knows what crashes, pauses and other faults do to them, and which ends of a process fail the world.
+// A [Cluster] has all nodes of a world, and knows which goroutines are whose.
+//
+// The package sees its world through the interface [World]. What a node runs is a [Launch]. A node of a deployment also
+// has a [Supervisor], which package container implements.
+//
+// The order of the calls in this package is part of each world's hashes. After a change, go run ./internal/exact -known
+// says whether they have stayed the same.
+package node

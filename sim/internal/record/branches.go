@@ -1,0 +1,81 @@
+package record
+
+import (
+	"reflect"
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/sim/internal/place"
+	"github.com/terrella-go/terrella/sim/internal/quote"
+)
+
+// addBranches adds the branches that a recorded world has taken, with their lines of the source.
+func (r *Recorder) addBranches(c *trace.Code, panicked time.Duration, mask func(string) string) {
+	files, quoted := make(quote.Files), make(map[kernel.Frame]quote.Branch)
+	c.Sets = make(map[string][]trace.Assignment)
+	for t := range r.code.branches.All(func(g kernel.Group) bool { return !r.nodes.Supplies(g) }) {
+		b := trace.Branch{Frame: place.Frame(t.Branch), Times: t.Times, Goroutine: t.Goroutine, At: r.nodes.Since(t.At), Next: t.Events}
+		if b.At == panicked && t.Panics() {
+			break // all else is the cleanup after the panic that has failed the world
+		}
+		if !ofProgram(t.Branch) {
+			continue
+		}
+		q, ok := quoted[t.Branch]
+		if !ok {
+			q = files.Branch(t.Branch.File, t.Branch.Line, t.Branch.Func)
+			q.Lead, q.Text = mask(q.Lead), mask(q.Text)
+			quoted[t.Branch] = q
+			if len(q.Sets) > 0 {
+				c.Sets[b.Place] = assignments(t.Branch, q.Sets, mask)
+			}
+		}
+		b.Lead, b.Text, b.Past, b.Entry, b.Fails, b.Tests = q.Lead, q.Text, q.Past, q.Entry, q.Fails, q.Tests
+		frames := t.Frames()
+		if q.Fails && len(frames) > 1 && ofProgram(frames[1]) {
+			if text := files.Ignoring(frames[1].File, frames[1].Line, t.Branch.Func); text != "" {
+				b.Ignored = &trace.Statement{Place: place.Frame(frames[1]).Place, Text: mask(text), Depth: 1}
+			}
+		}
+		frames = slices.DeleteFunc(frames, func(f kernel.Frame) bool { return !ofProgram(f) })
+		if i := slices.IndexFunc(frames, place.Written); i >= 0 && !b.Own {
+			b.Caller = place.Frame(frames[i]).Place
+		}
+		for _, f := range frames {
+			b.Calls = append(b.Calls, place.ShortFunc(f.Func))
+		}
+		b.Node, _ = r.nodes.Owner(t.Group)
+		c.Branches = append(c.Branches, b)
+	}
+}
+
+// assignments returns those of a branch as a trace has them.
+func assignments(branch kernel.Frame, quoted []quote.Assignment, mask func(string) string) (all []trace.Assignment) {
+	for _, a := range quoted {
+		branch.Line = a.Line
+		all = append(all, trace.Assignment{Field: a.Field, Place: place.Frame(branch).Place, Text: mask(a.Text)})
+	}
+	return all
+}
+
+// ofProgram reports whether a line is the user's, or that of a dependency.
+func ofProgram(f kernel.Frame) bool {
+	return !inStandardLibrary(f) && place.InProgram(f.Func)
+}
+
+// inStandardLibrary reports whether a line is there. Its function's name does not tell, because a closure
+// takes the name of the function into which it was inlined.
+func inStandardLibrary(f kernel.Frame) bool {
+	return standardDir != "" && strings.HasPrefix(f.File, standardDir)
+}
+
+// standardDir is where the source of the standard library is. It is "" after a build with -trimpath.
+var standardDir = func() string {
+	pc := reflect.ValueOf(strings.Repeat).Pointer()
+	file, _ := runtime.FuncForPC(pc).FileLine(pc)
+	return strings.TrimSuffix(file, "strings/strings.go")
+}()

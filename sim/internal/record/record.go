@@ -1,0 +1,78 @@
+package record
+
+import (
+	"time"
+
+	"github.com/terrella-go/terrella/internal/decode/traffic"
+	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/kernel/turn"
+	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/sim/internal/node"
+	"github.com/terrella-go/terrella/sim/internal/place"
+)
+
+// A Recorder keeps what is needed to say more of a run than its events do. A world that is not recorded has a nil
+// Recorder, whose methods do nothing unless they say otherwise.
+type Recorder struct {
+	nodes *node.Cluster
+	log   *trace.Log
+
+	lines   place.Cache // the lock of the log guards these two
+	samples []sample
+
+	mu       turn.Lock // guards what follows
+	decoders []func([]byte) (string, bool)
+	states   map[string]exposed
+	looked   uint64 // events before this one have been looked at for states
+	code     codeNotes
+	// To print values and to explain verdicts takes locks and random numbers, which would change the run. Both wait until
+	// it is over.
+	calls    []call
+	values   []value
+	verdicts []judgement
+
+	plain []traffic.Plain   // what was said inside TLS
+	flows map[socket]string // of the connections that it was said on
+}
+
+// New returns the recorder of a world whose log keeps all events.
+func New(nodes *node.Cluster, log *trace.Log) *Recorder {
+	return &Recorder{
+		nodes: nodes, log: log, lines: make(place.Cache), states: make(map[string]exposed), flows: make(map[socket]string),
+		code: codeNotes{branches: kernel.Branches{Events: log.Counter()}, crashes: make(map[uint64][]func() []kernel.Stack)},
+	}
+}
+
+// Place notes the line of the program that an event comes from. The lock of the log is held.
+func (r *Recorder) Place(e *trace.Event) {
+	if r == nil {
+		return
+	}
+	line := r.lines.Find()
+	if e.Place = line.Name; !line.Own {
+		r.sample(e)
+	}
+}
+
+// Decode adds a function that makes packets readable.
+func (r *Recorder) Decode(decode func(payload []byte) (text string, ok bool)) {
+	if r != nil {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.decoders = append(r.decoders, decode)
+	}
+}
+
+// Complete adds to a run all that was noted. The world has ended after some time, with some goroutines left. If a panic
+// has failed it, panicked says when, and is negative otherwise.
+func (r *Recorder) Complete(run *trace.Run, end kernel.Result, panicked time.Duration) *trace.Run {
+	if r == nil {
+		return run
+	}
+	traffic.Uncover(run, r.Plain())
+	r.attachOperations(run)
+	run.Attach(r.callers()...)
+	run.Code = r.codeOf(end)
+	r.addBranches(run.Code, panicked, run.Secrets.Mask)
+	return run.Decode(r.decoders)
+}
