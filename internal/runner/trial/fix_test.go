@@ -91,6 +91,24 @@ func TestFaultsThatMissAreNoEvidence(t *testing.T) {
 	}
 }
 
+// The few runs that a stack can afford are no proof, and the note says so. But they must not fail the test for ever.
+func TestFailureOfAStackStaysAsARegressionTest(t *testing.T) {
+	for name, base := range map[string]worker.Outcome{
+		"services": {Services: []worker.Service{{Name: "api"}}}, "a real server": {RealStarts: 1}, "many steps": {Steps: 1e6},
+	} {
+		trial := passedTrial(5, plan.Rate{In: plan.Seeds, Fails: 1, Of: 24})
+		trial.Base.Outcome = base
+		note := trial.Passing()
+		if trial.Unfinished() || trial.Judge() != worker.Unclear || !strings.Contains(note, "may still be there") ||
+			!strings.Contains(note, "terrella verify x.json") || strings.Contains(note, "Delete") {
+			t.Errorf("%s: the test fails: %t; the verdict is %s:\n%s", name, trial.Unfinished(), trial.Judge(), note)
+		}
+		if trial.late = true; !trial.Unfinished() || !strings.Contains(trial.Passing(), "-timeout") {
+			t.Errorf("%s: the test passes although its time ran out:\n%s", name, trial.Passing())
+		}
+	}
+}
+
 // A failure is known again by its function, its line or its wording.
 func TestFailuresAreKnownAfterEdits(t *testing.T) {
 	f := &kept{File: &plan.File{Message: `key "a" is 12, not 0x3f`, Site: plan.Site{Func: "p.check.func1", File: "a.go", Line: 7}}}

@@ -48,6 +48,7 @@ type Trial struct {
 	varier  *variations.Varier
 	tallies []*tally
 	work    time.Duration
+	late    bool            // the tests' time ran out during the trial
 	points  map[string]bool // fault points that any run has come to
 
 	same  *pool.Outcome // the first variation that fails as the file says
@@ -150,6 +151,7 @@ func Retry(w Worlds, f *options.File, c plan.Case, twice bool) *Trial {
 	if !t.file.sameSchedule(t.Base) {
 		t.settle(mostWork)
 	}
+	t.late = w.Late()
 	return t
 }
 

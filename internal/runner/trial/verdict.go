@@ -80,10 +80,20 @@ func (t *Trial) tooRare() bool {
 	return !t.measurable() && t.file.Rate(plan.Schedules).Of+t.file.Rate(plan.Near).Of > 0
 }
 
-// Unfinished reports whether the rarity of a failure calls for more runs than were made. The test
-// must not pass then. Files without a rarity are older than this rule, and don't fail a test for it.
-func (t *Trial) Unfinished() bool {
+// Unfinished reports whether the rarity of a failure calls for more runs than were made. The test must not pass then,
+// unless it runs a stack and has made all the runs that its budget allows: those are seldom enough, so no failure of a
+// stack could stay as a regression test.
+func (t *Trial) Unfinished() bool { return t.needsRuns() && (t.late || !t.runsStack()) }
+
+// needsRuns reports whether more runs could show that the failure is gone. Files without a rarity are older than this
+// rule.
+func (t *Trial) needsRuns() bool {
 	return len(t.file.Rarity) > 0 && t.measurable() && !t.gone() && !t.blind()
+}
+
+// runsStack reports whether the file's world has services or real programs, or costs as much as such a world.
+func (t *Trial) runsStack() bool {
+	return len(t.Base.Services) > 0 || t.Base.RealStarts > 0 || t.costly()
 }
 
 // blind reports whether the file's world could not have shown the failure.
@@ -163,9 +173,13 @@ func (t *Trial) Passing() string {
 	if !t.gone() {
 		text = f.Name + " does not fail now, but the bug may still be there: " + why
 	}
-	if t.Unfinished() {
-		text += "\nTo find out, run this in the test's directory:\n    terrella verify " + shell.File(f.Name) +
-			"\nDelete the file when that says that the fix holds."
+	if t.needsRuns() {
+		text += "\nTo find out, run this in the test's directory:\n    terrella verify " + shell.File(f.Name)
+	}
+	if t.Unfinished() && t.late {
+		text += "\nThe test's -timeout has cut the search short, so give it a longer one."
+	} else if t.Unfinished() {
+		text += "\nDelete the file when that says that the fix holds."
 	}
 	return text + t.besides()
 }
