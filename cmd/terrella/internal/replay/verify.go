@@ -47,7 +47,7 @@ Exit codes:
 		},
 	}
 	cmd.Flags().IntVar(&v.runs, "runs", 0,
-		"run `N` worlds of each variation (default: enough for a verdict, and at least 100)")
+		"run `N` worlds of each variation (default: as many as a verdict needs, within a budget)")
 	v.build.Register(cmd)
 	console.WithJSON(cmd, &v.result)
 	return cmd
