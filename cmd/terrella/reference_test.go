@@ -16,9 +16,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
-
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/fuzz"
 	"github.com/terrella-go/terrella/internal/runner/options"
@@ -36,7 +33,7 @@ func TestReference(t *testing.T) {
 	}
 	page := string(data)
 	for table, text := range map[string]string{
-		"commands": commandTables(), "replies": replyTable(), "test flags": testFlagTable(t),
+		"commands": commandTable(), "replies": replyTable(), "test flags": testFlagTable(t),
 	} {
 		begin, end := "<!-- "+table+" -->\n", "<!-- end of "+table+" -->"
 		before, rest, ok := strings.Cut(page, begin)
@@ -65,36 +62,16 @@ func TestReference(t *testing.T) {
 	}
 }
 
-// commandTables has a section for each verb, with a row for each of its flags.
-func commandTables() string {
+// commandTable has a row for each verb. Its flags are left to its help.
+func commandTable() string {
 	var b strings.Builder
+	b.WriteString("| subcommand | what it does |\n| --- | --- |\n")
 	for _, c := range newRoot().Commands() {
-		if c.Hidden {
-			continue
+		if !c.Hidden {
+			fmt.Fprintf(&b, "| `terrella %s` | %s |\n", cell(c.Use), cell(c.Short))
 		}
-		fmt.Fprintf(&b, "### terrella %s\n\n%s.\n\n", c.Use, strings.TrimSuffix(c.Short, "."))
-		b.WriteString(flagTable(c))
 	}
 	return b.String()
-}
-
-func flagTable(c *cobra.Command) string {
-	var b strings.Builder
-	c.Flags().VisitAll(func(f *pflag.Flag) {
-		if f.Hidden || f.Name == "help" || f.Name == "json" { // which is told of for all verbs together
-			return
-		}
-		value, usage := pflag.UnquoteUsage(f)
-		usual := ""
-		if f.Name != "workers" && f.DefValue != "" && f.DefValue != "false" && f.DefValue != "0" && f.DefValue != "0s" && f.DefValue != "[]" {
-			usual = fmt.Sprintf(". Default: `%s`", f.DefValue)
-		}
-		fmt.Fprintf(&b, "| `%s` | %s%s |\n", strings.TrimSpace("--"+f.Name+" "+value), cell(usage), usual)
-	})
-	if b.Len() == 0 {
-		return ""
-	}
-	return "| flag | what it does |\n| --- | --- |\n" + b.String() + "\n"
 }
 
 // replyTable has a row for each verb with --json, with the fields of its reply.
