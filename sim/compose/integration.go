@@ -17,7 +17,7 @@ import (
 
 // An Integration gives servers to a test that knows nothing of Terrella, as `terrella flaky` does. Its worlds answer
 // the part of Docker's API that testcontainers-go and dockertest use, so each container becomes a node. They can also
-// have the services of a compose file. See docs/integration.md.
+// have the services of a compose file. See docs/flaky.md.
 type Integration struct {
 	Config sim.Config
 	// Path names a compose file as for [Up], or is empty. The test reaches its published ports at localhost, and gets

@@ -279,7 +279,7 @@ func TestServicesOfAComposeFile(t *testing.T) {
 		return
 	}
 	expect(t, "the address in .env", ask(os.Getenv("CACHE"), "ping"), "PONG")
-	if _, err := os.Stat("../../docs/integration.md"); err != nil {
+	if _, err := os.Stat("../../docs/flaky.md"); err != nil {
 		t.Errorf("a file of the repository is missing: %v", err)
 	}
 }

@@ -30,7 +30,7 @@ func TestPuts(t *testing.T) {
 var hosts = []string{"a", "b", "c"}
 
 // start adds the servers to a world, and gives them time for their first start: a server that is stopped in it may
-// never work (docs/found.md).
+// never work (docs/evidence/found.md).
 func start(w *sim.World) {
 	ledger.Ext4(w)
 	for _, name := range hosts {

@@ -2,6 +2,7 @@ package lint
 
 import (
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -9,11 +10,11 @@ import (
 	"unicode"
 )
 
-// readPages returns the documentation by its file names: the pages in the repository's folder and in docs.
+// readPages returns the documentation by its file names: the pages in the repository's root and below docs.
 func readPages(t *testing.T) map[string]string {
 	t.Helper()
 	pages := make(map[string]string)
-	for _, dir := range []string{"", "docs"} {
+	for _, dir := range []string{"", "docs", "docs/servers", "docs/evidence"} {
 		names, err := filepath.Glob(filepath.Join(checkout, dir, "*.md"))
 		if err != nil {
 			t.Fatal(err)
@@ -105,9 +106,18 @@ func TestIndexes(t *testing.T) {
 	if n := len(strings.Fields(pages["README.md"])); n > 1300 {
 		t.Errorf("README.md has %d words; want at most 1,300", n)
 	}
+	indexes := map[string]string{
+		"docs":          "docs/README.md",
+		"docs/servers":  "docs/servers.md",
+		"docs/evidence": "docs/evidence/README.md",
+	}
+	// The help of released commands names this page, so it stays to point to its successor.
+	delete(pages, "docs/pulling.md")
 	for name := range pages {
-		if base, ok := strings.CutPrefix(name, "docs/"); ok && base != "README.md" && !strings.Contains(pages["docs/README.md"], "("+base+")") {
-			t.Errorf("docs/README.md does not list %s", base)
+		index, ok := indexes[path.Dir(name)]
+		target := "(" + strings.TrimPrefix(name, path.Dir(index)+"/") + ")"
+		if ok && name != index && !strings.Contains(pages[index], target) {
+			t.Errorf("%s does not list %s", index, name)
 		}
 	}
 	examples, err := os.ReadDir(filepath.Join(checkout, "examples"))

@@ -1,4 +1,5 @@
-// Speed prints the speed table of docs/benchmarks.md. It runs from the root of a clone, and needs two idle cores.
+// Speed prints the speed table of docs/evidence/benchmarks.md. It runs from the root of a clone, and needs
+// two idle cores.
 //
 //	go run ./internal/ci/speed [-only=TEXT] [-out=FILE]
 package main

@@ -53,7 +53,7 @@ Terrella's cache. Tests then run them without Docker, and without a network.
 
 It takes each image from the first of these that has it: your local Docker or Podman, the registry
 mirrors in Docker's daemon.json, and the image's registry, with the credentials of docker login. Pull
-again to follow a tag that has moved. See docs/pulling.md for CI and for the limits.
+again to follow a tag that has moved. See docs/images.md for CI and for the limits.
 
 With --archive, it reads the images from a file instead. If you name no image, each one keeps the name
 that it has in the archive.
