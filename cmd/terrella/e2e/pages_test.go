@@ -28,6 +28,7 @@ const guide = "docs/debugging.md"
 //	text A ... B    the part from a line that holds A to the next one that holds B
 //	quote A ... B   the same of what the guide shows, without its indentation
 //	go FILE         a file to write; the same for yaml, sql and dotenv
+//	go from=FILE    a part of a file of the repository, without its indentation; see TestReadmeExcerpts
 //	diff FILE       lines to replace in a file
 //
 // Blocks of any other kind are for readers alone.
@@ -148,6 +149,7 @@ func (r *reader) follow(t *testing.T, b block) string {
 		return now
 	case b.kind == "quote":
 		return r.quote(t, b)
+	case strings.HasPrefix(b.arg, "from="): // TestReadmeExcerpts compares it
 	case slices.Contains([]string{"go", "yaml", "sql", "dotenv"}, b.kind) && b.arg != "":
 		write(t, file, b.text)
 	case b.kind == "diff" && b.arg != "":
