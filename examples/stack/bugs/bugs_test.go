@@ -40,6 +40,28 @@ func TestBugsAreFound(t *testing.T) {
 	}
 }
 
+func TestRecipesFindTheirBugs(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: builds the recipes three times")
+	}
+	for _, c := range []struct{ test, patch, want string }{
+		{"TestOutbox", "marked-too-early", "lost job: "},
+		{"TestConsumer", "committed-too-early", "lost job: "},
+		{"TestIdempotentRequest", "key-stored-too-late", "doubled job: "},
+	} {
+		t.Run(c.test, func(t *testing.T) {
+			dir := copyOfShop(t)
+			must(t, dir, "git", "apply", "bugs/"+c.patch+".patch")
+			out, err := run(dir, "go", "test", "-vet=off", "./recipes", "-run="+c.test,
+				"-sim.runs=50", "-sim.dir=none", "-sim.shrinktime=0")
+			if err == nil || !strings.Contains(out, c.want) {
+				t.Fatalf("want %q; the test says (%v):\n%s", c.want, err, out)
+			}
+			t.Log(regexp.MustCompile(`sim: .*failed.*|\w+ job: .*`).FindAllString(out, 2))
+		})
+	}
+}
+
 // copyOfShop returns a new repository with the shop's files.
 func copyOfShop(t *testing.T) string {
 	dir := t.TempDir()
