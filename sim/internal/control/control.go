@@ -4,8 +4,8 @@
 //	n := control.OfWorld(w).StartContainer(c)
 //	err := control.OfNode(n).Condition().Err()
 //
-// Package sim implements both interfaces in its file control.go. It imports this package for the description of
-// containers, so this package can't name its types.
+// Package sim implements both interfaces in its file control.go, and package container does much of the work. Both import
+// this package for the description of containers, so this package can't name its types.
 package control
 
 import (
