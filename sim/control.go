@@ -91,6 +91,8 @@ func (c worldControl) Patience(property string, within time.Duration) time.Durat
 	return c.w.input.Haste.Patience(property, within)
 }
 
+func (c worldControl) Shorten(d time.Duration) time.Duration { return c.w.input.Haste.Shorten(d) }
+
 func (c worldControl) Hangs(waited time.Duration) (hangs bool) {
 	kernel.Unmarked(0, func() { hangs = c.w.hangs(c.w.nodes.Goroutines(kernel.Stacks()), waited) })
 	return hangs

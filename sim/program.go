@@ -84,7 +84,7 @@ func (p *program) run(c plan.Case, h how) *outcome {
 	}
 	h.halt.enter(w)
 	w.injector.Within, w.injector.Meet = h.Within, h.Meet
-	if h.Hits {
+	if h.Meet && h.Record {
 		w.injector.NoteCalls()
 	}
 	w.breakAt, w.unwanted = h.breakAt, h.Stop
@@ -261,7 +261,6 @@ func (o *outcome) report() *pool.Outcome {
 		Shared: o.shared,
 		Wrote:  o.result.Wrote,
 		States: w.idle.reached,
-		Hits:   w.injector.Hits(),
 		Detail: sync.OnceValue(o.detail),
 		Trace:  o.trace,
 		Stack:  w.nodes.FormatStack,
@@ -340,7 +339,8 @@ func (o *outcome) detail() *worker.Detail {
 		c.Chosen, c.Ops = true, ops
 		c.SortOps()
 	}
-	d.Begun = w.injector.Order(c.Faults)
+	d.Begun, d.Began = w.injector.Order(c.Faults)
+	d.Calls = w.injector.NotedCalls()
 	mask := o.secrets.Mask
 	d.Before, d.Story, d.Stack, d.Log = mask(deeds(o)), mask(story(o)), mask(string(f.stack)), o.maskedLog()
 	return d

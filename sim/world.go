@@ -233,6 +233,9 @@ func (w *World) Rand(name string) *rand.Rand {
 
 // Run lets virtual time pass, and then ends the contexts of the clients.
 func (w *World) Run(d time.Duration) {
+	if in := &w.input; in.Haste.Part > 1 && w.nodes.Weather().Healed && in.EndsBy(w.now()) {
+		d = in.Haste.Shorten(d)
+	}
 	kernel.Sleep(d)
 	w.renewClients()
 }

@@ -46,7 +46,7 @@ type Injector struct {
 	points   points
 	sites    sites
 	aimers   []*aimer // all that there have been; guarded by the lock of sites
-	hits     *Hits    // nil unless NoteCalls was called; guarded likewise
+	calls    *callLog // nil unless NoteCalls was called; guarded likewise
 }
 
 // An Active fault is one that has begun.
@@ -96,8 +96,9 @@ func (in *Injector) Planned() []Fault { return in.planned }
 // Begun returns the faults that have begun, Active those that last.
 func (in *Injector) Begun() []*Active { return in.begun }
 
-// Order returns the indexes of those faults of a plan that have begun, in the order in which they did.
-func (in *Injector) Order(plan []Fault) (order []int) {
+// Order returns the indexes of those faults of a plan that have begun, in the order in which they did, and their
+// times.
+func (in *Injector) Order(plan []Fault) (order []int, times []time.Duration) {
 	waiting := make(map[string][]int)
 	for i, f := range plan {
 		waiting[f.String()] = append(waiting[f.String()], i)
@@ -105,9 +106,10 @@ func (in *Injector) Order(plan []Fault) (order []int) {
 	for _, a := range in.begun {
 		if text := a.Fault.String(); len(waiting[text]) > 0 {
 			order, waiting[text] = append(order, waiting[text][0]), waiting[text][1:]
+			times = append(times, a.Began)
 		}
 	}
-	return order
+	return order, times
 }
 
 // Active returns the faults that have begun and last.

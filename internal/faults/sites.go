@@ -53,7 +53,7 @@ func (c *reached) matches(w *When) bool {
 }
 
 // WatchesCalls reports whether Reach has to be called.
-func (in *Injector) WatchesCalls() bool { return in.sites.watched.Load() || in.hits != nil }
+func (in *Injector) WatchesCalls() bool { return in.sites.watched.Load() || in.calls != nil }
 
 // Reach is a [site.Aim] for the calls of a node's process.
 func (in *Injector) Reach(call site.Call, who Caller) (start, end func()) {
@@ -84,9 +84,7 @@ func (in *Injector) due(c *reached) (due []Fault, stall chan struct{}) {
 	s := &in.sites
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if in.hits != nil {
-		in.hits.add(c)
-	}
+	in.calls.add(c)
 	for _, a := range s.ambushes {
 		if a.left > 0 && c.matches(&a.When) {
 			if a.left--; a.left == 0 {

@@ -53,7 +53,8 @@ func (c Case) Operations() (texts []string) {
 	return texts
 }
 
-// A Haste shortens the wait for a property that is to come true eventually. The zero Haste shortens none.
+// A Haste shortens the waits at the end of a test: that for one property to come true, and those that let the system
+// settle. The zero Haste shortens none.
 type Haste struct {
 	Property string
 	// Part is by how much the wait is divided.
@@ -65,10 +66,21 @@ const leastPatience = 10 * time.Second
 
 // Patience returns how long a run waits for a property, if the test waits so long.
 func (h Haste) Patience(property string, within time.Duration) time.Duration {
-	if h.Part <= 1 || property != h.Property {
+	if property != h.Property {
 		return within
 	}
-	return min(within, max(within/time.Duration(h.Part), leastPatience))
+	return h.Shorten(within)
+}
+
+// Shorten returns how long a run lets the system settle before a check, if the test gives it so long.
+func (h Haste) Shorten(d time.Duration) time.Duration {
+	return min(d, max(d/time.Duration(max(h.Part, 1)), leastPatience))
+}
+
+// EndsBy reports whether all faults and operations of a case begin by some time.
+func (c *Case) EndsBy(t time.Duration) bool {
+	return !slices.ContainsFunc(c.Faults, func(f faults.Fault) bool { return f.When.At > t }) &&
+		!slices.ContainsFunc(c.Ops, func(op Op) bool { return time.Duration(op.At) > t })
 }
 
 // An Op is one operation of a client: what it drew from one draw of its first label to the next.

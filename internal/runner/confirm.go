@@ -34,18 +34,17 @@ func (r *Runner) confirm(f *failure) {
 	}
 }
 
-// replayed runs the case of a failure's file. If the first failure is costly, the same run gives the search its clues.
+// replayed runs the case of a failure's file. If minimizing needs the events of the first failure, that run is recorded.
 func (r *Runner) replayed(f *failure, t pool.Task) *pool.Outcome {
-	if f.smallest != f.first || f.seedOnly || !r.costly(f.first) || f.first.Failure.Property == pool.DataRace {
-		return r.rerun(f, t)
+	if f.smallest == f.first && f.follows && !f.seedOnly {
+		recorded := t
+		recorded.Record = true
+		if o := r.do(recorded); pool.SameRun(f.first, o) {
+			f.recorded = decoded(o.Trace(r.meta(t.Seed, "")))
+			return o
+		}
 	}
-	watched := t
-	watched.Hits, watched.Record = true, f.first.Steps <= toldSteps
-	if o := r.do(watched); pool.SameRun(f.first, o) {
-		f.witness = o
-		return o
-	}
-	return r.do(t)
+	return r.rerun(f, t)
 }
 
 // reread returns the case that a reader of a file gets.

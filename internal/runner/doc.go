@@ -10,7 +10,7 @@
 //
 //   - options: the flags of the test binary
 //   - pool: tasks, outcomes and workers
-//   - shrink: the search for a smaller failure
+//   - shrink: the search for a smaller failure, whose worlds minimize.go runs
 //   - variations: cases that are like that of a failure
 //   - cause: the odds of a failure, and the lines that are to blame
 //   - watched: the binary in which cause looks for those lines

@@ -23,7 +23,8 @@ import (
 type failure struct {
 	first       *pool.Outcome // as it was found
 	smallest    *pool.Outcome // as it was minimized; the first if nothing smaller was found
-	witness     *pool.Outcome // a recorded run of the first, if that is costly
+	follows     bool          // minimizing follows the value that it is about
+	recorded    *trace.Run    // the events of the first, if so
 	repeats     bool          // a second run failed in the same way
 	search      *shrink.Search
 	finished    bool   // the search has ended before its budget
@@ -34,7 +35,6 @@ type failure struct {
 	turn        string           // see Program.Turn
 	parts       []plan.Part      // the lines that are to blame
 	took        [2]time.Duration // minimizing it, and looking for the line that is to blame
-	witnessed   *trace.Run       // the events of the witness, once they are decoded
 	account                      // of the smallest
 
 	strict    int    // see needsStrictDisk
@@ -75,6 +75,7 @@ func (r *Runner) investigate(o *pool.Outcome, worlds int) *failure {
 		s.join()
 		defer s.Kill()
 	}
+	f.follows = minimize && !shrink.Small(start) && o.Steps <= toldSteps && o.Failure.Property != pool.DataRace
 	if f.repeats = r.confirmFirst(f); !f.repeats {
 		return f
 	}
@@ -106,8 +107,8 @@ func (r *Runner) investigate(o *pool.Outcome, worlds int) *failure {
 		r.keep(f)
 		f.took[1] = time.Since(began)
 	}
-	if f.smallest == f.first && f.witness != nil && f.first.Steps <= toldSteps {
-		r.recording = recording{f.first.Case, f.firstRun(r)}
+	if f.smallest == f.first && f.recorded != nil {
+		r.recording = recording{f.first.Case, f.recorded}
 	}
 	f.account = r.tell(f.smallest, f.name, report.Known(f.file), cause.TwinSearch{Always: inAllSchedules(f.file)})
 	if f.twin != nil {
@@ -163,7 +164,7 @@ func (f *failure) describeSearch() string {
 		return ""
 	}
 	return report.Search{
-		Smallest: f.smallest, Before: f.before, Runs: f.search.Runs(), Finished: f.finished, Late: f.late,
+		Smallest: f.smallest, Before: f.before, Runs: f.search.Used().Runs, Finished: f.finished, Late: f.late,
 		Interrupted: f.interrupted,
 		Odds:        f.weight.Odds, Exact: f.weight.Exact,
 	}.Text()

@@ -77,7 +77,7 @@ func (r *Runner) file(f *failure) *plan.File {
 	file.Shrunk = &plan.Shrunk{
 		Faults:     [2]int{f.before[0], len(c.Faults)},
 		Operations: [2]int{f.before[1], len(c.Ops)},
-		Runs:       f.search.Runs(), Finished: f.finished,
+		Runs:       f.search.Used().Runs, Finished: f.finished,
 		Near: f.weight.Near,
 	}
 	first := f.first.Detail().Case

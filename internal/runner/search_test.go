@@ -46,18 +46,24 @@ func (*fake) Turn(plan.Case, []plan.Case) string       { return "" }
 func (*fake) Want(*worker.Failure)                     {}
 func (p *fake) Debug(plan.Case, uint64) *pool.Outcome  { return nil }
 
-// minimizeWith minimizes a failure with so many worlds at a time, and returns the failure file.
-func minimizeWith(t *testing.T, members int, run func(plan.Case, pool.How) *pool.Outcome) (string, *failure) {
-	t.Helper()
+// crashes returns a case in which twenty nodes crash, one after the other.
+func crashes() plan.Case {
 	start := plan.Case{Seed: 1, Given: true}
 	for i := range 20 {
 		start.Faults = append(start.Faults, faults.Fault{Kind: "crash", Groups: [][]string{{fmt.Sprint("n", i)}},
 			When: faults.When{At: time.Duration(i)*time.Second + 1234*time.Microsecond}, For: 777 * time.Millisecond})
 	}
+	return start
+}
+
+// minimizeWith minimizes a failure with so many worlds at a time, and returns the failure file.
+func minimizeWith(t *testing.T, members int, run func(plan.Case, pool.How) *pool.Outcome) (string, *failure) {
+	t.Helper()
+	start := crashes()
 	p := new(fake)
 	r := &Runner{t: t, program: p, options: options.Options{Shrink: options.ShrinkTime}}
 	first := p.Run(start, pool.How{})
-	f := &failure{first: first, smallest: first, before: [2]int{20, 0}}
+	f := &failure{first: first, smallest: first, replayed: first, before: [2]int{20, 0}}
 	s := &search{runner: r, want: first.Failure}
 	for range members {
 		s.Add(func(_ context.Context, t pool.Task) *pool.Outcome {
@@ -90,37 +96,45 @@ func TestSearchDoesNotDependOnCores(t *testing.T) {
 		if got != want || !slices.Equal(f.weight.Odds, alone.weight.Odds) {
 			t.Errorf("%d worlds at a time come to\n%s\nand one at a time to\n%s", members, got, want)
 		}
-		if ahead := int(p.runs.Load()); ahead < f.search.Runs() {
-			t.Errorf("%d worlds were run, and %d are counted", ahead, f.search.Runs())
+		if ahead := int(p.runs.Load()); ahead < f.search.Used().Runs {
+			t.Errorf("%d worlds were run, and %d are counted", ahead, f.search.Used().Runs)
 		}
 	}
 }
 
-// A failure is minimized also if its plan, once it is given, fails in other schedules only.
-func TestSearchBeginsInAnotherSchedule(t *testing.T) {
-	p := new(fake)
-	_, f := minimizeWith(t, 1, func(c plan.Case, h pool.How) *pool.Outcome {
-		o := p.Run(c, h)
-		if c.Luck == 0 {
-			o.Failure = nil
-		}
-		return o
-	})
-	if n := len(f.smallest.Case.Faults); n != 2 {
-		t.Errorf("%d faults are left; want 2", n)
-	}
+// slowCheck is a program that never recovers from a crash of n3, and needs 15 seconds after any other.
+type slowCheck struct {
+	fake
+	full, hasty atomic.Int64
 }
 
-// A search is done again, in this process alone, if worlds of others are not the same each time.
-func TestSearchGivesUpOthers(t *testing.T) {
-	want, _ := minimizeWith(t, 1, new(fake).Run)
-	p, n := new(fake), atomic.Int64{}
-	got, _ := minimizeWith(t, 3, func(c plan.Case, h pool.How) *pool.Outcome {
-		o := p.Run(c, h)
-		o.Schedule += plan.Number(n.Add(1)) // something outlives worlds
-		return o
-	})
-	if got != want {
-		t.Errorf("it comes to\n%s\nand not\n%s", got, want)
+func (p *slowCheck) Run(c plan.Case, _ pool.How) *pool.Outcome {
+	o := &pool.Outcome{Case: c, Outcome: worker.Outcome{Steps: 100}, Detail: func() *worker.Detail { return &worker.Detail{Case: c} }}
+	patience := c.Haste.Patience("p", 2*time.Minute)
+	if patience < 2*time.Minute {
+		p.hasty.Add(1)
+	} else {
+		p.full.Add(1)
+	}
+	lost := slices.ContainsFunc(c.Faults, func(f faults.Fault) bool { return f.Victims()[0] == "n3" })
+	if lost || len(c.Faults) > 0 && patience < 15*time.Second {
+		o.Failure = &worker.Failure{Property: "p", At: time.Minute}
+	}
+	return o
+}
+
+// Trials that give up too soon fail by any crash. The search has to notice that, and still not wait in full each time.
+func TestTrialsLearnHowLongToWait(t *testing.T) {
+	p := new(slowCheck)
+	r := &Runner{t: t, program: p, options: options.Options{Shrink: options.ShrinkTime}}
+	first := p.Run(crashes(), pool.How{})
+	f, s := &failure{first: first, smallest: first, replayed: first}, &search{runner: r, want: first.Failure}
+	s.Add(r.doUnless)
+	s.minimize(f, crashes())
+	if left := f.smallest.Case.Faults; len(left) != 1 || left[0].Victims()[0] != "n3" {
+		t.Errorf("these faults are left: %q; want one of n3", faults.Texts(left))
+	}
+	if p.hasty.Load() <= p.full.Load() {
+		t.Errorf("%d runs have waited in full, and %d have not", p.full.Load(), p.hasty.Load())
 	}
 }

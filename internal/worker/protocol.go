@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/mutants"
 	"github.com/terrella-go/terrella/internal/plan"
 )
@@ -329,8 +330,11 @@ type Detail struct {
 	// of clients up to the failure.
 	Case plan.Case `json:"case"`
 	// Begun has the indexes of its faults that have begun, in that order. One that waits for a call may begin much
-	// later than its place in the plan says.
-	Begun []int `json:"begun,omitempty"`
+	// later than its place in the plan says. Began has their times.
+	Begun []int           `json:"begun,omitempty"`
+	Began []time.Duration `json:"began,omitempty"`
+	// Calls are those of the nodes, if the run was recorded and Run.Meet is set.
+	Calls []faults.Calls `json:"calls,omitempty"`
 	// Before tells in sentences what happened before the failure, and Story the failure too.
 	Before string `json:"before,omitempty"`
 	Story  string `json:"story,omitempty"`

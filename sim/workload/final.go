@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/terrella-go/terrella/sim/internal/control"
 )
 
 // The pause between two rounds of final operations doubles from firstPause to longestPause.
@@ -58,7 +60,10 @@ func (r *run[C]) through(server string, f func(*client[C]) error) error {
 // of the last round in the order of System.Servers, or nil if a server did not answer then. An error of read counts
 // as one of the kind k, unless it is a stepError.
 func settle[C, T any](r *run[C], k kind, read func(*client[C]) (T, error), settled func([]T) bool) []T {
-	return settleWithin(r, k, func() time.Duration { return r.Recovery }, read, settled)
+	enough := r.w.Elapsed() + control.OfWorld(r.w).Shorten(r.Recovery)
+	return settleWithin(r, k, func() time.Duration { return r.Recovery }, read, func(results []T) bool {
+		return settled == nil || settled(results) || r.w.Elapsed() >= enough
+	})
 }
 
 // settleWithin is settle for results that may take longer than System.Recovery to settle. Errors still must not

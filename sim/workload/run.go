@@ -76,7 +76,7 @@ func Run[C any](w *sim.World, s System[C], workloads ...Workload[C]) {
 	s.MaxValue = cmp.Or(s.MaxValue, 1024)
 	s.Timeout = cmp.Or(s.Timeout, 2*time.Second)
 	s.Duration = cmp.Or(s.Duration, 30*time.Second)
-	s.Recovery = cmp.Or(s.Recovery, 2*time.Minute)
+	s.Recovery = control.OfWorld(w).Patience(noRecovery, cmp.Or(s.Recovery, 2*time.Minute))
 	r := &run[C]{System: s, w: w, over: over, readers: make(map[string]*reader[C])}
 	r.drawLoad()
 	var endings []ending

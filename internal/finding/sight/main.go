@@ -13,10 +13,6 @@ import (
 	"context"
 	"flag"
 	"fmt"
-	"os"
-	"path/filepath"
-	"regexp"
-	"slices"
 
 	"github.com/terrella-go/terrella/internal/ci/measure"
 	"github.com/terrella-go/terrella/internal/finding/corpus"
@@ -24,20 +20,13 @@ import (
 
 type options struct {
 	store
-	only         string
-	more         []string
-	aside, print bool
+	choice corpus.Choice
+	print  bool
 }
 
 func main() {
 	var o options
-	flag.StringVar(&o.dir, "dir", "", "keep failures and recordings in this `directory`, and not in the user's cache")
-	flag.StringVar(&o.only, "only", "", "score the bugs whose name matches this `pattern`")
-	flag.Func("more", "add the bugs in this `directory`; the flag can be repeated", func(dir string) error {
-		o.more = append(o.more, dir)
-		return nil
-	})
-	flag.BoolVar(&o.aside, "aside", false, "score the bugs that are set aside, in place of the others")
+	o.choice.DefineFlags()
 	flag.BoolVar(&o.asFound, "found", false, "score the failures as they were found, without minimizing")
 	flag.BoolVar(&o.again, "record", false, "record the failures again, as is needed after a change to the recorder")
 	flag.BoolVar(&o.print, "print", false, "print the reports")
@@ -46,18 +35,11 @@ func main() {
 }
 
 func (o *options) run(ctx context.Context) error {
-	bugs, err := o.bugs()
+	bugs, err := o.choice.Bugs()
 	if err != nil {
 		return err
 	}
-	if o.dir == "" {
-		cache, err := os.UserCacheDir()
-		if err != nil {
-			return err
-		}
-		o.dir = filepath.Join(cache, "terrella-corpus")
-	}
-	if o.dir, err = filepath.Abs(o.dir); err != nil {
+	if o.dir, err = o.choice.Dir(); err != nil {
 		return err
 	}
 	var found, seen int
@@ -86,34 +68,4 @@ func (o *options) run(ctx context.Context) error {
 	}
 	fmt.Printf("\n%d of %d found; in sight: %d (%d %%)\n", found, len(bugs), seen, (100*seen+found/2)/max(found, 1))
 	return nil
-}
-
-// bugs returns those that the flags choose.
-func (o *options) bugs() ([]*corpus.Bug, error) {
-	wanted, err := regexp.Compile(o.only)
-	if err != nil {
-		return nil, err
-	}
-	sources := []func() ([]*corpus.Bug, error){
-		func() ([]*corpus.Bug, error) { return corpus.Released(false) }, corpus.Patched,
-	}
-	for _, dir := range o.more {
-		sources = append(sources, func() ([]*corpus.Bug, error) { return corpus.In(dir) })
-	}
-	var all []*corpus.Bug
-	for _, read := range sources {
-		bugs, err := read()
-		if err != nil {
-			return nil, err
-		}
-		for _, b := range bugs {
-			if slices.ContainsFunc(all, func(other *corpus.Bug) bool { return other.Name == b.Name }) {
-				return nil, fmt.Errorf("two bugs are named %s", b.Name)
-			}
-			all = append(all, b)
-		}
-	}
-	return slices.DeleteFunc(all, func(b *corpus.Bug) bool {
-		return b.SetAside() != o.aside || !wanted.MatchString(b.Name)
-	}), nil
 }

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 
@@ -11,7 +10,6 @@ import (
 	"github.com/terrella-go/terrella/internal/finding/corpus"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/cause"
-	runs "github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -22,23 +20,23 @@ type store struct {
 	again   bool // recordings are made anew
 }
 
-// A find is the first world in which a bug shows.
-type find struct {
-	Test string
-	measure.Failure
-}
-
 // recording returns that of a bug's failure, or nil if no world has failed.
 func (s *store) recording(ctx context.Context, b *corpus.Bug) (*recording, error) {
 	file := func(name string) string { return filepath.Join(s.dir, "results", b.Name, name) }
-	f, err := measure.Once(file("found"), func() (find, error) { return s.find(ctx, b) })
+	f, err := measure.Once(file("found"), func() (corpus.Find, error) { return b.Find(ctx, s.dir, 0) })
 	if err != nil || f.After == 0 {
 		return nil, err
 	}
 	failure, kept := *worker.SeedCase(uint64(f.Seed)), file("recorded-as-found")
 	if !s.asFound {
 		kept = file("recorded")
-		failure, err = measure.Once(file("minimized"), func() (plan.Plan, error) { return s.minimize(ctx, b, f) })
+		failure, err = measure.Once(file("minimized"), func() (smallest plan.Plan, err error) {
+			file, err := b.Minimize(ctx, s.dir, f)
+			if err != nil {
+				return smallest, err
+			}
+			return file.Plan, nil
+		})
 		if err != nil {
 			return nil, err
 		}
@@ -49,51 +47,6 @@ func (s *store) recording(ctx context.Context, b *corpus.Bug) (*recording, error
 		}
 	}
 	return measure.Once(kept, func() (*recording, error) { return s.record(ctx, b, f.Test, failure) })
-}
-
-func (s *store) find(ctx context.Context, b *corpus.Bug) (f find, err error) {
-	p, err := b.Build(s.dir)
-	if err != nil {
-		return f, err
-	}
-	calls, err := measure.Calls(ctx, p, b.Test)
-	if err != nil {
-		return f, err
-	} else if len(calls) != 1 {
-		return f, fmt.Errorf("%s matches %d calls of sim.Test; want one", b.Test, len(calls))
-	}
-	w := &measure.Worker{Program: p, Test: calls[0].Test}
-	defer w.Stop()
-	f.Test = w.Test
-	f.Failure, err = w.FirstFailure(ctx, measure.Seeds{Count: b.Worlds}, func(o *worker.Outcome) bool {
-		return o.Failure != nil && b.Shows(o.Failure.Property, o.Failure.Message)
-	})
-	return f, err
-}
-
-// minimize gives a failure the budget that it has under go test.
-func (s *store) minimize(ctx context.Context, b *corpus.Bug, f find) (smallest plan.Plan, err error) {
-	p, err := b.Build(s.dir)
-	if err != nil {
-		return smallest, err
-	}
-	dir, cleanup, err := measure.Dir("")
-	if err != nil {
-		return smallest, err
-	}
-	defer cleanup()
-	keep := &worker.Keep{Case: *worker.SeedCase(uint64(f.Seed)), Dir: dir, Work: runs.ShrinkTime, Brief: true}
-	a, err := p.Ask(ctx, f.Test, worker.Request{Keep: keep}, nil)
-	if err != nil {
-		return smallest, err
-	} else if a.Kept.File == "" {
-		return smallest, fmt.Errorf("the failure does not repeat, or can't be saved: %+v", *a.Kept)
-	}
-	file, err := plan.ReadFile(filepath.Join(dir, a.Kept.File))
-	if err != nil {
-		return smallest, err
-	}
-	return file.Plan, nil
 }
 
 // record runs a failure and its twin, as the runner does for a report.

@@ -241,6 +241,9 @@ func FormatSeed(seed uint64) string { return fmt.Sprintf("0x%x", seed) }
 // ShrinkTime is the usual work for minimizing and explaining a failure.
 const ShrinkTime = 30 * time.Second
 
+// ForMinimizing returns how much of such work may go into making the failure smaller. Explaining it gets the rest.
+func ForMinimizing(work time.Duration) time.Duration { return work / 4 * 3 }
+
 // UsualFolder is where failure files are kept unless -sim.dir says otherwise.
 var UsualFolder = filepath.Join("testdata", "sim")
 

@@ -13,9 +13,6 @@ import (
 type pool struct {
 	mu      sync.Mutex
 	members []*member
-	// Then, if it is not nil, is called with each outcome after it was handed on, while the member
-	// that it came from does nothing else. Again runs a world on that member.
-	Then func(again Func, t Task, o *Outcome)
 }
 
 // A Func runs a world. When the context is done nobody wants to know what comes of it.
@@ -36,13 +33,6 @@ func (p *pool) Add(run Func) {
 
 // Len returns the number of members.
 func (p *pool) Len() int { return len(p.all()) }
-
-// KeepFirst drops all members but the first.
-func (p *pool) KeepFirst() {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.members = p.members[:1]
-}
 
 func (p *pool) all() []*member {
 	p.mu.Lock()
@@ -81,12 +71,7 @@ func (p *pool) Each(tasks []Task) iter.Seq[*Outcome] {
 					if i >= len(tasks) || ctx.Err() != nil {
 						return
 					}
-					o := m.run(ctx, tasks[i])
-					wanted := ctx.Err() == nil
-					results[i] <- o
-					if p.Then != nil && wanted {
-						p.Then(m.run, tasks[i], o)
-					}
+					results[i] <- m.run(ctx, tasks[i])
 				}
 			}()
 		}

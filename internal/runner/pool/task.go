@@ -4,7 +4,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/mutants"
 	"github.com/terrella-go/terrella/internal/plan"
@@ -30,10 +29,8 @@ type How struct {
 	Within bool
 	// Check looks whether the program could have drawn the values and the faults that it is given.
 	Check bool
-	// Meet notes which events the faults meet, for Outcome.Met.
+	// Meet notes which events the faults meet, for Outcome.Met. With Record it also notes the calls, for Detail.Calls.
 	Meet bool
-	// Hits notes the calls of nodes, for Outcome.Hits.
-	Hits bool
 	// Exact has work take no time, as with sim.Config.ExactTime.
 	Exact bool
 	// Steps, if it is not nil, is filled with the steps of the world. Compare, if it is not nil,
@@ -66,8 +63,6 @@ type Outcome struct {
 	// world was run with How.Steps.
 	Calls []Call
 	Sends []Send
-	// Hits is set if the world was run in this process, with How.Hits.
-	Hits *faults.Hits
 	// Said is what the worker has printed that ran this world alone.
 	Said string
 	// States identifies the results of the functions of sim.World.State, in this process only.

@@ -41,30 +41,16 @@ func dice(c plan.Case) int {
 	return int(h.Sum64() >> 20 % 100)
 }
 
-// world returns what runs cases of which two faults and an operation are to blame, with a chance,
-// in percent, that a case fails that has them.
-func world(seed uint64, chance int) func([]plan.Case) iter.Seq[Result] {
+// world returns a world of which two faults and an operation are to blame. A case that has them fails with a chance, in
+// percent.
+func world(seed uint64, chance int) func(plan.Case) bool {
 	a, b := name(int(seed*7%40)), name(int(seed*11+5)%40)
 	if a == b {
 		b = name(int(seed*11+6) % 40)
 	}
-	return each(func(c plan.Case) Result {
+	return func(c plan.Case) bool {
 		needed := has(c, a) && has(c, b) && slices.ContainsFunc(c.Ops, func(op plan.Op) bool { return op.Node == "client2" && op.N > 10 })
-		fails := needed && dice(c) < chance
-		return Result{Fails: fails, Runs: map[bool]int{true: 2, false: 1}[fails], Work: 1}
-	})
-}
-
-// each returns what runs cases one after the other.
-func each(run func(plan.Case) Result) func([]plan.Case) iter.Seq[Result] {
-	return func(cases []plan.Case) iter.Seq[Result] {
-		return func(yield func(Result) bool) {
-			for _, c := range cases {
-				if !yield(run(c)) {
-					return
-				}
-			}
-		}
+		return needed && dice(c) < chance
 	}
 }
 
@@ -79,12 +65,12 @@ func seeds(n int) int {
 func minimum(t *testing.T, chance, runs int) (reached int) {
 	t.Helper()
 	for seed := range uint64(seeds(20)) {
-		s := Search{Try: world(seed, chance), MaxRuns: runs}
-		best, _ := s.Run(storm(seed, 40))
-		if len(best.Faults) == 2 && len(best.Ops) == 1 && s.Runs() <= runs {
+		s := searchOf(world(seed, chance), Cost{Runs: runs}, noClues)
+		best, _ := s.Run(storm(seed, 40), failed(noClues))
+		if len(best.Faults) == 2 && len(best.Ops) == 1 {
 			reached++
 		} else {
-			t.Logf("chance %d %%, seed %d: %d faults and %d operations after %d runs", chance, seed, len(best.Faults), len(best.Ops), s.Runs())
+			t.Logf("chance %d %%, seed %d: %d faults and %d operations after %d runs", chance, seed, len(best.Faults), len(best.Ops), s.Used().Runs)
 		}
 	}
 	return reached
@@ -102,59 +88,14 @@ func TestKnownMinimumIsReached(t *testing.T) {
 	}
 }
 
-// Where each fault moves all that follows, a case that could fail rarely does, whatever is taken
-// away. A few faults are found all the same.
+// Where each fault moves all that follows, a case that could fail rarely does, whatever is taken away. A few faults are found
+// all the same.
 func TestFewFaultsAreFoundWhereNoneCanBeTakenAway(t *testing.T) {
-	reached := 0
 	for seed := range uint64(seeds(20)) {
-		blame := func(c plan.Case) bool {
-			for _, f := range c.Faults {
-				if v := f.Victims()[0]; v >= "n2" && f.When.At < 30*time.Second {
-					return dice(c) < 2
-				}
-			}
-			return false
-		}
 		start := storm(seed, 40)
-		s := Search{MaxRuns: 2000, Until: int64(time.Minute), Try: each(func(c plan.Case) Result {
-			c.Until = 0
-			return Result{Fails: keyOf(c) == keyOf(start) || blame(c), Runs: 1, Work: 1}
-		})}
-		if best, _ := s.Run(start); len(best.Faults) <= 3 {
-			reached++
-		} else {
-			t.Logf("seed %d: %d faults after %d runs", seed, len(best.Faults), s.Runs())
-		}
-	}
-	if reached < seeds(20)-1 {
-		t.Errorf("three faults or fewer are found for %d of %d seeds; want all but one", reached, seeds(20))
-	}
-}
-
-// A failure that one schedule in a hundred has is varied until many have it.
-func TestFaultsAreVariedUntilTheyFailOften(t *testing.T) {
-	chance := func(c plan.Case) int {
-		best := 0
-		for _, f := range c.Faults {
-			switch off := (f.When.At - 3*time.Second).Abs(); {
-			case f.Victims()[0] != "n3":
-			case off <= 100*time.Millisecond:
-				best = max(best, 80)
-			case off < time.Second:
-				best = max(best, 3)
-			}
-		}
-		return best
-	}
-	for seed := range uint64(seeds(5)) {
-		start := storm(seed, 6)
-		s := Search{MaxRuns: 5000, Until: int64(10 * time.Second), Try: each(func(c plan.Case) Result {
-			c.Until = 0
-			return Result{Fails: keyOf(c) == keyOf(start) || dice(c) < chance(c), At: int64(5 * time.Second), Runs: 1, Work: 1}
-		})}
-		best, _ := s.Run(start)
-		if len(best.Faults) != 1 || chance(best) < 80 {
-			t.Errorf("seed %d: after %d runs %d faults are left, and %d %% of the schedules fail: %q", seed, s.Runs(), len(best.Faults), chance(best), faults.Texts(best.Faults))
+		s := searchOf(func(c plan.Case) bool { return len(c.Faults) > 0 && dice(c) < 2 }, Cost{Runs: 2000}, noClues)
+		if best, _ := s.Run(start, failed(noClues)); len(best.Faults) > 3 {
+			t.Errorf("seed %d: %d faults after %d runs", seed, len(best.Faults), s.Used().Runs)
 		}
 	}
 }
@@ -163,27 +104,23 @@ func TestFaultsAreVariedUntilTheyFailOften(t *testing.T) {
 // the first result is looked at.
 func TestResultDoesNotDependOnWhatRunsAhead(t *testing.T) {
 	for seed := range uint64(seeds(5)) {
-		s := Search{Try: world(seed, 70), MaxRuns: 400}
-		want, _ := s.Run(storm(seed, 40))
-		run := world(seed, 70)
-		ahead := Search{MaxRuns: 400, Try: func(cases []plan.Case) iter.Seq[Result] {
-			return slices.Values(slices.Collect(run(cases)))
-		}}
-		if got, _ := ahead.Run(storm(seed, 40)); !reflect.DeepEqual(got, want) || ahead.Runs() != s.Runs() {
-			t.Fatalf("seed %d: with all run ahead %d runs lead to %d faults; one at a time %d to %d",
-				seed, ahead.Runs(), len(got.Faults), s.Runs(), len(want.Faults))
+		s, ahead := searchOf(world(seed, 70), Cost{Runs: 400}, noClues), searchOf(world(seed, 70), Cost{Runs: 400}, noClues)
+		want, _ := s.Run(storm(seed, 40), failed(noClues))
+		ahead.Try = func(cases []plan.Case) iter.Seq[Result] { return slices.Values(slices.Collect(s.Try(cases))) }
+		if got, _ := ahead.Run(storm(seed, 40), failed(noClues)); !reflect.DeepEqual(got, want) || ahead.Used() != s.Used() {
+			t.Fatalf("seed %d: with all run ahead %+v leads to %d faults; one at a time %+v to %d",
+				seed, ahead.Used(), len(got.Faults), s.Used(), len(want.Faults))
 		}
 	}
 }
 
+// Only the run that confirms the result may go beyond the budget.
 func TestBudgetIsKept(t *testing.T) {
-	s := Search{Try: world(1, 100), MaxRuns: 20}
-	if _, finished := s.Run(storm(1, 40)); finished || s.Runs() > 21 {
-		t.Errorf("finished: %v after %d runs; want it to give up after 20", finished, s.Runs())
-	}
-	s = Search{Try: world(1, 100), MaxWork: 10}
-	if _, finished := s.Run(storm(1, 40)); finished || s.Work() > 10 {
-		t.Errorf("finished: %v after work %d; want it to give up after 10", finished, s.Work())
+	for _, budget := range []Cost{{Runs: 20}, {Work: 20}} {
+		s := searchOf(world(1, 100), budget, noClues)
+		if _, finished := s.Run(storm(1, 40), failed(noClues)); finished || s.Used().Runs > 21 {
+			t.Errorf("with %+v: finished is %v after %d runs", budget, finished, s.Used().Runs)
+		}
 	}
 }
 
@@ -194,8 +131,8 @@ func shrunk(t *testing.T, text string, fails func(faults.Fault) bool) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := Search{Try: each(func(c plan.Case) Result { return Result{Fails: len(c.Faults) == 1 && fails(c.Faults[0]), Runs: 1} })}
-	best, finished := s.Run(plan.Case{Given: true, Faults: []faults.Fault{f}})
+	s := searchOf(func(c plan.Case) bool { return len(c.Faults) == 1 && fails(c.Faults[0]) }, Cost{}, noClues)
+	best, finished := s.Run(plan.Case{Given: true, Faults: []faults.Fault{f}}, failed(noClues))
 	if !finished {
 		t.Error("a search without a budget is not finished")
 	}
@@ -234,21 +171,69 @@ func TestFaultsAreMadeSimpler(t *testing.T) {
 	}
 }
 
+// each returns what runs cases one after the other.
+func each(run func(plan.Case) Result) func([]plan.Case) iter.Seq[Result] {
+	return func(cases []plan.Case) iter.Seq[Result] {
+		return func(yield func(Result) bool) {
+			for _, c := range cases {
+				if !yield(run(c)) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// searchOf returns a search whose trials are as good as its full runs.
+func searchOf(run func(plan.Case) bool, budget Cost, clues Clues) *Search {
+	result := func(c plan.Case) Result {
+		c.Until = 0
+		return Result{Fails: run(c), At: end, Work: 1, Clues: clues}
+	}
+	return &Search{Try: each(result), Confirm: result, Budget: budget}
+}
+
+// end is when all worlds of these tests fail. Such a failure says nothing about its cause.
+const end = 200 * time.Second
+
+var noClues = Clues{Marks: []Mark{{At: end}}}
+
+func failed(clues Clues) Result { return Result{Fails: true, At: end, Clues: clues} }
+
+// A pass that gains nothing must leave some of the budget to the others.
+func TestStuckPassHandsOver(t *testing.T) {
+	start := storm(1, 40)
+	s := searchOf(func(c plan.Case) bool { return len(c.Faults) == 40 && len(c.Ops) > 0 }, Cost{Runs: 80}, noClues)
+	if best, finished := s.Run(start, failed(noClues)); len(best.Ops) != 1 || finished {
+		t.Errorf("%d operations are left; finished: %t", len(best.Ops), finished)
+	}
+}
+
+// Trials can't tell a second bug from the one that was found, which needs two crashes. A full run can.
+func TestResultIsConfirmed(t *testing.T) {
+	for second := range 8 {
+		s := searchOf(func(c plan.Case) bool { return has(c, "n8") }, Cost{Runs: 200}, noClues)
+		s.Confirm = func(c plan.Case) Result {
+			r := failed(noClues)
+			r.Fails = has(c, "n8") && has(c, name(second))
+			return r
+		}
+		if best, _ := s.Run(storm(1, 10), failed(noClues)); !s.Confirm(best).Fails || len(best.Faults) != 2 {
+			t.Errorf("with the crash of %s, the result has the faults %q", name(second), faults.Texts(best.Faults))
+		}
+	}
+}
+
 // Several faults that do together what one longer could are replaced by it.
 func TestFaultsAreMerged(t *testing.T) {
-	c := storm(1, 3)
-	for i := range c.Faults {
-		c.Faults[i].Groups = [][]string{{"a"}}
-		c.Faults[i].For = time.Second
-	}
-	s := Search{Try: each(func(c plan.Case) Result {
-		total := time.Duration(0)
+	s := searchOf(func(c plan.Case) bool {
+		var total time.Duration
 		for _, f := range c.Faults {
 			total += f.For
 		}
-		return Result{Fails: total >= 2500*time.Millisecond, Runs: 1}
-	})}
-	if best, _ := s.Run(c); len(best.Faults) != 1 {
+		return total >= 2*time.Second
+	}, Cost{}, noClues)
+	if best, _ := s.Run(storm(1, 3), failed(noClues)); len(best.Faults) != 1 {
 		t.Errorf("%d faults are left; want 1", len(best.Faults))
 	}
 }

@@ -38,6 +38,8 @@ type World[N any] interface {
 	Calm() (healed bool, starts int)
 	// Patience returns how long to wait for a property. That is less than the test's time in runs that minimize it.
 	Patience(property string, within time.Duration) time.Duration
+	// Shorten does the same for a wait that lets results settle before they are checked.
+	Shorten(d time.Duration) time.Duration
 	// Hangs reports whether a goroutine of a node hangs for certain, after the test has waited so long in vain.
 	Hangs(waited time.Duration) bool
 	// EndHalfOpen times out all half-open connections. It describes those between servers, as in "of db to worker".

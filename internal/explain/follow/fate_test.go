@@ -22,14 +22,17 @@ func TestFatesTellBugsApart(t *testing.T) {
 		s.kill("billing")
 	}
 	first := fate(5, dropped)
-	if first == nil || !first.Holds("billing-2") {
+	if first == nil || first.Holder != "billing" {
 		t.Fatalf("the invoice should be lost on billing: %+v", first)
 	}
+	if last := first.Path[len(first.Path)-1]; last.To != "billing" && last.From != "billing" {
+		t.Errorf("its path ends with %+v; want a message of billing", last)
+	}
 	for _, others := range []int{0, 4} {
-		if small := fate(others, dropped); first.Contradicts(small) {
+		if small := fate(others, dropped); first.Contradicts(new(trace.Run), small) {
 			t.Errorf("beside %d others, the same loss counts as another bug: %+v", others, small)
 		}
-		if small := fate(others, unread); !first.Contradicts(small) {
+		if small := fate(others, unread); !first.Contradicts(new(trace.Run), small) {
 			t.Errorf("beside %d others, an invoice that billing never got counts as the same bug: %+v", others, small)
 		}
 	}
@@ -51,7 +54,7 @@ func TestEndedProcessHoldsNothing(t *testing.T) {
 		s.event(trace.Restart, "broker", "", nil)
 	}
 	s.Failure = "invoice-6 was never billed"
-	if fate := FateOf(s.done()); !fate.Holds("web") {
+	if fate := FateOf(s.done()); fate.Holder != "web" {
 		t.Errorf("the invoice should be lost on web: %+v", fate)
 	}
 }

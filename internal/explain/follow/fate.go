@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/explain/action"
+	"github.com/terrella-go/terrella/internal/explain/hang"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
@@ -17,6 +18,9 @@ type Fate struct {
 	Holder       string
 	acknowledged bool     // the holder had confirmed the value
 	reached      []string // the services that got it
+	waits        []string // the lines at which goroutines of the holder have waited for long
+	// Path has the messages and writes that have carried the value, in order. The test's own reads are not among them.
+	Path []*action.Action
 }
 
 // FateOf returns the fate of the first value of a run's failure that the run has carried, or nil.
@@ -35,10 +39,11 @@ func FateOf(run *trace.Run) *Fate {
 			if c.kind == Message && c.Arrived() && !c.checks {
 				f.reached = append(f.reached, action.Service(c.To), action.Service(c.From))
 			}
+			if c.kind != Log && !c.checks {
+				f.Path = append(f.Path, c.Action)
+			}
 		}
-		if ack := q.acknowledgement(q.sure); ack != nil {
-			f.acknowledged = true
-		}
+		f.acknowledged, f.waits = q.acknowledgement(q.sure) != nil, f.waitsIn(run)
 		return f
 	}
 	if q := r.overwrittenByWord(); q != nil {
@@ -47,11 +52,16 @@ func FateOf(run *trace.Run) *Fate {
 	return nil
 }
 
-// Contradicts reports whether a smaller failure must be another bug. A small run has few values to compare, so it may
-// have no finding. That is no contradiction, as long as its value comes as far.
-func (f *Fate) Contradicts(small *Fate) bool {
+// Contradicts reports whether a smaller run fails by another bug: its value has another fate, or the service that had
+// lost the value is stuck instead. A small run has few values to compare, so it may have no finding. That is no
+// contradiction, as long as its value comes as far.
+func (f *Fate) Contradicts(run *trace.Run, small *Fate) bool {
 	switch {
-	case f == nil || small == nil || f.finding == "":
+	case f == nil:
+		return false
+	case slices.ContainsFunc(f.waitsIn(run), func(place string) bool { return !slices.Contains(f.waits, place) }):
+		return true
+	case small == nil || f.finding == "":
 		return false
 	case small.finding != "" && small.finding != f.finding:
 		return true
@@ -63,7 +73,15 @@ func (f *Fate) Contradicts(small *Fate) bool {
 	return !slices.Contains(small.reached, f.Holder)
 }
 
-// Holds reports whether a node is a replica of the service that had the value last.
-func (f *Fate) Holds(node string) bool {
-	return f != nil && f.Holder != "" && action.Service(node) == f.Holder
+// waitsIn returns the lines at which goroutines of the holder have waited for long when a run ends.
+func (f *Fate) waitsIn(run *trace.Run) (places []string) {
+	if run.Code == nil || f.Holder == "" {
+		return nil
+	}
+	for _, h := range hang.Find(run.Code.Left, run.Code.End-hang.Long) {
+		if g := h.Chain[0]; action.Service(g.Node) == f.Holder {
+			places = append(places, g.Own().Place)
+		}
+	}
+	return places
 }

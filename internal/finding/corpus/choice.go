@@ -1,0 +1,63 @@
+package corpus
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+)
+
+// A Choice says which bugs a command measures, and where it keeps its results.
+type Choice struct {
+	only, dir string
+	more      []string
+	aside     bool
+}
+
+// DefineFlags defines those that make a choice.
+func (c *Choice) DefineFlags() {
+	flag.StringVar(&c.dir, "dir", "", "keep the results in this `directory`, and not in the user's cache")
+	flag.StringVar(&c.only, "only", "", "score the bugs whose name matches this `pattern`")
+	flag.Func("more", "add the bugs in this `directory`; the flag can be repeated", func(dir string) error {
+		c.more = append(c.more, dir)
+		return nil
+	})
+	flag.BoolVar(&c.aside, "aside", false, "score the bugs that are set aside, in place of the others")
+}
+
+// Dir returns the absolute name of the directory for binaries and results.
+func (c *Choice) Dir() (string, error) {
+	if c.dir != "" {
+		return filepath.Abs(c.dir)
+	}
+	cache, err := os.UserCacheDir()
+	return filepath.Join(cache, "terrella-corpus"), err
+}
+
+// Bugs returns those that are chosen.
+func (c *Choice) Bugs() ([]*Bug, error) {
+	wanted, err := regexp.Compile(c.only)
+	if err != nil {
+		return nil, err
+	}
+	sources := []func() ([]*Bug, error){func() ([]*Bug, error) { return Released(false) }, Patched}
+	for _, dir := range c.more {
+		sources = append(sources, func() ([]*Bug, error) { return In(dir) })
+	}
+	var all []*Bug
+	for _, read := range sources {
+		bugs, err := read()
+		if err != nil {
+			return nil, err
+		}
+		for _, b := range bugs {
+			if slices.ContainsFunc(all, func(other *Bug) bool { return other.Name == b.Name }) {
+				return nil, fmt.Errorf("two bugs are named %s", b.Name)
+			}
+			all = append(all, b)
+		}
+	}
+	return slices.DeleteFunc(all, func(b *Bug) bool { return b.SetAside() != c.aside || !wanted.MatchString(b.Name) }), nil
+}
