@@ -46,7 +46,8 @@ func (s *search) minimize(f *failure, start plan.Case) {
 		case s.runner.late(), s.want.Property == pool.DataRace: // a process reports a race once
 			return
 		case m.haste.Part <= 1:
-			f.notes = append(f.notes, "The failure is not minimized: it does not occur when its faults and operations are replayed from a plan.")
+			f.notes = append(f.notes, "The failure is not minimized: "+
+				"it does not occur when its faults and operations are replayed from a plan.")
 			return
 		}
 		m.haste.Part /= hasteStep

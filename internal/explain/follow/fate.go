@@ -1,6 +1,7 @@
 package follow
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/explain/action"
@@ -19,7 +20,8 @@ type Fate struct {
 	acknowledged bool     // the holder had confirmed the value
 	reached      []string // the services that got it
 	waits        []string // the lines at which goroutines of the holder have waited for long
-	// Path has the messages and writes that have carried the value, in order. The test's own reads are not among them.
+	// Path has the messages and writes that have carried the value, and the requests that have fetched it, in order. The
+	// test's own reads are not among them.
 	Path []*action.Action
 }
 
@@ -39,10 +41,15 @@ func FateOf(run *trace.Run) *Fate {
 			if c.kind == Message && c.Arrived() && !c.checks {
 				f.reached = append(f.reached, action.Service(c.To), action.Service(c.From))
 			}
-			if c.kind != Log && !c.checks {
-				f.Path = append(f.Path, c.Action)
+			if c.kind == Log || c.checks {
+				continue
 			}
+			if c.request != nil && !slices.Contains(f.Path, c.request.Action) {
+				f.Path = append(f.Path, c.request.Action)
+			}
+			f.Path = append(f.Path, c.Action)
 		}
+		slices.SortStableFunc(f.Path, func(a, b *action.Action) int { return cmp.Compare(a.At, b.At) })
 		f.acknowledged, f.waits = q.acknowledgement(q.sure) != nil, f.waitsIn(run)
 		return f
 	}

@@ -72,7 +72,7 @@ func TestOneKillStandsInForAStorm(t *testing.T) {
 		return len(c.Faults) == 40 || has(c, "api-1") && c.Faults[0].When.Of != "api-2" && c.Faults[0].When.In[0] == "relay.mark"
 	}, Cost{Runs: 60}, clues)
 	best, _ := s.Run(start, failed(clues))
-	want := "stop api-1 at end of 1st request in relay.mark after 20s for 1ms"
+	want := "stop api-1 at end of 1st request of api-1 in relay.mark after 20s for 1ms"
 	if got := faults.Texts(best.Faults); !slices.Equal(got, []string{want}) {
 		t.Errorf("got %q; want %q", got, want)
 	}

@@ -15,7 +15,7 @@ func (s *Search) simplifyFaults() {
 	}
 	for s.try(s.best.merged()...) >= 0 {
 	}
-	for _, simpler := range []func(*faults.Fault) []faults.Fault{(*faults.Fault).Weaker, shorter, rounder} {
+	for _, simpler := range []func(*faults.Fault) []faults.Fault{(*faults.Fault).Weaker, atOwnCall, shorter, rounder} {
 		for i := range s.best.Faults {
 			for s.replace(i, simpler(&s.best.Faults[i])) {
 			}
@@ -52,6 +52,18 @@ func (s *Search) replace(i int, others []faults.Fault) bool {
 		}
 	}
 	return s.try(candidates...) >= 0
+}
+
+// atOwnCall returns a fault that waits for a call of its only victim, in place of one that waits for that of any node.
+func atOwnCall(f *faults.Fault) []faults.Fault {
+	if f.When.Edge == 0 || f.When.Of != "" || len(f.Victims()) != 1 {
+		return nil
+	}
+	o := f.Clone()
+	if o.When.Of = f.Victims()[0]; o.Validate() != nil {
+		return nil
+	}
+	return []faults.Fault{o}
 }
 
 // shorter returns faults that last less long.

@@ -63,6 +63,8 @@ func (c *Container) ports() (p hooks.Ports) {
 	return p
 }
 
+func (c *Container) demand() hooks.Demand { return hooks.OfHost(c.node.Host).Demand() }
+
 // noteBeginning is called before a process of the container starts.
 func (c *Container) noteBeginning() {
 	opens := c.ports().Opens
@@ -156,7 +158,7 @@ func (c *Container) Condition() (is control.Condition) {
 	})
 	if ports := c.ports(); c.shouldListen() && !c.listensAt(ports.Open) {
 		is.Deaf = c.deafness(ports)
-		is.Elsewhere = !c.hasListened() && c.everOpened() != nil && !slices.ContainsFunc(hooks.OfHost(c.node.Host).Demand().Waits, goesOnTrying)
+		is.Elsewhere = !c.hasListened() && c.everOpened() != nil && !slices.ContainsFunc(c.demand().Waits, goesOnTrying)
 	}
 	return is
 }

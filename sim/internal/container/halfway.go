@@ -91,7 +91,7 @@ func (c *Container) stuckHalfway() (evidence string, missing []int) {
 	if len(closed) == 0 {
 		return "", nil
 	}
-	demand := hooks.OfHost(c.node.Host).Demand()
+	demand := c.demand()
 	var asked []int // by anybody
 	byTest := make(map[int]int)
 	for dial, times := range demand.Dials {
@@ -129,7 +129,7 @@ func goesOnTrying(w hooks.Wait) bool {
 func (c *Container) waitsInVain() (yes bool) {
 	kernel.Unmarked(0, func() {
 		keepsTrying := func(w hooks.Wait) bool { return w.First-w.Last > childIsNew && goesOnTrying(w) }
-		yes = c.node.Running() && c.everOpened() == nil && slices.ContainsFunc(hooks.OfHost(c.node.Host).Demand().Waits, keepsTrying)
+		yes = c.node.Running() && c.everOpened() == nil && slices.ContainsFunc(c.demand().Waits, keepsTrying)
 	})
 	return yes
 }
@@ -142,7 +142,7 @@ func (c *Container) servesElsewhere() (yes bool) {
 		if open == nil {
 			return
 		}
-		demand := hooks.OfHost(c.node.Host).Demand()
+		demand := c.demand()
 		for dial := range demand.Dials {
 			if slices.Contains(listen.Ports, dial.Port) {
 				return
@@ -168,7 +168,7 @@ func (c *Container) serviceIsUsed() bool {
 		if replica.Listen.Service != c.Listen.Service {
 			return false
 		}
-		demand, open := hooks.OfHost(replica.node.Host).Demand(), replica.everOpened()
+		demand, open := replica.demand(), replica.everOpened()
 		for dial := range demand.Dials {
 			if dial.From != replica.Name && slices.Contains(open, dial.Port) {
 				return true
