@@ -340,7 +340,7 @@ func (o *outcome) detail() *worker.Detail {
 		c.SortOps()
 	}
 	d.Begun, d.Began = w.injector.Order(c.Faults)
-	d.Calls = w.injector.NotedCalls()
+	d.Calls, d.Calm = w.injector.NotedCalls(), w.injector.CalmSince()
 	mask := o.secrets.Mask
 	d.Before, d.Story, d.Stack, d.Log = mask(deeds(o)), mask(story(o)), mask(string(f.stack)), o.maskedLog()
 	return d

@@ -37,7 +37,7 @@ func (in *Injector) Inject(lines []Fault, storms []Storm) error {
 	in.mu.Lock()
 	fd := &feed{in: in, call: len(in.feeds), began: in.now(), healed: in.healed, storms: storms}
 	fd.scripted, fd.before = len(lines) > 0, in.history.snapshot()
-	in.feeds = append(in.feeds, fd)
+	in.feeds, in.calm = append(in.feeds, fd), 0
 	in.mu.Unlock()
 	for i := range lines {
 		f := &lines[i]

@@ -32,6 +32,7 @@ type Injector struct {
 
 	mu       turn.Lock
 	healed   chan struct{} // closed by Heal, which makes another
+	calm     time.Duration // see CalmSince
 	feeds    []*feed       // one for each call of Inject
 	planned  []Fault       // in the order in which they were drawn or given
 	misfits  []error
@@ -121,6 +122,9 @@ func (in *Injector) Healed() <-chan struct{} {
 	defer in.mu.Unlock()
 	return in.healed
 }
+
+// CalmSince returns when the faults were called off for the last time. It is 0 if they go on.
+func (in *Injector) CalmSince() time.Duration { return in.calm }
 
 func (in *Injector) now() time.Duration { return kernel.WorldTime().Sub(in.start) }
 
@@ -311,6 +315,9 @@ func (in *Injector) callOff() []*Active {
 	in.sites.stop()
 	in.mu.Lock()
 	defer in.mu.Unlock()
+	if in.calm == 0 && len(in.feeds) > 0 {
+		in.calm = in.now()
+	}
 	close(in.healed)
 	in.healed = make(chan struct{})
 	in.triggers = nil

@@ -181,7 +181,9 @@ func resultOf(o *pool.Outcome, fate *follow.Fate) shrink.Result {
 	}
 	if fate != nil {
 		for _, a := range fate.Path {
-			res.Marks = append(res.Marks, shrink.Mark{At: a.At, Node: a.From})
+			if d.Calm == 0 || a.At < d.Calm { // no fault can strike later, as while a check polls a service for the value
+				res.Marks = append(res.Marks, shrink.Mark{At: a.At, Node: a.From})
+			}
 		}
 	}
 	if res.Marks == nil {

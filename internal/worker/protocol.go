@@ -333,6 +333,8 @@ type Detail struct {
 	// later than its place in the plan says. Began has their times.
 	Begun []int           `json:"begun,omitempty"`
 	Began []time.Duration `json:"began,omitempty"`
+	// Calm is when the test healed the world for good, or 0.
+	Calm time.Duration `json:"calm,omitempty"`
 	// Calls are those of the nodes, if the run was recorded and Run.Meet is set.
 	Calls []faults.Calls `json:"calls,omitempty"`
 	// Before tells in sentences what happened before the failure, and Story the failure too.

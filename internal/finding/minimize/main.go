@@ -17,6 +17,7 @@ import (
 	"github.com/terrella-go/terrella/internal/ci/measure"
 	"github.com/terrella-go/terrella/internal/finding/corpus"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/shrink"
 )
 
 // bases is from how many base seeds each bug is searched for.
@@ -29,9 +30,6 @@ func main() {
 	flag.Parse()
 	measure.Main("minimize", func(ctx context.Context) error { return run(ctx, &choice, *name) })
 }
-
-// isSmall reports whether a failure is small enough to read.
-func isSmall(faults, operations int) bool { return faults <= 3 && operations <= 10 }
 
 // A result says how small a failure has become.
 type result struct {
@@ -67,7 +65,7 @@ func run(ctx context.Context, choice *corpus.Choice, name string) error {
 			if all++; r.Small {
 				verdict, small = "small", small+1
 			}
-			if r.Small && isSmall(r.Faults[0], r.Operations[0]) {
+			if r.Small && shrink.Small(r.Faults[0], r.Operations[0]) {
 				smallAtOnce++
 			}
 			fmt.Printf("%-22s %d  %3d of %3d faults, %3d of %3d operations, %5d runs  %s\n", b.Name, base,
@@ -88,6 +86,6 @@ func minimize(ctx context.Context, b *corpus.Bug, dir string, f corpus.Find) (r 
 		return r, nil
 	}
 	r.Shrunk = *file.Shrunk
-	r.Small = isSmall(r.Faults[1], r.Operations[1])
+	r.Small = shrink.Small(r.Faults[1], r.Operations[1])
 	return r, nil
 }

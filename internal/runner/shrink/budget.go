@@ -31,7 +31,7 @@ const (
 type spending struct {
 	used      Cost
 	gained    Cost  // what was used when the present pass began, or last made the case a quarter smaller
-	size      int   // of the case then
+	sizeThen  int   // of the case at that time
 	impatient bool  // a pass of this round has run out of patience
 	small     *Cost // what was used when the case became small enough to read; nil if it is not
 }
@@ -55,14 +55,14 @@ func (s *Search) passEnds() bool {
 	return s.spent()
 }
 
-func (s *Search) renewPatience() { s.gained, s.size = s.used, size(s.best.Case) }
+func (s *Search) renewPatience() { s.gained, s.sizeThen = s.used, size(s.best.Case) }
 
 // noteSize is called whenever another case becomes the best.
 func (s *Search) noteSize() {
-	if 4*size(s.best.Case) <= 3*s.size {
+	if 4*size(s.best.Case) <= 3*s.sizeThen {
 		s.renewPatience()
 	}
-	if used := s.used; !Small(s.best.Case) {
+	if used := s.used; !Small(len(s.best.Faults), len(s.best.Ops)) {
 		s.small = nil
 	} else if s.small == nil {
 		s.small = &used

@@ -29,7 +29,7 @@ func marksAt(second int) Clues {
 func runsUntilSmall(world func(plan.Case) bool, clues Clues) int {
 	s, runs := searchOf(world, Cost{Runs: 40}, clues), math.MaxInt
 	s.Progress = func(_ string, best plan.Case) {
-		if Small(best) {
+		if Small(len(best.Faults), len(best.Ops)) {
 			runs = min(runs, s.Used().Runs)
 		}
 	}

@@ -84,8 +84,8 @@ type Mark struct {
 // A reader still follows so many faults and operations.
 const enoughFaults, enoughOps = 3, 10
 
-// Small reports whether a case is small enough to read.
-func Small(c plan.Case) bool { return len(c.Faults) <= enoughFaults && len(c.Ops) <= enoughOps }
+// Small reports whether a case with so many faults and operations is small enough to read.
+func Small(faults, operations int) bool { return faults <= enoughFaults && operations <= enoughOps }
 
 // Run returns the smallest failing case that it finds, given one that has failed in a full run. It reports whether the
 // search is finished, as opposed to having been cut short by its budget.
