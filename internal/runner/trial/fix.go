@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/report"
@@ -55,16 +56,20 @@ func (t *Trial) costly() bool {
 	return time.Duration(t.worlds.Test.Cost(t.Base))*fewRuns*time.Duration(len(t.tallies)) > 2*mostWork
 }
 
-// verifyCostly gives each variation a few runs, and most of the work to the one that is closest to the place that
-// failed. It ends soon after a run has failed, since that answers the question.
+// verifyCostly begins with the very runs that the test would make, so it never passes a file that the test fails. Then
+// each variation gets a run, and most of the work goes to the one that is closest to the place that failed. It ends soon
+// after a run has failed, since that answers the question.
 func (t *Trial) verifyCostly() {
 	open := func() bool { return t.Shown().Failure == nil }
-	t.inTurn(func(n *tally) bool { return t.work < trialWork/3 && (open() || n.Runs == 0) })
+	if open() {
+		t.search()
+	}
+	t.inTurn(func(n *tally) bool { return n.Runs == 0 && (open() || t.work < trialWork/3) })
 	aimed := slices.ContainsFunc(t.tallies, func(n *tally) bool { return n.ID == plan.Events })
 	t.inTurn(func(n *tally) bool {
 		return open() && t.work < 3*mostWork/4 && n.Runs < fewRuns && (n.ID == plan.Events || !aimed && !n.Wide)
 	})
-	t.settle(mostWork)
+	t.settle(2 * mostWork)
 }
 
 // patience is how many times the work of a replay a verification may take.
@@ -143,7 +148,7 @@ const fewRuns = 100
 func (t *Trial) worth(v *worker.Verified) string {
 	switch f := t.file; {
 	case v.Conclusive:
-		return t.evidence() + "\nSo this is not chance: the fix holds."
+		return t.evidence() + "\nSo this is not chance: the fix holds." + t.fewSeeds()
 	case f.otherBuild() != "":
 		return "That says little: " + f.otherBuild() + "."
 	case t.Base.Skipped != "":
@@ -156,6 +161,19 @@ func (t *Trial) worth(v *worker.Verified) string {
 		return t.evidence() + "\nMore runs would not help, because the faults no longer hit the events that they hit before."
 	}
 	return t.evidence() + fmt.Sprintf("\nThe failure was too rare to be sure now: --runs %d would settle it.", t.enough())
+}
+
+// fewSeeds warns if a verification has tried fewer new seeds than a test usually does. An edit may have closed only the
+// way that the saved failure takes.
+func (t *Trial) fewSeeds() string {
+	const usual = 32
+	for _, n := range t.tallies {
+		if n.ID == plan.Seeds && n.Runs < usual {
+			return fmt.Sprintf("\nOther faults may still lead to such a failure. This has tried only %s, so run the test too.",
+				source.Count(n.Runs, "new seed"))
+		}
+	}
+	return ""
 }
 
 // chance returns an interval, at 95 %, for a probability of which a of n trials are known: Wilson's

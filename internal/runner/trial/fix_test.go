@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/runner/pool"
@@ -145,6 +146,43 @@ func TestFailureOfAnotherPlatform(t *testing.T) {
 	for _, text := range texts {
 		if !strings.Contains(text, "found on plan9/386 and this is "+options.Versions().Platform) || strings.Contains(text, "has changed") {
 			t.Errorf("it should name both platforms, and claim no change:\n%s", text)
+		}
+	}
+}
+
+// In this stack the file's own faults do no harm any more, but each new seed fails. A run is so costly that the test can
+// afford only one of those.
+func TestVerifyFindsWhatTheTestFinds(t *testing.T) {
+	crash, err := faults.Parse("crash a at 1s for 1s")
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := plan.Case{Seed: 1, Given: true, Faults: []faults.Fault{crash}}
+	rarity := []plan.Rate{{In: plan.Schedules, Fails: 8, Of: 8}}
+	f := &options.File{Name: "x.json", File: &plan.File{
+		Schema: plan.Schema, Property: "p", Found: plan.Found{Schedule: 1}, Rarity: rarity, Versions: options.Versions(),
+	}}
+	seedsFail := true
+	w := Worlds{Late: func() bool { return false }, Again: func(uint64) string { return "go test" }}
+	w.Do = func(k pool.Task) *pool.Outcome {
+		o := &pool.Outcome{Case: k.Case}
+		for w.Test.Cost(o) < int64(trialWork/7) {
+			o.Steps += 1000
+		}
+		if seedsFail && !k.Given {
+			o.Failure = &worker.Failure{Property: "p"}
+		}
+		return o
+	}
+	if retried := Retry(w, f, c, false); !retried.StillFails() || !strings.Contains(retried.Changed(), "a file of its own") {
+		t.Fatalf("the test should fail, and say how to minimize that failure: %s", retried.Changed())
+	}
+	for _, seedsFail = range []bool{true, false} {
+		trial := New(w, f, c, false)
+		v := trial.Verify(0)
+		text := trial.DescribeFix("TestX", v)
+		if v.Conclusive == seedsFail || strings.Contains(text, "only 1 new seed,") == seedsFail {
+			t.Errorf("new seeds fail: %t, but verify says:\n%s", seedsFail, text)
 		}
 	}
 }

@@ -147,12 +147,17 @@ func Retry(w Worlds, f *options.File, c plan.Case, twice bool) *Trial {
 		t.tallies = nil
 		return t
 	}
+	t.search()
+	t.late = w.Late()
+	return t
+}
+
+// search looks for the failure in variations, within the budget of a test.
+func (t *Trial) search() {
 	t.inTurn(func(n *tally) bool { return t.same == nil && t.wants(n, 1) })
 	if !t.file.sameSchedule(t.Base) {
 		t.settle(mostWork)
 	}
-	t.late = w.Late()
-	return t
 }
 
 // Accepted returns the name by which the test accepts the failure of the file, or "" if it does not.

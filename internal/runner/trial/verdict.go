@@ -241,8 +241,12 @@ func (t *Trial) Changed() string {
 	case t.by.ID == plan.Schedules:
 		return fmt.Sprintf("%s: with the same faults and operations, in another schedule (luck %d in the file's plan)", text, o.Case.Luck)
 	case t.by.Wide:
-		return fmt.Sprintf("%s: %s, at seed %s.\nThe file's own plan passes: the bug has moved, or another bug breaks the same check.",
+		text = fmt.Sprintf("%s: %s, at seed %s.\nThe file's own plan passes: the bug has moved, or another bug breaks the same check.",
 			text, t.by.Label, options.FormatSeed(o.Case.Seed))
+		if !o.Case.Given {
+			text += "\nTo minimize this failure and save it in a file of its own, run:\n" + t.worlds.Again(o.Case.Seed)
+		}
+		return text
 	}
 	return text + ": " + t.by.Label + ", as shown above"
 }
