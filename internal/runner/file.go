@@ -18,7 +18,7 @@ func (r *Runner) keep(f *failure) {
 	if dir == "" {
 		return
 	}
-	name := filepath.Join(dir, filepath.FromSlash(outside.TestFolder(r.t.Name())), f.file.FileName())
+	name := f.file.NameIn(filepath.Join(dir, filepath.FromSlash(outside.TestFolder(r.t.Name()))))
 	if f.trouble = f.file.WriteFile(name); f.trouble == nil {
 		f.name = filepath.ToSlash(name)
 	}
