@@ -127,6 +127,8 @@ func TestSkippedWorldIsNoFix(t *testing.T) {
 	}
 	run("fixed", "verify", file, "--runs=2", "--json").want(t, 0, `"holds": true`)
 	run("skipped", "verify", file, "--runs=2", "--json").want(t, 3, `"holds": false`, "was skipped", "!no longer fails")
+	run("fixed", "verify", file, file, "--runs=2").want(t, 0, "\n\n"+file+":\nTestCrash")
+	run("fixed", "verify", file, file, "--json").want(t, 2, "tells of one file")
 	run("skipped", "replay", "1", selected, "--test=TestCrash").want(t, 3, "is skipped at seed 0x1", "!passes")
 }
 

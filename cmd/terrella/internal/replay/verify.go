@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -22,7 +23,7 @@ import (
 func VerifyCommand() *cobra.Command {
 	var v verification
 	cmd := &cobra.Command{
-		Use:   "verify FILE",
+		Use:   "verify FILE...",
 		Short: "Check whether a fix holds",
 		Long: `Verify checks whether you have really fixed a saved failure. One passing run proves little, because
 your edit may only have changed the timing. So verify replays the file and many variations of it:
@@ -32,6 +33,7 @@ in time, and new seeds.
 It prints how many runs of each variation fail now, and how many failed when the bug was found. It
 says that the fix holds only if that many runs would very likely have shown the failure. If the
 failure still occurs, the first run that shows it is saved as FILE-still.json, for terrella replay.
+Several files are checked one after the other.
 
 Exit codes:
   0  no run fails; with --json, "conclusive" tells you whether there were enough runs
@@ -40,10 +42,13 @@ Exit codes:
   3  the tests can't be built, the file no longer fits the program, or the test skips its world`,
 		Example: `  terrella verify testdata/sim/TestRegister/failure-c318ecdbe88f0812.json
   terrella verify failure.json --runs 1000`,
-		Args: cobra.ExactArgs(1),
+		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			v.out = cmd.OutOrStdout()
-			return v.run(args)
+			if len(args) > 1 && cmd.Flags().Changed("json") {
+				return console.Usage("--json tells of one file, but %d are given", len(args))
+			}
+			return v.runAll(args)
 		},
 	}
 	cmd.Flags().IntVar(&v.runs, "runs", 0,
@@ -72,11 +77,27 @@ type verification struct {
 	}
 }
 
-func (v *verification) run(args []string) error {
+// runAll verifies one file after the other. It goes on after one that still fails, but not after other trouble.
+func (v *verification) runAll(files []string) (failed error) {
+	for i, file := range files {
+		if len(files) > 1 {
+			fmt.Fprintf(v.out, "%s%s:\n", strings.Repeat("\n", min(i, 1)), outside.Line(file))
+		}
+		var exit *console.ExitError
+		if err := v.run(file); errors.As(err, &exit) && exit.Code == console.ExitFailed {
+			failed = err
+		} else if err != nil {
+			return err
+		}
+	}
+	return failed
+}
+
+func (v *verification) run(file string) error {
 	if v.runs < 0 {
 		return console.Usage("--runs is %d; want a number of worlds", v.runs)
 	}
-	w, err := openWorld(args, "")
+	w, err := openWorld([]string{file}, "")
 	if err != nil {
 		return err
 	}

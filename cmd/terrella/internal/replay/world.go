@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
@@ -33,7 +34,7 @@ type world struct {
 
 // openWorld returns the world that FILE|SEED [package] and the flag --test name.
 func openWorld(args []string, test string) (*world, error) {
-	w := &world{name: args[0], test: test}
+	w := &world{name: inAnyPackage(args[0]), test: test}
 	file, err := plan.ReadFile(w.name)
 	switch {
 	case err == nil:
@@ -54,6 +55,31 @@ func openWorld(args []string, test string) (*world, error) {
 		return nil, console.Usage("%w", err)
 	}
 	return w, w.findPackage(args[1:])
+}
+
+// inAnyPackage returns where a failure file is. A test names it from its package's directory, but users often run their
+// tests from further up. So if it is not here, and exactly one directory below has it, that one is meant.
+func inAnyPackage(name string) string {
+	if _, err := os.Stat(name); err == nil || !strings.HasPrefix(filepath.ToSlash(name), "testdata/") {
+		return name
+	}
+	var found []string
+	filepath.WalkDir(".", func(dir string, e fs.DirEntry, err error) error {
+		if err != nil || !e.IsDir() {
+			return nil
+		}
+		if dir != "." && (strings.HasPrefix(e.Name(), ".") || e.Name() == "node_modules") {
+			return fs.SkipDir
+		}
+		if _, err := os.Stat(filepath.Join(dir, name)); err == nil {
+			found = append(found, filepath.Join(dir, name))
+		}
+		return nil
+	})
+	if len(found) != 1 {
+		return name
+	}
+	return found[0]
 }
 
 func (w *world) findPackage(given []string) error {
