@@ -2,6 +2,7 @@ package sim
 
 import (
 	"slices"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim/internal/node"
@@ -50,12 +51,13 @@ func (w *World) markHealed() {
 	w.progress.healedAt = w.Now()
 }
 
-// recovered notes how long it took a property to come true again.
-func (w *World) recovered(name string) {
+// recovered notes how long it took a property to come true again. Its check may have begun long after healing. If it has
+// then held at once, it has measured nothing. So the time counts only if the property was seen to be false, or if the world
+// was healed no earlier than since.
+func (w *World) recovered(name string, wasFalse bool, since time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if !w.progress.healedAt.IsZero() {
-		took := w.Now().Sub(w.progress.healedAt)
-		w.progress.recoveries = append(w.progress.recoveries, worker.Recovery{Name: name, Took: took})
+	if healed := w.progress.healedAt; !healed.IsZero() && (wasFalse || !healed.Before(since)) {
+		w.progress.recoveries = append(w.progress.recoveries, worker.Recovery{Name: name, Took: w.Now().Sub(healed)})
 	}
 }

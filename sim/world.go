@@ -267,11 +267,11 @@ func (w *World) Eventually(within time.Duration, name string, f func() error) {
 		})
 	})
 	defer kernel.Unmarked(0, func() { blocked.Stop() })
-	for {
+	for wasFalse := false; ; wasFalse = true {
 		err := f()
 		if err == nil {
 			w.log.Add(trace.PropertyHeld, "", name)
-			w.recovered(name)
+			w.recovered(name, wasFalse, began.Add(-pause))
 			return
 		}
 		if !w.Now().Before(deadline) {
