@@ -35,7 +35,7 @@ type Runtime struct {
 	mu       turn.Lock // guards what follows, and the state of each container
 	builds   Builds
 	images   []*control.Image
-	composed []worker.Service // see Container.NoteService
+	composed []worker.Service // see NoteService
 	leftOut  []worker.Service
 }
 

@@ -5,7 +5,7 @@
 //	err := control.OfNode(n).Condition().Err()
 //
 // Package sim implements both interfaces in its file control.go, and package container does much of the work. Both import
-// this package for the description of containers, so this package can't name its types.
+// this package for the description of containers, so this package can't name their types.
 package control
 
 import (

@@ -63,7 +63,7 @@ func (r *Recorder) Decode(decode func(payload []byte) (text string, ok bool)) {
 	}
 }
 
-// Complete adds to a run all that was noted. The world has ended after some time, with some goroutines left. If a panic
+// Complete adds to a run all that was noted. The world is over, and end says how it has ended. If a panic
 // has failed it, panicked says when, and is negative otherwise.
 func (r *Recorder) Complete(run *trace.Run, end kernel.Result, panicked time.Duration) *trace.Run {
 	if r == nil {
