@@ -201,7 +201,7 @@ var rules = []rule{
 		"it builds tests, and replays their failures"},
 	{"internal/finding", "ci/measure plan worker", "it builds and measures tests"},
 	{"internal/finding/corpus", "ci/measure plan runner/options worker", "it builds tests, and finds their failures"},
-	{"internal/finding/minimize", "ci/measure finding/corpus plan", "it counts what is left of failures"},
+	{"internal/finding/minimize", "ci/measure finding/corpus plan runner/shrink", "it counts what is left of failures"},
 	{"internal/finding/blame", "ci/measure finding/corpus plan", "it runs tests, and reads their failure files"},
 	{"internal/finding/sight", "ci/measure finding/corpus plan runner/cause runner/pool runner/report " +
 		"trace explain/story worker", "it records failures, and writes their reports as the runner does"},

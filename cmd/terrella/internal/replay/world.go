@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -58,23 +59,19 @@ func openWorld(args []string, test string) (*world, error) {
 }
 
 // inAnyPackage returns where a failure file is. A test names it from its package's directory, but users often run their
-// tests from further up. So if it is not here, and exactly one directory below has it, that one is meant.
+// tests from further up. So if it is not here, and exactly one package with tests below has it, that one is meant.
 func inAnyPackage(name string) string {
-	if _, err := os.Stat(name); err == nil || !strings.HasPrefix(filepath.ToSlash(name), "testdata/") {
+	exists := func(name string) bool { _, err := os.Stat(name); return err == nil }
+	if exists(name) || !strings.HasPrefix(filepath.ToSlash(name), "testdata/") {
 		return name
 	}
+	const levels = 8
 	var found []string
-	filepath.WalkDir(".", func(dir string, e fs.DirEntry, err error) error {
-		if err != nil || !e.IsDir() {
-			return nil
+	tree.Walk(".", levels, func(file string) {
+		there := filepath.Join(filepath.Dir(file), name)
+		if strings.HasSuffix(file, "_test.go") && !slices.Contains(found, there) && exists(there) {
+			found = append(found, there)
 		}
-		if dir != "." && (strings.HasPrefix(e.Name(), ".") || e.Name() == "node_modules") {
-			return fs.SkipDir
-		}
-		if _, err := os.Stat(filepath.Join(dir, name)); err == nil {
-			found = append(found, filepath.Join(dir, name))
-		}
-		return nil
 	})
 	if len(found) != 1 {
 		return name
