@@ -14,9 +14,11 @@
 //
 // The later passes need no marks. They leave out ever smaller chunks of faults and of operations (delta debugging: Zeller
 // and Hildebrandt, 2002). That can get stuck, because leaving out anything moves what follows. So from the second round on
-// each case is also tried in other schedules, and a last pass draws smaller plans at random.
+// each case is also tried in other schedules. Two more passes look for a way out: one lets a fault last until the failure,
+// so that those which only delay its effect can go, and one draws smaller plans at random.
 //
-// A pass stays in the list only if it raises the score of internal/finding/minimize.
+// A pass stays in the list only if it raises the score of internal/finding/minimize, or TestKnownMinimumIsReached of
+// package sim needs it.
 //
 // # Budget
 //

@@ -15,12 +15,17 @@ import (
 // same faults may do the same harm at another moment, with some probability. So the search draws smaller plans at random,
 // each in a schedule of its own.
 
-// mostMisses is how many of them in a row may pass.
+// mostMisses is how many of them in a row may pass. The first round tries only one batch, because other schedules are a
+// cheaper way out, and they come in the second.
 const mostMisses = 1000
 
 // drawFaults tries random plans for as long as too many faults are left.
 func (s *Search) drawFaults() {
-	for misses := 0; misses < mostMisses && len(s.best.Faults) > enoughFaults && !s.passEnds(); misses += batch {
+	most := mostMisses
+	if s.round == 0 {
+		most = batch
+	}
+	for misses := 0; misses < most && len(s.best.Faults) > enoughFaults && !s.passEnds(); misses += batch {
 		order := s.best.byDistance()
 		var cases []plan.Case
 		for i := 0; i < batch && len(order) > 0; i++ {

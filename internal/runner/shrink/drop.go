@@ -2,6 +2,7 @@ package shrink
 
 import (
 	"slices"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
@@ -31,6 +32,30 @@ func (s *Search) dropFaults() {
 		}
 		return c
 	})
+}
+
+// stretchFaults leaves out faults again while one of them lasts until the failure, since the others are often needed only
+// to delay its effect. It does that for each fault in turn, so it waits until few are left.
+func (s *Search) stretchFaults() {
+	best := s.best
+	if n := len(best.Faults); n < enoughFaults || n > 3*enoughFaults {
+		return
+	}
+	for _, i := range best.byDistance() {
+		if f := &best.Faults[i]; !timed(f) || f.For == 0 {
+			continue
+		}
+		s.best.Case = best.Clone() // it is only the source of the candidates, and is not run itself
+		f := &s.best.Faults[i]
+		if f.When.Edge == 0 { // an event that it waits for may come sooner without the others
+			f.When = faults.When{At: best.began(i)}
+		}
+		f.For = max(f.For, (best.At - best.began(i)).Round(time.Millisecond))
+		if s.dropFaults(); len(s.best.Faults) < len(best.Faults) {
+			return
+		}
+		s.best = best
+	}
 }
 
 // dropOps leaves out chunks of operations. Those that are close in time stay together, as the operations of a race are.

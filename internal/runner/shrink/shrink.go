@@ -21,6 +21,7 @@ var passes = []pass{
 	{"looking for the time at which things go wrong", (*Search).cutEnd},
 	{"leaving out faults", (*Search).dropFaults},
 	{"leaving out operations", (*Search).dropOps},
+	{"letting one fault do the work of several", (*Search).stretchFaults},
 	{"drawing smaller plans", (*Search).drawFaults},
 	{"simplifying the faults", (*Search).simplifyFaults},
 	{"simplifying the values", (*Search).simplifyValues},

@@ -237,3 +237,29 @@ func TestFaultsAreMerged(t *testing.T) {
 		t.Errorf("%d faults are left; want 1", len(best.Faults))
 	}
 }
+
+// The failure needs two nodes to have crashed, and one of them to be unreachable at the end. A cut does that at first.
+func TestFaultThatOnlyDelaysIsLeftOut(t *testing.T) {
+	start := plan.Case{Given: true}
+	for _, line := range []string{"crash a at 1s for 1s", "crash b at 10s for 1s", "isolate b at 11s for 189s"} {
+		f, err := faults.Parse(line)
+		if err != nil {
+			t.Fatal(err)
+		}
+		start.Faults = append(start.Faults, f)
+	}
+	s := searchOf(func(c plan.Case) bool {
+		var crashes int
+		var away bool
+		for _, f := range c.Faults {
+			if f.Kind == "crash" {
+				crashes++
+			}
+			away = away || f.Victims()[0] == "b" && f.When.At+f.For >= end
+		}
+		return crashes == 2 && away
+	}, Cost{}, noClues)
+	if best, _ := s.Run(start, failed(noClues)); len(best.Faults) != 2 {
+		t.Errorf("%q are left; want the two crashes", faults.Texts(best.Faults))
+	}
+}
