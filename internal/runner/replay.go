@@ -37,7 +37,8 @@ func (r *Runner) foreign(f *options.File) error {
 
 // worlds returns what a trial needs of this test.
 func (r *Runner) worlds() trial.Worlds {
-	w := trial.Worlds{Test: r.test(), Do: r.do, Late: r.late, Again: func(seed uint64) string { return r.again(seed, "") }}
+	w := trial.Worlds{Test: r.test(), Seeds: r.seeds, Do: r.do, Late: r.late}
+	w.Again = func(seed uint64) string { return r.again(seed, "") }
 	if r.server != nil {
 		w.Varying = func(now worker.Progress) { r.progress(now.Stage, func(at *worker.Progress) { *at = now }) }
 	}

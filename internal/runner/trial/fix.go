@@ -8,14 +8,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/report"
+	"github.com/terrella-go/terrella/internal/runner/variations"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
-// Verify runs each variation so often. With 0 it runs as many worlds as it takes to tell.
+// Verify runs each variation so often, and then the test's own worlds. With 0 it runs as many variations as it takes to tell.
 // It returns nil if the file does not fit the program any more.
 func (t *Trial) Verify(runs int) *worker.Verified {
 	if len(t.Base.Unused) > 0 {
@@ -26,7 +26,24 @@ func (t *Trial) Verify(runs int) *worker.Verified {
 	if t.Shown().Failure == nil && len(t.unused()) > 0 {
 		return nil
 	}
+	t.runOwnWorlds()
 	return t.verified()
+}
+
+// runOwnWorlds runs the seeds of the test until one shows the failure. An edit may have closed only the way that the saved
+// failure takes, and a stack can afford too few variations with new seeds to notice that. Those that pass are no evidence
+// that the failure is gone, since some of them passed before, too.
+func (t *Trial) runOwnWorlds() {
+	seeds := t.worlds.Seeds
+	if t.Shown().Failure != nil || t.edited || t.blind() || len(seeds) == 0 {
+		return
+	}
+	v := variations.Variation{Label: "in the test's own worlds", Wide: true, Make: func(i uint64) plan.Case { return plan.Case{Seed: seeds[i]} }}
+	t.own = &tally{Variation: v, Tally: worker.Tally{Name: v.Label}, want: len(seeds)}
+	t.tallies = append(t.tallies, t.own)
+	for t.own.Runs < t.own.want && t.same == nil {
+		t.vary(t.own)
+	}
 }
 
 // StillFails reports whether the run that is shown fails as the file says.
@@ -48,7 +65,8 @@ func (t *Trial) verify(runs int) {
 		}
 		return t.Shown().Failure == nil && t.wants(n, patience)
 	})
-	t.settle(patience * mostWork)
+	t.settle(certainty, mostWork)
+	t.settle(doubt, patience*mostWork)
 }
 
 // costly reports whether the usual number of runs would take minutes.
@@ -69,7 +87,7 @@ func (t *Trial) verifyCostly() {
 	t.inTurn(func(n *tally) bool {
 		return open() && t.work < 3*mostWork/4 && n.Runs < fewRuns && (n.ID == plan.Events || !aimed && !n.Wide)
 	})
-	t.settle(2 * mostWork)
+	t.settle(doubt, 2*mostWork)
 }
 
 // patience is how many times the work of a replay a verification may take.
@@ -148,7 +166,7 @@ const fewRuns = 100
 func (t *Trial) worth(v *worker.Verified) string {
 	switch f := t.file; {
 	case v.Conclusive:
-		return t.evidence() + "\nSo this is not chance: the fix holds." + t.fewSeeds()
+		return t.evidence() + "\nSo this is not chance: the fix holds."
 	case f.otherBuild() != "":
 		return "That says little: " + f.otherBuild() + "."
 	case t.Base.Skipped != "":
@@ -161,19 +179,6 @@ func (t *Trial) worth(v *worker.Verified) string {
 		return t.evidence() + "\nMore runs would not help, because the faults no longer hit the events that they hit before."
 	}
 	return t.evidence() + fmt.Sprintf("\nThe failure was too rare to be sure now: --runs %d would settle it.", t.enough())
-}
-
-// fewSeeds warns if a verification has tried fewer new seeds than a test usually does. An edit may have closed only the
-// way that the saved failure takes.
-func (t *Trial) fewSeeds() string {
-	const usual = 32
-	for _, n := range t.tallies {
-		if n.ID == plan.Seeds && n.Runs < usual {
-			return fmt.Sprintf("\nOther faults may still lead to such a failure. This has tried only %s, so run the test too.",
-				source.Count(n.Runs, "new seed"))
-		}
-	}
-	return ""
 }
 
 // chance returns an interval, at 95 %, for a probability of which a of n trials are known: Wilson's

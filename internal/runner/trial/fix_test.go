@@ -2,8 +2,10 @@ package trial
 
 import (
 	"math"
+	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
@@ -150,39 +152,59 @@ func TestFailureOfAnotherPlatform(t *testing.T) {
 	}
 }
 
-// In this stack the file's own faults do no harm any more, but each new seed fails. A run is so costly that the test can
-// afford only one of those.
-func TestVerifyFindsWhatTheTestFinds(t *testing.T) {
+// fakeTest returns a file with one fault, and the worlds of a test whose runs each take so much work. The file's own fault
+// does no harm any more, but the seeds fail for which broken is true.
+func fakeTest(t *testing.T, rate plan.Rate, work time.Duration, broken func(seed uint64) bool) (Worlds, *options.File, plan.Case) {
 	crash, err := faults.Parse("crash a at 1s for 1s")
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := plan.Case{Seed: 1, Given: true, Faults: []faults.Fault{crash}}
-	rarity := []plan.Rate{{In: plan.Schedules, Fails: 8, Of: 8}}
 	f := &options.File{Name: "x.json", File: &plan.File{
-		Schema: plan.Schema, Property: "p", Found: plan.Found{Schedule: 1}, Rarity: rarity, Versions: options.Versions(),
+		Schema: plan.Schema, Property: "p", Found: plan.Found{Schedule: 1}, Rarity: []plan.Rate{rate}, Versions: options.Versions(),
 	}}
-	seedsFail := true
-	w := Worlds{Late: func() bool { return false }, Again: func(uint64) string { return "go test" }}
+	w := Worlds{Seeds: []uint64{11, 12, 13, 14}, Late: func() bool { return false }, Again: func(uint64) string { return "go test" }}
 	w.Do = func(k pool.Task) *pool.Outcome {
 		o := &pool.Outcome{Case: k.Case}
-		for w.Test.Cost(o) < int64(trialWork/7) {
+		for w.Test.Cost(o) < int64(work) {
 			o.Steps += 1000
 		}
-		if seedsFail && !k.Given {
+		if !k.Given && broken(k.Seed) {
 			o.Failure = &worker.Failure{Property: "p"}
 		}
 		return o
 	}
-	if retried := Retry(w, f, c, false); !retried.StillFails() || !strings.Contains(retried.Changed(), "a file of its own") {
-		t.Fatalf("the test should fail, and say how to minimize that failure: %s", retried.Changed())
-	}
-	for _, seedsFail = range []bool{true, false} {
+	return w, f, plan.Case{Seed: 1, Given: true, Faults: []faults.Fault{crash}}
+}
+
+// The runs of a stack are so costly that a search can afford only one new seed. Yet verify passes no fix that go test fails.
+func TestVerifyFindsWhatTheTestFinds(t *testing.T) {
+	for _, tt := range []struct {
+		name   string
+		broken func(seed uint64) bool
+		want   string
+	}{
+		{"each seed fails", func(uint64) bool { return true }, `with new faults and requests +1 of 1 fail`},
+		{"a seed of the test fails", func(seed uint64) bool { return seed == 13 }, `own worlds +1 of 3 fail`},
+		{"no seed fails", func(uint64) bool { return false }, `(?s)own worlds +0 of 4 fail.*the fix holds`},
+	} {
+		w, f, c := fakeTest(t, plan.Rate{In: plan.Schedules, Fails: 8, Of: 8}, trialWork/7, tt.broken)
+		if retried := Retry(w, f, c, false); strings.Contains(retried.Changed(), "a file of its own") != tt.broken(c.Seed) {
+			t.Errorf("%s, but the test says of the file: %s", tt.name, retried.Changed())
+		}
 		trial := New(w, f, c, false)
 		v := trial.Verify(0)
 		text := trial.DescribeFix("TestX", v)
-		if v.Conclusive == seedsFail || strings.Contains(text, "only 1 new seed,") == seedsFail {
-			t.Errorf("new seeds fail: %t, but verify says:\n%s", seedsFail, text)
+		if v.Conclusive == tt.broken(13) || trial.StillFails() != tt.broken(13) || !regexp.MustCompile(tt.want).MatchString(text) {
+			t.Errorf("%s, but verify says:\n%s", tt.name, text)
 		}
+	}
+}
+
+// The first world has found this bug by luck, since only one in 200 fails.
+func TestRateOfOneFailureIsNotTrusted(t *testing.T) {
+	seeds := 0
+	w, f, c := fakeTest(t, plan.Rate{In: plan.Seeds, Fails: 1, Of: 1}, 0, func(uint64) bool { seeds++; return seeds == 200 })
+	if trial := Retry(w, f, c, false); !trial.StillFails() {
+		t.Errorf("after %d seeds: %s", seeds, trial.Passing())
 	}
 }

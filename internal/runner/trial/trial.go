@@ -22,6 +22,8 @@ import (
 // Worlds are what a trial needs of the test.
 type Worlds struct {
 	Test pool.Test
+	// Seeds are those of the worlds that go test runs.
+	Seeds []uint64
 	// Do runs a world.
 	Do func(pool.Task) *pool.Outcome
 	// First is a run of the file's plan that was the recorded one, or nil. It stands for the trial's own.
@@ -47,6 +49,7 @@ type Trial struct {
 	edited  bool // see plan.File.Edited
 	varier  *variations.Varier
 	tallies []*tally
+	own     *tally // of the test's own worlds, once a verification has come to them
 	work    time.Duration
 	late    bool            // the tests' time ran out during the trial
 	points  map[string]bool // fault points that any run has come to
@@ -78,9 +81,12 @@ const (
 	blindRuns = 4096
 	// doubt is the largest probability, of all runs passing by chance, at which a failure is gone.
 	doubt = 0.0501 // one in twenty, whatever rounding does
+	// certainty is the probability that a search goes for while it has work left. The margin alone reaches it if several
+	// failures have told the rate. A rate such as 1 of 1 may be far too high, and needs many more runs.
+	certainty = 0.001
 
 	// trialWork limits the runs that a replay wants, and wideWork those of each wide variation.
-	// While there is doubt, a replay goes on up to mostWork. See pool.Test.Cost.
+	// Until it is certain, a replay goes on up to mostWork. See pool.Test.Cost.
 	trialWork = 30 * time.Second
 	wideWork  = 4 * time.Second
 	mostWork  = 60 * time.Second
@@ -156,7 +162,7 @@ func Retry(w Worlds, f *options.File, c plan.Case, twice bool) *Trial {
 func (t *Trial) search() {
 	t.inTurn(func(n *tally) bool { return t.same == nil && t.wants(n, 1) })
 	if !t.file.sameSchedule(t.Base) {
-		t.settle(mostWork)
+		t.settle(certainty, mostWork)
 	}
 }
 
@@ -189,9 +195,9 @@ func (t *Trial) inTurn(more func(*tally) bool) {
 	}
 }
 
-// settle goes on with the variation that tells most, until there is no doubt or the work is done.
-func (t *Trial) settle(work time.Duration) {
-	for t.Shown().Failure == nil && t.chance() > doubt && t.work < work && !t.worlds.Late() {
+// settle goes on with the variation that tells most, until the chance is down to the goal or the work is done.
+func (t *Trial) settle(goal float64, work time.Duration) {
+	for t.Shown().Failure == nil && t.chance() > goal && t.work < work && !t.worlds.Late() {
 		var best *tally
 		most := 0.0
 		for _, n := range t.tallies {
@@ -244,6 +250,9 @@ func (t *Trial) vary(n *tally) {
 
 // progress says how far the trial is. Where runs are costly, the work ends it before the number of runs does.
 func (t *Trial) progress() worker.Progress {
+	if n := t.own; n != nil {
+		return worker.Progress{Stage: "running the test's own worlds", Runs: n.Runs, Of: n.want, Done: float64(n.Runs) / float64(n.want)}
+	}
 	at := worker.Progress{Stage: "trying variations of the failure", Runs: 1 + t.runs(), Of: 1}
 	for _, n := range t.tallies {
 		at.Of += max(cmp.Or(t.asked, max(n.want, fewRuns)), n.Runs)
