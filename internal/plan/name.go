@@ -11,12 +11,22 @@ import (
 // and the file of the first is a regression test by then. So a file is replaced only by a later form of the same failure,
 // and other failures get a number after the seed.
 func (f *File) NameIn(dir string) string {
-	base := filepath.Join(dir, strings.TrimSuffix(f.FileName(), ".json"))
+	return numbered(filepath.Join(dir, strings.TrimSuffix(f.FileName(), ".json")), func(name string) bool {
+		old, err := ReadFile(name)
+		return err == nil && !old.Edited() && old.origin() == f.origin()
+	})
+}
+
+// FreeName returns a name that no file has, for another form of a saved failure: "lost-1f-smaller.json" for "lost-1f.json" and
+// the form "smaller".
+func FreeName(name, form string) string {
+	return numbered(strings.TrimSuffix(name, filepath.Ext(name))+"-"+form, func(string) bool { return false })
+}
+
+// numbered returns the first of base.json, base-2.json and so on that is free, or whose file may be replaced.
+func numbered(base string, replaceable func(name string) bool) string {
 	for i, name := 2, base+".json"; ; i++ {
-		if _, err := os.Stat(name); err != nil { // if it is there after all, writing will say what is wrong
-			return name
-		}
-		if old, err := ReadFile(name); err == nil && !old.Edited() && old.origin() == f.origin() {
+		if _, err := os.Stat(name); err != nil || replaceable(name) { // after another error, writing will say what is wrong
 			return name
 		}
 		name = fmt.Sprintf("%s-%d.json", base, i)

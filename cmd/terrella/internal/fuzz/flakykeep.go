@@ -97,7 +97,7 @@ func keepTest(to io.Writer, dir string, r *flaky.Result) error {
 		err = closed
 	}
 	if err == nil {
-		err = file.WriteFile(filepath.Join(dir, "testdata", "sim", outside.TestFolder(file.Test), file.FileName()))
+		err = file.WriteFile(file.NameIn(filepath.Join(dir, "testdata", "sim", outside.TestFolder(file.Test))))
 	}
 	if err != nil {
 		return console.Environment(err)

@@ -59,7 +59,7 @@ func (r *replay) minimize(ctx context.Context, w *world, p *campaign.Package, q 
 		return nil
 	}
 	continueFrom(small, w.file)
-	name := cmp.Or(r.smallerFile, freeName(w.name, "smaller"))
+	name := cmp.Or(r.smallerFile, plan.FreeName(w.name, "smaller"))
 	if err := small.WriteFile(name); err != nil {
 		return console.Environment(err)
 	}
@@ -83,17 +83,6 @@ func Minimize(ctx context.Context, p *campaign.Package, test string, k worker.Ke
 		return nil, console.Environment(errors.New(a.Kept.Trouble))
 	}
 	return a.Kept, nil
-}
-
-// freeName returns a name for another form of a failure that no file has.
-func freeName(name, form string) string {
-	base := name[:len(name)-len(filepath.Ext(name))] + "-" + form
-	for i, free := 2, base; ; i++ {
-		if _, err := os.Stat(free + ".json"); err != nil {
-			return free + ".json"
-		}
-		free = fmt.Sprintf("%s-%d", base, i)
-	}
 }
 
 // equalPlans reports whether two plans mean the same case. A search that finds nothing smaller

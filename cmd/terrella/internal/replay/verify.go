@@ -10,12 +10,12 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-
 	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/shell"
+	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -28,7 +28,7 @@ func VerifyCommand() *cobra.Command {
 		Long: `Verify checks whether you have really fixed a saved failure. One passing run proves little, because
 your edit may only have changed the timing. So verify replays the file and many variations of it:
 other schedules, faults tied to the events at which they first occurred, faults and requests moved
-in time, and new seeds.
+in time, and new seeds. If those pass, it runs the worlds that go test would run.
 
 It prints how many runs of each variation fail now, and how many failed when the bug was found. It
 says that the fix holds only if that many runs would very likely have shown the failure. If the
@@ -120,7 +120,7 @@ func (v *verification) run(file string) error {
 	if q.File, err = filepath.Abs(w.name); err != nil {
 		return console.Environment(err)
 	}
-	still := freeName(w.name, "still")
+	still := plan.FreeName(w.name, "still")
 	if q.Still, err = filepath.Abs(still); err != nil {
 		return console.Environment(err)
 	}
