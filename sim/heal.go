@@ -51,13 +51,13 @@ func (w *World) markHealed() {
 	w.progress.healedAt = w.Now()
 }
 
-// recovered notes how long it took a property to come true again. Its check may have begun long after healing. If it has
-// then held at once, it has measured nothing. So the time counts only if the property was seen to be false, or if the world
-// was healed no earlier than since.
-func (w *World) recovered(name string, wasFalse bool, since time.Time) {
+// recovered notes how long it took a property to come true again. A check that began long after healing, and then held at
+// once, has measured nothing. So the time counts only if the property was seen to be false, or if the check began within one
+// of its pauses after healing.
+func (w *World) recovered(name string, wasFalse bool, began time.Time, pause time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if healed := w.progress.healedAt; !healed.IsZero() && (wasFalse || !healed.Before(since)) {
+	if healed := w.progress.healedAt; !healed.IsZero() && (wasFalse || began.Sub(healed) <= pause) {
 		w.progress.recoveries = append(w.progress.recoveries, worker.Recovery{Name: name, Took: w.Now().Sub(healed)})
 	}
 }

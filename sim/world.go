@@ -271,7 +271,7 @@ func (w *World) Eventually(within time.Duration, name string, f func() error) {
 		err := f()
 		if err == nil {
 			w.log.Add(trace.PropertyHeld, "", name)
-			w.recovered(name, wasFalse, began.Add(-pause))
+			w.recovered(name, wasFalse, began, pause)
 			return
 		}
 		if !w.Now().Before(deadline) {

@@ -75,7 +75,8 @@ func (r *Runner) investigate(o *pool.Outcome, worlds int) *failure {
 		s.join()
 		defer s.Kill()
 	}
-	f.follows = minimize && !shrink.Small(len(start.Faults), len(start.Ops)) && o.Steps <= toldSteps && o.Failure.Property != pool.DataRace
+	traceable := o.Steps <= toldSteps && o.Failure.Property != pool.DataRace
+	f.follows = minimize && traceable && !shrink.Small(len(start.Faults), len(start.Ops))
 	if f.repeats = r.confirmFirst(f); !f.repeats {
 		return f
 	}

@@ -15,18 +15,25 @@ const (
 	batch = 64
 )
 
-// dropFaults leaves out chunks of faults. Those of one kind stay together, since most kinds have no part in a failure.
-func (s *Search) dropFaults() {
+// dropFaults leaves out chunks of faults.
+func (s *Search) dropFaults() { s.dropFaultsOf(s.best) }
+
+// dropFaultsOf leaves out chunks of the faults of a case that is like the best, and goes on from each smaller one that fails.
+// Faults of one kind stay together, since most kinds have no part in a failure.
+func (s *Search) dropFaultsOf(from failing) {
 	kinds := make(map[string]int)
 	for i, k := range faults.Kinds() {
 		kinds[k.Name] = i
 	}
 	s.dropChunks(func() []int {
-		order := ranked(len(s.best.Faults), s.best.began)
-		slices.SortStableFunc(order, func(a, b int) int { return kinds[s.best.Faults[b].Kind] - kinds[s.best.Faults[a].Kind] })
+		if len(s.best.Faults) < len(from.Faults) {
+			from = s.best
+		}
+		order := ranked(len(from.Faults), from.began)
+		slices.SortStableFunc(order, func(a, b int) int { return kinds[from.Faults[b].Kind] - kinds[from.Faults[a].Kind] })
 		return order
 	}, func(wanted func(int) bool) plan.Case {
-		c := s.best.withFaults(wanted)
+		c := from.withFaults(wanted)
 		if len(c.Faults) < enoughFaults { // without a fault that only hastens the failure, it may come much later
 			c.Until = forEver
 		}
@@ -45,16 +52,15 @@ func (s *Search) stretchFaults() {
 		if f := &best.Faults[i]; !timed(f) || f.For == 0 {
 			continue
 		}
-		s.best.Case = best.Clone() // it is only the source of the candidates, and is not run itself
-		f := &s.best.Faults[i]
+		stretched := failing{best.Clone(), best.Result}
+		f := &stretched.Faults[i]
 		if f.When.Edge == 0 { // an event that it waits for may come sooner without the others
 			f.When = faults.When{At: best.began(i)}
 		}
 		f.For = max(f.For, (best.At - best.began(i)).Round(time.Millisecond))
-		if s.dropFaults(); len(s.best.Faults) < len(best.Faults) {
+		if s.dropFaultsOf(stretched); len(s.best.Faults) < len(best.Faults) {
 			return
 		}
-		s.best = best
 	}
 }
 
