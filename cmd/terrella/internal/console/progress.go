@@ -82,13 +82,16 @@ func (p *progress) Watch(status func() (text string, done float64)) (stop func()
 	began, ended := time.Now(), make(chan struct{})
 	var wait sync.WaitGroup
 	wait.Go(func() {
+		work := pace{since: began}
 		for next := progressAfter; ; next = progressLook {
 			select {
 			case <-ended:
 				return
 			case <-time.After(next):
-				if text, done := status(); p.terminal || p.log.admit(text, time.Now()) {
-					p.show(progressLine(text, time.Since(began), done))
+				text, done := status()
+				now := time.Now()
+				if left := work.left(done, now); p.terminal || p.log.admit(text, now) {
+					p.show(progressLine(text, now.Sub(began), left))
 				}
 			}
 		}
@@ -127,10 +130,28 @@ func (p *progress) Write(lines []byte) (int, error) {
 	return p.to.Write(lines)
 }
 
-func progressLine(text string, took time.Duration, done float64) string {
+// A pace tells how long the rest of some work will take.
+type pace struct {
+	since      time.Time
+	from, last float64 // the part that was done then, and at the last look
+}
+
+// left returns the time that is left, or 0 if nobody knows. When the part that is done falls far back, another stage has begun,
+// and the time of the earlier ones says nothing about it.
+func (p *pace) left(done float64, now time.Time) time.Duration {
+	if done < p.last/2 {
+		p.since, p.from = now, done
+	}
+	if p.last = done; done <= p.from || done >= 1 {
+		return 0
+	}
+	return time.Duration(float64(now.Sub(p.since)) * (1 - done) / (done - p.from))
+}
+
+func progressLine(text string, took, left time.Duration) string {
 	line := fmt.Sprintf("%v: %s", took.Round(time.Second), text)
-	if done > 0 && done < 1 {
-		line += fmt.Sprintf("; about %v left", time.Duration(float64(took)*(1-done)/done).Round(time.Second))
+	if left > 0 {
+		line += fmt.Sprintf("; about %v left", left.Round(time.Second))
 	}
 	return line
 }

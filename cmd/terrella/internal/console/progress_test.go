@@ -61,11 +61,19 @@ func TestWatch(t *testing.T) {
 }
 
 func TestProgressLine(t *testing.T) {
+	var work pace
 	for _, test := range []struct {
+		took time.Duration
 		done float64
 		want string
-	}{{0, "10s: 5 runs"}, {0.25, "10s: 5 runs; about 30s left"}, {1, "10s: 5 runs"}} {
-		if got := progressLine("5 runs", 10*time.Second, test.done); got != test.want {
+	}{
+		{5 * time.Second, 0, "5s: 5 runs"},
+		{10 * time.Second, 0.25, "10s: 5 runs; about 30s left"},
+		{40 * time.Second, 1, "40s: 5 runs"},
+		{41 * time.Second, 0.1, "41s: 5 runs"}, // another stage
+		{42 * time.Second, 0.2, "42s: 5 runs; about 8s left"},
+	} {
+		if got := progressLine("5 runs", test.took, work.left(test.done, time.Time{}.Add(test.took))); got != test.want {
 			t.Errorf("%g: %s; want %s", test.done, got, test.want)
 		}
 	}
