@@ -38,7 +38,8 @@ func (t *Trial) runOwnWorlds() {
 	if t.Shown().Failure != nil || t.edited || t.blind() || len(seeds) == 0 {
 		return
 	}
-	v := variations.Variation{Label: "in the test's own worlds", Wide: true, Make: func(i uint64) plan.Case { return plan.Case{Seed: seeds[i]} }}
+	v := variations.Variation{Label: "in the test's own worlds", Wide: true}
+	v.Make = func(i uint64) plan.Case { return plan.Case{Seed: seeds[i]} }
 	t.own = &tally{Variation: v, Tally: worker.Tally{Name: v.Label}, want: len(seeds)}
 	t.tallies = append(t.tallies, t.own)
 	for t.own.Runs < t.own.want && t.same == nil {
