@@ -135,7 +135,7 @@ type Status struct {
 	Checks   int // of package prop that were reached
 	Deaths   int // of workers
 	Targets  int
-	Looking  int // failures that are being looked into, or wait for it
+	Looking  int // failures that are being looked into
 	// Doing says what is done about the failure that has been looked into for the longest time.
 	Doing string
 }
@@ -279,12 +279,7 @@ func (c *Campaign) Status() Status {
 	if len(c.doing) > 0 {
 		s.Doing = *c.doing[0]
 	}
-	for _, r := range c.groupOrder {
-		s.Looking += r.active
-		if c.eligible(r, true) {
-			s.Looking++
-		}
-	}
+	s.Looking = c.investigating
 	return s
 }
 

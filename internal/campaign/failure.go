@@ -34,7 +34,6 @@ type group struct {
 	count   uint64
 	waiting []*failure        // the first of them by number, in order
 	taken   int               // that were or are looked into
-	active  int               // of those
 	said    bool              // that there is such a failure
 	buckets map[string]uint64 // how many of those that were kept belong to which, by the text of the key
 }
@@ -124,10 +123,7 @@ func (c *Campaign) eligible(r *group, over bool) bool {
 // affordable reports whether a failure may be investigated although there are worlds to run. The
 // lock is held.
 func (c *Campaign) affordable(r *group) bool {
-	switch {
-	case c.config.Orderly:
-		return true
-	case r.taken == 0:
+	if r.taken == 0 {
 		return c.investigating < max(c.config.Workers/2, 1) && c.used.looking()*firstShare <= c.used.all()
 	}
 	return c.investigating == 0 && c.used.looking()*moreShare < c.used.all()
@@ -150,7 +146,6 @@ func (c *Campaign) nextFailure(over, idle bool) (*group, *failure) {
 	f := best.waiting[0]
 	best.waiting = best.waiting[1:]
 	best.taken++
-	best.active++
 	c.investigating++
 	return best, f
 }
@@ -162,7 +157,6 @@ func (c *Campaign) investigate(ctx context.Context, r *group, f *failure) {
 	defer func() {
 		c.use(part, began)
 		c.mu.Lock()
-		r.active--
 		c.investigating--
 		c.mu.Unlock()
 	}()

@@ -77,3 +77,29 @@ func TestSettled(t *testing.T) {
 	}
 	want(11)
 }
+
+// Whether or not the queue ends, failures get at most half of the workers and a quarter of the time while worlds wait.
+func TestFailuresLeaveWorkersForTheSearch(t *testing.T) {
+	for _, orderly := range []bool{false, true} {
+		c := &Campaign{config: Config{Workers: 2, Orderly: orderly}, groups: map[groupKey]*group{}, kin: map[groupKey]*[]*group{}}
+		at := &target{below: 10}
+		for i, property := range []string{"a", "a", "b"} {
+			f := &failure{number: uint64(i)}
+			f.answer.Failure = &worker.Failure{Property: property}
+			c.note(at, f)
+		}
+		takes := func(idle bool) bool {
+			_, f := c.nextFailure(false, idle)
+			return f != nil
+		}
+		if !takes(false) || takes(false) {
+			t.Errorf("orderly %t: %d of 2 workers investigate; want 1", orderly, c.investigating)
+		}
+		if c.investigating, c.used = 0, (Usage{Worlds: 2, Shrinking: 1}); takes(false) {
+			t.Errorf("orderly %t: a failure is investigated after a third of the time has gone into that", orderly)
+		}
+		if !takes(true) {
+			t.Errorf("orderly %t: an idle worker does not investigate", orderly)
+		}
+	}
+}
