@@ -24,16 +24,19 @@ func (in *Injector) Sites() (list []Site) {
 			if t.rand == nil || t.server || !slices.ContainsFunc(a.allowed, t.suits) {
 				continue
 			}
-			name := strings.TrimSpace(t.call + " " + t.subject)
-			if funcs := t.stack.Funcs; len(funcs) > 0 && (!t.stack.Standard || t.subject == "") {
-				name += " in " + funcs[0] + " (" + t.stack.Places[0] + ")"
-				if len(funcs) > 1 {
-					name += " from " + funcs[len(funcs)-1]
-				}
-			}
-			id := prng.Seed(0).Name(name).Name(strings.Join(t.stack.Places, " "))
-			list = append(list, Site{id.Uint64(), name, t.met})
+			s := t.site()
+			s.Met = t.met
+			list = append(list, s)
 		}
 	}
 	return list
+}
+
+// site returns the name and the ID of a site.
+func (id targetID) site() Site {
+	name := strings.TrimSpace(id.call + " " + id.subject)
+	if id.stack.Text != "" && (!id.stack.Standard || id.subject == "") {
+		name += " in " + id.stack.Text
+	}
+	return Site{ID: prng.Seed(0).Name(name).Name(strings.Join(id.stack.Places, " ")).Uint64(), Name: name}
 }

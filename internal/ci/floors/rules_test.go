@@ -116,6 +116,7 @@ var rules = []rule{
 		"it builds a binary, and does not run it"},
 	{"internal/runner/pool", "base/shell faults kernel mutants plan runner/options trace worker",
 		"it hands tasks on, and does not judge what comes of them"},
+	{"internal/runner/sweep", "base/source faults hooks/site plan runner/pool worker", "it is given a function that runs worlds"},
 	{"internal/runner/variations", "base/prng faults hooks/site plan runner/pool", "it makes cases, and runs none"},
 	{"internal/runner/report", "base/outside base/shell base/source base/wholefile faults kernel plan " +
 		"runner/catalogue runner/options runner/pool trace explain/story viewer worker",
@@ -156,7 +157,7 @@ var rules = []rule{
 	{"sim/internal/container", "base/source base/users disk hooks kernel kernel/turn machine machine/goproc " +
 		"machine/provision reexec/link sim/internal/control sim/internal/node trace worker",
 		"it supervises nodes, and sees its world through an interface"},
-	{"sim/internal/record", "base/secrets decode/traffic hooks kernel kernel/turn machine runner/pool sim/internal/node " +
+	{"sim/internal/record", "base/secrets base/source decode/traffic hooks kernel kernel/turn machine runner/pool sim/internal/node " +
 		"sim/internal/place sim/internal/quote trace", "it only looks on, and changes no run"},
 	{"sim/internal/hook", "", "production code imports it"},
 	{"sim", product + " checker/... clock disk net sim/...", "it puts a world together"},

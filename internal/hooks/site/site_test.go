@@ -86,3 +86,17 @@ func FuzzRequestIn(f *testing.F) {
 		}
 	})
 }
+
+func TestSitesAreDescribedByTheUsersCalls(t *testing.T) {
+	funcs := []string{"wire.flush", "db.Tx.Commit", "store.Pay", "mux.Serve", "api.pay"}
+	places := []string{"wire/wire.go:1", "db/tx.go:2", "store/pay.go:3", "mux/mux.go:4", "api/api.go:5"}
+	for want, users := range map[string][]int{
+		"store.Pay (store/pay.go:3, called from api/api.go:5) through db.Tx.Commit": {2, 4},
+		"wire.flush (wire/wire.go:1)":              {0},
+		"wire.flush (wire/wire.go:1) from api.pay": nil,
+	} {
+		if got := describe(funcs, places, users); got != want {
+			t.Errorf("with the user's calls %v, the site is %q; want %q", users, got, want)
+		}
+	}
+}

@@ -21,6 +21,8 @@ type Stack struct {
 	Places []string
 	// Standard says that the program has no call on the stack. The calls are those of packages such as net/http.
 	Standard bool
+	// Text names the site for people, by the user's own code if the stack has any. It is empty if Funcs is.
+	Text string
 }
 
 // stacks holds what follows from the binary alone, so all worlds share it.
@@ -62,6 +64,7 @@ func init() { tests() } // no world may be the first to ask
 // read keeps the calls of the program. If there are none, it keeps those of packages such as net/http.
 func read(pcs []uintptr) *Stack {
 	var own, other Stack
+	var users []int // indexes of the calls that are in the user's module
 	frames := runtime.CallersFrames(pcs)
 	for more := true; more; {
 		var f runtime.Frame
@@ -75,6 +78,9 @@ func read(pcs []uintptr) *Stack {
 		case standard:
 			continue
 		}
+		if to == &own && (pkg == "main" || source.Own(f.Function)) {
+			users = append(users, len(own.Funcs))
+		}
 		to.Funcs = append(to.Funcs, short(f.Function))
 		to.Places = append(to.Places, fmt.Sprintf("%s:%d", source.ShortFile(f.File), f.Line))
 	}
@@ -82,8 +88,33 @@ func read(pcs []uintptr) *Stack {
 		own = other
 		own.Standard = own.Funcs != nil
 	}
+	own.Text = describe(own.Funcs, own.Places, users)
 	own.Funcs = slices.Compact(own.Funcs)
 	return &own
+}
+
+// describe names a site by the innermost of the user's calls, the line that has called it, and the library's function that
+// it calls. The innermost function alone would not do, since all statements of a program end in one function of its driver.
+func describe(funcs, places []string, users []int) string {
+	if len(funcs) == 0 {
+		return ""
+	}
+	if len(users) == 0 {
+		text := funcs[0] + " (" + places[0] + ")"
+		if outermost := funcs[len(funcs)-1]; outermost != funcs[0] {
+			text += " from " + outermost
+		}
+		return text
+	}
+	first := users[0]
+	text := funcs[first] + " (" + places[first]
+	if len(users) > 1 {
+		text += ", called from " + places[users[1]]
+	}
+	if text += ")"; first > 0 {
+		text += " through " + funcs[first-1]
+	}
+	return text
 }
 
 var punctuation = strings.NewReplacer("(*", "", "(", "", ")", "", "[...]", "")

@@ -39,7 +39,7 @@ func blamedCallers() (stack []runtime.Frame) {
 func responsible(stack []runtime.Frame, helpers []string) int {
 	ownHelper, other := -1, -1
 	for i, f := range stack {
-		own := Owns(f.Function) || strings.HasSuffix(f.File, "_test.go")
+		own := source.Own(f.Function) || strings.HasSuffix(f.File, "_test.go")
 		switch helper := slices.Contains(helpers, f.Function); {
 		case own && !helper:
 			return i

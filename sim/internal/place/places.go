@@ -7,7 +7,6 @@ package place
 
 import (
 	"runtime"
-	"runtime/debug"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,14 +20,7 @@ import (
 const deepest = 64
 
 // tests is the package of the tests, and module the path of their module, or "" if that is not known.
-var tests, module = source.TestPackage(), mainModule()
-
-func mainModule() string {
-	if info, ok := debug.ReadBuildInfo(); ok {
-		return info.Main.Path
-	}
-	return ""
-}
+var tests, module = source.TestPackage(), source.TestModule()
 
 // A Line is a file and a line in it. Own says that they are in the module of the tests.
 type Line struct {
@@ -48,7 +40,7 @@ func (c Cache) Find() Line {
 		return found
 	}
 	if f := look(pcs[:n]); f != nil {
-		found = Line{Name(f), Owns(f.Function)}
+		found = Line{Name(f), source.Own(f.Function)}
 	}
 	c[pcs] = found
 	return found
@@ -67,35 +59,23 @@ func look(pcs []uintptr) (call *runtime.Frame) {
 	for more := true; more; {
 		var f runtime.Frame
 		f, more = frames.Next()
-		if Owns(f.Function) {
+		if source.Own(f.Function) {
 			return &f
 		}
-		if inLibrary(f.Function) && (call == nil || source.PackageOf(f.Function) != source.PackageOf(call.Function)) {
+		if source.InLibrary(f.Function) && (call == nil || source.PackageOf(f.Function) != source.PackageOf(call.Function)) {
 			call = &f
 		}
 	}
 	return call
 }
 
-// Owns reports whether a function belongs to the module of the tests.
-func Owns(fn string) bool {
-	pkg := source.PackageOf(fn)
-	return pkg != "" && strings.TrimSuffix(pkg, "_test") == tests && !source.Machinery(fn) ||
-		inLibrary(fn) && module != "" && strings.HasPrefix(pkg+"/", module+"/")
-}
-
-// inLibrary reports whether a function is neither the standard library's nor the simulator's.
-func inLibrary(fn string) bool {
-	return source.Blamed(fn) && !source.Standard(fn, tests) && !source.Simulator(source.PackageOf(fn))
-}
-
 // InProgram reports whether a function is the user's, or that of a dependency.
-func InProgram(fn string) bool { return Owns(fn) || inLibrary(fn) }
+func InProgram(fn string) bool { return source.Own(fn) || source.InLibrary(fn) }
 
 // Written reports whether the user has written a call: it is in the module of the tests, or in another one that is
 // neither downloaded nor vendored.
 func Written(f kernel.Frame) bool {
-	return Owns(f.Func) || inLibrary(f.Func) && !strings.Contains(f.File, "@v") && !strings.Contains(f.File, "/vendor/")
+	return source.Own(f.Func) || source.InLibrary(f.Func) && !strings.Contains(f.File, "@v") && !strings.Contains(f.File, "/vendor/")
 }
 
 // RunsOwnCode reports whether a goroutine with these calls may have one of the test's module.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/sim/internal/place"
@@ -55,7 +56,7 @@ func (r *Recorder) callers() (all []trace.Attachment) {
 	for _, s := range r.samples {
 		var text []byte
 		for _, stack := range s.stacks() {
-			i := slices.IndexFunc(stack.Frames, func(f kernel.Frame) bool { return place.Owns(f.Func) })
+			i := slices.IndexFunc(stack.Frames, func(f kernel.Frame) bool { return source.Own(f.Func) })
 			if i <= 0 || i == len(stack.Frames)-1 { // the last frame has only started it
 				continue
 			}
