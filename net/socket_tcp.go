@@ -342,6 +342,12 @@ func (s *tcpSocket) PeerHost() string {
 	return s.conn.peerHost()
 }
 
+func (s *tcpSocket) ClientPort() uint16 {
+	s.net.mu.Lock()
+	defer s.net.mu.Unlock()
+	return s.conn.clientPort()
+}
+
 func (s *tcpSocket) Shutdown(read, write bool) error {
 	s.net.lock()
 	defer s.net.unlock()

@@ -258,23 +258,31 @@ func (nw *nodeWork) fixed(n int, label string, index int) json.RawMessage {
 	return nil
 }
 
-// done returns the operations of the clients up to a time, and the values drawn on other nodes that
-// were given.
+// done returns the operations of the clients up to a time, with their values.
 func (l *workload) done(w *World, until time.Duration) []plan.Op {
+	return l.list(w, until, func(rec *opRecord) (draws []plan.Draw) {
+		for _, d := range rec.draws {
+			draws = append(draws, d.value())
+		}
+		return draws
+	})
+}
+
+// times is done without the values, which the seed gives again.
+func (l *workload) times(w *World, until time.Duration) []plan.Op {
+	return l.list(w, until, func(*opRecord) []plan.Draw { return nil })
+}
+
+func (l *workload) list(w *World, until time.Duration, draws func(*opRecord) []plan.Draw) []plan.Op {
 	var ops []plan.Op
 	for _, nw := range l.order {
 		if n := w.nodes.Named(nw.node); n == nil || !n.Client {
 			continue
 		}
 		for _, rec := range nw.ops {
-			if rec.at > until {
-				continue
+			if rec.at <= until {
+				ops = append(ops, plan.Op{Node: rec.node, N: rec.n, At: plan.Duration(rec.at), Draws: draws(rec)})
 			}
-			op := plan.Op{Node: rec.node, N: rec.n, At: plan.Duration(rec.at)}
-			for _, d := range rec.draws {
-				op.Draws = append(op.Draws, d.value())
-			}
-			ops = append(ops, op)
 		}
 	}
 	slices.SortStableFunc(ops, func(a, b plan.Op) int { return int(a.At - b.At) })

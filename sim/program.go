@@ -55,8 +55,9 @@ type outcome struct {
 	returned bool // fn returned
 	halted   bool // by an accepted failure
 	failure  *failure
-	secrets  *secrets.Set // nil unless it failed or was skipped
-	shared   []string     // helper packages
+	secrets  *secrets.Set   // nil unless it failed or was skipped
+	shared   []string       // helper packages
+	survey   *worker.Survey // nil unless a sweep has asked
 }
 
 // Run implements [runner.Program].
@@ -87,6 +88,9 @@ func (p *program) run(c plan.Case, h how) *outcome {
 	if h.Meet && h.Record {
 		w.injector.NoteCalls()
 	}
+	if h.Survey != nil {
+		w.injector.Survey()
+	}
 	w.breakAt, w.unwanted = h.breakAt, h.Stop
 	if h.Steps != nil {
 		w.compared = record.NewComparison(w.nodes)
@@ -105,7 +109,7 @@ func (p *program) run(c plan.Case, h how) *outcome {
 	if scripted {
 		h.steered = &kernel.Schedule{Script: c.Script}
 	}
-	o := &outcome{input: c, world: w, shared: p.sharing.helpers}
+	o := &outcome{input: c, world: w, shared: p.sharing.helpers, survey: h.Survey}
 	o.result = kernel.Run(kernel.Config{
 		Seed:      scheduleSeed(c),
 		Strategy:  strategy,
@@ -283,6 +287,11 @@ func (o *outcome) report() *pool.Outcome {
 		out.Installation = w.installation()
 	}
 	w.tellFit(&out.Outcome)
+	if o.survey != nil {
+		if out.Sweep = w.injector.Sweep(o.survey.Known, out.Elapsed); o.survey.Operations {
+			out.Operations = w.work.times(w, out.Elapsed)
+		}
+	}
 	for _, s := range w.injector.Sites() {
 		out.Sites = append(out.Sites, worker.Site(s))
 	}

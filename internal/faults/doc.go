@@ -61,4 +61,10 @@
 // calls are then meant for borders, where one side of a connection knows more than the other: a
 // commit, its confirmation, or the middle of a long message. Package hooks/site guesses from the
 // stack and from the first bytes whether a call commits.
+//
+// # Sweeps
+//
+// A sweep tries each fault at each call site, one in each world. For that, an injector can note the
+// calls that are made while the storms last (survey.go). Once the world has ended, it lists the faults
+// that can happen at those calls, as lines for a plan (sweep.go). Package runner/sweep runs the worlds.
 package faults

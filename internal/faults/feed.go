@@ -48,6 +48,9 @@ func (in *Injector) Inject(lines []Fault, storms []Storm) error {
 			in.points.know(f.Groups[0][0])
 		}
 	}
+	if in.survey != nil {
+		in.survey.scripted = append(in.survey.scripted, lines...)
+	}
 	for i := range storms {
 		if err := fd.begin(i); err != nil {
 			return err

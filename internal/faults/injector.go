@@ -48,6 +48,7 @@ type Injector struct {
 	sites    sites
 	aimers   []*aimer // all that there have been; guarded by the lock of sites
 	calls    *callLog // nil unless NoteCalls was called; guarded likewise
+	survey   *survey  // nil unless Survey was called; guarded likewise
 }
 
 // An Active fault is one that has begun.
@@ -312,7 +313,7 @@ func (in *Injector) HealAmong(names []string) {
 
 // callOff calls off the faults to come. It returns those that are active.
 func (in *Injector) callOff() []*Active {
-	in.sites.stop()
+	in.sites.stop(in.survey)
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	if in.calm == 0 && len(in.feeds) > 0 {

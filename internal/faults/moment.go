@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"iter"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/hooks/site"
@@ -30,13 +31,24 @@ func (r *recentCalls) add(c *reached, t *target) {
 // skip notes that a call is not kept.
 func (r *recentCalls) skip(at time.Duration) { r.known = max(r.known, at+1) }
 
-// moment says when the latest call came, as a plan does: it is the nth such call after some time. It reports false
-// if too many calls have come in one instant.
+// moment returns that of the latest call. It reports false if too many calls have come in one instant.
+func (r *recentCalls) moment(c *reached, t *target, others []*site.Stack, edge Edge) (When, bool) {
+	backward := func(yield func(*recentCall) bool) {
+		for i := r.n - 1; i >= max(0, r.n-len(r.calls)) && yield(&r.calls[i%len(r.calls)]); i-- {
+		}
+	}
+	return momentOf(c, t, others, edge, backward, r.known)
+}
+
+// momentOf says when a call came, as a plan does: it is the nth such call after some time. Backward yields the call and
+// those before it, and lacks none from the time known on.
 //
 // The name of a site has no lines, so it may fit a header and a body that are written in turn. Counting begins in
 // the longest pause since the last call of this very site. So the fault finds the same line when all comes a bit
 // earlier or later.
-func (r *recentCalls) moment(c *reached, t *target, others []*site.Stack, edge Edge) (When, bool) {
+func momentOf(
+	c *reached, t *target, others []*site.Stack, edge Edge, backward iter.Seq[*recentCall], known time.Duration,
+) (When, bool) {
 	w := When{Event: c.Kind, Of: c.Node, Named: t.subject, Edge: edge}
 	if !c.stack.Standard || t.subject == "" { // else the request says more
 		copy(w.In[:], c.stack.Name(others, len(w.In)))
@@ -48,20 +60,19 @@ func (r *recentCalls) moment(c *reached, t *target, others []*site.Stack, edge E
 			best.Nth, best.At, longest = count, roundest(from, first), first-from
 		}
 	}
-	for i := r.n - 1; i >= max(0, r.n-len(r.calls)); i-- {
-		earlier := &r.calls[i%len(r.calls)]
+	for earlier := range backward {
 		if !earlier.matches(&w) {
 			continue
 		}
 		if count > 0 {
-			pause(max(earlier.at+1, r.known))
+			pause(max(earlier.at+1, known))
 			if earlier.target == t && longest >= 0 {
 				return best, true
 			}
 		}
 		count, first = count+1, earlier.at
 	}
-	pause(r.known)
+	pause(known)
 	return best, longest >= 0 && count > 0
 }
 

@@ -15,7 +15,7 @@ import (
 // sites begins the faults that wait for a call of a program. A storm draws them when the call comes, and a plan has
 // them from the start. Either way the same happens from then on, so a storm and its plan are the same run.
 type sites struct {
-	watched atomic.Bool // there are aimers, ambushes or stalls
+	watched atomic.Bool // there are aimers, ambushes, stalls or surveyed storms
 
 	mu       turn.Lock
 	aimers   []*aimer
@@ -85,6 +85,7 @@ func (in *Injector) due(c *reached) (due []Fault, stall chan struct{}) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	in.calls.add(c)
+	in.survey.add(c)
 	for _, a := range s.ambushes {
 		if a.left > 0 && c.matches(&a.When) {
 			if a.left--; a.left == 0 {
@@ -209,12 +210,15 @@ func stallNext(_ Cluster, a *Active, machine string) (func(), error) {
 	return func() { close(over) }, nil
 }
 
-// stop calls off the faults that wait for calls.
-func (s *sites) stop() {
+// stop calls off the faults that wait for calls. The survey may be nil.
+func (s *sites) stop(survey *survey) {
 	if !s.watched.Swap(false) {
 		return
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.aimers, s.ambushes, s.stalls = nil, nil, nil
+	if survey != nil {
+		survey.storms = nil
+	}
 }

@@ -91,6 +91,8 @@ type Stream interface {
 	Info() TCPInfo
 	// PeerHost returns the name of the host at the other end, or "". Nothing happens in the network meanwhile.
 	PeerHost() string
+	// ClientPort returns the port of the end that has dialled, or 0. Nothing happens in the network meanwhile.
+	ClientPort() uint16
 }
 
 // TCPInfo is the part of Linux's struct tcp_info that the network knows.

@@ -10,6 +10,7 @@
 //
 //   - options: the flags of the test binary
 //   - pool: tasks, outcomes and workers
+//   - sweep: the worlds that try each fault at each call site
 //   - shrink: the search for a smaller failure, whose worlds minimize.go runs
 //   - variations: cases that are like that of a failure
 //   - cause: the odds of a failure, and the lines that are to blame

@@ -124,7 +124,7 @@ func (r *Runner) reportFailure(i int, o *pool.Outcome) {
 	r.t.Helper()
 	f := r.investigate(o, r.worldsTo(i))
 	var b strings.Builder
-	fmt.Fprintf(&b, "sim: %s failed at seed %s (%d of %d)\n", r.t.Name(), options.FormatSeed(uint64(o.Seed)), i+1, len(r.seeds))
+	fmt.Fprintf(&b, "sim: %s failed at seed %s (%s)\n", r.t.Name(), options.FormatSeed(uint64(o.Seed)), r.position(i))
 	fmt.Fprintf(&b, "\n%s", report.Failure(f.smallest, f.story, report.Screen))
 	if f.turn != "" && (f.story == nil || len(f.story.Events) < 2) { // else the story tells it
 		fmt.Fprintf(&b, "\nfirst difference from a world that passes: %s\n", f.turn)
@@ -147,9 +147,9 @@ func (r *Runner) reportFailure(i int, o *pool.Outcome) {
 	r.t.Fatal(b.String())
 }
 
-// worldsTo returns how many seeds it took to find a failure in the i-th world, 0 if somebody has chosen it.
+// worldsTo returns how many seeds it took to find a failure in the i-th world, or 0 if no draw of a seed has found it.
 func (r *Runner) worldsTo(i int) int {
-	if r.chosen {
+	if r.chosen || i >= len(r.seeds) {
 		return 0
 	}
 	return i + 1

@@ -33,7 +33,7 @@ func (r *Runner) atATime() int {
 	case r.config.Fresh && r.config.Parallel == 0 && !r.owned:
 		return runtime.GOMAXPROCS(0)
 	case r.spread:
-		return min(runtime.GOMAXPROCS(0), len(r.seeds)/spreadWorlds)
+		return min(runtime.GOMAXPROCS(0), r.expected()/spreadWorlds)
 	}
 	return r.config.Parallel
 }
@@ -45,10 +45,10 @@ func (r *Runner) place(first *pool.Outcome) {
 	switch parallel := r.config.Parallel; {
 	case r.config.Fresh:
 		where = "each in a new process, because of Config.Fresh"
-	case len(r.seeds) < 2 || first == nil || first.Failure != nil:
+	case r.expected() < 2 || first == nil || first.Failure != nil:
 		return
 	case parallel > 1:
-		where = fmt.Sprintf("in %d other processes, as Config.Parallel or -sim.parallel says", min(parallel, len(r.seeds)))
+		where = fmt.Sprintf("in %d other processes, as Config.Parallel or -sim.parallel says", min(parallel, r.expected()))
 	case parallel != 0:
 		where = "in this process, as Config.Parallel or -sim.parallel says"
 	default:
@@ -69,12 +69,13 @@ func (r *Runner) tellPlace(where string) {
 }
 
 // eachSpread is each for worlds that place has sent to other processes. It judged them by their source and by the
-// first one, so it may have been wrong. As soon as that shows, the remaining worlds run in this process.
+// first one, so it may have been wrong. As soon as that shows, the remaining worlds run in this process. First is
+// what the first task has given in this process, or nil.
 func (r *Runner) eachSpread(first *pool.Outcome, tasks []pool.Task) iter.Seq[*pool.Outcome] {
 	return func(yield func(*pool.Outcome) bool) {
 		done := 0
 		for o := range r.each(tasks) {
-			if o.Divergence == "" && (o.Escaped || done == 0 && !sameRun(o, first) || r.failsOnlyElsewhere(o)) {
+			if o.Divergence == "" && (o.Escaped || done == 0 && first != nil && !sameRun(o, first) || r.failsOnlyElsewhere(o)) {
 				break
 			}
 			if done++; !yield(o) || done == len(tasks) {
@@ -107,7 +108,7 @@ func (r *Runner) whyHere(first *pool.Outcome) error {
 	switch {
 	case time.Duration(r.test().Cost(first)) < spreadCost:
 		return errors.New("they take few steps")
-	case len(r.seeds) < 2*spreadWorlds:
+	case r.expected() < 2*spreadWorlds:
 		return errors.New("they are few")
 	case runtime.GOMAXPROCS(0) == 1:
 		return errors.New("it has one core")

@@ -23,7 +23,7 @@ const progressAfter = 50 * time.Millisecond
 
 // tellProgress says how many worlds have passed, until the function that it returns is called: now
 // and then with -v, and in any case when an interrupt ends the tests.
-func (r *Runner) tellProgress(passed *atomic.Int64) (stop func()) {
+func (r *Runner) tellProgress(passed, planned *atomic.Int64) (stop func()) {
 	began, ended := time.Now(), make(chan struct{})
 	var wait sync.WaitGroup
 	wait.Go(func() {
@@ -45,11 +45,11 @@ func (r *Runner) tellProgress(passed *atomic.Int64) (stop func()) {
 				return
 			case <-tick.C:
 				if testing.Verbose() {
-					fmt.Fprintln(r.t.Output(), report.Progress(r.t.Name(), len(r.seeds), int(passed.Load()), time.Since(began)))
+					fmt.Fprintln(r.t.Output(), report.Progress(r.t.Name(), int(planned.Load()), int(passed.Load()), time.Since(began)))
 				}
 			case s := <-interrupts:
 				fmt.Fprintf(os.Stderr, "%s\nsim: interrupted; to go on with other worlds:\nterrella fuzz %s --run %s\n",
-					report.Progress(r.t.Name(), len(r.seeds), int(passed.Load()), 0), cmp.Or(source.TestPackage(), "."), shell.Quote(shell.RunPattern(r.t.Name())))
+					report.Progress(r.t.Name(), int(planned.Load()), int(passed.Load()), 0), cmp.Or(source.TestPackage(), "."), shell.Quote(shell.RunPattern(r.t.Name())))
 				signal.Stop(interrupts)
 				if self, err := os.FindProcess(os.Getpid()); err != nil || self.Signal(s) != nil {
 					os.Exit(1) // this system has no signals

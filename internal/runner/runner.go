@@ -20,6 +20,7 @@ import (
 	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/races"
 	"github.com/terrella-go/terrella/internal/runner/report"
+	"github.com/terrella-go/terrella/internal/runner/sweep"
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -49,8 +50,9 @@ type Runner struct {
 
 	otherData bool // see warnOfOtherData
 
-	recording recording // the latest that may be wanted again
-	novelty   *novelty  // nil unless a guided campaign asks
+	recording recording    // the latest that may be wanted again
+	sweep     *sweep.Sweep // nil unless one was asked for
+	novelty   *novelty     // nil unless a guided campaign asks
 }
 
 // New returns a runner.
@@ -169,8 +171,9 @@ func (r *Runner) run() {
 	}
 	var s report.Sum
 	var last, sample *pool.Outcome
-	var passed atomic.Int64
-	stop := sync.OnceFunc(r.tellProgress(&passed))
+	var passed, planned atomic.Int64
+	planned.Store(int64(len(r.seeds)))
+	stop := sync.OnceFunc(r.tellProgress(&passed, &planned))
 	defer stop() // also if the test ends in the middle
 	r.place(first)
 	worlds := r.each(tasks)
@@ -179,7 +182,7 @@ func (r *Runner) run() {
 	} else if r.spread {
 		worlds = r.eachSpread(first, tasks)
 	}
-	for o := range worlds {
+	for o := range r.withSweep(worlds, &planned) {
 		last = o
 		if o.Said != "" && (testing.Verbose() || o.Failure != nil) {
 			io.WriteString(r.t.Output(), o.Said)
@@ -202,14 +205,14 @@ func (r *Runner) run() {
 	switch {
 	case last.Divergence != "":
 		r.reportDivergence(last)
-	case s.Skipped == len(r.seeds):
+	case s.Skipped == int(planned.Load()):
 		r.t.Skipf("sim: %s: each world was skipped; the last one: %s", r.t.Name(), last.Skipped)
 	case planted && last.Failure == nil:
-		r.t.Fatalf("sim: %s: none of %d worlds failed. The program has a bug that was put there on purpose (Config.Planted), and the worlds do not find it", r.t.Name(), len(r.seeds))
+		r.t.Fatalf("sim: %s: none of %d worlds failed. The program has a bug that was put there on purpose (Config.Planted), and the worlds do not find it", r.t.Name(), at)
 	case planted && last.Failure.Expected(r.config.Expect):
 		if testing.Verbose() {
-			fmt.Fprintf(r.t.Output(), "sim: %s: the planted bug is found at seed %s (%d of %d): %s\n",
-				r.t.Name(), options.FormatSeed(uint64(last.Seed)), at+1, len(r.seeds), report.Title(last.Failure))
+			fmt.Fprintf(r.t.Output(), "sim: %s: the planted bug is found at seed %s (%s): %s\n",
+				r.t.Name(), options.FormatSeed(uint64(last.Seed)), r.position(at), report.Title(last.Failure))
 		}
 		return
 	case planted && !last.Failure.Refused():
@@ -217,7 +220,7 @@ func (r *Runner) run() {
 			"Config.Expect is %#q, which does not match %#q\n", r.t.Name(), r.config.Expect, report.Title(last.Failure))
 	}
 	r.writeTrace(last)
-	r.noteWorlds(min(at+1, len(r.seeds)))
+	r.noteWorlds(min(at+1, int(planned.Load())))
 	if last.Failure != nil {
 		r.reportFailure(at, last)
 		return
@@ -323,8 +326,14 @@ func (r *Runner) once(t pool.Task) *pool.Outcome {
 
 // summary prints, under -v, what was run.
 func (r *Runner) summary(s *report.Sum, real time.Duration) {
-	if testing.Verbose() {
-		io.WriteString(r.t.Output(), s.Text(r.t.Name(), len(r.seeds), real))
+	if !testing.Verbose() {
+		return
+	}
+	io.WriteString(r.t.Output(), s.Text(r.t.Name(), len(r.seeds), real))
+	if r.sweep != nil {
+		for _, line := range r.sweep.Lines() {
+			fmt.Fprintf(r.t.Output(), "sim: %s: %s\n", r.t.Name(), line)
+		}
 	}
 }
 

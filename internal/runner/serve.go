@@ -68,7 +68,9 @@ func (r *Runner) serve() {
 func (r *Runner) serveRun(q *worker.Run, warm *bool) error {
 	r.server.Answer(&worker.Answer{Begun: true})
 	var tasks []pool.Task
-	how := pool.How{Record: q.Record, Within: q.Within, Check: q.Check, Meet: q.Meet, Exact: q.Exact, MaxSteps: q.MaxSteps}
+	how := pool.How{
+		Record: q.Record, Within: q.Within, Check: q.Check, Meet: q.Meet, Survey: q.Survey, Exact: q.Exact, MaxSteps: q.MaxSteps,
+	}
 	if q.Case != nil {
 		how.Stop = r.server.Unwanted()
 		tasks = append(tasks, pool.Task{Case: *q.Case, How: how, Verify: q.Verify})

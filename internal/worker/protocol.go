@@ -61,6 +61,8 @@ type Run struct {
 	Check bool `json:"check,omitempty"`
 	// Meet notes which events the faults meet.
 	Meet bool `json:"meet,omitempty"`
+	// Survey, if it is not nil, asks for Outcome.Sweep.
+	Survey *Survey `json:"survey,omitempty"`
 	// Verify runs each world twice. Without it one in sixteen of those with numbers is.
 	Verify bool `json:"verify,omitempty"`
 	// Exact runs the worlds as with sim.Config.ExactTime.
@@ -75,6 +77,14 @@ type Run struct {
 	MaxSteps uint64 `json:"maxSteps,omitempty"`
 	// Guided asks for Answer.Reached and Answer.Excluded.
 	Guided bool `json:"guided,omitempty"`
+}
+
+// A Survey asks which faults can happen at the calls of a world.
+type Survey struct {
+	// Known are the IDs of the sites that are left out.
+	Known []uint64 `json:"known,omitempty"`
+	// Operations asks for Outcome.Operations.
+	Operations bool `json:"operations,omitempty"`
 }
 
 // Replay asks for one world to be run again. The answer holds a Verdict, a Report and an Outcome.
@@ -238,6 +248,9 @@ type Outcome struct {
 	Faults map[string]int `json:"faults,omitempty"`
 	// Sites are those that storms have aimed at, or could have.
 	Sites []Site `json:"sites,omitempty"`
+	// Sweep and Operations answer Run.Survey. The operations are in the order of their times, and have no values.
+	Sweep      *faults.Sweep `json:"sweep,omitempty"`
+	Operations []plan.Op     `json:"operations,omitempty"`
 	// Skipped is why the world ended by Skip; it is empty if it did not.
 	Skipped string `json:"skipped,omitempty"`
 	// Uncontrolled is the first thing that the program did and that the world could not simulate, such

@@ -3,6 +3,7 @@ package site
 import (
 	"encoding/binary"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode"
 )
@@ -59,12 +60,26 @@ func (c *Call) command() string {
 	return ""
 }
 
+// Command returns a word that tells a request from others with the same stack, such as "xack", or the API key of a
+// request to Kafka. If the protocol is an unknown one, the word may be a piece of the request's data.
+func (c *Call) Command() string {
+	if key, ok := c.kafkaKey(); ok {
+		return strconv.Itoa(int(key))
+	}
+	return c.command()
+}
+
 // kafkaCommits reports whether the call sends one request of Kafka's protocol that produces or commits.
 func (c *Call) kafkaCommits() bool {
 	const produce, offsetCommit, endTxn = 0, 8, 26 // API keys
+	key, ok := c.kafkaKey()
+	return ok && (key == produce || key == offsetCommit || key == endTxn)
+}
+
+// kafkaKey returns the API key, if the call sends what looks like one request of Kafka's protocol.
+func (c *Call) kafkaKey() (key uint16, ok bool) {
 	if c.Size < 12 || int64(binary.BigEndian.Uint32(c.Head[:])) != int64(c.Size-4) {
-		return false
+		return 0, false
 	}
-	key := binary.BigEndian.Uint16(c.Head[4:])
-	return key == produce || key == offsetCommit || key == endTxn
+	return binary.BigEndian.Uint16(c.Head[4:]), true
 }

@@ -39,4 +39,5 @@ func TestCommitsAreKnownByTheirData(t *testing.T) {
 
 type nowhere struct{}
 
-func (nowhere) PeerHost() string { return "" }
+func (nowhere) PeerHost() string   { return "" }
+func (nowhere) ClientPort() uint16 { return 0 }

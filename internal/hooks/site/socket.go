@@ -6,6 +6,8 @@ import "github.com/terrella-go/terrella/internal/kernel/turn"
 type Stream interface {
 	// PeerHost returns the name of the host at the other end, or "".
 	PeerHost() string
+	// ClientPort returns the port of the end that has dialled, or 0 if there is no connection yet.
+	ClientPort() uint16
 }
 
 // A Socket is what a call on a socket says of it.

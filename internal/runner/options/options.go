@@ -3,6 +3,7 @@
 package options
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -31,6 +32,8 @@ type Options struct {
 	Dir      string
 	// Shrink is how much work is put into minimizing a failure.
 	Shrink time.Duration
+	// Sweep is how many faults a world of the sweep may have. 0 means that there is no sweep.
+	Sweep int
 	// Suspects asks for the search for a suspect line.
 	Suspects bool
 	Reach    bool // checks that are never reached fail the test
@@ -74,6 +77,9 @@ func (o *Options) Register() error {
 	flag.DurationVar(&o.Shrink, "sim.shrinktime", ShrinkTime,
 		"the `budget` for minimizing and explaining a failure, or 0 to skip that; it is written as a duration but "+
 			"counted in simulation steps, so every machine reaches the same result")
+	flag.BoolFunc("sim.sweep",
+		"after the seeds, try each fault at each call site, one in each world; with -sim.sweep=2, try a second fault at "+
+			"the sites that only the first leads to", o.readSweep)
 	flag.BoolVar(&o.Suspects, "sim.suspects", false,
 		"look for a line at which a small edit fixes a failure; this compiles the program a second time")
 	flag.BoolVar(&o.Reach, "sim.reach", false,
@@ -107,6 +113,11 @@ func number(to *int) func(string) error {
 	}
 }
 
+// readSweep reads a number of faults. The flag alone stands for one.
+func (o *Options) readSweep(text string) error {
+	return number(&o.Sweep)(cmp.Or(map[string]string{"true": "1", "false": "0"}[text], text))
+}
+
 // Usage ends the process as package flag does after a flag that it does not know.
 func Usage(err error) {
 	worker.Leave(worker.Note{Refused: err.Error()})
@@ -135,7 +146,7 @@ func workingDirectory() string {
 	return dir
 }
 
-var flagNames = []string{"seed", "runs", "parallel", "trace", "hashes", "verify", "replay", "dir", "shrinktime", "suspects", "reach", "unaccept", "stop", "debug", "mutate"}
+var flagNames = []string{"seed", "runs", "sweep", "parallel", "trace", "hashes", "verify", "replay", "dir", "shrinktime", "suspects", "reach", "unaccept", "stop", "debug", "mutate"}
 
 var allFlagNames = slices.Concat(flagNames, deprecatedFlagNames)
 

@@ -31,6 +31,8 @@ type How struct {
 	Check bool
 	// Meet notes which events the faults meet, for Outcome.Met. With Record it also notes the calls, for Detail.Calls.
 	Meet bool
+	// Survey, if it is not nil, notes the calls, for Outcome.Sweep.
+	Survey *worker.Survey
 	// Exact has work take no time, as with sim.Config.ExactTime.
 	Exact bool
 	// Steps, if it is not nil, is filled with the steps of the world. Compare, if it is not nil,

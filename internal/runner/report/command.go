@@ -25,6 +25,9 @@ func Command(test string, o *options.Options, seed uint64, file string) string {
 		what = "-sim.replay=" + shell.Quote(file)
 	}
 	command := fmt.Sprintf("%s -run %s %s", goTest(), shell.Quote(shell.RunPattern(test)), what)
+	if o.Sweep > 0 && file == "" {
+		command += fmt.Sprintf(" -sim.sweep=%d", o.Sweep)
+	}
 	if o.Unaccept != "" && file == "" { // a file's failure is never accepted in its replay
 		command += " -sim.unaccept=" + shell.Quote(o.Unaccept)
 	}

@@ -112,7 +112,7 @@ func (s *Sum) Text(test string, seeds int, real time.Duration) string {
 	}
 	if s.worlds > 1 && len(s.strategies) > 0 {
 		fmt.Fprintf(&out, "sim: %s: a sample of schedules: %s; to try more, add -sim.runs=%d\n",
-			test, byFrequency(s.strategies), 10*s.worlds)
+			test, byFrequency(s.strategies), 10*seeds)
 	}
 	if len(s.faults) > 0 {
 		fmt.Fprintf(&out, "sim: %s: %s\n", test, tried(s.faults))

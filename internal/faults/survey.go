@@ -1,0 +1,197 @@
+package faults
+
+import (
+	"slices"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/hooks/site"
+)
+
+// A survey notes the calls that a world makes while its storms last, so that a sweep can plan a fault for each of them.
+type survey struct {
+	storms    []surveyedStorm // that are under way
+	scripted  []Fault         // that the test names itself
+	sites     map[surveyedID]*surveyedSite
+	all       []*surveyedSite // in the order of their first calls
+	byNode    map[nodeCall][]*surveyedCall
+	latest    map[connection]*surveyedCall // request
+	writers   map[string]bool              // the nodes that write files
+	count     int
+	truncated bool
+}
+
+// mostSurveyed limits the calls that a survey notes.
+const mostSurveyed = 1 << 18
+
+// A surveyedStorm knows the number of the first call that came after its beginning.
+type surveyedStorm struct {
+	*generator
+	first int
+}
+
+type surveyedID struct {
+	targetID
+	swept bool // if not, it only has answers to the requests of other sites
+}
+
+type surveyedSite struct {
+	target
+	swept   bool
+	commits bool // see site.Stack.Commits
+	calls   []*surveyedCall
+}
+
+type nodeCall struct{ node, kind string }
+
+// A connection is known to both of its ends by the node and the port that have dialled it.
+type connection struct {
+	node string
+	port uint16
+}
+
+type surveyedCall struct {
+	recentCall
+	number, index int // among all calls, and among those of its node and kind
+	storm         surveyedStorm
+	site          *surveyedSite
+	peer          string
+	statement     statement
+	before        *surveyedCall // the previous request on its connection
+	answer        *surveyedCall // the first that has followed a request on its connection
+}
+
+// A statement tells apart the requests of one site. A library may send all of them from one goroutine, and a poller commits
+// its empty transactions from the same line as its full ones.
+type statement struct {
+	command string
+	after   *site.Stack // of the request before a commit
+}
+
+// Survey has the injector note what Sweep needs. It is called before the world begins.
+func (in *Injector) Survey() {
+	in.survey = &survey{
+		sites: make(map[surveyedID]*surveyedSite), byNode: make(map[nodeCall][]*surveyedCall),
+		latest: make(map[connection]*surveyedCall), writers: make(map[string]bool),
+	}
+}
+
+// sweeps reports whether the calls of a node get the faults of a sweep. A server's do only if the storm has no other
+// nodes, since the server is then what is being tested.
+func (s *Storm) sweeps(node string) bool {
+	own := func(name string) bool { return !s.isServer(name) }
+	return slices.Contains(s.Nodes, node) && (own(node) || !slices.ContainsFunc(s.Nodes, own))
+}
+
+// add notes a call, if a storm could strike it or if it may be the answer to such a call. The survey may be nil.
+func (s *survey) add(c *reached) {
+	if s == nil || len(s.storms) == 0 || c.Kind == site.Receive {
+		return
+	}
+	i := slices.IndexFunc(s.storms, func(g surveyedStorm) bool {
+		return g.storm.sweeps(c.Node) && (g.end == 0 || c.at < g.end)
+	})
+	if i < 0 && c.Kind != site.Answer {
+		return
+	}
+	if s.truncated = s.count == mostSurveyed; s.truncated {
+		return
+	}
+	at, own := s.site(c, i >= 0), nodeCall{c.Node, c.Kind}
+	call := &surveyedCall{recentCall: recentCall{*c, &at.target}, number: s.count, index: len(s.byNode[own]), site: at}
+	if i >= 0 {
+		call.storm = s.storms[i]
+	}
+	if call.Conn = nil; c.Conn != nil { // the survey must keep no connection alive
+		call.peer = c.Conn.PeerHost()
+		s.pair(call, c.Conn.ClientPort())
+	}
+	s.writers[c.Node] = s.writers[c.Node] || c.Kind == site.Write
+	s.byNode[own], at.calls = append(s.byNode[own], call), append(at.calls, call)
+	s.count++
+}
+
+// site returns the site of a call. Replicas of a program share their sites.
+func (s *survey) site(c *reached, swept bool) *surveyedSite {
+	id := surveyedID{targetID{call: c.Kind, subject: c.Subject(c.stack), stack: c.stack}, swept}
+	if s.sites[id] == nil {
+		s.sites[id] = &surveyedSite{target: target{targetID: id.targetID}, swept: swept, commits: c.stack.Commits()}
+		s.all = append(s.all, s.sites[id])
+	}
+	return s.sites[id]
+}
+
+// pair relates a call to the earlier ones on its connection.
+func (s *survey) pair(c *surveyedCall, port uint16) {
+	if c.Kind == site.Answer {
+		for r := s.latest[connection{c.peer, port}]; r != nil && r.answer == nil && r.peer == c.Node; r = r.before {
+			r.answer = c
+		}
+		return
+	}
+	conn := connection{c.Node, port}
+	if c.before, s.latest[conn] = s.latest[conn], c; c.Request == "" {
+		c.statement.command = c.Command()
+	}
+	if c.before != nil && (c.site.commits || c.Commits()) {
+		c.statement.after = c.before.stack
+	}
+}
+
+// mostStatements is how many a site may have. If it seems to have more, they are data.
+const mostStatements = 8
+
+// chosen returns the calls of a site that get faults: the first of each statement, and the last of a burst.
+func (s *surveyedSite) chosen(end time.Duration) (first, last []*surveyedCall) {
+	var lists [][]*surveyedCall
+	for _, c := range s.calls {
+		i := slices.IndexFunc(lists, func(l []*surveyedCall) bool { return l[0].statement == c.statement })
+		if i < 0 && len(lists) == mostStatements {
+			lists = [][]*surveyedCall{s.calls}
+			break
+		}
+		if i < 0 {
+			i, lists = len(lists), append(lists, nil)
+		}
+		lists[i] = append(lists[i], c)
+	}
+	for _, calls := range lists {
+		first = append(first, calls[0])
+		if c := lastOfBurst(calls, end); c != calls[0] {
+			last = append(last, c)
+		}
+	}
+	return first, last
+}
+
+// lastOfBurst returns the second call or a later one after which a long pause follows, so that no further call soon repairs
+// what goes wrong there. It is the earliest whose pause is at least half of the longest.
+func lastOfBurst(calls []*surveyedCall, end time.Duration) *surveyedCall {
+	if len(calls) == 1 {
+		return calls[0]
+	}
+	var pauses []time.Duration
+	for i := 2; i < len(calls); i++ {
+		pauses = append(pauses, calls[i].at-calls[i-1].at)
+	}
+	pauses = append(pauses, max(end-calls[len(calls)-1].at, 0))
+	longest := slices.Max(pauses)
+	return calls[1+slices.IndexFunc(pauses, func(d time.Duration) bool { return 2*d >= longest })]
+}
+
+// moment returns the words by which a plan finds a call, if it waits for it from the beginning of a storm on.
+func (s *survey) moment(c *surveyedCall, from surveyedStorm) (When, bool) {
+	var others []*site.Stack
+	for _, o := range s.all {
+		if o.stack != c.stack && o.call == c.Kind && o.subject == c.site.subject {
+			others = append(others, o.stack)
+		}
+	}
+	backward := func(yield func(*recentCall) bool) {
+		for _, earlier := range slices.Backward(s.byNode[nodeCall{c.Node, c.Kind}][:c.index+1]) {
+			if earlier.number < from.first || !yield(&earlier.recentCall) {
+				return
+			}
+		}
+	}
+	return momentOf(&c.reached, c.target, others, AtStart, backward, from.began)
+}

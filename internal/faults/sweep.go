@@ -1,0 +1,174 @@
+package faults
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/hooks/site"
+)
+
+// An Effect is what a fault of a sweep does to a call.
+type Effect uint8
+
+// The effects.
+const (
+	Fails       Effect = iota
+	LosesAnswer        // the other side has done what was asked
+	Dies               // its process, just before or just after it
+	StandsStill        // until timeouts and leases have run out
+)
+
+// A Sweep has the faults that can happen at the calls of one world.
+type Sweep struct {
+	// Scripted are the faults that the test names itself.
+	Scripted []Fault     `json:",omitempty"`
+	Sites    []SweptSite `json:",omitempty"`
+	// Struck says that the last fault of the world's own plan has begun.
+	Struck bool `json:",omitempty"`
+	// Truncated says that the world has made more calls than a survey notes.
+	Truncated bool `json:",omitempty"`
+}
+
+// A SweptSite is a call site with its faults.
+type SweptSite struct {
+	Site
+	// Call is the kind of its calls, and Peer the host at the other end of the first one, if it uses a connection.
+	Call, Peer string `json:",omitempty"`
+	// First has the faults at the site's first calls, and Last those at the last calls of bursts.
+	First, Last []SweptFault `json:",omitempty"`
+}
+
+// A SweptFault can be added to the plan of the world that was surveyed. That world is the same until the fault begins.
+type SweptFault struct {
+	Fault
+	Effect Effect
+	// At is when its call comes.
+	At time.Duration
+}
+
+// A sweepStrike is a fault that a sweep tries at some kinds of calls.
+type sweepStrike struct {
+	effect Effect
+	kinds  string // the first that the storm allows is used
+	edge   Edge
+	calls  string
+	disk   bool // it is only for nodes that write files, since it is otherwise like another row
+}
+
+// sweepStrikes are in the order in which a site gets them. A request loses its answer at the call that sends that answer.
+var sweepStrikes = []sweepStrike{
+	{Dies, "kill crash", AtEnd, "open write truncate rename remove request answer send", false},
+	{Dies, "crash kill", AtEnd, "write sync truncate rename remove request answer send", true},
+	{LosesAnswer, "reset-conns", AtStart, "request answer", false},
+	{Fails, "reset-conns", AtStart, "request", false},
+	{Fails, "short-write disk-full", AtStart, "write", false},
+	{Fails, "fsync-error", AtStart, "sync", false},
+	{Fails, "io-error", AtStart, "open read", false},
+	{StandsStill, stall, AtStart, "write sync rename remove request answer send", false},
+	{Dies, "kill crash", AtStart, "write truncate rename remove request answer send", false},
+	{Dies, "crash kill", AtStart, "sync", false},
+	{LosesAnswer, "forget-conns", AtStart, "request answer", false},
+	{StandsStill, "pause", AtStart, "write sync rename remove request answer send", false},
+}
+
+const (
+	// sweepDown is how long a process is gone, and sweepStill how long it stands still. Healing ends both sooner.
+	sweepDown, sweepStill = time.Second, time.Minute
+	// sweepError is how long a disk waits for the call that is to fail, which is longer than a goroutine is late.
+	sweepError = 200 * time.Millisecond
+)
+
+// Sweep returns the faults for the sites of a world that has ended after some time, except for the sites with the known IDs.
+// It returns nil unless Survey was called.
+func (in *Injector) Sweep(known []uint64, elapsed time.Duration) *Sweep {
+	s := in.survey
+	if s == nil {
+		return nil
+	}
+	out := &Sweep{Scripted: s.scripted, Truncated: s.truncated}
+	if n := len(in.Plan); n > 0 {
+		order, _ := in.Order(in.Plan[n-1:])
+		out.Struck = len(order) > 0
+	}
+	for _, at := range s.all {
+		swept := SweptSite{Site: at.site(), Call: at.call, Peer: at.calls[0].peer}
+		if !at.swept || slices.Contains(known, swept.ID) {
+			continue
+		}
+		first, last := at.chosen(cmp.Or(in.calm, elapsed))
+		swept.First, swept.Last = in.sweptFaults(first), in.sweptFaults(last)
+		out.Sites = append(out.Sites, swept)
+	}
+	return out
+}
+
+// sweptFaults returns the faults that can happen at some calls, as far as their storms allow them.
+func (in *Injector) sweptFaults(calls []*surveyedCall) (list []SweptFault) {
+	for _, c := range calls {
+		for _, st := range sweepStrikes {
+			if !slices.Contains(strings.Fields(st.calls), c.Kind) || st.disk && !in.survey.writers[c.Node] {
+				continue
+			}
+			if f, ok := in.sweptFault(c, &st); ok {
+				list = append(list, f)
+			}
+		}
+	}
+	return list
+}
+
+// sweptFault returns the fault that has the effect of a strike on a call, if there is one.
+func (in *Injector) sweptFault(c *surveyedCall, st *sweepStrike) (f SweptFault, ok bool) {
+	g, kinds := c.storm, strings.Fields(st.kinds)
+	i := slices.IndexFunc(kinds, g.storm.aims)
+	if i < 0 || st.effect == Fails && c.Kind == site.Write && !c.Grows { // a disk has room for what it overwrites
+		return f, false
+	}
+	f.Fault = Fault{Kind: kinds[i], Inject: g.call, Groups: [][]string{{c.Node}}}
+	if f.Spec().Victims == Pair {
+		if c.peer == c.Node || !slices.Contains(in.cluster.Machines(), c.peer) {
+			return f, false
+		}
+		f.Groups[0] = slices.Sorted(slices.Values([]string{c.Node, c.peer}))
+	}
+	if st.effect == LosesAnswer && c.Kind == site.Request {
+		if c = c.answer; c == nil || g.end > 0 && c.at >= g.end {
+			return f, false
+		}
+	}
+	f.Effect, f.At, f.When.At = st.effect, c.at, c.at
+	if g.lengthenSwept(&f.Fault, st.effect); !g.affords(in.sites.struck, f.Fault) {
+		return f, false
+	}
+	f.When, ok = in.survey.moment(c, g)
+	f.When.Edge = st.edge
+	return f, ok
+}
+
+// lengthenSwept sets how long a fault lasts. If the test gives a length, it is no longer than a storm's may be.
+func (g *generator) lengthenSwept(f *Fault, effect Effect) {
+	switch k := f.Spec(); {
+	case k.Instant:
+		return
+	case k.Layer == Disk:
+		f.Params, f.For = []Param{{"times", "1"}}, sweepError
+	case effect == Dies:
+		f.For = cmp.Or(g.storm.Length, sweepDown)
+	default:
+		f.For = cmp.Or(4*g.storm.Length, sweepStill)
+	}
+	if g.end > 0 {
+		f.For = min(f.For, g.end-f.When.At)
+	}
+}
+
+// affords reports whether the storm's limits allow a fault after some others. All of them begin at times.
+func (g *generator) affords(before []Fault, f Fault) bool {
+	b := budget{tolerate: g.storm.Tolerate, damage: g.storm.Damage, all: g.storm.Nodes, zones: g.storm.Members}
+	for _, earlier := range before {
+		b.admit(&earlier)
+	}
+	return b.admit(&f)
+}
