@@ -34,7 +34,10 @@ func (r *recentCalls) skip(at time.Duration) { r.known = max(r.known, at+1) }
 // moment returns that of the latest call. It reports false if too many calls have come in one instant.
 func (r *recentCalls) moment(c *reached, t *target, others []*site.Stack, edge Edge) (When, bool) {
 	backward := func(yield func(*recentCall) bool) {
-		for i := r.n - 1; i >= max(0, r.n-len(r.calls)) && yield(&r.calls[i%len(r.calls)]); i-- {
+		for i := r.n - 1; i >= max(0, r.n-len(r.calls)); i-- {
+			if !yield(&r.calls[i%len(r.calls)]) {
+				return
+			}
 		}
 	}
 	return momentOf(c, t, others, edge, backward, r.known)

@@ -7,14 +7,15 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks/site"
 )
 
-// A survey notes the calls that a world makes while its storms last, so that a sweep can plan a fault for each of them.
+// A survey notes the calls that a world makes while its storms last, so that a sweep can plan a
+// fault for each of them.
 type survey struct {
 	storms    []surveyedStorm // that are under way
 	scripted  []Fault         // that the test names itself
 	sites     map[surveyedID]*surveyedSite
 	all       []*surveyedSite // in the order of their first calls
 	byNode    map[nodeCall][]*surveyedCall
-	latest    map[connection]*surveyedCall // request
+	latest    map[connection]*surveyedCall // the latest request on each connection
 	writers   map[string]bool              // the nodes that write files
 	count     int
 	truncated bool
@@ -60,8 +61,8 @@ type surveyedCall struct {
 	answer        *surveyedCall // the first that has followed a request on its connection
 }
 
-// A statement tells apart the requests of one site. A library may send all of them from one goroutine, and a poller commits
-// its empty transactions from the same line as its full ones.
+// A statement tells apart the requests of one site. A library may send all of them from one
+// goroutine, and a poller commits its empty transactions from the same line as its full ones.
 type statement struct {
 	command string
 	after   *site.Stack // of the request before a commit
@@ -75,14 +76,15 @@ func (in *Injector) Survey() {
 	}
 }
 
-// sweeps reports whether the calls of a node get the faults of a sweep. A server's do only if the storm has no other
-// nodes, since the server is then what is being tested.
+// sweeps reports whether the calls of a node get the faults of a sweep. A server's do only if the
+// storm has no other nodes, since the server is then what is being tested.
 func (s *Storm) sweeps(node string) bool {
 	own := func(name string) bool { return !s.isServer(name) }
 	return slices.Contains(s.Nodes, node) && (own(node) || !slices.ContainsFunc(s.Nodes, own))
 }
 
-// add notes a call, if a storm could strike it or if it may be the answer to such a call. The survey may be nil.
+// add notes a call, if a storm could strike it or if it may be the answer to such a call. The
+// survey may be nil.
 func (s *survey) add(c *reached) {
 	if s == nil || len(s.storms) == 0 || c.Kind == site.Receive {
 		return
@@ -140,7 +142,8 @@ func (s *survey) pair(c *surveyedCall, port uint16) {
 // mostStatements is how many a site may have. If it seems to have more, they are data.
 const mostStatements = 8
 
-// chosen returns the calls of a site that get faults: the first of each statement, and the last of a burst.
+// chosen returns the calls of a site that get faults: the first of each statement, and the last of
+// a burst.
 func (s *surveyedSite) chosen(end time.Duration) (first, last []*surveyedCall) {
 	var lists [][]*surveyedCall
 	for _, c := range s.calls {
@@ -163,8 +166,9 @@ func (s *surveyedSite) chosen(end time.Duration) (first, last []*surveyedCall) {
 	return first, last
 }
 
-// lastOfBurst returns the second call or a later one after which a long pause follows, so that no further call soon repairs
-// what goes wrong there. It is the earliest whose pause is at least half of the longest.
+// lastOfBurst returns the second call or a later one after which a long pause follows, so that no
+// further call soon repairs what goes wrong there. It is the earliest whose pause is at least half
+// of the longest.
 func lastOfBurst(calls []*surveyedCall, end time.Duration) *surveyedCall {
 	if len(calls) == 1 {
 		return calls[0]
@@ -178,7 +182,8 @@ func lastOfBurst(calls []*surveyedCall, end time.Duration) *surveyedCall {
 	return calls[1+slices.IndexFunc(pauses, func(d time.Duration) bool { return 2*d >= longest })]
 }
 
-// moment returns the words by which a plan finds a call, if it waits for it from the beginning of a storm on.
+// moment returns the words by which a plan finds a call, if it waits for it from the beginning of a
+// storm on.
 func (s *survey) moment(c *surveyedCall, from surveyedStorm) (When, bool) {
 	var others []*site.Stack
 	for _, o := range s.all {

@@ -34,13 +34,15 @@ type Sweep struct {
 // A SweptSite is a call site with its faults.
 type SweptSite struct {
 	Site
-	// Call is the kind of its calls, and Peer the host at the other end of the first one, if it uses a connection.
+	// Call is the kind of its calls, and Peer the host at the other end of the first one, if it
+	// uses a connection.
 	Call, Peer string `json:",omitempty"`
 	// First has the faults at the site's first calls, and Last those at the last calls of bursts.
 	First, Last []SweptFault `json:",omitempty"`
 }
 
-// A SweptFault can be added to the plan of the world that was surveyed. That world is the same until the fault begins.
+// A SweptFault can be added to the plan of the world that was surveyed. That world is the same
+// until the fault begins.
 type SweptFault struct {
 	Fault
 	Effect Effect
@@ -57,7 +59,8 @@ type sweepStrike struct {
 	disk   bool // it is only for nodes that write files, since it is otherwise like another row
 }
 
-// sweepStrikes are in the order in which a site gets them. A request loses its answer at the call that sends that answer.
+// sweepStrikes are in the order in which a site gets them. A request loses its answer at the call
+// that sends that answer.
 var sweepStrikes = []sweepStrike{
 	{Dies, "kill crash", AtEnd, "open write truncate rename remove request answer send", false},
 	{Dies, "crash kill", AtEnd, "write sync truncate rename remove request answer send", true},
@@ -74,14 +77,16 @@ var sweepStrikes = []sweepStrike{
 }
 
 const (
-	// sweepDown is how long a process is gone, and sweepStill how long it stands still. Healing ends both sooner.
+	// sweepDown is how long a process is gone, and sweepStill how long it stands still. Healing
+	// ends both sooner.
 	sweepDown, sweepStill = time.Second, time.Minute
-	// sweepError is how long a disk waits for the call that is to fail, which is longer than a goroutine is late.
+	// sweepError is how long a disk waits for the call that is to fail, which is longer than a
+	// goroutine is late.
 	sweepError = 200 * time.Millisecond
 )
 
-// Sweep returns the faults for the sites of a world that has ended after some time, except for the sites with the known IDs.
-// It returns nil unless Survey was called.
+// Sweep returns the faults for the sites of a world that has ended after some time, except for the
+// sites with the known IDs. It returns nil unless Survey was called.
 func (in *Injector) Sweep(known []uint64, elapsed time.Duration) *Sweep {
 	s := in.survey
 	if s == nil {
@@ -147,7 +152,8 @@ func (in *Injector) sweptFault(c *surveyedCall, st *sweepStrike) (f SweptFault, 
 	return f, ok
 }
 
-// lengthenSwept sets how long a fault lasts. If the test gives a length, it is no longer than a storm's may be.
+// lengthenSwept sets how long a fault lasts. If the test gives a length, it is no longer than a
+// storm's may be.
 func (g *generator) lengthenSwept(f *Fault, effect Effect) {
 	switch k := f.Spec(); {
 	case k.Instant:
@@ -164,7 +170,8 @@ func (g *generator) lengthenSwept(f *Fault, effect Effect) {
 	}
 }
 
-// affords reports whether the storm's limits allow a fault after some others. All of them begin at times.
+// affords reports whether the storm's limits allow a fault after some others. All of them begin at
+// times.
 func (g *generator) affords(before []Fault, f Fault) bool {
 	b := budget{tolerate: g.storm.Tolerate, damage: g.storm.Damage, all: g.storm.Nodes, zones: g.storm.Members}
 	for _, earlier := range before {

@@ -33,7 +33,7 @@ func (r *Runner) atATime() int {
 	case r.config.Fresh && r.config.Parallel == 0 && !r.owned:
 		return runtime.GOMAXPROCS(0)
 	case r.spread:
-		return min(runtime.GOMAXPROCS(0), r.expected()/spreadWorlds)
+		return min(runtime.GOMAXPROCS(0), r.expectedWorlds()/spreadWorlds)
 	}
 	return r.config.Parallel
 }
@@ -45,10 +45,10 @@ func (r *Runner) place(first *pool.Outcome) {
 	switch parallel := r.config.Parallel; {
 	case r.config.Fresh:
 		where = "each in a new process, because of Config.Fresh"
-	case r.expected() < 2 || first == nil || first.Failure != nil:
+	case r.expectedWorlds() < 2 || first == nil || first.Failure != nil:
 		return
 	case parallel > 1:
-		where = fmt.Sprintf("in %d other processes, as Config.Parallel or -sim.parallel says", min(parallel, r.expected()))
+		where = fmt.Sprintf("in %d other processes, as Config.Parallel or -sim.parallel says", min(parallel, r.expectedWorlds()))
 	case parallel != 0:
 		where = "in this process, as Config.Parallel or -sim.parallel says"
 	default:
@@ -108,7 +108,7 @@ func (r *Runner) whyHere(first *pool.Outcome) error {
 	switch {
 	case time.Duration(r.test().Cost(first)) < spreadCost:
 		return errors.New("they take few steps")
-	case r.expected() < 2*spreadWorlds:
+	case r.expectedWorlds() < 2*spreadWorlds:
 		return errors.New("they are few")
 	case runtime.GOMAXPROCS(0) == 1:
 		return errors.New("it has one core")

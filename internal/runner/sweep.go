@@ -10,22 +10,23 @@ import (
 	"github.com/terrella-go/terrella/internal/runner/sweep"
 )
 
-// sweepWorlds is about how many worlds a sweep has at least. That is needed before it is known, to decide where they run.
+// sweepWorlds is about how many worlds a sweep has at least. That is needed before it is known, to
+// decide where they run.
 const sweepWorlds = 100
 
 // thinCost is the cost of a world from which on a sweep leaves out operations.
 const thinCost = 100 * time.Millisecond
 
-// expected returns about how many worlds the test has.
-func (r *Runner) expected() int {
+// expectedWorlds returns about how many worlds the test has.
+func (r *Runner) expectedWorlds() int {
 	if r.options.Sweep > 0 {
 		return len(r.seeds) + sweepWorlds
 	}
 	return len(r.seeds)
 }
 
-// withSweep yields the worlds of the seeds, and then those of a sweep of the first seed, if one was asked for. It keeps
-// planned at the number of all worlds, as far as they are known.
+// withSweep yields the worlds of the seeds, and then those of a sweep of the first seed, if one was
+// asked for. It keeps planned at the number of all worlds, as far as they are known.
 func (r *Runner) withSweep(seeds iter.Seq[*pool.Outcome], planned *atomic.Int64) iter.Seq[*pool.Outcome] {
 	if r.options.Sweep == 0 {
 		return seeds
@@ -46,7 +47,8 @@ func (r *Runner) withSweep(seeds iter.Seq[*pool.Outcome], planned *atomic.Int64)
 	}
 }
 
-// eachOfSweep runs the worlds of a sweep where those of the seeds have run, and checks as many of them for determinism.
+// eachOfSweep runs the worlds of a sweep where those of the seeds have run, and checks as many of
+// them for determinism.
 func (r *Runner) eachOfSweep(tasks []pool.Task) iter.Seq[*pool.Outcome] {
 	for i := range tasks {
 		tasks[i].Verify = r.options.Verify || verified(uint64(i))

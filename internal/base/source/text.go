@@ -1,7 +1,10 @@
 package source
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 )
 
@@ -11,6 +14,17 @@ func Count[N int | uint64](n N, what string) string {
 		return "1 " + what
 	}
 	return fmt.Sprintf("%d %ss", n, what)
+}
+
+// ByFrequency lists names with their counts, the most frequent first.
+func ByFrequency(counts map[string]int) string {
+	names := slices.SortedFunc(maps.Keys(counts), func(a, b string) int {
+		return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a, b))
+	})
+	for i, name := range names {
+		names[i] = fmt.Sprint(counts[name], " ", name)
+	}
+	return strings.Join(names, ", ")
 }
 
 // List joins names as English does: "a, b and c".

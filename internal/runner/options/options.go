@@ -3,7 +3,6 @@
 package options
 
 import (
-	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -115,7 +114,13 @@ func number(to *int) func(string) error {
 
 // readSweep reads a number of faults. The flag alone stands for one.
 func (o *Options) readSweep(text string) error {
-	return number(&o.Sweep)(cmp.Or(map[string]string{"true": "1", "false": "0"}[text], text))
+	switch text {
+	case "true":
+		text = "1"
+	case "false":
+		text = "0"
+	}
+	return number(&o.Sweep)(text)
 }
 
 // Usage ends the process as package flag does after a flag that it does not know.

@@ -48,7 +48,7 @@ func (s *sites) text(test string) string {
 	text := fmt.Sprintf("%sfaults were injected at %d of %s", head, len(s.names)-len(spared),
 		source.Count(len(s.names), "call site"))
 	if len(kinds) > 0 {
-		text += "; sites for each kind: " + byFrequency(kinds)
+		text += "; sites for each kind: " + source.ByFrequency(kinds)
 	}
 	text += "\n"
 	// A change that meets no fault matters more than a read.

@@ -1,7 +1,6 @@
 package report
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -112,7 +111,7 @@ func (s *Sum) Text(test string, seeds int, real time.Duration) string {
 	}
 	if s.worlds > 1 && len(s.strategies) > 0 {
 		fmt.Fprintf(&out, "sim: %s: a sample of schedules: %s; to try more, add -sim.runs=%d\n",
-			test, byFrequency(s.strategies), 10*seeds)
+			test, source.ByFrequency(s.strategies), 10*seeds)
 	}
 	if len(s.faults) > 0 {
 		fmt.Fprintf(&out, "sim: %s: %s\n", test, tried(s.faults))
@@ -127,17 +126,6 @@ func (s *Sum) Text(test string, seeds int, real time.Duration) string {
 	return out.String()
 }
 
-// byFrequency lists names with their counts, the most frequent first.
-func byFrequency(counts map[string]int) string {
-	names := slices.SortedFunc(maps.Keys(counts), func(a, b string) int {
-		return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a, b))
-	})
-	for i, name := range names {
-		names[i] = fmt.Sprint(counts[name], " ", name)
-	}
-	return strings.Join(names, ", ")
-}
-
 // tried says which kinds of faults have struck, and which have not.
 func tried(struck map[string]int) string {
 	var none []string
@@ -147,7 +135,7 @@ func tried(struck map[string]int) string {
 			none = append(none, k.Name)
 		}
 	}
-	text := "faults: " + byFrequency(struck)
+	text := "faults: " + source.ByFrequency(struck)
 	if len(none) > 0 {
 		text += "; not tried: " + strings.Join(none, ", ")
 	}

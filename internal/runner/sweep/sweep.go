@@ -1,15 +1,15 @@
 // Package sweep tries each fault at each call site of a program, one in each world.
 //
-// A storm rarely hits a narrow window, although most failures need only one fault. So a sweep first runs a world in which
-// the storms inject nothing, and package faults lists what can happen at each of its calls. Each of those faults then
-// gets a run of the same seed, which is the same world until the fault begins. A failure is an ordinary plan, and the first
-// world is its twin.
+// A storm rarely hits a narrow window, although most failures need only one fault. So a sweep first
+// runs a world in which the storms inject nothing, and package faults lists what can happen at each
+// of its calls. Each of those faults then gets a run of the same seed, which is the same world
+// until the fault begins. A failure is an ordinary plan, and the first world is its twin.
 //
-// Recovery code runs only after a fault. Its sites get their faults in a further round, each together with the fault that
-// first led there.
+// Recovery code runs only after a fault. Its sites get their faults in a further round, each
+// together with the fault that first led there.
 //
-// The worlds follow from the seed alone, however many run at a time. Filibuster (Meiklejohn and others, SoCC 2021) searches
-// the requests between services in this way, and ALICE (Pillai and others, OSDI 2014) the crashes between file operations.
+// The worlds follow from the seed alone, however many run at a time. Filibuster, CrashTuner and
+// ALICE search in similar ways.
 package sweep
 
 import (
@@ -39,11 +39,11 @@ type Sweep struct {
 	missed       int       // worlds whose call did not come
 	thinned      bool      // a world has left out operations
 	truncated    bool
-	sites        []*site // in the order in which they were found
+	sites        []*target // in the order in which they were found
 }
 
-// A site is a call site, with the first world that has reached it.
-type site struct {
+// A target is a call site, with the first world that has reached it.
+type target struct {
 	faults.SweptSite
 	world   plan.Case
 	round   int // in which it gets its faults, from 1
@@ -54,30 +54,31 @@ type site struct {
 type trial struct {
 	world plan.Case
 	fault faults.SweptFault
-	sites []*site
+	sites []*target
 	rank  int // among the faults of its first site
 }
 
 // Planned returns how many worlds are known to be needed.
 func (s *Sweep) Planned() int { return s.planned }
 
-// Worlds yields the outcomes of the sweep. Their Sites say where the fault has struck, and which sites are new.
+// Worlds yields the outcomes of the sweep. Their Sites say where the fault has struck, and which
+// sites are new.
 func (s *Sweep) Worlds(yield func(*pool.Outcome) bool) {
 	s.planned = 1
 	if !yield(s.first()) {
 		return
 	}
-	for round := 1; round <= s.Faults && slices.ContainsFunc(s.sites, func(at *site) bool { return at.round == round }); round++ {
+	for round := 1; round <= s.Faults; round++ {
 		trials := s.trials(round)
 		s.planned += len(trials)
-		if !s.try(trials, round, yield) {
+		if len(trials) == 0 || !s.try(trials, round, yield) {
 			return
 		}
 	}
 }
 
-// first runs the world in which the storms inject nothing. A given plan replaces the faults that the test names itself,
-// so if there are any, it runs again with them.
+// first runs the world in which the storms inject nothing. A given plan replaces the faults that
+// the test names itself, so if there are any, it runs again with them.
 func (s *Sweep) first() *pool.Outcome {
 	t := pool.Task{Case: plan.Case{Seed: s.Seed, Given: true}, How: pool.How{Survey: &worker.Survey{Operations: true}}}
 	o := s.run(t)
@@ -88,14 +89,14 @@ func (s *Sweep) first() *pool.Outcome {
 	if s.Costly(o) {
 		s.operations = o.Operations
 	}
-	s.note(o, 0)
+	s.discover(o, 0)
 	return o
 }
 
 func (s *Sweep) run(t pool.Task) *pool.Outcome { return slices.Collect(s.Each([]pool.Task{t}))[0] }
 
-// trials returns the worlds of a round. Each site gets one fault before any gets its second, so that a sweep which is cut
-// short has still been everywhere.
+// trials returns the worlds of a round. Each site gets one fault before any gets its second, so
+// that a sweep which is cut short has still been everywhere.
 func (s *Sweep) trials(round int) (list []*trial) {
 	byPlan := make(map[string]*trial)
 	for _, at := range s.sites {
@@ -134,8 +135,8 @@ func (s *Sweep) try(trials []*trial, round int, yield func(*pool.Outcome) bool) 
 		if round == 1 && o.Case.Chosen && o.Failure != nil && s.failsWithoutFault(o.Case) {
 			break
 		}
-		s.count(trials[done], o)
-		s.note(o, round)
+		s.cover(trials[done], o)
+		s.discover(o, round)
 		if done++; !yield(o) {
 			return false
 		}
@@ -153,8 +154,8 @@ func (s *Sweep) failsWithoutFault(c plan.Case) bool {
 	return s.run(pool.Task{Case: c}).Failure != nil
 }
 
-// count notes what the fault of a trial has covered.
-func (s *Sweep) count(t *trial, o *pool.Outcome) {
+// cover notes what the fault of a trial has covered.
+func (s *Sweep) cover(t *trial, o *pool.Outcome) {
 	if o.Sweep == nil || !o.Sweep.Struck {
 		s.missed++
 		return
@@ -166,15 +167,15 @@ func (s *Sweep) count(t *trial, o *pool.Outcome) {
 	}
 }
 
-// note counts a world, and keeps the sites that it is the first to reach.
-func (s *Sweep) note(o *pool.Outcome, round int) {
+// discover counts a world, and keeps the sites that it is the first to reach.
+func (s *Sweep) discover(o *pool.Outcome, round int) {
 	if s.ran++; o.Sweep == nil { // its process has died
 		return
 	}
 	s.truncated = s.truncated || o.Sweep.Truncated
 	for _, at := range o.Sweep.Sites {
-		if !slices.ContainsFunc(s.sites, func(known *site) bool { return known.ID == at.ID }) {
-			s.sites = append(s.sites, &site{at, o.Case, round + 1, make(map[faults.Effect]bool)})
+		if !slices.ContainsFunc(s.sites, func(known *target) bool { return known.ID == at.ID }) {
+			s.sites = append(s.sites, &target{at, o.Case, round + 1, make(map[faults.Effect]bool)})
 			o.Sites = append(o.Sites, worker.Site{ID: at.ID, Name: at.Name})
 		}
 	}

@@ -8,15 +8,17 @@ import (
 )
 
 const (
-	// closeOperations is how many operations are kept right after a fault, where they may overtake its call.
+	// closeOperations is how many operations are kept right after a fault, where they may overtake
+	// its call.
 	closeOperations = 8
 	// lastOperations is how many are kept at the end, where they see what the recovery has left.
 	lastOperations = 4
 )
 
-// thin returns a case with few of the operations that come after a time. The operations of clients are most of what a world
-// costs. The earlier ones all stay, since they lead to the call that gets the fault, and the later ones get rarer and
-// rarer. If that would not save half of them, the case stays as it is.
+// thin returns a case with few of the operations that come after a time. The operations of clients
+// are most of what a world costs. The earlier ones all stay, since they lead to the call that gets
+// the fault, and the later ones get rarer and rarer. If that would not save half of them, the case
+// stays as it is.
 func thin(c plan.Case, all []plan.Op, at time.Duration) plan.Case {
 	before := slices.IndexFunc(all, func(op plan.Op) bool { return time.Duration(op.At) > at })
 	if before < 0 {
