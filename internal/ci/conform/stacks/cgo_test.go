@@ -132,7 +132,6 @@ func TestProgramsThatCallC(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: builds programs with cgo")
 	}
-	needShell(t)
 	if _, err := exec.LookPath("cc"); err != nil {
 		t.Skip("cgo needs a C compiler, and there is no cc on the PATH")
 	}

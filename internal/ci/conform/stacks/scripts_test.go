@@ -9,15 +9,11 @@ import (
 	"github.com/terrella-go/terrella/sim/compose"
 )
 
-func needShell(t *testing.T) {
-}
-
 func upScripts(w *sim.World, profile string) *compose.Stack {
 	return compose.Up(w, "testdata/scripts.yaml", compose.Profiles(profile))
 }
 
 func TestScriptRunsAtEachStart(t *testing.T) {
-	needShell(t)
 	oneWorld.Test(t, func(w *sim.World) {
 		stack := upScripts(w, "each")
 		answers(w, "http://tidy/file?/before", "none")
@@ -32,7 +28,6 @@ func TestScriptRunsAtEachStart(t *testing.T) {
 }
 
 func TestStopSignalGoesToProcessOne(t *testing.T) {
-	needShell(t)
 	oneWorld.Test(t, func(w *sim.World) {
 		for _, n := range upScripts(w, "signals").Nodes() {
 			began, want := w.Now(), "saved"
@@ -50,7 +45,6 @@ func TestStopSignalGoesToProcessOne(t *testing.T) {
 }
 
 func TestFaultsStrikeTheProgramsOfAScript(t *testing.T) {
-	needShell(t)
 	worlds(t, func(w *sim.World) {
 		stack := upScripts(w, "pair")
 		n := stack.Nodes()[0]
@@ -73,7 +67,6 @@ func TestFaultsStrikeTheProgramsOfAScript(t *testing.T) {
 
 // A shell that can't read a program would take it for a script.
 func TestDiskFaultsSpareTheProgramsOfAScript(t *testing.T) {
-	needShell(t)
 	oneWorld.Test(t, func(w *sim.World) {
 		n := upScripts(w, "signals").Nodes("replaced")[0]
 		n.Kill()
@@ -86,7 +79,6 @@ func TestDiskFaultsSpareTheProgramsOfAScript(t *testing.T) {
 }
 
 func TestProgramOfAScriptFails(t *testing.T) {
-	needShell(t)
 	t.Run("by its exit code", func(t *testing.T) {
 		failsWith(t, oneWorld, func(w *sim.World) { upScripts(w, "exits") }, "exit code 1", "not yet", "probe/main.go")
 	})
@@ -105,7 +97,6 @@ func TestProgramOfAScriptFails(t *testing.T) {
 
 // The second process exits without a word. The error of the first must not pass for its reason.
 func TestLastLineOfAnEarlierProcessIsMarked(t *testing.T) {
-	needShell(t)
 	failsWith(t, oneWorld, func(w *sim.World) {
 		stack := upScripts(w, "silent")
 		w.Run(20 * time.Second)

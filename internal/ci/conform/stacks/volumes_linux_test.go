@@ -276,7 +276,6 @@ func TestBindMountsAreShared(t *testing.T) {
 }
 
 func TestStartScriptsShareAVolume(t *testing.T) {
-	needShell(t)
 	oneWorld.Test(t, func(w *sim.World) {
 		upVolumes(w, "scripts")
 		answers(w, "http://waits/args", "ready")
