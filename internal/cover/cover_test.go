@@ -44,6 +44,19 @@ func TestWorldsAddUpThroughJSON(t *testing.T) {
 	}
 }
 
+func TestSummaryNamesHandlersBelowTheRootFirst(t *testing.T) {
+	dir := t.TempDir()
+	s := &Set{Root: filepath.Join(dir, "shop")}
+	s.Add(&worker.Outcome{Handlers: []worker.Handlers{
+		{File: filepath.Join(dir, "cache", "pay.go"), Missed: []int{1, 2}},
+		{File: filepath.Join(s.Root, "pay.go"), Missed: []int{9}},
+	}})
+	want := []string{"3 of 3 error handlers never ran: pay.go:9, ../cache/pay.go:1, ../cache/pay.go:2"}
+	if diff := cmp.Diff(want, s.Summary("")); diff != "" {
+		t.Errorf("the summary (-want +got):\n%s", diff)
+	}
+}
+
 // A set may come from a stranger.
 func TestPageHasOnlyTextAndOnlySourceBelowTheRoot(t *testing.T) {
 	dir := t.TempDir()

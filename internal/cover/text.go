@@ -114,14 +114,20 @@ func (l list) spared() (names []string) {
 	return names
 }
 
-// missed returns the places of the handlers that never ran.
-func (l list) missed() (places []string) {
+// missed returns the places of the handlers that never ran. Those outside the root come last, since the user can seldom
+// change them. For example, the source of an older revision lies in the cache.
+func (l list) missed() []string {
+	var own, others []string
 	for _, h := range l.Handlers {
-		if !h.Ran {
-			places = append(places, fmt.Sprintf("%s:%d", h.File, h.Line))
+		switch place := fmt.Sprintf("%s:%d", h.File, h.Line); {
+		case h.Ran:
+		case filepath.IsLocal(filepath.FromSlash(h.File)):
+			own = append(own, place)
+		default:
+			others = append(others, place)
 		}
 	}
-	return places
+	return append(own, others...)
 }
 
 // writeText lists all sites, and the handlers that never ran.
