@@ -38,7 +38,7 @@ jobs:
       - name: The long tier, and installation without a clone
         if: github.ref_type == 'tag' || github.event_name == 'schedule'
         run: |
-          go run ./internal/ci -long
+          .ci/run -long
           go test -C internal/ci/release -timeout=60m -run=TestInstall -v -install
 
   arm64:

@@ -58,7 +58,10 @@ func TestRemovalsAreFound(t *testing.T) {
 	plant("mcp/terrella-mcp/server.go", `"explain"`, `"why"`)
 	plant("mcp/terrella-mcp/main.go", `"command"`, `"program"`)
 	plant("internal/base/cache/limit.go", `"TERRELLA_CACHE_SIZE"`, `"TERRELLA_CACHE_LIMIT"`)
+	plant("internal/worker/process.go", `"TERRELLA_CACHE_SIZE"`, `"TERRELLA_CACHE_LIMIT"`)
 	plant("sim/compose/options.go", "func EnvFile(", "func VariablesFile(")
+	plant("sim/compose/plan.go", ": EnvFile,", ": VariablesFile,")
+	plant("internal/existing/existing.go", "compose.EnvFile(", "compose.VariablesFile(")
 	plant("sim/services/options.go", "func ReplicaOf(", "func FollowerOf(")
 	plant("cmd/terrella/internal/setup/pull.go", `"archive"`, `"tar"`)
 	plant("sim/workload/bank.go", "Accounts", "Ledgers") // a field of a generic type
