@@ -11,7 +11,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"syscall"
 	"testing"
@@ -19,6 +18,7 @@ import (
 
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/machine/hostfs"
+	"github.com/terrella-go/terrella/internal/machine/native/stub"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/sim"
@@ -287,9 +287,6 @@ func TestExecSaysWhyAProgramFails(t *testing.T) {
 	}
 }
 
-// stepsThroughLoops says whether a world can tell a loop that waits from one that computes.
-const stepsThroughLoops = runtime.GOARCH == "amd64"
-
 func TestExecReportsAThreadThatSpins(t *testing.T) {
 	spin := func(w *sim.World) {
 		w.Exec("a", "sh", "-c", "while :; do i=$((i+1)); done")
@@ -304,9 +301,9 @@ func TestExecReportsAThreadThatSpins(t *testing.T) {
 	if !o.Failure.Machine {
 		t.Error("the failure is taken for one that repeats exactly")
 	}
-	if stepsThroughLoops && o.Failure.Refused() {
+	if stub.CanStep && o.Failure.Refused() {
 		t.Error("the thread has nobody to wait for, so its loop is the program's fault")
-	} else if !stepsThroughLoops && !o.Failure.Refused() {
+	} else if !stub.CanStep && !o.Failure.Refused() {
 		t.Error("the program is blamed for a loop that may be waiting for a signal")
 	}
 	sim.Config{Runs: 1, Watchdog: 200 * time.Millisecond, Preempt: true}.Test(t, spin)
@@ -335,7 +332,7 @@ func TestExecRefusesAWaitThatCountsItsRounds(t *testing.T) {
 
 // A loop that changes nothing gives way. If nothing ends it, it fails the world even after the test has returned.
 func TestExecReportsALoopThatNothingEnds(t *testing.T) {
-	if !stepsThroughLoops {
+	if !stub.CanStep {
 		t.Skip("only amd64 can step through a loop; TestExecReportsAThreadThatSpins covers what happens here")
 	}
 	if testing.Short() {
