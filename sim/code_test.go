@@ -161,6 +161,27 @@ func TestReportShowsTheCaseThatWasTaken(t *testing.T) {
 	}
 }
 
+// The compiler generates functions that hash and compare the keys of a map. How often they run may depend on addresses,
+// so a trace that had their branches would differ from one run to the next.
+func TestTraceHasNoBranchesOfGeneratedFunctions(t *testing.T) {
+	type route struct{ from, to string }
+	o, _ := explained(t, func(w *sim.World) {
+		open := map[route]bool{{"depot", "courier"}: true}
+		if open[route{"depot", "courier"}] {
+			w.Error("the route is open")
+		}
+	})
+	branches := o.Trace(trace.Meta{}).Meta.Code.Branches
+	if len(branches) == 0 {
+		t.Fatal("the trace has no branches")
+	}
+	for _, b := range branches {
+		if !strings.HasPrefix(b.Place, "code_test.go:") {
+			t.Errorf("the trace has a branch of %s at %s; want only those of this file", b.Func, b.Place)
+		}
+	}
+}
+
 func TestReportLeavesOutTheCleanupOfAPanic(t *testing.T) {
 	_, text := explained(t, func(w *sim.World) {
 		parcels(w, "reset-conns depot courier at 5500ms", func(c net.Conn) (err error) {

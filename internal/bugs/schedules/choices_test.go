@@ -34,6 +34,15 @@ var flags = map[string]func() flag{
 		var b bool
 		return flag{func() { mu.Lock(); b = true; mu.Unlock() }, func() bool { mu.Lock(); defer mu.Unlock(); return b }}
 	},
+	"an entry of a map, whose key is a struct": func() flag {
+		type key struct{ node, job string }
+		var mu sync.Mutex
+		done := map[key]bool{{"a", "print"}: false}
+		return flag{
+			func() { mu.Lock(); done[key{"a", "print"}] = true; mu.Unlock() },
+			func() bool { mu.Lock(); defer mu.Unlock(); return done[key{"a", "print"}] },
+		}
+	},
 	"a channel": func() flag {
 		c := make(chan bool)
 		return flag{func() { close(c) }, func() bool {

@@ -32,6 +32,10 @@ func SimKindOf(path string) SimKind {
 		return SimStdOwn
 	case path == "" || simStd[path] || strings.HasPrefix(path, "go:"):
 		return SimStdShared
+	case strings.HasPrefix(path, "type:"):
+		// These are the functions that the compiler generates to hash and compare the values of a type. How often
+		// they run depends on addresses and on caches, so they are not the program's, whoever has declared the type.
+		return SimStdShared
 	case strings.HasPrefix(path, "vendor/"): // the simulator, as terrella flaky adds it to the standard library
 		return SimHarness
 	case path == "main": // what go test generates; a main package under test has its import path
