@@ -18,6 +18,9 @@ type Sweep struct {
 	Struck *Hit `json:",omitempty"`
 	// Truncated says that the world has made more calls than a survey notes.
 	Truncated bool `json:",omitempty"`
+	// Gaps are noun phrases for what the world has left untried, such as a timer that never fired
+	// because the test healed a stall first.
+	Gaps []string `json:",omitempty"`
 }
 
 // A SweptSite is a call site with its faults.
