@@ -14,6 +14,8 @@ type Choice struct {
 	only, dir string
 	more      []string
 	aside     bool
+	all       bool
+	heldOut   bool
 }
 
 // DefineFlags defines those that make a choice.
@@ -25,6 +27,8 @@ func (c *Choice) DefineFlags() {
 		return nil
 	})
 	flag.BoolVar(&c.aside, "aside", false, "score the bugs that are set aside, in place of the others")
+	flag.BoolVar(&c.all, "all", false, "score both the bugs that are set aside and the others")
+	flag.BoolVar(&c.heldOut, "heldout", false, "score the held-out bugs, in place of the corpus")
 }
 
 // Dir returns the absolute name of the directory for binaries and results.
@@ -43,6 +47,9 @@ func (c *Choice) Bugs() ([]*Bug, error) {
 		return nil, err
 	}
 	sources := []func() ([]*Bug, error){func() ([]*Bug, error) { return Released(false) }, Patched}
+	if c.heldOut {
+		sources = []func() ([]*Bug, error){HeldOut}
+	}
 	for _, dir := range c.more {
 		sources = append(sources, func() ([]*Bug, error) { return In(dir) })
 	}
@@ -59,5 +66,8 @@ func (c *Choice) Bugs() ([]*Bug, error) {
 			all = append(all, b)
 		}
 	}
-	return slices.DeleteFunc(all, func(b *Bug) bool { return b.SetAside() != c.aside || !wanted.MatchString(b.Name) }), nil
+	return slices.DeleteFunc(all, func(b *Bug) bool {
+		inPart := c.all || c.heldOut || b.SetAside() == c.aside
+		return !inPart || !wanted.MatchString(b.Name)
+	}), nil
 }

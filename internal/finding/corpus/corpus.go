@@ -23,6 +23,7 @@ type Bug struct {
 	Worlds int    // how many it may take to find the bug
 
 	module  *module
+	fixed   *Source // nil if no fix is known
 	symptom *regexp.Regexp
 	culprit []span
 }

@@ -3,6 +3,7 @@ package corpus
 import (
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -23,6 +24,26 @@ func TestOwnBugsCanBeRead(t *testing.T) {
 	aside := len(slices.DeleteFunc(slices.Clone(all), func(b *Bug) bool { return !b.SetAside() }))
 	if 4*aside < len(all) || 2*aside > len(all) {
 		t.Errorf("%d of %d bugs are set aside; want about a third", aside, len(all))
+	}
+}
+
+func TestOwnBugsHaveFixes(t *testing.T) {
+	t.Chdir("../../..")
+	for _, choice := range []Choice{{all: true}, {heldOut: true}} {
+		bugs, err := choice.Bugs()
+		if err != nil || len(bugs) < 10 {
+			t.Fatalf("%+v has %d bugs: %v", choice, len(bugs), err)
+		}
+		for _, b := range bugs {
+			buggy, err := b.Source()
+			if err != nil {
+				t.Fatal(err)
+			}
+			fixed := b.Fixed()
+			if fixed == nil || fixed.Name == buggy.Name || reflect.DeepEqual(fixed.Module, buggy.Module) {
+				t.Errorf("%s has no separate module with its fix", b.Name)
+			}
+		}
 	}
 }
 

@@ -19,6 +19,7 @@ const largeWorlds = 200
 //
 // If the subdirectory is a module, it has to use this checkout, and "package" may name the directory of its test.
 // Otherwise its test files get a module with "module" at the version "buggy", and with each MODULE@VERSION of "also".
+// The version "fixed", if there is one, has the fix.
 func In(dir string) (bugs []*Bug, err error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
@@ -69,6 +70,9 @@ func readBug(home, text string) (*Bug, error) {
 		if strings.HasSuffix(e.Name(), "_test.go") {
 			err = cmp.Or(err, m.Add(filepath.Join(home, e.Name())))
 		}
+	}
+	if set["fixed"] != "" {
+		b.fixed = b.withVersion(set["fixed"])
 	}
 	return b, err
 }

@@ -2,9 +2,12 @@ package corpus
 
 import (
 	"fmt"
+	"maps"
 	"path/filepath"
 	"regexp"
 	"strings"
+
+	"github.com/terrella-go/terrella/internal/ci/measure"
 )
 
 // A patch takes the switch out of a service, and leaves the mistake. The code is what remains if the switch is on.
@@ -46,9 +49,10 @@ func Patched() (bugs []*Bug, err error) {
 	if err := m.Add(names...); err != nil {
 		return nil, err
 	}
+	unpatched := measure.Module{Files: maps.Clone(m.Files)}
 	for name, text := range m.Files {
-		// A test that expects to fail makes no report.
-		m.Files[name] = []byte(strings.ReplaceAll(string(text), "Planted: true, Expect: b.fails, ", ""))
+		// A test that expects to fail makes no report, and the number of worlds is up to the search.
+		m.Files[name] = []byte(strings.ReplaceAll(string(text), "Planted: true, Expect: b.fails, Runs: 1000", ""))
 	}
 	for _, p := range patches {
 		file := p.name + ".go"
@@ -70,6 +74,7 @@ func Patched() (bugs []*Bug, err error) {
 		bugs = append(bugs, &Bug{
 			Name: p.name, Test: "^TestMistakes$/" + p.test, Worlds: smallWorlds,
 			module: m, symptom: regexp.MustCompile(""), culprit: []span{s},
+			fixed: &Source{Module: unpatched, Name: m.name + "-fixed", Test: "^TestRepaired$/" + p.test},
 		})
 	}
 	return bugs, nil

@@ -12,6 +12,11 @@ var testdata = filepath.Join("internal", "finding", "corpus", "testdata")
 // smallWorlds is how many worlds the bugs of this repository get. They are all cheap.
 const smallWorlds = 1000
 
+// HeldOut returns bugs of released libraries that show whether a change to the search helps with
+// bugs that it was not tuned on. Whoever works on the search should read neither their tests nor
+// their failures, and run them only before and after that work.
+func HeldOut() ([]*Bug, error) { return In(filepath.Join(testdata, "heldout")) }
+
 // Released returns the bugs of other people's libraries, or with fixed the same tests on the repaired releases. Each
 // library is a dependency of a module that has only a test.
 func Released(fixed bool) (bugs []*Bug, err error) {
@@ -38,6 +43,7 @@ func Released(fixed bool) (bugs []*Bug, err error) {
 			return nil, err
 		}
 		b := &Bug{Name: m.name, Test: "^TestWorld$", Worlds: smallWorlds, module: m}
+		b.fixed = b.withVersion(f[3])
 		if err := b.describe(f[4], f[5]); err != nil {
 			return nil, fmt.Errorf("released.txt: %w", err)
 		}
