@@ -218,6 +218,8 @@ var rules = []rule{
 	{"internal/finding", "ci/measure plan worker", "it builds and measures tests"},
 	{"internal/finding/corpus", "ci/measure plan runner/options worker", "it builds tests, and finds their failures"},
 	{"internal/finding/minimize", "ci/measure finding/corpus plan runner/shrink", "it counts what is left of failures"},
+	{"internal/finding/firstfailure", "base/wholefile ci/measure finding/corpus",
+		"it knows a checkout only by its command"},
 	{"internal/finding/blame", "ci/measure finding/corpus plan", "it runs tests, and reads their failure files"},
 	{"internal/finding/sight", "ci/measure finding/corpus plan runner/cause runner/pool runner/report " +
 		"trace explain/story worker", "it records failures, and writes their reports as the runner does"},

@@ -1,0 +1,36 @@
+package main
+
+import (
+	"os"
+	"os/exec"
+	"slices"
+	"testing"
+	"time"
+)
+
+func TestSnapshotHasChildren(t *testing.T) {
+	if err := canMeter(); err != nil {
+		t.Skip(err)
+	}
+	child := exec.CommandContext(t.Context(), "sleep", "1000")
+	if err := child.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { child.Wait() })
+	self := readProcess(os.Getpid())
+	listed := slices.ContainsFunc(self.children, func(p process) bool { return p.pid == child.Process.Pid })
+	if !listed {
+		t.Errorf("got %+v; want the child %d", self, child.Process.Pid)
+	}
+}
+
+func FuzzStat(f *testing.F) {
+	f.Add("a) b (c")
+	f.Fuzz(func(t *testing.T, name string) {
+		parseStat(name) // it must not panic
+		own, waited := parseStat("7 (" + name + ") S 1 7 7 0 -1 0 0 0 0 0 500 600 30 4 20 0")
+		if own != 11*time.Second || waited != 340*time.Millisecond {
+			t.Errorf("got %v and %v; want 11s and 340ms", own, waited)
+		}
+	})
+}
