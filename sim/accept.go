@@ -55,7 +55,7 @@ func (w *World) Accept(name, reason string) {
 type acceptance struct {
 	kinds    []worker.Accepted
 	wanted   *worker.Failure // see program.Want
-	noFiles  bool            // see pool.How.Unaccept
+	noFiles  bool            // see worker.Options.Unaccept
 	occurred bool            // a failure was accepted
 	places   []plan.Site     // of the accepted failures; see repeatsFailure
 	others   bool            // at the last one, other goroutines could have run on

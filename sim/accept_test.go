@@ -16,7 +16,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/internal/control"
 )
@@ -92,7 +92,7 @@ func TestWhichFailuresAreAccepted(t *testing.T) {
 				w.Accept(c.name, "known")
 				c.fn(w)
 			})
-			o, _ := run(plan.Case{Seed: seeds[0]}, pool.How{})
+			o, _ := run(plan.Case{Seed: seeds[0]}, worker.Options{})
 			switch {
 			case c.fails != "" && (o.Failure == nil || !strings.Contains(o.Failure.Title(), c.fails)):
 				t.Errorf("the failure is %+v; want %q", o.Failure, c.fails)
@@ -224,8 +224,8 @@ func TestRecoveredRefusalOfTheRuntimeIsNotAccepted(t *testing.T) {
 		}()
 		w.Errorf("the job fails: %v", recovered)
 	})
-	run(plan.Case{Seed: seeds[0]}, pool.How{})
-	if o, _ := run(plan.Case{Seed: seeds[0]}, pool.How{}); o.Failure == nil || !o.Failure.Refused() {
+	run(plan.Case{Seed: seeds[0]}, worker.Options{})
+	if o, _ := run(plan.Case{Seed: seeds[0]}, worker.Options{}); o.Failure == nil || !o.Failure.Refused() {
 		t.Errorf("the failure is %+v; want a refusal", o.Failure)
 	}
 }

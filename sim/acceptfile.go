@@ -10,8 +10,7 @@ import (
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner"
-	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/runner/accept"
 	"github.com/terrella-go/terrella/internal/samebug"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -37,7 +36,7 @@ func (w *World) AcceptFile(file, reason string) {
 	}
 	var f *plan.File
 	var err error
-	kernel.Unmarked(0, func() { f, err = runner.AcceptedFile(file) })
+	kernel.Unmarked(0, func() { f, err = accept.Read(file) })
 	if err != nil {
 		w.misused("AcceptFile: %v", err)
 	}
@@ -70,7 +69,7 @@ type avoidance struct {
 // mostAvoiding is how often a world runs again to get past accepted failures.
 const mostAvoiding = 8
 
-func (a *avoidance) of(c plan.Case, h pool.How) []string {
+func (a *avoidance) of(c plan.Case, h worker.Options) []string {
 	if a.faults != nil && (h.Unaccept || !reflect.DeepEqual(a.input, c.Clone())) {
 		*a = avoidance{}
 	}
@@ -86,7 +85,7 @@ func (p *program) avoid(o *outcome) (again bool) {
 			continue
 		}
 		kinds[i].Occurred = slices.Contains(a.files, k.Name)
-		file, _ := runner.AcceptedFile(k.Name) // was read already
+		file, _ := accept.Read(k.Name) // was read already
 		known, f := samebug.In(file), o.told()
 		if f == nil || f.Machine || f.Refused() || a.runs == mostAvoiding || !samebug.CoversSymptom(known, samebug.Of(f)) {
 			continue
@@ -144,7 +143,7 @@ func (p *program) suffices(o *outcome, known *samebug.Failure, after time.Durati
 // runUnaccepted runs a world in which no file is accepted. The fault with the line idle does nothing.
 func (p *program) runUnaccepted(c plan.Case, idle string) *outcome {
 	defer func(was avoidance) { p.avoided = was }(p.avoided)
-	return p.run(c, how{How: pool.How{Unaccept: true, Window: idle}})
+	return p.run(c, how{Options: worker.Options{Unaccept: true, Window: idle}})
 }
 
 // causeToday returns the cause of an accepted file with the call paths that it has in today's program,

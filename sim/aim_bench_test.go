@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
 )
 
@@ -42,7 +42,7 @@ func BenchmarkAiming(b *testing.B) {
 				for _, seed := range seeds {
 					for aims = range took {
 						began := processorTime()
-						run(plan.Case{Seed: seed}, pool.How{})
+						run(plan.Case{Seed: seed}, worker.Options{})
 						took[aims] += processorTime() - began
 					}
 				}

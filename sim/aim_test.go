@@ -19,8 +19,9 @@ import (
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/report"
+	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
 )
 
@@ -78,7 +79,7 @@ func TestStormsHitNarrowWindows(t *testing.T) {
 		})
 		failed := 0
 		for _, seed := range seeds {
-			if o, _ := run(plan.Case{Seed: seed}, pool.How{}); o.Failure != nil {
+			if o, _ := run(plan.Case{Seed: seed}, worker.Options{}); o.Failure != nil {
 				failed++
 			}
 		}
@@ -238,10 +239,10 @@ func TestAimedFaultsAreTheirPlan(t *testing.T) {
 		seeds, run := sim.Worlds(t, sim.Config{Runs: 30 * replayRounds()}, tills(storm))
 		summary := func(o *pool.Outcome) string { return fmt.Sprint(o.Steps, o.Schedule, o.Events, o.Failure.Message) }
 		for i, seed := range seeds {
-			drawn, _ := run(plan.Case{Seed: seed}, pool.How{})
+			drawn, _ := run(plan.Case{Seed: seed}, worker.Options{})
 			sum.Add(drawn)
 			c := throughFile(t, drawn.Detail().Case)
-			given, _ := run(c, []pool.How{{Within: true}, {Check: true, Meet: true}}[i%2])
+			given, _ := run(c, []worker.Options{{EnforceLimits: true}, {Check: true, RecordTriggers: true}}[i%2])
 			if summary(drawn) != summary(given) {
 				t.Fatalf("seed %#x:\ndrawn: %s\ngiven: %s\n%s", seed, summary(drawn), summary(given),
 					strings.Join(faults.Texts(c.Faults), "\n"))
@@ -269,7 +270,7 @@ func TestAimedFaultsKeepWithinTheBudgetWhenTheirCallComesLate(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		o, _ := run(plan.Case{Given: true, Faults: list}, pool.How{Within: true})
+		o, _ := run(plan.Case{Given: true, Faults: list}, worker.Options{EnforceLimits: true})
 		if (o.Failure != nil) != refused || refused && !strings.Contains(o.Failure.Message, "no storm") {
 			t.Errorf("beside %s: %+v", other, o.Failure)
 		}
@@ -284,7 +285,7 @@ func TestSummaryNamesTheSitesThatMetNoFault(t *testing.T) {
 	})
 	var sum report.Sum
 	for _, seed := range seeds {
-		o, _ := run(plan.Case{Seed: seed}, pool.How{})
+		o, _ := run(plan.Case{Seed: seed}, worker.Options{})
 		sum.Add(o)
 	}
 	wantAll(t, sum.Text("T", 1, 0), "sim: T: faults were injected at 0 of ", "sim: T: no fault at: ", "-sim.cover=-")

@@ -16,8 +16,8 @@ import (
 
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/report"
+	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/internal/control"
 )
@@ -102,7 +102,7 @@ func TestStormsFavourTheUsersCode(t *testing.T) {
 	var sum report.Sum
 	overtaken, own, servers, serverStruck := 0, 0, 0, make(map[string]int)
 	for i, seed := range seeds {
-		drawn, _ := run(plan.Case{Seed: seed}, pool.How{})
+		drawn, _ := run(plan.Case{Seed: seed}, worker.Options{})
 		sum.Add(drawn)
 		if drawn.Failure != nil && strings.Contains(drawn.Failure.Message, "overtaken") {
 			overtaken++
@@ -123,7 +123,7 @@ func TestStormsFavourTheUsersCode(t *testing.T) {
 		if i%4 != 0 {
 			continue
 		}
-		given, _ := run(throughFile(t, c), pool.How{Within: true})
+		given, _ := run(throughFile(t, c), worker.Options{EnforceLimits: true})
 		if drawn.Schedule != given.Schedule || drawn.Events != given.Events {
 			t.Fatalf("seed %#x is not the same run as its plan:\n%s", seed, strings.Join(faults.Texts(c.Faults), "\n"))
 		}
@@ -198,7 +198,7 @@ func TestStormsBreakLongAnswersMidway(t *testing.T) {
 	seeds, run := sim.Worlds(t, sim.Config{Runs: worlds}, halfRead)
 	broken := 0
 	for _, seed := range seeds {
-		drawn, _ := run(plan.Case{Seed: seed}, pool.How{})
+		drawn, _ := run(plan.Case{Seed: seed}, worker.Options{})
 		if drawn.Failure != nil && !strings.Contains(drawn.Failure.Message, "half an answer") {
 			t.Fatalf("seed %#x: %s", seed, drawn.Failure.Message)
 		} else if drawn.Failure != nil {

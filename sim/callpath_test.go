@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
 )
@@ -50,7 +49,7 @@ func TestRequestHasTheCallPathOfItsCaller(t *testing.T) {
 			w.Run(5 * time.Second)
 		})
 		for _, seed := range seeds {
-			o, _ := run(plan.Case{Seed: seed, Given: true}, pool.How{Survey: new(worker.Survey)})
+			o, _ := run(plan.Case{Seed: seed, Given: true}, worker.Options{ListCallSites: new(worker.Survey)})
 			callers := make(map[string][]string)
 			for _, at := range o.Sweep.Sites {
 				if at.File != "" && !slices.Contains(callers[at.Purpose], at.Name) {

@@ -17,9 +17,10 @@ import (
 
 	"github.com/terrella-go/terrella/internal/explain/story"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/report"
+	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
 )
 
@@ -27,8 +28,8 @@ import (
 func explained(t *testing.T, fn func(*sim.World)) (*pool.Outcome, string) {
 	t.Helper()
 	seeds, run := sim.Worlds(t, sim.Config{Runs: 1}, fn)
-	plain, _ := run(plan.Case{Seed: seeds[0]}, pool.How{})
-	o, _ := run(plan.Case{Seed: seeds[0]}, pool.How{Record: true})
+	plain, _ := run(plan.Case{Seed: seeds[0]}, worker.Options{})
+	o, _ := run(plan.Case{Seed: seeds[0]}, worker.Options{Record: true})
 	if o.Failure == nil {
 		t.Fatal("the world passes")
 	}
@@ -36,7 +37,7 @@ func explained(t *testing.T, fn func(*sim.World)) (*pool.Outcome, string) {
 		t.Errorf("the event hash is %#x when the world is recorded, and else %#x", o.Events, plain.Events)
 	}
 	var known story.Known
-	if calm, _ := run(plan.Case{Seed: seeds[0], Given: true}, pool.How{Record: true}); calm.Passed() {
+	if calm, _ := run(plan.Case{Seed: seeds[0], Given: true}, worker.Options{Record: true}); calm.Passed() {
 		known.Passing = calm.Trace(trace.Meta{})
 	}
 	return o, report.Failure(o, story.Of(o.Trace(trace.Meta{}), known), report.Screen)
@@ -328,7 +329,7 @@ func TestStuckWorkCanBeAccepted(t *testing.T) {
 			w.Accept("stuck work", "the courier has no deadlines yet")
 			parcels(w, fault+" depot courier at 5500ms", deliverLine)
 		})
-		if o, _ := run(plan.Case{Seed: seeds[0]}, pool.How{}); o.Halted != accepted || (o.Failure == nil) != accepted {
+		if o, _ := run(plan.Case{Seed: seeds[0]}, worker.Options{}); o.Halted != accepted || (o.Failure == nil) != accepted {
 			t.Errorf("after %s the world has the failure %v, and halted is %v", fault, o.Failure, o.Halted)
 		}
 	}

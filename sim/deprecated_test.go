@@ -12,7 +12,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
 )
 
@@ -75,18 +75,18 @@ func TestStormsStrikeZones(t *testing.T) {
 		w.Run(5 * time.Minute)
 	})
 	for _, seed := range seeds {
-		drawn, _ := run(plan.Case{Seed: seed}, pool.How{})
+		drawn, _ := run(plan.Case{Seed: seed}, worker.Options{})
 		if drawn.Failure == nil {
 			t.Fatalf("seed %#x: the zone was never struck", seed)
 		}
 		c := throughFile(t, drawn.Detail().Case)
-		if given, _ := run(c, pool.How{}); given.Schedule != drawn.Schedule || given.Events != drawn.Events {
+		if given, _ := run(c, worker.Options{}); given.Schedule != drawn.Schedule || given.Events != drawn.Events {
 			t.Errorf("seed %#x: the plan is another run than the storm", seed)
 		}
 		// Minimization leaves out the other faults, and tries only plans that the storm could draw.
 		i := slices.IndexFunc(c.Faults, func(f faults.Fault) bool { return f.What() == "kill @rack" })
 		c.Faults = c.Faults[i : i+1]
-		if small, _ := run(c, pool.How{Within: true}); small.Failure == nil || small.Failure.Message != "it is down" {
+		if small, _ := run(c, worker.Options{EnforceLimits: true}); small.Failure == nil || small.Failure.Message != "it is down" {
 			t.Errorf("seed %#x: %v alone ends with %+v", seed, c.Faults, small.Failure)
 		}
 	}

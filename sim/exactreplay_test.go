@@ -20,7 +20,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/internal/control"
@@ -114,7 +114,7 @@ func TestPlansAreTheRunsThatWereDrawn(t *testing.T) {
 				return fmt.Sprint(o.Steps, o.Elapsed, o.Schedule, o.Events, " ", o.Failure.Message)
 			}
 			for i, seed := range seeds {
-				drawn, drawnThemes := run(plan.Case{Seed: seed}, pool.How{})
+				drawn, drawnThemes := run(plan.Case{Seed: seed}, worker.Options{})
 				for kind := range drawn.Faults {
 					struck[kind] = true
 				}
@@ -125,7 +125,7 @@ func TestPlansAreTheRunsThatWereDrawn(t *testing.T) {
 				if i%2 == 0 {
 					c.Chosen, c.Ops = false, nil
 				}
-				how := []pool.How{{}, {Check: true, Meet: true}, {Record: true}}[i%3]
+				how := []worker.Options{{}, {Check: true, RecordTriggers: true}, {Record: true}}[i%3]
 				given, _ := run(throughFile(t, c), how)
 				if want, got := summary(drawn), summary(given); got != want {
 					t.Fatalf("seed %#x, operations given: %t, %+v:\ndrawn: %s\ngiven: %s\nfaults: %q",
@@ -280,17 +280,17 @@ func TestModelsOfDisksThatAreUsedBeforeInject(t *testing.T) {
 	_, runLate := sim.Worlds(t, sim.Config{}, world("disk-model * fs=ext4-ordered"))
 	lost := 0
 	for _, seed := range seeds {
-		o, _ := run(plan.Case{Seed: seed}, pool.How{})
+		o, _ := run(plan.Case{Seed: seed}, worker.Options{})
 		if o.Failure != nil {
 			lost++
 		}
 		c := o.Detail().Case
 		c.Faults = faults.OnExt4(c.Faults)
-		if o, _ := run(c, pool.How{}); o.Failure != nil {
+		if o, _ := run(c, worker.Options{}); o.Failure != nil {
 			t.Errorf("seed %#x fails on ext4: %s", seed, o.Failure.Message)
 		}
-		drawn, _ := runLate(plan.Case{Seed: seed}, pool.How{})
-		if given, _ := runLate(drawn.Detail().Case, pool.How{}); given.Events != drawn.Events {
+		drawn, _ := runLate(plan.Case{Seed: seed}, worker.Options{})
+		if given, _ := runLate(drawn.Detail().Case, worker.Options{}); given.Events != drawn.Events {
 			t.Errorf("seed %#x: the plan of a late model is another run", seed)
 		}
 	}

@@ -20,7 +20,8 @@ import (
 	"github.com/terrella-go/terrella/internal/machine/hostfs"
 	"github.com/terrella-go/terrella/internal/machine/native/stub"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
 )
 
@@ -29,8 +30,8 @@ func outcomes(t *testing.T, c sim.Config, fn func(*sim.World)) (all []*pool.Outc
 	t.Helper()
 	seeds, run := sim.Worlds(t, c, fn)
 	for _, seed := range seeds {
-		o, _ := run(plan.Case{Seed: seed}, pool.How{})
-		if again, _ := run(plan.Case{Seed: seed}, pool.How{}); again.Schedule != o.Schedule || again.Events != o.Events {
+		o, _ := run(plan.Case{Seed: seed}, worker.Options{})
+		if again, _ := run(plan.Case{Seed: seed}, worker.Options{}); again.Schedule != o.Schedule || again.Events != o.Events {
 			t.Errorf("two runs of seed %#x differ", seed)
 		}
 		all = append(all, o)
@@ -53,7 +54,7 @@ func failureOf(t *testing.T, c sim.Config, fn func(*sim.World)) (*pool.Outcome, 
 	t.Helper()
 	c.Runs = 1
 	seeds, run := sim.Worlds(t, c, fn)
-	o, _ := run(plan.Case{Seed: seeds[0]}, pool.How{})
+	o, _ := run(plan.Case{Seed: seeds[0]}, worker.Options{})
 	if o.Failure == nil {
 		t.Fatal("the world passes")
 	}

@@ -9,7 +9,8 @@ import (
 	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // Struck returns the kinds of faults that have struck, each once.
@@ -119,10 +120,10 @@ func RunsWithValuesGiven(t *testing.T, config Config, every []int, fn func(*Worl
 
 // Worlds returns the seeds of a test, and a function that runs a world of it. That function also
 // returns the themes that the storms have drawn.
-func Worlds(t *testing.T, config Config, fn func(*World)) ([]uint64, func(plan.Case, pool.How) (*pool.Outcome, []string)) {
+func Worlds(t *testing.T, config Config, fn func(*World)) ([]uint64, func(plan.Case, worker.Options) (*pool.Outcome, []string)) {
 	p, seeds := programOf(t, config, fn)
-	return seeds, func(c plan.Case, h pool.How) (*pool.Outcome, []string) {
-		o := p.run(c, how{How: h})
+	return seeds, func(c plan.Case, h worker.Options) (*pool.Outcome, []string) {
+		o := p.run(c, how{Options: h})
 		return o.report(), o.world.injector.Themes()
 	}
 }

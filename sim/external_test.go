@@ -13,7 +13,8 @@ import (
 
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
 )
 
@@ -66,12 +67,12 @@ func TestStormsNeverMakeAnExternalNodeForget(t *testing.T) {
 	seeds, run := sim.Worlds(t, sim.Config{Runs: 150}, withProvider(true, harshStorm))
 	struck := make(map[string]bool)
 	for _, seed := range seeds {
-		o, _ := run(plan.Case{Seed: seed}, pool.How{})
+		o, _ := run(plan.Case{Seed: seed}, worker.Options{})
 		if o.Failure != nil {
 			t.Fatalf("%s, with %q", o.Failure.Title(), faults.Texts(o.Detail().Case.Faults))
 		}
 		c := o.Detail().Case
-		if given, _ := run(c, pool.How{}); given.Schedule != o.Schedule || given.Events != o.Events {
+		if given, _ := run(c, worker.Options{}); given.Schedule != o.Schedule || given.Events != o.Events {
 			t.Errorf("the plan %q is another run than its storm", faults.Texts(c.Faults))
 		}
 		for _, f := range c.Faults {
@@ -113,7 +114,7 @@ func TestPlansNeverMakeAnExternalNodeForget(t *testing.T) {
 
 	saved, _ := failureOf(t, sim.Config{}, with(false, "kill provider at 1s for 1s"))
 	_, run := sim.Worlds(t, sim.Config{Runs: 1}, with(true, "pause provider at 1s for 1s"))
-	if o, _ := run(saved.Detail().Case, pool.How{}); o.Failure != nil || len(o.Unused) != 1 {
+	if o, _ := run(saved.Detail().Case, worker.Options{}); o.Failure != nil || len(o.Unused) != 1 {
 		t.Errorf("a saved failure gives %v, and has no use for %q; want it to pass without its fault",
 			o.Failure, o.Unused)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner"
-	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // Fuzz has Go's fuzzer choose worlds, by a seed and by a byte for each fault, which leaves it out
@@ -54,7 +54,7 @@ func (c Config) Fuzz(f *testing.F, fn func(*World)) {
 		changes := data[copy(seed[:], data):]
 		input := plan.Case{Seed: binary.BigEndian.Uint64(seed[:])}
 		if len(changes) > 0 {
-			input.Given, input.Faults = true, changed(p.Run(input, pool.How{}).Detail().Case.Faults, changes)
+			input.Given, input.Faults = true, changed(p.Run(input, worker.Options{}).Detail().Case.Faults, changes)
 		}
 		r.Case(input)
 	})

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/samebug"
+	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
 )
 
@@ -22,8 +22,8 @@ func TestTrialRunsGiveUpEarlyOnOneProperty(t *testing.T) {
 		})
 		w.Eventually(10*time.Minute, "lost", func() error { return errors.New("it is gone") })
 	})
-	full, _ := run(plan.Case{Seed: seeds[0]}, pool.How{})
-	hasty, _ := run(plan.Case{Seed: seeds[0], Haste: plan.Haste{Property: "lost", Part: 10}}, pool.How{})
+	full, _ := run(plan.Case{Seed: seeds[0]}, worker.Options{})
+	hasty, _ := run(plan.Case{Seed: seeds[0], Haste: plan.Haste{Property: "lost", Part: 10}}, worker.Options{})
 	if !samebug.Reproduces(samebug.Of(full.Failure), samebug.Of(hasty.Failure)) {
 		t.Fatalf("the trial run fails with %+v, and the full one with %+v", hasty.Failure, full.Failure)
 	}
@@ -44,10 +44,10 @@ func TestTrialRunsSettleForLessLong(t *testing.T) {
 		}
 		w.Error("it is gone")
 	})
-	full, _ := run(plan.Case{Seed: seeds[0]}, pool.How{})
+	full, _ := run(plan.Case{Seed: seeds[0]}, worker.Options{})
 	c := full.Detail().Case
 	c.Haste.Part = 10
-	hasty, _ := run(c, pool.How{})
+	hasty, _ := run(c, worker.Options{})
 	if got, want := hasty.Failure.At.Round(time.Minute), 13*time.Minute; got != want || hasty.Faults["pause"] != 2 {
 		t.Errorf("the trial run ends at %v after the faults %v; want %v, and both", got, hasty.Faults, want)
 	}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
 )
@@ -28,7 +27,7 @@ func TestCheckThatLooksLateMeasuresNoRecovery(t *testing.T) {
 		check("nobody knows since when", 0)
 		check("seen to come true", 70*time.Second)
 	})
-	o, _ := run(plan.Case{Seed: seeds[0]}, pool.How{})
+	o, _ := run(plan.Case{Seed: seeds[0]}, worker.Options{})
 	want := []worker.Recovery{{Name: "at once"}, {Name: "seen to come true", Took: 70 * time.Second}}
 	if diff := cmp.Diff(want, o.Recoveries); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)

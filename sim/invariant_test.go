@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/prop"
 )
@@ -46,7 +46,7 @@ func TestInvariantIsCheckedWhenAnAcceptedFailureEndsTheWorld(t *testing.T) {
 				time.Sleep(time.Second)
 				w.Fatal("the world has gone on")
 			})
-			o, _ := run(plan.Case{Seed: seeds[0]}, pool.How{})
+			o, _ := run(plan.Case{Seed: seeds[0]}, worker.Options{})
 			if broken == nil && (o.Failure != nil || !o.Halted) ||
 				broken != nil && (o.Failure == nil || o.Failure.Property != "the sum") {
 				t.Errorf("%s: the invariant returns %v, and the failure is %+v", name, broken, o.Failure)
@@ -66,7 +66,7 @@ func TestInvariantWithoutAResultFails(t *testing.T) {
 			time.Sleep(time.Second)
 			w.Fatal("known")
 		})
-		o, _ := run(plan.Case{Seed: seeds[0]}, pool.How{})
+		o, _ := run(plan.Case{Seed: seeds[0]}, worker.Options{})
 		if o.Failure == nil || !strings.Contains(o.Failure.Message, want) {
 			t.Errorf("the failure is %+v; want one with %q", o.Failure, want)
 		}

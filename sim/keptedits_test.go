@@ -9,7 +9,6 @@ import (
 
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/prop"
@@ -143,7 +142,7 @@ func TestFaultsAtEventsAreHeldAgainstTheBudget(t *testing.T) {
 		if err != nil || list[1].String() != tt.second {
 			t.Fatal(list, err)
 		}
-		o, _ := run(plan.Case{Seed: seeds[0], Given: true, Faults: list}, pool.How{Check: true})
+		o, _ := run(plan.Case{Seed: seeds[0], Given: true, Faults: list}, worker.Options{Check: true})
 		if o.Fit.Exceeded != tt.exceeded || o.Fit.Missed != tt.missed {
 			t.Errorf("%s: %+v", tt.second, o.Fit)
 		}
@@ -156,7 +155,7 @@ func TestScriptsThatDoNotFit(t *testing.T) {
 		time.Sleep(time.Second)
 		w.Error("it has come to its end")
 	})
-	o, _ := run(plan.Case{Seed: seeds[0], Script: []uint32{1, 99, 99}}, pool.How{})
+	o, _ := run(plan.Case{Seed: seeds[0], Script: []uint32{1, 99, 99}}, worker.Options{})
 	if o.Failure == nil || o.Failure.Message != "it has come to its end" {
 		t.Errorf("the failure is %+v", o.Failure)
 	}

@@ -19,7 +19,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/internal/leftovers"
 	"github.com/terrella-go/terrella/sim/prop"
@@ -133,7 +133,7 @@ func endWith(t *testing.T, e ending, calls []string) error {
 	})
 	watch.Begin()
 	for i, seed := range seeds {
-		o, _ := run(plan.Case{Seed: seed, Until: e.until}, pool.How{Record: i == 0})
+		o, _ := run(plan.Case{Seed: seed, Until: e.until}, worker.Options{Record: i == 0})
 		got := ""
 		if o.Failure != nil {
 			got = o.Failure.Title()
@@ -235,7 +235,7 @@ func TestWorldThatEndsAtAnyStepClosesRealFiles(t *testing.T) {
 	})
 	watch.Begin()
 	for _, seed := range seeds {
-		run(plan.Case{Seed: seed}, pool.How{})
+		run(plan.Case{Seed: seed}, worker.Options{})
 	}
 	if err := watch.Check(); err != nil {
 		t.Error(err)

@@ -37,7 +37,7 @@ func (m *meter) sampler() func(kernel.Sample) {
 		return nil
 	}
 	return func(s kernel.Sample) {
-		if now := time.Now(); now.Sub(m.told) >= slowEvery {
+		if now := time.Now(); now.Sub(m.told) >= max(slowEvery, m.told.Sub(m.began)) { // ever more rarely
 			m.told = now
 			m.tell(m.seed, s.Elapsed, now.Sub(m.began))
 		}

@@ -11,8 +11,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
 )
 
@@ -37,7 +37,7 @@ func TestChecksStateWhatIsWrong(t *testing.T) {
 				c.fail(w)
 				time.Sleep(time.Second)
 			})
-			o, _ := run(plan.Case{Seed: seeds[0]}, pool.How{Record: true})
+			o, _ := run(plan.Case{Seed: seeds[0]}, worker.Options{Record: true})
 			if diff := cmp.Diff(c.want, o.Trace(trace.Meta{}).Problem); o.Failure == nil || diff != "" {
 				t.Errorf("the failure is %v, and its problem (-want +got):\n%s", o.Failure, diff)
 			}

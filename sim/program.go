@@ -16,8 +16,8 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/report"
+	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim/internal/control"
@@ -44,7 +44,7 @@ type program struct {
 
 // How says how a world is run, for the runner or for a look at one step.
 type how struct {
-	pool.How
+	worker.Options
 	maxSteps uint64 // ends the world, if it is not 0
 	steered  *kernel.Schedule
 	halt     *halt
@@ -63,13 +63,13 @@ type outcome struct {
 	failure  *failure
 	secrets  *secrets.Set // nil unless it failed or was skipped
 	shared   []string     // helper packages
-	asked    pool.How
+	asked    worker.Options
 	meter    *meter
 }
 
 // Run implements [runner.Program].
-func (p *program) Run(c plan.Case, h pool.How) *pool.Outcome {
-	return p.run(c, how{How: h}).report()
+func (p *program) Run(c plan.Case, h worker.Options) *pool.Outcome {
+	return p.run(c, how{Options: h}).report()
 }
 
 // run runs the world of a case and judges how it ended.
@@ -91,14 +91,14 @@ func (p *program) run(c plan.Case, h how) *outcome {
 		w.containers.WithC = p.lastC.of(c)
 	}
 	h.halt.enter(w)
-	w.injector.Within, w.injector.Meet = h.Within, h.Meet
-	if h.Meet && h.Record {
+	w.injector.Within, w.injector.Meet = h.EnforceLimits, h.RecordTriggers
+	if h.RecordTriggers && h.Record {
 		w.injector.NoteCalls()
 	}
-	if h.Survey != nil || h.Window != "" || h.Hits != "" {
+	if h.ListCallSites != nil || h.Window != "" || h.Hits != "" {
 		w.injector.Survey()
 	}
-	w.injector.Withheld, w.injector.Idle = p.avoided.of(c, h.How), h.Window
+	w.injector.Withheld, w.injector.Idle = p.avoided.of(c, h.Options), h.Window
 	p.audited.prepare(w)
 	branches := w.recorder.Branches()
 	if h.Cover = h.Cover && branches == nil; h.Cover {
@@ -122,7 +122,7 @@ func (p *program) run(c plan.Case, h how) *outcome {
 	if scripted {
 		h.steered = &kernel.Schedule{Script: c.Script}
 	}
-	o := &outcome{input: c, world: w, shared: p.sharing.helpers, asked: h.How, meter: p.newMeter(c.Seed)}
+	o := &outcome{input: c, world: w, shared: p.sharing.helpers, asked: h.Options, meter: p.newMeter(c.Seed)}
 	o.result = kernel.Run(kernel.Config{
 		Seed:      scheduleSeed(c),
 		Strategy:  strategy,
@@ -318,7 +318,7 @@ func (o *outcome) report() *pool.Outcome {
 		out.Installation = w.installation()
 	}
 	w.tellFit(&out.Outcome)
-	if survey := o.asked.Survey; survey != nil {
+	if survey := o.asked.ListCallSites; survey != nil {
 		if out.Sweep = w.injector.Sweep(survey.Known, out.Elapsed); survey.Operations {
 			out.Operations = w.work.times(w, out.Elapsed)
 		}

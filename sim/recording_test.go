@@ -9,8 +9,8 @@ import (
 
 	"github.com/terrella-go/terrella/checker"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // recorded runs a world twice, once with all events kept, and returns what the latter left. Recording
@@ -21,7 +21,7 @@ func recorded(t *testing.T, sameSchedule bool, fn func(*World)) *trace.Run {
 	c := plan.Case{Seed: 5}
 	p.run(c, how{})
 	plain := p.run(c, how{})
-	full := p.run(c, how{How: pool.How{Record: true}})
+	full := p.run(c, how{Options: worker.Options{Record: true}})
 	if sameSchedule && plain.result.Hash != full.result.Hash || plain.result.Steps != full.result.Steps || plain.world.log.Hash() != full.world.log.Hash() {
 		t.Errorf("recording changes the run: schedule %x and %x, events %x and %x",
 			plain.result.Hash, full.result.Hash, plain.world.log.Hash(), full.world.log.Hash())

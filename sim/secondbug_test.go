@@ -13,7 +13,6 @@ import (
 
 	"github.com/terrella-go/terrella/checker"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
 )
@@ -21,7 +20,7 @@ import (
 // failureOfWorld runs one world, and returns its failure or nil.
 func failureOfWorld(t *testing.T, fn func(*sim.World)) *worker.Failure {
 	seeds, run := sim.Worlds(t, sim.Config{Runs: 1}, fn)
-	o, _ := run(plan.Case{Seed: seeds[0]}, pool.How{})
+	o, _ := run(plan.Case{Seed: seeds[0]}, worker.Options{})
 	return o.Failure
 }
 

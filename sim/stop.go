@@ -12,15 +12,16 @@ import (
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/options"
-	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim/internal/place"
 )
 
 // Show implements [runner.Program]: it runs a world up to a step, in which nothing has happened yet.
 func (p *program) Show(c plan.Case, step uint64) (string, error) {
 	rec := &kernel.Record{Room: int(min(step, maxRoom))}
-	full := p.run(c, how{How: pool.How{Steps: rec}})
+	full := p.run(c, how{Options: worker.Options{Steps: rec}})
 	if step > full.result.Steps {
 		end := "passes"
 		if full.failure != nil {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // ticking is a world of two nodes, one of which crashes, and a failure at the end.
@@ -39,7 +39,7 @@ func TestStoppedWorldsAreBeginnings(t *testing.T) {
 	c := plan.Case{Seed: 7}
 	p.run(c, how{})
 	var rec kernel.Record
-	full := p.run(c, how{How: pool.How{Steps: &rec}})
+	full := p.run(c, how{Options: worker.Options{Steps: &rec}})
 	if full.failure == nil || full.result.Steps < 10 {
 		t.Fatalf("the world ends as %v after %d steps", full.failure, full.result.Steps)
 	}
@@ -74,7 +74,7 @@ func TestStateOfAStoppedWorld(t *testing.T) {
 	c := plan.Case{Seed: 7}
 	p.run(c, how{})
 	var rec kernel.Record
-	full := p.run(c, how{How: pool.How{Steps: &rec}})
+	full := p.run(c, how{Options: worker.Options{Steps: &rec}})
 	at := func(when time.Duration) string {
 		for i := range rec.Len() {
 			if rec.Time(i) >= when {

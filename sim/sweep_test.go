@@ -6,7 +6,6 @@ import (
 	"bufio"
 	"context"
 	"fmt"
-	"iter"
 	"net"
 	"os"
 	"slices"
@@ -18,8 +17,8 @@ import (
 	"github.com/terrella-go/terrella/internal/cover"
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
-	"github.com/terrella-go/terrella/internal/sweep"
+	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/search/sweep"
 	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
 	"pgregory.net/rapid"
@@ -32,24 +31,23 @@ type swept struct {
 	summary string
 }
 
+// poolOf makes a pool of the function that sim.Worlds returns.
+func poolOf(run func(plan.Case, worker.Options) (*pool.Outcome, []string)) pool.Serial {
+	return func(t pool.Task) *pool.Outcome {
+		o, _ := run(t.Case, t.Options)
+		return o
+	}
+}
+
 // sweepOf sweeps a test's worlds from its first seed.
 func sweepOf(t *testing.T, most int, costly bool, fn func(*sim.World)) (all swept) {
 	seeds, run := sim.Worlds(t, sim.Config{Runs: 1}, fn)
-	s := &sweep.Sweep[*pool.Outcome]{Seed: seeds[0], Faults: most, Costly: time.Hour}
+	s := &sweep.Sweep{Seed: seeds[0], Faults: most, Costly: time.Hour}
 	if costly {
 		s.Costly = time.Nanosecond
 	}
-	s.Each = func(cases []plan.Case, survey *worker.Survey) iter.Seq2[*pool.Outcome, *worker.Outcome] {
-		return func(yield func(*pool.Outcome, *worker.Outcome) bool) {
-			for _, c := range cases {
-				if o, _ := run(c, pool.How{Survey: survey}); !yield(o, &o.Outcome) {
-					return
-				}
-			}
-		}
-	}
 	var covered cover.Set
-	for o := range s.Worlds {
+	for o := range s.Worlds(poolOf(run)) {
 		covered.Add(&o.Outcome)
 		if all.worlds = append(all.worlds, o); o.Failure != nil {
 			all.failing = append(all.failing, strings.Join(faults.Texts(o.Case.Faults), "; "))
@@ -249,15 +247,11 @@ func repair(w *sim.World) {
 // The steps of a series are the same in any order, and only those after its first sweep have two faults.
 func TestSeriesOfSweeps(t *testing.T) {
 	_, run := sim.Worlds(t, sim.Config{Runs: 1}, repair)
-	one := func(c plan.Case, survey *worker.Survey) *worker.Outcome {
-		o, _ := run(c, pool.How{Survey: survey})
-		return &o.Outcome
-	}
 	var inOrder sweep.Series
 	var failing []uint64
 	for n := range uint64(400) {
 		texts := func(s *sweep.Series) (list []string) {
-			for _, w := range s.Step(n, one) {
+			for _, w := range s.Step(n, poolOf(run)) {
 				list = append(list, fmt.Sprint(w.Seed, w.Schedule, faults.Texts(w.Case.Faults)))
 				if w.Failure != nil {
 					failing = append(failing, n)

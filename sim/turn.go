@@ -8,20 +8,20 @@ import (
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim/internal/node"
 )
 
 // Turn implements [runner.Program]. If none of the others passes, the surroundings of the tests have decided.
 func (p *program) Turn(c plan.Case, others []plan.Case) string {
 	fails := &kernel.Record{Room: maxTurns}
-	surroundings := p.run(c, how{How: pool.How{Steps: fails}}).world.surroundings
+	surroundings := p.run(c, how{Options: worker.Options{Steps: fails}}).world.surroundings
 	own := turnsOf(fails)
 	common, pass := -1, plan.Case{}
 	var nearest []ownStep
 	for _, other := range others {
 		rec := &kernel.Record{Room: maxTurns}
-		if o := p.run(other, how{How: pool.How{Steps: rec}}); o.failure != nil || o.halted {
+		if o := p.run(other, how{Options: worker.Options{Steps: rec}}); o.failure != nil || o.halted {
 			continue
 		}
 		turns := turnsOf(rec)
@@ -76,7 +76,7 @@ func (p *program) Turn(c plan.Case, others []plan.Case) string {
 // overtaken tells of a goroutine that was still late when a timer ended one of the last pauses among
 // the steps. It returns "" if there is none, or if the world also fails when nobody is late.
 func (p *program) overtaken(c plan.Case, steps []ownStep) string {
-	if p.run(c, how{How: pool.How{Exact: true}}).failure != nil {
+	if p.run(c, how{Options: worker.Options{Exact: true}}).failure != nil {
 		return ""
 	}
 	const pause, most = 500 * time.Microsecond, 4

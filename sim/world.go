@@ -52,7 +52,7 @@ type World struct {
 	histories histories
 	databases databases
 
-	checksInput bool         // see pool.How.Check
+	checksInput bool         // see worker.Options.Check
 	breakAt     uint64       // see breakFrom
 	halt        *halt        // nil unless a command is to run on a node
 	unwanted    *atomic.Bool // set from outside when the world is to end; nil: never

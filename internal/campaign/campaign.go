@@ -13,8 +13,7 @@ import (
 	"github.com/terrella-go/terrella/internal/campaign/findings"
 	"github.com/terrella-go/terrella/internal/campaign/guide"
 	"github.com/terrella-go/terrella/internal/cover"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/sweep"
+	"github.com/terrella-go/terrella/internal/search/sweep"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -93,12 +92,10 @@ type Campaign struct {
 	covered       cover.Set
 	used          Usage
 	weakened      map[string]uint64
-	investigating int           // workers that look into failures
-	explaining    int           // those of them that only look for suspect lines
-	explained     time.Duration // the time that has gone into that
-	doing         []*string     // about each failure that is looked into, the oldest first
-	failed        int           // workers in a row that did not start
-	err           error         // that has ended the campaign
+	investigating int       // workers that look into failures
+	doing         []*string // about each failure that is looked into, the oldest first
+	failed        int       // workers in a row that did not start
+	err           error     // that has ended the campaign
 }
 
 // A root is a top-level test.
@@ -222,16 +219,16 @@ func Grace(worlds time.Duration) time.Duration { return max(worlds/2, 30*time.Se
 func (c *Campaign) slot(fresh, look context.Context) {
 	for look.Err() == nil && c.ended() == nil {
 		over := fresh.Err() != nil
-		if q := c.nextInquiry(over, false); q != nil {
-			c.investigate(look, q)
+		if a := c.beginAssignment(over, false); a != nil {
+			c.investigate(look, a)
 			continue
 		}
 		if j := c.nextJob(fresh); j != nil {
 			c.session(fresh, j)
 			continue
 		}
-		if q := c.nextInquiry(over, true); q != nil {
-			c.investigate(look, q)
+		if a := c.beginAssignment(over, true); a != nil {
+			c.investigate(look, a)
 			continue
 		}
 		if c.done(fresh) {
@@ -377,21 +374,20 @@ func (c *Campaign) opened(t *target, chunk *Chunk) {
 }
 
 // count counts the seeds of a chunk, and the worlds of sweeps that go with them.
-func (c *Campaign) count(t *target, chunk *Chunk, answers []worker.Answer, swept []*failure) {
+func (c *Campaign) count(t *target, chunk *Chunk, answers []worker.Answer, swept []*world) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(t.open, chunk.ID)
 	defer c.advance(t)
 	for i := range answers {
-		a := &answers[i]
 		t.counted++
 		c.sums.Seeds++
-		c.add(t, a, &failure{number: a.Number, plan: plan.Plan{Seed: a.Seed}, answer: *a})
+		c.add(t, worldOf(&answers[i]))
 	}
-	for _, f := range swept {
+	for _, w := range swept {
 		t.swept++
 		c.sums.Swept++
-		c.add(t, &f.answer, f)
+		c.add(t, w)
 	}
 }
 
@@ -411,38 +407,39 @@ func (c *Campaign) advance(t *target) {
 }
 
 // add adds one world. The lock is held.
-func (c *Campaign) add(t *target, a *worker.Answer, f *failure) {
-	c.sums.Steps += a.Steps
-	c.sums.Virtual += a.Elapsed
-	c.countAccepted(t, &a.Outcome)
-	t.excused.Add(a.Excused...)
-	t.work.Add(&a.Outcome)
-	t.services.Add(&a.Outcome)
-	c.covered.Add(&a.Outcome)
-	for _, ch := range a.Checks {
+func (c *Campaign) add(t *target, w *world) {
+	o := &w.Outcome.Outcome
+	c.sums.Steps += o.Steps
+	c.sums.Virtual += o.Elapsed
+	c.countAccepted(t, o)
+	t.excused.Add(o.Excused...)
+	t.work.Add(o)
+	t.services.Add(o)
+	c.covered.Add(o)
+	for _, ch := range o.Checks {
 		id := checkID{ch.Kind, ch.Name}
 		c.checks[id] = c.checks[id] || ch.Held > 0
 	}
-	for name, n := range a.Weakened {
+	for name, n := range o.Weakened {
 		c.weakened[name] += n
 	}
-	if t.planted && a.Failure != nil {
-		t.found = t.found || a.Failure.Expected(t.expect)
+	if t.planted && o.Failure != nil {
+		t.found = t.found || o.Failure.Expected(t.expect)
 	}
-	if a.Failure == nil && a.Divergence == "" {
-		if a.Skipped != "" && f.step == 0 {
+	if o.Failure == nil && o.Divergence == "" {
+		if o.Skipped != "" && w.step == 0 {
 			t.skipped++
 			c.sums.Skipped++
 		}
 		return
 	}
-	f.place = c.countFailure(t)
+	w.place = c.countFailure(t)
 	if !c.config.First {
-		c.note(t, f)
+		c.note(t, w)
 		return
 	}
 	if !t.job.over {
-		c.store.add(findingOf(t, f, ""))
+		c.store.add(findingOf(t, w, ""))
 	}
 	t.job.over = true
 }

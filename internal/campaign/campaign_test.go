@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/campaign/findings"
-	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/toolchain"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -624,21 +623,4 @@ func seedsWhere(test string, n uint64, is func(seed uint64) bool) []uint64 {
 		}
 	}
 	return out
-}
-
-func TestAlike(t *testing.T) {
-	a := worker.Answer{Outcome: worker.Outcome{Failure: &worker.Failure{Property: "p", Step: 7}, Schedule: plan.Number(1)}}
-	b := a
-	b.Schedule = 2
-	machine := worker.Answer{Outcome: worker.Outcome{Failure: &worker.Failure{Property: "p", Step: 8, Machine: true}, Schedule: 3}}
-	other := machine
-	other.Schedule = 4
-	for _, test := range []struct {
-		a, b *worker.Answer
-		want bool
-	}{{&a, &a, true}, {&a, &b, false}, {&a, &worker.Answer{}, false}, {&machine, &other, true}, {&a, &machine, false}} {
-		if got := alike(test.a, test.b); got != test.want {
-			t.Errorf("%+v and %+v: %t", test.a, test.b, got)
-		}
-	}
 }

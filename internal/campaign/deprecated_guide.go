@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -49,10 +50,16 @@ func (c *Campaign) retryVariation(ctx context.Context, t *target, p *worker.Proc
 	if !p.Died() {
 		return
 	}
-	again := worker.Request{Run: &worker.Run{Cases: []plan.Plan{varied}, Within: true}}
-	if a, _ := c.ask(ctx, t, again, c.config.Patience); a == nil && ctx.Err() == nil {
-		c.deadly(t, p, &failure{plan: varied, answer: worker.Answer{Outcome: worker.Outcome{Seed: varied.Seed}}})
+	again := taskOf(varied)
+	again.EnforceLimits = true
+	if o := pool.Run(c.inNewProcesses(ctx, t), again); o != nil && o.Died {
+		c.deadly(t, p, &world{Outcome: o})
 	}
+}
+
+func taskOf(varied plan.Plan) pool.Task {
+	c, _ := varied.Case() // a worker has run it
+	return pool.Task{Case: c}
 }
 
 // countVariation counts the world of a variation, unless the test rules it out.
@@ -63,9 +70,9 @@ func (c *Campaign) countVariation(t *target, varied plan.Plan, a *worker.Answer)
 	t.guide.Varied(varied, a)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	f := &failure{number: t.counted, plan: varied, answer: *a}
+	w := &world{Outcome: pool.Received(taskOf(varied), a), number: t.counted}
 	t.counted++
 	c.sums.Seeds++
 	c.sums.Varied++
-	c.add(t, a, f)
+	c.add(t, w)
 }

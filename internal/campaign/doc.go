@@ -9,11 +9,10 @@
 // Each seed counts once, whatever happens to workers: what a worker has answered counts, and the rest
 // goes back into the queue. A world on which three workers die is reported as a failure.
 //
-// A failure is run twice more, each time in a new process. If the runs differ, the test is not
-// deterministic. Otherwise another process minimizes and keeps the failure. A failure that a known
-// one explains is only counted (family.go).
-//
-// Each seed that has a storm is followed by a few worlds of a sweep (sweep.go).
+// The search itself is that of go test: package search has the seeds, the sweeps that follow them, and the
+// choice of failures, and a worker runs the pipeline. This package adds the queue and the sharing of time.
+// Failures wait until there is time for them (family.go). Each is then run twice in new processes, and if
+// the runs differ, the test is not deterministic (failure.go).
 //
 // Several machines can share one queue. Stride scheduling gives more time to the targets that may
 // still find something (schedule.go).

@@ -84,11 +84,11 @@ func TestFailuresLeaveWorkersForTheSearch(t *testing.T) {
 		c := &Campaign{config: Config{Workers: 2, Orderly: orderly}, families: map[familyKey]*family{}}
 		at := &target{below: 10}
 		for i, property := range []string{"a", "a", "b"} {
-			f := &failure{number: uint64(i)}
-			f.answer.Failure = &worker.Failure{Property: property}
+			f := worldOf(&worker.Answer{Number: uint64(i)})
+			f.Failure = &worker.Failure{Property: property}
 			c.note(at, f)
 		}
-		takes := func(idle bool) bool { return c.nextInquiry(false, idle) != nil }
+		takes := func(idle bool) bool { return c.beginAssignment(false, idle) != nil }
 		if !takes(false) || takes(false) {
 			t.Errorf("orderly %t: %d of 2 workers investigate; want 1", orderly, c.investigating)
 		}

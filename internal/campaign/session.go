@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/campaign/findings"
 	"github.com/terrella-go/terrella/internal/campaign/guide"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -312,11 +312,11 @@ func (c *Campaign) runChunk(ctx context.Context, t *target, p *worker.Process, c
 		p.Wait()
 		died = p.Died()
 	}
-	s := &sweeper{Campaign: c, ctx: ctx, target: t}
-	if alive && !spent {
-		s.process = p
+	usable := p
+	if !alive || spent {
+		usable = nil
 	}
-	swept := s.sweep(answers)
+	swept, goesOn := c.sweep(ctx, t, usable, answers)
 	// What was run counts, even when the time is up.
 	counted, err := c.config.Queue.Settle(context.WithoutCancel(ctx), chunk, answers, died)
 	if err != nil {
@@ -336,7 +336,7 @@ func (c *Campaign) runChunk(ctx context.Context, t *target, p *worker.Process, c
 			c.blame(t, p, chunk.After(uint64(len(answers))))
 		}
 	}
-	return s.process != nil
+	return goesOn
 }
 
 func (c *Campaign) countDeath() {
@@ -346,20 +346,19 @@ func (c *Campaign) countDeath() {
 }
 
 // deadly reports a world on which workers die.
-func (c *Campaign) deadly(t *target, p *worker.Process, f *failure) {
+func (c *Campaign) deadly(t *target, p *worker.Process, w *world) {
 	c.mu.Lock()
-	f.place = c.countFailure(t)
+	w.place = c.countFailure(t)
 	c.mu.Unlock()
-	said := fmt.Sprintf("%d workers died on this world. The last: %s\n%s", MaxDeaths, p.How(), p.Said())
-	found := findingOf(t, f, strings.TrimSpace(said))
-	found.Kind, found.Property = findings.Crash, lives
+	found := findingOf(t, w, deaths(p.How()+"\n"+p.Said()))
+	found.Kind, found.Property = findings.Crash, pool.Lives
 	if c.store.add(found) {
 		c.mu.Lock()
-		c.schedule.learn(t.job, f.place)
+		c.schedule.learn(t.job, w.place)
 		c.mu.Unlock()
 	}
 	c.config.Note(fmt.Sprintf("%s: %d workers died on the world of seed 0x%x: %s",
-		t, MaxDeaths, uint64(f.plan.Seed), p.How()))
+		t, MaxDeaths, w.Case.Seed, p.How()))
 }
 
 // blame handles a worker that has died on the first world of a chunk. The world is reported once
@@ -373,8 +372,7 @@ func (c *Campaign) blame(t *target, p *worker.Process, rest Chunk) {
 	t.counted++
 	c.sums.Seeds++
 	c.mu.Unlock()
-	answer := worker.Answer{Outcome: worker.Outcome{Seed: seed}}
-	c.deadly(t, p, &failure{plan: plan.Plan{Seed: seed}, answer: answer})
+	c.deadly(t, p, worldOf(&worker.Answer{Outcome: worker.Outcome{Seed: seed}}))
 }
 
 // seedOf returns the seed of a test's world, as the worker derives it.

@@ -152,18 +152,6 @@ func (k *store) putInBucket(f *findings.Finding, file, trace, page string) {
 	}
 }
 
-// replace puts other forms of a finding's files in their place.
-func (k *store) replace(f *findings.Finding, file, trace, page string) {
-	for _, m := range [][2]string{{page, f.Picture}, {trace, f.Trace}, {file, f.File}} {
-		if m[1] != "" {
-			_ = os.Rename(m[0], m[1]) // else the earlier form stays
-		}
-	}
-	if k.found != nil {
-		k.found(f)
-	}
-}
-
 // place returns a base name, without an extension, of files that do not exist yet.
 func (k *store) place(dir, stem string) (string, error) {
 	if err := os.MkdirAll(dir, 0o777); err != nil {

@@ -2,30 +2,23 @@ package runner
 
 import (
 	"fmt"
-	"slices"
-	"strings"
-	"testing"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/reexec"
+	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/accept"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/runner/report"
+	"github.com/terrella-go/terrella/internal/runner/trial"
+	"github.com/terrella-go/terrella/internal/samebug"
+	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // want has the failure of a file fail its worlds, also if the test accepts it: somebody has asked to see it.
 func (r *Runner) want(f *options.File) {
-	r.program.Want(&worker.Failure{Property: f.Property, Message: f.Message, Stuck: f.Stuck, Wrong: f.Wrong})
-}
-
-// Warn tells the user something, also where the output of tests that pass is dropped.
-func (r *Runner) Warn(text string) {
-	if testing.Verbose() {
-		fmt.Fprintf(r.t.Output(), "sim: %s: %s\n", r.t.Name(), text)
-		return
-	}
-	reexec.Notify(fmt.Sprintf("sim: %s: %s\n", strings.TrimSpace(source.TestPackage()+" "+r.t.Name()), text))
+	r.host.program.Want(&worker.Failure{Property: f.Property, Message: f.Message, Stuck: f.Stuck, Wrong: f.Wrong})
 }
 
 // tellAccepted says how many of the worlds so far had each accepted kind of failure, and how to see one.
@@ -72,62 +65,65 @@ func (r *Runner) TellAbsent(kinds worker.AcceptedCounts, runs string) {
 	}
 }
 
-// manyTries is how often an action has to fail before storms are no explanation for that.
-const manyTries = 100
-
-// doubt says why it means less than it seems that all worlds have passed.
-func (r *Runner) doubt(s *report.Sum) {
-	r.t.Helper()
-	name := r.options.Unaccept
-	if name != "" && !slices.ContainsFunc(s.Accepted, func(n worker.AcceptedCount) bool { return n.Name == name }) {
-		r.Warn(fmt.Sprintf("-sim.unaccept has no effect: the test accepts no failure by the name %q", name))
-	}
-	if s.Services != nil {
-		worker.Leave(worker.Note{Ran: s.Services})
-	}
-	for _, text := range s.Services.ClosedPorts() {
-		r.Warn(text)
-	}
-	if s.Excused.OfProgram() || s.Excused != nil && testing.Verbose() {
-		r.Warn(s.Excused.String())
-	}
-	r.tellImprecise(s.Accepted)
-	if r.chosen { // one world tells little
-		return
-	}
-	r.TellAbsent(s.Accepted, source.Count(s.Worlds(), "world"))
-	if s.Halted == s.Worlds() {
-		r.Warn("each world ended at an accepted failure, so nothing after it was checked")
-	} else if s.Halted > 0 {
-		r.Warn(fmt.Sprintf("%d of %s ended at an accepted failure, so their later checks did not run",
-			s.Halted, source.Count(s.Worlds(), "world")))
-	}
-	reasons := vacuous(s)
-	for _, why := range reasons {
-		r.t.Errorf("sim: %s: %s", r.t.Name(), why)
-	}
-	switch {
-	case reasons != nil:
-	case s.Fruitless() != "":
-		r.Warn(s.Fruitless())
-	default:
-		for _, a := range s.Kinds.NeverSucceeded(manyTries) {
-			r.Warn(fmt.Sprintf("no operation of the kind %q succeeded in %s and %d tries, so the test may check "+
-				"nothing; the most common error is: %s", a.Name, source.Count(s.Worlds(), "world"), a.Times, a.Error))
+// tellImprecise warns of the accepted files that may cover more than their own bugs.
+func (r *Runner) tellImprecise(kinds worker.AcceptedCounts) {
+	for _, n := range kinds {
+		if !n.File {
+			continue
+		}
+		switch file, err := accept.Read(n.Name); {
+		case err != nil: // the worlds have failed for that
+		case !file.Cause.HasPaths():
+			r.Warn(fmt.Sprintf("the accepted file %s is from an earlier release and lacks the whole call path, so it "+
+				"may also cover another bug. To make it precise, run this in the test's directory, and accept the file "+
+				"that it writes instead:\n    terrella replay %s --smaller", outside.Line(n.Name), shell.File(n.Name)))
+		case !file.Cause.Placed() && n.Worlds > 0:
+			r.Warn(fmt.Sprintf("the fault of the accepted file %s has met no call site, so the file covers each such %s "+
+				"that leads to its symptom", outside.Line(n.Name), outside.Line(file.Cause.Class)))
 		}
 	}
 }
 
-// vacuous returns the reasons for which a test fails although each of its worlds has passed.
-func vacuous(s *report.Sum) (reasons []string) {
-	for _, a := range s.Actions.NeverSucceeded(manyTries) {
-		reasons = append(reasons, fmt.Sprintf("never succeeded: the operator's action %q failed all %d times in %s, "+
-			"so nothing was checked against it; the most common error is: %s",
-			a.Name, a.Times, source.Count(s.Worlds(), "world"), a.Error))
+// strictWorlds returns worlds in which the failure of a file counts, even if an accepted file has it too.
+func (r *Runner) strictWorlds(file *plan.File) trial.Worlds {
+	w := r.worlds()
+	w.Do = func(t pool.Task) *pool.Outcome {
+		strict := t
+		strict.Unaccept = true
+		o := r.host.Run(strict)
+		if o.Failure != nil && !samebug.Recurs(samebug.In(file), samebug.Of(o.Failure)) {
+			return r.host.Run(t)
+		}
+		return o
 	}
-	if s.Judged >= manyVerdicts && s.Work.Answered == 0 {
-		reasons = append(reasons, fmt.Sprintf(
-			"%d histories were judged, and none has an operation that got an answer: nothing was checked", s.Judged))
+	return w
+}
+
+// stillOccurs reports whether the failure of an accepted file occurs in its plan or in a variation.
+// If not, it says how sure that is.
+func (r *Runner) stillOccurs(name string) (yes bool, verdict string) {
+	file, err := accept.Read(name)
+	if err != nil {
+		return false, err.Error()
 	}
-	return reasons
+	c, _ := file.Plan.Case() // was read already
+	t := trial.Retry(r.strictWorlds(file), &options.File{Name: name, File: file}, c, false)
+	switch verdict := t.Judge(); {
+	case verdict.Fails():
+		return true, ""
+	case verdict == worker.Different:
+		return false, outside.Lines(t.Changed())
+	}
+	return false, outside.Lines(t.Passing())
+}
+
+// excuses reports whether minimizing shows that a world has failed only by the bugs of accepted files.
+// It saves nothing.
+func (r *Runner) excuses(o *pool.Outcome) bool {
+	if o.SpoilsProcess() || !accept.Resembles(o) {
+		return false
+	}
+	q := r.request(o)
+	q.Dir, q.Suspects = "", false
+	return r.runPipeline(q).Location.AcceptedBy != ""
 }

@@ -2,135 +2,111 @@ package runner
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/faults"
-	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/options"
-	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/runner/pipeline"
 	"github.com/terrella-go/terrella/internal/runner/report"
-	"github.com/terrella-go/terrella/internal/runner/trial"
 	"github.com/terrella-go/terrella/internal/samebug"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/search"
+	"github.com/terrella-go/terrella/internal/search/pool"
 )
-
-// bugs are the failures of a test that have been investigated. There is at most one, unless
-// -sim.keepgoing is set. Their reports wait until the search is over, since a test that has failed
-// would fail all worlds to come.
-type bugs struct {
-	all    []*bug
-	latest *pool.Outcome // the last failing world that was dealt with
-}
 
 // A bug is a failure with its report.
 type bug struct {
-	*samebug.Failure
+	search.Bug
 	title, report string
 	file          string // empty if none was written
 	saved         bool   // the file is from an earlier run
-	swept         bool   // a sweep has found it
 	worlds        int    // that have failed by it
-	accepted      string // see failure.accepted; nothing else is set then
 }
 
-// mostBugs is how many failures a search investigates before it ends.
-const mostBugs = 16
-
-func (b *bugs) add(one *bug) {
-	if one.accepted == "" {
-		b.all = append(b.all, one)
-	}
-}
-
-func (b *bugs) failures() (list []*samebug.Failure) {
-	for _, one := range b.all {
-		list = append(list, one.Failure)
+func (s *testSearch) known() (list search.Known) {
+	for _, b := range s.bugs {
+		list = append(list, b.Bug)
 	}
 	return list
 }
 
-// endsSearch reports whether a failure spoils the worlds after it. Such a one can't be accepted.
-func endsSearch(f *worker.Failure) bool {
-	return f.Machine || f.Refused() || f.Property == pool.DataRace
-}
-
-// goesPast reports whether the search goes on after the i-th world, which has failed. It does if the
-// user has asked for that, or if the failure turns out to be that of an accepted file.
-func (r *Runner) goesPast(i int, o *pool.Outcome, s *report.Sum) bool {
-	r.t.Helper()
-	b := &r.bugs
-	if endsSearch(o.Failure) || r.t.Failed() || !r.options.KeepGoing && !resemblesAccepted(o) {
-		return false
+// triage counts a failing world for a known bug, or investigates it. It reports whether the search goes on,
+// which it does if the user has asked for that, or if the failure is that of an accepted file.
+func (s *testSearch) triage(w search.World) (goOn bool) {
+	s.t.Helper()
+	defer s.console.endStages()
+	known, first := s.known(), w.Outcome
+	novelty, like := known.Triage(&first.Outcome)
+	if novelty != search.Explained && w.Sweep == nil {
+		var explains int
+		explains, w.Outcome = known.Subtract(pool.Serial(s.host.Run), first)
+		if explains >= 0 {
+			novelty, like = search.Explained, explains
+		}
 	}
-	b.latest = o
-	known, rest := r.explained(o)
-	if known != nil {
-		known.worlds++
-		return !r.late()
+	if novelty >= search.Frequent {
+		s.bugs[like].worlds++
+		return !s.host.Late()
 	}
-	found := r.investigated(i, rest)
-	b.add(found)
-	if found.accepted != "" {
-		s.Accepted.Occurred(found.accepted, &o.Outcome)
+	acceptedBy := s.investigate(w)
+	if acceptedBy != "" {
+		s.sum.Accepted.Occurred(acceptedBy, &first.Outcome)
 		return true
 	}
-	return r.options.KeepGoing && len(b.all) < mostBugs && !r.late()
+	return s.options.KeepGoing && len(s.bugs) < search.MostBugs && !s.host.Late()
 }
 
-// explained returns the known bug by which a world has failed. If there is none, it returns a
-// world that has the same failure, and as few of the known causes as possible.
-func (r *Runner) explained(o *pool.Outcome) (*bug, *pool.Outcome) {
-	symptom, all := samebug.Of(o.Failure), r.bugs.all
-	var alike bugs
-	for _, known := range all {
-		if known.Explains(&o.Outcome) {
-			return known, nil
-		}
-		if samebug.CoversSymptom(known.Failure, symptom) && known.swept == (o.Sweep != nil) {
-			alike.add(known)
-		}
+// investigate takes a failing world through the pipeline. It adds a bug, or returns the accepted file that
+// covers the failure.
+func (s *testSearch) investigate(w search.World) (acceptedBy string) {
+	s.t.Helper()
+	q := s.request(w.Outcome)
+	q.Rarity, q.Avoid = w.Rarity(), s.known().Windows(w.Failure)
+	result := s.runPipeline(q)
+	if result.Location.AcceptedBy != "" {
+		return result.Location.AcceptedBy
 	}
-	if o.Sweep == nil {
-		rerun := func(c plan.Case, hits string) (*worker.Outcome, []faults.Fault) {
-			o = r.do(pool.Task{Case: c, How: pool.How{Hits: hits}})
-			return &o.Outcome, o.Detail().Case.Faults
-		}
-		first := o
-		if i, _ := samebug.Without(r.bugs.failures(), symptom, o.Case, rerun); i >= 0 {
-			return all[i], nil
-		}
-		if o.Failure == nil { // it does not repeat, which its report will say
-			o = first
-		}
+	f := result.Smallest().Failure
+	b := &bug{title: report.Title(f), report: s.reportOf(w, result), file: result.Saved.Name, worlds: 1}
+	b.Failure, b.Swept = samebug.Of(f).With(result.Location.Cause), w.Sweep != nil
+	if s.host.Interrupted() {
+		fmt.Printf("--- FAIL: %s\n%s\nFAIL\n", s.t.Name(), b.report)
+		os.Exit(1)
 	}
-	if samebug.Enough(alike.failures()) {
-		return alike.all[0], nil
-	}
-	return nil, o
+	s.bugs = append(s.bugs, b)
+	return ""
 }
 
-// failedAgain returns the bug of a saved file that still fails.
-func (r *Runner) failedAgain(f *options.File, t *trial.Trial) *bug {
-	o := t.Shown()
-	found := &bug{title: report.Title(o.Failure), report: r.replayReport(f, t), file: f.Name, saved: true}
-	found.Failure = samebug.Of(o.Failure)
-	if o == t.Base && t.Judge().Fails() { // a variation may fail by another cause
-		found.Cause = f.Cause
+// reportOf says how a world has failed, and how to see that again.
+func (s *testSearch) reportOf(w search.World, result *pipeline.Result) string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "sim: %s failed at seed %#x (%s)\n\n%s", s.t.Name(), w.Case.Seed, w.Position(), result.Text())
+	if !result.Confirmation.Repeats {
+		b.WriteString("\nA second run of the seed did not fail in the same way; " +
+			"-sim.verify shows where two runs differ first.\n" + report.Leaks(w.Outcome))
+		if !w.Failure.Machine {
+			b.WriteString(s.host.tryNewProcesses(w.Case))
+		}
 	}
-	return found
+	if err := result.Saved.Err; err != nil {
+		fmt.Fprintf(&b, "\nThe failure could not be saved to a file: %v\n", err)
+	}
+	return b.String() + s.nextSteps(result)
 }
 
 // reportBugs prints one report for each bug that was found, and ends the test if there is any.
-func (r *Runner) reportBugs(s *report.Sum) {
-	r.t.Helper()
-	all := r.bugs.all
+func (s *testSearch) reportBugs() {
+	s.t.Helper()
+	all := s.bugs
 	if all == nil {
 		return
 	}
-	groups := samebug.Group(r.bugs.failures())
+	var failures []*samebug.Failure
+	for _, b := range all {
+		failures = append(failures, b.Failure)
+	}
+	groups := samebug.Group(failures)
 	var list strings.Builder
 	for n, group := range groups {
 		first, worlds := all[group[0]], 0
@@ -138,28 +114,29 @@ func (r *Runner) reportBugs(s *report.Sum) {
 		for _, i := range group {
 			one := all[i]
 			worlds += one.worlds
+			repeats := func(earlier *bug) bool { return samebug.Repeats(earlier.Failure, one.Failure) }
 			switch {
 			case one == first:
-			case !slices.ContainsFunc(shown, func(other *bug) bool { return samebug.Repeats(other.Failure, one.Failure) }):
+			case !slices.ContainsFunc(shown, repeats):
 				shown = append(shown, one)
 			case !one.saved:
-				r.discard(&failure{name: one.file})
+				pipeline.Discard(one.file)
 			}
 		}
 		if !first.saved {
-			r.noteFile(first.file)
+			s.console.noteFile(first.file)
 		}
-		r.t.Error(first.report)
+		s.t.Error(first.report)
 		fmt.Fprintf(&list, "\n%d. in %s: %s", n+1, source.Count(worlds, "world"), first.summary())
 		for _, one := range shown[1:] {
 			fmt.Fprintf(&list, "   it also fails as: %s", one.summary())
 		}
 	}
-	if r.options.KeepGoing {
-		r.t.Errorf("sim: %s has %s in %s:\n%s", r.t.Name(),
-			source.Count(len(groups), "probable bug"), source.Count(s.Worlds(), "world"), list.String())
+	if s.options.KeepGoing {
+		s.t.Errorf("sim: %s has %s in %s:\n%s", s.t.Name(),
+			source.Count(len(groups), "probable bug"), source.Count(s.sum.Worlds(), "world"), list.String())
 	}
-	r.t.FailNow()
+	s.t.FailNow()
 }
 
 // summary returns the title of a bug, and below it its cause and its file.

@@ -36,7 +36,7 @@ func (r *Runner) writeCoverage(s *report.Sum) {
 	if name != "-" {
 		covered.Root = moduleRoot()
 		covered.Merge(set)
-		set, name = &covered, fromHome(name)
+		set, name = &covered, options.FromHome(name)
 	}
 	var list strings.Builder
 	if err := set.Write(name, &list); err != nil {

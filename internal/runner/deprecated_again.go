@@ -9,6 +9,7 @@ import (
 	"github.com/terrella-go/terrella/internal/reexec"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/runner/trial"
+	"github.com/terrella-go/terrella/internal/search"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -26,8 +27,7 @@ func (r *Runner) ShrinkAgain(f *options.File) {
 		options.Usage(err)
 	}
 	c, _ := f.Plan.Case() // was read already
-	r.seeds = []uint64{c.Seed}
-	r.warm(c)
+	r.host.warm(c)
 	t := trial.Retry(r.worlds(), f, c, false)
 	o := t.Shown()
 	switch {
@@ -41,14 +41,16 @@ func (r *Runner) ShrinkAgain(f *options.File) {
 	case t.Judge() == worker.Different:
 		r.t.Fatalf("sim: %s: %s", r.t.Name(), outside.Lines(t.Changed()))
 	}
-	found := r.investigate(o, f.Rate(plan.Seeds).Of)
+	q := r.request(o)
+	q.Rarity = search.FoundAfter(f.Rate(plan.Seeds).Of)
+	found := r.runPipeline(q)
 	switch {
-	case !found.repeats:
+	case !found.Confirmation.Repeats:
 		o.Divergence = fmt.Sprintf("sim: %s is not deterministic: two runs of seed %s differ; "+
 			"-sim.verify shows the first step", r.t.Name(), options.FormatSeed(c.Seed))
 		r.reportDivergence(o)
-	case found.trouble != nil:
-		r.t.Fatalf("sim: the failure could not be kept in a file: %v", found.trouble)
+	case found.Saved.Err != nil:
+		r.t.Fatalf("sim: the failure could not be kept in a file: %v", found.Saved.Err)
 	}
 	r.t.Log(outside.Lines(r.minimized(found)))
 }

@@ -5,7 +5,7 @@ import (
 	"unsafe"
 
 	"github.com/terrella-go/terrella/internal/faults"
-	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -35,14 +35,14 @@ func newNovelty() *novelty {
 
 // doGuided runs a world for a guided campaign. It returns what is new in the world, or nil, and
 // whether the test rules the world out.
-func (r *Runner) doGuided(t pool.Task) (o *pool.Outcome, reached *worker.Reached, excluded bool) {
-	if r.novelty == nil {
-		r.novelty = newNovelty()
+func (s *server) doGuided(t pool.Task) (o *pool.Outcome, reached *worker.Reached, excluded bool) {
+	if s.novelty == nil {
+		s.novelty = newNovelty()
 	}
-	n := r.novelty
+	n := s.novelty
 	copy(n.before, n.counters)
 	t.Check = true
-	o = r.do(t)
+	o = s.host.Run(t)
 	if t.Given && (o.Fit.Exceeded || o.Fit.Scripted) {
 		return o, nil, true
 	}

@@ -1,32 +1,30 @@
 package runner
 
 import (
-	"context"
-	"time"
-
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/report"
+	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // tryNewProcesses finds out whether the runs of a case differ because each leaves something to the next, and returns
 // what a report says of that. If they do, two new processes agree with each other. And either both of them see the
 // difference when they run the case again, or this process, which has run more worlds, keeps differing from them.
 // Chance would hardly do that.
-func (r *Runner) tryNewProcesses(c plan.Case) string {
-	if r.config.Fresh || r.late() {
+func (h *host) tryNewProcesses(c plan.Case) string {
+	if h.test.Fresh || h.Late() {
 		return ""
 	}
 	alone := func() *pool.Outcome {
-		ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second+10*time.Duration(r.longest.Load()))
+		ctx, cancel := h.timeoutElsewhere()
 		defer cancel()
-		return r.test().RunAlone(ctx, pool.Task{Case: c, Verify: true, Brief: true})
+		return h.test.RunAlone(ctx, pool.Task{Case: c, Options: worker.Options{Verify: true, Brief: true}})
 	}
 	a, b := alone(), alone()
 	if a.Steps == 0 || b.Steps == 0 {
 		return ""
 	}
-	differs := func(o *pool.Outcome) bool { return o.Schedule != a.Schedule || o.Events != a.Events }
+	differs := func(o *pool.Outcome) bool { return pool.Compare(o, a) != pool.Identical }
 	// Something real may have few values, so that two processes agree by chance.
 	for more := 6; more > 0 && (a.Asked || a.Served) && !differs(b); more-- {
 		if b = alone(); b.Steps == 0 {
@@ -35,7 +33,7 @@ func (r *Runner) tryNewProcesses(c plan.Case) string {
 	}
 	keepsDiffering := func() bool {
 		for range 2 {
-			if !differs(r.do(pool.Task{Case: c})) {
+			if !differs(h.Run(pool.Task{Case: c})) {
 				return false
 			}
 		}

@@ -6,11 +6,15 @@
 // nothing of what is in a world. Worlds run in this process, one at a time. For several at a time,
 // and for seeds that are to share nothing, it starts worker processes.
 //
+// The search of a test (search.go) is made of the parts in package search. Its sources are the saved
+// failures, the seeds and a sweep, and its pool decides where they run (placement.go).
+//
 // The packages below it have one job each, and know nothing of a [Runner]:
 //
 //   - options: the flags of the test binary
-//   - pool: tasks, outcomes and workers
-//   - shrink: the search for a smaller failure, whose worlds minimize.go runs
+//   - pipeline: the stages from a failing world to its file and its report
+//   - accept: the failure files that a test accepts
+//   - shrink: the search for a smaller failure
 //   - variations: cases that are like that of a failure
 //   - cause: the odds of a failure, the call sites of its fault, and the lines that are to blame
 //   - watched: the binary in which cause looks for those lines
@@ -23,12 +27,12 @@
 //
 // By default, worlds run in the test's own process, so that coverage, debuggers and the test's
 // variables work as usual. Costly worlds use all cores if they leave nothing behind that a test could
-// notice (parallel.go).
+// notice (placement.go).
 //
 // # Checking determinism
 //
 // When a world runs twice, the second run stops at the first step that differs, and the report shows
-// both stacks (verify.go). Both runs also note a hash of each write to the network, so that the
+// both stacks (twice.go). Both runs also note a hash of each write to the network, so that the
 // report can name the sender, and not the server that only reacts. The first seed of a test gets an
 // extra run that does not count, because it fills caches that outlive worlds.
 //
@@ -37,7 +41,7 @@
 //
 // # Saved failures
 //
-// The runner replays a failure file from its bytes before it reports the failure (confirm.go). That
+// The pipeline replays a failure file from its bytes before the failure is reported. That
 // run also notes which events each fault meets. If a later replay passes, the edit may only have
 // moved the schedule, so package trial runs variations of the case. The rarer the failure was, the
 // more variations it runs. The commands go test, terrella replay and terrella verify share that

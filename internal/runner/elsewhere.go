@@ -6,15 +6,15 @@ import (
 	"fmt"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/reexec/link"
 	"github.com/terrella-go/terrella/internal/runner/options"
-	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/report"
+	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -49,18 +49,17 @@ var hasTestMain = sync.OnceValue(func() bool {
 // warned, unless -sim.verify is set.
 func (r *Runner) repeatElsewhere(here *pool.Outcome) {
 	r.t.Helper()
-	if here == nil || here.Served || r.late() {
+	if here == nil || here.Served || r.host.Late() {
 		return
 	}
 	top, _, _ := strings.Cut(r.t.Name(), "/")
 	if _, done := repeated.LoadOrStore(top, true); done && !r.options.Verify {
 		return
 	}
-	// The new process may wait for something that this one holds, such as a port.
-	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second+10*time.Duration(r.longest.Load()))
+	ctx, cancel := r.host.timeoutElsewhere()
 	defer cancel()
-	there := r.test().RunAlone(ctx, pool.Task{Case: here.Case, Brief: true})
-	if there.Steps == 0 || there.Failure != nil && there.Failure.Machine || sameRun(there, here) {
+	there := r.test.RunAlone(ctx, pool.Task{Case: here.Case, Options: worker.Options{Brief: true}})
+	if there.Steps == 0 || there.Failure != nil && there.Failure.Machine || pool.Compare(there, here) == pool.Identical {
 		return
 	}
 	seed := uint64(here.Seed)
@@ -72,7 +71,7 @@ func (r *Runner) repeatElsewhere(here *pool.Outcome) {
 	}
 	worker.Leave(worker.Note{Package: source.TestPackage(), Test: r.t.Name(), Seed: here.Seed})
 	r.t.Fatalf("sim: %s is not deterministic: %s%sto see it again:\n%s -sim.verify",
-		r.t.Name(), text, cmp.Or(report.Leaks(here), madeOutside+"\n"), r.again(seed, ""))
+		r.t.Name(), text, cmp.Or(report.Leaks(here), madeOutside+"\n"), r.command(seed, ""))
 }
 
 // madeOutside is the advice for a world that is the same in each run of one process, but not in another.
@@ -83,10 +82,10 @@ const madeOutside = "Two runs in one process are the same. So look for a value t
 // differenceElsewhere shows the first event in which a world differs between this process and a new one. It tries
 // several, since one may be like this one by chance.
 func (r *Runner) differenceElsewhere(ctx context.Context, c plan.Case) (text string) {
-	recorded := pool.Task{Case: c, How: pool.How{Record: true}}
-	ours := r.do(recorded).Trace(r.meta(c.Seed, ""))
+	recorded := pool.Task{Case: c, Options: worker.Options{Record: true}}
+	ours := r.host.Run(recorded).Trace(trace.Meta{})
 	for try := 0; try < 4 && text == ""; try++ {
-		theirs := r.test().RunAlone(ctx, recorded).Trace(r.meta(c.Seed, ""))
+		theirs := r.test.RunAlone(ctx, recorded).Trace(trace.Meta{})
 		text = report.FirstEvents(ours, theirs, "this process:", "the new one: ")
 	}
 	return ours.Secrets.Mask(text)

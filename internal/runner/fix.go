@@ -3,54 +3,54 @@ package runner
 import (
 	"cmp"
 	"fmt"
-	"path/filepath"
-	"sync/atomic"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/accept"
 	"github.com/terrella-go/terrella/internal/runner/options"
-	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/runner/pipeline"
 	"github.com/terrella-go/terrella/internal/runner/trial"
+	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // serveVerify runs a failure again, as it was and in variations, and then all that go test would run. It
 // says what that tells about a fix.
-func (r *Runner) serveVerify(q *worker.Verify) (*worker.Answer, error) {
+func (s *server) serveVerify(q *worker.Verify) (*worker.Answer, error) {
 	file, err := plan.ReadFile(q.File)
 	if err != nil {
 		return nil, err
 	}
 	f := &options.File{Name: q.File, File: file}
-	if err := r.foreign(f); err != nil {
+	if err := s.foreign(f); err != nil {
 		return nil, err
 	}
 	c, err := f.Plan.Case()
 	if err != nil {
 		return nil, err
 	}
-	r.owned, r.config.Parallel = false, 1 // with Config.Fresh each world gets another process
-	r.doing("running the world")
-	r.warm(c)
+	s.host.fresh, s.config.Parallel = s.config.Fresh, 1
+	s.console.Step("running the world")
+	s.host.warm(c)
 	var t *trial.Trial
 	var v *worker.Verified
-	if q.AnyCall || f.Test == r.t.Name() && cmp.Or(f.Call, 1) == r.call {
-		t = r.startKept(f)
-		if acceptsFile(t.Base, f) || t.Accepted() != "" { // the user asks about this very failure
-			r.want(f)
-			defer r.program.Want(nil)
-			t = r.withAllFaults(trial.New(r.worlds(), f, c, false), f)
+	if q.AnyCall || f.Test == s.t.Name() && cmp.Or(f.Call, 1) == s.test.Call {
+		t = s.startSaved(pool.Serial(s.host.Run), f)
+		if accept.Saved(t.Base, f) || t.Accepted() != "" { // the user asks about this very failure
+			s.want(f)
+			defer s.host.program.Want(nil)
+			t = s.withAllFaults(trial.New(s.worlds(), f, c, false), f)
 		}
-		v = t.Verify(q.Runs, r.ownWorlds(f))
+		v = t.Verify(q.Runs, s.ownWorlds(f))
 	} else {
-		t, v = trial.VerifyOtherCall(r.worlds(), f, r.ownWorlds(f))
+		t, v = trial.VerifyOtherCall(s.worlds(), f, s.ownWorlds(f))
 	}
 	if v == nil {
 		return &worker.Answer{Verdict: worker.Misfit, Report: "sim: " + t.Passing()}, nil
 	}
-	text := t.DescribeFix(r.t.Name(), v)
+	text := t.DescribeFix(s.t.Name(), v)
 	if q.Still != "" {
-		doubts, err := r.saveFailing(t, f, q.Still, v)
+		doubts, err := s.saveFailing(t, f, q.Still, v)
 		if err != nil {
 			return nil, err
 		}
@@ -62,29 +62,24 @@ func (r *Runner) serveVerify(q *worker.Verify) (*worker.Answer, error) {
 }
 
 // ownWorlds returns what go test runs, apart from one saved failure.
-func (r *Runner) ownWorlds(except *options.File) trial.Own {
-	if r.config.Planted { // its worlds are meant to fail
+func (s *server) ownWorlds(except *options.File) trial.Own {
+	if s.config.Planted { // its worlds are meant to fail
 		return trial.Own{}
 	}
-	own := trial.Own{Seeds: len(r.seeds), Sweeps: r.options.Sweep > 0}
-	sum := newSum()
+	own, tests := trial.Own{Sweeps: s.options.Sweep > 0}, s.newSearch()
+	own.Planned = tests.own.Planned
 	own.Worlds = func(yield func(*pool.Outcome) bool) {
-		for o := range r.withSweep(r.each(r.tasks()), new(atomic.Int64)) {
-			sum.Add(o)
-			if !yield(o) {
+		for w := range tests.own.Worlds(tests.pool) {
+			tests.count(w)
+			if !yield(w.Outcome) {
 				return
 			}
 		}
 	}
-	own.Vacuous = func() []string { return vacuous(&sum) }
-	for _, k := range r.keptFiles() {
-		var folders outside.Folders
-		_ = folders.Add(filepath.Dir(k.name)) // else the file can't be read
-		file, err := plan.ReadIn(&folders, k.name)
-		if err == nil && file.Test == r.t.Name() && file.Plan.Hash() != except.Plan.Hash() {
-			own.Saved = append(own.Saved, func() *pool.Outcome {
-				return r.startKept(&options.File{Name: filepath.ToSlash(k.name), File: file}).Base
-			})
+	own.Vacuous = func() []string { return vacuous(&tests.sum) }
+	for _, f := range s.readSaved().files {
+		if f.Plan.Hash() != except.Plan.Hash() {
+			own.Saved = append(own.Saved, func() *pool.Outcome { return s.startSaved(pool.Serial(s.host.Run), f).Base })
 		}
 	}
 	return own
@@ -92,16 +87,12 @@ func (r *Runner) ownWorlds(except *options.File) trial.Own {
 
 // saveFailing writes a file for each way in which the runs of a verification have failed, and names the
 // files in its result. It returns what the user has to know about them.
-func (r *Runner) saveFailing(t *trial.Trial, f *options.File, name string, v *worker.Verified) (doubts string, _ error) {
+func (s *server) saveFailing(t *trial.Trial, f *options.File, name string, v *worker.Verified) (doubts string, _ error) {
 	for _, o := range t.Failing() {
-		still := &failure{first: o}
-		if rate := f.Rate(plan.Seeds); rate.Of > 0 {
-			still.rarity = []plan.Rate{rate}
-		}
-		still.repeats = r.confirmFirst(still)
-		doubts += still.doubts()
-		if !still.repeats {
-			doubts += fmt.Sprintf("\nA second run of seed %s did not fail in the same way.", options.FormatSeed(o.Case.Seed))
+		still := s.pipeline.Confirm(pipeline.Request{First: o, Rarity: f.Rate(plan.Seeds)})
+		doubts += still.Doubts()
+		if !still.Confirmation.Repeats {
+			doubts += fmt.Sprintf("\nA second run of seed %#x did not fail in the same way.", o.Case.Seed)
 			continue
 		}
 		if v.Still == "" {
@@ -110,7 +101,7 @@ func (r *Runner) saveFailing(t *trial.Trial, f *options.File, name string, v *wo
 			name = plan.FreeName(f.Name, "still")
 			v.Others = append(v.Others, name)
 		}
-		file := r.file(still)
+		file := s.pipeline.File(still)
 		file.Swept = file.Swept || f.FoundBySweep() && o.Case.Given
 		if err := file.WriteFile(name); err != nil {
 			return "", err

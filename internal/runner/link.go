@@ -5,7 +5,6 @@ import (
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/reexec"
 	"github.com/terrella-go/terrella/internal/reexec/link"
-	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -44,8 +43,8 @@ func StartAgainWith(programs []link.Program) error {
 
 // servePrograms names the programs of a binary that can run a world. Only a run can tell, and if it lacks one, the
 // request comes again to the binary that has it.
-func (r *Runner) servePrograms(c plan.Case) *worker.Answer {
-	r.program.Run(c, pool.How{})
+func (s *server) servePrograms(c plan.Case) *worker.Answer {
+	s.host.program.Run(c, worker.Options{})
 	a := new(worker.Answer)
 	for _, p := range link.Held() {
 		a.Programs = append(a.Programs, worker.MainPackage(p))

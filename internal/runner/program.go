@@ -4,14 +4,14 @@ import (
 	"sync"
 
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // A Program runs worlds of one test in this process, one at a time.
 type Program interface {
 	// Run runs the world of a case.
-	Run(c plan.Case, how pool.How) *pool.Outcome
+	Run(c plan.Case, how worker.Options) *pool.Outcome
 	// Want has a failure fail the worlds from now on, also if they accept its kind.
 	Want(f *worker.Failure)
 	// Simplify looks for simpler values in place of those that a failing case has drawn. It asks

@@ -3,22 +3,25 @@ package runner
 import (
 	"runtime"
 	"slices"
+	"strings"
 	"testing"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/worker"
 )
 
 func TestFreshWorldsUseAllCores(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(3))
 	for _, c := range []struct {
 		config Config
-		owned  bool
 		want   int
 	}{
-		{Config{Fresh: true}, false, 3},
-		{Config{Fresh: true, Parallel: 1}, false, 1},
-		{Config{Fresh: true}, true, 1}, // a worker starts no others
-		{Config{}, false, 1},
+		{Config{Fresh: true}, 3},
+		{Config{Fresh: true, Parallel: 1}, 1},
+		{Config{}, 1},
 	} {
-		if got := max(1, (&Runner{config: c.config, owned: c.owned}).atATime()); got != c.want {
+		if got := max(1, (&testPool{Runner: &Runner{config: c.config}}).atATime()); got != c.want {
 			t.Errorf("%+v: %d worlds at a time", c, got)
 		}
 	}
@@ -27,22 +30,37 @@ func TestFreshWorldsUseAllCores(t *testing.T) {
 func TestCostlyWorldsUseAllCores(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(10))
 	for worlds, want := range map[int]int{1: 1, 12: 4, 100: 10} {
-		if got := max(1, (&Runner{spread: true, seeds: make([]uint64, worlds)}).atATime()); got != want {
+		if got := max(1, (&testPool{Runner: new(Runner), spread: true, expected: worlds}).atATime()); got != want {
 			t.Errorf("%d worlds: %d at a time; want %d", worlds, got, want)
 		}
 	}
 }
 
-func TestProgressIsToldOnceForEachChange(t *testing.T) {
-	r := &Runner{t: t}
-	var told []string
-	for _, stage := range []string{"guessing", "guessing", "guessing", "confirming", "confirming"} {
-		r.doing(stage)
-		if text := r.news.fresh(); text != "" {
-			told = append(told, text)
-		}
+func TestEachStageGetsOneLine(t *testing.T) {
+	var lines []string
+	c := &console{t: t, print: func(text string) { lines = append(lines, strings.ReplaceAll(text, t.Name(), "T")) }}
+	o := new(pool.Outcome)
+	o.Failure = &worker.Failure{Message: "it is lost"}
+	c.Confirmed(o)
+	c.Saved("replay it")
+	c.Stage("minimizing")
+	c.stop() // the test says what time it is
+	for faults := 9; faults > 1; faults-- {
+		c.Progress(worker.Progress{Stage: "guessing", Runs: 1, Faults: faults, Done: 0.5})
+		c.tick(c.lastLine.Add(time.Second))
 	}
-	if !slices.Equal(told, []string{"guessing", "confirming"}) {
-		t.Errorf("told %q", told)
+	c.tick(c.lastLine.Add(signOfLife))
+	c.Confirmed(o)
+	c.Stage("measuring")
+	c.Step("recording")
+	c.endStages()
+	want := []string{
+		"sim: T fails at seed 0x0: it is lost\n",
+		"sim: minimizing; meanwhile, to see this one again:\nreplay it\n",
+		"sim: T: still minimizing; the smallest so far has 2 faults (50 % of the budget used)\n",
+		"sim: T: measuring\n",
+	}
+	if !slices.Equal(lines, want) {
+		t.Errorf("the lines are %q; want %q", lines, want)
 	}
 }

@@ -1,119 +1,168 @@
 package runner
 
 import (
-	"cmp"
-	"context"
 	"fmt"
-	"iter"
-	"runtime"
-	"sync/atomic"
+	"io"
+	"strconv"
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/runner/cause"
-	"github.com/terrella-go/terrella/internal/runner/options"
-	"github.com/terrella-go/terrella/internal/runner/pool"
-	"github.com/terrella-go/terrella/internal/samebug"
+	"github.com/terrella-go/terrella/internal/base/prng"
+	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/accept"
+	"github.com/terrella-go/terrella/internal/runner/report"
+	"github.com/terrella-go/terrella/internal/search"
+	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/search/sweep"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
-// inquiry returns what looks for the cause of a failure, as far as that is minimized.
-func (s *search) inquiry(f *failure) *cause.Inquiry {
-	r := s.runner
-	left := r.options.Shrink
-	if f.search != nil { // its last world may have gone beyond its share
-		left = max(left-time.Duration(f.search.Used().Work), left-r.minimizing())
-	}
-	return &cause.Inquiry{
-		First: f.first, Smallest: f.smallest,
-		Test: r.test(), Seed: r.config.Seed, Workers: r.searchers(), Budget: left,
-		Costly: r.costly(f.first), Turns: source.Library(),
-		Each: s.run, Do: r.do, Late: r.late,
-	}
+// A testSearch is the search of go test. It ends at the first new bug, unless -sim.keepgoing is set.
+type testSearch struct {
+	*Runner
+	pool *testPool
+	// own has the sources of the test's own worlds. Its saved failures go before them.
+	own   search.Sources
+	first plan.Case    // of the first seed
+	sweep *sweep.Sweep // nil unless it is among the sources
+
+	progress progress
+	sum      report.Sum
+	seeds    int           // worlds that are not of the sweep
+	last     search.World  // that has run
+	sample   *pool.Outcome // is repeated in another process at the end; it may be nil
+	// The reports wait until the search is over, since a test that has failed would fail all worlds to come.
+	bugs []*bug
 }
 
-// minimizing returns how much of the work on a failure may go into making it smaller.
-func (r *Runner) minimizing() time.Duration {
-	if r.brief {
-		return r.options.Shrink
+// sweepWorlds is about how many worlds a sweep has at least. That is needed before it is known, to
+// decide where they run.
+const sweepWorlds = 100
+
+func (r *Runner) newSearch() *testSearch {
+	s := &testSearch{Runner: r, sum: newSum()}
+	seeds := &search.Seeds{Key: prng.Worlds(r.config.Seed, r.t.Name()), Count: r.config.Runs}
+	s.first, s.own = seeds.Case(0), search.Sources{seeds}
+	if r.options.Seed != nil {
+		s.first = plan.Case{Seed: *r.options.Seed}
+		s.own = search.Sources{search.One(s.first)}
 	}
-	return options.ForMinimizing(r.options.Shrink)
+	s.pool = &testPool{Runner: r, expected: s.own.Planned()}
+	if r.options.Sweep > 0 {
+		s.sweep = &sweep.Sweep{Seed: s.first.Seed, Faults: r.options.Sweep}
+		s.own = append(s.own, s.sweep)
+		s.pool.expected += sweepWorlds
+	}
+	return s
 }
 
-// costly reports whether the budget allows only few runs like this one.
-func (r *Runner) costly(o *pool.Outcome) bool {
-	const fewRuns = 150
-	return r.options.Shrink > 0 && fewRuns*r.test().Cost(o) > int64(r.minimizing())
+// seeksPlanted reports whether the test passes if a world fails.
+func (s *testSearch) seeksPlanted() bool { return s.config.Planted && s.options.Seed == nil }
+
+func (s *testSearch) run() {
+	s.t.Helper()
+	began := time.Now()
+	warm := s.host.warm(s.first)
+	if !s.seeksPlanted() {
+		s.runSaved()
+	}
+	s.pool.warm = warm
+	s.pool.place(warm)
+	unreported := s.runOwn(warm)
+
+	s.tellAccepted(&s.sum)
+	s.writeCoverage(&s.sum)
+	switch last := s.last; {
+	case last.Divergence != "":
+		s.reportDivergence(last.Outcome)
+	case s.sum.Skipped == s.sum.Worlds():
+		s.t.Skipf("sim: %s: each world was skipped; the last one: %s", s.t.Name(), last.Skipped)
+	case s.seeksPlanted():
+		found := s.judgePlanted()
+		if found {
+			return
+		}
+	}
+	s.console.attribute(worker.WorldsKey, strconv.Itoa(s.sum.Worlds()))
+	if unreported {
+		s.investigate(s.last)
+	}
+	s.writeTrace(s.last.Outcome)
+	s.reportBugs()
+	s.summarize(time.Since(began))
+	s.repeatElsewhere(s.sample)
+	s.reportUnreached()
+	s.doubt(&s.sum)
 }
 
-// late reports whether what is known has to be told: the time of the test binary is nearly over, or somebody
-// has interrupted it.
-func (r *Runner) late() bool {
-	if r.interrupt.Load() != nil {
+// runOwn runs the test's own worlds. It reports whether the last one has a failure that is still to be
+// investigated. Warm is the run that has warmed the process up, or nil.
+func (s *testSearch) runOwn(warm *pool.Outcome) (unreported bool) {
+	s.t.Helper()
+	p := &s.progress
+	p.t, p.began = s.t, time.Now()
+	p.planned.Store(int64(s.own.Planned()))
+	p.start()
+	defer func() { p.stop() }() // also if the test ends in the middle
+
+	for w := range s.own.Worlds(s.pool) {
+		s.last = w
+		if w.Said != "" && (testing.Verbose() || w.Failure != nil) {
+			io.WriteString(s.t.Output(), w.Said)
+		}
+		if w.Divergence != "" {
+			return false
+		}
+		s.count(w)
+		s.writeHashes(w.Outcome)
+		if w.Failure == nil {
+			continue
+		}
+		doubtful := accept.Resembles(w.Outcome)
+		if !s.seeksPlanted() && !doubtful && warm != w.Outcome && w.RepeatedBy(warm) {
+			s.console.Confirmed(w.Outcome)
+		}
+		if s.seeksPlanted() || w.SpoilsProcess() || s.t.Failed() || !s.options.KeepGoing && !doubtful {
+			return true
+		}
+		p.stop()
+		goOn := s.triage(w)
+		if !goOn {
+			return false
+		}
+		p.start()
+	}
+	return false
+}
+
+// count adds one of the test's own worlds to the sums.
+func (s *testSearch) count(w search.World) {
+	if w.Failure == nil && s.repeatsElsewhere(s.sum.Worlds()) {
+		s.sample = w.Outcome
+	}
+	s.sum.Add(w.Outcome)
+	if w.Source != search.Source(s.sweep) {
+		s.seeds++
+	}
+	s.progress.passed.Add(1)
+	s.progress.planned.Store(int64(s.own.Planned()))
+}
+
+// judgePlanted reports whether the last world has failed by the planted bug. If none has failed, it ends
+// the test.
+func (s *testSearch) judgePlanted() (found bool) {
+	s.t.Helper()
+	switch f := s.last.Failure; {
+	case f == nil:
+		s.t.Fatalf("sim: %s: none of %d worlds failed. The program has a bug that was put there on purpose "+
+			"(Config.Planted), and the worlds do not find it", s.t.Name(), s.sum.Worlds())
+	case f.Expected(s.config.Expect):
+		s.console.verbosef("the planted bug is found at seed %#x (%s): %s",
+			s.last.Case.Seed, s.last.Position(), report.Title(f))
 		return true
+	case !f.Refused():
+		fmt.Fprintf(s.t.Output(), "sim: %s: a world fails, but not by the planted bug: "+
+			"Config.Expect is %#q, which does not match %#q\n", s.t.Name(), s.config.Expect, report.Title(f))
 	}
-	at, ok := r.t.Deadline()
-	return ok && time.Until(at) < at.Sub(started)/10+lateWorlds*time.Duration(r.longest.Load())
+	return false
 }
-
-// lateWorlds is how many worlds a report may take at the end.
-const lateWorlds = 8
-
-var started = time.Now()
-
-// doUnless runs a world, and ends it when the context is done.
-func (r *Runner) doUnless(ctx context.Context, t pool.Task) *pool.Outcome {
-	if r.config.Fresh && !r.owned {
-		return r.test().RunFresh(ctx, t)
-	}
-	t.Stop = new(atomic.Bool)
-	defer context.AfterFunc(ctx, func() { t.Stop.Store(true) })()
-	return r.do(t)
-}
-
-// A search runs the worlds that minimize and weigh one failure. At first they run one at a time, in
-// this process. Other processes join in when they have started: what they run ahead of the world that
-// the search waits for is a guess, which is used, and counted, only if the search comes to it. So the
-// result does not depend on their number.
-type search struct {
-	pool.Workers
-	runner *Runner
-	want   *worker.Failure
-}
-
-// maxSearchers limits the worlds at a time: more would wait for what comes next.
-const maxSearchers = 8
-
-// searchers returns how many worlds run at a time for one failure.
-func (r *Runner) searchers() int {
-	return cmp.Or(r.config.Parallel, min(runtime.GOMAXPROCS(0), maxSearchers))
-}
-
-func (s *search) join() {
-	n := s.runner.searchers()
-	if testing.Verbose() && n > 1 {
-		fmt.Fprintf(s.runner.t.Output(), "sim: %s: minimizing with %d worlds at a time\n", s.runner.t.Name(), n)
-	}
-	s.Workers.Join(s.runner.test(), n-1)
-}
-
-// run yields what came of tasks, in their order.
-func (s *search) run(tasks []pool.Task) iter.Seq[*pool.Outcome] {
-	return func(yield func(*pool.Outcome) bool) {
-		for s.Len() == 1 && len(tasks) > 0 {
-			if !yield(s.runner.do(tasks[0])) {
-				return
-			}
-			tasks = tasks[1:]
-		}
-		if len(tasks) > 0 {
-			s.Each(tasks)(yield)
-		}
-	}
-}
-
-// same reports whether a failure, which may be nil, is the one that the search is about.
-func (s *search) same(f *worker.Failure) bool { return reproduces(s.want, f) }
-
-func reproduces(a, b *worker.Failure) bool { return samebug.Reproduces(samebug.Of(a), samebug.Of(b)) }

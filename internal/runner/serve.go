@@ -13,111 +13,82 @@ import (
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/catalogue"
 	"github.com/terrella-go/terrella/internal/runner/options"
-	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/runner/pipeline"
 	"github.com/terrella-go/terrella/internal/runner/report"
+	"github.com/terrella-go/terrella/internal/search"
+	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
-// serve does what a client asks for at this call of sim.Config.Test, until it is told to leave.
-func (r *Runner) serve() {
-	r.t.Helper()
-	s := r.server
-	if s.Ended {
-		r.t.SkipNow()
+// A server does what the client of a worker asks for, at one call of sim.Config.Test.
+type server struct {
+	*Runner
+	isWarm  bool
+	novelty *novelty // nil unless a guided campaign asks
+}
+
+// serve answers requests until it is told to leave.
+func (s *server) serve() {
+	s.t.Helper()
+	if served.Ended {
+		s.t.SkipNow()
 	}
-	r.owned = true
-	hello := &worker.Hello{Test: r.t.Name(), Call: r.call, Planted: r.config.Planted, Expect: r.config.Expect}
-	s.Answer(&worker.Answer{Hello: hello})
-	warm := false
-	for q := range s.Requests {
-		a := new(worker.Answer)
-		var err error
-		switch {
-		case q.Leave:
+	s.host.fresh = false // this is the new process
+	hello := &worker.Hello{Test: s.test.Name, Call: s.test.Call, Planted: s.config.Planted, Expect: s.config.Expect}
+	served.Answer(&worker.Answer{Hello: hello})
+	for q := range served.Requests {
+		if q.Leave {
 			return
-		case q.End:
-			s.Ended = true
-		case q.Run != nil:
-			err = r.serveRun(q.Run, &warm)
-		case q.Replay != nil:
-			if a, err = r.serveReplay(q.Replay); err == nil {
-				s.Answer(a)
-			}
-		case q.Verify != nil:
-			if a, err = r.serveVerify(q.Verify); err == nil {
-				s.Answer(a)
-			}
-		case q.Keep != nil:
-			s.Answer(&worker.Answer{Kept: r.serveKeep(q.Keep), Spent: true})
-		case q.Source:
-			if a.Source, err = catalogue.Source(); err == nil {
-				s.Answer(a)
-			}
 		}
+		a, err := s.answer(q)
 		if err != nil {
-			s.Answer(&worker.Answer{Refused: err.Error()})
+			a = &worker.Answer{Refused: err.Error()}
 		}
-		if s.Ended {
-			r.t.SkipNow() // what follows in the test is for the first process
+		if a != nil {
+			served.Answer(a)
+		}
+		if served.Ended {
+			s.t.SkipNow() // what follows in the test is for the first process
 		}
 	}
 }
 
-func (r *Runner) serveRun(q *worker.Run, warm *bool) error {
-	r.server.Answer(&worker.Answer{Begun: true})
-	var tasks []pool.Task
-	how := pool.How{
-		Record: q.Record, Within: q.Within, Check: q.Check, Meet: q.Meet, Survey: q.Survey, Exact: q.Exact,
-		MaxSteps: q.MaxSteps, Window: q.Window, Hits: q.Hits, Unaccept: q.Unaccept, Cover: q.Cover,
+// answer carries out a request. It returns nil if there is nothing left to send.
+func (s *server) answer(q worker.Request) (*worker.Answer, error) {
+	switch {
+	case q.End:
+		served.Ended = true
+	case q.Run != nil:
+		return nil, s.serveRun(q.Run)
+	case q.Replay != nil:
+		return s.serveReplay(q.Replay)
+	case q.Verify != nil:
+		return s.serveVerify(q.Verify)
+	case q.Keep != nil:
+		return &worker.Answer{Kept: s.serveKeep(q.Keep), Spent: true}, nil
+	case q.Source:
+		found, err := catalogue.Source()
+		return &worker.Answer{Source: found}, err
 	}
-	if q.Case != nil {
-		how.Stop = r.server.Unwanted()
-		tasks = append(tasks, pool.Task{Case: *q.Case, How: how, Verify: q.Verify})
-	}
-	for _, p := range q.Cases {
-		c, err := p.Case()
-		if err != nil {
-			return err
-		}
-		tasks = append(tasks, pool.Task{Case: c, How: how, Verify: q.Verify})
-	}
-	key := prng.Worlds(uint64(r.server.Base), r.t.Name())
-	for i := range q.Count {
-		n := q.First + i*q.Stride
-		tasks = append(tasks, pool.Task{Case: plan.Case{Seed: key.Num(n).Uint64()}, How: how, Verify: q.Verify || verified(n)})
+	return nil, nil
+}
+
+// serveRun sends an answer for each world of a request.
+func (s *server) serveRun(q *worker.Run) error {
+	served.Answer(&worker.Answer{Begun: true})
+	tasks, err := s.tasksOf(q)
+	if err != nil {
+		return err
 	}
 	for i, t := range tasks {
-		if !*warm {
-			r.warm(t.Case)
-			*warm = true
-		}
-		if q.Points > 0 {
-			mutants.Select(*cmp.Or(q.Mutant, new(mutants.Mutant)))
-		}
-		var o *pool.Outcome
-		a := &worker.Answer{Number: uint64(i)}
-		if q.Guided {
-			o, a.Reached, a.Excluded = r.doGuided(t)
-		} else {
-			o = r.do(t)
-		}
-		if q.Points > 0 {
-			o.Seen, o.Most, o.Writers = mutants.Seen(q.Points), mutants.Most(), mutants.Writers()
-			mutants.Ignore()
-		}
-		a.Outcome = o.Outcome
+		a := s.runWorld(q, t)
+		a.Number = uint64(i)
 		if q.Count > 0 {
 			a.Number = q.First + uint64(i)*q.Stride
 		}
-		if o.Failure != nil && q.Case != nil && !q.Brief {
-			a.Detail = o.Detail()
-		}
-		if q.Record {
-			a.Trace = r.recorded(o)
-		}
 		// A test that has failed stays failed in the eyes of all worlds to come.
-		a.Spent = r.config.Fresh || r.t.Failed()
-		r.server.Answer(a)
+		a.Spent = s.config.Fresh || s.t.Failed()
+		served.Answer(a)
 		if a.Spent {
 			break
 		}
@@ -125,22 +96,69 @@ func (r *Runner) serveRun(q *worker.Run, warm *bool) error {
 	return nil
 }
 
-// recorded returns the events of a world as a file holds them. Only this process knows their secrets.
-func (r *Runner) recorded(o *pool.Outcome) []byte {
-	var b bytes.Buffer
-	if err := decoded(o.Trace(r.meta(uint64(o.Seed), ""))).WritePacked(&b); err != nil {
-		panic(err) // it is in memory
+func (s *server) tasksOf(q *worker.Run) (tasks []pool.Task, _ error) {
+	if q.Case != nil {
+		t := pool.Task{Case: *q.Case, Options: q.Options}
+		t.Stop = served.Unwanted()
+		tasks = append(tasks, t)
 	}
-	return b.Bytes()
+	for _, p := range q.Cases {
+		c, err := p.Case()
+		if err != nil {
+			return nil, err
+		}
+		tasks = append(tasks, pool.Task{Case: c, Options: q.Options})
+	}
+	seeds := search.Seeds{Key: prng.Worlds(uint64(served.Base), s.test.Name)}
+	for i := range q.Count {
+		n := q.First + i*q.Stride
+		t := pool.Task{Case: seeds.Case(n), Options: q.Options}
+		t.Verify = t.Verify || verified(n)
+		tasks = append(tasks, t)
+	}
+	return tasks, nil
+}
+
+func (s *server) runWorld(q *worker.Run, t pool.Task) *worker.Answer {
+	if !s.isWarm {
+		s.host.warm(t.Case)
+		s.isWarm = true
+	}
+	if q.Points > 0 {
+		mutants.Select(*cmp.Or(q.Mutant, new(mutants.Mutant)))
+	}
+	var o *pool.Outcome
+	a := new(worker.Answer)
+	if q.Guided {
+		o, a.Reached, a.Excluded = s.doGuided(t)
+	} else {
+		o = s.host.Run(t)
+	}
+	if q.Points > 0 {
+		o.Seen, o.Most, o.Writers = mutants.Seen(q.Points), mutants.Most(), mutants.Writers()
+		mutants.Ignore()
+	}
+	a.Outcome = o.Outcome
+	if o.Failure != nil && q.Case != nil && !q.Brief {
+		a.Detail = o.Detail()
+	}
+	if q.Record { // only this process knows which secrets to mask
+		var b bytes.Buffer
+		if err := s.pipeline.Trace(o).WritePacked(&b); err != nil {
+			panic(err) // it is in memory
+		}
+		a.Trace = b.Bytes()
+	}
+	return a
 }
 
 // serveReplay runs one world again, and judges what came of it.
-func (r *Runner) serveReplay(q *worker.Replay) (*worker.Answer, error) {
+func (s *server) serveReplay(q *worker.Replay) (*worker.Answer, error) {
 	f := &options.File{Name: q.File, File: new(plan.File)}
 	if q.File != "" {
 		var err error
 		if f.File, err = plan.ReadFile(q.File); err == nil {
-			err = r.foreign(f)
+			err = s.foreign(f)
 		}
 		if err != nil {
 			return nil, err
@@ -152,32 +170,34 @@ func (r *Runner) serveReplay(q *worker.Replay) (*worker.Answer, error) {
 	if err != nil {
 		return nil, err
 	}
-	r.want(f)
-	defer r.program.Want(nil)
+	s.want(f)
+	defer s.host.program.Want(nil)
 	if q.Programs {
-		return r.servePrograms(c), nil
+		return s.servePrograms(c), nil
 	}
 	if q.Exec != nil {
-		r.warm(c)
-		last, err := r.program.Exec(c, q.Step, *q.Exec, r.server.Terminal)
+		s.host.warm(c)
+		last, err := s.host.program.Exec(c, q.Step, *q.Exec, served.Terminal)
 		return &worker.Answer{Executed: last}, err
 	}
 	if q.Step > 0 {
-		r.warm(c)
-		text, err := r.program.Show(c, q.Step)
+		s.host.warm(c)
+		text, err := s.host.program.Show(c, q.Step)
 		return &worker.Answer{Outcome: worker.Outcome{Seed: plan.Number(c.Seed)}, Report: text}, err
 	}
-	t := r.retry(f, c, q.Verify, !q.Brief)
+	t := s.retry(f, c, q.Verify, !q.Brief)
 	o := t.Shown()
 	a := &worker.Answer{Outcome: o.Outcome, Verdict: t.Judge()}
 	if o != t.Base {
 		fails := plan.PlanOf(o.Case)
 		a.Fails = &fails
 	}
-	name := r.t.Name()
-	var told account
+	name := s.t.Name()
+	var told pipeline.Explanation
 	if o.Failure != nil && o.Divergence == "" && !q.Brief {
-		told = r.tellTrial(t, f.File, q.File, q.Suspects)
+		request := s.request(o)
+		request.Suspects = q.Suspects
+		told = s.pipeline.ExplainSaved(request, f, t).Explanation
 	}
 	switch {
 	case o.Divergence != "":
@@ -191,61 +211,70 @@ func (r *Runner) serveReplay(q *worker.Replay) (*worker.Answer, error) {
 	case o.Failure == nil:
 		a.Report = "sim: " + t.Passing()
 	case q.File == "":
-		a.Report = fmt.Sprintf("sim: %s failed at seed %s\n\n%s\nto see it again:\n%s", name, options.FormatSeed(c.Seed), report.Failure(o, told.story, report.Whole), r.again(c.Seed, ""))
+		a.Report = fmt.Sprintf("sim: %s failed at seed %s\n\n%s\nto see it again:\n%s",
+			name, options.FormatSeed(c.Seed), report.Failure(o, told.Story, report.Whole), s.command(c.Seed, ""))
 	default:
-		a.Report = t.FailedAgain(told.story, report.Whole) + "\nto see it again:\n" + r.again(c.Seed, f.Name)
+		a.Report = t.FailedAgain(told.Story, report.Whole) + "\nto see it again:\n" + s.command(c.Seed, f.Name)
 	}
 	if q.Trace == "" {
 		return a, nil
 	}
-	// A run of its own: to keep all events may move the schedule hash.
-	if told.run == nil {
-		told.run = r.record(o.Case, q.File)
+	if told.Run == nil {
+		told.Run = s.pipeline.Record(o.Case, q.File)
 	}
-	if err := report.WriteRuns(q.Trace, told.run); err != nil {
+	if err := report.WriteRuns(q.Trace, told.Run); err != nil {
 		return nil, fmt.Errorf("the trace can't be written: %w", err)
 	}
 	return a, nil
 }
 
-// serveKeep minimizes a failure, and leaves it, its trace and its page in the folder of the request.
-func (r *Runner) serveKeep(q *worker.Keep) *worker.Kept {
+// serveKeep takes a failure through the pipeline, and leaves its files in the directory of the request.
+func (s *server) serveKeep(q *worker.Keep) *worker.Kept {
 	c, err := q.Case.Case()
 	if err != nil {
 		return &worker.Kept{Trouble: err.Error()}
 	}
-	r.owned = false // with Config.Fresh each world gets another process
-	r.options.Dir, r.options.Shrink, r.config.Parallel = q.Dir, q.Work, max(q.Workers, 1)
-	r.brief, r.options.Suspects = q.Brief, !q.NoSuspects
-	r.known = q.Known
-	r.program.Want(q.Want)
-	r.warm(c)
+	s.host.fresh = s.config.Fresh
+	s.host.program.Want(q.Want)
+	s.host.warm(c)
 	task := pool.Task{Case: c}
 	if q.Swept {
-		task.Survey = new(worker.Survey)
+		task.ListCallSites = new(worker.Survey)
 	}
-	o := r.do(task)
+	o := s.host.Run(task)
 	if o.Failure == nil {
 		return &worker.Kept{}
 	}
-	f := r.investigate(o, q.Worlds)
-	if !f.repeats || f.accepted != "" {
-		return &worker.Kept{Repeats: f.repeats, Accepted: f.accepted}
-	}
-	k := &worker.Kept{Repeats: true, Report: r.minimized(f), Minimizing: f.took[0], Explaining: f.took[1]}
-	if f.trouble != nil {
-		k.Trouble = f.trouble.Error()
+	result := s.runPipeline(pipeline.Request{
+		First: o, Rarity: search.FoundAfter(q.Worlds), Avoid: q.Known,
+		Budget: q.Work, Workers: max(q.Workers, 1), Dir: q.Dir, Brief: q.Brief, Suspects: !q.NoSuspects,
+	})
+	k := &worker.Kept{Repeats: result.Confirmation.Repeats, Accepted: result.Location.AcceptedBy}
+	if !k.Repeats || k.Accepted != "" {
 		return k
 	}
-	k.File, _ = filepath.Rel(q.Dir, filepath.FromSlash(f.name))
+	k.Report, k.Minimizing, k.Explaining = s.minimized(result), result.Minimizing, result.Explaining
+	if err := result.Saved.Err; err != nil {
+		k.Trouble = err.Error()
+		return k
+	}
+	k.File, _ = filepath.Rel(q.Dir, filepath.FromSlash(result.Saved.Name))
 	if q.Brief {
 		return k
 	}
 	base := strings.TrimSuffix(k.File, ".json")
 	k.Trace, k.Page = base+".trace", base+".html"
-	runs := r.recordBoth(f, filepath.Base(f.name)) // the folder is not where the file stays
-	if err := errors.Join(report.WriteRuns(filepath.Join(q.Dir, k.Trace), runs[0]), report.WriteRuns(filepath.Join(q.Dir, k.Page), runs...)); err != nil {
+	runs := s.pipeline.RecordBoth(result, filepath.Base(k.File)) // the directory is not where the file stays
+	err = errors.Join(
+		report.WriteRuns(filepath.Join(q.Dir, k.Trace), runs[0]),
+		report.WriteRuns(filepath.Join(q.Dir, k.Page), runs...))
+	if err != nil {
 		k.Trouble = err.Error()
 	}
 	return k
+}
+
+// minimized returns the report of a failure that somebody has asked to minimize.
+func (r *Runner) minimized(result *pipeline.Result) string {
+	return fmt.Sprintf("sim: %s is shrunk\n\n%s", r.t.Name(), result.Text())
 }

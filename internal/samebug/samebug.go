@@ -46,6 +46,9 @@ func Reproduces(a, b *Failure) bool {
 	return hasSimilar(a.Signature, b.Signature[0])
 }
 
+// ReproducedBy is [Reproduces] for the failure of a world, which may be nil.
+func (f *Failure) ReproducedBy(b *worker.Failure) bool { return Reproduces(f, Of(b)) }
+
 // Recurs reports whether b, which may be nil, is a saved failure. An edit may rename a function, move
 // lines or reword a message, so one of them that stays is enough.
 func Recurs(saved, b *Failure) bool {

@@ -24,6 +24,11 @@ type Accepted struct {
 // Passed reports whether a world came to its end without a failure, apart from accepted ones.
 func (o *Outcome) Passed() bool { return o.Failure == nil && !o.Halted }
 
+// AvoidedFile reports whether a world has left out a fault that leads to the failure of an accepted file.
+func (o *Outcome) AvoidedFile() bool {
+	return slices.ContainsFunc(o.Accepted, func(a Accepted) bool { return a.File && a.Occurred })
+}
+
 // An AcceptedCount says how many worlds had a kind of failure.
 type AcceptedCount struct {
 	Name   string `json:"name"`

@@ -40,6 +40,8 @@ type Program struct {
 	Integration *Integration
 	// Output, unless it is nil, gets the lines in which a verbose worker tells of slow worlds.
 	Output io.Writer
+	// OnStart, unless it is nil, is told the number of each process.
+	OnStart func(pid int)
 	// Config is told to each worker; Answers is filled in.
 	Config Config
 }
@@ -108,6 +110,9 @@ func (p *Program) Start(pattern string) (*Process, error) {
 	go w.listen(read, cmp.Or(p.Output, io.Discard))
 	if p.Memory > 0 {
 		go w.watchMemory(p.Memory)
+	}
+	if p.OnStart != nil {
+		p.OnStart(w.ID())
 	}
 	return w, nil
 }
@@ -251,6 +256,16 @@ func (p *Process) Finish() {
 	}
 	<-p.ended
 	p.orders.Close()
+}
+
+// Ended reports whether the process has ended, and all of its answers were received.
+func (p *Process) Ended() bool {
+	select {
+	case <-p.ended:
+		return true
+	default:
+		return false
+	}
 }
 
 // What follows is for a process that has ended.

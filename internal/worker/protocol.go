@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/faults"
-	"github.com/terrella-go/terrella/internal/mutants"
 	"github.com/terrella-go/terrella/internal/plan"
 )
 
@@ -53,46 +52,10 @@ type Run struct {
 	Cases []plan.Plan `json:"cases,omitempty"`
 	// Case is one world as it stands, in place of Cases. If it fails the answer has a Detail.
 	Case *plan.Case `json:"case,omitempty"`
-	// Brief leaves out the Detail.
-	Brief bool `json:"brief,omitempty"`
-	// Within fails a world with faults that the storms of the test could not have drawn.
-	Within bool `json:"within,omitempty"`
-	// Check looks whether the program could have drawn the values that it is given.
-	Check bool `json:"check,omitempty"`
-	// Meet notes which events the faults meet.
-	Meet bool `json:"meet,omitempty"`
-	// Survey, if it is not nil, asks for Outcome.Sweep.
-	Survey *Survey `json:"survey,omitempty"`
-	// Window, if it is not empty, is the line of a fault that is to do nothing. It asks for Outcome.Window.
-	Window string `json:"window,omitempty"`
-	// Hits, if it is not empty, is a class of faults. It asks for Outcome.Hits.
-	Hits string `json:"hits,omitempty"`
-	// Unaccept has the failures of accepted files fail the worlds.
-	Unaccept bool `json:"unaccept,omitempty"`
-	// Cover asks for Outcome.Handlers.
-	Cover bool `json:"cover,omitempty"`
-	// Verify runs each world twice. Without it one in sixteen of those with numbers is.
-	Verify bool `json:"verify,omitempty"`
-	// Exact runs the worlds as with sim.Config.ExactTime.
-	Exact bool `json:"exact,omitempty"`
-	// Record asks for the events of the worlds.
-	Record bool `json:"record,omitempty"`
-	// Points asks to which of so many points of the program the worlds come, if it is watched by
-	// package mutants, and Mutant has it behave as one of its mutants.
-	Points int             `json:"points,omitempty"`
-	Mutant *mutants.Mutant `json:"mutant,omitempty"`
-	// MaxSteps ends the worlds, if it is not 0.
-	MaxSteps uint64 `json:"maxSteps,omitempty"`
+	// Options apply to all of the worlds.
+	Options
 	// Guided asks for Answer.Reached and Answer.Excluded.
 	Guided bool `json:"guided,omitempty"`
-}
-
-// A Survey asks which faults can happen at the calls of a world.
-type Survey struct {
-	// Known are the IDs of the sites that are left out.
-	Known []uint64 `json:"known,omitempty"`
-	// Operations asks for Outcome.Operations.
-	Operations bool `json:"operations,omitempty"`
 }
 
 // Replay asks for one world to be run again. The answer holds a Verdict, a Report and an Outcome.
@@ -225,11 +188,11 @@ type Outcome struct {
 	// Weakened counts, by the names of -sim.mutate, how often the world broke a promise of the
 	// platform, and how often it reached a marked point.
 	Weakened map[string]uint64 `json:"weakened,omitempty"`
-	// Seen says how often the program came to each point that Run.Points asks for.
+	// Seen says how often the program came to each point that Options.Points asks for.
 	Seen []byte `json:"seen,omitempty"`
 	// Most is how often it came to the point that it was at most often.
 	Most uint32 `json:"most,omitempty"`
-	// Writers are the lines of the program that write to disks, if Run.Points is not 0.
+	// Writers are the lines of the program that write to disks, if Options.Points is not 0.
 	Writers []string `json:"writers,omitempty"`
 	// Obeyed is how many processes have ended when they were told to.
 	Obeyed int `json:"obeyed,omitempty"`
@@ -256,15 +219,15 @@ type Outcome struct {
 	Faults map[string]int `json:"faults,omitempty"`
 	// Sites are those that storms have aimed at, or could have.
 	Sites []faults.Site `json:"sites,omitempty"`
-	// Sweep and Operations answer Run.Survey. The operations are in the order of their times, and have no values.
+	// Sweep and Operations answer Options.ListCallSites. The operations are in the order of their times, and have no values.
 	Sweep      *faults.Sweep `json:"sweep,omitempty"`
 	Operations []plan.Op     `json:"operations,omitempty"`
-	// Window and Hits answer the fields of Run that have these names.
+	// Window and Hits answer the options that have these names.
 	Window *faults.Window `json:"window,omitempty"`
 	Hits   []faults.Hit   `json:"hits,omitempty"`
 	// Stormy says that the test has a storm, so that a sweep has faults to try.
 	Stormy bool `json:"stormy,omitempty"`
-	// Handlers answer Run.Cover.
+	// Handlers answer Options.Cover.
 	Handlers []Handlers `json:"handlers,omitempty"`
 	// Skipped is why the world ended by Skip; it is empty if it did not.
 	Skipped string `json:"skipped,omitempty"`
@@ -281,11 +244,11 @@ type Outcome struct {
 	// sentences for people.
 	Unused  []string `json:"unused,omitempty"`
 	Redrawn []string `json:"redrawn,omitempty"`
-	// Installation has the real programs of a world that failed, or for which Run.Check is set.
+	// Installation has the real programs of a world that failed, or for which Options.Check is set.
 	Installation *plan.Installation `json:"installation,omitempty"`
-	// Fit is set if Run.Check is.
+	// Fit is set if Options.Check is.
 	Fit Fit `json:"fit,omitzero"`
-	// Met are the events that the last faults before the failure have met, if Run.Meet is set.
+	// Met are the events that the last faults before the failure have met, if Options.RecordTriggers is set.
 	Met []plan.Met `json:"met,omitempty"`
 }
 
@@ -374,7 +337,7 @@ type Detail struct {
 	Began []time.Duration `json:"began,omitempty"`
 	// Calm is when the test healed the world for good, or 0.
 	Calm time.Duration `json:"calm,omitempty"`
-	// Calls are those of the nodes, if the run was recorded and Run.Meet is set.
+	// Calls are those of the nodes, if the run was recorded and Options.RecordTriggers is set.
 	Calls []faults.Calls `json:"calls,omitempty"`
 	// Before tells in sentences what happened before the failure, and Story the failure too.
 	Before string `json:"before,omitempty"`

@@ -18,7 +18,7 @@ import (
 // reporters are the folders whose packages write reports for people. Nobody may look for their
 // sentences in a text: what a program needs to know stands in the answers of internal/worker, so that
 // any sentence can be reworded.
-var reporters = []string{"sim", "internal/runner", "internal/faults", "internal/worker"}
+var reporters = []string{"sim", "internal/runner", "internal/search", "internal/faults", "internal/worker"}
 
 // framing is what package testing and the go command print around the output of tests.
 var framing = []string{"--- FAIL", "--- PASS", "=== RUN", "FAIL\t", "FAIL", "PASS", "ok  \t", "exit status ", "[build failed]"}
@@ -27,7 +27,7 @@ var framing = []string{"--- FAIL", "--- PASS", "=== RUN", "FAIL\t", "FAIL", "PAS
 var readsFraming = map[string]string{
 	"cmd/terrella/internal/build/output.go": "the go command's exit code is 1 for all that can go wrong; it says in its own lines whether a package was built",
 	"internal/campaign/flaky/native.go":     "it runs a test as users do, without -json, which would make the test verbose; only these lines tell a failed build from a failed test",
-	"internal/runner/pool/process.go":       "it takes the framing away before it hands on what a test has printed",
+	"internal/search/pool/process.go":       "it takes the framing away before it hands on what a test has printed",
 }
 
 // readsReleased are the files that may look for sentences of a release, which can't change any more.

@@ -13,7 +13,7 @@ type rule struct {
 
 // product stands for all packages below internal that are no tools for development.
 const product = "base/... toolchain/... launcher reexec/... kernel/... trace decode/... explain/... hooks/... " +
-	"machine/... requests faults plan mutants worker cover samebug sweep viewer runner/... campaign/..."
+	"machine/... requests faults plan mutants worker cover samebug search/... viewer runner/... campaign/..."
 
 // command returns the directories of some packages of the command.
 func command(names string) string {
@@ -101,7 +101,7 @@ var rules = []rule{
 	{"internal/requests", "base/outside", "it speaks HTTP, in a world or outside of one"},
 	{"internal/stackplan", "", "it is what sim/compose and the command have in common"},
 	{"internal/mutants", "base/source kernel/patched", "it changes sources, and counts"},
-	{"internal/worker", "base/inputs base/outside base/processes base/shell base/source faults mutants plan",
+	{"internal/worker", "kernel base/inputs base/outside base/processes base/shell base/source faults mutants plan",
 		"it is what processes have in common"},
 	{"internal/decode/traffic", "base/secrets trace", "it reads what was recorded, and is given the means to build"},
 	{"internal/explain/action", "trace", "it is the one reader of events"},
@@ -111,7 +111,8 @@ var rules = []rule{
 	{"internal/explain/story", "base/outside base/source trace explain/action explain/follow explain/hang",
 		"it tells what was recorded, whoever recorded it"},
 	{"internal/viewer", "base/outside trace explain/follow explain/story", "it shows what was recorded, whoever recorded it"},
-	{"internal/sweep", "base/prng base/source faults plan worker", "it is given a function that runs worlds"},
+	{"internal/search", "base/prng faults plan samebug search/pool worker", "it serves both tests and campaigns"},
+	{"internal/search/sweep", "base/prng base/source faults plan search/pool worker", "it is given a pool"},
 	{"internal/samebug", "faults plan trace worker", "it compares failures, whoever has found them"},
 	{"internal/cover", "base/outside base/source base/wholefile faults hooks/site worker",
 		"it adds up outcomes, whoever has run their worlds"},
@@ -122,18 +123,22 @@ var rules = []rule{
 	{"internal/runner/watched", "base/cache base/outside base/source base/wholefile mutants reexec/link runner/options " +
 		"toolchain",
 		"it builds a binary, and does not run it"},
-	{"internal/runner/pool", "base/shell faults kernel mutants plan runner/options trace worker",
+	{"internal/search/pool", "base/shell kernel plan trace worker",
 		"it hands tasks on, and does not judge what comes of them"},
-	{"internal/runner/variations", "base/prng faults hooks/site plan runner/pool", "it makes cases, and runs none"},
+	{"internal/runner/variations", "base/prng faults hooks/site plan search/pool", "it makes cases, and runs none"},
 	{"internal/runner/report", "base/outside base/shell base/source base/wholefile cover faults kernel plan " +
-		"runner/catalogue runner/options runner/pool trace explain/story viewer worker",
+		"runner/catalogue runner/options search/pool trace explain/story viewer worker",
 		"it is given values, and runs no world"},
-	{"internal/runner/cause", "base/prng base/source faults kernel mutants plan runner/pool runner/variations " +
+	{"internal/runner/cause", "base/prng base/source faults kernel mutants plan search/pool runner/variations " +
 		"runner/watched samebug worker", "it is given a pool, and writes no report"},
-	{"internal/runner/trial", "base/shell base/source faults plan runner/options runner/pool runner/report " +
-		"runner/variations explain/story samebug sweep worker", "it is given a function that runs worlds"},
+	{"internal/runner/trial", "base/shell base/source faults plan runner/options search/pool runner/report " +
+		"runner/variations explain/story samebug search/sweep worker", "it is given a function that runs worlds"},
+	{"internal/runner/accept", "base/shell plan runner/options samebug search/pool", "it reads files, and runs no world"},
+	{"internal/runner/pipeline", "base/outside base/source decode/traffic explain/... faults plan reexec runner/accept " +
+		"runner/cause runner/options runner/report runner/shrink runner/trial runner/variations samebug search/pool " +
+		"trace worker", "it is given a host that runs worlds, and prints nothing"},
 	{"internal/runner", "base/outside base/prng base/project base/shell base/source cover faults kernel mutants plan " +
-		"reexec/... runner/... samebug sweep trace decode/... explain/... worker",
+		"reexec/... runner/... samebug search/... trace decode/... explain/... worker",
 		"it is given a function that runs a world, and knows nothing of what is in one"},
 
 	{"sim/prop", "sim/internal/hook", "production code imports it"},
@@ -169,7 +174,7 @@ var rules = []rule{
 	{"sim/internal/container", "base/installed base/source base/users disk hooks kernel kernel/turn machine " +
 		"machine/goproc machine/provision reexec/link sim/internal/control sim/internal/node trace worker",
 		"it supervises nodes, and sees its world through an interface"},
-	{"sim/internal/record", "base/secrets base/source decode/traffic hooks kernel kernel/turn machine runner/pool sim/internal/node " +
+	{"sim/internal/record", "base/secrets base/source decode/traffic hooks kernel kernel/turn machine search/pool sim/internal/node " +
 		"sim/internal/place sim/internal/quote trace worker", "it only looks on, and changes no run"},
 	{"sim/internal/hook", "", "production code imports it"},
 	{"sim", product + " checker/... clock disk net sim/...", "it puts a world together"},
@@ -181,7 +186,7 @@ var rules = []rule{
 		"it orders what was found, whoever ran it"},
 	{"internal/campaign/shard", "", "it only counts"},
 	{"internal/campaign", "base/cache base/outside base/prng base/secrets base/source campaign/findings " +
-		"campaign/guide campaign/shard cover faults plan samebug sweep worker",
+		"campaign/guide campaign/shard cover faults plan samebug search/... worker",
 		"it runs processes, and no world"},
 	{"internal/campaign/guide", "base/prng faults plan worker", "it chooses worlds, and runs none"},
 	{"internal/campaign/remote", "campaign plan worker",
@@ -221,9 +226,9 @@ var rules = []rule{
 	{"internal/finding/firstfailure", "base/wholefile ci/measure finding/corpus",
 		"it knows a checkout only by its command"},
 	{"internal/finding/blame", "ci/measure finding/corpus plan", "it runs tests, and reads their failure files"},
-	{"internal/finding/sight", "ci/measure finding/corpus plan runner/cause runner/pool runner/report " +
+	{"internal/finding/sight", "ci/measure finding/corpus plan runner/cause search/pool runner/report " +
 		"trace explain/story worker", "it records failures, and writes their reports as the runner does"},
-	{"internal/finding/scoreboard", "base/prng base/source ci/measure faults plan sweep worker",
+	{"internal/finding/scoreboard", "base/prng base/source ci/measure faults plan search/... worker",
 		"it builds tests, and runs their worlds"},
 	{"internal/flakytable", "campaign/flaky", "it runs the command, and counts"},
 	{"internal/ci/conform", "", "there are only tests in it"},

@@ -22,7 +22,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/ci/measure"
-	"github.com/terrella-go/terrella/internal/sweep"
+	"github.com/terrella-go/terrella/internal/search/sweep"
 )
 
 // A system is a program with known bugs. Its file adds it to systems, in an init function.

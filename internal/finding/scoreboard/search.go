@@ -14,7 +14,8 @@ import (
 	"github.com/terrella-go/terrella/internal/ci/measure"
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/sweep"
+	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/search/sweep"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -118,18 +119,20 @@ func runWorld(ctx context.Context, runner *measure.Worker, number uint64) (w wor
 
 // addStep runs a step of a test's sweeps, as a campaign does after a seed.
 func (w *world) addStep(ctx context.Context, runner *measure.Worker, sweeps *sweep.Series, n uint64) (err error) {
-	run := func(c plan.Case, survey *worker.Survey) (out *worker.Outcome) {
-		err = runner.Ask(ctx, &worker.Run{Case: &c, Survey: survey, Brief: true}, func(o *worker.Outcome) {
-			out, w.CPU = o, w.CPU+runner.CPU()
+	run := func(t pool.Task) (out *pool.Outcome) {
+		t.Brief = true
+		err = runner.Ask(ctx, &worker.Run{Case: &t.Case, Options: t.Options}, func(o *worker.Outcome) {
+			out = &pool.Outcome{Case: t.Case, Outcome: *o}
+			w.CPU += runner.CPU()
 		})
 		if crash := new(measure.Crash); errors.As(err, &crash) {
-			out, err = &worker.Outcome{Seed: plan.Number(c.Seed)}, nil
-			out.Failure = &worker.Failure{Property: endsProcess, Message: crash.Text}
+			out, err = &pool.Outcome{Case: t.Case}, nil
+			out.Seed, out.Failure = plan.Number(t.Seed), &worker.Failure{Property: endsProcess, Message: crash.Text}
 		}
 		return out
 	}
-	for _, one := range sweeps.Step(n, run) {
-		swept := worldOf(one.Outcome)
+	for _, one := range sweeps.Step(n, pool.Serial(run)) {
+		swept := worldOf(&one.Outcome)
 		swept.Faults = append([]string{}, faults.Texts(one.Case.Faults)...)
 		w.Swept = append(w.Swept, swept)
 	}

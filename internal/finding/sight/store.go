@@ -56,7 +56,7 @@ func (s *store) record(ctx context.Context, b *corpus.Bug, test string, failure 
 		return nil, err
 	}
 	run := func(c plan.Case) (*worker.Answer, error) {
-		return p.Ask(ctx, test, worker.Request{Run: &worker.Run{Case: &c, Record: true}}, nil)
+		return p.Ask(ctx, test, worker.Request{Run: &worker.Run{Case: &c, Options: worker.Options{Record: true}}}, nil)
 	}
 	r = new(recording)
 	if r.Case, err = failure.Case(); err != nil {

@@ -6,9 +6,10 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/variations"
 	"github.com/terrella-go/terrella/internal/runner/watched"
+	"github.com/terrella-go/terrella/internal/samebug"
+	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -56,18 +57,20 @@ type place struct {
 
 // start starts the processes that run the worlds. What they may write to is a folder, if they are confined.
 func (e *comparison) start(dir string) {
-	program := worker.Program{Binary: e.program.Binary, Memory: mendMemory}
+	test, program := e.inquiry.Test, e.inquiry.Test.Program()
+	program.Binary, program.Memory = e.program.Binary, mendMemory
 	if e.confined {
 		program.Confined = dir
 	}
+	test.Program = func() worker.Program { return program }
 	for range e.inquiry.Workers {
-		e.AddProgram(e.inquiry.Test, program)
+		e.AddLazily(test)
 	}
 }
 
 // task returns a world of the watched program.
 func (e *comparison) task(c plan.Case) pool.Task {
-	return pool.Task{Case: c, Brief: true, Points: len(e.program.Points)}
+	return pool.Task{Case: c, Options: worker.Options{Brief: true, Points: len(e.program.Points)}}
 }
 
 // compare runs the smallest plan in other schedules, without each of its faults, and with them at
@@ -149,7 +152,7 @@ func (e *comparison) otherSeeds() {
 		left -= e.run(others, func(o *pool.Outcome) {
 			if o.Passed() {
 				e.passing = append(e.passing, o)
-			} else if reproduces(q.Smallest.Failure, o.Failure) {
+			} else if samebug.Of(q.Smallest.Failure).ReproducedBy(o.Failure) {
 				e.alike = append(e.alike, o)
 			}
 		})
@@ -180,7 +183,7 @@ func (e *comparison) sortNear(o *pool.Outcome) {
 	switch {
 	case o.Passed():
 		e.near = append(e.near, o)
-	case reproduces(e.inquiry.Smallest.Failure, o.Failure):
+	case samebug.Of(e.inquiry.Smallest.Failure).ReproducedBy(o.Failure):
 		e.failing = append(e.failing, o)
 		e.writers = append(e.writers, o.Writers...)
 	}

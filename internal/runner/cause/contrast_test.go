@@ -12,9 +12,9 @@ import (
 
 	"github.com/terrella-go/terrella/internal/explain/story"
 	"github.com/terrella-go/terrella/internal/mutants"
-	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/runner/watched"
+	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 

@@ -9,7 +9,7 @@
 // # Suspect lines
 //
 // A report names a suspect only with proof, which is a small edit with which the failing worlds pass.
-// In a campaign, or if the user asks for it, the runner looks for one in four steps:
+// If the user asks for it, the pipeline looks for one in four steps:
 //
 //  1. Package watched builds the test again, from sources that package mutants has instrumented. This
 //     binary counts the places that a world reaches, and can behave as any one mutant.

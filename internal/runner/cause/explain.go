@@ -11,8 +11,8 @@ import (
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/watched"
+	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -108,7 +108,7 @@ const ranSteps = 4096
 // ran returns the import paths of the packages in which goroutines of the failing world wait, the latest first.
 func (q *Inquiry) ran() (paths []string) {
 	steps := &kernel.Record{Room: int(min(q.Smallest.Steps+1, 4*kernel.DefaultRecord))}
-	q.Do(pool.Task{Case: q.Smallest.Case, How: pool.How{Steps: steps}, Brief: true})
+	q.Do(pool.Task{Case: q.Smallest.Case, Options: worker.Options{Steps: steps, Brief: true}})
 	for i := steps.Len() - 1; i >= 0; i -= 1 + (steps.Len()-i)*8/ranSteps { // early steps are sampled
 		for _, f := range steps.Stack(i).Frames {
 			if path := source.PackageOf(f.Func); !slices.Contains(paths, path) {

@@ -8,8 +8,9 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/mutants"
-	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/watched"
+	"github.com/terrella-go/terrella/internal/samebug"
+	"github.com/terrella-go/terrella/internal/search/pool"
 )
 
 // changes says what is different in a mutant.
@@ -118,7 +119,7 @@ func (e *comparison) menders(failing []*pool.Outcome) (found []*mending, lucky b
 			tried++
 			found, left = e.try(found, world, left, func(m *mending, o *pool.Outcome) bool {
 				// A sync breaks nothing. Another failure is another bug, which this one has hidden.
-				return mends(o, world) || m.syncs() && o.Failure != nil && !reproduces(e.inquiry.First.Failure, o.Failure)
+				return mends(o, world) || m.syncs() && o.Failure != nil && !samebug.Of(e.inquiry.First.Failure).ReproducedBy(o.Failure)
 			})
 		}
 	}

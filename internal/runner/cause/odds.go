@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/variations"
 	"github.com/terrella-go/terrella/internal/samebug"
+	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -97,7 +97,7 @@ var exactTime = regexp.MustCompile(`\d(µs|ns)\b|\.\d{6,9}(s\b| [+-]\d{4} )`)
 func (q *Inquiry) passesExact(c plan.Case, steps uint64) bool {
 	for i := range uint64(exactRuns) {
 		c.Luck = variations.FirstSeed + i
-		if o := q.Do(pool.Task{Case: c, How: pool.How{Exact: true, MaxSteps: steps}}); o.Failure != nil {
+		if o := q.Do(pool.Task{Case: c, Options: worker.Options{Exact: true, MaxSteps: steps}}); o.Failure != nil {
 			return false
 		}
 	}
@@ -107,11 +107,11 @@ func (q *Inquiry) passesExact(c plan.Case, steps uint64) bool {
 func (q *Inquiry) fails(cases []plan.Case) int {
 	tasks := make([]pool.Task, len(cases))
 	for i, c := range cases {
-		tasks[i] = pool.Task{Case: c, Brief: true}
+		tasks[i] = pool.Task{Case: c, Options: worker.Options{Brief: true}}
 	}
 	n := 0
 	for o := range q.Each(tasks) {
-		if reproduces(q.First.Failure, o.Failure) {
+		if samebug.Of(q.First.Failure).ReproducedBy(o.Failure) {
 			n++
 		}
 		if q.Late() {
@@ -164,5 +164,3 @@ func (w Weight) Siblings(failing plan.Case) (others []plan.Case) {
 	}
 	return others
 }
-
-func reproduces(a, b *worker.Failure) bool { return samebug.Reproduces(samebug.Of(a), samebug.Of(b)) }

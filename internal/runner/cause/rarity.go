@@ -4,8 +4,10 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/variations"
+	"github.com/terrella-go/terrella/internal/samebug"
+	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/worker"
 )
 
 const (
@@ -47,11 +49,11 @@ func (q *Inquiry) rate(in plan.Variation, base *pool.Outcome, vary func(number u
 	for {
 		tasks := make([]pool.Task, oddsRuns)
 		for i := range tasks {
-			tasks[i] = pool.Task{Case: vary(uint64(rate.Of + i)), How: pool.How{Check: true}, Brief: true}
+			tasks[i] = pool.Task{Case: vary(uint64(rate.Of + i)), Options: worker.Options{Check: true, Brief: true}}
 		}
 		for o := range q.Each(tasks) {
 			rate.Of++
-			if reproduces(q.First.Failure, o.Failure) && !variations.Exceeds(o, base) {
+			if samebug.Of(q.First.Failure).ReproducedBy(o.Failure) && !variations.Exceeds(o, base) {
 				rate.Fails++
 			}
 			left -= time.Duration(q.Test.Cost(o))

@@ -7,7 +7,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -60,9 +60,10 @@ func (q *Inquiry) Cause(same func(*worker.Failure) bool, work time.Duration) (be
 
 func (s *windowSearch) spent() bool { return s.Late() || s.runs >= windowRuns && s.work <= 0 }
 
-func (s *windowSearch) run(c plan.Case, how pool.How) *pool.Outcome {
+func (s *windowSearch) run(c plan.Case, how worker.Options) *pool.Outcome {
 	how.Unaccept = true
-	o := s.Do(pool.Task{Case: c, How: how, Brief: true})
+	how.Brief = true
+	o := s.Do(pool.Task{Case: c, Options: how})
 	s.runs, s.work = s.runs+1, s.work-time.Duration(s.Test.Cost(o))
 	return o
 }
@@ -73,7 +74,7 @@ func (s *windowSearch) fails(i int, at faults.Hit, luck uint64) bool {
 	if c.Faults[i] = at.Fault; luck != 0 {
 		c.Luck, c.FIFO = c.Luck+luck, false
 	}
-	return s.same(s.run(c, pool.How{}).Failure)
+	return s.same(s.run(c, worker.Options{}).Failure)
 }
 
 // failsIn reports whether that holds in at least so many of the other lucks.
@@ -91,7 +92,7 @@ func (s *windowSearch) failsIn(least, i int, at faults.Hit) bool {
 // same symptom.
 func (s *windowSearch) window(i int) (_ *plan.Cause, opens bool) {
 	f := s.Smallest.Case.Faults[i]
-	w := s.run(s.Smallest.Case, pool.How{Window: f.String()}).Window
+	w := s.run(s.Smallest.Case, worker.Options{Window: f.String()}).Window
 	if w == nil {
 		return nil, false
 	}

@@ -1,6 +1,7 @@
 package options
 
 import (
+	"path/filepath"
 	"runtime"
 	"runtime/debug"
 	"slices"
@@ -33,4 +34,13 @@ func Versions() plan.Versions {
 // Raced reports whether this binary was built with the race detector.
 func Raced(info *debug.BuildInfo) bool {
 	return slices.ContainsFunc(info.Settings, func(s debug.BuildSetting) bool { return s.Key == "-race" && s.Value == "true" })
+}
+
+// FromHome returns the path of a file that is named relative to the package.
+func FromHome(name string) string {
+	name = filepath.FromSlash(name)
+	if filepath.IsAbs(name) {
+		return name
+	}
+	return filepath.Join(Home, name)
 }

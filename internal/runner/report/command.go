@@ -54,3 +54,8 @@ var goTest = sync.OnceValue(func() string {
 	}
 	return command
 })
+
+// FuzzCommand returns the command that runs a campaign of one test.
+func FuzzCommand(test string) string {
+	return fmt.Sprintf("terrella fuzz %s --run %s", cmp.Or(source.TestPackage(), "."), shell.Quote(shell.RunPattern(test)))
+}

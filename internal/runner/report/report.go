@@ -11,7 +11,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/explain/story"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -160,12 +160,15 @@ func Lines(parts []plan.Part) (lines []story.Line) {
 	return lines
 }
 
-// Minimizing says in a line what a search does, how many faults and operations its best case has, and which part of
-// its budget is used.
-func Minimizing(stage string, size [2]int, done float64) string {
-	text := fmt.Sprintf("%s; the smallest so far has %s", stage, source.Count(size[0], "fault"))
-	if size[1] > 0 {
-		text += " and " + source.Count(size[1], "operation")
+// Still says that a stage of the work on a failure goes on, and how far minimizing has come.
+func Still(stage string, at worker.Progress) string {
+	text := "still " + stage
+	if at.Runs == 0 {
+		return text
 	}
-	return fmt.Sprintf("%s (%d %% of the budget used)", text, 10*int(10*done))
+	text += "; the smallest so far has " + source.Count(at.Faults, "fault")
+	if at.Operations > 0 {
+		text += " and " + source.Count(at.Operations, "operation")
+	}
+	return fmt.Sprintf("%s (%.0f %% of the budget used)", text, 100*at.Done)
 }

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/variations"
 	"github.com/terrella-go/terrella/internal/samebug"
+	"github.com/terrella-go/terrella/internal/search/pool"
 )
 
 // mostSymptoms is how many failing runs a trial keeps. The messages of one bug may all differ.

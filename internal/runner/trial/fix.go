@@ -10,18 +10,18 @@ import (
 
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/options"
-	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/runner/variations"
+	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // Own is what go test runs. The zero Own has no worlds.
 type Own struct {
-	// Worlds runs those of so many Seeds, and then a sweep if Sweeps says so.
-	Worlds iter.Seq[*pool.Outcome]
-	Seeds  int
-	Sweeps bool
+	// Worlds runs them, and Planned says how many are known of so far. Sweeps says that they include a sweep.
+	Worlds  iter.Seq[*pool.Outcome]
+	Planned func() int
+	Sweeps  bool
 	// Vacuous says afterwards why those worlds have checked nothing, if that fails the test.
 	Vacuous func() []string
 	// Saved replay the plans of the test's other failure files.
@@ -78,7 +78,7 @@ func (t *Trial) runOwn(own Own, name string) {
 	n := begin("in " + name)
 	for o := range own.Worlds {
 		t.count(n, o)
-		of := max(own.Seeds, n.Runs)
+		of := max(own.Planned(), n.Runs)
 		t.tell(worker.Progress{Stage: "running " + name, Runs: n.Runs, Of: of, Done: float64(n.Runs) / float64(of)})
 		if answered() || o.Failure != nil && o.Failure.Machine { // that spoils the worlds after it
 			return

@@ -11,8 +11,8 @@ import (
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/options"
-	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/variations"
+	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -230,7 +230,7 @@ func TestRateOfOneFailureIsNotTrusted(t *testing.T) {
 
 // fourSeeds returns the own worlds of a fake test.
 func fourSeeds(w Worlds) Own {
-	own := Own{Seeds: 4, Vacuous: func() []string { return nil }}
+	own := Own{Planned: func() int { return 4 }, Vacuous: func() []string { return nil }}
 	own.Worlds = func(yield func(*pool.Outcome) bool) {
 		for seed := uint64(11); seed <= 14; seed++ {
 			if !yield(w.Do(pool.Task{Case: plan.Case{Seed: seed}})) {
@@ -268,7 +268,11 @@ func TestNoFixHoldsWhileTheTestFails(t *testing.T) {
 			f.PlanHash = 1
 		}
 		trial := New(w, f, c, false)
-		v := trial.Verify(0, Own{Worlds: slices.Values(tt.worlds), Saved: tt.saved, Vacuous: func() []string { return tt.vacuous }})
+		v := trial.Verify(0, Own{
+			Worlds: slices.Values(tt.worlds), Saved: tt.saved,
+			Planned: func() int { return len(tt.worlds) },
+			Vacuous: func() []string { return tt.vacuous },
+		})
 		text := trial.DescribeFix("TestX", v)
 		if v.Failed() == (tt.want == "the fix holds") || len(trial.Failing()) != tt.files || !regexp.MustCompile(tt.want).MatchString(text) {
 			t.Errorf("with %s, verify saves %d runs and says:\n%s", what, len(trial.Failing()), text)

@@ -1,7 +1,6 @@
 package trial
 
 import (
-	"iter"
 	"slices"
 	"strings"
 	"time"
@@ -9,9 +8,9 @@ import (
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/variations"
-	"github.com/terrella-go/terrella/internal/sweep"
+	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/search/sweep"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -68,20 +67,13 @@ func (t *Trial) sweep(only sweep.Filter, work time.Duration) (complete bool) {
 		}
 	}
 	n, luck := t.swept, uint64(t.swept.passed)
-	s := sweep.Sweep[*pool.Outcome]{Seed: t.Base.Case.Seed, Faults: max(len(t.sweptFaults()), 1), Only: only}
-	s.Each = func(cases []plan.Case, survey *worker.Survey) iter.Seq2[*pool.Outcome, *worker.Outcome] {
-		return func(yield func(*pool.Outcome, *worker.Outcome) bool) {
-			for _, c := range cases {
-				c.Luck = luck
-				o := t.run(pool.Task{Case: c, How: pool.How{Survey: survey}})
-				if !yield(o, &o.Outcome) {
-					return
-				}
-			}
-		}
+	s := sweep.Sweep{Seed: t.Base.Case.Seed, Faults: max(len(t.sweptFaults()), 1), Only: only}
+	inSchedule := func(task pool.Task) *pool.Outcome {
+		task.Luck = luck
+		return t.run(task)
 	}
 	runs, passed := 0, 0
-	for o := range s.Worlds {
+	for o := range s.Worlds(pool.Serial(inSchedule)) {
 		runs++
 		if t.count(n, o) {
 			passed++

@@ -14,9 +14,9 @@ import (
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/options"
-	"github.com/terrella-go/terrella/internal/runner/pool"
 	"github.com/terrella-go/terrella/internal/runner/variations"
 	"github.com/terrella-go/terrella/internal/samebug"
+	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -109,7 +109,7 @@ const (
 func New(w Worlds, f *options.File, c plan.Case, twice bool) *Trial {
 	t := &Trial{worlds: w, file: (*kept)(f), edited: f.Edited(), points: make(map[string]bool)}
 	if t.Base = w.First; t.Base == nil {
-		t.Base = t.run(pool.Task{Case: c, Verify: twice})
+		t.Base = t.run(pool.Task{Case: c, Options: worker.Options{Verify: twice}})
 	}
 	t.varier = variations.Of(c, f.Met, max(t.Base.Elapsed, time.Duration(f.Found.Time)))
 	for _, v := range t.varier.All(!t.Base.Fit.Scripted && !t.Base.Fit.Exceeded) {

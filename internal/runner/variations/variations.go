@@ -10,7 +10,7 @@ import (
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/hooks/site"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/search/pool"
 )
 
 // FirstSeed is the first of the numbers from which other schedules are drawn.

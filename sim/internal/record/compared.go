@@ -6,7 +6,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/machine"
-	"github.com/terrella-go/terrella/internal/runner/pool"
+	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/sim/internal/node"
 	"github.com/terrella-go/terrella/sim/internal/place"
 )

@@ -27,7 +27,7 @@ import (
 	"github.com/terrella-go/terrella/internal/campaign/shard"
 	"github.com/terrella-go/terrella/internal/cover"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/sweep"
+	"github.com/terrella-go/terrella/internal/search/sweep"
 )
 
 // A fuzz holds the flags of the verb.

@@ -1,0 +1,77 @@
+// Package accept reads the failure files that a test has given to sim.World.AcceptFile, and compares
+// worlds with them.
+package accept
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"sync"
+
+	"github.com/terrella-go/terrella/internal/base/shell"
+	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/options"
+	"github.com/terrella-go/terrella/internal/samebug"
+	"github.com/terrella-go/terrella/internal/search/pool"
+)
+
+// files has those that were read, by the names that tests have given.
+var files sync.Map
+
+// Read returns a failure file that a test wants to accept, or says why that is not possible.
+func Read(name string) (*plan.File, error) {
+	if f, ok := files.Load(name); ok {
+		return f.(*plan.File), nil
+	}
+	f, err := plan.ReadFile(options.FromHome(name))
+	switch {
+	case err != nil:
+		return nil, err
+	case f.Cause == nil && f.Shrunk != nil && f.Plan.Faults != nil && len(*f.Plan.Faults) == 0:
+		return nil, fmt.Errorf("the failure of %s needs no fault, so no world can avoid it; use Accept", name)
+	case f.Cause == nil || len(f.Cause.Sites) == 0:
+		return nil, fmt.Errorf("%s names no guilty fault, because it is not minimized or is from an earlier release; "+
+			"take out this call, and then accept the file that this command writes:\n    terrella replay %s --smaller",
+			name, shell.File(name))
+	}
+	files.Store(name, f)
+	return f, nil
+}
+
+// Failures yields the names and the failures of the files that a world accepts.
+func Failures(o *pool.Outcome) iter.Seq2[string, *samebug.Failure] {
+	return func(yield func(string, *samebug.Failure) bool) {
+		for _, a := range o.Accepted {
+			if !a.File || a.Lifted {
+				continue
+			}
+			// If the file can't be read, the world has failed for that.
+			file, err := Read(a.Name)
+			if err == nil && !yield(a.Name, samebug.In(file).With(cmp.Or(a.Moved, file.Cause))) {
+				return
+			}
+		}
+	}
+}
+
+// Saved reports whether a world accepts what a file has saved: by that very file, or by one that
+// covers it. The file's plan may have another failure by now.
+func Saved(o *pool.Outcome, f *options.File) bool {
+	for name := range Failures(o) {
+		known, _ := Read(name) // was read already
+		if options.FromHome(name) == options.FromHome(f.Name) || samebug.Covers(samebug.In(known), samebug.In(f.File)) {
+			return true
+		}
+	}
+	return false
+}
+
+// Resembles reports whether a world has failed with the symptom of an accepted file.
+func Resembles(o *pool.Outcome) bool {
+	for _, known := range Failures(o) {
+		if samebug.CoversSymptom(known, samebug.Of(o.Failure)) {
+			return true
+		}
+	}
+	return false
+}

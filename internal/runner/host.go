@@ -1,0 +1,124 @@
+package runner
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/options"
+	"github.com/terrella-go/terrella/internal/runner/races"
+	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/worker"
+)
+
+// A host runs the worlds of a test in this process, one at a time. It implements [pipeline.Host].
+type host struct {
+	console *console
+	program Program
+	test    pool.Test
+	command func(seed uint64, file string) string
+	fresh   bool // each world is sent to a new process instead
+	cold    bool // no world needs a run that warms the process up
+
+	mu      sync.Mutex // held while a world runs
+	around  surroundings
+	failed  bool         // the test had failed when the last world began
+	longest atomic.Int64 // nanoseconds that a world has taken
+	second  secondRuns
+}
+
+// begin notes the state of the process, to which it returns after each world.
+func (h *host) begin() {
+	h.around.save()
+	h.failed = h.console.t.Failed()
+}
+
+// warm runs the first world of a process once more than it counts, and returns that run or nil. It fills
+// what a process makes once and keeps, such as the caches of package reflect, so that this can't move the
+// schedule of any world that counts. A data race that it finds counts for the next run.
+func (h *host) warm(c plan.Case) *pool.Outcome {
+	if h.cold {
+		return nil
+	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.once(pool.Task{Case: c})
+}
+
+func (h *host) Run(t pool.Task) *pool.Outcome {
+	began := time.Now()
+	defer func() {
+		if took := int64(time.Since(began)); took > h.longest.Load() {
+			h.longest.Store(took)
+		}
+	}()
+	if h.fresh {
+		return h.test.RunFresh(context.Background(), t)
+	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	run := h.once
+	if t.Verify {
+		run = h.twice
+	}
+	o := h.judge(run(t))
+	if o.Divergence != "" { // it quotes events
+		o.Divergence = o.Trace(trace.Meta{}).Secrets.Mask(o.Divergence)
+	}
+	return o
+}
+
+// judge fails a world that passed, if the test has failed meanwhile.
+func (h *host) judge(o *pool.Outcome) *pool.Outcome {
+	reports, failed := races.Read(), h.console.t.Failed()
+	switch {
+	case o.Failure != nil || !failed || h.failed:
+	case options.Versions().Race:
+		o.Failure = raceFailure(reports)
+	default:
+		o.Failure = &worker.Failure{Message: "a goroutine outside of the world has failed the test", Machine: true}
+	}
+	h.failed = failed
+	return o
+}
+
+// once runs a world in this process.
+func (h *host) once(t pool.Task) *pool.Outcome {
+	defer h.around.restore()
+	defer races.Collect()()
+	return h.program.Run(t.Case, t.Options)
+}
+
+func (h *host) RunUntil(ctx context.Context, t pool.Task) *pool.Outcome {
+	if h.fresh {
+		return h.test.RunFresh(ctx, t)
+	}
+	t.Stop = new(atomic.Bool)
+	defer context.AfterFunc(ctx, func() { t.Stop.Store(true) })()
+	return h.Run(t)
+}
+
+func (h *host) Simplify(c plan.Case, fails func(plan.Case) bool) { h.program.Simplify(c, &h.mu, fails) }
+func (h *host) Turn(c plan.Case, others []plan.Case) string      { return h.program.Turn(c, others) }
+func (h *host) Interrupted() bool                                { return h.console.interrupted.Load() }
+
+// lateWorlds is how many worlds a report may take at the end.
+const lateWorlds = 8
+
+// started is about when the timeout of the test binary began to run.
+var started = time.Now()
+
+func (h *host) Late() bool {
+	at := h.test.Deadline
+	reserve := at.Sub(started)/10 + lateWorlds*time.Duration(h.longest.Load())
+	return h.Interrupted() || !at.IsZero() && time.Until(at) < reserve
+}
+
+// timeoutElsewhere limits a world in a new process, which may wait for something that this one holds, such
+// as a port.
+func (h *host) timeoutElsewhere() (context.Context, context.CancelFunc) {
+	return context.WithTimeout(context.Background(), 20*time.Second+10*time.Duration(h.longest.Load()))
+}

@@ -1,0 +1,99 @@
+package pipeline
+
+import (
+	"github.com/terrella-go/terrella/internal/explain/story"
+	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/cause"
+	"github.com/terrella-go/terrella/internal/runner/options"
+	"github.com/terrella-go/terrella/internal/runner/report"
+	"github.com/terrella-go/terrella/internal/runner/trial"
+	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/worker"
+)
+
+// An Explanation is a failing world as it was recorded, and what that shows.
+type Explanation struct {
+	Run   *trace.Run   // nil if the world is too long to be recorded
+	Story *story.Story // nil then, and also if the world does not fail when it is recorded
+
+	twin      *plan.Twin  // nil if no similar run passes
+	suspects  []plan.Part // the lines at which a small edit fixes the failure
+	noSuspect string      // why there are none
+}
+
+func (v *investigation) explain(r Result, wantsSuspects bool) Explanation {
+	if wantsSuspects {
+		v.Observer.Stage("looking for a suspect line")
+		r.Explanation.suspects, r.Explanation.noSuspect = v.inquiry(r).Explain()
+	}
+	v.Observer.Stage("writing the report")
+	if run := r.lastReplay().recorded; run != nil {
+		v.Remember(r.First.Case, run)
+	}
+	file := v.File(&r)
+	e := v.compare(r.Smallest(), r.Saved.Name, report.Known(file), cause.TwinSearch{Always: inAllSchedules(file)})
+	e.suspects, e.noSuspect = r.Explanation.suspects, r.Explanation.noSuspect
+	return e
+}
+
+// Explain runs the last stage alone, for a failure that has no file.
+func (p *Pipeline) Explain(o *pool.Outcome) Explanation {
+	return p.compare(o, "", story.Known{}, cause.TwinSearch{Replay: true})
+}
+
+// ExplainSaved runs the last stage alone, for a saved failure that has occurred again in a trial.
+func (p *Pipeline) ExplainSaved(q Request, f *options.File, t *trial.Trial) *Result {
+	r := Result{Request: q, Saved: Saved{Name: f.Name, File: f.File}}
+	known, twins := t.Known(), cause.TwinSearch{Replay: true}
+	if q.First == t.Base {
+		twins.Saved, twins.Always = f.Twin, inAllSchedules(f.File)
+	}
+	if q.Suspects && !q.First.Failure.Machine {
+		p.Observer.Step("looking for a suspect line")
+		parts, why := p.begin(q).inquiry(r).Explain()
+		known.Lines, known.NoSuspect = report.Lines(parts), why
+	}
+	r.Explanation = p.compare(q.First, f.Name, known, twins)
+	return &r
+}
+
+// compare records a world that fails, and compares it with its twin. The failure file is the one to name in
+// the command that repeats the run.
+func (p *Pipeline) compare(o *pool.Outcome, file string, known story.Known, twins cause.TwinSearch) (e Explanation) {
+	if o.Steps > MostRecordedSteps || o.Failure.Machine || p.Host.Late() {
+		return e
+	}
+	e.Run = p.Record(o.Case, file)
+	if e.Run.Failure == "" {
+		return e
+	}
+	var passing *pool.Outcome
+	e.twin = twins.Find(o.Detail(), o.Failure, func(c plan.Case) bool {
+		if p.Host.Late() {
+			return false
+		}
+		p.Observer.Step("looking for a similar run that passes")
+		other := p.Host.Run(pool.Task{Case: c, Options: worker.Options{Record: true}})
+		if !other.Passed() || other.Skipped != "" {
+			return false
+		}
+		passing, known.StoppedAt = other, 0
+		if other.Elapsed >= c.Until {
+			known.StoppedAt = c.Until
+		}
+		return true
+	})
+	if passing != nil {
+		known.Passing, known.Rescheduled = decoded(passing.Trace(trace.Meta{})), e.twin.Redraw != 0
+	}
+	e.Story = story.Of(e.Run, known)
+	e.Story.Keep(e.Run)
+	return e
+}
+
+// inAllSchedules reports whether the failure of a file has occurred in each of several schedules that were tried.
+func inAllSchedules(f *plan.File) bool {
+	rate := f.Rate(plan.Schedules)
+	return rate.Of > 1 && rate.Fails == rate.Of && !f.Edited()
+}

@@ -1,0 +1,29 @@
+package pipeline
+
+import (
+	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/cause"
+)
+
+// A Measurement says how often a failure occurs in worlds like its own. Later runs of the test need that
+// to tell a fix from luck.
+type Measurement struct {
+	weight cause.Weight
+	rates  []plan.Rate
+	turn   string // see Host.Turn
+}
+
+func (v *investigation) measure(r Result) (m Measurement) {
+	v.Observer.Stage("measuring how often it occurs")
+	q, c := v.inquiry(r), r.Smallest().Case
+	if !r.Brief {
+		m.weight = q.Weigh()
+	}
+	m.rates = q.Measure(r.lastReplay().outcome, m.weight)
+	v.workers.Wait()
+	if source.Library() && len(m.weight.Odds) > 0 {
+		m.turn = v.Host.Turn(c, m.weight.Siblings(c))
+	}
+	return m
+}

@@ -1,0 +1,62 @@
+package worker
+
+import (
+	"sync/atomic"
+
+	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/mutants"
+)
+
+// Options say how a world is run, in this process or in a worker. With the zero value a world is
+// only judged.
+type Options struct {
+	// Verify runs the world twice, and compares the runs.
+	Verify bool `json:"verify,omitempty"`
+	// Brief says that nobody needs the Detail of a failure.
+	Brief bool `json:"brief,omitempty"`
+	// Record keeps all events, for a trace.
+	Record bool `json:"record,omitempty"`
+	// EnforceLimits fails a world with faults that the storms of the test could not have drawn.
+	EnforceLimits bool `json:"within,omitempty"`
+	// Check looks whether the program could have drawn the values and the faults that it is given.
+	Check bool `json:"check,omitempty"`
+	// RecordTriggers notes which events the faults meet, for Outcome.Met. Together with Record it
+	// also notes the calls, for Detail.Calls.
+	RecordTriggers bool `json:"meet,omitempty"`
+	// ListCallSites, if it is not nil, asks for Outcome.Sweep.
+	ListCallSites *Survey `json:"survey,omitempty"`
+	// Window, if it is not empty, is the line of a fault that is to do nothing. It asks for
+	// Outcome.Window.
+	Window string `json:"window,omitempty"`
+	// Hits, if it is not empty, is a class of faults. It asks for Outcome.Hits.
+	Hits string `json:"hits,omitempty"`
+	// Unaccept has the failures of accepted files fail the world.
+	Unaccept bool `json:"unaccept,omitempty"`
+	// Cover asks for Outcome.Handlers. It has no effect together with Record.
+	Cover bool `json:"cover,omitempty"`
+	// Exact has work take no time, as sim.Config.ExactTime does.
+	Exact bool `json:"exact,omitempty"`
+	// MaxSteps, if it is not 0, replaces the test's own limit.
+	MaxSteps uint64 `json:"maxSteps,omitempty"`
+	// Points is how many points package mutants has added to the program, and asks for Outcome.Seen.
+	// Mutant, if it is not nil, has that program behave as one of its mutants.
+	Points int             `json:"points,omitempty"`
+	Mutant *mutants.Mutant `json:"mutant,omitempty"`
+
+	// The remaining options work only within a process.
+
+	// Steps, if it is not nil, is filled with the steps of the world.
+	Steps *kernel.Record `json:"-"`
+	// Compare, if it is not nil, ends the world at the first step that differs.
+	Compare *kernel.Record `json:"-"`
+	// Stop, if it is not nil, ends the world soon after it is set. The outcome then means nothing.
+	Stop *atomic.Bool `json:"-"`
+}
+
+// A Survey asks which faults can happen at the calls of a world.
+type Survey struct {
+	// Known are the IDs of the sites that are left out.
+	Known []uint64 `json:"known,omitempty"`
+	// Operations asks for Outcome.Operations.
+	Operations bool `json:"operations,omitempty"`
+}
