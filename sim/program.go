@@ -104,6 +104,10 @@ func (p *program) run(c plan.Case, h how) *outcome {
 	if h.Cover = h.Cover && branches == nil; h.Cover {
 		branches = &coverage.Branches
 	}
+	if survey := h.ListCallSites; survey != nil && survey.Operations && !h.Record { // the baseline of a sweep
+		branches = &coverage.Branches
+		w.injector.FollowBranches(branches)
+	}
 	w.breakAt, w.unwanted = h.breakAt, h.Stop
 	if h.Steps != nil {
 		w.compared = record.NewComparison(w.nodes)

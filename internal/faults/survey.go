@@ -3,7 +3,6 @@ package faults
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"github.com/terrella-go/terrella/internal/hooks/site"
 )
@@ -22,6 +21,7 @@ type survey struct {
 	aimed     map[string]*surveyedCall // at which faults have begun, by their lines
 	struck    []struck                 // the faults whose moments have come
 	truncated bool
+	sequence  sequence
 }
 
 // mostSurveyed limits the calls that a survey notes.
@@ -66,6 +66,8 @@ type surveyedCall struct {
 	answer        *surveyedCall // the first that has followed a request on its connection
 	request       *surveyedCall // that it is the first answer to
 	caller        *site.Path    // of the latest request on its connection that has a known one, or nil
+	next          *surveyedSite // that the same task has called next, or nil
+	branches      int           // how many different ones the program had taken by then
 }
 
 // A statement tells apart the requests of one site. A library may send all of them from one
@@ -123,6 +125,7 @@ func (s *survey) add(c *reached, due []Fault) {
 	s.writers[c.Node] = s.writers[c.Node] || c.Kind == site.Write
 	s.byNode[own], at.calls = append(s.byNode[own], call), append(at.calls, call)
 	s.calls = append(s.calls, call)
+	s.sequence.add(call)
 	for _, f := range due {
 		s.aimed[f.String()] = call
 	}
@@ -163,49 +166,6 @@ func (s *survey) pair(c *surveyedCall, port uint16) {
 	if c.before != nil && (c.site.commits || c.Commits()) {
 		c.statement.after = c.before.stack
 	}
-}
-
-// mostStatements is how many a site may have. If it seems to have more, they are data.
-const mostStatements = 8
-
-// chosen returns the calls of a site that get faults: the first of each statement, and the last of
-// a burst.
-func (s *surveyedSite) chosen(end time.Duration) (first, last []*surveyedCall) {
-	var lists [][]*surveyedCall
-	for _, c := range s.calls {
-		i := slices.IndexFunc(lists, func(l []*surveyedCall) bool { return l[0].statement == c.statement })
-		if i < 0 && len(lists) == mostStatements {
-			lists = [][]*surveyedCall{s.calls}
-			break
-		}
-		if i < 0 {
-			i, lists = len(lists), append(lists, nil)
-		}
-		lists[i] = append(lists[i], c)
-	}
-	for _, calls := range lists {
-		first = append(first, calls[0])
-		if c := lastOfBurst(calls, end); c != calls[0] {
-			last = append(last, c)
-		}
-	}
-	return first, last
-}
-
-// lastOfBurst returns the second call or a later one after which a long pause follows, so that no
-// further call soon repairs what goes wrong there. It is the earliest whose pause is at least half
-// of the longest.
-func lastOfBurst(calls []*surveyedCall, end time.Duration) *surveyedCall {
-	if len(calls) == 1 {
-		return calls[0]
-	}
-	var pauses []time.Duration
-	for i := 2; i < len(calls); i++ {
-		pauses = append(pauses, calls[i].at-calls[i-1].at)
-	}
-	pauses = append(pauses, max(end-calls[len(calls)-1].at, 0))
-	longest := slices.Max(pauses)
-	return calls[1+slices.IndexFunc(pauses, func(d time.Duration) bool { return 2*d >= longest })]
 }
 
 // moment returns the words by which a plan finds a call, if it waits for it from the beginning of a

@@ -87,6 +87,9 @@ func (b *Branches) Set(yield func(Branch) bool) {
 	}
 }
 
+// Len returns how many branches such a world has taken so far.
+func (b *Branches) Len() int { return len(b.noted.filled) }
+
 // A Taken is one time that a goroutine has taken a branch.
 type Taken struct {
 	Branch    Frame

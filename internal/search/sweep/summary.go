@@ -36,6 +36,7 @@ func (s *Sweep) Summary() string {
 	if s.truncated {
 		gaps = append(gaps, "the later calls of a world that has made too many")
 	}
+	gaps = append(gaps, s.gaps...)
 	text := "the sweep ran " + source.Count(s.ran, "world")
 	if gaps != nil {
 		text += ", and has left out " + source.List(gaps)

@@ -39,6 +39,7 @@ type Sweep struct {
 	missed       int  // worlds whose call did not come
 	thinned      bool // a world has left out operations
 	truncated    bool
+	gaps         []string  // see faults.Sweep
 	sites        []*target // in the order in which they were found
 }
 
@@ -96,6 +97,14 @@ func (s *Sweep) count(o *pool.Outcome, round int) {
 		s.missed++
 	}
 	s.thinned = s.thinned || o.Case.Chosen
-	s.truncated = s.truncated || o.Sweep != nil && o.Sweep.Truncated
+	if o.Sweep == nil { // its process has died
+		return
+	}
+	s.truncated = s.truncated || o.Sweep.Truncated
+	for _, gap := range o.Sweep.Gaps {
+		if !slices.Contains(s.gaps, gap) {
+			s.gaps = append(s.gaps, gap)
+		}
+	}
 	s.sites = append(s.sites, discover(o, round+1, s.sites)...)
 }
