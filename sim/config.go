@@ -2,12 +2,15 @@ package sim
 
 import (
 	"fmt"
+	"reflect"
 	"regexp"
+	"runtime"
 	"testing"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/runner"
+	"github.com/terrella-go/terrella/internal/search"
 )
 
 // A Strategy decides which goroutine runs next.
@@ -28,7 +31,9 @@ func (s Strategy) String() string { return kernel.Strategy(s).String() }
 
 // A Config says how a test's worlds run. The zero Config is what [Test] uses.
 type Config struct {
-	// Runs is the number of worlds, each with its own seed. 0 means 32.
+	// Runs is the number of worlds, each with its own seed. With 0 a test runs 32, and then goes on
+	// until it has taken about as many steps as fit into two seconds. It keeps to 32 under -short, and if it
+	// could notice more, for example because it counts its worlds.
 	Runs int
 	// Seed and the test's name determine the seeds of the worlds. Any number will do.
 	Seed uint64
@@ -91,15 +96,16 @@ type Config struct {
 	// beginning of each world, or use Fresh.
 	Restore any
 
-	saved    *[]savedVariable // see Restore
-	maxWait  uint64           // MaxSteps while the test's function waits for anything but time
-	existing bool             // see Existing
-	servers  bool             // such a test has some; they share caches with the real process, unlike the test
+	saved     *[]savedVariable // see Restore
+	maxWait   uint64           // MaxSteps while the test's function waits for anything but time
+	openEnded bool             // more worlds than Runs may run
+	existing  bool             // see Existing
+	servers   bool             // such a test has some; they share caches with the real process, unlike the test
 }
 
 // Defaults of a Config.
 const (
-	defaultRuns      = 32
+	defaultRuns      = search.FirstSeeds
 	defaultMaxSteps  = 1_000_000_000
 	defaultMaxWait   = 20_000_000
 	defaultMaxStill  = 1_000_000
@@ -140,7 +146,7 @@ func (c Config) validate() (Config, error) {
 		c.Runs = flags.Runs
 	}
 	if c.Runs == 0 {
-		c.Runs = defaultRuns
+		c.Runs, c.openEnded = defaultRuns, !c.existing && !testing.Short()
 	}
 	if c.MaxSteps == 0 {
 		c.MaxSteps, c.maxWait = defaultMaxSteps, defaultMaxWait
@@ -161,15 +167,19 @@ func (c Config) validate() (Config, error) {
 }
 
 // worlds returns how many worlds a test has, and where they run.
-func (c Config) worlds() runner.Config {
-	return runner.Config{
+func (c Config) worlds(fn func(*World)) runner.Config {
+	out := runner.Config{
 		Runs: c.Runs, Seed: c.Seed, Sweep: c.Sweep, Parallel: c.Parallel, Fresh: c.Fresh,
 		Planted: c.Planted, Expect: c.Expect, Cold: c.existing && !c.servers,
 	}
+	if c.openEnded {
+		out.More = runtime.FuncForPC(reflect.ValueOf(fn).Pointer())
+	}
+	return out
 }
 
-// Test runs fn in a new world for each of 32 seeds, and fails t at the first world that fails. The
-// test must not be parallel.
+// Test runs fn in a new world for each of at least 32 seeds, and fails t at the first world that
+// fails. Cheap worlds get more seeds; see [Config.Runs]. The test must not be parallel.
 func Test(t *testing.T, fn func(*World)) {
 	t.Helper()
 	Config{}.Test(t, fn)

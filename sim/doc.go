@@ -15,7 +15,7 @@
 //
 // # Worlds and nodes
 //
-// A [World] is one simulated run of the test's function, and [Test] runs 32 of them with different seeds.
+// A [World] is one simulated run of the test's function, and [Test] runs at least 32, with different seeds.
 // Only one goroutine runs at a time. It can be preempted at each scheduling point: a lock, channel
 // operation, select, wait group, go statement, atomic operation or system call. Time is virtual, and
 // jumps to the next timer when no goroutine can run. The same seed gives the same world on any machine,

@@ -42,7 +42,7 @@ func (c Config) Fuzz(f *testing.F, fn func(*World)) {
 		t.Helper()
 		defer resetGenerators()()
 		p := &program{t: t, config: c, fn: fn}
-		r := runner.New(t, p, c.worlds(), flags)
+		r := runner.New(t, p, c.worlds(fn), flags)
 		if r.Asked() {
 			if !served {
 				served = true

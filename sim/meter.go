@@ -19,6 +19,7 @@ type meter struct {
 	seed        uint64
 	tell        func(seed uint64, virtual, real time.Duration)
 	began, told time.Time
+	pause       time.Duration         // before the next line
 	samples     map[kernel.Sample]int // without their times
 }
 
@@ -28,7 +29,9 @@ func (p *program) newMeter(seed uint64) *meter {
 		return nil
 	}
 	now := time.Now()
-	return &meter{seed: seed, tell: p.tellSlow, began: now, told: now, samples: make(map[kernel.Sample]int)}
+	return &meter{
+		seed: seed, tell: p.tellSlow, began: now, told: now, pause: slowEvery, samples: make(map[kernel.Sample]int),
+	}
 }
 
 // sampler returns the function for kernel.Config.Sample. M may be nil.
@@ -37,8 +40,8 @@ func (m *meter) sampler() func(kernel.Sample) {
 		return nil
 	}
 	return func(s kernel.Sample) {
-		if now := time.Now(); now.Sub(m.told) >= max(slowEvery, m.told.Sub(m.began)) { // ever more rarely
-			m.told = now
+		if now := time.Now(); now.Sub(m.told) >= m.pause {
+			m.told, m.pause = now, min(2*m.pause, time.Minute)
 			m.tell(m.seed, s.Elapsed, now.Sub(m.began))
 		}
 		s.Elapsed = 0

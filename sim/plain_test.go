@@ -57,7 +57,7 @@ func replayPlanted(t *testing.T, env []string, args ...string) (string, int) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.Command(binary, args...)
+	cmd := exec.Command(binary, append(fewWorlds(), args...)...)
 	cmd.Dir = filepath.Join("testdata", "planted")
 	cmd.Env = append(os.Environ(), "TERRELLA_DIR=none")
 	cmd.Env = append(cmd.Env, env...)
@@ -100,7 +100,7 @@ func runPlanted(t *testing.T, args ...string) (string, int) {
 			args[i] = "-test." + strings.TrimPrefix(a, "-")
 		}
 	}
-	cmd := exec.Command(binary, args...)
+	cmd := exec.Command(binary, append(fewWorlds(), args...)...)
 	cmd.Dir, cmd.Env = filepath.Join("testdata", "planted"), append(os.Environ(), "TERRELLA_DIR="+t.TempDir())
 	out, err := cmd.CombinedOutput()
 	if err != nil && cmd.ProcessState == nil {
@@ -251,11 +251,11 @@ func TestPlainGoTestPassesThrough(t *testing.T) {
 		want []string
 		not  []string
 	}{
-		{"run and v", []string{"-v", "-run=^TestPass$"}, 0, []string{"=== RUN   TestPass\n", "--- PASS: TestPass",
+		{"run and v", []string{"-v", "-short", "-run=^TestPass$"}, 0, []string{"=== RUN   TestPass\n", "--- PASS: TestPass",
 			"sim: TestPass: 32 seeds, ", "schedule hash 0x", "TestMain: before", "TestMain: after"}, nil},
 		{"quiet", []string{"-run=^TestPass$"}, 0, []string{"ok  \t"}, []string{"sim:", "RUN"}},
 		{"patched", []string{"-v", "-run=^TestPatched$"}, 0, []string{"--- PASS: TestPatched"}, nil},
-		{"race", []string{"-race", "-v", "-run=^(TestPass|TestPatched|TestManyLocks|TestMapOrders)$"}, 0,
+		{"race", []string{"-race", "-v", "-short", "-run=^(TestPass|TestPatched|TestManyLocks|TestMapOrders)$"}, 0,
 			[]string{"--- PASS: TestPatched", "sim: TestPass: 32 seeds"}, nil},
 		{"data race", []string{"-race", "-run=^TestDataRace$"}, 1, []string{"WARNING: DATA RACE", "TestDataRace.func1.1()", "TestDataRace failed at seed 0x", "data race: nothing puts the read at planted/planted_test.go:", "-race -run '^TestDataRace$' -sim.replay="}, nil},
 		{"tags", []string{"-tags=planted", "-run=^TestTagged$"}, 1, []string{"built with the tag"}, nil},
@@ -548,3 +548,6 @@ func TestTraceHoldsAllEvents(t *testing.T) {
 	}
 	wantAll(t, string(data), `"kind":"log","subject":"n becomes 6"`, `"kind":"property failed","subject":"stays small"`)
 }
+
+// fewWorlds returns the flags that save two seconds for each planted test that passes.
+func fewWorlds() []string { return []string{"-test.short"} }

@@ -10,6 +10,7 @@ import (
 	"github.com/terrella-go/terrella/internal/campaign/findings"
 	"github.com/terrella-go/terrella/internal/campaign/guide"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/search"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -289,7 +290,7 @@ func (c *Campaign) learn(t *target, took time.Duration, worlds uint64) {
 // runChunk runs a chunk and settles it. It reports whether the worker can go on.
 func (c *Campaign) runChunk(ctx context.Context, t *target, p *worker.Process, chunk *Chunk) (alive bool) {
 	began := time.Now()
-	run := &worker.Run{First: chunk.First, Stride: chunk.Stride, Count: chunk.Count}
+	run := &worker.Run{First: chunk.First, Stride: chunk.Stride, Count: chunk.Count, Mixed: true}
 	run.Guided, run.Cover = t.guide != nil, c.config.Cover
 	p.Send(worker.Request{Run: run})
 	var answers []worker.Answer
@@ -377,5 +378,6 @@ func (c *Campaign) blame(t *target, p *worker.Process, rest Chunk) {
 
 // seedOf returns the seed of a test's world, as the worker derives it.
 func seedOf(base uint64, test string, number uint64) uint64 {
-	return prng.Worlds(base, test).Num(number).Uint64()
+	seeds := search.Seeds{Key: prng.Worlds(base, test), Mixed: true}
+	return seeds.Case(number).Seed
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"iter"
-	"os"
 	"regexp"
 	"runtime"
 	"slices"
@@ -14,7 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/reexec"
 	"github.com/terrella-go/terrella/internal/runner/catalogue"
 	"github.com/terrella-go/terrella/internal/runner/options"
@@ -164,7 +162,7 @@ func (p *testPool) whyHere(first *pool.Outcome) error {
 		return errors.New("the test's function has changed a real file, or started a real program")
 	case len(first.Shared) > 0:
 		return fmt.Errorf("they share the variables of %s", strings.Join(first.Shared, ", "))
-	case !kernel.OwnVariables() || os.Getenv("TERRELLA_SHARED") != "":
+	case sharesVariables():
 		return errors.New("they share the program's variables")
 	case hasTestMain():
 		return errors.New("the package has a TestMain")
@@ -173,7 +171,7 @@ func (p *testPool) whyHere(first *pool.Outcome) error {
 	case measured():
 		return errors.New("the run has coverage, a profile or the race detector")
 	}
-	return catalogue.SelfContained(".", p.t.Name(), p.earlierTests)
+	return catalogue.SelfContained(options.Home, p.t.Name(), p.earlierTests)
 }
 
 // earlierTests returns those of the package's tests that may have run in this process before the current one.

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"runtime"
 	"sync"
 
 	"github.com/terrella-go/terrella/internal/plan"
@@ -38,6 +39,8 @@ type Config struct {
 	Fresh    bool
 	Planted  bool
 	Expect   string
+	// More is the function of the worlds if the test has left their number open, and otherwise nil.
+	More *runtime.Func
 	// Cold says that nothing which outlives a world can move the schedule of another.
 	Cold bool
 }

@@ -29,6 +29,7 @@ type testSearch struct {
 	progress progress
 	sum      report.Sum
 	seeds    int           // worlds that are not of the sweep
+	escaped  bool          // any world has; see worker.Outcome
 	last     search.World  // that has run
 	sample   *pool.Outcome // is repeated in another process at the end; it may be nil
 	// The reports wait until the search is over, since a test that has failed would fail all worlds to come.
@@ -47,11 +48,17 @@ func (r *Runner) newSearch() *testSearch {
 		s.first = plan.Case{Seed: *r.options.Seed}
 		s.own = search.Sources{search.One(s.first)}
 	}
+	if r.options.SweepOnly {
+		s.first.Given, s.own = true, nil
+	}
 	s.pool = &testPool{Runner: r, expected: s.own.Planned()}
 	if r.options.Sweep > 0 {
 		s.sweep = &sweep.Sweep{Seed: s.first.Seed, Faults: r.options.Sweep}
 		s.own = append(s.own, s.sweep)
 		s.pool.expected += sweepWorlds
+	}
+	if r.config.More != nil && r.options.Seed == nil && !r.options.SweepOnly {
+		s.own = append(s.own, s.extraSeeds(seeds))
 	}
 	return s
 }
@@ -63,10 +70,12 @@ func (s *testSearch) run() {
 	s.t.Helper()
 	began := time.Now()
 	warm := s.host.warm(s.first)
-	if !s.seeksPlanted() {
+	if !s.seeksPlanted() && !s.options.SweepOnly {
 		s.runSaved()
 	}
-	s.pool.warm = warm
+	if !s.options.SweepOnly {
+		s.pool.warm = warm
+	}
 	s.pool.place(warm)
 	unreported := s.runOwn(warm)
 
@@ -141,6 +150,7 @@ func (s *testSearch) count(w search.World) {
 		s.sample = w.Outcome
 	}
 	s.sum.Add(w.Outcome)
+	s.escaped = s.escaped || w.Escaped
 	if w.Source != search.Source(s.sweep) {
 		s.seeds++
 	}

@@ -109,7 +109,7 @@ func (s *server) tasksOf(q *worker.Run) (tasks []pool.Task, _ error) {
 		}
 		tasks = append(tasks, pool.Task{Case: c, Options: q.Options})
 	}
-	seeds := search.Seeds{Key: prng.Worlds(uint64(served.Base), s.test.Name)}
+	seeds := search.Seeds{Key: prng.Worlds(uint64(served.Base), s.test.Name), Mixed: q.Mixed}
 	for i := range q.Count {
 		n := q.First + i*q.Stride
 		t := pool.Task{Case: seeds.Case(n), Options: q.Options}

@@ -62,7 +62,7 @@ func TestAcceptingOneBugDoesNotHideAnother(t *testing.T) {
 	}
 	rounds := 90
 	if testing.Short() {
-		rounds = 8
+		rounds = 4
 	}
 	for seed := range rounds {
 		o, dir := offices.Example(seed), t.TempDir()

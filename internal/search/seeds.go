@@ -3,6 +3,7 @@ package search
 import (
 	"fmt"
 	"iter"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/plan"
@@ -14,29 +15,106 @@ type Seeds struct {
 	// Key is what the seeds follow from; see prng.Worlds.
 	Key   prng.Key
 	Count int
+	// Mixed has most seeds after the first ones hold goroutines; see prng.Holding. A test that asks for a
+	// number of worlds does not get those, since it has to keep the worlds that it had.
+	Mixed bool
+
+	cost time.Duration // of the worlds so far
 }
 
+// FirstSeeds is how many seeds a test has at least, unless it says otherwise.
+const FirstSeeds = 32
+
 // Case returns the case of the world with a number.
-func (s *Seeds) Case(number uint64) plan.Case { return plan.Case{Seed: s.Key.Num(number).Uint64()} }
+func (s *Seeds) Case(number uint64) plan.Case {
+	seed := s.Key.Num(number).Uint64()
+	if s.Mixed && number >= FirstSeeds && number%4 != 3 {
+		seed = prng.Holding(seed)
+	}
+	return plan.Case{Seed: seed}
+}
 
 func (s *Seeds) Planned() int          { return s.Count }
 func (s *Seeds) Position(i int) string { return fmt.Sprintf("%d of %d", i+1, s.Count) }
 
 func (s *Seeds) Worlds(p pool.Pool) iter.Seq[*pool.Outcome] {
-	tasks := make([]pool.Task, s.Count)
-	for i := range tasks {
-		tasks[i].Case = s.Case(uint64(i))
+	return func(yield func(*pool.Outcome) bool) {
+		for o := range p.Each(s.tasks(0, s.Count)) {
+			s.cost += costOf(o)
+			if !yield(o) {
+				return
+			}
+		}
 	}
-	return p.Each(tasks)
+}
+
+func (s *Seeds) tasks(first, count int) []pool.Task {
+	tasks := make([]pool.Task, count)
+	for i := range tasks {
+		tasks[i].Case = s.Case(uint64(first + i))
+	}
+	return tasks
+}
+
+// costOf returns what a world takes from a budget. If the search goes on after a failure, it may have had
+// to minimize it.
+func costOf(o *pool.Outcome) time.Duration {
+	const runsToMinimize = 100
+	if o.Failure != nil {
+		return runsToMinimize * o.Cost()
+	}
+	return o.Cost()
+}
+
+// ExtraSeeds is the [Source] that goes on after some [Seeds], until all of them together have used a budget.
+// The budget is counted in steps, so their number is the same on every machine.
+type ExtraSeeds struct {
+	After  *Seeds
+	Budget time.Duration
+	// Overhead is added to the cost of each world.
+	Overhead time.Duration
+	// Allowed is asked before each world, and is given the part of the budget that these seeds have used.
+	Allowed func(done float64) bool
+
+	planned int
+}
+
+func (s *ExtraSeeds) Planned() int { return s.planned }
+
+func (s *ExtraSeeds) Position(i int) string {
+	return fmt.Sprintf("%d of %d", s.After.Count+i+1, s.After.Count+s.planned)
+}
+
+func (s *ExtraSeeds) Worlds(p pool.Pool) iter.Seq[*pool.Outcome] {
+	return func(yield func(*pool.Outcome) bool) {
+		first := time.Duration(s.After.Count)
+		mean := s.After.cost/first + s.Overhead
+		left := s.Budget - first*mean
+		if left < mean || !s.Allowed(0) {
+			return
+		}
+		s.planned = int(left / mean)
+		mixed := Seeds{Key: s.After.Key, Mixed: true}
+		var used time.Duration
+		for o := range p.Each(mixed.tasks(s.After.Count, s.planned)) {
+			used += costOf(o) + s.Overhead
+			if !yield(o) || used >= left || !s.Allowed(float64(used)/float64(s.Budget)) {
+				return
+			}
+		}
+	}
 }
 
 // Rarity returns how many seeds it has taken to come to the world. It is zero unless a seed was drawn
 // for it.
 func (w World) Rarity() plan.Rate {
-	if _, drawn := w.Source.(*Seeds); !drawn {
-		return plan.Rate{}
+	switch s := w.Source.(type) {
+	case *Seeds:
+		return FoundAfter(w.Index + 1)
+	case *ExtraSeeds:
+		return FoundAfter(s.After.Count + w.Index + 1)
 	}
-	return FoundAfter(w.Index + 1)
+	return plan.Rate{}
 }
 
 // FoundAfter returns the rarity of a failure that the last of so many seeds has shown.

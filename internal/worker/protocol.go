@@ -47,6 +47,8 @@ type Run struct {
 	First  uint64 `json:"first,omitempty"`
 	Stride uint64 `json:"stride,omitempty"`
 	Count  uint64 `json:"count,omitempty"`
+	// Mixed is that of search.Seeds.
+	Mixed bool `json:"mixed,omitempty"`
 	// Cases are worlds of which more is given than the seed. They are run instead, and answered
 	// with their place in the list as their number.
 	Cases []plan.Plan `json:"cases,omitempty"`

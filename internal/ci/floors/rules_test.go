@@ -126,7 +126,7 @@ var rules = []rule{
 	{"internal/search/pool", "base/shell kernel plan trace worker",
 		"it hands tasks on, and does not judge what comes of them"},
 	{"internal/runner/variations", "base/prng faults hooks/site plan search/pool", "it makes cases, and runs none"},
-	{"internal/runner/report", "base/outside base/shell base/source base/wholefile cover faults kernel plan " +
+	{"internal/runner/report", "base/outside base/prng base/shell base/source base/wholefile cover faults kernel plan " +
 		"runner/catalogue runner/options search/pool trace explain/story viewer worker",
 		"it is given values, and runs no world"},
 	{"internal/runner/cause", "base/prng base/source faults kernel mutants plan search/pool runner/variations " +
@@ -137,7 +137,7 @@ var rules = []rule{
 	{"internal/runner/pipeline", "base/outside base/source decode/traffic explain/... faults plan reexec runner/accept " +
 		"runner/cause runner/options runner/report runner/shrink runner/trial runner/variations samebug search/pool " +
 		"trace worker", "it is given a host that runs worlds, and prints nothing"},
-	{"internal/runner", "base/outside base/prng base/project base/shell base/source cover faults kernel mutants plan " +
+	{"internal/runner", "base/outside base/prng base/processes base/project base/shell base/source cover faults kernel mutants plan " +
 		"reexec/... runner/... samebug search/... trace decode/... explain/... worker",
 		"it is given a function that runs a world, and knows nothing of what is in one"},
 

@@ -4,10 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"go/ast"
-	"go/build"
-	"go/parser"
-	"go/token"
-	"path/filepath"
 	"slices"
 	"strings"
 )
@@ -20,17 +16,18 @@ import (
 // The tests that run before it must be single calls too, or they may have set up something that a new process lacks.
 // The function earlier is given all tests in their usual order, and returns those.
 func SelfContained(dir, test string, earlier func(tests []string) []string) error {
-	declared, tests, err := readTestFiles(dir)
+	files, err := readTestFiles(dir)
 	if err != nil {
-		return errors.New("the source of the test can't be read")
+		return errUnreadable
 	}
+	declared := files.declared
 	doesMore := func(test string) bool {
 		return len(declared[test]) == 0 || slices.ContainsFunc(declared[test], func(n ast.Node) bool { return !isOneCall(n) })
 	}
 	if doesMore(test) {
 		return errors.New("the test is more than one call of sim.Test with a function literal")
 	}
-	for _, other := range earlier(tests) {
+	for _, other := range earlier(slices.Clone(files.tests)) {
 		if doesMore(other) {
 			return fmt.Errorf("%s may have set up something for them", other)
 		}
@@ -54,67 +51,6 @@ func SelfContained(dir, test string, earlier func(tests []string) []string) erro
 		}
 	}
 	return err
-}
-
-// readTestFiles returns the functions, types and variables of the test files by their names. A method goes by
-// the name of its type, since any package may call it through an interface. It also lists the tests in the
-// order in which they run.
-func readTestFiles(dir string) (declared map[string][]ast.Node, tests []string, err error) {
-	pkg, err := build.ImportDir(dir, 0)
-	if err != nil {
-		return nil, nil, err
-	}
-	declared = make(map[string][]ast.Node)
-	var external []string                                                         // go test runs those of a package p_test last
-	names := slices.Concat(pkg.TestGoFiles, pkg.XTestGoFiles, pkg.IgnoredGoFiles) // tags may bring these in
-	for _, name := range slices.Sorted(slices.Values(names)) {
-		if !strings.HasSuffix(name, "_test.go") {
-			continue
-		}
-		file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(dir, name), nil, parser.SkipObjectResolution)
-		if err != nil {
-			return nil, nil, err
-		}
-		list := &tests
-		if strings.HasSuffix(file.Name.Name, "_test") {
-			list = &external
-		}
-		for _, decl := range file.Decls {
-			declare(declared, decl)
-			if f, ok := decl.(*ast.FuncDecl); ok && f.Recv == nil && strings.HasPrefix(f.Name.Name, "Test") {
-				*list = append(*list, f.Name.Name)
-			}
-		}
-	}
-	return declared, append(tests, external...), nil
-}
-
-func declare(declared map[string][]ast.Node, decl ast.Decl) {
-	add := func(name string, n ast.Node) { declared[name] = append(declared[name], n) }
-	switch d := decl.(type) {
-	case *ast.FuncDecl:
-		if d.Recv == nil {
-			add(d.Name.Name, d)
-			return
-		}
-		add(d.Name.Name, d) // its type may be one of the program
-		ast.Inspect(d.Recv.List[0].Type, func(n ast.Node) bool {
-			if name, ok := n.(*ast.Ident); ok {
-				add(name.Name, d)
-			}
-			return true
-		})
-	case *ast.GenDecl:
-		for _, spec := range d.Specs {
-			if t, ok := spec.(*ast.TypeSpec); ok {
-				add(t.Name.Name, t)
-			} else if v, ok := spec.(*ast.ValueSpec); ok && d.Tok == token.VAR {
-				for _, name := range v.Names {
-					add(name.Name, v)
-				}
-			}
-		}
-	}
 }
 
 // isOneCall reports whether a declaration is a test that calls Test of package sim with a function literal,

@@ -61,8 +61,11 @@ func TestOrderOfTests(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	_, got, err := readTestFiles(dir)
-	if want := []string{"TestFirst", "TestSecond", "TestThird", "TestFourth"}; err != nil || !slices.Equal(got, want) {
-		t.Errorf("got %v, %v; want %v", got, err, want)
+	files, err := readTestFiles(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if want := []string{"TestFirst", "TestSecond", "TestThird", "TestFourth"}; !slices.Equal(files.tests, want) {
+		t.Errorf("got %v; want %v", files.tests, want)
 	}
 }

@@ -35,6 +35,8 @@ type Options struct {
 	Sweep int
 	// SweepSet says that the flag was given, and so overrides the test's configuration.
 	SweepSet bool
+	// SweepOnly leaves out the saved failures and the seeds.
+	SweepOnly bool
 	// KeepGoing has a test go on after a failure.
 	KeepGoing bool
 	// Cover is the file for what the worlds have covered, or "-" for the test's output.
@@ -84,7 +86,7 @@ func (o *Options) Register() error {
 			"counted in simulation steps, so every machine reaches the same result")
 	flag.BoolFunc("sim.sweep",
 		"after the seeds, try each fault at each call site, one in each world; with -sim.sweep=2, try a second fault at "+
-			"the sites that only the first leads to", o.readSweep)
+			"the sites that only the first leads to; with -sim.sweep=only, run the sweep alone", o.readSweep)
 	flag.BoolVar(&o.KeepGoing, "sim.keepgoing", false,
 		"run all worlds even if some fail, and report one failure for each probable bug")
 	flag.StringVar(&o.Cover, "sim.cover", "",
@@ -127,13 +129,20 @@ func number(to *int) func(string) error {
 // readSweep reads a number of faults. The flag alone stands for one.
 func (o *Options) readSweep(text string) error {
 	switch text {
+	case "only":
+		o.SweepOnly = true
+		text = strconv.Itoa(max(o.Sweep, 1))
 	case "true":
 		text = "1"
 	case "false":
 		text = "0"
 	}
 	o.SweepSet = true
-	return number(&o.Sweep)(text)
+	if err := number(&o.Sweep)(text); err != nil {
+		return fmt.Errorf("%w; want a number of faults, true, false or only", err)
+	}
+	o.SweepOnly = o.SweepOnly && o.Sweep > 0
+	return nil
 }
 
 // Usage ends the process as package flag does after a flag that it does not know.

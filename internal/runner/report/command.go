@@ -28,6 +28,9 @@ func Command(test string, o *options.Options, seed uint64, file string) string {
 	if o.Sweep > 0 && file == "" {
 		command += fmt.Sprintf(" -sim.sweep=%d", o.Sweep)
 	}
+	if o.SweepOnly && file == "" {
+		command += " -sim.sweep=only"
+	}
 	if o.Unaccept != "" && file == "" { // a file's failure is never accepted in its replay
 		command += " -sim.unaccept=" + shell.Quote(o.Unaccept)
 	}

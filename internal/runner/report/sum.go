@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/cover"
 	"github.com/terrella-go/terrella/internal/faults"
@@ -22,6 +23,7 @@ type Sum struct {
 	elapsed          time.Duration
 	schedule, events uint64 // hashes
 	recoveries       map[string][]time.Duration
+	holding          bool // see prng.Holding
 	Skipped          int
 	Halted           int // worlds that an accepted failure has ended
 	Judged           int // verdicts on histories
@@ -62,6 +64,7 @@ func (s *Sum) Add(o *pool.Outcome) {
 	if o.Halted {
 		s.Halted++
 	}
+	s.holding = s.holding || prng.IsHolding(o.Case.Seed)
 	s.Judged += o.Judged
 	s.cpu.Add(o.CPU)
 	s.Work.Add(&o.Outcome)
@@ -113,8 +116,12 @@ func (s *Sum) Text(test string, seeds int, real time.Duration) string {
 		fmt.Fprintf(&out, "sim: %s: %s\n", test, line)
 	}
 	if s.worlds > 1 && len(s.strategies) > 0 {
-		fmt.Fprintf(&out, "sim: %s: a sample of schedules: %s; to try more, add -sim.runs=%d\n",
-			test, source.ByFrequency(s.strategies), 10*seeds)
+		more := fmt.Sprint("add -sim.runs=", 10*seeds)
+		if s.holding || seeds == 0 { // that flag would not give more of such worlds
+			more = "run " + FuzzCommand(test)
+		}
+		fmt.Fprintf(&out, "sim: %s: a sample of schedules: %s; to try more, %s\n",
+			test, source.ByFrequency(s.strategies), more)
 	}
 	if len(s.faults) > 0 {
 		fmt.Fprintf(&out, "sim: %s: %s\n", test, tried(s.faults))

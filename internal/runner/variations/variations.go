@@ -221,7 +221,11 @@ func (v *Varier) seed(number uint64) plan.Case {
 	if number == 0 {
 		return plan.Case{Seed: v.Seed}
 	}
-	return plan.Case{Seed: v.stream("seeds", number).Uint64()}
+	seed := v.stream("seeds", number).Uint64()
+	if prng.IsHolding(v.Seed) { // its failure may be far rarer in other worlds, which would then pass for a fix
+		seed = prng.Holding(seed)
+	}
+	return plan.Case{Seed: seed}
 }
 
 // Exceeds reports whether a variation has left the limits of the test, which its origin keeps.

@@ -1,0 +1,61 @@
+package search
+
+import (
+	"testing"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/base/prng"
+	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/worker"
+)
+
+// extraAfter returns the seeds of a test whose n-th world takes some steps.
+func extraAfter(steps func(n int) uint64, allowed bool) (all []World) {
+	first := &Seeds{Key: prng.Worlds(0, "TestIt"), Count: FirstSeeds}
+	extra := &ExtraSeeds{After: first, Budget: time.Second, Allowed: func(float64) bool { return allowed }}
+	run := func(t pool.Task) *pool.Outcome {
+		return &pool.Outcome{Case: t.Case, Outcome: worker.Outcome{Steps: steps(len(all))}}
+	}
+	for w := range (Sources{first, extra}).Worlds(pool.Serial(run)) {
+		all = append(all, w)
+	}
+	return all
+}
+
+func TestExtraSeedsUseTheBudget(t *testing.T) {
+	const twoMilliseconds, tenSeconds = 1200, 7_000_000 // in steps
+	for name, c := range map[string]struct {
+		steps   func(int) uint64
+		allowed bool
+		want    int
+	}{
+		"cheap worlds":        {func(int) uint64 { return twoMilliseconds }, true, 500},
+		"costly worlds":       {func(int) uint64 { return tenSeconds }, true, FirstSeeds},
+		"later costly worlds": {func(n int) uint64 { return uint64(n/40) * tenSeconds }, true, 41},
+		"a test that counts":  {func(int) uint64 { return twoMilliseconds }, false, FirstSeeds},
+	} {
+		all := extraAfter(c.steps, c.allowed)
+		if last := all[len(all)-1]; len(all) != c.want || last.Rarity().Of != c.want {
+			t.Errorf("%s: %d seeds, and the last has the rarity %v; want %d", name, len(all), last.Rarity(), c.want)
+		}
+	}
+}
+
+func TestOnlyExtraSeedsHoldGoroutines(t *testing.T) {
+	key := prng.Worlds(0, "TestIt")
+	holding := 0
+	for n, w := range extraAfter(func(int) uint64 { return 1000 }, true) {
+		released := key.Num(uint64(n)).Uint64()
+		if asked := (&Seeds{Key: key}).Case(uint64(n)); asked.Seed != released {
+			t.Fatalf("a test that sets its number of worlds has another seed for world %d", n)
+		}
+		if n >= FirstSeeds && w.Case.Seed == prng.Holding(released) {
+			holding++
+		} else if w.Case.Seed != released {
+			t.Fatalf("world %d has the seed %#x; want %#x", n, w.Case.Seed, released)
+		}
+	}
+	if holding == 0 {
+		t.Error("no world holds goroutines")
+	}
+}

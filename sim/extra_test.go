@@ -1,0 +1,41 @@
+package sim_test
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+)
+
+func TestCheapTestGetsMoreWorlds(t *testing.T) {
+	position := func(args ...string) string {
+		args = append(args, "-test.run=^TestOneInAThousand$", "-test.short=false", "-sim.shrinktime=0")
+		out, _ := replayPlanted(t, nil, args...)
+		return regexp.MustCompile(`failed at seed .*`).FindString(out)
+	}
+	alone, inWorkers := position(), position("-sim.parallel=2")
+	if !regexp.MustCompile(` of \d{4}\)`).MatchString(alone) || inWorkers != alone {
+		t.Errorf("it has %q, and in two workers %q; want the same one of thousands of worlds", alone, inWorkers)
+	}
+}
+
+func TestNumberOfWorldsIsKept(t *testing.T) {
+	for args, want := range map[string]string{
+		"-test.run=^TestPass$ -test.short":     "TestPass: 32 seeds, ",
+		"-test.run=^TestPass$ -sim.runs=40":    "TestPass: 40 seeds, ",
+		"-test.run=^TestPass$ -sim.sweep=only": "TestPass: 0 seeds, ",
+		"-test.run=^TestCountsItsWorlds$":      "keeps to 32 seeds, since it could notice more: its worlds share the variable seeds",
+	} {
+		out, code := replayPlanted(t, nil, strings.Fields("-test.v -test.short=false "+args)...)
+		if code != 0 || !strings.Contains(out, want) {
+			t.Errorf("%s: exit code %d; want 0, and %q in\n%s", args, code, want, out)
+		}
+	}
+}
+
+func TestMessageComesAfterTheSecondRun(t *testing.T) {
+	out, _ := replayPlanted(t, nil, "-test.run=^TestFailsInItsFirstWorld$")
+	before, after, _ := strings.Cut(out, "nothing adds up")
+	if strings.Count(before, "one more run") != 2 || !strings.Contains(after, "one more run") {
+		t.Errorf("want the message after two runs, and before the others:\n%s", out)
+	}
+}
