@@ -23,7 +23,7 @@ func TestNumberOfWorldsIsKept(t *testing.T) {
 		"-test.run=^TestPass$ -test.short":     "TestPass: 32 seeds, ",
 		"-test.run=^TestPass$ -sim.runs=40":    "TestPass: 40 seeds, ",
 		"-test.run=^TestPass$ -sim.sweep=only": "TestPass: 0 seeds, ",
-		"-test.run=^TestCountsItsWorlds$":      "keeps to 32 seeds, since it could notice more: its worlds share the variable seeds",
+		"-test.run=^TestCountsItsWorlds$":      "it could notice more: its worlds share the variable seeds",
 	} {
 		out, code := replayPlanted(t, nil, strings.Fields("-test.v -test.short=false "+args)...)
 		if code != 0 || !strings.Contains(out, want) {
@@ -37,5 +37,20 @@ func TestMessageComesAfterTheSecondRun(t *testing.T) {
 	before, after, _ := strings.Cut(out, "nothing adds up")
 	if strings.Count(before, "one more run") != 2 || !strings.Contains(after, "one more run") {
 		t.Errorf("want the message after two runs, and before the others:\n%s", out)
+	}
+}
+
+func TestExtraWorldsKeepNoTestFromEnding(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it uses up the limits of real time")
+	}
+	for args, want := range map[string]string{
+		"-test.run=^TestComputes$":                              "its worlds compute much more than their steps say",
+		"-test.run=^TestPass$ -test.count=50 -test.timeout=20s": "the later tests after 32, because of -timeout",
+	} {
+		out, code := replayPlanted(t, nil, strings.Fields("-test.v -test.short=false "+args)...)
+		if code != 0 || !strings.Contains(out, want) {
+			t.Errorf("%s: exit code %d; want 0, and %q in\n%s", args, code, want, out)
+		}
 	}
 }

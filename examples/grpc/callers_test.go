@@ -22,7 +22,9 @@ type counter struct {
 	calls map[string]int
 }
 
-func (c *counter) Check(_ context.Context, r *grpc_health_v1.HealthCheckRequest) (*grpc_health_v1.HealthCheckResponse, error) {
+func (c *counter) Check(
+	_ context.Context, r *grpc_health_v1.HealthCheckRequest,
+) (*grpc_health_v1.HealthCheckResponse, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.calls[r.Service]++

@@ -73,5 +73,6 @@ func runIn(ctx context.Context, w *pool.Worker, task pool.Task) *pool.Outcome {
 
 // deaths returns the message of a world on which workers have died, given what is known of the last one.
 func deaths(last string) string {
-	return new(secrets.Set).Mask(fmt.Sprintf("%d workers died on this world. The last: %s", MaxDeaths, strings.TrimSpace(last)))
+	text := fmt.Sprintf("%d workers died on this world. The last: %s", MaxDeaths, strings.TrimSpace(last))
+	return new(secrets.Set).Mask(text)
 }

@@ -259,8 +259,19 @@ func (c *Campaign) serve(ctx context.Context, t *target, p *worker.Process, stay
 		if !c.runChunk(ctx, t, p, chunk) {
 			return false
 		}
+		if c.hasBadNews() {
+			break
+		}
 	}
 	return true
+}
+
+// hasBadNews reports whether a new symptom is waiting, and may be investigated now.
+func (c *Campaign) hasBadNews() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	a := c.mostUrgent(false, false)
+	return a != nil && a.novelty == search.NewSymptom
 }
 
 // slice is how long a session stays at a target.

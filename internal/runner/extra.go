@@ -44,36 +44,67 @@ func (s *testSearch) extraSeeds(first *search.Seeds) search.Source {
 	if s.config.Fresh {
 		extra.Overhead = worker.StartCost
 	}
-	var began, latest time.Time
-	var queued time.Duration
+	var clock *stopwatch
 	extra.Allowed = func(done float64) bool {
-		if began.IsZero() {
-			if why := s.couldNotice(); why != nil {
-				s.console.verbosef("the test keeps to %d seeds, since it could notice more: %v", first.Count, why)
-				return false
-			}
-			began, latest, queued = time.Now(), time.Now(), processes.Unserved(os.Getpid())
+		if clock != nil {
+			return s.mayGoOn(clock, done)
 		}
-		extraTime += time.Since(latest)
-		latest = time.Now()
-		over := time.Since(began) - budget - time.Duration(done*mostSlowdown*float64(budget))
-		switch deadline := s.test.Deadline; {
-		case s.escaped:
-			s.console.verbosef("the test ends after %d seeds, since it could notice more: %v", s.seeds, errEscaped)
-		case over > 0 && over > processes.Unserved(os.Getpid())-queued: // a busy machine does not count
-			s.console.verbosef("the test ends after %d seeds, since its worlds compute much more than their steps "+
-				"say; set Config.Runs to get the same number on every machine", s.seeds)
-		case s.host.Late(), !deadline.IsZero() && extraTime > deadline.Sub(started)/timeoutShare:
-			warnOfTimeout.Do(func() {
-				s.Warn(fmt.Sprintf("the test ends after %d seeds, and the later tests after %d, because of -timeout",
-					s.seeds, first.Count))
-			})
-		default:
-			return true
+		if why := s.couldNotice(); why != nil {
+			s.console.verbosef("the test keeps to %d seeds, since it could notice more: %v", first.Count, why)
+			return false
 		}
-		return false
+		clock = newStopwatch()
+		return s.mayGoOn(clock, done)
 	}
 	return extra
+}
+
+// mayGoOn reports whether another extra world may run after a part of the budget, and says why if not.
+func (s *testSearch) mayGoOn(clock *stopwatch, done float64) bool {
+	extraTime += clock.lap()
+	switch deadline := s.test.Deadline; {
+	case s.escaped:
+		s.console.verbosef("the test ends after %d seeds, since it could notice more: %v", s.seeds, errEscaped)
+	case clock.exceeds(budget + time.Duration(done*mostSlowdown*float64(budget))):
+		s.console.verbosef("the test ends after %d seeds, since its worlds compute much more than their steps "+
+			"say; set Config.Runs to get the same number on every machine", s.seeds)
+	case s.host.Late(), !deadline.IsZero() && extraTime > deadline.Sub(started)/timeoutShare:
+		warnOfTimeout.Do(func() {
+			s.Warn(fmt.Sprintf("the test ends after %d seeds, and the later tests after %d, because of -timeout",
+				s.seeds, search.FirstSeeds))
+		})
+	default:
+		return true
+	}
+	return false
+}
+
+// A stopwatch measures CPU time where the system tells it, so that a busy machine runs as many worlds as an idle
+// one. To ask for it takes longer than many a world, so it goes by real time as far as it can.
+type stopwatch struct {
+	began, latest time.Time
+	cpuBefore     time.Duration // 0 if it is not known
+	waited        time.Duration // real time that is known to have been no CPU time
+}
+
+func newStopwatch() *stopwatch {
+	now := time.Now()
+	return &stopwatch{began: now, latest: now, cpuBefore: processes.CPU(os.Getpid())}
+}
+
+// lap returns the real time since its last call.
+func (w *stopwatch) lap() time.Duration {
+	before := w.latest
+	w.latest = time.Now()
+	return w.latest.Sub(before)
+}
+
+func (w *stopwatch) exceeds(limit time.Duration) bool {
+	real := time.Since(w.began)
+	if real-w.waited > limit && w.cpuBefore > 0 {
+		w.waited = real - (processes.CPU(os.Getpid()) - w.cpuBefore)
+	}
+	return real-w.waited > limit
 }
 
 var errEscaped = errors.New("a world has changed a real file, shared the variables of a package, " +

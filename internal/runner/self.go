@@ -71,5 +71,5 @@ func ownArgs(args []string, verbose bool) []string {
 
 // firstProcess are the flags of package testing that are not given to other processes. Coverage is:
 // what -test.gocoverdir names is a folder, in which package testing adds up what all processes leave.
-var firstProcess = []string{"run", "timeout", "v", "count", "cpu", "list", "shuffle", "failfast", "bench", "benchtime", "benchmem", "fuzz", "fuzztime",
-	"fuzzminimizetime", "fuzzcachedir", "testlogfile", "coverprofile", "cpuprofile", "memprofile", "blockprofile", "mutexprofile", "trace"}
+var firstProcess = strings.Fields(`run timeout v count cpu list shuffle failfast bench benchtime benchmem fuzz
+	fuzztime fuzzminimizetime fuzzcachedir testlogfile coverprofile cpuprofile memprofile blockprofile mutexprofile trace`)

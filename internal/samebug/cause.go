@@ -43,7 +43,8 @@ func disjoint(a, b *plan.Cause) bool {
 		return false
 	}
 	for _, p := range a.Sites {
-		if !p.Concurrent && slices.ContainsFunc(b.Sites, func(q faults.Place) bool { return !q.Concurrent && q.Path == p.Path }) {
+		samePath := func(q faults.Place) bool { return !q.Concurrent && q.Path == p.Path }
+		if !p.Concurrent && slices.ContainsFunc(b.Sites, samePath) {
 			return false
 		}
 	}

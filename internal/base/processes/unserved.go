@@ -10,13 +10,26 @@ import (
 
 // Unserved returns for how long the threads of a process could have run and had no processor, or 0
 // if that is not known, as on other systems than Linux.
-func Unserved(pid int) time.Duration {
+func Unserved(pid int) time.Duration { return schedstat(pid, 1) }
+
+// CPU returns for how long the threads of a process and of its children have run, or 0 if that is not
+// known. Those that have ended are left out.
+func CPU(pid int) time.Duration {
+	all := schedstat(pid, 0)
+	for _, child := range Children(pid) {
+		all += schedstat(child.ID, 0)
+	}
+	return all
+}
+
+// schedstat adds up one field of the scheduler's statistics for all threads of a process.
+func schedstat(pid, field int) time.Duration {
 	var all time.Duration
 	threads, _ := filepath.Glob("/proc/" + strconv.Itoa(pid) + "/task/*/schedstat")
 	for _, name := range threads {
 		data, _ := os.ReadFile(name)
-		if fields := bytes.Fields(data); len(fields) > 1 {
-			ns, _ := strconv.ParseInt(string(fields[1]), 10, 64)
+		if fields := bytes.Fields(data); len(fields) > field {
+			ns, _ := strconv.ParseInt(string(fields[field]), 10, 64)
 			all += time.Duration(ns)
 		}
 	}

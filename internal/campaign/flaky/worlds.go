@@ -146,10 +146,11 @@ func (w *Worker) worlds(ctx context.Context, test string, exact bool, n int, one
 	began := time.Now()
 	defer func(first time.Time) { t.ran = time.Since(first) }(began)
 	for size := 1; t.count < n && (t.failed == 0 || t.count < enough) && (t.count == 0 || time.Since(began) < w.Limit); size = min(2*size, 16) {
-		q := &worker.Run{First: uint64(t.count), Stride: 1, Count: uint64(min(size, n-t.count)), Options: worker.Options{Exact: exact}}
+		q := &worker.Run{First: uint64(t.count), Stride: 1, Count: uint64(min(size, n-t.count))}
 		if one != nil {
-			q = &worker.Run{Cases: []plan.Plan{*one}, Options: worker.Options{Exact: exact}}
+			q = &worker.Run{Cases: []plan.Plan{*one}}
 		}
+		q.Exact = exact
 		p.Send(worker.Request{Run: q})
 		for range max(q.Count, uint64(len(q.Cases))) {
 			a, ok := p.Receive(ctx, w.patience())

@@ -137,8 +137,8 @@ var rules = []rule{
 	{"internal/runner/pipeline", "base/outside base/source decode/traffic explain/... faults plan reexec runner/accept " +
 		"runner/cause runner/options runner/report runner/shrink runner/trial runner/variations samebug search/pool " +
 		"trace worker", "it is given a host that runs worlds, and prints nothing"},
-	{"internal/runner", "base/outside base/prng base/processes base/project base/shell base/source cover faults kernel mutants plan " +
-		"reexec/... runner/... samebug search/... trace decode/... explain/... worker",
+	{"internal/runner", "base/outside base/prng base/processes base/project base/shell base/source cover kernel " +
+		"mutants plan reexec/... runner/... samebug search/... trace decode/... explain/... worker",
 		"it is given a function that runs a world, and knows nothing of what is in one"},
 
 	{"sim/prop", "sim/internal/hook", "production code imports it"},

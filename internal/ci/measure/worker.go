@@ -77,7 +77,9 @@ func (w *Worker) Run(ctx context.Context, s Seeds, each func(*worker.Outcome)) e
 		}
 		rest := s.part(done, s.Count)
 		w.process.Send(worker.Request{
-			Run: &worker.Run{First: rest.First, Stride: rest.Stride, Count: uint64(rest.Count), Options: worker.Options{Brief: true}},
+			Run: &worker.Run{
+				First: rest.First, Stride: rest.Stride, Count: uint64(rest.Count), Options: worker.Options{Brief: true},
+			},
 		})
 		for done < s.Count && w.process != nil {
 			a, err := w.receive(ctx)

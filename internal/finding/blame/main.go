@@ -27,11 +27,12 @@ func main() {
 	dir := flag.String("dir", "", "keep reports in this `directory`, and skip the bugs that have one there")
 	only := flag.String("only", "", "measure the bugs whose name matches this `pattern`")
 	fixed := flag.Bool("fixed", false, "run the tests of libraries with the repaired releases")
+	heldOut := flag.Bool("heldout", false, "measure the held-out bugs, on which the search was not tuned")
 	flag.Parse()
-	measure.Main("blame", func(ctx context.Context) error { return run(ctx, *dir, *only, *fixed) })
+	measure.Main("blame", func(ctx context.Context) error { return run(ctx, *dir, *only, *fixed, *heldOut) })
 }
 
-func run(ctx context.Context, dir, only string, fixed bool) error {
+func run(ctx context.Context, dir, only string, fixed, heldOut bool) error {
 	wanted, err := regexp.Compile(only)
 	if err != nil {
 		return err
@@ -46,9 +47,17 @@ func run(ctx context.Context, dir, only string, fixed bool) error {
 		return err
 	}
 	var services []*corpus.Bug
-	if fixed {
+	switch {
+	case fixed && heldOut:
+		err = errors.New("-fixed does not go with -heldout; use internal/finding/firstfailure for that")
+	case fixed:
 		dir = filepath.Join(dir, "fixed")
-	} else if services, err = corpus.Patched(); err != nil {
+	case heldOut:
+		libraries, err = corpus.HeldOut()
+	default:
+		services, err = corpus.Patched()
+	}
+	if err != nil {
 		return err
 	}
 	var sums []string

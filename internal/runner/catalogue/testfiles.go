@@ -38,7 +38,8 @@ func readTestFiles(dir string) (*testFiles, error) {
 	files := &testFiles{
 		positions: token.NewFileSet(), byName: make(map[string]*ast.File), declared: make(map[string][]ast.Node),
 	}
-	var external []string                                                         // go test runs those of a package p_test last
+	var external []string // go test runs the tests of a package p_test last
+
 	names := slices.Concat(pkg.TestGoFiles, pkg.XTestGoFiles, pkg.IgnoredGoFiles) // tags may bring these in
 	for _, name := range slices.Sorted(slices.Values(names)) {
 		if !strings.HasSuffix(name, "_test.go") {

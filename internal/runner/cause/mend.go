@@ -119,7 +119,8 @@ func (e *comparison) menders(failing []*pool.Outcome) (found []*mending, lucky b
 			tried++
 			found, left = e.try(found, world, left, func(m *mending, o *pool.Outcome) bool {
 				// A sync breaks nothing. Another failure is another bug, which this one has hidden.
-				return mends(o, world) || m.syncs() && o.Failure != nil && !samebug.Of(e.inquiry.First.Failure).ReproducedBy(o.Failure)
+				failsOtherwise := o.Failure != nil && !samebug.Of(e.inquiry.First.Failure).ReproducedBy(o.Failure)
+				return mends(o, world) || m.syncs() && failsOtherwise
 			})
 		}
 	}

@@ -213,7 +213,8 @@ func TestVerifyFindsWhatTheTestFinds(t *testing.T) {
 		trial := New(w, f, c, false)
 		v := trial.Verify(0, fourSeeds(w))
 		text := trial.DescribeFix("TestX", v)
-		if v.Conclusive == tt.broken(13) || trial.Judge().Fails() != tt.broken(13) || !regexp.MustCompile(tt.want).MatchString(text) {
+		if v.Conclusive == tt.broken(13) || trial.Judge().Fails() != tt.broken(13) ||
+			!regexp.MustCompile(tt.want).MatchString(text) {
 			t.Errorf("%s, but verify says:\n%s", tt.name, text)
 		}
 	}
@@ -253,13 +254,18 @@ func TestNoFixHoldsWhileTheTestFails(t *testing.T) {
 		want    string
 		files   int
 	}{
-		"two other bugs":      {worlds: []*pool.Outcome{failing("q"), {}, failing("r"), failing("q")}, want: "own worlds +3 of 4", files: 2},
-		"an edited file":      {worlds: []*pool.Outcome{failing("q")}, edited: true, want: "own worlds +1 of 1", files: 1},
-		"an accepted bug":     {worlds: []*pool.Outcome{failing("accepted")}, want: "the fix holds"},
-		"nondeterminism":      {worlds: []*pool.Outcome{{Outcome: worker.Outcome{Divergence: "runs differ"}}}, want: "runs differ"},
+		"two other bugs": {
+			worlds: []*pool.Outcome{failing("q"), {}, failing("r"), failing("q")}, want: "own worlds +3 of 4", files: 2,
+		},
+		"an edited file":  {worlds: []*pool.Outcome{failing("q")}, edited: true, want: "own worlds +1 of 1", files: 1},
+		"an accepted bug": {worlds: []*pool.Outcome{failing("accepted")}, want: "the fix holds"},
+		"nondeterminism": {
+			worlds: []*pool.Outcome{{Outcome: worker.Outcome{Divergence: "runs differ"}}}, want: "runs differ",
+		},
 		"nothing was checked": {worlds: []*pool.Outcome{{}}, vacuous: []string{"no answer"}, want: "no answer"},
 		"another saved failure": {
-			saved: []func() *pool.Outcome{func() *pool.Outcome { return failing("q") }}, want: "saved failures +1 of 1", files: 1,
+			saved: []func() *pool.Outcome{func() *pool.Outcome { return failing("q") }},
+			want:  "saved failures +1 of 1", files: 1,
 		},
 	} {
 		w, f, c := fakeTest(t, plan.Rate{In: plan.Schedules, Fails: 8, Of: 8}, 0, func(uint64) bool { return false })
@@ -274,7 +280,8 @@ func TestNoFixHoldsWhileTheTestFails(t *testing.T) {
 			Vacuous: func() []string { return tt.vacuous },
 		})
 		text := trial.DescribeFix("TestX", v)
-		if v.Failed() == (tt.want == "the fix holds") || len(trial.Failing()) != tt.files || !regexp.MustCompile(tt.want).MatchString(text) {
+		if v.Failed() == (tt.want == "the fix holds") || len(trial.Failing()) != tt.files ||
+			!regexp.MustCompile(tt.want).MatchString(text) {
 			t.Errorf("with %s, verify saves %d runs and says:\n%s", what, len(trial.Failing()), text)
 		}
 	}

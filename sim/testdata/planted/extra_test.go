@@ -1,6 +1,8 @@
 package planted
 
 import (
+	"crypto/pbkdf2"
+	"crypto/sha512"
 	"testing"
 	"time"
 
@@ -30,4 +32,9 @@ func TestFailsInItsFirstWorld(t *testing.T) {
 		time.Sleep(time.Second)
 		w.Error("nothing adds up")
 	})
+}
+
+// TestComputes has worlds of few steps, each of which takes many milliseconds.
+func TestComputes(t *testing.T) {
+	sim.Test(t, func(*sim.World) { pbkdf2.Key(sha512.New, "password", nil, 100_000, 64) })
 }
