@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/kernel"
 )
 
 // A waitpoint is where goroutines wait for a socket: readers, writers, accepters. A signal wakes
@@ -18,6 +19,7 @@ type waitpoint struct {
 	limited  bool          // a deadline is set
 	deadline time.Duration // in the network's time
 	timer    task
+	observed kernel.Deadline
 	socket   *polled // if it is not nil, goroutines wait there instead
 	writes   bool    // they are the socket's writers
 }
@@ -102,9 +104,11 @@ func (w *waitpoint) setDeadline(n *Network, t time.Time) {
 	n.cancel(&w.timer)
 	w.limited = !t.IsZero()
 	if !w.limited {
+		w.observed.Set(0)
 		return
 	}
 	w.deadline = n.at(t)
+	w.observed.Set(w.deadline - n.now())
 	if w.waiting > 0 {
 		w.arm(n)
 	}
@@ -113,5 +117,6 @@ func (w *waitpoint) setDeadline(n *Network, t time.Time) {
 // stop wakes everybody for good.
 func (w *waitpoint) stop(n *Network) {
 	n.cancel(&w.timer)
+	w.observed.Set(0)
 	w.pass()
 }

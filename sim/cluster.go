@@ -8,6 +8,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/kernel"
 	simnet "github.com/terrella-go/terrella/net"
 	"github.com/terrella-go/terrella/sim/internal/container"
 	"github.com/terrella-go/terrella/sim/internal/node"
@@ -20,6 +21,11 @@ var _ faults.Cluster = cluster{}
 
 func (c cluster) Machines() []string {
 	return nodeNames(slices.DeleteFunc(c.nodes.All(), func(n *node.Node) bool { return n.Internal }))
+}
+
+func (c cluster) Owner(g kernel.Group) string {
+	name, _ := c.nodes.Owner(g)
+	return name
 }
 
 func (c cluster) IsExternal(name string) bool {

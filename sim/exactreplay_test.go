@@ -161,6 +161,9 @@ func TestPlansAreTheRunsThatWereDrawn(t *testing.T) {
 		}
 	})
 	for _, k := range faults.Kinds() {
+		if k.Name == faults.Hold { // no storm draws it
+			continue
+		}
 		runs := 3
 		if k.Setting || k.Layer == faults.Point { // most worlds have none
 			runs = 24
@@ -182,7 +185,7 @@ func TestPlansAreTheRunsThatWereDrawn(t *testing.T) {
 		return
 	}
 	for _, k := range faults.Kinds() {
-		if !struck[k.Name] {
+		if !struck[k.Name] && k.Name != faults.Hold {
 			t.Errorf("no world had a fault of the kind %s", k.Name)
 		}
 	}

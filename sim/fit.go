@@ -89,7 +89,9 @@ func (w *World) tellFit(o *worker.Outcome) {
 	}
 	o.Fit = worker.Fit{Scripted: in.Scripted(), Points: in.Points()}
 	o.Fit.Exceeded = w.input.Given && in.Exceeded() || w.work.late
-	waits := func(f *faults.Fault) bool { return f.When.Nth > 0 && f.When.Event != faults.Visit }
+	waits := func(f *faults.Fault) bool {
+		return f.Kind == faults.Hold || f.When.Nth > 0 && f.When.Event != faults.Visit
+	}
 	for i := range w.input.Faults {
 		if waits(&w.input.Faults[i]) {
 			o.Fit.Missed++
@@ -115,7 +117,7 @@ func (w *World) unused() (out []string) {
 	}
 	for i := range w.input.Faults {
 		f := &w.input.Faults[i]
-		if calls := w.injector.Calls(); f.Inject >= calls {
+		if calls := w.injector.Calls(); f.Inject >= calls && f.Kind != faults.Hold {
 			out = append(out, fmt.Sprintf("the fault %q is of call %d of Inject, and the test makes %d", f, f.Inject+1, calls))
 			continue
 		}

@@ -95,7 +95,10 @@ func (p *program) run(c plan.Case, h how) *outcome {
 	if h.RecordTriggers && h.Record {
 		w.injector.NoteCalls()
 	}
-	if h.ListCallSites != nil || h.Window != "" || h.Hits != "" {
+	if h.ListCallSites != nil {
+		w.injector.SurveyForSweep(kernel.Strategy(p.config.Strategy) != kernel.FIFO)
+	}
+	if h.Window != "" || h.Hits != "" {
 		w.injector.Survey()
 	}
 	w.injector.Withheld, w.injector.Idle = p.avoided.of(c, h.Options), h.Window
@@ -133,6 +136,7 @@ func (p *program) run(c plan.Case, h how) *outcome {
 		Start:     p.config.Start,
 		MaxTime:   maxTime,
 		Work:      !w.config.ExactTime,
+		Observer:  &w.injector.Observer,
 		Steered:   h.steered,
 		MaxSteps:  cmp.Or(h.maxSteps, h.MaxSteps, p.config.MaxSteps),
 		MaxWait:   p.config.maxWait,
@@ -264,7 +268,11 @@ func scheduleSeed(c plan.Case) uint64 {
 	if c.Luck == 0 {
 		return c.Seed
 	}
-	return prng.Seed(c.Seed).Name("luck").Num(c.Luck).Uint64()
+	seed := prng.Seed(c.Seed).Name("luck").Num(c.Luck).Uint64()
+	if prng.IsHolding(c.Seed) {
+		return prng.Holding(seed)
+	}
+	return seed
 }
 
 // report returns what the runner needs to know of a world.

@@ -309,7 +309,7 @@ func TestFaultsDoWhatTheySay(t *testing.T) {
 			})
 		})
 	}
-	covered = append(covered, "reset-conns", "forget-conns", "fire", "disk-model", "stall", "collect") // have tests of their own
+	covered = append(covered, "reset-conns", "forget-conns", "fire", "disk-model", "stall", "collect", "hold") // have tests of their own
 	for _, k := range faults.Kinds() {
 		if !slices.Contains(covered, k.Name) && !k.Layer.Apart() { // the tests of the servers have those
 			t.Errorf("no test of %s", k.Name)

@@ -74,7 +74,7 @@ func TestZeroStorm(t *testing.T) {
 		kind := k.Name
 		usual := !slices.Contains([]string{"fire", "upgrade", "corrupt", "stop-clock", "dns-fail", "lose-over", "ring", // not with three nodes
 			"wipe", "swap-disks", "fsync-error", "latent-error", "bit-rot", "phantom-write", "misdirected-write", "lost-sync",
-			"short-write", "read-only", "disk-gone", "stall", "collect"}, kind) && !k.Layer.Apart()
+			"short-write", "read-only", "disk-gone", "stall", "collect", "hold"}, kind) && !k.Layer.Apart()
 		if got := kinds[kind] > 0; got != usual {
 			t.Errorf("%s strikes in %d of 60 worlds", kind, kinds[kind])
 		}

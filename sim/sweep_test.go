@@ -164,8 +164,8 @@ func TestSweepLosesTheAnswerToARequest(t *testing.T) {
 
 func TestSweepSaysWhatItHasCovered(t *testing.T) {
 	for want, storm := range map[string]func(payer []*sim.Node) sim.Storm{
-		"the sweep ran 8 worlds\nfaults were injected at 1 of 1 call site (1 to bank); the call has failed at 1, " +
-			"lost its answer at 1, been cut off by a crash at 1 " +
+		"the sweep ran 12 worlds\nfaults were injected at 2 of 2 call sites (1 for clocks, 1 to bank); " +
+			"the call has failed at 1, lost its answer at 1, been cut off by a crash at 1 " +
 			"and stood still at 1": func(payer []*sim.Node) sim.Storm {
 			return sim.Storm{Nodes: payer}
 		},

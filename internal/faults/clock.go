@@ -46,7 +46,7 @@ var clockKinds = []Kind{
 }
 
 // pointKinds are the faults that the program asks for.
-var pointKinds = []Kind{{
+var pointKinds = []Kind{holdKind, {
 	Name: fire, Victims: Name, Instant: true,
 	Example: "fire before-ack at 2nd visit of b",
 	Does: "[`prop.Fault(\"before-ack\")`](../sim/prop/prop.go) in the program returns true, " +

@@ -7,6 +7,7 @@ import (
 	"github.com/terrella-go/terrella/clock"
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/base/prng"
+	"github.com/terrella-go/terrella/internal/kernel"
 	simnet "github.com/terrella-go/terrella/net"
 )
 
@@ -15,6 +16,8 @@ import (
 type Cluster interface {
 	// Machines returns the names of all machines, in the order in which they were added.
 	Machines() []string
+	// Owner returns the machine whose process a group of goroutines is, or "".
+	Owner(kernel.Group) string
 	// IsExternal reports whether a name is that of a machine which stands for an outside service.
 	IsExternal(name string) bool
 	// Down ends a machine's process and keeps it from starting until up is called.

@@ -29,6 +29,8 @@ type feed struct {
 
 	live    []*generator // of the storms that draw faults in time
 	pending []Fault
+
+	calledOff time.Duration // when healed was closed; 0 until then
 }
 
 // Inject begins storms and schedules faults. If a plan is given, its faults for this call take the
@@ -44,8 +46,12 @@ func (in *Injector) Inject(lines []Fault, storms []Storm) error {
 		if err := in.check(f, false); err != nil {
 			return err
 		}
-		if f.Inject = fd.call; f.Spec().Layer == Point {
+		f.Inject = fd.call
+		switch f.Kind {
+		case fire:
 			in.points.know(f.Groups[0][0])
+		case Hold:
+			f.Inject++
 		}
 	}
 	if in.survey != nil {
@@ -56,12 +62,14 @@ func (in *Injector) Inject(lines []Fault, storms []Storm) error {
 			return err
 		}
 	}
+	holds := lines
 	if in.Given {
-		lines = fd.given()
+		lines, holds = fd.given(), in.Plan
 		if f := fd.outside(lines); in.Within && f != nil {
 			return fmt.Errorf("no storm of this test could draw %s", f)
 		}
 	}
+	in.giveHolds(holds, fd.call+1)
 	for _, f := range lines {
 		fd.add(f)
 	}
@@ -80,7 +88,7 @@ func (in *Injector) Inject(lines []Fault, storms []Storm) error {
 func (fd *feed) given() (list []Fault) {
 	in := fd.in
 	for _, f := range in.Plan {
-		if f.Inject != fd.call {
+		if f.Inject != fd.call || f.Kind == Hold {
 			continue
 		}
 		if err := in.check(&f, true); err != nil {
@@ -97,7 +105,7 @@ func (fd *feed) given() (list []Fault) {
 // add enters a fault into the plan of the world.
 func (fd *feed) add(f Fault) {
 	in, k := fd.in, f.Spec()
-	if in.withholds(f) {
+	if f.Kind == Hold || in.withholds(f) {
 		return
 	}
 	in.mu.Lock()

@@ -10,7 +10,7 @@ import (
 
 // upper writes all of a line in capitals but the names that the examples of kinds use.
 func upper(line string) string {
-	name := regexp.MustCompile(`^([a-d]|db|v2|before-ack)$`)
+	name := regexp.MustCompile(`^([a-d]|db|v2|before-ack|queue.Pool.Submit)$`)
 	ws := strings.Fields(line)
 	for i, w := range ws {
 		if !name.MatchString(w) {

@@ -31,6 +31,8 @@ type Injector struct {
 	Idle string
 	// Sharing may be nil if no nodes share a disk.
 	Sharing Sharing
+	// Observer has to be that of the world.
+	Observer kernel.Observer
 
 	cluster Cluster
 	log     *trace.Log
@@ -56,6 +58,7 @@ type Injector struct {
 	aimers   []*aimer // all that there have been; guarded by the lock of sites
 	calls    *callLog // nil unless NoteCalls was called; guarded likewise
 	survey   *survey  // nil unless Survey was called; guarded likewise
+	observation
 }
 
 // An Active fault is one that has begun.
@@ -97,7 +100,10 @@ func NewInjector(c Cluster, key prng.Key, log *trace.Log) *Injector {
 // Start is called inside the world when it begins.
 func (in *Injector) Start() {
 	in.start, in.healed = kernel.WorldTime(), make(chan struct{})
-	kernel.Unmarked(0, func() { in.models.begin(in.Plan) })
+	kernel.Unmarked(0, func() {
+		in.models.begin(in.Plan)
+		in.startObserving()
+	})
 }
 
 // Planned returns the faults so far, in the order in which they were drawn or given.
@@ -338,6 +344,11 @@ func (in *Injector) callOff() []*Active {
 	defer in.mu.Unlock()
 	if in.calm == 0 && len(in.feeds) > 0 {
 		in.calm = in.now()
+	}
+	for _, fd := range in.feeds {
+		if fd.healed == in.healed {
+			fd.calledOff = in.now()
+		}
 	}
 	close(in.healed)
 	in.healed = make(chan struct{})

@@ -73,7 +73,7 @@ func (in *Injector) visit(point, node string) (fires bool) {
 }
 
 // note records a fault that is over at once. One that was drawn is added to the plan.
-func (in *Injector) note(f Fault, drawn bool) {
+func (in *Injector) note(f Fault, drawn bool) *Active {
 	event := in.record(trace.FaultBegin, trace.None, &f)
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -83,6 +83,7 @@ func (in *Injector) note(f Fault, drawn bool) {
 		in.planned = append(in.planned, f)
 	}
 	in.begun = append(in.begun, a)
+	return a
 }
 
 // know notes that a fault point exists.

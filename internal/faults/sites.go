@@ -54,7 +54,9 @@ func (c *reached) matches(w *When) bool {
 }
 
 // WatchesCalls reports whether Reach has to be called.
-func (in *Injector) WatchesCalls() bool { return in.sites.watched.Load() || in.calls != nil }
+func (in *Injector) WatchesCalls() bool {
+	return in.sites.watched.Load() || in.calls != nil || in.clocks != nil
+}
 
 // Reach is a [site.Aim] for the calls of a node's process.
 func (in *Injector) Reach(call site.Call, who Caller) (start, end func()) {
@@ -89,6 +91,7 @@ func (in *Injector) due(c *reached) (due []Fault, stall chan struct{}) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	in.calls.add(c)
+	in.observeCall(c)
 	for _, a := range s.ambushes {
 		if a.left > 0 && c.matches(&a.When) {
 			if a.left--; a.left == 0 {

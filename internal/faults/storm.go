@@ -268,7 +268,7 @@ func (g *generator) step(draw bool) (list []Fault) {
 // admits reports whether the storm could have drawn a fault, and counts it if so.
 func (g *generator) admits(f *Fault) bool {
 	if k := f.Spec(); k.Setting || k.Layer == Point {
-		return g.storm.uses(k.Name)
+		return k.Name == Hold || g.storm.uses(k.Name)
 	}
 	end, ends := f.End()
 	switch {

@@ -78,15 +78,15 @@ const (
 )
 
 // Sweep returns the faults for the sites of a world that has ended after some time, except for the
-// sites with the known IDs. It returns nil unless Survey was called.
+// sites with the known IDs. It returns nil unless SurveyForSweep was called.
 func (in *Injector) Sweep(known []uint64, elapsed time.Duration) *Sweep {
 	s := in.survey
-	if s == nil {
+	if in.clocks == nil {
 		return nil
 	}
 	out := &Sweep{Scripted: s.scripted, Truncated: s.truncated}
 	for _, f := range s.struck {
-		if n := len(in.Plan); n > 0 && f.String() == in.Plan[n-1].String() {
+		if n := len(in.Plan); n > 0 && f.String() == in.Plan[n-1].String() && !in.clocks.missed(&f) {
 			hit := f.hit(s.exposed(&f))
 			out.Struck = &hit
 		}
@@ -100,8 +100,18 @@ func (in *Injector) Sweep(known []uint64, elapsed time.Duration) *Sweep {
 		swept.First, swept.Last = in.sweptFaults(first), in.sweptFaults(last)
 		out.Sites = append(out.Sites, swept)
 	}
+	gaps := in.sweepTimers(out, elapsed)
+	if len(known) == 0 { // otherwise a stall at a known site may outlast these timers
+		out.Gaps = gaps
+	}
+	in.sweepClocks(out)
+	in.sweepLocks(out)
+	out.Sites = slices.DeleteFunc(out.Sites, func(at SweptSite) bool { return slices.Contains(known, at.ID) })
 	return out
 }
+
+// Sweepable reports whether a sweep could have planned the fault.
+func (f *Fault) Sweepable() bool { return f.When.Edge != 0 || f.Kind == jump || f.Kind == Hold }
 
 // sweptFaults returns the faults that can happen at some calls, as far as their storms allow them.
 func (in *Injector) sweptFaults(calls []*surveyedCall) (list []SweptFault) {

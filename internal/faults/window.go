@@ -40,13 +40,13 @@ type struck struct {
 	victims   []string
 	calls     int // how many were surveyed by then
 	at        time.Duration
-	failpoint *site.Path // nil unless it is one
+	failpoint *site.Path // nil unless it is one, or a hold
 }
 
 // Class returns what faults have in common that do much the same to a program. It is the name of
 // the first such kind, so a crash is a kill.
 func (f *Fault) Class() string {
-	if f.Spec().Layer == Point {
+	if f.Kind == fire {
 		return f.Kind + " " + strings.Join(f.Victims(), " ")
 	}
 	if rows := f.sweepStrikes(); rows != nil {
@@ -97,13 +97,17 @@ func (in *Injector) idles(f Fault) (yes bool) {
 }
 
 func (in *Injector) noteStruck(f Fault, victims [][]string) {
+	var failpoint *site.Path
+	if f.Kind == fire && in.survey != nil {
+		_, failpoint = site.Here("")
+	}
+	in.noteStruckAt(f, victims, failpoint)
+}
+
+func (in *Injector) noteStruckAt(f Fault, victims [][]string, failpoint *site.Path) {
 	s := in.survey
 	if s == nil {
 		return
-	}
-	var failpoint *site.Path
-	if f.Kind == fire {
-		_, failpoint = site.Here("")
 	}
 	in.sites.mu.Lock()
 	defer in.sites.mu.Unlock()

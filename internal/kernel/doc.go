@@ -71,6 +71,15 @@
 // by such durations. A call of time.Now never does that. If it did, no two timers would be due at the
 // same moment, and the races between their goroutines could not be found.
 //
+// # Holds
+//
+// Goroutines that wake at different times meet only if one of them is late at just the right place. So
+// the runtime can ask an [Observer] at each scheduling point, and holds the goroutine there if it says
+// so, while others wake up and run (sim_observe.go). The worlds of seeds from [prng.Holding] draw these
+// places (holds.go), and package faults names them for a sweep. One allowance limits the time that
+// both kinds of holds take (allowance.go). An observer also learns of timeouts, and of readings of the
+// wall clock.
+//
 // # All schedules
 //
 // For sim.Exhaustive a world is steered: each scheduling point ends a step, and a script says who

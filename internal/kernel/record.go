@@ -42,6 +42,7 @@ type config struct {
 
 	maxObject uint64
 	branches  *branches
+	observer  observer
 }
 
 type strategy struct {

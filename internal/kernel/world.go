@@ -1,6 +1,7 @@
 package kernel
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"runtime/debug"
@@ -75,8 +76,10 @@ type Config struct {
 	OnPanic func(any)
 	// Work has the turns of goroutines take virtual time, a different amount in each world. Now and
 	// then a goroutine that could run is late. Otherwise time passes only while all goroutines
-	// wait.
+	// wait. With a seed of [prng.Holding], goroutines are late in order to meet others.
 	Work bool
+	// Observer, if not nil, can be used inside this world and no other.
+	Observer *Observer
 	// Value is what the function Value returns to goroutines of the world.
 	Value any
 	// Record, if not nil, is filled with the steps of this world.
@@ -153,6 +156,10 @@ func Run(c Config, f func()) Result {
 	}
 	if c.Work && c.Strategy != FIFO {
 		rc.pace, rc.seldom, rc.reach = work(c.Seed)
+		if prng.IsHolding(c.Seed) {
+			rc.seldom = 0 // holds take the place of random delays
+			rc.observer = cmp.Or(c.Observer, new(Observer)).holdAtRandom(c.Seed)
+		}
 	}
 	if c.MaxTime > 0 && int64(c.MaxTime) < math.MaxInt64-start {
 		rc.maxTime = start + int64(c.MaxTime)

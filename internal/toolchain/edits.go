@@ -91,7 +91,7 @@ var edits = slices.Concat([]edit{
 	{file: "runtime/proc.go", decl: "internal_sync_runtime_canSpin", op: atEntry, text: "if simWorldOf(getg()) != nil { return false }"},
 	{file: "runtime/time.go", decl: "(*timer).maybeAdd", op: replace, anchor: "cheaprand()", text: "simTimerOrder(t)"},
 	{file: "runtime/time.go", decl: "(*timers).cleanHead", op: replace, anchor: "if gp.preemptStop {", text: "if gp.preemptStop && simWorldOf(gp) == nil {"}, // else the collector would decide which timers are in the heap
-	{file: "runtime/time.go", decl: "(*timer).modify", op: atEntry, text: "if t.isFake { when = simArm(t, when) }"},
+	{file: "runtime/time.go", decl: "(*timer).modify", op: atEntry, text: "if t.isFake { when = simArm(t, when, period) }"},
 	{file: "runtime/time.go", decl: "(*timer).modify", op: replace, anchor: "wakeNetPoller(when)", text: "simWakeNetPoller(t, when)"},
 	{file: "runtime/time.go", decl: "(*timer).maybeAdd", op: replace, anchor: "wakeNetPoller(when)", text: "simWakeNetPoller(t, when)"},
 	{file: "runtime/time.go", decl: "(*timer).unlockAndRun", op: before, anchor: "if t.state&(timerModified|timerZombie) != 0 {", text: "sim := t.sim; dead := simTimerDead(t, bubble); if dead { t.period = 0 }; "},

@@ -58,9 +58,14 @@ func TestEachStrategyEarnsItsPlace(t *testing.T) {
 
 // failing returns the share of worlds in which a bug shows.
 func failing(bug Bug, s kernel.Strategy, worlds uint64) float64 {
+	return failingFrom(0, bug, s, worlds)
+}
+
+// failingFrom is failing for the seeds from the first one on.
+func failingFrom(first uint64, bug Bug, s kernel.Strategy, worlds uint64) float64 {
 	failed := worlds
 	c := kernel.Config{Strategy: s, Work: true, MaxSteps: 100_000, OnPanic: func(any) { kernel.Stop() }}
-	for c.Seed = range worlds {
+	for c.Seed = first; c.Seed < first+worlds; c.Seed++ {
 		kernel.Run(c, func() {
 			err := bug.Run(true)
 			kernel.WaitIdle()

@@ -49,7 +49,7 @@ var rules = []rule{
 
 	{"internal/kernel/patched", "", "it is the ground"},
 	{"internal/kernel/turn", "kernel/patched", "everything locks by it"},
-	{"internal/kernel", "base/prng base/processes kernel/patched kernel/turn",
+	{"internal/kernel", "base/prng base/processes base/source kernel/patched kernel/turn",
 		"worlds know nothing of what is simulated in them"},
 	{"internal/kernel/selfcheck", "base/prng kernel", "it checks the kernel alone"},
 	{"internal/trace", "base/outside base/secrets base/stored kernel/turn", "everything writes events"},
@@ -94,7 +94,7 @@ var rules = []rule{
 	{"internal/machine/provision", "base/cache base/wholefile disk hooks kernel machine machine/goproc net",
 		"it runs one machine, and no test"},
 
-	{"internal/faults", "base/outside base/prng clock disk hooks/site kernel kernel/turn net trace",
+	{"internal/faults", "base/outside base/prng base/source clock disk hooks/site kernel kernel/turn net trace",
 		"a fault is text, and what it does to a cluster"},
 	{"internal/plan", "base/outside base/stored base/wholefile faults",
 		"it is a case, and the file that holds it"},

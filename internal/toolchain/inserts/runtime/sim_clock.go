@@ -150,6 +150,9 @@ func simNow(gp *g) (sec int64, nsec int32, mono int64) {
 	w := simWorldOf(gp)
 	if w != nil {
 		w.read(gp.bubble)
+		if w.observer.clock != nil && w.observes(gp) {
+			w.visit(gp, w.observer.clock)
+		}
 	}
 	wall := gp.bubble.now
 	if c := simClockOf(gp); c != nil {

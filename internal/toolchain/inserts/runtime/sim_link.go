@@ -33,7 +33,7 @@ func internal_sync_simLock(m unsafe.Pointer) {
 	}
 	gp.sim.what, gp.sim.how = uintptr(m), simTake
 	gp.sim.points--
-	if gp.sim.points < 0 {
+	if gp.sim.points < 0 || gp.sim.observed {
 		simPointSlow(gp)
 	}
 	simLocking(gp, uintptr(m)|simMutex, simMutexFrame(getfp()))
@@ -112,7 +112,7 @@ func internal_sync_simUnlock(m unsafe.Pointer) {
 	}
 	gp.sim.what, gp.sim.how = uintptr(m), simGive
 	gp.sim.points--
-	if gp.sim.points < 0 {
+	if gp.sim.points < 0 || gp.sim.observed {
 		simPointSlow(gp)
 	}
 }

@@ -51,6 +51,11 @@ var simOffers = []simOffer{
 	{"runtime.simMain", simMain},
 	{"runtime.simLinked", simLinked},
 
+	{"runtime.simObserve", simObserve},
+	{"runtime.simLimitHold", simLimitHold},
+	{"runtime.simDeadline", simDeadline},
+	{"runtime.simProgramCall", simProgramCall},
+
 	{"runtime.simSetClock", simSetClock},
 	{"runtime.simSpan", simSpan},
 	{"runtime.simWorldTime", simWorldTime},

@@ -17,7 +17,7 @@ func simPointAt(what unsafe.Pointer, how uint32) {
 	gp := getg()
 	gp.sim.what, gp.sim.how = uintptr(what), how
 	gp.sim.points--
-	if gp.sim.points < 0 {
+	if gp.sim.points < 0 || gp.sim.observed {
 		simPointSlow(gp)
 	}
 }
@@ -70,7 +70,7 @@ func simPointOf(what unsafe.Pointer, how uint32) {
 	}
 	gp.sim.what, gp.sim.how = max(uintptr(what), simAnywhere), how
 	gp.sim.points--
-	if gp.sim.points < 0 {
+	if gp.sim.points < 0 || gp.sim.observed {
 		simPointSlow(gp)
 	}
 }
@@ -85,6 +85,13 @@ func simPointSlow(gp *g) {
 	if gp.sim.hold > 0 {
 		gp.sim.points = 1<<31 - 1
 		return
+	}
+	if gp.sim.observed {
+		held := w.observePoint(gp)
+		if held || gp.sim.points >= 0 {
+			return
+		}
+		mp = gp.m // the observer may have been preempted, and gone on in another thread
 	}
 	if w.steer != nil && mp.locks == 0 && mp.mallocing == 0 && mp.preemptoff == "" {
 		w.simSteered(gp)

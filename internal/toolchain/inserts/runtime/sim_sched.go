@@ -66,6 +66,7 @@ func simChildKey(gp *g) uint64 {
 func (w *simWorld) adopt(newg *g) {
 	w.created++
 	newg.sim.num, newg.simID = w.created, w.created
+	newg.sim.observed = w.observer.point != nil
 	w.live++
 	if cap(w.heap) < w.live {
 		heap := make([]simEntry, len(w.heap), 2*w.live)
@@ -464,6 +465,13 @@ func (w *simWorld) idle(b *synctestBubble) (outside bool) {
 		return false
 	}
 	next := simNextTimer(&b.timers)
+	if w.work.holds() {
+		extended := w.work.extendHold(next)
+		if !extended {
+			w.work.until = b.now
+			return false
+		}
+	}
 	if late && (next == 0 || next > w.work.until) {
 		w.work.awaitLate(b)
 		return false
@@ -485,6 +493,9 @@ func (w *simWorld) idle(b *synctestBubble) (outside bool) {
 		return false
 	}
 	if next > b.now {
+		if late {
+			w.work.lost += next - b.now
+		}
 		b.now = next
 		w.moved = w.step
 		w.work.alone, w.work.idle = 0, 0
@@ -533,7 +544,9 @@ func simNextTimer(ts *timers) (when int64) {
 func simYield(w *simWorld, gp *g) {
 	w.left(gp)
 	w.raceLeft(gp)
-	w.yield(gp)
+	if w.work.late.ptr() != gp { // else it is held
+		w.yield(gp)
+	}
 	// What the simulator does at a moment of idleness makes no new one, however often it yields.
 	w.idled = w.idled && w.groups[gp.sim.group].hidden
 	simNext(w)

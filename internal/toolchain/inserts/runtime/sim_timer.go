@@ -15,6 +15,9 @@ func simPointOfTimer(t *timer) {
 		what = unsafe.Pointer(t.hchan())
 	}
 	simPointAt(what, simChange)
+	if t.sim.timeout != nil {
+		t.sim.timeout.end(t.sim.bubble.now, false)
+	}
 }
 
 // simTimerOrder returns what orders t among timers of one instant. It is asked whenever t is
@@ -29,7 +32,7 @@ func simTimerOrder(t *timer) uint32 {
 
 // simArm notes whose timer t is. It returns when it is due in the world's time: when is in the time that
 // the current goroutine is shown.
-func simArm(t *timer, when int64) int64 {
+func simArm(t *timer, when, period int64) int64 {
 	gp := getg()
 	w := simWorldOf(gp)
 	if w == nil {
@@ -56,6 +59,9 @@ func simArm(t *timer, when int64) int64 {
 		t.sim.clocked, t.sim.clockSet, t.sim.when = true, w.groups[gp.sim.group].clockSet, when
 		when = c.when(gp.bubble.now, when)
 	}
+	if w.observer.timer != nil && t != gp.timer && period == 0 {
+		t.sim.timeout = w.observeTimer(gp, when)
+	}
 	return when
 }
 
@@ -79,6 +85,9 @@ func simWakeNetPoller(t *timer, when int64) {
 // simFire makes the current g0 act for the timer, so that what the timer starts belongs
 // to the same node, and a tick is in the node's time zone. simFired undoes it.
 func simFire(w *simWorld, by simTimer) {
+	if by.timeout != nil {
+		by.timeout.end(by.bubble.now, true)
+	}
 	gp := getg()
 	gp.sim = simG{group: by.group, key: by.key, points: 1<<31 - 1}
 	gp.simDelta = w.groups[by.group].delta

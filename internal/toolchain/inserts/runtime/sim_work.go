@@ -25,6 +25,9 @@ type simWork struct {
 	times  uint32 // how often somebody was
 	due    bool   // whoever comes next is late
 	waking simWaking
+
+	holding simHolding
+	lost    int64 // nanoseconds that have passed while only a late goroutine could run
 }
 
 // simUnrested is how often a goroutine may be late right after another. After that, at most a part
@@ -233,6 +236,7 @@ func (k *simWork) oversleeps(b *synctestBubble, gp *g) bool {
 // awaitLate is called when nothing happens until the goroutine that is late comes back. Then pass
 // puts it into the queue.
 func (k *simWork) awaitLate(b *synctestBubble) {
+	k.lost += max(k.until-b.now, 0)
 	if k.brief.left > 0 {
 		k.brief.unseen = max(k.brief.unseen, k.until-b.now)
 		k.until = b.now

@@ -91,6 +91,7 @@ type simWorld struct {
 	log      simLog
 	branches *simBranches // nil unless they are noted
 
+	observer simObserver
 	work     simWork
 	bubble   simBubble
 	bubblers guintptr // goroutines that wait to begin a bubble, linked by schedlink
@@ -145,6 +146,7 @@ type simG struct {
 	epoch         uint32 // times it was given the turn
 	drops         uint32 // simByRank: times it went behind all others
 	group         uint32 // index into simWorld.groups
+	observed      bool   // its world's observer sees each scheduling point
 	roused        bool   // was woken to take a lock, and has not run since
 	handed        bool   // hands a mutex over, and is still in its Unlock
 	kept          bool   // parked without giving up the turn
@@ -211,6 +213,8 @@ type simTimer struct {
 	clocked  bool   // it goes by its group's clock
 	clockSet uint32 // what the group's was when timer.when was worked out
 	when     int64  // node time at which it is due
+
+	timeout *simTimeout // nil unless an observer follows it
 }
 
 // A simGroup is the goroutines of one node, from start to crash.

@@ -1,0 +1,206 @@
+package kernel
+
+import (
+	"math"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/kernel/patched"
+)
+
+var (
+	simObserve     = patched.Func("runtime.simObserve", func(observer) { noWorld[int]() })
+	simLimitHold   = patched.Func("runtime.simLimitHold", func(until int64) {})
+	simProgramCall = patched.Func("runtime.simProgramCall", func() uintptr { return 0 })
+	simDeadline    = patched.Func("runtime.simDeadline", func(previous *timeout, after int64) *timeout { return nil })
+)
+
+// These types are declared again in package runtime, where sim_observe.go explains their fields.
+type (
+	observer struct {
+		point func(visit) delay
+		timer func(visit, int64) *timeout
+		clock func(visit)
+	}
+	visit struct {
+		now       int64
+		lost      int64
+		rand      uint64
+		goroutine uint64
+		group     uint32
+		how       uint32
+		holding   bool
+	}
+	delay struct {
+		until   int64
+		wakeups int32
+	}
+	timeout struct {
+		ended int64
+		fired bool
+	}
+)
+
+// An Observer follows the program of one world, and holds its goroutines at scheduling points.
+//
+// All goroutines of the world use it in their turns. It has no lock, because the race detector would
+// take that for an order between them, and miss their races. Its methods are marked go:norace instead,
+// and use neither maps nor append, which tell the detector of themselves.
+type Observer struct {
+	hooks     Hooks
+	holds     bool // goroutines may be held, so the allowance is kept up to date
+	allowance allowance
+	random    *randomHolds // nil unless the seed asks for them
+	busy      int          // scheduling points during the current hold, since time last moved
+}
+
+// Hooks are called by the goroutines of a program, as if inside [Unmarked]. Each may be nil.
+type Hooks struct {
+	// Point is called at each scheduling point that the program's own code has led to. It returns for
+	// how long the goroutine may be held there, or 0. That needs [Observer.AllowHolds].
+	Point func(Visit) time.Duration
+	// Timeout is called when one is set.
+	Timeout func(Group, *Timeout)
+	// Clock is called when the program's own code has led to a reading of the wall clock.
+	Clock func(Visit)
+}
+
+// A Visit says who calls a hook.
+type Visit struct {
+	Goroutine uint64
+	Group     Group
+	// Operation tells apart the scheduling points of one call, such as those before and after a close.
+	Operation uint32
+}
+
+// A Timeout is the deadline of a socket, or a timer that fires once and is not a sleep.
+type Timeout struct {
+	// Length is after how long it is due, by the world's clock.
+	Length time.Duration
+
+	state timeout
+	due   int64
+	lost  int64    // visit.lost when it was set
+	next  *Timeout // in the list of an allowance
+}
+
+// Lasted returns after how long the timeout has fired, or was stopped or reset. If none of that has
+// happened, it returns the whole length. A timer whose channel nobody reads does not fire.
+//
+//go:norace
+func (t *Timeout) Lasted() (d time.Duration, fired bool) {
+	if t.state.ended == 0 {
+		return t.Length, false
+	}
+	return t.Length - time.Duration(max(t.due-t.state.ended, 0)), t.state.fired
+}
+
+// A Deadline makes a deadline that the simulator keeps known to the observer of the current world.
+type Deadline struct{ current *timeout }
+
+// Set says after how much of the world's time the deadline is due now. 0 means never.
+func (d *Deadline) Set(after time.Duration) { d.current = simDeadline(d.current, int64(after)) }
+
+// SetHooks replaces the hooks. That alone does not change the world, in which it is called.
+//
+//go:norace
+func (o *Observer) SetHooks(hooks Hooks) {
+	o.hooks = hooks
+	simObserve(o.forRuntime())
+}
+
+// AllowHolds lets Hooks.Point hold goroutines. Holds respect the timeouts that are set from now on.
+//
+//go:norace
+func (o *Observer) AllowHolds() {
+	o.holds = true
+	simObserve(o.forRuntime())
+}
+
+// holdAtRandom prepares the observer for the world of a holding seed.
+func (o *Observer) holdAtRandom(seed uint64) observer {
+	o.holds, o.random = true, newRandomHolds(seed)
+	return o.forRuntime()
+}
+
+//go:norace
+func (o *Observer) forRuntime() (calls observer) {
+	if o.holds || o.hooks.Point != nil {
+		calls.point = o.atPoint
+	}
+	if o.holds || o.hooks.Timeout != nil {
+		calls.timer = o.atTimer
+	}
+	if o.hooks.Clock != nil {
+		calls.clock = o.atClock
+	}
+	return calls
+}
+
+// mostBusy is after how many scheduling points without a pause a hold ends. The other goroutines may
+// be waiting for the held one in a loop.
+const mostBusy = 2000
+
+//go:norace
+func (o *Observer) atPoint(v visit) delay {
+	if o.holds {
+		o.account(v)
+	}
+	if o.hooks.Point != nil && simProgramCall() != 0 {
+		longest := o.hooks.Point(Visit{v.goroutine, Group(v.group), v.how})
+		if longest > 0 {
+			o.random = nil // a random hold would end this one
+			return o.hold(v, longest, math.MaxInt32)
+		}
+	}
+	if o.random != nil {
+		held := o.random.visit(v)
+		if held {
+			return o.hold(v, o.random.longest, o.random.wakeups)
+		}
+	}
+	return delay{}
+}
+
+// account notes the time that was lost, and ends a hold that others seem to wait for.
+//
+//go:norace
+func (o *Observer) account(v visit) {
+	o.busy++
+	if v.lost != o.allowance.lost {
+		o.busy = 0
+	}
+	if v.holding && o.busy > mostBusy {
+		simLimitHold(v.now)
+	}
+	o.allowance.update(v)
+}
+
+//go:norace
+func (o *Observer) hold(v visit, longest time.Duration, wakeups int32) delay {
+	o.busy = 0
+	longest = min(longest, o.allowance.left(v))
+	return delay{until: v.now + max(int64(longest), 1), wakeups: wakeups}
+}
+
+//go:norace
+func (o *Observer) atTimer(v visit, due int64) *timeout {
+	if due <= v.now {
+		return nil
+	}
+	t := &Timeout{Length: time.Duration(due - v.now), due: due, lost: v.lost}
+	if o.holds {
+		o.allowance.add(t, v.now)
+		simLimitHold(v.now + int64(t.slack(v)))
+	}
+	if o.hooks.Timeout != nil {
+		o.hooks.Timeout(Group(v.group), t)
+	}
+	return &t.state
+}
+
+//go:norace
+func (o *Observer) atClock(v visit) {
+	if simProgramCall() != 0 {
+		o.hooks.Clock(Visit{Goroutine: v.goroutine, Group: Group(v.group)})
+	}
+}
