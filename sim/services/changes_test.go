@@ -136,6 +136,7 @@ func TestRowsAreFollowedInTheLogOfPostgres(t *testing.T) {
 }
 
 func TestLostCommitOfPostgresIsNamed(t *testing.T) {
+	long(t)
 	needPostgres(t)
 	run := recorded(t, func(w *sim.World) {
 		db := services.Postgres(w, "db")

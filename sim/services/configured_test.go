@@ -47,6 +47,7 @@ func TestPostgresOfAStackGetsStandbysAndAnInvariant(t *testing.T) {
 }
 
 func TestRedisOfAStackGetsStandbys(t *testing.T) {
+	long(t)
 	needRedis(t)
 	ask := job(t, "redis",
 		"export REDISCLI_AUTH=secret; redis-cli -h cache incr n; sleep 1; redis-cli -h cache-ro get n")

@@ -42,6 +42,7 @@ func askEach(t *testing.T, client, script string, env []string, variants []varia
 }
 
 func TestDefaultsOfPostgresImages(t *testing.T) {
+	long(t)
 	needPostgres(t)
 	needLocales(t)
 	const script = `PGCLIENTENCODING=UTF8 psql -At -h db -U postgres <<-'end'

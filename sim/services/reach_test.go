@@ -28,6 +28,7 @@ var databases = map[string]struct {
 }
 
 func TestQueriesOfAStack(t *testing.T) {
+	long(t)
 	for name, db := range databases {
 		t.Run(name, func(t *testing.T) {
 			db.need(t)

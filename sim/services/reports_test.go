@@ -88,6 +88,7 @@ func TestReportTellsOfAConnectionToTheOldPrimary(t *testing.T) {
 }
 
 func TestReportTellsOfARequestThatHangs(t *testing.T) {
+	long(t)
 	needRedis(t)
 	wantReport(t, func(w *sim.World) {
 		cache := services.Redis(w, "cache", services.Standbys(1))
@@ -172,6 +173,7 @@ func TestReportNamesBothTransactionsOfAWriteSkew(t *testing.T) {
 }
 
 func TestReportTellsThatAPoolerHasDialledTheOldAddress(t *testing.T) {
+	long(t)
 	needPgBouncer(t)
 	wantReport(t, func(w *sim.World) {
 		db := services.Postgres(w, "db", schema, services.Standbys(1))

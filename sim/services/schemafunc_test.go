@@ -18,6 +18,7 @@ func (a address) URL() string  { return a.url }
 func (a address) Addr() string { return regexp.MustCompile(`\w+:\d+`).FindString(a.url) }
 
 func TestSchemaFuncRunsOnceForAllWorlds(t *testing.T) {
+	long(t)
 	for name, c := range map[string]struct {
 		need  func(testing.TB)
 		start func(*sim.World, string, ...services.Option) *services.Server

@@ -145,6 +145,7 @@ func inProcess(t *testing.T, env ...string) string {
 }
 
 func TestMistakesAreNamed(t *testing.T) {
+	long(t)
 	needPostgres(t)
 	needRedis(t)
 	postgres := func(o services.Option) func(*sim.World) { return func(w *sim.World) { services.Postgres(w, "db", o) } }

@@ -85,6 +85,7 @@ func TestOldPrimaryIsAStandbyUntilTheNameMoves(t *testing.T) {
 }
 
 func TestStandbyTakesOverFromAPrimaryThatIsLost(t *testing.T) {
+	long(t)
 	for _, fault := range []string{"crash db-1", "isolate db-1", "pause db-1", "wipe db-1"} {
 		t.Run(fault, func(t *testing.T) {
 			eachReplicated(t, 1, func(w *sim.World, r replicated, db *services.Server) {
@@ -211,6 +212,7 @@ func TestFailoverWaitsForACancelledCommit(t *testing.T) {
 }
 
 func TestSynchronousStandbysInStorms(t *testing.T) {
+	long(t)
 	needPostgres(t)
 	sim.Config{Runs: runs(2, 200)}.Test(t, func(w *sim.World) {
 		db := services.Postgres(w, "db", schema, services.SynchronousStandbys(1+w.Rand("standbys").IntN(2)))
@@ -225,6 +227,7 @@ func TestSynchronousStandbysInStorms(t *testing.T) {
 }
 
 func TestStandbysOfRedisRecoverFromStorms(t *testing.T) {
+	long(t)
 	needRedis(t)
 	sim.Config{Runs: runs(2, 100)}.Test(t, func(w *sim.World) {
 		cache := services.Redis(w, "cache", services.Standbys(1+w.Rand("standbys").IntN(2)))
