@@ -44,7 +44,7 @@ func TestAssertionsFailWorlds(t *testing.T) {
 }
 
 func TestUnreachedAssertionsAreFound(t *testing.T) {
-	out, ok := run(t, "ASSERT_BUG=", "-sim.reach")
+	out, ok := run(t, "ASSERT_BUG=", "-sim.reach", "-sim.runs=32")
 	if ok {
 		t.Error("the test passes")
 	}

@@ -138,7 +138,7 @@ var rules = []rule{
 		"runner/cause runner/options runner/report runner/shrink runner/trial runner/variations samebug search/pool " +
 		"trace worker", "it is given a host that runs worlds, and prints nothing"},
 	{"internal/runner", "base/outside base/prng base/processes base/project base/shell base/source cover kernel " +
-		"mutants plan reexec/... runner/... samebug search/... trace decode/... explain/... worker",
+		"faults mutants plan reexec/... runner/... samebug search/... trace decode/... explain/... worker",
 		"it is given a function that runs a world, and knows nothing of what is in one"},
 
 	{"sim/prop", "sim/internal/hook", "production code imports it"},

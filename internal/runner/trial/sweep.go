@@ -44,7 +44,7 @@ func (t *Trial) sweepAroundFix(work time.Duration) {
 // sweptFaults returns those that the sweep has added to the world in which it found the failure.
 func (t *Trial) sweptFaults() []faults.Fault {
 	c, _ := t.file.FirstPlan().Case() // without faults, a sweep tries nothing and proves nothing
-	return slices.DeleteFunc(c.Faults, func(f faults.Fault) bool { return f.When.Edge == 0 })
+	return slices.DeleteFunc(c.Faults, func(f faults.Fault) bool { return !f.Sweepable() })
 }
 
 // sameFaults chooses the faults of the classes that have led to the failure, at any site.
