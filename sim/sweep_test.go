@@ -173,7 +173,7 @@ func TestSweepSaysWhatItHasCovered(t *testing.T) {
 			"faults were injected at 0 of 1 call site (1 to bank)": func(payer []*sim.Node) sim.Storm {
 			return sim.Storm{Nodes: payer, Kinds: []string{"kill", "pause"}, Tolerate: sim.AtMost(0, payer)}
 		},
-		"the sweep has tried nothing, because no node used its disk or the network during a storm": func(payer []*sim.Node) sim.Storm {
+		"the sweep has tried nothing, because no node used its disk, network or clock during a storm": func(payer []*sim.Node) sim.Storm {
 			return sim.Storm{Nodes: payer, Duration: time.Second / 2}
 		},
 	} {

@@ -39,7 +39,7 @@ func New(t *testing.T, p Program, c Config, o options.Options) *Runner {
 	r.host = &host{console: r.console, program: p, test: r.test, command: r.command}
 	r.host.fresh, r.host.cold = c.Fresh, c.Fresh || c.Cold
 	r.pipeline = &pipeline.Pipeline{
-		Test: r.test, Host: r.host, Observer: r.console, Seed: c.Seed, Planted: c.Planted, Command: r.command,
+		Test: r.test, Host: r.host, Observer: r.console, Seed: c.Seed, AcceptsNothing: c.Planted, Command: r.command,
 	}
 	if o.Replay != nil {
 		r.want(o.Replay)

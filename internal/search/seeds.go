@@ -15,8 +15,8 @@ type Seeds struct {
 	// Key is what the seeds follow from; see prng.Worlds.
 	Key   prng.Key
 	Count int
-	// Mixed has most seeds after the first ones hold goroutines; see prng.Holding. A test that asks for a
-	// number of worlds does not get those, since it has to keep the worlds that it had.
+	// Mixed has every other seed after the first ones hold goroutines, as a campaign wants it; see
+	// prng.Holding. A test that asks for a number of worlds has to keep the worlds that it had.
 	Mixed bool
 
 	cost time.Duration // of the worlds so far
@@ -28,7 +28,7 @@ const FirstSeeds = 32
 // Case returns the case of the world with a number.
 func (s *Seeds) Case(number uint64) plan.Case {
 	seed := s.Key.Num(number).Uint64()
-	if s.Mixed && number >= FirstSeeds && number%4 != 3 {
+	if s.Mixed && number >= FirstSeeds && number%2 == 0 {
 		seed = prng.Holding(seed)
 	}
 	return plan.Case{Seed: seed}
@@ -68,6 +68,9 @@ func costOf(o *pool.Outcome) time.Duration {
 
 // ExtraSeeds is the [Source] that goes on after some [Seeds], until all of them together have used a budget.
 // The budget is counted in steps, so their number is the same on every machine.
+//
+// All of them hold goroutines. Other worlds delay goroutines at random instead, and in thousands of those
+// the delays would add up to any tight timeout of a correct program.
 type ExtraSeeds struct {
 	After  *Seeds
 	Budget time.Duration
@@ -94,9 +97,12 @@ func (s *ExtraSeeds) Worlds(p pool.Pool) iter.Seq[*pool.Outcome] {
 			return
 		}
 		s.planned = int(left / mean)
-		mixed := Seeds{Key: s.After.Key, Mixed: true}
+		tasks := s.After.tasks(s.After.Count, s.planned)
+		for i := range tasks {
+			tasks[i].Seed = prng.Holding(tasks[i].Seed)
+		}
 		var used time.Duration
-		for o := range p.Each(mixed.tasks(s.After.Count, s.planned)) {
+		for o := range p.Each(tasks) {
 			used += costOf(o) + s.Overhead
 			if !yield(o) || used >= left || !s.Allowed(float64(used)/float64(s.Budget)) {
 				return

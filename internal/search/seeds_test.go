@@ -43,19 +43,16 @@ func TestExtraSeedsUseTheBudget(t *testing.T) {
 
 func TestOnlyExtraSeedsHoldGoroutines(t *testing.T) {
 	key := prng.Worlds(0, "TestIt")
-	holding := 0
 	for n, w := range extraAfter(func(int) uint64 { return 1000 }, true) {
-		released := key.Num(uint64(n)).Uint64()
-		if asked := (&Seeds{Key: key}).Case(uint64(n)); asked.Seed != released {
+		want := key.Num(uint64(n)).Uint64()
+		if asked := (&Seeds{Key: key}).Case(uint64(n)); asked.Seed != want {
 			t.Fatalf("a test that sets its number of worlds has another seed for world %d", n)
 		}
-		if n >= FirstSeeds && w.Case.Seed == prng.Holding(released) {
-			holding++
-		} else if w.Case.Seed != released {
-			t.Fatalf("world %d has the seed %#x; want %#x", n, w.Case.Seed, released)
+		if n >= FirstSeeds {
+			want = prng.Holding(want)
 		}
-	}
-	if holding == 0 {
-		t.Error("no world holds goroutines")
+		if w.Case.Seed != want {
+			t.Fatalf("world %d has the seed %#x; want %#x", n, w.Case.Seed, want)
+		}
 	}
 }

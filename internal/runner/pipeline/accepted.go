@@ -17,7 +17,7 @@ import (
 // can't always tell that by itself, as when a fault falls into the window just after an unrelated call.
 func (p *Pipeline) compareWithAccepted(r Result, cause *plan.Cause) Location {
 	at, smallest := Location{Cause: cause}, r.Smallest()
-	if p.Planted || smallest.SpoilsProcess() || cause == nil { // beside a planted bug, any other fails the test
+	if p.AcceptsNothing || smallest.SpoilsProcess() || cause == nil {
 		return at
 	}
 	first, found := samebug.Of(r.First.Failure), samebug.Of(smallest.Failure).With(cause)

@@ -53,9 +53,10 @@ type Pipeline struct {
 	Test     pool.Test
 	Host     Host
 	Observer Observer
-	// Seed and Planted are those of sim.Config.
-	Seed    uint64
-	Planted bool
+	// Seed is that of sim.Config.
+	Seed uint64
+	// AcceptsNothing is for a test with a planted bug, which any other failure has to fail.
+	AcceptsNothing bool
 	// Command returns the command that runs a world again: from a file, or from its seed if that is "".
 	Command func(seed uint64, file string) string
 

@@ -9,7 +9,7 @@ import (
 // Summary says how large a sweep was, and what it has left out.
 func (s *Sweep) Summary() string {
 	if len(s.sites) == 0 {
-		return "the sweep has tried nothing, because no node used its disk or the network during a storm"
+		return "the sweep has tried nothing, because no node used its disk, network or clock during a storm"
 	}
 	later, spared := 0, 0
 	for _, at := range s.sites {
