@@ -56,6 +56,15 @@ func Blamed(fn string) bool {
 // Standard reports whether a function belongs to Go's standard library. The import path of the tests
 // tells a module whose path has no dot from that.
 func Standard(fn, tests string) bool {
+	pkg := SymbolPrefix(fn)
+	hasDot := !strings.Contains(pkg, "/") && strings.Contains(pkg, "%2e")
+	return StandardToStorms(fn, tests) && !hasDot && pkg != tests+"_test"
+}
+
+// StandardToStorms is like [Standard], but also takes two kinds of packages at the root of a module for the
+// standard library: "shop.example", and the external tests of "shop". Storms draw their faults by the
+// stacks that are left, so a seed keeps its world only as long as this stays.
+func StandardToStorms(fn, tests string) bool {
 	first, _, ok := strings.Cut(fn, "/")
 	if !ok {
 		first, _, _ = strings.Cut(fn, ".")

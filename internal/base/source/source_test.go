@@ -90,3 +90,11 @@ func TestPackageFile(t *testing.T) {
 		}
 	}
 }
+
+func TestRootOfAModuleIsNotStandard(t *testing.T) {
+	for fn, tests := range map[string]string{"shop_test.TestIt": "shop", "shop%2eexample.Pay": "shop.example/e2e"} {
+		if Standard(fn, tests) || !StandardToStorms(fn, tests) || !Standard("os.Open", tests) {
+			t.Errorf("%s is standard: %t, and to storms: %t", fn, Standard(fn, tests), StandardToStorms(fn, tests))
+		}
+	}
+}

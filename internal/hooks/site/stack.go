@@ -38,6 +38,7 @@ type Stack struct {
 // A resolved stack has what follows from one list of return addresses.
 type resolved struct {
 	*Stack
+	ofCalls   *Stack    // see source.StandardToStorms
 	own       []ownCall // the innermost first
 	libraries []string  // the packages that the user's code has called, or all if there is none
 	paths     map[kernel.StackID]*Path
@@ -61,7 +62,8 @@ var stacks = struct {
 const deepest = 100
 
 // Here returns the stack of the current goroutine, which makes a call of some kind, and the path of
-// the user's code that has led to that call. The caller is inside kernel.Unmarked.
+// the user's code that has led to that call. The kind is "" for any other place. The caller is inside
+// kernel.Unmarked.
 func Here(kind string) (*Stack, *Path) {
 	hash := kernel.StackHash()
 	stacks.mu.Lock()
@@ -69,15 +71,24 @@ func Here(kind string) (*Stack, *Path) {
 	r := stacks.byHash[hash]
 	if r == nil {
 		var pcs [deepest]uintptr
-		r = read(pcs[:runtime.Callers(2, pcs[:])])
-		lines := fmt.Sprint(r.Funcs, r.Places)
-		r.Stack = cmp.Or(stacks.byLines[lines], r.Stack)
-		stacks.byLines[lines] = r.Stack
+		callers := pcs[:runtime.Callers(2, pcs[:])]
+		r = read(callers, source.Standard)
+		r.Stack, r.ofCalls = intern(r.Stack), intern(read(callers, source.StandardToStorms).Stack)
 		if hash != 0 {
 			stacks.byHash[hash] = r
 		}
 	}
-	return r.Stack, r.pathOf(kind)
+	if kind == "" {
+		return r.Stack, r.pathOf(kind)
+	}
+	return r.ofCalls, r.pathOf(kind)
+}
+
+// intern returns the one stack that stands for all with the same lines.
+func intern(s *Stack) *Stack {
+	lines := fmt.Sprint(s.Funcs, s.Places)
+	stacks.byLines[lines] = cmp.Or(stacks.byLines[lines], s)
+	return stacks.byLines[lines]
 }
 
 // tests is the package whose tests run.
@@ -86,7 +97,7 @@ var tests = sync.OnceValue(source.TestPackage)
 func init() { tests() } // no world may be the first to ask
 
 // read keeps the calls of the program. If there are none, it keeps those of packages such as net/http.
-func read(pcs []uintptr) *resolved {
+func read(pcs []uintptr, isStandard func(fn, tests string) bool) *resolved {
 	var own, other Stack
 	r := &resolved{Stack: &own, paths: make(map[kernel.StackID]*Path)}
 	var users []int   // indexes of the calls that are in the user's module
@@ -96,7 +107,7 @@ func read(pcs []uintptr) *resolved {
 		var f runtime.Frame
 		f, more = frames.Next()
 		to, pkg := &own, source.PackageOf(f.Function)
-		switch standard := pkg != "main" && source.Standard(f.Function, tests()); {
+		switch standard := pkg != "main" && isStandard(f.Function, tests()); {
 		case f.Function == "", source.Machinery(f.Function), source.Simulator(pkg) && !strings.HasSuffix(pkg, "_test"):
 			continue
 		case standard && strings.HasPrefix(pkg, "net/") && !strings.Contains(pkg, "/internal"):
