@@ -48,6 +48,8 @@ type Config struct {
 	Root  string
 	// Seed determines the seeds of all worlds, together with the names of the tests.
 	Seed uint64
+	// Mixed is that of search.Seeds. A campaign with a number of worlds keeps the worlds that it had.
+	Mixed bool
 	// Queue hands out the worlds.
 	Queue Queue
 	// Memory is how many bytes of memory a worker may have. 0 means DefaultMemory.

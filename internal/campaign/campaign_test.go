@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/campaign/findings"
 	"github.com/terrella-go/terrella/internal/toolchain"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -623,4 +624,9 @@ func seedsWhere(test string, n uint64, is func(seed uint64) bool) []uint64 {
 		}
 	}
 	return out
+}
+
+// seedOf returns the seed of a test's world.
+func seedOf(base uint64, test string, number uint64) uint64 {
+	return prng.Worlds(base, test).Num(number).Uint64()
 }

@@ -22,7 +22,7 @@ func TestPlantedOutsideOfCampaigns(t *testing.T) {
 		{"-test.run=^TestPlantedAndExpected$ -test.v", false, "the planted bug is found at seed 0x"},
 		{"-test.run=^TestPlantedAndPanics$ -sim.dir=none", true, "`^the books balance`, which does not match `panic in"},
 		{"-test.run=^TestPlantedAndPanics$ -sim.dir=none", true, "TestPlantedAndPanics failed at seed 0x"},
-		{"-test.run=^TestPlantedAndMissed$", true, "none of 32 worlds failed"},
+		{"-test.run=^TestPlantedAndMissed$ -test.short", true, "none of 32 worlds failed"},
 		{"-test.run=^TestPlantedAndMissed$ -sim.runs=40", true, "none of 40 worlds failed"},
 	} {
 		cmd := exec.Command(p.Binary, strings.Fields(test.args)...)

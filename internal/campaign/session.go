@@ -301,7 +301,7 @@ func (c *Campaign) learn(t *target, took time.Duration, worlds uint64) {
 // runChunk runs a chunk and settles it. It reports whether the worker can go on.
 func (c *Campaign) runChunk(ctx context.Context, t *target, p *worker.Process, chunk *Chunk) (alive bool) {
 	began := time.Now()
-	run := &worker.Run{First: chunk.First, Stride: chunk.Stride, Count: chunk.Count, Mixed: true}
+	run := &worker.Run{First: chunk.First, Stride: chunk.Stride, Count: chunk.Count, Mixed: c.config.Mixed}
 	run.Guided, run.Cover = t.guide != nil, c.config.Cover
 	p.Send(worker.Request{Run: run})
 	var answers []worker.Answer
@@ -379,16 +379,11 @@ func (c *Campaign) blame(t *target, p *worker.Process, rest Chunk) {
 	if rest.Count == 0 || rest.Deaths+1 < MaxDeaths {
 		return
 	}
-	seed := plan.Number(seedOf(c.config.Seed, t.Test, rest.First))
+	seeds := search.Seeds{Key: prng.Worlds(c.config.Seed, t.Test), Mixed: c.config.Mixed}
+	seed := plan.Number(seeds.Case(rest.First).Seed)
 	c.mu.Lock()
 	t.counted++
 	c.sums.Seeds++
 	c.mu.Unlock()
 	c.deadly(t, p, worldOf(&worker.Answer{Outcome: worker.Outcome{Seed: seed}}))
-}
-
-// seedOf returns the seed of a test's world, as the worker derives it.
-func seedOf(base uint64, test string, number uint64) uint64 {
-	seeds := search.Seeds{Key: prng.Worlds(base, test), Mixed: true}
-	return seeds.Case(number).Seed
 }

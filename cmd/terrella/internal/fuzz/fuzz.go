@@ -254,7 +254,7 @@ func (f *fuzz) config(seeded bool) (*campaign.Config, error) {
 		f.duration = time.Minute
 	}
 	return &campaign.Config{
-		Workers: f.workers, For: f.duration, Orderly: f.duration == 0, Seed: seed,
+		Workers: f.workers, For: f.duration, Orderly: f.duration == 0, Seed: seed, Mixed: f.runs == 0,
 		Queue:  &campaign.Local{Limit: f.runs, Shard: f.share, Sharers: uint64(f.workers)},
 		Memory: uint64(memory), Patience: f.patience, Work: f.shrink, Out: f.folder, Guide: f.guide,
 		Sweep: f.sweep, Cover: f.cover != cover.Off, Root: console.SourceRoot(),
