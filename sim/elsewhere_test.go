@@ -109,6 +109,9 @@ func TestDataThatChangesNothingGetsAWarning(t *testing.T) {
 }
 
 func TestCostlyWorldsLeaveTheProcessOnlyIfNobodyCanTell(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it runs costly worlds in several processes")
+	}
 	t.Setenv("GOMAXPROCS", "2")
 	t.Setenv("COSTLY_DIRECTORY", filepath.Join(t.TempDir(), "made"))
 	out, ok := runElsewhere(t, "TestCostly.*", "-test.v")

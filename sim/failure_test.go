@@ -282,6 +282,9 @@ func TestKnownMinimumIsReached(t *testing.T) {
 // What a failure is shrunk to the storm could have drawn: two nodes down at once would be less than
 // three one after the other, and more than the test tolerates.
 func TestShrunkPlanKeepsWithinTheBudget(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it minimizes many failures")
+	}
 	dir := t.TempDir()
 	out, _ := replayPlanted(t, nil, "-test.run=^TestTolerated$", "-sim.dir="+dir)
 	files, _ := filepath.Glob(filepath.Join(dir, "TestTolerated", "*.json"))

@@ -396,7 +396,7 @@ func TestCountRunsEachTestAgain(t *testing.T) {
 }
 
 func TestJSONOutputIsFaithful(t *testing.T) {
-	out, code := goTest(t, nil, "-json", "-run=^(TestPass|TestSubtests)$")
+	out, code := goTest(t, nil, "-json", "-short", "-run=^(TestPass|TestSubtests)$")
 	if code != 1 {
 		t.Errorf("exit code %d; want 1", code)
 	}

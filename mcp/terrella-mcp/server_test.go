@@ -46,7 +46,7 @@ import (
 )
 
 func TestVault(t *testing.T) {
-	sim.Test(t, func(w *sim.World) {
+	sim.Config{Runs: 32}.Test(t, func(w *sim.World) {
 		n := w.Node("vault", func(ctx context.Context, _ *sim.Node) error { <-ctx.Done(); return nil })
 		disk.WriteFile(n.Disk(), "gold", []byte("7 bars"), 0o644)
 		w.Run(3 * time.Second)
@@ -54,7 +54,7 @@ func TestVault(t *testing.T) {
 }
 
 func TestDeposits(t *testing.T) {
-	sim.Test(t, func(w *sim.World) {
+	sim.Config{Runs: 32}.Test(t, func(w *sim.World) {
 		var a Account
 		var done sync.WaitGroup
 		for range 2 {
