@@ -49,6 +49,9 @@ func (s *testSearch) extraSeeds(first *search.Seeds) search.Source {
 		if clock != nil {
 			return s.mayGoOn(clock, done)
 		}
+		if s.sum.Skipped == s.sum.Worlds() {
+			return false
+		}
 		if why := s.couldNotice(); why != nil {
 			s.console.verbosef("the test keeps to %d seeds, since it could notice more: %v", first.Count, why)
 			return false

@@ -105,6 +105,7 @@ func (r *Runner) Asked() bool { return served != nil || r.options.Replay != nil 
 // Case runs the world of one case, and reports its failure.
 func (r *Runner) Case(c plan.Case) {
 	r.t.Helper()
+	r.host.around.save()
 	s := &testSearch{Runner: r}
 	if o := r.host.Run(pool.Task{Case: c}); o.Failure != nil {
 		s.investigate(search.World{Outcome: o, Source: search.One(c)})

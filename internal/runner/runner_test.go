@@ -1,12 +1,15 @@
 package runner
 
 import (
+	"os"
 	"runtime"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -62,5 +65,18 @@ func TestEachStageGetsOneLine(t *testing.T) {
 	}
 	if !slices.Equal(lines, want) {
 		t.Errorf("the lines are %q; want %q", lines, want)
+	}
+}
+
+// passing is a program whose worlds all pass.
+type passing struct{ Program }
+
+func (passing) Run(c plan.Case, _ worker.Options) *pool.Outcome { return &pool.Outcome{Case: c} }
+
+func TestOneCaseLeavesTheEnvironmentAsItWas(t *testing.T) {
+	t.Setenv("COLOUR", "green")
+	New(t, passing{}, Config{}, options.Options{}).Case(plan.Case{})
+	if got := os.Getenv("COLOUR"); got != "green" {
+		t.Errorf("the variable is %q afterwards", got)
 	}
 }

@@ -15,14 +15,13 @@ import (
 
 // This file has what a test says, and checks, when all of its worlds have passed.
 
-// summarize prints, under -v, what was run.
+// summarize prints, under -v, what was run. A sweep that has run alone and tried nothing always says so.
 func (s *testSearch) summarize(real time.Duration) {
-	if !testing.Verbose() {
-		return
+	if testing.Verbose() {
+		io.WriteString(s.t.Output(), s.sum.Text(s.t.Name(), s.seeds, real))
 	}
-	io.WriteString(s.t.Output(), s.sum.Text(s.t.Name(), s.seeds, real))
-	if s.sweep != nil {
-		s.console.verbosef("%s", s.sweep.Summary())
+	if s.sweep != nil && (testing.Verbose() || s.sum.Worlds() == 1) {
+		s.Warn(s.sweep.Summary())
 	}
 }
 
