@@ -40,8 +40,8 @@ type Config struct {
 	Orderly bool
 	// Guide adds variations of worlds that reached new code or new states. It is not for Orderly.
 	Guide bool
-	// Sweep is how many steps of its sweeps a test takes for each seed that has a storm.
-	Sweep uint64
+	// Sweep says which steps of its sweeps a test takes after each seed that has a storm.
+	Sweep sweep.Mix
 	// Cover has the worlds note which errors they handle. Root is the directory to which the names of
 	// source files are relative.
 	Cover bool

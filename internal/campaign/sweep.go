@@ -21,8 +21,11 @@ func (c *Campaign) sweep(ctx context.Context, t *target, p *worker.Process, seed
 	var all []*world
 	for _, a := range seeds {
 		step := 0
-		for i := uint64(0); i < c.config.Sweep && a.Stormy && ctx.Err() == nil; i++ {
-			for _, o := range t.sweeps.Step(a.Number*c.config.Sweep+i, pool.Serial(run)) {
+		for n := range c.config.Sweep.After(a.Number) {
+			if !a.Stormy || ctx.Err() != nil {
+				break
+			}
+			for _, o := range t.sweeps.Step(n, pool.Serial(run)) {
 				step++
 				all = append(all, &world{Outcome: o, number: a.Number, step: step})
 			}

@@ -28,6 +28,9 @@ func (a Amount) Range() string {
 		if a.Least < 0 {
 			return "at most " + years(a.Most) + " either way"
 		}
+		if a.Most < year {
+			return "at most " + time.Duration(a.Most).String()
+		}
 		return "at most " + years(a.Most)
 	}
 	return a.text(a.Least) + " to " + a.text(a.Most)

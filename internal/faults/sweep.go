@@ -26,7 +26,7 @@ type Sweep struct {
 // A SweptSite is a call site with its faults.
 type SweptSite struct {
 	Site
-	// First has the faults at the site's first calls, and Last those at the last calls of bursts.
+	// First has the faults at the site's first calls, and Last those at the later calls that are chosen.
 	First, Last []SweptFault `json:",omitempty"`
 }
 

@@ -1,11 +1,8 @@
 package measure
 
 import (
-	"bytes"
 	"context"
 	"fmt"
-	"os"
-	"strconv"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/shell"
@@ -148,16 +145,10 @@ func (w *Worker) Stop() {
 // CPU returns the CPU time that the current process has used since the last call, or its real time on a system
 // without /proc. Call it while Run hands over an outcome, to get the cost of that world.
 func (w *Worker) CPU() time.Duration {
-	const tick = 10 * time.Millisecond
 	before := w.spent
 	w.spent = time.Since(w.began)
-	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", w.process.ID()))
-	if fields := bytes.Fields(text[bytes.LastIndexByte(text, ')')+1:]); len(fields) >= 15 {
-		w.spent = 0
-		for _, field := range fields[11:15] { // its own, and that of its children that have ended
-			ticks, _ := strconv.Atoi(string(field))
-			w.spent += time.Duration(ticks) * tick
-		}
+	if own, waited, err := CPUOf(w.process.ID()); err == nil {
+		w.spent = own + waited
 	}
 	return max(w.spent-before, 0)
 }

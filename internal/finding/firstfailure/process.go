@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/terrella-go/terrella/internal/ci/measure"
 )
 
 func canMeter() error {
@@ -22,8 +24,7 @@ func canMeter() error {
 func readProcess(pid int) process {
 	dir := fmt.Sprint("/proc/", pid)
 	executable, _ := os.Readlink(dir + "/exe")
-	stat, _ := os.ReadFile(dir + "/stat")
-	own, waited := parseStat(string(stat))
+	own, waited, _ := measure.CPUOf(pid)
 	var precise time.Duration // finer than the ticks of stat, but without the threads that have ended
 	var children []int
 	threads, _ := os.ReadDir(dir + "/task")
@@ -45,18 +46,4 @@ func readProcess(pid int) process {
 		p.children = append(p.children, readProcess(child))
 	}
 	return p
-}
-
-// parseStat returns the CPU time of a process, and of the children that it has waited for.
-func parseStat(stat string) (own, waited time.Duration) {
-	const utime, stime, cutime, cstime = 11, 12, 13, 14 // counted from after the name
-	fields := strings.Fields(stat[strings.LastIndexByte(stat, ')')+1:])
-	if len(fields) <= cstime {
-		return 0, 0
-	}
-	read := func(field int) time.Duration {
-		ticks, _ := strconv.Atoi(fields[field])
-		return time.Duration(ticks) * 10 * time.Millisecond
-	}
-	return read(utime) + read(stime), read(cutime) + read(cstime)
 }

@@ -22,7 +22,6 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/ci/measure"
-	"github.com/terrella-go/terrella/internal/search/sweep"
 )
 
 // A system is a program with known bugs. Its file adds it to systems, in an init function.
@@ -50,7 +49,7 @@ type options struct {
 	dir, only, version string
 	cpu                time.Duration
 	worlds             int
-	sweep              uint64
+	sweep              int
 	aside              bool
 }
 
@@ -61,7 +60,7 @@ func main() {
 	flag.StringVar(&o.version, "version", "", "run the tests of those bugs on this `release`, and count all failures")
 	flag.DurationVar(&o.cpu, "cpu", 10*time.Minute, "give up a search after this much processor `time`")
 	flag.IntVar(&o.worlds, "worlds", 20, "run at least this `number` of worlds on a fixed release")
-	flag.Uint64Var(&o.sweep, "sweep", sweep.Share, "run this `number` of worlds of a sweep after each storm")
+	flag.IntVar(&o.sweep, "sweep", -1, "run this `number` of worlds of a sweep after each storm; -1 is a campaign's default")
 	flag.BoolVar(&o.aside, "aside", false, "search for the bugs that are set aside, instead of the others")
 	flag.Parse()
 	measure.Main("scoreboard", func(ctx context.Context) error { return run(ctx, o) })

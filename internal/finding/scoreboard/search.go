@@ -14,6 +14,7 @@ import (
 	"github.com/terrella-go/terrella/internal/ci/measure"
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
+	sources "github.com/terrella-go/terrella/internal/search"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/search/sweep"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -27,7 +28,14 @@ type search struct {
 	dir           string
 	system        *system
 	version, test string
-	sweep         uint64 // steps of sweeps for each seed
+	sweep         int // steps of sweeps for each seed, or -1 for the default
+}
+
+func (s search) mix() sweep.Mix {
+	if s.sweep < 0 {
+		return sweep.StormsFirst
+	}
+	return sweep.Fixed(uint64(s.sweep))
 }
 
 func (s search) module() string { return filepath.Join(s.dir, s.system.name+"-"+s.version) }
@@ -60,11 +68,10 @@ func (s search) run(ctx context.Context, enough func(worlds) bool) (worlds, erro
 		if w, err = runWorld(ctx, runner, uint64(len(earlier))); err != nil {
 			return w, err
 		}
-		for i := uint64(0); i < s.sweep && err == nil; i++ {
-			err = w.addStep(ctx, runner, sweeps, uint64(len(earlier))*s.sweep+i)
-		}
-		if err != nil {
-			return w, err
+		for n := range s.mix().After(uint64(len(earlier))) {
+			if err := w.addStep(ctx, runner, sweeps, n); err != nil {
+				return w, err
+			}
 		}
 		all := append(slices.Clip(worlds(earlier)), w)
 		if len(all) == 20 && !slices.ContainsFunc(all, worked) {
@@ -106,13 +113,14 @@ func (s search) build() (_ *worker.Program, err error) {
 
 // runWorld runs the world with a number. One that ends its process has failed, and the search goes on.
 func runWorld(ctx context.Context, runner *measure.Worker, number uint64) (w world, _ error) {
-	err := runner.Run(ctx, measure.Seeds{First: number, Count: 1}, func(o *worker.Outcome) {
+	q := &worker.Run{First: number, Count: 1, Mixed: true, Options: worker.Options{Brief: true}}
+	err := runner.Ask(ctx, q, func(o *worker.Outcome) {
 		w = worldOf(o)
 		w.CPU = runner.CPU()
 	})
 	if crash := new(measure.Crash); errors.As(err, &crash) {
-		seed := plan.Number(prng.Worlds(0, runner.Test).Num(number).Uint64())
-		return world{Seed: seed, Property: endsProcess, Message: crash.Text}, nil
+		seeds := sources.Seeds{Key: prng.Worlds(0, runner.Test), Mixed: q.Mixed}
+		return world{Seed: plan.Number(seeds.Case(number).Seed), Property: endsProcess, Message: crash.Text}, nil
 	}
 	return w, err
 }

@@ -61,16 +61,12 @@ func discover(o *pool.Outcome, round int, known []*target) (list []*target) {
 }
 
 // injections returns the worlds for some sites. Each site gets one fault before any gets its second, so
-// that a sweep which is cut short has still been everywhere. The last calls of bursts take turns with
-// the first calls, and go before them, since a program has little to lose while it starts.
+// that a sweep which is cut short has still been everywhere. A site's later calls go before its first
+// ones, since a program has little to lose while it starts.
 func injections(sites []*target) (list []*injection) {
 	byPlan := make(map[string]*injection)
 	for _, at := range sites {
-		for i, f := range slices.Concat(at.Last, at.First) {
-			rank := 2 * i
-			if i >= len(at.Last) {
-				rank = 2*(i-len(at.Last)) + 1
-			}
+		for rank, f := range slices.Concat(at.Last, at.First) {
 			key := strings.Join(append(faults.Texts(at.world.Faults), f.String()), "\n")
 			if byPlan[key] == nil {
 				byPlan[key] = &injection{world: at.world, fault: f, rank: rank}

@@ -11,9 +11,6 @@ import (
 	"github.com/terrella-go/terrella/internal/search/pool"
 )
 
-// Share is how many steps of its series a search usually takes for each storm.
-const Share = 2
-
 // A Series is an endless row of sweeps of one test, each with another seed. Its steps have numbers,
 // and can be taken in any order, by any number of goroutines and machines. Each of those only has to
 // run the baseline of a sweep for itself.

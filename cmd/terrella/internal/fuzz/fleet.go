@@ -66,7 +66,7 @@ func (f *fuzz) join(program string, config *campaign.Config, seeded bool) (end f
 	}
 	config.Note(fmt.Sprintf("campaign %s; others take part with --nats %s --campaign %s%s", f.campaign, hello.Server, f.campaign, access))
 	config.Queue, config.Seed, f.runs = queue, uint64(hello.Seed), hello.Runs
-	config.Mixed = f.runs == 0
+	config.Mixed, config.Sweep = f.runs == 0, f.mix()
 	config.Found = func(found *findings.Finding) {
 		if found.File == "" {
 			return // the queue has it as it was found

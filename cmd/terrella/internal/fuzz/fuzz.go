@@ -39,6 +39,7 @@ type fuzz struct {
 	duration, shrink, patience time.Duration
 	workers                    int
 	runs, sweep                uint64
+	sweepGiven                 bool
 	verbose, guide             bool
 
 	share  shard.Shard
@@ -114,6 +115,7 @@ Exit codes:
 			if err := f.prepareGuide(cmd.ErrOrStderr()); err != nil {
 				return err
 			}
+			f.sweepGiven = cmd.Flags().Changed("sweep")
 			return f.main(args, cmd.Flags().Changed("seed"))
 		},
 	}
@@ -122,8 +124,8 @@ Exit codes:
 	flags.DurationVar(&f.duration, "for", 0,
 		"keep starting new worlds for this `duration` (default 1m, unless --runs is given)")
 	flags.Uint64Var(&f.runs, "runs", 0, "run `N` seeds of each test")
-	flags.Uint64Var(&f.sweep, "sweep", sweep.Share,
-		"run `N` worlds of a sweep after each seed that has a storm; 0 runs storms alone")
+	flags.Uint64Var(&f.sweep, "sweep", sweepWithRuns,
+		"run `N` worlds of a sweep after each seed that has a storm; 0 runs storms alone; the default is lower without --runs")
 	flags.StringVar(&f.cover, "cover", "", console.CoverUsage)
 	flags.IntVar(&f.workers, "workers", runtime.NumCPU(),
 		"run `N` worlds at a time in separate processes, by default one for each core")
@@ -212,6 +214,17 @@ func (f *fuzz) main(patterns []string, seeded bool) error {
 	return f.report(c, config, err)
 }
 
+// sweepWithRuns is the default of --sweep for a campaign with a number of seeds. A lower one would take
+// worlds away from such a campaign, and give it no others.
+const sweepWithRuns = 2
+
+func (f *fuzz) mix() sweep.Mix {
+	if f.runs == 0 && !f.sweepGiven {
+		return sweep.StormsFirst
+	}
+	return sweep.Fixed(f.sweep)
+}
+
 // mostSweep limits --sweep, since a worker reports nothing until it has run them all.
 const mostSweep = 100
 
@@ -257,7 +270,7 @@ func (f *fuzz) config(seeded bool) (*campaign.Config, error) {
 		Workers: f.workers, For: f.duration, Orderly: f.duration == 0, Seed: seed, Mixed: f.runs == 0,
 		Queue:  &campaign.Local{Limit: f.runs, Shard: f.share, Sharers: uint64(f.workers)},
 		Memory: uint64(memory), Patience: f.patience, Work: f.shrink, Out: f.folder, Guide: f.guide,
-		Sweep: f.sweep, Cover: f.cover != cover.Off, Root: console.SourceRoot(),
+		Sweep: f.mix(), Cover: f.cover != cover.Off, Root: console.SourceRoot(),
 	}, nil
 }
 
@@ -360,7 +373,7 @@ func (f *fuzz) again(seed uint64) string {
 		return ""
 	}
 	flags := fmt.Sprintf("--seed 0x%x --runs %d", seed, f.runs)
-	if f.sweep != sweep.Share {
+	if f.sweep != sweepWithRuns {
 		flags += fmt.Sprintf(" --sweep %d", f.sweep)
 	}
 	return flags

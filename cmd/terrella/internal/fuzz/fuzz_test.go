@@ -43,3 +43,17 @@ func TestStatusChangesOnlyWithTheCampaign(t *testing.T) {
 	s.Doing = "TestShop: minimizing"
 	check(one + "; TestShop: minimizing")
 }
+
+func TestOnlyATimedCampaignBeginsWithStorms(t *testing.T) {
+	for f, want := range map[*fuzz]uint64{
+		{sweep: sweepWithRuns}:                   8,
+		{sweep: sweepWithRuns, runs: 100}:        64,
+		{sweep: sweepWithRuns, sweepGiven: true}: 64,
+		{sweepGiven: true}:                       0,
+	} {
+		if got := f.mix()(32); got != want {
+			t.Errorf("--runs %d, --sweep %d (given: %t): 32 storms have %d steps of sweeps; want %d",
+				f.runs, f.sweep, f.sweepGiven, got, want)
+		}
+	}
+}
