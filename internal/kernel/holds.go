@@ -159,20 +159,30 @@ func readFunction() uint32 {
 	if simProgramCall() == 0 {
 		return 0
 	}
-	var pcs [64]uintptr
-	frames := runtime.CallersFrames(pcs[:runtime.Callers(1, pcs[:])])
-	key, calls, inObserver := prng.Seed(0), 0, true
-	for more := true; more && calls < 2; {
-		var f runtime.Frame
-		f, more = frames.Next()
-		if source.PackageOf(f.Function) != "main" && source.Standard(f.Function, testPackage) {
-			inObserver = false
-		} else if !inObserver {
-			key = key.Name(f.File).Num(uint64(startLine(f)))
-			calls++
-		}
+	key := prng.Seed(0)
+	_, frames := programFrames(2)
+	for _, f := range frames {
+		key = key.Name(f.File).Num(uint64(startLine(f)))
 	}
 	return uint32(key.Uint64()) | 1
+}
+
+// programFrames returns the function of the standard library through which the program has come to the
+// observer, and so many of the program's innermost frames.
+func programFrames(most int) (called string, own []runtime.Frame) {
+	var pcs [64]uintptr
+	frames := runtime.CallersFrames(pcs[:runtime.Callers(1, pcs[:])])
+	for more := true; more && len(own) < most; {
+		var f runtime.Frame
+		f, more = frames.Next()
+		switch standard := source.PackageOf(f.Function) != "main" && source.Standard(f.Function, testPackage); {
+		case standard && own == nil:
+			called = f.Function
+		case !standard && called != "": // the frames before those are the observer's
+			own = append(own, f)
+		}
+	}
+	return called, own
 }
 
 // startLine returns where the function of a frame begins. Unlike the name of a function literal, that

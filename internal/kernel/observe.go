@@ -49,6 +49,7 @@ type Observer struct {
 	hooks     Hooks
 	holds     bool // goroutines may be held, so the allowance is kept up to date
 	allowance allowance
+	readings  readings
 	random    *randomHolds // nil unless the seed asks for them
 	busy      int          // scheduling points during the current hold, since time last moved
 }
@@ -130,7 +131,7 @@ func (o *Observer) forRuntime() (calls observer) {
 	if o.holds || o.hooks.Timeout != nil {
 		calls.timer = o.atTimer
 	}
-	if o.hooks.Clock != nil {
+	if o.holds || o.hooks.Clock != nil {
 		calls.clock = o.atClock
 	}
 	return calls
@@ -179,6 +180,9 @@ func (o *Observer) account(v visit) {
 func (o *Observer) hold(v visit, longest time.Duration, wakeups int32) delay {
 	o.busy = 0
 	longest = min(longest, o.allowance.left(v))
+	if longest > 0 && o.readings.mayBeSettingDeadline(v) {
+		longest = 0
+	}
 	return delay{until: v.now + max(int64(longest), 1), wakeups: wakeups}
 }
 
@@ -189,6 +193,7 @@ func (o *Observer) atTimer(v visit, due int64) *timeout {
 	}
 	t := &Timeout{Length: time.Duration(due - v.now), due: due, lost: v.lost}
 	if o.holds {
+		*o.readings.of(v) = reading{}
 		o.allowance.add(t, v.now)
 		simLimitHold(v.now + int64(t.slack(v)))
 	}
@@ -200,7 +205,13 @@ func (o *Observer) atTimer(v visit, due int64) *timeout {
 
 //go:norace
 func (o *Observer) atClock(v visit) {
-	if simProgramCall() != 0 {
+	if simProgramCall() == 0 {
+		return
+	}
+	if o.holds {
+		*o.readings.of(v) = reading{v.goroutine, v.now}
+	}
+	if o.hooks.Clock != nil {
 		o.hooks.Clock(Visit{Goroutine: v.goroutine, Group: Group(v.group)})
 	}
 }
