@@ -113,6 +113,9 @@ func (in *Injector) Sweep(known []uint64, elapsed time.Duration) *Sweep {
 // Sweepable reports whether a sweep could have planned the fault.
 func (f *Fault) Sweepable() bool { return f.When.Edge != 0 || f.Kind == jump || f.Kind == Hold }
 
+// Hangs reports whether a fault of a sweep leaves a call without any result, until a timeout ends it.
+func (f *Fault) Hangs() bool { return f.Kind == stall || f.Kind == "pause" || f.Kind == "forget-conns" }
+
 // sweptFaults returns the faults that can happen at some calls, as far as their storms allow them.
 func (in *Injector) sweptFaults(calls []*surveyedCall) (list []SweptFault) {
 	for _, c := range calls {

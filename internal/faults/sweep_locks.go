@@ -94,6 +94,9 @@ func (in *Injector) sweepLocks(out *Sweep) {
 		first := slices.Concat(at.holds(at.first, kernel.LongestHold), at.holds(at.first[:1], briefHold))
 		out.Sites = append(out.Sites, SweptSite{at.site(), first, at.holds(later, kernel.LongestHold)})
 	}
+	if in.locks.all != nil {
+		out.Gaps = append(out.Gaps, fmt.Sprintf("the races of goroutines that its seed keeps more than %v apart", kernel.LongestHold))
+	}
 	if in.locks.truncated {
 		out.Gaps = append(out.Gaps, fmt.Sprintf("the uses of locks and channels beyond the first %d", mostLockSites))
 	}

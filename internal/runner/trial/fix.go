@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/runner/report"
@@ -156,7 +157,7 @@ func (t *Trial) verified() *worker.Verified {
 	for _, n := range t.all() {
 		v.Tallies = append(v.Tallies, n.Tally)
 	}
-	v.Conclusive = !v.Failed() && t.measurable() && t.chance() <= doubt && t.gone()
+	v.Conclusive = !v.Failed() && t.measurable() && t.chance() <= doubt && t.gone() && !t.mayNeedLongerStall()
 	return v
 }
 
@@ -179,7 +180,7 @@ func (t *Trial) DescribeFix(test string, v *worker.Verified) string {
 		fmt.Fprintf(&b, "%s fails in another way: %s\n\n", test, report.Title(t.Failing()[0].Failure))
 	case t.Base.Skipped != "":
 		fmt.Fprintf(&b, "%s skips the world of the failure.\n\n", test)
-	case !t.gone():
+	case !t.gone(), t.mayNeedLongerStall():
 		fmt.Fprintf(&b, "%s does not fail now, but the bug may still be there.\n\n", test)
 	default:
 		fmt.Fprintf(&b, "%s no longer fails.\n\n", test)
@@ -227,6 +228,9 @@ func (t *Trial) worth(v *worker.Verified) string {
 		return "That says little, because the world was skipped: " + t.Base.Skipped
 	case len(t.Base.Redrawn) > 0:
 		return "That says little, because the program can't draw these values any more:\n    " + strings.Join(t.Base.Redrawn, "\n    ")
+	case t.mayNeedLongerStall():
+		return "That says little if your edit has made a timeout longer, because the sweep has left out " +
+			source.List(t.gaps) + "."
 	case !t.measurable():
 		return t.evidence()
 	case t.enough() == 0:

@@ -47,6 +47,12 @@ func (t *Trial) sweptFaults() []faults.Fault {
 	return slices.DeleteFunc(c.Faults, func(f faults.Fault) bool { return !f.Sweepable() })
 }
 
+// mayNeedLongerStall reports whether a call that hangs has led to the failure, and the new code has a timer that no
+// stall outlasts. The edit may then only have made a timeout longer than the test.
+func (t *Trial) mayNeedLongerStall() bool {
+	return t.gaps != nil && slices.ContainsFunc(t.sweptFaults(), func(f faults.Fault) bool { return f.Hangs() })
+}
+
 // sameFaults chooses the faults of the classes that have led to the failure, at any site.
 func (t *Trial) sameFaults() sweep.Filter {
 	found := t.sweptFaults()
@@ -75,6 +81,9 @@ func (t *Trial) sweep(only sweep.Filter, work time.Duration) (complete bool) {
 	runs, passed := 0, 0
 	for o := range s.Worlds(pool.Serial(inSchedule)) {
 		runs++
+		if luck == 0 {
+			t.gaps = s.Gaps()
+		}
 		if t.count(n, o) {
 			passed++
 		}

@@ -52,6 +52,7 @@ type Trial struct {
 	varier    *variations.Varier
 	tallies   []*tally
 	swept     *tally   // of the sweeps for a failure that a sweep has found; its passed counts whole sweeps
+	gaps      []string // what the first of those has left out
 	own       []*tally // of what go test runs, once a verification has come to that
 	work      time.Duration
 	late      bool            // the tests' time ran out during the trial

@@ -74,7 +74,16 @@ func (v *Varier) All(free bool) []Variation {
 			list = append(list, Variation{plan.Far, "with faults and requests moved far", 256, true, v.far})
 		}
 	}
-	return append(list, Variation{plan.Seeds, "with new faults and requests", 64, true, v.seed})
+	seeds := Variation{plan.Seeds, "with new faults and requests", 64, true, v.seed}
+	if v.holds() { // what a partial fix leaves of a race often shows in less than 1 % of the worlds
+		seeds.Least = 2048
+	}
+	return append(list, seeds)
+}
+
+// holds reports whether the case holds goroutines, by its seed or by a fault.
+func (v *Varier) holds() bool {
+	return prng.IsHolding(v.Seed) || slices.ContainsFunc(v.Faults, func(f faults.Fault) bool { return f.Kind == faults.Hold })
 }
 
 // Schedule returns the case in another schedule.
@@ -222,7 +231,7 @@ func (v *Varier) seed(number uint64) plan.Case {
 		return plan.Case{Seed: v.Seed}
 	}
 	seed := v.stream("seeds", number).Uint64()
-	if prng.IsHolding(v.Seed) { // its failure may be far rarer in other worlds, which would then pass for a fix
+	if v.holds() { // its failure may be far rarer in other worlds, which would then pass for a fix
 		seed = prng.Holding(seed)
 	}
 	return plan.Case{Seed: seed}

@@ -43,3 +43,6 @@ func (s *Sweep) Summary() string {
 	}
 	return text
 }
+
+// Gaps returns what the worlds themselves have named as untried; see faults.Sweep.
+func (s *Sweep) Gaps() []string { return s.gaps }
