@@ -286,6 +286,7 @@ func (o *outcome) report() *pool.Outcome {
 			Elapsed:      o.result.Elapsed,
 			Schedule:     plan.Number(o.result.Hash),
 			Events:       plan.Number(w.log.Hash()),
+			Processes:    w.nodes.Processes(),
 			RealCalls:    w.real.calls,
 			RealStarts:   w.real.starts,
 			CPU:          o.meter.cpu(w.nodes),

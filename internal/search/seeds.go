@@ -56,14 +56,19 @@ func (s *Seeds) tasks(first, count int) []pool.Task {
 	return tasks
 }
 
-// costOf returns what a world takes from a budget. If the search goes on after a failure, it may have had
-// to minimize it.
+// costOf returns what a world takes from a budget. Faults and the init functions of processes take few
+// steps, but they are most of the work when a small program is in a long storm.
 func costOf(o *pool.Outcome) time.Duration {
-	const runsToMinimize = 100
-	if o.Failure != nil {
-		return runsToMinimize * o.Cost()
+	const faultCost, processCost = 10 * time.Microsecond, 100 * time.Microsecond
+	cost := o.Cost() + time.Duration(o.Processes)*processCost
+	for _, count := range o.Faults {
+		cost += time.Duration(count) * faultCost
 	}
-	return o.Cost()
+	if o.Failure != nil { // if the search goes on, it may have had to minimize that
+		const runsToMinimize = 100
+		return runsToMinimize * cost
+	}
+	return cost
 }
 
 // ExtraSeeds is the [Source] that goes on after some [Seeds], until all of them together have used a budget.

@@ -56,3 +56,15 @@ func TestOnlyExtraSeedsHoldGoroutines(t *testing.T) {
 		}
 	}
 }
+
+func TestBudgetCountsWhatTakesFewSteps(t *testing.T) {
+	empty := costOf(new(pool.Outcome))
+	for name, o := range map[string]worker.Outcome{
+		"40 restarts": {Processes: 40},
+		"500 faults":  {Faults: map[string]int{"jump": 200, "delay": 300}},
+	} {
+		if cost := costOf(&pool.Outcome{Outcome: o}); cost < 10*empty {
+			t.Errorf("a world with %s costs %v, and an empty one %v; want ten times as much", name, cost, empty)
+		}
+	}
+}

@@ -171,6 +171,8 @@ type Outcome struct {
 	Elapsed  time.Duration `json:"elapsed"`  // virtual
 	Schedule plan.Number   `json:"schedule"` // hash of all scheduling decisions
 	Events   plan.Number   `json:"events"`   // hash of all events
+	// Processes is how many the nodes have started.
+	Processes int `json:"processes,omitempty"`
 	// RealCalls and RealStarts count the system calls of real programs, and how often one was started.
 	RealCalls  uint64 `json:"real_calls,omitempty"`
 	RealStarts uint64 `json:"real_starts,omitempty"`

@@ -131,7 +131,7 @@ func signatureOf(n ast.Node) *ast.FuncType {
 var basic = ast.NewIdent("int")
 
 var basicTypes = strings.Fields(`bool string byte rune int int8 int16 int32 int64 uint uint8 uint16 uint32 uint64
-	uintptr float32 float64 complex64 complex128`)
+	uintptr float32 float64 complex64 complex128 error`)
 
 func isBasic(typ ast.Expr) bool {
 	name, ok := typ.(*ast.Ident)
@@ -183,6 +183,8 @@ func (f *testFiles) typeOf(e ast.Expr, stack []ast.Node) ast.Expr {
 		switch {
 		case isBasic(e.Fun), isQualified(e.Fun, "errors", "New"), isQualified(e.Fun, "fmt", "Sprint", "Sprintf"):
 			return basic
+		case isQualified(e.Fun, "context", "Background", "TODO"):
+			return basic
 		case isQualified(e.Fun, "flag", "Bool", "Int", "String", "Duration"):
 			return &ast.StarExpr{X: basic}
 		}
@@ -190,15 +192,28 @@ func (f *testFiles) typeOf(e ast.Expr, stack []ast.Node) ast.Expr {
 	return nil
 }
 
-// underlying returns the definition of a type of the test files. One with methods stays unknown, since
-// they may change it.
-func (f *testFiles) underlying(typ ast.Expr) ast.Expr {
-	if name, ok := typ.(*ast.Ident); ok && len(f.declared[name.Name]) == 1 {
-		if spec, ok := f.declared[name.Name][0].(*ast.TypeSpec); ok {
-			return spec.Type
+// definition returns what a type of the test files is declared as. Any other type stands for itself.
+func (f *testFiles) definition(typ ast.Expr) ast.Expr {
+	var found []ast.Expr
+	if name, ok := typ.(*ast.Ident); ok {
+		for _, d := range f.declared[name.Name] {
+			if spec, ok := d.(*ast.TypeSpec); ok {
+				found = append(found, spec.Type)
+			}
 		}
 	}
-	return typ
+	if len(found) != 1 {
+		return typ
+	}
+	return found[0]
+}
+
+// underlying is like definition, but a type with methods stays unknown, since they may change it.
+func (f *testFiles) underlying(typ ast.Expr) ast.Expr {
+	if name, ok := typ.(*ast.Ident); ok && len(f.declared[name.Name]) > 1 {
+		return typ
+	}
+	return f.definition(typ)
 }
 
 // elementOf returns the type that indexing, dereferencing or a range clause gives. A map whose keys are not
@@ -225,7 +240,7 @@ func (f *testFiles) fieldOf(typ ast.Expr, name string) ast.Expr {
 	if isBasic(typ) { // it is a method
 		return basic
 	}
-	if s, ok := f.underlying(typ).(*ast.StructType); ok {
+	if s, ok := f.definition(typ).(*ast.StructType); ok {
 		for _, field := range s.Fields.List {
 			if declaredBy(field, name) != nil {
 				return field.Type

@@ -28,7 +28,7 @@ func leavesNoTrace(dir, file string, line int) error {
 		return errUnreadable
 	}
 	if files.byName[file] == nil {
-		return errors.New("the function of its worlds is not in its test files")
+		return errors.New("the function of its worlds is a method, or is not in its test files")
 	}
 	t := &tracer{testFiles: files, seen: make(map[ast.Node]bool)}
 	found := false
@@ -95,11 +95,22 @@ func (t *tracer) function(code ast.Node, outer []ast.Node) {
 			t.declarations(name.Name)
 		case code.Pos() <= v.at && v.at < code.End(): // each call has its own
 		case !t.onlyReads(v, name, stack):
-			at := t.positions.Position(name.Pos())
-			t.err = fmt.Errorf("its worlds share the variable %s (%s:%d)", name.Name, filepath.Base(at.Filename), at.Line)
+			t.shared(v, name)
 		}
 		return true
 	})
+}
+
+// shared visits the functions that a variable from outside may hold. Any other such variable is an error.
+func (t *tracer) shared(v *variable, name *ast.Ident) {
+	closures := t.closuresIn(v, name.Name)
+	if closures == nil {
+		at := t.positions.Position(name.Pos())
+		t.err = fmt.Errorf("its worlds share the variable %s (%s:%d)", name.Name, filepath.Base(at.Filename), at.Line)
+	}
+	for _, c := range closures {
+		t.function(c.code, c.outer)
+	}
 }
 
 // onlyReads reports whether a use of a variable can't change it, or anything that it points to.

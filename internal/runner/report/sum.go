@@ -116,7 +116,7 @@ func (s *Sum) Text(test string, seeds int, real time.Duration) string {
 		fmt.Fprintf(&out, "sim: %s: %s\n", test, line)
 	}
 	if s.worlds > 1 && len(s.strategies) > 0 {
-		more := fmt.Sprint("add -sim.runs=", 10*seeds)
+		more := fmt.Sprintf("add -sim.runs=%d or run terrella fuzz", 10*seeds)
 		if s.holding || seeds == 0 { // that flag would not give more of such worlds
 			more = "run " + FuzzCommand(test)
 		}

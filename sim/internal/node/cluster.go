@@ -70,6 +70,18 @@ func (c *Cluster) own(g kernel.Group, n *Node) {
 	c.owners[g] = owner{n, n.incarnation}
 }
 
+// Processes returns how many the nodes have started.
+func (c *Cluster) Processes() (count int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, o := range c.owners {
+		if o.node != nil {
+			count++
+		}
+	}
+	return count
+}
+
 // Owner returns the node, and the incarnation of it, that a group of goroutines is. The name is
 // empty for the world's own.
 func (c *Cluster) Owner(g kernel.Group) (string, int) {
