@@ -50,7 +50,7 @@ func (w *World) testHooks() *testHooks {
 		world: w,
 		write: func(text []byte) {
 			for line := range strings.Lines(string(text)) {
-				w.addLine(strings.TrimSuffix(strings.TrimPrefix(line, "    "), "\n"))
+				w.logAsTest(strings.TrimSuffix(strings.TrimPrefix(line, "    "), "\n"))
 			}
 		},
 		failed: w.failsTest,

@@ -55,6 +55,18 @@ func TestServersOfTheTest(t *testing.T) {
 	})
 }
 
+// An HTTP client may still be dialling a server that the test has closed. Terrella's hint about that port
+// is no call of t.Log, so it may come after the test has completed.
+func TestDialAfterTheTestHasCompleted(t *testing.T) {
+	sim.Config{Runs: 32}.Test(t, func(w *sim.World) {
+		go func() {
+			if _, err := net.Dial("tcp", "127.0.0.1:49152"); err == nil {
+				w.Error("a closed port takes a connection")
+			}
+		}()
+	})
+}
+
 // A program under test is given the URL of a service that the test plays.
 func TestNodesReachServersOfTheTest(t *testing.T) {
 	sim.Test(t, func(w *sim.World) {

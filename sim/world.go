@@ -303,11 +303,11 @@ func (w *World) Eventually(within time.Duration, name string, f func() error) {
 
 // Log records a line, which is printed if the world fails.
 func (w *World) Log(args ...any) {
-	w.addLine(strings.TrimSuffix(fmt.Sprintln(args...), "\n"))
+	w.logAsTest(strings.TrimSuffix(fmt.Sprintln(args...), "\n"))
 }
 
 // Logf is Log with a format.
-func (w *World) Logf(format string, args ...any) { w.addLine(fmt.Sprintf(format, args...)) }
+func (w *World) Logf(format string, args ...any) { w.logAsTest(fmt.Sprintf(format, args...)) }
 
 // maxLines bounds what a report shows; older lines are dropped.
 const maxLines = 1000
@@ -318,6 +318,15 @@ func (w *World) addLine(text string) {
 		return
 	}
 	w.log.Add(trace.LogLine, "", text)
+	w.keepLine(text)
+}
+
+// logAsTest is addLine for the methods of a test, which a goroutine must not call once that has completed.
+func (w *World) logAsTest(text string) {
+	w.addLine(text)
+	if w.over.Load() {
+		return
+	}
 	m, _ := kernel.Now()
 	w.mu.Lock()
 	completed := w.completed
@@ -325,7 +334,6 @@ func (w *World) addLine(text string) {
 	if completed && m.Group == 0 && m.Goroutine > 1 {
 		panic("a goroutine logs after " + w.outer.Name() + " has completed: " + text) // as in package testing
 	}
-	w.keepLine(text)
 }
 
 // keepLine adds a line to the log of a report. Unlike addLine it makes no event, so it changes no hash.
