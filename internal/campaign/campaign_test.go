@@ -292,8 +292,12 @@ func TestFailuresEverywhere(t *testing.T) {
 	if all, looked := r.Seen(); looked != 10 || all != failures || all < 100 {
 		t.Errorf("%d of %d failures were investigated; want %d of %d", looked, all, 10, failures)
 	}
-	if b := r.Found().Buckets(); len(b) != 1 || uint64(b[0].Count) != failures {
-		t.Errorf("buckets %+v; want one with %d failures", b, failures)
+	buckets, counted := r.Found().Buckets(), uint64(0)
+	for _, b := range buckets {
+		counted += uint64(b.Count)
+	}
+	if len(buckets) != 10 || counted != failures {
+		t.Errorf("%d buckets have %d failures; want one for each check, and %d", len(buckets), counted, failures)
 	}
 }
 
