@@ -193,7 +193,7 @@ func (o *Observer) atTimer(v visit, due int64) *timeout {
 	}
 	t := &Timeout{Length: time.Duration(due - v.now), due: due, lost: v.lost}
 	if o.holds {
-		*o.readings.of(v) = reading{}
+		o.readings.remove(v)
 		o.allowance.add(t, v.now)
 		simLimitHold(v.now + int64(t.slack(v)))
 	}
@@ -209,7 +209,7 @@ func (o *Observer) atClock(v visit) {
 		return
 	}
 	if o.holds {
-		*o.readings.of(v) = reading{v.goroutine, v.now}
+		o.readings.add(v)
 	}
 	if o.hooks.Clock != nil {
 		o.hooks.Clock(Visit{Goroutine: v.goroutine, Group: Group(v.group)})

@@ -11,23 +11,52 @@ import (
 // scheduling points in between, where a hold could use up all of d.
 //
 // readings has the latest reading of each goroutine, by its number, unless a timeout has followed.
-type readings [64]reading
+// Goroutines share the entries. A reading that has lost its place counts for all of them.
+type readings [256]reading
 
 type reading struct {
 	goroutine uint64
 	at        int64
+	displaced int64 // the time of the latest reading that another goroutine has overwritten
 }
 
 //go:norace
 func (r *readings) of(v visit) *reading { return &r[v.goroutine%uint64(len(r))] }
+
+// add notes that the current goroutine has read the clock.
+//
+//go:norace
+func (r *readings) add(v visit) {
+	latest := r.of(v)
+	if latest.goroutine != v.goroutine {
+		latest.displaced = max(latest.displaced, latest.at)
+	}
+	latest.goroutine, latest.at = v.goroutine, v.now
+}
+
+// remove notes that the current goroutine has set a timeout.
+//
+//go:norace
+func (r *readings) remove(v visit) {
+	if latest := r.of(v); latest.goroutine == v.goroutine {
+		latest.at = 0
+	}
+}
+
+// recent reports whether the current goroutine may just have read the clock.
+//
+//go:norace
+func (r *readings) recent(v visit) bool {
+	latest := r.of(v)
+	return v.now-latest.displaced < trailPause || latest.goroutine == v.goroutine && v.now-latest.at < trailPause
+}
 
 // mayBeSettingDeadline reports whether the current goroutine has just read the clock, and has called
 // a function of the standard library that could make a timeout of that.
 //
 //go:norace
 func (r *readings) mayBeSettingDeadline(v visit) bool {
-	latest := r.of(v)
-	if latest.goroutine != v.goroutine || v.now-latest.at >= trailPause {
+	if !r.recent(v) {
 		return false
 	}
 	called, _ := programFrames(1)
