@@ -18,16 +18,16 @@ type Sweep struct {
 	Struck *Hit `json:",omitempty"`
 	// Truncated says that the world has made more calls than a survey notes.
 	Truncated bool `json:",omitempty"`
-	// Gaps are noun phrases for what the world has left untried, such as a timer that never fired
-	// because the test healed a stall first.
-	Gaps []string `json:",omitempty"`
+	// Gaps are noun phrases for what the world has left untried. They name the first LongTimers, too.
+	Gaps       []string    `json:",omitempty"`
+	LongTimers []LongTimer `json:",omitempty"`
 }
 
 // A SweptSite is a call site with its faults.
 type SweptSite struct {
 	Site
-	// First has the faults at the site's first calls, and Last those at the later calls that are chosen.
-	First, Last []SweptFault `json:",omitempty"`
+	// First has the faults at the site's first calls, and Later those at the later calls that are chosen.
+	First, Later []SweptFault `json:",omitempty"`
 }
 
 // A SweptFault can be added to the plan of the world that was surveyed. That world is the same
@@ -96,13 +96,13 @@ func (in *Injector) Sweep(known []uint64, elapsed time.Duration) *Sweep {
 		if !at.swept || slices.Contains(known, swept.ID) {
 			continue
 		}
-		first, last := at.chosen(cmp.Or(in.calm, elapsed))
-		swept.First, swept.Last = in.sweptFaults(first), in.sweptFaults(last)
+		first, later := at.chosen(cmp.Or(in.calm, elapsed))
+		swept.First, swept.Later = in.sweptFaults(first), in.sweptFaults(later)
 		out.Sites = append(out.Sites, swept)
 	}
-	gaps := in.sweepTimers(out, elapsed)
+	long := in.sweepTimers(out, elapsed)
 	if len(known) == 0 { // otherwise a stall at a known site may outlast these timers
-		out.Gaps = gaps
+		out.LongTimers, out.Gaps = long, NameTimers(long)
 	}
 	in.sweepClocks(out)
 	in.sweepLocks(out)

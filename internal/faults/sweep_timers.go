@@ -91,29 +91,44 @@ func (s *timerSite) guarded(calls []*surveyedCall) (list []guardedCall) {
 	return list
 }
 
-// sweepTimers adds the stalls that the timers need to the sites of a sweep. It returns a phrase for
-// each timer that no stall can outlast, those of the user's own code first.
-func (in *Injector) sweepTimers(out *Sweep, elapsed time.Duration) (gaps []string) {
-	var ofLibraries []string
+// A LongTimer is one that no stall of a sweep can outlast.
+type LongTimer struct {
+	Length time.Duration
+	// Place is where it is set, and Obstacle says what ends a stall too soon.
+	Place, Obstacle string
+}
+
+// NameTimers returns noun phrases for some timers.
+func NameTimers(timers []LongTimer) (phrases []string) {
+	for _, t := range timers[:min(len(timers), namedTimers)] {
+		phrases = append(phrases, fmt.Sprintf("the timer of %v at %s, which no stall outlasts because %s",
+			t.Length, t.Place, t.Obstacle))
+	}
+	if more := len(timers) - namedTimers; more > 0 {
+		phrases = append(phrases, source.Count(more, "more such timer"))
+	}
+	return phrases
+}
+
+// sweepTimers adds the stalls that the timers need to the sites of a sweep. It returns the timers
+// that no stall can outlast, those of the user's own code first.
+func (in *Injector) sweepTimers(out *Sweep, elapsed time.Duration) []LongTimer {
+	var own, ofLibraries []LongTimer
 	for _, s := range in.timers.all {
-		gap := in.outlast(s, out, elapsed)
+		long := in.outlast(s, out, elapsed)
 		switch {
-		case gap == "" || slices.Contains(gaps, gap) || slices.Contains(ofLibraries, gap):
+		case long == LongTimer{} || slices.Contains(own, long) || slices.Contains(ofLibraries, long):
 		case s.stack.Within == "":
-			gaps = append(gaps, gap)
+			own = append(own, long)
 		default:
-			ofLibraries = append(ofLibraries, gap)
+			ofLibraries = append(ofLibraries, long)
 		}
 	}
-	gaps = append(gaps, ofLibraries...)
-	if more := len(gaps) - namedTimers; more > 0 {
-		gaps = append(gaps[:namedTimers], source.Count(more, "more such timer"))
-	}
-	return gaps
+	return append(own, ofLibraries...)
 }
 
 // outlast is sweepTimers for the timers of one site.
-func (in *Injector) outlast(s *timerSite, out *Sweep, elapsed time.Duration) (gap string) {
+func (in *Injector) outlast(s *timerSite, out *Sweep, elapsed time.Duration) (long LongTimer) {
 	outlasted, added := false, 0
 	for _, c := range s.guarded(in.survey.calls) {
 		id := c.site.site(c.site.path).ID
@@ -123,8 +138,7 @@ func (in *Injector) outlast(s *timerSite, out *Sweep, elapsed time.Duration) (ga
 		}
 		f, obstacle := in.stallBeyond(c, elapsed)
 		if obstacle != "" {
-			gap = cmp.Or(gap, fmt.Sprintf("the timer of %v at %s, which no stall outlasts because %s",
-				c.timer.Length.Round(time.Millisecond), s.stack.Places[0], obstacle))
+			long = cmp.Or(long, LongTimer{c.timer.Length.Round(time.Millisecond), s.stack.Places[0], obstacle})
 		}
 		if f == nil {
 			continue
@@ -132,15 +146,15 @@ func (in *Injector) outlast(s *timerSite, out *Sweep, elapsed time.Duration) (ga
 		outlasted = true
 		at := &out.Sites[i]
 		suffices := func(o SweptFault) bool { return o.Kind == f.Kind && o.When == f.When && o.For >= f.For }
-		if !slices.ContainsFunc(at.First, suffices) && !slices.ContainsFunc(at.Last, suffices) {
+		if !slices.ContainsFunc(at.First, suffices) && !slices.ContainsFunc(at.Later, suffices) {
 			at.First = append(at.First, *f)
 			added++
 		}
 	}
 	if outlasted {
-		return ""
+		return LongTimer{}
 	}
-	return gap
+	return long
 }
 
 // stallBeyond returns a stall of a call that lasts until its timer has fired, or else says what is in

@@ -55,6 +55,8 @@ type File struct {
 	Signature []string `json:"signature,omitempty"`
 	// Swept says that a sweep has found the failure.
 	Swept bool `json:"swept,omitempty"`
+	// LongTimers are the lengths of the timers that no stall of that sweep has outlasted.
+	LongTimers []Duration `json:"long_timers,omitempty"`
 	// Cause is nil if the failure needs no fault, or was not minimized.
 	Cause *Cause `json:"cause,omitempty"`
 	// StrictDisk says that the failure needs a disk that is stricter than ext4.

@@ -4,6 +4,8 @@ import (
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/cause"
+	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/search/sweep"
 )
 
 // A Measurement says how often a failure occurs in worlds like its own. Later runs of the test need that
@@ -11,7 +13,8 @@ import (
 type Measurement struct {
 	weight cause.Weight
 	rates  []plan.Rate
-	turn   string // see Host.Turn
+	timers []plan.Duration // see plan.File.LongTimers
+	turn   string          // see Host.Turn
 }
 
 func (v *investigation) measure(r Result) (m Measurement) {
@@ -22,6 +25,11 @@ func (v *investigation) measure(r Result) (m Measurement) {
 	}
 	m.rates = q.Measure(r.lastReplay().outcome, m.weight)
 	v.workers.Wait()
+	if r.First.Sweep != nil && !v.Host.Late() {
+		for _, timer := range sweep.LongTimers(pool.Serial(v.Host.Run), r.First.Case) {
+			m.timers = append(m.timers, plan.Duration(timer.Length))
+		}
+	}
 	if source.Library() && len(m.weight.Odds) > 0 {
 		m.turn = v.Host.Turn(c, m.weight.Siblings(c))
 	}

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/runner/report"
@@ -49,6 +48,7 @@ func (t *Trial) Verify(runs int, own Own) *worker.Verified {
 		t.sweepAroundFix(work)
 	}
 	t.sweepUntilGone(work)
+	t.findLongerTimers()
 	t.runOwn(own, "the test's own worlds")
 	return t.verified()
 }
@@ -157,7 +157,7 @@ func (t *Trial) verified() *worker.Verified {
 	for _, n := range t.all() {
 		v.Tallies = append(v.Tallies, n.Tally)
 	}
-	v.Conclusive = !v.Failed() && t.measurable() && t.chance() <= doubt && t.gone() && !t.mayNeedLongerStall()
+	v.Conclusive = !v.Failed() && t.measurable() && t.chance() <= doubt && t.gone()
 	return v
 }
 
@@ -180,7 +180,7 @@ func (t *Trial) DescribeFix(test string, v *worker.Verified) string {
 		fmt.Fprintf(&b, "%s fails in another way: %s\n\n", test, report.Title(t.Failing()[0].Failure))
 	case t.Base.Skipped != "":
 		fmt.Fprintf(&b, "%s skips the world of the failure.\n\n", test)
-	case !t.gone(), t.mayNeedLongerStall():
+	case !t.gone():
 		fmt.Fprintf(&b, "%s does not fail now, but the bug may still be there.\n\n", test)
 	default:
 		fmt.Fprintf(&b, "%s no longer fails.\n\n", test)
@@ -228,9 +228,8 @@ func (t *Trial) worth(v *worker.Verified) string {
 		return "That says little, because the world was skipped: " + t.Base.Skipped
 	case len(t.Base.Redrawn) > 0:
 		return "That says little, because the program can't draw these values any more:\n    " + strings.Join(t.Base.Redrawn, "\n    ")
-	case t.mayNeedLongerStall():
-		return "That says little if your edit has made a timeout longer, because the sweep has left out " +
-			source.List(t.gaps) + "."
+	case t.longer != nil:
+		return t.doubtOfTimers()
 	case !t.measurable():
 		return t.evidence()
 	case t.enough() == 0:

@@ -47,10 +47,30 @@ func (t *Trial) sweptFaults() []faults.Fault {
 	return slices.DeleteFunc(c.Faults, func(f faults.Fault) bool { return !f.Sweepable() })
 }
 
-// mayNeedLongerStall reports whether a call that hangs has led to the failure, and the new code has a timer that no
-// stall outlasts. The edit may then only have made a timeout longer than the test.
-func (t *Trial) mayNeedLongerStall() bool {
-	return t.gaps != nil && slices.ContainsFunc(t.sweptFaults(), func(f faults.Fault) bool { return f.Hangs() })
+// findLongerTimers looks for timers that no stall outlasts, and that the program did not have when a hanging call
+// made it fail. An edit may only have made a timeout longer than the test.
+func (t *Trial) findLongerTimers() {
+	if !t.canSweep() || t.worlds.Late() {
+		return
+	}
+	found, _ := t.file.FirstPlan().Case() // without faults, no timer matters
+	before := slices.Clone(t.file.LongTimers)
+	for _, timer := range sweep.LongTimers(pool.Serial(t.run), found) {
+		i := slices.IndexFunc(before, func(length plan.Duration) bool { // a deadline is set a little sooner or later
+			return (time.Duration(length) - timer.Length).Abs() <= timer.Length/100
+		})
+		if i < 0 {
+			t.longer = append(t.longer, timer)
+		} else {
+			before = slices.Delete(before, i, i+1)
+		}
+	}
+}
+
+// doubtOfTimers says what those timers mean for the runs that have passed.
+func (t *Trial) doubtOfTimers() string {
+	return "That says little if your edit has made a timeout longer, because the sweep has left out " +
+		source.List(faults.NameTimers(t.longer)) + "."
 }
 
 // sameFaults chooses the faults of the classes that have led to the failure, at any site.
@@ -81,9 +101,6 @@ func (t *Trial) sweep(only sweep.Filter, work time.Duration) (complete bool) {
 	runs, passed := 0, 0
 	for o := range s.Worlds(pool.Serial(inSchedule)) {
 		runs++
-		if luck == 0 {
-			t.gaps = s.Gaps()
-		}
 		if t.count(n, o) {
 			passed++
 		}

@@ -52,7 +52,6 @@ type Trial struct {
 	varier    *variations.Varier
 	tallies   []*tally
 	swept     *tally   // of the sweeps for a failure that a sweep has found; its passed counts whole sweeps
-	gaps      []string // what the first of those has left out
 	own       []*tally // of what go test runs, once a verification has come to that
 	work      time.Duration
 	late      bool            // the tests' time ran out during the trial
@@ -64,9 +63,10 @@ type Trial struct {
 	aside *pool.Outcome // the first of any other variation that does
 	asked int           // runs of each variation, if the user has said how many
 
-	failing   []*pool.Outcome // the first run with each symptom
-	objection string          // why the test fails without a failing world, as when two runs differ
-	idle      *pool.Outcome   // of the plan without faults and operations, once that was needed
+	failing   []*pool.Outcome    // the first run with each symptom
+	objection string             // why the test fails without a failing world, as when two runs differ
+	longer    []faults.LongTimer // see findLongerTimers
+	idle      *pool.Outcome      // of the plan without faults and operations, once that was needed
 }
 
 // A tally counts the runs of one variation.
@@ -188,6 +188,7 @@ func (t *Trial) Search() *Trial {
 	if !t.runsStack() {
 		t.sweepUntilGone(t.work + mostWork)
 	}
+	t.findLongerTimers()
 	t.late = t.worlds.Late()
 	return t
 }

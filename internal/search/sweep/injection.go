@@ -66,7 +66,7 @@ func discover(o *pool.Outcome, round int, known []*target) (list []*target) {
 func injections(sites []*target) (list []*injection) {
 	byPlan := make(map[string]*injection)
 	for _, at := range sites {
-		for rank, f := range slices.Concat(at.Last, at.First) {
+		for rank, f := range slices.Concat(at.Later, at.First) {
 			key := strings.Join(append(faults.Texts(at.world.Faults), f.String()), "\n")
 			if byPlan[key] == nil {
 				byPlan[key] = &injection{world: at.world, fault: f, rank: rank}

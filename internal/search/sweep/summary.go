@@ -15,7 +15,7 @@ func (s *Sweep) Summary() string {
 	for _, at := range s.sites {
 		if at.round > s.Faults {
 			later++
-		} else if at.First == nil && at.Last == nil {
+		} else if at.First == nil && at.Later == nil {
 			spared++
 		}
 	}
@@ -43,6 +43,3 @@ func (s *Sweep) Summary() string {
 	}
 	return text
 }
-
-// Gaps returns what the worlds themselves have named as untried; see faults.Sweep.
-func (s *Sweep) Gaps() []string { return s.gaps }

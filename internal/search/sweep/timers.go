@@ -1,0 +1,24 @@
+package sweep
+
+import (
+	"slices"
+
+	"github.com/terrella-go/terrella/internal/faults"
+	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/search/pool"
+)
+
+// LongTimers is given the case of a failure that a sweep has found. If its fault makes a call hang,
+// it runs the baseline of that sweep, and returns the timers that no stall outlasts.
+//
+// A timer that joins these after an edit may hide the failure without fixing it.
+func LongTimers(p pool.Pool, found plan.Case) []faults.LongTimer {
+	if !slices.ContainsFunc(found.Faults, func(f faults.Fault) bool { return f.Sweepable() && f.Hangs() }) {
+		return nil
+	}
+	o := runBaseline(p, found.Seed)
+	if o == nil || o.Sweep == nil {
+		return nil
+	}
+	return o.Sweep.LongTimers
+}
