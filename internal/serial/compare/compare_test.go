@@ -1,0 +1,154 @@
+package compare
+
+import (
+	"crypto/sha256"
+	"encoding/base64"
+	"fmt"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/serial/state"
+)
+
+var start = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
+
+// inRun returns the tables of a text, in which placeholders stand for what the run with a number generates.
+func inRun(run int, text string) state.State {
+	at, hash := start.Add(time.Duration(run)*90431*time.Second), sha256.Sum256([]byte{byte(run)})
+	token := base64.StdEncoding.EncodeToString(hash[:])
+	s := state.Tables("rest", strings.NewReplacer(
+		"$A", fmt.Sprint(101001+300*run), "$B", fmt.Sprint(101002+300*run), "$small", fmt.Sprint(run),
+		"$token", token, "$hex", fmt.Sprintf("%x", hash[:8]),
+		"$pem", "-----BEGIN KEY-----\\n"+token[:40]+token[:24]+"\\n"+token[:4*(run%3)+4]+"\\n-----END KEY-----",
+		"$time", at.Format(time.RFC3339), "$date", at.Format(time.RFC1123), "$unix", fmt.Sprint(at.UnixMilli()),
+	).Replace(text))
+	for _, t := range s {
+		t.Key = []string{"id"}
+	}
+	return s
+}
+
+func learnFrom(text string, ignore ...string) *Model {
+	return Learn(Options{Start: start, Ignore: ignore}, []Group{{States: []state.State{inRun(0, text), inRun(1, text)}}})
+}
+
+func summary(all []Difference) string {
+	var parts []string
+	for _, d := range all {
+		switch name := d.Table().Name; {
+		case d.Link != nil:
+			parts = append(parts, "link "+name+"."+d.Columns[0])
+		case d.Got == nil:
+			parts = append(parts, "missing "+name)
+		case d.Want == nil:
+			parts = append(parts, "extra "+name)
+		default:
+			parts = append(parts, name+"."+strings.Join(d.Columns, "+"))
+		}
+	}
+	return strings.Join(slices.Compact(parts), ", ")
+}
+
+const shop = `{
+	"orders": [{"id": $A, "sku": "mug", "paid": "$time", "due": "2000-03-01"}, {"id": $B, "sku": "pot", "paid": null}],
+	"shipments": [{"order": $A, "took": $small, "at": $unix, "tries": 1}],
+	"mail": [{"text": "On $date you paid 30 for $A. See /receipts/$hex.pdf?key=$token", "pem": "$pem"}]}`
+
+func TestGeneratedValuesAreNoDifference(t *testing.T) {
+	m := learnFrom(shop)
+	for run := range 200 {
+		if got := summary(m.Diff(inRun(run, shop), inRun(0, shop))); got != "" {
+			t.Fatalf("run %d differs in %s", run, got)
+		}
+	}
+	const want = "{[mail.pem mail.text orders.id shipments.order] [orders.paid shipments.at] [] [shipments.took] []}"
+	if got := fmt.Sprint(m.Masks()); got != want {
+		t.Errorf("the masks are %s; want %s", got, want)
+	}
+}
+
+func TestMasksHideNothingElse(t *testing.T) {
+	for _, c := range []struct{ old, new, want, ignore string }{
+		{`"order": $A`, `"order": $B`, "link shipments.order", "shipments.order"},
+		{`"order": $A`, `"order": 109999`, "link shipments.order", "shipments"},
+		{`for $A`, `for $B`, "link mail.text", "mail"},
+		{`paid 30`, `paid 60`, "mail.text", "*.text"},
+		{`"$time"`, `null`, "orders.paid", "orders.paid"},
+		{`2000-03-01`, `2000-03-02`, "orders.due", "orders.due"},
+		{`"took": $small, `, ``, "shipments.took", "shipments.took"},
+		{`"tries": 1`, `"tries": 1, "error": {"code": 7}`, "shipments.error.code", "shipments.error"},
+		{`"shipments": [`, `"shipments": [{"order": $A, "took": 9, "at": $unix, "tries": 1}, `, "extra shipments", "repeats of shipments"},
+		{`, {"id": $B, "sku": "pot", "paid": null}`, ``, "missing orders", "orders.sku=pot"},
+	} {
+		got, want := inRun(7, strings.Replace(shop, c.old, c.new, 1)), inRun(0, shop)
+		if found := summary(learnFrom(shop).Diff(got, want)); found != c.want {
+			t.Errorf("with %s for %s, the differences are %q; want %q", c.new, c.old, found, c.want)
+		}
+		if found := summary(learnFrom(shop, c.ignore).Diff(got, want)); found != "" {
+			t.Errorf("%q leaves the difference %q", c.ignore, found)
+		}
+	}
+}
+
+func TestParentsThatLookAlike(t *testing.T) {
+	const orders = `{"orders": [{"id": $A}, {"id": $B}], "shipments": `
+	const right, wrong = orders + `[{"of": $A}, {"of": $B}]}`, orders + `[{"of": $A}, {"of": $A}]}`
+	if got := summary(learnFrom(right).Diff(inRun(5, wrong), inRun(0, right))); got != "link shipments.of" {
+		t.Errorf("two shipments of one order give the difference %q", got)
+	}
+}
+
+// An amount or a status that varies without faults must not pass for an id.
+func TestRacesAreNamed(t *testing.T) {
+	m := Learn(Options{Start: start}, []Group{{States: []state.State{
+		inRun(0, `{"accounts": [{"balance": 100050, "status": "shipped"}], "mail": [1], "ticks": []}`),
+		inRun(1, `{"accounts": [{"balance": 100020, "status": "cancelled"}], "mail": [1, 1], "ticks": []}`),
+	}}, {Idle: true, States: []state.State{inRun(0, `{"ticks": [1]}`), inRun(1, `{"ticks": [1, 1]}`)}}})
+	if got, want := fmt.Sprint(m.Masks()), "{[] [] [ticks] [accounts.balance accounts.status] [mail]}"; got != want {
+		t.Errorf("the masks are %s; want %s", got, want)
+	}
+}
+
+func FuzzWords(f *testing.F) {
+	f.Add("see /a/b.pdf?k=AbcDefGhi/JklMnoPqr+Stu== at 2000-01-01 10:00:00.5 +0000 UTC, for -1.5")
+	f.Fuzz(func(t *testing.T, value string) {
+		end := 0
+		for at, word := range words(value) {
+			if word == "" || at < end || !strings.HasPrefix(value[at:], word) {
+				t.Fatalf("%q has no word %q at %d, after %d", value, word, at, end)
+			}
+			end = at + len(word)
+		}
+	})
+}
+
+// BenchmarkTenTimesTheRows learns a model and compares two states, with 2,000 rows and with 20,000.
+func BenchmarkTenTimesTheRows(b *testing.B) {
+	cost := func(rows int) (time.Duration, uint64) {
+		var orders, shipments []string
+		for i := range rows / 2 {
+			orders = append(orders, fmt.Sprintf(`{"id": "$hex%06d", "total": %06[1]d1, "paid": "$time"}`, i+100_000))
+			shipments = append(shipments, fmt.Sprintf(`{"order": "$hex%06d"}`, i+100_000))
+		}
+		text := fmt.Sprintf(`{"orders": [%s], "shipments": [%s]}`, strings.Join(orders, ","), strings.Join(shipments, ","))
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		began := time.Now()
+		if got := summary(learnFrom(text).Diff(inRun(2, text), inRun(0, text))); got != "" {
+			b.Fatal(got)
+		}
+		runtime.ReadMemStats(&after)
+		return time.Since(began), after.TotalAlloc - before.TotalAlloc
+	}
+	var took, tookTenfold time.Duration
+	for b.Loop() {
+		few, fewBytes := cost(2000)
+		many, manyBytes := cost(20_000)
+		took, tookTenfold = took+few, tookTenfold+many
+		b.ReportMetric(float64(manyBytes)/float64(fewBytes), "×memory")
+	}
+	b.ReportMetric(float64(tookTenfold)/float64(took), "×time")
+}

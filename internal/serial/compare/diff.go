@@ -1,0 +1,110 @@
+package compare
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/terrella-go/terrella/internal/serial/state"
+)
+
+// A Difference is a row that is missing, extra or changed.
+type Difference struct {
+	// Got is nil if the row is missing, and Want is nil if it is extra.
+	Got, Want *Row
+	// Columns are those of a changed row that differ.
+	Columns []string
+	// Repeats says that the wanted state has a row like the extra one, apart from its numbers.
+	// Copy says that even those agree.
+	Repeats, Copy bool
+	// Link is not nil if the rows agree, but an id in their column leads elsewhere.
+	Link *Link
+}
+
+// Table returns the table that differs.
+func (d *Difference) Table() *state.Table { return cmp.Or(d.Got, d.Want).Table }
+
+// Diff returns how a state differs from the one that is wanted. Stored data comes first.
+func (m *Model) Diff(got, want state.State) []Difference {
+	g, w := m.view(got, want), m.view(want, got)
+	all := diffRows(g, w)
+	if all == nil {
+		all = diffLinks(g, w)
+	}
+	slices.SortStableFunc(all, func(a, b Difference) int { return cmp.Compare(a.Table().Origin, b.Table().Origin) })
+	return all
+}
+
+func diffRows(got, want view) (all []Difference) {
+	ids := slices.AppendSeq(slices.Collect(maps.Keys(got)), maps.Keys(want))
+	slices.Sort(ids)
+	text := func(r *Row) string { return r.text }
+	for _, id := range slices.Compact(ids) {
+		extra, missing := without(got[id], want[id], text), without(want[id], got[id], text)
+		all = append(all, pair(extra, missing, want[id])...)
+	}
+	return all
+}
+
+// without subtracts one multiset from another, and sorts what is left.
+func without[T any](all, others []T, text func(T) string) (left []T) {
+	counts := make(map[string]int, len(others))
+	for _, other := range others {
+		counts[text(other)]++
+	}
+	for _, one := range all {
+		counts[text(one)]--
+		if counts[text(one)] < 0 {
+			left = append(left, one)
+		}
+	}
+	slices.SortStableFunc(left, func(a, b T) int { return cmp.Compare(text(a), text(b)) })
+	return left
+}
+
+// mostPaired is for how many extra rows of a table a counterpart is sought, since each takes a pass
+// over the table.
+const mostPaired = 32
+
+// pair makes a changed row of each extra row that resembles a missing one.
+func pair(extra, missing, wanted []*Row) (all []Difference) {
+	for n, got := range extra {
+		d, i := Difference{Got: got}, -1
+		if n < mostPaired {
+			i = counterpart(got, missing)
+			d.Repeats = i < 0 && slices.ContainsFunc(wanted, got.repeats)
+			d.Copy = d.Repeats && slices.ContainsFunc(wanted, got.Same)
+		}
+		if i >= 0 {
+			d.Want, d.Columns = missing[i], got.Differing(missing[i])
+			missing = slices.Delete(missing, i, i+1)
+		}
+		all = append(all, d)
+	}
+	for _, want := range missing {
+		all = append(all, Difference{Want: want})
+	}
+	return all
+}
+
+// counterpart returns the index of the row that has the key of a given one. Without a key it takes the
+// most similar row, and it returns -1 if there is none.
+func counterpart(row *Row, others []*Row) (best int) {
+	if key := row.key(); key != "" {
+		return slices.IndexFunc(others, func(other *Row) bool { return other.key() == key })
+	}
+	best, fewest := -1, max(len(row.Masked)/2, 1)+1
+	for i, other := range others {
+		if n := len(row.Differing(other)); n < fewest || best < 0 && row.Table.Origin == state.Response {
+			best, fewest = i, n
+		}
+	}
+	return best
+}
+
+// repeats reports whether two rows are equal apart from numbers, such as a running balance.
+func (r *Row) repeats(other *Row) bool {
+	return slices.EqualFunc(r.Masked, other.Masked, func(a, b state.Cell) bool {
+		return a == b || a.Column == b.Column && isNumber(a.Value) && isNumber(b.Value)
+	})
+}

@@ -1,0 +1,113 @@
+package compare
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/serial/state"
+)
+
+// Ignore has what a test does not want compared, as workload.Serial describes it: "table",
+// "table.column", "*.column", "table.column=value" or "repeats of table".
+type Ignore []string
+
+// RepeatsOf returns the entry by which the equal rows of a table count once.
+func RepeatsOf(table string) string { return "repeats of " + table }
+
+// Covers reports whether a whole table is ignored.
+func (all Ignore) Covers(table string) bool { return slices.Contains(all, table) }
+
+func (all Ignore) covers(table, column string) bool {
+	return slices.ContainsFunc(all, func(entry string) bool {
+		name, ok := within(entry, table)
+		return entry == table || ok && (column == name || strings.HasPrefix(column, name+"."))
+	})
+}
+
+// within returns what follows the name of a table in an entry. That name may have dots itself.
+func within(entry, table string) (rest string, ok bool) {
+	if rest, ok := strings.CutPrefix(entry, "*."); ok {
+		return rest, true
+	}
+	return strings.CutPrefix(entry, table+".")
+}
+
+// marks reports whether a row has a value by which the program says that it has given up.
+func (all Ignore) marks(table string, row state.Row) bool {
+	return slices.ContainsFunc(all, func(entry string) bool {
+		rest, inTable := within(entry, table)
+		name, want, hasValue := strings.Cut(rest, "=")
+		if !inTable || !hasValue {
+			return false
+		}
+		value, ok := row.Value(name)
+		return ok && (want == value || want == "*")
+	})
+}
+
+// Abandoned counts the rows of a state that are ignored for one of their values.
+func (all Ignore) Abandoned(s state.State) (n int) {
+	for _, t := range s.Only(state.Stored, state.Read) {
+		for _, row := range t.Rows {
+			if all.marks(t.Name, row) {
+				n++
+			}
+		}
+	}
+	return n
+}
+
+// Ignoring returns a model that has one more entry.
+func (m *Model) Ignoring(entry string) *Model {
+	wider := *m
+	wider.Ignore = append(slices.Clip(m.Ignore), entry)
+	return &wider
+}
+
+// withoutAbandoned leaves out the rows that Abandoned counts. The rows that name one of those by
+// its generated key or by the value of its request go too, and so on.
+func (m *Model) withoutAbandoned(s state.State) state.State {
+	if m.Ignore.Abandoned(s) == 0 {
+		return s
+	}
+	s = slices.Clone(s)
+	gone := make(map[string]bool)
+	for known := -1; known < len(gone); {
+		known = len(gone)
+		for i, t := range s {
+			kept := *t
+			kept.Rows = nil
+			for _, row := range t.Rows {
+				if m.Ignore.marks(t.Name, row) || mentions(row, gone) {
+					m.addNames(gone, t, row)
+				} else {
+					kept.Rows = append(kept.Rows, row)
+				}
+			}
+			s[i] = &kept
+		}
+	}
+	return s
+}
+
+func mentions(row state.Row, names map[string]bool) bool {
+	for _, c := range row {
+		for _, word := range words(c.Value) {
+			if names[word] {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// addNames adds the words by which other rows may refer to one.
+func (m *Model) addNames(to map[string]bool, t *state.Table, row state.Row) {
+	for _, c := range row {
+		r := m.rules[column{t.ID(), c.Column}]
+		isKey := slices.Equal(t.Key, []string{c.Column}) && r != nil && r.idLength > 0 && len(c.Value) >= shortestID
+		if isKey || slices.Contains(m.Names, c.Value) {
+			to[c.Value] = true
+		}
+	}
+}

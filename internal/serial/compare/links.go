@@ -1,0 +1,115 @@
+package compare
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+)
+
+// Masked ids would hide a shipment that belongs to the wrong order. So each id gets an owner, which
+// is the row that has it as its key, and each other cell with that id is a reference to the owner.
+// Two states agree if they have the same references between the same masked rows.
+
+// A Link says where an id leads in the two states. Either row is nil if the id leads nowhere.
+type Link struct {
+	Got, Want *Row
+}
+
+// A mention is a cell with an id.
+type mention struct {
+	row    *Row
+	column column
+}
+
+// rank is lowest for the mention that is most likely the id's own row.
+func (m mention) rank() int {
+	t, rank := m.row.Table, 4*int(m.row.Table.Origin)
+	if !slices.Equal(t.Key, []string{m.column.name}) {
+		rank += 2
+	}
+	if !slices.Contains(t.Generated, m.column.name) {
+		rank++
+	}
+	return rank
+}
+
+func (m mention) text() string { return m.column.table + "\xff" + m.column.name + "\xff" + m.row.text }
+
+// A reference leads from a cell to the owner of its id.
+type reference struct {
+	from, to mention
+	// siblings is how many rows of the column have this id. That tells apart owners which look alike.
+	siblings int
+}
+
+func (r reference) text() string { return fmt.Sprint(r.from.text(), r.to.text(), r.siblings) }
+
+// references returns those of a state.
+func (v view) references() (all []reference) {
+	var ids []string
+	byID := make(map[string][]mention)
+	for _, table := range slices.Sorted(maps.Keys(v)) {
+		for _, row := range v[table] {
+			for _, id := range row.ids {
+				if byID[id.Value] == nil {
+					ids = append(ids, id.Value)
+				}
+				byID[id.Value] = append(byID[id.Value], mention{row, column{table, id.Column}})
+			}
+		}
+	}
+	for _, id := range ids {
+		if len(byID[id]) > 1 {
+			all = append(all, referencesAmong(byID[id])...)
+		}
+	}
+	return all
+}
+
+func referencesAmong(mentions []mention) (all []reference) {
+	owner := slices.MinFunc(mentions, func(a, b mention) int {
+		return cmp.Or(a.rank()-b.rank(), cmp.Compare(a.text(), b.text()))
+	})
+	siblings := make(map[column]int)
+	for _, m := range mentions {
+		siblings[m.column]++
+	}
+	for _, m := range mentions {
+		if m.column != owner.column {
+			all = append(all, reference{m, owner, siblings[m.column]})
+		}
+	}
+	return all
+}
+
+// diffLinks compares the references of two states whose rows agree.
+func diffLinks(got, want view) (all []Difference) {
+	g, w := got.references(), want.references()
+	extra, missing := without(g, w, reference.text), without(w, g, reference.text)
+	for _, r := range extra[:min(len(extra), mostPaired)] {
+		link := &Link{Got: r.to.row}
+		if i := slices.IndexFunc(missing, func(o reference) bool { return o.from.text() == r.from.text() }); i >= 0 {
+			link.Want = missing[i].to.row
+			missing = slices.Delete(missing, i, i+1)
+		}
+		all = append(all, Difference{Got: r.from.row, Want: r.from.row, Columns: []string{r.from.column.name}, Link: link})
+	}
+	for _, r := range missing[:min(len(missing), mostPaired)] {
+		rows := got[r.from.column.table]
+		row, link := rows[slices.IndexFunc(rows, r.from.row.Same)], &Link{Want: r.to.row}
+		all = append(all, Difference{Got: row, Want: r.from.row, Columns: []string{r.from.column.name}, Link: link})
+	}
+	return all
+}
+
+// learnLinks stops matching up the ids of the columns whose references differ within a group.
+func (m *Model) learnLinks(g Group) {
+	for _, other := range g.States[1:] {
+		for _, d := range m.Diff(other, g.States[0]) {
+			if d.Link != nil {
+				m.rules[column{d.Table().ID(), d.Columns[0]}].unlinked = true
+			}
+		}
+	}
+}

@@ -1,0 +1,127 @@
+package compare
+
+import (
+	"iter"
+	"math"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+	"unicode"
+)
+
+// moment matches a date or a time of day, as RFC 3339, SQL, HTTP and package time write them.
+const moment = `\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z| ?[+-]\d\d(?::?\d\d)?)?(?: UTC)?(?: m=\S+)?)?` +
+	`|(?:(?:\pL{3}|\pL+day), )?(?:\d\d? ` + month + `|` + month + ` \d\d?,) \d{4}|\d\d:\d\d(?::\d\d(?:\.\d+)?)?\b`
+
+const month = `(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)[a-z]*`
+
+var (
+	firstMoment = regexp.MustCompile(`^(?:` + moment + `)`).FindString
+	isMoment    = regexp.MustCompile(`^(?:` + moment + `)$`).MatchString
+	isNumber    = regexp.MustCompile(`^[+-]?\d+(?:\.\d+)?$`).MatchString
+)
+
+// words yields the words of a value, each with the index at which it begins. A time is one word,
+// and so is a token, whereas a path has a word for each of its parts.
+func words(value string) iter.Seq2[int, string] {
+	return func(yield func(int, string) bool) {
+		for first, text := range chunks(value) {
+			start := first
+			for text != "" {
+				end := strings.IndexAny(text, "+/.=")
+				if end < 0 || start == first && (isToken(text) || isNumber(text) || isMoment(text)) {
+					end = len(text)
+				}
+				if end > 0 && !yield(start, text[:end]) {
+					return
+				}
+				start, text = start+end+1, text[min(end+1, len(text)):]
+			}
+		}
+	}
+}
+
+// chunks yields the times in a value, and the runs of characters that an id or a token can consist of.
+func chunks(value string) iter.Seq2[int, string] {
+	return func(yield func(int, string) bool) {
+		for rest := value; ; {
+			rest = strings.TrimLeftFunc(rest, func(c rune) bool { return !inChunk(c) })
+			if rest == "" {
+				return
+			}
+			n := chunkLength(rest)
+			if !yield(len(value)-len(rest), rest[:n]) {
+				return
+			}
+			rest = rest[n:]
+		}
+	}
+}
+
+func inChunk(c rune) bool {
+	return unicode.IsLetter(c) || unicode.IsNumber(c) || strings.ContainsRune("_+/.-", c)
+}
+
+// chunkLength returns the length of the chunk that a text begins with. Base64 may go on for several lines.
+func chunkLength(text string) int {
+	const longestMoment, fullLine = 64, 64
+	if first := rune(text[0]); unicode.IsDigit(first) || unicode.IsUpper(first) {
+		if m := firstMoment(text[:min(len(text), longestMoment)]); m != "" {
+			return len(m)
+		}
+	}
+	for line := text; ; {
+		rest := strings.TrimLeftFunc(line, inChunk)
+		next, breaks := strings.CutPrefix(strings.TrimPrefix(rest, "\r"), "\n")
+		if !breaks || len(line)-len(rest) < fullLine || strings.HasPrefix(next, "--") {
+			return len(text) - len(strings.TrimLeft(rest, "="))
+		}
+		line = next
+	}
+}
+
+// isToken reports whether a chunk may be Base64, in which a slash comes by chance.
+func isToken(text string) bool {
+	const shortest = 20
+	return len(text) >= shortest && strings.ContainsFunc(text, unicode.IsUpper) &&
+		strings.ContainsFunc(text, unicode.IsLower)
+}
+
+// isTime reports whether a word is a time. A number is one if it is within a few years of the start
+// of the worlds, in any of the usual units.
+func isTime(word string, start time.Time) bool {
+	if !isNumber(word) {
+		return isMoment(word)
+	}
+	const years = 1e8 // seconds
+	n, _ := strconv.ParseFloat(word, 64)
+	for _, perSecond := range []float64{1, 1e3, 1e6, 1e9} {
+		if math.Abs(n/perSecond-float64(start.Unix())) < years {
+			return true
+		}
+	}
+	return false
+}
+
+// shortestID is the length below which two runs would often draw the same value.
+const shortestID = 5
+
+// mayBeID reports whether a word that varies between runs can be a generated id, although no table
+// has it as a key. An amount or a plain word that varies is more likely the result of a race.
+func mayBeID(word string) bool {
+	const longNumber, longWord = 9, 12
+	switch {
+	case len(word) < shortestID:
+		return false
+	case isNumber(word):
+		return len(word) >= longNumber && !strings.Contains(word, ".")
+	case strings.ContainsFunc(word, unicode.IsDigit):
+		return true
+	}
+	oneCase := word[1:] == strings.ToLower(word[1:]) || word == strings.ToUpper(word)
+	return !oneCase || len(word) >= longWord && !strings.Contains(word, "_")
+}
+
+// IsTime reports whether a value is written as a date or a time of day.
+func IsTime(value string) bool { return isMoment(value) }
