@@ -88,6 +88,25 @@ func (in clockInside) WallTime(at time.Time) time.Time {
 
 func (in clockInside) Correct() { in.s.correct() }
 
+func (in clockInside) HoldTimers() (release func()) {
+	s := in.s
+	show := func(table func() *kernel.Clock) {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		for _, g := range append([]kernel.Group{s.group}, s.guests...) {
+			if g != 0 {
+				g.SetClock(table())
+			}
+		}
+	}
+	show(func() *kernel.Clock {
+		c := s.table()
+		c.Pieces = []kernel.ClockPiece{{From: c.Start, Node: c.Start}}
+		return c
+	})
+	return func() { show(s.table) }
+}
+
 // NewSkewed returns a clock whose wall time is ahead of true time by offset, or behind if offset is
 // negative.
 //

@@ -98,6 +98,7 @@ type Config struct {
 
 	saved     *[]savedVariable // see Restore
 	maxWait   uint64           // MaxSteps while the test's function waits for anything but time
+	runsSet   bool             // Runs is not the default
 	openEnded bool             // more worlds than Runs may run
 	existing  bool             // see Existing
 	servers   bool             // such a test has some; they share caches with the real process, unlike the test
@@ -145,6 +146,7 @@ func (c Config) validate() (Config, error) {
 	if flags.Runs > 0 && !(c.Planted && flags.Runs < c.Runs) {
 		c.Runs = flags.Runs
 	}
+	c.runsSet = c.Runs > 0
 	if c.Runs == 0 {
 		c.Runs, c.openEnded = defaultRuns, !c.existing && !testing.Short()
 	}
@@ -169,7 +171,7 @@ func (c Config) validate() (Config, error) {
 // worlds returns how many worlds a test has, and where they run.
 func (c Config) worlds(fn func(*World)) runner.Config {
 	out := runner.Config{
-		Runs: c.Runs, Seed: c.Seed, Sweep: c.Sweep, Parallel: c.Parallel, Fresh: c.Fresh,
+		Runs: c.Runs, RunsSet: c.runsSet, Seed: c.Seed, Sweep: c.Sweep, Parallel: c.Parallel, Fresh: c.Fresh,
 		Planted: c.Planted, Expect: c.Expect, Cold: c.existing && !c.servers,
 	}
 	if c.openEnded {

@@ -66,6 +66,7 @@ func (d *databases) watching() []control.Watcher {
 
 // noteWrite is the hooks.DiskConfig.Writes of the world's disks.
 func (w *World) noteWrite(node, file string, data []byte, off int64) {
+	w.stores.noteDatabase(node, file, data, off)
 	for _, watcher := range w.databases.watching() {
 		if watcher.Writes != nil {
 			kernel.Unmarked(0, func() { watcher.Writes(node, file, data, off) })

@@ -130,10 +130,7 @@ type Storm struct {
 func (s *Storm) plain(w *World) faults.Storm {
 	victims := namesOf(s.Nodes)
 	if s.Nodes == nil {
-		victims = nodeNames(slices.DeleteFunc(w.nodes.Servers(), func(n *node.Node) bool {
-			c := container.Of(n)
-			return c != nil && (c.Finished() || c.Spared)
-		}))
+		victims = nodeNames(w.usualVictims())
 	}
 	servers := slices.DeleteFunc(w.nodes.All(), func(n *node.Node) bool { return !n.Server })
 	members := make(map[string][]string)
@@ -153,6 +150,14 @@ func (s *Storm) plain(w *World) faults.Storm {
 		Versions: s.Versions, Kinds: s.Kinds, Without: s.Without,
 		Every: s.Every, Length: s.Length, MaxDrift: s.MaxDrift, Duration: cmp.Or(s.Duration, s.Lasts),
 	}
+}
+
+// usualVictims returns the nodes of a storm that names none.
+func (w *World) usualVictims() []*node.Node {
+	return slices.DeleteFunc(w.nodes.Servers(), func(n *node.Node) bool {
+		c := container.Of(n)
+		return c != nil && (c.Finished() || c.Spared)
+	})
 }
 
 // holders returns the names of the nodes that hold a role.

@@ -128,6 +128,11 @@ func (w *World) unused() (out []string) {
 			}
 		}
 	}
+	if err := w.serial.misfit; err != nil {
+		out = append(out, err.Error())
+	} else if w.input.Scenario != nil && !w.serial.begun {
+		out = append(out, "there is a scenario, and the test does not run workload.Serial")
+	}
 	missing := ""
 	for _, op := range w.input.Ops {
 		if !there(op.Node) && op.Node != missing {

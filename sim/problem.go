@@ -96,5 +96,17 @@ func (f *failure) stated(mask func(string) string) trace.Problem {
 	for _, v := range f.problem.Values[:min(len(f.problem.Values), most)] {
 		p.Values = append(p.Values, mask(v))
 	}
+	p.Rows = nil
+	for _, row := range f.problem.Rows {
+		row.Text, row.Got, row.Want = mask(row.Text), maskFields(row.Got, mask), maskFields(row.Want, mask)
+		p.Rows = append(p.Rows, row)
+	}
 	return p
+}
+
+func maskFields(fields []trace.Field, mask func(string) string) (masked []trace.Field) {
+	for _, f := range fields {
+		masked = append(masked, trace.Field{Name: f.Name, Value: mask(f.Value)})
+	}
+	return masked
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/serial"
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim/internal/control"
@@ -26,12 +27,13 @@ import (
 
 // A program is a test's function with its configuration. It implements [runner.Program].
 type program struct {
-	t       *testing.T
-	config  Config
-	fn      func(*World)
-	wanted  *worker.Failure // fails worlds, also if they accept it
-	audited auditedWorld
-	avoided avoidance // of the latest world that had the failure of an accepted file
+	t          *testing.T
+	config     Config
+	fn         func(*World)
+	wanted     *worker.Failure // fails worlds, also if they accept it
+	audited    auditedWorld
+	references references
+	avoided    avoidance // of the latest world that had the failure of an accepted file
 
 	moved   map[string]*plan.Cause // by the names of accepted files; see causeToday
 	sharing sharing
@@ -48,6 +50,7 @@ type how struct {
 	maxSteps uint64 // ends the world, if it is not 0
 	steered  *kernel.Schedule
 	halt     *halt
+	script   *serial.Script    // makes the world a reference of workload.Serial
 	breakAt  uint64            // step from which on breakpoint is called; 0 means never
 	withC    []control.Program // see container.Runtime.StubCalled
 	ended    func()            // called when the world has ended and its goroutines still stand where they were
@@ -69,11 +72,19 @@ type outcome struct {
 
 // Run implements [runner.Program].
 func (p *program) Run(c plan.Case, h worker.Options) *pool.Outcome {
-	return p.run(c, how{Options: h}).report()
+	o := p.run(c, how{Options: h}).report()
+	o.InReferences, p.references.took = p.references.took, 0
+	return o
 }
 
 // run runs the world of a case and judges how it ended.
 func (p *program) run(c plan.Case, h how) *outcome {
+	scenario := p.prepareSerial(c, h)
+	if h.WarmUp && scenario.named != nil {
+		c.Given, c.Faults, c.Scenario = true, nil, scenario.named
+	}
+	config := p.config
+	config.Start = scenario.start(config.Start)
 	listenToTLS()
 	restoreVariables(p.config.saved)
 	p.share()
@@ -85,7 +96,8 @@ func (p *program) run(c plan.Case, h how) *outcome {
 	case h.Steps != nil: // two runs are compared
 		keep = trace.DefaultKeep
 	}
-	w := newWorld(p.config, c, p.t, keep)
+	w := newWorld(config, c, p.t, keep)
+	w.serial = scenario
 	w.config.ExactTime, w.checksInput = p.config.ExactTime || h.Exact, h.Check
 	if w.containers.WithC = h.withC; h.withC == nil {
 		w.containers.WithC = p.lastC.of(c)
@@ -133,7 +145,7 @@ func (p *program) run(c plan.Case, h how) *outcome {
 	o.result = kernel.Run(kernel.Config{
 		Seed:      scheduleSeed(c),
 		Strategy:  strategy,
-		Start:     p.config.Start,
+		Start:     config.Start,
 		MaxTime:   maxTime,
 		Work:      !w.config.ExactTime,
 		Observer:  &w.injector.Observer,
@@ -199,6 +211,13 @@ func (p *program) run(c plan.Case, h how) *outcome {
 		p.sharing.helpers = append(p.sharing.helpers, helper)
 		if scripted {
 			h.steered = nil
+		}
+		return p.run(c, h)
+	}
+	if s := &w.serial; s.again {
+		w.over.Store(true)
+		if s.question != nil {
+			p.consult(c, s.question)
 		}
 		return p.run(c, h)
 	}
@@ -307,6 +326,7 @@ func (o *outcome) report() *pool.Outcome {
 			Failure:      o.told(),
 			Sites:        w.injector.Sites(),
 			Stormy:       w.injector.Stormy(),
+			Serial:       w.serial.told(),
 			Redrawn:      w.redraws,
 			Escaped:      len(o.shared) > 0 || o.result.Wrote || o.result.Served,
 		},
@@ -332,7 +352,12 @@ func (o *outcome) report() *pool.Outcome {
 	}
 	w.tellFit(&out.Outcome)
 	if survey := o.asked.ListCallSites; survey != nil {
-		if out.Sweep = w.injector.Sweep(survey.Known, out.Elapsed); survey.Operations {
+		if survey.OnlyRequest {
+			out.Sweep = w.injector.SweepRequest()
+		} else {
+			out.Sweep = w.injector.Sweep(survey.Known, out.Elapsed)
+		}
+		if survey.Operations {
 			out.Operations = w.work.times(w, out.Elapsed)
 		}
 	}
@@ -399,6 +424,7 @@ func (o *outcome) detail() *worker.Detail {
 	w, f := o.world, o.failure
 	d := &worker.Detail{Case: o.input}
 	c := &d.Case
+	c.Scenario = cmp.Or(c.Scenario, w.serial.named)
 	if !c.Given {
 		c.Given, c.Faults = true, slices.Clone(w.injector.Planned())
 	}
@@ -431,11 +457,14 @@ func (o *outcome) trace(m trace.Meta) *trace.Run {
 			run.Story = o.secrets.Mask(story(o))
 		}
 	}
+	if s := &o.world.serial; s.begun {
+		run.Scenario = &s.times
+	}
 	w, panicked := o.world, time.Duration(-1)
 	if f := o.failure; f != nil && f.stack != nil {
 		panicked = f.at
 	}
-	if w.recorder != nil && (o.failure != nil || o.input.Until == 0) { // else it is only compared with one that fails
+	if w.recorder != nil && (o.failure != nil || o.input.Until == 0 || w.serial.begun) { // else it is only compared with one that fails
 		for _, c := range w.containers.All() {
 			w.recorder.AddChanges(run, w.nodes.Named(c.Name), c.ChangeLogs())
 		}

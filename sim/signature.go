@@ -59,6 +59,8 @@ func (o *outcome) signature() []string {
 		return append(samebug.Signature(headline), o.deadlocked()...)
 	case f.ended == plan.ByLimit: // the stacks after the headline are those of any moment
 		text = headline
+	case f.differs != "":
+		text = f.differs
 	case f.problem.Wrong != "" && f.args == nil: // a check of ours has stated it as data
 		text = string(f.problem.Wrong)
 	case f.where != "" && f.site.Func != "": // the replicas of a program share its bugs

@@ -51,6 +51,8 @@ type World struct {
 	helpers   helpers
 	histories histories
 	databases databases
+	stores    stores
+	serial    serialWorld
 
 	checksInput bool         // see worker.Options.Check
 	breakAt     uint64       // see breakFrom
@@ -408,6 +410,7 @@ type failure struct {
 	property string // its name, if it has one
 	message  string
 	args     []any  // of which the user's code has made the message
+	differs  string // what differs from a serial order, without values
 	gist     string // the message without its data
 	file     string // of the site, if the signature needs its line
 	problem  trace.Problem

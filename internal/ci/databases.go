@@ -19,6 +19,7 @@ var databaseServers = []struct {
 }{
 	{"PostgreSQL", "postgresql", "postgresql", installed.Postgres},
 	{"Redis", "redis-server", "redis-server", installed.Redis},
+	{"SQLite", "sqlite3", "sqlite", installed.SQLite},
 	{"PgBouncer", "pgbouncer", "", installed.PgBouncer},
 	{"MinIO", "", "minio-server", installed.MinIO},
 }

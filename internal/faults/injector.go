@@ -31,6 +31,8 @@ type Injector struct {
 	Idle string
 	// Sharing may be nil if no nodes share a disk.
 	Sharing Sharing
+	// Transactional and Outsiders name nodes for a sweep of workload.Serial; see control.Storage.
+	Transactional, Outsiders []string
 	// Observer has to be that of the world.
 	Observer kernel.Observer
 

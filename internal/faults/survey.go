@@ -22,6 +22,8 @@ type survey struct {
 	struck    []struck                 // the faults whose moments have come
 	truncated bool
 	sequence  sequence
+	phase     Phase
+	syncs     map[string]int // by node
 }
 
 // mostSurveyed limits the calls that a survey notes.
@@ -67,7 +69,10 @@ type surveyedCall struct {
 	request       *surveyedCall // that it is the first answer to
 	caller        *site.Path    // of the latest request on its connection that has a known one, or nil
 	next          *surveyedSite // that the same task has called next, or nil
-	branches      int           // how many different ones the program had taken by then
+	phase         Phase
+	syncs         int  // of its peer, by then
+	synced        bool // its peer has synced a file before it answered
+	branches      int  // how many different ones the program had taken by then
 }
 
 // A statement tells apart the requests of one site. A library may send all of them from one
@@ -85,7 +90,7 @@ func (in *Injector) Survey() {
 	in.survey = &survey{
 		sites: make(map[surveyedID]*surveyedSite), byNode: make(map[nodeCall][]*surveyedCall),
 		latest: make(map[connection]*surveyedCall), writers: make(map[string]bool),
-		aimed: make(map[string]*surveyedCall),
+		aimed: make(map[string]*surveyedCall), syncs: make(map[string]int),
 	}
 }
 
@@ -102,6 +107,9 @@ func (s *survey) add(c *reached, due []Fault) {
 	if s == nil || len(s.storms) == 0 || c.Kind == site.Receive {
 		return
 	}
+	if c.Kind == site.Sync {
+		s.syncs[c.Node]++
+	}
 	i := slices.IndexFunc(s.storms, func(g surveyedStorm) bool {
 		return g.storm.sweeps(c.Node) && (g.end == 0 || c.at < g.end)
 	})
@@ -112,7 +120,7 @@ func (s *survey) add(c *reached, due []Fault) {
 		return
 	}
 	at, own := s.site(c, i >= 0), nodeCall{c.Node, c.Kind}
-	call := &surveyedCall{recentCall: recentCall{*c, &at.target}, site: at}
+	call := &surveyedCall{recentCall: recentCall{*c, &at.target}, site: at, phase: s.phase}
 	call.number, call.index = len(s.calls), len(s.byNode[own])
 	if i >= 0 {
 		call.storm = s.storms[i]
@@ -151,10 +159,12 @@ func (s *survey) pair(c *surveyedCall, port uint16) {
 		}
 		for r := s.latest[connection{c.peer, port}]; r != nil && r.answer == nil && r.peer == c.Node; r = r.before {
 			r.answer, c.request = c, cmp.Or(c.request, r)
+			r.synced = s.syncs[c.Node] > r.syncs
 		}
 		return
 	}
 	conn := connection{c.Node, port}
+	c.syncs = s.syncs[c.peer]
 	if c.before, s.latest[conn] = s.latest[conn], c; c.Request == "" {
 		c.statement.command = c.Command()
 	}

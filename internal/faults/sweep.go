@@ -14,6 +14,8 @@ type Sweep struct {
 	// Scripted are the faults that the test names itself.
 	Scripted []Fault     `json:",omitempty"`
 	Sites    []SweptSite `json:",omitempty"`
+	// OfRequest is set for a world of workload.Serial without faults.
+	OfRequest []RequestFault `json:",omitempty"`
 	// Struck is the last fault of the world's own plan, or nil if that has not begun.
 	Struck *Hit `json:",omitempty"`
 	// Truncated says that the world has made more calls than a survey notes.
@@ -84,13 +86,7 @@ func (in *Injector) Sweep(known []uint64, elapsed time.Duration) *Sweep {
 	if in.clocks == nil {
 		return nil
 	}
-	out := &Sweep{Scripted: s.scripted, Truncated: s.truncated}
-	for _, f := range s.struck {
-		if n := len(in.Plan); n > 0 && f.String() == in.Plan[n-1].String() && !in.clocks.missed(&f) {
-			hit := f.hit(s.exposed(&f))
-			out.Struck = &hit
-		}
-	}
+	out := in.SweepRequest()
 	for _, at := range s.all {
 		swept := SweptSite{Site: at.site(at.path)}
 		if !at.swept || slices.Contains(known, swept.ID) {
@@ -110,6 +106,19 @@ func (in *Injector) Sweep(known []uint64, elapsed time.Duration) *Sweep {
 	return out
 }
 
+// SweepRequest is Sweep without the sites, whose faults take long to work out.
+func (in *Injector) SweepRequest() *Sweep {
+	s := in.survey
+	out := &Sweep{Scripted: s.scripted, Truncated: s.truncated, OfRequest: in.requestFaults()}
+	for _, f := range s.struck {
+		if n := len(in.Plan); n > 0 && f.String() == in.Plan[n-1].String() && !in.clocks.missed(&f) {
+			hit := f.hit(s.exposed(&f))
+			out.Struck = &hit
+		}
+	}
+	return out
+}
+
 // Sweepable reports whether a sweep could have planned the fault.
 func (f *Fault) Sweepable() bool { return f.When.Edge != 0 || f.Kind == jump || f.Kind == Hold }
 
@@ -120,15 +129,20 @@ func (f *Fault) Hangs() bool { return f.Kind == stall || f.Kind == "pause" || f.
 func (in *Injector) sweptFaults(calls []*surveyedCall) (list []SweptFault) {
 	for _, c := range calls {
 		for _, st := range sweepStrikes {
-			if !slices.Contains(strings.Fields(st.calls), c.Kind) || st.disk && !in.survey.writers[c.Node] {
-				continue
-			}
-			if f, ok := in.sweptFault(c, &st); ok {
+			if f, ok := in.strikeAt(c, &st); ok {
 				list = append(list, f)
 			}
 		}
 	}
 	return list
+}
+
+// strikeAt is sweptFault if the strike is meant for such a call.
+func (in *Injector) strikeAt(c *surveyedCall, st *sweepStrike) (f SweptFault, ok bool) {
+	if !slices.Contains(strings.Fields(st.calls), c.Kind) || st.disk && !in.survey.writers[c.Node] {
+		return f, false
+	}
+	return in.sweptFault(c, st)
 }
 
 // sweptFault returns the fault that has the effect of a strike on a call, if there is one.

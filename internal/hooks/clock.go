@@ -19,4 +19,7 @@ type Clock interface {
 	Read() (monotonic, stopped time.Duration)
 	// Correct takes back what drifts and leap seconds have done to the wall time of the clock, as a time service does.
 	Correct()
+	// HoldTimers keeps the timers of frozen groups from firing until release is called. A ticker would
+	// otherwise fire for each of its periods, although nobody can receive.
+	HoldTimers() (release func())
 }

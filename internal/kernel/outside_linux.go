@@ -3,6 +3,7 @@ package kernel
 import (
 	"sync/atomic"
 	"syscall"
+	"time"
 )
 
 // Outside calls f in no world, while the current goroutine's world stands still. So f may run a world
@@ -19,8 +20,9 @@ func Outside(f func()) {
 				defer done.Store(true)
 				f()
 			})
-			for !done.Load() {
-				syscall.Nanosleep(&syscall.Timespec{Nsec: 2e6}, nil) // a real call keeps the turn
+			for pause := 50 * time.Microsecond; !done.Load(); pause = min(pause+pause/2, 2*time.Millisecond) {
+				wait := syscall.NsecToTimespec(int64(pause))
+				syscall.Nanosleep(&wait, nil) // a real call keeps the turn
 				Working()
 			}
 		})

@@ -29,6 +29,8 @@ type Case struct {
 	// Chosen tells that Ops are the operations of the clients, and that they perform no others.
 	Chosen bool
 	Ops    []Op
+	// Scenario is for a test with workload.Serial. If it is nil, the seed chooses one.
+	Scenario *Scenario `json:",omitempty"`
 	// Redraw, if it is not 0, re-draws the schedule from step RedrawFrom on: all that goroutines
 	// decide. What is keyed by what it is about, the fate of a packet or of what a crash finds
 	// unsynced, stays.

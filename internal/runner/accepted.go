@@ -35,7 +35,7 @@ func (r *Runner) tellAccepted(s *report.Sum) {
 		}
 		fmt.Fprintf(r.t.Output(), "sim: %s: accepted in %d of %s: %q (%s); to see it:\n    %s\n",
 			r.t.Name(), n.Worlds, source.Count(s.Worlds(), "world"), n.Name, outside.Line(n.Reason),
-			report.Command(r.t.Name(), &o, uint64(*n.Seed), file))
+			r.commandWith(o, uint64(*n.Seed), file))
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/terrella-go/terrella/internal/samebug"
 	"github.com/terrella-go/terrella/internal/search"
 	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // A bug is a failure with its report.
@@ -102,6 +103,7 @@ func (s *testSearch) reportBugs() {
 	if all == nil {
 		return
 	}
+	slices.SortStableFunc(all, func(a, b *bug) int { return worker.Gravity(a.Property) - worker.Gravity(b.Property) })
 	var failures []*samebug.Failure
 	for _, b := range all {
 		failures = append(failures, b.Failure)

@@ -31,7 +31,7 @@ func (s *server) serveVerify(q *worker.Verify) (*worker.Answer, error) {
 	}
 	s.host.fresh, s.config.Parallel = s.config.Fresh, 1
 	s.console.Step("running the world")
-	s.host.warm(c)
+	warm := s.host.warm(c)
 	var t *trial.Trial
 	var v *worker.Verified
 	if q.AnyCall || f.Test == s.t.Name() && cmp.Or(f.Call, 1) == s.test.Call {
@@ -41,9 +41,9 @@ func (s *server) serveVerify(q *worker.Verify) (*worker.Answer, error) {
 			defer s.host.program.Want(nil)
 			t = s.withAllFaults(trial.New(s.worlds(), f, c, false), f)
 		}
-		v = t.Verify(q.Runs, s.ownWorlds(f))
+		v = t.Verify(q.Runs, s.ownWorlds(f, warm))
 	} else {
-		t, v = trial.VerifyOtherCall(s.worlds(), f, s.ownWorlds(f))
+		t, v = trial.VerifyOtherCall(s.worlds(), f, s.ownWorlds(f, warm))
 	}
 	if v == nil {
 		return &worker.Answer{Verdict: worker.Misfit, Report: "sim: " + t.Passing()}, nil
@@ -62,11 +62,13 @@ func (s *server) serveVerify(q *worker.Verify) (*worker.Answer, error) {
 }
 
 // ownWorlds returns what go test runs, apart from one saved failure.
-func (s *server) ownWorlds(except *options.File) trial.Own {
+func (s *server) ownWorlds(except *options.File, warm *pool.Outcome) trial.Own {
 	if s.config.Planted { // its worlds are meant to fail
 		return trial.Own{}
 	}
 	own, tests := trial.Own{Sweeps: s.options.Sweep > 0}, s.newSearch()
+	hasScenarios := tests.useScenarios(warm)
+	own.Sweeps = own.Sweeps || hasScenarios
 	own.Planned = tests.own.Planned
 	own.Worlds = func(yield func(*pool.Outcome) bool) {
 		for w := range tests.own.Worlds(tests.pool) {

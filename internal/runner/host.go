@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"sync/atomic"
@@ -39,22 +40,27 @@ func (h *host) begin() {
 // warm runs the first world of a process once more than it counts, and returns that run or nil. It fills
 // what a process makes once and keeps, such as the caches of package reflect, so that this can't move the
 // schedule of any world that counts. A data race that it finds counts for the next run.
-func (h *host) warm(c plan.Case) *pool.Outcome {
+func (h *host) warm(c plan.Case) *pool.Outcome { return h.warmBy(pool.Task{Case: c}) }
+
+func (h *host) warmBy(t pool.Task) *pool.Outcome {
 	if h.cold {
 		return nil
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.once(pool.Task{Case: c})
+	return h.once(t)
 }
 
 func (h *host) Run(t pool.Task) *pool.Outcome {
 	began := time.Now()
-	defer func() {
-		if took := int64(time.Since(began)); took > h.longest.Load() {
-			h.longest.Store(took)
-		}
-	}()
+	o := h.run(t)
+	if took := int64(time.Since(began) - o.InReferences); took > h.longest.Load() {
+		h.longest.Store(took)
+	}
+	return o
+}
+
+func (h *host) run(t pool.Task) *pool.Outcome {
 	if h.fresh {
 		return h.test.RunFresh(context.Background(), t)
 	}
@@ -89,6 +95,7 @@ func (h *host) judge(o *pool.Outcome) *pool.Outcome {
 func (h *host) once(t pool.Task) *pool.Outcome {
 	defer h.around.restore()
 	defer races.Collect()()
+	t.References = cmp.Or(t.References, h.test.References)
 	return h.program.Run(t.Case, t.Options)
 }
 

@@ -39,6 +39,8 @@ type Config struct {
 	Fresh    bool
 	Planted  bool
 	Expect   string
+	// RunsSet says that Runs is not the default.
+	RunsSet bool
 	// More is the function of the worlds if the test has left their number open, and otherwise nil.
 	More *runtime.Func
 	// Cold says that nothing which outlives a world can move the schedule of another.

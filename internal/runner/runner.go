@@ -1,7 +1,10 @@
 package runner
 
 import (
+	"crypto/rand"
 	"fmt"
+	"os"
+	"path/filepath"
 	"sync"
 	"testing"
 	"time"
@@ -22,6 +25,8 @@ type Runner struct {
 	options options.Options
 	test    pool.Test
 
+	scenarioSeed *uint64 // of the sweep of workload.Serial, or nil
+
 	console  *console
 	host     *host
 	pipeline *pipeline.Pipeline
@@ -35,6 +40,10 @@ func New(t *testing.T, p Program, c Config, o options.Options) *Runner {
 	r := &Runner{t: t, config: c, options: o, console: &console{t: t, print: tellNow}}
 	r.test = pool.Test{Name: t.Name(), Call: countCall(t), Fresh: c.Fresh}
 	r.test.Program = func() worker.Program { return ownProgram(t) }
+	if served == nil { // the directory is made only if a world needs it
+		r.test.References = filepath.Join(os.TempDir(), "terrella-references-"+rand.Text())
+		t.Cleanup(func() { os.RemoveAll(r.test.References) })
+	}
 	r.test.Deadline, _ = t.Deadline()
 	r.host = &host{console: r.console, program: p, test: r.test, command: r.command}
 	r.host.fresh, r.host.cold = c.Fresh, c.Fresh || c.Cold
@@ -129,7 +138,14 @@ func (r *Runner) TellSlow(seed uint64, virtual, real time.Duration) {
 
 // command returns the command that runs a world of this test again.
 func (r *Runner) command(seed uint64, file string) string {
-	return report.Command(r.t.Name(), &r.options, seed, file)
+	return r.commandWith(r.options, seed, file)
+}
+
+func (r *Runner) commandWith(o options.Options, seed uint64, file string) string {
+	if r.scenarioSeed != nil && *r.scenarioSeed == seed {
+		o.SweepOnly = true
+	}
+	return report.Command(r.t.Name(), &o, seed, file)
 }
 
 // request returns what the flags want done about a failing world.

@@ -26,6 +26,9 @@ type testSearch struct {
 	first plan.Case    // of the first seed
 	sweep *sweep.Sweep // nil unless it is among the sources
 
+	scenarios *sweep.Scenarios // nil if one seed is asked for
+	minor     []string         // see postpone
+
 	progress progress
 	sum      report.Sum
 	seeds    int           // worlds that are not of the sweep
@@ -60,6 +63,10 @@ func (r *Runner) newSearch() *testSearch {
 	if r.config.More != nil && r.options.Seed == nil && !r.options.SweepOnly {
 		s.own = append(s.own, s.extraSeeds(seeds))
 	}
+	if r.options.Seed == nil || r.options.Sweep > 0 {
+		s.scenarios = s.newScenarios()
+		s.own = append(s.own, s.scenarios)
+	}
 	return s
 }
 
@@ -69,11 +76,12 @@ func (s *testSearch) seeksPlanted() bool { return s.config.Planted && s.options.
 func (s *testSearch) run() {
 	s.t.Helper()
 	began := time.Now()
-	warm := s.host.warm(s.first)
+	warm := s.host.warmBy(pool.Task{Case: s.first, Options: worker.Options{WarmUp: s.options.Seed == nil}})
 	if !s.seeksPlanted() && !s.options.SweepOnly {
 		s.runSaved()
 	}
-	if !s.options.SweepOnly {
+	hasScenarios := s.useScenarios(warm)
+	if !s.options.SweepOnly && !hasScenarios {
 		s.pool.warm = warm
 	}
 	s.pool.place(warm)
@@ -151,7 +159,10 @@ func (s *testSearch) count(w search.World) {
 	}
 	s.sum.Add(w.Outcome)
 	s.escaped = s.escaped || w.Escaped
-	if w.Source != search.Source(s.sweep) {
+	if w.Serial != nil && s.scenarios != nil { // with Config.Fresh no world has run before the seeds
+		s.scenarios.List = w.Serial.Scenarios
+	}
+	if w.Source != search.Source(s.sweep) && w.Source != search.Source(s.scenarios) {
 		s.seeds++
 	}
 	s.progress.passed.Add(1)

@@ -20,6 +20,7 @@ func (s *testSearch) summarize(real time.Duration) {
 	if testing.Verbose() {
 		io.WriteString(s.t.Output(), s.sum.Text(s.t.Name(), s.seeds, real))
 	}
+	s.summarizeScenarios()
 	if s.sweep != nil && (testing.Verbose() || s.sum.Worlds() == 1) {
 		s.Warn(s.sweep.Summary())
 	}
@@ -101,6 +102,10 @@ func vacuous(s *report.Sum) (reasons []string) {
 		reasons = append(reasons, fmt.Sprintf("never succeeded: the operator's action %q failed all %d times in %s, "+
 			"so nothing was checked against it; the most common error is: %s",
 			a.Name, a.Times, source.Count(s.Worlds(), "world"), a.Error))
+	}
+	if s.Serial.Comparison.IsEmpty() {
+		reasons = append(reasons, "nothing was checked, because no request of workload.Serial changes any data that is "+
+			"compared; see that the requests are accepted, or add a GET request or Serial.State that shows their effects")
 	}
 	if s.Judged >= manyVerdicts && s.Work.Answered == 0 {
 		reasons = append(reasons, fmt.Sprintf(

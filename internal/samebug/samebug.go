@@ -36,6 +36,8 @@ func Reproduces(a, b *Failure) bool {
 		return false
 	case a.Fate.contradicts(b.Fate):
 		return false
+	case a.Wrong == string(trace.Differs):
+		return len(a.Signature) == 0 || slices.Contains(b.Signature, a.Signature[0])
 	case a.Wrong != "":
 		return true
 	case !multiline(a.Message):

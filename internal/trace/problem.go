@@ -1,5 +1,7 @@
 package trace
 
+import "time"
+
 // A Problem is what a failure states as data. Its message is for people, and decides nothing but may name a value.
 type Problem struct {
 	// Wrong is empty if the check has not said what is wrong.
@@ -9,6 +11,30 @@ type Problem struct {
 	// Server is the node of a database, and Transaction its id of the one that has broken an invariant.
 	Server      string `json:"server,omitempty"`
 	Transaction string `json:"transaction,omitempty"`
+	// Rows are those that differ from a serial order of the run's requests.
+	Rows []RowDifference `json:"rows,omitempty"`
+}
+
+// A RowDifference is a row as a run has left it, and as a serial order does.
+type RowDifference struct {
+	Server string `json:"server,omitempty"`
+	Table  string `json:"table"`
+	// Text says what differs.
+	Text string `json:"text"`
+	// Got is empty if the row is missing, and Want if it is extra. Want has "…" for generated values.
+	Got  []Field `json:"got,omitempty"`
+	Want []Field `json:"want,omitempty"`
+	// Columns are those that differ if both have the row.
+	Columns []string `json:"columns,omitempty"`
+}
+
+// A Scenario says when a run of workload.Serial has sent its requests.
+type Scenario struct {
+	// Began is just before the first request. Final is just before the final one, or 0 if there was none.
+	Began time.Duration `json:"began"`
+	Final time.Duration `json:"final,omitempty"`
+	// Checked is when the test began to read the state.
+	Checked time.Duration `json:"checked,omitempty"`
 }
 
 // Wrong says what is wrong with a run.
@@ -19,5 +45,6 @@ const (
 	Missing  Wrong = "lost"    // the values should be there, and are not
 	Doubled  Wrong = "doubled" // they are there more often than they should be
 	Deadlock Wrong = "deadlock"
-	Broken   Wrong = "broken" // the query of an invariant returns rows
+	Broken   Wrong = "broken"  // the query of an invariant returns rows
+	Differs  Wrong = "differs" // the data is not that of any serial order
 )

@@ -46,6 +46,8 @@ type Meta struct {
 	Failure string `json:"failure,omitempty"`
 	// Problem is what the failure states as data.
 	Problem Problem `json:"problem,omitzero"`
+	// Scenario is nil unless the test uses workload.Serial.
+	Scenario *Scenario `json:"scenario,omitempty"`
 	// Story describes in words how the failure came about. It may be empty.
 	Story string `json:"story,omitempty"`
 	// Undecoded says in a line why the run has no messages, if its traffic could not be decoded.

@@ -43,8 +43,15 @@ type Options struct {
 	Points int             `json:"points,omitempty"`
 	Mutant *mutants.Mutant `json:"mutant,omitempty"`
 
+	// References is the directory in which the processes of a test share the references of
+	// workload.Serial, or "".
+	References string `json:"references,omitempty"`
+
 	// The remaining options work only within a process.
 
+	// WarmUp says that the run only fills the caches of its process. A test with scenarios then takes
+	// its first one, without faults.
+	WarmUp bool `json:"-"`
 	// Steps, if it is not nil, is filled with the steps of the world.
 	Steps *kernel.Record `json:"-"`
 	// Compare, if it is not nil, ends the world at the first step that differs.
@@ -57,6 +64,8 @@ type Options struct {
 type Survey struct {
 	// Known are the IDs of the sites that are left out.
 	Known []uint64 `json:"known,omitempty"`
+	// OnlyRequest leaves out the faults of the sites, since those of faults.Sweep.OfRequest are enough.
+	OnlyRequest bool `json:"only_request,omitempty"`
 	// Operations asks for Outcome.Operations.
 	Operations bool `json:"operations,omitempty"`
 }

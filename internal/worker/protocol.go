@@ -229,6 +229,8 @@ type Outcome struct {
 	// Window and Hits answer the options that have these names.
 	Window *faults.Window `json:"window,omitempty"`
 	Hits   []faults.Hit   `json:"hits,omitempty"`
+	// Serial is nil unless the test uses workload.Serial.
+	Serial *Serial `json:"serial,omitempty"`
 	// Stormy says that the test has a storm, so that a sweep has faults to try.
 	Stormy bool `json:"stormy,omitempty"`
 	// Handlers answer Options.Cover.

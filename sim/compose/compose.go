@@ -236,6 +236,9 @@ func (s *Stack) container(r *running) control.Container {
 	c.Steps, c.Listen = s.steps(r, s.options.version), s.listen(r)
 	c.Advice = func() string { return s.advice(r) }
 	c.Daemon, c.Sharing = c.Daemon && !r.job, s.choice.shares[r.Name]
+	if r.real != nil && !r.job {
+		c.Storage = r.login.Storage
+	}
 	if s.options.restart && c.Restart == control.RestartNever {
 		c.Restart = control.RestartOnFailure
 	}

@@ -1,23 +1,15 @@
 package compose
 
 import (
-	"bytes"
-	"context"
-	"errors"
 	"fmt"
 	"net/netip"
-	"os/exec"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/sim/internal/control"
 )
-
-// queryLimit is how much virtual time a query gets.
-const queryLimit = 10 * time.Second
 
 // Query runs SQL in the database of a service, which has to be PostgreSQL, MySQL or MariaDB. It returns a string for
 // each row, with tabs between the columns and "NULL" for a missing value. The database's own client runs on its
@@ -27,22 +19,11 @@ func (s *Stack) Query(service, sql string) (rows []string, err error) {
 	if !s.isDatabase(r) {
 		s.world.Fatalf("compose: %s can't be queried: it is no server of PostgreSQL, MySQL or MariaDB", service)
 	}
-	client, out := r.login.SQL, new(bytes.Buffer)
-	step := control.Step{Args: []string{"/bin/sh", "-c", client.Script, "sh", sql}, InImage: r.real != nil, Output: out}
-	var complaint error
-	if !step.InImage {
-		step.Func = func(ctx context.Context) error {
-			cmd, said := exec.CommandContext(ctx, step.Args[0], step.Args[1:]...), new(strings.Builder)
-			if cmd.Stdout, cmd.Stderr = out, said; cmd.Run() != nil {
-				complaint = errors.New(strings.Join(strings.Fields(said.String()), " "))
-			}
-			return complaint
-		}
-	}
-	if err := control.OfNode(r.writer()).RunBeside(step, queryLimit); err != nil {
+	rows, err = r.login.SQL.Query(r.writer(), r.real != nil, sql)
+	if err != nil {
 		return nil, fmt.Errorf("a query of %s: %w", service, err)
 	}
-	return client.Rows(out.String()), nil
+	return rows, nil
 }
 
 func (s *Stack) isDatabase(r *running) bool {

@@ -80,8 +80,10 @@ func (s *service) onlyRunsTests() bool {
 func (s *Stack) standIn(r *running, kind *sideKind) control.Container {
 	ports := slices.Compact(slices.Sorted(slices.Values(slices.Concat(kind.ports, r.Served))))
 	serve := func(ctx context.Context) error { return sink(ctx, ports) }
+	var storage control.Storage
 	switch kind {
 	case mailCatchers:
+		storage = s.mail.storage()
 		serve = func(ctx context.Context) error { return s.mail.serve(ctx, ports) }
 	case unneeded, testRunners:
 		serve = func(ctx context.Context) error { return sink(ctx, nil) } // only its name is there
@@ -89,6 +91,6 @@ func (s *Stack) standIn(r *running, kind *sideKind) control.Container {
 	c := r.container
 	return control.Container{
 		Name: c.Name, Aliases: c.Aliases, Address: c.Address, Composed: true, Spared: true, Sink: kind != mailCatchers, Server: true,
-		Steps: []control.Step{{Args: []string{c.Name}, Func: serve}},
+		Steps: []control.Step{{Args: []string{c.Name}, Func: serve}}, Storage: storage,
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/terrella-go/terrella/internal/kernel/patched"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/sim/services/internal/provider"
 	"github.com/terrella-go/terrella/sim/services/internal/server"
 )
 
@@ -45,6 +46,7 @@ func API(w *sim.World, address string, handler http.Handler) *sim.Node {
 	if port == "" {
 		port = u.Scheme
 	}
+	journal := &provider.Journal{Host: u.Hostname(), Handler: handler}
 	listens := server.NewEvent()
 	n := w.Node(u.Hostname(), func(ctx context.Context, _ *sim.Node) error {
 		l, err := net.Listen("tcp", ":"+port)
@@ -52,7 +54,7 @@ func API(w *sim.World, address string, handler http.Handler) *sim.Node {
 			return err
 		}
 		listens.Occur()
-		web := &http.Server{Handler: handler}
+		web := &http.Server{Handler: journal}
 		defer context.AfterFunc(ctx, func() { web.Close() })()
 		if certificate == nil {
 			return web.Serve(l)
@@ -61,6 +63,7 @@ func API(w *sim.World, address string, handler http.Handler) *sim.Node {
 		web.TLSConfig = &tls.Config{Certificates: []tls.Certificate{own}}
 		return web.ServeTLS(l, "", "")
 	})
+	control.OfNode(n).SetStorage(control.Storage{Outside: true, Open: func(any, bool) control.Store { return journal }})
 	if !listens.Await() {
 		w.Fatalf("services: the API at %s does not listen after %v", address, server.Patience)
 	}

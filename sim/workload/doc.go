@@ -7,7 +7,9 @@
 //		workload.System[*Client]{Servers: []string{"a", "b", "c"}, Connect: connect},
 //		workload.Register[*Client]{Read: get, Write: put})
 //
-// The workloads are [Requests], [Jobs], [Register], [Writes], [Queue], [Log], [Watch], [Bank], [Lock] and
+// [Serial] needs only requests, and finds out by itself what your data should be.
+//
+// The other workloads are [Requests], [Jobs], [Register], [Writes], [Queue], [Log], [Watch], [Bank], [Lock] and
 // [Transactions]. An [Operator] takes part with actions of your own, and [HTTP] is a ready client. The seed decides
 // the number of clients, their pace and bursts, the mix of operations, the number of keys and the size of values.
 //

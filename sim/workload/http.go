@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"net/http/cookiejar"
 	"net/http/httptrace"
+	"net/url"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -41,12 +42,30 @@ type HTTP struct {
 // ConnectHTTP is a [System.Connect] that returns an HTTP client. The server is a URL such as "http://api:8080", or only
 // its host and port.
 func ConnectHTTP(_ context.Context, _ *sim.Node, server string) (*HTTP, error) {
+	jar, err := cookiejar.New(nil)
+	client := http.Client{Transport: new(http.Transport), Jar: jar}
+	return &HTTP{Header: make(http.Header), base: baseOf(server), client: client}, err
+}
+
+func baseOf(server string) string {
 	if !strings.Contains(server, "://") {
 		server = "http://" + server
 	}
-	jar, err := cookiejar.New(nil)
-	client := http.Client{Transport: new(http.Transport), Jar: jar}
-	return &HTTP{Header: make(http.Header), base: strings.TrimSuffix(server, "/"), client: client}, err
+	return strings.TrimSuffix(server, "/")
+}
+
+// fork returns a client with the login of one that was made for some server, and with connections of its own to
+// another server.
+func (c *HTTP) fork(server, other string) *HTTP {
+	f := &HTTP{Header: c.Header, base: c.base, client: c.client, answers: c.known()}
+	f.client.Transport = new(http.Transport)
+	from, fromErr := url.Parse(c.base)
+	to, toErr := url.Parse(baseOf(other))
+	if other != server && c.base == baseOf(server) && fromErr == nil && toErr == nil {
+		f.base = to.String()
+		f.client.Jar.SetCookies(to, f.client.Jar.Cookies(from))
+	}
+	return f
 }
 
 // Close closes the client's connections.
@@ -84,7 +103,11 @@ func (c *HTTP) Send(ctx context.Context, all ...string) error {
 	c.mu.Lock()
 	c.loggedIn = true
 	c.mu.Unlock()
-	value := fmt.Sprint("value-", 100_000_000+rand.IntN(900_000_000))
+	number := rand.IntN(900_000_000)
+	if counter, ok := ctx.Value(valueCounter{}).(*atomic.Int64); ok {
+		number = int(counter.Add(1))
+	}
+	value := fmt.Sprint("value-", 100_000_000+number)
 	for _, text := range all {
 		if err := c.send(ctx, requests.Parse(requests.WithValue(text, value))); err != nil {
 			return err
@@ -92,6 +115,9 @@ func (c *HTTP) Send(ctx context.Context, all ...string) error {
 	}
 	return nil
 }
+
+// valueCounter is the key of a context that numbers the values of Send, so that each world has the same.
+type valueCounter struct{}
 
 // send fills in the references of a request, and remembers its answer if it has a name.
 func (c *HTTP) send(ctx context.Context, r requests.Request) error {

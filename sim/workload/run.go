@@ -61,7 +61,7 @@ type ending struct {
 
 // Run runs the workloads side by side for System.Duration, and heals the world. It then reads through each server,
 // checks that each kind of operation works again, and fails the world for each property that does not hold. Call it
-// once in a world, from the test's function, after World.Inject.
+// once in a world, from the test's function, after World.Inject. [Serial] has its own course, and injects its own faults.
 func Run[C any](w *sim.World, s System[C], workloads ...Workload[C]) {
 	switch {
 	case len(s.Servers) == 0 || s.Connect == nil:
@@ -70,6 +70,10 @@ func Run[C any](w *sim.World, s System[C], workloads ...Workload[C]) {
 		w.Fatalf("workload: a number or duration of the System is negative; 0 chooses the default")
 	case len(workloads) == 0 || slices.Contains(workloads, nil):
 		w.Fatalf("workload: Run needs a workload, such as a Register, and none may be nil")
+	}
+	if l, ok := workloads[0].(interface{ runAlone(*sim.World, System[C]) }); ok && len(workloads) == 1 {
+		l.runAlone(w, s)
+		return
 	}
 	over, end := context.WithCancel(context.Background())
 	defer end()

@@ -180,3 +180,13 @@ func isProgram(name string) bool {
 	info, err := os.Stat(name)
 	return err == nil && info.Mode().IsRegular() && info.Mode()&0o111 != 0
 }
+
+// SQLite returns the path of the program sqlite3.
+func SQLite() (client string, err error) {
+	for _, dir := range slices.Concat(onPath(), inConda()) {
+		if client := filepath.Join(dir, "sqlite3"); isProgram(client) {
+			return client, nil
+		}
+	}
+	return "", missing("SQLite", "sqlite3", "sqlite")
+}

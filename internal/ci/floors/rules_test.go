@@ -13,7 +13,7 @@ type rule struct {
 
 // product stands for all packages below internal that are no tools for development.
 const product = "base/... toolchain/... launcher reexec/... kernel/... trace decode/... explain/... hooks/... " +
-	"machine/... requests faults plan mutants worker cover samebug search/... viewer runner/... campaign/..."
+	"machine/... requests faults plan mutants worker cover samebug search/... serial/... viewer runner/... campaign/..."
 
 // command returns the directories of some packages of the command.
 func command(names string) string {
@@ -103,6 +103,9 @@ var rules = []rule{
 	{"internal/mutants", "base/source kernel/patched", "it changes sources, and counts"},
 	{"internal/worker", "kernel base/inputs base/outside base/processes base/shell base/source faults mutants plan",
 		"it is what processes have in common"},
+	{"internal/serial/state", "", "it is only data, wherever that was read"},
+	{"internal/serial/compare", "serial/state", "it compares states, and knows no request"},
+	{"internal/serial", "base/source plan serial/... trace worker", "it is given a function that runs a reference"},
 	{"internal/decode/traffic", "base/secrets trace", "it reads what was recorded, and is given the means to build"},
 	{"internal/explain/action", "trace", "it is the one reader of events"},
 	{"internal/explain/follow", "base/outside base/shell base/source trace explain/action explain/hang",
@@ -130,13 +133,13 @@ var rules = []rule{
 		"runner/catalogue runner/options search/pool trace explain/story viewer worker",
 		"it is given values, and runs no world"},
 	{"internal/runner/cause", "base/prng base/source faults kernel mutants plan search/pool runner/variations " +
-		"runner/watched samebug worker", "it is given a pool, and writes no report"},
+		"runner/watched samebug trace worker", "it is given a pool, and writes no report"},
 	{"internal/runner/trial", "base/shell base/source faults plan runner/options search/pool runner/report " +
 		"runner/variations explain/story samebug search/sweep worker", "it is given a function that runs worlds"},
 	{"internal/runner/accept", "base/shell plan runner/options samebug search/pool", "it reads files, and runs no world"},
 	{"internal/runner/pipeline", "base/outside base/source decode/traffic explain/... faults plan reexec runner/accept " +
 		"runner/cause runner/options runner/report runner/shrink runner/trial runner/variations samebug search/pool " +
-		"trace worker", "it is given a host that runs worlds, and prints nothing"},
+		"search/sweep trace worker", "it is given a host that runs worlds, and prints nothing"},
 	{"internal/runner", "base/outside base/prng base/processes base/project base/shell base/source cover kernel " +
 		"faults mutants plan reexec/... runner/... samebug search/... trace decode/... explain/... worker",
 		"it is given a function that runs a world, and knows nothing of what is in one"},
@@ -148,24 +151,27 @@ var rules = []rule{
 	{"sim/services/internal", "base/installed base/outside base/source disk hooks kernel kernel/patched kernel/turn " +
 		"machine machine/provision net trace sim sim/internal/control sim/internal/image sim/internal/stack " +
 		"sim/services/internal/goserver sim/services/internal/recipe sim/services/internal/server " +
-		"sim/services/internal/tools",
+		"sim/services/internal/tools requests serial/state",
 		"servers start as a test could, and don't know each other"},
 	{"sim/compose", "base/inputs base/installed base/outside base/project base/secrets base/source disk faults hooks " +
 		"kernel reexec reexec/link sim stackplan sim/internal/control sim/internal/docker sim/internal/image " +
-		"sim/internal/stack sim/services worker",
+		"sim/internal/stack sim/services serial/state worker",
 		"it starts what the reader has described"},
 	{"sim/internal/docker", "disk hooks kernel kernel/turn net sim sim/internal/control sim/internal/image " +
 		"sim/internal/stack", "it speaks Docker's API, and is told what runs for an image"},
 	{"sim/workload", "base/outside checker checker/txn hooks/checkerclock kernel/turn requests sim " +
-		"sim/internal/control trace",
+		"sim/internal/control sim/internal/scenario serial serial/state trace",
 		"it drives and judges a system as a test could"},
+	{"sim/internal/scenario", "faults kernel plan serial serial/state sim sim/internal/control trace worker",
+		"it takes a world through some requests, whatever their protocol"},
+	{"sim/internal/sqlite", "base/installed disk hooks kernel machine/provision serial/state", "it only reads a disk"},
 	{"sim/internal/leftovers", "", "it only measures the real process, for tests"},
 	{"sim/internal/stack", "", "it is only data"},
 	{"sim/internal/quote", "base/outside", "it only reads Go's source"},
 	{"sim/internal/image", "base/installed base/outside base/shell base/users disk hooks images machine " +
 		"machine/native/stub reexec sim sim/internal/control sim/internal/stack",
 		"it is what services and compose have in common"},
-	{"sim/internal/control", "base/users hooks trace",
+	{"sim/internal/control", "base/users faults hooks serial serial/state trace",
 		"package sim implements it for its subpackages, so it knows none of them"},
 	{"sim/internal/place", "base/outside base/source kernel plan runner/options trace", "it only reads stacks and sources"},
 	{"sim/internal/node", "base/prng base/source clock disk faults hooks hooks/site kernel kernel/turn machine " +

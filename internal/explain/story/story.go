@@ -32,6 +32,10 @@ type Story struct {
 	// that a crash cut off, and the waits that never ended. Stuck says in a sentence what hangs.
 	Code  []Event `json:"code,omitempty"`
 	Stuck string  `json:"stuck,omitempty"`
+	// Rows are those that differ from a serial order of the requests, and Serial has the statements that
+	// write them in such an order.
+	Rows   []trace.RowDifference `json:"rows,omitempty"`
+	Serial []Event               `json:"serial,omitempty"`
 	// Followed is the trail of a value that the message names. The events are then its steps.
 	Followed *follow.Trail `json:"followed,omitempty"`
 	// Undecoded says why the events show bytes and no messages, if the decoder has failed.

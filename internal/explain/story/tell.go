@@ -67,12 +67,16 @@ func Of(run *trace.Run, known Known) *Story {
 	s.clients = clientNodes(run)
 	s.Headline, s.Message = short(headline(s.Message), maxHeadline), short(s.NameClients(s.Message), maxMessage)
 	t := newTeller(run, failed, known.Passing)
-	s.Followed = follow.Failure(t.History, t.twin)
+	if !differsFromSerial(run) {
+		s.Followed = follow.Failure(t.History, t.twin)
+	}
 	account := follow.Databases(t.History, t.last, s.Followed)
 	s.Databases, t.explained = account.Sentences, account.Transactions != nil
 	switch databases := slices.Concat(t.evidence(account), t.handovers()); {
 	case t.explained:
 		s.Followed, s.Events = nil, inOrder(slices.Concat(t.faults(), databases))
+	case differsFromSerial(run):
+		t.tellRows(s)
 	case s.Followed == nil:
 		read := slices.Concat(t.contradiction(), t.lastWriters())
 		s.Events = inOrder(slices.Concat(t.faults(), t.reordered(read), t.differences(), read, databases))
@@ -82,7 +86,7 @@ func Of(run *trace.Run, known Known) *Story {
 			return slices.ContainsFunc(s.Events, e.same)
 		})
 	}
-	if run.Code != nil && !t.explained {
+	if run.Code != nil && !t.explained && (s.Rows == nil || t.twin != nil) {
 		var code []Event
 		code, s.Stuck = t.code(s.Events, s.Followed != nil)
 		s.Code = merge(s.Code, code, func(e Event) (time.Duration, uint64) { return e.At, e.First })
@@ -116,6 +120,9 @@ func newTeller(run *trace.Run, failed *trace.Event, passing *trace.Run) *teller 
 	t := &teller{History: action.Of(run), failed: failed, fork: failed.At, calm: failed.At, last: failed.At}
 	if all := t.suspects(); len(all) > 0 && !slices.ContainsFunc(all, func(a *action.Action) bool { return a.Until == 0 }) {
 		t.last = slices.MaxFunc(all, func(a, b *action.Action) int { return cmp.Compare(a.Until, b.Until) }).Until
+	}
+	if differsFromSerial(run) { // after that the test only waits, and the two runs do so for different times
+		t.last = run.Scenario.Checked
 	}
 	t.end = t.last
 	if faults := t.All(action.Fault); len(faults) > 0 {
@@ -207,7 +214,7 @@ func (t *teller) describeTwin(s *Story, known Known) string {
 	counted := slices.ContainsFunc(slices.Concat(s.Events, s.Code), func(e Event) bool { return e.Counts != nil })
 	passes := "A similar run passes"
 	switch faults := t.All(action.Fault); {
-	case !counted && (s.Followed != nil || len(t.suspects()) > 0 || s.Stuck != "" || s.Databases != nil):
+	case s.Rows != nil, !counted && (s.Followed != nil || len(t.suspects()) > 0 || s.Stuck != "" || s.Databases != nil):
 		return ""
 	case t.twin == nil:
 		return "The evidence is thin: no passing run was found, so these lines only show what was new or came last."

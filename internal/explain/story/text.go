@@ -46,6 +46,12 @@ func (s *Story) Timeline() string {
 			lines = append(lines, []string{"", "", "", r.note, ""})
 		}
 	}
+	for i, e := range s.Serial {
+		if i == 0 {
+			lines = append(lines, []string{"", "", "", "In a serial order, without faults, these rows are written by:", ""})
+		}
+		lines = append(lines, s.row(e).cells)
+	}
 	for _, sentence := range s.Databases {
 		above += source.Wrap(outside.Line(sentence), widestSentence) + "\n"
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/variations"
+	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -38,6 +39,9 @@ func (s TwinSearch) runs(d *worker.Detail) int {
 
 // Find returns the twin, or nil. Its case is that of the last call of passes that has returned true.
 func (s TwinSearch) Find(d *worker.Detail, f *worker.Failure, passes func(plan.Case) bool) (found *plan.Twin) {
+	if f.Wrong == string(trace.Differs) {
+		return serialTwin(d.Case, passes)
+	}
 	left := s.runs(d)
 	try := func(twin plan.Twin) bool {
 		left--
@@ -69,6 +73,21 @@ func (s TwinSearch) Find(d *worker.Detail, f *worker.Failure, passes func(plan.C
 		try(plan.Twin{Redraw: plan.Number(variations.FirstSeed + uint64(i)), RedrawFrom: from[i]})
 	}
 	return found
+}
+
+// serialTwin tries the requests of a scenario one at a time, without faults.
+func serialTwin(c plan.Case, passes func(plan.Case) bool) *plan.Twin {
+	scenario := *c.Scenario
+	if scenario.Timing == plan.Together {
+		scenario.Timing = plan.Overtaking
+	} else if len(c.Faults) == 0 {
+		return nil
+	}
+	c.Scenario, c.Faults = &scenario, nil
+	if !passes(c) {
+		return nil
+	}
+	return new(plan.Twin)
 }
 
 func caseOfTwin(d *worker.Detail, f *worker.Failure, twin plan.Twin) plan.Case {

@@ -80,6 +80,7 @@ func (r *Result) smallestCase() plan.Case {
 // plan returns the plan of the smallest run. It lists the faults that a storm has drawn, if that is possible.
 func (r *Result) plan() plan.Plan {
 	c, drawn := r.smallestCase(), r.start()
+	c.Scenario = drawn.Scenario
 	out := plan.PlanOf(c)
 	if !c.Given && drawn.Given && r.listsFaults() {
 		lines := faults.Texts(drawn.Faults)

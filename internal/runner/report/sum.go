@@ -27,6 +27,7 @@ type Sum struct {
 	Skipped          int
 	Halted           int // worlds that an accepted failure has ended
 	Judged           int // verdicts on histories
+	Serial           Serial
 	Work             worker.Work
 	Requests         worker.Requests
 	Actions, Kinds   worker.Actions
@@ -66,6 +67,7 @@ func (s *Sum) Add(o *pool.Outcome) {
 	}
 	s.holding = s.holding || prng.IsHolding(o.Case.Seed)
 	s.Judged += o.Judged
+	s.Serial.add(o)
 	s.cpu.Add(o.CPU)
 	s.Work.Add(&o.Outcome)
 	s.Accepted.Add(&o.Outcome)

@@ -228,13 +228,13 @@ func (v *Varier) far(number uint64) plan.Case {
 // seed draws everything anew, first from the seed that has failed.
 func (v *Varier) seed(number uint64) plan.Case {
 	if number == 0 {
-		return plan.Case{Seed: v.Seed}
+		return plan.Case{Seed: v.Seed, Scenario: v.Scenario}
 	}
 	seed := v.stream("seeds", number).Uint64()
 	if v.holds() { // its failure may be far rarer in other worlds, which would then pass for a fix
 		seed = prng.Holding(seed)
 	}
-	return plan.Case{Seed: seed}
+	return plan.Case{Seed: seed, Scenario: v.Scenario}
 }
 
 // Exceeds reports whether a variation has left the limits of the test, which its origin keeps.

@@ -22,6 +22,8 @@ type Test struct {
 	// Program returns the test binary. Pattern is its -test.run, and "" means the test's name.
 	Program func() worker.Program
 	Pattern string
+	// References is that of worker.Options, for all of its worlds.
+	References string
 	// Deadline is when the test binary times out. It is zero if it never does.
 	Deadline time.Time
 	// Timeout is how long a [Worker] may be silent before it is ended. 0 means no limit.
@@ -67,7 +69,7 @@ func (test Test) RunAlone(ctx context.Context, t Task) *Outcome {
 		return Dead(t, err.Error())
 	}
 	defer w.Kill("its world is over")
-	w.Send(request(t))
+	w.Send(test.request(t))
 	a, ok := w.Receive(ctx, 0)
 	if !ok {
 		w.Wait()
@@ -100,7 +102,8 @@ func Dead(t Task, why string) *Outcome {
 
 const endedEarly = "its process ended before the world did"
 
-func request(t Task) worker.Request {
+func (test Test) request(t Task) worker.Request {
+	t.References = test.References
 	return worker.Request{Run: &worker.Run{Case: &t.Case, Options: t.Options}}
 }
 

@@ -36,6 +36,8 @@ type Outcome struct {
 	// world was run with Options.Steps.
 	Calls []Call
 	Sends []Send
+	// InReferences is the real time of the references that workload.Serial has run for it, in this process.
+	InReferences time.Duration
 	// Said is what the worker has printed that ran this world alone.
 	Said string
 	// Died says that the process has ended before the world did.

@@ -33,7 +33,7 @@ func NewWorker(ctx context.Context, test Test, first *worker.Process) *Worker {
 
 // Run is a [Func]. Several goroutines may call it, and their worlds run one after the other.
 func (w *Worker) Run(ctx context.Context, t Task) *Outcome {
-	a, err := w.Ask(ctx, request(t), nil)
+	a, err := w.Ask(ctx, w.test.request(t), nil)
 	if err != nil {
 		return Dead(t, err.Error())
 	}

@@ -24,7 +24,7 @@ type target struct {
 // An injection adds a fault to a world. It may serve several sites, such as a request and its response.
 type injection struct {
 	world plan.Case
-	fault faults.SweptFault
+	fault faults.SweptFault // is zero for a scenario that needs none
 	sites []*target
 	rank  int // among the faults of its first site
 }
@@ -32,8 +32,8 @@ type injection struct {
 // runBaseline runs the world in which the storms inject nothing. A given plan replaces the faults that
 // the test names itself, so if there are any, it runs again with them. It returns nil if the pool has
 // been stopped.
-func runBaseline(p pool.Pool, seed uint64) *pool.Outcome {
-	t := pool.Task{Case: plan.Case{Seed: seed, Given: true}}
+func runBaseline(p pool.Pool, seed uint64, scenario *plan.Scenario) *pool.Outcome {
+	t := pool.Task{Case: plan.Case{Seed: seed, Given: true, Scenario: scenario}}
 	t.ListCallSites = &worker.Survey{Operations: true}
 	o := pool.Run(p, t)
 	for o != nil && o.Sweep != nil && len(o.Sweep.Scripted) > len(t.Faults) {
@@ -83,14 +83,16 @@ func injections(sites []*target) (list []*injection) {
 // not known. If the operations of the baseline are given, few of them are kept after each fault, for as
 // long as the test can do without the others.
 func inject(p pool.Pool, list []*injection, operations []plan.Op, known []*target) iter.Seq[*pool.Outcome] {
-	survey := new(worker.Survey)
+	survey := &worker.Survey{OnlyRequest: len(list) > 0 && list[0].world.Scenario != nil}
 	for _, at := range known {
 		survey.Known = append(survey.Known, at.ID)
 	}
 	tasks := make([]pool.Task, len(list))
 	for i, in := range list {
 		c := in.world
-		c.Faults = append(slices.Clip(c.Faults), in.fault.Fault)
+		if in.fault.Kind != "" {
+			c.Faults = append(slices.Clip(c.Faults), in.fault.Fault)
+		}
 		tasks[i] = pool.Task{Case: thin(c, operations, in.fault.At), Options: worker.Options{ListCallSites: survey}}
 	}
 	return func(yield func(*pool.Outcome) bool) {

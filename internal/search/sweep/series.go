@@ -9,6 +9,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // A Series is an endless row of sweeps of one test, each with another seed. Its steps have numbers,
@@ -95,11 +96,20 @@ func (s *Series) base(id sweepID, p pool.Pool) *base {
 	}
 	b, key := new(base), s.Key.Name(fmt.Sprint(id.brief)).Num(id.number)
 	for try := range uint64(mostSeeds) {
-		o := runBaseline(p, key.Num(try).Uint64())
+		o := runBaseline(p, key.Num(try).Uint64(), nil)
 		if o == nil {
 			return nil
 		}
 		b.worlds = append(b.worlds, o)
+		if o.Serial != nil && !id.brief {
+			tasks := baselinesOf(o.Case.Seed, o.Serial.Scenarios, worker.Apart)
+			baselines := slices.Collect(p.Each(tasks))
+			if len(baselines) < len(tasks) {
+				return nil
+			}
+			b.worlds, b.injections = append(b.worlds, baselines...), scenarioInjections(o.Serial.Scenarios, baselines)
+			break
+		}
 		if o.Passed() && o.Skipped == "" {
 			b.sites, b.operations = discover(o, 1, nil), thinnable(o, 0)
 			key.Stream().Shuffle(len(b.sites), func(i, j int) { b.sites[i], b.sites[j] = b.sites[j], b.sites[i] })

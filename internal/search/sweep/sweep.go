@@ -9,7 +9,8 @@
 // together with the fault that first led there.
 //
 // A [Sweep] does all that for one seed, as a test asks for it. A [Series] numbers the worlds of one
-// sweep after another, so that the machines of a campaign can share them.
+// sweep after another, so that the machines of a campaign can share them. [Scenarios] is the sweep of
+// a test with workload.Serial, which has a baseline for each request.
 //
 // The worlds follow from the seed alone, however many run at a time. Filibuster, CrashTuner and
 // ALICE search in similar ways.
@@ -22,12 +23,16 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/faults"
+	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // A Sweep is a source of worlds for a search. It runs once.
 type Sweep struct {
 	Seed uint64
+	// Scenario may be nil; see plan.Case.
+	Scenario *plan.Scenario
 	// Faults is how many a world gets at most.
 	Faults int
 	// Only, if it is not nil, chooses the faults that are tried.
@@ -39,6 +44,7 @@ type Sweep struct {
 	missed       int  // worlds whose call did not come
 	thinned      bool // a world has left out operations
 	truncated    bool
+	baseline     *pool.Outcome
 	gaps         []string  // see faults.Sweep
 	sites        []*target // in the order in which they were found
 }
@@ -57,10 +63,11 @@ func (s *Sweep) Position(i int) string { return fmt.Sprintf("%d of %d in the swe
 func (s *Sweep) Worlds(p pool.Pool) iter.Seq[*pool.Outcome] {
 	return func(yield func(*pool.Outcome) bool) {
 		s.planned = 1
-		baseline := runBaseline(p, s.Seed)
+		baseline := runBaseline(p, s.Seed, s.Scenario)
 		if baseline == nil {
 			return
 		}
+		s.baseline = baseline
 		s.count(baseline, 0)
 		if !yield(baseline) || baseline.Failure != nil { // any fault would seem to be guilty
 			return
@@ -85,8 +92,13 @@ func (s *Sweep) Worlds(p pool.Pool) iter.Seq[*pool.Outcome] {
 
 func (s *Sweep) injectionsOf(round int) []*injection {
 	sites := slices.DeleteFunc(slices.Clone(s.sites), func(at *target) bool { return at.round != round })
-	return slices.DeleteFunc(injections(sites), func(in *injection) bool {
-		return s.Only != nil && !s.Only(in.sites[0].Site, in.fault.Fault)
+	list := injections(sites)
+	if told := s.baseline.Serial; told != nil && s.Scenario != nil && round == 1 {
+		other := func(listed worker.Scenario) bool { return listed.String() != s.Scenario.String() }
+		list = scenarioInjections(slices.DeleteFunc(slices.Clone(told.Scenarios), other), []*pool.Outcome{s.baseline})
+	}
+	return slices.DeleteFunc(list, func(in *injection) bool {
+		return s.Only != nil && in.sites != nil && !s.Only(in.sites[0].Site, in.fault.Fault)
 	})
 }
 

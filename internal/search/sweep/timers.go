@@ -13,10 +13,13 @@ import (
 //
 // A timer that joins these after an edit may hide the failure without fixing it.
 func LongTimers(p pool.Pool, found plan.Case) []faults.LongTimer {
+	if found.Scenario != nil { // its baseline heals early, and so says nothing of how long a stall can be
+		return nil
+	}
 	if !slices.ContainsFunc(found.Faults, func(f faults.Fault) bool { return f.Sweepable() && f.Hangs() }) {
 		return nil
 	}
-	o := runBaseline(p, found.Seed)
+	o := runBaseline(p, found.Seed, nil)
 	if o == nil || o.Sweep == nil {
 		return nil
 	}

@@ -2,13 +2,14 @@
 
 import { formatCount, formatTime } from "./model.js";
 import { el } from "./panel.js";
+import { differingRows } from "./rows.js";
 import { labels } from "./layout.js";
 
 /**
  * @typedef {{kind: string, at: number, until?: number, node?: string, also?: string[], peer?: string, peers?: string[], text: string, label?: string, result?: string, place?: string, caller?: string, wrong?: boolean, file?: string, nodes?: string[], first: number, last: number, between?: number, counts?: [number, number], transaction?: string, note?: string}} StoryEvent
  * @typedef {{name: string, client?: boolean, up?: [number, number][], writes?: {file: string, at: number, bytes: number, state: string, event: number}[]}} Machine
  * @typedef {{where: string, code: string, fail: [number, number], pass: [number, number], mended?: string, stuck?: boolean}} Line
- * @typedef {{test?: string, seed?: string, again?: string, headline: string, events: StoryEvent[], code?: StoryEvent[], stuck?: string, databases?: string[], twin?: string, contradiction?: string, machines?: Machine[], lines?: Line[], odds?: {without?: string, fails: number, of: number}[], steps?: number, marks?: number[][], span?: number, count?: number, followed?: object}} Story
+ * @typedef {{test?: string, seed?: string, again?: string, headline: string, events: StoryEvent[], code?: StoryEvent[], serial?: StoryEvent[], rows?: import("./rows.js").RowDifference[], stuck?: string, databases?: string[], twin?: string, contradiction?: string, machines?: Machine[], lines?: Line[], odds?: {without?: string, fails: number, of: number}[], steps?: number, marks?: number[][], span?: number, count?: number, followed?: object}} Story
  */
 
 /** The story in the page, or null. @returns {Story|null} */
@@ -88,10 +89,15 @@ const counts = (e) => (e.counts ? `${e.counts[0]} vs ${e.counts[1]}` : e.transac
 
 /** What the program did around the events. @param {Story} story */
 export function storyCode(story) {
-  const rows = (story.code ?? []).map((e) => el("li", {},
+  return eventList("In the code", story.code ?? []);
+}
+
+/** @param {string} heading @param {StoryEvent[]} events */
+function eventList(heading, events) {
+  const rows = events.map((e) => el("li", {},
     el("b", {}, e.node ?? (e.kind === "fault" ? "" : "test")), " " + [e.text, e.result].filter(Boolean).join(" → ") + (e.note ? `: ${e.note}` : ""),
     el("i", {}, [shown(e.at, 5), counts(e), e.place, e.caller && "from " + e.caller].filter(Boolean).join(" · "))));
-  return el("div", { class: "code" }, el("h2", {}, "In the code"), el("ul", {}, ...rows));
+  return el("div", { class: "code" }, el("h2", {}, heading), el("ul", {}, ...rows));
 }
 
 /** Draws the story into an element. */
@@ -106,9 +112,10 @@ export class StoryView {
     this.stage.append(this.chart);
     this.list = el("ol", { class: "happened" }, ...story.events.map((e, i) => this.item(e, i)));
     const aside = el("div", { class: "beside", tabindex: "0" }, el("h2", {}, "What happened"), this.list);
+    if (story.serial?.length) aside.append(eventList("In a serial order", story.serial));
     if (story.code?.length) aside.append(storyCode(story));
     if (story.odds?.length) aside.append(storyOdds(story));
-    place.replaceChildren(storyHead(story, copy), el("div", { class: "both" }, this.stage, aside), this.foot());
+    place.replaceChildren(storyHead(story, copy), story.rows?.length ? differingRows(story.rows) : "", el("div", { class: "both" }, this.stage, aside), this.foot());
     this.draw();
     new ResizeObserver(() => this.draw()).observe(this.stage);
   }

@@ -79,6 +79,8 @@ type Container struct {
 
 	// Console is how a user looks inside the node.
 	Console Console
+	// Storage is how workload.Serial reads its data.
+	Storage Storage
 	// Changes may be nil. It reads a database's own log of changes from the files that a world has left.
 	Changes func(files *hooks.Image) []trace.ChangeLog
 	// Recycles may be "". It is a pattern for the absolute paths of log files that the database removes or renames

@@ -62,6 +62,8 @@ type World[N any] interface {
 	Audit(a Audit)
 	// Watch tells a watcher what all nodes do from now on.
 	Watch(w Watcher)
+	// Serial returns what workload.Serial needs.
+	Serial() Serial[N]
 
 	// Refuse ends a test that can't be set up. That is no failure to minimize or to save.
 	Refuse(reason string)
@@ -108,6 +110,8 @@ type Node interface {
 	Stop() (up func())
 	// Snapshot returns what is on the node's disk, with the files that it has recycled; see Container.Recycles.
 	Snapshot() *hooks.Image
+	// SetStorage is Container.Storage for a node without a container.
+	SetStorage(Storage)
 	// SwapDisk gives a node that is down a new disk with some files.
 	SwapDisk(files *hooks.Image)
 

@@ -106,10 +106,11 @@ type Member interface {
 
 // A Login says how a test reaches a server, whether that or its image runs. Each field may be missing.
 type Login struct {
-	Port   string
-	Scheme string                   // of its URL, if the user and the password are not known
-	URL    func(addr string) string // with the user and the password
-	SQL    *SQL
+	Port    string
+	Scheme  string                   // of its URL, if the user and the password are not known
+	URL     func(addr string) string // with the user and the password
+	SQL     *SQL
+	Storage control.Storage
 
 	// NeedsSCRAM says that the image of a PostgreSQL certainly takes no MD5 hash for a password.
 	NeedsSCRAM bool

@@ -30,7 +30,7 @@ func (m *mariadb) offerLogin(administrator, owner account, database string) {
 	if administrator != owner || owner.user == "root" { // others lack the privilege
 		sql.OpenTransactions = openTransactions
 	}
-	m.Login = image.Login{Port: m.port(), SQL: sql, URL: func(addr string) string {
+	m.Login = image.Login{Port: m.port(), SQL: sql, Storage: storage(sql), URL: func(addr string) string {
 		return strings.TrimSuffix(owner.user+":"+owner.password, ":") + "@tcp(" + addr + ")/" + database
 	}}
 }

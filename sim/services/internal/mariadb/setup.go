@@ -65,6 +65,7 @@ func plain(flags []string, database string, schema []stack.File, migration *serv
 	}
 	m.args, m.database, m.Migration = flags, database, migration
 	m.addRoot("%", "by ''")
+	defer m.offerLogin(account{user: "root"}, account{}, database) // once the port is known
 	return m.finish(nil), nil
 }
 

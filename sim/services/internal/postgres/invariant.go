@@ -140,7 +140,7 @@ func (s *standby) logIn(ctx context.Context, database string) (*session, error) 
 	if err != nil {
 		return nil, err
 	}
-	session, err := logIn(timedConn{conn}, s.superuser, database)
+	session, err := logIn(timedConn{conn}, account{user: s.superuser, database: database})
 	if err != nil {
 		conn.Close()
 		return nil, err

@@ -30,7 +30,8 @@ func (p *postgres) offerLogin() {
 		"PGPASSWORD="+p.userPassword, "PGDATABASE="+database) +
 		"exec psql -XwqAt0 -F '\t' -P null=NULL -v ON_ERROR_STOP=1 -v VERBOSITY=terse -c \"$1\""
 	p.Login = image.Login{
-		Port: port,
+		Port:    port,
+		Storage: p.storage(port),
 		URL: func(addr string) string {
 			return (&url.URL{Scheme: "postgres", User: user, Host: addr, Path: "/" + database, RawQuery: "sslmode=disable"}).String()
 		},

@@ -79,6 +79,7 @@ func (k *kind) Prepare(s *server.Instance) (*hooks.Image, error) {
 	}
 	p.Port, p.BeforeStart = s.Options.Value("port", "5432"), k.beforeStart
 	p.offerClient(p.Port, "PATH="+p.bin+":"+image.SystemPath, "PGDATA="+dataDir, "PGHOST=127.0.0.1")
+	p.Login.Storage = p.storage(p.Port)
 	k.Recipe, k.bin, k.keepLog = p.Recipe, p.bin, p.keepLog()
 	files, err := k.Runner.Prepare(s)
 	if err != nil || primary == nil {

@@ -103,7 +103,7 @@ func (r replication) ask(ctx context.Context, s *server.Instance, sql string) (v
 		return "", false
 	}
 	defer conn.Close()
-	session, err := logIn(conn, r.superuser, "postgres")
+	session, err := logIn(conn, account{user: r.superuser, database: "postgres"})
 	if err != nil {
 		return "", false
 	}

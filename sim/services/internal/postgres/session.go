@@ -9,12 +9,15 @@ import (
 	"strings"
 )
 
-// A session runs simple queries on a server that trusts its client. The main module has no driver, and to start psql
+// A session runs simple queries on a server. The main module has no driver, and to start psql
 // for each statement would cost more than all the rest.
 type session struct {
 	out    io.Writer
 	in     *bufio.Reader
 	broken bool // its connection has failed
+
+	account  account
+	mostRows int // that it keeps of a result
 }
 
 // A result is that of a statement which returns columns.
@@ -35,14 +38,15 @@ var errProtocol = errors.New("the server's answer is malformed")
 const mostRows, mostMessage = 3, 64 << 20
 
 // logIn begins a session that none of the team's settings ends. A standby can't run serializable transactions.
-func logIn(conn io.ReadWriter, user, database string) (*session, error) {
-	s := &session{out: conn, in: bufio.NewReader(conn)}
+// Settings has further names and values in turn.
+func logIn(conn io.ReadWriter, a account, settings ...string) (*session, error) {
+	s := &session{out: conn, in: bufio.NewReader(conn), account: a, mostRows: mostRows}
 	const version = "\x00\x03\x00\x00"
 	parameters := []string{
-		"user", user, "database", database, "client_encoding", "UTF8", "statement_timeout", "0",
-		"default_transaction_isolation", "read committed", "", "",
+		"user", a.user, "database", a.database, "client_encoding", "UTF8", "statement_timeout", "0",
+		"default_transaction_isolation", "read committed",
 	}
-	_, err := s.exchange("", version+strings.Join(parameters, "\x00"))
+	_, err := s.exchange("", version+strings.Join(append(parameters, settings...), "\x00")+"\x00\x00")
 	return s, err
 }
 
@@ -72,19 +76,29 @@ func (s *session) exchange(kind, body string) (all []result, err error) {
 		switch {
 		case broken != nil || kind == 'Z':
 			return all, err
-		case kind == 'R' && body != "\x00\x00\x00\x00":
-			return all, errors.New("the server asks for a password")
+		case kind == 'R':
+			if err := s.authenticate(body); err != nil {
+				return all, err
+			}
 		case kind == 'E':
 			err = errorIn(body)
 		case kind == 'T':
 			all = append(all, result{columns: columnsIn(body)})
 		case kind == 'D' && all != nil:
 			r := &all[len(all)-1]
-			if r.count++; r.count <= mostRows {
+			if r.count++; r.count <= s.mostRows {
 				r.rows = append(r.rows, valuesIn(body))
 			}
 		}
 	}
+}
+
+func (s *session) authenticate(request string) error {
+	response, err := s.account.prove(request)
+	if response == "" {
+		return err
+	}
+	return s.send("p", response)
 }
 
 func (s *session) receive() (kind byte, body string, err error) {

@@ -64,6 +64,9 @@ func (r *Runner) Prepare(s *server.Instance) (*hooks.Image, error) {
 	c := &s.Container
 	c.Env, c.Dir, c.Tmpfs, c.Console = control.MergeEnv(c.Env, r.Env), r.Dir, r.Tmpfs, r.Console
 	c.Changes, c.Recycles, c.Daemon = r.Changes, r.Recycles, r.serves()
+	if c.Daemon {
+		c.Storage = r.Login.Storage
+	}
 	return r.Disk()
 }
 

@@ -60,5 +60,6 @@ func (k *kind) Prepare(s *server.Instance) (*hooks.Image, error) {
 		k.Args = append(k.Args, b.flag())
 	}
 	s.Container.Faults = []string{"internal-error", "slow-down", "write-conflict"}
+	s.Container.Storage = storage(k.At)
 	return k.Supervise(s)
 }

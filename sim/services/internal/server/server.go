@@ -174,6 +174,7 @@ func (s *Instance) Start(w *sim.World) {
 		step, ready = g.Step(s), s.askFromOutside
 	}
 	s.Container.Steps, s.Container.Server = []control.Step{step}, true
+	s.Container.Storage.Server = s.firstName()
 	if own := s.Container.Changes; own != nil || s.Changes != nil {
 		s.Container.Changes = func(files *hooks.Image) []trace.ChangeLog {
 			if s.Changes != nil {
@@ -187,6 +188,14 @@ func (s *Instance) Start(w *sim.World) {
 		w.Fatalf("services: the server of node %s does not answer after %v; its log may say why", s.Name, Patience)
 	}
 	control.OfNode(s.Node).ForgetLines() // a start that has worked explains no failure
+}
+
+// firstName returns the name that a server has in common with its standbys and replicas.
+func (s *Instance) firstName() string {
+	if p := s.Options.Primary; p != nil {
+		return p.firstName()
+	}
+	return cmp.Or(s.Alias, s.Name)
 }
 
 // Prepare takes the options, and returns what a new disk of the server has.

@@ -1,0 +1,19 @@
+package data
+
+import (
+	"testing"
+
+	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/compose"
+	"github.com/terrella-go/terrella/sim/workload"
+)
+
+// TestData has no check. The rows and the invoices have to end up as they do without faults.
+func TestData(t *testing.T) {
+	sim.Test(t, func(w *sim.World) {
+		stack := compose.Up(w, "../compose.yaml")
+		workload.Run(w,
+			workload.System[*workload.HTTP]{Servers: []string{stack.URL("api")}, Connect: workload.ConnectHTTP},
+			workload.Serial[*workload.HTTP]{Requests: []string{"POST /orders/$value"}})
+	})
+}

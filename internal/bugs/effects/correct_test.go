@@ -1,0 +1,124 @@
+package effects
+
+import (
+	"crypto/rand"
+	"testing"
+	"time"
+)
+
+func TestRetries(t *testing.T) {
+	shop{requests: []string{"POST /orders/$value\nIdempotency-Key: $value"}, order: func(db *database, key string) error {
+		return db.retry(func(d *data) { d.place(key) })
+	}}.test(t, "")
+}
+
+func TestOutbox(t *testing.T) {
+	shop{work: leasing(10*time.Second, func(db *database, o *order) {
+		if charge(o.ID) == nil {
+			ship(db, o)
+		}
+	})}.test(t, "")
+}
+
+func TestWorkThatIsTwoHoursLate(t *testing.T) {
+	shop{work: leasing(2*time.Hour, ship)}.test(t, "")
+}
+
+func TestBatches(t *testing.T) {
+	shop{every: 30 * time.Second, work: func(db *database) {
+		db.do(func(d *data) {
+			batch := rand.Text()
+			for o := d.lease(0); o != nil; o = d.lease(0) {
+				d.ship(o)
+				d.Shipments[len(d.Shipments)-1].Batch = batch
+			}
+		})
+	}}.test(t, "")
+}
+
+func TestSoftDeletes(t *testing.T) {
+	shop{requests: []string{"order = POST /orders/$value", "DELETE /orders/${order.key}", "GET /stock"}}.test(t, "")
+}
+
+func TestCacheWithAShortExpiry(t *testing.T) {
+	for _, expiry := range []time.Duration{10 * time.Second, 5 * time.Minute} {
+		shop{cacheFor: expiry, requests: []string{"POST /orders/$value", "GET /stock"}}.test(t, "")
+	}
+}
+
+func countAttempt(db *database, o *order) {
+	if db.do(func(*data) { o.Attempts++ }) == nil {
+		ship(db, o)
+	}
+}
+
+func TestCounterOfAttempts(t *testing.T) {
+	s := shop{work: leasing(10*time.Second, countAttempt)}
+	s.test(t, `^no serial order: orders.attempts is 2`)
+	s.ignore = []string{"orders.attempts"}
+	s.test(t, "")
+}
+
+func TestNoiseComesAfterGraverFindings(t *testing.T) {
+	shop{work: leasing(10*time.Second, countAttempt), order: func(db *database, key string) error {
+		return db.retry(func(d *data) { d.add(key) })
+	}}.test(t, `^duplicated effect: `)
+}
+
+// saga cancels an order whose payment fails, and puts so many of its goods back.
+func saga(restocked int) shop {
+	return shop{work: leasing(10*time.Second, func(db *database, o *order) {
+		if post("http://pay.example/v1/orders/"+o.Key, "Idempotency-Key", o.ID) == nil {
+			ship(db, o)
+			return
+		}
+		db.do(func(d *data) {
+			if o.Status == "placed" {
+				o.Status, d.Stock = "cancelled", d.Stock+restocked
+			}
+		})
+	})}
+}
+
+func TestSagaThatCompensates(t *testing.T) {
+	correct, forgetful := saga(2), saga(0)
+	correct.test(t, `^partial effect: `)
+	correct.ignore = []string{"orders.status=cancelled"}
+	correct.test(t, "")
+	forgetful.ignore = correct.ignore
+	forgetful.test(t, `^partial effect: `)
+}
+
+// welcoming writes a row after an order, if a condition holds.
+func welcoming(condition func(*data) bool) shop {
+	return shop{order: func(db *database, key string) error {
+		if err := db.do(func(d *data) { d.place(key) }); err != nil {
+			return err
+		}
+		return db.do(func(d *data) {
+			if d.Audit == nil && condition(d) {
+				d.Audit = []string{"welcome"}
+			}
+		})
+	}}
+}
+
+func TestDataThatIsMadeOnDemand(t *testing.T) {
+	welcoming(func(*data) bool { return true }).test(t, "")
+	welcoming(func(d *data) bool { return len(d.Orders) == 1 }).test(t, `^partial effect: audit lacks a row`)
+}
+
+func TestRepeatsThatAreHarmless(t *testing.T) {
+	notify := func(db *database, o *order) {
+		if post("http://pay.example/events", "Order", o.ID) == nil {
+			ship(db, o)
+		}
+	}
+	s := shop{work: leasing(10*time.Second, notify), ignore: []string{"repeats of POST pay.example/events"}}
+	s.test(t, "")
+	s.work = leasing(10*time.Second, func(db *database, o *order) {
+		ship(db, o)
+		notify(db, o)
+	})
+	s.test(t, `^partial effect: POST pay.example/events lacks a row`)
+}

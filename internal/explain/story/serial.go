@@ -1,0 +1,123 @@
+package story
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/explain/action"
+	"github.com/terrella-go/terrella/internal/explain/follow"
+	"github.com/terrella-go/terrella/internal/trace"
+)
+
+// When the data differs from that of a serial order, it is known which rows matter. The story then has
+// the statements that have written those in both runs, and what the program did when the fault came.
+
+const (
+	mostAccesses = 8
+	// callsBeforeFault is how many requests of a fault's victim are shown, and lookBack how old they may be.
+	callsBeforeFault, lookBack = 3, time.Second
+)
+
+// tellRows fills in the events of such a story.
+func (t *teller) tellRows(s *Story) {
+	s.Rows = t.Run.Problem.Rows
+	own := t.writesOfRows(t.History, true)
+	s.Events = inOrder(slices.Concat(t.faults(), t.clientRequests(), own, t.readsOfRows(), t.aroundFaults()))
+	if t.twin != nil {
+		s.Serial = t.writesOfRows(t.twin, false)
+	}
+}
+
+// belongs reports whether an action of one of the two runs can have to do with the difference. The
+// twin's final request does not if the failing run has sent none.
+func (t *teller) belongs(h *action.History, a *action.Action) bool {
+	times := h.Run.Scenario
+	return times != nil && a.At >= times.Began && (t.Run.Scenario.Final > 0 || times.Final == 0 || a.At < times.Final)
+}
+
+// writesOfRows returns the writes to the tables that differ. On request it adds the query that a writer
+// has made last, since it may have written back an old value.
+func (t *teller) writesOfRows(h *action.History, withQueries bool) (events []Event) {
+	queries := make(map[string]*action.Action) // by connection
+	for _, a := range follow.Accesses(h, t.Run.Problem.Rows) {
+		if !t.belongs(h, a.Action) || len(events) >= mostAccesses {
+			continue
+		}
+		if !a.Writes {
+			queries[a.Conn] = a.Action
+			continue
+		}
+		if query := queries[a.Conn]; query != nil && withQueries {
+			events = append(events, eventOf(query, h.End))
+		}
+		delete(queries, a.Conn)
+		e := eventOf(a.Action, h.End)
+		if a.Undone {
+			e.Result += ", not committed"
+		} else if a.Commit != nil && a.Commit.At-a.At > slow {
+			e.Result += ", committed at " + clock(a.Commit.At, h.End)
+		}
+		events = append(events, e)
+	}
+	return events
+}
+
+// clientRequests returns those of the scenario.
+func (t *teller) clientRequests() (events []Event) {
+	for _, a := range t.All(action.Message) {
+		isCheck := a.At >= t.Run.Scenario.Checked && a.OnlyReads()
+		if action.Service(a.From) == "client" && isRequest(a) && t.belongs(t.History, a) && !isCheck {
+			events = append(events, t.eventOf(a))
+		}
+	}
+	return events[:min(len(events), mostAccesses/2)]
+}
+
+// readsOfRows returns the first and the last GET request whose result differs, if the first row is such a result.
+func (t *teller) readsOfRows() []Event {
+	route := t.Run.Problem.Rows[0].Table
+	if i := strings.IndexAny(route, "$#"); i >= 0 { // a placeholder, or the number that tells two requests apart
+		route = strings.TrimSpace(route[:i])
+	}
+	all := slices.DeleteFunc(t.All(action.Message), func(a *action.Action) bool {
+		return action.Service(a.From) != "client" || !isRequest(a) || !a.OnlyReads() || !strings.HasPrefix(a.Text, route)
+	})
+	if len(all) == 0 {
+		return nil
+	}
+	shortest := slices.MinFunc(all, func(a, b *action.Action) int { return strings.Count(a.Text, "/") - strings.Count(b.Text, "/") })
+	all = slices.DeleteFunc(all, func(a *action.Action) bool { return a.Text != shortest.Text })
+	return []Event{t.eventOf(all[0]), t.eventOf(all[len(all)-1])}
+}
+
+func isRequest(a *action.Action) bool {
+	return a.Decoded != nil && !a.Decoded.Answer && !a.Decoded.Routine
+}
+
+// aroundFaults returns the last requests that the victims of the last fault have made before it.
+func (t *teller) aroundFaults() (events []Event) {
+	faults := t.All(action.Fault)
+	if len(faults) == 0 {
+		return nil
+	}
+	f := faults[len(faults)-1]
+	for _, a := range slices.Backward(t.All(action.Message)) {
+		recent := a.Event < f.Event && f.At-max(a.At, answeredAt(a)) < lookBack && max(a.At, answeredAt(a)) >= t.Run.Scenario.Began
+		if recent && isRequest(a) && a.Verb != "BEGIN" && slices.Contains(f.Nodes, a.From) && len(events) < callsBeforeFault {
+			events = append(events, t.eventOf(a))
+		}
+	}
+	return events
+}
+
+// answeredAt returns when a request has got its response, or 0.
+func answeredAt(a *action.Action) time.Duration {
+	if a.Reply == nil {
+		return 0
+	}
+	return a.Reply.At
+}
+
+// differsFromSerial reports whether a run has such a failure.
+func differsFromSerial(run *trace.Run) bool { return run.Scenario != nil && len(run.Problem.Rows) > 0 }

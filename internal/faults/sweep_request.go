@@ -1,0 +1,159 @@
+package faults
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/hooks/site"
+)
+
+// Most faults of a full sweep leave the same data as some other. It does not matter where in a
+// transaction a process dies, and an empty poll has nothing to lose. So for one request of
+// workload.Serial, this file picks the calls that work for it, and the faults that can differ there.
+
+// A RequestFault is a fault at a call that works for the first request of a scenario.
+type RequestFault struct {
+	SweptFault
+	Site Site
+	// Key is the same for this fault at this call in each request that runs the same code.
+	Key string
+	// Writes says that the call changes something, and Later that an earlier call has done so.
+	Writes, Later bool
+	// Awaited says that the client has no response yet.
+	Awaited bool
+}
+
+// These are the faults for the calls that write, and for all others. A process that dies before a
+// write leaves the same as one that dies right after the write before. But each call has its own code for
+// errors, and a stall before any of them may let another request in.
+var (
+	strikesAtWrites = []sweepStrike{
+		{Dies, "kill crash", AtStart, changingCalls, false},
+		{Dies, "kill crash", AtEnd, "answer", false},
+		{Dies, "crash kill", AtEnd, "answer", true},
+		{LosesAnswer, "reset-conns", AtStart, "request answer", false},
+		{LosesAnswer, "forget-conns", AtStart, "request", false},
+	}
+	strikesAtAll = []sweepStrike{
+		{Fails, "reset-conns", AtStart, "request", false},
+		{Fails, "short-write disk-full", AtStart, "write", false},
+		{Fails, "fsync-error", AtStart, "sync", false},
+		{StandsStill, stall, AtStart, "write sync rename remove request send", false},
+	}
+)
+
+// requestFaults returns those of a world of workload.Serial that has had no fault, in the order of their calls.
+func (in *Injector) requestFaults() (list []RequestFault) {
+	if in.survey.phase == 0 || len(in.begun) > 0 {
+		return nil
+	}
+	writes, later := in.writeDetector(), false
+	seen := make(map[string]int)
+	for _, c := range representatives(in.workingCalls(writes), writes) {
+		step := stepOf(c, writes(c))
+		seen[step]++
+		strikes := strikesAtAll
+		if writes(c) {
+			strikes = slices.Concat(strikesAtWrites, strikesAtAll)
+		}
+		for i, st := range strikes {
+			if f, ok := in.strikeAt(c, &st); ok && (st.effect != StandsStill || c.Command() != "begin") {
+				list = append(list, RequestFault{
+					SweptFault: f, Site: c.site.site(c.site.path), Key: hash(fmt.Sprint(step, seen[step], i)),
+					Writes: writes(c), Later: later, Awaited: c.phase == Requesting,
+				})
+			}
+		}
+		later = later || writes(c)
+	}
+	return list
+}
+
+// writeDetector returns a function that reports whether a call may change anything that outlasts its
+// process. In doubt it says yes.
+func (in *Injector) writeDetector() func(*surveyedCall) bool {
+	syncsCommits := make(map[string]bool) // by node
+	for _, c := range in.survey.calls {
+		if c.synced && slices.Contains(in.Transactional, c.peer) {
+			syncsCommits[c.peer] = true
+		}
+	}
+	return func(c *surveyedCall) bool {
+		switch {
+		case c.Kind == site.Request && syncsCommits[c.peer]:
+			return c.synced || c.Commits()
+		case c.Kind == site.Write:
+			return in.survey.syncs[c.Node] == 0
+		}
+		return slices.Contains(strings.Fields(changingCalls), c.Kind) && !c.OnlyReads()
+	}
+}
+
+// workingCalls returns the calls between a request and the end of its work, apart from those that the
+// programs also make when they are idle. Those go to the same site, get as long a response, and have the
+// same call after them.
+func (in *Injector) workingCalls(writes func(*surveyedCall) bool) (calls []*surveyedCall) {
+	type shape struct {
+		site, next *surveyedSite
+		statement  statement
+		response   int
+		writes     bool
+	}
+	shapeOf := func(c *surveyedCall) shape {
+		return shape{c.site, c.next, c.statement, cmp.Or(c.answer, c).Size, writes(c)}
+	}
+	routine := make(map[shape]bool)
+	for _, c := range in.survey.calls {
+		if c.phase == Idling {
+			routine[shapeOf(c)] = true
+		}
+	}
+	for _, c := range in.survey.calls {
+		inTime := c.phase < Idling && cmp.Or(c.answer, c).phase >= Requesting     // a long poll begins earlier
+		housekeeping := c.path.Key == "" && c.stack.Funcs != nil && c.OnlyReads() // of a library, such as a heartbeat
+		if inTime && !housekeeping && c.site.swept && !routine[shapeOf(c)] && !slices.Contains(in.Outsiders, c.Node) {
+			calls = append(calls, c)
+		}
+	}
+	return calls
+}
+
+// stepOf is the same for the calls that a library makes for one line of the program: it may connect,
+// prepare a statement, and run it.
+func stepOf(c *surveyedCall, writes bool) string {
+	line := c.path.Key
+	if line == "" {
+		line = fmt.Sprint(c.stack.Funcs, c.statement.command)
+	}
+	return fmt.Sprint(services([]string{c.Node}), c.Kind, c.site.subject, services([]string{c.peer}), line, writes)
+}
+
+// mostWrites is how many writes of one line get faults, such as those of a loop.
+const mostWrites = 4
+
+// representatives returns the writes, and the last call of each step between two writes. Of a step
+// with many, it keeps the first ones and the last ones.
+func representatives(calls []*surveyedCall, writes func(*surveyedCall) bool) (chosen []*surveyedCall) {
+	before := make(map[*surveyedCall]int) // how many writes its node has made
+	counts := make(map[string]int)
+	for _, c := range calls {
+		before[c] = counts[c.Node]
+		if writes(c) {
+			counts[c.Node]++
+		}
+	}
+	for _, step := range partition(calls, func(c *surveyedCall) any { return stepOf(c, writes(c)) }) {
+		var own []*surveyedCall
+		for _, alike := range partition(step, func(c *surveyedCall) any { return before[c] }) {
+			own = append(own, alike[len(alike)-1])
+		}
+		if len(own) > mostWrites {
+			own = slices.Delete(own, mostWrites/2, len(own)-mostWrites/2)
+		}
+		chosen = append(chosen, own...)
+	}
+	slices.SortFunc(chosen, func(a, b *surveyedCall) int { return a.number - b.number })
+	return chosen
+}

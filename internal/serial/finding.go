@@ -1,0 +1,263 @@
+package serial
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/serial/compare"
+	"github.com/terrella-go/terrella/internal/serial/state"
+	"github.com/terrella-go/terrella/internal/trace"
+	"github.com/terrella-go/terrella/internal/worker"
+)
+
+// A Finding is a kind of difference that a world has shown.
+type Finding struct {
+	// Kind is the name of the property. Headline states the first difference.
+	Kind, Headline string
+	Rows           []trace.RowDifference
+	// Calls says in a sentence what the clients have seen.
+	Calls string
+	// Signature has a line for each column or table that differs, without any value.
+	Signature []string
+	// Ignore has the entries that would hide the finding.
+	Ignore []string
+	// Abandoned is an entry for a value by which the program may say that it has given up, or "".
+	Abandoned string
+	// Minor says that nothing is missing or duplicated, so it may be harmless.
+	Minor bool
+
+	ofResponses bool
+}
+
+// Limits of what a finding shows.
+const mostRows, mostColumns, longestValue = 20, 2, 48
+
+// finding describes some differences. Although may complete its headline.
+func (j *judge) finding(kind string, got state.State, all []compare.Difference, although string) Finding {
+	f := Finding{Kind: kind, Ignore: ignoreEntries(all), Abandoned: j.signOfGivingUp(got, all), Calls: j.describeCalls()}
+	for i, d := range all {
+		if i < mostRows {
+			f.Rows = append(f.Rows, sideBySide(d))
+		}
+		f.Signature = append(f.Signature, signature(d)...)
+	}
+	reference := "any serial order"
+	for _, o := range j.allowed {
+		alike := func(d compare.Difference) bool { return describe(d, "") == describe(all[0], "") }
+		if !slices.ContainsFunc(j.diffWithResponses(got, o), alike) {
+			reference = "the closest serial order"
+		}
+	}
+	f.Headline = describe(all[0], reference)
+	if although != "" {
+		f.Headline += ", although " + although
+	}
+	return f
+}
+
+func (j *judge) describeCalls() string {
+	var parts []string
+	for _, c := range j.history.Calls {
+		parts = append(parts, j.names([]Step{c.Step})[0]+" → "+source.Shorten(source.FirstLine(c.Text), 100, 30))
+	}
+	return "The clients saw: " + strings.Join(slices.Compact(parts), "; ")
+}
+
+// describe says what differs from some reference. It shows no generated value of the reference, so
+// that the words don't depend on which process has run that.
+func describe(d compare.Difference, reference string) string {
+	table := d.Table().Name
+	switch {
+	case d.Got == nil:
+		return fmt.Sprintf("%s lacks a row%s that it has in %s", table, label(d.Want, d.Want.Masked, nil), reference)
+	case d.Repeats:
+		return fmt.Sprintf("%s has a row%s more often than in %s", table, label(d.Got, d.Got.Masked, nil), reference)
+	case d.Want == nil:
+		return fmt.Sprintf("%s has a row%s that it lacks in %s", table, label(d.Got, d.Got.Raw, nil), reference)
+	}
+	column, row := d.Columns[0], label(d.Got, d.Got.Raw, d.Columns)
+	if row != "" {
+		row = " in the row" + row
+	}
+	cell := table + "." + column
+	if strings.Contains(table, " ") { // such as GET /orders
+		cell = column + " of " + table
+	}
+	switch l := d.Link; {
+	case column == outcomeColumn:
+		return fmt.Sprintf("a %s says that it is accepted, but it is refused in %s", table, reference)
+	case l != nil && l.Got != nil && l.Want != nil && l.Got.Same(l.Want):
+		return fmt.Sprintf("%s%s refers to another row of %s than in %s", cell, row, l.Got.Table.Name, reference)
+	case l != nil:
+		return fmt.Sprintf("%s%s refers to %s, but to %s in %s", cell, row, target(l.Got), target(l.Want), reference)
+	}
+	got, want := source.Apart(shown(d.Got.Masked, column), shown(d.Want.Masked, column), longestValue)
+	return fmt.Sprintf("%s is %s%s, but %s in %s", cell, got, row, want, reference)
+}
+
+func target(row *compare.Row) string {
+	if row == nil {
+		return "nothing"
+	}
+	return "the row of " + row.Table.Name + label(row, row.Masked, nil)
+}
+
+// shown returns the value of a column for a sentence.
+func shown(row state.Row, column string) string {
+	switch value, ok := row.Value(column); {
+	case !ok:
+		return "NULL"
+	case value == compare.Blank:
+		return "set"
+	case value == "" || strings.ContainsAny(value, " \t\r\n"):
+		return strconv.Quote(value)
+	default:
+		return value
+	}
+}
+
+// label returns words such as " with sku=mug", which identify a row by some of its cells, or "".
+func label(row *compare.Row, cells state.Row, except []string) string {
+	if row.Table.Origin == state.Response {
+		return ""
+	}
+	var parts []string
+	columns := telling(row, cells, except)
+	prefix := commonFields(columns)
+	for _, column := range columns {
+		parts = append(parts, strings.TrimPrefix(column, prefix)+"="+source.Shorten(shown(cells, column), longestValue, 0))
+	}
+	if parts == nil {
+		return ""
+	}
+	return " with " + strings.Join(parts, ", ")
+}
+
+// commonFields returns the path in JSON that all of some columns begin with, such as "data.items.".
+func commonFields(columns []string) (prefix string) {
+	if len(columns) < 2 {
+		return ""
+	}
+	for _, field := range strings.SplitAfter(columns[0], ".") {
+		lacks := func(column string) bool { return !strings.HasPrefix(column, prefix+field) }
+		if !strings.HasSuffix(field, ".") || slices.ContainsFunc(columns, lacks) {
+			break
+		}
+		prefix += field
+	}
+	return prefix
+}
+
+// telling returns the columns that identify a row best: its key, or else those with the longest of the
+// short values that are the same in each run.
+func telling(row *compare.Row, cells state.Row, except []string) []string {
+	length := func(cells state.Row, column string) int {
+		value, _ := cells.Value(column)
+		if value == compare.Blank || len(value) > longestValue || slices.Contains(except, column) {
+			return 0
+		}
+		if compare.IsTime(value) {
+			return 1
+		}
+		return len(value)
+	}
+	key := row.Table.Key
+	if len(key) > 0 && !slices.ContainsFunc(key, func(column string) bool { return length(cells, column) == 0 }) {
+		return key
+	}
+	columns := slices.DeleteFunc(state.Columns(cells), func(column string) bool { return length(row.Masked, column) == 0 })
+	slices.SortStableFunc(columns, func(a, b string) int { return length(row.Masked, b) - length(row.Masked, a) })
+	return columns[:min(len(columns), mostColumns)]
+}
+
+// sideBySide returns a difference as a recorded run keeps it.
+func sideBySide(d compare.Difference) trace.RowDifference {
+	const longestCell = 400
+	t := d.Table()
+	out := trace.RowDifference{Server: t.Server, Table: t.Name, Text: describe(d, "the serial order"), Columns: d.Columns}
+	fields := func(row state.Row) (all []trace.Field) {
+		for _, column := range state.Columns(row) {
+			value, _ := row.Value(column)
+			all = append(all, trace.Field{Name: column, Value: source.Shorten(value, longestCell, 0)})
+		}
+		return all
+	}
+	if d.Got != nil {
+		out.Got = fields(d.Got.Raw)
+	}
+	if d.Want != nil {
+		out.Want = fields(d.Want.Masked)
+	}
+	return out
+}
+
+func signature(d compare.Difference) []string {
+	switch {
+	case d.Got == nil:
+		return []string{d.Table().Name + " lacks a row"}
+	case d.Want == nil:
+		return []string{d.Table().Name + " has an extra row"}
+	}
+	return ignoreEntries([]compare.Difference{d})
+}
+
+// ignoreEntries returns the narrowest entries of Ignore that cover some differences.
+func ignoreEntries(all []compare.Difference) (entries []string) {
+	for _, d := range all {
+		if d.Columns == nil && !d.Copy {
+			entries = append(entries, d.Table().Name)
+		}
+	}
+	tables := distinct(entries)
+	for _, d := range all {
+		if slices.Contains(tables, d.Table().Name) {
+			continue
+		}
+		if d.Copy {
+			entries = append(entries, compare.RepeatsOf(d.Table().Name))
+		}
+		for _, column := range d.Columns {
+			entries = append(entries, d.Table().Name+"."+column)
+		}
+	}
+	return distinct(entries)
+}
+
+// signOfGivingUp returns an entry of Ignore such as "orders.status=cancelled", if the state is right
+// without the rows that have this value. It returns "" if there is none.
+func (j *judge) signOfGivingUp(got state.State, all []compare.Difference) string {
+	for _, d := range all[:min(len(all), mostRows)] {
+		for _, column := range d.Columns {
+			value, ok := d.Got.Masked.Value(column)
+			if _, wanted := d.Want.Masked.Value(column); !wanted {
+				value = "*"
+			}
+			if !ok || d.Link != nil || d.Got.Number(column) != nil || value == "false" || len(value) > longestValue {
+				continue
+			}
+			entry, lenient := d.Table().Name+"."+column+"="+value, *j
+			lenient.model = j.model.Ignoring(entry)
+			if lenient.explaining(got, lenient.diff) != nil {
+				return entry
+			}
+		}
+	}
+	return ""
+}
+
+// Message returns the text of a finding. Waited says in a sentence how long the difference has lasted.
+func (f *Finding) Message(waited string) string {
+	const mostShown = 3
+	lines, others := []string{f.Headline}, f.Rows[1:]
+	for _, row := range others[:min(len(others), mostShown)] {
+		lines = append(lines, "Also, "+row.Text+".")
+	}
+	lines = append(slices.Compact(lines), f.Calls, waited, "If this is harmless, add to workload.Serial: "+worker.IgnoreLine(f.Ignore))
+	if f.Abandoned != "" {
+		lines = append(lines, "If the program has given up on purpose, add instead: "+worker.IgnoreLine([]string{f.Abandoned}))
+	}
+	return strings.Join(lines, "\n")
+}

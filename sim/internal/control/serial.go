@@ -1,0 +1,74 @@
+package control
+
+import (
+	"errors"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/faults"
+	"github.com/terrella-go/terrella/internal/serial"
+	"github.com/terrella-go/terrella/internal/serial/state"
+)
+
+// A Store keeps data that workload.Serial compares. Only the test's function uses it.
+type Store interface {
+	// Prepare is called once, before the requests. It moves each sequence ahead by the next offset,
+	// so that generated ids differ from table to table and from run to run.
+	Prepare(offset func() int) error
+	// Read returns all committed data, and changes none.
+	Read() (state.State, error)
+}
+
+// ErrStandby is the error of a store that only has a copy of another node's data.
+var ErrStandby = errors.New("it is a standby")
+
+// A Storage says how the data of a node is read.
+type Storage struct {
+	// Open is given the *sim.Node. It is nil if the data can't be read.
+	Open func(node any, inImage bool) Store
+	// Server is the name that the node has in common with its standbys, or "".
+	Server string
+	// Transactional says that nothing changes on the node unless it syncs a file.
+	Transactional bool
+	// Outside says that the node stands for somebody else's service.
+	Outside bool
+}
+
+// Serial is what a world offers to workload.Serial. N is always *sim.Node.
+type Serial[N any] interface {
+	// Begin returns what the world is to do: a script if it is a reference, and otherwise a scenario.
+	Begin(serial.Workload) (*serial.Script, *serial.Scenario)
+	// Consult asks what the program does without faults. If that takes a reference which has not run
+	// yet, Consult does not return, and the world starts again once it has.
+	Consult(question func(*serial.Spec))
+	// Deliver hands over the result of a script.
+	Deliver(*serial.Reference)
+
+	// Stores returns those that can be read, by server. A server with standbys has one for each node.
+	Stores() map[string][]Store
+	// Unread returns noun phrases for the other places that may have data.
+	Unread() []string
+
+	// Aliases returns what stands for each address of a node, and for the name of each replica.
+	Aliases() map[string]string
+
+	// Targets returns the nodes of a storm that the test has not limited.
+	Targets() []N
+	// Mark tells sweeps and reports how far the scenario has come.
+	Mark(faults.Phase)
+	// Faulted reports whether any fault has begun.
+	Faulted() bool
+	// Lasting returns a function that reports whether any of the present faults still lasts.
+	Lasting() func() bool
+	// Skip lets time pass while all nodes and the network are paused. It reports false, and does
+	// nothing, if the world may not last that long.
+	Skip(time.Duration) bool
+	// Steps returns how many the world has taken.
+	Steps() uint64
+
+	// Report fails the world by the first finding that the test does not accept.
+	Report(v serial.Verdict, waited string)
+	// Failed reports whether there has been one.
+	Failed() bool
+	// NoteRecovery says how long after healing the data became right.
+	NoteRecovery(took time.Duration, late bool)
+}

@@ -1,0 +1,167 @@
+package services_test
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"net/smtp"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/base/installed"
+	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/compose"
+	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/sim/services"
+)
+
+// These tests show what workload.Serial sees of each kind of store.
+
+func needLinux(t *testing.T) { need(t, func() (string, error) { return "", nil }) }
+
+func eachStore(w *sim.World, f func(control.Store) error) {
+	all := control.OfWorld(w).Serial().Stores()
+	for _, server := range slices.Sorted(maps.Keys(all)) {
+		for _, s := range all[server] {
+			if err := f(s); err != nil && err != control.ErrStandby {
+				w.Fatalf("%s: %v", server, err)
+			}
+		}
+	}
+}
+
+func prepareStores(w *sim.World) {
+	eachStore(w, func(s control.Store) error { return s.Prepare(func() int { return 5000 }) })
+}
+
+func wantTables(w *sim.World, want ...string) {
+	var got []string
+	eachStore(w, func(s control.Store) error {
+		tables, err := s.Read()
+		for _, t := range tables {
+			got = append(got, fmt.Sprint(t.Name, t.Key, t.Rows))
+		}
+		return err
+	})
+	slices.Sort(got)
+	if !slices.Equal(got, want) {
+		w.Errorf("the tables are\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
+	}
+}
+
+func TestTablesOfPostgres(t *testing.T) {
+	needPostgres(t)
+	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
+		db := services.Postgres(w, "db", services.Standbys(1))
+		run(w, db, `create schema s; create table s."Odd; name" (id serial primary key, t jsonb, b bytea, n text);
+			create table parts (k int) partition by list (k); create table one partition of parts for values in (1);
+			create view seen as select * from parts`)
+		prepareStores(w)
+		run(w, db, `insert into s."Odd; name" (t, b) values ('{"a": [1, 2]}', '{"c": 3}'); insert into parts values (1)`)
+		defer hold(w, db, "insert into parts values (1)").close()
+		wantTables(w, "parts[] [[{k 1}]]", "s.Odd; name[id] [[{b.c 3} {id 5001} {t.a 1} {t.a 2}]]")
+	})
+}
+
+func TestTablesOfPostgresBehindAPassword(t *testing.T) {
+	needPostgres(t)
+	long(t)
+	for _, method := range []string{"password", "md5", "scram-sha-256"} {
+		file := composeFile(t, `services: {db: {image: "postgres:15", environment: {POSTGRES_PASSWORD: secret, `+
+			`POSTGRES_DB: shop, POSTGRES_INITDB_ARGS: --auth-host=`+method+`}}}`)
+		sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
+			query(w, compose.Up(w, file), "create table t as select 1 as n")
+			wantTables(w, "t[] [[{n 1}]]")
+		})
+	}
+}
+
+func TestTablesOfMariaDB(t *testing.T) {
+	needMariaDB(t)
+	long(t)
+	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
+		db := services.MariaDB(w, "db")
+		run(w, db, "create table `it's` (id int auto_increment primary key, j json, t text, n int)",
+			"create view seen as select * from `it's`")
+		prepareStores(w)
+		run(w, db, "insert into `it's` (j, t) values ('{\"a\": 1}', 'x\ty')", "create table later as select 2.50 as n")
+		wantTables(w, "it's[id] [[{id 5001} {j.a 1} {t x\ty}]]", "later[] [[{n 2.50}]]")
+	})
+}
+
+func TestTablesOfSQLite(t *testing.T) {
+	need(t, installed.SQLite)
+	program, _ := installed.SQLite()
+	for _, mode := range []string{"wal", "delete"} {
+		sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
+			w.Node("app", func(ctx context.Context, _ *sim.Node) error {
+				cmd := exec.CommandContext(ctx, program, "-bail", "/tmp/app.db")
+				in, _ := cmd.StdinPipe()
+				io.WriteString(in, "pragma journal_mode = "+mode+`; pragma cache_size = 1;
+					create table orders (id integer primary key, "it's" text);
+					create table items (of references orders, n real);
+					create virtual table search using fts5(text);
+					insert into orders values (null, 'é'); insert into items values (1, 2.5), (null, 1);
+					begin; insert into items select 1, zeroblob(200000);`+"\n")
+				return cmd.Run()
+			})
+			w.Run(time.Second)
+			wantTables(w, "items[] [[{of orders-1} {n 2.5}] [{n 1.0}]]", "orders[id] [[{id orders-1} {it's é}]]")
+		})
+	}
+}
+
+func send(w *sim.World, method, url, key, body string) {
+	r, _ := http.NewRequest(method, url, strings.NewReader(body))
+	r.Header.Set("Idempotency-Key", key)
+	r.Close = true
+	response, err := http.DefaultClient.Do(r)
+	if err != nil {
+		w.Fatal(err)
+	}
+	response.Body.Close()
+}
+
+func TestRequestsToAnOutsideService(t *testing.T) {
+	needLinux(t)
+	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
+		services.API(w, "http://pay", http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
+			if body, _ := io.ReadAll(r.Body); string(body) == "declined" {
+				out.WriteHeader(http.StatusPaymentRequired)
+			}
+		}))
+		prepareStores(w)
+		for range 2 {
+			send(w, "POST", "http://pay/v1/charges", "a", "declined")
+			send(w, "POST", "http://pay/v1/charges", "a", `{"amount": 1}`)
+			send(w, "POST", "http://pay/v1/charges", "", `{"idempotencyKey": "b"}`)
+			send(w, "POST", "http://pay/v1/refunds?amount=2", "", "")
+			send(w, "PUT", "http://pay/v1/users/7", "", "")
+			send(w, "GET", "http://pay/v1/users/7", "", "")
+		}
+		wantTables(w, "POST pay/v1/charges[] [[{amount 1}] [{idempotencyKey b}]]",
+			"POST pay/v1/refunds[] [[{amount 2}] [{amount 2}]]", "PUT pay/v1/users/*[] [[{(path) /v1/users/7}]]")
+	})
+}
+
+func TestMailAsATable(t *testing.T) {
+	needLinux(t)
+	file := composeFile(t, "services: {smtp: {image: axllent/mailpit}}")
+	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
+		compose.Up(w, file)
+		for _, id := range []string{"<1@shop>", "<1@shop>", "<2@shop>"} {
+			text := "Message-ID: " + id + "\nSubject: =?utf-8?q?Caf=C3=A9?=\nContent-Type: multipart/mixed; boundary=b\n\n" +
+				"--b\nContent-Transfer-Encoding: base64\n\naGVsbG8=\n--b--\n"
+			if err := smtp.SendMail("smtp:1025", nil, "shop@example.com", []string{"ann@example.com"}, []byte(text)); err != nil {
+				w.Fatal(err)
+			}
+		}
+		const row = "[{from shop@example.com} {to ann@example.com} {subject Café} {body hello}]"
+		wantTables(w, "mail[] ["+row+" "+row+"]")
+	})
+}
