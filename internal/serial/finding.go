@@ -60,10 +60,11 @@ func (j *judge) finding(kind string, got state.State, all []compare.Difference, 
 
 func (j *judge) describeCalls() string {
 	var parts []string
-	for _, c := range j.history.Calls {
+	sameAttempt := func(a, b Call) bool { return a.Use == Final && a.Step == b.Step && a.Outcome == b.Outcome }
+	for _, c := range slices.CompactFunc(slices.Clone(j.history.Calls), sameAttempt) {
 		parts = append(parts, j.names([]Step{c.Step})[0]+" → "+source.Shorten(source.FirstLine(c.Text), 100, 30))
 	}
-	return "The clients saw: " + strings.Join(slices.Compact(parts), "; ")
+	return "The clients saw: " + strings.Join(parts, "; ")
 }
 
 // describe says what differs from some reference. It shows no generated value of the reference, so

@@ -62,6 +62,26 @@ func TestRecipesFindTheirBugs(t *testing.T) {
 	}
 }
 
+func TestBugsAreFoundWithoutACheck(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: builds the shop three times")
+	}
+	for patch, want := range map[string]string{
+		"marked-too-early":    "partial effect: shipments lacks a row",
+		"committed-too-early": "partial effect: shipments lacks a row",
+		"shipped-twice":       "duplicated effect: shipments has a row",
+	} {
+		t.Run(patch, func(t *testing.T) {
+			dir := copyOfShop(t)
+			must(t, dir, "git", "apply", "bugs/"+patch+".patch")
+			out, err := run(dir, "go", "test", "-vet=off", "./data", "-sim.dir=none", "-sim.shrinktime=0")
+			if err == nil || !strings.Contains(out, want) {
+				t.Fatalf("want %q; the test says (%v):\n%s", want, err, out)
+			}
+		})
+	}
+}
+
 // copyOfShop returns a new repository with the shop's files.
 func copyOfShop(t *testing.T) string {
 	dir := t.TempDir()

@@ -111,6 +111,14 @@ func (t *teller) aroundFaults() (events []Event) {
 	return events
 }
 
+// wasInterrupted reports whether a process has ended or a call has failed since the first fault. In a
+// mere race, the branches that differ from the twin's are only those of another timing.
+func (t *teller) wasInterrupted() bool {
+	return slices.ContainsFunc(t.Actions, func(a *action.Action) bool {
+		return (a.Kind == action.Process || a.Kind == action.Error) && t.calm <= a.At && a.At <= t.last
+	})
+}
+
 // answeredAt returns when a request has got its response, or 0.
 func answeredAt(a *action.Action) time.Duration {
 	if a.Reply == nil {

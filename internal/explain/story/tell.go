@@ -86,7 +86,7 @@ func Of(run *trace.Run, known Known) *Story {
 			return slices.ContainsFunc(s.Events, e.same)
 		})
 	}
-	if run.Code != nil && !t.explained && (s.Rows == nil || t.twin != nil) {
+	if run.Code != nil && !t.explained && (s.Rows == nil || t.twin != nil && t.wasInterrupted()) {
 		var code []Event
 		code, s.Stuck = t.code(s.Events, s.Followed != nil)
 		s.Code = merge(s.Code, code, func(e Event) (time.Duration, uint64) { return e.At, e.First })

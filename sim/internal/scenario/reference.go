@@ -8,6 +8,10 @@ import (
 	"github.com/terrella-go/terrella/internal/serial/state"
 )
 
+// referenceLeaps take each variation from minutes to hours. A periodic job runs once after each leap,
+// so their number varies too.
+var referenceLeaps = [][]time.Duration{fewLeaps[1:], {time.Hour, 115 * time.Minute}, manyLeaps[1:]}
+
 // follow runs a script. Its variations differ in all that should not matter: the client that sends a
 // request, the moment at which pollers see it, and how often the state is read.
 func (r *run) follow(script *serial.Script) *serial.Reference {
@@ -35,13 +39,11 @@ func (r *run) follow(script *serial.Script) *serial.Reference {
 	if script.Ending != serial.Brief {
 		r.pass(staleAfter, patient)
 		ref.States[serial.AfterMinutes] = r.whole()
-		if v == 1 {
+		if v > 0 {
 			ref.Again = r.whole()
-			r.passAll(manyLeaps[1:], effort{patient.steps, brief.after})
-			time.Sleep(patient.after)
-		} else {
-			r.passAll(fewLeaps[1:], patient)
 		}
+		r.passAll(referenceLeaps[v], brief)
+		time.Sleep(patient.after)
 	}
 	ref.States[serial.AfterHours] = r.whole()
 	ref.Unread, ref.Waited = r.inside.Unread(), r.world.Elapsed()-began
