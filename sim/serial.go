@@ -41,6 +41,9 @@ type serialControl struct{ w *World }
 
 func (c worldControl) Serial() control.Serial[*Node] { return serialControl(c) }
 
+const nothingCompared = "workload: Serial would check nothing, because no request changes any data that it compares; " +
+	"see that the requests are accepted, or add a GET request or a function State that shows their effects"
+
 func (c serialControl) Begin(listed serial.Workload) (*serial.Script, *serial.Scenario) {
 	w, s := c.w, &c.w.serial
 	switch {
@@ -63,6 +66,9 @@ func (c serialControl) Begin(listed serial.Workload) (*serial.Script, *serial.Sc
 	}
 	if s.script == nil && s.scenario == nil {
 		c.Consult(func(spec *serial.Spec) { spec.Summary() }) // a reference has failed, and so does this world
+	}
+	if compared := s.references.comparison; compared != nil && compared.Changed == nil {
+		w.refuse(strings.Join(append([]string{nothingCompared}, compared.Doubts...), "\n"))
 	}
 	w.watchFiles()
 	return s.script, s.scenario

@@ -103,10 +103,6 @@ func vacuous(s *report.Sum) (reasons []string) {
 			"so nothing was checked against it; the most common error is: %s",
 			a.Name, a.Times, source.Count(s.Worlds(), "world"), a.Error))
 	}
-	if s.Serial.Comparison.IsEmpty() {
-		reasons = append(reasons, "nothing was checked, because no request of workload.Serial changes any data that is "+
-			"compared; see that the requests are accepted, or add a GET request or Serial.State that shows their effects")
-	}
 	if s.Judged >= manyVerdicts && s.Work.Answered == 0 {
 		reasons = append(reasons, fmt.Sprintf(
 			"%d histories were judged, and none has an operation that got an answer: nothing was checked", s.Judged))

@@ -28,16 +28,17 @@ const mostFinal = 3
 // delayed, a call whose outcome is unknown may also come after the final request.
 func (s *Spec) orders(h History, delayed bool) (all []order) {
 	var calls, final []Call
-	for _, c := range h.Calls {
+	for i, c := range h.Calls {
 		switch {
 		case s.Requests[c.Request].Reads || c.Outcome == Unsent:
+		case c.Use == Final && c.Outcome == Refused && (c.LoggedOut || i < len(h.Calls)-1): // unlike in any reference
 		case c.Use == Final:
 			final = append(final, c)
 		default:
 			calls = append(calls, c)
 		}
 	}
-	if final == nil && h.Ending != Patient { // it is still to come, and its references serve until then too
+	if h.Calls[len(h.Calls)-1].Use != Final && h.Ending != Patient { // its references serve before it is sent, too
 		final = []Call{{h.Scenario.Final, Response{Outcome: Accepted}}}
 	}
 	final = final[max(len(final)-mostFinal, 0):]

@@ -79,6 +79,3 @@ type Comparison struct {
 
 // IgnoreLine returns the field of workload.Serial that has some entries.
 func IgnoreLine(entries []string) string { return fmt.Sprintf("Ignore: %#v", entries) }
-
-// IsEmpty reports whether a test compares nothing that its requests change. The comparison may be nil.
-func (c *Comparison) IsEmpty() bool { return c != nil && len(c.Changed) == 0 }

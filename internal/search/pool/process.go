@@ -103,7 +103,9 @@ func Dead(t Task, why string) *Outcome {
 const endedEarly = "its process ended before the world did"
 
 func (test Test) request(t Task) worker.Request {
-	t.References = test.References
+	if t.Points == 0 { // a mutant is another program
+		t.References = test.References
+	}
 	return worker.Request{Run: &worker.Run{Case: &t.Case, Options: t.Options}}
 }
 

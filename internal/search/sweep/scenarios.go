@@ -89,7 +89,7 @@ func (s *Scenarios) round(p pool.Pool, overlap worker.Overlap, rank int, yield f
 	for o := range p.Each(tasks) {
 		s.baselines = append(s.baselines, o)
 		s.count(o)
-		if !yield(o) || s.spent() || o.Serial != nil && o.Serial.Comparison.IsEmpty() {
+		if !yield(o) || s.spent() {
 			return false
 		}
 	}

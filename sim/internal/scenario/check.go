@@ -145,6 +145,7 @@ func (c *check) judgePatiently(meanwhile serial.Stage) {
 		if i == len(manyLeaps)-1 {
 			at = serial.AfterHours
 		}
+		wasStored := len(c.state.Only(state.Read)) > 0 // the stored data has been right since before the leap
 		v := c.readAndJudge(at)
 		sent := len(c.state.Only(state.Read))
 		switch {
@@ -152,7 +153,7 @@ func (c *check) judgePatiently(meanwhile serial.Stage) {
 		case v.DataIsRight() && sent < reads: // the client's login has expired, which has only hidden the difference
 			c.report(ofReads)
 			return
-		case !v.DataIsRight() && v.Findings[0].Kind == worker.StaleRead:
+		case !v.DataIsRight() && v.Findings[0].Kind == worker.StaleRead && wasStored:
 			c.report(v)
 			if c.inside.Failed() {
 				return
