@@ -83,7 +83,9 @@ func simPointSlow(gp *g) {
 		return
 	}
 	if gp.sim.hold > 0 {
-		gp.sim.points = 1<<31 - 1
+		if gp.sim.points < 0 { // otherwise only an observer has led here, which must not change the count
+			gp.sim.points = 1<<31 - 1
+		}
 		return
 	}
 	if gp.sim.observed {
