@@ -67,7 +67,11 @@ func (c serialControl) Begin(listed serial.Workload) (*serial.Script, *serial.Sc
 	if s.script == nil && s.scenario == nil {
 		c.Consult(func(spec *serial.Spec) { spec.Summary() }) // a reference has failed, and so does this world
 	}
-	if compared := s.references.comparison; compared != nil && compared.Changed == nil {
+	switch compared := s.references.comparison; {
+	case compared == nil:
+	case compared.Unsent != nil:
+		w.refuse("workload: " + strings.Join(compared.Unsent, "\n"))
+	case compared.Changed == nil:
 		w.refuse(strings.Join(append([]string{nothingCompared}, compared.Doubts...), "\n"))
 	}
 	w.watchFiles()
@@ -119,6 +123,7 @@ func (c serialControl) Mark(phase faults.Phase) {
 	w.injector.Enter(phase)
 }
 
+func (c serialControl) Stagger()             { c.w.nodes.Stagger() }
 func (c serialControl) Failed() bool         { return c.w.failsTest() }
 func (c serialControl) Faulted() bool        { return c.w.injector.Faulted() }
 func (c serialControl) Lasting() func() bool { return c.w.injector.Lasting() }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/kernel/turn"
@@ -134,9 +133,8 @@ func (c serialControl) Aliases() map[string]string {
 		for _, address := range n.Host.Addrs() {
 			aliases[address.String()] = "(address)"
 		}
-		service := strings.TrimRight(n.Name, "0123456789")
-		if !n.Client && service != n.Name && c.w.nodes.Named(service+"2") != nil {
-			aliases[n.Name] = service + "*"
+		if prefix, number := n.Replica(); number > 0 {
+			aliases[n.Name] = prefix + "*"
 		}
 	}
 	return aliases

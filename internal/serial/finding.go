@@ -37,7 +37,8 @@ const mostRows, mostColumns, longestValue = 20, 2, 48
 
 // finding describes some differences. Although may complete its headline.
 func (j *judge) finding(kind string, got state.State, all []compare.Difference, although string) Finding {
-	f := Finding{Kind: kind, Ignore: ignoreEntries(all), Abandoned: j.signOfGivingUp(got, all), Calls: j.describeCalls()}
+	f := Finding{Kind: kind, Abandoned: j.signOfGivingUp(got, all), Calls: j.describeCalls()}
+	f.Ignore = ignoreEntries(j.diffWithResponses(got, j.nearest(got)))
 	for i, d := range all {
 		if i < mostRows {
 			f.Rows = append(f.Rows, sideBySide(d))
@@ -90,6 +91,9 @@ func describe(d compare.Difference, reference string) string {
 	switch l := d.Link; {
 	case column == outcomeColumn:
 		return fmt.Sprintf("a %s says that it is accepted, but it is refused in %s", table, reference)
+	case l != nil && l.Shared:
+		value := source.Shorten(shown(d.Got.Raw, column), longestValue, 0)
+		return fmt.Sprintf("%s is %s in several rows, but each has its own in %s", cell, value, reference)
 	case l != nil && l.Got != nil && l.Want != nil && l.Got.Same(l.Want):
 		return fmt.Sprintf("%s%s refers to another row of %s than in %s", cell, row, l.Got.Table.Name, reference)
 	case l != nil:
@@ -231,6 +235,9 @@ func ignoreEntries(all []compare.Difference) (entries []string) {
 // without the rows that have this value. It returns "" if there is none.
 func (j *judge) signOfGivingUp(got state.State, all []compare.Difference) string {
 	for _, d := range all[:min(len(all), mostRows)] {
+		if !slices.ContainsFunc(j.study().effectsOn(j.history.Scenario.Steps, d.Table()), isInsert) {
+			continue
+		}
 		for _, column := range d.Columns {
 			value, ok := d.Got.Masked.Value(column)
 			if _, wanted := d.Want.Masked.Value(column); !wanted {

@@ -159,14 +159,29 @@ type Verdict struct {
 // DataIsRight reports whether the verdict has no finding, or only one about responses.
 func (v Verdict) DataIsRight() bool { return v.Findings == nil || v.Findings[0].ofResponses }
 
+// Lasting returns the findings of which some difference is still in a later verdict.
+func (v Verdict) Lasting(later Verdict) (lasting Verdict) {
+	var lines []string
+	for _, f := range later.Findings {
+		lines = append(lines, f.Signature...)
+	}
+	for _, f := range v.Findings {
+		f.Signature = slices.DeleteFunc(slices.Clone(f.Signature), func(line string) bool { return !slices.Contains(lines, line) })
+		if len(f.Signature) > 0 {
+			lasting.Findings = append(lasting.Findings, f)
+		}
+	}
+	return lasting
+}
+
 // Judge returns the verdict on a history that has left some state.
 func (s *Spec) Judge(h History, at Stage, got state.State) Verdict {
 	quick := s.newJudge(h, at, false)
 	if quick.explaining(got, quick.diffWithResponses) != nil {
-		return Verdict{Doubts: doubtsOf(quick.model.Masks())}
+		return Verdict{Doubts: quick.doubts()}
 	}
 	j := s.newJudge(h, at, true)
-	v := Verdict{Doubts: doubtsOf(j.model.Masks())}
+	v := Verdict{Doubts: j.doubts()}
 	switch o := j.explaining(got, j.diffWithResponses); {
 	case o == nil:
 		v.Findings = j.findings(got)

@@ -1,14 +1,11 @@
 package serial
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/serial/compare"
 	"github.com/terrella-go/terrella/internal/serial/state"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // A study is what is known of the requests when each is sent alone.
@@ -105,51 +102,3 @@ func size(all []compare.Difference) (n int) {
 func (st *study) changes(request int, is func(*state.Table) bool) bool {
 	return slices.ContainsFunc(st.effects[request], func(d compare.Difference) bool { return is(d.Table()) })
 }
-
-// Summary says what a test compares, and what it does not.
-func (s *Spec) Summary() *worker.Comparison {
-	st, c := s.study(), new(worker.Comparison)
-	masks := s.learn(st.scripts, AfterHours).Masks()
-	c.IDs, c.Masked = masks.IDs, slices.Concat(masks.Times, masks.Restless, masks.Erratic)
-	c.Ignored, c.Doubts = s.Ignore, doubtsOf(masks)
-	for _, request := range s.writes() {
-		_, script := s.alone(request, st.settle)
-		r, name := s.reference(script), s.Requests[request].Name
-		for _, t := range slices.Concat(r.States[AfterMinutes], r.States[AfterHours]) {
-			if !s.options.Ignore.Covers(t.Name) && !slices.Contains(masks.Restless, t.Name) {
-				c.Tables = append(c.Tables, t.Name)
-			}
-		}
-		for _, d := range st.effects[request] {
-			c.Changed = append(c.Changed, d.Table().Name)
-		}
-		c.Unread, c.Waited = append(c.Unread, r.Unread...), r.Waited
-		if response := r.Responses[0]; response.Outcome != Accepted {
-			c.Doubts = append(c.Doubts, fmt.Sprintf("%s is not accepted even without faults: %s", name, response.Text))
-		} else if st.effects[request] == nil {
-			c.Doubts = append(c.Doubts, name+" changes nothing that is compared, so its loss would go unnoticed")
-		}
-	}
-	for _, r := range s.Requests {
-		if r.Reads && !slices.Contains(c.Changed, r.Name) && !s.options.Ignore.Covers(r.Name) {
-			c.Doubts = append(c.Doubts, "no request changes what "+r.Name+" returns, as far as that is compared")
-		}
-	}
-	c.Tables, c.Changed, c.Unread = distinct(c.Tables), distinct(c.Changed), distinct(c.Unread)
-	return c
-}
-
-// doubtsOf returns a sentence for each part of a model that could hide a race.
-func doubtsOf(masks compare.Masks) (doubts []string) {
-	for _, name := range masks.Erratic {
-		doubts = append(doubts, fmt.Sprintf("%s differs between runs without faults, so it is masked; "+
-			"unless that is a race, add %[1]q to Ignore", name))
-	}
-	if masks.Uneven != nil {
-		doubts = append(doubts, fmt.Sprintf("the same requests leave different numbers of rows in %s even without "+
-			"faults, which may be a race", source.List(masks.Uneven)))
-	}
-	return doubts
-}
-
-func distinct(texts []string) []string { return slices.Compact(slices.Sorted(slices.Values(texts))) }

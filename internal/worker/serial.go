@@ -73,6 +73,8 @@ type Comparison struct {
 	Unread []string `json:",omitempty"`
 	// Doubts are sentences on why a pass may mean less than it seems.
 	Doubts []string `json:",omitempty"`
+	// Unsent has a sentence for each request that can't even be sent.
+	Unsent []string `json:",omitempty"`
 	// Waited is how long the system gets for late work.
 	Waited time.Duration
 }

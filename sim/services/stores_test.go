@@ -136,16 +136,16 @@ func TestRequestsToAnOutsideService(t *testing.T) {
 			}
 		}))
 		prepareStores(w)
-		for range 2 {
+		for i := range 2 {
 			send(w, "POST", "http://pay/v1/charges", "a", "declined")
 			send(w, "POST", "http://pay/v1/charges", "a", `{"amount": 1}`)
 			send(w, "POST", "http://pay/v1/charges", "", `{"idempotencyKey": "b"}`)
 			send(w, "POST", "http://pay/v1/refunds?amount=2", "", "")
-			send(w, "PUT", "http://pay/v1/users/7", "", "")
+			send(w, "PUT", "http://pay/v1/users/7", "", fmt.Sprint("plan ", i))
 			send(w, "GET", "http://pay/v1/users/7", "", "")
 		}
 		wantTables(w, "POST pay/v1/charges[] [[{amount 1}] [{idempotencyKey b}]]",
-			"POST pay/v1/refunds[] [[{amount 2}] [{amount 2}]]", "PUT pay/v1/users/*[] [[{(path) /v1/users/7}]]")
+			"POST pay/v1/refunds[] [[{amount 2}] [{amount 2}]]", "PUT pay/v1/users/*[] [[{(path) /v1/users/7} {body plan 1}]]")
 	})
 }
 

@@ -237,7 +237,7 @@ func (s *serialClients[C]) Get() (all state.State) {
 		body, err := s.get(i)
 		t := &state.Table{Name: r.Name, Origin: state.Read, Rows: state.Document(body)}
 		if err != nil {
-			t.Rows = []state.Row{state.Row{}.With("(status)", strconv.Itoa(statusOf(err)))}
+			t.Rows = []state.Row{state.Row{}.With(serial.StatusColumn, strconv.Itoa(statusOf(err)))}
 		}
 		if !isLoggedOut(err) {
 			all = append(all, t)

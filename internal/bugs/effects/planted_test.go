@@ -2,6 +2,7 @@ package effects
 
 import (
 	"crypto/rand"
+	"slices"
 	"testing"
 	"time"
 )
@@ -116,7 +117,7 @@ func TestShipmentOfAnotherOrder(t *testing.T) {
 				d.Shipments[len(d.Shipments)-1].Order = d.Orders[len(d.Orders)-1].ID
 			}
 		})
-	})}.test(t, `^no serial order: shipments.order refers to`)
+	})}.test(t, `^no serial order: shipments.order (refers to|is .* in several rows)`)
 }
 
 func TestCacheThatIsNeverCleared(t *testing.T) {
@@ -138,4 +139,30 @@ func TestLockThatIsNeverReleased(t *testing.T) {
 			d.Audit = nil
 		})
 	}}.test(t, `^no recovery: .* a final POST /orders/\$value still fails: 422`)
+}
+
+// After an hour the row is gone from the references too.
+func TestLostRowThatWouldHaveExpired(t *testing.T) {
+	shop{every: time.Hour, work: func(db *database) { db.do(func(d *data) { d.Audit = nil }) },
+		order: func(db *database, key string) error {
+			if err := db.do(func(d *data) { d.add(key) }); err != nil {
+				return err
+			}
+			return db.do(func(d *data) { d.Audit = append(d.Audit, key) })
+		}}.test(t, `^partial effect: audit lacks a row`)
+}
+
+// Workers that poll at the same moment would both get the order, and one would make up for the other.
+func TestReplicasThatStartTogether(t *testing.T) {
+	shop{replicas: 2, work: func(db *database) {
+		var placed []*order
+		db.do(func(d *data) {
+			placed = slices.DeleteFunc(slices.Clone(d.Orders), func(o *order) bool { return o.Status != "placed" })
+		})
+		for _, o := range placed {
+			time.Sleep(50 * time.Millisecond)
+			ship(db, o)
+			charge(o.ID)
+		}
+	}}.test(t, `^partial effect: POST pay.example/v1/charges lacks a row`)
 }

@@ -133,8 +133,9 @@ type shop struct {
 	// order handles POST /orders/{key}. By default it places the order in one transaction.
 	order func(db *database, key string) error
 	// work, if it is not nil, is called by another node again and again, by default each second.
-	work  func(db *database)
-	every time.Duration
+	work     func(db *database)
+	every    time.Duration
+	replicas int // of that node
 	// cacheFor is how long GET /stock keeps its result.
 	cacheFor time.Duration
 
@@ -197,13 +198,15 @@ func (s shop) world(w *sim.World) {
 	w.Node("db", func(context.Context, *sim.Node) error { return http.ListenAndServe(":80", db) }).MarkExternal()
 	services.API(w, "http://pay.example", http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	w.Node("api", func(context.Context, *sim.Node) error { return s.serve(db) })
-	w.Node("worker", func(context.Context, *sim.Node) error {
-		for s.work != nil {
-			time.Sleep(max(s.every, time.Second))
-			s.work(db)
-		}
-		return nil
-	})
+	for i := range max(s.replicas, 1) {
+		w.Node(fmt.Sprint("worker-", i+1), func(context.Context, *sim.Node) error {
+			for s.work != nil {
+				time.Sleep(max(s.every, time.Second))
+				s.work(db)
+			}
+			return nil
+		})
+	}
 	workload.Run(w, workload.System[*workload.HTTP]{Servers: []string{"api"}, Connect: workload.ConnectHTTP},
 		workload.Serial[*workload.HTTP]{Requests: s.requests, State: db.state, Ignore: s.ignore})
 }

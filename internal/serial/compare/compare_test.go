@@ -77,6 +77,7 @@ func TestMasksHideNothingElse(t *testing.T) {
 		{`for $A`, `for $B`, "link mail.text", "mail"},
 		{`paid 30`, `paid 60`, "mail.text", "*.text"},
 		{`"$time"`, `null`, "orders.paid", "orders.paid"},
+		{`$time`, `0001-01-01T00:00:00Z`, "orders.paid", "orders.paid"},
 		{`2000-03-01`, `2000-03-02`, "orders.due", "orders.due"},
 		{`"took": $small, `, ``, "shipments.took", "shipments.took"},
 		{`"tries": 1`, `"tries": 1, "error": {"code": 7}`, "shipments.error.code", "shipments.error"},
@@ -98,6 +99,16 @@ func TestParentsThatLookAlike(t *testing.T) {
 	const right, wrong = orders + `[{"of": $A}, {"of": $B}]}`, orders + `[{"of": $A}, {"of": $A}]}`
 	if got := summary(learnFrom(right).Diff(inRun(5, wrong), inRun(0, right))); got != "link shipments.of" {
 		t.Errorf("two shipments of one order give the difference %q", got)
+	}
+}
+
+func TestNumberThatIsGivenOutTwice(t *testing.T) {
+	const apart, shared = `{"invoices": [{"no": "INV-$A"}, {"no": "INV-$B"}]}`, `{"invoices": [{"no": "INV-$A"}, {"no": "INV-$A"}]}`
+	if got := summary(learnFrom(apart).Diff(inRun(5, shared), inRun(0, apart))); got != "link invoices.no" {
+		t.Errorf("the difference is %q", got)
+	}
+	if got := summary(learnFrom(shared).Diff(inRun(5, apart), inRun(0, shared))); got != "" { // as the id of a process that restarts
+		t.Errorf("a new id gives the difference %q", got)
 	}
 }
 

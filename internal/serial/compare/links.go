@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+
+	"github.com/terrella-go/terrella/internal/serial/state"
 )
 
 // Masked ids would hide a shipment that belongs to the wrong order. So each id gets an owner, which
@@ -14,6 +16,8 @@ import (
 // A Link says where an id leads in the two states. Either row is nil if the id leads nowhere.
 type Link struct {
 	Got, Want *Row
+	// Shared says instead that several rows have an id which each should have for itself.
+	Shared bool
 }
 
 // A mention is a cell with an id.
@@ -85,6 +89,7 @@ func referencesAmong(mentions []mention) (all []reference) {
 
 // diffLinks compares the references of two states whose rows agree.
 func diffLinks(got, want view) (all []Difference) {
+	all = sharedIDs(got, want)
 	g, w := got.references(), want.references()
 	extra, missing := without(g, w, reference.text), without(w, g, reference.text)
 	for _, r := range extra[:min(len(extra), mostPaired)] {
@@ -101,6 +106,34 @@ func diffLinks(got, want view) (all []Difference) {
 		all = append(all, Difference{Got: row, Want: r.from.row, Columns: []string{r.from.column.name}, Link: link})
 	}
 	return all
+}
+
+// sharedIDs finds the ids that two rows have, in the columns in which no wanted rows share one. An example
+// is an invoice number that a race has given out twice.
+func sharedIDs(got, want view) (all []Difference) {
+	for _, table := range slices.Sorted(maps.Keys(got)) {
+		sharing, allowed := rowsThatShare(got[table]), rowsThatShare(want[table])
+		for _, name := range slices.Sorted(maps.Keys(sharing)) {
+			if row := sharing[name]; allowed[name] == nil {
+				all = append(all, Difference{Got: row, Want: row, Columns: []string{name}, Link: &Link{Shared: true}})
+			}
+		}
+	}
+	return all
+}
+
+// rowsThatShare returns, by column, a row that has the same id there as another.
+func rowsThatShare(rows []*Row) map[string]*Row {
+	holders, sharing := make(map[state.Cell]*Row), make(map[string]*Row)
+	for _, row := range rows {
+		for _, id := range row.ids {
+			holders[id] = cmp.Or(holders[id], row)
+			if holders[id] != row {
+				sharing[id.Column] = row
+			}
+		}
+	}
+	return sharing
 }
 
 // learnLinks stops matching up the ids of the columns whose references differ within a group.

@@ -65,7 +65,7 @@ func (r *rule) mask(value string, start time.Time) (masked string, ids []string)
 	done := 0
 	for at, word := range words(value) {
 		switch {
-		case r.constant[word]:
+		case r.constant[word], isZeroTime(word):
 			continue
 		case isTime(word, start):
 		case r.idLength > 0 && len(word) >= r.idLength:

@@ -104,6 +104,12 @@ func isTime(word string, start time.Time) bool {
 	return false
 }
 
+// isZeroTime reports whether a word is a time that Go, MySQL or Unix has in the place of none.
+func isZeroTime(word string) bool {
+	return strings.HasPrefix(word, "0001-01-01") || strings.HasPrefix(word, "0000-") && isMoment(word) ||
+		strings.HasPrefix(word, "1970-01-01")
+}
+
 // shortestID is the length below which two runs would often draw the same value.
 const shortestID = 5
 

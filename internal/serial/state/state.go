@@ -58,17 +58,19 @@ func (s *State) Table(like Table) *Table {
 	return &like
 }
 
-// Replace replaces some words wherever they are no part of a longer word.
-func (s State) Replace(words map[string]string) {
+// ReplaceHosts replaces some names or addresses, together with their ports, wherever they are no part of a
+// longer word.
+func (s State) ReplaceHosts(words map[string]string) {
 	var patterns []string
 	for _, word := range slices.Sorted(maps.Keys(words)) {
 		patterns = append(patterns, regexp.QuoteMeta(word))
 	}
-	anyWord := regexp.MustCompile(`\b(?:` + strings.Join(patterns, "|") + `)\b`)
+	anyWord := regexp.MustCompile(`\b(` + strings.Join(patterns, "|") + `)\b(?::\d+)?`)
+	replace := func(host string) string { return words[anyWord.FindStringSubmatch(host)[1]] }
 	for _, t := range s {
 		for _, row := range t.Rows {
 			for i := range row {
-				row[i].Value = anyWord.ReplaceAllStringFunc(row[i].Value, func(word string) string { return words[word] })
+				row[i].Value = anyWord.ReplaceAllStringFunc(row[i].Value, replace)
 			}
 		}
 	}

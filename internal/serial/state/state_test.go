@@ -33,8 +33,8 @@ func TestListsBecomeTables(t *testing.T) {
 
 func TestOnlyWholeWordsAreReplaced(t *testing.T) {
 	s := State{{Rows: []Row{{{"host", "10.0.0.1:80, 10.0.0.12 and 10.0.0.13"}}}}}
-	s.Replace(map[string]string{"10.0.0.1": "a", "10.0.0.12": "b"})
-	if got := s[0].Rows[0][0].Value; got != "a:80, b and 10.0.0.13" {
+	s.ReplaceHosts(map[string]string{"10.0.0.1": "a", "10.0.0.12": "b"})
+	if got := s[0].Rows[0][0].Value; got != "a, b and 10.0.0.13" {
 		t.Errorf("the value has become %q", got)
 	}
 }

@@ -62,6 +62,8 @@ type Serial[N any] interface {
 	// Skip lets time pass while all nodes and the network are paused. It reports false, and does
 	// nothing, if the world may not last that long.
 	Skip(time.Duration) bool
+	// Stagger keeps the timers of replicas from firing together.
+	Stagger()
 	// Steps returns how many the world has taken.
 	Steps() uint64
 

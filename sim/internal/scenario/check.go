@@ -9,7 +9,6 @@ import (
 	"github.com/terrella-go/terrella/internal/serial"
 	"github.com/terrella-go/terrella/internal/serial/state"
 	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim/internal/control"
 )
 
@@ -130,59 +129,6 @@ func (c *check) sendFinal() bool {
 func (c *check) failToRecover(waited time.Duration, what string) {
 	message := fmt.Sprintf("%v after healing, %s", waited.Round(time.Second), what)
 	control.OfWorld(c.world).FailProperty("no recovery", message, trace.Problem{})
-}
-
-// judgePatiently gives a system whose data looks wrong hours to put that right. Until the end, its data
-// is compared with that of some stage.
-func (c *check) judgePatiently(meanwhile serial.Stage) {
-	// The data may be right after all, by a reference that only a verdict asks for.
-	wrong := c.err != nil || !c.verdict(meanwhile).DataIsRight()
-	var ofReads serial.Verdict // the latest while only the GET requests were wrong
-	var reads int              // how many of those could be sent then
-	for i, leap := range manyLeaps {
-		c.pass(leap, patient)
-		at := meanwhile
-		if i == len(manyLeaps)-1 {
-			at = serial.AfterHours
-		}
-		wasStored := len(c.state.Only(state.Read)) > 0 // the stored data has been right since before the leap
-		v := c.readAndJudge(at)
-		sent := len(c.state.Only(state.Read))
-		switch {
-		case c.err != nil:
-		case v.DataIsRight() && sent < reads: // the client's login has expired, which has only hidden the difference
-			c.report(ofReads)
-			return
-		case !v.DataIsRight() && v.Findings[0].Kind == worker.StaleRead && wasStored:
-			c.report(v)
-			if c.inside.Failed() {
-				return
-			}
-		case !v.DataIsRight() && sent > 0:
-			ofReads, reads = v, sent
-		case v.DataIsRight() && wrong:
-			c.inside.NoteRecovery(c.sinceHealing(), true)
-			wrong, reads = false, 0
-		}
-	}
-	if c.err != nil {
-		c.failToRecover(c.sinceHealing(), c.err.Error())
-		return
-	}
-	c.report(c.verdict(serial.AfterHours))
-}
-
-// readAndJudge is like looksRight, but asks for a verdict.
-func (c *check) readAndJudge(at serial.Stage) serial.Verdict {
-	c.state, c.err = c.stored()
-	if c.err != nil {
-		return serial.Verdict{}
-	}
-	if v := c.verdict(at); !v.DataIsRight() && c.history.Scenario.Stored {
-		return v
-	}
-	c.state = append(c.state, c.results()...)
-	return c.verdict(at)
 }
 
 func (c *check) report(v serial.Verdict) {

@@ -75,6 +75,7 @@ func (r *run) setUp(requests []int, variation int) {
 	if err := r.Clients.Connect(); err != nil {
 		r.refuse("Connect fails even without faults: %v", err)
 	}
+	r.inside.Stagger()
 	time.Sleep(r.settle) // for the work of Connect, and for consumers that are still starting
 	r.prepareStores(variation)
 	for _, use := range []serial.Use{serial.FinalSetup, serial.MainSetup} {

@@ -35,10 +35,10 @@ func (r *run) eachServer(f func(server string, s control.Store) error) error {
 	return nil
 }
 
-// prepareStores gives each sequence a range of its own, such as that from 101001 on. An id is then
+// prepareStores gives each sequence a range of its own, such as that from 10601 on. An id is then
 // as unmistakable as a UUID, wherever the program copies it.
 func (r *run) prepareStores(variation int) {
-	const first, perSequence, perVariation = 100_000, 1000, 300
+	const first, perSequence, perVariation = 10_000, 600, 200
 	offset := first + perVariation*variation
 	next := func() int {
 		offset += perSequence
@@ -79,6 +79,6 @@ func (r *run) results() state.State { return r.withoutHosts(r.Clients.Get()) }
 // vary between a few references, but it never matters which replica has done the work.
 func (r *run) withoutHosts(s state.State) state.State {
 	maps.Copy(r.aliases, r.inside.Aliases()) // a node may have had another address before
-	kernel.Outside(func() { s.Replace(r.aliases) })
+	kernel.Outside(func() { s.ReplaceHosts(r.aliases) })
 	return s
 }

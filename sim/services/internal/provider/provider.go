@@ -5,7 +5,6 @@ package provider
 import (
 	"bufio"
 	"bytes"
-	"fmt"
 	"io"
 	"maps"
 	"net"
@@ -32,10 +31,11 @@ type Journal struct {
 }
 
 type entry struct {
-	route, method string
-	key           string // for idempotency
-	row           state.Row
-	refused       bool
+	route    string
+	replaces string // the URL of a PUT or a DELETE
+	key      string // for idempotency
+	row      state.Row
+	refused  bool
 }
 
 // Prepare has the journal begin. Until then the handler gets its requests untouched.
@@ -77,7 +77,10 @@ func (j *Journal) entryOf(r *http.Request, body string) *entry {
 		}
 	}
 	route := strings.Join(parts, "/")
-	e := &entry{route: r.Method + " " + j.Host + route, method: r.Method, key: requests.IdempotencyKey(r.Header, body)}
+	e := &entry{route: r.Method + " " + j.Host + route, key: requests.IdempotencyKey(r.Header, body)}
+	if r.Method == http.MethodPut || r.Method == http.MethodDelete {
+		e.replaces = r.URL.RequestURI()
+	}
 	if route != r.URL.Path {
 		e.row = e.row.With("(path)", r.URL.Path)
 	}
@@ -101,27 +104,33 @@ func withValues(row state.Row, values url.Values) state.Row {
 	return row
 }
 
-// Read counts a repeated request once if it has the same idempotency key, or if its method is idempotent.
+// Read counts the requests with one idempotency key once. Of the PUT and DELETE requests for one URL it
+// takes the last, since that decides what the service has.
 func (j *Journal) Read() (s state.State, _ error) {
-	var entries []entry
-	j.locked(func() {
-		for _, e := range j.entries {
-			entries = append(entries, *e)
+	entries, last := j.applied(), make(map[string]int)
+	for i, e := range entries {
+		last[e.replaces] = i
+	}
+	for i, e := range entries {
+		if e.replaces == "" || last[e.replaces] == i {
+			t := s.Table(state.Table{Name: e.route})
+			t.Rows = append(t.Rows, slices.Clone(e.row))
 		}
-	})
-	seen := make(map[string]bool)
-	for _, e := range entries {
-		if e.key == "" && (e.method == http.MethodPut || e.method == http.MethodDelete) {
-			e.key = fmt.Sprintf("%q", e.row)
-		}
-		if e.refused || e.key != "" && seen[e.route+" "+e.key] {
-			continue
-		}
-		seen[e.route+" "+e.key] = true
-		t := s.Table(state.Table{Name: e.route})
-		t.Rows = append(t.Rows, slices.Clone(e.row))
 	}
 	return s, nil
+}
+
+// applied returns the requests that were neither refused nor repeats of an idempotency key.
+func (j *Journal) applied() (entries []entry) {
+	seen := make(map[string]bool)
+	j.locked(func() {
+		for _, e := range j.entries {
+			if key := e.route + " " + e.key; !e.refused && (e.key == "" || !seen[key]) {
+				seen[key], entries = true, append(entries, *e)
+			}
+		}
+	})
+	return entries
 }
 
 // A response tells when its handler refuses the request.
