@@ -12,5 +12,5 @@
 // Ids are matched up instead of masked. Once the rows of two states agree, each id has to lead from
 // the same row to the same row in both (links.go).
 //
-// Time and memory grow linearly with the number of rows.
+// BenchmarkTenTimesTheRows measures how time and memory grow with the number of rows.
 package compare
