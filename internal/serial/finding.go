@@ -240,7 +240,7 @@ func (j *judge) signOfGivingUp(got state.State, all []compare.Difference) string
 		}
 		for _, column := range d.Columns {
 			value, ok := d.Got.Masked.Value(column)
-			if _, wanted := d.Want.Masked.Value(column); !wanted {
+			if wanted, _ := d.Want.Masked.Value(column); !compare.IsSet(wanted) {
 				value = "*"
 			}
 			if !ok || d.Link != nil || d.Got.Number(column) != nil || value == "false" || len(value) > longestValue {

@@ -17,7 +17,10 @@ const StatusColumn = "(status)"
 func (s *Spec) Summary() *worker.Comparison {
 	st, c := s.study(), new(worker.Comparison)
 	masks := s.learn(st.scripts, AfterHours).Masks()
-	c.IDs, c.Masked = masks.IDs, slices.Concat(masks.Times, masks.Restless, masks.Erratic)
+	c.IDs, c.Masked = masks.IDs, slices.Concat(masks.Times, masks.Erratic)
+	for _, name := range masks.Restless {
+		c.Masked = append(c.Masked, "some rows of "+name)
+	}
 	c.Ignored, c.Doubts = s.Ignore, doubtsOf(masks)
 	var tables state.State
 	for _, request := range s.writes() {
@@ -38,7 +41,7 @@ func (s *Spec) Summary() *worker.Comparison {
 		}
 	}
 	for _, t := range tables {
-		if !s.options.Ignore.Covers(t.Name) && !slices.Contains(masks.Restless, t.Name) {
+		if !s.options.Ignore.Covers(t.Name) {
 			c.Tables = append(c.Tables, t.Name)
 		}
 	}
@@ -76,8 +79,8 @@ func doubtsOf(masks compare.Masks) (doubts []string) {
 			"unless that is a race, add %[1]q to Ignore", name))
 	}
 	for _, name := range masks.Restless {
-		doubts = append(doubts, fmt.Sprintf("%s gets rows without any request, so none of its rows are compared; "+
-			"if some of them matter, let State return those", name))
+		doubts = append(doubts, fmt.Sprintf("%s gets rows without any request, so rows that look like those "+
+			"are not compared; if some of them matter, let State return them", name))
 	}
 	if masks.Uneven != nil {
 		doubts = append(doubts, fmt.Sprintf("the same requests leave different numbers of rows in %s even without "+

@@ -123,6 +123,54 @@ func TestRacesAreNamed(t *testing.T) {
 	}
 }
 
+func TestTableThatGetsRowsByItself(t *testing.T) {
+	const tick, mail = `{"kind": "tick", "at": "$time"}`, `{"kind": "mail", "to": "value-1", "at": "$time"}`
+	jobs := func(run int, rows ...string) state.State {
+		return inRun(run, `{"jobs": [`+strings.Join(rows, ",")+`]}`)
+	}
+	m := Learn(Options{Start: start, Names: []string{"value-1", "value-2"}}, []Group{
+		{States: []state.State{jobs(0, tick), jobs(1, tick, tick)}, Idle: true},
+		{States: []state.State{jobs(0, tick, mail), jobs(1, tick, tick, mail)}},
+	})
+	rival := strings.Replace(mail, "value-1", "value-2", 1)
+	for _, c := range []struct {
+		rows []string
+		want string
+	}{
+		{[]string{mail, rival, tick, tick, tick, `{"kind": "tick", "error": "reset"}`}, ""},
+		{[]string{tick, rival}, "missing jobs"},
+		{[]string{tick, mail}, "missing jobs"},
+		{[]string{mail, mail, rival}, "extra jobs"},
+	} {
+		if got := summary(m.Diff(jobs(5, c.rows...), jobs(0, tick, mail, rival))); got != c.want {
+			t.Errorf("%s has the difference %q; want %q", c.rows, got, c.want)
+		}
+	}
+}
+
+func TestRepeatsHideNoLoss(t *testing.T) {
+	hooks := func(orders ...string) string {
+		var rows []string
+		for i, order := range orders {
+			rows = append(rows, fmt.Sprintf(`{"order": %s, "attempt": "$hex%d"}`, order, i))
+		}
+		return `{"orders": [{"id": $A}, {"id": $B}], "hooks": [` + strings.Join(rows, ",") + `]}`
+	}
+	once := hooks("$A", "$B")
+	for text, want := range map[string]string{hooks("$B", "$A", "$B"): "", hooks("$A", "$A"): "missing hooks"} {
+		if got := summary(learnFrom(once, "repeats of hooks").Diff(inRun(5, text), inRun(0, once))); got != want {
+			t.Errorf("%s has the difference %q; want %q", text, got, want)
+		}
+	}
+}
+
+func TestZeroValuesMarkNoRow(t *testing.T) {
+	s := inRun(0, `{"orders": [{"gone": 0}, {"gone": ""}, {"gone": "0001-01-01T00:00:00Z"}, {"gone": "$time"}]}`)
+	if n := (Ignore{"orders.gone=*"}).Abandoned(s); n != 1 {
+		t.Errorf("%d rows count as abandoned; want 1", n)
+	}
+}
+
 func FuzzWords(f *testing.F) {
 	f.Add("see /a/b.pdf?k=AbcDefGhi/JklMnoPqr+Stu== at 2000-01-01 10:00:00.5 +0000 UTC, for -1.5")
 	f.Fuzz(func(t *testing.T, value string) {

@@ -41,8 +41,13 @@ func (all Ignore) marks(table string, row state.Row) bool {
 			return false
 		}
 		value, ok := row.Value(name)
-		return ok && (want == value || want == "*")
+		return ok && (want == value || want == "*" && IsSet(value))
 	})
+}
+
+// IsSet reports whether a value is more than what programs write in the place of NULL.
+func IsSet(value string) bool {
+	return value != "" && value != "0" && value != "false" && !isZeroTime(value)
 }
 
 // Abandoned counts the rows of a state that are ignored for one of their values.
@@ -78,7 +83,7 @@ func (m *Model) withoutAbandoned(s state.State) state.State {
 			kept := *t
 			kept.Rows = nil
 			for _, row := range t.Rows {
-				if m.Ignore.marks(t.Name, row) || mentions(row, gone) {
+				if m.Ignore.marks(t.Name, row) || mentions(row, func(word string) bool { return gone[word] }) {
 					m.addNames(gone, t, row)
 				} else {
 					kept.Rows = append(kept.Rows, row)
@@ -90,10 +95,10 @@ func (m *Model) withoutAbandoned(s state.State) state.State {
 	return s
 }
 
-func mentions(row state.Row, names map[string]bool) bool {
+func mentions(row state.Row, isName func(word string) bool) bool {
 	for _, c := range row {
 		for _, word := range words(c.Value) {
-			if names[word] {
+			if isName(word) {
 				return true
 			}
 		}

@@ -33,7 +33,7 @@ type learner struct {
 func Learn(o Options, groups []Group) *Model {
 	m := &Model{
 		Options: o, rules: make(map[column]*rule), names: make(map[string]string),
-		restless: make(map[string]bool), uneven: make(map[string]bool),
+		restless: make(map[string]bool), uneven: make(map[string]bool), steady: make(map[shape]bool),
 	}
 	l := &learner{m, make(map[column][][]sample), make(map[column]bool), make(map[string]bool)}
 	for _, g := range groups {
@@ -44,6 +44,9 @@ func Learn(o Options, groups []Group) *Model {
 		if l.generated[c] {
 			m.rules[c] = &rule{level: patterned, idLength: 1}
 		}
+	}
+	for _, g := range groups {
+		m.learnSteady(g)
 	}
 	for _, g := range groups {
 		m.learnLinks(g)

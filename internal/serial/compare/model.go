@@ -24,6 +24,7 @@ type Model struct {
 	rules    map[column]*rule  // has each column that was seen
 	restless map[string]bool   // the tables that get rows without any request, by their IDs
 	uneven   map[string]bool   // those in which the same requests leave different numbers of rows
+	steady   map[shape]bool    // says of each row that was seen in a restless table whether it is compared
 	names    map[string]string // of tables, by their IDs
 }
 
@@ -96,7 +97,7 @@ func (m *Model) Knows(s state.State) bool {
 type Masks struct {
 	// IDs are matched up, and Times are masked.
 	IDs, Times []string
-	// Restless are the tables that get rows without any request. They are masked.
+	// Restless are the tables that get rows without any request. Such rows are masked.
 	Restless []string
 	// Erratic are the columns that are masked although they hold neither ids nor times. Uneven are the
 	// tables in which the same requests have left different numbers of rows. Both may be due to a race.
@@ -108,7 +109,7 @@ func (m *Model) Masks() (all Masks) {
 	for c, r := range m.rules {
 		table := m.names[c.table]
 		switch name := table + "." + c.name; {
-		case r.level == exact || m.restless[c.table] || m.Ignore.covers(table, c.name):
+		case r.level == exact || m.Ignore.covers(table, c.name):
 		case r.level != patterned || r.unlinked:
 			all.Erratic = append(all.Erratic, name)
 		case r.idLength > 0:

@@ -25,32 +25,33 @@ type view map[string][]*Row
 // have its result.
 func (m *Model) view(s, other state.State) view {
 	v := make(view)
+	var repeating []string
 	for _, t := range m.withoutAbandoned(s) {
 		id := t.ID()
 		alone := t.Origin == state.Read && !slices.ContainsFunc(other, func(o *state.Table) bool { return o.ID() == id })
-		if alone || m.restless[id] || m.Ignore.Covers(t.Name) {
+		if alone || m.Ignore.Covers(t.Name) {
 			continue
 		}
-		rules := make(map[string]*rule)
-		for _, raw := range t.Rows {
-			if row := m.maskRow(t, raw, rules); len(row.Masked) > 0 || t.Origin == state.Stored {
-				v[id] = append(v[id], row)
-			}
+		v[id] = append(v[id], m.maskRows(t)...)
+		if m.restless[id] {
+			v[id] = slices.DeleteFunc(v[id], m.isRoutine)
 		}
 		if slices.Contains(m.Ignore, RepeatsOf(t.Name)) {
-			v[id] = withoutRepeats(v[id])
+			repeating = append(repeating, id)
 		}
 	}
+	v.dropRepeats(repeating)
 	return v
 }
 
-// withoutRepeats keeps one of each set of rows that agree. Which one is chance, so their ids lead nowhere.
-func withoutRepeats(rows []*Row) []*Row {
-	seen := make(map[string]bool)
-	return slices.DeleteFunc(rows, func(row *Row) (repeated bool) {
-		repeated, seen[row.text], row.ids = seen[row.text], true, nil
-		return repeated
-	})
+func (m *Model) maskRows(t *state.Table) (rows []*Row) {
+	rules := make(map[string]*rule)
+	for _, raw := range t.Rows {
+		if row := m.maskRow(t, raw, rules); len(row.Masked) > 0 || t.Origin == state.Stored {
+			rows = append(rows, row)
+		}
+	}
+	return rows
 }
 
 // maskRow remembers in rules how it has treated each column of the table.

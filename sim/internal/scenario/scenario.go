@@ -44,13 +44,16 @@ type run struct {
 	inside  control.Serial[*sim.Node]
 	settle  time.Duration
 	aliases map[string]string // see withoutHosts
+	// primaries has the servers that have been read.
+	primaries map[string]bool
 	// skipped is for how long the nodes were paused to save time.
 	skipped time.Duration
 }
 
 // Run is called by the test's function.
 func Run(w *sim.World, t Test) {
-	r := &run{Test: t, world: w, inside: control.OfWorld(w).Serial(), aliases: make(map[string]string)}
+	r := &run{Test: t, world: w, inside: control.OfWorld(w).Serial()}
+	r.aliases, r.primaries = make(map[string]string), make(map[string]bool)
 	script, scenario := r.inside.Begin(t.Workload)
 	if script != nil {
 		r.settle = script.Settle

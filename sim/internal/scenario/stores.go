@@ -11,7 +11,8 @@ import (
 	"github.com/terrella-go/terrella/sim/internal/control"
 )
 
-// eachServer calls f for the nodes of each server, until one of them works and is no standby.
+// eachServer calls f for the nodes of each server, until one of them works and is no standby. It passes over
+// a server that has always been the replica of another.
 func (r *run) eachServer(f func(server string, s control.Store) error) error {
 	all := r.inside.Stores()
 	for _, server := range slices.Sorted(maps.Keys(all)) {
@@ -19,12 +20,16 @@ func (r *run) eachServer(f func(server string, s control.Store) error) error {
 			continue
 		}
 		var failed error
+		if r.primaries[server] {
+			failed = errors.New("all of its nodes are standbys")
+		}
 		for _, store := range all[server] {
 			err := f(server, store)
 			if !errors.Is(err, control.ErrStandby) {
 				failed = err
 			}
 			if err == nil {
+				r.primaries[server] = true
 				break
 			}
 		}
