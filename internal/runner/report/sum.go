@@ -168,7 +168,7 @@ func HashLine(test string, o *worker.Outcome) string {
 // no time left.
 func Progress(test string, seeds, passed int, took time.Duration) string {
 	text := fmt.Sprintf("sim: %s: %d of %s have passed so far", test, passed, source.Count(seeds, "world"))
-	if passed > 0 && took > 0 {
+	if passed > 0 && passed < seeds && took > 0 {
 		left := took / time.Duration(passed) * time.Duration(seeds-passed)
 		text += fmt.Sprintf("; about %v left", left.Round(time.Second))
 	}

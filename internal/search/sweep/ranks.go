@@ -152,7 +152,12 @@ func alternate(all []*injection) []*injection {
 func injectionsInto(s worker.Scenario, possible []faults.RequestFault, tried map[string]bool) (list []*injection) {
 	if s.Timing == plan.Together {
 		race := faults.RequestFault{SweptFault: faults.SweptFault{Effect: faults.StandsStill}, Awaited: true}
-		return []*injection{{rank: max(rankOfRace(s, race), atWrite)}}
+		in := &injection{rank: max(rankOfRace(s, race), atWrite)}
+		if tried[s.Code] {
+			in.rank += unlikely
+		}
+		tried[s.Code] = true
+		return []*injection{in}
 	}
 	for _, f := range possible {
 		in := &injection{fault: f.SweptFault, rank: rankOf(s, f), sites: []*target{{SweptSite: faults.SweptSite{Site: f.Site}}}}

@@ -28,7 +28,7 @@ type Scenarios struct {
 
 	planned, ran, unlikely, missed int // worlds
 	baselines                      []*pool.Outcome
-	done                           map[string]bool
+	done, begun                    map[string]bool // worlds, and scenarios
 	used                           time.Duration
 	timedOut                       bool
 }
@@ -70,7 +70,7 @@ func (s *Scenarios) Worlds(p pool.Pool) iter.Seq[*pool.Outcome] {
 // all runs the worlds in two rounds, so that the likeliest faults need not wait for the baselines of all pairs.
 func (s *Scenarios) all(p pool.Pool) iter.Seq[*pool.Outcome] {
 	return func(yield func(*pool.Outcome) bool) {
-		s.done = make(map[string]bool)
+		s.done, s.begun = make(map[string]bool), make(map[string]bool)
 		overlap, rank := worker.SameTables, unlikely
 		if s.Budget == 0 {
 			overlap, rank = worker.Apart, math.MaxInt
@@ -123,6 +123,7 @@ func (s *Scenarios) plan(rank int) (list []*injection) {
 
 func (s *Scenarios) count(o *pool.Outcome) {
 	s.ran++
+	s.begun[fmt.Sprint(o.Case.Scenario)] = true
 	s.used += o.Cost()
 	s.timedOut = s.Late()
 	if len(o.Case.Faults) > 0 && missedItsCall(o) {
@@ -139,7 +140,7 @@ func (s *Scenarios) spent() bool { return s.timedOut || s.Budget > 0 && s.used >
 
 // Summary says how many worlds have run, and what is left for a campaign.
 func (s *Scenarios) Summary() string {
-	text := fmt.Sprintf("the sweep ran %s of %s", source.Count(s.ran, "world"), source.Count(len(s.List), "scenario"))
+	text := fmt.Sprintf("the sweep ran %s of %s", source.Count(s.ran, "world"), source.Count(len(s.begun), "scenario"))
 	if s.missed > 0 {
 		text += fmt.Sprintf(", and in %d the call for the fault did not come again", s.missed)
 	}
