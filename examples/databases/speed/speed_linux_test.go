@@ -51,7 +51,7 @@ func compare(b *testing.B, n int, world, outside measurement) {
 	b.ReportMetric(float64(in)/float64(out), "x-outside")
 }
 
-func inWorld(start func(*sim.World) *services.Server, work workload) measurement {
+func inWorld(start func(*sim.World) *services.Server, work load) measurement {
 	seed := uint64(0)
 	return func(b *testing.B, n int) time.Duration {
 		seed++

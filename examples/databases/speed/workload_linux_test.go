@@ -8,8 +8,8 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// A workload connects to a server, and runs n transactions, one after the other.
-type workload func(ctx context.Context, url string, n int) error
+// A load connects to a server, and runs n transactions, one after the other.
+type load func(ctx context.Context, url string, n int) error
 
 func deposits(ctx context.Context, url string, n int) error {
 	conn, err := pgx.Connect(ctx, url)

@@ -69,6 +69,7 @@ var measurements = []measurement{
 	{[]row{{"x-unaimed", "a storm that targets each write, compared with one that targets none", ratio}},
 		benchmark("sim", "Aiming/writes", 40)},
 	{[]row{{"x-storms", "a complete sweep of a stack, CPU time compared with 100 of its storms", ratio}}, sweep},
+	{[]row{{"x-sweep", "`workload.Serial`, CPU time compared with a sweep of each call", ratio}}, withoutACheck},
 }
 
 func main() {
