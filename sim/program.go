@@ -464,7 +464,8 @@ func (o *outcome) trace(m trace.Meta) *trace.Run {
 	if f := o.failure; f != nil && f.stack != nil {
 		panicked = f.at
 	}
-	if w.recorder != nil && (o.failure != nil || o.input.Until == 0 || w.serial.begun) { // else it is only compared with one that fails
+	// Any other run is only compared with one that fails.
+	if w.recorder != nil && (o.failure != nil || o.input.Until == 0 || w.serial.begun) {
 		for _, c := range w.containers.All() {
 			w.recorder.AddChanges(run, w.nodes.Named(c.Name), c.ChangeLogs())
 		}

@@ -150,7 +150,8 @@ func (c serialControl) Report(v serial.Verdict, waited string) {
 			return
 		}
 		if found.Kind == worker.OverlappingResponses {
-			w.Accept(found.Kind, "a warning: the data is right, but the responses to two requests at once are those of no serial order")
+			w.Accept(found.Kind, "a warning: the data is right, "+
+				"but the responses to two requests at once are those of no serial order")
 		}
 		w.failWith(&failure{
 			property: found.Kind, message: found.Message(waited), site: place.Caller(),

@@ -91,7 +91,8 @@ func (s *testSearch) reportOf(w search.World, result *pipeline.Result) string {
 		}
 	}
 	if w.Serial != nil && w.Serial.Minor != nil && len(s.minor) > len(w.Serial.Minor) {
-		fmt.Fprintf(&b, "\nOther worlds have had further differences. This covers all of them: %s\n", worker.IgnoreLine(s.minor))
+		fmt.Fprintf(&b, "\nOther worlds have had further differences. This covers all of them: %s\n",
+			worker.IgnoreLine(s.minor))
 	}
 	if err := result.Saved.Err; err != nil {
 		fmt.Fprintf(&b, "\nThe failure could not be saved to a file: %v\n", err)

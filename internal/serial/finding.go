@@ -263,9 +263,11 @@ func (f *Finding) Message(waited string) string {
 	for _, row := range others[:min(len(others), mostShown)] {
 		lines = append(lines, "Also, "+row.Text+".")
 	}
-	lines = append(slices.Compact(lines), f.Calls, waited, "If this is harmless, add to workload.Serial: "+worker.IgnoreLine(f.Ignore))
+	lines = append(slices.Compact(lines), f.Calls, waited,
+		"If this is harmless, add to workload.Serial: "+worker.IgnoreLine(f.Ignore))
 	if f.Abandoned != "" {
-		lines = append(lines, "If the program has given up on purpose, add instead: "+worker.IgnoreLine([]string{f.Abandoned}))
+		lines = append(lines,
+			"If the program has given up on purpose, add instead: "+worker.IgnoreLine([]string{f.Abandoned}))
 	}
 	return strings.Join(lines, "\n")
 }

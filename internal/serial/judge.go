@@ -166,7 +166,9 @@ func (v Verdict) Lasting(later Verdict) (lasting Verdict) {
 		lines = append(lines, f.Signature...)
 	}
 	for _, f := range v.Findings {
-		f.Signature = slices.DeleteFunc(slices.Clone(f.Signature), func(line string) bool { return !slices.Contains(lines, line) })
+		f.Signature = slices.DeleteFunc(slices.Clone(f.Signature), func(line string) bool {
+			return !slices.Contains(lines, line)
+		})
 		if len(f.Signature) > 0 {
 			lasting.Findings = append(lasting.Findings, f)
 		}

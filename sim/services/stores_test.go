@@ -157,7 +157,8 @@ func TestMailAsATable(t *testing.T) {
 		for _, id := range []string{"<1@shop>", "<1@shop>", "<2@shop>"} {
 			text := "Message-ID: " + id + "\nSubject: =?utf-8?q?Caf=C3=A9?=\nContent-Type: multipart/mixed; boundary=b\n\n" +
 				"--b\nContent-Transfer-Encoding: base64\n\naGVsbG8=\n--b--\n"
-			if err := smtp.SendMail("smtp:1025", nil, "shop@example.com", []string{"ann@example.com"}, []byte(text)); err != nil {
+			err := smtp.SendMail("smtp:1025", nil, "shop@example.com", []string{"ann@example.com"}, []byte(text))
+			if err != nil {
 				w.Fatal(err)
 			}
 		}

@@ -61,7 +61,7 @@ type ending struct {
 
 // Run runs the workloads side by side for System.Duration, and heals the world. It then reads through each server,
 // checks that each kind of operation works again, and fails the world for each property that does not hold. Call it
-// once in a world, from the test's function, after World.Inject. [Serial] has its own course, and injects its own faults.
+// once in a world, from the test's function, after World.Inject. [Serial] injects its own faults.
 func Run[C any](w *sim.World, s System[C], workloads ...Workload[C]) {
 	switch {
 	case len(s.Servers) == 0 || s.Connect == nil:

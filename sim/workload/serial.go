@@ -95,9 +95,10 @@ func (l Serial[C]) list() (all []serial.Request, _ error) {
 		}
 		r := describeRequest(parsed)
 		for _, name := range requests.Needs(line) {
+			hasName := func(later string) bool { return requests.Parse(later).Name == name }
 			if earlier, ok := named[name]; ok {
 				r.Needs = slices.Concat(r.Needs, all[earlier].Needs, []int{earlier})
-			} else if slices.ContainsFunc(l.Requests[i:], func(later string) bool { return requests.Parse(later).Name == name }) {
+			} else if slices.ContainsFunc(l.Requests[i:], hasName) {
 				return nil, fmt.Errorf("needs the request called %s before %s, which refers to it", name, r.Route)
 			}
 		}

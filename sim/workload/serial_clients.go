@@ -120,7 +120,8 @@ func (s *serialClients[C]) listens(ctx context.Context, conn C) error {
 	if err != nil {
 		return err
 	}
-	probe, err := new(net.Dialer).DialContext(ctx, "tcp", net.JoinHostPort(base.Hostname(), cmp.Or(base.Port(), base.Scheme)))
+	address := net.JoinHostPort(base.Hostname(), cmp.Or(base.Port(), base.Scheme))
+	probe, err := new(net.Dialer).DialContext(ctx, "tcp", address)
 	if err != nil {
 		return err
 	}
@@ -175,7 +176,9 @@ func (s *serialClients[C]) send(number int, step serial.Step) (body string, err 
 }
 
 // exchange sends a request on a new connection, on which package http repeats nothing by itself.
-func (s *serialClients[C]) exchange(ctx context.Context, c *HTTP, step serial.Step, r requests.Request) (string, error) {
+func (s *serialClients[C]) exchange(
+	ctx context.Context, c *HTTP, step serial.Step, r requests.Request,
+) (string, error) {
 	c.Close()
 	known := s.known(step.Use)
 	c.mu.Lock()

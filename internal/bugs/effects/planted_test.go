@@ -91,7 +91,8 @@ func TestLostUpdate(t *testing.T) {
 }
 
 func TestAcceptedKindHidesNoOther(t *testing.T) {
-	shop{order: readThenWrite, work: leasing(forEver, ship), accept: "partial effect"}.test(t, `^no serial order: State.stock`)
+	s := shop{order: readThenWrite, work: leasing(forEver, ship), accept: "partial effect"}
+	s.test(t, `^no serial order: State.stock`)
 }
 
 func TestLastItemSoldTwice(t *testing.T) {

@@ -86,7 +86,9 @@ func (t *teller) readsOfRows() []Event {
 	if len(all) == 0 {
 		return nil
 	}
-	shortest := slices.MinFunc(all, func(a, b *action.Action) int { return strings.Count(a.Text, "/") - strings.Count(b.Text, "/") })
+	shortest := slices.MinFunc(all, func(a, b *action.Action) int {
+		return strings.Count(a.Text, "/") - strings.Count(b.Text, "/")
+	})
 	all = slices.DeleteFunc(all, func(a *action.Action) bool { return a.Text != shortest.Text })
 	return []Event{t.eventOf(all[0]), t.eventOf(all[len(all)-1])}
 }
@@ -103,7 +105,8 @@ func (t *teller) aroundFaults() (events []Event) {
 	}
 	f := faults[len(faults)-1]
 	for _, a := range slices.Backward(t.All(action.Message)) {
-		recent := a.Event < f.Event && f.At-max(a.At, answeredAt(a)) < lookBack && max(a.At, answeredAt(a)) >= t.Run.Scenario.Began
+		ended := max(a.At, answeredAt(a))
+		recent := a.Event < f.Event && f.At-ended < lookBack && ended >= t.Run.Scenario.Began
 		if recent && isRequest(a) && a.Verb != "BEGIN" && slices.Contains(f.Nodes, a.From) && len(events) < callsBeforeFault {
 			events = append(events, t.eventOf(a))
 		}

@@ -93,7 +93,9 @@ func (t *Trial) sweep(only sweep.Filter, work time.Duration) (complete bool) {
 		}
 	}
 	n, luck := t.swept, uint64(t.swept.passed)
-	s := sweep.Sweep{Seed: t.Base.Case.Seed, Scenario: t.Base.Case.Scenario, Faults: max(len(t.sweptFaults()), 1), Only: only}
+	s := sweep.Sweep{
+		Seed: t.Base.Case.Seed, Scenario: t.Base.Case.Scenario, Faults: max(len(t.sweptFaults()), 1), Only: only,
+	}
 	inSchedule := func(task pool.Task) *pool.Outcome {
 		task.Luck = luck
 		return t.run(task)

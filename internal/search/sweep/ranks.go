@@ -86,7 +86,9 @@ func baselinesOf(seed uint64, list []worker.Scenario, least worker.Overlap) (tas
 }
 
 func byOverlap(list []worker.Scenario) []worker.Scenario {
-	return slices.SortedStableFunc(slices.Values(list), func(a, b worker.Scenario) int { return int(a.Overlap - b.Overlap) })
+	return slices.SortedStableFunc(slices.Values(list), func(a, b worker.Scenario) int {
+		return int(a.Overlap - b.Overlap)
+	})
 }
 
 // scenarioInjections returns the worlds that follow the baselines of some scenarios. Within a rank, each
@@ -160,7 +162,8 @@ func injectionsInto(s worker.Scenario, possible []faults.RequestFault, tried map
 		return []*injection{in}
 	}
 	for _, f := range possible {
-		in := &injection{fault: f.SweptFault, rank: rankOf(s, f), sites: []*target{{SweptSite: faults.SweptSite{Site: f.Site}}}}
+		sites := []*target{{SweptSite: faults.SweptSite{Site: f.Site}}}
+		in := &injection{fault: f.SweptFault, rank: rankOf(s, f), sites: sites}
 		if in.rank == never {
 			continue
 		}

@@ -81,7 +81,8 @@ func TestMasksHideNothingElse(t *testing.T) {
 		{`2000-03-01`, `2000-03-02`, "orders.due", "orders.due"},
 		{`"took": $small, `, ``, "shipments.took", "shipments.took"},
 		{`"tries": 1`, `"tries": 1, "error": {"code": 7}`, "shipments.error.code", "shipments.error"},
-		{`"shipments": [`, `"shipments": [{"order": $A, "took": 9, "at": $unix, "tries": 1}, `, "extra shipments", "repeats of shipments"},
+		{`"shipments": [`, `"shipments": [{"order": $A, "took": 9, "at": $unix, "tries": 1}, `,
+			"extra shipments", "repeats of shipments"},
 		{`, {"id": $B, "sku": "pot", "paid": null}`, ``, "missing orders", "orders.sku=pot"},
 	} {
 		got, want := inRun(7, strings.Replace(shop, c.old, c.new, 1)), inRun(0, shop)
@@ -103,11 +104,13 @@ func TestParentsThatLookAlike(t *testing.T) {
 }
 
 func TestNumberThatIsGivenOutTwice(t *testing.T) {
-	const apart, shared = `{"invoices": [{"no": "INV-$A"}, {"no": "INV-$B"}]}`, `{"invoices": [{"no": "INV-$A"}, {"no": "INV-$A"}]}`
+	const apart = `{"invoices": [{"no": "INV-$A"}, {"no": "INV-$B"}]}`
+	const shared = `{"invoices": [{"no": "INV-$A"}, {"no": "INV-$A"}]}`
 	if got := summary(learnFrom(apart).Diff(inRun(5, shared), inRun(0, apart))); got != "link invoices.no" {
 		t.Errorf("the difference is %q", got)
 	}
-	if got := summary(learnFrom(shared).Diff(inRun(5, apart), inRun(0, shared))); got != "" { // as the id of a process that restarts
+	// A process that restarts has a new id, for example.
+	if got := summary(learnFrom(shared).Diff(inRun(5, apart), inRun(0, shared))); got != "" {
 		t.Errorf("a new id gives the difference %q", got)
 	}
 }

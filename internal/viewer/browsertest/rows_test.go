@@ -12,7 +12,8 @@ func TestRowsAreSideBySide(t *testing.T) {
 	run := *recorded(t, "register")
 	told, sku := story.Kept(&run), trace.Field{Name: "sku", Value: "<b>mug</b>"}
 	told.Rows = []trace.RowDifference{
-		{Table: "products", Columns: []string{"stock"}, Got: []trace.Field{sku}, Want: []trace.Field{sku, {Name: "stock", Value: "203"}}},
+		{Table: "products", Columns: []string{"stock"},
+			Got: []trace.Field{sku}, Want: []trace.Field{sku, {Name: "stock", Value: "203"}}},
 		{Table: "shipments", Want: []trace.Field{sku}},
 	}
 	told.Keep(&run)

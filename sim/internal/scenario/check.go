@@ -135,7 +135,8 @@ func (c *check) report(v serial.Verdict) {
 	waited := c.sinceHealing()
 	text := fmt.Sprintf("This is so %v after healing", waited.Round(time.Second))
 	if c.skipped > 0 {
-		text += fmt.Sprintf(". The system ran for %v of that, and was paused otherwise", (waited - c.skipped).Round(time.Second))
+		text += fmt.Sprintf(". The system ran for %v of that, and was paused otherwise",
+			(waited - c.skipped).Round(time.Second))
 	}
 	c.inside.Report(v, text+".")
 }

@@ -30,7 +30,8 @@ func storage(client *image.SQL) control.Storage {
 
 const (
 	usersOwn     = ` table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema') `
-	columnsQuery = `select json_object('Database', table_schema, 'Table', table_name, 'Name', column_name, 'Key', column_key)
+	columnsQuery = `select json_object('Database', table_schema, 'Table', table_name, 'Name', column_name,
+			'Key', column_key)
 		from information_schema.columns where` + usersOwn + `and concat(table_schema, '.', table_name) not in (
 			select concat(table_schema, '.', table_name) from information_schema.views where` + usersOwn + `)
 		order by table_schema, table_name, ordinal_position;`
@@ -38,7 +39,8 @@ const (
 	countersQuery = `select json_object('Database', table_schema, 'Table', table_name, 'Name', column_name)
 		from information_schema.columns where` + usersOwn + `and extra = 'auto_increment' and data_type in ('int', 'bigint')
 		order by table_schema, table_name;`
-	moveCounter = `set @move = (select concat('alter table ', x'%[1]x', ' auto_increment = ', coalesce(max(%[2]s), 0) + %[3]d + 1)
+	moveCounter = `set @move = (select concat('alter table ', x'%[1]x', ' auto_increment = ',
+			coalesce(max(%[2]s), 0) + %[3]d + 1)
 		from %[1]s); prepare statement from @move; execute statement;`
 )
 

@@ -106,7 +106,8 @@ func FuzzSession(f *testing.F) {
 		s, _ := logIn(struct {
 			io.Reader
 			io.Writer
-		}{io.MultiReader(bytes.NewBufferString("Z\x00\x00\x00\x05I"), bytes.NewReader(answer)), io.Discard}, account{user: "u", database: "d"})
+		}{io.MultiReader(bytes.NewBufferString("Z\x00\x00\x00\x05I"), bytes.NewReader(answer)), io.Discard},
+			account{user: "u", database: "d"})
 		all, _ := s.query("select 1")
 		for _, r := range all {
 			if len(r.rows) != min(r.count, mostRows) || r.String() == "" {

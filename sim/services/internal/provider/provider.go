@@ -85,7 +85,8 @@ func (j *Journal) entryOf(r *http.Request, body string) *entry {
 		e.row = e.row.With("(path)", r.URL.Path)
 	}
 	e.row = withValues(e.row, r.URL.Query())
-	if form, err := url.ParseQuery(body); err == nil && strings.HasPrefix(r.Header.Get("Content-Type"), requests.FormType) {
+	isForm := strings.HasPrefix(r.Header.Get("Content-Type"), requests.FormType)
+	if form, err := url.ParseQuery(body); err == nil && isForm {
 		e.row = withValues(e.row, form)
 	} else if body != "" {
 		e.row = e.row.With("", body)
@@ -148,7 +149,9 @@ func (r *response) WriteHeader(status int) {
 
 func (r *response) Unwrap() http.ResponseWriter { return r.ResponseWriter }
 
-func (r *response) Flush() { _ = http.NewResponseController(r.ResponseWriter).Flush() } // the next write notices an error
+func (r *response) Flush() {
+	_ = http.NewResponseController(r.ResponseWriter).Flush() // the next write notices an error
+}
 
 func (r *response) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	return http.NewResponseController(r.ResponseWriter).Hijack()
