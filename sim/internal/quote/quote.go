@@ -50,8 +50,9 @@ var literal = regexp.MustCompile(`\.(func)?\d+(-range\d+)*$`)
 // Branch returns the one that begins at a line of a function. It is empty if the file can't be read.
 func (all Files) Branch(path string, line int, function string) (b Branch) {
 	f, found := all.read(path), -1
+	inLiteral := literal.MatchString(function)
 	for i, s := range f.starts {
-		fits := s.inLiteral == literal.MatchString(function) // both may begin on one line
+		fits := s.inLiteral == inLiteral // both may begin on one line
 		if s.first <= line && line <= s.last && (found < 0 || fits) {
 			if found = i; fits {
 				break
