@@ -22,6 +22,9 @@ const (
 func (t *teller) code(told []Event, followed bool) (events []Event, stuck string) {
 	decisions := t.decisions()
 	usual, unusual := t.subtractBranches(decisions)
+	if differsFromSerial(t.Run) {
+		unusual = slices.DeleteFunc(unusual, t.inRestartedLibrary)
+	}
 	events, stuck, waiting := t.hangs()
 	ended, gone := t.ended(unusual)
 	events = slices.Concat(events, ended, t.cutOff(told, usual))

@@ -23,7 +23,8 @@ const (
 func (t *teller) tellRows(s *Story) {
 	s.Rows = t.Run.Problem.Rows
 	own := t.writesOfRows(t.History, true)
-	s.Events = inOrder(slices.Concat(t.faults(), t.clientRequests(), own, t.readsOfRows(), t.aroundFaults()))
+	faults := slices.Concat(t.faults(), t.aroundFaults(), t.lastLostWrite())
+	s.Events = inOrder(slices.Concat(t.clientRequests(), own, t.readsOfRows(), faults))
 	if t.twin != nil {
 		s.Serial = t.writesOfRows(t.twin, false)
 	}
@@ -112,6 +113,24 @@ func (t *teller) aroundFaults() (events []Event) {
 		}
 	}
 	return events
+}
+
+// lastLostWrite returns the last change of a file that a power failure has taken, if there is any.
+func (t *teller) lastLostWrite() []Event {
+	for _, a := range slices.Backward(t.Actions) {
+		if a.Lost() {
+			return []Event{t.eventOf(a)}
+		}
+	}
+	return nil
+}
+
+// inRestartedLibrary reports whether a library has taken a branch after its process has started again. Most
+// of those are new only because the program has data by then, such as a schema that needs no migration.
+func (t *teller) inRestartedLibrary(b *trace.Branch) bool {
+	return !b.Own && slices.ContainsFunc(t.Actions, func(a *action.Action) bool {
+		return a.Kind == action.Process && a.From == b.Node && t.calm <= a.At && a.At < b.At
+	})
 }
 
 // wasInterrupted reports whether a process has ended or a call has failed since the first fault. In a

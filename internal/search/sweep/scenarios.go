@@ -36,7 +36,15 @@ type Scenarios struct {
 // mostPostponed limits those failures, since a world that fails takes several times as long.
 const mostPostponed = 8
 
-func (s *Scenarios) Planned() int { return s.planned }
+// Planned leaves out the worlds that the budget will probably not reach.
+func (s *Scenarios) Planned() int {
+	if s.Budget == 0 || s.used == 0 {
+		return s.planned
+	}
+	affordable := int(s.Budget * time.Duration(s.ran) / s.used)
+	return min(s.planned, max(affordable, s.ran))
+}
+
 func (s *Scenarios) Position(i int) string {
 	return fmt.Sprintf("%d of %d in the sweep", i+1, s.planned)
 }
