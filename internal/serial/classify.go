@@ -38,7 +38,11 @@ func (j *judge) findings(got state.State) []Finding {
 	rest := byKind[worker.NoSerialOrder]
 	for _, kind := range []string{worker.DuplicatedEffect, worker.PartialEffect} {
 		if own := byKind[kind]; own != nil {
-			findings, rest = append(findings, j.finding(kind, got, append(own, rest...), "")), nil
+			f := j.finding(kind, got, append(own, rest...), "")
+			if kind == worker.PartialEffect {
+				f.addOtherPart(j.partDone(got, all))
+			}
+			findings, rest = append(findings, f), nil
 		}
 	}
 	if findings == nil {
@@ -47,6 +51,20 @@ func (j *judge) findings(got state.State) []Finding {
 		findings = append(findings, f)
 	}
 	return findings
+}
+
+// partDone returns what requests have done that need not have had any effect, if that is in other tables than
+// what they have left undone. An example is a mail about a row that was never committed.
+func (j *judge) partDone(got state.State, undone []compare.Difference) []compare.Difference {
+	none := slices.IndexFunc(j.allowed, func(o order) bool { return len(o.script.Steps) == 0 })
+	if none < 0 {
+		return nil
+	}
+	done := j.diff(got, j.allowed[none])
+	if done != nil && slices.ContainsFunc(undone, func(d compare.Difference) bool { return meet(d, done[0]) }) {
+		return nil
+	}
+	return done
 }
 
 // mayOverlap reports whether responses may differ only because each of two requests has seen the commit of

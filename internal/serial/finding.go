@@ -59,6 +59,21 @@ func (j *judge) finding(kind string, got state.State, all []compare.Difference, 
 	return f
 }
 
+// addOtherPart tells what a request that is half done has done. If that is the smaller part, it is also the one
+// to ignore.
+func (f *Finding) addOtherPart(done []compare.Difference) {
+	if done == nil {
+		return
+	}
+	row := sideBySide(done[0])
+	row.Text = describe(done[0], "a run without the request")
+	f.Rows = slices.Insert(f.Rows, 1, row)
+	f.Headline += ", although the request has had its effect on " + row.Table
+	if entries := ignoreEntries(done); len(entries) < len(f.Ignore) {
+		f.Ignore = entries
+	}
+}
+
 func (j *judge) describeCalls() string {
 	var parts []string
 	sameAttempt := func(a, b Call) bool { return a.Use == Final && a.Step == b.Step && a.Outcome == b.Outcome }
@@ -157,14 +172,14 @@ func commonFields(columns []string) (prefix string) {
 }
 
 // telling returns the columns that identify a row best: its key, or else those with the longest of the
-// short values that are the same in each run.
+// short values that are the same in each run. A value that all rows have comes last.
 func telling(row *compare.Row, cells state.Row, except []string) []string {
 	length := func(cells state.Row, column string) int {
 		value, _ := cells.Value(column)
 		if value == compare.Blank || len(value) > longestValue || slices.Contains(except, column) {
 			return 0
 		}
-		if compare.IsTime(value) {
+		if compare.IsTime(value) || inAllRows(row.Table, column, value) {
 			return 1
 		}
 		return len(value)
@@ -176,6 +191,12 @@ func telling(row *compare.Row, cells state.Row, except []string) []string {
 	columns := slices.DeleteFunc(state.Columns(cells), func(column string) bool { return length(row.Masked, column) == 0 })
 	slices.SortStableFunc(columns, func(a, b string) int { return length(row.Masked, b) - length(row.Masked, a) })
 	return columns[:min(len(columns), mostColumns)]
+}
+
+// inAllRows reports whether a table has several rows, of which the first ones all have one value in a column.
+func inAllRows(t *state.Table, column, value string) bool {
+	lacks := func(row state.Row) bool { return !slices.Contains(row, state.Cell{Column: column, Value: value}) }
+	return len(t.Rows) > 1 && !slices.ContainsFunc(t.Rows[:min(len(t.Rows), mostRows)], lacks)
 }
 
 // sideBySide returns a difference as a recorded run keeps it.

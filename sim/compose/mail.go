@@ -27,6 +27,8 @@ func (s *Stack) Mail() []Mail {
 
 // A mailbox is an SMTP server (RFC 5321) that accepts any login and any message.
 type mailbox struct {
+	server string // the name of the first catcher
+
 	mu  sync.Mutex
 	all []Mail
 }

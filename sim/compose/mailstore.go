@@ -1,6 +1,7 @@
 package compose
 
 import (
+	"cmp"
 	"encoding/base64"
 	"io"
 	"mime"
@@ -15,9 +16,10 @@ import (
 	"github.com/terrella-go/terrella/sim/internal/control"
 )
 
-// storage has workload.Serial compare the mail as a table.
-func (b *mailbox) storage() control.Storage {
-	return control.Storage{Server: "mail", Open: func(any, bool) control.Store { return b }}
+// storage has workload.Serial compare the mail as a table. All catchers of a stack count as one server.
+func (b *mailbox) storage(service string) control.Storage {
+	b.server = cmp.Or(b.server, service)
+	return control.Storage{Server: b.server, Open: func(any, bool) control.Store { return b }}
 }
 
 func (*mailbox) Prepare(func() int) error { return nil }

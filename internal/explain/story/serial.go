@@ -61,6 +61,28 @@ func (t *teller) writesOfRows(h *action.History, withQueries bool) (events []Eve
 		}
 		events = append(events, e)
 	}
+	return inOrder(append(events, t.mails(h)...))
+}
+
+// mails returns those of a run, if they differ. SMTP is not decoded, so the largest packet of each connection
+// stands for its mail.
+func (t *teller) mails(h *action.History) (events []Event) {
+	var largest []*action.Action
+	for _, a := range h.All(action.Message) {
+		atServer := func(row trace.RowDifference) bool { return row.Table == "mail" && row.Server == a.To }
+		if !t.belongs(h, a) || !slices.ContainsFunc(t.Run.Problem.Rows, atServer) || a.Decoded != nil {
+			continue
+		}
+		i := slices.IndexFunc(largest, func(other *action.Action) bool { return other.Conn == a.Conn })
+		if i < 0 && len(largest) < mostAccesses/2 {
+			largest = append(largest, a)
+		} else if i >= 0 && len(a.Fields[0].Value) > len(largest[i].Fields[0].Value) {
+			largest[i] = a
+		}
+	}
+	for _, a := range largest {
+		events = append(events, eventOf(a, h.End))
+	}
 	return events
 }
 
