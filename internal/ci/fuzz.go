@@ -14,7 +14,7 @@ import (
 var readers = []struct{ module, folder string }{
 	{".", "internal"}, {".", "checker"}, {"nats", "fleet"},
 	{".", "sim/services/internal"}, {"sim/compose/reader", "."}, {"sim/services/servers", "."},
-	{"internal/decode/wire", "."}, {"internal/images/pull", "."},
+	{"internal/decode/wire", "."}, {"internal/images/pull", "."}, {".", "cmd/terrella/internal/recording"},
 }
 
 // fuzzInputs is how many inputs each fuzz test tries beyond its corpus: some seconds' worth.

@@ -3,6 +3,7 @@
 package requests
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 )
@@ -63,7 +64,12 @@ func Needs(text string) (names []string) {
 	return names
 }
 
-// WithValue fills the placeholders $value and $number of a text, given a value such as "value-18".
+// WithValue fills the placeholders $value, $number and $uuid of a text, given a value such as "value-18".
 func WithValue(text, value string) string {
-	return strings.NewReplacer("$value", value, "$number", strings.TrimPrefix(value, "value-")).Replace(text)
+	number := strings.TrimPrefix(value, "value-")
+	uuid := fmt.Sprintf("00000000-0000-4000-9000-%012s", number)
+	return strings.NewReplacer("$value", value, "$number", number, "$uuid", uuid).Replace(text)
 }
+
+// Varies reports whether a text has any of those placeholders.
+func Varies(text string) bool { return WithValue(text, "value-1") != text }

@@ -15,7 +15,7 @@ type Route struct {
 	Method string
 	// Paths are the likeliest first. A parameter is written as {name}.
 	Paths []string
-	// Header and Body may have the placeholders $value and $number.
+	// Header and Body may have the placeholders $value, $number and $uuid.
 	Header []string `json:",omitempty"`
 	Body   string   `json:",omitempty"`
 	// File tells of it, and Secrets names those of its values that it has copied from there.
@@ -62,7 +62,7 @@ func (r Request) Writes() bool {
 }
 
 // varies reports whether the request has other values each time that it is sent.
-func (r Request) varies() bool { return requests.WithValue(r.String(), "value-1") != r.String() }
+func (r Request) varies() bool { return requests.Varies(r.String()) }
 
 // Closed reports whether the request seems to need a login.
 func (r Request) Closed() bool {

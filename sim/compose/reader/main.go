@@ -4,6 +4,7 @@
 //
 // The flag -answers takes a list of stack.Answer as JSON, and each -offer takes one stack.Offer.
 // With -yaml it only turns the YAML on its standard input into JSON, so that terrella init can read OpenAPI files.
+// With -curl it prints the curl commands of the text on its standard input, also for terrella init.
 // With -dotenv its arguments are directories, and it prints the variables of the first .env in them as a list.
 //
 // It is a module of its own, so that its libraries stay out of the go.mod of those who use Terrella.
@@ -20,6 +21,7 @@ import (
 
 	"github.com/sirupsen/logrus"
 
+	"github.com/terrella-go/terrella/sim/compose/reader/internal/curl"
 	"github.com/terrella-go/terrella/sim/compose/reader/internal/stack"
 )
 
@@ -44,6 +46,7 @@ func run(args []string, out io.Writer) error {
 	flags := flag.NewFlagSet("reader", flag.ContinueOnError)
 	flags.SetOutput(io.Discard)
 	onlyYAML, onlyDotenv := flags.Bool("yaml", false, ""), flags.Bool("dotenv", false, "")
+	onlyCurl := flags.Bool("curl", false, "")
 	flags.Func("profile", "", func(name string) error {
 		o.profiles = append(o.profiles, name)
 		return nil
@@ -78,6 +81,9 @@ func run(args []string, out io.Writer) error {
 	if *onlyYAML {
 		return yamlToJSON(os.Stdin, out)
 	}
+	if *onlyCurl {
+		return printCurl(os.Stdin, out)
+	}
 	if *onlyDotenv {
 		return printDotenv(o.envFiles, flags.Args(), out)
 	}
@@ -92,4 +98,16 @@ func run(args []string, out io.Writer) error {
 	encoder.SetIndent("", "\t")
 	encoder.SetEscapeHTML(false)
 	return encoder.Encode(p.stack())
+}
+
+func printCurl(in io.Reader, out io.Writer) error {
+	text, err := io.ReadAll(in)
+	if err != nil {
+		return err
+	}
+	commands, err := curl.Find(string(text))
+	if err != nil {
+		return err
+	}
+	return json.NewEncoder(out).Encode(commands)
 }

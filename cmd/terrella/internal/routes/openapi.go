@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -186,3 +187,5 @@ func (d *document) sampleObject(name string, schema object, depth int) any {
 	}
 	return sample
 }
+
+var headerName = regexp.MustCompile(`^[\w-]+$`)

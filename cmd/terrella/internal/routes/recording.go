@@ -7,191 +7,101 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
-	"net/url"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/base/secrets"
-	"github.com/terrella-go/terrella/internal/requests"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/recording"
 )
 
-// FromRecording returns the routes of a HAR file, of an .http file, or of curl commands, in their order.
-func FromRecording(file string, text []byte) (all []Route, err error) {
-	var recorded []requests.Request
-	switch {
-	case bytes.HasPrefix(bytes.TrimSpace(text), []byte("{")):
-		recorded, err = readHAR(text)
-	case curlCommand.Match(text):
-		recorded, err = readCurl(string(text))
-	default:
-		recorded = readHTTP(string(text))
-	}
-	if err == nil && recorded == nil {
-		err = errors.New("it has no request; want a HAR file, an .http file, or curl commands")
-	}
+// FromRecording returns the routes for the requests of a file, in their order. It also returns the requests that it
+// leaves out, each with its problem, apart from those that a browser makes by itself.
+func FromRecording(file string, recorded []recording.Request) (all []Route, leftOut []recording.Request) {
 	for _, r := range recorded {
-		all = append(all, routesOf(r, file)...)
+		at, _, _ := strings.Cut(r.Target, "?")
+		if r.Method == http.MethodOptions || r.Method == http.MethodGet && slices.Contains(assets, path.Ext(at)) {
+			continue
+		}
+		var own []Route
+		if r.Problem == nil {
+			own, r.Problem = routesOf(r, file)
+		}
+		all = append(all, own...)
+		if r.Problem != nil {
+			leftOut = append(leftOut, r)
+		}
 	}
-	return unique(all), err
+	return unique(all), leftOut
 }
 
 var (
-	// origin matches the beginning of a URL, which a variable may stand for.
-	origin = regexp.MustCompile(`^(\w+://)?[^/?]*`)
-	// variable matches one of a shell or of an .http file that has no value.
-	variable = regexp.MustCompile(`\{\{[^{}]*\}\}|\$\{\w+\}|\$[A-Z_][A-Z0-9_]+`)
-	uuid     = regexp.MustCompile(`^(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
 	// id matches a part of a path that is a number, or a long text with a digit.
-	id       = regexp.MustCompile(`^(\d+|[\w-]{15,}\d[\w-]*|[\w-]*\d[\w-]{15,})$`)
-	email    = regexp.MustCompile(`[\w.+-]+(@|%40)[\w-]+(\.[\w-]+)+`)
-	userName = regexp.MustCompile(`(?i)(\b(?:user_?name|login)(?:"\s*:\s*"|=))[^"&@%]+("|&|$)`)
+	id = regexp.MustCompile(`^(\d+|[\w-]{15,}\d[\w-]*|[\w-]*\d[\w-]{15,})$`)
+	// unknownID matches a field such as "order_id": {{order}}, which gets the id of a thing that the test has made.
+	unknownID = regexp.MustCompile(`("\w+(?:_id|Id|ID)":\s*"?)` + recording.Variable.String())
 	// ofTransport matches the headers that a browser or a client library adds by itself.
-	ofTransport = regexp.MustCompile(`(?i)^(:|sec-|if-|x-forwarded-|access-control-|accept-(encoding|language)|` +
+	ofTransport = regexp.MustCompile(`(?i)^(sec-|if-|x-forwarded-|access-control-|accept-(encoding|language)|` +
 		`(host|connection|content-length|transfer-encoding|user-agent|origin|referer|cache-control|pragma|` +
-		`priority|te|dnt|upgrade-insecure-requests)(:|$)|content-type:\s*application/json|accept:.*\*/\*)`)
+		`priority|te|dnt|upgrade-insecure-requests)(:|$)|content-type:\s*application/json(;|$)|accept:.*\*/\*)`)
 	assets = strings.Fields(".js .mjs .css .map .png .jpg .jpeg .gif .svg .ico .webp .woff .woff2 .ttf")
 )
 
-// routesOf returns a request without its secrets, and then as it is.
-func routesOf(r requests.Request, file string) []Route {
-	target, _, _ := strings.Cut(origin.ReplaceAllString(r.Target, ""), "#")
-	at, query, _ := strings.Cut(target, "?")
+// routesOf returns the forms in which a request is tried.
+func routesOf(r recording.Request, file string) ([]Route, error) {
+	at, query, _ := strings.Cut(r.Target, "?")
+	switch {
+	case !slices.Contains(methods, r.Method):
+		return nil, fmt.Errorf("init sends no %s requests", r.Method)
+	case notForTests.MatchString(at):
+		return nil, errors.New("its path looks like one that stops the program, ends a login, or does none of its work")
+	case recording.Variable.MatchString(query):
+		return nil, errNoValue(recording.Variable.FindString(query))
+	}
+	literal := Route{Method: r.Method, Paths: pathsOf(at, query), File: file}
+	literal.Header = slices.DeleteFunc(slices.Clone(r.Header), ofTransport.MatchString)
+	literal.Body = unknownID.ReplaceAllString(strings.TrimSpace(r.Body), "${1}1")
+	if compact := new(bytes.Buffer); json.Compact(compact, []byte(literal.Body)) == nil {
+		literal.Body = compact.String()
+	}
+	forms := bySecrecy(literal)
+	if name := missingIn(forms[0]); name != "" {
+		return nil, errNoValue(name)
+	}
+	return slices.DeleteFunc(forms, func(r Route) bool { return missingIn(r) != "" }), nil
+}
+
+// missingIn returns the first variable of a route that has no value, or "".
+func missingIn(r Route) string {
+	return recording.Variable.FindString(strings.Join(slices.Concat(r.Paths, r.Header), "\n") + "\n" + r.Body)
+}
+
+func errNoValue(variable string) error {
+	return fmt.Errorf("it needs a value for %s", strings.Trim(variable, "{} "))
+}
+
+var inTarget = strings.NewReplacer(" ", "%20", "\t", "%09", "\n", "%0A", "{", "%7B", "}", "%7D")
+
+// pathsOf returns a target with parameters for its ids, and then as it was recorded.
+func pathsOf(at, query string) []string {
 	if query != "" {
-		query = "?" + variable.ReplaceAllLiteralString(query, "1")
+		query = "?" + inTarget.Replace(query)
 	}
-	parts := strings.Split(variable.ReplaceAllLiteralString(at, "{id}"), "/")
-	at = strings.Join(parts, "/")
-	for i, part := range parts {
-		if id.MatchString(part) {
-			parts[i] = "{id}"
-		}
-	}
-	var compact bytes.Buffer
-	r.Body = variable.ReplaceAllLiteralString(strings.TrimSpace(r.Body), "$value")
-	if json.Compact(&compact, []byte(r.Body)) == nil {
-		r.Body = compact.String()
-	}
-	literal, ok := newRoute(r.Method, strings.Join(parts, "/")+query, r.Body, file, []string{""})
-	if !ok || slices.Contains(assets, path.Ext(at)) {
-		return nil
-	}
-	literal.Paths = slices.Compact(append(literal.Paths, join("", strings.ReplaceAll(at+query, " ", "%20"))))
-	fresh, finder := literal, secrets.NewSet(nil, nil)
-	without := func(where, text string) string {
-		spans := finder.Find(text)
-		if spans != nil && !slices.Contains(literal.Secrets, where) {
-			literal.Secrets = append(literal.Secrets, where)
-		}
-		for _, s := range slices.Backward(spans) {
-			text = text[:s.Begin] + samplePassword + text[s.End:]
-		}
-		return text
-	}
-	fresh.Paths = nil
-	for _, p := range literal.Paths {
-		fresh.Paths = append(fresh.Paths, without("its URL", p))
-	}
-	fresh.Body = email.ReplaceAllString(without("its body", r.Body), "$$value${1}example.com")
-	fresh.Body = userName.ReplaceAllString(fresh.Body, "${1}user$$number$2")
-	for _, line := range r.Header {
-		name, value, _ := strings.Cut(line, ":")
-		if value = strings.TrimSpace(value); ofTransport.MatchString(line) || !headerName.MatchString(name) ||
-			variable.MatchString(value) || strings.ContainsAny(value, "\r\n") {
-			continue
-		}
-		name = http.CanonicalHeaderKey(name)
-		switch literal.Header = append(literal.Header, name+": "+value); {
-		case finder.FindInField(name, value) != nil:
-			literal.Secrets = append(literal.Secrets, "its header "+name)
-		case uuid.MatchString(value): // such as a key for idempotency
-			fresh.Header = append(fresh.Header, name+": $value")
+	var general, recorded strings.Builder
+	for part := range strings.SplitSeq(strings.TrimPrefix(at, "/"), "/") {
+		switch {
+		case part != "" && recording.Variable.FindString(part) == part:
+			part = "{id}"
+		case recording.Variable.MatchString(part): // it is reported as missing
+		case parameter.FindString(part) == part || strings.HasPrefix(part, ":"): // as manuals write it
+			part = parameter.ReplaceAllString("/"+part, "$2{$1$3}")[1:]
 		default:
-			fresh.Header = append(fresh.Header, name+": "+value)
+			part = inTarget.Replace(part)
 		}
+		recorded.WriteString("/" + part)
+		general.WriteString("/" + id.ReplaceAllLiteralString(part, "{id}"))
 	}
-	return []Route{fresh, literal}
-}
-
-var headerName = regexp.MustCompile(`^[\w-]+$`)
-
-func readHAR(text []byte) (all []requests.Request, err error) {
-	type pair struct{ Name, Value string }
-	var har struct {
-		Log struct {
-			Entries []struct {
-				Request struct {
-					Method, URL string
-					Headers     []pair
-					PostData    struct {
-						Text   string
-						Params []pair
-					}
-				}
-			}
-		}
-	}
-	err = json.Unmarshal(text, &har)
-	for _, e := range har.Log.Entries {
-		r := requests.Request{Method: e.Request.Method, Target: e.Request.URL, Body: e.Request.PostData.Text}
-		for _, h := range e.Request.Headers {
-			r.Header = append(r.Header, h.Name+": "+h.Value)
-		}
-		form := make(url.Values)
-		for _, p := range e.Request.PostData.Params {
-			form.Add(p.Name, p.Value)
-		}
-		if r.Body == "" {
-			r.Body = form.Encode()
-		}
-		all = append(all, r)
-	}
-	return all, err
-}
-
-var (
-	separator   = regexp.MustCompile(`(?m)^###.*$`)
-	definition  = regexp.MustCompile(`(?m)^@([\w.-]+)\s*=\s*(.*?)\s*$`)
-	requestLine = regexp.MustCompile(`^(?:([A-Z]+)\s+(\S.*?)|((?:https?://|\{\{)\S+))(?:\s+HTTP/[\d.]+)?$`)
-	// notSent matches the scripts and the files of answers that may follow a body.
-	notSent = regexp.MustCompile(`(?ms)^(>>?!?|<>) .*`)
-)
-
-// readHTTP reads the format of the HTTP clients in JetBrains' editors and in Visual Studio Code.
-func readHTTP(text string) (all []requests.Request) {
-	text = strings.ReplaceAll(text, "\r\n", "\n")
-	var values []string
-	for _, m := range definition.FindAllStringSubmatch(text, -1) {
-		const longest = 4096 // definitions may double each other
-		if value := strings.NewReplacer(values...).Replace(m[2]); len(value) <= longest {
-			values = append(values, "{{"+m[1]+"}}", value)
-		}
-	}
-	text = strings.NewReplacer(values...).Replace(definition.ReplaceAllString(text, ""))
-	for _, block := range separator.Split(text, -1) {
-		var r *requests.Request
-		lines := strings.Split(block, "\n")
-		for ; len(lines) > 0 && (r == nil || strings.TrimSpace(lines[0]) != ""); lines = lines[1:] {
-			line := strings.TrimSpace(lines[0])
-			switch m := requestLine.FindStringSubmatch(line); {
-			case strings.HasPrefix(line, "#") || strings.HasPrefix(line, "//"):
-			case r == nil && m != nil && m[1] == "":
-				r = &requests.Request{Method: http.MethodGet, Target: m[3]}
-			case r == nil && m != nil:
-				r = &requests.Request{Method: m[1], Target: m[2]}
-			case r == nil:
-			case line[0] == '?' || line[0] == '&':
-				r.Target += line
-			default:
-				r.Header = append(r.Header, line)
-			}
-		}
-		if r != nil {
-			r.Body = notSent.ReplaceAllString(strings.Join(lines, "\n"), "")
-			all = append(all, *r)
-		}
-	}
-	return all
+	return slices.Compact([]string{general.String() + query, recorded.String() + query})
 }

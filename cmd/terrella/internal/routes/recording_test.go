@@ -6,89 +6,73 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/terrella-go/terrella/cmd/terrella/internal/recording"
+	"github.com/terrella-go/terrella/internal/requests"
 )
 
-// All of these have the same three requests.
-var recordings = map[string]string{
-	"HAR": `{"log": {"entries": [
-		{"request": {"method": "GET", "url": "https://shop.example/app.js"}},
-		{"request": {"method": "POST", "url": "https://shop.example/login", "headers": [
-			{"name": ":authority", "value": "shop.example"}, {"name": "content-type", "value": "application/json"}],
-			"postData": {"text": "{\"email\": \"ann@shop.example\", \"password\": \"it's mine\"}"}}},
-		{"request": {"method": "PUT", "url": "https://shop.example/orders/17?v=2", "headers": [
-			{"name": "authorization", "value": "Bearer abcdefgh1234"}, {"name": "x-tenant", "value": "a"}]}},
-		{"request": {"method": "DELETE", "url": "https://shop.example/orders/17"}}]}}`,
-	"http": `@host = https://shop.example
-@orders = {{host}}/orders
-
-### Log in
-# @name login
-POST {{base}}/login HTTP/1.1
-Content-Type: application/json
-
-{
-  "email": "ann@shop.example", "password": "it's mine"
+var formsOfRequests = map[string][]string{
+	"GET /app.js":      nil,
+	"DELETE /orders/1": {"init sends no DELETE requests"},
+	`POST /login {"email": "ann@shop.example", "password": "it's mine"}`: {
+		`[/login] [] {"email":"$value@example.com","password":"Sample-password-1"} []`,
+		`[/login] [] {"email":"ann@shop.example","password":"it's mine"} [its body]`,
+	},
+	`POST /login {"email": "{{E}}", "password": "{{P}}"}`: {
+		`[/login] [] {"email":"$value@example.com","password":"Sample-password-1"} []`,
+	},
+	"PUT /a/17\nAuthorization: Bearer a\nX-Tenant: a\nX-Pass-Along: opensesame\nUser-Agent: b": {
+		"[/a/{id} /a/17] [X-Tenant: a]  []",
+		"[/a/{id} /a/17] [X-Tenant: a X-Pass-Along: opensesame]  [its header X-Pass-Along]",
+		"[/a/{id} /a/17] [Authorization: Bearer a X-Tenant: a X-Pass-Along: opensesame]  " +
+			"[its header Authorization its header X-Pass-Along]",
+	},
+	"POST /a/{{a}}/:b/?q={}\nCookie: s={{S}}\nIdempotency-Key: 1\n\n" + `{"item_id": {{item}}}`: {
+		`[/a/{id}/{b}/?q=%7B%7D] [Idempotency-Key: $uuid] {"item_id":1} []`,
+	},
+	"POST /hooks/7c1e9a40b6d2f83501ce": {
+		"[/hooks/{id}] []  []",
+		"[/hooks/{id} /hooks/7c1e9a40b6d2f83501ce] []  [its URL]",
+	},
+	`POST /a {"card": "4000000000000002"}`: {`[/a] [] {"card":"4000000000000002"} [its body]`},
+	"POST /a ; name=\"password\"\r\n\r\nmine": {
+		"[/a] [] ; name=\"password\"\r\n\r\nSample-password-1 []",
+		"[/a] [] ; name=\"password\"\r\n\r\nmine [its body]",
+	},
+	`POST /a {"amount": {{sum}}}`:   {"it needs a value for sum"},
+	"POST /a\nX-Tenant: {{tenant}}": {"it needs a value for tenant"},
+	"POST /v{{version}}/a":          {"it needs a value for version"},
 }
 
-> {% client.global.set("token", response.body.token) %}
-
-###
-PUT {{orders}}/17
-    ?v=2
-Authorization: Bearer abcdefgh1234
-X-Trace: {{$uuid}}
-X-Tenant: a
-###
-DELETE {{orders}}/17
-`,
-	"curl": `Log in first:
-
-	TOKEN=$(curl -sS --json $'{"email": "ann@shop.example", "password": "it\'s mine"}' $API/login | jq -r .token)
-	$ curl -sXPUT -H 'Authorization: Bearer abcdefgh1234' \
-		--header "X-Tenant: a" -o out "localhost:8080/orders/17?v=2"
-	curl -X DELETE localhost:8080/orders/17; curl -F file=@a localhost/uploads
-`,
+func fromText(text string) ([]Route, []recording.Request) {
+	return FromRecording("file", []recording.Request{{Request: requests.Parse(text)}})
 }
 
-func TestRecordings(t *testing.T) {
-	want := []string{
-		`POST [/login] [] {"email":"$value@example.com","password":"Sample-password-1"} []`,
-		`POST [/login] [] {"email":"ann@shop.example","password":"it's mine"} [its body]`,
-		`PUT [/orders/{id}?v=2 /orders/17?v=2] [X-Tenant: a]  []`,
-		`PUT [/orders/{id}?v=2 /orders/17?v=2] [Authorization: Bearer abcdefgh1234 X-Tenant: a]  ` +
-			`[its header Authorization]`,
-	}
-	for format, text := range recordings {
-		for _, text := range []string{text, strings.ReplaceAll(text, "\n", "\r\n")} {
-			all, err := FromRecording("file", []byte(text))
-			var got []string
-			for _, r := range all {
-				got = append(got, fmt.Sprintf("%s %v %v %s %v", r.Method, r.Paths, r.Header, r.Body, r.Secrets))
-			}
-			if diff := cmp.Diff(want, got); diff != "" || err != nil {
-				t.Errorf("%s: %v\n%s", format, err, diff)
-			}
+func TestFormsOfRecordedRequests(t *testing.T) {
+	for text, want := range formsOfRequests {
+		var got []string
+		all, leftOut := fromText(text)
+		for _, r := range all {
+			got = append(got, fmt.Sprintf("%v %v %s %v", r.Paths, r.Header, r.Body, r.Secrets))
 		}
-	}
-}
-
-func TestBadRecordings(t *testing.T) {
-	for _, text := range []string{"", "Some notes.", `{"log": 1}`, `{}`, "curl 'localhost"} {
-		if all, err := FromRecording("file", []byte(text)); err == nil {
-			t.Errorf("%q gives %+v", text, all)
+		for _, r := range leftOut {
+			got = append(got, r.Problem.Error())
+		}
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("%s:\n%s", text, diff)
 		}
 	}
 }
 
 func FuzzRecording(f *testing.F) {
-	for _, text := range recordings {
-		f.Add([]byte(text))
+	for text := range formsOfRequests {
+		f.Add(text)
 	}
-	f.Fuzz(func(t *testing.T, text []byte) {
-		all, _ := FromRecording("file", text)
+	f.Fuzz(func(t *testing.T, text string) {
+		all, _ := fromText(text)
 		for _, r := range all {
-			if !strings.HasPrefix(r.Paths[0], "/") || strings.ContainsAny(strings.Join(r.Header, ""), "\r\n") {
-				t.Errorf("the route %+v", r)
+			if !strings.HasPrefix(r.Paths[0], "/") || recording.Variable.MatchString(r.Body) {
+				t.Errorf("the route is %+v", r)
 			}
 		}
 	})

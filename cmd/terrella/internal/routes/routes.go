@@ -4,6 +4,7 @@
 package routes
 
 import (
+	"fmt"
 	"maps"
 	"net/http"
 	"regexp"
@@ -62,12 +63,10 @@ func sorted(all []Route) []Route {
 }
 
 func unique(all []Route) (once []Route) {
+	seen := make(map[string]bool)
 	for _, r := range all {
-		same := func(o Route) bool {
-			return o.Method == r.Method && o.Paths[0] == r.Paths[0] && o.Body == r.Body &&
-				slices.Equal(o.Header, r.Header)
-		}
-		if !slices.ContainsFunc(once, same) {
+		if key := fmt.Sprintf("%s %q %q %q %q", r.Method, r.Paths[0], r.Header, r.Body, r.Secrets); !seen[key] {
+			seen[key] = true
 			once = append(once, r)
 		}
 	}

@@ -87,7 +87,7 @@ Exit codes:
 			if told.dir, told.files, err = initArguments(args); err != nil {
 				return err
 			}
-			if told.recorded, err = readRecordings(recordings); err != nil {
+			if told.recorded, err = readRecordings(cmd.OutOrStdout(), recordings); err != nil {
 				return err
 			}
 			if told.options, err = readOptions(options); err != nil {
@@ -108,7 +108,7 @@ Exit codes:
 	cmd.Flags().StringVar(&told.name, "file", "world_test.go", "the `name` of the test file to write")
 	cmd.Flags().BoolVar(&told.onlyPlan, "plan", false, "only show the plan, and change nothing")
 	cmd.Flags().StringArrayVar(&recordings, "requests", nil,
-		"also take requests from a recording: a HAR `file`, an .http file, or curl commands")
+		"also take requests from a recording: a HAR `file`, an .http file, a Postman collection, or curl commands")
 	cmd.Flags().StringArrayVar(&options, "with", nil,
 		"give the stack an `option` of package compose, as the test would have it")
 	console.WithJSON(cmd, &result)

@@ -1,11 +1,8 @@
 package setup
 
 import (
-	"path/filepath"
-
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/routes"
-	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/stackplan"
 )
 
@@ -44,28 +41,6 @@ func readOptions(texts []string) (all []stackplan.Option, _ error) {
 			return nil, console.Usage("--with is %q; %w", text, err)
 		}
 		all = append(all, option)
-	}
-	return all, nil
-}
-
-// largestRecording allows for the pictures that a browser records too.
-const largestRecording = 256 << 20
-
-// readRecordings returns the routes of the files of --requests.
-func readRecordings(files []string) (all []routes.Route, err error) {
-	for _, file := range files {
-		var more []routes.Route
-		text, err := outside.ReadFile(file, largestRecording)
-		if err == nil {
-			text, err = outside.Text(text)
-		}
-		if abs, _ := filepath.Abs(file); err == nil {
-			more, err = routes.FromRecording(abs, text)
-		}
-		if err != nil {
-			return nil, console.Usage("--requests %s: %v", file, err)
-		}
-		all = append(all, more...)
 	}
 	return all, nil
 }

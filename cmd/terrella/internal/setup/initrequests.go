@@ -3,6 +3,7 @@ package setup
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -161,19 +162,29 @@ func (s *stackTest) guessRequests(to io.Writer, servers []string) explore.Guesse
 	}
 }
 
-func readOpenAPI(file string, text []byte) ([]routes.Route, error) {
-	if path.Ext(file) != ".json" { // the main module has no library for YAML
-		reader, err := ownTool("sim/compose/reader", "reads compose files")
-		if err != nil {
+func readOpenAPI(file string, text []byte) (_ []routes.Route, err error) {
+	if path.Ext(file) != ".json" {
+		if text, err = throughReader("-yaml", string(text)); err != nil {
 			return nil, err
-		}
-		cmd, said := exec.Command(reader, "-yaml"), new(strings.Builder)
-		cmd.Stdin, cmd.Stderr = strings.NewReader(string(text)), said
-		if text, err = cmd.Output(); err != nil {
-			return nil, fmt.Errorf("%s", cmp.Or(strings.TrimSpace(said.String()), err.Error()))
 		}
 	}
 	return routes.FromOpenAPI(file, text)
+}
+
+// throughReader returns the JSON that the reader of compose files makes of a text. That program has the libraries for
+// YAML and for the shell, which the main module lacks.
+func throughReader(flag, text string) ([]byte, error) {
+	reader, err := ownTool("sim/compose/reader", "reads compose files")
+	if err != nil {
+		return nil, err
+	}
+	cmd, said := exec.Command(reader, flag), new(strings.Builder)
+	cmd.Stdin, cmd.Stderr = strings.NewReader(text), said
+	out, err := cmd.Output()
+	if err != nil {
+		return nil, errors.New(cmp.Or(strings.TrimSpace(said.String()), err.Error()))
+	}
+	return out, nil
 }
 
 // A probe has the results of a world in which the guesses were tried.
@@ -247,7 +258,7 @@ func (s *stackTest) take(to io.Writer, f explore.Findings) {
 	own := func(all []explore.Request) (taken []request) {
 		for _, r := range all {
 			if taken = append(taken, request{r, f.Requests[0].Server}); r.Secrets != nil {
-				fmt.Fprintf(to, "Warning: the test has a secret of %s, since %s %s does not work without it. "+
+				fmt.Fprintf(to, "Warning: the test may have a secret of %s, in %s %s. "+
 					"Look at %s before you commit it.\n", planner.Shown(r.File), r.Method,
 					outside.Line(strings.Split(r.Target, "?")[0]), source.List(r.Secrets))
 			}
