@@ -31,6 +31,21 @@ type Plan struct {
 	Unset    []string  `json:"-"` // the variables that the files use, and that nothing sets
 	Profiles []string  `json:"-"` // that would each add a service that is built from the repository
 	Database string    `json:"-"` // the first service that answers SQL
+
+	Omissions []Omission `json:"-"`
+}
+
+// An Omission is something that the team's stack may have, and that a world would lack or replace.
+type Omission struct {
+	Service string // "" if it is about none
+	Text    string
+	// Options would bring it back together. The directory of a package is absolute in them.
+	Options []Option
+	// Variable is the name of one that needs a value, or "".
+	Variable string
+	// Absent says that it is a service which another compose file may have, and Built that the image which Docker
+	// builds would have it.
+	Absent, Built bool
 }
 
 // A Service is one of the compose file, or a program beside them.

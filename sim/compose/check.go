@@ -32,7 +32,9 @@ func (o *options) choose(all []*service) (*choice, error) {
 	}
 	all = slices.DeleteFunc(slices.Clone(all), o.skips)
 	r.needed = func(s *service) bool {
-		return slices.ContainsFunc(all, func(user *service) bool { return user.mayBeOwnCode() && user.uses(s) })
+		return slices.ContainsFunc(all, func(user *service) bool {
+			return user.mayBeOwnCode() && (user.uses(s) || slices.Contains(user.MayMention, s.Name))
+		})
 	}
 	for _, s := range all {
 		switch _, replaced := o.replaced[s.Name]; {

@@ -40,6 +40,8 @@ type reading struct {
 	dir     string  // of the test; "" for the working directory
 	offers  []offer // that the cache has
 	lacking []offer // that it has not, and a failure file names
+
+	forPlan bool // of terrella init, and not for a world
 }
 
 // File adds a compose file, as a further -f does. The override file is then not read by itself.

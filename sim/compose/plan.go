@@ -60,7 +60,7 @@ func makePlan(q stackplan.Request) (*stackplan.Plan, error) {
 		list = append(list, option)
 	}
 	o := optionsOf(q.Files[0], list)
-	o.dir = q.Dir
+	o.dir, o.forPlan = q.Dir, true
 	// All is read anew, since init may have pulled images or generated files meanwhile.
 	image.Forget()
 	p := o.prepare()
@@ -78,6 +78,7 @@ func makePlan(q stackplan.Request) (*stackplan.Plan, error) {
 	for i := range plan.Problems {
 		plan.Problems[i].Text = known.Mask(plan.Problems[i].Text)
 	}
+	plan.Omissions = s.omissions(known)
 	for i := range c.notes {
 		c.notes[i] = known.Mask(c.notes[i])
 	}

@@ -71,6 +71,9 @@ func (r reading) read() (*stack.Stack, error) {
 			args = append(args, "-offer="+string(text))
 		}
 	}
+	if r.forPlan {
+		args = append(args, "-omissions")
+	}
 	args = append(args, "-known="+strings.Join(knownImages(), " "), "--")
 	for _, f := range r.files {
 		args = append(args, r.path(f))
@@ -132,13 +135,14 @@ func (r reading) testVariables() (env []string, err error) {
 
 // A project is what reading has come to. All worlds of a process share it.
 type project struct {
-	services []*service
-	inactive []stack.Service
-	notes    []string
-	settings []string
-	unset    []string
-	err      error
-	told     sync.Map // notes
+	services  []*service
+	inactive  []stack.Service
+	notes     []string
+	settings  []string
+	unset     []string
+	omissions []stack.Omission
+	err       error
+	told      sync.Map // notes
 }
 
 var projects sync.Map // by how they are read
@@ -174,6 +178,7 @@ func (r reading) prepare() *project {
 			}
 		}
 		p.inactive, p.notes, p.settings, p.unset = s.Inactive, s.Notes, s.Settings, s.Unset
+		p.omissions = s.Omissions
 		for _, o := range r.lacking {
 			p.notes = append(p.notes, fmt.Sprintf("%s: the failure was found on the image %s, which the cache "+
 				"lacks, so its Dockerfile is followed instead; build the image, and run `%s`",

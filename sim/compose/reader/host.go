@@ -95,6 +95,7 @@ func (p *project) onHost(dir string, others []stack.Service) stack.Service {
 	}
 	s := p.newOnHost(name, cmp.Or(root, dir), others, unread)
 	s.runOnHost(dir, nil)
+	s.mayMention(others)
 	for _, other := range others {
 		// A migration has to be done before the other programs start. They start together, since they may need each
 		// other.

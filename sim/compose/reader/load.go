@@ -45,7 +45,9 @@ func load(o options) (*project, error) {
 		dir = filepath.Dir(first)
 	}
 	var notes []string
+	sample := "" // that stands in for .env
 	if own := filepath.Join(dir, ".env"); len(o.envFiles) == 0 {
+		sample = sampleOf(own)
 		own = orSample(own, &notes)
 		if info, err := os.Stat(own); err == nil && !info.IsDir() {
 			o.envFiles = []string{own}
@@ -74,7 +76,7 @@ func load(o options) (*project, error) {
 	if len(o.profiles) == 0 {
 		o.profiles = strings.Fields(strings.ReplaceAll(env["COMPOSE_PROFILES"], ",", " "))
 	}
-	unset := map[string]bool{}
+	unset, defaults, fromTest := map[string]bool{}, map[string]string{}, types.NewMapping(o.env)
 	loaded, err := loader.LoadWithContext(context.Background(), details, func(l *loader.Options) {
 		name, given := env["COMPOSE_PROJECT_NAME"], true
 		if name == "" {
@@ -92,6 +94,9 @@ func load(o options) (*project, error) {
 					strings.Contains(text, name+"-}")
 				if _, ok := lookUp(name); !ok && !optional && name != "GOPATH" && name != "HOME" {
 					unset[name] = true
+				}
+				if _, given := fromTest[name]; !given && sample != "" && v.DefaultValue != "" {
+					defaults[name] = v.DefaultValue
 				}
 			}
 			return template.Substitute(text, func(name string) (string, bool) {
@@ -116,6 +121,7 @@ func load(o options) (*project, error) {
 			}
 		}
 	}
+	omissions := slices.Concat(absentDependencies(loaded), replacedDefaults(filepath.Base(sample), defaults, env))
 	if err := check(loaded); err != nil {
 		return nil, fmt.Errorf("%s: %w", files[0], err)
 	}
@@ -123,6 +129,7 @@ func load(o options) (*project, error) {
 		return nil, fmt.Errorf("%s: %w", files[0], err)
 	}
 	p := newProject(loaded)
+	p.omissions = omissions
 	p.notes, p.programs, p.envFiles = notes, o.programs, o.envFiles
 	p.answers, p.offers, p.unset = o.answers, o.offers, slices.Sorted(maps.Keys(unset))
 	for _, a := range o.answers {

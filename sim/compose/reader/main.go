@@ -3,6 +3,7 @@
 //	reader [-profile NAME]... [-env NAME=value]... [-env-file FILE]... [-known IMAGES] [-program DIR]... FILE|DIR [MORE FILES]
 //
 // The flag -answers takes a list of stack.Answer as JSON, and each -offer takes one stack.Offer.
+// With -omissions it also lists what a plan has to ask about.
 // With -yaml it only turns the YAML on its standard input into JSON, so that terrella init can read OpenAPI files.
 // With -curl it prints the curl commands of the text on its standard input, also for terrella init.
 // With -dotenv its arguments are directories, and it prints the variables of the first .env in them as a list.
@@ -46,7 +47,7 @@ func run(args []string, out io.Writer) error {
 	flags := flag.NewFlagSet("reader", flag.ContinueOnError)
 	flags.SetOutput(io.Discard)
 	onlyYAML, onlyDotenv := flags.Bool("yaml", false, ""), flags.Bool("dotenv", false, "")
-	onlyCurl := flags.Bool("curl", false, "")
+	onlyCurl, withOmissions := flags.Bool("curl", false, ""), flags.Bool("omissions", false, "")
 	flags.Func("profile", "", func(name string) error {
 		o.profiles = append(o.profiles, name)
 		return nil
@@ -94,10 +95,14 @@ func run(args []string, out io.Writer) error {
 	if err != nil {
 		return err
 	}
+	result := p.stack()
+	if *withOmissions {
+		result.Omissions = p.allOmissions()
+	}
 	encoder := json.NewEncoder(out)
 	encoder.SetIndent("", "\t")
 	encoder.SetEscapeHTML(false)
-	return encoder.Encode(p.stack())
+	return encoder.Encode(result)
 }
 
 func printCurl(in io.Reader, out io.Writer) error {

@@ -32,6 +32,7 @@ type project struct {
 	images   map[string]*image.Image
 	building map[string]bool
 
+	omissions  []stack.Omission   // that loading has shown
 	repository func() *repository // that the files lie in
 }
 

@@ -55,15 +55,20 @@ func (s *service) start() {
 		if !runsGo && (s.image.Plain || s.Entrypoint != nil) || s.lacksCommand(m) {
 			s.problem("", "%s", text)
 		} else {
-			s.note("%s", text)
+			s.noteUnbuilt(text)
 		}
 	}
 	for _, text := range m.Log.Notes {
 		s.note("%s", text)
 	}
 	if len(m.Log.Skipped) > 0 {
-		s.note("files that these commands would make or change are missing: %s", some(m.Log.Skipped))
+		s.noteUnbuilt("files that these commands would make or change are missing: " + some(m.Log.Skipped))
 	}
+}
+
+func (s *service) noteUnbuilt(text string) {
+	s.note("%s", text)
+	s.Unbuilt = append(s.Unbuilt, text)
 }
 
 func isGo(step stack.Step) bool { return step.Program != "" }

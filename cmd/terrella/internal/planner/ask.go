@@ -32,7 +32,7 @@ func (s *Stack) Ask(t Terminal) {
 			s.Show(t.Out)
 		}
 		i := slices.IndexFunc(s.Questions, func(q Question) bool {
-			return (q.Blocks || q.asked) && !slices.Contains(left, q.Text)
+			return (q.Blocks || q.Omits) && !slices.Contains(left, q.Text)
 		})
 		var q Question
 		if i >= 0 {

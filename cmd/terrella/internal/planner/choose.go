@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/tree"
+	"github.com/terrella-go/terrella/internal/stackplan"
 )
 
 // mostPlans is how many choices of compose files get a plan.
@@ -33,6 +34,11 @@ func (s *Stack) Choose() error {
 	for _, file := range first.Others {
 		if !tree.IsForOtherUses(file, s.Top) {
 			try(file)
+		}
+	}
+	if slices.ContainsFunc(first.Plan.Omissions, func(o stackplan.Omission) bool { return o.Absent }) {
+		for _, file := range first.Others {
+			try(append(slices.Clip(first.Files), file)...)
 		}
 	}
 	// Files in one directory may belong together, as one with the servers and one with the programs do.

@@ -18,11 +18,12 @@ type Question struct {
 	Service string `json:"service,omitempty"`
 	Text    string `json:"text"`
 	// Blocks says that no world can start until it is answered.
-	Blocks  bool     `json:"blocks"`
+	Blocks bool `json:"blocks"`
+	// Omits says that it is about something that the plan leaves out or replaces.
+	Omits   bool     `json:"omits,omitempty"`
 	Answers []Answer `json:"answers,omitempty"`
 
 	ofCode   bool   // it is about source that is missing
-	asked    bool   // a terminal stops for it, even if it does not block
 	variable string // that a plain text would be the value of, or ""
 	weight   int    // by how much it makes the plan less complete
 }
@@ -71,6 +72,9 @@ func (s *Stack) questions() (all []Question) {
 	for _, p := range s.Plan.Problems {
 		all = append(all, s.aboutProblem(p))
 	}
+	for _, o := range s.Plan.Omissions {
+		all = append(all, s.aboutOmission(o)...)
+	}
 	var code sources
 	for _, one := range s.own() {
 		all = append(all, code.questionsAbout(one, s.Files != nil)...)
@@ -78,15 +82,16 @@ func (s *Stack) questions() (all []Question) {
 	for _, o := range s.Guessed {
 		if o.pull != "" {
 			all = append(all, Question{
-				Service: o.Args[0], Answers: []Answer{pull(o.pull)}, asked: true, weight: lackingWeight,
-				Text: o.Args[0] + " is left out, since the cache lacks its image, and none of your programs names it",
+				Service: o.Args[0], Answers: []Answer{pull(o.pull)}, Omits: true, weight: lackingWeight,
+				Text: o.Args[0] + " is left out, since the cache lacks its image, " +
+					"and no setting of your programs is known to name it",
 			})
 		}
 	}
 	for _, name := range s.Plan.Unset {
 		all = append(all, Question{
 			Text:    fmt.Sprintf("the variable %s is not set, so the compose file gets an empty text for it", name),
-			Answers: []Answer{with("Variable", name, "VALUE")}, asked: true, variable: name, weight: lackingWeight,
+			Answers: []Answer{with("Variable", name, "VALUE")}, Omits: true, variable: name, weight: lackingWeight,
 		})
 	}
 	for _, one := range s.own() {
@@ -119,11 +124,7 @@ func (s *Stack) aboutProblem(p stackplan.Problem) Question {
 		q.Answers = append(q.Answers, copyOf(sample))
 	}
 	if p.Built {
-		args := []string{"--built"}
-		for _, file := range s.Files {
-			args = append(args, "-f", relative(file))
-		}
-		q.Answers = append(q.Answers, pull(args...))
+		q.Answers = append(q.Answers, s.pullBuilt())
 	}
 	if p.Option.Name != "" {
 		q.Answers = append(q.Answers, with(p.Option.Name, p.Option.Args...))
@@ -131,8 +132,44 @@ func (s *Stack) aboutProblem(p stackplan.Problem) Question {
 	return q
 }
 
+// pullBuilt returns the answer that takes the images which the team has built.
+func (s *Stack) pullBuilt() Answer {
+	args := []string{"--built"}
+	for _, file := range s.Files {
+		args = append(args, "-f", relative(file))
+	}
+	return pull(args...)
+}
+
+// aboutOmission returns a question, unless the test has all options that would answer it.
+func (s *Stack) aboutOmission(o stackplan.Omission) []Question {
+	q := Question{Service: o.Service, Text: o.Text, Omits: true}
+	for _, option := range o.Options {
+		args := slices.Clone(option.Args)
+		if slices.Contains(s.Mains, args[0]) {
+			args[0] = s.Program(args[0])
+		}
+		if !s.Has(option.Name, args...) {
+			q.Answers = append(q.Answers, with(option.Name, args...))
+		}
+	}
+	switch {
+	case len(q.Answers) > 1:
+		q.Text += ". To do the same, take all of these options"
+	case o.Options != nil && q.Answers == nil:
+		return nil
+	case o.Options == nil && o.Variable != "":
+		q.Answers, q.variable = []Answer{with("Variable", o.Variable, "VALUE")}, o.Variable
+	case o.Built:
+		q.Answers = []Answer{s.pullBuilt()}
+	case o.Absent:
+		q.weight = lackingWeight
+	}
+	return []Question{q}
+}
+
 func aboutSample(one stackplan.Service) Question {
-	q := Question{Service: one.Name, asked: true}
+	q := Question{Service: one.Name, Omits: true}
 	q.Text = fmt.Sprintf("%s gets %s, but no .env, which it may read", one.Name, one.Sample)
 	if !hasDotenv(filepath.Dir(one.Sample)) { // else .dockerignore leaves it out
 		q.Answers = []Answer{copyOf(one.Sample)}
@@ -171,7 +208,7 @@ func aboutHosts(one stackplan.Service) (all []Question) {
 			where = h.Setting
 		}
 		if h.Meant != "" {
-			own := Question{Service: one.Name, weight: lackingWeight, Text: fmt.Sprintf(
+			own := Question{Service: one.Name, Omits: true, weight: lackingWeight, Text: fmt.Sprintf(
 				"%s has %s in %s, with the port of %s. In a container that name leads to the container itself",
 				one.Name, h.Name, where, h.Meant)}
 			if h.Setting != "" {
@@ -183,6 +220,7 @@ func aboutHosts(one stackplan.Service) (all []Question) {
 		// A name with a dot is one of the internet, which no compose file would have.
 		if names = append(names, fmt.Sprintf("%s (in %s)", h.Name, where)); !strings.Contains(h.Name, ".") {
 			q.weight += lackingWeight
+			q.Omits = true
 		}
 	}
 	if names != nil {
@@ -195,7 +233,7 @@ func aboutHosts(one stackplan.Service) (all []Question) {
 // aboutMains asks which programs are services if init has guessed several, and names those that don't run.
 func (s *Stack) aboutMains() (all []Question) {
 	if guessed := filter(s.Guessed, func(o Option) bool { return o.Name == "Program" }); len(guessed) > 1 {
-		q := Question{asked: true, Text: "the compose file starts none of your programs, so all that look like " +
+		q := Question{Omits: true, Text: "the compose file starts none of your programs, so all that look like " +
 			"services run beside it, without arguments. If you name some, only those run"}
 		for _, o := range guessed {
 			q.Answers = append(q.Answers, with(o.Name, o.Args...))
@@ -211,7 +249,7 @@ func (s *Stack) aboutMains() (all []Question) {
 		if !slices.Contains(unused, dir) {
 			continue
 		}
-		q.Answers, q.asked = append(q.Answers, with("Setup", s.Program(dir))), true
+		q.Answers, q.Omits = append(q.Answers, with("Setup", s.Program(dir))), true
 	}
 	return append(all, q)
 }

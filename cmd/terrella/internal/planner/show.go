@@ -147,14 +147,28 @@ func placeOf(one stackplan.Service) string {
 	return fmt.Sprintf("It starts in %s, and has %s.", one.Dir, strings.Join(with, ", and "))
 }
 
+const (
+	minorHeading     = "This is worth a look:"
+	omissionsHeading = "The plan leaves out or replaces the following. Can your programs do without it?"
+	blockingHeading  = "No world can start until this is settled. Choose one of the lines for each point:"
+)
+
+func (q Question) heading() string {
+	switch {
+	case q.Blocks:
+		return blockingHeading
+	case q.Omits:
+		return omissionsHeading
+	}
+	return minorHeading
+}
+
 // ShowQuestions prints them, each with the flags and commands that answer it.
 func (s *Stack) ShowQuestions(to io.Writer) {
-	for _, blocks := range []bool{false, true} {
-		questions := filter(s.Questions, func(q Question) bool { return q.Blocks == blocks })
-		if questions != nil && blocks {
-			fmt.Fprintln(to, "\nNo world can start until this is settled. Choose one of the lines for each point:")
-		} else if questions != nil {
-			fmt.Fprintln(to, "\nThis is open, but may not matter:")
+	for _, heading := range []string{minorHeading, omissionsHeading, blockingHeading} {
+		questions := filter(s.Questions, func(q Question) bool { return q.heading() == heading })
+		if questions != nil {
+			fmt.Fprintln(to, "\n"+heading)
 		}
 		for _, q := range questions {
 			say(to, "  ", "- %s.", q.Text)

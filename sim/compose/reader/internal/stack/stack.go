@@ -13,6 +13,20 @@ type Stack struct {
 	Notes    []string  // like those of a service, but about the whole file
 	Settings []string  // that may hold secrets; see control.World.AddSettings
 	Unset    []string  // the variables that the file uses, and that nothing sets
+	// Omissions are listed only on request.
+	Omissions []Omission `json:",omitempty"`
+}
+
+// An Omission is something that the team's stack may have, and that a world lacks or replaces.
+type Omission struct {
+	Service string // "" if it is about none
+	Text    string // a sentence without a full stop
+	// Options would bring it back. Each is a name followed by the arguments, in which a package is absolute.
+	Options [][]string
+	// Variable is the name of one that needs a value, or "".
+	Variable string
+	// Absent says that it is a service, which another compose file may have.
+	Absent bool
 }
 
 // A Service is one of a compose file. Its fields hold what the compose file, the Dockerfile and the
@@ -62,6 +76,10 @@ type Service struct {
 	Address  string    // a fixed IPv4 address, or ""
 	Mappings []Mapping // the TCP ports that it publishes
 	Mentions []string  // the other services that its settings name as hosts
+	// MayMention are those that the files of its module name, if it runs on the host. It may not read those files.
+	MayMention []string `json:",omitempty"`
+	// Unbuilt are those of its notes that tell of steps of its build which were not followed.
+	Unbuilt []string `json:",omitempty"`
 
 	Hostname string   // "" for the node's name
 	Aliases  []string // further names: aliases, container_name, hostname and the links of others

@@ -1,0 +1,55 @@
+package compose
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/terrella-go/terrella/internal/base/secrets"
+	"github.com/terrella-go/terrella/internal/stackplan"
+	"github.com/terrella-go/terrella/sim/internal/stack"
+)
+
+// omissions returns what a plan leaves out or replaces, as far as that concerns the services that run.
+func (s *Stack) omissions(known *secrets.Set) (all []stackplan.Omission) {
+	runs := slices.DeleteFunc(slices.Clone(s.choice.chosen), func(one *service) bool { return s.choice.sides[one] != nil })
+	for _, o := range s.project.omissions {
+		if o.Service == "" || slices.ContainsFunc(runs, func(one *service) bool { return one.Name == o.Service }) {
+			all = append(all, masked(o, known))
+		}
+	}
+	asked := make(map[string]bool) // several services may have one Dockerfile
+	for _, one := range runs {
+		for _, note := range one.Unbuilt { // it is not among the notes of a service that runs on its built image
+			if one.mayBeOwnCode() && slices.Contains(one.Notes, note) && !asked[note] {
+				asked[note] = true
+				text := known.Mask(one.Name + ": " + note)
+				all = append(all, stackplan.Omission{Service: one.Name, Text: text, Built: true})
+			}
+		}
+		for _, other := range s.project.services {
+			if s.choice.sides[other] == unneeded && other.side == nil && slices.Contains(one.MayMention, other.Name) {
+				all = append(all, stackplan.Omission{
+					Service: other.Name, Options: []stackplan.Option{stackplan.Call("Images", other.Name)},
+					Text: fmt.Sprintf("%s is left out, although a file of settings that %s may read names it", other.Name, one.Name),
+				})
+			}
+		}
+	}
+	// The plan need not say as a note what it asks.
+	s.choice.notes = slices.DeleteFunc(s.choice.notes, func(note string) bool {
+		return slices.ContainsFunc(all, func(o stackplan.Omission) bool { return o.Text == known.Mask(note) })
+	})
+	return all
+}
+
+// masked returns an omission without secrets. It has no options if any of them would show one.
+func masked(o stack.Omission, known *secrets.Set) stackplan.Omission {
+	out := stackplan.Omission{Service: o.Service, Text: known.Mask(o.Text), Variable: o.Variable, Absent: o.Absent}
+	isSecret := func(arg string) bool { return known.FindInField(o.Variable, arg) != nil }
+	if out.Text == o.Text && !slices.ContainsFunc(slices.Concat(o.Options...), isSecret) {
+		for _, words := range o.Options {
+			out.Options = append(out.Options, stackplan.Call(words[0], words[1:]...))
+		}
+	}
+	return out
+}
