@@ -25,6 +25,7 @@ var handles = map[string]string{
 // doors are the functions that may use handles, with the reason. A name stands for all that is in it.
 var doors = []struct{ why, functions string }{
 	{"it is the door for what others have written", "internal/base/outside"},
+	{"it confines a recording to the directory that the user has named", "cmd/terrella/internal/setup.readRecording"},
 	{"it is the door for what is written", "internal/base/wholefile"},
 	{"its files are the toolchain's, in a folder of the cache that internal/base/cache checks", "internal/base/cache internal/toolchain internal/reexec"},
 	{"it writes its log where the process was told to, and only lists the directories of others", "internal/base/inputs"},

@@ -27,13 +27,16 @@ var (
 	call       = regexp.MustCompile("((?:\"?\\$\\(|\\(|`)? *\\bcurl(?:\\.exe)?)\\s+(?:[-'\"$\\\\^`{]|\\S*[/:])")
 )
 
+// continuation matches the end of a line that is meant to go on, although copying has added spaces to it.
+var continuation = regexp.MustCompile(`( [\\^])[ \t]+\n`)
+
 // effort limits the bytes that are parsed and expanded, as a multiple of the text's length. Without that, many quotes
 // that never end would take quadratic time.
 const effort, leastEffort = 16, 16 << 20
 
 // Find returns the commands of a text, in order.
 func Find(text string) ([]Command, error) {
-	text = strings.ReplaceAll(text, "\r\n", "\n")
+	text = continuation.ReplaceAllString(strings.ReplaceAll(text, "\r\n", "\n"), "$1\n")
 	s := newShell(max(effort*len(text), leastEffort))
 	for s.line = 1; text != ""; {
 		line, _, _ := strings.Cut(text, "\n")

@@ -17,6 +17,7 @@ var texts = []struct{ text, want string }{
 	{`curl ^"h/a?b=^%^20^&c^" ^` + "\n" + ` -d ^"^{^\^"n^\^":^` + "\n\n" + `2^}^" &` + "\n" + `curl ^"h/b^"`,
 		"1 h/a?b=%20&c|-d|{\"n\":\n2}; 5 h/b"},
 	{`curl.exe "h/a" ^` + "\n" + ` -d "{""n"":""^\n""}"`, `1 h/a|-d|{"n":"^\n"}`},
+	{"curl h/a \\ \n -d b\ncurl h/c ^ \n -d e", "1 h/a|-d|b; 3 h/c|-d|e"},
 	{"curl h/<id>/pay\ncurl h/{1..999999999}\ncurl 'h/a\ncurl h/b", "1 problem; 2 problem; 3 problem; 4 h/b"},
 }
 
