@@ -150,8 +150,7 @@ func (c serialControl) Report(v serial.Verdict, waited string) {
 			return
 		}
 		if found.Kind == worker.OverlappingResponses {
-			w.Accept(found.Kind, "a warning: the data is right, "+
-				"but the responses to two requests at once are those of no serial order")
+			w.Accept(found.Kind, "a warning: the data is right, but a response has seen other work that went on meanwhile")
 		}
 		w.failWith(&failure{
 			property: found.Kind, message: found.Message(waited), site: place.Caller(),

@@ -125,6 +125,13 @@ func (f *Fault) Sweepable() bool { return f.When.Edge != 0 || f.Kind == jump || 
 // Hangs reports whether a fault of a sweep leaves a call without any result, until a timeout ends it.
 func (f *Fault) Hangs() bool { return f.Kind == stall || f.Kind == "pause" || f.Kind == "forget-conns" }
 
+// outage is the kind by which a sweep has all requests to a peer fail at once, and for some time. Many libraries
+// retry after a single reset, so that the program never sees that error.
+const outage = "resets"
+
+// IsOutage reports whether a fault of a sweep is such a one.
+func (f *Fault) IsOutage() bool { return f.Kind == outage }
+
 // sweptFaults returns the faults that can happen at some calls, as far as their storms allow them.
 func (in *Injector) sweptFaults(calls []*surveyedCall) (list []SweptFault) {
 	for _, c := range calls {
@@ -153,7 +160,10 @@ func (in *Injector) sweptFault(c *surveyedCall, st *sweepStrike) (f SweptFault, 
 		return f, false
 	}
 	f.Fault = Fault{Kind: kinds[i], Inject: g.call, Groups: [][]string{{c.Node}}}
-	if f.Spec().Victims == Pair {
+	if f.Kind == outage {
+		f.Amount = ratio.Most
+	}
+	if f.Spec().Victims == Pair || f.Kind == outage {
 		if c.peer == c.Node || !slices.Contains(in.cluster.Machines(), c.peer) {
 			return f, false
 		}

@@ -23,6 +23,8 @@ type RequestFault struct {
 	Writes, Later bool
 	// Awaited says that the client has no response yet.
 	Awaited bool
+	// Volatile says that it crashes a server which need not keep what it has confirmed, such as a cache.
+	Volatile bool
 }
 
 // These are the faults for the calls that write, and for all others. A process that dies before a
@@ -38,6 +40,7 @@ var (
 	}
 	strikesAtAll = []sweepStrike{
 		{Fails, "reset-conns", AtStart, "request", false},
+		{Fails, outage, AtStart, "request", false},
 		{Fails, "short-write disk-full", AtStart, "write", false},
 		{Fails, "fsync-error", AtStart, "sync", false},
 		{StandsStill, stall, AtStart, "write sync rename remove request send", false},
@@ -51,7 +54,8 @@ func (in *Injector) requestFaults() (list []RequestFault) {
 	}
 	writes, later := in.writeDetector(), false
 	seen := make(map[string]int)
-	for _, c := range representatives(in.workingCalls(writes), writes) {
+	calls := representatives(in.workingCalls(writes), writes)
+	for _, c := range calls {
 		step := stepOf(c, writes(c))
 		seen[step]++
 		strikes := strikesAtAll
@@ -67,6 +71,31 @@ func (in *Injector) requestFaults() (list []RequestFault) {
 			}
 		}
 		later = later || writes(c)
+	}
+	onlyReads := func(c *surveyedCall) bool { return !writes(c) }
+	return append(list, in.serverCrashes(slices.DeleteFunc(calls, onlyReads))...)
+}
+
+// serverCrashes returns a power failure for each server that has confirmed a write without syncing it. That comes
+// when the program has relied on the write, by responding to its client or by writing elsewhere.
+func (in *Injector) serverCrashes(writes []*surveyedCall) (list []RequestFault) {
+	latest := make(map[string]*surveyedCall) // by node
+	for _, c := range writes {
+		before := latest[c.Node]
+		latest[c.Node] = c
+		if before == nil || before.Kind != site.Request || before.synced || before.peer == c.peer {
+			continue
+		}
+		server := before.peer
+		f, ok := in.sweptFault(c, &sweepStrike{effect: Dies, kinds: "crash", edge: AtEnd})
+		f.Groups = [][]string{{server}}
+		isProgram := slices.ContainsFunc(writes, func(other *surveyedCall) bool { return other.Node == server })
+		if ok && !isProgram && slices.Contains(c.storm.names, server) && c.storm.affords(in.sites.struck, f.Fault) {
+			list = append(list, RequestFault{
+				SweptFault: f, Site: c.site.site(c.site.path), Key: hash(stepOf(c, true) + server),
+				Writes: true, Later: true, Volatile: !slices.Contains(in.Transactional, server),
+			})
+		}
 	}
 	return list
 }

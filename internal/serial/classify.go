@@ -3,6 +3,7 @@ package serial
 import (
 	"math/big"
 	"slices"
+	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/serial/compare"
@@ -16,7 +17,7 @@ func (j *judge) findings(got state.State) []Finding {
 	all := j.diff(got, nearest)
 	if overruled := j.overruled(nearest, Accepted); all == nil || overruled != nil && j.concurrent() {
 		kind, responses := worker.NoSerialOrder, j.diffWithResponses(got, nearest)
-		if all == nil && j.mayOverlap(overruled, responses) {
+		if all == nil && (j.mayOverlap(overruled, responses) || j.showsProgress(responses)) {
 			kind = worker.OverlappingResponses
 		}
 		f := j.finding(kind, got, responses, "")
@@ -72,6 +73,32 @@ func (j *judge) partDone(got state.State, undone []compare.Difference) []compare
 func (j *judge) mayOverlap(overruled []Call, all []compare.Difference) bool {
 	steps := j.history.Scenario.Steps
 	return j.concurrent() && all[0].Link == nil && (overruled == nil || steps[0] == steps[1])
+}
+
+// showsProgress reports whether responses differ only in that they are ahead. A handler that is held up may
+// read its order back when that has been shipped already. Each such field has the value that the request's work
+// leaves in a column of the same name.
+func (j *judge) showsProgress(responses []compare.Difference) bool {
+	field := func(column string) string {
+		return strings.ToLower(strings.ReplaceAll(column[strings.LastIndexByte(column, '.')+1:], "_", ""))
+	}
+	final := make(map[state.Cell]bool)
+	for _, step := range j.history.Scenario.Steps {
+		for _, e := range j.study().effects[step.Request] {
+			if e.Got == nil {
+				continue
+			}
+			for _, c := range e.Got.Masked {
+				final[state.Cell{Column: field(c.Column), Value: c.Value}] = true
+			}
+		}
+	}
+	return !slices.ContainsFunc(responses, func(d compare.Difference) bool {
+		return d.Columns == nil || d.Link != nil || slices.ContainsFunc(d.Columns, func(column string) bool {
+			value, _ := d.Got.Masked.Value(column)
+			return !compare.IsSet(value) || !final[state.Cell{Column: field(column), Value: value}]
+		})
+	})
 }
 
 // concurrent reports whether the scenario has two writes.

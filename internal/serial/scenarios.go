@@ -58,9 +58,11 @@ func (s *Spec) Scenarios() (all []worker.Scenario) {
 			named.Requests, routes = append(named.Requests, s.Requests[i].Name), append(routes, s.Requests[i].Route)
 		}
 		sc, _ := s.Resolve(named) // it has names of the test
+		// Two requests for one row may wait for its lock, and so avoid a race that those for different rows have.
+		data := fmt.Sprint(overlap, requests[0] == requests[len(requests)-1])
 		all = append(all, worker.Scenario{
 			Scenario: named, Overlap: overlap, Settle: sc.Settle,
-			Opening: fmt.Sprint(sc.Setup, sc.Steps[0]), Code: fmt.Sprint(named.Timing, routes, named.OtherValue),
+			Opening: fmt.Sprint(sc.Setup, sc.Steps[0]), Code: fmt.Sprint(named.Timing, routes, named.OtherValue, data),
 		})
 	}
 	addPair := func(overlap worker.Overlap, otherValue bool, a, b int) {

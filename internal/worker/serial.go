@@ -47,7 +47,7 @@ type Scenario struct {
 	plan.Scenario
 	// Opening is the same for scenarios whose worlds are the same until a fault begins.
 	Opening string `json:"opening"`
-	// Code is the same for scenarios that differ only in the data of their requests.
+	// Code is the same for scenarios that differ only in the data of their requests, and share it in the same way.
 	Code    string  `json:"code"`
 	Overlap Overlap `json:"overlap,omitempty"`
 	// Settle is how long the work of a request takes at most.

@@ -18,6 +18,7 @@ import (
 	"github.com/terrella-go/terrella/sim/compose"
 	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/services"
+	"github.com/terrella-go/terrella/sim/workload"
 )
 
 // These tests show what workload.Serial sees of each kind of store.
@@ -79,6 +80,23 @@ func TestTablesOfPostgresBehindAPassword(t *testing.T) {
 			wantTables(w, "t[] [[{n 1}]]")
 		})
 	}
+}
+
+func TestSerialFindsACommitThatIsNotSynced(t *testing.T) {
+	needPostgres(t)
+	long(t)
+	sim.Config{Planted: true, Expect: "^lost effect: log lacks a row"}.Test(t, func(w *sim.World) {
+		db := services.Postgres(w, "db", schema, services.Setting("synchronous_commit", "off"))
+		w.Node("api", func(context.Context, *sim.Node) error {
+			return http.ListenAndServe(":80", http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
+				if _, err := once(db, "insert into log values (%s)", r.URL.Path[1:]); err != nil {
+					out.WriteHeader(http.StatusServiceUnavailable)
+				}
+			}))
+		})
+		workload.Run(w, workload.System[*workload.HTTP]{Servers: []string{"api"}, Connect: workload.ConnectHTTP},
+			workload.Serial[*workload.HTTP]{Requests: []string{"POST /$number"}})
+	})
 }
 
 func TestTablesOfMariaDB(t *testing.T) {

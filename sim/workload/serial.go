@@ -36,7 +36,7 @@ import (
 //   - "refused but applied": a refused request has its effect.
 //   - "no serial order": the result is wrong in another way, as after a lost update.
 //   - "stale read": a GET request returns an old result for minutes.
-//   - "overlapping responses": only the responses to two requests at once differ. This is a warning.
+//   - "overlapping responses": only a response differs, since other work went on meanwhile. This is a warning.
 //   - "no recovery": a final request fails after healing.
 //
 // Serial injects its own faults, so the test does not call World.Inject, and gives Run no other workload. Each world

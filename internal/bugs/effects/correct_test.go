@@ -122,3 +122,20 @@ func TestRepeatsThatAreHarmless(t *testing.T) {
 	})
 	s.test(t, `^partial effect: POST pay.example/events lacks a row`)
 }
+
+func TestResponseThatIsAhead(t *testing.T) {
+	s := shop{work: leasing(10*time.Second, ship), status: func(db *database, key string) (status string) {
+		for db.do(func(d *data) { status = d.place(key).Status }) != nil {
+			time.Sleep(3 * time.Second)
+		}
+		return status
+	}}
+	s.test(t, "")
+	s.status = func(db *database, _ string) string {
+		if db.do(func(*data) {}) != nil {
+			return "cancelled"
+		}
+		return "placed"
+	}
+	s.test(t, `^no serial order: status of response .* is cancelled`)
+}

@@ -167,3 +167,22 @@ func TestReplicasThatStartTogether(t *testing.T) {
 		}
 	}}.test(t, `^partial effect: POST pay.example/v1/charges lacks a row`)
 }
+
+// Two orders for one product wait for its lock, so only those for different products can race.
+func TestRaceThatNeedsOtherData(t *testing.T) {
+	s := shop{requests: []string{"POST /orders/$value?product=0", "POST /orders/$value?product=1"}}
+	s.order = readThenWrite
+	s.test(t, `^no serial order: State.stock`)
+}
+
+// A single reset does no harm here, as with a library that retries.
+func TestErrorThatIsDroppedAfterRetries(t *testing.T) {
+	shop{order: func(db *database, key string) error {
+		for range 3 {
+			if db.do(func(d *data) { d.place(key) }) == nil {
+				break
+			}
+		}
+		return nil
+	}}.test(t, `^lost effect: `)
+}

@@ -132,6 +132,8 @@ func charge(key string) error { return post("http://pay.example/v1/charges", "Id
 type shop struct {
 	// order handles POST /orders/{key}. By default it places the order in one transaction.
 	order func(db *database, key string) error
+	// status, if it is not nil, then returns a field of the response.
+	status func(db *database, key string) string
 	// work, if it is not nil, is called by another node again and again, by default each second.
 	work     func(db *database)
 	every    time.Duration
@@ -147,13 +149,22 @@ var errRefused = errors.New("the order is refused")
 
 func (s shop) serve(db *database) error {
 	mux := http.NewServeMux()
+	locks := map[string]*sync.Mutex{"0": {}, "1": {}} // of products
 	mux.HandleFunc("POST /orders/{key}", func(w http.ResponseWriter, r *http.Request) {
+		if lock := locks[r.FormValue("product")]; lock != nil {
+			lock.Lock()
+			defer lock.Unlock()
+		}
 		if err := s.order(db, r.PathValue("key")); errors.Is(err, errRefused) {
 			w.WriteHeader(http.StatusUnprocessableEntity)
 		} else if err != nil {
 			w.WriteHeader(http.StatusServiceUnavailable)
 		}
-		fmt.Fprintf(w, `{"key": %q, "trace": %q}`, r.PathValue("key"), rand.Text())
+		response := map[string]string{"key": r.PathValue("key"), "trace": rand.Text()}
+		if s.status != nil {
+			response["status"] = s.status(db, r.PathValue("key"))
+		}
+		json.NewEncoder(w).Encode(response)
 	})
 	mux.HandleFunc("DELETE /orders/{key}", func(_ http.ResponseWriter, r *http.Request) {
 		db.retry(func(d *data) {

@@ -140,7 +140,7 @@ func (t *teller) aroundFaults() (events []Event) {
 // lastLostWrite returns the last change of a file that a power failure has taken, if there is any.
 func (t *teller) lastLostWrite() []Event {
 	for _, a := range slices.Backward(t.Actions) {
-		if a.Lost() {
+		if a.Lost() && t.belongs(t.History, a) {
 			return []Event{t.eventOf(a)}
 		}
 	}

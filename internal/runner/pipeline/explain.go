@@ -20,6 +20,7 @@ type Explanation struct {
 	twin      *plan.Twin  // nil if no similar run passes
 	suspects  []plan.Part // the lines at which a small edit fixes the failure
 	noSuspect string      // why there are none
+	timedOut  bool        // the test had no time left to record the world
 }
 
 func (v *investigation) explain(r Result, wantsSuspects bool) Explanation {
@@ -61,8 +62,11 @@ func (p *Pipeline) ExplainSaved(q Request, f *options.File, t *trial.Trial) *Res
 // compare records a world that fails, and compares it with its twin. The failure file is the one to name in
 // the command that repeats the run.
 func (p *Pipeline) compare(o *pool.Outcome, file string, known story.Known, twins cause.TwinSearch) (e Explanation) {
-	if o.Steps > MostRecordedSteps || o.Failure.Machine || p.Host.Late() {
+	if o.Steps > MostRecordedSteps || o.Failure.Machine {
 		return e
+	}
+	if p.Host.Late() {
+		return Explanation{timedOut: !p.Host.Interrupted()}
 	}
 	e.Run = p.Record(o.Case, file)
 	if e.Run.Failure == "" {

@@ -11,6 +11,9 @@ import (
 func (r *Result) Text() string {
 	told := r.Explanation.Story
 	text := report.Failure(r.Smallest(), told, report.Screen)
+	if r.Explanation.timedOut {
+		text += "\nThis report has no timeline, because the test was too close to its -timeout.\n"
+	}
 	if turn := r.Measurement.turn; turn != "" && (told == nil || len(told.Events) < 2) { // else the timeline has it
 		text += fmt.Sprintf("\nfirst difference from a world that passes: %s\n", turn)
 	}

@@ -23,8 +23,8 @@ const (
 	elsewhere
 	// slow has timeouts fire and leases expire, which takes long.
 	slow
-	// unlikely is added for the same fault in the same code with other data, and for requests that have
-	// no data in common.
+	// unlikely is added for the same fault in the same code with other data. It also has crashes of caches and
+	// brokers, and races in the background between requests that write no common table.
 	unlikely
 
 	never = -1
@@ -37,7 +37,7 @@ func rankOf(s worker.Scenario, f faults.RequestFault) int {
 	case plan.Overtaking:
 		return rankOfRace(s, f)
 	case plan.Retried:
-		if !f.Awaited || !f.Writes || f.Hangs() {
+		if !f.Awaited || !f.Writes || f.Hangs() || f.IsOutage() {
 			return never
 		}
 		return max(rankOf(worker.Scenario{}, f), atWrite)
@@ -45,8 +45,12 @@ func rankOf(s worker.Scenario, f faults.RequestFault) int {
 	switch {
 	case stalls && !f.Writes:
 		return never
-	case f.Hangs():
+	case f.Volatile:
+		return unlikely
+	case f.Hangs(), f.IsOutage() && !f.Writes:
 		return slow
+	case f.IsOutage():
+		return elsewhere
 	case f.Effect == faults.Dies && (f.Later || f.When.Edge == faults.AtEnd):
 		return betweenWrites
 	case f.Effect == faults.LosesAnswer, f.Writes && f.Later:
@@ -59,9 +63,9 @@ func rankOfRace(s worker.Scenario, f faults.RequestFault) int {
 	switch {
 	case f.Effect != faults.StandsStill:
 		return never
-	case s.Overlap == worker.Apart:
+	case s.Overlap == worker.Apart && !f.Awaited:
 		return unlikely
-	case !f.Awaited:
+	case s.Overlap == worker.Apart, !f.Awaited: // one request may still read what the other writes
 		return slow
 	case s.Overlap == worker.SameRows:
 		return betweenWrites

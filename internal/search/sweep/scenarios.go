@@ -79,12 +79,12 @@ func (s *Scenarios) Worlds(p pool.Pool) iter.Seq[*pool.Outcome] {
 func (s *Scenarios) all(p pool.Pool) iter.Seq[*pool.Outcome] {
 	return func(yield func(*pool.Outcome) bool) {
 		s.done, s.begun = make(map[string]bool), make(map[string]bool)
-		overlap, rank := worker.SameTables, unlikely
+		rank := unlikely
 		if s.Budget == 0 {
-			overlap, rank = worker.Apart, math.MaxInt
+			rank = math.MaxInt
 		}
 		if s.round(p, worker.SameRows, elsewhere, yield) {
-			s.round(p, overlap, rank, yield)
+			s.round(p, worker.Apart, rank, yield)
 		}
 	}
 }
@@ -159,7 +159,7 @@ func (s *Scenarios) Summary() string {
 		left = append(left, more+" beyond its budget")
 	}
 	if s.unlikely > 0 {
-		left = append(left, source.Count(s.unlikely, "world")+" that are much like others")
+		left = append(left, source.Count(s.unlikely, "world")+" that are less likely to fail")
 	}
-	return text + "; it has left " + source.List(append(left, "faults of servers", "storms"))
+	return text + "; it has left " + source.List(append(left, "most faults of servers", "storms"))
 }

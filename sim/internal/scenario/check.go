@@ -17,6 +17,8 @@ type check struct {
 	*run
 	history serial.History
 	healed  time.Duration
+	// wasRight says that the data was right when the final request was sent.
+	wasRight bool
 
 	// These describe the latest reading of the state.
 	state state.State
@@ -28,6 +30,7 @@ func (c *check) judge() {
 	c.healed = c.world.Elapsed()
 	if c.repeat(func() bool { return c.looksRight(serial.AfterSteps) }) {
 		c.inside.NoteRecovery(c.sinceHealing(), false)
+		c.wasRight = true
 	} else if names := c.madeOnDemand(); names != nil { // the world fails unless the final request makes it
 		c.report(serial.Verdict{Doubts: []string{
 			"after some faults, only the next request writes " + strings.Join(names, ", "),
@@ -137,6 +140,9 @@ func (c *check) report(v serial.Verdict) {
 	if c.skipped > 0 {
 		text += fmt.Sprintf(". The system ran for %v of that, and was paused otherwise",
 			(waited - c.skipped).Round(time.Second))
+	}
+	if c.wasRight && !v.DataIsRight() {
+		text += ".\nThe data was right until the final request, so that request or later work has gone wrong"
 	}
 	c.inside.Report(v, text+".")
 }
