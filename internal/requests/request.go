@@ -64,11 +64,14 @@ func Needs(text string) (names []string) {
 	return names
 }
 
-// WithValue fills the placeholders $value, $number and $uuid of a text, given a value such as "value-18".
+// UUID is the placeholder for a value in that form.
+const UUID = "$value.uuid"
+
+// WithValue fills the placeholders $value, $number and $value.uuid of a text, given a value such as "value-18".
 func WithValue(text, value string) string {
 	number := strings.TrimPrefix(value, "value-")
 	uuid := fmt.Sprintf("00000000-0000-4000-9000-%012s", number)
-	return strings.NewReplacer("$value", value, "$number", number, "$uuid", uuid).Replace(text)
+	return strings.NewReplacer(UUID, uuid, "$value", value, "$number", number).Replace(text)
 }
 
 // Varies reports whether a text has any of those placeholders.

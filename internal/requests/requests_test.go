@@ -62,3 +62,10 @@ func FuzzRequest(f *testing.F) {
 		}
 	})
 }
+
+func TestPlaceholders(t *testing.T) {
+	const want = "value-18 18 00000000-0000-4000-9000-000000000018 $uuid"
+	if got := WithValue("$value $number $value.uuid $uuid", "value-18"); got != want {
+		t.Errorf("got %s; want %s", got, want)
+	}
+}

@@ -15,8 +15,8 @@ import (
 )
 
 // Requests keep an HTTP service busy, so that faults meet its handlers. Each is a method, a path or a URL, and perhaps a
-// body, in which $value stands for a new name such as value-18, $number for its 18, and $uuid for a UUID that
-// ends in 18:
+// body, in which $value stands for a new name such as value-18, $number for its 18, and $value.uuid for a UUID
+// that ends in 18:
 //
 //	workload.Requests{"GET /orders", `POST /orders {"note": "$value"}`}
 //

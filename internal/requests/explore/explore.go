@@ -15,7 +15,7 @@ type Route struct {
 	Method string
 	// Paths are the likeliest first. A parameter is written as {name}.
 	Paths []string
-	// Header and Body may have the placeholders $value, $number and $uuid.
+	// Header and Body may have the placeholders $value, $number and $value.uuid.
 	Header []string `json:",omitempty"`
 	Body   string   `json:",omitempty"`
 	// File tells of it, and Secrets names those of its values that it has copied from there.

@@ -51,8 +51,8 @@ func (r *Request) setMultipart(fields []field) {
 	r.Body = body.String()
 }
 
-// beside returns the text of a file that a recording names. It has to be in or below the recording's directory, since it
-// ends up in a test that others will read.
+// beside returns the text of a file that a recording names. It has to be in or below the recording's directory,
+// since it ends up in a test that others will read.
 func (f File) beside(name string) (string, error) {
 	name = path.Clean(strings.ReplaceAll(name, `\`, "/"))
 	switch info, err := fs.Stat(f.Dir, name); {

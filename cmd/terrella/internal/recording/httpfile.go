@@ -17,8 +17,9 @@ import (
 
 var (
 	definition  = regexp.MustCompile(`^\s*@([\w.-]+)\s*=\s*(.*?)\s*$`)
-	requestLine = regexp.MustCompile(`^(?:([A-Z]+|(?i:get|post|put|patch|delete))\s+([^\s/:{]*[/:{].*)|((?:https?://|\{\{).+))$`)
-	version     = regexp.MustCompile(`\s+HTTP/[\d.]+(?: \(.*\))?$`)
+	requestLine = regexp.MustCompile(
+		`^(?:([A-Z]+|(?i:get|post|put|patch|delete))\s+([^\s/:{]*[/:{].*)|((?:https?://|\{\{).+))$`)
+	version = regexp.MustCompile(`\s+HTTP/[\d.]+(?: \(.*\))?$`)
 	// plainAccount matches a name and a password that the editors encode.
 	plainAccount = regexp.MustCompile(`(?i)^authorization:\s*basic\s+([^\s:]+)[\s:]+(.+)`)
 	inclusion    = regexp.MustCompile(`^<(?:@\S*)?\s+(.+?)\s*$`)

@@ -79,7 +79,7 @@ POST /hasty
 {"n": 2}
 ###
 run #login`, []string{
-		`3 POST /v1/stores/{{id}}?n=5 [Authorization: Basic YW5uOnNlY3JldA==] {"n": $number, "key": "$uuid"}`,
+		`3 POST /v1/stores/{{id}}?n=5 [Authorization: Basic YW5uOnNlY3JldA==] {"n": $number, "key": "$value.uuid"}`,
 		"14 GET /v2/a []",
 		"19 PUT /b/form [urlencoded] item=red%20mug&n=2&m=3",
 		"26 POST /file [] {\n\"n\": 2}",

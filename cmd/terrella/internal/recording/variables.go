@@ -3,6 +3,8 @@ package recording
 import (
 	"regexp"
 	"strings"
+
+	"github.com/terrella-go/terrella/internal/requests"
 )
 
 // Variable matches one such as {{name}}.
@@ -27,7 +29,7 @@ func (all variables) expand(text string) string {
 
 // dynamic has the variables that the editors and Postman fill anew for each request.
 var dynamic = variables{
-	"$uuid": "$uuid", "$guid": "$uuid", "$random.uuid": "$uuid", "$randomUUID": "$uuid",
+	"$uuid": requests.UUID, "$guid": requests.UUID, "$random.uuid": requests.UUID, "$randomUUID": requests.UUID,
 	"$randomInt": "$number", "$random.integer": "$number", "$random.integer()": "$number",
 	"$random.email": "$value@example.com", "$randomEmail": "$value@example.com", "$randomUserName": "user$number",
 	// A world begins at this time.

@@ -28,7 +28,7 @@ var formsOfRequests = map[string][]string{
 			"[its header Authorization its header X-Pass-Along]",
 	},
 	"POST /a/{{a}}/:b/?q={}\nCookie: s={{S}}\nIdempotency-Key: 1\n\n" + `{"item_id": {{item}}}`: {
-		`[/a/{id}/{b}/?q=%7B%7D] [Idempotency-Key: $uuid] {"item_id":1} []`,
+		`[/a/{id}/{b}/?q=%7B%7D] [Idempotency-Key: $value.uuid] {"item_id":1} []`,
 	},
 	"POST /hooks/7c1e9a40b6d2f83501ce": {
 		"[/hooks/{id}] []  []",

@@ -44,14 +44,14 @@ func bySecrecy(literal Route) []Route {
 	for i, line := range literal.Header {
 		name, value, _ := strings.Cut(line, ": ")
 		if requests.IdempotencyKey(http.Header{name: {value}}, "") != "" {
-			line = name + ": $uuid"
+			line = name + ": " + requests.UUID
 			literal.Header[i] = line
 		} else if isCredential(name) {
 			continue
 		}
 		unnamed.Header = append(unnamed.Header, line)
 		if uuid.MatchString(value) {
-			clean.Header = append(clean.Header, name+": $uuid")
+			clean.Header = append(clean.Header, name+": "+requests.UUID)
 		} else if !mayBeSecret(line) {
 			clean.Header = append(clean.Header, line)
 		}
@@ -69,7 +69,7 @@ func isCredential(name string) bool { return finder.FindInField(name, "a="+sampl
 // mayBeSecret reports whether a header may have one. A variable without a value is none.
 func mayBeSecret(line string) bool {
 	name, value, _ := strings.Cut(line, ": ")
-	if name == "Content-Type" || name == "Accept" || value == "$uuid" || recording.Variable.MatchString(value) {
+	if name == "Content-Type" || name == "Accept" || value == requests.UUID || recording.Variable.MatchString(value) {
 		return false
 	}
 	return len(value) >= shortestSecret || isCredential(name)

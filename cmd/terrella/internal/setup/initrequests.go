@@ -89,7 +89,8 @@ func (s *stackTest) Submit() string {
 		return n
 	}
 	for _, r := range slices.Backward(s.Requests) {
-		carries := r.Method == http.MethodPost && strings.Contains(r.Body, "$value")
+		carries := r.Method == http.MethodPost && strings.Contains(r.Body, "$value") &&
+			!strings.Contains(r.text(), requests.UUID) // the name of a job is no UUID
 		if r.Name = ""; carries && requests.Needs(r.text()) == nil && worth(r) >= worth(best) {
 			best = r
 		}
