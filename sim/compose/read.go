@@ -159,7 +159,7 @@ func (o *options) project() *project {
 		return p.(*project)
 	}
 	where, _ := filepath.Abs(".")
-	key := fmt.Sprintf("%q %q", where, o.reading)
+	key := fmt.Sprintf("%q %#v", where, o.reading)
 	plain := once(key, o.prepare)
 	possible := o.possibleOffers(plain.services)
 	return once(fmt.Sprintf("%s %q", key, possible), func() *project { return o.withImages(plain, possible) })
