@@ -77,7 +77,7 @@ func (j *judge) mayOverlap(overruled []Call, all []compare.Difference) bool {
 
 // showsProgress reports whether responses differ only in that they are ahead. A handler that is held up may
 // read its order back when that has been shipped already. Each such field has the value that the request's work
-// leaves in a column of the same name.
+// leaves in a column of the same name. A number never counts, since it may as well be a stale balance.
 func (j *judge) showsProgress(responses []compare.Difference) bool {
 	field := func(column string) string {
 		return strings.ToLower(strings.ReplaceAll(column[strings.LastIndexByte(column, '.')+1:], "_", ""))
@@ -96,7 +96,8 @@ func (j *judge) showsProgress(responses []compare.Difference) bool {
 	return !slices.ContainsFunc(responses, func(d compare.Difference) bool {
 		return d.Columns == nil || d.Link != nil || slices.ContainsFunc(d.Columns, func(column string) bool {
 			value, _ := d.Got.Masked.Value(column)
-			return !compare.IsSet(value) || !final[state.Cell{Column: field(column), Value: value}]
+			isFinal := final[state.Cell{Column: field(column), Value: value}]
+			return !isFinal || !compare.IsSet(value) || d.Got.Number(column) != nil
 		})
 	})
 }

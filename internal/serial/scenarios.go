@@ -59,10 +59,10 @@ func (s *Spec) Scenarios() (all []worker.Scenario) {
 		}
 		sc, _ := s.Resolve(named) // it has names of the test
 		// Two requests for one row may wait for its lock, and so avoid a race that those for different rows have.
-		data := fmt.Sprint(overlap, requests[0] == requests[len(requests)-1])
+		sharing := fmt.Sprint(overlap, requests[0] == requests[len(requests)-1])
 		all = append(all, worker.Scenario{
 			Scenario: named, Overlap: overlap, Settle: sc.Settle,
-			Opening: fmt.Sprint(sc.Setup, sc.Steps[0]), Code: fmt.Sprint(named.Timing, routes, named.OtherValue, data),
+			Opening: fmt.Sprint(sc.Setup, sc.Steps[0]), Code: fmt.Sprint(named.Timing, routes, named.OtherValue, sharing),
 		})
 	}
 	addPair := func(overlap worker.Overlap, otherValue bool, a, b int) {

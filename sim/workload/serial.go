@@ -128,7 +128,7 @@ func describeRequest(r requests.Request) serial.Request {
 	filled := requests.WithValue(text, "value-1")
 	route, _, _ := strings.Cut(nameOfRequest(text), "?")
 	return serial.Request{
-		Route: route, Reads: requests.IsSafe(r.Method), Varies: filled != text,
+		Route: route, Reads: requests.IsSafe(r.Method), Varies: requests.Varies(text),
 		Keyed: requests.IdempotencyKey(header, filled) != "",
 	}
 }

@@ -75,11 +75,8 @@ func tellLeftOut(to io.Writer, file string, leftOut []recording.Request) {
 	for _, problem := range problems {
 		first, others := lines[problem][0], lines[problem][1:]
 		text := fmt.Sprintf("%s:%s: this request is left out, because %s.", file, first, problem)
-		if len(others) > mostLines {
-			others = append(others[:mostLines], fmt.Sprint(len(others)-mostLines, " more"))
-		}
 		if len(others) > 0 {
-			text += " The same holds at line " + source.List(others) + "."
+			text += " The same holds at line " + source.Some(others, mostLines) + "."
 		}
 		fmt.Fprintln(to, outside.Line(text))
 	}
