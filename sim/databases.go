@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -86,6 +87,22 @@ func (w *World) noteResponse(c *site.Call) {
 		if n := w.nodes.Current(); n != nil && watcher.Responds != nil {
 			head := c.Head // a copy, so that only worlds with a watcher allocate
 			kernel.Unmarked(0, func() { watcher.Responds(n.Name, head[:min(c.Size, len(head))]) })
+		}
+	}
+}
+
+// noteRequest tells the watchers of a call if it may change a server.
+func (w *World) noteRequest(c *site.Call) {
+	if c.Kind != site.Request {
+		return
+	}
+	for _, watcher := range w.databases.watching() {
+		if watcher.Changes != nil && c.Conn != nil && !c.OnlyReads() {
+			server, command := c.Conn.PeerHost(), c.Command()
+			kernel.Unmarked(0, func() {
+				_, path := site.Here(site.Request)
+				watcher.Changes(server, cmp.Or(path.Key, command))
+			})
 		}
 	}
 }

@@ -112,6 +112,7 @@ func (w *World) initialize(packages ...string) {
 // aim is the [site.Aim] of the world's disks and sockets. Only the calls of nodes count.
 func (w *World) aim(c site.Call) (start, end func()) {
 	w.noteResponse(&c)
+	w.noteRequest(&c)
 	if !w.injector.WatchesCalls() || w.halt.hasBegun() {
 		return nil, nil
 	}

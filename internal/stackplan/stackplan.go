@@ -27,10 +27,10 @@ type Plan struct {
 	Services []Service `json:"services"`
 	Notes    []string  `json:"notes,omitempty"` // about the whole file
 
-	Problems []Problem `json:"-"` // that keep the stack from starting
-	Unset    []string  `json:"-"` // the variables that the files use, and that nothing sets
-	Profiles []string  `json:"-"` // that would each add a service that is built from the repository
-	Database string    `json:"-"` // the first service that answers SQL
+	Problems  []Problem `json:"-"` // that keep the stack from starting
+	Unset     []string  `json:"-"` // the variables that the files use, and that nothing sets
+	Profiles  []string  `json:"-"` // that would each add a service that is built from the repository
+	Databases []string  `json:"-"` // the services that answer SQL
 
 	Omissions []Omission `json:"-"`
 }

@@ -85,8 +85,8 @@ func makePlan(q stackplan.Request) (*stackplan.Plan, error) {
 	for _, one := range c.chosen {
 		if c.sides[one] == nil && one.Replicas > 0 {
 			plan.Services = append(plan.Services, s.planFor(one))
-			if one.login.SQL != nil && plan.Database == "" {
-				plan.Database = one.Name
+			if one.login.SQL != nil {
+				plan.Databases = append(plan.Databases, one.Name)
 			}
 		}
 	}

@@ -1,22 +1,17 @@
 package workload
 
 import (
-	"encoding/json"
+	"testing"
 	_ "unsafe" // for go:linkname
 
-	"github.com/terrella-go/terrella/internal/requests/explore"
+	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/internal/probe"
 )
 
-// tryGuesses is [explore.Run] with JSON. While terrella init looks for requests, its test calls this by its link name,
-// since a test of another module can import nothing internal.
+// runProbe is [probe.Run]. While terrella init looks for requests, its test calls this by its link name, since a test
+// of another module can import nothing internal.
 //
-//go:linkname tryGuesses
-func tryGuesses(text []byte) ([]byte, error) {
-	var g explore.Guesses
-	if err := json.Unmarshal(text, &g); err != nil {
-		return nil, err
-	}
-	return json.Marshal(explore.Run(g))
-}
+//go:linkname runProbe
+func runProbe(t *testing.T, start func(*sim.World) any) { probe.Run(t, start) }
 
-var _ = tryGuesses // a linter does not see the link
+var _ = runProbe // a linter does not see the link

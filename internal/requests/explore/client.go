@@ -2,10 +2,11 @@ package explore
 
 import (
 	"crypto/sha256"
+	"errors"
 	"fmt"
-	"math/rand/v2"
 	"net/http"
 	"net/http/cookiejar"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,25 +18,57 @@ import (
 
 // A client sends requests as workload.HTTP does.
 type client struct {
+	system  System
 	http    http.Client
 	header  []string // of each request
 	answers requests.Answers
-	// anonymous says that it keeps no cookie that it gets for a password, so that it sees which routes are closed.
-	anonymous bool
-	waits     int
+	// keepsSession says that it ignores the cookies that it gets for a password, which would make it somebody else.
+	keepsSession  bool
+	values, waits int
 }
 
-func newClient() *client {
+func newClient(s System) *client {
 	jar, _ := cookiejar.New(nil) // it has no options that could be wrong
-	return &client{
-		http:    http.Client{Timeout: 3 * time.Second, Transport: new(http.Transport), Jar: jar},
-		answers: make(requests.Answers),
-	}
+	return &client{system: s, http: http.Client{Transport: new(http.Transport), Jar: jar}, answers: requests.Answers{}}
 }
 
 func (c *client) close() { c.http.CloseIdleConnections() }
 
-func newValue() string { return fmt.Sprint("value-", 100_000+rand.IntN(900_000)) }
+// loginValue is the one that workload.Serial gives the first call of Send.
+const loginValue = "value-100000001"
+
+func (c *client) newValue() string {
+	c.values++
+	return fmt.Sprint("value-", 100_000+c.values)
+}
+
+// sendStep sends a request of a setup, and reports whether it has worked. A form answers with a redirect.
+func (c *client) sendStep(r *Request, value string) bool {
+	status := c.send(r, value).status
+	return status > 0 && status < http.StatusBadRequest
+}
+
+// setUp reports whether all of some steps work.
+func (c *client) setUp(steps []Step) bool {
+	for _, s := range steps {
+		switch {
+		case s.Credential != "":
+			c.use(s.Credential)
+		case s.SQL != "":
+			if c.system.Exec(s.Database, s.SQL) != nil {
+				return false
+			}
+		case !c.sendStep(&s.Request, loginValue):
+			return false
+		}
+	}
+	return true
+}
+
+// A sealedJar takes no further cookies.
+type sealedJar struct{ http.CookieJar }
+
+func (sealedJar) SetCookies(*url.URL, []*http.Cookie) {}
 
 // A reply is what tells the answer of a handler from that to a path which the program lacks.
 type reply struct {
@@ -60,43 +93,81 @@ func (c *client) send(r *Request, value string) reply {
 		wait = min(wait, time.Duration(seconds+1)*time.Second)
 	}
 	c.waits++
-	time.Sleep(wait)
+	c.system.Wait(wait)
 	return c.sendOnce(r, value)
 }
 
 func (c *client) sendOnce(r *Request, value string) reply {
-	r.Status, r.Diverted = 0, false
-	own := r.Request
-	own.Header = slices.Concat([]string{"Content-Type: application/json"}, c.header, own.Header)
-	filled, err := c.answers.Fill(requests.Parse(requests.WithValue(own.String(), value)))
-	if err != nil {
-		return reply{}
+	r.Status, r.Diverted, r.value = 0, false, value
+	got, err := c.exchange(r)
+	if transport := new(url.Error); errors.As(err, &transport) {
+		r.text = transport.Err.Error()
+	} else if err != nil {
+		r.text = err.Error()
 	}
-	request, err := http.NewRequest(filled.Method, r.Server+filled.Target, strings.NewReader(filled.Body))
+	return got
+}
+
+func (c *client) exchange(r *Request) (reply, error) {
+	request, err := c.newRequest(*r)
 	if err != nil {
-		return reply{}
+		return reply{}, err
 	}
-	filled.AddTo(request.Header)
 	sender := c.http
-	if c.anonymous && carriesPassword(r.Body) {
-		sender.Jar = nil
+	sender.Timeout = longTime
+	if c.keepsSession && carriesPassword(r.Body) {
+		sender.Jar = sealedJar{sender.Jar}
 	}
 	response, err := sender.Do(request)
 	if err != nil {
-		return reply{}
+		return reply{}, err
 	}
 	defer response.Body.Close()
 	const largest = 16 << 20
 	text, err := outside.ReadAll(response.Body, largest)
 	if err != nil {
-		return reply{}
+		return reply{}, err
 	}
 	// A router may add or remove a slash. A redirect that keeps a method other than GET has only moved the route.
 	first, last := request.URL.Path, response.Request
 	moved := strings.TrimSuffix(last.URL.Path, "/") == strings.TrimSuffix(first, "/") || r.Method != http.MethodGet
 	r.Status, r.Diverted = response.StatusCode, last.Method != r.Method || !moved
-	if r.answer = requests.NewAnswer(response.Header, text); r.Accepted() && r.Name != "" {
+	r.answer, r.text = requests.NewAnswer(response.Header, text), string(text)
+	if r.Diverted {
+		r.text = "redirected to " + last.URL.Path
+	}
+	if r.Accepted() && r.Name != "" {
 		c.answers[r.Name] = r.answer
 	}
-	return reply{r.Status, sha256.Sum256([]byte(strings.ReplaceAll(string(text), first, "")))}
+	return reply{r.Status, sha256.Sum256([]byte(strings.ReplaceAll(string(text), first, "")))}, nil
+}
+
+func (c *client) newRequest(r Request) (*http.Request, error) {
+	if name := c.lacks(r); name != "" && r.Source == Answer { // elsewhere it may be the program's own text
+		return nil, fmt.Errorf("it refers to %s, but no accepted request has that name", name)
+	}
+	r.Header = slices.Concat(c.header, r.Header)
+	filled, err := c.answers.Fill(r.fixed().Request)
+	if err != nil {
+		return nil, err
+	}
+	request, err := http.NewRequest(filled.Method, r.Server+filled.Target, strings.NewReader(filled.Body))
+	if err != nil {
+		return nil, err
+	}
+	if filled.Body != "" {
+		request.Header.Set("Content-Type", "application/json")
+	}
+	filled.AddTo(request.Header)
+	return request, nil
+}
+
+// lacks returns the name of a response that a request refers to and that the client does not have, or "".
+func (c *client) lacks(r Request) string {
+	for _, name := range r.needs() {
+		if _, has := c.answers[name]; !has {
+			return name
+		}
+	}
+	return ""
 }

@@ -1,142 +1,140 @@
-// Package explore finds the requests that a team's programs accept, for the test that terrella init writes. It gets
-// guesses, and runs in a world without faults. Only the programs' answers decide which guesses are right, how to log
-// in, and where the id of a new thing is.
 package explore
 
 import (
-	"net/http"
 	"slices"
+	"time"
 
-	"github.com/terrella-go/terrella/internal/requests"
+	"github.com/terrella-go/terrella/internal/serial/state"
+)
+
+// The command and the test that tries its guesses exchange JSON. FileVariable names the file with the Guesses, and the
+// file with the Findings has that name and FindingsSuffix.
+const FileVariable, FindingsSuffix = "TERRELLA_GUESSES", ".findings"
+
+// A Source says where a route is known from. The greater it is, the more the user cares for that very request.
+type Source int
+
+const (
+	Guessed  Source = iota // from the source code or from a schema
+	Example                // from a file that the repository has
+	Recorded               // from a file that the user has named
+	Answer                 // from the user
 )
 
 // A Route is a guess at a kind of request.
 type Route struct {
+	Name   string `json:",omitempty"` // by which other answers refer to its response
 	Method string
 	// Paths are the likeliest first. A parameter is written as {name}.
 	Paths []string
 	// Header and Body may have the placeholders $value, $number and $value.uuid.
 	Header []string `json:",omitempty"`
 	Body   string   `json:",omitempty"`
-	// File tells of it, and Secrets names those of its values that it has copied from there.
-	File    string   `json:",omitempty"`
+	// Fuller has bodies with more of the optional fields. One is taken only if it changes more.
+	Fuller []string `json:",omitempty"`
+	// Fallbacks are other forms of the request, which are tried while it is refused.
+	Fallbacks []Route `json:",omitempty"`
+
+	// File and Line say where it stands. The line of an answer is its number.
+	Source Source `json:",omitempty"`
+	File   string `json:",omitempty"`
+	Line   int    `json:",omitempty"`
+	// Secrets names those of its values that it has copied from there.
 	Secrets []string `json:",omitempty"`
 }
 
 // Guesses are all that is known before a request is sent.
 type Guesses struct {
 	Servers []string // such as "http://api:8080"
-	// Recorded has the requests of recordings. Sources are tried in order, until one has a write that is accepted.
-	// Usual routes are for programs that have none of the others.
-	Recorded, Usual []Route
-	Sources         [][]Route
+	// Routes are tried in order. The usual ones are for programs that have none of the others.
+	Routes, Usual []Route
 	// Headers are the names of those that the programs may want.
 	Headers []string
+	// SQL has the user's statements, each of which prepares data in one of the databases.
+	SQL, Databases []string
 }
 
-// A Request is one that a program has answered.
-type Request struct {
-	requests.Request // its target is a path
-	Server           string
-	Status           int
-	// Diverted says that it was redirected to another page, which may be that for logging in.
-	Diverted bool
-	File     string
-	Secrets  []string
-
-	answer requests.Answer
+// A System is the team's programs and servers, as they run in one world.
+type System interface {
+	// Read returns the data that workload.Serial would compare.
+	Read() (state.State, error)
+	// Calls returns those since it was last asked that may have changed a server whose data can't be read.
+	Calls() []Call
+	// MoveSequences does to generated ids what workload.Serial does after Connect.
+	MoveSequences() error
+	// Exec runs a statement of SQL.
+	Exec(database, sql string) error
+	// Logged returns the first lines that the program at a server logs while a function runs.
+	Logged(server string, during func()) []string
+	// Wait lets time pass.
+	Wait(time.Duration)
+	// OpenTransaction returns an error if a program has left one open.
+	OpenTransaction() error
 }
 
-// Works reports whether the request may be in a test. One that fails without faults would fail each world.
-func (r Request) Works() bool { return r.Status < http.StatusInternalServerError }
+// A Call is a place in a program that sends something to a server.
+type Call struct{ Server, Site string }
 
-// Accepted reports whether a handler has done what the request asks for.
-func (r Request) Accepted() bool {
-	return r.Status > 0 && r.Status < http.StatusBadRequest && !r.Diverted
-}
+// Worlds starts the system anew, and calls visit. If the world fails, visit may be cut short or be called again.
+type Worlds func(visit func(System))
 
-// Writes reports whether the request is accepted, and may have stored something. One that sends the same password for
-// the same account each time is a login.
-func (r Request) Writes() bool {
-	return r.Accepted() && r.Method != http.MethodGet && (!carriesPassword(r.Body) || r.varies())
-}
-
-// varies reports whether the request has other values each time that it is sent.
-func (r Request) varies() bool { return requests.Varies(r.String()) }
-
-// Closed reports whether the request seems to need a login.
-func (r Request) Closed() bool {
-	return r.Status == http.StatusUnauthorized || r.Status == http.StatusForbidden || r.Diverted
-}
-
-// rank is the lower, the more of a program a request probably reaches.
-func (r Request) rank() int {
-	switch {
-	case r.Accepted():
-		return 0
-	case r.Closed():
-		return 3
-	case r.Status == http.StatusNotFound || r.Status == http.StatusConflict:
-		return 1
-	case r.Works():
-		return 2
-	}
-	return 4
-}
-
-// Findings are what a test needs.
+// Findings are what a test needs, and what its user should know.
 type Findings struct {
-	Session  Session
-	Requests []Request // each after those that it refers to
+	// Setup is what a client does first, and each of the Requests comes after those that it refers to.
+	Setup    []Step
+	Requests []Request
+	// ChecksData says that the requests are for workload.Serial.
+	ChecksData bool
+	Table      Table
+	// Statements says what has come of each of Guesses.SQL.
+	Statements []Statement
+	// These are the errors of System.Read and System.OpenTransaction, or "".
+	Unreadable, OpenTransaction string
 }
 
-// Run tries the guesses on the running programs.
-func Run(g Guesses) (f Findings) {
-	visitor := newExplorer(g, newClient())
-	visitor.anonymous = true
-	defer visitor.close()
-	found := visitor.visit()
-	if session, c := visitor.logIn(); c != nil {
-		if session.isShared() {
-			g.Sources = withoutPasswords(g.Sources)
-		}
-		member := newExplorer(g, c)
-		defer member.close()
-		f.Session, found = session, slices.DeleteFunc(member.visit(), session.onlyLogsIn)
+// Run tries the guesses. It returns nil if a world that it can't do without has failed.
+func Run(g Guesses, worlds Worlds) *Findings {
+	var way *session
+	worlds(func(s System) { way = findSession(g, s) })
+	if way == nil {
+		return nil
 	}
-	f.Requests = choose(found)
+	var member *explorer
+	worlds(func(s System) { member = exploreAsMember(g, s, way) })
+	if member == nil {
+		return nil
+	}
+	f := &Findings{Unreadable: member.observer.unreadable, OpenTransaction: member.openTransaction}
+	c := &chooser{explorer: member, worlds: worlds}
+	if f.Unreadable == "" {
+		f.Setup, f.Requests = c.choose()
+	}
+	f.ChecksData = f.Requests != nil
+	if !f.ChecksData {
+		f.Setup, f.Requests = member.opening, c.chooseLoad()
+	}
+	f.Table, f.Statements = c.table(f), member.statements
+	f.dropUnusedNames()
 	return f
 }
 
-// Limits keep the test short.
-const mostRequests, mostRefused = 24, 6
-
-// choose returns the requests of the test: the best ones, each once, and few that are refused.
-func choose(all []Request) (chosen []Request) {
-	slices.SortStableFunc(all, func(a, b Request) int { return a.rank() - b.rank() })
-	refused, needed := make(map[int]int), make(map[string]bool)
-	for _, r := range all {
-		same := func(o Request) bool { return o.Method == r.Method && o.Server == r.Server && o.Target == r.Target }
-		isMissing := func(name string) bool {
-			return !slices.ContainsFunc(chosen, func(o Request) bool { return o.Name == name })
-		}
-		needs := requests.Needs(r.String())
-		if slices.ContainsFunc(chosen, same) || len(chosen) >= mostRequests || slices.ContainsFunc(needs, isMissing) ||
-			r.rank() > 1 && refused[r.rank()] >= mostRefused {
-			continue
-		}
-		chosen, refused[r.rank()] = append(chosen, r), refused[r.rank()]+1
-		for _, name := range needs {
-			needed[name] = true
+func (f *Findings) dropUnusedNames() {
+	var used []string
+	for _, s := range f.Setup {
+		used = append(used, s.needs()...)
+	}
+	for _, r := range f.Requests {
+		used = append(used, r.needs()...)
+	}
+	drop := func(r *Request) {
+		if !slices.Contains(used, r.Name) {
+			r.Name = ""
 		}
 	}
-	for i, r := range chosen {
-		if !needed[r.Name] {
-			chosen[i].Name = ""
-		}
+	for i := range f.Setup {
+		drop(&f.Setup[i].Request)
 	}
-	if len(chosen) == 0 || !chosen[0].Works() {
-		return nil
+	for i := range f.Requests {
+		drop(&f.Requests[i])
 	}
-	return chosen
 }

@@ -3,8 +3,10 @@ package explore
 // This file gives requests the ids that earlier answers have had.
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,101 +17,147 @@ import (
 // SampleUUID stands for an id that is not known.
 const SampleUUID = "00000000-0000-4000-8000-000000000001"
 
-// A maker is an accepted POST, whose answer may name a new thing.
-type maker struct{ name, server, path string }
-
 var (
-	parameter = regexp.MustCompile(`\{([^/{}]*)\}`)
-	// idField matches a field such as "buyer_id": 1 in JSON.
-	idField   = regexp.MustCompile(`"(\w+?)_?(?i:id)":\s*(?:"[^"]*"|\d+)`)
+	// idField matches a field such as "buyer_id": 1 in JSON, unless it has a reference.
+	idField   = regexp.MustCompile(`"(\w+?)_?(?i:id)":\s*(?:"[^"{]*"|\d+)`)
 	notInName = regexp.MustCompile(`^[^A-Za-z]+|\W`)
 )
 
-// noteMaker gives a request a name if it may have made a thing.
-func (e *explorer) noteMaker(r *Request, path string) {
-	if r.Method != http.MethodPost {
+// giveName lets later requests refer to the response of an accepted one. Without a name from the user, only a POST
+// gets one. Such a request is called a maker, since it may have made a thing.
+func (e *explorer) giveName(r *Request, name string) {
+	if name == "" && r.Method != http.MethodPost {
 		return
 	}
-	path, _, _ = strings.Cut(path, "?")
-	path = strings.TrimSuffix(path, "/")
-	base := notInName.ReplaceAllString(path[strings.LastIndexByte(path, '/')+1:], "")
-	if base == "" {
-		base = "thing"
+	r.Name = cmp.Or(name, e.freeName(cmp.Or(notInName.ReplaceAllString(kindOf(*r), ""), "thing")))
+	if r.order == 0 {
+		r.order = e.addToLog(Step{Request: *r})
 	}
-	r.Name = base
-	for i := 2; ; i++ {
-		if _, taken := e.answers[r.Name]; !taken {
-			break
-		}
-		r.Name = fmt.Sprint(base, i)
-	}
-	e.answers[r.Name], e.makers = r.answer, append(e.makers, maker{r.Name, r.Server, path})
+	e.answers[r.Name], e.log[r.order-1].Name = r.answer, r.Name
+	e.makers = append(e.makers, *r)
+	// The id in the response to a dry run is the last resort.
+	slices.SortStableFunc(e.makers, func(a, b Request) int {
+		return min(b.Changes.places(), 1) - min(a.Changes.places(), 1)
+	})
 }
 
-// variants returns the requests that a path of a route may stand for: with the ids of new things, and with usual ids.
-func (e *explorer) variants(route Route, server, path string) (all []requests.Request) {
-	add := func(target, body string) {
-		r := requests.Request{Method: route.Method, Target: target, Header: route.Header, Body: body}
-		if !slices.ContainsFunc(all, func(o requests.Request) bool { return o.Target == target && o.Body == body }) {
-			all = append(all, r)
+func (e *explorer) freeName(base string) string {
+	name := base
+	for i := 2; ; i++ {
+		_, taken := e.answers[name]
+		if !taken && name != loginName && !slices.ContainsFunc(e.Routes, func(r Route) bool { return r.Name == name }) {
+			return name
 		}
+		name = fmt.Sprint(base, i)
 	}
-	withIDs := idField.ReplaceAllStringFunc(route.Body, e.fillField)
-	for _, body := range []string{withIDs, route.Body} {
-		for _, id := range []string{"1", SampleUUID} {
-			add(e.fillPath(server, path, id), body)
+}
+
+// kindOf returns the last part of a maker's path, such as "orders".
+func kindOf(maker Request) string { return path.Base(shapeOf(maker.pattern)) }
+
+// variants returns the requests that a route may stand for: with the ids of new things, and with usual ids.
+func (e *explorer) variants(route Route, server string) (all []Request) {
+	e.makeSecondThings(strings.Join(route.Paths, " ") + route.Body)
+	for _, body := range []string{e.fillBody(route.Body), route.Body} {
+		for i, path := range route.Paths {
+			r := Request{Server: server, Secrets: route.Secrets, pattern: path}
+			if route.Source != Guessed {
+				r.pattern = e.patternOf(route.Method, route.Paths[0])
+			}
+			targets := slices.Compact([]string{e.fillPath(server, path, "1"), e.fillPath(server, path, SampleUUID)})
+			if route.Source != Guessed && len(targets) > 1 && i < len(route.Paths)-1 {
+				continue // the recorded id is better than a usual one
+			}
+			for _, target := range targets {
+				r.Request = requests.Request{Method: route.Method, Target: target, Header: route.Header, Body: body}
+				if !slices.ContainsFunc(all, func(o Request) bool { return o.Target == target && o.Body == body }) {
+					all = append(all, r)
+				}
+			}
 		}
 	}
 	return all
+}
+
+// makeSecondThings sends a maker such as accounts once more if a text refers to accounts2.
+func (e *explorer) makeSecondThings(text string) {
+	for _, name := range requests.Needs(text) {
+		i := slices.IndexFunc(e.makers, func(m Request) bool { return m.Name+"2" == name })
+		if _, exists := e.answers[name]; exists || i < 0 {
+			continue
+		}
+		again := e.makers[i]
+		again.Name = ""
+		e.send(&again, e.newValue())
+		if again.Accepted() {
+			e.noteWrite(&again)
+			e.giveName(&again, name)
+		}
+	}
 }
 
 // fillPath fills each parameter from the answer of the path before it, as POST /orders fills /orders/{id}. Others get a
 // usual id.
 func (e *explorer) fillPath(server, path, usual string) (filled string) {
 	end := 0
-	for _, at := range parameter.FindAllStringSubmatchIndex(path, -1) {
-		before := parameter.ReplaceAllString(strings.TrimSuffix(path[:at[0]], "/"), "{}")
-		value := usual
+	for _, at := range braces.FindAllStringSubmatchIndex(path, -1) {
+		if path[at[0]] == '$' {
+			continue
+		}
+		var value string
 		for _, m := range e.makers {
-			if m.server == server && parameter.ReplaceAllString(m.path, "{}") == before {
-				value = e.reference(m, usual, path[at[2]:at[3]], "id")
-				break
+			if value == "" && m.Server == server && shapeOf(m.pattern) == shapeOf(path[:at[0]]) {
+				value = e.reference(m.Name, path[at[2]:at[3]], "id")
 			}
 		}
-		filled, end = filled+path[end:at[0]]+value, at[1]
+		filled, end = filled+path[end:at[0]]+cmp.Or(value, usual), at[1]
 	}
 	return filled + path[end:]
 }
 
-// fillField gives a field such as "from_account_id" the id of a thing from a path such as /accounts.
-func (e *explorer) fillField(field string) string {
-	key, _, _ := strings.Cut(field, ":")
-	stem := strings.ToLower(idField.FindStringSubmatch(field)[1])
-	for _, m := range e.makers {
-		kind := strings.ToLower(m.path[strings.LastIndexByte(m.path, '/')+1:])
-		isKind := func(plural, singular string) bool {
-			root, ok := strings.CutSuffix(kind, plural)
-			return ok && root != "" && strings.HasSuffix(stem, root+singular)
+// fillBody gives a field such as "from_account_id" the id of a thing from a path such as /accounts. A second field for
+// that kind gets a second thing, since a transfer needs two accounts.
+func (e *explorer) fillBody(body string) string {
+	usedBy := make(map[string]string) // the first field that has got each thing
+	return idField.ReplaceAllStringFunc(body, func(field string) string {
+		key, _, _ := strings.Cut(field, ":")
+		names := []string{strings.Trim(key, `"`), "id"}
+		i := slices.IndexFunc(e.makers, func(m Request) bool {
+			return makes(m, idField.FindStringSubmatch(field)[1]) && e.reference(m.Name, names...) != ""
+		})
+		if i < 0 {
+			return field
 		}
-		value := e.reference(m, "", strings.Trim(key, `"`), "id")
-		switch {
-		case value == "" || !isKind("", "") && !isKind("s", "") && !isKind("es", "") && !isKind("ies", "y"):
-		case strings.HasSuffix(field, `"`):
+		maker := e.makers[i].Name
+		value := e.reference(maker, names...)
+		usedBy[maker] = cmp.Or(usedBy[maker], field)
+		if usedBy[maker] != field {
+			e.makeSecondThings("${" + maker + "2}")
+			value = cmp.Or(e.reference(maker+"2", names...), value)
+		}
+		if strings.HasSuffix(field, `"`) {
 			return key + `:"` + value + `"`
-		default:
-			return key + ":" + value
 		}
-	}
-	return field
+		return key + ":" + value
+	})
 }
 
-// reference returns one to the first of some fields that the answer of a maker has, or else another text.
-func (e *explorer) reference(m maker, other string, fields ...string) string {
+// makes reports whether a maker's things are those of a field that is called, for example, from_account.
+func makes(maker Request, field string) bool {
+	isKind := func(plural, singular string) bool {
+		root, ok := strings.CutSuffix(strings.ToLower(kindOf(maker)), plural)
+		return ok && root != "" && strings.HasSuffix(strings.ToLower(field), root+singular)
+	}
+	return isKind("", "") || isKind("s", "") || isKind("es", "") || isKind("ies", "y")
+}
+
+// reference returns one to the first of some fields that a named response has, or "".
+func (e *explorer) reference(name string, fields ...string) string {
 	for _, field := range fields {
-		text := "${" + m.name + "." + field + "}"
-		if _, ok := e.answers[m.name].Field(field); ok && field != "" && requests.Needs(text) != nil {
+		text := "${" + name + "." + field + "}"
+		if _, ok := e.answers[name].Field(field); ok && field != "" && requests.Needs(text) != nil {
 			return text
 		}
 	}
-	return other
+	return ""
 }

@@ -1,10 +1,11 @@
 package explore
 
-// This file finds out which routes the programs have.
+// This file finds out which routes the programs have, and the best request for each.
 
 import (
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/terrella-go/terrella/internal/requests"
 )
@@ -13,95 +14,208 @@ import (
 type explorer struct {
 	Guesses
 	*client
-	budget  int // of further requests, which keeps init quick in a large repository
-	nowhere map[[2]string]reply
-	makers  []maker
-	// visited has the best request of each route that a program may have.
-	visited []Request
+	session *session
+	leads   []*lead
+	makers  []Request
+	budget  int              // of further requests, which keeps init quick in a large repository
+	nowhere map[string]reply // by method and server
+	written map[string]bool  // the routes that have changed a table
+
+	// Only a member has these. The log has the accepted writes and the statements that came after the opening.
+	observer        *observer
+	opening, log    []Step
+	statements      []Statement
+	openTransaction string
 }
 
-func newExplorer(g Guesses, c *client) *explorer {
-	return &explorer{Guesses: g, client: c, budget: 6000, nowhere: make(map[[2]string]reply)}
+// A lead is what is known of one route.
+type lead struct {
+	Route
+	// best is the best request that has reached a handler. A program answers a path that it lacks as it answers any
+	// other. But a handler may say the same of a thing that it lacks, and middleware of a missing login. Such a
+	// request is only doubtful.
+	best, doubtful Request
+	logged         []string // by the program, while the best request failed
+	tried          bool
+	accepted       map[string]bool // the texts of its requests that were
 }
 
-// visit returns the requests that handlers have answered.
-func (e *explorer) visit() []Request {
-	found := e.answered(e.Recorded)
-	for _, source := range e.Sources {
-		more := e.answered(source)
-		if found = append(found, more...); slices.ContainsFunc(more, Request.Writes) {
-			break
-		}
+func newExplorer(g Guesses, s System) *explorer {
+	return &explorer{
+		Guesses: g, client: newClient(s), session: new(session), budget: 12_000,
+		nowhere: make(map[string]reply), written: make(map[string]bool),
 	}
-	if !slices.ContainsFunc(found, Request.Works) {
-		found = append(found, e.answered(e.Usual)...)
-	}
-	return found
 }
 
-// answered returns the best request of each route that one of the servers has, those that are accepted first. A route
-// that is refused gets another chance whenever a new kind of thing has been made, whose id it may need.
-func (e *explorer) answered(routes []Route) (found []Request) {
-	var refused, doubtful []Request
-	for makers := -1; makers < len(e.makers); {
-		makers, refused, doubtful = len(e.makers), nil, nil
-		routes = slices.DeleteFunc(slices.Clone(routes), func(route Route) bool {
-			best, guess := e.try(route)
-			if best.Accepted() {
-				found = append(found, best)
-			} else if best.Status != 0 {
-				refused = append(refused, best)
-			} else if guess.Status != 0 {
-				doubtful = append(doubtful, guess)
+// visit makes things before it changes them, and deletes them last.
+func (e *explorer) visit() {
+	reads := func(l *lead) bool { return l.Method == http.MethodGet }
+	deletes := func(l *lead) bool { return l.Method == http.MethodDelete }
+	e.addLeads(e.Routes)
+	e.pursue(func(l *lead) bool {
+		return l.Source >= Recorded && !deletes(l) || l.Method == http.MethodPost && !hasParameter(l.Paths[0])
+	})
+	e.pursue(func(l *lead) bool { return !reads(l) && !deletes(l) })
+	e.pursue(reads)
+	e.pursue(deletes)
+	if !slices.ContainsFunc(e.answered(), Request.Works) {
+		e.addLeads(e.Usual)
+		e.pursue(reads)
+	}
+}
+
+func (e *explorer) addLeads(routes []Route) {
+	for _, route := range routes {
+		e.leads = append(e.leads, &lead{Route: route, accepted: make(map[string]bool)})
+	}
+}
+
+// pursue tries some of the leads. Each gets another chance whenever there is new data, which it may need.
+func (e *explorer) pursue(wanted func(*lead) bool) {
+	for before := -1; before < len(e.log); {
+		before = len(e.log)
+		for _, l := range e.leads {
+			if wanted(l) && e.mayImprove(l) {
+				e.try(l)
 			}
-			return best.Accepted() || best.Status == 0 && guess.Status == 0
-		})
+		}
+		e.runStatements()
 	}
-	found = append(found, refused...)
-	e.visited = slices.Concat(e.visited, found, doubtful)
-	sure := len(found)
-	for _, r := range doubtful {
-		if r.Status == http.StatusNotFound || sure == 0 && r.Status != http.StatusBadRequest {
+}
+
+func (e *explorer) mayImprove(l *lead) bool {
+	isWritten := func(path string) bool { return e.written[routeKey(l.Method, path)] }
+	switch {
+	case e.isDone(l.best):
+		return false
+	case l.Source == Answer:
+		return true
+	case e.budget <= 0, l.Source == Guessed && slices.ContainsFunc(l.Paths, isWritten):
+		return false
+	}
+	return !l.tried || l.result().rank() != unsent || hasParameter(l.Paths[0]) || l.Source == Recorded
+}
+
+// isDone reports whether a request has done what one can expect of it.
+func (e *explorer) isDone(r Request) bool {
+	return r.Accepted() && (r.Changes.Tables != nil || r.Method == http.MethodGet || e.observer == nil)
+}
+
+// result returns the request that stands for a lead. It has no method if no program seems to have the route.
+func (l *lead) result() Request {
+	if l.best.rank() == unsent {
+		return l.doubtful
+	}
+	return l.best
+}
+
+// answered returns the requests that handlers have answered, or may have.
+func (e *explorer) answered() (found []Request) {
+	isSure := slices.ContainsFunc(e.leads, func(l *lead) bool { return l.best.Status != 0 })
+	for _, l := range e.leads {
+		switch r := l.result(); {
+		case r.Status == 0:
+		case l.best.Status != 0, r.Status == http.StatusNotFound, !isSure && r.Status != http.StatusBadRequest:
 			found = append(found, r)
 		}
 	}
 	return found
 }
 
-// try returns the best request of a route. A program answers a path that it lacks as it answers any other. But a
-// handler may say the same of a thing that it lacks, and middleware of a missing login. Such a request is only a guess.
-func (e *explorer) try(route Route) (best, guess Request) {
-	for _, path := range route.Paths {
-		for _, server := range e.Servers {
-			for _, variant := range e.variants(route, server, path) {
-				if e.budget--; e.budget < 0 {
-					return best, guess
-				}
-				r := Request{Request: variant, Server: server, File: route.File, Secrets: route.Secrets}
-				got, none := e.send(&r, newValue()), e.replyOfNowhere(route.Method, server)
-				switch {
-				case r.Status == 0, r.Status == http.StatusMethodNotAllowed, r.Status == http.StatusNotImplemented:
-				case got == none || got.status == none.status && r.Status >= http.StatusBadRequest:
-					lacksThing := (parameter.MatchString(path) || idField.MatchString(route.Body)) && got != none
-					refused := r.Closed() || r.Status/100 == 4 && r.Status != http.StatusNotFound
-					if guess.Status == 0 && (lacksThing || refused) {
-						guess = r
-					}
-				case r.Accepted() || r.rank() == 2 && e.addHeader(&r):
-					e.noteMaker(&r, path)
-					return r, guess
-				case best.Status == 0 || r.rank() < best.rank():
-					best = r
-				}
+// try sends the requests that a lead may stand for.
+func (e *explorer) try(l *lead) {
+	var best Request
+	l.tried, l.doubtful = true, Request{}
+	for _, form := range append([]Route{l.Route}, l.Fallbacks...) {
+		for _, form.Body = range append([]string{form.Body}, form.Fuller...) {
+			// Of two refusals, that of the fuller request says more.
+			if r := e.tryForm(l, form); r.betterThan(best) || r.rank() == best.rank() && !r.Accepted() {
+				best = r
+			}
+			if best.Accepted() && e.observer == nil {
+				break
+			}
+		}
+		if best.Accepted() || l.best.Accepted() {
+			break
+		}
+	}
+	if l.best.Accepted() && !best.betterThan(l.best) {
+		return
+	}
+	if best.Accepted() {
+		e.giveName(&best, l.Name)
+	}
+	if best.Changes.Tables != nil {
+		e.written[routeKey(best.Method, best.pattern)] = true
+	}
+	l.best = best
+}
+
+// tryForm returns the best request for one body of a lead.
+func (e *explorer) tryForm(l *lead, form Route) (best Request) {
+	for _, server := range e.Servers {
+		none := e.replyOfNowhere(form.Method, server)
+		if none.status == 0 {
+			continue // it speaks another protocol
+		}
+		for _, r := range e.variants(form, server) {
+			r.Source, r.File, r.Line = l.Source, l.File, l.Line
+			text := server + r.String()
+			if l.accepted[text] || !e.reachesHandler(l, &r, none) {
+				continue
+			}
+			if r.rank() == invalid {
+				e.addHeader(&r)
+			}
+			if r.Accepted() {
+				l.accepted[text] = true
+				e.noteWrite(&r)
+			}
+			if e.isDone(r) {
+				return r
+			}
+			if r.betterThan(best) {
+				best = r
 			}
 		}
 	}
-	return best, guess
+	return best
+}
+
+// reachesHandler sends a request, and reports whether the reply differs from that to a path which the server lacks.
+func (e *explorer) reachesHandler(l *lead, r *Request, none reply) bool {
+	e.budget--
+	got := e.send(r, e.newValue())
+	switch {
+	case r.Status == 0:
+		e.system.Wait(settleTime) // the program may have crashed
+	case r.Status == http.StatusMethodNotAllowed, r.Status == http.StatusNotImplemented:
+		return false
+	case got == none || got.status == none.status && r.Status >= http.StatusBadRequest:
+		isOwn := got != none && (hasParameter(r.pattern) || r.Body != "")
+		isRefused := r.Closed() || r.Status/100 == 4 && r.Status != http.StatusNotFound
+		if l.doubtful.Status == 0 && (isOwn || isRefused) {
+			l.doubtful = *r
+		}
+		return false
+	}
+	return true
+}
+
+// noteWrite gives an accepted request its changes, and its place in the log. A GET request is there only if it has a
+// name, which giveName sees to.
+func (e *explorer) noteWrite(r *Request) {
+	if r.Method != http.MethodGet {
+		r.Changes = e.observer.changes(settleTime)
+		r.order = e.addToLog(Step{Request: *r})
+		e.stayLoggedIn()
+	}
 }
 
 // replyOfNowhere returns how a server says that it lacks a path.
 func (e *explorer) replyOfNowhere(method, server string) reply {
-	key := [2]string{method, server}
+	key := method + " " + server
 	if _, known := e.nowhere[key]; !known {
 		r := Request{Request: requests.Request{Method: method, Target: "/no-such-route"}, Server: server}
 		e.nowhere[key] = e.send(&r, "")
@@ -109,16 +223,22 @@ func (e *explorer) replyOfNowhere(method, server string) reply {
 	return e.nowhere[key]
 }
 
-// addHeader reports whether a refused request is accepted with a further header, such as Idempotency-Key, and adds
-// that.
-func (e *explorer) addHeader(r *Request) bool {
+// addHeader gives a refused request a further header, such as Idempotency-Key, if that gets it another status.
+func (e *explorer) addHeader(r *Request) {
+	plain := *r
 	for _, name := range e.Headers {
-		with := *r
-		with.Header = append(slices.Clip(r.Header), name+": $value")
-		if e.budget--; e.budget > 0 && e.send(&with, newValue()).status != 0 && with.Accepted() {
+		if slices.ContainsFunc(plain.Header, func(line string) bool { return strings.HasPrefix(line, name+":") }) {
+			continue
+		}
+		with := plain
+		with.Header = append(slices.Clip(plain.Header), name+": $value")
+		e.budget--
+		e.send(&with, e.newValue())
+		if with.Accepted() || r.Status == plain.Status && with.Status > plain.Status && with.rank() <= invalid {
 			*r = with
-			return true
+		}
+		if r.Accepted() {
+			return
 		}
 	}
-	return false
 }

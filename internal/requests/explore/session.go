@@ -4,19 +4,27 @@ package explore
 // text of the last answer as a token. The way that opens most of the closed routes wins.
 
 import (
+	"cmp"
 	"net/http"
 	"regexp"
 	"slices"
 	"strings"
 )
 
-// A Session says how a client logs in.
-type Session struct {
-	// Steps are sent in order, with the same $value. The last is called login if Header refers to its answer.
-	Steps []Request
-	// Header goes with each later request. It is "" if cookies are enough.
-	Header string
+// A session says how a client logs in. It is empty if no login is needed, or none was found.
+type session struct {
+	// steps are sent in order, with the same $value.
+	steps []Request
+	// header goes with each later request. It is "" if cookies are enough.
+	header string
+	// opened has the witnesses, which are requests that are closed without it.
+	opened []Request
+	// refusals has what the second steps have got after an accepted first one, by their routes.
+	refusals map[string]Request
 }
+
+// loginName is that of the last step.
+const loginName = "login"
 
 var passwordField = regexp.MustCompile(`(password\w*|passwd|passphrase|secret)("\s*:|=)`)
 
@@ -26,51 +34,99 @@ func carriesPassword(body string) bool { return passwordField.MatchString(string
 var namesAccount = regexp.MustCompile(`\$value@|\$number`).MatchString
 
 // Limits of the search.
-const mostWithPassword, mostTokens, mostWitnesses, shortestToken = 6, 6, 4, 8
+const mostWithPassword, mostTokens, mostWitnesses, shortestToken = 8, 6, 6, 8
 
-// logIn returns a session and a client that has it. The client is nil if no login is needed, or none is found.
-func (e *explorer) logIn() (best Session, member *client) {
-	var accounts, closed []Request
-	for _, r := range e.visited {
+// findSession visits all routes without a login, and returns the best way to one.
+func findSession(g Guesses, s System) *session {
+	g.Routes = withEachLogin(g.Routes)
+	e := newExplorer(g, s)
+	defer e.close()
+	e.keepsSession, e.session.refusals = true, make(map[string]Request)
+	e.execAll()
+	e.visit()
+	best, witnesses := e.session, e.witnesses()
+	consider := func(c *client, steps []Request, headers []string) {
+		for _, header := range headers {
+			if len(best.opened) == len(witnesses) {
+				return
+			}
+			c.use(header)
+			if opened := e.opened(c, witnesses); len(opened) > len(best.opened) {
+				best.steps, best.header, best.opened = steps, header, opened
+			}
+		}
+	}
+	for _, steps := range sequences(e.accounts()) {
+		c := newClient(s)
+		if len(best.opened) < len(witnesses) && e.takeSteps(c, steps) {
+			consider(c, steps, e.credentials(c))
+		}
+		c.close()
+	}
+	if best.opened == nil {
+		consider(e.client, nil, e.givenCredentials())
+	}
+	return best
+}
+
+// withEachLogin makes a route of each form of a request with a password, since any of them may be a step.
+func withEachLogin(routes []Route) (all []Route) {
+	for _, route := range routes {
+		var forms []Route
+		if carriesPassword(route.Body) {
+			forms, route.Fallbacks = route.Fallbacks, nil
+		}
+		all = append(append(all, route), forms...)
+	}
+	return all
+}
+
+// execAll runs the user's statements. Only the member's world looks at their errors.
+func (e *explorer) execAll() {
+	for _, sql := range e.SQL {
+		_, _ = e.exec(sql)
+	}
+}
+
+// accounts returns the requests that may register a user or log one in, the likeliest first.
+func (e *explorer) accounts() (all []Request) {
+	for _, l := range e.leads {
+		r := l.result()
 		r.Name = ""
-		switch {
-		case r.Method == http.MethodPost && carriesPassword(r.Body) && !strings.Contains(r.Target, "${"):
-			accounts = append(accounts, r)
-		case r.Closed() && !strings.Contains(r.String(), "${"):
-			closed = append(closed, r)
+		same := func(o Request) bool { return o.Target == r.Target && o.Body == r.Body }
+		if r.Method == http.MethodPost && carriesPassword(r.Body) && r.needs() == nil && !slices.ContainsFunc(all, same) {
+			all = append(all, r)
 		}
 	}
 	// A registration is accepted at once, and a login refuses an unknown account. Other answers make either less
 	// likely.
 	doubt := func(r Request) int {
-		if r.Closed() {
+		if r.Closed() || r.Source >= Recorded {
 			return 0
 		}
-		return r.rank()
+		return int(r.rank())
 	}
-	slices.SortStableFunc(accounts, func(a, b Request) int { return doubt(a) - doubt(b) })
-	accounts, closed = accounts[:min(len(accounts), mostWithPassword)], spread(closed, mostWitnesses)
-	most := 0
-	for _, steps := range sequences(accounts) {
-		if most == len(closed) {
-			break
-		}
-		c := newClient()
-		if c.takeSteps(steps) {
-			for _, header := range e.credentials(c) {
-				if opened := c.opens(closed, header); opened > most {
-					best, member, most = Session{steps, header}, c, opened
-				}
-			}
-		}
-		c.close()
-	}
-	if member != nil {
-		if member.use(best.Header); best.Header == "" {
-			best.Steps[len(best.Steps)-1].Name = ""
+	slices.SortStableFunc(all, func(a, b Request) int { return doubt(a) - doubt(b) })
+	return all[:min(len(all), mostWithPassword)]
+}
+
+// witnesses returns some closed requests: of the user's, of the other writes, and of the reads.
+func (e *explorer) witnesses() []Request {
+	var given, writes, reads []Request
+	for _, l := range e.leads {
+		r := l.result()
+		r.Header = l.Header // a recorded token would take the place of the session's
+		switch {
+		case !r.Closed() || r.needs() != nil || carriesPassword(r.Body) || r.Method == http.MethodDelete:
+		case r.Method == http.MethodGet:
+			reads = append(reads, r)
+		case r.Source >= Recorded:
+			given = append(given, r)
+		default:
+			writes = append(writes, r)
 		}
 	}
-	return best, member
+	return slices.Concat(spread(reads, mostWitnesses), spread(given, mostWitnesses), spread(writes, mostWitnesses))
 }
 
 // spread returns at most n of some requests, from all parts of the list.
@@ -81,12 +137,14 @@ func spread(all []Request, n int) (some []Request) {
 	return some
 }
 
-// sequences returns all pairs of some requests, and then each one alone. Those without a secret come first.
+// sequences returns the pairs of some requests, and then each one alone. The user's own come first, and then those
+// without a secret.
 func sequences(accounts []Request) (all [][]Request) {
-	for i, first := range accounts {
-		for j, second := range accounts {
+	for _, first := range accounts {
+		for _, second := range accounts {
 			// After the login to a real account, a guess might change its password.
-			if i != j && first.Target != second.Target && (first.Secrets == nil || second.Secrets != nil) {
+			if first.Target != second.Target && first.varies() == second.varies() && first.Status < http.StatusBadRequest &&
+				(first.Secrets == nil || second.Secrets != nil) {
 				all = append(all, []Request{first, second})
 			}
 		}
@@ -94,35 +152,55 @@ func sequences(accounts []Request) (all [][]Request) {
 	for _, only := range accounts {
 		all = append(all, []Request{only})
 	}
+	given := func(steps []Request) int { return int(max(Example, min(steps[0].Source, steps[len(steps)-1].Source))) }
 	secrets := func(steps []Request) int { return len(steps[0].Secrets) + len(steps[len(steps)-1].Secrets) }
-	slices.SortStableFunc(all, func(a, b []Request) int { return secrets(a) - secrets(b) })
+	slices.SortStableFunc(all, func(a, b []Request) int { return cmp.Or(given(b)-given(a), secrets(a)-secrets(b)) })
 	return all
 }
 
-// takeSteps reports whether all steps of a login succeed twice, since each client of a test takes them. A form answers
-// with a redirect.
-func (c *client) takeSteps(steps []Request) bool {
-	steps[len(steps)-1].Name = "login"
-	for range 2 {
-		value := newValue()
-		for i := range steps {
-			if status := c.send(&steps[i], value).status; status == 0 || status >= http.StatusBadRequest {
-				return false
+// takeSteps reports whether all steps of a login succeed.
+func (e *explorer) takeSteps(c *client, steps []Request) bool {
+	value, last := e.newValue(), &steps[len(steps)-1]
+	last.Name = loginName
+	if len(steps) > 1 {
+		// The visit has made a fixed account already, so its registration may be refused now.
+		if first := steps[0]; !c.sendStep(&first, value) && first.varies() {
+			return false
+		}
+		e.execAll()
+	}
+	if !c.sendStep(last, value) {
+		if key := routeKey(last.Method, last.pattern); len(steps) > 1 && e.session.refusals[key].Method == "" {
+			e.session.refusals[key] = *last
+		}
+		return false
+	}
+	e.execAll()
+	return true
+}
+
+// givenCredentials returns the headers that an accepted request has needed although they are secret, such as the key
+// of an API.
+func (e *explorer) givenCredentials() (all []string) {
+	for _, l := range e.leads {
+		for _, line := range l.best.Header {
+			if l.best.Accepted() && l.best.Secrets != nil && !slices.Contains(l.Header, line) {
+				all = append(all, line)
 			}
 		}
 	}
-	return true
+	return distinct(all)
 }
 
 // credentials returns the headers that may show who a client is, after "" for its cookies alone.
 func (e *explorer) credentials(c *client) []string {
-	answer := c.answers["login"]
+	answer := c.answers[loginName]
 	length := func(path string) int { text, _ := answer.Field(path); return len(text) }
 	paths := slices.DeleteFunc(answer.Paths(), func(path string) bool { return length(path) < shortestToken })
 	slices.SortStableFunc(paths, func(a, b string) int { return length(b) - length(a) })
 	all := []string{""}
 	for _, path := range paths[:min(len(paths), mostTokens)] {
-		token := "${" + strings.TrimSuffix("login."+path, ".") + "}"
+		token := "${" + strings.TrimSuffix(loginName+"."+path, ".") + "}"
 		all = append(all, "Authorization: Bearer "+token, "Authorization: Token "+token, "Authorization: "+token)
 		for _, name := range e.Headers {
 			all = append(all, name+": "+token)
@@ -137,37 +215,49 @@ func (c *client) use(header string) {
 	}
 }
 
-// opens counts the requests that are no longer closed with a header.
-func (c *client) opens(closed []Request, header string) (opened int) {
-	c.use(header)
+// opened returns the requests that are no longer closed to a client.
+func (e *explorer) opened(c *client, closed []Request) (opened []Request) {
 	for _, r := range closed {
-		if c.send(&r, newValue()).status != 0 && !r.Closed() {
-			opened++
+		if c.send(&r, e.newValue()).status != 0 && !r.Closed() {
+			opened = append(opened, r)
 		}
 	}
 	return opened
 }
 
-// onlyLogsIn reports whether a request is a step of the session that fails without the others, or needs a secret.
-func (s Session) onlyLogsIn(r Request) bool {
-	return (!r.Accepted() || r.Secrets != nil) && slices.ContainsFunc(s.Steps, func(step Request) bool {
-		return step.Method == r.Method && step.Target == r.Target
+// isLoggedIn reports whether a session still lasts, as far as a GET request can tell.
+func (c *client) isLoggedIn(s *session) bool {
+	if len(s.opened) == 0 || s.opened[0].Method != http.MethodGet {
+		return true
+	}
+	witness := s.opened[0]
+	c.send(&witness, loginValue)
+	return !witness.Closed()
+}
+
+// hasStep reports whether a request has the route of a step.
+func (s *session) hasStep(r Request) bool {
+	return slices.ContainsFunc(s.steps, func(step Request) bool {
+		return routeKey(step.Method, step.pattern) == routeKey(r.Method, r.pattern)
 	})
 }
 
+// onlyLogsIn reports whether a request is a step of the session that fails without the others, or needs a secret.
+func (s *session) onlyLogsIn(r Request) bool {
+	return (!r.Accepted() || r.Secrets != nil) && s.hasStep(r)
+}
+
 // isShared reports whether all clients log in to one account.
-func (s Session) isShared() bool {
-	return !slices.ContainsFunc(s.Steps, Request.varies)
+func (s *session) isShared() bool {
+	return s.steps != nil && !slices.ContainsFunc(s.steps, Request.varies)
 }
 
 // withoutPasswords leaves out the guesses that might change the password of such an account, and so lock all clients
 // out.
-func withoutPasswords(sources [][]Route) (safe [][]Route) {
-	for _, routes := range sources {
-		safe = append(safe, slices.DeleteFunc(slices.Clone(routes), func(r Route) bool {
-			makesAccount := r.Method == http.MethodPost && namesAccount(r.Body)
-			return carriesPassword(r.Body) && !makesAccount
-		}))
-	}
-	return safe
+func withoutPasswords(routes []Route) []Route {
+	return slices.DeleteFunc(slices.Clone(routes), func(r Route) bool {
+		bodies := r.Body + strings.Join(r.Fuller, "")
+		makesAccount := r.Method == http.MethodPost && namesAccount(bodies)
+		return r.Source < Recorded && carriesPassword(bodies) && !makesAccount
+	})
 }

@@ -28,6 +28,9 @@ type Watcher struct {
 	Writes func(node, file string, data []byte, off int64)
 	// Responds gets the first bytes of each write to a connection that the node has accepted.
 	Responds func(node string, head []byte)
+	// Changes is called for each request on a connection, unless its protocol shows that it only reads. The site is the
+	// same for all requests from one place of the user's code.
+	Changes func(server, site string)
 }
 
 // An Audit checks the invariants of a database.

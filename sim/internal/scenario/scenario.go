@@ -44,8 +44,7 @@ type run struct {
 	inside  control.Serial[*sim.Node]
 	settle  time.Duration
 	aliases map[string]string // see withoutHosts
-	// primaries has the servers that have been read.
-	primaries map[string]bool
+	stores  *Stores
 	// skipped is for how long the nodes were paused to save time.
 	skipped time.Duration
 }
@@ -53,7 +52,7 @@ type run struct {
 // Run is called by the test's function.
 func Run(w *sim.World, t Test) {
 	r := &run{Test: t, world: w, inside: control.OfWorld(w).Serial()}
-	r.aliases, r.primaries = make(map[string]string), make(map[string]bool)
+	r.aliases, r.stores = make(map[string]string), NewStores(r.inside, t.Ignore)
 	script, scenario := r.inside.Begin(t.Workload)
 	if script != nil {
 		r.settle = script.Settle
@@ -80,7 +79,9 @@ func (r *run) setUp(requests []int, variation int) {
 	}
 	r.inside.Stagger()
 	time.Sleep(r.settle) // for the work of Connect, and for consumers that are still starting
-	r.prepareStores(variation)
+	if err := r.stores.Prepare(Offsets(variation)); err != nil {
+		r.refuse("%v\nTo do without it, add its name to Serial.Ignore.", err)
+	}
 	for _, use := range []serial.Use{serial.FinalSetup, serial.MainSetup} {
 		for _, request := range requests {
 			response := r.Clients.Send(0, serial.Step{Request: request, Use: use})

@@ -8,19 +8,33 @@ import (
 
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/serial/state"
+	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/internal/control"
 )
 
+// Stores are all of a world's that can be read.
+type Stores struct {
+	inside  control.Serial[*sim.Node]
+	ignored []string
+	// primaries has the servers that have been read.
+	primaries map[string]bool
+}
+
+// NewStores returns those of a world, apart from some servers.
+func NewStores(inside control.Serial[*sim.Node], ignored []string) *Stores {
+	return &Stores{inside: inside, ignored: ignored, primaries: make(map[string]bool)}
+}
+
 // eachServer calls f for the nodes of each server, until one of them works and is no standby. It passes over
 // a server that has always been the replica of another.
-func (r *run) eachServer(f func(server string, s control.Store) error) error {
-	all := r.inside.Stores()
+func (s *Stores) eachServer(f func(server string, store control.Store) error) error {
+	all := s.inside.Stores()
 	for _, server := range slices.Sorted(maps.Keys(all)) {
-		if slices.Contains(r.Ignore, server) {
+		if slices.Contains(s.ignored, server) {
 			continue
 		}
 		var failed error
-		if r.primaries[server] {
+		if s.primaries[server] {
 			failed = errors.New("all of its nodes are standbys")
 		}
 		for _, store := range all[server] {
@@ -29,7 +43,7 @@ func (r *run) eachServer(f func(server string, s control.Store) error) error {
 				failed = err
 			}
 			if err == nil {
-				r.primaries[server] = true
+				s.primaries[server] = true
 				break
 			}
 		}
@@ -40,24 +54,26 @@ func (r *run) eachServer(f func(server string, s control.Store) error) error {
 	return nil
 }
 
-// prepareStores gives each sequence a range of its own, such as that from 10601 on. An id is then
-// as unmistakable as a UUID, wherever the program copies it.
-func (r *run) prepareStores(variation int) {
+// Offsets gives each sequence a range of its own, such as that from 10601 on. An id is then as
+// unmistakable as a UUID, wherever the program copies it.
+func Offsets(variation int) (next func() int) {
 	const first, perSequence, perVariation = 10_000, 600, 200
 	offset := first + perVariation*variation
-	next := func() int {
+	return func() int {
 		offset += perSequence
 		return offset
 	}
-	if err := r.eachServer(func(_ string, s control.Store) error { return s.Prepare(next) }); err != nil {
-		r.refuse("%v\nTo do without it, add its name to Serial.Ignore.", err)
-	}
 }
 
-// stored reads the stores and the test's own state.
-func (r *run) stored() (all state.State, _ error) {
-	err := r.eachServer(func(server string, s control.Store) error {
-		tables, err := s.Read()
+// Prepare calls that method of each store.
+func (s *Stores) Prepare(offset func() int) error {
+	return s.eachServer(func(_ string, store control.Store) error { return store.Prepare(offset) })
+}
+
+// Read returns the tables of all stores.
+func (s *Stores) Read() (all state.State, _ error) {
+	err := s.eachServer(func(server string, store control.Store) error {
+		tables, err := store.Read()
 		if err != nil {
 			return err
 		}
@@ -67,6 +83,12 @@ func (r *run) stored() (all state.State, _ error) {
 		all = append(all, tables...)
 		return nil
 	})
+	return all, err
+}
+
+// stored reads the stores and the test's own state.
+func (r *run) stored() (state.State, error) {
+	all, err := r.stores.Read()
 	if err != nil {
 		return nil, err
 	}

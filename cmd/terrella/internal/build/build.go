@@ -31,6 +31,8 @@ type Options struct {
 	Integration *plan.Integration
 	// Programs are linked into the binary, which otherwise does that itself when a world asks for them.
 	Programs []link.Program
+	// Overlay has files that the build sees in the place of others.
+	Overlay link.Overlay
 }
 
 // Register adds the flags --race and --tags to a verb.
@@ -91,15 +93,38 @@ func (ts Toolchains) Tests(
 // linking returns a function like Build that links the programs of the options into the tests of a folder. It writes
 // the overlay for that into dir.
 func (t *Toolchain) linking(o Options, folder, dir string) (func(args ...string) ([]byte, error), error) {
-	if len(o.Programs) == 0 {
+	if len(o.Programs) == 0 && o.Overlay == nil {
 		return t.Build, nil
 	}
-	overlay, err := t.linker(o, folder).Overlay(o.Programs)
-	if err != nil {
-		return nil, err
-	}
-	flag, err := overlay.Write(dir)
+	flag, err := t.writeOverlay(o, folder, dir)
 	return func(args ...string) ([]byte, error) { return t.Build(slices.Insert(args, 1, flag)...) }, err
+}
+
+// writeOverlay returns the flag for an overlay that has both the files and the programs of the options.
+func (t *Toolchain) writeOverlay(o Options, folder, dir string) (flag string, err error) {
+	linker := t.linker(o, folder)
+	if o.Overlay != nil {
+		flag, err = o.Overlay.Write(dir)
+		linker.Flags = append(linker.Flags, flag)
+	}
+	if err != nil || len(o.Programs) == 0 {
+		return flag, err
+	}
+	overlay, err := linker.Overlay(o.Programs)
+	if err != nil {
+		return "", err
+	}
+	return overlay.Write(dir)
+}
+
+// OwnTests builds the tests of the toolchain's own directory, which is given as folder, and returns their binary.
+func (t *Toolchain) OwnTests(o Options, folder, dir string) (string, error) {
+	p := &campaign.Package{Path: ".", Dir: folder, Variant: o.variant()}
+	goBuild, err := t.linking(o, folder, dir)
+	if err == nil {
+		err = p.Build(goBuild, o.Flags(), dir)
+	}
+	return p.Binary, err
 }
 
 // linker returns the build of the tests in a directory, as package link needs it.

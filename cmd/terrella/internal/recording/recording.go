@@ -64,6 +64,13 @@ func (f File) Read() (all []Request, err error) {
 	return all, err
 }
 
+// FromTest returns a request that is written as in a test.
+func FromTest(written requests.Request) Request {
+	r := Request{Request: written, Line: 1}
+	r.finish()
+	return r
+}
+
 // largestBody is what a line of a test can reasonably hold, in bytes.
 const largestBody = 32 << 10
 

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"reflect"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -161,11 +162,9 @@ func (s *source) sample(words string, t ast.Expr, file string, depth int) any {
 
 func (s *source) sampleStruct(t *ast.StructType, file string, depth int) any {
 	sample := make(map[string]any)
+	anyRequired := slices.ContainsFunc(t.Fields.List, isRequired)
 	for _, field := range t.Fields.List {
-		var tag string
-		if field.Tag != nil {
-			tag, _ = strconv.Unquote(field.Tag.Value) // the parser has checked it
-		}
+		tag := tagOf(field)
 		key, _, _ := strings.Cut(reflect.StructTag(tag).Get("json"), ",")
 		if field.Names == nil {
 			maps.Copy(sample, objectOf(s.sample("", field.Type, file, depth+1)))
@@ -175,9 +174,30 @@ func (s *source) sampleStruct(t *ast.StructType, file string, depth int) any {
 				continue
 			}
 			if v := s.sample(name.Name+" "+tagKey.ReplaceAllString(tag, ""), field.Type, file, depth+1); v != nil {
+				if !isRequired(field) && (anyRequired || mayBeLeftOut(field)) {
+					v = optional{v}
+				}
 				sample[cmp.Or(key, name.Name)] = v
 			}
 		}
 	}
 	return sample
+}
+
+func tagOf(field *ast.Field) (tag string) {
+	if field.Tag != nil {
+		tag, _ = strconv.Unquote(field.Tag.Value) // the parser has checked it
+	}
+	return tag
+}
+
+// requiredRule matches that of the usual validators.
+var requiredRule = regexp.MustCompile(`[",|]required[",|]`)
+
+func isRequired(field *ast.Field) bool { return requiredRule.MatchString(tagOf(field)) }
+
+// mayBeLeftOut reports whether a field is declared as Go programmers declare optional ones.
+func mayBeLeftOut(field *ast.Field) bool {
+	_, isPointer := field.Type.(*ast.StarExpr)
+	return isPointer || nameOf(field.Type) == "bool" || strings.Contains(tagOf(field), ",omit")
 }

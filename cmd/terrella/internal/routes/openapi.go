@@ -35,6 +35,8 @@ func (o object) list(key string) []any {
 type document struct {
 	object
 	budget int // of further values in the present sample
+	// prefersExamples says that a sample has those of its schemas.
+	prefersExamples bool
 }
 
 // mostValues bounds a sample, since a few schemas that refer to each other can describe millions.
@@ -63,9 +65,9 @@ func FromOpenAPI(file string, text []byte) ([]Route, error) {
 			if operation := item.object(strings.ToLower(method)); operation != nil {
 				parameters := slices.Concat(item.list("parameters"), operation.list("parameters"))
 				query, header, body := d.inputOf(operation, parameters)
-				if r, ok := newRoute(method, pattern+query, body, file, append(prefixes, "")); ok {
+				if r, ok := newRoute(method, pattern+query, file, bodiesOf(body), append(prefixes, "")); ok {
 					r.Header = header
-					all = append(all, r)
+					all = append(append(all, r), d.examplesOf(r, operation, parameters)...)
 				}
 			}
 		}
@@ -74,7 +76,7 @@ func FromOpenAPI(file string, text []byte) ([]Route, error) {
 }
 
 // inputOf returns the query and the headers that an operation requires, and its body.
-func (d *document) inputOf(operation object, parameters []any) (query string, header []string, body string) {
+func (d *document) inputOf(operation object, parameters []any) (query string, header []string, body any) {
 	d.budget = mostValues
 	for _, p := range parameters {
 		p := d.resolve(p)
@@ -88,7 +90,7 @@ func (d *document) inputOf(operation object, parameters []any) (query string, he
 				header = append(header, name+": "+strings.Join(strings.Fields(value), " "))
 			}
 		case p.text("in") == "body":
-			body = encode(d.sample("", p["schema"], 0))
+			body = d.sample("", p["schema"], 0)
 		case p.text("in") == "query" && p["required"] == true:
 			value := url.QueryEscape(fmt.Sprint(d.sample(name, schema, 0)))
 			query += "&" + url.QueryEscape(name) + "=" + strings.ReplaceAll(value, "%24", "$")
@@ -97,7 +99,7 @@ func (d *document) inputOf(operation object, parameters []any) (query string, he
 	content := d.resolve(operation["requestBody"]).object("content")
 	for _, mediaType := range slices.Sorted(maps.Keys(content)) {
 		if strings.Contains(mediaType, "json") || mediaType == "*/*" {
-			body = encode(d.sample("", content.object(mediaType)["schema"], 0))
+			body = d.sample("", content.object(mediaType)["schema"], 0)
 		}
 	}
 	return strings.Replace(query, "&", "?", 1), header, body
@@ -124,6 +126,9 @@ func (d *document) sample(name string, v any, depth int) any {
 	schema := d.resolve(v)
 	if d.budget--; schema == nil || depth > deepest || d.budget < 0 {
 		return nil
+	}
+	if d.prefersExamples && schema["example"] != nil {
+		return schema["example"]
 	}
 	if choices := schema.list("enum"); len(choices) > 0 {
 		return choices[0]
@@ -167,7 +172,7 @@ func (d *document) sample(name string, v any, depth int) any {
 	return d.sampleObject(name, schema, depth)
 }
 
-// sampleObject returns an object with the required properties of a schema, or with all if it requires none.
+// sampleObject returns an object with the properties of a schema. If that requires none, all count as required.
 func (d *document) sampleObject(name string, schema object, depth int) any {
 	sample, properties, required := make(map[string]any), schema.object("properties"), schema.list("required")
 	for _, part := range schema.list("allOf") {
@@ -177,11 +182,16 @@ func (d *document) sampleObject(name string, schema object, depth int) any {
 		}
 		maps.Copy(sample, objectOf(v))
 	}
-	for _, key := range slices.Sorted(maps.Keys(properties)) {
-		wanted := len(required) == 0 || slices.ContainsFunc(required, func(r any) bool { return r == key })
-		if wanted && d.resolve(properties[key])["readOnly"] != true {
-			if v := d.sample(key, properties[key], depth+1); v != nil {
+	for _, wanted := range []bool{true, false} { // the optional ones get what is left of the budget
+		for _, key := range slices.Sorted(maps.Keys(properties)) {
+			isRequired := len(required) == 0 || slices.ContainsFunc(required, func(r any) bool { return r == key })
+			if isRequired != wanted || d.resolve(properties[key])["readOnly"] == true || !isRequired && depth > 1 {
+				continue
+			}
+			if v := d.sample(key, properties[key], depth+1); v != nil && isRequired {
 				sample[key] = v
+			} else if v != nil {
+				sample[key] = optional{v}
 			}
 		}
 	}

@@ -9,30 +9,37 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/recording"
+	"github.com/terrella-go/terrella/internal/requests/explore"
 )
 
 // FromRecording returns the routes for the requests of a file, in their order. It also returns the requests that it
 // leaves out, each with its problem, apart from those that a browser makes by itself.
-func FromRecording(file string, recorded []recording.Request) (all []Route, leftOut []recording.Request) {
+func FromRecording(
+	file string, from explore.Source, recorded []recording.Request,
+) (all []Route, leftOut []recording.Request) {
 	for _, r := range recorded {
 		at, _, _ := strings.Cut(r.Target, "?")
 		if r.Method == http.MethodOptions || r.Method == http.MethodGet && slices.Contains(assets, path.Ext(at)) {
 			continue
 		}
-		var own []Route
+		var forms []Route
 		if r.Problem == nil {
-			own, r.Problem = routesOf(r, file)
+			forms, r.Problem = routesOf(r, file, from)
 		}
-		all = append(all, own...)
 		if r.Problem != nil {
 			leftOut = append(leftOut, r)
+			continue
 		}
+		forms = unique(forms)
+		forms[0].Fallbacks = forms[1:]
+		all = append(all, forms[0])
 	}
 	return unique(all), leftOut
 }
@@ -50,17 +57,18 @@ var (
 )
 
 // routesOf returns the forms in which a request is tried.
-func routesOf(r recording.Request, file string) ([]Route, error) {
+func routesOf(r recording.Request, file string, from explore.Source) ([]Route, error) {
 	at, query, _ := strings.Cut(r.Target, "?")
 	switch {
+	case recording.Variable.MatchString(query):
+		return nil, errNoValue(recording.Variable.FindString(query))
+	case from == explore.Answer: // the user wants this very request
 	case !slices.Contains(methods, r.Method):
 		return nil, fmt.Errorf("init sends no %s requests", r.Method)
 	case notForTests.MatchString(at):
 		return nil, errors.New("its path looks like one that stops the program, ends a login, or does none of its work")
-	case recording.Variable.MatchString(query):
-		return nil, errNoValue(recording.Variable.FindString(query))
 	}
-	literal := Route{Method: r.Method, Paths: pathsOf(at, query), File: file}
+	literal := Route{Name: r.Name, Method: r.Method, Paths: pathsOf(at, query), Source: from, File: file, Line: r.Line}
 	literal.Header = slices.DeleteFunc(slices.Clone(r.Header), ofTransport.MatchString)
 	literal.Body = unknownID.ReplaceAllString(strings.TrimSpace(r.Body), "${1}1")
 	if compact := new(bytes.Buffer); json.Compact(compact, []byte(literal.Body)) == nil {
@@ -82,12 +90,22 @@ func errNoValue(variable string) error {
 	return fmt.Errorf("it needs a value for %s", strings.Trim(variable, "{} "))
 }
 
-var inTarget = strings.NewReplacer(" ", "%20", "\t", "%09", "\n", "%0A", "{", "%7B", "}", "%7D")
+// special matches what a target can't have as it is, and a reference such as ${order.id}, which stays.
+var special = regexp.MustCompile(`\$\{[\w.-]+\}|[ \t\n{}]`)
+
+func inTarget(text string) string {
+	return special.ReplaceAllStringFunc(text, func(found string) string {
+		if len(found) > 1 {
+			return found
+		}
+		return url.PathEscape(found)
+	})
+}
 
 // pathsOf returns a target with parameters for its ids, and then as it was recorded.
 func pathsOf(at, query string) []string {
 	if query != "" {
-		query = "?" + inTarget.Replace(query)
+		query = "?" + inTarget(query)
 	}
 	var general, recorded strings.Builder
 	for part := range strings.SplitSeq(strings.TrimPrefix(at, "/"), "/") {
@@ -98,7 +116,7 @@ func pathsOf(at, query string) []string {
 		case parameter.FindString(part) == part || strings.HasPrefix(part, ":"): // as manuals write it
 			part = parameter.ReplaceAllString("/"+part, "$2{$1$3}")[1:]
 		default:
-			part = inTarget.Replace(part)
+			part = inTarget(part)
 		}
 		recorded.WriteString("/" + part)
 		general.WriteString("/" + id.ReplaceAllLiteralString(part, "{id}"))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/recording"
 	"github.com/terrella-go/terrella/internal/requests"
+	"github.com/terrella-go/terrella/internal/requests/explore"
 )
 
 var formsOfRequests = map[string][]string{
@@ -45,13 +46,16 @@ var formsOfRequests = map[string][]string{
 }
 
 func fromText(text string) ([]Route, []recording.Request) {
-	return FromRecording("file", []recording.Request{{Request: requests.Parse(text)}})
+	return FromRecording("file", explore.Recorded, []recording.Request{{Request: requests.Parse(text)}})
 }
 
 func TestFormsOfRecordedRequests(t *testing.T) {
 	for text, want := range formsOfRequests {
 		var got []string
 		all, leftOut := fromText(text)
+		if all != nil {
+			all = append(all, all[0].Fallbacks...)
+		}
 		for _, r := range all {
 			got = append(got, fmt.Sprintf("%v %v %s %v", r.Paths, r.Header, r.Body, r.Secrets))
 		}

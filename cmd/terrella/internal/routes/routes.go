@@ -30,9 +30,12 @@ var (
 )
 
 // newRoute returns the route of a pattern that may lie below one of some prefixes, and false if a test should not use it.
-func newRoute(method, pattern, body, file string, prefixes []string) (Route, bool) {
+func newRoute(method, pattern, file string, bodies, prefixes []string) (Route, bool) {
 	pattern = strings.TrimSuffix(pattern, "{$}")
-	r := Route{Method: method, Body: body, File: file}
+	r := Route{Method: method, File: file}
+	if len(bodies) > 0 && method != http.MethodGet {
+		r.Body, r.Fuller = bodies[0], bodies[1:]
+	}
 	for _, prefix := range prefixes {
 		path := parameter.ReplaceAllString(join(prefix, pattern), "$2{$1$3}")
 		if path = strings.ReplaceAll(path, " ", "%20"); !slices.Contains(r.Paths, path) {
@@ -65,12 +68,21 @@ func sorted(all []Route) []Route {
 func unique(all []Route) (once []Route) {
 	seen := make(map[string]bool)
 	for _, r := range all {
-		if key := fmt.Sprintf("%s %q %q %q %q", r.Method, r.Paths[0], r.Header, r.Body, r.Secrets); !seen[key] {
+		if key := keyOf(r); !seen[key] {
 			seen[key] = true
 			once = append(once, r)
 		}
 	}
 	return once
+}
+
+// keyOf returns what is the same for routes that stand for the same requests.
+func keyOf(r Route) string {
+	key := fmt.Sprintf("%s %q %q %q %q %q", r.Method, r.Paths[0], r.Header, r.Body, r.Fuller, r.Secrets)
+	for _, form := range r.Fallbacks {
+		key += keyOf(form)
+	}
+	return key
 }
 
 // headerLike matches a string such as "Idempotency-Key" in Go or in JSON.

@@ -10,6 +10,7 @@ import (
 func lines(all []Route) (lines []string) {
 	for _, r := range all {
 		lines = append(lines, strings.TrimSpace(r.Method+" "+r.Paths[0]+" "+r.Body))
+		lines = append(lines, r.Fuller...)
 	}
 	return lines
 }
@@ -29,20 +30,24 @@ func place(db *DB) http.HandlerFunc { return func(w http.ResponseWriter, r *http
 func (h *H) Rename(c *Context) { in := new(struct{ Name string }); c.ShouldBindJSON(in) }
 `
 
+const required = `{"buyer":"$value"}`
+
 const order = `{"buyer":"$value","email":"$value@example.com","items":[{"Count":1}],"kind":"fast"}`
 
 var sources = map[string][]string{
 	`mux.HandleFunc("POST /orders", place(db)); mux.Handle("GET /orders/{id}", get); mux.HandleFunc("DELETE /x", x)`: {
-		"POST /orders " + order, "GET /orders/{id}"},
+		"POST /orders " + required, order, "GET /orders/{id}"},
 	`http.HandleFunc("/orders", logged(place(db))); http.HandleFunc("/{$}", home); http.HandleFunc("/shutdown", x)`: {
-		"POST /orders " + order, "GET /orders", "GET /"},
+		"POST /orders " + required, order, "GET /orders", "GET /"},
 	`v1 := r.Group("/v1"); users := v1.Group("users/"); users.PUT("/:id", auth, h.Rename); users.GET("", list)`: {
 		"GET /v1/users", `PUT /v1/users/{id} {"Name":"$value"}`},
 	`r.Route("/a", func(r Router) { r.With(x).Get("/b", f); r.Route("/{n:[0-9]+}", func(r Router) { r.Get("/c", f) }) })`: {
 		"GET /a/b", "GET /a/{n}/c"},
 	`s := r.PathPrefix("/api").Subrouter(); s.HandleFunc("/o", f).Methods(http.MethodPost, "GET")`: {"POST /api/o", "GET /api/o"},
 	`r.Put("/orders/<id>", func(c *Context) { var o Order; c.Take(&o) })`: {
-		"PUT /orders/{id} " + order},
+		"PUT /orders/{id} " + required, order},
+	`r.Post("/a", func(c *Context) { var in struct{ Sum int; Note *string; DryRun bool }; c.Bind(&in) })`: {
+		`POST /a {"Sum":1}`, `{"Note":"$value","Sum":1}`, `{"DryRun":true,"Note":"$value","Sum":1}`},
 	`const version = "v2"; app.HandlerFunc(http.MethodGet, version, "/users", f)`: {"GET /v2/users"},
 	`r.Header.Get("/x"); wait.Add(1); h.Add("a", b)`:                              nil,
 }
@@ -77,6 +82,7 @@ var documents = map[string][]string{
 			"due": {"type": "string", "format": "date-time"}, "optional": {"type": "string"}}}],
 		"properties": {"id": {"type": "integer", "readOnly": true}, "state": {"enum": ["new"]}}}}}}`: {
 		`POST /api/orders {"due":"2030-01-02T03:04:05Z","state":"new"}`,
+		`{"due":"2030-01-02T03:04:05Z","optional":"$value","state":"new"}`,
 		"GET /api/orders?limit=5", "GET /api/orders/{id}"},
 	`{"swagger": "2.0", "basePath": "/v1", "paths": {"/tags": {"put": {"parameters": [
 		{"in": "body", "schema": {"type": "array", "items": {"type": "string"}}}]}}}}`: {`PUT /v1/tags ["$value"]`},

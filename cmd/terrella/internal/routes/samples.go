@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"regexp"
+	"slices"
 
 	"github.com/terrella-go/terrella/internal/requests/explore"
 )
@@ -38,6 +39,48 @@ func sampleText(words string) string {
 		}
 	}
 	return "$value"
+}
+
+// An optional is the value of a field that a request probably can do without.
+type optional struct{ value any }
+
+// bodiesOf returns the forms of a sample: with its required fields, with all but the optional flags, and whole. A flag
+// such as dry_run comes last, because it usually leads away from the ordinary work of a request.
+func bodiesOf(sample any) (bodies []string) {
+	for _, keep := range []func(value any) bool{
+		func(any) bool { return false },
+		func(value any) bool { _, isFlag := value.(bool); return !isFlag },
+		func(any) bool { return true },
+	} {
+		bodies = append(bodies, encode(choose(sample, keep)))
+	}
+	if bodies[0] == "{}" { // nothing is known to be required, which does not mean that nothing is
+		bodies = bodies[1:]
+	}
+	return slices.Compact(bodies)
+}
+
+// choose returns a sample with some of its optional fields.
+func choose(sample any, keep func(value any) bool) any {
+	switch sample := sample.(type) {
+	case []any:
+		items := []any{}
+		for _, item := range sample {
+			items = append(items, choose(item, keep))
+		}
+		return items
+	case map[string]any:
+		fields := make(map[string]any)
+		for key, value := range sample {
+			if o, isOptional := value.(optional); !isOptional {
+				fields[key] = choose(value, keep)
+			} else if keep(o.value) {
+				fields[key] = choose(o.value, keep)
+			}
+		}
+		return fields
+	}
+	return sample
 }
 
 // encode returns a sample as one line of JSON, or "" for nil.

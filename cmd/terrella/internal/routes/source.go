@@ -32,7 +32,10 @@ type declared[T any] struct {
 }
 
 // found is a route as the source has it.
-type found struct{ method, pattern, body, file string }
+type found struct {
+	method, pattern, file string
+	bodies                []string
+}
 
 // mostPrefixes bounds the guesses of one route.
 const mostPrefixes = 12
@@ -57,8 +60,9 @@ func FromSource(files map[string][]byte) []Route {
 	}
 	slices.SortStableFunc(s.prefixes, func(a, b string) int { return len(a) - len(b) })
 	var routes []Route
+	prefixes := s.prefixes[:min(len(s.prefixes), mostPrefixes)]
 	for _, f := range s.found {
-		if r, ok := newRoute(f.method, f.pattern, f.body, f.file, s.prefixes[:min(len(s.prefixes), mostPrefixes)]); ok {
+		if r, ok := newRoute(f.method, f.pattern, f.file, f.bodies, prefixes); ok {
 			routes = append(routes, r)
 		}
 	}
@@ -250,23 +254,19 @@ func (s scope) noteRoute(call *ast.CallExpr, pattern string, methods []string) {
 	if !hasPath || len(args) == 0 {
 		return
 	}
-	var body string
+	var body any
 	for _, handler := range slices.Backward(args) {
-		if body == "" {
-			body = encode(s.bodyOf(handler, s.file, 0))
+		if body == nil {
+			body = s.bodyOf(handler, s.file, 0)
 		}
 	}
 	if methods == nil {
 		methods = []string{http.MethodGet}
-		if body != "" {
+		if body != nil {
 			methods = append(methods, http.MethodPost)
 		}
 	}
 	for _, method := range methods {
-		if method == http.MethodGet {
-			s.found = append(s.found, found{method, pattern, "", s.file})
-		} else {
-			s.found = append(s.found, found{method, pattern, body, s.file})
-		}
+		s.found = append(s.found, found{method, pattern, s.file, bodiesOf(body)})
 	}
 }

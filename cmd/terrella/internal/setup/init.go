@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"cmp"
 	_ "embed"
-	"errors"
 	"fmt"
 	"go/parser"
 	"go/token"
@@ -33,18 +32,19 @@ import (
 // InitCommand returns the verb init.
 func InitCommand() *cobra.Command {
 	var (
-		told                given
-		recordings, options []string
-		result              initialized
+		told                       given
+		recordings, options, tries []string
+		result                     initialized
 	)
 	cmd := &cobra.Command{
 		Use:   "init [directory] [compose file]...",
 		Short: "Write a first simulation test for a package or a compose file",
 		Long: `Init writes a first simulation test in a directory (default "."). The test runs its worlds on all
-cores, and has comments that tell you what to adapt.
+cores.
 
 The test depends on what init finds:
-  a compose file  it starts the services and your programs, and sends them requests during random faults
+  a compose file  it starts the services and your programs, sends them requests during faults, and
+                  checks that no write is lost, duplicated or half done
   cmd/*           it does the same with these programs alone
   package main    it runs the program on three nodes under random faults, while two clients send
                   requests and a checker judges the answers
@@ -61,10 +61,13 @@ and the --with flags that would settle it, and stops if no world could start. It
 program of yours, or a service that one of them names.
 
 Then it runs one world. If a program does not start, init shows why, and exits with code 1.
-It takes the requests from an OpenAPI file, or else from the routes in your code, and keeps those that
-your programs answer. It tries to register and log in, and passes the ids of new things on to later
-requests. If that is not enough, give it a recording with --requests. Until a write is accepted, you
-can run init again with more answers. It replaces its test then, unless you have edited that.
+It takes requests from your OpenAPI files, your code and the examples in your repository, and tries
+to register and log in. The test gets the requests that change the most data. A table says what each
+route writes, or with which message it was refused.
+
+If an important route is refused, give init a curl command that works, or SQL that prepares its data.
+Paste that at the prompt, or pass it by --try. Init remembers your answers, and replaces its test
+unless you have edited that. To begin anew, delete the test.
 
 If your module does not require ` + self.Module + ` yet, init adds it to go.mod, with
 this command as a tool, and runs go mod tidy. It creates the directory and the module if they don't
@@ -74,12 +77,15 @@ other file. Finally it builds the test, so that your first terrella test is quic
 
 Exit codes:
   0  the test was written; with --plan, a world could start
-  1  the test was written, but your programs don't start in it yet; with --plan, no world could start
+  1  the test was written, but your programs don't start in it yet, or an answer of --try does not
+     work; with --plan, no world could start
   2  the arguments are wrong, or the file already exists
   3  a file can't be written, go mod tidy failed, or the test can't be built`,
 		Example: `  terrella init
   terrella init e2e --plan
   terrella init e2e deploy/compose.dev.yaml
+  terrella init e2e --try 'curl localhost:8080/orders -d sku=mug'
+  terrella init e2e --try "UPDATE users SET role = 'admin'"
   terrella init e2e --requests session.har
   terrella init e2e --with 'compose.Before("api", "../cmd/migrate")'
   terrella init ./register --file storms_test.go`,
@@ -87,15 +93,23 @@ Exit codes:
 			if told.dir, told.files, err = initArguments(args); err != nil {
 				return err
 			}
-			if told.recorded, err = readRecordings(cmd.OutOrStdout(), recordings); err != nil {
-				return err
+			for _, text := range tries {
+				more, err := readAnswers(text)
+				if err != nil {
+					return console.Usage("--try %.40q: %w", text, err)
+				}
+				told.answers = append(told.answers, more...)
 			}
 			if told.options, err = readOptions(options); err != nil {
 				return err
 			}
 			told.args = args
 			for _, file := range recordings {
-				told.args = append(told.args, "--requests", file)
+				abs, err := filepath.Abs(file)
+				if err != nil {
+					return console.Environment(err)
+				}
+				told.args, told.recordings = append(told.args, "--requests", file), append(told.recordings, abs)
 			}
 			if cmd.Flags().Changed("file") {
 				told.args = append(told.args, "--file", told.name)
@@ -105,15 +119,19 @@ Exit codes:
 			return initialize(cmd.OutOrStdout(), told, &result)
 		},
 	}
-	cmd.Flags().StringVar(&told.name, "file", "world_test.go", "the `name` of the test file to write")
+	cmd.Flags().StringVar(&told.name, "file", usualName, "the `name` of the test file to write")
 	cmd.Flags().BoolVar(&told.onlyPlan, "plan", false, "only show the plan, and change nothing")
 	cmd.Flags().StringArrayVar(&recordings, "requests", nil,
 		"also take requests from a recording: a HAR `file`, an .http file, a Postman collection, or curl commands")
 	cmd.Flags().StringArrayVar(&options, "with", nil,
 		"give the stack an `option` of package compose, as the test would have it")
+	cmd.Flags().StringArrayVar(&tries, "try", nil,
+		"try an `answer` for a refused route, and add it to the test: a curl command, or SQL that prepares the data")
 	console.WithJSON(cmd, &result)
 	return cmd
 }
+
+const usualName = "world_test.go"
 
 type initialized struct {
 	console.Reply
@@ -121,6 +139,9 @@ type initialized struct {
 	Test string `json:"test,omitempty"`
 
 	Plan *planner.Reply `json:"plan,omitempty"`
+	// Requests is nil unless the programs have started.
+	Requests *requestTable `json:"requests,omitempty"`
+	Warnings []string      `json:"warnings,omitempty"`
 }
 
 //go:embed first_test.go.txt
@@ -165,50 +186,28 @@ func initialize(to io.Writer, told given, result *initialized) error {
 		return console.Environment(err)
 	}
 	stack := findStack(abs, told.files)
-	if err := told.giveTo(stack); err != nil {
+	if err := told.fit(stack); err != nil {
 		return err
 	}
 	if stack != nil {
-		dir = stack.setApart(dir)
+		return stack.initialize(to, told, result)
 	}
-	file := filepath.Join(dir, told.name)
-	if _, err := os.Lstat(file); err == nil && !told.onlyPlan && !isDraft(file) {
-		return errExists(file)
-	}
-	if stack != nil {
-		if err := stack.plan(to, told.asks); err != nil {
-			return err
-		}
-		result.Plan, stack.command = stack.Reply(), stack.again(told.args)
-		switch {
-		case told.onlyPlan && stack.Blocked():
-			return &console.ExitError{Code: console.ExitFailed}
-		case told.onlyPlan:
-			result.Next = []string{stack.command}
-			fmt.Fprintf(to, "To write the test:\n  %s\n", stack.command)
-			return nil
-		}
-	}
-	if err := os.MkdirAll(dir, 0o777); err != nil {
-		return console.Environment(err)
-	}
-	if stack != nil {
-		if err := stack.writeModule(to, dir); err != nil {
-			return console.Environment(err)
-		}
-	}
-	if isDraft(file) {
-		os.Remove(file) // else it stays as it is, and that is reported
-	}
-	return writeFirstTest(to, dir, told.name, stack, result)
+	return writeFirstTest(to, dir, told.name, result)
 }
 
 func errExists(file string) error {
 	return console.Usage("there is a %s already, and it stays as it is: name another by --file", file)
 }
 
-// writeFirstTest writes the test into a directory that exists. The stack is nil unless it is the test of one.
-func writeFirstTest(to io.Writer, dir, name string, stack *stackTest, result *initialized) error {
+// writeFirstTest writes the test of one package.
+func writeFirstTest(to io.Writer, dir, name string, result *initialized) error {
+	file := filepath.Join(dir, name)
+	if exists(file) {
+		return errExists(file)
+	}
+	if err := os.MkdirAll(dir, 0o777); err != nil {
+		return console.Environment(err)
+	}
 	pkg, err := packageName(dir)
 	if err != nil {
 		return err
@@ -217,81 +216,33 @@ func writeFirstTest(to io.Writer, dir, name string, stack *stackTest, result *in
 	if pkg == "main" {
 		first, test = firstProgramTest, "TestWorld"
 	}
-	var values any = struct{ Package, Port string }{pkg, listenPort(dir)}
-	if stack != nil {
-		stack.Package = pkg
-		first, test, values = firstStackTest, "TestStack", stack
-	}
-	render := func() ([]byte, map[string]string, error) {
-		var text bytes.Buffer
-		if err := template.Must(template.New("").Parse(first)).Execute(&text, values); err != nil {
-			return nil, nil, err
-		}
-		source, names, err := withFreeNames(text.Bytes(), dir)
-		if stack != nil && !stack.Writes() {
-			source = asDraft(source)
-		}
-		return source, names, err
-	}
-	source, names, err := render()
+	values := struct{ Package, Port string }{pkg, listenPort(dir)}
+	source, names, err := withFreeNames(execute(template.Must(template.New("").Parse(first)), values), file)
 	if err != nil {
 		return err
 	}
-	test = names[test]
-	file := filepath.Join(dir, name)
-	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
-	if errors.Is(err, fs.ErrExist) {
-		return errExists(file)
-	}
-	if err != nil {
+	if err := wholefile.Write(file, source); err != nil {
 		return console.Environment(err)
 	}
-	if _, err := f.Write(source); err != nil {
-		f.Close()
-		os.Remove(file)
-		return console.Environment(err)
-	}
-	if err := f.Close(); err != nil {
-		return console.Environment(err)
-	}
-	result.File, result.Test = file, test
+	result.File, result.Test = file, names[test]
 	fmt.Fprintf(to, "%s is written.\n", file)
-	if stack != nil && stack.LacksCode() { // go mod tidy would look for it on the internet
-		return stack.errOpen(file)
-	}
 	if err := build.RequireTerrella(to, dir); err != nil {
 		return err
 	}
-	if stack != nil && stack.Blocked() {
-		return stack.errOpen(file)
-	}
-	tc, err := buildFirstTest(dir)
-	if err != nil {
+	if _, err := buildFirstTest(dir); err != nil {
 		return err
 	}
-	var tried *attempt
-	if stack != nil {
-		tried, err = stack.fit(to, tc, test, func() error {
-			os.Remove(file) // or its own names would count as taken
-			source, _, err := render()
-			err = cmp.Or(err, wholefile.Write(file, source))
-			if err == nil && (stack.Requests != nil || stack.Probe != "") {
-				err = build.RequireTerrella(to, dir) // workloads need further modules
-			}
-			return err
-		})
-		if err != nil {
-			return console.Environment(err)
-		}
-		if err := stack.verdict(to, tried, file); err != nil {
-			return err
-		}
-	}
-	tellNext(to, dir, test, result)
-	if stack != nil {
-		fmt.Fprintf(to, "\n%s\n", stack.summary(tried))
-	}
+	tellNext(to, dir, result.Test, result)
 	return nil
+}
+
+// execute returns the text of one of init's own templates, whose errors are bugs.
+func execute(t *template.Template, values any) []byte {
+	var text bytes.Buffer
+	if err := t.Execute(&text, values); err != nil {
+		panic(err)
+	}
+	return text.Bytes()
 }
 
 // tellNext prints the commands that run a new test.

@@ -8,7 +8,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/outside"
 )
 
-// A test whose programs don't start, or accept no write, is a draft: the user will want to run init again, with one
+// A test whose programs don't start, or that checks no data, is a draft: the user will want to run init again, with one
 // more answer. Init may replace a draft, but never one that somebody has worked on. So a draft ends with its own
 // checksum.
 

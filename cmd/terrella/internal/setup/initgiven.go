@@ -2,35 +2,51 @@ package setup
 
 import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
-	"github.com/terrella-go/terrella/cmd/terrella/internal/routes"
 	"github.com/terrella-go/terrella/internal/stackplan"
 )
 
 // given is what the user has told init.
 type given struct {
-	dir, name string   // of the test
-	files     []string // compose files
-	recorded  []routes.Route
-	options   []stackplan.Option
+	dir, name string // of the test
+	// files are compose files. These paths are absolute.
+	files, recordings []string
+	options           []stackplan.Option
+	answers           answers
 
-	args     []string // of the command, without --with, --plan and --json
+	args     []string // of the command, without --with, --try, --plan and --json
 	onlyPlan bool
 	asks     bool // a user sits at the terminal
 }
 
-// giveTo hands it to the test, which is nil unless it is one of a stack.
-func (g given) giveTo(s *stackTest) error {
+// fit returns an error if a flag is not for this kind of test, which is nil unless it is one of a stack.
+func (g given) fit(s *stackTest) error {
+	const needsStack = "%s is for a compose file or the programs under cmd, and init has found neither"
 	switch {
-	case s == nil && g.recorded != nil:
-		return console.Usage("--requests is for a compose file or the programs under cmd, and init has found neither")
+	case s == nil && g.recordings != nil:
+		return console.Usage(needsStack, "--requests")
+	case s == nil && g.answers != nil:
+		return console.Usage(needsStack, "--try")
 	case s == nil && g.onlyPlan:
-		return console.Usage("--plan is for a compose file or the programs under cmd, and init has found neither")
+		return console.Usage(needsStack, "--plan")
 	case (s == nil || s.Files == nil) && g.options != nil:
 		return console.Usage("--with is for a compose file, and init has found none")
-	case s != nil:
-		s.recorded, s.Given, s.named = g.recorded, g.options, g.files != nil
+	case g.onlyPlan && g.answers != nil:
+		return console.Usage("--try needs a world, and --plan runs none")
 	}
 	return nil
+}
+
+// inherit takes from an earlier run each kind of argument that this run lacks.
+func (g *given) inherit(m *memory) {
+	if g.files == nil {
+		g.files = m.Files
+	}
+	if g.recordings == nil {
+		g.recordings = m.Recordings
+	}
+	if g.options == nil {
+		g.options = m.Options
+	}
 }
 
 // readOptions returns those of --with.

@@ -13,10 +13,10 @@ import (
 	"strings"
 )
 
-// withFreeNames returns a first test in which no name is one that its package in dir has already, and
+// withFreeNames returns a first test in which no name is one that the other files of its package have already, and
 // the new names by the old ones.
-func withFreeNames(text []byte, dir string) ([]byte, map[string]string, error) {
-	fset := token.NewFileSet()
+func withFreeNames(text []byte, file string) ([]byte, map[string]string, error) {
+	fset, dir := token.NewFileSet(), filepath.Dir(file)
 	test, err := parser.ParseFile(fset, "", text, parser.ParseComments|parser.SkipObjectResolution)
 	if err != nil {
 		return nil, nil, err
@@ -24,6 +24,9 @@ func withFreeNames(text []byte, dir string) ([]byte, map[string]string, error) {
 	declared, imported := make(map[string]bool), make(map[string]bool)
 	files, _ := fs.Glob(os.DirFS(dir), "*.go")
 	for _, name := range files {
+		if name == filepath.Base(file) {
+			continue
+		}
 		f, err := parser.ParseFile(fset, filepath.Join(dir, name), nil, parser.SkipObjectResolution)
 		if err != nil {
 			continue // the compiler will say what is wrong

@@ -15,8 +15,8 @@ import (
 	"github.com/terrella-go/terrella/internal/reexec/link"
 )
 
-// plan works out how the stack starts, and shows that. If asks is set, the user answers its questions.
-func (s *stackTest) plan(to io.Writer, asks bool) error {
+// plan works out how the stack starts.
+func (s *stackTest) plan() error {
 	if s.Files != nil {
 		if err := prepareReader(); err != nil {
 			return console.Environment(err)
@@ -29,10 +29,15 @@ func (s *stackTest) plan(to io.Writer, asks bool) error {
 	if err := settle(); err != nil {
 		return console.Usage("--with: %w", err)
 	}
+	return nil
+}
+
+// showPlan also has the user answer its questions, if asks is set.
+func (s *stackTest) showPlan(to io.Writer, asks bool) {
 	if !asks {
 		s.Show(to)
 		s.ShowQuestions(to)
-		return nil
+		return
 	}
 	s.Ask(planner.Terminal{
 		In: os.Stdin, Out: to,
@@ -52,7 +57,6 @@ func (s *stackTest) plan(to io.Writer, asks bool) error {
 			return nil
 		},
 	})
-	return nil
 }
 
 // prepareReader lets package compose find the reader of compose files that belongs to this command. The user's module

@@ -3,37 +3,34 @@ package setup
 import (
 	"encoding/json"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"strconv"
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/planner"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/recording"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/routes"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/requests/explore"
 )
 
 // largestRecording allows for the pictures that a browser records too.
 const largestRecording = 256 << 20
 
 // readRecordings returns the routes of the files of --requests, and says which of their requests it leaves out.
-func readRecordings(to io.Writer, files []string) (all []routes.Route, _ error) {
+func readRecordings(files []string) (all []routes.Route, warnings []string, _ error) {
 	for _, file := range files {
 		recorded, err := readRecording(file)
 		if err != nil {
-			return nil, console.Usage("--requests %s: %v", file, err)
+			return nil, nil, console.Usage("--requests %s: %v", planner.Shown(file), err)
 		}
-		abs, err := filepath.Abs(file)
-		if err != nil {
-			return nil, console.Environment(err)
-		}
-		more, leftOut := routes.FromRecording(abs, recorded)
-		tellLeftOut(to, file, leftOut)
+		more, leftOut := routes.FromRecording(file, explore.Recorded, recorded)
+		warnings = append(warnings, describeLeftOut(planner.Shown(file), leftOut)...)
 		all = append(all, more...)
 	}
-	return all, nil
+	return all, warnings, nil
 }
 
 func readRecording(file string) ([]recording.Request, error) {
@@ -44,7 +41,12 @@ func readRecording(file string) ([]recording.Request, error) {
 	if err != nil {
 		return nil, err
 	}
-	dir, err := os.OpenRoot(filepath.Dir(file))
+	return readRecordingIn(filepath.Dir(file), file, text)
+}
+
+// readRecordingIn reads a text that may name the files of a directory.
+func readRecordingIn(directory, file string, text []byte) ([]recording.Request, error) {
+	dir, err := os.OpenRoot(directory)
 	if err != nil {
 		return nil, err
 	}
@@ -60,8 +62,8 @@ func findCurl(text string) (all []recording.Command, _ error) {
 	return all, err
 }
 
-// tellLeftOut prints a line for each problem that some requests of a file have.
-func tellLeftOut(to io.Writer, file string, leftOut []recording.Request) {
+// describeLeftOut returns a line for each problem that some requests of a file have.
+func describeLeftOut(file string, leftOut []recording.Request) (all []string) {
 	const mostLines = 8
 	var problems []string
 	lines := make(map[string][]string)
@@ -78,6 +80,7 @@ func tellLeftOut(to io.Writer, file string, leftOut []recording.Request) {
 		if len(others) > 0 {
 			text += " The same holds at line " + source.Some(others, mostLines) + "."
 		}
-		fmt.Fprintln(to, outside.Line(text))
+		all = append(all, text)
 	}
+	return all
 }

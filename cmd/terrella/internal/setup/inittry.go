@@ -16,6 +16,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/requests"
 	patched "github.com/terrella-go/terrella/internal/toolchain"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -131,15 +132,15 @@ func (s *stackTest) verdict(to io.Writer, a *attempt, file string) error {
 	return &console.ExitError{Code: console.ExitFailed, Err: errors.New(strings.Join(advice, "\n"))}
 }
 
-// summary says which programs the test runs, which it leaves out, and what it checks.
-func (s *stackTest) summary(a *attempt) string {
+// summary says which programs the test runs, and which it leaves out.
+func (s *stackTest) summary() string {
 	if s.Empty() {
 		return "No program of yours was found, so the test skips itself.\n" +
 			"Add one, or a client of the servers, and delete its first line."
 	}
 	var own, rest, leftOut worker.ServiceCounts
 	unused := slices.Clone(s.Mains)
-	for _, one := range a.ran {
+	for _, one := range s.ran {
 		switch {
 		case one.Worlds == 0:
 			leftOut = append(leftOut, one)
@@ -150,13 +151,7 @@ func (s *stackTest) summary(a *attempt) string {
 		}
 		unused = slices.DeleteFunc(unused, func(dir string) bool { return slices.Contains(one.Runs, s.Program(dir)) })
 	}
-	var lines []string
-	if !s.Writes() {
-		lines = append(lines, "No write was accepted, so the test checks little. "+
-			"Add one, or give init a recording with --requests. "+
-			"If a step such as a migration is missing, name it with --with.")
-	}
-	lines = append(lines, "Your programs that run: "+own.List())
+	lines := []string{"Your programs that run: " + own.List()}
 	if rest != nil {
 		lines = append(lines, "Beside them: "+rest.List())
 	}
@@ -166,57 +161,55 @@ func (s *stackTest) summary(a *attempt) string {
 	if len(unused) > 0 {
 		lines = append(lines, "Main packages that don't run: "+planner.SomePaths(unused))
 	}
-	checks := "no program panics, and all come back after a storm"
-	if s.PanicIsCrash != "" {
-		checks = "all programs come back after a storm. A panic only counts as a crash"
-	}
-	lines = append(lines, s.requestsSent(), "The test checks that "+checks+"."+s.furtherChecks())
 	for i, line := range lines {
-		lines[i] = source.Wrap(outside.Line(line), 120)
+		lines[i] = source.Wrap(outside.Line(line), lineWidth)
 	}
 	return strings.Join(lines, "\n")
 }
 
-// requestsSent says which requests the test sends.
-func (s *stackTest) requestsSent() string {
-	sent := slices.DeleteFunc(slices.Clone(s.Requests), func(r request) bool { return !r.Works() })
-	if len(sent) == 0 {
-		return "No HTTP route was found that your programs answer, so the test sends no requests. Add a client where its comment says."
+// checks says what the test checks.
+func (s *stackTest) checks() string {
+	others := "no program panics, and that all come back after the faults."
+	if s.PanicIsCrash != "" {
+		others = "all programs come back after the faults. A panic only counts as a crash."
 	}
-	accepted, needLogin, from := 0, 0, "the routes in your code"
-	for _, r := range sent {
-		if r.Accepted() {
-			accepted++
-		} else if r.Closed() {
-			needLogin++
-		}
+	if s.ChecksTransactions() {
+		others += " No transaction may be left open."
 	}
-	if filepath.IsAbs(sent[0].File) {
-		from = planner.Shown(sent[0].File)
-	} else if sent[0].File == "" {
-		from = "a list of usual paths, since no route was found"
+	const little = ", so the test checks no data. It only checks that "
+	switch {
+	case s.ChecksData():
+		return "The test checks that its writes are not lost, duplicated or half done, that " + others
+	case s.found.Unreadable != "":
+		return "A store can't be read" + little + others
+	case s.Writes():
+		return "No request changes a table, or what a GET request returns" + little + others
+	case s.found.Requests != nil:
+		return "No write was accepted" + little + others
 	}
-	isOther := func(r request) bool { return r.File != sent[0].File }
-	if slices.ContainsFunc(sent, isOther) && filepath.IsAbs(sent[0].File) {
-		from += " and other files"
-	}
-	text := fmt.Sprintf("Clients send %s from %s, and your programs accept %d.", source.Count(len(sent), "request"), from, accepted)
-	if s.Login != nil {
-		text += fmt.Sprintf(" They log in with POST %s.", s.Login[len(s.Login)-1].Target)
-	} else if needLogin > 0 {
-		text += " Others need a login, which you can add to the function connect."
-	}
-	return text
+	return "No write was accepted, and no HTTP route was found that your programs answer" + little + others
 }
 
-// furtherChecks returns the sentences on what the test checks with requests and databases.
-func (s *stackTest) furtherChecks() (text string) {
-	if s.ChecksTransactions {
-		text = " No transaction may be left open."
+// warnings name the checks that the test lacks, and the secrets that it may have.
+func (s *stackTest) warnings() (all []string) {
+	if why := s.found.Unreadable; why != "" {
+		all = append(all, "Warning: "+why)
 	}
-	if s.Requests != nil {
-		text += " Each request has to be answered again after the storm. To find data that goes missing, fill in the two " +
-			"places that the test marks: your request, and your check."
+	if why := s.found.OpenTransaction; why != "" {
+		all = append(all, "Warning: the test does not look for open transactions, because even without faults "+why)
 	}
-	return text
+	sent := slices.Clone(s.found.Requests)
+	for _, step := range s.found.Setup {
+		sent = append(sent, step.Request)
+		if name, value, ok := strings.Cut(step.Credential, ":"); ok && requests.Needs(value) == nil {
+			all = append(all, "Warning: the test has a secret, in the header "+name+". Look at that before you commit it.")
+		}
+	}
+	for _, r := range sent {
+		if path, _, _ := strings.Cut(r.Target, "?"); r.Secrets != nil {
+			all = append(all, fmt.Sprintf("Warning: the test may have a secret of %s, in %s %s. "+
+				"Look at %s before you commit it.", originOf(r), r.Method, path, source.List(r.Secrets)))
+		}
+	}
+	return all
 }

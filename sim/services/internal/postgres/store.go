@@ -106,7 +106,7 @@ func (s *store) databases() ([]string, error) {
 // moveSequence leaves a sequence alone unless it counts upwards and has plenty of room.
 const moveSequence = `select setval(seqrelid, n) from pg_sequence,
 	lateral (select coalesce(pg_sequence_last_value(seqrelid), seqstart - 1) + %d * seqincrement) next(n)
-	where seqrelid = %s and seqincrement > 0 and n < seqmax / 2;`
+	where seqrelid = %s and seqincrement > 0 and n >= seqmin and n < seqmax / 2;`
 
 func (s *store) Prepare(offset func() int) error {
 	databases, err := s.databases()

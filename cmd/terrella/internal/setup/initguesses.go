@@ -1,0 +1,105 @@
+package setup
+
+// This file reads the repository for requests that its programs may accept.
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/cmd/terrella/internal/planner"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/routes"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/tree"
+	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/requests/explore"
+)
+
+const (
+	largestSource = 4 << 20
+	// mostExamples keeps init quick in a repository that has the manual of a large API.
+	mostExamples = 200
+)
+
+var (
+	mayBeOpenAPI    = regexp.MustCompile(`(?i)(openapi|swagger|api|spec).*\.(json|ya?ml)$`)
+	saysOpenAPI     = regexp.MustCompile(`(?m)(^|[{,]|^\x{feff})\s*["']?(openapi|swagger)["']?\s*:\s*["']?[23]`)
+	mayHaveExamples = regexp.MustCompile(`(?i)\.(mdx?|http|rest)$|(^|/)readme[^/]*$|(postman|collection).*\.json$`)
+)
+
+// guessRequests returns the routes of the repository's OpenAPI files and Go source, and then its examples.
+func (s *stackTest) guessRequests(to io.Writer) explore.Guesses {
+	code := make(map[string][]byte)
+	var described, examples []routes.Route
+	var documents [][]byte
+	tree.Walk(s.Top, 8, func(name string) {
+		file := filepath.Join(s.Top, name)
+		switch {
+		case strings.Contains("/"+name, "/."), strings.HasSuffix(name, "_test.go"):
+		case path.Ext(name) == ".go":
+			code[name], _ = outside.ReadFile(file, largestSource) // a larger one is generated
+		case mayBeOpenAPI.MatchString(name) && saysOpenAPI.Match(textOf(file)):
+			documents = append(documents, textOf(file))
+			more, err := readOpenAPI(file, textOf(file))
+			described = append(described, more...)
+			if err != nil {
+				fmt.Fprintf(to, "%s can't be read as OpenAPI: %s\n", planner.Shown(file), outside.Line(err.Error()))
+			}
+		case mayHaveExamples.MatchString(name) && !slices.Contains(s.recordings, file):
+			recorded, _ := readRecording(file) // most such files have no request
+			more, _ := routes.FromRecording(file, explore.Example, recorded)
+			examples = append(examples, more...)
+		}
+	})
+	all := slices.Concat(described, routes.FromSource(code), examples[:min(len(examples), mostExamples)])
+	slices.SortStableFunc(all, func(a, b routes.Route) int { return cmp.Compare(a.Source, b.Source) })
+	return explore.Guesses{
+		Routes: all, Usual: usual, Headers: routes.Headers(slices.AppendSeq(documents, maps.Values(code))...),
+	}
+}
+
+// textOf returns that of a file, or nil if it can't be read.
+func textOf(file string) []byte {
+	text, _ := outside.ReadFile(file, largestSource)
+	text, _ = outside.Text(text)
+	return text
+}
+
+// usual are the requests of last resort, for a program whose routes come from another module.
+var usual = []routes.Route{
+	{Method: http.MethodGet, Paths: []string{"/"}},
+	{Method: http.MethodGet, Paths: []string{"/health", "/healthz", "/readyz", "/ping"}},
+}
+
+func readOpenAPI(file string, text []byte) (_ []routes.Route, err error) {
+	if path.Ext(file) != ".json" {
+		if text, err = throughReader("-yaml", string(text)); err != nil {
+			return nil, err
+		}
+	}
+	return routes.FromOpenAPI(file, text)
+}
+
+// throughReader returns the JSON that the reader of compose files makes of a text. That program has the libraries for
+// YAML and for the shell, which the main module lacks.
+func throughReader(flag, text string) ([]byte, error) {
+	reader, err := ownTool("sim/compose/reader", "reads compose files")
+	if err != nil {
+		return nil, err
+	}
+	cmd, said := exec.Command(reader, flag), new(strings.Builder)
+	cmd.Stdin, cmd.Stderr = strings.NewReader(text), said
+	out, err := cmd.Output()
+	if err != nil {
+		return nil, errors.New(cmp.Or(strings.TrimSpace(said.String()), err.Error()))
+	}
+	return out, nil
+}

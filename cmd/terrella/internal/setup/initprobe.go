@@ -1,0 +1,106 @@
+package setup
+
+// Package routes only guesses. So init builds a probe, which is a test that starts the stack and tries requests in it
+// (sim/internal/probe). The probe exists only in an overlay, and the cache keeps its binary.
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
+	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/reexec/link"
+	"github.com/terrella-go/terrella/internal/requests/explore"
+	"github.com/terrella-go/terrella/internal/worker"
+)
+
+// tryRequests gives the test what the probe finds with the guesses and with the user's answers.
+func (s *stackTest) tryRequests(to io.Writer, tc *build.Toolchain, g explore.Guesses) error {
+	g.Servers, g.Databases = serversOf(s.ran), s.Plan.Databases
+	if g.Servers == nil && g.Databases == nil {
+		return nil
+	}
+	given, sql := s.answers.split()
+	g.Routes, g.SQL = slices.Concat(given, s.recorded, g.Routes), sql
+	for {
+		programs := link.Wanted(s.Dir)
+		found, output, err := s.probe(tc, programs, g)
+		switch {
+		case err != nil:
+			return err
+		case found != nil:
+			s.found = *found
+			return nil
+		case slices.Equal(programs, link.Wanted(s.Dir)): // otherwise a world has asked for a further program
+			fmt.Fprintf(to, "\n%s\n\n", outside.Lines(strings.TrimSpace(output)))
+			return errProbe
+		}
+	}
+}
+
+var errProbe = errors.New("a world has failed while init tried requests in it, for the reason above")
+
+// probe builds and runs the probe. If that finds nothing, its output says why.
+func (s *stackTest) probe(
+	tc *build.Toolchain, programs []link.Program, g explore.Guesses,
+) (found *explore.Findings, output string, _ error) {
+	tmp, err := build.Temporary("init")
+	if err != nil {
+		return nil, "", err
+	}
+	defer os.RemoveAll(tmp)
+	binary, err := tc.OwnTests(build.Options{Programs: programs, Overlay: s.probeFiles()}, s.Dir, tmp)
+	if err != nil {
+		return nil, "", err
+	}
+	file := filepath.Join(tmp, "guesses")
+	text, _ := json.Marshal(g) // it has only texts and numbers
+	if err := os.WriteFile(file, text, 0o600); err != nil {
+		return nil, "", err
+	}
+	defer console.Screen.Watch(func() (string, float64) { return "trying requests", 0 })()
+	cmd := exec.Command(binary, "-test.run=^TestProbe$", "-sim.runs=1", "-sim.dir=none", "-sim.shrinktime=0")
+	cmd.Dir = s.Dir
+	cmd.Env = append(cmd.Environ(), explore.FileVariable+"="+file)
+	out, failed := cmd.CombinedOutput()
+	text, err = outside.ReadFile(file+explore.FindingsSuffix, largestRecording)
+	if err != nil {
+		return nil, fmt.Sprint(string(out), cmp.Or(failed, err)), nil
+	}
+	err = json.Unmarshal(text, &found)
+	return found, string(out), err
+}
+
+// probeFiles returns an overlay that has the probe in the place of the test. Other tests of the directory are emptied,
+// since they may need that one.
+func (s *stackTest) probeFiles() link.Overlay {
+	files := make(link.Overlay)
+	others, _ := fs.Glob(os.DirFS(s.Dir), "*_test.go")
+	for _, name := range others {
+		files[filepath.Join(s.Dir, name)] = []byte("package " + s.Package + "\n")
+	}
+	files[filepath.Join(s.Dir, filepath.Base(s.file))] = execute(stackTemplates.Lookup("probe"), s)
+	return files
+}
+
+// serversOf returns the URLs of all ports of the user's programs.
+func serversOf(ran worker.ServiceCounts) (servers []string) {
+	for _, service := range ran {
+		for _, addr := range service.Addrs {
+			if slices.ContainsFunc(service.Runs, isLocal) && !slices.Contains(servers, "http://"+addr) {
+				servers = append(servers, "http://"+addr)
+			}
+		}
+	}
+	return servers
+}

@@ -1,0 +1,141 @@
+package setup
+
+// This file prints the table of routes.
+
+import (
+	"fmt"
+	"io"
+	"path"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/requests/explore"
+)
+
+// mostRows is how many routes of one outcome get a line each. The others are only named.
+const mostRows = 12
+
+func (t *requestTable) show(to io.Writer) {
+	fmt.Fprintln(to)
+	showRows(to, "The test checks these writes:", t.rows(explore.Checked))
+	showRows(to, "It sends these first, without faults:", t.rows(explore.InSetup))
+	showRows(to, "These write too, but are left out. The test takes the few that change most, and any that you give:",
+		t.rows(explore.LeftOut))
+	showRows(to, "These are refused:", t.refused())
+	list := func(heading string, names []string) {
+		if len(names) > 0 {
+			tellLines(to, heading+": "+strings.Join(names, ", "))
+		}
+	}
+	list("Accepted, but no change was seen", routesOf(t.rows(explore.NoChange)))
+	list("Not found, or in need of an id that init lacks", routesOf(t.rows(explore.NotServed)))
+	list("Not tried, since there are too many routes", routesOf(t.rows(explore.Untried)))
+	list("Tables that no request has changed", t.Unreached)
+	if t.Answers != nil {
+		fmt.Fprintln(to)
+	}
+	for _, a := range t.Answers {
+		tellLines(to, fmt.Sprintf("Your %s %s", a.Answer, a.Result))
+	}
+}
+
+func (t *requestTable) rows(outcome explore.Outcome) []routeRow {
+	return slices.DeleteFunc(slices.Clone(t.Routes), func(r routeRow) bool { return r.Outcome != outcome })
+}
+
+// refused returns such routes, the most important first. Those are probably the ones that would make a thing for an
+// unreached table, and the least important need a thing that does not exist yet.
+func (t *requestTable) refused() []routeRow {
+	importance := func(r routeRow) (tables int) {
+		if strings.Contains(r.Route, "{") {
+			return -1
+		}
+		kind := strings.TrimSuffix(path.Base(r.Route), "s")
+		for _, table := range t.Unreached {
+			if strings.Contains(table, kind) {
+				tables++
+			}
+		}
+		return tables
+	}
+	rows := t.rows(explore.Refused)
+	slices.SortStableFunc(rows, func(a, b routeRow) int { return importance(b) - importance(a) })
+	return rows
+}
+
+func routesOf(rows []routeRow) (routes []string) {
+	for _, r := range rows {
+		routes = append(routes, r.Route)
+	}
+	return routes
+}
+
+func showRows(to io.Writer, heading string, rows []routeRow) {
+	if len(rows) == 0 {
+		return
+	}
+	fmt.Fprintln(to, heading)
+	shown, columns := min(len(rows), mostRows), tabwriter.NewWriter(to, 0, 0, 2, ' ', 0)
+	for _, r := range rows[:shown] {
+		label := r.Route
+		if r.Name != "" {
+			label = r.Name + " = " + label
+		}
+		for _, line := range r.lines() {
+			fmt.Fprintf(columns, "  %s\t%s\n", outside.Line(label), outside.Line(strings.Join(strings.Fields(line), " ")))
+			label = ""
+		}
+	}
+	columns.Flush()
+	if shown < len(rows) {
+		tellLines(to, "So are these, of which --json tells more: "+strings.Join(routesOf(rows[shown:]), ", "))
+	}
+}
+
+// lines returns what the table says of a route.
+func (r routeRow) lines() []string {
+	const longest = 160
+	var parts []string
+	note := func(verb string, places []string) {
+		if places != nil {
+			parts = append(parts, verb+" "+source.List(places))
+		}
+	}
+	note("writes", r.Writes)
+	note("calls", r.Calls)
+	if r.Writes == nil {
+		note("changes", r.Changes)
+	}
+	if r.Message != "" {
+		parts = append(parts, source.Shorten(r.Message, longest, 0))
+	}
+	lines := []string{strings.Join(parts, "; ")}
+	for _, line := range r.Logged[:min(len(r.Logged), 2)] {
+		lines = append(lines, "logs: "+line)
+	}
+	if r.Examples != nil {
+		lines = append(lines, "an example, which is refused too: "+r.Examples[0].From)
+	}
+	return lines
+}
+
+// wantsAnswer reports whether an important write may be missing.
+func (t *requestTable) wantsAnswer() bool {
+	return !t.ChecksData || len(t.rows(explore.Checked)) < len(t.Routes)
+}
+
+// showHowToAnswer offers the first refused request as a start. The command takes an answer.
+func (t *requestTable) showHowToAnswer(to io.Writer, command string) {
+	text := "If an important write is missing, give init a curl command for it, or SQL that prepares its data."
+	answer := "curl localhost/orders -d sku=mug"
+	if refused := t.refused(); len(refused) > 0 {
+		text, answer = text+" You can also correct what init has sent:", refused[0].Request
+	}
+	fmt.Fprintln(to)
+	tellLines(to, text)
+	// Package shell would keep a request with headers on one line, where nobody could edit it.
+	fmt.Fprintf(to, "  %s '%s'\n", command, outside.Lines(strings.ReplaceAll(answer, "'", `'\''`)))
+}

@@ -1,0 +1,219 @@
+package setup
+
+// This file has the steps by which init comes to the test of a stack: it plans the start, sees that the programs do
+// start, and then tries requests for as long as the user has answers.
+
+import (
+	"bufio"
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
+	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/base/shell"
+	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/base/wholefile"
+)
+
+func (s *stackTest) initialize(to io.Writer, told given, result *initialized) error {
+	s.file = filepath.Join(s.setApart(told.dir), told.name)
+	m, err := s.take(told)
+	if err != nil {
+		return err
+	}
+	if s.recorded, result.Warnings, err = readRecordings(s.recordings); err != nil {
+		return err
+	}
+	tellLines(to, result.Warnings...)
+	if err := s.plan(); err != nil {
+		return err
+	}
+	if told.answers != nil {
+		s.resume(m)
+	}
+	if s.ran == nil {
+		s.showPlan(to, told.asks)
+	}
+	result.Plan, s.command = s.Reply(), s.again(told.args)
+	if err := s.addAnswers(told.answers); err != nil {
+		return console.Usage("--try: %w", err)
+	}
+	switch {
+	case told.onlyPlan && s.Blocked():
+		return &console.ExitError{Code: console.ExitFailed}
+	case told.onlyPlan:
+		result.Next = []string{s.command}
+		fmt.Fprintf(to, "To write the test:\n  %s\n", s.command)
+		return nil
+	case s.ran != nil:
+	case s.edited:
+		return errExists(s.file)
+	default:
+		if err := s.startPrograms(to, result); err != nil || s.Empty() {
+			return err
+		}
+	}
+	return s.findRequests(to, told, result)
+}
+
+// take gives the test what the user has told init, now and before. It returns the memory of the test, which may be nil.
+func (s *stackTest) take(told given) (m *memory, err error) {
+	m = s.recall()
+	isOwn := isDraft(s.file) || m != nil && m.Text == string(textOf(s.file))
+	s.edited = exists(s.file) && !isOwn
+	switch {
+	case !s.edited || told.onlyPlan:
+	case told.answers == nil:
+		return nil, errExists(s.file)
+	case m == nil:
+		return nil, console.Usage("this machine's cache lacks the answers with which %s was written, so it stays as it "+
+			"is; add the request to its list yourself, or name another file by --file", s.file)
+	}
+	// Until the programs start, each run stands by itself, so that a wrong option can be taken back.
+	if m != nil && (told.answers != nil || !isDraft(s.file) && !told.onlyPlan) {
+		told.inherit(m)
+	}
+	if m != nil {
+		s.answers = m.Answers
+	}
+	if told.files != nil {
+		s.Files = told.files
+	}
+	s.recordings, s.Given, s.named = told.recordings, told.options, told.files != nil
+	s.Package, err = packageName(s.Dir)
+	return m, err
+}
+
+// write writes the test as it stands, and remembers what has led to it.
+func (s *stackTest) write() error {
+	source, names, err := withFreeNames(execute(stackTemplates, s), s.file)
+	if err != nil {
+		return err
+	}
+	if !s.ChecksData() {
+		source = asDraft(source)
+	}
+	s.test = names["TestStack"]
+	if !s.edited {
+		err = wholefile.Write(s.file, source)
+	}
+	if err = cmp.Or(err, s.remember(source)); err != nil {
+		return console.Environment(err)
+	}
+	return nil
+}
+
+// startPrograms writes a test without requests, and returns an error unless the programs start in it.
+func (s *stackTest) startPrograms(to io.Writer, result *initialized) (err error) {
+	dir := filepath.Dir(s.file)
+	if err := os.MkdirAll(dir, 0o777); err != nil {
+		return console.Environment(err)
+	}
+	if err := s.writeModule(to, dir); err != nil {
+		return console.Environment(err)
+	}
+	s.Calm = true
+	if err := s.write(); err != nil {
+		return err
+	}
+	defer func() {
+		s.Calm = false
+		err = cmp.Or(err, s.write())
+	}()
+	result.File, result.Test = s.file, s.test
+	fmt.Fprintf(to, "%s is written.\n", s.file)
+	if s.LacksCode() { // go mod tidy would look for it on the internet
+		return s.errOpen(s.file)
+	}
+	if err := build.RequireTerrella(to, dir); err != nil {
+		return err
+	}
+	if s.Blocked() {
+		return s.errOpen(s.file)
+	}
+	tc, err := buildFirstTest(dir)
+	if err != nil {
+		return err
+	}
+	tried, err := s.fit(to, tc)
+	if err != nil {
+		return console.Environment(err)
+	}
+	if err := s.verdict(to, tried, s.file); err != nil {
+		return err
+	}
+	s.ran = tried.ran
+	if s.Empty() {
+		tellNext(to, dir, s.test, result)
+	}
+	fmt.Fprintf(to, "\n%s\n", s.summary())
+	return nil
+}
+
+// findRequests tries the guesses and the answers, and gives the test those that work.
+func (s *stackTest) findRequests(to io.Writer, told given, result *initialized) error {
+	tc, err := build.Prepare(s.Dir)
+	if err != nil {
+		return err
+	}
+	guesses, lines := s.guessRequests(to), bufio.NewScanner(os.Stdin)
+	asks := told.asks && told.answers == nil
+	for {
+		if err := s.tryRequests(to, tc, guesses); errors.Is(err, errProbe) {
+			return &console.ExitError{Code: console.ExitFailed, Err: err}
+		} else if err != nil {
+			return console.Environment(err)
+		}
+		result.Requests = s.table()
+		s.settleAnswers()
+		if err := s.write(); err != nil {
+			return err
+		}
+		result.Requests.show(to)
+		if !asks || !result.Requests.wantsAnswer() || !s.askForAnswer(to, lines) {
+			break
+		}
+	}
+	result.File, result.Test, result.Warnings = s.file, s.test, append(result.Warnings, s.warnings()...)
+	if !asks && result.Requests.wantsAnswer() {
+		result.Requests.showHowToAnswer(to, s.tryCommand(told))
+	}
+	fmt.Fprintln(to)
+	tellLines(to, s.warnings()...)
+	if s.edited {
+		fmt.Fprintf(to, "You have edited %s, so it stays as it is. Take what you need from this:\n%s\n",
+			s.file, outside.Lines(result.Requests.Code))
+	} else {
+		tellLines(to, s.checks())
+		tellNext(to, filepath.Dir(s.file), s.test, result)
+	}
+	if !asks && slices.ContainsFunc(result.Requests.Answers, func(a triedAnswer) bool { return !a.Works }) {
+		return &console.ExitError{Code: console.ExitFailed}
+	}
+	return nil
+}
+
+// tryCommand returns the command that takes one more answer.
+func (s *stackTest) tryCommand(told given) string {
+	command := self.Command() + " init " + shell.Quote(told.dir)
+	if told.name != usualName {
+		command += " --file " + shell.Quote(told.name)
+	}
+	return command + " --try"
+}
+
+// tellLines prints some paragraphs, which may quote what others have written.
+func tellLines(to io.Writer, paragraphs ...string) {
+	for _, text := range paragraphs {
+		fmt.Fprintln(to, source.Wrap(outside.Line(text), lineWidth))
+	}
+}
+
+const lineWidth = 120

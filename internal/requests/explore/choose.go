@@ -1,0 +1,200 @@
+package explore
+
+// This file chooses the requests for workload.Serial.
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+)
+
+const (
+	// The worlds of a sweep grow with the square of its requests, so a test gets only a few, apart from the user's own.
+	mostWrites, mostReads = 5, 3
+	// mostWorlds limits the rehearsals, so that an answer is tried within seconds.
+	mostWorlds = 32
+)
+
+// A chooser works with what a member has found.
+type chooser struct {
+	*explorer
+	worlds Worlds
+	used   int // worlds
+	// prepared has the steps of the log that the test takes after the opening.
+	prepared []Step
+	// rehearsed has the latest rehearsal of each write, by its order.
+	rehearsed map[int]rehearsal
+}
+
+// choose returns the setup and the requests of the test. There are none unless a write has an effect that shows.
+func (c *chooser) choose() (setup []Step, chosen []Request) {
+	c.rehearsed = make(map[int]rehearsal)
+	var writes, reads []Request
+	for _, r := range c.candidates() {
+		size := len(c.listOf(append(writes, r)))
+		isFull := writes != nil && size > mostWrites && size > len(c.listOf(writes))
+		if r.Source != Answer && (isFull || c.used >= mostWorlds) {
+			continue
+		}
+		if r.Changes.Tables != nil && size == len(c.listOf(writes)) {
+			continue // it was rehearsed as the maker for another
+		}
+		if c.makeWork(r, writes) {
+			writes = append(writes, r)
+		}
+	}
+	chosen = c.listOf(writes)
+	for _, r := range writes {
+		reads = append(reads, c.rehearsed[r.order].reads...)
+	}
+	slices.SortStableFunc(reads, func(a, b Request) int { return cmp.Compare(b.Source, a.Source) })
+	for _, r := range writes { // these have nothing else to show for them
+		if shown := c.rehearsed[r.order]; shown.write.Changes.Tables == nil {
+			chosen = withRequests(chosen, shown.reads[0])
+		}
+	}
+	for _, r := range reads {
+		if r.Source == Answer || len(chosen)-len(c.listOf(writes)) < mostReads {
+			chosen = withRequests(chosen, r)
+		}
+	}
+	for i, r := range chosen {
+		if hasOrder(c.prepared, r.order) {
+			chosen[i].Name = "" // the others refer to that of the setup
+		}
+	}
+	return c.setupWith(c.prepared), chosen
+}
+
+// candidates returns the user's writes, and the best one of each other route. Those that write in most places come
+// first, and of these the ones that need most other things.
+func (c *chooser) candidates() (all []Request) {
+	found := slices.DeleteFunc(c.answered(), func(r Request) bool { return !r.Writes() || c.session.onlyLogsIn(r) })
+	slices.SortStableFunc(found, func(a, b Request) int {
+		return cmp.Or(cmp.Compare(max(b.Source, Example), max(a.Source, Example)),
+			b.Changes.places()-a.Changes.places(), len(c.makersOf(b, nil))-len(c.makersOf(a, nil)))
+	})
+	seen := make(map[string]bool)
+	for _, r := range found {
+		key := routeKey(r.Method, r.pattern)
+		if (!seen[key] || r.Source == Answer) && (r.Changes.places() > 0 || c.reads() != nil) {
+			seen[key], all = r.Changes.Tables != nil || !c.written[key], append(all, r)
+		}
+	}
+	return all
+}
+
+// reads returns the GET requests that were accepted.
+func (c *chooser) reads() (all []Request) {
+	for _, l := range c.leads {
+		isKnown := slices.ContainsFunc(all, func(r Request) bool { return shapeOf(r.pattern) == shapeOf(l.best.pattern) })
+		if l.best.Method == http.MethodGet && l.best.Accepted() && (!isKnown || l.Source == Answer) {
+			all = append(all, l.best)
+		}
+	}
+	return all
+}
+
+// listOf returns some writes, each after the requests that it refers to.
+func (c *chooser) listOf(writes []Request) (list []Request) {
+	for _, r := range writes {
+		list = withRequests(withRequests(list, c.makersOf(r, c.prepared)...), r)
+	}
+	return list
+}
+
+// makersOf returns the requests that one refers to, also by way of others, unless they are among some steps.
+func (e *explorer) makersOf(r Request, except []Step) (all []Request) {
+	for _, name := range r.needs() {
+		i := slices.IndexFunc(e.log, func(s Step) bool { return s.Name == name && (r.order == 0 || s.order < r.order) })
+		if i >= 0 && !hasOrder(except, e.log[i].order) {
+			all = withRequests(withRequests(all, e.makersOf(e.log[i].Request, except)...), e.log[i].Request)
+		}
+	}
+	return all
+}
+
+// withRequests adds those that a list does not have yet.
+func withRequests(list []Request, more ...Request) []Request {
+	for _, r := range more {
+		if !slices.ContainsFunc(list, func(o Request) bool { return o.Server == r.Server && o.String() == r.String() }) {
+			list = append(list, r)
+		}
+	}
+	return list
+}
+
+func hasOrder(steps []Step, order int) bool {
+	return slices.ContainsFunc(steps, func(s Step) bool { return s.order == order })
+}
+
+// setupWith returns the opening, and then some steps of the log as they were sent.
+func (c *chooser) setupWith(steps []Step) []Step {
+	setup := slices.Clone(c.opening)
+	for _, s := range steps {
+		if s.Method != "" {
+			s.Request = s.fixed()
+		}
+		setup = append(setup, s)
+	}
+	return setup
+}
+
+// makeWork reports whether a write can be in the test. If it needs earlier steps of the log, it adds those to the
+// setup, unless that spoils a write which is chosen already.
+func (c *chooser) makeWork(r Request, chosen []Request) bool {
+	alone := c.rehearse(r, c.prepared)
+	c.rehearsed[r.order] = alone
+	if alone.write.Accepted() && len(alone.write.Changes.Tables) >= len(r.Changes.Tables) {
+		return alone.works()
+	}
+	steps, with := c.fewestSteps(r, alone)
+	if steps == nil {
+		return alone.works()
+	}
+	for _, other := range chosen {
+		if c.rehearsed[other.order].betterThan(c.rehearse(other, steps)) {
+			return alone.works()
+		}
+	}
+	c.prepared, c.rehearsed[r.order] = steps, with
+	return true
+}
+
+// fewestSteps returns steps of the log after which a write does better than alone, or nil. It begins with all that came
+// before the write, and leaves out ever smaller parts of them.
+func (c *chooser) fewestSteps(r Request, alone rehearsal) ([]Step, rehearsal) {
+	earlier := c.log[:r.order-1]
+	if len(earlier) == 0 {
+		return nil, alone
+	}
+	best := c.rehearse(r, c.completed(earlier))
+	if !best.betterThan(alone) {
+		return nil, alone
+	}
+	for size := len(earlier); size > 1; {
+		size = (size + 1) / 2
+		for from := 0; from < len(earlier) && len(earlier) > 1 && c.used < mostWorlds; {
+			fewer := slices.Delete(slices.Clone(earlier), from, min(from+size, len(earlier)))
+			if len(c.completed(fewer)) == len(c.completed(earlier)) {
+				earlier = fewer
+			} else if without := c.rehearse(r, c.completed(fewer)); best.betterThan(without) {
+				from += size
+			} else {
+				earlier, best = fewer, without
+			}
+		}
+	}
+	return c.completed(earlier), best
+}
+
+// completed returns some steps with those that they refer to and those that are prepared, in the order of the log.
+func (c *chooser) completed(steps []Step) []Step {
+	wanted := make(map[int]bool)
+	for _, s := range slices.Concat(c.prepared, steps) {
+		for _, r := range append(c.makersOf(s.Request, nil), s.Request) {
+			wanted[r.order] = true
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(c.log), func(s Step) bool { return !wanted[s.order] })
+}

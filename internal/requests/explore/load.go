@@ -1,0 +1,51 @@
+package explore
+
+import (
+	"cmp"
+	"slices"
+)
+
+// Limits keep a test that checks no data short.
+const mostRequests, mostRefused = 24, 6
+
+// chooseLoad returns the requests for such a test: the best ones, each once, and few that are refused.
+func (c *chooser) chooseLoad() (chosen []Request) {
+	all := slices.DeleteFunc(c.answered(), c.session.onlyLogsIn)
+	slices.SortStableFunc(all, func(a, b Request) int { return cmp.Compare(a.rank(), b.rank()) })
+	refused := make(map[rank]int)
+	for _, r := range all {
+		same := func(o Request) bool { return o.Method == r.Method && o.Server == r.Server && o.Target == r.Target }
+		if slices.ContainsFunc(chosen, same) || len(chosen) >= mostRequests ||
+			r.rank() > lacksThing && refused[r.rank()] >= mostRefused {
+			continue
+		}
+		chosen = append(withRequests(chosen, c.makersOf(r, nil)...), r)
+		refused[r.rank()]++
+	}
+	if chosen != nil {
+		c.worlds(func(s System) { chosen = c.repeat(s, chosen) })
+	}
+	if !slices.ContainsFunc(chosen, Request.Works) {
+		return nil
+	}
+	return chosen
+}
+
+// repeat sends some requests twice, since one that has worked once may fail then. It returns them with such failures.
+func (c *chooser) repeat(s System, all []Request) []Request {
+	all = slices.Clone(all)
+	client := newClient(s)
+	defer client.close()
+	client.setUp(c.opening)
+	for range 2 {
+		for i, r := range all {
+			if r.Works() && client.lacks(r) == "" {
+				client.send(&r, client.newValue())
+			}
+			if !r.Works() {
+				all[i] = r
+			}
+		}
+	}
+	return all
+}

@@ -1,0 +1,126 @@
+package explore
+
+import (
+	"net/http"
+	"slices"
+)
+
+// A Statement says what has come of one that the user has given.
+type Statement struct {
+	// Tables are those that it has changed, and Error is that of its last try.
+	Tables []string
+	Error  string
+}
+
+// exploreAsMember logs in, and sends all requests.
+func exploreAsMember(g Guesses, s System, way *session) *explorer {
+	if way.isShared() {
+		g.Routes = withoutPasswords(g.Routes)
+	}
+	e := newExplorer(g, s)
+	defer e.close()
+	e.observer, e.session = &observer{system: s}, way
+	e.statements = make([]Statement, len(g.SQL))
+	e.logIn()
+	e.observer.learnBackground(func() { e.isLoggedIn(e.session) })
+	e.visit()
+	for _, l := range e.leads {
+		if again := l.best; again.rank() == failing && again.Method != http.MethodGet {
+			l.logged = s.Logged(again.Server, func() { e.send(&again, e.newValue()) })
+		}
+	}
+	if err := s.OpenTransaction(); err != nil {
+		e.openTransaction = err.Error()
+	}
+	return e
+}
+
+// logIn takes the steps of the session. With the statements before and between them, they are the opening.
+func (e *explorer) logIn() {
+	e.observer.look()
+	e.runStatements()
+	interrupted := false
+	for i, r := range e.session.steps {
+		if !e.sendStep(&r, loginValue) {
+			e.session = new(session)
+			break
+		}
+		r.Changes = e.observer.changes(settleTime)
+		e.log = append(e.log, Step{Request: r})
+		if e.runStatements() && i < len(e.session.steps)-1 {
+			interrupted = true
+		}
+	}
+	if header := e.session.header; header != "" {
+		e.use(header)
+		e.log = append(e.log, Step{Credential: header})
+	}
+	e.opening, e.log, e.keepsSession = e.log, nil, true
+	for i, step := range e.opening {
+		if interrupted && step.Method != "" { // in a test, each call of Send has a value of its own
+			e.opening[i].Request = step.fixed()
+		}
+	}
+}
+
+// stayLoggedIn logs in again if a request has ended the session, or if that has expired. It takes the old account if
+// it can, since the things that were made belong to that.
+func (e *explorer) stayLoggedIn() {
+	steps := slices.Clone(e.session.steps)
+	if steps == nil || e.isLoggedIn(e.session) {
+		return
+	}
+	e.keepsSession = false
+	if !e.sendStep(&steps[len(steps)-1], loginValue) {
+		value := e.newValue()
+		for i := range steps {
+			e.sendStep(&steps[i], value)
+		}
+	}
+	e.keepsSession = true
+	e.observer.changes(settleTime)
+}
+
+// runStatements runs those that have changed nothing so far, and reports whether any does now. So each finds its place
+// by itself: an UPDATE that makes a user an administrator comes after the registration.
+func (e *explorer) runStatements() (changed bool) {
+	for i := range e.statements {
+		s := &e.statements[i]
+		if s.Tables != nil {
+			continue
+		}
+		e.observer.look()
+		database, err := e.exec(e.SQL[i])
+		if err != nil {
+			s.Error = err.Error()
+			continue
+		}
+		*s = Statement{Tables: e.observer.changes(0).Tables}
+		if s.Tables != nil {
+			e.addToLog(Step{SQL: e.SQL[i], Database: database})
+			changed = true
+		}
+	}
+	return changed
+}
+
+// exec runs a statement in the first database that takes it.
+func (e *explorer) exec(sql string) (database string, first error) {
+	for _, database := range e.Databases {
+		err := e.system.Exec(database, sql)
+		if err == nil {
+			return database, nil
+		}
+		if first == nil {
+			first = err
+		}
+	}
+	return "", first
+}
+
+// addToLog returns the place of a step in the log.
+func (e *explorer) addToLog(s Step) (order int) {
+	s.order = len(e.log) + 1
+	e.log = append(e.log, s)
+	return s.order
+}

@@ -1,0 +1,121 @@
+package explore
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/terrella-go/terrella/internal/serial/state"
+)
+
+// A rehearsal is what has come of a write in a world of its own.
+type rehearsal struct {
+	write Request
+	reads []Request // whose results it has changed
+	// problem says why the write can't be in a test, and is "" for most.
+	problem string
+}
+
+// works reports whether workload.Serial would check something with the write.
+func (r rehearsal) works() bool {
+	return r.problem == "" && (r.write.Changes.Tables != nil || r.reads != nil)
+}
+
+func (r rehearsal) betterThan(other rehearsal) bool {
+	return r.works() && (!other.works() || len(r.write.Changes.Tables) > len(other.write.Changes.Tables))
+}
+
+// rehearse sends a write after some steps of the log.
+func (c *chooser) rehearse(write Request, steps []Step) rehearsal {
+	c.used++
+	result := rehearsal{problem: "a world has failed with it, even without faults"}
+	c.worlds(func(s System) {
+		client := newClient(s)
+		defer client.close()
+		if problem := c.prepare(client, write, steps); problem != "" {
+			result = rehearsal{problem: problem}
+		} else {
+			result = c.perform(client, write)
+		}
+	})
+	return result
+}
+
+// prepare does what workload.Serial does before a write, and returns what has gone wrong or "".
+func (c *chooser) prepare(client *client, write Request, steps []Step) (problem string) {
+	if !client.setUp(c.setupWith(steps)) {
+		return "its setup fails in a new world"
+	}
+	client.system.Wait(settleTime)
+	if err := client.system.MoveSequences(); err != nil {
+		return err.Error()
+	}
+	makers := c.makersOf(write, steps)
+	for i, maker := range slices.Concat(makers, makers) {
+		client.send(&maker, fmt.Sprint("value-", 10+i))
+		if !maker.Accepted() && i < len(makers) {
+			return fmt.Sprintf("it needs %s, which gets %s in a new world", maker.route(), maker.refusal())
+		}
+		client.system.Wait(settleTime)
+	}
+	if makers != nil {
+		client.system.Wait(longTime)
+	}
+	return ""
+}
+
+// perform sends a write, and sees what it changes.
+func (c *chooser) perform(client *client, write Request) rehearsal {
+	reads := c.reads()
+	if _, isPrepared := client.answers[write.Name]; isPrepared {
+		write.Name = ""
+	}
+	first := client.results(reads)
+	client.system.Wait(settleTime)
+	before := client.results(reads)
+	o := &observer{system: client.system, background: c.observer.background}
+	o.look()
+	client.send(&write, "value-1")
+	if !write.Accepted() {
+		return rehearsal{write: write, problem: "in a new world it gets " + write.refusal()}
+	}
+	write.Changes = o.changes(longTime)
+	r := rehearsal{write: write}
+	_, setsCookie := write.answer.Field("Set-Cookie")
+	usesCookie := c.session.steps != nil && c.session.header == ""
+	if !client.isLoggedIn(c.session) || setsCookie && usesCookie && carriesPassword(write.Body) {
+		r.problem = "it ends the client's login"
+		return r
+	}
+	after := client.results(reads)
+	anyWrites := o.changes(settleTime).Tables != nil
+	for i, read := range reads {
+		restless := first[i].differences(before[i], nil)
+		if after[i] == nil || len(after[i].differences(before[i], restless)) == 0 {
+			continue
+		}
+		if anyWrites { // such as one that counts views
+			client.send(&read, loginValue)
+			if o.changes(settleTime).Tables != nil {
+				continue
+			}
+		}
+		r.reads, r.write.Changes.Reads = append(r.reads, read), append(r.write.Changes.Reads, read.route())
+	}
+	return r
+}
+
+// results returns those of some GET requests. One is nil unless its request is accepted.
+func (c *client) results(reads []Request) []snapshot {
+	all := make([]snapshot, len(reads))
+	for i, r := range reads {
+		if c.lacks(r) != "" {
+			continue
+		}
+		r.Name = ""
+		c.send(&r, loginValue)
+		if r.Accepted() {
+			all[i] = snapshotOf(state.State{{Rows: state.Document(r.text)}})
+		}
+	}
+	return all
+}

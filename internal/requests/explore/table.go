@@ -1,0 +1,146 @@
+package explore
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/base/source"
+)
+
+// A Table says what has come of each route that may write.
+type Table struct {
+	// Routes are in the order of their outcomes.
+	Routes []Row
+	// Answers has a row for each of the user's requests.
+	Answers []Row
+	// Unreached has the tables that no request has changed.
+	Unreached []string
+}
+
+// A Row is about one route.
+type Row struct {
+	Route   string // such as "POST /orders/{id}"
+	Outcome Outcome
+	// Request is the best one that was sent, and has no method if none has reached a handler.
+	Request Request
+	// Message is the refusal, or says why a write is left out. Logged is what the program has logged meanwhile.
+	Message string
+	Logged  []string
+	// Examples are the requests for a refused route that the repository has.
+	Examples []Request
+}
+
+// An Outcome is what has come of a route.
+type Outcome string
+
+const (
+	Checked   Outcome = "checked"    // it is a request of workload.Serial
+	InSetup   Outcome = "setup"      // the test sends it first, without faults
+	LeftOut   Outcome = "left_out"   // it changes data, but the test does not have it
+	NoChange  Outcome = "no_change"  // it is accepted, but changes nothing that is compared
+	Refused   Outcome = "refused"    // it gets an error, or no response
+	NotServed Outcome = "not_served" // no program seems to have it
+	Untried   Outcome = "untried"    // the budget of requests was used up
+)
+
+var outcomes = []Outcome{Checked, InSetup, LeftOut, NoChange, Refused, NotServed, Untried}
+
+func (r Request) route() string { return r.Method + " " + withoutQuery(r.pattern) }
+
+// refusal returns the status and the beginning of the response.
+func (r Request) refusal() string {
+	const longest = 400
+	text := source.Shorten(strings.Join(strings.Fields(r.text), " "), longest, 0)
+	switch {
+	case r.Status == 0:
+		return "no response: " + text
+	case r.Diverted:
+		return text
+	}
+	return fmt.Sprint(r.Status, " ", cmp.Or(text, http.StatusText(r.Status)))
+}
+
+func (c *chooser) table(f *Findings) (t Table) {
+	var reached []string
+	for _, s := range slices.Concat(c.opening, c.log) {
+		reached = slices.Concat(reached, s.Changes.Tables, c.rehearsed[s.order].write.Changes.Tables)
+	}
+	isReached := func(table string) bool { return slices.Contains(reached, table) }
+	t.Unreached = slices.DeleteFunc(slices.Clone(c.observer.tables), isReached)
+
+	rows := make(map[*lead]Row)
+	for _, l := range c.leads {
+		rows[l] = c.rowOf(l, f)
+		if l.Source == Answer {
+			t.Answers = append(t.Answers, rows[l])
+		}
+	}
+	leads := slices.Clone(c.leads)
+	slices.SortStableFunc(leads, func(a, b *lead) int { return compareRows(rows[a], rows[b]) })
+	listed := make(map[string]int)
+	for _, l := range leads {
+		row := rows[l]
+		isListed := func(path string) bool { return listed[routeKey(l.Method, path)] > 0 }
+		isAbsent := row.Request.Method == ""
+		if l.Method == http.MethodGet || isAbsent && (l.Source == Example || slices.ContainsFunc(l.Paths, isListed)) {
+			continue
+		}
+		key := shapeOf(row.Route)
+		if listed[key] == 0 {
+			t.Routes = append(t.Routes, row)
+			listed[key] = len(t.Routes)
+		}
+		if first := &t.Routes[listed[key]-1]; l.Source == Example && first.Outcome == Refused {
+			first.Examples = append(first.Examples, row.Request)
+		}
+	}
+	return t
+}
+
+// compareRows puts first the row that should stand for a route. Of two refused answers, that is the later one.
+func compareRows(a, b Row) int {
+	x, y := a.Request, b.Request
+	number := func(r Request) int {
+		if r.Source == Answer {
+			return r.Line
+		}
+		return 0
+	}
+	return cmp.Or(slices.Index(outcomes, a.Outcome)-slices.Index(outcomes, b.Outcome),
+		y.Changes.places()-x.Changes.places(), number(y)-number(x), cmp.Compare(y.Source, x.Source))
+}
+
+func (c *chooser) rowOf(l *lead, f *Findings) Row {
+	r := l.result()
+	row := Row{Route: r.route(), Request: r, Outcome: NoChange}
+	rehearsed := c.rehearsed[r.order]
+	if rehearsed.write.Accepted() {
+		row.Request.Changes = rehearsed.write.Changes
+	}
+	isListed := func(o Request) bool { return o.order == r.order && o.Target == r.Target && o.Method == r.Method }
+	step := slices.IndexFunc(c.opening, func(s Step) bool { return shapeOf(s.route()) == shapeOf(r.route()) })
+	switch {
+	case r.Method == "":
+		row.Route, row.Outcome, row.Request.Line = l.Method+" "+withoutQuery(l.Paths[0]), NotServed, l.Line
+		if !l.tried {
+			row.Outcome = Untried
+		}
+	case f.ChecksData && r.Accepted() && slices.ContainsFunc(f.Requests, isListed):
+		row.Outcome = Checked
+	case step >= 0 && (l.Source != Answer || c.opening[step].Source == Answer && c.opening[step].Line == l.Line):
+		row.Outcome, row.Request = InSetup, c.opening[step].Request
+	case !r.Accepted():
+		row.Outcome, row.Message, row.Logged = Refused, r.refusal(), l.logged
+		if second, ok := c.session.refusals[routeKey(r.Method, r.pattern)]; ok && c.session.steps == nil && r.varies() {
+			row.Message = second.refusal() // that is the refusal for an account which exists
+		}
+	case hasOrder(c.prepared, r.order):
+		row.Outcome = InSetup
+	case row.Request.Changes.Tables != nil:
+		row.Outcome, row.Message = LeftOut, rehearsed.problem
+	}
+	return row
+}

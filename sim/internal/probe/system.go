@@ -1,0 +1,101 @@
+package probe
+
+import (
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/kernel/turn"
+	"github.com/terrella-go/terrella/internal/requests/explore"
+	"github.com/terrella-go/terrella/internal/serial/state"
+	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/sim/internal/scenario"
+)
+
+// A stack is a *compose.Stack. Package workload imports this one, and its users need not compile package compose.
+type stack interface {
+	Query(service, sql string) ([]string, error)
+	NoOpenTransaction() error
+}
+
+// A system implements explore.System.
+type system struct {
+	inside   control.Serial[*sim.Node]
+	stack    stack // may be nil
+	stores   *scenario.Stores
+	prepared bool
+
+	mu    turn.Lock
+	calls []explore.Call
+}
+
+func newSystem(w *sim.World, started any) *system {
+	s := &system{inside: control.OfWorld(w).Serial()}
+	s.stores = scenario.NewStores(s.inside, nil)
+	s.stack, _ = started.(stack)
+	control.OfWorld(w).Watch(control.Watcher{Changes: func(server, site string) {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		if call := (explore.Call{Server: server, Site: site}); !slices.Contains(s.calls, call) {
+			s.calls = append(s.calls, call)
+		}
+	}})
+	return s
+}
+
+func (s *system) Read() (state.State, error) {
+	if !s.prepared { // a user expects the first thing to have the id 1, so the sequences stay as they are
+		s.prepared = true
+		if err := s.stores.Prepare(func() int { return 0 }); err != nil {
+			return nil, err
+		}
+	}
+	return s.stores.Read()
+}
+
+func (s *system) MoveSequences() error {
+	s.prepared = true
+	return s.stores.Prepare(scenario.Offsets(0))
+}
+
+func (s *system) Calls() []explore.Call {
+	unread := s.inside.Unread()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	calls := s.calls
+	s.calls = nil
+	return slices.DeleteFunc(calls, func(c explore.Call) bool { return !slices.Contains(unread, c.Server) })
+}
+
+func (s *system) Exec(database, sql string) error {
+	_, err := s.stack.Query(database, sql)
+	return err
+}
+
+func (s *system) OpenTransaction() error {
+	if s.stack == nil {
+		return nil
+	}
+	return s.stack.NoOpenTransaction()
+}
+
+func (s *system) Logged(server string, during func()) (lines []string) {
+	const most = 4
+	address, _ := url.Parse(server) // a request has gone there
+	nodes := slices.DeleteFunc(s.inside.Targets(), func(n *sim.Node) bool {
+		return !strings.HasPrefix(n.Name(), address.Hostname()) // a replica has a number after that
+	})
+	for _, n := range nodes {
+		control.OfNode(n).ForgetLines()
+	}
+	during()
+	for _, n := range nodes {
+		lines = append(lines, control.OfNode(n).LastLines(1000)...)
+	}
+	lines = slices.DeleteFunc(lines, func(line string) bool { return strings.TrimSpace(line) == "" })
+	return lines[:min(len(lines), most)] // a stack trace comes after its message
+}
+
+func (s *system) Wait(d time.Duration) { time.Sleep(d) }
