@@ -18,7 +18,8 @@ can be replayed exactly.
    follow to see where a value went, and exec to query a database or read files as they were at any moment.
 3. After a fix, use verify. One passing test proves little, because a failure may need one schedule in thousands.
 
-Keep a failure file until verify says that the fix holds. If the repository has no such test yet, begin with plan.`
+Keep a failure file until verify says that the fix holds. If the repository has no such test yet, begin with plan,
+run the command that it gives, and use requests until the test checks the writes that matter.`
 
 func newServer(command string) *mcp.Server {
 	version := "(devel)"
@@ -30,6 +31,8 @@ func newServer(command string) *mcp.Server {
 	})
 	add(s, command, "plan", "Show how a first test would start the services of a repository, and what is open. "+
 		"It compiles and changes nothing. Answer by calling it again.", plan)
+	add(s, command, "requests", "Show what each HTTP route writes or why it is refused, once a first test is written. "+
+		"Answers are tried within seconds, and added to that test.", tryRequests)
 	add(s, command, "test",
 		"Run Go tests, including simulation tests. Returns the failed tests and their failure files.", runTests)
 	add(s, command, "fuzz",

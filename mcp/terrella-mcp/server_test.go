@@ -10,6 +10,7 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 )
@@ -252,6 +253,49 @@ func TestPlanTakesAnswers(t *testing.T) {
 	const command = `init e2e --with 'compose.Package("api", "..")'`
 	if settled.Questions != nil || !strings.HasSuffix(settled.Command, command) {
 		t.Errorf("the plan with %s: %+v", answer, settled)
+	}
+}
+
+const notesMain = `package main
+
+import "net/http"
+
+func main() {
+	var last string
+	http.HandleFunc("POST /notes", func(w http.ResponseWriter, r *http.Request) {
+		if r.FormValue("room") != "attic" {
+			http.Error(w, "no such room", http.StatusBadRequest)
+			return
+		}
+		last = r.FormValue("text")
+	})
+	http.HandleFunc("GET /notes", func(w http.ResponseWriter, _ *http.Request) { w.Write([]byte(last)) })
+	http.ListenAndServe(":8080", nil)
+}
+`
+
+func TestRefusedRouteGetsAnAnswer(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: links a test several times")
+	}
+	dir := t.TempDir()
+	err := os.CopyFS(dir, fstest.MapFS{
+		"go.mod":            {Data: []byte("module example.com/notes\n\ngo 1.25.0\n")},
+		"cmd/notes/main.go": {Data: []byte(notesMain)},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	checkout, _ := filepath.Abs("../..")
+	s := connect(t, checkout, dir, func(string) {})
+	var before, after requested
+	use(t, s, false, "requests", nil, &before)
+	if before.ChecksData || len(before.Routes) != 1 || before.Routes[0]["message"] != "400 no such room" {
+		t.Errorf("before the answer: %+v", before)
+	}
+	use(t, s, false, "requests", map[string]any{"try": []any{"curl localhost/notes -d room=attic -d text=a"}}, &after)
+	if !after.ChecksData || len(after.Answers) != 1 || after.Answers[0]["works"] != true {
+		t.Errorf("after the answer: %+v", after)
 	}
 }
 

@@ -146,3 +146,13 @@ func (r planned) cut(bytes, entries int) planned {
 	r.Notes, r.OtherFiles = clipAll(first(r.Notes, entries), bytes), first(r.OtherFiles, entries)
 	return r
 }
+
+func (r requested) cut(bytes, entries int) requested {
+	r.Omitted = max(len(r.Routes)-entries, 0) + max(len(r.Unreached)-entries, 0)
+	r.Routes, r.Unreached = first(r.Routes, entries), first(r.Unreached, entries)
+	for i, route := range r.Routes {
+		r.Routes[i] = clipValues(route, bytes)
+	}
+	r.Code, r.Warnings = clip(r.Code, 8*bytes), clipAll(first(r.Warnings, entries), bytes)
+	return r
+}

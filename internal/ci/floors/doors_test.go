@@ -25,7 +25,9 @@ var handles = map[string]string{
 // doors are the functions that may use handles, with the reason. A name stands for all that is in it.
 var doors = []struct{ why, functions string }{
 	{"it is the door for what others have written", "internal/base/outside"},
-	{"it confines a recording to the directory that the user has named", "cmd/terrella/internal/setup.readRecording"},
+	{"the directory is in the user's cache, and has a hash for its name",
+		"cmd/terrella/internal/setup.stackTest.remember"},
+	{"it confines a recording to the directory that the user has named", "cmd/terrella/internal/setup.readRecordingIn"},
 	{"it is the door for what is written", "internal/base/wholefile"},
 	{"its files are the toolchain's, in a folder of the cache that internal/base/cache checks", "internal/base/cache internal/toolchain internal/reexec"},
 	{"it writes its log where the process was told to, and only lists the directories of others", "internal/base/inputs"},
@@ -39,7 +41,8 @@ var doors = []struct{ why, functions string }{
 	{"the caller chooses folder and names", "disk.dirFS checker/jepsen.Read"},
 
 	{"the user names the file or folder", "cmd/terrella/internal/triage.bisection.prepare cmd/terrella/internal/replay.ReadTrace cmd/terrella/internal/setup.demo cmd/terrella/internal/setup.writeFirstTest cmd/terrella/internal/fuzz.keepTest cmd/terrella/internal/fuzz.packageOfTest " +
-		"cmd/terrella/internal/setup.initialize cmd/terrella/internal/tree.HasCode cmd/terrella/internal/setup.packageName cmd/terrella/internal/setup.withFreeNames cmd/terrella/internal/setup.listenPort internal/campaign/findings.Report.AppendSummary internal/runner.appendLine"},
+		"cmd/terrella/internal/setup.stackTest.startPrograms cmd/terrella/internal/setup.stackTest.probeFiles " +
+		"cmd/terrella/internal/tree.HasCode cmd/terrella/internal/setup.packageName cmd/terrella/internal/setup.withFreeNames cmd/terrella/internal/setup.listenPort internal/campaign/findings.Report.AppendSummary internal/runner.appendLine"},
 	{"it lists a folder that the user names, and opens nothing", "cmd/terrella/internal/tree.Walk sim/compose.reading.testVariables sim/compose.reading.resolved cmd/terrella/internal/planner.sources.read cmd/terrella/internal/triage.gather cmd/terrella/internal/build.withModulesBelow cmd/terrella/internal/tree.Open " +
 		"cmd/terrella/internal/build.Toolchains.Tests internal/runner.Runner.readSaved"},
 	{"it reads the sources of the tests that are run", "sim.copyFolder cmd/terrella/internal/self.Command internal/runner/catalogue.cataloguer.folder internal/runner.Runner.renamed"},

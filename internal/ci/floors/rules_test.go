@@ -98,7 +98,7 @@ var rules = []rule{
 		"a fault is text, and what it does to a cluster"},
 	{"internal/plan", "base/outside base/stored base/wholefile faults",
 		"it is a case, and the file that holds it"},
-	{"internal/requests", "base/outside", "it speaks HTTP, in a world or outside of one"},
+	{"internal/requests", "base/outside base/source serial/state", "it speaks HTTP, in a world or outside of one"},
 	{"internal/stackplan", "", "it is what sim/compose and the command have in common"},
 	{"internal/mutants", "base/source kernel/patched", "it changes sources, and counts"},
 	{"internal/worker", "kernel base/inputs base/outside base/processes base/shell base/source faults mutants plan",
@@ -160,10 +160,12 @@ var rules = []rule{
 	{"sim/internal/docker", "disk hooks kernel kernel/turn net sim sim/internal/control sim/internal/image " +
 		"sim/internal/stack", "it speaks Docker's API, and is told what runs for an image"},
 	{"sim/workload", "base/outside checker checker/txn hooks/checkerclock kernel/turn requests sim " +
-		"sim/internal/control sim/internal/scenario serial serial/state trace",
+		"sim/internal/control sim/internal/probe sim/internal/scenario serial serial/state trace",
 		"it drives and judges a system as a test could"},
 	{"sim/internal/scenario", "faults kernel plan serial serial/state sim sim/internal/control trace worker",
 		"it takes a world through some requests, whatever their protocol"},
+	{"sim/internal/probe", "base/outside base/wholefile kernel/turn requests serial/state sim sim/internal/control " +
+		"sim/internal/scenario", "it gives package explore its worlds"},
 	{"sim/internal/sqlite", "base/installed disk hooks kernel machine/provision serial/state", "it only reads a disk"},
 	{"sim/internal/leftovers", "", "it only measures the real process, for tests"},
 	{"sim/internal/stack", "", "it is only data"},

@@ -84,7 +84,7 @@ func (o *observer) look() (map[column]bool, []Call) {
 	s, err := o.system.Read()
 	if err != nil {
 		o.unreadable = err.Error()
-		return nil, nil
+		return make(map[column]bool), nil
 	}
 	for _, t := range s {
 		o.tables = append(o.tables, t.Name)
@@ -101,7 +101,7 @@ func (o *observer) changes(wait time.Duration) (c Changes) {
 	}
 	o.system.Wait(wait)
 	columns, calls := o.look()
-	for changed := range maps.Keys(columns) {
+	for changed := range columns {
 		c.Tables = append(c.Tables, changed.table)
 	}
 	for _, call := range calls {
@@ -112,13 +112,21 @@ func (o *observer) changes(wait time.Duration) (c Changes) {
 	return Changes{Tables: distinct(c.Tables), Servers: distinct(c.Servers)}
 }
 
-// learnBackground notes what changes while the system is idle, apart from a harmless request. That shows what any
-// request changes, such as the time at which a session was last used.
-func (o *observer) learnBackground(harmless func()) {
-	o.changes(longTime) // the work of the start and of the login is no background
+// idleBackground returns what a system changes while it gets no request.
+func idleBackground(s System) background {
+	o := &observer{system: s}
+	o.learn(longTime, func() {})
+	return o.background
+}
+
+// learn adds to the background what changes during something harmless, and for some time after it.
+func (o *observer) learn(wait time.Duration, harmless func()) {
+	o.changes(wait) // the work of a start or of a login is no background
 	harmless()
-	o.system.Wait(longTime)
-	o.columns, o.calls = o.look()
+	o.system.Wait(wait)
+	columns, calls := o.look()
+	maps.Copy(columns, o.columns)
+	o.background = background{columns, slices.Concat(o.calls, calls)}
 }
 
 func distinct(texts []string) []string { return slices.Compact(slices.Sorted(slices.Values(texts))) }

@@ -95,12 +95,16 @@ type Findings struct {
 // Run tries the guesses. It returns nil if a world that it can't do without has failed.
 func Run(g Guesses, worlds Worlds) *Findings {
 	var way *session
-	worlds(func(s System) { way = findSession(g, s) })
+	var idle background
+	worlds(func(s System) {
+		idle = idleBackground(s)
+		way = findSession(g, s)
+	})
 	if way == nil {
 		return nil
 	}
 	var member *explorer
-	worlds(func(s System) { member = exploreAsMember(g, s, way) })
+	worlds(func(s System) { member = exploreAsMember(g, s, way, idle) })
 	if member == nil {
 		return nil
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -104,17 +103,15 @@ func textsOf(all []Request) (texts []string) {
 func TestRoutesBehindALogin(t *testing.T) {
 	for name, s := range schemes {
 		t.Run(name, func(t *testing.T) {
-			server := httptest.NewServer(library(s))
-			defer server.Close()
-			f := Run(Guesses{
-				Servers: []string{server.URL}, Sources: [][]Route{routesOfLibrary},
+			f := run(func(*fake) http.Handler { return library(s) }, Guesses{
+				Routes:  routesOfLibrary,
 				Headers: []string{"X-Session", "Idempotency-Key"},
 			})
-			if steps := f.Session.Steps; len(steps) != 2 || steps[0].Target != "/users" || f.Session.Header != s.want {
-				t.Errorf("the session has %q and the header %q", textsOf(steps), f.Session.Header)
+			if n := len(f.Setup); n < 2 || f.Setup[0].Target != "/users" || f.Setup[n-1].Credential != s.want {
+				t.Errorf("the setup is %q", stepsOf(f))
 			}
 			want := []string{
-				"200 shelves = POST /shelves\nIdempotency-Key: $value", "200 POST /users " + account,
+				"200 shelves = POST /shelves\nIdempotency-Key: $value",
 				`200 books = POST /books {"shelves_id":"${shelves.id}"}`, "200 GET /books/${books.isbn}",
 			}
 			if diff := cmp.Diff(want, textsOf(f.Requests)); diff != "" {
@@ -128,9 +125,7 @@ func TestPageForLoggingInIsNoSuccess(t *testing.T) {
 	mux := http.NewServeMux()
 	mux.Handle("POST /notes", http.RedirectHandler("/login", http.StatusSeeOther))
 	mux.HandleFunc("GET /login", func(http.ResponseWriter, *http.Request) {})
-	server := httptest.NewServer(mux)
-	defer server.Close()
-	f := Run(Guesses{Servers: []string{server.URL}, Recorded: []Route{{Method: "POST", Paths: []string{"/notes"}}}})
+	f := run(always(mux), Guesses{Routes: []Route{post("/notes", "")}})
 	if len(f.Requests) != 1 || f.Requests[0].Accepted() || !f.Requests[0].Closed() {
 		t.Errorf("the requests are %+v", f.Requests)
 	}
@@ -153,17 +148,12 @@ func TestSharedAccountKeepsItsPassword(t *testing.T) {
 			changed.Store(true)
 		}
 	})
-	server := httptest.NewServer(mux)
-	defer server.Close()
-	f := Run(Guesses{
-		Servers: []string{server.URL},
-		Recorded: []Route{
+	f := run(always(mux), Guesses{
+		Routes: []Route{
 			{Method: "POST", Paths: []string{"/login"}, Body: `{"password":"gopher"}`, Secrets: []string{"body"}},
-		},
-		Sources: [][]Route{{
 			{Method: "POST", Paths: []string{"/mine/account"}, Body: `{"new_password":"p"}`},
 			{Method: "POST", Paths: []string{"/mine/notes"}},
-		}},
+		},
 	})
 	if diff := cmp.Diff([]string{"200 POST /mine/notes"}, textsOf(f.Requests)); diff != "" || changed.Load() {
 		t.Errorf("the password has changed: %t\n%s", changed.Load(), diff)
@@ -174,12 +164,8 @@ func TestLoginIsNoWrite(t *testing.T) {
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /login", func(http.ResponseWriter, *http.Request) {})
 	mux.HandleFunc("POST /notes", func(http.ResponseWriter, *http.Request) {})
-	server := httptest.NewServer(mux)
-	defer server.Close()
-	f := Run(Guesses{
-		Servers:  []string{server.URL},
-		Recorded: []Route{{Method: "POST", Paths: []string{"/login"}, Body: `{"password":"gopher"}`}},
-		Sources:  [][]Route{nil, {{Method: "POST", Paths: []string{"/notes"}}}},
+	f := run(always(mux), Guesses{
+		Routes: []Route{post("/login", `{"password":"gopher"}`), post("/notes", "")},
 	})
 	if r := f.Requests; len(r) != 2 || r[0].Writes() || !r[1].Writes() {
 		t.Errorf("the requests are %q", textsOf(r))
@@ -188,7 +174,7 @@ func TestLoginIsNoWrite(t *testing.T) {
 
 // The route for books answers as the router does for a path that it lacks, until its shelf exists.
 func TestRefusalsThatPassGetAnotherChance(t *testing.T) {
-	var limited atomic.Bool
+	var limited atomic.Int32
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /books", func(w http.ResponseWriter, r *http.Request) {
 		if body, _ := io.ReadAll(r.Body); !strings.Contains(string(body), "s7") {
@@ -196,18 +182,16 @@ func TestRefusalsThatPassGetAnotherChance(t *testing.T) {
 		}
 	})
 	mux.HandleFunc("POST /shelves", func(w http.ResponseWriter, _ *http.Request) {
-		if !limited.Swap(true) {
+		if limited.Add(1)%2 == 1 {
 			w.Header().Set("Retry-After", "-1")
 			w.WriteHeader(http.StatusTooManyRequests)
 		}
 		fmt.Fprint(w, `{"id": "s7"}`)
 	})
-	server := httptest.NewServer(mux)
-	defer server.Close()
-	f := Run(Guesses{Servers: []string{server.URL}, Sources: [][]Route{{
+	f := run(always(mux), Guesses{Routes: []Route{
 		{Method: "POST", Paths: []string{"/books"}, Body: `{"shelves_id":"1"}`},
 		{Method: "POST", Paths: []string{"/shelves"}},
-	}}})
+	}})
 	want := []string{"200 shelves = POST /shelves", `200 POST /books {"shelves_id":"${shelves.id}"}`}
 	if diff := cmp.Diff(want, textsOf(f.Requests)); diff != "" {
 		t.Error(diff)

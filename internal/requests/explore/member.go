@@ -13,16 +13,17 @@ type Statement struct {
 }
 
 // exploreAsMember logs in, and sends all requests.
-func exploreAsMember(g Guesses, s System, way *session) *explorer {
+func exploreAsMember(g Guesses, s System, way *session, idle background) *explorer {
 	if way.isShared() {
 		g.Routes = withoutPasswords(g.Routes)
 	}
 	e := newExplorer(g, s)
 	defer e.close()
-	e.observer, e.session = &observer{system: s}, way
+	e.observer, e.session = &observer{system: s, background: idle}, way
 	e.statements = make([]Statement, len(g.SQL))
 	e.logIn()
-	e.observer.learnBackground(func() { e.isLoggedIn(e.session) })
+	// Any request may change something, such as the time at which its session was last used.
+	e.observer.learn(settleTime, func() { e.isLoggedIn(e.session) })
 	e.visit()
 	for _, l := range e.leads {
 		if again := l.best; again.rank() == failing && again.Method != http.MethodGet {

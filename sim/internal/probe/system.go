@@ -84,7 +84,11 @@ func (s *system) OpenTransaction() error {
 func (s *system) Logged(server string, during func()) (lines []string) {
 	const most = 4
 	address, _ := url.Parse(server) // a request has gone there
+	stores, unread := s.inside.Stores(), s.inside.Unread()
 	nodes := slices.DeleteFunc(s.inside.Targets(), func(n *sim.Node) bool {
+		if address.Hostname() == "localhost" { // it stands for any program beside the compose file
+			return stores[n.Name()] != nil || slices.Contains(unread, n.Name())
+		}
 		return !strings.HasPrefix(n.Name(), address.Hostname()) // a replica has a number after that
 	})
 	for _, n := range nodes {

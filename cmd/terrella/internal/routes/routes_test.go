@@ -101,6 +101,16 @@ func TestHeadersThatMayBeNeeded(t *testing.T) {
 	}
 }
 
+func TestExamplesOfOpenAPI(t *testing.T) {
+	all, err := FromOpenAPI("api.json", []byte(`{"openapi": "3.0.0", "paths": {"/a": {"post": {"requestBody": {
+		"content": {"application/json": {"examples": {"usual": {"value": {"sku": "mug"}}},
+			"schema": {"properties": {"sku": {"type": "string", "example": "pot"}}}}}}}}}}`))
+	want := []string{`POST /a {"sku":"$value"}`, `POST /a {"sku":"mug"}`, `POST /a {"sku":"pot"}`}
+	if err != nil || !slices.Equal(lines(all), want) {
+		t.Errorf("got %q, %v", lines(all), err)
+	}
+}
+
 func TestRoutesOfOpenAPI(t *testing.T) {
 	for text, want := range documents {
 		if all, err := FromOpenAPI("api.json", []byte(text)); err != nil || !slices.Equal(lines(all), want) {

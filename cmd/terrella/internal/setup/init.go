@@ -93,6 +93,7 @@ Exit codes:
 			if told.dir, told.files, err = initArguments(args); err != nil {
 				return err
 			}
+			told.tries = cmd.Flags().Changed("try")
 			for _, text := range tries {
 				more, err := readAnswers(text)
 				if err != nil {

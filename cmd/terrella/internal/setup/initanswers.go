@@ -42,6 +42,9 @@ var (
 // readAnswers returns those of a text, which may have several curl commands.
 func readAnswers(text string) (all answers, _ error) {
 	text = strings.TrimSpace(text)
+	if text == "" {
+		return nil, nil
+	}
 	var name string
 	if m := named.FindStringSubmatch(text); m != nil {
 		name, text = m[1], strings.TrimSpace(text[len(m[0]):])

@@ -15,6 +15,7 @@ type given struct {
 
 	args     []string // of the command, without --with, --try, --plan and --json
 	onlyPlan bool
+	tries    bool // the command has --try, which may be empty
 	asks     bool // a user sits at the terminal
 }
 
@@ -24,13 +25,13 @@ func (g given) fit(s *stackTest) error {
 	switch {
 	case s == nil && g.recordings != nil:
 		return console.Usage(needsStack, "--requests")
-	case s == nil && g.answers != nil:
+	case s == nil && g.tries:
 		return console.Usage(needsStack, "--try")
 	case s == nil && g.onlyPlan:
 		return console.Usage(needsStack, "--plan")
 	case (s == nil || s.Files == nil) && g.options != nil:
 		return console.Usage("--with is for a compose file, and init has found none")
-	case g.onlyPlan && g.answers != nil:
+	case g.onlyPlan && g.tries:
 		return console.Usage("--try needs a world, and --plan runs none")
 	}
 	return nil

@@ -3,6 +3,7 @@ package setup
 // This file prints the table of routes.
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"path"
@@ -38,7 +39,7 @@ func (t *requestTable) show(to io.Writer) {
 		fmt.Fprintln(to)
 	}
 	for _, a := range t.Answers {
-		tellLines(to, fmt.Sprintf("Your %s %s", a.Answer, a.Result))
+		tellLines(to, fmt.Sprintf("Your answer `%s` %s", a.Answer, a.Result))
 	}
 }
 
@@ -112,12 +113,12 @@ func (r routeRow) lines() []string {
 	if r.Message != "" {
 		parts = append(parts, source.Shorten(r.Message, longest, 0))
 	}
-	lines := []string{strings.Join(parts, "; ")}
+	lines := []string{cmp.Or(strings.Join(parts, "; "), "writes nothing")}
 	for _, line := range r.Logged[:min(len(r.Logged), 2)] {
 		lines = append(lines, "logs: "+line)
 	}
 	if r.Examples != nil {
-		lines = append(lines, "an example, which is refused too: "+r.Examples[0].From)
+		lines[0] += " (there is an example in " + r.Examples[0].From + ")"
 	}
 	return lines
 }
@@ -129,8 +130,9 @@ func (t *requestTable) wantsAnswer() bool {
 
 // showHowToAnswer offers the first refused request as a start. The command takes an answer.
 func (t *requestTable) showHowToAnswer(to io.Writer, command string) {
-	text := "If an important write is missing, give init a curl command for it, or SQL that prepares its data."
-	answer := "curl localhost/orders -d sku=mug"
+	text := "If an important write is missing (init guesses no DELETE), give a curl command for it, " +
+		"or SQL that prepares its data."
+	answer := "curl …"
 	if refused := t.refused(); len(refused) > 0 {
 		text, answer = text+" You can also correct what init has sent:", refused[0].Request
 	}

@@ -35,7 +35,7 @@ func (s *stackTest) initialize(to io.Writer, told given, result *initialized) er
 	if err := s.plan(); err != nil {
 		return err
 	}
-	if told.answers != nil {
+	if told.tries {
 		s.resume(m)
 	}
 	if s.ran == nil {
@@ -70,14 +70,14 @@ func (s *stackTest) take(told given) (m *memory, err error) {
 	s.edited = exists(s.file) && !isOwn
 	switch {
 	case !s.edited || told.onlyPlan:
-	case told.answers == nil:
+	case !told.tries:
 		return nil, errExists(s.file)
 	case m == nil:
 		return nil, console.Usage("this machine's cache lacks the answers with which %s was written, so it stays as it "+
 			"is; add the request to its list yourself, or name another file by --file", s.file)
 	}
 	// Until the programs start, each run stands by itself, so that a wrong option can be taken back.
-	if m != nil && (told.answers != nil || !isDraft(s.file) && !told.onlyPlan) {
+	if m != nil && (told.tries || !isDraft(s.file) && !told.onlyPlan) {
 		told.inherit(m)
 	}
 	if m != nil {
@@ -164,7 +164,7 @@ func (s *stackTest) findRequests(to io.Writer, told given, result *initialized) 
 		return err
 	}
 	guesses, lines := s.guessRequests(to), bufio.NewScanner(os.Stdin)
-	asks := told.asks && told.answers == nil
+	asks := told.asks && !told.tries
 	for {
 		if err := s.tryRequests(to, tc, guesses); errors.Is(err, errProbe) {
 			return &console.ExitError{Code: console.ExitFailed, Err: err}

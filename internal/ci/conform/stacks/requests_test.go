@@ -65,7 +65,7 @@ func TestInitFindsAHandlerThatPanics(t *testing.T) {
 		text, _ := os.ReadFile(filepath.Join(r.dir, dir, "world_test.go"))
 		return string(text)
 	}
-	contains(t, r.must(terrella, "init", "e2e"), "from the routes in your code")
+	contains(t, r.must(terrella, "init", "e2e"), "no change was seen: POST /v1/notes", "checks no data")
 	contains(t, written("e2e"), "`POST /v1/notes {\"Text\":\"$value\"}`,", `// "GET /v1/broken", // gets status 502`)
 	out, _ := r.run(terrella, "test", "./e2e", "-sim.runs=32", "-sim.shrinktime=0")
 	contains(t, out, "recovered panic: node api: runtime error: invalid memory address", "api/main.go:20")
@@ -75,9 +75,8 @@ func TestInitFindsAHandlerThatPanics(t *testing.T) {
 	const option = `compose.Env("api", "A", "b")`
 	out, _ = r.run(terrella, "init", "described", "--with", "os.Exit(1)")
 	contains(t, out, "want an option such as")
-	contains(t, r.must(terrella, "init", "described", "--with", option),
-		"Clients send 1 request from docs/openapi.yaml, and your programs accept 1.")
-	contains(t, written("described"), option+",")
+	r.must(terrella, "init", "described", "--with", option)
+	contains(t, written("described"), option+",", `POST /v1/notes {"text":"$value"}`)
 	contains(t, r.must(terrella, "test", "-v", "./described"), "requests accepted: ", "results checked: 0")
 	if out := r.must("gofmt", "-l", "e2e", "described"); out != "" {
 		t.Errorf("gofmt would change %s", out)
@@ -139,7 +138,7 @@ curl -H 'Authorization: Bearer an-old-token-123' localhost:8080/notes/5
 		t.Errorf("the test does not say that it checks little:\n%s", written("blind"))
 	}
 	out := r.must(terrella, "init", "e2e", "--requests", "session.sh")
-	contains(t, out, "They log in with POST /enter")
+	contains(t, out, "login = POST /enter")
 	contains(t, written("e2e"), `"Bearer ${login}"`, `"GET /notes/${notes.id}"`)
 	for _, secret := range []string{"hunter2", "an-old-token", "ann@", "Warning"} {
 		if strings.Contains(out+written("e2e"), secret) {
