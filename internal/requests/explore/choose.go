@@ -77,11 +77,24 @@ func (c *chooser) candidates() (all []Request) {
 	seen := make(map[string]bool)
 	for _, r := range found {
 		key := routeKey(r.Method, r.pattern)
-		if (!seen[key] || r.Source == Answer) && (r.Changes.places() > 0 || c.reads() != nil) {
-			seen[key], all = r.Changes.Tables != nil || !c.written[key], append(all, r)
+		isIdle := r.Changes.Tables == nil && c.written[key] // another request for its route does more
+		if (!seen[key] && !isIdle || r.Source == Answer) && c.mayShow(r) {
+			seen[key], all = true, append(all, r)
 		}
 	}
 	return all
+}
+
+// mayShow reports whether a write may have an effect that is worth a comparison. What a system with tables keeps
+// elsewhere is often meant to be lost, like the progress of a job. So that counts only if it can be read back by an id.
+func (c *chooser) mayShow(r Request) bool {
+	switch {
+	case r.Changes.Tables != nil, r.Source >= Recorded:
+		return true
+	case len(c.written) == 0:
+		return c.reads() != nil || r.Changes.Servers != nil
+	}
+	return slices.ContainsFunc(c.reads(), func(read Request) bool { return slices.Contains(read.needs(), r.Name) })
 }
 
 // reads returns the GET requests that were accepted.

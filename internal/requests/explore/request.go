@@ -93,10 +93,10 @@ func (r Request) betterThan(other Request) bool {
 	switch {
 	case r.rank() != other.rank():
 		return r.rank() < other.rank()
-	case r.Changes.places() != other.Changes.places():
-		return r.Changes.places() > other.Changes.places()
+	case len(r.Changes.Tables) != len(other.Changes.Tables):
+		return len(r.Changes.Tables) > len(other.Changes.Tables)
 	}
-	return r.Changes.Tables == nil && len(r.needs()) > len(other.needs())
+	return r.Accepted() && r.Changes.Tables == nil && len(r.needs()) > len(other.needs())
 }
 
 // A Step is a part of a setup. It is a request unless one of its other fields is set.

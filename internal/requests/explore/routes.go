@@ -37,7 +37,8 @@ type lead struct {
 	best, doubtful Request
 	logged         []string // by the program, while the best request failed
 	tried          bool
-	accepted       map[string]bool // the texts of its requests that were
+	// These have the texts of its requests that were accepted, and of those that no header has helped.
+	accepted, hopeless map[string]bool
 }
 
 func newExplorer(g Guesses, s System) *explorer {
@@ -66,7 +67,7 @@ func (e *explorer) visit() {
 
 func (e *explorer) addLeads(routes []Route) {
 	for _, route := range routes {
-		e.leads = append(e.leads, &lead{Route: route, accepted: make(map[string]bool)})
+		e.leads = append(e.leads, &lead{Route: route, accepted: map[string]bool{}, hopeless: map[string]bool{}})
 	}
 }
 
@@ -127,14 +128,9 @@ func (e *explorer) try(l *lead) {
 	var best Request
 	l.tried, l.doubtful = true, Request{}
 	for _, form := range append([]Route{l.Route}, l.Fallbacks...) {
-		for _, form.Body = range append([]string{form.Body}, form.Fuller...) {
-			// Of two refusals, that of the fuller request says more.
-			if r := e.tryForm(l, form); r.betterThan(best) || r.rank() == best.rank() && !r.Accepted() {
-				best = r
-			}
-			if best.Accepted() && e.observer == nil {
-				break
-			}
+		// Of two refusals, that of the later form is about the request as the user knows it.
+		if r := e.tryBodies(l, form); !best.betterThan(r) {
+			best = r
 		}
 		if best.Accepted() || l.best.Accepted() {
 			break
@@ -152,8 +148,22 @@ func (e *explorer) try(l *lead) {
 	l.best = best
 }
 
-// tryForm returns the best request for one body of a lead.
-func (e *explorer) tryForm(l *lead, form Route) (best Request) {
+// tryBodies returns the best request for one form of a lead.
+func (e *explorer) tryBodies(l *lead, form Route) (best Request) {
+	for _, body := range append([]string{form.Body}, form.Fuller...) {
+		form.Body = body
+		if r := e.tryBody(l, form); r.betterThan(best) {
+			best = r
+		}
+		if best.Accepted() && e.observer == nil {
+			break
+		}
+	}
+	return best
+}
+
+// tryBody returns the best request for one body of a lead.
+func (e *explorer) tryBody(l *lead, form Route) (best Request) {
 	for _, server := range e.Servers {
 		none := e.replyOfNowhere(form.Method, server)
 		if none.status == 0 {
@@ -165,8 +175,9 @@ func (e *explorer) tryForm(l *lead, form Route) (best Request) {
 			if l.accepted[text] || !e.reachesHandler(l, &r, none) {
 				continue
 			}
-			if r.rank() == invalid {
+			if r.rank() == invalid && (!l.hopeless[text] || l.Source >= Recorded) {
 				e.addHeader(&r)
+				l.hopeless[text] = server+r.String() == text
 			}
 			if r.Accepted() {
 				l.accepted[text] = true

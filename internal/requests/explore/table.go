@@ -139,7 +139,7 @@ func (c *chooser) rowOf(l *lead, f *Findings) Row {
 		}
 	case hasOrder(c.prepared, r.order):
 		row.Outcome = InSetup
-	case row.Request.Changes.Tables != nil:
+	case row.Request.Changes.Tables != nil, rehearsed.problem != "", r.Changes.Servers != nil && l.Source != Answer:
 		row.Outcome, row.Message = LeftOut, rehearsed.problem
 	}
 	return row

@@ -26,15 +26,10 @@ func (t *requestTable) show(to io.Writer) {
 	showRows(to, "These write too, but are left out. The test takes the few that change most, and any that you give:",
 		t.rows(explore.LeftOut))
 	showRows(to, "These are refused:", t.refused())
-	list := func(heading string, names []string) {
-		if len(names) > 0 {
-			tellLines(to, heading+": "+strings.Join(names, ", "))
-		}
-	}
-	list("Accepted, but no change was seen", routesOf(t.rows(explore.NoChange)))
-	list("Not found, or in need of an id that init lacks", routesOf(t.rows(explore.NotServed)))
-	list("Not tried, since there are too many routes", routesOf(t.rows(explore.Untried)))
-	list("Tables that no request has changed", t.Unreached)
+	showList(to, "Accepted, but no change was seen", routesOf(t.rows(explore.NoChange)))
+	showList(to, "Not found, or in need of an id that init lacks", routesOf(t.rows(explore.NotServed)))
+	showList(to, "Not tried, since there are too many routes", routesOf(t.rows(explore.Untried)))
+	showList(to, "Tables that no request has changed", t.Unreached)
 	if t.Answers != nil {
 		fmt.Fprintln(to)
 	}
@@ -91,9 +86,23 @@ func showRows(to io.Writer, heading string, rows []routeRow) {
 		}
 	}
 	columns.Flush()
-	if shown < len(rows) {
-		tellLines(to, "So are these, of which --json tells more: "+strings.Join(routesOf(rows[shown:]), ", "))
+	showList(to, "  More, with details in --json", routesOf(rows[shown:]))
+}
+
+// showList prints some names after a heading, and breaks its lines only between them.
+func showList(to io.Writer, heading string, names []string) {
+	if len(names) == 0 {
+		return
 	}
+	line := heading + ":"
+	for _, name := range names {
+		if len(line)+len(name) >= lineWidth {
+			fmt.Fprintln(to, line)
+			line = "   "
+		}
+		line += " " + outside.Line(name) + ","
+	}
+	fmt.Fprintln(to, strings.TrimSuffix(line, ","))
 }
 
 // lines returns what the table says of a route.
