@@ -8,6 +8,7 @@ import (
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim/internal/node"
+	"github.com/terrella-go/terrella/sim/internal/place"
 )
 
 // slowEvery is how often a world of a verbose test says how far it has come.
@@ -19,8 +20,16 @@ type meter struct {
 	seed        uint64
 	tell        func(seed uint64, virtual, real time.Duration)
 	began, told time.Time
-	pause       time.Duration         // before the next line
-	samples     map[kernel.Sample]int // without their times
+	pause       time.Duration // before the next line
+	samples     map[consumer]int
+	functions   map[string]time.Duration
+}
+
+// A consumer is who was running in a sample. Its fields are those of [kernel.Sample].
+type consumer struct {
+	running bool
+	group   kernel.Group
+	label   string
 }
 
 // newMeter returns the meter of a world that begins now. It is nil unless the test is verbose.
@@ -30,7 +39,8 @@ func (p *program) newMeter(seed uint64) *meter {
 	}
 	now := time.Now()
 	return &meter{
-		seed: seed, tell: p.tellSlow, began: now, told: now, pause: slowEvery, samples: make(map[kernel.Sample]int),
+		seed: seed, tell: p.tellSlow, began: now, told: now, pause: slowEvery,
+		samples: make(map[consumer]int), functions: make(map[string]time.Duration),
 	}
 }
 
@@ -44,8 +54,10 @@ func (m *meter) sampler() func(kernel.Sample) {
 			m.told, m.pause = now, min(2*m.pause, time.Minute)
 			m.tell(m.seed, s.Elapsed, now.Sub(m.began))
 		}
-		s.Elapsed = 0
-		m.samples[s]++
+		m.samples[consumer{s.Running, s.Group, s.Label}]++
+		if name := place.Computing(s.Frames); name != "" {
+			m.functions[name] += kernel.SampleEvery
+		}
 	}
 }
 
@@ -54,10 +66,12 @@ func (m *meter) cpu(nodes *node.Cluster) worker.CPU {
 	if m == nil {
 		return worker.CPU{}
 	}
-	cpu := worker.CPU{Nodes: make(map[string]time.Duration), Checks: make(map[string]time.Duration)}
+	cpu := worker.CPU{
+		Nodes: make(map[string]time.Duration), Checks: make(map[string]time.Duration), Functions: m.functions,
+	}
 	for s, count := range m.samples {
-		if d := time.Duration(count) * kernel.SampleEvery; s.Label != "" {
-			cpu.Checks[s.Label] += d
+		if d := time.Duration(count) * kernel.SampleEvery; s.label != "" {
+			cpu.Checks[s.label] += d
 		} else {
 			cpu.Nodes[sampled(s, nodes)] += d
 		}
@@ -66,9 +80,9 @@ func (m *meter) cpu(nodes *node.Cluster) worker.CPU {
 }
 
 // sampled says who was running in a sample.
-func sampled(s kernel.Sample, nodes *node.Cluster) string {
-	switch n := nodes.At(s.Group); {
-	case !s.Running || s.Group == nodes.System:
+func sampled(s consumer, nodes *node.Cluster) string {
+	switch n := nodes.At(s.group); {
+	case !s.running || s.group == nodes.System:
 		return "the simulator"
 	case n == nil:
 		return "the test's function"

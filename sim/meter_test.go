@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"flag"
+	"strconv"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/terrella-go/terrella/checker"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // setVerbose sets what testing.Verbose returns, until the test ends.
@@ -34,6 +36,13 @@ func metered(t *testing.T, tell func(virtual time.Duration), fn func(*World)) *p
 	slowEvery = 0
 	t.Cleanup(func() { slowEvery = before })
 	return &program{t: t, config: c, fn: fn, tellSlow: func(_ uint64, virtual, _ time.Duration) { tell(virtual) }}
+}
+
+// Metered runs a world with -v or without. It calls sampled at each sample.
+func Metered(t *testing.T, verbose bool, sampled func(), fn func(*World)) worker.Outcome {
+	p := metered(t, func(time.Duration) { sampled() }, fn)
+	setVerbose(t, strconv.FormatBool(verbose))
+	return p.run(plan.Case{Seed: 1}, how{}).report().Outcome
 }
 
 // A burner uses the CPU until it has been sampled.

@@ -15,10 +15,17 @@ type Sample struct {
 	Running bool
 	Group   Group
 	Label   string
+	// Frames are its calls, the innermost first. They are nil unless the world has made hardly any step
+	// since the last sample, because reading them stops the process for a moment.
+	Frames []Frame
 }
 
 // SampleEvery is the real time between two samples.
 const SampleEvery = 10 * time.Millisecond
+
+// fewSteps is the most steps between two samples of a world that mainly computes. It is above 0, because
+// a computation may be spread over goroutines, as argon2 is.
+const fewSteps = 16
 
 // Label sets the label of the current goroutine in samples, and returns the one before. Nil is no
 // label. The text must not change afterwards. The call leaves no mark in the schedule.
@@ -31,6 +38,7 @@ func sample(world unsafe.Pointer, start int64, take func(Sample)) (end func()) {
 	}
 	var mu sync.Mutex
 	var timer *time.Timer // nil after the end
+	progress := simProgress(world)
 	mu.Lock()
 	defer mu.Unlock()
 	timer = time.AfterFunc(SampleEvery, func() {
@@ -38,7 +46,13 @@ func sample(world unsafe.Pointer, start int64, take func(Sample)) (end func()) {
 		defer mu.Unlock()
 		if timer != nil {
 			now, group, label, running := simSample(world)
-			take(Sample{time.Duration(now - start), running, Group(group), label})
+			s := Sample{Elapsed: time.Duration(now - start), Running: running, Group: Group(group), Label: label}
+			before := progress
+			progress = simProgress(world)
+			if running && progress-before <= fewSteps {
+				s.Frames = runningFrames(world)
+			}
+			take(s)
 			timer.Reset(SampleEvery)
 		}
 	})
@@ -48,4 +62,14 @@ func sample(world unsafe.Pointer, start int64, take func(Sample)) (end func()) {
 		timer.Stop()
 		timer = nil
 	}
+}
+
+// runningFrames returns the calls of the goroutine that is running in a world, or nil.
+func runningFrames(world unsafe.Pointer) []Frame {
+	buf := make([]byte, 1<<15)
+	stacks := parseStacks(buf[:simTurnOf(world, buf)])
+	if len(stacks) == 0 {
+		return nil
+	}
+	return stacks[0].Frames
 }

@@ -17,9 +17,12 @@ const (
 	costlyWorld, costlyTest = 100 * time.Millisecond, time.Second
 	// mostShares is how many nodes, and how many checks, are named.
 	mostShares = 6
+	// hotShare is the part of the CPU from which a function is named. It is well below a half, because
+	// one cause often has two calls, such as those that hash a password and that check it.
+	hotShare = 0.2
 )
 
-// cpuText says which nodes and checks the CPU of costly worlds went to. It is empty for others.
+// cpuText says which nodes, checks and functions the CPU of costly worlds went to. It is empty for others.
 func cpuText(test string, cpu worker.CPU, worlds int) (text string) {
 	total := cpu.Total()
 	if total < max(costlyTest, costlyWorld*time.Duration(worlds)) {
@@ -30,6 +33,11 @@ func cpuText(test string, cpu worker.CPU, worlds int) (text string) {
 	}
 	if list := shares(cpu.Checks, total); list != "" {
 		text += fmt.Sprintf("sim: %s: CPU of checks: %s\n", test, list)
+	}
+	hot := maps.Clone(cpu.Functions)
+	maps.DeleteFunc(hot, func(_ string, d time.Duration) bool { return d.Seconds() < hotShare*total.Seconds() })
+	if list := shares(hot, total); list != "" {
+		text += fmt.Sprintf("sim: %s: CPU of functions: %s\n", test, list)
 	}
 	return text
 }
