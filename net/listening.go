@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/netip"
 	"slices"
+	"strconv"
 
 	"github.com/terrella-go/terrella/internal/hooks"
 )
@@ -15,6 +16,43 @@ type listening struct {
 	local []int // the first ports of its own loopback that it has dialled
 	sent  []int // the same for ports at which its datagrams have found nobody
 	asked []int // the first ports that other hosts have dialled
+
+	early []peerPort // the first ports that it has dialled before they were ever open
+}
+
+// A peerPort is a TCP port of a host.
+type peerPort struct {
+	host   *Host
+	number int
+}
+
+// wasOpen reports whether a program has ever listened at the port.
+func (p peerPort) wasOpen() bool {
+	return slices.ContainsFunc(p.host.listening.ever, func(o hooks.Port) bool { return o.Number == p.number && !o.UDP })
+}
+
+// notePeerPort is called when the host dials a port, which may be its own.
+func (h *Host) notePeerPort(p peerPort) {
+	const most = 32
+	if early := h.listening.early; len(early) < most && !p.wasOpen() && !slices.Contains(early, p) {
+		h.listening.early = append(early, p)
+	}
+}
+
+func (in hostInside) Unanswered() (addresses []string) {
+	h := in.h
+	h.net.lock()
+	defer h.net.unlock()
+	for _, p := range h.listening.early {
+		name := p.host.name
+		if p.host == h {
+			name = "localhost"
+		}
+		if !p.wasOpen() {
+			addresses = append(addresses, name+":"+strconv.Itoa(p.number))
+		}
+	}
+	return addresses
 }
 
 func (in hostInside) Ports() hooks.Ports { return in.h.listeningPorts() }
@@ -67,9 +105,7 @@ func (h *Host) listeningPorts() hooks.Ports {
 			}
 		}
 	}
-	opened := func(port int) bool {
-		return slices.ContainsFunc(ports.Ever, func(p hooks.Port) bool { return p.Number == port && !p.UDP })
-	}
+	opened := func(port int) bool { return peerPort{h, port}.wasOpen() }
 	ports.Missed = slices.DeleteFunc(slices.Clone(h.listening.local), opened)
 	for _, port := range h.listening.sent {
 		if h.opened[uint16(port)] == 0 && !slices.Contains(ports.Missed, port) {
@@ -77,6 +113,7 @@ func (h *Host) listeningPorts() hooks.Ports {
 		}
 	}
 	ports.Lacking = slices.DeleteFunc(slices.Clone(h.listening.asked), opened)
+	ports.Used = len(ports.Lacking) < len(h.listening.asked)
 	byNumber := func(a, b hooks.Port) int { return cmp.Compare(a.Number, b.Number) }
 	slices.SortFunc(ports.Open, byNumber)
 	slices.SortFunc(ports.Ever, byNumber)

@@ -91,6 +91,7 @@ func (h *Host) startDial(network string, from, to netip.AddrPort, opts *options)
 		h.noteAttempt(to.String(), nil)
 		return nil, err
 	}
+	h.notePeerPort(peerPort{target, int(to.Port())})
 	if target != h {
 		target.listening.asked = withPort(target.listening.asked, to)
 	}

@@ -206,6 +206,7 @@ func (c nodeControl) Condition() (is control.Condition) {
 func (c nodeControl) Succeeded() bool { return c.Container != nil && c.Container.Succeeded() }
 
 func (c nodeControl) Fail(message string) {
+	c.w.recorder.NotReady(c.n)
 	c.w.failWith(&failure{message: message, site: place.Caller(), where: c.n.Name})
 	c.w.endAtFailure()
 }

@@ -82,6 +82,7 @@ func (w *World) Deploy(d Deployment) []*Node {
 				break
 			}
 			if w.Now().After(deadline) {
+				w.recorder.NotReady(n.node)
 				w.misused("node %s is not ready after %v: %v", n.Name(), container.ReadyWithin, err)
 			}
 			kernel.Sleep(pause)

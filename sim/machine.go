@@ -35,9 +35,12 @@ func (w nodeWorld) Fail(f node.Failure) {
 	if f.Returned != nil {
 		f.Message = unlabelled(f.Message)
 	}
+	if f.Node != "" {
+		w.recorder.NotReady(w.nodes.Named(f.Node))
+	}
 	w.failWith(&failure{
 		property: f.Property, message: f.Message, args: []any{f.Returned},
-		where: f.Node, stack: f.Stack, site: f.Site, ended: f.Ended,
+		where: f.Node, stack: f.Stack, site: f.Site, ended: f.Ended, returned: f.Returned != nil,
 	})
 	w.endAtFailure()
 }
@@ -45,6 +48,7 @@ func (w nodeWorld) Fail(f node.Failure) {
 func (w nodeWorld) ConnectMachine(n *node.Node, m *machine.Machine) {
 	m.Trusted, m.Print, m.Aim, m.Failed = w.trusted, w.addLine, w.aim, w.recorder.FailedCalls()
 	m.MayLookFor, m.Supervisor = w.integration.mayLookFor, w.supervisor(n)
+	w.recorder.WatchStart(n)
 	if w.config.FailOnRecover {
 		m.Print = func(line string) { w.addLine(line); w.refuseRecovery(n) }
 	}

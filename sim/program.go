@@ -473,5 +473,9 @@ func (o *outcome) trace(m trace.Meta) *trace.Run {
 	for _, r := range w.databases.all() {
 		run.Replicated = append(run.Replicated, r.History())
 	}
-	return w.recorder.Complete(run, o.result, panicked)
+	run = w.recorder.Complete(run, o.result, panicked)
+	if run.Code != nil && o.failure != nil {
+		run.Code.Missing = o.missedAtStart()
+	}
+	return run
 }

@@ -428,6 +428,7 @@ type failure struct {
 	byMachine bool // whether and when it occurs depends on the real machine
 	refusal   bool // the program has asked for something that worlds don't have
 	misuse    bool // the test has used this package wrongly
+	returned  bool // a node's function has returned an error
 
 	ofInvariant bool // see isAfterTheEnd
 }

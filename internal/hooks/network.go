@@ -52,6 +52,8 @@ type Host interface {
 	// Serves reports whether the host finds a TCP server at a loopback address. If not, others are the names of the
 	// hosts that have one on that port.
 	Serves(at netip.AddrPort) (found bool, others []string)
+	// Unanswered returns the TCP ports that the host has dialled and that were never open, as in "db:5432".
+	Unanswered() []string
 	// Share has all hosts reach the servers that listen on a loopback address of the host, at that address. Where a
 	// host has a server of its own on the port, it reaches that.
 	Share()

@@ -17,6 +17,8 @@ type Ports struct {
 	Missed []int
 	// Lacking are TCP ports that other hosts have dialled, and that this one has never opened.
 	Lacking []int
+	// Used says that another host has dialled a TCP port that this one has opened.
+	Used bool
 }
 
 // Demand says who has asked a host for connections, and whom its main goroutine has asked in vain.

@@ -60,6 +60,10 @@ type Machine struct {
 	Discards func(name string)
 	// Misses, if it is not nil, is told what programs look for in vain.
 	Misses func(what Missing, name string)
+	// Finds, if it is not nil, is told of things that are there, and may have been missing.
+	Finds func(what Missing, name string)
+	// Searches, if it is not nil, is told the absolute path of each file that a program opens or asks about.
+	Searches func(file string, found bool)
 	// FromImage says that the disk has the root file system of a container. Programs then see no file of the real
 	// machine, and run as different users.
 	FromImage bool

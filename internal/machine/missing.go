@@ -17,3 +17,10 @@ func (m *Machine) Miss(what Missing, name string) {
 		m.Misses(what, name)
 	}
 }
+
+// Find tells Finds of something.
+func (m *Machine) Find(what Missing, name string) {
+	if m.Finds != nil {
+		m.Finds(what, name)
+	}
+}

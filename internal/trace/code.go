@@ -16,6 +16,8 @@ type Code struct {
 	Errors []FailedCall `json:"errors,omitempty"`
 	// Crashes has the goroutines that each crash has killed, by the number of its event.
 	Crashes map[uint64][]Goroutine `json:"crashes,omitempty"`
+	// Missing says what the nodes that have failed to start have looked for in vain.
+	Missing string `json:"missing,omitempty"`
 	// Left are the goroutines at the failure, or at the end of a run that passes. End is that time.
 	Left []Goroutine   `json:"left,omitempty"`
 	End  time.Duration `json:"end"`

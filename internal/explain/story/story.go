@@ -24,6 +24,8 @@ type Story struct {
 	Contradiction string `json:"contradiction,omitempty"`
 	// Databases has sentences on what failovers, standbys, poolers and other transactions have to do with the failure.
 	Databases []string `json:"databases,omitempty"`
+	// Missing says in a few lines what the nodes that have failed to start have looked for in vain.
+	Missing string `json:"missing,omitempty"`
 	// Twin says in a sentence with which run this one is compared, or that there is none.
 	Twin string `json:"twin,omitempty"`
 	// Events are what happened, in order. The last one is the failure.

@@ -64,6 +64,9 @@ func Of(run *trace.Run, known Known) *Story {
 			s.Message = strings.TrimSuffix(failed.Subject+": "+s.Message, ": ")
 		}
 	}
+	if run.Code != nil {
+		s.Missing = run.Code.Missing
+	}
 	s.clients = clientNodes(run)
 	s.Headline, s.Message = short(headline(s.Message), maxHeadline), short(s.NameClients(s.Message), maxMessage)
 	t := newTeller(run, failed, known.Passing)

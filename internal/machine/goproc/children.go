@@ -141,7 +141,11 @@ func (p *Process) start(c native.Command) (pid int, err error) {
 	if p.children.Host = p.host; !p.Machine.FromImage {
 		p.FS.Host = p.Machine.Installed()
 	}
-	return p.children.Start(c)
+	pid, err = p.children.Start(c)
+	if errors.Is(err, syscall.ENOENT) {
+		p.Machine.Miss(machine.MissingProgram, c.Path)
+	}
+	return pid, err
 }
 
 // Run runs a program as an init system does: until it fails, or it and all its descendants have ended.

@@ -28,6 +28,7 @@ func init() {
 	*patched.Func("syscall.simSetenv", new(func(name, value string))) = func(name, value string) {
 		turn.Point()
 		current().Setenv(name, value)
+		current().Machine.Find(machine.MissingVariable, name)
 	}
 	*patched.Func("syscall.simUnsetenv", new(func(string))) = func(name string) {
 		turn.Point()

@@ -40,6 +40,9 @@ func lookUp(ctx context.Context, host string) ([]netip.Addr, error) {
 		p.Machine.Refuse("looking up " + strconv.Quote(host) + ", which is no node's name,")
 		p.Machine.Miss(machine.MissingHost, host)
 	}
+	if err == nil {
+		p.Machine.Find(machine.MissingHost, host)
+	}
 	addrs := make([]netip.Addr, len(texts))
 	for i, t := range texts {
 		addrs[i] = netip.MustParseAddr(t)

@@ -43,6 +43,7 @@ func (n nameCall) then(f func(p *Task, at process.Place, c *Call, next int) erro
 		if err == nil {
 			err = f(p, at, c, i+1)
 		}
+		p.noteSearch(dir, name, err)
 		if errors.Is(err, fs.ErrNotExist) {
 			p.Machine.Miss(machine.MissingFile, name)
 		}

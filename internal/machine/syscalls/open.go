@@ -17,6 +17,7 @@ import (
 // openName answers openat, and returns the descriptor.
 func (p *Task) openName(dir int, name string, flags int, mode uint32) (uintptr, error) {
 	o, err := p.Open(dir, name, flags, mode)
+	p.noteSearch(dir, name, err)
 	if err != nil {
 		return 0, err
 	}

@@ -49,9 +49,13 @@ func Failure(o *pool.Outcome, told *story.Story, length Length) string {
 		text += "\n" + source.Wrap(d.Before, lineWidth) + "\n"
 	}
 	rest, stack, log := strings.Trim(rest, "\n"), strings.Trim(d.Stack, "\n"), d.Log
-	end := where(o)
+	end, missing := where(o), ""
+	if told != nil {
+		missing = paragraph(told.Missing) // takes no room from the log, which may have the program's own complaint
+	}
 	if length == Whole {
-		return outside.Lines(text + paragraph(rest) + end + paragraph(stack) + logged(d.Log, log[max(0, len(log)-maxReported):]))
+		text += paragraph(rest) + missing
+		return outside.Lines(text + end + paragraph(stack) + logged(d.Log, log[max(0, len(log)-maxReported):]))
 	}
 	room := func(more ...string) int { return screenFailure - strings.Count(text+end+strings.Join(more, ""), "\n") }
 	text += paragraph(cut(rest, max(room(paragraph(cut(stack, leastOfPart)))-1, leastOfPart)))
@@ -65,7 +69,7 @@ func Failure(o *pool.Outcome, told *story.Story, length Length) string {
 	if n := min(room()-3, len(log)); n > 0 && log[0] != "" {
 		end += logged(d.Log, log[len(log)-n:])
 	}
-	return outside.Lines(text + end)
+	return outside.Lines(text + missing + end)
 }
 
 // explanation returns the suspect, if a mutant has proved one, and the timeline.

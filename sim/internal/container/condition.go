@@ -163,6 +163,17 @@ func (c *Container) Condition() (is control.Condition) {
 	return is
 }
 
+// FailsToStart reports whether the container's last process has failed early, or whether it has never opened a
+// port that it has to. It may be called after the end of the world.
+func (c *Container) FailsToStart() (fails bool) {
+	deaf := c.Listen.Required && len(c.Listen.Ports) > 0 && !c.hasListened()
+	c.locked(func() {
+		h := &c.history
+		fails = deaf && !c.finished || h.failed && len(h.early) > 0 && h.endedIn == c.node.Incarnation()
+	})
+	return fails
+}
+
 // listensAt reports whether some ports include one that the container names, and that others can reach.
 func (c *Container) listensAt(ports []hooks.Port) bool {
 	return slices.ContainsFunc(ports, func(p hooks.Port) bool {

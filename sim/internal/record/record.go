@@ -25,6 +25,7 @@ type Recorder struct {
 	states   map[string]exposed
 	looked   uint64 // events before this one have been looked at for states
 	code     codeNotes
+	starts   map[*node.Node]*start
 	// To print values and to explain verdicts takes locks and random numbers, which would change the run. Both wait until
 	// it is over.
 	calls    []call
@@ -39,7 +40,10 @@ type Recorder struct {
 func New(nodes *node.Cluster, log *trace.Log) *Recorder {
 	return &Recorder{
 		nodes: nodes, log: log, lines: make(place.Cache), states: make(map[string]exposed), flows: make(map[socket]string),
-		code: codeNotes{branches: kernel.Branches{Events: log.Counter()}, crashes: make(map[uint64][]func() []kernel.Stack)},
+		starts: make(map[*node.Node]*start),
+		code: codeNotes{
+			branches: kernel.Branches{Events: log.Counter()}, crashes: make(map[uint64][]func() []kernel.Stack),
+		},
 	}
 }
 
