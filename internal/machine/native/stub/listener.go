@@ -25,7 +25,8 @@ type notification struct {
 // would not end the wait then, keeper is a pidfd of that process, and otherwise it is 0.
 //
 // Go's runtime is told only of a wait that may be long, so that the collector can run meanwhile. If it knew of all
-// waits, its monitor would keep taking the processor away, and then wake up every 20 µs to do so again.
+// waits, its monitor would keep taking the processor away, and then wake up every 20 µs to do so again. A wait that a
+// signal interrupts goes on as a long one, because the runtime may be trying to stop all goroutines.
 func (l listener) receive(n *notification, keeper int, long bool) error {
 	const trap, request = syscall.SYS_IOCTL, _SECCOMP_IOCTL_NOTIF_RECV
 	for {
@@ -44,6 +45,8 @@ func (l listener) receive(n *notification, keeper int, long bool) error {
 			return nil
 		case errno == syscall.ENOENT && l.deserted(), errno != syscall.ENOENT && errno != syscall.EINTR:
 			return errno
+		case errno == syscall.EINTR:
+			long = true
 		}
 	}
 }
@@ -58,7 +61,7 @@ type pollfd struct {
 func (l listener) notifiesBefore(pidfd int, long bool) bool {
 	const trap, count = syscall.SYS_PPOLL, 2
 	polls := [count]pollfd{{fd: int32(l), events: _POLLIN}, {fd: int32(pidfd), events: _POLLIN}}
-	for errno := syscall.EINTR; errno == syscall.EINTR; {
+	for errno := syscall.EINTR; errno == syscall.EINTR; long = true {
 		if long {
 			_, _, errno = syscall.Syscall6(trap, uintptr(unsafe.Pointer(&polls)), count, 0, 0, 0, 0)
 		} else {
