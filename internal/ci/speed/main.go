@@ -54,6 +54,12 @@ var measurements = []measurement{
 		benchmark("sim", "FirstProgram/default", 200)},
 	{[]row{{"x-loopback", "gRPC call, CPU time compared with real loopback", ratio}},
 		benchmark("examples/grpc", "Call", 40000)},
+	{[]row{
+		{"bcrypt-x-native", "bcrypt in a campaign's world, CPU time compared with ordinary Go", ratio},
+		{"scrypt-x-native", "scrypt in a campaign's world, CPU time compared with ordinary Go", ratio},
+		{"argon2-x-native", "argon2 in a campaign's world, CPU time compared with ordinary Go", ratio},
+		{"pbkdf2-x-native", "pbkdf2 in a campaign's world, CPU time compared with ordinary Go", ratio},
+	}, benchmark("examples/real/passwords", "Hash", 25)},
 	{[]row{{"x-real-time", "three etcd servers in a storm, speed compared with real time", ratio}},
 		benchmark("examples/real/etcd", "Storm", 24)},
 	{[]row{{"x-real-time", "three NATS servers in a storm, speed compared with real time", ratio}},
