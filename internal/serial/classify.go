@@ -39,10 +39,12 @@ func (j *judge) findings(got state.State) []Finding {
 	rest := byKind[worker.NoSerialOrder]
 	for _, kind := range []string{worker.DuplicatedEffect, worker.PartialEffect} {
 		if own := byKind[kind]; own != nil {
-			f := j.finding(kind, got, append(own, rest...), "")
+			var done []compare.Difference
 			if kind == worker.PartialEffect {
-				f.addOtherPart(j.partDone(got, all))
+				done = j.partDone(got, all)
 			}
+			f := j.finding(kind, got, elsewhereFirst(append(own, rest...), done), "")
+			f.addOtherPart(done)
 			findings, rest = append(findings, f), nil
 		}
 	}
@@ -55,17 +57,30 @@ func (j *judge) findings(got state.State) []Finding {
 }
 
 // partDone returns what requests have done that need not have had any effect, if that is in other tables than
-// what they have left undone. An example is a mail about a row that was never committed.
+// what they have left undone, or in only some of them. Examples are a mail about a row that was never committed,
+// and an idempotency key that is reserved but has no result.
 func (j *judge) partDone(got state.State, undone []compare.Difference) []compare.Difference {
 	none := slices.IndexFunc(j.allowed, func(o order) bool { return len(o.script.Steps) == 0 })
 	if none < 0 {
 		return nil
 	}
 	done := j.diff(got, j.allowed[none])
-	if done != nil && slices.ContainsFunc(undone, func(d compare.Difference) bool { return meet(d, done[0]) }) {
+	own, others := ignoreEntries(done), ignoreEntries(undone)
+	isSmaller := len(own) < len(others) && slices.Equal(distinct(slices.Concat(own, others)), others)
+	overlaps := func(d compare.Difference) bool { return meet(d, done[0]) }
+	if done != nil && !isSmaller && slices.ContainsFunc(undone, overlaps) {
 		return nil
 	}
 	return done
+}
+
+// elsewhereFirst puts a difference first that is in another table than the first of some others.
+func elsewhereFirst(all, others []compare.Difference) []compare.Difference {
+	isElsewhere := func(d compare.Difference) bool { return others == nil || !meet(d, others[0]) }
+	if i := slices.IndexFunc(all, isElsewhere); i > 0 {
+		return slices.Concat(all[i:i+1], all[:i], all[i+1:])
+	}
+	return all
 }
 
 // mayOverlap reports whether responses may differ only because each of two requests has seen the commit of

@@ -153,6 +153,16 @@ func TestLostRowThatWouldHaveExpired(t *testing.T) {
 		}}.test(t, `^partial effect: audit lacks a row`)
 }
 
+// The report has to offer the table of the reservation for Ignore, and not that of the orders.
+func TestReservationWithoutItsOrder(t *testing.T) {
+	shop{order: func(db *database, key string) error {
+		if err := db.do(func(d *data) { d.Audit = append(d.Audit, "reserved") }); err != nil {
+			return err
+		}
+		return db.do(func(d *data) { d.Audit = append(d.Audit, d.add(key).Key) })
+	}}.test(t, `^partial effect: .*, although the request has had its effect on audit$`)
+}
+
 // Workers that poll at the same moment would both get the order, and one would make up for the other.
 func TestReplicasThatStartTogether(t *testing.T) {
 	shop{replicas: 2, work: func(db *database) {
