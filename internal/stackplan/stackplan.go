@@ -71,7 +71,9 @@ type Service struct {
 }
 
 // IsSample matches the name of a sample of .env.
-var IsSample = regexp.MustCompile(`^\.?env[._-](example|sample|template|dist)$`).MatchString
+var IsSample = regexp.MustCompile(`^(\.?env[._-]` + sampleWord + `|` + sampleWord + `\.env)$`).MatchString
+
+const sampleWord = `(example|sample|template|dist)`
 
 // A Kind says what runs for a service.
 type Kind string

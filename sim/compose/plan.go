@@ -104,7 +104,8 @@ func makePlan(q stackplan.Request) (*stackplan.Plan, error) {
 
 // planFor describes a service that gets nodes.
 func (s *Stack) planFor(one *service) stackplan.Service {
-	p := stackplan.Service{Name: one.Name, Image: one.Image, Job: s.isAwaited(&running{service: one}, completed)}
+	p := stackplan.Service{Name: one.Name, Image: one.Image}
+	p.Job = one.JobOf != "" || s.isAwaited(&running{service: one}, completed)
 	for _, note := range s.choice.notes {
 		if note, ok := strings.CutPrefix(note, one.Name+": "); ok {
 			p.Notes = append(p.Notes, note)

@@ -54,7 +54,7 @@ func (p *project) newOnHost(name, root string, others []stack.Service, without [
 		if slices.Contains(p.envFiles, found) {
 			break
 		}
-		read, err := dotenv.GetEnvFromFile(env, []string{orSample(own, &s.Notes)})
+		read, err := dotenv.GetEnvFromFile(env, []string{s.orSample(own)})
 		if err != nil {
 			s.note("it gets no variables from %s: %v", filepath.Base(found), err)
 			continue

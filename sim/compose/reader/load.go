@@ -44,11 +44,12 @@ func load(o options) (*project, error) {
 	if !info.IsDir() {
 		dir = filepath.Dir(first)
 	}
-	var notes []string
+	var notes, samples []string
 	sample := "" // that stands in for .env
 	if own := filepath.Join(dir, ".env"); len(o.envFiles) == 0 {
 		sample = sampleOf(own)
-		own = orSample(own, &notes)
+		own = orSample(own, &samples)
+		notes = slices.Clone(samples)
 		if info, err := os.Stat(own); err == nil && !info.IsDir() {
 			o.envFiles = []string{own}
 		}
@@ -117,11 +118,17 @@ func load(o options) (*project, error) {
 	for _, name := range loaded.ServiceNames() {
 		for i, f := range loaded.Services[name].EnvFiles {
 			if f.Required {
-				loaded.Services[name].EnvFiles[i].Path = orSample(f.Path, &notes)
+				loaded.Services[name].EnvFiles[i].Path = orSample(f.Path, &samples)
 			}
 		}
 	}
 	omissions := slices.Concat(absentDependencies(loaded), replacedDefaults(filepath.Base(sample), defaults, env))
+	for _, text := range samples {
+		omissions = append(omissions, stack.Omission{Text: text})
+		if !slices.Contains(notes, text) {
+			notes = append(notes, text)
+		}
+	}
 	if err := check(loaded); err != nil {
 		return nil, fmt.Errorf("%s: %w", files[0], err)
 	}

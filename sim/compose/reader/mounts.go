@@ -135,7 +135,7 @@ func (s *service) bind(v types.ServiceVolumeConfig, from *stack.Attached) *tree.
 	}
 	n := tree.Dir()
 	if s.project.holds(v.Source) {
-		v.Source = orSample(v.Source, &s.Notes)
+		v.Source = s.orSample(v.Source)
 	}
 	switch _, err := os.Stat(v.Source); {
 	case !s.project.holds(v.Source):
@@ -153,7 +153,7 @@ func (s *service) bind(v types.ServiceVolumeConfig, from *stack.Attached) *tree.
 			return nil
 		}
 	case path.Ext(v.Target) != "" && path.Ext(v.Target) != ".d":
-		s.note("%s does not exist, so %s is an empty directory, as under Docker", v.Source, v.Target)
+		s.omit("%s does not exist, so %s is an empty directory, as under Docker", v.Source, v.Target)
 		from.Source = ""
 		return n
 	}
@@ -216,7 +216,7 @@ func (s *service) object(key string, ref types.FileReferenceConfig, o types.File
 	value, set := s.project.Environment[o.Environment]
 	switch {
 	case o.File != "":
-		n, err := tree.Read(orSample(o.File, &s.Notes), nil)
+		n, err := tree.Read(s.orSample(o.File), nil)
 		if err != nil {
 			s.problem(key, "the file %s of %s can't be read; create it, as Docker needs it too", o.File, ref.Source)
 		}

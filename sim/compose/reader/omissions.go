@@ -105,6 +105,15 @@ func (p *project) unusedCommands(dir string) []stack.Omission {
 	return []stack.Omission{o}
 }
 
+// omit adds a note that a plan has to ask about.
+func (s *service) omit(format string, args ...any) {
+	text := fmt.Sprintf(format, args...)
+	if !slices.Contains(s.Notes, text) {
+		s.project.omissions = append(s.project.omissions, stack.Omission{Service: s.Name, Text: s.Name + ": " + text})
+	}
+	s.note("%s", text)
+}
+
 // allOmissions adds to those that were found while the files were loaded.
 func (p *project) allOmissions() []stack.Omission {
 	all := slices.Concat(p.omissions, p.passedOn())

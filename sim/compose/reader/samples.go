@@ -40,3 +40,13 @@ func orSample(name string, notes *[]string) string {
 	}
 	return sample
 }
+
+// orSample is that function for a file of the service.
+func (s *service) orSample(name string) string {
+	var notes []string
+	name = orSample(name, &notes)
+	for _, text := range notes {
+		s.omit("%s", text)
+	}
+	return name
+}

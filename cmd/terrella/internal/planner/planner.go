@@ -168,7 +168,7 @@ func (s *Stack) guess() (added bool) {
 		add(Option{Option: stackplan.Call("Profiles", s.Plan.Profiles[0]), Why: "your programs are behind a profile"})
 	} else if !s.hasService() {
 		for _, dir := range servicesAmong(s.Mains, s.Top) {
-			if !slices.Contains(s.packages(), dir) {
+			if !slices.Contains(s.packages(), dir) || len(s.Mains) == 1 { // that one may both migrate and serve
 				option := stackplan.Call("Program", s.Program(dir))
 				add(Option{Option: option, Why: "the compose file does not start it"})
 			}

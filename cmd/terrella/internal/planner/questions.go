@@ -1,13 +1,16 @@
 package planner
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/tree"
+	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/stackplan"
@@ -75,7 +78,7 @@ func (s *Stack) questions() (all []Question) {
 	for _, o := range s.Plan.Omissions {
 		all = append(all, s.aboutOmission(o)...)
 	}
-	var code sources
+	code := sources{settings: s.settings()}
 	for _, one := range s.own() {
 		all = append(all, code.questionsAbout(one, s.Files != nil)...)
 	}
@@ -190,6 +193,19 @@ func (s *Stack) sample() (found string) {
 		}
 	})
 	return found
+}
+
+// assignment matches one in a file such as .env, unless its value is empty.
+var assignment = regexp.MustCompile(`(?m)^(?:export +)?(\w+) *= *["']?[^\s"']`)
+
+// settings returns the variables that the repository's .env sets, or its sample.
+func (s *Stack) settings() (names []string) {
+	const largest = 1 << 20
+	text, _ := outside.ReadFile(cmp.Or(s.sample(), filepath.Join(s.Top, ".env")), largest) // there may be none
+	for _, m := range assignment.FindAllSubmatch(text, -1) {
+		names = append(names, string(m[1]))
+	}
+	return names
 }
 
 // copyOf returns the answer that makes a .env of its sample.

@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
@@ -67,6 +68,9 @@ func (s *Stack) Show(to io.Writer) {
 		showService(to, one)
 	}
 	for _, note := range s.Plan.Notes {
+		if slices.ContainsFunc(s.Questions, func(q Question) bool { return q.Text == note }) {
+			continue
+		}
 		say(to, "  ", "Note: %s.", note)
 	}
 	for _, o := range s.Guessed {

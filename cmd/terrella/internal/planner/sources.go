@@ -32,6 +32,7 @@ import (
 type sources struct {
 	packages map[string]*pkg // by their directories and tags
 	asked    []string        // what is missing, and has its question
+	settings []string        // the variables that the team sets for its own runs
 }
 
 // A pkg is what matters of a package.
@@ -80,6 +81,7 @@ func (s *sources) questionsAbout(one stackplan.Service, settable bool) (all []Qu
 	if unset = slices.Compact(slices.Sorted(slices.Values(unset))); unset != nil && !one.Job {
 		q := Question{Service: one.Name}
 		q.Text = fmt.Sprintf("%s may read these variables, which are not set: %s", one.Name, some(unset))
+		q.Omits = slices.ContainsFunc(unset, func(name string) bool { return slices.Contains(s.settings, name) })
 		if settable {
 			q.Answers = []Answer{with("Env", one.Name, "NAME", "VALUE")}
 		}
