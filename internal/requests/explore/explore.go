@@ -68,6 +68,8 @@ type System interface {
 	Logged(server string, during func()) []string
 	// Wait lets time pass.
 	Wait(time.Duration)
+	// Linger does so too, but stops early if the system is busy, which makes time costly.
+	Linger(time.Duration)
 	// OpenTransaction returns an error if a program has left one open.
 	OpenTransaction() error
 }

@@ -76,6 +76,7 @@ func (f *fake) Wait(time.Duration) {
 	}
 }
 
+func (f *fake) Linger(time.Duration)           {}
 func (f *fake) Calls() []Call                  { return nil }
 func (f *fake) Logged(string, func()) []string { return nil }
 func (f *fake) OpenTransaction() error         { return nil }

@@ -57,8 +57,10 @@ func (c *chooser) prepare(client *client, write Request, steps []Step) (problem 
 		}
 		client.system.Wait(settleTime)
 	}
-	if makers != nil {
+	if steps != nil { // their late work must not pass for a reason to keep them
 		client.system.Wait(longTime)
+	} else {
+		client.system.Linger(longTime)
 	}
 	return ""
 }

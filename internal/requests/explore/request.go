@@ -66,8 +66,8 @@ const (
 	accepted rank = iota
 	lacksThing
 	invalid
-	closed
 	failing
+	closed
 	unsent
 )
 

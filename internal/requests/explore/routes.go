@@ -218,6 +218,9 @@ func (e *explorer) reachesHandler(l *lead, r *Request, none reply) bool {
 // name, which giveName sees to.
 func (e *explorer) noteWrite(r *Request) {
 	if r.Method != http.MethodGet {
+		if e.observer != nil {
+			e.system.Linger(longTime - settleTime) // or the work of a slow poller would count for the next request
+		}
 		r.Changes = e.observer.changes(settleTime)
 		r.order = e.addToLog(Step{Request: *r})
 		e.stayLoggedIn()

@@ -18,6 +18,8 @@ type Table struct {
 	Answers []Row
 	// Unreached has the tables that no request has changed.
 	Unreached []string
+	// IsEmpty says that no store has any table.
+	IsEmpty bool
 }
 
 // A Row is about one route.
@@ -70,6 +72,7 @@ func (c *chooser) table(f *Findings) (t Table) {
 	}
 	isReached := func(table string) bool { return slices.Contains(reached, table) }
 	t.Unreached = slices.DeleteFunc(slices.Clone(c.observer.tables), isReached)
+	t.IsEmpty = len(c.observer.tables) == 0 && f.Unreadable == ""
 
 	rows := make(map[*lead]Row)
 	for _, l := range c.leads {

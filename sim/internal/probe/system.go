@@ -103,3 +103,10 @@ func (s *system) Logged(server string, during func()) (lines []string) {
 }
 
 func (s *system) Wait(d time.Duration) { time.Sleep(d) }
+
+func (s *system) Linger(d time.Duration) {
+	const mostSteps = 1000 // as many as a patient scenario takes before it skips time
+	for limit := s.inside.Steps() + mostSteps; d > 0 && s.inside.Steps() < limit; d -= time.Second {
+		time.Sleep(time.Second)
+	}
+}

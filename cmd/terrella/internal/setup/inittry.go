@@ -119,7 +119,7 @@ func (s *stackTest) verdict(to io.Writer, a *attempt, file string) error {
 			`  compose.Before("api", "migrate", "up") first runs a service with another command`,
 			`  compose.Setup("psql", url, "-f", "schema.sql") first runs a command as you would on the host`,
 			`  compose.Ignore("api", "healthcheck") does without a health check that can't pass`,
-			`  compose.File("test.yaml") adds a compose file, which can change anything else`)
+			`  compose.File("test.yaml") adds a compose file, which can mount a missing file or change anything else`)
 	}
 	if s.Has("Program") {
 		advice = append(advice, "  compose.Program takes arguments after the directory; delete it for a program that is no service")
@@ -197,6 +197,10 @@ func (s *stackTest) checks() string {
 func (s *stackTest) warnings() (all []string) {
 	if why := s.found.Unreadable; why != "" {
 		all = append(all, "Warning: "+why)
+	}
+	if s.found.Table.IsEmpty && s.Plan.Databases != nil {
+		all = append(all, "Warning: the database has no tables, so the plan probably lacks your migrations. Name their "+
+			`command by --with, as in compose.Setup("../cmd/migrate", "up") or compose.Before("api", "migrate", "up").`)
 	}
 	if why := s.found.OpenTransaction; why != "" {
 		all = append(all, "Warning: the test does not look for open transactions, because even without faults "+why)
