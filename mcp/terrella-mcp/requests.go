@@ -10,6 +10,7 @@ type requestsInput struct {
 
 type requested struct {
 	ChecksData bool             `json:"checks_data" jsonschema:"whether the test would notice a lost write"`
+	LogsIn     bool             `json:"logs_in" jsonschema:"whether a way to log in was found"`
 	Routes     []map[string]any `json:"routes,omitempty" jsonschema:"what each route writes, or why it is refused"`
 	Unreached  []string         `json:"unreached,omitempty" jsonschema:"the tables that no request has changed"`
 	Answers    []map[string]any `json:"answers,omitempty" jsonschema:"what has come of each answer"`

@@ -157,3 +157,14 @@ func TestAnswersReferToEachOther(t *testing.T) {
 		"checked POST /transfers [entries transfers]", "checked POST /accounts [accounts]",
 		"refused POST /loans [] no response: it refers to yours, but no accepted request has that name")
 }
+
+func TestLoginThatOnlyTheUserKnows(t *testing.T) {
+	given := []Route{post("/users", `{"email":"ann"}`), post("/login", `{"email":"ann"}`)}
+	given[1].Name = "login"
+	for i := range given {
+		given[i].Source, given[i].Line = Answer, i+1
+	}
+	f := run(bank, Guesses{Routes: append(given, post("/admin/rates", "")), SQL: []string{"copy users to admins"}})
+	equal(t, stepsOf(f), `POST /users {"email":"ann"}`, `POST /login {"email":"ann"}`, "copy users to admins")
+	equal(t, rowsOf(f), "checked POST /users [users]", "checked POST /admin/rates [admin/rates]", "setup POST /login []")
+}

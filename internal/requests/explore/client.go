@@ -115,7 +115,7 @@ func (c *client) exchange(r *Request) (reply, error) {
 	}
 	sender := c.http
 	sender.Timeout = longTime
-	if c.keepsSession && carriesPassword(r.Body) {
+	if c.keepsSession && r.mayLogIn() {
 		sender.Jar = sealedJar{sender.Jar}
 	}
 	response, err := sender.Do(request)

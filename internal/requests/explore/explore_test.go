@@ -36,6 +36,16 @@ var schemes = map[string]scheme{
 		func(r *http.Request) string { return r.Header.Get("X-Session") },
 		"X-Session: ${login.Session}",
 	},
+	"cookie of another domain": {
+		func(w http.ResponseWriter, token string) {
+			w.Header().Set("Set-Cookie", "s="+token+"; Domain=shop.example")
+		},
+		func(r *http.Request) string {
+			c, _ := r.Cookie("s")
+			return strings.TrimPrefix(c.String(), "s=")
+		},
+		"Cookie: ${login.Set-Cookie}",
+	},
 	"cookie": {
 		func(w http.ResponseWriter, token string) { w.Header().Set("Set-Cookie", "s="+token+"; Path=/") },
 		func(r *http.Request) string { return strings.TrimPrefix(r.Header.Get("Cookie"), "s=") },

@@ -26,6 +26,9 @@ var (
 // giveName lets later requests refer to the response of an accepted one. Without a name from the user, only a POST
 // gets one. Such a request is called a maker, since it may have made a thing.
 func (e *explorer) giveName(r *Request, name string) {
+	if slices.ContainsFunc(e.opening, func(s Step) bool { return s.Name == name }) {
+		name = "" // it stays that of the opening
+	}
 	if name == "" && r.Method != http.MethodPost {
 		return
 	}

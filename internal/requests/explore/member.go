@@ -41,13 +41,24 @@ func (e *explorer) logIn() {
 	e.observer.look()
 	e.runStatements()
 	interrupted := false
-	for i, r := range e.session.steps {
+	take := func(r Request) bool {
 		if !e.sendStep(&r, loginValue) {
-			e.session = new(session)
-			break
+			return false
 		}
 		r.Changes = e.observer.changes(settleTime)
 		e.log = append(e.log, Step{Request: r})
+		return true
+	}
+	for i, r := range e.session.steps {
+		if !take(r) {
+			for _, earlier := range e.session.prelude {
+				take(earlier)
+			}
+			if !take(r) {
+				e.session = new(session)
+				break
+			}
+		}
 		if e.runStatements() && i < len(e.session.steps)-1 {
 			interrupted = true
 		}
@@ -58,8 +69,9 @@ func (e *explorer) logIn() {
 	}
 	e.opening, e.log, e.keepsSession = e.log, nil, true
 	for i, step := range e.opening {
+		e.opening[i].order = 0                // that is for the log
 		if interrupted && step.Method != "" { // in a test, each call of Send has a value of its own
-			e.opening[i].Request = step.fixed()
+			e.opening[i].Request.Request = step.fixed().Request
 		}
 	}
 }

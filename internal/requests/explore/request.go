@@ -23,6 +23,7 @@ type Request struct {
 
 	pattern string // the path with its parameters, such as /orders/{id}
 	value   string // with which it was last sent
+	isLogin bool   // the user has given it that name
 	answer  requests.Answer
 	text    string // the body of the response, or why there was none
 	order   int    // its place in the explorer's log, from 1 on
@@ -41,6 +42,9 @@ func (r Request) Accepted() bool {
 func (r Request) Writes() bool {
 	return r.Accepted() && r.Method != http.MethodGet && (!carriesPassword(r.Body) || r.varies() || r.Source == Answer)
 }
+
+// mayLogIn reports whether the request has a password, or the user says that it logs in.
+func (r Request) mayLogIn() bool { return r.isLogin || carriesPassword(r.Body) }
 
 // varies reports whether the request has other values each time that it is sent.
 func (r Request) varies() bool { return requests.Varies(r.String()) }

@@ -128,8 +128,8 @@ func (e *explorer) try(l *lead) {
 	var best Request
 	l.tried, l.doubtful = true, Request{}
 	for _, form := range append([]Route{l.Route}, l.Fallbacks...) {
-		// Of two refusals, that of the later form is about the request as the user knows it.
-		if r := e.tryBodies(l, form); !best.betterThan(r) {
+		// Of two refusals, that of the later form is about the request as the user has given it.
+		if r := e.tryBodies(l, form); r.betterThan(best) || l.Source >= Recorded && r.rank() == best.rank() {
 			best = r
 		}
 		if best.Accepted() || l.best.Accepted() {
@@ -170,7 +170,7 @@ func (e *explorer) tryBody(l *lead, form Route) (best Request) {
 			continue // it speaks another protocol
 		}
 		for _, r := range e.variants(form, server) {
-			r.Source, r.File, r.Line = l.Source, l.File, l.Line
+			r.Source, r.File, r.Line, r.isLogin = l.Source, l.File, l.Line, l.Name == loginName
 			text := server + r.String()
 			if l.accepted[text] || !e.reachesHandler(l, &r, none) {
 				continue

@@ -5,6 +5,7 @@ package explore
 
 import (
 	"cmp"
+	"maps"
 	"net/http"
 	"regexp"
 	"slices"
@@ -15,6 +16,8 @@ import (
 type session struct {
 	// steps are sent in order, with the same $value.
 	steps []Request
+	// prelude has requests that the steps may need first, such as one that makes an organization.
+	prelude []Request
 	// header goes with each later request. It is "" if cookies are enough.
 	header string
 	// opened has the witnesses, which are requests that are closed without it.
@@ -58,6 +61,7 @@ func findSession(g Guesses, s System) *session {
 	}
 	for _, steps := range sequences(e.accounts()) {
 		c := newClient(s)
+		maps.Copy(c.answers, e.answers)
 		if len(best.opened) < len(witnesses) && e.takeSteps(c, steps) {
 			consider(c, steps, e.credentials(c))
 		}
@@ -66,7 +70,21 @@ func findSession(g Guesses, s System) *session {
 	if best.opened == nil {
 		consider(e.client, nil, e.givenCredentials())
 	}
+	best.prelude = e.preludeTo(best.steps)
 	return best
+}
+
+// preludeTo returns the accepted requests that some steps refer to, and the answers that the user has given before them.
+func (e *explorer) preludeTo(steps []Request) (all []Request) {
+	for _, step := range steps {
+		for _, s := range e.log {
+			if s.Source == Answer && step.Source == Answer && s.Line < step.Line && !e.session.hasStep(s.Request) {
+				all = withRequests(withRequests(all, e.makersOf(s.Request, nil)...), s.Request)
+			}
+		}
+		all = withRequests(all, e.makersOf(step, nil)...)
+	}
+	return all
 }
 
 // withEachLogin makes a route of each form of a request with a password, since any of them may be a step.
@@ -94,7 +112,8 @@ func (e *explorer) accounts() (all []Request) {
 		r := l.result()
 		r.Name = ""
 		same := func(o Request) bool { return o.Target == r.Target && o.Body == r.Body }
-		if r.Method == http.MethodPost && carriesPassword(r.Body) && r.needs() == nil && !slices.ContainsFunc(all, same) {
+		canComeFirst := r.Method == http.MethodPost && r.needs() == nil || r.Source == Answer
+		if r.mayLogIn() && canComeFirst && !slices.ContainsFunc(all, same) {
 			all = append(all, r)
 		}
 	}
@@ -117,8 +136,8 @@ func (e *explorer) witnesses() []Request {
 		r := l.result()
 		r.Header = l.Header // a recorded token would take the place of the session's
 		switch {
-		case !r.Closed() || r.needs() != nil || carriesPassword(r.Body) || r.Method == http.MethodDelete:
-		case r.Method == http.MethodGet:
+		case !r.Closed() || r.mayLogIn() || r.Method == http.MethodDelete:
+		case r.Method == http.MethodGet && r.needs() == nil:
 			reads = append(reads, r)
 		case r.Source >= Recorded:
 			given = append(given, r)
@@ -199,6 +218,9 @@ func (e *explorer) credentials(c *client) []string {
 	paths := slices.DeleteFunc(answer.Paths(), func(path string) bool { return length(path) < shortestToken })
 	slices.SortStableFunc(paths, func(a, b string) int { return length(b) - length(a) })
 	all := []string{""}
+	if _, ok := answer.Field("Set-Cookie"); ok { // a jar would keep it for HTTPS, or for the team's real domain
+		all = append(all, "Cookie: ${"+loginName+".Set-Cookie}")
+	}
 	for _, path := range paths[:min(len(paths), mostTokens)] {
 		token := "${" + strings.TrimSuffix(loginName+"."+path, ".") + "}"
 		all = append(all, "Authorization: Bearer "+token, "Authorization: Token "+token, "Authorization: "+token)
@@ -227,7 +249,7 @@ func (e *explorer) opened(c *client, closed []Request) (opened []Request) {
 
 // isLoggedIn reports whether a session still lasts, as far as a GET request can tell.
 func (c *client) isLoggedIn(s *session) bool {
-	if len(s.opened) == 0 || s.opened[0].Method != http.MethodGet {
+	if len(s.opened) == 0 || s.opened[0].Method != http.MethodGet || s.opened[0].needs() != nil {
 		return true
 	}
 	witness := s.opened[0]
@@ -242,9 +264,9 @@ func (s *session) hasStep(r Request) bool {
 	})
 }
 
-// onlyLogsIn reports whether a request is a step of the session that fails without the others, or needs a secret.
+// onlyLogsIn reports whether a request is a step of the session that fails without the others, or is for its account.
 func (s *session) onlyLogsIn(r Request) bool {
-	return (!r.Accepted() || r.Secrets != nil) && s.hasStep(r)
+	return (!r.Accepted() || r.Secrets != nil || !r.varies()) && s.hasStep(r)
 }
 
 // isShared reports whether all clients log in to one account.

@@ -20,6 +20,8 @@ type Table struct {
 	Unreached []string
 	// IsEmpty says that no store has any table.
 	IsEmpty bool
+	// LogsIn says that the setup opens closed routes.
+	LogsIn bool
 }
 
 // A Row is about one route.
@@ -72,6 +74,7 @@ func (c *chooser) table(f *Findings) (t Table) {
 	}
 	isReached := func(table string) bool { return slices.Contains(reached, table) }
 	t.Unreached = slices.DeleteFunc(slices.Clone(c.observer.tables), isReached)
+	t.LogsIn = c.session.opened != nil
 	t.IsEmpty = len(c.observer.tables) == 0 && f.Unreadable == ""
 
 	rows := make(map[*lead]Row)

@@ -31,6 +31,9 @@ var formsOfRequests = map[string][]string{
 	"POST /a/{{a}}/:b/?q={}\nCookie: s={{S}}\nIdempotency-Key: 1\n\n" + `{"item_id": {{item}}}`: {
 		`[/a/{id}/{b}/?q=%7B%7D] [Idempotency-Key: $value.uuid] {"item_id":1} []`,
 	},
+	"POST /a\nAuthorization: Bearer ${b.token}\n\n" + `{"token":"${b.token}"}`: {
+		`[/a] [Authorization: Bearer ${b.token}] {"token":"${b.token}"} []`,
+	},
 	"POST /hooks/7c1e9a40b6d2f83501ce": {
 		"[/hooks/{id}] []  []",
 		"[/hooks/{id} /hooks/7c1e9a40b6d2f83501ce] []  [its URL]",

@@ -19,7 +19,7 @@ var (
 	uuid     = regexp.MustCompile(`^(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
 	longWord = regexp.MustCompile(`[\w-]{15,}`)
 	email    = regexp.MustCompile(`\$?[\w.+-]+(@|%40)[\w-]+(\.[\w-]+)+`)
-	userName = regexp.MustCompile(`(?i)(\b(?:user_?name|login)(?:"\s*:\s*"|=))[^"&@%]+("|&|$)`)
+	userName = regexp.MustCompile(`(?i)(\b(?:user_?name|login)(?:"\s*:\s*"|=))[^"&@%$]+("|&|$)`)
 	// unknownEmail and unknownPassword match such fields if a variable without a value fills them.
 	unknownEmail    = regexp.MustCompile(`(?i)(email(?:"\s*:\s*"|=))` + recording.Variable.String())
 	unknownPassword = regexp.MustCompile(`(?i)(password\w*(?:"\s*:\s*"|=))` + recording.Variable.String())
@@ -46,7 +46,7 @@ func bySecrecy(literal Route) []Route {
 		if requests.IdempotencyKey(http.Header{name: {value}}, "") != "" {
 			line = name + ": " + requests.UUID
 			literal.Header[i] = line
-		} else if isCredential(name) {
+		} else if isCredential(name) && requests.Needs(value) == nil {
 			continue
 		}
 		unnamed.Header = append(unnamed.Header, line)
@@ -69,7 +69,8 @@ func isCredential(name string) bool { return finder.FindInField(name, "a="+sampl
 // mayBeSecret reports whether a header may have one. A variable without a value is none.
 func mayBeSecret(line string) bool {
 	name, value, _ := strings.Cut(line, ": ")
-	if name == "Content-Type" || name == "Accept" || value == requests.UUID || recording.Variable.MatchString(value) {
+	isFilledIn := value == requests.UUID || requests.Needs(value) != nil || recording.Variable.MatchString(value)
+	if name == "Content-Type" || name == "Accept" || isFilledIn {
 		return false
 	}
 	return len(value) >= shortestSecret || isCredential(name)
@@ -110,8 +111,10 @@ func withoutSecrets(text string) string {
 	var b strings.Builder
 	done := 0
 	for _, s := range finder.Find(text) {
-		b.WriteString(text[done:s.Begin] + samplePassword)
-		done = s.End
+		if !strings.Contains(text[s.Begin:s.End], "${") { // that refers to an earlier response
+			b.WriteString(text[done:s.Begin] + samplePassword)
+			done = s.End
+		}
 	}
 	return b.String() + text[done:]
 }

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"net/http"
 	"path"
 	"slices"
 	"strings"
@@ -142,7 +143,11 @@ func (t *requestTable) showHowToAnswer(to io.Writer, command string) {
 	text := "If an important write is missing (init guesses no DELETE), give a curl command for it, " +
 		"or SQL that prepares its data."
 	answer := "curl …"
-	if refused := t.refused(); len(refused) > 0 {
+	isClosed := func(r routeRow) bool { return r.Status == http.StatusUnauthorized }
+	if refused := t.refused(); !t.LogsIn && slices.ContainsFunc(refused, isClosed) {
+		text = "Some routes need a login, and init has found none. Give a curl command that logs in or has a key, " +
+			"or SQL that makes or confirms an account."
+	} else if len(refused) > 0 {
 		text, answer = text+" You can also correct what init has sent:", refused[0].Request
 	}
 	fmt.Fprintln(to)

@@ -19,6 +19,7 @@ import (
 
 type requestTable struct {
 	ChecksData bool       `json:"checks_data"`
+	LogsIn     bool       `json:"logs_in"`
 	Routes     []routeRow `json:"routes,omitempty"`
 	// Unreached has the tables that no request has changed.
 	Unreached []string      `json:"unreached,omitempty"`
@@ -63,6 +64,7 @@ var mask = secrets.NewSet(nil, nil).Mask
 
 func (s *stackTest) table() *requestTable {
 	t := &requestTable{ChecksData: s.ChecksData(), Unreached: s.found.Table.Unreached, Answers: s.triedAnswers()}
+	t.LogsIn = s.found.Table.LogsIn
 	for _, row := range s.found.Table.Routes {
 		t.Routes = append(t.Routes, rowOf(row))
 	}
