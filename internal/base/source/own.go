@@ -4,11 +4,22 @@ import (
 	"cmp"
 	"path"
 	"runtime/debug"
+	"slices"
 	"strings"
+	_ "unsafe" // for go:linkname
 )
 
 // These are read before any world runs, so that no world is the first to ask.
 var tests, testModule = TestPackage(), TestModule()
+
+// programModules has the modules of the programs that the test names by their directories, with spaces between them.
+// The file that links those programs into the test gives it its value.
+//
+//go:linkname programModules
+var programModules string
+
+// ownModules are the user's. A test often has a module to itself, and a repository may have one for each service.
+var ownModules = strings.Fields(testModule + " " + programModules)
 
 // TestModule returns the path of the module whose tests this process runs, or "" if it is not known.
 func TestModule() string {
@@ -18,11 +29,12 @@ func TestModule() string {
 	return ""
 }
 
-// Own reports whether a function belongs to the module of the tests.
+// Own reports whether a function belongs to the module of the tests, or to that of one of their programs.
 func Own(fn string) bool {
 	pkg := PackageOf(fn)
+	has := func(module string) bool { return strings.HasPrefix(pkg+"/", module+"/") }
 	return pkg != "" && strings.TrimSuffix(pkg, "_test") == tests && !Machinery(fn) ||
-		InLibrary(fn) && testModule != "" && strings.HasPrefix(pkg+"/", testModule+"/")
+		InLibrary(fn) && slices.ContainsFunc(ownModules, has)
 }
 
 // InLibrary reports whether a function is neither the standard library's nor the simulator's.
@@ -30,11 +42,13 @@ func InLibrary(fn string) bool {
 	return Blamed(fn) && !Standard(fn, tests) && !Simulator(PackageOf(fn))
 }
 
-// OwnPrefixes returns how the names of the functions in the module of the tests begin, for code
-// that can't call [Own].
+// OwnPrefixes returns how the names of the functions in those modules begin, for code that can't call [Own].
 func OwnPrefixes() []string {
-	root := cmp.Or(testModule, tests)
-	dir, name := path.Split(root)
-	symbol := dir + strings.ReplaceAll(name, ".", "%2e") // as the linker writes it
-	return []string{"main.", root + "/", symbol + ".", symbol + "_test."}
+	prefixes := []string{"main."}
+	for _, root := range append(strings.Fields(programModules), cmp.Or(testModule, tests)) {
+		dir, name := path.Split(root)
+		symbol := dir + strings.ReplaceAll(name, ".", "%2e") // as the linker writes it
+		prefixes = append(prefixes, root+"/", symbol+".", symbol+"_test.")
+	}
+	return prefixes
 }

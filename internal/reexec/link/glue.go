@@ -48,6 +48,7 @@ type glue struct {
 	programs []Linked
 	imports  []string        // of each program
 	awake    map[string]bool // whether the test binary initializes a package
+	modules  []string        // of the programs that the test names by their directories
 }
 
 // registering are the packages of the standard library whose import alone changes a program. The others
@@ -130,6 +131,8 @@ func (g *glue) source() []byte {
 		}
 	}
 	fmt.Fprintf(&b, "\n//go:linkname terrellaDormant runtime.simDormant\nvar terrellaDormant = %q\n", dormant)
+	fmt.Fprintf(&b, "\n//go:linkname terrellaModules %s/internal/base/source.programModules\nvar terrellaModules = %q\n",
+		terrella, strings.Join(slices.Compact(slices.Sorted(slices.Values(g.modules))), " "))
 	b.WriteString("\n//go:linkname terrellaOffer runtime.simAddOffer\nfunc terrellaOffer(name string, value interface{})\n")
 	fmt.Fprintf(&b, "\nfunc init() {\n\tterrellaOffer(\"programs\", %T{\n", g.programs)
 	for i, p := range g.programs {

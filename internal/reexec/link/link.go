@@ -105,9 +105,21 @@ func (b Build) Overlay(programs []Program) (Overlay, error) {
 			return nil, err
 		}
 		g.add(t)
+		g.modules = append(g.modules, b.ownModules(t)...)
 	}
 	o[filepath.Join(b.Dir, GlueFile)] = g.source()
 	return o, nil
+}
+
+// ownModules returns the modules of those programs of a tree that are named by their directories.
+func (b Build) ownModules(t *tree) (paths []string) {
+	for p, main := range t.mains {
+		path, _ := split(p.Path)
+		if _, isDir := b.directory(path); isDir && main.Module != nil {
+			paths = append(paths, main.Module.Path)
+		}
+	}
+	return paths
 }
 
 // flag returns the value of one of the build's flags.

@@ -149,3 +149,27 @@ func TestGreen(t *testing.T) {
 	sim.Test(t, func(w *sim.World) { compose.Up(w, "../compose.yaml", compose.Skip("mail")) })
 }
 `
+
+// Sweeps and reports go by the user's own calls, so a package of that module must not pass for a library.
+func TestProgramOfAnotherModuleIsTheUsers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: links the test")
+	}
+	r := newShop(t, shopTest("", `w.Main("a", "../books"); w.Inject(sim.Storm{Kinds: []string{"jump"}}); w.Run(time.Minute)`))
+	r.write("books/go.mod", "module books\n\ngo 1.22\n")
+	r.write("books/main.go", "package main\n\nimport \"books/store\"\n\nfunc main() { store.Save() }\n")
+	r.write("books/store/store.go", `package store
+
+import (
+	"os"
+	"time"
+)
+
+func Save() {
+	for range time.Tick(time.Second) {
+		os.WriteFile("book", []byte("a"), 0o666)
+	}
+}
+`)
+	contains(t, r.must("go", "test", "-v", "./e2e", "-sim.cover=-"), "store.Save (store/store.go:10, called from")
+}
