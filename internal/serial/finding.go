@@ -67,7 +67,8 @@ func (f *Finding) addOtherPart(done []compare.Difference) {
 	}
 	row := sideBySide(done[0])
 	row.Text = describe(done[0], "a run without the request")
-	f.Rows = slices.Insert(f.Rows, 1, row)
+	isSame := func(other trace.RowDifference) bool { return other.Text == describe(done[0], "the serial order") }
+	f.Rows = slices.Concat(f.Rows[:1], []trace.RowDifference{row}, slices.DeleteFunc(f.Rows[1:], isSame))
 	f.Headline += ", although the request has had its effect on " + row.Table
 	if entries := ignoreEntries(done); len(entries) < len(f.Ignore) {
 		f.Ignore = entries

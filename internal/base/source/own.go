@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"path"
 	"runtime/debug"
-	"slices"
 	"strings"
 	_ "unsafe" // for go:linkname
 )
@@ -18,8 +17,16 @@ var tests, testModule = TestPackage(), TestModule()
 //go:linkname programModules
 var programModules string
 
-// ownModules are the user's. A test often has a module to itself, and a repository may have one for each service.
-var ownModules = strings.Fields(testModule + " " + programModules)
+// inProgramModule reports whether one of those has a package. A test often has a module to itself, and a repository
+// may have one for each service.
+func inProgramModule(pkg string) bool {
+	for module := range strings.FieldsSeq(programModules) {
+		if strings.HasPrefix(pkg+"/", module+"/") {
+			return true
+		}
+	}
+	return false
+}
 
 // TestModule returns the path of the module whose tests this process runs, or "" if it is not known.
 func TestModule() string {
@@ -32,9 +39,8 @@ func TestModule() string {
 // Own reports whether a function belongs to the module of the tests, or to that of one of their programs.
 func Own(fn string) bool {
 	pkg := PackageOf(fn)
-	has := func(module string) bool { return strings.HasPrefix(pkg+"/", module+"/") }
 	return pkg != "" && strings.TrimSuffix(pkg, "_test") == tests && !Machinery(fn) ||
-		InLibrary(fn) && slices.ContainsFunc(ownModules, has)
+		InLibrary(fn) && (testModule != "" && strings.HasPrefix(pkg+"/", testModule+"/") || inProgramModule(pkg))
 }
 
 // InLibrary reports whether a function is neither the standard library's nor the simulator's.

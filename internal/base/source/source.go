@@ -59,12 +59,12 @@ func Blamed(fn string) bool {
 func Standard(fn, tests string) bool {
 	pkg := SymbolPrefix(fn)
 	hasDot := !strings.Contains(pkg, "/") && strings.Contains(pkg, "%2e")
-	return StandardToStorms(fn, tests) && !hasDot && pkg != tests+"_test"
+	return StandardToStorms(fn, tests) && !hasDot && pkg != tests+"_test" && !inProgramModule(pkg)
 }
 
-// StandardToStorms is like [Standard], but also takes two kinds of packages at the root of a module for the
-// standard library: "shop.example", and the external tests of "shop". Storms draw their faults by the
-// stacks that are left, so a seed keeps its world only as long as this stays.
+// StandardToStorms is like [Standard], but also takes some of the user's packages for the standard library:
+// "shop.example", the external tests of "shop", and "shop" if the test is in another module. Storms draw
+// their faults by the stacks that are left, so a seed keeps its world only as long as this stays.
 func StandardToStorms(fn, tests string) bool {
 	first, _, ok := strings.Cut(fn, "/")
 	if !ok {

@@ -42,9 +42,9 @@ func main() {
 }
 `
 
-// logTools notes each tool that the go command runs for anything but its version.
+// logTools notes each time that the go command compiles or links.
 const logTools = `#!/bin/sh
-case "$*" in *-V=full*) ;; *) basename "$1" >>"$0.log" ;; esac
+case "$*" in *-V=full*) ;; */compile\ * | */link\ *) basename "$1" >>"$0.log" ;; esac
 exec "$@"
 `
 

@@ -155,7 +155,7 @@ func TestProgramOfAnotherModuleIsTheUsers(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: links the test")
 	}
-	r := newShop(t, shopTest("", `w.Main("a", "../books"); w.Inject(sim.Storm{Kinds: []string{"jump"}}); w.Run(time.Minute)`))
+	r := newShop(t, shopTest("", `w.Main("a", "../books"); w.Inject(sim.Storm{}); w.Run(time.Minute)`))
 	r.write("books/go.mod", "module books\n\ngo 1.22\n")
 	r.write("books/main.go", "package main\n\nimport \"books/store\"\n\nfunc main() { store.Save() }\n")
 	r.write("books/store/store.go", `package store
