@@ -170,8 +170,20 @@ func (c *chooser) makeWork(r Request, chosen []Request) bool {
 			return alone.works()
 		}
 	}
+	if r.Source < Recorded && c.usesUp(steps, len(with.write.Changes.Tables)) {
+		return alone.works()
+	}
 	c.prepared, c.rehearsed[r.order] = steps, with
 	return true
+}
+
+// usesUp reports whether a setup has a new write that works only once, and changes at least so many tables. The test
+// could not check that write.
+func (c *chooser) usesUp(steps []Step, tables int) bool {
+	return slices.ContainsFunc(steps, func(s Step) bool {
+		matters := len(s.Changes.Tables) >= max(tables, 1) && !hasOrder(c.prepared, s.order)
+		return matters && !s.varies() && !c.rehearse(s.Request, steps).works()
+	})
 }
 
 // fewestSteps returns steps of the log after which a write does better than alone, or nil. It begins with all that came

@@ -51,6 +51,8 @@ func bank(f *fake) http.Handler {
 	})
 	handle("POST /checkout", func(map[string]any) []string { return when(f.tables["cart"] != nil, "orders", "bills") })
 	handle("POST /loans", func(in map[string]any) []string { return when(has("trusted", in["account_id"]), "loans") })
+	handle("POST /vault", func(map[string]any) []string { return when(f.tables["vault"] == nil, "vault") })
+	handle("POST /keys", func(map[string]any) []string { return when(f.tables["vault"] != nil, "keys") })
 	handle("POST /search", func(map[string]any) []string { return when(true) })
 	handle("GET /admin/self", func(map[string]any) []string { return when(true) })
 	handle("POST /admin/resign", func(map[string]any) []string { delete(f.tables, "admins"); return when(true) })
@@ -115,6 +117,11 @@ func TestWriteGetsTheSetupThatItNeeds(t *testing.T) {
 	f := run(bank, Guesses{Routes: slices.Insert(append(sideRoutes(), post("/checkout", "")), 2, post("/cart", ""))})
 	equal(t, stepsOf(f), "POST /cart")
 	equal(t, textsOf(f.Requests)[:1], "200 POST /checkout")
+}
+
+func TestSetupOfAGuessUsesUpNoEqualWrite(t *testing.T) {
+	equal(t, rowsOf(run(bank, Guesses{Routes: []Route{post("/keys", ""), post("/vault", "")}})),
+		"checked POST /vault [vault]", "left_out POST /keys [keys] in a new world it gets 400 not now")
 }
 
 func TestStatementFindsItsPlace(t *testing.T) {

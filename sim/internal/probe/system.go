@@ -1,6 +1,7 @@
 package probe
 
 import (
+	"math"
 	"net/url"
 	"slices"
 	"strings"
@@ -91,14 +92,23 @@ func (s *system) Logged(server string, during func()) (lines []string) {
 		}
 		return !strings.HasPrefix(n.Name(), address.Hostname()) // a replica has a number after that
 	})
-	for _, n := range nodes {
-		control.OfNode(n).ForgetLines()
+	logged := func() (all []string) {
+		for _, n := range nodes {
+			all = append(all, control.OfNode(n).LastLines(math.MaxInt)...)
+		}
+		return all
+	}
+	old := make(map[string]int)
+	for _, line := range logged() {
+		old[line]++
 	}
 	during()
-	for _, n := range nodes {
-		lines = append(lines, control.OfNode(n).LastLines(1000)...)
+	for _, line := range logged() {
+		old[line]--
+		if old[line] < 0 && strings.TrimSpace(line) != "" {
+			lines = append(lines, line)
+		}
 	}
-	lines = slices.DeleteFunc(lines, func(line string) bool { return strings.TrimSpace(line) == "" })
 	return lines[:min(len(lines), most)] // a stack trace comes after its message
 }
 

@@ -135,7 +135,7 @@ func (r routeRow) lines() []string {
 
 // wantsAnswer reports whether an important write may be missing.
 func (t *requestTable) wantsAnswer() bool {
-	return !t.ChecksData || len(t.rows(explore.Checked)) < len(t.Routes)
+	return !t.ChecksData || len(t.Unreached) > 0 || len(t.rows(explore.Checked)) < len(t.Routes)
 }
 
 // showHowToAnswer offers the first refused request as a start. The command takes an answer.
