@@ -42,7 +42,9 @@ var doors = []struct{ why, functions string }{
 
 	{"the user names the file or folder", "cmd/terrella/internal/triage.bisection.prepare cmd/terrella/internal/replay.ReadTrace cmd/terrella/internal/setup.demo cmd/terrella/internal/setup.writeFirstTest cmd/terrella/internal/fuzz.keepTest cmd/terrella/internal/fuzz.packageOfTest " +
 		"cmd/terrella/internal/setup.stackTest.startPrograms cmd/terrella/internal/setup.stackTest.probeFiles " +
-		"cmd/terrella/internal/tree.HasCode cmd/terrella/internal/setup.packageName cmd/terrella/internal/setup.withFreeNames cmd/terrella/internal/setup.listenPort internal/campaign/findings.Report.AppendSummary internal/runner.appendLine"},
+		"cmd/terrella/internal/tree.HasCode cmd/terrella/internal/setup.packageName " +
+		"cmd/terrella/internal/setup.withFreeNames cmd/terrella/internal/setup.listenPort " +
+		"internal/campaign/findings.Report.AppendSummary internal/runner.appendLine"},
 	{"it lists a folder that the user names, and opens nothing", "cmd/terrella/internal/tree.Walk sim/compose.reading.testVariables sim/compose.reading.resolved cmd/terrella/internal/planner.sources.read cmd/terrella/internal/triage.gather cmd/terrella/internal/build.withModulesBelow cmd/terrella/internal/tree.Open " +
 		"cmd/terrella/internal/build.Toolchains.Tests internal/runner.Runner.readSaved"},
 	{"it reads the sources of the tests that are run", "sim.copyFolder cmd/terrella/internal/self.Command internal/runner/catalogue.cataloguer.folder internal/runner.Runner.renamed"},

@@ -143,8 +143,8 @@ func forbidden(r *rule, name string) string {
 	}
 	if name == "testing" || strings.HasPrefix(name, "testing/") {
 		switch r.folder {
-		case "sim", "sim/compose", "internal/runner", "internal/reexec", "internal/existing", "internal/images/imagetest",
-			"sim/workload", "sim/internal/probe":
+		case "sim", "sim/compose", "internal/runner", "internal/reexec", "internal/existing",
+			"internal/images/imagetest", "sim/workload", "sim/internal/probe":
 			return ""
 		}
 		return "only what is used from tests imports testing"

@@ -76,6 +76,8 @@ var measurements = []measurement{
 		benchmark("sim", "Aiming/writes", 40)},
 	{[]row{{"x-storms", "a complete sweep of a stack, CPU time compared with 100 of its storms", ratio}}, sweep},
 	{[]row{{"x-sweep", "`workload.Serial`, CPU time compared with a sweep of each call", ratio}}, withoutACheck},
+	{[]row{{"x-edit", "`terrella init --try`, real time compared with one world of an edited test", ratio}},
+		benchmark("internal/ci/conform/stacks", "Answer", 5)},
 }
 
 func main() {

@@ -100,8 +100,8 @@ func (c *chooser) mayShow(r Request) bool {
 // reads returns the GET requests that were accepted.
 func (c *chooser) reads() (all []Request) {
 	for _, l := range c.leads {
-		isKnown := slices.ContainsFunc(all, func(r Request) bool { return shapeOf(r.pattern) == shapeOf(l.best.pattern) })
-		if l.best.Method == http.MethodGet && l.best.Accepted() && (!isKnown || l.Source == Answer) {
+		same := func(r Request) bool { return shapeOf(r.pattern) == shapeOf(l.best.pattern) }
+		if l.best.Method == http.MethodGet && l.best.Accepted() && (!slices.ContainsFunc(all, same) || l.Source == Answer) {
 			all = append(all, l.best)
 		}
 	}
@@ -130,7 +130,8 @@ func (e *explorer) makersOf(r Request, except []Step) (all []Request) {
 // withRequests adds those that a list does not have yet.
 func withRequests(list []Request, more ...Request) []Request {
 	for _, r := range more {
-		if !slices.ContainsFunc(list, func(o Request) bool { return o.Server == r.Server && o.String() == r.String() }) {
+		same := func(o Request) bool { return o.Server == r.Server && o.String() == r.String() }
+		if !slices.ContainsFunc(list, same) {
 			list = append(list, r)
 		}
 	}

@@ -38,7 +38,10 @@ func bank(f *fake) http.Handler {
 		handle("POST /"+name, func(map[string]any) []string { return []string{name} })
 	}
 	registered := make(map[any]bool)
-	handle("POST /users", func(in map[string]any) []string { registered[in["email"]] = true; return when(true, "users") })
+	handle("POST /users", func(in map[string]any) []string {
+		registered[in["email"]] = true
+		return []string{"users"}
+	})
 	handle("POST /transfers", func(in map[string]any) []string {
 		from, to := in["from_account_id"], in["to_account_id"]
 		return when(from != to && has("accounts", from) && has("accounts", to), "transfers", "entries")
@@ -55,7 +58,10 @@ func bank(f *fake) http.Handler {
 	handle("POST /keys", func(map[string]any) []string { return when(f.tables["vault"] != nil, "keys") })
 	handle("POST /search", func(map[string]any) []string { return when(true) })
 	handle("GET /admin/self", func(map[string]any) []string { return when(true) })
-	handle("POST /admin/resign", func(map[string]any) []string { delete(f.tables, "admins"); return when(true) })
+	handle("POST /admin/resign", func(map[string]any) []string {
+		delete(f.tables, "admins")
+		return []string{}
+	})
 	mux.HandleFunc("POST /login", func(w http.ResponseWriter, r *http.Request) {
 		var in struct{ Email string }
 		if json.NewDecoder(r.Body).Decode(&in); !registered[in.Email] {
@@ -85,8 +91,8 @@ func sideRoutes() (all []Route) {
 }
 
 func TestWriteThatChangesMostComesFirst(t *testing.T) {
-	f := run(bank, Guesses{Routes: append(sideRoutes()[:3], post("/search", ""), post("/loans", "{}"), post("/gone", ""),
-		post("/transfers", `{"from_account_id":1,"to_account_id":1}`), post("/accounts", ""))})
+	f := run(bank, Guesses{Routes: append(sideRoutes()[:3], post("/search", ""), post("/loans", "{}"),
+		post("/gone", ""), post("/transfers", `{"from_account_id":1,"to_account_id":1}`), post("/accounts", ""))})
 	equal(t, textsOf(f.Requests), "200 accounts = POST /accounts", "200 accounts2 = POST /accounts",
 		`200 POST /transfers {"from_account_id":${accounts.id},"to_account_id":${accounts2.id}}`,
 		"200 POST /a", "200 POST /b")
@@ -144,8 +150,10 @@ func TestStatementFindsItsPlace(t *testing.T) {
 
 func TestWriteThatEndsTheLoginStaysOut(t *testing.T) {
 	f := run(bank, Guesses{
-		Routes: []Route{post("/users", account), post("/login", account), post("/admin/resign", ""), get("/admin/self")},
-		SQL:    []string{"copy users to admins"},
+		Routes: []Route{
+			post("/users", account), post("/login", account), post("/admin/resign", ""), get("/admin/self"),
+		},
+		SQL: []string{"copy users to admins"},
 	})
 	equal(t, rowsOf(f), "checked POST /users [users]", "setup POST /login []",
 		"left_out POST /admin/resign [admins] it ends the client's login")
@@ -173,5 +181,6 @@ func TestLoginThatOnlyTheUserKnows(t *testing.T) {
 	}
 	f := run(bank, Guesses{Routes: append(given, post("/admin/rates", "")), SQL: []string{"copy users to admins"}})
 	equal(t, stepsOf(f), `POST /users {"email":"ann"}`, `POST /login {"email":"ann"}`, "copy users to admins")
-	equal(t, rowsOf(f), "checked POST /users [users]", "checked POST /admin/rates [admin/rates]", "setup POST /login []")
+	equal(t, rowsOf(f), "checked POST /users [users]", "checked POST /admin/rates [admin/rates]",
+		"setup POST /login []")
 }

@@ -74,7 +74,7 @@ func findSession(g Guesses, s System) *session {
 	return best
 }
 
-// preludeTo returns the accepted requests that some steps refer to, and the answers that the user has given before them.
+// preludeTo returns the accepted requests that some steps refer to, and the user's earlier answers.
 func (e *explorer) preludeTo(steps []Request) (all []Request) {
 	for _, step := range steps {
 		for _, s := range e.log {
@@ -162,8 +162,8 @@ func sequences(accounts []Request) (all [][]Request) {
 	for _, first := range accounts {
 		for _, second := range accounts {
 			// After the login to a real account, a guess might change its password.
-			if first.Target != second.Target && first.varies() == second.varies() && first.Status < http.StatusBadRequest &&
-				(first.Secrets == nil || second.Secrets != nil) {
+			sameAccount := first.varies() == second.varies() && (first.Secrets == nil || second.Secrets != nil)
+			if sameAccount && first.Target != second.Target && first.Status < http.StatusBadRequest {
 				all = append(all, []Request{first, second})
 			}
 		}

@@ -57,7 +57,7 @@ func readAnswers(text string) (all answers, _ error) {
 		return answers{{SQL: text, isNew: true}}, nil
 	case strings.Contains(text, "curl"):
 		var err error
-		if read, err = readRecordingIn(".", "", []byte(text)); err != nil {
+		if read, err = readCurl(text); err != nil {
 			return nil, err
 		}
 	}
@@ -76,6 +76,28 @@ func readAnswers(text string) (all answers, _ error) {
 			"or a statement of SQL that changes data")
 	}
 	return all, nil
+}
+
+// placeholder matches one of package workload, which the user may have escaped for the shell.
+var placeholder = regexp.MustCompile(`\\?\$(\{[A-Za-z]\w*(\.[\w-]+)+\}|value\b|number\b)`)
+
+// readCurl reads some commands. It hides their placeholders meanwhile, which would pass for variables of the shell.
+func readCurl(text string) ([]recording.Request, error) {
+	var pairs []string
+	text = placeholder.ReplaceAllStringFunc(text, func(found string) string {
+		word := fmt.Sprintf("_placeholder%d_", len(pairs))
+		pairs = append(pairs, word, strings.TrimPrefix(found, `\`))
+		return word
+	})
+	all, err := readRecordingIn(".", "", []byte(text))
+	restore := strings.NewReplacer(pairs...).Replace
+	for i, r := range all {
+		all[i].Target, all[i].Body = restore(r.Target), restore(r.Body)
+		for j, line := range r.Header {
+			r.Header[j] = restore(line)
+		}
+	}
+	return all, err
 }
 
 // with returns the answers and some more. One takes the place of an earlier one that is equal, or has its name.

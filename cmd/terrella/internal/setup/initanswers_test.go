@@ -31,7 +31,8 @@ func TestKindsOfAnswers(t *testing.T) {
 
 func TestAnswerReplacesItsLike(t *testing.T) {
 	var all answers
-	for _, text := range []string{"a = POST /x 1", "POST /y", "DELETE FROM z", "a = POST /x 2", "POST /y", "POST /y 3"} {
+	texts := []string{"a = POST /x 1", "POST /y", "DELETE FROM z", "a = POST /x 2", "POST /y", "POST /y 3"}
+	for _, text := range texts {
 		more, _ := readAnswers(text)
 		all = all.with(more)
 	}

@@ -82,7 +82,8 @@ func showRows(to io.Writer, heading string, rows []routeRow) {
 			label = r.Name + " = " + label
 		}
 		for _, line := range r.lines() {
-			fmt.Fprintf(columns, "  %s\t%s\n", outside.Line(label), outside.Line(strings.Join(strings.Fields(line), " ")))
+			line = strings.Join(strings.Fields(line), " ")
+			fmt.Fprintf(columns, "  %s\t%s\n", outside.Line(label), outside.Line(line))
 			label = ""
 		}
 	}

@@ -73,8 +73,8 @@ func (s *stackTest) take(told given) (m *memory, err error) {
 	case !told.tries:
 		return nil, errExists(s.file)
 	case m == nil:
-		return nil, console.Usage("this machine's cache lacks the answers with which %s was written, so it stays as it "+
-			"is; add the request to its list yourself, or name another file by --file", s.file)
+		return nil, console.Usage("this machine's cache lacks the answers with which %s was written, "+
+			"so it stays as it is; add the request to its list yourself, or name another file by --file", s.file)
 	}
 	// Until the programs start, each run stands by itself, so that a wrong option can be taken back.
 	if m != nil && (told.tries || !isDraft(s.file) && !told.onlyPlan) {

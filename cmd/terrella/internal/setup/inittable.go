@@ -123,7 +123,7 @@ func (s *stackTest) triedAnswers() (all []triedAnswer) {
 		case a.Route == nil:
 			tried, statements = s.triedStatement(a.SQL, statements[0]), statements[1:]
 		case len(rows) == 0:
-			tried = triedAnswer{Answer: a.Route.Method + " " + a.Route.Paths[0], Result: "finds no program that listens"}
+			tried = triedAnswer{Answer: a.Route.Method + " " + a.Route.Paths[0], Result: "finds no open port"}
 		default:
 			tried, rows = triedRequest(rows[0]), rows[1:]
 		}
@@ -172,7 +172,7 @@ func triedRequest(found explore.Row) triedAnswer {
 	return a
 }
 
-// settleAnswers drops the statements with an error. A refused request stays, since the next answer may be what it needs.
+// settleAnswers drops the statements with an error. A refused request stays, since it may need the next answer.
 func (s *stackTest) settleAnswers() {
 	_, sql := s.answers.split()
 	s.answers = slices.DeleteFunc(s.answers, func(a answer) bool {

@@ -199,8 +199,9 @@ func (s *stackTest) warnings() (all []string) {
 		all = append(all, "Warning: "+why)
 	}
 	if s.found.Table.IsEmpty && s.Plan.Databases != nil {
-		all = append(all, "Warning: the database has no tables, so the plan probably lacks your migrations. Name their "+
-			`command by --with, as in compose.Setup("../cmd/migrate", "up") or compose.Before("api", "migrate", "up").`)
+		all = append(all, "Warning: the database has no tables, so the plan probably lacks your migrations. "+
+			`Name their command by --with, as in compose.Setup("../cmd/migrate", "up") or `+
+			`compose.Before("api", "migrate", "up").`)
 	}
 	if why := s.found.OpenTransaction; why != "" {
 		all = append(all, "Warning: the test does not look for open transactions, because even without faults "+why)
@@ -209,7 +210,7 @@ func (s *stackTest) warnings() (all []string) {
 	for _, step := range s.found.Setup {
 		sent = append(sent, step.Request)
 		if name, value, ok := strings.Cut(step.Credential, ":"); ok && requests.Needs(value) == nil {
-			all = append(all, "Warning: the test has a secret, in the header "+name+". Look at that before you commit it.")
+			all = append(all, "Warning: the test has a secret, in the header "+name+".")
 		}
 	}
 	for _, r := range sent {

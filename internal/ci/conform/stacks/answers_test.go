@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
+	"time"
 )
 
 // depotMain keeps its parcels in memory, so each restart loses them. No guess knows its shelves.
@@ -69,9 +71,9 @@ func TestAnswersLeadToALostWrite(t *testing.T) {
 	os.Remove(tools + ".log")
 	out, err := r.run(terrella, "init", "e2e", "--try", `POST /parcels {"shelf": "low"}`)
 	contains(t, fmt.Sprint(out, err), "is refused: 400 no such shelf", "exit status 1")
-	r.must(terrella, "init", "e2e", "--try", curlFor("parcels"))
+	r.must(terrella, "init", "e2e", "--try", curlFor("parcels?label=$value"))
 	contains(t, r.must(terrella, "init", "e2e", "--json", "--try", curlFor("crates")), "and the test checks it")
-	contains(t, written(), "workload.Serial", "POST /letters", "POST /parcels", "POST /crates")
+	contains(t, written(), "workload.Serial", "POST /letters", "POST /parcels?label=$value", "POST /crates")
 	if log, err := os.ReadFile(tools + ".log"); err == nil {
 		t.Errorf("trying answers has run these tools:\n%s", log)
 	}
@@ -84,4 +86,27 @@ func TestAnswersLeadToALostWrite(t *testing.T) {
 	if written() != edited {
 		t.Errorf("the edited test has become:\n%s", written())
 	}
+}
+
+// BenchmarkAnswer compares trying a request by init with adding it to the test, and running one world of that.
+func BenchmarkAnswer(b *testing.B) {
+	r := newRepository(b, map[string]string{"cmd/depot/main.go": depotMain})
+	terrella := r.command()
+	timed := func(args ...string) time.Duration {
+		began := time.Now()
+		r.must(terrella, args...)
+		return time.Since(began)
+	}
+	timed("init", "e2e", "--try", curlFor("letters"))
+	var tried, edited time.Duration
+	for i := 0; b.Loop(); i++ {
+		tried += timed("init", "e2e", "--try", "mine = "+curlFor(fmt.Sprint("parcels?try=", i)))
+		began := time.Now()
+		out, _ := r.run(terrella, "test", "./e2e", "-v", "-sim.seed=1", "-sim.shrinktime=0") // it may find the loss
+		edited += time.Since(began)
+		if !strings.Contains(out, "sim: TestStack") {
+			b.Fatalf("no world has run:\n%s", out)
+		}
+	}
+	b.ReportMetric(float64(tried)/float64(edited), "x-edit")
 }

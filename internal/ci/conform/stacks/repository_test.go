@@ -10,11 +10,11 @@ import (
 
 // A repository is a user's module, in which the tests run the go command.
 type repository struct {
-	*testing.T
+	testing.TB
 	dir string
 }
 
-func newRepository(t *testing.T, files map[string]string) repository {
+func newRepository(t testing.TB, files map[string]string) repository {
 	r := repository{t, t.TempDir()}
 	root, _ := filepath.Abs("../../../..")
 	mod, _ := os.ReadFile("go.mod")
