@@ -37,6 +37,7 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/deprecated"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/firsttest"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/fuzz"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/replay"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/setup"
@@ -132,7 +133,7 @@ Exit codes:
 	root.SetFlagErrorFunc(suggestFlag)
 	root.AddCommand(
 		setup.DemoCommand(),
-		setup.InitCommand(),
+		firsttest.InitCommand(),
 		build.TestCommand(),
 		replay.Command(),
 		replay.VerifyCommand(),

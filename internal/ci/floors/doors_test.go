@@ -26,8 +26,9 @@ var handles = map[string]string{
 var doors = []struct{ why, functions string }{
 	{"it is the door for what others have written", "internal/base/outside"},
 	{"the directory is in the user's cache, and has a hash for its name",
-		"cmd/terrella/internal/setup.stackTest.remember"},
-	{"it confines a recording to the directory that the user has named", "cmd/terrella/internal/setup.readRecordingIn"},
+		"cmd/terrella/internal/firsttest.stackTest.remember"},
+	{"it confines a recording to the directory that the user has named",
+		"cmd/terrella/internal/firsttest.readRecordingIn"},
 	{"it is the door for what is written", "internal/base/wholefile"},
 	{"its files are the toolchain's, in a folder of the cache that internal/base/cache checks", "internal/base/cache internal/toolchain internal/reexec"},
 	{"it writes its log where the process was told to, and only lists the directories of others", "internal/base/inputs"},
@@ -40,17 +41,24 @@ var doors = []struct{ why, functions string }{
 	{"it runs on a node, whose disk is simulated", "sim/compose.request.send"},
 	{"the caller chooses folder and names", "disk.dirFS checker/jepsen.Read"},
 
-	{"the user names the file or folder", "cmd/terrella/internal/triage.bisection.prepare cmd/terrella/internal/replay.ReadTrace cmd/terrella/internal/setup.demo cmd/terrella/internal/setup.writeFirstTest cmd/terrella/internal/fuzz.keepTest cmd/terrella/internal/fuzz.packageOfTest " +
-		"cmd/terrella/internal/setup.stackTest.startPrograms cmd/terrella/internal/setup.stackTest.probeFiles " +
-		"cmd/terrella/internal/tree.HasCode cmd/terrella/internal/setup.packageName " +
-		"cmd/terrella/internal/setup.withFreeNames cmd/terrella/internal/setup.listenPort " +
-		"internal/campaign/findings.Report.AppendSummary internal/runner.appendLine"},
+	{"the user names the file or folder",
+		"cmd/terrella/internal/triage.bisection.prepare cmd/terrella/internal/replay.ReadTrace " +
+			"cmd/terrella/internal/setup.demo cmd/terrella/internal/firsttest.writeFirstTest " +
+			"cmd/terrella/internal/fuzz.keepTest cmd/terrella/internal/fuzz.packageOfTest " +
+			"cmd/terrella/internal/firsttest.stackTest.startPrograms " +
+			"cmd/terrella/internal/firsttest.stackTest.probeFiles " +
+			"cmd/terrella/internal/tree.HasCode cmd/terrella/internal/firsttest.packageName " +
+			"cmd/terrella/internal/firsttest.withFreeNames cmd/terrella/internal/firsttest.listenPort " +
+			"internal/campaign/findings.Report.AppendSummary internal/runner.appendLine"},
 	{"it lists a folder that the user names, and opens nothing", "cmd/terrella/internal/tree.Walk sim/compose.reading.testVariables sim/compose.reading.resolved cmd/terrella/internal/planner.sources.read cmd/terrella/internal/triage.gather cmd/terrella/internal/build.withModulesBelow cmd/terrella/internal/tree.Open " +
 		"cmd/terrella/internal/build.Toolchains.Tests internal/runner.Runner.readSaved"},
 	{"it reads the sources of the tests that are run", "sim.copyFolder cmd/terrella/internal/self.Command internal/runner/catalogue.cataloguer.folder internal/runner.Runner.renamed"},
 	{"the file or folder is one that this process has made", "cmd/terrella/internal/triage.bisection.close cmd/terrella/internal/replay.replay.openDebugger cmd/terrella/internal/replay.replay.minimize cmd/terrella/internal/replay.replay.run cmd/terrella/internal/replay.verification.run cmd/terrella/internal/setup.doctor.examine " +
 		"cmd/terrella/internal/fuzz.fuzz.main cmd/terrella/internal/fuzz.flakyVerb.main cmd/terrella/internal/fuzz.fuzz.join cmd/terrella/internal/build.runGoTest cmd/terrella/internal/fuzz.mutation.run cmd/terrella/internal/triage.rerun.close cmd/terrella/internal/fuzz.newToken internal/runner/cause.Inquiry.Explain internal/runner/watched.Find internal/campaign.Package.Build internal/campaign.removeAll " +
-		"cmd/terrella/internal/replay.slot.forget cmd/terrella/internal/setup.tryOneWorld cmd/terrella/internal/setup.stackTest.probe internal/runner/pipeline.Discard internal/runner.New sim.references.share internal/worker.Server.input internal/worker.Leave internal/worker.ReadJournal internal/worker.confine internal/runner/options.Options.Note"},
+		"cmd/terrella/internal/replay.slot.forget cmd/terrella/internal/firsttest.tryOneWorld " +
+		"cmd/terrella/internal/firsttest.stackTest.probe internal/runner/pipeline.Discard internal/runner.New " +
+		"sim.references.share internal/worker.Server.input internal/worker.Leave internal/worker.ReadJournal " +
+		"internal/worker.confine internal/runner/options.Options.Note"},
 	{"names follow from what was found, below the folder that the user names", "internal/campaign.store internal/campaign/flaky.Worker.keep internal/campaign/findings.Set.Collect nats/fleet.Fleet.Fetch nats/fleet.StartServer"},
 	{"the user names the directory, or this process has made it", "cmd/terrella/internal/deprecated.writeManuals cmd/terrella/internal/replay.replay.recordEach"},
 	{"it is the folder that the process was in", "internal/runner.surroundings.restore sim.Config.runExisting"},

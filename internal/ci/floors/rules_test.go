@@ -217,10 +217,12 @@ var rules = []rule{
 	{"cmd/terrella/internal/routes", "base/secrets requests" + command("recording"),
 		"it only reads the files that it is given"},
 	{"cmd/terrella/internal/planner", "base/... stackplan" + command("tree"), "it reads and asks, and builds nothing"},
-	{"cmd/terrella/internal/setup", product + " images stackplan" +
-		command("planner recording routes tree self console deprecated build replay"),
-		"no verb needs it"},
-	{"cmd", "base/outside launcher sim/compose" + command("console deprecated build replay fuzz triage setup"),
+	{"cmd/terrella/internal/setup", product + " images" + command("tree self console deprecated build replay"),
+		"only init needs it"},
+	{"cmd/terrella/internal/firsttest", product + " stackplan" +
+		command("planner recording routes setup tree self console build"), "no subcommand needs it"},
+	{"cmd", "base/outside launcher sim/compose" +
+		command("console deprecated build replay fuzz triage setup firsttest"),
 		"it only puts the verbs together"},
 
 	{"internal/bugs", "", "its programs know nothing of worlds"},

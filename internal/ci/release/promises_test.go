@@ -51,7 +51,7 @@ func TestRemovalsAreFound(t *testing.T) {
 	}
 	plant("antithesis/lifecycle/lifecycle.go", "func SendEvent(", "func sendEvent(")
 	plant("cmd/terrella/main.go", "setup.DemoCommand(),", "")
-	plant("cmd/terrella/internal/setup/init.go", `"file", `, `"name", `)
+	plant("cmd/terrella/internal/firsttest/init.go", `"file", `, `"name", `)
 	plant("internal/runner/options/options.go", `"sim.hashes"`, `"sim.sums"`)
 	plant("nats/fleet/access.go", `"NATS_NKEY"`, `"NATS_SEED"`)
 	plant("nats/terrella-nats/main.go", `"lease"`, `"term"`)

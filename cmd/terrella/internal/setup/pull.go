@@ -225,7 +225,7 @@ func (v *pullVerb) report(out io.Writer, p images.Pulled) error {
 // composeImages returns the published images that the services of some compose files run, and those of the repository's
 // Go programs.
 func composeImages(files []string) (published, own []images.Request, _ error) {
-	reader, err := ownTool("sim/compose/reader", "reads compose files")
+	reader, err := ComposeReader()
 	if err != nil {
 		return nil, nil, console.Environment(err)
 	}
@@ -261,6 +261,9 @@ func composeImages(files []string) (published, own []images.Request, _ error) {
 	}
 	return published, own, nil
 }
+
+// ComposeReader returns the binary of the program that reads compose files.
+func ComposeReader() (string, error) { return ownTool("sim/compose/reader", "reads compose files") }
 
 // ownTool returns the binary of a program in one of Terrella's nested modules, built from the same source as this
 // command. The job completes the words "the program that".

@@ -1,4 +1,4 @@
-package setup
+package firsttest
 
 // This file has the steps by which init comes to the test of a stack: it plans the start, sees that the programs do
 // start, and then tries requests for as long as the user has answers.

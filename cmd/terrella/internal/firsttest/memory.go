@@ -1,4 +1,4 @@
-package setup
+package firsttest
 
 // A user gives init one answer after another, so init remembers them. They may have secrets, and the test should read
 // as if the team had written it, so they are kept in the user's cache and not in the test.

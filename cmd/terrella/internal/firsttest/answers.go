@@ -1,4 +1,4 @@
-package setup
+package firsttest
 
 // This file reads the user's answers to a refused route, from --try or from the terminal.
 

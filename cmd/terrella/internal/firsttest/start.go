@@ -1,4 +1,4 @@
-package setup
+package firsttest
 
 // This file finds out what the programs of a stack need in order to start.
 

@@ -1,4 +1,4 @@
-package setup
+package firsttest
 
 // This file prints the table of routes.
 

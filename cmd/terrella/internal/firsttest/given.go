@@ -1,4 +1,4 @@
-package setup
+package firsttest
 
 import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"

@@ -1,4 +1,4 @@
-package setup
+package firsttest
 
 // This file reads the repository for requests that its programs may accept.
 
@@ -18,6 +18,7 @@ import (
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/planner"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/routes"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/setup"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/tree"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/requests/explore"
@@ -91,7 +92,7 @@ func readOpenAPI(file string, text []byte) (_ []routes.Route, err error) {
 // throughReader returns the JSON that the reader of compose files makes of a text. That program has the libraries for
 // YAML and for the shell, which the main module lacks.
 func throughReader(flag, text string) ([]byte, error) {
-	reader, err := ownTool("sim/compose/reader", "reads compose files")
+	reader, err := setup.ComposeReader()
 	if err != nil {
 		return nil, err
 	}

@@ -1,6 +1,4 @@
-// Package setup has the verbs that get a user started and look after the installation: demo, init,
-// doctor, env, mcp, clean and version.
-package setup
+package firsttest
 
 import (
 	"bytes"

@@ -1,4 +1,4 @@
-package setup
+package firsttest
 
 import (
 	"errors"
@@ -11,6 +11,7 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/planner"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/setup"
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/reexec/link"
 )
@@ -42,7 +43,7 @@ func (s *stackTest) showPlan(to io.Writer, asks bool) {
 	s.Ask(planner.Terminal{
 		In: os.Stdin, Out: to,
 		Pull: func(args []string) error {
-			cmd := PullCommand()
+			cmd := setup.PullCommand()
 			cmd.SetArgs(args)
 			cmd.SetOut(to)
 			cmd.SilenceErrors, cmd.SilenceUsage = true, true
@@ -65,7 +66,7 @@ func prepareReader() error {
 	origin, err := self.Find()
 	if err == nil {
 		link.UseSource(origin.Clone, origin.Version)
-		_, err = ownTool("sim/compose/reader", "reads compose files")
+		_, err = setup.ComposeReader()
 	}
 	return err
 }

@@ -1,4 +1,4 @@
-package setup
+package firsttest
 
 // This file says what has come of each route and of each answer. Its types are those of --json.
 

@@ -1,4 +1,4 @@
-package setup
+package firsttest
 
 // Package routes only guesses. So init builds a probe, which is a test that starts the stack and tries requests in it
 // (sim/internal/probe). The probe exists only in an overlay, and the cache keeps its binary.

@@ -1,4 +1,4 @@
-package setup
+package firsttest
 
 // This file writes what the probe has found as the code of a test.
 
