@@ -217,7 +217,7 @@ var rules = []rule{
 	{"cmd/terrella/internal/routes", "base/secrets requests" + command("recording"),
 		"it only reads the files that it is given"},
 	{"cmd/terrella/internal/planner", "base/... stackplan" + command("tree"), "it reads and asks, and builds nothing"},
-	{"cmd/terrella/internal/setup", product + " images" + command("tree self console deprecated build replay"),
+	{"cmd/terrella/internal/setup", product + " images" + command("planner tree self console deprecated build replay"),
 		"only init needs it"},
 	{"cmd/terrella/internal/firsttest", product + " stackplan" +
 		command("planner recording routes setup tree self console build"), "no subcommand needs it"},

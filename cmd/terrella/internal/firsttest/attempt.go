@@ -56,10 +56,11 @@ func tryOneWorld(tc *build.Toolchain, test string) (*attempt, error) {
 		a.failure, _ = plan.ReadFile(filepath.Join(tmp, files[0])) // else the output tells
 	}
 	// The file is gone in a moment, so what the report says about it is of no use.
-	if i := strings.Index(a.output, "--- FAIL: "); i > 0 && a.failure != nil {
-		a.output = a.output[i:] // a report that takes long has announced itself before that
-	}
 	lines := strings.Split(a.output, "\n")
+	isLogged := func(line string) bool { return strings.HasPrefix(line, "    ") } // as package testing indents it
+	if i := slices.IndexFunc(lines, isLogged); i > 0 && a.failure != nil {
+		lines = lines[i-1:] // a report that takes long has announced itself before that
+	}
 	if i := slices.IndexFunc(lines, func(line string) bool { return strings.Contains(line, tmp) }); i > 0 && a.failure != nil {
 		for lines = lines[:i]; len(lines) > 0 && strings.TrimSpace(lines[len(lines)-1]) != ""; {
 			lines = lines[:len(lines)-1] // the rest of that paragraph
