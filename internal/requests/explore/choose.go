@@ -33,11 +33,13 @@ func (c *chooser) choose() (setup []Step, chosen []Request) {
 	for _, r := range c.candidates() {
 		size := len(c.listOf(append(writes, r)))
 		isFull := writes != nil && size > mostWrites && size > len(c.listOf(writes))
-		if r.Source != Answer && (isFull || c.used >= mostWorlds) {
+		sameRoute := func(o Request) bool { return shapeOf(o.route()) == shapeOf(r.route()) }
+		if r.Source != Answer && (isFull || slices.ContainsFunc(writes, sameRoute) || c.used >= mostWorlds) {
 			continue
 		}
 		if r.Changes.Tables != nil && size == len(c.listOf(writes)) {
-			continue // it was rehearsed as the maker for another
+			writes = append(writes, r) // it was rehearsed as the maker for another
+			continue
 		}
 		if c.makeWork(r, writes) {
 			writes = append(writes, r)
@@ -49,7 +51,7 @@ func (c *chooser) choose() (setup []Step, chosen []Request) {
 	}
 	slices.SortStableFunc(reads, func(a, b Request) int { return cmp.Compare(b.Source, a.Source) })
 	for _, r := range writes { // these have nothing else to show for them
-		if shown := c.rehearsed[r.order]; shown.write.Changes.Tables == nil {
+		if shown := c.rehearsed[r.order]; shown.reads != nil && shown.write.Changes.Tables == nil {
 			chosen = withRequests(chosen, shown.reads[0])
 		}
 	}
@@ -66,30 +68,28 @@ func (c *chooser) choose() (setup []Step, chosen []Request) {
 	return c.setupWith(c.prepared), chosen
 }
 
-// candidates returns the user's writes, and the best one of each other route. Those that write in most places come
-// first, and of these the ones that need most other things.
-func (c *chooser) candidates() (all []Request) {
-	found := slices.DeleteFunc(c.answered(), func(r Request) bool { return !r.Writes() || c.session.onlyLogsIn(r) })
+// candidates returns the writes that are worth a rehearsal. The user's come first, then those that write in most
+// places, and of these the ones that need most other things.
+func (c *chooser) candidates() []Request {
+	found := slices.DeleteFunc(c.answered(), func(r Request) bool {
+		return !r.Writes() || c.session.onlyLogsIn(r) || !c.mayShow(r)
+	})
 	slices.SortStableFunc(found, func(a, b Request) int {
 		return cmp.Or(cmp.Compare(max(b.Source, Example), max(a.Source, Example)),
 			b.Changes.places()-a.Changes.places(), len(c.makersOf(b, nil))-len(c.makersOf(a, nil)))
 	})
-	seen := make(map[string]bool)
-	for _, r := range found {
-		key := routeKey(r.Method, r.pattern)
-		isIdle := r.Changes.Tables == nil && c.written[key] // another request for its route does more
-		if (!seen[key] && !isIdle || r.Source == Answer) && c.mayShow(r) {
-			seen[key], all = true, append(all, r)
-		}
-	}
-	return all
+	return found
 }
 
 // mayShow reports whether a write may have an effect that is worth a comparison. What a system with tables keeps
 // elsewhere is often meant to be lost, like the progress of a job. So that counts only if it can be read back by an id.
 func (c *chooser) mayShow(r Request) bool {
 	switch {
-	case r.Changes.Tables != nil, r.Source >= Recorded:
+	case r.Changes.Tables != nil, r.Source == Answer:
+		return true
+	case c.written[routeKey(r.Method, r.pattern)]: // another request for its route does more
+		return false
+	case r.Source == Recorded:
 		return true
 	case len(c.written) == 0:
 		return c.reads() != nil || r.Changes.Servers != nil
@@ -197,6 +197,16 @@ func (c *chooser) fewestSteps(r Request, alone rehearsal) ([]Step, rehearsal) {
 	best := c.rehearse(r, c.completed(earlier))
 	if !best.betterThan(alone) {
 		return nil, alone
+	}
+	// A write most often needs those that have changed its own tables, as an order needs a delivery of its goods.
+	related := slices.DeleteFunc(slices.Clone(earlier), func(s Step) bool {
+		isShared := func(table string) bool { return slices.Contains(r.Changes.Tables, table) }
+		return s.SQL == "" && !slices.ContainsFunc(s.Changes.Tables, isShared)
+	})
+	if len(related) > 0 && len(related) < len(earlier) {
+		if with := c.rehearse(r, c.completed(related)); !best.betterThan(with) {
+			earlier, best = related, with
+		}
 	}
 	for size := len(earlier); size > 1; {
 		size = (size + 1) / 2

@@ -23,8 +23,9 @@ type client struct {
 	header  []string // of each request
 	answers requests.Answers
 	// keepsSession says that it ignores the cookies that it gets for a password, which would make it somebody else.
-	keepsSession  bool
-	values, waits int
+	keepsSession bool
+	values       int
+	waited       time.Duration
 }
 
 func newClient(s System) *client {
@@ -76,25 +77,29 @@ type reply struct {
 	text   [32]byte // a hash, without the request's path
 }
 
-// mostWaits is how often a client waits for a rate limit, and longestWait for how long at most. A world's time is
-// cheap.
-const mostWaits, longestWait = 8, 15 * time.Minute
+// windows are those of the usual rate limits, for a response that does not say how long to wait.
+var windows = []time.Duration{time.Second, time.Minute, 15 * time.Minute}
+
+// patience is how long a client waits for rate limits in all.
+const patience = 2 * time.Hour
 
 // send fills in the outcome of a request, and remembers its answer if it has a name. Many wrong guesses may have used
 // up a rate limit, so it waits for that.
 func (c *client) send(r *Request, value string) reply {
 	got := c.sendOnce(r, value)
-	if r.Status != http.StatusTooManyRequests || c.waits == mostWaits {
-		return got
+	for _, wait := range windows {
+		if r.Status != http.StatusTooManyRequests || c.waited >= patience {
+			break
+		}
+		after, _ := r.answer.Field("Retry-After")
+		if seconds, err := strconv.ParseUint(after, 10, 16); err == nil {
+			wait = min(time.Duration(seconds+1)*time.Second, slices.Max(windows))
+		}
+		c.waited += wait
+		c.system.Wait(wait)
+		got = c.sendOnce(r, value)
 	}
-	wait := longestWait
-	after, _ := r.answer.Field("Retry-After")
-	if seconds, err := strconv.Atoi(after); err == nil {
-		wait = min(wait, time.Duration(seconds+1)*time.Second)
-	}
-	c.waits++
-	c.system.Wait(wait)
-	return c.sendOnce(r, value)
+	return got
 }
 
 func (c *client) sendOnce(r *Request, value string) reply {

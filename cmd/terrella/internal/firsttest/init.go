@@ -75,8 +75,8 @@ other file. Finally it builds the test, so that your first terrella test is quic
 
 Exit codes:
   0  the test was written; with --plan, a world could start
-  1  the test was written, but your programs don't start in it yet, or an answer of --try does not
-     work; with --plan, no world could start
+  1  the test was written, but your programs don't start or lack their tables, or an answer of --try
+     does not work; with --plan, no world could start
   2  the arguments are wrong, or the file already exists
   3  a file can't be written, go mod tidy failed, or the test can't be built`,
 		Example: `  terrella init

@@ -177,11 +177,16 @@ func (s *stackTest) findRequests(to io.Writer, told given, result *initialized) 
 			return err
 		}
 		result.Requests.show(to)
-		if !asks || !result.Requests.wantsAnswer() || !s.askForAnswer(to, lines) {
+		if !asks || s.isBroken() || !result.Requests.wantsAnswer() || !s.askForAnswer(to, lines) {
 			break
 		}
 	}
 	result.File, result.Test, result.Warnings = s.file, s.test, append(result.Warnings, s.warnings()...)
+	if s.isBroken() {
+		fmt.Fprintln(to)
+		tellLines(to, s.warnings()...)
+		return &console.ExitError{Code: console.ExitFailed}
+	}
 	if !asks && result.Requests.wantsAnswer() {
 		result.Requests.showHowToAnswer(to, s.tryCommand(told))
 	}

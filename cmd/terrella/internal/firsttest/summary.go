@@ -2,6 +2,7 @@ package firsttest
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/requests"
+	"github.com/terrella-go/terrella/internal/requests/explore"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -77,10 +79,10 @@ func (s *stackTest) warnings() (all []string) {
 	if why := s.found.Unreadable; why != "" {
 		all = append(all, "Warning: "+why)
 	}
-	if s.found.Table.IsEmpty && s.Plan.Databases != nil {
+	if s.lacksTables() {
 		all = append(all, "Warning: the database has no tables, so the plan probably lacks your migrations. "+
-			`Name their command by --with, as in compose.Setup("../cmd/migrate", "up") or `+
-			`compose.Before("api", "migrate", "up").`)
+			`Name their command by --with, as in compose.Setup("../cmd/migrate", "up"), `+
+			`compose.Before("api", "migrate", "up") or compose.Setup("psql", url, "-f", "schema.sql").`)
 	}
 	if why := s.found.OpenTransaction; why != "" {
 		all = append(all, "Warning: the test does not look for open transactions, because even without faults "+why)
@@ -99,4 +101,12 @@ func (s *stackTest) warnings() (all []string) {
 		}
 	}
 	return all
+}
+
+func (s *stackTest) lacksTables() bool { return s.found.Table.IsEmpty && s.Plan.Databases != nil }
+
+// isBroken reports whether the programs run, but fail for lack of tables. No request would help then.
+func (s *stackTest) isBroken() bool {
+	fails := func(row explore.Row) bool { return row.Request.Status >= http.StatusInternalServerError }
+	return s.lacksTables() && !s.ChecksData() && slices.ContainsFunc(s.found.Table.Routes, fails)
 }
