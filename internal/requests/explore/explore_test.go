@@ -207,3 +207,20 @@ func TestRefusalsThatPassGetAnotherChance(t *testing.T) {
 		t.Error(diff)
 	}
 }
+
+func TestMissingTokenMayBeABadRequest(t *testing.T) {
+	s := schemes["bearer"]
+	program := func(*fake) http.Handler {
+		routes := library(s)
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if strings.HasPrefix(r.URL.Path, "/shelves") && s.token(r) == "" {
+				w.WriteHeader(http.StatusBadRequest)
+				return
+			}
+			routes.ServeHTTP(w, r)
+		})
+	}
+	shelves := Route{Method: "POST", Paths: []string{"/shelves"}, Header: []string{"Idempotency-Key: a"}}
+	f := run(program, Guesses{Routes: []Route{post("/users", account), post("/sessions", account), shelves}})
+	equal(t, stepsOf(f), "POST /users "+account, "login = POST /sessions "+account, s.want)
+}

@@ -24,9 +24,11 @@ type Request struct {
 	pattern string // the path with its parameters, such as /orders/{id}
 	value   string // with which it was last sent
 	isLogin bool   // the user has given it that name
-	answer  requests.Answer
-	text    string // the body of the response, or why there was none
-	order   int    // its place in the explorer's log, from 1 on
+	// withoutToken is another status by which the route says that it is closed, or 0.
+	withoutToken int
+	answer       requests.Answer
+	text         string // the body of the response, or why there was none
+	order        int    // its place in the explorer's log, from 1 on
 }
 
 // Works reports whether the request may be in a test. One that fails without faults would fail each world.
@@ -40,7 +42,8 @@ func (r Request) Accepted() bool {
 // Writes reports whether the request is accepted, and may have stored something. One that sends the same password for
 // the same account each time is a login.
 func (r Request) Writes() bool {
-	return r.Accepted() && r.Method != http.MethodGet && (!carriesPassword(r.Body) || r.varies() || r.Source == Answer)
+	logsIn := r.isLogin || carriesPassword(r.Body) && !r.varies() && r.Source != Answer
+	return r.Accepted() && r.Method != http.MethodGet && !logsIn
 }
 
 // mayLogIn reports whether the request has a password, or the user says that it logs in.
@@ -60,7 +63,8 @@ func (r Request) fixed() Request {
 
 // Closed reports whether the request seems to need a login.
 func (r Request) Closed() bool {
-	return r.Status == http.StatusUnauthorized || r.Status == http.StatusForbidden || r.Diverted
+	return r.Status == http.StatusUnauthorized || r.Status == http.StatusForbidden || r.Diverted ||
+		r.Status != 0 && r.Status == r.withoutToken
 }
 
 // A rank is the lower, the more of a program a request has probably reached.

@@ -186,7 +186,8 @@ func (e *explorer) tryBody(l *lead, form Route) (best Request) {
 			if e.isDone(r) {
 				return r
 			}
-			if r.betterThan(best) {
+			// Middleware may refuse any path below its prefix, so a less likely path counts only if it is accepted.
+			if r.betterThan(best) && (r.Accepted() || best.rank() == unsent || r.pattern == best.pattern) {
 				best = r
 			}
 		}

@@ -135,6 +135,9 @@ func (e *explorer) witnesses() []Request {
 	for _, l := range e.leads {
 		r := l.result()
 		r.Header = l.Header // a recorded token would take the place of the session's
+		if r.rank() == invalid && !r.mayLogIn() && e.refusesWrongToken(r) {
+			r.withoutToken = r.Status
+		}
 		switch {
 		case !r.Closed() || r.mayLogIn() || r.Method == http.MethodDelete:
 		case r.Method == http.MethodGet && r.needs() == nil:
@@ -146,6 +149,21 @@ func (e *explorer) witnesses() []Request {
 		}
 	}
 	return slices.Concat(spread(reads, mostWitnesses), spread(given, mostWitnesses), spread(writes, mostWitnesses))
+}
+
+// refusesWrongToken reports whether a route is closed to a request with one. Some middleware takes a request without
+// any token for a malformed one.
+func (e *explorer) refusesWrongToken(r Request) bool {
+	return slices.ContainsFunc(authorizations("wrong"), func(header string) bool {
+		with := r
+		with.Header = append(slices.Clip(r.Header), header)
+		e.send(&with, e.newValue())
+		return with.Closed()
+	})
+}
+
+func authorizations(token string) []string {
+	return []string{"Authorization: Bearer " + token, "Authorization: Token " + token, "Authorization: " + token}
 }
 
 // spread returns at most n of some requests, from all parts of the list.
@@ -223,7 +241,7 @@ func (e *explorer) credentials(c *client) []string {
 	}
 	for _, path := range paths[:min(len(paths), mostTokens)] {
 		token := "${" + strings.TrimSuffix(loginName+"."+path, ".") + "}"
-		all = append(all, "Authorization: Bearer "+token, "Authorization: Token "+token, "Authorization: "+token)
+		all = append(all, authorizations(token)...)
 		for _, name := range e.Headers {
 			all = append(all, name+": "+token)
 		}

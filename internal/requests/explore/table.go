@@ -143,6 +143,8 @@ func (c *chooser) rowOf(l *lead, f *Findings) Row {
 		if second, ok := c.session.refusals[routeKey(r.Method, r.pattern)]; ok && c.session.steps == nil && r.varies() {
 			row.Message = second.refusal() // that is the refusal for an account which exists
 		}
+	case r.isLogin:
+		row.Outcome, row.Message = LeftOut, "it opens no route that is known so far; give a request that needs it"
 	case hasOrder(c.prepared, r.order):
 		row.Outcome = InSetup
 	case row.Request.Changes.Tables != nil, rehearsed.problem != "", r.Changes.Servers != nil && l.Source != Answer:

@@ -49,9 +49,10 @@ The test depends on what init finds:
   a library       it has several goroutines use one value at the same time
 
 Init looks for compose files in the directory. If that has no Go code or is the root of its module,
-it looks in the whole module. It takes those that leave the least open. Name one or more files, which
-end in .yaml or .yml, to choose yourself. If they start none of your programs, the test runs your main
-packages beside them. If the directory has Go code, the test goes into ` + planner.OwnDir + ` below it.
+it looks in the whole module. For a directory without code, it then looks above the module too. It
+takes the files with the fewest unanswered questions. Name one or more files, which end in .yaml or
+.yml, to choose yourself. If they start none of your programs, the test runs your main packages beside
+them. If the directory has Go code, the test goes into ` + planner.OwnDir + ` below it.
 
 Before it compiles anything, init shows its plan: what each service will run, where it has that from,
 and what it does not know. In a terminal it asks about what is open. Otherwise it prints the commands
@@ -225,6 +226,9 @@ func writeFirstTest(to io.Writer, dir, name string, result *initialized) error {
 	}
 	result.File, result.Test = file, names[test]
 	fmt.Fprintf(to, "%s is written.\n", file)
+	if !tree.HasCode(dir) {
+		fmt.Fprintln(to, "It is only an example, since init has found no compose file and no programs under cmd.")
+	}
 	if err := build.RequireTerrella(to, dir); err != nil {
 		return err
 	}

@@ -19,10 +19,21 @@ const OwnDir = "simtest"
 // code is one that an earlier init has made for its test.
 func UsersModule(dir string) string {
 	root := project.ModuleRoot(dir)
-	if project.ModulePath(root) == OwnDir && !tree.HasCode(root) {
+	if project.ModulePath(root) == OwnDir && !tree.HasCode(root) || root != "" && hasOnlyTests(root) {
 		return project.ModuleRoot(filepath.Dir(root))
 	}
 	return root
+}
+
+// hasOnlyTests reports whether a module has Go files, and all of them are tests.
+func hasOnlyTests(root string) bool {
+	tests, code := false, false
+	tree.Walk(root, 8, func(name string) {
+		if !code && path.Ext(name) == ".go" && project.ModuleRoot(filepath.Join(root, path.Dir(name))) == root {
+			tests, code = true, !strings.HasSuffix(name, "_test.go")
+		}
+	})
+	return tests && !code
 }
 
 // findMains returns the directories of the main packages in a module or a repository.

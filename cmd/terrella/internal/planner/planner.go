@@ -57,6 +57,9 @@ func Find(dir string, files []string) *Stack {
 		return nil
 	} else {
 		s.Mains = findMains(s.Top)
+		if all := composeFilesAbove(root); all != nil && s.Mains != nil {
+			s.use(all[:1:1], all)
+		}
 	}
 	// A library's compose file is there for its own tests.
 	isLibrary := s.Mains == nil && tree.HasCode(dir) && files == nil &&
@@ -65,6 +68,16 @@ func Find(dir string, files []string) *Stack {
 		return nil
 	}
 	return s
+}
+
+// composeFilesAbove returns the nearest ones above a module, as in a repository with a back end and a front end.
+func composeFilesAbove(root string) (all []string) {
+	top := project.RepositoryRoot(root)
+	for dir := root; top != "" && dir != top && all == nil; {
+		dir = filepath.Dir(dir)
+		all = tree.ComposeFilesIn(dir)
+	}
+	return all
 }
 
 // use has the stack start some of all compose files.
