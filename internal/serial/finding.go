@@ -281,11 +281,14 @@ func (j *judge) signOfGivingUp(got state.State, all []compare.Difference) string
 // Message returns the text of a finding. Waited says in a sentence how long the difference has lasted.
 func (f *Finding) Message(waited string) string {
 	const mostShown = 3
-	lines, others := []string{f.Headline}, f.Rows[1:]
+	sameText := func(a, b trace.RowDifference) bool { return a.Text == b.Text }
+	repeatsHeadline := func(row trace.RowDifference) bool { return sameText(row, f.Rows[0]) }
+	others := slices.CompactFunc(slices.DeleteFunc(slices.Clone(f.Rows), repeatsHeadline), sameText)
+	lines := []string{f.Headline}
 	for _, row := range others[:min(len(others), mostShown)] {
 		lines = append(lines, "Also, "+row.Text+".")
 	}
-	lines = append(slices.Compact(lines), f.Calls, waited,
+	lines = append(lines, f.Calls, waited,
 		"If this is harmless, add to workload.Serial: "+worker.IgnoreLine(f.Ignore))
 	if f.Abandoned != "" {
 		lines = append(lines,

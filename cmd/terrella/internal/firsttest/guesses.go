@@ -41,8 +41,12 @@ func (s *stackTest) guessRequests(to io.Writer) explore.Guesses {
 	code := make(map[string][]byte)
 	var described, examples []routes.Route
 	var documents [][]byte
-	tree.Walk(s.Top, 8, func(name string) {
-		file := filepath.Join(s.Top, name)
+	top := s.Top
+	if s.Files != nil && strings.HasPrefix(top, filepath.Dir(s.Files[0])+string(filepath.Separator)) {
+		top = filepath.Dir(s.Files[0]) // the documents may lie beside the module too
+	}
+	tree.Walk(top, 8, func(name string) {
+		file := filepath.Join(top, name)
 		switch {
 		case strings.Contains("/"+name, "/."), strings.HasSuffix(name, "_test.go"):
 		case path.Ext(name) == ".go":

@@ -49,6 +49,7 @@ var sources = map[string][]string{
 	`r.Post("/a", func(c *Context) { var in struct{ Sum int; Note *string; DryRun bool }; c.Bind(&in) })`: {
 		`POST /a {"Sum":1}`, `{"Note":"$value","Sum":1}`, `{"DryRun":true,"Note":"$value","Sum":1}`},
 	`const version = "v2"; app.HandlerFunc(http.MethodGet, version, "/users", f)`: {"GET /v2/users"},
+	`http.Post("https://pay.example", "text/plain", body)`:                        nil,
 	`r.Header.Get("/x"); wait.Add(1); h.Add("a", b)`:                              nil,
 }
 

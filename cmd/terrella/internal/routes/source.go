@@ -251,7 +251,7 @@ func (s scope) noteRoute(call *ast.CallExpr, pattern string, methods []string) {
 		hasPath = hasPath || strings.HasPrefix(text, "/") || isMethod(nameOf(call))
 		pattern = join(pattern, text)
 	}
-	if !hasPath || len(args) == 0 {
+	if !hasPath || len(args) == 0 || strings.Contains(pattern, "://") { // a whole URL is that of a client
 		return
 	}
 	var body any
