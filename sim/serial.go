@@ -145,6 +145,8 @@ func (c serialControl) Skip(d time.Duration) bool {
 func (c serialControl) Report(v serial.Verdict, waited string) {
 	w, out := c.w, &c.w.serial.outcome
 	out.Doubts = append(out.Doubts, v.Doubts...)
+	isCrash := func(a *faults.Active) bool { return a.Fault.Kind == "crash" }
+	powerFailed := slices.ContainsFunc(w.injector.Begun(), isCrash)
 	for _, found := range v.Findings {
 		if w.failsTest() {
 			return
@@ -153,7 +155,7 @@ func (c serialControl) Report(v serial.Verdict, waited string) {
 			w.Accept(found.Kind, "a warning: the data is right, but a response has seen other work that went on meanwhile")
 		}
 		w.failWith(&failure{
-			property: found.Kind, message: found.Message(waited), site: place.Caller(),
+			property: found.Kind, message: found.Message(waited, powerFailed), site: place.Caller(),
 			problem: trace.Problem{Wrong: trace.Differs, Rows: found.Rows}, differs: strings.Join(found.Signature, "\n"),
 		})
 		if found.Minor && w.failsTest() {

@@ -279,7 +279,7 @@ func (j *judge) signOfGivingUp(got state.State, all []compare.Difference) string
 }
 
 // Message returns the text of a finding. Waited says in a sentence how long the difference has lasted.
-func (f *Finding) Message(waited string) string {
+func (f *Finding) Message(waited string, powerFailed bool) string {
 	const mostShown = 3
 	sameText := func(a, b trace.RowDifference) bool { return a.Text == b.Text }
 	repeatsHeadline := func(row trace.RowDifference) bool { return sameText(row, f.Rows[0]) }
@@ -288,8 +288,12 @@ func (f *Finding) Message(waited string) string {
 	for _, row := range others[:min(len(others), mostShown)] {
 		lines = append(lines, "Also, "+row.Text+".")
 	}
-	lines = append(lines, f.Calls, waited,
-		"If this is harmless, add to workload.Serial: "+worker.IgnoreLine(f.Ignore))
+	advice := "If this is harmless, add to workload.Serial: " + worker.IgnoreLine(f.Ignore)
+	if powerFailed && f.Kind == worker.LostEffect { // to ignore all of its tables would leave nothing to check
+		advice = "If a power failure may cost you the latest writes, delete this failure's file, and add to " +
+			`workload.Serial: Storm: sim.Storm{Without: []string{"crash"}}`
+	}
+	lines = append(lines, f.Calls, waited, advice)
 	if f.Abandoned != "" {
 		lines = append(lines,
 			"If the program has given up on purpose, add instead: "+worker.IgnoreLine([]string{f.Abandoned}))

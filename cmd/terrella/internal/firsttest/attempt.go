@@ -39,6 +39,7 @@ func tryOneWorld(tc *build.Toolchain, test string) (*attempt, error) {
 	cmd := tc.GoCommand("test", "-vet=off", "-count=1", "-timeout=0", "-run=^"+test+"$", ".",
 		"-sim.runs=1", "-sim.dir="+tmp, "-sim.shrinktime=0")
 	cmd.Env = append(cmd.Environ(), worker.Journal+"="+journal)
+	defer console.Screen.Watch(func() (string, float64) { return "building your programs, and starting them", 0 })()
 	p := patched.NewProgress(console.Screen)
 	p.Ordinary = true
 	out, err := p.Run(cmd)

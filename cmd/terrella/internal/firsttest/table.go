@@ -125,7 +125,7 @@ func (s *stackTest) triedAnswers() (all []triedAnswer) {
 		case len(rows) == 0:
 			tried = triedAnswer{Answer: a.Route.Method + " " + a.Route.Paths[0], Result: "finds no open port"}
 		default:
-			tried, rows = triedRequest(rows[0]), rows[1:]
+			tried, rows = triedRequest(*a.Route, rows[0]), rows[1:]
 		}
 		if a.isNew {
 			all = append(all, tried)
@@ -149,7 +149,7 @@ func (s *stackTest) triedStatement(sql string, result explore.Statement) triedAn
 	return a
 }
 
-func triedRequest(found explore.Row) triedAnswer {
+func triedRequest(given explore.Route, found explore.Row) triedAnswer {
 	row := rowOf(found)
 	a := triedAnswer{Answer: row.Route, Works: row.Outcome == explore.Checked || row.Outcome == explore.InSetup}
 	switch row.Outcome {
@@ -168,6 +168,13 @@ func triedRequest(found explore.Row) triedAnswer {
 		a.Result = "is refused: " + row.Message
 	default:
 		a.Result = "is refused as a route that your programs lack"
+	}
+	if forms := given.Fallbacks; len(forms) > 0 {
+		given = forms[len(forms)-1]
+	}
+	if sent := found.Request; a.Works && (sent.Body != given.Body || sent.Target != given.Paths[len(given.Paths)-1]) {
+		sent.Header = nil
+		a.Result += ". It has got new ids or a new account: " + shownRequest(sent)
 	}
 	return a
 }

@@ -103,7 +103,7 @@ func (s *Stack) questions() (all []Question) {
 		}
 	}
 	if s.Files != nil {
-		all = append(all, s.aboutMains()...)
+		all = slices.Concat(all, s.aboutMains(), s.aboutMigrations(&code))
 	}
 	return all
 }

@@ -14,6 +14,7 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -42,7 +43,8 @@ type pkg struct {
 	names     map[string]bool // the identifiers that it may declare
 	missing   []string        // packages, embedded files and functions
 	standard  []string        // its imports that seem to be of the standard library
-	variables []string        // that it asks package os for
+	variables []string        // that it asks package os for, or names in the tags of a struct
+	migrates  bool            // it names migrations in an import, an embedded file or another text
 }
 
 // questionsAbout returns those that the source of a service's programs raises. Settable says that an option can give it
@@ -124,6 +126,7 @@ func (s *sources) read(root, dir string, tags []string) *pkg {
 	p := &pkg{name: listed.Name, names: make(map[string]bool)}
 	s.packages[key] = p
 	for _, pattern := range listed.EmbedPatterns {
+		p.migrates = p.migrates || namesMigrations(pattern)
 		if found, err := fs.Glob(os.DirFS(dir), strings.TrimPrefix(pattern, "all:")); found == nil && err == nil {
 			p.missing = append(p.missing, "the embedded "+Shown(filepath.Join(dir, pattern)))
 		}
@@ -186,6 +189,14 @@ func (p *pkg) note(f *ast.File, called map[string]bool) (sure bool) {
 					p.variables = append(p.variables, outside.Line(variable))
 				}
 			}
+		case *ast.BasicLit:
+			p.migrates = p.migrates || namesMigrations(n.Value)
+		case *ast.Field:
+			if n.Tag != nil && !strings.Contains(strings.ToLower(n.Tag.Value), "default") {
+				if m := variableTag.FindStringSubmatch(n.Tag.Value); m != nil {
+					p.variables = append(p.variables, m[1])
+				}
+			}
 		case *ast.Ident:
 			p.names[n.Name] = p.names[n.Name] || !callees[n]
 		}
@@ -193,6 +204,9 @@ func (p *pkg) note(f *ast.File, called map[string]bool) (sure bool) {
 	})
 	return sure
 }
+
+// variableTag matches the tag by which libraries for settings fill a field from a variable.
+var variableTag = regexp.MustCompile(`\benv\w*:"([A-Z]\w*)[",]`)
 
 const largestSource = 4 << 20
 
