@@ -120,8 +120,12 @@ func (t *Trial) verify(runs int) {
 	t.settle(doubt, patience*mostWork)
 }
 
-// costly reports whether the usual number of runs would take minutes.
+// costly reports whether the usual number of runs would take minutes. A variation of workload.Serial costs
+// much more than its base, because other responses need other references.
 func (t *Trial) costly() bool {
+	if t.Base.Serial != nil {
+		return true
+	}
 	return time.Duration(t.worlds.Test.Cost(t.Base))*fewRuns*time.Duration(len(t.tallies)) > 2*mostWork
 }
 
