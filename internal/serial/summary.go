@@ -30,13 +30,15 @@ func (s *Spec) Summary() *worker.Comparison {
 		for _, d := range st.effects[request] {
 			c.Changed = append(c.Changed, d.Table().Name)
 		}
+		readBack := s.readBack(request, r.States[AfterSteps])
+		c.Changed = append(c.Changed, readBack...)
 		c.Unread, c.Waited = append(c.Unread, r.Unread...), r.Waited
 		switch response := r.Responses[0]; {
 		case response.Outcome == Unsent:
 			c.Unsent = append(c.Unsent, fmt.Sprintf("%s can't be sent: %s", name, response.Text))
 		case response.Outcome != Accepted:
 			c.Doubts = append(c.Doubts, fmt.Sprintf("%s is not accepted even without faults: %s", name, response.Text))
-		case st.effects[request] == nil:
+		case st.effects[request] == nil && readBack == nil:
 			c.Doubts = append(c.Doubts, name+" changes nothing that is compared, so its loss would go unnoticed")
 		}
 	}
@@ -48,6 +50,19 @@ func (s *Spec) Summary() *worker.Comparison {
 	c.Tables, c.Changed, c.Unread = distinct(c.Tables), distinct(c.Changed), distinct(c.Unread)
 	c.Doubts = append(c.Doubts, s.uselessReads(tables, c.Changed)...)
 	return c
+}
+
+// readBack returns the GET requests that find what a request has made, by its response. They are not among its
+// effects, since they can't be sent without it, but they do show its loss.
+func (s *Spec) readBack(request int, after state.State) (names []string) {
+	for _, t := range after.Only(state.Read) {
+		refers := func(r Request) bool { return r.Name == t.Name && slices.Contains(r.Needs, request) }
+		_, failed := slices.Concat(t.Rows...).Value(StatusColumn)
+		if !failed && slices.ContainsFunc(s.Requests, refers) && !s.options.Ignore.Covers(t.Name) {
+			names = append(names, t.Name)
+		}
+	}
+	return names
 }
 
 // uselessReads returns a sentence for each GET request that shows no change, and one if that holds for the

@@ -127,17 +127,23 @@ func (c *chooser) rowOf(l *lead, f *Findings) Row {
 		row.Request.Changes = rehearsed.write.Changes
 	}
 	isListed := func(o Request) bool { return o.order == r.order && o.Target == r.Target && o.Method == r.Method }
-	step := slices.IndexFunc(c.opening, func(s Step) bool { return shapeOf(s.route()) == shapeOf(r.route()) })
+	step := slices.IndexFunc(c.opening, func(s Step) bool {
+		if l.Source == Answer {
+			return s.Source == Answer && s.Line == l.Line
+		}
+		isPath := func(path string) bool { return routeKey(l.Method, path) == shapeOf(s.route()) }
+		return slices.ContainsFunc(l.Paths, isPath) && (r.Method == "" || isPath(r.pattern))
+	})
 	switch {
-	case r.Method == "":
+	case r.Method == "" && step < 0:
 		row.Route, row.Outcome, row.Request.Line = l.Method+" "+withoutQuery(l.Paths[0]), NotServed, l.Line
 		if !l.tried {
 			row.Outcome = Untried
 		}
 	case f.ChecksData && r.Accepted() && slices.ContainsFunc(f.Requests, isListed):
 		row.Outcome = Checked
-	case step >= 0 && (l.Source != Answer || c.opening[step].Source == Answer && c.opening[step].Line == l.Line):
-		row.Outcome, row.Request = InSetup, c.opening[step].Request
+	case step >= 0:
+		row = Row{Route: c.opening[step].route(), Outcome: InSetup, Request: c.opening[step].Request}
 	case !r.Accepted():
 		row.Outcome, row.Message, row.Logged = Refused, r.refusal(), l.logged
 		if second, ok := c.session.refusals[routeKey(r.Method, r.pattern)]; ok && c.session.steps == nil && r.varies() {
