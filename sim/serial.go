@@ -152,7 +152,8 @@ func (c serialControl) Report(v serial.Verdict, waited string) {
 			return
 		}
 		if found.Kind == worker.OverlappingResponses {
-			w.Accept(found.Kind, "a warning: the data is right, but a response has seen other work that went on meanwhile")
+			w.Accept(found.Kind,
+				"a warning: the data is right, but a response has seen other work that went on meanwhile")
 		}
 		w.failWith(&failure{
 			property: found.Kind, message: found.Message(waited, powerFailed), site: place.Caller(),

@@ -62,7 +62,8 @@ func (s *Spec) Scenarios() (all []worker.Scenario) {
 		sharing := fmt.Sprint(overlap, requests[0] == requests[len(requests)-1])
 		all = append(all, worker.Scenario{
 			Scenario: named, Overlap: overlap, Settle: sc.Settle,
-			Opening: fmt.Sprint(sc.Setup, sc.Steps[0]), Code: fmt.Sprint(named.Timing, routes, named.OtherValue, sharing),
+			Opening: fmt.Sprint(sc.Setup, sc.Steps[0]),
+			Code:    fmt.Sprint(named.Timing, routes, named.OtherValue, sharing),
 		})
 	}
 	addPair := func(overlap worker.Overlap, otherValue bool, a, b int) {

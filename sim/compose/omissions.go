@@ -11,7 +11,9 @@ import (
 
 // omissions returns what a plan leaves out or replaces, as far as that concerns the services that run.
 func (s *Stack) omissions(known *secrets.Set) (all []stackplan.Omission) {
-	runs := slices.DeleteFunc(slices.Clone(s.choice.chosen), func(one *service) bool { return s.choice.sides[one] != nil })
+	runs := slices.DeleteFunc(slices.Clone(s.choice.chosen), func(one *service) bool {
+		return s.choice.sides[one] != nil
+	})
 	for _, o := range s.project.omissions {
 		if o.Service == "" || slices.ContainsFunc(runs, func(one *service) bool { return one.Name == o.Service }) {
 			all = append(all, masked(o, known))
@@ -30,7 +32,8 @@ func (s *Stack) omissions(known *secrets.Set) (all []stackplan.Omission) {
 			if s.choice.sides[other] == unneeded && other.side == nil && slices.Contains(one.MayMention, other.Name) {
 				all = append(all, stackplan.Omission{
 					Service: other.Name, Options: []stackplan.Option{stackplan.Call("Images", other.Name)},
-					Text: fmt.Sprintf("%s is left out, although a file of settings that %s may read names it", other.Name, one.Name),
+					Text: fmt.Sprintf("%s is left out, although a file of settings that %s may read names it",
+						other.Name, one.Name),
 				})
 			}
 		}

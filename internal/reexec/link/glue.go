@@ -132,7 +132,8 @@ func (g *glue) source() []byte {
 	}
 	fmt.Fprintf(&b, "\n//go:linkname terrellaDormant runtime.simDormant\nvar terrellaDormant = %q\n", dormant)
 	fmt.Fprintf(&b, "\n//go:linkname terrellaModules %s/internal/base/source.programModules\n", terrella)
-	fmt.Fprintf(&b, "var terrellaModules = %q\n", strings.Join(slices.Compact(slices.Sorted(slices.Values(g.modules))), " "))
+	modules := slices.Compact(slices.Sorted(slices.Values(g.modules)))
+	fmt.Fprintf(&b, "var terrellaModules = %q\n", strings.Join(modules, " "))
 	b.WriteString("\n//go:linkname terrellaOffer runtime.simAddOffer\nfunc terrellaOffer(name string, value interface{})\n")
 	fmt.Fprintf(&b, "\nfunc init() {\n\tterrellaOffer(\"programs\", %T{\n", g.programs)
 	for i, p := range g.programs {

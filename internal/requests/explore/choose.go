@@ -34,7 +34,8 @@ func (c *chooser) choose() (setup []Step, chosen []Request) {
 		size := len(c.listOf(append(writes, r)))
 		isFull := writes != nil && size > mostWrites && size > len(c.listOf(writes))
 		sameRoute := func(o Request) bool { return shapeOf(o.route()) == shapeOf(r.route()) }
-		if r.Source != Answer && (isFull || slices.ContainsFunc(writes, sameRoute) || c.used >= mostWorlds) {
+		isCovered := slices.ContainsFunc(writes, sameRoute)
+		if r.Source != Answer && (isFull || isCovered || c.used >= mostWorlds) {
 			continue
 		}
 		if r.Changes.Tables != nil && size == len(c.listOf(writes)) {
@@ -101,7 +102,8 @@ func (c *chooser) mayShow(r Request) bool {
 func (c *chooser) reads() (all []Request) {
 	for _, l := range c.leads {
 		same := func(r Request) bool { return shapeOf(r.pattern) == shapeOf(l.best.pattern) }
-		if l.best.Method == http.MethodGet && l.best.Accepted() && (!slices.ContainsFunc(all, same) || l.Source == Answer) {
+		isWanted := l.Source == Answer || !slices.ContainsFunc(all, same)
+		if isWanted && l.best.Method == http.MethodGet && l.best.Accepted() {
 			all = append(all, l.best)
 		}
 	}
@@ -167,7 +169,7 @@ func (c *chooser) makeWork(r Request, chosen []Request) bool {
 		return alone.works()
 	}
 	for _, other := range chosen {
-		if c.rehearsed[other.order].betterThan(c.rehearse(other, steps)) {
+		if again := c.rehearse(other, steps); !again.works() || c.rehearsed[other.order].betterThan(again) {
 			return alone.works()
 		}
 	}

@@ -10,7 +10,9 @@ const mostRequests, mostRefused = 24, 6
 
 // chooseLoad returns the requests for such a test: the best ones, each once, and few that are refused.
 func (c *chooser) chooseLoad() (chosen []Request) {
-	all := slices.DeleteFunc(c.answered(), c.session.onlyLogsIn)
+	all := slices.DeleteFunc(c.answered(), func(r Request) bool {
+		return c.session.onlyLogsIn(r) || r.Secrets != nil && !r.Accepted() // a refusal is not worth a secret
+	})
 	slices.SortStableFunc(all, func(a, b Request) int { return cmp.Compare(a.rank(), b.rank()) })
 	refused := make(map[rank]int)
 	for _, r := range all {

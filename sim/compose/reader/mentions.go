@@ -47,7 +47,8 @@ func (s *service) mayMention(others []stack.Service) {
 func (s *service) settingTexts(wanted func(name string, n *tree.Node) bool) (texts []string) {
 	const mostFiles, largest = 200, 1 << 16
 	s.image.Files.Walk("/", func(name string, n *tree.Node) {
-		if !slices.Contains(settingFiles, path.Ext(name)) || strings.Contains(name, "compose") || len(texts) > mostFiles {
+		if !slices.Contains(settingFiles, path.Ext(name)) || strings.Contains(name, "compose") ||
+			len(texts) > mostFiles {
 			return
 		}
 		if text, ok := n.Text(); ok && len(text) <= largest && wanted(name, n) {

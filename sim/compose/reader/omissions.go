@@ -86,7 +86,8 @@ func (p *project) unusedCommands(dir string) []stack.Omission {
 	if c.Build, file = r.dockerfileFor([]string{main}, plain(filepath.Base(dir)), c); c.Build == nil {
 		return nil
 	}
-	s := newProject(&types.Project{Name: p.Name, WorkingDir: p.WorkingDir, Services: types.Services{c.Name: c}}).service(c)
+	alone := &types.Project{Name: p.Name, WorkingDir: p.WorkingDir, Services: types.Services{c.Name: c}}
+	s := newProject(alone).service(c)
 	var o stack.Omission
 	commands := []string{strings.Join(slices.Concat(s.Entrypoint, s.Command), " ")}
 	if last := len(s.Steps) - 1; last >= 0 {
@@ -96,7 +97,8 @@ func (p *project) unusedCommands(dir string) []stack.Omission {
 		commands = nil
 		for _, step := range s.Steps {
 			commands = append(commands, strings.Join(step.Args, " "))
-			o.Options = append(o.Options, append([]string{"Setup", cmp.Or(step.Program, step.Args[0])}, step.Args[1:]...))
+			setup := []string{"Setup", cmp.Or(step.Program, step.Args[0])}
+			o.Options = append(o.Options, append(setup, step.Args[1:]...))
 		}
 		o.Options[last][0] = "Program"
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/planner"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/shell"
@@ -76,7 +77,7 @@ func (s *stackTest) take(told given) (m *memory, err error) {
 		return nil, console.Usage("this machine's cache lacks the answers with which %s was written, "+
 			"so it stays as it is; add the request to its list yourself, or name another file by --file", s.file)
 	}
-	// Until the programs start, each run stands by itself, so that a wrong option can be taken back.
+	// Until the test checks data, a run without --try stands by itself, so that a wrong option can be taken back.
 	if m != nil && (told.tries || !isDraft(s.file) && !told.onlyPlan) {
 		told.inherit(m)
 	}
@@ -84,7 +85,7 @@ func (s *stackTest) take(told given) (m *memory, err error) {
 		s.answers = m.Answers
 	}
 	if told.files != nil {
-		s.Files = told.files
+		s.Stack = *planner.Find(s.Dir, told.files)
 	}
 	s.recordings, s.Given, s.named = told.recordings, told.options, told.files != nil
 	s.Package, err = packageName(s.Dir)
@@ -170,6 +171,9 @@ func (s *stackTest) findRequests(to io.Writer, told given, result *initialized) 
 			return &console.ExitError{Code: console.ExitFailed, Err: err}
 		} else if err != nil {
 			return console.Environment(err)
+		}
+		if m := s.recall(); m != nil && m.Text != string(textOf(s.file)) {
+			s.edited = true // while init was at work, or waited for an answer
 		}
 		result.Requests = s.table()
 		s.settleAnswers()

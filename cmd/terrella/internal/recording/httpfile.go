@@ -88,7 +88,8 @@ func (f File) environment() variables {
 		local := len(environments) == 1
 		for variable, value := range environments[name] {
 			known[variable] = scalar(value)
-			local = local || strings.Contains(known[variable], "localhost") || strings.Contains(known[variable], "127.0.0.1")
+			local = local || strings.Contains(known[variable], "localhost") ||
+				strings.Contains(known[variable], "127.0.0.1")
 		}
 		if local {
 			break
@@ -155,7 +156,9 @@ func (f File) readBlock(number int, lines []string, known variables) Request {
 }
 
 func (f File) readBody(r *Request, lines []string, known variables) {
-	lines = slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return isComment(line) || known.define(line) })
+	lines = slices.DeleteFunc(slices.Clone(lines), func(line string) bool {
+		return isComment(line) || known.define(line)
+	})
 	for i, size := 0, 0; i < len(lines) && size <= largestBody; i++ {
 		if m := inclusion.FindStringSubmatch(lines[i]); m != nil {
 			text, err := f.beside(m[1])
