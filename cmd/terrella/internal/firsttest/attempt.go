@@ -14,7 +14,6 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/planner"
 	"github.com/terrella-go/terrella/internal/base/outside"
-	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
 	patched "github.com/terrella-go/terrella/internal/toolchain"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -69,14 +68,6 @@ func tryOneWorld(tc *build.Toolchain, test string) (*attempt, error) {
 	}
 	a.output = strings.TrimSpace(strings.Join(lines, "\n"))
 	return a, nil
-}
-
-// headline says in one line why an attempt has failed.
-func (a *attempt) headline() string {
-	if a.failure == nil {
-		return outside.Line(source.FirstLine(a.output))
-	}
-	return outside.Line(strings.TrimPrefix(a.failure.Property+": ", ": ") + source.FirstLine(a.failure.Message))
 }
 
 // panicked reports whether a panic on a node has ended the world. An exit would be a crash loop, which has a property.
