@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/requests"
 	"github.com/terrella-go/terrella/internal/requests/explore"
 )
 
@@ -68,6 +69,8 @@ func goString(text string) string {
 type paragraph struct {
 	Requests         []string
 	Query, SetHeader string
+	// Once is a request that may work only for the first client, such as the registration of a fixed account.
+	Once string
 }
 
 // Preparation returns the SQL that comes before any request. It stays out of Connect, which may be tried again.
@@ -89,13 +92,16 @@ func (s *stackTest) paragraphs(steps []explore.Step) (all []paragraph) {
 	if s.found.Requests == nil {
 		return nil
 	}
-	for _, step := range steps {
+	isRequest := func(step explore.Step) bool { return step.Method != "" }
+	for i, step := range steps {
 		switch last := len(all) - 1; {
 		case step.SQL != "":
 			all = append(all, paragraph{Query: fmt.Sprintf("stack.Query(%q, %s)", step.Database, goString(step.SQL))})
 		case step.Credential != "":
 			name, value, _ := strings.Cut(step.Credential, ": ")
 			all = append(all, paragraph{SetHeader: fmt.Sprintf("c.Header.Set(%q, %q)", name, value)})
+		case !s.ChecksData() && !requests.Varies(step.String()) && slices.ContainsFunc(steps[i+1:], isRequest):
+			all = append(all, paragraph{Once: s.literal(step.Request)})
 		case last >= 0 && all[last].Requests != nil:
 			all[last].Requests = append(all[last].Requests, s.literal(step.Request))
 		default:
