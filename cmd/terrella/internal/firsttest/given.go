@@ -19,8 +19,8 @@ type given struct {
 	asks     bool // a user sits at the terminal
 }
 
-// fit returns an error if a flag is not for this kind of test, which is nil unless it is one of a stack.
-func (g given) fit(s *stackTest) error {
+// checkFlags returns an error if a flag is not for this kind of test, which is nil unless it is one of a stack.
+func (g given) checkFlags(s *stackTest) error {
 	const needsStack = "%s is for a compose file or the programs under cmd, and init has found neither"
 	switch {
 	case s == nil && g.recordings != nil:

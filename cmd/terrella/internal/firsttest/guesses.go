@@ -52,8 +52,9 @@ func (s *stackTest) guessRequests(to io.Writer) explore.Guesses {
 		case path.Ext(name) == ".go":
 			code[name], _ = outside.ReadFile(file, largestSource) // a larger one is generated
 		case mayBeOpenAPI.MatchString(name) && saysOpenAPI.Match(textOf(file)):
-			documents = append(documents, textOf(file))
-			more, err := readOpenAPI(file, textOf(file))
+			text := textOf(file)
+			documents = append(documents, text)
+			more, err := readOpenAPI(file, text)
 			described = append(described, more...)
 			if err != nil {
 				fmt.Fprintf(to, "%s can't be read as OpenAPI: %s\n", planner.Shown(file), outside.Line(err.Error()))

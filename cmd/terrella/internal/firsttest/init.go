@@ -186,7 +186,7 @@ func initialize(to io.Writer, told given, result *initialized) error {
 		return console.Environment(err)
 	}
 	stack := findStack(abs, told.files)
-	if err := told.fit(stack); err != nil {
+	if err := told.checkFlags(stack); err != nil {
 		return err
 	}
 	if stack != nil {

@@ -28,7 +28,7 @@ type memory struct {
 	Answers           answers
 
 	// Worlds have shown these. Ran is nil unless the programs have started.
-	Plan         string // see startText
+	PlanHash     string
 	Remedies     []worker.Remedy
 	PanicIsCrash string
 	Ran          worker.ServiceCounts
@@ -58,7 +58,7 @@ func (s *stackTest) recall() *memory {
 func (s *stackTest) remember(text []byte) error {
 	m := memory{
 		Text: string(text), Files: s.Files, Recordings: s.recordings, Options: s.Given, Answers: s.answers,
-		Plan: s.startText(), Remedies: s.Remedies, PanicIsCrash: s.PanicIsCrash, Ran: s.ran,
+		PlanHash: s.planHash(), Remedies: s.Remedies, PanicIsCrash: s.PanicIsCrash, Ran: s.ran,
 	}
 	name, err := s.memoryFile()
 	if err == nil {
@@ -71,8 +71,8 @@ func (s *stackTest) remember(text []byte) error {
 	return wholefile.Write(name, data)
 }
 
-// startText returns a text that changes whenever the plan or a compose file does.
-func (s *stackTest) startText() string {
+// planHash changes whenever the plan or a compose file does.
+func (s *stackTest) planHash() string {
 	sum := sha256.New()
 	for _, file := range s.Files {
 		sum.Write(textOf(file))
@@ -83,7 +83,7 @@ func (s *stackTest) startText() string {
 
 // resume takes over how the programs have started before, if the plan is still the same.
 func (s *stackTest) resume(m *memory) {
-	if m != nil && m.Ran != nil && m.Plan == s.startText() {
+	if m != nil && m.Ran != nil && m.PlanHash == s.planHash() {
 		s.Remedies, s.PanicIsCrash, s.ran = m.Remedies, m.PanicIsCrash, m.Ran
 	}
 }

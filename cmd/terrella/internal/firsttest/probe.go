@@ -27,10 +27,11 @@ import (
 // tryRequests gives the test what the probe finds with the guesses and with the user's answers.
 func (s *stackTest) tryRequests(to io.Writer, tc *build.Toolchain, g explore.Guesses) error {
 	g.Servers, g.Databases = serversOf(s.ran), s.Plan.Databases
+	given, sql := s.answers.split()
 	if g.Servers == nil && g.Databases == nil {
+		s.found.Statements = make([]explore.Statement, len(sql)) // an earlier plan may have had a database for them
 		return nil
 	}
-	given, sql := s.answers.split()
 	g.Routes, g.SQL = slices.Concat(given, s.recorded, g.Routes), sql
 	for {
 		programs := link.Wanted(s.Dir)

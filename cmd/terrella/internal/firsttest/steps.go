@@ -154,7 +154,8 @@ func (s *stackTest) startPrograms(to io.Writer, result *initialized) (err error)
 	if s.Empty() {
 		tellNext(to, dir, s.test, result)
 	}
-	fmt.Fprintf(to, "\n%s\n", s.summary())
+	fmt.Fprintln(to)
+	tellLines(to, s.summary()...)
 	return nil
 }
 
@@ -181,12 +182,12 @@ func (s *stackTest) findRequests(to io.Writer, told given, result *initialized) 
 			return err
 		}
 		result.Requests.show(to)
-		if !asks || s.isBroken() || !result.Requests.wantsAnswer() || !s.askForAnswer(to, lines) {
+		if !asks || s.failsForLackOfTables() || !result.Requests.wantsAnswer() || !s.askForAnswer(to, lines) {
 			break
 		}
 	}
 	result.File, result.Test, result.Warnings = s.file, s.test, append(result.Warnings, s.warnings()...)
-	if s.isBroken() {
+	if s.failsForLackOfTables() {
 		fmt.Fprintln(to)
 		tellLines(to, s.warnings()...)
 		return &console.ExitError{Code: console.ExitFailed}

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/planner"
-	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/requests"
 	"github.com/terrella-go/terrella/internal/requests/explore"
@@ -17,10 +16,12 @@ import (
 // This file tells the user what the test runs and checks.
 
 // summary says which programs the test runs, and which it leaves out.
-func (s *stackTest) summary() string {
+func (s *stackTest) summary() []string {
 	if s.Empty() {
-		return "No program of yours was found, so the test skips itself.\n" +
-			"Add one, or a client of the servers, and delete its first line."
+		return []string{
+			"No program of yours was found, so the test skips itself.",
+			"Add one, or a client of the servers, and delete its first line.",
+		}
 	}
 	var own, rest, leftOut worker.ServiceCounts
 	unused := slices.Clone(s.Mains)
@@ -45,10 +46,7 @@ func (s *stackTest) summary() string {
 	if len(unused) > 0 {
 		lines = append(lines, "Main packages that don't run: "+planner.SomePaths(unused))
 	}
-	for i, line := range lines {
-		lines[i] = source.Wrap(outside.Line(line), lineWidth)
-	}
-	return strings.Join(lines, "\n")
+	return lines
 }
 
 // checks says what the test checks.
@@ -105,8 +103,8 @@ func (s *stackTest) warnings() (all []string) {
 
 func (s *stackTest) lacksTables() bool { return s.found.Table.IsEmpty && s.Plan.Databases != nil }
 
-// isBroken reports whether the programs run, but fail for lack of tables. No request would help then.
-func (s *stackTest) isBroken() bool {
+// failsForLackOfTables reports whether a request has met that. No answer would help then, but only another plan.
+func (s *stackTest) failsForLackOfTables() bool {
 	fails := func(row explore.Row) bool { return row.Request.Status >= http.StatusInternalServerError }
 	return s.lacksTables() && !s.ChecksData() && slices.ContainsFunc(s.found.Table.Routes, fails)
 }
