@@ -225,6 +225,15 @@ func FuzzParseSize(f *testing.F) {
 	})
 }
 
+func TestAnswersGoLast(t *testing.T) {
+	root := emptyCache(t, "2KiB")
+	put(t, root, "answers/oldest", 3*time.Hour)
+	put(t, root, "tests/old", 2*time.Hour)
+	put(t, root, "tests/young", time.Hour)
+	Trim()
+	wantEntries(t, root, "answers/oldest", "tests/young")
+}
+
 func TestAKindHasALimitOfItsOwn(t *testing.T) {
 	root := emptyCache(t, "1MiB")
 	put(t, root, "toolchains/oldest", 3*time.Hour)

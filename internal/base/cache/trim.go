@@ -1,6 +1,7 @@
 package cache
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
 	"os"
@@ -77,7 +78,7 @@ func sweep(root string, counts func(kind string) bool, limit int64) (s Swept, er
 	for _, e := range all {
 		s.LeftBytes += e.size
 	}
-	slices.SortStableFunc(all, func(a, b *listed) int { return a.used.Compare(b.used) })
+	slices.SortStableFunc(all, func(a, b *listed) int { return cmp.Or(a.worth()-b.worth(), a.used.Compare(b.used)) })
 	for _, e := range all {
 		due := s.LeftBytes > limit || time.Since(e.used) > maxAge
 		removed := due && whileUnused(e.mark(), func() bool {
@@ -97,6 +98,17 @@ func sweep(root string, counts func(kind string) bool, limit int64) (s Swept, er
 		}
 	}
 	return s, err
+}
+
+// Answers is the kind of the entries with what a user has told terrella init.
+const Answers = "answers"
+
+// worth is higher for an entry that goes only after all others. Answers are small, and no build makes them again.
+func (e *listed) worth() int {
+	if filepath.Base(filepath.Dir(e.Dir)) == Answers {
+		return 1
+	}
+	return 0
 }
 
 // A listed is an entry with what belongs to it: its directory, its lock and what is unfinished.

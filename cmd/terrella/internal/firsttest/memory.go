@@ -37,7 +37,7 @@ type memory struct {
 // memoryFile returns the name of the file for the memory of a test.
 func (s *stackTest) memoryFile() (string, error) {
 	sum := sha256.Sum256([]byte(filepath.Join(s.Dir, filepath.Base(s.file))))
-	entry, err := cache.Use("answers", hex.EncodeToString(sum[:8]))
+	entry, err := cache.Use(cache.Answers, hex.EncodeToString(sum[:8]))
 	return filepath.Join(entry.Dir, "answers.json"), err
 }
 
