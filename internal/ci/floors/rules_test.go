@@ -15,6 +15,9 @@ type rule struct {
 const product = "base/... toolchain/... launcher reexec/... kernel/... trace decode/... explain/... hooks/... " +
 	"machine/... requests faults plan mutants worker cover samebug search/... serial/... viewer runner/... campaign/..."
 
+// readsFlow is what all packages may import that work on the linked messages of a run.
+const readsFlow = "trace explain/action explain/flow explain/match explain/phrase explain/sqltext "
+
 // command returns the directories of some packages of the command.
 func command(names string) string {
 	return strings.ReplaceAll(" "+names, " ", " cmd/terrella/internal/")
@@ -108,11 +111,22 @@ var rules = []rule{
 	{"internal/serial", "base/source plan serial/... trace worker", "it is given a function that runs a reference"},
 	{"internal/decode/traffic", "base/secrets trace", "it reads what was recorded, and is given the means to build"},
 	{"internal/explain/action", "trace", "it is the one reader of events"},
-	{"internal/explain/follow", "base/outside base/shell base/source trace explain/action explain/hang",
-		"it reads what was recorded, and no story"},
+	{"internal/explain/sqltext", "", "it reads the text of one statement"},
+	{"internal/explain/match", "base/source", "it searches texts, and knows nothing of runs"},
+	{"internal/explain/phrase", "base/source", "it only formats"},
+	{"internal/explain/scripted", "trace", "it builds runs for tests"},
+	{"internal/explain/flow", "trace explain/action explain/match explain/sqltext", "it only links messages"},
+	{"internal/explain/changes", readsFlow, "it reads the logs of databases, whatever has failed"},
+	{"internal/explain/database", readsFlow + "base/source explain/changes", "it follows no value"},
+	{"internal/explain/paths", readsFlow + "explain/changes", "it finds paths, and judges none"},
+	{"internal/explain/writers", readsFlow + "explain/changes explain/paths", "it finds writes, and judges none"},
+	{"internal/explain/detect", readsFlow + "explain/changes explain/database explain/paths",
+		"it returns findings, and lays out no report"},
+	{"internal/explain/follow", readsFlow + "base/outside base/shell base/source explain/changes explain/detect " +
+		"explain/hang explain/paths", "it reads what was recorded, and no story"},
 	{"internal/explain/hang", "trace", "a world asks it too, when a property does not come true"},
-	{"internal/explain/story", "base/outside base/source trace explain/action explain/follow explain/hang",
-		"it tells what was recorded, whoever recorded it"},
+	{"internal/explain/story", "base/outside base/source trace explain/action explain/follow explain/hang " +
+		"explain/database explain/writers", "it tells what was recorded, whoever recorded it"},
 	{"internal/viewer", "base/outside trace explain/follow explain/story", "it shows what was recorded, whoever recorded it"},
 	{"internal/search", "base/prng faults plan samebug search/pool worker", "it serves both tests and campaigns"},
 	{"internal/search/sweep", "base/prng base/source faults plan search/pool worker", "it is given a pool"},
