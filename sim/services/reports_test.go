@@ -48,7 +48,7 @@ func TestReportBlamesAnAsynchronousStandbyOfRedis(t *testing.T) {
 				}
 			})
 		}
-	}, "lost 1 write that cache-1 had acknowledged, the first of them in the INCR of app1")
+	}, "lost 1 write that cache-1 had acknowledged, starting with the INCR from app1")
 }
 
 // The operator sends what Sentinel does.
@@ -69,7 +69,7 @@ func TestReportBlamesAFailoverOfTheTeamsOwn(t *testing.T) {
 		if send("third", next, "incr", "count") != "3" {
 			w.Fatal("the count is wrong")
 		}
-	}, "lost 1 write that old had acknowledged, the first of them in the INCR of second")
+	}, "lost 1 write that old had acknowledged, starting with the INCR from second")
 }
 
 func TestReportTellsOfAConnectionToTheOldPrimary(t *testing.T) {
@@ -83,8 +83,8 @@ func TestReportTellsOfAConnectionToTheOldPrimary(t *testing.T) {
 			time.Sleep(5 * time.Second)
 			do("%s", resp("set", "a", "b"))
 		})
-	}, `app has sent 1 write to cache-1, which cache-2 replaced as the primary at 1\.`,
-		`has led to cache-2 since 6\.\S+ but app has kept the connection that it opened at 5\.`)
+	}, `app sent 1 write to cache-1, which cache-2 replaced as the primary at 1\.`,
+		`has resolved to cache-2 since 6\.\S+ but app has kept the connection that it opened at 5\.`)
 }
 
 func TestReportTellsOfARequestThatHangs(t *testing.T) {
@@ -104,7 +104,7 @@ func TestReportTellsOfARequestThatHangs(t *testing.T) {
 		})
 		time.Sleep(time.Minute)
 		w.Fatal("it takes too long")
-	}, "app has got no response to 1 request to cache-1, on connections from before the failover")
+	}, "app got no response to 1 request to cache-1, on connections from before the failover")
 }
 
 func TestReportTellsThatAllNodesHaveLostTheirData(t *testing.T) {
@@ -185,5 +185,5 @@ func TestReportTellsThatAPoolerHasDialledTheOldAddress(t *testing.T) {
 			time.Sleep(20*time.Second - w.Elapsed())
 			do("insert into log values (2)")
 		})
-	}, `has led to db-2 since \S+ but pool dialled the old address at 20\.`)
+	}, `has resolved to db-2 since \S+ but pool dialled the old address at 20\.`)
 }

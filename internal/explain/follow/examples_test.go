@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/explain/action"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
@@ -35,13 +34,14 @@ func TestExamples(t *testing.T) {
 		{"outbox", Lost, []string{"order 13 was last seen on shop.", "the network splits", "sent 13",
 			"missing shop → billing POST /invoices main.go:105"}},
 		{"events", Lost, []string{"client3-0 was last seen on log.", "missing page ← log GET /events page.go:51"}},
-		{"workflow", Doubled, []string{"colleague29 went from office to store 4 times.", "office restarted",
+		{"workflow", Duplicated, []string{"colleague29 went from office to store 4 times.", "office restarted",
 			"what=badge", "told to stop", "what=badge"}},
-		{"retriedcommit", Doubled, []string{"invoice 10 went from client1 to db twice.", "The answer of db took"}},
+		{"retriedcommit", Duplicated, []string{"invoice 10 went from client1 to db twice.",
+			"The response from db took"}},
 		{"lostlock", Overwritten, []string{"documents (name=report)", "client2 overwrote what client1 had written.",
 			"primary is killed"}},
 		{"nethttp", Lost, []string{"client1-2-2 went from client1 to server, and was lost there.",
-			"server had already answered.", "writes to counters", "the power fails on server"}},
+			"server had already responded.", "writes to counters", "the power fails on server"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			run := recorded(t, c.name)
@@ -63,11 +63,15 @@ func TestExamplesThatNameNoValue(t *testing.T) {
 
 // The shop has logged that two orders are lost. Nothing is claimed of the others.
 func TestOnlyLostOrdersAreLost(t *testing.T) {
-	r := read(action.Of(recorded(t, "outbox")))
+	run := recorded(t, "outbox")
 	for i := range 40 {
-		q := r.follow(fmt.Sprint("order ", i))
-		if lost := i == 13 || i == 14; (q.finding == Lost) != lost || !lost && q.finding != "" || len(q.path) == 0 {
-			t.Errorf("%s", q.trail().Text())
+		trail := Value(run, fmt.Sprint("order ", i))
+		var want Finding
+		if i == 13 || i == 14 {
+			want = Lost
+		}
+		if trail.Finding != want || len(trail.Steps) == 0 {
+			t.Error(trail.Text())
 		}
 	}
 }
@@ -84,7 +88,7 @@ func BenchmarkFollow(b *testing.B) {
 	for _, events := range []int{10_000, 100_000, 1_000_000} {
 		b.Run(fmt.Sprint(events), func(b *testing.B) {
 			var file bytes.Buffer
-			if err := invoices(events / 16).done().WritePacked(&file); err != nil {
+			if err := invoices(events / 16).Done().WritePacked(&file); err != nil {
 				b.Fatal(err)
 			}
 			var reading, following time.Duration

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/explain/action"
+	"github.com/terrella-go/terrella/internal/explain/detect"
 	"github.com/terrella-go/terrella/internal/explain/hang"
 	"github.com/terrella-go/terrella/internal/trace"
 )
@@ -13,46 +14,42 @@ import (
 type Fate struct {
 	Finding Finding
 	// Holder is the service that had a lost value last, without the number of its replica. It may be empty.
-	Holder       string
-	Acknowledged bool     // the holder had confirmed the value
-	Reached      []string // the services that got it
-	// Path has the messages and writes that have carried the value, and the requests that have fetched it, in order. The
-	// test's own reads are not among them.
+	Holder string
+	// Acknowledged says that a consumer has acknowledged the value.
+	Acknowledged bool
+	// Reached has the services that sent or received the value.
+	Reached []string
+	// Path has the messages and writes that have carried the value, and the requests that have fetched it, in order.
+	// The test's own reads are not among them.
 	Path []*action.Action
 }
 
 // FateOf returns the fate of the first value of a run's failure that the run has carried, or nil.
-func FateOf(run *trace.Run) *Fate {
-	r := read(action.Of(run))
-	for _, value := range r.values() {
-		q := r.follow(value)
-		if len(q.path) == 0 {
+func FateOf(recorded *trace.Run) *Fate {
+	run := detect.Read(action.Of(recorded))
+	p := namedPath(run)
+	if p == nil {
+		if _, f := run.LostUpdateByWord(); f != nil {
+			return &Fate{Finding: f.Kind}
+		}
+		return nil
+	}
+	f := cmp.Or(run.Compare(p), new(detect.Finding))
+	fate := &Fate{Finding: f.Kind, Holder: action.Service(f.Holder), Acknowledged: p.FirstAck(run.Run, p.Items) != nil}
+	for _, it := range slices.Concat(p.Mentions, f.Embedded) {
+		if it.Kind == action.Log || it.ForCheck {
 			continue
 		}
-		f := &Fate{Finding: q.finding}
-		if q.finding == Lost && q.holder != "" {
-			f.Holder = action.Service(q.holder)
+		if it.IsMessage() && it.Arrived() {
+			fate.Reached = append(fate.Reached, action.Service(it.To), action.Service(it.From))
 		}
-		for _, c := range q.path {
-			if c.kind == Message && c.Arrived() && !c.checks {
-				f.Reached = append(f.Reached, action.Service(c.To), action.Service(c.From))
-			}
-			if c.kind == Log || c.checks {
-				continue
-			}
-			if c.request != nil && !slices.Contains(f.Path, c.request.Action) {
-				f.Path = append(f.Path, c.request.Action)
-			}
-			f.Path = append(f.Path, c.Action)
+		if it.Request != nil && !slices.Contains(fate.Path, it.Request.Action) {
+			fate.Path = append(fate.Path, it.Request.Action)
 		}
-		slices.SortStableFunc(f.Path, func(a, b *action.Action) int { return cmp.Compare(a.At, b.At) })
-		f.Acknowledged = q.acknowledgement(q.sure) != nil
-		return f
+		fate.Path = append(fate.Path, it.Action)
 	}
-	if q := r.overwrittenByWord(); q != nil {
-		return &Fate{Finding: q.finding}
-	}
-	return nil
+	slices.SortStableFunc(fate.Path, func(a, b *action.Action) int { return cmp.Compare(a.At, b.At) })
+	return fate
 }
 
 // LongWaits returns, for each service, the lines at which its goroutines have waited for long when a run ends.

@@ -14,13 +14,13 @@ func TestFatesTellBugsApart(t *testing.T) {
 		s.produce("invoice-9", 9)
 		rest(s)
 		s.Failure = "invoice-9 was never mailed"
-		return FateOf(s.done())
+		return FateOf(s.Done())
 	}
 	unread := func(*script) {}
 	dropped := func(s *script) {
 		s.fetch("invoice-9", 9)
 		s.commit(9)
-		s.kill("billing")
+		s.Kill("billing")
 	}
 	first := fate(5, dropped)
 	if first == nil || first.Holder != "billing" {
@@ -44,18 +44,18 @@ func TestEndedProcessHoldsNothing(t *testing.T) {
 	s := newScript("shop", "web", "broker", "billing")
 	for i := 1; i <= 6; i++ {
 		value := fmt.Sprint("invoice-", i)
-		s.http("shop", "web", "POST", "/bill/"+value)
+		s.HTTP("shop", "web", "POST", "/bill/"+value)
 		if i < 6 {
 			s.produce(value, i)
 			s.fetch(value, i)
 			continue
 		}
-		s.event(trace.Exit, "broker", "", nil)
-		s.say("web", "broker", "kafka", "produce invoices", "produce", "record", value)
-		s.event(trace.Restart, "broker", "", nil)
+		s.Event(trace.Exit, "broker", "", nil)
+		s.Say("web", "broker", "kafka", "produce invoices", "produce", "record", value)
+		s.Event(trace.Restart, "broker", "", nil)
 	}
 	s.Failure = "invoice-6 was never billed"
-	if fate := FateOf(s.done()); fate.Holder != "web" {
+	if fate := FateOf(s.Done()); fate.Holder != "web" {
 		t.Errorf("the invoice should be lost on web: %+v", fate)
 	}
 }

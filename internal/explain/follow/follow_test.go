@@ -23,25 +23,9 @@ func check(t *testing.T, trail *Trail, finding Finding, parts ...string) {
 	rest := regexp.MustCompile(`\s+`).ReplaceAllString(trail.Text(), " ")
 	for _, part := range parts {
 		var ok bool
-		if _, rest, ok = strings.Cut(rest, part); !ok {
+		_, rest, ok = strings.Cut(rest, part)
+		if !ok {
 			t.Fatalf("%q is missing, or out of order:\n%s", part, trail.Text())
-		}
-	}
-}
-
-func TestWholeTokens(t *testing.T) {
-	for _, c := range []struct {
-		value, text string
-		want        bool
-	}{
-		{"order-1", "/orders/order-1", true}, {"order-1", `{"id":"order-1"}`, true}, {"order-1", "order-1.txt", true},
-		{"order-1", "order-18", false}, {"order-1", "reorder-1", false}, {"order-1", "order-1-2", false},
-		{"order-1", "order-1.5", false}, {"order-1", "order-18 order-1", true}, {"order-1", "\x07order-1\x00", true},
-		{"18", "/orders/18", true}, {"18", "12:18:00", false}, {"18", "1.18", false}, {"18", "118", false},
-		{"ann", "anna", false}, {"[ann]", "x[ann]y", true}, {"two words", "say two words.", true}, {"", "x", false},
-	} {
-		if _, got := parse(c.value).find(c.text); got != c.want {
-			t.Errorf("%q in %q: %v; want %v", c.value, c.text, got, c.want)
 		}
 	}
 }
@@ -51,9 +35,9 @@ func TestLostAfterItsCommit(t *testing.T) {
 	s.produce("invoice-18", 18)
 	s.fetch("invoice-18", 18)
 	s.commit(18)
-	s.kill("billing")
-	run := s.done()
-	const want = `invoice-18 was last seen on billing. The 17 others went on to mailer. billing had already acknowledged it to
+	s.Kill("billing")
+	run := s.Done()
+	const want = `invoice-18 was last seen on billing. The 17 others reached mailer. billing had already acknowledged it to
 broker.
 0.277s  web → broker      produce @18 → OK             web.go:1
 0.283s  billing ← broker  fetch @18                    billing.go:1
@@ -75,25 +59,25 @@ func TestNoClaimWithoutEvidence(t *testing.T) {
 		return s
 	}
 	t.Run("no similar values", func(t *testing.T) {
-		check(t, Value(stops(invoices(0)).done(), "invoice-18"), "", "produce", "fetch")
+		check(t, Value(stops(invoices(0)).Done(), "invoice-18"), "", "produce", "fetch")
 	})
 	t.Run("still on its way", func(t *testing.T) {
 		check(t, Value(&stops(invoices(5)).Run, "invoice-18"), "")
 	})
 	t.Run("sent another way", func(t *testing.T) {
 		s := stops(invoices(5))
-		s.http("billing", "printer", "POST", "/print/invoice-18")
-		check(t, Value(s.done(), "invoice-18"), "", "POST /print")
+		s.HTTP("billing", "printer", "POST", "/print/invoice-18")
+		check(t, Value(s.Done(), "invoice-18"), "", "POST /print")
 	})
 	t.Run("sent to another peer", func(t *testing.T) {
 		s := newScript("client", "a", "b", "c")
 		for i, peers := range [][]string{{"b", "c"}, {"b", "c"}, {"b"}} {
-			s.http("client", "a", "PUT", fmt.Sprint("/members/web", i))
+			s.HTTP("client", "a", "PUT", fmt.Sprint("/members/web", i))
 			for _, peer := range peers {
-				s.http("a", peer, "POST", fmt.Sprint("/gossip/web", i))
+				s.HTTP("a", peer, "POST", fmt.Sprint("/gossip/web", i))
 			}
 		}
-		check(t, Value(s.done(), "web2"), "")
+		check(t, Value(s.Done(), "web2"), "")
 	})
 	t.Run("most others stop too", func(t *testing.T) {
 		s := stops(invoices(1))
@@ -101,26 +85,26 @@ func TestNoClaimWithoutEvidence(t *testing.T) {
 			s.produce(fmt.Sprint("invoice-", i), i)
 			s.fetch(fmt.Sprint("invoice-", i), i)
 		}
-		check(t, Value(s.done(), "invoice-18"), "")
+		check(t, Value(s.Done(), "invoice-18"), "")
 	})
 	t.Run("a repeat goes no further", func(t *testing.T) {
 		s := stops(stops(invoices(5)))
-		s.http("billing", "mailer", "POST", "/send/invoice-18")
-		check(t, Value(s.done(), "invoice-18"), "")
+		s.HTTP("billing", "mailer", "POST", "/send/invoice-18")
+		check(t, Value(s.Done(), "invoice-18"), "")
 	})
 }
 
 func TestLostInARollback(t *testing.T) {
 	s := newScript("client", "shop", "db")
 	for i, end := range []string{"COMMIT", "COMMIT", "ROLLBACK"} {
-		s.transaction = 0
-		s.answer(s.say("client", "shop", "http", "POST", "POST /", "body", fmt.Sprintf(`{"order":%d}`, i)), "200 OK")
-		s.transaction = i + 1
-		s.sql("shop", "BEGIN", "BEGIN", "BEGIN")
-		s.sql("shop", "INSERT sales", "INSERT INTO sales (id, cents) VALUES ($1, $2)", "1 row", fmt.Sprint(i), "995")
-		s.sql("shop", end, end, end)
+		s.Transaction = 0
+		s.Respond(s.Say("client", "shop", "http", "POST", "POST /", "body", fmt.Sprintf(`{"order":%d}`, i)), "200 OK")
+		s.Transaction = i + 1
+		s.SQL("shop", "BEGIN", "BEGIN", "BEGIN")
+		s.SQL("shop", "INSERT sales", "INSERT INTO sales (id, cents) VALUES ($1, $2)", "1 row", fmt.Sprint(i), "995")
+		s.SQL("shop", end, end, end)
 	}
-	check(t, failing(s.done(), "order 2 is gone"), Lost, "order 2 reached db, but its transaction was not committed.",
+	check(t, failing(s.Done(), "order 2 is gone"), Lost, "order 2 reached db, but its transaction was not committed.",
 		"INSERT", "ROLLBACK")
 }
 
@@ -128,30 +112,30 @@ func TestLostInARollback(t *testing.T) {
 func TestLostInACrash(t *testing.T) {
 	s := newScript("client", "store", "index")
 	for _, id := range []string{"0a1b2c3d4e5f6071", "ffeeddccbbaa9988", "123456789abcdef0"} {
-		s.packet("client", "store", []byte("\x00\x10"+id+"\xff"))
-		s.event(trace.Write, "store", "journal", []byte(id), trace.Number("bytes", 16))
+		s.Packet("client", "store", []byte("\x00\x10"+id+"\xff"))
+		s.Event(trace.Write, "store", "journal", []byte(id), trace.Number("bytes", 16))
 		if id[0] != '1' {
-			s.packet("store", "index", []byte("add "+id))
+			s.Packet("store", "index", []byte("add "+id))
 		}
 	}
-	s.kill("store")
-	s.event(trace.Lost, "store", "journal", nil, trace.Text("what", "contents"), trace.Number("bytes", 16))
-	check(t, failing(s.done(), "123456789abcdef0 is gone"), Lost, "last seen on store. The 2 others went on to index.",
+	s.Kill("store")
+	s.Event(trace.Lost, "store", "journal", nil, trace.Text("what", "contents"), trace.Number("bytes", 16))
+	check(t, failing(s.Done(), "123456789abcdef0 is gone"), Lost, "last seen on store. The 2 others reached index.",
 		"writes to journal: 123456789abcdef0 → lost in the crash", "store is killed", "missing store → index")
 }
 
 func TestDoubled(t *testing.T) {
-	send := func(s *script) *trace.Message { return s.http("billing", "mailer", "POST", "/send/invoice-9") }
+	send := func(s *script) *trace.Message { return s.HTTP("billing", "mailer", "POST", "/send/invoice-9") }
 	for why, rest := range map[string]func(*script){
-		"billing got no answer from mailer, and sent it again.": func(s *script) { send(s).Arrived = trace.None },
+		"billing got no response from mailer, and sent it again.": func(s *script) { send(s).Arrived = trace.None },
 		"billing restarted before it had committed the offset": func(s *script) {
 			send(s)
-			s.kill("billing")
+			s.Kill("billing")
 			s.fetch("invoice-9", 9)
 		},
 		"web restarted, and sent it to broker again.": func(s *script) {
 			send(s)
-			s.kill("web")
+			s.Kill("web")
 			s.produce("invoice-9", 10)
 			s.fetch("invoice-9", 10)
 		},
@@ -162,7 +146,8 @@ func TestDoubled(t *testing.T) {
 		s.fetch("invoice-9", 9)
 		rest(s)
 		send(s)
-		check(t, Value(s.done(), "invoice-9"), Doubled, "went from billing to mailer twice. The 5 others did so", why)
+		check(t, Value(s.Done(), "invoice-9"), Duplicated,
+			"went from billing to mailer twice. The 5 others did so", why)
 	}
 }
 
@@ -183,11 +168,11 @@ func TestOverwritten(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := newScript("a", "b", "db")
-			s.sql("a", "SELECT wallets", read, "balance=10", "ann")
-			s.sql("b", "SELECT wallets", read, c.second, "ann")
-			s.sql("a", "UPDATE wallets", c.write, "1 row", "ann", "9")
-			s.sql("b", "UPDATE wallets", c.write, c.result, "ann", "9")
-			run := s.done()
+			s.SQL("a", "SELECT wallets", read, "balance=10", "ann")
+			s.SQL("b", "SELECT wallets", read, c.second, "ann")
+			s.SQL("a", "UPDATE wallets", c.write, "1 row", "ann", "9")
+			s.SQL("b", "UPDATE wallets", c.write, c.result, "ann", "9")
+			run := s.Done()
 			check(t, Value(run, "ann"), c.want)
 			if got := failing(run, "the wallet of ann has too much"); c.want == "" && got != nil {
 				t.Errorf("a plain word is followed without a lost update: %s", got.Summary)
@@ -203,30 +188,30 @@ func TestOverwritten(t *testing.T) {
 		s := newScript("a", "b", "cache")
 		for _, step := range strings.Fields(order) {
 			node, verb, _ := strings.Cut(step, ":")
-			s.answer(s.say(node, "cache", "redis", verb, verb+" cart:7", "argument", "cart:7"), "OK", "reply", "OK")
+			s.Respond(s.Say(node, "cache", "redis", verb, verb+" cart:7", "argument", "cart:7"), "OK", "reply", "OK")
 		}
-		check(t, Value(s.done(), "cart:7"), want)
+		check(t, Value(s.Done(), "cart:7"), want)
 	}
 }
 
 func TestPollingIsFolded(t *testing.T) {
 	s := invoices(3)
 	for range 50 {
-		s.http("web", "mailer", "GET", "/sent/invoice-2")
+		s.HTTP("web", "mailer", "GET", "/sent/invoice-2")
 	}
-	check(t, Value(s.done(), "invoice-2"), "", "GET /sent/invoice-2 → 200 OK, 50 times, until")
+	check(t, Value(s.Done(), "invoice-2"), "", "GET /sent/invoice-2 → 200 OK, 50 times, until")
 }
 
 // A number that stands for something else is no part of the path.
 func TestNumbers(t *testing.T) {
 	s := newScript("client", "shop")
 	for i := range 5 {
-		s.http("client", "shop", "POST", fmt.Sprint("/orders/", i))
-		s.http("shop", "billing", "POST", fmt.Sprint("/invoices/", i))
-		s.http("shop", "stock", "POST", "/shelves/3")
+		s.HTTP("client", "shop", "POST", fmt.Sprint("/orders/", i))
+		s.HTTP("shop", "billing", "POST", fmt.Sprint("/invoices/", i))
+		s.HTTP("shop", "stock", "POST", "/shelves/3")
 	}
 	var got []string
-	for _, step := range Value(s.done(), "order 3").Steps {
+	for _, step := range Value(s.Done(), "order 3").Steps {
 		got = append(got, step.Text)
 	}
 	if want := []string{"POST /orders/3", "POST /invoices/3"}; !slices.Equal(got, want) {
@@ -238,8 +223,8 @@ func TestNumbers(t *testing.T) {
 func TestOnlyTheFirstValueIsFollowed(t *testing.T) {
 	s := invoices(5)
 	s.produce("invoice-6", 6)
-	s.http("web", "billing", "POST", "/users/user-1")
-	run := s.done()
+	s.HTTP("web", "billing", "POST", "/users/user-1")
+	run := s.Done()
 	check(t, failing(run, "on web, invoice-6 of user-1 is gone"), Lost, "invoice-6")
 	if trail := failing(run, "user-1 has got invoice-6"); trail != nil {
 		t.Error(trail.Text())
@@ -249,22 +234,15 @@ func TestOnlyTheFirstValueIsFollowed(t *testing.T) {
 func TestNumberAsID(t *testing.T) {
 	s := newScript("client", "bank")
 	for _, id := range []string{"1", "2", "3", "3"} {
-		s.http("client", "bank", "POST", "/pay?id="+id)
+		s.HTTP("client", "bank", "POST", "/pay?id="+id)
 	}
-	check(t, failing(s.done(), "payment 3 was made 2 times"), Doubled, "payment 3 went from client to bank twice.")
-}
-
-func TestCandidates(t *testing.T) {
-	got := candidates(`within 1m0s: order-18 has "0" of "red hat" for invoice 7, after 1.5s`)
-	if want := []string{"order-18", "red hat", "invoice 7", "invoice-7"}; !slices.Equal(got, want) {
-		t.Errorf("got %q; want %q", got, want)
-	}
+	check(t, failing(s.Done(), "payment 3 was made 2 times"), Duplicated, "payment 3 went from client to bank twice.")
 }
 
 func TestTextStaysText(t *testing.T) {
 	s := newScript("a")
-	s.event(trace.LogLine, "a\x1b[2J", "order-1 \x1b[31m\nred", nil)
-	if text := Value(s.done(), "order-1").Text(); strings.Contains(text, "\x1b") || strings.Count(text, "\n") != 2 {
+	s.Event(trace.LogLine, "a\x1b[2J", "order-1 \x1b[31m\nred", nil)
+	if text := Value(s.Done(), "order-1").Text(); strings.Contains(text, "\x1b") || strings.Count(text, "\n") != 2 {
 		t.Errorf("the run steers the terminal: %q", text)
 	}
 }
@@ -274,19 +252,19 @@ func TestAnswerAtTheEndIsNotCalledLost(t *testing.T) {
 	s := invoices(5)
 	s.produce("invoice-9", 9)
 	s.fetch("invoice-9", 9)
-	s.http("billing", "mailer", "POST", "/send/invoice-9")
-	s.http("billing", "mailer", "POST", "/send/invoice-9").Arrived = trace.None
-	s.now -= time.Minute + time.Millisecond // done adds a minute
-	check(t, Value(s.done(), "invoice-9"), Doubled, "twice", "still on its way at the end")
+	s.HTTP("billing", "mailer", "POST", "/send/invoice-9")
+	s.HTTP("billing", "mailer", "POST", "/send/invoice-9").Arrived = trace.None
+	s.Now -= time.Minute + time.Millisecond // done adds a minute
+	check(t, Value(s.Done(), "invoice-9"), Duplicated, "twice", "still on its way at the end")
 }
 
 // A client that has given up does not read the answer, although the packet reaches its machine.
 func TestAnswerAfterTheClientHasHungUp(t *testing.T) {
 	s := invoices(3)
-	request := s.say("web", "mailer", "http", "POST", "POST /send/invoice-9", "path", "/send/invoice-9")
-	s.event(trace.Close, "web", "tcp web:1->mailer:1#1", nil)
-	s.answer(request, "503 Service Unavailable")
-	run := s.done()
+	request := s.Say("web", "mailer", "http", "POST", "POST /send/invoice-9", "path", "/send/invoice-9")
+	s.Event(trace.Close, "web", "tcp web:1->mailer:1#1", nil)
+	s.Respond(request, "503 Service Unavailable")
+	run := s.Done()
 	check(t, Value(run, "invoice-9"), "", "503 Service Unavailable, but web had hung up")
 	if text := Value(run, "invoice-2").Text(); strings.Contains(text, "hung up") {
 		t.Errorf("an answer that was read is said to be unread:\n%s", text)
@@ -301,8 +279,8 @@ func TestFoldedWritesClaimNoRepeat(t *testing.T) {
 	} {
 		s := newScript("cache")
 		for _, data := range []string{"rpush job-7", second} {
-			s.Events[s.event(trace.Write, "cache", "log", []byte(data))].Place = ""
+			s.Events[s.Event(trace.Write, "cache", "log", []byte(data))].Place = ""
 		}
-		check(t, Value(s.done(), "job-7"), "", want)
+		check(t, Value(s.Done(), "job-7"), "", want)
 	}
 }

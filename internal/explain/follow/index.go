@@ -1,36 +1,41 @@
 package follow
 
 import (
+	"slices"
+
 	"github.com/terrella-go/terrella/internal/explain/action"
+	"github.com/terrella-go/terrella/internal/explain/changes"
+	"github.com/terrella-go/terrella/internal/explain/flow"
+	"github.com/terrella-go/terrella/internal/explain/match"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
-// mostIndexed is how many bytes an index may take, roughly.
-const mostIndexed = 16 << 20
+// An index takes about maxIndexBytes at most. Each step takes about stepBytes, apart from its fields.
+const maxIndexBytes, stepBytes = 16 << 20, 250
 
-// An Index has each carrier of a run as a step, so that a page can list the path of any value.
+// An Index has a step for each message, write and log line, so that the HTML report can list the path of any value.
 type Index struct {
 	Steps []Step `json:"steps"`
-	// Omitted counts the carriers at the end of the run for which there was no room.
+	// Omitted counts the steps at the end of the run for which there was no room.
 	Omitted int `json:"omitted,omitempty"`
 }
 
 // NewIndex returns the index of a run.
-func NewIndex(run *trace.Run) *Index {
+func NewIndex(recorded *trace.Run) *Index {
+	run := flow.Read(action.Of(recorded))
+	logs := changes.Read(run)
 	index, size := &Index{Steps: []Step{}}, 0
-	for _, c := range read(action.Of(run)).carriers {
+	for _, it := range run.Items {
 		switch {
-		case len(c.Fields) == 0 || c.Decoded != nil && c.Decoded.Routine:
-		case size > mostIndexed:
+		case len(it.Fields) == 0 || it.IsRoutine():
+		case size > maxIndexBytes:
 			index.Omitted++
 		default:
-			s := c.step(pattern{})
+			s := itemStep(it, match.Pattern{}, logs)
 			index.Steps = append(index.Steps, s)
-			size += 250 // for its other members
-			for _, fields := range [][]trace.Field{s.Fields, s.Reply} {
-				for _, f := range fields {
-					size += len(f.Name) + len(f.Value)
-				}
+			size += stepBytes
+			for _, f := range slices.Concat(s.Fields, s.Reply) {
+				size += len(f.Name) + len(f.Value)
 			}
 		}
 	}

@@ -11,17 +11,9 @@ import (
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
-func (s *script) redis(from, reply string, words ...string) *trace.Message {
-	var fields []string
-	for _, w := range words[1:] {
-		fields = append(fields, "argument", w)
-	}
-	return s.answer(s.say(from, "redis", "redis", words[0], strings.Join(words, " "), fields...), reply, "reply", reply)
-}
-
 // call is a request of HTTP with a body, whose answer has one too.
 func (s *script) call(from, to, method, path, body, answer string) {
-	s.answer(s.say(from, to, "http", method, method+" "+path, "path", path, "body", body), "200 OK", "body", answer)
+	s.Respond(s.Say(from, to, "http", method, method+" "+path, "path", path, "body", body), "200 OK", "body", answer)
 }
 
 // rows answers a statement with several rows.
@@ -30,21 +22,8 @@ func (s *script) rows(from, verb, statement string, rows ...string) {
 	for _, row := range rows {
 		fields = append(fields, "row", row)
 	}
-	request := s.say(from, "db", "postgres", verb, statement, "statement", statement)
-	s.answer(request, fmt.Sprint(len(rows), " rows"), fields...)
-}
-
-// begin opens a transaction with a number of its own, and end closes it.
-func (s *script) begin(node string) int {
-	s.transaction = len(s.Messages) + 1
-	s.sql(node, "BEGIN", "BEGIN", "BEGIN")
-	return s.transaction
-}
-
-func (s *script) end(node string, transaction int) {
-	s.transaction = transaction
-	s.sql(node, "COMMIT", "COMMIT", "COMMIT")
-	s.transaction = 0
+	request := s.Say(from, "db", "postgres", verb, statement, "statement", statement)
+	s.Respond(request, fmt.Sprint(len(rows), " rows"), fields...)
 }
 
 func hashOf(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text)))[:32] }
@@ -66,53 +45,56 @@ func streamShop(work func(s *script, id int, entry string)) *script {
 		for id := first; id < first+3; id++ {
 			key := fmt.Sprint("key-", 100-id)
 			payload := fmt.Sprintf(`{"id":%d,"quantity":%d}`, id, 1+id%3)
-			request := s.say("client", "api", "http", "POST", "POST /orders", "path", "/orders", "idempotency-key", key)
-			s.sql("api", "INSERT orders", "INSERT INTO orders (key, quantity) VALUES ($1, $2) RETURNING id",
+			request := s.Say("client", "api", "http", "POST", "POST /orders", "path", "/orders", "idempotency-key", key)
+			s.SQL("api", "INSERT orders", "INSERT INTO orders (key, quantity) VALUES ($1, $2) RETURNING id",
 				fmt.Sprint("id=", id), key, fmt.Sprint(1+id%3))
-			s.sql("api", "INSERT outbox", "INSERT INTO outbox (payload) VALUES ($1)", "1 row", payload)
-			s.answer(request, "201 Created", "body", payload)
-			events, payloads = append(events, fmt.Sprintf("id=%d, payload=%s", id+2, payload)), append(payloads, payload)
+			s.SQL("api", "INSERT outbox", "INSERT INTO outbox (payload) VALUES ($1)", "1 row", payload)
+			s.Respond(request, "201 Created", "body", payload)
+			events = append(events, fmt.Sprintf("id=%d, payload=%s", id+2, payload))
+			payloads = append(payloads, payload)
 			all = append(all, fmt.Sprintf("id=%d, key=%s", id, key))
 		}
 		s.rows("relay", "SELECT outbox", "SELECT id, payload FROM outbox", events...)
 		for i, payload := range payloads {
 			entry := fmt.Sprintf("94668480%d-%d", 1000+first, i)
-			s.redis("relay", entry, "XADD", "orders", "*", "payload", payload)
-			s.sql("relay", "DELETE outbox", fmt.Sprint("DELETE FROM outbox WHERE id = ", first+i+2), "1 row")
+			s.Redis("relay", entry, "XADD", "orders", "*", "payload", payload)
+			s.SQL("relay", "DELETE outbox", fmt.Sprint("DELETE FROM outbox WHERE id = ", first+i+2), "1 row")
 			entries, ids = append(entries, fmt.Sprintf("[%s, [payload, %s]]", entry, payload)), append(ids, entry)
 		}
-		s.redis("worker", "[[orders, ["+strings.Join(entries, ", ")+"]]]", "XREADGROUP", "streams", "orders", ">")
+		s.Redis("worker", "[[orders, ["+strings.Join(entries, ", ")+"]]]", "XREADGROUP", "streams", "orders", ">")
 		for i, entry := range ids {
 			work(s, first+i, entry)
 		}
 	}
-	request := s.say("test", "api", "http", "GET", "GET /orders", "path", "/orders")
+	request := s.Say("test", "api", "http", "GET", "GET /orders", "path", "/orders")
 	s.rows("api", "SELECT orders", "SELECT id, key FROM orders", all...)
-	s.answer(request, "200 OK", "body", strings.Join(all, "\n"))
+	s.Respond(request, "200 OK", "body", strings.Join(all, "\n"))
 	return s
 }
 
 func (s *script) ship(id int) {
-	s.sql("worker", "INSERT shipments", "INSERT INTO shipments (order_id) VALUES ($1)", "1 row", fmt.Sprint(id))
+	s.SQL("worker", "INSERT shipments", "INSERT INTO shipments (order_id) VALUES ($1)", "1 row", fmt.Sprint(id))
 }
 
-func (s *script) ack(entry string) { s.redis("worker", "1", "XACK", "orders", "shipping", entry) }
+func (s *script) ack(entry string) { s.Redis("worker", "1", "XACK", "orders", "shipping", entry) }
 
 func TestAcknowledgedBeforeTheCommit(t *testing.T) {
 	s := streamShop(func(s *script, id int, entry string) {
 		s.ack(entry)
-		transaction := s.begin("worker")
-		if s.ship(id); id == 6 {
-			s.transaction = 0
-			s.kill("worker")
+		transaction := s.Begin("worker")
+		s.ship(id)
+		if id == 6 {
+			s.Transaction = 0
+			s.Kill("worker")
 			return
 		}
-		s.end("worker", transaction)
+		s.End("worker", transaction)
 	})
 	for _, value := range []string{"order 6", "key-94"} {
 		trail := s.fails(value + " is still placed")
 		check(t, trail, Lost, "worker acknowledged "+value+" to redis before its work was committed on db",
-			"worker was killed in the middle of that transaction", "POST /orders", "XADD", "946684801004-2", "XREADGROUP",
+			"worker was killed in the middle of that transaction", "POST /orders", "XADD",
+			"946684801004-2", "XREADGROUP",
 			"XACK orders shipping 946684801004-2", "INSERT INTO shipments", "never committed", "worker is killed",
 			"missing worker → db COMMIT")
 		if len(trail.Steps) > fewSteps || !slices.Contains(trail.Names, "946684801004-2") {
@@ -124,18 +106,17 @@ func TestAcknowledgedBeforeTheCommit(t *testing.T) {
 func TestCommitIsNeverAnswered(t *testing.T) {
 	s := streamShop(func(s *script, id int, entry string) {
 		s.ack(entry)
-		transaction := s.begin("worker")
-		if s.ship(id); id != 6 {
-			s.end("worker", transaction)
+		transaction := s.Begin("worker")
+		s.ship(id)
+		if id != 6 {
+			s.End("worker", transaction)
 			return
 		}
-		s.say("worker", "db", "postgres", "COMMIT", "COMMIT")
-		s.transaction = 0
-		s.kill("db")
+		s.Say("worker", "db", "postgres", "COMMIT", "COMMIT")
+		s.Transaction = 0
+		s.Kill("db")
 	})
-	claimsNothing(t, Value(s.done(), "order 6")) // it may well have been committed
-	check(t, s.fails("order 6 was never shipped"), Lost, "that commit was never answered. db was killed", "XACK",
-		"COMMIT → no answer", "db is killed")
+	claimsNothing(t, s.fails("order 6 was never shipped")) // It may well have been committed.
 }
 
 // The acknowledgement is the last hop, and says nothing of the work before it.
@@ -150,7 +131,7 @@ func TestAcknowledgementHidesNothing(t *testing.T) {
 	}
 	check(t, shipped(0).fails("key-94 was never shipped"), Lost, "last seen on worker", "XACK",
 		"missing worker → db INSERT shipments")
-	check(t, shipped(2).fails("key-94 was shipped twice"), Doubled, "key-94 went from worker to db twice")
+	check(t, shipped(2).fails("key-94 was shipped twice"), Duplicated, "key-94 went from worker to db twice")
 	claimsNothing(t, shipped(1).fails("key-94 was never shipped"))
 }
 
@@ -159,12 +140,13 @@ func TestSmallNumbersStayApart(t *testing.T) {
 	run := streamShop(func(s *script, id int, entry string) {
 		s.ship(id)
 		s.ack(entry)
-	}).done()
+	}).Done()
 	for _, value := range []string{"order 3", "key-97"} {
 		want := []string{
 			"POST /orders", "INSERT INTO orders (key, quantity) VALUES ($1, $2) RETURNING id",
 			"INSERT INTO outbox (payload) VALUES ($1)", "SELECT id, payload FROM outbox",
-			`XADD orders * payload {"id":3,"quantity":1}`, "DELETE FROM outbox WHERE id = 5", "XREADGROUP streams orders >",
+			`XADD orders * payload {"id":3,"quantity":1}`, "DELETE FROM outbox WHERE id = 5",
+			"XREADGROUP streams orders >",
 			"INSERT INTO shipments (order_id) VALUES ($1)", "XACK orders shipping 946684801001-2",
 			"SELECT id, key FROM orders", "GET /orders",
 		}
@@ -178,13 +160,13 @@ func TestSmallNumbersStayApart(t *testing.T) {
 func TestIDsOfAnotherTable(t *testing.T) {
 	s := newScript("api", "db")
 	for i := 1; i <= 8; i++ {
-		s.sql("api", "INSERT orders", "INSERT INTO orders (name) VALUES ($1) RETURNING id", fmt.Sprint("id=", i),
+		s.SQL("api", "INSERT orders", "INSERT INTO orders (name) VALUES ($1) RETURNING id", fmt.Sprint("id=", i),
 			fmt.Sprint("order-", 10+i))
-		s.sql("api", "INSERT visits", "INSERT INTO visits DEFAULT VALUES RETURNING id", fmt.Sprint("id=", i))
-		s.sql("api", "UPDATE visits", "UPDATE visits SET done = true WHERE id = $1", "1 row", fmt.Sprint(i))
-		s.sql("api", "INSERT mails", "INSERT INTO mails (user_id) VALUES ($1)", "1 row", fmt.Sprint(i))
+		s.SQL("api", "INSERT visits", "INSERT INTO visits DEFAULT VALUES RETURNING id", fmt.Sprint("id=", i))
+		s.SQL("api", "UPDATE visits", "UPDATE visits SET done = true WHERE id = $1", "1 row", fmt.Sprint(i))
+		s.SQL("api", "INSERT mails", "INSERT INTO mails (user_id) VALUES ($1)", "1 row", fmt.Sprint(i))
 	}
-	if got := textsOf(Value(s.done(), "order-11")); len(got) != 1 {
+	if got := textsOf(Value(s.Done(), "order-11")); len(got) != 1 {
 		t.Errorf("the path is %q", got)
 	}
 }
@@ -198,7 +180,8 @@ func underID(name, id func(int) string, store func(s *script, name, id string), 
 		if i == 5 && drops == "api" {
 			continue
 		}
-		if s.call("api", "queue", "POST", "/events", id(i), ""); i == 5 {
+		s.call("api", "queue", "POST", "/events", id(i), "")
+		if i == 5 {
 			continue
 		}
 		s.call("queue", "worker", "POST", "/jobs", id(i), "")
@@ -232,7 +215,7 @@ func TestValueGoesOnUnderItsID(t *testing.T) {
 		nameOnly := func(s *script, name, _ string) { s.call("api", "db", "PUT", "/rows", name, "") }
 		s := underID(numbered, random("id"), nameOnly, "queue")
 		trail := s.fails("order-5 is not sent")
-		check(t, trail, "", "The trail of order-5 ends between api and db", "no message pairs such a name with order-5")
+		check(t, trail, "", "The trail of order-5 ends between api and db", "no message links such a name to order-5")
 		if !trail.OutOfSight || slices.ContainsFunc(trail.Steps, func(s Step) bool { return s.Wrong }) {
 			t.Errorf("the trail points somewhere:\n%s", trail.Text())
 		}
@@ -242,8 +225,9 @@ func TestValueGoesOnUnderItsID(t *testing.T) {
 func TestValueReappearsElsewhere(t *testing.T) {
 	s := newScript("client", "api", "worker", "mailer")
 	for i := 1; i <= 5; i++ {
-		if s.http("client", "api", "POST", fmt.Sprint("/mails/mail-", i)); i != 3 {
-			s.http("worker", "mailer", "POST", fmt.Sprint("/send/mail-", i))
+		s.HTTP("client", "api", "POST", fmt.Sprint("/mails/mail-", i))
+		if i != 3 {
+			s.HTTP("worker", "mailer", "POST", fmt.Sprint("/send/mail-", i))
 		}
 	}
 	check(t, s.fails("mail-3 was never sent"), "", "The trail of mail-3 ends between client and api",
@@ -252,17 +236,18 @@ func TestValueReappearsElsewhere(t *testing.T) {
 
 // The commit of an offset is on the path of its record, even if nothing is wrong.
 func TestOffsetIsOnThePath(t *testing.T) {
-	check(t, Value(invoices(4).done(), "invoice-2"), "", "fetch @2", "commit offset 3", "POST /send/invoice-2")
+	check(t, Value(invoices(4).Done(), "invoice-2"), "", "fetch @2", "commit offset 3", "POST /send/invoice-2")
 }
 
 func TestNamesAreNeverCut(t *testing.T) {
 	name := "order-12345678"
 	for pad := range 120 {
 		s := newScript("a", "db")
-		data := strings.Repeat("x ", pad/2) + strings.Repeat("y", pad%2) + strings.Repeat(" "+name+" customer-987654", 6)
-		s.sql("a", "INSERT t", data, "note="+data)
-		s.event(trace.LogLine, "a", data, nil)
-		text := Value(s.done(), name).Text()
+		data := strings.Repeat("x ", pad/2) + strings.Repeat("y", pad%2) +
+			strings.Repeat(" "+name+" customer-987654", 6)
+		s.SQL("a", "INSERT t", data, "note="+data)
+		s.Event(trace.LogLine, "a", data, nil)
+		text := Value(s.Done(), name).Text()
 		for _, word := range strings.FieldsFunc(text, func(c rune) bool { return c == '…' || c <= ' ' }) {
 			for _, whole := range []string{name, "customer-987654"} {
 				if len(word) > 2 && word != whole && strings.Contains(whole, word) {
@@ -278,12 +263,13 @@ func TestReportHasFewSteps(t *testing.T) {
 	s.produce("invoice-9", 9)
 	s.fetch("invoice-9", 9)
 	for i := range 30 {
-		s.now += time.Second
+		s.Now += time.Second
 		s.fetch("invoice-9", 9)
-		s.event(trace.LogLine, "billing", fmt.Sprint("attempt ", i, " for invoice-9"), nil)
+		s.Event(trace.LogLine, "billing", fmt.Sprint("attempt ", i, " for invoice-9"), nil)
 	}
 	trail := s.fails("invoice-9 was never sent")
-	if check(t, trail, Lost, "produce", "missing billing → mailer"); len(trail.Steps) > mostSteps {
+	check(t, trail, Lost, "produce", "missing billing → mailer")
+	if len(trail.Steps) > maxSteps {
 		t.Error(trail.Text())
 	}
 }

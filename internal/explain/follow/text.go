@@ -2,21 +2,15 @@ package follow
 
 import (
 	"fmt"
-	"strings"
-	"time"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/explain/phrase"
 )
 
-// Widths, in characters.
-const (
-	widestText    = 80
-	widestResult  = 76
-	widestSummary = 110
-	widestChange  = 100
-)
+// These widths are in characters.
+const resultWidth, summaryWidth = 76, 110
 
 // Text returns the summary, and then a line for each step: time, nodes, what happened, and the line of the program.
 func (t *Trail) Text() string {
@@ -28,14 +22,15 @@ func (t *Trail) Text() string {
 }
 
 // Heading returns the summary, as the lines above the steps.
-func (t *Trail) Heading() string { return source.Wrap(outside.Line(t.Summary), widestSummary) + "\n" }
+func (t *Trail) Heading() string { return source.Wrap(outside.Line(t.Summary), summaryWidth) + "\n" }
 
 // Footing says how to see the steps that are left out, if there are any.
 func (t *Trail) Footing() string {
 	if t.Omitted == 0 {
 		return ""
 	}
-	return fmt.Sprintf("(terrella replay --follow %s lists %s)\n", outside.Line(shell.Quote(t.Value)), source.Count(t.Omitted, "more step"))
+	return fmt.Sprintf("(terrella replay --follow %s lists %s)\n",
+		outside.Line(shell.Quote(t.Value)), source.Count(t.Omitted, "more step"))
 }
 
 // Cells returns the columns of a step's line.
@@ -44,9 +39,9 @@ func (s *Step) Cells() []string {
 	case Missing:
 		return []string{"", "missing", s.who() + " " + s.line(), s.Place}
 	case Fault:
-		return []string{clock(s.At), "fault", s.line(), s.Place}
+		return []string{phrase.Time(s.At), "fault", s.line(), s.Place}
 	}
-	return []string{clock(s.At), s.who(), s.line(), s.Place}
+	return []string{phrase.Time(s.At), s.who(), s.line(), s.Place}
 }
 
 func table(lines [][]string) string { return source.Table(lines, outside.Line) }
@@ -66,36 +61,16 @@ func (s *Step) who() string {
 func (s *Step) line() string {
 	text := s.Text
 	if s.Kind == Message {
-		text = short(text, widestText)
+		text = phrase.Shorten(text, phrase.Width)
 	}
 	if s.Result != "" {
-		text += " → " + short(s.Result, widestResult)
+		text += " → " + phrase.Shorten(s.Result, resultWidth)
 	}
 	if s.Times > 1 {
-		text += ", " + times(s.Times)
+		text += ", " + phrase.Times(s.Times)
 	}
-	if clock(s.Until) != clock(s.At) && s.Until > s.At {
-		text += ", until " + clock(s.Until)
+	if phrase.Time(s.Until) != phrase.Time(s.At) && s.Until > s.At {
+		text += ", until " + phrase.Time(s.Until)
 	}
 	return text
-}
-
-func clock(d time.Duration) string { return fmt.Sprintf("%.3fs", d.Seconds()) }
-
-func seconds(d time.Duration) string { return d.Round(10 * time.Millisecond).String() }
-
-// short cuts a text in its middle, between words. If the decoder has cut its end, the rest of that word goes too.
-func short(text string, most int) string {
-	if rest, ok := strings.CutSuffix(text, "…"); ok && len(rest) > most {
-		text = rest[:source.WordEnd(rest, len(rest)-1)] + "…"
-	}
-	return source.Shorten(text, most, most/2)
-}
-
-// beginning cuts a text after so many bytes at most, between words.
-func beginning(text string, most int) string {
-	if len(text) <= most {
-		return text
-	}
-	return text[:source.WordEnd(text, most)] + "…"
 }

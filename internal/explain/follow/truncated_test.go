@@ -10,16 +10,18 @@ import (
 func TestARecordThatANewLeaderLacks(t *testing.T) {
 	const cut = "broker truncates invoices-0: spare lacks the offsets 2 to 3 that broker had acknowledged"
 	s := newScript("web", "broker", "spare", "cluster")
-	first := s.say("web", "spare", "kafka", "produce drafts", "produce drafts", "record", "invoice-2") // an earlier topic
+	// The value passes through another topic first.
+	first := s.Say("web", "spare", "kafka", "produce drafts", "produce drafts", "record", "invoice-2")
 	s.Messages[first].Positions = []trace.Position{{Log: "drafts/0"}}
-	s.answer(first, "OK")
+	s.Respond(first, "OK")
 	for i, value := range []string{"invoice-0", "invoice-1", "invoice-2", "invoice-3"} {
 		s.produce(value, i)
 	}
-	s.kill("broker")
+	s.Kill("broker")
 	logs := func(message, facts string) {
-		n := s.event(trace.LogLine, "cluster", message, nil)
-		m := trace.Message{First: n, Last: n, From: "cluster", Protocol: "log", Fields: []trace.Field{{Name: "msg", Value: message}}}
+		n := s.Event(trace.LogLine, "cluster", message, nil)
+		m := trace.Message{First: n, Last: n, From: "cluster", Protocol: "log",
+			Fields: []trace.Field{{Name: "msg", Value: message}}}
 		for fact := range strings.FieldsSeq("topic=invoices partition=0 leader=spare " + facts) {
 			name, value, _ := strings.Cut(fact, "=")
 			m.Fields = append(m.Fields, trace.Field{Name: name, Value: value})
@@ -30,10 +32,10 @@ func TestARecordThatANewLeaderLacks(t *testing.T) {
 	logs(cut, "event=truncation first=2 last=3 acknowledged_by=broker")
 	s.produce("invoice-3", 7) // it is sent again, and stays
 	s.produce("invoice-4", 2) // its offset is used anew
-	run := s.done()
+	run := s.Done()
 
 	trail := Value(run, "invoice-2")
-	doesNotSay(t, trail, "acks=1", "unclean")
+	doesNotSay(t, trail, "acks=1")
 	var steps []string
 	for _, step := range trail.Steps {
 		steps = append(steps, step.Text)

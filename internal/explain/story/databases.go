@@ -5,12 +5,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/explain/follow"
+	"github.com/terrella-go/terrella/internal/explain/database"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
 // evidence returns the requests that an account speaks of.
-func (t *teller) evidence(account *follow.Account) (events []Event) {
+func (t *teller) evidence(account *database.Account) (events []Event) {
 	for _, a := range account.Evidence {
 		e := t.eventOf(a)
 		e.Transaction = account.Transactions[a]

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/explain/action"
-	"github.com/terrella-go/terrella/internal/explain/follow"
+	"github.com/terrella-go/terrella/internal/explain/writers"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
@@ -41,7 +41,7 @@ func (t *teller) belongs(h *action.History, a *action.Action) bool {
 // has made last, since it may have written back an old value.
 func (t *teller) writesOfRows(h *action.History, withQueries bool) (events []Event) {
 	queries := make(map[string]*action.Action) // by connection
-	for _, a := range follow.Accesses(h, t.Run.Problem.Rows) {
+	for _, a := range writers.Accesses(h, t.Run.Problem.Rows) {
 		if !t.belongs(h, a.Action) || len(events) >= mostAccesses {
 			continue
 		}

@@ -9,7 +9,9 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/explain/action"
+	"github.com/terrella-go/terrella/internal/explain/database"
 	"github.com/terrella-go/terrella/internal/explain/follow"
+	"github.com/terrella-go/terrella/internal/explain/writers"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
@@ -73,7 +75,7 @@ func Of(run *trace.Run, known Known) *Story {
 	if !differsFromSerial(run) {
 		s.Followed = follow.Failure(t.History, t.twin)
 	}
-	account := follow.Databases(t.History, t.last, s.Followed)
+	account := database.Explain(t.History, t.last, s.Followed.BlamesFailover())
 	s.Databases, t.explained = account.Sentences, account.Transactions != nil
 	switch databases := slices.Concat(t.evidence(account), t.handovers()); {
 	case t.explained:
@@ -286,7 +288,7 @@ func (t *teller) lastWriters() (events []Event) {
 	if all := t.suspects(); len(all) > 0 {
 		node, before = all[len(all)-1].From, all[len(all)-1].Last
 	}
-	for _, a := range follow.LastWriters(t.History, t.twin, node, before) {
+	for _, a := range writers.Last(t.History, t.twin, node, before) {
 		events = append(events, t.eventOf(a))
 	}
 	return events
