@@ -33,6 +33,7 @@ type (
 	delay struct {
 		until   int64
 		wakeups int32
+		drawn   bool
 	}
 	timeout struct {
 		ended int64
@@ -156,7 +157,9 @@ func (o *Observer) atPoint(v visit) delay {
 	if o.random != nil {
 		held := o.random.visit(v)
 		if held {
-			return o.hold(v, o.random.longest, o.random.wakeups)
+			d := o.hold(v, o.random.longest, o.random.wakeups)
+			d.drawn = true
+			return d
 		}
 	}
 	return delay{}

@@ -2,6 +2,7 @@ package kernel
 
 import (
 	"bytes"
+	"iter"
 	"regexp"
 	"runtime"
 	"strconv"
@@ -43,6 +44,9 @@ type config struct {
 	maxObject uint64
 	branches  *branches
 	observer  observer
+
+	journal     *journal
+	preemptions *preemptions
 }
 
 type strategy struct {
@@ -150,22 +154,35 @@ func (r *Record) Stack(i int) Stack {
 	return out
 }
 
-// expand returns the calls of a stack as the runtime has noted it: a word that says what follows, return addresses,
-// and zeros. It leaves out the runtime's own calls.
+// expand returns the calls of a stack, without the runtime's own.
 func expand(stack []uintptr) (out []Frame) {
-	n := 1
-	for n < len(stack) && stack[n] != 0 {
-		n++
-	}
-	pcs := make([]uintptr, 4*len(stack)) // with the calls that were inlined
-	frames := runtime.CallersFrames(pcs[:simExpand(pcs, stack[:n])])
-	for {
-		f, more := frames.Next()
-		if f.Function != "" && !strings.HasPrefix(f.Function, "runtime.") {
+	for f := range callsOf(stack) {
+		if !inRuntime(f) {
 			out = append(out, Frame{Func: f.Function, File: f.File, Line: f.Line})
 		}
-		if !more {
-			return out
+	}
+	return out
+}
+
+func inRuntime(f runtime.Frame) bool {
+	return f.Function == "" || strings.HasPrefix(f.Function, "runtime.")
+}
+
+// callsOf yields the calls of a stack as the runtime has noted it: a word that says what follows, return addresses,
+// and zeros.
+func callsOf(stack []uintptr) iter.Seq[runtime.Frame] {
+	return func(yield func(runtime.Frame) bool) {
+		n := 1
+		for n < len(stack) && stack[n] != 0 {
+			n++
+		}
+		pcs := make([]uintptr, 4*len(stack)) // with the calls that were inlined
+		frames := runtime.CallersFrames(pcs[:simExpand(pcs, stack[:n])])
+		for {
+			f, more := frames.Next()
+			if !yield(f) || !more {
+				return
+			}
 		}
 	}
 }

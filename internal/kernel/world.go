@@ -86,6 +86,10 @@ type Config struct {
 	Record *Record
 	// Branches, if not nil, is filled with the branches that the program takes.
 	Branches *Branches
+	// Journal, if not nil, is filled with what the goroutines do. It needs Branches with Events.
+	Journal *Journal
+	// Preemptions, if not nil, says which turns the strategy may put off.
+	Preemptions *Preemptions
 	// Compare, if not nil, is what another world recorded. This one ends at the first step that differs.
 	Compare *Record
 	// Redraw, if it is not 0, has all that goroutines decide drawn anew from step RedrawFrom on:
@@ -169,6 +173,12 @@ func Run(c Config, f func()) Result {
 	}
 	if c.Branches != nil {
 		rc.branches = c.Branches.prepare()
+	}
+	if c.Journal != nil {
+		rc.journal = c.Journal.prepare(c.Branches.Events)
+	}
+	if c.Preemptions != nil && c.Steered == nil {
+		rc.preemptions = c.Preemptions.prepare()
 	}
 	if c.Compare != nil {
 		rc.expect = c.Compare.steps

@@ -33,7 +33,7 @@ var edits = slices.Concat([]edit{
 	{file: "runtime/proc.go", decl: "park_m", op: after, anchor: "bubble := gp.bubble", text: "; world := simPark(gp); if simWorldOf(gp) != nil { bubble = nil }"},
 	{file: "runtime/proc.go", decl: "park_m", op: before, anchor: "schedule()", text: "if world != nil { simNext(world) }; "},
 	{file: "runtime/proc.go", decl: "goschedImpl", op: after, anchor: "dropg()", text: "; if world := simWorldOf(gp); world != nil { simGosched(world, gp, preempted) }"},
-	{file: "runtime/proc.go", decl: "goyield_m", op: after, anchor: "dropg()", text: "; if world := simWorldOf(gp); world != nil { simYield(world, gp) }"},
+	{file: "runtime/proc.go", decl: "goyield_m", op: after, anchor: "dropg()", text: "; if world := simWorldOf(gp); world != nil { gp.sim.givesWay(); simYield(world, gp) }"},
 	{file: "runtime/proc.go", decl: "goschedguarded_m", op: replace, anchor: "goschedImpl(gp, false)", text: "goschedImpl(gp, simWorldOf(gp) != nil)"},
 	{file: "runtime/mgcmark.go", decl: "gcAssistAlloc", op: after, anchor: "gp.bubble = nil", text: "; simHold(); defer simRelease()"},
 	{file: "runtime/mgc.go", decl: "gcStart", op: after, anchor: "gp.bubble = nil", text: "; simHold(); defer simRelease()"},
@@ -82,9 +82,9 @@ var edits = slices.Concat([]edit{
 	{file: "internal/runtime/maps/runtime_fast64_swiss.go", decl: "runtime_mapassign_fast64ptr", to: 25, op: atEntry, text: "simNumber(key)"},
 	{file: "internal/runtime/maps/runtime_fast32.go", decl: "runtime_mapassign_fast32ptr", from: 26, op: atEntry, text: "simNumber(key)"},
 	{file: "internal/runtime/maps/runtime_fast32_swiss.go", decl: "runtime_mapassign_fast32ptr", to: 25, op: atEntry, text: "simNumber(key)"},
-	{file: "runtime/mheap.go", decl: "mspan", op: addField, text: "sim *simTable"},
-	{file: "runtime/mgcsweep.go", decl: "(*sweepLocked).sweep", op: before, anchor: "s.allocBits = s.gcmarkBits", text: "simSweep(s); "},
-	{file: "runtime/mheap.go", decl: "(*mheap).freeSpanLocked", op: atEntry, text: "if s.sim != nil { simTableFreed(s) }"},
+	{file: "runtime/mheap.go", decl: "mspan", op: addField, text: "sim, simIDs *simTable"},
+	{file: "runtime/mgcsweep.go", decl: "(*sweepLocked).sweep", op: before, anchor: "s.allocBits = s.gcmarkBits", text: "simSweep(s, s.sim); simSweep(s, s.simIDs); "},
+	{file: "runtime/mheap.go", decl: "(*mheap).freeSpanLocked", op: atEntry, text: "simTableFreed(&s.sim); simTableFreed(&s.simIDs)"},
 
 	// Time is the world's, and timers belong to the node that set them.
 	{file: "runtime/sema.go", decl: "internal_sync_nanotime", op: atEntry, text: "if gp := getg(); simWorldOf(gp) != nil { return gp.bubble.now }"},
@@ -307,7 +307,7 @@ var edits = slices.Concat([]edit{
 	{file: "runtime/traceback.go", decl: "goroutineheader", op: replace, anchor: `print("goroutine ", gp.goid)`, text: `print("goroutine ", simGoid(gp))`},
 	{file: "runtime/traceback.go", decl: "goroutineheader", op: replace, anchor: "bubble := gp.bubble; bubble != nil {", text: "bubble := gp.bubble; bubble != nil && !bubble.sim.on {"},
 	{file: "runtime/proc.go", decl: "newproc1", op: replace, anchor: "newg.parentGoid = callergp.goid", text: "newg.parentGoid = simGoid(callergp)"},
-}, mapPoints(), tinyEdits(), systemEdits(), testingEdits(), originEdits())
+}, mapPoints(), tinyEdits(), systemEdits(), testingEdits(), originEdits(), journalEdits())
 
 // tinyEdits keep the small objects of a world from sharing their memory. Otherwise it would depend
 // on its neighbours whether an object is collected.

@@ -66,6 +66,9 @@ func simBranch() {
 		}
 		return
 	}
+	if j := w.journal; j != nil && gp.sim.hold == 0 {
+		j.add(gp, simNoteBranch, 0, 0, j.stackOf(gp, gp.stack.hi-getfp()))
+	}
 	mask := uint64(len(b.counts) - 1)
 	at := (uint64(pc) ^ uint64(group)<<32) * simGolden >> 40 & mask
 	for b.counts[at].pc != 0 && (b.counts[at].pc != pc || b.counts[at].group != group) {

@@ -33,9 +33,9 @@ var simTables struct {
 	free [32]*simTable // of 1<<i entries
 }
 
-// simTableOf returns the table of a span, which it makes if there is none, and an object's place in
+// simTableOf returns a table of a span, which it makes if there is none, and an object's place in
 // it. The tiny objects that share 16 bytes are told apart by their addresses.
-func simTableOf(s *mspan, p uintptr) (t *simTable, i, offset uintptr) {
+func simTableOf(s *mspan, table **simTable, p uintptr) (t *simTable, i, offset uintptr) {
 	entries := uintptr(s.nelems)
 	if s.spanclass == tinySpanClass {
 		i = p - s.base()
@@ -44,7 +44,7 @@ func simTableOf(s *mspan, p uintptr) (t *simTable, i, offset uintptr) {
 		i = s.objIndex(p)
 		offset = p - s.base() - i*s.elemsize
 	}
-	if t := (*simTable)(atomic.Loadp(unsafe.Pointer(&s.sim))); t != nil {
+	if t := (*simTable)(atomic.Loadp(unsafe.Pointer(table))); t != nil {
 		return t, i, offset
 	}
 	class := 0
@@ -64,9 +64,9 @@ func simTableOf(s *mspan, p uintptr) (t *simTable, i, offset uintptr) {
 		}
 		memclrNoHeapPointers(unsafe.Pointer(t.at(0)), t.entries*8)
 		t.next = nil
-		if !atomic.Casp1((*unsafe.Pointer)(unsafe.Pointer(&s.sim)), nil, unsafe.Pointer(t)) {
+		if !atomic.Casp1((*unsafe.Pointer)(unsafe.Pointer(table)), nil, unsafe.Pointer(t)) {
 			t.put(class) // another thread was quicker
-			t = s.sim
+			t = *table
 		}
 	})
 	return t, i, offset
@@ -80,8 +80,7 @@ func (t *simTable) put(class int) {
 }
 
 // simSweep takes the numbers of dead objects away. The sweeper calls it when it knows which those are.
-func simSweep(s *mspan) {
-	t := s.sim
+func simSweep(s *mspan, t *simTable) {
 	if t == nil {
 		return
 	}
@@ -104,10 +103,13 @@ func (s *mspan) simMarked(i uintptr) bool {
 	return *bytep&mask != 0
 }
 
-// simTableFreed gives back the table of a span that is freed.
-func simTableFreed(s *mspan) {
-	t := s.sim
-	s.sim = nil
+// simTableFreed gives back a table of a span that is freed, if it has one.
+func simTableFreed(table **simTable) {
+	t := *table
+	if t == nil {
+		return
+	}
+	*table = nil
 	class := 0
 	for 1<<class < t.entries {
 		class++
@@ -140,7 +142,7 @@ func maps_simNumber(p unsafe.Pointer) uint64 {
 		}
 		return w.numberOf(gp, p)
 	}
-	t, i, offset := simTableOf(s, uintptr(p))
+	t, i, offset := simTableOf(s, &s.sim, uintptr(p))
 	entry := t.at(i)
 	v := atomic.Load64(entry)
 	if v == 0 {

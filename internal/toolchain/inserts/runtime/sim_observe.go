@@ -28,6 +28,7 @@ type simVisit struct {
 type simDelay struct {
 	until   int64 // the limit
 	wakeups int32 // how often the others may wake up from waiting for time
+	drawn   bool  // the schedule asks for it, and no fault
 }
 
 // A simHolding describes the latest hold. While that lasts, its goroutine is simWork.late.
@@ -57,7 +58,7 @@ func simObserve(o simObserver) {
 	w.observer = o
 	for i := range w.groups {
 		for gp := w.groups[i].first.ptr(); gp != nil; gp = gp.sim.next.ptr() {
-			gp.sim.observed = o.point != nil
+			gp.sim.observed = o.point != nil || w.journal != nil
 		}
 	}
 }
@@ -92,13 +93,23 @@ func (w *simWorld) visit(gp *g, call func(simVisit)) {
 // observePoint asks the observer at a scheduling point, and reports whether gp was held there. One
 // goroutine is late at a time, so a hold lets the previous one go on.
 func (w *simWorld) observePoint(gp *g) bool {
-	if !w.observes(gp) {
+	if w.observer.point == nil || !w.observes(gp) {
 		return false
 	}
 	var delay simDelay
 	w.visit(gp, func(v simVisit) { delay = w.observer.point(v) })
 	if delay.until == 0 {
 		return false
+	}
+	if w.journal != nil {
+		simNoteUse(simNoteYield, 0, 0)
+	}
+	if delay.drawn && w.preemptions != nil && w.decideTurn(gp) {
+		mcall(simPoint_m) // only begins its next turn
+		return true
+	}
+	if !delay.drawn && w.journal != nil {
+		w.journal.focusOn(gp)
 	}
 	k := &w.work
 	if k.exact {

@@ -88,28 +88,31 @@ func simPointSlow(gp *g) {
 		}
 		return
 	}
+	what, how, yields := gp.sim.what, gp.sim.how, true
 	if gp.sim.observed {
-		held := w.observePoint(gp)
-		if held || gp.sim.points >= 0 {
-			return
+		if w.journal != nil && how == simGive {
+			simNoteUse(simNoteUnlock, 0, what)
 		}
+		held := w.observePoint(gp)
+		yields = !held && gp.sim.points < 0
 		mp = gp.m // the observer may have been preempted, and gone on in another thread
 	}
-	if w.steer != nil && mp.locks == 0 && mp.mallocing == 0 && mp.preemptoff == "" {
-		w.simSteered(gp)
-		return
-	}
-	if mp.locks != 0 || mp.mallocing != 0 || mp.preemptoff != "" {
-		if gp.sim.how == simStore {
-			w.touch(gp, simChange, gp.sim.what) // the first Store of an atomic.Value
+	switch {
+	case !yields:
+	case mp.locks != 0 || mp.mallocing != 0 || mp.preemptoff != "":
+		if how == simStore {
+			w.touch(gp, simChange, what) // the first Store of an atomic.Value
 		}
 		gp.sim.points = 0 // at the next point
-		return
+	case w.steer != nil:
+		w.simSteered(gp)
+	case w.empty() && w.retain(gp):
+	default:
+		mcall(simPoint_m)
 	}
-	if w.empty() && w.retain(gp) {
-		return
+	if w.journal != nil {
+		simNotePoint(what, how)
 	}
-	mcall(simPoint_m)
 }
 
 // simPoint_m is simPoint's continuation on g0.

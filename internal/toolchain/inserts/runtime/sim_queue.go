@@ -70,6 +70,11 @@ func (w *simWorld) push(gp *g) {
 	grp.ready++
 	e := simEntry{arrival: w.order, gp: gp.guintptr()}
 	w.order++
+	if w.preemptions != nil && w.decideTurn(gp) {
+		e.prio = simArrives
+		w.insert(e)
+		return
+	}
 	e.prio = simMix(gp.sim.key ^ w.luck ^ uint64(gp.sim.epoch+1)*simGolden)
 	if w.strategy.order != simByChance {
 		e.prio = w.priority(gp, e.prio)
@@ -143,6 +148,10 @@ func (w *simWorld) closeGap() {
 // on, it waits aside until another goroutine of its group is picked, if there is one in the queue.
 // Other groups don't count: what they do must not change the order within this one.
 func (w *simWorld) yield(gp *g) {
+	if w.preemptions != nil && w.decideTurn(gp) && !w.groups[gp.sim.group].frozen {
+		w.goOn(gp)
+		return
+	}
 	if grp := &w.groups[gp.sim.group]; w.strategy.passOn && grp.ready > 0 {
 		grp.aside.set(gp)
 		return

@@ -45,6 +45,9 @@ type simConfig struct {
 	maxObject uint64 // see simWorld
 	branches  *simBranches
 	observer  simObserver
+
+	journal     *simJournal
+	preemptions *simPreemptions
 }
 
 // A simResult tells how a world ended. Keep in sync with internal/kernel.
@@ -111,6 +114,7 @@ func simNew(c *simConfig) unsafe.Pointer {
 	w.note = c.note
 	w.branches = c.branches
 	w.observer = c.observer
+	w.journal, w.preemptions = c.journal, c.preemptions
 	w.hash = simMix(c.seed)
 	w.log = simLog{on: c.record, steps: c.steps[:0], stacks: c.stacks[:0], expect: c.expect}
 	w.groups = append(make([]simGroup, 0, 8), simGroup{past: new(uint64)})
@@ -195,7 +199,7 @@ func simEnd(p unsafe.Pointer) {
 	w.numbers = simNumbers{}
 	w.pinned, w.weak = nil, nil
 	w.log, w.branches = simLog{}, nil
-	w.observer = simObserver{}
+	w.observer, w.journal, w.preemptions = simObserver{}, nil, nil
 	// A channel or timer that outlives the world points to b, so b must not lead to anything large.
 	w.value, w.onPanic, w.begun, w.gobTypes = nil, nil, nil, nil
 	for i := range w.groups {

@@ -19,6 +19,9 @@ func simSpawned(newg *g) bool {
 	if gp := getg().m.curg; gp != nil {
 		gp.simWorked = true
 		gp.sim.starts()
+		if j := w.journal; j != nil && gp.bubble == newg.bubble {
+			j.add(gp, simNoteStart, 0, newg.sim.num, j.stackOf(gp, gp.stack.hi-gp.sched.bp))
+		}
 	}
 	w.push(newg)
 	w.idled = false
@@ -66,7 +69,7 @@ func simChildKey(gp *g) uint64 {
 func (w *simWorld) adopt(newg *g) {
 	w.created++
 	newg.sim.num, newg.simID = w.created, w.created
-	newg.sim.observed = w.observer.point != nil
+	newg.sim.observed = w.observer.point != nil || w.journal != nil
 	w.live++
 	if cap(w.heap) < w.live {
 		heap := make([]simEntry, len(w.heap), 2*w.live)
@@ -193,6 +196,9 @@ func simPark(gp *g) *simWorld {
 	if gp.sim.hold > 0 && gp.sim.apart == 0 {
 		throw("terrella: a goroutine waits while it has promised to keep its turn")
 	}
+	if w.journal != nil {
+		w.noteStop(gp, simNoteBlock)
+	}
 	w.news++
 	w.left(gp)
 	w.raceLeft(gp)
@@ -271,6 +277,9 @@ func simExit(gp *g) *simWorld {
 		w.orphan(gp)
 	}
 	simNoteStack(gp)
+	if w.journal != nil {
+		w.journal.add(gp, simNoteExit, 0, 0, 0)
+	}
 	w.news++
 	w.left(gp)
 	w.live--
@@ -542,6 +551,9 @@ func simNextTimer(ts *timers) (when int64) {
 // simYield puts the current goroutine back into the queue and picks the next. It is
 // called on g0 once gp is runnable and dropped from its M.
 func simYield(w *simWorld, gp *g) {
+	if w.journal != nil && w.work.late.ptr() != gp { // observePoint notes a hold
+		w.noteStop(gp, simNoteYield)
+	}
 	w.left(gp)
 	w.raceLeft(gp)
 	if w.work.late.ptr() != gp { // else it is held
@@ -572,6 +584,7 @@ func simGosched(w *simWorld, gp *g, preempted bool) {
 			simNext(w)
 		}
 	}
+	gp.sim.givesWay()
 	simYield(w, gp)
 }
 

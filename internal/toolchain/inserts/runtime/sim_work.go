@@ -169,7 +169,7 @@ func (w *simWorld) retain(gp *g) bool {
 func (w *simWorld) delay(b *synctestBubble, gp *g) bool {
 	k := &w.work
 	k.due = false
-	if gp.sim.late {
+	if gp.sim.late || gp.sim.prompt {
 		gp.sim.late = false
 		return false
 	}
@@ -224,7 +224,7 @@ func (k *simWork) oversleeps(b *synctestBubble, gp *g) bool {
 	if gp.sim.num != k.waking.num {
 		return false
 	}
-	if k.waking.turns--; k.waking.turns > 0 || k.late != 0 {
+	if k.waking.turns--; k.waking.turns > 0 || k.late != 0 || gp.sim.prompt {
 		return false
 	}
 	k.until = k.waking.until

@@ -90,6 +90,9 @@ type simWorld struct {
 
 	log      simLog
 	branches *simBranches // nil unless they are noted
+	journal  *simJournal  // nil unless the world is recorded
+
+	preemptions *simPreemptions // nil if the strategy decides on all turns
 
 	observer simObserver
 	work     simWork
@@ -146,23 +149,25 @@ type simG struct {
 	epoch         uint32 // times it was given the turn
 	drops         uint32 // simByRank: times it went behind all others
 	group         uint32 // index into simWorld.groups
-	observed      bool   // its world's observer sees each scheduling point
-	roused        bool   // was woken to take a lock, and has not run since
-	handed        bool   // hands a mutex over, and is still in its Unlock
-	kept          bool   // parked without giving up the turn
-	worldTime     bool   // package time shows the world's time, not the node's
-	fatal         bool   // in a panic that ends it
-	foreign       bool   // waits for a sync.Cond that was made outside
-	walks         bool   // puts the keys of a map in order
-	late          bool   // is late, or was when it was last picked
-	nests         bool   // yields with one lock held, before it takes another; see simNesting
-	steered       bool   // its world is
-	initializes   bool   // runs the init functions of its process
-	measures      bool   // see syscall_simAsks
-	answering     bool   // is in a system call of a simulated machine
-	workedBefore  bool   // g.simWorked when the stretch without marks began
-	inFile        uint8  // see poll_simEnter
-	callFrom      int32  // see simBeginCall
+	decided       uint32 // the turn of which prompt tells; see decideTurn
+	prompt        bool
+	observed      bool  // its world's observer or journal sees each scheduling point
+	roused        bool  // was woken to take a lock, and has not run since
+	handed        bool  // hands a mutex over, and is still in its Unlock
+	kept          bool  // parked without giving up the turn
+	worldTime     bool  // package time shows the world's time, not the node's
+	fatal         bool  // in a panic that ends it
+	foreign       bool  // waits for a sync.Cond that was made outside
+	walks         bool  // puts the keys of a map in order
+	late          bool  // is late, or was when it was last picked
+	nests         bool  // yields with one lock held, before it takes another; see simNesting
+	steered       bool  // its world is
+	initializes   bool  // runs the init functions of its process
+	measures      bool  // see syscall_simAsks
+	answering     bool  // is in a system call of a simulated machine
+	workedBefore  bool  // g.simWorked when the stretch without marks began
+	inFile        uint8 // see poll_simEnter
+	callFrom      int32 // see simBeginCall
 	loop          *simLoop
 	how           uint32 // what it is about to do, to what; see simPointAt
 	wantsHow      uint32 // what it is about to wait for; see waitsFirst
