@@ -11,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/base/secrets"
 	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
 	"github.com/terrella-go/terrella/internal/kernel"
@@ -68,6 +67,8 @@ type outcome struct {
 	shared   []string     // helper packages
 	asked    worker.Options
 	meter    *meter
+
+	preemptions *kernel.Preemptions // nil unless the schedule is minimized
 }
 
 // Run implements [runner.Program].
@@ -142,6 +143,7 @@ func (p *program) run(c plan.Case, h how) *outcome {
 		h.steered = &kernel.Schedule{Script: c.Script}
 	}
 	o := &outcome{input: c, world: w, shared: p.sharing.helpers, asked: h.Options, meter: p.newMeter(c.Seed)}
+	o.preemptions = preemptionsOf(c, h.ListTurns)
 	o.result = kernel.Run(kernel.Config{
 		Seed:      scheduleSeed(c),
 		Strategy:  strategy,
@@ -162,10 +164,12 @@ func (p *program) run(c plan.Case, h how) *outcome {
 		Sample:    o.meter.sampler(),
 		Record:    h.Steps,
 		Branches:  branches,
+		Journal:   w.recorder.Journal(h.Focus),
 		Compare:   h.Compare,
 		Redraw:    c.Redraw, RedrawFrom: c.RedrawFrom,
-		Dump:  true,
-		Ended: h.ended,
+		Preemptions: o.preemptions,
+		Dump:        true,
+		Ended:       h.ended,
 		Note: fmt.Sprintf("sim: %s crashed the process at seed 0x%x\nsim: to see it again: %s",
 			p.t.Name(), c.Seed, report.Command(p.t.Name(), &flags, c.Seed, "")),
 	}, func() {
@@ -283,17 +287,6 @@ func (p *program) warnOnce(subject, text string) {
 	}
 }
 
-func scheduleSeed(c plan.Case) uint64 {
-	if c.Luck == 0 {
-		return c.Seed
-	}
-	seed := prng.Seed(c.Seed).Name("luck").Num(c.Luck).Uint64()
-	if prng.IsHolding(c.Seed) {
-		return prng.Holding(seed)
-	}
-	return seed
-}
-
 // report returns what the runner needs to know of a world.
 func (o *outcome) report() *pool.Outcome {
 	w := o.world
@@ -361,6 +354,7 @@ func (o *outcome) report() *pool.Outcome {
 			out.Operations = w.work.times(w, out.Elapsed)
 		}
 	}
+	out.Turns = turnsPutOff(o.preemptions)
 	if o.asked.Window != "" {
 		out.Window = w.injector.Window()
 	}
@@ -464,8 +458,7 @@ func (o *outcome) trace(m trace.Meta) *trace.Run {
 	if f := o.failure; f != nil && f.stack != nil {
 		panicked = f.at
 	}
-	// Any other run is only compared with one that fails.
-	if w.recorder != nil && (o.failure != nil || o.input.Until == 0 || w.serial.begun) {
+	if w.recorder != nil {
 		for _, c := range w.containers.All() {
 			w.recorder.AddChanges(run, w.nodes.Named(c.Name), c.ChangeLogs())
 		}

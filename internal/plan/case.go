@@ -23,6 +23,8 @@ type Case struct {
 	// Script, if it is not empty, says which goroutines run in the first steps, by their numbers.
 	// Luck and FIFO go before it.
 	Script []uint32
+	// Narrowed is what [Case.WithPreemptions] sets. Read it through [Case.Preemptions].
+	Narrowed *narrowed `json:",omitempty"`
 	// Given tells that Faults are the faults; without it they are drawn.
 	Given  bool
 	Faults []faults.Fault

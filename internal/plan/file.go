@@ -108,6 +108,8 @@ type Plan struct {
 	// Script are the numbers of the goroutines that run, step by step: a schedule that
 	// sim.Exhaustive has found.
 	Script []uint32 `json:"script,omitempty"`
+	// Preemptions, if there are any, are the only ones that the schedule has.
+	Preemptions *Preemptions `json:"preemptions,omitempty"`
 	// Redraw, if it is not 0, draws the schedule anew from step RedrawFrom on.
 	Redraw     Number `json:"redraw,omitempty"`
 	RedrawFrom uint64 `json:"redraw_from,omitempty"`
@@ -240,7 +242,7 @@ func (d *Duration) UnmarshalText(text []byte) error {
 // PlanOf returns a case as a file has it.
 func PlanOf(c Case) Plan {
 	p := Plan{Seed: Number(c.Seed), Luck: Number(c.Luck), Script: c.Script, Images: c.Images, Scenario: c.Scenario}
-	p.Redraw, p.RedrawFrom = Number(c.Redraw), c.RedrawFrom
+	p.Redraw, p.RedrawFrom, p.Preemptions = Number(c.Redraw), c.RedrawFrom, c.Preemptions()
 	if c.FIFO {
 		p.Schedule = "fifo"
 	}
@@ -281,6 +283,9 @@ func (p *Plan) Case() (Case, error) {
 		return c, fmt.Errorf("plan.operations has %d operations; the limit is %d", len(*p.Operations), maxOperations)
 	}
 	c.Redraw, c.RedrawFrom = uint64(p.Redraw), p.RedrawFrom
+	if p.Preemptions != nil {
+		c = c.WithPreemptions(*p.Preemptions)
+	}
 	switch p.Schedule {
 	case "", "random":
 	case "fifo":

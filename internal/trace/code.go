@@ -16,6 +16,8 @@ type Code struct {
 	Errors []FailedCall `json:"errors,omitempty"`
 	// Crashes has the goroutines that each crash has killed, by the number of its event.
 	Crashes map[uint64][]Goroutine `json:"crashes,omitempty"`
+	// Journal is nil in a run that passes, unless that is the twin of a race.
+	Journal *Journal `json:"journal,omitempty"`
 	// Missing says what the nodes that have failed to start have looked for in vain.
 	Missing string `json:"missing,omitempty"`
 	// Left are the goroutines at the failure, or at the end of a run that passes. End is that time.
@@ -45,6 +47,11 @@ type Branch struct {
 	Entry bool `json:"entry,omitempty"`
 	// Fails says that it returns an error.
 	Fails bool `json:"fails,omitempty"`
+	// Catches says that its condition has found an error, and Call is the one that has returned it, if that is known.
+	// Passes says that it hands that error on.
+	Catches bool   `json:"catches,omitempty"`
+	Passes  bool   `json:"passes,omitempty"`
+	Call    string `json:"call,omitempty"`
 	// Tests are the names of the fields that its condition reads.
 	Tests []string `json:"tests,omitempty"`
 	// Times is how often the process has taken it in the whole run. It is set only at the first time.

@@ -16,6 +16,11 @@ type Options struct {
 	Brief bool `json:"brief,omitempty"`
 	// Record keeps all events, for a trace.
 	Record bool `json:"record,omitempty"`
+	// Focus, if it is not 0, has a recorded twin keep the same part of its journal as the failing run;
+	// see trace.Journal.
+	Focus uint64 `json:"focus,omitempty"`
+	// ListTurns asks for up to so many Outcome.Turns, of a case with preemptions.
+	ListTurns int `json:"turns,omitempty"`
 	// EnforceLimits fails a world with faults that the storms of the test could not have drawn.
 	EnforceLimits bool `json:"within,omitempty"`
 	// Check looks whether the program could have drawn the values and the faults that it is given.

@@ -124,9 +124,12 @@ var rules = []rule{
 		"it returns findings, and lays out no report"},
 	{"internal/explain/follow", readsFlow + "base/outside base/shell base/source explain/changes explain/detect " +
 		"explain/hang explain/paths", "it reads what was recorded, and no story"},
+	{"internal/explain/datadiff", readsFlow + "base/source explain/changes", "it compares the logs of two runs"},
+	{"internal/explain/interleave", "base/source trace", "it reads the journals of two runs, and no events"},
 	{"internal/explain/hang", "trace", "a world asks it too, when a property does not come true"},
 	{"internal/explain/story", "base/outside base/source trace explain/action explain/follow explain/hang " +
-		"explain/database explain/writers", "it tells what was recorded, whoever recorded it"},
+		"explain/database explain/writers explain/datadiff explain/interleave explain/match explain/flow",
+		"it tells what was recorded, whoever recorded it"},
 	{"internal/viewer", "base/outside trace explain/follow explain/story", "it shows what was recorded, whoever recorded it"},
 	{"internal/search", "base/prng faults plan samebug search/pool worker", "it serves both tests and campaigns"},
 	{"internal/search/sweep", "base/prng base/source faults plan search/pool worker", "it is given a pool"},

@@ -2,7 +2,6 @@ package action
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"sort"
 	"strings"
@@ -79,9 +78,6 @@ func (all attached) get(keys ...string) []byte {
 	return nil
 }
 
-// logged matches what package log writes before a line.
-var logged = regexp.MustCompile(`^\d{4}/\d\d/\d\d \d\d:\d\d:\d\d(\.\d+)? `)
-
 func (r *reader) read(e *trace.Event, with attached) {
 	switch e.Kind {
 	case trace.Start, trace.Restart, trace.Exit, trace.Crash:
@@ -107,7 +103,7 @@ func (r *reader) read(e *trace.Event, with attached) {
 			a.Result = cmp.Or(e.Attr("error").Text, e.Attr("outcome").Text)
 		}
 	case trace.LogLine:
-		line := logged.ReplaceAllString(e.Subject, "")
+		line := messageOf(e.Subject)
 		a := r.add(e, Log, e.Place, line)
 		a.Fields = []trace.Field{{Name: "line", Value: line}}
 		if m := r.said[e.Number]; m != nil {

@@ -103,6 +103,9 @@ func logText(it *flow.Item, value match.Pattern) string {
 	if event := it.Fact("event"); it.Fact("leader") != "" && (event == "election" || event == "truncation") {
 		return it.Fact("msg") // The fake of Kafka words these events for reports.
 	}
+	if it.Facts != nil { // A structured line begins with its time, but its text begins with its message.
+		return phrase.Shorten(it.Text, phrase.Width)
+	}
 	line := it.Fields[0].Value
 	if short := phrase.Shorten(line, phrase.Width); value.In(short) {
 		return short // Unlike an excerpt, this keeps the end of the line, which often has the reason for an error.

@@ -17,7 +17,7 @@ import (
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
-// A Hang is a chain of goroutines, each of which waits for the next. The first has a call of the user's own code.
+// A Hang is a chain of goroutines, each of which waits for the next.
 type Hang struct {
 	Chain []*trace.Goroutine
 	// Certain says that the end of the chain shows why nothing will wake it. Other goroutines may only be idle.
@@ -31,12 +31,17 @@ const (
 	together = 200 * time.Millisecond
 )
 
-// Find returns the hangs of the goroutines that have waited since a time or longer. Certain ones come first, and then
-// the oldest. No two begin at the same line of one node.
-func Find(all []trace.Goroutine, since time.Duration) (hangs []Hang) {
+// Find returns the hangs of the goroutines that have waited since a time or longer, in a call of the user's own code.
+// Certain ones come first, and then the oldest. No two begin at the same line of one node.
+func Find(all []trace.Goroutine, since time.Duration) []Hang {
+	return slices.DeleteFunc(FindAll(all, since), func(h Hang) bool { return h.Chain[0].Own().Place == "" })
+}
+
+// FindAll also returns those of the goroutines that libraries have started.
+func FindAll(all []trace.Goroutine, since time.Duration) (hangs []Hang) {
 	for i := range all {
 		g := &all[i]
-		if g.Own().Place == "" || g.Since > since || !blocked(g) {
+		if len(g.Frames) == 0 || g.Since > since || !blocked(g) {
 			continue
 		}
 		h := Hang{Chain: []*trace.Goroutine{g}}
@@ -54,7 +59,8 @@ func Find(all []trace.Goroutine, since time.Duration) (hangs []Hang) {
 	})
 	seen := make(map[[2]string]bool)
 	return slices.DeleteFunc(hangs, func(h Hang) bool {
-		key := [2]string{h.Chain[0].Node, h.Chain[0].Own().Place}
+		g := h.Chain[0]
+		key := [2]string{g.Node, cmp.Or(g.Own().Place, g.Frames[0].Place)}
 		defer func() { seen[key] = true }()
 		return seen[key]
 	})
@@ -98,6 +104,15 @@ func (h Hang) proven(since time.Duration) bool {
 	return dead(last) || last.Orphaned || len(h.Chain) > 1 && last.Since <= since && blocked(last)
 }
 
+// waitsByState puts Go's own words for a wait into a sentence.
+var waitsByState = map[string]string{
+	"chan receive":        "waits to receive from a channel",
+	"chan send":           "waits to send on a channel",
+	"select":              "waits in a select statement",
+	"sync.Cond.Wait":      "waits for a sync.Cond",
+	"sync.WaitGroup.Wait": "waits for a WaitGroup",
+}
+
 // Line says what a goroutine of a chain waits for. Its subject is the goroutine.
 func Line(g *trace.Goroutine) string {
 	s := g.Socket
@@ -111,13 +126,13 @@ func Line(g *trace.Goroutine) string {
 	case g.Holder != 0:
 		return "waits for a lock"
 	case s == nil:
-		return "waits [" + g.State + "]"
+		return cmp.Or(waitsByState[g.State], "waits ["+g.State+"]")
 	}
 	text := "waits for data from " + s.Peer
 	if s.Writes {
 		text = "waits for " + s.Peer + " to take its data"
 	} else if s.Asked && s.Dialled {
-		text = "waits for an answer from " + s.Peer
+		text = "waits for a response from " + s.Peer
 	}
 	if !s.Deadline {
 		text += ", with no deadline"

@@ -4,37 +4,48 @@ package story
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
 // The room for code.
 const (
 	mostBranches    = 8
-	mostBesideTrail = 5 // instead, if a value is followed
+	mostBesideTrail = 5 // instead, beside the path of a value, a stuck worker or an interleaving
 	mostGoroutines  = 2
 	mostLastSteps   = 2 // of each of them
 )
 
-// code returns what the program did around some events, in order. It also says in a sentence what hangs.
-func (t *teller) code(told []Event, followed bool) (events []Event, stuck string) {
-	decisions := t.decisions()
-	usual, unusual := t.subtractBranches(decisions)
+// compareBranches notes what the program has decided, and which of that only this run has.
+func (t *teller) compareBranches() {
+	t.decided = t.decisions()
+	t.usual, t.unusual = t.subtractBranches(t.decided)
 	if differsFromSerial(t.Run) {
-		unusual = slices.DeleteFunc(unusual, t.inRestartedLibrary)
+		t.unusual = slices.DeleteFunc(t.unusual, t.inRestartedLibrary)
 	}
-	events, stuck, waiting := t.hangs()
-	ended, gone := t.ended(unusual)
-	events = slices.Concat(events, ended, t.cutOff(told, usual))
+	t.errors = t.errorPaths()
+}
+
+// code returns what the program did around the events of a story. The last steps of stuck workers are the first to
+// get room.
+func (t *teller) code(s *Story, workers []stuckWorker) []Event {
+	told, followed := s.Events, s.Followed != nil
+	unusual := slices.DeleteFunc(t.foldErrors(t.unusual), func(b *trace.Branch) bool { return t.isBystander(b.Node) })
+	var stuck []uint64
+	for _, w := range workers {
+		stuck = append(stuck, w.goroutines...)
+	}
 	var chosen []*trace.Branch
-	for _, g := range slices.Concat(gone, waiting) {
+	for _, g := range stuck {
 		chosen = addBranches(chosen, lastOf(takenBy(unusual, g), mostLastSteps))
 	}
 	for _, g := range t.Run.Code.Left {
-		if g.Orphaned && slices.Contains(waiting, g.Number) { // one of its last steps has left the lock behind
-			chosen = addBranches(chosen, lastOf(takenBy(decisions, g.Holder), mostLastSteps))
+		if g.Orphaned && slices.Contains(stuck, g.Number) { // one of its last steps has left the lock behind
+			chosen = addBranches(chosen, lastOf(takenBy(t.decided, g.Holder), mostLastSteps))
 		}
 	}
 	chosen, room := addBranches(chosen, t.inTurns(unusual)), mostBranches
@@ -42,22 +53,27 @@ func (t *teller) code(told []Event, followed bool) (events []Event, stuck string
 	case followed:
 		isCheck := func(b *trace.Branch) bool { return b.Fails && !outsideTests(b) }
 		chosen, room = slices.DeleteFunc(chosen, isCheck), mostBesideTrail
-	case !differs && stuck == "" && !slices.ContainsFunc(chosen, outsideTests):
-		chosen = addBranches(chosen, t.lastSteps(told, decisions))
+	case workers != nil, s.Interleaving != nil:
+		room = mostBesideTrail
+	case differs:
+	case !slices.ContainsFunc(chosen, outsideTests):
+		chosen = addBranches(chosen, t.lastSteps(told, t.decided))
 	}
-	if chosen = chosen[:min(len(chosen), room)]; !followed {
+	chosen = chosen[:min(len(chosen), room)]
+	events := t.cutOff(told, t.usual)
+	if !followed {
 		events = append(events, t.assignments(chosen)...)
 	}
-	events = append(events, t.tellBranches(chosen, unusual)...)
-	slices.SortStableFunc(events, func(a, b Event) int { return cmp.Compare(a.At, b.At) })
-	return events, stuck
+	return append(events, t.tellBranches(chosen)...)
 }
 
 func takenBy(all []*trace.Branch, goroutine uint64) []*trace.Branch {
 	return slices.DeleteFunc(slices.Clone(all), func(b *trace.Branch) bool { return b.Goroutine != goroutine })
 }
 
-func outsideTests(b *trace.Branch) bool { return !strings.Contains(b.Place, "_test.go:") }
+func outsideTests(b *trace.Branch) bool { return !inTest(b.Place) }
+
+func inTest(place string) bool { return strings.Contains(place, "_test.go:") }
 
 // addBranches adds those whose places are new.
 func addBranches(all, more []*trace.Branch) []*trace.Branch {
@@ -123,7 +139,7 @@ func (t *teller) subtractBranches(decisions []*trace.Branch) (usual map[string]b
 	}
 	return usual, slices.DeleteFunc(slices.Clone(decisions), func(b *trace.Branch) bool {
 		// All branches of a function are new if only this run calls it. In a library, its caller tells more.
-		return b.At < t.fork || usual[b.Place] || !usual[b.Func] && !b.Own && !b.Fails
+		return b.At < t.fork || usual[b.Place] || !usual[b.Func] && !b.Own && !b.Fails && !b.Catches
 	})
 }
 
@@ -143,20 +159,20 @@ func (t *teller) inTurns(unusual []*trace.Branch) (order []*trace.Branch) {
 	}
 	for n := 2; n <= mostBranches; n++ {
 		for _, own := range alternating(groups) {
-			order = addBranches(order, append(slices.Clip(fromBothEnds(own, n)), originOfError(own)...))
+			order = addBranches(order, append(slices.Clip(fromBothEnds(own, n)), t.lastError(own)...))
 		}
 	}
 	return order
 }
 
-// originOfError returns the branch, if there is one, from which the last error of a goroutine has come up the stack.
-func originOfError(taken []*trace.Branch) (origin []*trace.Branch) {
+// lastError returns the branch, if there is one, at which the last error of a goroutine has begun.
+func (t *teller) lastError(taken []*trace.Branch) []*trace.Branch {
 	for _, b := range slices.Backward(taken) {
-		if b.Fails && !b.Past && (origin == nil || slices.Contains(b.Calls, origin[0].Func) && b.Func != origin[0].Func) {
-			origin = []*trace.Branch{b}
+		if t.errorFrom(b) != nil {
+			return []*trace.Branch{b}
 		}
 	}
-	return origin
+	return nil
 }
 
 // alternating returns the last item, the first, the last but one, and so on.
@@ -197,32 +213,45 @@ func (t *teller) lastSteps(told []Event, decisions []*trace.Branch) []*trace.Bra
 
 // tellBranches returns some branches as events, in the order of the run. It adds the first error that the user's
 // code ignores.
-func (t *teller) tellBranches(chosen, unusual []*trace.Branch) (events []Event) {
-	callers, hasIgnored := make(map[uint64]string), false
+func (t *teller) tellBranches(chosen []*trace.Branch) (events []Event) {
+	for _, p := range t.errors {
+		if b := p.last; b.Ignored != nil && (b.Own || b.Ignored.Place == b.Caller) {
+			chosen = append(slices.Clip(chosen), p.origin)
+			break
+		}
+	}
+	callers := make(map[uint64]string)
 	for i := range t.Run.Code.Branches {
 		b := &t.Run.Code.Branches[i]
-		e := Event{Kind: Branch, At: b.At, Node: b.Node, Place: b.Place, First: b.Next, Last: b.Next}
-		isUnusual := len(unusual) > 0 && unusual[0] == b
-		if isUnusual {
-			unusual = unusual[1:]
+		if !slices.Contains(chosen, b) {
+			continue
 		}
-		if slices.Contains(chosen, b) {
-			if e.Text = quoted(b); b.Caller != callers[b.Goroutine] {
-				e.Caller, callers[b.Goroutine] = b.Caller, b.Caller
-			}
-			if isUnusual && t.twin != nil {
-				e.Counts = &[2]int{timesOf(t.Run.Code, b.Place), timesOf(t.twinCode(), b.Place)}
-			}
-			events = append(events, e)
+		e := t.tellBranch(b)
+		if p := t.errorFrom(b); p != nil {
+			e = t.tellError(p)
 		}
-		if isUnusual && b.Ignored != nil && !hasIgnored && (b.Own || b.Ignored.Place == b.Caller) {
-			e.Text, hasIgnored = "ignores the error of `"+short(b.Ignored.Text, maxWords)+"`", true
-			e.Place, e.Caller, e.Counts = b.Ignored.Place, "", nil
-			events = append(events, e)
+		if b.Caller == callers[b.Goroutine] {
+			e.Caller = ""
 		}
+		events, callers[b.Goroutine] = append(events, e), b.Caller
 	}
 	return events
 }
+
+func (t *teller) tellBranch(b *trace.Branch) Event {
+	e := Event{Kind: Branch, At: b.At, Node: b.Node, Text: quoted(b), First: b.Next, Last: b.Next}
+	e.Place, e.Caller = b.Place, b.Caller
+	if b.Node == "" && len(b.Calls) > 0 {
+		e.Goroutine = fmt.Sprintf("%s (%d)", source.FuncName(b.Func), b.Goroutine)
+	}
+	if t.twin != nil && slices.Contains(t.unusual, b) {
+		e.Counts = &[2]int{timesOf(t.Run.Code, b.Place), timesOf(t.twinCode(), b.Place)}
+	}
+	return e
+}
+
+// code quotes a statement.
+func code(text string) string { return "`" + short(text, maxWords) + "`" }
 
 func timesOf(c *trace.Code, place string) (n int) {
 	for _, b := range c.Branches {
@@ -235,10 +264,10 @@ func timesOf(c *trace.Code, place string) (n int) {
 
 // quoted returns the code of a branch in one line.
 func quoted(b *trace.Branch) string {
-	lead, text := "`"+short(b.Lead, maxWords*3/2)+"`", "`"+short(b.Text, maxWords)+"`"
+	lead, text := "`"+short(b.Lead, maxWords*3/2)+"`", code(b.Text)
 	switch {
 	case b.Entry:
-		return "calls " + b.Func[strings.IndexByte(b.Func, '.')+1:]
+		return "enters " + source.FuncName(b.Func)
 	case b.Text == "":
 		return "takes " + lead + ", which does nothing"
 	case b.Past:

@@ -190,6 +190,7 @@ func (t *teller) differences() []Event {
 			return a.At == other.At && a.From == other.From && a.To == other.To && a.Verb == other.Verb
 		}
 		switch skipped := t.skipped(d); {
+		case t.isOfBystanders(d):
 		case d.kind == action.Process && (t.isByFault(d.first) || d.first.Until == 0 && t.machine(d.first.From, false).Client):
 		case d.kind == action.Process && t.Replicated(d.first.From) != nil: // see handovers
 		case slices.Contains(ofFiles, d.kind) && t.IsStandby(d.first.From, t.last): // it has the primary's by now
@@ -222,10 +223,17 @@ func (t *teller) differences() []Event {
 	return events
 }
 
-// missing tells an action that only the twin has.
+// missing tells an action of a class that the twin has more often.
 func (t *teller) missing(d *difference, a *action.Action) Event {
+	e := t.inTwin(a)
+	e.Counts = &d.counts
+	return e
+}
+
+// inTwin tells an action that only the twin has.
+func (t *teller) inTwin(a *action.Action) Event {
 	e := eventOf(a, t.twin.End)
-	e.Kind, e.Text, e.Counts, e.Wrong = Missing, onlyInTwin+e.Text, &d.counts, false
+	e.Kind, e.Text, e.Wrong = Missing, onlyInTwin+e.Text, false
 	e.First, e.Last = t.EventAt(e.At), t.EventAt(e.At)
 	return e
 }

@@ -39,7 +39,7 @@ func eventOf(a *action.Action, end time.Duration) Event {
 	case action.Rename:
 		e.Label, e.Result = path.Base(a.Field("from"))+" → "+path.Base(a.File), cmp.Or(a.Result, stateOf(a))
 	case action.Log:
-		e.Text = "logs: " + short(a.Text, maxWords)
+		e.Text = "logs: " + source.Shorten(a.Text, widestLog, widestLog/3)
 	case action.Error:
 		e.Text, e.Wrong = strings.TrimSpace(a.Verb+" "+a.File)+" fails", true
 	case action.Operation:
@@ -57,6 +57,9 @@ func eventOf(a *action.Action, end time.Duration) Event {
 
 // eventOf tells an action of the run that fails.
 func (t *teller) eventOf(a *action.Action) Event { return eventOf(a, t.End) }
+
+// widestLog is in characters. A line has its message at the beginning, and the reason of an error at the end.
+const widestLog = 130
 
 // slow is how long an answer may take before that is told.
 const slow = 500 * time.Millisecond

@@ -18,7 +18,11 @@ func (t *teller) assignments(readers []*trace.Branch) (events []Event) {
 	for _, reader := range readers {
 		b, a := t.lastAssignment(reader)
 		told := func(e Event) bool { return e.Place == a.Place }
-		if b == nil || b.Func == reader.Func || !outsideTests(reader) || slices.ContainsFunc(events, told) {
+		if b == nil || b.Func == reader.Func || reader.Catches {
+			continue
+		}
+		isSetUp := b.At < t.calm-slow && t.calm < t.failed.At // the twin has done the same
+		if isSetUp || !outsideTests(reader) || slices.ContainsFunc(events, told) {
 			continue
 		}
 		text := "changes the field " + a.Field + " by `" + short(a.Text, maxWords) + "`"

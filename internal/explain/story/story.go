@@ -4,7 +4,9 @@ import (
 	"encoding/json"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/explain/action"
 	"github.com/terrella-go/terrella/internal/explain/follow"
+	"github.com/terrella-go/terrella/internal/explain/interleave"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
@@ -24,6 +26,8 @@ type Story struct {
 	Contradiction string `json:"contradiction,omitempty"`
 	// Databases has sentences on what failovers, standbys, poolers and other transactions have to do with the failure.
 	Databases []string `json:"databases,omitempty"`
+	// Data has a sentence for each of the first few rows and keys that differ from those of the twin.
+	Data []string `json:"data,omitempty"`
 	// Missing says in a few lines what the nodes that have failed to start have looked for in vain.
 	Missing string `json:"missing,omitempty"`
 	// Twin says in a sentence with which run this one is compared, or that there is none.
@@ -34,6 +38,8 @@ type Story struct {
 	// that a crash cut off, and the waits that never ended. Stuck says in a sentence what hangs.
 	Code  []Event `json:"code,omitempty"`
 	Stuck string  `json:"stuck,omitempty"`
+	// Interleaving has the steps of the goroutines that race, or that have last used the object of a panic or a wait.
+	Interleaving *interleave.Table `json:"interleaving,omitempty"`
 	// Rows are those that differ from a serial order of the requests, and Serial has the statements that
 	// write them in such an order.
 	Rows   []trace.RowDifference `json:"rows,omitempty"`
@@ -86,6 +92,8 @@ type Event struct {
 	Also  []string      `json:"also,omitempty"`  // nodes that did the same at that time
 	Peer  string        `json:"peer,omitempty"`  // whom a request went to
 	Peers []string      `json:"peers,omitempty"` // others that got the same from it, in the stories of earlier releases
+	// Goroutine names the one that takes a branch outside of any node, by its function and its number.
+	Goroutine string `json:"goroutine,omitempty"`
 	// Nodes are those that a fault struck.
 	Nodes []string `json:"nodes,omitempty"`
 	// Text says what happened; its subject is the node. Result says what came of it. Label is the
@@ -113,6 +121,8 @@ type Event struct {
 	Last  uint64 `json:"last"`
 	// Between counts what happened since the event before, and is not told.
 	Between int `json:"between,omitempty"`
+
+	failedCall *action.Action // whose error its text has; may be nil
 }
 
 // A Kind is a kind of events of a story.

@@ -21,6 +21,8 @@ type Known struct {
 	Odds  []Odds
 	// Passing is the twin of the run, which is almost the same and passes. It may be nil.
 	Passing *trace.Run
+	// Unpreempted is the same run without its last preemption, if that passes. It is the twin if there are no faults.
+	Unpreempted *trace.Run
 	// Rescheduled says that the twin has the same plan and another schedule. StoppedAt is when the
 	// twin was stopped, or 0 if its test has run to its end.
 	Rescheduled bool
@@ -49,8 +51,14 @@ type teller struct {
 	// last is when the harm is done: at the failure, or when the last of the operations returns that contradict each other.
 	// The runs are compared until end, which is the same unless the twin ends sooner.
 	last, end time.Duration
-	// explained says that the transactions which have broken an invariant are the whole story.
-	explained bool
+
+	// decided are the branches that the program has chosen, and unusual those that only this run has. Usual has the
+	// places and the functions of the others.
+	decided, unusual []*trace.Branch
+	usual            map[string]bool
+	errors           []*errorPath
+	// involved has the nodes that have a part in the fault or in the data that differs. It is nil if that is not known.
+	involved map[string]bool
 }
 
 // Of tells the story of a run. It returns nil if the run did not fail.
@@ -72,30 +80,7 @@ func Of(run *trace.Run, known Known) *Story {
 	s.clients = clientNodes(run)
 	s.Headline, s.Message = short(headline(s.Message), maxHeadline), short(s.NameClients(s.Message), maxMessage)
 	t := newTeller(run, failed, known.Passing)
-	if !differsFromSerial(run) {
-		s.Followed = follow.Failure(t.History, t.twin)
-	}
-	account := database.Explain(t.History, t.last, s.Followed.BlamesFailover())
-	s.Databases, t.explained = account.Sentences, account.Transactions != nil
-	switch databases := slices.Concat(t.evidence(account), t.handovers()); {
-	case t.explained:
-		s.Followed, s.Events = nil, inOrder(slices.Concat(t.faults(), databases))
-	case differsFromSerial(run):
-		t.tellRows(s)
-	case s.Followed == nil:
-		read := slices.Concat(t.contradiction(), t.lastWriters())
-		s.Events = inOrder(slices.Concat(t.faults(), t.reordered(read), t.differences(), read, databases))
-	default:
-		s.Events = followed(s.Followed)
-		s.Code = slices.DeleteFunc(inOrder(slices.Concat(t.besideTrail(s.Followed), databases)), func(e Event) bool {
-			return slices.ContainsFunc(s.Events, e.same)
-		})
-	}
-	if run.Code != nil && !t.explained && (s.Rows == nil || t.twin != nil && t.wasInterrupted()) {
-		var code []Event
-		code, s.Stuck = t.code(s.Events, s.Followed != nil)
-		s.Code = merge(s.Code, code, func(e Event) (time.Duration, uint64) { return e.At, e.First })
-	}
+	t.tellEvents(s, known)
 	s.Events = append(s.Events, t.failure())
 	s.Contradiction, s.Twin, s.Machines = t.describeContradiction(), t.describeTwin(s, known), t.machines(s.Events)
 	if s.Count = len(run.Events); s.Count > 0 {
@@ -104,6 +89,66 @@ func Of(run *trace.Run, known Known) *Story {
 	}
 	return s
 }
+
+// tellEvents chooses what the timeline is about, and fills it in.
+func (t *teller) tellEvents(s *Story, known Known) {
+	if !differsFromSerial(t.Run) {
+		s.Followed = follow.Failure(t.History, t.twin)
+	}
+	account := database.Explain(t.History, t.last, s.Followed.BlamesFailover())
+	s.Databases = account.Sentences
+	databases := slices.Concat(t.evidence(account), t.handovers())
+	if account.Transactions != nil { // those that have broken an invariant are the whole story
+		s.Followed, s.Events = nil, inOrder(slices.Concat(t.faults(), databases))
+		return
+	}
+	workers := t.stuckWorkers(s.Followed)
+	if isQueued(s.Followed, workers) {
+		s.Followed = nil
+	}
+	switch {
+	case differsFromSerial(t.Run):
+		t.tellRows(s)
+	case s.Followed == nil:
+		read := slices.Concat(t.contradiction(), t.tellData(s, workers), t.lastWriters())
+		s.Events = inOrder(slices.Concat(t.faults(), t.reordered(read), t.overtaken(), t.differences(), read, databases))
+	default:
+		s.Events = followed(s.Followed)
+		s.Code = inOrder(slices.Concat(t.besideTrail(s.Followed), t.tellData(s, workers), databases))
+		s.Code = slices.DeleteFunc(s.Code, func(e Event) bool { return slices.ContainsFunc(s.Events, e.same) })
+	}
+	if t.Run.Code != nil {
+		t.tellCode(s, known, workers)
+	}
+}
+
+// tellCode adds what the goroutines did.
+func (t *teller) tellCode(s *Story, known Known, workers []stuckWorker) {
+	var code []Event
+	s.Interleaving, code = t.interleaving(known, workers)
+	switch {
+	case s.Interleaving != nil && s.Interleaving.Race && !t.hasFaults(): // the table says it all
+	case differsFromSerial(t.Run) && (t.twin == nil || !t.wasInterrupted()):
+	default:
+		code = append(code, t.code(s, workers)...)
+		for _, w := range workers {
+			if s.Interleaving != nil && w.node == "" {
+				continue // the table has its wait
+			}
+			s.Stuck = cmp.Or(s.Stuck, w.sentence)
+			for _, e := range w.events {
+				if !slices.ContainsFunc(slices.Concat(s.Events, code), e.same) {
+					code = append(code, e)
+				}
+			}
+		}
+	}
+	slices.SortStableFunc(code, func(a, b Event) int { return cmp.Compare(a.At, b.At) })
+	s.Events = withoutFoldedCalls(s.Events, code)
+	s.Code = merge(s.Code, code, func(e Event) (time.Duration, uint64) { return e.At, e.First })
+}
+
+func (t *teller) clock(at time.Duration) string { return clock(at, t.failed.At) }
 
 // failureOf returns the event at which a run has failed, or nil. It makes one up if no check has failed, as in a deadlock.
 func failureOf(run *trace.Run) *trace.Event {
@@ -139,6 +184,9 @@ func newTeller(run *trace.Run, failed *trace.Event, passing *trace.Run) *teller 
 		if passing.Code != nil {
 			t.end = min(t.last, passing.Code.End)
 		}
+	}
+	if run.Code != nil {
+		t.compareBranches()
 	}
 	return t
 }
@@ -219,12 +267,14 @@ func (t *teller) describeTwin(s *Story, known Known) string {
 	counted := slices.ContainsFunc(slices.Concat(s.Events, s.Code), func(e Event) bool { return e.Counts != nil })
 	passes := "A similar run passes"
 	switch faults := t.All(action.Fault); {
-	case s.Rows != nil, !counted && (s.Followed != nil || len(t.suspects()) > 0 || s.Stuck != "" || s.Databases != nil):
+	case differsFromSerial(t.Run), !counted && (s.hasFinding() || len(t.suspects()) > 0):
 		return ""
 	case t.twin == nil:
 		return "The evidence is thin: no passing run was found, so these lines only show what was new or came last."
 	case !counted:
 		return "The evidence is thin: comparing this run with a similar one that did not fail has singled out no step."
+	case known.Passing == known.Unpreempted:
+		passes = "The same run passes without its last preemption"
 	case known.Rescheduled:
 		passes = "The same run passes in another schedule"
 	case t.neededFault() >= 0:
@@ -239,6 +289,12 @@ func (t *teller) describeTwin(s *Story, known Known) string {
 		passes += ", at least until " + clock(known.StoppedAt, t.failed.At)
 	}
 	return passes + ". The counts compare this run with that one."
+}
+
+// hasFinding reports whether a story shows more than the differences from its twin.
+func (s *Story) hasFinding() bool {
+	hasSentence := s.Stuck != "" || s.Databases != nil || s.Data != nil
+	return hasSentence || s.Followed != nil || s.Interleaving != nil
 }
 
 // suspects returns the operations that a checker has found in contradiction: the last ones, if there are many.
@@ -321,7 +377,7 @@ func inOrder(all []Event) (events []Event) {
 
 func (e Event) same(other Event) bool {
 	return e.At == other.At && e.First == other.First && e.Kind == other.Kind &&
-		(e.Kind != Process || e.Text == other.Text)
+		(!slices.Contains([]Kind{Process, Branch, Wait}, e.Kind) || e.Text == other.Text)
 }
 
 // countBetween notes in each event how many actions since the one before are not told.

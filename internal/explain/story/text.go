@@ -25,6 +25,20 @@ const widestSentence = 110
 
 // Timeline returns the story as text, with one event in each line.
 func (s *Story) Timeline() string {
+	if s.Interleaving == nil {
+		return s.eventsText()
+	}
+	steps := s.Interleaving.Text(s.clock, outside.Line)
+	switch {
+	case len(s.Events)+len(s.Code) <= 1:
+		return steps
+	case s.Interleaving.Race:
+		return steps + "\n" + s.eventsText()
+	}
+	return s.eventsText() + "\n" + steps
+}
+
+func (s *Story) eventsText() string {
 	var above, below string
 	var rows, code []row
 	if t := s.Followed; t != nil {
@@ -41,8 +55,9 @@ func (s *Story) Timeline() string {
 		code = append(code, s.row(e))
 	}
 	var lines [][]string
-	for _, r := range merge(rows, code, func(r row) (time.Duration, uint64) { return r.at, r.event }) {
-		if lines = append(lines, r.cells); r.note != "" {
+	for _, r := range foldRepeats(merge(rows, code, func(r row) (time.Duration, uint64) { return r.at, r.event })) {
+		lines = append(lines, r.cells)
+		if r.note != "" {
 			lines = append(lines, []string{"", "", "", r.note, ""})
 		}
 	}
@@ -52,11 +67,29 @@ func (s *Story) Timeline() string {
 		}
 		lines = append(lines, s.row(e).cells)
 	}
-	for _, sentence := range s.Databases {
+	for _, sentence := range slices.Concat(s.Data, s.Databases) {
 		above += source.Wrap(outside.Line(sentence), widestSentence) + "\n"
 	}
 	above = paragraph(s.Contradiction) + paragraph(s.Stuck) + above + paragraph(s.Twin)
 	return above + source.Table(lines, outside.Line) + below + paragraph(s.Undecoded)
+}
+
+// foldRepeats keeps the first of three or more rows that differ only in their times. Two may be just what is wrong.
+func foldRepeats(rows []row) (folded []row) {
+	const fewest, what = 3, 3
+	for len(rows) > 0 {
+		first, n := rows[0], 1
+		for n < len(rows) && rows[n].note == first.note && slices.Equal(rows[n].cells[1:], first.cells[1:]) {
+			n++
+		}
+		if n < fewest {
+			n = 1
+		} else {
+			first.cells[what] += fmt.Sprintf(", %d times until %s", n, rows[n-1].cells[0])
+		}
+		folded, rows = append(folded, first), rows[n:]
+	}
+	return folded
 }
 
 func (s *Story) row(e Event) row {
@@ -79,7 +112,7 @@ func (s *Story) row(e Event) row {
 	} else if e.Transaction != "" {
 		counts = e.Transaction
 	}
-	return row{e.At, e.First, []string{s.clock(e.At), counts, cmp.Or(who, "test"), what, e.Where()}, e.Note}
+	return row{e.At, e.First, []string{s.clock(e.At), counts, cmp.Or(who, e.Goroutine, "test"), what, e.Where()}, e.Note}
 }
 
 func (s *Story) clock(at time.Duration) string { return clock(at, s.Events[len(s.Events)-1].At) }
@@ -102,7 +135,7 @@ func paragraph(sentence string) string {
 }
 
 // Tells reports whether the timeline has more than the failure itself.
-func (s *Story) Tells() bool { return len(s.Events)+len(s.Code) > 1 }
+func (s *Story) Tells() bool { return len(s.Events)+len(s.Code) > 1 || s.Interleaving != nil }
 
 // merge puts what the code did among other things that happened. It comes before the event that is its First.
 func merge[T any](events, code []T, when func(T) (time.Duration, uint64)) (all []T) {

@@ -1,6 +1,8 @@
 package pipeline
 
 import (
+	"time"
+
 	"github.com/terrella-go/terrella/internal/explain/story"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/cause"
@@ -72,29 +74,48 @@ func (p *Pipeline) compare(o *pool.Outcome, file string, known story.Known, twin
 	if e.Run.Failure == "" {
 		return e
 	}
-	var passing *pool.Outcome
-	e.twin = twins.Find(o.Detail(), o.Failure, func(c plan.Case) bool {
-		if p.Host.Late() {
-			return false
-		}
-		p.Observer.Step("looking for a similar run that passes")
-		other := p.Host.Run(pool.Task{Case: c, Options: worker.Options{Record: true}})
-		if !other.Passed() || other.Skipped != "" {
-			return false
-		}
-		passing, known.StoppedAt = other, 0
-		if other.Elapsed >= c.Until {
-			known.StoppedAt = c.Until
-		}
-		return true
-	})
-	if passing != nil {
-		known.Passing, known.Rescheduled = decoded(passing.Trace(trace.Meta{})), e.twin.Redraw != 0
+	twin := twinRecorder{Pipeline: p, focus: e.Run.Focus()}
+	if given := o.Case.Preemptions(); given != nil && twin.passes(o.Case.WithPreemptions(given.WithoutLast())) {
+		known.Unpreempted = twin.trace()
+	}
+	if known.Unpreempted != nil && len(o.Detail().Begun) == 0 {
+		known.Passing, known.Rescheduled = known.Unpreempted, true
+	} else {
+		e.twin = twins.Find(o.Detail(), o.Failure, twin.passes)
+	}
+	if e.twin != nil {
+		known.Passing, known.Rescheduled, known.StoppedAt = twin.trace(), e.twin.Redraw != 0, twin.stoppedAt
 	}
 	e.Story = story.Of(e.Run, known)
 	e.Story.Keep(e.Run)
 	return e
 }
+
+// A twinRecorder records the candidates for a twin, and keeps the last one that has passed.
+type twinRecorder struct {
+	*Pipeline
+	focus     uint64
+	passing   *pool.Outcome
+	stoppedAt time.Duration // 0 if its test has run to its end
+}
+
+func (t *twinRecorder) passes(c plan.Case) bool {
+	if t.Host.Late() {
+		return false
+	}
+	t.Observer.Step("looking for a similar run that passes")
+	o := t.Host.Run(pool.Task{Case: c, Options: worker.Options{Record: true, Focus: t.focus}})
+	if !o.Passed() || o.Skipped != "" {
+		return false
+	}
+	t.passing, t.stoppedAt = o, 0
+	if o.Elapsed >= c.Until {
+		t.stoppedAt = c.Until
+	}
+	return true
+}
+
+func (t *twinRecorder) trace() *trace.Run { return decoded(t.passing.Trace(trace.Meta{})) }
 
 // inAllSchedules reports whether the failure of a file has occurred in each of several schedules that were tried.
 func inAllSchedules(f *plan.File) bool {

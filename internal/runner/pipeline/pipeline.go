@@ -7,6 +7,8 @@
 //   - locate finds the call sites at which the triggering fault does harm. Only then is it known
 //     whether the test accepts the failure.
 //   - measure finds out how often the failure occurs in similar worlds.
+//   - schedule leaves out the preemptions that the failure does not need. It comes so late because the
+//     stages before it vary the schedule.
 //   - explain records the failure, and compares it with its twin.
 package pipeline
 
@@ -147,6 +149,7 @@ func (p *Pipeline) investigate(q Request) Result {
 		}
 		p.Observer.Confirmed(q.First)
 		r.Measurement = v.measure(r)
+		r.Reduction = v.minimizeSchedule(r)
 		r.Saved = p.save(r)
 	}
 	r.Minimizing = time.Since(began)

@@ -131,13 +131,30 @@ func (s Search) Text() string {
 		b.WriteString(")\n")
 		b.WriteString(Plan(s.Smallest, s.Odds, Screen))
 	}
-	if len(s.Odds) > 0 {
-		fmt.Fprintf(&b, "with this plan %d of %d schedules fail\n", s.Odds[0].Fails, s.Odds[0].Of)
-		if s.Exact {
-			b.WriteString("no schedule that was tried fails with Config.ExactTime, where work takes no time\n")
-		}
+	b.WriteString(s.schedule())
+	if s.Exact {
+		b.WriteString("No schedule that was tried fails with Config.ExactTime, where work takes no time.\n")
 	}
 	return b.String()
+}
+
+// schedule says how much the failure depends on the order of goroutines.
+func (s Search) schedule() (text string) {
+	if p := s.Smallest.Case.Preemptions(); p != nil && !p.Earlier {
+		text = fmt.Sprintf("The schedule is minimized to %s. ", source.Count(len(p.Turns), "preemption"))
+	}
+	switch {
+	case len(s.Odds) == 0:
+	case s.Odds[0].Fails == 0:
+		text += fmt.Sprintf("The failure needs a rare order of goroutines: it occurs in none of %d other schedules, "+
+			"but its file repeats it.", s.Odds[0].Of)
+	default:
+		text += fmt.Sprintf("The failure also occurs in %d of %d other schedules.", s.Odds[0].Fails, s.Odds[0].Of)
+	}
+	if text == "" {
+		return ""
+	}
+	return source.Wrap(text, lineWidth) + "\n"
 }
 
 // Title returns one line that names a failure.

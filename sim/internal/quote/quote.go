@@ -21,6 +21,10 @@ type Branch struct {
 	Past, Entry bool
 	// Fails says that it returns an error.
 	Fails bool
+	// Catches says that its condition has found an error, and Call is the one that has returned it, if that is known.
+	// Passes says that it hands that error on, by returning it or by sending it.
+	Catches, Passes bool
+	Call            string
 	// Tests are the names of the fields that the condition reads. Sets are the statements that change a field, as far as
 	// they are sure to run.
 	Tests []string
@@ -35,6 +39,9 @@ type file struct {
 	lines  *token.File
 	starts []start    // of its branches, outer ones before inner ones
 	simple []ast.Stmt // its calls and assignments
+
+	tree       *ast.File    // nil if it can't be parsed
+	statements []*Statement // nil until one is asked for
 }
 
 // A start is where a branch begins. The compiler may place it on any line from first to last.
@@ -109,7 +116,7 @@ func parse(text string) *file {
 	if err != nil {
 		return f
 	}
-	f.lines = set.File(tree.Pos())
+	f.tree, f.lines = tree, set.File(tree.Pos())
 	before := make(map[ast.Stmt]ast.Stmt)
 	ast.PreorderStack(tree, nil, func(n ast.Node, stack []ast.Node) bool {
 		var list []ast.Stmt
@@ -166,7 +173,12 @@ func (f *file) addStarts(n ast.Node, list []ast.Stmt, stack []ast.Node, before m
 		case *ast.FuncDecl, *ast.FuncLit:
 			add(list[0], list, Branch{Entry: true}, func() string { return "" })
 		case *ast.IfStmt:
-			add(list[0], list, Branch{Past: n != parent.Body, Tests: fieldsIn(parent.Init, parent.Cond)}, condition(parent))
+			b := Branch{Past: n != parent.Body, Tests: fieldsIn(parent.Init, parent.Cond)}
+			if name := caughtError(parent.Cond); name != "" && !b.Past {
+				b.Catches, b.Passes = true, passesOn(function, list, name)
+				b.Call = f.failedCall(name, parent.Init, before[parent])
+			}
+			add(list[0], list, b, condition(parent))
 		}
 	}
 	for i := 1; i < len(list); i++ {

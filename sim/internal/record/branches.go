@@ -28,13 +28,14 @@ func (r *Recorder) addBranches(c *trace.Code, panicked time.Duration, mask func(
 		q, ok := quoted[t.Branch]
 		if !ok {
 			q = files.Branch(t.Branch.File, t.Branch.Line, t.Branch.Func)
-			q.Lead, q.Text = mask(q.Lead), mask(q.Text)
+			q.Lead, q.Text, q.Call = mask(q.Lead), mask(q.Text), mask(q.Call)
 			quoted[t.Branch] = q
 			if len(q.Sets) > 0 {
 				c.Sets[b.Place] = assignments(t.Branch, q.Sets, mask)
 			}
 		}
 		b.Lead, b.Text, b.Past, b.Entry, b.Fails, b.Tests = q.Lead, q.Text, q.Past, q.Entry, q.Fails, q.Tests
+		b.Catches, b.Passes, b.Call = q.Catches, q.Passes, q.Call
 		frames := t.Frames()
 		if q.Fails && len(frames) > 1 && ofProgram(frames[1]) {
 			if text := files.Ignoring(frames[1].File, frames[1].Line, t.Branch.Func); text != "" {

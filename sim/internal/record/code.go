@@ -11,6 +11,7 @@ import (
 // codeNotes is what a recorded world notes of its program while it runs. It is read when the world is over.
 type codeNotes struct {
 	branches kernel.Branches
+	journal  kernel.Journal
 	crashes  map[uint64][]func() []kernel.Stack
 	errors   []trace.FailedCall
 	left     []trace.Goroutine

@@ -78,5 +78,8 @@ func (r *Recorder) Complete(run *trace.Run, end kernel.Result, panicked time.Dur
 	run.Attach(r.callers()...)
 	run.Code = r.codeOf(end)
 	r.addBranches(run.Code, panicked, run.Secrets.Mask)
+	if run.Failure != "" || r.code.journal.Focus != 0 {
+		run.Code.Journal = r.readJournal(run, panicked >= 0)
+	}
 	return run.Decode(r.decoders)
 }

@@ -1,0 +1,202 @@
+package interleave
+
+// This file chooses the steps that lead up to the failure itself.
+
+import (
+	"slices"
+
+	"github.com/terrella-go/terrella/internal/trace"
+)
+
+const (
+	mostWaiters    = 2
+	mostOperations = 3 // on one object
+)
+
+func (c *choice) addEnding(end Ending) {
+	if s := c.last(end.Failing); s != nil && s.isDirect() && s.mayPanic() {
+		c.mark(s, "")
+		c.add(c.definition(s))
+		c.addOperations(s.Object, s)
+	}
+	var waits []*step
+	for _, goroutine := range end.Waiting {
+		if s := c.last(goroutine); s != nil && s.Op == trace.OpBlock && s.isDirect() {
+			waits = append(waits, s)
+		}
+	}
+	// A test that waits for its goroutines hangs only as a result.
+	inProgram := slices.DeleteFunc(slices.Clone(waits), func(s *step) bool { return inTest(s.Frame) })
+	if len(inProgram) > 0 {
+		waits = inProgram
+	}
+	for _, s := range distinct(waits, mostWaiters) {
+		c.addWait(s)
+	}
+}
+
+// mayPanic reports whether an operation is one with which Go finds fault.
+func (s *step) mayPanic() bool {
+	return s.Finds == trace.FindsClosed && s.Op != trace.OpReceive || s.Op == trace.OpCount
+}
+
+// addWait adds a wait that never ends, the decision that has led to it, and the last operations on its objects.
+func (c *choice) addWait(wait *step) {
+	c.mark(wait, "still waits here when the test fails")
+	earlier := c.before(wait, stepsBefore)
+	for _, s := range earlier {
+		if s.Place != wait.Place && !s.isLocking() { // a sync.Cond releases its lock before it waits
+			break
+		}
+		isLock := s.isLocking() && s.Op != trace.OpUnlock && s.nth == wait.nth-1
+		switch {
+		case s.Object == 0:
+		case isLock:
+			c.addHolders(s)
+		case s.Finds == trace.FindsWait || s.Op == trace.OpAwait:
+			c.addOperations(s.Object, s)
+			c.addCondition(wait)
+		}
+	}
+}
+
+// addCondition adds the decisions that have led to a wait, if other goroutines have since changed what they rest on.
+// A change without a signal is the usual reason for a wait that never ends.
+func (c *choice) addCondition(wait *step) {
+	earlier := c.before(wait, stepsBefore)
+	if len(earlier) < longestHelper { // a new goroutine may only wait on behalf of the one that has started it
+		if start := find(c.steps, startsGoroutine(wait.Goroutine)); start != nil {
+			earlier = append(earlier, c.before(start, stepsBefore)...)
+		}
+	}
+	for _, decision := range earlier {
+		if !decision.decides() || decision.isLocking() || c.lift(decision) != decision {
+			continue
+		}
+		if change := c.laterChange(decision, wait); change != nil {
+			c.add(decision)
+			c.add(c.lift(change))
+			c.addEnd(change.Goroutine)
+			return
+		}
+	}
+	c.add(c.lastDecision(wait))
+}
+
+// laterChange returns the last step that changes what a decision has read, or nil. Those of goroutines that end up in
+// the same wait don't count.
+func (c *choice) laterChange(decision, wait *step) (last *step) {
+	for _, s := range c.inputs(decision) {
+		for _, u := range s.uses() {
+			isLater := func(o *step) bool { return o.index > s.index && c.last(o.Goroutine).Place != wait.Place }
+			change := find(c.users.conflicting(s, use{u.variable, reads}), isLater)
+			if change != nil && (last == nil || change.index > last.index) {
+				last = change
+			}
+		}
+	}
+	return last
+}
+
+// lastDecision returns the last one before a step that rests on shared state, and has entered a branch if any has.
+func (c *choice) lastDecision(s *step) *step {
+	decisions := slices.DeleteFunc(c.before(s, longestHelper), func(o *step) bool {
+		onState := o.decides() && !o.isLocking() && slices.ContainsFunc(o.Reads, isField)
+		return !onState || o.Place == s.Place || inTest(o.Frame) != inTest(s.Frame)
+	})
+	if entered := find(decisions, func(o *step) bool { return o.Outcome == "true" }); entered != nil {
+		return entered
+	}
+	return find(decisions, (*step).runs)
+}
+
+func isField(name string) bool { return name != "" && name[0] == '.' }
+
+// addOperations adds the last ones on an object, apart from one step. If the goroutine of the last signal has ended
+// since, it adds that end.
+func (c *choice) addOperations(object uint64, except *step) {
+	var all []*step
+	for _, s := range slices.Backward(c.steps) {
+		idle := s.mode() == reads || s.Finds == trace.FindsWait || s.Finds == trace.FindsChoice
+		repeats := s.Place == except.Place && s.Op != trace.OpClose && s.Op != trace.OpCount
+		if s.Object == object && s != except && !(idle || repeats) {
+			all = append(all, s)
+		}
+	}
+	all = distinct(all, mostOperations)
+	for _, s := range all {
+		c.add(s)
+	}
+	partner := find(all, func(s *step) bool { return s.Op != except.Op })
+	if partner != nil && !except.mayPanic() {
+		c.note(partner, "this is the last time")
+		c.addEnd(partner.Goroutine)
+	}
+}
+
+// addHolders adds where the lock of a wait was taken, and what its holder is doing instead of releasing it.
+func (c *choice) addHolders(wait *step) {
+	for _, s := range distinct(c.holders[wait.Object], mostWaiters) {
+		c.note(s, "takes the lock, which is never released")
+		if last := c.last(s.Goroutine); last.Op == trace.OpBlock && !c.marked[last.index] {
+			c.addWait(last)
+		}
+		c.addEnd(s.Goroutine)
+	}
+}
+
+// addEnd adds the end of a goroutine and its last decision, if it has ended.
+func (c *choice) addEnd(goroutine uint64) {
+	if end := c.last(goroutine); end.Op == trace.OpExit {
+		c.add(c.lastDecision(end))
+		c.note(end, "the goroutine ends")
+	}
+}
+
+// mostWriters is for how many variables the last write is shown.
+const mostWriters = 3
+
+// addLastWriters is for a failure that needs no preemption. It adds the last reads of the failing goroutine that have
+// seen the write of another, and those writes.
+func (c *choice) addLastWriters(failing uint64) {
+	last := c.last(failing)
+	if last == nil {
+		return
+	}
+	shown := make(map[variable]bool)
+	for _, s := range append([]*step{last}, c.before(last, stepsBefore)...) {
+		if s.Blind && s.Op != trace.OpRead || s.takesFromPool() {
+			continue
+		}
+		for _, u := range s.uses() {
+			write := c.writerOf(s, u.variable)
+			if write == nil || shown[u.variable] || len(shown) == mostWriters {
+				continue
+			}
+			if slices.ContainsFunc(c.after(write, len(c.steps)), startsGoroutine(failing)) {
+				continue // it has only set things up
+			}
+			shown[u.variable] = true
+			c.addWithDecision(s)
+			c.add(c.lift(write))
+		}
+	}
+}
+
+// addReady adds the work that the failing goroutine has overtaken: the goroutines of the table that are ready to run,
+// and those that they have started since their last row.
+func (c *choice) addReady(ready []uint64) {
+	for _, s := range c.chosen() {
+		if last := c.last(s.Goroutine); slices.Contains(ready, s.Goroutine) && !last.runs() {
+			c.note(last, "could go on from here, but has not run yet when the test fails")
+		}
+		isPending := func(o *step) bool {
+			return o.Started != 0 && (c.last(o.Started) == nil || c.last(o.Started).Op != trace.OpExit)
+		}
+		c.note(find(c.after(s, longestHelper/4), isPending), "this goroutine has not finished when the test fails")
+	}
+}
+
+func startsGoroutine(number uint64) func(*step) bool {
+	return func(s *step) bool { return s.Started == number }
+}

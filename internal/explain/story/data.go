@@ -1,0 +1,113 @@
+package story
+
+// This file starts from the stored data that differs from the twin's, and shows the statements that have written it.
+
+import (
+	"slices"
+
+	"github.com/terrella-go/terrella/internal/explain/action"
+	"github.com/terrella-go/terrella/internal/explain/datadiff"
+	"github.com/terrella-go/terrella/internal/explain/flow"
+)
+
+// The room for rows and keys, and for the statements of each.
+const mostData, mostWritesOfRow = 2, 2
+
+// tellData fills in the sentences on the data that differs, and returns its statements. With that it is also known
+// which nodes are involved.
+func (t *teller) tellData(s *Story, workers []stuckWorker) (events []Event) {
+	var nodes []string
+	for _, d := range t.dataDifferences() {
+		s.Data = append(s.Data, d.Sentence)
+		for _, statement := range slices.Concat(d.Here, d.There) {
+			nodes = append(nodes, statement.From, statement.To)
+		}
+		for _, write := range tellingWrites(d.Here) {
+			if query := queryBefore(write); query != nil && s.Followed == nil {
+				events = append(events, t.eventOf(query.Action))
+			}
+			events = append(events, t.tellWrite(write))
+		}
+		if lacking := lackingWrite(d); lacking != nil && s.Followed == nil {
+			events = append(events, t.inTwin(lacking.Action))
+		}
+	}
+	for _, w := range workers {
+		nodes = append(nodes, w.node)
+	}
+	t.involve(nodes)
+	return events
+}
+
+// dataDifferences returns those that a report has room for. Another schedule changes much data by chance, so then only
+// the rows count that the failure names.
+func (t *teller) dataDifferences() []datadiff.Difference {
+	if t.twin == nil || t.Run.Changes == nil {
+		return nil
+	}
+	all := datadiff.Between(flow.Read(t.History), flow.Read(t.twin), t.fork, t.failed.At)
+	if t.neededFault() < 0 {
+		all = flow.Filter(all, func(d datadiff.Difference) bool { return d.Named })
+	}
+	return all[:min(len(all), mostData)]
+}
+
+// tellingWrites returns the first write whose sender has never learnt of it, and otherwise the last few.
+func tellingWrites(all []*flow.Item) []*flow.Item {
+	if i := slices.IndexFunc(all, func(write *flow.Item) bool { return !write.Final().Confirmed() }); i >= 0 {
+		return all[i : i+1]
+	}
+	return all[max(len(all)-mostWritesOfRow, 0):]
+}
+
+func (t *teller) tellWrite(write *flow.Item) Event {
+	e := t.eventOf(write.Action)
+	if !write.Final().Confirmed() {
+		e.Note = "this takes effect, but " + write.From + " never learns of that"
+	}
+	return e
+}
+
+// queryBefore returns the last query of the same table in the transaction of a write, or nil.
+func queryBefore(write *flow.Item) *flow.Item {
+	return flow.Last(write.Transaction.Statements, func(q *flow.Item) bool {
+		return q.Index < write.Index && q.OnlyReads() && q.Table() == write.Table()
+	})
+}
+
+// lackingWrite returns the first write of the twin from a line that has not written the row in this run, or nil.
+func lackingWrite(d datadiff.Difference) *flow.Item {
+	return flow.First(d.There, func(write *flow.Item) bool {
+		return !slices.ContainsFunc(d.Here, func(o *flow.Item) bool { return o.Place == write.Place && o.Verb == write.Verb })
+	})
+}
+
+// involve notes that only some nodes have a part in the failure, besides those of the check and of the faults. A fault
+// of many nodes does not say which of them matter. Without any nodes, it does nothing.
+func (t *teller) involve(nodes []string) {
+	const narrow = 2
+	if nodes == nil {
+		return
+	}
+	t.involved = map[string]bool{action.Service(t.failed.Node): true}
+	for _, f := range t.All(action.Fault) {
+		if len(f.Nodes) <= narrow {
+			nodes = append(nodes, f.Nodes...)
+		}
+	}
+	for _, node := range nodes {
+		t.involved[action.Service(node)] = true
+	}
+}
+
+// isBystander reports whether a node is known to have no part in the failure.
+func (t *teller) isBystander(node string) bool {
+	return t.involved != nil && !t.involved[action.Service(node)]
+}
+
+// isOfBystanders reports whether the same is true of a class of actions. What a bystander asks of a shared server is
+// its own affair, but its request to an involved service may have caused the work there.
+func (t *teller) isOfBystanders(d *difference) bool {
+	callsService := d.first.Speaks("http") || d.first.Speaks("grpc") || d.first.Request != nil
+	return t.isBystander(d.from) && (!callsService || t.isBystander(d.to))
+}

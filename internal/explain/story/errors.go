@@ -1,0 +1,209 @@
+package story
+
+// This file folds the way of an error up the stack into one line: the call, its error, and the place that handles or
+// drops it.
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/explain/action"
+	"github.com/terrella-go/terrella/internal/trace"
+)
+
+// An errorPath is the way of one error.
+type errorPath struct {
+	// origin is the first branch that sees or makes the error, and last is the last one that passes it on.
+	origin, last *trace.Branch
+	// handler is the branch that does something else with it. It is nil if there is none, or if a caller ignores it.
+	handler *trace.Branch
+	// folded has all branches that the line stands for. Those in kept have lines of their own as well, because they
+	// change a field on the way.
+	folded, kept []*trace.Branch
+}
+
+func (p *errorPath) end() *trace.Branch { return cmp.Or(p.handler, p.last) }
+
+func passesError(b *trace.Branch) bool { return b.Passes || b.Fails && !b.Past }
+
+// errorPaths returns the ways of the errors that only this run has.
+func (t *teller) errorPaths() (all []*errorPath) {
+	folded := make(map[*trace.Branch]bool)
+	for i, b := range t.unusual {
+		if folded[b] || !b.Catches && !passesError(b) {
+			continue
+		}
+		p := t.followError(i)
+		for _, part := range p.folded {
+			folded[part] = true
+		}
+		if n := len(all); n > 0 && all[n-1].leadsTo(p) {
+			all[n-1].join(p)
+		} else {
+			all = append(all, p)
+		}
+	}
+	return all
+}
+
+// leadsTo reports whether the next error is the same one. A library may store an error, or hand it to another goroutine,
+// and then it turns up again at once.
+func (p *errorPath) leadsTo(next *errorPath) bool {
+	end := p.end()
+	atOnce := end.Node == next.origin.Node && next.origin.At-end.At < together/10
+	return atOnce && !end.Own && (end.Goroutine == next.origin.Goroutine || !next.origin.Own)
+}
+
+func (p *errorPath) join(next *errorPath) {
+	p.last, p.handler = next.last, next.handler
+	p.folded, p.kept = append(p.folded, next.folded...), append(p.kept, next.kept...)
+}
+
+// followError follows the error of the i-th unusual branch. What a library does before it has passed the error on for
+// the last time is left out, unless it changes a field because of the error.
+func (t *teller) followError(i int) *errorPath {
+	origin := t.unusual[i]
+	p := &errorPath{origin: origin, last: origin}
+	var aside []*trace.Branch
+	for _, b := range slices.Backward(t.unusual[:i]) {
+		if origin.At-b.At > together {
+			break
+		}
+		if b.Goroutine == origin.Goroutine && origin.Catches && !b.Own && isBelow(b, origin) {
+			aside = append(aside, b)
+		}
+	}
+	for n, b := range t.unusual[i:] {
+		if b.At-p.last.At > slow || p.last.Ignored != nil && b != origin {
+			break
+		}
+		switch {
+		case b.Goroutine != origin.Goroutine:
+		case b == origin && !passesError(b), b.Catches && !passesError(b) && slices.Contains(p.last.Calls, b.Func):
+			p.handler = innerHandler(b, t.unusual[i+n+1:])
+			p.folded = append(p.folded, b, p.handler)
+			return p
+		case passesError(b) && (b == origin || b.Catches || isBelow(p.last, b)):
+			p.last, p.folded, aside = b, append(p.folded, aside...), nil
+			p.folded = append(p.folded, b)
+			if b != origin && t.Run.Code.Sets[b.Place] != nil {
+				p.kept = append(p.kept, b)
+			}
+		case !b.Own:
+			aside = append(aside, b)
+		}
+	}
+	return p
+}
+
+// innerHandler returns the next branch if that is inside of a handler, and else the handler itself.
+func innerHandler(handler *trace.Branch, later []*trace.Branch) *trace.Branch {
+	if len(later) == 0 || !strings.Contains(handler.Text, "{…}") {
+		return handler
+	}
+	if b := later[0]; b.Goroutine == handler.Goroutine && b.Func == handler.Func && !b.Catches {
+		return b
+	}
+	return handler
+}
+
+// handling quotes what a handler does, with its condition if that is more than a check for an error.
+func handling(b *trace.Branch) string {
+	switch {
+	case b.Text == "":
+		return code(b.Lead)
+	case b.Catches || b.Past:
+		return code(b.Text)
+	}
+	return code(b.Text) + " under " + code(b.Lead)
+}
+
+// isBelow reports whether a branch is in a call that the function of another has made.
+func isBelow(b, other *trace.Branch) bool {
+	return b.Func != other.Func && slices.Contains(b.Calls, other.Func)
+}
+
+// foldErrors returns some branches with only the origin of each error's way.
+func (t *teller) foldErrors(branches []*trace.Branch) []*trace.Branch {
+	hidden := make(map[*trace.Branch]bool)
+	for _, p := range t.errors {
+		for _, b := range p.folded {
+			hidden[b] = true
+		}
+	}
+	for _, p := range t.errors {
+		delete(hidden, p.origin)
+		for _, b := range p.kept {
+			delete(hidden, b)
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(branches), func(b *trace.Branch) bool { return hidden[b] })
+}
+
+// errorFrom returns the way that begins at a branch, or nil.
+func (t *teller) errorFrom(b *trace.Branch) *errorPath {
+	if i := slices.IndexFunc(t.errors, func(p *errorPath) bool { return p.origin == b }); i >= 0 {
+		return t.errors[i]
+	}
+	return nil
+}
+
+func (t *teller) tellError(p *errorPath) Event {
+	b := p.origin
+	e := t.tellBranch(b)
+	if b.Catches {
+		e.Text = "a call in " + source.FuncName(b.Func) + " fails"
+		if b.Call != "" {
+			e.Text = code(b.Call) + " fails"
+		}
+		if failed, reason := t.reasonOf(b); failed != nil {
+			e.failedCall = failed
+			e.Text += " (" + short(reason, maxWords) + ")"
+		}
+	}
+	if b.Catches && !passesError(b) && p.end().Func != b.Func {
+		e.Text += ", which leads to " + code(b.Text)
+	}
+	switch ignored := p.last.Ignored; {
+	case p.handler == b:
+		e.Text += ", and is handled by " + code(b.Text)
+	case p.handler != nil:
+		e.Text += ", and " + p.handler.Place + " handles the error by " + handling(p.handler)
+	case ignored != nil:
+		e.Text += ", and " + ignored.Place + " ignores the error of " + code(ignored.Text)
+	case p.last != b:
+		e.Text += ", and the error is passed up to " + p.last.Place
+	case b.Catches:
+		e.Text += ", which leads to " + code(b.Text)
+	}
+	if e.Caller != "" && strings.Contains(e.Text, e.Caller) {
+		e.Caller = ""
+	}
+	return e
+}
+
+// reasonOf returns the call of the system or the request that has just failed when a branch finds an error, and why.
+func (t *teller) reasonOf(b *trace.Branch) (failed *action.Action, reason string) {
+	for _, a := range t.Actions {
+		switch {
+		case a.At > b.At:
+			return failed, reason
+		case a.Goroutine != b.Goroutine:
+		case a.Kind == action.Error && b.At-a.At < together:
+			failed, reason = a, a.Result
+		case isRefused(a) && a.Reply.Arrived() && (b.At-a.Reply.ArrivedAt).Abs() < together:
+			failed, reason = a, textOf(a.Reply)
+		}
+	}
+	return failed, reason
+}
+
+// withoutFoldedCalls drops the failed calls of the system whose errors a line of code tells too.
+func withoutFoldedCalls(events, code []Event) []Event {
+	return slices.DeleteFunc(events, func(e Event) bool {
+		tells := func(c Event) bool { return c.failedCall != nil && c.failedCall.Event == e.First }
+		return e.Kind == Error && slices.ContainsFunc(code, tells)
+	})
+}

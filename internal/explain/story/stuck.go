@@ -1,0 +1,320 @@
+package story
+
+// This file finds the goroutines that no longer do their work, and says what they are doing instead: they wait for
+// ever, they have ended, they repeat an error, or they poll in vain.
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/explain/action"
+	"github.com/terrella-go/terrella/internal/explain/follow"
+	"github.com/terrella-go/terrella/internal/explain/hang"
+	"github.com/terrella-go/terrella/internal/trace"
+)
+
+// A stuckWorker is such a goroutine.
+type stuckWorker struct {
+	node     string
+	sentence string
+	events   []Event
+	// goroutines has its number if it waits or has ended, and the numbers of those that it waits for.
+	goroutines []uint64
+}
+
+// stuckWorkers returns the few that a timeline shows. The first of them is also named above it.
+func (t *teller) stuckWorkers(trail *follow.Trail) []stuckWorker {
+	if t.Run.Code == nil {
+		return nil
+	}
+	certain, other := t.waiting()
+	all := slices.Concat(certain, t.ended(), t.repeating(), other)
+	if all == nil {
+		all = t.pollingInVain(trail)
+	}
+	return all[:min(len(all), mostGoroutines)]
+}
+
+// subject names a function on a node for a sentence.
+func subject(function, node string) string {
+	return strings.TrimSuffix(source.FuncName(function)+" on "+node, " on ")
+}
+
+// waiting returns the waits that never end. Those on the node that has failed come first, and then those in a request.
+func (t *teller) waiting() (certain, other []stuckWorker) {
+	c := t.Run.Code
+	since := c.End - hang.Long
+	if t.Run.Problem.Wrong == trace.Deadlock { // nothing would ever have ended these waits
+		since = c.End
+	}
+	all := slices.DeleteFunc(hang.FindAll(c.Left, since), func(x hang.Hang) bool {
+		return x.Chain[0].Supplied || !x.Certain && t.mayBeIdle(x.Chain[0])
+	})
+	all = preferring(all, func(x hang.Hang) bool { return t.isAsking(x.Chain[0]) })
+	all = preferring(all, func(x hang.Hang) bool { return x.Chain[0].Node == t.failed.Node && t.failed.Node != "" })
+	shown := make(map[string]bool)
+	for _, x := range all {
+		switch w := t.tellWait(x, shown); {
+		case w.events == nil:
+		case x.Certain:
+			certain = append(certain, w)
+		default:
+			other = append(other, w)
+		}
+	}
+	return certain, other
+}
+
+// preferring moves the items that are wanted to the front.
+func preferring[T any](all []T, wanted func(T) bool) []T {
+	var first, rest []T
+	for _, item := range all {
+		if wanted(item) {
+			first = append(first, item)
+		} else {
+			rest = append(rest, item)
+		}
+	}
+	return append(first, rest...)
+}
+
+// mayBeIdle reports whether a long wait without a certain reason may be that of a goroutine with nothing to do.
+func (t *teller) mayBeIdle(g *trace.Goroutine) bool {
+	if s := g.Socket; s != nil && !s.Dialled && !s.Writes {
+		return true // a server waits for its client's next request
+	}
+	waitsAlike := func(o trace.Goroutine) bool {
+		return len(o.Frames) > 0 && o.Frames[0].Place == g.Frames[0].Place && o.Own().Place == g.Own().Place
+	}
+	switch {
+	case slices.ContainsFunc(t.twinCode().Left, waitsAlike):
+		return true
+	case g.Node == "": // only a call from the test into the program counts, since the test waits for its own goroutines
+		return inTest(g.Frames[0].Place) || !inTest(g.Frames[len(g.Frames)-1].Place)
+	case t.twin == nil || g.Since < t.fork:
+		return true
+	case g.Own().Place != "", g.State == "chan send":
+		return false
+	case g.Socket != nil:
+		return !g.Socket.Asked && !g.Socket.Writes
+	}
+	return tasksOf(t.twinCode())[taskOf(g)] == 0 // the twin may have shut the library down
+}
+
+// tellWait leaves out the waits at lines that are shown already.
+func (t *teller) tellWait(x hang.Hang, shown map[string]bool) stuckWorker {
+	first, end := x.Chain[0], x.Chain[len(x.Chain)-1]
+	w := stuckWorker{node: first.Node}
+	for _, g := range x.Chain {
+		if g.Frames == nil {
+			continue
+		}
+		e := t.stoppedAt(g, Wait, g.Since)
+		e.Text, e.Wrong = hang.Line(g), x.Certain
+		if end.Frames == nil && g.Holder == 0 {
+			e.Text = hang.Line(end) // the standard library waits for it
+		}
+		e.Text = source.FuncName(workOf(g).Func) + " " + e.Text
+		if !shown[e.Where()] {
+			w.events, w.goroutines = append(w.events, e), append(w.goroutines, g.Number)
+		}
+		shown[e.Where()] = true
+	}
+	at := workOf(first)
+	w.sentence = fmt.Sprintf("%s has waited at %s since %s", subject(at.Func, first.Node), at.Place, t.clock(first.Since))
+	switch {
+	case x.Certain:
+		w.sentence = "Stuck work: " + w.sentence + "."
+	case t.twin != nil:
+		w.sentence += ". Nothing waits there at the end of a similar run that passes."
+	default:
+		w.sentence += "."
+	}
+	return w
+}
+
+// workOf returns the call that says what a goroutine is doing: the user's innermost one outside of tests, or else the
+// outermost one of a library.
+func workOf(g *trace.Goroutine) trace.Frame {
+	for i, f := range g.Frames {
+		if f.Own && inTest(f.Place) && i > 0 {
+			return g.Frames[i-1]
+		} else if f.Own {
+			return f
+		}
+	}
+	return g.Frames[len(g.Frames)-1]
+}
+
+// isAsking reports whether a goroutine waits in an operation or a request that never ends.
+func (t *teller) isAsking(g *trace.Goroutine) bool {
+	return slices.ContainsFunc(t.Actions, func(a *action.Action) bool {
+		unanswered := a.ExpectsAnswer() && !a.HungUp && (a.Reply == nil || !a.Reply.Arrived())
+		open := unanswered || a.Kind == action.Operation && a.Last == a.Event
+		return open && (a.Goroutine == g.Number || a.From == g.Node && (a.At-g.Since).Abs() < slow)
+	})
+}
+
+// A task is what the goroutines have in common that do the same work: their service, and their outermost function.
+type task struct{ service, function string }
+
+func taskOf(g *trace.Goroutine) task {
+	return task{action.Service(g.Node), g.Frames[len(g.Frames)-1].Func}
+}
+
+func tasksOf(c *trace.Code) map[task]int {
+	counts := make(map[task]int)
+	for i := range c.Left {
+		if g := &c.Left[i]; len(g.Frames) > 0 && !g.Supplied {
+			counts[taskOf(g)]++
+		}
+	}
+	return counts
+}
+
+// ended returns the goroutines that have ended after unusual branches, some time before the failure, so that nothing
+// does their task any more. In the twin something still does.
+func (t *teller) ended() (all []stuckWorker) {
+	c, ends := t.Run.Code, t.All(action.Process)
+	here, there, alive := tasksOf(c), tasksOf(t.twinCode()), map[uint64]bool{t.failed.Goroutine: true}
+	for _, g := range c.Left {
+		alive[g.Number] = true
+	}
+	for _, b := range slices.Backward(t.unusual) {
+		withProcess := func(end *action.Action) bool { return end.From == b.Node && end.At >= b.At }
+		onNode := b.Node != "" && len(b.Calls) > 0
+		if !onNode || alive[b.Goroutine] || t.failed.At-b.At < slow {
+			continue
+		}
+		k := task{action.Service(b.Node), b.Calls[len(b.Calls)-1]}
+		if here[k] > 0 || there[k] == 0 || slices.ContainsFunc(ends, withProcess) {
+			continue
+		}
+		here[k] = there[k]
+		e := Event{Kind: Ended, Node: b.Node, Counts: &[2]int{0, there[k]}}
+		for _, later := range c.Branches {
+			if later.Goroutine == b.Goroutine {
+				e.At, e.First, e.Last = later.At+1, later.Next, later.Next // just after its last branch
+			}
+		}
+		e.Text = "the last goroutine that runs " + source.FuncName(k.function) + " ends"
+		sentence := fmt.Sprintf("A goroutine of %s ended at %s, and none has replaced it. In the run that passes, it "+
+			"is still at work.", subject(k.function, b.Node), t.clock(e.At))
+		all = append(all, stuckWorker{b.Node, sentence, []Event{e}, []uint64{b.Goroutine}})
+	}
+	return all
+}
+
+// fewestRepeats is how often something has to happen in a row to count as a loop.
+const fewestRepeats = trace.RareTimes + 1
+
+// repeating returns a request that fails again and again until the end, or else an error that the program keeps
+// running into. The twin has neither.
+func (t *teller) repeating() []stuckWorker {
+	if t.twin == nil {
+		return nil
+	}
+	for _, d := range t.subtract() {
+		times := d.own[0]
+		if !d.isNew() || len(times) < fewestRepeats || hasCeased(times, t.last) {
+			continue
+		}
+		if a := times[0]; isRefused(a) && a.From != action.Tester && !t.isClientOfTest(a) {
+			e := t.eventOf(a)
+			e.Counts = &[2]int{d.total, d.counts[1]}
+			sentence := fmt.Sprintf("%s keeps getting the same error from %s, %d times from %s until the test fails: %s",
+				a.From, a.To, len(times), t.clock(a.At), e.Result)
+			return []stuckWorker{{node: a.From, sentence: sentence, events: []Event{e}}}
+		}
+	}
+	for _, way := range t.errors {
+		if first, times := way.origin, timesOf(t.Run.Code, way.end().Place); t.goesOn(way.end(), times) {
+			sentence := fmt.Sprintf("%s keeps running into the same error, %d times from %s until the test fails.",
+				subject(way.end().Func, first.Node), times, t.clock(first.At))
+			return []stuckWorker{{node: first.Node, sentence: sentence, events: []Event{t.tellError(way)}}}
+		}
+	}
+	return nil
+}
+
+func isRefused(a *action.Action) bool {
+	return a.Reply != nil && a.Reply.Decoded != nil && a.Reply.Decoded.Failed
+}
+
+// isClientOfTest reports whether a request comes from the workload, which only suffers from a stuck worker.
+func (t *teller) isClientOfTest(a *action.Action) bool {
+	return action.Service(a.From) == "client" && a.Speaks("http")
+}
+
+// goesOn reports whether a branch that was taken so many times is still being taken when the run fails.
+func (t *teller) goesOn(first *trace.Branch, times int) bool {
+	last := first.At
+	for _, b := range t.Run.Code.Branches {
+		if b.Place == first.Place {
+			last = b.At
+		}
+	}
+	return times >= fewestRepeats && last-first.At > hang.Long && t.last-last < (last-first.At)/2
+}
+
+// pollingInVain returns the worker that should have fetched a lost value, if it keeps asking and gets nothing although
+// new work has arrived.
+func (t *teller) pollingInVain(trail *follow.Trail) []stuckWorker {
+	missed := missedStep(trail)
+	if missed == nil || !missed.Answer {
+		return nil
+	}
+	var polls []*action.Action // the last ones, which all get the same
+	for _, a := range t.All(action.Message) {
+		if a.Place != missed.Place || a.To != missed.From || a.Reply == nil {
+			continue
+		}
+		if polls != nil && textOf(a.Reply) != textOf(polls[0].Reply) {
+			polls = nil
+		}
+		polls = append(polls, a)
+	}
+	if len(polls) < fewestRepeats || hasCeased(polls, t.last) {
+		return nil
+	}
+	first, submitted := polls[0], trail.Steps[slices.IndexFunc(trail.Steps, isMessage)]
+	isNewWork := func(a *action.Action) bool {
+		isAlike := a.Place == submitted.Place && a.To == submitted.To && !a.OnlyReads()
+		return isAlike && a.At > max(first.At, submitted.At)+slow && a.At < polls[len(polls)-1].At
+	}
+	if !slices.ContainsFunc(t.All(action.Message), isNewWork) {
+		return nil
+	}
+	e := t.eventOf(first)
+	e.Note = fmt.Sprintf("and the same %d more times", len(polls)-1)
+	sentence := fmt.Sprintf("%s keeps asking %s for work. Since %s it has only got %q, although new work has arrived.",
+		action.Service(first.From), first.To, t.clock(first.At), e.Result)
+	return []stuckWorker{{node: first.From, sentence: sentence, events: []Event{e}}}
+}
+
+func isMessage(s follow.Step) bool { return s.Kind == follow.Message }
+
+// missedStep returns the message that a lost value lacks, or nil.
+func missedStep(trail *follow.Trail) *follow.Step {
+	if trail == nil || !slices.ContainsFunc(trail.Steps, isMessage) {
+		return nil
+	}
+	i := slices.IndexFunc(trail.Steps, func(s follow.Step) bool { return s.Kind == follow.Missing && s.To != "" })
+	if i < 0 {
+		return nil
+	}
+	return &trail.Steps[i]
+}
+
+// isQueued reports whether a value only waits in line for a stuck worker, which has never seen it. Its path would
+// then lead away from the cause.
+func isQueued(trail *follow.Trail, workers []stuckWorker) bool {
+	missed := missedStep(trail)
+	return missed != nil && slices.ContainsFunc(workers, func(w stuckWorker) bool {
+		service := action.Service(w.node)
+		hasSeen := func(s follow.Step) bool { return isMessage(s) && action.Service(s.To) == service }
+		return service == action.Service(missed.To) && !slices.ContainsFunc(trail.Steps, hasSeen)
+	})
+}
