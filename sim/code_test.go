@@ -94,8 +94,8 @@ func parcels(w *sim.World, fault string, deliver func(net.Conn) error) {
 
 func TestReportShowsWhereAnErrorWasDropped(t *testing.T) {
 	o, text := explained(t, func(w *sim.World) { parcels(w, "reset-conns depot courier at 5500ms", deliverLine) })
-	wantAll(t, text, "write fails → connection reset by peer", "1 vs 0",
-		"runs `c.Close(); continue` under `if err = deliver(c); err != nil`")
+	wantAll(t, text, "1 vs 0",
+		"`deliver(c)` fails (connection reset by peer), and is handled by `c.Close(); continue`")
 	if o.Failure.Stuck || strings.Contains(text, "Stuck work") {
 		t.Errorf("lost work is called stuck:\n%s", text)
 	}
@@ -204,7 +204,7 @@ func TestReportLeavesOutTheCleanupOfAPanic(t *testing.T) {
 
 func TestReportShowsTheWorkThatACrashCutOff(t *testing.T) {
 	_, text := explained(t, func(w *sim.World) { parcels(w, "kill courier at end of 5th request of courier for 1s", deliverLine) })
-	wantAll(t, text, "is cut off in sim_test.deliverLine")
+	wantAll(t, text, "is interrupted in deliverLine")
 }
 
 func TestReportFollowsAHangToItsConnection(t *testing.T) {
@@ -229,8 +229,8 @@ func TestReportFollowsAHangToItsConnection(t *testing.T) {
 				mu = new(sync.Mutex)
 				parcels(w, fault, c.deliver)
 			})
-			wantAll(t, text, "Stuck work: courier has waited in code_test.go:", c.want,
-				"waits for an answer from depot, with no deadline; the connection is half-open: a firewall has forgotten it")
+			wantAll(t, text, "Stuck work: ", "courier has waited at code_test.go:", c.want,
+				"waits for a response from depot, with no deadline; the connection is half-open: a firewall has forgotten it")
 			if !o.Failure.Stuck {
 				t.Error("the failure is not one of stuck work")
 			}
@@ -248,7 +248,7 @@ func TestReportNamesAWaitThatThePassingRunLacks(t *testing.T) {
 			return nil
 		})
 	})
-	wantAll(t, text, "courier has waited in code_test.go:", "Nothing waits there at the end of a similar run that passes.")
+	wantAll(t, text, "courier has waited at code_test.go:", "Nothing waits there at the end of a similar run that passes.")
 	if o.Failure.Stuck {
 		t.Error("a wait without a certain reason counts as stuck work")
 	}
@@ -298,7 +298,7 @@ func TestReportShowsAGoroutineThatHasGivenUp(t *testing.T) {
 			w.Error("the courier has stopped")
 		}
 	})
-	wantAll(t, text, "runs `return` under `if time.Sleep(time.Second); deliverLine(c) != nil`", "0 vs 1", "the last goroutine that runs sim_test.")
+	wantAll(t, text, "runs `return` under `if time.Sleep(time.Second); deliverLine(c) != nil`", "0 vs 1", "the last goroutine that runs Test")
 }
 
 // Package http reads answers in a goroutine of its own, so the program's line waits for a channel.
@@ -320,7 +320,7 @@ func TestReportFollowsAHangThroughHTTP(t *testing.T) {
 			w.Error("the courier has stopped polling")
 		}
 	})
-	wantAll(t, text, "Stuck work: courier has waited in code_test.go:", "waits for an answer from depot")
+	wantAll(t, text, "Stuck work: ", "courier has waited at code_test.go:", "waits for a response from depot")
 }
 
 func TestStuckWorkCanBeAccepted(t *testing.T) {
@@ -373,7 +373,7 @@ func TestHandlerThatHangsIsStuckWork(t *testing.T) {
 			return err
 		})
 	})
-	if wantAll(t, text, "Stuck work: store has waited in", "by a goroutine that has ended"); !o.Failure.Stuck {
+	if wantAll(t, text, "Stuck work: ", "store has waited at", "by a goroutine that has ended"); !o.Failure.Stuck {
 		t.Error("the failure is not one of stuck work")
 	}
 }

@@ -22,12 +22,12 @@ func TestTellsThePacketThatIsLost(t *testing.T) {
 // A test that was written for a clock that only moves while all wait is told what to do.
 func TestExactTimesAreHinted(t *testing.T) {
 	out, _ := replayPlanted(t, nil, "-test.run=^TestComparesTimes$", "-sim.dir=none")
-	wantAll(t, out, "no schedule that was tried fails with Config.ExactTime")
+	wantAll(t, out, "No schedule that was tried fails with Config.ExactTime")
 }
 
 func TestExactTimesAreNotHintedIfTheyDoNotHelp(t *testing.T) {
 	report, _ := minimizedIn(t, func(w *sim.World) { w.Fatal("it took 3µs") })
-	if !strings.Contains(report, "schedules fail") || strings.Contains(report, "Config.ExactTime") {
+	if !strings.Contains(report, "other schedules") || strings.Contains(report, "Config.ExactTime") {
 		t.Errorf("want the odds, and no hint:\n%s", report)
 	}
 }

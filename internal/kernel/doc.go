@@ -80,6 +80,11 @@
 // both kinds of holds take (allowance.go). An observer also learns of timeouts, and of readings of the
 // wall clock.
 //
+// # Fewer preemptions
+//
+// To explain a race, a world can be told which turns its strategy may put off ([Preemptions]). A recorded
+// world also keeps a [Journal] of what its goroutines do around the last of those.
+//
 // # All schedules
 //
 // For sim.Exhaustive a world is steered: each scheduling point ends a step, and a script says who

@@ -33,8 +33,8 @@ func (u use) conflictsWith(other use) bool {
 	return u.variable == other.variable && (u.mode != other.mode || u.mode == writes)
 }
 
-// uses returns those of a step. Locks don't count, because they are rarely the state that a race is about.
-func (s *step) uses() (all []use) {
+// findUses returns those of a step. Locks don't count, because they are rarely the state that a race is about.
+func (s *step) findUses() (all []use) {
 	if !s.runs() || s.isLocking() {
 		return nil
 	}
@@ -77,7 +77,7 @@ func (s *step) named(name string) variable {
 func (s *step) takesFromPool() bool { return s.Inside == "sync.(*Pool).Get" }
 
 func (s *step) changes() bool {
-	return slices.ContainsFunc(s.uses(), func(u use) bool { return u.mode != reads })
+	return slices.ContainsFunc(s.uses, func(u use) bool { return u.mode != reads })
 }
 
 // An index has some steps by the variables that they use.
@@ -86,7 +86,7 @@ type index map[variable][]*step
 func indexOf(steps []*step) index {
 	x := make(index)
 	for _, s := range steps {
-		for _, u := range s.uses() {
+		for _, u := range s.uses {
 			if all := x[u.variable]; len(all) == 0 || all[len(all)-1] != s {
 				x[u.variable] = append(all, s)
 			}
@@ -100,7 +100,7 @@ func (x index) conflicting(by *step, u use) (all []*step) {
 	for _, s := range slices.Backward(x[u.variable]) {
 		bothTooLate := s.Finds == trace.FindsClosed && by.Finds == trace.FindsClosed
 		unrelated := bothTooLate || u.object == 0 && s.inOtherStruct(by)
-		if !unrelated && slices.ContainsFunc(s.uses(), u.conflictsWith) {
+		if !unrelated && slices.ContainsFunc(s.uses, u.conflictsWith) {
 			all = append(all, s)
 		}
 	}

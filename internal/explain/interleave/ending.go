@@ -87,7 +87,7 @@ func (c *choice) addCondition(wait *step) {
 // the same wait don't count.
 func (c *choice) laterChange(decision, wait *step) (last *step) {
 	for _, s := range c.inputs(decision) {
-		for _, u := range s.uses() {
+		for _, u := range s.uses {
 			isLater := func(o *step) bool { return o.index > s.index && c.last(o.Goroutine).Place != wait.Place }
 			change := find(c.users.conflicting(s, use{u.variable, reads}), isLater)
 			if change != nil && (last == nil || change.index > last.index) {
@@ -168,7 +168,7 @@ func (c *choice) addLastWriters(failing uint64) {
 		if s.Blind && s.Op != trace.OpRead || s.takesFromPool() {
 			continue
 		}
-		for _, u := range s.uses() {
+		for _, u := range s.uses {
 			write := c.writerOf(s, u.variable)
 			if write == nil || shown[u.variable] || len(shown) == mostWriters {
 				continue

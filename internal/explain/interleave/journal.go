@@ -15,6 +15,7 @@ type step struct {
 	nth   int   // among the steps of its goroutine
 	guard *step // has taken the innermost lock that its goroutine holds; nil if none is known
 	calls bool  // the steps before it are those of a function that it has called
+	uses  []use
 }
 
 // A journal has the steps of a run, also by goroutine.
@@ -38,6 +39,7 @@ func read(stored *trace.Journal) *journal {
 		}
 		added := &step{Step: s, Site: &stored.Sites[s.Site], index: len(j.steps), nth: len(j.of[s.Goroutine])}
 		added.calls = added.nth > 0 && j.last(s.Goroutine).depth() > added.depth()
+		added.uses = added.findUses()
 		j.steps, j.of[s.Goroutine] = append(j.steps, added), append(j.of[s.Goroutine], added)
 	}
 	j.followLocks()

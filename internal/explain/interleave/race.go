@@ -81,7 +81,7 @@ func (c *choice) addRace(r *race) {
 	c.mark(r.focus, c.describeDelay(r))
 	c.standsAt = cmp.Or(r.stop, find(r.instead, (*step).runs))
 	if r.stop != nil && r.stop.Op == trace.OpYield {
-		matters := func(s *step) bool { return s.decides() || s.changes() || s.runs() && s.isLocking() }
+		matters := func(s *step) bool { return s.decides() || s.changes() || s.runs() && s.Object != 0 }
 		c.add(c.lifted(find(r.before, matters)))
 		c.add(c.lifted(find(r.after, matters)))
 	}
@@ -97,7 +97,7 @@ func (c *choice) addParting(r *race, goroutine uint64) {
 	}
 	c.note(here, "in the run that passes: "+there)
 	for _, s := range c.inputs(here) {
-		for _, u := range s.uses() {
+		for _, u := range s.uses {
 			if write := c.writerOf(s, u.variable); write != nil && write.index > r.focus.index && !c.isFull() {
 				c.add(c.lift(s))
 				c.add(c.lift(write))
@@ -135,7 +135,7 @@ func (c *choice) addConflicts(r *race) {
 	}
 	done := make(map[side]bool)
 	for _, s := range own {
-		for _, u := range s.uses() {
+		for _, u := range s.uses {
 			key, conflicts := side{u.variable, s.Number > r.focus.Number}, others.conflicting(s, u)
 			if done[key] || conflicts == nil || s.takesFromPool() || c.isFull() {
 				continue
@@ -165,7 +165,7 @@ func (c *choice) addEarlierUse(r *race, s *step, u use) {
 	if len(earlier) == 0 || earlier[0].Op != trace.OpYield {
 		return
 	}
-	if used := find(earlier, func(o *step) bool { return slices.ContainsFunc(o.uses(), u.conflictsWith) }); used != nil {
+	if used := find(earlier, func(o *step) bool { return slices.ContainsFunc(o.uses, u.conflictsWith) }); used != nil {
 		c.addWithDecision(used)
 	}
 }

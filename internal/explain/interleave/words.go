@@ -163,8 +163,12 @@ func (t *Table) Text(clock func(time.Duration) string, clean func(string) string
 			where += ", from " + r.Caller
 		}
 		indent := strings.Repeat("│ ", min(slices.Index(goroutines, r.Goroutine), deepestIndent))
+		at := clock(r.At)
+		if t.Rows[len(t.Rows)-1].At == 0 {
+			at = "" // no time has passed in the whole run
+		}
 		who := fmt.Sprintf("%s (%d)", r.Function, r.Goroutine)
-		lines = append(lines, []string{clock(r.At), r.Node, who, indent + what, where})
+		lines = append(lines, []string{at, r.Node, who, indent + what, where})
 	}
 	return clean(t.Summary) + "\n" + source.Table(lines, clean)
 }

@@ -114,7 +114,7 @@ func handling(b *trace.Branch) string {
 	switch {
 	case b.Text == "":
 		return code(b.Lead)
-	case b.Catches || b.Past:
+	case b.Past, b.Catches && !strings.Contains(b.Lead, "&&"):
 		return code(b.Text)
 	}
 	return code(b.Text) + " under " + code(b.Lead)
@@ -168,7 +168,7 @@ func (t *teller) tellError(p *errorPath) Event {
 	}
 	switch ignored := p.last.Ignored; {
 	case p.handler == b:
-		e.Text += ", and is handled by " + code(b.Text)
+		e.Text += ", and is handled by " + handling(b)
 	case p.handler != nil:
 		e.Text += ", and " + p.handler.Place + " handles the error by " + handling(p.handler)
 	case ignored != nil:

@@ -1,6 +1,7 @@
 package story
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -23,10 +24,28 @@ const (
 func (t *teller) tellRows(s *Story) {
 	s.Rows = t.Run.Problem.Rows
 	own := t.writesOfRows(t.History, true)
+	t.tellApart(own)
 	faults := slices.Concat(t.faults(), t.aroundFaults(), t.lastLostWrite())
 	s.Events = inOrder(slices.Concat(t.clientRequests(), own, t.readsOfRows(), faults))
 	if t.twin != nil {
 		s.Serial = t.writesOfRows(t.twin, false)
+	}
+}
+
+// tellApart names the goroutine of each statement, if those of two requests on one node are mixed.
+func (t *teller) tellApart(statements []Event) {
+	sender := func(e Event) uint64 { return t.Run.At(e.First).Goroutine }
+	var turns []uint64
+	for _, e := range statements {
+		if e.Node == statements[0].Node {
+			turns = append(turns, sender(e))
+		}
+	}
+	if len(slices.Compact(turns)) < 2 {
+		return
+	}
+	for i, e := range statements {
+		statements[i].Goroutine = fmt.Sprint("goroutine ", sender(e))
 	}
 }
 

@@ -92,7 +92,7 @@ type Event struct {
 	Also  []string      `json:"also,omitempty"`  // nodes that did the same at that time
 	Peer  string        `json:"peer,omitempty"`  // whom a request went to
 	Peers []string      `json:"peers,omitempty"` // others that got the same from it, in the stories of earlier releases
-	// Goroutine names the one that takes a branch outside of any node, by its function and its number.
+	// Goroutine names the one that acts, if it runs on no node, or if its node does not tell it from another.
 	Goroutine string `json:"goroutine,omitempty"`
 	// Nodes are those that a fault struck.
 	Nodes []string `json:"nodes,omitempty"`

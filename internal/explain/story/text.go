@@ -111,6 +111,8 @@ func (s *Story) row(e Event) row {
 		counts = fmt.Sprintf("%d vs %d", e.Counts[0], e.Counts[1])
 	} else if e.Transaction != "" {
 		counts = e.Transaction
+	} else if e.Node != "" {
+		counts = e.Goroutine
 	}
 	return row{e.At, e.First, []string{s.clock(e.At), counts, cmp.Or(who, e.Goroutine, "test"), what, e.Where()}, e.Note}
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -19,6 +20,8 @@ type recording struct {
 	Case    plan.Case
 	Failing *worker.Answer
 	Twin    []byte // the trace of a similar run that passes; nil if there is none
+	// Unpreempted is the trace of the same run without its last preemption; nil if the failure needs none.
+	Unpreempted []byte
 }
 
 // report returns what go test prints of the failure, apart from its plan and its suspect lines.
@@ -32,6 +35,12 @@ func (r *recording) report() (string, error) {
 		if known.Passing, err = trace.ReadRun(bytes.NewReader(r.Twin)); err != nil {
 			return "", err
 		}
+	}
+	if r.Unpreempted != nil {
+		if known.Unpreempted, err = trace.ReadRun(bytes.NewReader(r.Unpreempted)); err != nil {
+			return "", err
+		}
+		known.Passing = cmp.Or(known.Passing, known.Unpreempted)
 	}
 	o := &pool.Outcome{Outcome: r.Failing.Outcome, Case: r.Case, Detail: func() *worker.Detail { return r.Failing.Detail }}
 	return report.Failure(o, story.Of(run, known), report.Screen), nil

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"os"
@@ -10,6 +11,7 @@ import (
 	"github.com/terrella-go/terrella/internal/finding/corpus"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/cause"
+	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -55,8 +57,9 @@ func (s *store) record(ctx context.Context, b *corpus.Bug, test string, failure 
 	if err != nil {
 		return nil, err
 	}
+	options := worker.Options{Record: true}
 	run := func(c plan.Case) (*worker.Answer, error) {
-		return p.Ask(ctx, test, worker.Request{Run: &worker.Run{Case: &c, Options: worker.Options{Record: true}}}, nil)
+		return p.Ask(ctx, test, worker.Request{Run: &worker.Run{Case: &c, Options: options}}, nil)
 	}
 	r = new(recording)
 	if r.Case, err = failure.Case(); err != nil {
@@ -66,6 +69,21 @@ func (s *store) record(ctx context.Context, b *corpus.Bug, test string, failure 
 		return nil, err
 	} else if r.Failing.Failure == nil {
 		return nil, errors.New("its world passes now; delete its results, so that it is searched for again")
+	}
+	failing, err := trace.ReadRun(bytes.NewReader(r.Failing.Trace))
+	if err != nil {
+		return nil, err
+	}
+	options.Focus = failing.Focus()
+	if given := r.Case.Preemptions(); given != nil {
+		twin, err := run(r.Case.WithPreemptions(given.WithoutLast()))
+		if err != nil {
+			return nil, err
+		}
+		r.Unpreempted = twin.Trace
+		if len(r.Case.Faults) == 0 {
+			return r, nil
+		}
 	}
 	cause.TwinSearch{}.Find(r.Failing.Detail, r.Failing.Failure, func(c plan.Case) bool {
 		twin, trouble := run(c)

@@ -11,7 +11,7 @@ import (
 )
 
 // A search for preemptions needs about fewestScheduleRuns for its bisection and its proof.
-const fewestScheduleRuns, mostScheduleRuns = 30, 2000
+const fewestScheduleRuns, mostScheduleRuns = 40, 2000
 
 // minimizeSchedule returns the failure with only the preemptions that it needs, or else as it is. It uses what
 // minimizing has left of its budget.
@@ -42,7 +42,7 @@ func (v *investigation) minimizeSchedule(r Result) Reduction {
 // mayBeRace reports whether a minimized failure may depend on a preemption that its plan does not name already.
 func (v *investigation) mayBeRace(r Result) bool {
 	c := r.Smallest().Case
-	if r.Brief || r.Reduction.outcome == nil || v.want.Property == pool.DataRace {
+	if r.Reduction.outcome == nil || v.want.Property == pool.DataRace {
 		return false
 	}
 	isHold := func(f faults.Fault) bool { return f.Kind == faults.Hold }

@@ -38,10 +38,10 @@ const (
 	// droppingRuns limits delta debugging, which shortens a report but does not change what it is about.
 	droppingRuns = 300
 
-	// A preemption is accepted once it has made the difference in enoughFutures, out of at most mostFutures. Each
-	// future that fails without it takes back futurePenalty of those. One that has no effect then passes this test
-	// in fewer than one case of twenty, whatever the rate of the failure is.
-	mostFutures, enoughFutures, futurePenalty = 32, 4, 3
+	// A preemption is accepted once it has made the difference in enoughFutures, and each future that fails without it
+	// takes back futurePenalty of those. It has to gain one in every futuresEach. A search judges up to
+	// mostCandidates, so chance must pass this test very seldom; TestChanceIsSeldomTakenForAPreemption measures that.
+	enoughFutures, futurePenalty, futuresEach, mostCandidates = 10, 4, 10, 10
 )
 
 // Used returns what the search has cost so far.
@@ -70,7 +70,8 @@ func (s *ScheduleSearch) Minimize(c plan.Case) (plan.Case, bool) {
 	if !first.Fails || len(first.Turns) == mostTurns {
 		return c, false
 	}
-	for turns := first.Turns; len(turns) > 0; turns = turns[:len(turns)-1] {
+	turns := first.Turns
+	for n := 0; n < mostCandidates && len(turns) > 0; n++ {
 		turns = s.bisect(c, turns, all.Earlier)
 		p := preemptionsOf(turns, all.Earlier)
 		decides, needless := s.decides(c, p, turns[len(turns)-1].Step)
@@ -80,7 +81,7 @@ func (s *ScheduleSearch) Minimize(c plan.Case) (plan.Case, bool) {
 		if needless == nil {
 			break
 		}
-		c = *needless
+		c, turns = *needless, turns[:len(turns)-1]
 	}
 	return c, false
 }
@@ -117,10 +118,9 @@ func (s *ScheduleSearch) decides(c plan.Case, p plan.Preemptions, step uint64) (
 	if c.Redraw != 0 && c.RedrawFrom <= step { // a case can't be redrawn twice
 		return false, nil
 	}
-	score := 0
-	for n := range uint64(mostFutures) {
+	for n, score := 0, 0; n < futuresEach*(max(score, 0)+2) && score > -2*futurePenalty; n++ {
 		future := c
-		future.Redraw, future.RedrawFrom = n+1, step+1
+		future.Redraw, future.RedrawFrom = uint64(n)+1, step+1
 		switch without := s.run(future, p.WithoutLast(), 0); {
 		case without.Fails:
 			score, needless = score-futurePenalty, &future
@@ -130,27 +130,36 @@ func (s *ScheduleSearch) decides(c plan.Case, p plan.Preemptions, step uint64) (
 		if score >= enoughFutures {
 			return s.run(c, p.WithoutLast(), 0).Passes, needless
 		}
-		if score <= -2*futurePenalty {
-			break
-		}
 	}
 	return false, needless
 }
 
-// dropEarlier leaves out ever smaller chunks of the turns before the last. It returns the given preemptions if that
-// does not lead to a short list whose last one decides.
+// dropEarlier leaves out as many of some turns as it can. It returns the given preemptions if that does not lead to a
+// short list whose last one decides.
 func (s *ScheduleSearch) dropEarlier(c plan.Case, given plan.Preemptions, turns []plan.Turn) plan.Preemptions {
 	before, end := len(turns), s.used.Runs+droppingRuns
-	goesOn := func() bool { return s.used.Runs < end && !s.used.reaches(s.Budget, 1./2) }
+	adopt := func(fewer []plan.Turn) (adopted bool) {
+		if s.used.Runs >= end || s.used.reaches(s.Budget, 1./2) { // the rest is for the proof
+			return false
+		}
+		r := s.run(c, preemptionsOf(fewer, false), len(fewer))
+		adopted = r.Fails && len(r.Turns) > 0 && s.run(c, preemptionsOf(r.Turns, false).WithoutLast(), 0).Passes
+		if adopted {
+			turns = r.Turns
+		}
+		return adopted
+	}
 	for chunk := len(turns) - 1; chunk >= 1 && len(turns) <= chunk*droppingRuns; chunk /= 2 {
-		for from := 0; from < len(turns)-1 && goesOn(); {
-			fewer := slices.Concat(turns[:from], turns[min(from+chunk, len(turns)-1):])
-			r := s.run(c, preemptionsOf(fewer, false), len(fewer))
-			if r.Fails && len(r.Turns) > 0 && s.run(c, preemptionsOf(r.Turns, false).WithoutLast(), 0).Passes {
-				turns = r.Turns
-			} else {
+		for from := 0; from < len(turns)-1; {
+			if !adopt(slices.Concat(turns[:from], turns[min(from+chunk, len(turns)-1):])) {
 				from += chunk
 			}
+		}
+	}
+	// Turns that are put off together may only undo each other, so one or two of them may be enough.
+	for i := 0; i < len(turns)-1 && len(turns) <= mostListed; i++ {
+		if !adopt(turns[i:i+1]) && len(turns) > 2 {
+			adopt([]plan.Turn{turns[i], turns[len(turns)-1]})
 		}
 	}
 	if len(turns) == before || len(turns) > mostListed {

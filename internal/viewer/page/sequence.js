@@ -3,6 +3,7 @@
 
 import { el } from "./panel.js";
 import { pathOf, tokenPattern, unpackJSON } from "./paths.js";
+import { interleavedSteps } from "./interleaving.js";
 import { storyCode, storyHead, storyOdds } from "./story.js";
 
 /** @typedef {import("./paths.js").Step} Step @typedef {import("./paths.js").Trail} Trail */
@@ -65,6 +66,7 @@ export class SequenceView {
     const all = el("button", { type: "button", class: "noprint", onclick: () => explore() }, "All events (m)");
     place.replaceChildren(
       story ? storyHead(story, copy) : "",
+      interleavedSteps(story?.interleaving),
       el("div", { class: "asked" }, this.summary, form, all),
       el("div", { class: "both" }, this.diagram, aside));
   }

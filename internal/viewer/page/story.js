@@ -3,13 +3,14 @@
 import { formatCount, formatTime } from "./model.js";
 import { el } from "./panel.js";
 import { differingRows } from "./rows.js";
+import { interleavedSteps } from "./interleaving.js";
 import { labels } from "./layout.js";
 
 /**
- * @typedef {{kind: string, at: number, until?: number, node?: string, also?: string[], peer?: string, peers?: string[], text: string, label?: string, result?: string, place?: string, caller?: string, wrong?: boolean, file?: string, nodes?: string[], first: number, last: number, between?: number, counts?: [number, number], transaction?: string, note?: string}} StoryEvent
+ * @typedef {{kind: string, at: number, until?: number, node?: string, also?: string[], peer?: string, peers?: string[], text: string, label?: string, result?: string, place?: string, caller?: string, wrong?: boolean, file?: string, nodes?: string[], first: number, last: number, between?: number, counts?: [number, number], transaction?: string, goroutine?: string, note?: string}} StoryEvent
  * @typedef {{name: string, client?: boolean, up?: [number, number][], writes?: {file: string, at: number, bytes: number, state: string, event: number}[]}} Machine
  * @typedef {{where: string, code: string, fail: [number, number], pass: [number, number], mended?: string, stuck?: boolean}} Line
- * @typedef {{test?: string, seed?: string, again?: string, headline: string, events: StoryEvent[], code?: StoryEvent[], serial?: StoryEvent[], rows?: import("./rows.js").RowDifference[], stuck?: string, databases?: string[], twin?: string, contradiction?: string, machines?: Machine[], lines?: Line[], odds?: {without?: string, fails: number, of: number}[], steps?: number, marks?: number[][], span?: number, count?: number, followed?: object}} Story
+ * @typedef {{test?: string, seed?: string, again?: string, headline: string, events: StoryEvent[], code?: StoryEvent[], serial?: StoryEvent[], rows?: import("./rows.js").RowDifference[], interleaving?: import("./interleaving.js").Interleaving, data?: string[], stuck?: string, databases?: string[], twin?: string, contradiction?: string, machines?: Machine[], lines?: Line[], odds?: {without?: string, fails: number, of: number}[], steps?: number, marks?: number[][], span?: number, count?: number, followed?: object}} Story
  */
 
 /** The story in the page, or null. @returns {Story|null} */
@@ -70,7 +71,7 @@ export function storyHead(s, copy) {
     head.append(el("p", { class: "culprit" }, el("b", {}, line.where), el("code", {}, middle(line.code.replace(/\s+/g, " "), 90)),
       el("span", {}, line.mended ? `the test would pass ${line.mended}` : `${line.stuck ? "never ends " : ""}in ${line.fail[0]} of ${line.fail[1]} runs that fail, and ${line.pass[0]} of ${line.pass[1]} that pass`)));
   }
-  for (const sentence of [s.contradiction, s.stuck, ...(s.databases ?? []), s.twin]) if (sentence) head.append(el("p", { class: "culprit" }, sentence));
+  for (const sentence of [s.contradiction, s.stuck, ...(s.data ?? []), ...(s.databases ?? []), s.twin]) if (sentence) head.append(el("p", { class: "culprit" }, sentence));
   const facts = [s.test, s.seed && "seed " + s.seed, s.count && formatCount(s.count) + " events", s.span && shown(s.span, 3)].filter(Boolean).join(" · ");
   const side = el("div", { class: "meta" });
   if (s.again) side.append(el("button", { type: "button", class: "noprint", title: s.again, onclick: () => copy(s.again ?? "") }, "Copy the command that repeats it"));
@@ -85,7 +86,7 @@ export function storyOdds(story) {
 }
 
 /** How often an event occurs in this run and in its twin, if it is told for that. @param {StoryEvent} e */
-const counts = (e) => (e.counts ? `${e.counts[0]} vs ${e.counts[1]}` : e.transaction && `transaction ${e.transaction}`);
+const counts = (e) => (e.counts ? `${e.counts[0]} vs ${e.counts[1]}` : e.transaction ? `transaction ${e.transaction}` : e.node && e.goroutine);
 
 /** What the program did around the events. @param {Story} story */
 export function storyCode(story) {
@@ -95,7 +96,7 @@ export function storyCode(story) {
 /** @param {string} heading @param {StoryEvent[]} events */
 function eventList(heading, events) {
   const rows = events.map((e) => el("li", {},
-    el("b", {}, e.node ?? (e.kind === "fault" ? "" : "test")), " " + [e.text, e.result].filter(Boolean).join(" → ") + (e.note ? `: ${e.note}` : ""),
+    el("b", {}, e.node ?? e.goroutine ?? (e.kind === "fault" ? "" : "test")), " " + [e.text, e.result].filter(Boolean).join(" → ") + (e.note ? `: ${e.note}` : ""),
     el("i", {}, [shown(e.at, 5), counts(e), e.place, e.caller && "from " + e.caller].filter(Boolean).join(" · "))));
   return el("div", { class: "code" }, el("h2", {}, heading), el("ul", {}, ...rows));
 }
@@ -115,7 +116,8 @@ export class StoryView {
     if (story.serial?.length) aside.append(eventList("In a serial order", story.serial));
     if (story.code?.length) aside.append(storyCode(story));
     if (story.odds?.length) aside.append(storyOdds(story));
-    place.replaceChildren(storyHead(story, copy), story.rows?.length ? differingRows(story.rows) : "", el("div", { class: "both" }, this.stage, aside), this.foot());
+    place.replaceChildren(storyHead(story, copy), story.rows?.length ? differingRows(story.rows) : "", interleavedSteps(story.interleaving), el("div", { class: "both" }, this.stage, aside), this.foot());
+    place.classList.toggle("onlysteps", Boolean(story.interleaving) && story.events.length === 1 && !story.code?.length);
     this.draw();
     new ResizeObserver(() => this.draw()).observe(this.stage);
   }

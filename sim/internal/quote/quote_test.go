@@ -56,6 +56,7 @@ var withoutFields = cmpopts.IgnoreFields(Branch{}, "Tests", "Sets")
 func TestBranch(t *testing.T) {
 	const method, received = "p.(*conn).receive", "if msg, err = c.frontend.Receive(); err != nil"
 	failed := Branch{Lead: received, Text: "if !errors.As(err, &netErr) {…}; …; return nil, err", Fails: true}
+	failed.Catches, failed.Passes, failed.Call = true, true, "c.frontend.Receive()"
 	files := Files{"p.go": parse(program)}
 	for _, c := range []struct {
 		mark, function string

@@ -15,7 +15,7 @@ import (
 
 // addBranches adds the branches that a recorded world has taken, with their lines of the source.
 func (r *Recorder) addBranches(c *trace.Code, panicked time.Duration, mask func(string) string) {
-	files, quoted := make(quote.Files), make(map[kernel.Frame]quote.Branch)
+	files, quoted := r.files, make(map[kernel.Frame]quote.Branch)
 	c.Sets = make(map[string][]trace.Assignment)
 	for t := range r.code.branches.All(func(g kernel.Group) bool { return !r.nodes.Supplies(g) }) {
 		b := trace.Branch{Frame: place.Frame(t.Branch), Times: t.Times, Goroutine: t.Goroutine, At: r.nodes.Since(t.At), Next: t.Events}

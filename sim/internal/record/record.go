@@ -9,6 +9,7 @@ import (
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/sim/internal/node"
 	"github.com/terrella-go/terrella/sim/internal/place"
+	"github.com/terrella-go/terrella/sim/internal/quote"
 )
 
 // A Recorder keeps what is needed to say more of a run than its events do. A world that is not recorded has a nil
@@ -34,13 +35,15 @@ type Recorder struct {
 
 	plain []traffic.Plain   // what was said inside TLS
 	flows map[socket]string // of the connections that it was said on
+
+	files quote.Files // are read when the world is over
 }
 
 // New returns the recorder of a world whose log keeps all events.
 func New(nodes *node.Cluster, log *trace.Log) *Recorder {
 	return &Recorder{
 		nodes: nodes, log: log, lines: make(place.Cache), states: make(map[string]exposed), flows: make(map[socket]string),
-		starts: make(map[*node.Node]*start),
+		starts: make(map[*node.Node]*start), files: make(quote.Files),
 		code: codeNotes{
 			branches: kernel.Branches{Events: log.Counter()}, crashes: make(map[uint64][]func() []kernel.Stack),
 		},

@@ -20,7 +20,6 @@ type stepper struct {
 	mask     func(string) string
 	panicked bool // the cleanup after a panic is left out
 
-	files     quote.Files
 	stacks    map[kernel.NotedStack]*stack
 	sites     map[siteKey]int
 	objects   map[uint64]uint64
@@ -52,7 +51,7 @@ func (r *Recorder) newStepper(mask func(string) string, panicked bool) *stepper 
 	return &stepper{
 		Recorder: r, journal: &trace.Journal{Sites: []trace.Site{{}}, Focus: r.code.journal.Focused()},
 		mask: mask, panicked: panicked,
-		files: make(quote.Files), stacks: make(map[kernel.NotedStack]*stack), sites: make(map[siteKey]int),
+		stacks: make(map[kernel.NotedStack]*stack), sites: make(map[siteKey]int),
 		objects: map[uint64]uint64{0: 0}, positions: make(map[uint64]*position),
 	}
 }
