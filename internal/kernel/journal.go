@@ -1,6 +1,10 @@
 package kernel
 
-import "slices"
+import (
+	"iter"
+	"runtime"
+	"slices"
+)
 
 // A Journal has what the goroutines of a world do step by step: the branches that they take, their
 // operations on locks, channels and atomic variables, and where they stop running. To keep it leaves no
@@ -145,7 +149,18 @@ func (j *Journal) Frames(s NotedStack) (all []NotedFrame, panics bool) {
 		return nil, false
 	}
 	stored := j.noted.stacks[s-1]
-	for f := range callsOf(slices.Concat([]uintptr{0}, j.noted.pcs[stored.first:][:stored.frames])) {
+	return notedFrames(callsOf(slices.Concat([]uintptr{0}, j.noted.pcs[stored.first:][:stored.frames])))
+}
+
+// CurrentFrames returns the calls of the current goroutine in the same form.
+func CurrentFrames() []NotedFrame {
+	var pcs [128]uintptr
+	all, _ := notedFrames(framesOf(pcs[:runtime.Callers(2, pcs[:])]))
+	return all
+}
+
+func notedFrames(calls iter.Seq[runtime.Frame]) (all []NotedFrame, panics bool) {
+	for f := range calls {
 		panics = panics || f.Function == "runtime.gopanic"
 		if !inRuntime(f) {
 			all = append(all, NotedFrame{Frame{Func: f.Function, File: f.File, Line: f.Line}, int(startLine(f))})

@@ -171,13 +171,17 @@ func inRuntime(f runtime.Frame) bool {
 // callsOf yields the calls of a stack as the runtime has noted it: a word that says what follows, return addresses,
 // and zeros.
 func callsOf(stack []uintptr) iter.Seq[runtime.Frame] {
+	n := 1
+	for n < len(stack) && stack[n] != 0 {
+		n++
+	}
+	pcs := make([]uintptr, 4*len(stack)) // with the calls that were inlined
+	return framesOf(pcs[:simExpand(pcs, stack[:n])])
+}
+
+func framesOf(pcs []uintptr) iter.Seq[runtime.Frame] {
 	return func(yield func(runtime.Frame) bool) {
-		n := 1
-		for n < len(stack) && stack[n] != 0 {
-			n++
-		}
-		pcs := make([]uintptr, 4*len(stack)) // with the calls that were inlined
-		frames := runtime.CallersFrames(pcs[:simExpand(pcs, stack[:n])])
+		frames := runtime.CallersFrames(pcs)
 		for {
 			f, more := frames.Next()
 			if !yield(f) || !more {

@@ -62,6 +62,7 @@ const (
 	OpYield   Op = "yield" // the goroutine is preempted, and others run
 	OpBlock   Op = "block"
 	OpFocus   Op = "focus"
+	OpFail    Op = "fail" // the statement panics, or fails the test
 	OpExit    Op = "exit"
 )
 

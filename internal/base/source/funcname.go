@@ -13,8 +13,8 @@ var literalSuffix = regexp.MustCompile(`(\.(func|gowrap|deferwrap)?\d+|-range\d+
 func FuncName(function string) string {
 	_, name, _ := strings.Cut(function[strings.LastIndexByte(function, '/')+1:], ".")
 	name = strings.NewReplacer("(*", "", ")", "", "[...]", "").Replace(literalSuffix.ReplaceAllString(name, ""))
-	if parts := strings.Split(name, "."); len(parts) > 2 { // it was inlined into the first of these
-		return parts[len(parts)-1]
+	if parts := strings.Split(name, "."); len(parts) > 2 || parts[0] == parts[len(parts)-1] {
+		return parts[len(parts)-1] // it was inlined into the first of these
 	}
 	return name
 }

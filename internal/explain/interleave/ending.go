@@ -3,10 +3,14 @@ package interleave
 // This file chooses the steps that lead up to the failure itself.
 
 import (
+	"cmp"
+	"go/doc"
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/trace"
 )
+
+const stillWaits = "still waits here when the test fails"
 
 const (
 	mostWaiters    = 2
@@ -25,14 +29,25 @@ func (c *choice) addEnding(end Ending) {
 			waits = append(waits, s)
 		}
 	}
-	// A test that waits for its goroutines hangs only as a result.
-	inProgram := slices.DeleteFunc(slices.Clone(waits), func(s *step) bool { return inTest(s.Frame) })
-	if len(inProgram) > 0 {
-		waits = inProgram
+	// A test or a parent that waits for its goroutines hangs only as a result.
+	hasStuckChild := func(s *step) bool {
+		return slices.ContainsFunc(waits, func(o *step) bool {
+			return slices.ContainsFunc(c.of[s.Goroutine], startsGoroutine(o.Goroutine))
+		})
 	}
+	waits = unlessAll(waits, func(s *step) bool { return s.Inside == "sync.(*WaitGroup).Wait" && hasStuckChild(s) })
+	waits = unlessAll(waits, func(s *step) bool { return inTest(s.Frame) })
 	for _, s := range distinct(waits, mostWaiters) {
 		c.addWait(s)
 	}
+}
+
+// unlessAll leaves out some steps, unless none would remain.
+func unlessAll(steps []*step, unwanted func(*step) bool) []*step {
+	if rest := slices.DeleteFunc(slices.Clone(steps), unwanted); len(rest) > 0 {
+		return rest
+	}
+	return steps
 }
 
 // mayPanic reports whether an operation is one with which Go finds fault.
@@ -42,7 +57,7 @@ func (s *step) mayPanic() bool {
 
 // addWait adds a wait that never ends, the decision that has led to it, and the last operations on its objects.
 func (c *choice) addWait(wait *step) {
-	c.mark(wait, "still waits here when the test fails")
+	c.mark(wait, stillWaits)
 	earlier := c.before(wait, stepsBefore)
 	for _, s := range earlier {
 		if s.Place != wait.Place && !s.isLocking() { // a sync.Cond releases its lock before it waits
@@ -101,7 +116,7 @@ func (c *choice) laterChange(decision, wait *step) (last *step) {
 // lastDecision returns the last one before a step that rests on shared state, and has entered a branch if any has.
 func (c *choice) lastDecision(s *step) *step {
 	decisions := slices.DeleteFunc(c.before(s, longestHelper), func(o *step) bool {
-		onState := o.decides() && !o.isLocking() && slices.ContainsFunc(o.Reads, isField)
+		onState := o.decides() && !o.isLocking() && slices.ContainsFunc(o.Reads, isState)
 		return !onState || o.Place == s.Place || inTest(o.Frame) != inTest(s.Frame)
 	})
 	if entered := find(decisions, func(o *step) bool { return o.Outcome == "true" }); entered != nil {
@@ -110,7 +125,8 @@ func (c *choice) lastDecision(s *step) *step {
 	return find(decisions, (*step).runs)
 }
 
-func isField(name string) bool { return name != "" && name[0] == '.' }
+// isState reports whether a name that a statement reads is more than one of Go's own, such as nil or len.
+func isState(name string) bool { return !doc.IsPredeclared(name) }
 
 // addOperations adds the last ones on an object, apart from one step. If the goroutine of the last signal has ended
 // since, it adds that end.
@@ -118,7 +134,10 @@ func (c *choice) addOperations(object uint64, except *step) {
 	var all []*step
 	for _, s := range slices.Backward(c.steps) {
 		idle := s.mode() == reads || s.Finds == trace.FindsWait || s.Finds == trace.FindsChoice
-		repeats := s.Place == except.Place && s.Op != trace.OpClose && s.Op != trace.OpCount
+		if s.Finds == trace.FindsWait && s.Op != except.Op && all == nil {
+			idle = false // it has waited at the other end, and has given up
+		}
+		repeats := s.Op == trace.OpSend && except.Finds == trace.FindsClosed // what came before the close is harmless
 		if s.Object == object && s != except && !(idle || repeats) {
 			all = append(all, s)
 		}
@@ -127,11 +146,20 @@ func (c *choice) addOperations(object uint64, except *step) {
 	for _, s := range all {
 		c.add(s)
 	}
-	partner := find(all, func(s *step) bool { return s.Op != except.Op })
-	if partner != nil && !except.mayPanic() {
-		c.note(partner, "this is the last time")
-		c.addEnd(partner.Goroutine)
+	if len(all) == 0 || except.mayPanic() {
+		return
 	}
+	partner := cmp.Or(find(all, func(s *step) bool { return s.Op != except.Op }), all[0])
+	if partner.Op != except.Op && partner.Finds == "" {
+		c.note(partner, lastOperations[partner.Op])
+	}
+	c.addEnd(partner.Goroutine)
+}
+
+var lastOperations = map[trace.Op]string{
+	trace.OpSend:    "this is the last send on that channel",
+	trace.OpReceive: "this is the last receive from that channel",
+	trace.OpSignal:  "this is the last signal",
 }
 
 // addHolders adds where the lock of a wait was taken, and what its holder is doing instead of releasing it.
@@ -194,6 +222,19 @@ func (c *choice) addReady(ready []uint64) {
 			return o.Started != 0 && (c.last(o.Started) == nil || c.last(o.Started).Op != trace.OpExit)
 		}
 		c.note(find(c.after(s, longestHelper/4), isPending), "this goroutine has not finished when the test fails")
+	}
+}
+
+// addUnstarted adds the last goroutine that the failing one has started, if that has not run at all.
+func (c *choice) addUnstarted(failing uint64) {
+	last := c.last(failing)
+	if last == nil {
+		return
+	}
+	start := find(c.before(last, stepsBefore), func(s *step) bool { return s.Started != 0 && s.isDirect() })
+	if start != nil && c.last(start.Started) == nil {
+		c.note(start, "this goroutine has not run yet when the test fails")
+		c.add(last)
 	}
 }
 

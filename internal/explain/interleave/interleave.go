@@ -90,6 +90,12 @@ func Of(run, twin *trace.Journal, end Ending) *Table {
 	} else if len(c.notes) == 0 && end.InOneProcess {
 		c.addLastWriters(end.Failing)
 		c.addReady(end.Ready)
+		c.addUnstarted(end.Failing)
+	}
+	for _, goroutine := range end.Waiting {
+		if s := c.last(goroutine); s != nil && s.Op == trace.OpBlock && c.has(s) {
+			c.note(s, stillWaits)
+		}
 	}
 	if len(c.notes) == 0 {
 		return nil

@@ -103,7 +103,7 @@ func (s *step) isDirect() bool {
 
 // definition returns the statement that has last assigned shared state to a local variable which a step uses, or nil.
 func (j *journal) definition(s *step) *step {
-	return find(j.before(s, stepsBefore), func(o *step) bool { return o.feeds(s) && slices.ContainsFunc(o.Reads, isField) })
+	return find(j.before(s, stepsBefore), func(o *step) bool { return o.feeds(s) && slices.ContainsFunc(o.Reads, isState) })
 }
 
 // feeds reports whether a step assigns to a local variable that a later one uses.
@@ -114,6 +114,14 @@ func (s *step) feeds(later *step) bool {
 
 // longestHelper is how many steps a function may take to count as a helper of its caller.
 const longestHelper = 12
+
+// inAccessor reports whether a step is in a call that does hardly anything else, so that its line says little.
+func (j *journal) inAccessor(s *step) bool {
+	const around = 4
+	outside := func(o *step) bool { return o.depth() < s.depth() }
+	isCalled := s.depth() > 0 && !inTest(s.Callers[0])
+	return isCalled && find(j.after(s, around), outside) != nil && find(j.before(s, around), outside) != nil
+}
 
 // lift returns the statement that a reader would name for a step. That is the call, if the step is in a helper which
 // only reads, or which is in a package of its own. For example, "if q.Len() == 0" says more than a line of Len.

@@ -82,21 +82,26 @@ func (c *choice) addRace(r *race) {
 	c.standsAt = cmp.Or(r.stop, find(r.instead, (*step).runs))
 	if r.stop != nil && r.stop.Op == trace.OpYield {
 		matters := func(s *step) bool { return s.decides() || s.changes() || s.runs() && s.Object != 0 }
+		c.add(c.lastDecision(r.stop))
 		c.add(c.lifted(find(r.before, matters)))
 		c.add(c.lifted(find(r.after, matters)))
 	}
 	c.addParting(r, r.focus.Goroutine)
 }
 
-// addParting adds the first decision that a goroutine makes otherwise than in the twin, and who has written what it
-// rests on since the preemption.
+// addParting adds the first decision that a goroutine makes otherwise than in the twin.
 func (c *choice) addParting(r *race, goroutine uint64) {
 	here, there := c.parting(r, goroutine)
 	if here == nil {
 		return
 	}
 	c.note(here, "in the run that passes: "+there)
-	for _, s := range c.inputs(here) {
+	c.addInputs(r, here)
+}
+
+// addInputs adds who has written what a step rests on, if that was after the preemption.
+func (c *choice) addInputs(r *race, reader *step) {
+	for _, s := range c.inputs(reader) {
 		for _, u := range s.uses {
 			if write := c.writerOf(s, u.variable); write != nil && write.index > r.focus.index && !c.isFull() {
 				c.add(c.lift(s))
@@ -106,17 +111,24 @@ func (c *choice) addParting(r *race, goroutine uint64) {
 	}
 }
 
-// addVictim adds how the goroutine that fails has come to do so, if that is not the preempted one.
+// addVictim adds how the goroutine that fails has come to do so.
 func (c *choice) addVictim(r *race, failing uint64) {
 	last := c.last(failing)
-	if last == nil || failing == r.focus.Goroutine {
+	if last == nil {
 		return
 	}
 	c.addParting(r, failing)
-	inProgram := find(c.before(last, longestHelper), func(s *step) bool { return !inTest(s.Frame) })
-	if inProgram != nil && !c.has(last) {
-		c.add(c.lastDecision(inProgram))
-		c.add(inProgram)
+	switch {
+	case c.has(last):
+	case last.Op == trace.OpFail && !inTest(last.Frame):
+		c.mark(last, "")
+		c.addInputs(r, last)
+	case failing != r.focus.Goroutine:
+		inProgram := find(c.before(last, longestHelper), func(s *step) bool { return !inTest(s.Frame) })
+		if inProgram != nil {
+			c.add(c.lastDecision(inProgram))
+			c.add(inProgram)
+		}
 	}
 }
 
@@ -151,9 +163,29 @@ func (c *choice) addConflicts(r *race) {
 			}
 		}
 	}
+	if !slices.ContainsFunc(r.meanwhile, c.has) {
+		c.addLockUsers(r)
+	}
 	for _, goroutine := range c.goroutines() {
 		if here, _ := c.parting(r, goroutine); here != nil && (c.has(here) || !c.isFull()) {
 			c.addParting(r, goroutine)
+		}
+	}
+}
+
+// addLockUsers is for state that has no name in common, as when it is changed through a pointer. It adds what the
+// others did under the lock that the preempted goroutine has just used, or is about to.
+func (c *choice) addLockUsers(r *race) {
+	for _, own := range alternate(r.after, r.before)[:min(len(r.after)+len(r.before), longestHelper)] {
+		guarded := slices.DeleteFunc(slices.Clone(r.meanwhile), func(s *step) bool {
+			return s.guard == nil || s.guard.Object != own.Object || s.uses == nil
+		})
+		if own.takesLock() && own.isDirect() && len(guarded) > 0 {
+			c.add(own)
+			for _, s := range distinct(guarded, mostOperations) {
+				c.add(s)
+			}
+			return
 		}
 	}
 }

@@ -36,8 +36,8 @@ func (c *choice) rows() (all []Row) {
 		if name := source.FuncName(at.Func); name != row.Function && row.Place != "" {
 			row.Within = name
 		}
-		if s.takesArgument() {
-			row.Caller = s.Callers[0].Place
+		if row.Within != "" && c.needsCaller(s, at) {
+			row.Caller = at.Callers[0].Place
 		}
 		row.Code = source.Shorten(s.Text, widestCode, widestCode/4)
 		notes := []string{c.result(s), c.notes[s.index]}
@@ -47,10 +47,14 @@ func (c *choice) rows() (all []Row) {
 	return all
 }
 
-// takesArgument reports whether an operation is on an object that its function was given. Only its caller says which.
-func (s *step) takesArgument() bool {
-	isSignal := s.Op == trace.OpSend || s.Op == trace.OpClose
-	return isSignal && !strings.Contains(s.Text, ".") && s.depth() > 0 && !inTest(s.Callers[0])
+// needsCaller reports whether the line of a row says little by itself. The row is that of a step, and has the line of
+// the same or another one.
+func (c *choice) needsCaller(s, at *step) bool {
+	if at.depth() == 0 || inTest(at.Callers[0]) {
+		return false
+	}
+	onArgument := (s.Op == trace.OpSend || s.Op == trace.OpClose) && !strings.Contains(s.Text, ".")
+	return s.Op == trace.OpFocus || onArgument || c.inAccessor(s)
 }
 
 // task names the function that the goroutine of a step is running: the outermost one of the user's own, or else of a
@@ -83,8 +87,12 @@ func (c *choice) result(s *step) string {
 		})
 	}
 	switch {
+	case s.Op == trace.OpFail:
+		return "the test fails here"
 	case s.Op == trace.OpBlock && c.notes[s.index] != "":
 		return ""
+	case s.Op == trace.OpBlock && strings.HasPrefix(s.Text, "select") && s.Outcome != "":
+		return "waits, and later takes " + s.Outcome
 	case s.Op == trace.OpBlock:
 		return "waits"
 	case finds(trace.FindsClosed, trace.OpSend, trace.OpClose):
@@ -100,7 +108,7 @@ func (c *choice) result(s *step) string {
 	case finds(trace.FindsClosed, trace.OpReceive):
 		return "the channel is closed"
 	}
-	if s.Op == trace.OpSend && s.Inside == "" && s.Outcome != "" {
+	if s.Op == trace.OpSend && s.Inside == "" && strings.Contains(s.Text, "default") {
 		return "sends"
 	}
 	return s.Outcome

@@ -26,6 +26,9 @@ func (t *teller) interleaving(known Known, workers []stuckWorker) (*interleave.T
 	if table == nil || table.HasTwoSides() {
 		return table, nil
 	}
+	if !table.Race && len(table.Rows) > 1 && !t.hasFaults() { // a goroutine can get in its own way
+		return table, nil
+	}
 	row := table.Preemption()
 	if row == nil || known.Unpreempted == nil {
 		return nil, nil
@@ -37,15 +40,19 @@ func (t *teller) interleaving(known Known, workers []stuckWorker) (*interleave.T
 	}}
 }
 
+// leak is the property that fails if goroutines outlive the test.
+const leak = "goroutine leak"
+
 func (t *teller) ending(workers []stuckWorker) interleave.Ending {
 	end := interleave.Ending{Failing: t.failed.Goroutine, InOneProcess: !t.hasFaults() && t.All(action.Message) == nil}
 	for _, w := range workers {
 		end.Waiting = append(end.Waiting, w.goroutines...)
 	}
+	waitsForEver := t.Run.Problem.Wrong == trace.Deadlock || t.failed.Subject == leak
 	for _, g := range t.Run.Code.Left {
 		if strings.HasPrefix(g.State, "runnable") {
 			end.Ready = append(end.Ready, g.Number)
-		} else if t.Run.Problem.Wrong == trace.Deadlock && (workers == nil || g.State == "chan send") {
+		} else if waitsForEver && !t.twinWaitsLike(&g) {
 			end.Waiting = append(end.Waiting, g.Number)
 		}
 	}

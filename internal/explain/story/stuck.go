@@ -85,11 +85,8 @@ func (t *teller) mayBeIdle(g *trace.Goroutine) bool {
 	if s := g.Socket; s != nil && !s.Dialled && !s.Writes {
 		return true // a server waits for its client's next request
 	}
-	waitsAlike := func(o trace.Goroutine) bool {
-		return len(o.Frames) > 0 && o.Frames[0].Place == g.Frames[0].Place && o.Own().Place == g.Own().Place
-	}
 	switch {
-	case slices.ContainsFunc(t.twinCode().Left, waitsAlike):
+	case t.twinWaitsLike(g):
 		return true
 	case g.Node == "": // only a call from the test into the program counts, since the test waits for its own goroutines
 		return inTest(g.Frames[0].Place) || !inTest(g.Frames[len(g.Frames)-1].Place)
@@ -101,6 +98,13 @@ func (t *teller) mayBeIdle(g *trace.Goroutine) bool {
 		return !g.Socket.Asked && !g.Socket.Writes
 	}
 	return tasksOf(t.twinCode())[taskOf(g)] == 0 // the twin may have shut the library down
+}
+
+// twinWaitsLike reports whether a goroutine waits at the same line when the twin ends.
+func (t *teller) twinWaitsLike(g *trace.Goroutine) bool {
+	return len(g.Frames) > 0 && slices.ContainsFunc(t.twinCode().Left, func(o trace.Goroutine) bool {
+		return len(o.Frames) > 0 && o.Frames[0].Place == g.Frames[0].Place && o.Own().Place == g.Own().Place
+	})
 }
 
 // tellWait leaves out the waits at lines that are shown already.

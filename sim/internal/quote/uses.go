@@ -64,13 +64,15 @@ func blindCall(n ast.Node) *ast.CallExpr {
 	return call
 }
 
-// written returns what a node changes, if it is a statement.
+// written returns what a node itself may change.
 func written(n ast.Node) []ast.Expr {
 	switch n := n.(type) {
 	case *ast.AssignStmt:
 		return n.Lhs
 	case *ast.IncDecStmt:
 		return []ast.Expr{n.X}
+	case *ast.CallExpr:
+		return lent(n)
 	}
 	call := blindCall(n)
 	if call == nil {
@@ -83,6 +85,19 @@ func written(n ast.Node) []ast.Expr {
 		return []ast.Expr{method.X}
 	}
 	return nil
+}
+
+// lent returns the variables whose addresses a call gets. The runtime knows better what package atomic does with them.
+func lent(call *ast.CallExpr) (all []ast.Expr) {
+	if function, ok := call.Fun.(*ast.SelectorExpr); ok && isName(function.X, "atomic") {
+		return nil
+	}
+	for _, argument := range call.Args {
+		if address, ok := argument.(*ast.UnaryExpr); ok && address.Op == token.AND {
+			all = append(all, address.X)
+		}
+	}
+	return all
 }
 
 // sharedName returns ".name" for a field or a part of one, "name" for a variable that is not local, and else "".

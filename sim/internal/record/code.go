@@ -15,7 +15,8 @@ type codeNotes struct {
 	crashes  map[uint64][]func() []kernel.Stack
 	errors   []trace.FailedCall
 	left     []trace.Goroutine
-	end      time.Duration // when left was noted; 0 before
+	failing  []kernel.NotedFrame // the stack of the goroutine that has noted the end
+	end      time.Duration       // when left was noted; 0 before
 }
 
 // Branches returns where the kernel notes the branches that the program takes, or nil.
@@ -81,7 +82,7 @@ func (r *Recorder) NoteEnd() {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		if c := &r.code; c.end == 0 {
-			c.left, c.end = left, max(now, 1)
+			c.left, c.end, c.failing = left, max(now, 1), kernel.CurrentFrames()
 		}
 	})
 }

@@ -35,6 +35,7 @@ func (r *Recorder) readJournal(run *trace.Run, panicked bool) *trace.Journal {
 	if j.Focused() != 0 {
 		middle, _ = slices.BinarySearchFunc(recent, j.Focused(), byNumber)
 	}
+	reachesEnd := j.Focused() == 0 || middle+notesAfter >= len(recent)
 	recent = recent[max(middle-notesBefore, 0):min(middle+notesAfter, len(recent))]
 	if len(recent) == 0 {
 		return nil
@@ -46,7 +47,12 @@ func (r *Recorder) readJournal(run *trace.Run, panicked bool) *trace.Journal {
 	s := r.newStepper(run.Secrets.Mask, panicked)
 	s.addApart(signals[:before])
 	s.addAll(recent)
-	s.addApart(signals[after:])
+	if !reachesEnd || after < len(signals) {
+		s.addApart(signals[after:])
+	}
+	if failed != nil {
+		s.addFailure(failed, r.code.failing)
+	}
 	return s.journal
 }
 

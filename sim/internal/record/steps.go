@@ -183,19 +183,39 @@ func (s *stepper) stackOf(n kernel.Note) *stack {
 		return known
 	}
 	frames, panics := s.code.journal.Frames(n.Stack)
-	out := &stack{panics: panics}
+	out := s.newStack(frames, n.Kind == kernel.NoteBranch)
+	out.panics, s.stacks[n.Stack] = panics, out
+	return out
+}
+
+func (s *stepper) newStack(frames []kernel.NotedFrame, ofBranch bool) *stack {
+	out := new(stack)
 	for _, f := range frames {
 		switch {
 		case ofProgram(f.Frame):
-			taken := out.frames == nil && n.Kind == kernel.NoteBranch
+			taken := out.frames == nil && ofBranch
 			out.frames = append(out.frames, f.Frame)
 			out.statements = append(out.statements, s.files.Statement(f.File, f.Line, f.Start, taken))
 		case out.frames == nil:
 			out.inside = place.ShortFunc(f.Func)
 		}
 	}
-	s.stacks[n.Stack] = out
 	return out
+}
+
+// addFailure adds the statement that fails, unless the last operation stands for it already.
+func (s *stepper) addFailure(failed *trace.Event, frames []kernel.NotedFrame) {
+	to, steps := s.newStack(frames, false), s.journal.Steps
+	if to.frames == nil || len(steps) == 0 {
+		return
+	}
+	step := trace.Step{Goroutine: failed.Goroutine, Node: failed.Node, At: failed.At, Next: failed.Number}
+	step.Number = steps[len(steps)-1].Number + 1
+	s.advance(step, to)
+	if s.positions[step.Goroutine].operations == nil {
+		step.Op, step.Site = trace.OpFail, s.site(siteKey{to, 0, to.statements[0], false})
+		s.journal.Steps = append(s.journal.Steps, step)
+	}
 }
 
 func (s *stepper) site(k siteKey) int {
