@@ -37,8 +37,9 @@ func Between(failing, twin *flow.Run, fork, until time.Duration) []Difference {
 	var all []Difference
 	for _, p := range pair(read(failing, twin, fork, until), read(twin, failing, fork, until)) {
 		some := cmp.Or(p.here, p.there)
-		d := Difference{Sentence: p.sentence(), Here: p.here.statements(), There: p.there.statements()}
-		d.Named, d.collection = some.isNamedIn(failing.Headline), some.collection()
+		d := Difference{Sentence: p.sentence(), Here: p.here.statements(p.there), There: p.there.statements(p.here)}
+		d.Named = p.here.isNamedIn(failing.Headline) || p.there.isNamedIn(failing.Headline)
+		d.collection = some.collection()
 		d.since = min(p.here.firstChange(), p.there.firstChange())
 		all = append(all, d)
 	}
@@ -97,8 +98,12 @@ func hasLog(run *flow.Run, node string) (has bool) {
 	return has && run.Replicated(node) == nil
 }
 
-// isNamedIn reports whether a message has the key of a record, or one of the ids among its values.
+// isNamedIn reports whether a message has the key of a record, or one of the ids among its values. The record may
+// be nil.
 func (r *record) isNamedIn(message string) bool {
+	if r == nil {
+		return false
+	}
 	if key := r.keyValue(); !match.IsNumber(key) && match.Contains(message, key) {
 		return true
 	}

@@ -1,6 +1,7 @@
 package datadiff
 
 import (
+	"cmp"
 	"math"
 	"regexp"
 	"slices"
@@ -44,13 +45,25 @@ func (r *record) collection() string {
 // keyValue returns 18 for the row with id=18.
 func (r *record) keyValue() string { return r.key[strings.LastIndexByte(r.key, '=')+1:] }
 
-// statements returns those that have written a record since the fork. The record may be nil.
-func (r *record) statements() (all []*flow.Item) {
+// statements returns those that have written a record since the fork. Of a key with many entries, it returns only those
+// that are about an entry which differs from the other run. Both records may be nil.
+func (r *record) statements(other *record) (all []*flow.Item) {
 	if r == nil {
 		return nil
 	}
+	var differing []trace.Field
+	if r.first.OfKey() && other != nil && max(len(r.fields), len(other.fields)) > 1 {
+		differing = slices.Concat(r.only(other), other.only(r))
+	}
+	isDiffering := func(argument trace.Field) bool {
+		text := masked(argument.Value)
+		return slices.ContainsFunc(differing, func(f trace.Field) bool { return text == cmp.Or(f.Name, f.Value) })
+	}
 	for _, c := range r.recent {
-		if c.Statement != nil {
+		if c.Statement == nil {
+			continue
+		}
+		if differing == nil || !c.Statement.Confirmed() || slices.ContainsFunc(c.Fields, isDiffering) {
 			all = append(all, c.Statement)
 		}
 	}

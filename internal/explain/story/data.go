@@ -17,12 +17,15 @@ const mostData, mostWritesOfRow = 2, 2
 // which nodes are involved.
 func (t *teller) tellData(s *Story, workers []stuckWorker) (events []Event) {
 	var nodes []string
-	for _, d := range t.dataDifferences() {
+	for _, d := range t.dataDifferences(workers != nil) {
 		s.Data = append(s.Data, d.Sentence)
 		for _, statement := range slices.Concat(d.Here, d.There) {
 			nodes = append(nodes, statement.From, statement.To)
 		}
 		for _, write := range tellingWrites(d.Here) {
+			if s.Followed != nil && !isUnconfirmed(write) && !d.Named {
+				continue // the path of the value needs the room
+			}
 			if query := queryBefore(write); query != nil && s.Followed == nil {
 				events = append(events, t.eventOf(query.Action))
 			}
@@ -39,30 +42,37 @@ func (t *teller) tellData(s *Story, workers []stuckWorker) (events []Event) {
 	return events
 }
 
-// dataDifferences returns those that a report has room for. Another schedule changes much data by chance, so then only
-// the rows count that the failure names.
-func (t *teller) dataDifferences() []datadiff.Difference {
+// dataDifferences returns those that a report has room for. If the failure names some data, then other data counts only
+// if the same statement has written it. Another schedule changes much by chance, so there nothing else counts at all.
+func (t *teller) dataDifferences(isStuck bool) []datadiff.Difference {
 	if t.twin == nil || t.Run.Changes == nil {
 		return nil
 	}
 	all := datadiff.Between(flow.Read(t.History), flow.Read(t.twin), t.fork, t.failed.At)
-	if t.neededFault() < 0 {
-		all = flow.Filter(all, func(d datadiff.Difference) bool { return d.Named })
+	named := flow.Filter(all, func(d datadiff.Difference) bool { return d.Named })
+	switch {
+	case isStuck && t.neededFault() >= 0: // the failure names a job that only waits in line
+		all = preferring(all, func(d datadiff.Difference) bool { return slices.ContainsFunc(d.Here, isUnconfirmed) })
+	case named != nil || t.neededFault() < 0:
+		isOfNamed := func(write *flow.Item) bool { return named != nil && slices.Contains(named[0].Here, write) }
+		all = flow.Filter(all, func(d datadiff.Difference) bool { return d.Named || slices.ContainsFunc(d.Here, isOfNamed) })
 	}
 	return all[:min(len(all), mostData)]
 }
 
 // tellingWrites returns the first write whose sender has never learnt of it, and otherwise the last few.
 func tellingWrites(all []*flow.Item) []*flow.Item {
-	if i := slices.IndexFunc(all, func(write *flow.Item) bool { return !write.Final().Confirmed() }); i >= 0 {
+	if i := slices.IndexFunc(all, isUnconfirmed); i >= 0 {
 		return all[i : i+1]
 	}
 	return all[max(len(all)-mostWritesOfRow, 0):]
 }
 
+func isUnconfirmed(write *flow.Item) bool { return !write.Final().Confirmed() }
+
 func (t *teller) tellWrite(write *flow.Item) Event {
 	e := t.eventOf(write.Action)
-	if !write.Final().Confirmed() {
+	if isUnconfirmed(write) {
 		e.Note = "this takes effect, but " + write.From + " never learns of that"
 	}
 	return e

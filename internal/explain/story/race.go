@@ -26,7 +26,8 @@ func (t *teller) interleaving(known Known, workers []stuckWorker) (*interleave.T
 	if table == nil || table.HasTwoSides() {
 		return table, nil
 	}
-	if !table.Race && len(table.Rows) > 1 && !t.hasFaults() { // a goroutine can get in its own way
+	// A goroutine can get in its own way. After a fault, the timeline has its wait already.
+	if !table.Race && len(table.Rows) > 1 && (workers == nil || !t.hasFaults()) {
 		return table, nil
 	}
 	row := table.Preemption()

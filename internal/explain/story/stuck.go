@@ -187,7 +187,7 @@ func (t *teller) ended() (all []stuckWorker) {
 		alive[g.Number] = true
 	}
 	for _, b := range slices.Backward(t.unusual) {
-		withProcess := func(end *action.Action) bool { return end.From == b.Node && end.At >= b.At }
+		withProcess := func(end *action.Action) bool { return end.From == b.Node && max(end.At, end.Until) >= b.At }
 		onNode := b.Node != "" && len(b.Calls) > 0
 		if !onNode || alive[b.Goroutine] || t.failed.At-b.At < slow {
 			continue
