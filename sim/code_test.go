@@ -230,7 +230,8 @@ func TestReportFollowsAHangToItsConnection(t *testing.T) {
 				parcels(w, fault, c.deliver)
 			})
 			wantAll(t, text, "Stuck work: ", "courier has waited at code_test.go:", c.want,
-				"waits for a response from depot, with no deadline; the connection is half-open: a firewall has forgotten it")
+				"waits for a response from depot, with no deadline;",
+				"the connection is half-open: a firewall has forgotten it")
 			if !o.Failure.Stuck {
 				t.Error("the failure is not one of stuck work")
 			}
@@ -248,7 +249,8 @@ func TestReportNamesAWaitThatThePassingRunLacks(t *testing.T) {
 			return nil
 		})
 	})
-	wantAll(t, text, "courier has waited at code_test.go:", "Nothing waits there at the end of a similar run that passes.")
+	wantAll(t, text, "courier has waited at code_test.go:",
+		"Nothing waits there at the end of a similar run that passes.")
 	if o.Failure.Stuck {
 		t.Error("a wait without a certain reason counts as stuck work")
 	}
@@ -298,7 +300,8 @@ func TestReportShowsAGoroutineThatHasGivenUp(t *testing.T) {
 			w.Error("the courier has stopped")
 		}
 	})
-	wantAll(t, text, "runs `return` under `if time.Sleep(time.Second); deliverLine(c) != nil`", "0 vs 1", "the last goroutine that runs Test")
+	wantAll(t, text, "runs `return` under `if time.Sleep(time.Second); deliverLine(c) != nil`", "0 vs 1",
+		"the last goroutine that runs Test")
 }
 
 // Package http reads answers in a goroutine of its own, so the program's line waits for a channel.

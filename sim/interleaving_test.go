@@ -228,7 +228,7 @@ func TestAllPreemptionsGiveTheSameRun(t *testing.T) {
 		}
 		given, _ := run(c.WithPreemptions(each), worker.Options{Record: true})
 		if listed.Schedule != plain.Schedule || given.Schedule != plain.Schedule {
-			t.Errorf("seed %#x has the schedules %#x, %#x and %#x", seed, plain.Schedule, listed.Schedule, given.Schedule)
+			t.Errorf("seed %#x has the hashes %#x, %#x and %#x", seed, plain.Schedule, listed.Schedule, given.Schedule)
 		}
 		if none, _ := run(c.WithPreemptions(plan.Preemptions{}), worker.Options{}); none.Failure != nil {
 			t.Errorf("seed %#x fails without any preemption: %s", seed, none.Failure.Message)

@@ -12,8 +12,8 @@ import (
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
-// runOf returns a run with one commit each second. A change of a row is "VERB table key column=value…", and one of a key
-// is its command.
+// runOf returns a run with one commit each second. A change of a row is "VERB table key column=value…", and one of a
+// key is its command.
 func runOf(protocol, commits string) *flow.Run {
 	log := trace.ChangeLog{Node: "db", Protocol: protocol, Whole: true}
 	for i, line := range strings.Split(commits, "; ") {
@@ -50,7 +50,7 @@ func TestDataThatDiffers(t *testing.T) {
 			"On db, the key busy has 1, but 0 in the run that passes."},
 		{"a moved entry", "redis", "LPUSH jobs a b", "RPOPLPUSH jobs taken", "RPOPLPUSH jobs taken; LREM taken 1 a",
 			"On db, the key taken has a. The run that passes does not have it."},
-		{"other commands, same result", "redis", "SADD seen a", "SADD seen b c; SREM seen a", "DEL seen; SADD seen c b", ""},
+		{"the same result", "redis", "SADD seen a", "SADD seen b c; SREM seen a", "DEL seen; SADD seen c b", ""},
 		{"an unknown command", "redis", "LPUSH jobs a b", "LTRIM jobs 0 0", "RPOP jobs", ""},
 	} {
 		failing, twin := runOf(c.protocol, c.before+"; "+c.failing), runOf(c.protocol, c.before+"; "+c.twin)

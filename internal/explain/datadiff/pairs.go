@@ -113,7 +113,7 @@ func (p recordPair) sentence() string {
 			cmp.Or(some.first.Table, masked(some.key)), show(some.comparable()),
 			phrase.Times(p.copiesHere), phrase.Times(p.copiesThere))
 	case p.there == nil && isOlderRow:
-		return fmt.Sprintf("%s is changed to %s. The run that passes does not change it.", where, show(some.comparable()))
+		return fmt.Sprintf("%s is changed to %s. The run that passes leaves it alone.", where, show(some.comparable()))
 	case p.here == nil && isOlderRow:
 		return fmt.Sprintf("%s is unchanged. The run that passes changes it to %s.", where, show(some.comparable()))
 	case !p.there.exists():

@@ -103,7 +103,9 @@ func (s *step) isDirect() bool {
 
 // definition returns the statement that has last assigned shared state to a local variable which a step uses, or nil.
 func (j *journal) definition(s *step) *step {
-	return find(j.before(s, stepsBefore), func(o *step) bool { return o.feeds(s) && slices.ContainsFunc(o.Reads, isState) })
+	return find(j.before(s, stepsBefore), func(o *step) bool {
+		return o.feeds(s) && slices.ContainsFunc(o.Reads, isState)
+	})
 }
 
 // feeds reports whether a step assigns to a local variable that a later one uses.

@@ -55,7 +55,9 @@ func (t *teller) dataDifferences(isStuck bool) []datadiff.Difference {
 		all = preferring(all, func(d datadiff.Difference) bool { return slices.ContainsFunc(d.Here, isUnconfirmed) })
 	case named != nil || t.neededFault() < 0:
 		isOfNamed := func(write *flow.Item) bool { return named != nil && slices.Contains(named[0].Here, write) }
-		all = flow.Filter(all, func(d datadiff.Difference) bool { return d.Named || slices.ContainsFunc(d.Here, isOfNamed) })
+		all = flow.Filter(all, func(d datadiff.Difference) bool {
+			return d.Named || slices.ContainsFunc(d.Here, isOfNamed)
+		})
 	}
 	return all[:min(len(all), mostData)]
 }
@@ -88,7 +90,8 @@ func queryBefore(write *flow.Item) *flow.Item {
 // lackingWrite returns the first write of the twin from a line that has not written the row in this run, or nil.
 func lackingWrite(d datadiff.Difference) *flow.Item {
 	return flow.First(d.There, func(write *flow.Item) bool {
-		return !slices.ContainsFunc(d.Here, func(o *flow.Item) bool { return o.Place == write.Place && o.Verb == write.Verb })
+		alike := func(o *flow.Item) bool { return o.Place == write.Place && o.Verb == write.Verb }
+		return !slices.ContainsFunc(d.Here, alike)
 	})
 }
 

@@ -48,8 +48,8 @@ func (t *teller) errorPaths() (all []*errorPath) {
 	return all
 }
 
-// leadsTo reports whether the next error is the same one. A library may store an error, or hand it to another goroutine,
-// and then it turns up again at once.
+// leadsTo reports whether the next error is the same one. A library may store an error, or hand it to another
+// goroutine, and then it turns up again at once.
 func (p *errorPath) leadsTo(next *errorPath) bool {
 	end := p.end()
 	atOnce := end.Node == next.origin.Node && next.origin.At-end.At < together/10

@@ -53,7 +53,8 @@ func (t *teller) cutOff(story []Event, usual map[string]bool) (events []Event) {
 		}
 		if last != nil {
 			e := t.stoppedAt(last, CutOff, crash.At)
-			e.Text, e.First, e.Last = "is interrupted in "+source.FuncName(last.Own().Func), crash.Number+1, crash.Number+1
+			e.Text = "is interrupted in " + source.FuncName(last.Own().Func)
+			e.First, e.Last = crash.Number+1, crash.Number+1
 			events = append(events, e)
 		}
 	}

@@ -126,8 +126,8 @@ func (t *teller) tellWait(x hang.Hang, shown map[string]bool) stuckWorker {
 		}
 		shown[e.Where()] = true
 	}
-	at := workOf(first)
-	w.sentence = fmt.Sprintf("%s has waited at %s since %s", subject(at.Func, first.Node), at.Place, t.clock(first.Since))
+	at, since := workOf(first), t.clock(first.Since)
+	w.sentence = fmt.Sprintf("%s has waited at %s since %s", subject(at.Func, first.Node), at.Place, since)
 	switch {
 	case x.Certain:
 		w.sentence = "Stuck work: " + w.sentence + "."

@@ -30,7 +30,7 @@ func TestScheduleKeepsThePreemptionsThatItNeeds(t *testing.T) {
 			return !slices.ContainsFunc(needed, func(id plan.Number) bool { return !slices.Contains(putOff, id) })
 		})
 		c, found := s.Minimize(plan.Case{})
-		if found != (needed != nil) || found && (c.Preemptions().Earlier || !slices.Equal(c.Preemptions().Turns, needed)) {
+		if p := c.Preemptions(); found != (needed != nil) || found && (p.Earlier || !slices.Equal(p.Turns, needed)) {
 			t.Errorf("the preemptions are %+v; want %v", c.Preemptions(), needed)
 		}
 	}
