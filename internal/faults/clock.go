@@ -6,21 +6,21 @@ var clockKinds = []Kind{
 	{Name: "drift", Victims: Nodes, Amount: Amount{Unit: Rate, Least: -999_999, Most: 1_000_000},
 		Example: "drift c +200ppm at 0s",
 		Does:    "the clock runs fast or slow; `Heal` corrects it if it is off by more than 128 ms",
-		Begins:  "the clock of %s drifts by %a", Ends: "it drifts as before",
+		Begins:  "the {clock|clocks} of %s {drifts|drift} by %a", Ends: "the extra clock drift ends on %s",
 		Apply: eachOnMachine(func(c Cluster, a *Active, machine string) (func(), error) {
 			return c.Clock(machine).Drift(a.Fault.Amount), nil
 		})},
 	{Name: "jump", Victims: Nodes, Amount: Amount{Span, -century, century, 0.01, 3600},
 		Example: "jump c -3s at 5s for 1s",
 		Does:    "the wall clock jumps, and jumps back at the end; monotonic time is not affected",
-		Begins:  "the wall clock of %s jumps by %a", Ends: "it jumps back",
+		Begins:  "the wall clock jumps by %a on %s", Ends: "the wall clock jumps back on %s",
 		Apply: eachOnMachine(func(c Cluster, a *Active, machine string) (func(), error) {
 			return c.Clock(machine).Jump(time.Duration(a.Fault.Amount)), nil
 		})},
 	{Name: "strobe", Victims: Nodes,
 		Amount: Amount{Span, -century, century, 0.01, 3600}, Params: []string{"period"},
 		Example: "strobe c 200ms period=3ms at 5s for 1s", Does: "the wall clock jumps to and fro",
-		Begins: "the wall clock of %s jumps to and fro by %a", Ends: "it is steady again",
+		Begins: "the wall clock jumps back and forth by %a on %s", Ends: "the wall clock is steady again on %s",
 		Apply: eachOnMachine(func(c Cluster, a *Active, machine string) (func(), error) {
 			period, err := time.ParseDuration(a.Fault.Param("period"))
 			if err != nil {
@@ -31,13 +31,13 @@ var clockKinds = []Kind{
 	{Name: "stop-clock", Victims: Nodes,
 		Storm:   Usage{OnRequest: true}, // no clock stands still while its machine runs
 		Example: "stop-clock c at 5s for 1s", Does: "the clock stands still while the node runs",
-		Begins: "the clock of %s stands still", Ends: "it goes on",
+		Begins: "the clock freezes on %s", Ends: "the clock runs again on %s",
 		Apply: eachOnMachine(func(c Cluster, _ *Active, machine string) (func(), error) {
 			return c.Clock(machine).Stop(), nil
 		})},
 	{Name: "leap-second", Victims: Nodes, Instant: true,
 		Example: "leap-second c at 5s", Does: "the clock shows a second twice, and stays behind until `Heal`",
-		Begins: "the clock of %s repeats a second",
+		Begins: "the clock repeats a second on %s",
 		Apply: eachOnMachine(func(c Cluster, _ *Active, machine string) (func(), error) {
 			clock := c.Clock(machine)
 			clock.LeapSecond(clock.Now().Add(time.Second))

@@ -75,6 +75,7 @@ type Active struct {
 
 	due      time.Duration // when its moment came; it may have waited for a role after that
 	others   []string      // the nodes that it reaches because they share a disk with a victim
+	call     *targetCall   // nil unless it was injected at a call
 	injector *Injector
 	key      prng.Key // of what it decides by chance
 	healed   chan struct{}
@@ -161,7 +162,7 @@ func (in *Injector) schedule(f Fault, healed chan struct{}) {
 	}
 	in.cluster.Go(key, func() {
 		if in.waitFor(&f, moment, healed) {
-			in.begin(f, key, healed, nil)
+			in.begin(f, nil, key, healed, nil)
 		}
 	})
 }
@@ -232,7 +233,8 @@ func (in *Injector) waitFor(f *Fault, moment *trigger, healed chan struct{}) boo
 }
 
 // begin begins a fault, waits, and ends it. It calls begun, unless that is nil, when the fault holds or is called off.
-func (in *Injector) begin(f Fault, key prng.Key, healed chan struct{}, begun func()) {
+// The call is nil unless the fault is injected at one.
+func (in *Injector) begin(f Fault, call *targetCall, key prng.Key, healed chan struct{}, begun func()) {
 	tell := func() {
 		if begun != nil {
 			begun()
@@ -249,7 +251,7 @@ func (in *Injector) begin(f Fault, key prng.Key, healed chan struct{}, begun fun
 		return
 	}
 	a := &Active{Fault: f, Groups: groups, Began: in.now(), due: due, injector: in, key: key, healed: healed}
-	a.others = in.alsoReached(f.Spec(), a.Victims())
+	a.call, a.others = call, in.alsoReached(f.Spec(), a.Victims())
 	in.mu.Lock()
 	over := in.healed != healed
 	if in.Meet {
@@ -264,6 +266,7 @@ func (in *Injector) begin(f Fault, key prng.Key, healed chan struct{}, begun fun
 	}
 	a.event = in.record(trace.FaultBegin, trace.None, &f)
 	in.explain(a.event, a.Begins)
+	in.attachCall(a)
 	in.mu.Lock()
 	in.begun, in.active = append(in.begun, a), append(in.active, a)
 	in.mu.Unlock()

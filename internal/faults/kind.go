@@ -36,6 +36,7 @@ type Kind struct {
 	// Weaker names the kind that does less of the same.
 	Weaker string
 	// Begins and Ends are what a report says. %s stands for the victims and %a for the amount.
+	// A pair such as {is|are} has the words for one victim and for several.
 	Begins, Ends string
 	// Storm is how storms use it.
 	Storm Usage

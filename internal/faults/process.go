@@ -8,29 +8,29 @@ var processKinds = []Kind{
 	{Name: "crash", Victims: Nodes, Ending: true, Harm: Downs, Weaker: "kill",
 		Example: "crash b at 3s for 1s",
 		Does:    "the power fails: memory is lost, and data that was not synced may be lost",
-		Begins:  "the power fails on %s", Ends: "it returns on %s",
+		Begins:  "the power fails on %s", Ends: "the power returns on %s",
 		Apply: down(PowerFailure)},
 	{Name: "kill", Victims: Nodes, Ending: true, Harm: Downs, Weaker: "stop",
 		Example: "kill b at 3s for 1s",
 		Does:    "the process gets SIGKILL: memory is lost, but files keep all that was written",
-		Begins:  "SIGKILL ends the process on %s", Ends: "another starts on %s",
+		Begins:  "%s {gets|get} SIGKILL", Ends: "%s {restarts|restart}",
 		Apply: down(Killed)},
 	{Name: "stop", Victims: Nodes, Ending: true, Harm: Downs, Gradual: true,
 		Example: "stop b at 3s for 1s",
 		Does:    "the process gets SIGTERM, and the context of the boot function ends",
-		Begins:  "the process on %s is told to stop", Ends: "another starts on %s",
+		Begins:  "%s {gets|get} SIGTERM", Ends: "%s {restarts|restart}",
 		Apply: down(Stopped)},
 	{Name: "pause", Victims: Nodes, Harm: Downs,
 		Example: "pause b at 3s for 1s",
 		Does:    "no goroutine of the node runs, as after SIGSTOP, but its clocks go on",
-		Begins:  "a pause begins on %s", Ends: "it ends on %s",
+		Begins:  "%s {is|are} paused", Ends: "%s {resumes|resume}",
 		Apply: each(func(c Cluster, _ *Active, machine string) (func(), error) {
 			return c.Freeze(machine), nil
 		})},
 	{Name: suspend, Victims: Nodes, Harm: Downs, Weaker: "pause",
 		Example: "suspend b at 3s for 1s",
 		Does:    "the machine sleeps: its monotonic clock and its timers stand still too",
-		Begins:  "%s is suspended", Ends: "%s resumes",
+		Begins:  "%s {is|are} suspended", Ends: "%s {resumes|resume}",
 		Apply: eachOnMachine(func(c Cluster, _ *Active, machine string) (func(), error) {
 			thaw, wake := c.Freeze(machine), c.Sleep(machine)
 			return inTurn([]func(){thaw, wake}), nil
@@ -38,12 +38,12 @@ var processKinds = []Kind{
 	{Name: "slow", Victims: Nodes, Amount: factor,
 		Example: "slow b 10x at 3s for 1s",
 		Does:    "the node runs for 20 ms, then stands still, so that it takes 10 times as long",
-		Begins:  "%s runs %a slower", Ends: "%s is as fast as before",
+		Begins:  "%s {runs|run} %a slower", Ends: "%s {returns|return} to normal speed",
 		Apply: each(slow)},
 	{Name: "wipe", Victims: Nodes, Ending: true, Harm: Damages, Weaker: "crash",
 		Example: "wipe b at 3s for 1s", Does: "the node crashes, and returns with an empty disk",
-		Begins: "the power fails on %s, and the disk is lost",
-		Ends:   "it returns on %s, with an empty disk",
+		Begins: "%s {loses|lose} power and all data on disk",
+		Ends:   "%s {restarts with an empty disk|restart with empty disks}",
 		Apply: func(c Cluster, a *Active) (func(), error) {
 			up, err := down(PowerFailure)(c, a)
 			for _, machine := range a.Victims() {
@@ -54,8 +54,7 @@ var processKinds = []Kind{
 	{Name: swapDisks, Victims: Pair, Ending: true, Harm: Damages, Storm: Usage{Machines: 2},
 		Example: "swap-disks a b at 3s for 1s",
 		Does:    "both nodes crash, and each returns with the other's disk",
-		Begins:  "the power fails on %s, and their disks are exchanged",
-		Ends:    "they start with the disk of the other",
+		Begins:  "the power fails on %s, and their disks are swapped", Ends: "%s restart with each other's disks",
 		Apply: func(c Cluster, a *Active) (func(), error) {
 			up, err := down(PowerFailure)(c, a)
 			x, y := a.Groups[0][0], a.Groups[0][1]
@@ -64,20 +63,21 @@ var processKinds = []Kind{
 		}},
 	{Name: "move", Victims: Nodes, Ending: true, Harm: Downs, Weaker: "crash",
 		Example: "move b at 3s for 1s", Does: "the node crashes, and returns at a new address",
-		Begins: "%s goes down, to move to a new address", Ends: "%s is back, with another address",
-		Apply: down(Moved)},
+		Begins: "%s {goes|go} down for a change of address",
+		Ends:   "{%s is back at a new address|%s are back at new addresses}",
+		Apply:  down(Moved)},
 	{Name: "upgrade", Victims: Nodes, Amount: Amount{Unit: Version}, Harm: Downs, Instant: true, Gradual: true,
 		Ending: true, Storm: Usage{All: true},
 		Example: "upgrade a b v2 at 3s",
 		Does: "one after the other, the nodes restart with the function that `World.Version` named v2; " +
 			"to roll back, upgrade to the old version",
-		Begins: "%a replaces what runs on %s",
+		Begins: "%s {is|are} upgraded to %a",
 		Apply:  upgrade},
 	{Name: stall, Victims: Nodes, Harm: Downs, Storm: Usage{AtCalls: true},
 		Example: "stall b at start of 1st sync of b for 1s",
 		Does: "one goroutine hangs in [a call](#faults-at-calls) while the others go on; " +
 			"if the line gives a time, that is the next call after it",
-		Begins: "a goroutine of %s stalls", Ends: "it goes on",
+		Begins: "a goroutine of %s stalls", Ends: "the stalled goroutine of %s resumes",
 		Apply: each(stallNext)},
 	{Name: collect, Victims: Nodes, Instant: true, Storm: Usage{AtCalls: true},
 		Example: "collect b at 3s",

@@ -24,26 +24,27 @@ type Replicated interface {
 }
 
 // nameMoves does not say that the name has moved, because a failover may outlast its fault.
-const nameMoves = "the name %s may move to a new primary from now on"
+const nameMoves = "the name %s may resolve to a new primary from now on"
 
 // replicationKinds are what managed databases go through. Their victim is the name of a replicated server.
 var replicationKinds = []Kind{
 	{Name: "switchover", Victims: Name, Harm: Downs,
 		Example: "switchover db at 3s for 2s",
 		Does:    "a standby gets all writes and takes over; for 2 s the name still leads to the old primary",
-		Begins:  "%s switches over to a standby, but its name stays", Ends: nameMoves,
+		Begins:  "%s switches over to a standby, but its name still resolves to the old primary", Ends: nameMoves,
 		Apply: ofReplicated(func(r Replicated, _ *Active) func() { return r.SwitchOver() })},
 	{Name: "failover", Victims: Name, Harm: Downs, Weaker: "switchover",
 		Example: "failover db at 3s for 2s",
 		Does:    "the same, but the power fails on the primary, and a standby takes over with the writes that it has",
-		Begins:  "the power fails on the primary of %s, which keeps the name", Ends: nameMoves,
+		Begins:  "the primary of %s loses power, but the name still resolves to it", Ends: nameMoves,
 		Apply: ofReplicated(func(r Replicated, _ *Active) func() { return r.FailOver() })},
 	{Name: "partition-failover", Victims: Name, Harm: Downs, Weaker: "failover", Gradual: true,
 		Example: "partition-failover db at 3s for 2s",
 		Does: "the same, but the primary first serves its clients for a second without reaching a standby; " +
 			"then it is fenced, and its connections hang",
-		Begins: "the primary of %s is cut off from its standbys, and keeps the name", Ends: nameMoves,
-		Apply: ofReplicated(func(r Replicated, a *Active) func() { return r.Partition(a.healed) })},
+		Begins: "the primary of %s is cut off from its standbys, but the name still resolves to it",
+		Ends:   nameMoves,
+		Apply:  ofReplicated(func(r Replicated, a *Active) func() { return r.Partition(a.healed) })},
 	{Name: "standby-lag", Victims: Name,
 		Example: "standby-lag db at 3s for 2s",
 		Does:    "the standbys apply no writes, so their answers get stale",

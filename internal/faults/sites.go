@@ -62,9 +62,14 @@ func (in *Injector) WatchesCalls() bool {
 func (in *Injector) Reach(call site.Call, who Caller) (start, end func()) {
 	var due []Fault
 	var stall chan struct{}
+	var target *targetCall
 	kernel.Unmarked(0, func() {
 		stack, path := site.Here(call.Kind)
-		due, stall = in.due(&reached{call, who, stack, path, in.now()})
+		c := &reached{call, who, stack, path, in.now()}
+		due, stall = in.due(c)
+		if due != nil {
+			target = in.targetOf(c)
+		}
 	})
 	if stall != nil {
 		start = func() { <-stall }
@@ -74,12 +79,12 @@ func (in *Injector) Reach(call site.Call, who Caller) (start, end func()) {
 		if f.When.Edge == AtEnd {
 			edge = &end
 		}
-		before := *edge
+		before, target := *edge, target // without the copy, every call would allocate the variable
 		*edge = func() {
 			if before != nil {
 				before()
 			}
-			in.strike(f)
+			in.strike(f, target)
 		}
 	}
 	return start, end
@@ -120,7 +125,7 @@ func (in *Injector) due(c *reached) (due []Fault, stall chan struct{}) {
 
 // strike begins a fault at the call that the current goroutine makes. The goroutine waits until the fault has begun,
 // or until it has ended if it is a stall.
-func (in *Injector) strike(f Fault) {
+func (in *Injector) strike(f Fault, call *targetCall) {
 	var key prng.Key
 	var healed chan struct{}
 	var excess *Fault
@@ -142,17 +147,17 @@ func (in *Injector) strike(f Fault) {
 		case f.Kind == stall:
 			defer release()
 			if Wait(f.When.Plus, healed) {
-				in.begin(f, key, healed, nil)
+				in.begin(f, call, key, healed, nil)
 			}
 			if f.For == 0 && !in.idles(f) {
 				<-healed
 			}
 		case f.When.Plus > 0 || f.aimed() || f.Spec().Gradual:
 			if release(); Wait(f.When.Plus, healed) {
-				in.begin(f, key, healed, nil)
+				in.begin(f, call, key, healed, nil)
 			}
 		default:
-			in.begin(f, key, healed, release)
+			in.begin(f, call, key, healed, release)
 		}
 	})
 	<-goOn

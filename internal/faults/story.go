@@ -3,25 +3,8 @@ package faults
 import "strings"
 
 // Begins says in a report what the fault did.
-func (a *Active) Begins() string { return a.beginning() + a.alsoReaches() }
-
-// beginning says what the fault did to its victims, and at which call.
-func (a *Active) beginning() string {
-	text, w := a.sentence(a.Fault.Spec().Begins), &a.Fault.When
-	if w.Edge == 0 || w.Plus > 0 {
-		return text
-	}
-	whose := "its "
-	if victims := a.Victims(); w.Of == "" {
-		whose = "some node's "
-	} else if len(victims) != 1 || victims[0] != w.Of {
-		whose = w.Of + "'s "
-	}
-	text += [...]string{AtStart: " just before ", AtEnd: " just after "}[w.Edge] + whose + w.Event
-	if w.Named != "" {
-		text += " (" + w.Named + ")"
-	}
-	return text + w.functions(func(name string) string { return name })
+func (a *Active) Begins() string {
+	return a.sentence(a.Fault.Spec().Begins) + a.atCall() + a.alsoReaches()
 }
 
 // Ends says in a report what happened when the fault ended. It is empty if nothing did.
@@ -29,7 +12,21 @@ func (a *Active) Ends() string { return a.sentence(a.Fault.Spec().Ends) }
 
 // sentence fills in who and how much.
 func (a *Active) sentence(form string) string {
-	return strings.NewReplacer("%s", a.who(), "%a", a.Fault.AmountText()).Replace(form)
+	return strings.NewReplacer("%s", a.who(), "%a", a.Fault.AmountText()).Replace(inflect(form, len(a.Victims()) > 1))
+}
+
+// inflect chooses the singular or the plural of each pair such as {is|are}.
+func inflect(form string, plural bool) string {
+	before, rest, found := strings.Cut(form, "{")
+	if !found {
+		return form
+	}
+	pair, rest, _ := strings.Cut(rest, "}")
+	word, several, _ := strings.Cut(pair, "|")
+	if plural {
+		word = several
+	}
+	return before + word + inflect(rest, plural)
 }
 
 // who names the victims.

@@ -81,6 +81,7 @@ const (
 	AttachedState   = "state"   // of the event's node, after the event
 	AttachedCallers = "callers" // of a request: a line for each goroutine that waits, with its place and its calls
 	AttachedWanted  = "wanted"  // of a write that ended early: how many bytes it was given, in decimal
+	AttachedCall    = "call"    // of a fault: the [SocketCall] at which it was injected
 	AttachedFinding = "finding" // what a checker found, as JSON
 )
 

@@ -30,6 +30,7 @@ type reader struct {
 	fault   *Action                   // the latest
 	ends    map[string]*Action        // of each node: the last end of its process
 	said    map[uint64]*trace.Message // structured log lines, by their events
+	atCalls []faultAtCall
 }
 
 // Of reads a run.
@@ -93,6 +94,7 @@ func (r *reader) read(e *trace.Event, with attached) {
 			a := r.add(e, Fault, e.Subject, cmp.Or(text, e.Subject))
 			a.Nodes = strings.FieldsFunc(e.Subject, func(c rune) bool { return c == ' ' || c == ',' })
 			r.begun[e.Number], r.fault = a, a
+			r.noteCall(a, with)
 		}
 	case trace.Call:
 		r.begun[e.Number] = r.add(e, Operation, "", cmp.Or(string(with.get(trace.AttachedInput)), e.Subject))

@@ -14,6 +14,7 @@ import (
 type network struct {
 	flows    map[flow]*flowState
 	dialers  map[string]string  // by connection: the address that has opened it, or has spoken first
+	dials    map[dial]string    // the latest connection of each
 	requests map[string]*Action // by connection: the last one that nobody has decoded
 	packets  map[uint64]*Action // what is under way, by the events that sent it
 	sent     map[string]uint64  // those events, by the names of packets
@@ -65,7 +66,7 @@ func (r *reader) readMessages() {
 	*n = network{
 		flows: make(map[flow]*flowState), dialers: make(map[string]string), requests: make(map[string]*Action),
 		packets: make(map[uint64]*Action), sent: make(map[string]uint64),
-		opened: make(map[string]bool), callers: make(map[uint64]string),
+		opened: make(map[string]bool), callers: make(map[uint64]string), dials: make(map[dial]string),
 	}
 	all := make([]*Action, len(r.Run.Messages))
 	for i := range r.Run.Messages {
@@ -125,6 +126,7 @@ func (r *reader) packet(e *trace.Event, with attached) {
 	case trace.Dial:
 		way := routeOf(e.Subject)
 		n.dialers[way.conn], n.flow(e.Node, way.conn).dialled = way.address, e.At
+		n.dials[dial{way.address, way.to}] = way.conn
 	case trace.Send:
 		r.send(e, with)
 		n.sent[e.Subject] = e.Number
@@ -207,5 +209,6 @@ func (r *reader) finishMessages() {
 		a.InFlight = !a.Arrived() && r.End-a.At < flight
 	}
 	findCallers(messages, r.network.callers)
+	r.nameCalls(messages)
 	r.passOver(messages)
 }

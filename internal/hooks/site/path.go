@@ -22,6 +22,8 @@ type Path struct {
 	Callers []string
 	// Task is the outermost function of the user on the goroutine.
 	Task string
+	// Func is the innermost function of the user, as a sentence names it.
+	Func string
 }
 
 // unknown is the path of a call that a library makes by itself.
@@ -99,6 +101,7 @@ func (r *resolved) path(start kernel.StackID) *Path {
 		calls = slices.Concat(calls, resolve(start).own)
 	}
 	p := &Path{Text: r.Text, File: r.File, Line: r.Line, Task: r.own[len(r.own)-1].function}
+	p.Func = source.FuncName(r.own[0].function)
 	for i, c := range calls {
 		if slices.Contains(calls[:i], c) { // a recursion is one path at any depth
 			continue

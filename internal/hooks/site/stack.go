@@ -27,6 +27,8 @@ type Stack struct {
 	// Within names the innermost call in the library that the user's code has called, such as a
 	// storage engine's and not that of the system below it. It is empty if there is none.
 	Within string
+	// Library is the function that Within names, without its place.
+	Library string
 	// File and Line are those of the innermost call in the user's code, if there is one.
 	File string
 	Line int
@@ -145,7 +147,8 @@ func read(pcs []uintptr, isStandard func(fn, tests string) bool) *resolved {
 	inner := 0
 	if len(pkgs) > 0 {
 		inner = slices.Index(pkgs, pkgs[len(pkgs)-1])
-		own.Within = own.Funcs[inner] + " (" + own.Places[inner] + ")"
+		own.Library = own.Funcs[inner]
+		own.Within = own.Library + " (" + own.Places[inner] + ")"
 	}
 	if own.Text = describe(own.Funcs, own.Places, users); users == nil {
 		own.Text = describe(own.Funcs[inner:], own.Places[inner:], nil)
