@@ -245,7 +245,7 @@ func TestFilesThatAreOtherRunsAreTold(t *testing.T) {
 		want   string
 	}{
 		{"events", "0", true, "The failure file was replayed, and is not the same run: it has the same schedule, but its event hash"},
-		{"second run", "0", false, "A file with the faults that were drawn is not the run that failed: it passes"},
+		{"second run", "0", false, "Replaying the faults from a file gives a different run: it passes"},
 		{"values", "100ms", true, "The minimized failure was replayed from its file, and it passes"},
 	} {
 		dir := t.TempDir()

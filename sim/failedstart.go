@@ -37,7 +37,7 @@ func (o *outcome) missedAtStart() string {
 	}
 	var parts []string
 	for _, list := range lists {
-		parts = append(parts, source.Some(nodes[list], 3)+" looked for these in vain, the likeliest first:\n    "+list)
+		parts = append(parts, source.Some(nodes[list], 3)+" could not find these (likeliest cause first):\n    "+list)
 	}
 	return strings.Join(parts, "\n")
 }

@@ -60,7 +60,7 @@ func missingThen(end func()) func(context.Context, *sim.Node) error {
 
 func TestAFailedStartListsWhatWasMissing(t *testing.T) {
 	want := regexp.MustCompile(`
-api looked for these in vain, the likeliest first:
+api could not find these \(likeliest cause first\):
     addresses: localhost:5432 and peer:81
 (    hosts: planted-db\n|    programs: planted-tool\n){2}` +
 		`    files: /planted.pem \(failedstart_test.go:\d+\) and /etc/planted.yaml

@@ -95,7 +95,8 @@ func TestFailuresAreShrunkKeptAndReplayed(t *testing.T) {
 	if f.Original == nil || len(*f.Original.Plan.Faults) <= 1 || f.Shrunk == nil || !f.Shrunk.Finished {
 		t.Errorf("the original is %+v and the shrinking %+v; want the plan as it was drawn, and an end", f.Original, f.Shrunk)
 	}
-	wantAll(t, out, "of the world)", "without it ", " other schedules", `start 2 counts "a" 11 times`, "server", "to see it again:")
+	wantAll(t, out, "(minimized in ", "without it, ", " other schedules",
+		`start 2 counts "a" 11 times`, "server", "to see it again:")
 	wantAll(t, f.Story, "client", "server", `the test fails on server: start 2 counts "a" 11 times`)
 
 	t.Run("replay", func(t *testing.T) {

@@ -109,7 +109,8 @@ func TestCachesAreNoNondeterminism(t *testing.T) {
 
 func TestEventuallyBoundsItsFunction(t *testing.T) {
 	out, _ := replayPlanted(t, nil, "-test.run=^TestBlockedForEver$", quickly())
-	wantAll(t, out, "it answers: did not come true within 1m0s, and its function has not returned for as long again", "virtual time 2m0s")
+	wantAll(t, out, "it answers: did not come true within 1m0s, and its function had still not returned",
+		"virtual time 2m0s")
 }
 
 // Names of tests lead nowhere.

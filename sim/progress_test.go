@@ -75,12 +75,13 @@ func TestPassingTestSaysWhatClientsGotDone(t *testing.T) {
 		warns      bool
 		fn         func(*sim.World)
 	}{
-		{"history", "3 succeeded, 3 failed, 6 stayed unknown", false, func(w *sim.World) { recorded(w, true) }},
+		{"history", "3 succeeded, 3 failed, 6 had an unknown outcome", false,
+			func(w *sim.World) { recorded(w, true) }},
 		{"errors", "no operation succeeded in 3 worlds", true, func(w *sim.World) { recorded(w, false) }},
 		{"typo", `kind "write" succeeded in 3 worlds and 150 tries`, true, func(w *sim.World) { readsAndWrites(w, 0) }},
 		{"rare", "153 succeeded, 147 failed", false, func(w *sim.World) { readsAndWrites(w, 1) }},
 		{"greeted", "clients got data on 3 of 6 connections", false, func(w *sim.World) { dialTwice(w, false) }},
-		{"mute", "clients asked for 6 connections in 3 worlds", true, func(w *sim.World) { dialTwice(w, true) }},
+		{"mute", "clients dialled 6 connections in 3 worlds", true, func(w *sim.World) { dialTwice(w, true) }},
 		{"hasty", "worlds ended before any client had begun", true, func(w *sim.World) {
 			w.Client(func(context.Context, *sim.Node) {})
 		}},

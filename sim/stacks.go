@@ -40,12 +40,12 @@ func waits(all []trace.Goroutine) string {
 	}
 	slices.Sort(lines)
 	if n := len(lines) - mostWaits; n > 1 {
-		lines = append(lines[:mostWaits], "    and "+source.Count(n, "place")+" more\n")
+		lines = append(lines[:mostWaits], "    and "+source.Count(n, "more place")+"\n")
 	}
 	if len(lines) == 0 {
 		return ""
 	}
-	return "goroutines wait:\n" + strings.Join(lines, "")
+	return "waiting goroutines:\n" + strings.Join(lines, "")
 }
 
 // failToCome fails the world because a property has not come true within some time. If a goroutine of a node has hung

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/terrella-go/terrella/internal/explain/wording"
 )
 
 // A clause is a part of a story.
@@ -41,7 +43,7 @@ func deeds(o *outcome) string {
 	if o.input.Chosen {
 		for _, op := range w.work.done(w, o.failure.at) {
 			if text := op.Text(); text != "" {
-				clauses = append(clauses, clause{time.Duration(op.At), op.Node + " asks for " + text})
+				clauses = append(clauses, clause{time.Duration(op.At), op.Node + " starts " + text})
 			}
 		}
 	}
@@ -50,7 +52,7 @@ func deeds(o *outcome) string {
 	if len(clauses) > maxClauses {
 		left = len(clauses) - maxClauses
 		half := maxClauses / 2
-		rest := clause{clauses[half].at, fmt.Sprintf("and %d more things happen", left)}
+		rest := clause{clauses[half].at, fmt.Sprintf("%d more events follow", left)}
 		clauses = slices.Concat(clauses[:half], []clause{rest}, clauses[len(clauses)-half:])
 	}
 	var b strings.Builder
@@ -71,7 +73,7 @@ func deeds(o *outcome) string {
 }
 
 func verdict(f *failure) string {
-	message, _, _ := strings.Cut(f.message, "\n")
+	message, _, _ := strings.Cut(wording.Of(f.property, f.message), "\n")
 	message = strings.TrimSuffix(message, ":")
 	where := ""
 	if f.where != "" {
@@ -80,7 +82,7 @@ func verdict(f *failure) string {
 	if f.property == "" {
 		return fmt.Sprintf("the test fails%s: %s.", where, message)
 	}
-	return fmt.Sprintf("the property %q is broken%s: %s.", f.property, where, message)
+	return fmt.Sprintf("the property %q is violated%s: %s.", f.property, where, message)
 }
 
 func shortTime(d time.Duration) string { return d.Round(time.Microsecond).String() }

@@ -40,7 +40,7 @@ func (p *program) Turn(c plan.Case, others []plan.Case) string {
 		if text := p.lateAt(c, own[len(own)-1].step); text != "" {
 			return text
 		}
-		return "what is drawn at random: the order of a map, a number, or the choice of a select"
+		return "a random choice: the order of a map, a random number, or the case of a select"
 	}
 	first, instead := own[common], nearest[common]
 	if first.goroutine == instead.goroutine { // it was interrupted before, elsewhere than in the other world
@@ -48,17 +48,19 @@ func (p *program) Turn(c plan.Case, others []plan.Case) string {
 		if common == 0 || at == "" {
 			return ""
 		}
-		return fmt.Sprintf("the goroutine at %s was interrupted there, and %s went on", at, another(p.placeIn(c, own, common-1)))
+		return fmt.Sprintf("the goroutine at %s was preempted there, and %s ran instead",
+			at, another(p.placeIn(c, own, common-1)))
 	}
 	after := p.run(c, how{maxSteps: first.step + 1}).result.Stacks
 	held := node.Goroutine(after, instead.goroutine)
 	if at := goesOnAt(held); held.State == late && at != "" {
 		for _, t := range own[common:] {
 			if t.goroutine == instead.goroutine {
-				return fmt.Sprintf("the goroutine at %s was late by %v", at, (t.at - first.at).Round(time.Microsecond))
+				return fmt.Sprintf("the goroutine at %s was delayed for %v",
+					at, (t.at - first.at).Round(time.Microsecond))
 			}
 		}
-		return fmt.Sprintf("the goroutine at %s was late", at)
+		return fmt.Sprintf("the goroutine at %s was delayed by the scheduler", at)
 	}
 	if text := p.overtaken(c, own); text != "" {
 		return text
@@ -68,9 +70,9 @@ func (p *program) Turn(c plan.Case, others []plan.Case) string {
 	case "":
 		return ""
 	case other:
-		return "the order in which goroutines come to " + ran
+		return "the order in which goroutines reach " + ran
 	}
-	return fmt.Sprintf("the goroutine at %s went on before %s", ran, another(other))
+	return fmt.Sprintf("the goroutine at %s ran before %s", ran, another(other))
 }
 
 // overtaken tells of a goroutine that was still late when a timer ended one of the last pauses among
@@ -96,7 +98,7 @@ func (p *program) overtaken(c plan.Case, steps []ownStep) string {
 func (p *program) lateAt(c plan.Case, step uint64) string {
 	for _, s := range p.run(c, how{maxSteps: step}).result.Stacks {
 		if at := goesOnAt(s); s.State == late && at != "" {
-			return fmt.Sprintf("the goroutine at %s was late", at)
+			return fmt.Sprintf("the goroutine at %s was delayed by the scheduler", at)
 		}
 	}
 	return ""
@@ -107,7 +109,7 @@ func another(place string) string {
 	if place == "" {
 		return "another"
 	}
-	return "that at " + place
+	return "the one at " + place
 }
 
 // placeIn returns where the goroutine of a step goes on, or comes to next if it is a new one.

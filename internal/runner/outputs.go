@@ -100,7 +100,7 @@ func replayHint(file string) string {
 	if file == "" || source.Library() { // the last line of such a report has the same command
 		return ""
 	}
-	return "for the whole report, and ways to look closer, run terrella replay " + shell.File(file) + "\n"
+	return "for the full report, and more ways to debug it, run terrella replay " + shell.File(file) + "\n"
 }
 
 // artifactDir returns the folder for the artifacts of a test, where this release of Go has one and

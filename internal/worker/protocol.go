@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/explain/wording"
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
 )
@@ -319,7 +320,15 @@ func (f *Failure) Refused() bool { return f.Refusal }
 // Expected reports whether this is the failure of a planted bug, given the test's sim.Config.Expect.
 func (f *Failure) Expected(pattern string) bool {
 	matches, _ := regexp.MatchString(pattern, f.Title()) // package sim has checked the pattern
-	return matches && !f.Refused()
+	matchesReport, _ := regexp.MatchString(pattern, f.Reworded().Title())
+	return (matches || matchesReport) && !f.Refused()
+}
+
+// Reworded returns a copy of the failure that has the message as a report prints it. The copy must not be stored.
+func (f *Failure) Reworded() *Failure {
+	shown := *f
+	shown.Message = wording.Of(f.Property, f.Message)
+	return &shown
 }
 
 // Title says in one line what failed.

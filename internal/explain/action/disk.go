@@ -99,7 +99,7 @@ func (r *reader) disk(e *trace.Event, with attached) {
 		delete(d.latest, f)
 	case trace.Lost:
 		if known := d.lose(e); !known && (d.loss == nil || d.loss.From != e.Node || d.loss.At != e.At) {
-			d.loss = add(Loss, "loses changes that were not synced, first of all those of "+e.Subject)
+			d.loss = add(Loss, "loses changes that were not synced, including those to "+e.Subject)
 			d.loss.UndoneAt = e.At
 		}
 	}

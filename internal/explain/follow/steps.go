@@ -95,7 +95,7 @@ func itemStep(it *flow.Item, value match.Pattern, logs *changes.Index) Step {
 
 const (
 	// The timeline has the same words, and the scripts of the HTML report look for them.
-	noResponse = "no answer"
+	noResponse = "no response"
 	inFlight   = "still on its way at the end"
 )
 

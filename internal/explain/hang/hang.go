@@ -130,7 +130,7 @@ func Line(g *trace.Goroutine) string {
 	}
 	text := "waits for data from " + s.Peer
 	if s.Writes {
-		text = "waits for " + s.Peer + " to take its data"
+		text = "waits for " + s.Peer + " to read the data that it is sending"
 	} else if s.Asked && s.Dialled {
 		text = "waits for a response from " + s.Peer
 	}

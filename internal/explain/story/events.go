@@ -64,7 +64,7 @@ const widestLog = 130
 // slow is how long an answer may take before that is told.
 const slow = 500 * time.Millisecond
 
-const noAnswer, done = "no answer", "done"
+const noAnswer, done = "no response", "done"
 
 func (e *Event) tellMessage(a *action.Action, end time.Duration) {
 	text, does := textOf(a), "sends "

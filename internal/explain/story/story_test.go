@@ -91,7 +91,7 @@ func TestNoAnswer(t *testing.T) {
 		cut(l)
 		want(t, Of(l.fail("bought 1, paid 2"), newScript().twin()),
 			"A similar run passes. The counts compare this run with that one.",
-			"1.000s 1 vs 0 a → shop POST /buy → no answer",
+			"1.000s 1 vs 0 a → shop POST /buy → no response",
 			"1.000s ✗ the test fails")
 	}
 }

@@ -47,7 +47,7 @@ func (p *Pipeline) confirm(r Result, record bool) Confirmation {
 	alone := p.replay(r, false)
 	c = Confirmation{Repeats: r.First.RepeatedBy(alone.outcome), seedOnly: true, replay: alone}
 	if c.Repeats {
-		c.notes = []string{"A file with the faults that were drawn is not the run that failed: " + withPlan.mismatch +
+		c.notes = []string{"Replaying the faults from a file gives a different run: " + withPlan.mismatch +
 			".\nThe seed alone repeats the failure."}
 	}
 	return c

@@ -11,7 +11,7 @@ func (s *Sum) clients(test string) string {
 	w := &s.Work
 	switch {
 	case w.Operations() > 0:
-		text := fmt.Sprintf("sim: %s: operations: %d succeeded, %d failed, %d stayed unknown",
+		text := fmt.Sprintf("sim: %s: operations: %d succeeded, %d failed, %d had an unknown outcome",
 			test, w.Answered, w.Failed, w.Unknown)
 		if w.Idle > 0 {
 			text += "; none succeeded in " + source.Count(w.Idle, "world")
@@ -37,9 +37,9 @@ func (s *Sum) Fruitless() string {
 	case !w.Fruitless():
 		return s.Services.Idle()
 	case w.Operations() > 0:
-		return fmt.Sprintf("no operation succeeded in %s (%d failed, %d stayed unknown), so the test may check nothing",
-			worlds, w.Failed, w.Unknown)
+		return fmt.Sprintf("no operation succeeded in %s (%d failed, %d had an unknown outcome), "+
+			"so the test may check nothing", worlds, w.Failed, w.Unknown)
 	}
-	return fmt.Sprintf("clients asked for %s in %s, and got no data on any, so the test may check nothing",
+	return fmt.Sprintf("clients dialled %s in %s, and got no data on any, so the test may check nothing",
 		source.Count(w.Dialled, "connection"), worlds)
 }

@@ -40,7 +40,8 @@ func Divergence(test string, seed uint64, again string, a, b *pool.Outcome, firs
 	case a.Schedule != b.Schedule:
 		fmt.Fprintf(&out, "after the %d steps that are recorded.\n", first.Len())
 	default:
-		fmt.Fprintf(&out, "in their events alone: the schedules are the same, what was recorded of the network, the nodes or the log is not.\n")
+		fmt.Fprintf(&out, "in their events alone: the schedules are the same, "+
+			"but the network traffic, the nodes or the log differ.\n")
 		describeEvents(&out, a, b)
 	}
 	fmt.Fprintf(&out, "%s%s%s -sim.verify", known, seeAgain, again)

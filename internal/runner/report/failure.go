@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -32,7 +33,7 @@ const (
 
 // Failure tells what failed and where, what happened, and all else that is known of the failure itself.
 func Failure(o *pool.Outcome, told *story.Story, length Length) string {
-	f, d := o.Failure, o.Detail()
+	f, d := o.Failure.Reworded(), o.Detail()
 	first, rest, _ := strings.Cut(f.Message, "\n")
 	if f.Site.Assertion != "" { // libraries spread one sentence over the lines of a paragraph
 		first, rest, _ = strings.Cut(strings.TrimSpace(f.Message), "\n\n")
@@ -48,14 +49,15 @@ func Failure(o *pool.Outcome, told *story.Story, length Length) string {
 	case d.Before != "":
 		text += "\n" + source.Wrap(d.Before, lineWidth) + "\n"
 	}
-	rest, stack, log := strings.Trim(rest, "\n"), strings.Trim(d.Stack, "\n"), d.Log
+	rest, stack, log := strings.Trim(rest, "\n"), strings.Trim(d.Stack, "\n"), foldLog(d.Log)
 	end, missing := where(o), ""
 	if told != nil {
 		missing = paragraph(told.Missing) // takes no room from the log, which may have the program's own complaint
 	}
 	if length == Whole {
 		text += paragraph(rest) + missing
-		return outside.Lines(text + end + paragraph(stack) + logged(d.Log, log[max(0, len(log)-maxReported):]))
+		log = log[max(0, len(log)-maxReported):]
+		return outside.Lines(text + end + paragraph(stack) + logged(log, len(d.Log), math.MaxInt))
 	}
 	room := func(more ...string) int { return screenFailure - strings.Count(text+end+strings.Join(more, ""), "\n") }
 	text += paragraph(cut(rest, max(room(paragraph(cut(stack, leastOfPart)))-1, leastOfPart)))
@@ -65,10 +67,7 @@ func Failure(o *pool.Outcome, told *story.Story, length Length) string {
 	if told != nil && told.Tells() {
 		log = related(log, f.Node, told.Events)
 	}
-	log = slices.Collect(strings.SplitSeq(strings.Join(log, "\n"), "\n"))
-	if n := min(room()-3, len(log)); n > 0 && log[0] != "" {
-		end += logged(d.Log, log[len(log)-n:])
-	}
+	end += logged(log, len(d.Log), room()-3)
 	return outside.Lines(text + missing + end)
 }
 
@@ -85,7 +84,7 @@ func explanation(told *story.Story, length Length) (text string) {
 		others = slices.DeleteFunc(slices.Clone(others), func(l story.Line) bool { return l.Mended == "" })
 	}
 	if len(told.Lines) == 0 && told.NoSuspect != "" {
-		text += "\nno line is suspected: " + told.NoSuspect + "\n"
+		text += "\nno suspect line was found: " + told.NoSuspect + "\n"
 	}
 	for i := range others {
 		if i == 0 {
@@ -136,28 +135,19 @@ func cut(text string, most int) string {
 
 // related returns the last lines of a log that the test's function has written, or the node on which the world failed.
 // Of a short log it also keeps what other nodes wrote within a second of some events.
-func related(log []string, node string, events []story.Event) []string {
+func related(log []*logEntry, node string, events []story.Event) []*logEntry {
 	short := len(log) <= screenLog
-	log = slices.DeleteFunc(slices.Clone(log), func(line string) bool {
-		words := strings.Fields(line) // the time, the node, and the text
+	log = slices.DeleteFunc(slices.Clone(log), func(entry *logEntry) bool {
+		words := strings.Fields(entry.text) // the time, the node, and the text
 		if len(words) < 2 {
 			return true
 		}
 		at, _ := time.ParseDuration(words[0]) // else it counts as the beginning
-		near := slices.ContainsFunc(events, func(e story.Event) bool { return (e.At - at).Abs() <= time.Second })
+		until, _ := time.ParseDuration(entry.until)
+		near := slices.ContainsFunc(events, func(e story.Event) bool {
+			return at-time.Second <= e.At && e.At <= until+time.Second
+		})
 		return words[1] != "-:" && words[1] != node+":" && !(short && near)
 	})
 	return log[max(0, len(log)-screenLog):]
-}
-
-// logged returns some lines of a log.
-func logged(all, shown []string) string {
-	if len(shown) == 0 {
-		return ""
-	}
-	text := "\nlogged, by virtual time:\n"
-	if n := len(all) - len(shown); n > 0 {
-		text += fmt.Sprintf("(%s not shown; terrella replay --only kind=log prints all)\n", source.Count(n, "line"))
-	}
-	return text + strings.Join(shown, "\n") + "\n"
 }

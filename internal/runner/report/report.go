@@ -29,7 +29,7 @@ func Line(p *story.Line) string {
 	if p.Stuck {
 		in = "never ends in"
 	}
-	return fmt.Sprintf("%s: %s    %s %d of %d runs that fail, and %d of %d that pass",
+	return fmt.Sprintf("%s: %s    %s %d of %d failing runs, and %d of %d passing runs",
 		p.Where, code, in, p.Fail[0], p.Fail[1], p.Pass[0], p.Pass[1])
 }
 
@@ -50,7 +50,7 @@ func Plan(o *pool.Outcome, odds []plan.Odds, length Length) string {
 	for i, f := range o.Case.Faults {
 		line := f.String()
 		if len(odds) == len(o.Case.Faults)+1 {
-			line = fmt.Sprintf("%-*s    without it %d of %d schedules fail", width, f, odds[i+1].Fails, odds[i+1].Of)
+			line = fmt.Sprintf("%-*s    without it, %d of %d schedules fail", width, f, odds[i+1].Fails, odds[i+1].Of)
 		}
 		faults = append(faults, line)
 	}
@@ -118,7 +118,7 @@ func (s Search) Text() string {
 		if c.FIFO {
 			b.WriteString(", without scheduling noise")
 		}
-		fmt.Fprintf(&b, " (%s of the world", source.Count(s.Runs, "run"))
+		fmt.Fprintf(&b, " (minimized in %s", source.Count(s.Runs, "run"))
 		switch {
 		case s.Finished:
 		case s.Interrupted:
@@ -158,7 +158,7 @@ func (s Search) schedule() (text string) {
 }
 
 // Title returns one line that names a failure.
-func Title(f *worker.Failure) string { return outside.Line(f.Title()) }
+func Title(f *worker.Failure) string { return outside.Line(f.Reworded().Title()) }
 
 // Known returns what a failure file adds to the story of its run.
 func Known(f *plan.File) (k story.Known) {

@@ -72,7 +72,7 @@ func (s *Serial) Lines(verbose bool) (lines []string) {
 		lines = append(lines, fmt.Sprintf("work was late in %s, and took up to %v: %s",
 			source.Count(s.late, "world"), took, s.slowestIn))
 	} else if took > 0 {
-		lines = append(lines, fmt.Sprintf("the data was right within %v of healing", took))
+		lines = append(lines, fmt.Sprintf("the data was right within %v after the faults ended", took))
 	}
 	lines = append(lines, s.doubts...)
 	for i := range lines {

@@ -327,7 +327,7 @@ export class StoryView {
         if (!near || Math.abs(y2 - y1) < Math.abs(near - lane.y)) near = y2;
         this.arrow(a, y1, lost ? x + 10 : x - 1, y2, kind, !lost);
         if (lost) this.chart.append(svg("path", { class: "cross", d: `M${x + 4} ${y2 - 6}l12 12m0 -12l-12 12` }));
-        else if (e.result && e.result !== "no answer") {
+        else if (e.result && e.result !== "no response" && e.result !== "no answer") { // older traces say "no answer"
           const until = e.until ?? e.at, to = cols.x(until);
           end = Math.max(x + 16, until - e.at > 5e8 ? to : Math.min(to, x + cols.step * 0.4));
           this.arrow(x + 3, y2, end, y1, kind, true);

@@ -29,18 +29,18 @@ func TestFlakyTestsAreFound(t *testing.T) {
 		verdict flaky.Verdict
 		decides string
 	}{
-		"TestSleep":   {flaky.Late, "was late"},
+		"TestSleep":   {flaky.Late, "was delayed"},
 		"TestPorts":   {flaky.Flaky, "gives a port that was closed"},
 		"TestNames":   {flaky.Flaky, "the order of a map"},
-		"TestSignal":  {flaky.Late, "(shop.TestSignal.func1) was late"},
+		"TestSignal":  {flaky.Late, "(shop.TestSignal.func1) was delayed"},
 		"TestFill":    {flaky.Steady, ""},
 		"TestStock":   {flaky.Dependent, ""},
 		"TestZone":    {flaky.Flaky, "the time zone of the machine is"},
 		"TestDay":     {flaky.Flaky, "the day ends"},
 		"TestWorkers": {flaky.Flaky, "shop.TestWorkers.func1"},
-		"TestTimeout": {flaky.Late, "was late"},
+		"TestTimeout": {flaky.Late, "was delayed"},
 		"TestFile":    {flaky.Flaky, "shop.TestFile.func1"},
-		"TestNumbers": {flaky.Flaky, "drawn at random"},
+		"TestNumbers": {flaky.Flaky, "a random choice"},
 	}
 	for _, r := range found.Tests {
 		w, ok := want[r.Test]
