@@ -11,6 +11,7 @@ import (
 	"github.com/terrella-go/terrella/internal/explain/action"
 	"github.com/terrella-go/terrella/internal/explain/database"
 	"github.com/terrella-go/terrella/internal/explain/follow"
+	"github.com/terrella-go/terrella/internal/explain/wording"
 	"github.com/terrella-go/terrella/internal/explain/writers"
 	"github.com/terrella-go/terrella/internal/trace"
 )
@@ -78,7 +79,8 @@ func Of(run *trace.Run, known Known) *Story {
 		s.Missing = run.Code.Missing
 	}
 	s.clients = clientNodes(run)
-	s.Headline, s.Message = short(headline(s.Message), maxHeadline), short(s.NameClients(s.Message), maxMessage)
+	s.Headline = short(headline(reworded(s.Message)), maxHeadline)
+	s.Message = short(s.NameClients(s.Message), maxMessage)
 	t := newTeller(run, failed, known.Passing)
 	t.tellEvents(s, known)
 	s.Events = append(s.Events, t.failure())
@@ -352,7 +354,8 @@ func (t *teller) lastWriters() (events []Event) {
 
 func (t *teller) failure() Event {
 	f := t.failed
-	text := short(headline(cmp.Or(f.Attr("message").Text, f.Subject)), 2*maxWords)
+	message := wording.Of(f.Subject, f.Attr("message").Text)
+	text := short(headline(cmp.Or(message, reworded(f.Subject))), 2*maxWords)
 	return Event{Kind: Failure, At: f.At, Node: f.Node, Text: text, Place: f.Place, Wrong: true, First: f.Number, Last: f.Number}
 }
 

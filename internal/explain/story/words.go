@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/explain/wording"
 )
 
 // maxWords is how long a part of a story's event may be, in characters.
@@ -159,4 +160,13 @@ func short(text string, most int) string { return source.Shorten(text, most, mos
 // headline returns the first sentence of a message.
 func headline(message string) string {
 	return strings.TrimSuffix(source.FirstLine(message), ":")
+}
+
+// reworded returns a property with its message, in the words of a report.
+func reworded(failure string) string {
+	property, message, ok := strings.Cut(failure, ": ")
+	if !ok {
+		return failure
+	}
+	return property + ": " + wording.Of(property, message)
 }

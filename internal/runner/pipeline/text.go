@@ -14,7 +14,8 @@ func (r *Result) Text() string {
 	if r.Explanation.timedOut {
 		text += "\nThis report has no timeline, because the test was too close to its -timeout.\n"
 	}
-	if turn := r.Measurement.turn; turn != "" && (told == nil || len(told.Events) < 2) { // else the timeline has it
+	isTold := told != nil && (len(told.Events) >= 2 || told.Interleaving != nil)
+	if turn := r.Measurement.turn; turn != "" && !isTold {
 		text += fmt.Sprintf("\nfirst difference from a world that passes: %s\n", turn)
 	}
 	if m := &r.Reduction; m.outcome != nil {
