@@ -20,7 +20,7 @@ type Fate struct {
 	// Reached has the services that sent or received the value.
 	Reached []string
 	// Path has the messages and writes that have carried the value, and the requests that have fetched it, in order.
-	// The test's own reads are not among them.
+	// The test's own reads are not among them. For a lost update, it has only the two reads and their writes.
 	Path []*action.Action
 }
 
@@ -30,7 +30,7 @@ func FateOf(recorded *trace.Run) *Fate {
 	p := namedPath(run)
 	if p == nil {
 		if _, f := run.LostUpdateByWord(); f != nil {
-			return &Fate{Finding: f.Kind}
+			return &Fate{Finding: f.Kind, Path: collidingRequests(f)}
 		}
 		return nil
 	}
@@ -48,9 +48,23 @@ func FateOf(recorded *trace.Run) *Fate {
 		}
 		fate.Path = append(fate.Path, it.Action)
 	}
-	slices.SortStableFunc(fate.Path, func(a, b *action.Action) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(fate.Path, compareTimes)
+	if f.Kind == detect.Overwritten && f.Change == nil {
+		fate.Path = collidingRequests(f)
+	}
 	return fate
 }
+
+// collidingRequests returns the reads and writes of a lost update, in order.
+func collidingRequests(f *detect.Finding) (path []*action.Action) {
+	for _, it := range f.Related {
+		path = append(path, it.Action)
+	}
+	slices.SortStableFunc(path, compareTimes)
+	return path
+}
+
+func compareTimes(a, b *action.Action) int { return cmp.Compare(a.At, b.At) }
 
 // LongWaits returns, for each service, the lines at which its goroutines have waited for long when a run ends.
 func LongWaits(run *trace.Run) map[string][]string {

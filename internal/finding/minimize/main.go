@@ -15,6 +15,7 @@ import (
 	"path/filepath"
 
 	"github.com/terrella-go/terrella/internal/ci/measure"
+	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/finding/corpus"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/shrink"
@@ -34,7 +35,11 @@ func main() {
 // A result says how small a failure has become.
 type result struct {
 	plan.Shrunk
-	Small bool
+	// Left has the faults that remain, and Nodes says how many nodes they touch.
+	Left  []string
+	Nodes int
+	// Small is the verdict on the minimized failure, and SmallAtOnce on the failure as it was found.
+	Small, SmallAtOnce bool
 }
 
 func run(ctx context.Context, choice *corpus.Choice, name string) error {
@@ -65,11 +70,15 @@ func run(ctx context.Context, choice *corpus.Choice, name string) error {
 			if all++; r.Small {
 				verdict, small = "small", small+1
 			}
-			if r.Small && shrink.Small(r.Faults[0], r.Operations[0]) {
+			if r.Small && r.SmallAtOnce {
 				smallAtOnce++
 			}
-			fmt.Printf("%-22s %d  %3d of %3d faults, %3d of %3d operations, %5d runs  %s\n", b.Name, base,
-				r.Faults[1], r.Faults[0], r.Operations[1], r.Operations[0], r.Runs, verdict)
+			nodes := fmt.Sprint(r.Nodes)
+			if r.Nodes == shrink.AllNodes {
+				nodes = "all"
+			}
+			fmt.Printf("%-22s %d  %3d of %3d faults on %3s nodes, %3d of %3d operations, %5d runs  %s\n", b.Name, base,
+				r.Faults[1], r.Faults[0], nodes, r.Operations[1], r.Operations[0], r.Runs, verdict)
 		}
 	}
 	fmt.Printf("\nsmall: %d of %d failures (%d %%); %d of them were so from the start\n",
@@ -85,7 +94,17 @@ func minimize(ctx context.Context, b *corpus.Bug, dir string, f corpus.Find) (r 
 	if file.Shrunk == nil { // the budget ran out before anything was gained
 		return r, nil
 	}
-	r.Shrunk = *file.Shrunk
-	r.Small = shrink.Small(r.Faults[1], r.Operations[1])
-	return r, nil
+	smallest, err := file.Plan.Case()
+	if err != nil {
+		return r, err
+	}
+	first, err := file.Original.Plan.Case()
+	if err != nil {
+		return r, err
+	}
+	first.Ops = make([]plan.Op, file.Shrunk.Operations[0]) // the file has only their number
+	return result{
+		Shrunk: *file.Shrunk, Left: faults.Texts(smallest.Faults), Nodes: shrink.Touched(smallest.Faults),
+		Small: shrink.Small(smallest), SmallAtOnce: shrink.Small(first),
+	}, nil
 }

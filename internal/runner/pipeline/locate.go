@@ -1,10 +1,15 @@
 package pipeline
 
 import (
+	"fmt"
 	"math"
+	"slices"
+	"sort"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/samebug"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -29,6 +34,9 @@ func (v *investigation) locate(r Result) (Reduction, Location) {
 		return r.Reduction, Location{}
 	}
 	v.Observer.Stage("moving the fault to other calls")
+	if r.Reduction.wide != nil && r.Reduction.outcome != nil {
+		return v.locateNarrowed(r)
+	}
 	at := v.compareWithAccepted(r, v.causeOf(r, r.Smallest()))
 	if at.AcceptedBy != "" {
 		if o, cause := v.beforeSlip(r, at.Cause); o != nil {
@@ -42,6 +50,83 @@ func (v *investigation) locate(r Result) (Reduction, Location) {
 		at.Cause.Stronger = v.strongerCause(r, at.Cause)
 	}
 	return r.Reduction, at
+}
+
+// locateNarrowed is locate for a failure that minimizing has given a new fault. The cause gets the fault that the world
+// really had as its stronger form, so that an accepted file covers that world. If the two faults do harm at different
+// sites, narrowing has slipped to another bug, and is undone.
+func (v *investigation) locateNarrowed(r Result) (Reduction, Location) {
+	wide := v.Host.Run(pool.Task{Case: *r.Reduction.wide, Options: worker.Options{Check: true, RecordTriggers: true}})
+	if wide.Failure != nil && len(wide.Detail().Begun) == 0 && len(r.Smallest().Detail().Begun) > 0 {
+		note := fmt.Sprintf("The failure needs no fault: it also occurs without any, in a run of %d operations.\n"+
+			"Minimizing has added the delay, which gives fewer operations the same timing.", len(wide.Case.Ops))
+		return r.Reduction, Location{notes: []string{note}}
+	}
+	shared := r
+	shared.Budget /= 2
+	cause, before := v.causeOf(shared, r.Smallest()), v.causeOf(shared, wide)
+	if samebug.Apart(v.want.With(cause), v.want.With(before)) {
+		undone := r.Reduction
+		undone.outcome, undone.wide, undone.finished = wide, nil, false
+		return v.confirmSmaller(r, undone), v.compareWithAccepted(r, before)
+	}
+	if cause != nil {
+		switch hit := v.firstHarm(r); {
+		case hit == nil, explains(cause, hit):
+		case explains(before, hit):
+			cause.Stronger = before
+		default:
+			cause.Stronger = causeAt(hit)
+		}
+	}
+	return r.Reduction, v.compareWithAccepted(r, cause)
+}
+
+// firstHarm returns the fault after which the first run fails without any further fault, or nil if it needs none. A
+// world is the same until the first fault that is left out, so a bisection finds it.
+func (v *investigation) firstHarm(r Result) *faults.Hit {
+	first := r.First.Detail()
+	run := func(begun int) *pool.Outcome {
+		c := r.First.Case
+		c.Given, c.Faults = true, nil
+		for i, f := range first.Case.Faults {
+			if f.Spec().Setting || slices.Contains(first.Begun[:begun], i) {
+				c.Faults = append(c.Faults, f)
+			}
+		}
+		return v.Host.Run(pool.Task{Case: c, Options: worker.Options{Brief: true, Hits: faults.AllClasses}})
+	}
+	var hits []faults.Hit
+	needed := sort.Search(len(first.Begun)+1, func(begun int) bool {
+		if v.Host.Late() {
+			return false
+		}
+		o := run(begun)
+		fails := v.want.ReproducedBy(o.Failure)
+		if fails {
+			hits = o.Hits
+		}
+		return fails
+	})
+	for _, hit := range hits {
+		if needed > 0 && hit.Fault.String() == first.Case.Faults[first.Begun[needed-1]].String() {
+			return &hit
+		}
+	}
+	return nil
+}
+
+// explains reports whether a fault is of the class of a cause, and within its window. The cause may be nil.
+func explains(cause *plan.Cause, hit *faults.Hit) bool {
+	return cause != nil && cause.Class == hit.Fault.Class() && samebug.InWindow(cause, *hit)
+}
+
+// causeAt returns the cause that covers a fault only at the site where it was injected, or nil if hit is nil.
+func causeAt(hit *faults.Hit) *plan.Cause {
+	if hit == nil {
+		return nil
+	}
+	return &plan.Cause{Class: hit.Fault.Class(), Sites: []faults.Place{hit.Place}}
 }
 
 // causeOf returns the cause of a run, or nil if it does not show the failure or needs no fault.
@@ -59,7 +144,7 @@ func (v *investigation) causeOf(r Result, o *pool.Outcome) *plan.Cause {
 func (v *investigation) strongerCause(r Result, weaker *plan.Cause) *plan.Cause {
 	i := r.trigger(weaker)
 	if i < 0 {
-		return nil
+		return causeAt(v.firstHarm(r))
 	}
 	class := r.start().Faults[i].Class()
 	if class == weaker.Class {

@@ -9,6 +9,7 @@ import (
 	"github.com/terrella-go/terrella/internal/explain/follow"
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/accept"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/runner/shrink"
 	"github.com/terrella-go/terrella/internal/runner/variations"
@@ -23,7 +24,8 @@ type Reduction struct {
 	outcome *pool.Outcome // nil if the failure stays as it was found
 	replay  replay
 	used    shrink.Cost
-	strict  int // see failsBeyondExt4
+	wide    *plan.Case // see shrink.Search.Wide
+	strict  int        // see failsBeyondExt4
 	notes   []string
 
 	finished    bool // the search has ended before its budget
@@ -36,12 +38,13 @@ type Reduction struct {
 // about can be followed.
 type minimizer struct {
 	*investigation
-	request Request
-	first   replay
-	fate    *follow.Fate  // of the value in the first run, if that was recorded and names one
-	haste   plan.Haste    // of the trials
-	ext4    bool          // all cases are run with ext4
-	avoid   []*plan.Cause // a case with a fault in one of these windows is rejected
+	request  Request
+	first    replay
+	fate     *follow.Fate  // of the value in the first run, if that was recorded and names one
+	hasCalls bool          // the first run has calls at which a narrow fault can be tried
+	haste    plan.Haste    // of the trials
+	ext4     bool          // all cases are run with ext4
+	avoid    []*plan.Cause // a case with a fault in one of these windows is rejected
 
 	// confirmed is the last full run that has shown the bug.
 	confirmed *pool.Outcome
@@ -56,12 +59,10 @@ const (
 	fewestRuns = 20
 )
 
-// worthFollowing reports whether minimizing should follow the value that the failure is about. The first
-// run has to be recorded for that.
+// worthFollowing reports whether minimizing should follow the value that the failure is about, and note
+// the calls of the nodes. The first run has to be recorded for that.
 func (q *Request) worthFollowing() bool {
-	start := q.start()
-	return q.First.Steps <= MostRecordedSteps && q.First.Failure.Property != pool.DataRace &&
-		!shrink.Small(len(start.Faults), len(start.Ops))
+	return q.First.Steps <= MostRecordedSteps && q.First.Failure.Property != pool.DataRace && !shrink.Small(q.start())
 }
 
 // minimize looks for a smaller case that fails in the same way.
@@ -86,6 +87,7 @@ func (v *investigation) minimize(r Result) Reduction {
 	}
 	if m.first.recorded != nil {
 		m.fate = follow.FateOf(m.first.recorded)
+		m.hasCalls = len(m.first.outcome.Detail().Calls) > 0
 	}
 	smaller := m.shrink(start)
 	if !r.Brief {
@@ -101,6 +103,8 @@ func (v *investigation) minimize(r Result) Reduction {
 // shrink runs one search.
 func (m *minimizer) shrink(start plan.Case) Reduction {
 	s := &shrink.Search{Confirm: m.confirm, Budget: m.budget(), Values: m.Host.Simplify}
+	// An accepted file is compared with the faults that the world has had, and not with others that do the same harm.
+	s.KeepCause = accept.Resembles(m.request.First)
 	at := worker.Progress{Faults: len(start.Faults), Operations: len(start.Ops)}
 	s.Progress = func(pass string, best plan.Case) {
 		at.Stage, at.Faults, at.Operations = pass, len(best.Faults), len(best.Ops)
@@ -118,7 +122,7 @@ func (m *minimizer) shrink(start plan.Case) Reduction {
 		m.confirm(start)
 	}
 	out := Reduction{
-		outcome: m.confirmed, used: s.Used(),
+		outcome: m.confirmed, used: s.Used(), wide: s.Wide(),
 		finished: finished, late: m.Host.Late(), interrupted: m.Host.Interrupted(),
 	}
 	if out.outcome == nil && !out.finished && !out.late {
@@ -192,7 +196,8 @@ func (m *minimizer) fails(c plan.Case) bool {
 // confirm runs a case to its end, and looks whether it fails by the same bug.
 func (m *minimizer) confirm(c plan.Case) shrink.Result {
 	t := m.task(c)
-	t.Check, t.RecordTriggers, t.Record = true, true, m.fate != nil
+	t.Check, t.RecordTriggers = true, true
+	t.Record = m.fate != nil || m.hasCalls && !shrink.Small(c) // only a recorded run notes its calls
 	o := m.Host.Run(t)
 	rejected := shrink.Result{Work: m.Test.Cost(o)}
 	if !m.want.ReproducedBy(o.Failure) {
@@ -203,7 +208,7 @@ func (m *minimizer) confirm(c plan.Case) shrink.Result {
 		return rejected
 	}
 	var fate *follow.Fate
-	if t.Record {
+	if m.fate != nil {
 		run := m.Trace(o)
 		fate = follow.FateOf(run)
 		want := withFate(m.request.First.Failure, m.first.recorded, m.fate)

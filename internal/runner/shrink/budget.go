@@ -23,7 +23,8 @@ func (c Cost) reaches(budget Cost, part float64) bool {
 const (
 	// patience is the part of the budget in which a pass has to take away a quarter of the case. It doubles in each round.
 	patience = 1. / 8
-	// polishing is the part that may go into a case which is small enough to read.
+	// polishing is the part that may go into a case with few faults and operations. Wide faults get no more,
+	// because many failures of a cluster do need a partition.
 	polishing = 1. / 4
 )
 
@@ -33,7 +34,7 @@ type spending struct {
 	gained    Cost  // what was used when the present pass began, or last made the case a quarter smaller
 	sizeThen  int   // of the case at that time
 	impatient bool  // a pass of this round has run out of patience
-	small     *Cost // what was used when the case became small enough to read; nil if it is not
+	small     *Cost // what was used when the case became short; nil if it is not
 }
 
 // Used returns what the search has cost so far.
@@ -62,7 +63,7 @@ func (s *Search) noteSize() {
 	if 4*size(s.best.Case) <= 3*s.sizeThen {
 		s.renewPatience()
 	}
-	if used := s.used; !Small(len(s.best.Faults), len(s.best.Ops)) {
+	if used := s.used; !short(s.best.Case) {
 		s.small = nil
 	} else if s.small == nil {
 		s.small = &used

@@ -17,6 +17,10 @@
 // each case is also tried in other schedules. Two more passes look for a way out: one lets a fault last until the failure,
 // so that those which only delay its effect can go, and one draws smaller plans at random.
 //
+// Leaving things out can't help if a partition of many nodes only holds up one request, or if a hundred operations only
+// provide the timing of a race. So a case that stays large is narrowed: a stall, a reset or a kill at one call takes
+// their place. The calls are those that the failing run points to, and the faults those that the test's storms allow.
+//
 // A pass stays in the list only if it raises the score of internal/finding/minimize, or TestKnownMinimumIsReached of
 // package sim needs it.
 //

@@ -41,9 +41,11 @@ func keep[T any](all []T, wanted func(number int) bool) (some []T) {
 // only returns the case with some faults. Unless there are none it keeps the settings too, which say what the disks are like.
 func (r *failing) only(numbers ...int) plan.Case {
 	return r.withFaults(func(i int) bool {
-		return slices.Contains(numbers, i) || len(numbers) > 0 && r.Faults[i].Spec().Setting
+		return slices.Contains(numbers, i) || len(numbers) > 0 && r.isSetting(i)
 	})
 }
+
+func (r *failing) isSetting(number int) bool { return r.Faults[number].Spec().Setting }
 
 // timed reports whether a fault begins at some moment, as opposed to a setting or a failpoint.
 func timed(f *faults.Fault) bool { return !f.Spec().Setting && f.Spec().Layer != faults.Point }

@@ -10,44 +10,6 @@ import (
 
 // This file has the passes that go by the marks of the run. Each tries few cases, and only in the first round.
 
-// killAtMarks ends a process just after each call that has handled the value, the last one first. In a world without other
-// faults another replica may get the work, so all nodes that make such calls are struck.
-func (s *Search) killAtMarks() {
-	r := &s.best
-	if s.round > 0 || len(r.Faults) <= enoughFaults {
-		return
-	}
-	var cases []plan.Case
-	for _, m := range slices.Backward(r.Marks) {
-		i := slices.IndexFunc(r.Calls, func(c faults.Calls) bool {
-			return c.Kill.When.Of == m.Node && slices.Contains(c.At, m.At)
-		})
-		if i < 0 {
-			continue
-		}
-		kill := atReplicas(r.Calls[i].Kill, r.Calls)
-		kill.When.At = m.At.Truncate(time.Second)
-		c := r.withFaults(func(i int) bool { return r.Faults[i].Spec().Setting })
-		if c.Faults, c.Until = append(c.Faults, kill), forEver; kill.Validate() == nil {
-			cases = append(cases, c)
-		}
-	}
-	s.try(cases...)
-}
-
-// atReplicas returns a fault at a call that also strikes the other nodes with such calls, whichever of them makes it.
-func atReplicas(f faults.Fault, all []faults.Calls) faults.Fault {
-	f = f.Clone()
-	call := f.When
-	for _, c := range all {
-		other := c.Kill
-		if call.Of = other.When.Of; other.When == call && other.Kind == f.Kind && !slices.Contains(f.Groups[0], call.Of) {
-			f.Groups[0], f.When.Of = append(f.Groups[0], call.Of), ""
-		}
-	}
-	return f
-}
-
 // margin is how long before or after a fault the operations begin that it may need.
 const margin = 2 * time.Second
 

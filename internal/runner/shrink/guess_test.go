@@ -1,7 +1,6 @@
 package shrink
 
 import (
-	"fmt"
 	"math"
 	"slices"
 	"testing"
@@ -29,7 +28,7 @@ func marksAt(second int) Clues {
 func runsUntilSmall(world func(plan.Case) bool, clues Clues) int {
 	s, runs := searchOf(world, Cost{Runs: 40}, clues), math.MaxInt
 	s.Progress = func(_ string, best plan.Case) {
-		if Small(len(best.Faults), len(best.Ops)) {
+		if Small(best) {
 			runs = min(runs, s.Used().Runs)
 		}
 	}
@@ -59,11 +58,7 @@ func TestOneKillStandsInForAStorm(t *testing.T) {
 	start, at := storm(1, 40), 20500*time.Millisecond
 	clues := Clues{Marks: []Mark{{at, "api-2"}}}
 	for node, in := range map[string]string{"api-1": "relay.mark", "api-2": "relay.mark", "billing": "bill.store"} {
-		kill, err := faults.Parse(fmt.Sprintf("kill %s at end of 1st request of %[1]s in %s for 1s", node, in))
-		if err != nil {
-			t.Fatal(err)
-		}
-		clues.Calls = append(clues.Calls, faults.Calls{Kill: kill, At: []time.Duration{at}})
+		clues.Calls = append(clues.Calls, requests(t, node, in, at))
 	}
 	s := searchOf(func(c plan.Case) bool {
 		if has(c, "billing") {

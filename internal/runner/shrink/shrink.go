@@ -16,11 +16,13 @@ type pass struct {
 }
 
 var passes = []pass{
-	{"ending a process at each step of the value", (*Search).killAtMarks},
+	{"ending a process at each step of the value", (*Search).narrowStorm},
 	{"keeping the faults near the failure", (*Search).nearestFaults},
 	{"looking for the time at which things go wrong", (*Search).cutEnd},
 	{"leaving out faults", (*Search).dropFaults},
+	{"trying one fault at one call instead", (*Search).narrowFaults},
 	{"leaving out operations", (*Search).dropOps},
+	{"letting a stall provide the timing", (*Search).narrowOps},
 	{"letting one fault do the work of several", (*Search).stretchFaults},
 	{"drawing smaller plans", (*Search).drawFaults},
 	{"simplifying the faults", (*Search).simplifyFaults},
@@ -40,8 +42,11 @@ type Search struct {
 	Values func(best plan.Case, try func(plan.Case) bool)
 	// Progress, if it is not nil, is told of each pass and of each smaller case.
 	Progress func(doing string, best plan.Case)
+	// KeepCause turns off the passes that replace the faults which a failure is known to need, or add a stall to them.
+	KeepCause bool
 
 	best    failing
+	wide    *plan.Case      // see Wide
 	adopted []failing       // the last case that was confirmed, and those that have been the best since
 	careful bool            // a trial has misled the search, so each case is confirmed before it is adopted
 	passed  map[string]bool // the cases that need not be tried again
@@ -81,12 +86,6 @@ type Mark struct {
 	At   time.Duration
 	Node string
 }
-
-// A reader still follows so many faults and operations.
-const enoughFaults, enoughOps = 3, 10
-
-// Small reports whether a case with so many faults and operations is small enough to read.
-func Small(faults, operations int) bool { return faults <= enoughFaults && operations <= enoughOps }
 
 // Run returns the smallest failing case that it finds, given one that has failed in a full run. It reports whether the
 // search is finished, as opposed to having been cut short by its budget.
