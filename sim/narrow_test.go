@@ -37,7 +37,8 @@ func TestPartitionIsNarrowedToOneCall(t *testing.T) {
 		if out, code := replayPlanted(t, []string{accept}, "-test.run=^TestCounterPartition$", seed); code != 0 {
 			t.Errorf("the file does not cover the world of %s, in which it was found:\n%s", seed, out)
 		}
-		_, out = minimizedCounter(t, "TestCounterPartition", seed, accept, "COUNTER_FAULT=isolate client1 at 2.1s for 2s")
+		const otherFault = "COUNTER_FAULT=isolate client1 at 2.1s for 2s"
+		_, out = minimizedCounter(t, "TestCounterPartition", seed, accept, otherFault)
 		wantAll(t, out, "this symptom but another cause")
 	}
 }

@@ -15,7 +15,6 @@ import (
 	"path/filepath"
 
 	"github.com/terrella-go/terrella/internal/ci/measure"
-	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/finding/corpus"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/shrink"
@@ -104,7 +103,7 @@ func minimize(ctx context.Context, b *corpus.Bug, dir string, f corpus.Find) (r 
 	}
 	first.Ops = make([]plan.Op, file.Shrunk.Operations[0]) // the file has only their number
 	return result{
-		Shrunk: *file.Shrunk, Left: faults.Texts(smallest.Faults), Nodes: shrink.Touched(smallest.Faults),
+		Shrunk: *file.Shrunk, Left: *file.Plan.Faults, Nodes: shrink.Touched(smallest.Faults),
 		Small: shrink.Small(smallest), SmallAtOnce: shrink.Small(first),
 	}, nil
 }

@@ -35,7 +35,7 @@ func (v *investigation) locate(r Result) (Reduction, Location) {
 	}
 	v.Observer.Stage("moving the fault to other calls")
 	if r.Reduction.wide != nil && r.Reduction.outcome != nil {
-		return v.locateNarrowed(r)
+		return r.Reduction, v.locateNarrowed(r)
 	}
 	at := v.compareWithAccepted(r, v.causeOf(r, r.Smallest()))
 	if at.AcceptedBy != "" {
@@ -53,33 +53,36 @@ func (v *investigation) locate(r Result) (Reduction, Location) {
 }
 
 // locateNarrowed is locate for a failure that minimizing has given a new fault. The cause gets the fault that the world
-// really had as its stronger form, so that an accepted file covers that world. If the two faults do harm at different
-// sites, narrowing has slipped to another bug, and is undone.
-func (v *investigation) locateNarrowed(r Result) (Reduction, Location) {
-	wide := v.Host.Run(pool.Task{Case: *r.Reduction.wide, Options: worker.Options{Check: true, RecordTriggers: true}})
-	if wide.Failure != nil && len(wide.Detail().Begun) == 0 && len(r.Smallest().Detail().Begun) > 0 {
+// really had as its stronger form, so that an accepted file covers that world.
+func (v *investigation) locateNarrowed(r Result) Location {
+	if v.Host.Late() || len(r.Smallest().Detail().Begun) == 0 {
+		return Location{}
+	}
+	wide := v.Host.Run(pool.Task{Case: *r.Reduction.wide})
+	if wide.Failure != nil && len(wide.Detail().Begun) == 0 {
 		note := fmt.Sprintf("The failure needs no fault: it also occurs without any, in a run of %d operations.\n"+
 			"Minimizing has added the delay, which gives fewer operations the same timing.", len(wide.Case.Ops))
-		return r.Reduction, Location{notes: []string{note}}
+		return Location{notes: []string{note}}
 	}
-	shared := r
-	shared.Budget /= 2
-	cause, before := v.causeOf(shared, r.Smallest()), v.causeOf(shared, wide)
-	if samebug.Apart(v.want.With(cause), v.want.With(before)) {
-		undone := r.Reduction
-		undone.outcome, undone.wide, undone.finished = wide, nil, false
-		return v.confirmSmaller(r, undone), v.compareWithAccepted(r, before)
+	cause := v.causeOf(r, r.Smallest())
+	at := v.compareWithAccepted(r, cause)
+	if cause == nil {
+		return at
 	}
-	if cause != nil {
-		switch hit := v.firstHarm(r); {
-		case hit == nil, explains(cause, hit):
-		case explains(before, hit):
-			cause.Stronger = before
-		default:
-			cause.Stronger = causeAt(hit)
-		}
+	// A fault of the same class is either within the window of the cause, or may belong to another bug.
+	hit := v.firstHarm(r)
+	if hit == nil || hit.Fault.Class() == cause.Class {
+		return at
 	}
-	return r.Reduction, v.compareWithAccepted(r, cause)
+	cause.Stronger = causeAt(hit)
+	// The wide fault's whole window covers more worlds, but only if nothing suggests that it is another bug's.
+	window := v.causeOf(r, wide)
+	if explains(window, hit) && !samebug.Apart(v.want.With(cause), v.want.With(window)) {
+		cause.Stronger = window
+	}
+	at.notes = append(at.notes, fmt.Sprintf("Minimizing has chosen the fault at one call. The world had first failed "+
+		"after %q.", hit.Fault.What()))
+	return at
 }
 
 // firstHarm returns the fault after which the first run fails without any further fault, or nil if it needs none. A
