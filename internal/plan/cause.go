@@ -21,7 +21,7 @@ type Cause struct {
 	// and that does not depend on the schedule.
 	Exact bool `json:"exact,omitempty"`
 	// Stronger is the window of the fault as it was found, if minimizing has put one of a weaker class in
-	// its place, such as a stop for a kill.
+	// its place, such as a stop for a kill, or a stall for a partition.
 	Stronger *Cause `json:"stronger,omitempty"`
 }
 

@@ -197,8 +197,12 @@ func (c *choice) addLastWriters(failing uint64) {
 			continue
 		}
 		for _, u := range s.uses {
+			if slices.Contains(s.Writes, u.name) && !s.decides() {
+				continue // it only replaces what was there
+			}
 			write := c.writerOf(s, u.variable)
-			if write == nil || shown[u.variable] || len(shown) == mostWriters {
+			isFull := len(shown) == mostWriters || len(shown) > 0 && inTest(s.Frame)
+			if write == nil || shown[u.variable] || isFull {
 				continue
 			}
 			if slices.ContainsFunc(c.after(write, len(c.steps)), startsGoroutine(failing)) {

@@ -55,9 +55,10 @@ func (j *journal) before(s *step, most int) []*step {
 
 // after does the same for the steps that follow.
 func (j *journal) after(s *step, most int) []*step {
-	later := j.of[s.Goroutine][s.nth+1:]
-	return later[:min(len(later), most)]
+	return first(j.of[s.Goroutine][s.nth+1:], most)
 }
+
+func first(steps []*step, most int) []*step { return steps[:min(len(steps), most)] }
 
 // last returns the last step of a goroutine, or nil.
 func (j *journal) last(goroutine uint64) *step {

@@ -35,7 +35,7 @@ func (j *journal) race(twin *journal) *race {
 	if len(r.before) > 0 {
 		r.stop = r.before[0]
 		if r.stop.Op == trace.OpBlock { // what it did before its wait has not been interrupted by the scheduler
-			r.before = r.before[:min(len(r.before), longestHelper/2)]
+			r.before = first(r.before, longestHelper/2)
 		}
 	} else if len(r.instead) == 0 {
 		return nil // it is a goroutine of the simulator or of the standard library
@@ -52,7 +52,7 @@ func (j *journal) since(focus *step, goroutine uint64) []*step {
 	all := slices.DeleteFunc(slices.Clone(j.of[goroutine]), func(s *step) bool {
 		return s.Number < focus.Number || !s.runs()
 	})
-	return all[:min(len(all), stepsAfter)]
+	return first(all, stepsAfter)
 }
 
 // parting returns the first decision from the focus on that a goroutine makes otherwise in the twin, and its outcome
@@ -137,9 +137,10 @@ func (c *choice) addVictim(r *race, failing uint64) {
 func (c *choice) addConflicts(r *race) {
 	others := indexOf(r.meanwhile)
 	own := slices.DeleteFunc(slices.Concat(r.after, r.before), func(s *step) bool { return !c.has(c.lift(s)) })
-	own = append(own, alternate(r.after, r.before)...)
-	if len(r.after) == 0 { // the run has failed before it went on
-		own = append(own, r.instead...)
+	if len(r.after) > 0 {
+		own = append(own, alternate(r.after, r.before)...)
+	} else { // the run has failed before it went on
+		own = slices.Concat(own, first(r.before, longestHelper/2), first(r.instead, stepsBefore))
 	}
 	type side struct {
 		variable
@@ -176,7 +177,7 @@ func (c *choice) addConflicts(r *race) {
 // addLockUsers is for state that has no name in common, as when it is changed through a pointer. It adds what the
 // others did under the lock that the preempted goroutine has just used, or is about to.
 func (c *choice) addLockUsers(r *race) {
-	for _, own := range alternate(r.after, r.before)[:min(len(r.after)+len(r.before), longestHelper)] {
+	for _, own := range first(alternate(r.after, r.before), longestHelper) {
 		guarded := slices.DeleteFunc(slices.Clone(r.meanwhile), func(s *step) bool {
 			return s.guard == nil || s.guard.Object != own.Object || s.uses == nil
 		})

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/explain/interleave"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
@@ -53,7 +54,7 @@ func (t *teller) code(s *Story, workers []stuckWorker) []Event {
 	case followed:
 		isCheck := func(b *trace.Branch) bool { return b.Fails && !outsideTests(b) }
 		chosen, room = slices.DeleteFunc(chosen, isCheck), mostBesideTrail
-	case workers != nil, s.Interleaving != nil:
+	case workers != nil, s.Interleaving != nil && slices.ContainsFunc(s.Interleaving.Rows, isOfProgram):
 		room = mostBesideTrail
 	case differs:
 	case !slices.ContainsFunc(chosen, outsideTests):
@@ -144,7 +145,7 @@ func (t *teller) subtractBranches(decisions []*trace.Branch) (usual map[string]b
 }
 
 // inTurns orders branches by how much room it takes for them to be told. The goroutines take turns, from both ends of the
-// run. Each begins with its first branch, which shows the trouble, its last one, and the one in which its error began.
+// run. Each begins with its first branch, which shows the trouble, its last one, and the one in which its error ended.
 func (t *teller) inTurns(unusual []*trace.Branch) (order []*trace.Branch) {
 	var groups [][]*trace.Branch
 	index := make(map[uint64]int)
@@ -165,10 +166,10 @@ func (t *teller) inTurns(unusual []*trace.Branch) (order []*trace.Branch) {
 	return order
 }
 
-// lastError returns the branch, if there is one, at which the last error of a goroutine has begun.
+// lastError returns the branch, if there is one, at which the last error of a goroutine has ended.
 func (t *teller) lastError(taken []*trace.Branch) []*trace.Branch {
 	for _, b := range slices.Backward(taken) {
-		if t.errorFrom(b) != nil {
+		if t.errorAt(b) != nil {
 			return []*trace.Branch{b}
 		}
 	}
@@ -216,7 +217,7 @@ func (t *teller) lastSteps(told []Event, decisions []*trace.Branch) []*trace.Bra
 func (t *teller) tellBranches(chosen []*trace.Branch) (events []Event) {
 	for _, p := range t.errors {
 		if b := p.last; b.Ignored != nil && (b.Own || b.Ignored.Place == b.Caller) {
-			chosen = append(slices.Clip(chosen), p.origin)
+			chosen = append(slices.Clip(chosen), p.end())
 			break
 		}
 	}
@@ -227,7 +228,7 @@ func (t *teller) tellBranches(chosen []*trace.Branch) (events []Event) {
 			continue
 		}
 		e := t.tellBranch(b)
-		if p := t.errorFrom(b); p != nil {
+		if p := t.errorAt(b); p != nil {
 			e = t.tellError(p)
 		}
 		if b.Caller == callers[b.Goroutine] {
@@ -275,3 +276,5 @@ func quoted(b *trace.Branch) string {
 	}
 	return "runs " + text + " under " + lead
 }
+
+func isOfProgram(r interleave.Row) bool { return r.Marked || r.Place != "" && !inTest(r.Place) }

@@ -36,7 +36,7 @@ func (t *teller) tellData(s *Story, workers []stuckWorker) (events []Event) {
 		}
 	}
 	for _, w := range workers {
-		nodes = append(nodes, w.node)
+		nodes = append(nodes, w.node, w.peer)
 	}
 	t.involve(nodes)
 	return events

@@ -125,7 +125,8 @@ func isBelow(b, other *trace.Branch) bool {
 	return b.Func != other.Func && slices.Contains(b.Calls, other.Func)
 }
 
-// foldErrors returns some branches with only the origin of each error's way.
+// foldErrors returns some branches with only the end of each error's way. Its origin would not do, because one
+// helper may be the origin of all errors of a program.
 func (t *teller) foldErrors(branches []*trace.Branch) []*trace.Branch {
 	hidden := make(map[*trace.Branch]bool)
 	for _, p := range t.errors {
@@ -134,7 +135,7 @@ func (t *teller) foldErrors(branches []*trace.Branch) []*trace.Branch {
 		}
 	}
 	for _, p := range t.errors {
-		delete(hidden, p.origin)
+		delete(hidden, p.end())
 		for _, b := range p.kept {
 			delete(hidden, b)
 		}
@@ -142,9 +143,9 @@ func (t *teller) foldErrors(branches []*trace.Branch) []*trace.Branch {
 	return slices.DeleteFunc(slices.Clone(branches), func(b *trace.Branch) bool { return hidden[b] })
 }
 
-// errorFrom returns the way that begins at a branch, or nil.
-func (t *teller) errorFrom(b *trace.Branch) *errorPath {
-	if i := slices.IndexFunc(t.errors, func(p *errorPath) bool { return p.origin == b }); i >= 0 {
+// errorAt returns the way that ends at a branch, or nil.
+func (t *teller) errorAt(b *trace.Branch) *errorPath {
+	if i := slices.IndexFunc(t.errors, func(p *errorPath) bool { return p.end() == b }); i >= 0 {
 		return t.errors[i]
 	}
 	return nil
@@ -153,6 +154,7 @@ func (t *teller) errorFrom(b *trace.Branch) *errorPath {
 func (t *teller) tellError(p *errorPath) Event {
 	b := p.origin
 	e := t.tellBranch(b)
+	e.Counts = t.tellBranch(p.end()).Counts
 	if b.Catches {
 		e.Text = "a call in " + source.FuncName(b.Func) + " fails"
 		if b.Call != "" {
@@ -173,6 +175,8 @@ func (t *teller) tellError(p *errorPath) Event {
 		e.Text += ", and " + p.handler.Place + " handles the error by " + handling(p.handler)
 	case ignored != nil:
 		e.Text += ", and " + ignored.Place + " ignores the error of " + code(ignored.Text)
+	case slices.Contains(p.kept, p.last):
+		e.Text += ", and " + p.last.Place + " passes the error on by " + code(p.last.Text)
 	case p.last != b:
 		e.Text += ", and the error is passed up to " + p.last.Place
 	case b.Catches:

@@ -17,9 +17,9 @@ import (
 
 // A stuckWorker is such a goroutine.
 type stuckWorker struct {
-	node     string
-	sentence string
-	events   []Event
+	node, peer string // the peer refuses its requests, and may be empty
+	sentence   string
+	events     []Event
 	// goroutines has its number if it waits or has ended, and the numbers of those that it waits for.
 	goroutines []uint64
 }
@@ -206,7 +206,9 @@ func (t *teller) ended() (all []stuckWorker) {
 		e.Text = "the last goroutine that runs " + source.FuncName(k.function) + " ends"
 		sentence := fmt.Sprintf("A goroutine of %s ended at %s, and none has replaced it. In the run that passes, it "+
 			"is still at work.", subject(k.function, b.Node), t.clock(e.At))
-		all = append(all, stuckWorker{b.Node, sentence, []Event{e}, []uint64{b.Goroutine}})
+		all = append(all, stuckWorker{
+			node: b.Node, sentence: sentence, events: []Event{e}, goroutines: []uint64{b.Goroutine},
+		})
 	}
 	return all
 }
@@ -214,42 +216,58 @@ func (t *teller) ended() (all []stuckWorker) {
 // fewestRepeats is how often something has to happen in a row to count as a loop.
 const fewestRepeats = trace.RareTimes + 1
 
-// repeating returns a request that fails again and again until the end, or else an error that the program keeps
-// running into. The twin has neither.
+// repeating returns a worker that gets, handles or logs the same error again and again until the end. The twin has
+// no such error.
 func (t *teller) repeating() []stuckWorker {
 	if t.twin == nil {
 		return nil
 	}
+	var logging []stuckWorker
 	for _, d := range t.subtract() {
 		times := d.own[0]
-		if !d.isNew() || len(times) < fewestRepeats || hasCeased(times, t.last) {
+		if !d.isNew() || len(times) < fewestRepeats || hasCeased(times, t.last) || t.onlyChecks(times[0].From) {
 			continue
 		}
-		if a := times[0]; isRefused(a) && a.From != action.Tester && !t.isClientOfTest(a) {
-			e := t.eventOf(a)
-			e.Counts = &[2]int{d.total, d.counts[1]}
-			sentence := fmt.Sprintf("%s keeps getting the same error from %s, %d times from %s until the test fails: %s",
-				a.From, a.To, len(times), t.clock(a.At), e.Result)
-			return []stuckWorker{{node: a.From, sentence: sentence, events: []Event{e}}}
+		a, e := times[0], t.eventOf(times[0])
+		e.Counts = &[2]int{d.total, d.counts[1]}
+		w := stuckWorker{node: a.From, peer: a.To, events: []Event{e}}
+		often := fmt.Sprintf("%d times from %s until the test fails", len(times), t.clock(a.At))
+		switch {
+		case isRefused(a) && !isOfWorkload(a):
+			w.sentence = fmt.Sprintf("%s keeps getting the same error from %s, %s: %s", a.From, a.To, often, e.Result)
+			return []stuckWorker{w}
+		case a.Kind == action.Log && logging == nil:
+			w.sentence = fmt.Sprintf("%s keeps logging the same line, %s.", a.From, often)
+			logging = []stuckWorker{w}
 		}
 	}
 	for _, way := range t.errors {
-		if first, times := way.origin, timesOf(t.Run.Code, way.end().Place); t.goesOn(way.end(), times) {
+		first, times := way.origin, timesOf(t.Run.Code, way.end().Place)
+		if t.goesOn(way.end(), times) && !t.onlyChecks(first.Node) && action.Service(first.Node) != workload {
 			sentence := fmt.Sprintf("%s keeps running into the same error, %d times from %s until the test fails.",
 				subject(way.end().Func, first.Node), times, t.clock(first.At))
 			return []stuckWorker{{node: first.Node, sentence: sentence, events: []Event{t.tellError(way)}}}
 		}
 	}
-	return nil
+	return logging
+}
+
+// onlyChecks reports whether a node is the test's own, or has been started after the fault to look at its effects.
+func (t *teller) onlyChecks(node string) bool {
+	return node == action.Tester || len(t.Up[node]) == 0 || t.Up[node][0][0] > t.fork
 }
 
 func isRefused(a *action.Action) bool {
 	return a.Reply != nil && a.Reply.Decoded != nil && a.Reply.Decoded.Failed
 }
 
-// isClientOfTest reports whether a request comes from the workload, which only suffers from a stuck worker.
-func (t *teller) isClientOfTest(a *action.Action) bool {
-	return action.Service(a.From) == "client" && a.Speaks("http")
+// workload is the service of the clients that a test starts. They only suffer from a stuck worker.
+const workload = "client"
+
+// isOfWorkload reports whether such a client sends a request to one of the user's services. With other protocols, the
+// client's own library may be what is tested.
+func isOfWorkload(a *action.Action) bool {
+	return action.Service(a.From) == workload && a.Speaks("http")
 }
 
 // goesOn reports whether a branch that was taken so many times is still being taken when the run fails.

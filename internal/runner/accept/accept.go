@@ -27,7 +27,7 @@ func Read(name string) (*plan.File, error) {
 	switch {
 	case err != nil:
 		return nil, err
-	case f.Cause == nil && f.Shrunk != nil && f.Plan.Faults != nil && len(*f.Plan.Faults) == 0:
+	case needsNoFault(f):
 		return nil, fmt.Errorf("the failure of %s needs no fault, so no world can avoid it; use Accept", name)
 	case f.Cause == nil || len(f.Cause.Sites) == 0:
 		return nil, fmt.Errorf("%s names no guilty fault, because it is not minimized or is from an earlier release; "+
@@ -36,6 +36,16 @@ func Read(name string) (*plan.File, error) {
 	}
 	files.Store(name, f)
 	return f, nil
+}
+
+// needsNoFault reports whether a failure was minimized to none, or to only a stall that provides its timing. Files
+// with a signature have a cause otherwise.
+func needsNoFault(f *plan.File) bool {
+	c, _ := f.Plan.Case() // reading the file has checked it
+	if f.Cause != nil || f.Shrunk == nil || !c.Given {
+		return false
+	}
+	return len(c.Faults) == 0 || f.Signature != nil && len(c.Faults) == 1 && c.Faults[0].Hangs()
 }
 
 // Failures yields the names and the failures of the files that a world accepts.
