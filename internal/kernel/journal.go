@@ -44,6 +44,7 @@ type (
 		kind, state   uint8
 	}
 	notedStack struct {
+		//lint:ignore U1000 Only the runtime uses it.
 		hash          uint64
 		first, frames uint32
 	}
