@@ -1,6 +1,7 @@
 package sim_test
 
 import (
+	"bufio"
 	"context"
 	"fmt"
 	"io"
@@ -128,4 +129,50 @@ func TestReportShowsTheWorkerAndNotTheJobBehindIt(t *testing.T) {
 			t.Errorf("the report follows a job that is only queued, or shows a bystander:\n%s", r.Text())
 		}
 	}
+}
+
+func TestReportShowsAnErrorThatNoBranchSees(t *testing.T) {
+	for want, receive := range map[string]func(net.Conn) string{
+		"ignores the error of `line, _ := bufio.NewReader(c).ReadString('\\n')`": func(c net.Conn) string {
+			line, _ := bufio.NewReader(c).ReadString('\n')
+			return strings.TrimSpace(line)
+		},
+		"never checks `lines.Err()` after `lines.Scan()`": func(c net.Conn) string {
+			lines := bufio.NewScanner(c)
+			lines.Scan()
+			return lines.Text()
+		},
+		"": receiveCarefully,
+	} {
+		_, text := explained(t, func(w *sim.World) {
+			w.Node("depot", echoLines)
+			time.Sleep(time.Second)
+			w.Node("courier", func(context.Context, *sim.Node) error {
+				c, err := net.Dial("tcp", "depot:7")
+				if err != nil {
+					return err
+				}
+				time.AfterFunc(5*time.Second, func() { fmt.Fprintln(c, "parcel") })
+				if receive(c) != "parcel" {
+					w.Error("the receipt is wrong")
+				}
+				return nil
+			})
+			w.Inject(sim.Plan{"kill depot at 3s for 1s"})
+			w.Run(10 * time.Second)
+		})
+		accuses := strings.Contains(text, "ignores the error") || strings.Contains(text, "never checks")
+		if !strings.Contains(text, want) || accuses != (want != "") {
+			t.Errorf("want %q as the only statement that drops the error:\n%s", want, text)
+		}
+	}
+}
+
+func receiveCarefully(c net.Conn) string {
+	lines := bufio.NewScanner(c)
+	lines.Scan()
+	if err := lines.Err(); err != nil {
+		return err.Error()
+	}
+	return lines.Text()
 }

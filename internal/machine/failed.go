@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"io"
 	"os"
 	"slices"
 	"syscall"
@@ -11,6 +12,7 @@ var troubles = []error{
 	os.ErrDeadlineExceeded, syscall.ETIMEDOUT, syscall.ECONNRESET, syscall.ECONNREFUSED, syscall.ECONNABORTED, syscall.EPIPE,
 	syscall.EHOSTUNREACH, syscall.ENETUNREACH, syscall.EADDRINUSE, syscall.EADDRNOTAVAIL,
 	syscall.EIO, syscall.ENOSPC, syscall.EDQUOT, syscall.EROFS, syscall.EMFILE, syscall.ENFILE,
+	io.EOF, // of a connection
 }
 
 // NoteError tells Failed of the result of a call, if that is trouble.

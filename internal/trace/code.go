@@ -60,7 +60,7 @@ type Branch struct {
 	Caller string `json:"caller,omitempty"`
 	// Calls are the functions of the program on the stack, from its own to the one that the goroutine runs.
 	Calls []string `json:"calls,omitempty"`
-	// Ignored is set if the branch returns an error, and its caller throws that away.
+	// Ignored is set if the branch returns an error, and a caller throws that away.
 	Ignored   *Statement    `json:"ignored,omitempty"`
 	Node      string        `json:"node,omitempty"`
 	Goroutine uint64        `json:"goroutine"`
@@ -69,11 +69,13 @@ type Branch struct {
 	Next uint64 `json:"next"`
 }
 
-// A Statement is a line of the source, on the stack of a branch.
+// A Statement is a line of the source that drops an error.
 type Statement struct {
 	Place string `json:"place"`
 	Text  string `json:"text"`
-	Depth int    `json:"depth"` // its index in the branch's Calls
+	// Check is the call that would have returned the error, such as "rows.Err()". It is empty if the error is a result.
+	Check string `json:"check,omitempty"`
+	Depth int    `json:"depth,omitempty"` // its index in the branch's Calls, in older traces
 }
 
 // An Assignment is a statement that changes a field of some struct.
@@ -89,6 +91,8 @@ type FailedCall struct {
 	File  string `json:"file,omitempty"` // if that is known
 	Error string `json:"error"`
 	Place string `json:"place"` // as in an Event
+	// Ignored is set if a caller throws the error away.
+	Ignored *Statement `json:"ignored,omitempty"`
 
 	Node      string        `json:"node,omitempty"`
 	Goroutine uint64        `json:"goroutine"`
@@ -105,6 +109,8 @@ type Goroutine struct {
 	// State is Go's own word for its wait, such as "chan receive" or "IO wait".
 	State string        `json:"state"`
 	Since time.Duration `json:"since"`
+	// Inside is the function of the standard library in which it waits, as the program has called it.
+	Inside string `json:"inside,omitempty"`
 	// Timed says that a timer will end the wait.
 	Timed bool `json:"timed,omitempty"`
 	// Waker is the goroutine that ended its previous wait, and Holder the one that has the lock that it wants.

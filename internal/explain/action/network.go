@@ -30,16 +30,18 @@ type flowState struct {
 	decoded  bool
 	last     uint64  // event that sends a decoded message
 	bytes    int     // that these messages have
+	sent     int     // bytes of TCP so far, decoded or not
 	latest   *Action // packet that nobody has decoded
 	closed   uint64  // the last event at which the node has closed the connection, or 0
 	reset    uint64  // the same for a reset that it has got
 
-	dialled time.Duration // when the node has asked for the connection
+	byOffset map[int]*Action // the packets that nobody has decoded
+	dialled  time.Duration   // when the node has asked for the connection
 }
 
 func (n *network) flow(node, conn string) *flowState {
 	if n.flows[flow{node, conn}] == nil {
-		n.flows[flow{node, conn}] = new(flowState)
+		n.flows[flow{node, conn}] = &flowState{byOffset: make(map[int]*Action)}
 	}
 	return n.flows[flow{node, conn}]
 }
@@ -153,18 +155,24 @@ func (r *reader) send(e *trace.Event, with attached) {
 	for ; len(f.messages) > 0 && f.messages[0].Event <= e.Number; f.messages = f.messages[1:] {
 		f.latest, f.messages[0].Shown = f.messages[0], string(with.get(trace.AttachedDecoded))
 	}
-	offset, _ := strconv.Atoi(string(with.get(trace.AttachedOffset)))
+	offset, err := strconv.Atoi(string(with.get(trace.AttachedOffset)))
+	end := offset + len(with.get(trace.AttachedPayload))
+	retransmitted := err == nil && end <= f.sent
+	f.sent = max(f.sent, end)
 	switch a := f.latest; {
 	case data == nil || way.to == "":
 	case f.decoded && (e.Number <= f.last || offset < f.bytes):
-		f.bytes, n.packets[e.Number] = max(f.bytes, offset+len(with.get(trace.AttachedPayload))), a
+		f.bytes, n.packets[e.Number] = max(f.bytes, end), a
 	case n.opened[way.conn] && with.get(trace.AttachedDecoded, trace.AttachedPlain) == nil: // it is only TLS
 	case a != nil && a.Decoded == nil && !a.Arrived() && a.Fields[0].Value == string(data): // it is sent once more
 		n.packets[e.Number] = a
+	case retransmitted: // the program has sent it only once
+		n.packets[e.Number] = f.byOffset[offset]
 	default:
 		a = r.add(e, Message, "data", "")
 		a.From, a.To, a.Arrival, a.Fields = way.from, way.to, trace.None, []trace.Field{{Name: "data", Value: string(data)}}
 		a.Shown, f.latest, n.packets[e.Number] = string(with.get(trace.AttachedDecoded)), a, a
+		f.byOffset[offset] = a
 		n.pair(a, way, e.Attr("packet").Text == "datagram")
 	}
 }

@@ -37,7 +37,7 @@ func pair(here, there []*record) (all []recordPair) {
 	paired := make(map[*record]bool)
 	for _, r := range here {
 		other := byKey[r.collection()+r.key]
-		if r.key == "" || other != nil && !r.resembles(other) {
+		if r.key == "" {
 			other = nil
 		}
 		all, paired[other] = append(all, recordPair{here: r, there: other}), true
@@ -79,13 +79,6 @@ func without(these, others []*record, signature func(*record) string) []*record 
 	return rest
 }
 
-// resembles reports whether two records with one key stand for the same thing. New rows do if they were inserted with
-// the same contents.
-func (r *record) resembles(other *record) bool {
-	inserted := func(r *record) []trace.Field { return (&record{first: r.first, fields: r.first.Fields}).comparable() }
-	return r.old || other.old || slices.Equal(inserted(r), inserted(other))
-}
-
 // only returns the fields of a record that another lacks.
 func (r *record) only(other *record) []trace.Field {
 	rest := r.comparable()
@@ -107,6 +100,9 @@ func (p recordPair) sentence() string {
 	where := fmt.Sprintf("On %s, %s", some.first.Log.Node, name)
 	// A log has an older row only if its run has changed that.
 	isOlderRow := !some.first.OfKey() && some.first.Verb != "INSERT"
+	// The other run may have given the key of a new row to another row, so only its contents can be said to be missing.
+	isNewRow := !some.first.OfKey() && !some.old
+	table := fmt.Sprintf("On %s, %s", some.first.Log.Node, some.first.Table)
 	switch {
 	case p.copiesHere > 0 && p.copiesThere > 0:
 		return fmt.Sprintf("On %s, %s has %s %s, but %s in the run that passes.", some.first.Log.Node,
@@ -116,6 +112,10 @@ func (p recordPair) sentence() string {
 		return fmt.Sprintf("%s is changed to %s. The run that passes leaves it alone.", where, show(some.comparable()))
 	case p.here == nil && isOlderRow:
 		return fmt.Sprintf("%s is unchanged. The run that passes changes it to %s.", where, show(some.comparable()))
+	case p.there == nil && isNewRow:
+		return fmt.Sprintf("%s has the row (%s), unlike in the run that passes.", table, show(some.comparable()))
+	case p.here == nil && isNewRow:
+		return fmt.Sprintf("%s lacks the row (%s), unlike in the run that passes.", table, show(some.comparable()))
 	case !p.there.exists():
 		return fmt.Sprintf("%s has %s. The run that passes does not have it.", where, show(p.here.comparable()))
 	case !p.here.exists():

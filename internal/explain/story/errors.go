@@ -26,6 +26,11 @@ type errorPath struct {
 
 func (p *errorPath) end() *trace.Branch { return cmp.Or(p.handler, p.last) }
 
+// timesIn returns how often a run can have gone the whole way. Other errors may share its origin or its end.
+func (p *errorPath) timesIn(c *trace.Code) int {
+	return min(timesOf(c, p.origin.Place), timesOf(c, p.end().Place))
+}
+
 func passesError(b *trace.Branch) bool { return b.Passes || b.Fails && !b.Past }
 
 // errorPaths returns the ways of the errors that only this run has.
@@ -154,7 +159,9 @@ func (t *teller) errorAt(b *trace.Branch) *errorPath {
 func (t *teller) tellError(p *errorPath) Event {
 	b := p.origin
 	e := t.tellBranch(b)
-	e.Counts = t.tellBranch(p.end()).Counts
+	if e.Counts != nil {
+		e.Counts = &[2]int{p.timesIn(t.Run.Code), p.timesIn(t.twinCode())}
+	}
 	if b.Catches {
 		e.Text = "a call in " + source.FuncName(b.Func) + " fails"
 		if b.Call != "" {
@@ -174,7 +181,7 @@ func (t *teller) tellError(p *errorPath) Event {
 	case p.handler != nil:
 		e.Text += ", and " + p.handler.Place + " handles the error by " + handling(p.handler)
 	case ignored != nil:
-		e.Text += ", and " + ignored.Place + " ignores the error of " + code(ignored.Text)
+		e.Text += ", and " + ignoring(ignored)
 	case slices.Contains(p.kept, p.last):
 		e.Text += ", and " + p.last.Place + " passes the error on by " + code(p.last.Text)
 	case p.last != b:
@@ -186,6 +193,14 @@ func (t *teller) tellError(p *errorPath) Event {
 		e.Caller = ""
 	}
 	return e
+}
+
+// ignoring says how a statement drops an error.
+func ignoring(s *trace.Statement) string {
+	if s.Check != "" {
+		return s.Place + " never checks " + code(s.Check) + " after " + code(s.Text)
+	}
+	return s.Place + " ignores the error of " + code(s.Text)
 }
 
 // reasonOf returns the call of the system or the request that has just failed when a branch finds an error, and why.

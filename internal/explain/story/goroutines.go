@@ -12,11 +12,11 @@ import (
 // This file tells of the work that a crash has interrupted.
 
 // stoppedAt returns an event at the innermost call of a goroutine, with the lines that have led there. Those are the
-// user's own, unless a library has started the goroutine.
+// user's own, unless a library has started the goroutine, or waits in a call that comes straight from the test.
 func (t *teller) stoppedAt(g *trace.Goroutine, kind Kind, at time.Duration) Event {
 	const mostOwn, mostOfLibrary = 2, 4
 	callers := fromBothEnds(g.Frames[1:], mostOfLibrary)
-	if g.Own().Place != "" {
+	if own := g.Own().Place; own != "" && (kind != Wait || !inTest(own)) {
 		callers = slices.DeleteFunc(slices.Clone(g.Frames[1:]), func(f trace.Frame) bool { return !f.Own })
 		callers = callers[:min(len(callers), mostOwn)]
 	}

@@ -120,7 +120,7 @@ func (t *teller) tellWait(x hang.Hang, shown map[string]bool) stuckWorker {
 		if end.Frames == nil && g.Holder == 0 {
 			e.Text = hang.Line(end) // the standard library waits for it
 		}
-		e.Text = source.FuncName(workOf(g).Func) + " " + e.Text
+		e.Text = source.FuncName(workOf(g).Func) + insideOf(g) + " " + e.Text
 		if !shown[e.Where()] {
 			w.events, w.goroutines = append(w.events, e), append(w.goroutines, g.Number)
 		}
@@ -137,6 +137,14 @@ func (t *teller) tellWait(x hang.Hang, shown map[string]bool) stuckWorker {
 		w.sentence += "."
 	}
 	return w
+}
+
+// insideOf names the call of the standard library in which a goroutine waits, unless its kind of wait says as much.
+func insideOf(g *trace.Goroutine) string {
+	if g.Inside == "" || strings.HasPrefix(g.Inside, "sync.") || strings.HasPrefix(g.Inside, "net.(*conn).") {
+		return ""
+	}
+	return ", inside " + strings.NewReplacer("(*", "", ")", "").Replace(g.Inside) + ","
 }
 
 // workOf returns the call that says what a goroutine is doing: the user's innermost one outside of tests, or else the
@@ -242,8 +250,9 @@ func (t *teller) repeating() []stuckWorker {
 		}
 	}
 	for _, way := range t.errors {
-		first, times := way.origin, timesOf(t.Run.Code, way.end().Place)
-		if t.goesOn(way.end(), times) && !t.onlyChecks(first.Node) && action.Service(first.Node) != workload {
+		first, times := way.origin, way.timesIn(t.Run.Code)
+		repeats := t.goesOn(first, times) && t.goesOn(way.end(), times)
+		if repeats && !t.onlyChecks(first.Node) && action.Service(first.Node) != workload {
 			sentence := fmt.Sprintf("%s keeps running into the same error, %d times from %s until the test fails.",
 				subject(way.end().Func, first.Node), times, t.clock(first.At))
 			return []stuckWorker{{node: first.Node, sentence: sentence, events: []Event{t.tellError(way)}}}

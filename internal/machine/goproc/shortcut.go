@@ -3,6 +3,7 @@
 package goproc
 
 import (
+	"io"
 	"os"
 	"syscall"
 
@@ -60,6 +61,9 @@ func (s *shortcut) Read(b []byte) (n, ended int, err error) {
 		s.moved(n, err, true)
 		s.socket.Received(b[:n])
 		s.onSocket("read", why, err)
+		if n == 0 && why == hooks.IsReady && err == nil {
+			s.p.Machine.NoteError("read", "", io.EOF)
+		}
 		return n, results[why], err
 	default:
 		if why := s.stream.Expired(false, s.evicted); why != hooks.IsReady {

@@ -120,6 +120,8 @@ func (c *Cluster) describe(s kernel.Stack) trace.Goroutine {
 	for _, f := range s.Frames[:max(0, len(s.Frames)-1)] { // the last has only started it
 		if place.InProgram(f.Func) {
 			g.Frames = append(g.Frames, place.Frame(f))
+		} else if g.Frames == nil && !source.Machinery(f.Func) {
+			g.Inside = place.ShortFunc(f.Func)
 		}
 	}
 	return g

@@ -37,8 +37,7 @@ type Files map[string]*file
 type file struct {
 	text   string
 	lines  *token.File
-	starts []start    // of its branches, outer ones before inner ones
-	simple []ast.Stmt // its calls and assignments
+	starts []start // of its branches, outer ones before inner ones
 
 	tree       *ast.File    // nil if it can't be parsed
 	statements []*Statement // nil until one is asked for
@@ -72,27 +71,6 @@ func (all Files) Branch(path string, line int, function string) (b Branch) {
 	return f.starts[found].describe()
 }
 
-// Ignoring returns the statement at a line if it calls a function and throws its last result away, or else "".
-func (all Files) Ignoring(path string, line int, function string) string {
-	f := all.read(path)
-	for _, s := range f.simple {
-		if line < f.line(s.Pos()) || line > f.lastOfHead(s) {
-			continue
-		}
-		var value ast.Expr
-		if a, assigns := s.(*ast.AssignStmt); !assigns {
-			value = s.(*ast.ExprStmt).X
-		} else if isName(a.Lhs[len(a.Lhs)-1], "_") {
-			value = a.Rhs[len(a.Rhs)-1]
-		}
-		name := function[strings.LastIndexByte(function, '.')+1:]
-		if call, ok := value.(*ast.CallExpr); ok && (isName(call.Fun, name) || isMethod(call.Fun, name)) {
-			return f.show(s.Pos(), s.End(), s, longestStatement)
-		}
-	}
-	return ""
-}
-
 func isName(e ast.Expr, name string) bool {
 	id, ok := e.(*ast.Ident)
 	return ok && id.Name == name
@@ -121,8 +99,6 @@ func parse(text string) *file {
 	ast.PreorderStack(tree, nil, func(n ast.Node, stack []ast.Node) bool {
 		var list []ast.Stmt
 		switch n := n.(type) {
-		case *ast.ExprStmt, *ast.AssignStmt:
-			f.simple = append(f.simple, n.(ast.Stmt))
 		case *ast.BlockStmt:
 			list = n.List
 		case *ast.CaseClause:
@@ -224,13 +200,11 @@ func leaves(list []ast.Stmt) bool {
 
 // returnsError reports whether some statements end in a return whose last result is an error, and is not nil.
 func returnsError(function *ast.FuncType, list []ast.Stmt) bool {
-	if function == nil || function.Results.NumFields() == 0 || len(list) == 0 {
+	if function == nil || !hasResult(function, "error") || len(list) == 0 {
 		return false
 	}
-	results := function.Results.List
 	r, ok := list[len(list)-1].(*ast.ReturnStmt)
-	return ok && isName(results[len(results)-1].Type, "error") && len(r.Results) > 0 &&
-		!isName(r.Results[len(r.Results)-1], "nil") && !mayLeave(list[:len(list)-1])
+	return ok && len(r.Results) > 0 && !isName(r.Results[len(r.Results)-1], "nil") && !mayLeave(list[:len(list)-1])
 }
 
 func (f *file) line(p token.Pos) int { return f.lines.PositionFor(p, false).Line }

@@ -40,8 +40,6 @@ func (c *conn) receive() (msg Message, err error) {
 		return nil, io.EOF
 	}
 	c.mu.Unlock()
-	c.flush() // ignores
-	_, _ = c.write(nil) // blank
 	err = c.flush() // keeps
 	return msg, nil
 }
@@ -122,26 +120,15 @@ func (p *pool) release() {
 	}
 }
 
-func TestIgnoring(t *testing.T) {
-	files := Files{"p.go": parse(program)}
-	for _, c := range []struct{ mark, function, want string }{
-		{"ignores", "p.(*conn).flush", "c.flush()"},
-		{"blank", "p.(*conn).write", "_, _ = c.write(nil)"},
-		{"keeps", "p.(*conn).flush", ""},
-		{"ignores", "p.(*conn).other", ""},
-	} {
-		if got := files.Ignoring("p.go", lineOf(c.mark), c.function); got != c.want {
-			t.Errorf("%s in %s: got %q; want %q", c.function, c.mark, got, c.want)
-		}
-	}
-}
-
 func FuzzBranch(f *testing.F) {
 	f.Add(program)
 	f.Fuzz(func(t *testing.T, text string) {
 		files := Files{"p.go": parse(text)}
 		for line := range strings.Count(text, "\n") + 2 {
-			if b := files.Branch("p.go", line, "p.f"); strings.Contains(b.Lead+b.Text+files.Ignoring("p.go", line, "p.f"), "\n") {
+			at := Position{"p.go", line}
+			b, call := files.Branch("p.go", line, "p.f"), files.Call(at, at)
+			files.HasLater(at, "err")
+			if strings.Contains(b.Lead+b.Text+call.Text, "\n") {
 				t.Errorf("line %d is quoted in several lines: %+v", line, b)
 			}
 		}

@@ -37,10 +37,8 @@ func (r *Recorder) addBranches(c *trace.Code, panicked time.Duration, mask func(
 		b.Lead, b.Text, b.Past, b.Entry, b.Fails, b.Tests = q.Lead, q.Text, q.Past, q.Entry, q.Fails, q.Tests
 		b.Catches, b.Passes, b.Call = q.Catches, q.Passes, q.Call
 		frames := t.Frames()
-		if q.Fails && len(frames) > 1 && ofProgram(frames[1]) {
-			if text := files.Ignoring(frames[1].File, frames[1].Line, t.Branch.Func); text != "" {
-				b.Ignored = &trace.Statement{Place: place.Frame(frames[1]).Place, Text: mask(text), Depth: 1}
-			}
+		if q.Fails {
+			b.Ignored = r.dropOf(frames, mask)
 		}
 		frames = slices.DeleteFunc(frames, func(f kernel.Frame) bool { return !ofProgram(f) })
 		if i := slices.IndexFunc(frames, place.Written); i >= 0 && !b.Own {

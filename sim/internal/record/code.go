@@ -5,7 +5,6 @@ import (
 
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/sim/internal/place"
 )
 
 // codeNotes is what a recorded world notes of its program while it runs. It is read when the world is over.
@@ -13,7 +12,7 @@ type codeNotes struct {
 	branches kernel.Branches
 	journal  kernel.Journal
 	crashes  map[uint64][]func() []kernel.Stack
-	errors   []trace.FailedCall
+	errors   []failedCall
 	left     []trace.Goroutine
 	failing  []kernel.NotedFrame // the stack of the goroutine that has noted the end
 	end      time.Duration       // when left was noted; 0 before
@@ -44,32 +43,6 @@ func (r *Recorder) Crashing(event uint64, groups []kernel.Group) {
 	}
 }
 
-// mostErrors is how many failed calls a world notes.
-const mostErrors = 10_000
-
-// FailedCalls returns the function by which a machine reports them, or nil.
-func (r *Recorder) FailedCalls() func(call, file string, err error) {
-	if r == nil {
-		return nil
-	}
-	return func(call, file string, err error) {
-		kernel.Unmarked(0, func() {
-			m, _ := kernel.Now()
-			c := trace.FailedCall{Call: call, File: file, Error: err.Error(), Goroutine: m.Goroutine, At: r.now(), Next: r.log.Len()}
-			if c.Node, _ = r.nodes.Owner(m.Group); r.nodes.Supplies(m.Group) {
-				return
-			}
-			caller := place.Responsible()
-			r.mu.Lock()
-			defer r.mu.Unlock()
-			if caller != nil && len(r.code.errors) < mostErrors {
-				c.Place = place.Name(caller)
-				r.code.errors = append(r.code.errors, c)
-			}
-		})
-	}
-}
-
 func (r *Recorder) now() time.Duration { return kernel.WorldTime().Sub(r.nodes.Start) }
 
 // NoteEnd notes the goroutines at the first failure, or else when the test's function has returned.
@@ -87,10 +60,10 @@ func (r *Recorder) NoteEnd() {
 	})
 }
 
-// codeOf returns what a world has noted of its program, apart from its branches.
+// codeOf returns what a world has noted of its program, apart from its branches and errors.
 func (r *Recorder) codeOf(end kernel.Result) *trace.Code {
 	notes := &r.code
-	c := &trace.Code{Errors: notes.errors, Crashes: make(map[uint64][]trace.Goroutine), Left: notes.left, End: notes.end}
+	c := &trace.Code{Crashes: make(map[uint64][]trace.Goroutine), Left: notes.left, End: notes.end}
 	if c.End == 0 { // the kernel has ended it
 		c.Left, c.End = r.nodes.Goroutines(end.Stacks), end.Elapsed
 	}
