@@ -101,7 +101,8 @@ func TestFreshProcessesThatDieAreReported(t *testing.T) {
 		{"TestFreshIsKilled", nil, []string{"last words", "TestFreshIsKilled failed at seed 0x", "signal: killed", "-sim.replay="}},
 		{"TestFreshPanics", nil, []string{"last words", "panic in goroutine", "oh dear", "TestFreshPanics failed at seed 0x", "-sim.replay="}},
 		{"TestFreshHangs", []string{"-test.timeout=5s"}, []string{"panic: test timed out after", "TestFreshHangs failed at seed 0x", "its process ended before the world began"}},
-		{"TestFreshDataRace", nil, []string{"WARNING: DATA RACE", "TestFreshDataRace failed at seed 0x", "data race: the read at planted/fresh_test.go:"}},
+		{"TestFreshDataRace", nil, []string{"WARNING: DATA RACE", "TestFreshDataRace failed at seed 0x",
+			"data race: the read at planted/fresh_test.go:"}},
 		{"TestFreshNondeterminism", []string{"-sim.verify"}, []string{"TestFreshNondeterminism is not deterministic: two processes that run seed 0x", "when it started"}},
 	}
 	for _, test := range tests {

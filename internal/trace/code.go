@@ -14,6 +14,8 @@ type Code struct {
 	Sets map[string][]Assignment `json:"sets,omitempty"`
 	// Errors are the calls on sockets and files that have failed, in the order of the run.
 	Errors []FailedCall `json:"errors,omitempty"`
+	// EOFs are the other reads that have found the end of a connection.
+	EOFs []FailedCall `json:"eofs,omitempty"`
 	// Crashes has the goroutines that each crash has killed, by the number of its event.
 	Crashes map[uint64][]Goroutine `json:"crashes,omitempty"`
 	// Journal is nil in a run that passes, unless that is the twin of a race.
@@ -60,8 +62,8 @@ type Branch struct {
 	Caller string `json:"caller,omitempty"`
 	// Calls are the functions of the program on the stack, from its own to the one that the goroutine runs.
 	Calls []string `json:"calls,omitempty"`
-	// Ignored is set if the branch returns an error, and a caller throws that away.
-	Ignored   *Statement    `json:"ignored,omitempty"`
+	// Destination is that of the error that it returns.
+	Destination
 	Node      string        `json:"node,omitempty"`
 	Goroutine uint64        `json:"goroutine"`
 	At        time.Duration `json:"at"`
@@ -69,7 +71,23 @@ type Branch struct {
 	Next uint64 `json:"next"`
 }
 
-// A Statement is a line of the source that drops an error.
+// A Destination is where an error goes, as far as the source of its callers shows that.
+type Destination struct {
+	// Ignored is the statement that throws the error away, or nil.
+	Ignored *Statement `json:"ignored,omitempty"`
+	// Reaches is the statement that gets it in a function which returns no error itself, or nil.
+	Reaches *Statement `json:"reaches,omitempty"`
+}
+
+// IgnoredAt returns the place at which the error is thrown away, or "".
+func (d Destination) IgnoredAt() string {
+	if d.Ignored == nil {
+		return ""
+	}
+	return d.Ignored.Place
+}
+
+// A Statement is a line of the source that gets an error.
 type Statement struct {
 	Place string `json:"place"`
 	Text  string `json:"text"`
@@ -91,8 +109,7 @@ type FailedCall struct {
 	File  string `json:"file,omitempty"` // if that is known
 	Error string `json:"error"`
 	Place string `json:"place"` // as in an Event
-	// Ignored is set if a caller throws the error away.
-	Ignored *Statement `json:"ignored,omitempty"`
+	Destination
 
 	Node      string        `json:"node,omitempty"`
 	Goroutine uint64        `json:"goroutine"`

@@ -123,7 +123,8 @@ func TestRowsAreFollowedInTheLogOfPostgres(t *testing.T) {
 	wantTrail(t, run, "order-3 is missing",
 		"db deleted the row of order-3 in orders before it was read, as an indirect effect of the transaction "+
 			"in which janitor ran DELETE customers.",
-		"This happened to none of 7 others that early.", "janitor DELETE during delete from customers where idle; transaction",
+		"This happened to none of 7 others that early.",
+		"janitor DELETE during delete from customers where idle; transaction",
 		"The history of the row of audit with id=3, from the log of db:",
 		"shop INSERT id=3, line=order-3 is new during insert into orders", "clients_test.go:", "!hunter2")
 	wantTrail(t, run, "order-5 was never sent",
@@ -289,6 +290,8 @@ func TestKeysAreFollowedInTheLogOfRedis(t *testing.T) {
 		})
 	})
 	wantTrail(t, run, "job-3 is missing", "cache removed job-3 from the key job:job-3 with no recorded command")
-	wantTrail(t, run, "job-8 is missing", "While it was still waiting in the key queue, cache ran LTRIM 1 0 on that key.")
-	wantTrail(t, run, "job-5 is missing", "A script from reaper removed job-5 from the key job:job-5.", "shop ZADD 5 job-5 ZADD leases")
+	wantTrail(t, run, "job-8 is missing",
+		"While it was still waiting in the key queue, cache ran LTRIM 1 0 on that key.")
+	wantTrail(t, run, "job-5 is missing", "A script from reaper removed job-5 from the key job:job-5.",
+		"shop ZADD 5 job-5 ZADD leases")
 }

@@ -129,7 +129,8 @@ var rules = []rule{
 	{"internal/explain/interleave", "base/source trace", "it reads the journals of two runs, and no events"},
 	{"internal/explain/hang", "trace", "a world asks it too, when a property does not come true"},
 	{"internal/explain/story", "base/outside base/source trace explain/action explain/follow explain/hang " +
-		"explain/database explain/writers explain/datadiff explain/interleave explain/match explain/flow explain/wording",
+		"explain/database explain/writers explain/datadiff explain/interleave " +
+		"explain/match explain/flow explain/wording",
 		"it tells what was recorded, whoever recorded it"},
 	{"internal/viewer", "base/outside trace explain/follow explain/story", "it shows what was recorded, whoever recorded it"},
 	{"internal/search", "base/prng faults plan samebug search/pool worker", "it serves both tests and campaigns"},

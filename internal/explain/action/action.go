@@ -29,8 +29,8 @@ type Action struct {
 	Shown  string
 	// Facts are the keys and values of a structured log line.
 	Facts []trace.Field
-	// Ignored is the statement that drops the error of a failed call, if one does.
-	Ignored *trace.Statement
+	// Destination is where the error of a failed call goes.
+	trace.Destination
 
 	Delivery
 	Change

@@ -54,7 +54,7 @@ func Of(run *trace.Run) *History {
 			before := max(c.Next, 1) - 1 // it has no event of its own
 			r.Actions = append(r.Actions, &Action{
 				Kind: Error, Event: before, Last: before, At: c.At, From: c.Node, Goroutine: c.Goroutine,
-				Verb: c.Call, Result: c.Error, Place: c.Place, Ignored: c.Ignored, Change: Change{File: c.File},
+				Verb: c.Call, Result: c.Error, Place: c.Place, Destination: c.Destination, Change: Change{File: c.File},
 			})
 		}
 	}

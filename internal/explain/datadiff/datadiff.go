@@ -26,9 +26,12 @@ type Difference struct {
 	Here, There []*flow.Item
 	// Named says that the message of the failure has one of its values.
 	Named bool
+	// Absent says that it is a new row which only the twin has.
+	Absent bool
+	// Since is when either run has first written it after the fork.
+	Since time.Duration
 
 	collection string
-	since      time.Duration
 }
 
 // Between returns the differences of two runs at some time. It returns one for each table or kind of key. Those that
@@ -39,11 +42,12 @@ func Between(failing, twin *flow.Run, fork, until time.Duration) []Difference {
 		some := cmp.Or(p.here, p.there)
 		d := Difference{Sentence: p.sentence(), Here: p.here.statements(p.there), There: p.there.statements(p.here)}
 		d.Named = p.here.isNamedIn(failing.Headline) || p.there.isNamedIn(failing.Headline)
+		d.Absent = p.here == nil && !some.old
 		d.collection = some.collection()
-		d.since = min(p.here.firstChange(), p.there.firstChange())
+		d.Since = min(p.here.firstChange(), p.there.firstChange())
 		all = append(all, d)
 	}
-	slices.SortStableFunc(all, func(a, b Difference) int { return cmp.Compare(a.since, b.since) })
+	slices.SortStableFunc(all, func(a, b Difference) int { return cmp.Compare(a.Since, b.Since) })
 	var chosen []Difference
 	for _, d := range append(flow.Filter(all, func(d Difference) bool { return d.Named }), all...) {
 		if !slices.ContainsFunc(chosen, func(o Difference) bool { return o.collection == d.collection }) {

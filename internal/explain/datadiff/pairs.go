@@ -27,7 +27,7 @@ func pair(here, there []*record) (all []recordPair) {
 	isKnown := func(r *record) bool { return !unknown[r.collection()] }
 	here, there = flow.Filter(here, isKnown), flow.Filter(there, isKnown)
 	copiesHere, copiesThere := copies(here), copies(there)
-	for _, signature := range []func(*record) string{(*record).signature, (*record).looseSignature} {
+	for _, signature := range []func(*record) string{(*record).signature, ignoring(isOwnID), ignoring(isID)} {
 		here, there = without(here, there, signature), without(there, here, signature)
 	}
 	byKey := make(map[string]*record)

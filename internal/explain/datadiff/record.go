@@ -102,15 +102,21 @@ func (r *record) signature() string {
 	return r.collection() + " " + masked(r.key) + " " + textOf(r.comparable())
 }
 
-// looseSignature also leaves out the ids in a new row, since a sequence skips numbers after a rollback or a crash.
-func (r *record) looseSignature() string {
-	if r.old {
-		return r.signature()
+// ignoring returns a signature that leaves out some ids in a new row, since a sequence skips numbers after a rollback
+// or a crash.
+func ignoring(isIgnored func(column string) bool) func(*record) string {
+	return func(r *record) string {
+		if r.old {
+			return r.signature()
+		}
+		return r.collection() + " " + textOf(slices.DeleteFunc(r.comparable(), func(f trace.Field) bool {
+			return isIgnored(f.Name) && match.IsNumber(f.Value)
+		}))
 	}
-	return r.collection() + " " + textOf(slices.DeleteFunc(r.comparable(), func(f trace.Field) bool {
-		return (f.Name == "id" || strings.HasSuffix(f.Name, "_id")) && match.IsNumber(f.Value)
-	}))
 }
+
+func isOwnID(column string) bool { return column == "id" }
+func isID(column string) bool    { return isOwnID(column) || strings.HasSuffix(column, "_id") }
 
 // text returns the contents of a record in one line.
 func (r *record) text() string { return textOf(r.fields) }

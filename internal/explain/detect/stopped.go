@@ -115,7 +115,7 @@ func refusedWrite(s *subject) *Finding {
 		f.say("%s %s before its work was committed on %s, and that commit never happened.",
 			ack.From, describeAck(ack, s.Name), write.To)
 	} else {
-		f.say("%s reached %s, but %s.", s.Name, write.To, describeRefusal(write))
+		f.say("%s reached %s, but %s.", s.nameIn(write), write.To, describeRefusal(write))
 		if ack != nil {
 			f.say("%s %s anyway.", ack.From, describeAck(ack, "it"))
 		}
@@ -132,6 +132,16 @@ func refusedWrite(s *subject) *Finding {
 	}
 	f.say("%s succeeded.", s.others(len(g.takers)))
 	return f
+}
+
+// nameIn names the value of a write that had no effect. If an earlier write has stored the value on that server, it
+// names the statement instead, because the value itself is not lost.
+func (s *subject) nameIn(write *flow.Item) string {
+	stored := func(it *flow.Item) bool { return it.To == write.To && it.Index < write.Index && it.Wrote() }
+	if write.ChangedNothing() || !slices.ContainsFunc(s.Items, stored) {
+		return s.Name
+	}
+	return fmt.Sprintf("The %s for %s", write.Verb, s.Name)
 }
 
 // ackedTooEarly reports whether an acknowledgement came before the end of a transaction that then did not commit.

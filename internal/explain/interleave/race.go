@@ -60,7 +60,7 @@ func (j *journal) since(focus *step, goroutine uint64) []*step {
 func (j *journal) parting(r *race, goroutine uint64) (here *step, there string) {
 	decisions := func(of *journal) []*step {
 		all := slices.DeleteFunc(of.since(r.focus, goroutine), func(s *step) bool {
-			return !s.decides() || s.isLocking() || s.Op == trace.OpSend // whether a signal is lost shows in its own row
+			return !s.decides() || s.isLocking() || s.Op == trace.OpSend // a lost signal shows in its own row
 		})
 		slices.Reverse(all) // the last step of a select statement is that of its case
 		all = slices.CompactFunc(all, func(a, b *step) bool { return a.Place == b.Place && a.Outcome == b.Outcome })

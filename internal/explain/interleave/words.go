@@ -145,7 +145,8 @@ func (c *choice) summary(r *race) string {
 	case r.stop.Op == trace.OpBlock:
 		how = "runs as soon as it is woken"
 	}
-	return fmt.Sprintf("This is a race. The same run passes if goroutine %d (%s) %s.", r.focus.Goroutine, at.task(), how)
+	return fmt.Sprintf("This is a race. The same run passes if goroutine %d (%s) %s.",
+		r.focus.Goroutine, at.task(), how)
 }
 
 // Text returns the table with one step in each line. The steps of each goroutine have an indentation of their own.

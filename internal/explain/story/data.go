@@ -51,13 +51,18 @@ func (t *teller) dataDifferences(isStuck bool) []datadiff.Difference {
 	all := datadiff.Between(flow.Read(t.History), flow.Read(t.twin), t.fork, t.failed.At)
 	named := flow.Filter(all, func(d datadiff.Difference) bool { return d.Named })
 	switch {
-	case isStuck && t.neededFault() >= 0: // the failure names a job that only waits in line
+	case isStuck && t.neededFault() >= 0: // a job that waits in line, and work that is not done, are only results
+		all = flow.Filter(all, func(d datadiff.Difference) bool {
+			return !d.Named && !d.Absent || slices.ContainsFunc(d.Here, isUnconfirmed)
+		})
 		all = preferring(all, func(d datadiff.Difference) bool { return slices.ContainsFunc(d.Here, isUnconfirmed) })
 	case named != nil || t.neededFault() < 0:
 		isOfNamed := func(write *flow.Item) bool { return named != nil && slices.Contains(named[0].Here, write) }
 		all = flow.Filter(all, func(d datadiff.Difference) bool {
 			return d.Named || slices.ContainsFunc(d.Here, isOfNamed)
 		})
+	default: // much later, data also differs because the fault has cost the workload some time
+		all = flow.Filter(all, func(d datadiff.Difference) bool { return !d.Absent || d.Since-all[0].Since < slow })
 	}
 	return all[:min(len(all), mostData)]
 }

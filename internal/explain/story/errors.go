@@ -81,7 +81,7 @@ func (t *teller) followError(i int) *errorPath {
 		}
 	}
 	for n, b := range t.unusual[i:] {
-		if b.At-p.last.At > slow || p.last.Ignored != nil && b != origin {
+		if b.At-p.last.At > slow || p.last.Ignored != nil && b.IgnoredAt() != p.last.IgnoredAt() {
 			break
 		}
 		switch {
@@ -163,11 +163,11 @@ func (t *teller) tellError(p *errorPath) Event {
 		e.Counts = &[2]int{p.timesIn(t.Run.Code), p.timesIn(t.twinCode())}
 	}
 	if b.Catches {
-		e.Text = "a call in " + source.FuncName(b.Func) + " fails"
+		e.Text = source.FuncName(b.Func) + " gets an error"
 		if b.Call != "" {
 			e.Text = code(b.Call) + " fails"
 		}
-		if failed, reason := t.reasonOf(b); failed != nil {
+		if failed, reason := t.reasonOf(b); reason != "" {
 			e.failedCall = failed
 			e.Text += " (" + short(reason, maxWords) + ")"
 		}
@@ -175,16 +175,19 @@ func (t *teller) tellError(p *errorPath) Event {
 	if b.Catches && !passesError(b) && p.end().Func != b.Func {
 		e.Text += ", which leads to " + code(b.Text)
 	}
-	switch ignored := p.last.Ignored; {
+	switch {
+	case p.handler == b && b.Call == "":
+		e.Text += ", and handles it by " + handling(b)
 	case p.handler == b:
 		e.Text += ", and is handled by " + handling(b)
 	case p.handler != nil:
 		e.Text += ", and " + p.handler.Place + " handles the error by " + handling(p.handler)
-	case ignored != nil:
-		e.Text += ", and " + ignoring(ignored)
+	case p.last.Ignored != nil, p.last.Reaches != nil && !slices.Contains(p.kept, p.last):
+		e.Text += describeDestination(p.last.Destination)
+		e.ignoredAt = p.last.IgnoredAt()
 	case slices.Contains(p.kept, p.last):
 		e.Text += ", and " + p.last.Place + " passes the error on by " + code(p.last.Text)
-	case p.last != b:
+	case p.last.Place != b.Place:
 		e.Text += ", and the error is passed up to " + p.last.Place
 	case b.Catches:
 		e.Text += ", which leads to " + code(b.Text)
@@ -195,21 +198,55 @@ func (t *teller) tellError(p *errorPath) Event {
 	return e
 }
 
-// ignoring says how a statement drops an error.
-func ignoring(s *trace.Statement) string {
-	if s.Check != "" {
-		return s.Place + " never checks " + code(s.Check) + " after " + code(s.Text)
+// describeDestination returns the end of a sentence about an error, or "".
+func describeDestination(d trace.Destination) string {
+	switch s := d.Ignored; {
+	case s != nil && s.Check != "":
+		return ", and " + s.Place + " never checks " + code(s.Check) + " after " + code(s.Text)
+	case s != nil:
+		return ", and " + s.Place + " ignores the error of " + code(s.Text)
+	case d.Reaches != nil:
+		return ", and the error reaches " + code(d.Reaches.Text) + " at " + d.Reaches.Place +
+			", in a function that returns no error"
 	}
-	return s.Place + " ignores the error of " + code(s.Text)
+	return ""
+}
+
+// ignoredCall returns the last call of the system that a fault has failed, and whose error the program ignores. That
+// fault may be an earlier one, which the twin has too. It returns nothing if one of some events says so already.
+func (t *teller) ignoredCall(told []Event) []Event {
+	all := t.All(action.Error)
+	for _, a := range slices.Backward(all) {
+		if a.Ignored == nil || inTest(a.Ignored.Place) || a.At > t.last || t.isBystander(a.From) {
+			continue
+		}
+		isUsual := func(o *action.Action) bool { return o.At < t.calm && o.IgnoredAt() == a.IgnoredAt() }
+		mayBeHarmless := a.At < t.fork && len(t.All(action.Fault)) > mostFaults // the faults are not minimized
+		if mayBeHarmless || slices.ContainsFunc(all, isUsual) {
+			continue
+		}
+		if slices.ContainsFunc(told, func(e Event) bool { return e.ignoredAt == a.Ignored.Place }) {
+			return nil
+		}
+		isAlike := func(o *action.Action) bool { return a.At-o.At < together && o.IgnoredAt() == a.IgnoredAt() }
+		return []Event{t.eventOf(all[slices.IndexFunc(all, isAlike)])}
+	}
+	return nil
 }
 
 // reasonOf returns the call of the system or the request that has just failed when a branch finds an error, and why.
+// The end of a connection is only a reason.
 func (t *teller) reasonOf(b *trace.Branch) (failed *action.Action, reason string) {
+	for _, c := range t.Run.Code.EOFs {
+		if c.Goroutine == b.Goroutine && c.At <= b.At && b.At-c.At < together {
+			reason = c.Error
+		}
+	}
 	for _, a := range t.Actions {
 		switch {
-		case a.At > b.At:
+		case a.At > b.At, a.At == b.At && a.Event >= b.Next:
 			return failed, reason
-		case a.Goroutine != b.Goroutine:
+		case a.Goroutine != b.Goroutine, failed != nil && failed.At == a.At: // the cleanup may fail too
 		case a.Kind == action.Error && b.At-a.At < together:
 			failed, reason = a, a.Result
 		case isRefused(a) && a.Reply.Arrived() && (b.At-a.Reply.ArrivedAt).Abs() < together:

@@ -119,7 +119,8 @@ func (t *teller) overtaken() []Event {
 			swapped := first.Arrival < second.Arrival && there[i].Arrival > there[j].Arrival
 			if swapped && first.From == second.From && first.To == second.To {
 				e := t.eventOf(first)
-				e.Note = "it overtakes the write at " + t.clock(second.At) + ", which comes first in the run that passes"
+				e.Note = "it overtakes the write at " + t.clock(second.At) +
+					", which comes first in the run that passes"
 				return []Event{e, t.eventOf(second)}
 			}
 		}

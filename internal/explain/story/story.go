@@ -123,6 +123,8 @@ type Event struct {
 	Between int `json:"between,omitempty"`
 
 	failedCall *action.Action // whose error its text has; may be nil
+	// ignoredAt is the place that ignores its error, if it says so.
+	ignoredAt string
 }
 
 // A Kind is a kind of events of a story.

@@ -232,12 +232,12 @@ func (t *teller) repeating() []stuckWorker {
 	}
 	var logging []stuckWorker
 	for _, d := range t.subtract() {
-		times := d.own[0]
+		times := sameAsLast(d.own[0])
 		if !d.isNew() || len(times) < fewestRepeats || hasCeased(times, t.last) || t.onlyChecks(times[0].From) {
 			continue
 		}
 		a, e := times[0], t.eventOf(times[0])
-		e.Counts = &[2]int{d.total, d.counts[1]}
+		e.Counts = &[2]int{len(times), d.counts[1]}
 		w := stuckWorker{node: a.From, peer: a.To, events: []Event{e}}
 		often := fmt.Sprintf("%d times from %s until the test fails", len(times), t.clock(a.At))
 		switch {
@@ -259,6 +259,13 @@ func (t *teller) repeating() []stuckWorker {
 		}
 	}
 	return logging
+}
+
+// sameAsLast returns the actions of a class that say what its last one says. One line of code may log many errors.
+func sameAsLast(all []*action.Action) []*action.Action {
+	return slices.DeleteFunc(slices.Clone(all), func(a *action.Action) bool {
+		return a.Kind == action.Log && action.WithoutDigits(a.Text) != action.WithoutDigits(all[len(all)-1].Text)
+	})
 }
 
 // onlyChecks reports whether a node is the test's own, or has been started after the fault to look at its effects.
@@ -299,7 +306,7 @@ func (t *teller) pollingInVain(trail *follow.Trail) []stuckWorker {
 	}
 	var polls []*action.Action // the last ones, which all get the same
 	for _, a := range t.All(action.Message) {
-		if a.Place != missed.Place || a.To != missed.From || a.Reply == nil {
+		if a.Place != missed.Place || a.To != missed.From || a.Reply == nil || !a.Reply.Arrived() || a.Reply.Unread {
 			continue
 		}
 		if polls != nil && textOf(a.Reply) != textOf(polls[0].Reply) {
@@ -321,7 +328,7 @@ func (t *teller) pollingInVain(trail *follow.Trail) []stuckWorker {
 	e := t.eventOf(first)
 	e.Note = fmt.Sprintf("and the same %d more times", len(polls)-1)
 	sentence := fmt.Sprintf("%s keeps asking %s for work. Since %s it has only got %q, although new work has arrived.",
-		action.Service(first.From), first.To, t.clock(first.At), e.Result)
+		action.Service(first.From), first.To, t.clock(first.At), short(textOf(first.Reply), maxWords))
 	return []stuckWorker{{node: first.From, sentence: sentence, events: []Event{e}}}
 }
 

@@ -105,15 +105,17 @@ func (t *teller) tellEvents(s *Story, known Known) {
 		return
 	}
 	workers := t.stuckWorkers(s.Followed)
-	if isQueued(s.Followed, workers) {
-		s.Followed = nil
-	}
 	switch {
 	case differsFromSerial(t.Run):
 		t.tellRows(s)
+	case isQueued(s.Followed, workers): // what the check has read is only about the job that waits in line
+		s.Followed = nil
+		data := t.tellData(s, workers)
+		s.Events = inOrder(slices.Concat(t.faults(), t.differences(), data, databases))
 	case s.Followed == nil:
 		read := slices.Concat(t.contradiction(), t.tellData(s, workers), t.lastWriters())
-		s.Events = inOrder(slices.Concat(t.faults(), t.reordered(read), t.overtaken(), t.differences(), read, databases))
+		order := slices.Concat(t.reordered(read), t.overtaken())
+		s.Events = inOrder(slices.Concat(t.faults(), order, t.differences(), read, databases))
 	default:
 		s.Events = followed(s.Followed)
 		s.Code = inOrder(slices.Concat(t.besideTrail(s.Followed), t.tellData(s, workers), databases))
@@ -133,6 +135,8 @@ func (t *teller) tellCode(s *Story, known Known, workers []stuckWorker) {
 	case differsFromSerial(t.Run) && (t.twin == nil || !t.wasInterrupted()):
 	default:
 		code = append(code, t.code(s, workers)...)
+		s.Events = withoutFoldedCalls(s.Events, code)
+		code = append(code, t.ignoredCall(slices.Concat(s.Events, code))...)
 		for _, w := range workers {
 			if s.Interleaving != nil && w.node == "" {
 				continue // the table has its wait
@@ -146,7 +150,6 @@ func (t *teller) tellCode(s *Story, known Known, workers []stuckWorker) {
 		}
 	}
 	slices.SortStableFunc(code, func(a, b Event) int { return cmp.Compare(a.At, b.At) })
-	s.Events = withoutFoldedCalls(s.Events, code)
 	s.Code = merge(s.Code, code, func(e Event) (time.Duration, uint64) { return e.At, e.First })
 }
 

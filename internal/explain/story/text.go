@@ -114,7 +114,8 @@ func (s *Story) row(e Event) row {
 	} else if e.Node != "" {
 		counts = e.Goroutine
 	}
-	return row{e.At, e.First, []string{s.clock(e.At), counts, cmp.Or(who, e.Goroutine, "test"), what, e.Where()}, e.Note}
+	who = cmp.Or(who, e.Goroutine, "test")
+	return row{e.At, e.First, []string{s.clock(e.At), counts, who, what, e.Where()}, e.Note}
 }
 
 func (s *Story) clock(at time.Duration) string { return clock(at, s.Events[len(s.Events)-1].At) }

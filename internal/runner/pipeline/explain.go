@@ -78,12 +78,12 @@ func (p *Pipeline) compare(o *pool.Outcome, file string, known story.Known, twin
 	if given := o.Case.Preemptions(); given != nil && twin.passes(o.Case.WithPreemptions(given.WithoutLast())) {
 		known.Unpreempted = twin.trace()
 	}
-	if known.Unpreempted != nil && len(o.Detail().Begun) == 0 {
-		known.Passing, known.Rescheduled = known.Unpreempted, true
-	} else {
+	if known.Unpreempted == nil || len(o.Detail().Begun) > 0 {
 		e.twin = twins.Find(o.Detail(), o.Failure, twin.passes)
 	}
-	if e.twin != nil {
+	if known.Unpreempted != nil && (e.twin == nil || e.twin.Redraw != 0) { // no other schedule is as close
+		known.Passing, known.Rescheduled = known.Unpreempted, true
+	} else if e.twin != nil {
 		known.Passing, known.Rescheduled, known.StoppedAt = twin.trace(), e.twin.Redraw != 0, twin.stoppedAt
 	}
 	e.Story = story.Of(e.Run, known)

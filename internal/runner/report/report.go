@@ -140,11 +140,15 @@ func (s Search) Text() string {
 
 // schedule says how much the failure depends on the order of goroutines.
 func (s Search) schedule() (text string) {
-	if p := s.Smallest.Case.Preemptions(); p != nil && !p.Earlier {
+	p := s.Smallest.Case.Preemptions()
+	if p != nil && !p.Earlier {
 		text = fmt.Sprintf("The schedule is minimized to %s. ", source.Count(len(p.Turns), "preemption"))
 	}
 	switch {
 	case len(s.Odds) == 0:
+	case s.Odds[0].Fails == 0 && p == nil: // another schedule also draws other numbers
+		text += fmt.Sprintf("The failure needs a rare order of goroutines, or rare random numbers: it occurs in none "+
+			"of %d other schedules, but its file repeats it.", s.Odds[0].Of)
 	case s.Odds[0].Fails == 0:
 		text += fmt.Sprintf("The failure needs a rare order of goroutines: it occurs in none of %d other schedules, "+
 			"but its file repeats it.", s.Odds[0].Of)

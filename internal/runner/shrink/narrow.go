@@ -24,7 +24,8 @@ func (s *Search) narrowStorm() {
 	}
 	var cases []plan.Case
 	for _, a := range r.aim(r.callsAtMarks()) {
-		if a.Spec().Ending { // without the storm the call comes at another time, so any such call in that second will do
+		if a.Spec().Ending {
+			// Without the storm the call comes at another time, so any such call in that second will do.
 			a.When.Nth, a.When.At = 1, max(a.at.Truncate(time.Second), a.site.From)
 			cases = append(cases, adding(r.withFaults(r.isSetting), atReplicas(a.Fault, r.Calls)))
 		}
@@ -141,7 +142,8 @@ func (r *failing) withOpsNear(at time.Duration, n int) plan.Case {
 func atReplicas(f faults.Fault, all []faults.Calls) faults.Fault {
 	f = f.Clone()
 	isAlike := func(o faults.Fault) bool {
-		return o.Kind == f.Kind && o.When.Event == f.When.Event && o.When.Named == f.When.Named && o.When.In == f.When.In
+		sameCall := o.When.Event == f.When.Event && o.When.Named == f.When.Named && o.When.In == f.When.In
+		return o.Kind == f.Kind && sameCall
 	}
 	for _, c := range all {
 		if slices.ContainsFunc(c.Faults, isAlike) && !slices.Contains(f.Groups[0], c.Name.Of) {

@@ -5,6 +5,7 @@ package quote
 
 import (
 	"go/ast"
+	"go/token"
 	"slices"
 	"strings"
 )
@@ -22,7 +23,9 @@ type Treatment int
 const (
 	Examined  Treatment = iota // the caller looks at the error, or the source does not tell
 	Returned                   // it returns the error without a look
+	Shared                     // it gives the error to a call, which may store it, and then returns it
 	Discarded                  // it does not keep the error, or overwrites it
+	Bypassed                   // it goes on with the other results or without them, and has no code for an error
 	Unasked                    // the callee keeps the error for its method Err, as sql.Rows does
 )
 
@@ -32,26 +35,31 @@ type Call struct {
 	Text      string
 	// Check is the call that would return an Unasked error, such as "rows.Err()".
 	Check string
+	// Final says that the caller has no error among its own results.
+	Final bool
 }
 
 // Call returns the statement at one position, which has called the function around another.
 func (all Files) Call(at, inCallee Position) Call {
 	callee, s := all.declaration(inCallee), all.Statement(at.Path, at.Line, 0, false)
-	if callee == nil || s == nil {
+	if s == nil {
 		return Call{}
 	}
-	call := s.callOf(callee.Name.Name)
-	if call == nil {
-		return Call{}
+	function, _ := enclosing([]ast.Node{s.function})
+	c := Call{Text: s.Text(), Final: !hasResult(function, "error")}
+	call := s.callOf(callee)
+	switch {
+	case call == nil && s.Returns() && !c.Final: // it has called the function through a variable
+		c.Treatment = Returned
+	case call == nil:
+	case hasResult(callee.Type, "error"):
+		c.Treatment = s.treatment(call)
+	case hasResult(callee.Type, "bool") && all.read(inCallee.Path).hasErrMethod(callee):
+		if method, ok := call.Fun.(*ast.SelectorExpr); ok {
+			c.Treatment, c.Text, c.Check = Unasked, s.file.source(call), s.file.source(method.X)+".Err()"
+		}
 	}
-	if hasResult(callee.Type, "error") {
-		return Call{Treatment: s.treatment(call), Text: s.Text()}
-	}
-	method, ok := call.Fun.(*ast.SelectorExpr)
-	if !ok || !hasResult(callee.Type, "bool") || !all.read(inCallee.Path).hasErrMethod(callee) {
-		return Call{}
-	}
-	return Call{Treatment: Unasked, Text: s.file.source(call), Check: s.file.source(method.X) + ".Err()"}
+	return c
 }
 
 // HasLater reports whether the function around a position has some code on a later line.
@@ -93,8 +101,12 @@ func (f *file) hasErrMethod(method *ast.FuncDecl) bool {
 	})
 }
 
-// callOf returns the call of a function in the head of a statement, or nil.
-func (s *Statement) callOf(name string) *ast.CallExpr {
+// callOf returns the call of a function in the head of a statement, or nil. The function may be nil too.
+func (s *Statement) callOf(function *ast.FuncDecl) *ast.CallExpr {
+	if function == nil {
+		return nil
+	}
+	name := function.Name.Name
 	end, _ := parts(s.node)
 	for n := range ast.Preorder(s.node) {
 		if call, ok := n.(*ast.CallExpr); ok && n.Pos() < end && (isName(call.Fun, name) || isMethod(call.Fun, name)) {
@@ -114,12 +126,29 @@ func (s *Statement) treatment(call *ast.CallExpr) Treatment {
 		if n.Results[len(n.Results)-1] == call {
 			return Returned
 		}
+	case *ast.IfStmt:
+		init, ok := n.Init.(*ast.AssignStmt)
+		goesOn := n.Else == nil && !mayLeave(n.Body.List)
+		if ok && init.Tok == token.DEFINE && goesOn && s.file.source(n.Cond) == errorOf(init, call)+" == nil" {
+			return Bypassed
+		}
 	case *ast.AssignStmt:
-		if variable, ok := n.Lhs[len(n.Lhs)-1].(*ast.Ident); ok && n.Rhs[len(n.Rhs)-1] == call {
-			return s.nextUse(variable.Name)
+		switch name := errorOf(n, call); {
+		case name == "_" && !isName(n.Lhs[0], "_"):
+			return Bypassed
+		case name != "":
+			return s.nextUse(name)
 		}
 	}
 	return Examined
+}
+
+// errorOf returns the variable to which a statement assigns the last result of a call, or "".
+func errorOf(a *ast.AssignStmt, call *ast.CallExpr) string {
+	if variable, ok := a.Lhs[len(a.Lhs)-1].(*ast.Ident); ok && a.Rhs[len(a.Rhs)-1] == call {
+		return variable.Name
+	}
+	return ""
 }
 
 // nextUse returns what the rest of a block does first with the error that a statement has assigned to a variable.
@@ -134,6 +163,10 @@ func (s *Statement) nextUse(name string) Treatment {
 		case *ast.ReturnStmt:
 			if slices.ContainsFunc(n.Results, isVariable) {
 				return Returned
+			}
+		case *ast.ExprStmt:
+			if mentions(n, name) && slices.Contains([]Treatment{Returned, Shared}, next.nextUse(name)) {
+				return Shared
 			}
 		case *ast.AssignStmt:
 			if slices.ContainsFunc(n.Lhs, isVariable) && !slices.ContainsFunc(n.Rhs, readsVariable) {

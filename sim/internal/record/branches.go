@@ -38,7 +38,7 @@ func (r *Recorder) addBranches(c *trace.Code, panicked time.Duration, mask func(
 		b.Catches, b.Passes, b.Call = q.Catches, q.Passes, q.Call
 		frames := t.Frames()
 		if q.Fails {
-			b.Ignored = r.dropOf(frames, mask)
+			b.Destination = r.destinationOf(frames, mask)
 		}
 		frames = slices.DeleteFunc(frames, func(f kernel.Frame) bool { return !ofProgram(f) })
 		if i := slices.IndexFunc(frames, place.Written); i >= 0 && !b.Own {

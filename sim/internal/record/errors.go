@@ -52,36 +52,42 @@ func (r *Recorder) noteFailedCall(call, file string, err error) {
 	}
 }
 
-// failedCalls returns those of a trace. The end of a connection counts only if the program can't tell it from the end
-// of its data, because it drops the error.
-func (r *Recorder) failedCalls(mask func(string) string) (all []trace.FailedCall) {
+// addFailedCalls adds those that were noted. The end of a connection counts as an error only if the program drops it,
+// because it then can't be told from the end of the data.
+func (r *Recorder) addFailedCalls(code *trace.Code, mask func(string) string) {
 	for _, c := range r.code.errors {
-		c.Ignored = r.dropOf(c.stack, mask)
-		if !c.eof || c.Ignored != nil {
-			all = append(all, c.FailedCall)
+		c.Destination = r.destinationOf(c.stack, mask)
+		if c.eof && c.Ignored == nil {
+			code.EOFs = append(code.EOFs, c.FailedCall)
+		} else {
+			code.Errors = append(code.Errors, c.FailedCall)
 		}
 	}
-	return all
 }
 
-// dropOf returns the statement on a stack that drops the error which its innermost function returns, or nil.
+// destinationOf follows the error that the innermost function of a stack returns.
 //
-// A caller that examines the error may have dealt with it, so a call further up may well discard its result. But a loop
-// over rows that never asks for their error can't know that it has seen them all, whatever a driver has done below it.
-func (r *Recorder) dropOf(stack []kernel.Frame, mask func(string) string) *trace.Statement {
+// A caller that examines the error may have stored it, so a call further up may well discard its result. But a
+// statement that needs the other results, or loops over rows, can't do without the error whatever happens below it.
+func (r *Recorder) destinationOf(stack []kernel.Frame, mask func(string) string) (d trace.Destination) {
 	position := func(f kernel.Frame) quote.Position { return quote.Position{Path: f.File, Line: f.Line} }
-	unseen := true
+	arrives, unseen := true, true
 	for i := 1; i < len(stack); i++ {
 		if !ofProgram(stack[i]) {
 			continue
 		}
 		call := r.files.Call(position(stack[i]), position(stack[i-1]))
+		s := &trace.Statement{Place: place.Frame(stack[i]).Place, Text: mask(call.Text), Check: mask(call.Check)}
 		asks := func(f kernel.Frame) bool { return r.files.HasLater(position(f), call.Check) }
 		neverAsked := call.Treatment == quote.Unasked && !slices.ContainsFunc(stack[i:], asks)
-		if neverAsked || call.Treatment == quote.Discarded && unseen {
-			return &trace.Statement{Place: place.Frame(stack[i]).Place, Text: mask(call.Text), Check: mask(call.Check)}
+		switch {
+		case neverAsked, call.Treatment == quote.Bypassed, call.Treatment == quote.Discarded && unseen:
+			return trace.Destination{Ignored: s}
+		case arrives && call.Final:
+			d.Reaches = s
 		}
-		unseen = unseen && call.Treatment == quote.Returned
+		arrives = arrives && !call.Final && (call.Treatment == quote.Returned || call.Treatment == quote.Shared)
+		unseen = unseen && arrives && call.Treatment == quote.Returned
 	}
-	return nil
+	return d
 }

@@ -80,7 +80,7 @@ func (r *Recorder) Complete(run *trace.Run, end kernel.Result, panicked time.Dur
 	r.attachOperations(run)
 	run.Attach(r.callers()...)
 	run.Code = r.codeOf(end)
-	run.Code.Errors = r.failedCalls(run.Secrets.Mask)
+	r.addFailedCalls(run.Code, run.Secrets.Mask)
 	r.addBranches(run.Code, panicked, run.Secrets.Mask)
 	if run.Failure != "" || r.code.journal.Focus != 0 {
 		run.Code.Journal = r.readJournal(run, panicked >= 0)

@@ -229,6 +229,7 @@ func TestTriageDeadlock(t *testing.T) {
 		t.Skip("long: builds the tests again to explain a failure")
 	}
 	out := t.TempDir()
-	call{args: []string{"test", "./testdata/counter", "-run=TestDeadlock", "-sim.dir=" + out, "-count=1"}}.run(t).want(t, 1, "all goroutines are blocked")
+	call{args: []string{"test", "./testdata/counter", "-run=TestDeadlock", "-sim.dir=" + out, "-count=1"}}.
+		run(t).want(t, 1, "all goroutines are blocked")
 	call{env: withoutCI, args: []string{"triage", out}}.run(t).want(t, 1, "deadlock  none    cmd/terrella/internal/clitest/testdata/counter/counter_test.go:")
 }
