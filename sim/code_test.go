@@ -300,7 +300,7 @@ func TestReportShowsAGoroutineThatHasGivenUp(t *testing.T) {
 			w.Error("the courier has stopped")
 		}
 	})
-	wantAll(t, text, "runs `return` under `if time.Sleep(time.Second); deliverLine(c) != nil`", "0 vs 1",
+	wantAll(t, text, "runs `return` under `if time.Sleep(time.Second); deliverLine(c) != nil`", "1 vs 0",
 		"the last goroutine that runs Test")
 }
 

@@ -235,3 +235,22 @@ func TestAllPreemptionsGiveTheSameRun(t *testing.T) {
 		}
 	}
 }
+
+func TestWaitIsFollowedToTheStageThatHasEnded(t *testing.T) {
+	_, report := explained(t, func(*sim.World) {
+		parsed, sorted := make(chan int), make(chan int)
+		go func() {
+			<-sorted
+		}()
+		go func() {
+			for n := range parsed {
+				sorted <- n
+			}
+		}()
+		for n := range 3 {
+			time.Sleep(time.Second)
+			parsed <- n
+		}
+	})
+	wantInThisOrder(t, report, "<-sorted", "the goroutine ends", "sorted <- n → still waits", "parsed <- n → still")
+}

@@ -176,3 +176,56 @@ func receiveCarefully(c net.Conn) string {
 	}
 	return lines.Text()
 }
+
+func nextReceipt(c net.Conn) (ok bool, err error) {
+	if err := deliverLine(c); err != nil {
+		return false, err
+	}
+	return true, nil
+}
+
+// deliverSome takes the same way after an error as when there is nothing to deliver.
+func deliverSome(c net.Conn, delivered *int) error {
+	for _, wanted := range []bool{true, false} {
+		ok, err := nextReceipt(c)
+		if !ok || !wanted || err == io.EOF {
+			continue
+		}
+		*delivered++
+	}
+	return nil
+}
+
+func TestReportShowsTheCallerThatTakesItsUsualWayAfterAnError(t *testing.T) {
+	_, text := explained(t, func(w *sim.World) {
+		delivered := 0
+		parcels(w, "reset-conns depot courier at 19500ms", func(c net.Conn) error { return deliverSome(c, &delivered) })
+		if delivered < 20 {
+			w.Error("a parcel is missing")
+		}
+	})
+	wantInThisOrder(t, text, "`deliverLine(c)` fails", "deliverSome does not return the error",
+		"`ok, err := nextReceipt(c)`, `if !ok || !wanted || err == io.EOF` (true), `continue`")
+}
+
+// deliverOrRecover passes its error on by a panic, as some drivers do.
+func deliverOrRecover(c net.Conn) (r *receipt, err error) {
+	defer func() { err, _ = recover().(error) }()
+	if err := deliverLine(c); err != nil {
+		panic(err)
+	}
+	return new(receipt), nil
+}
+
+func TestRecoveredPanicDoesNotEndTheTimeline(t *testing.T) {
+	_, text := explained(t, func(w *sim.World) {
+		parcels(w, "reset-conns depot courier at 5500ms", func(c net.Conn) error {
+			r, err := deliverOrRecover(c)
+			if err != nil {
+				_ = fmt.Errorf("not returned: %w", err)
+			}
+			return r.err
+		})
+	})
+	wantAll(t, text, "nil pointer dereference", "not returned")
+}

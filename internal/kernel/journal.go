@@ -50,8 +50,8 @@ type (
 	}
 )
 
-// The room of a journal, which comes to 34 MB.
-const recentNotes, signalNotes, notedStacks = 1 << 16, 1 << 18, 1 << 16
+// The room of a journal, which comes to 44 MB.
+const recentNotes, signalNotes, notedStacks = 1 << 18, 1 << 18, 1 << 16
 
 func (j *Journal) prepare(events *uint64) *journal {
 	j.noted = journal{
@@ -120,6 +120,9 @@ func (j *Journal) Recent() []Note { return j.noted.recent.all() }
 
 // Signals returns the last of those notes that are signals. They reach further back.
 func (j *Journal) Signals() []Note { return j.noted.signals.all() }
+
+// Len returns how many notes the world has made so far.
+func (j *Journal) Len() uint64 { return j.noted.count }
 
 // Focused returns the number of the note in focus, or 0.
 func (j *Journal) Focused() uint64 { return j.noted.focus }

@@ -1,6 +1,9 @@
 package trace
 
-import "time"
+import (
+	"strings"
+	"time"
+)
 
 // Code is what a recorded run knows of its program beyond events: which branches it took, and where its goroutines
 // stood when a crash or the end of the run stopped them. No hash depends on it.
@@ -38,6 +41,25 @@ type Frame struct {
 	Own bool `json:"own,omitempty"`
 }
 
+// Package returns the name of the package of its function.
+func (f Frame) Package() string {
+	name, _, _ := strings.Cut(f.Func, ".")
+	return name
+}
+
+// IsClosure reports whether its function is a function literal.
+func (f Frame) IsClosure() bool { return strings.Contains(f.Func, ".func") }
+
+// WithoutLauncher returns a stack without its outermost call, if that is a closure by which a library such as errgroup
+// runs the function of another package.
+func WithoutLauncher(stack []Frame) []Frame {
+	n := len(stack) - 1
+	if n > 0 && stack[n].IsClosure() && !stack[n].Own && stack[n].Package() != stack[n-1].Package() {
+		return stack[:n]
+	}
+	return stack
+}
+
 // A Branch is one time that a goroutine entered a function, the body of an if or else, or a case.
 type Branch struct {
 	Frame
@@ -71,12 +93,19 @@ type Branch struct {
 	Next uint64 `json:"next"`
 }
 
-// A Destination is where an error goes, as far as the source of its callers shows that.
+// A Destination is where an error goes.
 type Destination struct {
 	// Ignored is the statement that throws the error away, or nil.
 	Ignored *Statement `json:"ignored,omitempty"`
-	// Reaches is the statement that gets it in a function which returns no error itself, or nil.
-	Reaches *Statement `json:"reaches,omitempty"`
+	// Stop is nil if it is not known.
+	Stop *Stop `json:"stop,omitempty"`
+}
+
+// A Stop is the first caller that does not return an error which it has got.
+type Stop struct {
+	Frame
+	// Runs quotes the call, and what the function does with the error.
+	Runs string `json:"runs"`
 }
 
 // IgnoredAt returns the place at which the error is thrown away, or "".
@@ -87,7 +116,7 @@ func (d Destination) IgnoredAt() string {
 	return d.Ignored.Place
 }
 
-// A Statement is a line of the source that gets an error.
+// A Statement is a line of the source that drops an error.
 type Statement struct {
 	Place string `json:"place"`
 	Text  string `json:"text"`

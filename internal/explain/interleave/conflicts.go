@@ -69,7 +69,7 @@ func (s *step) named(name string) variable {
 	if len(name) > 1 && name[0] == '.' && unicode.IsUpper(rune(name[1])) {
 		return variable{node: s.Node, name: name}
 	}
-	return variable{node: s.Node, scope: packageOf(s.Frame), name: name}
+	return variable{node: s.Node, scope: s.Package(), name: name}
 }
 
 // takesFromPool reports whether a step gets an item of a sync.Pool. Which one that is rarely matters, unless another
@@ -105,6 +105,14 @@ func (x index) conflicting(by *step, u use) (all []*step) {
 		}
 	}
 	return all
+}
+
+// conflictsUnderLock reports whether a step conflicts with one that holds the same lock.
+func (x index) conflictsUnderLock(s *step) bool {
+	sameLock := func(o *step) bool { return o.guard != nil && o.guard.Object == s.guard.Object }
+	return s.guard != nil && slices.ContainsFunc(s.uses, func(u use) bool {
+		return slices.ContainsFunc(x.conflicting(s, u), sameLock)
+	})
 }
 
 // distinct returns up to so many of some steps, no two of which do the same at the same line.

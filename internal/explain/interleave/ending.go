@@ -117,7 +117,9 @@ func (c *choice) laterChange(decision, wait *step) (last *step) {
 func (c *choice) lastDecision(s *step) *step {
 	decisions := slices.DeleteFunc(c.before(s, longestHelper), func(o *step) bool {
 		onState := o.decides() && !o.isLocking() && slices.ContainsFunc(o.Reads, isState)
-		return !onState || o.Place == s.Place || inTest(o.Frame) != inTest(s.Frame)
+		isUnderWay := func(f trace.Frame) bool { return f.Package() == o.Package() }
+		inFinishedHelper := s.Op != trace.OpExit && !slices.ContainsFunc(s.stack(), isUnderWay)
+		return !onState || inFinishedHelper || o.Place == s.Place || inTest(o.Frame) != inTest(s.Frame)
 	})
 	if entered := find(decisions, func(o *step) bool { return o.Outcome == "true" }); entered != nil {
 		return entered
@@ -128,14 +130,15 @@ func (c *choice) lastDecision(s *step) *step {
 // isState reports whether a name that a statement reads is more than one of Go's own, such as nil or len.
 func isState(name string) bool { return !doc.IsPredeclared(name) }
 
-// addOperations adds the last ones on an object, apart from one step. If the goroutine of the last signal has ended
-// since, it adds that end.
+// addOperations adds the last ones on an object, apart from one step. It also adds what has become of the goroutine
+// at the other end.
 func (c *choice) addOperations(object uint64, except *step) {
 	var all []*step
+	atOtherEnd := func(s *step) bool { return s.Op != except.Op }
 	for _, s := range slices.Backward(c.steps) {
 		idle := s.mode() == reads || s.Finds == trace.FindsWait || s.Finds == trace.FindsChoice
-		if s.Finds == trace.FindsWait && s.Op != except.Op && all == nil {
-			idle = false // it has waited at the other end, and has given up
+		if s.Finds == trace.FindsWait && atOtherEnd(s) && !slices.ContainsFunc(all, atOtherEnd) {
+			idle = false // it has waited there, and has been served or has given up
 		}
 		repeats := s.Op == trace.OpSend && except.Finds == trace.FindsClosed // what came before the close is harmless
 		if s.Object == object && s != except && !(idle || repeats) {
@@ -149,11 +152,11 @@ func (c *choice) addOperations(object uint64, except *step) {
 	if len(all) == 0 || except.mayPanic() {
 		return
 	}
-	partner := cmp.Or(find(all, func(s *step) bool { return s.Op != except.Op }), all[0])
-	if partner.Op != except.Op && partner.Finds == "" {
+	partner := cmp.Or(find(all, atOtherEnd), all[0])
+	if atOtherEnd(partner) && partner.Finds == "" {
 		c.note(partner, lastOperations[partner.Op])
 	}
-	c.addEnd(partner.Goroutine)
+	c.addFate(partner.Goroutine)
 }
 
 var lastOperations = map[trace.Op]string{
@@ -166,11 +169,16 @@ var lastOperations = map[trace.Op]string{
 func (c *choice) addHolders(wait *step) {
 	for _, s := range distinct(c.holders[wait.Object], mostWaiters) {
 		c.note(s, "takes the lock, which is never released")
-		if last := c.last(s.Goroutine); last.Op == trace.OpBlock && !c.marked[last.index] {
-			c.addWait(last)
-		}
-		c.addEnd(s.Goroutine)
+		c.addFate(s.Goroutine)
 	}
+}
+
+// addFate adds why a goroutine does nothing more: it waits too, or it has ended.
+func (c *choice) addFate(goroutine uint64) {
+	if last := c.last(goroutine); last.Op == trace.OpBlock && !c.marked[last.index] && !c.isFull() {
+		c.addWait(last)
+	}
+	c.addEnd(goroutine)
 }
 
 // addEnd adds the end of a goroutine and its last decision, if it has ended.
@@ -213,6 +221,32 @@ func (c *choice) addLastWriters(failing uint64) {
 			c.add(c.lift(write))
 		}
 	}
+}
+
+// addLastSignals is for such a failure too. It adds the last operations on channels and WaitGroups that the failing
+// goroutine has made outside of the test, and what the others have last done with those objects.
+func (c *choice) addLastSignals(failing uint64) {
+	last := c.last(failing)
+	if last == nil {
+		return
+	}
+	signals := slices.DeleteFunc(c.before(last, stepsBefore), func(s *step) bool {
+		return !s.isSignal() || !s.isDirect() || inTest(s.Frame)
+	})
+	for _, s := range distinct(signals, mostOperations) {
+		others := slices.DeleteFunc(slices.Clone(c.steps), func(o *step) bool {
+			return o.Object != s.Object || o.Goroutine == failing
+		})
+		if len(others) > 0 {
+			c.add(s)
+			c.add(others[len(others)-1])
+		}
+	}
+}
+
+func (s *step) isSignal() bool {
+	signals := []trace.Op{trace.OpSend, trace.OpReceive, trace.OpClose, trace.OpAwait, trace.OpSignal}
+	return s.Object != 0 && slices.Contains(signals, s.Op)
 }
 
 // addReady adds the work that the failing goroutine has overtaken: the goroutines of the table that are ready to run,

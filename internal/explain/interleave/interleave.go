@@ -89,6 +89,7 @@ func Of(run, twin *trace.Journal, end Ending) *Table {
 		c.addConflicts(r)
 	} else if len(c.notes) == 0 && end.InOneProcess {
 		c.addLastWriters(end.Failing)
+		c.addLastSignals(end.Failing)
 		c.addReady(end.Ready)
 		c.addUnstarted(end.Failing)
 	}

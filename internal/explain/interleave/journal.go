@@ -90,11 +90,6 @@ func (s *step) stack() []trace.Frame { return append([]trace.Frame{s.Frame}, s.C
 
 func inTest(f trace.Frame) bool { return strings.Contains(f.Place, "_test.go:") }
 
-func packageOf(f trace.Frame) string {
-	name, _, _ := strings.Cut(f.Func, ".")
-	return name
-}
-
 // isDirect reports whether the program makes an operation itself, or through packages that exist for that. What
 // happens to the channels inside a pipe, say, means nothing to its user.
 func (s *step) isDirect() bool {
@@ -129,6 +124,7 @@ func (j *journal) inAccessor(s *step) bool {
 // lift returns the statement that a reader would name for a step. That is the call, if the step is in a helper which
 // only reads, or which is in a package of its own. For example, "if q.Len() == 0" says more than a line of Len.
 func (j *journal) lift(s *step) *step {
+	changes := false
 	for s.depth() > 0 && !inTest(s.Callers[0]) {
 		outside := func(o *step) bool { return o.depth() < s.depth() }
 		rest := j.after(s, longestHelper)
@@ -137,8 +133,9 @@ func (j *journal) lift(s *step) *step {
 			break
 		}
 		inside := append([]*step{s}, rest[:end]...)
-		onlyReads := !slices.ContainsFunc(inside, (*step).changes) && (!s.decides() || rest[end].decides())
-		isOtherPackage := packageOf(s.Frame) != packageOf(s.Callers[0]) && !s.Own && !s.Callers[0].Own
+		changes = changes || slices.ContainsFunc(inside, (*step).changes)
+		onlyReads := !changes && (!s.decides() || rest[end].decides())
+		isOtherPackage := s.Package() != s.Callers[0].Package() && !s.Own && !s.Callers[0].Own
 		if rest[end].index-s.index != end+1 || !onlyReads && !isOtherPackage { // others may have run in between
 			break
 		}

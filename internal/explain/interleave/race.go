@@ -81,7 +81,10 @@ func (c *choice) addRace(r *race) {
 	c.mark(r.focus, c.describeDelay(r))
 	c.standsAt = cmp.Or(r.stop, find(r.instead, (*step).runs))
 	if r.stop != nil && r.stop.Op == trace.OpYield {
-		matters := func(s *step) bool { return s.decides() || s.changes() || s.runs() && s.Object != 0 }
+		matters := func(s *step) bool {
+			findsNoError := s.Text == "if err != nil" && s.Outcome == "false"
+			return s.decides() && !findsNoError || s.changes() || s.runs() && s.Object != 0
+		}
 		c.add(c.lastDecision(r.stop))
 		c.add(c.lifted(find(r.before, matters)))
 		c.add(c.lifted(find(r.after, matters)))
@@ -141,6 +144,10 @@ func (c *choice) addConflicts(r *race) {
 		own = append(own, alternate(r.after, r.before)...)
 	} else { // the run has failed before it went on
 		own = slices.Concat(own, first(r.before, longestHelper/2), first(r.instead, stepsBefore))
+	}
+	// A name alone often stands for private objects of one type. A lock around it shows that the state is shared.
+	if slices.ContainsFunc(first(own, longestHelper), others.conflictsUnderLock) {
+		own = slices.DeleteFunc(own, func(s *step) bool { return s.guard == nil && s.Object == 0 && !c.has(s) })
 	}
 	type side struct {
 		variable

@@ -60,7 +60,7 @@ func (c *choice) needsCaller(s, at *step) bool {
 // task names the function that the goroutine of a step is running: the outermost one of the user's own, or else of a
 // library. A test counts only if it is all that there is.
 func (s *step) task() string {
-	outermost := s.stack()
+	outermost := trace.WithoutLauncher(s.stack())
 	slices.Reverse(outermost)
 	for _, wanted := range []func(trace.Frame) bool{
 		func(f trace.Frame) bool { return f.Own && !inTest(f) },
@@ -110,6 +110,9 @@ func (c *choice) result(s *step) string {
 	}
 	if s.Op == trace.OpSend && s.Inside == "" && strings.Contains(s.Text, "default") {
 		return "sends"
+	}
+	if s.Outcome == "" && c.notes[s.index] == "" && finds("", trace.OpSend, trace.OpReceive) {
+		return "does not have to wait"
 	}
 	return s.Outcome
 }

@@ -1,15 +1,12 @@
 package story
 
-// This file folds the way of an error up the stack into one line: the call, its error, and the place that handles or
-// drops it.
+// This file finds the branches that make up the way of one error up the stack.
 
 import (
 	"cmp"
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/explain/action"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
@@ -31,7 +28,10 @@ func (p *errorPath) timesIn(c *trace.Code) int {
 	return min(timesOf(c, p.origin.Place), timesOf(c, p.end().Place))
 }
 
-func passesError(b *trace.Branch) bool { return b.Passes || b.Fails && !b.Past }
+// passesError reports whether a branch hands on an error. What follows an early return may be a call that succeeds.
+func passesError(b *trace.Branch) bool {
+	return b.Passes || b.Fails && (!b.Past || strings.HasSuffix(b.Text, " err"))
+}
 
 // errorPaths returns the ways of the errors that only this run has.
 func (t *teller) errorPaths() (all []*errorPath) {
@@ -58,7 +58,8 @@ func (t *teller) errorPaths() (all []*errorPath) {
 func (p *errorPath) leadsTo(next *errorPath) bool {
 	end := p.end()
 	atOnce := end.Node == next.origin.Node && next.origin.At-end.At < together/10
-	return atOnce && !end.Own && (end.Goroutine == next.origin.Goroutine || !next.origin.Own)
+	isError := slices.ContainsFunc(next.folded, func(b *trace.Branch) bool { return b.Catches }) // else it may be nil
+	return atOnce && !end.Own && (end.Goroutine == next.origin.Goroutine || isError && !next.origin.Own)
 }
 
 func (p *errorPath) join(next *errorPath) {
@@ -81,7 +82,7 @@ func (t *teller) followError(i int) *errorPath {
 		}
 	}
 	for n, b := range t.unusual[i:] {
-		if b.At-p.last.At > slow || p.last.Ignored != nil && b.IgnoredAt() != p.last.IgnoredAt() {
+		if p.endsBefore(b) {
 			break
 		}
 		switch {
@@ -103,6 +104,21 @@ func (t *teller) followError(i int) *errorPath {
 	return p
 }
 
+// endsBefore reports whether a later branch can't be about the same error. A function that does not return an error
+// may have stored it, but then it turns up again at once.
+func (p *errorPath) endsBefore(b *trace.Branch) bool {
+	switch last, stop := p.last, p.last.Stop; {
+	case b.At-last.At > slow:
+		return true
+	case b.Goroutine != last.Goroutine:
+		return false
+	case last.Ignored != nil:
+		return b.IgnoredAt() != last.IgnoredAt()
+	default:
+		return stop != nil && b.At-last.At > together && !slices.Contains(b.Calls, stop.Func)
+	}
+}
+
 // innerHandler returns the next branch if that is inside of a handler, and else the handler itself.
 func innerHandler(handler *trace.Branch, later []*trace.Branch) *trace.Branch {
 	if len(later) == 0 || !strings.Contains(handler.Text, "{…}") {
@@ -112,17 +128,6 @@ func innerHandler(handler *trace.Branch, later []*trace.Branch) *trace.Branch {
 		return b
 	}
 	return handler
-}
-
-// handling quotes what a handler does, with its condition if that is more than a check for an error.
-func handling(b *trace.Branch) string {
-	switch {
-	case b.Text == "":
-		return code(b.Lead)
-	case b.Past, b.Catches && !strings.Contains(b.Lead, "&&"):
-		return code(b.Text)
-	}
-	return code(b.Text) + " under " + code(b.Lead)
 }
 
 // isBelow reports whether a branch is in a call that the function of another has made.
@@ -154,112 +159,4 @@ func (t *teller) errorAt(b *trace.Branch) *errorPath {
 		return t.errors[i]
 	}
 	return nil
-}
-
-func (t *teller) tellError(p *errorPath) Event {
-	b := p.origin
-	e := t.tellBranch(b)
-	if e.Counts != nil {
-		e.Counts = &[2]int{p.timesIn(t.Run.Code), p.timesIn(t.twinCode())}
-	}
-	if b.Catches {
-		e.Text = source.FuncName(b.Func) + " gets an error"
-		if b.Call != "" {
-			e.Text = code(b.Call) + " fails"
-		}
-		if failed, reason := t.reasonOf(b); reason != "" {
-			e.failedCall = failed
-			e.Text += " (" + short(reason, maxWords) + ")"
-		}
-	}
-	if b.Catches && !passesError(b) && p.end().Func != b.Func {
-		e.Text += ", which leads to " + code(b.Text)
-	}
-	switch {
-	case p.handler == b && b.Call == "":
-		e.Text += ", and handles it by " + handling(b)
-	case p.handler == b:
-		e.Text += ", and is handled by " + handling(b)
-	case p.handler != nil:
-		e.Text += ", and " + p.handler.Place + " handles the error by " + handling(p.handler)
-	case p.last.Ignored != nil, p.last.Reaches != nil && !slices.Contains(p.kept, p.last):
-		e.Text += describeDestination(p.last.Destination)
-		e.ignoredAt = p.last.IgnoredAt()
-	case slices.Contains(p.kept, p.last):
-		e.Text += ", and " + p.last.Place + " passes the error on by " + code(p.last.Text)
-	case p.last.Place != b.Place:
-		e.Text += ", and the error is passed up to " + p.last.Place
-	case b.Catches:
-		e.Text += ", which leads to " + code(b.Text)
-	}
-	if e.Caller != "" && strings.Contains(e.Text, e.Caller) {
-		e.Caller = ""
-	}
-	return e
-}
-
-// describeDestination returns the end of a sentence about an error, or "".
-func describeDestination(d trace.Destination) string {
-	switch s := d.Ignored; {
-	case s != nil && s.Check != "":
-		return ", and " + s.Place + " never checks " + code(s.Check) + " after " + code(s.Text)
-	case s != nil:
-		return ", and " + s.Place + " ignores the error of " + code(s.Text)
-	case d.Reaches != nil:
-		return ", and the error reaches " + code(d.Reaches.Text) + " at " + d.Reaches.Place +
-			", in a function that returns no error"
-	}
-	return ""
-}
-
-// ignoredCall returns the last call of the system that a fault has failed, and whose error the program ignores. That
-// fault may be an earlier one, which the twin has too. It returns nothing if one of some events says so already.
-func (t *teller) ignoredCall(told []Event) []Event {
-	all := t.All(action.Error)
-	for _, a := range slices.Backward(all) {
-		if a.Ignored == nil || inTest(a.Ignored.Place) || a.At > t.last || t.isBystander(a.From) {
-			continue
-		}
-		isUsual := func(o *action.Action) bool { return o.At < t.calm && o.IgnoredAt() == a.IgnoredAt() }
-		mayBeHarmless := a.At < t.fork && len(t.All(action.Fault)) > mostFaults // the faults are not minimized
-		if mayBeHarmless || slices.ContainsFunc(all, isUsual) {
-			continue
-		}
-		if slices.ContainsFunc(told, func(e Event) bool { return e.ignoredAt == a.Ignored.Place }) {
-			return nil
-		}
-		isAlike := func(o *action.Action) bool { return a.At-o.At < together && o.IgnoredAt() == a.IgnoredAt() }
-		return []Event{t.eventOf(all[slices.IndexFunc(all, isAlike)])}
-	}
-	return nil
-}
-
-// reasonOf returns the call of the system or the request that has just failed when a branch finds an error, and why.
-// The end of a connection is only a reason.
-func (t *teller) reasonOf(b *trace.Branch) (failed *action.Action, reason string) {
-	for _, c := range t.Run.Code.EOFs {
-		if c.Goroutine == b.Goroutine && c.At <= b.At && b.At-c.At < together {
-			reason = c.Error
-		}
-	}
-	for _, a := range t.Actions {
-		switch {
-		case a.At > b.At, a.At == b.At && a.Event >= b.Next:
-			return failed, reason
-		case a.Goroutine != b.Goroutine, failed != nil && failed.At == a.At: // the cleanup may fail too
-		case a.Kind == action.Error && b.At-a.At < together:
-			failed, reason = a, a.Result
-		case isRefused(a) && a.Reply.Arrived() && (b.At-a.Reply.ArrivedAt).Abs() < together:
-			failed, reason = a, textOf(a.Reply)
-		}
-	}
-	return failed, reason
-}
-
-// withoutFoldedCalls drops the failed calls of the system whose errors a line of code tells too.
-func withoutFoldedCalls(events, code []Event) []Event {
-	return slices.DeleteFunc(events, func(e Event) bool {
-		tells := func(c Event) bool { return c.failedCall != nil && c.failedCall.Event == e.First }
-		return e.Kind == Error && slices.ContainsFunc(code, tells)
-	})
 }

@@ -42,8 +42,7 @@ func eventOf(a *action.Action, end time.Duration) Event {
 		e.Text = "logs: " + source.Shorten(a.Text, widestLog, widestLog/3)
 	case action.Error:
 		e.Text, e.Wrong = strings.TrimSpace(a.Verb+" "+a.File)+" fails", true
-		e.Result += describeDestination(a.Destination)
-		e.ignoredAt = a.IgnoredAt()
+		e.Result += e.tellDestination(a.Destination)
 	case action.Operation:
 		e.Text, e.Result = short(tidy(a.Text, false), maxWords), cmp.Or(output(tidy(a.Shown, false)), a.Result, done)
 		if e.Result = short(e.Result, maxWords); a.Last == a.Event {

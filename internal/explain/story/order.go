@@ -31,9 +31,8 @@ type access struct {
 func (t *teller) accesses() map[[2]string][]access {
 	all, twins := make(map[[2]string][]access), make(map[request]*action.Action)
 	for _, h := range []*action.History{t.twin, t.History} {
-		list, times := h.All(action.Message), make(map[request]int)
-		slices.SortStableFunc(list, func(a, b *action.Action) int { return cmp.Compare(a.Arrival, b.Arrival) })
-		for _, a := range list {
+		times := make(map[request]int)
+		for _, a := range byArrival(h) {
 			data := [2]string{a.To, a.Key() + a.Table()}
 			if data[1] == "" || a.Reply == nil || a.At > t.last {
 				continue
@@ -48,6 +47,13 @@ func (t *teller) accesses() map[[2]string][]access {
 		}
 	}
 	return all
+}
+
+// byArrival returns the messages of a run in the order in which they have arrived.
+func byArrival(h *action.History) []*action.Action {
+	list := h.All(action.Message)
+	slices.SortStableFunc(list, func(a, b *action.Action) int { return cmp.Compare(a.Arrival, b.Arrival) })
+	return list
 }
 
 // swaps returns each request that gets another answer than in the twin, with a write of the same data that has changed

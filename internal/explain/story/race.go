@@ -26,8 +26,9 @@ func (t *teller) interleaving(known Known, workers []stuckWorker) (*interleave.T
 	if table == nil || table.HasTwoSides() {
 		return table, nil
 	}
-	// A goroutine can get in its own way. After a fault, the timeline has its wait already.
-	if !table.Race && len(table.Rows) > 1 && (workers == nil || !t.hasFaults()) {
+	// A goroutine can get in its own way. After a fault, the timeline has its wait already, but not what came before.
+	isEarlier := table.Rows[0].At < table.Rows[len(table.Rows)-1].At-together
+	if !table.Race && len(table.Rows) > 1 && (workers == nil || !t.hasFaults() || isEarlier) {
 		return table, nil
 	}
 	row := table.Preemption()

@@ -157,7 +157,8 @@ func workOf(g *trace.Goroutine) trace.Frame {
 			return f
 		}
 	}
-	return g.Frames[len(g.Frames)-1]
+	frames := trace.WithoutLauncher(g.Frames)
+	return frames[len(frames)-1]
 }
 
 // isAsking reports whether a goroutine waits in an operation or a request that never ends.
@@ -205,7 +206,7 @@ func (t *teller) ended() (all []stuckWorker) {
 			continue
 		}
 		here[k] = there[k]
-		e := Event{Kind: Ended, Node: b.Node, Counts: &[2]int{0, there[k]}}
+		e := Event{Kind: Ended, Node: b.Node, Counts: &[2]int{1, 0}}
 		for _, later := range c.Branches {
 			if later.Goroutine == b.Goroutine {
 				e.At, e.First, e.Last = later.At+1, later.Next, later.Next // just after its last branch

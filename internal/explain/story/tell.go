@@ -58,6 +58,7 @@ type teller struct {
 	decided, unusual []*trace.Branch
 	usual            map[string]bool
 	errors           []*errorPath
+	hasStuckWait     bool // some worker waits for ever
 	// involved has the nodes that have a part in the fault or in the data that differs. It is nil if that is not known.
 	involved map[string]bool
 }
@@ -105,6 +106,7 @@ func (t *teller) tellEvents(s *Story, known Known) {
 		return
 	}
 	workers := t.stuckWorkers(s.Followed)
+	t.hasStuckWait = slices.ContainsFunc(workers, func(w stuckWorker) bool { return w.events[0].Kind == Wait })
 	switch {
 	case differsFromSerial(t.Run):
 		t.tellRows(s)
@@ -113,9 +115,7 @@ func (t *teller) tellEvents(s *Story, known Known) {
 		data := t.tellData(s, workers)
 		s.Events = inOrder(slices.Concat(t.faults(), t.differences(), data, databases))
 	case s.Followed == nil:
-		read := slices.Concat(t.contradiction(), t.tellData(s, workers), t.lastWriters())
-		order := slices.Concat(t.reordered(read), t.overtaken())
-		s.Events = inOrder(slices.Concat(t.faults(), order, t.differences(), read, databases))
+		s.Events = inOrder(slices.Concat(t.faults(), t.compared(s, workers), databases))
 	default:
 		s.Events = followed(s.Followed)
 		s.Code = inOrder(slices.Concat(t.besideTrail(s.Followed), t.tellData(s, workers), databases))
@@ -124,6 +124,19 @@ func (t *teller) tellEvents(s *Story, known Known) {
 	if t.Run.Code != nil {
 		t.tellCode(s, known, workers)
 	}
+}
+
+// compared returns the events of a failure that is about no value: its data, and what differs from the twin.
+func (t *teller) compared(s *Story, workers []stuckWorker) []Event {
+	read, requests := slices.Concat(t.contradiction(), t.tellData(s, workers)), t.lastWriters()
+	lost := t.overwritten(requests)
+	if lost != nil && t.neededFault() < 0 { // another schedule changes much else by chance
+		return slices.Concat(lost, read)
+	}
+	for _, a := range requests {
+		read = append(read, t.eventOf(a))
+	}
+	return slices.Concat(lost, t.reordered(read), t.overtaken(), t.differences(), read)
 }
 
 // tellCode adds what the goroutines did.
@@ -343,16 +356,14 @@ func (t *teller) describeContradiction() string {
 	return fmt.Sprintf("%s %s, although %s %s before it began.", second.Text, later, first.Text, earlier)
 }
 
-// lastWriters tells who wrote what the failing check has read. For a checker, that is what the last of its operations has read.
-func (t *teller) lastWriters() (events []Event) {
+// lastWriters returns the writes of what the failing check has read, and then that read. For a checker, it is the read
+// of its last operation.
+func (t *teller) lastWriters() []*action.Action {
 	node, before := cmp.Or(t.failed.Node, action.Tester), t.failed.Number
 	if all := t.suspects(); len(all) > 0 {
 		node, before = all[len(all)-1].From, all[len(all)-1].Last
 	}
-	for _, a := range writers.Last(t.History, t.twin, node, before) {
-		events = append(events, t.eventOf(a))
-	}
-	return events
+	return writers.Last(t.History, t.twin, node, before)
 }
 
 func (t *teller) failure() Event {

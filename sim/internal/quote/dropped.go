@@ -23,7 +23,6 @@ type Treatment int
 const (
 	Examined  Treatment = iota // the caller looks at the error, or the source does not tell
 	Returned                   // it returns the error without a look
-	Shared                     // it gives the error to a call, which may store it, and then returns it
 	Discarded                  // it does not keep the error, or overwrites it
 	Bypassed                   // it goes on with the other results or without them, and has no code for an error
 	Unasked                    // the callee keeps the error for its method Err, as sql.Rows does
@@ -35,22 +34,16 @@ type Call struct {
 	Text      string
 	// Check is the call that would return an Unasked error, such as "rows.Err()".
 	Check string
-	// Final says that the caller has no error among its own results.
-	Final bool
 }
 
 // Call returns the statement at one position, which has called the function around another.
 func (all Files) Call(at, inCallee Position) Call {
 	callee, s := all.declaration(inCallee), all.Statement(at.Path, at.Line, 0, false)
-	if s == nil {
+	if s == nil || callee == nil {
 		return Call{}
 	}
-	function, _ := enclosing([]ast.Node{s.function})
-	c := Call{Text: s.Text(), Final: !hasResult(function, "error")}
-	call := s.callOf(callee)
-	switch {
-	case call == nil && s.Returns() && !c.Final: // it has called the function through a variable
-		c.Treatment = Returned
+	c := Call{Text: s.Text()}
+	switch call := s.callOf(callee.Name.Name); {
 	case call == nil:
 	case hasResult(callee.Type, "error"):
 		c.Treatment = s.treatment(call)
@@ -101,12 +94,8 @@ func (f *file) hasErrMethod(method *ast.FuncDecl) bool {
 	})
 }
 
-// callOf returns the call of a function in the head of a statement, or nil. The function may be nil too.
-func (s *Statement) callOf(function *ast.FuncDecl) *ast.CallExpr {
-	if function == nil {
-		return nil
-	}
-	name := function.Name.Name
+// callOf returns the call of a function in the head of a statement, or nil.
+func (s *Statement) callOf(name string) *ast.CallExpr {
 	end, _ := parts(s.node)
 	for n := range ast.Preorder(s.node) {
 		if call, ok := n.(*ast.CallExpr); ok && n.Pos() < end && (isName(call.Fun, name) || isMethod(call.Fun, name)) {
@@ -163,10 +152,6 @@ func (s *Statement) nextUse(name string) Treatment {
 		case *ast.ReturnStmt:
 			if slices.ContainsFunc(n.Results, isVariable) {
 				return Returned
-			}
-		case *ast.ExprStmt:
-			if mentions(n, name) && slices.Contains([]Treatment{Returned, Shared}, next.nextUse(name)) {
-				return Shared
 			}
 		case *ast.AssignStmt:
 			if slices.ContainsFunc(n.Lhs, isVariable) && !slices.ContainsFunc(n.Rhs, readsVariable) {

@@ -27,7 +27,7 @@ func TestCall(t *testing.T) {
 		{"return c.flush()", flush, Returned},
 		{"err := c.flush()\n c.n++\n return err", flush, Returned},
 		{"err := c.flush()\n err = wrap(err)", flush, Examined},
-		{"err := c.flush()\n cmd.SetErr(err)\n return err", flush, Shared},
+		{"err := c.flush()\n cmd.SetErr(err)\n return err", flush, Examined},
 		{"err = c.flush()\n if done { return }\n err = nil", flush, Examined},
 		{"c.err = c.flush()", flush, Examined},
 		{"must(c.flush())", flush, Examined},

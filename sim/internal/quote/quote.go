@@ -25,6 +25,8 @@ type Branch struct {
 	// Passes says that it hands that error on, by returning it or by sending it.
 	Catches, Passes bool
 	Call            string
+	// Returns says that it does so by returning it, perhaps inside another value.
+	Returns bool
 	// Tests are the names of the fields that the condition reads. Sets are the statements that change a field, as far as
 	// they are sure to run.
 	Tests []string
@@ -152,6 +154,7 @@ func (f *file) addStarts(n ast.Node, list []ast.Stmt, stack []ast.Node, before m
 			b := Branch{Past: n != parent.Body, Tests: fieldsIn(parent.Init, parent.Cond)}
 			if name := caughtError(parent.Cond); name != "" && !b.Past {
 				b.Catches, b.Passes = true, passesOn(function, list, name)
+				b.Returns = b.Passes && function.Results != nil && leaves(list)
 				b.Call = f.failedCall(name, parent.Init, before[parent])
 			}
 			add(list[0], list, b, condition(parent))

@@ -49,7 +49,7 @@ func lineOf(mark string) int {
 	return 1 + strings.Count(program[:strings.Index(program, "// "+mark+"\n")], "\n")
 }
 
-var withoutFields = cmpopts.IgnoreFields(Branch{}, "Tests", "Sets")
+var withoutFields = cmpopts.IgnoreFields(Branch{}, "Tests", "Sets", "Returns")
 
 func TestBranch(t *testing.T) {
 	const method, received = "p.(*conn).receive", "if msg, err = c.frontend.Receive(); err != nil"

@@ -14,13 +14,16 @@ import (
 )
 
 // addBranches adds the branches that a recorded world has taken, with their lines of the source.
-func (r *Recorder) addBranches(c *trace.Code, panicked time.Duration, mask func(string) string) {
-	files, quoted := r.files, make(map[kernel.Frame]quote.Branch)
+func (r *Recorder) addBranches(c *trace.Code, panicked time.Duration, u *unwinder) {
+	files, mask, quoted := r.files, u.mask, make(map[kernel.Frame]quote.Branch)
 	c.Sets = make(map[string][]trace.Assignment)
+	cleanups := make(map[uint64]int) // where that of each panicking goroutine begins
 	for t := range r.code.branches.All(func(g kernel.Group) bool { return !r.nodes.Supplies(g) }) {
 		b := trace.Branch{Frame: place.Frame(t.Branch), Times: t.Times, Goroutine: t.Goroutine, At: r.nodes.Since(t.At), Next: t.Events}
-		if b.At == panicked && t.Panics() {
-			break // all else is the cleanup after the panic that has failed the world
+		if b.At != panicked || !t.Panics() {
+			delete(cleanups, t.Goroutine) // it has recovered
+		} else if _, began := cleanups[t.Goroutine]; !began {
+			cleanups[t.Goroutine] = len(c.Branches)
 		}
 		if !ofProgram(t.Branch) {
 			continue
@@ -38,7 +41,10 @@ func (r *Recorder) addBranches(c *trace.Code, panicked time.Duration, mask func(
 		b.Catches, b.Passes, b.Call = q.Catches, q.Passes, q.Call
 		frames := t.Frames()
 		if q.Fails {
-			b.Destination = r.destinationOf(frames, mask)
+			b.Ignored = r.dropOf(frames, mask)
+		}
+		if q.Fails || q.Returns {
+			b.Stop = u.afterBranch(t)
 		}
 		frames = slices.DeleteFunc(frames, func(f kernel.Frame) bool { return !ofProgram(f) })
 		if i := slices.IndexFunc(frames, place.Written); i >= 0 && !b.Own {
@@ -49,6 +55,9 @@ func (r *Recorder) addBranches(c *trace.Code, panicked time.Duration, mask func(
 		}
 		b.Node, _ = r.nodes.Owner(t.Group)
 		c.Branches = append(c.Branches, b)
+	}
+	for _, first := range cleanups { // all else comes after the panic that has failed the world
+		c.Branches = c.Branches[:min(len(c.Branches), first)]
 	}
 }
 

@@ -15,7 +15,8 @@ import (
 // A failedCall has the stack on which it was made.
 type failedCall struct {
 	trace.FailedCall
-	stack []kernel.Frame
+	stack       []kernel.NotedFrame
+	notesBefore uint64 // in the journal
 	// eof says that a read has found the end of its connection. That is usually no trouble.
 	eof bool
 }
@@ -42,9 +43,7 @@ func (r *Recorder) noteFailedCall(call, file string, err error) {
 		Goroutine: m.Goroutine, At: r.now(), Next: r.log.Len(),
 	}}
 	c.Node, _ = r.nodes.Owner(m.Group)
-	for _, f := range kernel.CurrentFrames() {
-		c.stack = append(c.stack, f.Frame)
-	}
+	c.stack, c.notesBefore = kernel.CurrentFrames(), r.code.journal.Len()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if n := len(r.code.errors); n < mostErrors/2 || n < mostErrors && !c.eof {
@@ -54,40 +53,40 @@ func (r *Recorder) noteFailedCall(call, file string, err error) {
 
 // addFailedCalls adds those that were noted. The end of a connection counts as an error only if the program drops it,
 // because it then can't be told from the end of the data.
-func (r *Recorder) addFailedCalls(code *trace.Code, mask func(string) string) {
+func (r *Recorder) addFailedCalls(code *trace.Code, u *unwinder) {
 	for _, c := range r.code.errors {
-		c.Destination = r.destinationOf(c.stack, mask)
+		var stack []kernel.Frame
+		for _, f := range c.stack {
+			stack = append(stack, f.Frame)
+		}
+		c.Ignored = r.dropOf(stack, u.mask)
 		if c.eof && c.Ignored == nil {
 			code.EOFs = append(code.EOFs, c.FailedCall)
 		} else {
+			c.Stop = u.afterCall(&c)
 			code.Errors = append(code.Errors, c.FailedCall)
 		}
 	}
 }
 
-// destinationOf follows the error that the innermost function of a stack returns.
+// dropOf returns the statement on a stack that drops the error which its innermost function returns, or nil.
 //
 // A caller that examines the error may have stored it, so a call further up may well discard its result. But a
 // statement that needs the other results, or loops over rows, can't do without the error whatever happens below it.
-func (r *Recorder) destinationOf(stack []kernel.Frame, mask func(string) string) (d trace.Destination) {
+func (r *Recorder) dropOf(stack []kernel.Frame, mask func(string) string) *trace.Statement {
 	position := func(f kernel.Frame) quote.Position { return quote.Position{Path: f.File, Line: f.Line} }
-	arrives, unseen := true, true
+	unseen := true
 	for i := 1; i < len(stack); i++ {
 		if !ofProgram(stack[i]) {
 			continue
 		}
 		call := r.files.Call(position(stack[i]), position(stack[i-1]))
-		s := &trace.Statement{Place: place.Frame(stack[i]).Place, Text: mask(call.Text), Check: mask(call.Check)}
 		asks := func(f kernel.Frame) bool { return r.files.HasLater(position(f), call.Check) }
 		neverAsked := call.Treatment == quote.Unasked && !slices.ContainsFunc(stack[i:], asks)
-		switch {
-		case neverAsked, call.Treatment == quote.Bypassed, call.Treatment == quote.Discarded && unseen:
-			return trace.Destination{Ignored: s}
-		case arrives && call.Final:
-			d.Reaches = s
+		if neverAsked || call.Treatment == quote.Bypassed || call.Treatment == quote.Discarded && unseen {
+			return &trace.Statement{Place: place.Frame(stack[i]).Place, Text: mask(call.Text), Check: mask(call.Check)}
 		}
-		arrives = arrives && !call.Final && (call.Treatment == quote.Returned || call.Treatment == quote.Shared)
-		unseen = unseen && arrives && call.Treatment == quote.Returned
+		unseen = unseen && call.Treatment == quote.Returned
 	}
-	return d
+	return nil
 }

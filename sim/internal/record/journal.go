@@ -21,6 +21,7 @@ func (r *Recorder) Journal(focus uint64) *kernel.Journal {
 
 const (
 	notesBefore, notesAfter = 5_000, 15_000 // the focus, or the failure
+	longestDelay            = 50_000        // between the focus and the next step of its goroutine
 	// lastSignals is how many are kept of each goroutine that is left, and of each line that uses one of their objects.
 	lastSignals = 8
 )
@@ -35,8 +36,9 @@ func (r *Recorder) readJournal(run *trace.Run, panicked bool) *trace.Journal {
 	if j.Focused() != 0 {
 		middle, _ = slices.BinarySearchFunc(recent, j.Focused(), byNumber)
 	}
-	reachesEnd := j.Focused() == 0 || middle+notesAfter >= len(recent)
-	recent = recent[max(middle-notesBefore, 0):min(middle+notesAfter, len(recent))]
+	end := min(middle+delayOf(recent[middle:])+notesAfter, len(recent))
+	reachesEnd := end == len(recent)
+	recent = recent[max(middle-notesBefore, 0):end]
 	if len(recent) == 0 {
 		return nil
 	}
@@ -54,6 +56,16 @@ func (r *Recorder) readJournal(run *trace.Run, panicked bool) *trace.Journal {
 		s.addFailure(failed, r.code.failing)
 	}
 	return s.journal
+}
+
+// delayOf returns how many notes follow the first one before its goroutine goes on, or 0 if it does not soon.
+func delayOf(notes []kernel.Note) int {
+	for i := 1; i < min(len(notes), longestDelay); i++ {
+		if notes[i].Goroutine == notes[0].Goroutine {
+			return i
+		}
+	}
+	return 0
 }
 
 func byNumber(n kernel.Note, number uint64) int { return cmp.Compare(n.Number, number) }

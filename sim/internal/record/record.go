@@ -80,8 +80,9 @@ func (r *Recorder) Complete(run *trace.Run, end kernel.Result, panicked time.Dur
 	r.attachOperations(run)
 	run.Attach(r.callers()...)
 	run.Code = r.codeOf(end)
-	r.addFailedCalls(run.Code, run.Secrets.Mask)
-	r.addBranches(run.Code, panicked, run.Secrets.Mask)
+	u := r.newUnwinder(run)
+	r.addFailedCalls(run.Code, u)
+	r.addBranches(run.Code, panicked, u)
 	if run.Failure != "" || r.code.journal.Focus != 0 {
 		run.Code.Journal = r.readJournal(run, panicked >= 0)
 	}

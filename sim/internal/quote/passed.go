@@ -1,0 +1,108 @@
+package quote
+
+// This file judges the statements that a function has run since one of its calls has returned an error.
+
+import (
+	"go/ast"
+	"go/token"
+	"slices"
+)
+
+// A Reaction is those statements. The first one has the call.
+type Reaction []Executed
+
+// variable returns the one that has the error, or "".
+func (r Reaction) variable() string {
+	first := r[0].node
+	if s, ok := first.(*ast.IfStmt); ok {
+		first = s.Init
+	}
+	if a, ok := first.(*ast.AssignStmt); ok {
+		if id, ok := a.Lhs[len(a.Lhs)-1].(*ast.Ident); ok && id.Name != "_" {
+			return id.Name
+		}
+	}
+	return ""
+}
+
+// HasReturned reports whether the function has come to a return statement.
+func (r Reaction) HasReturned() bool { return len(r) > 0 && r[len(r)-1].Returns() }
+
+// Finished adds the statements from one on to the end of the function. If no note follows a jump, its loop is over.
+func (r Reaction) Finished(from *Statement) Reaction {
+	for from != nil {
+		ran := from.Until(nil)
+		if ran == nil {
+			break
+		}
+		r, from = append(r, ran...), ran[len(ran)-1].afterJump()
+	}
+	return r
+}
+
+// afterJump returns what follows the statement that a plain break or continue leaves, and else nil.
+func (s *Statement) afterJump() *Statement {
+	jump, ok := s.node.(*ast.BranchStmt)
+	if !ok || jump.Label != nil || jump.Tok == token.FALLTHROUGH {
+		return nil
+	}
+	for outer := s.parent; outer != nil; outer = outer.parent {
+		if outer.isLoop() || outer.isCase() && jump.Tok == token.BREAK {
+			return outer.successor(nil)
+		}
+	}
+	return nil
+}
+
+// FindsNoError reports whether the function checks for an error, and there is none. It has then been lost further down,
+// perhaps to a retry in the standard library.
+func (r Reaction) FindsNoError() bool {
+	return slices.ContainsFunc(r[:min(len(r), 2)], func(s Executed) bool {
+		n, ok := s.node.(*ast.IfStmt)
+		return ok && s.Outcome == "false" && s.file.source(n.Cond) == r.variable()+" != nil"
+	})
+}
+
+// MayReturnError reports whether a function that has ended may have given the error to its caller.
+func (r Reaction) MayReturnError() bool {
+	if len(r) == 0 {
+		return true
+	}
+	last := r[len(r)-1]
+	function, _ := enclosing([]ast.Node{last.function})
+	s, ok := last.node.(*ast.ReturnStmt)
+	switch {
+	case !ok || s.Results == nil:
+		return function.Results.NumFields() > 0
+	case hasResult(function, "error"):
+		return !isName(s.Results[len(s.Results)-1], "nil")
+	}
+	return len(r) == 1 || mentions(s, r.variable())
+}
+
+// Summary quotes a few of the statements: the call, those that name its error, the first in the branch of such a
+// statement, and the jump or return that ends the matter.
+func (r Reaction) Summary() (quoted []string) {
+	const most = 4
+	entered := false
+	for i, s := range r {
+		uses := s.Uses()
+		names := slices.Contains(slices.Concat(uses.Locals, uses.Reads), r.variable())
+		ends := leaves([]ast.Stmt{s.node})
+		if ends || len(quoted) < most && (i == 0 || names || entered) {
+			quoted = append(quoted, s.quoted())
+		}
+		if ends {
+			break
+		}
+		entered = names && s.Outcome != "" && s.Outcome != "false"
+	}
+	return quoted
+}
+
+func (s Executed) quoted() string {
+	if s.Outcome == "" {
+		return "`" + s.Text() + "`"
+	}
+	return "`" + s.Text() + "` (" + s.Outcome + ")"
+}
