@@ -102,6 +102,8 @@ func (c *targetCall) httpMessage() string {
 	switch {
 	case c.Kind == site.Request:
 		return "its " + c.Request
+	case c.Kind == site.Answer && c.isPartial():
+		return "a part of its response to " + c.Request
 	case c.Kind == site.Answer:
 		return "its response to " + c.Request
 	case bytes.HasPrefix(c.Head[:], []byte("HTTP/")):
@@ -110,6 +112,13 @@ func (c *targetCall) httpMessage() string {
 		return c.Request
 	}
 	return "more data for " + c.Request
+}
+
+// isPartial reports whether a write is only a part of a response: it has no status line, or it fills the buffer of Go's
+// HTTP server.
+func (c *targetCall) isPartial() bool {
+	const buffer = 4096
+	return c.Size == buffer || c.Size > 0 && !bytes.HasPrefix(c.Head[:], []byte("HTTP/"))
 }
 
 // attachCall lets the reader of a recorded run put the decoded message into the fault's sentence.

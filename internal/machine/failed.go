@@ -2,6 +2,7 @@ package machine
 
 import (
 	"io"
+	"net"
 	"os"
 	"slices"
 	"syscall"
@@ -12,7 +13,7 @@ var troubles = []error{
 	os.ErrDeadlineExceeded, syscall.ETIMEDOUT, syscall.ECONNRESET, syscall.ECONNREFUSED, syscall.ECONNABORTED, syscall.EPIPE,
 	syscall.EHOSTUNREACH, syscall.ENETUNREACH, syscall.EADDRINUSE, syscall.EADDRNOTAVAIL,
 	syscall.EIO, syscall.ENOSPC, syscall.EDQUOT, syscall.EROFS, syscall.EMFILE, syscall.ENFILE,
-	io.EOF, // of a connection
+	io.EOF, net.ErrClosed, // the two ways in which a connection ends
 }
 
 // NoteError tells Failed of the result of a call, if that is trouble.

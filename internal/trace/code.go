@@ -106,6 +106,8 @@ type Stop struct {
 	Frame
 	// Runs quotes the call, and what the function does with the error.
 	Runs string `json:"runs"`
+	// Catches says that it has a branch for any error, and takes that.
+	Catches bool `json:"catches,omitempty"`
 }
 
 // IgnoredAt returns the place at which the error is thrown away, or "".

@@ -51,11 +51,7 @@ func Of(run *trace.Run) *History {
 	}
 	if run.Code != nil {
 		for _, c := range run.Code.Errors {
-			before := max(c.Next, 1) - 1 // it has no event of its own
-			r.Actions = append(r.Actions, &Action{
-				Kind: Error, Event: before, Last: before, At: c.At, From: c.Node, Goroutine: c.Goroutine,
-				Verb: c.Call, Result: c.Error, Place: c.Place, Destination: c.Destination, Change: Change{File: c.File},
-			})
+			r.Actions = append(r.Actions, OfFailedCall(c))
 		}
 	}
 	slices.SortStableFunc(r.Actions, func(a, b *Action) int { return cmp.Or(cmp.Compare(a.Event, b.Event), cmp.Compare(a.At, b.At)) })
@@ -64,6 +60,15 @@ func Of(run *trace.Run) *History {
 		a.Nodes = slices.DeleteFunc(a.Nodes, func(word string) bool { return r.Up[word] == nil })
 	}
 	return r.History
+}
+
+// OfFailedCall returns the action of a call on a socket or a file.
+func OfFailedCall(c trace.FailedCall) *Action {
+	before := max(c.Next, 1) - 1 // it has no event of its own
+	return &Action{
+		Kind: Error, Event: before, Last: before, At: c.At, From: c.Node, Goroutine: c.Goroutine,
+		Verb: c.Call, Result: c.Error, Place: c.Place, Destination: c.Destination, Change: Change{File: c.File},
+	}
 }
 
 // attached is the attachments of one event.

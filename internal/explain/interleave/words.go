@@ -93,7 +93,7 @@ func (c *choice) result(s *step) string {
 		return ""
 	case s.Op == trace.OpBlock && strings.HasPrefix(s.Text, "select") && s.Outcome != "":
 		return "waits, and later takes " + s.Outcome
-	case s.Op == trace.OpBlock:
+	case s.Op == trace.OpBlock, s.Finds == trace.FindsWait && s.Outcome == "":
 		return "waits"
 	case finds(trace.FindsClosed, trace.OpSend, trace.OpClose):
 		return "panics, because the channel is closed"

@@ -270,7 +270,7 @@ func quoted(b *trace.Branch) string {
 	case b.Entry:
 		return "enters " + source.FuncName(b.Func)
 	case b.Text == "":
-		return "takes " + lead + ", which does nothing"
+		return "takes " + lead + ", which has no body"
 	case b.Past:
 		return "gets past " + lead + " to " + text
 	}

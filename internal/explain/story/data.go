@@ -33,7 +33,7 @@ func (t *teller) tellData(s *Story, workers []stuckWorker) (events []Event) {
 			events = append(events, t.tellWrite(write))
 		}
 		if lacking := lackingWrite(d); lacking != nil && s.Followed == nil {
-			events = append(events, t.inTwin(lacking.Action))
+			events = append(events, t.tellLacking(lacking))
 		}
 	}
 	for _, w := range workers {
@@ -84,6 +84,18 @@ func (t *teller) tellWrite(write *flow.Item) Event {
 		e.Note = "this takes effect, but " + write.From + " never learns of that"
 	}
 	return e
+}
+
+// tellLacking tells of a write of the twin. This run may have sent it too, to no effect.
+func (t *teller) tellLacking(write *flow.Item) Event {
+	for _, a := range t.All(action.Message) {
+		if a.At == write.At && a.From == write.From && a.Text == write.Text {
+			e := t.eventOf(a)
+			e.Note = "this takes effect only in the run that passes"
+			return e
+		}
+	}
+	return t.inTwin(write.Action)
 }
 
 // queryBefore returns the last query of the same table in the transaction of a write, or nil.

@@ -3,7 +3,6 @@ package story
 // This file puts the way of an error into one line: the call, its error, and the place that handles or drops it.
 
 import (
-	"io"
 	"slices"
 	"strings"
 
@@ -95,6 +94,8 @@ func (e *Event) tellDestination(d trace.Destination) string {
 		return ", and " + s.Place + " never checks " + code(s.Check) + " after " + code(s.Text)
 	case s != nil:
 		return ", and " + s.Place + " ignores the error of " + code(s.Text)
+	case d.Stop != nil && d.Stop.Catches && inTest(d.Stop.Place):
+		return ", and " + d.Stop.Place + " handles the error"
 	case d.Stop != nil:
 		e.Note = "from " + d.Stop.Place + " on, it runs " + d.Stop.Runs
 		name := source.FuncName(d.Stop.Func)
@@ -128,6 +129,24 @@ func (t *teller) ignoredCall(told []Event) []Event {
 	return nil
 }
 
+// quietEnd is for a run in which no branch sees an error. It returns the last read that has found its connection
+// closed where the twin never does, since the program may have taken that for the end of its data.
+func (t *teller) quietEnd() []Event {
+	if t.twin == nil || t.Run.Code == nil || len(t.errors) > 0 {
+		return nil
+	}
+	for _, c := range slices.Backward(t.Run.Code.EOFs) {
+		isAlike := func(o trace.FailedCall) bool { return o.Place == c.Place && o.Error == c.Error }
+		inTime := t.fork <= c.At && c.At <= t.last
+		if c.Stop != nil && inTime && !t.isBystander(c.Node) && !slices.ContainsFunc(t.twinCode().EOFs, isAlike) {
+			e := t.eventOf(action.OfFailedCall(c))
+			e.Counts = &[2]int{1, 0}
+			return []Event{e}
+		}
+	}
+	return nil
+}
+
 // reasonOf returns the call of the system or the request that has just failed when a branch finds an error, and why.
 // The end of a connection is only a reason.
 func (t *teller) reasonOf(b *trace.Branch) (failed *action.Action, reason string) {
@@ -143,7 +162,7 @@ func (t *teller) reasonOf(b *trace.Branch) (failed *action.Action, reason string
 		case a.Goroutine != b.Goroutine, failed != nil && failed.At == a.At: // the cleanup may fail too
 		case a.Kind == action.Error && b.At-a.At < together:
 			failed, reason = a, a.Result
-		case reason == io.EOF.Error() && a.Kind != action.Error: // the read has come after the last response
+		case failed == nil && reason != "" && a.Kind != action.Error: // the read has come after the last response
 		case isRefused(a) && a.Reply.Arrived() && (b.At-a.Reply.ArrivedAt).Abs() < together:
 			failed, reason = a, textOf(a.Reply)
 		}

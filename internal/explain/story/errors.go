@@ -144,7 +144,12 @@ func (t *teller) foldErrors(branches []*trace.Branch) []*trace.Branch {
 			hidden[b] = true
 		}
 	}
-	for _, p := range t.errors {
+	for i, p := range t.errors {
+		// Only the first and the last time of a frequent branch are known, so a later time may lack its handler.
+		repeats := func(o *errorPath) bool { return o.handler != nil && o.last.Place == p.last.Place }
+		if p.handler == nil && p.last.Stop != nil && p.last.Stop.Catches && slices.ContainsFunc(t.errors[:i], repeats) {
+			continue
+		}
 		delete(hidden, p.end())
 		for _, b := range p.kept {
 			delete(hidden, b)

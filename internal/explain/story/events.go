@@ -65,6 +65,9 @@ const widestLog = 130
 // slow is how long an answer may take before that is told.
 const slow = 500 * time.Millisecond
 
+// noSuchPort is the reason for which the network drops a packet that no socket wants.
+const noSuchPort = "no such port"
+
 const noAnswer, done = "no response", "done"
 
 func (e *Event) tellMessage(a *action.Action, end time.Duration) {
@@ -84,6 +87,9 @@ func (e *Event) tellMessage(a *action.Action, end time.Duration) {
 		}
 	case r == nil && !a.Arrived() && a.Dropped != "":
 		e.Result, e.Wrong = "lost: "+a.Dropped, true
+		if a.Dropped == noSuchPort && strings.HasPrefix(a.Conn, "tcp ") {
+			e.Result = "lost: " + a.To + " no longer has that connection"
+		}
 	case a.ExpectsAnswer() && (a.HungUp || end-a.At > slow):
 		e.Result, e.Wrong = noAnswer, true
 	}

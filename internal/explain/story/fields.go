@@ -4,7 +4,6 @@ package story
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/terrella-go/terrella/internal/explain/action"
 	"github.com/terrella-go/terrella/internal/trace"
@@ -46,7 +45,8 @@ func (t *teller) lastAssignment(reader *trace.Branch) (last *trace.Branch, assig
 			return end.From == b.Node && (end.Event < b.Next) != (end.Event < reader.Next)
 		}
 		switch {
-		case n < 0 || b.Node != reader.Node || packageOf(b) != packageOf(reader) || slices.ContainsFunc(ends, between):
+		case n < 0 || b.Node != reader.Node || b.Package() != reader.Package():
+		case slices.ContainsFunc(ends, between):
 		case !past:
 			last, assignment = b, c.Sets[b.Place][n]
 			frequent[b.Place] = b.Times > trace.RareTimes
@@ -55,9 +55,4 @@ func (t *teller) lastAssignment(reader *trace.Branch) (last *trace.Branch, assig
 		}
 	}
 	return last, assignment
-}
-
-func packageOf(b *trace.Branch) string {
-	name, _, _ := strings.Cut(b.Func, ".")
-	return name
 }

@@ -29,8 +29,8 @@ func (t *teller) stuckWorkers(trail *follow.Trail) []stuckWorker {
 	if t.Run.Code == nil {
 		return nil
 	}
-	certain, other := t.waiting()
-	all := slices.Concat(certain, t.ended(), t.repeating(), other)
+	likely, other := t.waiting()
+	all := slices.Concat(likely, t.ended(), t.repeating(), other)
 	if all == nil {
 		all = t.pollingInVain(trail)
 	}
@@ -43,7 +43,7 @@ func subject(function, node string) string {
 }
 
 // waiting returns the waits that never end. Those on the node that has failed come first, and then those in a request.
-func (t *teller) waiting() (certain, other []stuckWorker) {
+func (t *teller) waiting() (likely, other []stuckWorker) {
 	c := t.Run.Code
 	since := c.End - hang.Long
 	if t.Run.Problem.Wrong == trace.Deadlock { // nothing would ever have ended these waits
@@ -58,13 +58,13 @@ func (t *teller) waiting() (certain, other []stuckWorker) {
 	for _, x := range all {
 		switch w := t.tellWait(x, shown); {
 		case w.events == nil:
-		case x.Certain:
-			certain = append(certain, w)
+		case x.Certain, x.Chain[0].State == "chan send": // a sender is never merely idle
+			likely = append(likely, w)
 		default:
 			other = append(other, w)
 		}
 	}
-	return certain, other
+	return likely, other
 }
 
 // preferring moves the items that are wanted to the front.
@@ -250,7 +250,7 @@ func (t *teller) repeating() []stuckWorker {
 			logging = []stuckWorker{w}
 		}
 	}
-	for _, way := range t.errors {
+	for _, way := range slices.Backward(t.errors) { // an earlier error may only have set off the one that repeats
 		first, times := way.origin, way.timesIn(t.Run.Code)
 		repeats := t.goesOn(first, times) && t.goesOn(way.end(), times)
 		if repeats && !t.onlyChecks(first.Node) && action.Service(first.Node) != workload {

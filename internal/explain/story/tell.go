@@ -136,7 +136,7 @@ func (t *teller) compared(s *Story, workers []stuckWorker) []Event {
 	for _, a := range requests {
 		read = append(read, t.eventOf(a))
 	}
-	return slices.Concat(lost, t.reordered(read), t.overtaken(), t.differences(), read)
+	return slices.Concat(lost, t.reordered(read), t.overtaken(), t.differences(), t.quietEnd(), read)
 }
 
 // tellCode adds what the goroutines did.

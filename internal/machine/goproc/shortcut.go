@@ -4,6 +4,7 @@ package goproc
 
 import (
 	"io"
+	"net"
 	"os"
 	"syscall"
 
@@ -61,8 +62,8 @@ func (s *shortcut) Read(b []byte) (n, ended int, err error) {
 		s.moved(n, err, true)
 		s.socket.Received(b[:n])
 		s.onSocket("read", why, err)
-		if n == 0 && why == hooks.IsReady && err == nil {
-			s.p.Machine.NoteError("read", "", io.EOF)
+		if n == 0 && err == nil {
+			s.onEnd(why)
 		}
 		return n, results[why], err
 	default:
@@ -160,5 +161,14 @@ func (s *shortcut) onSocket(call string, why hooks.Woken, err error) {
 	}
 	if err != nil {
 		s.p.Machine.NoteError(call, "", err)
+	}
+}
+
+// onEnd tells the machine if a read has ended because either side has closed the connection.
+func (s *shortcut) onEnd(why hooks.Woken) {
+	if why == hooks.IsReady {
+		s.p.Machine.NoteError("read", "", io.EOF)
+	} else if why == hooks.IsClosed {
+		s.p.Machine.NoteError("read", "", net.ErrClosed)
 	}
 }

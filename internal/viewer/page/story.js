@@ -72,7 +72,8 @@ export function storyHead(s, copy) {
       el("span", {}, line.mended ? `the test would pass ${line.mended}` : `${line.stuck ? "never ends " : ""}in ${line.fail[0]} of ${line.fail[1]} runs that fail, and ${line.pass[0]} of ${line.pass[1]} that pass`)));
   }
   for (const sentence of [s.contradiction, s.stuck, ...(s.data ?? []), ...(s.databases ?? []), s.twin]) if (sentence) head.append(el("p", { class: "culprit" }, sentence));
-  const facts = [s.test, s.seed && "seed " + s.seed, s.count && formatCount(s.count) + " events", s.span && shown(s.span, 3)].filter(Boolean).join(" · ");
+  const events = s.count && formatCount(s.count) + (s.count === 1 ? " event" : " events");
+  const facts = [s.test, s.seed && "seed " + s.seed, events, s.span && shown(s.span, 3)].filter(Boolean).join(" · ");
   const side = el("div", { class: "meta" });
   if (s.again) side.append(el("button", { type: "button", class: "noprint", title: s.again, onclick: () => copy(s.again ?? "") }, "Copy the command that repeats it"));
   side.append(el("div", {}, facts));

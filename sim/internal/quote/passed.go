@@ -6,6 +6,7 @@ import (
 	"go/ast"
 	"go/token"
 	"slices"
+	"strings"
 )
 
 // A Reaction is those statements. The first one has the call.
@@ -54,12 +55,17 @@ func (s *Statement) afterJump() *Statement {
 	return nil
 }
 
-// FindsNoError reports whether the function checks for an error, and there is none. It has then been lost further down,
-// perhaps to a retry in the standard library.
-func (r Reaction) FindsNoError() bool {
-	return slices.ContainsFunc(r[:min(len(r), 2)], func(s Executed) bool {
+// FindsNoError reports whether the function checks for an error at once, and there is none. The error has then been
+// lost further down, perhaps to a retry in the standard library.
+func (r Reaction) FindsNoError() bool { return r[:min(len(r), 2)].checks("false") }
+
+// Catches reports whether the function checks for an error, and finds it.
+func (r Reaction) Catches() bool { return r.checks("true") }
+
+func (r Reaction) checks(outcome string) bool {
+	return slices.ContainsFunc(r, func(s Executed) bool {
 		n, ok := s.node.(*ast.IfStmt)
-		return ok && s.Outcome == "false" && s.file.source(n.Cond) == r.variable()+" != nil"
+		return ok && s.Outcome == outcome && s.file.source(n.Cond) == r.variable()+" != nil"
 	})
 }
 
@@ -72,6 +78,8 @@ func (r Reaction) MayReturnError() bool {
 	function, _ := enclosing([]ast.Node{last.function})
 	s, ok := last.node.(*ast.ReturnStmt)
 	switch {
+	case r.overwrites():
+		return false
 	case !ok || s.Results == nil:
 		return function.Results.NumFields() > 0
 	case hasResult(function, "error"):
@@ -80,12 +88,29 @@ func (r Reaction) MayReturnError() bool {
 	return len(r) == 1 || mentions(s, r.variable())
 }
 
+// overwrites reports whether the variable of the error gets the result of another call, which has nothing to do with
+// that error.
+func (r Reaction) overwrites() bool {
+	name := r.variable()
+	return name != "" && slices.ContainsFunc(r[1:], func(s Executed) bool {
+		a, ok := s.node.(*ast.AssignStmt)
+		if !ok || a.Tok != token.ASSIGN || (Reaction{s}).variable() != name || mentions(a.Rhs[0], name) {
+			return false
+		}
+		call, ok := a.Rhs[0].(*ast.CallExpr)
+		return ok && !strings.Contains(strings.ToLower(s.file.source(call.Fun)), "err") // as in fmt.Errorf
+	})
+}
+
 // Summary quotes a few of the statements: the call, those that name its error, the first in the branch of such a
 // statement, and the jump or return that ends the matter.
 func (r Reaction) Summary() (quoted []string) {
 	const most = 4
 	entered := false
 	for i, s := range r {
+		if i > 0 && s.Statement == r[0].Statement { // a loop has come round
+			break
+		}
 		uses := s.Uses()
 		names := slices.Contains(slices.Concat(uses.Locals, uses.Reads), r.variable())
 		ends := leaves([]ast.Stmt{s.node})

@@ -4,6 +4,7 @@ package record
 
 import (
 	"io"
+	"net"
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/kernel"
@@ -38,7 +39,7 @@ func (r *Recorder) noteFailedCall(call, file string, err error) {
 	if caller == nil || r.nodes.Supplies(m.Group) {
 		return
 	}
-	c := failedCall{eof: err == io.EOF, FailedCall: trace.FailedCall{
+	c := failedCall{eof: err == io.EOF || err == net.ErrClosed, FailedCall: trace.FailedCall{
 		Call: call, File: file, Error: err.Error(), Place: place.Name(caller),
 		Goroutine: m.Goroutine, At: r.now(), Next: r.log.Len(),
 	}}
@@ -59,11 +60,10 @@ func (r *Recorder) addFailedCalls(code *trace.Code, u *unwinder) {
 		for _, f := range c.stack {
 			stack = append(stack, f.Frame)
 		}
-		c.Ignored = r.dropOf(stack, u.mask)
+		c.Ignored, c.Stop = r.dropOf(stack, u.mask), u.afterCall(&c)
 		if c.eof && c.Ignored == nil {
 			code.EOFs = append(code.EOFs, c.FailedCall)
 		} else {
-			c.Stop = u.afterCall(&c)
 			code.Errors = append(code.Errors, c.FailedCall)
 		}
 	}

@@ -17,7 +17,7 @@ import (
 
 const (
 	// longestUnwinding is for how many notes an error is followed.
-	longestUnwinding = 2000
+	longestUnwinding = 100_000
 	// longestCleanup is how many statements a function may run before it returns an error.
 	longestCleanup = 25
 )
@@ -125,5 +125,6 @@ func (c *caller) advance(to *stack) (ended bool) {
 }
 
 func (u *unwinder) stopIn(c *caller) *trace.Stop {
-	return &trace.Stop{Frame: place.Frame(c.origin.frames[c.depth]), Runs: u.mask(strings.Join(c.ran.Summary(), ", "))}
+	runs := u.mask(strings.Join(c.ran.Summary(), ", "))
+	return &trace.Stop{Frame: place.Frame(c.origin.frames[c.depth]), Runs: runs, Catches: c.ran.Catches()}
 }
