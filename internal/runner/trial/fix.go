@@ -224,6 +224,9 @@ const fewRuns = 100
 // worth compares runs that all pass with those of the time when the failure was found.
 func (t *Trial) worth(v *worker.Verified) string {
 	switch f := t.file; {
+	case v.Conclusive && f.Plan.Preemptions != nil:
+		return t.evidence() + "\nSo this is not chance: the fix holds.\n" +
+			"Make sure that it does not rest on a sleep, since one of more than 100 ms would only hide this race."
 	case v.Conclusive:
 		return t.evidence() + "\nSo this is not chance: the fix holds."
 	case f.otherBuild() != "":

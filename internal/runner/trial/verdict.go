@@ -157,7 +157,7 @@ func (t *Trial) Passing() string {
 	case len(t.Base.Redrawn) > 0:
 		why = "it does not fit the program any more, which has drawn others in place of these values:" + list(t.Base.Redrawn)
 	case f.sameSchedule(t.Base) && t.otherInstallation() == "":
-		why = "the run is the one that failed, step by step, so the property has changed" + others
+		why = "its goroutines run in the very order that had failed" + others
 	case t.runs() > 0:
 		why += others + ". " + t.evidence()
 	}

@@ -77,6 +77,8 @@ func (v *Varier) All(free bool) []Variation {
 	seeds := Variation{plan.Seeds, "with new faults and requests", 64, true, v.seed}
 	if v.holds() { // what a partial fix leaves of a race often shows in less than 1 % of the worlds
 		seeds.Least = 2048
+	} else if v.Preemptions() != nil {
+		seeds.Least = 512
 	}
 	return append(list, seeds)
 }
@@ -231,7 +233,9 @@ func (v *Varier) seed(number uint64) plan.Case {
 		return plan.Case{Seed: v.Seed, Scenario: v.Scenario}
 	}
 	seed := v.stream("seeds", number).Uint64()
-	if v.holds() { // its failure may be far rarer in other worlds, which would then pass for a fix
+	// Its failure may be far rarer in other worlds, which would then pass for a fix. The same is true of any race once
+	// an edit has moved its goroutines apart in time.
+	if v.holds() || v.Preemptions() != nil && number%2 == 0 {
 		seed = prng.Holding(seed)
 	}
 	return plan.Case{Seed: seed, Scenario: v.Scenario}
