@@ -108,6 +108,8 @@ type Stop struct {
 	Runs string `json:"runs"`
 	// Catches says that it has a branch for any error, and takes that.
 	Catches bool `json:"catches,omitempty"`
+	// HandsOn says that it sends the error, or stores it.
+	HandsOn bool `json:"hands_on,omitempty"`
 }
 
 // IgnoredAt returns the place at which the error is thrown away, or "".

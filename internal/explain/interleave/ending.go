@@ -117,8 +117,7 @@ func (c *choice) laterChange(decision, wait *step) (last *step) {
 func (c *choice) lastDecision(s *step) *step {
 	decisions := slices.DeleteFunc(c.before(s, longestHelper), func(o *step) bool {
 		onState := o.decides() && !o.isLocking() && slices.ContainsFunc(o.Reads, isState)
-		isUnderWay := func(f trace.Frame) bool { return f.Package() == o.Package() }
-		inFinishedHelper := s.Op != trace.OpExit && !slices.ContainsFunc(s.stack(), isUnderWay)
+		inFinishedHelper := s.Op != trace.OpExit && !s.isWithin(o.Package())
 		return !onState || inFinishedHelper || o.Place == s.Place || inTest(o.Frame) != inTest(s.Frame)
 	})
 	if entered := find(decisions, func(o *step) bool { return o.Outcome == "true" }); entered != nil {

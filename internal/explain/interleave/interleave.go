@@ -69,6 +69,8 @@ type Ending struct {
 	// InOneProcess says that no fault and no message can explain the failure. The table then shows who has written
 	// what the failing goroutine has read last, if it has nothing better.
 	InOneProcess bool
+	// NeedsFault says that the run passes without one of its faults. A preemption may then only provide the timing.
+	NeedsFault bool
 }
 
 // Of returns the table of a run, or nil if it would have no rows. The twin is the same run
@@ -101,5 +103,5 @@ func Of(run, twin *trace.Journal, end Ending) *Table {
 	if len(c.notes) == 0 {
 		return nil
 	}
-	return &Table{Summary: c.summary(r), Rows: c.rows(), Race: r != nil}
+	return &Table{Summary: c.summary(r, end), Rows: c.rows(), Race: r != nil}
 }

@@ -88,6 +88,11 @@ func (s *step) depth() int { return len(s.Callers) }
 // stack returns the calls of a step, the innermost first.
 func (s *step) stack() []trace.Frame { return append([]trace.Frame{s.Frame}, s.Callers...) }
 
+// isWithin reports whether one of those calls is in a package.
+func (s *step) isWithin(name string) bool {
+	return slices.ContainsFunc(s.stack(), func(f trace.Frame) bool { return f.Package() == name })
+}
+
 func inTest(f trace.Frame) bool { return strings.Contains(f.Place, "_test.go:") }
 
 // isDirect reports whether the program makes an operation itself, or through packages that exist for that. What

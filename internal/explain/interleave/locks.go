@@ -51,3 +51,6 @@ func (s *step) inOtherStruct(other *step) bool {
 	name := func(lock *step) string { return lock.Text[:max(0, strings.LastIndexByte(lock.Text, '.'))] }
 	return a != nil && b != nil && a.Object != b.Object && name(a) == name(b)
 }
+
+// holdsOwnLock reports whether a step is guarded by a lock that its own package has taken.
+func (s *step) holdsOwnLock() bool { return s.guard != nil && s.guard.Package() == s.Package() }

@@ -149,6 +149,11 @@ func (c *choice) addConflicts(r *race) {
 	if slices.ContainsFunc(first(own, longestHelper), others.conflictsUnderLock) {
 		own = slices.DeleteFunc(own, func(s *step) bool { return s.guard == nil && s.Object == 0 && !c.has(s) })
 	}
+	if r.stop != nil { // nor do the fields of a helper's package count, such as those of a hash
+		own = slices.DeleteFunc(own, func(s *step) bool {
+			return s.Object == 0 && !s.Own && !r.stop.isWithin(s.Package()) && !s.holdsOwnLock()
+		})
+	}
 	type side struct {
 		variable
 		after bool

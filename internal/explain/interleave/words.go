@@ -136,7 +136,7 @@ func (c *choice) describeDelay(r *race) string {
 	return "is preempted here" + length
 }
 
-func (c *choice) summary(r *race) string {
+func (c *choice) summary(r *race, end Ending) string {
 	if r == nil {
 		return "These are the last steps that goroutines have taken on the state which the failure involves:"
 	}
@@ -148,8 +148,11 @@ func (c *choice) summary(r *race) string {
 	case r.stop.Op == trace.OpBlock:
 		how = "runs as soon as it is woken"
 	}
-	return fmt.Sprintf("This is a race. The same run passes if goroutine %d (%s) %s.",
-		r.focus.Goroutine, at.task(), how)
+	verdict := "This is a race."
+	if end.NeedsFault {
+		verdict = "The order of goroutines matters too."
+	}
+	return fmt.Sprintf("%s The same run passes if goroutine %d (%s) %s.", verdict, r.focus.Goroutine, at.task(), how)
 }
 
 // Text returns the table with one step in each line. The steps of each goroutine have an indentation of their own.

@@ -38,6 +38,8 @@ func (t *teller) tellError(p *errorPath) Event {
 		e.Text += ", and is handled by " + handling(b)
 	case p.handler != nil:
 		e.Text += ", and " + p.handler.Place + " handles the error by " + handling(p.handler)
+	case t.failsTheCheck(p):
+		e.Text += ", and the error is passed up to " + p.last.Stop.Place
 	case p.last.Ignored != nil, p.last.Stop != nil && !slices.Contains(p.kept, p.last):
 		e.Text += e.tellDestination(p.last.Destination)
 	case slices.Contains(p.kept, p.last):
@@ -54,6 +56,12 @@ func (t *teller) tellError(p *errorPath) Event {
 		e.Caller = ""
 	}
 	return e
+}
+
+// failsTheCheck reports whether an error reaches the test, which then fails at once.
+func (t *teller) failsTheCheck(p *errorPath) bool {
+	atOnce := p.last.Goroutine == t.failed.Goroutine && t.failed.At-p.last.At < together
+	return atOnce && p.last.Ignored == nil && p.last.Stop != nil && inTest(p.last.Stop.Place)
 }
 
 // handling quotes what a handler does, with its condition if that is more than a check for an error.
@@ -101,6 +109,9 @@ func (e *Event) tellDestination(d trace.Destination) string {
 		name := source.FuncName(d.Stop.Func)
 		if d.Stop.IsClosure() {
 			name = "a closure in " + name
+		}
+		if d.Stop.HandsOn {
+			return ", and " + name + " hands the error on"
 		}
 		return ", and " + name + " does not return the error"
 	}

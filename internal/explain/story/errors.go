@@ -23,6 +23,14 @@ type errorPath struct {
 
 func (p *errorPath) end() *trace.Branch { return cmp.Or(p.handler, p.last) }
 
+// isCertain reports whether some check has found the error. A branch that only returns a variable or the result of a
+// call may have returned nil.
+func (p *errorPath) isCertain() bool {
+	return slices.ContainsFunc(p.folded, func(b *trace.Branch) bool {
+		return b.Catches || b.Stop != nil && b.Stop.Catches
+	})
+}
+
 // timesIn returns how often a run can have gone the whole way. Other errors may share its origin or its end.
 func (p *errorPath) timesIn(c *trace.Code) int {
 	return min(timesOf(c, p.origin.Place), timesOf(c, p.end().Place))
@@ -58,8 +66,7 @@ func (t *teller) errorPaths() (all []*errorPath) {
 func (p *errorPath) leadsTo(next *errorPath) bool {
 	end := p.end()
 	atOnce := end.Node == next.origin.Node && next.origin.At-end.At < together/10
-	isError := slices.ContainsFunc(next.folded, func(b *trace.Branch) bool { return b.Catches }) // else it may be nil
-	return atOnce && !end.Own && (end.Goroutine == next.origin.Goroutine || isError && !next.origin.Own)
+	return atOnce && !end.Own && (end.Goroutine == next.origin.Goroutine || next.isCertain() && !next.origin.Own)
 }
 
 func (p *errorPath) join(next *errorPath) {

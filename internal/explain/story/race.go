@@ -47,6 +47,7 @@ const leak = "goroutine leak"
 
 func (t *teller) ending(workers []stuckWorker) interleave.Ending {
 	end := interleave.Ending{Failing: t.failed.Goroutine, InOneProcess: !t.hasFaults() && t.All(action.Message) == nil}
+	end.NeedsFault = t.neededFault() >= 0 && t.hasFaults()
 	for _, w := range workers {
 		end.Waiting = append(end.Waiting, w.goroutines...)
 	}

@@ -90,7 +90,7 @@ func (t *teller) mayBeIdle(g *trace.Goroutine) bool {
 		return true
 	case g.Node == "": // only a call from the test into the program counts, since the test waits for its own goroutines
 		return inTest(g.Frames[0].Place) || !inTest(g.Frames[len(g.Frames)-1].Place)
-	case t.twin == nil || g.Since < t.fork:
+	case t.twin == nil || g.Since < t.fork-slow: // it may have handed on the very work that the fault has hit
 		return true
 	case g.Own().Place != "", g.State == "chan send":
 		return false
@@ -252,7 +252,7 @@ func (t *teller) repeating() []stuckWorker {
 	}
 	for _, way := range slices.Backward(t.errors) { // an earlier error may only have set off the one that repeats
 		first, times := way.origin, way.timesIn(t.Run.Code)
-		repeats := t.goesOn(first, times) && t.goesOn(way.end(), times)
+		repeats := way.isCertain() && t.goesOn(first, times) && t.goesOn(way.end(), times)
 		if repeats && !t.onlyChecks(first.Node) && action.Service(first.Node) != workload {
 			sentence := fmt.Sprintf("%s keeps running into the same error, %d times from %s until the test fails.",
 				subject(way.end().Func, first.Node), times, t.clock(first.At))

@@ -32,7 +32,7 @@ func (s *Story) Timeline() string {
 	switch {
 	case len(s.Events)+len(s.Code) <= 1:
 		return steps
-	case s.Interleaving.Race:
+	case s.Interleaving.Race && s.Stuck == "":
 		return steps + "\n" + s.eventsText()
 	}
 	return s.eventsText() + "\n" + steps

@@ -38,13 +38,13 @@ type Call struct {
 
 // Call returns the statement at one position, which has called the function around another.
 func (all Files) Call(at, inCallee Position) Call {
-	callee, s := all.declaration(inCallee), all.Statement(at.Path, at.Line, 0, false)
+	callee, s := all.read(inCallee.Path).declaration(inCallee.Line), all.Statement(at.Path, at.Line, 0, false)
 	if s == nil || callee == nil {
 		return Call{}
 	}
 	c := Call{Text: s.Text()}
 	switch call := s.callOf(callee.Name.Name); {
-	case call == nil:
+	case call == nil, all.isFlushedLater(at, call):
 	case hasResult(callee.Type, "error"):
 		c.Treatment = s.treatment(call)
 	case hasResult(callee.Type, "bool") && all.read(inCallee.Path).hasErrMethod(callee):
@@ -55,23 +55,34 @@ func (all Files) Call(at, inCallee Position) Call {
 	return c
 }
 
+// isFlushedLater reports whether a call writes to a buffer that is flushed later, which then returns the error again.
+func (all Files) isFlushedLater(at Position, call *ast.CallExpr) bool {
+	writers := slices.Clone(call.Args[:min(len(call.Args), 1)]) // as in fmt.Fprintln
+	if method, ok := call.Fun.(*ast.SelectorExpr); ok && method.Sel.Name != "Flush" {
+		writers = append(writers, method.X)
+	}
+	return slices.ContainsFunc(writers, func(w ast.Expr) bool {
+		return all.HasLater(at, all.read(at.Path).source(w)+".Flush()")
+	})
+}
+
 // HasLater reports whether the function around a position has some code on a later line.
 func (all Files) HasLater(at Position, code string) bool {
-	f, function := all.read(at.Path), all.declaration(at)
+	f := all.read(at.Path)
+	function := f.declaration(at.Line)
 	if function == nil {
 		return false
 	}
 	return strings.Contains(f.text[f.lines.Offset(f.lines.LineStart(at.Line)):f.lines.Offset(function.End())], code)
 }
 
-// declaration returns the function around a position, or nil.
-func (all Files) declaration(at Position) *ast.FuncDecl {
-	f := all.read(at.Path)
+// declaration returns the function around a line, or nil.
+func (f *file) declaration(line int) *ast.FuncDecl {
 	if f.tree == nil {
 		return nil
 	}
 	for _, d := range f.tree.Decls {
-		if function, ok := d.(*ast.FuncDecl); ok && f.line(d.Pos()) <= at.Line && at.Line <= f.line(d.End()) {
+		if function, ok := d.(*ast.FuncDecl); ok && f.line(d.Pos()) <= line && line <= f.line(d.End()) {
 			return function
 		}
 	}

@@ -31,6 +31,7 @@ func TestCall(t *testing.T) {
 		{"err = c.flush()\n if done { return }\n err = nil", flush, Examined},
 		{"c.err = c.flush()", flush, Examined},
 		{"must(c.flush())", flush, Examined},
+		{"c.flush()\n return c.Flush()", flush, Examined},
 		{"c.other()", flush, Examined},
 		{"c.reset()", reset, Examined},
 		{"for r.Next() {\n}", rowsNext, Unasked},

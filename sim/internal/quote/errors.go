@@ -32,17 +32,40 @@ func passesOn(function *ast.FuncType, list []ast.Stmt, name string) bool {
 		return true
 	}
 	if mayLeave(list[:len(list)-1]) {
-		return false
+		return leaves(list) && onlyReturnsErrors(function, list)
 	}
 	return slices.ContainsFunc(list, func(s ast.Stmt) bool {
 		switch s := s.(type) {
 		case *ast.ReturnStmt:
 			return mentions(s, name) || s.Results == nil && function.Results != nil && mentions(function.Results, name)
+		case *ast.AssignStmt:
+			return isName(s.Lhs[0], errorResult(function)) && mentions(s.Rhs[0], name) && leaves(list)
 		case *ast.SendStmt:
 			return mentions(s.Value, name)
 		}
 		return false
 	})
+}
+
+// onlyReturnsErrors reports whether each way out of some statements returns an error.
+func onlyReturnsErrors(function *ast.FuncType, list []ast.Stmt) bool {
+	for n := range ast.Preorder(&ast.BlockStmt{List: list}) {
+		if s, ok := n.(ast.Stmt); ok && leaves([]ast.Stmt{s}) && !returnsError(function, []ast.Stmt{s}) {
+			return false
+		}
+	}
+	return true
+}
+
+// errorResult returns the name of a function's last result if that is an error, or else "".
+func errorResult(function *ast.FuncType) string {
+	if !hasResult(function, "error") {
+		return ""
+	}
+	if names := function.Results.List[len(function.Results.List)-1].Names; names != nil {
+		return names[len(names)-1].Name
+	}
+	return ""
 }
 
 func mentions(root ast.Node, name string) bool {
@@ -58,7 +81,10 @@ func mentions(root ast.Node, name string) bool {
 func (f *file) failedCall(name string, statements ...ast.Stmt) string {
 	for _, s := range statements {
 		a, ok := s.(*ast.AssignStmt)
-		if ok && holdsCall(a.Rhs[0]) && slices.ContainsFunc(a.Lhs, func(e ast.Expr) bool { return isName(e, name) }) {
+		if !ok || mentions(a.Rhs[0], "errors") { // errors.Unwrap returns an error without failing
+			continue
+		}
+		if holdsCall(a.Rhs[0]) && slices.ContainsFunc(a.Lhs, func(e ast.Expr) bool { return isName(e, name) }) {
 			return f.show(a.Rhs[0].Pos(), a.Rhs[0].End(), a.Rhs[0], longestInit)
 		}
 	}

@@ -57,7 +57,9 @@ func (s *Statement) afterJump() *Statement {
 
 // FindsNoError reports whether the function checks for an error at once, and there is none. The error has then been
 // lost further down, perhaps to a retry in the standard library.
-func (r Reaction) FindsNoError() bool { return r[:min(len(r), 2)].checks("false") }
+func (r Reaction) FindsNoError() bool {
+	return r[:min(len(r), 2)].checks("false") || len(r) > 1 && r[1].Outcome == "case nil"
+}
 
 // Catches reports whether the function checks for an error, and finds it.
 func (r Reaction) Catches() bool { return r.checks("true") }
@@ -78,14 +80,57 @@ func (r Reaction) MayReturnError() bool {
 	function, _ := enclosing([]ast.Node{last.function})
 	s, ok := last.node.(*ast.ReturnStmt)
 	switch {
-	case r.overwrites():
+	case r.overwrites(), r.callsAgain():
 		return false
+	case errorResult(function) != "" && defersClosure(last.function), last.setsOuterResult(r.variable()):
+		return true
 	case !ok || s.Results == nil:
 		return function.Results.NumFields() > 0
 	case hasResult(function, "error"):
 		return !isName(s.Results[len(s.Results)-1], "nil")
 	}
-	return len(r) == 1 || mentions(s, r.variable())
+	// The call may have stored the error in an argument, as in "_ = process(cmd); return cmd".
+	result, isVariable := s.Results[0].(*ast.Ident)
+	isArgument := isVariable && r.variable() == "" && mentions(r[0].node, result.Name)
+	return len(r) == 1 || mentions(s, r.variable()) || isArgument
+}
+
+// defersClosure reports whether a function defers one that could set its results.
+func defersClosure(function ast.Node) bool {
+	for n := range ast.Preorder(function) {
+		if d, ok := n.(*ast.DeferStmt); ok {
+			if _, ok := d.Call.Fun.(*ast.FuncLit); ok {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// setsOuterResult reports whether a statement is in a closure, and a variable is the result of the function around it.
+func (s *Statement) setsOuterResult(name string) bool {
+	outer := s.file.declaration(s.Line)
+	return outer != nil && outer != s.function && name != "" && errorResult(outer.Type) == name
+}
+
+// HandsOn reports whether the function sends the error or stores it, so that others may still see it.
+func (r Reaction) HandsOn() bool {
+	return slices.ContainsFunc(r, func(s Executed) bool {
+		has := func(e ast.Expr) bool { return s.Statement == r[0].Statement || mentions(e, r.variable()) }
+		switch n := s.node.(type) {
+		case *ast.SendStmt:
+			return has(n.Value)
+		case *ast.AssignStmt:
+			_, toVariable := n.Lhs[len(n.Lhs)-1].(*ast.Ident)
+			return has(n.Rhs[len(n.Rhs)-1]) && (!toVariable || mentions(n, "append"))
+		}
+		return false
+	})
+}
+
+// callsAgain reports whether a loop has come back to the call, so that any error which is returned is a later one.
+func (r Reaction) callsAgain() bool {
+	return slices.ContainsFunc(r[1:], func(s Executed) bool { return s.Statement == r[0].Statement })
 }
 
 // overwrites reports whether the variable of the error gets the result of another call, which has nothing to do with

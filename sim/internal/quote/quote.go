@@ -207,7 +207,8 @@ func returnsError(function *ast.FuncType, list []ast.Stmt) bool {
 		return false
 	}
 	r, ok := list[len(list)-1].(*ast.ReturnStmt)
-	return ok && len(r.Results) > 0 && !isName(r.Results[len(r.Results)-1], "nil") && !mayLeave(list[:len(list)-1])
+	listsAll := ok && len(r.Results) == function.Results.NumFields() // else it returns whatever a call does
+	return listsAll && !isName(r.Results[len(r.Results)-1], "nil") && !mayLeave(list[:len(list)-1])
 }
 
 func (f *file) line(p token.Pos) int { return f.lines.PositionFor(p, false).Line }

@@ -107,6 +107,9 @@ func callerAt(origin *stack, depth int) *caller {
 	if depth >= len(origin.frames) || origin.statements[depth] == nil {
 		return nil
 	}
+	if depth > 0 && strings.Contains(origin.frames[depth-1].Func, "-range") {
+		return nil // the body of a loop returns past its iterator
+	}
 	return &caller{origin: origin, depth: depth, at: origin.statements[depth]}
 }
 
@@ -126,5 +129,7 @@ func (c *caller) advance(to *stack) (ended bool) {
 
 func (u *unwinder) stopIn(c *caller) *trace.Stop {
 	runs := u.mask(strings.Join(c.ran.Summary(), ", "))
-	return &trace.Stop{Frame: place.Frame(c.origin.frames[c.depth]), Runs: runs, Catches: c.ran.Catches()}
+	return &trace.Stop{
+		Frame: place.Frame(c.origin.frames[c.depth]), Runs: runs, Catches: c.ran.Catches(), HandsOn: c.ran.HandsOn(),
+	}
 }
