@@ -38,6 +38,7 @@ func (t *teller) tellError(p *errorPath) Event {
 		e.Text += ", and is handled by " + handling(b)
 	case p.handler != nil:
 		e.Text += ", and " + p.handler.Place + " handles the error by " + handling(p.handler)
+	case inTest(b.Place) && !b.Catches && p.last.Ignored == nil: // a check of the test has made the error
 	case t.failsTheCheck(p):
 		e.Text += ", and the error is passed up to " + p.last.Stop.Place
 	case p.last.Ignored != nil, p.last.Stop != nil && !slices.Contains(p.kept, p.last):
