@@ -29,7 +29,19 @@ func (t *teller) tellError(p *errorPath) Event {
 	if b.Catches && !passesError(b) && p.end().Func != b.Func {
 		e.Text += ", which leads to " + code(b.Text)
 	}
-	switch {
+	t.tellEnd(&e, p)
+	if t.hasStuckWait && e.Note == "" {
+		e.Note = p.describeExits()
+	}
+	if e.Caller != "" && strings.Contains(e.Text, e.Caller) {
+		e.Caller = ""
+	}
+	return e
+}
+
+// tellEnd adds to the line of an error what becomes of it.
+func (t *teller) tellEnd(e *Event, p *errorPath) {
+	switch b := p.origin; {
 	case p.isOnlyNoted(e.failedCall):
 		e.Text += ", " + p.handler.Place + " runs " + handling(p.handler) + e.tellDestination(e.failedCall.Destination)
 	case p.handler == b && b.Call == "":
@@ -50,13 +62,6 @@ func (t *teller) tellError(p *errorPath) Event {
 	case b.Catches:
 		e.Text += ", which leads to " + code(b.Text)
 	}
-	if t.hasStuckWait && e.Note == "" {
-		e.Note = p.describeExits()
-	}
-	if e.Caller != "" && strings.Contains(e.Text, e.Caller) {
-		e.Caller = ""
-	}
-	return e
 }
 
 // failsTheCheck reports whether an error reaches the test, which then fails at once.

@@ -128,6 +128,9 @@ func FuzzBranch(f *testing.F) {
 			at := Position{"p.go", line}
 			b, call := files.Branch("p.go", line, "p.f"), files.Call(at, at)
 			files.HasLater(at, "err")
+			if r := (Reaction{}).Finished(files.Statement("p.go", line, 0, false)); !r.MayReturnError() {
+				call.Text += strings.Join(r.Summary(), "")
+			}
 			if strings.Contains(b.Lead+b.Text+call.Text, "\n") {
 				t.Errorf("line %d is quoted in several lines: %+v", line, b)
 			}

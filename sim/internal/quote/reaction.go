@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// A Reaction is those statements. The first one has the call.
+// A Reaction is the statements that a function runs after an error. The first one has the call that has failed.
 type Reaction []Executed
 
 // variable returns the one that has the error, or "".
@@ -116,13 +116,14 @@ func (s *Statement) setsOuterResult(name string) bool {
 // HandsOn reports whether the function sends the error or stores it, so that others may still see it.
 func (r Reaction) HandsOn() bool {
 	return slices.ContainsFunc(r, func(s Executed) bool {
-		has := func(e ast.Expr) bool { return s.Statement == r[0].Statement || mentions(e, r.variable()) }
+		isCall := s.Statement == r[0].Statement
 		switch n := s.node.(type) {
 		case *ast.SendStmt:
-			return has(n.Value)
+			return isCall || mentions(n.Value, r.variable())
 		case *ast.AssignStmt:
 			_, toVariable := n.Lhs[len(n.Lhs)-1].(*ast.Ident)
-			return has(n.Rhs[len(n.Rhs)-1]) && (!toVariable || mentions(n, "append"))
+			keeps := n.Tok == token.ASSIGN && mentions(n.Rhs[len(n.Rhs)-1], r.variable()) // as in errors.Join
+			return keeps || isCall && !toVariable
 		}
 		return false
 	})

@@ -19,6 +19,7 @@ func TestReactionToAnError(t *testing.T) {
 		{"error { for range 3 {", "err = put()\n continue\n }\n return nil", drops},
 		{"{", "results <- put()", handsOn},
 		{"{", "err := put()\n s.err = err", handsOn},
+		{"{", "err := put()\n firstErr = err", handsOn},
 		{"{", "all = append(all, put())", handsOn},
 	} {
 		files := Files{"p.go": parse("package p\nfunc f() " + c.head + "\n" + c.body + "\n}")}
