@@ -8,7 +8,6 @@ import (
 	"github.com/terrella-go/terrella/internal/explain/action"
 	"github.com/terrella-go/terrella/internal/explain/datadiff"
 	"github.com/terrella-go/terrella/internal/explain/flow"
-	"github.com/terrella-go/terrella/internal/trace"
 )
 
 // The room for rows and keys, and for the statements of each.
@@ -141,12 +140,4 @@ func (t *teller) isBystander(node string) bool {
 func (t *teller) isOfBystanders(d *difference) bool {
 	callsService := d.first.Speaks("http") || d.first.Speaks("grpc") || d.first.Request != nil
 	return t.isBystander(d.from) && (!callsService || t.isBystander(d.to))
-}
-
-// keepsAllCommits reports whether the commits of a server are known, and none of them is lost.
-func (t *teller) keepsAllCommits(node string) bool {
-	return slices.ContainsFunc(t.Run.Changes, func(log trace.ChangeLog) bool {
-		isLost := func(c trace.Commit) bool { return c.Lost }
-		return log.Node == node && log.Whole && log.Unread == "" && !slices.ContainsFunc(log.Commits, isLost)
-	})
 }

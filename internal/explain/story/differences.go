@@ -194,7 +194,6 @@ func (t *teller) differences() []Event {
 		case d.kind == action.Process && (t.isByFault(d.first) || d.first.Until == 0 && t.machine(d.first.From, false).Client):
 		case d.kind == action.Process && t.Replicated(d.first.From) != nil: // see handovers
 		case slices.Contains(ofFiles, d.kind) && t.IsStandby(d.first.From, t.last): // it has the primary's by now
-		case d.place == "" && slices.Contains(ofFiles, d.kind) && t.keepsAllCommits(d.first.From):
 		case d.kind == action.Error && slices.ContainsFunc(all, sameCall):
 		case d.isNew():
 			e := t.eventOf(d.own[0][0])
