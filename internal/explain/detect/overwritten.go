@@ -21,9 +21,38 @@ type cell struct {
 // An update is a write, with the read of the same cell that its sender made before. The read may be nil.
 type update struct{ read, write *flow.Item }
 
+// A collision is two updates of a cell that are based on the same data.
+type collision struct {
+	cell
+	first, second update
+}
+
 // lostUpdate finds two clients that read the same data from a cell and then both wrote it, one of them with the value.
 func lostUpdate(s *subject) *Finding {
-	cells := writtenCells(s.Items)
+	for _, c := range collisions(s.run.Items, writtenCells(s.Items)) {
+		if s.Has(c.first.write) || s.Has(c.second.write) {
+			return s.describeLostUpdate(c.cell, c.first, c.second)
+		}
+	}
+	return nil
+}
+
+// A StaleWrite is a read and a write of one client, and the write of another client that was lost between them.
+type StaleWrite struct{ Read, Lost, Write *flow.Item }
+
+// FirstStaleWrite returns the first lost update of the row or key that a request reads, or nil. The request may belong
+// to another run.
+func FirstStaleWrite(run *flow.Run, request *flow.Item) *StaleWrite {
+	read, _ := cellOf(request)
+	all := collisions(run.Items, map[cell]bool{read: true})
+	if all == nil {
+		return nil
+	}
+	return &StaleWrite{all[0].second.read, all[0].first.write, all[0].second.write}
+}
+
+// collisions returns the lost updates of some cells.
+func collisions(all []*flow.Item, cells map[cell]bool) (found []collision) {
 	if len(cells) == 0 {
 		return nil
 	}
@@ -33,7 +62,7 @@ func lostUpdate(s *subject) *Finding {
 		transaction int
 	}
 	reads, latest := make(map[reader]*flow.Item), make(map[cell]update)
-	for _, it := range s.run.Items {
+	for _, it := range all {
 		c, ok := cellOf(it)
 		completed := it.Response != nil && it.TookEffect()
 		if !ok || !cells[c] || !completed {
@@ -50,11 +79,15 @@ func lostUpdate(s *subject) *Finding {
 		}
 		delete(reads, who)
 		latest[c] = second
-		if (s.Has(first.write) || s.Has(it)) && collide(first, second) {
-			return s.describeLostUpdate(c, first, second)
+		if !collide(first, second) {
+			continue
 		}
+		if second.write.Response.Event < first.write.Response.Event { // The write that was sent first was delayed.
+			first, second = second, first
+		}
+		found = append(found, collision{c, first, second})
 	}
-	return nil
+	return found
 }
 
 var plainWord = regexp.MustCompile(`[A-Za-z_]{3,}`)
@@ -98,9 +131,6 @@ func (u update) writesWhatItRead() bool {
 }
 
 func (s *subject) describeLostUpdate(c cell, first, second update) *Finding {
-	if second.write.Response.Event < first.write.Response.Event { // The write that was sent first was delayed.
-		first, second = second, first
-	}
 	loser, winner := first.write.From, second.write.From
 	both := loser + " and " + winner
 	if loser == winner {

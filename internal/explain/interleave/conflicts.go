@@ -72,10 +72,6 @@ func (s *step) named(name string) variable {
 	return variable{node: s.Node, scope: s.Package(), name: name}
 }
 
-// takesFromPool reports whether a step gets an item of a sync.Pool. Which one that is rarely matters, unless another
-// goroutine still uses it.
-func (s *step) takesFromPool() bool { return s.Inside == "sync.(*Pool).Get" }
-
 func (s *step) changes() bool {
 	return slices.ContainsFunc(s.uses, func(u use) bool { return u.mode != reads })
 }
@@ -105,14 +101,6 @@ func (x index) conflicting(by *step, u use) (all []*step) {
 		}
 	}
 	return all
-}
-
-// conflictsUnderLock reports whether a step conflicts with one that holds the same lock.
-func (x index) conflictsUnderLock(s *step) bool {
-	sameLock := func(o *step) bool { return o.guard != nil && o.guard.Object == s.guard.Object }
-	return s.guard != nil && slices.ContainsFunc(s.uses, func(u use) bool {
-		return slices.ContainsFunc(x.conflicting(s, u), sameLock)
-	})
 }
 
 // distinct returns up to so many of some steps, no two of which do the same at the same line.

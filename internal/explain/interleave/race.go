@@ -145,11 +145,7 @@ func (c *choice) addConflicts(r *race) {
 	} else { // the run has failed before it went on
 		own = slices.Concat(own, first(r.before, longestHelper/2), first(r.instead, stepsBefore))
 	}
-	// A name alone often stands for private objects of one type. A lock around it shows that the state is shared.
-	if slices.ContainsFunc(first(own, longestHelper), others.conflictsUnderLock) {
-		own = slices.DeleteFunc(own, func(s *step) bool { return s.guard == nil && s.Object == 0 && !c.has(s) })
-	}
-	if r.stop != nil { // nor do the fields of a helper's package count, such as those of a hash
+	if r.stop != nil { // the fields of a helper's package, such as those of a hash, belong to private objects
 		own = slices.DeleteFunc(own, func(s *step) bool {
 			return s.Object == 0 && !s.Own && !r.stop.isWithin(s.Package()) && !s.holdsOwnLock()
 		})
@@ -162,7 +158,7 @@ func (c *choice) addConflicts(r *race) {
 	for _, s := range own {
 		for _, u := range s.uses {
 			key, conflicts := side{u.variable, s.Number > r.focus.Number}, others.conflicting(s, u)
-			if done[key] || conflicts == nil || s.takesFromPool() || c.isFull() {
+			if done[key] || conflicts == nil || c.isFull() {
 				continue
 			}
 			done[key] = true

@@ -93,3 +93,7 @@ func (c *choice) addUnstarted(failing uint64) {
 		c.add(last)
 	}
 }
+
+// takesFromPool reports whether a step gets an item of a sync.Pool. Which one that is rarely matters, unless another
+// goroutine still uses it.
+func (s *step) takesFromPool() bool { return s.Inside == "sync.(*Pool).Get" }

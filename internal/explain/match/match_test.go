@@ -2,6 +2,7 @@ package match
 
 import (
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -27,4 +28,25 @@ func TestCandidates(t *testing.T) {
 	if want := []string{"order-18", "red hat", "invoice 7", "invoice-7"}; !slices.Equal(got, want) {
 		t.Errorf("got %q; want %q", got, want)
 	}
+}
+
+func FuzzPattern(f *testing.F) {
+	f.Add("order-1", `[{"id":"order-1"}, {"id":"order-18"}]`)
+	f.Add("order 18", "at 12:18:00, order=18")
+	f.Fuzz(func(t *testing.T, value, text string) {
+		p := Parse(value)
+		if i := p.Index(text); i >= 0 && !strings.HasPrefix(text[i:], p.Value) {
+			t.Errorf("%q is not at %d of %q", p.Value, i, text)
+		}
+		if excerpt := p.Excerpt(text); strings.Contains(excerpt, "\n") {
+			t.Errorf("the excerpt %q has several lines", excerpt)
+		}
+		end := 0
+		for _, e := range Elements(text) {
+			if e.Begin < end || e.End > len(text) {
+				t.Errorf("the element %v overlaps another, or lies outside of %q", e, text)
+			}
+			end = e.End
+		}
+	})
 }
