@@ -111,6 +111,9 @@ func (p *program) run(c plan.Case, h how) *outcome {
 	if h.ListCallSites != nil {
 		w.injector.SurveyForSweep(kernel.Strategy(p.config.Strategy) != kernel.FIFO)
 	}
+	if h.ListSleeps {
+		w.injector.SurveySleeps()
+	}
 	if h.Window != "" || h.Hits != "" {
 		w.injector.Survey()
 	}
@@ -357,6 +360,9 @@ func (o *outcome) report() *pool.Outcome {
 	out.Turns = turnsPutOff(o.preemptions)
 	if o.asked.Window != "" {
 		out.Window = w.injector.Window()
+	}
+	if o.asked.ListSleeps {
+		out.Sleeps = w.injector.Sleeps()
 	}
 	if o.asked.Hits != "" {
 		out.Hits = w.injector.Hits(o.asked.Hits)

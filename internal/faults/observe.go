@@ -13,6 +13,7 @@ type observation struct {
 	clocks *clockSurvey // nil unless SurveyForSweep was called
 	timers *timerSurvey // likewise
 	locks  *lockSurvey  // likewise, and once a node has used its disk or the network
+	sleeps *sleepSurvey // nil unless SurveySleeps was called
 }
 
 // SurveyForSweep is Survey, and also notes the program's clocks and timeouts, and on request its locks
@@ -27,7 +28,7 @@ func (in *Injector) SurveyForSweep(locks bool) {
 
 // startObserving is called inside kernel.Unmarked when the world begins.
 func (in *Injector) startObserving() {
-	if in.clocks != nil {
+	if in.clocks != nil || in.sleeps != nil {
 		in.setHooks()
 	}
 	if in.Given {
@@ -43,6 +44,9 @@ func (in *Injector) setHooks() {
 	}
 	if in.clocks != nil {
 		hooks.Clock, hooks.Timeout = in.atClock, in.atTimeout
+	}
+	if in.sleeps != nil {
+		hooks.Wait = in.atWait
 	}
 	in.Observer.SetHooks(hooks)
 }

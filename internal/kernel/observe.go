@@ -20,6 +20,7 @@ type (
 		point func(visit) delay
 		timer func(visit, int64) *timeout
 		clock func(visit)
+		sleep func(visit, int64)
 	}
 	visit struct {
 		now       int64
@@ -64,6 +65,8 @@ type Hooks struct {
 	Timeout func(Group, *Timeout)
 	// Clock is called when the program's own code has led to a reading of the wall clock.
 	Clock func(Visit)
+	// Wait is called when the program's own code sets a timeout or sleeps. A sleep is a timeout that has fired already.
+	Wait func(*Timeout)
 }
 
 // A Visit says who calls a hook.
@@ -129,11 +132,14 @@ func (o *Observer) forRuntime() (calls observer) {
 	if o.holds || o.hooks.Point != nil {
 		calls.point = o.atPoint
 	}
-	if o.holds || o.hooks.Timeout != nil {
+	if o.holds || o.hooks.Timeout != nil || o.hooks.Wait != nil {
 		calls.timer = o.atTimer
 	}
 	if o.holds || o.hooks.Clock != nil {
 		calls.clock = o.atClock
+	}
+	if o.hooks.Wait != nil {
+		calls.sleep = o.atSleep
 	}
 	return calls
 }
@@ -203,7 +209,17 @@ func (o *Observer) atTimer(v visit, due int64) *timeout {
 	if o.hooks.Timeout != nil {
 		o.hooks.Timeout(Group(v.group), t)
 	}
+	if o.hooks.Wait != nil && simProgramCall() != 0 {
+		o.hooks.Wait(t)
+	}
 	return &t.state
+}
+
+//go:norace
+func (o *Observer) atSleep(v visit, until int64) {
+	if simProgramCall() != 0 {
+		o.hooks.Wait(&Timeout{Length: time.Duration(until - v.now), due: until, state: timeout{ended: until, fired: true}})
+	}
 }
 
 //go:norace

@@ -21,6 +21,8 @@ type Options struct {
 	Focus uint64 `json:"focus,omitempty"`
 	// ListTurns asks for up to so many Outcome.Turns, of a case with preemptions.
 	ListTurns int `json:"turns,omitempty"`
+	// ListSleeps asks for Outcome.Sleeps.
+	ListSleeps bool `json:"sleeps,omitempty"`
 	// EnforceLimits fails a world with faults that the storms of the test could not have drawn.
 	EnforceLimits bool `json:"within,omitempty"`
 	// Check looks whether the program could have drawn the values and the faults that it is given.

@@ -227,6 +227,8 @@ type Outcome struct {
 	// Sweep and Operations answer Options.ListCallSites. The operations are in the order of their times, and have no values.
 	Sweep      *faults.Sweep `json:"sweep,omitempty"`
 	Operations []plan.Op     `json:"operations,omitempty"`
+	// Sleeps answer Options.ListSleeps.
+	Sleeps []faults.Sleep `json:"sleeps,omitempty"`
 	// Turns answer Options.ListTurns.
 	Turns []plan.Turn `json:"turns,omitempty"`
 	// Window and Hits answer the options that have these names.

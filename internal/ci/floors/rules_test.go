@@ -130,7 +130,7 @@ var rules = []rule{
 	{"internal/explain/hang", "trace", "a world asks it too, when a property does not come true"},
 	{"internal/explain/story", "base/outside base/source trace explain/action explain/follow explain/hang " +
 		"explain/database explain/writers explain/datadiff explain/interleave " +
-		"explain/match explain/flow explain/wording",
+		"explain/match explain/flow explain/detect explain/wording",
 		"it tells what was recorded, whoever recorded it"},
 	{"internal/viewer", "base/outside trace explain/follow explain/story", "it shows what was recorded, whoever recorded it"},
 	{"internal/search", "base/prng faults plan samebug search/pool worker", "it serves both tests and campaigns"},
@@ -153,7 +153,7 @@ var rules = []rule{
 		"it is given values, and runs no world"},
 	{"internal/runner/cause", "base/prng base/source faults kernel mutants plan search/pool runner/variations " +
 		"runner/watched samebug trace worker", "it is given a pool, and writes no report"},
-	{"internal/runner/trial", "base/shell base/source faults plan runner/options search/pool runner/report " +
+	{"internal/runner/trial", "base/shell base/source faults kernel plan runner/options search/pool runner/report " +
 		"runner/variations explain/story samebug search/sweep worker", "it is given a function that runs worlds"},
 	{"internal/runner/accept", "base/shell plan runner/options samebug search/pool", "it reads files, and runs no world"},
 	{"internal/runner/pipeline", "base/outside base/source decode/traffic explain/... faults plan reexec runner/accept " +

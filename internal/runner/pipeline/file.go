@@ -59,7 +59,8 @@ func (p *Pipeline) File(r *Result) *plan.File {
 		file.Rarity = []plan.Rate{r.Rarity}
 	}
 	file.Rarity = append(file.Rarity, m.rates...)
-	file.Odds, file.Turn, file.LongTimers = m.weight.Odds, m.turn, m.timers
+	file.Odds, file.Turn = m.weight.Odds, m.turn
+	file.LongTimers, file.Sleeps = m.timers, m.sleeps
 	file.Twin, file.Parts, file.NoSuspect = e.twin, e.suspects, e.noSuspect
 	if o != r.First {
 		file.Shrunk, file.Original = r.shrunk(), r.original(file)

@@ -4,6 +4,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/cause"
+	"github.com/terrella-go/terrella/internal/runner/trial"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/search/sweep"
 )
@@ -14,6 +15,7 @@ type Measurement struct {
 	weight cause.Weight
 	rates  []plan.Rate
 	timers []plan.Duration // see plan.File.LongTimers
+	sleeps []plan.Duration // see plan.File.Sleeps
 	turn   string          // see Host.Turn
 }
 
@@ -29,6 +31,9 @@ func (v *investigation) measure(r Result) (m Measurement) {
 		for _, timer := range sweep.LongTimers(pool.Serial(v.Host.Run), r.First.Case) {
 			m.timers = append(m.timers, plan.Duration(timer.Length))
 		}
+	}
+	if !inAllSchedules(v.File(&r)) && !r.Smallest().Failure.Machine && !v.Host.Late() {
+		m.sleeps = trial.Sleeps(v.Host.Run, c)
 	}
 	if source.Library() && len(m.weight.Odds) > 0 {
 		m.turn = v.Host.Turn(c, m.weight.Siblings(c))

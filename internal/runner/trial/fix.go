@@ -49,6 +49,7 @@ func (t *Trial) Verify(runs int, own Own) *worker.Verified {
 	}
 	t.sweepUntilGone(work)
 	t.findLongerTimers()
+	t.findNewSleeps()
 	t.runOwn(own, "the test's own worlds")
 	return t.verified()
 }
@@ -224,9 +225,6 @@ const fewRuns = 100
 // worth compares runs that all pass with those of the time when the failure was found.
 func (t *Trial) worth(v *worker.Verified) string {
 	switch f := t.file; {
-	case v.Conclusive && f.Plan.Preemptions != nil:
-		return t.evidence() + "\nSo this is not chance: the fix holds.\n" +
-			"Make sure that it does not rest on a sleep, since one of more than 100 ms would only hide this race."
 	case v.Conclusive:
 		return t.evidence() + "\nSo this is not chance: the fix holds."
 	case f.otherBuild() != "":
@@ -237,6 +235,8 @@ func (t *Trial) worth(v *worker.Verified) string {
 		return "That says little, because the program can't draw these values any more:\n    " + strings.Join(t.Base.Redrawn, "\n    ")
 	case t.longer != nil:
 		return t.doubtOfTimers()
+	case t.sleeps != nil:
+		return t.doubtOfSleeps()
 	case !t.measurable():
 		return t.evidence()
 	case t.enough() == 0:

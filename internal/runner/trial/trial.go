@@ -66,6 +66,7 @@ type Trial struct {
 	failing   []*pool.Outcome    // the first run with each symptom
 	objection string             // why the test fails without a failing world, as when two runs differ
 	longer    []faults.LongTimer // see findLongerTimers
+	sleeps    []faults.Sleep     // see findNewSleeps
 	idle      *pool.Outcome      // of the plan without faults and operations, once that was needed
 }
 
@@ -189,6 +190,7 @@ func (t *Trial) Search() *Trial {
 		t.sweepUntilGone(t.work + mostWork)
 	}
 	t.findLongerTimers()
+	t.findNewSleeps()
 	t.late = t.worlds.Late()
 	return t
 }

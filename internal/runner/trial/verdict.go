@@ -89,7 +89,7 @@ func (t *Trial) runsStack() bool {
 // blind reports whether the file's world could not have shown the failure.
 func (t *Trial) blind() bool {
 	return t.file.otherBuild() != "" || len(t.Base.Redrawn) > 0 || t.Base.Skipped != "" ||
-		t.longer != nil || t.Base.Halted && t.chance() > doubt
+		t.longer != nil || t.sleeps != nil || t.Base.Halted && t.chance() > doubt
 }
 
 // sameSchedule reports whether a run is the recorded one, step by step. Without scheduling noise
@@ -152,6 +152,8 @@ func (t *Trial) Passing() string {
 		why = "its world was skipped: " + t.Base.Skipped
 	case t.longer != nil:
 		why += others + ". " + t.doubtOfTimers()
+	case t.sleeps != nil:
+		why += others + ". " + t.doubtOfSleeps()
 	case t.Base.Halted && t.blind():
 		why = "its world ends at another failure, which the test accepts" + others
 	case len(t.Base.Redrawn) > 0:

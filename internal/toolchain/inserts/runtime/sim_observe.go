@@ -9,6 +9,7 @@ type simObserver struct {
 	point func(simVisit) simDelay           // at each scheduling point; may be nil
 	timer func(simVisit, int64) *simTimeout // when a timeout is set, with the time it is due
 	clock func(simVisit)                    // when the wall clock is read; may be nil
+	sleep func(simVisit, int64)             // when a sleep begins, with the time it ends; may be nil
 }
 
 // A simVisit describes the goroutine that calls an observer. Keep in sync with internal/kernel.
@@ -158,6 +159,13 @@ func (w *simWorld) observeTimer(gp *g, when int64) (timeout *simTimeout) {
 		w.visit(gp, func(v simVisit) { timeout = w.observer.timer(v, when) })
 	}
 	return timeout
+}
+
+// observeSleep tells the observer that gp goes to sleep.
+func (w *simWorld) observeSleep(gp *g, until int64) {
+	if w.observes(gp) {
+		w.visit(gp, func(v simVisit) { w.observer.sleep(v, until) })
+	}
 }
 
 // simDeadline is observeTimer for a deadline that the simulator keeps for the current goroutine. It

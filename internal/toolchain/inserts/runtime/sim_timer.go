@@ -62,6 +62,9 @@ func simArm(t *timer, when, period int64) int64 {
 	if w.observer.timer != nil && t != gp.timer && period == 0 {
 		t.sim.timeout = w.observeTimer(gp, when)
 	}
+	if w.observer.sleep != nil && t == gp.timer {
+		w.observeSleep(gp, when)
+	}
 	return when
 }
 
