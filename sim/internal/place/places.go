@@ -28,21 +28,22 @@ type Line struct {
 	Own  bool
 }
 
-// A Cache has the lines of the stacks that it has seen. Its user has to guard it.
-type Cache map[[deepest]uintptr]Line
+// A Cache has the lines of the stacks that it has seen, by their hashes. Its user has to guard it.
+type Cache map[uint64]Line
 
 // Find returns the line of [Responsible], or the zero Line.
 func (c Cache) Find() Line {
-	var pcs [deepest]uintptr
-	n := runtime.Callers(3, pcs[:])
-	found, ok := c[pcs]
-	if ok {
+	hash := kernel.StackHash() // runtime.Callers costs more than the write that asks
+	found, ok := c[hash]
+	if ok && hash != 0 {
 		return found
 	}
+	var pcs [deepest]uintptr
+	n := runtime.Callers(3, pcs[:])
 	if f := look(pcs[:n]); f != nil {
 		found = Line{Name(f), source.Own(f.Function)}
 	}
-	c[pcs] = found
+	c[hash] = found
 	return found
 }
 
