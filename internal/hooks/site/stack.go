@@ -98,6 +98,13 @@ var tests = sync.OnceValue(source.TestPackage)
 
 func init() { tests() } // no world may be the first to ask
 
+// speaksProtocol reports whether a package of the standard library is a client or a server, such as net/http. Since
+// Go 1.27, the later versions of HTTP have internal packages of their own.
+func speaksProtocol(pkg string) bool {
+	public := strings.HasPrefix(pkg, "net/") && !strings.Contains(pkg, "/internal")
+	return public || pkg == "net/http/internal/http2" || pkg == "net/http/internal/http3"
+}
+
 // read keeps the calls of the program. If there are none, it keeps those of packages such as net/http.
 func read(pcs []uintptr, isStandard func(fn, tests string) bool) *resolved {
 	var own, other Stack
@@ -112,7 +119,7 @@ func read(pcs []uintptr, isStandard func(fn, tests string) bool) *resolved {
 		switch standard := pkg != "main" && isStandard(f.Function, tests()); {
 		case f.Function == "", source.Machinery(f.Function), source.Simulator(pkg) && !strings.HasSuffix(pkg, "_test"):
 			continue
-		case standard && strings.HasPrefix(pkg, "net/") && !strings.Contains(pkg, "/internal"):
+		case standard && speaksProtocol(pkg):
 			to = &other
 		case standard:
 			continue
