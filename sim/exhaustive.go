@@ -105,8 +105,8 @@ func prepare(t *testing.T, c Config, fn func(*World)) (Config, *runner.Runner, *
 	if err != nil {
 		t.Fatalf("sim: %v", err)
 	}
-	if !kernel.Patched {
-		t.Fatal("sim: this test binary was built without the patched runtime; run it with `go test` or `terrella test`")
+	if err := reexec.Unpatched(); err != nil {
+		t.Fatalf("sim: %v", err)
 	}
 	refuseParallel(t)
 	flags.Note()

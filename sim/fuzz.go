@@ -7,8 +7,8 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/faults"
-	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/reexec"
 	"github.com/terrella-go/terrella/internal/runner"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -31,8 +31,8 @@ func (c Config) Fuzz(f *testing.F, fn func(*World)) {
 	if err != nil {
 		f.Fatalf("sim: %v", err)
 	}
-	if !kernel.Patched {
-		f.Fatal("sim: this test binary was built without the patched runtime; run it with `go test` or `terrella test`")
+	if err := reexec.Unpatched(); err != nil {
+		f.Fatalf("sim: %v", err)
 	}
 	for i := range uint64(fuzzSeeds) {
 		f.Add(binary.BigEndian.AppendUint64(nil, prng.Seed(c.Seed).Name("fuzz").Num(i).Uint64()))

@@ -58,7 +58,7 @@ func TestNotesOfPackageTestingLeaveNoMark(t *testing.T) {
 					wg.Go(func() {
 						for range 5 {
 							os.Getenv(variable)
-							os.Stat(variable)
+							os.Stat(strings.Repeat(variable, 300)) // it fills the buffer, since os.Exit flushes nothing
 							if f, err := os.Open(os.DevNull); err == nil {
 								f.Close()
 							}

@@ -68,7 +68,8 @@ func (o *origin) rebuild(name string, programs []link.Program) (string, error) {
 		return "", err
 	}
 	cmd := o.build(tc.Command, built, overlay...)
-	cmd.Env = link.ForCompilers(append(cmd.Env, tc.Env()...))
+	cmd.Env = toolchain.ForCompilers(append(cmd.Env, tc.Env()...))
+	cmd.Env = append(cmd.Env, o.linkerEnv()...)
 	if out, err := progress.Run(cmd); err != nil && programs != nil {
 		return "", fmt.Errorf("cannot build the test's programs: %w\n%s", err, bytes.TrimSpace(out))
 	} else if err != nil {
@@ -115,9 +116,17 @@ func (o *origin) build(goCommand, file string, flags ...string) *exec.Cmd {
 	return cmd
 }
 
+// linkerEnv leaves out the information for debuggers if go test runs the binary, as go test itself does.
+func (o *origin) linkerEnv() []string {
+	if o.by == nil && !o.ordered {
+		return nil
+	}
+	return []string{toolchain.NoDWARF}
+}
+
 // folder returns the folder of the cache for this test's binary.
 func (o *origin) folder(tc *toolchain.Toolchain) (string, error) {
-	key := append([]string{tc.Dir, o.dir}, append(o.flags, o.what...)...)
+	key := slices.Concat([]string{tc.Dir, o.dir}, o.flags, o.what, o.linkerEnv())
 	entry, err := cache.Use("tests", hashOf(strings.NewReader(strings.Join(key, "\n"))))
 	if err != nil {
 		return "", err

@@ -10,7 +10,7 @@
 // The process is replaced before flags are parsed and before TestMain runs. All that a test binary
 // does (output, exit code, profiles, coverage, caching by the go command) is then done by the
 // patched one, under the same arguments and environment. There is no fallback: what can't be
-// rebuilt does not run.
+// rebuilt does not run. Only on a release of Go that can't be patched do the tests without worlds run all the same.
 //
 // Where tests are to run in a Linux container, the second build happens there, and this process only waits
 // for it (container.go).

@@ -14,6 +14,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/cache"
 	"github.com/terrella-go/terrella/internal/base/inputs"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
+	"github.com/terrella-go/terrella/internal/kernel/patched"
 	"github.com/terrella-go/terrella/internal/reexec/link"
 	"github.com/terrella-go/terrella/internal/toolchain"
 )
@@ -42,6 +43,10 @@ func UseLibrary(toolchain, source, version string) {
 	link.UseSource(source, version)
 }
 
+// pauseAlarm keeps a short -timeout from ending a build with a dump of goroutines. The go command still ends the test a
+// minute later, which whenStopped explains.
+var pauseAlarm = patched.Func("testing.simPauseAlarm", func() (restart func()) { return func() {} })
+
 // Link returns a test binary that holds more programs than this one. Worker says that another process has
 // started this one, to run its worlds.
 func Link(missing []link.Program, worker bool) (binary string, err error) {
@@ -66,6 +71,7 @@ func Link(missing []link.Program, worker bool) (binary string, err error) {
 	}
 	fmt.Fprintln(o.notices(), "terrella: linking the test with the programs that it runs; it then starts again")
 	defer whenStopped()()
+	defer pauseAlarm()()
 	needed := link.Union(link.Held(), missing)
 	binary, err = o.rebuildWith(link.Union(needed, link.Wanted(began.dir)), needed)
 	if err == nil && shares && cache.Keep(binary, beside) == nil {
@@ -132,7 +138,7 @@ func Tool(program string) (string, error) {
 			Notify("terrella: building " + program + ", which is done once\n")
 		}
 		cmd := exec.Command("go", args...)
-		cmd.Dir, cmd.Env = dir, append(link.ForCompilers(began.env), "PWD="+dir)
+		cmd.Dir, cmd.Env = dir, append(toolchain.ForCompilers(began.env), "PWD="+dir)
 		return cmd
 	}
 	return link.Build{Go: goCommand, Dir: began.dir}.Tool(program)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"runtime"
 	"runtime/debug"
 	"strings"
 	"syscall"
@@ -24,8 +25,15 @@ const rebuiltEnv = "TERRELLA_REBUILT"
 // Init is called by init functions of packages whose tests need the patched runtime. In a test
 // binary without it, or with that of another version of Terrella, Init does not return. Elsewhere
 // it does nothing.
+//
+// It also returns on a release of Go that can't be patched, so that the tests without worlds still run. The others
+// have to ask [Unpatched].
 func Init() {
 	if !testing.Testing() {
+		return
+	}
+	obstacle = toolchain.Supported(runtime.Version())
+	if obstacle != nil {
 		return
 	}
 	moveIntoContainer()
@@ -51,8 +59,23 @@ func Init() {
 			"Install the command again, from the source of that module:\n" +
 			"cd \"$(go list -m -f '{{.Dir}}' " + module + ")\" && go install ./cmd/terrella"))
 	default:
-		fail(become(os.Args))
+		err := become(os.Args)
+		if version != "" || !errors.As(err, new(*toolchain.MovedError)) {
+			fail(err)
+		}
+		obstacle = fmt.Errorf("%w\n%s", err, toolchain.Advice())
 	}
+}
+
+// obstacle is why Init has left this binary without the patched runtime.
+var obstacle error
+
+// Unpatched says why this process can't run worlds. It returns nil if it can.
+func Unpatched() error {
+	if obstacle != nil || patched.Version() != "" {
+		return obstacle
+	}
+	return errors.New("this test binary was built without the patched runtime; run it with `go test` or `terrella test`")
 }
 
 const module = "github.com/terrella-go/terrella"

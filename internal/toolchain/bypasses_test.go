@@ -135,7 +135,7 @@ func readLinks(dir, pkg string) links {
 	var l links
 	context := build.Default
 	context.GOOS, context.CgoEnabled = "linux", false
-	context.ReleaseTags = append(slices.Clip(context.ReleaseTags), "go1.26", "go1.27")
+	context.ReleaseTags = append(slices.Clip(context.ReleaseTags), "go1.26", "go1.27", "go1.28")
 	entries, _ := os.ReadDir(dir)
 	for _, entry := range entries {
 		matches := func(arch string) bool {

@@ -28,6 +28,10 @@ import (
 // ownVariables reports whether toolchains get them.
 func ownVariables() bool { return os.Getenv("TERRELLA_VARIABLES") != "shared" }
 
+// NoDWARF is a variable for a go command whose binary no debugger will read, so that it is linked sooner. The flag
+// -ldflags=-w would do the same, but it would replace the user's own, and show in the binary's build information.
+const NoDWARF = "TERRELLA_LINK=nodwarf"
+
 // compilerTools are the programs, by their folders below GOROOT/src/cmd.
 var compilerTools = []string{"compile", "link"}
 
@@ -49,7 +53,8 @@ var compilerEdits = []edit{
 	{file: "compile/internal/noder/reader.go", decl: "(*reader).inlReturn", op: replace, anchor: "ir.NewBlockStmt(pos, block)", text: "ir.NewBlockStmt(ret.Pos(), block)"},
 	{file: "compile/internal/gc/compile.go", decl: "prepareFunc", op: before, anchor: "walk.Walk(fn)", text: "ssagen.SimLabelBranches(fn); "},
 	{file: "compile/internal/ssagen/ssa.go", decl: "(*state).stmt", op: before, anchor: "if n.X == n.Y && n.X.Op() == ir.ONAME {", text: "s.simWork(n); "},
-	{file: "compile/internal/staticdata/data.go", decl: "WriteFuncSyms", op: before, anchor: "objw.SymPtr(sf, 0, target, 0)", text: "target = simTarget(s, target); "},
+	{file: "compile/internal/staticdata/data.go", decl: "WriteFuncSyms", op: before, anchor: "objw.Sym",
+		text: "target = simTarget(s, target); "},
 	{file: "compile/internal/pkginit/init.go", decl: "MakeTask", op: atEntry, text: "simPrepare()"},
 	{file: "compile/internal/pkginit/init.go", decl: "MakeTask", op: before, anchor: "if len(fn.Body) == 1 {", text: "simGuard(fn); "},
 	{file: "compile/internal/pkginit/init.go", decl: "MakeTask", op: replace, anchor: "if len(deps) == 0 &&", text: "if !SimListed() && len(deps) == 0 &&"},
@@ -66,6 +71,7 @@ var compilerEdits = []edit{
 	{file: "link/internal/ld/data.go", decl: "(*dodataState).dodataSect", op: before, anchor: "isz, jsz := sl[i].sz, sl[j].sz", text: "if c := simOrder(symn, si, sj); c != 0 { return c < 0 }; "},
 	{file: "link/internal/ld/data.go", decl: "(*GCProg).AddSym", op: atEntry, text: "if simOwn[s] { return }"},
 	{file: "link/internal/ld/main.go", decl: "Main", op: before, anchor: "libinit(ctxt)", text: "simMark(); "},
+	{file: "link/internal/ld/main.go", decl: "Main", op: before, anchor: "switch flagW {", text: "simSpeedUp(); "},
 	// A test can't import a package called main, so package link gives it another name for the go command.
 	{file: "compile/internal/syntax/parser.go", decl: "(*parser).fileOrNil", op: after, anchor: "f.PkgName = p.name()",
 		text: `; if f.PkgName.Value == "terrella_main" { f.PkgName.Value = "main" }`},
@@ -174,7 +180,8 @@ func (from Installation) compiler(progress *Progress) (string, error) {
 }
 
 func (from Installation) compilerEntry() (cache.Entry, error) {
-	sum := sha256.Sum256([]byte(compilerVersion() + "\n" + from.Release + "\n" + from.Root + "\n" + firstLine(filepath.Join(from.Root, "VERSION"))))
+	version := firstLine(filepath.Join(from.Root, "VERSION"))
+	sum := sha256.Sum256(fmt.Appendln(nil, compilerVersion(), unneededRules(), from.Release, from.Root, version))
 	return cache.Use("compilers", from.Release+"-"+hex.EncodeToString(sum[:8]))
 }
 
@@ -194,5 +201,6 @@ func (from Installation) compilerFiles() (map[string][]byte, error) {
 	}
 	files["cmd/compile/internal/ir/sim_packages.go"] = packagesForCompiler(std)
 	files["cmd/link/internal/loader/sim_tables.go"] = bypassesForLinker(std)
+	from.leaveOutRules(files)
 	return files, addInserts(files, "cmd/", compilerInserts, "compiler")
 }

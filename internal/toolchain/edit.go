@@ -2,7 +2,6 @@ package toolchain
 
 import (
 	"fmt"
-	"go/ast"
 	"go/parser"
 	"go/token"
 	"sort"
@@ -85,12 +84,7 @@ func (e *MovedError) Unwrap() []error {
 // apply returns source, the contents of file, with its edits made. If places have moved, the
 // error is a MovedError that holds all of them.
 func apply(release, file string, source []byte, edits []edit) ([]byte, error) {
-	fset := token.NewFileSet()
-	parsed, err := parser.ParseFile(fset, file, source, parser.SkipObjectResolution)
-	if err != nil {
-		return nil, fmt.Errorf("cannot patch the runtime of %s: %w", release, err)
-	}
-	base := fset.File(parsed.Pos()).Base()
+	declared := readDeclarations(source)
 	type change struct {
 		start, end int
 		text       string
@@ -101,12 +95,12 @@ func apply(release, file string, source []byte, edits []edit) ([]byte, error) {
 		if strings.Contains(e.text, "\n") {
 			return nil, fmt.Errorf("edit of %s in %s holds a line break", e.decl, file)
 		}
-		spans := find(parsed, e.decl)
+		spans := declared[e.decl]
 		if len(spans) != 1 {
 			moved = append(moved, &AnchorError{File: file, Decl: e.decl, Count: len(spans)})
 			continue
 		}
-		start, end := int(spans[0].open)-base+1, int(spans[0].close)-base
+		start, end := spans[0].start, spans[0].end
 		c := change{text: e.text}
 		switch e.op {
 		case atEntry:
@@ -145,57 +139,14 @@ func apply(release, file string, source []byte, edits []edit) ([]byte, error) {
 		at = c.end
 	}
 	out.Write(source[at:])
-	if _, err := parser.ParseFile(token.NewFileSet(), file, out.String(), parser.SkipObjectResolution); err != nil {
+	if err := checkSyntax(file, out.String()); err != nil && checkSyntax(file, string(source)) == nil {
 		return nil, fmt.Errorf("cannot patch the runtime of %s: patched %s does not parse: %w", release, file, err)
 	}
 	return []byte(out.String()), nil
 }
 
-// A span is the inside of a pair of braces.
-type span struct{ open, close token.Pos }
-
-// find returns the bodies of the declarations called name.
-func find(file *ast.File, name string) []span {
-	var spans []span
-	for _, d := range file.Decls {
-		switch d := d.(type) {
-		case *ast.FuncDecl:
-			if d.Body != nil && funcName(d) == name {
-				spans = append(spans, span{d.Body.Lbrace, d.Body.Rbrace})
-			}
-		case *ast.GenDecl:
-			for _, s := range d.Specs {
-				t, ok := s.(*ast.TypeSpec)
-				if !ok || t.Name.Name != name {
-					continue
-				}
-				if st, ok := t.Type.(*ast.StructType); ok {
-					spans = append(spans, span{st.Fields.Opening, st.Fields.Closing})
-				}
-			}
-		}
-	}
-	return spans
-}
-
-// funcName returns a function's name as it is written in edits, without type parameters.
-func funcName(d *ast.FuncDecl) string {
-	if d.Recv == nil {
-		return d.Name.Name
-	}
-	t, star := d.Recv.List[0].Type, ""
-	if p, ok := t.(*ast.StarExpr); ok {
-		t, star = p.X, "*"
-	}
-	switch x := t.(type) {
-	case *ast.IndexExpr:
-		t = x.X
-	case *ast.IndexListExpr:
-		t = x.X
-	}
-	id, ok := t.(*ast.Ident)
-	if !ok {
-		return ""
-	}
-	return "(" + star + id.Name + ")." + d.Name.Name
+// checkSyntax judges a file by the Go that has built this program, which may lack the newest syntax.
+func checkSyntax(file, source string) error {
+	_, err := parser.ParseFile(token.NewFileSet(), file, source, parser.SkipObjectResolution)
+	return err
 }

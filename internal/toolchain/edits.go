@@ -11,16 +11,23 @@ var edits = slices.Concat([]edit{
 	// The way in for packages outside of the standard library.
 	{file: "runtime/metrics.go", decl: "readMetrics", op: atEntry, text: "if simReadOffers(samplesp, len) { return }"},
 
+	// A test that has to build something can stop its -timeout meanwhile.
+	{file: "testing/testing.go", decl: "(*M).startAlarm", op: before, anchor: "return deadline",
+		text: "simAlarm = m.timer; "},
+
 	// What a goroutine, a timer and a bubble keep for their world.
 	{file: "runtime/runtime2.go", decl: "g", op: addField, text: "sim simG"},
 	// Libraries read a goroutine's id from the offset that it usually has, so simID takes that place. The
 	// offsets of the other three fields are known to the compiler.
-	{file: "runtime/runtime2.go", decl: "g", op: after, anchor: "stackLock    uint32", text: "; simID uint64; simDelta, simTests uintptr; simWorked bool"},
+	{file: "runtime/runtime2.go", decl: "g", op: before, anchor: "goid         uint64",
+		text: "simID uint64; simDelta, simTests uintptr; simWorked bool; "},
 	{file: "runtime/proc.go", decl: "newproc1", op: after, anchor: "newg.goid = pp.goidcache", text: "; newg.simID = simGoid(newg)"},
 	{file: "runtime/proc.go", decl: "oneNewExtraM", op: after, anchor: "gp.goid = sched.goidgen.Add(1)", text: "; gp.simID = gp.goid"},
 	{file: "runtime/proc.go", decl: "main", op: before, anchor: "doInit(m.inittasks)", text: "if m == &firstmoduledata { simKeep(m.inittasks) }; "},
 	{file: "runtime/proc.go", decl: "doInit1", op: before, anchor: "if t.nfns == 0 {", text: "if t.nfns == 0 { t.state = 2; return }; "},
 	{file: "runtime/time.go", decl: "timer", op: addField, text: "sim simTimer"},
+	// A pollDesc has three timers, so it has outgrown its slot.
+	{file: "runtime/netpoll.go", decl: "(*pollCache).alloc", from: 28, op: before, anchor: "tagAlign - ", text: "2*"},
 	{file: "runtime/synctest.go", decl: "synctestBubble", op: addField, text: "sim simWorld"},
 
 	// The scheduler: who becomes runnable joins the world's queue, who gives up its turn
@@ -69,7 +76,10 @@ var edits = slices.Concat([]edit{
 	{file: "runtime/alg.go", decl: "alginit", to: 26, op: atEntry, text: "for i := range hashkey { hashkey[i] = simHashKey(i) }; return"},
 	{file: "internal/runtime/maps/runtime_alg.go", decl: "AlgInit", from: 27, op: atEntry, text: "for i := range hashkey { hashkey[i] = simHashKey(i) }; return"},
 	{file: "internal/runtime/maps/map.go", decl: "NewEmptyMap", op: replace, anchor: "uintptr(rand())", text: "simSeed()"},
-	{file: "internal/runtime/maps/map.go", decl: "NewMap", op: replace, anchor: "uintptr(rand())", text: "simSeed()"},
+	{file: "internal/runtime/maps/map.go", decl: "NewMap", to: 27, op: replace, anchor: "uintptr(rand())",
+		text: "simSeed()"},
+	{file: "internal/runtime/maps/map.go", decl: "newMap", from: 28, op: replace, anchor: "uintptr(rand())",
+		text: "simSeed()"},
 	{file: "internal/runtime/maps/map.go", decl: "(*Map).Delete", op: replace, anchor: "uintptr(rand())", text: "simSeed()"},
 	{file: "internal/runtime/maps/map.go", decl: "(*Map).Clear", op: replace, anchor: "uintptr(rand())", text: "simSeed()"},
 
@@ -152,6 +162,9 @@ var edits = slices.Concat([]edit{
 	{file: "sync/rwmutex.go", decl: "(*RWMutex).RUnlock", op: replace, anchor: "r < 0 {", text: "r < 0 || simSlow() {"},
 	{file: "sync/rwmutex.go", decl: "(*RWMutex).RUnlock", op: replace, anchor: "rw.rUnlockSlow(r)", text: "rw.simRUnlock(r)"},
 	{file: "sync/rwmutex.go", decl: "(*RWMutex).RUnlock", op: atExit, text: "if race.Enabled { runtime_simRUnlock(unsafe.Pointer(rw)) }"},
+	// The scheduling point that follows decides whether the writer runs at once.
+	{file: "sync/rwmutex.go", decl: "(*RWMutex).rUnlockSlow", from: 28, op: replace, anchor: "writerSem, true",
+		text: "writerSem, runtime_simOn == 0"},
 	{file: "sync/rwmutex.go", decl: "(*RWMutex).TryRLock", op: atEntry, text: "if runtime_simOn != 0 { runtime_simTryR(unsafe.Pointer(rw)) }"},
 	{file: "sync/rwmutex.go", decl: "(*RWMutex).RLock", op: atExit, text: "if race.Enabled && runtime_simTries != 0 { runtime_simTaken(unsafe.Pointer(rw)) }"},
 	{file: "sync/rwmutex.go", decl: "(*RWMutex).TryRLock", op: before, anchor: "return true", text: "if runtime_simOn != 0 { runtime_simTriedR(unsafe.Pointer(rw)) }; "},
@@ -162,6 +175,9 @@ var edits = slices.Concat([]edit{
 	{file: "sync/waitgroup.go", decl: "(*WaitGroup).Add", op: atEntry, text: "if runtime_simOn != 0 { runtime_simAdd(&wg.sim, delta) }"},
 	{file: "sync/waitgroup.go", decl: "(*WaitGroup).Add", op: atExit, text: "if runtime_simOn != 0 { runtime_simPoint() }"},
 	{file: "sync/waitgroup.go", decl: "(*WaitGroup).Wait", op: atEntry, text: "if runtime_simOn != 0 { runtime_simWait(&wg.sim, unsafe.Pointer(&wg.state)) }"},
+	{file: "sync/counter.go", decl: "Counter", from: 28, op: addField, text: "sim simCounter"},
+	{file: "sync/counter.go", decl: "(*Counter).Add", from: 28, op: atEntry, text: "if c.simAdd(delta) { return }"},
+	{file: "sync/counter.go", decl: "(*Counter).Value", from: 28, op: after, anchor: "var sum T", text: " = c.simValue()"},
 	{file: "sync/once.go", decl: "(*Once).Do", op: replace, anchor: "if !o.done.Load() {", text: "if runtime_simOn != 0 || !o.done.Load() {"},
 	{file: "sync/once.go", decl: "(*Once).doSlow", op: atEntry, text: "if o.simPoint() { return }"},
 	{file: "sync/once.go", decl: "(*Once).doSlow", op: replace, anchor: "o.m.Lock()", text: "o.simLock()"},
@@ -186,7 +202,10 @@ var edits = slices.Concat([]edit{
 	{file: "encoding/json/encode.go", decl: "typeEncoder", op: atEntry, text: "defer runtime_simMarked(runtime_simUnmarked(0))"},
 	{file: "encoding/json/encode.go", decl: "typeFields", op: atEntry, text: "defer runtime_simMarked(runtime_simUnmarked(0))"},
 	{file: "encoding/gob/type.go", decl: "buildTypeInfo", op: atEntry, text: "defer runtime_simMarked(runtime_simUnmarked(0))"},
-	{file: "encoding/gob/encode.go", decl: "buildEncEngine", op: atEntry, text: "defer runtime_simMarked(runtime_simUnmarked(0))"},
+	{file: "encoding/gob/encode.go", decl: "buildEncEngine", to: 27, op: atEntry,
+		text: "defer runtime_simMarked(runtime_simUnmarked(0))"},
+	{file: "encoding/gob/encode.go", decl: "getEncEngineOuter", from: 28, op: before, anchor: "encLock.Lock()",
+		text: "defer runtime_simMarked(runtime_simUnmarked(0)); "},
 	{file: "encoding/gob/type.go", decl: "RegisterName", op: atExit, text: "simRegistered(name, value)"},
 	{file: "encoding/gob/encode.go", decl: "(*Encoder).encodeInterface", op: replace, anchor: "concreteTypeToName.Load(", text: "simLookUp(&concreteTypeToName, "},
 	{file: "encoding/gob/decode.go", decl: "(*Decoder).decodeInterface", op: replace, anchor: "nameToConcreteType.Load(", text: "simLookUp(&nameToConcreteType, "},
@@ -251,8 +270,10 @@ var edits = slices.Concat([]edit{
 	// What was made outside of a world stays there, and may be served from there.
 	{file: "runtime/time.go", decl: "(*timer).maybeRunChan", op: atEntry, text: "simAsk(c)"},
 	{file: "sync/waitgroup.go", decl: "WaitGroup", op: addField, text: "sim uint32"},
-	{file: "runtime/sema.go", decl: "notifyListNotifyAll", op: replace, anchor: "if s.g.bubble != nil &&", text: "if s.g.bubble != nil && !s.g.bubble.sim.on &&"},
-	{file: "runtime/sema.go", decl: "notifyListNotifyOne", op: replace, anchor: "if s.g.bubble != nil &&", text: "if s.g.bubble != nil && !s.g.bubble.sim.on &&"},
+	{file: "runtime/sema.go", decl: "notifyListNotifyAll", op: replace, anchor: ".g.bubble != nil &&",
+		text: ".g.simInPlainBubble() &&"},
+	{file: "runtime/sema.go", decl: "notifyListNotifyOne", op: replace, anchor: ".g.bubble != nil &&",
+		text: ".g.simInPlainBubble() &&"},
 	{file: "sync/cond.go", decl: "Cond", op: addField, text: "sim uint32"},
 	{file: "sync/cond.go", decl: "NewCond", op: replace, anchor: "&Cond{L: l}", text: "&Cond{L: l, sim: runtime_simOutside()}"},
 	{file: "sync/cond.go", decl: "(*Cond).Wait", op: before, anchor: "runtime_notifyListWait(&c.notify, t)", text: "runtime_simCond(c.sim); "},

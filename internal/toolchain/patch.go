@@ -75,7 +75,7 @@ func (from Installation) fingerprint() string {
 	sum := sha256.New()
 	fmt.Fprintf(sum, "%d\n%s\n%s\n%s\n", layout, Version(), from.Release, from.Root)
 	if ownVariables() {
-		fmt.Fprintln(sum, compilerVersion())
+		fmt.Fprintln(sum, compilerVersion(), unneededRules())
 	}
 	n, _ := Minor(from.Release)
 	for _, name := range slices.Sorted(maps.Keys(editsOf(edits, n))) {

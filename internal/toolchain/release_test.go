@@ -164,3 +164,31 @@ func TestRelease(t *testing.T) {
 		}
 	}
 }
+
+func TestAdviceNamesAToolchainThatTheModuleAccepts(t *testing.T) {
+	_, last := Releases()
+	for needed, want := range map[string]string{
+		"":           "have worlds like this:\n    GOTOOLCHAIN=" + recommended + " go test",
+		"go1.25.0":   "have worlds like this:\n    GOTOOLCHAIN=" + recommended + " go test",
+		last + ".99": "GOTOOLCHAIN=" + last + ".99 go test",
+		"go1.99.0":   "lower the go line",
+	} {
+		if got := adviceFor(needed); !strings.Contains(got, want) {
+			t.Errorf("for %q, the advice lacks %q:\n%s", needed, want, got)
+		}
+	}
+}
+
+func TestCompilerHasTheRulesOfTheTarget(t *testing.T) {
+	t.Setenv("GOARCH", "s390x")
+	files := make(map[string][]byte)
+	found(t).leaveOutRules(files)
+	for name, text := range files {
+		if strings.Contains(name, "S390X") || bytes.Contains(text, []byte("return")) {
+			t.Errorf("%s is needed, or has kept a body", name)
+		}
+	}
+	if len(files) != len(unneededRules()) {
+		t.Errorf("%d files are left out; want one for each of %q", len(files), unneededRules())
+	}
+}

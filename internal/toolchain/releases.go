@@ -1,16 +1,24 @@
 package toolchain
 
 import (
+	"errors"
 	"fmt"
+	"go/version"
+	"os"
 	"strconv"
 	"strings"
+
+	"github.com/terrella-go/terrella/internal/base/project"
 )
 
 // oldest and newest are the minor releases that the edits were made for.
 const (
 	oldest = 25
-	newest = 27
+	newest = 28
 )
+
+// recommended is the newest stable release on which the tests have run.
+const recommended = "go1.27.5"
 
 // Releases names the oldest and the newest release that can be patched, without the third number:
 // "go1.26".
@@ -55,8 +63,36 @@ func supported(release string) (int, error) {
 type UnsupportedError struct{ Release string }
 
 func (e *UnsupportedError) Error() string {
-	return fmt.Sprintf("%s is not supported: this version of Terrella works with Go 1.%d to 1.%d; "+
-		"select one with GOTOOLCHAIN, or update Terrella", e.Release, oldest, newest)
+	return fmt.Sprintf("%s is not supported: this version of Terrella works with Go 1.%d to 1.%d. %s",
+		e.Release, oldest, newest, Advice())
+}
+
+// Supported returns an UnsupportedError unless Terrella knows the release of a version, such as runtime.Version.
+func Supported(version string) error {
+	_, err := supported(Release(version))
+	return err
+}
+
+// Advice says how the tests of the current module can run when its release of Go can't be patched.
+func Advice() string {
+	dir, _ := os.Getwd() // else no module is found
+	return adviceFor(project.GoVersion(project.ModuleRoot(dir)))
+}
+
+// adviceFor is Advice for a module whose go line asks for a version, such as "go1.26.0".
+func adviceFor(needed string) string {
+	release, text := recommended, "Update Terrella, or run the tests that have worlds like this:"
+	switch minor, _ := Minor(needed); {
+	case minor > newest:
+		text = fmt.Sprintf("Update Terrella, or lower the go line of go.mod to %s and run the tests like this:",
+			strings.TrimPrefix(recommended, "go"))
+	case version.Compare(needed, recommended) <= 0:
+	case needed == version.Lang(needed): // no toolchain has such a name
+		release = needed + ".0"
+	default:
+		release = needed
+	}
+	return text + "\n    GOTOOLCHAIN=" + release + " go test ./..."
 }
 
 // Moved returns the places that an installation of any release lacks: what keeps it from being
@@ -67,6 +103,7 @@ func Moved(from Installation) error {
 	if !ok {
 		return &UnsupportedError{from.Release}
 	}
-	_, err := edited(from, n, "", edits)
-	return err
+	_, inLibrary := edited(from, n, "", edits)
+	_, inCompiler := edited(from, n, "cmd/", compilerEdits)
+	return errors.Join(inLibrary, inCompiler)
 }

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/cache"
 	"github.com/terrella-go/terrella/internal/base/shell"
@@ -19,7 +20,8 @@ var scriptSuffix = map[string]string{"windows": ".bat"}[runtime.GOOS]
 // one takes itself for an ordinary release. The script finds out, too, whether the installation
 // that the toolchain links to has been replaced.
 //
-// What `go build` and `go install` make may be shipped, so the script leaves them to that installation.
+// What `go build` and `go install` make may be shipped, so the script leaves them to that installation. It does the
+// same for the architectures that the toolchain lacks.
 func (t *Toolchain) script() []byte {
 	if runtime.GOOS == "windows" {
 		return t.batch()
@@ -41,11 +43,11 @@ fi
 	fmt.Fprintf(&b, "{ true >%s; } 2>/dev/null\n", quote(filepath.Join(t.Dir, cache.UsedFile)))
 	fmt.Fprintf(&b, "unset GOTOOLCHAIN_INTERNAL_SWITCH_VERSION GOTOOLCHAIN_INTERNAL_SWITCH_COUNT\n")
 	fmt.Fprintf(&b, `case $1 in -C | --C) subcommand=$3 ;; -C=* | --C=*) subcommand=$2 ;; *) subcommand=$1 ;; esac
-case $subcommand in build | install)
+case $subcommand:$GOARCH in build:* | install:* | *:%s)
 	export GOROOT=%s GOTOOLCHAIN=local
 	exec %s "$@"
 esac
-`, quote(t.From.Root), quote(t.From.command()))
+`, strings.Join(unneededArchitectures(), " | *:"), quote(t.From.Root), quote(t.From.command()))
 	fmt.Fprintf(&b, "export GOROOT=%s GOTOOLCHAIN=local\nexec %s \"$@\"\n", quote(t.Root), quote(t.Command))
 	return b.Bytes()
 }

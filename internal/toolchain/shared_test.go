@@ -134,7 +134,7 @@ var linkname = regexp.MustCompile(`^//go:linkname(?:std)? (\w+)(?: (\S+)\.\w+)?$
 func sharedVariables(dir, pkg string) []string {
 	context := build.Default
 	context.GOOS, context.GOARCH, context.CgoEnabled = "linux", "amd64", false
-	context.ReleaseTags = append(slices.Clip(context.ReleaseTags), "go1.26", "go1.27")
+	context.ReleaseTags = append(slices.Clip(context.ReleaseTags), "go1.26", "go1.27", "go1.28")
 	listed, _ := context.ImportDir(dir, 0) // after an error it has no files
 	fset := token.NewFileSet()
 	var files []*ast.File

@@ -48,6 +48,12 @@ func (t *Toolchain) Go(dir string, args ...string) *exec.Cmd {
 	return cmd
 }
 
+// ForCompilers returns the environment for a go command that only builds. Compilers are faster if they collect
+// garbage less often. The user's own settings come later, and so they win.
+func ForCompilers(env []string) []string {
+	return append([]string{"GOGC=600", "GOMEMLIMIT=768MiB"}, env...)
+}
+
 // In returns the toolchain for the packages in dir. It makes it if the cache does not hold it.
 func In(dir string) (*Toolchain, error) {
 	from, err := Find(dir)

@@ -8,7 +8,9 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
+	"sync/atomic"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
 )
@@ -70,11 +72,14 @@ func NoteOutput(cmd *exec.Cmd, output []byte) {
 // endMark begins the name of a variable that is too long for the buffer in which package testing keeps its log.
 const endMark = "end-of-terrella-inputs"
 
+// flushes makes each such name a new one, because since Go 1.28 the log leaves out what it has already.
+var flushes atomic.Int64
+
 // Flush writes out the log. Package testing would do so only after the last test and its cleanups, but a worker
 // is killed as soon as it has answered.
 func Flush() {
 	if Logging() {
-		os.Getenv(endMark + strings.Repeat("-", 16<<10))
+		os.Getenv(endMark + strings.Repeat("-", 16<<10) + strconv.FormatInt(flushes.Add(1), 10))
 	}
 }
 

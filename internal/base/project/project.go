@@ -48,3 +48,14 @@ func declaredPath(modFile []byte) string {
 	}
 	return ""
 }
+
+var goLine = regexp.MustCompile(`(?m)^[ \t]*go[ \t]+(\d[\w.]*)`)
+
+// GoVersion returns the version that a module's go line asks for, such as "go1.26.0", or "" if it has none.
+func GoVersion(root string) string {
+	text, _ := outside.ReadFile(filepath.Join(root, "go.mod"), maxModFile)
+	if m := goLine.FindSubmatch(text); m != nil {
+		return "go" + string(m[1])
+	}
+	return ""
+}

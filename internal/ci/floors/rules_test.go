@@ -40,7 +40,7 @@ var rules = []rule{
 	{"internal/base/inputs", "base/outside", "it lists files, whatever is in them"},
 
 	{"internal/toolchain/gotest", "", "it only reads command lines"},
-	{"internal/toolchain", "base/cache base/processes base/shell base/wholefile",
+	{"internal/toolchain", "base/cache base/processes base/project base/shell base/wholefile",
 		"it works on a toolchain, not in a world"},
 	{"internal/reexec/link", "base/cache base/inputs base/outside base/project base/wholefile kernel/patched",
 		"it is given a go command, and builds no test"},
@@ -261,11 +261,12 @@ var rules = []rule{
 		"trace explain/story worker", "it records failures, and writes their reports as the runner does"},
 	{"internal/finding/scoreboard", "base/prng base/source ci/measure faults plan search/... worker",
 		"it builds tests, and runs their worlds"},
+	{"internal/demo", "toolchain", "it has to compile quickly"},
 	{"internal/flakytable", "campaign/flaky", "it runs the command, and counts"},
 	{"internal/ci/conform", "", "there are only tests in it"},
 	{"internal/ci/conform/programs", "", "there are only tests in it"},
 	{"internal/ci/conform/s3", "base/installed", "it speaks to both servers as a client does"},
-	{"internal/ci", "base/cache base/installed kernel/selfcheck toolchain",
+	{"internal/ci", "base/cache base/installed base/project kernel/selfcheck toolchain",
 		"it runs commands, and compares what they say"},
 	{"internal/ci/floors", "", "it only reads"},
 }

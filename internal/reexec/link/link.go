@@ -30,12 +30,6 @@ type Build struct {
 	Flags []string                                   // of go test, that say what the binary is made of
 }
 
-// ForCompilers returns the environment for a go command that only builds. Compilers are faster if they collect
-// garbage less often. The user's own settings come later, and so they win.
-func ForCompilers(env []string) []string {
-	return append([]string{"GOGC=600", "GOMEMLIMIT=768MiB"}, env...)
-}
-
 // An Overlay has the contents of files that a build sees in place of others, by their names.
 type Overlay map[string][]byte
 

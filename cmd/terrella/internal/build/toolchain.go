@@ -4,15 +4,17 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"go/version"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/internal/base/project"
-	"github.com/terrella-go/terrella/internal/reexec/link"
 	patched "github.com/terrella-go/terrella/internal/toolchain"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -67,11 +69,27 @@ func Prepare(dir string) (*Toolchain, error) {
 	if err != nil {
 		return nil, console.Environment(err)
 	}
+	if warning := olderThanModule(dir, tc.From.Release); warning != "" {
+		warnedOfAge.Do(func() { fmt.Fprintln(console.Screen, warning) })
+	}
 	t := &Toolchain{Toolchain: tc, dir: dir}
 	if err := t.readEnv(); err != nil {
 		return nil, err
 	}
 	return t, t.leaveWorkspace()
+}
+
+var warnedOfAge sync.Once
+
+// olderThanModule returns a warning if the module of a directory may use syntax that this command can't parse.
+func olderThanModule(dir, release string) string {
+	dir, _ = filepath.Abs(dir)
+	own, needed := patched.Release(runtime.Version()), version.Lang(project.GoVersion(project.ModuleRoot(dir)))
+	if version.Compare(own, needed) >= 0 {
+		return ""
+	}
+	return fmt.Sprintf("terrella: this command was built by %s, so it can't read source files that use the new syntax "+
+		"of %s. Install it again with GOTOOLCHAIN=%s.", own, needed, release)
 }
 
 // leaveWorkspace has a module built by itself if the workspace above it does not list it. The module
@@ -121,7 +139,11 @@ func (t *Toolchain) GoCommand(args ...string) *exec.Cmd {
 // that this is a part of is watched.
 func (t *Toolchain) Build(args ...string) ([]byte, error) {
 	cmd := t.GoCommand(args...)
-	cmd.Env = link.ForCompilers(cmd.Env)
+	cmd.Env = patched.ForCompilers(cmd.Env)
+	forDebugger := slices.ContainsFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "-gcflags=") })
+	if !forDebugger {
+		cmd.Env = append(cmd.Env, patched.NoDWARF)
+	}
 	if console.Screen.Watching() {
 		return cmd.CombinedOutput()
 	}

@@ -98,7 +98,7 @@ func (d *demo) run() error {
 	began := time.Now()
 
 	d.say("Three servers hold one value on their disks. Clients read and write it through a majority (examples/register).")
-	d.say("Building the tests; the first time this takes about two minutes ...")
+	d.say("Building the tests ...")
 	ctx, stop := console.Interrupted()
 	defer stop()
 	p, err := make(build.Toolchains).Tests(ctx, sources, self.DemoPackage, build.Options{}, temp)

@@ -146,11 +146,9 @@ func (d *doctor) examine() error {
 func whatMoved(from patched.Installation) string {
 	err := patched.Moved(from)
 	if err == nil {
-		return "All places that Terrella changes in its standard library are there: " +
-			"support may be as simple as allowing it. See docs/toolchain.md."
+		return "All of Terrella's patches still apply, so this release may be easy to support. See docs/toolchain.md."
 	}
-	return "Before it is, what has moved in its standard library has to be found again " +
-		"(docs/toolchain.md):\n" + err.Error()
+	return "These patches no longer apply (see docs/toolchain.md):\n" + err.Error()
 }
 
 // judge prints what the reports of several processes come to.

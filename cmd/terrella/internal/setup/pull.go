@@ -23,6 +23,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/images"
 	"github.com/terrella-go/terrella/internal/reexec/link"
+	"github.com/terrella-go/terrella/internal/toolchain"
 )
 
 // A pullVerb is one run of terrella pull.
@@ -281,7 +282,7 @@ func ownTool(dir, job string) (binary string, err error) {
 			console.Screen.Note("building the program that " + job + ", which is done once")
 		}
 		cmd := exec.Command("go", args...)
-		cmd.Dir, cmd.Env = dir, append(link.ForCompilers(os.Environ()), "PWD="+dir)
+		cmd.Dir, cmd.Env = dir, append(toolchain.ForCompilers(os.Environ()), "PWD="+dir)
 		return cmd
 	}
 	if binary, err = (link.Build{Go: goCommand, Dir: os.TempDir()}).Tool(program); err != nil {

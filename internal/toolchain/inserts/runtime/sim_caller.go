@@ -104,6 +104,7 @@ func simFindCode(pc uintptr, through simThrough) simCode {
 		switch {
 		case path == "runtime", path == "sync/atomic", stringslite.HasPrefix(name, "go:"), stringslite.Index(name, ".runtime_") == len(path):
 		case stringslite.HasPrefix(name, "sync.(*Map)."), stringslite.HasPrefix(name, "sync.(*Pool)."):
+		case stringslite.HasPrefix(name, "sync.(*Counter["), stringslite.HasPrefix(name, "sync.(*simCounter)."):
 		case stringslite.HasPrefix(name, "internal/sync.simRange"), stringslite.HasPrefix(name, "internal/sync.") && stringslite.HasSuffix(name, ").Range"):
 		case stringslite.HasPrefix(name, "reflect.Value.call"), stringslite.HasPrefix(name, "reflect.Value.Call"):
 		case through == simThroughSync && (path == "sync" || path == "weak"):

@@ -184,3 +184,6 @@ func context_simUnmarked(rand uint64) (outer uint64) { return simUnmarked(rand) 
 
 //go:linkname context_simMarked context.runtime_simMarked
 func context_simMarked(outer uint64) { simMarked(outer) }
+
+// simInPlainBubble reports whether gp is in a bubble of package synctest, and not in a world.
+func (gp *g) simInPlainBubble() bool { return gp.bubble != nil && !gp.bubble.sim.on }

@@ -42,8 +42,7 @@ func simStacks(p unsafe.Pointer, buf []byte) int {
 // simPrintWait writes the line "wait SINCE TURNS WAKER CHANNEL TIMED". The channel is the first that gp waits for, and
 // TIMED says whether one of them is a timer's.
 func simPrintWait(gp *g, buf []byte) int {
-	g0 := getg()
-	g0.writebuf = buf[0:0:len(buf)]
+	simPrintTo(buf)
 	var first *hchan
 	timed := false
 	for sg := gp.waiting; sg != nil; sg = sg.waitlink {
@@ -54,16 +53,14 @@ func simPrintWait(gp *g, buf []byte) int {
 		}
 	}
 	print("wait ", gp.sim.since, " ", gp.sim.epoch, " ", gp.sim.waker, " ", uint64(uintptr(unsafe.Pointer(first))), " ", timed, "\n")
-	n := len(g0.writebuf)
-	g0.writebuf = nil
-	return n
+	return simPrintTo(nil)
 }
 
 // simPrintStack writes one goroutine's stack. It runs on the system stack while all goroutines stand still.
 func simPrintStack(gp *g, buf []byte) int {
 	g0 := getg()
 	g0.m.traceback = 1
-	g0.writebuf = buf[0:0:len(buf)]
+	simPrintTo(buf)
 	reason := "runnable"
 	switch readgstatus(gp) &^ _Gscan {
 	case _Gwaiting:
@@ -79,9 +76,7 @@ func simPrintStack(gp *g, buf []byte) int {
 	traceback(^uintptr(0), ^uintptr(0), 0, gp)
 	print("\n")
 	g0.m.traceback = 0
-	n := len(g0.writebuf)
-	g0.writebuf = nil
-	return n
+	return simPrintTo(nil)
 }
 
 // simHidesArgs prints "..." in place of a function's arguments, which may be addresses, if first, which

@@ -325,3 +325,16 @@ func simReturn(world unsafe.Pointer) {
 		simRelease()
 	}
 }
+
+// simBeforeC is called when a goroutine of a world is about to call C. No signal handler gets here, but since Go 1.28
+// the compiler can't see that.
+//
+//go:yeswritebarrierrec
+func simBeforeC() {
+	if getg().sim.hosted {
+		simRefuseC()
+	}
+	if GOOS == "linux" {
+		simPointOfMachine()
+	}
+}

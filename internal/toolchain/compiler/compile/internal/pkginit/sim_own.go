@@ -84,23 +84,18 @@ func simGuard(fn *ir.Func) {
 }
 
 // simSameError returns: runtime.simSameError(&x, x is an interface).
-func simSameError(fn *ir.Func, pos src.XPos, x *ir.Name) (n ir.Node) {
+func simSameError(fn *ir.Func, pos src.XPos, x *ir.Name) ir.Node {
 	pointer := types.Types[types.TUNSAFEPTR]
 	f := simRuntimeFunc("simSameError", simFields(pointer, types.Types[types.TBOOL]), nil)
-	ir.WithFunc(fn, func() {
-		args := []ir.Node{typecheck.Conv(typecheck.NodAddrAt(pos, x), pointer), ir.NewBool(pos, x.Type().IsInterface())}
-		n = typecheck.Call(pos, f, args, false)
-	})
-	return n
+	address := ir.NewConvExpr(pos, ir.OCONV, pointer, ir.NewAddrExpr(pos, x))
+	args := []ir.Node{address, ir.NewBool(pos, x.Type().IsInterface())}
+	return simCheck(fn, ir.NewCallExpr(pos, ir.OCALL, f, args))
 }
 
 // simOnce returns: if runtime.first() { body }.
-func simOnce(first string, fn *ir.Func, pos src.XPos, body []ir.Node) (n ir.Node) {
+func simOnce(first string, fn *ir.Func, pos src.XPos, body []ir.Node) ir.Node {
 	f := simRuntimeFunc(first, nil, simFields(types.Types[types.TBOOL]))
-	ir.WithFunc(fn, func() {
-		n = typecheck.Stmt(ir.NewIfStmt(pos, typecheck.Call(pos, f, nil, false), body, nil))
-	})
-	return n
+	return simCheck(fn, ir.NewIfStmt(pos, ir.NewCallExpr(pos, ir.OCALL, f, nil), body, nil))
 }
 
 // simRuntimeFunc declares a function of the runtime.

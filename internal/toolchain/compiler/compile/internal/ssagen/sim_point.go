@@ -68,13 +68,13 @@ func (s *state) simInWorlds(do func()) { s.simWhile("simOn", do) }
 // simWhile has the program do something only while a counter of the runtime is not 0.
 func (s *state) simWhile(counter string, do func()) {
 	number := types.Types[types.TUINT32]
-	on := s.rawLoad(number, s.newValue1A(ssa.OpAddr, types.NewPtr(number), typecheck.LookupRuntimeVar(counter), s.sb))
+	on := s.rawLoad(number, s.newValue1A(simOpAddr, types.NewPtr(number), typecheck.LookupRuntimeVar(counter), s.sb))
 	counts := s.newValue2(s.ssaOp(ir.ONE, number), types.Types[types.TBOOL], on, s.constInt32(number, 0))
 	b := s.endBlock()
-	b.Kind = ssa.BlockIf
+	b.Kind = simBlockIf
 	b.Likely = ssa.BranchUnlikely
 	b.SetControl(counts)
-	in, after := s.f.NewBlock(ssa.BlockPlain), s.f.NewBlock(ssa.BlockPlain)
+	in, after := s.f.NewBlock(simBlockPlain), s.f.NewBlock(simBlockPlain)
 	b.AddEdgeTo(in)
 	b.AddEdgeTo(after)
 	s.startBlock(in)

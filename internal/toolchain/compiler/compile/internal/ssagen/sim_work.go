@@ -8,7 +8,6 @@ import (
 
 	"cmd/compile/internal/base"
 	"cmd/compile/internal/ir"
-	"cmd/compile/internal/ssa"
 	"cmd/compile/internal/types"
 )
 
@@ -50,9 +49,9 @@ func (s *state) simProgress(n ir.Node) {
 	if path := simPackageAt(s.curfn, n.Pos()); ir.SimKindOf(path) != ir.SimProgram && !slices.Contains(simContainers, path) {
 		return
 	}
-	g := s.newValue1(ssa.OpGetG, types.Types[types.TUNSAFEPTR], s.mem())
+	g := s.newValue1(simOpGetG, types.Types[types.TUNSAFEPTR], s.mem())
 	flag := types.Types[types.TUINT8]
-	s.store(flag, s.newValue1I(ssa.OpOffPtr, types.NewPtr(flag), simWorked, g), s.constInt8(flag, 1))
+	s.store(flag, s.newValue1I(simOpOffPtr, types.NewPtr(flag), simWorked, g), s.constInt8(flag, 1))
 }
 
 // simContainers are the packages of the standard library that hold the data which loops work through.
