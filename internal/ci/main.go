@@ -37,6 +37,7 @@ func main() {
 }
 
 func run(only, emulator string) error {
+	integration.on = integration.on || long.on || only != ""
 	// The long tier has toolchains of several releases, which are not to push each other out.
 	if long.on && os.Getenv(cache.LimitVariable) == "" {
 		os.Setenv(cache.LimitVariable, "8GiB")

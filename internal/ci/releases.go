@@ -9,19 +9,13 @@ import (
 	"github.com/terrella-go/terrella/internal/toolchain"
 )
 
-// A release is a Go toolchain on which Terrella has to keep its promise.
-type release struct {
-	name      string // "go1.27.5"
-	candidate bool   // of a minor release that is not out
-}
-
 // fallback are tried where the go command can't tell which releases there are.
-const fallback = "go 1.25.5 1.26.8 1.27.1"
+const fallback = "go 1.25.5 1.26.8 1.27.5 1.28rc1"
 
 // fetchReleases has the go command fetch the newest patch release of each supported minor release,
 // and the newest release candidate of the next, if there is one. What can't be fetched gives way to
 // the one before.
-func fetchReleases() ([]release, error) {
+func fetchReleases() ([]string, error) {
 	out, err := exec.Command("go", "list", "-m", "-versions", "go").Output()
 	if err != nil {
 		fmt.Printf("ci: cannot tell which Go releases there are (%v): trying some\n", err)
@@ -30,12 +24,12 @@ func fetchReleases() ([]release, error) {
 	versions := strings.Fields(string(out))
 	oldest, newest := toolchain.Releases()
 	first, last := minorOf(oldest), minorOf(newest)
-	var found []release
+	var found []string
 	for minor := first; minor <= last+1; minor++ {
 		name := newestOf(versions, minor, fetches)
 		switch {
 		case name != "":
-			found = append(found, release{name, minor > last})
+			found = append(found, name)
 		case minor <= last:
 			return nil, fmt.Errorf("no release of Go 1.%d can be fetched", minor)
 		}

@@ -26,6 +26,9 @@ type step struct {
 var dirTiers = map[string]*tier{
 	"internal/ci/lint": lint, "internal/ci/release": lint, browserModule: browser, "mcp": servers, "nats": servers,
 
+	"cmd/terrella/e2e": integration, "internal/ci/conform/system": integration,
+	"internal/ci/conform/variables": integration,
+
 	"examples/stack": databases, "internal/ci/conform/s3": databases,
 
 	"examples/lease": examples, "sim/compose/reader": examples, "sim/services/servers": examples,
@@ -47,7 +50,7 @@ func steps(emulator string) ([]step, error) {
 		return nil, err
 	}
 	releases := sync.OnceValues(fetchReleases)
-	onReleases := func(f func(io.Writer, []release, error) error) func(io.Writer) error {
+	onReleases := func(f func(io.Writer, []string, error) error) func(io.Writer) error {
 		return func(w io.Writer) error {
 			r, err := releases()
 			return f(w, r, err)
@@ -59,7 +62,7 @@ func steps(emulator string) ([]step, error) {
 		{name: "install databases", tier: databases, run: needDatabases},
 		{name: "toolchain", run: func(w io.Writer) error { return patchedGo(w, ".", "build", "./sim") }, alone: true},
 		// The tests of package toolchain try the edits on all toolchains that the module cache holds.
-		{name: "fetch Go releases", tier: long, run: onReleases(func(_ io.Writer, _ []release, err error) error { return err }), alone: true},
+		{name: "fetch Go releases", tier: long, run: onReleases(func(_ io.Writer, _ []string, err error) error { return err }), alone: true},
 		{name: "test . with Terrella's toolchain", run: func(w io.Writer) error { return testRoot(w, patchedGo, false) }},
 		{name: "test . with Go's toolchain", run: func(w io.Writer) error { return testRoot(w, stockGo, true) }},
 	}
@@ -82,12 +85,11 @@ func steps(emulator string) ([]step, error) {
 	first := len(all)
 	all = append(all,
 		step{name: "doctor", run: onReleases(doctor)},
-		step{name: "same worlds each way on all releases", run: onReleases(eachWay)},
+		step{name: "determinism, demo and stack on all releases", run: onReleases(testReleases)},
 		step{name: "kernel under the race detector", run: func(w io.Writer) error {
 			return patchedGo(w, ".", "test", noVet, "-race", "./internal/kernel")
 		}},
 		step{name: "simulator under the race detector", run: simulatorUnderRace},
-		step{name: "kernel on the oldest release", run: onReleases(kernelOn)},
 		step{name: "worlds of programs that are linked otherwise", run: linkedOtherwise},
 		step{name: "same worlds in two processes", run: goRun("./internal/exact", "-runs=25")},
 		step{name: "known worlds", run: goRun("./internal/exact", "-known")},
@@ -100,6 +102,10 @@ func steps(emulator string) ([]step, error) {
 		step{name: "fuzz the readers of what others write", run: fuzzReaders})
 	for _, system := range systems {
 		all = append(all, step{name: "build " + system, run: func(w io.Writer) error { return buildFor(w, system) }})
+	}
+	for _, rows := range []string{"loopback", "after an edit"} {
+		compare := goRun("./internal/ci/speed", "-against=release", "-only="+rows)
+		all = append(all, step{name: "speed compared with the last release: " + rows, run: compare, alone: true})
 	}
 	for i := range all[first:] {
 		all[first+i].tier = long
@@ -170,6 +176,11 @@ func patchedGo(w io.Writer, dir string, args ...string) error {
 // callsGo matches the directories whose tests run the go command as users do.
 var callsGo = regexp.MustCompile(`^(cmd|mcp|internal/(toolchain|reexec|viewer/browsertest|ci/(floors|lint|release)))(/|$)|^internal/ci$`)
 
+// integrates matches the directories of the main module that belong to the tier of that name. They have no steps of
+// their own, because one go command keeps the cores busier than several.
+var integrates = regexp.MustCompile(
+	`^(cmd|examples|sim/(services|compose|workload)|internal/(bugs|campaign|ci/(conform|measure)|runner/watched))(/|$)`)
+
 // testFlags returns the arguments of go test. The time is for machines that are slow, or busy.
 func testFlags() []string {
 	if long.on {
@@ -189,6 +200,7 @@ func testRoot(w io.Writer, run goCommand, calling bool) error {
 		dir := path.Clean(pattern)
 		switch {
 		case callsGo.MatchString(dir) != calling:
+		case integrates.MatchString(dir) && !integration.on:
 		case dir == "sim": // it takes longest: started last, it would leave a core idle
 			packages = slices.Insert(packages, 0, "./"+dir)
 		default:

@@ -13,6 +13,8 @@ type tier struct {
 }
 
 var (
+	integration = &tier{flag: "integration", what: "the tests of the command, of real programs and of planted bugs, " +
+		"and the comparisons with Linux"}
 	lint = &tier{flag: "lint", what: "staticcheck, the checks of documents and workflows, " +
 		"and the guard of released names"}
 	browser   = &tier{flag: "browser", what: "the viewer's tests, which need Chromium and npm"}
@@ -22,7 +24,7 @@ var (
 	long      = &tier{flag: "long", what: "other Go releases and systems, vet, the race detector, most examples, " +
 		"and the tests that go test -short skips"}
 
-	tiers = []*tier{lint, browser, servers, examples, databases, long}
+	tiers = []*tier{integration, lint, browser, servers, examples, databases, long}
 )
 
 // choose returns the steps whose name holds a text or, without one, those of the tiers that are on.

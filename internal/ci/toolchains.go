@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"go/version"
 	"io"
 	"os"
 	"os/exec"
@@ -12,6 +13,7 @@ import (
 	"runtime"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/base/project"
 	"github.com/terrella-go/terrella/internal/kernel/selfcheck"
 	"github.com/terrella-go/terrella/internal/toolchain"
 )
@@ -19,9 +21,9 @@ import (
 // systems are those for which the library is built with the patched runtime, beside this one.
 var systems = []string{"darwin/arm64", "darwin/amd64", "windows/amd64", "linux/arm64"}
 
-// doctor has the command check itself on all releases. One program is built and run on each. On a
-// release candidate that is not supported yet, it only says what has moved.
-func doctor(w io.Writer, releases []release, err error) error {
+// doctor has the command check itself on all releases. One program is built and run on each. It fails
+// from the first candidate of a new release on, until that release is supported.
+func doctor(w io.Writer, releases []string, err error) error {
 	if err != nil {
 		return err
 	}
@@ -38,37 +40,43 @@ func doctor(w io.Writer, releases []release, err error) error {
 		return err
 	}
 	for _, r := range releases {
-		err := command(w, ".", []string{"GOTOOLCHAIN=" + r.name}, terrella, "doctor")
-		if err != nil && !r.candidate {
-			return fmt.Errorf("on %s: %w", r.name, err)
+		err := command(w, ".", []string{"GOTOOLCHAIN=" + r}, terrella, "doctor")
+		if err != nil {
+			return fmt.Errorf("on %s: %w", r, err)
 		}
 	}
 	return nil
 }
 
-// kernelOn runs, by plain go test on the oldest release, the kernel's tests of what differs between
-// releases: how waiting goroutines are taken out of what they wait for, and timers.
-func kernelOn(w io.Writer, releases []release, err error) error {
+// testReleases runs the tests of determinism, the demo and a stack on each release.
+func testReleases(w io.Writer, releases []string, err error) error {
+	for _, r := range releases {
+		commands := [][]string{
+			{"test", noVet, "-run=TestSameWorldsEachWay", "./cmd/terrella/internal/clitest"},
+			{"run", "./cmd/terrella", "test", noVet, "-short", "./internal/kernel/..."},
+			{"run", "./cmd/terrella", "test", noVet, "-run=SchedulingPoints", "./sim"},
+		}
+		if databases.on && version.Compare(r, project.GoVersion("examples/stack")) >= 0 {
+			commands = append(commands, []string{"run", "./cmd/terrella", "test", noVet, "./examples/stack/e2e", "-sim.runs=2"})
+		}
+		err = errors.Join(err, runOn(w, r, commands))
+	}
+	return err
+}
+
+// runOn runs go commands with one release, and then the demo.
+func runOn(w io.Writer, release string, commands [][]string) error {
+	dir, err := os.MkdirTemp("", "terrella-ci-")
 	if err != nil {
 		return err
 	}
-	return command(w, ".", []string{"GOTOOLCHAIN=" + releases[0].name}, "go", "test", noVet, "-run=Kill|Timer", "./internal/kernel")
-}
-
-// eachWay compares, on all supported releases, the worlds of a test that is built by plain go test,
-// by the named toolchain and by terrella test.
-func eachWay(w io.Writer, releases []release, err error) error {
-	for _, r := range releases {
-		if r.candidate {
-			continue
-		}
-		err := command(w, ".", []string{"GOTOOLCHAIN=" + r.name}, "go", "test", noVet, "-run=TestSameWorldsEachWay",
-			"./cmd/terrella/internal/clitest")
-		if err != nil {
-			return fmt.Errorf("on %s: %w", r.name, err)
+	defer os.RemoveAll(dir)
+	for _, args := range append(commands, []string{"run", "./internal/demo", "--out", filepath.Join(dir, "demo")}) {
+		if err := command(w, ".", []string{"GOTOOLCHAIN=" + release}, "go", args...); err != nil {
+			return fmt.Errorf("on %s: go %s: %w", release, strings.Join(args, " "), err)
 		}
 	}
-	return err
+	return nil
 }
 
 // buildFor builds the library on the patched runtime for another system, as far as that can be done

@@ -9,14 +9,18 @@ import (
 )
 
 // demo measures the demo of the last commit, first with empty caches and then with restored ones.
-func demo() (map[string]float64, error) {
+func demo(tree string) (map[string]float64, error) {
 	dir, err := os.MkdirTemp("", "terrella-speed-")
 	if err != nil {
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
 	dir = filepath.Join(dir, "caches")
-	first, err := runDemo(dir)
+	command := []string{"./internal/demo"}
+	if _, err := os.Stat(filepath.Join(tree, command[0])); err != nil { // as in the README of earlier releases
+		command = []string{"./cmd/terrella", "demo"}
+	}
+	first, err := runInClone(tree, dir, command...)
 	if err != nil {
 		return nil, err
 	}
@@ -29,7 +33,7 @@ func demo() (map[string]float64, error) {
 	if err != nil {
 		return nil, err
 	}
-	again, err := runDemo(dir)
+	again, err := runInClone(tree, dir, command...)
 	return map[string]float64{
 		"empty-real": first.real.Seconds(), "empty-cpu": first.cpu.Seconds(),
 		"restored-real": again.real.Seconds(), "restored/empty": again.cpu.Seconds() / first.cpu.Seconds(),
@@ -39,12 +43,23 @@ func demo() (map[string]float64, error) {
 // A cost is the time that a command has taken.
 type cost struct{ real, cpu time.Duration }
 
-// runDemo runs the demo in a new clone of the last commit.
-func runDemo(dir string) (cost, error) {
+// quickTests measures the README's test command for the last commit, with empty caches.
+func quickTests(tree string) (map[string]float64, error) {
+	dir, err := os.MkdirTemp("", "terrella-speed-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir)
+	took, err := runInClone(tree, dir, "./internal/ci")
+	return map[string]float64{"cpu": took.cpu.Seconds()}, err
+}
+
+// runInClone calls go run in a new clone of a tree's last commit.
+func runInClone(tree, dir string, args ...string) (cost, error) {
 	clone := filepath.Join(dir, "clone")
 	return run(dir, [][]string{
-		{"git", "clone", "--quiet", "--shared", ".", clone},
-		{"go", "-C", clone, "run", "./cmd/terrella", "demo"},
+		{"git", "clone", "--quiet", "--shared", tree, clone},
+		append([]string{"go", "-C", clone, "run"}, args...),
 	})
 }
 

@@ -39,7 +39,7 @@ func completeSweep() testRun { return testRun{*stack, "-sim.runs=1", "-sim.sweep
 
 // sweep compares a complete sweep of a stack with its storms. It takes off what a run of one world
 // costs, which is mostly that of starting the test. The first run only fills the caches.
-func sweep() (map[string]float64, error) {
+func sweep(string) (map[string]float64, error) {
 	oneWorld := testRun{*stack, "-sim.runs=1"}
 	cpu, err := cpuTimes(oneWorld, oneWorld, testRun{*stack, "-sim.runs=101"}, completeSweep())
 	if err != nil {
@@ -50,7 +50,7 @@ func sweep() (map[string]float64, error) {
 
 // withoutACheck compares workload.Serial with a complete sweep of a test that has its own check. The first
 // run only fills the caches.
-func withoutACheck() (map[string]float64, error) {
+func withoutACheck(string) (map[string]float64, error) {
 	cpu, err := cpuTimes(testRun{*serial, "-short"}, testRun{*serial}, completeSweep())
 	if err != nil {
 		return nil, err
