@@ -121,9 +121,11 @@
 //
 // # What the package does not do
 //
-// It does not intercept package os: a program has to take an FS. It does not run the code of any
-// kernel, so a bug of ext4 itself is not found. It does not count the cost of seeks, and the blocks
-// of directories need no room.
+// It does not intercept package os by itself. On Linux, a node of package sim does that, and anywhere
+// else a program has to take an FS.
+//
+// It does not run the code of any kernel, so a bug of ext4 itself is not found. It does not count
+// the cost of seeks, and the blocks of directories need no room.
 package disk
 
 // How the package is built

@@ -42,9 +42,9 @@ func (f parsedFault) inject(_ *World, call *injection) error {
 }
 
 // FaultKinds returns the names of all kinds of faults: of processes, the network, disks, clocks,
-// services and fault points, in this order.
+// services and failpoints, in this order.
 //
-// Deprecated: The file docs/faults.md lists them.
+// Deprecated: The page https://github.com/terrella-go/terrella/blob/main/docs/faults.md lists them.
 func FaultKinds() []string {
 	var names []string
 	for _, k := range faults.Kinds() {
@@ -54,7 +54,7 @@ func FaultKinds() []string {
 }
 
 // Zone returns the role of nodes that fail together, such as those of a rack. A fault that is aimed
-// at it strikes them all.
+// at it reaches them all.
 //
 // Deprecated: Name all victims in a [Plan], as in "crash a b at 1s".
 func Zone(name string, nodes ...*Node) Role {

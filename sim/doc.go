@@ -52,8 +52,8 @@
 //     levels of consistency.
 //   - [github.com/terrella-go/terrella/sim/prop] has assertions and failpoints for production code.
 //
-// The manual is in the directory docs. There, programs.md says what a program finds on a node, faults.md
-// lists all faults, checking.md explains properties, and determinism.md says what a world controls.
+// The manual says what a program finds on a node, lists all faults, and explains what a world controls. It begins
+// at https://github.com/terrella-go/terrella/blob/main/docs/README.md.
 //
 // # Flags
 //
@@ -71,6 +71,6 @@
 //	-sim.unaccept=NAME   fail at a kind of failure that the test accepts
 //	-sim.trace=FILE      write the events of the last world: as JSON lines, .trace or .html
 //
-// The other flags are in docs/reference.md. To set a flag for all packages, use its environment
-// variable, as in TERRELLA_RUNS=200 go test ./...
+// The other flags are in https://github.com/terrella-go/terrella/blob/main/docs/reference.md. To set a flag for all
+// packages, use its environment variable, as in TERRELLA_RUNS=200 go test ./...
 package sim

@@ -17,9 +17,9 @@ import (
 	"github.com/terrella-go/terrella/sim/internal/node"
 )
 
-// Exec adds a machine that runs an installed Linux program, now and after each restart. Its sockets,
-// files, clocks, random numbers, threads and children are the world's, and its output is the node's log.
-// A name without a slash is looked for on the PATH. It needs Linux; see docs/servers.md.
+// Exec adds a machine that runs an installed Linux program, now and after each restart. Its sockets, files, clocks,
+// random numbers, threads and children are the world's, and its output is the node's log. A name without a slash is
+// looked for on the PATH. It needs Linux; see https://github.com/terrella-go/terrella/blob/main/docs/servers.md.
 //
 // The program starts when all goroutines next wait. What the test writes to [Node.Disk] until then is
 // there, and survives a crash. [Node.Stop] sends SIGTERM. An exit code other than 0 fails the world.

@@ -15,8 +15,8 @@ import (
 // A version may follow. "./cmd/api@HEAD~1" and "./cmd/api@v1.4.0" are revisions of the git repository.
 // "example.com/tool@v1.2.3" is a release, as for go install. Each has the libraries of its own go.mod.
 //
-// The first time that a test asks for a program, the test binary is linked with it, and all its tests start
-// again. Later runs have it at once. See docs/stacks.md.
+// The first time that a test asks for a program, the test binary is linked with it, and all its tests start again.
+// Later runs have it at once. See https://github.com/terrella-go/terrella/blob/main/docs/stacks.md.
 func (w *World) Main(name, program string, args ...string) *Node {
 	step := control.Step{Program: control.Program{Path: program}, Args: append([]string{name}, args...)}
 	return w.startContainer(control.Container{Name: name, Steps: []control.Step{step}, Endless: true})

@@ -10,7 +10,8 @@
 //	})
 //
 // A service with "build" becomes the Go program that its Dockerfile builds. A known image becomes a server of
-// package services. Each node has the name of its service. See docs/stacks.md.
+// package services. Each node has the name of its service. See
+// https://github.com/terrella-go/terrella/blob/main/docs/stacks.md.
 //
 // A separate program reads the files, so this package adds nothing to go.mod. The go command fetches and builds
 // that program once.

@@ -15,9 +15,10 @@ import (
 	"github.com/terrella-go/terrella/sim/internal/stack"
 )
 
-// An Integration gives servers to a test that knows nothing of Terrella, as `terrella flaky` does. Its worlds answer
-// the part of Docker's API that testcontainers-go and dockertest use, so each container becomes a node. They can also
-// have the services of a compose file. See docs/flaky.md.
+// An Integration gives servers to a test that knows nothing of Terrella, as `terrella flaky` does. Its worlds
+// answer the part of Docker's API that testcontainers-go and dockertest use, so each container becomes a node. They
+// can also have the services of a compose file. See
+// https://github.com/terrella-go/terrella/blob/main/docs/flaky.md.
 type Integration struct {
 	Config sim.Config
 	// Path names a compose file as for [Up], or is empty. The test reaches its published ports at localhost, and gets

@@ -23,7 +23,7 @@ import (
 )
 
 // API adds a node that plays somebody else's service, and returns when that listens. The address is a URL without a
-// path, such as "https://api.payments.example". The node has the name of the host, and faults strike it like any
+// path, such as "https://api.payments.example". The node has the name of the host, and faults reach it like any
 // other. All nodes trust its certificate, and so does the test's function.
 //
 // A crash may stop the handler at any point. What it keeps in the test's variables outlives the crash. To

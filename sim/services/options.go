@@ -28,7 +28,9 @@ func listOf(options []Option) (list []server.Option) {
 	return list
 }
 
-// Setting sets a parameter of postgresql.conf, of redis.conf or of MariaDB's my.cnf, such as "fsync" or "maxmemory".
+// Setting sets a parameter of a server, such as "fsync" or "maxmemory". [Postgres], [Redis], [MariaDB] and
+// [PgBouncer] take the names of their configuration files. [NATS], [Etcd], [Kafka] and [S3] each say which names
+// they take.
 func Setting(name, value string) Option {
 	return newOption("Setting", func(o *server.Options) error {
 		if name == "" || strings.ContainsAny(name, "= \t\n\x00") || name[0] == '-' {
@@ -118,9 +120,9 @@ func standbys(name string, count int, synchronous bool) Option {
 	})
 }
 
-// Platform says what runs PostgreSQL or Redis in production. That decides how long a failover takes,
-// what becomes of open connections and of the server's name, and which commits survive. The file
-// docs/failovers.md has the table, with its sources.
+// Platform says what runs PostgreSQL or Redis in production. That decides how long a failover takes, what becomes
+// of open connections and of the server's name, and which commits survive. The page
+// https://github.com/terrella-go/terrella/blob/main/docs/failovers.md has the table, with its sources.
 //
 // The platforms of PostgreSQL are "rds-multi-az", "aurora", "cloud-sql" and "patroni". Those of Redis
 // are "elasticache", "sentinel" and "plain-redis". The server gets one standby, unless [Standbys] or

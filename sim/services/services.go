@@ -114,9 +114,9 @@ func MariaDB(w *sim.World, name string, options ...Option) *Server {
 // consumer groups and transactions. They make the topics that clients ask for. A single broker loses nothing that it
 // has acknowledged. In a cluster that depends on acks and min.insync.replicas, as it does in Kafka.
 //
-// [Setting] takes the common settings of a broker, such as min.insync.replicas and num.partitions. The file
-// docs/servers/kafka.md lists them. With Setting("fsync", "false") a power failure loses a broker's recent writes, as
-// it does in a real broker.
+// [Setting] takes the common settings of a broker, such as min.insync.replicas and num.partitions. The page
+// https://github.com/terrella-go/terrella/blob/main/docs/servers/kafka.md lists them. With
+// Setting("fsync", "false") a power failure loses a broker's recent writes, as it does in a real broker.
 func Kafka(w *sim.World, name string, options ...Option) *Server {
 	return serverOf(kafka.Start(w, name, listOf(options)))
 }
@@ -124,8 +124,9 @@ func Kafka(w *sim.World, name string, options ...Option) *Server {
 // S3 adds a node with an object store, and returns when that answers. Give [Server.URL] to clients as their
 // endpoint, and have them put the bucket in the path. Any credentials and any region will do.
 //
-// The store is neither Amazon's nor MinIO, and has no versions of objects. See docs/servers/s3.md for its limits.
-// What it acknowledges survives a power failure, unless you give it Setting("fsync", "false").
+// The store is neither Amazon's nor MinIO, and has no versions of objects. See
+// https://github.com/terrella-go/terrella/blob/main/docs/servers/s3.md for its limits. What it acknowledges
+// survives a power failure, unless you give it Setting("fsync", "false").
 func S3(w *sim.World, name string, options ...Option) *Server {
 	return start(w, name, s3.New(), options)
 }

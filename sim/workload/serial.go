@@ -39,9 +39,10 @@ import (
 //   - "overlapping responses": only a response differs, since other work went on meanwhile. This is a warning.
 //   - "no recovery": a final request fails after healing.
 //
-// Serial injects its own faults, so the test does not call World.Inject, and gives Run no other workload. Each world
-// has one or two requests, and the test sweeps those in place of its seeds. System.Timeout is 30 seconds by default,
-// and System.Duration, which limits a fault, is a minute. The file docs/serial.md has the details.
+// Serial injects its own faults, so the test does not call World.Inject, and gives Run no other workload. Each
+// world has one or two requests, and the test sweeps those in place of its seeds. System.Timeout is 30 seconds by
+// default, and System.Duration, which limits a fault, is a minute. The page
+// https://github.com/terrella-go/terrella/blob/main/docs/serial.md has the details.
 type Serial[C any] struct {
 	// Requests need C to be *HTTP. One whose response others refer to is sent before those, without faults. To log in,
 	// or to prepare data that needs no testing, call [HTTP.Send] in System.Connect, which runs once in a world.
