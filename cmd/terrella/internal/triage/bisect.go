@@ -41,8 +41,9 @@ Bisect works in a temporary clone, so it does not touch your repository or your 
 replaces a module by a directory outside the repository, every commit uses that directory as it is
 now.
 
-A commit counts as bad if the same property fails in the same function. If the tests of a commit
-can't be built, fail in another way or are not deterministic, bisect skips it and says why.
+A commit counts as bad if the same property fails. A failure without a property's name has to be in
+the same function or at the same line, or have a similar message. If the tests of a commit can't be
+built, fail in another way or are not deterministic, bisect skips it and says why.
 
 Exit codes:
   0  the commit was found
