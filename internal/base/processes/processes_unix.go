@@ -4,9 +4,8 @@ package processes
 
 import "os"
 
-func parent(id int) (Process, bool) { return psParent(id) }
-func children(int) []Process        { return nil }
-func programs() []string            { return psPrograms() }
-func dir(id int) (string, error)    { return psDir(id) }
-func environ(int) []string          { return nil }
-func stderr(int) (*os.File, error)  { return os.OpenFile("/dev/tty", os.O_WRONLY, 0) }
+func children(int) []Process       { return nil }
+func programs() []string           { return psPrograms() }
+func dir(id int) (string, error)   { return psDir(id) }
+func environ(int) []string         { return nil }
+func stderr(int) (*os.File, error) { return os.OpenFile("/dev/tty", os.O_WRONLY, 0) }
