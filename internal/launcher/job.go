@@ -3,6 +3,7 @@ package launcher
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"crypto/rand"
 	"crypto/sha256"
 	"errors"
@@ -14,12 +15,12 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"syscall"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
 )
 
@@ -36,15 +37,15 @@ type Job struct {
 	Notices io.Writer
 	// Terminal says that input and output are one. Ports says that the job's ports are to be open on this machine too.
 	Terminal, Ports bool
+	// Output, unless it is nil, replaces the standard output.
+	Output io.Writer
+	// Fetch says that the job may need modules which no go command on this machine has downloaded yet.
+	Fetch bool
+	// Trusted says that the job runs no code but Terrella's, so that it may write its files even to the home directory.
+	Trusted bool
+	// Ready, unless it is nil, is called after the job has called [ReportReady]. Until then the caller handles SIGQUIT.
+	Ready func()
 }
-
-// Notices returns where the first process of a job can write past its output, or nil.
-var Notices = sync.OnceValue(func() io.Writer {
-	if os.Getenv(noticesVariable) != strconv.Itoa(os.Getpid()) {
-		return nil
-	}
-	return os.NewFile(noticesFD, "notices")
-})
 
 // A container is one that has been chosen for a job.
 type container struct {
@@ -57,7 +58,7 @@ func (j Job) Run() (int, error) {
 	if runtime.GOOS == "windows" {
 		return 0, errors.New("paths of Windows mean nothing in a container, so run the tests in WSL")
 	}
-	w, err := readWorkplace(j.Dir, append(pathsIn(j.Dir, slices.Concat(j.Args, j.Uses)), j.Source))
+	w, err := readWorkplace(j.Dir, slices.Concat(j.Args, j.Uses))
 	if err != nil {
 		return 0, err
 	}
@@ -66,11 +67,24 @@ func (j Job) Run() (int, error) {
 		return 0, fmt.Errorf("the tests are to run in a Linux container, and there is none for %s yet. "+
 			"To set it up, run this once:\n    %s", w.release, SetupCommand)
 	}
-	c := container{s, fmt.Sprintf("%s-%s-%.4x", owner, w.release, hashOf(w.dirs...))}
+	if j.Fetch {
+		w.fetchPrivate()
+	}
 	id := "terrella-job-" + rand.Text()
+	env, err := s.translate(slices.Concat(os.Environ(), w.env, []string{Variable + "=off", jobVariable + "=" + id}))
+	if err != nil {
+		return 0, err
+	}
+	w.inputs = slices.Concat(w.inputs, env.files, []string{j.Source})
+	allowed := s.Writable
+	if j.Trusted {
+		allowed = slices.Concat(allowed, w.outputs)
+	}
+	mounts := w.mounts(allowed)
+	c := container{s, fmt.Sprintf("%s-%s-%.4x", owner, w.release, hashOf(fmt.Sprint(mounts)))}
 	watch, err := c.watch(id)
 	if err != nil {
-		watch, err = c.startAndWatch(w, id)
+		watch, err = c.startAndWatch(w.release, mounts, id)
 	}
 	if err != nil {
 		return 0, fmt.Errorf("the container for the tests does not start: %w\nStart your container engine, "+
@@ -78,12 +92,37 @@ func (j Job) Run() (int, error) {
 	}
 	ports := forwarder{container: c}
 	defer ports.close()
+	ready := make(chan struct{})
+	markReady := sync.OnceFunc(func() { close(ready) })
 	defer watch.follow(func(line string) {
-		if j.Ports {
+		if line == readyLine && j.Ready != nil {
+			markReady()
+		} else if j.Ports {
 			ports.open(line)
 		}
 	})()
-	return watch.run(j.command(c, id, w.env))
+	probes, cleanUp := w.probes(mounts)
+	defer cleanUp()
+	code, err := watch.run(j.command(c, env, probes), ready, j.Ready)
+	fmt.Fprint(cmp.Or[io.Writer](j.Notices, os.Stderr), hints(code, w, mounts))
+	return code, err
+}
+
+// exitKilled is the engines' exit code for a job that SIGKILL has ended.
+const exitKilled = 128 + 9
+
+// hints returns lines about the limits of the container that a job with this exit code may have met.
+func hints(code int, w *workplace, mounts []mount) (text string) {
+	if code == exitKilled {
+		text = "terrella: the process in the container was killed. If the engine still runs, give it more memory\n"
+	}
+	for _, dir := range directories(w.outputs) {
+		if code != 0 && !isWritable(dir, mounts) {
+			return text + fmt.Sprintf("terrella: the container can't write to %s itself. If it has to, "+
+				"use an existing directory below it, or run %s --writable %s\n", dir, SetupCommand, shell.File(dir))
+		}
+	}
+	return text
 }
 
 func hashOf(texts ...string) [sha256.Size]byte {
@@ -91,7 +130,7 @@ func hashOf(texts ...string) [sha256.Size]byte {
 }
 
 // startAndWatch is watch for a container that may not run. Go test starts several jobs at once, so they take turns.
-func (c container) startAndWatch(w *workplace, id string) (*watcher, error) {
+func (c container) startAndWatch(release string, mounts []mount, id string) (*watcher, error) {
 	dir, _ := home() // load has found it
 	unlock, err := wholefile.Lock(filepath.Join(dir, "start"), 10*time.Minute)
 	if err != nil {
@@ -102,14 +141,14 @@ func (c container) startAndWatch(w *workplace, id string) (*watcher, error) {
 		return watch, nil
 	}
 	_, _ = c.ask("rm", c.name) // an engine that has crashed may have left it
-	if err := c.start(w); err != nil {
+	if err := c.start(release, mounts); err != nil {
 		return nil, err
 	}
 	return c.watch(id)
 }
 
 // start starts the container. It removes itself when it ends.
-func (c container) start(w *workplace) error {
+func (c container) start(release string, mounts []mount) error {
 	args := []string{
 		"run", "--detach", "--rm", "--pull=never", "--name", c.name, "--label", label,
 		"--security-opt", "label=disable", "--volume", volume + ":/cache",
@@ -117,13 +156,13 @@ func (c container) start(w *workplace) error {
 	if c.User != "" {
 		args = append(args, "--user", c.User)
 	}
-	for _, dir := range w.dirs {
-		if strings.Contains(dir, ":") {
-			return fmt.Errorf("container engines can't share %s, since its name has a colon", dir)
+	for _, m := range mounts {
+		if strings.Contains(m.dir, ":") {
+			return fmt.Errorf("container engines can't share %s, since its name has a colon", m.dir)
 		}
-		args = append(args, "--volume", dir+":"+dir)
+		args = append(args, "--volume", m.volume())
 	}
-	_, err := c.ask(slices.Concat(args, []string{imageOf(w.release)}, bash(idleScript))...)
+	_, err := c.ask(slices.Concat(args, []string{imageOf(release)}, bash(idleScript))...)
 	return err
 }
 
@@ -135,7 +174,7 @@ func (c container) exec(flags, args []string) *exec.Cmd {
 }
 
 // command returns the engine's command for the job.
-func (j Job) command(c container, id string, settings []string) *exec.Cmd {
+func (j Job) command(c container, env environment, probes []string) *exec.Cmd {
 	args := j.Args
 	if j.Package != "" {
 		name := fmt.Sprintf("%.8x/%s", hashOf(j.Source, c.name), filepath.Base(j.Package))
@@ -144,16 +183,15 @@ func (j Job) command(c container, id string, settings []string) *exec.Cmd {
 	if j.Notices != nil {
 		args = bash(noticesScript, args...)
 	}
-	env := slices.Concat(os.Environ(), settings, []string{Variable + "=off", jobVariable + "=" + id})
 	var flags []string
-	for _, name := range passed(env) {
+	for _, name := range env.names {
 		flags = append(flags, "--env", name)
 	}
 	if j.Terminal {
 		flags = append(flags, "--tty")
 	}
-	cmd := c.exec(flags, bash(jobScript, append([]string{j.Dir}, args...)...))
-	cmd.Env, cmd.Stdin, cmd.Stdout, cmd.Stderr = env, os.Stdin, os.Stdout, os.Stderr
+	cmd := c.exec(flags, bash(jobScript, slices.Concat(probes, []string{"--", j.Dir}, args)...))
+	cmd.Env, cmd.Stdin, cmd.Stdout, cmd.Stderr = env.ofEngine, os.Stdin, cmp.Or[io.Writer](j.Output, os.Stdout), os.Stderr
 	if j.Notices != nil {
 		cmd.Stderr = j.Notices
 	}
@@ -207,14 +245,22 @@ func (w *watcher) follow(f func(line string)) (end func()) {
 	}
 }
 
-// run runs the job's command to its end. These signals have the same numbers on macOS and on Linux.
-func (w *watcher) run(cmd *exec.Cmd) (int, error) {
+// run runs the job's command to its end. These signals have the same numbers on macOS and on Linux. If there is a
+// function onReady, it is called when ready is closed, and SIGQUIT is only passed on from then.
+func (w *watcher) run(cmd *exec.Cmd, ready <-chan struct{}, onReady func()) (int, error) {
 	signals, ended := make(chan os.Signal, 4), make(chan error, 1)
-	signal.Notify(signals, syscall.SIGHUP, syscall.SIGINT, syscall.SIGQUIT, syscall.SIGTERM)
+	signal.Notify(signals, syscall.SIGHUP, syscall.SIGINT, syscall.SIGTERM)
+	if onReady == nil {
+		signal.Notify(signals, syscall.SIGQUIT)
+	}
 	defer signal.Stop(signals)
 	go func() { ended <- cmd.Run() }()
 	for {
 		select {
+		case <-ready:
+			ready = nil
+			signal.Notify(signals, syscall.SIGQUIT)
+			onReady()
 		case sig := <-signals:
 			fmt.Fprintf(w.signals, "%d\n", sig) // if the script is gone, so is the container
 		case err := <-ended:

@@ -31,6 +31,7 @@ run)
 exec)
 	[[ -e $state/running ]] || { echo no such container >&2; exit 1; }
 	while [[ $1 != bash ]]; do shift; done
+	[[ -z $MOCK_UNSHARED ]] || set -- "${@//$MOCK_UNSHARED/$state/name}"
 	TMPDIR=$state setsid --fork --wait "$@";;
 esac`
 
@@ -202,19 +203,125 @@ func TestSetupSaysWhatIsWrong(t *testing.T) {
 
 func TestSharedDirectories(t *testing.T) {
 	root, _ := filepath.EvalSymlinks(t.TempDir())
-	for _, dir := range []string{"app/e2e", "app-b", "library", "elsewhere"} {
+	for _, dir := range strings.Fields("me/app/.git me/app/e2e me/app-b me/saved me/extra library elsewhere") {
 		os.MkdirAll(filepath.Join(root, dir), 0o755)
 	}
-	os.Symlink(root+"/elsewhere", root+"/app/link")
-	os.WriteFile(root+"/app/go.mod", []byte("module app\nreplace a => ../library\nreplace b => c v1.0.0\n"), 0o644)
-	paths, err := localModules(root, "mod", root+"/app/go.mod")
+	os.Symlink(root+"/elsewhere", root+"/me/app/link")
+	os.Symlink(root+"/me", root+"/me/app/home")
+	const mod = "module app\nreplace a => ../../library\nreplace b => c v1.0.0\n"
+	os.WriteFile(root+"/me/app/go.mod", []byte(mod), 0o644)
+	config, _ := os.UserConfigDir()
+	t.Setenv("XDG_CONFIG_HOME", config) // the go command may write there after it has ended
+	t.Setenv("GOTOOLCHAIN", "local")
+	t.Setenv("GITHUB_STEP_SUMMARY", "")
+	for name, dir := range map[string]string{
+		"HOME": "/me", "TMPDIR": "", "GOPATH": "/me/go", "GOMODCACHE": "/me/mod", "TERRELLA_DIR": "/me/saved/a/b",
+	} {
+		t.Setenv(name, root+dir)
+	}
+	w, err := readWorkplace(root+"/me/app/e2e", []string{
+		"/", "/usr/share", "/dev/null", "../link", "../home", "-o=../../app-b/new.html", root + "/me/new.html",
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	paths = append(paths, "/", "/usr", "/dev/null", root+"/app/link", root+"/app/e2e")
-	got := outermost(append(paths, pathsIn(root+"/app", []string{"-o=../app-b/new.html", "/usr/share"})...))
-	want := []string{root + "/app", root + "/app-b", root + "/elsewhere", root + "/library"}
-	if !slices.Equal(got, want) {
-		t.Errorf("the container sees %q; want %q", got, want)
+	mounts := w.mounts([]string{root + "/me/extra"})
+	var got []string
+	for _, m := range mounts {
+		if name, ours := strings.CutPrefix(m.volume(), m.dir+":"+root); ours || within(m.dir, "/usr", "/dev") {
+			got = append(got, name)
+		}
 	}
+	const want = "/elsewhere /library:ro /me:ro /me/app /me/app-b /me/extra /me/go/pkg/sumdb /me/mod /me/saved"
+	if strings.Join(got, " ") != want {
+		t.Errorf("the container sees %s; want %s", got, want)
+	}
+	if text := hints(1, w, mounts); !strings.Contains(text, "--writable "+root+"/me\n") {
+		t.Errorf("a job that can't write to the home directory says %q", text)
+	}
+	if !isWritable(root+"/me", w.mounts([]string{root + "/me"})) {
+		t.Error("the user can't allow the home directory")
+	}
+}
+
+func TestDirectoryThatTheEngineShowsEmpty(t *testing.T) {
+	setUp(t)
+	repository, output := t.TempDir(), t.TempDir()
+	os.WriteFile(repository+"/main.go", nil, 0o644)
+	for _, unshared := range []string{"", repository, output} {
+		t.Setenv("MOCK_UNSHARED", unshared)
+		out, err := launch(repository, "ls", "-A", output).CombinedOutput()
+		refused := err != nil && strings.Contains(string(out), "does not share")
+		if refused != (unshared != "") || !refused && len(out) > 0 {
+			t.Errorf("without %q, the job prints %q and ends with %v", unshared, out, err)
+		}
+		if left, _ := os.ReadDir(output); len(left) > 0 {
+			t.Errorf("%v is left", left)
+		}
+	}
+}
+
+func TestSetupRemembersItsOptions(t *testing.T) {
+	log, dir := setUp(t), t.TempDir()
+	for _, o := range []Options{
+		{Packages: []string{"mariadb-server"}, Base: "ours", Writable: []string{dir}},
+		{Packages: []string{"pgbouncer"}},
+	} {
+		if _, err := Setup(o, io.Discard); err != nil {
+			t.Fatal(err)
+		}
+	}
+	const want = "BASE=ours --build-arg PACKAGES=git postgresql redis-server mariadb-server pgbouncer"
+	if s, _ := load(); !strings.Contains(strings.Join(log(), " "), want) || !slices.Contains(s.Writable, dir) {
+		t.Errorf("the setup is %+v, after %q", s, log())
+	}
+	s := setup{Releases: []string{"go1.26.8"}, Bases: map[string]string{"go1.26.8": "ours:1.26.8-slim"}}
+	if got := s.inheritedBase("go1.27.1"); got != "ours:1.27.1-slim" {
+		t.Errorf("the base for a new release is %q", got)
+	}
+}
+
+func TestSetupWithoutRecordedOptions(t *testing.T) {
+	setUp(t)
+	s, _ := load()
+	dir, _ := home()
+	os.WriteFile(dir+"/"+setupFile, fmt.Appendf(nil, `{"engine":%q,"releases":%q}`, s.Engine, s.Releases), 0o644)
+	if out, err := launch(".", "true").CombinedOutput(); err != nil {
+		t.Errorf("%v: %s", err, out)
+	}
+	var out strings.Builder
+	if _, err := Setup(Options{}, &out); err != nil || !strings.Contains(out.String(), "--package") {
+		t.Errorf("the next setup prints %q, and returns %v", &out, err)
+	}
+}
+
+func TestVariablesThatNameThingsOfThisMachine(t *testing.T) {
+	log, file := setUp(t), filepath.Join(t.TempDir(), "company.pem")
+	os.WriteFile(file, []byte("certificate"), 0o644)
+	cmd := launch(".", "sh", "-c", `rm "$0"; echo "$HTTPS_PROXY"; cat "$SSL_CERT_FILE"`, file)
+	cmd.Env = append(cmd.Env, "HTTPS_PROXY=http://me:swordfish@127.0.0.1:1", "SSL_CERT_FILE="+file, "SSH_AUTH_SOCK=a")
+	if out, _ := cmd.CombinedOutput(); string(out) != "http://me:swordfish@host.docker.internal:1\ncertificate\n" {
+		t.Errorf("the job prints %q", out)
+	}
+	if slices.Contains(log(), "SSH_AUTH_SOCK") || strings.Contains(fmt.Sprint(log()), "swordfish") {
+		t.Errorf("the engine gets %q", log())
+	}
+}
+
+func FuzzReplaceLoopback(f *testing.F) {
+	for list, want := range map[string]string{
+		"localhost:3128": "host:3128",
+		"http://[::1]/a|https://127.0.0.2:1,direct": "http://host/a|https://host:1,direct",
+		"http://localhost.example/localhost":        "http://localhost.example/localhost",
+	} {
+		if got := replaceLoopback(list, "host"); got != want {
+			f.Errorf("%q becomes %q; want %q", list, got, want)
+		}
+		f.Add(list)
+	}
+	f.Fuzz(func(t *testing.T, list string) {
+		if once := replaceLoopback(list, "host"); replaceLoopback(once, "other") != once {
+			t.Errorf("%q becomes %q, which still has a loopback address", list, once)
+		}
+	})
 }

@@ -45,6 +45,11 @@ type setup struct {
 	Engine   string   `json:"engine"`         // the path of its command
 	User     string   `json:"user,omitempty"` // as whom the container has to run, for its files to be the user's
 	Releases []string `json:"releases"`       // of Go, which have an image
+
+	// These are the options of all setups so far.
+	Packages []string          `json:"packages"`        // nil in a file from a release that did not record them
+	Bases    map[string]string `json:"bases,omitempty"` // by the release of Go
+	Writable []string          `json:"writable,omitempty"`
 }
 
 // Each user of a machine has images, containers and a volume of their own.
@@ -89,13 +94,6 @@ func (s *setup) ask(args ...string) (string, error) {
 	return strings.TrimSpace(string(out)), nil
 }
 
-// Options say how to set the container up. All may be empty.
-type Options struct {
-	Engine   string   // a command that is like docker
-	Base     string   // an image with Debian's apt and the Go release
-	Packages []string // of Debian, beside PostgreSQL and Redis
-}
-
 // The arguments reach the shell as variables, so they stay text. Git is told to accept the user's
 // repositories, which some engines show with another owner.
 const containerfile = `ARG BASE
@@ -130,6 +128,13 @@ func Setup(o Options, progress io.Writer) (release string, err error) {
 	if err != nil {
 		return "", err
 	}
+	if before != nil && before.Packages == nil {
+		fmt.Fprintln(progress, "terrella: the last setup did not record its --package and --base. "+
+			"If it had any, give them once more")
+	}
+	if err := s.add(o, p.release); err != nil {
+		return "", err
+	}
 	context := filepath.Join(dir, "image")
 	if err := os.MkdirAll(context, 0o755); err != nil {
 		return "", err
@@ -138,13 +143,14 @@ func Setup(o Options, progress io.Writer) (release string, err error) {
 	if err := os.WriteFile(filepath.Join(context, "Dockerfile"), []byte(containerfile), 0o644); err != nil {
 		return "", err
 	}
-	base := cmp.Or(o.Base, "docker.io/library/golang:"+strings.TrimPrefix(p.release, "go"))
-	packages := append([]string{"git", "postgresql", "redis-server"}, o.Packages...)
+	base := cmp.Or(s.Bases[p.release], "docker.io/library/golang:"+strings.TrimPrefix(p.release, "go"))
 	build := exec.Command(s.Engine, "build", "--tag", imageOf(p.release), "--label", label,
-		"--build-arg", "BASE="+base, "--build-arg", "PACKAGES="+strings.Join(packages, " "), context)
+		"--build-arg", "BASE="+base, "--build-arg", "PACKAGES="+strings.Join(s.Packages, " "), context)
 	build.Stdout, build.Stderr = progress, progress
 	if err := build.Run(); err != nil {
-		return "", fmt.Errorf("%s could not build the image from %s: %w", filepath.Base(s.Engine), base, err)
+		return "", fmt.Errorf("%s could not build the image from %s with %s: %w\n"+
+			"To start again without the options of earlier setups, run terrella container remove",
+			filepath.Base(s.Engine), base, strings.Join(s.Packages, ", "), err)
 	}
 	if err := s.examine(p.release, context); err != nil {
 		_, _ = s.ask("rmi", imageOf(p.release)) // the first error says more
@@ -191,6 +197,10 @@ func (s *setup) examine(release, dir string) error {
 		imageOf(release), "sh", "-ec", "touch /probe/written; go env GOVERSION GOHOSTARCH")
 	if err != nil {
 		return err
+	}
+	if has, _, _ := strings.Cut(got, "\n"); has != release && s.Bases[release] != "" {
+		return fmt.Errorf("the base image %s has %s, and this module needs %s; name another one with --base",
+			s.Bases[release], has, release)
 	}
 	if want := []string{release, runtime.GOARCH}; !slices.Equal(strings.Fields(got), want) {
 		return fmt.Errorf("the image has %s, and this machine needs %s. An emulated processor can't run real programs",

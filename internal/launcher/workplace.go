@@ -18,39 +18,90 @@ import (
 // A workplace is what the container needs to know of the directory in which a job runs.
 type workplace struct {
 	release string
-	dirs    []string // that it has to see
 	env     []string // the settings of the go command, some of which are in a file that Linux does not read
+	module  string   // its root directory, or ""
+	private bool     // some modules come from their repositories, and not from a proxy
+
+	inputs  []string // paths that the job has to read
+	outputs []string // paths that the job has to read, and may write
+	shared  []string // paths that the job may write, and can do without
 }
 
 // settings are the variables of the go command that mean the same in the container.
 var settings = strings.Fields(`GOMODCACHE GOPATH GOFLAGS GOEXPERIMENT GOPROXY GOPRIVATE GONOPROXY GONOSUMDB GOSUMDB
 	GOINSECURE`)
 
-// readWorkplace asks the go command about a directory. More are further paths that the job uses.
-func readWorkplace(dir string, more []string) (*workplace, error) {
+// readWorkplace asks the go command about a directory. Args are the job's arguments, which may name further paths.
+func readWorkplace(dir string, args []string) (*workplace, error) {
 	var env map[string]string
-	question := append([]string{"env", "-json", "GOVERSION", "GOMOD", "GOWORK"}, settings...)
+	question := append([]string{"env", "-json", "GOVERSION", "GOMOD", "GOWORK", "GOTMPDIR"}, settings...)
 	if err := askGo(dir, &env, question...); err != nil {
 		return nil, err
 	}
-	w := &workplace{release: toolchain.Release(env["GOVERSION"])}
+	w := &workplace{release: toolchain.Release(env["GOVERSION"]), module: project.ModuleRoot(dir)}
+	w.private = env["GONOPROXY"] != ""
 	for _, name := range settings {
 		w.env = append(w.env, name+"="+env[name])
 	}
-	home, _ := os.UserHomeDir() // there may be none
-	paths := append([]string{dir, project.RepositoryRoot(dir), home, os.TempDir(), env["GOMODCACHE"]}, more...)
+	args = slices.Concat(args, strings.Fields(env["GOFLAGS"]), namedByVariables())
+	w.outputs = append(pathsIn(dir, args), dir)
+	w.shared = slices.Concat(repository(dir), downloadDirs(env), []string{os.TempDir(), env["GOTMPDIR"]})
 	for verb, file := range map[string]string{"mod": env["GOMOD"], "work": env["GOWORK"]} {
 		if !filepath.IsAbs(file) || file == os.DevNull {
 			continue
 		}
-		local, err := localModules(dir, verb, file)
+		own, replacements, err := localModules(dir, verb, file)
 		if err != nil {
 			return nil, err
 		}
-		paths = append(paths, local...)
+		w.outputs, w.inputs = append(w.outputs, own...), append(w.inputs, replacements...)
 	}
-	w.dirs = outermost(paths)
 	return w, nil
+}
+
+// namedByVariables returns the values of the variables that stand for flags, and so may name files to write.
+func namedByVariables() (values []string) {
+	for _, v := range os.Environ() {
+		name, value, _ := strings.Cut(v, "=")
+		if strings.HasPrefix(name, "TERRELLA_") || name == "GOCOVERDIR" || name == "GITHUB_STEP_SUMMARY" {
+			values = append(values, strings.Split(value, "\n")...)
+		}
+	}
+	return values
+}
+
+// repository returns the root of the repository that a directory lies in. A worktree or a submodule has git's own files
+// in another directory, which is then returned too.
+func repository(dir string) []string {
+	root := project.RepositoryRoot(dir)
+	if info, err := os.Stat(filepath.Join(root, ".git")); err != nil || info.IsDir() {
+		return []string{root}
+	}
+	out, _ := exec.Command("git", "-C", root, "rev-parse", "--path-format=absolute", "--git-common-dir").Output()
+	return []string{root, strings.TrimSpace(string(out))} // only commands that run git need the second
+}
+
+// downloadDirs makes and returns the directories to which the go command writes when it downloads a module.
+func downloadDirs(env map[string]string) []string {
+	dirs := []string{env["GOMODCACHE"]}
+	if paths := filepath.SplitList(env["GOPATH"]); len(paths) > 0 {
+		dirs = append(dirs, filepath.Join(paths[0], "pkg", "sumdb"))
+	}
+	for _, dir := range dirs {
+		_ = os.MkdirAll(dir, 0o777) // the go command will say so if it needs the directory
+	}
+	return dirs
+}
+
+// fetchPrivate downloads what the module needs on Linux, if some of that may need the user's SSH agent or keychain.
+func (w *workplace) fetchPrivate() {
+	if !w.private || w.module == "" {
+		return
+	}
+	cmd := exec.Command("go", "list", "-e", "-deps", "-test", "./...")
+	cmd.Dir = w.module
+	cmd.Env = append(cmd.Environ(), "GOOS=linux")
+	_ = cmd.Run() // the job will name what is missing, if it needs that
 }
 
 func askGo(dir string, into any, args ...string) error {
@@ -66,8 +117,9 @@ func askGo(dir string, into any, args ...string) error {
 	return json.Unmarshal(out, into)
 }
 
-// localModules returns the directory of a go.mod or a go.work, and those that it names.
-func localModules(dir, verb, file string) ([]string, error) {
+// localModules returns the directory of a go.mod or a go.work with the modules that it uses, and the directories that
+// replace other modules.
+func localModules(dir, verb, file string) (own, replacements []string, _ error) {
 	var f struct {
 		Use     []struct{ DiskPath string }
 		Replace []struct {
@@ -75,92 +127,22 @@ func localModules(dir, verb, file string) ([]string, error) {
 		}
 	}
 	if err := askGo(dir, &f, verb, "edit", "-json", file); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	paths := []string{"."}
+	absolute := func(path string) string {
+		if filepath.IsAbs(path) {
+			return path
+		}
+		return filepath.Join(filepath.Dir(file), path)
+	}
+	own = []string{filepath.Dir(file)}
 	for _, u := range f.Use {
-		paths = append(paths, u.DiskPath)
+		own = append(own, absolute(u.DiskPath))
 	}
 	for _, r := range f.Replace {
 		if r.New.Version == "" {
-			paths = append(paths, r.New.Path)
+			replacements = append(replacements, absolute(r.New.Path))
 		}
 	}
-	for i, path := range paths {
-		if !filepath.IsAbs(path) {
-			paths[i] = filepath.Join(filepath.Dir(file), path)
-		}
-	}
-	return paths, nil
-}
-
-// systemDirs would hide the container's own programs and files, so they are never shared as a whole.
-var systemDirs = strings.Fields(`/ /bin /cache /dev /etc /lib /proc /run /sbin /sys /usr /usr/bin /usr/lib
-	/usr/local /usr/local/go /var /var/tmp`)
-
-// outermost returns the directories of the paths that exist, in order, without those that lie in another. A path
-// through a symbolic link counts with its target too.
-func outermost(paths []string) (dirs []string) {
-	var all []string
-	for _, path := range paths {
-		info, err := os.Stat(path)
-		if err != nil || !filepath.IsAbs(path) || !info.IsDir() && !info.Mode().IsRegular() {
-			continue
-		}
-		target, _ := filepath.EvalSymlinks(path) // it exists
-		for _, name := range []string{filepath.Clean(path), target} {
-			if !info.IsDir() {
-				name = filepath.Dir(name)
-			}
-			if !slices.Contains(systemDirs, name) {
-				all = append(all, name)
-			}
-		}
-	}
-	slices.Sort(all)
-	for _, dir := range all {
-		if !slices.ContainsFunc(dirs, func(outer string) bool { return strings.HasPrefix(dir+"/", outer+"/") }) {
-			dirs = append(dirs, dir)
-		}
-	}
-	return dirs
-}
-
-// pathsIn returns the arguments, and the values of flags among them, as paths that begin in a directory.
-func pathsIn(dir string, args []string) (paths []string) {
-	for _, arg := range args {
-		if _, value, ok := strings.Cut(arg, "="); ok && strings.HasPrefix(arg, "-") {
-			arg = value
-		}
-		if !filepath.IsAbs(arg) {
-			arg = filepath.Join(dir, arg)
-		}
-		holdsIt := func(dir string) bool { return dir != "/var" && strings.HasPrefix(arg, dir+"/") }
-		if slices.ContainsFunc(systemDirs, holdsIt) {
-			continue // it names a file of the container. The temporary files of macOS lie in /var
-		}
-		if _, err := os.Stat(arg); err != nil {
-			arg = filepath.Dir(arg) // it may be yet to be written
-		}
-		paths = append(paths, arg)
-	}
-	return paths
-}
-
-// ownVariables describe this system, so the container keeps its own values.
-var ownVariables = strings.Fields(`PATH PWD OLDPWD SHELL SHLVL TMPDIR HOSTNAME XDG_CACHE_HOME XDG_RUNTIME_DIR BASH_ENV _
-	GOROOT GOCACHE GOBIN GOENV GOTMPDIR GOTOOLCHAIN GOOS GOARCH CC CXX SDKROOT LD_PRELOAD LD_LIBRARY_PATH
-	CGO_CFLAGS CGO_CPPFLAGS CGO_CXXFLAGS CGO_LDFLAGS PKG_CONFIG_PATH LANG LC_ALL LC_CTYPE`)
-
-// passed returns the names of the variables that a job gets. The engine takes their values from its own environment,
-// so that no secret shows in a list of processes.
-func passed(env []string) (names []string) {
-	for _, v := range env {
-		name, _, _ := strings.Cut(v, "=")
-		isWord := name != "" && !strings.ContainsAny(name, "*% ")
-		if isWord && !slices.Contains(ownVariables, name) && !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
-	return names
+	return own, replacements, nil
 }

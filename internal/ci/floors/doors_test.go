@@ -37,7 +37,7 @@ var doors = []struct{ why, functions string }{
 			"internal/base/processes internal/worker.resident internal/machine/native/stub.Thread.stat " +
 			"internal/machine/memory.NewTracker"},
 	{"it runs in this repository alone", "internal/bugs internal/ci internal/exact internal/finding internal/flakytable internal/exact/replays"},
-	{"its files have fixed names, in a folder of the user's cache", "internal/launcher"},
+	{"its files are in the user's cache, or the user names them or their directories", "internal/launcher"},
 	{"it runs on a node, whose disk is simulated", "sim/compose.request.send"},
 	{"the caller chooses folder and names", "disk.dirFS checker/jepsen.Read"},
 

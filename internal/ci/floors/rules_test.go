@@ -44,7 +44,7 @@ var rules = []rule{
 		"it works on a toolchain, not in a world"},
 	{"internal/reexec/link", "base/cache base/inputs base/outside base/project base/wholefile kernel/patched",
 		"it is given a go command, and builds no test"},
-	{"internal/launcher", "base/project base/wholefile toolchain", "it runs commands, and knows no test"},
+	{"internal/launcher", "base/project base/shell base/wholefile toolchain", "it runs commands, and knows no test"},
 	{"internal/reexec", "base/cache base/inputs base/processes base/project base/wholefile kernel/patched launcher " +
 		"reexec/link toolchain toolchain/gotest", "it runs before any world"},
 	{"internal/images", "base/cache base/outside base/shell base/wholefile", "it stores images, and runs none"},
