@@ -38,6 +38,8 @@ func trace(args []string) (*origin, error) {
 	switch p, ok := goTest(args); {
 	case ok:
 		err = o.readParent(p)
+	case ownOrder() != nil:
+		return ownOrder().origin(), nil
 	case patched.Version() == "" && inWorkDir.MatchString(filepath.ToSlash(args[0])):
 		err = errors.New("this test was built without the patched runtime, " +
 			"and the go command that runs it can't be seen from here, to build it the same way again")

@@ -66,7 +66,7 @@ func Link(missing []link.Program, worker bool) (binary string, err error) {
 	if err != nil {
 		return "", fmt.Errorf("%w\n%s", err, remedy)
 	}
-	if o.by == nil {
+	if o.by == nil && !o.ordered {
 		o.dir = began.dir
 	}
 	fmt.Fprintln(o.notices(), "terrella: linking the test with the programs that it runs; it then starts again")

@@ -139,7 +139,7 @@ func whenStopped() (undo func()) {
 		if _, ok := <-stop; ok {
 			// The go command that builds has no part in this process's end.
 			fail(errors.New("go test has ended this test, whose -timeout was over, " +
-				"while it was built with the patched runtime.\nThe build goes on in the background, and is kept: run the test again in a minute.\n" + remedy))
+				"while it was built with the patched runtime.\n" + afterTimeout()))
 		}
 	}()
 	return func() { signal.Stop(stop); close(stop) }
