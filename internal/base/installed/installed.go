@@ -40,6 +40,9 @@ func PostgresExtension(bin, name, debian, conda string) error {
 			return nil
 		}
 	}
+	if advice := forContainer(debian); advice != "" {
+		return absence(fmt.Sprintf("the PostgreSQL in %s lacks the extension %s. %s", bin, name, advice))
+	}
 	text := fmt.Sprintf("the PostgreSQL in %s lacks the extension %s. With the packages of apt.postgresql.org, run\n"+
 		"    sudo apt-get install %s", bin, name, debian)
 	if conda != "" {
@@ -112,7 +115,8 @@ func NoRealPrograms(why error) error {
 func ToLinux() string {
 	switch runtime.GOOS {
 	case "darwin":
-		return "To have tests move into a Linux container by themselves, run this once: terrella container setup"
+		return "To have tests move into a Linux container by themselves, run this once: terrella container setup\n" +
+			"A test still stays on macOS in a debugger, if you start its binary, or with TERRELLA_CONTAINER=off"
 	case "windows":
 		return "Run the test in WSL"
 	}
@@ -127,12 +131,27 @@ func NoProgram(name string) error {
 
 // missing says how to install a server. Conda is "" if no package of conda-forge serves.
 func missing(name, debian, conda string) error {
+	if advice := forContainer(debian); advice != "" {
+		return absence(name + " is not installed. " + advice)
+	}
 	if conda == "" {
 		return absence(fmt.Sprintf("%s is not installed. On Debian or Ubuntu, run\n    sudo apt-get install %s\n"+
 			"Elsewhere, or without root, put the directory of its server on the PATH", name, debian))
 	}
 	return absence(fmt.Sprintf("%s is not installed. On Debian or Ubuntu, run\n    sudo apt-get install %s\n"+
 		"Elsewhere, or without root, run\n    micromamba create -n %s -c conda-forge %[3]s", name, debian, conda))
+}
+
+// usesContainer says that servers come from the image of package launcher, whose jobs have this variable.
+var usesContainer = runtime.GOOS == "darwin" || os.Getenv("TERRELLA_JOB") != ""
+
+// forContainer says how to add packages of Debian to the Linux container. It returns "" if tests don't use that.
+func forContainer(debian string) string {
+	if !usesContainer {
+		return ""
+	}
+	return "To add it to the Linux container for the tests, run\n    terrella container setup --package " +
+		strings.Join(strings.Fields(debian), ",")
 }
 
 func onPath() []string {

@@ -75,3 +75,19 @@ func TestErrorsHaveCommands(t *testing.T) {
 		t.Error(text)
 	}
 }
+
+// TestMain lets the tests see the advice for Linux on all systems.
+func TestMain(m *testing.M) {
+	usesContainer = false
+	m.Run()
+}
+
+func TestAdviceInTheContainer(t *testing.T) {
+	usesContainer = true
+	defer func() { usesContainer = false }()
+	for _, err := range []error{missing("Redis", "a", "b"), PostgresExtension(t.TempDir(), "postgis", "a", "b")} {
+		if text := err.Error(); !strings.HasSuffix(text, "setup --package a") || strings.Contains(text, "sudo") {
+			t.Error(text)
+		}
+	}
+}
