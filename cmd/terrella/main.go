@@ -72,8 +72,9 @@ func run(args []string) int {
 	return end(e)
 }
 
-// stay are the verbs that concern this system, even if worlds run in a container.
-var stay = []string{"container", "clean", "env", "version", "man"}
+// stay are the verbs that concern this system, even if worlds run in a container. Pull needs the engine, and
+// hands its images to the container by itself.
+var stay = []string{"container", "pull", "clean", "env", "version", "man"}
 
 // elsewhere runs the command in a container if the user wants that, and returns how it has ended. Otherwise it
 // returns nil.
@@ -86,7 +87,7 @@ func elsewhere(root *cobra.Command, args []string) *console.ExitError {
 	case err != nil:
 		return console.Usage("%v", err)
 	case wanted:
-		return setup.MoveIntoContainer(args)
+		return setup.MoveIntoContainer(verb.Name(), args)
 	}
 	return nil
 }

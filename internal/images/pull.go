@@ -32,6 +32,9 @@ type Request struct {
 	// Built, unless it is nil, has the names under which Docker or Podman on this machine may keep an image that was
 	// built there. No registry is asked then, since it would have a stranger's image under such a name.
 	Built []string
+	// RepoDigests are what an engine lists for the image that it has saved as the Archive, as NAME@DIGEST. An archive
+	// lacks the registry's digest, by which other machines find the image of a failure file.
+	RepoDigests []string
 	// Progress is called as the image arrives, unless it is nil.
 	Progress func(Progress)
 
@@ -186,6 +189,11 @@ func (s *session) accept(o offer) error {
 				return fmt.Errorf("%w; name the image after the archive", err)
 			}
 			names = append(names, r)
+		}
+	}
+	for _, name := range slices.Backward(s.req.RepoDigests) {
+		if r, err := parse(name); err == nil && r.registry == s.wanted.registry && r.path == s.wanted.path {
+			o.Digests = slices.Insert(o.Digests, 0, r.digest)
 		}
 	}
 	o.Digests = slices.DeleteFunc(o.Digests, func(digest string) bool { return !isDigest(digest) })

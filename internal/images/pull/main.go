@@ -113,7 +113,9 @@ func (p *puller) pull(ctx context.Context, image string) error {
 
 // pullBuilt sends the first image that a local store has under one of some names.
 func (p *puller) pullBuilt(ctx context.Context, names []string) error {
-	text := "neither Docker nor Podman on this machine has it; build it first, as by `docker compose build`"
+	text := "neither Docker nor Podman on this machine has it; build it first, as by `docker compose build`" +
+		"\n  The names " + strings.Join(names, ", ") + " were tried. " +
+		"If you have built it with -p, set COMPOSE_PROJECT_NAME to that name"
 	for _, address := range p.stores {
 		for _, image := range names {
 			err := p.fromStore(ctx, address, image)

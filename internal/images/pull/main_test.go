@@ -198,6 +198,27 @@ func TestVariablesReplaceTheUsualSockets(t *testing.T) {
 	}
 }
 
+func TestCurrentContextComesFirst(t *testing.T) {
+	dir := t.TempDir()
+	for name, value := range map[string]string{
+		"DOCKER_HOST": "", "CONTAINER_HOST": "", "DOCKER_CONTEXT": "", "DOCKER_CONFIG": dir,
+	} {
+		t.Setenv(name, value)
+	}
+	meta := "contexts/meta/" + strings.TrimPrefix(digestOf([]byte("work")), "sha256:") + "/meta.json"
+	err := os.CopyFS(dir, fstest.MapFS{
+		"config.json": {Data: []byte(`{"currentContext": "work"}`)},
+		meta:          {Data: []byte(`{"Endpoints": {"docker": {"Host": "unix:///of-work"}}}`)},
+	})
+	if got := storeAddresses(); err != nil || got[0] != "unix:///of-work" {
+		t.Errorf("the addresses are %q, %v", got, err)
+	}
+	t.Setenv("DOCKER_CONTEXT", "default")
+	if got := storeAddresses(); slices.Contains(got, "unix:///of-work") {
+		t.Errorf("the addresses of the default context are %q", got)
+	}
+}
+
 // layoutFiles is an OCI layout as containerd exports it. Its index lists an attestation and an absent platform too.
 func layoutFiles() fstest.MapFS {
 	index := `{"schemaVersion":2,"manifests":[` + strings.Join([]string{

@@ -36,8 +36,13 @@ func storeAddresses() []string {
 	home, _ := os.UserHomeDir()
 	add("/var/run", "docker.sock")
 	add(home, ".docker/run/docker.sock", ".docker/desktop/docker.sock", ".colima/default/docker.sock")
+	add(home, ".orbstack/run/docker.sock")
 	add(os.Getenv("XDG_RUNTIME_DIR"), "docker.sock", "podman/podman.sock")
 	add("/run", "podman/podman.sock")
+	if current := contextAddress(home); current != "" {
+		others := slices.DeleteFunc(addresses, func(address string) bool { return address == current })
+		return append([]string{current}, others...)
+	}
 	return addresses
 }
 

@@ -27,8 +27,9 @@ func ContainerCommand() *cobra.Command {
 		Long: `Container lets go test and terrella run in Linux, with the container engine that you already have.
 It is experimental.
 
-setup builds an image with your exact Go release, PostgreSQL and Redis. On macOS, tests and commands
-then move into a container of it by themselves. On Linux they do so with ` + launcher.Variable + `=on.
+setup builds an image with your exact Go release, PostgreSQL and Redis, and compiles in it what the
+tests of your module need. Its flags add to those of earlier setups. On macOS, tests and commands
+then move into a container by themselves. On Linux they do so with ` + launcher.Variable + `=on.
 
 run runs any command in that container, in the same directory. Put -- before a command with flags.
 
@@ -47,12 +48,23 @@ Exit codes:
 			case runtime.GOOS == "windows":
 				return console.Environment(errors.New("on Windows, run Terrella in WSL, which needs no container"))
 			case len(args) > 1 && args[0] == "run" && !cmd.Flags().Changed("json"):
-				return runInContainer(launcher.Job{Args: args[1:]})
+				return runInContainer(launcher.Job{Args: args[1:], Fetch: true})
+			case len(args) >= 3 && args[0] == "receive" && launcher.Inside():
+				return receive(cmd.OutOrStdout(), args[1], args[2], args[3:])
+			case len(args) == 1 && args[0] == "prepare" && launcher.Inside():
+				if err := prepare(); err != nil {
+					return console.Environment(err)
+				}
+				return nil
 			case len(args) == 1 && args[0] == "setup":
 				if result.Go, err = launcher.Setup(options, cmd.ErrOrStderr()); err != nil {
 					return console.Environment(err)
 				}
-				text = "The container for " + result.Go + " is ready. The first test in it takes several minutes."
+				text, err = buildInAdvance(cmd.ErrOrStderr())
+				if err != nil {
+					return err
+				}
+				text = "The container for " + result.Go + " is ready. " + text
 				if runtime.GOOS != "darwin" {
 					text += "\nTo use it, set " + launcher.Variable + "=on."
 				}
@@ -74,17 +86,25 @@ Exit codes:
 	f.StringVar(&options.Engine, "engine", "", "the `command` of the engine (default: docker, or else podman)")
 	f.StringVar(&options.Base, "base", "", "the `image` to build on, with apt and your Go release (default: golang)")
 	f.StringSliceVar(&options.Packages, "package", nil, "install this `package` of Debian too")
+	f.StringArrayVar(&options.Writable, "writable", nil, "let the container write to this `directory` too")
 	console.WithJSON(cmd, &result)
 	return cmd
 }
 
 // MoveIntoContainer runs the command with these arguments in the container, and returns how it has ended.
-func MoveIntoContainer(args []string) *console.ExitError {
+func MoveIntoContainer(subcommand string, args []string) *console.ExitError {
+	// The demo makes a directory wherever a new user happens to be.
+	return runSelfInContainer(launcher.Job{Args: args, Fetch: true, Trusted: subcommand == "demo"})
+}
+
+// runSelfInContainer runs a job whose program is this command.
+func runSelfInContainer(j launcher.Job) *console.ExitError {
 	source, err := self.Source()
 	if err != nil {
 		return console.Environment(err)
 	}
-	return runInContainer(launcher.Job{Package: self.Module + "/cmd/terrella", Source: source, Args: args})
+	j.Package, j.Source = self.Module+"/cmd/terrella", source
+	return runInContainer(j)
 }
 
 func runInContainer(j launcher.Job) *console.ExitError {
@@ -92,8 +112,10 @@ func runInContainer(j launcher.Job) *console.ExitError {
 	if j.Dir, err = os.Getwd(); err != nil {
 		return console.Environment(err)
 	}
-	j.Ports = true
-	j.Terminal = console.IsTerminal(os.Stdin) && console.IsTerminal(os.Stdout) && console.IsTerminal(os.Stderr)
+	if j.Output == nil {
+		j.Ports = true
+		j.Terminal = console.IsTerminal(os.Stdin) && console.IsTerminal(os.Stdout) && console.IsTerminal(os.Stderr)
+	}
 	code, err := j.Run()
 	if err != nil {
 		return console.Environment(err)

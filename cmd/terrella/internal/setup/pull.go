@@ -63,7 +63,8 @@ again to follow a tag that has moved. See docs/images.md for CI and for the limi
 With --built, it takes the images of your own services instead, which docker compose build or Podman
 has made. A service then runs on the files of its image, with today's source in the place of its Go
 programs. It asks a registry only for an image of yours that the compose file names without "build".
-Without -f, it takes the most likely compose file.
+Without -f, it takes the most likely compose file. If you have built the images under another project
+name, set COMPOSE_PROJECT_NAME to it.
 
 With --archive, it reads the images from a file instead. If you name no image, each one keeps the name
 that it has in the archive.
@@ -138,9 +139,9 @@ func (v *pullVerb) run(out io.Writer, names []string) error {
 	if requests == nil {
 		requests = []images.Request{{Archive: v.archive}} // all its images
 	}
-	puller, err := ownTool(images.Puller, "fetches images")
+	fetch, err := v.fetcher()
 	if err != nil {
-		return console.Environment(err)
+		return err
 	}
 
 	ctx, stop := console.Interrupted()
@@ -150,7 +151,7 @@ func (v *pullVerb) run(out io.Writer, names []string) error {
 		if slices.ContainsFunc(requests[:i], func(r images.Request) bool { return r.Name == request.Name }) {
 			continue
 		}
-		pulled, err := v.pull(ctx, puller, request)
+		pulled, err := fetch(ctx, request)
 		failures = append(failures, err)
 		for _, p := range pulled {
 			if err := v.report(out, p); err != nil {
@@ -204,7 +205,7 @@ func (v *pullVerb) pull(ctx context.Context, puller string, request images.Reque
 	return images.Pull(ctx, puller, request)
 }
 
-func (v *pullVerb) report(out io.Writer, p images.Pulled) error {
+func describeImage(p images.Pulled) pulledImage {
 	row := pulledImage{Name: p.Name, Digest: p.Digest, ID: p.ID, Source: p.Source, Unpacked: p.Unpacked}
 	counted := make(map[int]bool)
 	for _, f := range p.Files {
@@ -213,9 +214,13 @@ func (v *pullVerb) report(out io.Writer, p images.Pulled) error {
 			row.Files, row.Bytes = row.Files+1, row.Bytes+f.Size
 		}
 	}
-	v.result.Images = append(v.result.Images, row)
+	return row
+}
+
+func (v *pullVerb) report(out io.Writer, p pulledImage) error {
+	v.result.Images = append(v.result.Images, p)
 	source := outside.Line(p.Source)
-	text := fmt.Sprintf("Pulled %s from %s (%s unpacked).", p.Name, source, images.Size(row.Bytes))
+	text := fmt.Sprintf("Pulled %s from %s (%s unpacked).", p.Name, source, images.Size(p.Bytes))
 	if !p.Unpacked {
 		text = fmt.Sprintf("The cache already has %s as it is in %s.", p.Name, source)
 	}
@@ -226,41 +231,58 @@ func (v *pullVerb) report(out io.Writer, p images.Pulled) error {
 // composeImages returns the published images that the services of some compose files run, and those of the repository's
 // Go programs.
 func composeImages(files []string) (published, own []images.Request, _ error) {
-	reader, err := ComposeReader()
+	services, err := readServices(files)
 	if err != nil {
-		return nil, nil, console.Environment(err)
+		return nil, nil, err
 	}
-	var said bytes.Buffer
-	cmd := exec.Command(reader, append([]string{"--"}, files...)...)
-	cmd.Stderr = &said
-	out, err := cmd.Output()
-	if err != nil && said.Len() > 0 {
-		return nil, nil, console.Usage("%s", bytes.TrimSpace(said.Bytes()))
-	}
-	var stack struct {
-		Services []struct {
-			Image                 string
-			ImageNames            []string
-			Built, HasGo, Guessed bool
-		}
-	}
-	if err == nil {
-		err = json.Unmarshal(out, &stack)
-	}
+	inShell, err := builtNames(files)
 	if err != nil {
-		return nil, nil, console.Environment(fmt.Errorf("cannot read %s: %w", files[0], err))
+		return nil, nil, err
 	}
-	for _, s := range stack.Services {
+	for _, s := range services {
 		switch {
 		case !s.Built && s.Image != "":
 			published = append(published, images.Request{Name: s.Image})
 		case s.Guessed: // the compose file has Docker pull it
 			own = append(own, images.Request{Name: s.ImageNames[0]})
 		case s.Built && s.HasGo:
-			own = append(own, images.Request{Name: s.ImageNames[0], Built: s.ImageNames})
+			request := images.Request{Name: s.ImageNames[0], Built: s.ImageNames}
+			if names := inShell[s.Name]; names != nil {
+				request.Built = names
+			}
+			own = append(own, request)
 		}
 	}
 	return published, own, nil
+}
+
+// A composeService is what the reader of compose files says about the image of a service.
+type composeService struct {
+	Name, Image           string
+	ImageNames            []string
+	Built, HasGo, Guessed bool
+}
+
+func readServices(files []string, flags ...string) ([]composeService, error) {
+	reader, err := ComposeReader()
+	if err != nil {
+		return nil, console.Environment(err)
+	}
+	var said bytes.Buffer
+	cmd := exec.Command(reader, slices.Concat(flags, []string{"--"}, files)...)
+	cmd.Stderr = &said
+	out, err := cmd.Output()
+	if err != nil && said.Len() > 0 {
+		return nil, console.Usage("%s", bytes.TrimSpace(said.Bytes()))
+	}
+	var stack struct{ Services []composeService }
+	if err == nil {
+		err = json.Unmarshal(out, &stack)
+	}
+	if err != nil {
+		return nil, console.Environment(fmt.Errorf("cannot read %s: %w", files[0], err))
+	}
+	return stack.Services, nil
 }
 
 // ComposeReader returns the binary of the program that reads compose files.
