@@ -103,7 +103,7 @@ func (j Job) Run() (int, error) {
 	})()
 	probes, cleanUp := w.probes(mounts)
 	defer cleanUp()
-	code, err := watch.run(j.command(c, env, probes), ready, j.Ready)
+	code, err := watch.run(j.command(c, w.release, env, probes), ready, j.Ready)
 	fmt.Fprint(cmp.Or[io.Writer](j.Notices, os.Stderr), hints(code, w, mounts))
 	return code, err
 }
@@ -174,10 +174,10 @@ func (c container) exec(flags, args []string) *exec.Cmd {
 }
 
 // command returns the engine's command for the job.
-func (j Job) command(c container, env environment, probes []string) *exec.Cmd {
+func (j Job) command(c container, release string, env environment, probes []string) *exec.Cmd {
 	args := j.Args
 	if j.Package != "" {
-		name := fmt.Sprintf("%.8x/%s", hashOf(j.Source, c.name), filepath.Base(j.Package))
+		name := fmt.Sprintf("%.8x/%s", hashOf(j.Source, release), filepath.Base(j.Package))
 		args = bash(buildScript, append([]string{name, j.Source, j.Package}, args...)...)
 	}
 	if j.Notices != nil {
@@ -191,7 +191,8 @@ func (j Job) command(c container, env environment, probes []string) *exec.Cmd {
 		flags = append(flags, "--tty")
 	}
 	cmd := c.exec(flags, bash(jobScript, slices.Concat(probes, []string{"--", j.Dir}, args)...))
-	cmd.Env, cmd.Stdin, cmd.Stdout, cmd.Stderr = env.ofEngine, os.Stdin, cmp.Or[io.Writer](j.Output, os.Stdout), os.Stderr
+	cmd.Env = env.ofEngine
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, cmp.Or[io.Writer](j.Output, os.Stdout), os.Stderr
 	if j.Notices != nil {
 		cmd.Stderr = j.Notices
 	}

@@ -139,7 +139,7 @@ func (v *pullVerb) run(out io.Writer, names []string) error {
 	if requests == nil {
 		requests = []images.Request{{Archive: v.archive}} // all its images
 	}
-	fetch, err := v.fetcher()
+	fetch, err := v.imageFetcher()
 	if err != nil {
 		return err
 	}

@@ -17,11 +17,11 @@ import (
 // Tests in the container read images from its cache, but only this machine can reach the engine. So terrella pull stays
 // outside, and gives the container one request at a time.
 
-// A fetcher pulls one image, or all of an archive, into the cache that tests use.
-type fetcher func(context.Context, images.Request) ([]pulledImage, error)
+// An imageFetcher pulls one image, or all of an archive, into the cache that tests use.
+type imageFetcher func(context.Context, images.Request) ([]pulledImage, error)
 
-// fetcher returns the fetcher for the place where tests run.
-func (v *pullVerb) fetcher() (fetcher, error) {
+// imageFetcher returns a function that fills the cache of the container if tests run there, or else of this machine.
+func (v *pullVerb) imageFetcher() (imageFetcher, error) {
 	switch wanted, err := launcher.Wanted(); {
 	case err != nil:
 		return nil, console.Usage("%v", err)
@@ -122,7 +122,7 @@ func sendRequest(request images.Request) ([]pulledImage, error) {
 // receive is the container's side of sendRequest.
 func receive(out io.Writer, name, archive string, repoDigests []string) error {
 	var r receipt
-	fetch, err := (&pullVerb{archive: archive}).fetcher()
+	fetch, err := (&pullVerb{archive: archive}).imageFetcher()
 	if err == nil {
 		ctx, stop := console.Interrupted()
 		defer stop()
