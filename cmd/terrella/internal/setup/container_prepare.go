@@ -15,7 +15,6 @@ import (
 	"github.com/terrella-go/terrella/internal/base/project"
 	"github.com/terrella-go/terrella/internal/decode/traffic"
 	"github.com/terrella-go/terrella/internal/launcher"
-	"github.com/terrella-go/terrella/internal/reexec/link"
 	"github.com/terrella-go/terrella/internal/toolchain"
 )
 
@@ -76,7 +75,7 @@ func prepare() error {
 // compile has a go command put packages into its build cache, without linking them.
 func compile(cmd *exec.Cmd, args ...string) error {
 	cmd.Args = slices.Concat(cmd.Args, []string{"list", "-export", "-buildvcs=false", `-f={{""}}`}, args)
-	cmd.Env = link.ForCompilers(cmd.Environ())
+	cmd.Env = toolchain.ForCompilers(cmd.Environ())
 	progress := toolchain.NewProgress(toolchain.Notices)
 	progress.Ordinary = true
 	out, err := progress.Run(cmd)
