@@ -33,7 +33,11 @@ type Plan struct {
 	Databases []string  `json:"-"` // the services that answer SQL
 
 	Omissions []Omission `json:"-"`
+	Packages  []Package  `json:"-"` // the main packages that the services may run
 }
+
+// A Package is a main package. It has the fields of link.Program.
+type Package struct{ Path, Tags, Files string }
 
 // An Omission is something that the team's stack may have, and that a world would lack or replace.
 type Omission struct {

@@ -85,6 +85,9 @@ func makePlan(q stackplan.Request) (*stackplan.Plan, error) {
 	for _, one := range c.chosen {
 		if c.sides[one] == nil && one.Replicas > 0 {
 			plan.Services = append(plan.Services, s.planFor(one))
+			for _, program := range one.programs("") {
+				plan.Packages = append(plan.Packages, stackplan.Package(program))
+			}
 			if one.login.SQL != nil {
 				plan.Databases = append(plan.Databases, one.Name)
 			}

@@ -36,6 +36,7 @@ var rules = []rule{
 	{"internal/base/source", "", "it is the ground"},
 	{"internal/base/project", "base/outside", "it only looks"},
 	{"internal/base/installed", "", "it only looks"},
+	{"internal/base/pinned", "", "it only has names"},
 	{"internal/base/users", "", "it only has rules"},
 	{"internal/base/inputs", "base/outside", "it lists files, whatever is in them"},
 
@@ -167,7 +168,8 @@ var rules = []rule{
 	{"sim/services", "kernel kernel/patched sim sim/internal/control sim/internal/image sim/internal/place " +
 		"sim/internal/stack sim/services/...",
 		"it is the API, and leaves each server to its package"},
-	{"sim/services/internal", "base/installed base/outside base/source disk hooks kernel kernel/patched kernel/turn " +
+	{"sim/services/internal", "base/installed base/outside base/pinned base/source " +
+		"disk hooks kernel kernel/patched kernel/turn " +
 		"machine machine/provision net trace sim sim/internal/control sim/internal/image sim/internal/stack " +
 		"sim/services/internal/goserver sim/services/internal/recipe sim/services/internal/server " +
 		"sim/services/internal/tools requests serial/state",
@@ -236,8 +238,8 @@ var rules = []rule{
 	{"cmd/terrella/internal/routes", "base/secrets requests" + command("recording"),
 		"it only reads the files that it is given"},
 	{"cmd/terrella/internal/planner", "base/... stackplan" + command("tree"), "it reads and asks, and builds nothing"},
-	{"cmd/terrella/internal/setup", product + " images" + command("planner tree self console deprecated build replay"),
-		"only init needs it"},
+	{"cmd/terrella/internal/setup", product + " images stackplan" +
+		command("planner tree self console deprecated build replay"), "only init needs it"},
 	{"cmd/terrella/internal/firsttest", product + " stackplan" +
 		command("planner recording routes setup tree self console build"), "no subcommand needs it"},
 	{"cmd", "base/outside launcher sim/compose" +

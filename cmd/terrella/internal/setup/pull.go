@@ -31,6 +31,7 @@ type pullVerb struct {
 	archive      string
 	built        bool
 	composeFiles []string
+	modules      bool
 	result       struct {
 		console.Reply
 		Images []pulledImage `json:"images"`
@@ -69,15 +70,26 @@ name, set COMPOSE_PROJECT_NAME to it.
 With --archive, it reads the images from a file instead. If you name no image, each one keeps the name
 that it has in the archive.
 
+With --modules, it also downloads the Go modules that a later run needs without a network. These are
+the dependencies of your module and of the modules below it, Terrella's own tools, its servers such as
+Kafka, and the Go programs of your compose file. It then pulls only the images that the other
+arguments ask for. If a test names a program by a version, run that test once to fetch the program.
+
 Exit codes:
-  0  all images are in the cache
+  0  all images and modules are in the cache
   2  the arguments are wrong
-  3  an image can't be fetched, is damaged, or is too large`,
+  3  an image or a module can't be fetched, is damaged, or is too large`,
 		Example: `  terrella pull rabbitmq:3.13 mongo:7
   terrella pull -f compose.yaml
   terrella pull --built
+  terrella pull --modules
   terrella pull --archive api.tar registry.example.com/team/api:1.4`,
-		RunE: func(cmd *cobra.Command, names []string) error { return v.run(cmd.OutOrStdout(), names) },
+		RunE: func(cmd *cobra.Command, names []string) error {
+			if v.modules {
+				return v.runWithModules(cmd.OutOrStdout(), names)
+			}
+			return v.run(cmd.OutOrStdout(), names)
+		},
 	}
 	cmd.Flags().StringVar(&v.archive, "archive", "",
 		"read images from this `file`, the output of docker save or an OCI image layout; it may be compressed")
@@ -85,6 +97,8 @@ Exit codes:
 		"pull the images of the services in this compose `file` that are not built; repeat it to add override files")
 	cmd.Flags().BoolVar(&v.built, "built", false,
 		"take the images of the services that are built from your repository, from Docker or Podman")
+	cmd.Flags().BoolVar(&v.modules, "modules", false,
+		"also download the Go modules that your tests need, so that they can run without a network")
 	console.WithJSON(cmd, &v.result)
 	return cmd
 }

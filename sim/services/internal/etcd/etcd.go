@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/pinned"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/internal/image"
@@ -21,9 +22,9 @@ import (
 	"github.com/terrella-go/terrella/sim/services/internal/tools"
 )
 
-const version = "3.6.17"
+const version = pinned.EtcdVersion
 
-var program = control.Program{Path: "go.etcd.io/etcd/server/v3@v" + version}
+var program = control.Program{Path: pinned.Etcd}
 
 // New returns the server of services.Etcd.
 func New() server.Kind { return new(kind) }

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/base/pinned"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/internal/image"
@@ -20,9 +21,9 @@ import (
 	"github.com/terrella-go/terrella/sim/services/internal/tools"
 )
 
-const version = "2.14.10"
+const version = pinned.NATSVersion
 
-var program = control.Program{Path: "github.com/nats-io/nats-server/v2@v" + version}
+var program = control.Program{Path: pinned.NATS}
 
 // portsDir is where the server puts a file when it listens. Only the server knows the port that a
 // configuration gives it.
