@@ -100,17 +100,12 @@ func verbs(tree string, overlay map[string][]byte) ([]string, error) {
 	return strings.Split(out, "\n"), err
 }
 
-var (
-	variableName = regexp.MustCompile(`^(TERRELLA|NATS)_[A-Z_]+$`)
-	// ownVariable matches those by which Terrella's processes talk to each other. No document names them.
-	ownVariable = regexp.MustCompile(
-		`^TERRELLA_(CHECKS|FINDINGS|FLAGS|FRESH|JOB|JOURNAL|KEPT|MUTATED|NOTICES|PLAIN|REBUILT|TOLD|WORKER|WORLD)$`)
-)
+var variableName = regexp.MustCompile(`^(TERRELLA|NATS)_[A-Z_]+$`)
 
 // namesIn returns the names that a file below a top-level directory defines.
 func namesIn(dir string, file *ast.File) (names []string) {
 	ast.Inspect(file, func(n ast.Node) bool {
-		if text := literal(n); variableName.MatchString(text) && !ownVariable.MatchString(text) {
+		if text := literal(n); variableName.MatchString(text) {
 			names = append(names, "$"+text)
 		}
 		call, ok := n.(*ast.CallExpr)

@@ -14,6 +14,8 @@ import (
 type surface struct {
 	api   api
 	names []string
+	// public lacks the private variables. Names keeps them, because an earlier release may have promised one.
+	public []string
 }
 
 // Beside its API, the directory of a release has these files. Each has one item on a line.
@@ -35,6 +37,10 @@ func readTreeWith(tree string, overlay map[string][]byte) (s *surface, err error
 		return nil, err
 	}
 	s.names, err = loadNames(tree, overlay)
+	if err != nil {
+		return nil, err
+	}
+	s.public, err = withoutPrivate(tree, s.names)
 	return s, err
 }
 
@@ -48,7 +54,7 @@ func describe(tree, to string) error {
 
 func (s *surface) write(to string) error {
 	return errors.Join(os.MkdirAll(to, 0o777), s.api.write(to),
-		os.WriteFile(filepath.Join(to, namesFile), []byte(strings.Join(s.names, "\n")+"\n"), 0o666))
+		os.WriteFile(filepath.Join(to, namesFile), []byte(strings.Join(s.public, "\n")+"\n"), 0o666))
 }
 
 // breaks returns what the releases in a directory promise and the surface does not keep.
