@@ -1,46 +1,44 @@
 package main
 
 import (
+	"bytes"
 	"flag"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 )
 
 var install = flag.Bool("install", false, "install the last commit as users do, which takes some minutes")
 
-// TestInstall does without a clone what the README says. Each way has a module cache of its own.
+// TestInstall does without a clone what the README says. Each way begins with an empty module cache.
 func TestInstall(t *testing.T) {
 	if !*install {
 		t.Skip("it compiles all dependencies again; run it with -install")
 	}
-	clone := func(t *testing.T) repository {
-		r := repository(t.TempDir())
-		must(here(t).git("clone", "--quiet", "--no-tags", ".", string(r)))(t)
-		must(r.git("config", "user.name", "Test"))(t)
-		must(r.git("config", "user.email", "test@example.com"))(t)
-		return r
-	}
-	goEnv := func(name string) string { return must(run(".", nil, "go", "env", name))(t) }
-	others := "file://" + filepath.ToSlash(goEnv("GOMODCACHE")) + "/cache/download," + goEnv("GOPROXY")
+	// The test shares Terrella's cache, so as not to build the toolchain again. That cache keeps sources and tools by
+	// their version, so each run needs a version and a commit that it has never seen.
+	version := fmt.Sprintf("v1.999.%d", time.Now().Unix())
+	// Go's build cache knows packages by their directories. With one directory, both ways compile libraries only once.
+	modules := t.TempDir()
 
 	t.Run("archives of a release", func(t *testing.T) {
-		r, proxy := clone(t), t.TempDir()
-		must(0, r.release(io.Discard, "v1.999.0"))(t)
-		must(0, r.writeArchives(proxy, "v1.999.0"))(t)
-		u := newUser(t, "GOPROXY=file://"+filepath.ToSlash(proxy)+","+others)
-		u.tryAll("v1.999.0")
+		r, archives := scratchClone(t), t.TempDir()
+		must(0, rehearseRelease(t, r, version).writeArchives(archives, version))(t)
+		u := newUser(t, modules, "GOPROXY="+startProxy(t, archives), "GONOPROXY=none")
+		u.tryAll(r, version)
 		// The release has noted the right hash of the main module.
 		u.in(r.path("nats"), "GOWORK=off").run(0, "", "go", "list", "-deps", "./...")
 	})
 	t.Run("git, between releases", func(t *testing.T) {
-		newUser(t, "GOPROXY="+others, "GONOPROXY="+mainModule, "GIT_CONFIG_COUNT=1",
-			"GIT_CONFIG_KEY_0=url.file://"+filepath.ToSlash(string(clone(t)))+".insteadOf",
-			"GIT_CONFIG_VALUE_0=https://"+mainModule).tryAll("latest")
+		r := scratchClone(t)
+		must(r.git("commit", "--allow-empty", "--message=Prepare "+version))(t)
+		newUser(t, modules, "GOPROXY="+startProxy(t, t.TempDir()), "GONOPROXY="+mainModule, "GIT_CONFIG_COUNT=1",
+			"GIT_CONFIG_KEY_0=url.file://"+filepath.ToSlash(string(r))+".insteadOf",
+			"GIT_CONFIG_VALUE_0=https://"+mainModule).tryAll(r, "main")
 	})
 }
 
@@ -51,11 +49,13 @@ type user struct {
 	env      []string
 }
 
-func newUser(t *testing.T, env ...string) user {
+func newUser(t *testing.T, modules string, env ...string) user {
 	bin := t.TempDir()
-	return user{t, t.TempDir(), bin, append(env,
-		"GOBIN="+bin, "GOMODCACHE="+t.TempDir(), "GOFLAGS=-modcacherw", "GOSUMDB=off",
+	u := user{t, t.TempDir(), bin, append(env,
+		"GOBIN="+bin, "GOMODCACHE="+modules, "GOFLAGS=-modcacherw", "GOSUMDB=off",
 		"PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))}
+	t.Cleanup(func() { u.run(0, "", "go", "clean", "-modcache") })
+	return u
 }
 
 func (u user) in(dir string, env ...string) user {
@@ -63,8 +63,50 @@ func (u user) in(dir string, env ...string) user {
 	return u
 }
 
-func (u user) tryAll(version string) {
-	for _, command := range []string{"cmd/terrella", "nats/terrella-nats", "mcp/terrella-mcp"} {
+func (u user) within(t *testing.T) user {
+	u.t = t
+	return u
+}
+
+func (u user) tryAll(r repository, version string) {
+	u.run(0, "", "go", "install", mainModule+"/cmd/terrella@"+version)
+	// The stack comes first, while no other command has put one of Terrella's tools into the cache.
+	u.t.Run("stack", func(t *testing.T) { u.within(t).tryStack(r, version) })
+	u.t.Run("commands", func(t *testing.T) { u.within(t).tryCommands(version) })
+}
+
+// tryStack runs a copy of the shop, whose compose file has PostgreSQL, Kafka and S3. The run has no network, and only
+// the modules that terrella pull has fetched.
+func (u user) tryStack(r repository, version string) {
+	shop := u.in(u.t.TempDir())
+	must(0, os.CopyFS(shop.dir, os.DirFS(r.path("examples", "stack"))))(u.t)
+	shop.run(0, "", "go", "mod", "edit", "-dropreplace="+mainModule, "-droprequire="+mainModule)
+	shop.run(0, "", "go", "get", mainModule+"/sim@"+version)
+	shop.run(0, "", "go", "mod", "tidy")
+	for _, line := range []string{ // the shop's test starts from the last commit
+		"init", "add --all", "-c user.name=Test -c user.email=test@example.com commit --no-gpg-sign --message=Shop",
+	} {
+		must(repository(shop.dir).git(strings.Fields(line)...))(u.t)
+	}
+	shop.run(0, "", "go", "clean", "-modcache")
+
+	offline := shop.in(shop.dir, "GOPROXY=off", "GONOPROXY=none")
+	offline.run(3, "cannot download", "terrella", "pull", "--modules")
+	shop.run(0, "without a network", "terrella", "pull", "--modules")
+	must(0, repository(shop.dir).checkClean())(u.t)
+
+	// A trace needs the decoder of protocols, as the report of a failure does.
+	trace := filepath.Join(u.t.TempDir(), "trace.jsonl")
+	offline.run(0, "ok  \texample.com/shop/e2e", "go", "test", "-vet=off", "-timeout=60m", "./e2e",
+		"-sim.seed=1", "-sim.trace="+trace)
+	recorded := must(os.ReadFile(trace))(u.t)
+	if bytes.Contains(recorded, []byte(`"undecoded":`)) || !bytes.Contains(recorded, []byte("INSERT INTO shipments")) {
+		u.t.Error("the trace does not show the statement by which an order from Kafka reaches PostgreSQL")
+	}
+}
+
+func (u user) tryCommands(version string) {
+	for _, command := range []string{"nats/terrella-nats", "mcp/terrella-mcp"} {
 		u.run(0, "", "go", "install", mainModule+"/"+command+"@"+version)
 	}
 	u.run(0, "the failure is the same run", "terrella", "demo")

@@ -1,7 +1,8 @@
 // Command release prepares a release of all modules. Its tests guard what earlier releases promise.
 // Run it in a clone without uncommitted changes:
 //
-//	go run -C internal/ci/release . v1.2.3                 describe, commit and tag a release
+//	go run -C internal/ci/release . v1.2.3                 test, describe, commit and tag a release
+//	go run -C internal/ci/release . -tested HASH v1.2.3    the same for a commit whose long tests have passed in CI
 //	go run -C internal/ci/release . -archives DIR v1.2.3   write the archives of a release, for GOPROXY=file://DIR
 //	go run -C internal/ci/release . -require               have nested modules require the last commit
 //	go run -C internal/ci/release . -describe DIR NAME     describe the tree in DIR as the release NAME
@@ -35,6 +36,7 @@ func main() {
 	archives := flag.String("archives", "", "write the archives of a tagged release to this `directory`")
 	require := flag.Bool("require", false, "have nested modules require the last commit of the main module")
 	tree := flag.String("describe", "", "describe the tree in this `directory`")
+	tested := flag.String("tested", "", "skip the long tests, since they have passed for the commit with this `hash`")
 	flag.Parse()
 	top, err := run(".", nil, "git", "rev-parse", "--show-toplevel")
 	r := repository(top)
@@ -49,7 +51,7 @@ func main() {
 	case *tree != "":
 		err = describe(*tree, r.path(releasedDir, flag.Arg(0)))
 	default:
-		err = r.release(os.Stdout, flag.Arg(0))
+		err = r.release(os.Stdout, flag.Arg(0), func() error { return r.runTests(*tested) })
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "release:", err)

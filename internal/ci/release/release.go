@@ -11,9 +11,10 @@ import (
 	"golang.org/x/mod/semver"
 )
 
-// release checks the promises of earlier releases, describes this one, and commits and tags it. The
-// commit changes nested modules only. So the main module has the same hash before and after it.
-func (r repository) release(to io.Writer, version string) error {
+// release checks the promises of earlier releases and calls test. Only then does it describe this release, and commit
+// and tag it, because module proxies keep a tag for ever. The commit changes nested modules only. So the main module
+// has the same hash before and after it.
+func (r repository) release(to io.Writer, version string, test func() error) error {
 	if err := r.checkVersion(version); err != nil {
 		return err
 	}
@@ -30,13 +31,14 @@ func (r repository) release(to io.Writer, version string) error {
 	if missed, err := r.unguarded(now.api); err != nil || missed != nil {
 		return errors.Join(err, fmt.Errorf("the guard does not cover this tree:\n%s", strings.Join(missed, "\n")))
 	}
+	if err := r.testHead(test); err != nil {
+		return fmt.Errorf("nothing is tagged: %w", err)
+	}
 	if err := errors.Join(now.write(r.path(releasedDir, version)), r.clearUnreleased(), r.require(version)); err != nil {
 		return err
 	}
 	steps := [][]string{{"add", "--all"}, {"commit", "--message=Release " + version}}
-	var tags []string
 	for _, dir := range published {
-		tags = append(tags, tag(dir, version))
 		steps = append(steps, []string{"tag", "--annotate", "--message=Terrella " + version, tag(dir, version)})
 	}
 	for _, args := range steps {
@@ -44,9 +46,20 @@ func (r repository) release(to io.Writer, version string) error {
 			return err
 		}
 	}
-	fmt.Fprintf(to, "%s is committed and tagged. To publish it:\n  git push --atomic origin HEAD %s\n",
-		version, strings.Join(tags, " "))
+	fmt.Fprintf(to, "%s is committed and tagged. To publish it:\n  %s\n",
+		version, strings.Join(pushes(version), " &&\n  "))
 	return nil
+}
+
+// pushes returns the commands that publish a release. The main module's tag has a push of its own, because GitHub
+// starts no workflow for tags if more than three arrive at once. It comes last, so that whoever installs the new
+// version also finds its nested modules.
+func pushes(version string) []string {
+	nested := "git push --atomic origin HEAD"
+	for _, dir := range published[1:] {
+		nested += " " + tag(dir, version)
+	}
+	return []string{nested, "git push origin " + version}
 }
 
 // tag returns the tag by which the go command finds a version of the module in a directory.
