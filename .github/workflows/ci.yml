@@ -1,4 +1,5 @@
-# What has to pass before a change lands. The long tier runs each night, and for a release.
+# What has to pass before a change lands. The long tier runs each night and for a tag. Start the workflow by hand to
+# run the long tier before a release.
 name: ci
 on:
   push:
@@ -7,26 +8,31 @@ on:
   pull_request:
   schedule:
     - cron: "43 2 * * *"
+  workflow_dispatch:
 permissions:
   contents: read
+# The event is part of the group, so that a push to main cancels neither the nightly run nor the test of a release.
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
   test:
-    runs-on: ubuntu-latest
-    timeout-minutes: 180
+    # .ci/run installs Redis and PgBouncer by sudo, and MinIO by conda, which the image of Ubuntu 26.04 lacks.
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # the linter and the check of nested modules read the history
           persist-credentials: false
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v7
         with:
           go-version: "1.26"
           cache: false # it would not save Terrella's own cache
-      - uses: actions/cache@v4
+      - name: Make room for the build caches
+        run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet
+      - uses: actions/cache@v6
         with:
           path: |
             ~/.cache/go-build
@@ -35,20 +41,33 @@ jobs:
           key: ci-${{ runner.os }}-${{ github.sha }}
           restore-keys: ci-${{ runner.os }}-
       - run: .ci/run
-      - name: The long tier, and installation without a clone
-        if: github.ref_type == 'tag' || github.event_name == 'schedule'
-        run: |
-          .ci/run -long
-          go test -C internal/ci/release -timeout=60m -run=TestInstall -v -install
+      - name: The long tier
+        if: github.ref_type == 'tag' || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+        run: .ci/run -long
+
+  install:
+    if: github.ref_type == 'tag' || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04 # it has PostgreSQL
+    timeout-minutes: 100
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0 # nested modules require earlier commits
+          persist-credentials: false
+      - uses: actions/setup-go@v7
+        with:
+          go-version: "1.26"
+          cache: false
+      - run: go test -C internal/ci/release -count=1 -timeout=90m -run=TestInstall -v -install
 
   arm64:
     runs-on: ubuntu-24.04-arm
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v7
         with:
           go-version: "1.26"
           cache: false
@@ -65,10 +84,10 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v7
         with:
           go-version: "1.26"
           cache: false

@@ -33,15 +33,15 @@ jobs:
       TERRELLA_SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
       DURATION: ${{ inputs.duration || '60m' }}
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-go@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v7
         id: go
         with:
           go-version-file: go.mod
           cache: false
       # The cache of setup-go lacks the packages and Terrella's toolchain, tools and data directories, and other workflows use
       # its key. An entry never changes, so the key also covers the files from which data directories are made.
-      - uses: actions/cache@v4
+      - uses: actions/cache@v6
         with:
           path: |
             ~/.cache/apt/*.deb
@@ -70,7 +70,7 @@ jobs:
             0|1|4) test -f "$out/campaign.json" || { echo "The campaign left no campaign.json."; exit 3; } ;;
             *) exit "$code" ;;
           esac
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: terrella-fuzz-${{ matrix.shard }}
@@ -83,13 +83,13 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-go@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v7
         id: go
         with:
           go-version-file: go.mod
           cache: false
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v6
         with:
           path: |
             ~/.cache/apt/*.deb
@@ -107,11 +107,11 @@ jobs:
           $apt update
           $apt install --no-install-recommends $PACKAGES
           $apt autoclean
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           pattern: terrella-fuzz-*
           path: found
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v6
         with:
           path: findings.json
           key: terrella-findings-${{ github.run_id }}-${{ github.run_attempt }}
@@ -121,12 +121,12 @@ jobs:
         run: |
           mkdir -p found
           go tool terrella triage found --findings findings.json --rerun --github --junit junit.xml --artifacts failures
-      - uses: actions/cache/save@v4
+      - uses: actions/cache/save@v6
         if: always()
         with:
           path: findings.json
           key: terrella-findings-${{ github.run_id }}-${{ github.run_attempt }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: terrella-failures

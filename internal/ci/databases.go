@@ -4,15 +4,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"os/exec"
-	"sync"
 
 	"github.com/terrella-go/terrella/internal/base/installed"
 )
 
 // databaseServers are those that tests run in worlds or compare fakes with, and the names of their packages.
-// Debian has no MinIO, and conda-forge no PgBouncer.
+// Debian has no MinIO, and conda-forge no PgBouncer. MinIO has a fixed version, because the comparison with the fake
+// of S3 lists the known differences of that release.
 var databaseServers = []struct {
 	name, debian, conda string
 	find                func() (string, error)
@@ -21,7 +19,7 @@ var databaseServers = []struct {
 	{"Redis", "redis-server", "redis-server", installed.Redis},
 	{"SQLite", "sqlite3", "sqlite", installed.SQLite},
 	{"PgBouncer", "pgbouncer", "", installed.PgBouncer},
-	{"MinIO", "", "minio-server", installed.MinIO},
+	{"MinIO", "", "minio-server=2025.01.20.14.49.07", installed.MinIO},
 }
 
 // needDatabases installs the servers that are missing: Debian's if it may, or else those of conda-forge.
@@ -37,8 +35,7 @@ func needDatabases(w io.Writer) error {
 		if err != nil && s.conda == "" {
 			continue // skippedServers says so
 		} else if err != nil || s.debian == "" {
-			err = errors.Join(err, command(w, ".", nil,
-				"micromamba", "create", "-y", "-q", "-n", s.conda, "--override-channels", "-c", "conda-forge", s.conda))
+			err = errors.Join(err, condaInstall(w, s.conda))
 		}
 		if _, missing := s.find(); missing != nil {
 			return errors.Join(err, missing)
@@ -56,30 +53,4 @@ func skippedServers() (text string) {
 		}
 	}
 	return text
-}
-
-// apt is held while apt-get runs, since a second one would fail.
-var apt struct {
-	sync.Mutex
-	updated bool
-}
-
-// aptInstall installs packages of Debian.
-func aptInstall(w io.Writer, packages ...string) error {
-	if _, err := exec.LookPath("apt-get"); err != nil || os.Geteuid() != 0 {
-		return fmt.Errorf("to install %v, root has to run apt-get", packages)
-	}
-	apt.Lock()
-	defer apt.Unlock()
-	if !apt.updated {
-		if err := command(w, ".", nil, "apt-get", "-q", "update"); err != nil {
-			return fmt.Errorf("apt-get update: %w", err)
-		}
-		apt.updated = true
-	}
-	args := append([]string{"-q", "install", "-y", "--no-install-recommends"}, packages...)
-	if err := command(w, ".", []string{"DEBIAN_FRONTEND=noninteractive"}, "apt-get", args...); err != nil {
-		return fmt.Errorf("apt-get install %v: %w", packages, err)
-	}
-	return nil
 }

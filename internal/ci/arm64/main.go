@@ -47,6 +47,13 @@ func main() {
 }
 
 func run() error {
+	// Ubuntu has other names for its kernels, and keeps the packages for arm64 on servers that apt does not know.
+	system, _ := os.ReadFile("/etc/os-release") // Debian has it
+	if !bytes.Contains(system, []byte("\nID=debian\n")) {
+		fmt.Println("arm64: left out, because the emulated machine can be assembled only on Debian. " +
+			"On GitHub, the job arm64 runs real programs on a real processor instead.")
+		return nil
+	}
 	m, err := prepare()
 	if err != nil {
 		return err

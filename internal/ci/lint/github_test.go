@@ -3,9 +3,17 @@ package lint
 import (
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/rhysd/actionlint"
 	"go.yaml.in/yaml/v3"
+)
+
+// knownActions replaces the versions of actions that are newer than actionlint by the last ones that it knows.
+// Otherwise it would not check their inputs at all.
+var knownActions = strings.NewReplacer(
+	"actions/checkout@v7", "actions/checkout@v6", "actions/setup-go@v7", "actions/setup-go@v6",
+	"actions/cache@v6", "actions/cache@v5",
 )
 
 // GitHub returns what is wrong with a workflow of GitHub, and the scripts in it.
@@ -14,7 +22,7 @@ func GitHub(name string, data []byte) (problems, scripts []string) {
 	if err != nil {
 		return []string{err.Error()}, nil
 	}
-	found, err := linter.Lint(name, data, nil)
+	found, err := linter.Lint(name, []byte(knownActions.Replace(string(data))), nil)
 	if err != nil {
 		problems = append(problems, err.Error())
 	}
