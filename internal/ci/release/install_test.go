@@ -28,7 +28,8 @@ func TestInstall(t *testing.T) {
 	t.Run("archives of a release", func(t *testing.T) {
 		r, archives := scratchClone(t), t.TempDir()
 		must(0, rehearseRelease(t, r, version).writeArchives(archives, version))(t)
-		u := newUser(t, modules, "GOPROXY="+startProxy(t, archives), "GONOPROXY=none")
+		// Many teams have private modules, and the go command then searches for nested modules in another way.
+		u := newUser(t, modules, "GOPROXY="+startProxy(t, archives), "GONOPROXY=private.example")
 		u.tryAll(r, version)
 		// The release has noted the right hash of the main module.
 		u.in(r.path("nats"), "GOWORK=off").run(0, "", "go", "list", "-deps", "./...")
@@ -106,6 +107,8 @@ func (u user) tryStack(r repository, version string) {
 }
 
 func (u user) tryCommands(version string) {
+	u.run(0, "", "terrella", "mcp")
+	u.run(0, "", "go", "mod", "download", mainModule+"/nats@"+version) // go install needs this if GONOPROXY is set
 	for _, command := range []string{"nats/terrella-nats", "mcp/terrella-mcp"} {
 		u.run(0, "", "go", "install", mainModule+"/"+command+"@"+version)
 	}
@@ -117,7 +120,6 @@ func (u user) tryCommands(version string) {
 	first.run(0, "ok  \texample.com/first", "terrella", "test")
 	first.run(0, "no failures", "terrella", "fuzz", "--runs=20", "--nats=embedded", "--campaign=first")
 	u.run(0, "", "terrella-mcp")
-	u.run(0, "", "terrella", "mcp")
 
 	tool := u.in(u.t.TempDir())
 	tool.run(0, "", "go", "mod", "init", "example.com/second")

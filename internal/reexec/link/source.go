@@ -167,6 +167,7 @@ func (b Build) release(path, version string) (source, error) {
 	root, err := cached("release-"+hashOf(id), func(dir string) error {
 		err := wholefile.Write(filepath.Join(dir, "go.mod"), []byte("module release\n\ngo 1.21\n"))
 		if err == nil {
+			b.fetchNested(dir, path, version)
 			_, err = b.run(dir, apart(dir), "get", "--", id)
 		}
 		return err

@@ -76,6 +76,12 @@ func buildMCP() (string, error) {
 		cmd.Args[2], cmd.Dir = "./terrella-mcp", filepath.Join(origin.Clone, "mcp")
 	}
 	cmd.Env = append(cmd.Environ(), "GOBIN="+bin, "GOFLAGS=", "GOWORK=off", "GOTOOLCHAIN=local", "GOROOT="+from.Root)
+	if origin.Clone == "" {
+		// If GOPRIVATE is set, go install would stop its search at Terrella's main module in the module cache.
+		download := exec.Command(cmd.Path, "mod", "download", self.Module+"/mcp@"+origin.Version)
+		download.Dir, download.Env = os.TempDir(), cmd.Env
+		_ = download.Run() // go install reports what is wrong
+	}
 	if _, err := build.Output(cmd); err != nil {
 		return "", fmt.Errorf("cannot build the server: %w", err)
 	}
