@@ -84,7 +84,7 @@ func CheckOperationsConfig(m porcupine.Model, history []porcupine.Operation, c C
 	return checkOperations(m, history, c)
 }
 
-// FromPorcupine returns m as a [Model], without its partition function. An unknown answer is a nil
+// FromPorcupine returns m as a [Model], without its partition function. An unknown result is a nil
 // output to m.
 //
 // Deprecated: Use [CheckOperations].
@@ -94,7 +94,7 @@ func FromPorcupine(m porcupine.Model) Model[any, any, any] {
 }
 
 // Porcupine returns m as a model of porcupine's, without its keys. Outputs are *Out. Nil stands for
-// an unknown answer, and such an operation needs a return after all others.
+// an unknown result, and such an operation needs a return after all others.
 //
 // Deprecated: Use [Check], with [ByPorcupine] for porcupine's search.
 func (m Model[S, In, Out]) Porcupine() porcupine.Model {

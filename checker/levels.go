@@ -14,10 +14,10 @@ type Level = txn.Level
 
 // The levels for [CheckLevel]. A session is the operations of one client, in their order.
 const (
-	// One order of all operations gives the answers, and real time agrees with it.
+	// One order of all operations gives the results, and real time agrees with it.
 	LinearizableLevel Level = "linearizable"
 
-	// One order of all operations gives the answers, and each session agrees with it.
+	// One order of all operations gives the results, and each session agrees with it.
 	SequentialLevel Level = "sequentially consistent"
 
 	// Each key has such an order of its own.
@@ -25,7 +25,7 @@ const (
 
 	// No read misses a write that is among its causes. The causes of an operation are those before
 	// it in its session, the write that it read, and their causes. A read misses a write if it
-	// returns the initial value, or that of one of the write's causes. Clients need not agree on
+	// returns the initial value, or the value of one of the write's causes. Clients need not agree on
 	// the order of other writes.
 	CausalLevel Level = "causally consistent"
 

@@ -163,7 +163,7 @@ var (
 	}
 	// Interplanetary is the link to Neptune, 29 to 31 astronomical units away. Voyager 2 sent 21,600
 	// bit/s from there (Posner, Rauch and Madsen, "Voyager Mission Telecommunication Firsts", 1990). A
-	// dial over TCP times out before its answer comes.
+	// dial over TCP times out before its response comes.
 	//
 	// Deprecated: Use a [Link] of your own.
 	Interplanetary = Link{

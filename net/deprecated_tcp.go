@@ -14,7 +14,7 @@ type TCP struct {
 	// SynRetries is how often an unanswered SYN is sent again, after 1 s, 2 s, 4 s
 	// and so on; 0 means 6, so that a dial fails after 127 s, -1 none.
 	SynRetries int
-	// SynAckRetries is the same for the answer; 0 means 5 (63 s), -1 none.
+	// SynAckRetries is the same for the SYN-ACK; 0 means 5 (63 s), -1 none.
 	SynAckRetries int
 	// GiveUpAfter is how long data may stay unacknowledged before the connection
 	// ends with ETIMEDOUT, at the next retransmission; 0 means 924.6 s, what the

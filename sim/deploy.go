@@ -31,7 +31,7 @@ const (
 
 // A Deployment is a program with what it has in production. Only Name and Program are required.
 type Deployment struct {
-	// Name is that of the node. Replicas are called name-1, name-2 and so on, and the name leads to those
+	// Name is the node's name. Replicas are called name-1, name-2 and so on, and the name resolves to those
 	// whose machines are up, in turn.
 	Name string
 	// Program and Args are as for [World.Main].

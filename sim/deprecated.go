@@ -53,8 +53,8 @@ func FaultKinds() []string {
 	return names
 }
 
-// Zone returns the role of nodes that fail together, such as those of a rack. A fault that is aimed
-// at it reaches them all.
+// Zone returns the role of nodes that fail together, such as those of a rack. A fault that targets
+// it reaches them all.
 //
 // Deprecated: Name all victims in a [Plan], as in "crash a b at 1s".
 func Zone(name string, nodes ...*Node) Role {

@@ -103,22 +103,24 @@ func end(e *console.ExitError) int {
 	return e.Code
 }
 
-func newRoot() *cobra.Command {
-	root := &cobra.Command{
-		Use:   "terrella",
-		Short: "Deterministic simulation testing of ordinary Go programs",
-		Long: `Terrella runs Go programs on a simulated network, clock and disk, and injects faults into them. Each
-simulated run is called a world. One seed decides everything that happens in a world, so any failure
-can be replayed exactly.
+const introduction = `Terrella runs Go programs on a simulated network, clock and disk, and injects faults into them.
+Each simulated run is called a world. One seed decides everything that happens in a world, so any
+failure can be replayed exactly.
 
-To see it at work, run terrella demo. To write a first test of your own, run terrella init.
+To see it at work, run terrella demo. To write a first test of your own, run terrella init.`
 
-Exit codes:
+const exitCodes = `Exit codes:
   0  success
   1  a test or a property failed
   2  the arguments are wrong
   3  the environment has a problem, such as a missing go command, a failed build or a full disk
-  4  a test is not deterministic`,
+  4  a test is not deterministic`
+
+func newRoot() *cobra.Command {
+	root := &cobra.Command{
+		Use:           "terrella",
+		Short:         "Deterministic simulation testing of ordinary Go programs",
+		Long:          introduction + "\n\n" + exitCodes,
 		SilenceErrors: true,
 		SilenceUsage:  true,
 
@@ -132,17 +134,22 @@ Exit codes:
 		},
 	}
 	root.SetFlagErrorFunc(suggestFlag)
-	root.AddCommand(
-		setup.DemoCommand(),
+	listCommandsFirst(root)
+	addGroup(root, "Common Commands:",
 		firsttest.InitCommand(),
 		build.TestCommand(),
 		replay.Command(),
 		replay.VerifyCommand(),
+	)
+	addGroup(root, "Commands for Longer Searches:",
 		fuzz.Command(),
 		fuzz.FlakyCommand(),
 		triage.Command(),
 		triage.BisectCommand(),
 		fuzz.MutateCommand(),
+	)
+	root.AddCommand(
+		setup.DemoCommand(),
 		setup.PullCommand(),
 		setup.DoctorCommand(),
 		setup.ContainerCommand(),
@@ -154,4 +161,25 @@ Exit codes:
 	root.AddCommand(replay.DeprecatedCommands()...)
 	root.AddCommand(deprecated.ManCommand())
 	return root
+}
+
+// addGroup adds subcommands that the help lists under one title. Those without a group come last.
+func addGroup(root *cobra.Command, title string, commands ...*cobra.Command) {
+	root.AddGroup(&cobra.Group{ID: title, Title: title})
+	for _, cmd := range commands {
+		cmd.GroupID = title
+		root.AddCommand(cmd)
+	}
+}
+
+// listCommandsFirst moves the exit codes to the end of the root's help, because a new user looks for the subcommands.
+func listCommandsFirst(root *cobra.Command) {
+	defaultHelp := root.HelpFunc()
+	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
+		if cmd != root {
+			defaultHelp(cmd, args)
+			return
+		}
+		fmt.Fprintf(cmd.OutOrStdout(), "%s\n\n%s\n%s\n", introduction, cmd.UsageString(), exitCodes)
+	})
 }

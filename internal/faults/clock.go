@@ -19,7 +19,7 @@ var clockKinds = []Kind{
 		})},
 	{Name: "strobe", Victims: Nodes,
 		Amount: Amount{Span, -century, century, 0.01, 3600}, Params: []string{"period"},
-		Example: "strobe c 200ms period=3ms at 5s for 1s", Does: "the wall clock jumps to and fro",
+		Example: "strobe c 200ms period=3ms at 5s for 1s", Does: "the wall clock jumps back and forth",
 		Begins: "the wall clock jumps back and forth by %a on %s", Ends: "the wall clock is steady again on %s",
 		Apply: eachOnMachine(func(c Cluster, a *Active, machine string) (func(), error) {
 			period, err := time.ParseDuration(a.Fault.Param("period"))
@@ -30,7 +30,7 @@ var clockKinds = []Kind{
 		})},
 	{Name: "stop-clock", Victims: Nodes,
 		Storm:   Usage{OnRequest: true}, // no clock stands still while its machine runs
-		Example: "stop-clock c at 5s for 1s", Does: "the clock stands still while the node runs",
+		Example: "stop-clock c at 5s for 1s", Does: "the clock is stopped while the node runs",
 		Begins: "the clock freezes on %s", Ends: "the clock runs again on %s",
 		Apply: eachOnMachine(func(c Cluster, _ *Active, machine string) (func(), error) {
 			return c.Clock(machine).Stop(), nil

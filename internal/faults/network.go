@@ -94,7 +94,7 @@ var networkKinds = []Kind{
 		Begins: "%s corrupts %a of its packets", Ends: "%s stops corrupting packets",
 		Apply: change(func(f *Fault, l *simnet.Link) { l.Corrupt = plus(l.Corrupt, f) })},
 	{Name: "resets", Victims: Ways, Amount: ratio,
-		Example: "resets a b 1% at 5s for 2s", Does: "the receiver answers segments with a reset",
+		Example: "resets a b 1% at 5s for 2s", Does: "the receiver responds to segments with a reset",
 		Begins: "%a of the TCP segments on %s cause a connection reset", Ends: "%s stops resetting connections",
 		Apply: change(func(f *Fault, l *simnet.Link) { l.Reset = plus(l.Reset, f) })},
 	{Name: "bandwidth", Victims: Ways, Amount: Amount{Bytes, 1, 1_000_000_000_000, 1000, 1_000_000},
@@ -128,7 +128,7 @@ var networkKinds = []Kind{
 			return nil, c.Net().ForgetConns(a.Groups[0][0], a.Groups[0][1])
 		}},
 	{Name: "dns-fail", Victims: Name, Amount: ratio, Storm: Usage{OnRequest: true},
-		Example: "dns-fail 50% at 5s for 2s", Does: "DNS look-ups fail",
+		Example: "dns-fail 50% at 5s for 2s", Does: "DNS lookups fail",
 		Begins: "%a of all DNS lookups fail", Ends: "DNS works again",
 		Apply: func(c Cluster, a *Active) (func(), error) {
 			return c.Net().FailLookups(plus(0, &a.Fault))

@@ -29,7 +29,7 @@ var processKinds = []Kind{
 		})},
 	{Name: suspend, Victims: Nodes, Harm: Downs, Weaker: "pause",
 		Example: "suspend b at 3s for 1s",
-		Does:    "the machine sleeps: its monotonic clock and its timers stand still too",
+		Does:    "the machine sleeps: its monotonic clock and its timers are paused too",
 		Begins:  "%s {is|are} suspended", Ends: "%s {resumes|resume}",
 		Apply: eachOnMachine(func(c Cluster, _ *Active, machine string) (func(), error) {
 			thaw, wake := c.Freeze(machine), c.Sleep(machine)
@@ -37,7 +37,7 @@ var processKinds = []Kind{
 		})},
 	{Name: "slow", Victims: Nodes, Amount: factor,
 		Example: "slow b 10x at 3s for 1s",
-		Does:    "the node runs for 20 ms, then stands still, so that it takes 10 times as long",
+		Does:    "the node runs for 20 ms, then is paused, so that it takes 10 times as long",
 		Begins:  "%s {runs|run} %a slower", Ends: "%s {returns|return} to normal speed",
 		Apply: each(slow)},
 	{Name: "wipe", Victims: Nodes, Ending: true, Harm: Damages, Weaker: "crash",

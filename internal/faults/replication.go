@@ -30,7 +30,7 @@ const nameMoves = "the name %s may resolve to a new primary from now on"
 var replicationKinds = []Kind{
 	{Name: "switchover", Victims: Name, Harm: Downs,
 		Example: "switchover db at 3s for 2s",
-		Does:    "a standby gets all writes and takes over; for 2 s the name still leads to the old primary",
+		Does:    "a standby gets all writes and takes over; for 2 s the name still resolves to the old primary",
 		Begins:  "%s switches over to a standby, but its name still resolves to the old primary", Ends: nameMoves,
 		Apply: ofReplicated(func(r Replicated, _ *Active) func() { return r.SwitchOver() })},
 	{Name: "failover", Victims: Name, Harm: Downs, Weaker: "switchover",
@@ -47,7 +47,7 @@ var replicationKinds = []Kind{
 		Apply:  ofReplicated(func(r Replicated, a *Active) func() { return r.Partition(a.healed) })},
 	{Name: "standby-lag", Victims: Name,
 		Example: "standby-lag db at 3s for 2s",
-		Does:    "the standbys apply no writes, so their answers get stale",
+		Does:    "the standbys apply no writes, so their results get stale",
 		Begins:  "the standbys of %s fall behind", Ends: "the standbys of %s catch up",
 		Apply: ofReplicated(func(r Replicated, _ *Active) func() { return r.Lag() })},
 }

@@ -54,7 +54,7 @@ func (f *Fleet) sharedFiles(ctx context.Context) (all []sharedFile, err error) {
 	return all, nil
 }
 
-// Fetch writes the failure files that were shared into a folder, and returns their names there, which
+// Fetch writes the failure files that were shared into a directory, and returns their names there, which
 // follow from what they hold. All else that was shared stays where it is. If a file can't be fetched,
 // or is from a newer release, Fetch writes the others and returns an error.
 func (f *Fleet) Fetch(ctx context.Context, dir string) ([]string, error) {

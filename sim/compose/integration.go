@@ -16,7 +16,7 @@ import (
 )
 
 // An Integration gives servers to a test that knows nothing of Terrella, as `terrella flaky` does. Its worlds
-// answer the part of Docker's API that testcontainers-go and dockertest use, so each container becomes a node. They
+// serve the part of Docker's API that testcontainers-go and dockertest use, so each container becomes a node. They
 // can also have the services of a compose file. See
 // https://github.com/terrella-go/terrella/blob/main/docs/flaky.md.
 type Integration struct {

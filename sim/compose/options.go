@@ -82,7 +82,7 @@ func Version(revision string) Option {
 }
 
 // Restart gives each service without a restart policy the policy "on-failure", as an orchestrator would. Without
-// a policy, a program that gives up fails the world.
+// a policy, a program that exits with an error fails the world.
 func Restart() Option { return Option{func(o *options) { o.restart = true }} }
 
 // Skip leaves services out. The name of a replica stands for its service. Those that depend on them start all the same.

@@ -9,7 +9,7 @@
 //
 // The databases are those that this machine has installed, and need Linux. NATS and etcd are built from their Go
 // code. Kafka and S3 are fakes. All faults reach them, and the seed decides all that they do. The page
-// https://github.com/terrella-go/terrella/blob/main/docs/servers.md has the limits, and leads to a page for each
+// https://github.com/terrella-go/terrella/blob/main/docs/servers.md has the limits, and links to a page for each
 // server.
 package services
 

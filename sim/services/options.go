@@ -83,7 +83,7 @@ func AppendOnly(sync string) Option {
 }
 
 // ReplicaOf makes the server an asynchronous, streaming replica of another. It has the schema and the
-// settings of its primary, and answers reads. [Server.Promote] makes it a primary.
+// settings of its primary, and serves reads. [Server.Promote] makes it a primary.
 func ReplicaOf(primary *Server) Option {
 	return newOption("ReplicaOf", func(o *server.Options) error {
 		if primary == nil || primary.instance == nil {
@@ -98,7 +98,7 @@ func ReplicaOf(primary *Server) Option {
 }
 
 // Standbys makes PostgreSQL or Redis a primary with so many asynchronous standbys, at most eight, as a managed service
-// has. The nodes of a server with the name "db" are called db-1, db-2 and so on. The name "db" leads to the primary,
+// has. The nodes of a server with the name "db" are called db-1, db-2 and so on. The name "db" resolves to the primary,
 // and "db-ro" to the standbys; see [Server.Reader].
 //
 // A standby takes over when the primary has been down or cut off for two seconds, and storms add failovers of their
@@ -155,8 +155,8 @@ func Topic(name string, partitions int) Option {
 }
 
 // Brokers makes Kafka a cluster of so many brokers, at most nine. The nodes of a Kafka with the name "kafka" are called
-// kafka-1, kafka-2 and so on, and "kafka" leads to all of them. Topics have three replicas by default, or one on each
-// broker if there are fewer.
+// kafka-1, kafka-2 and so on, and "kafka" resolves to all of them. Topics have three replicas by default, or one on
+// each broker if there are fewer.
 func Brokers(count int) Option {
 	return newOption("Brokers", func(o *server.Options) error { return kafka.SetBrokers(o, count) })
 }

@@ -47,8 +47,8 @@ func (s *Server) URL() string { return s.instance.Kind.URL(s.instance) }
 // Server's own.
 func (s *Server) Nodes() []*sim.Node { return append([]*sim.Node{s.Node}, s.others...) }
 
-// Reader returns a server with [Standbys] under its name for reading, such as "db-ro". Its Addr and its URL lead to the
-// standbys, or to the primary while there is none.
+// Reader returns a server with [Standbys] under its name for reading, such as "db-ro". Its Addr and its URL resolve to
+// the standbys, or to the primary while there is none.
 func (s *Server) Reader() *Server {
 	if s.instance.Options.Standbys == 0 {
 		s.World().Fatalf("services: node %s has no name for reading; give it the option Standbys", s.Name())
@@ -93,7 +93,7 @@ func PgBouncer(w *sim.World, name string, db *Server, options ...Option) *Server
 	return start(w, name, pgbouncer.New(to), options)
 }
 
-// Redis adds a node that runs the installed Redis or Valkey, and returns when that answers. A replica has
+// Redis adds a node that runs the installed Redis or Valkey, and returns when it responds. A replica has
 // its primary's data by then. If neither is installed, the world fails with the command that installs Redis.
 func Redis(w *sim.World, name string, options ...Option) *Server {
 	return start(w, name, redis.New(), options)
@@ -107,7 +107,7 @@ func MariaDB(w *sim.World, name string, options ...Option) *Server {
 	return start(w, name, mariadb.New(), options)
 }
 
-// Kafka adds a node with one broker, or a cluster if it has the option [Brokers]. It returns when the brokers answer.
+// Kafka adds a node with one broker, or a cluster if it has the option [Brokers]. It returns when the brokers respond.
 // Give [Server.Addr] to clients.
 //
 // The brokers are not Apache Kafka. They are built on kfake of franz-go, and speak the protocol of Kafka 3.9, with
@@ -121,7 +121,7 @@ func Kafka(w *sim.World, name string, options ...Option) *Server {
 	return serverOf(kafka.Start(w, name, listOf(options)))
 }
 
-// S3 adds a node with an object store, and returns when that answers. Give [Server.URL] to clients as their
+// S3 adds a node with an object store, and returns when it responds. Give [Server.URL] to clients as their
 // endpoint, and have them put the bucket in the path. Any credentials and any region will do.
 //
 // The store is neither Amazon's nor MinIO, and has no versions of objects. See
@@ -131,7 +131,7 @@ func S3(w *sim.World, name string, options ...Option) *Server {
 	return start(w, name, s3.New(), options)
 }
 
-// NATS adds a node that runs the real nats-server with JetStream, and returns when that answers.
+// NATS adds a node that runs the real nats-server with JetStream, and returns when it responds.
 //
 // [Setting] gives the server a flag, such as "user" or "routes". JetStream syncs each write. With
 // Setting("sync_interval", "2m") it does what it does by default, and a power failure loses recent messages.
@@ -141,10 +141,10 @@ func NATS(w *sim.World, name string, options ...Option) *Server {
 	return start(w, name, nats.New(), options)
 }
 
-// Etcd adds a node that runs the real etcd, and returns when that answers. The member has the node's name.
+// Etcd adds a node that runs the real etcd, and returns when it responds. The member has the node's name.
 //
 // [Setting] gives the server a flag. With "initial-cluster", such as "a=http://a:2380,b=http://b:2380", the
-// server is a member of a cluster. Etcd then returns when the server listens, since it can't answer alone.
+// server is a member of a cluster. Etcd then returns when the server listens, since it can't respond alone.
 func Etcd(w *sim.World, name string, options ...Option) *Server {
 	usual := []Option{
 		Setting("name", name),

@@ -32,7 +32,7 @@
 // have to succeed through each server, and so do all writes with [System.WritesEverywhere]. The properties are:
 //
 //   - "no recovery": a kind of operation still fails when [System.Recovery] is over.
-//   - "never succeeded": the servers answer reads, but another kind of operation has not succeeded once in the whole
+//   - "never succeeded": the servers serve reads, but another kind of operation has not succeeded once in the whole
 //     world.
 //
 // Both messages name the operation and give its most common error. An operation that has never succeeded often has

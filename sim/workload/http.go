@@ -27,7 +27,7 @@ import (
 // HTTP is a ready client for a System whose servers speak HTTP. It keeps cookies, and tells requests that have failed
 // from those whose outcome is unknown.
 type HTTP struct {
-	// Header is sent with each request. Put a token there once you have logged in. A value may refer to an answer of
+	// Header is sent with each request. Put a token there once you have logged in. A value may refer to a response of
 	// [HTTP.Send], as in "Bearer ${login.token}".
 	Header http.Header
 
@@ -72,9 +72,9 @@ func (c *HTTP) fork(server, other string) *HTTP {
 func (c *HTTP) Close() { c.client.CloseIdleConnections() }
 
 // Do sends a request for a path of the server, or for a whole URL. A body that is a string, a []byte or an io.Reader
-// is sent as it is, and any other but nil is encoded as JSON. Its content type is JSON unless Header has another. The answer
-// is stored in a *string as it is, and decoded from JSON into any other pointer, unless it is empty; nil drops it. Do follows
-// redirects, so look at the answer if one may lead to a login page.
+// is sent as it is, and any other but nil is encoded as JSON. Its content type is JSON unless Header has another. The
+// response is stored in a *string as it is, and decoded from JSON into any other pointer, unless it is empty; nil drops
+// it. Do follows redirects, so look at the response if one may lead to a login page.
 //
 // A status of 400 or more is an error. The error is marked by [checker.Failed] if the request was never sent, or if the
 // status is below 500 and says that the server has refused it. That excludes 408, 409 and 499, which servers also

@@ -20,7 +20,7 @@ import (
 //
 //	workload.Requests{"GET /orders", `POST /orders {"note": "$value"}`}
 //
-// A request with a name lets later ones use its answer, and a client sends it first if it has no such answer yet.
+// A request with a name lets later ones use its response, and a client sends it first if it has no such response yet.
 // Headers go on further lines, with an empty line before the body:
 //
 //	workload.Requests{
@@ -28,8 +28,8 @@ import (
 //		"GET /orders/${order.id}",
 //	}
 //
-// Now and then a client repeats its last request, which leads handlers into their code for conflicts. Answers during a
-// storm are not judged. After healing, each request has to get a status below 500 again through each server, or else
+// Now and then a client repeats its last request, which leads handlers into their code for conflicts. Responses during
+// a storm are not judged. After healing, each request has to get a status below 500 again through each server, or else
 // the property is "no recovery". To find handlers that panic, set [sim.Config.FailOnRecover].
 type Requests []string
 

@@ -36,7 +36,7 @@ type System[C any] struct {
 	Timeout time.Duration
 	// Duration is how long clients work before the world is healed. 0 means 30 seconds.
 	Duration time.Duration
-	// Recovery is how long the servers may take after that to answer, to agree, and to accept each kind of
+	// Recovery is how long the servers may take after that to respond, to agree, and to accept each kind of
 	// operation again. 0 means two minutes.
 	Recovery time.Duration
 	// WritesEverywhere says that each server accepts writes, itself or by forwarding them to a leader. Each kind of

@@ -86,13 +86,13 @@ func (o *Options) Register() error {
 			"counted in simulation steps, so every machine reaches the same result")
 	flag.BoolFunc("sim.sweep",
 		"after the seeds, try each fault at each call site, one in each world; with -sim.sweep=2, try a second fault at "+
-			"the sites that only the first leads to; with -sim.sweep=only, run the sweep alone", o.readSweep)
+			"the sites reached only after the first; with -sim.sweep=only, run the sweep alone", o.readSweep)
 	flag.BoolVar(&o.KeepGoing, "sim.keepgoing", false,
 		"run all worlds even if some fail, and report one failure for each probable bug")
 	flag.StringVar(&o.Cover, "sim.cover", "",
-		"write the faults that each call site has met, and the error handlers that never ran, to this `file`: as "+
+		"write the faults injected at each call site, and the error handlers that never ran, to this `file`: as "+
 			"annotated source if the name ends in .html, as JSON for .json, and otherwise as a list; - prints the "+
-			"list, and none saves the CPU of watching handlers")
+			"list, and none saves the CPU of tracking handlers")
 	flag.BoolVar(&o.Suspects, "sim.suspects", false,
 		"look for a line at which a small edit fixes a failure; this compiles the program a second time")
 	flag.BoolVar(&o.Reach, "sim.reach", false,

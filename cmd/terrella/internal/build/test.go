@@ -23,7 +23,7 @@ but it has to build each test a second time to get that runtime.
 
 All arguments are passed on to go test: its own flags, packages, and test flags such as
 -sim.runs=200. The packages may belong to several modules. If you name a package of another module
-by its directory, it is tested in that module, and the modules take turns.
+by its directory, it is tested in that module, one module after the other.
 
 Exit codes:
   0  all tests passed

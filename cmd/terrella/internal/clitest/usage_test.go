@@ -13,9 +13,9 @@ func TestUsage(t *testing.T) {
 		code int
 		want []string
 	}{
-		{nil, 2, []string{"Available Commands:", "doctor", "env", "test", "version"}},
-		{[]string{"help"}, 0, []string{"Exit codes:", "Available Commands:"}},
-		{[]string{"--help"}, 0, []string{"Available Commands:"}},
+		{nil, 2, []string{"Common Commands:", "doctor", "env", "test", "version"}},
+		{[]string{"help"}, 0, []string{"Exit codes:", "Common Commands:"}},
+		{[]string{"--help"}, 0, []string{"Common Commands:"}},
 		{[]string{"frobnicate"}, 2, []string{`terrella: unknown command "frobnicate"`, "Run terrella help"}},
 		{[]string{"tets"}, 2, []string{`terrella: unknown command "tets"`, "Did you mean this?\n\ttest\n"}},
 		{[]string{"--frobnicate"}, 2, []string{"terrella: unknown flag: --frobnicate"}},

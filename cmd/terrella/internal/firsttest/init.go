@@ -45,7 +45,7 @@ The test depends on what init finds:
                   checks that no write is lost, duplicated or half done
   cmd/*           it does the same with these programs alone
   package main    it runs the program on three nodes under random faults, while two clients send
-                  requests and a checker judges the answers
+                  requests and a checker judges the responses
   a library       it has several goroutines use one value at the same time
 
 Init looks for compose files in the directory. If that has no Go code or is the root of its module,
@@ -54,10 +54,10 @@ takes the files with the fewest unanswered questions. Name one or more files, wh
 .yml, to choose yourself. If they start none of your programs, the test runs your main packages beside
 them. If the directory has Go code, the test goes into ` + planner.OwnDir + ` below it.
 
-Before it compiles anything, init shows its plan: what each service will run, where it has that from,
-and what it does not know. In a terminal it asks about what is open. Otherwise it prints the commands
-and the --with flags that would settle it, and stops if no world could start. It never leaves out a
-program of yours, or a service that one of them names.
+Before it compiles anything, init shows its plan: what each service will run, which file says so, and
+which questions are unanswered. In a terminal it asks you these questions. Otherwise it prints the
+commands and the --with flags that would answer them, and stops if no world could start. It never
+leaves out a program of yours, or a service that one of them names.
 
 Then it runs one world. If a program does not start, init shows why, and exits with code 1.
 It takes requests from your OpenAPI files, your code and the examples in your repository, and tries
@@ -66,7 +66,7 @@ route writes, or with which message it was refused.
 
 If an important route is refused, give init a curl command that works, or SQL that prepares its data.
 Paste that at the prompt, or pass it by --try. Init remembers your answers, and replaces its test
-unless you have edited that. To begin anew, delete the test.
+unless you have edited it. To start over, delete the test.
 
 If your module does not require ` + self.Module + ` yet, init adds it to go.mod, with
 this command as a tool, and runs go mod tidy. It creates the directory and the module if they don't
@@ -124,7 +124,7 @@ Exit codes:
 	cmd.Flags().StringArrayVar(&recordings, "requests", nil,
 		"also take requests from a recording: a HAR `file`, an .http file, a Postman collection, or curl commands")
 	cmd.Flags().StringArrayVar(&options, "with", nil,
-		"give the stack an `option` of package compose, as the test would have it")
+		"give the stack an `option` of package compose, written as Go code")
 	cmd.Flags().StringArrayVar(&tries, "try", nil,
 		"try an `answer` for a refused route, and add it to the test: a curl command, or SQL that prepares the data")
 	console.WithJSON(cmd, &result)

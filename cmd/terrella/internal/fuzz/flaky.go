@@ -64,7 +64,7 @@ there, or broken that passes there.
 Integration tests run as they are, and need no Docker. A container that a test starts through
 testcontainers-go or dockertest becomes a node of the world. If a test connects to a port of the
 repository's compose file, its worlds start that file, and it gets the variables of .env. Such tests
-meet only short delays unless you add --faults. Go test runs no test that has asked for a server.
+get only short delays unless you add --faults. Go test runs no test that has asked for a server.
 
 A test that is neither steady nor skipped gets one of these verdicts:
   flaky      the result depends on the order of goroutines, or on the machine, such as its time zone
@@ -94,7 +94,7 @@ Exit codes:
 	flags.IntVar(&f.runs, "runs", 300, "run up to `N` worlds of each test")
 	flags.DurationVar(&f.limit, "limit", 10*time.Second, "stop starting new worlds of a test after this `duration`")
 	flags.DurationVar(&f.patience, "patience", time.Minute,
-		"give up on a test if one world takes longer than this `duration` of real time")
+		"stop running a test if one world takes longer than this `duration` of real time")
 	flags.IntVar(&f.workers, "workers", runtime.NumCPU(),
 		"run `N` tests at a time in separate processes, by default one for each core")
 	flags.Uint64Var(&f.seed, "seed", 0, "derive all seeds from this `number`")

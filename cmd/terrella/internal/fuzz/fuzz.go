@@ -84,8 +84,8 @@ fuzzer.
 The campaign ends after the time of --for, or when each test has run --runs seeds. Tests start with
 equal shares of the time, but a test that keeps finding known failures gets less and less.
 
-If a test has a storm, each seed is followed by some worlds of a sweep, which tries each fault at
-each call site. The report says what the worlds have covered.
+If a test has a storm (random fault injection), each seed is followed by some worlds of a sweep,
+which tries each fault at each call site. The report says what the worlds have covered.
 
 A new failure is repeated twice in new processes. If the runs differ, the test is not deterministic,
 and the report shows where. Otherwise the failure is minimized and sorted into a bucket, which

@@ -49,7 +49,7 @@ To look closer at the same run:
   --step N         show the same just before step N
   --exec 'NODE: COMMAND'
                    run a command on a node at the failure, or at --at or --step, while all other
-                   nodes stand still. With only NODE, open psql, redis-cli or a shell there
+                   nodes are paused. With only NODE, open psql, redis-cli or a shell there
   --print 'FILE:LINE EXPRESSION'
                    print an expression each time that a line is about to run, with the virtual
                    time, the node and the goroutine. This needs Delve, and no edit of the program

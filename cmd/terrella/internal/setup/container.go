@@ -85,7 +85,7 @@ Exit codes:
 	f := cmd.Flags()
 	f.StringVar(&options.Engine, "engine", "", "the `command` of the engine (default: docker, or else podman)")
 	f.StringVar(&options.Base, "base", "", "the `image` to build on, with apt and your Go release (default: golang)")
-	f.StringSliceVar(&options.Packages, "package", nil, "install this `package` of Debian too")
+	f.StringSliceVar(&options.Packages, "package", nil, "install this Debian `package` too")
 	f.StringArrayVar(&options.Writable, "writable", nil, "let the container write to this `directory` too")
 	console.WithJSON(cmd, &result)
 	return cmd

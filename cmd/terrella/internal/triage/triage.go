@@ -32,9 +32,9 @@ func Command() *cobra.Command {
 failure files of go test and terrella fuzz, and puts those that are probably the same bug into one
 bucket. It prints a table of the buckets, and a command that replays the smallest failure of each.
 
-Failures of one test share a bucket if they have the same cause, which is the guilty fault at its
-call site, or if they fail in the same way after the same kind of fault. Line numbers are ignored,
-so unrelated edits don't split a bucket. Triage also adds up what the campaigns have covered.
+Failures of one test share a bucket if they have the same cause, which is the triggering fault at
+its call site, or if they fail in the same way after the same kind of fault. Line numbers are
+ignored, so unrelated edits don't split a bucket. Triage also adds up the coverage of the campaigns.
 
 With --findings, triage tracks the buckets across runs in a JSON file. A bucket is new when it first
 appears, ongoing until it is resolved, and regressed if it comes back. It is resolved once its saved
