@@ -8,9 +8,6 @@ import (
 	"testing"
 )
 
-// guideTest is the test that the guide runs. The README quotes its report.
-const guideTest = "examples/stack/e2e/shop_test.go"
-
 // The code that a page takes from a file is what that file has today.
 func TestReadmeExcerpts(t *testing.T) {
 	for _, name := range pages {
@@ -23,12 +20,22 @@ func TestReadmeExcerpts(t *testing.T) {
 	}
 }
 
-// The README's first report stands right after the test that prints it.
-func TestReadmeShowsTheTestOfItsReport(t *testing.T) {
-	all := blocks(fromCheckout(t, "README.md"))
-	i := slices.IndexFunc(all, func(b block) bool { return b.kind == "quote" })
-	if i < 1 || all[i-1].arg != "from="+guideTest {
-		t.Errorf("README.md has no report from %s that follows the code of %s", guide, guideTest)
+// Each quote in the README follows a command that the tutorial runs, so the README need not run it again.
+func TestReadmeShowsTheCommandsOfItsQuotes(t *testing.T) {
+	steps := blocks(fromCheckout(t, tutorial))
+	var previous block
+	quotes := 0
+	for _, b := range blocks(fromCheckout(t, "README.md")) {
+		if b.kind == "quote" {
+			quotes++
+			if !slices.ContainsFunc(steps, func(s block) bool { return s.kind == "sh" && s.text == previous.text }) {
+				t.Errorf("README.md:%d: this quote follows no command of %s", b.line, tutorial)
+			}
+		}
+		previous = b
+	}
+	if quotes == 0 {
+		t.Errorf("README.md quotes nothing from %s", tutorial)
 	}
 }
 

@@ -20,18 +20,18 @@ git add -A
 git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit -qm "The shop"`, 0, 0)
 }
 
-// quote returns the part of the guide's report that a block names.
+// quote returns the part of the tutorial's output that a block names.
 func (r *reader) quote(t *testing.T, b block) string {
 	t.Helper()
-	data, err := os.ReadFile(filepath.Join(host.checkout, guide))
+	data, err := os.ReadFile(filepath.Join(host.checkout, tutorial))
 	if err != nil {
 		t.Fatal(err)
 	}
-	const indentation = "\n        "
-	shown := reader{temp: r.temp, output: strings.ReplaceAll(string(data), indentation, "\n")}
+	unindent := strings.NewReplacer("\n        ", "\n", "\n\t\t", "\n") // reports have spaces, and code has tabs
+	shown := reader{temp: r.temp, output: unindent.Replace(string(data))}
 	now, ok := shown.compare(b.text, b.arg)
 	if !ok || now != b.text && !*update {
-		t.Errorf("line %d: %s shows another report; -update quotes it anew:\n%s", b.line, guide, now)
+		t.Errorf("line %d: %s shows another report; -update quotes it anew:\n%s", b.line, tutorial, now)
 		return b.text
 	}
 	return now

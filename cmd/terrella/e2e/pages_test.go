@@ -16,7 +16,10 @@ import (
 var update = flag.Bool("update", false, "write into the pages what their commands print now")
 
 // pages are those whose commands are run, in order, in a new folder for each page.
-var pages = []string{guide, "README.md", "docs/tutorial.md", "docs/recipes.md"}
+var pages = []string{guide, tutorial, "README.md", "docs/recipes.md"}
+
+// tutorial is the page that the README quotes, so it has to be updated before the README.
+const tutorial = "docs/tutorial.md"
 
 // guide is the page whose commands run in a copy of examples/stack.
 const guide = "docs/debugging.md"
@@ -26,7 +29,7 @@ const guide = "docs/debugging.md"
 //	sh, sh exit=1   commands to run, and how the last one exits
 //	text            what the commands before it print, or a part of that
 //	text A ... B    the part from a line that holds A to the next one that holds B
-//	quote A ... B   the same of what the guide shows, without its indentation
+//	quote A ... B   the same of what the tutorial shows, without its indentation
 //	go FILE         a file to write; the same for yaml, sql and dotenv
 //	go from=FILE    a part of a file of the repository, without its indentation; see TestReadmeExcerpts
 //	diff FILE       lines to replace in a file
