@@ -36,7 +36,8 @@ func publish(t *testing.T, proxy, module, mainFile string) {
 	}
 }
 
-func TestNestedProgramsAreFetchedForLater(t *testing.T) {
+// withRelease returns the build of a user who has private modules, and whose proxy has a release of Terrella.
+func withRelease(t *testing.T) Build {
 	if runtime.GOOS != "linux" {
 		t.Skip("XDG_CACHE_HOME moves Terrella's cache only on Linux")
 	}
@@ -44,6 +45,7 @@ func TestNestedProgramsAreFetchedForLater(t *testing.T) {
 	publish(t, proxy, terrella, "cmd/terrella/main.go")
 	publish(t, proxy, terrella+"/sim/compose/reader", "main.go")
 	publish(t, proxy, terrella+"/sim/services/servers", "kafka/main.go")
+	t.Setenv("GOPROXY", "file://"+proxy)
 	t.Setenv("GOMODCACHE", t.TempDir())
 	t.Setenv("GONOPROXY", "private.example")
 	t.Setenv("GOSUMDB", "off")
@@ -52,16 +54,38 @@ func TestNestedProgramsAreFetchedForLater(t *testing.T) {
 		cmd.Dir = dir
 		return cmd
 	}}
-	defer b.run(b.Dir, nil, "clean", "-modcache") // its files are read-only
+	t.Cleanup(func() { b.run(b.Dir, nil, "clean", "-modcache") }) // its files are read-only
+	return b
+}
 
+func TestNestedProgramsAreFetchedForLater(t *testing.T) {
+	b := withRelease(t)
 	// The second round has only Go's module cache, since Terrella's own cache may drop its entries.
-	for _, url := range []string{"file://" + proxy, "off"} {
+	for _, url := range []string{os.Getenv("GOPROXY"), "off"} {
 		t.Setenv("GOPROXY", url)
 		t.Setenv("XDG_CACHE_HOME", t.TempDir())
 		for _, dir := range []string{"/cmd/terrella", "/sim/compose/reader", "/sim/services/servers/kafka"} {
 			if err := b.Fetch(Program{Path: terrella + dir + "@v1.0.0"}); err != nil {
 				t.Errorf("with GOPROXY=%s: %v", url, err)
 			}
+		}
+	}
+}
+
+func TestCommandAndTestShareATool(t *testing.T) {
+	b := withRelease(t)
+	builds, err := b.run(b.Dir, nil, "env", "GOCACHE")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("GOCACHE", string(bytes.TrimSpace(builds))) // it would otherwise move with Terrella's cache
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	UseSource("", "v1.0.0")
+	defer func() { ownSource = nil }()
+	for _, program := range []string{terrella + "/sim/compose/reader@v1.0.0", terrella + "/sim/compose/reader"} {
+		binary, err := b.Tool(program)
+		if err != nil || !exists(binary) {
+			t.Errorf("%s is not built as %s: %v", program, binary, err)
 		}
 	}
 }

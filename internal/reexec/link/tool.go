@@ -32,7 +32,8 @@ func (b Build) Tool(program string) (string, error) {
 			return "", err
 		}
 	}
-	name := filepath.Base(program) + map[string]string{"windows": ".exe"}[runtime.GOOS]
+	// The command names a tool with its version, and a test without it. Both share one entry of the cache.
+	name := filepath.Base(s.pattern) + map[string]string{"windows": ".exe"}[runtime.GOOS]
 	dir, err := cached("tool-"+hashOf(state), func(dir string) error {
 		_, err := b.run(s.root, apart(s.root), "build", "-ldflags=-s -w", "-o="+filepath.Join(dir, name), "--", s.pattern)
 		return err
