@@ -93,10 +93,11 @@ jobs:
           cache: false
       - name: Worlds without a container
         run: go test -short -timeout=30m ./internal/kernel/... ./checker/...
-      - name: The README's example in a container
+      - name: A stack in a container
         if: matrix.runner == 'macos-15-intel' # the runners with Apple's processors can't start a virtual machine
         run: |
           brew install colima docker
           colima start --cpu 3 --memory 8
-          go run ./cmd/terrella container setup
+          go build -o "$RUNNER_TEMP/terrella" ./cmd/terrella
+          (cd examples/stack && "$RUNNER_TEMP/terrella" container setup)
           go test -C examples/stack -timeout=60m ./e2e -sim.runs=2
