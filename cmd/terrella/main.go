@@ -36,6 +36,7 @@ import (
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/demo"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/deprecated"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/firsttest"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/fuzz"
@@ -149,7 +150,7 @@ func newRoot() *cobra.Command {
 		fuzz.MutateCommand(),
 	)
 	root.AddCommand(
-		setup.DemoCommand(),
+		demo.Command(),
 		setup.PullCommand(),
 		setup.DoctorCommand(),
 		setup.ContainerCommand(),

@@ -3,8 +3,8 @@
 //	go run ./internal/demo
 //
 // With empty caches, go run ./cmd/terrella demo compiles most of Terrella twice: in silence for the command, and again
-// with the patched toolchain for the test. This program is small, says what it is waiting for, and builds both with
-// the patched toolchain.
+// with the patched toolchain for the test. This program is small, says what it is waiting for, and builds only the demo
+// and its test, both with the patched toolchain.
 package main
 
 import (
@@ -16,7 +16,10 @@ import (
 	"github.com/terrella-go/terrella/internal/toolchain"
 )
 
-const command = "github.com/terrella-go/terrella/cmd/terrella"
+const (
+	command = "github.com/terrella-go/terrella/cmd/terrella"
+	alone   = command + "/internal/demo/alone"
+)
 
 func main() {
 	if err := run(os.Args[1:]); err != nil {
@@ -26,22 +29,21 @@ func main() {
 }
 
 func run(args []string) error {
-	args = append([]string{"run", command, "demo"}, args...)
-	if runtime.GOOS != "linux" { // the demo moves into a container, which has a toolchain of its own
-		return show(exec.Command("go", args...))
+	if runtime.GOOS != "linux" || os.Getenv("TERRELLA_CONTAINER") == "on" { // only the whole command can use a container
+		return show(exec.Command("go", append([]string{"run", command, "demo"}, args...)...))
 	}
 	tc, err := toolchain.In(".")
 	if err != nil {
 		return err
 	}
-	compile := tc.Go(".", "list", "-export", command)
+	compile := tc.Go(".", "list", "-export", alone)
 	compile.Env = toolchain.ForCompilers(compile.Env)
 	progress := toolchain.NewProgress(os.Stderr)
 	progress.Ordinary = true
 	if out, err := progress.Run(compile); err != nil {
 		return fmt.Errorf("cannot build the command: %w\n%s", err, out)
 	}
-	return show(tc.Go(".", args...))
+	return show(tc.Go(".", append([]string{"run", alone}, args...)...))
 }
 
 func show(demo *exec.Cmd) error {

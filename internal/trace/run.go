@@ -244,3 +244,17 @@ func (r *Run) Attach(more ...Attachment) {
 	r.Attachments = append(r.Attachments, more...)
 	r.sortAttachments()
 }
+
+// DecisiveStep returns the step of the last crash before a failure, or the failure's own step if there is none.
+func (r *Run) DecisiveStep(failure uint64) uint64 {
+	step := failure
+	for i := range r.Events {
+		switch e := &r.Events[i]; e.Kind {
+		case Crash:
+			step = e.Step
+		case PropertyFail:
+			return step
+		}
+	}
+	return step
+}

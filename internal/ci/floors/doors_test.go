@@ -43,7 +43,7 @@ var doors = []struct{ why, functions string }{
 
 	{"the user names the file or folder",
 		"cmd/terrella/internal/triage.bisection.prepare cmd/terrella/internal/replay.ReadTrace " +
-			"cmd/terrella/internal/setup.demo cmd/terrella/internal/firsttest.writeFirstTest " +
+			"cmd/terrella/internal/demo.demo cmd/terrella/internal/firsttest.writeFirstTest " +
 			"cmd/terrella/internal/fuzz.keepTest cmd/terrella/internal/fuzz.packageOfTest " +
 			"cmd/terrella/internal/firsttest.stackTest.startPrograms " +
 			"cmd/terrella/internal/firsttest.stackTest.probeFiles " +

@@ -239,11 +239,12 @@ var rules = []rule{
 		"it only reads the files that it is given"},
 	{"cmd/terrella/internal/planner", "base/... stackplan" + command("tree"), "it reads and asks, and builds nothing"},
 	{"cmd/terrella/internal/setup", product + " images stackplan" +
-		command("planner tree self console deprecated build replay"), "only init needs it"},
+		command("planner tree self console deprecated build"), "only init needs it"},
+	{"cmd/terrella/internal/demo", product + command("tree self console build demo"), "it has to compile quickly"},
 	{"cmd/terrella/internal/firsttest", product + " stackplan" +
 		command("planner recording routes setup tree self console build"), "no subcommand needs it"},
 	{"cmd", "base/outside launcher sim/compose" +
-		command("console deprecated build replay fuzz triage setup firsttest"),
+		command("console deprecated build replay fuzz triage setup demo firsttest"),
 		"it only puts the verbs together"},
 
 	{"internal/bugs", "", "its programs know nothing of worlds"},

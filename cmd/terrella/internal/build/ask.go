@@ -42,3 +42,22 @@ func Ask(
 	}
 	return a, nil
 }
+
+// Minimize has a process of the tests minimize a failure and keep it.
+func Minimize(ctx context.Context, p *campaign.Package, test string, k worker.Keep) (*worker.Kept, error) {
+	a, err := Ask(ctx, p, test, worker.Request{Keep: &k})
+	switch {
+	case err != nil:
+		return nil, err
+	case a.Kept == nil || !a.Kept.Repeats:
+		return nil, &console.ExitError{
+			Code: console.ExitNondeterministic,
+			Err:  errors.New("the failure does not occur a second time in one process: something outlives its world"),
+		}
+	case a.Kept.Accepted != "":
+		return nil, console.Environment(fmt.Errorf("the failure is that of %s, which the test accepts", a.Kept.Accepted))
+	case a.Kept.Trouble != "":
+		return nil, console.Environment(errors.New(a.Kept.Trouble))
+	}
+	return a.Kept, nil
+}

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -47,7 +46,7 @@ func (r *replay) minimize(ctx context.Context, w *world, p *campaign.Package, q 
 	keep := worker.Keep{Case: *cmp.Or(a.Fails, &w.file.Plan), Dir: scratch, Work: r.work, NoSuspects: !r.suspects}
 	keep.Worlds, keep.Swept = w.file.Rate(plan.Seeds).Of, w.file.FoundBySweep()
 	keep.Want = &worker.Failure{Property: w.file.Property, Message: w.file.Message, Stuck: w.file.Stuck}
-	k, err := Minimize(ctx, p, w.test, keep)
+	k, err := build.Minimize(ctx, p, w.test, keep)
 	if err != nil {
 		return err
 	}
@@ -73,25 +72,6 @@ func (r *replay) minimize(ctx context.Context, w *world, p *campaign.Package, q 
 	}
 	fmt.Fprintf(r.out, "%s\n\nthe smaller failure is in %s\n", outside.Lines(k.Report), name)
 	return nil
-}
-
-// Minimize has a process of the tests minimize a failure and keep it.
-func Minimize(ctx context.Context, p *campaign.Package, test string, k worker.Keep) (*worker.Kept, error) {
-	a, err := build.Ask(ctx, p, test, worker.Request{Keep: &k})
-	switch {
-	case err != nil:
-		return nil, err
-	case a.Kept == nil || !a.Kept.Repeats:
-		return nil, &console.ExitError{
-			Code: console.ExitNondeterministic,
-			Err:  errors.New("the failure does not occur a second time in one process: something outlives its world"),
-		}
-	case a.Kept.Accepted != "":
-		return nil, console.Environment(fmt.Errorf("the failure is that of %s, which the test accepts", a.Kept.Accepted))
-	case a.Kept.Trouble != "":
-		return nil, console.Environment(errors.New(a.Kept.Trouble))
-	}
-	return a.Kept, nil
 }
 
 // equalPlans reports whether two plans mean the same case. A search that finds nothing smaller

@@ -271,7 +271,7 @@ func (r *replay) judge(ctx context.Context, w *world, args []string, dir string)
 	}
 	again := self.Command() + " replay " + w.arguments()
 	if a.Failure.Step > 0 { // nobody knows that of a data race
-		r.result.Next = []string{fmt.Sprintf("%s --step %d", again, Decisive(run, a.Failure.Step))}
+		r.result.Next = []string{fmt.Sprintf("%s --step %d", again, run.DecisiveStep(a.Failure.Step))}
 		fmt.Fprintf(r.out, "\nto look closer:\n  %s\n  %s --debug\n", r.result.Next[0], again)
 	}
 	if w.file != nil {
@@ -393,20 +393,6 @@ func ReadTrace(name string, read func(io.Reader) (*trace.Run, error)) (*trace.Ru
 		return nil, console.Usage("%s is no trace: %v", name, err)
 	}
 	return run, nil
-}
-
-// Decisive returns the step of the last crash before a failure, or that of the failure if there is none.
-func Decisive(run *trace.Run, failure uint64) uint64 {
-	step := failure
-	for i := range run.Events {
-		switch e := &run.Events[i]; e.Kind {
-		case trace.Crash:
-			step = e.Step
-		case trace.PropertyFail:
-			return step
-		}
-	}
-	return step
 }
 
 // VerdictText says what came of a replay. Its subject is the test.

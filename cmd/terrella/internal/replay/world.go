@@ -115,7 +115,7 @@ func (w *world) findPackage(given []string) error {
 		}
 	}
 	if w.tree == nil && w.pkg == self.DemoPackage {
-		if w.tree, err = DemoTree(); err != nil {
+		if w.tree, err = demoTree(); err != nil {
 			return err
 		}
 	}
@@ -185,8 +185,8 @@ func TellUnknown(name string, file *plan.File) {
 	}
 }
 
-// DemoTree returns the source of this command, which has the example.
-func DemoTree() (*tree.Tree, error) {
+// demoTree returns the source of this command, which has the example.
+func demoTree() (*tree.Tree, error) {
 	dir, err := self.Source()
 	if err != nil {
 		return nil, console.Environment(err)

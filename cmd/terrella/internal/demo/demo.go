@@ -1,4 +1,5 @@
-package setup
+// Package demo has the subcommand demo. It imports little, because a new user waits while it is compiled.
+package demo
 
 import (
 	"cmp"
@@ -16,8 +17,8 @@ import (
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
-	"github.com/terrella-go/terrella/cmd/terrella/internal/replay"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
+	"github.com/terrella-go/terrella/cmd/terrella/internal/tree"
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/campaign"
@@ -27,8 +28,8 @@ import (
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
-// DemoCommand returns the verb demo.
-func DemoCommand() *cobra.Command {
+// Command returns the subcommand.
+func Command() *cobra.Command {
 	var d demo
 	cmd := &cobra.Command{
 		Use:   "demo",
@@ -82,10 +83,11 @@ const (
 )
 
 func (d *demo) run() error {
-	sources, err := replay.DemoTree()
+	root, err := self.Source()
 	if err != nil {
-		return err
+		return console.Environment(err)
 	}
+	sources := tree.OfModule(self.Module, root)
 	if err := d.makeFolder(); err != nil {
 		return err
 	}
@@ -129,7 +131,7 @@ func (d *demo) run() error {
 
 	d.say("\nWhich of its faults and operations matter?")
 	keep := worker.Keep{Case: plan.Plan{Seed: seed}, Dir: temp, Work: 10 * time.Second, NoSuspects: true}
-	k, err := replay.Minimize(ctx, p, demoBroken, keep)
+	k, err := build.Minimize(ctx, p, demoBroken, keep)
 	if err != nil {
 		return err
 	}
@@ -147,9 +149,9 @@ func (d *demo) run() error {
 	d.say("%d of %s and %d of %s, after %s of the world.",
 		file.Shrunk.Faults[1], source.Count(file.Shrunk.Faults[0], "fault"),
 		file.Shrunk.Operations[1], source.Count(file.Shrunk.Operations[0], "operation"), source.Count(file.Shrunk.Runs, "run"))
-	run, err := replay.ReadTrace(filepath.Join(d.folder, "run.trace"), trace.ReadRun)
+	run, err := d.readTrace()
 	if err != nil {
-		return err
+		return console.Environment(err)
 	}
 	if s := story.Kept(run); s != nil {
 		verdict := cmp.Or(s.Contradiction, s.Headline)
@@ -166,7 +168,7 @@ func (d *demo) run() error {
 		return err
 	}
 	if a.Verdict != worker.Same {
-		return d.unexpected(fmt.Sprintf("replayed, the test %s", replay.VerdictText(a.Verdict)))
+		return d.unexpected(fmt.Sprintf("the replay has the verdict %q", a.Verdict))
 	}
 	d.say("Replayed from its file, the failure is the same run, step by step: schedule hash 0x%016x, event hash 0x%016x.",
 		uint64(a.Schedule), uint64(a.Events))
@@ -175,12 +177,21 @@ func (d *demo) run() error {
 	r.File, r.Trace, r.Page = failure, filepath.Join(d.folder, "run.trace"), filepath.Join(d.folder, "run.html")
 	r.Schedule, r.Events = a.Schedule, a.Events
 	again := fmt.Sprintf("%s replay %s", command, shell.Quote(failure))
-	r.Next = []string{again, fmt.Sprintf("%s --step %d", again, replay.Decisive(run, file.Found.Step))}
+	r.Next = []string{again, fmt.Sprintf("%s --step %d", again, run.DecisiveStep(file.Found.Step))}
 	d.say("  %s", again)
 	d.say("  %s   shows all machines just before the power fails", r.Next[1])
 	d.say("  open %s in a browser", r.Page)
 	d.say("  %s init ./yourpackage   writes a first test for a package of your own", command)
 	return nil
+}
+
+func (d *demo) readTrace() (*trace.Run, error) {
+	f, err := os.Open(filepath.Join(d.folder, "run.trace"))
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	return trace.ReadRun(f)
 }
 
 func (d *demo) say(format string, args ...any) { fmt.Fprintf(d.out, format+"\n", args...) }
