@@ -62,7 +62,8 @@ func steps(emulator string) ([]step, error) {
 		{name: "install databases", tier: databases, run: needDatabases},
 		{name: "toolchain", run: func(w io.Writer) error { return patchedGo(w, ".", "build", "./sim") }, alone: true},
 		// The tests of package toolchain try the edits on all toolchains that the module cache holds.
-		{name: "fetch Go releases", tier: long, run: onReleases(func(_ io.Writer, _ []string, err error) error { return err }), alone: true},
+		{name: "fetch Go releases", tier: long, alone: true,
+			run: onReleases(func(_ io.Writer, _ []string, err error) error { return err })},
 		{name: "test . with Terrella's toolchain", run: func(w io.Writer) error { return testRoot(w, patchedGo, false) }},
 		{name: "test . with Go's toolchain", run: func(w io.Writer) error { return testRoot(w, stockGo, true) }},
 	}

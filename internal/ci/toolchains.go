@@ -53,11 +53,11 @@ func testReleases(w io.Writer, releases []string, err error) error {
 	for _, r := range releases {
 		commands := [][]string{
 			{"test", noVet, "-run=TestSameWorldsEachWay", "./cmd/terrella/internal/clitest"},
-			{"run", "./cmd/terrella", "test", noVet, "-short", "./internal/kernel/..."},
-			{"run", "./cmd/terrella", "test", noVet, "-run=SchedulingPoints", "./sim"},
+			{"run", "./cmd/terrella", "test", noVet, "-short", "-timeout=30m", "./internal/kernel/...", "./sim"},
 		}
 		if databases.on && version.Compare(r, project.GoVersion("examples/stack")) >= 0 {
-			commands = append(commands, []string{"run", "./cmd/terrella", "test", noVet, "./examples/stack/e2e", "-sim.runs=2"})
+			commands = append(commands,
+				[]string{"run", "./cmd/terrella", "test", noVet, "./examples/stack/e2e", "-sim.runs=2"})
 		}
 		err = errors.Join(err, runOn(w, r, commands))
 	}

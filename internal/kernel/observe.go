@@ -218,7 +218,8 @@ func (o *Observer) atTimer(v visit, due int64) *timeout {
 //go:norace
 func (o *Observer) atSleep(v visit, until int64) {
 	if simProgramCall() != 0 {
-		o.hooks.Wait(&Timeout{Length: time.Duration(until - v.now), due: until, state: timeout{ended: until, fired: true}})
+		over := timeout{ended: until, fired: true}
+		o.hooks.Wait(&Timeout{Length: time.Duration(until - v.now), due: until, state: over})
 	}
 }
 

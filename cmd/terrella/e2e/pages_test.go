@@ -191,7 +191,8 @@ func (r *reader) run(t *testing.T, script string, want, line int) {
 	dir := r.dir
 	if strings.HasPrefix(script, "go run ") || strings.HasPrefix(script, "go install ") {
 		dir = host.checkout
-		script = strings.Replace(script, "internal/demo", "internal/demo --out "+filepath.Join(r.temp, "terrella-demo"), 1)
+		out := filepath.Join(r.temp, "terrella-demo")
+		script = strings.Replace(script, "internal/demo", "internal/demo --out "+out, 1)
 	}
 	if r.once {
 		script = "eval \"$(terrella env)\"\n" + script

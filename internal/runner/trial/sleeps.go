@@ -16,7 +16,8 @@ import (
 )
 
 // A sleep can keep the two sides of a race further apart than the scheduler ever delays a goroutine. All worlds pass
-// then, although the race is still there. So the file of a race lists the program's sleeps, and a trial looks for new ones.
+// then, although the race is still there. So the file of a race lists the program's sleeps, and a trial looks for
+// new ones.
 
 // bridged is by how much an edit may move goroutines apart, so that holds still bring them together.
 const bridged = kernel.LongestHold / 2
@@ -100,5 +101,6 @@ func (t *Trial) doubtOfSleeps() string {
 		phrases = append(phrases, fmt.Sprintf("%v at %s", s.Shortest.Round(time.Millisecond), s.Place))
 	}
 	return "That says little, because the failure was a race, and the program now waits for " + source.List(phrases) +
-		".\nThe scheduler does not delay a goroutine for so long, but a busy machine may. Try your fix without that wait."
+		".\nThe scheduler does not delay a goroutine for so long, but a busy machine may. " +
+		"Try your fix without that wait."
 }
