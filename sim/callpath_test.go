@@ -4,6 +4,7 @@ package sim_test
 
 import (
 	"context"
+	"io"
 	"net/http"
 	"slices"
 	"strings"
@@ -20,6 +21,7 @@ func postRefund(c *http.Client, url string) { postNothing(c, url) }
 
 func postNothing(c *http.Client, url string) {
 	if response, err := c.Post(url, "text/plain", strings.NewReader("{}")); err == nil {
+		io.Copy(io.Discard, response.Body) // else Close may send a frame of its own
 		response.Body.Close()
 	}
 }
@@ -39,6 +41,10 @@ func TestRequestHasTheCallPathOfItsCaller(t *testing.T) {
 			}
 			w.Node("shop", func(ctx context.Context, _ *sim.Node) error {
 				client := &http.Client{Transport: &http.Transport{Protocols: protocols}}
+				// The frames that set up a connection belong to no request, so their caller is only guessed.
+				postOrder(client, "http://orders/")
+				time.Sleep(time.Second)
+				postRefund(client, "http://refunds/")
 				for range time.Tick(time.Second) {
 					go postOrder(client, "http://orders/")
 					go postRefund(client, "http://refunds/")
