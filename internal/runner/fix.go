@@ -91,7 +91,7 @@ func (s *server) ownWorlds(except *options.File, warm *pool.Outcome) trial.Own {
 // files in its result. It returns what the user has to know about them.
 func (s *server) saveFailing(t *trial.Trial, f *options.File, name string, v *worker.Verified) (doubts string, _ error) {
 	for _, o := range t.Failing() {
-		still := s.pipeline.Confirm(pipeline.Request{First: o, Rarity: f.Rate(plan.Seeds)})
+		still := s.pipeline.Confirm(pipeline.Request{First: o, Rarity: t.RateOfSeeds()})
 		doubts += still.Doubts()
 		if !still.Confirmation.Repeats {
 			doubts += fmt.Sprintf("\nA second run of seed %#x did not fail in the same way.", o.Case.Seed)
@@ -105,6 +105,7 @@ func (s *server) saveFailing(t *trial.Trial, f *options.File, name string, v *wo
 		}
 		file := s.pipeline.File(still)
 		file.Swept = file.Swept || f.FoundBySweep() && o.Case.Given
+		file.Sleeps = f.Sleeps // a sleep of the failed fix must still count as new
 		if err := file.WriteFile(name); err != nil {
 			return "", err
 		}

@@ -90,3 +90,16 @@ func (t *Trial) OtherBug() *pool.Outcome {
 	}
 	return nil
 }
+
+// RateOfSeeds returns how often new seeds show what an edit has left of the failure. A partial fix makes it rarer than
+// the file says, so the next fix needs more runs to be trusted.
+func (t *Trial) RateOfSeeds() plan.Rate {
+	rate := t.file.Rate(plan.Seeds)
+	for _, n := range t.tallies {
+		fails := max(n.Same, 1)
+		if n.ID == plan.Seeds && fails*rate.Of < rate.Fails*n.Runs {
+			rate.Fails, rate.Of = fails, n.Runs
+		}
+	}
+	return rate
+}
