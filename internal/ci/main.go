@@ -29,14 +29,15 @@ func main() {
 	}
 	only := flag.String("only", "", "run the steps, of any tier, whose name holds this `text`")
 	emulator := flag.String("emulator", "", "compare worlds on linux/amd64 and linux/arm64, with this `command` to run what this machine is not")
+	passed := flag.String("resume", "", "note the steps that pass in this `file`, and skip those that it has")
 	flag.Parse()
-	if err := run(*only, *emulator); err != nil {
+	if err := run(*only, *emulator, *passed); err != nil {
 		fmt.Fprintf(os.Stderr, "ci: %v\n", err)
 		os.Exit(1)
 	}
 }
 
-func run(only, emulator string) error {
+func run(only, emulator, passed string) error {
 	integration.on = integration.on || long.on || only != ""
 	// The long tier has toolchains of several releases, which are not to push each other out.
 	if long.on && os.Getenv(cache.LimitVariable) == "" {
@@ -49,6 +50,12 @@ func run(only, emulator string) error {
 	chosen := choose(all, only)
 	if len(chosen) == 0 {
 		return fmt.Errorf("no step has %q in its name", only)
+	}
+	if passed != "" {
+		chosen, err = resume(os.Stdout, chosen, passed)
+		if err != nil {
+			return err
+		}
 	}
 	began := time.Now()
 	var failed []string
