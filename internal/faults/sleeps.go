@@ -1,32 +1,44 @@
 package faults
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/hooks/site"
 	"github.com/terrella-go/terrella/internal/kernel"
 )
 
-// A Sleep is a line of the user's own code that has waited for time to pass, in time.Sleep or for a timer.
+// A Sleep is a line that has waited for time to pass: in time.Sleep, for a timer or for a ticker.
 type Sleep struct {
-	Place             string
+	// Place is the line of the user's code that waits, or that calls the library that does.
+	Place string
+	// Background says that a library waits on a goroutine of its own. Place is then in that library.
+	Background        bool
 	Shortest, Longest time.Duration
+	// Total is for how long any goroutine has waited there. Ten sleeps in a row add up, but ten at once don't.
+	Total time.Duration
+
+	counted int64 // the time up to which Total counts
 }
 
-// MergeSleeps adds sleeps to a list that has one entry for each place.
+// MergeSleeps adds the sleeps of another world to a list that has one entry for each place.
 func MergeSleeps(list []Sleep, more ...Sleep) []Sleep {
 	for _, s := range more {
-		i := slices.IndexFunc(list, func(known Sleep) bool { return known.Place == s.Place })
+		i := slices.IndexFunc(list, s.samePlace)
 		if i < 0 {
 			list = append(list, s)
 			continue
 		}
 		list[i].Shortest = min(list[i].Shortest, s.Shortest)
 		list[i].Longest = max(list[i].Longest, s.Longest)
+		list[i].Total = max(list[i].Total, s.Total)
 	}
 	return list
 }
+
+func (s Sleep) samePlace(other Sleep) bool { return s.Place == other.Place }
 
 // A sleepSurvey keeps timers until the world has ended, because only those that fire count as sleeps.
 type sleepSurvey struct {
@@ -36,7 +48,22 @@ type sleepSurvey struct {
 
 type placedTimer struct {
 	*kernel.Timeout
-	place string
+	stack *site.Stack
+}
+
+// addTo adds a timer that has fired to the sleeps of its world. Timers are added in the order in which they were set.
+func (t placedTimer) addTo(list []Sleep) []Sleep {
+	s := Sleep{Place: t.stack.Places[0], Background: t.stack.File == "", Shortest: t.Length, Longest: t.Length}
+	if !s.Background {
+		s.Place = fmt.Sprintf("%s:%d", source.ShortFile(t.stack.File), t.stack.Line)
+	}
+	list = MergeSleeps(list, s)
+	known := &list[slices.IndexFunc(list, s.samePlace)]
+	if from, to := t.Span(); to > known.counted {
+		known.Total += time.Duration(to - max(from, known.counted))
+		known.counted = to
+	}
+	return list
 }
 
 // SurveySleeps asks for Sleeps. It is called before Start.
@@ -45,26 +72,26 @@ func (in *Injector) SurveySleeps() { in.sleeps = new(sleepSurvey) }
 // atWait is kernel.Hooks.Wait.
 func (in *Injector) atWait(t *kernel.Timeout) {
 	stack, _ := site.Here("")
-	if stack.Funcs == nil || stack.File == "" || stack.Within != "" {
+	if stack.Funcs == nil {
 		return
 	}
 	in.sites.mu.Lock()
 	defer in.sites.mu.Unlock()
-	s := in.sleeps
+	s, timer := in.sleeps, placedTimer{t, stack}
 	if _, fired := t.Lasted(); fired {
-		s.sleeps = MergeSleeps(s.sleeps, Sleep{stack.Places[0], t.Length, t.Length})
+		s.sleeps = timer.addTo(s.sleeps)
 	} else if len(s.timers) < mostSurveyed {
-		s.timers = append(s.timers, placedTimer{t, stack.Places[0]})
+		s.timers = append(s.timers, timer)
 	}
 }
 
 // Sleeps returns the sleeps of a world that has ended.
 func (in *Injector) Sleeps() []Sleep {
-	list := slices.Clone(in.sleeps.sleeps)
+	var timers []Sleep
 	for _, t := range in.sleeps.timers {
 		if _, fired := t.Lasted(); fired {
-			list = MergeSleeps(list, Sleep{t.place, t.Length, t.Length})
+			timers = t.addTo(timers)
 		}
 	}
-	return list
+	return MergeSleeps(timers, in.sleeps.sleeps...)
 }

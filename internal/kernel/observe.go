@@ -21,6 +21,7 @@ type (
 		timer func(visit, int64) *timeout
 		clock func(visit)
 		sleep func(visit, int64)
+		ticks func(visit, int64) *timeout
 	}
 	visit struct {
 		now       int64
@@ -39,6 +40,7 @@ type (
 	timeout struct {
 		ended int64
 		fired bool
+		last  int64
 	}
 )
 
@@ -65,7 +67,8 @@ type Hooks struct {
 	Timeout func(Group, *Timeout)
 	// Clock is called when the program's own code has led to a reading of the wall clock.
 	Clock func(Visit)
-	// Wait is called when the program's own code sets a timeout or sleeps. A sleep is a timeout that has fired already.
+	// Wait is called when the program's own code sets a timeout, starts a ticker or sleeps. A sleep is given as
+	// a timeout that has fired already, and a ticker as one that fires many times.
 	Wait func(*Timeout)
 }
 
@@ -98,6 +101,11 @@ func (t *Timeout) Lasted() (d time.Duration, fired bool) {
 	}
 	return t.Length - time.Duration(max(t.due-t.state.ended, 0)), t.state.fired
 }
+
+// Span returns when a timeout that has fired was set, and when it fired last, as [Nano] counts.
+//
+//go:norace
+func (t *Timeout) Span() (from, to int64) { return t.due - int64(t.Length), t.state.last }
 
 // A Deadline makes a deadline that the simulator keeps known to the observer of the current world.
 type Deadline struct{ current *timeout }
@@ -139,7 +147,7 @@ func (o *Observer) forRuntime() (calls observer) {
 		calls.clock = o.atClock
 	}
 	if o.hooks.Wait != nil {
-		calls.sleep = o.atSleep
+		calls.sleep, calls.ticks = o.atSleep, o.atTicker
 	}
 	return calls
 }
@@ -218,9 +226,19 @@ func (o *Observer) atTimer(v visit, due int64) *timeout {
 //go:norace
 func (o *Observer) atSleep(v visit, until int64) {
 	if simProgramCall() != 0 {
-		over := timeout{ended: until, fired: true}
+		over := timeout{ended: until, fired: true, last: until}
 		o.hooks.Wait(&Timeout{Length: time.Duration(until - v.now), due: until, state: over})
 	}
+}
+
+//go:norace
+func (o *Observer) atTicker(v visit, first int64) *timeout {
+	if simProgramCall() == 0 {
+		return nil
+	}
+	t := &Timeout{Length: time.Duration(first - v.now), due: first}
+	o.hooks.Wait(t)
+	return &t.state
 }
 
 //go:norace

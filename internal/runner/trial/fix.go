@@ -51,7 +51,11 @@ func (t *Trial) Verify(runs int, own Own) *worker.Verified {
 	t.findLongerTimers()
 	t.findNewSleeps()
 	t.runOwn(own, "the test's own worlds")
-	return t.verified()
+	v := t.verified()
+	if v.Conclusive {
+		t.findAssumedSleeps()
+	}
+	return v
 }
 
 // VerifyOtherCall runs the worlds of a call of sim.Config.Test that a file is not about.
@@ -202,7 +206,7 @@ func (t *Trial) DescribeFix(test string, v *worker.Verified) string {
 		b.WriteByte('\n')
 	}
 	if slices.ContainsFunc(v.Tallies, func(n worker.Tally) bool { return n.Runs > 1 }) {
-		b.WriteString("\nThe intervals hold with 95 % confidence.")
+		b.WriteString("\nThe ranges are 95 % confidence intervals for how often a run fails.")
 	}
 	switch {
 	case t.otherCall:
@@ -226,7 +230,7 @@ const fewRuns = 100
 func (t *Trial) worth(v *worker.Verified) string {
 	switch f := t.file; {
 	case v.Conclusive:
-		return t.evidence() + "\nSo this is not chance: the fix holds."
+		return t.evidence() + "\nSo this is not chance: the fix holds." + t.assumption()
 	case f.otherBuild() != "":
 		return "That says little: " + f.otherBuild() + "."
 	case t.Base.Skipped != "":
@@ -260,6 +264,9 @@ func chance(a, n int) (low, high float64) {
 }
 
 func percent(p float64) string {
+	if p > 0 && p < 0.001 {
+		return fmt.Sprintf("%.2f %%", max(100*p, 0.01))
+	}
 	if p > 0 && p < 0.1 {
 		return fmt.Sprintf("%.1f %%", 100*p)
 	}

@@ -10,8 +10,11 @@ import (
 
 func TestNewSleeps(t *testing.T) {
 	sleep := func(place string, shortest, longest time.Duration) faults.Sleep {
-		return faults.Sleep{Place: place, Shortest: shortest * time.Millisecond, Longest: longest * time.Millisecond}
+		shortest, longest = shortest*time.Millisecond, longest*time.Millisecond
+		return faults.Sleep{Place: place, Shortest: shortest, Longest: longest, Total: longest}
 	}
+	loop := sleep("b", 10, 10)
+	loop.Total *= 20
 	for _, test := range []struct {
 		name string
 		now  []faults.Sleep
@@ -24,9 +27,11 @@ func TestNewSleeps(t *testing.T) {
 		{"added before the old one", []faults.Sleep{sleep("b", 200, 200), sleep("a", 1000, 1000)}, "b"},
 		{"added with the same length", []faults.Sleep{sleep("a", 1000, 1000), sleep("b", 1000, 1000)}, "b"},
 		{"added but short", []faults.Sleep{sleep("b", 10, 10), sleep("a", 900, 900)}, ""},
+		{"short but in a loop", []faults.Sleep{loop, sleep("a", 900, 900)}, "b"},
+		{"several short ones", []faults.Sleep{sleep("a", 1000, 1000), sleep("b", 30, 30), sleep("c", 40, 40)}, "cb"},
 	} {
 		got := ""
-		for _, s := range newSleeps([]plan.Duration{plan.Duration(time.Second)}, test.now) {
+		for _, s := range unbridged(newSleeps([]plan.Duration{plan.Duration(time.Second)}, test.now)) {
 			got += s.Place
 		}
 		if got != test.want {

@@ -67,6 +67,7 @@ type Trial struct {
 	objection string             // why the test fails without a failing world, as when two runs differ
 	longer    []faults.LongTimer // see findLongerTimers
 	sleeps    []faults.Sleep     // see findNewSleeps
+	assumed   []faults.Sleep     // see findAssumedSleeps
 	idle      *pool.Outcome      // of the plan without faults and operations, once that was needed
 }
 

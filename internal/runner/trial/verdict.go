@@ -190,7 +190,7 @@ func (t *Trial) evidence() string {
 	if p := t.chance(); p >= 0.001 {
 		odds = percent(p)
 	}
-	return "If the failure were as frequent as when it was found, the chance of that would be " + odds + "."
+	return "If the failure were as frequent as before, the chance that all runs pass would be " + odds + "."
 }
 
 // besides tells of a variation that has failed in another way.

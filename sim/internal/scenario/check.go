@@ -136,9 +136,9 @@ func (c *check) failToRecover(waited time.Duration, what string) {
 
 func (c *check) report(v serial.Verdict) {
 	waited := c.sinceHealing()
-	text := fmt.Sprintf("This is so %v after healing", waited.Round(time.Second))
+	text := fmt.Sprintf("The data was last checked %v after the faults ended", waited.Round(time.Second))
 	if c.skipped > 0 {
-		text += fmt.Sprintf(". The system ran for %v of that, and was paused otherwise",
+		text += fmt.Sprintf(".\nThe system ran for %v of that time, and was paused otherwise",
 			(waited - c.skipped).Round(time.Second))
 	}
 	if c.wasRight && !v.DataIsRight() {

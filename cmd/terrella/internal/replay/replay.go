@@ -275,7 +275,9 @@ func (r *replay) judge(ctx context.Context, w *world, args []string, dir string)
 		fmt.Fprintf(r.out, "\nto look closer:\n  %s\n  %s --debug\n", r.result.Next[0], again)
 	}
 	if w.file != nil {
-		r.result.Next = append(r.result.Next, self.Command()+" verify "+w.arguments())
+		verify := self.Command() + " verify " + w.arguments()
+		r.result.Next = append(r.result.Next, verify)
+		fmt.Fprintf(r.out, "\nto check a fix:\n  %s\n", verify)
 	}
 	return &console.ExitError{Code: console.ExitFailed}
 }

@@ -10,6 +10,7 @@ type simObserver struct {
 	timer func(simVisit, int64) *simTimeout // when a timeout is set, with the time it is due
 	clock func(simVisit)                    // when the wall clock is read; may be nil
 	sleep func(simVisit, int64)             // when a sleep begins, with the time it ends; may be nil
+	ticks func(simVisit, int64) *simTimeout // when a ticker starts, with the time of its first tick; may be nil
 }
 
 // A simVisit describes the goroutine that calls an observer. Keep in sync with internal/kernel.
@@ -39,11 +40,12 @@ type simHolding struct {
 	turns     uint64 // simWork.turns when time last moved
 }
 
-// A simTimeout is where the runtime notes what has become of a timer that fires once and is not a
-// sleep. Keep in sync with internal/kernel.
+// A simTimeout is where the runtime notes what has become of a timer that is not a sleep.
+// Keep in sync with internal/kernel.
 type simTimeout struct {
 	ended int64 // when it fired, or was stopped or reset; 0 until then
 	fired bool
+	last  int64 // when it fired last, as a ticker does many times
 }
 
 // end may be called for a nil timeout.
@@ -166,6 +168,14 @@ func (w *simWorld) observeSleep(gp *g, until int64) {
 	if w.observes(gp) {
 		w.visit(gp, func(v simVisit) { w.observer.sleep(v, until) })
 	}
+}
+
+// observeTicker tells the observer that gp starts a ticker.
+func (w *simWorld) observeTicker(gp *g, first int64) (timeout *simTimeout) {
+	if w.observes(gp) {
+		w.visit(gp, func(v simVisit) { timeout = w.observer.ticks(v, first) })
+	}
+	return timeout
 }
 
 // simDeadline is observeTimer for a deadline that the simulator keeps for the current goroutine. It

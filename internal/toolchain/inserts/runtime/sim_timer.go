@@ -62,6 +62,9 @@ func simArm(t *timer, when, period int64) int64 {
 	if w.observer.timer != nil && t != gp.timer && period == 0 {
 		t.sim.timeout = w.observeTimer(gp, when)
 	}
+	if w.observer.ticks != nil && period != 0 {
+		t.sim.timeout = w.observeTicker(gp, when)
+	}
 	if w.observer.sleep != nil && t == gp.timer {
 		w.observeSleep(gp, when)
 	}
@@ -90,6 +93,7 @@ func simWakeNetPoller(t *timer, when int64) {
 func simFire(w *simWorld, by simTimer) {
 	if by.timeout != nil {
 		by.timeout.end(by.bubble.now, true)
+		by.timeout.last = by.bubble.now
 	}
 	gp := getg()
 	gp.sim = simG{group: by.group, key: by.key, points: 1<<31 - 1}
