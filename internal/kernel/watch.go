@@ -42,6 +42,7 @@ type watched struct {
 
 	unserved time.Duration // what the process had waited for a processor when that was last looked at
 	excused  int64         // ticks that have not counted for that reason, since the step changed
+	served   time.Duration // the CPU time of the process at the first of those ticks
 }
 
 // watch has the watchdog look after a world until the function that it returns is called.
@@ -159,13 +160,23 @@ func (w *watched) excuse() bool {
 	if now-w.unserved < tick {
 		return false
 	}
+	if w.excused == 0 {
+		w.served = served()
+	}
+	// No idle machine could have given the process more CPU time than this before the limit.
+	if limit := w.config.Watchdog; limit > 0 && (served()-w.served)/time.Duration(runtime.NumCPU()) > limit {
+		return false
+	}
 	w.unserved += tick
 	w.still--
 	w.excused++
 	return true
 }
 
-var unserved = func() time.Duration { return processes.Unserved(os.Getpid()) }
+var (
+	unserved = func() time.Duration { return processes.Unserved(os.Getpid()) }
+	served   = func() time.Duration { return processes.Served(os.Getpid()) }
+)
 
 // yieldTurn is what package runtime is told to take the turn from a goroutine. Keep in sync with it.
 const yieldTurn = Outcome(1<<32 - 1)

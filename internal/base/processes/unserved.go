@@ -12,12 +12,15 @@ import (
 // if that is not known, as on other systems than Linux.
 func Unserved(pid int) time.Duration { return schedstat(pid, 1) }
 
+// Served returns for how long the threads of a process have run, or 0 if that is not known.
+func Served(pid int) time.Duration { return schedstat(pid, 0) }
+
 // CPU returns for how long the threads of a process and of its children have run, or 0 if that is not
 // known. Those that have ended are left out.
 func CPU(pid int) time.Duration {
-	all := schedstat(pid, 0)
+	all := Served(pid)
 	for _, child := range Children(pid) {
-		all += schedstat(child.ID, 0)
+		all += Served(child.ID)
 	}
 	return all
 }
