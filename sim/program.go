@@ -155,7 +155,7 @@ func (p *program) run(c plan.Case, h how) *outcome {
 		Work:      !w.config.ExactTime,
 		Observer:  &w.injector.Observer,
 		Steered:   h.steered,
-		MaxSteps:  cmp.Or(h.maxSteps, h.MaxSteps, p.config.MaxSteps),
+		MaxSteps:  cmp.Or(h.maxSteps, min(h.MaxSteps, p.config.MaxSteps), p.config.MaxSteps),
 		MaxWait:   p.config.maxWait,
 		MaxStill:  p.config.MaxStill,
 		Watchdog:  max(p.config.Watchdog, 0),

@@ -146,3 +146,14 @@ func TestRealSocketInAWorld(t *testing.T) {
 		t.Errorf("err %v; want %q in\n%s", err, want, out)
 	}
 }
+
+// The runner limits the steps of some runs. That must not let a world pass which exceeds the test's own limit.
+func TestRunnerOnlyLowersTheLimitOfSteps(t *testing.T) {
+	p, _ := programOf(t, Config{Runs: 1, MaxSteps: 8}, ticking)
+	for asked, want := range map[uint64]uint64{0: 8, 5: 5, 1000: 8} {
+		o := p.run(plan.Case{Seed: 7}, how{Options: worker.Options{MaxSteps: asked}})
+		if o.result.Outcome != kernel.StepLimit || o.result.Steps != want {
+			t.Errorf("with a limit of %d, it ends as %v at step %d; want %d", asked, o.result.Outcome, o.result.Steps, want)
+		}
+	}
+}

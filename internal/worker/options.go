@@ -43,7 +43,7 @@ type Options struct {
 	Cover bool `json:"cover,omitempty"`
 	// Exact has work take no time, as sim.Config.ExactTime does.
 	Exact bool `json:"exact,omitempty"`
-	// MaxSteps, if it is not 0, replaces the test's own limit.
+	// MaxSteps, if it is not 0, lowers the test's own limit.
 	MaxSteps uint64 `json:"maxSteps,omitempty"`
 	// Points is how many points package mutants has added to the program, and asks for Outcome.Seen.
 	// Mutant, if it is not nil, has that program behave as one of its mutants.
