@@ -87,8 +87,9 @@ func TestFailuresAreNotLostToTheTimeOut(t *testing.T) {
 		t.Skip("long: it runs until a time-out of 20 seconds is near")
 	}
 	dir := t.TempDir()
-	out, code := replayPlanted(t, nil, "-test.run=^TestSlow$", "-sim.dir="+dir, "-test.timeout=20s")
-	told, report, found := strings.Cut(out, "--- FAIL: TestSlow")
+	// Without -v, the command for a replay would come early only if the work on the report happened to take a second.
+	out, code := replayPlanted(t, nil, "-test.run=^TestSlow$", "-sim.dir="+dir, "-test.timeout=20s", "-test.v")
+	told, report, found := strings.Cut(out, "TestSlow failed at seed")
 	if code != 1 || !found || strings.Contains(out, "timed out") || !strings.Contains(report, "to see it again:") {
 		t.Errorf("exit code %d:\n%s", code, out)
 	}

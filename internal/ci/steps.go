@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"io"
 	"maps"
 	"path"
@@ -162,7 +163,7 @@ func tierDirOf(name string) string {
 type goCommand func(w io.Writer, dir string, args ...string) error
 
 func stockGo(w io.Writer, dir string, args ...string) error {
-	return command(w, dir, environment(dir), "go", args...)
+	return runGo(w, dir, environment(dir), "go", args)
 }
 
 // patchedGo compiles tests once. Plain go test would compile them and their libraries a second time.
@@ -171,7 +172,20 @@ func patchedGo(w io.Writer, dir string, args ...string) error {
 	if err != nil {
 		return err
 	}
-	return command(w, dir, append(t.Env(), environment(dir)...), t.Command, args...)
+	return runGo(w, dir, append(t.Env(), environment(dir)...), t.Command, args)
+}
+
+// runGo runs a go command. It first compiles the packages of that command with the settings that make compilers
+// faster, because tests must not inherit those.
+func runGo(w io.Writer, dir string, env []string, name string, args []string) error {
+	compile := []string{"list", "-e", "-export", "-buildvcs=false", fmt.Sprint("-test=", args[0] == "test")}
+	for _, arg := range args {
+		if arg == "-race" || strings.HasPrefix(arg, "./") {
+			compile = append(compile, arg)
+		}
+	}
+	_ = command(io.Discard, dir, toolchain.ForCompilers(env), name, compile...) // the next command reports any error
+	return command(w, dir, env, name, args...)
 }
 
 // callsGo matches the directories whose tests run the go command as users do.
