@@ -149,6 +149,9 @@ func (f *struck) hit(calls []*surveyedCall, at int) Hit {
 // it has struck. That is out of range if there is none.
 func (s *survey) exposed(f *struck) (calls []*surveyedCall, at int) {
 	kinds := strings.Fields(changingCalls)
+	if f.Spec().Ending { // like a kill, SIGTERM can come between the creation of one file and that of the next
+		kinds = append(kinds, "open", "truncate")
+	}
 	if rows := f.sweepStrikes(); rows != nil {
 		kinds = nil
 		for _, st := range rows {

@@ -65,12 +65,16 @@ func TestAcceptingOneBugDoesNotHideAnother(t *testing.T) {
 		rounds = 4
 	}
 	for seed := range rounds {
-		o, dir := offices.Example(seed), t.TempDir()
+		o := offices.Example(seed)
 		o.Dispatch = []string{"branches", "literals", "goroutines"}[seed%3]
 		o.Fault, o.Broken = "kill", []string{"letter"}
 		if seed%4 == 3 {
 			o.Fault, o.Storage = "reset-conns", "http"
 		}
+		if seed == 0 { // minimizing turns this kill into SIGTERM, whose window has only calls that create files
+			o.Program, o.Storage = true, "files"
+		}
+		dir := t.TempDir()
 		out, _ := o.test(t, dir)
 		files, _ := filepath.Glob(filepath.Join(dir, "*", "*.json"))
 		if len(files) != 1 {

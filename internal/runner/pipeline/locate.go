@@ -142,6 +142,9 @@ func (v *investigation) causeOf(r Result, o *pool.Outcome) *plan.Cause {
 	return q.Cause(v.want.ReproducedBy, r.Budget/causeShare)
 }
 
+// edgeSchedules is how many further schedules strongerCause tries.
+const edgeSchedules = 6
+
 // strongerCause returns the cause of a failure with the kind of fault that has found it, or nil if
 // minimizing has kept its class. Without it, an accepted file would not cover its own world.
 func (v *investigation) strongerCause(r Result, weaker *plan.Cause) *plan.Cause {
@@ -154,7 +157,14 @@ func (v *investigation) strongerCause(r Result, weaker *plan.Cause) *plan.Cause 
 		return nil
 	}
 	c := r.Smallest().Case.Strengthened(weaker.Class, class)
-	stronger := v.causeOf(r, v.Host.Run(pool.Task{Case: c, Options: worker.Options{Unaccept: true}}))
+	run := func() *pool.Outcome { return v.Host.Run(pool.Task{Case: c, Options: worker.Options{Unaccept: true}}) }
+	o := run()
+	// A rounded time may lie on the edge of the window, where the schedule decides whether a fault does harm.
+	for left := edgeSchedules; left > 0 && !v.want.ReproducedBy(o.Failure) && !v.Host.Late(); left-- {
+		c.Luck, c.FIFO = c.Luck+1, false
+		o = run()
+	}
+	stronger := v.causeOf(r, o)
 	if stronger == nil || stronger.Class != class {
 		return nil
 	}
