@@ -4,16 +4,26 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
 // NameIn returns the name under which a failure is to be saved in a directory. One seed may fail by one bug after another,
 // and the file of the first is a regression test by then. So a file is replaced only by a later form of the same failure,
-// and other failures get a number after the seed.
-func (f *File) NameIn(dir string) string {
+// and other failures get a number after the seed. The protected files are never replaced.
+func (f *File) NameIn(dir string, protected ...string) string {
 	return numbered(filepath.Join(dir, strings.TrimSuffix(f.FileName(), ".json")), func(name string) bool {
 		old, err := ReadFile(name)
-		return err == nil && !old.Edited() && old.origin() == f.origin()
+		return err == nil && !old.Edited() && old.origin() == f.origin() && !isOneOf(name, protected)
+	})
+}
+
+// isOneOf compares files and not names, since a path may be relative or have a symbolic link.
+func isOneOf(name string, others []string) bool {
+	info, _ := os.Stat(name) // a missing file is not the same as any other
+	return slices.ContainsFunc(others, func(other string) bool {
+		otherInfo, _ := os.Stat(other)
+		return os.SameFile(info, otherInfo)
 	})
 }
 

@@ -48,6 +48,16 @@ func needsNoFault(f *plan.File) bool {
 	return len(c.Faults) == 0 || f.Signature != nil && len(c.Faults) == 1 && c.Faults[0].Hangs()
 }
 
+// Files returns the paths of all files that a world has asked to accept.
+func Files(o *pool.Outcome) (paths []string) {
+	for _, a := range o.Accepted {
+		if a.File {
+			paths = append(paths, options.FromHome(a.Name))
+		}
+	}
+	return paths
+}
+
 // Failures yields the names and the failures of the files that a world accepts.
 func Failures(o *pool.Outcome) iter.Seq2[string, *samebug.Failure] {
 	return func(yield func(string, *samebug.Failure) bool) {

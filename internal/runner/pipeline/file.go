@@ -8,6 +8,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/accept"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -22,7 +23,8 @@ type Saved struct {
 func (p *Pipeline) save(r Result) Saved {
 	s := Saved{File: p.File(&r), Name: r.Saved.Name}
 	if r.Dir != "" {
-		name := s.File.NameIn(filepath.Join(r.Dir, filepath.FromSlash(outside.TestFolder(p.Test.Name))))
+		dir := filepath.Join(r.Dir, filepath.FromSlash(outside.TestFolder(p.Test.Name)))
+		name := s.File.NameIn(dir, accept.Files(r.First)...) // the seed of an accepted file may fail again
 		s.Err = s.File.WriteFile(name)
 		if s.Err == nil {
 			s.Name = filepath.ToSlash(name)
