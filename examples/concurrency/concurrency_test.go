@@ -30,16 +30,12 @@ var programs = []program{
 // careless is set by TestMistakesAreFound, in a process of its own, and by readers.
 var careless = os.Getenv("CONCURRENCY_CARELESS") != ""
 
-// starts returns from how many first seeds a mistake has to be found.
-func starts() int {
-	if testing.Short() {
-		return 5
-	}
-	return 20
-}
-
-// within is how many seeds each of those searches may take. The programs without mistakes pass as many.
-const within = 500
+// starts is from how many first seeds a mistake has to be found, and within how many
+// from each. The programs without mistakes pass as many.
+const (
+	starts = 20
+	within = 500
+)
 
 // TestPrograms: without a mistake a program passes with all seeds. With CONCURRENCY_CARELESS=1 there is
 // one, and it is looked for from several first seeds, each in a subtest.
@@ -50,7 +46,7 @@ func TestPrograms(t *testing.T) {
 				sim.Config{Runs: within}.Test(t, func(w *sim.World) { p.run(w, false) })
 				return
 			}
-			for start := range starts() {
+			for start := range starts {
 				t.Run(fmt.Sprint(start), func(t *testing.T) {
 					sim.Config{Runs: within}.Test(t, func(w *sim.World) { p.run(w, true) })
 				})

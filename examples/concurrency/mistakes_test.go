@@ -1,7 +1,6 @@
 package concurrency
 
 import (
-	"fmt"
 	"os"
 	"os/exec"
 	"regexp"
@@ -25,11 +24,11 @@ func TestMistakesAreFound(t *testing.T) {
 			}
 			report := runCareless(t, p)
 			found := foundAt(t, p, report)
-			if len(found) != starts() {
-				t.Fatalf("found from %d of %d first seeds, at seed %v; the output:\n%s", len(found), starts(), found, report)
+			if len(found) != starts {
+				t.Fatalf("found from %d of %d first seeds, at seed %v; the output:\n%s", len(found), starts, found, report)
 			}
 			slices.Sort(found)
-			t.Logf("found at seed %d (median of %d; %d to %d)", found[starts()/2], starts(), found[0], found[starts()-1])
+			t.Logf("found at seed %d (median of %d; %d to %d)", found[starts/2], starts, found[0], found[starts-1])
 		})
 	}
 }
@@ -49,7 +48,7 @@ func TestMistakes(t *testing.T) {
 func runCareless(t *testing.T, p program) string {
 	t.Helper()
 	run := "-run=^TestPrograms$/^" + p.name + "$"
-	cmd := exec.Command(os.Args[0], strings.Replace(run, "-run", "-test.run", 1), fmt.Sprint("-test.short=", testing.Short()))
+	cmd := exec.Command(os.Args[0], strings.Replace(run, "-run", "-test.run", 1))
 	if p.race {
 		cmd = exec.Command("go", "test", "-race", run)
 	}
