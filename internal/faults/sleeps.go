@@ -12,10 +12,13 @@ import (
 
 // A Sleep is a line that has waited for time to pass: in time.Sleep, for a timer or for a ticker.
 type Sleep struct {
-	// Place is the line of the user's code that waits, or that calls the library that does.
+	// Place is the line of the user's code that waits, or that calls the library that does. If a library waits on a
+	// goroutine of its own, it is a line of that library.
 	Place string
-	// Background says that a library waits on a goroutine of its own. Place is then in that library.
-	Background        bool
+	// Func is the function that waits, which may be a library's.
+	Func string
+	// Callers are the lines that lead to a line of the user's code, since a new call of an old helper is a new wait.
+	Callers           []string
 	Shortest, Longest time.Duration
 	// Total is for how long any goroutine has waited there. Ten sleeps in a row add up, but ten at once don't.
 	Total time.Duration
@@ -23,7 +26,7 @@ type Sleep struct {
 	counted int64 // the time up to which Total counts
 }
 
-// MergeSleeps adds the sleeps of another world to a list that has one entry for each place.
+// MergeSleeps adds the sleeps of another world to a list that has one entry for each place and its callers.
 func MergeSleeps(list []Sleep, more ...Sleep) []Sleep {
 	for _, s := range more {
 		i := slices.IndexFunc(list, s.samePlace)
@@ -38,7 +41,9 @@ func MergeSleeps(list []Sleep, more ...Sleep) []Sleep {
 	return list
 }
 
-func (s Sleep) samePlace(other Sleep) bool { return s.Place == other.Place }
+func (s Sleep) samePlace(other Sleep) bool {
+	return s.Place == other.Place && slices.Equal(s.Callers, other.Callers)
+}
 
 // A sleepSurvey keeps timers until the world has ended, because only those that fire count as sleeps.
 type sleepSurvey struct {
@@ -53,9 +58,10 @@ type placedTimer struct {
 
 // addTo adds a timer that has fired to the sleeps of its world. Timers are added in the order in which they were set.
 func (t placedTimer) addTo(list []Sleep) []Sleep {
-	s := Sleep{Place: t.stack.Places[0], Background: t.stack.File == "", Shortest: t.Length, Longest: t.Length}
-	if !s.Background {
-		s.Place = fmt.Sprintf("%s:%d", source.ShortFile(t.stack.File), t.stack.Line)
+	places := t.stack.Places
+	s := Sleep{Place: places[0], Func: t.stack.Funcs[0], Shortest: t.Length, Longest: t.Length}
+	if own := slices.Index(places, fmt.Sprintf("%s:%d", source.ShortFile(t.stack.File), t.stack.Line)); own >= 0 {
+		s.Place, s.Callers = places[own], places[own+1:]
 	}
 	list = MergeSleeps(list, s)
 	known := &list[slices.IndexFunc(list, s.samePlace)]

@@ -57,8 +57,8 @@ type File struct {
 	Swept bool `json:"swept,omitempty"`
 	// LongTimers are the lengths of the timers that no stall of that sweep has outlasted.
 	LongTimers []Duration `json:"long_timers,omitempty"`
-	// Sleeps has the longest sleep of each line of the user's code. It is nil unless the failure is a race.
-	Sleeps []Duration `json:"sleeps,omitzero"`
+	// Sleeps are the places where the program waited for time to pass. It is nil unless the failure is a race.
+	Sleeps []Sleep `json:"sleeps,omitzero"`
 	// Cause is nil if the failure needs no fault, or was not minimized.
 	Cause *Cause `json:"cause,omitempty"`
 	// StrictDisk says that the failure needs a disk that is stricter than ext4.

@@ -135,3 +135,15 @@ func (f *File) FoundBySweep() bool {
 	few := len(c.Faults) == 1 || len(c.Faults) == 2
 	return f.Cause != nil && f.Rate(Seeds).Of == 0 && few && !slices.ContainsFunc(c.Faults, atTime)
 }
+
+// InAllSchedules reports whether the failure has occurred in each of several schedules that were tried.
+func (f *File) InAllSchedules() bool {
+	rate := f.Rate(Schedules)
+	return rate.Of > 1 && rate.Fails == rate.Of && !f.Edited()
+}
+
+// A Sleep is a place where a program has waited for time to pass. It has no line, because edits move lines.
+type Sleep struct {
+	Func    string   `json:"func"`
+	Longest Duration `json:"longest"`
+}

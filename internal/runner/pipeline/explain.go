@@ -35,7 +35,7 @@ func (v *investigation) explain(r Result, wantsSuspects bool) Explanation {
 		v.Remember(r.First.Case, run)
 	}
 	file := v.File(&r)
-	e := v.compare(r.Smallest(), r.Saved.Name, report.Known(file), cause.TwinSearch{Always: inAllSchedules(file)})
+	e := v.compare(r.Smallest(), r.Saved.Name, report.Known(file), cause.TwinSearch{Always: file.InAllSchedules()})
 	e.suspects, e.noSuspect = r.Explanation.suspects, r.Explanation.noSuspect
 	return e
 }
@@ -50,7 +50,7 @@ func (p *Pipeline) ExplainSaved(q Request, f *options.File, t *trial.Trial) *Res
 	r := Result{Request: q, Saved: Saved{Name: f.Name, File: f.File}}
 	known, twins := t.Known(), cause.TwinSearch{Replay: true}
 	if q.First == t.Base {
-		twins.Saved, twins.Always = f.Twin, inAllSchedules(f.File)
+		twins.Saved, twins.Always = f.Twin, f.InAllSchedules()
 	}
 	if q.Suspects && !q.First.Failure.Machine {
 		p.Observer.Step("looking for a suspect line")
@@ -116,9 +116,3 @@ func (t *twinRecorder) passes(c plan.Case) bool {
 }
 
 func (t *twinRecorder) trace() *trace.Run { return decoded(t.passing.Trace(trace.Meta{})) }
-
-// inAllSchedules reports whether the failure of a file has occurred in each of several schedules that were tried.
-func inAllSchedules(f *plan.File) bool {
-	rate := f.Rate(plan.Schedules)
-	return rate.Of > 1 && rate.Fails == rate.Of && !f.Edited()
-}

@@ -15,7 +15,7 @@ type Measurement struct {
 	weight cause.Weight
 	rates  []plan.Rate
 	timers []plan.Duration // see plan.File.LongTimers
-	sleeps []plan.Duration // see plan.File.Sleeps
+	sleeps []plan.Sleep    // see plan.File.Sleeps
 	turn   string          // see Host.Turn
 }
 
@@ -32,11 +32,16 @@ func (v *investigation) measure(r Result) (m Measurement) {
 			m.timers = append(m.timers, plan.Duration(timer.Length))
 		}
 	}
-	if !inAllSchedules(v.File(&r)) && !r.Smallest().Failure.Machine && !v.Host.Late() {
-		m.sleeps = trial.Sleeps(v.Host.Run, c)
-	}
 	if source.Library() && len(m.weight.Odds) > 0 {
 		m.turn = v.Host.Turn(c, m.weight.Siblings(c))
 	}
 	return m
+}
+
+// listSleeps comes after the schedule is minimized, since only that tells whether a failure with faults is a race too.
+func (v *investigation) listSleeps(r Result) []plan.Sleep {
+	if r.Smallest().Failure.Machine || v.Host.Late() {
+		return nil
+	}
+	return trial.Sleeps(v.Host.Run, v.File(&r), r.Smallest().Case)
 }

@@ -150,6 +150,7 @@ func (p *Pipeline) investigate(q Request) Result {
 		p.Observer.Confirmed(q.First)
 		r.Measurement = v.measure(r)
 		r.Reduction = v.minimizeSchedule(r)
+		r.Measurement.sleeps = v.listSleeps(r)
 		r.Saved = p.save(r)
 	}
 	r.Minimizing = time.Since(began)

@@ -49,7 +49,7 @@ func (v *investigation) mayBeRace(r Result) bool {
 	if c.FIFO || c.Script != nil || slices.ContainsFunc(c.Faults, isHold) {
 		return false
 	}
-	return !inAllSchedules(v.File(&r))
+	return !v.File(&r).InAllSchedules()
 }
 
 func (v *investigation) trySchedule(c plan.Case, turns int) shrink.ScheduleResult {

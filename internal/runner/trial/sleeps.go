@@ -17,70 +17,78 @@ import (
 
 // A sleep can keep the two sides of a race further apart than the scheduler ever delays a goroutine. All worlds pass
 // then, although the race is still there. So the file of a race lists the program's sleeps, and a trial looks for
-// new ones. It can't tell whether a fix relies on any other sleep, so a verdict names those as its assumption.
+// new ones. It can't tell whether a fix relies on an old sleep, so a verdict names those as its assumption.
 
 // bridged is by how much an edit may move goroutines apart, so that holds still bring them together.
 const bridged = kernel.LongestHold / 2
 
 // Sleeps returns what a failure file lists as its sleeps. It returns nil if the failure is no race.
-func Sleeps(run func(pool.Task) *pool.Outcome, failing plan.Case) []plan.Duration {
-	if !mayBeRace(failing) {
+func Sleeps(run func(pool.Task) *pool.Outcome, f *plan.File, failing plan.Case) []plan.Sleep {
+	if !isRace(f, failing) {
 		return nil
 	}
-	sleeps, passes := listSleeps(run, failing)
-	if !passes {
-		return nil
+	listed := []plan.Sleep{}
+	for _, s := range listSleeps(run, failing) {
+		listed = append(listed, plan.Sleep{Func: s.Func, Longest: plan.Duration(s.Longest)})
 	}
-	lengths := []plan.Duration{}
-	for _, s := range ownSleeps(sleeps) {
-		lengths = append(lengths, plan.Duration(s.Longest))
-	}
-	return lengths
+	return listed
 }
 
 // mayBeRace reports whether a failure needs no fault, or needs a preemption too.
 func mayBeRace(failing plan.Case) bool {
 	needsFault := slices.ContainsFunc(failing.Faults, func(f faults.Fault) bool { return f.Kind != faults.Hold })
-	return !needsFault || failing.Preemptions() != nil
+	preemptions := failing.Preemptions()
+	return !needsFault || preemptions != nil && len(preemptions.Turns) > 0
 }
 
-// ownSleeps leaves out the background work of libraries, which differs too much between runs to be compared.
-func ownSleeps(all []faults.Sleep) []faults.Sleep {
-	return slices.DeleteFunc(slices.Clone(all), func(s faults.Sleep) bool { return s.Background })
+// isRace reports whether such a failure depends on the schedule. One that needs a hold does, even if the hold always works.
+func isRace(f *plan.File, failing plan.Case) bool {
+	return mayBeRace(failing) && (!f.InAllSchedules() || slices.ContainsFunc(failing.Faults, isHold))
 }
+
+func isHold(f faults.Fault) bool { return f.Kind == faults.Hold }
 
 // listSleeps runs a case, and then other schedules until one passes, since a failure may end its world before some
 // sleeps are reached.
-func listSleeps(run func(pool.Task) *pool.Outcome, c plan.Case) (sleeps []faults.Sleep, passes bool) {
+func listSleeps(run func(pool.Task) *pool.Outcome, c plan.Case) (sleeps []faults.Sleep) {
 	const mostSchedules = 8
 	c.Until = 0
 	unheld := c.Clone()
-	unheld.Faults = slices.DeleteFunc(unheld.Faults, func(f faults.Fault) bool { return f.Kind == faults.Hold })
+	unheld.Faults = slices.DeleteFunc(unheld.Faults, isHold)
 	others := variations.Of(unheld, nil, 0)
-	for number := uint64(0); number <= mostSchedules && !passes; number++ {
+	for number := range uint64(mostSchedules + 1) {
 		o := run(pool.Task{Case: c, Options: worker.Options{Brief: true, ListSleeps: true}})
 		sleeps = faults.MergeSleeps(sleeps, o.Sleeps...)
-		passes = o.Passed()
+		if o.Passed() {
+			break
+		}
 		c = others.Schedule(number)
 	}
-	return sleeps, passes
+	return sleeps
 }
 
 // findNewSleeps looks for sleeps that may hide a race, if no run has shown it.
 func (t *Trial) findNewSleeps() {
-	if t.file.Sleeps == nil || t.edited || t.Shown().Failure != nil {
+	if t.edited || t.Shown().Failure != nil {
 		return
 	}
-	now, _ := listSleeps(t.run, t.Base.Case)
-	t.sleeps = unbridged(newSleeps(t.file.Sleeps, ownSleeps(now)))
+	if t.file.Sleeps != nil || t.lacksSleeps() {
+		t.sleeps = unbridged(newSleeps(t.file.Sleeps, listSleeps(t.run, t.Base.Case)))
+	}
 }
 
-// findAssumedSleeps looks for the sleeps on which a confirmed fix must not rely. An edit may call an old sleep more
-// often, and the files of earlier releases don't say which sleeps are old.
+// lacksSleeps reports whether a race would count as gone, although its file does not say which sleeps are old, as the
+// files of earlier releases don't. Any sleep may be new then, unless the goroutines still run in the order that failed.
+func (t *Trial) lacksSleeps() bool {
+	f := t.file
+	return f.Found.Schedule != 0 && isRace(f.File, t.Base.Case) && !f.sameSchedule(t.Base) && t.gone()
+}
+
+// findAssumedSleeps looks for the sleeps on which a confirmed fix must not rely. An edit may have moved an old sleep,
+// or may repeat it more often.
 func (t *Trial) findAssumedSleeps() {
 	if t.file.Sleeps != nil || mayBeRace(t.Base.Case) {
-		now, _ := listSleeps(t.run, t.Base.Case)
-		t.assumed = unbridged(now)
+		t.assumed = unbridged(listSleeps(t.run, t.Base.Case))
 	}
 }
 
@@ -96,36 +104,48 @@ func unbridged(sleeps []faults.Sleep) []faults.Sleep {
 	return nil
 }
 
-// newSleeps returns the sleeps that were added, or have become much longer. An edit moves lines and renames functions,
-// so only lengths are compared. A sleep of random length counts with its shortest, which it need not have had before.
-func newSleeps(before []plan.Duration, now []faults.Sleep) (added []faults.Sleep) {
-	before = slices.Sorted(slices.Values(before))
-	// Sleeps whose lengths are unchanged choose first, and then the longer ones, so that the new one is left over.
-	isChanged := func(s faults.Sleep) int {
-		if slices.Contains(before, plan.Duration(s.Longest)) {
-			return 0
+// newSleeps returns the sleeps that were added, or have become much longer. An old sleep has kept its function or its
+// length.
+func newSleeps(before []plan.Sleep, now []faults.Sleep) []faults.Sleep {
+	before = slices.Clone(before)
+	// Each sleep takes the shortest old one that fits, and the longer sleeps choose first.
+	slices.SortStableFunc(before, func(a, b plan.Sleep) int { return cmp.Compare(a.Longest, b.Longest) })
+	slices.SortStableFunc(now, func(a, b faults.Sleep) int { return cmp.Compare(b.Longest, a.Longest) })
+	for _, matches := range []func(plan.Sleep, faults.Sleep) bool{isUnchanged, hasSameLength, isNoLonger} {
+		var left []faults.Sleep
+		for _, s := range now {
+			if i := slices.IndexFunc(before, func(old plan.Sleep) bool { return matches(old, s) }); i >= 0 {
+				before = slices.Delete(before, i, i+1)
+			} else {
+				left = append(left, s)
+			}
 		}
-		return 1
+		now = left
 	}
-	slices.SortStableFunc(now, func(a, b faults.Sleep) int {
-		return cmp.Or(cmp.Compare(isChanged(a), isChanged(b)), cmp.Compare(b.Longest, a.Longest))
-	})
-	for _, s := range now {
-		i := slices.Index(before, plan.Duration(s.Longest))
-		if i < 0 {
-			i, _ = slices.BinarySearch(before, plan.Duration(s.Shortest-bridged))
-		}
-		if i == len(before) {
-			added = append(added, s)
-		} else {
-			before = slices.Delete(before, i, i+1)
-		}
-	}
-	return added
+	return now
+}
+
+func isUnchanged(old plan.Sleep, s faults.Sleep) bool {
+	return old.Func == s.Func && hasSameLength(old, s)
+}
+
+func hasSameLength(old plan.Sleep, s faults.Sleep) bool {
+	return time.Duration(old.Longest) == s.Longest
+}
+
+// isNoLonger allows for jitter: a sleep of random length need not have had its longest before.
+func isNoLonger(old plan.Sleep, s faults.Sleep) bool {
+	limit := time.Duration(old.Longest) + bridged
+	return old.Func == s.Func && s.Shortest <= limit && s.Longest/2 <= limit
 }
 
 // doubtOfSleeps says what the new sleeps mean for the runs that have passed.
 func (t *Trial) doubtOfSleeps() string {
+	if t.file.Sleeps == nil {
+		return "A new wait could hide a race from these runs, and the file does not say which waits are old.\n" +
+			"The program waits " + describeSleeps(t.sleeps) + ".\n" +
+			"If your fix has added a wait, try it without. To have that checked, save the failure anew without your fix."
+	}
 	return "That says little, because the failure was a race, and the program now waits " + describeSleeps(t.sleeps) +
 		".\nThe scheduler does not delay a goroutine for so long, but a busy machine may. " +
 		"Try your fix without that wait."
@@ -142,12 +162,16 @@ func (t *Trial) assumption() string {
 
 func describeSleeps(sleeps []faults.Sleep) string {
 	const mostNamed = 3
-	var phrases []string
-	for _, s := range sleeps[:min(len(sleeps), mostNamed)] {
+	var places, phrases []string
+	for _, s := range sleeps {
+		if slices.Contains(places, s.Place) { // with other callers
+			continue
+		}
+		places = append(places, s.Place)
 		phrases = append(phrases, fmt.Sprintf("for %v at %s", max(s.Total.Round(time.Millisecond), time.Millisecond), s.Place))
 	}
-	if len(sleeps) > mostNamed {
-		phrases = append(phrases, "at "+source.Count(len(sleeps)-mostNamed, "other line"))
+	if len(phrases) > mostNamed {
+		phrases = append(phrases[:mostNamed], "at "+source.Count(len(places)-mostNamed, "other line"))
 	}
 	return source.List(phrases)
 }

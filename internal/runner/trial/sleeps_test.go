@@ -11,7 +11,7 @@ import (
 func TestNewSleeps(t *testing.T) {
 	sleep := func(place string, shortest, longest time.Duration) faults.Sleep {
 		shortest, longest = shortest*time.Millisecond, longest*time.Millisecond
-		return faults.Sleep{Place: place, Shortest: shortest, Longest: longest, Total: longest}
+		return faults.Sleep{Place: place, Func: place, Shortest: shortest, Longest: longest, Total: longest}
 	}
 	loop := sleep("b", 10, 10)
 	loop.Total *= 20
@@ -22,6 +22,9 @@ func TestNewSleeps(t *testing.T) {
 	}{
 		{"unchanged", []faults.Sleep{sleep("a", 1000, 1000)}, ""},
 		{"shorter", []faults.Sleep{sleep("a", 500, 500)}, ""},
+		{"in a renamed function", []faults.Sleep{sleep("b", 1000, 1000)}, ""},
+		{"in place of a timeout that no longer fires", []faults.Sleep{sleep("b", 200, 200)}, "b"},
+		{"much longer for one caller", []faults.Sleep{sleep("a", 1000, 5000)}, "a"},
 		{"longer", []faults.Sleep{sleep("a", 1200, 1200)}, "a"},
 		{"of random length", []faults.Sleep{sleep("a", 600, 1200)}, ""},
 		{"added before the old one", []faults.Sleep{sleep("b", 200, 200), sleep("a", 1000, 1000)}, "b"},
@@ -31,7 +34,7 @@ func TestNewSleeps(t *testing.T) {
 		{"several short ones", []faults.Sleep{sleep("a", 1000, 1000), sleep("b", 30, 30), sleep("c", 40, 40)}, "cb"},
 	} {
 		got := ""
-		for _, s := range unbridged(newSleeps([]plan.Duration{plan.Duration(time.Second)}, test.now)) {
+		for _, s := range unbridged(newSleeps([]plan.Sleep{{Func: "a", Longest: plan.Duration(time.Second)}}, test.now)) {
 			got += s.Place
 		}
 		if got != test.want {
