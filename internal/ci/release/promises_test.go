@@ -50,7 +50,8 @@ func TestRemovalsAreFound(t *testing.T) {
 		overlay[name] = bytes.ReplaceAll(overlay[name], []byte(old), []byte(new))
 	}
 	plant("antithesis/lifecycle/lifecycle.go", "func SendEvent(", "func sendEvent(")
-	plant("cmd/terrella/main.go", "setup.DemoCommand(),", "")
+	plant("cmd/terrella/main.go", "demo.Command(),", "")
+	plant("cmd/terrella/main.go", `"`+mainModule+`/cmd/terrella/internal/demo"`, "")
 	plant("cmd/terrella/internal/firsttest/init.go", `"file", `, `"name", `)
 	plant("internal/runner/options/options.go", `"sim.hashes"`, `"sim.sums"`)
 	plant("nats/fleet/access.go", `"NATS_NKEY"`, `"NATS_SEED"`)
@@ -78,7 +79,7 @@ func TestRemovalsAreFound(t *testing.T) {
 			"terrella demo", "go test -sim.hashes", "$TERRELLA_CACHE_SIZE", "terrella-mcp -command",
 		},
 		"74a451b2": {"terrella pull --archive", "sim/compose: EnvFile"},
-		"29d296cd": {"go test -sim.keepgoing", "sim: World.AcceptFile"},
+		"29d296cd": {"go test -sim.keepgoing", "sim: (*World).AcceptFile"},
 	} {
 		for _, want := range names {
 			if !slices.Contains(found, release+": "+want+": removed") {
