@@ -114,6 +114,9 @@ func (p *program) run(c plan.Case, h how) *outcome {
 	if h.ListSleeps {
 		w.injector.SurveySleeps()
 	}
+	if h.LongHold != nil {
+		w.injector.HoldLong(*h.LongHold)
+	}
 	if h.Window != "" || h.Hits != "" {
 		w.injector.Survey()
 	}
@@ -363,6 +366,9 @@ func (o *outcome) report() *pool.Outcome {
 	}
 	if o.asked.ListSleeps {
 		out.Sleeps = w.injector.Sleeps()
+	}
+	if o.asked.LongHold != nil {
+		out.HeldAt = w.injector.HeldAt()
 	}
 	if o.asked.Hits != "" {
 		out.Hits = w.injector.Hits(o.asked.Hits)

@@ -245,6 +245,7 @@ func (w *World) Run(d time.Duration) {
 	if in := &w.input; in.Haste.Part > 1 && w.nodes.Weather().Healed && in.EndsBy(w.now()) {
 		d = in.Haste.Shorten(d)
 	}
+	w.injector.TestWaits(d)
 	kernel.Sleep(d)
 	w.awaitFailover()
 	w.renewClients()
@@ -267,6 +268,7 @@ func (w *World) renewClients() {
 func (w *World) Eventually(within time.Duration, name string, f func() error) {
 	began := w.Now()
 	patience := w.input.Haste.Patience(name, within)
+	w.injector.TestWaits(patience)
 	waited := w.stopwatch()
 	limit := cmp.Or(2*max(within, 0), time.Second)
 	pause := max(within/100, 1)

@@ -14,6 +14,7 @@ type observation struct {
 	timers *timerSurvey // likewise
 	locks  *lockSurvey  // likewise, and once a node has used its disk or the network
 	sleeps *sleepSurvey // nil unless SurveySleeps was called
+	long   *longHolder  // nil unless HoldLong was called
 }
 
 // SurveyForSweep is Survey, and also notes the program's clocks and timeouts, and on request its locks
@@ -28,8 +29,11 @@ func (in *Injector) SurveyForSweep(locks bool) {
 
 // startObserving is called inside kernel.Unmarked when the world begins.
 func (in *Injector) startObserving() {
-	if in.clocks != nil || in.sleeps != nil {
+	if in.clocks != nil || in.sleeps != nil || in.long != nil {
 		in.setHooks()
+	}
+	if in.long != nil {
+		in.Observer.AllowHolds()
 	}
 	if in.Given {
 		in.giveHolds(in.Plan, 0)
@@ -47,6 +51,9 @@ func (in *Injector) setHooks() {
 	}
 	if in.sleeps != nil {
 		hooks.Wait = in.atWait
+	}
+	if in.long != nil {
+		hooks.Point, hooks.Wait = in.atLongHoldPoint, in.long.atWait
 	}
 	in.Observer.SetHooks(hooks)
 }

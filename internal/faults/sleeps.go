@@ -3,6 +3,7 @@ package faults
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/source"
@@ -22,6 +23,8 @@ type Sleep struct {
 	Shortest, Longest time.Duration
 	// Total is for how long any goroutine has waited there. Ten sleeps in a row add up, but ten at once don't.
 	Total time.Duration
+	// OfTest says that the test's own goroutine waits in a test file, as it does to give the program time.
+	OfTest bool
 
 	counted int64 // the time up to which Total counts
 }
@@ -53,18 +56,29 @@ type sleepSurvey struct {
 
 type placedTimer struct {
 	*kernel.Timeout
-	stack *site.Stack
+	sleep Sleep
+}
+
+// sleepHere describes the wait that a goroutine begins. It reports false if the program has no part in it.
+func sleepHere(v kernel.Visit, length time.Duration) (Sleep, bool) {
+	const testGoroutine = 1
+	stack, _ := site.Here("")
+	if stack.Funcs == nil {
+		return Sleep{}, false
+	}
+	places := stack.Places
+	s := Sleep{Place: places[0], Func: stack.Funcs[0], Shortest: length, Longest: length}
+	s.OfTest = v.Goroutine == testGoroutine && strings.HasSuffix(stack.File, "_test.go")
+	if own := slices.Index(places, fmt.Sprintf("%s:%d", source.ShortFile(stack.File), stack.Line)); own >= 0 {
+		s.Place, s.Callers = places[own], places[own+1:]
+	}
+	return s, true
 }
 
 // addTo adds a timer that has fired to the sleeps of its world. Timers are added in the order in which they were set.
 func (t placedTimer) addTo(list []Sleep) []Sleep {
-	places := t.stack.Places
-	s := Sleep{Place: places[0], Func: t.stack.Funcs[0], Shortest: t.Length, Longest: t.Length}
-	if own := slices.Index(places, fmt.Sprintf("%s:%d", source.ShortFile(t.stack.File), t.stack.Line)); own >= 0 {
-		s.Place, s.Callers = places[own], places[own+1:]
-	}
-	list = MergeSleeps(list, s)
-	known := &list[slices.IndexFunc(list, s.samePlace)]
+	list = MergeSleeps(list, t.sleep)
+	known := &list[slices.IndexFunc(list, t.sleep.samePlace)]
 	if from, to := t.Span(); to > known.counted {
 		known.Total += time.Duration(to - max(from, known.counted))
 		known.counted = to
@@ -76,14 +90,14 @@ func (t placedTimer) addTo(list []Sleep) []Sleep {
 func (in *Injector) SurveySleeps() { in.sleeps = new(sleepSurvey) }
 
 // atWait is kernel.Hooks.Wait.
-func (in *Injector) atWait(t *kernel.Timeout) {
-	stack, _ := site.Here("")
-	if stack.Funcs == nil {
+func (in *Injector) atWait(v kernel.Visit, t *kernel.Timeout) {
+	sleep, ok := sleepHere(v, t.Length)
+	if !ok {
 		return
 	}
 	in.sites.mu.Lock()
 	defer in.sites.mu.Unlock()
-	s, timer := in.sleeps, placedTimer{t, stack}
+	s, timer := in.sleeps, placedTimer{t, sleep}
 	if _, fired := t.Lasted(); fired {
 		s.sleeps = timer.addTo(s.sleeps)
 	} else if len(s.timers) < mostSurveyed {

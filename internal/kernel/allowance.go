@@ -27,16 +27,18 @@ func (a *allowance) update(v visit) {
 	a.now, a.lost = v.now, v.lost
 }
 
-// left returns how long a goroutine may be held now.
+// grant returns how much of a hold a goroutine may have now.
 //
 //go:norace
-func (a *allowance) left(v visit) time.Duration {
+func (a *allowance) grant(v visit, hold time.Duration) time.Duration {
 	a.prune(v.now)
-	left := LongestHold - a.spent
-	for t := a.timeouts; t != nil; t = t.next {
-		left = min(left, t.slack(v))
+	if hold <= LongestHold {
+		hold = min(hold, LongestHold-a.spent)
 	}
-	return left
+	for t := a.timeouts; t != nil; t = t.next {
+		hold = min(hold, t.slack(v))
+	}
+	return hold
 }
 
 // slack returns what holds may still take of a timeout. They get half of it, so they never make a

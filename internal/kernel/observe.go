@@ -61,7 +61,8 @@ type Observer struct {
 // Hooks are called by the goroutines of a program, as if inside [Unmarked]. Each may be nil.
 type Hooks struct {
 	// Point is called at each scheduling point that the program's own code has led to. It returns for
-	// how long the goroutine may be held there, or 0. That needs [Observer.AllowHolds].
+	// how long the goroutine may be held there, or 0. That needs [Observer.AllowHolds]. If it asks
+	// for more than LongestHold, only pending timeouts limit the hold.
 	Point func(Visit) time.Duration
 	// Timeout is called when one is set.
 	Timeout func(Group, *Timeout)
@@ -69,7 +70,7 @@ type Hooks struct {
 	Clock func(Visit)
 	// Wait is called when the program's own code sets a timeout, starts a ticker or sleeps. A sleep is given as
 	// a timeout that has fired already, and a ticker as one that fires many times.
-	Wait func(*Timeout)
+	Wait func(Visit, *Timeout)
 }
 
 // A Visit says who calls a hook.
@@ -84,6 +85,9 @@ type Visit struct {
 type Timeout struct {
 	// Length is after how long it is due, by the world's clock.
 	Length time.Duration
+	// LimitsHolds says that holds may take only half of it. That is so for timers, and not for sleeps, unless
+	// Hooks.Wait changes it. A ticker never limits holds.
+	LimitsHolds bool
 
 	state timeout
 	due   int64
@@ -196,7 +200,7 @@ func (o *Observer) account(v visit) {
 //go:norace
 func (o *Observer) hold(v visit, longest time.Duration, wakeups int32) delay {
 	o.busy = 0
-	longest = min(longest, o.allowance.left(v))
+	longest = o.allowance.grant(v, longest)
 	if longest > 0 && o.readings.mayBeSettingDeadline(v) {
 		longest = 0
 	}
@@ -208,26 +212,43 @@ func (o *Observer) atTimer(v visit, due int64) *timeout {
 	if due <= v.now {
 		return nil
 	}
-	t := &Timeout{Length: time.Duration(due - v.now), due: due, lost: v.lost}
-	if o.holds {
-		o.readings.remove(v)
-		o.allowance.add(t, v.now)
-		simLimitHold(v.now + int64(t.slack(v)))
-	}
+	t := &Timeout{Length: time.Duration(due - v.now), LimitsHolds: true, due: due, lost: v.lost}
 	if o.hooks.Timeout != nil {
 		o.hooks.Timeout(Group(v.group), t)
 	}
 	if o.hooks.Wait != nil && simProgramCall() != 0 {
-		o.hooks.Wait(t)
+		o.tellWait(v, t)
+	}
+	if o.holds {
+		o.readings.remove(v)
+	}
+	if o.holds && t.LimitsHolds {
+		o.limitHolds(v, t)
 	}
 	return &t.state
 }
 
 //go:norace
+func (o *Observer) limitHolds(v visit, t *Timeout) {
+	o.allowance.add(t, v.now)
+	simLimitHold(v.now + int64(t.slack(v)))
+}
+
+//go:norace
+func (o *Observer) tellWait(v visit, t *Timeout) {
+	o.hooks.Wait(Visit{Goroutine: v.goroutine, Group: Group(v.group)}, t)
+}
+
+//go:norace
 func (o *Observer) atSleep(v visit, until int64) {
-	if simProgramCall() != 0 {
-		over := timeout{ended: until, fired: true, last: until}
-		o.hooks.Wait(&Timeout{Length: time.Duration(until - v.now), due: until, state: over})
+	if simProgramCall() == 0 {
+		return
+	}
+	over := timeout{ended: until, fired: true, last: until}
+	t := &Timeout{Length: time.Duration(until - v.now), due: until, state: over}
+	o.tellWait(v, t)
+	if o.holds && t.LimitsHolds {
+		o.limitHolds(v, &Timeout{Length: t.Length, due: until, lost: v.lost})
 	}
 }
 
@@ -237,7 +258,7 @@ func (o *Observer) atTicker(v visit, first int64) *timeout {
 		return nil
 	}
 	t := &Timeout{Length: time.Duration(first - v.now), due: first}
-	o.hooks.Wait(t)
+	o.tellWait(v, t)
 	return &t.state
 }
 

@@ -57,7 +57,7 @@ type File struct {
 	Swept bool `json:"swept,omitempty"`
 	// LongTimers are the lengths of the timers that no stall of that sweep has outlasted.
 	LongTimers []Duration `json:"long_timers,omitempty"`
-	// Sleeps are the places where the program waited for time to pass. It is nil unless the failure is a race.
+	// Sleeps are the places where the program waited for time to pass. It is nil unless the failure may be a race.
 	Sleeps []Sleep `json:"sleeps,omitzero"`
 	// Cause is nil if the failure needs no fault, or was not minimized.
 	Cause *Cause `json:"cause,omitempty"`

@@ -3,6 +3,7 @@ package worker
 import (
 	"sync/atomic"
 
+	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/mutants"
 )
@@ -23,6 +24,8 @@ type Options struct {
 	ListTurns int `json:"turns,omitempty"`
 	// ListSleeps asks for Outcome.Sleeps.
 	ListSleeps bool `json:"sleeps,omitempty"`
+	// LongHold, if it is not nil, delays a goroutine, and asks for Outcome.HeldAt.
+	LongHold *faults.LongHold `json:"longHold,omitempty"`
 	// EnforceLimits fails a world with faults that the storms of the test could not have drawn.
 	EnforceLimits bool `json:"within,omitempty"`
 	// Check looks whether the program could have drawn the values and the faults that it is given.

@@ -49,13 +49,9 @@ func (t *Trial) Verify(runs int, own Own) *worker.Verified {
 	}
 	t.sweepUntilGone(work)
 	t.findLongerTimers()
-	t.findNewSleeps()
+	t.checkSleeps(trialWork)
 	t.runOwn(own, "the test's own worlds")
-	v := t.verified()
-	if v.Conclusive {
-		t.findAssumedSleeps()
-	}
-	return v
+	return t.verified()
 }
 
 // VerifyOtherCall runs the worlds of a call of sim.Config.Test that a file is not about.
@@ -241,6 +237,8 @@ func (t *Trial) worth(v *worker.Verified) string {
 		return t.doubtOfTimers()
 	case t.sleeps != nil:
 		return t.doubtOfSleeps()
+	case t.hidden != nil:
+		return t.hidden.doubt()
 	case !t.measurable():
 		return t.evidence()
 	case t.enough() == 0:

@@ -17,18 +17,18 @@ import (
 
 // A sleep can keep the two sides of a race further apart than the scheduler ever delays a goroutine. All worlds pass
 // then, although the race is still there. So the file of a race lists the program's sleeps, and a trial looks for
-// new ones. It can't tell whether a fix relies on an old sleep, so a verdict names those as its assumption.
+// new ones. Whether a fix relies on an old sleep shows only in runs with long holds; see findHiddenRace.
 
 // bridged is by how much an edit may move goroutines apart, so that holds still bring them together.
 const bridged = kernel.LongestHold / 2
 
-// Sleeps returns what a failure file lists as its sleeps. It returns nil if the failure is no race.
+// Sleeps returns what a failure file lists as its sleeps. It returns nil if the failure can't be a race.
 func Sleeps(run func(pool.Task) *pool.Outcome, f *plan.File, failing plan.Case) []plan.Sleep {
-	if !isRace(f, failing) {
+	if !mayBeRace(failing) {
 		return nil
 	}
 	listed := []plan.Sleep{}
-	for _, s := range listSleeps(run, failing) {
+	for _, s := range listSleeps(run, f, failing) {
 		listed = append(listed, plan.Sleep{Func: s.Func, Longest: plan.Duration(s.Longest)})
 	}
 	return listed
@@ -41,25 +41,23 @@ func mayBeRace(failing plan.Case) bool {
 	return !needsFault || preemptions != nil && len(preemptions.Turns) > 0
 }
 
-// isRace reports whether such a failure depends on the schedule. One that needs a hold does, even if the hold always works.
-func isRace(f *plan.File, failing plan.Case) bool {
-	return mayBeRace(failing) && (!f.InAllSchedules() || slices.ContainsFunc(failing.Faults, isHold))
+// dependsOnSchedule reports whether a failure does. One that needs a hold does, even if the hold always works.
+func dependsOnSchedule(f *plan.File, failing plan.Case) bool {
+	return !f.InAllSchedules() || slices.ContainsFunc(failing.Faults, isHold)
 }
 
 func isHold(f faults.Fault) bool { return f.Kind == faults.Hold }
 
 // listSleeps runs a case, and then other schedules until one passes, since a failure may end its world before some
 // sleeps are reached.
-func listSleeps(run func(pool.Task) *pool.Outcome, c plan.Case) (sleeps []faults.Sleep) {
+func listSleeps(run func(pool.Task) *pool.Outcome, f *plan.File, c plan.Case) (sleeps []faults.Sleep) {
 	const mostSchedules = 8
 	c.Until = 0
-	unheld := c.Clone()
-	unheld.Faults = slices.DeleteFunc(unheld.Faults, isHold)
-	others := variations.Of(unheld, nil, 0)
+	others, canPass := withoutHolds(c), dependsOnSchedule(f, c)
 	for number := range uint64(mostSchedules + 1) {
 		o := run(pool.Task{Case: c, Options: worker.Options{Brief: true, ListSleeps: true}})
 		sleeps = faults.MergeSleeps(sleeps, o.Sleeps...)
-		if o.Passed() {
+		if o.Passed() || !canPass {
 			break
 		}
 		c = others.Schedule(number)
@@ -67,29 +65,34 @@ func listSleeps(run func(pool.Task) *pool.Outcome, c plan.Case) (sleeps []faults
 	return sleeps
 }
 
-// findNewSleeps looks for sleeps that may hide a race, if no run has shown it.
-func (t *Trial) findNewSleeps() {
-	if t.edited || t.Shown().Failure != nil {
+// withoutHolds varies a case that runs to its end, and has none of its holds.
+func withoutHolds(c plan.Case) *variations.Varier {
+	c = c.Clone()
+	c.Until, c.Faults = 0, slices.DeleteFunc(c.Faults, isHold)
+	return variations.Of(c, nil, 0)
+}
+
+// checkSleeps looks for sleeps that may hide a race, if no run has shown it. Its long holds may take so much work.
+func (t *Trial) checkSleeps(work time.Duration) {
+	if t.edited || t.Shown().Failure != nil || t.file.Sleeps == nil && !t.lacksSleeps() {
 		return
 	}
-	if t.file.Sleeps != nil || t.lacksSleeps() {
-		t.sleeps = unbridged(newSleeps(t.file.Sleeps, listSleeps(t.run, t.Base.Case)))
+	all := listSleeps(t.run, t.file.File, t.Base.Case)
+	added := unbridged(newSleeps(t.file.Sleeps, all))
+	switch isRace := dependsOnSchedule(t.file.File, t.Base.Case); {
+	case isRace && added != nil:
+		t.sleeps = added
+	case isRace, added != nil && t.file.Sleeps != nil: // for another bug, a new wait may well be the right fix
+		t.findHiddenRace(all, t.work+work)
 	}
+	t.assumed = unbridged(all)
 }
 
 // lacksSleeps reports whether a race would count as gone, although its file does not say which sleeps are old, as the
 // files of earlier releases don't. Any sleep may be new then, unless the goroutines still run in the order that failed.
 func (t *Trial) lacksSleeps() bool {
 	f := t.file
-	return f.Found.Schedule != 0 && isRace(f.File, t.Base.Case) && !f.sameSchedule(t.Base) && t.gone()
-}
-
-// findAssumedSleeps looks for the sleeps on which a confirmed fix must not rely. An edit may have moved an old sleep,
-// or may repeat it more often.
-func (t *Trial) findAssumedSleeps() {
-	if t.file.Sleeps != nil || mayBeRace(t.Base.Case) {
-		t.assumed = unbridged(listSleeps(t.run, t.Base.Case))
-	}
+	return f.Found.Schedule != 0 && mayBeRace(t.Base.Case) && !f.sameSchedule(t.Base) && t.gone()
 }
 
 // unbridged returns the sleeps, the longest first, if together they can keep goroutines apart. Otherwise it returns nil.
@@ -151,7 +154,8 @@ func (t *Trial) doubtOfSleeps() string {
 		"Try your fix without that wait."
 }
 
-// assumption qualifies the verdict that a fix holds. It returns "" if no sleep could hide a race.
+// assumption qualifies the verdict that a fix holds, since long holds don't find every race.
+// It returns "" if no sleep could hide a race.
 func (t *Trial) assumption() string {
 	if t.assumed == nil {
 		return ""

@@ -66,8 +66,9 @@ type Trial struct {
 	failing   []*pool.Outcome    // the first run with each symptom
 	objection string             // why the test fails without a failing world, as when two runs differ
 	longer    []faults.LongTimer // see findLongerTimers
-	sleeps    []faults.Sleep     // see findNewSleeps
-	assumed   []faults.Sleep     // see findAssumedSleeps
+	sleeps    []faults.Sleep     // that are new; see checkSleeps
+	assumed   []faults.Sleep     // see assumption
+	hidden    *hiddenRace        // see findHiddenRace
 	idle      *pool.Outcome      // of the plan without faults and operations, once that was needed
 }
 
@@ -191,7 +192,7 @@ func (t *Trial) Search() *Trial {
 		t.sweepUntilGone(t.work + mostWork)
 	}
 	t.findLongerTimers()
-	t.findNewSleeps()
+	t.checkSleeps(wideWork)
 	t.late = t.worlds.Late()
 	return t
 }

@@ -89,7 +89,7 @@ func (t *Trial) runsStack() bool {
 // blind reports whether the file's world could not have shown the failure.
 func (t *Trial) blind() bool {
 	return t.file.otherBuild() != "" || len(t.Base.Redrawn) > 0 || t.Base.Skipped != "" ||
-		t.longer != nil || t.sleeps != nil || t.Base.Halted && t.chance() > doubt
+		t.longer != nil || t.sleeps != nil || t.hidden != nil || t.Base.Halted && t.chance() > doubt
 }
 
 // sameSchedule reports whether a run is the recorded one, step by step. Without scheduling noise
@@ -154,6 +154,8 @@ func (t *Trial) Passing() string {
 		why += others + ". " + t.doubtOfTimers()
 	case t.sleeps != nil:
 		why += others + ". " + t.doubtOfSleeps()
+	case t.hidden != nil:
+		why += others + ". " + t.hidden.doubt()
 	case t.Base.Halted && t.blind():
 		why = "its world ends at another failure, which the test accepts" + others
 	case len(t.Base.Redrawn) > 0:
@@ -166,6 +168,8 @@ func (t *Trial) Passing() string {
 	text := f.Name + " no longer fails: " + why
 	if !t.gone() {
 		text = f.Name + " does not fail now, but the bug may still be there: " + why
+	} else {
+		text += t.assumption()
 	}
 	if t.needsRuns() {
 		text += "\nTo find out, run this in the test's directory:\n    terrella verify " + shell.File(f.Name)
