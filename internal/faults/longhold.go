@@ -11,13 +11,15 @@ import (
 // A LongHold delays one goroutine until others have finished their sleeps, to find out whether those sleeps hide a race.
 // No test has promised to survive that, so it is not a fault, and no plan can have it.
 //
-// It takes at most half of any other timeout, and of the time that the test gives the program.
+// By default it takes at most half of each timeout, and of the time that the test gives the program.
 type LongHold struct {
 	// Nth chooses the moment. It counts the first few visits of all scheduling points, from 1.
 	Nth    int
 	Length time.Duration
 	// Outlasts are the waits that don't limit the hold, although they may use a timer.
 	Outlasts []Sleep
+	// OutlastsTest says that the calls of TestWaits don't limit it either.
+	OutlastsTest bool
 }
 
 type longHolder struct {
@@ -37,7 +39,7 @@ func (in *Injector) HeldAt() string { return in.long.place }
 
 // TestWaits is called when the test gives the program some time through the simulator, whose timers no hook sees.
 func (in *Injector) TestWaits(d time.Duration) {
-	if in.long != nil {
+	if in.long != nil && !in.long.OutlastsTest {
 		new(kernel.Deadline).Set(d)
 	}
 }
@@ -66,9 +68,9 @@ func (in *Injector) atLongHoldPoint(v kernel.Visit) time.Duration {
 // atWait is kernel.Hooks.Wait.
 func (h *longHolder) atWait(v kernel.Visit, t *kernel.Timeout) {
 	switch s, _ := sleepHere(v, t.Length); {
+	case slices.ContainsFunc(h.Outlasts, s.SamePlace):
+		t.LimitsHolds = false
 	case s.OfTest:
 		t.LimitsHolds = true
-	case slices.ContainsFunc(h.Outlasts, s.samePlace):
-		t.LimitsHolds = false
 	}
 }

@@ -32,7 +32,7 @@ type Sleep struct {
 // MergeSleeps adds the sleeps of another world to a list that has one entry for each place and its callers.
 func MergeSleeps(list []Sleep, more ...Sleep) []Sleep {
 	for _, s := range more {
-		i := slices.IndexFunc(list, s.samePlace)
+		i := slices.IndexFunc(list, s.SamePlace)
 		if i < 0 {
 			list = append(list, s)
 			continue
@@ -44,7 +44,8 @@ func MergeSleeps(list []Sleep, more ...Sleep) []Sleep {
 	return list
 }
 
-func (s Sleep) samePlace(other Sleep) bool {
+// SamePlace reports whether two sleeps have the same line and the same callers.
+func (s Sleep) SamePlace(other Sleep) bool {
 	return s.Place == other.Place && slices.Equal(s.Callers, other.Callers)
 }
 
@@ -78,7 +79,7 @@ func sleepHere(v kernel.Visit, length time.Duration) (Sleep, bool) {
 // addTo adds a timer that has fired to the sleeps of its world. Timers are added in the order in which they were set.
 func (t placedTimer) addTo(list []Sleep) []Sleep {
 	list = MergeSleeps(list, t.sleep)
-	known := &list[slices.IndexFunc(list, t.sleep.samePlace)]
+	known := &list[slices.IndexFunc(list, t.sleep.SamePlace)]
 	if from, to := t.Span(); to > known.counted {
 		known.Total += time.Duration(to - max(from, known.counted))
 		known.counted = to

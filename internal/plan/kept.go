@@ -146,4 +146,7 @@ func (f *File) InAllSchedules() bool {
 type Sleep struct {
 	Func    string   `json:"func"`
 	Longest Duration `json:"longest"`
+	// Passing is the longest wait in a run that has passed. A failure may cause longer ones, such as those of a backoff.
+	// It is 0 for a wait of the test itself, which an edit may replace with a better way to wait.
+	Passing Duration `json:"passing,omitempty"`
 }

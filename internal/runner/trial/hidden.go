@@ -14,34 +14,47 @@ import (
 // A hiddenRace is a long hold that brings the saved failure back. It is a reason for doubt, and does not fail the test,
 // which may rely on timing on purpose.
 type hiddenRace struct {
-	faults.LongHold
-	place string
+	length time.Duration
+	place  string
 }
 
 // findHiddenRace holds a goroutine at one scheduling point after the other, for long enough to outlast the program's
 // sleeps. That brings the two sides of a race together again, whether an edit has moved, repeated or shortened a sleep.
-func (t *Trial) findHiddenRace(sleeps []faults.Sleep, work time.Duration) {
+func (t *Trial) findHiddenRace(holds []faults.LongHold, work time.Duration) {
 	if !t.gone() {
 		return
 	}
-	sleeps = unbridged(slices.DeleteFunc(slices.Clone(sleeps), func(s faults.Sleep) bool { return s.OfTest }))
-	c, lengths := withoutHolds(t.Base.Case).Schedule(0), holdLengths(sleeps)
-	for nth := 1; lengths != nil; nth++ {
-		for _, length := range lengths {
+	c := withoutHolds(t.Base.Case).Schedule(0)
+	for nth := 1; holds != nil; nth++ {
+		for _, hold := range holds {
 			if t.work >= work || t.worlds.Late() {
 				return
 			}
-			hold := faults.LongHold{Nth: nth, Length: length, Outlasts: sleeps}
+			hold.Nth = nth
 			o := t.run(pool.Task{Case: c, Options: worker.Options{Brief: true, LongHold: &hold}})
 			if o.HeldAt == "" {
 				return
 			}
 			if t.file.is(o.Failure) {
-				t.hidden = &hiddenRace{hold, o.HeldAt}
+				t.hidden = &hiddenRace{hold.Length, o.HeldAt}
 				return
 			}
 		}
 	}
+}
+
+// longHolds returns those that are tried at each moment. A test may sleep to give the program time, so its own waits
+// are outlasted only to give back what an edit has cut from a sleep.
+func longHolds(sleeps []faults.Sleep, cut time.Duration) (holds []faults.LongHold) {
+	ofProgram := unbridged(slices.DeleteFunc(slices.Clone(sleeps), func(s faults.Sleep) bool { return s.OfTest }))
+	for _, length := range holdLengths(ofProgram) {
+		holds = append(holds, faults.LongHold{Length: length, Outlasts: ofProgram})
+	}
+	if cut > bridged {
+		length := (cut + kernel.LongestHold).Round(time.Millisecond)
+		holds = append(holds, faults.LongHold{Length: length, Outlasts: sleeps, OutlastsTest: true})
+	}
+	return holds
 }
 
 // holdLengths returns growing lengths, of which the last outlasts all sleeps in a row. The shorter ones are needed
@@ -63,6 +76,6 @@ func holdLengths(sleeps []faults.Sleep) (lengths []time.Duration) {
 
 func (r *hiddenRace) doubt() string {
 	return fmt.Sprintf("That says little, because the failure comes back if a goroutine is up to %v late in %s.\n"+
-		"The scheduler does not delay a goroutine for so long, but a busy machine may.\n"+
-		"So your fix or your test relies on timing. The program waits %s.", r.Length, r.place, describeSleeps(r.Outlasts))
+		"The scheduler does not delay a goroutine for so long, but a busy machine may. "+
+		"So your fix or your test relies on timing.", r.length, r.place)
 }

@@ -28,8 +28,13 @@ func Sleeps(run func(pool.Task) *pool.Outcome, f *plan.File, failing plan.Case) 
 		return nil
 	}
 	listed := []plan.Sleep{}
-	for _, s := range listSleeps(run, f, failing) {
-		listed = append(listed, plan.Sleep{Func: s.Func, Longest: plan.Duration(s.Longest)})
+	all, passing := listSleeps(run, f, failing)
+	for _, s := range all {
+		entry := plan.Sleep{Func: s.Func, Longest: plan.Duration(s.Longest)}
+		if i := slices.IndexFunc(passing, s.SamePlace); i >= 0 && !s.OfTest {
+			entry.Passing = plan.Duration(passing[i].Longest)
+		}
+		listed = append(listed, entry)
 	}
 	return listed
 }
@@ -50,19 +55,22 @@ func isHold(f faults.Fault) bool { return f.Kind == faults.Hold }
 
 // listSleeps runs a case, and then other schedules until one passes, since a failure may end its world before some
 // sleeps are reached.
-func listSleeps(run func(pool.Task) *pool.Outcome, f *plan.File, c plan.Case) (sleeps []faults.Sleep) {
+func listSleeps(run func(pool.Task) *pool.Outcome, f *plan.File, c plan.Case) (all, passing []faults.Sleep) {
 	const mostSchedules = 8
 	c.Until = 0
 	others, canPass := withoutHolds(c), dependsOnSchedule(f, c)
 	for number := range uint64(mostSchedules + 1) {
 		o := run(pool.Task{Case: c, Options: worker.Options{Brief: true, ListSleeps: true}})
-		sleeps = faults.MergeSleeps(sleeps, o.Sleeps...)
-		if o.Passed() || !canPass {
+		all = faults.MergeSleeps(all, o.Sleeps...)
+		if o.Passed() {
+			return all, o.Sleeps
+		}
+		if !canPass {
 			break
 		}
 		c = others.Schedule(number)
 	}
-	return sleeps
+	return all, nil
 }
 
 // withoutHolds varies a case that runs to its end, and has none of its holds.
@@ -77,13 +85,13 @@ func (t *Trial) checkSleeps(work time.Duration) {
 	if t.edited || t.Shown().Failure != nil || t.file.Sleeps == nil && !t.lacksSleeps() {
 		return
 	}
-	all := listSleeps(t.run, t.file.File, t.Base.Case)
-	added := unbridged(newSleeps(t.file.Sleeps, all))
+	all, _ := listSleeps(t.run, t.file.File, t.Base.Case)
+	added, cut := compareSleeps(t.file.Sleeps, all)
 	switch isRace := dependsOnSchedule(t.file.File, t.Base.Case); {
 	case isRace && added != nil:
 		t.sleeps = added
 	case isRace, added != nil && t.file.Sleeps != nil: // for another bug, a new wait may well be the right fix
-		t.findHiddenRace(all, t.work+work)
+		t.findHiddenRace(longHolds(all, cut), t.work+work)
 	}
 	t.assumed = unbridged(all)
 }
@@ -107,9 +115,9 @@ func unbridged(sleeps []faults.Sleep) []faults.Sleep {
 	return nil
 }
 
-// newSleeps returns the sleeps that were added, or have become much longer. An old sleep has kept its function or its
-// length.
-func newSleeps(before []plan.Sleep, now []faults.Sleep) []faults.Sleep {
+// compareSleeps returns the sleeps that were added or have become much longer, if they can keep goroutines apart. It also
+// returns the most that was cut from one sleep. An old sleep has kept its function or its length.
+func compareSleeps(before []plan.Sleep, now []faults.Sleep) (added []faults.Sleep, cut time.Duration) {
 	before = slices.Clone(before)
 	// Each sleep takes the shortest old one that fits, and the longer sleeps choose first.
 	slices.SortStableFunc(before, func(a, b plan.Sleep) int { return cmp.Compare(a.Longest, b.Longest) })
@@ -118,6 +126,7 @@ func newSleeps(before []plan.Sleep, now []faults.Sleep) []faults.Sleep {
 		var left []faults.Sleep
 		for _, s := range now {
 			if i := slices.IndexFunc(before, func(old plan.Sleep) bool { return matches(old, s) }); i >= 0 {
+				cut = max(cut, time.Duration(before[i].Passing)-s.Longest)
 				before = slices.Delete(before, i, i+1)
 			} else {
 				left = append(left, s)
@@ -125,7 +134,10 @@ func newSleeps(before []plan.Sleep, now []faults.Sleep) []faults.Sleep {
 		}
 		now = left
 	}
-	return now
+	for _, removed := range before {
+		cut = max(cut, time.Duration(removed.Passing))
+	}
+	return unbridged(now), cut
 }
 
 func isUnchanged(old plan.Sleep, s faults.Sleep) bool {
@@ -151,7 +163,7 @@ func (t *Trial) doubtOfSleeps() string {
 	}
 	return "That says little, because the failure was a race, and the program now waits " + describeSleeps(t.sleeps) +
 		".\nThe scheduler does not delay a goroutine for so long, but a busy machine may. " +
-		"Try your fix without that wait."
+		"Try your fix with the waits as they were."
 }
 
 // assumption qualifies the verdict that a fix holds, since long holds don't find every race.
@@ -172,7 +184,11 @@ func describeSleeps(sleeps []faults.Sleep) string {
 			continue
 		}
 		places = append(places, s.Place)
-		phrases = append(phrases, fmt.Sprintf("for %v at %s", max(s.Total.Round(time.Millisecond), time.Millisecond), s.Place))
+		length := max(s.Total.Round(time.Millisecond), time.Millisecond).String()
+		if s.Total > s.Longest+time.Millisecond {
+			length = "a total of " + length
+		}
+		phrases = append(phrases, fmt.Sprintf("for %s at %s", length, s.Place))
 	}
 	if len(phrases) > mostNamed {
 		phrases = append(phrases[:mostNamed], "at "+source.Count(len(places)-mostNamed, "other line"))

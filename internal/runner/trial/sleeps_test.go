@@ -34,11 +34,32 @@ func TestNewSleeps(t *testing.T) {
 		{"several short ones", []faults.Sleep{sleep("a", 1000, 1000), sleep("b", 30, 30), sleep("c", 40, 40)}, "cb"},
 	} {
 		got := ""
-		for _, s := range unbridged(newSleeps([]plan.Sleep{{Func: "a", Longest: plan.Duration(time.Second)}}, test.now)) {
+		added, _ := compareSleeps([]plan.Sleep{{Func: "a", Longest: plan.Duration(time.Second)}}, test.now)
+		for _, s := range added {
 			got += s.Place
 		}
 		if got != test.want {
 			t.Errorf("%s: the new sleeps are %q, want %q", test.name, got, test.want)
+		}
+	}
+}
+
+func TestCutSleeps(t *testing.T) {
+	before := []plan.Sleep{
+		{Func: "save", Longest: plan.Duration(3 * time.Second), Passing: plan.Duration(3 * time.Second)},
+		{Func: "retry", Longest: plan.Duration(time.Minute)}, // only the failure has led to it
+	}
+	for _, test := range []struct {
+		name string
+		now  []faults.Sleep
+		want time.Duration
+	}{
+		{"renamed", []faults.Sleep{{Func: "store", Longest: 3 * time.Second}}, 0},
+		{"shortened", []faults.Sleep{{Func: "save", Longest: time.Second}}, 2 * time.Second},
+		{"removed", nil, 3 * time.Second},
+	} {
+		if _, cut := compareSleeps(before, test.now); cut != test.want {
+			t.Errorf("%s: %v was cut, want %v", test.name, cut, test.want)
 		}
 	}
 }
