@@ -152,8 +152,12 @@ func (m *minimizer) task(c plan.Case) pool.Task {
 	return t
 }
 
-// slipped reports whether a run has had a fault within the window of a known bug.
+// slipped reports whether a run has had a fault within the window of a known bug, or has the symptom of an accepted
+// file although the first run has not.
 func (m *minimizer) slipped(o *pool.Outcome) bool {
+	if accept.Resembles(o) && !accept.Resembles(m.request.First) {
+		return true
+	}
 	for _, hit := range o.Hits {
 		for _, c := range m.avoid {
 			if hit.Fault.Class() == c.Class && samebug.InWindow(c, hit) {
