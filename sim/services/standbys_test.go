@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/services"
 )
@@ -208,6 +209,32 @@ func TestFailoverWaitsForACancelledCommit(t *testing.T) {
 		time.Sleep(5 * time.Second)
 		wantName(w, "db", db.Nodes()[1])
 		holds(w, answers(db, "select max(id) from log", "77"))
+	})
+}
+
+// A server that crashes at the end of its promotion leaves the files of a timeline that it never uses, and its standbys
+// copy them. One that has to start again during its own promotion must not follow that timeline.
+func TestPromotionIgnoresAnAbandonedTimeline(t *testing.T) {
+	needPostgres(t)
+	const data = "var/lib/postgresql/data/"
+	sim.Config{Runs: runs(1, 5)}.Test(t, func(w *sim.World) {
+		db := services.Postgres(w, "db", schema, services.Standbys(1))
+		standby := db.Nodes()[1]
+		w.Inject(sim.Plan{
+			"failover db at 2s for 1ms", "kill db-2 at start of 1st open of db-2 named " + data + "promote for 100ms",
+		})
+		w.Run(time.Second)
+		history := []byte("1\t0/100000\tno recovery target specified\n")
+		if err := disk.WriteFile(standby.Disk(), data+"pg_wal/00000002.history", history, 0o644); err != nil {
+			w.Fatal(err)
+		}
+		before := standby.Incarnation()
+		w.Run(5 * time.Second)
+		if standby.Incarnation() == before {
+			w.Fatal("the standby was not killed during its promotion")
+		}
+		wantName(w, "db", standby)
+		run(w, db, "insert into log values (1)")
 	})
 }
 

@@ -57,10 +57,12 @@ func (r replication) Arguments(s, primary *server.Instance, members []string, o 
 		}
 		settings = append(settings, "synchronous_standby_names=ANY 1 ("+strings.Join(names, ", ")+")")
 	}
+	// A standby's disk is a copy of the primary's, so it is on the right timeline already. The next primary needs these
+	// settings too, since it starts as a standby again if it crashes during its promotion.
+	settings = append(settings, "recovery_target_timeline=current", "hot_standby=on")
 	var err error
 	if primary != nil {
-		// Its disk is a copy of the primary's, so it is on the right timeline already.
-		settings = append(settings, "recovery_target_timeline=current", "hot_standby=on", r.connection(s, primary)+
+		settings = append(settings, r.connection(s, primary)+
 			" keepalives_idle=5 keepalives_interval=2 keepalives_count=3 tcp_user_timeout=10000")
 		err = errors.Join(r.removeSlots(), createDurably(r.data+"/standby.signal"))
 	}
