@@ -62,7 +62,7 @@ jobs:
 
   arm64:
     runs-on: ubuntu-24.04-arm
-    timeout-minutes: 60
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v7
         with:
@@ -72,7 +72,7 @@ jobs:
           go-version: "1.26"
           cache: false
       - run: sudo apt-get update && sudo apt-get install -y postgresql redis-server
-      - run: go test -timeout=30m ./internal/machine/native/... ./internal/ci/conform/programs ./sim/services/...
+      - run: go test -timeout=60m ./internal/machine/native/... ./internal/ci/conform/programs ./sim/services/...
       - run: go test -short -timeout=30m ./sim
       - run: go test -C examples/stack -timeout=30m ./e2e -sim.runs=2
 

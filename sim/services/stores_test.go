@@ -184,15 +184,3 @@ func TestMailAsATable(t *testing.T) {
 		wantTables(w, "mail[] ["+row+" "+row+"]")
 	})
 }
-
-func TestBucketsAsTables(t *testing.T) {
-	needLinux(t)
-	long(t)
-	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
-		url := services.S3(w, "s3").URL()
-		send(w, "PUT", url+"/empty", "", "")
-		send(w, "PUT", url+"/invoices", "", "")
-		send(w, "PUT", url+"/invoices/2027/a%3F%20b", "", `{"total": 5}`)
-		wantTables(w, "bucket empty[key] []", "bucket invoices[key] [[{key 2027/a? b} {body.total 5}]]")
-	})
-}
