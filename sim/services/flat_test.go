@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/services"
@@ -60,6 +61,11 @@ func TestUseStaysFlat(t *testing.T) {
 					first = now
 				}
 				const slack = 2 << 20
+				// On a busy machine, the last world may stay in memory for a moment. What has leaked stays for good.
+				for tries := 10; tries > 0 && now.heap > first.heap+slack; tries-- {
+					time.Sleep(100 * time.Millisecond)
+					now = measure()
+				}
 				if now.descriptors != first.descriptors || now.mappings != first.mappings || now.heap > first.heap+slack {
 					t.Fatalf("after the first tenth of the worlds it was %+v", first)
 				}
