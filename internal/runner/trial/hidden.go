@@ -19,15 +19,16 @@ type hiddenRace struct {
 }
 
 // findHiddenRace holds a goroutine at one scheduling point after the other, for long enough to outlast the program's
-// sleeps. That brings the two sides of a race together again, whether an edit has moved, repeated or shortened a sleep.
-func (t *Trial) findHiddenRace(holds []faults.LongHold, work time.Duration) {
-	if !t.gone() {
+// sleeps. That can bring the two sides of a race together again after an edit has moved, repeated or shortened a sleep.
+func (t *Trial) findHiddenRace(holds []faults.LongHold, budget time.Duration) {
+	if holds == nil || !t.gone() {
 		return
 	}
 	c := withoutHolds(t.Base.Case).Schedule(0)
-	for nth := 1; holds != nil; nth++ {
+	limit := t.work + budget
+	for nth := 1; ; nth++ {
 		for _, hold := range holds {
-			if t.work >= work || t.worlds.Late() {
+			if t.work >= limit || t.worlds.Late() {
 				return
 			}
 			hold.Nth = nth

@@ -46,7 +46,7 @@ func mayBeRace(failing plan.Case) bool {
 	return !needsFault || preemptions != nil && len(preemptions.Turns) > 0
 }
 
-// dependsOnSchedule reports whether a failure does. One that needs a hold does, even if the hold always works.
+// dependsOnSchedule is also true of a failure that needs a hold, even if the hold always works.
 func dependsOnSchedule(f *plan.File, failing plan.Case) bool {
 	return !f.InAllSchedules() || slices.ContainsFunc(failing.Faults, isHold)
 }
@@ -80,8 +80,8 @@ func withoutHolds(c plan.Case) *variations.Varier {
 	return variations.Of(c, nil, 0)
 }
 
-// checkSleeps looks for sleeps that may hide a race, if no run has shown it. Its long holds may take so much work.
-func (t *Trial) checkSleeps(work time.Duration) {
+// checkSleeps looks for sleeps that may hide a race, if no run has shown it. The budget is for its long holds.
+func (t *Trial) checkSleeps(budget time.Duration) {
 	if t.edited || t.Shown().Failure != nil || t.file.Sleeps == nil && !t.lacksSleeps() {
 		return
 	}
@@ -91,7 +91,7 @@ func (t *Trial) checkSleeps(work time.Duration) {
 	case isRace && added != nil:
 		t.sleeps = added
 	case isRace, added != nil && t.file.Sleeps != nil: // for another bug, a new wait may well be the right fix
-		t.findHiddenRace(longHolds(all, cut), t.work+work)
+		t.findHiddenRace(longHolds(all, cut), budget)
 	}
 	t.assumed = unbridged(all)
 }
