@@ -368,7 +368,7 @@ func (o *outcome) report() *pool.Outcome {
 		out.Sleeps = w.injector.Sleeps()
 	}
 	if o.asked.LongHold != nil {
-		out.HeldAt = w.injector.HeldAt()
+		out.Held = w.injector.Held()
 	}
 	if o.asked.Hits != "" {
 		out.Hits = w.injector.Hits(o.asked.Hits)

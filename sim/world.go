@@ -268,7 +268,8 @@ func (w *World) renewClients() {
 func (w *World) Eventually(within time.Duration, name string, f func() error) {
 	began := w.Now()
 	patience := w.input.Haste.Patience(name, within)
-	w.injector.TestWaits(patience)
+	endTimeout := w.injector.TestTimeout(patience)
+	defer endTimeout()
 	waited := w.stopwatch()
 	limit := cmp.Or(2*max(within, 0), time.Second)
 	pause := max(within/100, 1)

@@ -53,7 +53,7 @@ func (in *Injector) setHooks() {
 		hooks.Wait = in.atWait
 	}
 	if in.long != nil {
-		hooks.Point, hooks.Wait = in.atLongHoldPoint, in.long.atWait
+		hooks.Point, hooks.Wait = in.atLongHoldPoint, in.atLongHoldWait
 	}
 	in.Observer.SetHooks(hooks)
 }

@@ -79,6 +79,8 @@ type Visit struct {
 	Group     Group
 	// Operation tells apart the scheduling points of one call, such as those before and after a close.
 	Operation uint32
+	// DuringHold says at a scheduling point that another goroutine is being held.
+	DuringHold bool
 }
 
 // A Timeout is the deadline of a socket, or a timer that fires once and is not a sleep.
@@ -166,7 +168,7 @@ func (o *Observer) atPoint(v visit) delay {
 		o.account(v)
 	}
 	if o.hooks.Point != nil && simProgramCall() != 0 {
-		longest := o.hooks.Point(Visit{v.goroutine, Group(v.group), v.how})
+		longest := o.hooks.Point(Visit{v.goroutine, Group(v.group), v.how, v.holding})
 		if longest > 0 {
 			o.random = nil // a random hold would end this one
 			return o.hold(v, longest, math.MaxInt32)

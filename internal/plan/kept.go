@@ -149,4 +149,6 @@ type Sleep struct {
 	// Passing is the longest wait in a run that has passed. A failure may cause longer ones, such as those of a backoff.
 	// It is 0 for a wait of the test itself, which an edit may replace with a better way to wait.
 	Passing Duration `json:"passing,omitempty"`
+	// Total is for how long any goroutine has waited there in that run. It is 0 if Passing is.
+	Total Duration `json:"total,omitempty"`
 }

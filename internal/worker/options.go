@@ -24,7 +24,7 @@ type Options struct {
 	ListTurns int `json:"turns,omitempty"`
 	// ListSleeps asks for Outcome.Sleeps.
 	ListSleeps bool `json:"sleeps,omitempty"`
-	// LongHold, if it is not nil, delays a goroutine, and asks for Outcome.HeldAt.
+	// LongHold, if it is not nil, delays a goroutine, and asks for Outcome.Held.
 	LongHold *faults.LongHold `json:"longHold,omitempty"`
 	// EnforceLimits fails a world with faults that the storms of the test could not have drawn.
 	EnforceLimits bool `json:"within,omitempty"`

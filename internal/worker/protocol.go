@@ -229,8 +229,8 @@ type Outcome struct {
 	Operations []plan.Op     `json:"operations,omitempty"`
 	// Sleeps answer Options.ListSleeps.
 	Sleeps []faults.Sleep `json:"sleeps,omitempty"`
-	// HeldAt answers Options.LongHold.
-	HeldAt string `json:"heldAt,omitempty"`
+	// Held answers Options.LongHold.
+	Held *faults.Held `json:"held,omitempty"`
 	// Turns answer Options.ListTurns.
 	Turns []plan.Turn `json:"turns,omitempty"`
 	// Window and Hits answer the options that have these names.

@@ -32,7 +32,7 @@ func Sleeps(run func(pool.Task) *pool.Outcome, f *plan.File, failing plan.Case) 
 	for _, s := range all {
 		entry := plan.Sleep{Func: s.Func, Longest: plan.Duration(s.Longest)}
 		if i := slices.IndexFunc(passing, s.SamePlace); i >= 0 && !s.OfTest {
-			entry.Passing = plan.Duration(passing[i].Longest)
+			entry.Passing, entry.Total = plan.Duration(passing[i].Longest), plan.Duration(passing[i].Total)
 		}
 		listed = append(listed, entry)
 	}
@@ -91,7 +91,7 @@ func (t *Trial) checkSleeps(budget time.Duration) {
 	case isRace && added != nil:
 		t.sleeps = added
 	case isRace, added != nil && t.file.Sleeps != nil: // for another bug, a new wait may well be the right fix
-		t.findHiddenRace(longHolds(all, cut), budget)
+		t.findHiddenRace(longHolds(t.file.Sleeps, all, cut), budget)
 	}
 	t.assumed = unbridged(all)
 }
