@@ -119,14 +119,15 @@ func (in *Injector) atLongHoldWait(v kernel.Visit, t *kernel.Timeout) {
 func (in *Injector) atLongHoldPoint(v kernel.Visit) time.Duration {
 	// To give way is to be held in turn. That has to ask for more than an ordinary hold, whose allowance is spent by then.
 	const givingWay = kernel.LongestHold + 1
-	stack, _ := site.Here("")
-	if stack.Funcs == nil || stack.Standard {
-		return 0
-	}
 	in.sites.mu.Lock()
 	defer in.sites.mu.Unlock()
-	h, id := in.long, lockSiteID{stack, v.Operation}
-	if h.visits[id] == firstVisits {
+	h := in.long
+	if h.held != nil && !v.DuringHold {
+		return 0
+	}
+	stack, _ := site.Here("")
+	id := lockSiteID{stack, v.Operation}
+	if stack.Funcs == nil || stack.Standard || h.visits[id] == firstVisits {
 		return 0
 	}
 	h.visits[id]++
@@ -138,7 +139,7 @@ func (in *Injector) atLongHoldPoint(v kernel.Visit) time.Duration {
 	case h.EndsAt:
 		return givingWay
 	}
-	if h.held != nil && v.DuringHold {
+	if h.held != nil {
 		h.held.Moments++
 	}
 	return 0

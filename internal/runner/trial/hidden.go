@@ -23,7 +23,9 @@ type hiddenRace struct {
 type holdSearch struct {
 	trial    *Trial
 	schedule plan.Case
-	limit    time.Duration // of the trial's work
+	budget   time.Duration
+	work     time.Duration
+	runs     int
 	harmless []triedHold
 }
 
@@ -39,7 +41,7 @@ func (t *Trial) findHiddenRace(holds []faults.LongHold, budget time.Duration) {
 	if holds == nil || !t.gone() {
 		return
 	}
-	s := holdSearch{trial: t, schedule: withoutHolds(t.Base.Case).Schedule(0), limit: t.work + budget}
+	s := holdSearch{trial: t, schedule: withoutHolds(t.Base.Case).Schedule(0), budget: budget}
 	s.holdEverywhere(holds)
 	s.outlastTest()
 	s.endEverywhere()
@@ -100,11 +102,16 @@ func (s *holdSearch) endEverywhere() {
 }
 
 func (s *holdSearch) goesOn() bool {
-	return s.trial.hidden == nil && s.trial.work < s.limit && !s.trial.worlds.Late()
+	return s.trial.hidden == nil && s.work < s.budget && !s.trial.worlds.Late()
 }
 
 func (s *holdSearch) try(hold faults.LongHold) triedHold {
+	before := s.trial.work
 	o := s.trial.run(pool.Task{Case: s.schedule, Options: worker.Options{Brief: true, LongHold: &hold}})
+	s.work += s.trial.work - before
+	s.runs++
+	done := min(s.work.Seconds()/s.budget.Seconds(), 1)
+	s.trial.tell(worker.Progress{Stage: "checking whether a sleep hides the failure", Runs: s.runs, Done: done})
 	return triedHold{hold, o.Held, s.trial.file.is(o.Failure)}
 }
 
