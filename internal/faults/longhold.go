@@ -20,8 +20,8 @@ type LongHold struct {
 	EndsAt int
 	// Sleeps tell the timers that only let time pass from those that are timeouts.
 	Sleeps []Sleep
-	// TestWaits is how many waits of the test, from its first on, don't limit the hold.
-	TestWaits int
+	// OutlastedWaits is how many waits of the test, from its first on, don't limit the hold.
+	OutlastedWaits int
 }
 
 // Held says what has become of a long hold.
@@ -32,8 +32,8 @@ type Held struct {
 	Since    time.Duration
 	// Moments is how many others came during the hold.
 	Moments int
-	// TestWait is the number of the test's wait that has limited the hold, if a full hold would outlast it. Otherwise it is 0.
-	TestWait int
+	// LimitingWait is the number of the test's wait that has limited the hold, if a full hold would outlast it. Otherwise it is 0.
+	LimitingWait int
 }
 
 type longHolder struct {
@@ -67,8 +67,8 @@ func (in *Injector) Held() *Held {
 		}
 	}
 	for i, end := range h.waitEnds {
-		if i >= h.TestWaits && start.at < end && end < start.at+h.Length {
-			h.held.TestWait = i + 1
+		if i >= h.OutlastedWaits && start.at < end && end < start.at+h.Length {
+			h.held.LimitingWait = i + 1
 			break
 		}
 	}
@@ -102,7 +102,7 @@ func (in *Injector) countTestWait(d time.Duration) (limitsHold bool) {
 	defer in.sites.mu.Unlock()
 	h := in.long
 	h.waitEnds = append(h.waitEnds, in.now()+d)
-	return len(h.waitEnds) > h.TestWaits
+	return len(h.waitEnds) > h.OutlastedWaits
 }
 
 // atLongHoldWait is kernel.Hooks.Wait.

@@ -65,8 +65,8 @@ func (s *holdSearch) holdEverywhere(holds []faults.LongHold) {
 func (s *holdSearch) outlastTest() {
 	for i := 0; i < len(s.harmless) && s.goesOn(); i++ { // the list grows
 		hold := s.harmless[i].LongHold
-		hold.TestWaits = s.harmless[i].held.TestWait
-		if hold.TestWaits == 0 {
+		hold.OutlastedWaits = s.harmless[i].held.LimitingWait
+		if hold.OutlastedWaits == 0 {
 			continue
 		}
 		if tried := s.try(hold); tried.held != nil && !s.isOnlyTooLate(tried) {
@@ -131,7 +131,7 @@ func longHolds(before []plan.Sleep, now []faults.Sleep, cut time.Duration) (hold
 	}
 	if cut > bridged {
 		length := (cut + kernel.LongestHold).Round(time.Millisecond)
-		holds = append(holds, faults.LongHold{Length: length, Sleeps: now, TestWaits: math.MaxInt32})
+		holds = append(holds, faults.LongHold{Length: length, Sleeps: now, OutlastedWaits: math.MaxInt32})
 	}
 	return holds
 }
