@@ -15,7 +15,7 @@ var exeSuffix = map[string]string{"windows": ".exe"}[runtime.GOOS]
 
 // layout is the version of what parts returns, but for the patched files. It goes up when another
 // layout has to live beside toolchains that are in caches.
-const layout = 4
+const layout = 5
 
 // A part is a file, folder or link of a patched toolchain, named from the toolchain's folder.
 type part struct {

@@ -3,8 +3,6 @@ package toolchain
 import (
 	"bufio"
 	"bytes"
-	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
 	"io/fs"
 	"os"
@@ -18,10 +16,10 @@ import (
 
 // manifestFile says what each file, folder and link of a toolchain has to hold. Caches lose power in
 // the middle of a write, are restored in part, and lose permissions on their way through archives:
-// so all of a toolchain is compared with its manifest before each use. That takes 50 ms.
+// so all of a toolchain is compared with its manifest before each use.
 const manifestFile = "manifest"
 
-// manifest returns the contents of manifestFile: a hash of all that follows, the number of patched
+// manifest returns the contents of manifestFile: a checksum of all that follows, the number of patched
 // files, and a line for each part.
 func manifest(parts []part, patched int) ([]byte, error) {
 	var b bytes.Buffer
@@ -36,12 +34,12 @@ func manifest(parts []part, patched int) ([]byte, error) {
 		}
 		fmt.Fprintf(&b, "%s\t%s\n", want, p.name)
 	}
-	return append([]byte(hashOf(b.Bytes())+"\n"), b.Bytes()...), nil
+	return append([]byte(checksumOf(b.Bytes())+"\n"), b.Bytes()...), nil
 }
 
-func hashOf(data []byte) string {
-	sum := sha256.Sum256(data)
-	return hex.EncodeToString(sum[:16])
+func checksumOf(data []byte) string {
+	sum, _ := cache.Checksum(bytes.NewReader(data)) // reading from memory can't fail
+	return sum
 }
 
 // want returns what seen returns for a part that is as it should be.
@@ -53,14 +51,14 @@ func (p *part) want() (string, error) {
 		return "link to " + p.link, nil
 	}
 	data, err := p.contents()
-	return fileText(data, p.exec), err
+	return fileText(checksumOf(data), p.exec), err
 }
 
-func fileText(data []byte, exec bool) string {
+func fileText(sum string, exec bool) string {
 	if exec && runtime.GOOS != "windows" { // where files do not say so
-		return "program " + hashOf(data)
+		return "program " + sum
 	}
-	return "file " + hashOf(data)
+	return "file " + sum
 }
 
 // seen returns what there is under a name: what kind of file, and its contents. It returns "" for
@@ -80,11 +78,11 @@ func seen(name string) string {
 	case !info.Mode().IsRegular():
 		return ""
 	}
-	data, err := os.ReadFile(name)
+	sum, err := cache.FileChecksum(name)
 	if err != nil {
 		return ""
 	}
-	return fileText(data, info.Mode()&0o100 != 0)
+	return fileText(sum, info.Mode()&0o100 != 0)
 }
 
 // whole reports whether the toolchain in the cache is as its manifest says. It sets Patched.
@@ -93,8 +91,8 @@ func (t *Toolchain) whole() bool {
 	if err != nil {
 		return false
 	}
-	hash, data, _ := bytes.Cut(data, []byte("\n"))
-	if string(hash) != hashOf(data) {
+	sum, data, _ := bytes.Cut(data, []byte("\n"))
+	if string(sum) != checksumOf(data) {
 		return false
 	}
 	lines := bufio.NewScanner(bytes.NewReader(data))

@@ -13,7 +13,7 @@ import (
 // changed, the go command links nothing then. It looks only at the beginning of the file to tell, so
 // a program is not reused if it was damaged since Keep kept it.
 func Reuse(kept, built string) {
-	if want, err := os.ReadFile(kept + ".sum"); err != nil || string(want) != Sum(kept) {
+	if sum, err := FileChecksum(kept); err != nil || !keptWith(kept, sum) {
 		_ = os.Remove(kept + ".sum")
 		return
 	}
@@ -23,10 +23,11 @@ func Reuse(kept, built string) {
 // Keep keeps a program that was built, for Reuse. Its folder is made if need be. Processes that run
 // what was there go on with that.
 func Keep(built, kept string) error {
-	dir, sum := filepath.Dir(kept), Sum(built)
-	if was, err := os.ReadFile(kept + ".sum"); err == nil && string(was) == sum {
-		return nil
+	sum, err := FileChecksum(built)
+	if err != nil || keptWith(kept, sum) {
+		return err
 	}
+	dir := filepath.Dir(kept)
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
@@ -43,6 +44,12 @@ func Keep(built, kept string) error {
 	}
 	defer Trim()
 	return os.WriteFile(kept+".sum", []byte(sum), 0o666)
+}
+
+// keptWith reports whether a program had this checksum when it was kept.
+func keptWith(kept, sum string) bool {
+	was, err := os.ReadFile(kept + ".sum")
+	return err == nil && string(was) == sum
 }
 
 // Sum returns a hash of a file, nothing if it can't be read.
