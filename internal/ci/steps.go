@@ -172,7 +172,9 @@ func patchedGo(w io.Writer, dir string, args ...string) error {
 	if err != nil {
 		return err
 	}
-	return runGo(w, dir, append(t.Env(), environment(dir)...), t.Command, args)
+	// No debugger reads the binaries that these tests build for themselves.
+	env := slices.Concat(t.Env(), environment(dir), []string{toolchain.NoDWARF})
+	return runGo(w, dir, env, t.Command, args)
 }
 
 // runGo runs a go command. It first compiles the packages of that command with the settings that make compilers

@@ -99,7 +99,7 @@ func bank(t *testing.T, checkout string) string {
 func connect(t *testing.T, checkout, dir string, told func(string)) *mcp.ClientSession {
 	t.Helper()
 	command := filepath.Join(t.TempDir(), "terrella.exe")
-	build := exec.Command("go", "build", "-o", command, "./cmd/terrella")
+	build := exec.Command("go", "build", "-ldflags=-w", "-o", command, "./cmd/terrella")
 	build.Dir = checkout
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("go build: %v\n%s", err, out)

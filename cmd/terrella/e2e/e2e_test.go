@@ -82,7 +82,7 @@ func prepare(dir string) error {
 
 // install builds a program of the module in dir, and puts it on the path of the scripts.
 func install(dir, pkg string) error {
-	build := exec.Command("go", "build", "-o", filepath.Join(host.bin, filepath.Base(pkg)+exeSuffix()), pkg)
+	build := exec.Command("go", "build", "-ldflags=-w", "-o", filepath.Join(host.bin, filepath.Base(pkg)+exeSuffix()), pkg)
 	build.Dir = dir
 	if out, err := build.CombinedOutput(); err != nil {
 		return fmt.Errorf("go build: %w\n%s", err, out)

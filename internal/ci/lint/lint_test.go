@@ -19,7 +19,7 @@ func TestMain(m *testing.M) {
 		panic(err)
 	}
 	command = filepath.Join(dir, "terrella.exe")
-	build := exec.Command("go", "build", "-o", command, "./cmd/terrella")
+	build := exec.Command("go", "build", "-ldflags=-w", "-o", command, "./cmd/terrella")
 	build.Dir = checkout
 	if out, err := build.CombinedOutput(); err != nil {
 		os.Stderr.Write(out)

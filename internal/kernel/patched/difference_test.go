@@ -1,4 +1,4 @@
-package patched
+package patched_test
 
 import (
 	"fmt"

@@ -72,3 +72,24 @@ type binding struct {
 }
 
 var bound []binding
+
+// Offered returns what the standard library offers, by name.
+//
+// Offered and Declared are for tests. In a test file of this package, they would make the go command compile the whole
+// simulator a second time.
+func Offered() map[string]any {
+	values := make(map[string]any)
+	for _, o := range *offers {
+		values[o.name] = o.value
+	}
+	return values
+}
+
+// Declared yields the name and the stock function of each call of [Func] so far.
+func Declared(yield func(name string, stock any) bool) {
+	for _, b := range bound {
+		if !yield(b.name, b.as) {
+			return
+		}
+	}
+}

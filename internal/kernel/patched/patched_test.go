@@ -20,14 +20,17 @@ func init() { reexec.Init() }
 // this test compares the two.
 func TestTypesAreTheSame(t *testing.T) {
 	patched.Func("net/http.simCloseIdle", func() {}) // package sim asks for it only when a test has left goroutines
-	compared := patched.Compare()
-	for name, difference := range compared {
-		if difference != "" {
-			t.Errorf("%s: %s", name, difference)
+	offered, compared := patched.Offered(), make(map[string]bool)
+	for name, stock := range patched.Declared {
+		compared[name] = true
+		if offered[name] == nil {
+			t.Errorf("%s: there is no such function", name)
+		} else if d := Difference(reflect.TypeOf(stock), reflect.TypeOf(offered[name])); d != "" {
+			t.Errorf("%s: %s", name, d)
 		}
 	}
-	for _, name := range patched.Offered() {
-		if _, ok := compared[name]; !ok {
+	for name, value := range offered {
+		if reflect.TypeOf(value).Kind() == reflect.Func && !compared[name] {
 			t.Errorf("nobody uses %s", name)
 		}
 	}
@@ -82,7 +85,7 @@ func TestDifferencesAreFound(t *testing.T) {
 			return false
 		}, "step.stack: uint32 is uint64"},
 	} {
-		got := patched.Difference(of, reflect.TypeOf(test.other))
+		got := Difference(of, reflect.TypeOf(test.other))
 		if (got == "") != (test.want == "") || !strings.Contains(got, test.want) {
 			t.Errorf("got %q; want %q", got, test.want)
 		}

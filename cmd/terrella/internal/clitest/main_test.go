@@ -52,7 +52,7 @@ func TestMain(m *testing.M) {
 // user's cache folder still want what is built in it.
 func build(dir string) error {
 	terrella = filepath.Join(dir, "terrella.exe")
-	if out, err := exec.Command("go", "build", "-o", terrella, "../..").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-ldflags=-w", "-o", terrella, "../..").CombinedOutput(); err != nil {
 		return fmt.Errorf("go build: %w\n%s", err, out)
 	}
 	out, err := exec.Command("go", "env", "-json", "GOCACHE", "GOMODCACHE", "GOROOT", "GOVERSION").Output()

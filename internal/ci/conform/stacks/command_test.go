@@ -13,7 +13,7 @@ import (
 func (r repository) command() string {
 	binary := filepath.Join(r.TempDir(), "terrella")
 	root, _ := filepath.Abs("../../../..")
-	r.must("go", "build", "-C", root, "-o", binary, "./cmd/terrella")
+	r.must("go", "build", "-C", root, "-ldflags=-w", "-o", binary, "./cmd/terrella")
 	return binary
 }
 
