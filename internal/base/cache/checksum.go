@@ -12,7 +12,7 @@ import (
 // whom only the cache's permissions keep out.
 //
 // Each build checks about 100 MB in this way. On a processor without instructions for SHA-256, that hash would take
-// longer than the linker. The two CRCs have instructions nearly everywhere, and give 64 bits together.
+// over half a second. The two CRCs have instructions nearly everywhere, and give 64 bits together.
 func Checksum(r io.Reader) (string, error) {
 	buffer := buffers.Get().(*[bufferSize]byte)
 	defer buffers.Put(buffer)
