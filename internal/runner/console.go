@@ -86,6 +86,12 @@ func (c *console) Confirmed(o *pool.Outcome) {
 	}
 }
 
+// unconfirmed prints the message of a failure that has occurred only once so far.
+func (c *console) unconfirmed(o *pool.Outcome) {
+	c.print(fmt.Sprintf("sim: %s has failed once at seed %#x, and its -timeout may be too short to confirm that: %s\n",
+		c.t.Name(), o.Case.Seed, report.Title(o.Failure)))
+}
+
 func (c *console) Saved(command string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

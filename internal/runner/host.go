@@ -118,10 +118,13 @@ const lateWorlds = 8
 // started is about when the timeout of the test binary began to run.
 var started = time.Now()
 
-func (h *host) Late() bool {
+func (h *host) Late() bool { return h.Interrupted() || h.lateFor(time.Duration(h.longest.Load())) }
+
+// lateFor reports whether the test's time may be over before a report is made, if each world takes so long.
+func (h *host) lateFor(world time.Duration) bool {
 	at := h.test.Deadline
-	reserve := at.Sub(started)/10 + lateWorlds*time.Duration(h.longest.Load())
-	return h.Interrupted() || !at.IsZero() && time.Until(at) < reserve
+	reserve := at.Sub(started)/10 + lateWorlds*world
+	return !at.IsZero() && time.Until(at) < reserve
 }
 
 // timeoutElsewhere limits a world in a new process, which may wait for something that this one holds, such

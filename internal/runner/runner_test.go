@@ -80,3 +80,38 @@ func TestOneCaseLeavesTheEnvironmentAsItWas(t *testing.T) {
 		t.Errorf("the variable is %q afterwards", got)
 	}
 }
+
+// failing is a program whose worlds all fail.
+type failing struct{ Program }
+
+func (failing) Run(c plan.Case, _ worker.Options) *pool.Outcome {
+	o := &pool.Outcome{Case: c}
+	o.Failure = &worker.Failure{Message: "it is lost"}
+	return o
+}
+
+func TestFirstFailureIsToldAtOnceIfTimeIsShort(t *testing.T) {
+	const told = "sim: T has failed once at seed 0x7, and its -timeout may be too short to confirm that: it is lost\n"
+	for name, c := range map[string]struct {
+		program  Program
+		config   Config
+		deadline time.Time
+		want     string
+	}{
+		"no time is left":    {program: failing{}, deadline: started, want: told},
+		"a year is left":     {program: failing{}, deadline: started.AddDate(1, 0, 0)},
+		"there is no limit":  {program: failing{}},
+		"the world passes":   {program: passing{}, deadline: started},
+		"the bug is planted": {program: failing{}, deadline: started, config: Config{Planted: true}},
+	} {
+		var got string
+		s := &testSearch{Runner: New(t, c.program, c.config, options.Options{}), first: plan.Case{Seed: 7}}
+		s.console.print = func(text string) { got += strings.ReplaceAll(text, t.Name(), "T") }
+		s.host.test.Deadline = c.deadline
+		s.host.begin()
+		s.warmUp()
+		if got != c.want {
+			t.Errorf("if %s, the test prints %q; want %q", name, got, c.want)
+		}
+	}
+}

@@ -76,7 +76,7 @@ func (s *testSearch) seeksPlanted() bool { return s.config.Planted && s.options.
 func (s *testSearch) run() {
 	s.t.Helper()
 	began := time.Now()
-	warm := s.host.warmBy(pool.Task{Case: s.first, Options: worker.Options{WarmUp: s.options.Seed == nil}})
+	warm := s.warmUp()
 	if !s.seeksPlanted() && !s.options.SweepOnly {
 		s.runSaved()
 	}
@@ -110,6 +110,21 @@ func (s *testSearch) run() {
 	s.repeatElsewhere(s.sample)
 	s.reportUnreached()
 	s.doubt(&s.sum)
+}
+
+// warmUp warms the process up with the first world, and returns that run or nil. A failure counts only once a second
+// run has confirmed it, but the user hears of it at once if the test's time may not last that long.
+func (s *testSearch) warmUp() *pool.Outcome {
+	began := time.Now()
+	warm := s.host.warmBy(pool.Task{Case: s.first, Options: worker.Options{WarmUp: s.options.Seed == nil}})
+	if warm == nil || warm.Failure == nil || s.seeksPlanted() || accept.Resembles(warm) {
+		return warm
+	}
+	ownWorld := warm.Serial == nil // a test with scenarios warms up with another world than that of the seed
+	if ownWorld && s.host.lateFor(time.Since(began)) {
+		s.console.unconfirmed(warm)
+	}
+	return warm
 }
 
 // runOwn runs the test's own worlds. It reports whether the last one has a failure that is still to be
