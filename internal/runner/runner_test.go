@@ -102,7 +102,7 @@ func TestFirstFailureIsToldAtOnceIfTimeIsShort(t *testing.T) {
 		"a year is left":     {program: failing{}, deadline: started.AddDate(1, 0, 0)},
 		"there is no limit":  {program: failing{}},
 		"the world passes":   {program: passing{}, deadline: started},
-		"the bug is planted": {program: failing{}, deadline: started, config: Config{Planted: true}},
+		"the bug is planted": {program: failing{}, deadline: started, config: Config{Planted: true, Expect: "is lost"}},
 	} {
 		var got string
 		s := &testSearch{Runner: New(t, c.program, c.config, options.Options{}), first: plan.Case{Seed: 7}}
