@@ -1,6 +1,6 @@
 //go:build linux
 
-package samebug_test
+package sim_test
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package clock_test
+package sim_test
 
 import (
 	"context"
@@ -32,6 +32,13 @@ func anyChange(r *rand.Rand, c *clock.Skewed, ends []func()) []func() {
 	return ends
 }
 
+// readClockAt returns what a clock shows at a true time, counted from when it was made.
+func readClockAt(c *clock.Skewed, at time.Duration) (wall time.Time, mono time.Duration) {
+	//lint:ignore SA1019 Only the timeline knows the clock's past.
+	reading := c.Timeline().At(at)
+	return reading.Wall, reading.Mono
+}
+
 // Package time shows a node's goroutines its clock, to the nanosecond, whatever befalls the clock.
 // Each sleep ends at the first moment at which the clock has counted enough.
 func TestPackageTimeFollowsTheNodesClock(t *testing.T) {
@@ -44,7 +51,7 @@ func TestPackageTimeFollowsTheNodesClock(t *testing.T) {
 			check := func() (at, mono time.Duration) {
 				at = w.Elapsed()
 				now := time.Now()
-				wall, mono, _ := c.ReadAt(at)
+				wall, mono := readClockAt(c, at)
 				if !now.Equal(wall) {
 					w.Fatalf("at %v package time shows %v; want %v", at, now, wall)
 				}
@@ -80,10 +87,10 @@ func TestPackageTimeFollowsTheNodesClock(t *testing.T) {
 				}
 				naps++
 				woke := w.Elapsed()
-				if _, now, _ := c.ReadAt(woke); now < mono+d {
+				if _, now := readClockAt(c, woke); now < mono+d {
 					w.Fatalf("a wait of %v from %v ended at %v, when the clock had counted only %v", d, at, woke, now-mono)
 				}
-				if _, before, ok := c.ReadAt(woke - 1); ok && woke > at && before >= mono+d {
+				if _, before := readClockAt(c, woke-1); woke > at && before >= mono+d {
 					w.Fatalf("a wait of %v from %v ended only at %v", d, at, woke)
 				}
 			}
