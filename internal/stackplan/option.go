@@ -10,10 +10,10 @@ import (
 	"strings"
 )
 
-// An Option is a call of a function of package compose with strings.
+// An Option is a call of a function of package compose with strings. Init stores it under these JSON names.
 type Option struct {
-	Name string
-	Args []string
+	Name string   `json:"Name"`
+	Args []string `json:"Args"`
 }
 
 // Call returns an option.

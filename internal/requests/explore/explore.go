@@ -12,6 +12,7 @@ import (
 const FileVariable, FindingsSuffix = "TERRELLA_GUESSES", ".findings"
 
 // A Source says where a route is known from. The greater it is, the more the user cares for that very request.
+// The number of Answer is stored, so it must not change.
 type Source int
 
 const (
@@ -21,26 +22,26 @@ const (
 	Answer                 // from the user
 )
 
-// A Route is a guess at a kind of request.
+// A Route is a guess at a kind of request. Init stores the user's answers as routes, so the JSON names must not change.
 type Route struct {
-	Name   string `json:",omitempty"` // by which other answers refer to its response
-	Method string
+	Name   string `json:"Name,omitempty"` // by which other answers refer to its response
+	Method string `json:"Method"`
 	// Paths are the likeliest first. A parameter is written as {name}.
-	Paths []string
+	Paths []string `json:"Paths"`
 	// Header and Body may have the placeholders $value, $number and $value.uuid.
-	Header []string `json:",omitempty"`
-	Body   string   `json:",omitempty"`
+	Header []string `json:"Header,omitempty"`
+	Body   string   `json:"Body,omitempty"`
 	// Fuller has bodies with more of the optional fields. One is taken only if it changes more.
-	Fuller []string `json:",omitempty"`
+	Fuller []string `json:"Fuller,omitempty"`
 	// Fallbacks are other forms of the request, which are tried while it is refused.
-	Fallbacks []Route `json:",omitempty"`
+	Fallbacks []Route `json:"Fallbacks,omitempty"`
 
 	// File and Line say where it stands. The line of an answer is its number.
-	Source Source `json:",omitempty"`
-	File   string `json:",omitempty"`
-	Line   int    `json:",omitempty"`
+	Source Source `json:"Source,omitempty"`
+	File   string `json:"File,omitempty"`
+	Line   int    `json:"Line,omitempty"`
 	// Secrets names those of its values that it has copied from there.
-	Secrets []string `json:",omitempty"`
+	Secrets []string `json:"Secrets,omitempty"`
 }
 
 // Guesses are all that is known before a request is sent.

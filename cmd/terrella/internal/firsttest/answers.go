@@ -22,10 +22,23 @@ import (
 
 // An answer is a request, or else a statement of SQL.
 type answer struct {
-	Route *routes.Route `json:",omitempty"`
-	SQL   string        `json:",omitempty"`
+	Route *routes.Route `json:"Route,omitempty"`
+	SQL   string        `json:"SQL,omitempty"`
 
 	isNew bool // the user has not heard yet what has come of it
+}
+
+// isComplete reports whether the answer can be tried. An answer from an edited file may be incomplete.
+func (a answer) isComplete() bool {
+	if a.Route == nil {
+		return a.SQL != ""
+	}
+	for _, fallback := range a.Route.Fallbacks {
+		if len(fallback.Paths) == 0 {
+			return false
+		}
+	}
+	return len(a.Route.Paths) > 0
 }
 
 type answers []answer

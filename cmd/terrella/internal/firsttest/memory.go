@@ -7,10 +7,12 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 
+	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/internal/base/cache"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
@@ -18,20 +20,26 @@ import (
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
-// A memory is what init knows of a test that it has written.
+// memorySchema is the version of answers.json. Release da6ecf89 wrote version 1 without saying so.
+const memorySchema = 1
+
+// A memory is what init knows of a test that it has written. It is stored as answers.json, so the JSON names of its
+// fields, and of the types in them, must not change. See docs/formats.md.
 type memory struct {
-	Text string // of the test
+	Schema int    `json:"schema"`
+	Text   string `json:"Text"` // of the test
 
 	// The user has given these, or init has chosen the files.
-	Files, Recordings []string
-	Options           []stackplan.Option
-	Answers           answers
+	Files      []string           `json:"Files"`
+	Recordings []string           `json:"Recordings"`
+	Options    []stackplan.Option `json:"Options"`
+	Answers    answers            `json:"Answers"`
 
 	// Worlds have shown these. Ran is nil unless the programs have started.
-	PlanHash     string
-	Remedies     []worker.Remedy
-	PanicIsCrash string
-	Ran          worker.ServiceCounts
+	PlanHash     string               `json:"PlanHash"`
+	Remedies     []worker.Remedy      `json:"Remedies"`
+	PanicIsCrash string               `json:"PanicIsCrash"`
+	Ran          worker.ServiceCounts `json:"Ran"`
 }
 
 // memoryFile returns the name of the file for the memory of a test.
@@ -41,23 +49,60 @@ func (s *stackTest) memoryFile() (string, error) {
 	return filepath.Join(entry.Dir, "answers.json"), err
 }
 
-// recall returns the memory of the test, or nil. Whoever deletes the test begins anew.
-func (s *stackTest) recall() *memory {
+// recall returns the memory of the test, or nil if there is none. Whoever deletes the test begins anew.
+// A file that can't be read is an error, because init would otherwise overwrite the answers in it.
+func (s *stackTest) recall() (*memory, error) {
 	if !exists(s.file) {
-		return nil
+		return nil, nil
 	}
-	m := new(memory)
-	name, _ := s.memoryFile() // without a cache there is no memory
-	if text, err := outside.ReadFile(name, largestRecording); err != nil || json.Unmarshal(text, m) != nil {
-		return nil
+	name, err := s.memoryFile()
+	if err != nil || !exists(name) {
+		return nil, nil // without a cache there is no memory
 	}
-	return m
+	m, err := readMemory(name)
+	if err != nil {
+		advice := "Repair the file, or delete the test to start over"
+		if errors.Is(err, outside.ErrNewer) {
+			advice = "To start over instead, delete the test"
+		}
+		return nil, console.Environment(fmt.Errorf("cannot read your earlier answers for %s: %w\n"+
+			"They are still in %s. %s", s.file, err, name, advice))
+	}
+	return m, nil
+}
+
+// readMemory reads an answers.json, however an editor has saved it.
+func readMemory(name string) (*memory, error) {
+	data, err := outside.ReadFile(name, largestRecording)
+	if err != nil {
+		return nil, err
+	}
+	data, err = outside.Text(data)
+	if err != nil {
+		return nil, err
+	}
+	// The version is checked first, because the fields of a later version may have other types.
+	m := &memory{Schema: 1}
+	decodeErr := json.Unmarshal(data, m)
+	if err := outside.CheckVersion("file", m.Schema, memorySchema); err != nil {
+		return nil, err
+	}
+	if decodeErr != nil {
+		return nil, decodeErr
+	}
+	for i, a := range m.Answers {
+		if !a.isComplete() {
+			return nil, fmt.Errorf(`answer %d needs "SQL", or a "Route" with "Paths"`, i+1)
+		}
+	}
+	return m, nil
 }
 
 // remember keeps what has led to a text of the test.
 func (s *stackTest) remember(text []byte) error {
 	m := memory{
-		Text: string(text), Files: s.Files, Recordings: s.recordings, Options: s.Given, Answers: s.answers,
+		Schema: memorySchema,
+		Text:   string(text), Files: s.Files, Recordings: s.recordings, Options: s.Given, Answers: s.answers,
 		PlanHash: s.planHash(), Remedies: s.Remedies, PanicIsCrash: s.PanicIsCrash, Ran: s.ran,
 	}
 	name, err := s.memoryFile()

@@ -66,7 +66,10 @@ func (s *stackTest) initialize(to io.Writer, told given, result *initialized) er
 
 // take gives the test what the user has told init, now and before. It returns the memory of the test, which may be nil.
 func (s *stackTest) take(told given) (m *memory, err error) {
-	m = s.recall()
+	m, err = s.recall()
+	if err != nil {
+		return nil, err
+	}
 	isOwn := isDraft(s.file) || m != nil && m.Text == string(textOf(s.file))
 	s.edited = exists(s.file) && !isOwn
 	switch {
@@ -173,7 +176,11 @@ func (s *stackTest) findRequests(to io.Writer, told given, result *initialized) 
 		} else if err != nil {
 			return console.Environment(err)
 		}
-		if m := s.recall(); m != nil && m.Text != string(textOf(s.file)) {
+		m, err := s.recall()
+		if err != nil {
+			return err
+		}
+		if m != nil && m.Text != string(textOf(s.file)) {
 			s.edited = true // while init was at work, or waited for an answer
 		}
 		result.Requests = s.table()

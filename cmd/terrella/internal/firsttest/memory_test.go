@@ -1,0 +1,96 @@
+package firsttest
+
+import (
+	"encoding/json"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
+	"github.com/terrella-go/terrella/internal/base/wholefile"
+	"github.com/terrella-go/terrella/internal/requests/explore"
+)
+
+// withMemory returns a written test whose answers.json has the given contents, and the name of that file.
+func withMemory(t *testing.T, contents string) (s *stackTest, name string) {
+	t.Helper()
+	for _, variable := range []string{"XDG_CACHE_HOME", "HOME", "LocalAppData"} {
+		t.Setenv(variable, t.TempDir())
+	}
+	s = new(stackTest)
+	s.Dir = t.TempDir()
+	s.file = filepath.Join(s.Dir, usualName)
+	if err := wholefile.Write(s.file, asDraft([]byte("package e2e\n"))); err != nil {
+		t.Fatal(err)
+	}
+	name, err := s.memoryFile()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := wholefile.Write(name, []byte(contents)); err != nil {
+		t.Fatal(err)
+	}
+	return s, name
+}
+
+func TestReleasedAnswersOpenWhole(t *testing.T) {
+	released := string(textOf("testdata/released/da6ecf89.json"))
+	want := strings.Replace(released, "{", `{"schema":1,`, 1)
+	for form, contents := range map[string]string{
+		"as released":            released,
+		"with a version":         want,
+		"with a byte order mark": "\ufeff" + released,
+		"with a later field":     strings.Replace(want, "{", `{"later":true,`, 1),
+	} {
+		t.Run(form, func(t *testing.T) {
+			s, _ := withMemory(t, contents)
+			m, err := s.recall()
+			if err != nil {
+				t.Fatal(err)
+			}
+			if again, err := json.Marshal(m); string(again) != want {
+				t.Fatalf("it is written again as %s, %v", again, err)
+			}
+			if source := m.Answers[0].Route.Source; source != explore.Answer {
+				t.Errorf("the request has the source %d; want %d", source, explore.Answer)
+			}
+		})
+	}
+}
+
+func TestUnreadableAnswersStopInit(t *testing.T) {
+	for _, c := range []struct{ name, contents, want string }{
+		{"cut off", `{"Answers": [{"SQL": "DELETE`, "unexpected end"},
+		{"wrong type", `{"Answers": "DELETE FROM locks"}`, "Repair the file"},
+		{"empty answer", `{"Answers": [{}]}`, "answer 1 needs"},
+		{"no path", `{"Answers": [{"Route": {"Method": "POST"}}]}`, "answer 1 needs"},
+		{"newer", `{"Answers": {}, "schema": 2}`, "upgrade Terrella"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			s, name := withMemory(t, c.contents)
+			err := s.initialize(io.Discard, given{dir: s.Dir, name: usualName}, new(initialized))
+			var exit *console.ExitError
+			if !errors.As(err, &exit) || exit.Code != console.ExitEnvironment {
+				t.Fatalf("init returns %v; want an error of the environment", err)
+			}
+			for _, want := range []string{c.want, name, "delete the test"} {
+				if !strings.Contains(err.Error(), want) {
+					t.Errorf("the error is %q; want %q in it", err, want)
+				}
+			}
+			if now := string(textOf(name)); now != c.contents {
+				t.Errorf("the file has become %q", now)
+			}
+
+			if err := os.Remove(s.file); err != nil {
+				t.Fatal(err)
+			}
+			if m, err := s.recall(); m != nil || err != nil {
+				t.Errorf("without the test, init recalls %+v, %v; want a new start", m, err)
+			}
+		})
+	}
+}
