@@ -25,6 +25,20 @@ func TestReleasedCoverageOpensWhole(t *testing.T) {
 	}
 }
 
+func TestReleasedCallersOpenWhole(t *testing.T) {
+	data, err := os.ReadFile("testdata/released/da6ecf89.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := new(Set)
+	if err := json.Unmarshal(data, s); err != nil {
+		t.Fatal(err)
+	}
+	if again, err := json.MarshalIndent(s, "", "  "); string(again)+"\n" != string(data) {
+		t.Errorf("it is written again as %s, %v", again, err)
+	}
+}
+
 func TestNewerCoverageIsRefused(t *testing.T) {
 	if err := json.Unmarshal([]byte(`{"schema": 2, "sites": {}}`), new(Set)); !errors.Is(err, outside.ErrNewer) {
 		t.Errorf("the error is %v; want one that asks for an upgrade", err)

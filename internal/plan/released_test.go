@@ -40,6 +40,7 @@ func rewritten(t *testing.T, data []byte) (*File, []byte) {
 func TestReleasedFilesOpenWhole(t *testing.T) {
 	for _, name := range []string{
 		"aeab153.json", "903b581.json", "schema2.json", "74a451b2.json", "cause.json", "29d296cd.json",
+		"da6ecf89-hold.json", "da6ecf89-serial.json", "da6ecf89-stronger.json", "da6ecf89-timers.json",
 	} {
 		t.Run(name, func(t *testing.T) {
 			data := released(t, name)
@@ -55,6 +56,25 @@ func TestReleasedFilesOpenWhole(t *testing.T) {
 				t.Errorf("the plan has the hash %#x now", f.Plan.Hash())
 			}
 		})
+	}
+}
+
+// The race has no fault. Its plan consists of a seed that holds goroutines, and of one preemption.
+func TestReleasedRaceOpensWhole(t *testing.T) {
+	data := released(t, "da6ecf89-race.json")
+	f, again := rewritten(t, data)
+	if f.Notice() != "" || !bytes.Equal(again, data) {
+		t.Errorf("notice %q; written again:\n%s", f.Notice(), again)
+	}
+	if f.Edited() {
+		t.Errorf("the plan has the hash %#x now", f.Plan.Hash())
+	}
+	c, err := f.Plan.Case()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if p := c.Preemptions(); p == nil || !slices.Equal(p.Turns, []Number{0x868edacc8f4af967}) {
+		t.Errorf("the preemptions are read as %+v", p)
 	}
 }
 

@@ -96,25 +96,43 @@ func TestReleasedCodeAndChangesOpenWhole(t *testing.T) {
 	}
 }
 
+// openWhole returns a released trace, which must have no unknown field, and must be written again as it was.
+func openWhole(t *testing.T, name string) *Run {
+	t.Helper()
+	data := released(t, name)
+	run, err := ReadOthers(bytes.NewReader(data))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var again bytes.Buffer
+	if err := run.WritePacked(&again); err != nil || run.Extra != nil || unpack(t, again.Bytes()) != unpack(t, data) {
+		t.Errorf("%s is not written again as it was: %v; the unknown fields are %q", name, err, run.Extra)
+	}
+	return run
+}
+
 // Both traces of 29d296cd have a failover. The failing one names its lost value, and the passing one has the program's code.
 func TestReleasedFailoversOpenWhole(t *testing.T) {
-	open := func(name string) *Run {
-		data := released(t, name)
-		run, err := ReadOthers(bytes.NewReader(data))
-		if err != nil {
-			t.Fatal(err)
-		}
-		var again bytes.Buffer
-		if err := run.WritePacked(&again); err != nil || run.Extra != nil || unpack(t, again.Bytes()) != unpack(t, data) {
-			t.Errorf("%s is not written again as it was: %v; the unknown fields are %q", name, err, run.Extra)
-		}
-		return run
-	}
-	if run := open("29d296cd.trace"); run.Problem.Values[0] != "parcel-2" || run.Replicated[0].Failovers[0].To != "stock-2" {
+	if run := openWhole(t, "29d296cd.trace"); run.Problem.Values[0] != "parcel-2" || run.Replicated[0].Failovers[0].To != "stock-2" {
 		t.Errorf("the failing trace is read as %+v and %+v", run.Problem, run.Replicated)
 	}
-	if code := open("29d296cd-passing.trace").Code; len(code.Errors) == 0 || len(code.Sets) == 0 {
+	if code := openWhole(t, "29d296cd-passing.trace").Code; len(code.Errors) == 0 || len(code.Sets) == 0 {
 		t.Errorf("the passing trace has the failed calls %v and the assignments %v", code.Errors, code.Sets)
+	}
+}
+
+// A worker of da6ecf89 has written the traces of the race and of the failed start, so they still have the program's code.
+func TestReleasedJournalsAndScenariosOpenWhole(t *testing.T) {
+	if race := openWhole(t, "da6ecf89-race.trace"); race.Focus() == 0 {
+		t.Errorf("the journal of the race has no focus: %+v", race.Code.Journal)
+	}
+	start := openWhole(t, "da6ecf89-start.trace").Code
+	if !strings.Contains(start.Missing, "/etc/depot.yaml") || len(start.EOFs) != 1 {
+		t.Errorf("the failed start has missed %q, and has the EOFs %+v", start.Missing, start.EOFs)
+	}
+	serial := openWhole(t, "da6ecf89-serial.trace")
+	if len(serial.Problem.Rows) != 2 || serial.Scenario == nil {
+		t.Errorf("the scenario is read as %+v, and its problem as %+v", serial.Scenario, serial.Problem)
 	}
 }
 

@@ -142,6 +142,39 @@ func TestReleasedCauseKeepsItsBucket(t *testing.T) {
 	}
 }
 
+// The finding of da6ecf89 has a signature, and a cause with call paths and a stronger fault.
+func TestReleasedSignatureKeepsItsBucket(t *testing.T) {
+	const release, bucket = "da6ecf89", "77ba57c0"
+	r := releasedRecord(t, release)
+	if got := written(t, r.Write); !bytes.Equal(got, released(t, release, "findings.json")) {
+		t.Errorf("findings.json is written again as\n%s", got)
+	}
+	data := released(t, release, "night/campaign.json")
+	summary, err := decodeSummary(data)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := written(t, summary.Write); !bytes.Equal(got, data) {
+		t.Errorf("campaign.json is written again as\n%s", got)
+	}
+	e := r.Entries[0]
+	if e.Extra != nil {
+		t.Errorf("the bucket has the unknown members %q", e.Extra)
+	}
+	if e.Smallest.Signature == nil || e.Smallest.Cause.Stronger == nil {
+		t.Errorf("the finding is read as %+v", e.Smallest)
+	}
+	file, err := plan.Decode(e.Failure)
+	if err != nil {
+		t.Fatal(err)
+	}
+	found := []*Finding{FromFile(file, "x.json")}
+	Join(found, summary.Counted, r)
+	if b := setOf(t, found, summary.Counted).Buckets()[0]; b.Key.ID != bucket || b.Count != 2 {
+		t.Errorf("the failure is one of %d in the bucket %v", b.Count, b.Key)
+	}
+}
+
 func setOf(t *testing.T, found []*Finding, counted []Counted) *Set {
 	t.Helper()
 	s := new(Set)

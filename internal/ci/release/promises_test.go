@@ -67,6 +67,8 @@ func TestRemovalsAreFound(t *testing.T) {
 	plant("cmd/terrella/internal/setup/pull.go", `"archive"`, `"tar"`)
 	plant("internal/runner/options/options.go", `"sim.keepgoing"`, `"sim.all"`)
 	plant("sim/acceptfile.go", ") AcceptFile(", ") AcceptSaved(")
+	plant("sim/services/options.go", "func Platform(", "func Provider(")
+	plant("cmd/terrella/internal/setup/pull.go", `"modules"`, `"libraries"`)
 	plant("sim/workload/bank.go", "Accounts", "Ledgers") // a field of a generic type
 	found := must(must(readTreeWith(string(r), overlay))(t).breaks(r.path(releasedDir)))(t)
 	for release, names := range map[string][]string{
@@ -80,6 +82,7 @@ func TestRemovalsAreFound(t *testing.T) {
 		},
 		"74a451b2": {"terrella pull --archive", "sim/compose: EnvFile"},
 		"29d296cd": {"go test -sim.keepgoing", "sim: (*World).AcceptFile"},
+		"da6ecf89": {"terrella pull --modules", "sim/services: Platform"},
 	} {
 		for _, want := range names {
 			if !slices.Contains(found, release+": "+want+": removed") {
