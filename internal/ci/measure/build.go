@@ -40,7 +40,7 @@ func (p Package) Build(binary string) (*worker.Program, error) {
 		return nil, err
 	}
 	cmd := tc.Go(dir, slices.Concat([]string{"test", "-c", "-vet=off", "-o", binary}, p.Flags, []string{"."})...)
-	cmd.Env = slices.Concat(cmd.Env, []string{toolchain.NoDWARF}, p.Env)
+	cmd.Env = slices.Concat(toolchain.ForCompilers(cmd.Env), []string{toolchain.NoDWARF}, p.Env)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("cannot build the tests of %s: %w\n%s", p.Dir, err, out)
 	}
