@@ -83,6 +83,9 @@ func measure(t *testing.T, link Link, count int, apart time.Duration) (took []ti
 }
 
 func TestDistributions(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it needs many samples for its statistics")
+	}
 	for name, d := range distributions {
 		t.Run(name, func(t *testing.T) {
 			took := measure(t, Link{Latency: d.latency}, sampled, 2*time.Hour)

@@ -170,6 +170,9 @@ func TestBufferbloat(t *testing.T) {
 // Losses in runs have the asked ratio and the asked mean length, and their lengths fall off
 // geometrically.
 func TestLossRuns(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it needs many packets for its statistics")
+	}
 	for _, c := range []struct{ loss, run float64 }{{0.01, 3}, {0.1, 1}, {0.1, 5}, {0.3, 20}} {
 		t.Run(fmt.Sprint(c.loss, " in runs of ", c.run), func(t *testing.T) {
 			l := Link{Latency: Constant(ms), Loss: c.loss, LossRun: c.run}

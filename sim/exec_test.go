@@ -289,6 +289,9 @@ func TestExecSaysWhyAProgramFails(t *testing.T) {
 }
 
 func TestExecReportsAThreadThatSpins(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it waits until a thread counts as spinning")
+	}
 	spin := func(w *sim.World) {
 		w.Exec("a", "sh", "-c", "while :; do i=$((i+1)); done")
 		time.Sleep(250 * time.Millisecond)
@@ -311,6 +314,9 @@ func TestExecReportsAThreadThatSpins(t *testing.T) {
 }
 
 func TestExecRefusesAWaitThatCountsItsRounds(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it waits until a thread counts as spinning")
+	}
 	if _, err := exec.LookPath("cc"); err != nil {
 		t.Skip("it needs a C compiler")
 	}

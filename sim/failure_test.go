@@ -343,6 +343,9 @@ func TestVerdictsOnNothing(t *testing.T) {
 }
 
 func TestFuzz(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it runs several fuzz targets in other processes")
+	}
 	out, code := replayPlanted(t, nil, "-test.run=^FuzzWorlds$", "-test.v")
 	if code != 0 {
 		t.Errorf("exit code %d; want 0", code)

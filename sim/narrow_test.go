@@ -29,6 +29,9 @@ func wantStallAndTwoOperations(t *testing.T, name, out string) {
 }
 
 func TestPartitionIsNarrowedToOneCall(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it minimizes its failures")
+	}
 	for _, seed := range counterSeeds {
 		name, out := minimizedCounter(t, "TestCounterPartition", seed)
 		wantStallAndTwoOperations(t, name, out)
@@ -51,6 +54,9 @@ func TestNoFaultIsAddedWithoutAStorm(t *testing.T) {
 }
 
 func TestStallReplacesOperationsThatProvideTheTiming(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it minimizes its failures")
+	}
 	for _, seed := range counterSeeds {
 		name, out := minimizedCounter(t, "TestCounterRace", seed)
 		wantStallAndTwoOperations(t, name, out)

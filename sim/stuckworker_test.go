@@ -64,6 +64,9 @@ func serveJobs(context.Context, *sim.Node) error {
 }
 
 func TestReportShowsTheWorkerAndNotTheJobBehindIt(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it minimizes and explains its failures")
+	}
 	for _, r := range investigateFailures(t, 1, func(w *sim.World) {
 		w.Node("queue", serveJobs)
 		time.Sleep(time.Second)

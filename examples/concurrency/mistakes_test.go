@@ -15,13 +15,11 @@ import (
 // TestMistakesAreFound: the default strategy finds each mistake, from each of 20 first seeds, within 500 seeds.
 // With -v it says at the how manieth.
 func TestMistakesAreFound(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it finds and explains each mistake in another process")
+	}
 	for _, p := range programs {
 		t.Run(p.name, func(t *testing.T) {
-			if p.race {
-				if testing.Short() {
-					t.Skip("long: needs the race detector")
-				}
-			}
 			report := runCareless(t, p)
 			found := foundAt(t, p, report)
 			if len(found) != starts {

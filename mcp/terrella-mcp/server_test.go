@@ -145,6 +145,9 @@ func use(t *testing.T, s *mcp.ClientSession, wrong bool, tool string, in map[str
 
 // An agent finds a bug, has it explained, and makes sure that the fix holds.
 func TestFromBugToFix(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it finds, explains and fixes a bug in a module of its own")
+	}
 	checkout, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)

@@ -127,6 +127,9 @@ func streamsOf(ctx context.Context, t *testing.T, f *Fleet) (all []*jetstream.St
 // Eight machines begin a campaign on three servers at once. Half way through, the server that leads
 // the findings is killed. Each world still counts once, and each failure and file is there.
 func TestClusterLosesServer(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it waits for the elections of three servers")
+	}
 	t.Parallel() // most of its time is spent waiting for elections
 	urls, members := startCluster(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)

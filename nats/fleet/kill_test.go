@@ -132,6 +132,9 @@ func runWorlds(c *campaign.Chunk) (answers []worker.Answer, died bool) {
 // TestKills kills four workers and the server again and again while a campaign goes on. In the end
 // each world was counted once, and each that failed is there.
 func TestKills(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it runs a campaign while it kills the workers and the server")
+	}
 	dir := t.TempDir()
 	port := freePort(t)
 	url := fmt.Sprintf("nats://127.0.0.1:%d", port)

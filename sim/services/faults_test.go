@@ -107,6 +107,7 @@ func TestRedisInStorms(t *testing.T) {
 
 // Replicas must start again too, whatever has struck them or their primary.
 func TestReplicasInStorms(t *testing.T) {
+	long(t)
 	for _, kind := range []struct {
 		name        string
 		need        func(testing.TB)

@@ -91,6 +91,7 @@ configs:
 }
 
 func TestEachImageOfPgBouncerHasItsOwnVariables(t *testing.T) {
+	long(t)
 	needPgBouncer(t)
 	ask := job(t, "postgres", `for pool in edoburu:5432 bitnami:6432; do
 		psql -At postgres://postgres:p@$pool/pgbouncer -c "show config" | sed "s/^/$pool /"

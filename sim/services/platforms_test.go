@@ -111,7 +111,7 @@ func TestEachPlatformCatchesItsOwnClients(t *testing.T) {
 		t.Run(c.platform+" "+c.fault, func(t *testing.T) {
 			r := serverOn(c.platform)
 			r.need(t)
-			if i >= len(allPlatforms) {
+			if i > 0 {
 				long(t)
 			}
 			sim.Config{Runs: runs(1, 3)}.Test(t, func(w *sim.World) {

@@ -230,6 +230,7 @@ func TestImagesOfRedis(t *testing.T) {
 }
 
 func TestImageOfMySQL(t *testing.T) {
+	long(t)
 	needMariaDB(t)
 	start := standIn(t, stack.Service{
 		Name: "db", Image: "mysql:8.0",

@@ -30,6 +30,7 @@ func wantReport(t *testing.T, world func(*sim.World), patterns ...string) {
 }
 
 func TestReportBlamesAnAsynchronousStandbyOfPostgres(t *testing.T) {
+	long(t)
 	needPostgres(t)
 	wantReport(t, func(w *sim.World) { cutOff(w, replicatedPostgres, services.Standbys(1)) },
 		"acknowledged writes stay", `transaction \d+`, "db-2 takes over from db-1")
@@ -135,6 +136,7 @@ func TestReportTellsOfAReadFromAStandby(t *testing.T) {
 }
 
 func TestReportSeesThroughPgBouncer(t *testing.T) {
+	long(t)
 	needPgBouncer(t)
 	wantReport(t, func(w *sim.World) {
 		losePreparedStatement(w, services.PgBouncer(w, "pool", services.Postgres(w, "db")))
@@ -155,6 +157,7 @@ var sessionsDiffer = []string{
 }
 
 func TestReportNamesBothTransactionsOfAWriteSkew(t *testing.T) {
+	long(t)
 	needPostgres(t)
 	wantReport(t, func(w *sim.World) {
 		db := services.Postgres(w, "db", schema, noPairs)

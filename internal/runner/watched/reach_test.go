@@ -196,6 +196,9 @@ func (p *project) wantNamed(test, place, said string) {
 }
 
 func TestDependency(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it builds a test with an instrumented dependency")
+	}
 	p := newProject(t)
 	said := p.fail(".")
 	p.wantNamed("TestLostSeat", "seats/seats.go:13", said)
