@@ -39,6 +39,7 @@ func main() {
 
 func run(only, emulator, passed string) error {
 	integration.on = integration.on || long.on || only != ""
+	known.on = known.on || long.on
 	// The long tier has toolchains of several releases, which are not to push each other out.
 	if long.on && os.Getenv(cache.LimitVariable) == "" {
 		os.Setenv(cache.LimitVariable, "8GiB")

@@ -22,17 +22,23 @@ type step struct {
 	alone bool
 }
 
+// The tests of these directories check Terrella's verdicts.
+const (
+	effectsDir = "internal/bugs/effects"
+	scriptsDir = "cmd/terrella/e2e"
+)
+
 // dirTiers has the directories whose tests belong to a tier. Most are modules. A directory within a module gets a step
 // of its own too, and the step of that module leaves it out.
 var dirTiers = map[string]*tier{
 	"internal/ci/lint": lint, "internal/ci/release": lint, browserModule: browser, "mcp": servers, "nats": servers,
 
-	"cmd/terrella/e2e": integration, "internal/ci/conform/system": integration,
+	effectsDir: integration, scriptsDir: integration, "internal/ci/conform/system": integration,
 	"internal/ci/conform/variables": integration,
 
 	"examples/stack": databases, "internal/ci/conform/s3": databases,
 
-	"examples/lease": examples, "sim/compose/reader": examples, "sim/services/servers": examples,
+	"sim/compose/reader": examples, "sim/services/servers": examples,
 	"internal/ci/conform/stacks": examples, "internal/decode/wire": examples, "internal/images/pull": examples,
 
 	"examples/choreography": long, "examples/databases": long, "examples/deltas": long, "examples/events": long,
@@ -41,7 +47,8 @@ var dirTiers = map[string]*tier{
 	"examples/paxos": long, "examples/pebble": long, "examples/queue": long, "examples/real": long,
 	"examples/images": long, "examples/solar": long, "examples/sqlite": long, "examples/supervisor": long,
 	"examples/jobs": long, "examples/workflow": long, "examples/deposed": long, "examples/goleveldb": long,
-	"examples/twophase": long, "internal/ci/conform/docker": long,
+	"examples/twophase": long, "examples/lease": long, "examples/gossip": long,
+	"internal/ci/conform/docker": long, "internal/ci/conform/ownimage": long,
 }
 
 // steps returns all steps, in the order in which they begin.
@@ -57,6 +64,9 @@ func steps(emulator string) ([]step, error) {
 			return f(w, r, err)
 		}
 	}
+	goRun := func(args ...string) func(io.Writer) error {
+		return func(w io.Writer) error { return stockGo(w, ".", append([]string{"run"}, args...)...) }
+	}
 	all := []step{
 		{name: "format", run: func(io.Writer) error { return checkFormat() }},
 		{name: "browser", tier: browser, run: needBrowser},
@@ -65,12 +75,17 @@ func steps(emulator string) ([]step, error) {
 		// The tests of package toolchain try the edits on all toolchains that the module cache holds.
 		{name: "fetch Go releases", tier: long, alone: true,
 			run: onReleases(func(_ io.Writer, _ []string, err error) error { return err })},
+		// The verdicts come first: a missed bug, a false alarm or a changed world matters more than any other failure.
+		{name: "known worlds", tier: known, run: goRun("./internal/exact", "-known")},
+		testStep(effectsDir),
+		testStep(scriptsDir),
 		{name: "test . with Terrella's toolchain", run: func(w io.Writer) error { return testRoot(w, patchedGo, false) }},
 		{name: "test . with Go's toolchain", run: func(w io.Writer) error { return testRoot(w, stockGo, true) }},
 	}
 	for _, dir := range testedDirs(modules) {
-		test := func(w io.Writer) error { return testDir(w, dir) }
-		all = append(all, step{name: "test " + dir, tier: dirTiers[dir], run: test})
+		if dir != effectsDir && dir != scriptsDir {
+			all = append(all, testStep(dir))
+		}
 	}
 	// The linters come after the tests, whose compiled packages they use.
 	all = append(all, step{name: "staticcheck", tier: lint, run: func(w io.Writer) error { return staticcheck(w, ".", lintBaseline) }})
@@ -80,9 +95,6 @@ func steps(emulator string) ([]step, error) {
 			vet := func(w io.Writer) error { return patchedGo(w, dir, "vet", "./...") }
 			all = append(all, step{name: "vet " + dir, tier: long, run: vet}) // staticcheck has looked at the new files
 		}
-	}
-	goRun := func(args ...string) func(io.Writer) error {
-		return func(w io.Writer) error { return stockGo(w, ".", append([]string{"run"}, args...)...) }
 	}
 	first := len(all)
 	all = append(all,
@@ -94,7 +106,6 @@ func steps(emulator string) ([]step, error) {
 		step{name: "simulator under the race detector", run: simulatorUnderRace},
 		step{name: "worlds of programs that are linked otherwise", run: linkedOtherwise},
 		step{name: "same worlds in two processes", run: goRun("./internal/exact", "-runs=25")},
-		step{name: "known worlds", run: goRun("./internal/exact", "-known")},
 		step{name: "real programs on an arm64 kernel", run: func(w io.Writer) error {
 			if err := needEmulator(w); err != nil {
 				return err
@@ -116,6 +127,11 @@ func steps(emulator string) ([]step, error) {
 		all = append(all, step{name: "same worlds on arm64", run: func(w io.Writer) error { return compareArm64(w, emulator) }})
 	}
 	return all, nil
+}
+
+// testStep returns the step that runs the tests of a directory below the root.
+func testStep(dir string) step {
+	return step{name: "test " + dir, tier: dirTiers[dir], run: func(w io.Writer) error { return testDir(w, dir) }}
 }
 
 // testedDirs returns the directories below the root that have a step for their tests.
@@ -238,6 +254,8 @@ func testDir(w io.Writer, dir string) error {
 	case callsGo.MatchString(dir):
 		// They look at what belongs to another module. The go command would not see that it has changed.
 		return stockGo(w, dir, append(args, "-count=1")...)
+	case dir == effectsDir:
+		args = append(args, "-short=false") // -short would cut the budget of each sweep
 	case dir == "examples/real":
 		args = append(args, "-sim.runs=2")
 	case dir == "examples/stack" && !long.on:

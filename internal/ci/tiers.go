@@ -13,18 +13,19 @@ type tier struct {
 }
 
 var (
+	known       = &tier{flag: "known", what: "the comparison of the examples' worlds with their stored hashes"}
 	integration = &tier{flag: "integration", what: "the tests of the command, of real programs and of planted bugs, " +
 		"and the comparisons with Linux"}
 	lint = &tier{flag: "lint", what: "staticcheck, the checks of documents and workflows, " +
 		"and the guard of released names"}
 	browser   = &tier{flag: "browser", what: "the viewer's tests, which need Chromium and npm"}
 	servers   = &tier{flag: "servers", what: "the tests with real NATS and MCP servers"}
-	examples  = &tier{flag: "examples", what: "a few more examples, and the tests of stacks"}
+	examples  = &tier{flag: "examples", what: "the tests of stacks, and of the programs that Terrella builds for them"}
 	databases = &tier{flag: "databases", what: "the example of a whole stack, and the comparison of S3 with MinIO"}
 	long      = &tier{flag: "long", what: "other Go releases and systems, vet, the race detector, most examples, " +
 		"and the tests that go test -short skips"}
 
-	tiers = []*tier{integration, lint, browser, servers, examples, databases, long}
+	tiers = []*tier{known, integration, lint, browser, servers, examples, databases, long}
 )
 
 // choose returns the steps whose name holds a text or, without one, those of the tiers that are on.

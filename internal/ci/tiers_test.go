@@ -55,6 +55,21 @@ func TestPackagesWithTheirOwnStepAreTestedOnce(t *testing.T) {
 	}
 }
 
+func TestVerdictsComeFirst(t *testing.T) {
+	t.Chdir("../..")
+	all, err := steps("")
+	if err != nil {
+		t.Fatal(err)
+	}
+	landing := names(slices.DeleteFunc(all, func(s step) bool { return s.tier == long }))
+	tests := landing[slices.Index(landing, "toolchain")+1:]
+	for i, want := range []string{"known worlds", "test internal/bugs/effects", "test cmd/terrella/e2e"} {
+		if tests[i] != want || slices.Contains(tests[i+1:], want) {
+			t.Errorf("the steps after the toolchain are %q; want %q once, at index %d", tests, want, i)
+		}
+	}
+}
+
 func TestCIRunsAllButTheLongTier(t *testing.T) {
 	script, err := os.ReadFile("../../.ci/run")
 	if err != nil {

@@ -189,9 +189,6 @@ func (s shop) test(t *testing.T, expect string) {
 	if runtime.GOOS != "linux" {
 		t.Skip("package net is simulated only on Linux")
 	}
-	if testing.Short() && s.work != nil && expect == "" {
-		t.Skip("long: it sweeps all calls of a worker")
-	}
 	if s.order == nil {
 		s.order = func(db *database, key string) error { return db.do(func(d *data) { d.place(key) }) }
 	}
