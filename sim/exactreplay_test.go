@@ -262,6 +262,39 @@ func TestFilesThatAreOtherRunsAreTold(t *testing.T) {
 	}
 }
 
+func TestFailureThatDiffersFromItsReplayIsSaved(t *testing.T) {
+	for _, work := range []string{"0", "100ms"} {
+		dir := t.TempDir()
+		out, _ := replayPlanted(t, []string{"CHANGED=first run"},
+			"-test.run=^TestUnsteady$", "-sim.dir="+dir, "-sim.parallel=1", "-sim.shrinktime="+work)
+		wantAll(t, out, "are based on the replay", "a detour")
+		files, _ := filepath.Glob(filepath.Join(dir, "TestUnsteady", "*.json"))
+		if len(files) != 1 {
+			t.Fatalf("files %q; want one:\n%s", files, out)
+		}
+		replay := worker.Request{Replay: &worker.Replay{File: files[0]}}
+		a, err := plantedProgram(t).Ask(context.Background(), "TestUnsteady", replay, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if found := readFile(t, files[0]).Found; a.Schedule != found.Schedule || a.Events != found.Events {
+			t.Errorf("the file does not have the hashes of its replay:\n%s", a.Report)
+		}
+	}
+}
+
+func TestReportNamesTheStepAtWhichAReplayParts(t *testing.T) {
+	out, _ := replayPlanted(t, []string{"CHANGED=every fourth run"},
+		"-test.run=^TestUnsteady$", "-sim.dir="+t.TempDir(), "-sim.parallel=1", "-sim.shrinktime=0")
+	wantAll(t, out, "are based on the replay", "The two runs differ first at step")
+}
+
+func TestNewProcessesAreComparedWithTheFirstRun(t *testing.T) {
+	env := []string{"ONCE_DIR=" + filepath.Join(t.TempDir(), "once")}
+	out, _ := replayPlanted(t, env, "-test.run=^TestFailsOnceAnywhere$")
+	wantAll(t, out, "the directory is new", "but not with the first run")
+}
+
 // Reports ask whether a failure needs a strict disk. That has to work for nodes that run before Inject, too.
 func TestModelsOfDisksThatAreUsedBeforeInject(t *testing.T) {
 	world := func(lines ...string) func(*sim.World) {

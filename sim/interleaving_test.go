@@ -32,6 +32,10 @@ func (quietHost) Stage(string)                                            {}
 func (quietHost) Step(string)                                             {}
 func (quietHost) Progress(worker.Progress)                                {}
 
+func (h quietHost) Compare(first, second pool.Task) (a, b *pool.Outcome, parting string) {
+	return h.Run(first), h.Run(second), ""
+}
+
 // investigateFailures takes the first few failures of a test to their reports.
 func investigateFailures(t *testing.T, count int, fn func(*sim.World)) (all []*pipeline.Result) {
 	t.Helper()

@@ -87,7 +87,7 @@ func (s *testSearch) reportOf(w search.World, result *pipeline.Result) string {
 		b.WriteString("\nA second run of the seed did not fail in the same way; " +
 			"-sim.verify shows where two runs differ first.\n" + report.Leaks(w.Outcome))
 		if !w.Failure.Machine {
-			b.WriteString(s.host.tryNewProcesses(w.Case))
+			b.WriteString(s.host.tryNewProcesses(w.Outcome))
 		}
 	}
 	if w.Serial != nil && w.Serial.Minor != nil && len(s.minor) > len(w.Serial.Minor) {

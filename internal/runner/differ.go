@@ -1,17 +1,27 @@
 package runner
 
 import (
-	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
+func (h *host) Compare(first, second pool.Task) (a, b *pool.Outcome, parting string) {
+	first.Steps = new(kernel.Record)
+	second.Steps = new(kernel.Record)
+	second.Compare = first.Steps
+	a = h.Run(first)
+	b = h.Run(second)
+	return a, b, report.Parting(a, b, first.Steps, second.Steps)
+}
+
 // tryNewProcesses finds out whether the runs of a case differ because each leaves something to the next, and returns
 // what a report says of that. If they do, two new processes agree with each other. And either both of them see the
 // difference when they run the case again, or this process, which has run more worlds, keeps differing from them.
-// Chance would hardly do that.
-func (h *host) tryNewProcesses(c plan.Case) string {
+// Chance would hardly do that. The case is taken from first, which is the run that was not repeated.
+func (h *host) tryNewProcesses(first *pool.Outcome) string {
+	c := first.Case
 	if h.test.Fresh || h.Late() {
 		return ""
 	}
@@ -45,7 +55,10 @@ func (h *host) tryNewProcesses(c plan.Case) string {
 			"something that one run leaves to the next.\n"
 	case a.Divergence != "" && b.Divergence != "", keepsDiffering():
 		return report.SharedState
+	case differs(first):
+		return "Two new processes agreed with each other and with another run in this one, but not with the first run.\n" +
+			"So the cause is something that only the first run met, and -sim.verify may not show it.\n"
 	}
-	return "Two new processes agreed with each other and with another run in this one, " +
+	return "Two new processes agreed with the first run and with another run in this process, " +
 		"so the difference seems to be rare.\n"
 }

@@ -78,5 +78,5 @@ func (h *host) warnOfOtherData(again pool.Task, a, b *pool.Outcome) {
 func (r *Runner) reportDivergence(o *pool.Outcome) {
 	r.t.Helper()
 	worker.Leave(worker.Note{Package: source.TestPackage(), Test: r.t.Name(), Seed: o.Seed})
-	r.t.Fatal(report.WithFinding(o.Divergence, r.host.tryNewProcesses(o.Case)))
+	r.t.Fatal(report.WithFinding(o.Divergence, r.host.tryNewProcesses(o)))
 }

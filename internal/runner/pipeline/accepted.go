@@ -20,6 +20,9 @@ func (p *Pipeline) compareWithAccepted(r Result, cause *plan.Cause) Location {
 	if p.AcceptsNothing || smallest.SpoilsProcess() || cause == nil {
 		return at
 	}
+	if r.Confirmation.replaced { // the run that found the failure may have had another bug than its replay
+		return at
+	}
 	first, found := samebug.Of(r.First.Failure), samebug.Of(smallest.Failure).With(cause)
 	for name, known := range accept.Failures(smallest) {
 		// Minimizing may have slipped from another bug to the accepted one, so the first run has to fit too.

@@ -17,6 +17,7 @@ type Confirmation struct {
 	Repeats bool
 
 	seedOnly bool // the file lists no faults, because only the seed gives the same run
+	replaced bool // Request.First is a replay, because nothing repeats the run that found the failure
 	replay   replay
 	notes    []string
 }
@@ -30,18 +31,44 @@ type replay struct {
 
 // Confirm runs the first stage alone, and saves nothing.
 func (p *Pipeline) Confirm(q Request) *Result {
-	r := Result{Request: q}
-	r.Confirmation = p.confirm(r, false)
+	r := p.confirm(q, false)
 	return &r
 }
 
-// confirm replays a failure as it was found. If its seed repeats it and its plan does not, the file gets
-// the seed alone.
-func (p *Pipeline) confirm(r Result, record bool) Confirmation {
+// confirm replays a failure as it was found. If the replay is another run, but fails too and repeats itself,
+// it takes the place of the first run in the result.
+func (p *Pipeline) confirm(q Request, record bool) Result {
+	c, others := p.repeat(q, record)
+	found := q.First
+	for _, other := range others {
+		if other == nil || other.Failure == nil || other.Died || p.Host.Late() {
+			continue
+		}
+		substitute := *other
+		substitute.Sweep = found.Sweep
+		r := Result{Request: q}
+		r.First = &substitute
+		r.Confirmation, _ = p.repeat(r.Request, record)
+		if r.Confirmation.Repeats {
+			r.Confirmation.replaced = true
+			r.Confirmation.notes = append(r.Confirmation.notes, p.describeReplacement(found, other))
+			return r
+		}
+	}
+	return Result{Request: q, Confirmation: c}
+}
+
+// repeat replays q.First. If its seed repeats it and its plan does not, the file gets the seed alone.
+// If neither does, repeat also returns the outcomes of those replays.
+func (p *Pipeline) repeat(q Request, record bool) (Confirmation, []*pool.Outcome) {
+	r := Result{Request: q}
 	withPlan := p.replay(r, record)
 	c := Confirmation{Repeats: r.First.RepeatedBy(withPlan.outcome), replay: withPlan}
-	if c.Repeats || r.First.Case.Given {
-		return c
+	if c.Repeats {
+		return c, nil
+	}
+	if r.First.Case.Given {
+		return c, []*pool.Outcome{withPlan.outcome}
 	}
 	r.Confirmation.seedOnly = true
 	alone := p.replay(r, false)
@@ -49,8 +76,9 @@ func (p *Pipeline) confirm(r Result, record bool) Confirmation {
 	if c.Repeats {
 		c.notes = []string{"Replaying the faults from a file gives a different run: " + withPlan.mismatch +
 			".\nThe seed alone repeats the failure."}
+		return c, nil
 	}
-	return c
+	return c, []*pool.Outcome{withPlan.outcome, alone.outcome}
 }
 
 // confirmSmaller replays the file of a smaller failure. If that does not fail as it should, the result
@@ -86,7 +114,8 @@ func (p *Pipeline) replay(r Result, record bool) replay {
 	if err != nil {
 		return replay{mismatch: "it can't be read: " + err.Error()}
 	}
-	t := pool.Task{Case: c, Options: worker.Options{Check: true, RecordTriggers: true, Record: record}}
+	t := replayTask(c)
+	t.Record = record
 	var out replay
 	if r.First.Failure.Property == pool.DataRace { // a process reports a race once
 		out.outcome = p.Test.RunAlone(context.Background(), t)
@@ -101,6 +130,10 @@ func (p *Pipeline) replay(r Result, record bool) replay {
 	}
 	out.mismatch = mismatch(r.Smallest(), out.outcome)
 	return out
+}
+
+func replayTask(c plan.Case) pool.Task {
+	return pool.Task{Case: c, Options: worker.Options{Check: true, RecordTriggers: true}}
 }
 
 // mismatch says how a replay differs from the run that has failed, or returns "".

@@ -7,6 +7,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/options"
+	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -20,6 +21,11 @@ func (program) Simplify(plan.Case, func(plan.Case) bool)                {}
 func (program) Turn(plan.Case, []plan.Case) string                      { return "" }
 func (program) Late() bool                                              { return false }
 func (program) Interrupted() bool                                       { return false }
+
+func (p program) Compare(first, second pool.Task) (a, b *pool.Outcome, parting string) {
+	a, b = p(first), p(second)
+	return a, b, report.OtherData(a, b)
+}
 
 // A diary is an Observer that notes the stages, and when the failure is confirmed.
 type diary []string

@@ -19,6 +19,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/accept"
+	"github.com/terrella-go/terrella/internal/samebug"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -28,6 +29,9 @@ type Host interface {
 	// Run runs a world. RunUntil also ends it when a context is done.
 	Run(pool.Task) *pool.Outcome
 	RunUntil(context.Context, pool.Task) *pool.Outcome
+	// Compare runs two worlds, and ends the second at the first step that differs. It returns their outcomes and
+	// the text of report.Parting. The test must not have Config.Fresh.
+	Compare(first, second pool.Task) (a, b *pool.Outcome, parting string)
 	// Simplify and Turn are those of runner.Program.
 	Simplify(c plan.Case, fails func(plan.Case) bool)
 	Turn(c plan.Case, others []plan.Case) string
@@ -67,7 +71,8 @@ type Pipeline struct {
 
 // A Request is a failure, and says how much is done about it.
 type Request struct {
-	// First is the world in which the failure was found.
+	// First is the world in which the failure was found. In a Result it is the replay of that world, if only
+	// the replay can be repeated.
 	First *pool.Outcome
 	// Rarity is how many seeds that has taken. It is zero if nobody knows.
 	Rarity plan.Rate
@@ -131,10 +136,14 @@ func (p *Pipeline) investigate(q Request) Result {
 		v.workers.Join(p.Test, q.workers()-1)
 	}
 
-	r := Result{Request: q}
-	r.Confirmation = p.confirm(r, minimizes && q.worthFollowing())
+	r := p.confirm(q, minimizes && q.worthFollowing())
 	if !r.Confirmation.Repeats {
 		return r
+	}
+	if r.Confirmation.replaced {
+		q = r.Request
+		v.want = samebug.Of(q.First.Failure)
+		minimizes = minimizes && !q.First.Failure.Machine
 	}
 	if !accept.Resembles(q.First) {
 		p.Observer.Confirmed(q.First)

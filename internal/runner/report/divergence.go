@@ -15,17 +15,24 @@ import (
 // Divergence describes where two runs of a seed differ, given their outcomes and their steps. Again
 // is the command that runs the seed.
 func Divergence(test string, seed uint64, again string, a, b *pool.Outcome, first, second *kernel.Record) string {
+	known := Leaks(a)
+	if call, _ := firstData(a, b, FirstDifference(first, second)); call >= 0 { // a real program is the cause
+		known = ""
+	}
+	return fmt.Sprintf("sim: %s is not deterministic: two runs of seed %s differ\n%s%s%s%s -sim.verify",
+		test, options.FormatSeed(seed), Parting(a, b, first, second), known, seeAgain, again)
+}
+
+// Parting describes the first difference between two runs. It completes a sentence that begins with "The runs differ".
+func Parting(a, b *pool.Outcome, first, second *kernel.Record) string {
 	var out strings.Builder
-	fmt.Fprintf(&out, "sim: %s is not deterministic: two runs of seed %s differ\n", test, options.FormatSeed(seed))
 	step := FirstDifference(first, second)
 	call, send := firstData(a, b, step)
-	known := Leaks(a)
 	switch {
 	case send >= 0:
 		describeSends(&out, a.Sends[send], b.Sends[send])
 	case call >= 0:
 		describeCalls(&out, a.Calls[call], b.Calls[call])
-		known = ""
 	case step >= 0:
 		fmt.Fprintf(&out, "first at step %d.\n", step+1)
 		describeStep(&out, "first run", a, first, step)
@@ -44,7 +51,6 @@ func Divergence(test string, seed uint64, again string, a, b *pool.Outcome, firs
 			"but the network traffic, the nodes or the log differ.\n")
 		describeEvents(&out, a, b)
 	}
-	fmt.Fprintf(&out, "%s%s%s -sim.verify", known, seeAgain, again)
 	return out.String()
 }
 

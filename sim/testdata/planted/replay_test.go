@@ -73,6 +73,11 @@ func TestUnsteady(t *testing.T) {
 			if unsteadyRuns == 3 { // the first one does not count
 				err = nil
 			}
+		case "first run", "every fourth run": // three replays lie between the first run and its repetition
+			if unsteadyRuns == 2 || changed == "every fourth run" && unsteadyRuns%4 == 2 {
+				w.Log("a detour")
+				time.Sleep(time.Millisecond)
+			}
 		case "values":
 			err = nil
 			w.Client(func(context.Context, *sim.Node) {
