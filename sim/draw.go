@@ -33,8 +33,12 @@ func Draw[V any](w *World, gen *rapid.Generator[V], label string) V {
 		kernel.Unmarked(d.seed, func() {
 			if err := json.Unmarshal(d.fixed, &v); err != nil {
 				misfit = fmt.Sprintf("is no %T", v)
-			} else if w.checksInput && !mayDraw(gen, d.fixed) {
-				misfit = "is none that " + gen.String() + " draws"
+			} else if w.checksInput {
+				kernel.Aside(func() {
+					if !mayDraw(gen, d.fixed) {
+						misfit = "is none that " + gen.String() + " draws"
+					}
+				})
 			}
 		})
 		if misfit == "" {

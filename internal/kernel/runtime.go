@@ -24,6 +24,9 @@ var (
 	simUnmarked = patched.Func("runtime.simUnmarked", func(rand uint64) (outer uint64) { return 0 })
 	simMarked   = patched.Func("runtime.simMarked", func(outer uint64) {})
 
+	simBeginAside = patched.Func("runtime.simBeginAside", func() (rand, key uint64) { return 0, 0 })
+	simEndAside   = patched.Func("runtime.simEndAside", func(rand, key uint64) {})
+
 	simGoOutside = patched.Func("runtime.simGoOutside", func(f func()) { noWorld[int]() })
 
 	simNewGroup  = patched.Func("runtime.simNewGroup", noWorld[uint32])

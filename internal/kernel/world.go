@@ -299,8 +299,18 @@ func Stop() { simStop() }
 // Unmarked calls f, of which nothing shows in the schedule of the current goroutine's world: whatever
 // locks it takes, random numbers it draws or caches it fills, what comes after it comes as if it had
 // not been called. Its random numbers follow from seed. Outside worlds it just calls f.
+//
+// The pointers that f uses as map keys still affect the order of maps in other unmarked code, such as a
+// program's init functions. So work that only some runs of a world do belongs in [Aside].
 func Unmarked(seed uint64, f func()) {
 	defer simMarked(simUnmarked(seed))
+	f()
+}
+
+// Aside is [Unmarked] for work that only some runs of a world do, such as taking notes for a report. Whichever
+// pointers f uses as map keys, all other maps keep their order. f must not start a goroutine or a timer.
+func Aside(f func()) {
+	defer simEndAside(simBeginAside())
 	f()
 }
 

@@ -50,7 +50,7 @@ func (r *Recorder) NoteEnd() {
 	if r == nil {
 		return
 	}
-	kernel.Unmarked(0, func() {
+	kernel.Aside(func() {
 		left, now := r.nodes.Goroutines(kernel.Stacks()), r.now()
 		r.mu.Lock()
 		defer r.mu.Unlock()

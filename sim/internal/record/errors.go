@@ -30,7 +30,7 @@ func (r *Recorder) FailedCalls() func(call, file string, err error) {
 	if r == nil {
 		return nil
 	}
-	return func(call, file string, err error) { kernel.Unmarked(0, func() { r.noteFailedCall(call, file, err) }) }
+	return func(call, file string, err error) { kernel.Aside(func() { r.noteFailedCall(call, file, err) }) }
 }
 
 func (r *Recorder) noteFailedCall(call, file string, err error) {

@@ -35,7 +35,7 @@ func (r *Recorder) WatchStart(n *node.Node) {
 	s := &start{began: r.now()}
 	n.Machine.Misses = func(what machine.Missing, name string) {
 		if what != machine.MissingFile { // Searches tells of it too, with its whole path
-			kernel.Unmarked(0, func() { r.noteMiss(s, miss{what: what, name: name}) })
+			kernel.Aside(func() { r.noteMiss(s, miss{what: what, name: name}) })
 		}
 	}
 	n.Machine.Searches = func(file string, found bool) {
@@ -52,7 +52,7 @@ func (r *Recorder) WatchStart(n *node.Node) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.starts[n] = s
+	kernel.Aside(func() { r.starts[n] = s })
 }
 
 func (r *Recorder) noteMiss(s *start, m miss) {

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 
+	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/sim/internal/node"
 )
@@ -26,9 +27,12 @@ func (r *Recorder) Expose(n *node.Node, state func() any) {
 
 // NoteStates keeps the states of the nodes on which something has happened. It is called when all goroutines wait.
 func (r *Recorder) NoteStates() {
-	if r == nil || len(r.states) == 0 {
-		return
+	if r != nil && len(r.states) > 0 {
+		kernel.Aside(r.noteStates)
 	}
+}
+
+func (r *Recorder) noteStates() {
 	latest := make(map[string]*trace.Event)
 	r.looked = r.log.Since(r.looked, func(e *trace.Event) { latest[e.Node] = e })
 	r.mu.Lock() // which keeps the turn: what state does is no scheduling point

@@ -18,7 +18,7 @@ func (r *Recorder) NotePlain(over net.Conn, sent bool, data []byte) {
 	if r == nil || len(data) == 0 {
 		return
 	}
-	kernel.Unmarked(0, func() { // the connection may be of the program's own type
+	kernel.Aside(func() { // the connection may be of the program's own type
 		n, s := r.nodes.Current(), socket{addrPort(over.LocalAddr()), addrPort(over.RemoteAddr())}
 		if n == nil {
 			return

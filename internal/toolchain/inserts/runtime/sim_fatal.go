@@ -67,6 +67,7 @@ func (s *simG) abandon() {
 		s.hold, s.points = 0, s.pointsHeld
 	}
 	s.apart = 0
+	s.aside = 0
 }
 
 // A simFatalError is what onPanic is called with for a fatal error.

@@ -23,6 +23,10 @@ type simTable struct {
 
 const simNumberBits = 40
 
+// simProvisional takes the place of the world in the entry of an object that was seen only aside; see
+// simBeginAside. The next goroutine that uses it as a key still counts as the first. Worlds have odd values.
+const simProvisional = 2
+
 func (t *simTable) at(i uintptr) *uint64 {
 	return (*uint64)(add(unsafe.Pointer(t), unsafe.Sizeof(simTable{})+i*8))
 }
@@ -144,12 +148,14 @@ func maps_simNumber(p unsafe.Pointer) uint64 {
 	}
 	t, i, offset := simTableOf(s, &s.sim, uintptr(p))
 	entry := t.at(i)
+	// A shared Once fills its cache for all later worlds, so its numbers last even if it is called aside.
+	if w != nil && gp.sim.aside > 0 && gp.sim.apartKey == 0 {
+		return gp.sim.numberAside(entry)<<16 ^ uint64(offset)
+	}
 	v := atomic.Load64(entry)
-	if v == 0 {
-		v = space<<simNumberBits | simNewNumber(gp, w)
-		if !atomic.Cas64(entry, 0, v) {
-			v = atomic.Load64(entry)
-		}
+	for v == 0 || v>>simNumberBits == simProvisional && !gp.sim.walks {
+		atomic.Cas64(entry, v, space<<simNumberBits|simNewNumber(gp, w))
+		v = atomic.Load64(entry)
 	}
 	if of := v >> simNumberBits; w != nil && of != 0 && of != space && !(gp.sim.walks && !w.numbers.has(unsafe.Pointer(uintptr(p)-offset))) {
 		// The number is made as that of an object first seen in this world is: whether an object of
@@ -157,6 +163,17 @@ func maps_simNumber(p unsafe.Pointer) uint64 {
 		v = max(w.numberOf(gp, unsafe.Pointer(uintptr(p)-offset))&(1<<simNumberBits-1), 1)
 	}
 	return v&(1<<simNumberBits-1)<<16 ^ uint64(offset)
+}
+
+// numberAside returns the number in an entry. If the entry is empty, it gets a provisional number.
+func (s *simG) numberAside(entry *uint64) uint64 {
+	const mask = 1<<simNumberBits - 1
+	if atomic.Load64(entry) == 0 {
+		s.asideNumbered++
+		number := simMix(simMix(s.key) ^ uint64(s.asideNumbered)*simGolden)
+		atomic.Cas64(entry, 0, simProvisional<<simNumberBits|number&mask)
+	}
+	return atomic.Load64(entry) & mask
 }
 
 // simPlace returns where p, which is not in the heap, lies in the program. It may have been loaded

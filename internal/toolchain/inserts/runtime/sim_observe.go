@@ -87,9 +87,9 @@ func (w *simWorld) visit(gp *g, call func(simVisit)) {
 	}
 	what, ignore := s.what, gp.raceignore
 	gp.raceignore = 0 // inside package sync, the race detector would not see the observer's locks
-	outer := simUnmarked(0)
+	rand, key := simBeginAside()
 	call(v)
-	simMarked(outer)
+	simEndAside(rand, key)
 	s.what, s.how, gp.raceignore = what, v.how, ignore
 }
 

@@ -25,6 +25,8 @@ var simOffers = []simOffer{
 	{"runtime.simWaitIdle", simWaitIdle},
 	{"runtime.simUnmarked", simUnmarked},
 	{"runtime.simMarked", simMarked},
+	{"runtime.simBeginAside", simBeginAside},
+	{"runtime.simEndAside", simEndAside},
 	{"runtime.simGoOutside", simGoOutside},
 
 	{"runtime.simHold", simHold},

@@ -287,6 +287,24 @@ func simMarked(outer uint64) {
 	simRelease()
 }
 
+// simBeginAside begins, and simEndAside ends, work that only some runs of a world do. It is a stretch
+// without marks in which map keys get only provisional numbers. Counting them apart would not be enough,
+// because the program runs without marks too, as in its init functions. The results are for simEndAside.
+func simBeginAside() (rand, key uint64) {
+	s := &getg().sim
+	key = s.apartKey
+	s.apartKey = 0
+	s.aside++
+	return simUnmarked(0), key
+}
+
+func simEndAside(rand, key uint64) {
+	s := &getg().sim
+	s.aside--
+	s.apartKey = key
+	simMarked(rand)
+}
+
 // simApart begins, and simTogether ends, a stretch in which the current goroutine acts for the
 // world: the timers that it sets there outlive its node, and are not counted among what it has
 // begun.

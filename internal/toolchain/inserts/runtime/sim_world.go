@@ -146,6 +146,8 @@ type simG struct {
 	apartSpawned  uint32 // the same while apart is above 0
 	numbered      uint32 // objects it was the first to use as a key of a map
 	apartNumbered uint32 // the same while apart is above 0
+	aside         int32  // above 0: does work that other runs of its world leave out; see simBeginAside
+	asideNumbered uint32 // objects to which it has given provisional numbers
 	epoch         uint32 // times it was given the turn
 	drops         uint32 // simByRank: times it went behind all others
 	group         uint32 // index into simWorld.groups
