@@ -45,7 +45,7 @@ func (in *Injector) watch(f *Fault) *trigger {
 func (in *Injector) See(e *trace.Event) {
 	if in.Meet {
 		in.mu.Lock()
-		kernel.Unmarked(0, func() { in.history.add(e) })
+		kernel.Aside(func() { in.history.add(e) })
 		in.mu.Unlock()
 	}
 	if in.counted.Load() == 0 {

@@ -255,7 +255,7 @@ func (in *Injector) begin(f Fault, call *targetCall, key prng.Key, healed chan s
 	in.mu.Lock()
 	over := in.healed != healed
 	if in.Meet {
-		kernel.Unmarked(0, func() { a.Met = in.met(a) })
+		kernel.Aside(func() { a.Met = in.met(a) })
 	}
 	in.mu.Unlock()
 	if over {
@@ -304,7 +304,7 @@ func (in *Injector) finish(a *Active) {
 // explain attaches to an event what reports say of it.
 func (in *Injector) explain(event uint64, words func() string) {
 	if in.log.KeepsAll() {
-		kernel.Unmarked(0, func() { in.log.Attach(event, trace.AttachedDecoded, []byte(words())) })
+		kernel.Aside(func() { in.log.Attach(event, trace.AttachedDecoded, []byte(words())) })
 	}
 }
 

@@ -63,7 +63,7 @@ func (in *Injector) Reach(call site.Call, who Caller) (start, end func()) {
 	var due []Fault
 	var stall chan struct{}
 	var target *targetCall
-	kernel.Unmarked(0, func() {
+	kernel.Aside(func() {
 		stack, path := site.Here(call.Kind)
 		c := &reached{call, who, stack, path, in.now()}
 		due, stall = in.due(c)

@@ -127,7 +127,7 @@ func (in *Injector) attachCall(a *Active) {
 	if !in.log.KeepsAll() || c == nil || c.port == 0 || c.Request != "" {
 		return
 	}
-	kernel.Unmarked(0, func() {
+	kernel.Aside(func() {
 		call := trace.SocketCall{
 			Node: c.node, Peer: c.peer, Port: c.port, Reads: c.Kind == site.Receive, Next: c.next, Phrase: c.object(),
 		}
