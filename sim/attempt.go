@@ -6,6 +6,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/processes"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/report"
@@ -35,7 +36,10 @@ func (p *program) attempt(c plan.Case, h how) (*outcome, retry) {
 	o.preemptions = preemptionsOf(c, h.ListTurns)
 	config := p.kernelConfig(o, h)
 	args := worldArguments()
+	h.branch.enter(o)
+	cpuBefore := processes.OwnCPU()
 	o.result = kernel.Run(config, func() { p.runTestFunction(o, args, config.Steered != nil) })
+	o.cpu = processes.OwnCPU() - cpuBefore
 	w.release()
 	p.endIfUnfit(w)
 

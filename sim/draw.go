@@ -114,6 +114,9 @@ type nodeWork struct {
 	asked int // draws of the first label
 	ops   []*opRecord
 
+	isClient bool
+	steered  bool // its input has made it wait, skip an operation, or use a given value
+
 	latest *operation
 	own    map[uint64]*operation // of goroutines, by their numbers
 }
@@ -148,12 +151,18 @@ const maxOps = 100_000
 
 func (l *workload) begin(w *World) {
 	l.nodes = make(map[string]*nodeWork)
-	kernel.Unmarked(0, func() {
-		for _, op := range w.input.Ops {
-			nw := l.of(op.Node)
-			nw.input = append(nw.input, op)
-		}
-	})
+	kernel.Unmarked(0, func() { l.setInput(w.input.Ops) })
+}
+
+// setInput hands the given operations to their nodes.
+func (l *workload) setInput(ops []plan.Op) {
+	for _, nw := range l.order {
+		nw.input = nil
+	}
+	for _, op := range ops {
+		nw := l.of(op.Node)
+		nw.input = append(nw.input, op)
+	}
 }
 
 func (l *workload) of(node string) *nodeWork {
@@ -186,12 +195,14 @@ func (l *workload) next(w *World, label string) draw {
 	}
 	name, _ := w.nodes.Owner(m.Group)
 	client := handleOf(w.nodes.Named(name))
-	skips := w.input.Chosen && client != nil && client.node.Client
+	isClient := client != nil && client.node.Client
+	skips := w.input.Chosen && isClient
 	l.mu.Lock()
 	var nw *nodeWork
 	kernel.Unmarked(0, func() { nw = l.of(name) }) // it is there already if operations are given
 	if nw.first == "" {
 		nw.first = label
+		nw.isClient = isClient
 	}
 	op := nw.own[m.Goroutine]
 	if op == nil {
@@ -208,6 +219,7 @@ func (l *workload) next(w *World, label string) draw {
 				op.n, due = nw.input[nw.asked].N, time.Duration(nw.input[nw.asked].At)
 			}
 		}
+		nw.steered = nw.steered || op.n != nw.asked
 		nw.asked++
 	}
 	l.mu.Unlock()
@@ -216,13 +228,15 @@ func (l *workload) next(w *World, label string) draw {
 		runtime.Goexit()
 	}
 	late := false
-	if wait := due - w.now(); wait > 0 {
+	wait := due - w.now()
+	if wait > 0 {
 		kernel.Sleep(wait)
 		kernel.Unmarked(0, func() { late = client.done.Err() != nil })
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.late = l.late || late
+	nw.steered = nw.steered || wait > 0
 	if begins {
 		nw.latest, nw.own[m.Goroutine] = op, op
 		if l.ops < maxOps {
@@ -241,6 +255,7 @@ func (nw *nodeWork) take(w *World, op *operation, label string) draw {
 	key := w.key.Name("draw").Name(nw.node).Num(uint64(op.n)).Name(label).Num(uint64(d.index))
 	d.seed = key.Uint64()
 	d.fixed = nw.fixed(d.n, label, d.index)
+	nw.steered = nw.steered || d.fixed != nil
 	if op.record != nil {
 		d.record = &drawRecord{label: label, index: d.index, fixed: d.fixed}
 		op.record.draws = append(op.record.draws, d.record)

@@ -193,6 +193,9 @@ func (w *World) Version(name string, boot func(context.Context, *Node) error) {
 //
 //go:noinline
 func (w *World) Inject(list ...Fault) {
+	if w.branch != nil && w.injector.Calls() == 0 {
+		w.branch.offer()
+	}
 	// The function below would bear its caller's name if this one were inlined, and be blamed for
 	// faults without sense. However many faults there are, and whether they are drawn or given,
 	// what follows comes at the same time.

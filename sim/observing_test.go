@@ -55,15 +55,17 @@ func observations() []observation {
 
 // otherOptions says why the remaining fields of worker.Options are not among the observations.
 var otherOptions = map[string]string{
-	"Verify":     "the runner turns it into Steps and Compare",
-	"LongHold":   "it delays a goroutine",
-	"Unaccept":   "it injects the faults that accepted files would withhold",
-	"Exact":      "it changes how long work takes",
-	"MaxSteps":   "it ends the world early",
-	"Points":     "it belongs to an instrumented build, which is another program",
-	"Mutant":     "it changes the program",
-	"References": "it only names the directory of a cache",
-	"WarmUp":     "it may run another scenario",
+	"Verify":          "the runner turns it into Steps and Compare",
+	"LongHold":        "it delays a goroutine",
+	"Unaccept":        "it injects the faults that accepted files would withhold",
+	"Exact":           "it changes how long work takes",
+	"MaxSteps":        "it ends the world early",
+	"Points":          "it belongs to an instrumented build, which is another program",
+	"Mutant":          "it changes the program",
+	"References":      "it only names the directory of a cache",
+	"SharesBeginning": "it says where the world may run; internal/bugs/snapshots compares the hashes",
+	"Tentative":       "it only saves the runner a second run",
+	"WarmUp":          "it may run another scenario",
 }
 
 func TestEachOptionIsClassified(t *testing.T) {

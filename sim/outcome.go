@@ -28,6 +28,7 @@ type outcome struct {
 	shared   []string     // helper packages
 	asked    worker.Options
 	meter    *meter
+	cpu      time.Duration // of this process
 
 	preemptions *kernel.Preemptions // nil unless the schedule is minimized
 }
@@ -78,6 +79,7 @@ func (o *outcome) report() *pool.Outcome {
 		Trace:  o.trace,
 		Stack:  w.nodes.FormatStack,
 	}
+	out.Effort = max(out.Cost(), o.cpu)
 	out.Obeyed, out.Excused = w.nodes.Exits()
 	if c := w.compared; c != nil {
 		out.Calls, out.Sends = c.Calls, c.Sends

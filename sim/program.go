@@ -40,6 +40,7 @@ type how struct {
 	maxSteps uint64 // ends the world, if it is not 0
 	steered  *kernel.Schedule
 	halt     *halt
+	branch   *branching
 	script   *serial.Script    // makes the world a reference of workload.Serial
 	breakAt  uint64            // step from which on breakpoint is called; 0 means never
 	withC    []control.Program // see container.Runtime.StubCalled
@@ -58,22 +59,28 @@ func (p *program) Run(c plan.Case, h worker.Options) *pool.Outcome {
 func (p *program) run(c plan.Case, h how) *outcome {
 	for {
 		o, reason := p.attempt(c, h)
-		switch w := o.world; reason {
-		case noRetry:
+		if reason == noRetry {
 			return o
-		case sharesHelper:
-			p.sharing.helpers = append(p.sharing.helpers, o.result.Helper)
-		case lacksReference:
-			if question := w.serial.question; question != nil {
-				p.consult(c, question)
-			}
-		case needsC:
-			h.withC = slices.Concat(w.containers.WithC, w.containers.Builds().NeedC)
-			p.lastC = choiceOfC{o.input, h.withC}
-		case staleScript:
-			c.Script = nil
-		case auditsAgain, avoidsAccepted: // p.audited and p.avoided have what the next attempt needs
 		}
+		p.prepareRetry(o, reason, &c, &h)
+	}
+}
+
+// prepareRetry changes what made an attempt end without a verdict.
+func (p *program) prepareRetry(o *outcome, reason retry, c *plan.Case, h *how) {
+	switch w := o.world; reason {
+	case sharesHelper:
+		p.sharing.helpers = append(p.sharing.helpers, o.result.Helper)
+	case lacksReference:
+		if question := w.serial.question; question != nil {
+			p.consult(*c, question)
+		}
+	case needsC:
+		h.withC = slices.Concat(w.containers.WithC, w.containers.Builds().NeedC)
+		p.lastC = choiceOfC{o.input, h.withC}
+	case staleScript:
+		c.Script = nil
+	case auditsAgain, avoidsAccepted: // p.audited and p.avoided have what the next attempt needs
 	}
 }
 

@@ -154,6 +154,20 @@ func (p *program) prepareSerial(c plan.Case, h how) serialWorld {
 	return s
 }
 
+// prepareKnown is like prepareSerial, but runs no world. The scenario is nil if named is, or if the test has no such
+// one. Ready says that its usual references have run.
+func (r *references) prepareKnown(named *plan.Scenario) (scenario *serial.Scenario, ready bool) {
+	if r.spec == nil || named == nil {
+		return nil, false
+	}
+	err := r.spec.Consult(r.known, func(spec *serial.Spec) {
+		if scenario, _ = spec.Resolve(*named); scenario != nil {
+			spec.Prepare(scenario)
+		}
+	})
+	return scenario, err != errNotRun
+}
+
 // start returns when a world begins. Each variation of a reference begins on another day, at another
 // hour and minute.
 func (s *serialWorld) start(usual time.Time) time.Time {

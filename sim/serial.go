@@ -29,6 +29,8 @@ type serialWorld struct {
 	misfit     error // says why the scenario of the case was not used
 
 	begun     bool
+	usedSetup bool               // of its scenario
+	usedSteps bool               // likewise
 	again     bool               // the world has ended early, and has to start again
 	question  func(*serial.Spec) // that it needs answered before
 	reference *serial.Reference
@@ -44,7 +46,7 @@ func (c worldControl) Serial() control.Serial[*Node] { return serialControl(c) }
 const nothingCompared = "workload: Serial would check nothing, because no request changes any data that it compares; " +
 	"see that the requests are accepted, or add a GET request or a function State that shows their effects"
 
-func (c serialControl) Begin(listed serial.Workload) (*serial.Script, *serial.Scenario) {
+func (c serialControl) Begin(listed serial.Workload) (script *serial.Script, settle time.Duration) {
 	w, s := c.w, &c.w.serial
 	switch {
 	case s.begun:
@@ -75,7 +77,22 @@ func (c serialControl) Begin(listed serial.Workload) (*serial.Script, *serial.Sc
 		w.refuse(strings.Join(append([]string{nothingCompared}, compared.Doubts...), "\n"))
 	}
 	w.watchFiles()
-	return s.script, s.scenario
+	if s.script != nil {
+		return s.script, s.script.Settle
+	}
+	return nil, s.scenario.Settle
+}
+
+func (c serialControl) Setup() []int {
+	c.w.branch.offer()
+	c.w.serial.usedSetup = true
+	return c.w.serial.scenario.Setup
+}
+
+func (c serialControl) Scenario() *serial.Scenario {
+	c.w.branch.offer()
+	c.w.serial.usedSteps = true
+	return c.w.serial.scenario
 }
 
 func (c serialControl) Consult(question func(*serial.Spec)) {

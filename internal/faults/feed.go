@@ -84,22 +84,25 @@ func (in *Injector) Inject(lines []Fault, storms []Storm) error {
 	return nil
 }
 
-// given returns the faults that the plan has for this call. It notes those that make no sense.
+// given returns the faults that the plan has for this call.
 func (fd *feed) given() (list []Fault) {
-	in := fd.in
-	for _, f := range in.Plan {
-		if f.Inject != fd.call || f.Kind == Hold {
-			continue
+	for _, f := range fd.in.Plan {
+		if f.Inject == fd.call && f.Kind != Hold && fd.in.admits(f) {
+			list = append(list, f)
 		}
-		if err := in.check(&f, true); err != nil {
-			in.mu.Lock()
-			in.misfits = append(in.misfits, err)
-			in.mu.Unlock()
-			continue
-		}
-		list = append(list, f)
 	}
 	return list
+}
+
+// admits reports whether a fault of the plan makes sense, and notes why if it does not.
+func (in *Injector) admits(f Fault) bool {
+	err := in.check(&f, true)
+	if err != nil {
+		in.mu.Lock()
+		defer in.mu.Unlock()
+		in.misfits = append(in.misfits, err)
+	}
+	return err == nil
 }
 
 // add enters a fault into the plan of the world.

@@ -35,6 +35,8 @@ type Injector struct {
 	Transactional, Outsiders []string
 	// Observer has to be that of the world.
 	Observer kernel.Observer
+	// BeforeCall, unless it is nil, is called inside kernel.Aside before the injector looks at a call.
+	BeforeCall func(now time.Duration)
 
 	cluster Cluster
 	log     *trace.Log

@@ -23,6 +23,7 @@ type sites struct {
 	stalls   map[string]chan struct{} // by node: its next call waits until that is closed
 	struck   []Fault                  // with the times at which they began
 	same     map[string]uint64        // faults so far, by what they do and where
+	lastCall time.Duration            // when the latest call was made
 }
 
 // An ambush is a fault of a plan that waits for a call.
@@ -66,6 +67,9 @@ func (in *Injector) Reach(call site.Call, who Caller) (start, end func()) {
 	kernel.Aside(func() {
 		stack, path := site.Here(call.Kind)
 		c := &reached{call, who, stack, path, in.now()}
+		if in.BeforeCall != nil {
+			in.BeforeCall(c.at)
+		}
 		due, stall = in.due(c)
 		if due != nil {
 			target = in.targetOf(c)
@@ -95,6 +99,7 @@ func (in *Injector) due(c *reached) (due []Fault, stall chan struct{}) {
 	s := &in.sites
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.lastCall = c.at
 	in.calls.add(c)
 	in.observeCall(c)
 	for _, a := range s.ambushes {

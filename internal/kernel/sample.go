@@ -42,6 +42,7 @@ func sample(world unsafe.Pointer, start int64, take func(Sample)) (end func()) {
 	mu.Lock()
 	defer mu.Unlock()
 	timer = time.AfterFunc(SampleEvery, func() {
+		awaitResume()
 		mu.Lock()
 		defer mu.Unlock()
 		if timer != nil {

@@ -110,6 +110,9 @@ func (t *processTable) release() {
 		if p.Family.Stop != nil {
 			p.Family.Stop()
 		}
+		for _, member := range p.Family.All() {
+			member.Mappings.StopTracking()
+		}
 		p.Mappings.Release()
 		p.FS.Twins.Release()
 	}

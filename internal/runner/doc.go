@@ -13,6 +13,7 @@
 //
 //   - options: the flags of the test binary
 //   - pipeline: the stages from a failing world to its file and its report
+//   - branches: worlds that continue from snapshots
 //   - accept: the failure files that a test accepts
 //   - shrink: the search for a smaller failure
 //   - variations: cases that are like that of a failure

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/branches"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/runner/races"
 	"github.com/terrella-go/terrella/internal/search/pool"
@@ -29,6 +30,9 @@ type host struct {
 	failed  bool         // the test had failed when the last world began
 	longest atomic.Int64 // nanoseconds that a world has taken
 	second  secondRuns
+
+	branching sync.Mutex // held while a single task uses branches
+	branches  *branches.Pool
 }
 
 // begin notes the state of the process, to which it returns after each world.
@@ -52,6 +56,9 @@ func (h *host) warmBy(t pool.Task) *pool.Outcome {
 }
 
 func (h *host) Run(t pool.Task) *pool.Outcome {
+	if t.SharesBeginning {
+		return h.runShared(t)
+	}
 	began := time.Now()
 	o := h.run(t)
 	if took := int64(time.Since(began) - o.InReferences); took > h.longest.Load() {
@@ -96,7 +103,11 @@ func (h *host) once(t pool.Task) *pool.Outcome {
 	defer h.around.restore()
 	defer races.Collect()()
 	t.References = cmp.Or(t.References, h.test.References)
-	return h.program.Run(t.Case, t.Options)
+	o := h.program.Run(t.Case, t.Options)
+	if t.Stop == nil || !t.Stop.Load() {
+		h.branches.Observe(o)
+	}
+	return o
 }
 
 func (h *host) RunUntil(ctx context.Context, t pool.Task) *pool.Outcome {

@@ -1,15 +1,21 @@
 package runner
 
 import (
+	"errors"
+
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/reexec"
 	"github.com/terrella-go/terrella/internal/reexec/link"
+	"github.com/terrella-go/terrella/internal/snapshot"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // Busy tells the client of a worker that it is alive, until the function that it returns is called.
 func Busy() (done func()) {
+	if snapshot.InCopy() {
+		snapshot.Alive()
+	}
 	if served == nil {
 		return func() {}
 	}
@@ -26,6 +32,9 @@ func Refuse(why string) {
 // StartAgainWith builds the test binary with more programs, and turns this process into it. The tests then
 // begin anew. It returns only in failure.
 func StartAgainWith(programs []link.Program) error {
+	if snapshot.InCopy() {
+		return errors.New("only the test's own process can start again")
+	}
 	done := Busy()
 	binary, err := reexec.Link(programs, served != nil)
 	if done(); err != nil {

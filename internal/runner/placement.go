@@ -43,6 +43,11 @@ func (p *testPool) Each(tasks []pool.Task) iter.Seq[*pool.Outcome] {
 		tasks[i].Cover = p.covers()
 		tasks[i].Verify = p.options.Verify || verified(uint64(i))
 	}
+	return p.eachShared(tasks, p.fromStart)
+}
+
+// fromStart is Each for the tasks that use no snapshot.
+func (p *testPool) fromStart(tasks []pool.Task) iter.Seq[*pool.Outcome] {
 	warm := p.warm
 	p.warm = nil
 	return func(yield func(*pool.Outcome) bool) {
@@ -169,7 +174,7 @@ func (p *testPool) whyHere(first *pool.Outcome) error {
 	case p.host.around.dir != options.Home || !sameEnvironment(p.host.around.env):
 		return errors.New("its environment or its working directory has changed since it started")
 	case measured():
-		return errors.New("the run has coverage, a profile or the race detector")
+		return errMeasured
 	}
 	return catalogue.SelfContained(options.Home, p.t.Name(), p.earlierTests)
 }
@@ -186,6 +191,8 @@ func (p *testPool) earlierTests(all []string) []string {
 	}
 	return slices.DeleteFunc(all, func(test string) bool { return !selected.MatchString(test) })
 }
+
+var errMeasured = errors.New("the run has coverage, a profile or the race detector")
 
 // measured reports whether the go command wants to know what happens in this very process.
 func measured() (yes bool) {

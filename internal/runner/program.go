@@ -5,12 +5,14 @@ import (
 	"sync"
 
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/branches"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // A Program runs worlds of one test in this process, one at a time.
 type Program interface {
+	branches.Program
 	// Run runs the world of a case.
 	Run(c plan.Case, how worker.Options) *pool.Outcome
 	// Want has a failure fail the worlds from now on, also if they accept its kind.

@@ -1,10 +1,12 @@
 package runner
 
 import (
+	"cmp"
 	"crypto/rand"
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"sync"
 	"testing"
 	"time"
@@ -15,6 +17,7 @@ import (
 	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/search"
 	"github.com/terrella-go/terrella/internal/search/pool"
+	"github.com/terrella-go/terrella/internal/snapshot"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -24,6 +27,7 @@ type Runner struct {
 	config  Config
 	options options.Options
 	test    pool.Test
+	cores   int // how many branches may run at a time
 
 	scenarioSeed *uint64 // of the sweep of workload.Serial, or nil
 
@@ -43,10 +47,15 @@ func New(t *testing.T, p Program, c Config, o options.Options) *Runner {
 	if served == nil { // the directory is made only if a world needs it
 		r.test.References = filepath.Join(os.TempDir(), "terrella-references-"+rand.Text())
 		t.Cleanup(func() { os.RemoveAll(r.test.References) })
+	} else if served.Scratch != "" && o.Snapshots {
+		r.test.References = filepath.Join(served.Scratch, rand.Text())
 	}
+	r.cores = max(cmp.Or(c.Parallel, runtime.GOMAXPROCS(0)), 1)
 	r.test.Deadline, _ = t.Deadline()
 	r.host = &host{console: r.console, program: p, test: r.test, command: r.command}
 	r.host.fresh, r.host.cold = c.Fresh, c.Fresh || c.Cold
+	r.host.branches = r.newBranches()
+	t.Cleanup(r.host.closeSnapshots)
 	r.pipeline = &pipeline.Pipeline{
 		Test: r.test, Host: r.host, Observer: r.console, Seed: c.Seed, AcceptsNothing: c.Planted, Command: r.command,
 	}
@@ -58,7 +67,7 @@ func New(t *testing.T, p Program, c Config, o options.Options) *Runner {
 
 // served is this process's side of the conversation with its client, or nil if it is no worker.
 var served = func() *worker.Server {
-	s, err := worker.Serve()
+	s, err := worker.Serve(snapshot.CloseAll)
 	if err != nil {
 		options.Usage(err)
 	}
@@ -92,6 +101,7 @@ func countCall(t *testing.T) int {
 func (r *Runner) Test() {
 	r.t.Helper()
 	defer paceCollector()()
+	defer r.host.closeSnapshots()
 	r.host.begin()
 	o := &r.options
 	switch {
@@ -159,5 +169,6 @@ func (r *Runner) request(o *pool.Outcome) pipeline.Request {
 // runPipeline takes a failure through the pipeline, and keeps the user informed meanwhile.
 func (r *Runner) runPipeline(q pipeline.Request) *pipeline.Result {
 	defer r.console.endStages()
+	defer r.host.closeSnapshots()
 	return r.pipeline.Investigate(q)
 }

@@ -48,7 +48,8 @@ func (s *testSearch) useScenarios(warm *pool.Outcome) bool {
 	if s.config.RunsSet && !s.options.SweepOnly {
 		sources = append(sources, s.own[0])
 	}
-	s.own, s.pool.expected = sources, sweepWorlds
+	s.own = append(sources, s.recheck)
+	s.pool.expected = sweepWorlds
 	return true
 }
 

@@ -29,6 +29,7 @@ type testSearch struct {
 	scenarios *sweep.Scenarios // nil if one seed is asked for
 	minor     []string         // see postpone
 
+	recheck  *recheck
 	progress progress
 	sum      report.Sum
 	seeds    int           // worlds that are not of the sweep
@@ -67,6 +68,8 @@ func (r *Runner) newSearch() *testSearch {
 		s.scenarios = s.newScenarios()
 		s.own = append(s.own, s.scenarios)
 	}
+	s.recheck = &recheck{branches: r.host.branches}
+	s.own = append(s.own, s.recheck)
 	return s
 }
 
@@ -86,6 +89,10 @@ func (s *testSearch) run() {
 	}
 	s.pool.place(warm)
 	unreported := s.runOwn(warm)
+	s.host.closeSnapshots()
+	if summary := s.host.branches.Summary(); summary != "" {
+		s.console.verbosef("%s", summary)
+	}
 
 	s.tellAccepted(&s.sum)
 	s.writeCoverage(&s.sum)
@@ -173,6 +180,7 @@ func (s *testSearch) count(w search.World) {
 		s.sample = w.Outcome
 	}
 	s.sum.Add(w.Outcome)
+	s.recheck.note(w.Outcome)
 	s.escaped = s.escaped || w.Escaped
 	if w.Serial != nil && s.scenarios != nil { // with Config.Fresh no world has run before the seeds
 		s.scenarios.List = w.Serial.Scenarios

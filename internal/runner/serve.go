@@ -121,7 +121,7 @@ func (s *server) tasksOf(q *worker.Run) (tasks []pool.Task, _ error) {
 
 func (s *server) runWorld(q *worker.Run, t pool.Task) *worker.Answer {
 	if !s.isWarm {
-		s.host.test.References = t.References
+		s.host.test.References = cmp.Or(t.References, s.host.test.References)
 		s.host.warm(t.Case)
 		s.isWarm = true
 	}

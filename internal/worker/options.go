@@ -53,6 +53,11 @@ type Options struct {
 	Points int             `json:"points,omitempty"`
 	Mutant *mutants.Mutant `json:"mutant,omitempty"`
 
+	// SharesBeginning says that the search has more cases with this seed, which differ only in their faults,
+	// operations or scenarios. So the world may continue from a snapshot.
+	SharesBeginning bool `json:"sharesBeginning,omitempty"`
+	// Tentative says that the search itself confirms each failure that it keeps, by a run from the start.
+	Tentative bool `json:"tentative,omitempty"`
 	// References is the directory in which the processes of a test share the references of
 	// workload.Serial, or "".
 	References string `json:"references,omitempty"`

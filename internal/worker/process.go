@@ -3,17 +3,20 @@ package worker
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/processes"
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/plan"
@@ -42,7 +45,7 @@ type Program struct {
 	Output io.Writer
 	// OnStart, unless it is nil, is told the number of each process.
 	OnStart func(pid int)
-	// Config is told to each worker; Answers is filled in.
+	// Config is told to each worker; Answers, Memory and Scratch are filled in.
 	Config Config
 }
 
@@ -61,6 +64,7 @@ func (r Refusal) Error() string { return string(r) }
 // A Process is a worker that runs.
 type Process struct {
 	cmd     *exec.Cmd
+	scratch string // see Config.Scratch
 	orders  io.WriteCloser
 	answers chan Answer // closed when there are no more
 	said    clip
@@ -72,6 +76,7 @@ type Process struct {
 	begun   atomic.Int64 // of these requests
 	worlds  atomic.Int64 // that it has run
 	busy    atomic.Bool  // it has said so since its patience last ran out
+	forks   atomic.Bool  // it has said so
 	filled  atomic.Bool  // by earlier worlds: it was ended for its memory, and had run some
 }
 
@@ -86,11 +91,13 @@ func (p *Program) Start(pattern string) (*Process, error) {
 	cmd := exec.Command(p.Binary, append(args, p.Args...)...)
 	config := p.Config
 	config.Answers = pass(cmd, write)
+	config.Memory = p.Memory
+	config.Scratch = filepath.Join(cmp.Or(p.Confined, os.TempDir()), "terrella-worker-"+rand.Text())
 	text, err := json.Marshal(config)
 	if err != nil {
 		return nil, err
 	}
-	w := &Process{cmd: cmd, answers: make(chan Answer), ended: make(chan struct{})}
+	w := &Process{cmd: cmd, scratch: config.Scratch, answers: make(chan Answer), ended: make(chan struct{})}
 	cmd.Dir = p.Dir
 	cmd.Env = append(p.environment(), variable+"="+string(text))
 	cmd.Stdout, cmd.Stderr = &w.said, &w.said
@@ -156,6 +163,14 @@ func (p *Process) listen(from *os.File, output io.Writer) {
 			fmt.Fprintln(output, a.Slow)
 			continue
 		}
+		if a.Warning != "" {
+			fmt.Fprintln(os.Stderr, outside.Lines(a.Warning))
+			continue
+		}
+		if a.Forks {
+			p.forks.Store(true)
+			continue
+		}
 		if a.Busy {
 			p.busy.Store(true)
 			continue
@@ -171,7 +186,11 @@ func (p *Process) listen(from *os.File, output io.Writer) {
 	}
 	close(p.answers)
 	from.Close()
+	if p.Killed() {
+		killGroup(p.cmd.Process) // it may have ended by itself first
+	}
 	_ = p.cmd.Wait() // how it ended is in ProcessState
+	os.RemoveAll(p.scratch)
 	close(p.ended)
 }
 
@@ -228,7 +247,13 @@ func (p *Process) Receive(ctx context.Context, patience time.Duration) (*Answer,
 
 // Kill ends the process and all that it has started, and waits. The first reason counts.
 func (p *Process) Kill(why string) {
-	p.end(why)
+	if p.forks.Load() && !p.Ended() {
+		// It ends when its input does, once it has reaped its snapshots. Nobody else may, in a container.
+		p.killed.CompareAndSwap(nil, &why)
+		defer time.AfterFunc(lingering, func() { p.end(why) }).Stop()
+	} else {
+		p.end(why)
+	}
 	p.Wait()
 }
 
@@ -309,7 +334,7 @@ func (p *Process) watchMemory(limit uint64) {
 		case <-p.ended:
 			return
 		case <-tick.C:
-			if size := resident(p.cmd.Process.Pid); size > limit {
+			if size := processes.Resident(p.cmd.Process.Pid); size > limit {
 				p.filled.Store(p.worlds.Load() > 0)
 				p.end(fmt.Sprintf("it had %d MiB of memory, more than the %d MiB that a worker may have",
 					size>>20, limit>>20))

@@ -16,6 +16,10 @@ type Config struct {
 	Answers uintptr `json:"answers"`
 	// Base is what seeds are derived from, together with the test's name.
 	Base plan.Number `json:"base"`
+	// Memory is Program.Memory, which also holds for the worker's copies of itself.
+	Memory uint64 `json:"memory,omitempty"`
+	// Scratch names a directory that the worker may make. It is removed when the worker has ended.
+	Scratch string `json:"scratch,omitempty"`
 	// Heard is a file with the requests that this process has read as another binary. Answered is how many
 	// answers it has sent.
 	Heard    string `json:"heard,omitempty"`
@@ -119,8 +123,10 @@ type Answer struct {
 	Hello    *Hello    `json:"hello,omitempty"`
 	Begun    bool      `json:"begun,omitempty"`    // the worlds of a Run begin
 	Busy     bool      `json:"busy,omitempty"`     // it builds its binary again
+	Forks    bool      `json:"forks,omitempty"`    // it takes snapshots, and so needs a moment to clean up
 	Progress *Progress `json:"progress,omitempty"` // of a Keep, a Replay or a Verify
 	Slow     string    `json:"slow,omitempty"`     // a line that says how far a slow world has come
+	Warning  string    `json:"warning,omitempty"`  // for the user, whatever comes of the request
 
 	// Outcome answers Run, together with Number, and Replay.
 	Outcome

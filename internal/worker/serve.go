@@ -32,8 +32,8 @@ type Server struct {
 }
 
 // Serve returns the server of this process, or nil if the process is no worker. It is called once,
-// before any test runs.
-func Serve() (*Server, error) {
+// before any test runs. When the client hangs up, the process calls cleanUp, and ends.
+func Serve(cleanUp func()) (*Server, error) {
 	text := os.Getenv(variable)
 	if text == "" {
 		return nil, nil
@@ -49,11 +49,15 @@ func Serve() (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	go s.read(input)
+	go func() {
+		s.read(input)
+		cleanUp()
+		os.Exit(1)
+	}()
 	return s, nil
 }
 
-// read hands on requests until there are no more. Then the client is gone, and the process ends.
+// read hands on requests until there are no more.
 func (s *Server) read(from io.Reader) {
 	lines := json.NewDecoder(bufio.NewReader(from))
 	for {
@@ -62,7 +66,7 @@ func (s *Server) read(from io.Reader) {
 			if !errors.Is(err, io.EOF) {
 				fmt.Fprintf(os.Stderr, "sim: a request to this worker can't be read: %v\n", err)
 			}
-			os.Exit(1)
+			return
 		}
 		if q.Skip > 0 {
 			s.mu.Lock()
@@ -91,7 +95,7 @@ func (s *Server) Unwanted() *atomic.Bool {
 
 // Answer sends an answer. If nobody reads it, the process ends.
 func (s *Server) Answer(a *Answer) {
-	if a.Progress != nil || a.Slow != "" { // it does not count, since the next binary may say more or less
+	if a.Progress != nil || a.Slow != "" || a.Warning != "" || a.Forks { // it does not count, since the next binary may say more or less
 		s.send(a)
 		return
 	}

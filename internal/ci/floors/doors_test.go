@@ -34,8 +34,10 @@ var doors = []struct{ why, functions string }{
 	{"it writes its log where the process was told to, and only lists the directories of others", "internal/base/inputs"},
 	{"it reads what the system says of processes",
 		"sim/internal/leftovers " +
-			"internal/base/processes internal/worker.resident internal/machine/native/stub.Thread.stat " +
+			"internal/base/processes internal/machine/native/stub.describe internal/machine/native/stub.Thread.stat " +
 			"internal/machine/memory.NewTracker"},
+	{"it looks at its own process, and opens the files again that this has open", "internal/snapshot"},
+	{"it removes the directory that it has named at random for a worker", "internal/worker.Process.listen"},
 	{"it runs in this repository alone", "internal/bugs internal/ci internal/exact internal/finding internal/flakytable internal/exact/replays"},
 	{"its files are in the user's cache, or the user names them or their directories", "internal/launcher"},
 	{"it runs on a node, whose disk is simulated", "sim/compose.request.send"},

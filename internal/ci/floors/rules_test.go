@@ -13,7 +13,8 @@ type rule struct {
 
 // product stands for all packages below internal that are no tools for development.
 const product = "base/... toolchain/... launcher reexec/... kernel/... trace decode/... explain/... hooks/... " +
-	"machine/... requests faults plan mutants worker cover samebug search/... serial/... viewer runner/... campaign/..."
+	"machine/... requests faults plan mutants worker cover samebug search/... serial/... viewer runner/... campaign/... " +
+	"snapshot"
 
 // readsFlow is what all packages may import that work on the linked messages of a run.
 const readsFlow = "trace explain/action explain/flow explain/match explain/phrase explain/sqltext "
@@ -71,8 +72,9 @@ var rules = []rule{
 		"it judges histories from production too: no simulator"},
 
 	{"internal/machine/memory", "", "it knows addresses, and nothing of what is at them"},
+	{"internal/machine/memfile", "kernel", "it knows real files, and not who maps them"},
 	{"internal/machine/hostfs", "base/inputs kernel", "it only reads the real machine"},
-	{"internal/machine/vfs", "base/users disk hooks kernel kernel/turn machine/hostfs machine/memory net",
+	{"internal/machine/vfs", "base/users disk hooks kernel kernel/turn machine/hostfs machine/memfile machine/memory net",
 		"open files know no process and no call"},
 	{"internal/machine/fdtable", "kernel/turn machine/vfs", "it only numbers open files"},
 	{"internal/machine/process", "base/users hooks kernel kernel/turn machine/fdtable machine/memory machine/vfs",
@@ -90,7 +92,7 @@ var rules = []rule{
 	{"internal/machine/native/image", "machine/native/a64 machine/native/x86", "it knows files, and no process"},
 	{"internal/machine/native/stub", "", "it knows real processes, and no world"},
 	{"internal/machine/native", "base/users hooks kernel kernel/turn machine machine/fdtable machine/hostfs " +
-		"machine/memory machine/native/... machine/process machine/syscalls machine/vfs",
+		"machine/memfile machine/memory machine/native/... machine/process machine/syscalls machine/vfs",
 		"it joins real threads to the same handlers"},
 	{"internal/machine/goproc", "base/installed base/users hooks kernel kernel/patched kernel/turn machine machine/fdtable " +
 		"machine/hostfs machine/memory machine/native machine/process machine/socket machine/syscalls machine/vfs",
@@ -139,6 +141,10 @@ var rules = []rule{
 	{"internal/samebug", "faults plan trace worker", "it compares failures, whoever has found them"},
 	{"internal/cover", "base/outside base/source base/wholefile faults hooks/site worker",
 		"it adds up outcomes, whoever has run their worlds"},
+	{"internal/snapshot", "base/processes kernel machine/memfile machine/memory machine/native/stub",
+		"it copies processes, and knows nothing of tests"},
+	{"internal/runner/branches", "base/processes base/source faults kernel plan search/pool snapshot worker",
+		"it is given a program that runs worlds"},
 	{"internal/runner/shrink", "faults plan", "it is given a function that runs worlds"},
 	{"internal/runner/races", "base/outside base/source kernel/patched", "it reads what the race detector writes"},
 	{"internal/runner/options", "base/prng plan worker", "it only reads how the test binary was started and built"},
@@ -161,7 +167,7 @@ var rules = []rule{
 		"runner/cause runner/options runner/report runner/shrink runner/trial runner/variations samebug search/pool " +
 		"search/sweep trace worker", "it is given a host that runs worlds, and prints nothing"},
 	{"internal/runner", "base/outside base/prng base/processes base/project base/shell base/source cover kernel " +
-		"faults mutants plan reexec/... runner/... samebug search/... trace decode/... explain/... worker",
+		"faults mutants plan reexec/... runner/... samebug search/... snapshot trace decode/... explain/... worker",
 		"it is given a function that runs a world, and knows nothing of what is in one"},
 
 	{"sim/prop", "sim/internal/hook", "production code imports it"},

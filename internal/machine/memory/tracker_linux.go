@@ -1,6 +1,7 @@
 package memory
 
 import (
+	"cmp"
 	"runtime"
 	"strconv"
 	"syscall"
@@ -16,6 +17,38 @@ type Tracker struct {
 	faults, pagemap int
 	closed          bool
 	argument        unsafe.Pointer // of the last call; storing it keeps it off a stack, which could move
+
+	of    Trackable // nil unless Track has made it
+	epoch int
+}
+
+// epoch counts the calls of ExpireTrackers.
+var epoch int
+
+// ExpireTrackers is called when a world goes on from a snapshot. In a branch, the trackers would still watch the
+// processes of the snapshot.
+func ExpireTrackers() { epoch++ }
+
+// Track returns a tracker that can be renewed, or nil.
+func Track(of Trackable) *Tracker {
+	t := of.Track()
+	if t != nil {
+		t.of = of
+	}
+	return t
+}
+
+// Renew replaces a tracker that has expired by one that watches nothing yet, or else closes it. Its result changes
+// whenever it does so. The tracker may be nil.
+func (t *Tracker) Renew() int {
+	if t == nil || t.closed || t.epoch == epoch {
+		return epoch
+	}
+	t.Close()
+	if t.of != nil {
+		*t = *cmp.Or(Track(t.of), t)
+	}
+	return epoch
 }
 
 // Trackable is a Memory that may have a Tracker.
@@ -61,7 +94,7 @@ func TrackSelf() *Tracker {
 // NewTracker takes over a userfaultfd that a process has made. It returns nil if that can't track.
 func NewTracker(faults, pid int) *Tracker {
 	pagemap, err := syscall.Open("/proc/"+strconv.Itoa(pid)+"/pagemap", syscall.O_RDONLY|syscall.O_CLOEXEC, 0)
-	t := &Tracker{faults: faults, pagemap: pagemap}
+	t := &Tracker{faults: faults, pagemap: pagemap, epoch: epoch}
 	api := [3]uint64{_UFFD_API, _UFFD_FEATURE_WP_ASYNC | _UFFD_FEATURE_WP_HUGETLBFS_SHMEM}
 	if err != nil || t.ask(faults, _UFFDIO_API, unsafe.Pointer(&api)) < 0 {
 		t.Close()

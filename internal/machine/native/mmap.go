@@ -38,12 +38,11 @@ func mmap(t *Thread, a arguments) (uintptr, error) {
 }
 
 func (t *Thread) mapAnonymous(a arguments) (uintptr, error) {
-	start, err := t.Map(&t.memory, a, nil)
 	t.space.mayGenerate(a[2])
-	if err == nil && a[3]&syscall.MAP_SHARED != 0 {
-		t.space.at(uint64(start)).shared = new(int)
+	if a[3]&syscall.MAP_TYPE == syscall.MAP_SHARED {
+		return t.mapSharedAnonymous(a)
 	}
-	return start, err
+	return t.Map(&t.memory, a, nil)
 }
 
 // mapFile maps an open file. If it is a program, the instructions that a world answers get their traps.
@@ -208,6 +207,7 @@ func brk(t *Thread, a arguments) (uintptr, error) {
 func madvise(t *Thread, a arguments) (uintptr, error) {
 	switch a[2] {
 	case syscall.MADV_DONTFORK, syscall.MADV_DOFORK, _MADV_WIPEONFORK, _MADV_KEEPONFORK:
+		t.thread.AdvisesFork()
 		return t.memory.Manage(syscall.SYS_MADVISE, a)
 	case _MADV_COLLAPSE, _MADV_GUARD_INSTALL: // libraries try these, as older kernels lack them
 		return 0, syscall.EINVAL

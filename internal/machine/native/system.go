@@ -10,6 +10,7 @@ import (
 	"github.com/terrella-go/terrella/internal/kernel/turn"
 	"github.com/terrella-go/terrella/internal/machine"
 	"github.com/terrella-go/terrella/internal/machine/fdtable"
+	"github.com/terrella-go/terrella/internal/machine/memfile"
 	"github.com/terrella-go/terrella/internal/machine/native/stub"
 	"github.com/terrella-go/terrella/internal/machine/process"
 	"github.com/terrella-go/terrella/internal/machine/syscalls"
@@ -31,6 +32,9 @@ type System struct {
 	futexes    []*futexWaiter
 	segments   []*segment
 	semaphores []*semaphoreSet
+
+	anonymous   []*memfile.File // see mapSharedAnonymous
+	stillMapped int             // how many of them closeUnmapped has last kept
 }
 
 // NewSystem returns the system for the children of a process, or why this machine can't have one. The end
@@ -43,8 +47,15 @@ func NewSystem(first *syscalls.Task) (*System, error) {
 		return nil, err
 	}
 	s.keeper.Ticked = kernel.Working // a thread that spins is our business
-	first.Family.Stop = func() { quietly(s.keeper.Close) }
+	first.Family.Stop = s.stop
 	return s, nil
+}
+
+func (s *System) stop() {
+	quietly(s.keeper.Close)
+	for _, f := range s.anonymous {
+		f.Close()
+	}
 }
 
 // quietly calls f, which uses the real machine, and leaves no mark in the schedule.

@@ -65,6 +65,9 @@ func (m *mappings) Release() {
 	m.tracker.Close()
 }
 
+// StopTracking gives the descriptors of the tracker back. It is for a real process that ends with its machine.
+func (m *mappings) StopTracking() { m.tracker.Close() }
+
 // abandon takes the areas of a process that has ended away from their twins. The memory stays until Release.
 func (m *mappings) abandon() {
 	m.mu.Lock()
@@ -94,7 +97,7 @@ func (m *mappings) Clear() {
 func (m *mappings) Track(a Area, of memory.Memory) {
 	if t, ok := of.(memory.Trackable); ok && !m.tried && a.MayWrite && !a.Twin.InMemory() && a.Size >= vfs.LeastTracked {
 		m.tried = true
-		kernel.OnRealMachine(func() { m.tracker = t.Track() })
+		kernel.OnRealMachine(func() { m.tracker = memory.Track(t) })
 	}
 }
 

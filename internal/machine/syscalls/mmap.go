@@ -62,7 +62,10 @@ func (p *Task) Map(m memory.Memory, a [6]uintptr, o *vfs.Open) (start uintptr, e
 	if err != nil {
 		return 0, err
 	}
-	a[4] = uintptr(t.FD)
+	if !shared {
+		t.Memory.MapsPrivately()
+	}
+	a[4] = uintptr(t.Memory.FD)
 	if start, err = m.Manage(syscall.SYS_MMAP, a); err != nil {
 		p.FS.Twins.CloseUnused()
 		return 0, err

@@ -3,13 +3,10 @@
 package vfs
 
 import (
-	"runtime"
 	"slices"
-	"syscall"
-	"unsafe"
 
-	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/kernel/turn"
+	"github.com/terrella-go/terrella/internal/machine/memfile"
 )
 
 // Twins are those of all mapped files.
@@ -39,7 +36,7 @@ func (m *Twins) Release() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for _, t := range m.all {
-		syscall.Close(t.FD)
+		t.Memory.Close()
 	}
 	m.all = nil
 }
@@ -63,7 +60,7 @@ func (m *Twins) CloseUnused() {
 // by comparison, when somebody may look at the file.
 type Twin struct {
 	inode    uint64
-	FD       int    // of the real file in memory
+	Memory   *memfile.File
 	holds    []hold // of each FS whose processes have mapped it
 	Areas    int    // that show it
 	size     int64
@@ -145,37 +142,24 @@ func (f *DiskFile) MakeTwin(writable bool) (*Twin, error) {
 	return t, nil
 }
 
-// memfdCreate has the number of that system call.
-var memfdCreate = map[string]uintptr{"amd64": 319, "arm64": 279}
-
-func newMemoryFile() (int, error) {
-	name := []byte("terrella\x00")
-	const closeOnExec = 1
-	fd, _, errno := syscall.RawSyscall(memfdCreate[runtime.GOARCH], uintptr(unsafe.Pointer(&name[0])), closeOnExec, 0)
-	if errno != 0 {
-		return 0, errno
-	}
-	return int(fd), nil
-}
-
 func newTwin(f *DiskFile) (*Twin, error) {
 	own, err := f.Handle().Hold()
 	if err != nil {
 		return nil, err
 	}
-	fd, err := newMemoryFile()
+	file, err := memfile.New()
 	if err != nil {
 		own.Close()
 		return nil, err
 	}
-	t := &Twin{inode: f.Inode(), FD: fd, holds: []hold{{own.(handle), f.fs}}, inMemory: f.InMemory}
-	err = t.holds[0].ReadPages(func(off int64, data []byte) { syscall.Pwrite(t.FD, data, off) })
+	t := &Twin{inode: f.Inode(), Memory: file, holds: []hold{{own.(handle), f.fs}}, inMemory: f.InMemory}
+	err = t.holds[0].ReadPages(func(off int64, data []byte) { file.Write(data, off) })
 	if err != nil {
 		t.close()
 		return nil, err
 	}
 	t.size = f.Reopened(own, 0).Size()
-	syscall.Ftruncate(t.FD, t.size)
+	file.Truncate(t.size)
 	return t, nil
 }
 
@@ -183,7 +167,7 @@ func (t *Twin) close() {
 	for _, h := range t.holds {
 		h.Close()
 	}
-	kernel.OnRealMachine(func() { syscall.Close(t.FD) })
+	t.Memory.Close()
 }
 
 // AllowWrites has what is stored in a twin reach the file.
@@ -191,6 +175,7 @@ func (m *Twins) AllowWrites(t *Twin) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if !t.writable {
+		t.Memory.AllowStores()
 		t.writable, t.known = true, make(map[int64][]byte)
 		t.suspect(span{0, t.size})
 		t.changes(t.learn)
@@ -218,7 +203,7 @@ func (f *DiskFile) wrote(b []byte, off int64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if t := m.find(f.Inode()); t != nil {
-		kernel.OnRealMachine(func() { syscall.Pwrite(t.FD, b, off) })
+		t.Memory.Write(b, off)
 		t.resize(max(t.size, off+int64(len(b))))
 		if t.writable {
 			t.learn(off, b)
@@ -242,7 +227,7 @@ func (m *Twins) resized(inode uint64, size int64) {
 	if t == nil {
 		return
 	}
-	syscall.Ftruncate(t.FD, size)
+	t.Memory.Truncate(size)
 	t.resize(size)
 	for block, b := range t.known { // the order has no effect
 		if left := size - block*BlockSize; left <= 0 {
@@ -261,7 +246,7 @@ func (m *Twins) zeroed(inode uint64, from, to int64) {
 	if t == nil {
 		return
 	}
-	kernel.OnRealMachine(func() { syscall.Fallocate(t.FD, PunchHole|KeepSize, from, to-from) })
+	t.Memory.PunchHole(from, to)
 	for block, b := range t.known { // the order has no effect
 		if start := block * BlockSize; start < to && from < start+BlockSize {
 			clear(b[max(from-start, 0):min(to-start, BlockSize)])

@@ -25,6 +25,7 @@ type View struct {
 	start   uintptr
 	tracker *memory.Tracker // nil if the process has none
 	watched int64           // how much of its beginning the tracker watches
+	epoch   int             // of the tracker, when it began to do so
 }
 
 // LeastTracked is the size of a view below which to compare costs about as much as to ask a tracker.
@@ -80,6 +81,10 @@ func (v *View) touched(spans []span) []span {
 	written := func(start, end uintptr) {
 		spans = append(spans, span{v.from + int64(start-v.start), v.from + int64(end-v.start)})
 	}
+	if epoch := v.tracker.Renew(); epoch != v.epoch {
+		v.epoch = epoch
+		v.Distrust()
+	}
 	if v.watched > 0 && !v.tracker.Written(v.start, uintptr(v.watched), written) {
 		v.tracker, v.watched = nil, 0
 	}
@@ -101,7 +106,7 @@ func (t *Twin) data(s span) func(func(span) bool) {
 	const data, hole = 3, 4 // SEEK_DATA, SEEK_HOLE
 	return func(yield func(span) bool) {
 		for at, end := s.from, min(s.to, t.size); at < end; {
-			from, err := syscall.Seek(t.FD, at, data)
+			from, err := syscall.Seek(t.Memory.FD, at, data)
 			if err == syscall.ENXIO || err == nil && from >= end {
 				return
 			}
@@ -109,7 +114,7 @@ func (t *Twin) data(s span) func(func(span) bool) {
 			if err != nil {
 				from = at
 			} else if end-from > LeastTracked { // the search for a hole goes on to the end of the file
-				if next, err := syscall.Seek(t.FD, from, hole); err == nil && next > from {
+				if next, err := syscall.Seek(t.Memory.FD, from, hole); err == nil && next > from {
 					to = min(next, end)
 				}
 			}
@@ -155,7 +160,7 @@ func (t *Twin) compare(at, size int64, f func(off int64, b []byte)) int64 {
 	size = min(size, most)
 	t.buffer = slices.Grow(t.buffer[:0], int(size))
 	n := 0
-	kernel.OnRealMachine(func() { n, _ = syscall.Pread(t.FD, t.buffer[:size], at) })
+	kernel.OnRealMachine(func() { n, _ = syscall.Pread(t.Memory.FD, t.buffer[:size], at) })
 	for b := range slices.Chunk(t.buffer[:max(n, 0)], BlockSize) {
 		before := t.known[at/BlockSize]
 		if before == nil {

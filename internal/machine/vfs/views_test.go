@@ -8,6 +8,7 @@ import (
 	"testing"
 	"unsafe"
 
+	"github.com/terrella-go/terrella/internal/machine/memfile"
 	"github.com/terrella-go/terrella/internal/machine/memory"
 )
 
@@ -20,18 +21,18 @@ func TestViewsFindStores(t *testing.T) {
 			if name == "tracked" && tracker == nil {
 				t.Skip("this kernel can't track writes")
 			}
-			fd, err := newMemoryFile()
+			file, err := memfile.New()
 			if err != nil {
 				t.Fatal(err)
 			}
-			defer syscall.Close(fd)
-			syscall.Ftruncate(fd, size)
-			m, err := syscall.Mmap(fd, 0, size, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED)
+			defer file.Close()
+			syscall.Ftruncate(file.FD, size)
+			m, err := syscall.Mmap(file.FD, 0, size, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED)
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer syscall.Munmap(m)
-			twin := &Twin{FD: fd, size: size, writable: true, known: make(map[int64][]byte)}
+			twin := &Twin{Memory: file, size: size, writable: true, known: make(map[int64][]byte)}
 			view := twin.NewView(uintptr(unsafe.Pointer(&m[0])), size, 0, tracker)
 			store := func(step int, value byte, blocks ...int64) {
 				for i := 0; step > 0 && i < filled/BlockSize; i += step {

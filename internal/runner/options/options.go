@@ -37,6 +37,8 @@ type Options struct {
 	SweepSet bool
 	// SweepOnly leaves out the saved failures and the seeds.
 	SweepOnly bool
+	// Snapshots lets worlds that share their beginning continue from a snapshot.
+	Snapshots bool
 	// KeepGoing has a test go on after a failure.
 	KeepGoing bool
 	// Cover is the file for what the worlds have covered, or "-" for the test's output.
@@ -87,6 +89,9 @@ func (o *Options) Register() error {
 	flag.BoolFunc("sim.sweep",
 		"after the seeds, try each fault at each call site, one in each world; with -sim.sweep=2, try a second fault at "+
 			"the sites reached only after the first; with -sim.sweep=only, run the sweep alone", o.readSweep)
+	flag.BoolVar(&o.Snapshots, "sim.snapshots", false,
+		"run the beginning that costly worlds share only once, and continue each of them from a snapshot; "+
+			"this is experimental, and needs Linux")
 	flag.BoolVar(&o.KeepGoing, "sim.keepgoing", false,
 		"run all worlds even if some fail, and report one failure for each probable bug")
 	flag.StringVar(&o.Cover, "sim.cover", "",
@@ -175,7 +180,7 @@ func workingDirectory() string {
 
 var flagNames = []string{
 	"seed", "runs", "sweep", "keepgoing", "parallel", "trace", "cover", "hashes", "verify", "replay", "dir",
-	"shrinktime", "suspects", "reach", "unaccept", "stop", "debug", "mutate",
+	"shrinktime", "suspects", "reach", "unaccept", "stop", "debug", "mutate", "snapshots",
 }
 
 var allFlagNames = slices.Concat(flagNames, deprecatedFlagNames)

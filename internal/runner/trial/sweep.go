@@ -1,6 +1,7 @@
 package trial
 
 import (
+	"iter"
 	"slices"
 	"strings"
 	"time"
@@ -96,12 +97,17 @@ func (t *Trial) sweep(only sweep.Filter, work time.Duration) (complete bool) {
 	s := sweep.Sweep{
 		Seed: t.Base.Case.Seed, Scenario: t.Base.Case.Scenario, Faults: max(len(t.sweptFaults()), 1), Only: only,
 	}
-	inSchedule := func(task pool.Task) *pool.Outcome {
-		task.Luck = luck
-		return t.run(task)
+	inSchedule := func(tasks []pool.Task) iter.Seq[*pool.Outcome] {
+		for i := range tasks {
+			tasks[i].Luck = luck
+			tasks[i].Check = true
+		}
+		return func(yield func(*pool.Outcome) bool) {
+			t.worlds.Sweep(tasks)(func(o *pool.Outcome) bool { return yield(t.note(o)) })
+		}
 	}
 	runs, passed := 0, 0
-	for o := range s.Worlds(pool.Serial(inSchedule)) {
+	for o := range s.Worlds(pool.Batch(inSchedule)) {
 		runs++
 		if t.count(n, o) {
 			passed++

@@ -25,6 +25,8 @@ type Worlds struct {
 	Test pool.Test
 	// Do runs a world.
 	Do func(pool.Task) *pool.Outcome
+	// Sweep runs the worlds of a sweep, which may use all cores.
+	Sweep pool.Batch
 	// Excuses reports whether the test accepts the failure of a world. It may have to minimize that failure.
 	Excuses func(*pool.Outcome) bool
 	// First is a run of the file's plan that was the recorded one, or nil. It stands for the trial's own.
@@ -253,7 +255,11 @@ func (t *Trial) settle(goal float64, work time.Duration) {
 
 func (t *Trial) run(k pool.Task) *pool.Outcome {
 	k.Check = true
-	o := t.worlds.Do(k)
+	return t.note(t.worlds.Do(k))
+}
+
+// note adds the work and the failpoints of a run to the trial, and returns that run.
+func (t *Trial) note(o *pool.Outcome) *pool.Outcome {
 	t.work += time.Duration(t.worlds.Test.Cost(o))
 	if o.Failure != nil && o.Failure.Machine {
 		t.work += limitWork

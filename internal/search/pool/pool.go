@@ -18,6 +18,12 @@ func Run(p Pool, t Task) *Outcome {
 	return nil
 }
 
+// Batch is a [Pool] that gives all tasks to a function.
+type Batch func([]Task) iter.Seq[*Outcome]
+
+// Each implements [Pool].
+func (run Batch) Each(tasks []Task) iter.Seq[*Outcome] { return run(tasks) }
+
 // Serial is a [Pool] that calls a function for one task after the other, until that returns nil.
 type Serial func(Task) *Outcome
 

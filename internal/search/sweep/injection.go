@@ -94,6 +94,7 @@ func inject(p pool.Pool, list []*injection, operations []plan.Op, known []*targe
 			c.Faults = append(slices.Clip(c.Faults), in.fault.Fault)
 		}
 		tasks[i] = pool.Task{Case: thin(c, operations, in.fault.At), Options: worker.Options{ListCallSites: survey}}
+		tasks[i].SharesBeginning = true
 	}
 	return func(yield func(*pool.Outcome) bool) {
 		rest, needsAll := list, false
@@ -110,6 +111,26 @@ func inject(p pool.Pool, list []*injection, operations []plan.Op, known []*targe
 		}
 		if needsAll {
 			inject(p, rest, nil, known)(yield)
+		}
+	}
+}
+
+// Repeat runs some worlds of sweeps again, from the start.
+func Repeat(p pool.Pool, cases []plan.Case) iter.Seq[*pool.Outcome] {
+	tasks := make([]pool.Task, len(cases))
+	for i, c := range cases {
+		tasks[i] = pool.Task{Case: c, Options: worker.Options{ListCallSites: &worker.Survey{OnlyRequest: true}}}
+	}
+	return func(yield func(*pool.Outcome) bool) {
+		for o := range p.Each(tasks) {
+			if lacksOperations(p, o) {
+				whole := pool.Task{Case: o.Case, Options: tasks[0].Options}
+				whole.Chosen, whole.Ops = false, nil
+				o = pool.Run(p, whole)
+			}
+			if o == nil || !yield(o) {
+				return
+			}
 		}
 	}
 }

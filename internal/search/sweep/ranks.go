@@ -84,6 +84,7 @@ func baselinesOf(seed uint64, list []worker.Scenario, least worker.Overlap) (tas
 		seen[s.Opening] = true
 		t := pool.Task{Case: plan.Case{Seed: seed, Given: true, Scenario: &s.Scenario}}
 		t.ListCallSites = &worker.Survey{OnlyRequest: true}
+		t.SharesBeginning = true
 		tasks = append(tasks, t)
 	}
 	return tasks

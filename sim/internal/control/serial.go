@@ -35,8 +35,12 @@ type Storage struct {
 
 // Serial is what a world offers to workload.Serial. N is always *sim.Node.
 type Serial[N any] interface {
-	// Begin returns what the world is to do: a script if it is a reference, and otherwise a scenario.
-	Begin(serial.Workload) (*serial.Script, *serial.Scenario)
+	// Begin returns a script if the world is a reference, and how long the work of a request may take.
+	Begin(serial.Workload) (script *serial.Script, settle time.Duration)
+	// Setup and Scenario say what any other world is to do. Each is called as late as possible, because
+	// worlds can share a snapshot for as long as they have not asked.
+	Setup() []int
+	Scenario() *serial.Scenario
 	// Consult asks what the program does without faults. If that takes a reference which has not run
 	// yet, Consult does not return, and the world starts again once it has.
 	Consult(question func(*serial.Spec))

@@ -53,15 +53,17 @@ type run struct {
 func Run(w *sim.World, t Test) {
 	r := &run{Test: t, world: w, inside: control.OfWorld(w).Serial()}
 	r.aliases, r.stores = make(map[string]string), NewStores(r.inside, t.Ignore)
-	script, scenario := r.inside.Begin(t.Workload)
+	script, settle := r.inside.Begin(t.Workload)
+	r.settle = settle
 	if script != nil {
-		r.settle = script.Settle
-		r.setUp(script.Setup, script.Variation)
+		r.connect(script.Variation)
+		r.setUp(script.Setup)
 		r.inside.Deliver(r.follow(script))
 		return
 	}
-	r.settle = scenario.Settle
-	r.setUp(scenario.Setup, 0)
+	r.connect(0)
+	r.setUp(r.inside.Setup())
+	scenario := r.inside.Scenario()
 	c := &check{run: r, history: serial.History{Seed: w.Seed(), Scenario: scenario, Calls: r.sendDuringStorm(scenario)}}
 	c.judge()
 }
@@ -71,9 +73,8 @@ func (r *run) refuse(format string, args ...any) {
 	control.OfWorld(r.world).Refuse("workload: " + fmt.Sprintf(format, args...))
 }
 
-// setUp sends some requests twice, so that the final request gets data of its own. A request that
-// works only once keeps its first response.
-func (r *run) setUp(requests []int, variation int) {
+// connect gets the clients and the stores ready.
+func (r *run) connect(variation int) {
 	if err := r.Clients.Connect(); err != nil {
 		r.refuse("Connect fails even without faults: %v", err)
 	}
@@ -82,6 +83,11 @@ func (r *run) setUp(requests []int, variation int) {
 	if err := r.stores.Prepare(Offsets(variation)); err != nil {
 		r.refuse("%v\nTo do without it, add its name to Serial.Ignore.", err)
 	}
+}
+
+// setUp sends some requests twice, so that the final request gets data of its own. A request that
+// works only once keeps its first response.
+func (r *run) setUp(requests []int) {
 	for _, use := range []serial.Use{serial.FinalSetup, serial.MainSetup} {
 		for _, request := range requests {
 			response := r.Clients.Send(0, serial.Step{Request: request, Use: use})

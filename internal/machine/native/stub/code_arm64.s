@@ -71,6 +71,7 @@ exit:
 TEXT agent<>(SB),NOSPLIT|NOFRAME,$0
 	MOVD	R2, R0
 next:
+	MRS	TPIDR_EL0, R1	// no system call reads it; see Thread.settings
 	SYSCALL(const_ask)
 	TBNZ	$63, R0, orphaned
 	MOVD	command_stack(R0), R1

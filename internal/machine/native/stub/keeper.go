@@ -28,6 +28,9 @@ type Keeper struct {
 	received notification
 	slots    int // that were ever used
 	free     []*slot
+
+	starter   int  // the id of the process that has started it; 0 until it has been in a snapshot
+	inherited bool // it belongs to the snapshot of which this process is a branch
 }
 
 // Tick is the real time between two reports of a keeper.
@@ -42,6 +45,9 @@ type process struct {
 	threads []*Thread
 	dead    bool
 	status  syscall.WaitStatus // if it has died by itself
+
+	sharesSpace bool // it runs in the memory of another process, as after vfork
+	advised     bool // see Thread.AdvisesFork
 }
 
 // Clock returns what the vDSO of all processes shows.
@@ -126,10 +132,16 @@ func (k *Keeper) noteDeath() {
 	}
 	p := k.children[i]
 	p.dead, p.status = true, k.shared.status
+	k.remove(p)
+}
+
+// remove forgets a child that is gone.
+func (k *Keeper) remove(p *process) {
 	for _, t := range p.threads {
 		k.free = append(k.free, t.slot)
 	}
-	k.children, p.threads = slices.Delete(k.children, i, i+1), nil
+	p.threads = nil
+	k.children = slices.DeleteFunc(k.children, func(other *process) bool { return other == p })
 }
 
 // borrow has the keeper's process wait for a command. The caller ends with reap.
@@ -155,7 +167,10 @@ func (k *Keeper) Spawn() (*Thread, error) {
 
 // Close kills all processes, and waits until they are gone.
 func (k *Keeper) Close() {
-	if k.self != nil {
+	k.unregister()
+	if k.inherited {
+		k.handBack()
+	} else if k.self != nil {
 		for _, p := range k.children {
 			p.kill()
 		}

@@ -74,6 +74,9 @@ type header struct {
 	tick    syscall.Timespec
 	status  syscall.WaitStatus
 	exit    command // a thread may read it after another has got its slot
+
+	setting    uintptr      //lint:ignore U1000 Only amd64 needs a call to read the settings of a thread.
+	handedBack notification // in which a branch has left the keeper's process
 }
 
 // rights is a control message that passes one descriptor.

@@ -39,6 +39,7 @@ func Start() (_ *Keeper, err error) {
 	if err := k.setUp(); err != nil {
 		return nil, fmt.Errorf("a helper process failed: %w", err)
 	}
+	k.register()
 	return k, nil
 }
 

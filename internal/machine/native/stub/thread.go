@@ -236,11 +236,16 @@ func (t *Thread) Clone(flags, tls uintptr) (*Thread, error) {
 	if err != nil {
 		return nil, err
 	}
-	at := uintptr(unsafe.Pointer(t.frame)) - uintptr(unsafe.Pointer(&t.slot.stack))
-	copy(c.slot.stack[at:], t.slot.stack[at:])
-	c.frame = (*Frame)(unsafe.Pointer(&c.slot.stack[at]))
-	c.frame.moved(uintptr(unsafe.Pointer(c.slot)) - uintptr(unsafe.Pointer(t.slot)))
+	c.copyFrame(t)
 	return c, nil
+}
+
+// copyFrame gives the thread the registers of another, which is in the agent.
+func (t *Thread) copyFrame(from *Thread) {
+	at := uintptr(unsafe.Pointer(from.frame)) - uintptr(unsafe.Pointer(&from.slot.stack))
+	copy(t.slot.stack[at:], from.slot.stack[at:])
+	t.frame = (*Frame)(unsafe.Pointer(&t.slot.stack[at]))
+	t.frame.moved(uintptr(unsafe.Pointer(t.slot)) - uintptr(unsafe.Pointer(from.slot)))
 }
 
 // clone returns a new thread that waits in the agent, without a frame.
@@ -250,14 +255,16 @@ func (t *Thread) clone(flags, tls uintptr) (*Thread, error) {
 	}
 	k, p := t.keeper, t.process
 	if flags&syscall.CLONE_THREAD == 0 {
-		p = new(process)
+		p = &process{sharesSpace: flags&syscall.CLONE_VM != 0, advised: p.advised}
 	}
 	c := k.newThread(p, 0)
 	if c == nil {
+		k.noteExhausted()
 		return nil, syscall.EAGAIN
 	}
 	tid, err := t.Call(syscall.SYS_CLONE, flags, 0, 0, tls, tls) // architectures differ in which they read
 	if err != nil {
+		k.noteExhausted()
 		c.forget()
 		return nil, err
 	}
@@ -271,6 +278,7 @@ func (t *Thread) clone(flags, tls uintptr) (*Thread, error) {
 	if c.settle(); p != t.process { // for the case that the keeper is killed too
 		c.order(syscall.SYS_PRCTL, syscall.PR_SET_PDEATHSIG, uintptr(syscall.SIGKILL))
 		c.settle()
+		c.admitBranches()
 	}
 	if c.Gone() {
 		return nil, syscall.ESRCH

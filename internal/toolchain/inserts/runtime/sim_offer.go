@@ -29,6 +29,15 @@ var simOffers = []simOffer{
 	{"runtime.simEndAside", simEndAside},
 	{"runtime.simGoOutside", simGoOutside},
 
+	{"runtime.semacquire", semacquire},
+	{"runtime.semrelease", semrelease},
+	{"runtime.simMoveMaxTime", simMoveMaxTime},
+	{"runtime.simFork", simFork},
+	{"runtime.simEachVariable", simEachVariable},
+	{"runtime.simEachPointer", simEachPointer},
+	{"runtime.simObjectAt", simObjectAt},
+	{"runtime.simMissedChanges", simMissedChanges},
+
 	{"runtime.simHold", simHold},
 	{"runtime.simRelease", simRelease},
 	{"runtime.simLockInTurn", simLockInTurn},

@@ -1,4 +1,4 @@
-package worker
+package processes
 
 import (
 	"bytes"
@@ -6,8 +6,8 @@ import (
 	"strconv"
 )
 
-// resident returns how many bytes of memory a process has, or 0 if that is not known.
-func resident(pid int) uint64 {
+// Resident returns how many bytes of memory a process has, or 0 if that is not known.
+func Resident(pid int) uint64 {
 	data, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/statm")
 	if err != nil {
 		return 0

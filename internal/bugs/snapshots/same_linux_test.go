@@ -1,0 +1,75 @@
+package snapshots
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/terrella-go/terrella/internal/base/installed"
+	"github.com/terrella-go/terrella/internal/machine/native/stub"
+	"github.com/terrella-go/terrella/internal/plan"
+)
+
+const off = "-sim.snapshots=false"
+
+// wantExact checks that all worlds of a sweep but its first use snapshots, and are the same without.
+func wantExact(t *testing.T, subject string, flags ...string) {
+	t.Helper()
+	with, without := passes(t, subject, flags...), passes(t, subject, append(flags, off)...)
+	wantSameWorlds(t, with, without)
+	if with.resumed() < len(with.hashes)-1 || without.resumed() > 0 {
+		t.Errorf("%d of %d worlds have used snapshots, and %d with the flag:\n%s",
+			with.resumed(), len(with.hashes), without.resumed(), &with.output)
+	}
+	t.Logf("%d worlds are the same", len(with.hashes))
+}
+
+func TestGoProgramsAreTheSame(t *testing.T) { wantExact(t, "ledger", "-sim.sweep=2") }
+
+func TestScenariosAreTheSame(t *testing.T) { wantExact(t, "serial") }
+
+func TestRealProgramsAreTheSame(t *testing.T) {
+	if err := lacksC(); err != nil {
+		t.Skip(err)
+	}
+	wantExact(t, "real", compiled(t))
+}
+
+func TestPostgresIsTheSame(t *testing.T) {
+	dir, err := installed.Postgres()
+	if err := cmp.Or(err, stub.Probe()); err != nil {
+		t.Skip(err)
+	}
+	if testing.Short() {
+		t.Skip("long: it starts PostgreSQL about a hundred times")
+	}
+	wantExact(t, "servers", "-program="+filepath.Join(dir, "psql"))
+}
+
+func TestFailureFilesAreTheSame(t *testing.T) {
+	saved := func(flags ...string) (contents []string) {
+		r := complete(t, "lossy", append(flags, "-sim.shrinktime=5s", "-sim.parallel=1")...)
+		r.says(t, "a line is lost")
+		names, _ := filepath.Glob(r.path("failures/*/*.json"))
+		for _, name := range names {
+			f, err := plan.ReadFile(name)
+			must(t, err)
+			contents = append(contents, fmt.Sprint(f.Plan.Hash(), f.Found.Schedule, f.Found.Events))
+		}
+		return contents
+	}
+	for _, search := range []string{"-sim.sweep=only", "-sim.sweep=false"} {
+		if with, without := saved(search), saved(search, off); len(with) != 1 || !slices.Equal(with, without) {
+			t.Errorf("%s saves %q with snapshots, and %q without", search, with, without)
+		}
+	}
+}
+
+func TestCheapWorldsRunFromTheStart(t *testing.T) {
+	if r := passes(t, "cheap"); strings.Contains(r.output.String(), "from snapshots") {
+		t.Error(&r.output)
+	}
+}

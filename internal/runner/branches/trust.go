@@ -1,0 +1,114 @@
+package branches
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/faults"
+	"github.com/terrella-go/terrella/internal/search/pool"
+)
+
+// An attempt is what has come of a task in the copies.
+type attempt struct {
+	result
+	varies bool // two branches have differed
+	reused bool // its stack has served an earlier task
+}
+
+// A record says how the branches of a test have fared.
+type record struct {
+	tried, resumed int // worlds in copies, and those of them whose outcome has come from a snapshot
+	compared       int // branches that were the same from the start
+	restarts       int
+	refusal        string        // the latest reason why a snapshot could not be taken
+	credit         time.Duration // for samples; one is due unless it is negative
+	distrusted     bool
+}
+
+const (
+	// maxRestarts is how often the snapshots are taken anew after a world has changed the test's process. Once or twice,
+	// that may be a cache or a flag.
+	maxRestarts = 3
+	// sampleShare is how much more effort goes into branches than into comparing them.
+	sampleShare = 32
+	// probation is how many worlds may run in copies without any gain, beyond one for each world with a gain.
+	probation = 16
+)
+
+// settle returns the outcome of a task. It runs the world from the start unless the branch can be believed.
+func (p *Pool) settle(t pool.Task, a *attempt) *pool.Outcome {
+	t.SharesBeginning = false
+	branch := a.outcome(t)
+	p.tried++
+	p.credit += a.Effort
+	p.refusal = cmp.Or(a.Refusal, p.refusal)
+	defer p.checkGain()
+	switch failure := branch.Failure; {
+	case a.Unsound != "":
+		p.restarts++
+		if p.restarts > maxRestarts {
+			p.turnOff(a.Unsound)
+		}
+		return p.Host.Run(t)
+	case branch.Escaped:
+		p.turnOff(errEscaped.Error())
+		return p.Host.Run(t)
+	case failure != nil && failure.Machine: // real time and memory differ in a copy
+		return p.Host.Run(t)
+	case failure != nil && !t.Tentative, a.varies:
+		return p.compare(t, a)
+	}
+	if a.Resumed {
+		p.resumed++
+	}
+	// The first branch of a snapshot can't show what an earlier branch has done to it.
+	if p.CompareAll || p.credit >= 0 && a.reused {
+		t.Verify = t.Verify && p.CompareAll // two branches have agreed already
+		o := p.compare(t, a)
+		p.credit = -sampleShare * o.Effort
+		return o
+	}
+	branch.Branched = true
+	return branch
+}
+
+// compare runs a world from the start, and turns snapshots off if its branch has differed.
+func (p *Pool) compare(t pool.Task, a *attempt) *pool.Outcome {
+	branch, o := a.outcome(t), p.Host.Run(t)
+	stopped := t.Stop != nil && t.Stop.Load()
+	sameVerdict := (o.Failure == nil) == (branch.Failure == nil)
+	switch {
+	case stopped, o.Divergence != "", o.Failure != nil && o.Failure.Machine: // the run says nothing of the branch
+	case pool.Compare(o, branch) == pool.Identical && sameVerdict && !a.varies:
+		p.compared++
+	default:
+		p.off, p.distrusted = true, true
+		p.Host.Warn(fmt.Sprintf("a world of seed %#x took another course from a snapshot than from the start, "+
+			"so this test goes on without snapshots. Its faults were %q.\n"+
+			"If the test passes with -sim.verify -sim.snapshots=false, please report this as a bug of Terrella.",
+			t.Seed, faults.Texts(t.Faults)))
+	}
+	return o
+}
+
+// checkGain turns snapshots off if most worlds need their beginning anyway.
+func (p *Pool) checkGain() {
+	if wasted := p.tried - p.resumed; wasted > p.resumed+probation {
+		p.turnOff(cmp.Or(p.refusal, "snapshots have saved too little"))
+	}
+}
+
+// Distrusted reports whether a branch has differed from its run from the start. The earlier outcomes with
+// pool.Outcome.Branched are then in doubt too.
+func (p *Pool) Distrusted() bool { return p.distrusted }
+
+// Summary says how many worlds have used snapshots. It is empty if none has.
+func (p *Pool) Summary() string {
+	if p.resumed == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%s continued from snapshots; %d also ran from the start, with the same hashes",
+		source.Count(p.resumed, "world"), p.compared)
+}
