@@ -164,7 +164,7 @@ func (p *program) kernelConfig(o *outcome, h how) kernel.Config {
 		Note: fmt.Sprintf("sim: %s crashed the process at seed 0x%x\nsim: to see it again: %s",
 			p.t.Name(), c.Seed, report.Command(p.t.Name(), &flags, c.Seed, "")),
 	}
-	config.MaxTime, _ = w.timeLimit()
+	config.MaxTime, _ = p.timeLimit(w)
 	if c.FIFO {
 		config.Strategy = kernel.FIFO
 	}
@@ -184,8 +184,8 @@ func followsScript(c plan.Case, h how) bool {
 
 // timeLimit returns the virtual time at which the world ends, or 0. If the limit comes from its case and not from
 // the test, reaching it is no failure.
-func (w *World) timeLimit() (limit time.Duration, ofCase bool) {
-	limit = w.config.MaxTime + w.databases.overtime
+func (p *program) timeLimit(w *World) (limit time.Duration, ofCase bool) {
+	limit = p.config.MaxTime + w.databases.overtime
 	if until := w.input.Until; until > 0 && (limit == 0 || until < limit) {
 		return until, true
 	}
@@ -249,7 +249,7 @@ func (p *program) conclude(o *outcome, h how, schedule *kernel.Schedule) retry {
 	case followsScript(o.input, h) && w.failure == nil && !schedule.Complete():
 		return staleScript
 	}
-	_, cut := w.timeLimit()
+	_, cut := p.timeLimit(w)
 	o.failure = w.failure
 	if o.failure != nil {
 		o.failure.describeAssertion()

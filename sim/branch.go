@@ -59,7 +59,7 @@ func (p *program) RunBranch(b *branches.Branch) *pool.Outcome {
 	p.audited = auditedWorld{}
 	p.lastC = choiceOfC{}
 
-	branch := &branching{Branch: b}
+	branch := &branching{Branch: b, program: p}
 	c, h := b.Task.Case, how{Options: b.Task.Options, branch: branch}
 	for {
 		o, reason := p.attempt(c, h)
@@ -80,6 +80,7 @@ func (p *program) RunBranch(b *branches.Branch) *pool.Outcome {
 // branching is a world's part in a branch. It is nil in all other worlds.
 type branching struct {
 	*branches.Branch
+	program *program
 	outcome *outcome
 	offered bool
 	// atFault says that the world has come to the time of its last fault.
@@ -149,7 +150,7 @@ func (b *branching) offerUnless(hasLater func(plan.Case) bool) {
 		b.outcome.input = b.Task.Case
 		kernel.Stop()
 	}
-	kernel.Aside(func() { b.outcome.adopt(b.Task) })
+	kernel.Aside(func() { b.program.adopt(b.outcome, b.Task) })
 }
 
 // canAdopt reports whether a paused world is also the beginning of the world of c.
@@ -163,15 +164,15 @@ func (w *World) canAdopt(c plan.Case, now time.Duration) bool {
 	return w.injector.CanReplace(c.Faults) && w.work.canAdopt(&w.input, &c) && w.serial.canAdopt(w.input.Scenario, c.Scenario)
 }
 
-// adopt has the world go on with the case of a task.
-func (o *outcome) adopt(t pool.Task) {
+// adopt has the world of o go on with the case of a task.
+func (p *program) adopt(o *outcome, t pool.Task) {
 	w := o.world
-	oldLimit, _ := w.timeLimit()
+	oldLimit, _ := p.timeLimit(w)
 	o.input, w.input = t.Case, t.Case
 	o.asked.ListCallSites = t.ListCallSites
 	w.injector.Replace(t.Faults)
 	w.work.setInput(t.Ops)
-	limit, _ := w.timeLimit()
+	limit, _ := p.timeLimit(w)
 	kernel.MoveMaxTime(limit - oldLimit)
 }
 
