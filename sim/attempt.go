@@ -61,6 +61,7 @@ func (p *program) newWorld(c plan.Case, h how) *World {
 	if h.WarmUp && scenario.named != nil {
 		c.Given, c.Faults = true, nil
 		c.Scenario = scenario.named
+		h.ListCallSites = new(worker.Survey) // otherwise each branch of the sweep would resolve all call stacks anew
 	}
 	config := p.config
 	config.Start = scenario.start(config.Start)

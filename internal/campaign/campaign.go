@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/campaign/findings"
@@ -124,6 +125,8 @@ type target struct {
 	guide   *guide.Guide      // nil without Config.Guide
 	sweeps  sweep.Series
 	swept   uint64 // worlds of these
+
+	branchDiffered atomic.Bool // in any worker, so that none takes snapshots any more
 
 	accepted worker.AcceptedCounts
 	excused  worker.Excused

@@ -2,6 +2,7 @@ package campaign
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -16,7 +17,13 @@ func (c *Campaign) sweep(ctx context.Context, t *target, p *worker.Process, seed
 	w := pool.NewWorker(ctx, test, p)
 	run := func(task pool.Task) *pool.Outcome {
 		task.Brief, task.Cover = true, c.config.Cover
-		return runIn(ctx, w, task)
+		task.SharesBeginning = task.SharesBeginning && !t.branchDiffered.Load()
+		o := runIn(ctx, w, task)
+		if o != nil && o.BranchDiffered && !t.branchDiffered.Swap(true) {
+			c.config.Note(fmt.Sprintf("%s: the campaign does not repeat the worlds that have passed from snapshots so far. "+
+				"To be sure of them, start it again with TERRELLA_SNAPSHOTS=false.", t))
+		}
+		return o
 	}
 	var all []*world
 	for _, a := range seeds {

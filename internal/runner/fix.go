@@ -3,6 +3,7 @@ package runner
 import (
 	"cmp"
 	"fmt"
+	"iter"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/plan"
@@ -77,6 +78,9 @@ func (s *server) ownWorlds(except *options.File, warm *pool.Outcome) trial.Own {
 				return
 			}
 		}
+	}
+	own.Branches = func(tasks []pool.Task) iter.Seq[*pool.Outcome] {
+		return s.eachShared(tasks, pool.Serial(s.host.Run).Each)
 	}
 	own.Vacuous = func() []string { return vacuous(&tests.sum) }
 	for _, f := range s.readSaved().files {

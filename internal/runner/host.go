@@ -103,9 +103,10 @@ func (h *host) once(t pool.Task) *pool.Outcome {
 	defer h.around.restore()
 	defer races.Collect()()
 	t.References = cmp.Or(t.References, h.test.References)
+	began := time.Now()
 	o := h.program.Run(t.Case, t.Options)
 	if t.Stop == nil || !t.Stop.Load() {
-		h.branches.Observe(o)
+		h.branches.Observe(o, time.Since(began)-o.InReferences)
 	}
 	return o
 }

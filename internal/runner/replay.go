@@ -2,7 +2,6 @@ package runner
 
 import (
 	"fmt"
-	"iter"
 	"strings"
 	"testing"
 	"time"
@@ -36,9 +35,6 @@ func (r *Runner) foreign(f *options.File) error {
 // worlds returns what a trial needs of this test.
 func (r *Runner) worlds() trial.Worlds {
 	w := trial.Worlds{Test: r.test, Do: r.host.Run, Excuses: r.excuses, Late: r.host.Late}
-	w.Sweep = func(tasks []pool.Task) iter.Seq[*pool.Outcome] {
-		return r.eachShared(tasks, pool.Serial(r.host.Run).Each)
-	}
 	w.Again = func(seed uint64) string { return r.command(seed, "") }
 	if served != nil {
 		w.Varying = r.console.Progress

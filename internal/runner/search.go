@@ -123,7 +123,7 @@ func (s *testSearch) run() {
 // run has confirmed it, but the user hears of it at once if the test's time may not last that long.
 func (s *testSearch) warmUp() *pool.Outcome {
 	began := time.Now()
-	warm := s.host.warmBy(pool.Task{Case: s.first, Options: worker.Options{WarmUp: s.options.Seed == nil}})
+	warm := s.host.warmBy(pool.Task{Case: s.first, Options: worker.Options{WarmUp: s.options.Seed == nil, Cover: s.covers()}})
 	if warm == nil || warm.Failure == nil || s.seeksPlanted() || accept.Resembles(warm) {
 		return warm
 	}
@@ -180,7 +180,6 @@ func (s *testSearch) count(w search.World) {
 		s.sample = w.Outcome
 	}
 	s.sum.Add(w.Outcome)
-	s.recheck.note(w.Outcome)
 	s.escaped = s.escaped || w.Escaped
 	if w.Serial != nil && s.scenarios != nil { // with Config.Fresh no world has run before the seeds
 		s.scenarios.List = w.Serial.Scenarios

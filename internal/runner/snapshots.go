@@ -6,9 +6,7 @@ import (
 	"fmt"
 	"iter"
 	"sync"
-	"time"
 
-	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/branches"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/search/sweep"
@@ -52,11 +50,6 @@ func (h snapshotHost) BeforeFork() {
 // EnterCopy keeps a copy from speaking for the test.
 func (h snapshotHost) EnterCopy() { served = nil }
 
-// Timeout is generous, since the watchdog of a branch sees to its world. This is for a copy that hangs elsewhere.
-func (h snapshotHost) Timeout() time.Duration {
-	return time.Minute + 20*time.Duration(h.longest.Load())
-}
-
 func (h snapshotHost) Busy() (done func()) { return Busy() }
 func (h snapshotHost) Verbose(text string) { h.console.verbosef("%s", text) }
 
@@ -92,27 +85,15 @@ func (r *Runner) eachShared(tasks []pool.Task, fallback pool.Batch) iter.Seq[*po
 }
 
 // A recheck is the last source of a search. If a branch has turned out wrong, it runs all worlds from the start
-// that have passed only in branches, and yields those that fail.
-type recheck struct {
-	branches *branches.Pool
-	cases    []plan.Case
-}
-
-func (s *recheck) note(o *pool.Outcome) {
-	if o.Branched {
-		s.cases = append(s.cases, o.Case)
-	}
-}
+// that have passed only in branches, also those that have verified a fix, and yields those that fail.
+type recheck struct{ branches *branches.Pool }
 
 func (s *recheck) Planned() int        { return 0 }
 func (s *recheck) Position(int) string { return "in the sweep" }
 
 func (s *recheck) Worlds(p pool.Pool) iter.Seq[*pool.Outcome] {
 	return func(yield func(*pool.Outcome) bool) {
-		if !s.branches.Distrusted() {
-			return
-		}
-		for o := range sweep.Repeat(p, s.cases) {
+		for o := range sweep.Repeat(p, s.branches.Doubtful()) {
 			if (o.Failure != nil || o.Divergence != "") && !yield(o) {
 				return
 			}

@@ -256,6 +256,8 @@ type Outcome struct {
 	// Escaped says that the world has reached beyond itself: it has shared the variables of a helper package,
 	// changed a real file, or waited for something outside. So it matters in which process it runs.
 	Escaped bool `json:"escaped,omitempty"`
+	// BranchDiffered says that the world took another course from a snapshot. This outcome is from the start.
+	BranchDiffered bool `json:"branchDiffered,omitempty"`
 	// Servers says which ones an existing test has asked for.
 	Servers Servers `json:"servers,omitzero"`
 	// Unused is what the world was given and had no use for, such as a fault of a node that it has

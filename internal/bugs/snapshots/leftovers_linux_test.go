@@ -18,11 +18,18 @@ import (
 
 var branchCount = flag.Int("branches", 60, "how many branches TestUseStaysLevel runs")
 
-// newWorker returns a worker of a subject, as a campaign has one, and the worlds of its sweep.
-func newWorker(t *testing.T, flags ...string) (w *pool.Worker, tasks []pool.Task) {
+// startWorker returns a worker of a subject, as a campaign has one.
+func startWorker(t testing.TB, flags ...string) *pool.Worker {
 	adoptOrphans(t)
-	p := worker.Program{Binary: executable(t), Args: append(flags, "-sim.snapshots"), Env: os.Environ()}
-	w = pool.NewWorker(t.Context(), pool.Test{Name: "TestSubject", Call: 1, Program: func() worker.Program { return p }}, nil)
+	p := worker.Program{Binary: executable(t), Args: flags, Env: os.Environ()}
+	w := pool.NewWorker(t.Context(), pool.Test{Name: "TestSubject", Call: 1, Program: func() worker.Program { return p }}, nil)
+	t.Cleanup(w.Kill)
+	return w
+}
+
+// newWorker is like startWorker, but also returns the worlds of the subject's sweep.
+func newWorker(t testing.TB, flags ...string) (w *pool.Worker, tasks []pool.Task) {
+	w = startWorker(t, flags...)
 	collect := func(task pool.Task) *pool.Outcome {
 		if !task.SharesBeginning {
 			return w.Run(t.Context(), task)
@@ -32,7 +39,6 @@ func newWorker(t *testing.T, flags ...string) (w *pool.Worker, tasks []pool.Task
 	}
 	for range (&sweep.Sweep{Seed: 1, Faults: 1}).Worlds(pool.Serial(collect)) {
 	}
-	t.Cleanup(w.Kill)
 	return w, tasks
 }
 

@@ -2,6 +2,7 @@ package snapshots
 
 import (
 	"cmp"
+	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,6 +13,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/terrella-go/terrella/internal/base/installed"
 	"github.com/terrella-go/terrella/internal/base/processes"
 	"github.com/terrella-go/terrella/internal/machine/native/stub"
 )
@@ -25,24 +27,31 @@ type run struct {
 }
 
 // start begins the sweep of a subject. This process adopts whatever that leaves behind.
-func start(t *testing.T, subject string, flags ...string) *run {
+func start(t testing.TB, subject string, flags ...string) *run {
+	t.Helper()
+	r := prepare(t, subject, flags...)
+	must(t, r.Start())
+	return r
+}
+
+// prepare returns a run that has not started yet.
+func prepare(t testing.TB, subject string, flags ...string) *run {
 	t.Helper()
 	adoptOrphans(t)
 	r := &run{dir: t.TempDir()}
 	must(t, os.Mkdir(r.path("tmp"), 0o700))
 	args := []string{
-		"-test.run=^TestSubject$", "-test.v", "-sim.snapshots", "-subject=" + subject,
+		"-test.run=^TestSubject$", "-test.v", "-subject=" + subject,
 		"-sim.dir=" + r.path("failures"), "-sim.hashes=" + r.path("hashes"), "-sim.sweep=only",
 	}
 	r.Cmd = exec.CommandContext(t.Context(), executable(t), append(args, flags...)...)
 	r.Env = append(os.Environ(), "TMPDIR="+r.path("tmp"))
 	r.Stdout, r.Stderr = &r.output, &r.output
 	r.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	must(t, r.Start())
 	return r
 }
 
-func executable(t *testing.T) string {
+func executable(t testing.TB) string {
 	name, err := os.Executable()
 	must(t, err)
 	return name
@@ -51,7 +60,7 @@ func executable(t *testing.T) string {
 func (r *run) path(name string) string { return filepath.Join(r.dir, name) }
 
 // complete runs a subject to its end, and checks that it has left no process and no temporary file.
-func complete(t *testing.T, subject string, flags ...string) *run {
+func complete(t testing.TB, subject string, flags ...string) *run {
 	t.Helper()
 	r := start(t, subject, flags...)
 	r.Wait()
@@ -65,7 +74,7 @@ func complete(t *testing.T, subject string, flags ...string) *run {
 }
 
 // passes is complete for a subject that has to pass.
-func passes(t *testing.T, subject string, flags ...string) *run {
+func passes(t testing.TB, subject string, flags ...string) *run {
 	t.Helper()
 	r := complete(t, subject, flags...)
 	if !r.ProcessState.Success() || len(r.hashes) < 2 {
@@ -74,7 +83,7 @@ func passes(t *testing.T, subject string, flags ...string) *run {
 	return r
 }
 
-func (r *run) says(t *testing.T, text string) {
+func (r *run) says(t testing.TB, text string) {
 	t.Helper()
 	if !strings.Contains(r.output.String(), text) {
 		t.Errorf("the output lacks %q:\n%s", text, &r.output)
@@ -92,14 +101,14 @@ func (r *run) number(pattern string) (n int) {
 func (r *run) resumed() int { return r.number(`(\d+) worlds? continued from snapshots`) }
 
 // wantSameWorlds compares the hashes of two runs, world by world.
-func wantSameWorlds(t *testing.T, with, without *run) {
+func wantSameWorlds(t testing.TB, with, without *run) {
 	t.Helper()
 	if !slices.Equal(with.hashes, without.hashes) {
 		t.Errorf("the worlds differ. With snapshots:\n%s\nWithout:\n%s\n%s", with.hashes, without.hashes, &with.output)
 	}
 }
 
-func adoptOrphans(t *testing.T) {
+func adoptOrphans(t testing.TB) {
 	const _PR_SET_CHILD_SUBREAPER = 36
 	if _, _, errno := syscall.RawSyscall(syscall.SYS_PRCTL, _PR_SET_CHILD_SUBREAPER, 1, 0); errno != 0 {
 		t.Fatal(errno)
@@ -114,7 +123,7 @@ func descendants(pid int) (all []int) {
 	return all
 }
 
-func wantNoProcesses(t *testing.T) {
+func wantNoProcesses(t testing.TB) {
 	t.Helper()
 	if left := descendants(os.Getpid()); left != nil {
 		t.Errorf("the processes %v are left", left)
@@ -129,10 +138,17 @@ func reapAll() {
 	}
 }
 
+var precompiled = flag.String("stateful", "", "the `file` of testdata/stateful.c, for a machine without a compiler")
+
 // compiled returns the flag for the subjects that run testdata/stateful.c.
-func compiled(t *testing.T) string {
+func compiled(t testing.TB) string {
 	t.Helper()
 	name := filepath.Join(t.TempDir(), "stateful")
+	if *precompiled != "" {
+		data, err := os.ReadFile(*precompiled)
+		must(t, cmp.Or(err, os.WriteFile(name, data, 0o700)))
+		return "-program=" + name
+	}
 	if out, err := exec.Command("cc", "-pthread", "-o", name, "testdata/stateful.c").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
@@ -141,6 +157,12 @@ func compiled(t *testing.T) string {
 
 // lacksC returns why no C program can run in a world here, or nil.
 func lacksC() error {
-	_, err := exec.LookPath("cc")
+	_, err := exec.LookPath(cmp.Or(*precompiled, "cc"))
 	return cmp.Or(err, stub.Probe())
+}
+
+// psql returns the flag for the subjects that run PostgreSQL's client, or why they can't run here.
+func psql() (string, error) {
+	dir, err := installed.Postgres()
+	return "-program=" + filepath.Join(dir, "psql"), cmp.Or(err, stub.Probe())
 }

@@ -1,15 +1,12 @@
 package snapshots
 
 import (
-	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/base/installed"
-	"github.com/terrella-go/terrella/internal/machine/native/stub"
 	"github.com/terrella-go/terrella/internal/plan"
 )
 
@@ -39,14 +36,14 @@ func TestRealProgramsAreTheSame(t *testing.T) {
 }
 
 func TestPostgresIsTheSame(t *testing.T) {
-	dir, err := installed.Postgres()
-	if err := cmp.Or(err, stub.Probe()); err != nil {
+	client, err := psql()
+	if err != nil {
 		t.Skip(err)
 	}
 	if testing.Short() {
 		t.Skip("long: it starts PostgreSQL about a hundred times")
 	}
-	wantExact(t, "servers", "-program="+filepath.Join(dir, "psql"))
+	wantExact(t, "servers", client)
 }
 
 func TestFailureFilesAreTheSame(t *testing.T) {

@@ -10,8 +10,10 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"os/user"
 	"path/filepath"
 	"runtime"
+	"strconv"
 	"syscall"
 	"testing"
 	"time"
@@ -27,6 +29,7 @@ import (
 var (
 	subject = flag.String("subject", "", "the `name` of the worlds that TestSubject runs")
 	program = flag.String("program", "", "the `file` of the real program that the subject runs")
+	tables  = flag.Int("tables", 0, "how many tables the subject with migrations creates")
 )
 
 // TestSubject is what the other tests run. Most subjects add something to the end of a journal's world.
@@ -51,6 +54,8 @@ func TestSubject(t *testing.T) {
 		world = stateful
 	case "servers":
 		world = servers
+	case "migrations":
+		world = migrations
 	case "serial":
 		world = notes
 	case "lossy":
@@ -75,10 +80,14 @@ func TestSubject(t *testing.T) {
 	case "mapping":
 		_, err := syscall.Mmap(-1, 0, 1, syscall.PROT_WRITE, syscall.MAP_SHARED|syscall.MAP_ANON)
 		must(t, err)
+	case "cgo":
+		ending = func(*sim.World) { kernel.Outside(func() { user.LookupGroupId("0") }) }
 	case "background":
 		go appendNumbers(filepath.Join(filepath.Dir(os.TempDir()), fmt.Sprint("numbers", os.Getpid())))
 	case "hidden":
-		world = hidden
+		world = func(w *sim.World) { hidden(w, 0) }
+	case "edited":
+		world = func(w *sim.World) { hidden(w, 1) }
 	case "imagined":
 		ending = inBranch(func(w *sim.World) { w.Error("only a branch fails") })
 	default:
@@ -107,6 +116,7 @@ func inBranch(f func(*sim.World)) func(*sim.World) {
 
 // mishaps end a branch while its real programs are running.
 var mishaps = map[string]func(*sim.World){
+	"none":   func(*sim.World) {}, // only its file shows that a branch has run
 	"exits":  func(*sim.World) { kernel.Outside(func() { syscall.Exit(0) }) },
 	"panics": func(*sim.World) { kernel.Outside(func() { panic("planted") }) },
 	"killed": func(*sim.World) { kernel.Outside(func() { syscall.Kill(os.Getpid(), syscall.SIGKILL) }) },
@@ -259,27 +269,31 @@ func lossy(w *sim.World) {
 }
 
 // hidden fails only in the first world of its sweep, which kills the node after its first call. All of its branches
-// go wrong, and pass.
-func hidden(w *sim.World) {
+// go wrong, and pass. Its second version makes another kind of call there.
+func hidden(w *sim.World, version int) {
 	startSlowly()
-	opening, failed := false, false
-	w.Node("node", func(ctx context.Context, _ *sim.Node) error {
+	calling, failed := false, false
+	node := w.Node("node", func(ctx context.Context, _ *sim.Node) error {
+		os.Create("old")
 		time.Sleep(time.Second)
-		failed = failed || opening
-		opening = true
-		f, err := os.Create("file")
-		opening = false
-		if err == nil {
-			f.WriteString("text")
+		failed = failed || calling
+		calling = true
+		if version == 0 {
+			os.Open("old")
+		} else {
+			os.Remove("old")
 		}
+		calling = false
+		os.WriteFile("file", []byte("text"), 0o600)
 		<-ctx.Done()
 		return nil
 	})
+	time.Sleep(time.Second / 2)
 	w.Inject(sim.Storm{Kinds: []string{"kill"}})
 	w.Run(time.Minute)
 	if snapshot.InCopy() {
 		w.Log("this is a branch")
-	} else if failed {
+	} else if failed && node.Incarnation() == 1 { // a storm kills it more often
 		w.Error("the planted failure")
 	}
 }
@@ -301,6 +315,20 @@ func servers(w *sim.World) {
 	const script = `for i in 1 2; do "$0" -qc 'CREATE TABLE IF NOT EXISTS t (n serial); INSERT INTO t DEFAULT VALUES; TABLE t' "$1"; sleep 2; done`
 	w.Exec("client", "sh", "-c", script, *program, db.URL())
 	w.Run(3 * time.Second)
+}
+
+// migrations has a job create tables in PostgreSQL. Only the client that comes after that job gets faults.
+func migrations(w *sim.World) {
+	db := services.Postgres(w, "db")
+	const script = `for i in $(seq "$2"); do echo "CREATE TABLE t$i (id serial PRIMARY KEY, name text UNIQUE);"; done | "$0" -q "$1"`
+	job := w.Exec("migrate", "sh", "-c", script, *program, db.URL(), strconv.Itoa(*tables))
+	for time.Sleep(time.Second); job.Running(); {
+		time.Sleep(time.Second)
+	}
+	const insert = `for i in 1 2 3; do "$0" -qc 'INSERT INTO t1 DEFAULT VALUES' "$1"; sleep 1; done`
+	client := w.Exec("client", "sh", "-c", insert, *program, db.URL())
+	w.Inject(sim.Storm{Nodes: []*sim.Node{client}, Kinds: []string{"kill", "reset-conns"}})
+	w.Run(5 * time.Second)
 }
 
 // notes has workload.Serial test a correct server. One of its requests needs the response to the other.

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/terrella-go/terrella/internal/worker"
 )
 
 func TestWorldsThatChangeVariablesRunInTheTestsProcess(t *testing.T) {
@@ -26,20 +28,6 @@ func TestSnapshotsAreTakenAnewAfterOneChange(t *testing.T) {
 	r.says(t, "restarted true")
 	if want := len(r.hashes) - 2; r.resumed() != want { // all but the first world, and the one that sets the flag
 		t.Errorf("%d worlds have used snapshots; want %d", r.resumed(), want)
-	}
-}
-
-func TestObstaclesAreNamed(t *testing.T) {
-	for _, c := range []struct{ subject, flag, reason string }{
-		{"tempdir", "-test.v", "a world has changed a real file"},
-		{"mapping", "-test.v", "the test's process has mapped memory"},
-		{"plain", "-test.cpuprofile=" + filepath.Join(t.TempDir(), "cpu"), "the run has coverage, a profile"},
-	} {
-		r := passes(t, c.subject, c.flag)
-		r.says(t, "each world runs from the start, because "+c.reason)
-		if r.resumed() > 0 {
-			t.Errorf("%s has used snapshots", c.subject)
-		}
 	}
 }
 
@@ -68,6 +56,27 @@ func TestWrongBranchesHideNoFailure(t *testing.T) {
 	r.says(t, mismatch)
 	r.says(t, "the planted failure")
 	r.says(t, "(in the sweep)") // without a number, since the sweep itself was over
+}
+
+// The edit has replaced the call that the saved fault waits for, so only a sweep finds the failure again.
+func TestWrongBranchesConfirmNoFix(t *testing.T) {
+	found := complete(t, "hidden", off, "-sim.shrinktime=0")
+	files, _ := filepath.Glob(found.path("failures/*/*.json"))
+	if len(files) != 1 {
+		t.Fatalf("the failure has the files %q:\n%s", files, &found.output)
+	}
+	w := startWorker(t, "-subject=edited", "-sim.parallel=1", "-sim.dir=none")
+	a, err := w.Ask(t.Context(), worker.Request{Verify: &worker.Verify{File: files[0], Runs: 1}}, nil)
+	must(t, err)
+	if a.Verified == nil {
+		t.Fatal(a.Report)
+	}
+	// The sweep passes in its branches, and they run again after the test's own worlds.
+	for i, tally := range a.Verified.Tallies {
+		if isLast := i == len(a.Verified.Tallies)-1; (tally.Same > 0) != isLast {
+			t.Errorf("want the failure only in the last row of the table:\n%s", a.Report)
+		}
+	}
 }
 
 func TestVerifyComparesEachBranch(t *testing.T) {

@@ -13,25 +13,35 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/toolchain"
 )
 
-const conformance, compiler = "internal/ci/conform/programs", "aarch64-linux-gnu-gcc"
+const (
+	conformance = "internal/ci/conform/programs"
+	snapshots   = "internal/bugs/snapshots"
+	compiler    = "aarch64-linux-gnu-gcc"
+)
 
 // tested are the packages whose tests the machine gets.
 var tested = []string{
 	"./" + conformance, "./internal/machine/native/stub", "./sim", "./sim/services/internal/selfcheck",
+	"./" + snapshots,
 }
 
 // What the machine runs. Of package sim it has the tests of --exec, of faults that strike real programs, and of
-// programs that spin or are killed.
+// programs that spin or are killed. Snapshots run without root, and under the security module Yama as Ubuntu sets it.
 const (
 	programs = `./stub.test
 PROGRAMS_COMPILED=$PWD/programs ./programs.test -test.short -test.v -sim.dir=none
 ./sim.test -test.run='CommandOnNode|FaultsStrikeReal|ARealProgramHasNotSynced' -test.v -sim.dir=none
 ./sim.test -test.run='ThreadThatSpins|KilledFromOutside' -test.v -sim.dir=none
+`
+	branches = `echo 1 > /proc/sys/kernel/yama/ptrace_scope
+HOME=/tmp setpriv --reuid=65534 --regid=65534 --clear-groups ./snapshots.test -test.v -stateful=$PWD/programs/stateful \
+	-test.run='RealProgramsAreTheSame|ScenariosAreTheSame|SignalsEndAllCopies'
 `
 	servers = `./selfcheck.test -test.run=PowerFailure -test.v -sim.dir=none -sim.hashes=hashes
 sed 's/^/` + hashMark + `/' hashes
@@ -67,7 +77,7 @@ func run() error {
 		return err
 	}
 	var hashes [2]string
-	for i, script := range []string{programs + servers, servers} {
+	for i, script := range []string{programs + branches + servers, servers} {
 		out, err := m.boot(dir, script)
 		if err != nil {
 			return err
@@ -95,7 +105,7 @@ func compile(tests string) error {
 	}
 	topics, _ := filepath.Glob(conformance + "/testdata/*.c") // the patterns are valid
 	others, _ := filepath.Glob(conformance + "/testdata/*/*.c")
-	for _, source := range append(topics, others...) {
+	for _, source := range slices.Concat(topics, others, []string{snapshots + "/testdata/stateful.c"}) {
 		program := filepath.Join(tests, "programs", strings.TrimSuffix(filepath.Base(source), ".c"))
 		if err := show(exec.Command(compiler, "-pthread", "-o", program, source, "-lrt")); err != nil {
 			return err

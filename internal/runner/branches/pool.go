@@ -22,8 +22,6 @@ type Host interface {
 	// BeforeFork is called before the base of a stack is forked, and EnterCopy is the first call in that base.
 	BeforeFork()
 	EnterCopy()
-	// Timeout returns how long a copy may be silent.
-	Timeout() time.Duration
 	// Busy tells the client of a worker that it is alive, until done is called.
 	Busy() (done func())
 	// Late reports whether the test is about to time out.
@@ -51,7 +49,8 @@ type Pool struct {
 
 	mu      sync.Mutex
 	efforts []time.Duration // of the latest worlds that have run from the start
-	escaped bool            // one of those has; see worker.Outcome
+	longest time.Duration   // the real time of any such world
+	escaped bool            // one of them has; see worker.Outcome
 }
 
 const (
@@ -61,13 +60,22 @@ const (
 	minSaving = 25 * time.Millisecond
 )
 
-// Observe is given each world that has run in the test's own process.
-func (p *Pool) Observe(o *pool.Outcome) {
+// Observe is given each world that has run in the test's own process, with the real time that it took.
+func (p *Pool) Observe(o *pool.Outcome, took time.Duration) {
 	const kept = 2 // a single world may have been slowed down by the collector, or by filling a cache
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.efforts = append(p.efforts[max(len(p.efforts)+1-kept, 0):], o.Effort)
+	p.longest = max(p.longest, took)
 	p.escaped = p.escaped || o.Escaped
+}
+
+// timeout returns how long a copy may be silent. It is generous, since the watchdog of a branch sees to its world. The
+// timeout is for a copy that hangs elsewhere.
+func (p *Pool) timeout() time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return time.Minute + 20*p.longest
 }
 
 var errEscaped = errors.New("a world has changed a real file, shared the variables of a package, " +

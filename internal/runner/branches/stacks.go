@@ -13,7 +13,7 @@ import (
 // A stack is a snapshot.Stack, with what the pool knows of it.
 type stack struct {
 	*snapshot.Stack
-	host  Host
+	pool  *Pool
 	state any    // of the program, when the base was forked
 	fixed string // the fixedPart of its latest task
 	err   error  // why it has ended
@@ -48,7 +48,7 @@ func (p *Pool) acquire(t pool.Task, count int) (list []*stack, _ error) {
 			p.release(list)
 			return nil, err
 		}
-		list = append(list, &stack{Stack: started, host: p.Host, state: state})
+		list = append(list, &stack{Stack: started, pool: p, state: state})
 	}
 	return list, nil
 }
@@ -73,7 +73,7 @@ func (p *Pool) Close() { p.closeIdle(func(*stack) bool { return true }) }
 
 // run runs a task in a branch. If the task is to be verified, it runs in two.
 func (s *stack) run(ctx context.Context, t pool.Task) *attempt {
-	defer s.host.Busy()()
+	defer s.pool.Host.Busy()()
 	a := &attempt{reused: s.fixed == fixedPart(t)}
 	a.result = s.ask(ctx, t)
 	if t.Verify && a.Unsound == "" && a.Outcome.Failure == nil {
@@ -90,7 +90,7 @@ func (s *stack) ask(ctx context.Context, t pool.Task) result {
 		var r result
 		var reply []byte
 		if s.err == nil {
-			reply, s.err = s.Ask(ctx, encodeTask(t), s.host.Timeout())
+			reply, s.err = s.Ask(ctx, encodeTask(t), s.pool.timeout())
 		}
 		if s.err == nil {
 			s.err = json.Unmarshal(reply, &r)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/faults"
+	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/search/pool"
 )
 
@@ -25,6 +26,7 @@ type record struct {
 	refusal        string        // the latest reason why a snapshot could not be taken
 	credit         time.Duration // for samples; one is due unless it is negative
 	distrusted     bool
+	unconfirmed    []plan.Case // the worlds that have passed only in a branch
 }
 
 const (
@@ -70,7 +72,9 @@ func (p *Pool) settle(t pool.Task, a *attempt) *pool.Outcome {
 		p.credit = -sampleShare * o.Effort
 		return o
 	}
-	branch.Branched = true
+	if !t.Tentative {
+		p.unconfirmed = append(p.unconfirmed, t.Case)
+	}
 	return branch
 }
 
@@ -85,6 +89,7 @@ func (p *Pool) compare(t pool.Task, a *attempt) *pool.Outcome {
 		p.compared++
 	default:
 		p.off, p.distrusted = true, true
+		o.BranchDiffered = true
 		p.Host.Warn(fmt.Sprintf("a world of seed %#x took another course from a snapshot than from the start, "+
 			"so this test goes on without snapshots. Its faults were %q.\n"+
 			"If the test passes with -sim.verify -sim.snapshots=false, please report this as a bug of Terrella.",
@@ -100,15 +105,22 @@ func (p *Pool) checkGain() {
 	}
 }
 
-// Distrusted reports whether a branch has differed from its run from the start. The earlier outcomes with
-// pool.Outcome.Branched are then in doubt too.
-func (p *Pool) Distrusted() bool { return p.distrusted }
+// Doubtful returns nothing unless a branch has differed from its run from the start. It then returns, once, all worlds
+// that have passed only in a branch, since their outcomes may be wrong too.
+func (p *Pool) Doubtful() []plan.Case {
+	if !p.distrusted {
+		return nil
+	}
+	cases := p.unconfirmed
+	p.unconfirmed = nil
+	return cases
+}
 
 // Summary says how many worlds have used snapshots. It is empty if none has.
 func (p *Pool) Summary() string {
 	if p.resumed == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%s continued from snapshots; %d also ran from the start, with the same hashes",
+	return fmt.Sprintf("%s continued from snapshots, in copies of this process; %d also ran from the start, with the same hashes",
 		source.Count(p.resumed, "world"), p.compared)
 }

@@ -89,9 +89,9 @@ func (o *Options) Register() error {
 	flag.BoolFunc("sim.sweep",
 		"after the seeds, try each fault at each call site, one in each world; with -sim.sweep=2, try a second fault at "+
 			"the sites reached only after the first; with -sim.sweep=only, run the sweep alone", o.readSweep)
-	flag.BoolVar(&o.Snapshots, "sim.snapshots", false,
+	flag.BoolVar(&o.Snapshots, "sim.snapshots", true,
 		"run the beginning that costly worlds share only once, and continue each of them from a snapshot; "+
-			"this is experimental, and needs Linux")
+			"with -sim.snapshots=false, each world runs from the start")
 	flag.BoolVar(&o.KeepGoing, "sim.keepgoing", false,
 		"run all worlds even if some fail, and report one failure for each probable bug")
 	flag.StringVar(&o.Cover, "sim.cover", "",

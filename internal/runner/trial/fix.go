@@ -22,6 +22,9 @@ type Own struct {
 	Worlds  iter.Seq[*pool.Outcome]
 	Planned func() int
 	Sweeps  bool
+	// Branches, unless it is nil, runs the trial's own sweeps from snapshots. A replay does without, because only
+	// Worlds runs those sweeps again if a branch turns out wrong.
+	Branches pool.Batch
 	// Vacuous says afterwards why those worlds have checked nothing, if that fails the test.
 	Vacuous func() []string
 	// Saved replay the plans of the test's other failure files.
@@ -35,6 +38,7 @@ func (t *Trial) Verify(runs int, own Own) *worker.Verified {
 		return nil
 	}
 	t.asked = runs
+	t.branches = own.Branches
 	t.verify(runs)
 	if t.Shown().Failure == nil && len(t.unused()) > 0 {
 		return nil

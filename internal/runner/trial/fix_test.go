@@ -164,7 +164,6 @@ func fakeTest(t *testing.T, rate plan.Rate, work time.Duration, broken func(seed
 		Schema: plan.Schema, Property: "p", Found: plan.Found{Schedule: 1}, Rarity: []plan.Rate{rate}, Versions: options.Versions(),
 	}}
 	w := Worlds{Late: func() bool { return false }, Again: func(uint64) string { return "go test" }}
-	w.Sweep = pool.Serial(func(t pool.Task) *pool.Outcome { return w.Do(t) }).Each
 	w.Excuses = func(*pool.Outcome) bool { return false }
 	w.Do = func(k pool.Task) *pool.Outcome {
 		o := &pool.Outcome{Case: k.Case}

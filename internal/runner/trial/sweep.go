@@ -101,9 +101,14 @@ func (t *Trial) sweep(only sweep.Filter, work time.Duration) (complete bool) {
 		for i := range tasks {
 			tasks[i].Luck = luck
 			tasks[i].Check = true
+			tasks[i].SharesBeginning = tasks[i].SharesBeginning && t.branches != nil
+		}
+		each := t.branches
+		if each == nil {
+			each = pool.Serial(t.worlds.Do).Each
 		}
 		return func(yield func(*pool.Outcome) bool) {
-			t.worlds.Sweep(tasks)(func(o *pool.Outcome) bool { return yield(t.note(o)) })
+			each(tasks)(func(o *pool.Outcome) bool { return yield(t.note(o)) })
 		}
 	}
 	runs, passed := 0, 0

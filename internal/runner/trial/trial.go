@@ -25,8 +25,6 @@ type Worlds struct {
 	Test pool.Test
 	// Do runs a world.
 	Do func(pool.Task) *pool.Outcome
-	// Sweep runs the worlds of a sweep, which may use all cores.
-	Sweep pool.Batch
 	// Excuses reports whether the test accepts the failure of a world. It may have to minimize that failure.
 	Excuses func(*pool.Outcome) bool
 	// First is a run of the file's plan that was the recorded one, or nil. It stands for the trial's own.
@@ -48,6 +46,7 @@ type Trial struct {
 	Base *pool.Outcome // of the plan as the file has it
 
 	worlds    Worlds
+	branches  pool.Batch // see Own; nil until a verification begins
 	file      *kept
 	edited    bool // see plan.File.Edited
 	otherCall bool // the file is about another call of sim.Config.Test, and has not run

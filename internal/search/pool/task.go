@@ -41,8 +41,6 @@ type Outcome struct {
 	// Effort is its Cost, or the CPU time that it has taken in this process if that is more. It depends on the
 	// machine, so it may decide where worlds run, but not which.
 	Effort time.Duration
-	// Branched says that the world has run only in a copy of this process.
-	Branched bool
 	// Said is what the worker has printed that ran this world alone.
 	Said string
 	// Died says that the process has ended before the world did.
