@@ -61,6 +61,12 @@ func TestSubject(t *testing.T) {
 	case "lossy":
 		config.Runs = 20
 		world = lossy
+	case "lossy-after-migrations":
+		config.Runs = 20
+		world = func(w *sim.World) {
+			migrate(w)
+			lossy(w)
+		}
 	case "captured":
 		var counts struct{ byName map[string]*int }
 		counts.byName = map[string]*int{"worlds": new(int)}
@@ -242,7 +248,7 @@ func add(amount byte) ([]byte, error) {
 // journal has a node that writes a line each second, and syncs none. It reports whether any was lost.
 func journal(w *sim.World, lines int) (lost bool) {
 	written := 0
-	w.Node("journal", func(ctx context.Context, _ *sim.Node) error {
+	node := w.Node("journal", func(ctx context.Context, _ *sim.Node) error {
 		text, _ := os.ReadFile("lines")
 		lost = lost || len(text) < written
 		for ; written < lines; time.Sleep(time.Second) {
@@ -254,7 +260,7 @@ func journal(w *sim.World, lines int) (lost bool) {
 		<-ctx.Done()
 		return nil
 	})
-	w.Inject(sim.Storm{Kinds: []string{"crash", "pause"}, Every: time.Second})
+	w.Inject(sim.Storm{Nodes: []*sim.Node{node}, Kinds: []string{"crash", "pause"}, Every: time.Second})
 	w.Run(time.Duration(lines) * time.Second)
 	w.Heal()
 	w.Run(time.Second)
@@ -317,14 +323,20 @@ func servers(w *sim.World) {
 	w.Run(3 * time.Second)
 }
 
-// migrations has a job create tables in PostgreSQL. Only the client that comes after that job gets faults.
-func migrations(w *sim.World) {
+// migrate starts PostgreSQL, and returns when a job has created its tables.
+func migrate(w *sim.World) *services.Server {
 	db := services.Postgres(w, "db")
 	const script = `for i in $(seq "$2"); do echo "CREATE TABLE t$i (id serial PRIMARY KEY, name text UNIQUE);"; done | "$0" -q "$1"`
 	job := w.Exec("migrate", "sh", "-c", script, *program, db.URL(), strconv.Itoa(*tables))
 	for time.Sleep(time.Second); job.Running(); {
 		time.Sleep(time.Second)
 	}
+	return db
+}
+
+// migrations gives faults only to the client that comes after the migrations.
+func migrations(w *sim.World) {
+	db := migrate(w)
 	const insert = `for i in 1 2 3; do "$0" -qc 'INSERT INTO t1 DEFAULT VALUES' "$1"; sleep 1; done`
 	client := w.Exec("client", "sh", "-c", insert, *program, db.URL())
 	w.Inject(sim.Storm{Nodes: []*sim.Node{client}, Kinds: []string{"kill", "reset-conns"}})
