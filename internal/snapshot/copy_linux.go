@@ -16,6 +16,7 @@ import (
 var self struct {
 	socket    *os.File // nil in the test's own process
 	output    *memfile.File
+	decoys    []decoy
 	maxMemory uint64
 	isBase    bool
 	lifeline  int // a pipe whose closing tells the parent of this process's end

@@ -12,7 +12,7 @@
 //
 // Fork does not copy everything. Package stub copies the real programs, and package memfile restores the memory that
 // they share. This package restores the offsets of real files, and takes no snapshot of a process that has anything
-// else in common with its children (unshare_linux.go).
+// else in common with its children (unshare_linux.go). No copy can write to what the test has open (decoy_linux.go).
 //
 // A branch cleans up before it replies. If any copy ends in another way, nobody knows what it has left, so the whole
 // stack ends. The same happens when the test closes the socket, or dies. The base adopts all orphans, and ends last.

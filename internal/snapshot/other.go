@@ -23,5 +23,6 @@ func Serve(func([]byte)) []byte                     { return nil }
 func Take([]byte, func([]byte) Fit) ([]byte, error) { return nil, errUnsupported }
 func Alive()                                        {}
 func Output() string                                { return "" }
+func Written() []string                             { return nil }
 func Reply([]byte)                                  {}
 func CloseAll()                                     {}

@@ -3,6 +3,7 @@
 package snapshot
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -31,7 +32,7 @@ func Start(maxMemory uint64, main func()) (*Stack, error) {
 	if traced() {
 		return nil, errors.New("a debugger is attached")
 	}
-	if err := checkMappings(); err != nil {
+	if err := cmp.Or(checkMappings(), checkDecoys()); err != nil {
 		return nil, err
 	}
 	pair, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)

@@ -24,6 +24,8 @@ const ownProc = "/proc/thread-self/"
 type descriptor struct {
 	fd   int
 	kind uint32 // the bits S_IFMT of its mode, or 0 for an anonymous inode such as that of epoll
+	name string // a path, or a text such as "pipe:[1234]"
+	size int64
 }
 
 func (d descriptor) path() string { return ownProc + "fd/" + strconv.Itoa(d.fd) }
@@ -39,8 +41,9 @@ func descriptors(except ...int) (list []descriptor, _ error) {
 		if slices.Contains(except, fd) || syscall.Fstat(fd, &stat) != nil { // one was for reading the directory
 			continue
 		}
-		d := descriptor{fd, stat.Mode & syscall.S_IFMT}
-		if target, _ := os.Readlink(d.path()); strings.HasPrefix(target, "anon_inode:") {
+		d := descriptor{fd: fd, kind: stat.Mode & syscall.S_IFMT, size: stat.Size}
+		d.name, _ = os.Readlink(d.path())
+		if strings.HasPrefix(d.name, "anon_inode:") {
 			d.kind = 0 // some kernels call it a regular file
 		}
 		list = append(list, d)
@@ -49,11 +52,15 @@ func descriptors(except ...int) (list []descriptor, _ error) {
 }
 
 // unshareDescriptors cuts the base off from what the test has open. It can still read the files, at offsets of its
-// own. Pipes and sockets must not stay open, since somebody may wait for the test to close them.
+// own, and what it writes goes to decoys. Pipes and sockets must not stay open, since somebody may wait for the test
+// to close them.
 func unshareDescriptors(socket int) error {
 	list, err := descriptors(socket)
 	for _, d := range list {
-		if d.kind != 0 {
+		switch {
+		case d.needsDecoy():
+			err = cmp.Or(err, d.replaceByDecoy())
+		case d.kind != 0:
 			err = cmp.Or(err, d.reopen())
 		}
 	}
@@ -72,6 +79,11 @@ func (d descriptor) reopen() error {
 		}
 	}
 	defer syscall.Close(own)
+	return d.replaceBy(own)
+}
+
+// replaceBy has the descriptor refer to another file, at the same offset.
+func (d descriptor) replaceBy(own int) error {
 	if offset, err := syscall.Seek(d.fd, 0, io.SeekCurrent); err == nil {
 		syscall.Seek(own, offset, io.SeekStart)
 	}

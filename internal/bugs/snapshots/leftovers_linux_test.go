@@ -111,7 +111,7 @@ func TestUseStaysLevel(t *testing.T) {
 			o := w.Run(t.Context(), tasks[i])
 			first[i] = cmp.Or(first[i], o)
 			if o.Failure != nil || pool.Compare(o, first[i]) != pool.Identical {
-				t.Fatalf("branch %d differs from branch %d: %+v", n, i, o.Failure)
+				t.Fatalf("branch %d differs from branch %d, with the faults %v: %+v", n, i, o.Case.Faults, o.Failure)
 			}
 		}
 		w.Run(t.Context(), tasks[0])                       // it leaves the same snapshots each time,

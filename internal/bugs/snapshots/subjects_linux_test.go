@@ -3,6 +3,7 @@ package snapshots
 import (
 	"bytes"
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -94,6 +95,28 @@ func TestSubject(t *testing.T) {
 		world = func(w *sim.World) { hidden(w, 0) }
 	case "edited":
 		world = func(w *sim.World) { hidden(w, 1) }
+	case "random":
+		world = func(w *sim.World) {
+			if ledger(w) > 1 { // so the worlds before the sweep's second are deterministic
+				var text string
+				kernel.Outside(func() { text = rand.Text() })
+				w.Log(text)
+			}
+		}
+	case "file", "pipe":
+		out, written := realOutput(t, *subject)
+		world = func(w *sim.World) {
+			if ledger(w) > 1 { // so the worlds before the first branch write nothing
+				out.WriteString("x")
+			}
+		}
+		defer func() { t.Log("counted", written()) }()
+	case "reads":
+		ending = func(*sim.World) {
+			for range 1000 { // that fills the buffer of the test's log
+				os.Stat("doc.go")
+			}
+		}
 	case "imagined":
 		ending = inBranch(func(w *sim.World) { w.Error("only a branch fails") })
 	default:
@@ -111,6 +134,24 @@ func TestSubject(t *testing.T) {
 }
 
 var globalCounts = []int{0, 0}
+
+// realOutput returns a file or a pipe of the real machine, and a function that closes it and counts its bytes.
+func realOutput(t *testing.T, kind string) (out *os.File, written func() int) {
+	name := filepath.Join(t.TempDir(), "out")
+	out, err := os.Create(name)
+	must(t, err)
+	in, err := os.Open(name)
+	if kind == "pipe" {
+		in, out, err = os.Pipe()
+		out.Fd() // that makes it blocking, so that a world can write to it
+	}
+	must(t, err)
+	return out, func() int {
+		out.Close()
+		all, _ := io.ReadAll(in)
+		return len(all)
+	}
+}
 
 func inBranch(f func(*sim.World)) func(*sim.World) {
 	return func(w *sim.World) {

@@ -23,6 +23,25 @@ func TestWorldsThatChangeVariablesRunInTheTestsProcess(t *testing.T) {
 	}
 }
 
+func TestWritesToOpenFilesAreNotLost(t *testing.T) {
+	const count = `counted (\d+)`
+	want := passes(t, "file", off).number(count)
+	for _, subject := range []string{"file", "pipe"} {
+		with := passes(t, subject)
+		with.says(t, "because the worlds write to ")
+		if got := with.number(count); got < want || want == 0 {
+			t.Errorf("the %s has got %d bytes; want %d", subject, got, want)
+		}
+	}
+}
+
+func TestTheLogOfTheGoCommandIsNoObstacle(t *testing.T) {
+	r := passes(t, "reads", "-test.testlogfile="+filepath.Join(t.TempDir(), "log"))
+	if r.resumed() != len(r.hashes)-1 {
+		t.Error(&r.output)
+	}
+}
+
 func TestSnapshotsAreTakenAnewAfterOneChange(t *testing.T) {
 	r := passes(t, "flag")
 	r.says(t, "restarted true")
@@ -49,6 +68,14 @@ func TestFailureOfABranchAloneIsNone(t *testing.T) {
 	r := passes(t, "imagined")
 	r.says(t, mismatch)
 	wantSameWorlds(t, r, passes(t, "imagined", off))
+}
+
+func TestNondeterminismIsNotBlamedOnSnapshots(t *testing.T) {
+	r := complete(t, "random")
+	r.says(t, "is not deterministic")
+	if strings.Contains(r.output.String(), mismatch) {
+		t.Error(&r.output)
+	}
 }
 
 func TestWrongBranchesHideNoFailure(t *testing.T) {

@@ -2,8 +2,12 @@ package branches
 
 import (
 	"encoding/json"
+	"flag"
 	"os"
+	"path/filepath"
 	"runtime"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/processes"
@@ -65,7 +69,9 @@ func serve(p Program) {
 	o := p.RunBranch(b)
 
 	r := &b.result
-	switch {
+	switch written := slices.DeleteFunc(snapshot.Written(), isTestLog); {
+	case len(written) > 0:
+		r.Unsound = "the worlds write to " + written[0]
 	case memory.Changed():
 		r.Unsound = "the worlds change a variable that outlives them"
 	case runtime.NumCgoCall() != callsOfC:
@@ -80,6 +86,13 @@ func serve(p Program) {
 		r.Output = snapshot.Output()
 	}
 	snapshot.Reply(encode(r))
+}
+
+// isTestLog reports whether a file is the one in which package testing notes for the go command what the test has read.
+func isTestLog(name string) bool {
+	log := flag.Lookup("test.testlogfile").Value.String()
+	dir, err := filepath.EvalSymlinks(filepath.Dir(log))
+	return err == nil && filepath.Join(dir, filepath.Base(log)) == strings.TrimSuffix(name, " (deleted)")
 }
 
 func (b *Branch) setRequest(request []byte) {

@@ -58,6 +58,8 @@ const (
 	minEffort = 50 * time.Millisecond
 	// minSaving is what a snapshot must save each of its branches.
 	minSaving = 25 * time.Millisecond
+	// minTasksPerStack keeps a short sweep on many cores from running its beginning once for each world.
+	minTasksPerStack = 4
 )
 
 // Observe is given each world that has run in the test's own process, with the real time that it took.
@@ -122,7 +124,7 @@ func (p *Pool) Run(t pool.Task) *pool.Outcome {
 func (p *Pool) Each(tasks []pool.Task, cores int, fallback pool.Batch) iter.Seq[*pool.Outcome] {
 	return func(yield func(*pool.Outcome) bool) {
 		for len(tasks) > 0 && p.Takes(tasks[0]) {
-			for o := range p.round(tasks, min(cores, len(tasks))) {
+			for o := range p.round(tasks, min(cores, max(len(tasks)/minTasksPerStack, 1))) {
 				tasks = tasks[1:]
 				if !yield(o) {
 					return

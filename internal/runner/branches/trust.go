@@ -89,6 +89,12 @@ func (p *Pool) compare(t pool.Task, a *attempt) *pool.Outcome {
 		p.compared++
 	default:
 		p.off, p.distrusted = true, true
+		if !t.Verify {
+			t.Verify = true
+			if twice := p.Host.Run(t); twice.Divergence != "" { // the test is to blame, and not the snapshot
+				return twice
+			}
+		}
 		o.BranchDiffered = true
 		p.Host.Warn(fmt.Sprintf("a world of seed %#x took another course from a snapshot than from the start, "+
 			"so this test goes on without snapshots. Its faults were %q.\n"+
