@@ -87,6 +87,8 @@ var measurements = []measurement{
 		run: sweep},
 	{rows: []row{{"x-sweep", "`workload.Serial`, CPU time compared with a sweep of each call", ratio}},
 		run: withoutACheck},
+	{rows: []row{{"x-without", "`workload.Serial` on a stack, CPU time compared with `-sim.snapshots=false`", ratio}},
+		run: snapshots},
 	{rows: []row{{"x-edit", "`terrella init --try`, real time compared with one world of an edited test", ratio}},
 		run: benchmark("internal/ci/conform/stacks", "Answer", 5)},
 }

@@ -57,3 +57,12 @@ func withoutACheck(string) (map[string]float64, error) {
 	}
 	return map[string]float64{"x-sweep": float64(cpu[1]) / float64(cpu[2])}, nil
 }
+
+// snapshots compares the sweep of workload.Serial with and without snapshots. The first run only fills the caches.
+func snapshots(string) (map[string]float64, error) {
+	cpu, err := cpuTimes(testRun{*serial, "-short"}, testRun{*serial}, testRun{*serial, "-sim.snapshots=false"})
+	if err != nil {
+		return nil, err
+	}
+	return map[string]float64{"x-without": float64(cpu[1]) / float64(cpu[2])}, nil
+}
