@@ -59,7 +59,7 @@ func (p *program) RunBranch(b *branches.Branch) *pool.Outcome {
 	p.audited = auditedWorld{}
 	p.lastC = choiceOfC{}
 
-	branch := &branching{Branch: b, program: p}
+	branch := &branching{Branch: b}
 	c, h := b.Task.Case, how{Options: b.Task.Options, branch: branch}
 	for {
 		o, reason := p.attempt(c, h)
@@ -80,7 +80,6 @@ func (p *program) RunBranch(b *branches.Branch) *pool.Outcome {
 // branching is a world's part in a branch. It is nil in all other worlds.
 type branching struct {
 	*branches.Branch
-	program *program
 	outcome *outcome
 	offered bool
 	// atFault says that the world has come to the time of its last fault.
@@ -137,7 +136,7 @@ func (b *branching) offerUnless(hasLater func(plan.Case) bool) {
 	kernel.Pause(func() {
 		b.Offer(work.Cost(), func(c plan.Case) snapshot.Fit {
 			switch {
-			case !w.canAdopt(c, now.At.Sub(w.nodes.Start)):
+			case !w.canAdopt(c):
 				return snapshot.TooLate
 			case hasLater(c):
 				return snapshot.Later
@@ -150,30 +149,21 @@ func (b *branching) offerUnless(hasLater func(plan.Case) bool) {
 		b.outcome.input = b.Task.Case
 		kernel.Stop()
 	}
-	kernel.Aside(func() { b.program.adopt(b.outcome, b.Task) })
+	kernel.Aside(func() { b.outcome.adopt(b.Task) })
 }
 
 // canAdopt reports whether a paused world is also the beginning of the world of c.
-func (w *World) canAdopt(c plan.Case, now time.Duration) bool {
-	if c.Until != w.input.Until && (w.input.Until == 0 || c.Until <= now) {
-		return false
-	}
-	if c.Haste.Part > 1 && w.ranHealed { // how long that took depends on all faults and operations
-		return false
-	}
+func (w *World) canAdopt(c plan.Case) bool {
 	return w.injector.CanReplace(c.Faults) && w.work.canAdopt(&w.input, &c) && w.serial.canAdopt(w.input.Scenario, c.Scenario)
 }
 
 // adopt has the world of o go on with the case of a task.
-func (p *program) adopt(o *outcome, t pool.Task) {
+func (o *outcome) adopt(t pool.Task) {
 	w := o.world
-	oldLimit, _ := p.timeLimit(w)
 	o.input, w.input = t.Case, t.Case
 	o.asked.ListCallSites = t.ListCallSites
 	w.injector.Replace(t.Faults)
 	w.work.setInput(t.Ops)
-	limit, _ := p.timeLimit(w)
-	kernel.MoveMaxTime(limit - oldLimit)
 }
 
 // canAdopt reports whether the clients would have done the same so far with the operations of another case.

@@ -64,7 +64,6 @@ var otherOptions = map[string]string{
 	"Mutant":          "it changes the program",
 	"References":      "it only names the directory of a cache",
 	"SharesBeginning": "it says where the world may run; internal/bugs/snapshots compares the hashes",
-	"Tentative":       "it only saves the runner a second run",
 	"WarmUp":          "it may run another scenario",
 }
 

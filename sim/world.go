@@ -58,7 +58,6 @@ type World struct {
 	breakAt     uint64       // see breakFrom
 	halt        *halt        // nil unless a command is to run on a node
 	branch      *branching   // nil unless this process is a copy of the test's
-	ranHealed   bool         // Run was called while no fault could begin
 	unwanted    *atomic.Bool // set from outside when the world is to end; nil: never
 	over        atomic.Bool  // it has ended, and what it came to is known
 	closeIdle   func()       // see closeIdle
@@ -244,11 +243,8 @@ func (w *World) Rand(name string) *rand.Rand {
 // Run lets virtual time pass, and then ends the contexts of the clients. If a server with the option
 // services.Platform is failing over by then, Run goes on until that is done.
 func (w *World) Run(d time.Duration) {
-	if in := &w.input; in.Haste.Part > 1 && w.nodes.Weather().Healed {
-		w.ranHealed = true
-		if in.EndsBy(w.now()) {
-			d = in.Haste.Shorten(d)
-		}
+	if in := &w.input; in.Haste.Part > 1 && w.nodes.Weather().Healed && in.EndsBy(w.now()) {
+		d = in.Haste.Shorten(d)
 	}
 	w.injector.TestWaits(d)
 	kernel.Sleep(d)

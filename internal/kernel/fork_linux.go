@@ -22,6 +22,12 @@ func Fork() (pid int, err error) { return fork(false) }
 // parent, so it must wait to hear from the parent before it changes anything that they share.
 func ForkAlone() (pid int, err error) { return fork(true) }
 
+var simOthersWoke = patched.Func("runtime.simOthersWoke", func() bool { return false })
+
+// OthersWoke reports whether a goroutine has been woken that was blocked when [ForkAlone] made this process or its
+// ancestor. A world does that if it sends to a channel from which such a goroutine receives.
+func OthersWoke() bool { return simOthersWoke() }
+
 var errBusy = errors.New("other goroutines of the process keep running")
 
 func fork(alone bool) (int, error) {

@@ -1,10 +1,6 @@
 package kernel
 
-import (
-	"time"
-
-	"github.com/terrella-go/terrella/internal/kernel/patched"
-)
+import "github.com/terrella-go/terrella/internal/kernel/patched"
 
 // A goroutine that waits for one of the runtime's own semaphores keeps its turn.
 var (
@@ -34,8 +30,3 @@ func awaitResume() {
 	watchdog.mu.Lock()
 	watchdog.mu.Unlock() //lint:ignore SA2001 It only waits for the holder.
 }
-
-var simMoveMaxTime = patched.Func("runtime.simMoveMaxTime", func(by int64) { noWorld[int]() })
-
-// MoveMaxTime adds to the Config.MaxTime of the current world, which must have one unless by is 0.
-func MoveMaxTime(by time.Duration) { simMoveMaxTime(int64(by)) }

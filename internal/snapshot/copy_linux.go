@@ -157,6 +157,10 @@ func becomeBranch(lifeline int) {
 	memfile.Inherit()
 }
 
+// WokeOthers reports whether this branch or a snapshot below it has woken one of the test's goroutines, whose work is
+// then lost with the copy.
+func WokeOthers() bool { return kernel.OthersWoke() }
+
 // Alive tells the test that this copy begins some long work.
 func Alive() { must(send(self.socket, alive, nil)) }
 

@@ -24,5 +24,6 @@ func Take([]byte, func([]byte) Fit) ([]byte, error) { return nil, errUnsupported
 func Alive()                                        {}
 func Output() string                                { return "" }
 func Written() []string                             { return nil }
+func WokeOthers() bool                              { return false }
 func Reply([]byte)                                  {}
 func CloseAll()                                     {}

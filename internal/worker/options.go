@@ -56,8 +56,6 @@ type Options struct {
 	// SharesBeginning says that the search has more cases with this seed, which differ only in their faults,
 	// operations or scenarios. So the world may continue from a snapshot.
 	SharesBeginning bool `json:"sharesBeginning,omitempty"`
-	// Tentative says that the search itself confirms each failure that it keeps, by a run from the start.
-	Tentative bool `json:"tentative,omitempty"`
 	// References is the directory in which the processes of a test share the references of
 	// workload.Serial, or "".
 	References string `json:"references,omitempty"`

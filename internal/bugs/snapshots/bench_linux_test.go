@@ -45,20 +45,6 @@ func BenchmarkMigrations(b *testing.B) {
 	b.ReportMetric(0, "ns/op") // it would include both sides
 }
 
-// BenchmarkMinimizing compares the CPU time of a test that fails after 500 migrations with that under
-// -sim.snapshots=false. It has no sweep, so only minimizing takes snapshots.
-func BenchmarkMinimizing(b *testing.B) {
-	client, err := psql()
-	if err != nil {
-		b.Skip(err)
-	}
-	compareCPU(b, func(flags ...string) *run {
-		r := complete(b, "lossy-after-migrations", append(flags, client, "-tables=500", "-sim.sweep=false")...)
-		r.says(b, "a line is lost")
-		return r
-	})
-}
-
 // BenchmarkMemory compares the peak memory of a worker and all its processes during a sweep, with and without snapshots.
 func BenchmarkMemory(b *testing.B) {
 	client, err := psql()
@@ -93,13 +79,8 @@ func BenchmarkMemory(b *testing.B) {
 // BenchmarkCheapSweep compares the CPU time of a test whose worlds are too cheap for snapshots with that under
 // -sim.snapshots=false.
 func BenchmarkCheapSweep(b *testing.B) {
-	compareCPU(b, func(flags ...string) *run { return passes(b, "cheap", flags...) })
-}
-
-// compareCPU reports the CPU time of a run with snapshots, as a ratio to one without.
-func compareCPU(b *testing.B, runWith func(flags ...string) *run) {
 	cost := func(flags ...string) time.Duration {
-		state := runWith(flags...).ProcessState
+		state := passes(b, "cheap", flags...).ProcessState
 		return state.UserTime() + state.SystemTime()
 	}
 	var with, without time.Duration
@@ -108,7 +89,6 @@ func compareCPU(b *testing.B, runWith func(flags ...string) *run) {
 		without += cost(off)
 	}
 	b.ReportMetric(float64(with)/float64(without), "x-without")
-	b.ReportMetric(with.Seconds()/float64(b.N), "cpu-s")
 	b.ReportMetric(0, "ns/op")
 }
 

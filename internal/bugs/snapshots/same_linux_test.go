@@ -58,10 +58,8 @@ func TestFailureFilesAreTheSame(t *testing.T) {
 		}
 		return contents
 	}
-	for _, search := range []string{"-sim.sweep=only", "-sim.sweep=false"} {
-		if with, without := saved(search), saved(search, off); len(with) != 1 || !slices.Equal(with, without) {
-			t.Errorf("%s saves %q with snapshots, and %q without", search, with, without)
-		}
+	if with, without := saved(), saved(off); len(with) != 1 || !slices.Equal(with, without) {
+		t.Errorf("the test saves %q with snapshots, and %q without", with, without)
 	}
 }
 

@@ -60,14 +60,7 @@ func TestSubject(t *testing.T) {
 	case "serial":
 		world = notes
 	case "lossy":
-		config.Runs = 20
 		world = lossy
-	case "lossy-after-migrations":
-		config.Runs = 20
-		world = func(w *sim.World) {
-			migrate(w)
-			lossy(w)
-		}
 	case "captured":
 		var counts struct{ byName map[string]*int }
 		counts.byName = map[string]*int{"worlds": new(int)}
@@ -111,6 +104,26 @@ func TestSubject(t *testing.T) {
 			}
 		}
 		defer func() { t.Log("counted", written()) }()
+	case "channel":
+		restarts, sum := make(chan int), make(chan int)
+		go func() {
+			n := 0
+			for more := range restarts {
+				n += more
+			}
+			sum <- n
+		}()
+		world = func(w *sim.World) {
+			if starts := ledger(w); starts > 1 {
+				restarts <- starts - 1
+			}
+		}
+		defer func() {
+			close(restarts)
+			t.Log("counted", <-sum)
+		}()
+	case "prints":
+		ending = func(*sim.World) { fmt.Println("the world has ended") }
 	case "reads":
 		ending = func(*sim.World) {
 			for range 1000 { // that fills the buffer of the test's log

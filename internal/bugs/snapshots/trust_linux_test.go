@@ -23,15 +23,24 @@ func TestWorldsThatChangeVariablesRunInTheTestsProcess(t *testing.T) {
 	}
 }
 
-func TestWritesToOpenFilesAreNotLost(t *testing.T) {
+func TestWhatWorldsHandToTheTestIsNotLost(t *testing.T) {
 	const count = `counted (\d+)`
 	want := passes(t, "file", off).number(count)
-	for _, subject := range []string{"file", "pipe"} {
-		with := passes(t, subject)
-		with.says(t, "because the worlds write to ")
+	for _, c := range []struct{ subject, reason string }{
+		{"file", "write to /"}, {"pipe", "write to pipe:"}, {"channel", "wake a goroutine"},
+	} {
+		with := passes(t, c.subject)
+		with.says(t, "because the worlds "+c.reason)
 		if got := with.number(count); got < want || want == 0 {
-			t.Errorf("the %s has got %d bytes; want %d", subject, got, want)
+			t.Errorf("the %s has got %d values; want %d", c.subject, got, want)
 		}
+	}
+}
+
+func TestWhatBranchesPrintIsShown(t *testing.T) {
+	r := passes(t, "prints", "-test.v=false")
+	if lines := strings.Count(r.output.String(), "the world has ended"); lines <= len(r.hashes) { // one run warms up
+		t.Errorf("%d worlds have printed %d lines", len(r.hashes), lines)
 	}
 }
 

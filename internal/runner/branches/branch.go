@@ -72,6 +72,8 @@ func serve(p Program) {
 	switch written := slices.DeleteFunc(snapshot.Written(), isTestLog); {
 	case len(written) > 0:
 		r.Unsound = "the worlds write to " + written[0]
+	case snapshot.WokeOthers():
+		r.Unsound = "the worlds wake a goroutine that runs outside of them"
 	case memory.Changed():
 		r.Unsound = "the worlds change a variable that outlives them"
 	case runtime.NumCgoCall() != callsOfC:
@@ -80,6 +82,8 @@ func serve(p Program) {
 		r.Unsound = "the worlds keep finding out something that later ones need"
 	case o == nil:
 		r.Again = true
+	case o.Escaped:
+		r.Unsound = escapeOf(o)
 	default:
 		r.Outcome, r.Asked = o.Outcome, o.Asked
 		r.Effort = b.effort(o.Cost())
@@ -112,7 +116,7 @@ func (b *Branch) effort(cost time.Duration) time.Duration {
 // far. If a snapshot pays off here, Offer returns once in each of its branches, and the world has to go on with the
 // case of b.Task.
 //
-// Fit judges the faults, the operations, the scenario and the end of another case. All else has to be equal.
+// Fit judges the faults, the operations and the scenario of another case. All else has to be equal.
 func (b *Branch) Offer(cost time.Duration, fit func(plan.Case) snapshot.Fit) {
 	if b.effort(cost) < minSaving {
 		return
@@ -141,7 +145,6 @@ func (b *Branch) Offer(cost time.Duration, fit func(plan.Case) snapshot.Fit) {
 func fixedPart(t pool.Task) string {
 	t.Faults, t.Scenario = nil, nil
 	t.Chosen, t.Ops = false, nil
-	t.Until = 0
 	t.Verify, t.Brief = false, false
 	if survey := t.ListCallSites; survey != nil {
 		t.ListCallSites = &worker.Survey{Operations: survey.Operations} // its other fields matter only at the end

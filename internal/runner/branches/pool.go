@@ -1,10 +1,11 @@
 package branches
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"iter"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -50,7 +51,7 @@ type Pool struct {
 	mu      sync.Mutex
 	efforts []time.Duration // of the latest worlds that have run from the start
 	longest time.Duration   // the real time of any such world
-	escaped bool            // one of them has; see worker.Outcome
+	escape  string          // how the first of them has reached beyond itself, or ""
 }
 
 const (
@@ -69,7 +70,7 @@ func (p *Pool) Observe(o *pool.Outcome, took time.Duration) {
 	defer p.mu.Unlock()
 	p.efforts = append(p.efforts[max(len(p.efforts)+1-kept, 0):], o.Effort)
 	p.longest = max(p.longest, took)
-	p.escaped = p.escaped || o.Escaped
+	p.escape = cmp.Or(p.escape, escapeOf(o))
 }
 
 // timeout returns how long a copy may be silent. It is generous, since the watchdog of a branch sees to its world. The
@@ -80,8 +81,18 @@ func (p *Pool) timeout() time.Duration {
 	return time.Minute + 20*p.longest
 }
 
-var errEscaped = errors.New("a world has changed a real file, shared the variables of a package, " +
-	"or waited for something outside")
+// escapeOf says how a world of this process has reached beyond itself. It returns "" unless the world has escaped.
+func escapeOf(o *pool.Outcome) string {
+	switch {
+	case o.Wrote:
+		return "a world has changed a real file, or started a real program"
+	case o.Served:
+		return "a world has waited for something outside of it"
+	case len(o.Shared) > 0:
+		return "the worlds share the variables of " + strings.Join(o.Shared, ", ")
+	}
+	return ""
+}
 
 // Takes reports whether a task would run in a branch.
 func (p *Pool) Takes(t pool.Task) bool {
@@ -90,13 +101,14 @@ func (p *Pool) Takes(t pool.Task) bool {
 	}
 	p.mu.Lock()
 	cheap := len(p.efforts) > 0 && slices.Min(p.efforts) < minEffort
-	unknown, escaped := len(p.efforts) == 0, p.escaped
+	unknown := len(p.efforts) == 0
+	escape := p.escape
 	p.mu.Unlock()
 	if cheap {
 		return false
 	}
-	if escaped {
-		p.turnOff(errEscaped.Error())
+	if escape != "" {
+		p.turnOff(escape)
 	} else if err := p.Host.Obstacle(); err != nil {
 		p.turnOff(err.Error())
 	}
@@ -104,7 +116,11 @@ func (p *Pool) Takes(t pool.Task) bool {
 }
 
 func (p *Pool) turnOff(why string) {
-	if !p.off {
+	switch {
+	case p.off:
+	case p.resumed > 0:
+		p.Host.Verbose("each remaining world runs from the start, because " + why)
+	default:
 		p.Host.Verbose("each world runs from the start, because " + why)
 	}
 	p.off = true

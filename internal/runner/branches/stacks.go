@@ -19,8 +19,7 @@ type stack struct {
 	err   error  // why it has ended
 }
 
-// minKept is how many stacks a pool keeps even for one core. A campaign takes turns between two seeds, and so does
-// minimizing when it tries another schedule.
+// minKept is how many stacks a pool keeps even for one core. A campaign takes turns between two seeds.
 const minKept = 2
 
 // acquire returns so many stacks for tasks like t.
@@ -107,6 +106,6 @@ func (s *stack) ask(ctx context.Context, t pool.Task) result {
 
 func (r *result) outcome(t pool.Task) *pool.Outcome {
 	o := pool.Received(t, &worker.Answer{Outcome: r.Outcome})
-	o.Asked, o.Said = r.Asked, r.Output
+	o.Asked = r.Asked
 	return o
 }

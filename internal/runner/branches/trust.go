@@ -3,6 +3,7 @@ package branches
 import (
 	"cmp"
 	"fmt"
+	"os"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/source"
@@ -54,12 +55,9 @@ func (p *Pool) settle(t pool.Task, a *attempt) *pool.Outcome {
 			p.turnOff(a.Unsound)
 		}
 		return p.Host.Run(t)
-	case branch.Escaped:
-		p.turnOff(errEscaped.Error())
-		return p.Host.Run(t)
 	case failure != nil && failure.Machine: // real time and memory differ in a copy
 		return p.Host.Run(t)
-	case failure != nil && !t.Tentative, a.varies:
+	case failure != nil, a.varies:
 		return p.compare(t, a)
 	}
 	if a.Resumed {
@@ -72,9 +70,8 @@ func (p *Pool) settle(t pool.Task, a *attempt) *pool.Outcome {
 		p.credit = -sampleShare * o.Effort
 		return o
 	}
-	if !t.Tentative {
-		p.unconfirmed = append(p.unconfirmed, t.Case)
-	}
+	p.unconfirmed = append(p.unconfirmed, t.Case)
+	os.Stdout.WriteString(a.Output)
 	return branch
 }
 
@@ -127,6 +124,9 @@ func (p *Pool) Summary() string {
 	if p.resumed == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%s continued from snapshots, in copies of this process; %d also ran from the start, with the same hashes",
-		source.Count(p.resumed, "world"), p.compared)
+	text := source.Count(p.resumed, "world") + " continued from snapshots, in copies of this process"
+	if p.compared > 0 {
+		text += fmt.Sprintf("; %d also ran from the start, with the same hashes", p.compared)
+	}
+	return text
 }

@@ -175,7 +175,6 @@ func (m *minimizer) try(cases []plan.Case) iter.Seq[shrink.Result] {
 		c.Haste = m.haste
 		tasks[i] = m.task(c)
 		tasks[i].Brief = true
-		tasks[i].SharesBeginning, tasks[i].Tentative = true, true
 	}
 	return func(yield func(shrink.Result) bool) {
 		for o := range m.each(tasks) {

@@ -71,12 +71,3 @@ func simWaitBubble() {
 		simWaitIdle()
 	}
 }
-
-// simMoveMaxTime changes when the current goroutine's world ends, which a bubble may have put off.
-func simMoveMaxTime(by int64) {
-	if w := simMustWorld("MoveMaxTime"); w.bubble.on {
-		w.bubble.maxTime += by
-	} else {
-		w.maxTime += by
-	}
-}

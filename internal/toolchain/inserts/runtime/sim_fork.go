@@ -32,6 +32,7 @@ func simFork(alone bool, fork func() int) (pid int, ok bool) {
 	if pid == 0 {
 		if alone {
 			simStopTimers()
+			simMarkOthers()
 		}
 		simRenewPoller()
 		systemstack(func() { newm(sysmon, nil, -1) })
@@ -59,6 +60,37 @@ func simOthersWait() bool {
 		}
 	})
 	return all
+}
+
+// simSinceFork is the waitsince of a goroutine that has not run since a fork. The scheduler resets that field when it
+// runs a goroutine, and the collector sets it only if it is 0.
+const simSinceFork = -1
+
+// simSleepers is how many goroutines simMarkOthers has marked.
+var simSleepers int
+
+// simMarkOthers marks all other goroutines of the program, which are waiting.
+func simMarkOthers() {
+	self := getg()
+	forEachGRace(func(gp *g) {
+		if gp != self && readgstatus(gp)&^_Gscan == _Gwaiting && !isSystemGoroutine(gp, false) {
+			gp.waitsince = simSinceFork
+			simSleepers++
+		}
+	})
+}
+
+// simOthersWoke reports whether any marked goroutine has been woken, whether or not it has run yet.
+func simOthersWoke() bool {
+	stw := stopTheWorldGC(stwUnknown) // the collector changes the status of a goroutine while it moves its stack
+	asleep := 0
+	forEachGRace(func(gp *g) {
+		if gp.waitsince == simSinceFork && readgstatus(gp)&^_Gscan == _Gwaiting {
+			asleep++
+		}
+	})
+	startTheWorldGC(stw)
+	return asleep != simSleepers
 }
 
 // simLockAtRest waits a little for simThreadsRest. If it reports true, it has taken the two locks that keep

@@ -31,8 +31,8 @@ var simOffers = []simOffer{
 
 	{"runtime.semacquire", semacquire},
 	{"runtime.semrelease", semrelease},
-	{"runtime.simMoveMaxTime", simMoveMaxTime},
 	{"runtime.simFork", simFork},
+	{"runtime.simOthersWoke", simOthersWoke},
 	{"runtime.simEachVariable", simEachVariable},
 	{"runtime.simEachPointer", simEachPointer},
 	{"runtime.simObjectAt", simObjectAt},
