@@ -31,15 +31,14 @@ const (
 // dirTiers has the directories whose tests belong to a tier. Most are modules. A directory within a module gets a step
 // of its own too, and the step of that module leaves it out.
 var dirTiers = map[string]*tier{
-	"internal/ci/lint": lint, "internal/ci/release": lint, browserModule: browser, "mcp": servers, "nats": servers,
+	"internal/ci/lint": lint, "internal/ci/release": lint, browserModule: browser, "mcp": servers,
 
-	effectsDir: integration, scriptsDir: integration, "internal/ci/conform/system": integration,
-	"internal/ci/conform/variables": integration,
+	effectsDir: integration, scriptsDir: integration, "internal/ci/conform/variables": integration,
 
-	"examples/stack": databases, "internal/ci/conform/s3": databases,
+	"examples/stack": databases,
 
 	"sim/compose/reader": examples, "sim/services/servers": examples,
-	"internal/ci/conform/stacks": examples, "internal/decode/wire": examples, "internal/images/pull": examples,
+	"internal/decode/wire": examples, "internal/images/pull": examples,
 
 	"examples/choreography": long, "examples/databases": long, "examples/deltas": long, "examples/events": long,
 	"examples/fallacies": long, "examples/fleet": long, "examples/generals": long, "examples/grpc": long,
@@ -48,7 +47,8 @@ var dirTiers = map[string]*tier{
 	"examples/images": long, "examples/solar": long, "examples/sqlite": long, "examples/supervisor": long,
 	"examples/jobs": long, "examples/workflow": long, "examples/deposed": long, "examples/goleveldb": long,
 	"examples/twophase": long, "examples/lease": long, "examples/gossip": long,
-	"internal/ci/conform/docker": long, "internal/ci/conform/ownimage": long,
+	"internal/ci/conform/docker": long, "internal/ci/conform/ownimage": long, "internal/ci/conform/s3": long,
+	"internal/ci/conform/stacks": long, "internal/ci/conform/system": long, "nats": long,
 }
 
 // steps returns all steps, in the order in which they begin.
@@ -254,6 +254,8 @@ func testDir(w io.Writer, dir string) error {
 	case callsGo.MatchString(dir):
 		// They look at what belongs to another module. The go command would not see that it has changed.
 		return stockGo(w, dir, append(args, "-count=1")...)
+	case dir == browserModule && !long.on:
+		args = append(args, "-run=^TestTypes$|^TestOpensAtTheFailure$|Hostile|StayText")
 	case dir == effectsDir:
 		args = append(args, "-short=false") // -short would cut the budget of each sweep
 	case dir == "examples/real":

@@ -19,11 +19,11 @@ var (
 	lint = &tier{flag: "lint", what: "staticcheck, the checks of documents and workflows, " +
 		"and the guard of released names"}
 	browser   = &tier{flag: "browser", what: "the viewer's tests, which need Chromium and npm"}
-	servers   = &tier{flag: "servers", what: "the tests with real NATS and MCP servers"}
-	examples  = &tier{flag: "examples", what: "the tests of stacks, and of the programs that Terrella builds for them"}
-	databases = &tier{flag: "databases", what: "the example of a whole stack, and the comparison of S3 with MinIO"}
+	servers   = &tier{flag: "servers", what: "the tests of the MCP server"}
+	examples  = &tier{flag: "examples", what: "the tests of the programs that Terrella builds for stacks"}
+	databases = &tier{flag: "databases", what: "the example of a whole stack"}
 	long      = &tier{flag: "long", what: "other Go releases and systems, vet, the race detector, most examples, " +
-		"and the tests that go test -short skips"}
+		"the fleet, most comparisons with real systems, and the tests that go test -short skips"}
 
 	tiers = []*tier{known, integration, lint, browser, servers, examples, databases, long}
 )

@@ -41,7 +41,7 @@ PROGRAMS_COMPILED=$PWD/programs ./programs.test -test.short -test.v -sim.dir=non
 `
 	branches = `echo 1 > /proc/sys/kernel/yama/ptrace_scope
 HOME=/tmp setpriv --reuid=65534 --regid=65534 --clear-groups ./snapshots.test -test.v -stateful=$PWD/programs/stateful \
-	-test.run='RealProgramsAreTheSame|ScenariosAreTheSame|SignalsEndAllCopies'
+	-test.run='RealProgramsAreTheSame|SignalsEndAllCopies'
 `
 	servers = `./selfcheck.test -test.run=PowerFailure -test.v -sim.dir=none -sim.hashes=hashes
 sed 's/^/` + hashMark + `/' hashes
