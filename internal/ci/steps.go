@@ -250,12 +250,13 @@ func testDir(w io.Writer, dir string) error {
 		return err
 	}
 	args := append(testFlags(), packages...)
+	if dir == browserModule && !long.on {
+		args = append(args, "-run=^TestTypes$|^TestOpensAtTheFailure$|Hostile|StayText")
+	}
 	switch {
 	case callsGo.MatchString(dir):
 		// They look at what belongs to another module. The go command would not see that it has changed.
 		return stockGo(w, dir, append(args, "-count=1")...)
-	case dir == browserModule && !long.on:
-		args = append(args, "-run=^TestTypes$|^TestOpensAtTheFailure$|Hostile|StayText")
 	case dir == effectsDir:
 		args = append(args, "-short=false") // -short would cut the budget of each sweep
 	case dir == "examples/real":
