@@ -5,6 +5,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"os/signal"
 	"strings"
 	"syscall"
 	"testing"
@@ -70,15 +71,18 @@ func TestSignalsEndAllCopies(t *testing.T) {
 	if err := lacksC(); err != nil {
 		t.Skip(err)
 	}
-	for _, signal := range []syscall.Signal{syscall.SIGINT, syscall.SIGKILL} {
+	if signal.Ignored(syscall.SIGINT) {
+		t.Skip("this process ignores SIGINT, as a shell's background jobs do, and so would its children")
+	}
+	for _, sig := range []syscall.Signal{syscall.SIGINT, syscall.SIGKILL} {
 		program := compiled(t)
 		r := start(t, "hangs", program)
 		for err := os.ErrNotExist; err != nil; time.Sleep(10 * time.Millisecond) {
 			_, err = os.Stat(mishapFile(strings.TrimPrefix(program, "-program="), "hangs"))
 		}
-		must(t, syscall.Kill(-r.Process.Pid, signal)) // as a terminal does
+		must(t, syscall.Kill(-r.Process.Pid, sig)) // as a terminal does
 		if r.Wait() == nil {
-			t.Errorf("the test has passed in spite of %v", signal)
+			t.Errorf("the test has passed in spite of %v", sig)
 		}
 		reapAll() // the branch would hang for an hour
 	}
