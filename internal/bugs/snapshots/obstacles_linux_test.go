@@ -43,7 +43,7 @@ func TestInstrumentedBuildsRunFromTheStart(t *testing.T) {
 	must(t, err)
 	for _, flag := range []string{"-cover", "-race"} {
 		out, err := tc.Go(".", "test", flag, "-vet=off", "-count=1", "-v", "-run=^TestSubject$", ".",
-			"-subject=plain", "-sim.sweep=only", "-sim.dir=none").CombinedOutput()
+			"-subject=serial", "-sim.sweep=only", "-sim.dir=none").CombinedOutput()
 		if err != nil {
 			t.Fatalf("%s: %v\n%s", flag, err, out)
 		}
