@@ -62,9 +62,10 @@ var (
 	}
 )
 
-// strikesAtRecovery are the second faults for the writes that follow a first one. Only the first of them is for a
-// process that has started again, since many give up if a server fails while they start.
+// strikesAtRecovery are the second faults for the writes that follow a first one. A process also dies right after such
+// a write, because its next one may be an ordinary write, which gets no second fault.
 var strikesAtRecovery = []sweepStrike{
+	{Dies, "kill crash", AtEnd, changingCalls, false},
 	{Dies, "kill crash", AtStart, changingCalls, false},
 	{LosesAnswer, "reset-conns", AtStart, "request", false},
 	{Fails, "reset-conns", AtStart, "request", false},
@@ -143,14 +144,14 @@ func (in *Injector) recoveryFaults(writes func(*surveyedCall) bool) (list []Requ
 			continue
 		}
 		seen[line] = true
-		strikes := strikesAtRecovery
-		if c.Incarnation > 0 {
-			strikes = strikes[:1]
-		}
-		for i, st := range strikes {
+		for i, st := range strikesAtRecovery {
+			if c.Incarnation > 0 && st.effect != Dies { // many programs give up if a server fails while they start
+				continue
+			}
 			if f, ok := in.strikeAt(c, &st); ok {
 				list = append(list, RequestFault{
-					SweptFault: f, Site: c.site.site(c.site.path), Key: hash(fmt.Sprint(line, i)), Line: line, Writes: true, Later: true,
+					SweptFault: f, Site: c.site.site(c.site.path), Key: hash(fmt.Sprint(line, i)), Line: line,
+					Writes: true, Later: true,
 				})
 			}
 		}

@@ -33,7 +33,7 @@ type injection struct {
 	// These are set for workload.Serial.
 	scenario   *worker.Scenario
 	isBaseline bool
-	line       string // see faults.Write
+	key, line  string // see faults.RequestFault
 }
 
 // runBaseline runs the world in which the storms inject nothing. A given plan replaces the faults that

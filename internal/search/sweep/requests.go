@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -18,7 +19,7 @@ type requestPlan struct {
 	list []worker.Scenario // those with the most data in common come first
 	// tried has the faults that some world gets, by the code that they meet.
 	tried map[string]bool
-	// known has the lines that write in some world.
+	// known has the lines that write in some world without faults.
 	known map[string]bool
 	// untested has the names of the lines that write for a request, and have not had a fault.
 	untested map[string]string
@@ -87,12 +88,22 @@ func (r *requestPlan) after(in *injection, o *pool.Outcome) (list []*injection) 
 	if in.isBaseline {
 		return r.afterBaseline(in, o)
 	}
-	list = secondFaults(in, o, r.known)
-	for _, next := range list {
-		r.known[next.line] = true
-		r.untested[next.line] = next.sites[0].Name
+	for _, next := range secondFaults(in, o, r.known) {
+		if key := fmt.Sprint(next.depth, " ", next.key); !r.tried[key] {
+			r.tried[key] = true
+			r.awaitFault(next.line, next.sites[0].Name)
+			list = append(list, next)
+		}
 	}
 	return list
+}
+
+// awaitFault notes a line that writes as untested, unless it has been noted before.
+func (r *requestPlan) awaitFault(line, name string) {
+	if !r.tried[line] {
+		r.tried[line] = true
+		r.untested[line] = name
+	}
 }
 
 func (r *requestPlan) afterBaseline(in *injection, o *pool.Outcome) (list []*injection) {
@@ -103,9 +114,8 @@ func (r *requestPlan) afterBaseline(in *injection, o *pool.Outcome) (list []*inj
 	}
 	getsAllFaults := in.scenario.Purpose == worker.Alone || in.scenario.Purpose == worker.Job
 	for _, w := range o.Sweep.Writes {
-		if !w.Routine && getsAllFaults && !r.tried[w.Line] {
-			r.tried[w.Line] = true
-			r.untested[w.Line] = w.Name
+		if !w.Routine && getsAllFaults {
+			r.awaitFault(w.Line, w.Name)
 		}
 		r.known[w.Line] = true
 	}
@@ -150,7 +160,7 @@ func (r *requestPlan) injectionsInto(s *worker.Scenario, possible []faults.Reque
 
 // aim gives an injection its fault, which is the depth-th of its world.
 func (in *injection) aim(f faults.RequestFault, depth int) {
-	in.fault, in.line, in.depth = f.SweptFault, f.Line, depth
+	in.fault, in.key, in.line, in.depth = f.SweptFault, f.Key, f.Line, depth
 	in.sites = []*target{{SweptSite: faults.SweptSite{Site: f.Site}}}
 }
 
