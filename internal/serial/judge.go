@@ -111,7 +111,8 @@ func (j *judge) withoutIgnoredKey(o order) order {
 
 // hasRaced reports whether a variation of an order has run into a bug itself, and so excuses nothing.
 // Another schedule or a quicker pace may group the work differently, and change counts such as versions. But with
-// the same outcomes it can't repeat an effect, lose an amount, or give a row another parent.
+// the same outcomes it can't repeat an effect, lose an amount, or give a row another parent. It may be ahead, though, if
+// its requests were in time for a round of a periodic job.
 func (j *judge) hasRaced(o order) bool {
 	usual := o.usual()
 	own, other := j.reference(o.script), j.reference(usual.script)
@@ -119,15 +120,23 @@ func (j *judge) hasRaced(o order) bool {
 	if own == other || o.pace == asRecorded || !slices.EqualFunc(own.Responses, other.Responses, sameOutcome) {
 		return false
 	}
+	beyondTheEnd := j.model.Diff(own.Changes[j.stage], other.Changes[AfterHours])
 	return slices.ContainsFunc(j.diff(own.Changes[j.stage], usual), func(d compare.Difference) bool {
-		byMoreThanOne := func(column string) bool {
-			by := change(d, column)
-			return by != nil && by.Abs(by).Cmp(big.NewRat(1, 1)) != 0
-		}
-		losesAmount := slices.Contains(j.profile.multiples(o.inputs(), d), -1) && slices.ContainsFunc(d.Columns, byMoreThanOne)
-		hasWrongParent := d.Link != nil && d.Link.Got != nil && d.Link.Want != nil
-		return hasWrongParent || j.profile.isDuplicate(o.inputs(), d) || losesAmount
+		inSameTable := func(e compare.Difference) bool { return e.Got != nil && e.Table().ID() == d.Table().ID() }
+		isOnlyAhead := d.Got != nil && d.Link == nil && !slices.ContainsFunc(beyondTheEnd, inSameTable)
+		return !isOnlyAhead && j.showsRace(o, d)
 	})
+}
+
+// showsRace reports whether a difference between two runs of an order is more than a matter of timing.
+func (j *judge) showsRace(o order, d compare.Difference) bool {
+	byMoreThanOne := func(column string) bool {
+		by := change(d, column)
+		return by != nil && by.Abs(by).Cmp(big.NewRat(1, 1)) != 0
+	}
+	losesAmount := slices.Contains(j.profile.multiples(o.inputs(), d), -1) && slices.ContainsFunc(d.Columns, byMoreThanOne)
+	hasWrongParent := d.Link != nil && d.Link.Got != nil && d.Link.Want != nil
+	return hasWrongParent || j.profile.isDuplicate(o.inputs(), d) || losesAmount
 }
 
 // A comparison returns how a reading differs from the reference of an order.

@@ -113,6 +113,33 @@ func TestFaultInTheCodeThatRecovers(t *testing.T) {
 	}}.test(t, `^partial effect: shipments lacks a row`)
 }
 
+// A worker that has started again takes over its own lease. Only then does it mark the order before its usual write.
+func TestKillAfterAWriteThatOnlyRecoveryMakes(t *testing.T) {
+	work := leasing(10*time.Second, func(db *database, o *order) {
+		if o.leases > 1 {
+			db.do(func(*data) { o.Status = "shipped" })
+		}
+		db.do(func(d *data) {
+			o.Status = "shipped"
+			if own := (shipment{Order: o.ID}); !slices.Contains(d.Shipments, own) {
+				d.Shipments = append(d.Shipments, own)
+			}
+		})
+	})
+	s := shop{every: 5 * time.Second, work: work, storm: sim.Storm{Kinds: []string{"kill"}}}
+	s.test(t, `^partial effect: shipments lacks a row`)
+}
+
+// The job first runs between the two requests of a serial order, and so ships more orders if both come at once. The
+// serial order catches up a quarter of an hour later.
+func TestJobThatIsAheadIsNoDuplicate(t *testing.T) {
+	shop{storm: sim.Storm{Kinds: []string{"stall"}}, leader: func(db *database) error {
+		for time.Sleep(200 * time.Second); ; time.Sleep(15 * time.Minute) {
+			shipWhenOld(0, true)(db)
+		}
+	}}.test(t, "")
+}
+
 // cleaning returns a shop that deletes its orders after some time. Unless it is atomic, their status may get lost.
 func cleaning(kept time.Duration, atomic bool) shop {
 	return shop{every: time.Minute, ignore: []string{"State.stock"}, work: func(db *database) {

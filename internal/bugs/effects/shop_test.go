@@ -40,6 +40,7 @@ type order struct {
 	Due      int64      `json:"due,omitempty"`
 
 	leased time.Time
+	leases int
 }
 
 type shipment struct {
@@ -74,6 +75,7 @@ func (d *data) lease(length time.Duration) *order {
 	for _, o := range d.Orders {
 		if o.Status == "placed" && time.Since(o.leased) > length {
 			o.leased = time.Now()
+			o.leases++
 			return o
 		}
 	}
