@@ -74,7 +74,11 @@ func (h *host) closeSnapshots() {
 	h.branching.Lock()
 	defer h.branching.Unlock()
 	h.branches.Close()
+	h.branches.References().Close()
 }
+
+// References returns what runs the references of workload.Serial in branches.
+func (r *Runner) References() *branches.References { return r.host.branches.References() }
 
 // eachShared runs tasks in branches on all cores, or else by fallback.
 func (r *Runner) eachShared(tasks []pool.Task, fallback pool.Batch) iter.Seq[*pool.Outcome] {

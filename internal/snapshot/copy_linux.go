@@ -164,6 +164,15 @@ func WokeOthers() bool { return kernel.OthersWoke() }
 // Alive tells the test that this copy begins some long work.
 func Alive() { must(send(self.socket, alive, nil)) }
 
+// Call returns what the test responds to some data, or nil if that is empty.
+func Call(data []byte) []byte {
+	must(send(self.socket, call, data))
+	if response := nextRequest(); len(response) > 0 {
+		return response
+	}
+	return nil
+}
+
 // Reply ends this branch with the reply to its request.
 func Reply(data []byte) { leave(reply, data) }
 

@@ -32,5 +32,8 @@ const (
 	Later
 )
 
+// A Responder serves each [Call] that a branch makes while it works on a request.
+type Responder func(data []byte) (response []byte)
+
 // ErrEnded says that a stack has ended without a reply.
 var ErrEnded = errors.New("the process of a branch has ended early")

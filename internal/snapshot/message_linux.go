@@ -15,6 +15,7 @@ const (
 	reply
 	alive   // the copy needs more time
 	tooLate // a snapshot has ended, and the request has to be sent again
+	call    // a branch waits for the test, which responds with a reply
 )
 
 type header struct {

@@ -72,7 +72,7 @@ func traced() bool {
 
 // Ask returns the reply to a request. It fails if the context ends, or if the copies are silent for longer than
 // timeout. After an error, the stack can only be closed.
-func (s *Stack) Ask(ctx context.Context, data []byte, timeout time.Duration) ([]byte, error) {
+func (s *Stack) Ask(ctx context.Context, data []byte, timeout time.Duration, respond Responder) ([]byte, error) {
 	defer context.AfterFunc(ctx, func() { s.socket.Close() })()
 	s.socket.SetDeadline(time.Now().Add(timeout))
 	err := send(s.socket, request, data)
@@ -86,6 +86,10 @@ func (s *Stack) Ask(ctx context.Context, data []byte, timeout time.Duration) ([]
 			return response, ctx.Err()
 		case k == tooLate:
 			err = send(s.socket, request, data)
+		case k == call:
+			response = respond(response)
+			s.socket.SetDeadline(time.Now().Add(timeout))
+			err = send(s.socket, reply, response)
 		case k == alive:
 			err = s.socket.SetDeadline(time.Now().Add(timeout))
 		}

@@ -1,6 +1,7 @@
 package worker
 
 import (
+	"encoding/json"
 	"sync/atomic"
 
 	"github.com/terrella-go/terrella/internal/faults"
@@ -59,6 +60,8 @@ type Options struct {
 	// References is the directory in which the processes of a test share the references of
 	// workload.Serial, or "".
 	References string `json:"references,omitempty"`
+	// Reference, if it is not nil, is the serial.Script that the world follows. Only a branch gets such a task.
+	Reference json.RawMessage `json:"reference,omitempty"`
 
 	// The remaining options work only within a process.
 

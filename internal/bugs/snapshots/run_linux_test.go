@@ -100,6 +100,8 @@ func (r *run) number(pattern string) (n int) {
 
 func (r *run) resumed() int { return r.number(`(\d+) worlds? continued from snapshots`) }
 
+func (r *run) references() int { return r.number(`snapshots also served (\d+) reference`) }
+
 // wantSameWorlds compares the hashes of two runs, world by world.
 func wantSameWorlds(t testing.TB, with, without *run) {
 	t.Helper()

@@ -13,7 +13,7 @@ import (
 const off = "-sim.snapshots=false"
 
 // wantExact checks that all worlds of a sweep but its first use snapshots, and are the same without.
-func wantExact(t *testing.T, subject string, flags ...string) {
+func wantExact(t *testing.T, subject string, flags ...string) (with *run) {
 	t.Helper()
 	with, without := passes(t, subject, flags...), passes(t, subject, append(flags, off)...)
 	wantSameWorlds(t, with, without)
@@ -22,11 +22,16 @@ func wantExact(t *testing.T, subject string, flags ...string) {
 			with.resumed(), len(with.hashes), without.resumed(), &with.output)
 	}
 	t.Logf("%d worlds are the same", len(with.hashes))
+	return with
 }
 
 func TestGoProgramsAreTheSame(t *testing.T) { wantExact(t, "ledger", "-sim.sweep=2") }
 
-func TestScenariosAreTheSame(t *testing.T) { wantExact(t, "serial") }
+func TestScenariosAreTheSame(t *testing.T) {
+	if r := wantExact(t, "serial"); r.references() == 0 {
+		t.Errorf("no reference has used a snapshot:\n%s", &r.output)
+	}
+}
 
 func TestRealProgramsAreTheSame(t *testing.T) {
 	if err := lacksC(); err != nil {

@@ -57,7 +57,7 @@ func TestSubject(t *testing.T) {
 		world = servers
 	case "migrations":
 		world = migrations
-	case "serial":
+	case "serial", "forgetful":
 		world = notes
 	case "lossy":
 		world = lossy
@@ -397,7 +397,9 @@ func notes(w *sim.World) {
 		var mux http.ServeMux
 		mux.HandleFunc("PUT /notes/{id}", func(out http.ResponseWriter, r *http.Request) {
 			takeSteps(10_000)
-			os.MkdirAll("/notes/"+r.PathValue("id"), 0o700)
+			if *subject != "forgetful" || !snapshot.InCopy() {
+				os.MkdirAll("/notes/"+r.PathValue("id"), 0o700)
+			}
 			fmt.Fprintf(out, `{"id":%q}`, r.PathValue("id"))
 		})
 		mux.HandleFunc("DELETE /notes/{id}", func(_ http.ResponseWriter, r *http.Request) {

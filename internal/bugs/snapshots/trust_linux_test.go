@@ -79,6 +79,22 @@ func TestFailureOfABranchAloneIsNone(t *testing.T) {
 	wantSameWorlds(t, r, passes(t, "imagined", off))
 }
 
+// The server loses its notes only in copies. If those were believed, the references would seem to show a race.
+func TestWrongReferencesAreNotBelieved(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: all of its worlds run from the start")
+	}
+	r := passes(t, "forgetful")
+	r.says(t, mismatch)
+	if r.references() > 0 {
+		t.Error(&r.output)
+	}
+	const early = 8 // worlds, among which is the one that differs
+	without := passes(t, "forgetful", off)
+	r.hashes, without.hashes = r.hashes[early:], without.hashes[early:]
+	wantSameWorlds(t, r, without)
+}
+
 func TestNondeterminismIsNotBlamedOnSnapshots(t *testing.T) {
 	r := complete(t, "random")
 	r.says(t, "is not deterministic")

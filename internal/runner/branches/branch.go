@@ -12,7 +12,6 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/processes"
 	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/snapshot"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -28,6 +27,8 @@ type Program interface {
 	SharedMemory() *kernel.SharedMemory
 	// Prepare does the work for a task that all later branches of this process can use. It runs no world.
 	Prepare(pool.Task)
+	// ForgetReferences drops all references, also the files in which copies have shared theirs.
+	ForgetReferences()
 	// RunBranch runs the world of the branch's task. It returns nil if it had to run references instead, after which
 	// a new branch can do the task.
 	RunBranch(*Branch) *pool.Outcome
@@ -35,10 +36,11 @@ type Program interface {
 
 // A result is the reply of a branch.
 type result struct {
-	Outcome worker.Outcome
-	Asked   bool          // see pool.Outcome
-	Effort  time.Duration // since the latest snapshot
-	Output  string
+	Outcome   worker.Outcome
+	Asked     bool          // see pool.Outcome
+	Effort    time.Duration // since the latest snapshot
+	Output    string
+	Reference []byte // see Branch
 
 	// Resumed says that the world has gone on from a snapshot. If not, Refusal may say why none could be taken.
 	Resumed bool
@@ -53,6 +55,8 @@ type result struct {
 type Branch struct {
 	// Task changes when [Branch.Offer] returns in a branch for a later request.
 	Task pool.Task
+	// Reference is set by the program if the task is a reference, and has a result.
+	Reference []byte
 
 	program Program
 	request []byte
@@ -87,7 +91,7 @@ func serve(p Program) {
 	default:
 		r.Outcome, r.Asked = o.Outcome, o.Asked
 		r.Effort = b.effort(o.Cost())
-		r.Output = snapshot.Output()
+		r.Output, r.Reference = snapshot.Output(), b.Reference
 	}
 	snapshot.Reply(encode(r))
 }
@@ -116,8 +120,8 @@ func (b *Branch) effort(cost time.Duration) time.Duration {
 // far. If a snapshot pays off here, Offer returns once in each of its branches, and the world has to go on with the
 // case of b.Task.
 //
-// Fit judges the faults, the operations and the scenario of another case. All else has to be equal.
-func (b *Branch) Offer(cost time.Duration, fit func(plan.Case) snapshot.Fit) {
+// Fit judges the faults, the operations, the scenario and the script of another task. All else has to be equal.
+func (b *Branch) Offer(cost time.Duration, fit func(pool.Task) snapshot.Fit) {
 	if b.effort(cost) < minSaving {
 		return
 	}
@@ -128,7 +132,7 @@ func (b *Branch) Offer(cost time.Duration, fit func(plan.Case) snapshot.Fit) {
 			return snapshot.TooLate
 		}
 		b.program.Prepare(t)
-		return fit(t.Case)
+		return fit(t)
 	})
 	if err != nil {
 		b.result.Refusal = err.Error()
@@ -144,6 +148,7 @@ func (b *Branch) Offer(cost time.Duration, fit func(plan.Case) snapshot.Fit) {
 // fixedPart returns all of a task that its world needs from the very beginning.
 func fixedPart(t pool.Task) string {
 	t.Faults, t.Scenario = nil, nil
+	t.Reference = nil
 	t.Chosen, t.Ops = false, nil
 	t.Verify, t.Brief = false, false
 	if survey := t.ListCallSites; survey != nil {

@@ -46,6 +46,7 @@ type Pool struct {
 	idle []*stack // the one that was used last is at the end
 	off  bool
 	record
+	references References
 
 	mu      sync.Mutex
 	efforts []time.Duration // of the latest worlds that have run from the start
@@ -157,6 +158,9 @@ func (p *Pool) round(tasks []pool.Task, cores int) iter.Seq[*pool.Outcome] {
 			p.release(stacks)
 			if outdated() {
 				p.Close()
+			}
+			if p.distrusted {
+				p.distrustReferences()
 			}
 		}()
 		attempts, next := make([]*attempt, len(tasks)), 0

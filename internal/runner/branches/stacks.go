@@ -38,18 +38,27 @@ func (p *Pool) acquire(t pool.Task, count int) (list []*stack, _ error) {
 			p.idle = slices.Delete(p.idle, i, i+1)
 			continue
 		}
-		p.Host.BeforeFork()
-		started, err := snapshot.Start(p.MaxMemory, func() {
-			p.Host.EnterCopy()
-			serve(p.Program)
-		})
+		started, err := p.start(state)
 		if err != nil {
 			p.release(list)
 			return nil, err
 		}
-		list = append(list, &stack{Stack: started, pool: p, state: state})
+		list = append(list, started)
 	}
 	return list, nil
+}
+
+// start forks the base of a new stack. The caller holds the lock of the host.
+func (p *Pool) start(state any) (*stack, error) {
+	p.Host.BeforeFork()
+	started, err := snapshot.Start(p.MaxMemory, func() {
+		p.Host.EnterCopy()
+		serve(p.Program)
+	})
+	if err != nil {
+		return nil, err
+	}
+	return &stack{Stack: started, pool: p, state: state}, nil
 }
 
 func (p *Pool) release(list []*stack) {
@@ -85,11 +94,12 @@ func (s *stack) run(ctx context.Context, t pool.Task) *attempt {
 func (s *stack) ask(ctx context.Context, t pool.Task) result {
 	const maxTries = 8 // a verdict of workload.Serial has fewer stages that need references
 	s.fixed = fixedPart(t)
+	respond := func(request []byte) []byte { return s.pool.references.runFor(s, request) }
 	for range maxTries {
 		var r result
 		var reply []byte
 		if s.err == nil {
-			reply, s.err = s.Ask(ctx, encodeTask(t), s.pool.timeout())
+			reply, s.err = s.Ask(ctx, encodeTask(t), s.pool.timeout(), respond)
 		}
 		if s.err == nil {
 			s.err = json.Unmarshal(reply, &r)

@@ -93,12 +93,22 @@ func (p *Pool) compare(t pool.Task, a *attempt) *pool.Outcome {
 			}
 		}
 		o.BranchDiffered = true
+		p.unconfirmed = append(p.unconfirmed, t.Case) // its references may be wrong
 		p.Host.Warn(fmt.Sprintf("a world of seed %#x took another course from a snapshot than from the start, "+
 			"so this test goes on without snapshots. Its faults were %q.\n"+
 			"If the test passes with -sim.verify -sim.snapshots=false, please report this as a bug of Terrella.",
 			t.Seed, faults.Texts(t.Faults)))
 	}
 	return o
+}
+
+// distrustReferences has all references run again from the start, since copies have run most of them. No stack of the
+// sweep is left.
+func (p *Pool) distrustReferences() {
+	p.Host.Lock()
+	defer p.Host.Unlock()
+	p.references.turnOff()
+	p.Program.ForgetReferences()
 }
 
 // checkGain turns snapshots off if most worlds need their beginning anyway.
@@ -127,6 +137,9 @@ func (p *Pool) Summary() string {
 	text := source.Count(p.resumed, "world") + " continued from snapshots, in copies of this process"
 	if p.compared > 0 {
 		text += fmt.Sprintf("; %d also ran from the start, with the same hashes", p.compared)
+	}
+	if count := p.references.count; count > 0 {
+		text += "; snapshots also served " + source.Count(count, "reference")
 	}
 	return text
 }
