@@ -92,12 +92,14 @@ func (in *Injector) sweepRequest(out *Sweep) {
 			strikes = slices.Concat(strikesAtWrites, strikesAtAll)
 		}
 		isReplica := func(node string) bool { return node != c.Node && len(services([]string{node, c.Node})) == 1 }
+		atCall := RequestFault{
+			Site: c.site.site(c.site.path), Line: hash(step), Writes: writes(c), Later: later,
+			Awaited: c.phase == Requesting, Replicated: slices.ContainsFunc(c.storm.names, isReplica),
+		}
 		for i, st := range strikes {
 			if f, ok := in.strikeAt(c, &st); ok && (st.effect != StandsStill || c.Command() != "begin") {
-				out.OfRequest = append(out.OfRequest, RequestFault{
-					SweptFault: f, Site: c.site.site(c.site.path), Key: hash(fmt.Sprint(step, seen[step], i)), Line: hash(step),
-					Writes: writes(c), Later: later, Awaited: c.phase == Requesting, Replicated: slices.ContainsFunc(c.storm.names, isReplica),
-				})
+				atCall.SweptFault, atCall.Key = f, hash(fmt.Sprint(step, seen[step], i))
+				out.OfRequest = append(out.OfRequest, atCall)
 			}
 		}
 		later = later || writes(c)
@@ -204,8 +206,8 @@ func (in *Injector) writeDetector() func(*surveyedCall) bool {
 }
 
 // workingCalls returns the calls between a request and the end of its work, or those of the scenario's job if it has
-// one. It leaves out the calls that the programs also make when they are idle. Those go to the same site, get as long a response, and have the
-// same call after them.
+// one. It leaves out the calls that the programs also make when they are idle. Those go to the same site, get as long a
+// response, and have the same call after them.
 func (in *Injector) workingCalls(writes func(*surveyedCall) bool) (calls []*surveyedCall) {
 	type shape struct {
 		site, next *surveyedSite

@@ -13,7 +13,8 @@ import (
 )
 
 // This file has the reasons for which a reading may pass, although no serial order at the usual pace explains it. One
-// more is in responses.go: an error with the status 200. For each exemption, package internal/bugs/effects has a similar bug that must still fail.
+// more is in responses.go: an error with the status 200. For each exemption, package internal/bugs/effects has a
+// similar bug that must still fail.
 
 // harmlessResponses are the reasons why responses may differ from those of an order whose data is right.
 var harmlessResponses = []func(j *judge, o order, differences []compare.Difference) bool{

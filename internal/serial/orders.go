@@ -41,7 +41,8 @@ func (s *Spec) orders(h History, delayed bool) (all []order) {
 			}
 			for i, c := range rest {
 				if finals := endings[0].taken; delayed && c.Outcome == Unknown && finals != nil {
-					all = append(all, newOrder(h, steps, slices.Concat(chosen, finals, []Call{c}), slices.Concat(rest[:i], rest[i+1:])))
+					others := slices.Concat(rest[:i], rest[i+1:])
+					all = append(all, newOrder(h, steps, slices.Concat(chosen, finals, []Call{c}), others))
 				}
 			}
 		}

@@ -214,7 +214,8 @@ func (l *lister) addJobs(t *trial) {
 		if !found.isOwn {
 			continue
 		}
-		l.add(worker.Batch, worker.SameTables, t.setup, append([]plan.Step{first, l.another(t.action, plan.Next)}, skips...)...)
+		twoRows := []plan.Step{first, l.another(t.action, plan.Next)}
+		l.add(worker.Batch, worker.SameTables, t.setup, append(twoRows, skips...)...)
 		for _, b := range l.writes() {
 			if other := l.profile.best(b); other.works() && slices.Contains(other.setup, t.action) {
 				l.add(worker.Race, worker.SameTables, other.setup, append(slices.Clip(skips), l.send(b, plan.Overtaking))...)
@@ -254,7 +255,8 @@ func (l *lister) add(purpose worker.Purpose, overlap worker.Overlap, setup []int
 	sc := l.resolve(l.profile, named)
 
 	opening := func(without ...plan.Start) string {
-		steps := slices.DeleteFunc(slices.Clone(sc.Steps), func(step Step) bool { return slices.Contains(without, step.Start) })
+		isLeftOut := func(step Step) bool { return slices.Contains(without, step.Start) }
+		steps := slices.DeleteFunc(slices.Clone(sc.Steps), isLeftOut)
 		return Script{Setup: sc.Setup, Steps: steps, Settle: sc.Settle}.Key()
 	}
 	// Two requests for one row may wait for its lock, and so avoid a race that those for different rows have.

@@ -148,7 +148,8 @@ func (s *Spec) groupsOf(same []Script, first Stage) (groups []compare.Group) {
 	for _, script := range same {
 		if r := s.reference(script); r.Again != nil {
 			// Both readings have the requests' own updates, so they don't show which columns are heartbeats.
-			groups = append(groups, compare.Group{Runs: []state.Changes{r.Changes[AfterMinutes], r.Again}, Idle: true, HasWork: true})
+			readings := []state.Changes{r.Changes[AfterMinutes], r.Again}
+			groups = append(groups, compare.Group{Runs: readings, Idle: true, HasWork: true})
 		}
 	}
 	return groups

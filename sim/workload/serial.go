@@ -104,6 +104,7 @@ func (l Serial[C]) runAlone(w *sim.World, s System[C]) {
 	scenario.Run(w, scenario.Test{
 		Workload: serial.Workload{Actions: listed, Ignore: l.Ignore}, Storm: l.Storm,
 		Clients:  newSerialClients(&run[C]{System: s, w: w, over: over}, actions, listed, l.State),
-		Duration: cmp.Or(s.Duration, time.Minute), Recovery: cmp.Or(s.Recovery, 2*time.Minute), RunsAllRecovery: s.Recovery > 0,
+		Duration: cmp.Or(s.Duration, time.Minute), Recovery: cmp.Or(s.Recovery, 2*time.Minute),
+		RunsAllRecovery: s.Recovery > 0,
 	})
 }

@@ -111,7 +111,8 @@ func (t *Trial) ineffective() []string {
 		return nil
 	}
 	requests := scenario.Requests()
-	if slices.ContainsFunc(requests, func(s plan.Step) bool { return !slices.Contains(told.Comparison.Ineffective, s.Request) }) {
+	hasEffect := func(s plan.Step) bool { return !slices.Contains(told.Comparison.Ineffective, s.Request) }
+	if slices.ContainsFunc(requests, hasEffect) {
 		return nil
 	}
 	return []string{requests[0].Request + " no longer changes anything that is compared"}
