@@ -154,7 +154,7 @@ func (s *Spec) checkPauses(p *profile) {
 // withoutAging leaves out the changes to earlier rows that time also brings without any request, as when a session
 // expires. A world that faults have delayed may get there before its reference does. The last reading still compares them.
 func (s *Spec) withoutAging(h History, findings []Finding) []Finding {
-	if !slices.ContainsFunc(marksIn(findings), func(m mark) bool { return m.unasked }) {
+	if !slices.ContainsFunc(marksIn(findings), mark.mayBeAging) {
 		return findings
 	}
 	var aging []mark
@@ -162,5 +162,8 @@ func (s *Spec) withoutAging(h History, findings []Finding) []Finding {
 	for _, d := range s.newJudge(h, AfterHours, quick).model.Diff(idle, nil) {
 		aging = append(aging, marksOf(d)...)
 	}
-	return withoutMarks(findings, func(m mark) bool { return m.unasked && slices.Contains(aging, m) })
+	return withoutMarks(findings, func(m mark) bool {
+		withoutRequests := mark{table: m.table, column: m.column, missing: m.missing, unasked: true}
+		return m.mayBeAging() && slices.Contains(aging, withoutRequests)
+	})
 }

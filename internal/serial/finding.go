@@ -45,17 +45,26 @@ type mark struct {
 	missing, extra bool
 	// unasked says that the run has changed an earlier row, which the reference has left as it was.
 	unasked bool
+	// updated says that the run has deleted an earlier row, which the reference has only changed.
+	updated bool
 	// undeleted says that the run has kept an earlier row, which the reference has deleted.
 	undeleted bool
 }
 
-// deleted returns the mark that the table has once a row is gone that the reference has written.
-func (m mark) deleted() mark { return mark{table: m.table, missing: true} }
+// isDeletedIn reports whether later marks show that the table has lost a row which the reference has written.
+func (m mark) isDeletedIn(later []mark) bool {
+	isLoss := func(other mark) bool { return other.table == m.table && other.missing && !other.unasked }
+	return slices.ContainsFunc(later, isLoss)
+}
+
+// mayBeAging reports whether the mark is about an earlier row, which time alone may have changed or deleted.
+func (m mark) mayBeAging() bool { return m.unasked || m.updated }
 
 func marksOf(d compare.Difference) (marks []mark) {
 	m := mark{table: d.Table().Name, unasked: d.Want != nil && d.Want.IsUntouched()}
 	if d.Columns == nil {
 		m.missing, m.extra = d.Got == nil, d.Want == nil
+		m.updated = m.missing && d.Want.IsEarlier() && !m.unasked
 		m.undeleted = m.extra && d.Got.IsUntouched()
 		return []mark{m}
 	}

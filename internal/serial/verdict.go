@@ -126,7 +126,7 @@ func (s *Spec) deletedEarly(h History) Verdict {
 	v, later := s.judgeReading(h, first), marksIn(s.judgeReading(h, second).Findings)
 	v.Findings = s.withoutAging(h, v.Findings)
 	for _, m := range marksIn(v.Findings) {
-		if m.undeleted || !slices.Contains(later, m.deleted()) {
+		if m.undeleted || !m.isDeletedIn(later) {
 			return Verdict{}
 		}
 	}
@@ -146,7 +146,7 @@ func marksIn(findings []Finding) (marks []mark) {
 // difference at the same time, the row has probably been the job that did so.
 func stillThere(findings, later []Finding) (lasting []Finding) {
 	marks := marksIn(later)
-	isDeleted := func(m mark) bool { return !m.undeleted && slices.Contains(marks, m.deleted()) }
+	isDeleted := func(m mark) bool { return !m.undeleted && m.isDeletedIn(marks) }
 	isRepaired := func(m mark) bool { return !slices.Contains(marks, m) && !isDeleted(m) }
 	anyRepaired := slices.ContainsFunc(marksIn(findings), isRepaired)
 	return withoutMarks(findings, func(m mark) bool { return !slices.Contains(marks, m) && (anyRepaired || !isDeleted(m)) })

@@ -63,6 +63,13 @@ func differences(before, wanted, got string, delay time.Duration) string {
 	return summary(m.Diff(changed(2, before, got, delay), reference))
 }
 
+func TestRowThatTakesThePlaceOfAnother(t *testing.T) {
+	token := func(id, value string) string { return fmt.Sprintf(`{"t": [{"id": %s, "token": %q}]}`, id, value) }
+	if got := differences(token("$A", "$hex1"), token("$B", "$hex2"), token("$A", "$hex1"), time.Second); got == "" {
+		t.Error("a token that is kept is no difference")
+	}
+}
+
 func TestTimeOfARetry(t *testing.T) {
 	job := func(next, state string) string {
 		return fmt.Sprintf(`{"jobs": [{"id": 1, "next": "$time(%s)", "state": %q}]}`, next, state)

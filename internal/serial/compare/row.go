@@ -41,6 +41,9 @@ func (r *Row) value(c state.Cell) value {
 // isWritten reports whether the run has given a cell its value.
 func (r *Row) isWritten(c state.Cell) bool { return !slices.Contains(r.before, c) }
 
+// IsEarlier reports whether the row was there before the scenario began, perhaps with other values.
+func (r *Row) IsEarlier() bool { return r.before != nil }
+
 // IsUntouched reports whether the row is as it was before the scenario began.
 func (r *Row) IsUntouched() bool { return r.before != nil && r.seen == nil }
 

@@ -158,7 +158,8 @@ func (m *Model) behindMasks(got, want *Row) (all []Difference) {
 		d := Difference{Got: got, Want: want, Columns: []string{name}}
 		switch gotIsNew, wantIsNew := got.hasWritten(name), want.hasWritten(name); {
 		case wantIsNew && !gotIsNew:
-			d.Unchanged = !r.optional
+			// Without a key, an insert may look like the update of a deleted row, and may happen to have its values.
+			d.Unchanged = !r.optional && (want.IsEarlier() || got.IsUntouched())
 		case gotIsNew && r.level == patterned && !r.anyTime:
 			d.Later = m.unexplained(got.stamps(name, m.Start), want.stamps(name, m.Start), wantIsNew)
 		}
