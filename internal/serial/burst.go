@@ -1,12 +1,68 @@
 package serial
 
 import (
+	"fmt"
 	"slices"
 	"time"
+
+	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // burstClients is more than the pools of most programs have connections, and than PostgreSQL allows by default.
 const burstClients = 128
+
+// JudgeBurst returns a finding if more calls of a burst were accepted than when the same clients take turns. A race at a
+// limit, such as the last items in stock, needs a state that no other scenario reaches.
+//
+// A limit counts only if it is the same with the world's seed and at a slow pace, so a rate limit is none. Nor is a limit
+// of one, since the race of two requests has tried that, and knows which repeats are harmless.
+func (s *Spec) JudgeBurst(h History) (Verdict, []Script) {
+	return ask(s, func(*profile) (v Verdict) {
+		inBurst := 0
+		script := Script{Setup: h.Scenario.Setup, Settle: h.Scenario.Settle, Ending: Unpaused}
+		unhurried := script
+		for _, c := range h.Calls {
+			script.Steps = append(script.Steps, Step{Input: c.Input, Pause: NoPause})
+			unhurried.Steps = append(unhurried.Steps, Step{Input: c.Input})
+			if c.Outcome == Accepted {
+				inBurst++
+			}
+		}
+		if inBurst <= 2 {
+			return v
+		}
+		limit, refusal := s.acceptedIn(script, h.Scenario)
+		ownSeed := script
+		ownSeed.Variation, ownSeed.Seed = thoroughVariations-1, h.Seed
+		differs := func(other Script) bool {
+			count, _ := s.acceptedIn(other, h.Scenario)
+			return count != limit
+		}
+		if inBurst <= limit || limit < 2 || slices.ContainsFunc([]Script{ownSeed, unhurried}, differs) {
+			return v
+		}
+		name := s.Actions[h.Calls[0].Action].Name
+		return Verdict{Findings: []Finding{{
+			Kind: worker.NoSerialOrder, Signature: []string{name},
+			Headline: fmt.Sprintf("when %d clients send %s at once, %d are accepted, but only %d one at a time",
+				len(h.Calls), name, inBurst, limit),
+			Advice: "One at a time, the others get " + source.FirstLine(refusal),
+		}}}
+	})
+}
+
+// acceptedIn returns how many requests of a script are accepted, and the text of the last other response.
+func (s *Spec) acceptedIn(script Script, sc *Scenario) (count int, refusal string) {
+	for i, r := range s.reference(script).Responses {
+		if r = sc.Interpret(script.Steps[i].Action, r); r.Outcome == Accepted {
+			count++
+		} else {
+			refusal = r.Text
+		}
+	}
+	return count, refusal
+}
 
 // Stuck returns the calls of a burst that have failed only after a long silence, if those are most of them. That is how a
 // deadlock looks when timeouts end it. A program that is merely slow keeps responding, and one that sheds load fails at

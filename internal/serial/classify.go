@@ -94,7 +94,9 @@ func (j *judge) wrongResponses(got state.Changes, o order, dataIsRight bool) Fin
 		i := slices.Index(o.calls, overruled[0])
 		f.Headline = fmt.Sprintf("%s was accepted, but in a serial order it is refused: %s",
 			j.list(overruled[:1]), source.FirstLine(j.response(o, i).Text))
-		f.Advice = "If a client can't be misled by that, list the request as an Action with Idempotent."
+		if inputs := j.inputs(); len(inputs) == 2 && inputs[0] == inputs[1] && !j.Actions[inputs[0].Action].Idempotent {
+			f.Advice = "If a client can't be misled by that, list the request as an Action with Idempotent."
+		}
 	}
 	return f
 }
@@ -119,7 +121,8 @@ func (j *judge) nearest(got state.Changes) order {
 	for _, o := range j.allowed {
 		all := j.diff(got, o)
 		begun := slices.ContainsFunc(all, func(d compare.Difference) bool {
-			return j.effectsOn(d.Table()) != nil
+			inNewRow := d.Columns != nil && !d.Got.IsEarlier() && d.Table().Origin == state.Stored // of a final request
+			return j.effectsOn(d.Table()) != nil && !inNewRow
 		})
 		if least >= 0 && o.inputs() == nil && begun {
 			continue

@@ -72,6 +72,16 @@ type job struct {
 	skips []Step
 	// isOwn says that it works for the trial's write, and not only on data that is there anyway.
 	isOwn bool
+	// places are those that it changes.
+	places []place
+}
+
+// updatesWith reports whether a job and a write update the same table, so that one could overwrite the other.
+func (found job) updatesWith(t *trial) bool {
+	return slices.ContainsFunc(places(t.effects), func(written place) bool {
+		updatesTable := func(own place) bool { return own.table == written.table && own.column != "" }
+		return written.column != "" && slices.ContainsFunc(found.places, updatesTable)
+	})
 }
 
 // findJobs notes for each trial the skips after which the data changes. Work that is done without the write too, such
@@ -88,9 +98,9 @@ func (s *Spec) findJobs(p *profile) {
 			if work == nil {
 				continue
 			}
-			found := job{skips: e.skips[: i+1 : i+1], isOwn: e.isOwn(i, work)}
+			found := job{skips: e.skips[: i+1 : i+1], isOwn: e.isOwn(i, work), places: places(work)}
 			switch {
-			case !found.isOwn && !hasMore(places(work), common):
+			case !found.isOwn && !hasMore(found.places, common):
 				continue
 			case len(t.jobs) == maxJobs || !s.canRead(t, found.skips):
 				t.unswept = cmp.Or(t.unswept, Skipped(found.skips))
@@ -98,7 +108,7 @@ func (s *Spec) findJobs(p *profile) {
 			case found.isOwn:
 				t.effects = append(t.effects, effectsOf(e.model, e.with[i+1], e.without()[i+1])...)
 			default:
-				common = append(common, places(work)...)
+				common = append(common, found.places...)
 			}
 			t.jobs = append(t.jobs, found)
 		}

@@ -202,7 +202,7 @@ func (l *lister) addRepeats(t *trial) {
 }
 
 // addJobs adds the scenarios in which scheduled work follows a write: for one row, for two, and while another request
-// is about the same row.
+// may be about the same row.
 func (l *lister) addJobs(t *trial) {
 	first := l.send(t.action, plan.Afterwards)
 	for _, found := range t.jobs {
@@ -211,14 +211,18 @@ func (l *lister) addJobs(t *trial) {
 			skips = append(skips, plan.Step{Skip: plan.Duration(step.Skip)})
 		}
 		l.add(worker.Job, worker.SameRows, t.setup, append([]plan.Step{first}, skips...)...)
-		if !found.isOwn {
-			continue
+		var setup []int // that gives the job its work
+		if found.isOwn {
+			setup = union(t.setup, []int{t.action})
+			twoRows := []plan.Step{first, l.another(t.action, plan.Next)}
+			l.add(worker.Batch, worker.SameTables, t.setup, append(twoRows, skips...)...)
 		}
-		twoRows := []plan.Step{first, l.another(t.action, plan.Next)}
-		l.add(worker.Batch, worker.SameTables, t.setup, append(twoRows, skips...)...)
 		for _, b := range l.writes() {
-			if other := l.profile.best(b); other.works() && slices.Contains(other.setup, t.action) {
-				l.add(worker.Race, worker.SameTables, other.setup, append(slices.Clip(skips), l.send(b, plan.Overtaking))...)
+			other := l.profile.best(b)
+			followsOwn := found.isOwn && slices.Contains(other.setup, t.action)
+			if other.works() && (followsOwn || found.updatesWith(other)) {
+				race := append(slices.Clip(skips), l.send(b, plan.Overtaking))
+				l.add(worker.Race, worker.SameTables, union(setup, other.setup), race...)
 			}
 		}
 	}

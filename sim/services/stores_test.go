@@ -1,6 +1,7 @@
 package services_test
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -18,6 +19,7 @@ import (
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/compose"
 	"github.com/terrella-go/terrella/sim/internal/control"
+	"github.com/terrella-go/terrella/sim/internal/scenario"
 	"github.com/terrella-go/terrella/sim/services"
 	"github.com/terrella-go/terrella/sim/workload"
 )
@@ -72,6 +74,28 @@ func TestTablesOfPostgres(t *testing.T) {
 		run(w, db, `insert into s."Odd; name" (t, b) values ('{"a": [1, 2]}', '{"c": 3}'); insert into parts values (1)`)
 		defer hold(w, db, "insert into parts values (1)").close()
 		wantTables(w, "parts[] [[{k 1}]]", "s.Odd; name[id] [[{b.c 3} {id 5001} {t.a 1} {t.a 2}]]")
+	})
+}
+
+// A program may store the number of its transaction. The references have to show that this varies.
+func TestTransactionNumbersOfPostgresVary(t *testing.T) {
+	needPostgres(t)
+	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
+		seen := make(map[string]bool)
+		for variation, name := range []string{"first", "second"} {
+			db := services.Postgres(w, name)
+			store := control.OfWorld(w).Serial().Stores()[name][0]
+			err := store.(control.Preparer).Prepare(scenario.Offsets(variation))
+			run(w, db, "create table audit as select txid_current()")
+			tables, readErr := store.Read()
+			if err := cmp.Or(err, readErr); err != nil {
+				w.Fatal(err)
+			}
+			seen[fmt.Sprint(tables[0].Rows)] = true
+		}
+		if len(seen) != 2 {
+			w.Errorf("both variations have stored %v", seen)
+		}
 	})
 }
 

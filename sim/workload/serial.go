@@ -57,7 +57,7 @@ type Serial[C any] struct {
 	// says that the program has given a request up and undone it, so that such a row is all that may be left of it.
 	// Each report has the entry that would hide its difference.
 	Ignore []string
-	// Storm limits the faults. By default, no fault targets an outside API or makes a clock jump.
+	// Storm limits the faults. By default, no clock jumps, and only the connections to an outside API can fail.
 	Storm sim.Storm
 }
 

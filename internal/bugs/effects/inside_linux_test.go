@@ -58,6 +58,46 @@ func TestLostUpdateBetweenTwoLocks(t *testing.T) {
 	}))
 }
 
+// limited returns a handler that accepts five requests. Unless it is careful, it checks that before it takes its lock.
+func limited(careful bool) func(*counter) http.HandlerFunc {
+	return func(c *counter) http.HandlerFunc {
+		return func(w http.ResponseWriter, _ *http.Request) {
+			earlier := c.load()
+			time.Sleep(5 * time.Millisecond)
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			if earlier >= 5 || careful && c.n >= 5 {
+				w.WriteHeader(http.StatusUnprocessableEntity)
+				return
+			}
+			c.n++
+		}
+	}
+}
+
+func TestBurstThatExceedsALimit(t *testing.T) {
+	sim.Test(t, counting(limited(true)))
+	const exceeded = `^no serial order: when 128 clients send POST / at once, \d+ are accepted, but only 5 one at a time`
+	sim.Config{Planted: true, Expect: exceeded}.Test(t, counting(limited(false)))
+}
+
+// The handler sheds load only roughly, so a burst gets further than requests that follow each other closely.
+func TestRateLimitIsNoLimit(t *testing.T) {
+	sim.Test(t, counting(func(c *counter) http.HandlerFunc {
+		var recent counter
+		return func(w http.ResponseWriter, _ *http.Request) {
+			if recent.load() >= 5 {
+				w.WriteHeader(http.StatusTooManyRequests)
+				return
+			}
+			time.Sleep(5 * time.Millisecond)
+			c.add(1)
+			recent.add(1)
+			time.AfterFunc(5*time.Second, func() { recent.add(-1) })
+		}
+	}))
+}
+
 // pooled returns a handler that takes so many connections from a pool of 20, one after the other.
 func pooled(connections int, givesUp bool) func(*counter) http.HandlerFunc {
 	return func(c *counter) http.HandlerFunc {

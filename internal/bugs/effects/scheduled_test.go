@@ -79,6 +79,26 @@ func TestRequestThatOvertakesAJob(t *testing.T) {
 	s.test(t, `^(duplicated effect|no serial order): State.stock`)
 }
 
+// The job has work without any request. It takes stock, and unless it is careful, it saves an amount that it has read before.
+func TestJobThatOverwritesARequest(t *testing.T) {
+	stocktaking := func(careful bool) shop {
+		return shop{every: 10 * time.Minute, storm: sim.Storm{Kinds: []string{"stall"}}, work: func(db *database) {
+			var stock int
+			if db.do(func(d *data) { stock = d.Stock }) != nil {
+				return
+			}
+			db.do(func(d *data) {
+				d.Counted = time.Now().Unix()
+				if !careful {
+					d.Stock = stock
+				}
+			})
+		}}
+	}
+	stocktaking(true).test(t, "")
+	stocktaking(false).test(t, `: State.stock is \d+, but \d+ in`)
+}
+
 func TestCursorThatSkipsPartOfABatch(t *testing.T) {
 	batches := func(skips bool) shop {
 		return shop{every: 5 * time.Second, work: func(db *database) {

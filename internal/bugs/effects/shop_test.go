@@ -26,6 +26,7 @@ type data struct {
 	Orders    []*order   `json:"orders"`
 	Shipments []shipment `json:"shipments"`
 	Audit     []string   `json:"audit"`
+	Counted   int64      `json:"counted,omitempty"` // when the stock was
 
 	cursor int // of a worker, among the orders
 }
