@@ -9,8 +9,8 @@ import (
 	"github.com/terrella-go/terrella/internal/serial/state"
 )
 
-// An outbox has one message at first, which a worker marks as done. A request adds another, and a user. Within minutes,
-// a cleanup deletes all messages.
+// An outbox has one message at first, which a worker marks as done. A request adds another, and a user. A cleanup
+// deletes the first message within minutes, and the others then or hours later.
 const (
 	waitingMessage = `{"topic": "old", "to": "ann", "done": false}`
 	doneMessage    = `{"topic": "old", "to": "ann", "done": true}`
@@ -25,26 +25,37 @@ func outboxChanges(users int, messages ...string) state.Changes {
 	return state.NewTracker(tables(0, waitingMessage), epoch).Changes(tables(users, messages...), epoch)
 }
 
-func runOutbox(script Script) *Reference {
-	first, all := len(inputsOf(script.Steps)), len(inputsOf(slices.Concat(script.Steps, script.Later)))
-	early := func(requests int) state.Changes {
-		return outboxChanges(requests, append(slices.Repeat([]string{newMessage}, requests), doneMessage)...)
-	}
-	return &Reference{
-		Began: epoch, Responses: slices.Repeat([]Response{{Outcome: Accepted}}, all),
-		Changes: [stages]state.Changes{early(first), early(all), outboxChanges(all), outboxChanges(all)},
+// outboxReferences returns those of an outbox that keeps new messages up to some stage.
+func outboxReferences(keptUntil Stage) func(Script) *Reference {
+	return func(script Script) *Reference {
+		first, all := len(inputsOf(script.Steps)), len(inputsOf(slices.Concat(script.Steps, script.Later)))
+		r := &Reference{Began: epoch, Responses: slices.Repeat([]Response{{Outcome: Accepted}}, all)}
+		for stage, requests := range [stages]int{first, all, all, all} {
+			var messages []string
+			if Stage(stage) <= keptUntil {
+				messages = slices.Repeat([]string{newMessage}, requests)
+			}
+			if Stage(stage) < AfterMinutes {
+				messages = append(messages, doneMessage)
+			}
+			r.Changes[stage] = outboxChanges(requests, messages...)
+		}
+		return r
 	}
 }
 
-func TestEarlyCleanupIsNoLoss(t *testing.T) {
+func TestCleanupThatComesEarlyOrLate(t *testing.T) {
 	for name, c := range map[string]struct {
-		first state.Changes
-		fails bool
+		keptUntil Stage
+		first     state.Changes
+		fails     bool
 	}{
-		"the earlier message is deleted already": {outboxChanges(1, newMessage), false},
-		"the request's message is lost":          {outboxChanges(1, doneMessage), true},
+		"the earlier message is deleted already": {AfterFinal, outboxChanges(1, newMessage), false},
+		"the request's message is lost":          {AfterFinal, outboxChanges(1, doneMessage), true},
+		"the earlier message is still there":     {AfterMinutes, outboxChanges(1, doneMessage, newMessage), false},
+		"the request's message is there twice":   {AfterMinutes, outboxChanges(1, newMessage, newMessage), true},
 	} {
-		s := New(Workload{Actions: []Action{{Name: "join", Route: "join"}}}, epoch, runOutbox)
+		s := New(Workload{Actions: []Action{{Name: "join", Route: "join"}}}, epoch, outboxReferences(c.keptUntil))
 		sc, _ := s.Resolve(plan.Scenario{Steps: []plan.Step{{Request: "join"}}})
 		v, _ := s.Judge(History{
 			Scenario: sc, Began: epoch, Ending: Extended,

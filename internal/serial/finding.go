@@ -65,7 +65,7 @@ func marksOf(d compare.Difference) (marks []mark) {
 	if d.Columns == nil {
 		m.missing, m.extra = d.Got == nil, d.Want == nil
 		m.updated = m.missing && d.Want.IsEarlier() && !m.unasked
-		m.undeleted = m.extra && d.Got.IsUntouched()
+		m.undeleted = m.extra && d.Got.IsEarlier()
 		return []mark{m}
 	}
 	for _, m.column = range d.Columns {
