@@ -63,6 +63,7 @@ var otherOptions = map[string]string{
 	"Points":          "it belongs to an instrumented build, which is another program",
 	"Mutant":          "it changes the program",
 	"References":      "it only names the directory of a cache",
+	"Reference":       "it makes the world a reference; internal/bugs/snapshots compares the hashes",
 	"SharesBeginning": "it says where the world may run; internal/bugs/snapshots compares the hashes",
 	"WarmUp":          "it may run another scenario",
 }

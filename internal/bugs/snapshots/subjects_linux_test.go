@@ -14,7 +14,9 @@ import (
 	"os/user"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strconv"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -100,7 +102,8 @@ func TestSubject(t *testing.T) {
 		out, written := realOutput(t, *subject)
 		world = func(w *sim.World) {
 			if ledger(w) > 1 { // so the worlds before the first branch write nothing
-				out.WriteString("x")
+				now, _ := kernel.Now()
+				fmt.Fprintln(out, now.Step, w.Elapsed())
 			}
 		}
 		defer func() { t.Log("counted", written()) }()
@@ -148,7 +151,7 @@ func TestSubject(t *testing.T) {
 
 var globalCounts = []int{0, 0}
 
-// realOutput returns a file or a pipe of the real machine, and a function that closes it and counts its bytes.
+// realOutput returns a file or a pipe of the real machine, and a function that closes it and counts its distinct lines.
 func realOutput(t *testing.T, kind string) (out *os.File, written func() int) {
 	name := filepath.Join(t.TempDir(), "out")
 	out, err := os.Create(name)
@@ -162,7 +165,7 @@ func realOutput(t *testing.T, kind string) (out *os.File, written func() int) {
 	return out, func() int {
 		out.Close()
 		all, _ := io.ReadAll(in)
-		return len(all)
+		return len(slices.Compact(slices.Sorted(strings.Lines(string(all))))) // some worlds run twice
 	}
 }
 
@@ -396,7 +399,7 @@ func notes(w *sim.World) {
 	w.Node("api", func(context.Context, *sim.Node) error {
 		var mux http.ServeMux
 		mux.HandleFunc("PUT /notes/{id}", func(out http.ResponseWriter, r *http.Request) {
-			takeSteps(10_000)
+			takeSteps(2_000)
 			if *subject != "forgetful" || !snapshot.InCopy() {
 				os.MkdirAll("/notes/"+r.PathValue("id"), 0o700)
 			}

@@ -32,7 +32,7 @@ func TestWhatWorldsHandToTheTestIsNotLost(t *testing.T) {
 		with := passes(t, c.subject)
 		with.says(t, "because the worlds "+c.reason)
 		if got := with.number(count); got < want || want == 0 {
-			t.Errorf("the %s has got %d values; want %d", c.subject, got, want)
+			t.Errorf("the %s has got %d values; want %d\n%s", c.subject, got, want, &with.output)
 		}
 	}
 }

@@ -59,7 +59,7 @@ var doors = []struct{ why, functions string }{
 		"cmd/terrella/internal/fuzz.fuzz.main cmd/terrella/internal/fuzz.flakyVerb.main cmd/terrella/internal/fuzz.fuzz.join cmd/terrella/internal/build.runGoTest cmd/terrella/internal/fuzz.mutation.run cmd/terrella/internal/triage.rerun.close cmd/terrella/internal/fuzz.newToken internal/runner/cause.Inquiry.Explain internal/runner/watched.Find internal/campaign.Package.Build internal/campaign.removeAll " +
 		"cmd/terrella/internal/replay.slot.forget cmd/terrella/internal/firsttest.tryOneWorld " +
 		"cmd/terrella/internal/firsttest.stackTest.probe internal/runner/pipeline.Discard internal/runner.New " +
-		"sim.references.share internal/worker.Server.input internal/worker.Leave internal/worker.ReadJournal " +
+		"sim.references.share sim.references.forget internal/worker.Server.input internal/worker.Leave internal/worker.ReadJournal " +
 		"internal/worker.confine internal/runner/options.Options.Note"},
 	{"names follow from what was found, below the folder that the user names", "internal/campaign.store internal/campaign/flaky.Worker.keep internal/campaign/findings.Set.Collect nats/fleet.Fleet.Fetch nats/fleet.StartServer"},
 	{"the user names the directory, or this process has made it", "cmd/terrella/internal/deprecated.writeManuals cmd/terrella/internal/replay.replay.recordEach"},
