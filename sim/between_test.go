@@ -4,6 +4,9 @@ import "testing"
 
 // Worlds share the variables of tests, and those alone. Where that shows, the report says so.
 func TestVariablesOfTestsOutliveWorlds(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it runs several tests in processes of their own")
+	}
 	const shared = "Worlds share the package-level variables of _test.go files"
 	out, _ := replayPlanted(t, nil, "-test.run=^TestNondeterminism$")
 	wantAll(t, out, "is not deterministic", shared)

@@ -40,6 +40,9 @@ func runElsewhere(t *testing.T, pattern string, args ...string) (string, bool) {
 }
 
 func TestRealProcessIsHiddenFromTheTestsFunction(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it verifies each world in another process")
+	}
 	if out, ok := runElsewhere(t, "TestTellsOfItsProcess", "-sim.verify"); !ok {
 		t.Error(out)
 	}

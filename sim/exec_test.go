@@ -226,6 +226,9 @@ func TestExecKeepsADaemonRunning(t *testing.T) {
 }
 
 func TestExecLetsAProgramEndItsChildren(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it runs many shells")
+	}
 	const helper = `sh -c 'trap "exit 1" TERM; while :; do sleep 0.1; done' & `
 	for name, text := range map[string]string{
 		"terminated":       "sleep 500 & sleep 1; kill $!",
@@ -459,6 +462,9 @@ func TestChildrenEndWithTheirNode(t *testing.T) {
 
 // Servers that Terrella has no code for answer on the world's network, also after a crash.
 func TestExecRunsServers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it starts and crashes several real servers")
+	}
 	for _, c := range []struct {
 		command []string
 		file    string

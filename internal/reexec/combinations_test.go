@@ -122,6 +122,9 @@ func TestCombinations(t *testing.T) {
 
 // A binary whose source has changed can't be built again. It must not run another source instead.
 func TestBinaryOfAnOlderSource(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it builds a test twice")
+	}
 	w := newWorkspace(t)
 	c := combination{dir: "app", script: "go test -c -o TMP/x.test ./PKG && " +
 		"sed -i.bak 's/as it is/as it was not/' PKG/p.go && cd PKG && TMP/x.test -test.v"}

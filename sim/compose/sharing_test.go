@@ -82,6 +82,9 @@ func TestImagesShareAVolume(t *testing.T) {
 }
 
 func TestSidecarOfAnInstalledServer(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it starts PostgreSQL")
+	}
 	if _, err := installed.Postgres(); err != nil {
 		t.Skip(err)
 	}

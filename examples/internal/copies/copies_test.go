@@ -102,6 +102,9 @@ func obstacles(t *testing.T, example fs.FS) (found []string) {
 
 // A copy's test tells the program from its form with the bug, and the report follows the deposit that is booked twice.
 func TestCopyOfRetries(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it builds a copy of an example")
+	}
 	binary := buildCopy(t, "retries")
 	planted.CompareIn(t, binary, "TestRetries", "RETRIES_BUG=1")
 	planted.Tells(t, planted.Story{

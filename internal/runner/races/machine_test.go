@@ -19,6 +19,9 @@ import (
 
 // Linux lets the threads of a process make any system calls at the same time. So does a node.
 func TestMachineHasNoRaces(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it makes each kind of system call from several threads")
+	}
 	for name, prepare := range map[string]func(*sim.World) calls{
 		"files": fileCalls, "sockets": socketCalls, "events": eventCalls, "process": processCalls,
 	} {

@@ -91,6 +91,9 @@ func TestKnownMinimumIsReached(t *testing.T) {
 // Where each fault moves all that follows, a case that could fail rarely does, whatever is taken away. A few faults are found
 // all the same.
 func TestFewFaultsAreFoundWhereNoneCanBeTakenAway(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: each search takes 2,000 runs")
+	}
 	for seed := range uint64(seeds(20)) {
 		start := storm(seed, 40)
 		s := searchOf(func(c plan.Case) bool { return len(c.Faults) > 0 && dice(c) < 2 }, Cost{Runs: 2000}, noClues)

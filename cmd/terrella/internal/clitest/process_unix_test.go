@@ -113,6 +113,9 @@ func TestInterruptedWorlds(t *testing.T) {
 
 // A Go installation that can't be patched is refused, with what is wrong with it.
 func TestUnknownGo(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it prepares a Go installation")
+	}
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)

@@ -19,6 +19,9 @@ var withoutJSON = map[string]string{
 
 // Each verb prints one JSON object if it is asked to, and nothing else.
 func TestReplies(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it runs each verb of the command")
+	}
 	h := newHistory(t)
 	good := h.commit("begin", goodStore, "")
 	h.commit("a faster sum", strings.Replace(goodStore, "1 + 2", "1 + 1", 1), "")
