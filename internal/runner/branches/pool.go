@@ -66,11 +66,18 @@ const (
 // Observe is given each world that has run in the test's own process, with the real time that it took.
 func (p *Pool) Observe(o *pool.Outcome, took time.Duration) {
 	const kept = 2 // a single world may have been slowed down by the collector, or by filling a cache
+	p.allowFor(took)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.efforts = append(p.efforts[max(len(p.efforts)+1-kept, 0):], o.Effort)
-	p.longest = max(p.longest, took)
 	p.escape = cmp.Or(p.escape, o.Escape())
+}
+
+// allowFor lengthens the timeout for worlds that take so long.
+func (p *Pool) allowFor(took time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.longest = max(p.longest, took)
 }
 
 // timeout returns how long a copy may be silent. It is generous, since the watchdog of a branch sees to its world. The

@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"sync"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/snapshot"
@@ -34,11 +35,13 @@ func (p *Pool) References() *References {
 	return &p.references
 }
 
-// Observe is given references that have run from the start. Run does nothing until there is one.
-func (r *References) Observe(t pool.Task, o *pool.Outcome) {
+// Observe is given references that have run from the start, with the real time that each took. Run does nothing until
+// there is one.
+func (r *References) Observe(t pool.Task, o *pool.Outcome, took time.Duration) {
 	if r == nil || snapshot.InCopy() {
 		return
 	}
+	r.pool.allowFor(took) // no world has ended yet, and a slow start must not look like a hang
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.known == nil { // o itself would keep its whole world alive
