@@ -20,11 +20,7 @@ const burstClients = 128
 func (s *Spec) JudgeBurst(h History) (Verdict, []Script) {
 	return ask(s, func(*profile) (v Verdict) {
 		inBurst := 0
-		script := Script{Setup: h.Scenario.Setup, Settle: h.Scenario.Settle, Ending: Unpaused}
-		unhurried := script
 		for _, c := range h.Calls {
-			script.Steps = append(script.Steps, Step{Input: c.Input, Pause: NoPause})
-			unhurried.Steps = append(unhurried.Steps, Step{Input: c.Input})
 			if c.Outcome == Accepted {
 				inBurst++
 			}
@@ -32,6 +28,7 @@ func (s *Spec) JudgeBurst(h History) (Verdict, []Script) {
 		if inBurst <= 2 {
 			return v
 		}
+		script, unhurried := inTurns(h.Scenario, NoPause), inTurns(h.Scenario, 0)
 		limit, refusal := s.acceptedIn(script, h.Scenario)
 		ownSeed := script
 		ownSeed.Variation, ownSeed.Seed = thoroughVariations-1, h.Seed
@@ -50,6 +47,17 @@ func (s *Spec) JudgeBurst(h History) (Verdict, []Script) {
 			Advice: "One at a time, the others get " + source.FirstLine(refusal),
 		}}}
 	})
+}
+
+// inTurns returns the script in which the clients of a burst send their requests one at a time; see Step.Pause.
+func inTurns(burst *Scenario, pause time.Duration) Script {
+	script := Script{Setup: burst.Setup, Settle: burst.Settle, Ending: Unpaused}
+	for _, step := range burst.Steps {
+		for client := range step.Copies {
+			script.Steps = append(script.Steps, Step{Input: Input{step.Action, InBurst + Use(client)}, Pause: pause})
+		}
+	}
+	return script
 }
 
 // acceptedIn returns how many requests of a script are accepted, and the text of the last other response.

@@ -64,6 +64,8 @@ func (s *Spec) Resolve(named plan.Scenario) (*Scenario, []Script) {
 		s.chooseFinals(p, sc)
 		if !sc.IsBurst() {
 			s.newJudge(usualHistory(sc), AfterSteps, quick)
+		} else if sc.Works {
+			s.need(inTurns(sc, NoPause))
 		}
 		return sc
 	})
