@@ -45,8 +45,8 @@ type mark struct {
 	missing, extra bool
 	// unasked says that the run has changed an earlier row, which the reference has left as it was.
 	unasked bool
-	// updated says that the run has deleted an earlier row, which the reference has only changed.
-	updated bool
+	// removed says that the run has deleted an earlier row, which the reference has only changed.
+	removed bool
 	// undeleted says that the run has kept an earlier row, which the reference has deleted.
 	undeleted bool
 }
@@ -58,13 +58,13 @@ func (m mark) isDeletedIn(later []mark) bool {
 }
 
 // mayBeAging reports whether the mark is about an earlier row, which time alone may have changed or deleted.
-func (m mark) mayBeAging() bool { return m.unasked || m.updated }
+func (m mark) mayBeAging() bool { return m.unasked || m.removed }
 
 func marksOf(d compare.Difference) (marks []mark) {
 	m := mark{table: d.Table().Name, unasked: d.Want != nil && d.Want.IsUntouched()}
 	if d.Columns == nil {
 		m.missing, m.extra = d.Got == nil, d.Want == nil
-		m.updated = m.missing && d.Want.IsEarlier() && !m.unasked
+		m.removed = m.missing && d.Want.IsEarlier() && !m.unasked
 		m.undeleted = m.extra && d.Got.IsEarlier()
 		return []mark{m}
 	}
