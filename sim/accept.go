@@ -9,6 +9,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/baseline"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner"
@@ -32,7 +33,7 @@ import (
 // A refusal, a wrong use of this package, a data race, nondeterminism, and limits of real time or
 // memory can't be accepted.
 //
-// [World.AcceptFile] accepts a failure more narrowly.
+// [World.AcceptFile] accepts a failure more narrowly, and so does the baseline of a test with workload.Serial.
 //
 // The test reports a kind that no world had. With -sim.unaccept=NAME that kind fails as usual.
 func (w *World) Accept(name, reason string) {
@@ -60,6 +61,11 @@ type acceptance struct {
 	occurred bool            // a failure was accepted
 	places   []plan.Site     // of the accepted failures; see repeatsFailure
 	others   bool            // at the last one, other goroutines could have run on
+
+	baseline *baseline.File            // may be nil
+	updating bool                      // all findings are accepted, since they are about to be written to the baseline
+	files    map[string][]plan.Anomaly // of the accepted files that have any
+	known    []plan.Anomaly            // see worker.Serial
 }
 
 // Want implements [runner.Program].
@@ -67,10 +73,17 @@ func (p *program) Want(f *worker.Failure) { p.wanted, p.avoided = f, avoidance{}
 
 // take reports whether a failure is accepted, and counts it if so.
 func (a *acceptance) take(f *failure) bool {
-	told := &worker.Failure{Property: f.property, Message: f.message, Stuck: f.stuck, Wrong: string(f.problem.Wrong)}
-	if len(a.kinds) == 0 || f.byMachine || f.refusal || f.misuse {
+	if f.byMachine || f.refusal || f.misuse {
 		return false
 	}
+	a.noteKnown(f)
+	taken := a.takeByName(f) || a.takeKnown(f)
+	a.occurred = a.occurred || taken
+	return taken
+}
+
+func (a *acceptance) takeByName(f *failure) bool {
+	told := &worker.Failure{Property: f.property, Message: f.message, Stuck: f.stuck, Wrong: string(f.problem.Wrong)}
 	covers := func(k worker.Accepted) bool { return !k.File && samebug.NameCovers(k.Name, told) }
 	lifted := func(k worker.Accepted) bool { return k.Lifted && covers(k) }
 	if !slices.ContainsFunc(a.kinds, covers) || slices.ContainsFunc(a.kinds, lifted) {
@@ -79,7 +92,6 @@ func (a *acceptance) take(f *failure) bool {
 	for i, k := range a.kinds {
 		a.kinds[i].Occurred = k.Occurred || covers(k)
 	}
-	a.occurred = true
 	return true
 }
 

@@ -24,9 +24,12 @@ import (
 // A world that fails in this way runs again without that fault, and so gets further. The test warns
 // when the failure no longer occurs.
 //
+// The file of a finding of workload.Serial covers that finding instead, wherever the fault is, as an entry of the
+// test's baseline would.
+//
 // The file's name is relative to the directory of the package. The reason is for readers, such as the
-// address of a bug report. Call AcceptFile in the test's function, before [World.Inject]. A failure
-// that needs no fault can only be accepted by [World.Accept].
+// address of a bug report. Call AcceptFile in the test's function, before [World.Inject]. Any other
+// failure that needs no fault can only be accepted by [World.Accept].
 func (w *World) AcceptFile(file, reason string) {
 	switch {
 	case strings.TrimSpace(reason) == "":
@@ -52,7 +55,12 @@ func (w *World) AcceptFile(file, reason string) {
 		}
 		lifted := a.noFiles || file == flags.Unaccept || a.wanted != nil && a.wanted.Message == f.Message
 		a.kinds = append(a.kinds, worker.Accepted{Name: file, Reason: reason, File: true, Lifted: lifted})
-		w.injector.Survey()
+		if f.Anomalies == nil {
+			w.injector.Survey()
+			return
+		}
+		a.kinds[len(a.kinds)-1].Finding = true
+		a.files[file] = f.Anomalies
 	})
 }
 
@@ -81,7 +89,7 @@ func (a *avoidance) of(c plan.Case, h worker.Options) []string {
 func (p *program) avoid(o *outcome) (again bool) {
 	a, kinds := &p.avoided, o.world.accepted.kinds
 	for i, k := range kinds {
-		if !k.File || k.Lifted {
+		if !k.HasCause() || k.Lifted {
 			continue
 		}
 		kinds[i].Occurred = slices.Contains(a.files, k.Name)

@@ -118,6 +118,7 @@ func prepare(t *testing.T, c Config, fn func(*World)) (Config, *runner.Runner, *
 	p := &program{t: t, config: c, fn: fn, sharing: newSharing()}
 	r := runner.New(t, p, c.worlds(fn), flags)
 	p.warn, p.tellSlow = r.Warn, r.TellSlow
+	p.baseline, p.updatesBaseline = r.Baseline()
 	p.references.branches = r.References()
 	t.Cleanup(p.judgeReadsAfterWorlds)
 	return c, r, p

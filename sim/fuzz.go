@@ -43,6 +43,7 @@ func (c Config) Fuzz(f *testing.F, fn func(*World)) {
 		defer resetGenerators()()
 		p := &program{t: t, config: c, fn: fn}
 		r := runner.New(t, p, c.worlds(fn), flags)
+		p.baseline, _ = r.Baseline()
 		if r.Asked() {
 			if !served {
 				served = true

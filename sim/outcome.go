@@ -65,7 +65,7 @@ func (o *outcome) report() *pool.Outcome {
 			Failure:      o.told(),
 			Sites:        w.injector.Sites(),
 			Stormy:       w.injector.Stormy(),
-			Serial:       w.serial.told(),
+			Serial:       o.toldOfSerial(),
 			Redrawn:      w.redraws,
 			Escaped:      len(o.shared) > 0 || o.result.Wrote || o.result.Served,
 		},
@@ -143,6 +143,7 @@ func (o *outcome) told() *worker.Failure {
 		Property: f.property, Message: f.message, Site: f.site, Node: f.where,
 		Ended: f.ended, Waits: f.waits, Stuck: f.stuck, Refusal: f.refusal, Wrong: string(f.problem.Wrong),
 		Step: f.step, At: f.at, Machine: o.upToMachine(), Signature: strings.Join(o.signature(), "\n"),
+		Anomalies: f.anomalies,
 	}
 }
 

@@ -96,7 +96,7 @@ func (f *failure) stated(mask func(string) string) trace.Problem {
 	for _, v := range f.problem.Values[:min(len(f.problem.Values), most)] {
 		p.Values = append(p.Values, mask(v))
 	}
-	p.Rows = nil
+	p.Lead, p.Rows = mask(p.Lead), nil
 	for _, row := range f.problem.Rows {
 		row.Text, row.Got, row.Want = mask(row.Text), maskFields(row.Got, mask), maskFields(row.Want, mask)
 		p.Rows = append(p.Rows, row)

@@ -435,6 +435,8 @@ type failure struct {
 	returned  bool // a node's function has returned an error
 
 	ofInvariant bool // see isAfterTheEnd
+
+	anomalies []plan.Anomaly // see worker.Failure
 }
 
 func (w *World) fail(property, message string, stack []byte) {
@@ -456,6 +458,7 @@ func (w *World) failWith(f *failure) {
 		w.dropAccepted(f)
 		f.problem = problemIn(f.args...)
 	}
+	w.describeAnomaly(f)
 	if w.accepts(f) {
 		w.noteAcceptedHere()
 		w.log.Add(trace.LogLine, "", "accepted: "+(&worker.Failure{Property: f.property, Message: f.message}).Title())

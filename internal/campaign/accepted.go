@@ -30,6 +30,26 @@ func (c *Campaign) Accepted() []Accepted {
 	return out
 }
 
+// A Known says how many findings the baseline of a target has.
+type Known struct {
+	Target
+	Findings int `json:"findings"`
+}
+
+// Known returns the targets that have known findings.
+func (c *Campaign) Known() []Known {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	var out []Known
+	for _, t := range c.targets {
+		if t.known > 0 {
+			out = append(out, Known{t.Target, t.known})
+		}
+	}
+	slices.SortFunc(out, func(a, b Known) int { return cmp.Compare(a.String(), b.String()) })
+	return out
+}
+
 // An Excused has the exits of a target's processes that faults of disks have explained.
 type Excused struct {
 	Target

@@ -116,6 +116,7 @@ type target struct {
 	planted bool              // Config.Planted: its program has a bug on purpose
 	expect  string            // Config.Expect
 	found   bool              // a world has failed by that bug
+	known   int               // findings in its baseline
 	size    uint64            // of the next chunk
 	open    map[uint64]uint64 // first world of each chunk that was leased and is not counted, by the lease
 	below   uint64            // with Config.Orderly: all worlds below this number were counted

@@ -39,7 +39,7 @@ func (w *world) symptom() *samebug.Failure {
 }
 
 func (w *world) acceptsFiles() bool {
-	return slices.ContainsFunc(w.Accepted, func(a worker.Accepted) bool { return a.File })
+	return slices.ContainsFunc(w.Accepted, worker.Accepted.HasCause)
 }
 
 // A family has the failures of one check of a target. They are investigated one at a time, since what

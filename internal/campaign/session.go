@@ -219,6 +219,7 @@ func (c *Campaign) meet(j *job, h *worker.Hello) (t *target, first bool) {
 	if first = t == nil; first {
 		t = &target{Target: id, root: j.root, size: 1, open: make(map[uint64]uint64)}
 		t.planted, t.expect = h.Planted, h.Expect
+		t.known = h.Known
 		t.job = &job{root: j.root, target: t}
 		t.sweeps.Key = prng.Worlds(c.config.Seed, h.Test).Name("sweep")
 		if c.config.Guide {

@@ -17,6 +17,8 @@ type Sweep struct {
 	// OfRequest and Writes are set for a world of workload.Serial without faults, and OfRecovery for one with faults.
 	OfRequest, OfRecovery []RequestFault `json:",omitempty"`
 	Writes                []Write        `json:",omitempty"`
+	// Functions are those of the user that work for the scenario of such a world; see site.Path.
+	Functions []string `json:",omitempty"`
 	// Struck is the last fault of the world's own plan, or nil if that has not begun.
 	Struck *Hit `json:",omitempty"`
 	// Truncated says that the world has made more calls than a survey notes.
@@ -126,6 +128,12 @@ func (f *Fault) Sweepable() bool { return f.When.Edge != 0 || f.Kind == jump || 
 
 // Hangs reports whether a fault of a sweep leaves a call without any result, until a timeout ends it.
 func (f *Fault) Hangs() bool { return f.Kind == stall || f.Kind == "pause" || f.Kind == "forget-conns" }
+
+// OnlyOrders reports whether a fault is a hold, or a stall that is shorter than some time. All that it does is to let
+// other work go first.
+func (f *Fault) OnlyOrders(limit time.Duration) bool {
+	return f.Kind == Hold || f.Kind == stall && f.For < limit || f.Spec().Setting
+}
 
 // outage is the kind by which a sweep has all requests to a peer fail at once, and for some time. Many libraries
 // retry after a single reset, so that the program never sees that error.

@@ -108,6 +108,10 @@ func (in *Injector) sweepRequest(out *Sweep) {
 	onlyReads := func(c *surveyedCall) bool { return !writes(c) }
 	out.OfRequest = append(out.OfRequest, in.serverCrashes(slices.DeleteFunc(calls, onlyReads))...)
 	out.Writes = in.writtenLines(working, writes)
+	for _, c := range working {
+		out.Functions = append(out.Functions, c.path.Functions...)
+	}
+	out.Functions = slices.Compact(slices.Sorted(slices.Values(out.Functions)))
 }
 
 // writtenLines returns all writes of a fault-free world, given the calls that work for its scenario.

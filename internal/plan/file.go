@@ -53,6 +53,8 @@ type File struct {
 	Wrong string `json:"wrong,omitempty"`
 	// Signature is the message without what varies between the failures of one bug; see package samebug.
 	Signature []string `json:"signature,omitempty"`
+	// Anomalies are the finding of workload.Serial that the failure belongs to, or are nil.
+	Anomalies []Anomaly `json:"anomalies,omitempty"`
 	// Swept says that a sweep has found the failure.
 	Swept bool `json:"swept,omitempty"`
 	// LongTimers are the lengths of the timers that no stall of that sweep has outlasted.

@@ -17,9 +17,7 @@ import (
 )
 
 // want has the failure of a file fail its worlds, also if the test accepts it: somebody has asked to see it.
-func (r *Runner) want(f *options.File) {
-	r.host.program.Want(&worker.Failure{Property: f.Property, Message: f.Message, Stuck: f.Stuck, Wrong: f.Wrong})
-}
+func (r *Runner) want(f *options.File) { r.host.program.Want(worker.FailureIn(f.File)) }
 
 // tellAccepted says how many of the worlds so far had each accepted kind of failure, and how to see one.
 func (r *Runner) tellAccepted(s *report.Sum) {
@@ -73,6 +71,7 @@ func (r *Runner) tellImprecise(kinds worker.AcceptedCounts) {
 		}
 		switch file, err := accept.Read(n.Name); {
 		case err != nil: // the worlds have failed for that
+		case file.Anomalies != nil:
 		case !file.Cause.HasPaths():
 			r.Warn(fmt.Sprintf("the accepted file %s is from an earlier release and lacks the whole call path, so it "+
 				"may also cover another bug. To make it precise, run this in the test's directory, and accept the file "+

@@ -13,7 +13,6 @@ import (
 	"github.com/terrella-go/terrella/internal/samebug"
 	"github.com/terrella-go/terrella/internal/search"
 	"github.com/terrella-go/terrella/internal/search/pool"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // A bug is a failure with its report.
@@ -21,11 +20,12 @@ type bug struct {
 	search.Bug
 	title, report string
 	file          string // empty if none was written
-	saved         bool   // the file is from an earlier run
-	worlds        int    // that have failed by it
+	explanation   pipeline.Explanation
+	saved         bool // the file is from an earlier run
+	worlds        int  // that have failed by it
 }
 
-func (s *testSearch) known() (list search.Known) {
+func (s *testSearch) knownBugs() (list search.Known) {
 	for _, b := range s.bugs {
 		list = append(list, b.Bug)
 	}
@@ -37,7 +37,7 @@ func (s *testSearch) known() (list search.Known) {
 func (s *testSearch) triage(w search.World) (goOn bool) {
 	s.t.Helper()
 	defer s.console.endStages()
-	known, first := s.known(), w.Outcome
+	known, first := s.knownBugs(), w.Outcome
 	novelty, like := known.Triage(&first.Outcome)
 	if novelty != search.Explained && w.Sweep == nil {
 		var explains int
@@ -63,7 +63,8 @@ func (s *testSearch) triage(w search.World) (goOn bool) {
 func (s *testSearch) investigate(w search.World) (acceptedBy string) {
 	s.t.Helper()
 	q := s.request(w.Outcome)
-	q.Rarity, q.Avoid = w.Rarity(), s.known().Windows(w.Failure)
+	q.Rarity, q.Avoid = w.Rarity(), s.knownBugs().Windows(w.Failure)
+	q.Findings = samebug.Findings(s.found.all())
 	result := s.runPipeline(q)
 	if result.Location.AcceptedBy != "" {
 		return result.Location.AcceptedBy
@@ -71,6 +72,10 @@ func (s *testSearch) investigate(w search.World) (acceptedBy string) {
 	f := result.Smallest().Failure
 	b := &bug{title: report.Title(f), report: s.reportOf(w, result), file: result.Saved.Name, worlds: 1}
 	b.Failure, b.Swept = samebug.Of(f).With(result.Location.Cause), w.Sweep != nil
+	b.explanation = result.Explanation
+	if file := result.Saved.File; file != nil {
+		b.Anomalies = file.Anomalies
+	}
 	if s.host.Interrupted() {
 		fmt.Printf("--- FAIL: %s\n%s\nFAIL\n", s.t.Name(), b.report)
 		os.Exit(1)
@@ -90,10 +95,6 @@ func (s *testSearch) reportOf(w search.World, result *pipeline.Result) string {
 			b.WriteString(s.host.tryNewProcesses(w.Outcome))
 		}
 	}
-	if w.Serial != nil && w.Serial.Ignore != nil && len(s.minor) > len(w.Serial.Ignore) {
-		fmt.Fprintf(&b, "\nOther worlds have had further differences. This covers all of them: %s\n",
-			worker.IgnoreLine(s.minor))
-	}
 	if err := result.Saved.Err; err != nil {
 		fmt.Fprintf(&b, "\nThe failure could not be saved to a file: %v\n", err)
 	}
@@ -107,7 +108,7 @@ func (s *testSearch) reportBugs() {
 	if all == nil {
 		return
 	}
-	slices.SortStableFunc(all, func(a, b *bug) int { return worker.Severity(a.Property) - worker.Severity(b.Property) })
+	s.writeOverview()
 	var failures []*samebug.Failure
 	for _, b := range all {
 		failures = append(failures, b.Failure)
@@ -138,9 +139,13 @@ func (s *testSearch) reportBugs() {
 			fmt.Fprintf(&list, "   it also fails as: %s", one.summary())
 		}
 	}
-	if s.options.KeepGoing {
+	isOther := func(b *bug) bool { return b.Anomalies == nil }
+	if s.options.KeepGoing && (s.found == nil || slices.ContainsFunc(all, isOther)) {
 		s.t.Errorf("sim: %s has %s in %s:\n%s", s.t.Name(),
 			source.Count(len(groups), "probable bug"), source.Count(s.sum.Worlds(), "world"), list.String())
+	}
+	if s.found != nil {
+		s.t.Error(s.listFindings())
 	}
 	s.t.FailNow()
 }

@@ -86,6 +86,11 @@ func (c *console) Confirmed(o *pool.Outcome) {
 	}
 }
 
+// Found prints the message of a finding, after which the search may go on.
+func (c *console) Found(o *pool.Outcome) {
+	c.print(fmt.Sprintf("sim: %s has a finding: %s\n", c.t.Name(), report.Title(o.Failure)))
+}
+
 // unconfirmed prints the message of a failure that has occurred only once so far.
 func (c *console) unconfirmed(o *pool.Outcome) {
 	c.print(fmt.Sprintf("sim: %s has failed once at seed %#x, and its -timeout may be too short to confirm that: %s\n",

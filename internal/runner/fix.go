@@ -37,7 +37,7 @@ func (s *server) serveVerify(q *worker.Verify) (*worker.Answer, error) {
 	var v *worker.Verified
 	if q.AnyCall || f.Test == s.t.Name() && cmp.Or(f.Call, 1) == s.test.Call {
 		t = s.startSaved(pool.Serial(s.host.Run), f)
-		if accept.Saved(t.Base, f) || t.Accepted() != "" { // the user asks about this very failure
+		if accept.Saved(t.Base, f) || t.Accepted() != "" || s.baseline != nil { // the user asks about this very failure
 			s.want(f)
 			defer s.host.program.Want(nil)
 			t = s.withAllFaults(trial.New(s.worlds(), f, c, false), f)
@@ -50,6 +50,9 @@ func (s *server) serveVerify(q *worker.Verify) (*worker.Answer, error) {
 		return &worker.Answer{Verdict: worker.Misfit, Report: "sim: " + t.Passing()}, nil
 	}
 	text := t.DescribeFix(s.t.Name(), v)
+	if remaining := s.remaining(); remaining != "" {
+		text += "\n" + remaining + "; only this file's own finding counted as a failure."
+	}
 	if q.Still != "" {
 		doubts, err := s.saveFailing(t, f, q.Still, v)
 		if err != nil {

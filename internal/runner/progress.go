@@ -18,6 +18,7 @@ type progress struct {
 	began           time.Time
 	passed, planned atomic.Int64
 	stop            func()
+	print           func(text string) // is not nil if the user needs to hear of it without -v
 }
 
 // interruptsAfter is when a test begins to heed interrupts. Most tests are over by then.
@@ -43,6 +44,8 @@ func (p *progress) watch(ended <-chan struct{}) {
 		case <-time.After(pause):
 			if testing.Verbose() {
 				fmt.Fprintln(p.t.Output(), p.text(time.Since(p.began)))
+			} else if p.print != nil {
+				p.print(p.text(time.Since(p.began)) + "\n")
 			}
 		case s := <-interrupts:
 			fmt.Fprintf(os.Stderr, "%s\nsim: interrupted; to go on with other worlds:\n%s\n",

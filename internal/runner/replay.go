@@ -83,7 +83,8 @@ func (r *Runner) replay(f *options.File) {
 	r.writeTrace(o)
 	if o.Failure != nil {
 		s.summarize(time.Since(began))
-		r.t.Fatal(r.replayReport(f, t))
+		text, _ := r.replayReport(f, t)
+		r.t.Fatal(text)
 	}
 	if trouble := r.pass(f, t); trouble != "" {
 		r.t.Fatal("sim: " + trouble)
@@ -131,8 +132,8 @@ func (r *Runner) pass(f *options.File, t *trial.Trial) (trouble string) {
 }
 
 // replayReport says how the failure of a file has occurred again.
-func (r *Runner) replayReport(f *options.File, t *trial.Trial) string {
+func (r *Runner) replayReport(f *options.File, t *trial.Trial) (string, pipeline.Explanation) {
 	result := r.pipeline.ExplainSaved(r.request(t.Shown()), f, t)
 	r.console.noteFile(f.Name)
-	return t.FailedAgain(result.Explanation.Story, report.Screen) + r.nextSteps(result)
+	return t.FailedAgain(result.Explanation.Story, report.Screen) + r.nextSteps(result), result.Explanation
 }

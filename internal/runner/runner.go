@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/baseline"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/runner/pipeline"
@@ -29,7 +30,8 @@ type Runner struct {
 	test    pool.Test
 	cores   int // how many branches may run at a time
 
-	scenarioSeed *uint64 // of the sweep of workload.Serial, or nil
+	scenarioSeed *uint64        // of the sweep of workload.Serial, or nil
+	baseline     *baseline.File // may be nil
 
 	console  *console
 	host     *host
@@ -38,6 +40,7 @@ type Runner struct {
 
 // New returns a runner.
 func New(t *testing.T, p Program, c Config, o options.Options) *Runner {
+	t.Helper()
 	if c.Sweep && !o.SweepSet && o.Seed == nil {
 		o.Sweep = 1
 	}
@@ -59,6 +62,7 @@ func New(t *testing.T, p Program, c Config, o options.Options) *Runner {
 	r.pipeline = &pipeline.Pipeline{
 		Test: r.test, Host: r.host, Observer: r.console, Seed: c.Seed, AcceptsNothing: c.Planted, Command: r.command,
 	}
+	r.readBaseline()
 	if o.Replay != nil {
 		r.want(o.Replay)
 	}

@@ -33,13 +33,19 @@ type savedFailures struct {
 	// If the latest run has the failure of its file, these are that file and its trial.
 	file  *options.File
 	trial *trial.Trial
+	// passed is given each run of a file whose failure the test knows.
+	passed func(*pool.Outcome)
 }
 
 // runSaved runs the failures that were saved of this test, before any new seed.
 func (s *testSearch) runSaved() {
 	s.t.Helper()
 	saved := s.readSaved()
+	saved.passed = func(o *pool.Outcome) { s.noteKnown(search.World{Outcome: o, Source: saved}) }
 	for w := range (search.Sources{saved}).Worlds(pool.Serial(s.host.Run)) {
+		if w.Failure.Anomalies != nil {
+			s.found.add(w, w.Failure.Anomalies, false)
+		}
 		if saved.file != nil {
 			s.addSaved(saved.file, saved.trial)
 		} else {
@@ -65,7 +71,8 @@ func (s *testSearch) addSaved(f *options.File, t *trial.Trial) {
 	if !s.options.KeepGoing {
 		s.writeTrace(o)
 	}
-	b := &bug{title: report.Title(o.Failure), report: s.replayReport(f, t), file: f.Name, saved: true}
+	b := &bug{title: report.Title(o.Failure), file: f.Name, saved: true}
+	b.report, b.explanation = s.replayReport(f, t)
 	b.Failure = samebug.Of(o.Failure)
 	if o == t.Base && t.Judge().Fails() { // a variation may fail by another cause
 		b.Cause = f.Cause
@@ -93,7 +100,8 @@ func (s *savedFailures) Worlds(p pool.Pool) iter.Seq[*pool.Outcome] {
 func (s *savedFailures) try(f *options.File, t *trial.Trial) *pool.Outcome {
 	s.t.Helper()
 	s.file, s.trial = nil, nil
-	if accept.Saved(t.Base, f) { // see TellAbsent
+	if accept.Saved(t.Base, f) || s.knowsSaved(f, t.Base) { // see TellAbsent
+		s.passed(t.Base)
 		return t.Base
 	}
 	t.Search()

@@ -26,9 +26,11 @@ type testSearch struct {
 	first plan.Case    // of the first seed
 	sweep *sweep.Sweep // nil unless it is among the sources
 
-	scenarios    *sweep.Scenarios // nil if one seed is asked for
-	minor        []string         // the entries of Ignore for the postponed failures
-	hasPostponed bool
+	scenarios *sweep.Scenarios // nil if one seed is asked for
+	// found has the worlds with findings that fail the test, and known has those with findings of its baseline.
+	found, known sightings
+	hasSevere    bool          // some finding is not minor
+	sinceSevere  time.Duration // the cost of the worlds since then
 
 	recheck  *recheck
 	progress progress
@@ -97,6 +99,10 @@ func (s *testSearch) run() {
 
 	s.tellAccepted(&s.sum)
 	s.writeCoverage(&s.sum)
+	isUpdated := s.finishUpdate()
+	if s.seeksPlanted() && !unreported && s.found != nil { // all its findings are minor
+		s.last, unreported = *s.found[0].world, true
+	}
 	switch last := s.last; {
 	case last.Divergence != "":
 		s.reportDivergence(last.Outcome)
@@ -111,9 +117,16 @@ func (s *testSearch) run() {
 	s.console.attribute(worker.WorldsKey, strconv.Itoa(s.sum.Worlds()))
 	if unreported {
 		s.investigate(s.last)
+	} else if s.found != nil {
+		s.last = *s.found.findings()[0].world
 	}
+	s.investigateFindings()
 	s.writeTrace(s.last.Outcome)
 	s.reportBugs()
+	s.writeOverview()
+	if !isUpdated {
+		s.reportIncomplete()
+	}
 	s.summarize(time.Since(began))
 	s.repeatElsewhere(s.sample)
 	s.reportUnreached()
@@ -141,6 +154,9 @@ func (s *testSearch) runOwn(warm *pool.Outcome) (unreported bool) {
 	s.t.Helper()
 	p := &s.progress
 	p.t, p.began = s.t, time.Now()
+	if s.updatesBaseline() {
+		p.print = s.console.print
+	}
 	p.planned.Store(int64(s.own.Planned()))
 	p.start()
 	defer func() { p.stop() }() // also if the test ends in the middle
@@ -155,10 +171,17 @@ func (s *testSearch) runOwn(warm *pool.Outcome) (unreported bool) {
 		}
 		s.count(w)
 		s.writeHashes(w.Outcome)
-		if w.Failure == nil {
+		s.noteKnown(w)
+		doubtful := accept.Resembles(w.Outcome)
+		if w.Failure == nil || !doubtful && s.collects(w) {
+			if w.Failure != nil {
+				s.collect(w)
+			}
+			if s.hasSeenEnough(w) {
+				return false
+			}
 			continue
 		}
-		doubtful := accept.Resembles(w.Outcome)
 		if !s.seeksPlanted() && !doubtful && warm != w.Outcome && w.RepeatedBy(warm) {
 			s.console.Confirmed(w.Outcome)
 		}

@@ -2,7 +2,6 @@ package samebug
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -16,6 +15,8 @@ type Failure struct {
 	// Signature is what [Signature] has made of the message. The files of earlier releases have none,
 	// and neither has a failure that was seen from outside of its world.
 	Signature []string
+	// Anomalies are those of [worker.Failure].
+	Anomalies []plan.Anomaly
 	// Cause is nil if the failure needs no fault, or has not been minimized.
 	Cause *plan.Cause
 	// Fate is nil unless the run was recorded.
@@ -49,17 +50,12 @@ func Of(f *worker.Failure) *Failure {
 	own := f.Ended == plan.ByPanic || f.Node != "" && f.Property == "" && at.Func == ""
 	return &Failure{
 		Check: Check{f.Property, at.Declared(), at.Assertion, at.Inside, f.Wrong, f.Stuck, own},
-		Site:  f.Site, Message: f.Message, Signature: f.SignatureLines(),
+		Site:  f.Site, Message: f.Message, Signature: f.SignatureLines(), Anomalies: f.Anomalies,
 	}
 }
 
 // In returns the failure of a file.
-func In(f *plan.File) *Failure {
-	return Of(&worker.Failure{
-		Property: f.Property, Message: f.Message, Site: f.Site, Ended: f.Ended, Waits: f.Waits, Node: f.Node,
-		Stuck: f.Stuck, Wrong: f.Wrong, Signature: strings.Join(f.Signature, "\n"),
-	}).With(f.Cause)
-}
+func In(f *plan.File) *Failure { return Of(worker.FailureIn(f)).With(f.Cause) }
 
 // With returns a copy of the failure that has a cause.
 func (f Failure) With(cause *plan.Cause) *Failure {

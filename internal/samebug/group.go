@@ -8,6 +8,9 @@ import (
 
 // SameSymptom reports whether one of two failures covers the symptom of the other.
 func SameSymptom(a, b *Failure) bool {
+	if haveAnomalies(a, b) {
+		return ShowsAny(a.Anomalies, b.Anomalies)
+	}
 	if len(b.Signature) == 0 {
 		return CoversSymptom(b, a)
 	}
@@ -19,6 +22,8 @@ func SameSymptom(a, b *Failure) bool {
 func SameBug(a, b *Failure) bool {
 	x, y := a.Cause, b.Cause
 	switch {
+	case haveAnomalies(a, b):
+		return ShowsAny(a.Anomalies, b.Anomalies)
 	case openTogether(x, y):
 		return true
 	case !SameSymptom(a, b), Apart(a, b):
@@ -34,6 +39,8 @@ func Apart(a, b *Failure) bool {
 	x, y := a.Cause, b.Cause
 	namesValues := a.Wrong == string(trace.Missing) || a.Wrong == string(trace.Doubled)
 	switch {
+	case haveAnomalies(a, b): // these have no windows that matter
+		return false
 	case a.Own && !namesValues: // a panic names its bug, whichever fault has led to it
 		return false
 	case !bothExact(x, y):
@@ -50,7 +57,7 @@ func Repeats(shown, b *Failure) bool {
 	if !CoversSymptom(shown, b) {
 		return false
 	}
-	if shown.Own {
+	if shown.Own || haveAnomalies(shown, b) {
 		return true
 	}
 	if !bothExact(shown.Cause, b.Cause) {

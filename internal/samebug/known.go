@@ -22,6 +22,8 @@ func (f *Failure) Explains(o *worker.Outcome) bool {
 	switch {
 	case !CoversSymptom(f, Of(o.Failure)):
 		return false
+	case haveAnomalies(f, Of(o.Failure)):
+		return true
 	case f.Cause == nil:
 		return len(o.Faults) == 0
 	case f.Own && f.Wrong == "":

@@ -13,7 +13,7 @@
 //     report. In doubt it says no, so that no bug hides behind another.
 //
 // The rest of the package is made of these. group.go sorts failures into bugs, and known.go recognises
-// a known bug in a world that has not been minimized.
+// a known bug in a world that has not been minimized. The findings of workload.Serial need no cause (anomaly.go).
 package samebug
 
 import (
@@ -35,6 +35,8 @@ func Reproduces(a, b *Failure) bool {
 	case a.Site.Func != b.Site.Func, a.Site.Line != b.Site.Line:
 		return false
 	case a.Fate.contradicts(b.Fate):
+		return false
+	case haveAnomalies(a, b) && !slices.ContainsFunc(b.Anomalies, toldAs(a.Anomalies[0])):
 		return false
 	case a.Wrong == string(trace.Differs):
 		return len(a.Signature) == 0 || slices.Contains(b.Signature, a.Signature[0])
@@ -58,6 +60,8 @@ func Recurs(saved, b *Failure) bool {
 		return false
 	}
 	switch was := saved.Site; {
+	case haveAnomalies(saved, b) && !related(saved.Anomalies, b.Anomalies):
+		return false
 	case saved.Property != "", was.Func == "":
 		return true
 	case was.Declared() == b.Site.Declared(), was.Declared() == b.Site.Former().Declared():
@@ -74,6 +78,9 @@ func Covers(known, b *Failure) bool {
 	if !CoversSymptom(known, b) {
 		return false
 	}
+	if haveAnomalies(known, b) {
+		return true
+	}
 	for _, cause := range known.Cause.Forms() {
 		if b.Cause != nil && coversCause(cause, b.Cause) {
 			return true
@@ -86,6 +93,8 @@ func Covers(known, b *Failure) bool {
 // line of its signature has to be known. The failure b may be nil.
 func CoversSymptom(known, b *Failure) bool {
 	switch {
+	case haveAnomalies(known, b):
+		return Subtract(b.Anomalies, known.Anomalies) == nil
 	case b == nil || known.Check != b.Check && known.Check != b.Check.broader():
 		return false
 	case len(known.Signature) == 0 || len(b.Signature) == 0:

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -40,12 +40,14 @@ func (s *Spec) JudgeBurst(h History) (Verdict, []Script) {
 			return v
 		}
 		name := s.Actions[h.Calls[0].Action].Name
-		return Verdict{Findings: []Finding{{
-			Kind: worker.NoSerialOrder, Signature: []string{name},
-			Headline: fmt.Sprintf("when %d clients send %s at once, %d are accepted, but only %d one at a time",
-				len(h.Calls), name, inBurst, limit),
-			Advice: "One at a time, the others get " + source.FirstLine(refusal),
-		}}}
+		anomaly := s.Anomaly(worker.NoSerialOrder, h.Scenario, false)
+		anomaly.Client = plan.ToldAccepted
+		f := Finding{Kind: worker.NoSerialOrder, Signature: []string{name}, Anomalies: []plan.Anomaly{anomaly}}
+		f.Headline = fmt.Sprintf("when %d clients send %s at once, %d are accepted, but only %d one at a time",
+			len(h.Calls), name, inBurst, limit)
+		f.Lead = fmt.Sprintf("%d %s at once were accepted. One at a time, all after the first %d get %s.",
+			inBurst, name, limit, refusal.describe())
+		return Verdict{Findings: []Finding{f}}
 	})
 }
 
@@ -60,13 +62,13 @@ func inTurns(burst *Scenario, pause time.Duration) Script {
 	return script
 }
 
-// acceptedIn returns how many requests of a script are accepted, and the text of the last other response.
-func (s *Spec) acceptedIn(script Script, sc *Scenario) (count int, refusal string) {
+// acceptedIn returns how many requests of a script are accepted, and the last other response.
+func (s *Spec) acceptedIn(script Script, sc *Scenario) (count int, refusal Response) {
 	for i, r := range s.reference(script).Responses {
 		if r = sc.Interpret(script.Steps[i].Action, r); r.Outcome == Accepted {
 			count++
 		} else {
-			refusal = r.Text
+			refusal = r
 		}
 	}
 	return count, refusal

@@ -14,7 +14,7 @@ import (
 
 // findings names what is wrong with a reading that no allowed order explains.
 func (j *judge) findings(got state.Changes) []Finding {
-	nearest := j.nearest(got)
+	nearest := j.withInterrupted(got, j.nearest(got))
 	all := j.diff(got, nearest)
 	if all == nil || j.overruled(nearest, Accepted) != nil && j.concurrent() {
 		return []Finding{j.wrongResponses(got, nearest, all == nil)}
@@ -95,16 +95,20 @@ func (j *judge) wrongResponses(got state.Changes, o order, dataIsRight bool) Fin
 		f.Headline = fmt.Sprintf("%s was accepted, but in a serial order it is refused: %s",
 			j.list(overruled[:1]), source.FirstLine(j.response(o, i).Text))
 		if inputs := j.inputs(); len(inputs) == 2 && inputs[0] == inputs[1] && !j.Actions[inputs[0].Action].Idempotent {
-			f.Advice = "If a client can't be misled by that, list the request as an Action with Idempotent."
+			f.Options = []string{"If a client can't be misled by that, list the request as an Action with Idempotent."}
 		}
 	}
 	return f
 }
 
-// concurrent reports whether the scenario has two writes that may overlap, or a write that overtakes a job.
-func (j *judge) concurrent() bool {
-	steps := slices.DeleteFunc(slices.Clone(j.history.Scenario.Steps), func(step Step) bool {
-		return !step.IsSkip() && j.Actions[step.Action].Reads
+// concurrent reports whether two writes of the scenario may overlap.
+func (j *judge) concurrent() bool { return j.hasRace(j.history.Scenario, false) }
+
+// hasRace reports whether a scenario has two requests that may overlap, or a request that overtakes a job. GET requests
+// count only on request.
+func (w *Workload) hasRace(sc *Scenario, withReads bool) bool {
+	steps := slices.DeleteFunc(slices.Clone(sc.Steps), func(step Step) bool {
+		return !step.IsSkip() && w.Actions[step.Action].Reads && !withReads
 	})
 	return len(steps) > 1 && slices.ContainsFunc(steps[1:], func(step Step) bool {
 		return step.Start == plan.Overtaking || step.Start == plan.Together
@@ -132,6 +136,23 @@ func (j *judge) nearest(got state.Changes) order {
 		}
 	}
 	return best
+}
+
+// withInterrupted returns the order with which a state is compared, given the nearest one. If a request may take effect
+// twice, an interrupted attempt and its retry look like a duplicate of the first writes. It is really the first
+// attempt that lacks its last writes.
+func (j *judge) withInterrupted(got state.Changes, nearest order) order {
+	isOtherThanPartial := func(d compare.Difference) bool { return j.kindOf(d) != worker.PartialEffect }
+	isDuplicate := func(d compare.Difference) bool { return j.kindOf(d) == worker.DuplicatedEffect }
+	if !slices.ContainsFunc(j.diff(got, nearest), isDuplicate) {
+		return nearest
+	}
+	for _, o := range j.allowed {
+		if len(o.inputs()) > len(nearest.inputs()) && !slices.ContainsFunc(j.diff(got, o), isOtherThanPartial) {
+			return o
+		}
+	}
+	return nearest
 }
 
 // brokenPromise returns the finding for a state that would be right if a response had been another.

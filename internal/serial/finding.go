@@ -1,7 +1,6 @@
 package serial
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -9,6 +8,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/serial/compare"
 	"github.com/terrella-go/terrella/internal/serial/state"
 	"github.com/terrella-go/terrella/internal/trace"
@@ -20,20 +20,15 @@ type Finding struct {
 	// Kind is the name of the property. Headline states the first difference.
 	Kind, Headline string
 	Rows           []trace.RowDifference
-	// Calls says in a sentence what the clients have seen.
-	Calls string
 	// Signature has a line for each column or table that differs, without any value.
 	Signature []string
-	// Ignore has the entries that would hide the finding.
-	Ignore []string
-	// Abandoned is an entry for a value by which the program may say that it has given up, or "".
-	Abandoned string
-	// Advice, unless it is empty, takes the place of the advice to ignore the difference.
-	Advice string
+	// Anomalies say the same as data.
+	Anomalies []plan.Anomaly
+	worker.Advice
+	// Remark, unless it is empty, is a sentence that follows the headline.
+	Remark string
 	// Seen is when the difference was read, if it was gone in the end.
 	Seen time.Time
-	// Minor says that no accepted request has lost or duplicated an effect, so it may be harmless.
-	Minor bool
 
 	marks       []mark
 	ofResponses bool
@@ -93,9 +88,11 @@ func describeAll(kind string, all []compare.Difference) Finding {
 // finding describes some differences. If although is not empty, it is appended to the headline.
 func (j *judge) finding(kind string, got state.Changes, all []compare.Difference, although string) Finding {
 	f := describeAll(kind, all)
-	f.Abandoned = j.signOfGivingUp(got, all)
-	f.Calls = j.describeCalls()
-	f.Ignore = ignoreEntries(j.diffWithResponses(got, j.nearest(got)))
+	f.Anomalies = j.anomalies(kind, got, all)
+	f.Lead = j.lead(j.nearest(got))
+	if entry := j.signOfGivingUp(got, all); entry != "" {
+		f.Options = []string{"If the program has given up on purpose, add to workload.Serial: " + worker.IgnoreLine([]string{entry})}
+	}
 	reference := "any serial order"
 	for _, o := range j.allowed {
 		alike := func(d compare.Difference) bool { return describe(d, "") == describe(all[0], "") }
@@ -110,8 +107,7 @@ func (j *judge) finding(kind string, got state.Changes, all []compare.Difference
 	return f
 }
 
-// addOtherPart tells what a request that is half done has done. If that is the smaller part, it is also the one
-// to ignore.
+// addOtherPart tells what a request that is half done has done.
 func (f *Finding) addOtherPart(done []compare.Difference) {
 	if done == nil {
 		return
@@ -121,26 +117,31 @@ func (f *Finding) addOtherPart(done []compare.Difference) {
 	isSame := func(other trace.RowDifference) bool { return other.Text == describe(done[0], "the serial order") }
 	f.Rows = slices.Concat(f.Rows[:1], []trace.RowDifference{row}, slices.DeleteFunc(f.Rows[1:], isSame))
 	f.Headline += ", although the request has had its effect on " + row.Table
-	if entries := ignoreEntries(done); len(entries) < len(f.Ignore) {
-		f.Ignore = entries
-	}
 }
 
 // completeByRetry turns a partial effect into the milder finding for a request that a retry completes.
 func (f *Finding) completeByRetry(request string) {
 	f.Kind = worker.UnfinishedRequest
 	f.Minor = true
-	f.Advice = fmt.Sprintf("The client got an error, and its retry of %s completed the work. If your clients always retry, "+
-		"add to the test: w.Accept(%q, \"clients retry\")", request, f.Kind)
+	for i := range f.Anomalies {
+		f.Anomalies[i].Kind = f.Kind
+	}
+	f.Options = append(f.Options, fmt.Sprintf("The client's retry of %s completed the work. If your clients always retry, "+
+		"add to the test: w.Accept(%q, \"clients retry\")", request, f.Kind))
 }
 
-func (j *judge) describeCalls() string {
-	var parts []string
-	sameAttempt := func(a, b Call) bool { return a.Use == Final && a.Input == b.Input && a.Outcome == b.Outcome }
-	for _, c := range slices.CompactFunc(slices.Clone(j.history.Calls), sameAttempt) {
-		parts = append(parts, j.names([]Input{c.Input})[0]+" → "+source.Shorten(source.FirstLine(c.Text), 100, 30))
+// FocusOn makes the headline state one of the differences of some anomalies, if it states another.
+func (f *Finding) FocusOn(anomalies []plan.Anomaly) {
+	isAmongThem := func(row trace.RowDifference) bool {
+		own := differencesOf(row.Table, row.Columns, row.Got == nil)
+		return slices.ContainsFunc(anomalies, func(a plan.Anomaly) bool {
+			return slices.ContainsFunc(own, func(d plan.Difference) bool { return slices.Contains(a.Differences, d) })
+		})
 	}
-	return "The clients saw: " + strings.Join(parts, "; ")
+	if i := slices.IndexFunc(f.Rows, isAmongThem); i > 0 {
+		f.Rows = slices.Concat(f.Rows[i:i+1], f.Rows[:i], f.Rows[i+1:])
+		f.Headline = f.Rows[0].Text
+	}
 }
 
 // describe says what differs from some reference. It shows no generated value of the reference, so
@@ -326,6 +327,14 @@ func ignoreEntries(all []compare.Difference) (entries []string) {
 	return distinct(entries)
 }
 
+// namesOf returns the tables and columns that differ, for a sentence.
+func namesOf(all []compare.Difference) (names []string) {
+	for _, entry := range ignoreEntries(all) {
+		names = append(names, strings.TrimPrefix(entry, compare.RepeatsOf("")))
+	}
+	return distinct(names)
+}
+
 // signOfGivingUp returns an entry of Ignore such as "orders.status=cancelled", if the state is right
 // without the rows that have this value. It returns "" if there is none.
 func (j *judge) signOfGivingUp(got state.Changes, all []compare.Difference) string {
@@ -352,30 +361,19 @@ func (j *judge) signOfGivingUp(got state.Changes, all []compare.Difference) stri
 }
 
 // Message returns the text of a finding. Waited says in a sentence how long the difference has lasted.
-func (f *Finding) Message(waited string, powerFailed bool) string {
+func (f *Finding) Message(waited string) string {
 	const mostShown = 3
-	if f.Rows == nil {
-		return f.Headline + "\n" + f.Advice
+	lines := []string{f.Headline, f.Lead, f.Remark}
+	if f.Rows != nil {
+		sameText := func(a, b trace.RowDifference) bool { return a.Text == b.Text }
+		repeatsHeadline := func(row trace.RowDifference) bool { return sameText(row, f.Rows[0]) }
+		others := slices.CompactFunc(slices.DeleteFunc(slices.Clone(f.Rows), repeatsHeadline), sameText)
+		for _, row := range others[:min(len(others), mostShown)] {
+			lines = append(lines, "Also, "+row.Text+".")
+		}
 	}
-	sameText := func(a, b trace.RowDifference) bool { return a.Text == b.Text }
-	repeatsHeadline := func(row trace.RowDifference) bool { return sameText(row, f.Rows[0]) }
-	others := slices.CompactFunc(slices.DeleteFunc(slices.Clone(f.Rows), repeatsHeadline), sameText)
-	lines := []string{f.Headline}
-	for _, row := range others[:min(len(others), mostShown)] {
-		lines = append(lines, "Also, "+row.Text+".")
+	if f.marks != nil && f.Kind != worker.OrderMatters {
+		lines = append(lines, waited)
 	}
-	advice := "If this is harmless, add to workload.Serial: " + worker.IgnoreLine(f.Ignore)
-	if powerFailed && f.Kind == worker.LostEffect { // to ignore all of its tables would leave nothing to check
-		advice = "If a power failure may cost you the latest writes, delete this failure's file, and add to " +
-			`workload.Serial: Storm: sim.Storm{Without: []string{"crash"}}`
-	}
-	if f.Calls != "" {
-		lines = append(lines, f.Calls, waited)
-	}
-	lines = append(lines, cmp.Or(f.Advice, advice))
-	if f.Abandoned != "" {
-		lines = append(lines,
-			"If the program has given up on purpose, add instead: "+worker.IgnoreLine([]string{f.Abandoned}))
-	}
-	return strings.Join(lines, "\n")
+	return strings.Join(slices.DeleteFunc(lines, func(line string) bool { return line == "" }), "\n")
 }

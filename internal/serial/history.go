@@ -16,6 +16,10 @@ type History struct {
 	// Readings has the latest reading of a world that looks right. Otherwise it has the first reading that has stayed
 	// wrong, and all after it.
 	Readings []Reading
+	// Interrupted says that the world had a fault which does more than let one request overtake another.
+	Interrupted bool
+	// Results has those of the GET requests in the very end, if a verdict has asked for them.
+	Results state.Changes
 	// Retry is nil unless a client has sent its failed request again in the very end.
 	Retry *Retry
 }
@@ -50,6 +54,8 @@ type Response struct {
 	// Text is the status or the error, for people.
 	Text string
 	Body string `json:",omitempty"`
+	// Status is that of HTTP, or 0.
+	Status int `json:",omitempty"`
 	// LoggedOut says that the request was refused with 401 or 403.
 	LoggedOut bool `json:",omitempty"`
 	// Unlike says that its status is one of success, but its body is not; see [Scenario.Interpret].

@@ -171,6 +171,36 @@ func (s *Spec) canRead(t *trial, skips []Step) bool {
 	return !s.reference(with).Unreadable
 }
 
+// jobName returns the name of a trial's job. It says nothing of the job's period, which may differ by a few minutes.
+func (s *Spec) jobName(t *trial, found job) string {
+	if found.isOwn {
+		return "the job after " + s.Actions[t.action].Name
+	}
+	return periodicJob
+}
+
+const periodicJob = "a periodic job"
+
+// jobOf returns the name of the job to which a scenario skips ahead, or "" if it skips no time.
+func (s *Spec) jobOf(p *profile, sc *Scenario) string {
+	skips := idleScript(sc).Steps
+	if len(skips) == 0 {
+		return ""
+	}
+	actions := slices.Clone(sc.Setup)
+	if !sc.Steps[0].IsSkip() {
+		actions = []int{sc.Steps[0].Action}
+	}
+	for _, action := range slices.Backward(actions) {
+		for _, t := range p.trials[action] {
+			if i := slices.IndexFunc(t.jobs, func(found job) bool { return slices.Equal(found.skips, skips) }); i >= 0 {
+				return s.jobName(t, t.jobs[i])
+			}
+		}
+	}
+	return periodicJob
+}
+
 // idleScript returns the script that skips as a scenario does, but sends no request after its setup.
 func idleScript(sc *Scenario) Script {
 	skips := slices.DeleteFunc(slices.Clone(sc.Steps), func(step Step) bool { return !step.IsSkip() })

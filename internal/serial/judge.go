@@ -144,7 +144,7 @@ type comparison func(got state.Changes, o order) []compare.Difference
 
 // diff is the comparison of the data alone.
 func (j *judge) diff(got state.Changes, o order) []compare.Difference {
-	return j.model.Diff(got, j.reference(o.script).Changes[j.stage])
+	return j.compare(got, j.reference(o.script).Changes[j.stage])
 }
 
 // diffWithResponses also compares the responses to the accepted calls, apart from the final requests.
@@ -157,7 +157,7 @@ func (j *judge) diffWithResponses(got state.Changes, o order) []compare.Differen
 			wanted = append(wanted, Call{Input: c.Input, Response: j.response(o, i)})
 		}
 	}
-	return j.model.Diff(j.withResponses(got, j.history.Began, seen), j.withResponses(r.Changes[j.stage], r.Began, wanted))
+	return j.compare(j.withResponses(got, j.history.Began, seen), j.withResponses(r.Changes[j.stage], r.Began, wanted))
 }
 
 // explaining returns an order that agrees with a reading, or nil.
@@ -211,12 +211,15 @@ func (s *Spec) FinalOutcome(h History, index int) (Outcome, []Script) {
 // judgeReading returns the verdict on one reading of a history.
 func (s *Spec) judgeReading(h History, r Reading) Verdict {
 	j := s.newJudge(h, r.Stage, quick)
-	if j.explaining(r.Changes, j.diffWithResponses) != nil || s.missing != nil {
-		return Verdict{Warnings: j.warnings()}
+	if o := j.explaining(r.Changes, j.diffWithResponses); o != nil {
+		return Verdict{Warnings: append(j.warnings(), j.warningsOfAttempts(r.Changes, *o)...)}
+	} else if s.missing != nil {
+		return Verdict{}
 	}
 	j = s.newJudge(h, r.Stage, thorough)
 	v := Verdict{Warnings: j.warnings()}
 	if o := j.explaining(r.Changes, j.diffWithResponses); o != nil {
+		v.Warnings = append(v.Warnings, j.warningsOfAttempts(r.Changes, *o)...)
 		v.Warnings = append(v.Warnings, j.warningsOfPace(r.Changes, *o)...)
 	} else if s.missing == nil {
 		v.Findings = j.findings(r.Changes)

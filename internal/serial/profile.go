@@ -19,6 +19,8 @@ type profile struct {
 	successes map[int]*success
 	// exits has the nodes whose processes end when time is skipped, although they don't if it passes.
 	exits []string
+	// leases has the tables that count only through their effects; see leases.go.
+	leases []string
 	// hangs says that a request gets no response after skips, although it does if the time passes.
 	hangs bool
 }
@@ -63,7 +65,9 @@ func (s *Spec) profile() *profile {
 		return s.profiled
 	}
 	p := &profile{trials: make(map[int][]*trial), successes: make(map[int]*success)}
-	for _, phase := range []func(*profile){s.tryAlone, s.tryPrepared, s.learnSuccesses, s.findJobs, s.checkPauses} {
+	s.options.Ignore = s.Ignore
+	phases := []func(*profile){s.tryAlone, s.tryPrepared, s.learnSuccesses, s.findLeases, s.findJobs, s.checkPauses}
+	for _, phase := range phases {
 		if phase(p); s.missing != nil {
 			return p
 		}

@@ -24,6 +24,8 @@ type Scenario struct {
 	Stored bool
 	// Works says that the first final request repeats one that is accepted without faults.
 	Works bool
+	// Job names its scheduled work, or is empty.
+	Job string
 	// MayExit has the nodes whose processes end when time is skipped.
 	MayExit []string
 
@@ -92,6 +94,7 @@ func (s *Spec) resolve(p *profile, named plan.Scenario) *Scenario {
 		sc.Steps = append(sc.Steps, Step{Input: input, Start: step.Start, Copies: step.Copies})
 		sc.Stored = sc.Stored || p.changes(input.Action, func(d *state.Delta) bool { return d.Origin == state.Stored })
 	}
+	sc.Job = s.jobOf(p, sc)
 	return sc
 }
 
@@ -278,6 +281,7 @@ func (l *lister) add(purpose worker.Purpose, overlap worker.Overlap, setup []int
 		Scenario: named, Purpose: purpose, Overlap: overlap, Settle: sc.Settle, HasJob: Skipped(sc.Steps) > 0,
 		Opening: opening(plan.Retry, plan.Overtaking), Code: strings.Join(code, "; "), // those two follow a fault
 	}
+	listed.Subjects = l.subjects(sc)
 	if purpose == worker.Batch {
 		listed.Single = opening(plan.Next)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/serial/compare"
 	"github.com/terrella-go/terrella/internal/serial/state"
+	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // A Spec is the behaviour of a program without faults, as far as its references show it.
@@ -83,7 +84,7 @@ func (s *Spec) withResponses(data state.Changes, began time.Time, calls []Call) 
 		if c.Outcome == Accepted {
 			row = state.Row{}.With(outcomeColumn, "accepted").With("", c.Body)
 		}
-		table := state.Table{Name: "response to " + s.Actions[c.Action].Route, Origin: state.Response}
+		table := state.Table{Name: worker.ResponseTable + s.Actions[c.Action].Route, Origin: state.Response}
 		i := slices.IndexFunc(all, func(d *state.Delta) bool { return d.Origin == state.Response && d.Name == table.Name })
 		if i < 0 {
 			i = len(all)
@@ -115,6 +116,7 @@ func (s *Spec) learn(scripts [][]Script, at Stage) *compare.Model {
 	if at >= AfterMinutes {
 		first, key = AfterMinutes, nil
 	}
+	key = append(key, s.options.Ignore...)
 	all := slices.Concat(scripts...)
 	for _, script := range all {
 		key = append(key, script.Key())

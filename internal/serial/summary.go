@@ -54,10 +54,14 @@ func (s *Spec) summary(p *profile) *worker.Comparison {
 			c.Tables = append(c.Tables, t.Name)
 		}
 	}
+	c.Subjects = s.describeSubjects(p, tables)
 	c.Tables = distinct(slices.Concat(c.Tables, c.Changed))
 	c.Changed = distinct(c.Changed)
 	c.Unread = distinct(c.Unread)
 	c.Doubts = append(c.Doubts, s.uselessReads(tables, c.Changed)...)
+	for _, table := range p.leases {
+		c.Doubts = append(c.Doubts, table+" is not compared, because it only holds leases or heartbeats")
+	}
 	if p.hangs {
 		c.Doubts = append(c.Doubts, "requests hang after all nodes were paused to skip time, although they don't otherwise")
 	}
@@ -77,13 +81,71 @@ func (s *Spec) summarizeAction(c *worker.Comparison, t *trial, r *Reference) {
 	case t.response.Outcome == Unsent && r.SetupError != "":
 		c.Unsent = append(c.Unsent, r.SetupError)
 	case t.response.Outcome == Unsent:
-		c.Unsent = append(c.Unsent, fmt.Sprintf("%s can't be sent: %s", name, t.response.Text))
-	case t.response.Outcome != Accepted:
-		c.Doubts = append(c.Doubts, fmt.Sprintf("%s is not accepted even without faults: %s", name, t.response.Text))
+		c.Unsent = append(c.Unsent, name+" "+t.problem())
 	default:
-		c.Doubts = append(c.Doubts, name+" changes nothing that is compared, so its loss would go unnoticed")
+		c.Doubts = append(c.Doubts, name+" "+t.problem())
 	}
 	c.Ineffective = append(c.Ineffective, name)
+}
+
+// problem returns the rest of a sentence about a write that does not work, or "".
+func (t *trial) problem() string {
+	switch {
+	case t.works():
+		return ""
+	case t.response.Outcome == Unsent:
+		return "can't be sent: " + t.response.Text
+	case t.response.Outcome != Accepted:
+		return "is not accepted even without faults: " + t.response.Text
+	}
+	return "changes nothing that is compared, so its loss would go unnoticed"
+}
+
+// problemOfRead is like [trial.problem] for a GET request, given the tables of all trials.
+func problemOfRead(name string, tables state.Changes) string {
+	problem := "is not compared, because the client is not allowed to send it"
+	for _, t := range tables {
+		if t.Name != name {
+			continue
+		}
+		status, failed := slices.Concat(t.Written()...).Value(StatusColumn)
+		if !failed {
+			return ""
+		}
+		problem = "shows nothing, because it gets the status " + status
+	}
+	return problem
+}
+
+// describeSubjects returns the test's requests, and then its jobs.
+func (s *Spec) describeSubjects(p *profile, tables state.Changes) (all []worker.Subject) {
+	stored := func(places []place) (names []string) {
+		for _, t := range tables.Only(state.Stored) {
+			if slices.ContainsFunc(places, func(at place) bool { return at.table == t.ID() }) {
+				names = append(names, t.Name)
+			}
+		}
+		return distinct(names)
+	}
+	for i, a := range s.Actions {
+		if a.Reads {
+			all = append(all, worker.Subject{Name: a.Name, Problem: problemOfRead(a.Name, tables)})
+		} else {
+			all = append(all, worker.Subject{Name: a.Name, Problem: p.best(i).problem(), Writes: stored(places(p.effects(i)))})
+		}
+	}
+	for _, t := range p.allTrials() {
+		for _, found := range t.jobs {
+			name := s.jobName(t, found)
+			i := slices.IndexFunc(all, func(other worker.Subject) bool { return other.IsJob && other.Name == name })
+			if i < 0 {
+				i = len(all)
+				all = append(all, worker.Subject{Name: name, IsJob: true})
+			}
+			all[i].Writes = distinct(append(all[i].Writes, stored(found.places)...))
+		}
+	}
+	return all
 }
 
 // uselessReads returns a sentence for each GET request that shows no change, and one if that holds for the
@@ -93,13 +155,11 @@ func (s *Spec) uselessReads(tables state.Changes, changed []string) (warnings []
 		if !r.Reads || slices.Contains(changed, r.Name) || s.options.Ignore.Covers(r.Name) {
 			continue
 		}
-		warning := "no request changes what " + r.Name + " returns, as far as that is compared"
-		if i := slices.IndexFunc(tables, func(t *state.Delta) bool { return t.Name == r.Name }); i < 0 {
-			warning = r.Name + " is not compared, because the client is not allowed to send it"
-		} else if status, failed := slices.Concat(tables[i].Written()...).Value(StatusColumn); failed {
-			warning = r.Name + " shows nothing, because it gets the status " + status
+		if problem := problemOfRead(r.Name, tables); problem != "" {
+			warnings = append(warnings, r.Name+" "+problem)
+		} else {
+			warnings = append(warnings, "no request changes what "+r.Name+" returns, as far as that is compared")
 		}
-		warnings = append(warnings, warning)
 	}
 	own := slices.DeleteFunc(tables.Only(state.Stored), func(t *state.Delta) bool { return t.Server != "" })
 	if len(own) > 0 && !slices.ContainsFunc(own, func(t *state.Delta) bool { return slices.Contains(changed, t.Name) }) {

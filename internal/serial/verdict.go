@@ -21,6 +21,8 @@ type Verdict struct {
 	Repaired time.Time
 	// Unfinished is a failed call whose retry might complete the work. The history should get that retry.
 	Unfinished *Call
+	// NeedsResults says that the history should get the results of the GET requests, for the sake of the advice.
+	NeedsResults bool
 }
 
 // DataIsRight reports whether the verdict has no finding, or only one about responses.
@@ -31,6 +33,7 @@ func (s *Spec) Judge(h History) (Verdict, []Script) {
 	return ask(s, func(p *profile) Verdict {
 		v := s.judgeReadings(h)
 		s.judgeRetry(h, &v)
+		s.adviseIgnore(h, &v)
 		v.Findings = slices.Concat(s.failingRequests(p, h), v.Findings)
 		s.addFacts(h, &v)
 		return v
@@ -205,8 +208,9 @@ func (s *Spec) failingRequests(p *profile, h History) (findings []Finding) {
 		name := s.Actions[input.Action].Name
 		findings = append(findings, Finding{
 			Kind: worker.FailingRequest, Signature: []string{name},
-			Headline: fmt.Sprintf("%s is not accepted even without faults: %s", name, p.best(input.Action).response.Text),
-			Advice:   "Nothing can be checked of such a request. Correct it or the program, or take it off the list.",
+			Anomalies: []plan.Anomaly{{Kind: worker.FailingRequest, Request: name}},
+			Headline:  fmt.Sprintf("%s is not accepted even without faults: %s", name, p.best(input.Action).response.Text),
+			Remark:    "Nothing can be checked of such a request. Correct it or the program, or take it off the list.",
 		})
 	}
 	return findings
@@ -253,7 +257,7 @@ func (s *Spec) noteSecondEffect(both History, v *Verdict) {
 	once := twice
 	once.Steps = once.Steps[:1]
 	after := func(script Script) state.Changes { return s.reference(script).Changes[AfterSteps] }
-	if names := ignoreEntries(j.model.DiffRows(after(twice), after(once))); names != nil {
+	if names := namesOf(j.model.DiffRows(after(twice), after(once))); names != nil {
 		v.Warnings = append(v.Warnings, fmt.Sprintf("%s has a second effect on %s when it is repeated; "+
 			"if it must not, list it as an Action with Idempotent", action.Name, listSome(names)))
 	}
@@ -269,6 +273,7 @@ func (s *Spec) noteOrder(both History, v *Verdict) {
 		efforts = append(efforts, thorough)
 	}
 	var f Finding
+	var places []string
 	for _, e := range efforts {
 		j := s.newJudge(both, AfterHours, e)
 		startsWith := func(action int) order {
@@ -283,12 +288,14 @@ func (s *Spec) noteOrder(both History, v *Verdict) {
 		}
 		f = describeAll(worker.OrderMatters, all)
 		f.Headline = fmt.Sprintf("if %s comes before %s, %s", names[1], names[0], describe(all[0], "the listed order"))
-		f.Ignore = ignoreEntries(all)
+		anomaly := plan.Anomaly{Kind: f.Kind, Request: min(names[0], names[1]), With: max(names[0], names[1])}
+		f.Anomalies = []plan.Anomaly{anomaly.Adding(differences(all)...)}
+		places = namesOf(all)
 	}
 	if declared {
 		v.Findings = append(v.Findings, f)
 		return
 	}
 	v.Warnings = append(v.Warnings, fmt.Sprintf("the order of %s and %s decides %s; if it must not, list them as Actions "+
-		"with Commutes", names[0], names[1], listSome(f.Ignore)))
+		"with Commutes", names[0], names[1], listSome(places)))
 }

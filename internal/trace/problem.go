@@ -13,6 +13,8 @@ type Problem struct {
 	Transaction string `json:"transaction,omitempty"`
 	// Rows are those that differ from a serial order of the run's requests.
 	Rows []RowDifference `json:"rows,omitempty"`
+	// Lead says what the clients of those requests saw.
+	Lead string `json:"lead,omitempty"`
 }
 
 // A RowDifference is a row as a run has left it, and as a serial order does.

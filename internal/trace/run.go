@@ -80,6 +80,8 @@ const (
 	AttachedOutput  = "output"  // of an operation
 	AttachedState   = "state"   // of the event's node, after the event
 	AttachedCallers = "callers" // of a request: a line for each goroutine that waits, with its place and its calls
+	AttachedPath    = "path"    // of a packet or a write: the user's lines that have led to it, the innermost first
+	AttachedOrigin  = "origin"  // the same, if a library has sent the packet on a goroutine of its own
 	AttachedWanted  = "wanted"  // of a write that ended early: how many bytes it was given, in decimal
 	AttachedCall    = "call"    // of a fault: the [SocketCall] at which it was injected
 	AttachedFinding = "finding" // what a checker found, as JSON

@@ -31,8 +31,8 @@ var files embed.FS
 // modules are the page's scripts, each after those that it imports.
 var modules = []string{
 	"model.js", "layout.js", "causality.js", "query.js", "text.js", "svg.js", "surface.js", "marks.js", "draw.js",
-	"view.js", "diff.js", "panel.js", "rows.js", "interleaving.js", "story.js", "paths.js", "sequence.js",
-	"opening.js", "keys.js", "app.js",
+	"view.js", "diff.js", "panel.js", "rows.js", "interleaving.js", "story.js", "paths.js", "diagram.js",
+	"sequence.js", "requests.js", "opening.js", "keys.js", "app.js",
 }
 
 // A Named is a run with the name under which the page shows it.

@@ -13,6 +13,8 @@ type Accepted struct {
 	Reason string `json:"reason"`
 	// File says that the name is that of a failure file; see sim.World.AcceptFile.
 	File bool `json:"file,omitempty"`
+	// Finding says that the file has anomalies, and so covers those wherever their faults are.
+	Finding bool `json:"finding,omitempty"`
 	// Occurred says that the world had such a failure, and accepted it.
 	Occurred bool `json:"occurred,omitempty"`
 	// Lifted says that somebody wants to see this kind, so it fails the world as usual.
@@ -21,12 +23,16 @@ type Accepted struct {
 	Moved *plan.Cause `json:"moved,omitempty"`
 }
 
+// HasCause reports whether the kind is a file that covers a fault at its call sites. Only minimizing may tell whether a
+// failure is of that kind.
+func (a Accepted) HasCause() bool { return a.File && !a.Finding }
+
 // Passed reports whether a world came to its end without a failure, apart from accepted ones.
 func (o *Outcome) Passed() bool { return o.Failure == nil && !o.Halted }
 
 // AvoidedFile reports whether a world has left out a fault that leads to the failure of an accepted file.
 func (o *Outcome) AvoidedFile() bool {
-	return slices.ContainsFunc(o.Accepted, func(a Accepted) bool { return a.File && a.Occurred })
+	return slices.ContainsFunc(o.Accepted, func(a Accepted) bool { return a.HasCause() && a.Occurred })
 }
 
 // An AcceptedCount says how many worlds had a kind of failure.

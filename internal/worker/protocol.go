@@ -169,6 +169,8 @@ type Hello struct {
 	// Planted and Expect are those of sim.Config.
 	Planted bool   `json:"planted,omitempty"`
 	Expect  string `json:"expect,omitempty"`
+	// Known is how many findings the test's baseline has.
+	Known int `json:"known,omitempty"`
 }
 
 // An Outcome is what came of one world.
@@ -313,8 +315,11 @@ type Failure struct {
 	Refusal bool `json:"refusal,omitempty"`
 	// Wrong is what the check has stated as data, such as "lost". It is empty if the check has only a message.
 	Wrong string `json:"wrong,omitempty"`
-	// Signature has the lines of a failure file's signature. It is one text, so that failures stay comparable.
+	// Signature has the lines of a failure file's signature.
 	Signature string `json:"signature,omitempty"`
+	// Anomalies say what went wrong in a world of workload.Serial, as far as the test does not know that already. They
+	// are nil for the test's own checks, and in other tests.
+	Anomalies []plan.Anomaly `json:"anomalies,omitempty"`
 }
 
 // SignatureLines returns the signature as a failure file has it, or nil if there is none.

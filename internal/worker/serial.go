@@ -16,6 +16,7 @@ const (
 	RefusedButApplied = "refused but applied"
 	NoSerialOrder     = "no serial order"
 	StaleRead         = "stale read"
+	NoRecovery        = "no recovery"
 	// FailingRequest is a request that is not accepted even without faults.
 	FailingRequest = "failing request"
 	// OrderMatters is for two actions that were declared to commute.
@@ -25,6 +26,9 @@ const (
 	// OverlappingResponses is only a warning, since most of its findings in public services are harmless.
 	OverlappingResponses = "overlapping responses"
 )
+
+// Panicked and Exited are the kinds of the anomalies in which the program itself ends.
+const Panicked, Exited = "panic", "exit"
 
 // Severity returns the place of a property among those, where 0 is the most severe. It is -1 for any other.
 func Severity(property string) int {
@@ -54,16 +58,30 @@ type Serial struct {
 	// system may take to recover.
 	Took time.Duration `json:"took,omitempty"`
 	Late bool          `json:"late,omitempty"`
-	// Minor says that the world's failure may be harmless. Ignore then has the entries that would hide it, if it may
-	// be mere bookkeeping.
-	Minor  bool     `json:"minor,omitempty"`
+	// Known has the anomalies of this world that the test's baseline covers, or that an update is to add to it.
+	Known []plan.Anomaly `json:"known,omitempty"`
+	// Advice is for the world's failure.
+	Advice Advice `json:"advice,omitzero"`
+}
+
+// Advice is what a report says of a finding, beyond its message.
+type Advice struct {
+	// Lead says what the clients saw.
+	Lead string `json:"lead,omitempty"`
+	// Minor says that no accepted request has lost or duplicated an effect, so the finding may be harmless.
+	Minor bool `json:"minor,omitempty"`
+	// Ignore has the entries that would hide the finding. It is nil unless the finding looks like bookkeeping.
 	Ignore []string `json:"ignore,omitempty"`
+	// Options has a sentence for each other way to say that the program is meant to behave like this.
+	Options []string `json:"options,omitempty"`
 }
 
 // A Scenario is one that a test allows, with what a search needs to know of it.
 type Scenario struct {
 	plan.Scenario
 	Purpose Purpose `json:"purpose"`
+	// Subjects name its requests and its job as anomalies do.
+	Subjects []string `json:"subjects,omitempty"`
 	// HasJob says that it skips ahead to scheduled work. Only that work gets faults.
 	HasJob bool `json:"hasJob,omitempty"`
 	// Opening is the same for scenarios whose worlds are the same until a fault begins.
@@ -108,6 +126,8 @@ type Comparison struct {
 	IDs, Times, Masked, Ignored []string `json:",omitempty"`
 	// Jobs says when scheduled work was found, as in "within 14 days after POST /loans".
 	Jobs []string `json:",omitempty"`
+	// Subjects are the test's requests in their order, and then its jobs.
+	Subjects []Subject `json:",omitempty"`
 	// Ineffective has the writes that are not accepted, or change nothing.
 	Ineffective []string `json:",omitempty"`
 	// Unread has a noun phrase for each store that could not be read.
@@ -119,6 +139,20 @@ type Comparison struct {
 	// Waited is how long the system gets for late work.
 	Waited time.Duration
 }
+
+// A Subject is a request or a job of a test.
+type Subject struct {
+	// Name is the one that anomalies have.
+	Name  string
+	IsJob bool `json:",omitempty"`
+	// Writes has the tables that it changes.
+	Writes []string `json:",omitempty"`
+	// Problem is empty if it works. Otherwise it has the rest of a sentence, such as "gets the status 500".
+	Problem string `json:",omitempty"`
+}
+
+// ResponseTable begins the name of each table that has the responses to a request.
+const ResponseTable = "response to "
 
 // IgnoreLine returns the field of workload.Serial that has some entries.
 func IgnoreLine(entries []string) string { return fmt.Sprintf("Ignore: %#v", entries) }

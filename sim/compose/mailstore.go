@@ -28,7 +28,7 @@ func (b *mailbox) Read() (state.State, error) {
 	b.mu.Lock()
 	all := slices.Clone(b.all)
 	b.mu.Unlock()
-	t, seen := &state.Table{Name: "mail"}, make(map[string]bool)
+	t, seen := &state.Table{Name: "mail", Sent: true}, make(map[string]bool)
 	for _, m := range all {
 		row, id := m.row()
 		key := id + " " + strings.Join(m.To, " ")

@@ -128,13 +128,13 @@ func (c *HTTP) send(ctx context.Context, r requests.Request) error {
 	if err != nil {
 		return checker.Failed(err)
 	}
-	header, text, err := c.exchange(ctx, r, r.Body)
+	response, text, err := c.exchange(ctx, r, r.Body)
 	if err == nil && r.Name != "" {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		all := requests.Answers{}
 		maps.Copy(all, c.answers)
-		all[r.Name] = requests.NewAnswer(header, text)
+		all[r.Name] = requests.NewAnswer(response.Header, text)
 		c.answers = all
 	}
 	return err
@@ -147,8 +147,8 @@ func (c *HTTP) known() requests.Answers {
 	return c.answers
 }
 
-// exchange returns the header and the body of the answer to a request.
-func (c *HTTP) exchange(ctx context.Context, r requests.Request, body any) (http.Header, []byte, error) {
+// exchange returns the response to a request, and its body.
+func (c *HTTP) exchange(ctx context.Context, r requests.Request, body any) (*http.Response, []byte, error) {
 	method, path := r.Method, r.Target
 	var sent atomic.Bool // package http may try several connections
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { sent.Store(true) }})
@@ -170,7 +170,7 @@ func (c *HTTP) exchange(ctx context.Context, r requests.Request, body any) (http
 			err = checker.Failed(err)
 		}
 	}
-	return response.Header, text, err
+	return response, text, err
 }
 
 func (c *HTTP) newRequest(ctx context.Context, r requests.Request, body any) (*http.Request, error) {

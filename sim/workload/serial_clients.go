@@ -144,18 +144,25 @@ func (s *serialClients[C]) listens(ctx context.Context, conn C) error {
 }
 
 func (s *serialClients[C]) Send(number int, input serial.Input) serial.Response {
-	body, err := s.send(number, input)
-	switch status := statusOf(err); {
+	got, err := s.send(number, input)
+	status := statusOf(err)
+	switch {
 	case err == nil:
-		return serial.Response{Outcome: serial.Accepted, Text: "accepted", Body: body}
+		return serial.Response{Outcome: serial.Accepted, Text: "accepted", Body: got.body, Status: got.status}
 	case errors.As(err, new(unsent)):
 		return serial.Response{Outcome: serial.Unsent, Text: err.Error()}
 	case failed(err):
-		return serial.Response{Outcome: serial.Refused, Text: withoutRequest(err), LoggedOut: isLoggedOut(err)}
+		return serial.Response{Outcome: serial.Refused, Text: withoutRequest(err), Status: status, LoggedOut: isLoggedOut(err)}
 	case status == http.StatusConflict:
-		return serial.Response{Outcome: serial.Conflict, Text: withoutRequest(err)}
+		return serial.Response{Outcome: serial.Conflict, Text: withoutRequest(err), Status: status}
 	}
-	return serial.Response{Text: withoutRequest(err)}
+	return serial.Response{Text: withoutRequest(err), Status: status}
+}
+
+// A reply is a successful response. That of a function has no status.
+type reply struct {
+	body   string
+	status int
 }
 
 // isLoggedOut reports whether an error may be due to a login that has expired, or that a restart has ended.
@@ -175,15 +182,15 @@ func withoutRequest(err error) string {
 	return err.Error()
 }
 
-func (s *serialClients[C]) send(number int, input serial.Input) (body string, err error) {
+func (s *serialClients[C]) send(number int, input serial.Input) (reply, error) {
 	a, value := s.actions[input.Action], input.Value(len(s.listed))
-	return on(s, number, func(ctx context.Context, conn C) (string, error) {
+	return on(s, number, func(ctx context.Context, conn C) (reply, error) {
 		known := s.known(input.Use)
 		var needs []any
 		for _, name := range a.Needs {
 			need, ok := known.values[name]
 			if !ok {
-				return "", unsent{fmt.Errorf("there is no response to %s", name)}
+				return reply{}, unsent{fmt.Errorf("there is no response to %s", name)}
 			}
 			needs = append(needs, need)
 		}
@@ -192,16 +199,16 @@ func (s *serialClients[C]) send(number int, input serial.Input) (body string, er
 		}
 		response, err := a.Func(ctx, conn, value, needs...)
 		if err != nil {
-			return "", err
+			return reply{}, err
 		}
 		text := s.encode("the response of "+a.Name, response)
 		s.remember(input, requests.NewAnswer(nil, []byte(text)), response)
-		return text, nil
+		return reply{body: text}, nil
 	})
 }
 
 // exchange sends a request on a new connection, on which package http repeats nothing by itself.
-func (s *serialClients[C]) exchange(ctx context.Context, c *HTTP, input serial.Input, r requests.Request) (string, error) {
+func (s *serialClients[C]) exchange(ctx context.Context, c *HTTP, input serial.Input, r requests.Request) (reply, error) {
 	c.Close()
 	known := s.known(input.Use).answers
 	c.mu.Lock()
@@ -209,16 +216,17 @@ func (s *serialClients[C]) exchange(ctx context.Context, c *HTTP, input serial.I
 	c.mu.Unlock()
 	r, err := known.Fill(r)
 	if err != nil {
-		return "", unsent{err}
+		return reply{}, unsent{err}
 	}
-	header, text, err := c.exchange(ctx, r, r.Body)
+	response, text, err := c.exchange(ctx, r, r.Body)
 	if failed(err) && statusOf(err) == 0 {
-		return "", unsent{err}
+		return reply{}, unsent{err}
 	}
-	if err == nil {
-		s.remember(input, requests.NewAnswer(header, text), string(text))
+	if err != nil {
+		return reply{}, err
 	}
-	return string(text), err
+	s.remember(input, requests.NewAnswer(response.Header, text), string(text))
+	return reply{string(text), response.StatusCode}, nil
 }
 
 // known returns the responses that an action may refer to.
@@ -280,14 +288,15 @@ func (s *serialClients[C]) Get() (all state.State) {
 // get tries a GET request a few times, since a server may first have to notice its dead connections.
 func (s *serialClients[C]) get(action int) (body string, err error) {
 	const tries = 4
+	var got reply
 	for range tries {
-		body, err = s.send(0, serial.Input{Action: action})
+		got, err = s.send(0, serial.Input{Action: action})
 		if err == nil || failed(err) {
 			break
 		}
 		time.Sleep(afterError)
 	}
-	return body, err
+	return got.body, err
 }
 
 func (s *serialClients[C]) State() (state.State, error) {

@@ -59,6 +59,75 @@ func TestCounterOfAttempts(t *testing.T) {
 	s.test(t, "")
 }
 
+// queued returns a shop whose orders each get a job. Its worker counts an attempt when it takes the job.
+func queued(handle func(db *database, j *job)) shop {
+	return shop{
+		order: func(db *database, key string) error {
+			return db.do(func(d *data) {
+				d.add(key)
+				d.Jobs = append(d.Jobs, &job{Order: key, State: "waiting", number: len(d.Jobs)})
+			})
+		},
+		work: func(db *database) {
+			var taken *job
+			err := db.do(func(d *data) {
+				for _, j := range d.Jobs {
+					if taken == nil && j.State == "waiting" && time.Since(j.taken) > 10*time.Second {
+						taken, j.taken = j, time.Now()
+						j.Attempts++
+					}
+				}
+			})
+			if err == nil && taken != nil {
+				handle(db, taken)
+			}
+		},
+	}
+}
+
+func TestAttemptsOfAJobQueue(t *testing.T) {
+	finish := func(db *database, j *job, err error) {
+		db.do(func(*data) {
+			if err != nil {
+				j.Error = err.Error()
+			} else {
+				j.State = "done"
+			}
+		})
+	}
+	queued(func(db *database, j *job) { finish(db, j, charge(j.key())) }).test(t, "")
+	queued(func(db *database, j *job) { finish(db, j, charge(rand.Text())) }).test(t, `^duplicated effect: POST pay`)
+	queued(func(db *database, j *job) { // it does the work, but ends in another state
+		if finish(db, j, charge(j.key())); j.Attempts > 1 && j.State == "done" {
+			db.retry(func(*data) { j.State = "failed" })
+		}
+	}).test(t, `^partial effect: jobs\.`)
+}
+
+// lead renews the row of a leader all the time, and ships the orders in its own name.
+func lead(db *database) error {
+	for process := rand.Text(); ; time.Sleep(time.Second) {
+		db.do(func(d *data) {
+			if d.Leaders == nil {
+				d.Leaders = []*leadership{{Name: "default"}}
+			}
+			d.Leaders[0].Process, d.Leaders[0].Renewed = process, time.Now()
+			for _, o := range d.Orders {
+				if d.ship(o); d.Shipments[len(d.Shipments)-1].Batch == "" {
+					d.Shipments[len(d.Shipments)-1].Batch = process
+				}
+			}
+		})
+	}
+}
+
+func TestTableOfLeases(t *testing.T) {
+	shop{leader: lead}.test(t, "")
+	s := inSteps(passOn, func(db *database, _ string) error { return db.do(func(d *data) { d.Leaders[0].Orders += 3 }) })
+	s.leader = lead
+	s.test(t, `^partial effect: leaders.orders is 0`)
+}
+
 func TestNoiseComesAfterGraverFindings(t *testing.T) {
 	shop{work: leasing(10*time.Second, countAttempt), order: func(db *database, key string) error {
 		return db.retry(func(d *data) { d.add(key) })

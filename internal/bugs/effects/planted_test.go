@@ -153,7 +153,6 @@ func TestLostRowThatWouldHaveExpired(t *testing.T) {
 		}}.test(t, `^partial effect: audit lacks a row`)
 }
 
-// The report has to offer the table of the reservation for Ignore, and not that of the orders.
 func TestReservationWithoutItsOrder(t *testing.T) {
 	shop{order: func(db *database, key string) error {
 		if err := db.do(func(d *data) { d.Audit = append(d.Audit, "reserved") }); err != nil {

@@ -22,11 +22,13 @@ import (
 
 // data is what the database of a shop has.
 type data struct {
-	Stock     int        `json:"stock"`
-	Orders    []*order   `json:"orders"`
-	Shipments []shipment `json:"shipments"`
-	Audit     []string   `json:"audit"`
-	Counted   int64      `json:"counted,omitempty"` // when the stock was
+	Stock     int           `json:"stock"`
+	Orders    []*order      `json:"orders"`
+	Shipments []shipment    `json:"shipments"`
+	Audit     []string      `json:"audit"`
+	Leaders   []*leadership `json:"leaders,omitempty"`
+	Jobs      []*job        `json:"jobs,omitempty"`
+	Counted   int64         `json:"counted,omitempty"` // when the stock was
 
 	cursor int // of a worker, among the orders
 }
@@ -48,6 +50,28 @@ type shipment struct {
 	Order string `json:"order"`
 	Batch string `json:"batch,omitempty"`
 }
+
+type leadership struct {
+	Name    string    `json:"name"`
+	Process string    `json:"process"`
+	Renewed time.Time `json:"renewed"`
+	Orders  int       `json:"orders"`
+}
+
+type job struct {
+	Order    string `json:"order"`
+	Kind     string `json:"kind"`
+	Queue    string `json:"queue"`
+	State    string `json:"state"`
+	Attempts int    `json:"attempts"`
+	Error    string `json:"error"`
+
+	number int
+	taken  time.Time
+}
+
+// key is the same in all attempts at a job.
+func (j *job) key() string { return fmt.Sprint(j.Order, j.number) }
 
 // add inserts an order, and takes its goods out of the stock.
 func (d *data) add(key string) *order {

@@ -58,6 +58,9 @@ type Finding struct {
 	Signature  []string    `json:"signature,omitempty"`
 	Cause      *plan.Cause `json:"cause,omitempty"`
 	StrictDisk bool        `json:"strict_disk,omitempty"`
+	// Anomalies are those of its failure file too. If there are any, Call says which call of sim.Test they belong to.
+	Anomalies []plan.Anomaly `json:"anomalies,omitempty"`
+	Call      int            `json:"call,omitempty"`
 	// Shrunk says that the plan was minimized. Only then do its kinds of faults tell bugs apart.
 	Shrunk bool `json:"shrunk,omitempty"`
 	// FaultKinds are the kinds of faults in the plan, in order, each once. Each fault point is a
@@ -104,6 +107,9 @@ func FromFile(f *plan.File, name string) *Finding {
 	}
 	out.Wrong, out.Stuck, out.Own, out.Cause = f.Wrong, f.Stuck, samebug.In(f).Own, f.Cause
 	out.Signature, out.StrictDisk = f.Signature, f.StrictDisk
+	if f.Anomalies != nil {
+		out.Anomalies, out.Call = f.Anomalies, f.Call
+	}
 	if f.Waits != nil && f.Site.Func == "" {
 		out.Site = *f.Waits
 	}
@@ -154,6 +160,8 @@ func (f *Finding) Title() string {
 	switch {
 	case f.Kind == Nondeterminism:
 		return "two runs of one seed differ"
+	case len(f.Anomalies) > 0:
+		return oneLine(f.Anomalies[0].Title())
 	case f.Property != "":
 		return oneLine(f.Property)
 	case f.Site.Assertion != "":

@@ -37,13 +37,15 @@ func (f *Finding) Failure() *samebug.Failure {
 		Property: f.Property, Func: f.Site.Declared(), Assertion: f.Site.Assertion, Inside: f.Site.Inside,
 		Wrong: f.Wrong, Stuck: f.Stuck, Own: f.Own,
 	}
-	return &samebug.Failure{Check: check, Site: f.Site, Message: f.Message, Signature: f.Signature, Cause: f.Cause}
+	return &samebug.Failure{
+		Check: check, Site: f.Site, Message: f.Message, Signature: f.Signature, Anomalies: f.Anomalies, Cause: f.Cause,
+	}
 }
 
 // investigated reports whether enough is known of a finding for package samebug to sort it. It has a
-// cause, or it has a signature and needs no fault.
+// cause or anomalies, or it has a signature and needs no fault.
 func (f *Finding) investigated() bool {
-	return f.Cause != nil || f.Signature != nil && f.Shrunk && f.Faults == 0
+	return f.Cause != nil || f.Anomalies != nil || f.Signature != nil && f.Shrunk && f.Faults == 0
 }
 
 // precision says how well a finding can be told from those of other bugs. More is better.

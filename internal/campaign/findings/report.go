@@ -24,6 +24,8 @@ type Report struct {
 	Unjudged []Untested
 	// Idle says that no failure file was read, and that no world ran.
 	Idle bool
+	// IsKnown, unless it is nil, reports whether a baseline has a finding. The record's buckets of those are left out.
+	IsKnown func(*Finding) bool
 	// Command is how the user calls terrella. It is "terrella" if this is empty.
 	Command string
 }
@@ -70,7 +72,8 @@ func (r *Report) Rows() []Row {
 	}
 	if r.Record != nil {
 		for _, e := range r.Record.Entries {
-			if !listed[e.Key] && (e.Open() || e.Resolved == r.Record.Last) {
+			isKnown := r.IsKnown != nil && r.IsKnown(e.finding())
+			if !listed[e.Key] && !isKnown && (e.Open() || e.Resolved == r.Record.Last) {
 				rows = append(rows, Row{ID: e.ID, State: e.State, Smallest: e.finding(), Entry: e})
 			}
 		}

@@ -14,7 +14,7 @@ type rule struct {
 // product stands for all packages below internal that are no tools for development.
 const product = "base/... toolchain/... launcher reexec/... kernel/... trace decode/... explain/... hooks/... " +
 	"machine/... requests faults plan mutants worker cover samebug search/... serial/... viewer runner/... campaign/... " +
-	"snapshot"
+	"snapshot baseline"
 
 // readsFlow is what all packages may import that work on the linked messages of a run.
 const readsFlow = "trace explain/action explain/flow explain/match explain/phrase explain/sqltext "
@@ -34,6 +34,7 @@ var rules = []rule{
 	{"internal/base/stored", "base/outside", "it knows no format, only the rules that all follow"},
 	{"internal/base/shell", "base/outside", "it is the ground"},
 	{"internal/base/secrets", "", "it only reads texts"},
+	{"internal/base/github", "", "it only formats"},
 	{"internal/base/source", "", "it is the ground"},
 	{"internal/base/project", "base/outside", "it only looks"},
 	{"internal/base/installed", "", "it only looks"},
@@ -128,16 +129,18 @@ var rules = []rule{
 		"it returns findings, and lays out no report"},
 	{"internal/explain/follow", readsFlow + "base/outside base/shell base/source explain/changes explain/detect " +
 		"explain/hang explain/paths", "it reads what was recorded, and no story"},
+	{"internal/explain/departure", readsFlow + "explain/changes", "it compares the steps of two runs, and has no words"},
 	{"internal/explain/datadiff", readsFlow + "base/source explain/changes", "it compares the logs of two runs"},
 	{"internal/explain/interleave", "base/source trace", "it reads the journals of two runs, and no events"},
 	{"internal/explain/hang", "trace", "a world asks it too, when a property does not come true"},
 	{"internal/explain/story", "base/outside base/source trace explain/action explain/follow explain/hang " +
 		"explain/database explain/writers explain/datadiff explain/interleave " +
-		"explain/match explain/flow explain/detect explain/wording",
+		"explain/match explain/flow explain/detect explain/departure explain/wording",
 		"it tells what was recorded, whoever recorded it"},
 	{"internal/viewer", "base/outside trace explain/follow explain/story", "it shows what was recorded, whoever recorded it"},
 	{"internal/search", "base/prng faults plan samebug search/pool worker", "it serves both tests and campaigns"},
 	{"internal/search/sweep", "base/prng base/source faults plan search/pool worker", "it is given a pool"},
+	{"internal/baseline", "base/outside base/wholefile plan samebug", "tests and commands both read it"},
 	{"internal/samebug", "faults plan trace worker", "it compares failures, whoever has found them"},
 	{"internal/cover", "base/outside base/source base/wholefile faults hooks/site worker",
 		"it adds up outcomes, whoever has run their worlds"},
@@ -166,7 +169,9 @@ var rules = []rule{
 	{"internal/runner/pipeline", "base/outside base/source decode/traffic explain/... faults plan reexec runner/accept " +
 		"runner/cause runner/options runner/report runner/shrink runner/trial runner/variations samebug search/pool " +
 		"search/sweep trace worker", "it is given a host that runs worlds, and prints nothing"},
-	{"internal/runner", "base/outside base/prng base/processes base/project base/shell base/source cover kernel " +
+	{"internal/runner/changed", "", "it reads git and Go, and knows no world"},
+	{"internal/runner/overview", "base/github base/source plan worker", "it shows what it is given"},
+	{"internal/runner", "base/... baseline cover kernel " +
 		"faults mutants plan reexec/... runner/... samebug search/... snapshot trace decode/... explain/... worker",
 		"it is given a function that runs a world, and knows nothing of what is in one"},
 
@@ -189,7 +194,7 @@ var rules = []rule{
 	{"sim/workload", "base/outside checker checker/txn hooks/checkerclock kernel/turn requests sim " +
 		"sim/internal/control sim/internal/probe sim/internal/scenario serial serial/state trace",
 		"it drives and judges a system as a test could"},
-	{"sim/internal/scenario", "base/source faults kernel plan serial/... sim sim/internal/control trace",
+	{"sim/internal/scenario", "base/source faults kernel plan serial/... sim sim/internal/control trace worker",
 		"it takes a world through some requests, whatever their protocol"},
 	{"sim/internal/probe", "base/outside base/wholefile kernel/turn requests serial/state sim sim/internal/control " +
 		"sim/internal/scenario", "it gives package explore its worlds"},
@@ -216,8 +221,8 @@ var rules = []rule{
 	{"internal/existing", "base/source hooks kernel/patched reexec sim sim/compose worker",
 		"it is linked into the tests of others"},
 
-	{"internal/campaign/findings", "base/outside base/shell base/source base/stored base/wholefile cover faults plan " +
-		"samebug worker",
+	{"internal/campaign/findings", "base/github base/outside base/shell base/source base/stored base/wholefile cover " +
+		"faults plan samebug worker",
 		"it orders what was found, whoever ran it"},
 	{"internal/campaign/shard", "", "it only counts"},
 	{"internal/campaign", "base/cache base/outside base/prng base/secrets base/source campaign/findings " +

@@ -24,6 +24,10 @@ type Action struct {
 	Verb, Text, Result string
 	// Place is the line of the program that did it.
 	Place string
+	// Callers has all lines of the user that have led to it, the innermost first. Only runs of workload.Serial note
+	// them. Delegated says that they are on another goroutine than the action.
+	Callers   []string
+	Delegated bool
 	// Fields are its data. Shown is what the program's own decoder makes of a message.
 	Fields []trace.Field
 	Shown  string

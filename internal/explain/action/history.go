@@ -55,11 +55,26 @@ func Of(run *trace.Run) *History {
 		}
 	}
 	slices.SortStableFunc(r.Actions, func(a, b *Action) int { return cmp.Or(cmp.Compare(a.Event, b.Event), cmp.Compare(a.At, b.At)) })
+	r.addCallers()
 	r.finishMessages()
 	for _, a := range r.Actions {
 		a.Nodes = slices.DeleteFunc(a.Nodes, func(word string) bool { return r.Up[word] == nil })
 	}
 	return r.History
+}
+
+func (r *reader) addCallers() {
+	paths := make(map[uint64]trace.Attachment)
+	for _, a := range r.Run.Attachments {
+		if a.Key == trace.AttachedPath || a.Key == trace.AttachedOrigin {
+			paths[a.Event] = a
+		}
+	}
+	for _, a := range r.Actions {
+		if path, ok := paths[a.Event]; ok && (a.Kind == Message || a.Kind == Write) {
+			a.Callers, a.Delegated = strings.Split(string(path.Data), "\n"), path.Key == trace.AttachedOrigin
+		}
+	}
 }
 
 // OfFailedCall returns the action of a call on a socket or a file.

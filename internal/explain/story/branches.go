@@ -26,7 +26,7 @@ func (t *teller) compareBranches() {
 	t.decided = t.decisions()
 	t.usual, t.unusual = t.subtractBranches(t.decided)
 	if differsFromSerial(t.Run) {
-		t.unusual = slices.DeleteFunc(t.unusual, t.inRestartedLibrary)
+		t.unusual = slices.DeleteFunc(t.unusual, t.isInDriver)
 	}
 	t.errors = t.errorPaths()
 }

@@ -15,6 +15,8 @@
 //     value is the timeline.
 //   - What is a stuck worker doing instead of its work? The file stuck.go finds out, with package hang.
 //
+// A finding of workload.Serial has a story of its own (serial.go), since it is known which data matters.
+//
 // A sentence states only what the recordings show. It neither acquits the program nor prescribes a
 // fix, and it has a test with a similar run in which it must not appear.
 //

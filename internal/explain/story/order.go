@@ -145,3 +145,7 @@ func firstEffect(h *action.History, value string) *action.Action {
 	}
 	return nil
 }
+
+func isRequest(a *action.Action) bool {
+	return a.Decoded != nil && !a.Decoded.Answer && !a.Decoded.Routine
+}

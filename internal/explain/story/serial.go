@@ -1,197 +1,311 @@
 package story
 
 import (
+	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/terrella-go/terrella/internal/explain/action"
-	"github.com/terrella-go/terrella/internal/explain/writers"
+	"github.com/terrella-go/terrella/internal/explain/departure"
+	"github.com/terrella-go/terrella/internal/explain/flow"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
-// When the data differs from that of a serial order, it is known which rows matter. The story then has
-// the statements that have written those in both runs, and what the program did when the fault came.
+// The story of a finding of workload.Serial says where the run has left one without faults, and shows the steps of the
+// user's programs around that place. Package departure finds both.
 
 const (
-	mostAccesses = 8
-	// callsBeforeFault is how many requests of a fault's victim are shown, and lookBack how old they may be.
-	callsBeforeFault, lookBack = 3, time.Second
+	maxSteps    = 12
+	maxRequests = 4 // of clients
+	maxMissing  = 2
+	maxBranches = 4
 )
 
-// tellRows fills in the events of such a story.
-func (t *teller) tellRows(s *Story) {
-	s.Rows = t.Run.Problem.Rows
-	own := t.writesOfRows(t.History, true)
-	t.tellApart(own)
-	faults := slices.Concat(t.faults(), t.aroundFaults(), t.lastLostWrite())
-	s.Events = inOrder(slices.Concat(t.clientRequests(), own, t.readsOfRows(), faults))
-	if t.twin != nil {
-		s.Serial = t.writesOfRows(t.twin, false)
-	}
+// differsFromSerial reports whether a run has such a failure.
+func differsFromSerial(run *trace.Run) bool {
+	return run.Scenario != nil && (len(run.Problem.Rows) > 0 || run.Problem.Lead != "")
 }
 
-// tellApart names the goroutine of each statement, if those of two requests on one node are mixed.
-func (t *teller) tellApart(statements []Event) {
-	sender := func(e Event) uint64 { return t.Run.At(e.First).Goroutine }
-	var turns []uint64
-	for _, e := range statements {
-		if e.Node == statements[0].Node {
-			turns = append(turns, sender(e))
-		}
-	}
-	if len(slices.Compact(turns)) < 2 {
+// tellSerial fills in such a story.
+func (t *teller) tellSerial(s *Story, known Known, workers []stuckWorker) {
+	d := departure.Of(t.History, t.twin, t.wasInterrupted())
+	s.Lead, s.Rows, s.Place = t.Run.Problem.Lead, t.Run.Problem.Rows, d.Line()
+	s.Departure = slices.Concat(t.describeRace(d), t.describeMissing(d), t.describeExtra(d))
+	faults := slices.Concat(t.faults(), t.exits())
+	steps := t.tellSteps(t.chooseSteps(d, faults), d)
+	s.Events = inOrder(slices.Concat(t.clientRequests(d), faults, steps, t.missingWrites(d)))
+	if t.Run.Code == nil {
 		return
 	}
-	for i, e := range statements {
-		statements[i].Goroutine = fmt.Sprint("goroutine ", sender(e))
+	if d.Read == nil && !slices.ContainsFunc(d.Steps, (*departure.Step).IsSQL) { // the store may be in the process
+		s.Interleaving, s.Code = t.interleaving(known, workers)
 	}
+	if d.Read == nil && t.twin != nil {
+		branches := t.inTurns(t.foldErrors(t.unusual))
+		s.Code = append(s.Code, t.tellBranches(branches[:min(len(branches), maxBranches)])...)
+		s.Code = append(s.Code, slices.DeleteFunc(t.ignoredCall(s.Code), func(e Event) bool { return !t.isOwn(e.ignoredAt) })...)
+		s.Departure = append(s.Departure, t.describeHandler(d)...)
+	}
+	for _, w := range workers {
+		s.Stuck = cmp.Or(s.Stuck, w.sentence)
+		s.Code = append(s.Code, w.events...)
+	}
+	for i := range s.Code {
+		s.Code[i].Counts = nil
+	}
+	s.Code = inOrder(s.Code)
 }
 
-// belongs reports whether an action of one of the two runs can have to do with the difference. The
-// twin's final request does not if the failing run has sent none.
-func (t *teller) belongs(h *action.History, a *action.Action) bool {
-	times := h.Run.Scenario
-	if times == nil || times.Retried > 0 && a.At >= times.Retried {
-		return false
+// name returns a step with its line, as in "INSERT orders (store.go:31, from api.go:12)".
+func name(s *departure.Step) string {
+	text := s.Verb
+	switch {
+	case s.Kind == action.Write:
+		text = "a write to " + s.File
+	case s.Decoded == nil:
+		text = "a message to " + s.To
+	case !s.IsSQL():
+		text += " to " + s.To
 	}
-	return a.At >= times.Began && (t.Run.Scenario.Final > 0 || times.Final == 0 || a.At < times.Final)
+	if where := (&Event{Place: s.Line, Caller: s.Caller}).Where(); where != "" {
+		text += " (" + where + ")"
+	}
+	return text
 }
 
-// writesOfRows returns the writes to the tables that differ. On request it adds the query that a writer
-// has made last, since it may have written back an old value.
-func (t *teller) writesOfRows(h *action.History, withQueries bool) (events []Event) {
-	queries := make(map[string]*action.Action) // by connection
-	for _, a := range writers.Accesses(h, t.Run.Problem.Rows) {
-		if !t.belongs(h, a.Action) || len(events) >= mostAccesses {
-			continue
-		}
-		if !a.Writes {
-			queries[a.Conn] = a.Action
-			continue
-		}
-		if query := queries[a.Conn]; query != nil && withQueries {
-			events = append(events, eventOf(query, h.End))
-		}
-		delete(queries, a.Conn)
-		e := eventOf(a.Action, h.End)
-		if a.Undone {
-			e.Result += ", not committed"
-		} else if a.Commit != nil && a.Commit.At-a.At > slow {
-			e.Result += ", committed at " + clock(a.Commit.At, h.End)
-		}
-		events = append(events, e)
-	}
-	return inOrder(append(events, t.mails(h)...))
-}
-
-// mails returns those of a run, if they differ. SMTP is not decoded, so the largest packet of each connection
-// stands for its mail.
-func (t *teller) mails(h *action.History) (events []Event) {
-	var largest []*action.Action
-	for _, a := range h.All(action.Message) {
-		atServer := func(row trace.RowDifference) bool { return row.Table == "mail" && row.Server == a.To }
-		if !t.belongs(h, a) || !slices.ContainsFunc(t.Run.Problem.Rows, atServer) || a.Decoded != nil {
-			continue
-		}
-		i := slices.IndexFunc(largest, func(other *action.Action) bool { return other.Conn == a.Conn })
-		if i < 0 && len(largest) < mostAccesses/2 {
-			largest = append(largest, a)
-		} else if i >= 0 && len(a.Fields[0].Value) > len(largest[i].Fields[0].Value) {
-			largest[i] = a
-		}
-	}
-	for _, a := range largest {
-		events = append(events, eventOf(a, h.End))
-	}
-	return events
-}
-
-// clientRequests returns those of the scenario.
-func (t *teller) clientRequests() (events []Event) {
-	for _, a := range t.All(action.Message) {
-		isCheck := a.At >= t.Run.Scenario.Checked && a.OnlyReads()
-		if action.Service(a.From) == "client" && isRequest(a) && t.belongs(t.History, a) && !isCheck {
-			events = append(events, t.eventOf(a))
-		}
-	}
-	return events[:min(len(events), mostAccesses/2)]
-}
-
-// readsOfRows returns the first and the last GET request whose result differs, if the first row is such a result.
-func (t *teller) readsOfRows() []Event {
-	route := t.Run.Problem.Rows[0].Table
-	if i := strings.IndexAny(route, "$#"); i >= 0 { // a placeholder, or the number that tells two requests apart
-		route = strings.TrimSpace(route[:i])
-	}
-	all := slices.DeleteFunc(t.All(action.Message), func(a *action.Action) bool {
-		return action.Service(a.From) != "client" || !isRequest(a) || !a.OnlyReads() || !strings.HasPrefix(a.Text, route)
-	})
-	if len(all) == 0 {
+func (t *teller) describeRace(d *departure.Departure) []string {
+	if d.Read == nil {
 		return nil
 	}
-	shortest := slices.MinFunc(all, func(a, b *action.Action) int {
-		return strings.Count(a.Text, "/") - strings.Count(b.Text, "/")
-	})
-	all = slices.DeleteFunc(all, func(a *action.Action) bool { return a.Text != shortest.Text })
-	return []Event{t.eventOf(all[0]), t.eventOf(all[len(all)-1])}
+	read := fmt.Sprintf("The read %s returned %s.", name(d.Read), t.eventOf(d.Read.Action).Result)
+	if d.Instead != nil {
+		read += fmt.Sprintf(" One at a time, it returns %s.", eventOf(d.Instead.Action, t.twin.End).Result)
+	}
+	return []string{read, fmt.Sprintf("Then the other side's %s took effect, and only after that the reader's own %s.",
+		name(d.Overtaking), name(d.Late))}
 }
 
-func isRequest(a *action.Action) bool {
-	return a.Decoded != nil && !a.Decoded.Answer && !a.Decoded.Routine
-}
-
-// aroundFaults returns the last requests that the victims of the last fault have made before it.
-func (t *teller) aroundFaults() (events []Event) {
-	faults := t.All(action.Fault)
-	if len(faults) == 0 {
+func (t *teller) describeMissing(d *departure.Departure) []string {
+	if d.Missing == nil {
 		return nil
 	}
-	f := faults[len(faults)-1]
-	for _, a := range slices.Backward(t.All(action.Message)) {
-		ended := max(a.At, answeredAt(a))
-		recent := a.Event < f.Event && f.At-ended < lookBack && ended >= t.Run.Scenario.Began
-		if recent && isRequest(a) && a.Verb != "BEGIN" && slices.Contains(f.Nodes, a.From) && len(events) < callsBeforeFault {
-			events = append(events, t.eventOf(a))
-		}
+	last, first := "No write took effect.", "The first would have been"
+	if d.Last != nil {
+		last, first = "The last write that took effect was "+name(d.Last)+".", "The first that did not was"
 	}
-	return events
+	fate := "It was never sent"
+	switch a := d.Attempt; {
+	case a == nil:
+	case a.Lost():
+		fate = "It was lost in the crash"
+	case a.Failed():
+		fate = "It got " + t.eventOf(a.Action).Result
+	case a.Arrived() && a.NeedsCommit():
+		fate = "It was not committed"
+	default:
+		fate = "It did not arrive"
+	}
+	return []string{last, fmt.Sprintf("%s %s. %s.", first, name(d.Missing[0]), fate)}
 }
 
-// lastLostWrite returns the last change of a file that a power failure has taken, if there is any.
-func (t *teller) lastLostWrite() []Event {
-	for _, a := range slices.Backward(t.Actions) {
-		if a.Lost() && t.belongs(t.History, a) {
-			return []Event{t.eventOf(a)}
+func (t *teller) describeExtra(d *departure.Departure) []string {
+	switch {
+	case d.Extra == nil:
+		return nil
+	case d.Original == nil:
+		return []string{fmt.Sprintf("Only this run made the write %s, at %s.", name(d.Extra), t.clock(d.Extra.At))}
+	}
+	text := fmt.Sprintf("The write %s took effect at %s, and again at %s.",
+		name(d.Extra), t.clock(d.Original.At), t.clock(d.Extra.At))
+	if final := d.Original.Final(); final.IsRequest() && !final.Confirmed() {
+		text += " The first response never reached " + d.Original.From + "."
+	}
+	return []string{text}
+}
+
+// describeHandler says what the program did about the first error that its own code saw, or that it was ended first.
+func (t *teller) describeHandler(d *departure.Departure) []string {
+	step := cmp.Or(d.Attempt, d.Original, d.Last)
+	for _, p := range t.errors {
+		if p.isCertain() && (step == nil || p.origin.At >= step.At) {
+			e := t.tellError(p)
+			return []string{fmt.Sprintf("At %s, %s.", e.Place, e.Text)}
+		}
+	}
+	for _, exit := range t.All(action.Process) {
+		if step != nil && exit.From == step.From && exit.At >= step.At && exit.At <= t.last {
+			return []string{fmt.Sprintf("No line handled an error, because the process of %s ended at %s.", exit.From, t.clock(exit.At))}
 		}
 	}
 	return nil
 }
 
-// inRestartedLibrary reports whether a library has taken a branch after its process has started again. Most
-// of those are new only because the program has data by then, such as a schema that needs no migration.
-func (t *teller) inRestartedLibrary(b *trace.Branch) bool {
-	return !b.Own && slices.ContainsFunc(t.Actions, func(a *action.Action) bool {
-		return a.Kind == action.Process && a.From == b.Node && t.calm <= a.At && a.At < b.At
-	})
+// exits returns the ends of processes that no fault stands for.
+func (t *teller) exits() (events []Event) {
+	for _, a := range t.All(action.Process) {
+		isItsFault := func(f *action.Action) bool { return slices.Contains(f.Nodes, a.From) && (a.At-f.At).Abs() < together }
+		if t.calm <= a.At && a.At <= t.last && !slices.ContainsFunc(t.All(action.Fault), isItsFault) && len(events) < mostFaults {
+			events = append(events, t.eventOf(a))
+		}
+	}
+	return events
 }
 
-// wasInterrupted reports whether a process has ended or a call has failed since the first fault. In a
-// mere race, the branches that differ from the twin's are only those of another timing.
+// chooseSteps returns the steps that a departure names, and those that are closest to them and to some faults. Writes
+// count as closer than reads.
+func (t *teller) chooseSteps(d *departure.Departure, faults []Event) []*departure.Step {
+	var anchors []int // indexes of steps
+	for _, s := range d.Cited() {
+		anchors = append(anchors, slices.Index(d.Steps, s))
+	}
+	for _, f := range faults {
+		i, _ := slices.BinarySearchFunc(d.Steps, f.First, func(s *departure.Step, event uint64) int { return cmp.Compare(s.Event, event) })
+		anchors = append(anchors, i)
+	}
+	distances := make(map[*departure.Step]int)
+	for i, s := range d.Steps {
+		distances[s] = math.MaxInt32
+		for _, anchor := range anchors {
+			distances[s] = min(distances[s], max(i-anchor, anchor-i))
+		}
+		if !s.Changes {
+			distances[s] *= 2
+		}
+	}
+	chosen := flow.Filter(d.Steps, func(s *departure.Step) bool { return distances[s] == 0 || t.isRelevant(s, d) })
+	slices.SortStableFunc(chosen, func(a, b *departure.Step) int { return distances[a] - distances[b] })
+	return chosen[:min(len(chosen), maxSteps)]
+}
+
+// isRelevant leaves out the reads for the test's own checks. Of a burst, it keeps the two requests that race.
+func (t *teller) isRelevant(s *departure.Step, d *departure.Departure) bool {
+	if t.Run.Problem.Rows == nil && d.Read != nil {
+		return s.Actor() != 0 && (s.Actor() == d.Read.Actor() || s.Actor() == d.Overtaking.Actor())
+	}
+	return s.Changes || s.At < t.Run.Scenario.Checked || s.IsRequest() && s.EndsTransaction()
+}
+
+// tellSteps returns some steps as events. It names their goroutines if those of one node take turns.
+func (t *teller) tellSteps(steps []*departure.Step, d *departure.Departure) (events []Event) {
+	slices.SortFunc(steps, func(a, b *departure.Step) int { return a.Index - b.Index })
+	var turns []uint64
+	for _, s := range steps {
+		if s.Actor() != 0 && s.From == steps[0].From {
+			turns = append(turns, s.Actor())
+		}
+	}
+	takeTurns := d.Read != nil || len(slices.Compact(turns)) > 2
+	for _, s := range steps {
+		e := t.eventOf(s.Action)
+		e.Place = s.Line
+		if slices.Contains(d.Cited(), s) {
+			e.Caller = s.Caller
+		}
+		e.Wrong = e.Wrong || s == d.Read || s == d.Extra || s == d.Attempt
+		if takeTurns && s.Actor() != 0 {
+			e.Goroutine = fmt.Sprint("goroutine ", s.Actor())
+		}
+		if s.Changes && !s.Applied && s.NeedsCommit() && s.Confirmed() && !s.ChangedNothing() {
+			e.Result += ", not committed"
+		}
+		events = append(events, e)
+	}
+	return events
+}
+
+// missingWrites returns the first writes that only the twin has sent. They stand where they should have followed.
+func (t *teller) missingWrites(d *departure.Departure) (events []Event) {
+	after := Event{At: t.fork, First: t.EventAt(t.fork)}
+	if faults := t.faults(); faults != nil {
+		after = faults[len(faults)-1]
+	}
+	for _, s := range []*departure.Step{d.Last, d.Attempt} {
+		if s != nil && s.Event > after.First {
+			after = t.eventOf(s.Action)
+		}
+	}
+	for i, s := range d.Missing[:min(len(d.Missing), maxMissing)] {
+		if i == 0 && d.Attempt != nil {
+			continue
+		}
+		e := eventOf(s.Action, t.twin.End)
+		events = append(events, Event{
+			Kind: Missing, At: after.At, Node: e.Node, Peer: e.Peer, Text: onlyInTwin + e.Text, Label: e.Label,
+			Place: s.Line, First: after.First + uint64(i), Last: after.First,
+		})
+	}
+	return events
+}
+
+// clientRequests returns the requests of the scenario, and the last GET request whose result differs. Each response is
+// an event of its own, so that the program's steps stand between a request and its response.
+func (t *teller) clientRequests(d *departure.Departure) (events []Event) {
+	times := t.Run.Scenario
+	var requests []*action.Action
+	var check *action.Action
+	for _, a := range t.All(action.Message) {
+		switch {
+		case !isRequest(a) || !departure.IsClient(a.From) || a.From == action.Tester:
+		case a.At < times.Began || times.Retried > 0 && a.At >= times.Retried:
+		case a.At < times.Checked || !a.OnlyReads():
+			requests = append(requests, a)
+		case t.readsFirstRow(a):
+			check = a
+		}
+	}
+	if t.Run.Problem.Rows == nil && d.Read != nil { // which of a burst's requests have raced is not known
+		return nil
+	}
+	for _, a := range append(requests[:min(len(requests), maxRequests)], check) {
+		if a != nil {
+			events = append(events, t.withResponse(a)...)
+		}
+	}
+	return events
+}
+
+// readsFirstRow reports whether a GET request is the one whose result differs.
+func (t *teller) readsFirstRow(a *action.Action) bool {
+	if t.Run.Problem.Rows == nil {
+		return false
+	}
+	route := t.Run.Problem.Rows[0].Table
+	if i := strings.IndexAny(route, "$#"); i >= 0 { // a placeholder, or the number that tells two requests apart
+		return strings.HasPrefix(a.Text, strings.TrimSpace(route[:i]))
+	}
+	return a.Text == route
+}
+
+// withResponse returns a request as one event, and its response as another if that has arrived.
+func (t *teller) withResponse(a *action.Action) []Event {
+	request := t.eventOf(a)
+	if request.Until == 0 {
+		return []Event{request}
+	}
+	response := Event{
+		Kind: Response, At: a.Reply.At, Node: a.To, Peer: a.From, Text: "responds to " + a.From + ": " + request.Result,
+		First: a.Reply.Event, Last: request.Last,
+	}
+	request.Result, request.Until, request.Last = "", 0, request.First
+	return []Event{request, response}
+}
+
+// isOwn reports whether a line is known to be the user's, because it has led to some action.
+func (t *teller) isOwn(line string) bool {
+	return slices.ContainsFunc(t.Actions, func(a *action.Action) bool { return slices.Contains(a.Callers, line) })
+}
+
+// isInDriver reports whether a branch is in a library, and has no error that the user's code throws away.
+func (t *teller) isInDriver(b *trace.Branch) bool {
+	return !b.Own && (b.Ignored == nil || !t.isOwn(b.Ignored.Place))
+}
+
+// wasInterrupted reports whether a process has ended or a call has failed since the first fault.
 func (t *teller) wasInterrupted() bool {
 	return slices.ContainsFunc(t.Actions, func(a *action.Action) bool {
-		return (a.Kind == action.Process || a.Kind == action.Error) && t.calm <= a.At && a.At <= t.last
+		isError := a.Kind == action.Error && !departure.IsClient(a.From)
+		return t.hasFaults() && (a.Kind == action.Process || isError) && t.calm <= a.At && a.At <= t.last
 	})
 }
-
-// answeredAt returns when a request has got its response, or 0.
-func answeredAt(a *action.Action) time.Duration {
-	if a.Reply == nil {
-		return 0
-	}
-	return a.Reply.At
-}
-
-// differsFromSerial reports whether a run has such a failure.
-func differsFromSerial(run *trace.Run) bool { return run.Scenario != nil && len(run.Problem.Rows) > 0 }

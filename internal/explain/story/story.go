@@ -17,6 +17,11 @@ type Story struct {
 	// Headline says what is wrong, in a line. Message is the whole text of the failure.
 	Headline string `json:"headline"`
 	Message  string `json:"message,omitempty"`
+	// Lead says what the clients of workload.Serial saw. Departure has sentences on where the run has left one without
+	// faults, and Place is the line that those are about.
+	Lead      string   `json:"lead,omitempty"`
+	Departure []string `json:"departure,omitempty"`
+	Place     string   `json:"place,omitempty"`
 	// Lines are those of the program at which a small change makes the test pass, the best first. In the
 	// failures of earlier releases they may also be lines that few passing runs come to.
 	Lines []Line `json:"lines,omitempty"`
@@ -40,8 +45,8 @@ type Story struct {
 	Stuck string  `json:"stuck,omitempty"`
 	// Interleaving has the steps of the goroutines that race, or that have last used the object of a panic or a wait.
 	Interleaving *interleave.Table `json:"interleaving,omitempty"`
-	// Rows are those that differ from a serial order of the requests, and Serial has the statements that
-	// write them in such an order.
+	// Rows are those that differ from a serial order of the requests. In the stories of earlier releases, Serial has
+	// the statements that write them in such an order.
 	Rows   []trace.RowDifference `json:"rows,omitempty"`
 	Serial []Event               `json:"serial,omitempty"`
 	// Followed is the trail of a value that the message names. The events are then its steps.
@@ -134,6 +139,7 @@ type Kind string
 const (
 	Fault     Kind = "fault"
 	Request   Kind = "request"
+	Response  Kind = "response" // to a client of workload.Serial; any other is the Result of its request
 	Disk      Kind = "disk"
 	Process   Kind = "process"
 	Operation Kind = "operation"

@@ -109,7 +109,8 @@ func (t *teller) tellEvents(s *Story, known Known) {
 	t.hasStuckWait = slices.ContainsFunc(workers, func(w stuckWorker) bool { return w.events[0].Kind == Wait })
 	switch {
 	case differsFromSerial(t.Run):
-		t.tellRows(s)
+		t.tellSerial(s, known, workers)
+		return
 	case isQueued(s.Followed, workers): // what the check has read is only about the job that waits in line
 		s.Followed = nil
 		data := t.tellData(s, workers)
@@ -143,10 +144,7 @@ func (t *teller) compared(s *Story, workers []stuckWorker) []Event {
 func (t *teller) tellCode(s *Story, known Known, workers []stuckWorker) {
 	var code []Event
 	s.Interleaving, code = t.interleaving(known, workers)
-	switch {
-	case s.Interleaving != nil && s.Interleaving.Race && !t.hasFaults(): // the table says it all
-	case differsFromSerial(t.Run) && (t.twin == nil || !t.wasInterrupted()):
-	default:
+	if s.Interleaving == nil || !s.Interleaving.Race || t.hasFaults() { // otherwise the table says it all
 		code = append(code, t.code(s, workers)...)
 		s.Events = withoutFoldedCalls(s.Events, code)
 		code = append(code, t.ignoredCall(slices.Concat(s.Events, code))...)

@@ -38,6 +38,11 @@ func (s *Story) Timeline() string {
 	return s.eventsText() + "\n" + steps
 }
 
+// Summary returns what went wrong, and the timeline.
+func (s *Story) Summary() string {
+	return strings.TrimSpace(s.Lead + "\n" + s.Headline + "\n\n" + s.Timeline())
+}
+
 func (s *Story) eventsText() string {
 	var above, below string
 	var rows, code []row
@@ -67,8 +72,11 @@ func (s *Story) eventsText() string {
 		}
 		lines = append(lines, s.row(e).cells)
 	}
-	for _, sentence := range slices.Concat(s.Data, s.Databases) {
+	for _, sentence := range slices.Concat(s.Departure, s.Data, s.Databases) {
 		above += source.Wrap(outside.Line(sentence), widestSentence) + "\n"
+	}
+	if s.Departure != nil {
+		above += "\n"
 	}
 	above = paragraph(s.Contradiction) + paragraph(s.Stuck) + above + paragraph(s.Twin)
 	return above + source.Table(lines, outside.Line) + below + paragraph(s.Undecoded)

@@ -24,6 +24,8 @@ type Path struct {
 	Task string
 	// Func is the innermost function of the user, as a sentence names it.
 	Func string
+	// Functions has the name of the file and the first line of each function, as in "orders.go:31".
+	Functions []string
 }
 
 // unknown is the path of a call that a library makes by itself.
@@ -34,6 +36,7 @@ type ownCall struct {
 	function string
 	offset   int
 	place    string
+	begins   string // see Path.Functions
 }
 
 func init() { kernel.SetOwnCode(source.OwnPrefixes()) }
@@ -107,6 +110,7 @@ func (r *resolved) path(start kernel.StackID) *Path {
 			continue
 		}
 		p.Key += fmt.Sprintf("%s+%d ", c.function, c.offset)
+		p.Functions = append(p.Functions, c.begins)
 		if i >= min(len(r.own), 2) {
 			p.Callers = append(p.Callers, c.place)
 		}

@@ -3,6 +3,7 @@ package site
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"reflect"
 	"runtime"
 	"slices"
@@ -134,7 +135,8 @@ func read(pcs []uintptr, isStandard func(fn, tests string) bool) *resolved {
 		place := fmt.Sprintf("%s:%d", source.ShortFile(f.File), f.Line)
 		if user {
 			users = append(users, len(own.Funcs))
-			r.own = append(r.own, ownCall{f.Function, offset(f), place})
+			begins := fmt.Sprintf("%s:%d", path.Base(f.File), f.Line-offset(f))
+			r.own = append(r.own, ownCall{f.Function, offset(f), place, begins})
 		} else if users == nil && !slices.Contains(r.libraries, pkg) {
 			r.libraries = append(r.libraries, pkg)
 		}

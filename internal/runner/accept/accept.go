@@ -27,6 +27,7 @@ func Read(name string) (*plan.File, error) {
 	switch {
 	case err != nil:
 		return nil, err
+	case f.Anomalies != nil:
 	case needsNoFault(f):
 		return nil, fmt.Errorf("the failure of %s needs no fault, so no world can avoid it; use Accept", name)
 	case f.Cause == nil || len(f.Cause.Sites) == 0:
@@ -86,10 +87,11 @@ func Saved(o *pool.Outcome, f *options.File) bool {
 	return false
 }
 
-// Resembles reports whether a world has failed with the symptom of an accepted file.
+// Resembles reports whether a world has failed with the symptom of an accepted file, and only its cause can tell whether
+// that file covers it.
 func Resembles(o *pool.Outcome) bool {
 	for _, known := range Failures(o) {
-		if samebug.CoversSymptom(known, samebug.Of(o.Failure)) {
+		if known.Anomalies == nil && samebug.CoversSymptom(known, samebug.Of(o.Failure)) {
 			return true
 		}
 	}

@@ -118,6 +118,9 @@ func (p *Pool) checkGain() {
 	}
 }
 
+// Distrusted reports whether a branch has differed from its run from the start.
+func (p *Pool) Distrusted() bool { return p.distrusted }
+
 // Doubtful returns nothing unless a branch has differed from its run from the start. It then returns, once, all worlds
 // that have passed only in a branch, since their outcomes may be wrong too.
 func (p *Pool) Doubtful() []plan.Case {

@@ -41,6 +41,12 @@ type Options struct {
 	Snapshots bool
 	// KeepGoing has a test go on after a failure.
 	KeepGoing bool
+	// Baseline says what becomes of the known findings of a test with workload.Serial.
+	Baseline BaselineMode
+	// Overview is the directory for the overviews of such tests, or empty.
+	Overview string
+	// Since is a git revision, or empty. A sweep begins with the requests whose code has changed since then.
+	Since string
 	// Cover is the file for what the worlds have covered, or "-" for the test's output.
 	Cover string
 	// Suspects asks for the search for a suspect line.
@@ -57,6 +63,15 @@ type Options struct {
 	// Again has the failure of Replay minimized further.
 	Again bool
 }
+
+// A BaselineMode is a value of -sim.baseline.
+type BaselineMode string
+
+const (
+	UseBaseline    BaselineMode = ""
+	UpdateBaseline BaselineMode = "update"
+	IgnoreBaseline BaselineMode = "ignore"
+)
 
 // A File is a failure file that was read.
 type File struct {
@@ -94,6 +109,14 @@ func (o *Options) Register() error {
 			"with -sim.snapshots=false, each world runs from the start")
 	flag.BoolVar(&o.KeepGoing, "sim.keepgoing", false,
 		"run all worlds even if some fail, and report one failure for each probable bug")
+	flag.Func("sim.baseline",
+		"with the `mode` update, run the complete sweep of each test with workload.Serial, and write its findings to the "+
+			"test's baseline, so that only new ones fail it; with ignore, report the known findings too", o.readBaseline)
+	flag.StringVar(&o.Overview, "sim.overview", "",
+		"write a page with the requests, the sweep and the findings of each test with workload.Serial into this "+
+			"`directory`; in GitHub Actions, also add that to the job's summary, and annotate each new finding")
+	flag.StringVar(&o.Since, "sim.since", "",
+		"have workload.Serial begin with the requests and jobs whose code has changed since this git `revision`")
 	flag.StringVar(&o.Cover, "sim.cover", "",
 		"write the faults injected at each call site, and the error handlers that never ran, to this `file`: as "+
 			"annotated source if the name ends in .html, as JSON for .json, and otherwise as a list; - prints the "+
@@ -150,6 +173,14 @@ func (o *Options) readSweep(text string) error {
 	return nil
 }
 
+func (o *Options) readBaseline(text string) error {
+	o.Baseline = BaselineMode(text)
+	if !slices.Contains([]BaselineMode{UseBaseline, UpdateBaseline, IgnoreBaseline}, o.Baseline) {
+		return fmt.Errorf("%q is no mode; want update or ignore", text)
+	}
+	return nil
+}
+
 // Usage ends the process as package flag does after a flag that it does not know.
 func Usage(err error) {
 	worker.Leave(worker.Note{Refused: err.Error()})
@@ -180,7 +211,7 @@ func workingDirectory() string {
 
 var flagNames = []string{
 	"seed", "runs", "sweep", "keepgoing", "parallel", "trace", "cover", "hashes", "verify", "replay", "dir",
-	"shrinktime", "suspects", "reach", "unaccept", "stop", "debug", "mutate", "snapshots",
+	"shrinktime", "suspects", "reach", "unaccept", "stop", "debug", "mutate", "snapshots", "baseline", "overview", "since",
 }
 
 var allFlagNames = slices.Concat(flagNames, deprecatedFlagNames)
@@ -200,7 +231,8 @@ func (o *Options) Note() {
 	for _, name := range allFlagNames {
 		os.Getenv(variable(name))
 	}
-	if o.Trace != "" || o.Cover != "" || o.Hashes != "" || o.Replay != nil || o.Folder() != "" && o.Dir != UsualFolder {
+	writesFiles := o.Trace != "" || o.Cover != "" || o.Hashes != "" || o.Overview != "" || o.Baseline == UpdateBaseline
+	if writesFiles || o.Replay != nil || o.Since != "" || o.Folder() != "" && o.Dir != UsualFolder {
 		if notes := flag.Lookup("test.testlogfile"); notes != nil {
 			os.Remove(notes.Value.String())
 		}

@@ -25,6 +25,9 @@ func (p *Pipeline) compareWithAccepted(r Result, cause *plan.Cause) Location {
 	}
 	first, found := samebug.Of(r.First.Failure), samebug.Of(smallest.Failure).With(cause)
 	for name, known := range accept.Failures(smallest) {
+		if known.Anomalies != nil { // the world has compared itself with such a file
+			continue
+		}
 		// Minimizing may have slipped from another bug to the accepted one, so the first run has to fit too.
 		if samebug.Covers(known, found) && samebug.CoversSymptom(known, first) && r.trigger(cause) >= 0 {
 			return Location{Cause: cause, AcceptedBy: name}

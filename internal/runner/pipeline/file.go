@@ -3,6 +3,7 @@ package pipeline
 import (
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/source"
@@ -10,6 +11,7 @@ import (
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/accept"
 	"github.com/terrella-go/terrella/internal/runner/options"
+	"github.com/terrella-go/terrella/internal/samebug"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -50,6 +52,7 @@ func (p *Pipeline) File(r *Result) *plan.File {
 	if i := worker.OwnIntegration(); i != nil && file.Existing {
 		file.Integration = &i.Integration
 	}
+	file.Anomalies = withWholeFindings(file.Anomalies, r.Findings)
 	file.Story, file.Swept = o.Detail().Story, r.First.Sweep != nil
 	if replayed := r.lastReplay().outcome; replayed != nil {
 		file.Met = replayed.Met
@@ -68,6 +71,12 @@ func (p *Pipeline) File(r *Result) *plan.File {
 		file.Shrunk, file.Original = r.shrunk(), r.original(file)
 	}
 	return file
+}
+
+// withWholeFindings returns the anomalies of a world, each completed by the findings of which it is a part.
+func withWholeFindings(own, findings []plan.Anomaly) []plan.Anomaly {
+	whole := slices.DeleteFunc(slices.Clone(findings), func(finding plan.Anomaly) bool { return !samebug.Shows(own, finding) })
+	return slices.Concat(whole, samebug.Subtract(own, whole))
 }
 
 // smallestCase returns the case of the smallest run, without the operations that come after its failure.

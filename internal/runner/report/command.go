@@ -24,7 +24,7 @@ func Command(test string, o *options.Options, seed uint64, file string) string {
 	if file != "" {
 		what = "-sim.replay=" + shell.Quote(file)
 	}
-	command := fmt.Sprintf("%s -run %s %s", goTest(), shell.Quote(shell.RunPattern(test)), what)
+	command := TestCommand(test, what)
 	if o.Sweep > 0 && file == "" {
 		command += fmt.Sprintf(" -sim.sweep=%d", o.Sweep)
 	}
@@ -33,6 +33,9 @@ func Command(test string, o *options.Options, seed uint64, file string) string {
 	}
 	if o.Unaccept != "" && file == "" { // a file's failure is never accepted in its replay
 		command += " -sim.unaccept=" + shell.Quote(o.Unaccept)
+	}
+	if o.Baseline == options.IgnoreBaseline && file == "" {
+		command += " -sim.baseline=ignore"
 	}
 	if o.Mutate != "" {
 		command += " -sim.mutate=" + shell.Quote(o.Mutate)
@@ -57,6 +60,11 @@ var goTest = sync.OnceValue(func() string {
 	}
 	return command
 })
+
+// TestCommand returns the command that runs one test with some flags.
+func TestCommand(test, flags string) string {
+	return fmt.Sprintf("%s -run %s %s", goTest(), shell.Quote(shell.RunPattern(test)), flags)
+}
 
 // FuzzCommand returns the command that runs a campaign of one test.
 func FuzzCommand(test string) string {

@@ -42,6 +42,10 @@ func Failure(o *pool.Outcome, told *story.Story, length Length) string {
 		first = f.Property + ": " + first
 	}
 	text := first + "\n"
+	if o.Serial != nil && o.Serial.Advice.Lead != "" {
+		lead := o.Serial.Advice.Lead
+		text, rest = lead+"\n"+text, strings.TrimPrefix(rest, lead)
+	}
 	switch {
 	case told != nil:
 		rest = told.NameClients(rest)

@@ -167,6 +167,9 @@ func HashLine(test string, o *worker.Outcome) string {
 // Progress says how many worlds have passed so far. Took is how long that took; it is 0 if there is
 // no time left.
 func Progress(test string, seeds, passed int, took time.Duration) string {
+	if seeds == 0 {
+		return fmt.Sprintf("sim: %s: the first worlds are running", test)
+	}
 	text := fmt.Sprintf("sim: %s: %d of %s have passed so far", test, passed, source.Count(seeds, "world"))
 	if passed > 0 && passed < seeds && took > 0 {
 		left := took / time.Duration(passed) * time.Duration(seeds-passed)

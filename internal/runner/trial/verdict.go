@@ -20,9 +20,7 @@ import (
 // is reports whether a failure, which may be nil, is that of the file.
 func (f *kept) is(o *worker.Failure) bool { return samebug.Recurs(samebug.In(f.File), samebug.Of(o)) }
 
-func (f *kept) failure() *worker.Failure {
-	return &worker.Failure{Property: f.Property, Message: f.Message, Stuck: f.Stuck, Wrong: f.Wrong}
-}
+func (f *kept) failure() *worker.Failure { return worker.FailureIn(f.File) }
 
 // Judge says what has come of a trial. A run is the same as the recorded one if it fails by the
 // same property, at the same step and the same nanosecond. Its hashes may differ: they take in what

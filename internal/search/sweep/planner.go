@@ -39,29 +39,36 @@ func (p *planner) add(in *injection, o *pool.Outcome) {
 		p.sites = append(p.sites, found...)
 		list = injections(found)
 	}
+	p.enqueue(list)
+}
+
+func (p *planner) enqueue(list []*injection) {
 	for _, next := range list {
 		isChosen := p.only == nil || next.sites == nil || p.only(next.sites[0].Site, next.fault.Fault)
 		if next.depth <= p.depth && isChosen {
 			p.queue = append(p.queue, next)
+			p.requests.countPlanned(next)
 		}
 	}
 }
 
-// next takes the worlds of the lowest stage out of the queue, if that stage is below a limit.
+// next takes the worlds of the lowest stage out of the queue, if that stage is below a limit. The worlds that the plan of
+// the requests prefers go before all others.
 func (p *planner) next(limit int) (batch []*injection) {
-	if len(p.queue) == 0 {
+	ready := slices.DeleteFunc(slices.Clone(p.queue), func(in *injection) bool { return in.stage >= limit })
+	if len(ready) == 0 {
 		return nil
 	}
-	stage := slices.MinFunc(p.queue, func(a, b *injection) int { return cmp.Compare(a.stage, b.stage) }).stage
-	if stage >= limit {
-		return nil
+	if p.requests != nil {
+		ready = p.requests.preferred(ready)
 	}
-	p.queue = slices.DeleteFunc(p.queue, func(in *injection) bool {
-		if in.stage == stage {
-			batch = append(batch, in)
-		}
-		return in.stage == stage
-	})
+	stage := slices.MinFunc(ready, func(a, b *injection) int { return cmp.Compare(a.stage, b.stage) }).stage
+	batch = slices.DeleteFunc(ready, func(in *injection) bool { return in.stage != stage })
+	taken := make(map[*injection]bool)
+	for _, in := range batch {
+		taken[in] = true
+	}
+	p.queue = slices.DeleteFunc(p.queue, func(in *injection) bool { return taken[in] })
 	if p.requests != nil {
 		return inTurns(batch)
 	}

@@ -23,6 +23,7 @@ type requestPlan struct {
 	known map[string]bool
 	// untested has the names of the lines that write for a request, and have not had a fault.
 	untested map[string]string
+	subjects
 }
 
 func newRequestPlan(seed uint64, list []worker.Scenario) *requestPlan {
@@ -82,6 +83,7 @@ func (r *requestPlan) demote(rank int, what string) int {
 
 // after returns the worlds that follow from the outcome of an injection.
 func (r *requestPlan) after(in *injection, o *pool.Outcome) (list []*injection) {
+	r.countRun(in, o)
 	if !missedItsCall(o) {
 		delete(r.untested, in.line)
 	}
@@ -119,7 +121,7 @@ func (r *requestPlan) afterBaseline(in *injection, o *pool.Outcome) (list []*inj
 		}
 		r.known[w.Line] = true
 	}
-	if !o.Passed() {
+	if !cameToEnd(o) {
 		return nil
 	}
 	inBackground := slices.ContainsFunc(o.Sweep.OfRequest, func(f faults.RequestFault) bool { return f.Writes && !f.Awaited })
@@ -166,7 +168,7 @@ func (in *injection) aim(f faults.RequestFault, depth int) {
 
 // secondFaults returns the worlds with a further fault at the writes that only the fault of an outcome has led to.
 func secondFaults(first *injection, o *pool.Outcome, known map[string]bool) (list []*injection) {
-	if !o.Passed() || o.Sweep == nil {
+	if !cameToEnd(o) || o.Sweep == nil {
 		return nil
 	}
 	for _, f := range o.Sweep.OfRecovery {
@@ -177,6 +179,13 @@ func secondFaults(first *injection, o *pool.Outcome, known map[string]bool) (lis
 		}
 	}
 	return list
+}
+
+// cameToEnd reports whether a world has shown all of its calls. A finding about its data does not matter for that, so
+// a sweep has the same worlds whether or not the test knows the finding.
+func cameToEnd(o *pool.Outcome) bool {
+	f := o.Failure
+	return o.Passed() || f != nil && f.Anomalies != nil && f.Wrong != ""
 }
 
 // overtakingTime returns how long a second request may take to get past the call of a fault.

@@ -26,15 +26,16 @@ type Scenarios struct {
 	Budget time.Duration
 	// Late reports whether the test is about to time out.
 	Late func() bool
-	// Postponed is told of a failure that may be harmless. Such failures come last, so that they hide no
-	// more severe one.
-	Postponed func(*pool.Outcome)
+	// First, unless it is nil, chooses the requests and jobs whose worlds run before all others. It is called once, with
+	// the functions that each of them runs; see faults.Sweep.Functions.
+	First func(functions map[string][]string) []string
 
 	planner              planner
 	planned, ran, missed int             // worlds
 	begun                map[string]bool // scenarios
 	used                 time.Duration
 	timedOut             bool
+	isComplete           bool
 }
 
 // Planned leaves out the worlds that the budget will probably not reach.
@@ -53,29 +54,31 @@ func (s *Scenarios) Position(i int) string {
 func (s *Scenarios) Worlds(on pool.Pool) iter.Seq[*pool.Outcome] {
 	return func(yield func(*pool.Outcome) bool) {
 		requests := newRequestPlan(s.Seed, s.List)
-		s.planner = planner{depth: max(s.Faults, 2), requests: requests, queue: requests.start()}
+		requests.chooseFirst = s.First
+		s.planner = planner{depth: max(s.Faults, 2), requests: requests}
+		s.planner.enqueue(requests.start())
 		s.begun = make(map[string]bool)
 		s.planned = s.planner.queued(s.limit())
-		var minor []*pool.Outcome
 		for o, left := range s.planner.run(on, s.limit()) {
 			s.count(o)
 			s.planned = s.ran + left
-			if o.Failure != nil && o.Divergence == "" && o.Serial != nil && o.Serial.Minor {
-				minor = append(minor, o)
-				s.Postponed(o)
-			} else if !yield(o) {
-				return
-			}
-			if s.spent() {
-				break
-			}
-		}
-		for _, o := range minor {
-			if !yield(o) {
+			s.isComplete = left == 0 && len(s.planner.queue) == 0
+			if !yield(o) || s.spent() {
 				return
 			}
 		}
 	}
+}
+
+// IsComplete reports whether all worlds have run, even those that a budget would have left out.
+func (s *Scenarios) IsComplete() bool { return s.isComplete }
+
+// Progress returns how far the sweep has come with a request or a job.
+func (s *Scenarios) Progress(subject string) Progress {
+	if s.planner.requests == nil {
+		return Progress{}
+	}
+	return *s.planner.requests.progressOf(subject)
 }
 
 // limit returns the first stage that the sweep leaves out.

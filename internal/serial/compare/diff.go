@@ -102,7 +102,7 @@ func pair(extra, missing, wanted []*Row) (all []Difference) {
 }
 
 // counterpart returns the index of the row that has the key of a given one. Without a key it takes the
-// most similar row, and it returns -1 if there is none.
+// most similar row, or one that has begun as the same row. It returns -1 if there is none.
 func counterpart(row *Row, others []*Row) (best int) {
 	if key := row.key(); key != "" {
 		return slices.IndexFunc(others, func(other *Row) bool { return other.key() == key })
@@ -112,6 +112,9 @@ func counterpart(row *Row, others []*Row) (best int) {
 		if n := len(row.Differing(other)); n < fewest || best < 0 && row.Table.Origin == state.Response {
 			best, fewest = i, n
 		}
+	}
+	if best < 0 && row.IsEarlier() {
+		return slices.IndexFunc(others, func(other *Row) bool { return slices.Equal(other.before, row.before) })
 	}
 	return best
 }

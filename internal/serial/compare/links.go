@@ -168,3 +168,41 @@ func (m *Model) learnLinks(g Group) {
 		}
 	}
 }
+
+// IsNamedIn reports whether some other table of a run has the generated key of a row that it has written to the table
+// with some ID. If the key of that table is not known, any of its ids may be the key.
+func (m *Model) IsNamedIn(run state.Changes, table string) bool {
+	names := make(map[string]bool)
+	for _, d := range run {
+		if d.ID() != table {
+			continue
+		}
+		for _, row := range m.rowsOf(d).written {
+			for _, id := range row.ids {
+				names[id.Value] = names[id.Value] || d.Key == nil || slices.Contains(d.Key, id.Column)
+			}
+		}
+	}
+	return writesName(run, names, func(d *state.Delta) bool { return d.ID() != table })
+}
+
+// NamesOtherRow reports whether a run has written a row to the table with some ID that names a row which it has
+// written to another table, by its generated key or by the value of its request.
+func (m *Model) NamesOtherRow(run state.Changes, table string) bool {
+	names := make(map[string]bool)
+	for _, d := range run {
+		for _, row := range d.Written() {
+			if d.ID() != table && !d.Sent {
+				m.addNames(names, &d.Table, row)
+			}
+		}
+	}
+	return writesName(run, names, func(d *state.Delta) bool { return d.ID() == table })
+}
+
+// writesName reports whether a run has written one of some names to some tables.
+func writesName(run state.Changes, names map[string]bool, isChosen func(*state.Delta) bool) bool {
+	return slices.ContainsFunc(run, func(d *state.Delta) bool {
+		return isChosen(d) && mentions(slices.Concat(d.Written()...), func(word string) bool { return names[word] })
+	})
+}

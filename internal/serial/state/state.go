@@ -22,6 +22,8 @@ type Table struct {
 	Server   string `json:",omitempty"`
 	Database string `json:",omitempty"`
 	Origin   Origin `json:",omitempty"`
+	// Sent says that its rows are what the program has sent to somebody else, such as mails.
+	Sent bool `json:",omitempty"`
 	// Key has the columns that identify a row, if any are known.
 	Key []string `json:",omitempty"`
 	// Generated has the columns that hold the numbers of a sequence, as the schema declares them.

@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -24,6 +25,9 @@ func storyPage(t *testing.T, name string) string {
 func TestStoryIsInView(t *testing.T) {
 	for _, name := range []string{"hashiraft", "deposed", "register"} {
 		want := story.Kept(recorded(t, name))
+		if slices.ContainsFunc(want.Events, func(e story.Event) bool { return e.Peer != "" }) {
+			continue // see TestRequestsAreDrawnInOrder
+		}
 		p, err := browser.Open(storyPage(t, name))
 		must(t, err)
 		defer p.Close()

@@ -64,7 +64,7 @@ func (p *Page) search(t *testing.T, value string) {
 
 // overlaps lists the labels that touch another one, or leave the diagram.
 const overlaps = `(() => {
-	const diagram = document.querySelector("#followed .diagram"), found = [];
+	const diagram = document.querySelector(".opening:not([hidden]) .diagram"), found = [];
 	diagram.scrollTop = 0;
 	const room = diagram.getBoundingClientRect();
 	const labels = [...diagram.querySelectorAll(".label, .at, .names b, .arrow, .band")];

@@ -2,6 +2,7 @@
 
 import { el } from "./panel.js";
 import { unpackJSON } from "./paths.js";
+import { RequestsView, hasRequests } from "./requests.js";
 import { SequenceView } from "./sequence.js";
 import { StoryView, readStory } from "./story.js";
 
@@ -40,7 +41,7 @@ export async function openPage(showEvents, copy) {
   part("follow").addEventListener("click", ask);
   back.addEventListener("click", () => show(home));
   // A story that follows a value is its trail.
-  const view = story && !story.followed ? new StoryView(story, told, explore, copy) : null;
+  const view = story && !story.followed ? new (hasRequests(story) ? RequestsView : StoryView)(story, told, explore, copy) : null;
   if (view) {
     const button = (/** @type {string} */ text, /** @type {() => void} */ onclick) =>
       el("button", { type: "button", class: "noprint", onclick }, text);

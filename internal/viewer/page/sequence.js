@@ -1,22 +1,12 @@
-// The trail of a value as a sequence diagram. Each step has a row of its own, and the browser wraps its label there.
-// So labels never overlap. Everything that comes from a run is set as text.
+// The trail of a value as a sequence diagram, with the details of one step beside it.
 
 import { el } from "./panel.js";
+import { parties, seconds, sequenceDiagram } from "./diagram.js";
 import { pathOf, tokenPattern, unpackJSON } from "./paths.js";
 import { interleavedSteps } from "./interleaving.js";
-import { storyCode, storyHead, storyOdds } from "./story.js";
+import { storyAside, storyHead } from "./story.js";
 
 /** @typedef {import("./paths.js").Step} Step @typedef {import("./paths.js").Trail} Trail */
-
-/** @param {number} ns */
-const seconds = (ns) => (ns / 1e9).toFixed(3) + "s";
-
-/** Puts an element between two shares of its parent's width. @param {HTMLElement} e */
-function between(e, left = 0, right = 1) {
-  e.style.marginLeft = 100 * left + "%";
-  e.style.marginRight = 100 * (1 - right) + "%";
-  return e;
-}
 
 /** The history of a row, as a table. @param {import("./paths.js").Row} row */
 function rowHistory(row) {
@@ -60,9 +50,7 @@ export class SequenceView {
     this.summary = el("p", { class: "summary", role: "status" });
     this.diagram = el("div", { class: "diagram" });
     this.detail = el("div", { class: "detail" });
-    const aside = el("div", { class: "beside", tabindex: "0" }, this.detail);
-    if (story?.code?.length) aside.append(storyCode(story));
-    if (story?.odds?.length) aside.append(storyOdds(story));
+    const aside = el("div", { class: "beside", tabindex: "0" }, this.detail, ...(story ? storyAside(story) : []));
     const all = el("button", { type: "button", class: "noprint", onclick: () => explore() }, "All events (m)");
     place.replaceChildren(
       story ? storyHead(story, copy) : "",
@@ -83,46 +71,12 @@ export class SequenceView {
     this.input.value = trail.value;
     this.summary.textContent = trail.summary;
     this.summary.classList.toggle("wrong", Boolean(trail.finding));
-    const ends = trail.steps.flatMap((s) => s.answer ? [s.to, s.from] : [s.from, s.to]);
-    // A fault needs a lane of its own if it strikes none of these.
-    for (const s of trail.steps) if (s.nodes?.every((n) => !ends.includes(n))) ends.push(...s.nodes);
-    const nodes = [...new Set(ends)].filter((n) => n !== undefined);
-    const names = el("div", { class: "names" }, ...nodes.map((n) => el("b", { title: n }, n)));
-    const lines = el("div", { class: "lifelines" }, ...nodes.map(() => el("i")));
-    const rows = el("ol", {}, ...trail.steps.map((s, i) => el("li", {}, this.row(s, i, nodes))));
-    this.diagram.replaceChildren(names, el("div", { class: "steps" }, lines, rows));
+    this.diagram.replaceChildren(...sequenceDiagram(trail.steps, (i) => this.pick(i)));
     if (trail.omitted) this.diagram.append(el("p", {}, `terrella replay --follow lists ${trail.omitted} more.`));
     this.diagram.append(...(trail.rows ?? []).map(rowHistory), ...(trail.unread ?? []).map((text) => el("p", {}, text)));
     const decisive = trail.steps.findLastIndex((s) => s.wrong);
     this.pick(decisive >= 0 ? decisive : Math.min(0, trail.steps.length - 1));
   }
-
-  /** @param {Step} s @param {number} i @param {string[]} nodes */
-  row(s, i, nodes) {
-    const x = (/** @type {string} */ node) => (nodes.indexOf(node) + 0.5) / nodes.length;
-    const struck = (s.nodes ?? []).filter((n) => nodes.includes(n));
-    const xs = (s.kind === "fault" ? struck.length ? struck : nodes : [s.from ?? "", s.to ?? s.from ?? ""]).map(x);
-    const left = Math.min(...xs), right = Math.max(...xs), margin = 0.4 / nodes.length;
-    const label = el("span", { class: "label" }, (s.kind === "missing" ? "missing: " : "") + s.text);
-    if (s.result) label.append(" → ", el("b", {}, s.result));
-    if (s.times) label.append(`, ${s.times} times`);
-    if (s.until && seconds(s.until) !== seconds(s.at)) label.append(", until " + seconds(s.until));
-    if (s.place) label.append(" ", el("i", {}, s.place));
-    // A label takes the side on which it has more room.
-    const beyond = s.to ? 0 : margin;
-    const words = left <= 1 - right + 1e-9 ? between(el("span", { class: "words" }, label), left - beyond) :
-      between(el("span", { class: "words end" }, label), 0, right + beyond);
-    const mark = s.kind === "fault" ? between(el("span", { class: "band" }), left - margin, right + margin) :
-      between(el("span", { class: s.to ? xs[0] < xs[1] ? "arrow" : "arrow back" : "spot" }), left, right);
-    const flags = Object.entries({ wrong: s.wrong, related: s.related, undelivered: s.undelivered, answer: s.answer });
-    const classes = ["step", s.kind, ...flags.filter(([, on]) => on).map(([name]) => name)].join(" ");
-    return el("button", { type: "button", class: classes, onclick: () => this.pick(i) },
-      el("span", { class: "at" }, s.kind === "missing" ? "" : seconds(s.at)),
-      el("span", { class: "lanes" }, el("span", { class: "sr" }, this.who(s) + ": "), words, mark));
-  }
-
-  /** @param {Step} s */
-  who(s) { return s.kind === "fault" ? "Fault" : s.to ? `${s.from} → ${s.to}` : s.from ?? ""; }
 
   /** Shows all that is known of a step. @param {number} i */
   pick(i) {
@@ -133,7 +87,7 @@ export class SequenceView {
     if (!s) return;
     rows[i].scrollIntoView({ block: "nearest" });
     const missing = s.kind === "missing";
-    this.detail.append(el("h2", {}, this.who(s)), el("p", {}, s.text + (s.result ? " → " + s.result : "")));
+    this.detail.append(el("h2", {}, parties(s)), el("p", {}, s.text + (s.result ? " → " + s.result : "")));
     if (missing) this.detail.append(el("p", {}, "The compared paths have this step. This one does not."));
     if (s.related) this.detail.append(el("p", {}, "This step does not carry the value."));
     if (s.place) {

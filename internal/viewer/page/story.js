@@ -1,4 +1,5 @@
-// The story of a failure: the few events that matter, on the lanes of their nodes and in a list beside them.
+// The story of a failure: the few events that matter, on the lanes of their nodes and in a list beside them. If nodes
+// send requests, requests.js draws it instead.
 
 import { formatCount, formatTime } from "./model.js";
 import { el } from "./panel.js";
@@ -10,7 +11,7 @@ import { labels } from "./layout.js";
  * @typedef {{kind: string, at: number, until?: number, node?: string, also?: string[], peer?: string, peers?: string[], text: string, label?: string, result?: string, place?: string, caller?: string, wrong?: boolean, file?: string, nodes?: string[], first: number, last: number, between?: number, counts?: [number, number], transaction?: string, goroutine?: string, note?: string}} StoryEvent
  * @typedef {{name: string, client?: boolean, up?: [number, number][], writes?: {file: string, at: number, bytes: number, state: string, event: number}[]}} Machine
  * @typedef {{where: string, code: string, fail: [number, number], pass: [number, number], mended?: string, stuck?: boolean}} Line
- * @typedef {{test?: string, seed?: string, again?: string, headline: string, events: StoryEvent[], code?: StoryEvent[], serial?: StoryEvent[], rows?: import("./rows.js").RowDifference[], interleaving?: import("./interleaving.js").Interleaving, data?: string[], stuck?: string, databases?: string[], twin?: string, contradiction?: string, machines?: Machine[], lines?: Line[], odds?: {without?: string, fails: number, of: number}[], steps?: number, marks?: number[][], span?: number, count?: number, followed?: object}} Story
+ * @typedef {{test?: string, seed?: string, again?: string, headline: string, lead?: string, departure?: string[], events: StoryEvent[], code?: StoryEvent[], serial?: StoryEvent[], rows?: import("./rows.js").RowDifference[], interleaving?: import("./interleaving.js").Interleaving, data?: string[], stuck?: string, databases?: string[], twin?: string, contradiction?: string, machines?: Machine[], lines?: Line[], odds?: {without?: string, fails: number, of: number}[], steps?: number, marks?: number[][], span?: number, count?: number, followed?: object}} Story
  */
 
 /** The story in the page, or null. @returns {Story|null} */
@@ -66,12 +67,13 @@ const wide = 0.56;
 /** What is wrong, and the line to blame. @param {Story} s @param {(text: string) => void} copy */
 export function storyHead(s, copy) {
   const line = s.lines?.[0];
-  const head = el("div", { class: "headline" }, el("h1", {}, s.headline));
+  const head = el("div", { class: "headline" }, el("h1", {}, s.lead ?? s.headline));
+  if (s.lead) head.append(el("p", { class: "difference" }, s.headline));
   if (line) {
     head.append(el("p", { class: "culprit" }, el("b", {}, line.where), el("code", {}, middle(line.code.replace(/\s+/g, " "), 90)),
       el("span", {}, line.mended ? `the test would pass ${line.mended}` : `${line.stuck ? "never ends " : ""}in ${line.fail[0]} of ${line.fail[1]} runs that fail, and ${line.pass[0]} of ${line.pass[1]} that pass`)));
   }
-  for (const sentence of [s.contradiction, s.stuck, ...(s.data ?? []), ...(s.databases ?? []), s.twin]) if (sentence) head.append(el("p", { class: "culprit" }, sentence));
+  for (const sentence of [...(s.departure ?? []), s.contradiction, s.stuck, ...(s.data ?? []), ...(s.databases ?? []), s.twin]) if (sentence) head.append(el("p", { class: "culprit" }, sentence));
   const events = s.count && formatCount(s.count) + (s.count === 1 ? " event" : " events");
   const facts = [s.test, s.seed && "seed " + s.seed, events, s.span && shown(s.span, 3)].filter(Boolean).join(" · ");
   const side = el("div", { class: "meta" });
@@ -81,24 +83,31 @@ export function storyHead(s, copy) {
 }
 
 /** How often the failure occurs in other schedules. @param {Story} story */
-export function storyOdds(story) {
+function storyOdds(story) {
   const rows = (story.odds ?? []).map((o) => el("div", {}, el("span", {}, o.without ? "Without " + o.without : "As it was"), el("b", { class: o.without && o.fails === 0 ? "good" : "" }, `${o.fails} of ${o.of} fail`)));
   return el("div", { class: "odds" }, el("h2", {}, "In other schedules"), ...rows);
 }
 
 /** How often an event occurs in this run and in its twin, if it is told for that. @param {StoryEvent} e */
-const counts = (e) => (e.counts ? `${e.counts[0]} vs ${e.counts[1]}` : e.transaction ? `transaction ${e.transaction}` : e.node && e.goroutine);
+export const storyMark = (e) => (e.counts ? `${e.counts[0]} vs ${e.counts[1]}` : e.transaction ? `transaction ${e.transaction}` : e.node && e.goroutine);
 
-/** What the program did around the events. @param {Story} story */
-export function storyCode(story) {
-  return eventList("In the code", story.code ?? []);
+/** @param {number} ns */
+export const storyClock = (ns) => shown(ns, 5);
+
+/** The lists that stand beside a picture. @param {Story} story */
+export function storyAside(story) {
+  return [
+    story.serial?.length ? [eventList("In a serial order", story.serial)] : [],
+    story.code?.length ? [eventList("In the code", story.code)] : [],
+    story.odds?.length ? [storyOdds(story)] : [],
+  ].flat();
 }
 
 /** @param {string} heading @param {StoryEvent[]} events */
 function eventList(heading, events) {
   const rows = events.map((e) => el("li", {},
     el("b", {}, e.node ?? e.goroutine ?? (e.kind === "fault" ? "" : "test")), " " + [e.text, e.result].filter(Boolean).join(" → ") + (e.note ? `: ${e.note}` : ""),
-    el("i", {}, [shown(e.at, 5), counts(e), e.place, e.caller && "from " + e.caller].filter(Boolean).join(" · "))));
+    el("i", {}, [shown(e.at, 5), storyMark(e), e.place, e.caller && "from " + e.caller].filter(Boolean).join(" · "))));
   return el("div", { class: "code" }, el("h2", {}, heading), el("ul", {}, ...rows));
 }
 
@@ -113,10 +122,7 @@ export class StoryView {
     this.stage = el("div", { class: "chart" });
     this.stage.append(this.chart);
     this.list = el("ol", { class: "happened" }, ...story.events.map((e, i) => this.item(e, i)));
-    const aside = el("div", { class: "beside", tabindex: "0" }, el("h2", {}, "What happened"), this.list);
-    if (story.serial?.length) aside.append(eventList("In a serial order", story.serial));
-    if (story.code?.length) aside.append(storyCode(story));
-    if (story.odds?.length) aside.append(storyOdds(story));
+    const aside = el("div", { class: "beside", tabindex: "0" }, el("h2", {}, "What happened"), this.list, ...storyAside(story));
     place.replaceChildren(storyHead(story, copy), story.rows?.length ? differingRows(story.rows) : "", interleavedSteps(story.interleaving), el("div", { class: "both" }, this.stage, aside), this.foot());
     place.classList.toggle("onlysteps", Boolean(story.interleaving) && story.events.length === 1 && !story.code?.length);
     this.draw();
@@ -132,7 +138,7 @@ export class StoryView {
     if (e.result) what.append(" → ", el("span", { class: e.wrong ? "result wrong" : "result" }, e.result));
     if (e.note) what.append(`: ${e.note}`);
     const until = e.kind === "fault" && e.until ? " to " + shown(e.until, 5) : "";
-    const when = [shown(e.at, 5) + until, counts(e)].filter(Boolean).join(" · ");
+    const when = [shown(e.at, 5) + until, storyMark(e)].filter(Boolean).join(" · ");
     b.append(el("span", { class: "when" }, when, e.place ? el("i", {}, e.place) : ""));
     return el("li", {}, b);
   }
@@ -301,7 +307,7 @@ export class StoryView {
    */
   event(e, i, lanes, cols, size, unit, right) {
     if (e.kind === "fault") return;
-    if (e.kind === "missing") e = { ...e, peer: undefined, label: "missing: " + (e.label ?? ""), result: undefined };
+    if (e.kind === "missing") e = { ...e, label: "missing: " + (e.label ?? ""), result: undefined };
     const x = cols.xs[i], kind = e.wrong ? "wrong" : "plain", room = Math.floor(cols.step * 0.94 / (size * wide));
     const lane = lanes.get(e.node ?? "") ?? lanes.get("");
     if (!lane) return;
@@ -309,7 +315,7 @@ export class StoryView {
       const failure = e.kind === "failure";
       const text = failure ? "✗ " + e.text : e.text, result = failure ? "" : (e.result ?? "");
       let free = i + 0.5; // columns before that nothing else of this lane is in
-      for (let k = i - 1; k >= 0; k--) if (this.story.events[k].kind !== "fault" && (lanes.get(this.story.events[k].node ?? "") === lane || this.story.events[k].peer === e.node && e.node)) { free = i - k - 0.2; break; }
+      for (let k = i - 1; k >= 0; k--) if (this.story.events[k].kind !== "fault" && lanes.get(this.story.events[k].node ?? "") === lane) { free = i - k - 0.2; break; }
       const width = cols.step * (failure ? Math.max(0.9, Math.min(2.4, free)) : 0.96), fit = Math.floor((width - 22) / (size * 0.63));
       const lines = wrap(text, fit, Math.max(1, Math.floor(unit * 0.75 / (size * 1.4)) - (result ? 1 : 0)));
       if (result) lines.push(middle("→ " + result, fit));
@@ -317,25 +323,6 @@ export class StoryView {
       this.chart.append(svg("rect", { class: "box " + kind, x: a, y: lane.y - height / 2, width, height, rx: 6 }));
       lines.forEach((l, n) => this.chart.append(svg("text", { class: "boxed " + kind, x: a + width / 2, y: lane.y - height / 2 + 6 + size * (1 + n * 1.35), "text-anchor": "middle", "font-size": size }, l, svg("title", {}, text))));
       this.badge(i, a + 2, lane.y - height / 2 + 2, kind);
-      return;
-    }
-    const peers = [e.peer ?? "", ...(e.peers ?? [])].filter(Boolean).flatMap((p) => lanes.get(p) ?? []);
-    if (peers.length) {
-      const lost = (e.result ?? "").startsWith("lost"), a = x - Math.min(10, cols.step * 0.1);
-      let near = 0, end = x;
-      for (const peer of peers) {
-        const down = peer.y > lane.y ? 1 : -1, y1 = lane.y + down * 6, y2 = peer.y - down * (lost ? 14 : 6);
-        if (!near || Math.abs(y2 - y1) < Math.abs(near - lane.y)) near = y2;
-        this.arrow(a, y1, lost ? x + 10 : x - 1, y2, kind, !lost);
-        if (lost) this.chart.append(svg("path", { class: "cross", d: `M${x + 4} ${y2 - 6}l12 12m0 -12l-12 12` }));
-        else if (e.result && e.result !== "no response" && e.result !== "no answer") { // older traces say "no answer"
-          const until = e.until ?? e.at, to = cols.x(until);
-          end = Math.max(x + 16, until - e.at > 5e8 ? to : Math.min(to, x + cols.step * 0.4));
-          this.arrow(x + 3, y2, end, y1, kind, true);
-        }
-      }
-      this.label(e, x + 14, lane.y, near, room, size, kind, right, cols.step);
-      this.badge(i, a, lane.y, kind);
       return;
     }
     const disk = e.kind === "disk" && lane.disk;
@@ -348,24 +335,5 @@ export class StoryView {
     if (e.wrong && e.result) lines.push(...wrap(e.result.split(":")[0], room, 2));
     lines.forEach((l, n) => this.chart.append(svg("text", { class: "label " + kind, x, y: y - 16 - (lines.length - 1 - n) * size * 1.2, "text-anchor": "middle", "font-size": size - 1 }, l)));
     this.badge(i, x, y, kind);
-  }
-
-  /** @param {number} x1 @param {number} y1 @param {number} x2 @param {number} y2 @param {string} kind @param {boolean} head */
-  arrow(x1, y1, x2, y2, kind, head) {
-    this.chart.append(svg("line", { class: "arrow " + kind, x1, y1, x2, y2 }));
-    if (!head) return;
-    const a = Math.atan2(y2 - y1, x2 - x1), p = (/** @type {number} */ d) => `${x2 - 10 * Math.cos(a + d)} ${y2 - 10 * Math.sin(a + d)}`;
-    this.chart.append(svg("path", { class: "head " + kind, d: `M${x2} ${y2}L${p(0.4)}L${p(-0.4)}Z` }));
-  }
-
-  /**
-   * Writes what is asked, and the answer, beside an arrow: near the one who asks.
-   * @param {StoryEvent} e @param {number} x @param {number} y1 @param {number} y2 @param {number} room @param {number} size @param {string} kind @param {number} right @param {number} step
-   */
-  label(e, x, y1, y2, room, size, kind, right, step) {
-    const fit = Math.max(6, Math.floor(room * 0.72)), lines = wrap(e.label || e.text, fit, 3);
-    if (e.result && e.result !== "done") lines.push(...wrap((e.wrong ? "" : "→ ") + e.result, fit, 3));
-    const middle = Math.abs(y2 - y1) > 110 ? y1 + Math.sign(y2 - y1) * 48 : (y1 + y2) / 2;
-    lines.forEach((l, n) => this.chart.append(svg("text", { class: "label " + kind, x: Math.min(x, right - step * 0.3), y: middle + (n - (lines.length - 1) / 2) * size * 1.25 + 4, "font-size": size - 1 }, l, svg("title", {}, e.text))));
   }
 }

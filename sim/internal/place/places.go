@@ -26,6 +26,8 @@ var tests, module = source.TestPackage(), source.TestModule()
 type Line struct {
 	Name string
 	Own  bool
+	// Path has all lines of the user on the stack, as [Path] returns them.
+	Path string
 }
 
 // A Cache has the lines of the stacks that it has seen, by their hashes. Its user has to guard it.
@@ -41,10 +43,23 @@ func (c Cache) Find() Line {
 	var pcs [deepest]uintptr
 	n := runtime.Callers(3, pcs[:])
 	if f := look(pcs[:n]); f != nil {
-		found = Line{Name(f), source.Own(f.Function)}
+		found = Line{Name(f), source.Own(f.Function), Path(pcs[:n])}
 	}
 	c[hash] = found
 	return found
+}
+
+// Path returns the user's lines among some return addresses, the innermost first, each on a line of its own.
+func Path(pcs []uintptr) string {
+	var lines []string
+	frames := runtime.CallersFrames(pcs)
+	for more := len(pcs) > 0; more; {
+		var f runtime.Frame
+		if f, more = frames.Next(); source.Own(f.Function) {
+			lines = append(lines, Name(&f))
+		}
+	}
+	return strings.Join(lines, "\n")
 }
 
 // Responsible returns the innermost call on the stack that belongs to the module of the tests. If there is none, it

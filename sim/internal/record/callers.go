@@ -73,3 +73,37 @@ func (r *Recorder) callers() (all []trace.Attachment) {
 	}
 	return all
 }
+
+// A path has the user's lines that have led to an event. If those are on another goroutine, it has their stack.
+type path struct {
+	event  uint64
+	lines  string
+	origin kernel.StackID
+}
+
+func (r *Recorder) notePath(e *trace.Event, line place.Line) {
+	switch {
+	case e.Kind != trace.Send && e.Kind != trace.Write:
+	case line.Own:
+		r.paths = append(r.paths, path{event: e.Number, lines: line.Path})
+	case e.Kind == trace.Send && kernel.WorksFor().Call != 0:
+		r.paths = append(r.paths, path{event: e.Number, origin: kernel.WorksFor().Call})
+	}
+}
+
+func (r *Recorder) attachedPaths() (all []trace.Attachment) {
+	origins := make(map[kernel.StackID]string)
+	for _, p := range r.paths {
+		key := trace.AttachedPath
+		if p.origin != 0 {
+			if _, known := origins[p.origin]; !known {
+				origins[p.origin] = place.Path(p.origin.Callers())
+			}
+			key, p.lines = trace.AttachedOrigin, origins[p.origin]
+		}
+		if p.lines != "" {
+			all = append(all, trace.Attachment{Event: p.event, Key: key, Data: []byte(p.lines)})
+		}
+	}
+	return all
+}

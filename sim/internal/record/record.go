@@ -18,8 +18,9 @@ type Recorder struct {
 	nodes *node.Cluster
 	log   *trace.Log
 
-	lines   place.Cache // the lock of the log guards these two
+	lines   place.Cache // the lock of the log guards these three
 	samples []sample
+	paths   []path
 
 	mu       turn.Lock // guards what follows
 	decoders []func([]byte) (string, bool)
@@ -59,6 +60,7 @@ func (r *Recorder) Place(e *trace.Event) {
 	if e.Place = line.Name; !line.Own {
 		r.sample(e)
 	}
+	r.notePath(e, line)
 }
 
 // Decode adds a function that makes packets readable.
@@ -79,6 +81,9 @@ func (r *Recorder) Complete(run *trace.Run, end kernel.Result, panicked time.Dur
 	traffic.Uncover(run, r.Plain())
 	r.attachOperations(run)
 	run.Attach(r.callers()...)
+	if run.Scenario != nil {
+		run.Attach(r.attachedPaths()...)
+	}
 	run.Code = r.codeOf(end)
 	u := r.newUnwinder(run)
 	r.addFailedCalls(run.Code, u)

@@ -6,6 +6,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/baseline"
 	"github.com/terrella-go/terrella/internal/campaign"
 )
 
@@ -27,6 +28,10 @@ func (f *fuzz) reportAccepted(c *campaign.Campaign) {
 			flags += " -sim.sweep=2"
 		}
 		fmt.Fprintf(f.out, "    go test %s -run %s %s\n", a.Package, shell.Quote(shell.RunPattern(a.Test)), flags)
+	}
+	f.result.Known = c.Known()
+	for _, k := range f.result.Known {
+		fmt.Fprintf(f.out, "\n%s.\n", baseline.Remaining(k.Findings, "the baseline of "+k.Target.String()))
 	}
 	f.result.Excused = c.Excused()
 	for _, e := range f.result.Excused {

@@ -64,6 +64,7 @@ type fuzzed struct {
 	Untested     []findings.Untested `json:"untested,omitempty"`
 	Missed       []string            `json:"missed,omitempty"` // tests whose planted bug was not found
 	Accepted     []campaign.Accepted `json:"accepted,omitempty"`
+	Known        []campaign.Known    `json:"known,omitempty"`
 	Excused      []campaign.Excused  `json:"excused,omitempty"`
 	Fruitless    []string            `json:"fruitless,omitempty"` // tests whose clients got nothing done
 	Stacks       []campaign.Stack    `json:"stacks,omitempty"`

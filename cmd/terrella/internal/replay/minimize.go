@@ -45,7 +45,7 @@ func (r *replay) minimize(ctx context.Context, w *world, p *campaign.Package, q 
 	defer os.RemoveAll(scratch)
 	keep := worker.Keep{Case: *cmp.Or(a.Fails, &w.file.Plan), Dir: scratch, Work: r.work, NoSuspects: !r.suspects}
 	keep.Worlds, keep.Swept = w.file.Rate(plan.Seeds).Of, w.file.FoundBySweep()
-	keep.Want = &worker.Failure{Property: w.file.Property, Message: w.file.Message, Stuck: w.file.Stuck}
+	keep.Want = worker.FailureIn(w.file)
 	k, err := build.Minimize(ctx, p, w.test, keep)
 	if err != nil {
 		return err

@@ -23,10 +23,11 @@ import (
 )
 
 type rerun struct {
-	tree  *tree.Tree
-	out   io.Writer
-	note  func(error)
-	pages bool // make traces and pages of failures that have none
+	tree      *tree.Tree
+	out       io.Writer
+	note      func(error)
+	pages     bool // make traces and pages of failures that have none
+	baselines *baselines
 
 	known  build.Toolchains
 	built  map[string]*campaign.Package // by what they were built from; nil if that failed
@@ -81,7 +82,7 @@ func (r *rerun) all(ctx context.Context, g *gathering, record *findings.Record) 
 	}
 	if record != nil {
 		for _, e := range record.Open() {
-			if known[e.ID] || e.Smallest == nil || e.Smallest.File == "" {
+			if known[e.ID] || e.Smallest == nil || e.Smallest.File == "" || r.baselines.covers(e.Smallest) {
 				continue
 			}
 			f := *e.Smallest
@@ -138,6 +139,9 @@ func (r *rerun) one(ctx context.Context, f *findings.Finding, file, known string
 		r.note(err)
 	} else {
 		done.Verdict = a.Verdict
+		if f.Anomalies == nil && a.Failure != nil {
+			f.Anomalies = a.Failure.Anomalies
+		}
 		text = replay.VerdictText(a.Verdict)
 	}
 	r.done = append(r.done, done)

@@ -15,8 +15,10 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/tree"
+	"github.com/terrella-go/terrella/internal/base/github"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
+	"github.com/terrella-go/terrella/internal/baseline"
 	"github.com/terrella-go/terrella/internal/campaign/findings"
 	"github.com/terrella-go/terrella/internal/cover"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -35,6 +37,8 @@ bucket. It prints a table of the buckets, and a command that replays the smalles
 Failures of one test share a bucket if they have the same cause, which is the triggering fault at
 its call site, or if they fail in the same way after the same kind of fault. Line numbers are
 ignored, so unrelated edits don't split a bucket. Triage also adds up the coverage of the campaigns.
+The failures of workload.Serial share a bucket if they are one finding, and are left out if the
+test's baseline has that finding.
 
 With --findings, triage tracks the buckets across runs in a JSON file. A bucket is new when it first
 appears, ongoing until it is resolved, and regressed if it comes back. It is resolved once its saved
@@ -97,6 +101,7 @@ type triage struct {
 		Findings []findings.Row      `json:"findings,omitempty"`
 		Untested []findings.Untested `json:"untested,omitempty"` // what has no verdict
 		Skipped  []string            `json:"skipped,omitempty"`  // what could not be read, written or replayed
+		Known    int                 `json:"known,omitempty"`    // findings in the baselines of the tests
 		Covered  *cover.Set          `json:"covered,omitempty"`
 	}
 }
@@ -157,8 +162,11 @@ func (t *triage) run(stdout, stderr io.Writer, args []string) error {
 	for _, text := range g.notices {
 		fmt.Fprintf(stderr, "terrella: %s\n", outside.Line(text))
 	}
+	idle := len(g.found) == 0 && worlds(g.ran) == 0
+	known := &baselines{sources: sources, note: note, files: make(map[string]*baseline.File)}
+	known.dropKnown(g)
 	findings.Join(g.found, g.counted, record)
-	idle, lost := len(g.found) == 0 && worlds(g.ran) == 0, g.lost()
+	lost := g.lost()
 
 	unjudged := g.unjudged()
 	if t.result.Untested = unjudged; len(unjudged) > 0 {
@@ -171,7 +179,7 @@ func (t *triage) run(stdout, stderr io.Writer, args []string) error {
 			return err
 		}
 		defer r.close()
-		r.pages = t.artifacts != ""
+		r.pages, r.baselines = t.artifacts != "", known
 		ctx, stop := console.Interrupted()
 		defer stop()
 		r.all(ctx, g, record)
@@ -183,6 +191,7 @@ func (t *triage) run(stdout, stderr io.Writer, args []string) error {
 			return console.Environment(err)
 		}
 		run.Passes = r.passes
+		known.dropKnown(g) // the file of an earlier release has got its anomalies only now
 	}
 	run.Found = new(findings.Set)
 	for _, f := range g.found {
@@ -220,7 +229,7 @@ func (t *triage) run(stdout, stderr io.Writer, args []string) error {
 		note(err)
 	}
 	report := &findings.Report{Found: run.Found, Record: record, Ran: g.ran, Unjudged: unjudged, Command: self.Command()}
-	report.Idle = idle
+	report.Idle, report.IsKnown = idle, known.covers
 	if !t.tellGaps(stderr, report, lost) {
 		worse(console.ExitEnvironment)
 	}
@@ -228,6 +237,7 @@ func (t *triage) run(stdout, stderr io.Writer, args []string) error {
 	for _, err := range t.write(stdout, report) {
 		note(err)
 	}
+	t.result.Known = known.report(stdout, g.ran)
 	switch {
 	case run.Found.Worst() == findings.Nondeterminism:
 		worse(console.ExitNondeterministic)
@@ -281,7 +291,7 @@ func (t *triage) write(stdout io.Writer, r *findings.Report) (errs []error) {
 	}
 	if t.github {
 		note("annotations", r.WriteAnnotations(stdout))
-		if name := os.Getenv("GITHUB_STEP_SUMMARY"); name != "" && name != t.summary {
+		if name := os.Getenv(github.SummaryVariable); name != "" && name != t.summary {
 			note("the summary", r.AppendSummary(name))
 		}
 	}

@@ -114,7 +114,7 @@ func (j *Journal) Read() (s state.State, _ error) {
 	}
 	for i, e := range entries {
 		if e.replaces == "" || last[e.replaces] == i {
-			t := s.Table(state.Table{Name: e.route})
+			t := s.Table(state.Table{Name: e.route, Sent: true})
 			t.Rows = append(t.Rows, slices.Clone(e.row))
 		}
 	}

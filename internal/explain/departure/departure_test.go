@@ -1,0 +1,80 @@
+package departure
+
+import (
+	"testing"
+
+	"github.com/terrella-go/terrella/internal/explain/action"
+	"github.com/terrella-go/terrella/internal/explain/scripted"
+	"github.com/terrella-go/terrella/internal/trace"
+)
+
+// A statement is sent by a goroutine from a line of a handler, through a wrapper.
+type statement struct {
+	goroutine          uint64
+	line, verb, result string
+}
+
+func history(statements ...statement) *action.History {
+	s := scripted.New("api", "db")
+	for _, st := range statements {
+		first := uint64(len(s.Events))
+		s.SQL("api", st.verb, st.verb, st.result).Failed = st.result == "error"
+		s.Events[first].Goroutine = st.goroutine
+		path := []byte("exec.go:9\n" + st.line + "\nroutes.go:3")
+		s.Attachments = append(s.Attachments, trace.Attachment{Event: first, Key: trace.AttachedPath, Data: path})
+	}
+	s.Scenario = new(trace.Scenario)
+	s.Problem.Rows = []trace.RowDifference{{Server: "db", Table: "stock"}}
+	return action.Of(s.Done())
+}
+
+func read(goroutine uint64, result string) statement {
+	return statement{goroutine, "api.go:1", "SELECT stock", result}
+}
+
+func insert(goroutine uint64) statement {
+	return statement{goroutine, "api.go:2", "INSERT INTO orders", "1 row"}
+}
+
+func update(goroutine uint64, result string) statement {
+	return statement{goroutine, "api.go:3", "UPDATE stock SET n = 1", result}
+}
+
+func TestRace(t *testing.T) {
+	serial := history(read(1, "n=5"), update(1, "1 row"), read(2, "n=4"), update(2, "1 row"))
+	d := Of(history(read(1, "n=5"), read(2, "n=5"), update(2, "1 row"), update(1, "1 row")), serial, false)
+	if d.Read == nil || d.Read.Goroutine != 1 || d.Overtaking.Goroutine != 2 || d.Instead.result() != "1 row n=4" {
+		t.Fatalf("the departure is %+v", d)
+	}
+	if d.Line() != "api.go:1" || d.Overtaking.Line != "api.go:3" {
+		t.Errorf("it cites %s and %s; want the lines of the handler", d.Line(), d.Overtaking.Line)
+	}
+	if d := Of(serial, serial, false); len(d.Cited()) > 0 {
+		t.Errorf("requests that take turns have the departure %+v", d)
+	}
+}
+
+func TestMissingWrite(t *testing.T) {
+	whole := history(read(1, "n=5"), insert(1), update(1, "1 row"))
+	d := Of(history(read(1, "n=5"), insert(1), update(1, "error")), whole, true)
+	if len(d.Missing) != 1 || d.Last.Line != "api.go:2" || d.Attempt.Line != "api.go:3" || d.Extra != nil {
+		t.Errorf("the departure is %+v", d)
+	}
+	if d := Of(history(read(1, "n=5")), whole, true); len(d.Missing) != 2 || d.Last != nil || d.Attempt != nil {
+		t.Errorf("without any write, the departure is %+v", d)
+	}
+	if d := Of(history(read(1, "n=5"), update(1, "1 row")), whole, true); d.Missing != nil {
+		t.Errorf("a write to data that does not differ is blamed: %+v", d)
+	}
+}
+
+func TestRepeatedWrite(t *testing.T) {
+	once := history(insert(1), update(1, "1 row"))
+	d := Of(history(insert(1), update(1, "1 row"), update(1, "1 row")), once, true)
+	if d.Extra == nil || d.Original == nil || d.Missing != nil {
+		t.Errorf("the departure is %+v", d)
+	}
+	if d := Of(history(insert(1), update(1, "error"), update(1, "1 row")), once, true); d.Extra != nil {
+		t.Errorf("a write that has failed counts: %+v", d)
+	}
+}

@@ -1,0 +1,118 @@
+package sim
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/faults"
+	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/samebug"
+	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/sim/internal/place"
+)
+
+// A world of workload.Serial goes on after a finding that the test knows, from its baseline or from an accepted file.
+
+// noteKnown notes the anomalies of a failure that the baseline covers, whatever else may accept it too.
+func (a *acceptance) noteKnown(f *failure) {
+	for _, anomaly := range f.anomalies {
+		if one := []plan.Anomaly{anomaly}; a.baseline.Covers(one) && !a.wants(f) {
+			a.known = append(a.known, anomaly)
+		}
+	}
+}
+
+// takeKnown reports whether the test knows all anomalies of a failure. If not, the failure keeps only the new ones.
+func (a *acceptance) takeKnown(f *failure) bool {
+	if f.anomalies == nil || a.wants(f) {
+		return false
+	}
+	all, known := f.anomalies, a.baseline.Findings()
+	for i, k := range a.kinds {
+		if k.Finding && !k.Lifted {
+			known = append(known, a.files[k.Name]...)
+			a.kinds[i].Occurred = k.Occurred || samebug.ShowsAny(all, a.files[k.Name])
+		}
+	}
+	f.anomalies = samebug.Subtract(all, known)
+	if f.anomalies != nil && a.updating {
+		a.known = append(a.known, all...)
+		return true
+	}
+	return f.anomalies == nil
+}
+
+// addAnomalies adds those of a further finding to the world's failure, unless the test accepts that finding.
+func (w *World) addAnomalies(first, further *failure) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if !w.accepted.take(further) {
+		first.anomalies = append(first.anomalies, further.anomalies...)
+	}
+}
+
+// wants reports whether somebody has asked to see the finding of a failure. The file of an earlier release says only
+// of which kind that is.
+func (a *acceptance) wants(f *failure) bool {
+	switch {
+	case a.wanted == nil:
+		return false
+	case a.wanted.Anomalies == nil:
+		return worker.Broader(a.wanted.Property) == worker.Broader(f.property)
+	}
+	return samebug.ShowsAny(f.anomalies, a.wanted.Anomalies)
+}
+
+// describeAnomaly gives a failure its anomaly if the program has ended or hung after a scenario began. The findings of
+// the judge come with theirs, and the test's own checks get none.
+func (w *World) describeAnomaly(f *failure) {
+	s := &w.serial
+	if f.anomalies != nil || !s.usedSteps || s.script != nil || f.refusal || f.misuse || f.byMachine {
+		return
+	}
+	kernel.Unmarked(0, func() {
+		onNode := f.where != "" || w.nodes.Current() != nil
+		a := s.references.spec.Anomaly(f.property, s.scenario, w.isInterrupted())
+		switch {
+		case f.property == worker.NoRecovery:
+			f.anomalies = []plan.Anomaly{a}
+			return
+		case onNode && f.ended == plan.ByPanic:
+			a.Kind = cmp.Or(a.Kind, worker.Panicked)
+		case f.returned && f.problem.Wrong == "":
+			a.Kind = worker.Exited
+		default:
+			return
+		}
+		headline, _, _ := strings.Cut(w.secrets().Mask(f.message), "\n")
+		for _, line := range samebug.Signature(headline) {
+			a = a.Adding(plan.Difference{How: plan.Message, Where: line})
+		}
+		f.anomalies = []plan.Anomaly{a}
+	})
+}
+
+// isInterrupted is [serial.History.Interrupted].
+func (w *World) isInterrupted() bool {
+	return slices.ContainsFunc(w.injector.Begun(), func(a *faults.Active) bool {
+		return !a.Fault.OnlyOrders(w.serial.scenario.Settle)
+	})
+}
+
+// checkWorking fails the world for each request that worked when the baseline was written, and no longer does. Its
+// findings would otherwise seem to be fixed.
+func (w *World) checkWorking() {
+	if w.accepted.updating {
+		return
+	}
+	for _, s := range w.serial.references.comparison.Subjects {
+		if s.Problem != "" && w.accepted.baseline.Works(s.Name) {
+			message := s.Name + " worked when the baseline was written, but now it " + s.Problem +
+				"\nIf that is intended, take it off the list, or run the test with -sim.baseline=update."
+			w.failWith(&failure{property: worker.FailingRequest, message: message, differs: s.Name, site: place.Caller()})
+			kernel.Stop()
+		}
+	}
+}
