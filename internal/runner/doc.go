@@ -22,6 +22,8 @@
 //   - trial: whether a kept failure still occurs
 //   - catalogue: the checks in the source
 //   - races: what the race detector has found
+//   - changed: the requests whose code has changed since a git revision
+//   - overview: the page with the requests and findings of a test
 //   - report: the texts
 //
 // # Where worlds run

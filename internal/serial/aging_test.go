@@ -46,19 +46,21 @@ func outboxReferences(keptUntil Stage) func(Script) *Reference {
 
 func TestCleanupThatComesEarlyOrLate(t *testing.T) {
 	for name, c := range map[string]struct {
-		keptUntil Stage
-		first     state.Changes
-		fails     bool
+		keptUntil       Stage
+		earliest, first state.Changes
+		fails           bool
 	}{
-		"the earlier message is deleted already": {AfterFinal, outboxChanges(1, newMessage), false},
-		"the request's message is lost":          {AfterFinal, outboxChanges(1, doneMessage), true},
-		"the earlier message is still there":     {AfterMinutes, outboxChanges(1, doneMessage, newMessage), false},
-		"the request's message is there twice":   {AfterMinutes, outboxChanges(1, newMessage, newMessage), true},
+		"the earlier message is deleted already":      {AfterFinal, nil, outboxChanges(1, newMessage), false},
+		"the request's message is lost":               {AfterFinal, nil, outboxChanges(1, doneMessage), true},
+		"the request's message has expired meanwhile": {AfterFinal, outboxChanges(1, waitingMessage, newMessage), outboxChanges(1), false},
+		"the request's message was never there":       {AfterFinal, outboxChanges(1, waitingMessage), outboxChanges(1), true},
+		"the earlier message is still there":          {AfterMinutes, nil, outboxChanges(1, doneMessage, newMessage), false},
+		"the request's message is there twice":        {AfterMinutes, nil, outboxChanges(1, newMessage, newMessage), true},
 	} {
 		s := New(Workload{Actions: []Action{{Name: "join", Route: "join"}}}, epoch, outboxReferences(c.keptUntil))
 		sc, _ := s.Resolve(plan.Scenario{Steps: []plan.Step{{Request: "join"}}})
 		v, _ := s.Judge(History{
-			Scenario: sc, Began: epoch, Ending: Extended,
+			Scenario: sc, Began: epoch, Ending: Extended, Earliest: c.earliest,
 			Calls: []Call{{Input: sc.Steps[0].Input, Response: Response{Outcome: Accepted}}},
 			Readings: []Reading{
 				{Stage: AfterMinutes, Changes: c.first},

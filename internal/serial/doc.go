@@ -10,8 +10,9 @@
 //   - scenarios.go lists the scenarios that are worth a sweep.
 //   - orders.go lists the serial orders of a history, and judge.go compares one reading with them.
 //   - exemptions.go has each reason for which a reading may pass although no usual order explains it.
+//     bookkeeping.go adds the attempts of job queues, and leases.go the tables that count only as locks.
 //   - verdict.go combines the readings of a history, and burst.go judges a burst.
-//   - classify.go names the kind of a difference, and finding.go puts it into words.
+//   - classify.go names the kind of a difference, finding.go puts it into words, and anomalies.go into data.
 //
 // A verdict uses only the references that it asks for, so it does not depend on which worlds have run before.
 //

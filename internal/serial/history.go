@@ -16,6 +16,8 @@ type History struct {
 	// Readings has the latest reading of a world that looks right. Otherwise it has the first reading that has stayed
 	// wrong, and all after it.
 	Readings []Reading
+	// Earliest has the first reading after the steps, from before the time for recovery. It may be nil.
+	Earliest state.Changes
 	// Interrupted says that the world had a fault which does more than let one request overtake another.
 	Interrupted bool
 	// Results has those of the GET requests in the very end, if a verdict has asked for them.

@@ -128,6 +128,10 @@ func (s *Spec) deletedEarly(h History) Verdict {
 	first.Stage, second.Stage = AfterSteps, AfterSteps
 	v, later := s.judgeReading(h, first), marksIn(s.judgeReading(h, second).Findings)
 	v.Findings = s.withoutAging(h, v.Findings)
+	if h.Earliest != nil { // a row that was there at first has only expired while the world recovered from something else
+		atFirst := marksIn(s.judgeReading(h, Reading{Stage: AfterSteps, Changes: h.Earliest}).Findings)
+		v.Findings = withoutMarks(v.Findings, func(m mark) bool { return m.missing && !slices.Contains(atFirst, m) })
+	}
 	for _, m := range marksIn(v.Findings) {
 		if m.undeleted || !m.isDeletedIn(later) {
 			return Verdict{}

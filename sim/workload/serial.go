@@ -36,6 +36,8 @@ import (
 //   - "unfinished request": a request that got an error is half done, until the client's retry completes it.
 //   - "overlapping responses": only a response differs, since other work went on meanwhile. This is a warning.
 //
+// To fail only for new findings, run the test once with -sim.baseline=update, and commit the file that this writes.
+//
 // Serial injects its own faults, so the test does not call World.Inject, and gives Run no other workload. Each
 // world has one or two requests, and the test sweeps those in place of its seeds. System.Timeout is 30 seconds by
 // default, and System.Duration, which limits a fault, is a minute. The page

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/terrella-go/terrella/internal/base/github"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/plan"
 )
@@ -204,15 +205,14 @@ func TestSummaryFits(t *testing.T) {
 		t.Fatal(err)
 	}
 	text := string(data)
-	if len(text) > largestSummary || !strings.HasPrefix(text, "what the step wrote before\n## Terrella") || !strings.HasSuffix(text, "a summary can't be longer.\n") {
+	if len(text) > github.MaxSummary || !strings.HasPrefix(text, "what the step wrote before\n## Terrella") || !strings.HasSuffix(text, "a summary can't be longer.\n") {
 		t.Errorf("%d bytes, which begin %.80q and end %.80q", len(text), text, text[max(0, len(text)-80):])
 	}
 	if strings.Count(text, "<details>") != strings.Count(text, "</details>") {
 		t.Error("a section is cut")
 	}
-	var small bytes.Buffer
-	if err := r.writeSummary(&small, 1000); err != nil || small.Len() > 1000 {
-		t.Errorf("%d bytes where there is room for 1000, %v", small.Len(), err)
+	if small := r.markdown(1000); len(small) > 1000 {
+		t.Errorf("%d bytes where there is room for 1000", len(small))
 	}
 }
 

@@ -155,3 +155,18 @@ func TestGitHubCachesBuilds(t *testing.T) {
 		t.Error("no job saves the builds")
 	}
 }
+
+// The job for pull requests reaches a test in a module of its own, and tells it which revision to compare with.
+func TestPullRequestReachesOwnModule(t *testing.T) {
+	root := t.TempDir()
+	module := filepath.Join(root, "end to end")
+	report := `os.WriteFile(os.Getenv("TERRELLA_OVERVIEW"), []byte(os.Getenv("TERRELLA_SINCE")), 0o666); os.Exit(1)`
+	if err := os.CopyFS(module, os.DirFS(withTool(t, report))); err != nil {
+		t.Fatal(err)
+	}
+	code := script(t, root, scriptOf(t, "github.yml", "test"), "MODULE=end to end")
+	revision, err := os.ReadFile(filepath.Join(module, "terrella-overview"))
+	if code != 1 || string(revision) != "HEAD^1" {
+		t.Errorf("exit code %d, and the revision %q (%v); want the test's code 1, and HEAD^1", code, revision, err)
+	}
+}

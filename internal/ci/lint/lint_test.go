@@ -45,13 +45,13 @@ var files = []struct {
 	scripts int
 	flaws   [][3]string
 }{
-	{"github.yml", func(data []byte) ([]string, []string) { return GitHub("github.yml", data) }, 4, [][3]string{
+	{"github.yml", func(data []byte) ([]string, []string) { return GitHub("github.yml", data) }, 6, [][3]string{
 		{"runs-on: ubuntu-latest", "run-on: ubuntu-latest", `unexpected key "run-on"`},
 		{"matrix.shard }}/", "matrix.shrad }}/", `property "shrad" is not defined`},
 		{"needs: fuzz", "needs: fuzzing", `"fuzzing" which does not exist`},
 		{"matrix.shard }}\n          path", "matrix.shards }}\n          path", `property "shards" is not defined`},
 		{"17 2 * * *", "77 2 * * *", "invalid CRON format"},
-		{"go-version-file: go.mod", "go-version-files: go.mod", `input "go-version-files" is not defined`},
+		{"go-version-file:", "go-version-files:", `input "go-version-files" is not defined`},
 		{"terrella fuzz ./...", "terrella fuss ./...", `no verb "fuss"`},
 		{"--out ", "--output ", "terrella fuzz has no flag --output"},
 		{"--rerun", "--replay", "terrella triage has no flag --replay"},

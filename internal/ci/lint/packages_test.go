@@ -11,10 +11,11 @@ import (
 // stackPackages are the packages of Debian and Ubuntu that a compose file may need.
 const stackPackages = "postgresql redis-server mariadb-server nginx locales dash bash"
 
-// Both jobs of a workflow install the packages, and download them into a directory that the workflow caches. The
+// All jobs of a workflow install the packages, and download them into a directory that the workflow caches. The
 // scripts run with a sudo and an apt-get that only record their arguments.
 func TestJobsInstallAndCachePackages(t *testing.T) {
 	cached := map[string]string{"github.yml": "~/.cache/apt/*.deb", "gitlab.yml": "- .cache/"}
+	want := map[string]struct{ jobs, caches int }{"github.yml": {3, 1}, "gitlab.yml": {2, 2}} // GitHub's jobs share an anchor
 	for _, f := range files {
 		data, err := os.ReadFile(filepath.Join(checkout, "examples", "ci", f.name))
 		if err != nil {
@@ -31,8 +32,8 @@ func TestJobsInstallAndCachePackages(t *testing.T) {
 		}
 		_, scripts := f.check(data)
 		scripts = slices.DeleteFunc(scripts, func(s string) bool { return !strings.Contains(s, "apt-get") })
-		if n := strings.Count(string(data), cached[f.name]); len(scripts) != 2 || n != 2 {
-			t.Errorf("%s: %d jobs install packages, and %d cache them; want 2", f.name, len(scripts), n)
+		if n := strings.Count(string(data), cached[f.name]); len(scripts) != want[f.name].jobs || n != want[f.name].caches {
+			t.Errorf("%s: %d jobs install packages, and %d caches hold them; want %+v", f.name, len(scripts), n, want[f.name])
 		}
 		for _, s := range scripts {
 			dir := t.TempDir()

@@ -62,7 +62,7 @@ func script(t *testing.T, dir, text string, env ...string) int {
 	t.Helper()
 	cmd := exec.Command("sh", "-e", "-c", text)
 	cmd.Dir = dir
-	cmd.Env = append(os.Environ(), "GOFLAGS=-mod=mod", "GOWORK=off")
+	cmd.Env = append(os.Environ(), "GOFLAGS=-mod=mod", "GOWORK=off", "MODULE=.")
 	cmd.Env = append(cmd.Env, env...)
 	out, err := cmd.CombinedOutput()
 	var exit *exec.ExitError
