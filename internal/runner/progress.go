@@ -11,14 +11,14 @@ import (
 	"github.com/terrella-go/terrella/internal/runner/report"
 )
 
-// progress says how many worlds of a search have passed: now and then under -v, and in any case when an
+// progress says how many worlds of a search have run: now and then under -v, and in any case when an
 // interrupt ends the tests.
 type progress struct {
-	t               *testing.T
-	began           time.Time
-	passed, planned atomic.Int64
-	stop            func()
-	print           func(text string) // is not nil if the user needs to hear of it without -v
+	t            *testing.T
+	began        time.Time
+	ran, planned atomic.Int64
+	stop         func()
+	print        func(text string) // is not nil if the user needs to hear of it without -v
 }
 
 // interruptsAfter is when a test begins to heed interrupts. Most tests are over by then.
@@ -59,5 +59,5 @@ func (p *progress) watch(ended <-chan struct{}) {
 }
 
 func (p *progress) text(took time.Duration) string {
-	return report.Progress(p.t.Name(), int(p.planned.Load()), int(p.passed.Load()), took)
+	return report.Progress(p.t.Name(), int(p.planned.Load()), int(p.ran.Load()), took)
 }

@@ -211,7 +211,7 @@ func (s *testSearch) count(w search.World) {
 	if w.Source != search.Source(s.sweep) && w.Source != search.Source(s.scenarios) {
 		s.seeds++
 	}
-	s.progress.passed.Add(1)
+	s.progress.ran.Add(1)
 	s.progress.planned.Store(int64(s.own.Planned()))
 }
 

@@ -83,8 +83,12 @@ func (t *teller) describeRace(d *departure.Departure) []string {
 	if d.Instead != nil {
 		read += fmt.Sprintf(" One at a time, it returns %s.", eventOf(d.Instead.Action, t.twin.End).Result)
 	}
-	return []string{read, fmt.Sprintf("Then the other side's %s took effect, and only after that the reader's own %s.",
-		name(d.Overtaking), name(d.Late))}
+	effect := "took effect"
+	if d.Overtaking.NeedsCommit() { // it may have been sent before the read
+		effect = "was committed"
+	}
+	return []string{read, fmt.Sprintf("Then the other side's %s %s, and only after that the reader's own %s.",
+		name(d.Overtaking), effect, name(d.Late))}
 }
 
 func (t *teller) describeMissing(d *departure.Departure) []string {

@@ -164,15 +164,15 @@ func HashLine(test string, o *worker.Outcome) string {
 		o.Steps, o.Elapsed.Nanoseconds(), uint64(o.Schedule), uint64(o.Events))
 }
 
-// Progress says how many worlds have passed so far. Took is how long that took; it is 0 if there is
+// Progress says how many worlds have run so far. Took is how long that took; it is 0 if there is
 // no time left.
-func Progress(test string, seeds, passed int, took time.Duration) string {
+func Progress(test string, seeds, ran int, took time.Duration) string {
 	if seeds == 0 {
 		return fmt.Sprintf("sim: %s: the first worlds are running", test)
 	}
-	text := fmt.Sprintf("sim: %s: %d of %s have passed so far", test, passed, source.Count(seeds, "world"))
-	if passed > 0 && passed < seeds && took > 0 {
-		left := took / time.Duration(passed) * time.Duration(seeds-passed)
+	text := fmt.Sprintf("sim: %s: %d of %s have run so far", test, ran, source.Count(seeds, "world"))
+	if ran > 0 && ran < seeds && took > 0 {
+		left := took / time.Duration(ran) * time.Duration(seeds-ran)
 		text += fmt.Sprintf("; about %v left", left.Round(time.Second))
 	}
 	return text

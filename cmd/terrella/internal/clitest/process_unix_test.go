@@ -105,7 +105,7 @@ func TestInterruptedWorlds(t *testing.T) {
 	}
 	_ = cmd.Wait() // its exit code is what counts
 	all := strings.Join(said, "\n")
-	const want = "worlds have passed so far\nsim: interrupted; to go on with other worlds:\n"
+	const want = "worlds have run so far\nsim: interrupted; to go on with other worlds:\n"
 	if code := cmd.ProcessState.ExitCode(); code != 130 || !strings.Contains(all, want) {
 		t.Errorf("exit code %d, want 130, of\n%s", code, all)
 	}
