@@ -165,7 +165,7 @@ func (s *testSearch) bugOf(finding plan.Anomaly) *bug {
 
 // listFindings returns the end of a report: all findings, and what can be done about them.
 func (s *testSearch) listFindings() string {
-	list := report.List{Test: s.t.Name(), Worlds: s.sum.Worlds(), Known: s.describeKnown()}
+	list := report.List{Test: s.t.Name(), Worlds: s.sum.Worlds(), Known: s.describeKnown(), ExplainsAll: s.options.KeepGoing}
 	list.IsPartial = s.scenarios == nil || !s.scenarios.IsComplete()
 	for _, f := range s.found.findings() {
 		if b := s.bugOf(f.Anomaly); b != nil {

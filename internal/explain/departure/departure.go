@@ -25,7 +25,8 @@ type Departure struct {
 	Steps []*Step
 
 	// Read is the one that has lost a race. Overtaking is the other request's write, and Late is the reader's own.
-	// Instead is the same read in the run that passes, if it has another result there.
+	// A write with a subquery is both Read and Late. Instead is the same read in the run that passes, if it has another
+	// result there.
 	Read, Overtaking, Late, Instead *Step
 
 	// Missing has the writes that take effect only in the run that passes, in order. Attempt is the first of them as
@@ -141,7 +142,7 @@ func (d *Departure) findMissing(theirs []*Step, faults []*action.Action) {
 		return
 	}
 	first := d.Missing[0]
-	d.Attempt = find(d.Steps, func(s *Step) bool { return s.kind() == first.kind() && !s.Applied && !s.ChangedNothing() })
+	d.Attempt = d.attemptAt(first)
 	until := trace.None
 	if d.Attempt != nil {
 		until = d.Attempt.Event
@@ -157,6 +158,14 @@ func (d *Departure) findMissing(theirs []*Step, faults []*action.Action) {
 	}
 }
 
+// attemptAt returns the step by which the failing run has tried a missing write in vain, or nil.
+func (d *Departure) attemptAt(missing *Step) *Step {
+	return find(d.Steps, func(s *Step) bool { return s.kind() == missing.kind() && !s.Applied && !s.ChangedNothing() })
+}
+
+// WasTried reports whether the failing run has sent one of the missing writes.
+func (d *Departure) WasTried(missing *Step) bool { return d.attemptAt(missing) != nil }
+
 // findExtra notes the first write that the failing run has too often. Writes to data that differs go first.
 func (d *Departure) findExtra(theirs []*Step) {
 	extra := surplus(applied(d.Steps), applied(theirs))
@@ -171,8 +180,8 @@ func (d *Departure) findExtra(theirs []*Step) {
 	}
 }
 
-// findRace notes the read that has lost a race. It prefers one whose result differs in the other run, then one of data
-// that differs in the end, and then the first.
+// findRace notes the read that has lost a race. It prefers one that is known to have had a wrong result, then one of
+// data that differs in the end, and then the first.
 func (d *Departure) findRace(theirs []*Step) {
 	const maxSteps = 2000 // since each pair is tried
 	steps := d.Steps[:min(len(d.Steps), maxSteps)]
@@ -185,11 +194,11 @@ func (d *Departure) findRace(theirs []*Step) {
 			}
 			late := find(writes, func(s *Step) bool {
 				isOwn := sameActor(read, s) || read.Actor() == 0 || s.Actor() == 0
-				return isOwn && s != other && s.Index > read.Index && visibleAt(s) > visibleAt(other)
+				return isOwn && s != other && s.Index >= read.Index && visibleAt(s) > visibleAt(other)
 			})
 			isCertain := late != nil && (sameActor(read, late) && !sameActor(late, other) || instead != nil)
 			score := 0
-			if instead != nil {
+			if instead != nil || late == read && read.differs {
 				score += 2
 			}
 			if other.differs {

@@ -1,6 +1,7 @@
 package departure
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/explain/action"
@@ -16,7 +17,12 @@ type statement struct {
 
 func history(statements ...statement) *action.History {
 	s := scripted.New("api", "db")
-	for _, st := range statements {
+	open := make(map[uint64]int) // the transaction of each goroutine
+	for i, st := range statements {
+		if st.verb == "BEGIN" {
+			open[st.goroutine] = i + 1
+		}
+		s.Transaction = open[st.goroutine]
 		first := uint64(len(s.Events))
 		s.SQL("api", st.verb, st.verb, st.result).Failed = st.result == "error"
 		s.Events[first].Goroutine = st.goroutine
@@ -51,6 +57,20 @@ func TestRace(t *testing.T) {
 	}
 	if d := Of(serial, serial, false); len(d.Cited()) > 0 {
 		t.Errorf("requests that take turns have the departure %+v", d)
+	}
+}
+
+func TestRaceOfSubquery(t *testing.T) {
+	inTransaction := func(goroutine uint64) []statement {
+		return []statement{
+			{goroutine, "api.go:1", "BEGIN", "BEGIN"}, read(goroutine, "n=5"), insert(goroutine),
+			{goroutine, "api.go:4", "UPDATE stock SET n = (SELECT count(*) FROM orders)", "1 row"},
+		}
+	}
+	commit := func(goroutine uint64) statement { return statement{goroutine, "api.go:5", "COMMIT", "COMMIT"} }
+	d := Of(history(slices.Concat(inTransaction(1), inTransaction(2), []statement{commit(1), commit(2)})...), nil, false)
+	if d.Read == nil || d.Read != d.Late || d.Line() != "api.go:4" || d.Overtaking.Line != "api.go:2" {
+		t.Errorf("the departure is %+v; want the UPDATE, which has missed the other INSERT", d)
 	}
 }
 

@@ -128,13 +128,16 @@ func (s *Step) writesTo(row trace.RowDifference) bool {
 
 // reads reports whether a step may read what another writes.
 func (s *Step) reads(write *Step) bool {
-	if s.Changes && s.IsSQL() || !s.IsRequest() || s.Response == nil || s.Hop().To != write.Hop().To {
+	if !s.IsRequest() || s.Response == nil || s.Hop().To != write.Hop().To {
 		return false
 	}
 	if !s.IsSQL() {
 		return s.OnlyReads() || s.Response.Contents() != nil
 	}
 	text := strings.ToLower(s.Field("statement"))
+	if s.Changes { // only its subqueries may read an old snapshot
+		_, text, _ = strings.Cut(text, "select")
+	}
 	return slices.ContainsFunc(write.tables, func(table string) bool { return match.Contains(text, table) })
 }
 

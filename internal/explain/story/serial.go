@@ -79,6 +79,10 @@ func (t *teller) describeRace(d *departure.Departure) []string {
 	if d.Read == nil {
 		return nil
 	}
+	if d.Read == d.Late {
+		return []string{fmt.Sprintf("The write %s has a subquery, which did not see the other side's %s.",
+			name(d.Read), name(d.Overtaking))}
+	}
 	read := fmt.Sprintf("The read %s returned %s.", name(d.Read), t.eventOf(d.Read.Action).Result)
 	if d.Instead != nil {
 		read += fmt.Sprintf(" One at a time, it returns %s.", eventOf(d.Instead.Action, t.twin.End).Result)
@@ -140,7 +144,7 @@ func (t *teller) describeHandler(d *departure.Departure) []string {
 	}
 	for _, exit := range t.All(action.Process) {
 		if step != nil && exit.From == step.From && exit.At >= step.At && exit.At <= t.last {
-			return []string{fmt.Sprintf("No line handled an error, because the process of %s ended at %s.", exit.From, t.clock(exit.At))}
+			return []string{fmt.Sprintf("The process of %s ended at %s.", exit.From, t.clock(exit.At))}
 		}
 	}
 	return nil
@@ -231,7 +235,7 @@ func (t *teller) missingWrites(d *departure.Departure) (events []Event) {
 		}
 	}
 	for i, s := range d.Missing[:min(len(d.Missing), maxMissing)] {
-		if i == 0 && d.Attempt != nil {
+		if d.WasTried(s) {
 			continue
 		}
 		e := eventOf(s.Action, t.twin.End)

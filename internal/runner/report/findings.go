@@ -18,6 +18,8 @@ type List struct {
 	// Worlds is how many have run, and IsPartial says that the sweep has more.
 	Worlds    int
 	IsPartial bool
+	// ExplainsAll says that the user has asked for a report of each finding.
+	ExplainsAll bool
 	// Known is a sentence about the baseline, or empty.
 	Known string
 }
@@ -50,6 +52,9 @@ func (l List) String() string {
 		if f.File != "" {
 			b.WriteString("   " + f.File + "\n")
 		}
+	}
+	if len(l.Findings) > 1 && !l.ExplainsAll {
+		b.WriteString("\nFor a report of each, add -sim.keepgoing.\n")
 	}
 	if l.Known != "" {
 		b.WriteString("\n" + l.Known + ".\n")
