@@ -2,7 +2,6 @@ package serial
 
 import (
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 
@@ -187,6 +186,7 @@ func (j *judge) describeCalls(calls []Call) string {
 
 // describe completes the words "the client got".
 func (r Response) describe() string {
+	const firstError = 400 // importing net/http would link it into every test, and add steps to its worlds
 	text := source.Shorten(source.FirstLine(r.Text), 100, 30)
 	switch {
 	case r.Unlike:
@@ -195,7 +195,7 @@ func (r Response) describe() string {
 		return "a success"
 	case r.Outcome == Accepted:
 		return fmt.Sprint(r.Status)
-	case r.Status >= http.StatusBadRequest:
+	case r.Status >= firstError:
 		return text
 	}
 	return "an error (" + text + ")"
