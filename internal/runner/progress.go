@@ -18,6 +18,7 @@ type progress struct {
 	began        time.Time
 	ran, planned atomic.Int64
 	stop         func()
+	afterwards   string            // what the user can do after an interrupt
 	print        func(text string) // is not nil if the user needs to hear of it without -v
 }
 
@@ -48,8 +49,7 @@ func (p *progress) watch(ended <-chan struct{}) {
 				p.print(p.text(time.Since(p.began)) + "\n")
 			}
 		case s := <-interrupts:
-			fmt.Fprintf(os.Stderr, "%s\nsim: interrupted; to go on with other worlds:\n%s\n",
-				p.text(0), report.FuzzCommand(p.t.Name()))
+			fmt.Fprintf(os.Stderr, "%s\nsim: interrupted; %s\n", p.text(0), p.afterwards)
 			signal.Stop(interrupts)
 			if self, err := os.FindProcess(os.Getpid()); err != nil || self.Signal(s) != nil {
 				os.Exit(1) // this system has no signals

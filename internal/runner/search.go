@@ -154,8 +154,11 @@ func (s *testSearch) runOwn(warm *pool.Outcome) (unreported bool) {
 	s.t.Helper()
 	p := &s.progress
 	p.t, p.began = s.t, time.Now()
+	p.afterwards = "to go on with other worlds:\n" + report.FuzzCommand(s.t.Name())
 	if s.updatesBaseline() {
 		p.print = s.console.print
+		p.afterwards = "the baseline has the findings so far, and may lack others. To complete it:\n" +
+			report.UpdateCommand(s.t.Name())
 	}
 	p.planned.Store(int64(s.own.Planned()))
 	p.start()

@@ -126,5 +126,8 @@ func (u Update) String() string {
 	for _, sentence := range u.Broken {
 		text += "    no longer works: " + outside.Line(sentence) + "\n"
 	}
+	if u.Added != nil {
+		text += "For a report of each finding, run the test with -sim.overview=DIR.\n"
+	}
 	return strings.TrimSuffix(text, "\n")
 }
