@@ -85,7 +85,7 @@ func (a Anomaly) Adding(more ...Difference) Anomaly {
 	return a
 }
 
-// Title says what went wrong with which request, as in "lost effect: POST /orders, accepted".
+// Title says what went wrong with which request, as in "lost effect: POST /orders → accepted".
 func (a Anomaly) Title() string {
 	text := a.Kind + ": " + a.Request
 	if a.With != "" {
@@ -93,7 +93,7 @@ func (a Anomaly) Title() string {
 	}
 	switch a.Client {
 	case ToldAccepted, ToldRefused:
-		text += ", " + string(a.Client)
+		text += " → " + string(a.Client)
 	case ToldError:
 		text += ", after an error"
 	}

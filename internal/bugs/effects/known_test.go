@@ -94,12 +94,12 @@ var besideKnown = map[string]struct {
 	},
 	"response": {
 		inSteps(passOn, audit), inSteps(func(error) error { return nil }, audit), 1,
-		`partial effect: POST /orders/\$value, accepted\s+rows missing from audit\n`,
+		`partial effect: POST /orders/\$value → accepted\s+rows missing from audit\n`,
 	},
 	"kind": {
 		inSteps(passOn, audit), inSteps(passOn, func(db *database, key string) error {
 			return db.retry(func(d *data) { d.Audit = append(d.Audit, key) })
-		}), 1, `duplicated effect: POST /orders/\$value, accepted\s+extra rows in audit\n`,
+		}), 1, `duplicated effect: POST /orders/\$value → accepted\s+extra rows in audit\n`,
 	},
 	"request": {
 		withRequests(inSteps(passOn, audit), "POST /orders/$value"),
@@ -108,11 +108,11 @@ var besideKnown = map[string]struct {
 	},
 	"column": {
 		racing(false), racing(true), 1,
-		`no serial order: POST /orders/\$value racing with POST /orders/\$value, accepted\s+wrong values in State.counted\n`,
+		`no serial order: POST /orders/\$value racing with POST /orders/\$value → accepted\s+wrong values in State.counted\n`,
 	},
 	"duplicate": {
 		repeating(audit), repeating(audit, notify), 1,
-		`duplicated effect: POST /orders/\$value, accepted\s+extra rows in POST pay.example/events\n`,
+		`duplicated effect: POST /orders/\$value → accepted\s+extra rows in POST pay.example/events\n`,
 	},
 	"panic": {
 		panicking(func() { _ = new(data).Orders[0] }), panicking(func() { _ = new(order).Deleted.Unix() }), 1,

@@ -99,10 +99,6 @@ func (t *teller) describeMissing(d *departure.Departure) []string {
 	if d.Missing == nil {
 		return nil
 	}
-	last, first := "No write took effect.", "The first would have been"
-	if d.Last != nil {
-		last, first = "The last write that took effect was "+name(d.Last)+".", "The first that did not was"
-	}
 	fate := "It was never sent"
 	switch a := d.Attempt; {
 	case a == nil:
@@ -115,7 +111,11 @@ func (t *teller) describeMissing(d *departure.Departure) []string {
 	default:
 		fate = "It did not arrive"
 	}
-	return []string{last, fmt.Sprintf("%s %s. %s.", first, name(d.Missing[0]), fate)}
+	missing := fmt.Sprintf("%s. %s.", name(d.Missing[0]), fate)
+	if d.Last == nil {
+		return []string{"The first write that did not take effect was " + missing}
+	}
+	return []string{"The last write that took effect was " + name(d.Last) + ".", "The first that did not was " + missing}
 }
 
 func (t *teller) describeExtra(d *departure.Departure) []string {
