@@ -53,7 +53,8 @@ func (w nodeWorld) ConnectMachine(n *node.Node, m *machine.Machine) {
 		m.Print = func(line string) { w.addLine(line); w.refuseRecovery(n) }
 	} else if w.config.suite != nil {
 		m.Print = func(line string) {
-			if w.addLine(line); w.suite.first != "" { // before that, the test may cause panics on purpose
+			w.addLine(line)
+			if w.suite.first != "" { // before that, the test may cause panics on purpose
 				w.refuseRecovery(n)
 			}
 		}

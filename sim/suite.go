@@ -243,11 +243,13 @@ func (o *outcome) referenceOfSuite() *serial.Reference {
 // prepareSuite is prepareSerial for a world that is no reference.
 func (p *program) prepareSuite(c plan.Case, s *serialWorld) {
 	r := &p.references
-	if s.named = c.Scenario; !s.named.HasTest() {
+	s.named = c.Scenario
+	if !s.named.HasTest() {
 		if r.comparison == nil {
 			p.survey(c)
 		}
-		if s.named = nil; r.scenarios == nil {
+		s.named = nil
+		if r.scenarios == nil {
 			return
 		}
 		s.named = &r.scenarios[0].Scenario

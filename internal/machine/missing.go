@@ -1,5 +1,7 @@
 package machine
 
+import "slices"
+
 // A Missing is a kind of thing that a program may look for in vain.
 type Missing int
 
@@ -15,14 +17,16 @@ const (
 func (m *Machine) UnknownHosts() []string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.unknown[:len(m.unknown):len(m.unknown)]
+	return slices.Clip(m.unknown)
 }
 
 // Miss tells Misses of something.
 func (m *Machine) Miss(what Missing, name string) {
 	if what == MissingHost {
 		m.mu.Lock()
-		m.unknown = append(m.unknown, name)
+		if !slices.Contains(m.unknown, name) { // a program may keep trying
+			m.unknown = append(m.unknown, name)
+		}
 		m.mu.Unlock()
 	}
 	if m.Misses != nil {

@@ -91,7 +91,12 @@ func (list sightings) findings() (all []listedFinding) {
 		}
 		all = append(all, f)
 	}
-	rank := func(f listedFinding) int { return map[bool]int{true: 1}[f.Minor] }
+	rank := func(f listedFinding) int {
+		if f.Minor {
+			return 1
+		}
+		return 0
+	}
 	slices.SortStableFunc(all, func(a, b listedFinding) int { return rank(a) - rank(b) })
 	return all
 }

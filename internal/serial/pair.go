@@ -73,7 +73,8 @@ func (s *Spec) tryPair(p *profile) {
 	first, other := Input{}, Input{}
 	if s.Pair.Other != "" {
 		s.need(ListingOf(s.Pair.Test))
-		if other = (Input{Action: len(s.Actions) - 1}); other == first {
+		other.Action = len(s.Actions) - 1
+		if other == first {
 			other.Use = Second
 		}
 	}
@@ -86,7 +87,8 @@ func (s *Spec) tryPair(p *profile) {
 		p.add(&trial{action: action, settle: p.settle})
 	}
 	for _, t := range p.allTrials() {
-		if s.observe(t, p.scripts); !t.works() {
+		s.observe(t, p.scripts)
+		if !t.works() {
 			p.leftOut = s.Actions[t.action].Name + " changes nothing that is compared"
 		}
 	}

@@ -73,7 +73,8 @@ func (s *Spec) profile() *profile {
 		phases = []func(*profile){s.tryPair}
 	}
 	for _, phase := range phases {
-		if phase(p); s.missing != nil {
+		phase(p)
+		if s.missing != nil {
 			return p
 		}
 	}

@@ -126,7 +126,8 @@ func (s *Spec) learn(scripts [][]Script, at Stage) *compare.Model {
 	if m := s.models[strings.Join(key, "\n")]; m != nil {
 		return m
 	}
-	if s.need(all...); s.missing != nil {
+	s.need(all...)
+	if s.missing != nil {
 		return compare.Learn(s.options, nil)
 	}
 	var groups []compare.Group

@@ -57,7 +57,7 @@ type Serial[C any] struct {
 	// Ignore names what may differ: a table such as "audit_log", a column such as "jobs.attempts" or "*.version", or a
 	// server. With "repeats of mail", equal rows of that table count once. An entry such as "orders.status=cancelled"
 	// says that the program has given a request up and undone it, so that such a row is all that may be left of it.
-	// Each report has the entry that would hide its difference.
+	// A report offers the entries for a difference that looks like bookkeeping.
 	Ignore []string
 	// Storm limits the faults. By default, no clock jumps, and no outside service crashes.
 	Storm sim.Storm

@@ -163,7 +163,8 @@ func (c *client) exchange(r *Request) (reply, error) {
 	r.answer, r.text = r.answer.Redirected(journey), string(text)
 	r.answer.Mail = mail
 	first := request.URL.Path
-	if r.page = ""; journey.Location != nil {
+	r.page = ""
+	if journey.Location != nil {
 		r.page = requests.PageShape(journey.Location.RequestURI())
 		isBack := r.Method == http.MethodGet && !r.offersLogin && response != nil && response.Request.URL.Path == first
 		r.Diverted = r.page != r.pageAfterWrite && !isBack

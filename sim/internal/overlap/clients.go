@@ -40,7 +40,8 @@ func (c *clients) Connect(count int) error {
 	_, draw := c.suite.Variation()
 	c.suite.Go(c.first.node, draw, func() {
 		l, err := net.Listen("tcp", ":"+strconv.Itoa(port))
-		if listening <- err; err == nil {
+		listening <- err
+		if err == nil {
 			_ = http.Serve(l, http.HandlerFunc(c.forward)) // it ends with the world
 		}
 	})

@@ -48,7 +48,7 @@ func RunPair(w *sim.World, suite control.Suite[*sim.Node], step uint64, t Test) 
 	case scenario.LeftOut != "":
 		suite.LeaveOut(scenario.LeftOut)
 	case scenario.Step != step: // as when the minimizer has changed the schedule
-		suite.LeaveOut("the test has run otherwise than in the references")
+		suite.LeaveOut("the test has taken another course than in the references")
 	default:
 		c := &check{run: r, history: serial.History{Scenario: scenario, Began: r.stored.Began()}}
 		c.takeSteps(delay)

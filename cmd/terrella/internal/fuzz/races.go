@@ -148,7 +148,8 @@ func (r *racesVerb) test(ctx context.Context, p *campaign.Package, file string) 
 	}
 	result := packageRaces{Package: p.Path}
 	err := cmd.Run()
-	if result.Failed = errors.As(err, new(*exec.ExitError)); err != nil && !result.Failed {
+	result.Failed = errors.As(err, new(*exec.ExitError))
+	if err != nil && !result.Failed {
 		return result, err
 	}
 	data, err := outside.ReadFile(file, largestResult)

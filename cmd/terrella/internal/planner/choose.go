@@ -59,12 +59,11 @@ func (s *Stack) Choose() error {
 // Keep has the stack use the compose files of an earlier run of init. It reports false, and changes nothing, if files
 // is empty or one of them is gone.
 func (s *Stack) Keep(files []string) bool {
-	for _, file := range files {
-		if _, err := os.Stat(file); err != nil {
-			return false
-		}
+	isGone := func(file string) bool {
+		_, err := os.Stat(file)
+		return err != nil
 	}
-	if len(files) == 0 {
+	if len(files) == 0 || slices.ContainsFunc(files, isGone) {
 		return false
 	}
 	s.use(files, slices.Concat(s.Files, s.Others))
