@@ -195,7 +195,7 @@ func (d *Departure) findRace(theirs []*Step) {
 			}
 			late := find(writes, func(s *Step) bool {
 				isOwn := sameActor(read, s) || read.Actor() == 0 || s.Actor() == 0
-				return isOwn && s != other && s.Index >= read.Index && visibleAt(s) > visibleAt(other)
+				return isOwn && s != other && s.Index >= read.Index && committedAt(s) > committedAt(other)
 			})
 			isCertain := late != nil && (sameActor(read, late) && !sameActor(late, other) || instead != nil)
 			score := 0
@@ -218,6 +218,15 @@ func visibleAt(s *Step) time.Duration {
 		return s.At
 	}
 	return s.VisibleAt()
+}
+
+// committedAt puts writes in order. The responses to two COMMITs don't, since a server releases its locks before it
+// responds.
+func committedAt(s *Step) time.Duration {
+	if s.Ending != nil {
+		return s.Ending.At
+	}
+	return visibleAt(s)
 }
 
 func sameActor(a, b *Step) bool { return a.Actor() != 0 && a.Actor() == b.Actor() }

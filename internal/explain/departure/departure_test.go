@@ -3,6 +3,7 @@ package departure
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/explain/action"
 	"github.com/terrella-go/terrella/internal/explain/scripted"
@@ -57,6 +58,22 @@ func TestRace(t *testing.T) {
 	}
 	if d := Of(serial, serial, false); len(d.Cited()) > 0 {
 		t.Errorf("requests that take turns have the departure %+v", d)
+	}
+}
+
+func TestRaceWhoseFirstCommitIsAnsweredLast(t *testing.T) {
+	var all []statement
+	for _, goroutine := range []uint64{1, 2} {
+		all = append(all, statement{goroutine, "api.go:0", "BEGIN", "BEGIN"}, read(goroutine, "n=5"))
+	}
+	for _, goroutine := range []uint64{1, 2} {
+		all = append(all, update(goroutine, "1 row"), statement{goroutine, "api.go:5", "COMMIT", "COMMIT"})
+	}
+	h := history(all...)
+	firstResponse := slices.IndexFunc(h.Actions, func(a *action.Action) bool { return a.Verb == "COMMIT" }) + 1
+	h.Actions[firstResponse].At += time.Second
+	if d := Of(h, nil, false); d.Read == nil || d.Read.Goroutine != 2 {
+		t.Errorf("the departure is %+v; want the read of goroutine 2, which has committed last", d)
 	}
 }
 
