@@ -54,9 +54,9 @@ func (r *requestPlan) countRun(in *injection, o *pool.Outcome) {
 	if r.functions == nil {
 		r.functions = make(map[string][]string)
 	}
-	name := in.scenario.Subjects[0] // the other request of a race comes too late for a world without faults
-	if in.scenario.Purpose == worker.Alone || in.scenario.Purpose == worker.Job {
-		r.functions[name] = append(r.functions[name], o.Sweep.Functions...)
+	// The other request of a race comes too late for a world without faults. The scenario of a file may have no subject.
+	if s := in.scenario; s.Subjects != nil && (s.Purpose == worker.Alone || s.Purpose == worker.Job) {
+		r.functions[s.Subjects[0]] = append(r.functions[s.Subjects[0]], o.Sweep.Functions...)
 	}
 	for _, s := range r.list {
 		for _, name := range s.Subjects {

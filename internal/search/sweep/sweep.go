@@ -93,6 +93,9 @@ func (s *Sweep) first() *injection {
 		return new(injection)
 	}
 	listed := worker.Scenario{Scenario: *s.Scenario} // if the test has no such one, it gets the faults of a request alone
+	if s.Scenario.HasTest() {
+		listed.Purpose = worker.Race
+	}
 	for _, other := range told.Scenarios {
 		if slices.Equal(other.Steps, s.Scenario.Steps) {
 			listed = other
@@ -100,7 +103,9 @@ func (s *Sweep) first() *injection {
 	}
 	requests := newRequestPlan(s.Seed, []worker.Scenario{listed})
 	s.planner.requests = requests
-	if listed.Purpose == worker.AtOnce || listed.Purpose == worker.Burst {
+	if s.Scenario.HasTest() { // this baseline is the first world of its pair
+		requests.tried[listed.Opening] = true
+	} else if listed.Purpose == worker.AtOnce || listed.Purpose == worker.Burst {
 		s.planner.queue = requests.start()
 	}
 	return &injection{scenario: &requests.list[0], isBaseline: true}
