@@ -203,7 +203,11 @@ func (p *program) judgeEnd(o *outcome) {
 		o.halted = !o.returned && !o.world.skipped
 		return
 	}
-	if o.failure = p.judge(o); o.failure != nil && !o.upToMachine() && a.take(o.failure) {
+	if o.failure = p.judge(o); o.failure == nil {
+		return
+	}
+	o.describeDeadlock()
+	if !o.upToMachine() && a.take(o.failure) {
 		o.failure, o.halted = nil, true
 		a.others = o.result.Outcome != kernel.Deadlock
 	}

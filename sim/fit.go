@@ -133,6 +133,9 @@ func (w *World) unused() (out []string) {
 	} else if w.input.Scenario != nil && !w.serial.begun {
 		out = append(out, "there is a scenario, and the test does not run workload.Serial")
 	}
+	if why := w.serial.outcome.LeftOut; why != "" {
+		out = append(out, "its requests can't overlap, because "+why)
+	}
 	missing := ""
 	for _, op := range w.input.Ops {
 		if !there(op.Node) && op.Node != missing {

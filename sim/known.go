@@ -63,11 +63,29 @@ func (a *acceptance) wants(f *failure) bool {
 	return samebug.ShowsAny(f.anomalies, a.wanted.Anomalies)
 }
 
+// mayBeFinding reports whether a failure has come after a scenario began, and still lacks its anomaly.
+func (s *serialWorld) mayBeFinding(f *failure) bool {
+	return f.anomalies == nil && s.usedSteps && s.script == nil && !f.refusal && !f.misuse && !f.byMachine
+}
+
+// describeDeadlock gives the failure of a world its anomaly if goroutines wait for each other's locks.
+func (o *outcome) describeDeadlock() {
+	w, f := o.world, o.failure
+	if o.result.Outcome != kernel.LockCycle || !w.serial.mayBeFinding(f) {
+		return
+	}
+	a := w.serial.spec.Anomaly(f.property, w.serial.scenario, w.interruptions() > 0)
+	for _, line := range o.deadlocked() {
+		a = a.Adding(plan.Difference{How: plan.Message, Where: line})
+	}
+	f.anomalies = []plan.Anomaly{a}
+}
+
 // describeAnomaly gives a failure its anomaly if the program has ended or hung after a scenario began. The findings of
 // the judge come with theirs, and the test's own checks get none.
 func (w *World) describeAnomaly(f *failure) {
 	s := &w.serial
-	if f.anomalies != nil || !s.usedSteps || s.script != nil || f.refusal || f.misuse || f.byMachine {
+	if !s.mayBeFinding(f) {
 		return
 	}
 	kernel.Unmarked(0, func() {

@@ -193,9 +193,14 @@ func (c suiteControl) Go(n *Node, draw uint64, f func()) {
 
 func (c suiteControl) Advise(unwritten []string) { c.w.serial.outcome.Unwritten = unwritten }
 
-// onlyAdvises reports whether the world lets a write of an existing test fail. Whatever follows from that fails nothing.
-func (s *serialWorld) onlyAdvises() bool {
-	return s.script == nil && s.named.HasTest() && len(s.named.Requests()) == 1
+// onlyAdvises reports whether the world does more to the requests of an existing test than to let them overlap, as when
+// a write fails. Whatever follows from that fails nothing. The world has ended.
+func (w *World) onlyAdvises() bool {
+	s := &w.serial
+	if s.script != nil || !s.named.HasTest() {
+		return false
+	}
+	return len(s.named.Requests()) == 1 || s.scenario != nil && w.interruptions() > 0
 }
 
 func (c suiteControl) LeaveOut(why string) {

@@ -23,7 +23,7 @@ func (t *Trial) count(n *tally, o *pool.Outcome) (passed bool) {
 		return false
 	}
 	if o.Failure == nil {
-		return o.Skipped == "" && !o.Halted
+		return o.Skipped == "" && !o.Halted && (o.Serial == nil || o.Serial.LeftOut == "")
 	}
 	covers := func(earlier *pool.Outcome) bool {
 		return samebug.CoversSymptom(samebug.Of(earlier.Failure), samebug.Of(o.Failure))

@@ -7,7 +7,9 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/netip"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -26,13 +28,11 @@ const port = 61080
 type clients struct {
 	*watcher
 	first *handled
+	nodes []*sim.Node
 	tasks []chan func() // of each client
 	// sending has the request that each client has sent last.
 	sending []*handled
 }
-
-// clientHeader has the number of the client that sends a request.
-const clientHeader = "Terrella-Client"
 
 // Connect starts a server for the handlers, and the clients.
 func (c *clients) Connect(count int) error {
@@ -49,18 +49,19 @@ func (c *clients) Connect(count int) error {
 	for range count {
 		tasks := make(chan func())
 		c.tasks = append(c.tasks, tasks)
-		c.world.Client(func(context.Context, *sim.Node) {
+		c.nodes = append(c.nodes, c.world.Client(func(context.Context, *sim.Node) {
 			for task := range tasks {
 				task()
 			}
-		})
+		}))
 	}
 	return <-listening
 }
 
 // forward gives the handler a request like the test's own, with the values of its context.
 func (c *clients) forward(w http.ResponseWriter, r *http.Request) {
-	client, _ := strconv.Atoi(r.Header.Get(clientHeader)) // it is ours
+	from := netip.MustParseAddrPort(r.RemoteAddr).Addr().Unmap()
+	client := slices.IndexFunc(c.nodes, func(n *sim.Node) bool { return slices.Contains(n.Net().Addrs(), from) })
 	h := c.sending[client]
 	again := h.original.Clone(context.WithoutCancel(h.original.Context()))
 	_, _ = io.Copy(io.Discard, r.Body) // the server would reset the connection if the handler left much of it
@@ -74,7 +75,7 @@ func (c *clients) Send(client int, input serial.Input, _ *serial.Scenario) seria
 		c.sending[client] = c.other()
 	}
 	done := make(chan serial.Response)
-	c.tasks[client] <- func() { done <- c.exchange(client, c.sending[client]) }
+	c.tasks[client] <- func() { done <- exchange(c.sending[client]) }
 	return <-done
 }
 
@@ -105,7 +106,7 @@ func (c *clients) other() *handled {
 const largestResponse = 64 << 20
 
 // exchange sends a request on a new connection, and follows no redirect.
-func (c *clients) exchange(client int, h *handled) serial.Response {
+func exchange(h *handled) serial.Response {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	address := fmt.Sprintf("http://%s:%d%s", h.node.Name(), port, h.Target)
@@ -116,7 +117,6 @@ func (c *clients) exchange(client int, h *handled) serial.Response {
 	for name, values := range h.Header {
 		r.Header[name] = values
 	}
-	r.Header.Set(clientHeader, strconv.Itoa(client))
 	r.Header.Del("Accept-Encoding") // so that the transport unpacks the response
 	response, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(r)
 	if err != nil {
