@@ -144,6 +144,7 @@ func newRoot() *cobra.Command {
 	)
 	addGroup(root, "Commands for Longer Searches:",
 		fuzz.Command(),
+		fuzz.RacesCommand(),
 		fuzz.FlakyCommand(),
 		triage.Command(),
 		triage.BisectCommand(),
@@ -151,7 +152,6 @@ func newRoot() *cobra.Command {
 	)
 	root.AddCommand(
 		demo.Command(),
-		fuzz.RacesCommand(),
 		setup.PullCommand(),
 		setup.DoctorCommand(),
 		setup.ContainerCommand(),

@@ -85,7 +85,10 @@ func (s *testSearch) describeKnown() string {
 // hasSought reports whether the search would have met a finding that is still there.
 func (s *testSearch) hasSought(a plan.Anomaly) bool {
 	c := s.sum.Serial.Comparison
-	if c == nil || !s.sweptAll() || s.isOfSuite() && !s.sum.Serial.Overlapped(a.Request, a.With) {
+	if c == nil || !s.sweptAll() {
+		return false
+	}
+	if s.isOfSuite() && !(takesAllTests() && s.sum.Serial.Overlapped(a.Request, a.With)) {
 		return false
 	}
 	for _, name := range []string{a.Request, a.With} {
@@ -145,19 +148,27 @@ func (s *testSearch) finishUpdate() (complete bool) {
 			u.Unmet = append(u.Unmet, a)
 		}
 	}
-	var working []string
-	for _, subject := range c.Subjects {
-		if subject.Problem == "" && !subject.IsJob {
-			working = append(working, subject.Name)
-		} else if subject.Problem != "" && f.Works(subject.Name) {
-			u.Broken = append(u.Broken, subject.Name+" "+subject.Problem)
-		}
-	}
+	working, broken := s.workingRequests()
 	f.SetWorking(working)
 	s.writeBaseline(f)
-	s.baseline, u.Findings = f, len(f.Entries)
+	s.baseline, u.Findings, u.Broken = f, len(f.Entries), broken
 	s.Warn(u.String())
 	return s.sweptAll()
+}
+
+// workingRequests returns the list for a new baseline, and a sentence for each request that only the old one has.
+func (s *testSearch) workingRequests() (working, broken []string) {
+	if s.isOfSuite() {
+		return s.checkedRoutes()
+	}
+	for _, subject := range s.sum.Serial.Comparison.Subjects {
+		if subject.Problem == "" && !subject.IsJob {
+			working = append(working, subject.Name)
+		} else if subject.Problem != "" && s.baseline.Works(subject.Name) {
+			broken = append(broken, subject.Name+" "+subject.Problem)
+		}
+	}
+	return working, broken
 }
 
 // reportIncomplete fails a test whose update has not seen all of the sweep.

@@ -1,9 +1,15 @@
 package runner
 
 import (
+	"cmp"
 	"encoding/json"
+	"slices"
+	"strings"
 
+	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
+	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -13,6 +19,37 @@ import (
 func (s *testSearch) isOfSuite() bool {
 	c := s.sum.Serial.Comparison
 	return c != nil && c.Tests > 0
+}
+
+// takesAllTests reports whether the requests may come from any test of the package. Otherwise the search disproves
+// nothing of the baseline, since another test may reach other code through the same route.
+func takesAllTests() bool {
+	i := worker.OwnIntegration()
+	return i == nil || i.Tests == nil
+}
+
+// checkedRoutes is workingRequests for such a search.
+func (s *testSearch) checkedRoutes() (checked, lost []string) {
+	reasons := make(map[string]string)
+	for _, route := range s.sum.Serial.Races().Routes {
+		if route.With != nil {
+			checked = append(checked, route.Name)
+		} else {
+			reasons[route.Name] = route.LeftOut
+		}
+	}
+	hasSeenAll := takesAllTests() && (s.sweptAll() || s.sum.Serial.Comparison.Subjects == nil)
+	for _, route := range s.baseline.Clone().Working {
+		switch {
+		case slices.Contains(checked, route.Name):
+		case hasSeenAll:
+			why := cmp.Or(reasons[route.Name], "no test has changed data through it")
+			lost = append(lost, route.Name+" was not checked, because "+why)
+		default:
+			checked = append(checked, route.Name)
+		}
+	}
+	return checked, lost
 }
 
 // investigateAtOnce saves the findings so far, so that an interrupt loses none.
@@ -27,17 +64,27 @@ func (s *testSearch) investigateAtOnce() {
 func (s *testSearch) summarizeSuite() {
 	s.t.Helper()
 	s.summarizeScenarios()
+	result := s.sum.Serial.Races()
+	if _, result.Lost = s.checkedRoutes(); result.Lost != nil {
+		s.t.Errorf("sim: some routes were checked when the baseline was written, but now:\n    %s\n"+
+			"If that is intended, take them off its list, or run:\n    %s",
+			outside.Lines(strings.Join(result.Lost, "\n    ")), report.UpdateCommand(s.t.Name()))
+	}
 	i := worker.OwnIntegration()
 	if i == nil || i.Result == "" {
 		return
 	}
-	result := s.sum.Serial.Races()
 	for _, f := range s.found.findings() {
 		finding := worker.RaceFinding{Anomaly: f.Anomaly}
 		if b := s.bugOf(f.Anomaly); b != nil {
 			finding.File = b.file
 		}
 		result.Findings = append(result.Findings, finding)
+	}
+	for _, b := range s.bugs {
+		if b.Anomalies == nil { // such as a loop that never ends
+			result.Findings = append(result.Findings, worker.RaceFinding{Anomaly: plan.Anomaly{Kind: b.title}, File: b.file})
+		}
 	}
 	data, _ := json.Marshal(result) // it is plain data
 	if err := wholefile.Write(i.Result, data); err != nil {

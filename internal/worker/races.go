@@ -11,6 +11,8 @@ type Races struct {
 	// Routes are those whose requests have changed stored data.
 	Routes   []Route       `json:"routes,omitempty"`
 	Findings []RaceFinding `json:"findings,omitempty"`
+	// Lost has a sentence for each route that was checked when the baseline was written, and no longer is.
+	Lost []string `json:"lost,omitempty"`
 	// Advice has a sentence for each place where a request reports success although one of its writes has failed.
 	Advice []string `json:"advice,omitempty"`
 	// Doubts are sentences on the tests that have not passed in worlds, and on the stores that can't be read.

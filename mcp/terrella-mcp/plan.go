@@ -17,6 +17,7 @@ type planned struct {
 	Options    []map[string]any `json:"options,omitempty" jsonschema:"the options that the test will get, and why"`
 	Questions  []map[string]any `json:"questions,omitempty" jsonschema:"what is open. Each answer is an option for with, or a command to run first. No world can start while one blocks"`
 	Command    string           `json:"command,omitempty" jsonschema:"writes the test with these answers; it is missing while a question blocks"`
+	Races      string           `json:"races,omitempty" jsonschema:"a command that finds races in all routes that the repository's own API tests reach. It needs no new test"`
 	Omitted    int              `json:"omitted,omitempty" jsonschema:"how many entries are left out"`
 }
 
@@ -33,11 +34,13 @@ func plan(ctx context.Context, t *terrella, in planInput) (planned, error) {
 		args = append(args, "--with="+option)
 	}
 	var r struct {
-		Plan planned
-		Next []string
+		Plan  planned
+		Next  []string
+		Races string
 	}
 	if err = t.run(ctx, &r, append([]string{"init", "--plan"}, args...)...); len(r.Next) > 0 {
 		r.Plan.Command = r.Next[0]
 	}
+	r.Plan.Races = r.Races
 	return r.Plan, err
 }

@@ -19,7 +19,8 @@ can be replayed exactly.
 3. After a fix, use verify. One passing test proves little, because a failure may need one schedule in thousands.
 
 Keep a failure file until verify says that the fix holds. If the repository has no such test yet, begin with plan,
-run the command that it gives, and use requests until the test checks the writes that matter.`
+run the command that it gives, and use requests until the test checks the writes that matter. If plan finds API tests,
+it also gives a command that searches all their routes for races. Its failure files work with the tools above.`
 
 func newServer(command string) *mcp.Server {
 	version := "(devel)"

@@ -240,6 +240,7 @@ func TestPlanTakesAnswers(t *testing.T) {
 	for name, text := range map[string]string{
 		"go.mod": "module example.com/api\n", "main.go": "package main\n\nfunc main() {}\n",
 		"compose.yaml": `services: {api: {build: {dockerfile_inline: "FROM golang\nCMD task run"}}}`,
+		"api_test.go":  "package main\n\nimport _ \"net/http/httptest\"\n",
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666); err != nil {
 			t.Fatal(err)
@@ -256,6 +257,9 @@ func TestPlanTakesAnswers(t *testing.T) {
 	const command = `init e2e --with 'compose.Package("api", "..")'`
 	if settled.Questions != nil || !strings.HasSuffix(settled.Command, command) {
 		t.Errorf("the plan with %s: %+v", answer, settled)
+	}
+	if !strings.HasSuffix(open.Races, " races .") {
+		t.Errorf("the command for the API tests is %q", open.Races)
 	}
 }
 

@@ -107,7 +107,7 @@ func PrintReply(to io.Writer, cmd *cobra.Command, args []string, e *ExitError) e
 		return nil
 	}
 	verb := cmd.Name()
-	if cmd.Hidden && cmd.Annotations != nil { // the deprecated verbs view and trace, whose --json is that of replay
+	if cmd.Hidden { // view and trace, whose --json is that of replay
 		verb = "replay"
 	}
 	f.reply.end(verb, e)

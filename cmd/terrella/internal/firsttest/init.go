@@ -119,7 +119,11 @@ Exit codes:
 			}
 			told.asks = !told.onlyPlan && cmd.OutOrStdout() == os.Stdout && console.IsTerminal(os.Stdin) &&
 				console.IsTerminal(os.Stdout)
-			return initialize(cmd.OutOrStdout(), told, &result)
+			err = initialize(cmd.OutOrStdout(), told, &result)
+			if !told.tries && (result.Plan != nil || result.File != "") {
+				result.Races = suggestRaces(cmd.OutOrStdout())
+			}
+			return err
 		},
 	}
 	cmd.Flags().StringVar(&told.name, "file", usualName, "the `name` of the test file to write")
@@ -145,6 +149,8 @@ type initialized struct {
 	// Requests is nil unless the programs have started.
 	Requests *requestTable `json:"requests,omitempty"`
 	Warnings []string      `json:"warnings,omitempty"`
+	// Races is the command that searches the module's API tests, if it seems to have any.
+	Races string `json:"races,omitempty"`
 }
 
 //go:embed first_test.go.txt

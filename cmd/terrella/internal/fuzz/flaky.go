@@ -110,6 +110,22 @@ Exit codes:
 	return cmd
 }
 
+// buildExisting builds the tests that know nothing of Terrella into a directory. It fails if there are none.
+func buildExisting(
+	ctx context.Context, patterns []string, run *gotest.Pattern, o build.Options, work string,
+) (*build.Builder, error) {
+	built, err := build.Packages(ctx, patterns, run.Match, o, work)
+	if err != nil {
+		return nil, err
+	}
+	if len(built.Built) == 0 {
+		return nil, console.Environment(errors.New("there is no test to run: the packages have none that --run matches, " +
+			"or their tests use package sim; terrella test runs those in worlds"))
+	}
+	build.NoteLeftOut(patterns, built.Built, "is built without package sim")
+	return built, nil
+}
+
 func (f *flakyVerb) main(patterns []string) error {
 	if f.runs < 1 || f.workers < 1 || f.patience <= 0 {
 		return console.Usage("--runs, --workers and --patience must be more than 0")
@@ -129,16 +145,11 @@ func (f *flakyVerb) main(patterns []string) error {
 	}
 	defer os.RemoveAll(work)
 	f.env = os.Environ() // before the build sets GODEBUG for the worlds
-	built, err := build.Packages(ctx, patterns, f.pattern.Match, f.build, work)
+	built, err := buildExisting(ctx, patterns, f.pattern, f.build, work)
 	if err != nil {
 		return err
 	}
 	packages := built.Built
-	if len(packages) == 0 {
-		return console.Environment(errors.New("there is no test to run: the packages have none that --run matches, " +
-			"or their tests use package sim; terrella test runs those in worlds"))
-	}
-	build.NoteLeftOut(patterns, packages, "is built without package sim")
 	for _, p := range packages {
 		for _, test := range p.Tests {
 			if !f.pattern.Whole(test) {

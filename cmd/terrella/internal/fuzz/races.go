@@ -43,7 +43,7 @@ type packageRaces struct {
 	worker.Races
 }
 
-// RacesCommand returns the verb races. It is hidden, since its flags and its output are not settled.
+// RacesCommand returns the verb races.
 func RacesCommand() *cobra.Command {
 	r := racesVerb{build: build.Options{Existing: true}}
 	cmd := &cobra.Command{
@@ -54,14 +54,17 @@ just before each request that changes stored data, and lets that request overlap
 with the test's other requests that touch the same rows. If both succeed, the data has to be as after
 one of their serial orders. You don't have to change your tests or your module.
 
+Each finding gets a failure file in its package's testdata/sim/races, for terrella replay and verify.
+Commit that file to keep it as a regression test: the next search begins with it. The flags after --
+are those of a simulation test, such as -sim.baseline=update and -sim.overview=DIR.
+
 Exit codes:
   0  some route was checked, and there is no finding that the baseline lacks
-  1  there is such a finding
+  1  there is such a finding, or a route that the baseline lists is no longer checked
   2  the flags are wrong
   3  a package can't be built, or no route could be checked`,
 		Example: `  terrella races ./api
   terrella races ./api -- -sim.baseline=update`,
-		Hidden: true,
 		RunE: func(cmd *cobra.Command, patterns []string) error {
 			r.out, r.err = cmd.OutOrStdout(), cmd.ErrOrStderr()
 			if dash := cmd.ArgsLenAtDash(); dash >= 0 {
@@ -95,13 +98,9 @@ func (r *racesVerb) main(patterns []string) error {
 		return err
 	}
 	defer os.RemoveAll(work)
-	built, err := build.Packages(ctx, patterns, pattern.Match, r.build, work)
+	built, err := buildExisting(ctx, patterns, pattern, r.build, work)
 	if err != nil {
 		return err
-	}
-	if len(built.Built) == 0 {
-		return console.Environment(errors.New("there is no test to run: the packages have none that --run matches, " +
-			"or their tests use package sim"))
 	}
 	for i, p := range built.Built {
 		fmt.Fprintf(r.err, "terrella: %s\n", p.Path)
@@ -120,7 +119,7 @@ func (r *racesVerb) verdict() error {
 	all := r.result.Packages
 	isChecked := func(route worker.Route) bool { return route.With != nil }
 	switch {
-	case slices.ContainsFunc(all, func(p packageRaces) bool { return p.Findings != nil }):
+	case slices.ContainsFunc(all, func(p packageRaces) bool { return p.Findings != nil || p.Lost != nil }):
 		return &console.ExitError{Code: console.ExitFailed}
 	case slices.ContainsFunc(all, func(p packageRaces) bool { return p.Failed }):
 		return console.Environment(errors.New("a search has not come to its end, for the reason above"))
@@ -136,13 +135,18 @@ func (r *racesVerb) test(ctx context.Context, p *campaign.Package, file string) 
 	judge := flaky.Judge{Package: p, Patience: time.Minute, Servers: r.servers.of(p.Dir)}
 	program := p.Program()
 	program.Integration = &worker.Integration{
-		Integration: judge.ServersOfPackage(ctx), Library: p.Library, Tests: p.Tests, Result: file, Command: r.command(p),
+		Integration: judge.ServersOfPackage(ctx), Library: p.Library, Result: file, Command: r.command(p),
 	}
 	program.Integration.Races = true
+	if r.run != "" {
+		program.Integration.Tests = p.Tests
+	}
 	// Without -test.v, a test prints nothing until it ends. A finding has only one fault, so there is little to minimize.
 	usual := []string{"-test.timeout=0", "-test.v", "-sim.keepgoing", "-sim.shrinktime=0"}
 	cmd := program.Command(ctx, append(usual, r.testFlags...)...)
-	cmd.Stdout, cmd.Stderr = r.out, r.err
+	plain := &unframer{to: r.out}
+	defer plain.flush()
+	cmd.Stdout, cmd.Stderr = plain, r.err
 	if here, err := os.Getwd(); err == nil {
 		cmd.Env = append(cmd.Env, shell.DirVariable+"="+here)
 	}
