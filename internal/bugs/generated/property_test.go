@@ -24,6 +24,8 @@ var sample = []uint64{
 	306, // a job for rows that are due after two weeks
 	19,  // a flaw in recovery code, which needs two faults
 	13,  // a cursor that skips the rest of a batch
+
+	50115, // a job on the clock, which does the work of the setup before the start in only some references
 }
 
 const shortSampleLen = 2

@@ -294,6 +294,20 @@ func TestTableThatGetsRowsByItself(t *testing.T) {
 	}
 }
 
+func TestLateWorkOfTheSetupIsNoBackground(t *testing.T) {
+	bills := func(run, count int) state.Changes {
+		rows := slices.Repeat([]string{`{"amount": 5}`}, count)
+		return inRun(run, `{"bills": [`+strings.Join(rows, ",")+`]}`)
+	}
+	for fewest, want := range map[int]string{0: "extra bills", 1: ""} {
+		idle := Group{Runs: []state.Changes{bills(0, fewest), bills(1, fewest+1)}, Idle: true, IsPrepared: true}
+		m := Learn(Options{Start: start}, []Group{idle})
+		if got := summary(m.Diff(bills(5, 2), bills(0, 1))); got != want {
+			t.Errorf("if each idle run gets at least %d rows, the difference is %q; want %q", fewest, got, want)
+		}
+	}
+}
+
 func TestRepeatsHideNoLoss(t *testing.T) {
 	hooks := func(orders ...string) string {
 		var rows []string

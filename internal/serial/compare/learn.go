@@ -13,6 +13,9 @@ type Group struct {
 	Runs []state.Changes
 	// Idle says that no request can be to blame if they have different numbers of rows.
 	Idle bool
+	// IsPrepared says that requests have come before the start. Their late work may have come before it in one run,
+	// and after it in another. So rows only count as coming by themselves if each run has some.
+	IsPrepared bool
 	// HasWork says that the runs have changes all the same that must be checked, such as those of a scheduled job.
 	HasWork bool
 }
@@ -87,7 +90,7 @@ func (l *learner) add(g Group) {
 		l.parts = append(l.parts, part{id, written}, part{id, replaced}, part{id + earlierRows, earlier})
 		if slices.Min(growth) != slices.Max(growth) {
 			l.uneven[id] = true
-			l.background[id] = l.background[id] || g.Idle
+			l.background[id] = l.background[id] || g.Idle && (!g.IsPrepared || slices.Min(growth) != 0)
 		}
 	}
 }
