@@ -182,7 +182,7 @@ func (d *Departure) findExtra(theirs []*Step) {
 }
 
 // findRace notes the read that has lost a race. It prefers one that is known to have had a wrong result, then one of
-// data that differs in the end, and then the first.
+// data that differs in the end, and then the one that is closest to where the race began.
 func (d *Departure) findRace(theirs []*Step) {
 	const maxSteps = 2000 // since each pair is tried
 	steps := d.Steps[:min(len(d.Steps), maxSteps)]
@@ -205,11 +205,20 @@ func (d *Departure) findRace(theirs []*Step) {
 			if other.differs {
 				score++
 			}
-			if isCertain && score > best {
+			if isCertain && (score > best || score == best && d.isCloser(read, other, late)) {
 				d.Read, d.Overtaking, d.Late, d.Instead, best = read, other, late, instead, score
 			}
 		}
 	}
+}
+
+// isCloser reports whether a read was overtaken sooner than the present one. If both were at once, it prefers the last
+// before the reader's write: a request checks who its user is before it checks what it may do.
+func (d *Departure) isCloser(read, overtaking, late *Step) bool {
+	if at, present := committedAt(overtaking), committedAt(d.Overtaking); at != present {
+		return at < present
+	}
+	return late == d.Late && read != d.Read && read != late
 }
 
 // visibleAt returns when others could first see a write.
@@ -234,10 +243,13 @@ func sameActor(a, b *Step) bool { return a.Actor() != 0 && a.Actor() == b.Actor(
 // varying matches the times and ids that differ between any two runs.
 var varying = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ][\d:.+Z-]+|[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}`)
 
+// WithoutVarying returns a result without those.
+func WithoutVarying(text string) string { return varying.ReplaceAllString(text, "") }
+
 // otherResult returns a read of the other run that is like a given one, but has a result that no such read of the
 // failing run has. It returns nil unless the given result is more frequent in the failing run.
 func otherResult(read *Step, own, theirs []*Step) *Step {
-	stable := func(s *Step) string { return varying.ReplaceAllString(s.result(), "") }
+	stable := func(s *Step) string { return WithoutVarying(s.result()) }
 	isAlike := func(s *Step) bool { return s.Response != nil && s.Hop() == read.Hop() && s.kind() == read.kind() }
 	theirs = flow.Filter(theirs, isAlike)
 	if theirs == nil || read.Response == nil {

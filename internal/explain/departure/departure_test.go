@@ -61,6 +61,18 @@ func TestRace(t *testing.T) {
 	}
 }
 
+func TestRaceIsOfTheLastStaleRead(t *testing.T) {
+	request := func(goroutine uint64, result string) []statement {
+		return []statement{{goroutine, "login.go:1", "SELECT stock", result}, read(goroutine, result)}
+	}
+	first, second := []statement{update(1, "1 row")}, []statement{update(2, "1 row")}
+	serial := history(slices.Concat(request(1, "n=5"), first, request(2, "n=4"), second)...)
+	d := Of(history(slices.Concat(request(1, "n=5"), request(2, "n=5"), second, first)...), serial, false)
+	if d.Line() != "api.go:1" {
+		t.Errorf("it cites %q; want the handler's read, and not the earlier one", d.Line())
+	}
+}
+
 func TestRaceWhoseFirstCommitIsAnsweredLast(t *testing.T) {
 	var all []statement
 	for _, goroutine := range []uint64{1, 2} {

@@ -84,9 +84,9 @@ func (t *teller) describeRace(d *departure.Departure) []string {
 		return []string{fmt.Sprintf("The write %s has a subquery, which did not see the other side's %s.",
 			name(d.Read), name(d.Overtaking))}
 	}
-	read := fmt.Sprintf("The read %s returned %s.", name(d.Read), t.resultOf(d.Read))
+	read := fmt.Sprintf("The read %s returned %s.", name(d.Read), t.resultOf(d.Read, d.Instead))
 	if d.Instead != nil {
-		read += fmt.Sprintf(" One at a time, it returns %s.", t.resultOf(d.Instead))
+		read += fmt.Sprintf(" One at a time, it returns %s.", t.resultOf(d.Instead, d.Read))
 	}
 	effect := "took effect"
 	if d.Overtaking.NeedsCommit() { // it may have been sent before the read
@@ -96,8 +96,9 @@ func (t *teller) describeRace(d *departure.Departure) []string {
 		name(d.Overtaking), effect, name(d.Late))}
 }
 
-// resultOf returns what a read of either run has returned. Of a wide row, it keeps the columns that differ in the end.
-func (t *teller) resultOf(read *departure.Step) string {
+// resultOf returns what a read of either run has returned. Of a wide row, it keeps the columns that differ in the end,
+// and those that differ in another read, which may be nil.
+func (t *teller) resultOf(read, other *departure.Step) string {
 	var columns []string
 	for _, row := range t.Run.Problem.Rows {
 		columns = append(columns, row.Columns...)
@@ -105,7 +106,11 @@ func (t *teller) resultOf(read *departure.Step) string {
 	if read.Reply == nil {
 		return noAnswer
 	}
-	return shortRow(cmp.Or(output(textOf(read.Reply)), done), columns)
+	text := cmp.Or(output(textOf(read.Reply)), done)
+	if other != nil && other.Reply != nil {
+		columns = append(columns, changedColumns(text, output(textOf(other.Reply)))...)
+	}
+	return shortRow(text, columns)
 }
 
 func (t *teller) describeMissing(d *departure.Departure) []string {

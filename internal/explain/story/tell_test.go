@@ -65,3 +65,14 @@ func TestWideRowKeepsTheColumnThatDiffers(t *testing.T) {
 		}
 	}
 }
+
+func TestChangedColumns(t *testing.T) {
+	const fresh = "id=1, made=2026-06-15 12:00:00.2+00, used=NULL"
+	got := changedColumns(fresh, "id=1, made=2026-06-15 12:00:01.7+00, used=2026-06-15 12:00:03+00")
+	if len(got) != 1 || got[0] != "used" {
+		t.Errorf("the changed columns are %q; want only used", got)
+	}
+	if got := changedColumns(fresh, "0 rows"); got != nil {
+		t.Errorf("beside no row, the changed columns are %q; want none", got)
+	}
+}

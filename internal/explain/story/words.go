@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/explain/departure"
 	"github.com/terrella-go/terrella/internal/explain/wording"
 )
 
@@ -157,6 +158,17 @@ func label(text string) string {
 // short cuts a text in its middle, where it is longer than so many characters. It keeps words whole, unless they are
 // very long.
 func short(text string, most int) string { return source.Shorten(text, most, most/4) }
+
+// changedColumns returns the columns in which two results for one row differ by more than their times and ids.
+func changedColumns(a, b string) (columns []string) {
+	these, those := strings.Split(departure.WithoutVarying(a), ", "), strings.Split(departure.WithoutVarying(b), ", ")
+	for i := range these {
+		if column, _, ok := strings.Cut(these[i], "="); ok && len(these) == len(those) && these[i] != those[i] {
+			columns = append(columns, column)
+		}
+	}
+	return columns
+}
 
 // shortRow shortens a result such as "id=7, name=Ann, language=en". If that is long and has some of the given columns,
 // it leaves out the others.
