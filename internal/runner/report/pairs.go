@@ -49,6 +49,22 @@ func (p *pairs) addAdvice(route string, o *pool.Outcome) {
 	}
 }
 
+// count returns how many pairs of one route and of two have overlapped, and names the pairs of two that have not.
+func (p *pairs) count() (alike, mixed int, unfit []string) {
+	for routes, why := range p.leftOut {
+		switch {
+		case routes[0] == routes[1] && why == "":
+			alike++
+		case routes[0] < routes[1] && why == "":
+			mixed++
+		case routes[0] < routes[1]:
+			unfit = append(unfit, routes[0]+" with "+routes[1])
+		}
+	}
+	slices.Sort(unfit)
+	return alike, mixed, unfit
+}
+
 // Overlapped reports whether the requests of two routes have done so.
 func (s *Serial) Overlapped(a, b string) bool {
 	why, known := s.pairs.leftOut[[2]string{a, b}]
@@ -93,19 +109,15 @@ func (s *Serial) linesOfPairs() []string {
 			leftOut = append(leftOut, route.Name+" has not overlapped with itself, because "+route.LeftOut)
 		}
 	}
-	overlapped, others := 0, 0
-	for routes, why := range s.pairs.leftOut {
-		if routes[0] <= routes[1] && why == "" {
-			overlapped++
-		} else if routes[0] < routes[1] {
-			others++
-		}
-	}
-	lines := []string{fmt.Sprintf("%s sent requests that write to %s, and %d of those were checked in %s: %s",
+	alike, mixed, unfit := s.pairs.count()
+	lines := []string{fmt.Sprintf("in %s, requests write to %s, and the search has checked %d: %s",
 		source.Count(s.Comparison.Tests, "test"), source.Count(len(r.Routes), "route"), len(checked),
-		source.Count(overlapped, "pair"), strings.Join(checked, ", "))}
-	if others > 0 {
-		lines = append(lines, source.Count(others, "pair")+" of different routes did not work serially from one state")
+		strings.Join(checked, ", ")),
+		fmt.Sprintf("it has overlapped %s within a route, and %d of two routes", source.Count(alike, "pair"), mixed),
+	}
+	if unfit != nil {
+		lines = append(lines, "it has left out "+source.Count(len(unfit), "pair")+
+			" whose requests don't both work from one state: "+strings.Join(unfit, ", "))
 	}
 	lines = slices.Concat(lines, leftOut, r.Doubts)
 	for _, sentence := range r.Advice {

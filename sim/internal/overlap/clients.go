@@ -15,9 +15,11 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/serial"
 	"github.com/terrella-go/terrella/internal/serial/state"
 	"github.com/terrella-go/terrella/sim"
+	"github.com/terrella-go/terrella/sim/internal/control"
 )
 
 // port is where the handler's process gets the requests of the clients. They use a socket even if the test does not, so
@@ -74,6 +76,7 @@ func (c *clients) Send(client int, input serial.Input, _ *serial.Scenario) seria
 	if input.IsOther() {
 		c.sending[client] = c.other()
 	}
+	kernel.Aside(func() { control.OfWorld(c.world).AddSettings(settingsOf(&c.sending[client].Request)...) })
 	done := make(chan serial.Response)
 	c.tasks[client] <- func() { done <- exchange(c.sending[client]) }
 	return <-done

@@ -37,3 +37,15 @@ func curl(r *serial.Request) string {
 	}
 	return strings.Join(words, " ")
 }
+
+// settingsOf returns the parts of a request in the form of settings. A world that has those masks the request's secrets
+// wherever they turn up, as in the parameters of a statement.
+func settingsOf(r *serial.Request) []string {
+	settings := []string{"target=" + r.Target, "body=" + string(r.Body)}
+	for _, name := range slices.Sorted(maps.Keys(r.Header)) {
+		for _, value := range r.Header[name] {
+			settings = append(settings, name+"="+value)
+		}
+	}
+	return settings
+}

@@ -30,6 +30,17 @@ func TestCurlMasksSecretsAndKeepsTextAsText(t *testing.T) {
 	}
 }
 
+func TestSecretsOfRequestAreMaskedInStatements(t *testing.T) {
+	known := secrets.NewSet(settingsOf(&serial.Request{
+		Target: "/reset?token=9f86d081884c7d65", Body: []byte("name=margaret-h&token=MivFxYiSMMA4An9dP2%3D%3D"),
+		Header: map[string][]string{"Authorization": {"Bearer 4c7d659a2feaa0c55ad0"}, "X-Api-Key": {"15d6c15b0f00a08"}},
+	}), nil)
+	got := known.Mask("SELECT (9f86d081884c7d65, MivFxYiSMMA4An9dP2==, 4c7d659a2feaa0c55ad0, 15d6c15b0f00a08, margaret-h)")
+	if want := "SELECT (***, ***, ***, ***, margaret-h)"; got != want {
+		t.Errorf("got  %s\nwant %s", got, want)
+	}
+}
+
 func TestHandlersGetTheWholeBody(t *testing.T) {
 	for _, size := range []int{0, 10, 3 << 20} {
 		sent := strings.Repeat("x", size)
