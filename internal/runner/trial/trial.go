@@ -95,6 +95,9 @@ const (
 	// blindRuns is how many schedules are tried if nobody knows how rare the failure is. The other
 	// variations get a quarter.
 	blindRuns = 4096
+	// pairRuns takes its place for two requests of an existing test. Their worlds differ only from those requests on,
+	// and the search that follows sweeps them again.
+	pairRuns = 10
 	// doubt is the largest probability, of all runs passing by chance, at which a failure is gone.
 	doubt = 0.0501 // one in twenty, whatever rounding does
 	// certainty is the probability that a search goes for while it has work left. The margin alone reaches it if several
@@ -146,6 +149,8 @@ func (t *Trial) plan() {
 		case n.then.Fails > 0:
 			n.want = int(min(margin*float64(n.then.Of)/float64(n.then.Fails), mostRuns))
 		case t.measurable():
+		case t.Base.Case.Scenario.HasTest():
+			n.want = pairRuns
 		case n.ID == plan.Schedules:
 			n.want = blindRuns
 		default:
