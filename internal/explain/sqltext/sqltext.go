@@ -110,15 +110,17 @@ func Parse(text string) Statement {
 
 // TableName returns a name in the form in which tables are compared: in lower case, without schema and quotes.
 func TableName(name string) string {
-	return strings.ToLower(strings.ReplaceAll(name[strings.LastIndexByte(name, '.')+1:], `"`, ""))
+	return strings.ToLower(withoutQuotes.Replace(name[strings.LastIndexByte(name, '.')+1:]))
 }
 
-var target = regexp.MustCompile(`(?i)\b(?:INSERT\s+INTO|(FOR\s+(?:NO\s+KEY\s+)?|DO\s+)?UPDATE|DELETE\s+FROM|` +
-	`MERGE\s+INTO|COPY|TRUNCATE(?:\s+TABLE)?)\s+(?:ONLY\s+)?([\pL\pN_."]+)`)
+var withoutQuotes = strings.NewReplacer(`"`, "", "`", "")
+
+var target = regexp.MustCompile(`(?i)\b(?:(?:INSERT|IGNORE|REPLACE|MERGE)\s+INTO|(FOR\s+|KEY\s+|DO\s+)?UPDATE|` +
+	`DELETE\s+FROM|COPY|TRUNCATE(?:\s+TABLE)?)\s+(?:ONLY\s+)?([\pL\pN_."\x60]+)`)
 
 func targets(text string) (tables []string) {
 	for _, m := range target.FindAllStringSubmatch(text, -1) {
-		if m[1] == "" { // The word after FOR UPDATE or DO UPDATE is not a table.
+		if m[1] == "" { // The word after FOR UPDATE, KEY UPDATE or DO UPDATE is not a table.
 			tables = append(tables, TableName(m[2]))
 		}
 	}

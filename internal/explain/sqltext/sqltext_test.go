@@ -30,6 +30,9 @@ var statements = []struct {
 	{"WITH gone AS (DELETE FROM ONLY jobs RETURNING id) SELECT id FROM gone FOR UPDATE OF gone", Statement{
 		Targets: []string{"jobs"}, Operations: []string{"UPDATE", "DELETE"}, MayCall: true,
 	}},
+	{"INSERT IGNORE INTO `shop`.`Stock` SET n = 1 ON DUPLICATE KEY UPDATE `n` = 2", Statement{
+		Targets: []string{"stock"}, Operations: []string{"INSERT", "UPDATE"},
+	}},
 	{"TRUNCATE TABLE jobs", Statement{Targets: []string{"jobs"}, Operations: []string{"TRUNCATE"}}},
 	{"ROLLBACK", Statement{}},
 	{"rollback work to savepoint p", Statement{ToSavepoint: true}},
