@@ -150,7 +150,7 @@ func (t *Trial) plan() {
 			n.want = int(min(margin*float64(n.then.Of)/float64(n.then.Fails), mostRuns))
 		case t.measurable():
 		case t.Base.Case.Scenario.HasTest():
-			n.want = pairRuns
+			n.want, n.Least = pairRuns, 0
 		case n.ID == plan.Schedules:
 			n.want = blindRuns
 		default:
