@@ -144,7 +144,9 @@ func (s *Spec) groupsOf(same []Script, first Stage) (groups []compare.Group) {
 	steps := slices.Concat(same[0].Steps, same[0].Later)
 	hasJobs := Skipped(steps) > 0
 	for stage := first; stage < stages; stage++ {
-		g := compare.Group{Idle: inputsOf(steps) == nil, IsPrepared: same[0].Setup != nil, HasWork: hasJobs}
+		g := compare.Group{
+			Idle: inputsOf(steps) == nil, IsPrepared: same[0].Setup != nil, IsFinal: stage == AfterHours, HasWork: hasJobs,
+		}
 		for _, script := range same {
 			g.Runs = append(g.Runs, s.result(script, stage))
 		}

@@ -26,6 +26,8 @@ var sample = []uint64{
 	13,  // a cursor that skips the rest of a batch
 
 	50115, // a job on the clock, which does the work of the setup before the start in only some references
+	50422, // the same with two rows of the setup
+	50294, // the final request's row becomes due days later
 }
 
 const shortSampleLen = 2

@@ -299,11 +299,20 @@ func TestLateWorkOfTheSetupIsNoBackground(t *testing.T) {
 		rows := slices.Repeat([]string{`{"amount": 5}`}, count)
 		return inRun(run, `{"bills": [`+strings.Join(rows, ",")+`]}`)
 	}
-	for fewest, want := range map[int]string{0: "extra bills", 1: ""} {
-		idle := Group{Runs: []state.Changes{bills(0, fewest), bills(1, fewest+1)}, Idle: true, IsPrepared: true}
-		m := Learn(Options{Start: start}, []Group{idle})
-		if got := summary(m.Diff(bills(5, 2), bills(0, 1))); got != want {
-			t.Errorf("if each idle run gets at least %d rows, the difference is %q; want %q", fewest, got, want)
+	for name, c := range map[string]struct {
+		idle, alone [2]int // rows in two runs, after a setup and after one request
+		want        string
+	}{
+		"an idle run has none":           {[2]int{0, 1}, [2]int{0, 0}, "extra bills"},
+		"a request leaves one":           {[2]int{1, 2}, [2]int{1, 1}, "extra bills"},
+		"a request starts periodic ones": {[2]int{1, 2}, [2]int{2, 3}, ""},
+	} {
+		m := Learn(Options{Start: start}, []Group{
+			{Runs: []state.Changes{bills(0, c.idle[0]), bills(1, c.idle[1])}, Idle: true, IsPrepared: true, IsFinal: true},
+			{Runs: []state.Changes{bills(0, c.alone[0]), bills(1, c.alone[1])}, IsFinal: true},
+		})
+		if got := summary(m.Diff(bills(5, 2), bills(0, 1))); got != c.want {
+			t.Errorf("if %s, the difference is %q; want %q", name, got, c.want)
 		}
 	}
 }

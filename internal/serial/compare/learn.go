@@ -14,8 +14,10 @@ type Group struct {
 	// Idle says that no request can be to blame if they have different numbers of rows.
 	Idle bool
 	// IsPrepared says that requests have come before the start. Their late work may have come before it in one run,
-	// and after it in another. So rows only count as coming by themselves if each run has some.
+	// and after it in another; see findBackground.
 	IsPrepared bool
+	// IsFinal says that all work has had its time.
+	IsFinal bool
 	// HasWork says that the runs have changes all the same that must be checked, such as those of a scheduled job.
 	HasWork bool
 }
@@ -40,6 +42,14 @@ type learner struct {
 	generated map[column]bool
 	keys      map[string]bool // the values that identify a row in any run
 	counted   map[string]bool // see findCounters
+	growths   []growth
+}
+
+// A growth says how many rows a table has gained in the runs of a group.
+type growth struct {
+	Group
+	table       string
+	least, most int
 }
 
 // Learn returns the strictest model by which the runs of each group agree.
@@ -52,6 +62,7 @@ func Learn(o Options, groups []Group) *Model {
 	for _, g := range groups {
 		l.add(g)
 	}
+	l.findBackground()
 	l.counted = l.findCounters()
 	if o.SameBeginning {
 		l.addDrawnWords()
@@ -74,23 +85,39 @@ func (l *learner) add(g Group) {
 	}
 	for id, deltas := range versions {
 		l.names[id] = deltas[0].Name
-		var growth []int
+		var gained []int
 		if len(deltas) < len(g.Runs) && deltas[0].Origin == state.Stored { // a table may appear with its first row
-			growth = append(growth, 0)
+			gained = append(gained, 0)
 		}
 		var written, replaced, earlier [][]*Row
 		for _, d := range deltas {
 			r := rawRows(d)
 			l.addKeys(d, r.all())
-			growth = append(growth, len(r.written)-len(r.replaced))
+			gained = append(gained, len(r.written)-len(r.replaced))
 			written = append(written, r.written)
 			replaced = append(replaced, r.replaced)
 			earlier = append(earlier, r.earlier)
 		}
 		l.parts = append(l.parts, part{id, written}, part{id, replaced}, part{id + earlierRows, earlier})
-		if slices.Min(growth) != slices.Max(growth) {
-			l.uneven[id] = true
-			l.background[id] = l.background[id] || g.Idle && (!g.IsPrepared || slices.Min(growth) != 0)
+		l.growths = append(l.growths, growth{g, id, slices.Min(gained), slices.Max(gained)})
+	}
+}
+
+// findBackground notes the tables whose numbers of rows vary, and which of them get rows by themselves. After a setup,
+// each idle run has to get some for that, and they must not be what a request alone leaves in the end.
+func (l *learner) findBackground() {
+	isWork := make(map[string]bool)
+	for _, g := range l.growths {
+		if g.IsFinal && !g.Idle && !g.IsPrepared && (g.least != 0 || g.most != 0) {
+			was, known := isWork[g.table]
+			isWork[g.table] = (was || !known) && g.least == g.most
+		}
+	}
+	for _, g := range l.growths {
+		if g.least != g.most {
+			mayBeOfSetup := g.IsPrepared && (g.least == 0 || isWork[g.table])
+			l.uneven[g.table] = true
+			l.background[g.table] = l.background[g.table] || g.Idle && !mayBeOfSetup
 		}
 	}
 }
