@@ -83,7 +83,8 @@ func (s *testSearch) summarizeSuite() {
 	}
 	for _, b := range s.bugs {
 		if b.Anomalies == nil { // such as a loop that never ends
-			result.Findings = append(result.Findings, worker.RaceFinding{Anomaly: plan.Anomaly{Kind: b.title}, File: b.file})
+			finding := worker.RaceFinding{Anomaly: plan.Anomaly{Kind: b.title}, File: b.file}
+			result.Findings = append(result.Findings, finding)
 		}
 	}
 	data, _ := json.Marshal(result) // it is plain data

@@ -67,7 +67,7 @@ func (c *clients) forward(w http.ResponseWriter, r *http.Request) {
 	h := c.sending[client]
 	again := h.original.Clone(context.WithoutCancel(h.original.Context()))
 	_, _ = io.Copy(io.Discard, r.Body) // the server would reset the connection if the handler left much of it
-	again.Body = http.NoBody // a handler may compare its body with that
+	again.Body = http.NoBody           // a handler may compare its body with that
 	if len(h.Body) > 0 {
 		again.Body = io.NopCloser(bytes.NewReader(h.Body))
 	}
