@@ -25,6 +25,7 @@ var framing = []string{"--- FAIL", "--- PASS", "=== RUN", "FAIL\t", "FAIL", "PAS
 
 // readsFraming are the files that may look for framing, and why.
 var readsFraming = map[string]string{
+	"cmd/terrella/internal/fuzz/unframe.go": "it takes the framing away before terrella races shows a report; the verdict comes from a file",
 	"cmd/terrella/internal/build/output.go": "the go command's exit code is 1 for all that can go wrong; it says in its own lines whether a package was built",
 	"internal/campaign/flaky/native.go":     "it runs a test as users do, without -json, which would make the test verbose; only these lines tell a failed build from a failed test",
 	"internal/search/pool/process.go":       "it takes the framing away before it hands on what a test has printed",

@@ -42,6 +42,9 @@ func Script(text string, help func(verb string) (string, bool)) (problems []stri
 			return true
 		}
 		for _, w := range words[2:] {
+			if w == "--" { // the rest is for another program
+				break
+			}
 			if name, _, _ := strings.Cut(w, "="); strings.HasPrefix(name, "--") && !hasFlag(about, name) {
 				problems = append(problems, fmt.Sprintf("terrella %s has no flag %s", words[1], name))
 			}
