@@ -28,7 +28,8 @@ func takesAllTests() bool {
 	return i == nil || i.Tests == nil
 }
 
-// checkedRoutes is workingRequests for such a search.
+// checkedRoutes returns the routes for a new baseline, and a sentence for each that has dropped out of the old one. A
+// search that has not seen everything keeps all of the old ones.
 func (s *testSearch) checkedRoutes() (checked, lost []string) {
 	reasons := make(map[string]string)
 	for _, route := range s.sum.Serial.Races().Routes {

@@ -243,13 +243,13 @@ func sameActor(a, b *Step) bool { return a.Actor() != 0 && a.Actor() == b.Actor(
 // varying matches the times and ids that differ between any two runs.
 var varying = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ][\d:.+Z-]+|[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}`)
 
-// WithoutVarying returns a result without those.
-func WithoutVarying(text string) string { return varying.ReplaceAllString(text, "") }
+// WithoutTimesAndIDs returns what is left of a result to compare it with that of another run.
+func WithoutTimesAndIDs(text string) string { return varying.ReplaceAllString(text, "") }
 
 // otherResult returns a read of the other run that is like a given one, but has a result that no such read of the
 // failing run has. It returns nil unless the given result is more frequent in the failing run.
 func otherResult(read *Step, own, theirs []*Step) *Step {
-	stable := func(s *Step) string { return WithoutVarying(s.result()) }
+	stable := func(s *Step) string { return WithoutTimesAndIDs(s.result()) }
 	isAlike := func(s *Step) bool { return s.Response != nil && s.Hop() == read.Hop() && s.kind() == read.kind() }
 	theirs = flow.Filter(theirs, isAlike)
 	if theirs == nil || read.Response == nil {

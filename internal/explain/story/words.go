@@ -161,7 +161,8 @@ func short(text string, most int) string { return source.Shorten(text, most, mos
 
 // changedColumns returns the columns in which two results for one row differ by more than their times and ids.
 func changedColumns(a, b string) (columns []string) {
-	these, those := strings.Split(departure.WithoutVarying(a), ", "), strings.Split(departure.WithoutVarying(b), ", ")
+	these := strings.Split(departure.WithoutTimesAndIDs(a), ", ")
+	those := strings.Split(departure.WithoutTimesAndIDs(b), ", ")
 	for i := range these {
 		if column, _, ok := strings.Cut(these[i], "="); ok && len(these) == len(those) && these[i] != those[i] {
 			columns = append(columns, column)
