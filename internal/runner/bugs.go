@@ -76,11 +76,15 @@ func (s *testSearch) investigate(w search.World) (acceptedBy string) {
 	if file := result.Saved.File; file != nil {
 		b.Anomalies = file.Anomalies
 	}
+	s.bugs = append(s.bugs, b)
+	s.keepFindings()
 	if s.host.Interrupted() {
 		fmt.Printf("--- FAIL: %s\n%s\nFAIL\n", s.t.Name(), b.report)
+		if s.isOfSuite() {
+			s.progress.reportInterrupt()
+		}
 		os.Exit(1)
 	}
-	s.bugs = append(s.bugs, b)
 	return ""
 }
 
@@ -101,13 +105,11 @@ func (s *testSearch) reportOf(w search.World, result *pipeline.Result) string {
 	return b.String() + s.nextSteps(result)
 }
 
-// reportBugs prints one report for each bug that was found, and ends the test if there is any.
+// reportBugs prints one report for each bug that was found, and then lists the bugs and ends the test. The summary of
+// a search for races comes between the two, where it can't scroll out of sight.
 func (s *testSearch) reportBugs() {
 	s.t.Helper()
 	all := s.bugs
-	if all == nil {
-		return
-	}
 	s.writeOverview()
 	var failures []*samebug.Failure
 	for _, b := range all {
@@ -139,13 +141,14 @@ func (s *testSearch) reportBugs() {
 			fmt.Fprintf(&list, "   it also fails as: %s", one.summary())
 		}
 	}
+	s.summarizeSuite()
 	isOther := func(b *bug) bool { return b.Anomalies == nil }
 	if s.options.KeepGoing && (s.found == nil || slices.ContainsFunc(all, isOther)) {
 		s.t.Errorf("sim: %s has %s in %s:\n%s", s.t.Name(),
 			source.Count(len(groups), "probable bug"), source.Count(s.sum.Worlds(), "world"), list.String())
 	}
 	if s.found != nil {
-		s.t.Error(s.listFindings())
+		s.t.Error(s.findingsSoFar())
 	}
 	s.t.FailNow()
 }
@@ -157,7 +160,7 @@ func (b *bug) summary() string {
 		text += "   cause: " + outside.Line(b.Cause.String()) + "\n"
 	}
 	if b.file != "" {
-		text += "   " + b.file + "\n"
+		text += "   " + report.UsersPath(b.file) + "\n"
 	}
 	return text
 }

@@ -171,8 +171,8 @@ func (s *testSearch) bugOf(finding plan.Anomaly) *bug {
 	return nil
 }
 
-// listFindings returns the end of a report: all findings, and what can be done about them.
-func (s *testSearch) listFindings() string {
+// findingsSoFar returns the end of a report: all findings, and what can be done about them.
+func (s *testSearch) findingsSoFar() report.List {
 	list := report.List{
 		Test: s.t.Name(), Worlds: s.sum.Worlds(), Known: s.describeKnown(), ExplainsAll: s.options.KeepGoing,
 	}
@@ -183,5 +183,5 @@ func (s *testSearch) listFindings() string {
 		}
 		list.Findings = append(list.Findings, f.Listed)
 	}
-	return list.String()
+	return list
 }

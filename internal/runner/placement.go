@@ -123,6 +123,8 @@ func (p *testPool) place(first *pool.Outcome) {
 		where = "each in a new process, because of Config.Fresh"
 	case p.expected < 2 || first == nil || first.Failure != nil:
 		return
+	case first.Serial != nil && first.Serial.Comparison.HasTests(): // these always run in branches, or else here
+		return
 	case parallel > 1:
 		where = fmt.Sprintf("in %d other processes, as Config.Parallel or -sim.parallel says",
 			min(parallel, p.expected))

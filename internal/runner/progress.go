@@ -49,13 +49,17 @@ func (p *progress) watch(ended <-chan struct{}) {
 				p.print(p.text(time.Since(p.began)) + "\n")
 			}
 		case s := <-interrupts:
-			fmt.Fprintf(os.Stderr, "%s\nsim: interrupted; %s\n", p.text(0), p.afterwards)
+			p.reportInterrupt()
 			signal.Stop(interrupts)
 			if self, err := os.FindProcess(os.Getpid()); err != nil || self.Signal(s) != nil {
 				os.Exit(1) // this system has no signals
 			}
 		}
 	}
+}
+
+func (p *progress) reportInterrupt() {
+	fmt.Fprintf(os.Stderr, "%s\nsim: interrupted; %s\n", p.text(0), p.afterwards)
 }
 
 func (p *progress) text(took time.Duration) string {

@@ -35,7 +35,7 @@ func (s *testSearch) useScenarios(warm *pool.Outcome) bool {
 	if warm == nil || warm.Serial == nil {
 		return false
 	}
-	if c := warm.Serial.Comparison; c != nil && c.Tests > 0 && warm.Serial.Scenarios == nil { // no request has written
+	if warm.Serial.Comparison.HasTests() && warm.Serial.Scenarios == nil { // no request has written
 		s.own = search.Sources{search.One(s.first)}
 		return true
 	}

@@ -94,7 +94,7 @@ func (s *testSearch) run() {
 	s.pool.place(warm)
 	unreported := s.runOwn(warm)
 	s.host.closeSnapshots()
-	if summary := s.host.branches.Summary(); summary != "" {
+	if summary := s.host.branches.Summary(); summary != "" && !s.isOfSuite() {
 		s.console.verbosef("%s", summary)
 	}
 
@@ -122,11 +122,11 @@ func (s *testSearch) run() {
 		s.last = *s.found.findings()[0].world
 	}
 	s.investigateFindings()
-	if s.isOfSuite() {
-		s.summarizeSuite()
-	}
 	s.writeTrace(s.last.Outcome)
-	s.reportBugs()
+	if s.bugs != nil {
+		s.reportBugs()
+	}
+	s.summarizeSuite()
 	s.writeOverview()
 	if !isUpdated {
 		s.reportIncomplete()

@@ -16,10 +16,7 @@ import (
 // A search whose requests come from existing tests is long, and nobody has listed its routes. So it explains each finding
 // when it meets it, and says what it has checked even if it fails.
 
-func (s *testSearch) isOfSuite() bool {
-	c := s.sum.Serial.Comparison
-	return c != nil && c.Tests > 0
-}
+func (s *testSearch) isOfSuite() bool { return s.sum.Serial.Comparison.HasTests() }
 
 // takesAllTests reports whether the requests may come from any test of the package. Otherwise the search disproves
 // nothing of the baseline, since another test may reach other code through the same route.
@@ -44,7 +41,7 @@ func (s *testSearch) checkedRoutes() (checked, lost []string) {
 		switch {
 		case slices.Contains(checked, route.Name):
 		case hasSeenAll:
-			why := cmp.Or(reasons[route.Name], "no test has changed data through it")
+			why := cmp.Or(reasons[route.Name], "no test changed data through it")
 			lost = append(lost, route.Name+" was not checked, because "+why)
 		default:
 			checked = append(checked, route.Name)
@@ -61,20 +58,43 @@ func (s *testSearch) investigateAtOnce() {
 	s.investigateFindings()
 }
 
-// summarizeSuite also writes the result for the command that has started this process.
+// keepFindings makes sure that the user hears of the findings so far, even if the search for races is interrupted.
+func (s *testSearch) keepFindings() {
+	s.t.Helper()
+	if !s.isOfSuite() {
+		return
+	}
+	s.writeResult(nil)
+	if s.found != nil {
+		s.progress.afterwards = s.findingsSoFar().Interrupted()
+	}
+}
+
+// summarizeSuite says which routes were checked. It does nothing unless the requests come from existing tests.
 func (s *testSearch) summarizeSuite() {
 	s.t.Helper()
+	if !s.isOfSuite() {
+		return
+	}
 	s.summarizeScenarios()
-	result := s.sum.Serial.Races()
-	if _, result.Lost = s.checkedRoutes(); result.Lost != nil {
+	_, lost := s.checkedRoutes()
+	if lost != nil {
 		s.t.Errorf("sim: some routes were checked when the baseline was written, but now:\n    %s\n"+
 			"If that is intended, take them off its list, or run:\n    %s",
-			outside.Lines(strings.Join(result.Lost, "\n    ")), report.UpdateCommand(s.t.Name()))
+			outside.Lines(strings.Join(lost, "\n    ")), report.UpdateCommand(s.t.Name()))
 	}
+	s.writeResult(lost)
+}
+
+// writeResult writes what is known so far, for the command that has started this process.
+func (s *testSearch) writeResult(lostRoutes []string) {
+	s.t.Helper()
 	i := worker.OwnIntegration()
 	if i == nil || i.Result == "" {
 		return
 	}
+	result := s.sum.Serial.Races()
+	result.Lost = lostRoutes
 	for _, f := range s.found.findings() {
 		finding := worker.RaceFinding{Anomaly: f.Anomaly}
 		if b := s.bugOf(f.Anomaly); b != nil {

@@ -150,6 +150,9 @@ type Comparison struct {
 	Tests int `json:",omitempty"`
 }
 
+// HasTests reports whether the requests come from existing tests. The receiver may be nil.
+func (c *Comparison) HasTests() bool { return c != nil && c.Tests > 0 }
+
 // A Subject is a request or a job of a test.
 type Subject struct {
 	// Name is the one that anomalies have.

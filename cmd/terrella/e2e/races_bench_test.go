@@ -75,7 +75,7 @@ func BenchmarkRaces(b *testing.B) {
 	const moreRuns = 4
 	var races, once time.Duration
 	for b.Loop() {
-		races += cpuOf("write to 24 routes, and the search has checked 24:", command, "races") - build()
+		races += cpuOf("through 24 routes, and the search checked 24:", command, "races") - build()
 		once += (inWorlds(1+moreRuns) - inWorlds(1)) / moreRuns
 	}
 	b.ReportMetric(float64(races)/float64(once), "x-tests")

@@ -99,11 +99,14 @@ func racesCommand() string {
 
 // ReplayCommand returns the command that prints the full report of a failure file, which is named as -sim.replay
 // wants it.
-func ReplayCommand(file string) string {
-	if packageDir != "" && !filepath.IsAbs(file) {
-		file = filepath.Join(packageDir, file)
+func ReplayCommand(file string) string { return "terrella replay " + shell.File(UsersPath(file)) }
+
+// UsersPath returns the path by which the user's shell finds a file of the test's directory.
+func UsersPath(file string) string {
+	if packageDir == "" || filepath.IsAbs(file) {
+		return file
 	}
-	return "terrella replay " + shell.File(file)
+	return filepath.Join(packageDir, file)
 }
 
 // packageDir is the directory of the test as the user would name it. It is empty if the go command runs in the user's

@@ -46,13 +46,7 @@ func (l List) String() string {
 	if l.IsPartial {
 		b.WriteString(", and its complete sweep may have more")
 	}
-	b.WriteString(":\n\n")
-	for i, f := range l.Findings {
-		fmt.Fprintf(&b, "%d. %s", i+1, describeFinding(f.Anomaly, "   "))
-		if f.File != "" {
-			b.WriteString("   " + f.File + "\n")
-		}
-	}
+	b.WriteString(":\n\n" + l.entries())
 	if len(l.Findings) > 1 && !l.ExplainsAll {
 		b.WriteString("\nFor a report of each, add -sim.keepgoing.\n")
 	}
@@ -70,6 +64,23 @@ func (l List) String() string {
 		b.WriteString(outside.Line(option) + "\n")
 	}
 	return strings.TrimSuffix(b.String(), "\n")
+}
+
+// Interrupted returns what a search for races says when it is interrupted, since the reports would only come at its end.
+func (l List) Interrupted() string {
+	return fmt.Sprintf("it has %s so far:\n\n%s\nFor a report, give such a file to terrella replay. To search again:\n    %s",
+		source.Count(len(l.Findings), "finding"), l.entries(), FuzzCommand(l.Test))
+}
+
+func (l List) entries() string {
+	var b strings.Builder
+	for i, f := range l.Findings {
+		fmt.Fprintf(&b, "%d. %s", i+1, describeFinding(f.Anomaly, "   "))
+		if f.File != "" {
+			b.WriteString("   " + UsersPath(f.File) + "\n")
+		}
+	}
+	return b.String()
 }
 
 // describeFinding returns its title, and below that its differences.

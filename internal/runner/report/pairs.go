@@ -42,7 +42,7 @@ func (p *pairs) addAdvice(route string, o *pool.Outcome) {
 		return
 	}
 	at := o.Sites[len(o.Sites)-1] // see sweep.injection.cover
-	sentence := fmt.Sprintf("%s reports success although its write to %s has failed: %s",
+	sentence := fmt.Sprintf("%s reports success although its write to %s failed: %s",
 		route, source.List(o.Serial.Unwritten), at.Name)
 	if !slices.Contains(p.advice, sentence) {
 		p.advice = append(p.advice, sentence)
@@ -86,7 +86,7 @@ func (s *Serial) Races() worker.Races {
 			}
 		}
 		if !slices.Contains(route.With, route.Name) {
-			route.LeftOut = cmp.Or(s.pairs.leftOut[[2]string{route.Name, route.Name}], "the search has ended before that")
+			route.LeftOut = cmp.Or(s.pairs.leftOut[[2]string{route.Name, route.Name}], "the search ended before that")
 		}
 		r.Routes = append(r.Routes, route)
 	}
@@ -97,7 +97,7 @@ func (s *Serial) Races() worker.Races {
 func (s *Serial) linesOfPairs() []string {
 	r := s.Races()
 	if r.Routes == nil {
-		const nothing = "no HTTP request of these tests has changed data that Terrella can read, so nothing was checked"
+		const nothing = "no HTTP request of these tests changed data that Terrella can read, so nothing was checked"
 		return safely(append([]string{nothing}, r.Doubts...))
 	}
 	var checked, leftOut []string
@@ -106,18 +106,19 @@ func (s *Serial) linesOfPairs() []string {
 			checked = append(checked, route.Name)
 		}
 		if route.LeftOut != "" {
-			leftOut = append(leftOut, route.Name+" has not overlapped with itself, because "+route.LeftOut)
+			leftOut = append(leftOut, route.Name+" did not overlap with itself, because "+route.LeftOut)
 		}
 	}
 	alike, mixed, unfit := s.pairs.count()
-	lines := []string{fmt.Sprintf("in %s, requests write to %s, and the search has checked %d: %s",
+	lines := []string{fmt.Sprintf("%s wrote through %s, and the search checked %d: %s",
 		source.Count(s.Comparison.Tests, "test"), source.Count(len(r.Routes), "route"), len(checked),
 		strings.Join(checked, ", ")),
-		fmt.Sprintf("it has overlapped %s within a route, and %d of two routes", source.Count(alike, "pair"), mixed),
+		fmt.Sprintf("overlapped: %s of one route, and %s of different routes",
+			source.Count(alike, "pair"), source.Count(mixed, "pair")),
 	}
 	if unfit != nil {
-		lines = append(lines, "it has left out "+source.Count(len(unfit), "pair")+
-			" whose requests don't both work from one state: "+strings.Join(unfit, ", "))
+		lines = append(lines, fmt.Sprintf("left out: %s whose requests don't both work from one state: %s",
+			source.Count(len(unfit), "pair"), strings.Join(unfit, ", ")))
 	}
 	lines = slices.Concat(lines, leftOut, r.Doubts)
 	for _, sentence := range r.Advice {

@@ -23,6 +23,8 @@ type requestPlan struct {
 	known map[string]bool
 	// untested has the names of the lines that write for a request, and have not had a fault.
 	untested map[string]string
+	// pairHasBegun has an entry for each pair of an existing test that is no spare.
+	pairHasBegun map[int]bool
 	subjects
 }
 
@@ -31,6 +33,7 @@ func newRequestPlan(seed uint64, list []worker.Scenario) *requestPlan {
 	return &requestPlan{
 		seed: seed, list: slices.SortedStableFunc(slices.Values(list), byOverlap),
 		tried: make(map[string]bool), known: make(map[string]bool), untested: make(map[string]string),
+		pairHasBegun: make(map[int]bool),
 	}
 }
 

@@ -38,10 +38,13 @@ type Scenarios struct {
 	isComplete           bool
 }
 
-// Planned leaves out the worlds that the budget will probably not reach.
+// Planned is an estimate. It leaves out the worlds that the budget will probably not reach.
 func (s *Scenarios) Planned() int {
-	if s.Budget == 0 || s.used == 0 {
+	if s.used == 0 {
 		return s.planned
+	}
+	if s.Budget == 0 {
+		return s.planner.requests.extrapolate(s.planned)
 	}
 	affordable := int(s.Budget * time.Duration(s.ran) / s.used)
 	return min(s.planned, max(affordable, s.ran))

@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
@@ -9,6 +10,33 @@ import (
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
+
+// The worlds of a pair are known only when its first world has run, so the time that is left needs an estimate.
+func TestPairsThatAreWaitingCountInTheEstimate(t *testing.T) {
+	const pairs = 10
+	stall := faults.RequestFault{SweptFault: faults.SweptFault{Effect: faults.StandsStill}, Awaited: true, Writes: true}
+	run := func(task pool.Task) *pool.Outcome {
+		o := &pool.Outcome{Case: task.Case}
+		o.Steps = 1000
+		o.Serial, o.Sweep = new(worker.Serial), &faults.Sweep{OfRequest: slices.Repeat([]faults.RequestFault{stall}, 5)}
+		return o
+	}
+	s := Scenarios{Late: func() bool { return false }}
+	for pair := 1; pair <= pairs; pair++ {
+		name := fmt.Sprint("Test", pair)
+		steps := []plan.Step{{Start: plan.Setup, Test: name}, {Request: "PUT /"}, {Request: "PUT /", Start: plan.Overtaking}}
+		s.List = append(s.List, worker.Scenario{
+			Scenario: plan.Scenario{Steps: steps}, Purpose: worker.Race, Pair: pair, Opening: name, Code: name,
+		})
+	}
+	var estimates []int
+	for range s.Worlds(pool.Serial(run)) {
+		estimates = append(estimates, s.Planned())
+	}
+	if worlds := len(estimates); worlds <= pairs || estimates[0] != worlds {
+		t.Errorf("the first estimate is %d; want %d, which is more than the %d pairs", estimates[0], worlds, pairs)
+	}
+}
 
 // After a fix, a test may no longer list the scenario of its failure file.
 func TestScenarioThatTheTestDoesNotList(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
@@ -21,8 +22,11 @@ import (
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
-// mostTries is how many pairs of requests a pair of code paths gets, with the spare ones.
-const mostTries = 3
+// maxTries is how many pairs of requests a pair of code paths gets, with the spare ones.
+const maxTries = 3
+
+// firstError is the lowest HTTP status that means a failure.
+const firstError = 400
 
 // A Suite has the tests of one package.
 type Suite struct {
@@ -38,8 +42,10 @@ type Suite struct {
 	// met counts the measured tests that have both codes of a pair, and tries counts its pairs of requests.
 	met, tries map[[2]string]int
 	pairs      []pair
-	doubts     []string
-	unread     []string
+	// accepted has the shapes of the requests that succeeded, if their method is meant to change data.
+	accepted map[string]bool
+	doubts   []string
+	unread   []string
 }
 
 // A pair has two requests of one test, which stands still before the first. They may be the same.
@@ -62,6 +68,7 @@ func (s *Suite) Survey() (missing []serial.Script) {
 	if s.routes == nil {
 		s.routes, s.measured, s.writes = make(routes), make(map[string]int), make(map[string][]string)
 		s.met, s.tries = make(map[[2]string]int), make(map[[2]string]int)
+		s.accepted = make(map[string]bool)
 	}
 	for ; s.done < len(s.Tests); s.done++ {
 		test := s.Tests[s.done]
@@ -84,8 +91,13 @@ func (s *Suite) Survey() (missing []serial.Script) {
 		for _, r := range candidates {
 			s.routes.add(r)
 		}
+		for _, r := range listing.Requests {
+			if r.Status < firstError && !isSafe(r.Method) {
+				s.accepted[Shape(r.Method, r.Target)] = true
+			}
+		}
 		if listing.Failure != "" {
-			s.doubts = append(s.doubts, fmt.Sprintf("%s has not passed in a world, after %s: %s",
+			s.doubts = append(s.doubts, fmt.Sprintf("%s did not pass in a world, after %s: %s",
 				test, source.Count(len(listing.Requests), "request"), listing.Failure))
 		}
 	}
@@ -97,12 +109,11 @@ func (s *Suite) Progress() int { return s.done }
 
 // candidates returns those of a test's requests that may have changed stored data.
 func (s *Suite) candidates(all []serial.Request) (list []*serial.Request) {
-	const firstError = 400
 	own := make(map[string]int)
 	for i := range all {
 		r, code := &all[i], codeOf(&all[i])
-		chances := mostTries
-		if r.Method == "GET" || r.Method == "HEAD" {
+		chances := maxTries
+		if isSafe(r.Method) {
 			chances = 1
 		}
 		onlyReads := s.writes[code] == nil && s.measured[code] >= chances
@@ -118,7 +129,7 @@ func (s *Suite) candidates(all []serial.Request) (list []*serial.Request) {
 // hasNews reports whether some requests have a pair of code paths that too few tests have had.
 func (s *Suite) hasNews(requests []*serial.Request) bool {
 	for i, a := range requests {
-		if slices.ContainsFunc(requests[i:], func(b *serial.Request) bool { return s.met[codesOf(a, b)] < mostTries }) {
+		if slices.ContainsFunc(requests[i:], func(b *serial.Request) bool { return s.met[codesOf(a, b)] < maxTries }) {
 			return true
 		}
 	}
@@ -152,7 +163,7 @@ func (s *Suite) addEffects(requests []*serial.Request, measurement *serial.Refer
 // addPairs adds those of one test's writes. Neighbours come first, since they are likeliest to work from one state.
 func (s *Suite) addPairs(test string, writes []*serial.Request) {
 	add := func(first, other *serial.Request) {
-		if codes := codesOf(first, other); s.tries[codes] < mostTries {
+		if codes := codesOf(first, other); s.tries[codes] < maxTries {
 			s.pairs = append(s.pairs, pair{test, first, other, s.tries[codes] > 0})
 			s.tries[codes]++
 		}
@@ -225,5 +236,20 @@ func (s *Suite) Summary() *worker.Comparison {
 	for _, route := range slices.Sorted(maps.Keys(tables)) {
 		c.Subjects = append(c.Subjects, worker.Subject{Name: route, Writes: tables[route]})
 	}
+	if idle := s.withoutEffect(tables); idle != nil {
+		c.Doubts = append(slices.Clip(c.Doubts), "not checked, since they changed no data that Terrella can read: "+
+			strings.Join(idle, ", "))
+	}
 	return c
+}
+
+// withoutEffect returns the shapes of the accepted requests that belong to none of the routes in tables.
+func (s *Suite) withoutEffect(tables map[string][]string) (shapes []string) {
+	writing := slices.Collect(maps.Keys(tables))
+	for _, shape := range slices.Sorted(maps.Keys(s.accepted)) {
+		if !slices.ContainsFunc(writing, func(route string) bool { return matches(route, shape) }) {
+			shapes = append(shapes, shape)
+		}
+	}
+	return shapes
 }

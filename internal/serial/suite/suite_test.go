@@ -81,8 +81,8 @@ func TestWritesOverlapWithThemselvesAndWithWritesOfTheSameRows(t *testing.T) {
 
 func TestMoreTestsOfTheSameRoutesAddNothing(t *testing.T) {
 	test := []serial.Request{read("show", "GET /7"), write("add", "POST /items", "7"), write("pay", "POST /pay", "7")}
-	few, measuredOfFew := surveyed(slices.Repeat([][]serial.Request{test}, mostTries)...)
-	many, measuredOfMany := surveyed(slices.Repeat([][]serial.Request{test}, 10*mostTries)...)
+	few, measuredOfFew := surveyed(slices.Repeat([][]serial.Request{test}, maxTries)...)
+	many, measuredOfMany := surveyed(slices.Repeat([][]serial.Request{test}, 10*maxTries)...)
 	if diff := cmp.Diff(few.Scenarios(), many.Scenarios()); diff != "" || len(pairsOf(many)) != 3 {
 		t.Errorf("there are %d pairs; want 3, and the same scenarios (-few +many):\n%s", len(pairsOf(many)), diff)
 	}
@@ -112,6 +112,23 @@ func TestRoutes(t *testing.T) {
 	want := []string{"GET /verify/*", "POST /oauth2/token", "POST /v3/users/*/follow"}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("the routes differ (-want +got):\n%s", diff)
+	}
+}
+
+func TestAcceptedRequestsThatChangeNothingAreNamed(t *testing.T) {
+	refused := read("refusal", "POST /missing")
+	refused.Status = 404
+	s, _ := surveyed([]serial.Request{
+		write("follow", "POST /users/ann/follow"),
+		write("follow", "POST /users/bob/follow"),
+		read("has followed", "POST /users/eve/follow"),
+		read("", "POST /sessions/12"),
+		read("show", "GET /users"),
+		refused,
+	})
+	want := []string{"not checked, since they changed no data that Terrella can read: POST /sessions/*"}
+	if diff := cmp.Diff(want, s.Summary().Doubts); diff != "" {
+		t.Errorf("the warnings differ (-want +got):\n%s", diff)
 	}
 }
 

@@ -137,8 +137,11 @@ func exchange(h *handled) serial.Response {
 }
 
 func responseOf(r *http.Response, body string) serial.Response {
-	out := serial.Response{Status: r.StatusCode}
-	out.Text = strings.TrimSuffix(r.Status+": "+source.Shorten(strings.TrimSpace(body), 200, 0), ": ")
+	out := serial.Response{Status: r.StatusCode, Text: r.Status}
+	isPage := strings.HasPrefix(r.Header.Get("Content-Type"), "text/html") // its beginning would say nothing
+	if reason := strings.TrimSpace(body); reason != "" && !isPage {
+		out.Text += ": " + source.Shorten(reason, 200, 0)
+	}
 	switch {
 	case r.StatusCode < http.StatusBadRequest:
 		out.Outcome, out.Text, out.Body = serial.Accepted, "accepted", body

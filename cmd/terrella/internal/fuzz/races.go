@@ -105,12 +105,12 @@ func (r *racesVerb) main(patterns []string) error {
 	for i, p := range built.Built {
 		fmt.Fprintf(r.err, "terrella: %s\n", p.Path)
 		result, err := r.test(ctx, p, filepath.Join(work, fmt.Sprintf("result-%d.json", i)))
+		r.result.Packages = append(r.result.Packages, result)
 		if ctx.Err() != nil {
 			return console.Interruption(ctx, fmt.Sprintf("%d of %d packages searched", i, len(built.Built)))
 		} else if err != nil {
 			return console.Environment(err)
 		}
-		r.result.Packages = append(r.result.Packages, result)
 	}
 	return r.verdict()
 }
