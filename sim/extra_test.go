@@ -23,11 +23,29 @@ func TestNumberOfWorldsIsKept(t *testing.T) {
 		"-test.run=^TestPass$ -test.short":     "TestPass: 32 seeds, ",
 		"-test.run=^TestPass$ -sim.runs=40":    "TestPass: 40 seeds, ",
 		"-test.run=^TestPass$ -sim.sweep=only": "TestPass: 0 seeds, ",
-		"-test.run=^TestCountsItsWorlds$":      "it could notice more: its worlds share the variable seeds",
 	} {
 		out, code := replayPlanted(t, nil, strings.Fields("-test.v -test.short=false "+args)...)
 		if code != 0 || !strings.Contains(out, want) {
 			t.Errorf("%s: exit code %d; want 0, and %q in\n%s", args, code, want, out)
+		}
+	}
+}
+
+func TestTableThatIsOnlyReadGetsMoreWorlds(t *testing.T) {
+	out, code := replayPlanted(t, nil, "-test.v", "-test.short=false", "-test.run=^TestReadsItsTable$")
+	if code != 0 || !regexp.MustCompile(`TestReadsItsTable: \d{3,} seeds`).MatchString(out) {
+		t.Errorf("exit code %d; want 0, and hundreds of seeds in\n%s", code, out)
+	}
+}
+
+func TestLossOfExtraWorldsNeedsNoVerboseFlag(t *testing.T) {
+	for test, want := range map[string]string{
+		"TestCountsItsWorlds":  "since it could notice more: its worlds share the variable seeds",
+		"TestCountsRareWorlds": "since it could notice more: its worlds share the variable rare",
+	} {
+		out, code := replayPlanted(t, nil, "-test.short=false", "-test.run=^"+test+"$")
+		if code != 0 || !strings.Contains(out, want) {
+			t.Errorf("%s: exit code %d; want 0, and %q in\n%s", test, code, want, out)
 		}
 	}
 }

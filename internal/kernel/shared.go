@@ -23,6 +23,7 @@ var (
 // program's variables, what the test's function has captured, and all that any of these point to.
 type SharedMemory struct {
 	objects []object
+	size    int
 	seed    maphash.Seed
 	sum     uint64
 }
@@ -34,7 +35,7 @@ type object struct {
 }
 
 // WatchSharedMemory finds the memory that a test shares with its worlds, given a pointer to their function. It does
-// not look into the objects to which ignored points. No other goroutine may be running.
+// not look into the objects to which ignored points. What other goroutines change meanwhile counts as a change too.
 func WatchSharedMemory(function unsafe.Pointer, ignored []unsafe.Pointer) *SharedMemory {
 	var variables []object
 	roots := []unsafe.Pointer{function}
@@ -58,6 +59,7 @@ func WatchSharedMemory(function unsafe.Pointer, ignored []unsafe.Pointer) *Share
 		if o := objectAt(p, variables); !seen[uintptr(o.at)] {
 			seen[uintptr(o.at)] = true
 			m.objects = append(m.objects, o)
+			m.size += int(o.size)
 		}
 	}
 	for _, p := range roots {
@@ -88,11 +90,15 @@ func objectAt(p unsafe.Pointer, variables []object) object {
 // Changed reports whether any of the memory differs from what it was, or [ReadAfterWorlds] has more to look for.
 func (m *SharedMemory) Changed() bool { return m.hash() != m.sum }
 
+// Size returns the number of bytes that Changed reads.
+func (m *SharedMemory) Size() int { return m.size }
+
+// hash copies no memory, so the race detector does not see that it reads without the locks of the program.
 func (m *SharedMemory) hash() uint64 {
 	var h maphash.Hash
 	h.SetSeed(m.seed)
 	for _, o := range m.objects {
-		h.Write(unsafe.Slice((*byte)(o.at), o.size))
+		maphash.WriteComparable(&h, maphash.Bytes(m.seed, unsafe.Slice((*byte)(o.at), o.size)))
 	}
 	maphash.WriteComparable(&h, simMissedChanges())
 	return h.Sum64()

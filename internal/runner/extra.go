@@ -22,12 +22,15 @@ const (
 	budget = 2 * time.Second
 	// raceSlowdown is about how much longer a step takes under the race detector.
 	raceSlowdown = 10
-	// mostSlowdown is how much longer the worlds may take than their steps say. A slow machine stays far below
+	// maxSlowdown is how much longer the worlds may take than their steps say. A slow machine stays far below
 	// that, but a world that hashes a password does not, and must not run thousands of times.
-	mostSlowdown = 15
+	maxSlowdown = 15
 	// timeoutShare says that the extra worlds of all tests together get a quarter of the -timeout at most.
 	timeoutShare = 4
 )
+
+// setRuns is the advice for a test that loses its extra worlds.
+const setRuns = "set Config.Runs to choose the number yourself"
 
 // extraTime is how long the extra worlds of this process have taken.
 var extraTime time.Duration
@@ -53,7 +56,8 @@ func (s *testSearch) extraSeeds(first *search.Seeds) search.Source {
 			return false
 		}
 		if why := s.couldNotice(); why != nil {
-			s.console.verbosef("the test keeps to %d seeds, since it could notice more: %v", first.Count, why)
+			s.Warn(fmt.Sprintf("the test keeps to %d seeds, since it could notice more: %v; %s",
+				first.Count, why, setRuns))
 			return false
 		}
 		clock = newStopwatch()
@@ -65,12 +69,13 @@ func (s *testSearch) extraSeeds(first *search.Seeds) search.Source {
 // mayGoOn reports whether another extra world may run after a part of the budget, and says why if not.
 func (s *testSearch) mayGoOn(clock *stopwatch, done float64) bool {
 	extraTime += clock.lap()
+	why := s.couldNotice()
 	switch deadline := s.test.Deadline; {
-	case s.escaped:
-		s.console.verbosef("the test ends after %d seeds, since it could notice more: %v", s.seeds, errEscaped)
-	case clock.exceeds(budget + time.Duration(done*mostSlowdown*float64(budget))):
-		s.console.verbosef("the test ends after %d seeds, since its worlds compute much more than their steps "+
-			"say; set Config.Runs to get the same number on every machine", s.seeds)
+	case why != nil:
+		s.Warn(fmt.Sprintf("the test ends after %d seeds, since it could notice more: %v; %s", s.seeds, why, setRuns))
+	case clock.exceeds(budget + time.Duration(done*maxSlowdown*float64(budget))):
+		s.Warn(fmt.Sprintf("the test ends after %d seeds, since its worlds compute much more than their steps say; %s",
+			s.seeds, setRuns))
 	case s.host.Late(), !deadline.IsZero() && extraTime > deadline.Sub(started)/timeoutShare:
 		warnOfTimeout.Do(func() {
 			s.Warn(fmt.Sprintf("the test ends after %d seeds, and the later tests after %d, because of -timeout",
@@ -122,7 +127,38 @@ func (s *testSearch) couldNotice() error {
 	case sharesVariables():
 		return errors.New("its worlds share the program's variables")
 	}
-	return catalogue.LeavesNoTrace(options.Home, s.config.More)
+	return s.captured.check()
+}
+
+// capturedVariables tells whether worlds change the variables that outlive them. The test's source often proves that
+// they don't. Otherwise, as when a row of a table has a type from another package, the memory itself is watched.
+type capturedVariables struct {
+	suspicion error                // from the source; nil if that has the proof
+	memory    *kernel.SharedMemory // nil if there is no suspicion
+	checks    int                  // so far
+}
+
+// watchCaptured is called after the world that warms the process up. Whatever only that world changes, such as a cache,
+// does not show how many others follow.
+func (s *testSearch) watchCaptured() {
+	s.captured.suspicion = catalogue.LeavesNoTrace(options.Home, s.config.More)
+	if s.captured.suspicion != nil && !sharesVariables() {
+		s.captured.memory = s.host.program.SharedMemory()
+	}
+}
+
+// check returns the suspicion if the memory has changed. It compares large memory only now and then.
+func (c *capturedVariables) check() error {
+	const bytesPerCheck = 64 << 10 // on average
+	if c.memory == nil {
+		return c.suspicion
+	}
+	isDue := c.checks%(1+c.memory.Size()/bytesPerCheck) == 0
+	c.checks++
+	if isDue && c.memory.Changed() {
+		return c.suspicion
+	}
+	return nil
 }
 
 func sharesVariables() bool { return !kernel.OwnVariables() || os.Getenv("TERRELLA_SHARED") != "" }

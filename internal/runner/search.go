@@ -33,6 +33,7 @@ type testSearch struct {
 	hasSevere    bool          // some finding is not minor
 	sinceSevere  time.Duration // the cost of the worlds since then
 
+	captured capturedVariables
 	recheck  *recheck
 	progress progress
 	sum      report.Sum
@@ -65,7 +66,7 @@ func (r *Runner) newSearch() *testSearch {
 		s.own = append(s.own, s.sweep)
 		s.pool.expected += sweepWorlds
 	}
-	if r.config.More != nil && r.options.Seed == nil && !r.options.SweepOnly {
+	if r.isOpenEnded() {
 		s.own = append(s.own, s.extraSeeds(seeds))
 	}
 	if r.options.Seed == nil || r.options.Sweep > 0 {
@@ -75,6 +76,11 @@ func (r *Runner) newSearch() *testSearch {
 	s.recheck = &recheck{branches: r.host.branches}
 	s.own = append(s.own, s.recheck)
 	return s
+}
+
+// isOpenEnded reports whether the test may go on after its first seeds.
+func (r *Runner) isOpenEnded() bool {
+	return r.config.More != nil && r.options.Seed == nil && !r.options.SweepOnly
 }
 
 // seeksPlanted reports whether the test passes if a world fails.
@@ -90,6 +96,9 @@ func (s *testSearch) run() {
 	hasScenarios := s.useScenarios(warm)
 	if !s.options.SweepOnly && !hasScenarios {
 		s.pool.warm = warm
+	}
+	if s.isOpenEnded() && !hasScenarios {
+		s.watchCaptured()
 	}
 	s.pool.place(warm)
 	unreported := s.runOwn(warm)

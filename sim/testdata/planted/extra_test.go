@@ -3,6 +3,8 @@ package planted
 import (
 	"crypto/pbkdf2"
 	"crypto/sha512"
+	"net/url"
+	"strings"
 	"testing"
 	"time"
 
@@ -23,6 +25,28 @@ func TestCountsItsWorlds(t *testing.T) {
 	sim.Test(t, func(w *sim.World) { seeds[w.Seed()] = true })
 	if len(seeds) != 32 {
 		t.Errorf("%d seeds", len(seeds))
+	}
+}
+
+// The source does not show that these rows are only read.
+func TestReadsItsTable(t *testing.T) {
+	for _, row := range []struct {
+		address url.URL
+		names   []string
+	}{{url.URL{Host: "bank"}, strings.Fields("ann bob")}} {
+		sim.Test(t, func(w *sim.World) { _ = row.address.Host + strings.Join(row.names, " ") })
+	}
+}
+
+func TestCountsRareWorlds(t *testing.T) {
+	rare := 0
+	sim.Test(t, func(w *sim.World) {
+		if w.Seed()%512 == 0 {
+			rare++
+		}
+	})
+	if rare != 1 {
+		t.Errorf("%d rare worlds have run", rare)
 	}
 }
 
