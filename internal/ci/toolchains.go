@@ -101,7 +101,7 @@ func build(w io.Writer, system, dir, verb string, args ...string) error {
 	}
 	goos, goarch, _ := strings.Cut(system, "/")
 	env := append(tc.Env(), "GOOS="+goos, "GOARCH="+goarch, "CGO_ENABLED=0")
-	return command(w, dir, env, tc.Command, append([]string{verb}, args...)...)
+	return command(w, dir, toolchain.ForCompilers(env), tc.Command, append([]string{verb}, args...)...)
 }
 
 // linkedOtherwise runs worlds in a position-independent program, as macOS, Windows and some distributions

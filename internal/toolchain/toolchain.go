@@ -51,7 +51,9 @@ func (t *Toolchain) Go(dir string, args ...string) *exec.Cmd {
 // ForCompilers returns the environment for a go command that only builds. Compilers are faster if they collect
 // garbage less often. The user's own settings come later, and so they win.
 func ForCompilers(env []string) []string {
-	return append([]string{"GOGC=600", "GOMEMLIMIT=768MiB"}, env...)
+	// Without this, go list -export of Go 1.28 only writes type information, and compiles nothing in advance.
+	const listCompiles = "TESTGO_EXPORT_ARCHIVE=1"
+	return append([]string{"GOGC=600", "GOMEMLIMIT=768MiB", listCompiles}, env...)
 }
 
 // In returns the toolchain for the packages in dir. It makes it if the cache does not hold it.

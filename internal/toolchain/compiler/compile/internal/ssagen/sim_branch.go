@@ -73,12 +73,16 @@ func SimLabelBranches(fn *ir.Func) {
 func (s *state) simStmt(n ir.Node) {
 	if label, ok := n.(*ir.LabelStmt); !ok || label.Label.Name != simBranchLabel {
 		s.stmt(n)
-	} else if s.curBlock != nil && s.simCalls() { // a leaf would need a frame for the call
+	} else if s.curBlock != nil && s.simNotesBranches() {
 		s.pushLine(n.Pos())
 		s.simWhile("simNoting", func() { s.rtcall(typecheck.LookupRuntimeFunc("simBranch"), true, nil) })
 		s.popLine()
 	}
 }
+
+// simNotesBranches is false for a leaf function, which would need a frame for the call. A function literal is worth
+// that frame: a callback that runs under a lock often has the only use of the data that a race is about.
+func (s *state) simNotesBranches() bool { return s.simCalls() || s.curfn.OClosure != nil }
 
 // simFirstPos returns the place of the first statement that stands for a line of the source, and is no mere glue of
 // the compiler's.
