@@ -31,9 +31,8 @@ func (t *teller) compareBranches() {
 	t.errors = t.errorPaths()
 }
 
-// code returns what the program did around the events of a story. The last steps of stuck workers are the first to
-// get room.
-func (t *teller) code(s *Story, workers []stuckWorker) []Event {
+// chooseBranches returns the branches that a story has room for. The last steps of stuck workers come first.
+func (t *teller) chooseBranches(s *Story, workers []stuckWorker) []*trace.Branch {
 	told, followed := s.Events, s.Followed != nil
 	unusual := slices.DeleteFunc(t.foldErrors(t.unusual), func(b *trace.Branch) bool { return t.isBystander(b.Node) })
 	var stuck []uint64
@@ -60,12 +59,7 @@ func (t *teller) code(s *Story, workers []stuckWorker) []Event {
 	case !slices.ContainsFunc(chosen, outsideTests):
 		chosen = addBranches(chosen, t.lastSteps(told, t.decided))
 	}
-	chosen = chosen[:min(len(chosen), room)]
-	events := t.cutOff(told, t.usual)
-	if !followed {
-		events = append(events, t.assignments(chosen)...)
-	}
-	return append(events, t.tellBranches(chosen)...)
+	return chosen[:min(len(chosen), room)]
 }
 
 func takenBy(all []*trace.Branch, goroutine uint64) []*trace.Branch {

@@ -9,8 +9,6 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/explain/action"
-	"github.com/terrella-go/terrella/internal/explain/database"
-	"github.com/terrella-go/terrella/internal/explain/follow"
 	"github.com/terrella-go/terrella/internal/explain/wording"
 	"github.com/terrella-go/terrella/internal/explain/writers"
 	"github.com/terrella-go/terrella/internal/trace"
@@ -30,6 +28,8 @@ type Known struct {
 	StoppedAt   time.Duration
 	// NoSuspect says why there are no Lines.
 	NoSuspect string
+	// Without names one of the [Sections] that the story leaves out, so that its worth can be measured.
+	Without string
 }
 
 // The room that a story has.
@@ -91,77 +91,6 @@ func Of(run *trace.Run, known Known) *Story {
 		t.countBetween(s.Events)
 	}
 	return s
-}
-
-// tellEvents chooses what the timeline is about, and fills it in.
-func (t *teller) tellEvents(s *Story, known Known) {
-	if !differsFromSerial(t.Run) {
-		s.Followed = follow.Failure(t.History, t.twin)
-	}
-	account := database.Explain(t.History, t.last, s.Followed.BlamesFailover())
-	s.Databases = account.Sentences
-	databases := slices.Concat(t.evidence(account), t.handovers())
-	if account.Transactions != nil { // those that have broken an invariant are the whole story
-		s.Followed, s.Events = nil, inOrder(slices.Concat(t.faults(), databases))
-		return
-	}
-	workers := t.stuckWorkers(s.Followed)
-	t.hasStuckWait = slices.ContainsFunc(workers, func(w stuckWorker) bool { return w.events[0].Kind == Wait })
-	switch {
-	case differsFromSerial(t.Run):
-		t.tellSerial(s, known, workers)
-		return
-	case isQueued(s.Followed, workers): // what the check has read is only about the job that waits in line
-		s.Followed = nil
-		data := t.tellData(s, workers)
-		s.Events = inOrder(slices.Concat(t.faults(), t.differences(), data, databases))
-	case s.Followed == nil:
-		s.Events = inOrder(slices.Concat(t.faults(), t.compared(s, workers), databases))
-	default:
-		s.Events = followed(s.Followed)
-		s.Code = inOrder(slices.Concat(t.besideTrail(s.Followed), t.tellData(s, workers), databases))
-		s.Code = slices.DeleteFunc(s.Code, func(e Event) bool { return slices.ContainsFunc(s.Events, e.same) })
-	}
-	if t.Run.Code != nil {
-		t.tellCode(s, known, workers)
-	}
-}
-
-// compared returns the events of a failure that is about no value: its data, and what differs from the twin.
-func (t *teller) compared(s *Story, workers []stuckWorker) []Event {
-	read, requests := slices.Concat(t.contradiction(), t.tellData(s, workers)), t.lastWriters()
-	lost := t.overwritten(requests)
-	if lost != nil && t.neededFault() < 0 { // another schedule changes much else by chance
-		return slices.Concat(lost, read)
-	}
-	for _, a := range requests {
-		read = append(read, t.eventOf(a))
-	}
-	return slices.Concat(lost, t.reordered(read), t.overtaken(), t.differences(), t.quietEnd(), read)
-}
-
-// tellCode adds what the goroutines did.
-func (t *teller) tellCode(s *Story, known Known, workers []stuckWorker) {
-	var code []Event
-	s.Interleaving, code = t.interleaving(known, workers)
-	if s.Interleaving == nil || !s.Interleaving.Race || t.hasFaults() { // otherwise the table says it all
-		code = append(code, t.code(s, workers)...)
-		s.Events = withoutFoldedCalls(s.Events, code)
-		code = append(code, t.ignoredCall(slices.Concat(s.Events, code))...)
-		for _, w := range workers {
-			if s.Interleaving != nil && w.node == "" {
-				continue // the table has its wait
-			}
-			s.Stuck = cmp.Or(s.Stuck, w.sentence)
-			for _, e := range w.events {
-				if !slices.ContainsFunc(slices.Concat(s.Events, code), e.same) {
-					code = append(code, e)
-				}
-			}
-		}
-	}
-	slices.SortStableFunc(code, func(a, b Event) int { return cmp.Compare(a.At, b.At) })
-	s.Code = merge(s.Code, code, func(e Event) (time.Duration, uint64) { return e.At, e.First })
 }
 
 func (t *teller) clock(at time.Duration) string { return clock(at, t.failed.At) }
@@ -250,21 +179,6 @@ func (t *teller) faults() (events []Event) {
 		events = append(events, t.eventOf(a))
 	}
 	return events
-}
-
-// besideTrail returns what the path of a value must not lack: the fault that is needed, the repeats unless it is lost,
-// and a swap of requests unless the path has a finding.
-func (t *teller) besideTrail(trail *follow.Trail) (events []Event) {
-	if i := t.neededFault(); i >= 0 {
-		events = append(events, t.eventOf(t.All(action.Fault)[i]))
-	}
-	if trail.Finding != follow.Lost {
-		events = append(events, t.repeats()...)
-	}
-	if trail.Finding == "" {
-		events = append(events, t.reordered(followed(trail))...)
-	}
-	return inOrder(events)
 }
 
 // neededFault returns the index of the first fault that the twin lacks, or -1.

@@ -3,6 +3,7 @@
 //	go run ./internal/finding/sight                     # the bugs that one may tune on
 //	go run ./internal/finding/sight -only=puddle -print
 //	go run ./internal/finding/sight -more=DIR           # adds the bugs in a directory; see corpus.In
+//	go run ./internal/finding/sight -sections           # also shows what each section of a timeline adds
 //	go run ./internal/finding/sight -aside              # the third that is set aside
 //
 // The first run finds each bug, minimizes its failure and records that, which takes long. Later runs only write the
@@ -20,8 +21,9 @@ import (
 
 type options struct {
 	store
-	choice corpus.Choice
-	print  bool
+	choice    corpus.Choice
+	print     bool
+	bySection bool
 }
 
 func main() {
@@ -30,6 +32,7 @@ func main() {
 	flag.BoolVar(&o.asFound, "found", false, "score the failures as they were found, without minimizing")
 	flag.BoolVar(&o.again, "record", false, "record the failures again, as is needed after a change to the recorder")
 	flag.BoolVar(&o.print, "print", false, "print the reports")
+	flag.BoolVar(&o.bySection, "sections", false, "leave out each section of the timeline in turn, and score the rest")
 	flag.Parse()
 	measure.Main("sight", o.run)
 }
@@ -43,6 +46,7 @@ func (o *options) run(ctx context.Context) error {
 		return err
 	}
 	var found, seen int
+	worth := make(sectionScores)
 	for _, b := range bugs {
 		r, err := o.recording(ctx, b)
 		if err != nil {
@@ -52,7 +56,7 @@ func (o *options) run(ctx context.Context) error {
 			fmt.Printf("%-22s not found in %d worlds\n", b.Name, b.Worlds)
 			continue
 		}
-		text, err := r.report()
+		text, err := r.report("")
 		if err != nil {
 			return fmt.Errorf("%s: %w; add -record", b.Name, err)
 		}
@@ -62,10 +66,18 @@ func (o *options) run(ctx context.Context) error {
 		}
 		found++
 		fmt.Printf("%-22s %s\n", b.Name, verdict)
+		if o.bySection {
+			if err := worth.add(b, r, text); err != nil {
+				return err
+			}
+		}
 		if o.print {
 			fmt.Printf("\n%s\n", text)
 		}
 	}
 	fmt.Printf("\n%d of %d found; in sight: %d (%d %%)\n", found, len(bugs), seen, (100*seen+found/2)/max(found, 1))
+	if o.bySection {
+		worth.print()
+	}
 	return nil
 }

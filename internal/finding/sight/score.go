@@ -24,13 +24,14 @@ type recording struct {
 	Unpreempted []byte
 }
 
-// report returns what go test prints of the failure, apart from its plan and its suspect lines.
-func (r *recording) report() (string, error) {
+// report returns what go test prints of the failure, apart from its plan and its suspect lines. If without is
+// not empty, it names a section to leave out.
+func (r *recording) report(without string) (string, error) {
 	run, err := trace.ReadRun(bytes.NewReader(r.Failing.Trace))
 	if err != nil {
 		return "", err
 	}
-	var known story.Known
+	known := story.Known{Without: without}
 	if r.Twin != nil {
 		if known.Passing, err = trace.ReadRun(bytes.NewReader(r.Twin)); err != nil {
 			return "", err
