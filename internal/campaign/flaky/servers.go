@@ -79,7 +79,7 @@ func (j *Judge) probe(ctx context.Context) {
 	}
 	var probes []*Worker
 	for _, c := range candidates {
-		w := &Worker{Judge: j, servers: &worker.Integration{Integration: c.Integration, Library: c.Library, Probe: true}}
+		w := j.newProbe(c.Integration)
 		defer w.End()
 		probes = append(probes, w)
 	}
@@ -93,8 +93,7 @@ func (j *Judge) probe(ctx context.Context) {
 		n, last := j.survey.tests[test], new(tally)
 		for i := 0; i < len(probes) && n.servers == nil && !n.unsure && ctx.Err() == nil; i++ {
 			last = probes[i].once(ctx, test)
-			// A test that passes although nobody answers may be about just that.
-			if last.docker || last.stack && !last.passed() {
+			if last.needsServers() {
 				n.servers = candidates[i]
 			}
 			n.unsure = n.servers == nil && last.err != nil // the test's own worlds will say what is wrong
@@ -116,23 +115,40 @@ func (j *Judge) probe(ctx context.Context) {
 }
 
 // ServersOfPackage returns the servers for worlds that may run any test of the package. They have the compose file if
-// the first test that asks for any server asks for one of its services.
-func (j *Judge) ServersOfPackage(ctx context.Context) plan.Integration {
-	servers := j.Servers.Integration
-	if servers.Compose == nil || j.Servers.Named {
-		return servers
+// the first test that asks for any server asks for one of its services. If no test does, each one has to be probed, so
+// progress is told how many have been.
+func (j *Judge) ServersOfPackage(ctx context.Context, progress func(probed int)) plan.Integration {
+	withStack := j.Servers.Integration
+	if withStack.Compose == nil || j.Servers.Named {
+		return withStack
 	}
-	ctx, cancel := context.WithCancel(ctx)
-	defer j.Wait()
-	defer cancel()
-	for _, test := range j.Package.Tests {
-		if n := j.needOf(ctx, test); n.servers != nil {
-			return n.servers.Integration
+	alone := withStack
+	alone.Compose, alone.Skip = nil, nil
+	stackProbe, bareProbe := j.newProbe(withStack), j.newProbe(alone)
+	defer stackProbe.End()
+	defer bareProbe.End()
+	for i := 0; i < len(j.Package.Tests) && ctx.Err() == nil; i++ {
+		progress(i)
+		test := j.Package.Tests[i]
+		if !stackProbe.once(ctx, test).needsServers() {
+			continue
 		}
+		if bareProbe.once(ctx, test).needsServers() { // it starts its own containers
+			return alone
+		}
+		return withStack
 	}
-	servers.Compose, servers.Skip = nil, nil
-	return servers
+	return alone
 }
+
+// newProbe returns a worker whose worlds start none of the given servers, and note what a test asks for.
+func (j *Judge) newProbe(servers plan.Integration) *Worker {
+	probe := &worker.Integration{Integration: servers, Library: j.Package.Library, Probe: true}
+	return &Worker{Judge: j, servers: probe}
+}
+
+// needsServers judges a probe. A test that passes although nobody answers may be about just that.
+func (t *tally) needsServers() bool { return t.docker || t.stack && !t.passed() }
 
 // once runs a test in one world, which is the same each time.
 func (w *Worker) once(ctx context.Context, test string) *tally {

@@ -21,6 +21,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/campaign"
 	"github.com/terrella-go/terrella/internal/campaign/flaky"
+	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -131,11 +132,10 @@ func (r *racesVerb) verdict() error {
 
 // test has the binary of a package search for races, and write its result to a file.
 func (r *racesVerb) test(ctx context.Context, p *campaign.Package, file string) (packageRaces, error) {
-	const largestResult = 1 << 30
-	judge := flaky.Judge{Package: p, Patience: time.Minute, Servers: r.servers.of(p.Dir)}
+	const maxResultBytes = 1 << 30
 	program := p.Program()
 	program.Integration = &worker.Integration{
-		Integration: judge.ServersOfPackage(ctx), Library: p.Library, Result: file, Command: r.command(p),
+		Integration: r.serversOf(ctx, p), Library: p.Library, Result: file, Command: r.command(p),
 	}
 	program.Integration.Races = true
 	if r.run != "" {
@@ -156,7 +156,7 @@ func (r *racesVerb) test(ctx context.Context, p *campaign.Package, file string) 
 	if err != nil && !result.Failed {
 		return result, err
 	}
-	data, err := outside.ReadFile(file, largestResult)
+	data, err := outside.ReadFile(file, maxResultBytes)
 	if err != nil { // the binary has said why
 		result.Failed = true
 		return result, nil
@@ -164,7 +164,21 @@ func (r *racesVerb) test(ctx context.Context, p *campaign.Package, file string) 
 	return result, json.Unmarshal(data, &result.Races)
 }
 
-// command returns the one that searches a package again.
+// serversOf finds out which servers the tests of a package need, and says so if that takes long.
+func (r *racesVerb) serversOf(ctx context.Context, p *campaign.Package) plan.Integration {
+	const signOfLife = 15 * time.Second
+	judge := flaky.Judge{Package: p, Patience: time.Minute, Servers: r.servers.of(p.Dir)}
+	lastLine := time.Now()
+	return judge.ServersOfPackage(ctx, func(probed int) {
+		if time.Since(lastLine) > signOfLife {
+			lastLine = time.Now()
+			fmt.Fprintf(r.err, "terrella: none of the first %d of %d tests needs the compose file; "+
+				"to skip this question, pass --compose FILE or --compose none\n", probed, len(p.Tests))
+		}
+	})
+}
+
+// command returns the command line that searches a package again.
 func (r *racesVerb) command(p *campaign.Package) string {
 	command := self.Command() + " races " + shell.Quote(build.PatternOf(p))
 	if r.run != "" {
