@@ -42,7 +42,7 @@ func (a *acceptance) takeKnown(f *failure) bool {
 	return f.anomalies == nil
 }
 
-// addAnomalies adds those of a further finding to the world's failure, unless the test accepts that finding.
+// addAnomalies adds the anomalies of a further finding to the world's failure, unless the test accepts that finding.
 func (w *World) addAnomalies(first, further *failure) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -203,8 +203,8 @@ func (w *World) onlyAdvises() bool {
 	return len(s.named.Requests()) == 1 || s.scenario != nil && w.interruptions() > 0
 }
 
-// leaveOutUnfitPair leaves out the pair of an ended world if it does not even work serially, and reports whether it did.
-// Such a world sends neither request. If it has failed, as by a panic in the background, then no race is to blame.
+// leaveOutUnfitPair leaves out the pair of an ended world if it does not even work serially, and reports whether it
+// did. Such a world sends neither request. If it has failed, as by a panic in the background, then no race is to blame.
 func (w *World) leaveOutUnfitPair() bool {
 	s := &w.serial
 	if s.script != nil || s.scenario == nil || s.scenario.LeftOut == "" {

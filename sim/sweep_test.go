@@ -165,11 +165,11 @@ func TestSweepLosesTheAnswerToARequest(t *testing.T) {
 func TestSweepSaysWhatItHasCovered(t *testing.T) {
 	for want, storm := range map[string]func(payer []*sim.Node) sim.Storm{
 		"the sweep ran 12 worlds\nfaults were injected at 2 of 2 call sites (1 for clocks, 1 to bank); " +
-			"the call has failed at 1, lost its answer at 1, been cut off by a crash at 1 " +
-			"and stood still at 1": func(payer []*sim.Node) sim.Storm {
+			"call sites tested with an error: 1, a lost response: 1, " +
+			"a crash: 1, a stall: 1": func(payer []*sim.Node) sim.Storm {
 			return sim.Storm{Nodes: payer}
 		},
-		"the sweep ran 1 world, and has left out 1 site where the storm allows no fault\n" +
+		"the sweep ran 1 world, and left out 1 site where the storm allows no fault\n" +
 			"faults were injected at 0 of 1 call site (1 to bank)": func(payer []*sim.Node) sim.Storm {
 			return sim.Storm{Nodes: payer, Kinds: []string{"kill", "pause"}, Tolerate: sim.AtMost(0, payer)}
 		},

@@ -74,7 +74,7 @@ func Read(name string) (*File, error) {
 // Write replaces the file as a whole.
 func (f *File) Write(name string) error { return wholefile.Write(name, f.Encode()) }
 
-// Findings returns those of all entries. The file may be nil.
+// Findings returns the findings of all entries. The file may be nil.
 func (f *File) Findings() (all []plan.Anomaly) {
 	if f == nil {
 		return nil

@@ -69,16 +69,16 @@ func (l list) met() string {
 	var parts []string
 	for i, n := range effects {
 		if n > 0 {
-			parts = append(parts, fmt.Sprintf("%s at %d", effectWords[i], n))
+			parts = append(parts, fmt.Sprintf("%s: %d", effectNouns[i], n))
 		}
 	}
 	if parts != nil {
-		text += "; the call has " + source.List(parts)
+		text += "; call sites tested with " + strings.Join(parts, ", ")
 	}
 	return text
 }
 
-var effectWords = [4]string{"failed", "lost its answer", "been cut off by a crash", "stood still"}
+var effectNouns = [4]string{"an error", "a lost response", "a crash", "a stall"}
 
 func (at Site) effects() [4]bool { return [4]bool{at.Failed, at.LostAnswer, at.CutOff, at.StoodStill} }
 
@@ -87,7 +87,7 @@ func (at Site) Met() string {
 	var words []string
 	for i, has := range at.effects() {
 		if has {
-			words = append(words, effectWords[i])
+			words = append(words, effectNouns[i])
 		}
 	}
 	switch {
@@ -96,7 +96,7 @@ func (at Site) Met() string {
 	case words == nil:
 		return "has met " + source.List(at.Faults)
 	}
-	return "has " + source.List(words)
+	return "has met " + source.List(words)
 }
 
 // spared returns the names of the sites that have met no fault. A change matters more than a read.

@@ -17,7 +17,7 @@ type Sweep struct {
 	// OfRequest and Writes are set for a world of workload.Serial without faults, and OfRecovery for one with faults.
 	OfRequest, OfRecovery []RequestFault `json:",omitempty"`
 	Writes                []Write        `json:",omitempty"`
-	// Functions are those of the user that work for the scenario of such a world; see site.Path.
+	// Functions are the user's functions that work for the scenario of such a world; see site.Path.
 	Functions []string `json:",omitempty"`
 	// Struck is the last fault of the world's own plan, or nil if that has not begun.
 	Struck *Hit `json:",omitempty"`

@@ -31,8 +31,8 @@ func OthersWoke() bool { return simOthersWoke() }
 var errBusy = errors.New("other goroutines of the process keep running")
 
 func fork(alone bool) (int, error) {
-	const longestPause = 200 * time.Millisecond // all pauses add up to about a second
-	for pause := 50 * time.Microsecond; pause < longestPause; pause += pause / 4 {
+	const maxPause = 200 * time.Millisecond // all pauses add up to about a second
+	for pause := 50 * time.Microsecond; pause < maxPause; pause += pause / 4 {
 		pid, ok := simFork(alone, rawFork)
 		switch {
 		case pid < 0:

@@ -22,7 +22,7 @@ type Step struct {
 	Start   Start  `json:"start,omitempty"`
 	// OtherValue gives the request's placeholders another value than an earlier step with the same request had.
 	OtherValue bool `json:"other_value,omitempty"`
-	// Copies, if it is not 0, makes the step a burst: so many clients send the request at once.
+	// Copies, if it is not 0, makes the step a burst: this number of clients send the request at once.
 	Copies int `json:"copies,omitempty"`
 	// Skip is set instead of Request.
 	Skip Duration `json:"skip,omitempty"`

@@ -12,7 +12,7 @@ type StoredScenario struct {
 	Requests []string `json:"requests,omitempty"`
 	// Timing is "retried" or empty for one request, and "overtaking" or "together" for two.
 	Timing string `json:"timing,omitempty"`
-	// OtherValue is that of the last step.
+	// OtherValue is the field of that name in the last step.
 	OtherValue bool `json:"other_value,omitempty"`
 
 	Steps []Step `json:"steps,omitempty"`

@@ -57,8 +57,8 @@ func (a Answer) Redirected(j Journey) Answer {
 	return a
 }
 
-// browserField returns a value that a browser would have after the response, if that has no such field. It is that of
-// an input of the page, of a cookie, or of a mail.
+// browserField returns a value that a browser would have after the response, if its body has no such field. It comes
+// from an input of the page, a cookie or a mail.
 func (a Answer) browserField(path string, cookie func(name string) (string, bool)) (string, bool) {
 	if page, ok := a.body.(string); ok {
 		if value, ok := formField(page, path); ok {

@@ -7,6 +7,8 @@ import (
 	"net/url"
 	"regexp"
 	"strings"
+
+	"github.com/terrella-go/terrella/internal/base/protocol"
 )
 
 // A world's client stands in for a browser. But it reaches the server by the name of its node and without TLS, while
@@ -91,7 +93,7 @@ type Journey struct {
 	Location *url.URL
 	// LoggedIn says that the client has been to a login provider and back.
 	LoggedIn bool
-	// Status and Header are those of the response with the Location.
+	// Status and Header come from the response with the Location.
 	Status int
 	Header http.Header
 
@@ -126,7 +128,7 @@ func Follow(client http.Client, request *http.Request) (*http.Response, Journey,
 // LacksPage reports whether a write was redirected to a page that the world does not have. An example is a front end
 // that another server delivers, or the checkout of a payment provider.
 func (j Journey) LacksPage(method string, last *http.Response) bool {
-	if j.Location == nil || IsSafe(method) && !j.LoggedIn {
+	if j.Location == nil || protocol.IsSafeMethod(method) && !j.LoggedIn {
 		return false
 	}
 	if last == nil {

@@ -7,11 +7,6 @@ import (
 	"slices"
 )
 
-// IsSafe reports whether a method is meant to change nothing (RFC 9110, section 9.2.1, and RFC 10008).
-func IsSafe(method string) bool {
-	return slices.Contains([]string{http.MethodGet, http.MethodHead, http.MethodOptions, "QUERY"}, method)
-}
-
 const keyName = `(?i)idempoten(?:cy|ce)[-_]?(?:key|token|id)`
 
 var (

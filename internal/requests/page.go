@@ -43,7 +43,7 @@ var (
 	oneTimeCode = regexp.MustCompile(`(?:^|[\s>:"(])(\d{6,8})(?:$|[\s<.,")])`)
 )
 
-// linksIn returns those of a mail, which is its plain text and its HTML.
+// linksIn returns the links in a mail, which is given as its plain text and its HTML.
 func linksIn(mail []string) []string {
 	links := linkInText.FindAllString(mail[0], -1)
 	for _, attributes := range elements(mail[1]) {

@@ -75,7 +75,7 @@ type listedFinding struct {
 	world *search.World
 }
 
-// findings returns one for each flaw, the most severe first. Those that may be harmless come last.
+// findings returns one finding for each flaw, the most severe first. Possibly harmless findings come last.
 func (list sightings) findings() (all []listedFinding) {
 	for _, a := range samebug.Findings(list.all()) {
 		own := list.of(a)
@@ -142,7 +142,7 @@ func (s *testSearch) hasSeenEnough(w search.World) bool {
 	return s.sinceSevere >= usualBudget()/graceShare || s.options.Since != ""
 }
 
-// usualBudget returns that of a sweep which nobody has asked to be complete.
+// usualBudget returns the budget of a sweep that nobody has asked to be complete.
 func usualBudget() time.Duration {
 	if testing.Short() {
 		return scenarioBudget / shortPart

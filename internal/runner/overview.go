@@ -123,7 +123,7 @@ func (s *testSearch) explainFinding(e overview.Entry, index int) (told pipeline.
 	return told
 }
 
-// annotation returns the one for a new finding, at some line of a report. That line may be empty.
+// annotation returns GitHub's annotation for a new finding. place is a line of its report, and may be empty.
 func (s *testSearch) annotation(e overview.Entry, place string) github.Annotation {
 	a := github.Annotation{Title: s.t.Name() + ": " + outside.Line(e.Title())}
 	a.Message = cmp.Or(e.Report, outside.Line(strings.Join(e.Details(), "; ")))

@@ -68,7 +68,7 @@ func (s *testSearch) describeScenarios(verbose bool) []string {
 		for _, name := range s.scenarios.Untested() {
 			lines = append(lines, "this write got no fault: "+outside.Line(name))
 		}
-		lines = append(lines, s.scenarios.Summary()+" for "+report.FuzzCommand(s.t.Name()))
+		lines = append(lines, s.scenarios.Summary()+". To try them: "+report.FuzzCommand(s.t.Name()))
 	}
 	if known := s.describeKnown(); known != "" {
 		lines = append(lines, known)

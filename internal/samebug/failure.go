@@ -15,7 +15,7 @@ type Failure struct {
 	// Signature is what [Signature] has made of the message. The files of earlier releases have none,
 	// and neither has a failure that was seen from outside of its world.
 	Signature []string
-	// Anomalies are those of [worker.Failure].
+	// Anomalies are copied from [worker.Failure].
 	Anomalies []plan.Anomaly
 	// Cause is nil if the failure needs no fault, or has not been minimized.
 	Cause *plan.Cause

@@ -26,7 +26,7 @@ func outboxChanges(users int, messages ...string) state.Changes {
 	return state.NewTracker(tables(0, waitingMessage), epoch).Changes(tables(users, messages...), epoch)
 }
 
-// outboxReferences returns those of an outbox that keeps new messages up to some stage.
+// outboxReferences returns the references of an outbox that keeps new messages up to some stage.
 func outboxReferences(keptUntil Stage) func(Script) *Reference {
 	return func(script Script) *Reference {
 		first, all := len(inputsOf(script.Steps)), len(inputsOf(slices.Concat(script.Steps, script.Later)))

@@ -14,8 +14,8 @@ import (
 
 // This file says of a finding which requests it is about, and what their clients saw.
 
-// Anomaly returns one of some kind for the requests of a scenario, without any differences. Interrupted says that
-// some fault has done more than let one request overtake another.
+// Anomaly returns an anomaly of the given kind for the requests of a scenario, without any differences. Interrupted
+// says that some fault has done more than let one request overtake another.
 func (w *Workload) Anomaly(kind string, sc *Scenario, interrupted bool) plan.Anomaly {
 	names := w.subjects(sc)
 	a := plan.Anomaly{Kind: kind, Request: names[0]}
@@ -114,7 +114,8 @@ func differences(all []compare.Difference) (list []plan.Difference) {
 	return list
 }
 
-// differencesOf returns one for each column of a changed row. Without columns, the row is either missing or extra.
+// differencesOf returns a difference for each column of a changed row. Without columns, the row is either missing or
+// extra.
 func differencesOf(table string, columns []string, isMissing bool) (list []plan.Difference) {
 	if slices.Contains(columns, outcomeColumn) { // the bodies differ too, of course
 		columns = []string{outcomeColumn}

@@ -115,7 +115,7 @@ func (w *Workload) hasRace(sc *Scenario, withReads bool) bool {
 	})
 }
 
-// inputs returns those of the scenario's steps.
+// inputs returns the inputs of the scenario's steps.
 func (j *judge) inputs() []Input { return inputsOf(j.history.Scenario.Steps) }
 
 // nearest returns the allowed order that is most like a state. A request that has had a part of its effect is compared

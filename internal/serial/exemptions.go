@@ -130,11 +130,11 @@ func (s *Spec) MadeOnDemand(h History, reading Reading) ([]string, []Script) {
 // checkPauses makes sure that what goes wrong after a skip does so only because the nodes were paused, as when a leader
 // exits that has lost its lease. If a process also ends in a run without skips, or a request hangs, that run fails the test.
 func (s *Spec) checkPauses(p *profile) {
-	const longestRun = 3 * time.Hour
+	const maxRunTime = 3 * time.Hour
 	for _, t := range p.allTrials() {
 		_, with := t.scripts()
 		unpaused := with
-		unpaused.Ending, unpaused.RunFor = Unpaused, longestRun
+		unpaused.Ending, unpaused.RunFor = Unpaused, maxRunTime
 		if s.reference(with).Hangs && !p.hangs {
 			p.hangs = true
 			s.need(unpaused)
@@ -145,7 +145,7 @@ func (s *Spec) checkPauses(p *profile) {
 		for _, node := range slices.Sorted(maps.Keys(exits)) {
 			if !slices.Contains(p.exits, node) {
 				p.exits = append(p.exits, node)
-				unpaused.RunFor = min(exits[node], longestRun) + time.Minute
+				unpaused.RunFor = min(exits[node], maxRunTime) + time.Minute
 				s.need(unpaused)
 			}
 		}

@@ -70,13 +70,13 @@ func marksOf(d compare.Difference) (marks []mark) {
 }
 
 // Limits of what a finding shows.
-const mostRows, mostColumns, longestValue = 20, 2, 48
+const maxRows, maxColumns, maxValueLen = 20, 2, 48
 
 // describeAll returns a finding with the rows and the signature of some differences.
 func describeAll(kind string, all []compare.Difference) Finding {
 	f := Finding{Kind: kind}
 	for i, d := range all {
-		if i < mostRows {
+		if i < maxRows {
 			f.Rows = append(f.Rows, sideBySide(d))
 		}
 		f.Signature = append(f.Signature, signature(d)...)
@@ -177,15 +177,29 @@ func describe(d compare.Difference, reference string) string {
 		}
 		return fmt.Sprintf("%s%s is %s %s than in %s", cell, row, source.Span(d.Later), direction, reference)
 	case l != nil && l.Shared:
-		value := source.Shorten(shown(d.Got.Raw, column), longestValue, 0)
+		value := source.Shorten(shown(d.Got.Raw, column), maxValueLen, 0)
 		return fmt.Sprintf("%s is %s in several rows, but each has its own in %s", cell, value, reference)
 	case l != nil && l.Got != nil && l.Want != nil && l.Got.Same(l.Want):
 		return fmt.Sprintf("%s%s refers to another row of %s than in %s", cell, row, l.Got.Table.Name, reference)
 	case l != nil:
 		return fmt.Sprintf("%s%s refers to %s, but to %s in %s", cell, row, target(l.Got), target(l.Want), reference)
 	}
-	got, want := source.Apart(shown(d.Got.Masked, column), shown(d.Want.Masked, column), longestValue)
+	have, need := countMasked(d.Got.Masked, column), countMasked(d.Want.Masked, column)
+	if have != need && min(have, need) > 0 { // a list has gained or lost an element, and only the number shows that
+		return fmt.Sprintf("%s has %s%s, but %d in %s", cell, source.Count(have, "value"), row, need, reference)
+	}
+	got, want := source.Apart(shown(d.Got.Masked, column), shown(d.Want.Masked, column), maxValueLen)
 	return fmt.Sprintf("%s is %s%s, but %s in %s", cell, got, row, want, reference)
+}
+
+// countMasked returns how many values of a column are masked. There can be several if the column is a list in JSON.
+func countMasked(row state.Row, column string) (n int) {
+	for _, cell := range row {
+		if cell == (state.Cell{Column: column, Value: compare.Blank}) {
+			n++
+		}
+	}
+	return n
 }
 
 func target(row *compare.Row) string {
@@ -222,7 +236,8 @@ func label(row *compare.Row, cells state.Row, except []string) string {
 	columns := telling(row, cells, except)
 	prefix := commonFields(columns)
 	for _, column := range columns {
-		parts = append(parts, strings.TrimPrefix(column, prefix)+"="+source.Shorten(shown(cells, column), longestValue, 0))
+		value := source.Shorten(shown(cells, column), maxValueLen, 0)
+		parts = append(parts, strings.TrimPrefix(column, prefix)+"="+value)
 	}
 	if parts == nil {
 		return ""
@@ -250,7 +265,7 @@ func commonFields(columns []string) (prefix string) {
 func telling(row *compare.Row, cells state.Row, except []string) []string {
 	length := func(cells state.Row, column string) int {
 		value, _ := cells.Value(column)
-		if value == compare.Blank || len(value) > longestValue || slices.Contains(except, column) {
+		if value == compare.Blank || len(value) > maxValueLen || slices.Contains(except, column) {
 			return 0
 		}
 		if compare.IsTime(value) || inAllRows(row.Table, column, value) {
@@ -264,7 +279,7 @@ func telling(row *compare.Row, cells state.Row, except []string) []string {
 	}
 	columns := slices.DeleteFunc(state.Columns(cells), func(column string) bool { return length(row.Masked, column) == 0 })
 	slices.SortStableFunc(columns, func(a, b string) int { return length(row.Masked, b) - length(row.Masked, a) })
-	return columns[:min(len(columns), mostColumns)]
+	return columns[:min(len(columns), maxColumns)]
 }
 
 // inAllRows reports whether a run has written several rows of a table, of which the first ones all have one value in
@@ -272,7 +287,7 @@ func telling(row *compare.Row, cells state.Row, except []string) []string {
 func inAllRows(t *state.Delta, column, value string) bool {
 	lacks := func(row state.Row) bool { return !slices.Contains(row, state.Cell{Column: column, Value: value}) }
 	rows := t.Written()
-	return len(rows) > 1 && !slices.ContainsFunc(rows[:min(len(rows), mostRows)], lacks)
+	return len(rows) > 1 && !slices.ContainsFunc(rows[:min(len(rows), maxRows)], lacks)
 }
 
 // sideBySide returns a difference as a recorded run keeps it.
@@ -339,7 +354,7 @@ func namesOf(all []compare.Difference) (names []string) {
 // signOfGivingUp returns an entry of Ignore such as "orders.status=cancelled", if the state is right
 // without the rows that have this value. It returns "" if there is none.
 func (j *judge) signOfGivingUp(got state.Changes, all []compare.Difference) string {
-	for _, d := range all[:min(len(all), mostRows)] {
+	for _, d := range all[:min(len(all), maxRows)] {
 		if !slices.ContainsFunc(j.effectsOn(d.Table()), isInsert) {
 			continue
 		}
@@ -349,7 +364,7 @@ func (j *judge) signOfGivingUp(got state.Changes, all []compare.Difference) stri
 				value = "*"
 			}
 			if !ok || d.Link != nil || d.Got.Number(column) != nil ||
-				!compare.IsSet(value) || len(value) > longestValue {
+				!compare.IsSet(value) || len(value) > maxValueLen {
 				continue
 			}
 			entry, lenient := d.Table().Name+"."+column+"="+value, *j
@@ -364,13 +379,13 @@ func (j *judge) signOfGivingUp(got state.Changes, all []compare.Difference) stri
 
 // Message returns the text of a finding. Waited says in a sentence how long the difference has lasted.
 func (f *Finding) Message(waited string) string {
-	const mostShown = 3
+	const maxShown = 3
 	lines := []string{f.Headline, f.Lead, f.Remark}
 	if f.Rows != nil {
 		sameText := func(a, b trace.RowDifference) bool { return a.Text == b.Text }
 		repeatsHeadline := func(row trace.RowDifference) bool { return sameText(row, f.Rows[0]) }
 		others := slices.CompactFunc(slices.DeleteFunc(slices.Clone(f.Rows), repeatsHeadline), sameText)
-		for _, row := range others[:min(len(others), mostShown)] {
+		for _, row := range others[:min(len(others), maxShown)] {
 			lines = append(lines, "Also, "+row.Text+".")
 		}
 	}

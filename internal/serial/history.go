@@ -20,7 +20,7 @@ type History struct {
 	Earliest state.Changes
 	// Interruptions counts the faults which do more than let one request overtake another.
 	Interruptions int
-	// Results has those of the GET requests in the very end, if a verdict has asked for them.
+	// Results has the results of the GET requests at the very end, if a verdict has asked for them.
 	Results state.Changes
 	// Retry is nil unless a client has sent its failed request again in the very end.
 	Retry *Retry
@@ -56,7 +56,7 @@ type Response struct {
 	// Text is the status or the error, for people.
 	Text string
 	Body string `json:",omitempty"`
-	// Status is that of HTTP, or 0.
+	// Status is the HTTP status, or 0.
 	Status int `json:",omitempty"`
 	// Redirect is zero unless the request was a write that has led to another page.
 	Redirect Redirect `json:",omitzero"`
@@ -68,7 +68,7 @@ type Response struct {
 	Sent, Done time.Time
 }
 
-// A Redirect is the response of a form. The body and the status of the call are those of the next page.
+// A Redirect is the response of a form. The body and the status of the call come from the next page.
 type Redirect struct {
 	// To is the path and the query of that page, with a star for each id.
 	To string

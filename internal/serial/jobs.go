@@ -72,7 +72,7 @@ type job struct {
 	skips []Step
 	// isOwn says that it works for the trial's write, and not only on data that is there anyway.
 	isOwn bool
-	// places are those that it changes.
+	// places are the places that the job changes.
 	places []place
 }
 

@@ -74,7 +74,7 @@ func (o order) paces(e effort) []order {
 	return all
 }
 
-// response returns the one to the i-th call of an order in its reference.
+// response returns the response to the i-th call of an order in its reference.
 func (j *judge) response(o order, i int) Response {
 	return j.history.Scenario.Interpret(o.calls[i].Action, j.reference(o.script).Responses[i])
 }

@@ -31,6 +31,6 @@ type Effect struct {
 	Tables []string
 	// Replaced identifies the rows that it has updated or deleted, and Keys has the values of their keys.
 	Replaced, Keys []string `json:",omitempty"`
-	// Values are those in all of its rows that may be the key of another.
+	// Values are the values in its rows that may be the key of another row.
 	Values []string `json:",omitempty"`
 }

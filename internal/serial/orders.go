@@ -171,5 +171,5 @@ func (o order) usual() order {
 	return o
 }
 
-// inputs returns those of the order that come before the final requests.
+// inputs returns the inputs of the order that come before the final requests.
 func (o order) inputs() []Input { return inputsOf(o.script.Steps) }

@@ -28,7 +28,7 @@ const PairSettle = 2 * time.Second
 // IsOther reports whether an input stands for [Pair.Other].
 func (in Input) IsOther() bool { return in != Input{} }
 
-// WorkloadOf returns that of a scenario which begins with an existing test.
+// WorkloadOf returns the workload of a scenario that begins with an existing test.
 func WorkloadOf(named plan.Scenario) (w Workload) {
 	w.Pair = Pair{Test: named.Steps[0].Test, First: named.Steps[0].Sent}
 	for _, step := range named.Requests() {

@@ -82,7 +82,7 @@ func (s *Spec) profile() *profile {
 	return p
 }
 
-// allTrials returns those of each write, in order.
+// allTrials returns the trials of each write, in order.
 func (p *profile) allTrials() (all []*trial) {
 	for _, action := range slices.Sorted(maps.Keys(p.trials)) {
 		all = append(all, p.trials[action]...)
@@ -106,7 +106,7 @@ func (p *profile) add(t *trial) {
 	p.scripts = withScripts(p.scripts, t.variations()...)
 }
 
-// withScripts returns a list of variations with those of some more scripts that it lacks.
+// withScripts adds to list the variations in more that it does not have yet.
 func withScripts(list [][]Script, more ...[]Script) [][]Script {
 	list = slices.Clip(list)
 	for _, same := range more {

@@ -78,7 +78,7 @@ const (
 	InBurst        // and all higher numbers, one for each client
 )
 
-// Value returns what the placeholders of an input stand for, if the test lists so many actions.
+// Value returns what the placeholders of an input stand for, given how many actions the test lists.
 func (in Input) Value(actions int) string {
 	return fmt.Sprint("value-", int(in.Use)*actions+in.Action+1)
 }
@@ -104,7 +104,7 @@ func Skipped(steps []Step) (sum time.Duration) {
 	return sum
 }
 
-// inputsOf returns those of the steps that send something.
+// inputsOf returns the inputs of the steps that send something.
 func inputsOf(steps []Step) (inputs []Input) {
 	for _, s := range steps {
 		if !s.IsSkip() {

@@ -111,7 +111,7 @@ func Output() string {
 	return string(text)
 }
 
-// offsets are those of open files, by descriptor.
+// offsets has the positions in open files, by descriptor.
 type offsets map[int]int64
 
 // readOffsets fails if the process has a pipe or a socket, apart from those that are given.

@@ -124,7 +124,7 @@ func (p *Program) Start(pattern string) (*Process, error) {
 	return w, nil
 }
 
-// Command returns one that runs the binary as a test, and not as a worker. It gets an interrupt when ctx ends.
+// Command returns a command that runs the binary as a test, and not as a worker. It gets an interrupt when ctx ends.
 func (p *Program) Command(ctx context.Context, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, p.Binary, args...)
 	cmd.Dir, cmd.Env = p.Dir, p.environment()

@@ -8,7 +8,7 @@ const RacesTest = "races"
 // Races is what the search for races among the requests of a package's tests has come to. The test binary writes it to
 // the file [Integration.Result].
 type Races struct {
-	// Routes are those whose requests have changed stored data.
+	// Routes are the routes whose requests changed stored data.
 	Routes   []Route       `json:"routes,omitempty"`
 	Findings []RaceFinding `json:"findings,omitempty"`
 	// Lost has a sentence for each route that was checked when the baseline was written, and no longer is.
@@ -31,6 +31,6 @@ type Route struct {
 // A RaceFinding is one that the baseline lacks.
 type RaceFinding struct {
 	plan.Anomaly
-	// File is that of its failure, seen from the package's directory. It may be empty.
+	// File names its failure file, as seen from the package's directory. It may be empty.
 	File string `json:"file,omitempty"`
 }

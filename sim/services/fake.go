@@ -43,7 +43,8 @@ func Fake(w *sim.World, address string, options ...Option) *FakeAPI {
 	return startFake(w, u, newAPI(w, u, o))
 }
 
-// Requests returns those that the fake has accepted so far, oldest first. A repeat of an idempotency key is left out.
+// Requests returns the requests that the fake has accepted so far, oldest first. It leaves out a request that repeats
+// an idempotency key.
 func (f *FakeAPI) Requests() []*http.Request { return f.api.Requests() }
 
 var apiOptions = []string{"Response", "Handler", "ReadOnly", "Writes", "IdempotencyKey"}

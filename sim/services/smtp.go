@@ -23,7 +23,7 @@ type MailServer struct {
 // A Mail is a message that a program has sent by SMTP.
 type Mail struct {
 	From string   // the address of the envelope
-	To   []string // the same, with those of blind copies
+	To   []string // the same, with the recipients of blind copies
 	Data string   // the header and the body, for [net/mail.ReadMessage]
 }
 

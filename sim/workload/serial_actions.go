@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/base/protocol"
 	"github.com/terrella-go/terrella/internal/requests"
 	"github.com/terrella-go/terrella/internal/serial"
 )
@@ -105,7 +106,7 @@ func (a Action[C]) describe() serial.Action {
 	if r.User != "" {
 		d.Route += " as " + r.User
 	}
-	d.Reads = d.Reads || requests.IsSafe(r.Method) && !r.FollowsMail()
+	d.Reads = d.Reads || protocol.IsSafeMethod(r.Method) && !r.FollowsMail()
 	d.Varies = requests.Varies(text)
 	d.Idempotent = d.Idempotent || requests.IdempotencyKey(header, requests.WithValue(text, "value-1")) != ""
 	return d

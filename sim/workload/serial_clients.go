@@ -36,7 +36,7 @@ type serialClients[C any] struct {
 	forFinal, forOthers responses
 }
 
-// responses are those of the actions with names. They never change once they are made.
+// responses has the responses to the named actions. They never change once they are made.
 type responses struct {
 	answers requests.Answers
 	values  map[string]any // see Action.Func

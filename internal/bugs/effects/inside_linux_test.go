@@ -131,7 +131,7 @@ func TestRateLimitIsNoLimit(t *testing.T) {
 	}))
 }
 
-// pooled returns a handler that takes so many connections from a pool of 20, one after the other.
+// pooled returns a handler that takes the given number of connections from a pool of 20, one after the other.
 func pooled(connections int, givesUp bool) func(*counter) http.HandlerFunc {
 	return func(c *counter) http.HandlerFunc {
 		pool := make(chan struct{}, 20)

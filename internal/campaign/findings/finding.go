@@ -58,7 +58,7 @@ type Finding struct {
 	Signature  []string    `json:"signature,omitempty"`
 	Cause      *plan.Cause `json:"cause,omitempty"`
 	StrictDisk bool        `json:"strict_disk,omitempty"`
-	// Anomalies are those of its failure file too. If there are any, Call says which call of sim.Test they belong to.
+	// Anomalies are also stored in its failure file. If there are any, Call says which call of sim.Test they belong to.
 	Anomalies []plan.Anomaly `json:"anomalies,omitempty"`
 	Call      int            `json:"call,omitempty"`
 	// Shrunk says that the plan was minimized. Only then do its kinds of faults tell bugs apart.

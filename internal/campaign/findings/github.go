@@ -52,7 +52,7 @@ func (r *Report) WriteSummary(to io.Writer) error {
 	return err
 }
 
-// markdown returns the report in at most so many bytes.
+// markdown returns the report in at most room bytes.
 func (r *Report) markdown(room int) []byte {
 	markdown := github.Markdown
 	rows := r.Rows()

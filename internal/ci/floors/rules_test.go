@@ -39,6 +39,7 @@ var rules = []rule{
 	{"internal/base/project", "base/outside", "it only looks"},
 	{"internal/base/installed", "", "it only looks"},
 	{"internal/base/pinned", "", "it only has names"},
+	{"internal/base/protocol", "", "it only has tables"},
 	{"internal/base/users", "", "it only has rules"},
 	{"internal/base/inputs", "base/outside", "it lists files, whatever is in them"},
 
@@ -60,7 +61,7 @@ var rules = []rule{
 	{"internal/kernel/selfcheck", "base/prng kernel", "it checks the kernel alone"},
 	{"internal/trace", "base/outside base/secrets base/stored kernel/turn", "everything writes events"},
 	{"internal/hooks", "base/users hooks/site kernel trace", "clock, net and disk set it, and it knows none of them"},
-	{"internal/hooks/site", "base/source kernel kernel/turn", "it names calls, and knows no fault"},
+	{"internal/hooks/site", "base/protocol base/source kernel kernel/turn", "it names calls, and knows no fault"},
 	{"internal/hooks/checkerclock", "", "it is what checker and sim have in common"},
 
 	{"clock", "hooks kernel kernel/turn", "clock, net and disk stand side by side"},
@@ -107,26 +108,28 @@ var rules = []rule{
 		"a fault is text, and what it does to a cluster"},
 	{"internal/plan", "base/outside base/source base/stored base/wholefile faults",
 		"it is a case, and the file that holds it"},
-	{"internal/requests", "base/outside base/source serial/state", "it speaks HTTP, in a world or outside of one"},
+	{"internal/requests", "base/outside base/protocol base/source serial/state",
+		"it speaks HTTP, in a world or outside of one"},
 	{"internal/stackplan", "", "it is what sim/compose and the command have in common"},
 	{"internal/mutants", "base/source kernel/patched", "it changes sources, and counts"},
 	{"internal/worker", "kernel base/inputs base/outside base/processes base/shell base/source faults mutants plan " +
 		"explain/wording", "it is what processes have in common"},
 	{"internal/serial/state", "", "it is only data, wherever that was read"},
 	{"internal/serial/compare", "serial/state", "it compares states, and knows no request"},
-	{"internal/serial/suite", "base/source plan serial serial/state worker", "it chooses requests, and judges none"},
+	{"internal/serial/suite", "base/protocol base/source plan serial serial/state worker",
+		"it chooses requests, and judges none"},
 	{"internal/serial", "base/source plan serial/compare serial/state trace worker",
 		"it judges what worlds have recorded"},
 	{"internal/decode/traffic", "base/secrets trace", "it reads what was recorded, and is given the means to build"},
 	{"internal/explain/wording", "", "it turns one text into another"},
-	{"internal/explain/action", "trace", "it is the one reader of events"},
+	{"internal/explain/action", "base/protocol trace", "it is the one reader of events"},
 	{"internal/explain/sqltext", "", "it reads the text of one statement"},
 	{"internal/explain/match", "base/source", "it searches texts, and knows nothing of runs"},
 	{"internal/explain/phrase", "base/source", "it only formats"},
 	{"internal/explain/scripted", "trace", "it builds runs for tests"},
 	{"internal/explain/flow", "trace explain/action explain/match explain/sqltext", "it only links messages"},
 	{"internal/explain/changes", readsFlow, "it reads the logs of databases, whatever has failed"},
-	{"internal/explain/database", readsFlow + "base/source explain/changes", "it follows no value"},
+	{"internal/explain/database", readsFlow + "base/protocol base/source explain/changes", "it follows no value"},
 	{"internal/explain/paths", readsFlow + "explain/changes", "it finds paths, and judges none"},
 	{"internal/explain/writers", readsFlow + "explain/changes explain/paths", "it finds writes, and judges none"},
 	{"internal/explain/detect", readsFlow + "explain/changes explain/database explain/paths",
@@ -184,7 +187,7 @@ var rules = []rule{
 	{"sim/services", "base/prng hooks kernel sim sim/internal/control sim/internal/image sim/internal/place " +
 		"sim/internal/mail sim/internal/stack sim/services/...",
 		"it is the API, and leaves each server to its package"},
-	{"sim/services/internal", "base/installed base/outside base/pinned base/prng base/source " +
+	{"sim/services/internal", "base/installed base/outside base/pinned base/prng base/protocol base/source " +
 		"disk faults hooks kernel kernel/patched kernel/turn " +
 		"machine machine/provision net trace sim sim/internal/control sim/internal/image sim/internal/stack " +
 		"sim/services/internal/goserver sim/services/internal/recipe sim/services/internal/server " +
@@ -196,8 +199,8 @@ var rules = []rule{
 		"it starts what the reader has described"},
 	{"sim/internal/docker", "disk hooks kernel kernel/turn net sim sim/internal/control sim/internal/image " +
 		"sim/internal/stack", "it speaks Docker's API, and is told what runs for an image"},
-	{"sim/workload", "base/outside checker checker/txn hooks/checkerclock kernel kernel/turn requests sim " +
-		"sim/internal/control sim/internal/probe sim/internal/scenario serial serial/state trace",
+	{"sim/workload", "base/outside base/protocol checker checker/txn hooks/checkerclock kernel kernel/turn " +
+		"requests sim sim/internal/control sim/internal/probe sim/internal/scenario serial serial/state trace",
 		"it drives and judges a system as a test could"},
 	{"sim/internal/scenario", "base/source faults kernel plan serial/... sim sim/internal/control trace worker",
 		"it takes a world through some requests, whatever their protocol"},

@@ -2,15 +2,15 @@ package action
 
 import (
 	"regexp"
-	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/base/protocol"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
 // Speaks reports whether it is a message of a protocol.
-func (a *Action) Speaks(protocol string) bool {
-	return a.Decoded != nil && a.Decoded.Protocol == protocol
+func (a *Action) Speaks(name string) bool {
+	return a.Decoded != nil && a.Decoded.Protocol == name
 }
 
 // Field returns the first one of a name, or "".
@@ -62,12 +62,8 @@ func (a *Action) ExpectsAnswer() bool {
 	return !a.Decoded.Answer && !a.Delivers() && !a.OneWay && !a.Speaks("nats") && a.Field("answer") != "none"
 }
 
-var (
-	redisReads = strings.Fields(`GET MGET HGET HMGET HGETALL EXISTS HEXISTS SISMEMBER SMEMBERS LRANGE LLEN ZSCORE ZRANGE
-		ZRANK XRANGE XREAD XREADGROUP XREVRANGE XPENDING XINFO XLEN TTL PTTL TYPE KEYS SCAN WATCH SUBSCRIBE PSUBSCRIBE`)
-	mongoReads = strings.Fields("find aggregate count distinct explain listCollections listDatabases listIndexes")
-	grpcReads  = regexp.MustCompile(`/(Get|List|Read|Range|Check|Watch|Query|Search|Find|Lookup|Count|Describe)[^/]*$`)
-)
+// grpcReads guesses from the name of a method, since gRPC does not say which ones change data.
+var grpcReads = regexp.MustCompile(`/(Get|List|Read|Range|Check|Watch|Query|Search|Find|Lookup|Count|Describe)[^/]*$`)
 
 // OnlyReads reports whether it is a request that only reads.
 func (a *Action) OnlyReads() bool {
@@ -77,15 +73,16 @@ func (a *Action) OnlyReads() bool {
 	first, _, _ := strings.Cut(a.Verb, " ")
 	switch a.Decoded.Protocol {
 	case "http":
-		return first == "GET" || first == "HEAD" || first == "OPTIONS" || first == "QUERY"
+		return protocol.IsSafeMethod(first)
 	case "postgres":
-		return first == "SELECT" || first == "SHOW" || first == "FETCH"
+		return protocol.IsSQLQuery(first)
 	case "mysql":
-		return first == "SELECT" || first == "SHOW" || a.Decoded.Routine
+		return protocol.IsSQLQuery(first) || a.Decoded.Routine
 	case "mongodb":
-		return slices.Contains(mongoReads, first) || a.Decoded.Routine
+		return protocol.IsMongoQuery(first) || a.Decoded.Routine
 	case "redis":
-		return slices.Contains(redisReads, first)
+		effect := protocol.Redis(first)
+		return effect == protocol.Reads || effect == protocol.Claims
 	case "grpc":
 		return grpcReads.MatchString(a.Verb)
 	}

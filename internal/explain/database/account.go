@@ -4,9 +4,9 @@ package database
 
 import (
 	"slices"
-	"strings"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/protocol"
 	"github.com/terrella-go/terrella/internal/explain/action"
 	"github.com/terrella-go/terrella/internal/explain/changes"
 	"github.com/terrella-go/terrella/internal/explain/flow"
@@ -85,16 +85,6 @@ func isCommand(it *flow.Item) bool {
 	return toDatabase && it.IsRequest() && !it.IsRoutine()
 }
 
-// The first list has the commands of Redis that change a key unless they return nil. The commands in the second list
-// return 0 if they change nothing.
-var (
-	redisWrites = strings.Fields(`SET SETEX PSETEX MSET GETSET GETDEL APPEND SETRANGE SETBIT INCR INCRBY INCRBYFLOAT
-		DECR DECRBY HSET HMSET HINCRBY HINCRBYFLOAT LPUSH RPUSH LPOP RPOP BLPOP BRPOP LMOVE BLMOVE RPOPLPUSH BRPOPLPUSH
-		LSET SPOP ZINCRBY XADD RENAME RESTORE`)
-	redisCountedWrites = strings.Fields(`SETNX MSETNX HSETNX DEL UNLINK HDEL LPUSHX RPUSHX LREM SADD SREM SMOVE ZADD
-		ZREM PFADD GEOADD XACK XDEL XTRIM EXPIRE PEXPIRE EXPIREAT PEXPIREAT PERSIST RENAMENX COPY`)
-)
-
 // changedData reports whether the messages prove that a request has changed a table or a key. Unlike [flow.Item.Wrote],
 // it is false when in doubt, as for a script.
 func changedData(it *flow.Item) bool {
@@ -103,10 +93,10 @@ func changedData(it *flow.Item) bool {
 		return false
 	case !it.Speaks("redis"):
 		return it.Table() != ""
-	case slices.Contains(redisCountedWrites, it.Verb):
+	case protocol.Redis(it.Verb) == protocol.CountsWrites:
 		return it.Response.Text != "0"
 	}
-	return slices.Contains(redisWrites, it.Verb) && it.Response.Text != "nil"
+	return protocol.Redis(it.Verb) == protocol.Writes && it.Response.Text != "nil"
 }
 
 // sameNodes returns those of some requests that have the same sender and receiver as a sample.

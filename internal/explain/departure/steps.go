@@ -20,7 +20,7 @@ type Step struct {
 	Line, Caller string
 	// Changes says that it is meant to change something, and Applied that it has done so for good.
 	Changes, Applied bool
-	// tables are those that it has changed or tried to, in the form of [sqltext.TableName].
+	// tables are the tables that the step changed or tried to change, in the form of [sqltext.TableName].
 	tables []string
 	// differs says that it writes to data which differs from a serial order.
 	differs bool

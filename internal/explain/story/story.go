@@ -45,7 +45,7 @@ type Story struct {
 	Stuck string  `json:"stuck,omitempty"`
 	// Interleaving has the steps of the goroutines that race, or that have last used the object of a panic or a wait.
 	Interleaving *interleave.Table `json:"interleaving,omitempty"`
-	// Rows are those that differ from a serial order of the requests. In the stories of earlier releases, Serial has
+	// Rows are the rows that differ from a serial order of the requests. In the stories of earlier releases, Serial has
 	// the statements that write them in such an order.
 	Rows   []trace.RowDifference `json:"rows,omitempty"`
 	Serial []Event               `json:"serial,omitempty"`

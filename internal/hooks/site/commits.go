@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+
+	"github.com/terrella-go/terrella/internal/base/protocol"
 )
 
 // commitWords are what programs and protocols call a request that hands work over for good.
@@ -48,15 +50,12 @@ func (c *Call) Commits() bool {
 	return c.Kind == Request && (c.kafkaCommits() || slices.Contains(commitCommands, c.command()))
 }
 
-// readCommands are the most common commands of Redis that change nothing.
-var readCommands = strings.Fields("auth client exists get hello hget hgetall hmget mget ping scan select smembers ttl")
-
 // OnlyReads reports whether the protocol of a call shows that it changes nothing.
 func (c *Call) OnlyReads() bool {
 	if _, isKafka := c.kafkaKey(); isKafka && c.Kind == Request || c.Request != "" {
 		return !c.Commits()
 	}
-	return c.Kind == Request && c.Head[0] == '*' && slices.Contains(readCommands, c.command())
+	return c.Kind == Request && c.Head[0] == '*' && protocol.Redis(c.command()) == protocol.Reads
 }
 
 // command returns the first word of a request, in lower case. It passes over the lengths and single letters that

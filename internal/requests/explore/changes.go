@@ -33,35 +33,17 @@ const (
 // A column is one of a table.
 type column struct{ tableID, table, name string }
 
-// A snapshot has the values of each column, in order.
-type snapshot map[column][]string
-
-func snapshotOf(s state.State) snapshot {
-	shot := make(snapshot)
-	for _, t := range s {
-		id := t.ID()
-		for _, cell := range slices.Concat(t.Rows...) {
-			c := column{id, t.Name, cell.Column}
-			shot[c] = append(shot[c], cell.Value)
-		}
-	}
-	for _, values := range shot {
-		slices.Sort(values)
-	}
-	return shot
-}
-
-// differences returns the columns in which two snapshots differ, apart from some.
-func (s snapshot) differences(other snapshot, except map[column]bool) map[column]bool {
-	differ := make(map[column]bool)
-	for _, side := range []snapshot{s, other} {
-		for c := range side {
-			if !except[c] && !slices.Equal(s[c], other[c]) {
-				differ[c] = true
+// changedColumns returns the columns in which two states differ, apart from the ones in except.
+func changedColumns(before, after state.State, except map[column]bool) map[column]bool {
+	changed := make(map[column]bool)
+	for _, d := range state.Diff(before, after) {
+		for _, name := range d.ChangedColumns() {
+			if c := (column{d.ID(), d.Name, name}); !except[c] {
+				changed[c] = true
 			}
 		}
 	}
-	return differ
+	return changed
 }
 
 // background is what changes without a write.
@@ -74,7 +56,7 @@ type background struct {
 type observer struct {
 	system System
 	background
-	last       snapshot
+	last       state.State
 	tables     []string // all that it has seen
 	unreadable string   // the latest error of reading
 }
@@ -89,9 +71,10 @@ func (o *observer) look() (map[column]bool, []Call) {
 	for _, t := range s {
 		o.tables = append(o.tables, t.Name)
 	}
-	before := o.last
-	o.last, o.tables = snapshotOf(s), distinct(o.tables)
-	return o.last.differences(before, o.columns), o.system.Calls()
+	o.tables = distinct(o.tables)
+	changed := changedColumns(o.last, s, o.columns)
+	o.last = s
+	return changed, o.system.Calls()
 }
 
 // changes waits for some time, and returns those since the last look. A nil observer sees none.

@@ -62,7 +62,7 @@ type Guesses struct {
 type System interface {
 	// Read returns the data that workload.Serial would compare.
 	Read() (state.State, error)
-	// Calls returns those since it was last asked that may have changed a server whose data can't be read.
+	// Calls returns the possible writes to unreadable servers, such as Redis, since the previous call.
 	Calls() []Call
 	// MoveSequences does to generated ids what workload.Serial does after Connect.
 	MoveSequences() error
@@ -72,7 +72,7 @@ type System interface {
 	Logged(server string, during func()) []string
 	// Mail returns a function that returns the mail which is sent from now on; see requests.Answer.Mail.
 	Mail() func() [][]string
-	// Token returns one of the system's login provider, or "" if it has none.
+	// Token returns a token from the system's login provider, or "" if it has none.
 	Token() string
 	// Wait lets time pass.
 	Wait(time.Duration)
@@ -96,7 +96,7 @@ type Findings struct {
 	// ChecksData says that the requests are for workload.Serial.
 	ChecksData bool
 	Table      Table
-	// Statements says what has come of each of Guesses.SQL.
+	// Statements has the result of each of Guesses.SQL.
 	Statements []Statement
 	// These are the errors of System.Read and System.OpenTransaction, or "".
 	Unreadable, OpenTransaction string

@@ -91,8 +91,8 @@ func (c *chooser) perform(client *client, write Request) rehearsal {
 	after := client.results(reads)
 	anyWrites := o.changes(settleTime).Tables != nil
 	for i, read := range reads {
-		restless := first[i].differences(before[i], nil)
-		if after[i] == nil || len(after[i].differences(before[i], restless)) == 0 {
+		varying := changedColumns(first[i], before[i], nil)
+		if after[i] == nil || len(changedColumns(before[i], after[i], varying)) == 0 {
 			continue
 		}
 		if anyWrites { // such as one that counts views
@@ -106,9 +106,9 @@ func (c *chooser) perform(client *client, write Request) rehearsal {
 	return r
 }
 
-// results returns those of some GET requests. One is nil unless its request is accepted.
-func (c *client) results(reads []Request) []snapshot {
-	all := make([]snapshot, len(reads))
+// results sends the GET requests in reads, and returns their results. A result is nil unless its request was accepted.
+func (c *client) results(reads []Request) []state.State {
+	all := make([]state.State, len(reads))
 	for i, r := range reads {
 		if c.lacks(r) != "" {
 			continue
@@ -116,7 +116,7 @@ func (c *client) results(reads []Request) []snapshot {
 		r.Name = ""
 		c.send(&r, loginValue)
 		if r.Accepted() {
-			all[i] = snapshotOf(state.State{{Rows: state.Document(r.text)}})
+			all[i] = state.State{{Rows: state.Document(r.text)}}
 		}
 	}
 	return all

@@ -129,8 +129,8 @@ func (p *Pool) Run(t pool.Task) *pool.Outcome {
 	return nil
 }
 
-// Each yields the outcomes of some tasks in their order, and uses up to so many cores. The tasks that it does not
-// take go to fallback.
+// Each yields the outcomes of some tasks in their order, and uses up to the given number of cores. The tasks that it
+// does not take go to fallback.
 func (p *Pool) Each(tasks []pool.Task, cores int, fallback pool.Batch) iter.Seq[*pool.Outcome] {
 	return func(yield func(*pool.Outcome) bool) {
 		for len(tasks) > 0 && p.Takes(tasks[0]) {

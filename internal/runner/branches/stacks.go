@@ -22,7 +22,7 @@ type stack struct {
 // minKept is how many stacks a pool keeps even for one core. A campaign takes turns between two seeds.
 const minKept = 2
 
-// acquire returns so many stacks for tasks like t.
+// acquire returns count stacks for tasks like t.
 func (p *Pool) acquire(t pool.Task, count int) (list []*stack, _ error) {
 	p.Host.Lock()
 	defer p.Host.Unlock()

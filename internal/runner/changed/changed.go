@@ -19,7 +19,7 @@ import (
 	"strings"
 )
 
-// Files are those of a repository that have changed.
+// Files are the changed files of a repository.
 type Files struct {
 	root string
 	// lines has the changed ones of each file, which is relative to the root. A new or deleted file has none.
@@ -87,7 +87,7 @@ func isUnrelated(name string) bool {
 
 var hunkHeader = regexp.MustCompile(`(?m)^@@ -\S+ \+(\d{1,9})(?:,(\d{1,9}))? @@`)
 
-// spansOf returns the new lines of a diff without context. Where lines are only removed, it returns the one before
+// spansOf returns the new lines of a diff without context. Where lines are only removed, it returns the line before
 // them.
 func spansOf(diff string) (spans []span) {
 	for _, m := range hunkHeader.FindAllStringSubmatch(diff, -1) {

@@ -65,9 +65,9 @@ func isImport(d ast.Decl) bool {
 	return ok && general.Tok == token.IMPORT
 }
 
-// requestsAt returns those that run a line of a declaration. They are the requests of the innermost function around it
-// that any is known to run, or else those of the lines that name the declaration. Seen has the names that were
-// followed.
+// requestsAt returns the requests that run a line of a declaration. They are the requests of the innermost function
+// around it that any is known to run, or else the requests of the lines that name the declaration. Seen has the names
+// that were followed.
 func (p *sourcePackage) requestsAt(d ast.Decl, line int, seen map[string]bool) (requests []string) {
 	var names []*ast.Ident
 	ast.Inspect(d, func(n ast.Node) bool {

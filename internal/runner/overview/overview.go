@@ -44,7 +44,7 @@ type Entry struct {
 	plan.Anomaly
 	// Known says that the baseline has it, and Met that a world of this run had it.
 	Known, Met bool
-	// Comments are those in the baseline.
+	// Comments are what the user has written about it in the baseline.
 	Comments []string
 	// Page is the name of its HTML report in the directory, and Report is its timeline. Both may be empty.
 	Page, Report string
@@ -90,7 +90,7 @@ func (t *Test) Verdict() string {
 	return text
 }
 
-// NumbersOf returns those of the findings that are about a request or a job. They count from 1.
+// NumbersOf returns the numbers of the findings that are about a request or a job. They count from 1.
 func (t *Test) NumbersOf(r Row) (numbers []int) {
 	for i, e := range t.Entries {
 		if e.Request == r.Name || e.With == r.Name {
@@ -109,7 +109,7 @@ func (t *Test) WritePage(to io.Writer) error {
 	return template.Must(template.New("page").Funcs(functions).Parse(page)).Execute(to, t)
 }
 
-// Markdown returns the overview in at most so many bytes. The reports are the first to be left out.
+// Markdown returns the overview in at most room bytes. The reports are the first to be left out.
 func (t *Test) Markdown(room int) []byte {
 	const cut = "\nThe rest is left out, because a summary can't be longer.\n"
 	var b bytes.Buffer

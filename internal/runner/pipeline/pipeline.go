@@ -78,7 +78,7 @@ type Request struct {
 	Rarity plan.Rate
 	// Avoid has the windows of other bugs with its symptom; see search.Known.Windows.
 	Avoid []*plan.Cause
-	// Findings are those of workload.Serial that the search has met. The failure's file gets the whole of its own.
+	// Findings are all findings of workload.Serial so far. The failure's file gets each difference of its own finding.
 	Findings []plan.Anomaly
 
 	// Budget is the work for all stages, as -sim.shrinktime gives it. With 0 nothing is minimized.

@@ -29,7 +29,7 @@ type Listed struct {
 	plan.Anomaly
 	worker.Advice
 	Worlds int
-	// File is that of its failure, or empty.
+	// File names its failure file, or is empty.
 	File string
 }
 
@@ -66,10 +66,11 @@ func (l List) String() string {
 	return strings.TrimSuffix(b.String(), "\n")
 }
 
-// Interrupted returns what a search for races says when it is interrupted, since the reports would only come at its end.
+// Interrupted returns what a search for races says when it is interrupted, since the reports would only come at its
+// end.
 func (l List) Interrupted() string {
-	return fmt.Sprintf("it has %s so far:\n\n%s\nFor a report, give such a file to terrella replay. To search again:\n    %s",
-		source.Count(len(l.Findings), "finding"), l.entries(), FuzzCommand(l.Test))
+	return "it has " + source.Count(len(l.Findings), "finding") + " so far:\n\n" + l.entries() +
+		"\nFor a report, give such a file to terrella replay. To search again:\n    " + FuzzCommand(l.Test)
 }
 
 func (l List) entries() string {
@@ -92,8 +93,8 @@ func describeFinding(a plan.Anomaly, indent string) string {
 	return text
 }
 
-// ignoreEntries returns those for all findings that look like bookkeeping. It leaves out the entries of a finding if
-// one of them would also hide a part of any other finding.
+// ignoreEntries returns the entries of Ignore for all findings that look like bookkeeping. It leaves out the entries of
+// a finding if one of them would also hide a part of any other finding.
 func (l List) ignoreEntries() (entries []string) {
 	hidesOther := func(entry string) bool {
 		return slices.ContainsFunc(l.Findings, func(f Listed) bool {
@@ -118,7 +119,7 @@ func UpdateCommand(test string) string { return TestCommand(test, "-timeout=0 -s
 // An Update says what has become of a baseline.
 type Update struct {
 	File string
-	// Findings is how many it has now. Unmet are those of them that the run has neither met nor disproved.
+	// Findings is how many it has now. Unmet has the findings that the run neither met nor disproved.
 	Findings              int
 	Added, Dropped, Unmet []plan.Anomaly
 	// Broken has a sentence for each request that no longer works.

@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -16,7 +17,8 @@ type pairs struct {
 	// leftOut has an entry for any two routes that were tried, in both orders. It says why they were left out, or is
 	// empty if they have overlapped.
 	leftOut map[[2]string]string
-	advice  []string
+	// dropped has the call sites at which a write can fail unnoticed, by a sentence on its route and its tables.
+	dropped map[string][]string
 }
 
 func (p *pairs) add(o *pool.Outcome) {
@@ -42,11 +44,28 @@ func (p *pairs) addAdvice(route string, o *pool.Outcome) {
 		return
 	}
 	at := o.Sites[len(o.Sites)-1] // see sweep.injection.cover
-	sentence := fmt.Sprintf("%s reports success although its write to %s failed: %s",
-		route, source.List(o.Serial.Unwritten), at.Name)
-	if !slices.Contains(p.advice, sentence) {
-		p.advice = append(p.advice, sentence)
+	sentence := route + " reports success although its write to " + source.List(o.Serial.Unwritten) + " failed"
+	if p.dropped == nil {
+		p.dropped = make(map[string][]string)
 	}
+	if !slices.Contains(p.dropped[sentence], at.Name) {
+		p.dropped[sentence] = append(p.dropped[sentence], at.Name)
+	}
+}
+
+// advice returns a sentence for each call site at which a write can fail unnoticed. If brief is set, the call sites of
+// one route and the same tables share a sentence.
+func (p *pairs) advice(brief bool) (all []string) {
+	for _, sentence := range slices.Sorted(maps.Keys(p.dropped)) {
+		sites := p.dropped[sentence]
+		if brief && len(sites) > 1 {
+			sites = []string{sites[0] + ", and " + source.Count(len(sites)-1, "other call site")}
+		}
+		for _, site := range sites {
+			all = append(all, sentence+": "+site)
+		}
+	}
+	return all
 }
 
 // count returns how many pairs of one route and of two have overlapped, and names the pairs of two that have not.
@@ -74,7 +93,7 @@ func (s *Serial) Overlapped(a, b string) bool {
 // Races returns what is known of the routes of existing tests, without any findings.
 func (s *Serial) Races() worker.Races {
 	c := s.Comparison
-	r := worker.Races{Advice: s.pairs.advice, Doubts: s.doubts}
+	r := worker.Races{Advice: s.pairs.advice(false), Doubts: s.doubts}
 	for _, store := range c.Unread {
 		r.Doubts = append(slices.Clip(r.Doubts), "not read, and seen only through its effects: "+store)
 	}
@@ -110,9 +129,11 @@ func (s *Serial) linesOfPairs() []string {
 		}
 	}
 	alike, mixed, unfit := s.pairs.count()
-	lines := []string{fmt.Sprintf("%s wrote through %s, and the search checked %d: %s",
-		source.Count(s.Comparison.Tests, "test"), source.Count(len(r.Routes), "route"), len(checked),
-		strings.Join(checked, ", ")),
+	routes := fmt.Sprintf("%s wrote through %s, and the search checked %d: %s",
+		source.Count(s.Comparison.Tests, "test"), source.Count(len(r.Routes), "route"),
+		len(checked), strings.Join(checked, ", "))
+	lines := []string{
+		strings.TrimSuffix(routes, ": "),
 		fmt.Sprintf("overlapped: %s of one route, and %s of different routes",
 			source.Count(alike, "pair"), source.Count(mixed, "pair")),
 	}
@@ -121,7 +142,7 @@ func (s *Serial) linesOfPairs() []string {
 			source.Count(len(unfit), "pair"), strings.Join(unfit, ", ")))
 	}
 	lines = slices.Concat(lines, leftOut, r.Doubts)
-	for _, sentence := range r.Advice {
+	for _, sentence := range s.pairs.advice(true) {
 		lines = append(lines, "advice: "+sentence)
 	}
 	return safely(lines)

@@ -45,8 +45,8 @@ func (s *Serial) add(o *pool.Outcome) {
 	}
 }
 
-// Lines says what was compared, and why a pass may mean less than it seems. Without verbose it
-// shortens its lists.
+// Lines says what was compared, and why a pass may mean less than it seems. Without verbose it shortens its
+// lists, and leaves out the lines that name no gap in the check.
 func (s *Serial) Lines(verbose bool) (lines []string) {
 	c := s.Comparison
 	if c == nil {
@@ -69,16 +69,18 @@ func (s *Serial) Lines(verbose bool) (lines []string) {
 		compared = append(compared, "and "+source.Count(others, "table")+" that no request changes")
 	}
 	list(fmt.Sprintf("compared for %v", c.Waited.Round(time.Minute)), compared)
-	list("ids that are matched up", byTable(c.IDs))
-	list("times that may differ by the delays", byTable(c.Times))
+	if verbose {
+		list("ids that are matched up", byTable(c.IDs))
+		list("times that may differ by the delays", byTable(c.Times))
+		list("scheduled work", c.Jobs)
+	}
 	list("masked, since they vary without faults", byTable(c.Masked))
 	list("ignored", c.Ignored)
-	list("scheduled work", c.Jobs)
 	list("not read, and seen only through their effects", c.Unread)
 	if took := s.slowest.Round(time.Second); s.late > 0 {
 		lines = append(lines, fmt.Sprintf("work was late in %s, and took up to %v: %s",
 			source.Count(s.late, "world"), took, s.slowestIn))
-	} else if took > 0 {
+	} else if took > 0 && verbose {
 		lines = append(lines, fmt.Sprintf("the data was right within %v after the faults ended", took))
 	}
 	return safely(append(lines, s.doubts...))

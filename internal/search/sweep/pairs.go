@@ -94,7 +94,7 @@ func failingWrites(all []faults.RequestFault) []faults.RequestFault {
 	})
 }
 
-// ofFirstBeginning returns those of some worlds whose test stands still at the earliest place. They share a snapshot.
+// ofFirstBeginning returns the ready worlds whose test stops at the earliest place. They share a snapshot.
 func ofFirstBeginning(ready []*injection) []*injection {
 	first := slices.MinFunc(ready, func(a, b *injection) int { return a.scenario.Pair - b.scenario.Pair }).scenario
 	return slices.DeleteFunc(ready, func(in *injection) bool { return in.scenario.Steps[0] != first.Steps[0] })

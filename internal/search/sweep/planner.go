@@ -19,9 +19,9 @@ type planner struct {
 	// requests lists the worlds of workload.Serial. It is nil for any other test, in which the stage of a world is the
 	// number of its faults.
 	requests *requestPlan
-	// sites are those of any other test, in the order in which they were found.
+	// sites are the call sites of any other test, in the order in which they were found.
 	sites []*target
-	// operations are those of its baseline, if they may be thinned out.
+	// operations are the operations of its baseline, if they may be thinned out.
 	operations []plan.Op
 
 	queue []*injection

@@ -63,7 +63,7 @@ func (r *requestPlan) start() (list []*injection) {
 	return list
 }
 
-// baseline returns the one for the opening of a scenario, unless it has been planned.
+// baseline returns the fault-free world for the opening of a scenario, unless it has been planned.
 func (r *requestPlan) baseline(s *worker.Scenario) []*injection {
 	if r.tried[s.Opening] {
 		return nil

@@ -112,7 +112,7 @@ func (s *Scenarios) Untested() []string {
 
 func (s *Scenarios) spent() bool { return s.timedOut || s.Budget > 0 && s.used >= s.Budget }
 
-// Summary says how many worlds have run, and what is left for a campaign.
+// Summary says how many worlds ran, and what only a campaign would try.
 func (s *Scenarios) Summary() string {
 	text := fmt.Sprintf("the sweep ran %s of %s", source.Count(s.ran, "world"), source.Count(len(s.begun), "scenario"))
 	if s.missed > 0 {
@@ -127,5 +127,5 @@ func (s *Scenarios) Summary() string {
 	if unlikely := len(s.planner.queue) - s.planner.queued(s.limit()); unlikely > 0 {
 		left = append(left, source.Count(unlikely, "world")+" that are less likely to fail")
 	}
-	return text + "; it has left " + source.List(append(left, "most faults of servers", "storms"))
+	return text + ". Not tried: " + source.List(append(left, "most faults of servers", "storms"))
 }

@@ -67,7 +67,7 @@ func (r *requestPlan) countRun(in *injection, o *pool.Outcome) {
 	}
 }
 
-// preferred returns those of some worlds that go first. The first stage shows which code each request runs, so the
+// preferred returns the ready worlds that go first. The first stage shows which code each request runs, so the
 // choice is made after that.
 func (r *requestPlan) preferred(ready []*injection) []*injection {
 	if ready[0].scenario.HasTest() {

@@ -39,7 +39,7 @@ func (s *Sweep) Summary() string {
 	gaps = append(gaps, s.gaps...)
 	text := "the sweep ran " + source.Count(s.ran, "world")
 	if gaps != nil {
-		text += ", and has left out " + source.List(gaps)
+		text += ", and left out " + source.List(gaps)
 	}
 	return text
 }

@@ -24,7 +24,9 @@ func TestPairsThatAreWaitingCountInTheEstimate(t *testing.T) {
 	s := Scenarios{Late: func() bool { return false }}
 	for pair := 1; pair <= pairs; pair++ {
 		name := fmt.Sprint("Test", pair)
-		steps := []plan.Step{{Start: plan.Setup, Test: name}, {Request: "PUT /"}, {Request: "PUT /", Start: plan.Overtaking}}
+		steps := []plan.Step{
+			{Start: plan.Setup, Test: name}, {Request: "PUT /"}, {Request: "PUT /", Start: plan.Overtaking},
+		}
 		s.List = append(s.List, worker.Scenario{
 			Scenario: plan.Scenario{Steps: steps}, Purpose: worker.Race, Pair: pair, Opening: name, Code: name,
 		})

@@ -53,7 +53,7 @@ type reference struct {
 
 func (r reference) text() string { return fmt.Sprint(r.from.text(), r.to.text(), r.siblings) }
 
-// references returns those that a run has written.
+// references returns the references to other rows that a run has written.
 func (v view) references() (all []reference) {
 	var ids []string
 	byID := make(map[string][]mention)

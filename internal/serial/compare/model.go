@@ -86,7 +86,7 @@ type rule struct {
 // Blank stands in a row for what may vary.
 const Blank = "…"
 
-// A value is that of a cell, with what the cell had before. Was is empty in an inserted row.
+// A value has the new and the old text of a cell. The field was is empty in an inserted row.
 type value struct{ text, was string }
 
 // mask returns a value as it is compared, and the ids that it has left out.

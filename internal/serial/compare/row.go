@@ -52,7 +52,7 @@ func (r *Row) hasWritten(column string) bool {
 	return slices.ContainsFunc(r.Raw, func(c state.Cell) bool { return c.Column == column && r.isWritten(c) })
 }
 
-// mask fills in how the row is compared. The rules are those of the table with some ID.
+// mask fills in how the row is compared. It takes the rules from the table whose ID is table.
 func (m *Model) mask(row *Row, table string) *Row {
 	rules := make([]*rule, len(row.Raw))
 	needsKind := false

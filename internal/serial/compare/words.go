@@ -146,7 +146,7 @@ func mayBeID(word string) bool {
 // IsTime reports whether a value is written as a date or a time of day.
 func IsTime(value string) bool { return isMoment(value) }
 
-// Times returns the times in a value. Start is that of [Options].
+// Times returns the times in a value. For start, see [Options].
 func Times(value string, start time.Time) (all []time.Time) {
 	for _, word := range words(value) {
 		if t, ok := parseTime(word, start); ok {

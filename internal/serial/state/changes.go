@@ -1,6 +1,7 @@
 package state
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -63,6 +64,52 @@ func present(row Row) Row {
 		return Row{}
 	}
 	return row
+}
+
+// Diff returns a delta for each table of two states, even for one that is the same in both. All rows count as inserted
+// in a table that before lacks, and as deleted in a table that after lacks.
+func Diff(before, after State) (all Changes) {
+	byID := make(map[string]*Delta)
+	delta := func(table *Table) *Delta {
+		if byID[table.ID()] == nil {
+			d := &Delta{Table: *table}
+			d.Rows, d.Revealed = nil, nil
+			byID[table.ID()] = d
+			all = append(all, d)
+		}
+		return byID[table.ID()]
+	}
+	earlier := make(map[string]*Table)
+	for _, table := range before {
+		earlier[table.ID()] = table
+	}
+	for _, table := range after {
+		oldRows := table.Revealed
+		if old := earlier[table.ID()]; old != nil {
+			oldRows = append(slices.Clip(old.Rows), oldRows...)
+		}
+		delete(earlier, table.ID())
+		delta(table).Changes = diffRows(oldRows, table.Rows, table.Key)
+	}
+	for _, table := range before {
+		if earlier[table.ID()] != nil { // it was dropped
+			delta(table).Changes = diffRows(table.Rows, nil, nil)
+		}
+	}
+	return all
+}
+
+// ChangedColumns returns the columns that have gained or lost a value, in alphabetical order.
+func (d *Delta) ChangedColumns() []string {
+	balance := make(map[Cell]int)
+	for _, c := range slices.Concat(d.Written()...) {
+		balance[c]++
+	}
+	for _, c := range slices.Concat(d.Replaced()...) {
+		balance[c]--
+	}
+	maps.DeleteFunc(balance, func(_ Cell, n int) bool { return n == 0 })
+	return Columns(slices.Collect(maps.Keys(balance)))
 }
 
 // diffRows returns the changes that turn one list of rows into another. Key may be empty.

@@ -78,3 +78,27 @@ func FuzzDocument(f *testing.F) {
 		}
 	})
 }
+
+func TestChangedColumns(t *testing.T) {
+	stateOf := func(rows ...string) State {
+		table := &Table{Name: "carts", Key: []string{"id"}}
+		for _, row := range rows {
+			table.Rows = append(table.Rows, Row{}.With("", row))
+		}
+		return State{table}
+	}
+	const mug, pot = `{"id": 1, "sku": "mug", "n": 1}`, `{"id": 2, "sku": "pot"}`
+	for name, c := range map[string]struct {
+		after State
+		want  []string
+	}{
+		"another order":   {stateOf(pot, mug), nil},
+		"an update":       {stateOf(`{"id": 1, "sku": "mug", "n": 2}`, pot), []string{"n"}},
+		"a deleted row":   {stateOf(mug), []string{"id", "sku"}},
+		"a dropped table": {nil, []string{"id", "n", "sku"}},
+	} {
+		if got := Diff(stateOf(mug, pot), c.after)[0].ChangedColumns(); !slices.Equal(got, c.want) {
+			t.Errorf("%s changes the columns %q; want %q", name, got, c.want)
+		}
+	}
+}

@@ -61,40 +61,19 @@ func (t *Tracker) Began() time.Time { return t.began }
 // Changes returns how a state that was read now differs from the start. All rows count as inserted in a table
 // that the start lacks, such as the result of a GET request.
 func (t *Tracker) Changes(s State, now time.Time) (all Changes) {
+	all = Diff(t.start, s)
 	byID := make(map[string]*Delta)
-	delta := func(table *Table) *Delta {
-		if byID[table.ID()] == nil {
-			d := &Delta{Table: *table, Began: t.began}
-			d.Rows, d.Revealed = nil, nil
-			byID[table.ID()] = d
-			all = append(all, d)
-		}
-		return byID[table.ID()]
+	for _, d := range all {
+		d.Began = t.began
+		byID[d.ID()] = d
 	}
-	earlier := make(map[string]*Table)
-	for _, table := range t.start {
-		earlier[table.ID()] = table
-	}
-	for _, table := range s {
-		before := table.Revealed
-		if old := earlier[table.ID()]; old != nil {
-			before = append(slices.Clip(old.Rows), before...)
-		}
-		delete(earlier, table.ID())
-		delta(table).Changes = diffRows(before, table.Rows, table.Key)
-	}
-	for _, table := range t.start {
-		if earlier[table.ID()] != nil { // it was dropped
-			delta(table).Changes = diffRows(table.Rows, nil, nil)
-		}
-	}
-
 	wanted := t.referredTo(all)
 	for i, table := range t.start {
 		whole := t.Whole != nil && t.Whole(table.Name) && len(table.Rows) <= MaxEarlierRows
 		for k, row := range table.Rows {
 			if whole || wanted[holder{i, k}] {
-				delta(table).Rows = append(delta(table).Rows, row)
+				d := byID[table.ID()]
+				d.Rows = append(d.Rows, row)
 			}
 		}
 	}

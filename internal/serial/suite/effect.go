@@ -7,7 +7,7 @@ import (
 	"github.com/terrella-go/terrella/internal/serial/state"
 )
 
-// EffectOf returns that of a request which has made some changes, or nil if those have only renewed some times.
+// EffectOf returns the effect of a request that made the given changes, or nil if it only renewed timestamps.
 func EffectOf(changes state.Changes) *serial.Effect {
 	e := new(serial.Effect)
 	for _, d := range changes {
@@ -27,10 +27,10 @@ func EffectOf(changes state.Changes) *serial.Effect {
 }
 
 func add(e *serial.Effect, d *state.Delta, c state.Change) {
-	const longestKey = 64
+	const maxKeyLen = 64
 	e.Tables = append(e.Tables, d.Name)
 	for _, cell := range slices.Concat(c.Before, c.After) {
-		if len(cell.Value) <= longestKey && !slices.Equal(d.Key, []string{cell.Column}) {
+		if len(cell.Value) <= maxKeyLen && !slices.Equal(d.Key, []string{cell.Column}) {
 			e.Values = append(e.Values, cell.Value)
 		}
 	}

@@ -22,11 +22,6 @@ func Shape(method, target string) string {
 	return method + " " + strings.Join(segments, "/")
 }
 
-// isSafe reports whether a method is meant to change nothing. It repeats requests.IsSafe, which imports net/http.
-func isSafe(method string) bool {
-	return slices.Contains([]string{"GET", "HEAD", "OPTIONS", "QUERY"}, method)
-}
-
 // matches reports whether a request with some shape may belong to a route, in which a star stands for any segment.
 func matches(route, shape string) bool {
 	return slices.EqualFunc(strings.Split(route, "/"), strings.Split(shape, "/"), func(want, got string) bool {

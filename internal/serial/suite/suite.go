@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/base/protocol"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/serial"
@@ -92,7 +93,7 @@ func (s *Suite) Survey() (missing []serial.Script) {
 			s.routes.add(r)
 		}
 		for _, r := range listing.Requests {
-			if r.Status < firstError && !isSafe(r.Method) {
+			if r.Status < firstError && !protocol.IsSafeMethod(r.Method) {
 				s.accepted[Shape(r.Method, r.Target)] = true
 			}
 		}
@@ -107,13 +108,13 @@ func (s *Suite) Survey() (missing []serial.Script) {
 // Progress returns how many tests the survey has finished.
 func (s *Suite) Progress() int { return s.done }
 
-// candidates returns those of a test's requests that may have changed stored data.
+// candidates returns the requests of a test that may have changed stored data.
 func (s *Suite) candidates(all []serial.Request) (list []*serial.Request) {
 	own := make(map[string]int)
 	for i := range all {
 		r, code := &all[i], codeOf(&all[i])
 		chances := maxTries
-		if isSafe(r.Method) {
+		if protocol.IsSafeMethod(r.Method) {
 			chances = 1
 		}
 		onlyReads := s.writes[code] == nil && s.measured[code] >= chances
@@ -136,7 +137,7 @@ func (s *Suite) hasNews(requests []*serial.Request) bool {
 	return false
 }
 
-// addEffects returns those of some requests that have had an effect in a measurement.
+// addEffects notes what the requests changed in a measurement, and returns the requests that had an effect.
 func (s *Suite) addEffects(requests []*serial.Request, measurement *serial.Reference) (writes []*serial.Request) {
 	s.unread = distinct(slices.Concat(s.unread, measurement.Unread))
 	met := make(map[[2]string]bool)
@@ -160,7 +161,7 @@ func (s *Suite) addEffects(requests []*serial.Request, measurement *serial.Refer
 	return writes
 }
 
-// addPairs adds those of one test's writes. Neighbours come first, since they are likeliest to work from one state.
+// addPairs pairs up the writes of one test. Neighbours come first, since they are likeliest to work from one state.
 func (s *Suite) addPairs(test string, writes []*serial.Request) {
 	add := func(first, other *serial.Request) {
 		if codes := codesOf(first, other); s.tries[codes] < maxTries {

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -141,7 +140,7 @@ func TestEffects(t *testing.T) {
 			}
 			return state.State{t}
 		}
-		return EffectOf(state.NewTracker(stateWith(before), time.Time{}).Changes(stateWith(after), time.Time{}))
+		return EffectOf(state.Diff(stateWith(before), stateWith(after)))
 	}
 	const earlier, later = `{"id": 1, "seen": "2026-06-15T12:00:00Z"}`, `{"id": 1, "seen": "2026-06-15T12:00:03Z"}`
 	if e := effect("sessions", earlier, later); e != nil {

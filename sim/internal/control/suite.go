@@ -18,7 +18,8 @@ type Suite[N any] interface {
 	IsProgram(N) bool
 	// StopsAt is called before each request, and reports whether the test has to stand still there.
 	StopsAt(id string) bool
-	// Variation returns that of a reference. Draw is different for each variation, and for each seed of other worlds.
+	// Variation returns the variation of a reference. Draw is different for each variation, and for each seed of other
+	// worlds.
 	Variation() (variation int, draw uint64)
 	// Pair returns the world's requests, and Other the one of them that the test is not about to send, or nil. They are
 	// called after [Serial.Plan].

@@ -119,7 +119,7 @@ func mailHogPartsOf(contentType, body string, depth int) *mailHogParts {
 	all := new(mailHogParts)
 	parts := multipart.NewReader(strings.NewReader(body), parameters["boundary"])
 	for p, err := parts.NextRawPart(); err == nil; p, err = parts.NextRawPart() {
-		content, _ := outside.ReadAll(p, largestPart)
+		content, _ := outside.ReadAll(p, maxPartBytes)
 		inner := mailHogPartsOf(p.Header.Get("Content-Type"), string(content), depth+1)
 		all.Parts = append(all.Parts, mailHogContent{p.Header, string(content), len(content), inner})
 	}

@@ -14,12 +14,12 @@ import (
 )
 
 // These limit the size of a part of a message, and how far parts are nested.
-const largestPart, maxDepth = 256 << 20, 32
+const maxPartBytes, maxDepth = 256 << 20, 32
 
 // A Message is one that a program has sent.
 type Message struct {
 	From string   // the address of the envelope
-	To   []string // the same, with those of blind copies
+	To   []string // the same, with the recipients of blind copies
 	Data string   // the header and the body
 }
 
@@ -69,7 +69,7 @@ func partsOf(header mail.Header, body io.Reader, depth int) (all []part) {
 	case "quoted-printable":
 		body = quotedprintable.NewReader(body)
 	}
-	content, _ := outside.ReadAll(body, largestPart)
+	content, _ := outside.ReadAll(body, maxPartBytes)
 	_, disposition, _ := mime.ParseMediaType(header.Get("Content-Disposition"))
 	if mediaType == "" {
 		mediaType = "text/plain"

@@ -86,7 +86,7 @@ func (c *clients) Send(client int, input serial.Input, _ *serial.Scenario) seria
 }
 
 // other returns the request that the test is not about to send. Unless the test has sent it already, it goes to the
-// handler of the first request, and with the context of that.
+// handler of the first request, with the context of the first request.
 func (c *clients) other() *handled {
 	listed := c.suite.Other()
 	if earlier := c.handled[listed.ID]; earlier != nil && earlier.node == c.first.node {
@@ -108,8 +108,8 @@ func (c *clients) other() *handled {
 	return &h
 }
 
-// largestResponse is in bytes.
-const largestResponse = 64 << 20
+// maxResponseBytes is in bytes.
+const maxResponseBytes = 64 << 20
 
 // exchange sends a request on a new connection, and follows no redirect.
 func exchange(h *handled) serial.Response {
@@ -129,7 +129,7 @@ func exchange(h *handled) serial.Response {
 		return serial.Response{Text: err.Error()}
 	}
 	defer response.Body.Close()
-	body, err := outside.ReadAll(response.Body, largestResponse)
+	body, err := outside.ReadAll(response.Body, maxResponseBytes)
 	if err != nil {
 		return serial.Response{Text: err.Error()}
 	}

@@ -18,7 +18,7 @@ var ofTransport = []string{"Accept-Encoding", "Connection", "Content-Length", "U
 
 // curl returns a command that sends a request to the server at $URL, with a mask in the place of each secret.
 func curl(r *serial.Request) string {
-	const longestBody = 2000
+	const maxBodyLen = 2000
 	known := secrets.NewSet(nil, nil)
 	words := []string{"curl", "-X", shell.Quote(cmp.Or(r.Method, "GET")), `"$URL"` + shell.Quote(known.Mask(r.Target))}
 	for _, name := range slices.Sorted(maps.Keys(r.Header)) {
@@ -30,7 +30,7 @@ func curl(r *serial.Request) string {
 	}
 	switch {
 	case len(r.Body) == 0:
-	case len(r.Body) > longestBody || !utf8.Valid(r.Body):
+	case len(r.Body) > maxBodyLen || !utf8.Valid(r.Body):
 		words = append(words, fmt.Sprintf("--data-binary @body # of %d bytes, which are not shown", len(r.Body)))
 	default:
 		words = append(words, "--data-raw", shell.Quote(known.Mask(strings.TrimSuffix(string(r.Body), "\n"))))

@@ -7,7 +7,6 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/terrella-go/terrella/internal/hooks/site"
 	"github.com/terrella-go/terrella/internal/kernel"
@@ -42,7 +41,7 @@ func newSurvey(w *sim.World, s control.Suite[*sim.Node], script *serial.Script) 
 
 // follow is called before a handler, and returns what is called after it. The world's function has to call what it
 // receives from readings.
-func (s *survey) follow(h *handled, to http.ResponseWriter, readings chan<- func()) (end func()) {
+func (s *survey) follow(h *handled, readings chan<- func()) (end func(status int)) {
 	r := &openRequest{handled: h}
 	read := func() (data state.State) {
 		done := make(chan struct{})
@@ -56,15 +55,13 @@ func (s *survey) follow(h *handled, to http.ResponseWriter, readings chan<- func
 		before = read()
 	}
 	s.open = append(s.open, r)
-	return func() {
+	return func(status int) {
 		s.open = slices.DeleteFunc(s.open, func(other *openRequest) bool { return other == r })
 		if isMeasured {
 			after := read()
-			kernel.Outside(func() {
-				h.Effect = suite.EffectOf(state.NewTracker(before, time.Time{}).Changes(after, time.Time{}))
-			})
+			kernel.Outside(func() { h.Effect = suite.EffectOf(state.Diff(before, after)) })
 		}
-		kernel.Aside(func() { s.add(r, statusOf(to)) })
+		kernel.Aside(func() { s.add(r, status) })
 	}
 }
 

@@ -76,10 +76,13 @@ func (w *watcher) serve(handler http.HandlerFunc, to http.ResponseWriter, r *htt
 		w.stopped <- h
 		select {}
 	}
+	status := http.StatusInternalServerError // unless the handler returns
 	if w.survey != nil {
-		defer w.survey.follow(h, to, w.readings)()
+		end := w.survey.follow(h, w.readings)
+		defer func() { end(status) }()
 	}
 	handler(to, r)
+	kernel.Aside(func() { status = statusOf(to) })
 }
 
 // isOurs reports whether a client of this package has sent a request.

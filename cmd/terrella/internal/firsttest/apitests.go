@@ -22,14 +22,14 @@ import (
 // suggestRaces prints the command that searches the API tests of the current module for races, and returns it. It returns
 // "" if there seem to be no such tests.
 func suggestRaces(to io.Writer) (command string) {
-	const mostPackages = 3
+	const maxPackages = 3
 	here, _ := os.Getwd() // without it there is no module
 	dirs := dirsWithAPITests(project.ModuleRoot(here))
 	if dirs == nil {
 		return ""
 	}
 	command = self.Command() + " races"
-	for _, dir := range dirs[:min(len(dirs), mostPackages)] {
+	for _, dir := range dirs[:min(len(dirs), maxPackages)] {
 		if relative, err := filepath.Rel(here, dir); err == nil {
 			dir = relative
 		}

@@ -147,7 +147,7 @@ func (s *stackTest) addFakes(to io.Writer, hosts []worker.OutsideHost) (changed 
 	return changed
 }
 
-// mailPorts are the usual ones of SMTP. The first four are those that services.SMTP opens by default.
+// mailPorts are the usual ports of SMTP. By default, services.SMTP opens the first four.
 var mailPorts = []int{25, 465, 587, 2525, 1025, 2587}
 
 // fakeFor returns a better fake for a host, with the reason. That is "" if the test can stay as it is.
@@ -235,7 +235,7 @@ func (s *stackTest) fakeLines(namesLogin bool) (lines []string) {
 	return lines
 }
 
-// showFakes says what the fakes lack. The command is that of init, without further flags.
+// showFakes says what the fakes lack. command is the command line of init, without further flags.
 func (s *stackTest) showFakes(to io.Writer, command string) {
 	if s.unserved != nil {
 		tellLines(to, "Warning: these hosts have no fake, because no program has spoken HTTP or SMTP with them: "+

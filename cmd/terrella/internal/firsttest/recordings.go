@@ -64,7 +64,7 @@ func findCurl(text string) (all []recording.Command, _ error) {
 
 // describeLeftOut returns a line for each problem that some requests of a file have.
 func describeLeftOut(file string, leftOut []recording.Request) (all []string) {
-	const mostLines = 50
+	const maxLines = 50
 	var problems []string
 	lines := make(map[string][]string)
 	for _, r := range leftOut {
@@ -78,7 +78,7 @@ func describeLeftOut(file string, leftOut []recording.Request) (all []string) {
 		first, others := lines[problem][0], lines[problem][1:]
 		text := fmt.Sprintf("%s:%s: this request is left out, because %s.", file, first, problem)
 		if len(others) > 0 {
-			text += " The same holds at line " + source.Some(others, mostLines) + "."
+			text += " The same holds at line " + source.Some(others, maxLines) + "."
 		}
 		all = append(all, text)
 	}

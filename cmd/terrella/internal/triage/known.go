@@ -13,8 +13,8 @@ import (
 	"github.com/terrella-go/terrella/internal/campaign/findings"
 )
 
-// baselines has those of the tests that triage has come across. A test's own worlds pass for its known findings, but a
-// failure file or a bucket may be older than the baseline.
+// baselines has the baseline files of the tests that triage has come across. A test's own worlds pass for its known
+// findings, but a failure file or a bucket may be older than the baseline.
 type baselines struct {
 	sources *tree.Tree
 	note    func(error)
@@ -57,8 +57,8 @@ func (b *baselines) dropKnown(g *gathering) {
 	g.counted = slices.DeleteFunc(g.counted, func(c findings.Counted) bool { return emptied[c.Key] })
 }
 
-// report says how many known findings remain in the tests that have run, and in those of the files. It returns their
-// sum.
+// report says how many known findings remain in the tests that have run, and in the tests of the files. It returns
+// their sum.
 func (b *baselines) report(to io.Writer, ran []findings.Ran) (sum int) {
 	for _, r := range ran {
 		b.of(r.Package, r.Test, 1)

@@ -31,7 +31,7 @@ func init() {
 	*patched.Func("crypto/x509.simTrusted", new(func() []byte)) = func() []byte { return PEM }
 }
 
-// A Certificate is that of one host.
+// A Certificate identifies one host.
 type Certificate struct {
 	host string
 	der  []byte

@@ -19,7 +19,7 @@ import (
 	"github.com/terrella-go/terrella/internal/serial/state"
 )
 
-const largestBody = 256 << 20
+const maxBodyBytes = 256 << 20
 
 // A Call is a request that has been read.
 type Call struct {
@@ -50,7 +50,7 @@ type Call struct {
 
 // takeBody reads the body of a request, and leaves a copy for the handler.
 func takeBody(r *http.Request) ([]byte, error) {
-	body, err := outside.ReadAll(r.Body, largestBody)
+	body, err := outside.ReadAll(r.Body, maxBodyBytes)
 	r.Body = io.NopCloser(bytes.NewReader(body))
 	return body, err
 }
@@ -126,7 +126,7 @@ func unpacked(body []byte) []byte {
 	if err != nil {
 		return body
 	}
-	content, err := outside.ReadAll(stream, largestBody)
+	content, err := outside.ReadAll(stream, maxBodyBytes)
 	if err != nil {
 		return body
 	}
@@ -142,7 +142,7 @@ func partsOf(body []byte, boundary string) (url.Values, error) {
 		} else if err != nil {
 			return nil, err
 		}
-		content, err := outside.ReadAll(part, largestBody)
+		content, err := outside.ReadAll(part, maxBodyBytes)
 		if err != nil {
 			return nil, err
 		}

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/requests"
+	"github.com/terrella-go/terrella/internal/base/protocol"
 )
 
 // Rules are what a test has said of an API. They go before all conventions.
@@ -30,7 +30,7 @@ func (r *Rules) isRead(c *Call) (onlyReads, assumed bool) {
 	switch {
 	case matchesAny(r.Writes, c):
 		return false, false
-	case matchesAny(r.Reads, c), requests.IsSafe(c.request.Method):
+	case matchesAny(r.Reads, c), protocol.IsSafeMethod(c.request.Method):
 		return true, false
 	case c.request.Method != http.MethodPost:
 		return false, false

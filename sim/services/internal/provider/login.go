@@ -31,7 +31,7 @@ const (
 	signingPath  = "/terrella/sign"
 )
 
-// Claims are those of a token.
+// Claims are the contents of a token.
 type Claims map[string]json.RawMessage
 
 // ParseClaims reads a JSON object, or "".
@@ -155,6 +155,6 @@ func (l *Login) send(request *http.Request) (*http.Response, []byte, error) {
 		return nil, nil, err
 	}
 	defer response.Body.Close()
-	body, err := outside.ReadAll(response.Body, largestBody)
+	body, err := outside.ReadAll(response.Body, maxBodyBytes)
 	return response, body, err
 }

@@ -13,10 +13,10 @@ import (
 	"net/http"
 
 	"github.com/terrella-go/terrella/internal/base/prng"
+	"github.com/terrella-go/terrella/internal/base/protocol"
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/kernel/turn"
-	"github.com/terrella-go/terrella/internal/requests"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
@@ -53,7 +53,7 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	a.locked(func() { records = a.Records })
 	var c *Call
 	var serve http.Handler = a.Handler
-	onlyReads := requests.IsSafe(r.Method)
+	onlyReads := protocol.IsSafeMethod(r.Method)
 	if records {
 		body, err := takeBody(r)
 		if err != nil {
@@ -87,7 +87,7 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // carryOut notes a call, and responds to it.
 func (a *API) carryOut(w http.ResponseWriter, r *http.Request, c *Call) {
 	a.note(c)
-	if !c.hasEffect() && !requests.IsSafe(r.Method) {
+	if !c.hasEffect() && !protocol.IsSafeMethod(r.Method) {
 		w.Header().Set(trace.EffectHeader, trace.NoEffect)
 	}
 	w = &response{w, func() { a.locked(func() { c.refused = true }) }}

@@ -57,7 +57,7 @@ type grant struct {
 	lifetime  time.Duration
 }
 
-// newGrant returns one for a user, without an id.
+// newGrant returns a grant for a user, without an id.
 func newGrant(v *visit, request oidc.AuthRequest) *grant {
 	g := &grant{request: request, claims: v.claims.ofUser(), began: time.Now(), lifetime: userLifetime}
 	for _, audience := range slices.Concat(v.claims.audiences(), v.form["audience"], v.form["resource"]) {
