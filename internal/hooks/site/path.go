@@ -45,7 +45,7 @@ func init() { kernel.SetOwnCode(source.OwnPrefixes()) }
 // functions of this file.
 func resolve(id kernel.StackID) *resolved {
 	if stacks.byID[id] == nil {
-		stacks.byID[id] = read(id.Callers(), source.Standard)
+		stacks.byID[id] = read(id.Callers(), isStandard)
 	}
 	return stacks.byID[id]
 }

@@ -2,9 +2,6 @@ package site
 
 import (
 	"cmp"
-	"fmt"
-	"path"
-	"reflect"
 	"runtime"
 	"slices"
 	"strings"
@@ -50,11 +47,13 @@ type resolved struct {
 // stacks holds what follows from the binary alone, so all worlds share it.
 var stacks = struct {
 	mu      turn.Lock
+	frames  map[uintptr]*frame
 	byHash  map[uint64]*resolved
 	byID    map[kernel.StackID]*resolved
 	byLines map[string]*Stack
 	paths   map[string]*Path // by their keys and texts
 }{
+	frames:  make(map[uintptr]*frame),
 	byHash:  make(map[uint64]*resolved),
 	byID:    make(map[kernel.StackID]*resolved),
 	byLines: make(map[string]*Stack),
@@ -75,8 +74,12 @@ func Here(kind string) (*Stack, *Path) {
 	if r == nil {
 		var pcs [deepest]uintptr
 		callers := pcs[:runtime.Callers(2, pcs[:])]
-		r = read(callers, source.Standard)
-		r.Stack, r.ofCalls = intern(r.Stack), intern(read(callers, source.StandardToStorms).Stack)
+		r = read(callers, isStandard)
+		r.Stack = intern(r.Stack)
+		r.ofCalls = r.Stack
+		if slices.ContainsFunc(callers, differsForStorms) {
+			r.ofCalls = intern(read(callers, isStandardToStorms).Stack)
+		}
 		if hash != 0 {
 			stacks.byHash[hash] = r
 		}
@@ -89,7 +92,7 @@ func Here(kind string) (*Stack, *Path) {
 
 // intern returns the one stack that stands for all with the same lines.
 func intern(s *Stack) *Stack {
-	lines := fmt.Sprint(s.Funcs, s.Places)
+	lines := strings.Join(slices.Concat(s.Funcs, s.Places), " ")
 	stacks.byLines[lines] = cmp.Or(stacks.byLines[lines], s)
 	return stacks.byLines[lines]
 }
@@ -107,44 +110,39 @@ func speaksProtocol(pkg string) bool {
 }
 
 // read keeps the calls of the program. If there are none, it keeps those of packages such as net/http.
-func read(pcs []uintptr, isStandard func(fn, tests string) bool) *resolved {
+func read(pcs []uintptr, isStandard func(*frame) bool) *resolved {
 	var own, other Stack
 	r := &resolved{Stack: &own, paths: make(map[kernel.StackID]*Path)}
 	var users []int   // indexes of the calls that are in the user's module
 	var pkgs []string // of the program's calls
-	frames := runtime.CallersFrames(pcs)
-	for more := true; more; {
-		var f runtime.Frame
-		f, more = frames.Next()
-		to, pkg := &own, source.PackageOf(f.Function)
-		switch standard := pkg != "main" && isStandard(f.Function, tests()); {
-		case f.Function == "", source.Machinery(f.Function), source.Simulator(pkg) && !strings.HasSuffix(pkg, "_test"):
+	for _, pc := range pcs {
+		f, to := frameAt(pc), &own
+		switch {
+		case f.ofSimulator:
 			continue
-		case standard && speaksProtocol(pkg):
+		case isStandard(f) && speaksProtocol(f.pkg):
 			to = &other
-		case standard:
+		case isStandard(f):
 			continue
 		}
-		user := to == &own && (pkg == "main" || source.Own(f.Function))
+		user := to == &own && f.ofUser
 		if user && users == nil {
-			own.File, own.Line = f.File, f.Line
+			own.File, own.Line = f.file, f.line
 		}
 		if to == &own && own.Funcs == nil || user && len(users) < 2 {
-			own.Offsets = append(own.Offsets, offset(f))
+			own.Offsets = append(own.Offsets, f.offset)
 		}
-		place := fmt.Sprintf("%s:%d", source.ShortFile(f.File), f.Line)
 		if user {
 			users = append(users, len(own.Funcs))
-			begins := fmt.Sprintf("%s:%d", path.Base(f.File), f.Line-offset(f))
-			r.own = append(r.own, ownCall{f.Function, offset(f), place, begins})
-		} else if users == nil && !slices.Contains(r.libraries, pkg) {
-			r.libraries = append(r.libraries, pkg)
+			r.own = append(r.own, ownCall{f.function, f.offset, f.place, f.begins})
+		} else if users == nil && !slices.Contains(r.libraries, f.pkg) {
+			r.libraries = append(r.libraries, f.pkg)
 		}
 		if to == &own {
-			pkgs = append(pkgs, pkg)
+			pkgs = append(pkgs, f.pkg)
 		}
-		to.Funcs = append(to.Funcs, short(f.Function))
-		to.Places = append(to.Places, place)
+		to.Funcs = append(to.Funcs, f.shortName)
+		to.Places = append(to.Places, f.place)
 	}
 	if own.Funcs == nil {
 		own = other
@@ -164,15 +162,6 @@ func read(pcs []uintptr, isStandard func(fn, tests string) bool) *resolved {
 	}
 	own.Funcs = slices.Compact(own.Funcs)
 	return r
-}
-
-// offset returns how many lines of its function come before a call. Package runtime knows where
-// an inlined function begins, but does not export that.
-func offset(f runtime.Frame) int {
-	if start := reflect.ValueOf(f).FieldByName("startLine"); start.CanInt() {
-		return f.Line - int(start.Int())
-	}
-	return f.Line
 }
 
 // describe names a site by the innermost of the user's calls, the line that has called it, and the library's function that

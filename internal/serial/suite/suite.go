@@ -194,7 +194,7 @@ func (s *Suite) addPairs(test string, writes []*serial.Request) {
 
 // Scenarios returns all that are worth a sweep, once the survey is done.
 func (s *Suite) Scenarios() (list []worker.Scenario) {
-	for i, p := range s.pairs {
+	for i, p := range s.breadthFirst() {
 		add := func(purpose worker.Purpose, a, b *serial.Request, start plan.Start) {
 			named := plan.Scenario{Steps: []plan.Step{
 				{Start: plan.Setup, Test: p.test, Sent: p.first.ID}, s.step(p, a, plan.Afterwards), s.step(p, b, start),
@@ -217,6 +217,32 @@ func (s *Suite) Scenarios() (list []worker.Scenario) {
 		}
 	}
 	return list
+}
+
+// breadthFirst orders the pairs for a search that may be interrupted. Each route overlaps with itself first, and then
+// with other routes. The further code paths of the same routes come last. A spare pair still follows the pair that it
+// replaces.
+func (s *Suite) breadthFirst() []pair {
+	const oneRoute, twoRoutes, furtherPaths = 0, 1, 2
+	ranks := make(map[[2]string]int)    // by codes
+	hasPair := make(map[[2]string]bool) // by routes
+	for _, p := range s.pairs {
+		if p.isSpare {
+			continue
+		}
+		a, b := s.routes[codeOf(p.first)], s.routes[codeOf(p.other)]
+		routes, rank := [2]string{min(a, b), max(a, b)}, twoRoutes
+		if hasPair[routes] {
+			rank = furtherPaths
+		} else if a == b {
+			rank = oneRoute
+		}
+		hasPair[routes] = true
+		ranks[codesOf(p.first, p.other)] = rank
+	}
+	return slices.SortedStableFunc(slices.Values(s.pairs), func(a, b pair) int {
+		return ranks[codesOf(a.first, a.other)] - ranks[codesOf(b.first, b.other)]
+	})
 }
 
 func (s *Suite) step(p pair, r *serial.Request, start plan.Start) plan.Step {

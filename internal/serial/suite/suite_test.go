@@ -69,12 +69,27 @@ func TestWritesOverlapWithThemselvesAndWithWritesOfTheSameRows(t *testing.T) {
 	})
 	want := []string{
 		"Test0 up to #3, POST /carts/*/items, and POST /carts/*/items at the same time",
-		"Test0 up to #3, POST /carts/*/items, and POST /carts/*/pay at the same time",
 		"Test0 up to #4, PUT /carts/*, and PUT /carts/* at the same time",
 		"Test0 up to #5, POST /carts/*/pay, and POST /carts/*/pay at the same time",
+		"Test0 up to #3, POST /carts/*/items, and POST /carts/*/pay at the same time",
 	}
 	if diff := cmp.Diff(want, pairsOf(s)); diff != "" {
 		t.Errorf("the pairs differ (-want +got):\n%s", diff)
+	}
+}
+
+func TestEachRouteComesBeforeTheFurtherPathsOfAny(t *testing.T) {
+	s, _ := surveyed(
+		[]serial.Request{write("add", "POST /items")},
+		[]serial.Request{write("add with a photo", "POST /items")},
+		[]serial.Request{write("pay", "POST /pay")},
+	)
+	var got []string
+	for _, description := range pairsOf(s) {
+		got = append(got, strings.Fields(description)[0])
+	}
+	if want := []string{"Test0", "Test2", "Test1"}; !slices.Equal(got, want) {
+		t.Errorf("the pairs come from %q; want %q", got, want)
 	}
 }
 
