@@ -147,6 +147,7 @@ func (r *racesVerb) test(ctx context.Context, p *campaign.Package, file string) 
 	plain := &unframer{to: r.out}
 	defer plain.flush()
 	cmd.Stdout, cmd.Stderr = plain, r.err
+	cmd.Env = append(cmd.Env, "TMPDIR="+filepath.Dir(file)) // an interrupted binary can't remove its own files
 	if here, err := os.Getwd(); err == nil {
 		cmd.Env = append(cmd.Env, shell.DirVariable+"="+here)
 	}
