@@ -271,7 +271,7 @@ func TestSetupRemembersItsOptions(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	const want = "BASE=ours --build-arg PACKAGES=git postgresql redis-server mariadb-server pgbouncer"
+	const want = "BASE=ours --build-arg PACKAGES=git postgresql redis-server sqlite3 mariadb-server pgbouncer"
 	if s, _ := load(); !strings.Contains(strings.Join(log(), " "), want) || !slices.Contains(s.Writable, dir) {
 		t.Errorf("the setup is %+v, after %q", s, log())
 	}

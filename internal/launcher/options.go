@@ -13,13 +13,13 @@ import (
 type Options struct {
 	Engine   string   // a command that is like docker
 	Base     string   // an image with Debian's apt and the Go release
-	Packages []string // of Debian, beside PostgreSQL and Redis
+	Packages []string // of Debian, beside PostgreSQL, Redis and SQLite
 	Writable []string // directories to which all jobs may write
 }
 
 // add adds the options of a setup for a Go release.
 func (s *setup) add(o Options, release string) error {
-	for _, name := range append([]string{"git", "postgresql", "redis-server"}, o.Packages...) {
+	for _, name := range append([]string{"git", "postgresql", "redis-server", "sqlite3"}, o.Packages...) {
 		if !slices.Contains(s.Packages, name) {
 			s.Packages = append(s.Packages, name)
 		}

@@ -33,7 +33,7 @@ func newServer(command string) *mcp.Server {
 	add(s, command, "plan", "Show how a first test would start the services of a repository, and what is open. "+
 		"It compiles and changes nothing. Answer by calling it again.", plan)
 	add(s, command, "requests", "Show what each HTTP route writes or why it is refused, once a first test is written. "+
-		"Answers are tried within seconds, and added to that test.", tryRequests)
+		"Answers are added to that test. A call can take over a minute, most of all the first.", tryRequests)
 	add(s, command, "test",
 		"Run Go tests, including simulation tests. Returns the failed tests and their failure files.", runTests)
 	add(s, command, "fuzz",
@@ -71,7 +71,17 @@ func add[In located, Out result[Out]](
 		}
 		return nil, fit(out), nil
 	}
-	mcp.AddTool(s, &mcp.Tool{Name: name, Description: about}, call)
+	mcp.AddTool(s, &mcp.Tool{Name: name, Description: about, Annotations: annotationsOf(name)}, call)
+}
+
+// annotationsOf tells clients which tools need no approval. A tool without annotations counts as destructive, which is
+// right for those that write files, or run tests and commands of the agent's choice.
+func annotationsOf(tool string) *mcp.ToolAnnotations {
+	switch tool {
+	case "plan", "explain", "events", "state", "follow", "print":
+		return &mcp.ToolAnnotations{ReadOnlyHint: true}
+	}
+	return nil
 }
 
 type located interface{ folder() string }
