@@ -12,9 +12,9 @@ import (
 	"github.com/terrella-go/terrella/internal/baseline"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner"
 	"github.com/terrella-go/terrella/internal/samebug"
-	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim/internal/place"
 )
 
@@ -46,8 +46,8 @@ func (w *World) Accept(name, reason string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	a := &w.accepted
-	if !slices.ContainsFunc(a.kinds, func(k worker.Accepted) bool { return k.Name == name }) {
-		k := worker.Accepted{Name: name, Reason: reason}
+	if !slices.ContainsFunc(a.kinds, func(k results.Accepted) bool { return k.Name == name }) {
+		k := results.Accepted{Name: name, Reason: reason}
 		k.Lifted = name == flags.Unaccept || a.wanted != nil && samebug.NameCovers(name, a.wanted)
 		a.kinds = append(a.kinds, k)
 	}
@@ -55,21 +55,21 @@ func (w *World) Accept(name, reason string) {
 
 // acceptance is what a world knows of accepted failures.
 type acceptance struct {
-	kinds    []worker.Accepted
-	wanted   *worker.Failure // see program.Want
-	noFiles  bool            // see worker.Options.Unaccept
-	occurred bool            // a failure was accepted
-	places   []plan.Site     // of the accepted failures; see repeatsFailure
-	others   bool            // at the last one, other goroutines could have run on
+	kinds    []results.Accepted
+	wanted   *results.Failure // see program.Want
+	noFiles  bool             // see worker.Options.Unaccept
+	occurred bool             // a failure was accepted
+	places   []plan.Site      // of the accepted failures; see repeatsFailure
+	others   bool             // at the last one, other goroutines could have run on
 
 	baseline *baseline.File            // may be nil
 	updating bool                      // all findings are accepted, since they are about to be written to the baseline
 	files    map[string][]plan.Anomaly // of the accepted files that have any
-	known    []plan.Anomaly            // see worker.Serial
+	known    []plan.Anomaly            // see results.Serial
 }
 
 // Want implements [runner.Program].
-func (p *program) Want(f *worker.Failure) { p.wanted, p.avoided = f, avoidance{} }
+func (p *program) Want(f *results.Failure) { p.wanted, p.avoided = f, avoidance{} }
 
 // take reports whether a failure is accepted, and counts it if so.
 func (a *acceptance) take(f *failure) bool {
@@ -83,9 +83,9 @@ func (a *acceptance) take(f *failure) bool {
 }
 
 func (a *acceptance) takeByName(f *failure) bool {
-	told := &worker.Failure{Property: f.property, Message: f.message, Stuck: f.stuck, Wrong: string(f.problem.Wrong)}
-	covers := func(k worker.Accepted) bool { return !k.File && samebug.NameCovers(k.Name, told) }
-	lifted := func(k worker.Accepted) bool { return k.Lifted && covers(k) }
+	told := &results.Failure{Property: f.property, Message: f.message, Stuck: f.stuck, Wrong: string(f.problem.Wrong)}
+	covers := func(k results.Accepted) bool { return !k.File && samebug.NameCovers(k.Name, told) }
+	lifted := func(k results.Accepted) bool { return k.Lifted && covers(k) }
 	if !slices.ContainsFunc(a.kinds, covers) || slices.ContainsFunc(a.kinds, lifted) {
 		return false
 	}
@@ -215,14 +215,14 @@ func (p *program) judgeEnd(o *outcome) {
 
 // acceptedSchedules counts the accepted failures of [Exhaustive].
 type acceptedSchedules struct {
-	kinds     worker.AcceptedCounts
+	kinds     results.AcceptedCounts
 	schedules int // that had one
 	cut       int // that ended at one while other goroutines had steps left
 }
 
 func (s *acceptedSchedules) add(o *outcome) {
 	a := &o.world.accepted
-	s.kinds.Add(&worker.Outcome{Accepted: a.kinds})
+	s.kinds.Add(&results.Outcome{Accepted: a.kinds})
 	if a.occurred {
 		s.schedules++
 	}

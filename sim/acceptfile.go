@@ -10,6 +10,7 @@ import (
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner/accept"
 	"github.com/terrella-go/terrella/internal/samebug"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -50,11 +51,11 @@ func (w *World) AcceptFile(file, reason string) {
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		a := &w.accepted
-		if slices.ContainsFunc(a.kinds, func(k worker.Accepted) bool { return k.Name == file }) {
+		if slices.ContainsFunc(a.kinds, func(k results.Accepted) bool { return k.Name == file }) {
 			return
 		}
 		lifted := a.noFiles || file == flags.Unaccept || a.wanted != nil && a.wanted.Message == f.Message
-		a.kinds = append(a.kinds, worker.Accepted{Name: file, Reason: reason, File: true, Lifted: lifted})
+		a.kinds = append(a.kinds, results.Accepted{Name: file, Reason: reason, File: true, Lifted: lifted})
 		if f.Anomalies == nil {
 			w.injector.Survey()
 			return

@@ -183,7 +183,8 @@ func (c Config) worlds(fn func(*World)) runner.Config {
 }
 
 // Test runs fn in a new world for each of at least 32 seeds, and fails t at the first world that
-// fails. Cheap worlds get more seeds; see [Config.Runs]. The test must not be parallel.
+// fails. Cheap worlds get more seeds; see [Config.Runs]. A test with workload.Serial runs a sweep
+// instead of those seeds. The test must not be parallel.
 func Test(t *testing.T, fn func(*World)) {
 	t.Helper()
 	Config{}.Test(t, fn)

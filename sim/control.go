@@ -12,9 +12,9 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/reexec"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner"
 	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim/internal/container"
 	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/internal/node"
@@ -132,7 +132,7 @@ func (c worldControl) FailProperty(property, message string, problem trace.Probl
 }
 
 func (c worldControl) NoteAction(name string, err error) {
-	w, a := c.w, worker.Action{Name: name, Times: 1}
+	w, a := c.w, results.Action{Name: name, Times: 1}
 	kernel.Unmarked(0, func() {
 		if err != nil {
 			a.Error = cmp.Or(err.Error(), "an error without a text")
@@ -159,7 +159,7 @@ func (c worldControl) NoteRequest(name string, status int) {
 }
 
 func (c worldControl) NoteLeftOut(service, why string) {
-	c.w.containers.NoteService(worker.Service{Name: service, Composed: true, LeftOut: why})
+	c.w.containers.NoteService(results.Service{Name: service, Composed: true, LeftOut: why})
 }
 
 func (c worldControl) NoteServers(docker, stack bool) {
@@ -247,7 +247,7 @@ func (c nodeControl) AddRecycled(to *hooks.Image) (*hooks.Image, error) {
 }
 
 func (c nodeControl) NoteService(runs ...string) {
-	c.w.containers.NoteService(worker.Service{Name: c.n.Name, Runs: runs, Composed: true})
+	c.w.containers.NoteService(results.Service{Name: c.n.Name, Runs: runs, Composed: true})
 }
 
 func (c nodeControl) Settle() {

@@ -13,7 +13,7 @@ import (
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 	"pgregory.net/rapid"
 )
 
@@ -76,7 +76,7 @@ func (w *World) redrawn(why string) {
 const mostMet = 16
 
 // tellFit adds to the outcome of a world what its faults have met, and how they go with the test.
-func (w *World) tellFit(o *worker.Outcome) {
+func (w *World) tellFit(o *results.Outcome) {
 	in := w.injector
 	for _, a := range in.Begun() {
 		if len(a.Met) > 0 && o.Failure != nil && a.Began <= o.Failure.At {
@@ -87,7 +87,7 @@ func (w *World) tellFit(o *worker.Outcome) {
 	if !w.checksInput {
 		return
 	}
-	o.Fit = worker.Fit{Scripted: in.Scripted(), Points: in.Points()}
+	o.Fit = results.Fit{Scripted: in.Scripted(), Points: in.Points()}
 	o.Fit.Exceeded = w.input.Given && in.Exceeded() || w.work.late
 	waits := func(f *faults.Fault) bool {
 		return f.Kind == faults.Hold || f.When.Nth > 0 && f.When.Event != faults.Visit

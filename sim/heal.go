@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/sim/internal/node"
 )
 
@@ -66,6 +66,6 @@ func (w *World) recovered(name string, wasFalse bool, began time.Time, pause tim
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if healed := w.progress.healedAt; !healed.IsZero() && (wasFalse || began.Sub(healed) <= pause) {
-		w.progress.recoveries = append(w.progress.recoveries, worker.Recovery{Name: name, Took: w.Now().Sub(healed)})
+		w.progress.recoveries = append(w.progress.recoveries, results.Recovery{Name: name, Took: w.Now().Sub(healed)})
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
 )
@@ -28,7 +29,7 @@ func TestCheckThatLooksLateMeasuresNoRecovery(t *testing.T) {
 		check("seen to come true", 70*time.Second)
 	})
 	o, _ := run(plan.Case{Seed: seeds[0]}, worker.Options{})
-	want := []worker.Recovery{{Name: "at once"}, {Name: "seen to come true", Took: 70 * time.Second}}
+	want := []results.Recovery{{Name: "at once"}, {Name: "seen to come true", Took: 70 * time.Second}}
 	if diff := cmp.Diff(want, o.Recoveries); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}

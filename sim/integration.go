@@ -11,7 +11,7 @@ import (
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/base/project"
 	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/internal/node"
 )
@@ -23,14 +23,14 @@ type integration struct {
 	mayLookFor func() bool     // see machine.Machine
 
 	// What follows is guarded by the world's lock.
-	noted     worker.Servers
+	noted     results.Servers
 	unknown   []string // the names that the test has looked up in vain
 	lookedFor []string // the same for variables, whoever has asked
 	refusal   error    // the first of Docker's API, which says more than what a client does on its way there
 }
 
 // serversNoted returns what the test has asked for. A difference may quote its settings.
-func (w *World) serversNoted() worker.Servers {
+func (w *World) serversNoted() results.Servers {
 	s := w.integration.noted
 	s.Unreached = append(w.missedPorts(), s.Unreached...)
 	s.Listened = w.openedPorts()

@@ -6,8 +6,8 @@ import (
 
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/samebug"
-	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim/internal/place"
 )
 
@@ -58,7 +58,7 @@ func (a *acceptance) wants(f *failure) bool {
 	case a.wanted == nil:
 		return false
 	case a.wanted.Anomalies == nil:
-		return worker.Broader(a.wanted.Property) == worker.Broader(f.property)
+		return results.Broader(a.wanted.Property) == results.Broader(f.property)
 	}
 	return samebug.ShowsAny(f.anomalies, a.wanted.Anomalies)
 }
@@ -92,13 +92,13 @@ func (w *World) describeAnomaly(f *failure) {
 		onNode := f.where != "" || w.nodes.Current() != nil
 		a := s.spec.Anomaly(f.property, s.scenario, w.interruptions() > 0)
 		switch {
-		case f.property == worker.NoRecovery:
+		case f.property == results.NoRecovery:
 			f.anomalies = []plan.Anomaly{a}
 			return
 		case onNode && f.ended == plan.ByPanic:
-			a.Kind = cmp.Or(a.Kind, worker.Panicked)
+			a.Kind = cmp.Or(a.Kind, results.Panicked)
 		case f.returned && f.problem.Wrong == "":
-			a.Kind = worker.Exited
+			a.Kind = results.Exited
 		default:
 			return
 		}
@@ -131,7 +131,7 @@ func (w *World) checkWorking() {
 			message := s.Name + " worked when the baseline was written, but now it " + s.Problem +
 				"\nIf that is intended, take it off the list, or run the test with -sim.baseline=update."
 			w.failWith(&failure{
-				property: worker.FailingRequest, message: message, differs: s.Name, site: place.Caller(),
+				property: results.FailingRequest, message: message, differs: s.Name, site: place.Caller(),
 			})
 			kernel.Stop()
 		}

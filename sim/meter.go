@@ -6,7 +6,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
 	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/sim/internal/node"
 	"github.com/terrella-go/terrella/sim/internal/place"
 )
@@ -62,11 +62,11 @@ func (m *meter) sampler() func(kernel.Sample) {
 }
 
 // cpu returns where the CPU went. The world is over, and m may be nil.
-func (m *meter) cpu(nodes *node.Cluster) worker.CPU {
+func (m *meter) cpu(nodes *node.Cluster) results.CPU {
 	if m == nil {
-		return worker.CPU{}
+		return results.CPU{}
 	}
-	cpu := worker.CPU{
+	cpu := results.CPU{
 		Nodes: make(map[string]time.Duration), Checks: make(map[string]time.Duration), Functions: m.functions,
 	}
 	for s, count := range m.samples {

@@ -12,7 +12,7 @@ import (
 	"github.com/terrella-go/terrella/checker"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 // setVerbose sets what testing.Verbose returns, until the test ends.
@@ -39,7 +39,7 @@ func metered(t *testing.T, tell func(virtual time.Duration), fn func(*World)) *p
 }
 
 // Metered runs a world with -v or without. It calls sampled at each sample.
-func Metered(t *testing.T, verbose bool, sampled func(), fn func(*World)) worker.Outcome {
+func Metered(t *testing.T, verbose bool, sampled func(), fn func(*World)) results.Outcome {
 	p := metered(t, func(time.Duration) { sampled() }, fn)
 	setVerbose(t, strconv.FormatBool(verbose))
 	return p.run(plan.Case{Seed: 1}, how{}).report().Outcome

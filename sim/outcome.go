@@ -11,6 +11,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/secrets"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -37,7 +38,7 @@ type outcome struct {
 func (o *outcome) report() *pool.Outcome {
 	w := o.world
 	out := &pool.Outcome{
-		Outcome: worker.Outcome{
+		Outcome: results.Outcome{
 			Seed:         plan.Number(o.input.Seed),
 			Strategy:     o.result.Strategy,
 			Steps:        o.result.Steps,
@@ -129,18 +130,18 @@ func (o *outcome) report() *pool.Outcome {
 	})
 	for _, id := range ids {
 		n := w.checks.counts[id]
-		out.Checks = append(out.Checks, worker.Check{Kind: id.kind.String(), Name: id.name, Reached: n.reached, Held: n.held})
+		out.Checks = append(out.Checks, results.Check{Kind: id.kind.String(), Name: id.name, Reached: n.reached, Held: n.held})
 	}
 	return out
 }
 
 // told returns the failure of a world as the runner has it, or nil.
-func (o *outcome) told() *worker.Failure {
+func (o *outcome) told() *results.Failure {
 	f := o.failure
 	if f == nil {
 		return nil
 	}
-	return &worker.Failure{
+	return &results.Failure{
 		Property: f.property, Message: f.message, Site: f.site, Node: f.where,
 		Ended: f.ended, Waits: f.waits, Stuck: f.stuck, Refusal: f.refusal, Wrong: string(f.problem.Wrong),
 		Step: f.step, At: f.at, Machine: o.upToMachine(), Signature: strings.Join(o.signature(), "\n"),
@@ -169,9 +170,9 @@ func (o *outcome) upToMachine() bool {
 }
 
 // detail returns what a report says of a world.
-func (o *outcome) detail() *worker.Detail {
+func (o *outcome) detail() *results.Detail {
 	w, f := o.world, o.failure
-	d := &worker.Detail{Case: o.input}
+	d := &results.Detail{Case: o.input}
 	c := &d.Case
 	c.Scenario = cmp.Or(c.Scenario, w.serial.named)
 	if !c.Given {

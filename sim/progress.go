@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 // progress is what the summary of a passing test says of a world.
@@ -16,17 +16,17 @@ type progress struct {
 	called, answered, declined int // operations of histories: all, those with an answer, and those that failed for certain
 	judged                     int // verdicts on histories
 	kinds                      kinds
-	actions                    worker.Actions
-	requests                   worker.Requests
-	services                   []worker.Service
+	actions                    results.Actions
+	requests                   results.Requests
+	services                   []results.Service
 	healedAt                   time.Time // when the last faults ended; zero before
-	recoveries                 []worker.Recovery
+	recoveries                 []results.Recovery
 }
 
 // clientsDid returns what the clients of a world have got done. The world is over.
-func (w *World) clientsDid() worker.Clients {
+func (w *World) clientsDid() results.Clients {
 	p := &w.progress
-	c := worker.Clients{Failed: p.declined, Unknown: max(p.called-p.answered-p.declined, 0)}
+	c := results.Clients{Failed: p.declined, Unknown: max(p.called-p.answered-p.declined, 0)}
 	c.NoneBegan = w.clients.count > 0 && !w.clients.began.Load()
 	for _, n := range w.nodes.All() {
 		if n.Client && n.Host != nil {
@@ -43,7 +43,7 @@ func (w *World) clientsDid() worker.Clients {
 // A history in which all writes fail and all reads succeed is legal, but proves nothing.
 type kinds struct {
 	open     []openCall
-	outcomes worker.Actions
+	outcomes results.Actions
 }
 
 type openCall struct {
@@ -71,7 +71,7 @@ func (w *World) noteOutcome(call uint64, outcome, err string) {
 	defer w.mu.Unlock()
 	k := &w.progress.kinds
 	if i := slices.IndexFunc(k.open, func(c openCall) bool { return c.event == call }); i >= 0 {
-		a := worker.Action{Name: k.open[i].kind, Times: 1}
+		a := results.Action{Name: k.open[i].kind, Times: 1}
 		if outcome != "ok" {
 			a.Error = cmp.Or(err, outcome)
 		}
@@ -82,7 +82,7 @@ func (w *World) noteOutcome(call uint64, outcome, err string) {
 
 // masked returns counts without the secrets in the errors of what has never succeeded. The other errors are of no
 // use, and are left out. The world is over.
-func (w *World) masked(all worker.Actions) (masked worker.Actions) {
+func (w *World) masked(all results.Actions) (masked results.Actions) {
 	secrets := sync.OnceValue(w.secrets)
 	for _, a := range all {
 		if a.Error == "" {

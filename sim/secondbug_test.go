@@ -13,12 +13,13 @@ import (
 
 	"github.com/terrella-go/terrella/checker"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
 )
 
 // failureOfWorld runs one world, and returns its failure or nil.
-func failureOfWorld(t *testing.T, fn func(*sim.World)) *worker.Failure {
+func failureOfWorld(t *testing.T, fn func(*sim.World)) *results.Failure {
 	seeds, run := sim.Worlds(t, sim.Config{Runs: 1}, fn)
 	o, _ := run(plan.Case{Seed: seeds[0]}, worker.Options{})
 	return o.Failure

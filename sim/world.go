@@ -19,8 +19,8 @@ import (
 	"github.com/terrella-go/terrella/internal/machine"
 	"github.com/terrella-go/terrella/internal/machine/goproc"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/worker"
 	simnet "github.com/terrella-go/terrella/net"
 	"github.com/terrella-go/terrella/sim/internal/container"
 	"github.com/terrella-go/terrella/sim/internal/node"
@@ -438,7 +438,7 @@ type failure struct {
 
 	ofInvariant bool // see isAfterTheEnd
 
-	anomalies []plan.Anomaly // see worker.Failure
+	anomalies []plan.Anomaly // see results.Failure
 }
 
 func (w *World) fail(property, message string, stack []byte) {
@@ -463,7 +463,7 @@ func (w *World) failWith(f *failure) {
 	w.describeAnomaly(f)
 	if w.accepts(f) {
 		w.noteAcceptedHere()
-		w.log.Add(trace.LogLine, "", "accepted: "+(&worker.Failure{Property: f.property, Message: f.message}).Title())
+		w.log.Add(trace.LogLine, "", "accepted: "+(&results.Failure{Property: f.property, Message: f.message}).Title())
 		return
 	}
 	w.noteGist(f)

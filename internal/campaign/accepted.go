@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 // An Accepted says how many worlds of a target had a kind of failure that it accepts.
 type Accepted struct {
 	Target
-	worker.AcceptedCount
+	results.AcceptedCount
 	Of uint64 `json:"of"` // worlds of the target
 }
 
@@ -53,7 +53,7 @@ func (c *Campaign) Known() []Known {
 // An Excused has the exits of a target's processes that faults of disks have explained.
 type Excused struct {
 	Target
-	Exits worker.Excused `json:"exits"`
+	Exits results.Excused `json:"exits"`
 }
 
 // Excused returns the targets that had such exits.
@@ -85,9 +85,9 @@ func (c *Campaign) Fruitless() []Target {
 }
 
 // countAccepted counts the accepted failures of a world. The lock is held.
-func (c *Campaign) countAccepted(t *target, o *worker.Outcome) {
+func (c *Campaign) countAccepted(t *target, o *results.Outcome) {
 	t.accepted.Add(o)
-	if slices.ContainsFunc(o.Accepted, func(a worker.Accepted) bool { return a.Occurred }) {
+	if slices.ContainsFunc(o.Accepted, func(a results.Accepted) bool { return a.Occurred }) {
 		c.sums.Accepted++
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/terrella-go/terrella/internal/campaign/findings"
 	"github.com/terrella-go/terrella/internal/campaign/guide"
 	"github.com/terrella-go/terrella/internal/cover"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/search/sweep"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -129,10 +130,10 @@ type target struct {
 
 	branchDiffered atomic.Bool // in any worker, so that none takes snapshots any more
 
-	accepted worker.AcceptedCounts
-	excused  worker.Excused
-	work     worker.Work
-	services worker.ServiceCounts
+	accepted results.AcceptedCounts
+	excused  results.Excused
+	work     results.Work
+	services results.ServiceCounts
 }
 
 type checkID struct{ kind, name string }

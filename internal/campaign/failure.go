@@ -10,6 +10,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/campaign/findings"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/search"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -167,7 +168,7 @@ func (c *Campaign) askToKeep(ctx context.Context, t *target, keep *worker.Keep) 
 }
 
 // accept takes back a failure of a group, since an accepted file has its cause.
-func (c *Campaign) accept(g *group, file string, o *worker.Outcome) {
+func (c *Campaign) accept(g *group, file string, o *results.Outcome) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	g.count--

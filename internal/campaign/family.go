@@ -7,6 +7,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/campaign/findings"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/samebug"
 	"github.com/terrella-go/terrella/internal/search"
 	"github.com/terrella-go/terrella/internal/search/pool"
@@ -39,7 +40,7 @@ func (w *world) symptom() *samebug.Failure {
 }
 
 func (w *world) acceptsFiles() bool {
-	return slices.ContainsFunc(w.Accepted, worker.Accepted.HasCause)
+	return slices.ContainsFunc(w.Accepted, results.Accepted.HasCause)
 }
 
 // A family has the failures of one check of a target. They are investigated one at a time, since what

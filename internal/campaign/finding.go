@@ -8,9 +8,9 @@ import (
 	"github.com/terrella-go/terrella/internal/base/secrets"
 	"github.com/terrella-go/terrella/internal/campaign/findings"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/samebug"
 	"github.com/terrella-go/terrella/internal/search"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // findingOf returns a failure as it was found, with another message if that is not empty.
@@ -119,7 +119,7 @@ func (c *Campaign) countGroup(g *group) {
 	switch {
 	case g.accepted != "":
 		for g.count > 0 {
-			c.accept(g, g.accepted, new(worker.Outcome))
+			c.accept(g, g.accepted, new(results.Outcome))
 		}
 		return
 	case g.like != nil, len(g.waiting) == 0:

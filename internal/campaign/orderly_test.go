@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/campaign/shard"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -85,7 +86,7 @@ func TestFailuresLeaveWorkersForTheSearch(t *testing.T) {
 		at := &target{below: 10}
 		for i, property := range []string{"a", "a", "b"} {
 			f := worldOf(&worker.Answer{Number: uint64(i)})
-			f.Failure = &worker.Failure{Property: property}
+			f.Failure = &results.Failure{Property: property}
 			c.note(at, f)
 		}
 		takes := func(idle bool) bool { return c.beginAssignment(false, idle) != nil }

@@ -10,6 +10,7 @@ import (
 	"github.com/terrella-go/terrella/internal/campaign/findings"
 	"github.com/terrella-go/terrella/internal/campaign/guide"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/search"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -386,5 +387,5 @@ func (c *Campaign) blame(t *target, p *worker.Process, rest Chunk) {
 	t.counted++
 	c.sums.Seeds++
 	c.mu.Unlock()
-	c.deadly(t, p, worldOf(&worker.Answer{Outcome: worker.Outcome{Seed: seed}}))
+	c.deadly(t, p, worldOf(&worker.Answer{Outcome: results.Outcome{Seed: seed}}))
 }

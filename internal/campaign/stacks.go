@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 // A Stack says which programs the worlds of a target have run, and which they have left out.
 type Stack struct {
 	Target
-	Services worker.ServiceCounts `json:"services"`
+	Services results.ServiceCounts `json:"services"`
 	// Warnings are those that go test would print about the services.
 	Warnings []string `json:"warnings,omitempty"`
 }

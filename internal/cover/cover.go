@@ -15,7 +15,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/faults"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 // A Set is what some worlds have covered. The zero Set is empty.
@@ -62,7 +62,7 @@ type Handler struct {
 }
 
 // Add counts a world.
-func (s *Set) Add(o *worker.Outcome) {
+func (s *Set) Add(o *results.Outcome) {
 	for _, at := range o.Sites {
 		if s.sites[siteID(at.Name, at.Callers)] != nil && at.Met == nil {
 			continue

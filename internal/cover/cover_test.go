@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/terrella-go/terrella/internal/faults"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 func TestWorldsAddUpThroughJSON(t *testing.T) {
@@ -19,12 +19,12 @@ func TestWorldsAddUpThroughJSON(t *testing.T) {
 		return faults.Site{Name: name, Purpose: "to db", File: file, Line: 3, Met: kinds, Effects: effects}
 	}
 	var sum Set
-	for _, o := range []*worker.Outcome{{
+	for _, o := range []*results.Outcome{{
 		Sites:    []faults.Site{site("request A", faults.Dies, "kill"), site("request B", 0), site("request C", 0)},
-		Handlers: []worker.Handlers{{File: file, Ran: []int{4}, Missed: []int{8, 12}}},
+		Handlers: []results.Handlers{{File: file, Ran: []int{4}, Missed: []int{8, 12}}},
 	}, {
 		Sites:    []faults.Site{site("request A", 0), site("request B", faults.Fails, "reset-conns")},
-		Handlers: []worker.Handlers{{File: file, Ran: []int{8}, Missed: []int{4}}},
+		Handlers: []results.Handlers{{File: file, Ran: []int{8}, Missed: []int{4}}},
 	}} {
 		shard, read := &Set{Root: root}, new(Set)
 		shard.Add(o)
@@ -47,7 +47,7 @@ func TestWorldsAddUpThroughJSON(t *testing.T) {
 func TestSummaryNamesHandlersBelowTheRootFirst(t *testing.T) {
 	dir := t.TempDir()
 	s := &Set{Root: filepath.Join(dir, "shop")}
-	s.Add(&worker.Outcome{Handlers: []worker.Handlers{
+	s.Add(&results.Outcome{Handlers: []results.Handlers{
 		{File: filepath.Join(dir, "cache", "pay.go"), Missed: []int{1, 2}},
 		{File: filepath.Join(s.Root, "pay.go"), Missed: []int{9}},
 	}})

@@ -16,6 +16,7 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel/patched"
 	"github.com/terrella-go/terrella/internal/reexec"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/compose"
@@ -61,7 +62,7 @@ func racesAmong(tests []testing.InternalTest, servers *worker.Integration) testi
 		}
 	}
 	races := func(t *testing.T) { hooks.Races(integrationOf(servers, nil), t, names) }
-	return testing.InternalTest{Name: worker.RacesTest, F: races}
+	return testing.InternalTest{Name: results.RacesTest, F: races}
 }
 
 // integrationOf returns the servers of a test that has some others before it.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/ci/measure"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -119,7 +120,7 @@ func (s *search) each(ctx context.Context, ranges []measure.Seeds) ([]measure.Fa
 }
 
 // failed counts a world, and reports whether it has the failure that the search is for.
-func (s *search) failed(o *worker.Outcome) bool {
+func (s *search) failed(o *results.Outcome) bool {
 	s.worlds.Add(1)
 	return o.Failure != nil && (!s.test.Planted || o.Failure.Expected(s.test.Expect))
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner/accept"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/runner/report"
@@ -17,7 +18,7 @@ import (
 )
 
 // want has the failure of a file fail its worlds, also if the test accepts it: somebody has asked to see it.
-func (r *Runner) want(f *options.File) { r.host.program.Want(worker.FailureIn(f.File)) }
+func (r *Runner) want(f *options.File) { r.host.program.Want(results.FailureIn(f.File)) }
 
 // tellAccepted says how many of the worlds so far had each accepted kind of failure, and how to see one.
 func (r *Runner) tellAccepted(s *report.Sum) {
@@ -39,7 +40,7 @@ func (r *Runner) tellAccepted(s *report.Sum) {
 
 // TellAbsent names the accepted kinds of failure that did not occur in any of the runs, which are
 // "32 worlds", say. With -sim.reach that fails the test.
-func (r *Runner) TellAbsent(kinds worker.AcceptedCounts, runs string) {
+func (r *Runner) TellAbsent(kinds results.AcceptedCounts, runs string) {
 	r.t.Helper()
 	for _, n := range kinds {
 		if n.Worlds > 0 || n.Lifted {
@@ -64,7 +65,7 @@ func (r *Runner) TellAbsent(kinds worker.AcceptedCounts, runs string) {
 }
 
 // tellImprecise warns of the accepted files that may cover more than their own bugs.
-func (r *Runner) tellImprecise(kinds worker.AcceptedCounts) {
+func (r *Runner) tellImprecise(kinds results.AcceptedCounts) {
 	for _, n := range kinds {
 		if !n.File {
 			continue

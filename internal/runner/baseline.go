@@ -11,11 +11,11 @@ import (
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/baseline"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/samebug"
 	"github.com/terrella-go/terrella/internal/search/pool"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // Each world compares its findings with the test's baseline by itself. This file reads the baseline, says what remains
@@ -52,7 +52,7 @@ func (r *Runner) knowsSaved(f *options.File, o *pool.Outcome) bool {
 	if f.Anomalies != nil {
 		return r.baseline.Covers(f.Anomalies) || r.updatesBaseline()
 	}
-	isOfItsKind := func(a plan.Anomaly) bool { return worker.Broader(a.Kind) == worker.Broader(f.Property) }
+	isOfItsKind := func(a plan.Anomaly) bool { return results.Broader(a.Kind) == results.Broader(f.Property) }
 	return o.Serial != nil && slices.ContainsFunc(o.Serial.Known, isOfItsKind)
 }
 
@@ -95,15 +95,15 @@ func (s *testSearch) hasSought(a plan.Anomaly) bool {
 		if name == "" || name == plan.WithBurst {
 			continue
 		}
-		i := slices.IndexFunc(c.Subjects, func(subject worker.Subject) bool { return subject.Name == name })
+		i := slices.IndexFunc(c.Subjects, func(subject results.Subject) bool { return subject.Name == name })
 		if i < 0 || s.scenarios.Progress(name).Stopped ||
-			c.Subjects[i].Problem != "" && a.Kind != worker.FailingRequest {
+			c.Subjects[i].Problem != "" && a.Kind != results.FailingRequest {
 			return false
 		}
 	}
 	mayBeUnread := func(d plan.Difference) bool {
 		isCompared := slices.ContainsFunc(c.Tables, func(table string) bool { return d.IsIn(plan.StableName(table)) })
-		return !isCompared && d.How != plan.Message && !strings.HasPrefix(d.Where, worker.ResponseTable)
+		return !isCompared && d.How != plan.Message && !strings.HasPrefix(d.Where, results.ResponseTable)
 	}
 	return c.Unread == nil || !slices.ContainsFunc(a.Differences, mayBeUnread)
 }

@@ -9,16 +9,16 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/processes"
 	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner/catalogue"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/search"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // A test that sets no number of worlds goes on after its first seeds, until it has used a budget.
 
 const (
-	// budget is counted in steps, as worker.Outcome.Cost does it.
+	// budget is counted in steps, as results.Outcome.Cost does it.
 	budget = 2 * time.Second
 	// raceSlowdown is about how much longer a step takes under the race detector.
 	raceSlowdown = 10
@@ -45,7 +45,7 @@ func (s *testSearch) extraSeeds(first *search.Seeds) search.Source {
 		extra.Budget /= raceSlowdown
 	}
 	if s.config.Fresh {
-		extra.Overhead = worker.StartCost
+		extra.Overhead = results.StartCost
 	}
 	var clock *stopwatch
 	extra.Allowed = func(done float64) bool {

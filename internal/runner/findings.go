@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/samebug"
 	"github.com/terrella-go/terrella/internal/search"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // A test with workload.Serial does not end at its first finding. It goes on for a while, and then explains the most
@@ -23,7 +23,7 @@ type sightings []sighting
 
 type sighting struct {
 	anomalies []plan.Anomaly
-	advice    worker.Advice
+	advice    results.Advice
 	swept     bool
 	// world is kept only if it has shown something new, since it holds much memory.
 	world *search.World

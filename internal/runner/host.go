@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner/branches"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/runner/races"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // A host runs the worlds of a test in this process, one at a time. It implements [pipeline.Host].
@@ -92,7 +92,7 @@ func (h *host) judge(o *pool.Outcome) *pool.Outcome {
 	case options.Versions().Race:
 		o.Failure = raceFailure(reports)
 	default:
-		o.Failure = &worker.Failure{Message: "a goroutine outside of the world has failed the test", Machine: true}
+		o.Failure = &results.Failure{Message: "a goroutine outside of the world has failed the test", Machine: true}
 	}
 	h.failed = failed
 	return o

@@ -17,6 +17,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/wholefile"
 	"github.com/terrella-go/terrella/internal/baseline"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/runner/overview"
 	"github.com/terrella-go/terrella/internal/runner/pipeline"
@@ -24,7 +25,6 @@ import (
 	"github.com/terrella-go/terrella/internal/samebug"
 	"github.com/terrella-go/terrella/internal/search"
 	"github.com/terrella-go/terrella/internal/search/pool"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // writeOverview writes the files of -sim.overview. It runs worlds, so the test must not have failed yet.
@@ -71,7 +71,7 @@ func (s *testSearch) writeOverview() {
 }
 
 // comparison returns what a test with workload.Serial compares, or nil for any other test.
-func (s *testSearch) comparison() *worker.Comparison {
+func (s *testSearch) comparison() *results.Comparison {
 	if s.sum.Serial.Comparison == nil && s.found != nil { // a saved failure has ended the test
 		return s.found[0].world.Serial.Comparison
 	}
@@ -115,7 +115,7 @@ func (s *testSearch) explainFinding(e overview.Entry, index int) (told pipeline.
 		return told
 	}
 	defer s.console.endStages()
-	s.host.program.Want(&worker.Failure{Anomalies: []plan.Anomaly{e.Anomaly}})
+	s.host.program.Want(&results.Failure{Anomalies: []plan.Anomaly{e.Anomaly}})
 	defer s.host.program.Want(nil)
 	if o := s.host.Run(pool.Task{Case: w.Case}); o.Failure != nil {
 		told = s.pipeline.Explain(o)

@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner/branches"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -16,7 +17,7 @@ type Program interface {
 	// Run runs the world of a case.
 	Run(c plan.Case, how worker.Options) *pool.Outcome
 	// Want has a failure fail the worlds from now on, also if they accept its kind.
-	Want(f *worker.Failure)
+	Want(f *results.Failure)
 	// Simplify looks for simpler values in place of those that a failing case has drawn. It asks
 	// fails about each case that it tries, and holds alone while no world may run.
 	Simplify(c plan.Case, alone sync.Locker, fails func(plan.Case) bool)

@@ -5,15 +5,15 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner/races"
 	"github.com/terrella-go/terrella/internal/search/pool"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // raceFailure turns reports of the race detector into a failure, whose place is the same whichever of the two
 // sides comes first. Addresses and numbers of goroutines are left out: they differ from run to run.
-func raceFailure(reports string) *worker.Failure {
-	f := &worker.Failure{Property: pool.DataRace, Message: "see what the race detector has printed", Machine: true}
+func raceFailure(reports string) *results.Failure {
+	f := &results.Failure{Property: pool.DataRace, Message: "see what the race detector has printed", Machine: true}
 	both := races.First(reports)
 	if len(both) != 2 {
 		return f

@@ -9,8 +9,8 @@ import (
 	"regexp"
 	"sync"
 
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner/options"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // lookForRenamed is done once in a process: one test that fails says enough.
@@ -35,7 +35,7 @@ func (r *Runner) renamed() (trouble []string) {
 		if len(sources) == 0 {
 			return // the binary runs where its source is not
 		}
-		has := map[string]bool{worker.RacesTest: true}
+		has := map[string]bool{results.RacesTest: true}
 		for _, name := range sources {
 			text, err := fs.ReadFile(here, name)
 			if err != nil {

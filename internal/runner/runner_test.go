@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -43,7 +44,7 @@ func TestEachStageGetsOneLine(t *testing.T) {
 	var lines []string
 	c := &console{t: t, print: func(text string) { lines = append(lines, strings.ReplaceAll(text, t.Name(), "T")) }}
 	o := new(pool.Outcome)
-	o.Failure = &worker.Failure{Message: "it is lost"}
+	o.Failure = &results.Failure{Message: "it is lost"}
 	c.Confirmed(o)
 	c.Saved("replay it")
 	c.Stage("minimizing")
@@ -86,7 +87,7 @@ type failing struct{ Program }
 
 func (failing) Run(c plan.Case, _ worker.Options) *pool.Outcome {
 	o := &pool.Outcome{Case: c}
-	o.Failure = &worker.Failure{Message: "it is lost"}
+	o.Failure = &results.Failure{Message: "it is lost"}
 	return o
 }
 

@@ -14,7 +14,7 @@ import (
 // A test with workload.Serial sweeps its scenarios in place of its seeds. Only its first world shows
 // that it is such a test.
 
-// scenarioBudget is counted in steps, as worker.Outcome.Cost does it. Under -short a test gets a part of it.
+// scenarioBudget is counted in steps, as results.Outcome.Cost does it. Under -short a test gets a part of it.
 const scenarioBudget, shortPart = 90 * time.Second, 6
 
 // newScenarios returns a source that has no worlds until it gets its list.

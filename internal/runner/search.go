@@ -38,7 +38,7 @@ type testSearch struct {
 	progress progress
 	sum      report.Sum
 	seeds    int           // worlds that are not of the sweep
-	escaped  bool          // any world has; see worker.Outcome
+	escaped  bool          // any world has; see results.Outcome
 	last     search.World  // that has run
 	sample   *pool.Outcome // is repeated in another process at the end; it may be nil
 	// The reports wait until the search is over, since a test that has failed would fail all worlds to come.

@@ -11,6 +11,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/mutants"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner/catalogue"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/runner/pipeline"
@@ -185,7 +186,7 @@ func (s *server) serveReplay(q *worker.Replay) (*worker.Answer, error) {
 	if q.Step > 0 {
 		s.host.warm(c)
 		text, err := s.host.program.Show(c, q.Step)
-		return &worker.Answer{Outcome: worker.Outcome{Seed: plan.Number(c.Seed)}, Report: text}, err
+		return &worker.Answer{Outcome: results.Outcome{Seed: plan.Number(c.Seed)}, Report: text}, err
 	}
 	t := s.retry(f, c, q.Verify, !q.Brief)
 	o := t.Shown()

@@ -9,6 +9,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -96,7 +97,7 @@ func (s *testSearch) writeResult(lostRoutes []string) {
 	result := s.sum.Serial.Races()
 	result.Lost = lostRoutes
 	for _, f := range s.found.findings() {
-		finding := worker.RaceFinding{Anomaly: f.Anomaly}
+		finding := results.RaceFinding{Anomaly: f.Anomaly}
 		if b := s.bugOf(f.Anomaly); b != nil {
 			finding.File = b.file
 		}
@@ -104,7 +105,7 @@ func (s *testSearch) writeResult(lostRoutes []string) {
 	}
 	for _, b := range s.bugs {
 		if b.Anomalies == nil { // such as a loop that never ends
-			finding := worker.RaceFinding{Anomaly: plan.Anomaly{Kind: b.title}, File: b.file}
+			finding := results.RaceFinding{Anomaly: plan.Anomaly{Kind: b.title}, File: b.file}
 			result.Findings = append(result.Findings, finding)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner/catalogue"
 	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -60,7 +61,7 @@ const manyTries = 100
 func (r *Runner) doubt(s *report.Sum) {
 	r.t.Helper()
 	name := r.options.Unaccept
-	if name != "" && !slices.ContainsFunc(s.Accepted, func(n worker.AcceptedCount) bool { return n.Name == name }) {
+	if name != "" && !slices.ContainsFunc(s.Accepted, func(n results.AcceptedCount) bool { return n.Name == name }) {
 		r.Warn(fmt.Sprintf("-sim.unaccept has no effect: the test accepts no failure by the name %q", name))
 	}
 	if s.Services != nil {

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 // A failure of workload.Serial says what went wrong as data. Such failures are compared by that alone, wherever their
@@ -50,13 +50,13 @@ func appliesTo(known, b plan.Anomaly) bool {
 	}
 	if known.Request == b.Request && known.With == b.With {
 		// If both requests win a race and one of them gets an error, that looks like a duplicate.
-		isKnownRace := b.Interrupted && known.Kind == worker.NoSerialOrder
-		return known.Kind == b.Kind || known.Kind == worker.Broader(b.Kind) || isKnownRace
+		isKnownRace := b.Interrupted && known.Kind == results.NoSerialOrder
+		return known.Kind == b.Kind || known.Kind == results.Broader(b.Kind) || isKnownRace
 	}
 	// The fault may have hit one of the two requests, and the other request was only there too. The judge can then tell
 	// neither whether a retry would help, nor whether a number is wrong because of the race.
 	isOneOfThem := known.With == "" && (known.Request == b.Request || known.Request == b.With)
-	isSameKind := worker.Broader(known.Kind) == worker.Broader(b.Kind) || b.Kind == worker.NoSerialOrder
+	isSameKind := results.Broader(known.Kind) == results.Broader(b.Kind) || b.Kind == results.NoSerialOrder
 	return b.Interrupted && isOneOfThem && isSameKind
 }
 
@@ -126,7 +126,7 @@ func merge(findings []plan.Anomaly, a plan.Anomaly) []plan.Anomaly {
 		return append(findings, a)
 	}
 	if other := findings[i]; other.Kind != a.Kind {
-		a.Kind = worker.Broader(a.Kind)
+		a.Kind = results.Broader(a.Kind)
 	}
 	a = a.Adding(findings[i].Differences...)
 	return merge(slices.Delete(findings, i, i+1), a)
@@ -137,7 +137,7 @@ func BySeverity(a, b plan.Anomaly) int {
 	promise := func(a plan.Anomaly) int {
 		return slices.Index([]plan.Told{"", plan.ToldAccepted, plan.ToldRefused, plan.ToldError}, a.Client)
 	}
-	return cmp.Or(promise(a)-promise(b), worker.Severity(a.Kind)-worker.Severity(b.Kind), ByRequest(a, b))
+	return cmp.Or(promise(a)-promise(b), results.Severity(a.Kind)-results.Severity(b.Kind), ByRequest(a, b))
 }
 
 // ByRequest orders anomalies by what they are about.

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 // A Failure has what failures are compared by.
@@ -15,7 +15,7 @@ type Failure struct {
 	// Signature is what [Signature] has made of the message. The files of earlier releases have none,
 	// and neither has a failure that was seen from outside of its world.
 	Signature []string
-	// Anomalies are copied from [worker.Failure].
+	// Anomalies are copied from [results.Failure].
 	Anomalies []plan.Anomaly
 	// Cause is nil if the failure needs no fault, or has not been minimized.
 	Cause *plan.Cause
@@ -23,9 +23,9 @@ type Failure struct {
 	Fate *Fate
 }
 
-// broader returns the check with the property of which its own is a mild case; see [worker.Broader].
+// broader returns the check with the property of which its own is a mild case; see [results.Broader].
 func (c Check) broader() Check {
-	c.Property = worker.Broader(c.Property)
+	c.Property = results.Broader(c.Property)
 	return c
 }
 
@@ -39,7 +39,7 @@ type Check struct {
 }
 
 // Of returns the failure of a world, or nil if it has none.
-func Of(f *worker.Failure) *Failure {
+func Of(f *results.Failure) *Failure {
 	if f == nil {
 		return nil
 	}
@@ -55,7 +55,7 @@ func Of(f *worker.Failure) *Failure {
 }
 
 // In returns the failure of a file.
-func In(f *plan.File) *Failure { return Of(worker.FailureIn(f)).With(f.Cause) }
+func In(f *plan.File) *Failure { return Of(results.FailureIn(f)).With(f.Cause) }
 
 // With returns a copy of the failure that has a cause.
 func (f Failure) With(cause *plan.Cause) *Failure {

@@ -5,11 +5,11 @@ import (
 
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 // SweptFault returns the last fault of a world of a sweep, or nil if it is another world.
-func SweptFault(o *worker.Outcome) *faults.Hit {
+func SweptFault(o *results.Outcome) *faults.Hit {
 	if o.Sweep == nil {
 		return nil
 	}
@@ -17,7 +17,7 @@ func SweptFault(o *worker.Outcome) *faults.Hit {
 }
 
 // Explains reports whether the outcome of a world is enough to tell that it has failed by this bug.
-func (f *Failure) Explains(o *worker.Outcome) bool {
+func (f *Failure) Explains(o *results.Outcome) bool {
 	hit := SweptFault(o)
 	switch {
 	case !CoversSymptom(f, Of(o.Failure)):

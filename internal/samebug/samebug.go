@@ -20,8 +20,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // Reproduces reports whether b shows the failure a again, in the same binary. It has to fail at the same
@@ -51,12 +51,12 @@ func Reproduces(a, b *Failure) bool {
 }
 
 // ReproducedBy is [Reproduces] for the failure of a world, which may be nil.
-func (f *Failure) ReproducedBy(b *worker.Failure) bool { return Reproduces(f, Of(b)) }
+func (f *Failure) ReproducedBy(b *results.Failure) bool { return Reproduces(f, Of(b)) }
 
 // Recurs reports whether b, which may be nil, is a saved failure. An edit may rename a function, move
 // lines or reword a message, so one of them that stays is enough.
 func Recurs(saved, b *Failure) bool {
-	if b == nil || saved.Property != b.Property && saved.Property != worker.Broader(b.Property) {
+	if b == nil || saved.Property != b.Property && saved.Property != results.Broader(b.Property) {
 		return false
 	}
 	switch was := saved.Site; {
@@ -111,12 +111,12 @@ const StuckWork = "stuck work"
 //
 // A name may also quote a report that has reworded the message. It then needs three words, so that a short name that
 // was meant for another failure does not begin to hide this one.
-func NameCovers(name string, f *worker.Failure) bool {
+func NameCovers(name string, f *results.Failure) bool {
 	quotesReport := len(strings.Fields(name)) >= 3 && nameMatches(name, f.Reworded())
 	return nameMatches(name, f) || nameMatches(name, f.Broader()) || quotesReport
 }
 
-func nameMatches(name string, f *worker.Failure) bool {
+func nameMatches(name string, f *results.Failure) bool {
 	switch {
 	case name == StuckWork && f.Stuck:
 		return f.Wrong != string(trace.Doubled) // work that is stuck does nothing twice

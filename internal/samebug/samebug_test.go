@@ -9,7 +9,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 // place returns a site such as "ack/mail", whose coarse key is "ack". Those of "poll" are concurrent.
@@ -200,7 +200,7 @@ func TestCauseFollowsAnEditOnlyIfItsPlanFailsAsBefore(t *testing.T) {
 
 func TestStuckWorkExplainsNoDuplicate(t *testing.T) {
 	for wrong, want := range map[string]bool{"": true, "lost": true, "doubled": false} {
-		if NameCovers(StuckWork, &worker.Failure{Stuck: true, Wrong: wrong}) != want {
+		if NameCovers(StuckWork, &results.Failure{Stuck: true, Wrong: wrong}) != want {
 			t.Errorf("stuck work covers %q: %v; want %v", wrong, !want, want)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/samebug"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -41,7 +42,7 @@ const (
 
 // Triage judges a failing world by its outcome alone. Unless the symptom is new, it also returns the
 // index of the bug for which the world counts if it is not minimized.
-func (k Known) Triage(o *worker.Outcome) (n Novelty, like int) {
+func (k Known) Triage(o *results.Outcome) (n Novelty, like int) {
 	symptom, swept := samebug.Of(o.Failure), o.Sweep != nil
 	var alike []*samebug.Failure // storms and sweeps find different bugs, so each has its own count
 	for i, bug := range k {
@@ -118,7 +119,7 @@ func withoutCause(o *pool.Outcome, cause *plan.Cause) (c plan.Case, changed bool
 
 // Windows returns the causes of the known bugs that have the symptom of a failure. Minimizing has to
 // keep clear of them, or it would slip to the bug that is easiest to reach.
-func (k Known) Windows(f *worker.Failure) (causes []*plan.Cause) {
+func (k Known) Windows(f *results.Failure) (causes []*plan.Cause) {
 	for _, bug := range k {
 		if bug.Cause != nil && bug.Cause.HasWindow() && samebug.CoversSymptom(bug.Failure, samebug.Of(f)) {
 			causes = append(causes, bug.Cause.Forms()...)

@@ -6,15 +6,15 @@ import (
 
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/samebug"
 	"github.com/terrella-go/terrella/internal/search/pool"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 func site(name string) faults.Place { return faults.Place{ID: name, Path: name, Name: name} }
 
-func failing(signature string) *worker.Failure {
-	return &worker.Failure{Property: "p", Signature: signature}
+func failing(signature string) *results.Failure {
+	return &results.Failure{Property: "p", Signature: signature}
 }
 
 // lostAfter returns a bug whose kill does harm at one site.
@@ -24,8 +24,8 @@ func lostAfter(name string) Bug {
 }
 
 func TestTriage(t *testing.T) {
-	storm := func(signature string) *worker.Outcome { return &worker.Outcome{Failure: failing(signature)} }
-	swept := func(name string) *worker.Outcome {
+	storm := func(signature string) *results.Outcome { return &results.Outcome{Failure: failing(signature)} }
+	swept := func(name string) *results.Outcome {
 		o := storm("lost")
 		o.Sweep = &faults.Sweep{Struck: &faults.Hit{Fault: faults.Fault{Kind: "kill"}, Place: site(name)}}
 		return o
@@ -33,7 +33,7 @@ func TestTriage(t *testing.T) {
 	two, often := Known{lostAfter("ack"), lostAfter("commit")}, slices.Repeat(Known{lostAfter("ack")}, 4)
 	for name, c := range map[string]struct {
 		known Known
-		world *worker.Outcome
+		world *results.Outcome
 		want  Novelty
 		like  int
 	}{
@@ -52,7 +52,7 @@ func TestTriage(t *testing.T) {
 func TestSubtractLeavesTheSecondBug(t *testing.T) {
 	// Each kill meets the site that its victim is named after, and only one of them is harmless.
 	run := pool.Serial(func(t pool.Task) *pool.Outcome {
-		o := &pool.Outcome{Case: t.Case, Detail: func() *worker.Detail { return &worker.Detail{Case: t.Case} }}
+		o := &pool.Outcome{Case: t.Case, Detail: func() *results.Detail { return &results.Detail{Case: t.Case} }}
 		for _, f := range t.Faults {
 			o.Hits = append(o.Hits, faults.Hit{Fault: f, Place: site(f.Victims()[0])})
 			if f.Victims()[0] != "poll" {

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/prng"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/search/pool"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // extraAfter returns the seeds of a test whose n-th world takes some steps.
@@ -14,7 +14,7 @@ func extraAfter(steps func(n int) uint64, allowed bool) (all []World) {
 	first := &Seeds{Key: prng.Worlds(0, "TestIt"), Count: FirstSeeds}
 	extra := &ExtraSeeds{After: first, Budget: time.Second, Allowed: func(float64) bool { return allowed }}
 	run := func(t pool.Task) *pool.Outcome {
-		return &pool.Outcome{Case: t.Case, Outcome: worker.Outcome{Steps: steps(len(all))}}
+		return &pool.Outcome{Case: t.Case, Outcome: results.Outcome{Steps: steps(len(all))}}
 	}
 	for w := range (Sources{first, extra}).Worlds(pool.Serial(run)) {
 		all = append(all, w)
@@ -59,7 +59,7 @@ func TestOnlyExtraSeedsHoldGoroutines(t *testing.T) {
 
 func TestBudgetCountsWhatTakesFewSteps(t *testing.T) {
 	empty := costOf(new(pool.Outcome))
-	for name, o := range map[string]worker.Outcome{
+	for name, o := range map[string]results.Outcome{
 		"40 restarts": {Processes: 40},
 		"500 faults":  {Faults: map[string]int{"jump": 200, "delay": 300}},
 	} {

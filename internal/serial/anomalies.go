@@ -7,9 +7,9 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/serial/compare"
 	"github.com/terrella-go/terrella/internal/serial/state"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // This file says of a finding which requests it is about, and what their clients saw.
@@ -78,9 +78,9 @@ func (j *judge) told(kind string, got state.Changes, d compare.Difference) plan.
 		return slices.ContainsFunc(j.writeCalls(), func(c Call) bool { return slices.Contains(outcomes, c.Outcome) })
 	}
 	switch {
-	case kind == worker.LostEffect, d.Table().Origin == state.Response:
+	case kind == results.LostEffect, d.Table().Origin == state.Response:
 		return plan.ToldAccepted
-	case kind == worker.RefusedButApplied:
+	case kind == results.RefusedButApplied:
 		return plan.ToldRefused
 	case has(Unknown, Conflict) && !j.breaksPromise(got, d):
 		return plan.ToldError
@@ -99,7 +99,7 @@ func (j *judge) breaksPromise(got state.Changes, d compare.Difference) bool {
 	}
 	isLack := func(e compare.Difference) bool {
 		isUndone := slices.Contains(j.profile.multiples(j.inputs(), e), -1)
-		return meet(d, e) && (isUndone || j.kindOf(e) == worker.PartialEffect)
+		return meet(d, e) && (isUndone || j.kindOf(e) == results.PartialEffect)
 	}
 	// The calls may be in any order, so all of those have to show the lack.
 	return !slices.ContainsFunc(j.allowed, func(o order) bool {

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/serial/compare"
 	"github.com/terrella-go/terrella/internal/serial/state"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // A program that has to try again often notes that: it counts the attempts, keeps the last error, or adds a row to a
@@ -144,7 +144,7 @@ func isBookkeeping(d compare.Difference) bool {
 // adviseIgnore gives a verdict the entries of Ignore that would hide it, if it is only about bookkeeping. Those include
 // the entries for the GET requests that show the same.
 func (s *Spec) adviseIgnore(h History, v *Verdict) {
-	if len(v.Findings) != 1 || v.Findings[0].Kind != worker.NoSerialOrder || !v.Findings[0].Minor || v.DataIsRight() {
+	if len(v.Findings) != 1 || v.Findings[0].Kind != results.NoSerialOrder || !v.Findings[0].Minor || v.DataIsRight() {
 		return
 	}
 	last := h.Readings[len(h.Readings)-1]

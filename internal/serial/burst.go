@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 // burstClients is more than the pools of most programs have connections, and than PostgreSQL allows by default.
@@ -41,10 +41,10 @@ func (s *Spec) JudgeBurst(h History) (Verdict, []Script) {
 		}
 		action := s.Actions[h.Calls[0].Action]
 		name := action.Name
-		anomaly := s.Anomaly(worker.NoSerialOrder, h.Scenario, false)
+		anomaly := s.Anomaly(results.NoSerialOrder, h.Scenario, false)
 		anomaly.Client = plan.ToldAccepted
-		anomaly.Differences = differencesOf(worker.ResponseTable+action.Route, []string{outcomeColumn}, false)
-		f := Finding{Kind: worker.NoSerialOrder, Signature: []string{name}, Anomalies: []plan.Anomaly{anomaly}}
+		anomaly.Differences = differencesOf(results.ResponseTable+action.Route, []string{outcomeColumn}, false)
+		f := Finding{Kind: results.NoSerialOrder, Signature: []string{name}, Anomalies: []plan.Anomaly{anomaly}}
 		f.Headline = fmt.Sprintf("when %d clients send %s at once, %d are accepted, but only %d one at a time",
 			len(h.Calls), name, inBurst, limit)
 		f.Lead = fmt.Sprintf("%d %s at once were accepted. One at a time, all after the first %d get %s.",

@@ -7,9 +7,9 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/serial/compare"
 	"github.com/terrella-go/terrella/internal/serial/state"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // findings names what is wrong with a reading that no allowed order explains.
@@ -23,19 +23,19 @@ func (j *judge) findings(got state.Changes) []Finding {
 	for _, d := range all {
 		byKind[j.kindOf(d)] = append(byKind[j.kindOf(d)], d)
 	}
-	if j.history.Scenario.Stored && all[0].Table().Origin == state.Read && byKind[worker.DuplicatedEffect] == nil {
-		return []Finding{j.finding(worker.StaleRead, got, all, "the stored data is right")}
+	if j.history.Scenario.Stored && all[0].Table().Origin == state.Read && byKind[results.DuplicatedEffect] == nil {
+		return []Finding{j.finding(results.StaleRead, got, all, "the stored data is right")}
 	}
 	if f, ok := j.brokenPromise(got, all); ok {
 		return []Finding{f}
 	}
 	// A difference without a kind of its own is most often a consequence of the gravest one.
 	var findings []Finding
-	rest := byKind[worker.NoSerialOrder]
-	for _, kind := range []string{worker.DuplicatedEffect, worker.PartialEffect} {
+	rest := byKind[results.NoSerialOrder]
+	for _, kind := range []string{results.DuplicatedEffect, results.PartialEffect} {
 		if own := byKind[kind]; own != nil {
 			var done []compare.Difference
-			if kind == worker.PartialEffect {
+			if kind == results.PartialEffect {
 				done = j.appliedPart(got, all)
 			}
 			f := j.finding(kind, got, elsewhereFirst(append(own, rest...), done), "")
@@ -44,7 +44,7 @@ func (j *judge) findings(got state.Changes) []Finding {
 		}
 	}
 	if findings == nil {
-		f := j.finding(worker.NoSerialOrder, got, rest, "")
+		f := j.finding(results.NoSerialOrder, got, rest, "")
 		f.Minor = !j.concurrent()
 		findings = append(findings, f)
 	}
@@ -80,17 +80,17 @@ func elsewhereFirst(all, others []compare.Difference) []compare.Difference {
 
 // wrongResponses returns the finding for responses that differ from those of an order.
 func (j *judge) wrongResponses(got state.Changes, o order, dataIsRight bool) Finding {
-	kind, all := worker.NoSerialOrder, j.diffWithResponses(got, o)
+	kind, all := results.NoSerialOrder, j.diffWithResponses(got, o)
 	for _, isHarmless := range harmlessResponses {
 		if dataIsRight && isHarmless(j, o, all) {
-			kind = worker.OverlappingResponses
+			kind = results.OverlappingResponses
 		}
 	}
 	f := j.finding(kind, got, all, "")
 	f.ofResponses = dataIsRight
 	f.Minor = dataIsRight
 	overruled := slices.DeleteFunc(j.overruled(o, Accepted), func(c Call) bool { return c.Use == Final })
-	if len(overruled) > 0 && kind == worker.NoSerialOrder && dataIsRight {
+	if len(overruled) > 0 && kind == results.NoSerialOrder && dataIsRight {
 		i := slices.Index(o.calls, overruled[0])
 		f.Headline = fmt.Sprintf("%s was accepted, but in a serial order it is refused: %s",
 			j.list(overruled[:1]), source.FirstLine(j.response(o, i).Text))
@@ -151,7 +151,7 @@ func (j *judge) isOfOmitted(o order, d compare.Difference) bool {
 func (j *judge) withInterrupted(got state.Changes, nearest order) order {
 	isSurplus := func(d compare.Difference) bool {
 		kind := j.kindOf(d)
-		return kind == worker.DuplicatedEffect || kind != worker.PartialEffect && d.Want == nil
+		return kind == results.DuplicatedEffect || kind != results.PartialEffect && d.Want == nil
 	}
 	if !slices.ContainsFunc(j.diff(got, nearest), isSurplus) {
 		return nearest
@@ -172,9 +172,9 @@ func (j *judge) brokenPromise(got state.Changes, all []compare.Difference) (_ Fi
 			continue
 		}
 		if len(o.lacks) > 0 {
-			return j.finding(worker.LostEffect, got, all, "the server has accepted "+j.list(o.lacks)), true
+			return j.finding(results.LostEffect, got, all, "the server has accepted "+j.list(o.lacks)), true
 		}
-		return j.finding(worker.RefusedButApplied, got, all, "the server has refused "+j.list(j.overruled(o, Refused))), true
+		return j.finding(results.RefusedButApplied, got, all, "the server has refused "+j.list(j.overruled(o, Refused))), true
 	}
 	if slices.ContainsFunc(all, j.isMissingWrite) {
 		return Finding{}, false
@@ -183,14 +183,14 @@ func (j *judge) brokenPromise(got state.Changes, all []compare.Difference) (_ Fi
 	for _, o := range j.forbidden {
 		if len(o.lacks) == 0 && !slices.ContainsFunc(j.diff(got, o), isSurplus) {
 			refused := j.list(j.overruled(o, Refused))
-			return j.finding(worker.RefusedButApplied, got, all, "the server has refused "+refused), true
+			return j.finding(results.RefusedButApplied, got, all, "the server has refused "+refused), true
 		}
 	}
 	return Finding{}, false
 }
 
 func (j *judge) isMissingWrite(d compare.Difference) bool {
-	return j.kindOf(d) == worker.PartialEffect || slices.Contains(j.profile.multiples(j.inputs(), d), -1)
+	return j.kindOf(d) == results.PartialEffect || slices.Contains(j.profile.multiples(j.inputs(), d), -1)
 }
 
 func (j *judge) list(calls []Call) string {
@@ -205,15 +205,15 @@ func (j *judge) kindOf(d compare.Difference) string {
 	case effects == nil || d.Link != nil:
 	case undone && j.concurrent(): // one has overwritten the other
 	case j.profile.isDuplicate(j.inputs(), d), d.Repeats && slices.ContainsFunc(effects, isInsert):
-		return worker.DuplicatedEffect
+		return results.DuplicatedEffect
 	case undone, d.Got == nil:
-		return worker.PartialEffect
+		return results.PartialEffect
 	case d.Want == nil && slices.ContainsFunc(effects, func(e compare.Difference) bool { return e.Got == nil }):
-		return worker.PartialEffect // the row should have been deleted
+		return results.PartialEffect // the row should have been deleted
 	case d.Want != nil && !j.concurrent() && fallsShort(d):
-		return worker.PartialEffect
+		return results.PartialEffect
 	}
-	return worker.NoSerialOrder
+	return results.NoSerialOrder
 }
 
 // fallsShort reports whether a changed row lacks a value that it should have got. A higher count and

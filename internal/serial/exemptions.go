@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/serial/compare"
 	"github.com/terrella-go/terrella/internal/serial/state"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // This file has the reasons for which a reading may pass, although no serial order at the usual pace explains it. Three
@@ -119,7 +119,7 @@ func (s *Spec) MadeOnDemand(h History, reading Reading) ([]string, []Script) {
 		all := j.diff(reading.Changes, o)
 		for _, d := range all {
 			again := slices.ContainsFunc(ofFinal, func(e compare.Difference) bool { return meet(d, e) })
-			if again || d.Table().Origin != state.Stored || j.kindOf(d) != worker.PartialEffect {
+			if again || d.Table().Origin != state.Stored || j.kindOf(d) != results.PartialEffect {
 				return nil
 			}
 		}

@@ -9,10 +9,10 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/serial/compare"
 	"github.com/terrella-go/terrella/internal/serial/state"
 	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // A Finding is a kind of difference that a world has shown.
@@ -24,7 +24,7 @@ type Finding struct {
 	Signature []string
 	// Anomalies say the same as data.
 	Anomalies []plan.Anomaly
-	worker.Advice
+	results.Advice
 	// Remark, unless it is empty, is a sentence that follows the headline.
 	Remark string
 	// Seen is when the difference was read, if it was gone in the end.
@@ -91,7 +91,7 @@ func (j *judge) finding(kind string, got state.Changes, all []compare.Difference
 	f.Anomalies = j.anomalies(kind, got, all)
 	f.Lead = j.lead(j.nearest(got))
 	if entry := j.signOfGivingUp(got, all); entry != "" {
-		line := worker.IgnoreLine([]string{entry})
+		line := results.IgnoreLine([]string{entry})
 		f.Options = []string{"If the program has given up on purpose, add to workload.Serial: " + line}
 	}
 	reference := "any serial order"
@@ -122,7 +122,7 @@ func (f *Finding) addOtherPart(done []compare.Difference) {
 
 // completeByRetry turns a partial effect into the milder finding for a request that a retry completes.
 func (f *Finding) completeByRetry(request string) {
-	f.Kind = worker.UnfinishedRequest
+	f.Kind = results.UnfinishedRequest
 	f.Minor = true
 	for i := range f.Anomalies {
 		f.Anomalies[i].Kind = f.Kind
@@ -389,7 +389,7 @@ func (f *Finding) Message(waited string) string {
 			lines = append(lines, "Also, "+row.Text+".")
 		}
 	}
-	if f.marks != nil && f.Kind != worker.OrderMatters {
+	if f.marks != nil && f.Kind != results.OrderMatters {
 		lines = append(lines, waited)
 	}
 	return strings.Join(slices.DeleteFunc(lines, func(line string) bool { return line == "" }), "\n")

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 // The requests of a workload may come from an existing test. All of its runs then begin with that test, which stands
@@ -140,7 +140,7 @@ func (s *Spec) judgePair(h History) Verdict {
 	isRepeat := s.Pair.Other == "" && (method == "PUT" || method == "DELETE")
 	var v Verdict
 	for _, f := range s.judgeReading(h, h.Readings[0]).Findings {
-		if f.Kind != worker.OverlappingResponses && !(f.ofResponses && isRepeat) {
+		if f.Kind != results.OverlappingResponses && !(f.ofResponses && isRepeat) {
 			f.Options = nil // they are about the fields of workload.Serial
 			v.Findings = append(v.Findings, f)
 		}

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/serial/compare"
 	"github.com/terrella-go/terrella/internal/serial/state"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // A Scenario is a [plan.Scenario] as a world carries it out.
@@ -169,11 +169,11 @@ func usualHistory(sc *Scenario) History {
 }
 
 // Scenarios returns all that are worth a sweep. Those of one request come first.
-func (s *Spec) Scenarios() ([]worker.Scenario, []Script) {
-	return ask(s, func(p *profile) []worker.Scenario {
+func (s *Spec) Scenarios() ([]results.Scenario, []Script) {
+	return ask(s, func(p *profile) []results.Scenario {
 		l := &lister{Spec: s, profile: p}
 		for _, t := range p.allTrials() {
-			l.add(worker.Alone, worker.SameRows, t.setup, l.send(t.action, plan.Afterwards))
+			l.add(results.Alone, results.SameRows, t.setup, l.send(t.action, plan.Afterwards))
 		}
 		for _, t := range p.allTrials() {
 			if t.works() || t == p.best(t.action) {
@@ -192,7 +192,7 @@ func (s *Spec) Scenarios() ([]worker.Scenario, []Script) {
 type lister struct {
 	*Spec
 	profile *profile
-	list    []worker.Scenario
+	list    []results.Scenario
 }
 
 func (l *lister) send(action int, start plan.Start) plan.Step {
@@ -209,16 +209,16 @@ func (l *lister) another(action int, start plan.Start) plan.Step {
 // addRepeats adds the scenarios that send one write several times.
 func (l *lister) addRepeats(t *trial) {
 	a, first := t.action, l.send(t.action, plan.Afterwards)
-	l.add(worker.WithRetry, worker.SameRows, t.setup, first, l.send(a, plan.Retry))
-	l.add(worker.Race, worker.SameRows, t.setup, first, l.send(a, plan.Overtaking))
-	l.add(worker.AtOnce, worker.SameRows, t.setup, first, l.send(a, plan.Together))
+	l.add(results.WithRetry, results.SameRows, t.setup, first, l.send(a, plan.Retry))
+	l.add(results.Race, results.SameRows, t.setup, first, l.send(a, plan.Overtaking))
+	l.add(results.AtOnce, results.SameRows, t.setup, first, l.send(a, plan.Together))
 	if l.Actions[a].Varies {
-		l.add(worker.Race, l.overlap(a, a), t.setup, first, l.another(a, plan.Overtaking))
-		l.add(worker.AtOnce, l.overlap(a, a), t.setup, first, l.another(a, plan.Together))
+		l.add(results.Race, l.overlap(a, a), t.setup, first, l.another(a, plan.Overtaking))
+		l.add(results.AtOnce, l.overlap(a, a), t.setup, first, l.another(a, plan.Together))
 	}
-	l.add(worker.Batch, worker.SameTables, t.setup, first, l.another(a, plan.Next))
+	l.add(results.Batch, results.SameTables, t.setup, first, l.another(a, plan.Next))
 	first.Copies = burstClients
-	l.add(worker.Burst, worker.SameTables, t.setup, first)
+	l.add(results.Burst, results.SameTables, t.setup, first)
 }
 
 // addJobs adds the scenarios in which scheduled work follows a write: for one row, for two, and while another request
@@ -230,19 +230,19 @@ func (l *lister) addJobs(t *trial) {
 		for _, step := range found.skips {
 			skips = append(skips, plan.Step{Skip: plan.Duration(step.Skip)})
 		}
-		l.add(worker.Job, worker.SameRows, t.setup, append([]plan.Step{first}, skips...)...)
+		l.add(results.Job, results.SameRows, t.setup, append([]plan.Step{first}, skips...)...)
 		var setup []int // that gives the job its work
 		if found.isOwn {
 			setup = union(t.setup, []int{t.action})
 			twoRows := []plan.Step{first, l.another(t.action, plan.Next)}
-			l.add(worker.Batch, worker.SameTables, t.setup, append(twoRows, skips...)...)
+			l.add(results.Batch, results.SameTables, t.setup, append(twoRows, skips...)...)
 		}
 		for _, b := range l.writes() {
 			other := l.profile.best(b)
 			followsOwn := found.isOwn && slices.Contains(other.setup, t.action)
 			if other.works() && (followsOwn || found.updatesWith(other)) {
 				race := append(slices.Clip(skips), l.send(b, plan.Overtaking))
-				l.add(worker.Race, worker.SameTables, union(setup, other.setup), race...)
+				l.add(results.Race, results.SameTables, union(setup, other.setup), race...)
 			}
 		}
 	}
@@ -252,7 +252,7 @@ func (l *lister) addJobs(t *trial) {
 func (l *lister) addPairs(t *trial) {
 	a := t.action
 	for b, other := range l.Actions {
-		setup, overlap := t.setup, worker.SameTables
+		setup, overlap := t.setup, results.SameTables
 		switch {
 		case other.Reads && l.profile.changes(a, func(d *state.Delta) bool { return d.Name == other.Name }):
 		case !other.Reads && b > a:
@@ -260,14 +260,14 @@ func (l *lister) addPairs(t *trial) {
 		default:
 			continue
 		}
-		l.add(worker.Race, overlap, setup, l.send(a, plan.Afterwards), l.send(b, plan.Overtaking))
-		l.add(worker.Race, overlap, setup, l.send(b, plan.Afterwards), l.send(a, plan.Overtaking))
-		l.add(worker.AtOnce, overlap, setup, l.send(a, plan.Afterwards), l.send(b, plan.Together))
+		l.add(results.Race, overlap, setup, l.send(a, plan.Afterwards), l.send(b, plan.Overtaking))
+		l.add(results.Race, overlap, setup, l.send(b, plan.Afterwards), l.send(a, plan.Overtaking))
+		l.add(results.AtOnce, overlap, setup, l.send(a, plan.Afterwards), l.send(b, plan.Together))
 	}
 }
 
 // add lists a scenario. Its setup gets steps only for the actions that its requests don't need anyway.
-func (l *lister) add(purpose worker.Purpose, overlap worker.Overlap, setup []int, steps ...plan.Step) {
+func (l *lister) add(purpose results.Purpose, overlap results.Overlap, setup []int, steps ...plan.Step) {
 	needed := l.resolve(l.profile, plan.Scenario{Steps: steps}).Setup
 	var named plan.Scenario
 	for _, action := range setup {
@@ -292,33 +292,33 @@ func (l *lister) add(purpose worker.Purpose, overlap worker.Overlap, setup []int
 		}
 		code = append(code, step.String())
 	}
-	listed := worker.Scenario{
+	listed := results.Scenario{
 		Scenario: named, Purpose: purpose, Overlap: overlap, Settle: sc.Settle, HasJob: Skipped(sc.Steps) > 0,
 		Opening: opening(plan.Retry, plan.Overtaking), Code: strings.Join(code, "; "), // those two follow a fault
 	}
 	listed.Subjects = l.subjects(sc)
-	if purpose == worker.Batch {
+	if purpose == results.Batch {
 		listed.Single = opening(plan.Next)
 	}
 	l.list = append(l.list, listed)
 }
 
 // overlap says how much data two writes have in common.
-func (l *lister) overlap(a, b int) worker.Overlap {
-	p, overlap := l.profile, worker.Apart
+func (l *lister) overlap(a, b int) results.Overlap {
+	p, overlap := l.profile, results.Apart
 	own, other := union(p.best(a).setup, []int{a}), union(p.best(b).setup, []int{b})
 	if a != b && len(union(own, other)) < len(own)+len(other) || a == b && len(own) > 1 {
-		overlap = worker.SameTables // one may read what the other writes
+		overlap = results.SameTables // one may read what the other writes
 	}
 	for _, d := range p.effects(a) {
 		sameRow := func(other compare.Difference) bool {
 			return d.Want != nil && other.Want != nil && d.Want.Same(other.Want)
 		}
 		if slices.ContainsFunc(p.effects(b), sameRow) {
-			return worker.SameRows
+			return results.SameRows
 		}
 		if p.changes(b, func(t *state.Delta) bool { return t.ID() == d.Table().ID() }) {
-			overlap = worker.SameTables
+			overlap = results.SameTables
 		}
 	}
 	return overlap

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/serial/compare"
 	"github.com/terrella-go/terrella/internal/serial/state"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // A Spec is the behaviour of a program without faults, as far as its references show it.
@@ -86,7 +86,7 @@ func (s *Spec) withResponses(data state.Changes, began time.Time, calls []Call) 
 		if c.Outcome == Accepted {
 			row = state.Row{}.With(outcomeColumn, "accepted").With("", c.Body)
 		}
-		table := state.Table{Name: worker.ResponseTable + s.Actions[c.Action].Route, Origin: state.Response}
+		table := state.Table{Name: results.ResponseTable + s.Actions[c.Action].Route, Origin: state.Response}
 		i := slices.IndexFunc(all, func(d *state.Delta) bool { return d.Origin == state.Response && d.Name == table.Name })
 		if i < 0 {
 			i = len(all)

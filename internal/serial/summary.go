@@ -5,20 +5,20 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/serial/compare"
 	"github.com/terrella-go/terrella/internal/serial/state"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // StatusColumn is the only column in the result of a GET request that has failed.
 const StatusColumn = "(status)"
 
 // Summary says what a test compares, and what it does not.
-func (s *Spec) Summary() (*worker.Comparison, []Script) { return ask(s, s.summary) }
+func (s *Spec) Summary() (*results.Comparison, []Script) { return ask(s, s.summary) }
 
-func (s *Spec) summary(p *profile) *worker.Comparison {
+func (s *Spec) summary(p *profile) *results.Comparison {
 	masks := s.learn(p.scripts, AfterHours).Masks()
-	c := &worker.Comparison{IDs: masks.IDs, Times: masks.Times, Ignored: s.Ignore, Doubts: warningsOf(masks)}
+	c := &results.Comparison{IDs: masks.IDs, Times: masks.Times, Ignored: s.Ignore, Doubts: warningsOf(masks)}
 	c.Masked = slices.Concat(masks.AnyTimes, masks.Nondeterministic)
 	for _, name := range masks.Background {
 		c.Masked = append(c.Masked, "some rows of "+name)
@@ -74,7 +74,7 @@ func (s *Spec) summary(p *profile) *worker.Comparison {
 }
 
 // summarizeAction says so if the best trial of a write does not work.
-func (s *Spec) summarizeAction(c *worker.Comparison, t *trial, r *Reference) {
+func (s *Spec) summarizeAction(c *results.Comparison, t *trial, r *Reference) {
 	name := s.Actions[t.action].Name
 	switch {
 	case t.works():
@@ -119,7 +119,7 @@ func problemOfRead(name string, tables state.Changes) string {
 }
 
 // describeSubjects returns the test's requests, and then its jobs.
-func (s *Spec) describeSubjects(p *profile, tables state.Changes) (all []worker.Subject) {
+func (s *Spec) describeSubjects(p *profile, tables state.Changes) (all []results.Subject) {
 	stored := func(places []place) (names []string) {
 		for _, t := range tables.Only(state.Stored) {
 			if slices.ContainsFunc(places, func(at place) bool { return at.table == t.ID() }) {
@@ -130,9 +130,9 @@ func (s *Spec) describeSubjects(p *profile, tables state.Changes) (all []worker.
 	}
 	for i, a := range s.Actions {
 		if a.Reads {
-			all = append(all, worker.Subject{Name: a.Name, Problem: problemOfRead(a.Name, tables)})
+			all = append(all, results.Subject{Name: a.Name, Problem: problemOfRead(a.Name, tables)})
 		} else {
-			all = append(all, worker.Subject{
+			all = append(all, results.Subject{
 				Name: a.Name, Problem: p.best(i).problem(), Writes: stored(places(p.effects(i))),
 			})
 		}
@@ -140,10 +140,10 @@ func (s *Spec) describeSubjects(p *profile, tables state.Changes) (all []worker.
 	for _, t := range p.allTrials() {
 		for _, found := range t.jobs {
 			name := s.jobName(t, found)
-			i := slices.IndexFunc(all, func(other worker.Subject) bool { return other.IsJob && other.Name == name })
+			i := slices.IndexFunc(all, func(other results.Subject) bool { return other.IsJob && other.Name == name })
 			if i < 0 {
 				i = len(all)
-				all = append(all, worker.Subject{Name: name, IsJob: true})
+				all = append(all, results.Subject{Name: name, IsJob: true})
 			}
 			all[i].Writes = distinct(append(all[i].Writes, stored(found.places)...))
 		}

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/serial/state"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // A Verdict says whether a serial order explains a history.
@@ -61,7 +61,7 @@ func (s *Spec) judgeReadings(h History) Verdict {
 			v.Repaired = c.repaired
 		}
 	}
-	isStale := func(f Finding) bool { return f.Kind == worker.StaleRead }
+	isStale := func(f Finding) bool { return f.Kind == results.StaleRead }
 	switch {
 	case c.stale == nil || slices.ContainsFunc(v.Findings, isStale):
 	case v.DataIsRight():
@@ -106,7 +106,7 @@ func (s *Spec) follow(h History, readings []Reading) (c course) {
 		}
 		reads = len(r.Changes.Only(state.Read))
 		c.lasting.Findings = stillThere(c.lasting.Findings, v.Findings)
-		if i > 0 && c.stale == nil && !c.lasting.DataIsRight() && c.lasting.Findings[0].Kind == worker.StaleRead {
+		if i > 0 && c.stale == nil && !c.lasting.DataIsRight() && c.lasting.Findings[0].Kind == results.StaleRead {
 			stale := v.Findings[0]
 			stale.Seen = r.At
 			c.stale = &stale
@@ -176,7 +176,7 @@ func withoutMarks(findings []Finding, isGone func(mark) bool) (left []Finding) {
 // judgeRetry tells a request that is unfinished from a broken promise. The client of such a request got an error, and
 // its retry completes the work.
 func (s *Spec) judgeRetry(h History, v *Verdict) {
-	if len(v.Findings) != 1 || v.Findings[0].Kind != worker.PartialEffect || h.Ending != Extended {
+	if len(v.Findings) != 1 || v.Findings[0].Kind != results.PartialEffect || h.Ending != Extended {
 		return
 	}
 	open := slices.IndexFunc(h.Calls, func(c Call) bool { return c.Outcome.IsOpen() && !s.Actions[c.Action].Reads })
@@ -215,8 +215,8 @@ func (s *Spec) failingRequests(p *profile, h History) (findings []Finding) {
 		}
 		name := s.Actions[input.Action].Name
 		findings = append(findings, Finding{
-			Kind: worker.FailingRequest, Signature: []string{name},
-			Anomalies: []plan.Anomaly{{Kind: worker.FailingRequest, Request: name}},
+			Kind: results.FailingRequest, Signature: []string{name},
+			Anomalies: []plan.Anomaly{{Kind: results.FailingRequest, Request: name}},
 			Headline: fmt.Sprintf("%s is not accepted even without faults: %s",
 				name, p.best(input.Action).response.Text),
 			Remark: "Nothing can be checked of such a request. Correct it or the program, or take it off the list.",
@@ -295,7 +295,7 @@ func (s *Spec) noteOrder(both History, v *Verdict) {
 		if all == nil || oneIsRefused && !declared {
 			return
 		}
-		f = describeAll(worker.OrderMatters, all)
+		f = describeAll(results.OrderMatters, all)
 		f.Headline = fmt.Sprintf("if %s comes before %s, %s", names[1], names[0], describe(all[0], "the listed order"))
 		anomaly := plan.Anomaly{Kind: f.Kind, Request: min(names[0], names[1]), With: max(names[0], names[1])}
 		f.Anomalies = []plan.Anomaly{anomaly.Adding(differences(all)...)}

@@ -34,21 +34,6 @@ type Library struct {
 	Version   string // of that, unless it is a clone
 }
 
-// Servers says what an existing test has asked for in a world, and how what it has got differs from that.
-type Servers struct {
-	Docker      bool     `json:"docker,omitempty"`
-	Stack       bool     `json:"stack,omitempty"` // a service of its compose file
-	Differences []string `json:"differences,omitempty"`
-	// Unreached has the addresses, hosts and commands of Docker that it has tried in vain.
-	Unreached []string `json:"unreached,omitempty"`
-	// Listened has the ports that it has opened, in the same form.
-	Listened []string `json:"listened,omitempty"`
-	// Unset has the variables that the test's own module has looked for in vain, and UnsetForLibraries those
-	// of other modules.
-	Unset             []string `json:"unset,omitempty"`
-	UnsetForLibraries []string `json:"unset_for_libraries,omitempty"`
-}
-
 // integrationVariable holds an Integration. Unlike the variable of a Config, a worker's own workers inherit it.
 const integrationVariable = "TERRELLA_INTEGRATION"
 

@@ -7,6 +7,7 @@ import (
 	"os"
 
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 // Journal is the environment variable that names a file for notes. Whoever runs `go test` sets it,
@@ -35,7 +36,7 @@ type Note struct {
 	// Outside has the hosts beyond the test's stack that its programs have called, or have tried to.
 	Outside []OutsideHost `json:"outside,omitempty"`
 	// Ran is what the worlds of a passing test have run.
-	Ran ServiceCounts `json:"ran,omitempty"`
+	Ran results.ServiceCounts `json:"ran,omitempty"`
 }
 
 // A Remedy is a piece of Go code, and the problem that it removes.

@@ -5,12 +5,13 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // leftOut returns the services that don't run, each with the reason.
-func (s *Stack) leftOut() (all []worker.Service) {
-	add := func(name, why string) { all = append(all, worker.Service{Name: name, LeftOut: why}) }
+func (s *Stack) leftOut() (all []results.Service) {
+	add := func(name, why string) { all = append(all, results.Service{Name: name, LeftOut: why}) }
 	for _, one := range s.project.services {
 		switch side := s.choice.sides[one]; {
 		case s.options.skips(one):

@@ -34,7 +34,7 @@ type need struct {
 	unsure  bool                // its probe has ended with an error, perhaps before it could ask for any
 
 	// What follows is for a test without servers.
-	unreached []string // see worker.Servers
+	unreached []string // see results.Servers
 	unset     []string // the variables that it has looked for, if it fails or skips itself
 	depends   bool     // it ends in another way if they are set
 }

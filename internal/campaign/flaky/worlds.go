@@ -63,7 +63,7 @@ type tally struct {
 	skipped         string          // why, in one of them
 	differs         string          // where two runs of a seed differ
 	docker, stack   bool            // whether one has asked for these
-	unreached       []string        // see worker.Servers
+	unreached       []string        // see results.Servers
 	unset           []string        // the same
 	optional        []string        // its UnsetForLibraries
 	failedAt        map[string]int  // how many failing worlds have tried each address in vain

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/campaign"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -95,7 +96,7 @@ func TestQueue(t *testing.T) {
 				}
 				answers := make([]worker.Answer, 1)
 				answers[0].Number = c.First
-				answers[0].Checks = []worker.Check{{Name: "stays here"}}
+				answers[0].Checks = []results.Check{{Name: "stays here"}}
 				ok, err := q.Settle(t.Context(), c, answers, false)
 				if err != nil || !ok {
 					t.Errorf("%+v: counted is %v, %v", c, ok, err)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -65,7 +66,7 @@ type Crash struct {
 func (c *Crash) Error() string { return "the process has ended: " + c.Text }
 
 // Run runs worlds in order, and calls each with their outcomes.
-func (w *Worker) Run(ctx context.Context, s Seeds, each func(*worker.Outcome)) error {
+func (w *Worker) Run(ctx context.Context, s Seeds, each func(*results.Outcome)) error {
 	for done := 0; done < s.Count; {
 		if w.process == nil {
 			if err := w.start(ctx); err != nil {
@@ -94,7 +95,7 @@ func (w *Worker) Run(ctx context.Context, s Seeds, each func(*worker.Outcome)) e
 }
 
 // Ask runs the one world of a request, and calls each with its outcome.
-func (w *Worker) Ask(ctx context.Context, q *worker.Run, each func(*worker.Outcome)) error {
+func (w *Worker) Ask(ctx context.Context, q *worker.Run, each func(*results.Outcome)) error {
 	if w.process == nil {
 		if err := w.start(ctx); err != nil {
 			return err
@@ -119,10 +120,10 @@ type Failure struct {
 
 // FirstFailure runs worlds until failed returns true for one. It asks for them in growing batches, because a small
 // world takes less time than a request. So failed may see a few worlds after the one that is returned.
-func (w *Worker) FirstFailure(ctx context.Context, s Seeds, failed func(*worker.Outcome) bool) (Failure, error) {
+func (w *Worker) FirstFailure(ctx context.Context, s Seeds, failed func(*results.Outcome) bool) (Failure, error) {
 	var first Failure
 	for done, batch := 0, 1; done < s.Count && first.After == 0; batch = min(2*batch, 32) {
-		err := w.Run(ctx, s.part(done, batch), func(o *worker.Outcome) {
+		err := w.Run(ctx, s.part(done, batch), func(o *results.Outcome) {
 			if done++; failed(o) && first.After == 0 {
 				first = Failure{done, o.Seed}
 			}

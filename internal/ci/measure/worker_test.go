@@ -11,7 +11,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 func seedOf(test string, number uint64) plan.Number {
@@ -29,7 +29,7 @@ func TestWorker(t *testing.T) {
 		t.Cleanup(w.Stop)
 		return w
 	}
-	fails := func(o *worker.Outcome) bool { return o.Failure != nil }
+	fails := func(o *results.Outcome) bool { return o.Failure != nil }
 
 	t.Run("each call of a test is reached", func(t *testing.T) {
 		calls, err := Calls(t.Context(), program, "^TestSecondCallFails$")
@@ -50,7 +50,7 @@ func TestWorker(t *testing.T) {
 			for i := range uint64(7) {
 				want = append(want, seedOf(test, 100+16*i))
 			}
-			f, err := start(t, test, 0).FirstFailure(t.Context(), Seeds{100, 16, 50}, func(o *worker.Outcome) bool {
+			f, err := start(t, test, 0).FirstFailure(t.Context(), Seeds{100, 16, 50}, func(o *results.Outcome) bool {
 				got = append(got, o.Seed)
 				return len(got) >= 5
 			})
@@ -61,7 +61,7 @@ func TestWorker(t *testing.T) {
 	}
 	t.Run("a crash is an error, and the next world gets a new process", func(t *testing.T) {
 		w := start(t, "TestSecondCallFails", 1)
-		run := func() error { return w.Run(t.Context(), Seeds{Count: 1}, func(*worker.Outcome) {}) }
+		run := func() error { return w.Run(t.Context(), Seeds{Count: 1}, func(*results.Outcome) {}) }
 		if err := run(); err != nil {
 			t.Fatal(err)
 		}
@@ -83,7 +83,7 @@ func TestWorker(t *testing.T) {
 	t.Run("an interrupt is no crash", func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
-		err := start(t, "TestSecondCallFails", 1).Run(ctx, Seeds{Count: 2}, func(*worker.Outcome) { cancel() })
+		err := start(t, "TestSecondCallFails", 1).Run(ctx, Seeds{Count: 2}, func(*results.Outcome) { cancel() })
 		if !errors.Is(err, context.Canceled) {
 			t.Errorf("got %v; want the context's error", err)
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/wholefile"
 	"github.com/terrella-go/terrella/internal/ci/measure"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -126,7 +127,7 @@ func (s sample) find(ctx context.Context, b *build) (measure.Failure, error) {
 	defer w.Stop()
 	// The numbers avoid the one in sixteen whose world is run twice.
 	seeds := measure.Seeds{First: uint64(s.round) << 32, Stride: 16, Count: mostWorlds}
-	first, err := w.FirstFailure(ctx, seeds, func(o *worker.Outcome) bool { return o.Failure != nil })
+	first, err := w.FirstFailure(ctx, seeds, func(o *results.Outcome) bool { return o.Failure != nil })
 	if err == nil && first.After == 0 {
 		err = fmt.Errorf("none of %d worlds fails", mostWorlds)
 	}

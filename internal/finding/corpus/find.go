@@ -7,6 +7,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/ci/measure"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -33,7 +34,7 @@ func (b *Bug) Find(ctx context.Context, dir string, base int) (f Find, err error
 	defer w.Stop()
 	f.Test = w.Test
 	seeds := measure.Seeds{First: uint64(base) << 32, Count: b.Worlds}
-	f.Failure, err = w.FirstFailure(ctx, seeds, func(o *worker.Outcome) bool {
+	f.Failure, err = w.FirstFailure(ctx, seeds, func(o *results.Outcome) bool {
 		return o.Failure != nil && b.Shows(o.Failure.Property, o.Failure.Message)
 	})
 	return f, err

@@ -14,6 +14,7 @@ import (
 	"github.com/terrella-go/terrella/internal/ci/measure"
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	sources "github.com/terrella-go/terrella/internal/search"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/search/sweep"
@@ -114,7 +115,7 @@ func (s search) build() (_ *worker.Program, err error) {
 // runWorld runs the world with a number. One that ends its process has failed, and the search goes on.
 func runWorld(ctx context.Context, runner *measure.Worker, number uint64) (w world, _ error) {
 	q := &worker.Run{First: number, Count: 1, Mixed: true, Options: worker.Options{Brief: true}}
-	err := runner.Ask(ctx, q, func(o *worker.Outcome) {
+	err := runner.Ask(ctx, q, func(o *results.Outcome) {
 		w = worldOf(o)
 		w.CPU = runner.CPU()
 	})
@@ -129,13 +130,13 @@ func runWorld(ctx context.Context, runner *measure.Worker, number uint64) (w wor
 func (w *world) addStep(ctx context.Context, runner *measure.Worker, sweeps *sweep.Series, n uint64) (err error) {
 	run := func(t pool.Task) (out *pool.Outcome) {
 		t.Brief = true
-		err = runner.Ask(ctx, &worker.Run{Case: &t.Case, Options: t.Options}, func(o *worker.Outcome) {
+		err = runner.Ask(ctx, &worker.Run{Case: &t.Case, Options: t.Options}, func(o *results.Outcome) {
 			out = &pool.Outcome{Case: t.Case, Outcome: *o}
 			w.CPU += runner.CPU()
 		})
 		if crash := new(measure.Crash); errors.As(err, &crash) {
 			out, err = &pool.Outcome{Case: t.Case}, nil
-			out.Seed, out.Failure = plan.Number(t.Seed), &worker.Failure{Property: endsProcess, Message: crash.Text}
+			out.Seed, out.Failure = plan.Number(t.Seed), &results.Failure{Property: endsProcess, Message: crash.Text}
 		}
 		return out
 	}

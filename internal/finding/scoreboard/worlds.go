@@ -10,7 +10,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 // A world is what a search keeps of one.
@@ -26,7 +26,7 @@ type world struct {
 	Faults []string `json:"faults,omitempty"`
 }
 
-func worldOf(o *worker.Outcome) world {
+func worldOf(o *results.Outcome) world {
 	w := world{Seed: o.Seed, Answered: o.Answered}
 	if o.Divergence != "" {
 		w.Property, w.Message = "two runs differ", o.Divergence

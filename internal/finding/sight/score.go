@@ -9,6 +9,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/explain/story"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/trace"
@@ -43,7 +44,7 @@ func (r *recording) report(without string) (string, error) {
 		}
 		known.Passing = cmp.Or(known.Passing, known.Unpreempted)
 	}
-	o := &pool.Outcome{Outcome: r.Failing.Outcome, Case: r.Case, Detail: func() *worker.Detail { return r.Failing.Detail }}
+	o := &pool.Outcome{Outcome: r.Failing.Outcome, Case: r.Case, Detail: func() *results.Detail { return r.Failing.Detail }}
 	return report.Failure(o, story.Of(run, known), report.Screen), nil
 }
 

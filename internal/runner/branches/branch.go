@@ -12,6 +12,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/processes"
 	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/snapshot"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -36,7 +37,7 @@ type Program interface {
 
 // A result is the reply of a branch.
 type result struct {
-	Outcome   worker.Outcome
+	Outcome   results.Outcome
 	Asked     bool          // see pool.Outcome
 	Effort    time.Duration // since the latest snapshot
 	Output    string

@@ -10,8 +10,8 @@ import (
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/search/pool"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // An attempt is what has come of a task in the copies.
@@ -80,7 +80,7 @@ func (p *Pool) settle(t pool.Task, a *attempt) *pool.Outcome {
 
 // repeatsFinding reports whether a world with an existing test has the very finding of an earlier one. It then adds
 // nothing to the verdict, and counts as a branch that has passed. Such a test may take long to come to its request.
-func (p *Pool) repeatsFinding(t pool.Task, f *worker.Failure) bool {
+func (p *Pool) repeatsFinding(t pool.Task, f *results.Failure) bool {
 	finding := fmt.Sprint(f.Anomalies)
 	if !t.Scenario.HasTest() || f.Anomalies == nil {
 		return false

@@ -12,10 +12,10 @@ import (
 
 	"github.com/terrella-go/terrella/internal/explain/story"
 	"github.com/terrella-go/terrella/internal/mutants"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/runner/watched"
 	"github.com/terrella-go/terrella/internal/search/pool"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // watchedText is a program in which a torn log is given up, or not.
@@ -51,7 +51,7 @@ func watchText(t *testing.T, text string) *comparison {
 
 // world returns a world that came to the statements in some lines.
 func (e *comparison) world(lines ...int) *pool.Outcome {
-	o := &pool.Outcome{Outcome: worker.Outcome{Seen: make([]byte, len(e.program.Points)), Failure: new(worker.Failure)}}
+	o := &pool.Outcome{Outcome: results.Outcome{Seen: make([]byte, len(e.program.Points)), Failure: new(results.Failure)}}
 	for _, line := range lines {
 		for i, p := range e.program.Points {
 			if p.Line == line && !p.If && !e.program.Points[i-1].If {
@@ -128,7 +128,7 @@ func TestMutantsWorthATry(t *testing.T) {
 
 func TestHarm(t *testing.T) {
 	e := &comparison{program: &watched.Program{Program: mutants.Program{Points: []mutants.Point{{}, {}, {}, {Test: true}}}}}
-	seen := func(s string) *pool.Outcome { return &pool.Outcome{Outcome: worker.Outcome{Seen: []byte(s)}} }
+	seen := func(s string) *pool.Outcome { return &pool.Outcome{Outcome: results.Outcome{Seen: []byte(s)}} }
 	for _, test := range []struct {
 		mutant, program string
 		want            int

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner/variations"
 	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // A TwinSearch looks for the case that is most like that of a failure and passes.
@@ -25,7 +25,7 @@ type TwinSearch struct {
 }
 
 // runs returns how many the search may take.
-func (s TwinSearch) runs(d *worker.Detail) int {
+func (s TwinSearch) runs(d *results.Detail) int {
 	switch {
 	case s.Always && len(d.Case.Faults) == 0:
 		return 0
@@ -38,7 +38,7 @@ func (s TwinSearch) runs(d *worker.Detail) int {
 }
 
 // Find returns the twin, or nil. Its case is that of the last call of passes that has returned true.
-func (s TwinSearch) Find(d *worker.Detail, f *worker.Failure, passes func(plan.Case) bool) (found *plan.Twin) {
+func (s TwinSearch) Find(d *results.Detail, f *results.Failure, passes func(plan.Case) bool) (found *plan.Twin) {
 	if f.Wrong == string(trace.Differs) {
 		return serialTwin(d.Case, passes)
 	}
@@ -94,7 +94,7 @@ func serialTwin(c plan.Case, passes func(plan.Case) bool) *plan.Twin {
 	return new(plan.Twin)
 }
 
-func caseOfTwin(d *worker.Detail, f *worker.Failure, twin plan.Twin) plan.Case {
+func caseOfTwin(d *results.Detail, f *results.Failure, twin plan.Twin) plan.Case {
 	c := d.Case.Clone()
 	c.Until = f.At + f.At/8 + time.Second // the same check may come a little later
 	if twin.Redraw != 0 {

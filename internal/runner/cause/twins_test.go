@@ -6,7 +6,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 func TestFindTwin(t *testing.T) {
@@ -24,7 +24,7 @@ func TestFindTwin(t *testing.T) {
 	} {
 		var twin *plan.Case
 		runs := 0
-		d := &worker.Detail{Case: plan.Case{Given: true, Faults: make([]faults.Fault, c.faults+1)}} // one never begins
+		d := &results.Detail{Case: plan.Case{Given: true, Faults: make([]faults.Fault, c.faults+1)}} // one never begins
 		for i := range c.faults {
 			d.Begun = append(d.Begun, c.faults-i)
 		}
@@ -35,13 +35,13 @@ func TestFindTwin(t *testing.T) {
 			}
 			return ok
 		}
-		saved := TwinSearch{}.Find(d, &worker.Failure{Step: 80}, passes)
+		saved := TwinSearch{}.Find(d, &results.Failure{Step: 80}, passes)
 		if twin == nil || len(twin.Faults) != c.kept || (twin.Redraw != 0) != c.redrawn || runs != c.runs {
 			t.Errorf("%s: after %d runs the twin is %+v; want %d faults after %d", c.name, runs, twin, c.kept, c.runs)
 		}
 		first := twin
 		twin, runs = nil, 0
-		TwinSearch{Replay: true, Saved: saved}.Find(d, &worker.Failure{Step: 80}, passes)
+		TwinSearch{Replay: true, Saved: saved}.Find(d, &results.Failure{Step: 80}, passes)
 		if !reflect.DeepEqual(twin, first) || runs != 1 {
 			t.Errorf("%s: after %d runs a replay has the twin %+v; want %+v after one", c.name, runs, twin, first)
 		}
@@ -49,10 +49,10 @@ func TestFindTwin(t *testing.T) {
 }
 
 func TestReplayOfManyFaultsTriesOnlyNone(t *testing.T) {
-	d := &worker.Detail{Case: plan.Case{Given: true, Faults: make([]faults.Fault, 70)}, Begun: make([]int, 70)}
+	d := &results.Detail{Case: plan.Case{Given: true, Faults: make([]faults.Fault, 70)}, Begun: make([]int, 70)}
 	var tried []int
 	edited := &plan.Twin{Faults: 71}
-	TwinSearch{Replay: true, Saved: edited}.Find(d, new(worker.Failure), func(one plan.Case) bool {
+	TwinSearch{Replay: true, Saved: edited}.Find(d, new(results.Failure), func(one plan.Case) bool {
 		tried = append(tried, len(one.Faults))
 		return false
 	})

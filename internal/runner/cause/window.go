@@ -7,6 +7,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -22,7 +23,7 @@ const (
 // A windowSearch moves the faults of a minimized failure from call site to call site.
 type windowSearch struct {
 	*Inquiry
-	same func(*worker.Failure) bool
+	same func(*results.Failure) bool
 	runs int
 	work time.Duration // that is left
 }
@@ -31,7 +32,7 @@ type windowSearch struct {
 // failure. Of several faults the last is guilty, unless it may come at any time. Then an earlier one
 // is, such as the failed sync whose harm a crash only shows. It returns nil if there are no faults,
 // or too many.
-func (q *Inquiry) Cause(same func(*worker.Failure) bool, work time.Duration) (best *plan.Cause) {
+func (q *Inquiry) Cause(same func(*results.Failure) bool, work time.Duration) (best *plan.Cause) {
 	d := q.Smallest.Detail()
 	if !q.Smallest.Case.Given || len(d.Begun) > MaxFaults {
 		return nil

@@ -14,7 +14,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/github"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 // A Test is all that an overview shows.
@@ -33,7 +33,7 @@ type Test struct {
 
 // A Row is a request or a job.
 type Row struct {
-	worker.Subject
+	results.Subject
 	// Ran and Planned count its worlds. IsComplete says that the sweep would plan no more.
 	Ran, Planned int
 	IsComplete   bool

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 const markup = "<img src=x onerror=a()> | [a](b)\n```\n# c"
@@ -15,7 +15,7 @@ func hostile() *Test {
 		Adding(plan.Difference{How: plan.Missing, Where: markup})
 	return &Test{
 		Package: markup, Name: markup, Failed: true, Notes: []string{markup}, Directory: markup,
-		Rows:    []Row{{Subject: worker.Subject{Name: markup, Writes: []string{markup}}, Ran: 3, Planned: 8}},
+		Rows:    []Row{{Subject: results.Subject{Name: markup, Writes: []string{markup}}, Ran: 3, Planned: 8}},
 		Entries: []Entry{{Anomaly: finding, Page: "finding-1.html", Report: markup, Comments: []string{markup}}},
 	}
 }

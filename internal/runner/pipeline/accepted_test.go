@@ -8,25 +8,25 @@ import (
 
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/search/pool"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 var afterRemove = &plan.Cause{Class: "kill", Sites: []faults.Place{{ID: "1", Key: "1", Name: "remove"}}, Exact: true}
 
 // failsAfter returns a world that fails after one fault, and accepts a file.
-func failsAfter(kind string, f worker.Failure, accepted string) *pool.Outcome {
-	o := &pool.Outcome{Detail: func() *worker.Detail {
+func failsAfter(kind string, f results.Failure, accepted string) *pool.Outcome {
+	o := &pool.Outcome{Detail: func() *results.Detail {
 		c := plan.Case{Faults: []faults.Fault{{Kind: kind}}}
-		return &worker.Detail{Case: c, Begun: []int{0}, Began: []time.Duration{time.Second}}
+		return &results.Detail{Case: c, Begun: []int{0}, Began: []time.Duration{time.Second}}
 	}}
-	o.Failure, o.Accepted = &f, []worker.Accepted{{Name: accepted, File: true}}
+	o.Failure, o.Accepted = &f, []results.Accepted{{Name: accepted, File: true}}
 	return o
 }
 
 // saveWithCause writes the file of a failure whose cause is afterRemove, and returns its name.
-func saveWithCause(t *testing.T, f worker.Failure) string {
-	file := (&worker.Outcome{Failure: &f}).File(plan.Plan{})
+func saveWithCause(t *testing.T, f results.Failure) string {
+	file := (&results.Outcome{Failure: &f}).File(plan.Plan{})
 	file.Test, file.Cause = "TestIt", afterRemove
 	name := filepath.Join(t.TempDir(), "accepted.json")
 	if err := file.WriteFile(name); err != nil {
@@ -42,13 +42,13 @@ func isAccepted(first, smallest *pool.Outcome) bool {
 
 func TestAcceptedFileCoversNothingThatSpoilsLaterWorlds(t *testing.T) {
 	for name, c := range map[string]struct {
-		failure  worker.Failure
+		failure  results.Failure
 		accepted bool
 	}{
-		"a failed check":         {worker.Failure{Property: "all is done"}, true},
-		"a refusal":              {worker.Failure{Property: "all is done", Refusal: true}, false},
-		"a limit of the machine": {worker.Failure{Property: "all is done", Machine: true}, false},
-		"a data race":            {worker.Failure{Property: pool.DataRace}, false},
+		"a failed check":         {results.Failure{Property: "all is done"}, true},
+		"a refusal":              {results.Failure{Property: "all is done", Refusal: true}, false},
+		"a limit of the machine": {results.Failure{Property: "all is done", Machine: true}, false},
+		"a data race":            {results.Failure{Property: pool.DataRace}, false},
 	} {
 		o := failsAfter("kill", c.failure, saveWithCause(t, c.failure))
 		if got := isAccepted(o, o); got != c.accepted {
@@ -58,9 +58,9 @@ func TestAcceptedFileCoversNothingThatSpoilsLaterWorlds(t *testing.T) {
 }
 
 func TestFailureIsNotAcceptedForWhatMinimizingMakesOfIt(t *testing.T) {
-	file := saveWithCause(t, worker.Failure{Signature: "litter"})
+	file := saveWithCause(t, results.Failure{Signature: "litter"})
 	world := func(fault, signature string) *pool.Outcome {
-		return failsAfter(fault, worker.Failure{Signature: signature}, file)
+		return failsAfter(fault, results.Failure{Signature: signature}, file)
 	}
 	for what, c := range map[string]struct {
 		first    *pool.Outcome
@@ -80,10 +80,10 @@ func TestFaultThatMinimizingMovesIntoAnotherWindowIsMovedBack(t *testing.T) {
 	windows := map[time.Duration]string{time.Second: "letter", time.Minute: "letter", 2 * time.Minute: "payment"}
 	run := func(task pool.Task) *pool.Outcome {
 		kill := task.Faults[0]
-		o := &pool.Outcome{Case: task.Case, Detail: func() *worker.Detail {
-			return &worker.Detail{Case: task.Case, Begun: []int{0}, Began: []time.Duration{kill.When.At}}
+		o := &pool.Outcome{Case: task.Case, Detail: func() *results.Detail {
+			return &results.Detail{Case: task.Case, Begun: []int{0}, Began: []time.Duration{kill.When.At}}
 		}}
-		o.Failure = &worker.Failure{Property: "all is done", At: time.Hour}
+		o.Failure = &results.Failure{Property: "all is done", At: time.Hour}
 		if name := windows[kill.When.At]; task.Window != "" {
 			hit := faults.Hit{Fault: kill, Place: faults.Place{ID: name, Path: name, Name: name}}
 			o.Window = &faults.Window{Struck: hit, Earlier: []faults.Hit{hit}}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -59,7 +60,7 @@ func TestFailureThatDiffersEachTimeIsNotSaved(t *testing.T) {
 }
 
 func TestAcceptedReplayDoesNotCoverAnotherRun(t *testing.T) {
-	failure := worker.Failure{Property: "all is done"}
+	failure := results.Failure{Property: "all is done"}
 	r := Result{Request: Request{First: failsAfter("kill", failure, saveWithCause(t, failure))}}
 	for _, replaced := range []bool{false, true} {
 		r.Confirmation.replaced = replaced

@@ -3,7 +3,7 @@ package pipeline
 import (
 	"testing"
 
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 // The first form of a file has no cause, so the test could no longer accept it. It may even be discarded later.
@@ -14,7 +14,7 @@ func TestAcceptedFileIsNotReplaced(t *testing.T) {
 	if again := v.save(r); first.Err != nil || again.Name != first.Name {
 		t.Fatalf("one failure is saved as %+v, and then as %+v", first, again)
 	}
-	r.First.Accepted = []worker.Accepted{{Name: first.Name, File: true}}
+	r.First.Accepted = []results.Accepted{{Name: first.Name, File: true}}
 	if next := v.save(r); next.Err != nil || next.Name == first.Name {
 		t.Errorf("%s is accepted, and the failure is saved as %+v", first.Name, next)
 	}

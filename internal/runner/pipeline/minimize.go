@@ -9,6 +9,7 @@ import (
 	"github.com/terrella-go/terrella/internal/explain/follow"
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner/accept"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/runner/shrink"
@@ -228,7 +229,7 @@ func (m *minimizer) confirm(c plan.Case) shrink.Result {
 }
 
 // withFate returns the failure of a recorded run, with the fate of its value, which may be nil.
-func withFate(f *worker.Failure, run *trace.Run, fate *follow.Fate) *samebug.Failure {
+func withFate(f *results.Failure, run *trace.Run, fate *follow.Fate) *samebug.Failure {
 	out, fate := samebug.Of(f), cmp.Or(fate, new(follow.Fate))
 	out.Fate = &samebug.Fate{
 		Finding: string(fate.Finding), Holder: fate.Holder, Acknowledged: fate.Acknowledged, Reached: fate.Reached,

@@ -15,9 +15,9 @@ import (
 	"github.com/terrella-go/terrella/internal/explain/follow"
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner/shrink"
 	"github.com/terrella-go/terrella/internal/search/pool"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // A fake is a program whose worlds fail if crashes of n3 and n7 are left, in three schedules of four.
@@ -29,14 +29,14 @@ func (p *fake) Run(t pool.Task) *pool.Outcome {
 	text := fmt.Sprint(c.Seed, c.Luck, c.FIFO, faults.Texts(c.Faults))
 	h := fnv.New64a()
 	h.Write([]byte(text))
-	o := &pool.Outcome{Case: c, Outcome: worker.Outcome{Seed: plan.Number(c.Seed), Steps: 100, Schedule: plan.Number(h.Sum64())}}
+	o := &pool.Outcome{Case: c, Outcome: results.Outcome{Seed: plan.Number(c.Seed), Steps: 100, Schedule: plan.Number(h.Sum64())}}
 	has := func(node string) bool {
 		return slices.ContainsFunc(c.Faults, func(f faults.Fault) bool { return slices.Contains(f.Victims(), node) })
 	}
 	if has("n3") && has("n7") && (c.Luck == 0 || h.Sum64()>>20%4 > 0) {
-		o.Failure = &worker.Failure{Property: "p", Step: 50, At: time.Minute}
+		o.Failure = &results.Failure{Property: "p", Step: 50, At: time.Minute}
 	}
-	o.Detail = func() *worker.Detail { return &worker.Detail{Case: c} }
+	o.Detail = func() *results.Detail { return &results.Detail{Case: c} }
 	return o
 }
 
@@ -96,7 +96,7 @@ type slowCheck struct {
 
 func (p *slowCheck) Run(t pool.Task) *pool.Outcome {
 	c := t.Case
-	o := &pool.Outcome{Case: c, Outcome: worker.Outcome{Steps: 100}, Detail: func() *worker.Detail { return &worker.Detail{Case: c} }}
+	o := &pool.Outcome{Case: c, Outcome: results.Outcome{Steps: 100}, Detail: func() *results.Detail { return &results.Detail{Case: c} }}
 	patience := c.Haste.Patience("p", 2*time.Minute)
 	if patience < 2*time.Minute {
 		p.hasty.Add(1)
@@ -105,7 +105,7 @@ func (p *slowCheck) Run(t pool.Task) *pool.Outcome {
 	}
 	lost := slices.ContainsFunc(c.Faults, func(f faults.Fault) bool { return f.Victims()[0] == "n3" })
 	if lost || len(c.Faults) > 0 && patience < 15*time.Second {
-		o.Failure = &worker.Failure{Property: "p", At: time.Minute}
+		o.Failure = &results.Failure{Property: "p", At: time.Minute}
 	}
 	return o
 }
@@ -131,8 +131,8 @@ func TestStepsAfterHealingAreNoMarks(t *testing.T) {
 		30 * time.Second: {{At: 5 * time.Second, Node: "worker"}},
 		time.Second:      {{At: time.Hour}},
 	} {
-		o := &pool.Outcome{Detail: func() *worker.Detail { return &worker.Detail{Calm: calm} }}
-		o.Failure = &worker.Failure{At: time.Hour}
+		o := &pool.Outcome{Detail: func() *results.Detail { return &results.Detail{Calm: calm} }}
+		o.Failure = &results.Failure{At: time.Hour}
 		if diff := cmp.Diff(want, resultOf(o, fate).Marks); diff != "" {
 			t.Errorf("healed at %v (-want +got):\n%s", calm, diff)
 		}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner/catalogue"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -15,10 +16,10 @@ import (
 // A checkID is a call of package prop as a report names it.
 type checkID struct{ name, kind string }
 
-func (s *Sum) countChecks(checks []worker.Check) {
+func (s *Sum) countChecks(checks []results.Check) {
 	for _, c := range checks {
 		if s.checks == nil {
-			s.checks = make(map[checkID]worker.Check)
+			s.checks = make(map[checkID]results.Check)
 		}
 		id := checkID{c.Name, c.Kind}
 		sum := s.checks[id]
@@ -60,7 +61,7 @@ func (s *Sum) Unreached(test string, seeds int, found *worker.Source) string {
 }
 
 // missing says what a check lacks, nothing if it lacks nothing.
-func missing(kind string, c worker.Check) string {
+func missing(kind string, c results.Check) string {
 	switch {
 	case kind == catalogue.Unreachable:
 		return ""

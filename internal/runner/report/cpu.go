@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 const (
@@ -23,7 +23,7 @@ const (
 )
 
 // cpuText says which nodes, checks and functions the CPU of costly worlds went to. It is empty for others.
-func cpuText(test string, cpu worker.CPU, worlds int) (text string) {
+func cpuText(test string, cpu results.CPU, worlds int) (text string) {
 	total := cpu.Total()
 	if total < max(costlyTest, costlyWorld*time.Duration(worlds)) {
 		return ""

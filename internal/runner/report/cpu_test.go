@@ -4,12 +4,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 func TestOnlyCostlyWorldsTellTheirCPU(t *testing.T) {
 	const percent = 100 * time.Millisecond
-	cpu := worker.CPU{
+	cpu := results.CPU{
 		Nodes: map[string]time.Duration{
 			"db": 50 * percent, "a": 5 * percent, "b": 5 * percent, "c": 4 * percent, "d": 3 * percent,
 			"e": 2 * percent, "f": percent, "g": percent,

@@ -8,7 +8,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 // A List has the findings of workload.Serial that fail a test.
@@ -27,7 +27,7 @@ type List struct {
 // Listed is one finding of a list.
 type Listed struct {
 	plan.Anomaly
-	worker.Advice
+	results.Advice
 	Worlds int
 	// File names its failure file, or is empty.
 	File string
@@ -58,7 +58,7 @@ func (l List) String() string {
 	b.WriteString("    " + UpdateCommand(l.Test) + "\n")
 	if entries := l.ignoreEntries(); entries != nil {
 		b.WriteString("Some differences only add to the data, as a count of attempts does.\n")
-		b.WriteString("If this is harmless, add to workload.Serial: " + outside.Line(worker.IgnoreLine(entries)) + "\n")
+		b.WriteString("If this is harmless, add to workload.Serial: " + outside.Line(results.IgnoreLine(entries)) + "\n")
 	}
 	for _, option := range l.Findings[0].Options {
 		b.WriteString(outside.Line(option) + "\n")

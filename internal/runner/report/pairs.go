@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/search/pool"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // pairs is what has become of the requests of existing tests.
@@ -91,14 +91,14 @@ func (s *Serial) Overlapped(a, b string) bool {
 }
 
 // Races returns what is known of the routes of existing tests, without any findings.
-func (s *Serial) Races() worker.Races {
+func (s *Serial) Races() results.Races {
 	c := s.Comparison
-	r := worker.Races{Advice: s.pairs.advice(false), Doubts: s.doubts}
+	r := results.Races{Advice: s.pairs.advice(false), Doubts: s.doubts}
 	for _, store := range c.Unread {
 		r.Doubts = append(slices.Clip(r.Doubts), "not read, and seen only through its effects: "+store)
 	}
 	for _, subject := range c.Subjects {
-		route := worker.Route{Name: subject.Name}
+		route := results.Route{Name: subject.Name}
 		for _, other := range c.Subjects {
 			if s.Overlapped(subject.Name, other.Name) {
 				route.With = append(route.With, other.Name)

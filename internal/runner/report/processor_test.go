@@ -5,14 +5,14 @@ import (
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/search/pool"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 func TestReportSaysWhenTheRealProcessorShows(t *testing.T) {
 	for processor, want := range map[string]bool{"": false, "simulated": false, "830f10-1-2-3-4": true} {
 		o := new(pool.Outcome)
-		o.Failure, o.Installation = &worker.Failure{Step: 1}, &plan.Installation{Processor: processor}
+		o.Failure, o.Installation = &results.Failure{Step: 1}, &plan.Installation{Processor: processor}
 		if text := where(o); strings.Contains(text, "may not replay on another") != want {
 			t.Errorf("with the processor %q the report says%s", processor, text)
 		}

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 // Users compare files of -sim.hashes with those of earlier runs, so a line keeps its form.
@@ -14,7 +14,7 @@ func TestHashLinesKeepTheirForm(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := worker.Outcome{Seed: 0x2a, Steps: 318, Elapsed: 64 * time.Second, Schedule: 0xa1, Events: 0xfedcba9876543210}
+	o := results.Outcome{Seed: 0x2a, Steps: 318, Elapsed: 64 * time.Second, Schedule: 0xa1, Events: 0xfedcba9876543210}
 	if got := HashLine("TestLedger/two_accounts", &o) + "\n"; got != string(want) {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/explain/story"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -162,7 +163,7 @@ func (s Search) schedule() (text string) {
 }
 
 // Title returns one line that names a failure.
-func Title(f *worker.Failure) string { return outside.Line(f.Reworded().Title()) }
+func Title(f *results.Failure) string { return outside.Line(f.Reworded().Title()) }
 
 // Known returns what a failure file adds to the story of its run.
 func Known(f *plan.File) (k story.Known) {

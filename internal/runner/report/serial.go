@@ -9,13 +9,13 @@ import (
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/faults"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/search/pool"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // Serial is what the worlds of workload.Serial came to together.
 type Serial struct {
-	Comparison *worker.Comparison // nil if there were none
+	Comparison *results.Comparison // nil if there were none
 	doubts     []string
 	late       int           // worlds
 	slowest    time.Duration // until the data was right

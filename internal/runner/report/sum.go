@@ -11,9 +11,9 @@ import (
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/cover"
 	"github.com/terrella-go/terrella/internal/faults"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/search/pool"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // A Sum is what the worlds of a test came to together. The hashes of one world are its own.
@@ -28,17 +28,17 @@ type Sum struct {
 	Halted           int // worlds that an accepted failure has ended
 	Judged           int // verdicts on histories
 	Serial           Serial
-	Work             worker.Work
-	Requests         worker.Requests
-	Actions, Kinds   worker.Actions
-	Accepted         worker.AcceptedCounts
-	Excused          worker.Excused
-	Services         worker.ServiceCounts
-	cpu              worker.CPU
+	Work             results.Work
+	Requests         results.Requests
+	Actions, Kinds   results.Actions
+	Accepted         results.AcceptedCounts
+	Excused          results.Excused
+	Services         results.ServiceCounts
+	cpu              results.CPU
 	faults           map[string]int // by kind
 	Covered          cover.Set
 	strategies       map[string]int // worlds, by the name of their strategy
-	checks           map[checkID]worker.Check
+	checks           map[checkID]results.Check
 }
 
 // fold extends a hash of a sequence by one more number.
@@ -159,7 +159,7 @@ func tried(struck map[string]int) string {
 
 // HashLine returns a line of the file of -sim.hashes. It states no version, since such files are
 // compared as they are, and several processes append to one.
-func HashLine(test string, o *worker.Outcome) string {
+func HashLine(test string, o *results.Outcome) string {
 	return fmt.Sprintf("%s %s %d %d %#016x %#016x", test, options.FormatSeed(uint64(o.Seed)),
 		o.Steps, o.Elapsed.Nanoseconds(), uint64(o.Schedule), uint64(o.Events))
 }

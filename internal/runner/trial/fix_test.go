@@ -10,6 +10,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/runner/variations"
 	"github.com/terrella-go/terrella/internal/search/pool"
@@ -97,8 +98,8 @@ func TestFaultsThatMissAreNoEvidence(t *testing.T) {
 
 // The few runs that a stack can afford are no proof, and the note says so. But they must not fail the test for ever.
 func TestFailureOfAStackStaysAsARegressionTest(t *testing.T) {
-	for name, base := range map[string]worker.Outcome{
-		"services": {Services: []worker.Service{{Name: "api"}}}, "a real server": {RealStarts: 1}, "many steps": {Steps: 1e6},
+	for name, base := range map[string]results.Outcome{
+		"services": {Services: []results.Service{{Name: "api"}}}, "a real server": {RealStarts: 1}, "many steps": {Steps: 1e6},
 	} {
 		trial := passedTrial(5, plan.Rate{In: plan.Seeds, Fails: 1, Of: 24})
 		trial.Base.Outcome = base
@@ -117,15 +118,15 @@ func TestFailureOfAStackStaysAsARegressionTest(t *testing.T) {
 func TestFailuresAreKnownAfterEdits(t *testing.T) {
 	f := &kept{File: &plan.File{Message: `key "a" is 12, not 0x3f`, Site: plan.Site{Func: "p.check.func1", File: "a.go", Line: 7}}}
 	for _, tt := range []struct {
-		failure worker.Failure
+		failure results.Failure
 		want    bool
 	}{
-		{worker.Failure{Message: "wrong", Site: plan.Site{Func: "p.check.func2", File: "b.go", Line: 9}}, true},
-		{worker.Failure{Message: "wrong", Site: plan.Site{Func: "p.audit", File: "a.go", Line: 7}}, true},
-		{worker.Failure{Message: `key "b c" is -3, not 0xab`, Site: plan.Site{Func: "p.audit", File: "b.go", Line: 9}}, true},
-		{worker.Failure{Message: `key other is 1, not 2`, Site: plan.Site{Func: "p.audit", File: "b.go", Line: 9}}, true},
-		{worker.Failure{Message: "the disk is full", Site: plan.Site{Func: "p.audit", File: "a.go", Line: 9}}, false},
-		{worker.Failure{Property: "deadlock", Message: f.Message, Site: f.Site}, false},
+		{results.Failure{Message: "wrong", Site: plan.Site{Func: "p.check.func2", File: "b.go", Line: 9}}, true},
+		{results.Failure{Message: "wrong", Site: plan.Site{Func: "p.audit", File: "a.go", Line: 7}}, true},
+		{results.Failure{Message: `key "b c" is -3, not 0xab`, Site: plan.Site{Func: "p.audit", File: "b.go", Line: 9}}, true},
+		{results.Failure{Message: `key other is 1, not 2`, Site: plan.Site{Func: "p.audit", File: "b.go", Line: 9}}, true},
+		{results.Failure{Message: "the disk is full", Site: plan.Site{Func: "p.audit", File: "a.go", Line: 9}}, false},
+		{results.Failure{Property: "deadlock", Message: f.Message, Site: f.Site}, false},
 	} {
 		if got := f.is(&tt.failure); got != tt.want {
 			t.Errorf("%+v: %t", tt.failure, got)
@@ -143,7 +144,7 @@ func TestFailureOfAnotherPlatform(t *testing.T) {
 	}
 	texts := []string{trial.Passing(), trial.DescribeFix("TestX", v)}
 	for _, property := range []string{"p", "another"} {
-		trial.Base.Failure = &worker.Failure{Property: property, Step: 7}
+		trial.Base.Failure = &results.Failure{Property: property, Step: 7}
 		texts = append(texts, trial.Changed())
 	}
 	for _, text := range texts {
@@ -171,7 +172,7 @@ func fakeTest(t *testing.T, rate plan.Rate, work time.Duration, broken func(seed
 			o.Steps += 1000
 		}
 		if !k.Given && broken(k.Seed) {
-			o.Failure = &worker.Failure{Property: "p"}
+			o.Failure = &results.Failure{Property: "p"}
 		}
 		return o
 	}
@@ -189,7 +190,7 @@ func TestFailureIsFoundAgainOnAnotherPlatform(t *testing.T) {
 		!strings.Contains(text, "or another bug breaks the same check") {
 		t.Errorf("after a search, the replay says: %s", text)
 	}
-	trial.Base.Failure = &worker.Failure{Property: "p", Step: 7}
+	trial.Base.Failure = &results.Failure{Property: "p", Step: 7}
 	if text := trial.Changed(); !strings.HasSuffix(text, "Its plan fails here in the same way") {
 		t.Errorf("if the plan fails as it is, the replay says: %s", text)
 	}
@@ -244,7 +245,7 @@ func fourSeeds(w Worlds) Own {
 
 func TestNoFixHoldsWhileTheTestFails(t *testing.T) {
 	failing := func(property string) *pool.Outcome {
-		return &pool.Outcome{Outcome: worker.Outcome{Failure: &worker.Failure{Property: property}}}
+		return &pool.Outcome{Outcome: results.Outcome{Failure: &results.Failure{Property: property}}}
 	}
 	for what, tt := range map[string]struct {
 		worlds  []*pool.Outcome
@@ -260,7 +261,7 @@ func TestNoFixHoldsWhileTheTestFails(t *testing.T) {
 		"an edited file":  {worlds: []*pool.Outcome{failing("q")}, edited: true, want: "own worlds +1 of 1", files: 1},
 		"an accepted bug": {worlds: []*pool.Outcome{failing("accepted")}, want: "the fix holds"},
 		"nondeterminism": {
-			worlds: []*pool.Outcome{{Outcome: worker.Outcome{Divergence: "runs differ"}}}, want: "runs differ",
+			worlds: []*pool.Outcome{{Outcome: results.Outcome{Divergence: "runs differ"}}}, want: "runs differ",
 		},
 		"nothing was checked": {worlds: []*pool.Outcome{{}}, vacuous: []string{"no answer"}, want: "no answer"},
 		"another saved failure": {
@@ -295,7 +296,7 @@ func TestVariationWithoutItsRequestsIsNoNewBug(t *testing.T) {
 		w.Do = func(k pool.Task) *pool.Outcome {
 			o := &pool.Outcome{Case: k.Case}
 			if k.Chosen && k.Ops == nil && needsRequests || k.Ops != nil && k.Ops[0].At > c.Ops[0].At {
-				o.Failure = &worker.Failure{Property: "q"}
+				o.Failure = &results.Failure{Property: "q"}
 			}
 			return o
 		}

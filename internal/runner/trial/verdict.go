@@ -10,6 +10,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/explain/story"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/samebug"
@@ -18,9 +19,9 @@ import (
 )
 
 // is reports whether a failure, which may be nil, is that of the file.
-func (f *kept) is(o *worker.Failure) bool { return samebug.Recurs(samebug.In(f.File), samebug.Of(o)) }
+func (f *kept) is(o *results.Failure) bool { return samebug.Recurs(samebug.In(f.File), samebug.Of(o)) }
 
-func (f *kept) failure() *worker.Failure { return worker.FailureIn(f.File) }
+func (f *kept) failure() *results.Failure { return results.FailureIn(f.File) }
 
 // Judge says what has come of a trial. A run is the same as the recorded one if it fails by the
 // same property, at the same step and the same nanosecond. Its hashes may differ: they take in what

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 // A world that is a guess is ended when the search does not need it.
@@ -37,11 +37,11 @@ func TestGuessesAreEnded(t *testing.T) {
 }
 
 func TestCompare(t *testing.T) {
-	run := func(schedule, events plan.Number, f *worker.Failure) *Outcome {
-		return &Outcome{Outcome: worker.Outcome{Schedule: schedule, Events: events, Failure: f}}
+	run := func(schedule, events plan.Number, f *results.Failure) *Outcome {
+		return &Outcome{Outcome: results.Outcome{Schedule: schedule, Events: events, Failure: f}}
 	}
-	check, later := &worker.Failure{Property: "p", Step: 7}, &worker.Failure{Property: "p", Step: 8}
-	limit := &worker.Failure{Property: "p", Machine: true}
+	check, later := &results.Failure{Property: "p", Step: 7}, &results.Failure{Property: "p", Step: 8}
+	limit := &results.Failure{Property: "p", Machine: true}
 	for name, c := range map[string]struct {
 		a, b *Outcome
 		want Likeness

@@ -9,6 +9,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -34,10 +35,10 @@ type Test struct {
 	OnDeath func()
 }
 
-// Cost returns how much work a run of the test was; see worker.Outcome.Cost.
+// Cost returns how much work a run of the test was; see results.Outcome.Cost.
 func (test Test) Cost(o *Outcome) int64 {
 	if test.Fresh {
-		return int64(o.Cost() + worker.StartCost)
+		return int64(o.Cost() + results.StartCost)
 	}
 	return int64(o.Cost())
 }
@@ -81,7 +82,7 @@ func (test Test) RunAlone(ctx context.Context, t Task) *Outcome {
 	o := Received(t, a)
 	o.Said = withoutFraming(w.Said())
 	if o.Failure == nil && o.Divergence == "" && !w.Passed() {
-		o.Failure = &worker.Failure{Property: Lives, Message: "its process failed, though the world passed: " + w.How()}
+		o.Failure = &results.Failure{Property: Lives, Message: "its process failed, though the world passed: " + w.How()}
 	}
 	return o
 }
@@ -94,8 +95,8 @@ func Dead(t Task, why string) *Outcome {
 	return &Outcome{
 		Case:    t.Case,
 		Died:    true,
-		Outcome: worker.Outcome{Seed: plan.Number(t.Seed), Failure: &worker.Failure{Property: Lives, Message: why}},
-		Detail:  func() *worker.Detail { return &worker.Detail{Case: t.Case} },
+		Outcome: results.Outcome{Seed: plan.Number(t.Seed), Failure: &results.Failure{Property: Lives, Message: why}},
+		Detail:  func() *results.Detail { return &results.Detail{Case: t.Case} },
 		Trace:   func(m trace.Meta) *trace.Run { return &trace.Run{Meta: m} },
 	}
 }
@@ -113,11 +114,11 @@ func (test Test) request(t Task) worker.Request {
 func Received(t Task, a *worker.Answer) *Outcome {
 	d := a.Detail
 	if d == nil {
-		d = &worker.Detail{Case: t.Case}
+		d = &results.Detail{Case: t.Case}
 	}
 	return &Outcome{
 		Case: t.Case, Outcome: a.Outcome,
-		Detail: func() *worker.Detail { return d },
+		Detail: func() *results.Detail { return d },
 		Trace: func(m trace.Meta) *trace.Run {
 			run, err := trace.ReadRun(strings.NewReader(string(a.Trace)))
 			if err != nil {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -18,11 +19,11 @@ type Task struct {
 
 // An Outcome is what came of a world, here or in a worker.
 type Outcome struct {
-	worker.Outcome
+	results.Outcome
 	// Case is what the world was given.
 	Case plan.Case
 	// Detail returns what reports say beyond the outcome. A world that passed has only its Case.
-	Detail func() *worker.Detail
+	Detail func() *results.Detail
 	// Trace returns the events of a world that was run with Options.Record.
 	Trace func(trace.Meta) *trace.Run
 	// Stack prints a goroutine of the world. It is nil if the world was run by a worker.

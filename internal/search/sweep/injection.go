@@ -8,6 +8,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -31,7 +32,7 @@ type injection struct {
 	rank  int // among the faults of its first site, or else as in ranks.go
 
 	// These are set for workload.Serial.
-	scenario   *worker.Scenario
+	scenario   *results.Scenario
 	isBaseline bool
 	key, line  string // see faults.RequestFault
 }

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/faults"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/search/pool"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // This file lists the worlds for the requests of existing tests. The first world of a pair shows whether it works
@@ -39,12 +39,12 @@ func (r *requestPlan) extrapolate(known int) int {
 }
 
 // afterBaselineOfPair returns the worlds that follow from one without faults.
-func (r *requestPlan) afterBaselineOfPair(own *worker.Scenario, o *pool.Outcome) (list []*injection) {
+func (r *requestPlan) afterBaselineOfPair(own *results.Scenario, o *pool.Outcome) (list []*injection) {
 	if !own.IsSpare {
 		r.pairHasBegun[own.Pair] = true
 	}
 	if o.Serial != nil && o.Serial.LeftOut != "" {
-		isNext := func(s worker.Scenario) bool { return s.Code == own.Code && s.Pair > own.Pair }
+		isNext := func(s results.Scenario) bool { return s.Code == own.Code && s.Pair > own.Pair }
 		if i := slices.IndexFunc(r.list, isNext); i >= 0 {
 			return r.baseline(&r.list[i])
 		}
@@ -56,9 +56,9 @@ func (r *requestPlan) afterBaselineOfPair(own *worker.Scenario, o *pool.Outcome)
 	for i := range r.list {
 		switch s := &r.list[i]; {
 		case s.Pair != own.Pair:
-		case s.Purpose == worker.Race:
+		case s.Purpose == results.Race:
 			list = append(list, r.baseline(s)...)
-		case s.Purpose == worker.Alone: // the request's first run is the same in both scenarios
+		case s.Purpose == results.Alone: // the request's first run is the same in both scenarios
 			list = append(list, r.injectionsInto(s, failingWrites(o.Sweep.OfRequest))...)
 		case !r.tried[s.Opening]:
 			r.tried[s.Opening] = true

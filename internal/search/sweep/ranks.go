@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/faults"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 // This file decides which faults each scenario of workload.Serial gets, and in which order.
@@ -48,16 +48,16 @@ func stageOf(rank int) int {
 }
 
 // rankOf returns the rank of a fault in a scenario.
-func rankOf(s *worker.Scenario, f faults.RequestFault) int {
+func rankOf(s *results.Scenario, f faults.RequestFault) int {
 	switch s.Purpose {
-	case worker.Race:
+	case results.Race:
 		return rankOfRace(s, f)
-	case worker.WithRetry:
+	case results.WithRetry:
 		if !f.Awaited || !f.Writes || f.Hangs() || f.IsOutage() {
 			return never
 		}
 		return max(rankAlone(f), atWrite)
-	case worker.Batch: // the requests themselves have had their faults alone
+	case results.Batch: // the requests themselves have had their faults alone
 		if f.Awaited || !f.Writes || f.Hangs() || f.Volatile {
 			return never
 		}
@@ -86,7 +86,7 @@ func rankAlone(f faults.RequestFault) int {
 	return elsewhere
 }
 
-func rankOfRace(s *worker.Scenario, f faults.RequestFault) int {
+func rankOfRace(s *results.Scenario, f faults.RequestFault) int {
 	switch {
 	case f.Effect != faults.StandsStill:
 		return never
@@ -94,11 +94,11 @@ func rankOfRace(s *worker.Scenario, f faults.RequestFault) int {
 		return unlikely
 	case s.HasJob:
 		return elsewhere
-	case s.Overlap == worker.Apart && !f.Awaited:
+	case s.Overlap == results.Apart && !f.Awaited:
 		return unlikely
-	case s.Overlap == worker.Apart, !f.Awaited: // one request may still read what the other writes
+	case s.Overlap == results.Apart, !f.Awaited: // one request may still read what the other writes
 		return slow
-	case s.Overlap == worker.SameRows && f.Kind != faults.Hold:
+	case s.Overlap == results.SameRows && f.Kind != faults.Hold:
 		return betweenWrites
 	}
 	return elsewhere
@@ -108,7 +108,7 @@ func rankOfRace(s *worker.Scenario, f faults.RequestFault) int {
 // of one request take turns with those of two, since there are far more pairs, which would otherwise use up a budget.
 func inTurns(all []*injection) []*injection {
 	type group struct {
-		scenario *worker.Scenario
+		scenario *results.Scenario
 		rank     int
 	}
 	groups := make(map[group][]*injection)
@@ -125,7 +125,7 @@ func inTurns(all []*injection) []*injection {
 
 	places, counts := make(map[*injection]int), make(map[bool]int)
 	for _, in := range all {
-		isPair := in.scenario.Purpose == worker.Race || in.scenario.Purpose == worker.AtOnce
+		isPair := in.scenario.Purpose == results.Race || in.scenario.Purpose == results.AtOnce
 		counts[isPair]++
 		places[in] = counts[isPair]
 	}

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/faults"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 // A budget may end long before the faults of a worker with many writes do.
@@ -18,7 +18,7 @@ func TestHandlersWriteFailsBeforeThoseOfItsWorker(t *testing.T) {
 	for _, key := range []string{"claim", "send", "acknowledge"} {
 		possible = append(possible, faults.RequestFault{SweptFault: reset, Key: key, Writes: true, Later: true})
 	}
-	worlds := newRequestPlan(1, nil).injectionsInto(&worker.Scenario{Purpose: worker.Alone}, possible)
+	worlds := newRequestPlan(1, nil).injectionsInto(&results.Scenario{Purpose: results.Alone}, possible)
 	var order []string
 	for _, in := range inTurns(worlds) {
 		order = append(order, in.key)

@@ -7,8 +7,8 @@ import (
 
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/search/pool"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // This file lists the worlds that follow from each world of workload.Serial.
@@ -16,7 +16,7 @@ import (
 // requestPlan is what a planner knows of the scenarios of a test.
 type requestPlan struct {
 	seed uint64
-	list []worker.Scenario // those with the most data in common come first
+	list []results.Scenario // those with the most data in common come first
 	// tried has the faults that some world gets, by the code that they meet.
 	tried map[string]bool
 	// known has the lines that write in some world without faults.
@@ -28,8 +28,8 @@ type requestPlan struct {
 	subjects
 }
 
-func newRequestPlan(seed uint64, list []worker.Scenario) *requestPlan {
-	byOverlap := func(a, b worker.Scenario) int { return int(a.Overlap - b.Overlap) }
+func newRequestPlan(seed uint64, list []results.Scenario) *requestPlan {
+	byOverlap := func(a, b results.Scenario) int { return int(a.Overlap - b.Overlap) }
 	return &requestPlan{
 		seed: seed, list: slices.SortedStableFunc(slices.Values(list), byOverlap),
 		tried: make(map[string]bool), known: make(map[string]bool), untested: make(map[string]string),
@@ -37,7 +37,7 @@ func newRequestPlan(seed uint64, list []worker.Scenario) *requestPlan {
 	}
 }
 
-func (r *requestPlan) injection(s *worker.Scenario, rank int) *injection {
+func (r *requestPlan) injection(s *results.Scenario, rank int) *injection {
 	world := plan.Case{Seed: r.seed, Given: true, Scenario: &s.Scenario}
 	return &injection{world: world, scenario: s, rank: rank, stage: stageOf(rank)}
 }
@@ -50,12 +50,12 @@ func (r *requestPlan) start() (list []*injection) {
 	}
 	for i := range r.list {
 		switch s := &r.list[i]; s.Purpose {
-		case worker.AtOnce:
+		case results.AtOnce:
 			race := faults.RequestFault{SweptFault: faults.SweptFault{Effect: faults.StandsStill}, Awaited: true}
 			list = append(list, r.injection(s, r.demote(max(rankOfRace(s, race), atWrite), s.Code)))
-		case worker.Burst:
+		case results.Burst:
 			list = append(list, r.injection(s, r.demote(second, s.Code)))
-		case worker.Batch:
+		case results.Batch:
 		default:
 			list = append(list, r.baseline(s)...)
 		}
@@ -64,7 +64,7 @@ func (r *requestPlan) start() (list []*injection) {
 }
 
 // baseline returns the fault-free world for the opening of a scenario, unless it has been planned.
-func (r *requestPlan) baseline(s *worker.Scenario) []*injection {
+func (r *requestPlan) baseline(s *results.Scenario) []*injection {
 	if r.tried[s.Opening] {
 		return nil
 	}
@@ -72,7 +72,7 @@ func (r *requestPlan) baseline(s *worker.Scenario) []*injection {
 	in := r.injection(s, 0)
 	in.isBaseline = true
 	in.stage = otherBaselines
-	if s.Overlap == worker.SameRows {
+	if s.Overlap == results.SameRows {
 		in.stage = closeBaselines
 	}
 	return []*injection{in}
@@ -125,7 +125,7 @@ func (r *requestPlan) afterBaseline(in *injection, o *pool.Outcome) (list []*inj
 			o.Sites = append(o.Sites, f.Site)
 		}
 	}
-	getsAllFaults := in.scenario.Purpose == worker.Alone || in.scenario.Purpose == worker.Job
+	getsAllFaults := in.scenario.Purpose == results.Alone || in.scenario.Purpose == results.Job
 	for _, w := range o.Sweep.Writes {
 		if !w.Routine && getsAllFaults {
 			r.awaitFault(w.Line, w.Name)
@@ -138,10 +138,10 @@ func (r *requestPlan) afterBaseline(in *injection, o *pool.Outcome) (list []*inj
 	inBackground := slices.ContainsFunc(o.Sweep.OfRequest, func(f faults.RequestFault) bool { return f.Writes && !f.Awaited })
 	for i := range r.list {
 		s := &r.list[i]
-		if s.Opening == in.scenario.Opening && s.Purpose != worker.AtOnce && s.Purpose != worker.Burst {
+		if s.Opening == in.scenario.Opening && s.Purpose != results.AtOnce && s.Purpose != results.Burst {
 			list = append(list, r.injectionsInto(s, o.Sweep.OfRequest)...)
 		}
-		if s.Purpose == worker.Batch && inBackground && s.Single == in.scenario.Opening {
+		if s.Purpose == results.Batch && inBackground && s.Single == in.scenario.Opening {
 			list = append(list, r.baseline(s)...)
 		}
 	}
@@ -149,7 +149,7 @@ func (r *requestPlan) afterBaseline(in *injection, o *pool.Outcome) (list []*inj
 }
 
 // injectionsInto returns the worlds of one scenario, given the faults that its baseline has made possible.
-func (r *requestPlan) injectionsInto(s *worker.Scenario, possible []faults.RequestFault) (list []*injection) {
+func (r *requestPlan) injectionsInto(s *results.Scenario, possible []faults.RequestFault) (list []*injection) {
 	for _, f := range possible {
 		rank := rankOf(s, f)
 		if rank == never {
@@ -157,11 +157,11 @@ func (r *requestPlan) injectionsInto(s *worker.Scenario, possible []faults.Reque
 		}
 		in := r.injection(s, r.demote(rank, s.Code+f.Key))
 		in.aim(f, 1)
-		if s.Purpose == worker.Race { // long enough for the other request, and too short for most timeouts
+		if s.Purpose == results.Race { // long enough for the other request, and too short for most timeouts
 			in.fault.For = min(in.fault.For, overtakingTime(s, f))
 		}
 		list = append(list, in)
-		if s.Purpose == worker.Job && f.Replicated && f.Effect == faults.StandsStill { // another replica overtakes it
+		if s.Purpose == results.Job && f.Replicated && f.Effect == faults.StandsStill { // another replica overtakes it
 			race := r.injection(s, r.demote(elsewhere, s.Code+f.Key+" overtaken"))
 			race.aim(f, 1)
 			race.fault.For = min(race.fault.For, overtakingTime(s, f))
@@ -200,7 +200,7 @@ func cameToEnd(o *pool.Outcome) bool {
 }
 
 // overtakingTime returns how long a second request may take to get past the call of a fault.
-func overtakingTime(s *worker.Scenario, f faults.RequestFault) time.Duration {
+func overtakingTime(s *results.Scenario, f faults.RequestFault) time.Duration {
 	if f.Awaited {
 		return 800 * time.Millisecond
 	}

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/search/pool"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // Scenarios is the source of worlds for a test with workload.Serial. It sweeps all scenarios together,
@@ -18,10 +18,10 @@ import (
 type Scenarios struct {
 	Seed uint64
 	// List may be set until the worlds are asked for. Without one there are none.
-	List []worker.Scenario
+	List []results.Scenario
 	// Faults is how many a world gets at most. It has two at least.
 	Faults int
-	// Budget is counted as worker.Outcome.Cost does it. With 0 there is no limit, and even the worlds run
+	// Budget is counted as results.Outcome.Cost does it. With 0 there is no limit, and even the worlds run
 	// that are otherwise left to a campaign.
 	Budget time.Duration
 	// Late reports whether the test is about to time out.

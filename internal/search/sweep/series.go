@@ -9,8 +9,8 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/search/pool"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // A Series is an endless row of sweeps of one test, each with another seed. Its steps have numbers,
@@ -133,7 +133,7 @@ func (s *Series) base(id sweepID, p pool.Pool) *base {
 
 // planScenarios runs the baselines of workload.Serial, and lists the worlds that follow them. It reports false if the
 // pool has been stopped.
-func (b *base) planScenarios(on pool.Pool, seed uint64, list []worker.Scenario) bool {
+func (b *base) planScenarios(on pool.Pool, seed uint64, list []results.Scenario) bool {
 	requests := newRequestPlan(seed, list)
 	p := planner{depth: 1, requests: requests, queue: requests.start()}
 	for batch := p.next(math.MaxInt); batch != nil; batch = p.next(math.MaxInt) {

@@ -3,11 +3,11 @@ package sweep
 import (
 	"slices"
 
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/search/pool"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
-// subjects is what the plan of workload.Serial knows of each request and job, by the names of worker.Scenario.Subjects.
+// subjects is what the plan of workload.Serial knows of each request and job, by the names of results.Scenario.Subjects.
 type subjects struct {
 	progress  map[string]*Progress
 	functions map[string][]string
@@ -55,7 +55,7 @@ func (r *requestPlan) countRun(in *injection, o *pool.Outcome) {
 		r.functions = make(map[string][]string)
 	}
 	// The other request of a race comes too late for a world without faults. The scenario of a file may have no subject.
-	if s := in.scenario; s.Subjects != nil && (s.Purpose == worker.Alone || s.Purpose == worker.Job) {
+	if s := in.scenario; s.Subjects != nil && (s.Purpose == results.Alone || s.Purpose == results.Job) {
 		r.functions[s.Subjects[0]] = append(r.functions[s.Subjects[0]], o.Sweep.Functions...)
 	}
 	for _, s := range r.list {
@@ -80,7 +80,7 @@ func (r *requestPlan) preferred(ready []*injection) []*injection {
 		r.first = r.chooseFirst(r.functions)
 		r.chooseFirst = nil
 	}
-	isFirst := func(s *worker.Scenario) bool {
+	isFirst := func(s *results.Scenario) bool {
 		return slices.ContainsFunc(s.Subjects, func(name string) bool { return slices.Contains(r.first, name) })
 	}
 	openings := make(map[string]bool)

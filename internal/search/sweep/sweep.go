@@ -25,8 +25,8 @@ import (
 
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/search/pool"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // A Sweep is a source of worlds for a search. It runs once.
@@ -92,20 +92,20 @@ func (s *Sweep) first() *injection {
 	if told == nil || s.Scenario == nil {
 		return new(injection)
 	}
-	listed := worker.Scenario{Scenario: *s.Scenario} // if the test has no such one, it gets the faults of a request alone
+	listed := results.Scenario{Scenario: *s.Scenario} // if the test has no such one, it gets the faults of a request alone
 	if s.Scenario.HasTest() {
-		listed.Purpose = worker.Race
+		listed.Purpose = results.Race
 	}
 	for _, other := range told.Scenarios {
 		if slices.Equal(other.Steps, s.Scenario.Steps) {
 			listed = other
 		}
 	}
-	requests := newRequestPlan(s.Seed, []worker.Scenario{listed})
+	requests := newRequestPlan(s.Seed, []results.Scenario{listed})
 	s.planner.requests = requests
 	if s.Scenario.HasTest() { // this baseline is the first world of its pair
 		requests.tried[listed.Opening] = true
-	} else if listed.Purpose == worker.AtOnce || listed.Purpose == worker.Burst {
+	} else if listed.Purpose == results.AtOnce || listed.Purpose == results.Burst {
 		s.planner.queue = requests.start()
 	}
 	return &injection{scenario: &requests.list[0], isBaseline: true}

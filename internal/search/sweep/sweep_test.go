@@ -7,8 +7,8 @@ import (
 
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/search/pool"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // The worlds of a pair are known only when its first world has run, so the time that is left needs an estimate.
@@ -18,7 +18,7 @@ func TestPairsThatAreWaitingCountInTheEstimate(t *testing.T) {
 	run := func(task pool.Task) *pool.Outcome {
 		o := &pool.Outcome{Case: task.Case}
 		o.Steps = 1000
-		o.Serial, o.Sweep = new(worker.Serial), &faults.Sweep{OfRequest: slices.Repeat([]faults.RequestFault{stall}, 5)}
+		o.Serial, o.Sweep = new(results.Serial), &faults.Sweep{OfRequest: slices.Repeat([]faults.RequestFault{stall}, 5)}
 		return o
 	}
 	s := Scenarios{Late: func() bool { return false }}
@@ -27,8 +27,8 @@ func TestPairsThatAreWaitingCountInTheEstimate(t *testing.T) {
 		steps := []plan.Step{
 			{Start: plan.Setup, Test: name}, {Request: "PUT /"}, {Request: "PUT /", Start: plan.Overtaking},
 		}
-		s.List = append(s.List, worker.Scenario{
-			Scenario: plan.Scenario{Steps: steps}, Purpose: worker.Race, Pair: pair, Opening: name, Code: name,
+		s.List = append(s.List, results.Scenario{
+			Scenario: plan.Scenario{Steps: steps}, Purpose: results.Race, Pair: pair, Opening: name, Code: name,
 		})
 	}
 	var estimates []int
@@ -45,7 +45,7 @@ func TestScenarioThatTheTestDoesNotList(t *testing.T) {
 	stall := faults.RequestFault{SweptFault: faults.SweptFault{Effect: faults.StandsStill}, Awaited: true, Writes: true}
 	run := func(task pool.Task) *pool.Outcome {
 		o := &pool.Outcome{Case: task.Case}
-		o.Serial, o.Sweep = new(worker.Serial), &faults.Sweep{OfRequest: []faults.RequestFault{stall, stall}}
+		o.Serial, o.Sweep = new(results.Serial), &faults.Sweep{OfRequest: []faults.RequestFault{stall, stall}}
 		return o
 	}
 	pay := plan.Step{Request: "POST /pay"}

@@ -19,8 +19,8 @@ import (
 	"github.com/terrella-go/terrella/internal/base/protocol"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/serial"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // maxTries is how many pairs of requests a pair of code paths gets, with the spare ones.
@@ -193,25 +193,25 @@ func (s *Suite) addPairs(test string, writes []*serial.Request) {
 }
 
 // Scenarios returns all that are worth a sweep, once the survey is done.
-func (s *Suite) Scenarios() (list []worker.Scenario) {
+func (s *Suite) Scenarios() (list []results.Scenario) {
 	for i, p := range s.breadthFirst() {
-		add := func(purpose worker.Purpose, a, b *serial.Request, start plan.Start) {
+		add := func(purpose results.Purpose, a, b *serial.Request, start plan.Start) {
 			named := plan.Scenario{Steps: []plan.Step{
 				{Start: plan.Setup, Test: p.test, Sent: p.first.ID}, s.step(p, a, plan.Afterwards), s.step(p, b, start),
 			}}
-			list = append(list, worker.Scenario{
+			list = append(list, results.Scenario{
 				Scenario: named, Purpose: purpose, Settle: serial.PairSettle, Pair: i + 1, IsSpare: p.isSpare,
 				Subjects: distinct([]string{s.routes[codeOf(a)], s.routes[codeOf(b)]}),
 				Opening:  fmt.Sprint(len(list)), Code: fmt.Sprint(codesOf(a, b)),
 			})
 		}
-		add(worker.Race, p.first, p.other, plan.Overtaking)
+		add(results.Race, p.first, p.other, plan.Overtaking)
 		if p.other != p.first {
-			add(worker.Race, p.other, p.first, plan.Overtaking)
+			add(results.Race, p.other, p.first, plan.Overtaking)
 		}
-		add(worker.AtOnce, p.first, p.other, plan.Together)
+		add(results.AtOnce, p.first, p.other, plan.Together)
 		if p.other == p.first {
-			add(worker.Alone, p.first, p.first, plan.Afterwards)
+			add(results.Alone, p.first, p.first, plan.Afterwards)
 			alone := &list[len(list)-1]
 			alone.Steps = alone.Steps[:2]
 		}
@@ -252,8 +252,8 @@ func (s *Suite) step(p pair, r *serial.Request, start plan.Start) plan.Step {
 }
 
 // Summary says what the scenarios compare, once the survey is done.
-func (s *Suite) Summary() *worker.Comparison {
-	c := &worker.Comparison{Doubts: s.doubts, Unread: s.unread, Tests: len(s.Tests)}
+func (s *Suite) Summary() *results.Comparison {
+	c := &results.Comparison{Doubts: s.doubts, Unread: s.unread, Tests: len(s.Tests)}
 	tables := make(map[string][]string)
 	for code, written := range s.writes {
 		tables[s.routes[code]] = distinct(slices.Concat(tables[s.routes[code]], written))
@@ -261,7 +261,7 @@ func (s *Suite) Summary() *worker.Comparison {
 	}
 	c.Tables = c.Changed
 	for _, route := range slices.Sorted(maps.Keys(tables)) {
-		c.Subjects = append(c.Subjects, worker.Subject{Name: route, Writes: tables[route]})
+		c.Subjects = append(c.Subjects, results.Subject{Name: route, Writes: tables[route]})
 	}
 	if idle := s.withoutEffect(tables); idle != nil {
 		c.Doubts = append(slices.Clip(c.Doubts), "not checked, since they changed no data that Terrella can read: "+

@@ -8,9 +8,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/serial"
 	"github.com/terrella-go/terrella/internal/serial/state"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // write returns a request that the handler with some code has accepted. It replaces the rows of a table with some keys.
@@ -50,7 +50,7 @@ func surveyed(tests ...[]serial.Request) (s *Suite, measured int) {
 // pairsOf describes the pairs that are no spares.
 func pairsOf(s *Suite) (all []string) {
 	for _, sc := range s.Scenarios() {
-		if sc.Purpose == worker.AtOnce && !sc.IsSpare {
+		if sc.Purpose == results.AtOnce && !sc.IsSpare {
 			all = append(all, sc.Scenario.String())
 		}
 	}

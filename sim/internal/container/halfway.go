@@ -12,7 +12,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 // A service that opens one port and leaves another closed may be stuck halfway through its start, as when it serves
@@ -218,7 +218,7 @@ func (c *Container) halfway() (text string) {
 		}
 		listen := &c.Listen
 		text = fmt.Sprintf("it has never listened on %s: %s%s\nIf that is intended, %s.", anyOf(missing), evidence,
-			c.LastWords(), worker.WaivePorts(listen.Service, listen.Composed, missing))
+			c.LastWords(), results.WaivePorts(listen.Service, listen.Composed, missing))
 	})
 	return text
 }

@@ -5,7 +5,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/kernel/turn"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/internal/node"
 )
@@ -35,8 +35,8 @@ type Runtime struct {
 	mu       turn.Lock // guards what follows, and the state of each container
 	builds   Builds
 	images   []*control.Image
-	composed []worker.Service // see NoteService
-	leftOut  []worker.Service
+	composed []results.Service // see NoteService
+	leftOut  []results.Service
 }
 
 // Of returns the container of a node, or nil if it has none.

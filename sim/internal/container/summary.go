@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/internal/node"
 )
@@ -56,7 +56,7 @@ func (r *Runtime) AwaitListeners(maxTime time.Duration, heal func()) {
 }
 
 // NoteService tells the summary that a node runs a service of a compose file, or that the world does without one.
-func (r *Runtime) NoteService(s worker.Service) {
+func (r *Runtime) NoteService(s results.Service) {
 	r.locked(func() {
 		if s.LeftOut != "" {
 			r.leftOut = append(r.leftOut, s)
@@ -68,10 +68,10 @@ func (r *Runtime) NoteService(s worker.Service) {
 
 // Summary returns what a passing test says about the world's stack. Servers that the test has started itself are no
 // news, unless programs run beside them.
-func (r *Runtime) Summary() (all []worker.Service) {
+func (r *Runtime) Summary() (all []results.Service) {
 	isStack := false
 	for _, n := range r.Nodes.All() {
-		s := worker.Service{Name: n.Name}
+		s := results.Service{Name: n.Name}
 		r.locked(func() {
 			for _, noted := range r.composed {
 				if noted.Name == n.Name {
@@ -94,7 +94,7 @@ func (r *Runtime) Summary() (all []worker.Service) {
 }
 
 // describe completes what the summary says about the container.
-func (c *Container) describe(s *worker.Service) {
+func (c *Container) describe(s *results.Service) {
 	c.locked(func() {
 		switch {
 		case c.Spared, s.Runs != nil:

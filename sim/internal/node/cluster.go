@@ -9,8 +9,8 @@ import (
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/kernel/turn"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/worker"
 	simnet "github.com/terrella-go/terrella/net"
 )
 
@@ -36,7 +36,7 @@ type Cluster struct {
 	owners  []owner
 	weather Weather
 	obeyed  int
-	excused worker.Excused
+	excused results.Excused
 
 	afterSkip afterSkip
 }
@@ -198,7 +198,7 @@ func (c *Cluster) FirstRefusal() (err error) {
 
 // Exits returns how many processes have ended when they were told to, and the exits that faults of disks have excused.
 // The world is over.
-func (c *Cluster) Exits() (obeyed int, excused worker.Excused) { return c.obeyed, c.excused }
+func (c *Cluster) Exits() (obeyed int, excused results.Excused) { return c.obeyed, c.excused }
 
 // Go starts a goroutine of the simulator's own. No other may have its name.
 func (c *Cluster) Go(name string, f func()) { c.System.Go(c.Key.Name("system").Name(name), f) }

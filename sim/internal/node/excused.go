@@ -18,7 +18,7 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/machine/goproc"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/sim/internal/place"
 )
 
@@ -215,7 +215,7 @@ func (n *Node) explainNoExcuse(panics []any) {
 
 // noteExcused counts the end of the current process, so that a test which passes can say what it has let pass.
 func (n *Node) noteExcused() {
-	exit := worker.Exit{Where: "node " + n.Name, Server: n.Server, Times: 1}
+	exit := results.Exit{Where: "node " + n.Name, Server: n.Server, Times: 1}
 	stack := n.exitStack()
 	isWanted := isOwnFrame // its line says more than that of a logger
 	if !slices.ContainsFunc(stack.Frames, isOwnFrame) {

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/sim/internal/place"
 	"github.com/terrella-go/terrella/sim/internal/quote"
 )
@@ -28,7 +28,7 @@ type touch struct {
 }
 
 // Handlers returns those of the functions that the last world has run.
-func (c *Coverage) Handlers() (all []worker.Handlers) {
+func (c *Coverage) Handlers() (all []results.Handlers) {
 	ran := make(map[string]map[int]bool)
 	for b := range c.Branches.Set {
 		t := c.touch(b)
@@ -49,7 +49,7 @@ func (c *Coverage) Handlers() (all []worker.Handlers) {
 		}
 	}
 	for _, file := range slices.Sorted(maps.Keys(ran)) {
-		h := worker.Handlers{File: file}
+		h := results.Handlers{File: file}
 		for _, line := range slices.Sorted(maps.Keys(ran[file])) {
 			if ran[file][line] {
 				h.Ran = append(h.Ran, line)

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/serial"
 	"github.com/terrella-go/terrella/internal/trace"
-	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/internal/control"
 )
@@ -83,7 +83,7 @@ func (c *check) judgePair(suite control.Suite[*sim.Node]) {
 	if i := slices.IndexFunc(calls, hangs); i >= 0 {
 		message := fmt.Sprintf("%s has no response after %s, if it overlaps with %s",
 			c.Actions[calls[i].Action].Name, source.Span(c.Duration), c.Actions[calls[len(calls)-1-i].Action].Name)
-		control.OfWorld(c.world).FailProperty(worker.NoRecovery, message, trace.Problem{})
+		control.OfWorld(c.world).FailProperty(results.NoRecovery, message, trace.Problem{})
 		return
 	}
 	c.awaitPairTime()

@@ -15,6 +15,7 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/planner"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	patched "github.com/terrella-go/terrella/internal/toolchain"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -25,7 +26,7 @@ type attempt struct {
 	output   string
 	remedies []worker.Remedy
 	hosts    []worker.OutsideHost
-	ran      worker.ServiceCounts
+	ran      results.ServiceCounts
 	failure  *plan.File // nil unless the world ran, and failed
 }
 
@@ -79,7 +80,7 @@ func (a *attempt) panicked() bool {
 
 // serving reports whether a program of the user was still running at the end.
 func (a *attempt) serving() bool {
-	return slices.ContainsFunc(a.ran, func(s worker.ServiceCount) bool {
+	return slices.ContainsFunc(a.ran, func(s results.ServiceCount) bool {
 		return s.Exited == 0 && s.Stuck == 0 && slices.ContainsFunc(s.Runs, isLocal)
 	})
 }

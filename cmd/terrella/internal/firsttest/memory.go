@@ -16,6 +16,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/cache"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/stackplan"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -37,11 +38,11 @@ type memory struct {
 	Fakes      []fake             `json:"Fakes,omitempty"`
 
 	// Worlds have shown these. Ran is nil unless the programs have started.
-	PlanHash     string               `json:"PlanHash"`
-	Remedies     []worker.Remedy      `json:"Remedies"`
-	PanicIsCrash string               `json:"PanicIsCrash"`
-	Start        laterStart           `json:"Start,omitzero"`
-	Ran          worker.ServiceCounts `json:"Ran"`
+	PlanHash     string                `json:"PlanHash"`
+	Remedies     []worker.Remedy       `json:"Remedies"`
+	PanicIsCrash string                `json:"PanicIsCrash"`
+	Start        laterStart            `json:"Start,omitzero"`
+	Ran          results.ServiceCounts `json:"Ran"`
 }
 
 // memoryFile returns the name of the file for the memory of a test.

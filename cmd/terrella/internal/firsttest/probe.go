@@ -21,6 +21,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/reexec/link"
 	"github.com/terrella-go/terrella/internal/requests/explore"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -113,7 +114,7 @@ func (s *stackTest) probeFiles() link.Overlay {
 }
 
 // serversOf returns the URLs of all ports of the user's programs.
-func serversOf(ran worker.ServiceCounts) (servers []string) {
+func serversOf(ran results.ServiceCounts) (servers []string) {
 	for _, service := range ran {
 		for _, addr := range service.Addrs {
 			if slices.ContainsFunc(service.Runs, isLocal) && !slices.Contains(servers, "http://"+addr) {

@@ -14,6 +14,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/project"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
 	"github.com/terrella-go/terrella/internal/requests/explore"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -34,11 +35,11 @@ type stackTest struct {
 	goLine, kept string // of a module of its own, and what that leaves alone; "" if it needs none
 
 	Package      string
-	Remedies     []worker.Remedy      // the options that worlds have called for
-	PanicIsCrash string               // why it is set; "" if it is not
-	Start        laterStart           // zero if worlds begin as usual
-	Calm         bool                 // it has no storm
-	ran          worker.ServiceCounts // nil until the programs have started
+	Remedies     []worker.Remedy       // the options that worlds have called for
+	PanicIsCrash string                // why it is set; "" if it is not
+	Start        laterStart            // zero if worlds begin as usual
+	Calm         bool                  // it has no storm
+	ran          results.ServiceCounts // nil until the programs have started
 
 	fakes    []fake
 	unserved []string // the outside hosts for which no fake has worked

@@ -10,7 +10,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/requests"
 	"github.com/terrella-go/terrella/internal/requests/explore"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 // This file tells the user what the test runs and checks.
@@ -23,7 +23,7 @@ func (s *stackTest) summary() []string {
 			"Add one, or a client of the servers, and delete its first line.",
 		}
 	}
-	var own, rest, leftOut worker.ServiceCounts
+	var own, rest, leftOut results.ServiceCounts
 	unused := slices.Clone(s.Mains)
 	for _, one := range s.ran {
 		switch {

@@ -22,6 +22,7 @@ import (
 	"github.com/terrella-go/terrella/internal/campaign"
 	"github.com/terrella-go/terrella/internal/campaign/flaky"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -41,7 +42,7 @@ type racesVerb struct {
 type packageRaces struct {
 	Package string `json:"package"`
 	Failed  bool   `json:"failed"`
-	worker.Races
+	results.Races
 }
 
 // RacesCommand returns the verb races.
@@ -118,7 +119,7 @@ func (r *racesVerb) main(patterns []string) error {
 
 func (r *racesVerb) verdict() error {
 	all := r.result.Packages
-	isChecked := func(route worker.Route) bool { return route.With != nil }
+	isChecked := func(route results.Route) bool { return route.With != nil }
 	switch {
 	case slices.ContainsFunc(all, func(p packageRaces) bool { return p.Findings != nil || p.Lost != nil }):
 		return &console.ExitError{Code: console.ExitFailed}

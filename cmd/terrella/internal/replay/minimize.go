@@ -14,6 +14,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/campaign"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -45,7 +46,7 @@ func (r *replay) minimize(ctx context.Context, w *world, p *campaign.Package, q 
 	defer os.RemoveAll(scratch)
 	keep := worker.Keep{Case: *cmp.Or(a.Fails, &w.file.Plan), Dir: scratch, Work: r.work, NoSuspects: !r.suspects}
 	keep.Worlds, keep.Swept = w.file.Rate(plan.Seeds).Of, w.file.FoundBySweep()
-	keep.Want = worker.FailureIn(w.file)
+	keep.Want = results.FailureIn(w.file)
 	k, err := build.Minimize(ctx, p, w.test, keep)
 	if err != nil {
 		return err

@@ -1,4 +1,4 @@
-package worker
+package results
 
 // Clients says what clients have got done, besides Outcome.Answered.
 type Clients struct {

@@ -1,4 +1,4 @@
-package worker
+package results
 
 // A Service is a part of the stack of a world that has passed: a node that runs a program by its path, a server, or
 // a service of a compose file that was left out.
@@ -20,4 +20,19 @@ type Service struct {
 	Addrs []string `json:"addrs,omitempty"`
 	// Of names the service or the deployment that gave it these ports.
 	Of string `json:"of,omitempty"`
+}
+
+// Servers says what an existing test has asked for in a world, and how what it has got differs from that.
+type Servers struct {
+	Docker      bool     `json:"docker,omitempty"`
+	Stack       bool     `json:"stack,omitempty"` // a service of its compose file
+	Differences []string `json:"differences,omitempty"`
+	// Unreached has the addresses, hosts and commands of Docker that it has tried in vain.
+	Unreached []string `json:"unreached,omitempty"`
+	// Listened has the ports that it has opened, in the same form.
+	Listened []string `json:"listened,omitempty"`
+	// Unset has the variables that the test's own module has looked for in vain, and UnsetForLibraries those
+	// of other modules.
+	Unset             []string `json:"unset,omitempty"`
+	UnsetForLibraries []string `json:"unset_for_libraries,omitempty"`
 }
