@@ -202,11 +202,6 @@ func TestReportLeavesOutTheCleanupOfAPanic(t *testing.T) {
 	}
 }
 
-func TestReportShowsTheWorkThatACrashCutOff(t *testing.T) {
-	_, text := explained(t, func(w *sim.World) { parcels(w, "kill courier at end of 5th request of courier for 1s", deliverLine) })
-	wantAll(t, text, "is interrupted in deliverLine")
-}
-
 func TestReportFollowsAHangToItsConnection(t *testing.T) {
 	const fault = "forget-conns depot courier at 5500ms"
 	var mu *sync.Mutex

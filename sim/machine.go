@@ -27,8 +27,6 @@ func (w nodeWorld) AddSettings(settings ...string)     { w.addSettings(settings.
 func (w nodeWorld) Refuse(reason string)               { w.refuse(reason) }
 func (w nodeWorld) WhenIdle(f func())                  { w.whenIdle(f) }
 
-func (w nodeWorld) Crashing(event uint64, groups []kernel.Group) { w.recorder.Crashing(event, groups) }
-
 func (nodeWorld) StatesProblem(err error) bool { return problemIn(err).Wrong != "" }
 
 func (w nodeWorld) Fail(f node.Failure) {

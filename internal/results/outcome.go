@@ -66,7 +66,8 @@ type Outcome struct {
 	Faults map[string]int `json:"faults,omitempty"`
 	// Sites are those that storms have aimed at, or could have.
 	Sites []faults.Site `json:"sites,omitempty"`
-	// Sweep and Operations answer Options.ListCallSites. The operations are in the order of their times, and have no values.
+	// Sweep and Operations answer Options.ListCallSites. The operations are in the order of their times, and have no
+	// values.
 	Sweep      *faults.Sweep `json:"sweep,omitempty"`
 	Operations []plan.Op     `json:"operations,omitempty"`
 	// Sleeps answer Options.ListSleeps.

@@ -15,8 +15,9 @@ type Races struct {
 	Lost []string `json:"lost,omitempty"`
 	// Advice has a sentence for each place where a request reports success although one of its writes has failed.
 	Advice []string `json:"advice,omitempty"`
-	// Doubts are sentences on the tests that have not passed in worlds, and on the stores that can't be read.
-	Doubts []string `json:"doubts,omitempty"`
+	// Warnings name the tests that did not pass in worlds, the stores that can't be read, and the requests that
+	// changed no readable data.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // A Route has a star for each parameter in its name.

@@ -19,7 +19,8 @@ type Code struct {
 	Errors []FailedCall `json:"errors,omitempty"`
 	// EOFs are the other reads that have found the end of a connection.
 	EOFs []FailedCall `json:"eofs,omitempty"`
-	// Crashes has the goroutines that each crash has killed, by the number of its event.
+	// Crashes has the goroutines that each crash has killed, by the number of its event. Only the traces of
+	// earlier releases have them.
 	Crashes map[uint64][]Goroutine `json:"crashes,omitempty"`
 	// Journal is nil in a run that passes, unless that is the twin of a race.
 	Journal *Journal `json:"journal,omitempty"`

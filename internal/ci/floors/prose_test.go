@@ -18,7 +18,9 @@ import (
 // reporters are the folders whose packages write reports for people. Nobody may look for their
 // sentences in a text: what a program needs to know stands in the answers of internal/worker, so that
 // any sentence can be reworded.
-var reporters = []string{"sim", "internal/runner", "internal/search", "internal/faults", "internal/worker"}
+var reporters = []string{
+	"sim", "internal/runner", "internal/search", "internal/faults", "internal/results", "internal/worker",
+}
 
 // framing is what package testing and the go command print around the output of tests.
 var framing = []string{"--- FAIL", "--- PASS", "=== RUN", "FAIL\t", "FAIL", "PASS", "ok  \t", "exit status ", "[build failed]"}

@@ -13,7 +13,7 @@ type rule struct {
 
 // product stands for all packages below internal that are no tools for development.
 const product = "base/... toolchain/... launcher reexec/... kernel/... trace decode/... explain/... hooks/... " +
-	"machine/... requests faults plan mutants worker cover samebug search/... serial/... viewer runner/... campaign/... " +
+	"machine/... requests faults plan mutants results worker cover samebug search/... serial/... viewer runner/... campaign/... " +
 	"snapshot baseline"
 
 // readsFlow is what all packages may import that work on the linked messages of a run.
@@ -112,13 +112,14 @@ var rules = []rule{
 		"it speaks HTTP, in a world or outside of one"},
 	{"internal/stackplan", "", "it is what sim/compose and the command have in common"},
 	{"internal/mutants", "base/source kernel/patched", "it changes sources, and counts"},
-	{"internal/worker", "kernel base/inputs base/outside base/processes base/shell base/source faults mutants plan " +
-		"explain/wording", "it is what processes have in common"},
+	{"internal/results", "base/source explain/wording faults plan", "it is plain data, from any process"},
+	{"internal/worker", "base/inputs base/outside base/processes base/shell faults kernel mutants plan results",
+		"it is what processes have in common"},
 	{"internal/serial/state", "", "it is only data, wherever that was read"},
 	{"internal/serial/compare", "serial/state", "it compares states, and knows no request"},
-	{"internal/serial/suite", "base/protocol base/source plan serial serial/state worker",
+	{"internal/serial/suite", "base/protocol base/source plan serial serial/state results",
 		"it chooses requests, and judges none"},
-	{"internal/serial", "base/source plan serial/compare serial/state trace worker",
+	{"internal/serial", "base/source plan serial/compare serial/state trace results",
 		"it judges what worlds have recorded"},
 	{"internal/decode/traffic", "base/secrets trace", "it reads what was recorded, and is given the means to build"},
 	{"internal/explain/wording", "", "it turns one text into another"},
@@ -145,15 +146,15 @@ var rules = []rule{
 		"explain/match explain/flow explain/detect explain/departure explain/wording",
 		"it tells what was recorded, whoever recorded it"},
 	{"internal/viewer", "base/outside trace explain/follow explain/story", "it shows what was recorded, whoever recorded it"},
-	{"internal/search", "base/prng faults plan samebug search/pool worker", "it serves both tests and campaigns"},
-	{"internal/search/sweep", "base/prng base/source faults plan search/pool worker", "it is given a pool"},
+	{"internal/search", "base/prng faults plan samebug search/pool results worker", "it serves both tests and campaigns"},
+	{"internal/search/sweep", "base/prng base/source faults plan search/pool results worker", "it is given a pool"},
 	{"internal/baseline", "base/outside base/wholefile plan samebug", "tests and commands both read it"},
-	{"internal/samebug", "faults plan trace worker", "it compares failures, whoever has found them"},
-	{"internal/cover", "base/outside base/source base/wholefile faults hooks/site worker",
+	{"internal/samebug", "faults plan trace results", "it compares failures, whoever has found them"},
+	{"internal/cover", "base/outside base/source base/wholefile faults hooks/site results",
 		"it adds up outcomes, whoever has run their worlds"},
 	{"internal/snapshot", "base/processes kernel machine/memfile machine/memory machine/native/stub",
 		"it copies processes, and knows nothing of tests"},
-	{"internal/runner/branches", "base/processes base/source faults kernel plan search/pool snapshot worker",
+	{"internal/runner/branches", "base/processes base/source faults kernel plan search/pool snapshot results worker",
 		"it is given a program that runs worlds"},
 	{"internal/runner/shrink", "faults plan", "it is given a function that runs worlds"},
 	{"internal/runner/races", "base/outside base/source kernel/patched", "it reads what the race detector writes"},
@@ -163,24 +164,24 @@ var rules = []rule{
 	{"internal/runner/watched", "base/cache base/outside base/source base/wholefile mutants reexec/link runner/options " +
 		"toolchain",
 		"it builds a binary, and does not run it"},
-	{"internal/search/pool", "base/shell kernel plan trace worker",
+	{"internal/search/pool", "base/shell kernel plan trace results worker",
 		"it hands tasks on, and does not judge what comes of them"},
 	{"internal/runner/variations", "base/prng faults hooks/site plan search/pool", "it makes cases, and runs none"},
 	{"internal/runner/report", "base/outside base/prng base/shell base/source base/wholefile cover faults kernel plan " +
-		"runner/catalogue runner/options search/pool trace explain/story viewer worker",
+		"runner/catalogue runner/options search/pool trace explain/story viewer results worker",
 		"it is given values, and runs no world"},
 	{"internal/runner/cause", "base/prng base/source faults kernel mutants plan search/pool runner/variations " +
-		"runner/watched samebug trace worker", "it is given a pool, and writes no report"},
+		"runner/watched samebug trace results worker", "it is given a pool, and writes no report"},
 	{"internal/runner/trial", "base/shell base/source faults kernel plan runner/options search/pool runner/report " +
-		"runner/variations explain/story samebug search/sweep trace worker", "it is given a function that runs worlds"},
+		"runner/variations explain/story samebug search/sweep trace results worker", "it is given a function that runs worlds"},
 	{"internal/runner/accept", "base/shell plan runner/options samebug search/pool", "it reads files, and runs no world"},
 	{"internal/runner/pipeline", "base/outside base/source decode/traffic explain/... faults plan reexec runner/accept " +
 		"runner/cause runner/options runner/report runner/shrink runner/trial runner/variations samebug search/pool " +
-		"search/sweep trace worker", "it is given a host that runs worlds, and prints nothing"},
+		"search/sweep trace results worker", "it is given a host that runs worlds, and prints nothing"},
 	{"internal/runner/changed", "", "it reads git and Go, and knows no world"},
-	{"internal/runner/overview", "base/github base/source plan worker", "it shows what it is given"},
+	{"internal/runner/overview", "base/github base/source plan results", "it shows what it is given"},
 	{"internal/runner", "base/... baseline cover kernel machine/withheld " +
-		"faults mutants plan reexec/... runner/... samebug search/... snapshot trace decode/... explain/... worker",
+		"faults mutants plan reexec/... runner/... samebug search/... snapshot trace decode/... explain/... results worker",
 		"it is given a function that runs a world, and knows nothing of what is in one"},
 
 	{"sim/prop", "sim/internal/hook", "production code imports it"},
@@ -195,14 +196,14 @@ var rules = []rule{
 		"servers start as a test could, and don't know each other"},
 	{"sim/compose", "base/inputs base/installed base/outside base/project base/secrets base/source disk faults hooks " +
 		"kernel reexec reexec/link sim stackplan sim/internal/control sim/internal/docker sim/internal/image " +
-		"sim/internal/mail sim/internal/overlap sim/internal/stack sim/services worker",
+		"sim/internal/mail sim/internal/overlap sim/internal/stack sim/services results worker",
 		"it starts what the reader has described"},
 	{"sim/internal/docker", "disk hooks kernel kernel/turn net sim sim/internal/control sim/internal/image " +
 		"sim/internal/stack", "it speaks Docker's API, and is told what runs for an image"},
 	{"sim/workload", "base/outside base/protocol checker checker/txn hooks/checkerclock kernel kernel/turn " +
 		"requests sim sim/internal/control sim/internal/probe sim/internal/scenario serial serial/state trace",
 		"it drives and judges a system as a test could"},
-	{"sim/internal/scenario", "base/source faults kernel plan serial/... sim sim/internal/control trace worker",
+	{"sim/internal/scenario", "base/source faults kernel plan serial/... sim sim/internal/control trace results",
 		"it takes a world through some requests, whatever their protocol"},
 	{"sim/internal/overlap", "base/outside base/secrets base/shell base/source faults hooks/site kernel serial/... " +
 		"sim sim/internal/control sim/internal/scenario", "it gives package scenario the requests of an existing test"},
@@ -220,16 +221,16 @@ var rules = []rule{
 		"package sim implements it for its subpackages, so it knows none of them"},
 	{"sim/internal/place", "base/outside base/source kernel plan runner/options trace", "it only reads stacks and sources"},
 	{"sim/internal/node", "base/prng base/source clock disk faults hooks hooks/site kernel kernel/turn machine " +
-		"machine/goproc mutants net plan sim/internal/control sim/internal/place trace worker",
+		"machine/goproc mutants net plan sim/internal/control sim/internal/place trace results",
 		"nodes know no container, and no recorder"},
 	{"sim/internal/container", "base/installed base/source base/users disk hooks kernel kernel/turn machine " +
-		"machine/goproc machine/provision reexec/link sim/internal/control sim/internal/node trace worker",
+		"machine/goproc machine/provision reexec/link sim/internal/control sim/internal/node trace results",
 		"it supervises nodes, and sees its world through an interface"},
 	{"sim/internal/record", "base/secrets base/source decode/traffic hooks kernel kernel/turn machine search/pool sim/internal/node " +
-		"sim/internal/place sim/internal/quote trace worker", "it only looks on, and changes no run"},
+		"sim/internal/place sim/internal/quote trace results", "it only looks on, and changes no run"},
 	{"sim/internal/hook", "", "production code imports it"},
 	{"sim", product + " checker/... clock disk net sim/...", "it puts a world together"},
-	{"internal/existing", "base/source hooks kernel/patched reexec sim sim/compose worker",
+	{"internal/existing", "base/source hooks kernel/patched reexec sim sim/compose results worker",
 		"it is linked into the tests of others"},
 
 	{"internal/campaign/findings", "base/github base/outside base/shell base/source base/stored base/wholefile cover " +
@@ -237,7 +238,7 @@ var rules = []rule{
 		"it orders what was found, whoever ran it"},
 	{"internal/campaign/shard", "", "it only counts"},
 	{"internal/campaign", "base/cache base/outside base/prng base/secrets base/source campaign/findings " +
-		"campaign/guide campaign/shard cover faults plan samebug search/... worker",
+		"campaign/guide campaign/shard cover faults plan samebug search/... results worker",
 		"it runs processes, and no world"},
 	{"internal/campaign/guide", "base/prng faults plan worker", "it chooses worlds, and runs none"},
 	{"internal/campaign/remote", "campaign plan worker",
@@ -270,21 +271,21 @@ var rules = []rule{
 		"it only puts the verbs together"},
 
 	{"internal/bugs", "", "its programs know nothing of worlds"},
-	{"internal/ci/measure", "base/shell base/wholefile plan toolchain worker",
+	{"internal/ci/measure", "base/shell base/wholefile plan toolchain results worker",
 		"it builds tests and runs their worlds, whatever is measured"},
 	{"internal/exact", "ci/measure plan worker", "it builds and compares tests"},
 	{"internal/exact/worlds", "", "there are only tests in it"},
-	{"internal/exact/replays", "base/wholefile ci/measure plan worker",
+	{"internal/exact/replays", "base/wholefile ci/measure plan results worker",
 		"it builds tests, and replays their failures"},
-	{"internal/finding", "ci/measure plan worker", "it builds and measures tests"},
-	{"internal/finding/corpus", "ci/measure plan runner/options worker", "it builds tests, and finds their failures"},
+	{"internal/finding", "ci/measure plan results worker", "it builds and measures tests"},
+	{"internal/finding/corpus", "ci/measure plan runner/options results worker", "it builds tests, and finds their failures"},
 	{"internal/finding/minimize", "ci/measure finding/corpus plan runner/shrink", "it counts what is left of failures"},
 	{"internal/finding/firstfailure", "base/wholefile ci/measure finding/corpus",
 		"it knows a checkout only by its command"},
 	{"internal/finding/blame", "ci/measure finding/corpus plan", "it runs tests, and reads their failure files"},
 	{"internal/finding/sight", "ci/measure finding/corpus plan runner/cause search/pool runner/report " +
-		"trace explain/story worker", "it records failures, and writes their reports as the runner does"},
-	{"internal/finding/scoreboard", "base/prng base/source ci/measure faults plan search/... worker",
+		"trace explain/story results worker", "it records failures, and writes their reports as the runner does"},
+	{"internal/finding/scoreboard", "base/prng base/source ci/measure faults plan search/... results worker",
 		"it builds tests, and runs their worlds"},
 	{"internal/demo", "toolchain", "it has to compile quickly"},
 	{"internal/flakytable", "campaign/flaky", "it runs the command, and counts"},

@@ -24,7 +24,7 @@ const (
 // compareBranches notes what the program has decided, and which of that only this run has.
 func (t *teller) compareBranches() {
 	t.decided = t.decisions()
-	t.usual, t.unusual = t.subtractBranches(t.decided)
+	t.unusual = t.subtractBranches(t.decided)
 	if differsFromSerial(t.Run) {
 		t.unusual = slices.DeleteFunc(t.unusual, t.isInDriver)
 	}
@@ -91,7 +91,7 @@ func lastOf(all []*trace.Branch, most int) (last []*trace.Branch) {
 }
 
 // decisions returns the branches that the program has chosen before the failure. To get past an if is a decision only if
-// that condition has also been true, in either run.
+// that condition has also been true, in either run. In a library it never is, unless an error is returned there.
 func (t *teller) decisions() (all []*trace.Branch) {
 	wasTrue := make(map[[2]string]bool)
 	for _, b := range slices.Concat(t.Run.Code.Branches, t.twinCode().Branches) {
@@ -100,7 +100,10 @@ func (t *teller) decisions() (all []*trace.Branch) {
 		}
 	}
 	for i := range t.Run.Code.Branches {
-		if b := &t.Run.Code.Branches[i]; b.Lead != "" && !b.Entry && wasTrue[[2]string{b.Func, b.Lead}] && t.mayExplain(b) {
+		b := &t.Run.Code.Branches[i]
+		decides := b.Lead != "" && !b.Entry && wasTrue[[2]string{b.Func, b.Lead}]
+		libraryGoesOn := b.Past && !b.Own && !passesError(b)
+		if decides && !libraryGoesOn && t.mayExplain(b) {
 			all = append(all, b)
 		}
 	}
@@ -122,9 +125,9 @@ func (t *teller) twinCode() *trace.Code {
 }
 
 // subtractBranches returns the decisions that the run makes after the fork, and that the twin makes neither then nor before
-// any fault. It also returns the places and the functions that are usual in that sense.
-func (t *teller) subtractBranches(decisions []*trace.Branch) (usual map[string]bool, unusual []*trace.Branch) {
-	usual = make(map[string]bool)
+// any fault.
+func (t *teller) subtractBranches(decisions []*trace.Branch) []*trace.Branch {
+	usual := make(map[string]bool) // places and functions
 	for run, c := range []*trace.Code{t.Run.Code, t.twinCode()} {
 		for _, b := range c.Branches {
 			if b.At < t.calm || run == 1 && b.At >= t.fork {
@@ -132,7 +135,7 @@ func (t *teller) subtractBranches(decisions []*trace.Branch) (usual map[string]b
 			}
 		}
 	}
-	return usual, slices.DeleteFunc(slices.Clone(decisions), func(b *trace.Branch) bool {
+	return slices.DeleteFunc(slices.Clone(decisions), func(b *trace.Branch) bool {
 		// All branches of a function are new if only this run calls it. In a library, its caller tells more.
 		return b.At < t.fork || usual[b.Place] || !usual[b.Func] && !b.Own && !b.Fails && !b.Catches
 	})

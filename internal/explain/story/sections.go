@@ -58,7 +58,6 @@ var eventSections = []section{
 
 // codeSections show what the goroutines did around those events. Each may leave out what an earlier one has shown.
 var codeSections = []section{
-	{"interrupted work", anyLayout, func(d *draft) []Event { return d.cutOff(d.story.Events, d.usual) }},
 	{"assignments", anyLayout &^ ofValue, func(d *draft) []Event { return d.assignments(d.branches) }},
 	{"branches", anyLayout, func(d *draft) []Event { return d.tellBranches(d.branches) }},
 	{"ignored error", anyLayout, (*draft).ignoredError},

@@ -39,8 +39,8 @@ type Story struct {
 	Twin string `json:"twin,omitempty"`
 	// Events are what happened, in order. The last one is the failure.
 	Events []Event `json:"events"`
-	// Code is what the program did around these events: its unusual branches, the goroutines that have ended, the work
-	// that a crash cut off, and the waits that never ended. Stuck says in a sentence what hangs.
+	// Code is what the program did around these events: its unusual branches, the goroutines that have ended, and
+	// the waits that never ended. Stuck says in a sentence what hangs.
 	Code  []Event `json:"code,omitempty"`
 	Stuck string  `json:"stuck,omitempty"`
 	// Interleaving has the steps of the goroutines that race, or that have last used the object of a panic or a wait.
@@ -150,7 +150,7 @@ const (
 
 	// These occur only in Story.Code.
 	Branch Kind = "branch"
-	CutOff Kind = "cut off"
+	CutOff Kind = "cut off" // only in the stories of earlier releases
 	Wait   Kind = "wait"
 	Ended  Kind = "ended"
 )

@@ -115,7 +115,7 @@ func (t *teller) tellWait(x hang.Hang, shown map[string]bool) stuckWorker {
 		if g.Frames == nil {
 			continue
 		}
-		e := t.stoppedAt(g, Wait, g.Since)
+		e := t.stoppedAt(g)
 		e.Text, e.Wrong = hang.Line(g), x.Certain
 		if end.Frames == nil && g.Holder == 0 {
 			e.Text = hang.Line(end) // the standard library waits for it
@@ -356,4 +356,23 @@ func isQueued(trail *follow.Trail, workers []stuckWorker) bool {
 		hasSeen := func(s follow.Step) bool { return isMessage(s) && action.Service(s.To) == service }
 		return service == action.Service(missed.To) && !slices.ContainsFunc(trail.Steps, hasSeen)
 	})
+}
+
+// stoppedAt returns an event at the innermost call of a goroutine, with the lines that have led there. Those are the
+// user's own, unless a library has started the goroutine, or waits in a call that comes straight from the test.
+func (t *teller) stoppedAt(g *trace.Goroutine) Event {
+	const maxOwn, maxOfLibrary = 2, 4
+	callers := fromBothEnds(g.Frames[1:], maxOfLibrary)
+	if own := g.Own().Place; own != "" && !inTest(own) {
+		callers = slices.DeleteFunc(slices.Clone(g.Frames[1:]), func(f trace.Frame) bool { return !f.Own })
+		callers = callers[:min(len(callers), maxOwn)]
+	}
+	var places []string
+	for _, f := range callers {
+		places = append(places, f.Place)
+	}
+	n := t.EventAt(g.Since + 1)
+	e := Event{Kind: Wait, At: g.Since, Node: g.Node, Place: g.Frames[0].Place, First: n, Last: n}
+	e.Caller = strings.Join(places, ", ")
+	return e
 }

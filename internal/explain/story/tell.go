@@ -53,10 +53,8 @@ type teller struct {
 	// The runs are compared until end, which is the same unless the twin ends sooner.
 	last, end time.Duration
 
-	// decided are the branches that the program has chosen, and unusual those that only this run has. Usual has the
-	// places and the functions of the others.
+	// decided are the branches that the program has chosen, and unusual those that only this run has.
 	decided, unusual []*trace.Branch
-	usual            map[string]bool
 	errors           []*errorPath
 	hasStuckWait     bool // some worker waits for ever
 	// involved has the nodes that have a part in the fault or in the data that differs. It is nil if that is not known.

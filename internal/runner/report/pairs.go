@@ -93,9 +93,9 @@ func (s *Serial) Overlapped(a, b string) bool {
 // Races returns what is known of the routes of existing tests, without any findings.
 func (s *Serial) Races() results.Races {
 	c := s.Comparison
-	r := results.Races{Advice: s.pairs.advice(false), Doubts: s.doubts}
+	r := results.Races{Advice: s.pairs.advice(false), Warnings: s.doubts}
 	for _, store := range c.Unread {
-		r.Doubts = append(slices.Clip(r.Doubts), "not read, and seen only through its effects: "+store)
+		r.Warnings = append(slices.Clip(r.Warnings), "not read, and seen only through its effects: "+store)
 	}
 	for _, subject := range c.Subjects {
 		route := results.Route{Name: subject.Name}
@@ -117,7 +117,7 @@ func (s *Serial) linesOfPairs() []string {
 	r := s.Races()
 	if r.Routes == nil {
 		const nothing = "no HTTP request of these tests changed data that Terrella can read, so nothing was checked"
-		return safely(append([]string{nothing}, r.Doubts...))
+		return safely(append([]string{nothing}, r.Warnings...))
 	}
 	var checked, leftOut []string
 	for _, route := range r.Routes {
@@ -141,7 +141,7 @@ func (s *Serial) linesOfPairs() []string {
 		lines = append(lines, fmt.Sprintf("left out: %s whose requests don't both work from one state: %s",
 			source.Count(len(unfit), "pair"), strings.Join(unfit, ", ")))
 	}
-	lines = slices.Concat(lines, leftOut, r.Doubts)
+	lines = slices.Concat(lines, leftOut, r.Warnings)
 	for _, sentence := range s.pairs.advice(true) {
 		lines = append(lines, "advice: "+sentence)
 	}

@@ -7,7 +7,8 @@ import (
 	"github.com/terrella-go/terrella/internal/search/pool"
 )
 
-// subjects is what the plan of workload.Serial knows of each request and job, by the names of results.Scenario.Subjects.
+// subjects is what the plan of workload.Serial knows of each request and job, by the names of
+// results.Scenario.Subjects.
 type subjects struct {
 	progress  map[string]*Progress
 	functions map[string][]string

@@ -45,7 +45,7 @@ type Suite struct {
 	pairs      []pair
 	// accepted has the shapes of the requests that succeeded, if their method is meant to change data.
 	accepted map[string]bool
-	doubts   []string
+	warnings []string
 	unread   []string
 }
 
@@ -98,7 +98,7 @@ func (s *Suite) Survey() (missing []serial.Script) {
 			}
 		}
 		if listing.Failure != "" {
-			s.doubts = append(s.doubts, fmt.Sprintf("%s did not pass in a world, after %s: %s",
+			s.warnings = append(s.warnings, fmt.Sprintf("%s did not pass in a world, after %s: %s",
 				test, source.Count(len(listing.Requests), "request"), listing.Failure))
 		}
 	}
@@ -253,7 +253,7 @@ func (s *Suite) step(p pair, r *serial.Request, start plan.Start) plan.Step {
 
 // Summary says what the scenarios compare, once the survey is done.
 func (s *Suite) Summary() *results.Comparison {
-	c := &results.Comparison{Doubts: s.doubts, Unread: s.unread, Tests: len(s.Tests)}
+	c := &results.Comparison{Doubts: s.warnings, Unread: s.unread, Tests: len(s.Tests)}
 	tables := make(map[string][]string)
 	for code, written := range s.writes {
 		tables[s.routes[code]] = distinct(slices.Concat(tables[s.routes[code]], written))

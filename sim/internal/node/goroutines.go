@@ -165,16 +165,6 @@ func serves(s kernel.Stack) bool {
 	return false
 }
 
-// AtWork describes those goroutines that have calls of the program, and don't wait for connections or requests.
-func (c *Cluster) AtWork(stacks []kernel.Stack) (all []trace.Goroutine) {
-	for _, s := range stacks {
-		if g := c.describe(s); g.Frames != nil && !serves(s) {
-			all = append(all, g)
-		}
-	}
-	return all
-}
-
 // Goroutine returns the stack of a goroutine by its number, or the zero Stack.
 func Goroutine(all []kernel.Stack, number uint64) kernel.Stack {
 	for _, s := range all {

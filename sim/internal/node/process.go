@@ -162,7 +162,7 @@ func (n *Node) goDown(how string, host func(*simnet.Host), survive func(*disk.Di
 		n.Supervisor.TakenDown(was == Running)
 	}
 	n.EndInstalling()
-	c.World.Crashing(c.Log.Add(trace.Crash, n.Name, n.Name, trace.Text("how", how)), n.groups(n.Process()))
+	c.Log.Add(trace.Crash, n.Name, n.Name, trace.Text("how", how))
 	endOwn := n.endSidecars()
 	n.Process().System.End()
 	host(n.Host)

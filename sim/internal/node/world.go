@@ -7,7 +7,6 @@ import (
 
 	"github.com/terrella-go/terrella/disk"
 	"github.com/terrella-go/terrella/internal/hooks"
-	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/machine"
 	"github.com/terrella-go/terrella/internal/plan"
 )
@@ -31,8 +30,6 @@ type World interface {
 	// connects such a disk to the world.
 	DiskOptions() (o disk.Options, chosen bool)
 	DiskHooks() hooks.DiskConfig
-	// Crashing is told of the goroutines that the crash of an event is about to kill.
-	Crashing(event uint64, groups []kernel.Group)
 }
 
 // A Failure is how a node fails its world.

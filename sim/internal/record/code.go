@@ -11,7 +11,6 @@ import (
 type codeNotes struct {
 	branches kernel.Branches
 	journal  kernel.Journal
-	crashes  map[uint64][]func() []kernel.Stack
 	errors   []failedCall
 	left     []trace.Goroutine
 	failing  []kernel.NotedFrame // the stack of the goroutine that has noted the end
@@ -24,23 +23,6 @@ func (r *Recorder) Branches() *kernel.Branches {
 		return nil
 	}
 	return &r.code.branches
-}
-
-// mostCrashes is for how many crashes a world notes the goroutines that they kill.
-const mostCrashes = 100
-
-// Crashing notes the goroutines of a process that the crash of an event is about to kill.
-func (r *Recorder) Crashing(event uint64, groups []kernel.Group) {
-	if r == nil {
-		return
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if c := &r.code; len(c.crashes) < mostCrashes {
-		for _, g := range groups {
-			c.crashes[event] = append(c.crashes[event], g.Stacks())
-		}
-	}
 }
 
 func (r *Recorder) now() time.Duration { return kernel.WorldTime().Sub(r.nodes.Start) }
@@ -63,16 +45,9 @@ func (r *Recorder) NoteEnd() {
 // codeOf returns what a world has noted of its program, apart from its branches and errors.
 func (r *Recorder) codeOf(end kernel.Result) *trace.Code {
 	notes := &r.code
-	c := &trace.Code{Crashes: make(map[uint64][]trace.Goroutine), Left: notes.left, End: notes.end}
+	c := &trace.Code{Left: notes.left, End: notes.end}
 	if c.End == 0 { // the kernel has ended it
 		c.Left, c.End = r.nodes.Goroutines(end.Stacks), end.Elapsed
-	}
-	for event, groups := range notes.crashes {
-		for _, stacks := range groups {
-			if killed := r.nodes.AtWork(stacks()); killed != nil {
-				c.Crashes[event] = append(c.Crashes[event], killed...)
-			}
-		}
 	}
 	return c
 }

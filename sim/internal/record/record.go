@@ -45,9 +45,7 @@ func New(nodes *node.Cluster, log *trace.Log) *Recorder {
 	return &Recorder{
 		nodes: nodes, log: log, lines: make(place.Cache), states: make(map[string]exposed), flows: make(map[socket]string),
 		starts: make(map[*node.Node]*start), files: make(quote.Files),
-		code: codeNotes{
-			branches: kernel.Branches{Events: log.Counter()}, crashes: make(map[uint64][]func() []kernel.Stack),
-		},
+		code: codeNotes{branches: kernel.Branches{Events: log.Counter()}},
 	}
 }
 
