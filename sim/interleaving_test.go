@@ -261,3 +261,37 @@ func TestWaitIsFollowedToTheStageThatHasEnded(t *testing.T) {
 	})
 	wantInThisOrder(t, report, "<-sorted", "the goroutine ends", "sorted <- n → still waits", "parsed <- n → still")
 }
+
+// A stockroom takes its lock in one place. Its callbacks call nothing, and have the only uses of its data.
+type stockroom struct {
+	mu    sync.Mutex
+	boxes int
+}
+
+func (s *stockroom) with(f func()) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	f()
+}
+
+func (s *stockroom) deliver() {
+	var counted int
+	s.with(func() { counted = s.boxes })
+	s.with(func() { s.boxes = counted + 1 })
+}
+
+func TestReportShowsBothSidesOfARaceInCallbacks(t *testing.T) {
+	for _, result := range investigateFailures(t, 3, func(w *sim.World) {
+		var s stockroom
+		var drivers sync.WaitGroup
+		drivers.Go(s.deliver)
+		drivers.Go(s.deliver)
+		drivers.Wait()
+		if s.boxes != 2 {
+			w.Error("a box is not counted")
+		}
+	}) {
+		wantInThisOrder(t, result.Text(), "This is a race", "counted = s.boxes",
+			"s.boxes = counted + 1", "s.boxes = counted + 1")
+	}
+}

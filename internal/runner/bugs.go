@@ -106,10 +106,13 @@ func (s *testSearch) reportOf(w search.World, result *pipeline.Result) string {
 }
 
 // reportBugs prints one report for each bug that was found, and then lists the bugs and ends the test. The summary of
-// a search for races comes between the two, where it can't scroll out of sight.
+// a search for races comes between the two, where it can't scroll out of sight. Without a bug it does nothing.
 func (s *testSearch) reportBugs() {
 	s.t.Helper()
 	all := s.bugs
+	if all == nil {
+		return
+	}
 	s.writeOverview()
 	var failures []*samebug.Failure
 	for _, b := range all {

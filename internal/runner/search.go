@@ -132,9 +132,7 @@ func (s *testSearch) run() {
 	}
 	s.investigateFindings()
 	s.writeTrace(s.last.Outcome)
-	if s.bugs != nil {
-		s.reportBugs()
-	}
+	s.reportBugs()
 	s.summarizeSuite()
 	s.writeOverview()
 	if !isUpdated {
