@@ -108,7 +108,6 @@ func (c *clients) other() *handled {
 	return &h
 }
 
-// maxResponseBytes is in bytes.
 const maxResponseBytes = 64 << 20
 
 // exchange sends a request on a new connection, and follows no redirect.
