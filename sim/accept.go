@@ -243,7 +243,7 @@ func (s *acceptedSchedules) tell(t *testing.T, r *runner.Runner, all int, passed
 	if !passed {
 		return
 	}
-	if r.TellAbsent(s.kinds, of); s.cut > 0 {
+	if r.ReportAbsent(s.kinds, of); s.cut > 0 {
 		r.Warn(fmt.Sprintf("the search may be incomplete: an accepted failure ended %d of %s while other goroutines "+
 			"were still there; report it by Errorf, so that the world goes on", s.cut, of))
 	}

@@ -75,8 +75,8 @@ type avoidance struct {
 	runs   int
 }
 
-// mostAvoiding is how often a world runs again to get past accepted failures.
-const mostAvoiding = 8
+// maxAvoiding is how often a world runs again to get past accepted failures.
+const maxAvoiding = 8
 
 func (a *avoidance) of(c plan.Case, h worker.Options) []string {
 	if a.faults != nil && (h.Unaccept || !reflect.DeepEqual(a.input, c.Clone())) {
@@ -96,7 +96,7 @@ func (p *program) avoid(o *outcome) (again bool) {
 		kinds[i].Occurred = slices.Contains(a.files, k.Name)
 		file, _ := accept.Read(k.Name) // was read already
 		known, f := samebug.In(file), o.told()
-		if f == nil || f.Machine || f.Refused() || a.runs == mostAvoiding || !samebug.CoversSymptom(known, samebug.Of(f)) {
+		if f == nil || f.Machine || f.Refused() || a.runs == maxAvoiding || !samebug.CoversSymptom(known, samebug.Of(f)) {
 			continue
 		}
 		hits := o.hitsIn(known.Cause)

@@ -66,7 +66,6 @@
 //	-sim.replay=FILE     run the failure of this file only
 //	-sim.dir=DIR         save failure files in this directory; with none, don't save them
 //	-sim.shrinktime=30s  bound the work put into minimizing a failure; 0 means none
-//	-sim.suspects        look for a line at which a small edit fixes a failure
 //	-sim.reach           fail if a check in the source was never reached, or a Sometimes never true
 //	-sim.unaccept=NAME   fail at a kind of failure that the test accepts
 //	-sim.trace=FILE      write the events of the last world: as JSON lines, .trace or .html

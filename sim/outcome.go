@@ -66,7 +66,7 @@ func (o *outcome) report() *pool.Outcome {
 			Failure:      o.told(),
 			Sites:        w.injector.Sites(),
 			Stormy:       w.injector.Stormy(),
-			Serial:       o.toldOfSerial(),
+			Serial:       o.serialResult(),
 			Redrawn:      w.redraws,
 			Escaped:      len(o.shared) > 0 || o.result.Wrote || o.result.Served,
 		},

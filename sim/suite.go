@@ -20,7 +20,7 @@ import (
 )
 
 // This file has what the search for races in existing tests needs of one world. Package overlap takes the world through
-// its test and its requests, and package suite chooses those.
+// its test and its requests, and package suite chooses both.
 //
 // A test sends the same bytes only in the same world. So all worlds of a test, and their references, are one run until
 // that test stands still. The seed of a case decides only what follows.

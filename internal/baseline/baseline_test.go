@@ -23,7 +23,7 @@ func sample(t testing.TB) (*File, string) {
 }
 
 func trip(tables ...string) plan.Anomaly {
-	a := plan.Anomaly{Kind: "partial effect", Request: "POST /trips", Client: plan.ToldError}
+	a := plan.Anomaly{Kind: "partial effect", Request: "POST /trips", Client: plan.SawError}
 	for _, table := range tables {
 		a = a.Adding(plan.Difference{How: plan.Missing, Where: table})
 	}

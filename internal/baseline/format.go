@@ -73,7 +73,7 @@ func quote(value string) string {
 	return strconv.Quote(value)
 }
 
-// commentIn returns where a comment begins after a value, or -1. Its # stands alone, unlike that of "POST /orders #2".
+// commentIn returns where a comment begins after a value, or -1. Its # stands alone, unlike the # in "POST /orders #2".
 func commentIn(text string) int {
 	padded := " " + strings.ReplaceAll(text, "\t", " ") + " "
 	return strings.Index(padded, " # ")
@@ -195,7 +195,7 @@ func (p *parser) parseField(word, value string) error {
 		once = &e.With
 	case "client":
 		once = (*string)(&e.Client)
-		if !slices.Contains([]plan.Told{plan.ToldAccepted, plan.ToldRefused, plan.ToldError}, plan.Told(value)) {
+		if !slices.Contains([]plan.ClientView{plan.SawAccepted, plan.SawRefused, plan.SawError}, plan.ClientView(value)) {
 			return fmt.Errorf("client is %.40q; want accepted, refused or error", value)
 		}
 	case string(plan.Missing), string(plan.Extra), string(plan.Column), string(plan.Message):

@@ -86,11 +86,11 @@ type groupKey struct {
 const (
 	// perGroup is how many failures of a group are looked into. Most of them take only a few runs.
 	perGroup = 16
-	// mostDoubtful is how many wait in a group if the test accepts files. Until a failure is minimized,
+	// maxDoubtful is how many wait in a group if the test accepts files. Until a failure is minimized,
 	// nobody knows whether it is accepted.
-	mostDoubtful = 1024
-	// mostGroups limits those of a family, whose messages may all differ.
-	mostGroups = 512
+	maxDoubtful = 1024
+	// maxGroups limits those of a family, whose messages may all differ.
+	maxGroups = 512
 	// While there is time for worlds, workers spend at most one part in firstShare of it on
 	// failures, and only one in moreShare on those that are probably nothing new.
 	firstShare = 4
@@ -112,7 +112,7 @@ func (c *Campaign) note(t *target, w *world) {
 	g.waiting = slices.Insert(g.waiting, at, w)
 	most := perGroup + 1 - g.taken // one more can be reported as it was found
 	if w.acceptsFiles() {
-		most = mostDoubtful
+		most = maxDoubtful
 	}
 	g.waiting = g.waiting[:min(len(g.waiting), most)]
 }
@@ -128,7 +128,7 @@ func (fam *family) groupOf(w *world) *group {
 			}
 		}
 	}
-	if fam.byKey[key] == nil && len(fam.groups) >= mostGroups {
+	if fam.byKey[key] == nil && len(fam.groups) >= maxGroups {
 		key = groupKey{}
 	}
 	if fam.byKey[key] == nil {
@@ -152,7 +152,7 @@ func (fam *family) triage(w *world) (search.Novelty, *findings.Finding) {
 		}
 	}
 	novelty, like := fam.known.Triage(&w.Outcome.Outcome)
-	if novelty >= search.Frequent || len(fam.known) >= search.MostBugs {
+	if novelty >= search.Frequent || len(fam.known) >= search.MaxBugs {
 		return novelty, fam.findings[like]
 	}
 	return novelty, nil

@@ -123,7 +123,7 @@ func (c *Campaign) countGroup(g *group) {
 		}
 		return
 	case g.like != nil, len(g.waiting) == 0:
-	case len(g.known) >= search.MostBugs && g.alike(g.waiting[0]) == nil:
+	case len(g.known) >= search.MaxBugs && g.alike(g.waiting[0]) == nil:
 		c.countFor(g, g.findings[0])
 	default:
 		c.addAsFound(g, g.waiting[0])

@@ -12,10 +12,22 @@ import (
 // fallback are tried where the go command can't tell which releases there are.
 const fallback = "go 1.25.5 1.26.8 1.27.5 1.28rc1"
 
+// namedReleases has the releases that the flag -releases names, with commas between them.
+var namedReleases string
+
 // fetchReleases has the go command fetch the newest patch release of each supported minor release,
 // and the newest release candidate of the next, if there is one. What can't be fetched gives way to
-// the one before.
+// the one before. If the user has named releases, it fetches only these.
 func fetchReleases() ([]string, error) {
+	if namedReleases != "" {
+		names := strings.Split(namedReleases, ",")
+		for _, name := range names {
+			if minorOf(name) == 0 || !fetches(name) {
+				return nil, fmt.Errorf("-releases has %q, which is no release of Go that can be fetched", name)
+			}
+		}
+		return names, nil
+	}
 	out, err := exec.Command("go", "list", "-m", "-versions", "go").Output()
 	if err != nil {
 		fmt.Printf("ci: cannot tell which Go releases there are (%v): trying some\n", err)

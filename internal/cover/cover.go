@@ -70,7 +70,7 @@ func (s *Set) Add(o *results.Outcome) {
 		has := func(e faults.Effect) bool { return at.Effects&e != 0 }
 		s.addSite(Site{
 			at.Name, at.Callers, at.Purpose, Place{s.relative(at.File), at.Line}, at.Met,
-			has(faults.Fails), has(faults.LosesAnswer), has(faults.Dies), has(faults.StandsStill),
+			has(faults.Fails), has(faults.ResponseLost), has(faults.ProcessKilled), has(faults.Stalled),
 		})
 	}
 	for _, h := range o.Handlers {

@@ -20,7 +20,7 @@ func TestWorldsAddUpThroughJSON(t *testing.T) {
 	}
 	var sum Set
 	for _, o := range []*results.Outcome{{
-		Sites:    []faults.Site{site("request A", faults.Dies, "kill"), site("request B", 0), site("request C", 0)},
+		Sites:    []faults.Site{site("request A", faults.ProcessKilled, "kill"), site("request B", 0), site("request C", 0)},
 		Handlers: []results.Handlers{{File: file, Ran: []int{4}, Missed: []int{8, 12}}},
 	}, {
 		Sites:    []faults.Site{site("request A", 0), site("request B", faults.Fails, "reset-conns")},

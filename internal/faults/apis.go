@@ -49,19 +49,19 @@ func (f *Fault) IsOfAPI() bool {
 	return f.Kind == TooManyRequests || f.Kind == Unavailable || f.Kind == ErrorAfterWork
 }
 
-// An apiStrike is an error that a sweep tries at a request to an outside API.
-type apiStrike struct {
+// An apiFault is an error that a sweep tries at a request to an outside API.
+type apiFault struct {
 	kind   string
 	effect Effect
 	once   bool
 }
 
 // apiStrikes has single errors, which test the code that retries, and lasting ones, which get past that code.
-var apiStrikes = []apiStrike{
-	{ErrorAfterWork, LosesAnswer, true},
+var apiStrikes = []apiFault{
+	{ErrorAfterWork, ResponseLost, true},
 	{Unavailable, Fails, false},
 	{TooManyRequests, Fails, true},
-	{ErrorAfterWork, LosesAnswer, false},
+	{ErrorAfterWork, ResponseLost, false},
 }
 
 // arrivalTime is how long a single error waits for its request.

@@ -86,12 +86,12 @@ type callLog struct {
 	count int
 }
 
-// mostCalls limits those that are noted.
-const mostCalls = 1 << 20
+// maxCalls limits those that are noted.
+const maxCalls = 1 << 20
 
 // add notes a call, unless it only receives. Real programs have no stacks, so only their responses are of use.
 func (l *callLog) add(c *reached) {
-	if l == nil || l.count == mostCalls || c.Kind == site.Receive || len(c.stack.Funcs) == 0 && c.Kind != site.Answer {
+	if l == nil || l.count == maxCalls || c.Kind == site.Receive || len(c.stack.Funcs) == 0 && c.Kind != site.Answer {
 		return
 	}
 	s := callSite{node: c.Node, kind: c.Kind, subject: c.Subject(c.stack), stack: c.stack}
@@ -152,10 +152,10 @@ func (in *Injector) callsDuring(fd *feed, storm *Storm) (all []Calls) {
 
 // narrowStrikes are the faults that minimizing tries at a call, the mildest first.
 var narrowStrikes = []sweepStrike{
-	{effect: StandsStill, kinds: "stall pause", edge: AtStart, calls: "open " + changingCalls},
-	{effect: LosesAnswer, kinds: "reset-conns", edge: AtStart, calls: "answer"},
+	{effect: Stalled, kinds: "stall pause", edge: AtStart, calls: "open " + changingCalls},
+	{effect: ResponseLost, kinds: "reset-conns", edge: AtStart, calls: "answer"},
 	{effect: Fails, kinds: "reset-conns", edge: AtEnd, calls: "request"},
-	{effect: Dies, kinds: "kill crash", edge: AtEnd, calls: "open truncate " + changingCalls},
+	{effect: ProcessKilled, kinds: "kill crash", edge: AtEnd, calls: "open truncate " + changingCalls},
 }
 
 // narrowFault returns the fault of a strike at a site, if the storm allows one. It has no time yet.

@@ -23,12 +23,12 @@ func (s *surveyedSite) chosen(end time.Duration) (first, later []*surveyedCall) 
 	return first, later
 }
 
-// mostStatements is how many a site may have. If it seems to have more, they are data.
-const mostStatements = 8
+// maxStatements is how many a site may have. If it seems to have more, they are data.
+const maxStatements = 8
 
 func (s *surveyedSite) byStatement() [][]*surveyedCall {
 	lists := partition(s.calls, func(c *surveyedCall) any { return c.statement })
-	if len(lists) > mostStatements {
+	if len(lists) > maxStatements {
 		return [][]*surveyedCall{s.calls}
 	}
 	return lists

@@ -101,7 +101,7 @@ func (in *Injector) atWait(v kernel.Visit, t *kernel.Timeout) {
 	s, timer := in.sleeps, placedTimer{t, sleep}
 	if _, fired := t.Lasted(); fired {
 		s.sleeps = timer.addTo(s.sleeps)
-	} else if len(s.timers) < mostSurveyed {
+	} else if len(s.timers) < maxSurveyed {
 		s.timers = append(s.timers, timer)
 	}
 }

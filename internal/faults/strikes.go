@@ -115,13 +115,13 @@ func (st *strike) victims(c *reached, machines []string) [][]string {
 func (st *strike) effect(call string) Effect {
 	switch {
 	case st.family == ends && st.kind != "stop":
-		return Dies
+		return ProcessKilled
 	case st.kind == stall, st.kind == "pause":
-		return StandsStill
+		return Stalled
 	case st.family != fails, st.kind == "short-write": // see failBriefly
 		return 0
 	case call == site.Answer, call == site.Receive:
-		return LosesAnswer
+		return ResponseLost
 	}
 	return Fails
 }

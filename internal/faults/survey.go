@@ -29,8 +29,8 @@ type survey struct {
 	syncs      map[string]int // by node
 }
 
-// mostSurveyed limits the calls that a survey notes.
-const mostSurveyed = 1 << 18
+// maxSurveyed limits the calls that a survey notes.
+const maxSurveyed = 1 << 18
 
 // A surveyedStorm knows the number of the first call that came after its beginning.
 type surveyedStorm struct {
@@ -124,7 +124,7 @@ func (s *survey) add(c *reached, due []Fault) {
 	if i < 0 && c.Kind != site.Answer {
 		return
 	}
-	if s.truncated = len(s.calls) == mostSurveyed; s.truncated {
+	if s.truncated = len(s.calls) == maxSurveyed; s.truncated {
 		return
 	}
 	at, own := s.site(c, i >= 0), nodeCall{c.Node, c.Kind}

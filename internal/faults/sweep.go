@@ -59,18 +59,18 @@ const changingCalls = "write sync rename remove request answer send"
 // sweepStrikes are in the order in which a site gets them. A request loses its answer at the call
 // that sends that answer.
 var sweepStrikes = []sweepStrike{
-	{Dies, "kill crash", AtEnd, "open write truncate rename remove request answer send", false},
-	{Dies, "crash kill", AtEnd, "write sync truncate rename remove request answer send", true},
-	{LosesAnswer, "reset-conns", AtStart, "request answer", false},
+	{ProcessKilled, "kill crash", AtEnd, "open write truncate rename remove request answer send", false},
+	{ProcessKilled, "crash kill", AtEnd, "write sync truncate rename remove request answer send", true},
+	{ResponseLost, "reset-conns", AtStart, "request answer", false},
 	{Fails, "reset-conns", AtStart, "request", false},
 	{Fails, "short-write disk-full", AtStart, "write", false},
 	{Fails, "fsync-error", AtStart, "sync", false},
 	{Fails, "io-error", AtStart, "open read", false},
-	{StandsStill, stall, AtStart, changingCalls, false},
-	{Dies, "kill crash", AtStart, "write truncate rename remove request answer send", false},
-	{Dies, "crash kill", AtStart, "sync", false},
-	{LosesAnswer, "forget-conns", AtStart, "request answer", false},
-	{StandsStill, "pause", AtStart, changingCalls, false},
+	{Stalled, stall, AtStart, changingCalls, false},
+	{ProcessKilled, "kill crash", AtStart, "write truncate rename remove request answer send", false},
+	{ProcessKilled, "crash kill", AtStart, "sync", false},
+	{ResponseLost, "forget-conns", AtStart, "request answer", false},
+	{Stalled, "pause", AtStart, changingCalls, false},
 }
 
 const (
@@ -180,7 +180,7 @@ func (in *Injector) sweptFault(c *surveyedCall, st *sweepStrike) (f SweptFault, 
 		}
 		f.Groups[0] = slices.Sorted(slices.Values([]string{c.Node, c.peer}))
 	}
-	if st.effect == LosesAnswer && c.Kind == site.Request {
+	if st.effect == ResponseLost && c.Kind == site.Request {
 		if c = c.answer; c == nil || g.end > 0 && c.at >= g.end {
 			return f, false
 		}
@@ -202,7 +202,7 @@ func (g *generator) lengthenSwept(f *Fault, effect Effect) {
 		return
 	case k.Layer == Disk:
 		f.failBriefly()
-	case effect == Dies:
+	case effect == ProcessKilled:
 		f.For = cmp.Or(g.storm.Length, sweepDown)
 	default:
 		f.For = cmp.Or(4*g.storm.Length, sweepStill)

@@ -83,7 +83,7 @@ func (s *clockSurvey) of(node string) *surveyedClock {
 func (c *surveyedClock) add(stack *site.Stack, now time.Duration, g *generator) {
 	pause := now - max(c.latest, g.began)
 	c.latest = now
-	if c.moments == nil || pause >= readingPause && len(c.moments) < mostSurveyed {
+	if c.moments == nil || pause >= readingPause && len(c.moments) < maxSurveyed {
 		at := now - min(pause/2, time.Millisecond)
 		c.moments = append(c.moments, clockMoment{max(at.Truncate(time.Microsecond), g.began), g})
 	}

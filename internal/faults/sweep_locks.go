@@ -41,7 +41,7 @@ type lockVisit struct {
 }
 
 const (
-	mostLockSites = 500
+	maxLockSites = 500
 	// A site gets holds at so many of its first visits, and at so many of its last meetings.
 	firstVisits, lastMeetings = 2, 4
 	// briefHold lets the others run until they wait, but hardly lets a sleeper wake up. A longer hold
@@ -57,7 +57,7 @@ func (s *lockSurvey) add(v kernel.Visit, stack *site.Stack, now time.Duration) {
 	s.visits[stack.Funcs[0]]++
 	id, visit := lockSiteID{stack, v.Operation}, lockVisit{s.visits[stack.Funcs[0]], v.Goroutine, now}
 	at := s.byID[id]
-	if at == nil && len(s.all) == mostLockSites {
+	if at == nil && len(s.all) == maxLockSites {
 		s.truncated = true
 		return
 	}
@@ -98,7 +98,7 @@ func (in *Injector) sweepLocks(out *Sweep) {
 		out.Gaps = append(out.Gaps, fmt.Sprintf("the races of goroutines that its seed keeps more than %v apart", kernel.LongestHold))
 	}
 	if in.locks.truncated {
-		out.Gaps = append(out.Gaps, fmt.Sprintf("the uses of locks and channels beyond the first %d", mostLockSites))
+		out.Gaps = append(out.Gaps, fmt.Sprintf("the uses of locks and channels beyond the first %d", maxLockSites))
 	}
 }
 

@@ -47,27 +47,27 @@ type Write struct {
 // errors, and a stall before any of them may let another request in.
 var (
 	strikesAtWrites = []sweepStrike{
-		{Dies, "kill crash", AtStart, changingCalls, false},
-		{Dies, "kill crash", AtEnd, "answer", false},
-		{Dies, "crash kill", AtEnd, "answer", true},
-		{LosesAnswer, "reset-conns", AtStart, "request answer", false},
-		{LosesAnswer, "forget-conns", AtStart, "request", false},
+		{ProcessKilled, "kill crash", AtStart, changingCalls, false},
+		{ProcessKilled, "kill crash", AtEnd, "answer", false},
+		{ProcessKilled, "crash kill", AtEnd, "answer", true},
+		{ResponseLost, "reset-conns", AtStart, "request answer", false},
+		{ResponseLost, "forget-conns", AtStart, "request", false},
 	}
 	strikesAtAll = []sweepStrike{
 		{Fails, "reset-conns", AtStart, "request", false},
 		{Fails, outage, AtStart, "request", false},
 		{Fails, "short-write disk-full", AtStart, "write", false},
 		{Fails, "fsync-error", AtStart, "sync", false},
-		{StandsStill, stall, AtStart, "write sync rename remove request send", false},
+		{Stalled, stall, AtStart, "write sync rename remove request send", false},
 	}
 )
 
 // strikesAtRecovery are the second faults for the writes that follow a first one. A process also dies right after such
 // a write, because its next one may be an ordinary write, which gets no second fault.
 var strikesAtRecovery = []sweepStrike{
-	{Dies, "kill crash", AtEnd, changingCalls, false},
-	{Dies, "kill crash", AtStart, changingCalls, false},
-	{LosesAnswer, "reset-conns", AtStart, "request", false},
+	{ProcessKilled, "kill crash", AtEnd, changingCalls, false},
+	{ProcessKilled, "kill crash", AtStart, changingCalls, false},
+	{ResponseLost, "reset-conns", AtStart, "request", false},
 	{Fails, "reset-conns", AtStart, "request", false},
 }
 
@@ -97,7 +97,7 @@ func (in *Injector) sweepRequest(out *Sweep) {
 			Awaited: c.phase == Requesting, Replicated: slices.ContainsFunc(c.storm.names, isReplica),
 		}
 		for i, st := range strikes {
-			if f, ok := in.strikeAt(c, &st); ok && (st.effect != StandsStill || c.Command() != "begin") {
+			if f, ok := in.strikeAt(c, &st); ok && (st.effect != Stalled || c.Command() != "begin") {
 				atCall.SweptFault, atCall.Key = f, hash(fmt.Sprint(step, seen[step], i))
 				out.OfRequest = append(out.OfRequest, atCall)
 			}
@@ -155,7 +155,7 @@ func (in *Injector) recoveryFaults(writes func(*surveyedCall) bool) (list []Requ
 		}
 		seen[line] = true
 		for i, st := range strikesAtRecovery {
-			if c.Incarnation > 0 && st.effect != Dies { // many programs give up if a server fails while they start
+			if c.Incarnation > 0 && st.effect != ProcessKilled { // many programs give up if a server fails while they start
 				continue
 			}
 			if f, ok := in.strikeAt(c, &st); ok {
@@ -180,7 +180,7 @@ func (in *Injector) serverCrashes(writes []*surveyedCall) (list []RequestFault) 
 			continue
 		}
 		server := before.peer
-		f, ok := in.sweptFault(c, &sweepStrike{effect: Dies, kinds: "crash", edge: AtEnd})
+		f, ok := in.sweptFault(c, &sweepStrike{effect: ProcessKilled, kinds: "crash", edge: AtEnd})
 		f.Groups = [][]string{{server}}
 		isProgram := slices.ContainsFunc(writes, func(other *surveyedCall) bool { return other.Node == server })
 		if ok && !isProgram && slices.Contains(c.storm.names, server) && c.storm.affords(in.sites.struck, f.Fault) {
@@ -215,9 +215,9 @@ func (in *Injector) writeDetector() func(*surveyedCall) bool {
 	}
 }
 
-// workingCalls returns the calls between a request and the end of its work, or those of the scenario's job if it has
-// one. It leaves out the calls that the programs also make when they are idle. Those go to the same site, get as long a
-// response, and have the same call after them.
+// workingCalls returns the calls between a request and the end of its work, or the calls of the scenario's job if it
+// has one. It leaves out the calls that the programs also make when they are idle. Such calls go to the same site, get
+// as long a response, and have the same call after them.
 func (in *Injector) workingCalls(writes func(*surveyedCall) bool) (calls []*surveyedCall) {
 	type shape struct {
 		site, next *surveyedSite
@@ -259,8 +259,8 @@ func stepOf(c *surveyedCall, writes bool) string {
 	return fmt.Sprint(services([]string{c.Node}), c.Kind, c.site.subject, services([]string{c.peer}), line, writes)
 }
 
-// mostWrites is how many writes of one line get faults, such as those of a loop.
-const mostWrites = 4
+// maxWrites is how many writes of one line get faults, such as those of a loop.
+const maxWrites = 4
 
 // representatives returns the writes, and the last call of each step between two writes. Of a step
 // with many, it keeps the first ones and the last ones.
@@ -278,8 +278,8 @@ func representatives(calls []*surveyedCall, writes func(*surveyedCall) bool) (ch
 		for _, alike := range partition(step, func(c *surveyedCall) any { return before[c] }) {
 			own = append(own, alike[len(alike)-1])
 		}
-		if len(own) > mostWrites {
-			own = slices.Delete(own, mostWrites/2, len(own)-mostWrites/2)
+		if len(own) > maxWrites {
+			own = slices.Delete(own, maxWrites/2, len(own)-maxWrites/2)
 		}
 		chosen = append(chosen, own...)
 	}

@@ -35,7 +35,7 @@ func (in *Injector) noteRequestLock(node string, v kernel.Visit, stack *site.Sta
 	isKnown := func(other requestLock) bool { return other.path.Key == path.Key }
 	isSwept := in.survey.stormOf(node, now) != nil && !slices.Contains(in.Outsiders, node)
 	isOfRequest := in.survey.phase == Requesting && path.Key != "" && isSwept
-	if !isOfRequest || len(s.all) == mostLockSites || slices.ContainsFunc(s.all, isKnown) {
+	if !isOfRequest || len(s.all) == maxLockSites || slices.ContainsFunc(s.all, isKnown) {
 		return
 	}
 	s.all = append(s.all, requestLock{
@@ -57,7 +57,7 @@ func (in *Injector) requestHolds(calls []*surveyedCall) (list []RequestFault) {
 		}
 		usesServer := func(c *surveyedCall) bool { return onNode(c) && c.site.swept && c.storm.storm.isServer(c.peer) }
 		f := at.holds([]lockVisit{at.visit}, kernel.LongestHold)[0]
-		f.Inject, f.Effect = 1, StandsStill
+		f.Inject, f.Effect = 1, Stalled
 		list = append(list, RequestFault{
 			SweptFault: f, Site: at.site(), Key: hash(Hold + at.path.Key), Awaited: true,
 			Embedded: in.survey.writers[at.node] || !slices.ContainsFunc(in.survey.calls, usesServer),

@@ -53,7 +53,7 @@ func (in *Injector) atTimeout(group kernel.Group, t *kernel.Timeout) {
 	in.sites.mu.Lock()
 	defer in.sites.mu.Unlock()
 	s := in.timers
-	if node == "" || stack.Funcs == nil || stack.Standard || s.count == mostSurveyed {
+	if node == "" || stack.Funcs == nil || stack.Standard || s.count == maxSurveyed {
 		return
 	}
 	if s.byStack == nil {
@@ -161,7 +161,7 @@ func (in *Injector) outlast(s *timerSite, out *Sweep, elapsed time.Duration) (lo
 // the way. It returns neither if the storm allows no stall there. No stall goes on after healing,
 // since a test may count on that.
 func (in *Injector) stallBeyond(c guardedCall, elapsed time.Duration) (_ *SweptFault, obstacle string) {
-	f, ok := in.sweptFault(c.surveyedCall, &sweepStrike{effect: StandsStill, kinds: stall, edge: AtStart})
+	f, ok := in.sweptFault(c.surveyedCall, &sweepStrike{effect: Stalled, kinds: stall, edge: AtStart})
 	if !ok {
 		return nil, ""
 	}

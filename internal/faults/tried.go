@@ -14,10 +14,10 @@ type Effect uint8
 
 // The effects.
 const (
-	Fails       Effect = 1 << iota
-	LosesAnswer        // the other side has done what was asked
-	Dies               // its process, just before or just after it
-	StandsStill
+	Fails         Effect = 1 << iota
+	ResponseLost         // the other side has done what was asked
+	ProcessKilled        // just before or just after the call
+	Stalled
 )
 
 // A Site is a place in the program that storms could aim faults at.

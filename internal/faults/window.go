@@ -81,7 +81,7 @@ func (f *Fault) sweepStrikes() (rows []sweepStrike) {
 // ends reports whether a fault ends a process. Its site is then the last call that the process has
 // made. That of any other fault is the first call that it can affect.
 func (f *Fault) ends() bool {
-	return slices.ContainsFunc(f.sweepStrikes(), func(st sweepStrike) bool { return st.effect == Dies })
+	return slices.ContainsFunc(f.sweepStrikes(), func(st sweepStrike) bool { return st.effect == ProcessKilled })
 }
 
 // withholds reports whether a fault is left out. The caller is inside kernel.Unmarked.
@@ -136,8 +136,8 @@ func (f *struck) hit(calls []*surveyedCall, at int) Hit {
 		return Hit{Fault: f.Fault, At: f.at, Place: f.withoutCall()}
 	}
 	h := Hit{Fault: f.Fault, At: f.at, Place: calls[at].place()}
-	const mostCalls = 256 // a window that has opened before those is left to minimizing
-	for i := at - 1; i >= max(at-mostCalls, 0) && len(h.Before) < WindowSites; i-- {
+	const maxCalls = 256 // a window that has opened before those is left to minimizing
+	for i := at - 1; i >= max(at-maxCalls, 0) && len(h.Before) < WindowSites; i-- {
 		if p := calls[i].place(); !p.Is(h.Place) && !slices.ContainsFunc(h.Before, p.Is) {
 			h.Before = append(h.Before, p)
 		}
@@ -210,7 +210,7 @@ func (in *Injector) Window() *Window {
 				asks = c.request
 			}
 			what := statement{command: c.Kind + asks.statement.command}
-			if len(seen[asks.site]) > mostStatements || slices.Contains(seen[asks.site], what) {
+			if len(seen[asks.site]) > maxStatements || slices.Contains(seen[asks.site], what) {
 				continue
 			}
 			seen[asks.site] = append(seen[asks.site], what)

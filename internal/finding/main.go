@@ -1,130 +1,67 @@
-// Command finding measures how many worlds it takes to find bugs that were put into programs on
-// purpose, with default settings. Run it from the module's root:
+// Command finding measures how well Terrella finds and explains known bugs. Run it from the module's root:
 //
-//	go run ./internal/finding                         # internal/bugs and the examples
-//	go run ./internal/finding ./internal/bugs/...     # these packages
+//	go run ./internal/finding SCORE [flags]
 //
-// Each test with Config.Planted is one bug. Its worlds are run until one fails, from several base
-// seeds. With -repaired the tests beside them, whose programs have no bug, run so many worlds each,
-// and have to pass. As many worlds run at a time as there are cores. With -dir an interrupted
-// run resumes, unless the programs or Terrella have changed.
+// Each score is a package below this one, whose comment has its method. All of them print as they go. With -dir they
+// keep their results, so that an interrupted run resumes.
 package main
 
 import (
 	"context"
-	"errors"
 	"flag"
 	"fmt"
+	"maps"
+	"os"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/ci/measure"
-	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/finding/corpus"
+	"github.com/terrella-go/terrella/internal/finding/firstfailure"
+	"github.com/terrella-go/terrella/internal/finding/minimize"
+	"github.com/terrella-go/terrella/internal/finding/planted"
+	"github.com/terrella-go/terrella/internal/finding/scoreboard"
+	"github.com/terrella-go/terrella/internal/finding/sight"
 )
 
-// settings are the command's flags.
-type settings struct {
-	starts   int
-	within   int
-	repaired int
-	only     string
-	dir      string
+// A score is one thing that can be measured.
+type score interface {
+	// DefineFlags defines the score's flags, beside -dir and -only.
+	DefineFlags(*corpus.Choice)
+	Run(context.Context, *corpus.Choice) error
 }
 
-func main() {
-	var s settings
-	flag.IntVar(&s.starts, "starts", 30, "look for each bug from `N` base seeds")
-	flag.IntVar(&s.within, "within", 1000, "give up after `N` worlds")
-	flag.IntVar(&s.repaired, "repaired", 0, "run `N` worlds of each test without a bug, too")
-	flag.StringVar(&s.only, "only", "", "look for the bugs whose name holds this `text`")
-	flag.StringVar(&s.dir, "dir", "", "keep results in this `directory`, and resume from those there")
-	flag.Parse()
-	measure.Main("finding", func(ctx context.Context) error { return run(ctx, &s, flag.Args()) })
+var scores = map[string]score{
+	"planted":      new(planted.Score),
+	"firstfailure": new(firstfailure.Score),
+	"scoreboard":   new(scoreboard.Score),
+	"minimize":     new(minimize.Score),
+	"sight":        new(sight.Score),
 }
 
-func run(ctx context.Context, s *settings, patterns []string) error {
-	if s.starts < 1 || s.within < 1 {
-		return errors.New("-starts and -within are at least 1")
+func main() { measure.Main("finding", run) }
+
+func run(ctx context.Context) error {
+	if len(os.Args) < 2 || scores[os.Args[1]] == nil {
+		return fmt.Errorf("name a score first: %s", strings.Join(slices.Sorted(maps.Keys(scores)), ", "))
 	}
-	if len(patterns) == 0 {
-		patterns = []string{"./internal/bugs/...", "./examples/..."}
-	}
-	packages, err := findPackages(patterns)
-	if err != nil {
+	s := scores[os.Args[1]]
+	choice := corpus.Choice{Only: regexp.MustCompile("")}
+	dir := flag.String("dir", "", "keep the results in this `directory`, and resume from the ones that it has")
+	flag.TextVar(choice.Only, "only", choice.Only, "score the bugs whose name matches this `pattern`")
+	s.DefineFlags(&choice)
+	if err := flag.CommandLine.Parse(os.Args[2:]); err != nil {
 		return err
 	}
-	work, cleanup, err := measure.Dir(s.dir)
+	if _, takesPackages := s.(*planted.Score); flag.NArg() > 0 && !takesPackages {
+		return fmt.Errorf("%q is no flag; see -help", flag.Arg(0))
+	}
+	work, cleanup, err := measure.Dir(*dir)
 	if err != nil {
 		return err
 	}
 	defer cleanup()
-	t := &table{settings: s}
-	for _, p := range packages {
-		if err := p.measure(ctx, t, work); err != nil {
-			return fmt.Errorf("%s: %w", p.dir, err)
-		}
-	}
-	return t.sum()
-}
-
-type bug struct {
-	name   string        // package and test
-	needed []int         // worlds, from each base seed; within+1 if none failed
-	seeds  []plan.Number // of the worlds that failed
-}
-
-// at returns a quantile of the worlds needed: at(0.5) is the median.
-func (b *bug) at(part float64) int {
-	sorted := slices.Sorted(slices.Values(b.needed))
-	return sorted[min(int(part*float64(len(sorted))), len(sorted)-1)]
-}
-
-// A table prints what was measured, a line for each bug, and sums up.
-type table struct {
-	*settings
-	bugs   []*bug
-	passed int      // tests without a bug
-	broken []string // those that fail
-}
-
-func (t *table) add(b *bug) {
-	if len(t.bugs) == 0 {
-		fmt.Printf("%-64s %7s %7s %7s\n", "worlds until it is found", "median", "95 %", "missed")
-	}
-	t.bugs = append(t.bugs, b)
-	missed := len(b.needed) - len(b.seeds)
-	fmt.Printf("%-64s %7s %7s %7d\n", b.name, t.number(b.at(0.5)), t.number(b.at(0.95)), missed)
-}
-
-func (t *table) number(n int) string {
-	if n > t.within {
-		return fmt.Sprint(">", t.within)
-	}
-	return fmt.Sprint(n)
-}
-
-// sum says how many of the bugs are found, and how soon.
-func (t *table) sum() error {
-	if len(t.bugs)+t.passed+len(t.broken) == 0 {
-		return errors.New("there is no such test with Config.Planted")
-	}
-	soon, all := 0, 0
-	for _, b := range t.bugs {
-		if b.at(0.5) <= min(50, t.within) {
-			soon++
-		}
-		if len(b.seeds) == len(b.needed) {
-			all++
-		}
-	}
-	if n := len(t.bugs); n > 0 {
-		fmt.Printf("\n%d bugs: %d (%d %%) are found within 50 worlds in the median, %d (%d %%) from each base seed within %d\n", n, soon, 100*soon/n, all, 100*all/n, t.within)
-	}
-	if t.passed > 0 {
-		fmt.Printf("%d tests without a bug pass %d worlds each\n", t.passed, t.repaired)
-	}
-	if len(t.broken) > 0 {
-		return fmt.Errorf("tests without a bug fail:\n%s", strings.Join(t.broken, "\n"))
-	}
-	return nil
+	choice.Dir = work
+	return s.Run(ctx, &choice)
 }

@@ -158,9 +158,9 @@ func (o *Observer) forRuntime() (calls observer) {
 	return calls
 }
 
-// mostBusy is after how many scheduling points without a pause a hold ends. The other goroutines may
+// maxBusy is after how many scheduling points without a pause a hold ends. The other goroutines may
 // be waiting for the held one in a loop.
-const mostBusy = 2000
+const maxBusy = 2000
 
 //go:norace
 func (o *Observer) atPoint(v visit) delay {
@@ -193,7 +193,7 @@ func (o *Observer) account(v visit) {
 	if v.lost != o.allowance.lost {
 		o.busy = 0
 	}
-	if v.holding && o.busy > mostBusy {
+	if v.holding && o.busy > maxBusy {
 		simLimitHold(v.now)
 	}
 	o.allowance.update(v)

@@ -17,7 +17,7 @@ type Anomaly struct {
 	Request string `json:"request"`
 	With    string `json:"with,omitempty"`
 	// Client is empty if it does not matter what the client was told, as after a panic.
-	Client Told `json:"client,omitempty"`
+	Client ClientView `json:"client,omitempty"`
 	// Differences are sorted. There may be none.
 	Differences []Difference `json:"differences,omitempty"`
 	// Interrupted says that the world had a race and also a fault, so either of them may be to blame.
@@ -29,14 +29,14 @@ type Anomaly struct {
 // WithBurst stands for the other requests of a burst.
 const WithBurst = "a burst"
 
-// Told is what a client has learnt of its request.
-type Told string
+// ClientView is what a client has learnt of its request.
+type ClientView string
 
 const (
-	ToldAccepted Told = "accepted"
-	ToldRefused  Told = "refused"
-	// ToldError is also for a request without any response.
-	ToldError Told = "error"
+	SawAccepted ClientView = "accepted"
+	SawRefused  ClientView = "refused"
+	// SawError is also for a request without any response.
+	SawError ClientView = "error"
 )
 
 // A Difference is one part of an [Anomaly].
@@ -95,9 +95,9 @@ func (a Anomaly) Title() string {
 		text += " racing with " + a.With
 	}
 	switch a.Client {
-	case ToldAccepted, ToldRefused:
+	case SawAccepted, SawRefused:
 		text += " → " + string(a.Client)
-	case ToldError:
+	case SawError:
 		text += ", after an error"
 	}
 	return text

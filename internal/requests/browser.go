@@ -137,7 +137,7 @@ func (j Journey) LacksPage(method string, last *http.Response) bool {
 	return last.StatusCode == http.StatusNotFound
 }
 
-// Cookies returns a function that finds the cookie with a name among those that a client would send to a URL.
+// Cookies returns a function that finds the cookie with a name among the cookies that a client would send to a URL.
 func Cookies(client http.Client, target string) func(name string) (string, bool) {
 	return func(name string) (string, bool) {
 		u, err := url.Parse(target)

@@ -11,9 +11,9 @@ import (
 type Accepted struct {
 	Name   string `json:"name"`
 	Reason string `json:"reason"`
-	// File says that the name is that of a failure file; see sim.World.AcceptFile.
+	// File says that Name names a failure file; see sim.World.AcceptFile.
 	File bool `json:"file,omitempty"`
-	// Finding says that the file has anomalies, and so covers those wherever their faults are.
+	// Finding says that the file has anomalies, and so covers these anomalies wherever their faults are.
 	Finding bool `json:"finding,omitempty"`
 	// Occurred says that the world had such a failure, and accepted it.
 	Occurred bool `json:"occurred,omitempty"`
@@ -41,7 +41,7 @@ type AcceptedCount struct {
 	Reason string `json:"reason"`
 	File   bool   `json:"file,omitempty"`
 	Worlds int    `json:"worlds"`
-	// Seed is that of the first such world. It is nil if there was none. Swept says that this world
+	// Seed is the seed of the first such world. It is nil if there was none. Swept says that this world
 	// was one of the seed's sweep.
 	Seed   *plan.Number `json:"seed,omitempty"`
 	Swept  bool         `json:"swept,omitempty"`

@@ -16,8 +16,8 @@ type Action struct {
 // Actions are such counts.
 type Actions []Action
 
-// mostErrors is how many different errors of one action are told apart. The last stands for all further ones.
-const mostErrors = 32
+// maxErrors is how many different errors of one action are told apart. The last stands for all further ones.
+const maxErrors = 32
 
 // Add adds a count.
 func (all *Actions) Add(a Action) {
@@ -31,7 +31,7 @@ func (all *Actions) Add(a Action) {
 			errors, last = errors+1, i
 		}
 	}
-	if a.Error != "" && errors >= mostErrors {
+	if a.Error != "" && errors >= maxErrors {
 		(*all)[last].Times += a.Times
 		return
 	}

@@ -2,13 +2,14 @@ package results
 
 // Clients says what clients have got done, besides Outcome.Answered.
 type Clients struct {
-	// Failed and Unknown count operations of histories: those that had no effect, and those that may have.
+	// Failed and Unknown count the operations of histories that had no effect, and that may have had one.
 	Failed  int `json:"failed,omitempty"`
 	Unknown int `json:"unknown,omitempty"`
-	// Dialled counts the TCP connections that client nodes asked for, and Heard those that brought data.
+	// Dialled counts the TCP connections that client nodes asked for, and Heard counts the connections that brought
+	// data.
 	Dialled int `json:"dialled,omitempty"`
 	Heard   int `json:"heard,omitempty"`
-	// Datagrams counts those that client nodes have received.
+	// Datagrams counts the datagrams that client nodes have received.
 	Datagrams int `json:"datagrams,omitempty"`
 	// NoneBegan says that the world had clients, and ended before any had begun to run.
 	NoneBegan bool `json:"noneBegan,omitempty"`

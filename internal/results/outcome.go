@@ -62,9 +62,9 @@ type Outcome struct {
 	Halted   bool       `json:"halted,omitempty"`
 	// Excused are the exits that faults of disks have explained.
 	Excused Excused `json:"excused,omitempty"`
-	// Faults counts, by kind, those that have struck.
+	// Faults counts the injected faults by their kinds.
 	Faults map[string]int `json:"faults,omitempty"`
-	// Sites are those that storms have aimed at, or could have.
+	// Sites are the call sites that storms have targeted, or could have.
 	Sites []faults.Site `json:"sites,omitempty"`
 	// Sweep and Operations answer Options.ListCallSites. The operations are in the order of their times, and have no
 	// values.
@@ -148,12 +148,12 @@ type Detail struct {
 	Began []time.Duration `json:"began,omitempty"`
 	// Calm is when the test healed the world for good, or 0.
 	Calm time.Duration `json:"calm,omitempty"`
-	// Calls are those of the nodes, if the run was recorded and Options.RecordTriggers is set.
+	// Calls has the nodes' calls, if the run was recorded and Options.RecordTriggers is set.
 	Calls []faults.Calls `json:"calls,omitempty"`
 	// Before tells in sentences what happened before the failure, and Story the failure too.
 	Before string `json:"before,omitempty"`
 	Story  string `json:"story,omitempty"`
-	// Stack is that of the goroutine that panicked.
+	// Stack is the stack of the goroutine that panicked.
 	Stack string `json:"stack,omitempty"`
 	// Log is what World.Log was given, by virtual time.
 	Log []string `json:"log,omitempty"`

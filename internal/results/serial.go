@@ -30,7 +30,7 @@ const (
 // Panicked and Exited are the kinds of the anomalies in which the program itself ends.
 const Panicked, Exited = "panic", "exit"
 
-// Severity returns the place of a property among those, where 0 is the most severe. It is -1 for any other.
+// Severity returns the place of a property in that list, where 0 is the most severe. It is -1 for any other property.
 func Severity(property string) int {
 	return slices.Index([]string{
 		FailingRequest, LostEffect, DuplicatedEffect, PartialEffect, RefusedButApplied, NoSerialOrder, StaleRead,
@@ -52,8 +52,8 @@ type Serial struct {
 	// Scenarios and Comparison are the same in all worlds of a test.
 	Scenarios  []Scenario  `json:"scenarios,omitempty"`
 	Comparison *Comparison `json:"comparison,omitempty"`
-	// Doubts are sentences on what has excused a difference in this world.
-	Doubts []string `json:"doubts,omitempty"`
+	// Warnings are sentences on what has excused a difference in this world.
+	Warnings []string `json:"doubts,omitempty"`
 	// Took is how long after healing the data became right. Late says that this was longer than the
 	// system may take to recover.
 	Took time.Duration `json:"took,omitempty"`
@@ -127,7 +127,7 @@ const (
 
 // A Comparison says what a test compares, by the names of tables and columns.
 type Comparison struct {
-	// Tables are compared, and Changed are those of them that any request changes.
+	// Tables are compared, and Changed has the tables among them that any request changes.
 	Tables, Changed []string `json:",omitempty"`
 	// IDs are matched up, and Times may differ by delays. Masked is what varies by itself, and Ignored what the test
 	// leaves out.
@@ -140,8 +140,8 @@ type Comparison struct {
 	Ineffective []string `json:",omitempty"`
 	// Unread has a noun phrase for each store that could not be read.
 	Unread []string `json:",omitempty"`
-	// Doubts are sentences on why a pass may mean less than it seems.
-	Doubts []string `json:",omitempty"`
+	// Warnings are sentences on why a pass may mean less than it seems.
+	Warnings []string `json:"Doubts,omitempty"`
 	// Unsent has a sentence for each request that can't even be sent.
 	Unsent []string `json:",omitempty"`
 	// Waited is how long the system gets for late work.

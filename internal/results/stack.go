@@ -18,13 +18,13 @@ type ServiceCount struct {
 	Runs []string `json:"runs,omitempty"`
 	// LeftOut says why no world has run it. It is empty if one has.
 	LeftOut string `json:"left_out,omitempty"`
-	// Worlds counts those that have run it. Exited and Stuck are among these.
+	// Worlds counts the worlds that have run it. Exited and Stuck are among these.
 	Worlds int `json:"worlds"`
 	Exited int `json:"exited,omitempty"`
 	Stuck  int `json:"stuck,omitempty"`
 	// Closed has the ports that it has opened in none of them.
 	Closed []int `json:"closed,omitempty"`
-	// Addrs are those of the first world that has run it.
+	// Addrs are its addresses in the first world that has run it.
 	Addrs []string `json:"addrs,omitempty"`
 
 	of       string

@@ -20,8 +20,8 @@ import (
 // want has the failure of a file fail its worlds, also if the test accepts it: somebody has asked to see it.
 func (r *Runner) want(f *options.File) { r.host.program.Want(results.FailureIn(f.File)) }
 
-// tellAccepted says how many of the worlds so far had each accepted kind of failure, and how to see one.
-func (r *Runner) tellAccepted(s *report.Sum) {
+// reportAccepted says how many of the worlds so far had each accepted kind of failure, and how to see one.
+func (r *Runner) reportAccepted(s *report.Sum) {
 	for _, n := range s.Accepted {
 		if n.Worlds == 0 {
 			continue
@@ -38,9 +38,9 @@ func (r *Runner) tellAccepted(s *report.Sum) {
 	}
 }
 
-// TellAbsent names the accepted kinds of failure that did not occur in any of the runs, which are
+// ReportAbsent names the accepted kinds of failure that did not occur in any of the runs, which are
 // "32 worlds", say. With -sim.reach that fails the test.
-func (r *Runner) TellAbsent(kinds results.AcceptedCounts, runs string) {
+func (r *Runner) ReportAbsent(kinds results.AcceptedCounts, runs string) {
 	r.t.Helper()
 	for _, n := range kinds {
 		if n.Worlds > 0 || n.Lifted {
@@ -64,8 +64,8 @@ func (r *Runner) TellAbsent(kinds results.AcceptedCounts, runs string) {
 	}
 }
 
-// tellImprecise warns of the accepted files that may cover more than their own bugs.
-func (r *Runner) tellImprecise(kinds results.AcceptedCounts) {
+// reportImprecise warns of the accepted files that may cover more than their own bugs.
+func (r *Runner) reportImprecise(kinds results.AcceptedCounts) {
 	for _, n := range kinds {
 		if !n.File {
 			continue

@@ -55,7 +55,7 @@ func (s *testSearch) triage(w search.World) (goOn bool) {
 		s.sum.Accepted.Occurred(acceptedBy, &first.Outcome)
 		return true
 	}
-	return s.options.KeepGoing && len(s.bugs) < search.MostBugs && !s.host.Late()
+	return s.options.KeepGoing && len(s.bugs) < search.MaxBugs && !s.host.Late()
 }
 
 // investigate takes a failing world through the pipeline. It adds a bug, or returns the accepted file that

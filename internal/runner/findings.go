@@ -154,7 +154,7 @@ func usualBudget() time.Duration {
 func (s *testSearch) investigateFindings() {
 	s.t.Helper()
 	for _, f := range s.found.findings() {
-		if s.bugs != nil && (!s.options.KeepGoing || len(s.bugs) >= search.MostBugs || s.host.Late()) {
+		if s.bugs != nil && (!s.options.KeepGoing || len(s.bugs) >= search.MaxBugs || s.host.Late()) {
 			return
 		}
 		if s.bugOf(f.Anomaly) == nil {

@@ -43,12 +43,12 @@ func (s *testSearch) writeOverview() {
 	var err error
 	var annotations []github.Annotation
 	for i, e := range s.overviewEntries() {
-		if told := s.explainFinding(e, i); told.Story != nil {
+		if explained := s.explainFinding(e, i); explained.Story != nil {
 			e.Page = fmt.Sprintf("finding-%d.html", i+1)
-			e.Report = outside.Lines(told.Story.Summary())
-			err = errors.Join(err, report.WriteRuns(filepath.Join(dir, e.Page), told.Run))
+			e.Report = outside.Lines(explained.Story.Summary())
+			err = errors.Join(err, report.WriteRuns(filepath.Join(dir, e.Page), explained.Run))
 			if !e.Known {
-				annotations = append(annotations, s.annotation(e, told.Story.Place))
+				annotations = append(annotations, s.annotation(e, explained.Story.Place))
 			}
 		} else if !e.Known {
 			annotations = append(annotations, s.annotation(e, ""))
@@ -103,7 +103,7 @@ func (s *testSearch) overviewEntries() (entries []overview.Entry) {
 }
 
 // explainFinding records a world with the finding that has some index in the overview, unless the search has done so.
-func (s *testSearch) explainFinding(e overview.Entry, index int) (told pipeline.Explanation) {
+func (s *testSearch) explainFinding(e overview.Entry, index int) (explained pipeline.Explanation) {
 	if b := s.bugOf(e.Anomaly); b != nil && !e.Known {
 		return b.explanation
 	}
@@ -111,16 +111,16 @@ func (s *testSearch) explainFinding(e overview.Entry, index int) (told pipeline.
 	if e.Known {
 		w = s.known.best(e.Anomaly)
 	}
-	if w == nil || index >= search.MostBugs || s.host.Late() {
-		return told
+	if w == nil || index >= search.MaxBugs || s.host.Late() {
+		return explained
 	}
 	defer s.console.endStages()
 	s.host.program.Want(&results.Failure{Anomalies: []plan.Anomaly{e.Anomaly}})
 	defer s.host.program.Want(nil)
 	if o := s.host.Run(pool.Task{Case: w.Case}); o.Failure != nil {
-		told = s.pipeline.Explain(o)
+		explained = s.pipeline.Explain(o)
 	}
-	return told
+	return explained
 }
 
 // annotation returns GitHub's annotation for a new finding. place is a line of its report, and may be empty.

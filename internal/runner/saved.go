@@ -100,7 +100,7 @@ func (s *savedFailures) Worlds(p pool.Pool) iter.Seq[*pool.Outcome] {
 func (s *savedFailures) try(f *options.File, t *trial.Trial) *pool.Outcome {
 	s.t.Helper()
 	s.file, s.trial = nil, nil
-	if accept.Saved(t.Base, f) || s.knowsSaved(f, t.Base) { // see TellAbsent
+	if accept.Saved(t.Base, f) || s.knowsSaved(f, t.Base) { // see ReportAbsent
 		s.passed(t.Base)
 		return t.Base
 	}

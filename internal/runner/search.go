@@ -28,7 +28,7 @@ type testSearch struct {
 	sweep *sweep.Sweep // nil unless it is among the sources
 
 	scenarios *sweep.Scenarios // nil if one seed is asked for
-	// found has the worlds with findings that fail the test, and known has those with findings of its baseline.
+	// found has the worlds with findings that fail the test, and known has the worlds with findings of its baseline.
 	found, known sightings
 	hasSevere    bool          // some finding is not minor
 	sinceSevere  time.Duration // the cost of the worlds since then
@@ -107,7 +107,7 @@ func (s *testSearch) run() {
 		s.console.verbosef("%s", summary)
 	}
 
-	s.tellAccepted(&s.sum)
+	s.reportAccepted(&s.sum)
 	s.writeCoverage(&s.sum)
 	isUpdated := s.finishUpdate()
 	if s.seeksPlanted() && !unreported && s.found != nil { // all its findings are minor

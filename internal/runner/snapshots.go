@@ -89,7 +89,7 @@ func (r *Runner) eachShared(tasks []pool.Task, fallback pool.Batch) iter.Seq[*po
 }
 
 // A recheck is the last source of a search. If a branch has turned out wrong, it runs all worlds from the start
-// that have passed only in branches, also those that have verified a fix, and yields those that fail.
+// that have passed only in branches, also the worlds that have verified a fix, and yields the failing ones.
 type recheck struct{ branches *branches.Pool }
 
 func (s *recheck) Planned() int        { return 0 }

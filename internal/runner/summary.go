@@ -73,11 +73,11 @@ func (r *Runner) doubt(s *report.Sum) {
 	if s.Excused.OfProgram() || s.Excused != nil && testing.Verbose() {
 		r.Warn(s.Excused.String())
 	}
-	r.tellImprecise(s.Accepted)
+	r.reportImprecise(s.Accepted)
 	if r.options.Seed != nil { // one world tells little
 		return
 	}
-	r.TellAbsent(s.Accepted, source.Count(s.Worlds(), "world"))
+	r.ReportAbsent(s.Accepted, source.Count(s.Worlds(), "world"))
 	if s.Halted == s.Worlds() {
 		r.Warn("each world ended at an accepted failure, so nothing after it was checked")
 	} else if s.Halted > 0 {

@@ -37,8 +37,8 @@ func Subtract(found, known []plan.Anomaly) (left []plan.Anomaly) {
 // withoutUnrelatedError returns an anomaly as it would be if its client had got no error, provided that another fault
 // or request may have caused that error. A storm often hits both a client and the worker that has a known flaw.
 func withoutUnrelatedError(a plan.Anomaly) plan.Anomaly {
-	if a.Client == plan.ToldError && (a.Interrupted || a.SeveralFaults) {
-		a.Client = plan.ToldAccepted
+	if a.Client == plan.SawError && (a.Interrupted || a.SeveralFaults) {
+		a.Client = plan.SawAccepted
 	}
 	return a
 }
@@ -119,7 +119,7 @@ func Findings(all []plan.Anomaly) []plan.Anomaly {
 	return findings
 }
 
-// merge adds an anomaly to some findings, and joins those that it connects.
+// merge adds an anomaly to some findings, and joins the findings that it connects.
 func merge(findings []plan.Anomaly, a plan.Anomaly) []plan.Anomaly {
 	i := slices.IndexFunc(findings, func(other plan.Anomaly) bool { return sameFinding(other, a) })
 	if i < 0 {
@@ -135,7 +135,7 @@ func merge(findings []plan.Anomaly, a plan.Anomaly) []plan.Anomaly {
 // BySeverity orders anomalies, the most severe first. A broken promise is worse than what follows an error.
 func BySeverity(a, b plan.Anomaly) int {
 	promise := func(a plan.Anomaly) int {
-		return slices.Index([]plan.Told{"", plan.ToldAccepted, plan.ToldRefused, plan.ToldError}, a.Client)
+		return slices.Index([]plan.ClientView{"", plan.SawAccepted, plan.SawRefused, plan.SawError}, a.Client)
 	}
 	return cmp.Or(promise(a)-promise(b), results.Severity(a.Kind)-results.Severity(b.Kind), ByRequest(a, b))
 }
@@ -153,7 +153,7 @@ func haveAnomalies(a, b *Failure) bool {
 	return a != nil && b != nil && len(a.Anomalies) > 0 && len(b.Anomalies) > 0
 }
 
-func toldAs(a plan.Anomaly) func(plan.Anomaly) bool {
+func sawSameAs(a plan.Anomaly) func(plan.Anomaly) bool {
 	return func(b plan.Anomaly) bool { return a.Client == b.Client }
 }
 

@@ -13,7 +13,7 @@ import (
 // A final "?" stands for Interrupted, and "+" for SeveralFaults.
 func anomaly(text string) plan.Anomaly {
 	parts := strings.Split(strings.TrimRight(text, "?+"), "|")
-	a := plan.Anomaly{Kind: parts[0], Request: parts[1], With: parts[2], Client: plan.Told(parts[3])}
+	a := plan.Anomaly{Kind: parts[0], Request: parts[1], With: parts[2], Client: plan.ClientView(parts[3])}
 	a.Interrupted, a.SeveralFaults = strings.HasSuffix(text, "?"), strings.HasSuffix(text, "+")
 	for _, where := range strings.Fields(parts[4]) {
 		how := plan.Missing

@@ -36,7 +36,7 @@ func Reproduces(a, b *Failure) bool {
 		return false
 	case a.Fate.contradicts(b.Fate):
 		return false
-	case haveAnomalies(a, b) && !slices.ContainsFunc(b.Anomalies, toldAs(a.Anomalies[0])):
+	case haveAnomalies(a, b) && !slices.ContainsFunc(b.Anomalies, sawSameAs(a.Anomalies[0])):
 		return false
 	case a.Wrong == string(trace.Differs):
 		return len(a.Signature) == 0 || slices.Contains(b.Signature, a.Signature[0])

@@ -25,9 +25,9 @@ type Bug struct {
 // Known has the bugs of a test in the order in which they were found.
 type Known []Bug
 
-// MostBugs is how many failures a search minimizes: for a test under go test, and for each of its
+// MaxBugs is how many failures a search minimizes: for a test under go test, and for each of its
 // checks in a campaign.
-const MostBugs = 16
+const MaxBugs = 16
 
 // A Novelty says how likely a failure is to be a new bug. The most likely comes first.
 type Novelty int
@@ -71,8 +71,8 @@ func (k Known) Triage(o *results.Outcome) (n Novelty, like int) {
 // enough reports whether a search should stop minimizing the failures of a symptom. It goes on while
 // they turn out to be new bugs, but has to leave time for other symptoms.
 func enough(minimized []*samebug.Failure) bool {
-	const mostRepeated, most = 3, 12
-	return len(minimized)-len(samebug.Group(minimized)) >= mostRepeated || len(minimized) >= most
+	const maxRepeated, most = 3, 12
+	return len(minimized)-len(samebug.Group(minimized)) >= maxRepeated || len(minimized) >= most
 }
 
 // Subtract runs a failing world without the faults that fall into the windows of known bugs with its

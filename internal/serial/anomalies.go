@@ -51,9 +51,9 @@ func (w *Workload) subjects(sc *Scenario) []string {
 // belong to either, and so there may be two anomalies.
 func (j *judge) anomalies(kind string, got state.Changes, all []compare.Difference) (list []plan.Anomaly) {
 	a := j.Anomaly(kind, j.history.Scenario, j.history.Interruptions > 0 || j.hasOpenCall())
-	for _, a.Client = range []plan.Told{plan.ToldAccepted, plan.ToldRefused, plan.ToldError} {
-		a.SeveralFaults = a.Client == plan.ToldError && j.history.Interruptions > 1
-		isOfOther := func(d compare.Difference) bool { return j.told(kind, got, d) != a.Client }
+	for _, a.Client = range []plan.ClientView{plan.SawAccepted, plan.SawRefused, plan.SawError} {
+		a.SeveralFaults = a.Client == plan.SawError && j.history.Interruptions > 1
+		isOfOther := func(d compare.Difference) bool { return j.clientView(kind, got, d) != a.Client }
 		if own := slices.DeleteFunc(slices.Clone(all), isOfOther); len(own) > 0 {
 			list = append(list, a.Adding(differences(own)...))
 		}
@@ -72,22 +72,22 @@ func (j *judge) hasOpenCall() bool {
 	return slices.ContainsFunc(j.writeCalls(), func(c Call) bool { return c.Outcome == Unknown })
 }
 
-// told returns what the client was told whose request has left a difference.
-func (j *judge) told(kind string, got state.Changes, d compare.Difference) plan.Told {
+// clientView returns what the client saw whose request has left a difference.
+func (j *judge) clientView(kind string, got state.Changes, d compare.Difference) plan.ClientView {
 	has := func(outcomes ...Outcome) bool {
 		return slices.ContainsFunc(j.writeCalls(), func(c Call) bool { return slices.Contains(outcomes, c.Outcome) })
 	}
 	switch {
 	case kind == results.LostEffect, d.Table().Origin == state.Response:
-		return plan.ToldAccepted
+		return plan.SawAccepted
 	case kind == results.RefusedButApplied:
-		return plan.ToldRefused
+		return plan.SawRefused
 	case has(Unknown, Conflict) && !j.breaksPromise(got, d):
-		return plan.ToldError
+		return plan.SawError
 	case has(Refused) && !has(Accepted, Unknown, Conflict):
-		return plan.ToldRefused
+		return plan.SawRefused
 	}
-	return plan.ToldAccepted
+	return plan.SawAccepted
 }
 
 // breaksPromise reports whether a state lacks something in the place of a difference even if only the accepted calls
@@ -101,7 +101,7 @@ func (j *judge) breaksPromise(got state.Changes, d compare.Difference) bool {
 		isUndone := slices.Contains(j.profile.multiples(j.inputs(), e), -1)
 		return meet(d, e) && (isUndone || j.kindOf(e) == results.PartialEffect)
 	}
-	// The calls may be in any order, so all of those have to show the lack.
+	// The calls may be in any order, so all orders have to show the lack.
 	return !slices.ContainsFunc(j.allowed, func(o order) bool {
 		return len(o.calls) == len(fewest.calls) && !slices.ContainsFunc(j.diff(got, o), isLack)
 	})

@@ -12,7 +12,7 @@ import (
 )
 
 // A program that has to try again often notes that: it counts the attempts, keeps the last error, or adds a row to a
-// log. Nothing is lost or done twice, but the data is not that of a run without faults. In a job queue, such
+// log. Nothing is lost or done twice, but the data differs from a fault-free run. In a job queue, such
 // bookkeeping passes. Anywhere else only the team can tell it from a bug, so the report offers to ignore it.
 
 // compare returns how a run differs from a reference, apart from the attempts that job queues have recorded.
@@ -141,8 +141,8 @@ func isBookkeeping(d compare.Difference) bool {
 	return onlyAdds(d)
 }
 
-// adviseIgnore gives a verdict the entries of Ignore that would hide it, if it is only about bookkeeping. Those include
-// the entries for the GET requests that show the same.
+// adviseIgnore gives a verdict the entries of Ignore that would hide it, if it is only about bookkeeping. These entries
+// include the entries for the GET requests that show the same.
 func (s *Spec) adviseIgnore(h History, v *Verdict) {
 	if len(v.Findings) != 1 || v.Findings[0].Kind != results.NoSerialOrder || !v.Findings[0].Minor || v.DataIsRight() {
 		return

@@ -42,7 +42,7 @@ func (s *Spec) JudgeBurst(h History) (Verdict, []Script) {
 		action := s.Actions[h.Calls[0].Action]
 		name := action.Name
 		anomaly := s.Anomaly(results.NoSerialOrder, h.Scenario, false)
-		anomaly.Client = plan.ToldAccepted
+		anomaly.Client = plan.SawAccepted
 		anomaly.Differences = differencesOf(results.ResponseTable+action.Route, []string{outcomeColumn}, false)
 		f := Finding{Kind: results.NoSerialOrder, Signature: []string{name}, Anomalies: []plan.Anomaly{anomaly}}
 		f.Headline = fmt.Sprintf("when %d clients send %s at once, %d are accepted, but only %d one at a time",
@@ -76,7 +76,7 @@ func (s *Spec) acceptedIn(script Script, sc *Scenario) (count int, refusal Respo
 	return count, refusal
 }
 
-// Stuck returns the calls of a burst that have failed only after a long silence, if those are most of them. That is how a
+// Stuck returns the calls of a burst that have failed only after a long silence, if most calls did. That is how a
 // deadlock looks when timeouts end it. A program that is merely slow keeps responding, and one that sheds load fails at
 // once. Alone is how long one such call takes by itself.
 func Stuck(burst []Call, alone time.Duration) []Call {

@@ -78,7 +78,7 @@ func elsewhereFirst(all, others []compare.Difference) []compare.Difference {
 	return all
 }
 
-// wrongResponses returns the finding for responses that differ from those of an order.
+// wrongResponses returns the finding for responses that differ from the responses of an order.
 func (j *judge) wrongResponses(got state.Changes, o order, dataIsRight bool) Finding {
 	kind, all := results.NoSerialOrder, j.diffWithResponses(got, o)
 	for _, isHarmless := range harmlessResponses {

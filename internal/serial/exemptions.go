@@ -17,7 +17,7 @@ import (
 // (bookkeeping.go), and leases (leases.go). For each exemption, there is a similar bug that must still fail, in package
 // internal/bugs/effects or in aging_test.go.
 
-// harmlessResponses are the reasons why responses may differ from those of an order whose data is right.
+// harmlessResponses are the reasons why responses may differ from the responses of an order whose data is right.
 var harmlessResponses = []func(j *judge, o order, differences []compare.Difference) bool{
 	(*judge).sawOtherCommit,
 	(*judge).isReplayed,

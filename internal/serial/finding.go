@@ -233,7 +233,7 @@ func label(row *compare.Row, cells state.Row, except []string) string {
 		return ""
 	}
 	var parts []string
-	columns := telling(row, cells, except)
+	columns := identifying(row, cells, except)
 	prefix := commonFields(columns)
 	for _, column := range columns {
 		value := source.Shorten(shown(cells, column), maxValueLen, 0)
@@ -260,9 +260,9 @@ func commonFields(columns []string) (prefix string) {
 	return prefix
 }
 
-// telling returns the columns that identify a row best: its key, or else those with the longest of the
+// identifying returns the columns that identify a row best: its key, or else those with the longest of the
 // short values that are the same in each run. A value that all rows have comes last.
-func telling(row *compare.Row, cells state.Row, except []string) []string {
+func identifying(row *compare.Row, cells state.Row, except []string) []string {
 	length := func(cells state.Row, column string) int {
 		value, _ := cells.Value(column)
 		if value == compare.Blank || len(value) > maxValueLen || slices.Contains(except, column) {
@@ -292,13 +292,13 @@ func inAllRows(t *state.Delta, column, value string) bool {
 
 // sideBySide returns a difference as a recorded run keeps it.
 func sideBySide(d compare.Difference) trace.RowDifference {
-	const longestCell = 400
+	const maxCellLen = 400
 	t := d.Table()
 	out := trace.RowDifference{Server: t.Server, Table: t.Name, Text: describe(d, "the serial order"), Columns: d.Columns}
 	fields := func(row state.Row) (all []trace.Field) {
 		for _, column := range state.Columns(row) {
 			value, _ := row.Value(column)
-			all = append(all, trace.Field{Name: column, Value: source.Shorten(value, longestCell, 0)})
+			all = append(all, trace.Field{Name: column, Value: source.Shorten(value, maxCellLen, 0)})
 		}
 		return all
 	}

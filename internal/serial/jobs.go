@@ -157,7 +157,7 @@ func preferStored(changes state.Changes) state.Changes {
 	return changes
 }
 
-// isOwn reports whether the work after the skip with some index is more than that of a run without the write.
+// isOwn reports whether the work after the skip with some index is more than the work of a run without the write.
 func (e *exploration) isOwn(i int, work []compare.Difference) bool {
 	without := e.without()
 	idle := e.model.Diff(without[i], without[i+1])

@@ -174,7 +174,7 @@ func (j *judge) explaining(got state.Changes, diff comparison) *order {
 	return j.abandoning(got, diff)
 }
 
-// Agrees reports whether the data of a reading looks like that of a serial order. It tells a world that it need not
+// Agrees reports whether the data of a reading looks like the data of a serial order. It tells a world that it need not
 // wait any longer, and is no verdict.
 func (s *Spec) Agrees(h History, r Reading) (bool, []Script) {
 	return ask(s, func(*profile) bool {

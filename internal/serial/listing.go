@@ -9,7 +9,7 @@ func (s Script) IsSurvey() bool { return s.Ending == Listing || s.Ending == Meas
 
 // A Request is one that an existing test has sent.
 type Request struct {
-	// ID has its method, its path with a star for each id, and its number among those, as in "PUT /carts/* #2".
+	// ID has its method, its path with a star for each id, and its number among such requests, as in "PUT /carts/* #2".
 	ID string
 	// Method, Target, Host, Header and Body are what a client has to send.
 	Method, Target, Host string

@@ -59,7 +59,7 @@ func permute(chosen, rest []Call, f func(chosen, rest []Call)) {
 	f(chosen, rest)
 }
 
-// A subset divides calls into those that have taken effect, and the others.
+// A subset divides calls by whether they have taken effect.
 type subset struct{ taken, left []Call }
 
 // finalSubsets returns the ways in which the attempts at the final requests may have taken effect. The first has them

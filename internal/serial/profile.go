@@ -168,8 +168,8 @@ func effectsOf(model *compare.Model, with, without state.Changes) []compare.Diff
 // a job that runs once a minute. Slower jobs become steps of their own.
 var settleTimes = []time.Duration{2 * time.Second, 8 * time.Second, 32 * time.Second, 128 * time.Second}
 
-// settleTime returns the shortest time, from that of a trial on, after which its write has had its effect. If
-// something changes even after the longest time, such as a row that expires, it does not count.
+// settleTime returns the shortest time, from the trial's own settling time on, after which its write has had its
+// effect. If something changes even after the longest time, such as a row that expires, it does not count.
 func (s *Spec) settleTime(t trial) (best time.Duration) {
 	least, fewest := t.settle, -1
 	for _, t.settle = range settleTimes {

@@ -168,7 +168,7 @@ func usualHistory(sc *Scenario) History {
 	return h
 }
 
-// Scenarios returns all that are worth a sweep. Those of one request come first.
+// Scenarios returns the scenarios that are worth a sweep. Scenarios of one request come first.
 func (s *Spec) Scenarios() ([]results.Scenario, []Script) {
 	return ask(s, func(p *profile) []results.Scenario {
 		l := &lister{Spec: s, profile: p}
@@ -283,7 +283,7 @@ func (l *lister) add(purpose results.Purpose, overlap results.Overlap, setup []i
 		steps := slices.DeleteFunc(slices.Clone(sc.Steps), isLeftOut)
 		return Script{Setup: sc.Setup, Steps: steps, Settle: sc.Settle}.Key()
 	}
-	// Two requests for one row may wait for its lock, and so avoid a race that those for different rows have.
+	// Two requests for one row may wait for its lock, and so avoid a race that requests for different rows have.
 	inputs := inputsOf(sc.Steps)
 	code := []string{fmt.Sprint(purpose, overlap, inputs[0].Action == inputs[len(inputs)-1].Action)}
 	for _, step := range named.Steps {

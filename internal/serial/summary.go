@@ -18,7 +18,7 @@ func (s *Spec) Summary() (*results.Comparison, []Script) { return ask(s, s.summa
 
 func (s *Spec) summary(p *profile) *results.Comparison {
 	masks := s.learn(p.scripts, AfterHours).Masks()
-	c := &results.Comparison{IDs: masks.IDs, Times: masks.Times, Ignored: s.Ignore, Doubts: warningsOf(masks)}
+	c := &results.Comparison{IDs: masks.IDs, Times: masks.Times, Ignored: s.Ignore, Warnings: warningsOf(masks)}
 	c.Masked = slices.Concat(masks.AnyTimes, masks.Nondeterministic)
 	for _, name := range masks.Background {
 		c.Masked = append(c.Masked, "some rows of "+name)
@@ -33,7 +33,7 @@ func (s *Spec) summary(p *profile) *results.Comparison {
 		}
 		c.Changed = append(c.Changed, t.readBack...)
 		c.Unread = append(c.Unread, r.Unread...)
-		c.Doubts = append(c.Doubts, r.Warnings...)
+		c.Warnings = append(c.Warnings, r.Warnings...)
 		c.Waited = r.Waited
 		for _, found := range t.jobs {
 			when := "within " + source.Span(Skipped(found.skips))
@@ -43,7 +43,7 @@ func (s *Spec) summary(p *profile) *results.Comparison {
 			c.Jobs = append(c.Jobs, when)
 		}
 		if t.unswept > 0 {
-			c.Doubts = append(c.Doubts, fmt.Sprintf("scheduled work that comes %s or more after %s got no faults",
+			c.Warnings = append(c.Warnings, fmt.Sprintf("scheduled work that comes %s or more after %s got no faults",
 				source.Span(t.unswept), s.Actions[t.action].Name))
 		}
 		if t == p.best(t.action) {
@@ -59,15 +59,15 @@ func (s *Spec) summary(p *profile) *results.Comparison {
 	c.Tables = distinct(slices.Concat(c.Tables, c.Changed))
 	c.Changed = distinct(c.Changed)
 	c.Unread = distinct(c.Unread)
-	c.Doubts = append(c.Doubts, s.uselessReads(tables, c.Changed)...)
+	c.Warnings = append(c.Warnings, s.uselessReads(tables, c.Changed)...)
 	for _, table := range p.leases {
-		c.Doubts = append(c.Doubts, table+" is not compared, because it only holds leases or heartbeats")
+		c.Warnings = append(c.Warnings, table+" is not compared, because it only holds leases or heartbeats")
 	}
 	if p.hangs {
-		c.Doubts = append(c.Doubts, "requests hang after all nodes were paused to skip time, although they don't otherwise")
+		c.Warnings = append(c.Warnings, "requests hang after all nodes were paused to skip time, although they don't otherwise")
 	}
 	for _, node := range p.exits {
-		c.Doubts = append(c.Doubts, fmt.Sprintf("the process of %s ends when all nodes are paused to skip time, "+
+		c.Warnings = append(c.Warnings, fmt.Sprintf("the process of %s ends when all nodes are paused to skip time, "+
 			"so it is started again after each skip", node))
 	}
 	return c
@@ -84,7 +84,7 @@ func (s *Spec) summarizeAction(c *results.Comparison, t *trial, r *Reference) {
 	case t.response.Outcome == Unsent:
 		c.Unsent = append(c.Unsent, name+" "+t.problem())
 	default:
-		c.Doubts = append(c.Doubts, name+" "+t.problem())
+		c.Warnings = append(c.Warnings, name+" "+t.problem())
 	}
 	c.Ineffective = append(c.Ineffective, name)
 }
@@ -188,7 +188,7 @@ func warningsOf(masks compare.Masks) (warnings []string) {
 	return warnings
 }
 
-// warnings adds to those of a judge's model the requests that end in an error even in a serial order.
+// warnings returns the warnings of a judge's model, and adds the requests that end in an error even in a serial order.
 func (j *judge) warnings() []string {
 	warnings := warningsOf(j.model.Masks())
 	for _, o := range j.allowed {

@@ -119,7 +119,7 @@ func (s *Spec) follow(h History, readings []Reading) (c course) {
 }
 
 // deletedEarly returns the verdict on the first reading if all that was wrong there is in rows that live for only a few
-// minutes, such as one-time codes. The references have lost those by the stage of the later readings.
+// minutes, such as one-time codes. The references have lost such rows by the stage of the later readings.
 func (s *Spec) deletedEarly(h History) Verdict {
 	if h.Ending != Extended || h.Readings[0].Err != nil || h.Readings[1].Err != nil {
 		return Verdict{}

@@ -103,7 +103,7 @@ func (s *Stack) Ask(ctx context.Context, data []byte, timeout time.Duration, res
 // Close ends all processes of the stack, and waits until they are gone.
 func (s *Stack) Close() { s.closing.Do(s.close) }
 
-// CloseAll closes all stacks, even those that are in use, because the process is about to end.
+// CloseAll closes all stacks, even the stacks in use, because the process is about to end.
 func CloseAll() {
 	for s := range stacks.Range {
 		s.(*Stack).Close()

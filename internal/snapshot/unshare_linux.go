@@ -23,7 +23,7 @@ const ownProc = "/proc/thread-self/"
 // A descriptor is an open one of this process.
 type descriptor struct {
 	fd   int
-	kind uint32 // the bits S_IFMT of its mode, or 0 for an anonymous inode such as that of epoll
+	kind uint32 // the bits S_IFMT of its mode, or 0 for an anonymous inode such as epoll's
 	name string // a path, or a text such as "pipe:[1234]"
 	size int64
 }
@@ -114,7 +114,7 @@ func Output() string {
 // offsets has the positions in open files, by descriptor.
 type offsets map[int]int64
 
-// readOffsets fails if the process has a pipe or a socket, apart from those that are given.
+// readOffsets fails if the process has a pipe or a socket, apart from the given descriptors.
 func readOffsets(own ...int) (offsets, error) {
 	list, err := descriptors(own...)
 	all := make(offsets)

@@ -185,7 +185,7 @@ func (e toldEvent) String() string {
 
 type explainInput struct {
 	failure
-	Suspects bool `json:"suspects,omitempty" jsonschema:"also look for a line at which a small edit fixes the failure; this compiles the program again"`
+	Suspects bool `json:"suspects,omitempty" jsonschema:"deprecated: look for a line at which a small edit fixes the failure; this is slow, and rarely finds one"`
 }
 
 func explain(ctx context.Context, t *terrella, in explainInput) (out explained, err error) {

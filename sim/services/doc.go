@@ -30,7 +30,7 @@ package services
 //     module of its own, because their libraries must stay out of users' go.mod.
 //   - ZooKeeper is a fake that only answers health checks.
 //
-// Outside services need no recipe. Package provider plays those that speak HTTP, and package authority
+// Outside services need no recipe. Package provider plays the services that speak HTTP, and package authority
 // signs their certificates. The protocol of a login provider is a further program in the directory servers.
 //
 // The fakes of Kafka and S3 hold all state in memory, and survive a power failure by a journal on the

@@ -149,7 +149,7 @@ func routesOption(name string, routes []string, rules func([]provider.Route) pro
 	})
 }
 
-// IdempotencyKey says where a service expects the key by which it recognises a repeated request. The name is that of a
+// IdempotencyKey says where a service expects the key by which it recognises a repeated request. The name refers to a
 // header, a parameter, or a field such as "order.reference". The usual names then no longer count, and with "" none
 // does.
 //

@@ -46,7 +46,7 @@ func Claims(object string) Option {
 }
 
 // Token returns a signed JWT, which serves as an access token and as an ID token. The claims are a JSON object, or "".
-// They go before those of the option [Claims].
+// They go before the claims of the option [Claims].
 //
 // By default the token is one of ann@example.com, and lasts ten years, so that it survives a skip of time. If you give
 // either "sub" or "email", the other follows from it.

@@ -57,25 +57,24 @@ func (l Serial[C]) actions() (all []Action[C], _ error) {
 	return all, nil
 }
 
-// describeActions returns what package serial needs to know of each action. Its errors are like those of actions.
+// describeActions returns what package serial needs to know of each action. Its errors complete a sentence that begins
+// with "Serial".
 func describeActions[C any](actions []Action[C]) (all []serial.Action, _ error) {
-	named := make(map[string]int)
+	graph := requests.NewGraph()
 	for i, a := range actions {
 		d := a.describe()
-		for _, name := range slices.Concat(requests.Needs(a.Request), a.Needs) {
-			hasName := func(later Action[C]) bool { return later.Name == name }
-			if earlier, ok := named[name]; ok {
-				d.Needs = slices.Concat(d.Needs, all[earlier].Needs, []int{earlier})
-			} else if slices.ContainsFunc(actions[i:], hasName) {
+		needs := slices.Concat(requests.Needs(a.Request), a.Needs)
+		for _, name := range needs {
+			switch {
+			case graph.Resolve([]string{name}) != nil:
+			case slices.ContainsFunc(actions[i:], func(later Action[C]) bool { return later.Name == name }):
 				return nil, fmt.Errorf("needs the request called %s before %s, which refers to it", name, d.Route)
-			} else if slices.Contains(a.Needs, name) {
+			case slices.Contains(a.Needs, name):
 				return nil, fmt.Errorf("has no action called %q, which %s needs", name, d.Route)
 			}
 		}
-		d.Needs = slices.Compact(slices.Sorted(slices.Values(d.Needs)))
-		if a.Name != "" {
-			named[a.Name] = i
-		}
+		d.Needs = graph.WithProducers(graph.Resolve(needs), nil)
+		graph.Add(a.Name, needs)
 		all = append(all, d)
 	}
 	if !slices.ContainsFunc(all, func(a serial.Action) bool { return !a.Reads }) {

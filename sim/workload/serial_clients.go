@@ -161,7 +161,7 @@ func (s *serialClients[C]) Send(number int, input serial.Input, sc *serial.Scena
 	return serial.Response{Text: withoutRequest(err), Status: status}
 }
 
-// A reply is a successful response. That of a function has no status.
+// A reply is a successful response. A function's reply has no status.
 type reply struct {
 	body     string
 	status   int

@@ -28,7 +28,7 @@ type Annotation struct {
 	File           string
 	Line           int
 	Title, Message string
-	// Tail is how many bytes at the end of a long message have to stay, such as those of a command.
+	// Tail is how many bytes at the end of a long message have to stay, such as the bytes of a command.
 	Tail int
 }
 

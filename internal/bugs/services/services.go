@@ -1,9 +1,9 @@
 // Package services is a corpus of small services, each with a bug that engineers make: in storage,
 // replication, caching, retries, locking and time. It shows how many worlds find such a bug, and
-// whether the report of a failure names the wrong line:
+// whether the report of a failure leads to the cause:
 //
-//	go run ./internal/finding ./internal/bugs/services
-//	go run ./internal/finding/blame
+//	go run ./internal/finding planted ./internal/bugs/services
+//	go run ./internal/finding sight
 //
 // Each file is one program. A field of its service switches the mistake on, and the comment there
 // says what the mistake is. The second command patches these switches out. The programs know nothing

@@ -24,7 +24,8 @@ type Report struct {
 	Unjudged []Untested
 	// Idle says that no failure file was read, and that no world ran.
 	Idle bool
-	// IsKnown, unless it is nil, reports whether a baseline has a finding. The record's buckets of those are left out.
+	// IsKnown, unless it is nil, reports whether a baseline has a finding. The record's buckets for such findings are
+	// left out.
 	IsKnown func(*Finding) bool
 	// Command is how the user calls terrella. It is "terrella" if this is empty.
 	Command string

@@ -58,7 +58,7 @@ var doors = []struct{ why, functions string }{
 		"internal/runner/catalogue.cataloguer.folder internal/runner.Runner.renamed " +
 		"internal/runner/changed.parsePackage"},
 	{"the file or folder is one that this process has made", "cmd/terrella/internal/triage.bisection.close cmd/terrella/internal/replay.replay.openDebugger cmd/terrella/internal/replay.replay.minimize cmd/terrella/internal/replay.replay.run cmd/terrella/internal/replay.verification.run cmd/terrella/internal/setup.doctor.examine " +
-		"cmd/terrella/internal/fuzz.fuzz.main cmd/terrella/internal/fuzz.flakyVerb.main cmd/terrella/internal/fuzz.fuzz.join cmd/terrella/internal/build.runGoTest cmd/terrella/internal/fuzz.mutation.run cmd/terrella/internal/triage.rerun.close cmd/terrella/internal/fuzz.newToken internal/runner/cause.Inquiry.Explain internal/runner/watched.Find internal/campaign.Package.Build internal/campaign.removeAll " +
+		"cmd/terrella/internal/fuzz.fuzz.main cmd/terrella/internal/fuzz.flakyVerb.main cmd/terrella/internal/fuzz.fuzz.join cmd/terrella/internal/build.runGoTest cmd/terrella/internal/fuzz.mutation.run cmd/terrella/internal/triage.rerun.close cmd/terrella/internal/fuzz.newToken internal/runner/suspects.Find internal/runner/watched.Find internal/campaign.Package.Build internal/campaign.removeAll " +
 		"cmd/terrella/internal/replay.slot.forget cmd/terrella/internal/firsttest.tryOneWorld " +
 		"cmd/terrella/internal/firsttest.stackTest.probe internal/runner/pipeline.Discard internal/runner.New " +
 		"sim.references.share sim.references.forget internal/worker.Server.input internal/worker.Leave internal/worker.ReadJournal " +

@@ -138,7 +138,8 @@ var rules = []rule{
 	{"internal/explain/follow", readsFlow + "base/outside base/shell base/source explain/changes explain/detect " +
 		"explain/hang explain/paths", "it reads what was recorded, and no story"},
 	{"internal/explain/departure", readsFlow + "explain/changes", "it compares two runs, and has no words"},
-	{"internal/explain/datadiff", readsFlow + "base/source explain/changes", "it compares the logs of two runs"},
+	{"internal/explain/datadiff", readsFlow + "base/source explain/changes serial/state",
+		"it compares the logs of two runs"},
 	{"internal/explain/interleave", "base/source trace", "it reads the journals of two runs, and no events"},
 	{"internal/explain/hang", "trace", "a world asks it too, when a property does not come true"},
 	{"internal/explain/story", "base/outside base/source trace explain/action explain/follow explain/hang " +
@@ -170,14 +171,16 @@ var rules = []rule{
 	{"internal/runner/report", "base/outside base/prng base/shell base/source base/wholefile cover faults kernel plan " +
 		"runner/catalogue runner/options search/pool trace explain/story viewer results worker",
 		"it is given values, and runs no world"},
-	{"internal/runner/cause", "base/prng base/source faults kernel mutants plan search/pool runner/variations " +
-		"runner/watched samebug trace results worker", "it is given a pool, and writes no report"},
+	{"internal/runner/cause", "base/prng base/source faults plan search/pool runner/variations samebug trace results worker",
+		"it is given a pool, and writes no report"},
+	{"internal/runner/suspects", "base/prng base/source kernel mutants plan search/pool runner/cause runner/variations " +
+		"runner/watched samebug results worker", "it is deprecated, so only the pipeline imports it"},
 	{"internal/runner/trial", "base/shell base/source faults kernel plan runner/options search/pool runner/report " +
 		"runner/variations explain/story samebug search/sweep trace results worker", "it is given a function that runs worlds"},
 	{"internal/runner/accept", "base/shell plan runner/options samebug search/pool", "it reads files, and runs no world"},
 	{"internal/runner/pipeline", "base/outside base/source decode/traffic explain/... faults plan reexec runner/accept " +
-		"runner/cause runner/options runner/report runner/shrink runner/trial runner/variations samebug search/pool " +
-		"search/sweep trace results worker", "it is given a host that runs worlds, and prints nothing"},
+		"runner/cause runner/options runner/report runner/shrink runner/suspects runner/trial runner/variations " +
+		"samebug search/pool search/sweep trace results worker", "it is given a host that runs worlds, and prints nothing"},
 	{"internal/runner/changed", "", "it reads git and Go, and knows no world"},
 	{"internal/runner/overview", "base/github base/source plan results", "it shows what it is given"},
 	{"internal/runner", "base/... baseline cover kernel machine/withheld " +
@@ -277,15 +280,15 @@ var rules = []rule{
 	{"internal/exact/worlds", "", "there are only tests in it"},
 	{"internal/exact/replays", "base/wholefile ci/measure plan results worker",
 		"it builds tests, and replays their failures"},
-	{"internal/finding", "ci/measure plan results worker", "it builds and measures tests"},
+	{"internal/finding", "ci/measure finding/...", "it runs one of the scores"},
+	{"internal/finding/planted", "ci/measure finding/corpus plan results worker", "it builds and measures tests"},
 	{"internal/finding/corpus", "ci/measure plan runner/options results worker", "it builds tests, and finds their failures"},
 	{"internal/finding/minimize", "ci/measure finding/corpus plan runner/shrink", "it counts what is left of failures"},
-	{"internal/finding/firstfailure", "base/wholefile ci/measure finding/corpus",
+	{"internal/finding/firstfailure", "ci/measure finding/corpus",
 		"it knows a checkout only by its command"},
-	{"internal/finding/blame", "ci/measure finding/corpus plan", "it runs tests, and reads their failure files"},
 	{"internal/finding/sight", "ci/measure finding/corpus plan runner/cause search/pool runner/report " +
 		"trace explain/story results worker", "it records failures, and writes their reports as the runner does"},
-	{"internal/finding/scoreboard", "base/prng base/source ci/measure faults plan search/... results worker",
+	{"internal/finding/scoreboard", "base/prng base/source ci/measure finding/corpus faults plan search/... results worker",
 		"it builds tests, and runs their worlds"},
 	{"internal/demo", "toolchain", "it has to compile quickly"},
 	{"internal/flakytable", "campaign/flaky", "it runs the command, and counts"},

@@ -88,16 +88,21 @@ func (m *Module) Build(dir string) (*worker.Program, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := wholefile.Write(filepath.Join(dir, "go.mod"), m.goMod(root)); err != nil {
+	if err := m.Write(dir, root); err != nil {
 		return nil, err
-	}
-	for name, text := range m.Files {
-		if err := wholefile.Write(filepath.Join(dir, name), text); err != nil {
-			return nil, err
-		}
 	}
 	p := Package{Dir: dir, Flags: []string{"-mod=mod"}, Env: []string{"GOWORK=off"}}
 	return p.Build(filepath.Join(dir, ModuleBinary))
+}
+
+// Write writes the module into dir. It gets the checkout of Terrella at root.
+func (m *Module) Write(dir, root string) error {
+	for name, text := range m.Files {
+		if err := wholefile.Write(filepath.Join(dir, name), text); err != nil {
+			return err
+		}
+	}
+	return wholefile.Write(filepath.Join(dir, "go.mod"), m.goMod(root))
 }
 
 func (m *Module) goMod(root string) []byte {

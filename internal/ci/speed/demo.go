@@ -54,6 +54,23 @@ func quickTests(tree string) (map[string]float64, error) {
 	return map[string]float64{"cpu": took.cpu.Seconds()}, err
 }
 
+// firstInit measures the first terrella init of examples/stack. As after go install, the caches have only what building
+// the command has left there.
+func firstInit(tree string) (map[string]float64, error) {
+	dir, err := os.MkdirTemp("", "terrella-speed-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir)
+	clone, terrella := filepath.Join(dir, "clone"), filepath.Join(dir, "terrella")
+	took, err := run(dir, [][]string{
+		{"git", "clone", "--quiet", "--shared", tree, clone},
+		{"go", "-C", clone, "build", "-o", terrella, "./cmd/terrella"},
+		{"env", "-C", filepath.Join(clone, "examples", "stack"), terrella, "init", "first"},
+	})
+	return map[string]float64{"cpu": took.cpu.Seconds()}, err
+}
+
 // runInClone calls go run in a new clone of a tree's last commit.
 func runInClone(tree, dir string, args ...string) (cost, error) {
 	clone := filepath.Join(dir, "clone")

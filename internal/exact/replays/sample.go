@@ -118,18 +118,18 @@ func (s sample) replay(ctx context.Context, p *worker.Program, file, report stri
 	return a, wholefile.Write(filepath.Join(filepath.Dir(file), report+".txt"), []byte(a.Report))
 }
 
-// mostWorlds is how many worlds a round may take until one fails.
-const mostWorlds = 2000
+// maxWorlds is how many worlds a round may take until one fails.
+const maxWorlds = 2000
 
 // find runs the worlds of the sample's round until one fails.
 func (s sample) find(ctx context.Context, b *build) (measure.Failure, error) {
 	w := &measure.Worker{Program: &b.Program, Test: s.test}
 	defer w.Stop()
 	// The numbers avoid the one in sixteen whose world is run twice.
-	seeds := measure.Seeds{First: uint64(s.round) << 32, Stride: 16, Count: mostWorlds}
+	seeds := measure.Seeds{First: uint64(s.round) << 32, Stride: 16, Count: maxWorlds}
 	first, err := w.FirstFailure(ctx, seeds, func(o *results.Outcome) bool { return o.Failure != nil })
 	if err == nil && first.After == 0 {
-		err = fmt.Errorf("none of %d worlds fails", mostWorlds)
+		err = fmt.Errorf("none of %d worlds fails", maxWorlds)
 	}
 	return first, err
 }

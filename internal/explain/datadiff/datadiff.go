@@ -5,7 +5,9 @@
 // instead, which also say who wrote it. That covers PostgreSQL, and Redis with an append-only file.
 //
 // The two runs are the same up to their fork, so an older row has the same key in both. After that they generate other
-// times and ids. Those are masked, and newer rows are paired by the rest of their contents.
+// times and ids. Those are masked, and newer rows are paired by the rest of their contents. Rows are subtracted as
+// workload.Serial does it, by package state. But there are no references from which package compare could learn what
+// varies, and from these two runs alone it would learn that the missing row does. So the masks here are fixed.
 package datadiff
 
 import (

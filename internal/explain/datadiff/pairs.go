@@ -7,6 +7,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/explain/flow"
 	"github.com/terrella-go/terrella/internal/explain/phrase"
+	"github.com/terrella-go/terrella/internal/serial/state"
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
@@ -62,32 +63,15 @@ func copies(all []*record) map[string]int {
 	return counts
 }
 
-// without returns the records that have no equal among some others. Each of those stands for one.
-func without(these, others []*record, signature func(*record) string) []*record {
-	left := make(map[string]int)
-	for _, r := range others {
-		left[signature(r)]++
-	}
-	var rest []*record
-	for _, r := range these {
-		if s := signature(r); left[s] > 0 && r.exists() {
-			left[s]--
-		} else {
-			rest = append(rest, r)
-		}
-	}
-	return rest
+// without returns the records that have no equal among others. A deleted record always remains, so that it can be
+// paired by its key.
+func without(all, others []*record, signature func(*record) string) []*record {
+	return state.Subtract(all, flow.Filter(others, (*record).exists), signature)
 }
 
 // only returns the fields of a record that another lacks.
 func (r *record) only(other *record) []trace.Field {
-	rest := r.comparable()
-	for _, f := range other.comparable() {
-		if i := slices.Index(rest, f); i >= 0 {
-			rest = slices.Delete(rest, i, i+1)
-		}
-	}
-	return rest
+	return state.Subtract(r.comparable(), other.comparable(), func(f trace.Field) string { return f.Name + "=" + f.Value })
 }
 
 func (p recordPair) sentence() string {

@@ -22,7 +22,7 @@ import (
 
 // A Departure has the steps at which two runs part. Each of them may be nil.
 type Departure struct {
-	// Steps are all that the failing run has taken for its scenario, without those of pollers.
+	// Steps are the steps that the failing run took for its scenario, without the steps of pollers.
 	Steps []*Step
 
 	// Read is the one that has lost a race. Overtaking is the other request's write, and Late is the reader's own.
@@ -68,7 +68,7 @@ func Of(run, passing *action.History, interrupted bool) *Departure {
 	return d
 }
 
-// during returns the steps of a scenario. Those of the final request count only on request.
+// during returns the steps of a scenario. The steps of the final request count only if the caller asks for them.
 func during(steps []*Step, times *trace.Scenario, withFinal bool) []*Step {
 	return flow.Filter(steps, func(s *Step) bool {
 		isAfter := func(t time.Duration) bool { return t > 0 && s.At >= t }
@@ -76,8 +76,8 @@ func during(steps []*Step, times *trace.Scenario, withFinal bool) []*Step {
 	})
 }
 
-// routine returns a function that recognises the steps of pollers and heartbeats. Those recur in either run, spread
-// over time and with the same kind of response.
+// routine returns a function that recognises the steps of pollers and heartbeats. Such steps recur in either run,
+// spread over time and with the same kind of response.
 func routine(runs ...[]*Step) func(*Step) bool {
 	const minTimes = 4
 	type shape struct {
@@ -118,7 +118,7 @@ func applied(steps []*Step) []*Step {
 	return flow.Filter(steps, func(s *Step) bool { return s.Applied })
 }
 
-// surplus returns the steps that one list has more often than another. Of each kind, those are the last ones.
+// surplus returns the steps that one list has more often than another. Of each kind, it returns the last steps.
 func surplus(these, those []*Step) (more []*Step) {
 	counts := make(map[kind]int)
 	for _, s := range those {
@@ -243,7 +243,7 @@ func sameActor(a, b *Step) bool { return a.Actor() != 0 && a.Actor() == b.Actor(
 // varying matches the times and ids that differ between any two runs.
 var varying = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ][\d:.+Z-]+|[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}`)
 
-// WithoutTimesAndIDs returns what is left of a result to compare it with that of another run.
+// WithoutTimesAndIDs returns what is left of a result to compare it with a result of another run.
 func WithoutTimesAndIDs(text string) string { return varying.ReplaceAllString(text, "") }
 
 // otherResult returns a read of the other run that is like a given one, but has a result that no such read of the

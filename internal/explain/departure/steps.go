@@ -55,10 +55,10 @@ func (s *Step) Actor() uint64 {
 	return s.Goroutine
 }
 
-// IsClient reports whether a node is one of those that send the requests of workload.Serial.
+// IsClient reports whether a node sends the requests of workload.Serial.
 func IsClient(node string) bool { return action.Service(node) == "client" || node == action.Tester }
 
-// stepsOf returns all steps of a run, also those before its scenario. Rows are the ones that differ.
+// stepsOf returns all steps of a run, also the steps before its scenario. Rows are the ones that differ.
 func stepsOf(h *action.History, rows []trace.RowDifference) (steps []*Step) {
 	run := flow.Read(h)
 	logged := make(map[*flow.Item][]string)

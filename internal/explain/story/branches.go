@@ -15,14 +15,14 @@ import (
 
 // The room for code.
 const (
-	mostBranches    = 8
-	mostBesideTrail = 5 // instead, beside the path of a value, a stuck worker or an interleaving
-	mostGoroutines  = 2
-	mostLastSteps   = 2 // of each of them
+	maxDifferingBranches = 8
+	maxBesideTrail       = 5 // instead, beside the path of a value, a stuck worker or an interleaving
+	maxGoroutines        = 2
+	maxLastSteps         = 2 // of each of them
 )
 
 // compareBranches notes what the program has decided, and which of that only this run has.
-func (t *teller) compareBranches() {
+func (t *builder) compareBranches() {
 	t.decided = t.decisions()
 	t.unusual = t.subtractBranches(t.decided)
 	if differsFromSerial(t.Run) {
@@ -32,8 +32,8 @@ func (t *teller) compareBranches() {
 }
 
 // chooseBranches returns the branches that a story has room for. The last steps of stuck workers come first.
-func (t *teller) chooseBranches(s *Story, workers []stuckWorker) []*trace.Branch {
-	told, followed := s.Events, s.Followed != nil
+func (t *builder) chooseBranches(s *Story, workers []stuckWorker) []*trace.Branch {
+	shown, followed := s.Events, s.Followed != nil
 	unusual := slices.DeleteFunc(t.foldErrors(t.unusual), func(b *trace.Branch) bool { return t.isBystander(b.Node) })
 	var stuck []uint64
 	for _, w := range workers {
@@ -41,23 +41,23 @@ func (t *teller) chooseBranches(s *Story, workers []stuckWorker) []*trace.Branch
 	}
 	var chosen []*trace.Branch
 	for _, g := range stuck {
-		chosen = addBranches(chosen, lastOf(takenBy(unusual, g), mostLastSteps))
+		chosen = addBranches(chosen, lastOf(takenBy(unusual, g), maxLastSteps))
 	}
 	for _, g := range t.Run.Code.Left {
 		if g.Orphaned && slices.Contains(stuck, g.Number) { // one of its last steps has left the lock behind
-			chosen = addBranches(chosen, lastOf(takenBy(t.decided, g.Holder), mostLastSteps))
+			chosen = addBranches(chosen, lastOf(takenBy(t.decided, g.Holder), maxLastSteps))
 		}
 	}
-	chosen, room := addBranches(chosen, t.inTurns(unusual)), mostBranches
-	switch differs := slices.ContainsFunc(told, func(e Event) bool { return e.Counts != nil }); {
+	chosen, room := addBranches(chosen, t.inTurns(unusual)), maxDifferingBranches
+	switch differs := slices.ContainsFunc(shown, func(e Event) bool { return e.Counts != nil }); {
 	case followed:
 		isCheck := func(b *trace.Branch) bool { return b.Fails && !outsideTests(b) }
-		chosen, room = slices.DeleteFunc(chosen, isCheck), mostBesideTrail
+		chosen, room = slices.DeleteFunc(chosen, isCheck), maxBesideTrail
 	case workers != nil, s.Interleaving != nil && slices.ContainsFunc(s.Interleaving.Rows, isOfProgram):
-		room = mostBesideTrail
+		room = maxBesideTrail
 	case differs:
 	case !slices.ContainsFunc(chosen, outsideTests):
-		chosen = addBranches(chosen, t.lastSteps(told, t.decided))
+		chosen = addBranches(chosen, t.lastSteps(shown, t.decided))
 	}
 	return chosen[:min(len(chosen), room)]
 }
@@ -92,7 +92,7 @@ func lastOf(all []*trace.Branch, most int) (last []*trace.Branch) {
 
 // decisions returns the branches that the program has chosen before the failure. To get past an if is a decision only if
 // that condition has also been true, in either run. In a library it never is, unless an error is returned there.
-func (t *teller) decisions() (all []*trace.Branch) {
+func (t *builder) decisions() (all []*trace.Branch) {
 	wasTrue := make(map[[2]string]bool)
 	for _, b := range slices.Concat(t.Run.Code.Branches, t.twinCode().Branches) {
 		if !b.Past {
@@ -111,13 +111,13 @@ func (t *teller) decisions() (all []*trace.Branch) {
 }
 
 // mayExplain reports whether a branch comes before the failure, and is no part of the check.
-func (t *teller) mayExplain(b *trace.Branch) bool {
+func (t *builder) mayExplain(b *trace.Branch) bool {
 	checks := b.Place == t.failed.Place || b.Node == "" && len(t.Up) > 0 // the test only looks at its nodes
 	return b.Next <= t.failed.Number && b.At <= t.last && !checks
 }
 
 // twinCode is empty if there is no twin.
-func (t *teller) twinCode() *trace.Code {
+func (t *builder) twinCode() *trace.Code {
 	if t.twin == nil || t.twin.Run.Code == nil {
 		return new(trace.Code)
 	}
@@ -126,24 +126,24 @@ func (t *teller) twinCode() *trace.Code {
 
 // subtractBranches returns the decisions that the run makes after the fork, and that the twin makes neither then nor before
 // any fault.
-func (t *teller) subtractBranches(decisions []*trace.Branch) []*trace.Branch {
+func (t *builder) subtractBranches(decisions []*trace.Branch) []*trace.Branch {
 	usual := make(map[string]bool) // places and functions
 	for run, c := range []*trace.Code{t.Run.Code, t.twinCode()} {
 		for _, b := range c.Branches {
-			if b.At < t.calm || run == 1 && b.At >= t.fork {
+			if b.At < t.firstFault || run == 1 && b.At >= t.fork {
 				usual[b.Place], usual[b.Func] = true, true
 			}
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(decisions), func(b *trace.Branch) bool {
-		// All branches of a function are new if only this run calls it. In a library, its caller tells more.
+		// All branches of a function are new if only this run calls it. In a library, its caller says more.
 		return b.At < t.fork || usual[b.Place] || !usual[b.Func] && !b.Own && !b.Fails && !b.Catches
 	})
 }
 
-// inTurns orders branches by how much room it takes for them to be told. The goroutines take turns, from both ends of the
+// inTurns orders branches by their claim to the room. The goroutines take turns, from both ends of the
 // run. Each begins with its first branch, which shows the trouble, its last one, and the one in which its error ended.
-func (t *teller) inTurns(unusual []*trace.Branch) (order []*trace.Branch) {
+func (t *builder) inTurns(unusual []*trace.Branch) (order []*trace.Branch) {
 	var groups [][]*trace.Branch
 	index := make(map[uint64]int)
 	for _, b := range addBranches(nil, unusual) {
@@ -155,7 +155,7 @@ func (t *teller) inTurns(unusual []*trace.Branch) (order []*trace.Branch) {
 		}
 		groups[i] = append(groups[i], b)
 	}
-	for n := 2; n <= mostBranches; n++ {
+	for n := 2; n <= maxDifferingBranches; n++ {
 		for _, own := range alternating(groups) {
 			order = addBranches(order, append(slices.Clip(fromBothEnds(own, n)), t.lastError(own)...))
 		}
@@ -164,7 +164,7 @@ func (t *teller) inTurns(unusual []*trace.Branch) (order []*trace.Branch) {
 }
 
 // lastError returns the branch, if there is one, at which the last error of a goroutine has ended.
-func (t *teller) lastError(taken []*trace.Branch) []*trace.Branch {
+func (t *builder) lastError(taken []*trace.Branch) []*trace.Branch {
 	for _, b := range slices.Backward(taken) {
 		if t.errorAt(b) != nil {
 			return []*trace.Branch{b}
@@ -184,16 +184,16 @@ func alternating[T any](all []T) (order []T) {
 }
 
 // lastSteps returns the last decisions outside of tests, on the node that fails and on the one that was asked last. If no
-// request is told, it returns more of them, and the last calls too.
-func (t *teller) lastSteps(told []Event, decisions []*trace.Branch) []*trace.Branch {
+// request is shown, it returns more of them, and the last calls too.
+func (t *builder) lastSteps(shown []Event, decisions []*trace.Branch) []*trace.Branch {
 	asked := ""
-	for _, e := range told {
+	for _, e := range shown {
 		asked = cmp.Or(e.Peer, asked)
 	}
 	if asked != "" {
 		return lastOf(slices.DeleteFunc(slices.Clone(decisions), func(b *trace.Branch) bool {
 			return !outsideTests(b) || b.Node != asked && b.Node != t.failed.Node
-		}), mostLastSteps)
+		}), maxLastSteps)
 	}
 	var all []*trace.Branch
 	for i := range t.Run.Code.Branches {
@@ -206,12 +206,12 @@ func (t *teller) lastSteps(told []Event, decisions []*trace.Branch) []*trace.Bra
 			all = append(all, b)
 		}
 	}
-	return lastOf(all, mostBranches*3/4)
+	return lastOf(all, maxDifferingBranches*3/4)
 }
 
-// tellBranches returns some branches as events, in the order of the run. It adds the first error that the user's
+// branchEvents returns some branches as events, in the order of the run. It adds the first error that the user's
 // code ignores.
-func (t *teller) tellBranches(chosen []*trace.Branch) (events []Event) {
+func (t *builder) branchEvents(chosen []*trace.Branch) (events []Event) {
 	for _, p := range t.errors {
 		if b := p.last; b.Ignored != nil && (b.Own || b.Ignored.Place == b.Caller) {
 			chosen = append(slices.Clip(chosen), p.end())
@@ -224,9 +224,9 @@ func (t *teller) tellBranches(chosen []*trace.Branch) (events []Event) {
 		if !slices.Contains(chosen, b) {
 			continue
 		}
-		e := t.tellBranch(b)
+		e := t.branchEvent(b)
 		if p := t.errorAt(b); p != nil {
-			e = t.tellError(p)
+			e = t.describeError(p)
 		}
 		if b.Caller == callers[b.Goroutine] {
 			e.Caller = ""
@@ -236,7 +236,7 @@ func (t *teller) tellBranches(chosen []*trace.Branch) (events []Event) {
 	return events
 }
 
-func (t *teller) tellBranch(b *trace.Branch) Event {
+func (t *builder) branchEvent(b *trace.Branch) Event {
 	e := Event{Kind: Branch, At: b.At, Node: b.Node, Text: quoted(b), First: b.Next, Last: b.Next}
 	e.Place, e.Caller = b.Place, b.Caller
 	if b.Node == "" && len(b.Calls) > 0 {

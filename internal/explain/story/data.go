@@ -13,26 +13,26 @@ import (
 // The room for rows and keys, and for the statements of each.
 const mostData, mostWritesOfRow = 2, 2
 
-// tellData fills in the sentences on the data that differs, and returns its statements. With that it is also known
+// dataEvents fills in the sentences on the data that differs, and returns its statements. With that it is also known
 // which nodes are involved.
-func (t *teller) tellData(s *Story, workers []stuckWorker) (events []Event) {
+func (t *builder) dataEvents(s *Story, workers []stuckWorker) (events []Event) {
 	var nodes []string
 	for _, d := range t.dataDifferences(workers != nil) {
 		s.Data = append(s.Data, d.Sentence)
 		for _, statement := range slices.Concat(d.Here, d.There) {
 			nodes = append(nodes, statement.From, statement.To)
 		}
-		for _, write := range tellingWrites(d.Here) {
+		for _, write := range notableWrites(d.Here) {
 			if s.Followed != nil && !isUnconfirmed(write) && !d.Named {
 				continue // the path of the value needs the room
 			}
 			if query := queryBefore(write); query != nil && s.Followed == nil {
 				events = append(events, t.eventOf(query.Action))
 			}
-			events = append(events, t.tellWrite(write))
+			events = append(events, t.describeWrite(write))
 		}
 		if lacking := lackingWrite(d); lacking != nil && s.Followed == nil {
-			events = append(events, t.tellLacking(lacking))
+			events = append(events, t.lackingEvent(lacking))
 		}
 	}
 	for _, w := range workers {
@@ -44,7 +44,7 @@ func (t *teller) tellData(s *Story, workers []stuckWorker) (events []Event) {
 
 // dataDifferences returns those that a report has room for. If the failure names some data, then other data counts only
 // if the same statement has written it. Another schedule changes much by chance, so there nothing else counts at all.
-func (t *teller) dataDifferences(isStuck bool) []datadiff.Difference {
+func (t *builder) dataDifferences(isStuck bool) []datadiff.Difference {
 	if t.twin == nil || t.Run.Changes == nil {
 		return nil
 	}
@@ -67,8 +67,8 @@ func (t *teller) dataDifferences(isStuck bool) []datadiff.Difference {
 	return all[:min(len(all), mostData)]
 }
 
-// tellingWrites returns the first write whose sender has never learnt of it, and otherwise the last few.
-func tellingWrites(all []*flow.Item) []*flow.Item {
+// notableWrites returns the first write whose sender has never learnt of it, and otherwise the last few.
+func notableWrites(all []*flow.Item) []*flow.Item {
 	if i := slices.IndexFunc(all, isUnconfirmed); i >= 0 {
 		return all[i : i+1]
 	}
@@ -77,7 +77,7 @@ func tellingWrites(all []*flow.Item) []*flow.Item {
 
 func isUnconfirmed(write *flow.Item) bool { return !write.Final().Confirmed() }
 
-func (t *teller) tellWrite(write *flow.Item) Event {
+func (t *builder) describeWrite(write *flow.Item) Event {
 	e := t.eventOf(write.Action)
 	if isUnconfirmed(write) {
 		e.Note = "this takes effect, but " + write.From + " never learns of that"
@@ -85,8 +85,8 @@ func (t *teller) tellWrite(write *flow.Item) Event {
 	return e
 }
 
-// tellLacking tells of a write of the twin. This run may have sent it too, to no effect.
-func (t *teller) tellLacking(write *flow.Item) Event {
+// lackingEvent shows a write of the twin. This run may have sent it too, to no effect.
+func (t *builder) lackingEvent(write *flow.Item) Event {
 	for _, a := range t.All(action.Message) {
 		if a.At == write.At && a.From == write.From && a.Text == write.Text {
 			e := t.eventOf(a)
@@ -114,7 +114,7 @@ func lackingWrite(d datadiff.Difference) *flow.Item {
 
 // involve notes that only some nodes have a part in the failure, besides those of the check and of the faults. A fault
 // of many nodes does not say which of them matter. Without any nodes, it does nothing.
-func (t *teller) involve(nodes []string) {
+func (t *builder) involve(nodes []string) {
 	const narrow = 2
 	if nodes == nil {
 		return
@@ -131,13 +131,13 @@ func (t *teller) involve(nodes []string) {
 }
 
 // isBystander reports whether a node is known to have no part in the failure.
-func (t *teller) isBystander(node string) bool {
+func (t *builder) isBystander(node string) bool {
 	return t.involved != nil && !t.involved[action.Service(node)]
 }
 
 // isOfBystanders reports whether the same is true of a class of actions. What a bystander asks of a shared server is
 // its own affair, but its request to an involved service may have caused the work there.
-func (t *teller) isOfBystanders(d *difference) bool {
+func (t *builder) isOfBystanders(d *difference) bool {
 	callsService := d.first.Speaks("http") || d.first.Speaks("grpc") || d.first.Request != nil
 	return t.isBystander(d.from) && (!callsService || t.isBystander(d.to))
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // evidence returns the requests that an account speaks of.
-func (t *teller) evidence(account *database.Account) (events []Event) {
+func (t *builder) evidence(account *database.Account) (events []Event) {
 	for _, a := range account.Evidence {
 		e := t.eventOf(a)
 		e.Transaction = account.Transactions[a]
@@ -20,15 +20,15 @@ func (t *teller) evidence(account *database.Account) (events []Event) {
 	return events
 }
 
-// mostHandovers is how many failovers of one server a story tells.
-const mostHandovers = 2
+// maxHandovers is how many failovers of one server a story shows.
+const maxHandovers = 2
 
 // handovers returns the steps of the last failovers before the harm is done.
-func (t *teller) handovers() (events []Event) {
+func (t *builder) handovers() (events []Event) {
 	for _, server := range t.Run.Replicated {
 		late := func(f trace.Failover) bool { return f.Fenced > t.last }
 		all := slices.DeleteFunc(slices.Clone(server.Failovers), late)
-		for _, f := range all[max(0, len(all)-mostHandovers):] {
+		for _, f := range all[max(0, len(all)-maxHandovers):] {
 			step := func(at time.Duration, node, text string) {
 				if n := t.EventAt(at); at > 0 && at <= t.last {
 					events = append(events, Event{Kind: Process, At: at, Node: node, Text: text, First: n, Last: n})

@@ -37,7 +37,7 @@ func classOf(a *action.Action, end time.Duration) class {
 		if a.Decoded == nil {
 			c.verb = action.WithoutDigits(label(textOf(a)))
 		}
-		if c.outcome = outcomeOf(a, end); !isTold(a) || c.outcome == "" {
+		if c.outcome = outcomeOf(a, end); !hasOwnLine(a) || c.outcome == "" {
 			return class{}
 		}
 	case action.Log:
@@ -88,7 +88,7 @@ type counted struct {
 
 // counted returns the actions of both runs up to the failure. What a server does inside counts only if a crash takes it,
 // because its messages say the rest.
-func (t *teller) counted() (all []counted) {
+func (t *builder) counted() (all []counted) {
 	for run, h := range []*action.History{t.History, t.twin} {
 		if h == nil {
 			break
@@ -109,7 +109,7 @@ func (t *teller) counted() (all []counted) {
 }
 
 // subtract returns all classes, with the actions that the runs don't share.
-func (t *teller) subtract() (all []*difference) {
+func (t *builder) subtract() (all []*difference) {
 	type moment struct {
 		class
 		at  time.Duration
@@ -129,7 +129,7 @@ func (t *teller) subtract() (all []*difference) {
 		if d.total += 1 - a.run; a.At <= t.end {
 			d.counts[a.run]++
 		}
-		early := max(a.At, a.Until, a.UndoneAt, a.DamagedAt) < t.calm && d.outcome != noAnswer
+		early := max(a.At, a.Until, a.UndoneAt, a.DamagedAt) < t.firstFault && d.outcome != noAnswer
 		d.usual = d.usual || early
 		if !occurs[moment{a.class, a.At, 1 - a.run}] && (t.twin != nil || !early) {
 			d.own[a.run] = append(d.own[a.run], a.Action)
@@ -178,7 +178,7 @@ func (d *difference) isMissing() bool {
 
 // differences returns as many as there is room for: the requests that are repeated, the actions that only this run has, those
 // that it lacks, and at last what earlier faults have spoiled in both runs.
-func (t *teller) differences() []Event {
+func (t *builder) differences() []Event {
 	events, all := t.repeats(), t.subtract()
 	var added, missing, earlier []Event
 	for _, d := range all {
@@ -223,23 +223,23 @@ func (t *teller) differences() []Event {
 	return events
 }
 
-// missing tells an action of a class that the twin has more often.
-func (t *teller) missing(d *difference, a *action.Action) Event {
+// missing shows an action of a class that the twin has more often.
+func (t *builder) missing(d *difference, a *action.Action) Event {
 	e := t.inTwin(a)
 	e.Counts = &d.counts
 	return e
 }
 
-// inTwin tells an action that only the twin has.
-func (t *teller) inTwin(a *action.Action) Event {
+// inTwin shows an action that only the twin has.
+func (t *builder) inTwin(a *action.Action) Event {
 	e := eventOf(a, t.twin.End)
 	e.Kind, e.Text, e.Wrong = Missing, onlyInTwin+e.Text, false
 	e.First, e.Last = t.EventAt(e.At), t.EventAt(e.At)
 	return e
 }
 
-// isByFault reports whether a process has ended because of a fault, which tells it already.
-func (t *teller) isByFault(end *action.Action) bool {
+// isByFault reports whether a process has ended because of a fault, which shows it already.
+func (t *builder) isByFault(end *action.Action) bool {
 	return slices.ContainsFunc(t.All(action.Fault), func(f *action.Action) bool {
 		return f.At <= end.At && end.At <= max(f.Until, f.At) && slices.Contains(f.Nodes, end.From)
 	})

@@ -98,14 +98,14 @@ func TestOnlyDifferencesAreTold(t *testing.T) {
 		s.http("worker", "bank", "POST /login", "", "403 Forbidden")
 	}
 	twin.http("worker", "bank", "POST /receipts", "", "200 OK")
-	told := s.story(twin)
-	want(t, told, withoutFault,
+	shown := s.story(twin)
+	want(t, shown, withoutFault,
 		"50.100s fault the bank is killed, until 50.101s",
 		"51.100s 0 vs 1 missing worker → bank POST /receipts → 200 OK",
 		"51.101s 3 vs 0 worker → bank POST /login → 403 Forbidden",
 		"53.107s ✗ the test fails")
-	if told.Events[0].Between != 50 {
-		t.Errorf("%d requests are counted before the fault; want 50", told.Events[0].Between)
+	if shown.Events[0].Between != 50 {
+		t.Errorf("%d requests are counted before the fault; want 50", shown.Events[0].Between)
 	}
 }
 
@@ -134,7 +134,7 @@ func TestNeededFaultIsToldAmongMany(t *testing.T) {
 		}
 		return s
 	}
-	if text := faults(40).story(faults(17)).Timeline(); !strings.Contains(text, "fault number 17.") || strings.Count(text, "number") > mostFaults {
+	if text := faults(40).story(faults(17)).Timeline(); !strings.Contains(text, "fault number 17.") || strings.Count(text, "number") > maxFaults {
 		t.Errorf("the timeline is\n%s", text)
 	}
 }
@@ -224,7 +224,7 @@ func TestAssignmentToATestedField(t *testing.T) {
 	for _, c := range []struct {
 		name     string
 		branches []trace.Branch
-		told     bool
+		shown    bool
 	}{
 		{"one time", []trace.Branch{closes, refuses}, true},
 		{"only afterwards", []trace.Branch{refuses, branch("pool.Close", "pool.go:10", 3, 1)}, false},
@@ -240,8 +240,8 @@ func TestAssignmentToATestedField(t *testing.T) {
 			"pool.go:10": {{Field: "closed", Place: "pool.go:12", Text: "p.closed = true"}},
 		}}
 		text := Of(run, Known{}).Timeline()
-		if strings.Contains(text, "changes the field closed by `p.closed = true`") != c.told {
-			t.Errorf("%s: want the assignment to be told: %v\n%s", c.name, c.told, text)
+		if strings.Contains(text, "changes the field closed by `p.closed = true`") != c.shown {
+			t.Errorf("%s: want the assignment to be told: %v\n%s", c.name, c.shown, text)
 		}
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
-// Among many writes that are synced, the story tells the one that ends early, or that goes into the middle of a log.
+// Among many writes that are synced, the story shows the one that ends early, or that goes into the middle of a log.
 func TestOddWrites(t *testing.T) {
 	const name = "a/name/that/is/long/enough/to/fill/a/whole/line/of/a/report/by/itself/log"
 	for _, c := range []struct {

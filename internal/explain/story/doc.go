@@ -1,4 +1,4 @@
-// Package story tells how a world came to fail. The report of a failure, its JSON and its picture all show the same
+// Package story shows how a world came to fail. The report of a failure, its JSON and its picture all show the same
 // story.
 //
 // A deterministic simulator need not guess which events matter, because it can run the same world without its last

@@ -11,9 +11,9 @@ import (
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
-func (t *teller) tellError(p *errorPath) Event {
+func (t *builder) describeError(p *errorPath) Event {
 	b := p.origin
-	e := t.tellBranch(b)
+	e := t.branchEvent(b)
 	if e.Counts != nil {
 		e.Counts = &[2]int{p.timesIn(t.Run.Code), p.timesIn(t.twinCode())}
 	}
@@ -29,7 +29,7 @@ func (t *teller) tellError(p *errorPath) Event {
 	if b.Catches && !passesError(b) && p.end().Func != b.Func {
 		e.Text += ", which leads to " + code(b.Text)
 	}
-	t.tellEnd(&e, p)
+	t.describeEnd(&e, p)
 	if t.hasStuckWait && e.Note == "" {
 		e.Note = p.describeExits()
 	}
@@ -39,11 +39,11 @@ func (t *teller) tellError(p *errorPath) Event {
 	return e
 }
 
-// tellEnd adds to the line of an error what becomes of it.
-func (t *teller) tellEnd(e *Event, p *errorPath) {
+// describeEnd adds to the line of an error what becomes of it.
+func (t *builder) describeEnd(e *Event, p *errorPath) {
 	switch b := p.origin; {
 	case p.isOnlyNoted(e.failedCall):
-		e.Text += ", " + p.handler.Place + " runs " + handling(p.handler) + e.tellDestination(e.failedCall.Destination)
+		e.Text += ", " + p.handler.Place + " runs " + handling(p.handler) + e.describeDestination(e.failedCall.Destination)
 	case p.handler == b && b.Call == "":
 		e.Text += ", and handles it by " + handling(b)
 	case p.handler == b:
@@ -54,7 +54,7 @@ func (t *teller) tellEnd(e *Event, p *errorPath) {
 	case t.failsTheCheck(p):
 		e.Text += ", and the error is passed up to " + p.last.Stop.Place
 	case p.last.Ignored != nil, p.last.Stop != nil && !slices.Contains(p.kept, p.last):
-		e.Text += e.tellDestination(p.last.Destination)
+		e.Text += e.describeDestination(p.last.Destination)
 	case slices.Contains(p.kept, p.last):
 		e.Text += ", and " + p.last.Place + " passes the error on by " + code(p.last.Text)
 	case p.last.Place != b.Place:
@@ -65,7 +65,7 @@ func (t *teller) tellEnd(e *Event, p *errorPath) {
 }
 
 // failsTheCheck reports whether an error reaches the test, which then fails at once.
-func (t *teller) failsTheCheck(p *errorPath) bool {
+func (t *builder) failsTheCheck(p *errorPath) bool {
 	atOnce := p.last.Goroutine == t.failed.Goroutine && t.failed.At-p.last.At < together
 	return atOnce && p.last.Ignored == nil && p.last.Stop != nil && inTest(p.last.Stop.Place)
 }
@@ -100,8 +100,8 @@ func (p *errorPath) describeExits() string {
 	return "it comes up through " + source.FuncName(calls[i-2]) + " and " + source.FuncName(calls[i-1])
 }
 
-// tellDestination returns the end of an event's sentence about an error, or "". It may give the event a note.
-func (e *Event) tellDestination(d trace.Destination) string {
+// describeDestination returns the end of an event's sentence about an error, or "". It may give the event a note.
+func (e *Event) describeDestination(d trace.Destination) string {
 	e.ignoredAt = d.IgnoredAt()
 	switch s := d.Ignored; {
 	case s != nil && s.Check != "":
@@ -126,18 +126,18 @@ func (e *Event) tellDestination(d trace.Destination) string {
 
 // ignoredCall returns the last call of the system that a fault has failed, and whose error the program ignores. That
 // fault may be an earlier one, which the twin has too. It returns nothing if one of some events says so already.
-func (t *teller) ignoredCall(told []Event) []Event {
+func (t *builder) ignoredCall(shown []Event) []Event {
 	all := t.All(action.Error)
 	for _, a := range slices.Backward(all) {
 		if a.Ignored == nil || inTest(a.Ignored.Place) || a.At > t.last || t.isBystander(a.From) {
 			continue
 		}
-		isUsual := func(o *action.Action) bool { return o.At < t.calm && o.IgnoredAt() == a.IgnoredAt() }
-		mayBeHarmless := a.At < t.fork && len(t.All(action.Fault)) > mostFaults // the faults are not minimized
+		isUsual := func(o *action.Action) bool { return o.At < t.firstFault && o.IgnoredAt() == a.IgnoredAt() }
+		mayBeHarmless := a.At < t.fork && len(t.All(action.Fault)) > maxFaults // the faults are not minimized
 		if mayBeHarmless || slices.ContainsFunc(all, isUsual) {
 			continue
 		}
-		if slices.ContainsFunc(told, func(e Event) bool { return e.ignoredAt == a.Ignored.Place }) {
+		if slices.ContainsFunc(shown, func(e Event) bool { return e.ignoredAt == a.Ignored.Place }) {
 			return nil
 		}
 		isAlike := func(o *action.Action) bool { return a.At-o.At < together && o.IgnoredAt() == a.IgnoredAt() }
@@ -148,7 +148,7 @@ func (t *teller) ignoredCall(told []Event) []Event {
 
 // quietEnd is for a run in which no branch sees an error. It returns the last read that has found its connection
 // closed where the twin never does, since the program may have taken that for the end of its data.
-func (t *teller) quietEnd() []Event {
+func (t *builder) quietEnd() []Event {
 	if t.twin == nil || t.Run.Code == nil || len(t.errors) > 0 {
 		return nil
 	}
@@ -166,7 +166,7 @@ func (t *teller) quietEnd() []Event {
 
 // reasonOf returns the call of the system or the request that has just failed when a branch finds an error, and why.
 // The end of a connection is only a reason.
-func (t *teller) reasonOf(b *trace.Branch) (failed *action.Action, reason string) {
+func (t *builder) reasonOf(b *trace.Branch) (failed *action.Action, reason string) {
 	for _, c := range t.Run.Code.EOFs {
 		if c.Goroutine == b.Goroutine && c.At <= b.At && b.At-c.At < together {
 			reason = c.Error
@@ -187,10 +187,10 @@ func (t *teller) reasonOf(b *trace.Branch) (failed *action.Action, reason string
 	return failed, reason
 }
 
-// withoutFoldedCalls drops the failed calls of the system whose errors a line of code tells too.
+// withoutFoldedCalls drops the failed calls of the system whose errors a line of code shows too.
 func withoutFoldedCalls(events, code []Event) []Event {
 	return slices.DeleteFunc(events, func(e Event) bool {
-		tells := func(c Event) bool { return c.failedCall != nil && c.failedCall.Event == e.First }
-		return e.Kind == Error && slices.ContainsFunc(code, tells)
+		shows := func(c Event) bool { return c.failedCall != nil && c.failedCall.Event == e.First }
+		return e.Kind == Error && slices.ContainsFunc(code, shows)
 	})
 }

@@ -42,7 +42,7 @@ func passesError(b *trace.Branch) bool {
 }
 
 // errorPaths returns the ways of the errors that only this run has.
-func (t *teller) errorPaths() (all []*errorPath) {
+func (t *builder) errorPaths() (all []*errorPath) {
 	folded := make(map[*trace.Branch]bool)
 	for i, b := range t.unusual {
 		if folded[b] || !b.Catches && !passesError(b) {
@@ -76,7 +76,7 @@ func (p *errorPath) join(next *errorPath) {
 
 // followError follows the error of the i-th unusual branch. What a library does before it has passed the error on for
 // the last time is left out, unless it changes a field because of the error.
-func (t *teller) followError(i int) *errorPath {
+func (t *builder) followError(i int) *errorPath {
 	origin := t.unusual[i]
 	p := &errorPath{origin: origin, last: origin}
 	var aside []*trace.Branch
@@ -144,7 +144,7 @@ func isBelow(b, other *trace.Branch) bool {
 
 // foldErrors returns some branches with only the end of each error's way. Its origin would not do, because one
 // helper may be the origin of all errors of a program.
-func (t *teller) foldErrors(branches []*trace.Branch) []*trace.Branch {
+func (t *builder) foldErrors(branches []*trace.Branch) []*trace.Branch {
 	hidden := make(map[*trace.Branch]bool)
 	for _, p := range t.errors {
 		for _, b := range p.folded {
@@ -166,7 +166,7 @@ func (t *teller) foldErrors(branches []*trace.Branch) []*trace.Branch {
 }
 
 // errorAt returns the way that ends at a branch, or nil.
-func (t *teller) errorAt(b *trace.Branch) *errorPath {
+func (t *builder) errorAt(b *trace.Branch) *errorPath {
 	if i := slices.IndexFunc(t.errors, func(p *errorPath) bool { return p.end() == b }); i >= 0 {
 		return t.errors[i]
 	}

@@ -19,13 +19,14 @@ var kindsOfActions = map[action.Kind]Kind{
 	action.Log: Log, action.Error: Error, action.Operation: Operation, action.Fault: Fault, action.Process: Process,
 }
 
-// isTold reports whether an action can have a line of its own. An answer is told with its request, unless that is routine.
-func isTold(a *action.Action) bool {
+// hasOwnLine reports whether an action can have a line of its own. A response is shown with its request, unless that is
+// routine.
+func hasOwnLine(a *action.Action) bool {
 	isRoutine := func(a *action.Action) bool { return a.Decoded != nil && a.Decoded.Routine }
 	return !isRoutine(a) && (a.Request == nil || isRoutine(a.Request))
 }
 
-// eventOf tells an action of a run that ends at some time. Only the data in its text is ever shortened.
+// eventOf describes an action of a run that ends at some time. Only the data in its text is ever shortened.
 func eventOf(a *action.Action, end time.Duration) Event {
 	e := Event{
 		Kind: kindsOfActions[a.Kind], At: a.At, Until: a.Until, Node: a.From, Peer: a.To, Nodes: a.Nodes, Text: a.Text,
@@ -33,16 +34,16 @@ func eventOf(a *action.Action, end time.Duration) Event {
 	}
 	switch a.Kind {
 	case action.Message:
-		e.tellMessage(a, end)
+		e.describeMessage(a, end)
 	case action.Write:
-		e.tellWrite(a)
+		e.describeWrite(a)
 	case action.Rename:
 		e.Label, e.Result = path.Base(a.Field("from"))+" → "+path.Base(a.File), cmp.Or(a.Result, stateOf(a))
 	case action.Log:
 		e.Text = "logs: " + source.Shorten(a.Text, widestLog, widestLog/3)
 	case action.Error:
 		e.Text, e.Wrong = strings.TrimSpace(a.Verb+" "+a.File)+" fails", true
-		e.Result += e.tellDestination(a.Destination)
+		e.Result += e.describeDestination(a.Destination)
 	case action.Operation:
 		e.Text, e.Result = short(tidy(a.Text, false), maxWords), cmp.Or(output(tidy(a.Shown, false)), a.Result, done)
 		if e.Result = short(e.Result, maxWords); a.Last == a.Event {
@@ -56,13 +57,13 @@ func eventOf(a *action.Action, end time.Duration) Event {
 	return e
 }
 
-// eventOf tells an action of the run that fails.
-func (t *teller) eventOf(a *action.Action) Event { return eventOf(a, t.End) }
+// eventOf describes an action of the run that fails.
+func (t *builder) eventOf(a *action.Action) Event { return eventOf(a, t.End) }
 
 // widestLog is in characters. A line has its message at the beginning, and the reason of an error at the end.
 const widestLog = 130
 
-// slow is how long an answer may take before that is told.
+// slow is how long an answer may take before that is shown.
 const slow = 500 * time.Millisecond
 
 // noSuchPort is the reason for which the network drops a packet that no socket wants.
@@ -70,7 +71,7 @@ const noSuchPort = "no such port"
 
 const noAnswer, done = "no response", "done"
 
-func (e *Event) tellMessage(a *action.Action, end time.Duration) {
+func (e *Event) describeMessage(a *action.Action, end time.Duration) {
 	text, does := textOf(a), "sends "
 	if a.ExpectsAnswer() || a.Reply != nil {
 		does = "asks "
@@ -98,7 +99,7 @@ func (e *Event) tellMessage(a *action.Action, end time.Duration) {
 // sized matches how the decoder begins data that is no text.
 var sized = regexp.MustCompile(`^(\d+ bytes?): `)
 
-// textOf returns a message as a story tells it: what it does, and the first of its data.
+// textOf returns a message as a story shows it: what it does, and the first of its data.
 func textOf(a *action.Action) string {
 	m := a.Decoded
 	switch {
@@ -121,7 +122,7 @@ func textOf(a *action.Action) string {
 		}
 	}
 	switch {
-	case len(parameters) > 0 && len(text) > maxWords: // the values tell more than the clauses
+	case len(parameters) > 0 && len(text) > maxWords: // the values say more than the clauses
 		return m.Verb + " (" + strings.Join(parameters, ", ") + ")"
 	case len(data) == 0:
 		return text
@@ -144,7 +145,7 @@ func brief(data string) string {
 	return words([]byte(data))
 }
 
-func (e *Event) tellWrite(a *action.Action) {
+func (e *Event) describeWrite(a *action.Action) {
 	data := source.Count(uint64(a.Bytes), "byte")
 	e.Text, e.Label = fmt.Sprintf("writes %s to %s", data, a.File), data+" to "+path.Base(a.File)
 	if e.Result = cmp.Or(a.Result, stateOf(a)); a.Wanted > 0 {

@@ -9,19 +9,19 @@ import (
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
-// mostAssignments is how many a story tells.
-const mostAssignments = 2
+// maxAssignments is how many assignments a story shows.
+const maxAssignments = 2
 
 // assignments returns the last ones to the fields that some branches test.
-func (t *teller) assignments(readers []*trace.Branch) (events []Event) {
+func (t *builder) assignments(readers []*trace.Branch) (events []Event) {
 	for _, reader := range readers {
 		b, a := t.lastAssignment(reader)
-		told := func(e Event) bool { return e.Place == a.Place }
+		shown := func(e Event) bool { return e.Place == a.Place }
 		if b == nil || b.Func == reader.Func || reader.Catches {
 			continue
 		}
-		isSetUp := b.At < t.calm-slow && t.calm < t.failed.At // the twin has done the same
-		if isSetUp || !outsideTests(reader) || slices.ContainsFunc(events, told) {
+		isSetUp := b.At < t.firstFault-slow && t.firstFault < t.failed.At // the twin has done the same
+		if isSetUp || !outsideTests(reader) || slices.ContainsFunc(events, shown) {
 			continue
 		}
 		text := "changes the field " + a.Field + " by `" + short(a.Text, maxWords) + "`"
@@ -29,12 +29,12 @@ func (t *teller) assignments(readers []*trace.Branch) (events []Event) {
 			Kind: Branch, At: b.At, Node: b.Node, Text: text, Place: a.Place, First: b.Next, Last: b.Next,
 		})
 	}
-	return events[:min(len(events), mostAssignments)]
+	return events[:min(len(events), maxAssignments)]
 }
 
 // lastAssignment returns the last branch before another that changes a field which that one tests, in the same package
 // and process. It returns nil if that is not known, because only the first and the last time of a frequent branch are.
-func (t *teller) lastAssignment(reader *trace.Branch) (last *trace.Branch, assignment trace.Assignment) {
+func (t *builder) lastAssignment(reader *trace.Branch) (last *trace.Branch, assignment trace.Assignment) {
 	c, ends := t.Run.Code, t.All(action.Process)
 	frequent, past := make(map[string]bool), false
 	for i := range c.Branches {

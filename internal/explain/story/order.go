@@ -28,7 +28,7 @@ type access struct {
 }
 
 // accesses returns those of the failing run by their server and data, in the order in which they have arrived.
-func (t *teller) accesses() map[[2]string][]access {
+func (t *builder) accesses() map[[2]string][]access {
 	all, twins := make(map[[2]string][]access), make(map[request]*action.Action)
 	for _, h := range []*action.History{t.twin, t.History} {
 		times := make(map[request]int)
@@ -58,7 +58,7 @@ func byArrival(h *action.History) []*action.Action {
 
 // swaps returns each request that gets another answer than in the twin, with a write of the same data that has changed
 // places with it. They are in the order of the run.
-func (t *teller) swaps() (found [][2]access) {
+func (t *builder) swaps() (found [][2]access) {
 	for _, all := range t.accesses() {
 		for i, a := range all {
 			if a.twin == nil || textOf(a.Reply) == textOf(a.twin.Reply) {
@@ -77,9 +77,9 @@ func (t *teller) swaps() (found [][2]access) {
 	return found
 }
 
-// reordered tells a swap, if the twin has another schedule. It is the first that has a part in what is told already, or
+// reordered shows a swap, if the twin has another schedule. It is the first that has a part in what is shown already, or
 // else the first of all. It adds the next request of the same sender, which may rest on the answer.
-func (t *teller) reordered(told []Event) []Event {
+func (t *builder) reordered(shown []Event) []Event {
 	if t.twin == nil || t.neededFault() >= 0 {
 		return nil
 	}
@@ -89,12 +89,12 @@ func (t *teller) reordered(told []Event) []Event {
 	}
 	next := func(a access) *action.Action {
 		i := slices.IndexFunc(t.Actions, func(b *action.Action) bool {
-			return b.Event > a.Event && b.Goroutine == a.Goroutine && b.To == a.To && isTold(b)
+			return b.Event > a.Event && b.Goroutine == a.Goroutine && b.To == a.To && hasOwnLine(b)
 		})
 		return t.Actions[max(i, slices.Index(t.Actions, a.Action))]
 	}
 	isKnown := func(s [2]access) bool {
-		return slices.ContainsFunc(told, func(e Event) bool { return e.First == s[1].Event || e.First == next(s[0]).Event })
+		return slices.ContainsFunc(shown, func(e Event) bool { return e.First == s[1].Event || e.First == next(s[0]).Event })
 	}
 	swap := swaps[max(0, slices.IndexFunc(swaps, isKnown))]
 	a, write, side := swap[0], swap[1], "before"
@@ -108,9 +108,9 @@ func (t *teller) reordered(told []Event) []Event {
 	return []Event{e, t.eventOf(write.Action), t.eventOf(next(a))}
 }
 
-// overtaken tells of two writes of one sender that have taken effect in another order than in the twin, if the failure
+// overtaken shows two writes of one sender that have taken effect in another order than in the twin, if the failure
 // names the data of both. A retry that lets a later write go first is the usual reason.
-func (t *teller) overtaken() []Event {
+func (t *builder) overtaken() []Event {
 	if t.twin == nil {
 		return nil
 	}

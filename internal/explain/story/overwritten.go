@@ -8,9 +8,9 @@ import (
 	"github.com/terrella-go/terrella/internal/explain/flow"
 )
 
-// overwritten tells of a client that has read the key of some requests, and has replaced its value although another
+// overwritten shows a client that has read the key of some requests, and has replaced its value although another
 // had written in between. That is often harmless, so it counts only if it never happens in the twin.
-func (t *teller) overwritten(requests []*action.Action) []Event {
+func (t *builder) overwritten(requests []*action.Action) []Event {
 	if t.twin == nil || len(requests) == 0 {
 		return nil
 	}
@@ -30,7 +30,7 @@ func (t *teller) overwritten(requests []*action.Action) []Event {
 	events := []Event{read, lost, write}
 	for _, a := range t.All(action.Message) { // a lock that is taken too late shows here
 		between := a.Event > found.Read.Event && a.Event < found.Write.Event
-		if between && a.From == write.Node && a.To == write.Peer && isTold(a) && len(events) < mostDifferences {
+		if between && a.From == write.Node && a.To == write.Peer && hasOwnLine(a) && len(events) < mostDifferences {
 			events = append(events, t.eventOf(a))
 		}
 	}

@@ -18,7 +18,7 @@ const together = time.Millisecond
 
 // machines returns the nodes of some events with their lives up to the failure. Clients come first, and then the others in the
 // order of their first events, so that arrows are short.
-func (t *teller) machines(events []Event) []Machine {
+func (t *builder) machines(events []Event) []Machine {
 	var clients, others []Machine
 	seen := map[string]bool{"": true}
 	for _, e := range events {
@@ -38,7 +38,7 @@ func (t *teller) machines(events []Event) []Machine {
 	return append(clients, others...)
 }
 
-func (t *teller) machine(name string, withDisk bool) Machine {
+func (t *builder) machine(name string, withDisk bool) Machine {
 	m := Machine{Name: name, Client: true}
 	for _, up := range t.Up[name] {
 		if up[1] < 0 {

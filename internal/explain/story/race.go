@@ -13,7 +13,7 @@ import (
 
 // interleaving returns the table of a race, a panic or a wait, or nil. If a preempted goroutine shares nothing with
 // the others in memory, as when two requests race in a database, it returns only an event for the preemption.
-func (t *teller) interleaving(known Known, workers []stuckWorker) (*interleave.Table, []Event) {
+func (t *builder) interleaving(known Known, workers []stuckWorker) (*interleave.Table, []Event) {
 	twin := known.Unpreempted
 	if i := t.neededFault(); twin == nil && i >= 0 && isHold(t.All(action.Fault)[i]) {
 		twin = known.Passing
@@ -45,7 +45,7 @@ func (t *teller) interleaving(known Known, workers []stuckWorker) (*interleave.T
 // leak is the property that fails if goroutines outlive the test.
 const leak = "goroutine leak"
 
-func (t *teller) ending(workers []stuckWorker) interleave.Ending {
+func (t *builder) ending(workers []stuckWorker) interleave.Ending {
 	end := interleave.Ending{Failing: t.failed.Goroutine, InOneProcess: !t.hasFaults() && t.All(action.Message) == nil}
 	end.NeedsFault = t.neededFault() >= 0 && t.hasFaults()
 	for _, w := range workers {
@@ -66,4 +66,4 @@ func (t *teller) ending(workers []stuckWorker) interleave.Ending {
 func isHold(fault *action.Action) bool { return strings.HasPrefix(fault.Verb, "hold ") }
 
 // hasFaults reports whether the run has any others.
-func (t *teller) hasFaults() bool { return len(slices.DeleteFunc(t.All(action.Fault), isHold)) > 0 }
+func (t *builder) hasFaults() bool { return len(slices.DeleteFunc(t.All(action.Fault), isHold)) > 0 }

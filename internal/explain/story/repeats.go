@@ -13,8 +13,8 @@ import (
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
-// mostRepeats is how many a story tells. Each takes two of its lines for differences.
-const mostRepeats = 2
+// maxRepeats is how many repeated requests a story shows. Each takes two of its lines for differences.
+const maxRepeats = 2
 
 // A mark is a field of one kind of request. If only one of the twin's requests has it, it identifies that request.
 type mark struct {
@@ -25,7 +25,7 @@ type mark struct {
 // marksOf returns those of a request that may change something. A number in a header, such as a length, is none.
 func marksOf(a *action.Action) (marks []mark) {
 	isAnswer := a.Request != nil || a.Decoded != nil && a.Decoded.Answer
-	if a.Kind != action.Message || isAnswer || !isTold(a) || a.OnlyReads() || !a.Arrived() {
+	if a.Kind != action.Message || isAnswer || !hasOwnLine(a) || a.OnlyReads() || !a.Arrived() {
 		return nil
 	}
 	for _, f := range a.Fields {
@@ -37,7 +37,7 @@ func marksOf(a *action.Action) (marks []mark) {
 }
 
 // byMarks returns the requests of a run that have each mark.
-func (t *teller) byMarks(h *action.History) map[mark][]*action.Action {
+func (t *builder) byMarks(h *action.History) map[mark][]*action.Action {
 	of := make(map[mark][]*action.Action)
 	for _, a := range h.Actions {
 		for _, m := range marksOf(a) {
@@ -50,7 +50,7 @@ func (t *teller) byMarks(h *action.History) map[mark][]*action.Action {
 }
 
 // repeats returns the first and the last kind of request that is repeated, each with its first two times.
-func (t *teller) repeats() (events []Event) {
+func (t *builder) repeats() (events []Event) {
 	if t.twin == nil {
 		return nil
 	}
@@ -73,7 +73,7 @@ func (t *teller) repeats() (events []Event) {
 			found = append(found, same)
 		}
 	}
-	for _, r := range fromBothEnds(found, mostRepeats) {
+	for _, r := range fromBothEnds(found, maxRepeats) {
 		again := t.eventOf(r[1])
 		again.Counts, again.Note = &[2]int{len(r), 1}, "the same request again"
 		if fields := differingFields(r[0].Fields, r[1].Fields); fields != "" {
@@ -86,7 +86,7 @@ func (t *teller) repeats() (events []Event) {
 
 // isOtherWork reports whether a request differs from an earlier one by a name that the twin has too, such as that of
 // another order. What a program makes up when it tries again, such as a key, is new.
-func (t *teller) isOtherWork(a, earlier *action.Action) bool {
+func (t *builder) isOtherWork(a, earlier *action.Action) bool {
 	return slices.ContainsFunc(a.Fields, func(f trace.Field) bool {
 		has := func(g trace.Field) bool { return strings.Contains(g.Value, f.Value) }
 		return len(action.WithoutDigits(f.Value)) > 2 && !slices.Contains(earlier.Fields, f) &&

@@ -59,7 +59,7 @@ var eventSections = []section{
 // codeSections show what the goroutines did around those events. Each may leave out what an earlier one has shown.
 var codeSections = []section{
 	{"assignments", anyLayout &^ ofValue, func(d *draft) []Event { return d.assignments(d.branches) }},
-	{"branches", anyLayout, func(d *draft) []Event { return d.tellBranches(d.branches) }},
+	{"branches", anyLayout, func(d *draft) []Event { return d.branchEvents(d.branches) }},
 	{"ignored error", anyLayout, (*draft).ignoredError},
 	{"stuck workers", anyLayout, (*draft).waits},
 }
@@ -74,7 +74,7 @@ func Sections() (names []string) {
 
 // A draft is a timeline that is being put together. It has the results that several sections need.
 type draft struct {
-	*teller
+	*builder
 	story  *Story
 	known  Known
 	layout layout
@@ -86,12 +86,12 @@ type draft struct {
 	code                      []Event         // of the code sections so far
 }
 
-// tellEvents chooses what the timeline is about, and fills it in.
-func (t *teller) tellEvents(s *Story, known Known) {
+// fillEvents chooses what the timeline is about, and fills it in.
+func (t *builder) fillEvents(s *Story, known Known) {
 	if !differsFromSerial(t.Run) {
 		s.Followed = follow.Failure(t.History, t.twin)
 	}
-	d := &draft{teller: t, story: s, known: known}
+	d := &draft{builder: t, story: s, known: known}
 	d.account = database.Explain(t.History, t.last, s.Followed.BlamesFailover())
 	s.Databases = d.account.Sentences
 	if d.account.Transactions != nil {
@@ -102,7 +102,7 @@ func (t *teller) tellEvents(s *Story, known Known) {
 	d.workers = t.stuckWorkers(s.Followed)
 	t.hasStuckWait = slices.ContainsFunc(d.workers, func(w stuckWorker) bool { return w.events[0].Kind == Wait })
 	if differsFromSerial(t.Run) {
-		t.tellSerial(s, known, d.workers)
+		t.fillSerial(s, known, d.workers)
 		return
 	}
 	d.chooseLayout()
@@ -123,7 +123,7 @@ func (d *draft) chooseLayout() {
 	default:
 		d.layout = ofDifferences
 	}
-	d.data = d.tellData(s, d.workers)
+	d.data = d.dataEvents(s, d.workers)
 	if d.layout != ofDifferences {
 		return
 	}

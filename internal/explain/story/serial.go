@@ -28,13 +28,13 @@ func differsFromSerial(run *trace.Run) bool {
 	return run.Scenario != nil && (len(run.Problem.Rows) > 0 || run.Problem.Lead != "")
 }
 
-// tellSerial fills in such a story.
-func (t *teller) tellSerial(s *Story, known Known, workers []stuckWorker) {
+// fillSerial fills in such a story.
+func (t *builder) fillSerial(s *Story, known Known, workers []stuckWorker) {
 	d := departure.Of(t.History, t.twin, t.wasInterrupted())
 	s.Lead, s.Rows, s.Place = t.Run.Problem.Lead, t.Run.Problem.Rows, d.Line()
 	s.Departure = slices.Concat(t.describeRace(d), t.describeMissing(d), t.describeExtra(d))
 	faults := slices.Concat(t.faults(), t.exits())
-	steps := t.tellSteps(t.chooseSteps(d, faults), d)
+	steps := t.stepEvents(t.chooseSteps(d, faults), d)
 	s.Events = inOrder(slices.Concat(t.clientRequests(d), faults, steps, t.missingWrites(d)))
 	if t.Run.Code == nil {
 		return
@@ -44,7 +44,7 @@ func (t *teller) tellSerial(s *Story, known Known, workers []stuckWorker) {
 	}
 	if d.Read == nil && t.twin != nil {
 		branches := t.inTurns(t.foldErrors(t.unusual))
-		s.Code = append(s.Code, t.tellBranches(branches[:min(len(branches), maxBranches)])...)
+		s.Code = append(s.Code, t.branchEvents(branches[:min(len(branches), maxBranches)])...)
 		isInLibrary := func(e Event) bool { return !t.isOwn(e.ignoredAt) }
 		s.Code = append(s.Code, slices.DeleteFunc(t.ignoredCall(s.Code), isInLibrary)...)
 		s.Departure = append(s.Departure, t.describeHandler(d)...)
@@ -76,7 +76,7 @@ func name(s *departure.Step) string {
 	return text
 }
 
-func (t *teller) describeRace(d *departure.Departure) []string {
+func (t *builder) describeRace(d *departure.Departure) []string {
 	if d.Read == nil {
 		return nil
 	}
@@ -98,7 +98,7 @@ func (t *teller) describeRace(d *departure.Departure) []string {
 
 // resultOf returns what a read of either run has returned. Of a wide row, it keeps the columns that differ in the end,
 // and those that differ in another read, which may be nil.
-func (t *teller) resultOf(read, other *departure.Step) string {
+func (t *builder) resultOf(read, other *departure.Step) string {
 	var columns []string
 	for _, row := range t.Run.Problem.Rows {
 		columns = append(columns, row.Columns...)
@@ -113,7 +113,7 @@ func (t *teller) resultOf(read, other *departure.Step) string {
 	return shortRow(text, columns)
 }
 
-func (t *teller) describeMissing(d *departure.Departure) []string {
+func (t *builder) describeMissing(d *departure.Departure) []string {
 	if d.Missing == nil {
 		return nil
 	}
@@ -139,7 +139,7 @@ func (t *teller) describeMissing(d *departure.Departure) []string {
 	}
 }
 
-func (t *teller) describeExtra(d *departure.Departure) []string {
+func (t *builder) describeExtra(d *departure.Departure) []string {
 	switch {
 	case d.Extra == nil:
 		return nil
@@ -155,11 +155,11 @@ func (t *teller) describeExtra(d *departure.Departure) []string {
 }
 
 // describeHandler says what the program did about the first error that its own code saw, or that it was ended first.
-func (t *teller) describeHandler(d *departure.Departure) []string {
+func (t *builder) describeHandler(d *departure.Departure) []string {
 	step := cmp.Or(d.Attempt, d.Original, d.Last)
 	for _, p := range t.errors {
 		if p.isCertain() && (step == nil || p.origin.At >= step.At) {
-			e := t.tellError(p)
+			e := t.describeError(p)
 			return []string{fmt.Sprintf("At %s, %s.", e.Place, e.Text)}
 		}
 	}
@@ -172,22 +172,22 @@ func (t *teller) describeHandler(d *departure.Departure) []string {
 }
 
 // exits returns the ends of processes that no fault stands for.
-func (t *teller) exits() (events []Event) {
+func (t *builder) exits() (events []Event) {
 	for _, a := range t.All(action.Process) {
 		isItsFault := func(f *action.Action) bool {
 			return slices.Contains(f.Nodes, a.From) && (a.At-f.At).Abs() < together
 		}
-		inTime := t.calm <= a.At && a.At <= t.last
-		if inTime && !slices.ContainsFunc(t.All(action.Fault), isItsFault) && len(events) < mostFaults {
+		inTime := t.firstFault <= a.At && a.At <= t.last
+		if inTime && !slices.ContainsFunc(t.All(action.Fault), isItsFault) && len(events) < maxFaults {
 			events = append(events, t.eventOf(a))
 		}
 	}
 	return events
 }
 
-// chooseSteps returns the steps that a departure names, and those that are closest to them and to some faults. Writes
-// count as closer than reads.
-func (t *teller) chooseSteps(d *departure.Departure, faults []Event) []*departure.Step {
+// chooseSteps returns the steps that a departure names, and the steps that are closest to them and to some faults.
+// Writes count as closer than reads.
+func (t *builder) chooseSteps(d *departure.Departure, faults []Event) []*departure.Step {
 	var anchors []int // indexes of steps
 	for _, s := range d.Cited() {
 		anchors = append(anchors, slices.Index(d.Steps, s))
@@ -213,15 +213,15 @@ func (t *teller) chooseSteps(d *departure.Departure, faults []Event) []*departur
 }
 
 // isRelevant leaves out the reads for the test's own checks. Of a burst, it keeps the two requests that race.
-func (t *teller) isRelevant(s *departure.Step, d *departure.Departure) bool {
+func (t *builder) isRelevant(s *departure.Step, d *departure.Departure) bool {
 	if t.Run.Problem.Rows == nil && d.Read != nil {
 		return s.Actor() != 0 && (s.Actor() == d.Read.Actor() || s.Actor() == d.Overtaking.Actor())
 	}
 	return s.Changes || s.At < t.Run.Scenario.Checked || s.IsRequest() && s.EndsTransaction()
 }
 
-// tellSteps returns some steps as events. It names their goroutines if those of one node take turns.
-func (t *teller) tellSteps(steps []*departure.Step, d *departure.Departure) (events []Event) {
+// stepEvents returns some steps as events. It names their goroutines if those of one node take turns.
+func (t *builder) stepEvents(steps []*departure.Step, d *departure.Departure) (events []Event) {
 	slices.SortFunc(steps, func(a, b *departure.Step) int { return a.Index - b.Index })
 	var turns []uint64
 	for _, s := range steps {
@@ -249,7 +249,7 @@ func (t *teller) tellSteps(steps []*departure.Step, d *departure.Departure) (eve
 }
 
 // missingWrites returns the first writes that only the twin has sent. They stand where they should have followed.
-func (t *teller) missingWrites(d *departure.Departure) (events []Event) {
+func (t *builder) missingWrites(d *departure.Departure) (events []Event) {
 	after := Event{At: t.fork, First: t.EventAt(t.fork)}
 	if faults := t.faults(); faults != nil {
 		after = faults[len(faults)-1]
@@ -274,7 +274,7 @@ func (t *teller) missingWrites(d *departure.Departure) (events []Event) {
 
 // clientRequests returns the requests of the scenario, and the last GET request whose result differs. Each response is
 // an event of its own, so that the program's steps stand between a request and its response.
-func (t *teller) clientRequests(d *departure.Departure) (events []Event) {
+func (t *builder) clientRequests(d *departure.Departure) (events []Event) {
 	times := t.Run.Scenario
 	var requests []*action.Action
 	var check *action.Action
@@ -300,7 +300,7 @@ func (t *teller) clientRequests(d *departure.Departure) (events []Event) {
 }
 
 // readsFirstRow reports whether a GET request is the one whose result differs.
-func (t *teller) readsFirstRow(a *action.Action) bool {
+func (t *builder) readsFirstRow(a *action.Action) bool {
 	if t.Run.Problem.Rows == nil {
 		return false
 	}
@@ -312,7 +312,7 @@ func (t *teller) readsFirstRow(a *action.Action) bool {
 }
 
 // withResponse returns a request as one event, and its response as another if that has arrived.
-func (t *teller) withResponse(a *action.Action) []Event {
+func (t *builder) withResponse(a *action.Action) []Event {
 	request := t.eventOf(a)
 	if request.Until == 0 {
 		return []Event{request}
@@ -326,19 +326,19 @@ func (t *teller) withResponse(a *action.Action) []Event {
 }
 
 // isOwn reports whether a line is known to be the user's, because it has led to some action.
-func (t *teller) isOwn(line string) bool {
+func (t *builder) isOwn(line string) bool {
 	return slices.ContainsFunc(t.Actions, func(a *action.Action) bool { return slices.Contains(a.Callers, line) })
 }
 
 // isInDriver reports whether a branch is in a library, and has no error that the user's code throws away.
-func (t *teller) isInDriver(b *trace.Branch) bool {
+func (t *builder) isInDriver(b *trace.Branch) bool {
 	return !b.Own && (b.Ignored == nil || !t.isOwn(b.Ignored.Place))
 }
 
 // wasInterrupted reports whether a process has ended or a call has failed since the first fault.
-func (t *teller) wasInterrupted() bool {
+func (t *builder) wasInterrupted() bool {
 	return slices.ContainsFunc(t.Actions, func(a *action.Action) bool {
 		isError := a.Kind == action.Error && !departure.IsClient(a.From)
-		return t.hasFaults() && (a.Kind == action.Process || isError) && t.calm <= a.At && a.At <= t.last
+		return t.hasFaults() && (a.Kind == action.Process || isError) && t.firstFault <= a.At && a.At <= t.last
 	})
 }

@@ -21,7 +21,7 @@ func dataOf(a *action.Action) string {
 
 // skipped returns the first action of the twin whose data the failing run lacks. It returns nil if
 // that run has other data instead, or may only be late.
-func (t *teller) skipped(d *difference) *action.Action {
+func (t *builder) skipped(d *difference) *action.Action {
 	isWork := slices.Contains(ofFiles, d.kind) || d.kind == action.Log ||
 		d.kind == action.Message && !d.first.OnlyReads() && d.outcome != noAnswer
 	if !isWork || d.total == 0 || d.total >= d.counts[1] || d.from == action.Tester {

@@ -10,7 +10,7 @@ import (
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
-// A Story is all that is told of a failure.
+// A Story is all that is shown of a failure.
 type Story struct {
 	Test string `json:"test,omitempty"`
 	Seed string `json:"seed,omitempty"`
@@ -18,7 +18,7 @@ type Story struct {
 	Headline string `json:"headline"`
 	Message  string `json:"message,omitempty"`
 	// Lead says what the clients of workload.Serial saw. Departure has sentences on where the run has left one without
-	// faults, and Place is the line that those are about.
+	// faults, and Place is the line that these sentences are about.
 	Lead      string   `json:"lead,omitempty"`
 	Departure []string `json:"departure,omitempty"`
 	Place     string   `json:"place,omitempty"`
@@ -110,7 +110,7 @@ type Event struct {
 	Place string `json:"place,omitempty"`
 	// Caller has the lines of the tests' module that led to that place, the innermost first.
 	Caller string `json:"caller,omitempty"`
-	// Counts say how often such a thing happens in this run, and in its twin. They are set if it is told for that
+	// Counts say how often such a thing happens in this run, and in its twin. They are set if it is shown for that
 	// difference. Note says how a request differs from an earlier one.
 	Counts *[2]int `json:"counts,omitempty"`
 	Note   string  `json:"note,omitempty"`
@@ -124,7 +124,7 @@ type Event struct {
 	// First and Last are the numbers of the recorded events that this one stands for.
 	First uint64 `json:"first"`
 	Last  uint64 `json:"last"`
-	// Between counts what happened since the event before, and is not told.
+	// Between counts what happened since the event before, and is not shown.
 	Between int `json:"between,omitempty"`
 
 	failedCall *action.Action // whose error its text has; may be nil
@@ -196,7 +196,7 @@ func (s *Story) Keep(run *trace.Run) {
 	run.Told, run.Code = text, nil
 }
 
-// Kept returns the story that a run holds, or tells it if there is none.
+// Kept returns the story that a run holds, or builds it if there is none.
 func Kept(run *trace.Run) *Story {
 	s := new(Story)
 	if len(run.Told) > 0 && json.Unmarshal(run.Told, s) == nil && len(s.Events) > 0 {

@@ -159,7 +159,7 @@ func TestLostInACrash(t *testing.T) {
 	}
 }
 
-// Goroutines without machines leave no events. What is known of their deadlock is told all the same.
+// Goroutines without machines leave no events. What is known of their deadlock is shown all the same.
 func TestNoEvents(t *testing.T) {
 	lines := []Line{{Where: "queue.go:29", Code: "q.changed.Signal()"}}
 	s := Of(&trace.Run{Meta: trace.Meta{Failure: "deadlock: all goroutines wait"}}, Known{Lines: lines})
@@ -171,7 +171,7 @@ func TestNoEvents(t *testing.T) {
 	}
 }
 
-// Readers of a run have the story as it was told, with what was known then.
+// Readers of a run have the story as it was shown, with what was known then.
 func TestKept(t *testing.T) {
 	l := newScript()
 	l.Add(trace.LogLine, "a", "a line")

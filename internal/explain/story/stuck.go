@@ -25,7 +25,7 @@ type stuckWorker struct {
 }
 
 // stuckWorkers returns the few that a timeline shows. The first of them is also named above it.
-func (t *teller) stuckWorkers(trail *follow.Trail) []stuckWorker {
+func (t *builder) stuckWorkers(trail *follow.Trail) []stuckWorker {
 	if t.Run.Code == nil {
 		return nil
 	}
@@ -34,7 +34,7 @@ func (t *teller) stuckWorkers(trail *follow.Trail) []stuckWorker {
 	if all == nil {
 		all = t.pollingInVain(trail)
 	}
-	return all[:min(len(all), mostGoroutines)]
+	return all[:min(len(all), maxGoroutines)]
 }
 
 // subject names a function on a node for a sentence.
@@ -43,7 +43,7 @@ func subject(function, node string) string {
 }
 
 // waiting returns the waits that never end. Those on the node that has failed come first, and then those in a request.
-func (t *teller) waiting() (likely, other []stuckWorker) {
+func (t *builder) waiting() (likely, other []stuckWorker) {
 	c := t.Run.Code
 	since := c.End - hang.Long
 	if t.Run.Problem.Wrong == trace.Deadlock { // nothing would ever have ended these waits
@@ -56,7 +56,7 @@ func (t *teller) waiting() (likely, other []stuckWorker) {
 	all = preferring(all, func(x hang.Hang) bool { return x.Chain[0].Node == t.failed.Node && t.failed.Node != "" })
 	shown := make(map[string]bool)
 	for _, x := range all {
-		switch w := t.tellWait(x, shown); {
+		switch w := t.describeWait(x, shown); {
 		case w.events == nil:
 		case x.Certain, x.Chain[0].State == "chan send": // a sender is never merely idle
 			likely = append(likely, w)
@@ -81,7 +81,7 @@ func preferring[T any](all []T, wanted func(T) bool) []T {
 }
 
 // mayBeIdle reports whether a long wait without a certain reason may be that of a goroutine with nothing to do.
-func (t *teller) mayBeIdle(g *trace.Goroutine) bool {
+func (t *builder) mayBeIdle(g *trace.Goroutine) bool {
 	if s := g.Socket; s != nil && !s.Dialled && !s.Writes {
 		return true // a server waits for its client's next request
 	}
@@ -101,14 +101,14 @@ func (t *teller) mayBeIdle(g *trace.Goroutine) bool {
 }
 
 // twinWaitsLike reports whether a goroutine waits at the same line when the twin ends.
-func (t *teller) twinWaitsLike(g *trace.Goroutine) bool {
+func (t *builder) twinWaitsLike(g *trace.Goroutine) bool {
 	return len(g.Frames) > 0 && slices.ContainsFunc(t.twinCode().Left, func(o trace.Goroutine) bool {
 		return len(o.Frames) > 0 && o.Frames[0].Place == g.Frames[0].Place && o.Own().Place == g.Own().Place
 	})
 }
 
-// tellWait leaves out the waits at lines that are shown already.
-func (t *teller) tellWait(x hang.Hang, shown map[string]bool) stuckWorker {
+// describeWait leaves out the waits at lines that are shown already.
+func (t *builder) describeWait(x hang.Hang, shown map[string]bool) stuckWorker {
 	first, end := x.Chain[0], x.Chain[len(x.Chain)-1]
 	w := stuckWorker{node: first.Node}
 	for _, g := range x.Chain {
@@ -162,7 +162,7 @@ func workOf(g *trace.Goroutine) trace.Frame {
 }
 
 // isAsking reports whether a goroutine waits in an operation or a request that never ends.
-func (t *teller) isAsking(g *trace.Goroutine) bool {
+func (t *builder) isAsking(g *trace.Goroutine) bool {
 	return slices.ContainsFunc(t.Actions, func(a *action.Action) bool {
 		unanswered := a.ExpectsAnswer() && !a.HungUp && (a.Reply == nil || !a.Reply.Arrived())
 		open := unanswered || a.Kind == action.Operation && a.Last == a.Event
@@ -189,7 +189,7 @@ func tasksOf(c *trace.Code) map[task]int {
 
 // ended returns the goroutines that have ended after unusual branches, some time before the failure, so that nothing
 // does their task any more. In the twin something still does.
-func (t *teller) ended() (all []stuckWorker) {
+func (t *builder) ended() (all []stuckWorker) {
 	c, ends := t.Run.Code, t.All(action.Process)
 	here, there, alive := tasksOf(c), tasksOf(t.twinCode()), map[uint64]bool{t.failed.Goroutine: true}
 	for _, g := range c.Left {
@@ -227,7 +227,7 @@ const fewestRepeats = trace.RareTimes + 1
 
 // repeating returns a worker that gets, handles or logs the same error again and again until the end. The twin has
 // no such error.
-func (t *teller) repeating() []stuckWorker {
+func (t *builder) repeating() []stuckWorker {
 	if t.twin == nil {
 		return nil
 	}
@@ -256,7 +256,7 @@ func (t *teller) repeating() []stuckWorker {
 		if repeats && !t.onlyChecks(first.Node) && action.Service(first.Node) != workload {
 			sentence := fmt.Sprintf("%s keeps running into the same error, %d times from %s until the test fails.",
 				subject(way.end().Func, first.Node), times, t.clock(first.At))
-			return []stuckWorker{{node: first.Node, sentence: sentence, events: []Event{t.tellError(way)}}}
+			return []stuckWorker{{node: first.Node, sentence: sentence, events: []Event{t.describeError(way)}}}
 		}
 	}
 	return logging
@@ -270,7 +270,7 @@ func sameAsLast(all []*action.Action) []*action.Action {
 }
 
 // onlyChecks reports whether a node is the test's own, or has been started after the fault to look at its effects.
-func (t *teller) onlyChecks(node string) bool {
+func (t *builder) onlyChecks(node string) bool {
 	return node == action.Tester || len(t.Up[node]) == 0 || t.Up[node][0][0] > t.fork
 }
 
@@ -288,7 +288,7 @@ func isOfWorkload(a *action.Action) bool {
 }
 
 // goesOn reports whether a branch that was taken so many times is still being taken when the run fails.
-func (t *teller) goesOn(first *trace.Branch, times int) bool {
+func (t *builder) goesOn(first *trace.Branch, times int) bool {
 	last := first.At
 	for _, b := range t.Run.Code.Branches {
 		if b.Place == first.Place {
@@ -300,7 +300,7 @@ func (t *teller) goesOn(first *trace.Branch, times int) bool {
 
 // pollingInVain returns the worker that should have fetched a lost value, if it keeps asking and gets nothing although
 // new work has arrived.
-func (t *teller) pollingInVain(trail *follow.Trail) []stuckWorker {
+func (t *builder) pollingInVain(trail *follow.Trail) []stuckWorker {
 	missed := missedStep(trail)
 	if missed == nil || !missed.Answer {
 		return nil
@@ -360,7 +360,7 @@ func isQueued(trail *follow.Trail, workers []stuckWorker) bool {
 
 // stoppedAt returns an event at the innermost call of a goroutine, with the lines that have led there. Those are the
 // user's own, unless a library has started the goroutine, or waits in a call that comes straight from the test.
-func (t *teller) stoppedAt(g *trace.Goroutine) Event {
+func (t *builder) stoppedAt(g *trace.Goroutine) Event {
 	const maxOwn, maxOfLibrary = 2, 4
 	callers := fromBothEnds(g.Frames[1:], maxOfLibrary)
 	if own := g.Own().Place; own != "" && !inTest(own) {

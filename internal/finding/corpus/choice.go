@@ -1,27 +1,24 @@
 package corpus
 
 import (
+	"errors"
 	"flag"
 	"fmt"
-	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 )
 
-// A Choice says which bugs a command measures, and where it keeps its results.
+// A Choice says which bugs to measure, and where to keep the results.
 type Choice struct {
-	only, dir string
-	more      []string
-	aside     bool
-	all       bool
-	heldOut   bool
+	Dir  string // an absolute path
+	Only *regexp.Regexp
+
+	more                []string
+	aside, all, heldOut bool
 }
 
-// DefineFlags defines those that make a choice.
+// DefineFlags defines the flags that choose a part of the corpus.
 func (c *Choice) DefineFlags() {
-	flag.StringVar(&c.dir, "dir", "", "keep the results in this `directory`, and not in the user's cache")
-	flag.StringVar(&c.only, "only", "", "score the bugs whose name matches this `pattern`")
 	flag.Func("more", "add the bugs in this `directory`; the flag can be repeated", func(dir string) error {
 		c.more = append(c.more, dir)
 		return nil
@@ -31,22 +28,26 @@ func (c *Choice) DefineFlags() {
 	flag.BoolVar(&c.heldOut, "heldout", false, "score the held-out bugs, in place of the corpus")
 }
 
-// Dir returns the absolute name of the directory for binaries and results.
-func (c *Choice) Dir() (string, error) {
-	if c.dir != "" {
-		return filepath.Abs(c.dir)
+// Each calls measure for each chosen bug, until that returns an error.
+func (c *Choice) Each(measure func(*Bug) error) error {
+	bugs, err := c.Bugs()
+	if err != nil {
+		return err
 	}
-	cache, err := os.UserCacheDir()
-	return filepath.Join(cache, "terrella-corpus"), err
+	if len(bugs) == 0 {
+		return errors.New("no bug matches -only; -all adds the bugs that are set aside")
+	}
+	for _, b := range bugs {
+		if err := measure(b); err != nil {
+			return fmt.Errorf("%s: %w", b.Name, err)
+		}
+	}
+	return nil
 }
 
-// Bugs returns those that are chosen.
+// Bugs returns the chosen bugs.
 func (c *Choice) Bugs() ([]*Bug, error) {
-	wanted, err := regexp.Compile(c.only)
-	if err != nil {
-		return nil, err
-	}
-	sources := []func() ([]*Bug, error){func() ([]*Bug, error) { return Released(false) }, Patched}
+	sources := []func() ([]*Bug, error){Released, Patched}
 	if c.heldOut {
 		sources = []func() ([]*Bug, error){HeldOut}
 	}
@@ -68,6 +69,6 @@ func (c *Choice) Bugs() ([]*Bug, error) {
 	}
 	return slices.DeleteFunc(all, func(b *Bug) bool {
 		inPart := c.all || c.heldOut || b.SetAside() == c.aside
-		return !inPart || !wanted.MatchString(b.Name)
+		return !inPart || c.Only != nil && !c.Only.MatchString(b.Name)
 	}), nil
 }

@@ -1,5 +1,5 @@
-// Package corpus has tests that fail by known bugs, and knows the lines that are to blame for each. The commands that
-// measure reports share it. They run from the root of the repository.
+// Package corpus has tests that fail by known bugs, and knows the lines that are to blame for each. The scores of
+// command finding share it. It is read from the root of the repository.
 package corpus
 
 import (

@@ -12,7 +12,7 @@ import (
 // A patch that no longer fits its service would otherwise show only in the next measurement.
 func TestOwnBugsCanBeRead(t *testing.T) {
 	t.Chdir("../../..")
-	released, err := Released(false)
+	released, err := Released()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,8 +18,16 @@ type Find struct {
 	measure.Failure
 }
 
-// Find searches for the bug. Each base gives other worlds. The binary is built below dir.
-func (b *Bug) Find(ctx context.Context, dir string, base int) (f Find, err error) {
+// ResultFile returns the file below dir that keeps a result for the bug.
+func (b *Bug) ResultFile(dir, name string) string { return filepath.Join(dir, "results", b.Name, name) }
+
+// Find searches for the bug, unless dir has the result. Each base gives other worlds.
+func (b *Bug) Find(ctx context.Context, dir string, base int) (Find, error) {
+	file := b.ResultFile(dir, fmt.Sprint("found-", base))
+	return measure.Once(file, func() (Find, error) { return b.search(ctx, dir, base) })
+}
+
+func (b *Bug) search(ctx context.Context, dir string, base int) (f Find, err error) {
 	p, err := b.Build(dir)
 	if err != nil {
 		return f, err

@@ -17,9 +17,8 @@ const smallWorlds = 1000
 // their failures, and run them only before and after that work.
 func HeldOut() ([]*Bug, error) { return In(filepath.Join(testdata, "heldout")) }
 
-// Released returns the bugs of other people's libraries, or with fixed the same tests on the repaired releases. Each
-// library is a dependency of a module that has only a test.
-func Released(fixed bool) (bugs []*Bug, err error) {
+// Released returns the bugs of other people's libraries. Each library is a dependency of a module that has only a test.
+func Released() (bugs []*Bug, err error) {
 	list, err := os.ReadFile(filepath.Join(testdata, "released.txt"))
 	if err != nil {
 		return nil, err
@@ -32,12 +31,8 @@ func Released(fixed bool) (bugs []*Bug, err error) {
 		if len(f) != 6 {
 			return nil, fmt.Errorf("released.txt: %q has %d columns; want 6", line, len(f))
 		}
-		version := f[2]
-		if fixed {
-			version = f[3]
-		}
 		m := &module{name: f[0]}
-		m.Requires = []string{f[1] + " " + version}
+		m.Requires = []string{f[1] + " " + f[2]}
 		err := m.Add(filepath.Join(testdata, "common_test.go"), filepath.Join(testdata, m.name+"_test.go"))
 		if err != nil {
 			return nil, err

@@ -1,4 +1,4 @@
-package main
+package firstfailure
 
 import (
 	"context"
@@ -14,7 +14,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/base/wholefile"
 	"github.com/terrella-go/terrella/internal/ci/measure"
 	"github.com/terrella-go/terrella/internal/finding/corpus"
 )
@@ -71,25 +70,15 @@ func (c *checkout) build(ctx context.Context, b *corpus.Bug, fixed bool) (*targe
 
 func (c *checkout) writeModule(ctx context.Context, dir string, source *corpus.Source) error {
 	function, _, _ := strings.Cut(strings.TrimPrefix(source.Test, "^"), "$")
+	m := measure.Module{Files: make(map[string][]byte), Requires: source.Requires}
 	for name, text := range source.Files {
-		text, err := withCopies(name, text, function)
+		var err error
+		m.Files[name], err = withCopies(name, text, function)
 		if err != nil {
 			return err
 		}
-		if err := wholefile.Write(filepath.Join(dir, name), text); err != nil {
-			return err
-		}
 	}
-	if err := wholefile.Write(filepath.Join(dir, "go.mod"), []byte("module example.com/worlds\n")); err != nil {
-		return err
-	}
-	const terrella = "github.com/terrella-go/terrella"
-	edit := []string{"mod", "edit", "-go=1.25.0", "-require", terrella + "@v0.0.0", "-replace", terrella + "=" + c.root}
-	for _, required := range source.Requires {
-		path, version, _ := strings.Cut(required, " ")
-		edit = append(edit, "-require", path+"@"+version, "-replace", path+"="+path+"@"+version)
-	}
-	if err := runIn(ctx, dir, "go", edit...); err != nil {
+	if err := m.Write(dir, c.root); err != nil {
 		return err
 	}
 	// Unlike go mod tidy, this does not download what the tests of the libraries need.

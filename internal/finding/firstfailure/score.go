@@ -1,4 +1,4 @@
-package main
+package firstfailure
 
 import (
 	"fmt"
@@ -29,7 +29,7 @@ func (r result) cost(limit time.Duration) float64 {
 	return min(max(r.CPU, time.Millisecond), limit).Seconds()
 }
 
-func (o *options) verdict(r result) string {
+func (o *Score) verdict(r result) string {
 	switch {
 	case o.fixed && r.Found:
 		return "ALARM"
@@ -41,7 +41,7 @@ func (o *options) verdict(r result) string {
 	return "miss"
 }
 
-func (o *options) summarize(w io.Writer, sides []*side) {
+func (o *Score) summarize(w io.Writer, sides []*side) {
 	what := "found the bug"
 	if o.fixed {
 		what = "had a false alarm"

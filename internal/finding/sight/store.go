@@ -1,11 +1,10 @@
-package main
+package sight
 
 import (
 	"bytes"
 	"context"
 	"errors"
 	"os"
-	"path/filepath"
 
 	"github.com/terrella-go/terrella/internal/ci/measure"
 	"github.com/terrella-go/terrella/internal/finding/corpus"
@@ -24,8 +23,8 @@ type store struct {
 
 // recording returns that of a bug's failure, or nil if no world has failed.
 func (s *store) recording(ctx context.Context, b *corpus.Bug) (*recording, error) {
-	file := func(name string) string { return filepath.Join(s.dir, "results", b.Name, name) }
-	f, err := measure.Once(file("found"), func() (corpus.Find, error) { return b.Find(ctx, s.dir, 0) })
+	file := func(name string) string { return b.ResultFile(s.dir, name) }
+	f, err := b.Find(ctx, s.dir, 0)
 	if err != nil || f.After == 0 {
 		return nil, err
 	}

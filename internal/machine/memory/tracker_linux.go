@@ -143,9 +143,9 @@ func (t *Tracker) Written(start, size uintptr, f func(start, end uintptr)) bool 
 	regions := new([64]region)
 	for at, end := uint64(start), uint64(start+size); at < end; {
 		scan := struct { // a struct pm_scan_arg
-			size, flags, start, end, walkEnd                     uint64
-			regions                                              *[64]region
-			room, mostPages, inverted, required, anyOf, returned uint64
+			size, flags, start, end, walkEnd                    uint64
+			regions                                             *[64]region
+			room, maxPages, inverted, required, anyOf, returned uint64
 		}{
 			flags: _PM_SCAN_WP_MATCHING | _PM_SCAN_CHECK_WPASYNC, start: at, end: end,
 			regions: regions, room: uint64(len(regions)), required: _PAGE_IS_WRITTEN, returned: _PAGE_IS_WRITTEN,

@@ -33,7 +33,7 @@ const LeastTracked = 128 << 10
 
 // A tracker looks at each page that it watches, even in a hole, and databases map gigabytes before they write the first
 // byte. So it watches a view only up to its last data, in steps, and up to a limit.
-const watchStep, mostWatched = 2 << 20, 1 << 30
+const watchStep, maxWatched = 2 << 20, 1 << 30
 
 // NewView tells the twin of some memory that shows it from an offset on.
 func (t *Twin) NewView(start, size uintptr, offset int64, tracker *memory.Tracker) *View {
@@ -90,8 +90,8 @@ func (v *View) touched(spans []span) []span {
 	}
 	for data := range v.twin.data(span{v.from + v.watched, v.to}) {
 		spans = append(spans, data)
-		end := min((data.to-v.from+watchStep-1)/watchStep*watchStep, v.to-v.from, mostWatched)
-		if v.tracker == nil || end <= v.watched || data.from-v.from >= mostWatched {
+		end := min((data.to-v.from+watchStep-1)/watchStep*watchStep, v.to-v.from, maxWatched)
+		if v.tracker == nil || end <= v.watched || data.from-v.from >= maxWatched {
 			continue
 		}
 		if v.tracker.Watch(v.start+uintptr(v.watched), uintptr(end-v.watched)) {

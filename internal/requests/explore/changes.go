@@ -13,11 +13,11 @@ import (
 
 // Changes are the places in which a request has an effect.
 type Changes struct {
-	// Tables are those of package state, so buckets and mail are among them.
+	// Tables include buckets and mail, as in package state.
 	Tables []string
 	// Servers are queues and caches, whose data is not read.
 	Servers []string
-	// Reads are the GET requests whose results it changes. Only a rehearsal looks at those.
+	// Reads are the GET requests whose results it changes. Only a dry run looks at those.
 	Reads []string
 }
 
@@ -26,7 +26,7 @@ func (c Changes) places() int { return len(c.Tables) + len(c.Servers) }
 const (
 	// settleTime is how long the work of a request gets before its changes are read.
 	settleTime = 2 * time.Second
-	// longTime is the same for a rehearsal, and how long the idle system is watched.
+	// longTime is the same for a dry run, and how long the idle system is watched.
 	longTime = 12 * time.Second
 )
 
@@ -77,7 +77,7 @@ func (o *observer) look() (map[column]bool, []Call) {
 	return changed, o.system.Calls()
 }
 
-// changes waits for some time, and returns those since the last look. A nil observer sees none.
+// changes waits, and returns the changes since the last look. A nil observer sees none.
 func (o *observer) changes(wait time.Duration) (c Changes) {
 	if o == nil {
 		return c

@@ -9,22 +9,22 @@ import (
 
 const (
 	// The worlds of a sweep grow with the square of its requests, so a test gets only a few, apart from the user's own.
-	mostWrites, mostReads = 5, 3
-	// mostWorlds limits the rehearsals, so that an answer is tried within seconds.
-	mostWorlds = 32
+	maxWrites, maxReads = 5, 3
+	// maxWorlds limits the dry runs, so that an answer is tried within seconds.
+	maxWorlds = 32
 	// maxFurtherWrites limits the recorded writes for routes that the test has already. They come on top of the others.
 	maxFurtherWrites = 3
 )
 
-// A chooser works with what a member has found.
+// A chooser works with what an authenticated client has found.
 type chooser struct {
 	*explorer
 	worlds Worlds
 	used   int // worlds
 	// prepared has the steps of the log that the test takes after the opening.
 	prepared []Step
-	// rehearsed has the latest rehearsal of each write, by its order.
-	rehearsed map[int]rehearsal
+	// dryRuns has the latest dry run of each write, by its order.
+	dryRuns map[int]dryRunResult
 	// lacksRoom has the orders of the writes that are left out only because of a limit.
 	lacksRoom map[int]bool
 }
@@ -35,16 +35,16 @@ func (c *chooser) choose() (setup []Step, chosen []Request) {
 	var reads []Request
 	chosen = c.listOf(writes)
 	for _, r := range writes {
-		reads = append(reads, c.rehearsed[r.order].reads...)
+		reads = append(reads, c.dryRuns[r.order].reads...)
 	}
 	slices.SortStableFunc(reads, func(a, b Request) int { return cmp.Compare(b.Source, a.Source) })
 	for _, r := range writes { // these have nothing else to show for them
-		if shown := c.rehearsed[r.order]; shown.reads != nil && shown.write.Changes.Tables == nil {
+		if shown := c.dryRuns[r.order]; shown.reads != nil && shown.write.Changes.Tables == nil {
 			chosen = withRequests(chosen, shown.reads[0])
 		}
 	}
 	for _, r := range reads {
-		if r.Source == Answer || len(chosen)-len(c.listOf(writes)) < mostReads {
+		if r.Source == Answer || len(chosen)-len(c.listOf(writes)) < maxReads {
 			chosen = withRequests(chosen, r)
 		}
 	}
@@ -59,21 +59,21 @@ func (c *chooser) choose() (setup []Step, chosen []Request) {
 // chooseWrites first takes one write for each route. It then adds further recorded writes for these routes, since some
 // races need two different requests, such as orders for two products.
 func (c *chooser) chooseWrites() (writes []Request) {
-	c.rehearsed = make(map[int]rehearsal)
+	c.dryRuns = make(map[int]dryRunResult)
 	c.lacksRoom = make(map[int]bool)
 	var further []Request
 	for _, r := range c.candidates() {
 		size := len(c.listOf(append(writes, r)))
 		addsRequests := size > len(c.listOf(writes))
-		isFull := writes != nil && size > mostWrites && addsRequests
+		isFull := writes != nil && size > maxWrites && addsRequests
 		sameRoute := func(o Request) bool { return shapeOf(o.route()) == shapeOf(r.route()) }
 		isCovered := slices.ContainsFunc(writes, sameRoute)
 		switch {
 		case r.Source == Recorded && isCovered:
 			further = append(further, r)
-		case r.Source != Answer && (isFull || isCovered || c.used >= mostWorlds):
+		case r.Source != Answer && (isFull || isCovered || c.used >= maxWorlds):
 			c.lacksRoom[r.order] = true
-		case r.Changes.Tables != nil && !addsRequests: // it was rehearsed as the maker for another
+		case r.Changes.Tables != nil && !addsRequests: // it had its dry run as the producer for another
 			writes = append(writes, r)
 		case c.makeWork(r, writes):
 			writes = append(writes, r)
@@ -85,7 +85,7 @@ func (c *chooser) chooseWrites() (writes []Request) {
 // withFurtherWrites adds the first of further that differ from writes, and that work.
 func (c *chooser) withFurtherWrites(writes, further []Request) []Request {
 	limit := len(writes) + maxFurtherWrites
-	worldLimit := c.used + mostWorlds/2
+	worldLimit := c.used + maxWorlds/2
 	for _, r := range further {
 		switch {
 		case slices.ContainsFunc(c.listOf(writes), func(o Request) bool { return isSameRequest(o, r) }):
@@ -98,15 +98,15 @@ func (c *chooser) withFurtherWrites(writes, further []Request) []Request {
 	return writes
 }
 
-// candidates returns the writes that are worth a rehearsal. The user's come first, then those that write in most
-// places, and of these the ones that need most other things.
+// candidates returns the writes that are worth a dry run. The user's come first, then those that write in most
+// places, and of these the ones that need most other resources.
 func (c *chooser) candidates() []Request {
 	found := slices.DeleteFunc(c.answered(), func(r Request) bool {
 		return !r.Writes() || c.session.onlyLogsIn(r) || !c.mayShow(r)
 	})
 	slices.SortStableFunc(found, func(a, b Request) int {
 		return cmp.Or(cmp.Compare(max(b.Source, Example), max(a.Source, Example)),
-			b.Changes.places()-a.Changes.places(), len(c.makersOf(b, nil))-len(c.makersOf(a, nil)))
+			b.Changes.places()-a.Changes.places(), len(c.producersOf(b, nil))-len(c.producersOf(a, nil)))
 	})
 	return found
 }
@@ -142,23 +142,32 @@ func (c *chooser) reads() (all []Request) {
 // listOf returns some writes, each after the requests that it refers to.
 func (c *chooser) listOf(writes []Request) (list []Request) {
 	for _, r := range writes {
-		list = withRequests(withRequests(list, c.makersOf(r, c.prepared)...), r)
+		list = withRequests(withRequests(list, c.producersOf(r, c.prepared)...), r)
 	}
 	return list
 }
 
-// makersOf returns the requests that one refers to, also by way of others, unless they are among some steps.
-func (e *explorer) makersOf(r Request, except []Step) (all []Request) {
-	for _, name := range r.needs() {
-		i := slices.IndexFunc(e.log, func(s Step) bool { return s.Name == name && (r.order == 0 || s.order < r.order) })
-		if i >= 0 && !hasOrder(except, e.log[i].order) {
-			all = withRequests(withRequests(all, e.makersOf(e.log[i].Request, except)...), e.log[i].Request)
-		}
+// producersOf returns the requests of the log that r refers to, directly or not, apart from the steps in sent.
+func (e *explorer) producersOf(r Request, sent []Step) (all []Request) {
+	direct := e.graph.Resolve(r.needs())
+	if r.order > 0 {
+		direct = e.graph.Producers(r.order - 1)
+	}
+	for _, index := range e.graph.WithProducers(direct, indexesOf(sent)) {
+		all = withRequests(all, e.log[index].Request)
 	}
 	return all
 }
 
-// withRequests adds those that a list does not have yet.
+// indexesOf returns the places of some steps in the log and in its graph.
+func indexesOf(steps []Step) (indexes []int) {
+	for _, s := range steps {
+		indexes = append(indexes, s.order-1)
+	}
+	return indexes
+}
+
+// withRequests appends the requests in more that list does not have yet.
 func withRequests(list []Request, more ...Request) []Request {
 	for _, r := range more {
 		same := func(o Request) bool { return o.Server == r.Server && o.String() == r.String() }
@@ -188,8 +197,8 @@ func (c *chooser) setupWith(steps []Step) []Step {
 // makeWork reports whether a write can be in the test. If it needs earlier steps of the log, it adds those to the
 // setup, unless that spoils a write which is chosen already.
 func (c *chooser) makeWork(r Request, chosen []Request) bool {
-	alone := c.rehearse(r, c.prepared)
-	c.rehearsed[r.order] = alone
+	alone := c.dryRun(r, c.prepared)
+	c.dryRuns[r.order] = alone
 	if alone.write.Accepted() && len(alone.write.Changes.Tables) >= len(r.Changes.Tables) {
 		return alone.works()
 	}
@@ -198,14 +207,14 @@ func (c *chooser) makeWork(r Request, chosen []Request) bool {
 		return alone.works()
 	}
 	for _, other := range chosen {
-		if again := c.rehearse(other, steps); !again.works() || c.rehearsed[other.order].betterThan(again) {
+		if again := c.dryRun(other, steps); !again.works() || c.dryRuns[other.order].betterThan(again) {
 			return alone.works()
 		}
 	}
 	if r.Source < Recorded && c.usesUp(steps, len(with.write.Changes.Tables)) {
 		return alone.works()
 	}
-	c.prepared, c.rehearsed[r.order] = steps, with
+	c.prepared, c.dryRuns[r.order] = steps, with
 	return true
 }
 
@@ -214,18 +223,18 @@ func (c *chooser) makeWork(r Request, chosen []Request) bool {
 func (c *chooser) usesUp(steps []Step, tables int) bool {
 	return slices.ContainsFunc(steps, func(s Step) bool {
 		matters := len(s.Changes.Tables) >= max(tables, 1) && !hasOrder(c.prepared, s.order)
-		return matters && !s.varies() && !c.rehearse(s.Request, steps).works()
+		return matters && !s.varies() && !c.dryRun(s.Request, steps).works()
 	})
 }
 
 // fewestSteps returns steps of the log after which a write does better than alone, or nil. It begins with all that came
 // before the write, and leaves out ever smaller parts of them.
-func (c *chooser) fewestSteps(r Request, alone rehearsal) ([]Step, rehearsal) {
+func (c *chooser) fewestSteps(r Request, alone dryRunResult) ([]Step, dryRunResult) {
 	earlier := c.log[:r.order-1]
 	if len(earlier) == 0 {
 		return nil, alone
 	}
-	best := c.rehearse(r, c.completed(earlier))
+	best := c.dryRun(r, c.completed(earlier))
 	if !best.betterThan(alone) {
 		return nil, alone
 	}
@@ -235,17 +244,17 @@ func (c *chooser) fewestSteps(r Request, alone rehearsal) ([]Step, rehearsal) {
 		return s.SQL == "" && !slices.ContainsFunc(s.Changes.Tables, isShared)
 	})
 	if len(related) > 0 && len(related) < len(earlier) {
-		if with := c.rehearse(r, c.completed(related)); !best.betterThan(with) {
+		if with := c.dryRun(r, c.completed(related)); !best.betterThan(with) {
 			earlier, best = related, with
 		}
 	}
 	for size := len(earlier); size > 1; {
 		size = (size + 1) / 2
-		for from := 0; from < len(earlier) && len(earlier) > 1 && c.used < mostWorlds; {
+		for from := 0; from < len(earlier) && len(earlier) > 1 && c.used < maxWorlds; {
 			fewer := slices.Delete(slices.Clone(earlier), from, min(from+size, len(earlier)))
 			if len(c.completed(fewer)) == len(c.completed(earlier)) {
 				earlier = fewer
-			} else if without := c.rehearse(r, c.completed(fewer)); best.betterThan(without) {
+			} else if without := c.dryRun(r, c.completed(fewer)); best.betterThan(without) {
 				from += size
 			} else {
 				earlier, best = fewer, without
@@ -255,13 +264,10 @@ func (c *chooser) fewestSteps(r Request, alone rehearsal) ([]Step, rehearsal) {
 	return c.completed(earlier), best
 }
 
-// completed returns some steps with those that they refer to and those that are prepared, in the order of the log.
-func (c *chooser) completed(steps []Step) []Step {
-	wanted := make(map[int]bool)
-	for _, s := range slices.Concat(c.prepared, steps) {
-		for _, r := range append(c.makersOf(s.Request, nil), s.Request) {
-			wanted[r.order] = true
-		}
+// completed returns some steps together with the prepared steps and the producers of both, in the order of the log.
+func (c *chooser) completed(steps []Step) (all []Step) {
+	for _, index := range c.graph.WithProducers(indexesOf(slices.Concat(c.prepared, steps)), nil) {
+		all = append(all, c.log[index])
 	}
-	return slices.DeleteFunc(slices.Clone(c.log), func(s Step) bool { return !wanted[s.order] })
+	return all
 }

@@ -102,7 +102,7 @@ type reply struct {
 	text   [32]byte // a hash, without the request's path
 }
 
-// windows are those of the usual rate limits, for a response that does not say how long to wait.
+// windows are the periods of the usual rate limits, for a response that does not say how long to wait.
 var windows = []time.Duration{time.Second, time.Minute, 15 * time.Minute}
 
 // patience is how long a client waits for rate limits in all.

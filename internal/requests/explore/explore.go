@@ -50,7 +50,7 @@ type Guesses struct {
 	Servers []string // such as "http://api:8080"
 	// Routes are tried in order. The usual ones are for programs that have none of the others.
 	Routes, Usual []Route
-	// Headers are the names of those that the programs may want.
+	// Headers has the names of the headers that the programs may want.
 	Headers []string
 	// SQL has the user's statements, each of which prepares data in one of the databases.
 	SQL, Databases []string
@@ -113,21 +113,21 @@ func Run(g Guesses, worlds Worlds) *Findings {
 	if way == nil {
 		return nil
 	}
-	var member *explorer
-	worlds(func(s System) { member = exploreAsMember(g, s, way, idle) })
-	if member == nil {
+	var authenticated *explorer
+	worlds(func(s System) { authenticated = exploreAuthenticated(g, s, way, idle) })
+	if authenticated == nil {
 		return nil
 	}
-	f := &Findings{Unreadable: member.observer.unreadable, OpenTransaction: member.openTransaction}
-	c := &chooser{explorer: member, worlds: worlds}
+	f := &Findings{Unreadable: authenticated.observer.unreadable, OpenTransaction: authenticated.openTransaction}
+	c := &chooser{explorer: authenticated, worlds: worlds}
 	if f.Unreadable == "" {
 		f.Setup, f.Requests = c.choose()
 	}
 	f.ChecksData = f.Requests != nil
 	if !f.ChecksData {
-		f.Setup, f.Requests = member.opening, c.chooseLoad()
+		f.Setup, f.Requests = authenticated.opening, c.chooseLoad()
 	}
-	f.Table, f.Statements = c.table(f), member.statements
+	f.Table, f.Statements = c.table(f), authenticated.statements
 	f.dropUnusedNames()
 	return f
 }

@@ -73,7 +73,7 @@ func library(s scheme) http.Handler {
 			w.WriteHeader(http.StatusUnauthorized)
 		}
 	})
-	closed := func(pattern, answer string, accepts func(*http.Request) bool) {
+	protected := func(pattern, answer string, accepts func(*http.Request) bool) {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
 			if s.token(r) != "the-secret-token" {
 				w.WriteHeader(http.StatusUnauthorized)
@@ -83,11 +83,11 @@ func library(s scheme) http.Handler {
 			fmt.Fprint(w, answer)
 		})
 	}
-	closed("POST /shelves/{$}", `{"shelf": {"id": "s7"}}`, func(r *http.Request) bool {
+	protected("POST /shelves/{$}", `{"shelf": {"id": "s7"}}`, func(r *http.Request) bool {
 		return r.Header.Get("Idempotency-Key") != ""
 	})
-	closed("POST /books", `{"isbn": 42}`, func(r *http.Request) bool { return body(r)["shelves_id"] == "s7" })
-	closed("GET /books/{isbn}", "", func(r *http.Request) bool { return r.PathValue("isbn") == "42" })
+	protected("POST /books", `{"isbn": 42}`, func(r *http.Request) bool { return body(r)["shelves_id"] == "s7" })
+	protected("GET /books/{isbn}", "", func(r *http.Request) bool { return r.PathValue("isbn") == "42" })
 	mux.Handle("POST /shelves", http.RedirectHandler("/shelves/", http.StatusTemporaryRedirect))
 	return mux
 }
@@ -136,7 +136,7 @@ func TestPageForLoggingInIsNoSuccess(t *testing.T) {
 	mux.Handle("POST /notes", http.RedirectHandler("/login", http.StatusSeeOther))
 	mux.HandleFunc("GET /login", func(http.ResponseWriter, *http.Request) {})
 	f := run(always(mux), Guesses{Routes: []Route{post("/notes", "")}})
-	if len(f.Requests) != 1 || f.Requests[0].Accepted() || !f.Requests[0].Closed() {
+	if len(f.Requests) != 1 || f.Requests[0].Accepted() || !f.Requests[0].NeedsLogin() {
 		t.Errorf("the requests are %+v", f.Requests)
 	}
 }

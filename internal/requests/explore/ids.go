@@ -24,7 +24,7 @@ var (
 )
 
 // giveName lets later requests refer to the response of an accepted one. Without a name from the user, only a POST
-// gets one. Such a request is called a maker, since it may have made a thing.
+// gets one. Such a request is called a producer, since it may have created a resource.
 func (e *explorer) giveName(r *Request, name string) {
 	if slices.ContainsFunc(e.opening, func(s Step) bool { return s.Name == name }) {
 		name = "" // it stays that of the opening
@@ -36,10 +36,12 @@ func (e *explorer) giveName(r *Request, name string) {
 	if r.order == 0 {
 		r.order = e.addToLog(Step{Request: *r})
 	}
-	e.answers[r.Name], e.log[r.order-1].Name = r.answer, r.Name
-	e.makers = append(e.makers, *r)
+	e.answers[r.Name] = r.answer
+	e.log[r.order-1].Name = r.Name
+	e.graph.Name(r.order-1, r.Name)
+	e.producers = append(e.producers, *r)
 	// The id in the response to a dry run is the last resort.
-	slices.SortStableFunc(e.makers, func(a, b Request) int {
+	slices.SortStableFunc(e.producers, func(a, b Request) int {
 		return min(b.Changes.places(), 1) - min(a.Changes.places(), 1)
 	})
 }
@@ -55,17 +57,17 @@ func (e *explorer) freeName(base string) string {
 	}
 }
 
-// kindOf returns the last part of a maker's path, such as "orders".
-func kindOf(maker Request) string { return path.Base(shapeOf(maker.pattern)) }
+// kindOf returns the last part of a producer's path, such as "orders".
+func kindOf(producer Request) string { return path.Base(shapeOf(producer.pattern)) }
 
-// makeSecondThings sends a maker such as accounts once more if a text refers to accounts2.
-func (e *explorer) makeSecondThings(text string) {
+// makeSecondResources sends a producer such as accounts once more if a text refers to accounts2.
+func (e *explorer) makeSecondResources(text string) {
 	for _, name := range requests.Needs(text) {
-		i := slices.IndexFunc(e.makers, func(m Request) bool { return m.Name+"2" == name })
+		i := slices.IndexFunc(e.producers, func(m Request) bool { return m.Name+"2" == name })
 		if _, exists := e.answers[name]; exists || i < 0 {
 			continue
 		}
-		again := e.makers[i]
+		again := e.producers[i]
 		again.Name, again.Changes = "", Changes{}
 		e.send(&again, e.newValue())
 		if again.Accepted() {
@@ -75,26 +77,26 @@ func (e *explorer) makeSecondThings(text string) {
 	}
 }
 
-// fillBody gives a field such as "from_account_id" the id of a thing from a path such as /accounts. A second field for
-// that kind gets a second thing, since a transfer needs two accounts. So does each field for which wantsSecond holds,
-// unless that is nil.
+// fillBody gives a field such as "from_account_id" the id of a resource from a path such as /accounts. A second field
+// for that kind gets a second resource, since a transfer needs two accounts. So does each field for which wantsSecond
+// holds, unless that is nil.
 func (e *explorer) fillBody(body string, wantsSecond func(field string) bool) string {
-	usedBy := make(map[string]string) // the first field that has got each thing
+	usedBy := make(map[string]string) // the first field that has got each resource
 	return idField.ReplaceAllStringFunc(body, func(field string) string {
 		key, _, _ := strings.Cut(field, ":")
 		names := []string{strings.Trim(key, `"`), "id"}
-		i := slices.IndexFunc(e.makers, func(m Request) bool {
-			return makes(m, idField.FindStringSubmatch(field)[1]) && e.reference(m.Name, names...) != ""
+		i := slices.IndexFunc(e.producers, func(m Request) bool {
+			return produces(m, idField.FindStringSubmatch(field)[1]) && e.reference(m.Name, names...) != ""
 		})
 		if i < 0 {
 			return field
 		}
-		maker := e.makers[i].Name
-		value := e.reference(maker, names...)
-		usedBy[maker] = cmp.Or(usedBy[maker], field)
-		if usedBy[maker] != field || wantsSecond != nil && wantsSecond(field) {
-			e.makeSecondThings("${" + maker + "2}")
-			value = cmp.Or(e.reference(maker+"2", names...), value)
+		producer := e.producers[i].Name
+		value := e.reference(producer, names...)
+		usedBy[producer] = cmp.Or(usedBy[producer], field)
+		if usedBy[producer] != field || wantsSecond != nil && wantsSecond(field) {
+			e.makeSecondResources("${" + producer + "2}")
+			value = cmp.Or(e.reference(producer+"2", names...), value)
 		}
 		if strings.HasSuffix(field, `"`) {
 			return key + `:"` + value + `"`
@@ -103,10 +105,10 @@ func (e *explorer) fillBody(body string, wantsSecond func(field string) bool) st
 	})
 }
 
-// makes reports whether a maker's things are those of a field that is called, for example, from_account.
-func makes(maker Request, field string) bool {
+// produces reports whether a field refers to a producer's resources, as from_account does to POST /accounts.
+func produces(producer Request, field string) bool {
 	isKind := func(plural, singular string) bool {
-		root, ok := strings.CutSuffix(strings.ToLower(kindOf(maker)), plural)
+		root, ok := strings.CutSuffix(strings.ToLower(kindOf(producer)), plural)
 		return ok && root != "" && strings.HasSuffix(strings.ToLower(field), root+singular)
 	}
 	return isKind("", "") || isKind("s", "") || isKind("es", "") || isKind("ies", "y")

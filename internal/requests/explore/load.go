@@ -6,7 +6,7 @@ import (
 )
 
 // Limits keep a test that checks no data short.
-const mostRequests, mostRefused = 24, 6
+const maxRequests, maxRefused = 24, 6
 
 // chooseLoad returns the requests for such a test: the best ones, each once, and few that are refused.
 func (c *chooser) chooseLoad() (chosen []Request) {
@@ -22,11 +22,11 @@ func (c *chooser) chooseLoad() (chosen []Request) {
 			}
 			return o.Method == r.Method && o.Server == r.Server && o.Target == r.Target
 		}
-		isFull := len(chosen) >= mostRequests && (r.Source != Answer || !r.Accepted())
-		if slices.ContainsFunc(chosen, same) || isFull || r.rank() > lacksThing && refused[r.rank()] >= mostRefused {
+		isFull := len(chosen) >= maxRequests && (r.Source != Answer || !r.Accepted())
+		if slices.ContainsFunc(chosen, same) || isFull || r.rank() > lacksResource && refused[r.rank()] >= maxRefused {
 			continue
 		}
-		chosen = append(withRequests(chosen, c.makersOf(r, nil)...), r)
+		chosen = append(withRequests(chosen, c.producersOf(r, nil)...), r)
 		refused[r.rank()]++
 	}
 	if chosen != nil {

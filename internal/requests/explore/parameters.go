@@ -89,17 +89,17 @@ func (e *explorer) targetsOf(server, method, path, usual string) []target {
 }
 
 // candidatesFor returns the values for the parameter that follows prefix, as POST /orders has them for /orders/{id}.
-// If prefix has no maker, the values come from the makers of other paths.
+// If prefix has no producer, the values come from the producers of other paths.
 func (e *explorer) candidatesFor(server, method, prefix, parameter string) []candidate {
 	var own, others []candidate
-	for _, maker := range e.makers {
-		if maker.Server != server {
+	for _, producer := range e.producers {
+		if producer.Server != server {
 			continue
 		}
-		found := e.candidatesIn(maker, prefix, parameter)
-		if shapeOf(maker.pattern) == shapeOf(prefix) {
+		found := e.candidatesIn(producer, prefix, parameter)
+		if shapeOf(producer.pattern) == shapeOf(prefix) {
 			if len(own) == 0 || own[0].likelihood != named {
-				own = withBestMaker(own, found)
+				own = withBestProducer(own, found)
 			}
 			continue
 		}
@@ -121,8 +121,8 @@ func (e *explorer) candidatesFor(server, method, prefix, parameter string) []can
 	}
 	// A value that has filled this parameter in an accepted request is the best.
 	isProven := func(c candidate) bool {
-		return slices.ContainsFunc(e.makers, func(maker Request) bool {
-			before, _, found := strings.Cut(maker.Target, c.reference)
+		return slices.ContainsFunc(e.producers, func(producer Request) bool {
+			before, _, found := strings.Cut(producer.Target, c.reference)
 			return found && shapeOf(before) == shapeOf(prefix)
 		})
 	}
@@ -133,8 +133,8 @@ func (e *explorer) candidatesFor(server, method, prefix, parameter string) []can
 	return own[:min(len(own), maxCandidates)]
 }
 
-// withBestMaker returns the candidates of the earlier maker, unless the later maker has a likelier one.
-func withBestMaker(earlier, later []candidate) []candidate {
+// withBestProducer returns the candidates of the earlier producer, unless the later producer has a likelier one.
+func withBestProducer(earlier, later []candidate) []candidate {
 	if len(earlier) == 0 || len(later) > 0 && later[0].likelihood < earlier[0].likelihood {
 		return later
 	}
@@ -159,11 +159,11 @@ func sortedCandidates(all []candidate) (distinct []candidate) {
 	return distinct
 }
 
-// candidatesIn returns the values of a maker's response, the likeliest first.
-func (e *explorer) candidatesIn(maker Request, prefix, parameter string) (all []candidate) {
-	answer := e.answers[maker.Name]
+// candidatesIn returns the values of a producer's response, the likeliest first.
+func (e *explorer) candidatesIn(producer Request, prefix, parameter string) (all []candidate) {
+	answer := e.answers[producer.Name]
 	add := func(field string, l likelihood) {
-		reference := "${" + strings.TrimSuffix(maker.Name+"."+field, ".") + "}"
+		reference := "${" + strings.TrimSuffix(producer.Name+"."+field, ".") + "}"
 		value, ok := answer.Field(field)
 		if ok && requests.Needs(reference) != nil && (l == named || !notAnID.MatchString(value)) {
 			all = append(all, candidate{reference, value, l})
@@ -175,7 +175,7 @@ func (e *explorer) candidatesIn(maker Request, prefix, parameter string) (all []
 	if all == nil {
 		add("id", named)
 	}
-	for _, field := range append([]string{"Location", "Content-Location"}, fieldsOf(answer, maker.text)...) {
+	for _, field := range append([]string{"Location", "Content-Location"}, fieldsOf(answer, producer.text)...) {
 		value, _ := answer.Field(field)
 		isURL := strings.HasSuffix(field, "Location") || strings.HasPrefix(value, "/") || strings.Contains(value, "://")
 		switch {

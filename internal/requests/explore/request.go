@@ -16,7 +16,7 @@ type Request struct {
 	Diverted bool
 	Changes  Changes
 
-	// These are those of its route.
+	// These fields are copied from its route.
 	Source  Source
 	File    string
 	Line    int
@@ -29,7 +29,7 @@ type Request struct {
 	page, pageAfterWrite string
 	// offersLogin says that it was redirected to a login provider.
 	offersLogin bool
-	// withoutToken is another status by which the route says that it is closed, or 0.
+	// withoutToken is another status by which the route says that it is protected, or 0.
 	withoutToken int
 	answer       requests.Answer
 	text         string // the body of the response, or why there was none
@@ -69,8 +69,8 @@ func (r Request) fixed() Request {
 	return r
 }
 
-// Closed reports whether the request seems to need a login.
-func (r Request) Closed() bool {
+// NeedsLogin reports whether the request seems to need a login.
+func (r Request) NeedsLogin() bool {
 	return r.Status == http.StatusUnauthorized || r.Status == http.StatusForbidden || r.Diverted ||
 		r.Status != 0 && r.Status == r.withoutToken
 }
@@ -80,10 +80,10 @@ type rank int
 
 const (
 	accepted rank = iota
-	lacksThing
+	lacksResource
 	invalid
 	failing
-	closed
+	protected
 	unsent
 )
 
@@ -93,10 +93,10 @@ func (r Request) rank() rank {
 		return unsent
 	case r.Accepted():
 		return accepted
-	case r.Closed():
-		return closed
+	case r.NeedsLogin():
+		return protected
 	case r.Status == http.StatusNotFound || r.Status == http.StatusConflict:
-		return lacksThing
+		return lacksResource
 	case r.Works():
 		return invalid
 	}

@@ -14,16 +14,21 @@ import (
 type explorer struct {
 	Guesses
 	*client
-	session *session
-	leads   []*lead
-	makers  []Request
-	budget  int              // of further requests, which keeps init quick in a large repository
-	nowhere map[string]reply // by method and server
-	written map[string]bool  // the routes that have changed a table
+	session   *session
+	leads     []*lead
+	producers []Request
+	budget    int              // of further requests, which keeps init quick in a large repository
+	nowhere   map[string]reply // by method and server
+	written   map[string]bool  // the routes that have changed a table
 
-	// Only a member has these. The log has the accepted writes and the statements that came after the opening.
+	// The log has the accepted writes and the statements that came after the opening, and the graph says which of them
+	// need which.
+	log   []Step
+	graph *requests.Graph
+
+	// Only an authenticated explorer has these. The opening is what it did to log in.
 	observer        *observer
-	opening, log    []Step
+	opening         []Step
 	statements      []Statement
 	openTransaction string
 }
@@ -32,11 +37,11 @@ type explorer struct {
 type lead struct {
 	Route
 	// best is the best request that has reached a handler. A program answers a path that it lacks as it answers any
-	// other. But a handler may say the same of a thing that it lacks, and middleware of a missing login. Such a
-	// request is only doubtful.
-	best, doubtful Request
-	logged         []string // by the program, while the best request failed
-	tried          bool
+	// other. But a handler may say the same of a resource that it lacks, and middleware of a missing login. Such a
+	// request is only uncertain.
+	best, uncertain Request
+	logged          []string // by the program, while the best request failed
+	tried           bool
 	// These have the texts of its requests that were accepted, and of those that no header has helped.
 	accepted, hopeless map[string]bool
 	// wrongTargets has the guessed targets that were not found, each after its server.
@@ -54,11 +59,11 @@ type refusedRequest struct {
 func newExplorer(g Guesses, s System) *explorer {
 	return &explorer{
 		Guesses: g, client: newClient(s), session: new(session), budget: 12_000,
-		nowhere: make(map[string]reply), written: make(map[string]bool),
+		nowhere: make(map[string]reply), written: make(map[string]bool), graph: requests.NewGraph(),
 	}
 }
 
-// visit makes things before it changes them, and deletes them last.
+// visit makes resources before it changes them, and deletes them last.
 func (e *explorer) visit() {
 	reads := func(l *lead) bool { return l.Method == http.MethodGet }
 	deletes := func(l *lead) bool { return l.Method == http.MethodDelete }
@@ -117,7 +122,7 @@ func (e *explorer) isDone(r Request) bool {
 // result returns the request that stands for a lead. It has no method if no program seems to have the route.
 func (l *lead) result() Request {
 	if l.best.rank() == unsent {
-		return l.doubtful
+		return l.uncertain
 	}
 	return l.best
 }
@@ -138,7 +143,7 @@ func (e *explorer) answered() (found []Request) {
 // try sends the requests that a lead may stand for.
 func (e *explorer) try(l *lead) {
 	var best Request
-	l.tried, l.doubtful = true, Request{}
+	l.tried, l.uncertain = true, Request{}
 	l.refusals = make(map[refusedRequest]bool)
 	for _, form := range append([]Route{l.Route}, l.Fallbacks...) {
 		// Of two refusals, that of the later form is about the request as the user has given it.
@@ -264,9 +269,9 @@ func (e *explorer) reachesHandler(l *lead, r *Request, none reply) bool {
 		return false
 	case got == none || got.status == none.status && r.Status >= http.StatusBadRequest:
 		isOwn := got != none && (hasParameter(r.pattern) || r.Body != "")
-		isRefused := r.Closed() || r.Status/100 == 4 && r.Status != http.StatusNotFound
-		if l.doubtful.Status == 0 && (isOwn || isRefused) {
-			l.doubtful = *r
+		isRefused := r.NeedsLogin() || r.Status/100 == 4 && r.Status != http.StatusNotFound
+		if l.uncertain.Status == 0 && (isOwn || isRefused) {
+			l.uncertain = *r
 		}
 		return false
 	}

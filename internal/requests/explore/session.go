@@ -2,7 +2,7 @@ package explore
 
 // This file finds out how to log in. It tries the requests that carry a password, alone and in pairs, and each long
 // text of the last answer as a token. With a login provider it also tries a token of that, and each route that leads
-// there. The way that opens most of the closed routes wins.
+// there. The way that opens most of the protected routes wins.
 
 import (
 	"cmp"
@@ -23,7 +23,7 @@ type session struct {
 	prelude []Request
 	// header goes with each later request. It is "" if cookies are enough.
 	header string
-	// opened has the witnesses, which are requests that are closed without it.
+	// opened has the protected requests that work with it.
 	opened []Request
 	// refusals has what the second steps have got after an accepted first one, by their routes.
 	refusals map[string]Request
@@ -38,7 +38,7 @@ var carriesPassword = requests.CarriesPassword
 var namesAccount = regexp.MustCompile(`\$value@|\$number`).MatchString
 
 // Limits of the search.
-const mostWithPassword, mostTokens, mostWitnesses, shortestToken = 8, 6, 6, 8
+const maxWithPassword, maxTokens, maxProtected, minTokenLen = 8, 6, 6, 8
 
 // findSession visits all routes without a login, and returns the best way to one.
 func findSession(g Guesses, s System) *session {
@@ -48,14 +48,14 @@ func findSession(g Guesses, s System) *session {
 	e.keepsSession, e.session.refusals = true, make(map[string]Request)
 	e.execAll()
 	e.visit()
-	best, witnesses := e.session, e.witnesses()
+	best, protected := e.session, e.protectedRequests()
 	consider := func(c *client, steps []Request, headers []string) {
 		for _, header := range headers {
-			if len(best.opened) == len(witnesses) {
+			if len(best.opened) == len(protected) {
 				return
 			}
 			c.use(header)
-			if opened := e.opened(c, witnesses); len(opened) > len(best.opened) {
+			if opened := e.opened(c, protected); len(opened) > len(best.opened) {
 				best.steps, best.header, best.opened = steps, header, opened
 			}
 		}
@@ -63,7 +63,7 @@ func findSession(g Guesses, s System) *session {
 	for _, steps := range slices.Concat(sequences(e.accounts()), e.waysToProvider()) {
 		c := newClient(s)
 		maps.Copy(c.answers, e.answers)
-		if len(best.opened) < len(witnesses) && e.takeSteps(c, steps) {
+		if len(best.opened) < len(protected) && e.takeSteps(c, steps) {
 			c.keepsSession = true
 			consider(c, steps, e.credentials(c))
 		}
@@ -99,10 +99,10 @@ func (e *explorer) preludeTo(steps []Request) (all []Request) {
 	for _, step := range steps {
 		for _, s := range e.log {
 			if s.Source == Answer && step.Source == Answer && s.Line < step.Line && !e.session.hasStep(s.Request) {
-				all = withRequests(withRequests(all, e.makersOf(s.Request, nil)...), s.Request)
+				all = withRequests(withRequests(all, e.producersOf(s.Request, nil)...), s.Request)
 			}
 		}
-		all = withRequests(all, e.makersOf(step, nil)...)
+		all = withRequests(all, e.producersOf(step, nil)...)
 	}
 	return all
 }
@@ -119,7 +119,7 @@ func withEachLogin(routes []Route) (all []Route) {
 	return all
 }
 
-// execAll runs the user's statements. Only the member's world looks at their errors.
+// execAll runs the user's statements. Only the authenticated client's world looks at their errors.
 func (e *explorer) execAll() {
 	for _, sql := range e.SQL {
 		_, _ = e.exec(sql)
@@ -139,18 +139,18 @@ func (e *explorer) accounts() (all []Request) {
 	}
 	// A registration is accepted at once, and a login refuses an unknown account. Other answers make either less
 	// likely.
-	doubt := func(r Request) int {
-		if r.Closed() || r.Source >= Recorded {
+	unlikelihood := func(r Request) int {
+		if r.NeedsLogin() || r.Source >= Recorded {
 			return 0
 		}
 		return int(r.rank())
 	}
-	slices.SortStableFunc(all, func(a, b Request) int { return doubt(a) - doubt(b) })
-	return all[:min(len(all), mostWithPassword)]
+	slices.SortStableFunc(all, func(a, b Request) int { return unlikelihood(a) - unlikelihood(b) })
+	return all[:min(len(all), maxWithPassword)]
 }
 
-// witnesses returns some closed requests: of the user's, of the other writes, and of the reads.
-func (e *explorer) witnesses() []Request {
+// protectedRequests returns some protected requests: of the user's, of the other writes, and of the reads.
+func (e *explorer) protectedRequests() []Request {
 	var given, writes, reads []Request
 	for _, l := range e.leads {
 		r := l.result()
@@ -159,7 +159,7 @@ func (e *explorer) witnesses() []Request {
 			r.withoutToken = r.Status
 		}
 		switch {
-		case !r.Closed() || r.mayLogIn() || r.Method == http.MethodDelete:
+		case !r.NeedsLogin() || r.mayLogIn() || r.Method == http.MethodDelete:
 		case r.Method == http.MethodGet && r.needs() == nil:
 			reads = append(reads, r)
 		case r.Source >= Recorded:
@@ -168,17 +168,17 @@ func (e *explorer) witnesses() []Request {
 			writes = append(writes, r)
 		}
 	}
-	return slices.Concat(spread(reads, mostWitnesses), spread(given, mostWitnesses), spread(writes, mostWitnesses))
+	return slices.Concat(spread(reads, maxProtected), spread(given, maxProtected), spread(writes, maxProtected))
 }
 
-// refusesWrongToken reports whether a route is closed to a request with one. Some middleware takes a request without
-// any token for a malformed one.
+// refusesWrongToken reports whether a route asks for a login when it gets a wrong token. Some middleware takes a
+// request without any token for a malformed one.
 func (e *explorer) refusesWrongToken(r Request) bool {
 	return slices.ContainsFunc(authorizations("wrong"), func(header string) bool {
 		with := r
 		with.Header = append(slices.Clip(r.Header), header)
 		e.send(&with, e.newValue())
-		return with.Closed()
+		return with.NeedsLogin()
 	})
 }
 
@@ -220,7 +220,7 @@ func (e *explorer) takeSteps(c *client, steps []Request) bool {
 	value, last := e.newValue(), &steps[len(steps)-1]
 	last.Name = loginName
 	for _, step := range steps { // the form of a login may need a cookie that comes with its page
-		for _, page := range e.makersOf(step, nil) {
+		for _, page := range e.producersOf(step, nil) {
 			if page.Method == http.MethodGet {
 				c.sendStep(&page, value)
 			}
@@ -261,13 +261,13 @@ func (e *explorer) givenCredentials() (all []string) {
 func (e *explorer) credentials(c *client) []string {
 	answer := c.answers[loginName]
 	length := func(path string) int { text, _ := answer.Field(path); return len(text) }
-	paths := slices.DeleteFunc(answer.Paths(), func(path string) bool { return length(path) < shortestToken })
+	paths := slices.DeleteFunc(answer.Paths(), func(path string) bool { return length(path) < minTokenLen })
 	slices.SortStableFunc(paths, func(a, b string) int { return length(b) - length(a) })
 	all := []string{""}
 	if _, ok := answer.Field("Set-Cookie"); ok { // a jar would keep it for its path
 		all = append(all, "Cookie: ${"+loginName+".Set-Cookie}")
 	}
-	for _, path := range paths[:min(len(paths), mostTokens)] {
+	for _, path := range paths[:min(len(paths), maxTokens)] {
 		token := "${" + strings.TrimSuffix(loginName+"."+path, ".") + "}"
 		all = append(all, authorizations(token)...)
 		for _, name := range e.Headers {
@@ -283,13 +283,13 @@ func (c *client) use(header string) {
 	}
 }
 
-// opened returns the requests that are no longer closed to a client.
-func (e *explorer) opened(c *client, closed []Request) (opened []Request) {
-	for _, r := range closed {
+// opened returns the requests that are no longer refused to a client.
+func (e *explorer) opened(c *client, protected []Request) (opened []Request) {
+	for _, r := range protected {
 		before := r.page
 		isAnswered := c.send(&r, e.newValue()).status != 0
 		isFormDone := r.Diverted && !r.onlyReads() && r.page != before && !r.offersLogin
-		if isAnswered && (!r.Closed() || isFormDone) {
+		if isAnswered && (!r.NeedsLogin() || isFormDone) {
 			opened = append(opened, r)
 		}
 	}
@@ -301,9 +301,9 @@ func (c *client) isLoggedIn(s *session) bool {
 	if len(s.opened) == 0 || s.opened[0].Method != http.MethodGet || s.opened[0].needs() != nil {
 		return true
 	}
-	witness := s.opened[0]
-	c.send(&witness, loginValue)
-	return !witness.Closed()
+	protected := s.opened[0]
+	c.send(&protected, loginValue)
+	return !protected.NeedsLogin()
 }
 
 // hasStep reports whether a request has the route of a step.

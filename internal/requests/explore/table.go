@@ -22,7 +22,7 @@ type Table struct {
 	Unreached []string
 	// IsEmpty says that no store has any table.
 	IsEmpty bool
-	// LogsIn says that the setup opens closed routes.
+	// LogsIn says that the setup opens protected routes.
 	LogsIn bool
 }
 
@@ -79,7 +79,7 @@ func (r Request) refusal() string {
 func (c *chooser) table(f *Findings) (t Table) {
 	var reached []string
 	for _, s := range slices.Concat(c.opening, c.log) {
-		reached = slices.Concat(reached, s.Changes.Tables, c.rehearsed[s.order].write.Changes.Tables)
+		reached = slices.Concat(reached, s.Changes.Tables, c.dryRuns[s.order].write.Changes.Tables)
 	}
 	isReached := func(table string) bool { return slices.Contains(reached, table) }
 	t.Unreached = slices.DeleteFunc(slices.Clone(c.observer.tables), isReached)
@@ -132,9 +132,9 @@ func compareRows(a, b Row) int {
 func (c *chooser) rowOf(l *lead, f *Findings) Row {
 	r := l.result()
 	row := Row{Route: r.route(), Request: r, Outcome: NoChange}
-	rehearsed := c.rehearsed[r.order]
-	if rehearsed.write.Accepted() {
-		row.Request.Changes = rehearsed.write.Changes
+	dry := c.dryRuns[r.order]
+	if dry.write.Accepted() {
+		row.Request.Changes = dry.write.Changes
 	}
 	isListed := func(o Request) bool { return o.order == r.order && o.Target == r.Target && o.Method == r.Method }
 	step := slices.IndexFunc(c.opening, func(s Step) bool {
@@ -163,8 +163,8 @@ func (c *chooser) rowOf(l *lead, f *Findings) Row {
 		row.Outcome, row.Message = LeftOut, "it opens no route that is known so far; give a request that needs it"
 	case hasOrder(c.prepared, r.order):
 		row.Outcome = InSetup
-	case row.Request.Changes.Tables != nil, rehearsed.problem != "", r.Changes.Servers != nil && l.Source != Answer:
-		row.Outcome, row.Message = LeftOut, rehearsed.problem
+	case row.Request.Changes.Tables != nil, dry.problem != "", r.Changes.Servers != nil && l.Source != Answer:
+		row.Outcome, row.Message = LeftOut, dry.problem
 	}
 	return row
 }

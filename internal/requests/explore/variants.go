@@ -18,9 +18,9 @@ type variant struct {
 	isGuess bool
 }
 
-// variants returns the requests that a form of a lead may stand for: with the ids of new things, and with usual ids.
+// variants returns the requests that a form of a lead may stand for: with the ids of new resources, and with usual ids.
 func (e *explorer) variants(l *lead, form Route, server string) []variant {
-	e.makeSecondThings(strings.Join(form.Paths, " ") + form.Body)
+	e.makeSecondResources(strings.Join(form.Paths, " ") + form.Body)
 	var likely, lastResort []variant
 	for _, body := range []string{e.fillBody(form.Body, nil), form.Body} {
 		for i, path := range form.Paths {
@@ -101,7 +101,7 @@ func (e *explorer) apartFromOthers(l *lead, form Route, all []variant) []variant
 		taken = append(taken, v)
 		second := v
 		if names := requests.Needs(v.Target); e.leads[i].Body == l.Body && names != nil {
-			second.Target = e.withSecondThing(v.Target, names[len(names)-1])
+			second.Target = e.withSecondResource(v.Target, names[len(names)-1])
 		} else {
 			shared := idField.FindAllString(e.leads[i].Body, -1)
 			second.Body = e.fillBody(form.Body, func(field string) bool { return !slices.Contains(shared, field) })
@@ -113,13 +113,14 @@ func (e *explorer) apartFromOthers(l *lead, form Route, all []variant) []variant
 	return append(free, taken...)
 }
 
-// withSecondThing returns text with references to a second thing of a maker, if there can be one.
-func (e *explorer) withSecondThing(text, maker string) string {
-	e.makeSecondThings("${" + maker + "2}")
-	if _, exists := e.answers[maker+"2"]; !exists {
+// withSecondResource returns text with references to a second resource of a producer, if there can be one.
+func (e *explorer) withSecondResource(text, producer string) string {
+	e.makeSecondResources("${" + producer + "2}")
+	if _, exists := e.answers[producer+"2"]; !exists {
 		return text
 	}
-	return strings.NewReplacer("${"+maker+".", "${"+maker+"2.", "${"+maker+"}", "${"+maker+"2}").Replace(text)
+	first := "${" + producer
+	return strings.NewReplacer(first+".", first+"2.", first+"}", first+"2}").Replace(text)
 }
 
 // adapted returns other forms of a refused request, in which its guards fit the world and not the recording.

@@ -23,7 +23,7 @@ type attempt struct {
 
 // A record says how the branches of a test have fared.
 type record struct {
-	tried, resumed int // worlds in copies, and those of them whose outcome has come from a snapshot
+	tried, resumed int // worlds in copies, and the worlds among them whose outcome has come from a snapshot
 	compared       int // branches that were the same from the start
 	restarts       int
 	refusal        string        // the latest reason why a snapshot could not be taken

@@ -14,14 +14,16 @@ import (
 )
 
 const (
-	oddsRuns  = 24        // schedules for each set of faults
-	oddsSteps = 5_000_000 // limits what weighing costs
-	exactRuns = 8         // schedules without time for work
-	futures   = 24        // schedules drawn anew from a step on
+	oddsRuns  = 24 // schedules for each set of faults
+	exactRuns = 8  // schedules without time for work
+	futures   = 24 // schedules drawn anew from a step on
 )
 
 // MaxFaults is the most faults of a plan that is weighed.
 const MaxFaults = 6
+
+// MaxSteps limits the steps of all worlds that one comparison runs.
+const MaxSteps = 5_000_000
 
 // An Inquiry looks for the cause of one failure.
 type Inquiry struct {
@@ -59,8 +61,8 @@ func (q *Inquiry) Weigh() (w Weight) {
 			w.Odds, w.Near = nil, [2]int{}
 		}
 	}()
-	if !c.Given || len(c.Faults) > MaxFaults || q.Smallest.Size()*uint64((len(c.Faults)+1)*oddsRuns) > oddsSteps ||
-		!q.affords((len(c.Faults)+2)*oddsRuns) {
+	if !c.Given || len(c.Faults) > MaxFaults || q.Smallest.Size()*uint64((len(c.Faults)+1)*oddsRuns) > MaxSteps ||
+		!q.Affords((len(c.Faults)+2)*oddsRuns) {
 		return w
 	}
 	w.Odds = append(w.Odds, q.oddsOf(c, ""))
@@ -84,7 +86,7 @@ func (q *Inquiry) Weigh() (w Weight) {
 }
 
 // affords reports whether so many runs of the smallest failure are worth their cost. Cheap worlds always are.
-func (q *Inquiry) affords(runs int) bool {
+func (q *Inquiry) Affords(runs int) bool {
 	return !q.Costly || q.Test.Cost(q.Smallest)*int64(runs) <= q.Budget.Nanoseconds()
 }
 

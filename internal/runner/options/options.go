@@ -123,8 +123,6 @@ func (o *Options) Register() error {
 		"write the faults injected at each call site, and the error handlers that never ran, to this `file`: as "+
 			"annotated source if the name ends in .html, as JSON for .json, and otherwise as a list; - prints the "+
 			"list, and none saves the CPU of tracking handlers")
-	flag.BoolVar(&o.Suspects, "sim.suspects", false,
-		"look for a line at which a small edit fixes a failure; this compiles the program a second time")
 	flag.BoolVar(&o.Reach, "sim.reach", false,
 		"fail a test if one of its checks was never reached, a Sometimes was never true, or an accepted failure "+
 			"never occurred")
@@ -213,7 +211,7 @@ func workingDirectory() string {
 
 var flagNames = []string{
 	"seed", "runs", "sweep", "keepgoing", "parallel", "trace", "cover", "hashes", "verify", "replay", "dir",
-	"shrinktime", "suspects", "reach", "unaccept", "stop", "debug", "mutate", "snapshots",
+	"shrinktime", "reach", "unaccept", "stop", "debug", "mutate", "snapshots",
 	"baseline", "overview", "since",
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/terrella-go/terrella/internal/runner/cause"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/runner/report"
+	"github.com/terrella-go/terrella/internal/runner/suspects"
 	"github.com/terrella-go/terrella/internal/runner/trial"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/trace"
@@ -28,7 +29,7 @@ type Explanation struct {
 func (v *investigation) explain(r Result, wantsSuspects bool) Explanation {
 	if wantsSuspects {
 		v.Observer.Stage("looking for a suspect line")
-		r.Explanation.suspects, r.Explanation.noSuspect = v.inquiry(r).Explain()
+		r.Explanation.suspects, r.Explanation.noSuspect = suspects.Find(v.inquiry(r))
 	}
 	v.Observer.Stage("writing the report")
 	if run := r.lastReplay().recorded; run != nil {
@@ -54,7 +55,7 @@ func (p *Pipeline) ExplainSaved(q Request, f *options.File, t *trial.Trial) *Res
 	}
 	if q.Suspects && !q.First.Failure.Machine {
 		p.Observer.Step("looking for a suspect line")
-		parts, why := p.begin(q).inquiry(r).Explain()
+		parts, why := suspects.Find(p.begin(q).inquiry(r))
 		known.Lines, known.NoSuspect = report.Lines(parts), why
 	}
 	r.Explanation = p.compare(q.First, f.Name, known, twins)

@@ -15,8 +15,8 @@ const (
 	// A test says where its CPU went if a world takes costlyWorld on average, and all of them take
 	// costlyTest. That is a hundred samples, so a share is off by about five points at most.
 	costlyWorld, costlyTest = 100 * time.Millisecond, time.Second
-	// mostShares is how many nodes, and how many checks, are named.
-	mostShares = 6
+	// maxShares is how many nodes, and how many checks, are named.
+	maxShares = 6
 	// hotShare is the part of the CPU from which a function is named. It is well below a half, because
 	// one cause often has two calls, such as those that hash a password and that check it.
 	hotShare = 0.2
@@ -51,7 +51,7 @@ func shares(times map[string]time.Duration, total time.Duration) string {
 	var list []string
 	var rest time.Duration
 	for i, name := range names {
-		if p := percent(times[name]); p > 0 && (i < mostShares || len(names) == mostShares+1) {
+		if p := percent(times[name]); p > 0 && (i < maxShares || len(names) == maxShares+1) {
 			list = append(list, fmt.Sprintf("%s %d%%", name, p))
 		} else {
 			rest += times[name]

@@ -32,7 +32,7 @@ const (
 )
 
 // Failure tells what failed and where, what happened, and all else that is known of the failure itself.
-func Failure(o *pool.Outcome, told *story.Story, length Length) string {
+func Failure(o *pool.Outcome, timeline *story.Story, length Length) string {
 	f, d := o.Failure.Reworded(), o.Detail()
 	first, rest, _ := strings.Cut(f.Message, "\n")
 	if f.Site.Assertion != "" { // libraries spread one sentence over the lines of a paragraph
@@ -47,16 +47,16 @@ func Failure(o *pool.Outcome, told *story.Story, length Length) string {
 		text, rest = lead+"\n"+text, strings.TrimPrefix(rest, lead)
 	}
 	switch {
-	case told != nil:
-		rest = told.NameClients(rest)
-		text += explanation(told, length)
+	case timeline != nil:
+		rest = timeline.NameClients(rest)
+		text += explanation(timeline, length)
 	case d.Before != "":
 		text += "\n" + source.Wrap(d.Before, lineWidth) + "\n"
 	}
 	rest, stack, log := strings.Trim(rest, "\n"), strings.Trim(d.Stack, "\n"), foldLog(d.Log)
 	end, missing := where(o), ""
-	if told != nil {
-		missing = paragraph(told.Missing) // takes no room from the log, which may have the program's own complaint
+	if timeline != nil {
+		missing = paragraph(timeline.Missing) // takes no room from the log, which may have the program's own complaint
 	}
 	if length == Whole {
 		text += paragraph(rest) + missing
@@ -68,27 +68,27 @@ func Failure(o *pool.Outcome, told *story.Story, length Length) string {
 	if room() > 3 || f.Ended != "" { // the stack of a panic matters more than where goroutines wait
 		end += paragraph(cut(stack, max(room()-1, leastOfPart)))
 	}
-	if told != nil && told.Tells() {
-		log = related(log, f.Node, told.Events)
+	if timeline != nil && timeline.Tells() {
+		log = related(log, f.Node, timeline.Events)
 	}
 	end += logged(log, len(d.Log), room()-3)
 	return outside.Lines(text + missing + end)
 }
 
 // explanation returns the suspect, if a mutant has proved one, and the timeline.
-func explanation(told *story.Story, length Length) (text string) {
-	others := told.Lines
+func explanation(timeline *story.Story, length Length) (text string) {
+	others := timeline.Lines
 	if len(others) > 0 && others[0].Mended != "" {
 		text, others = Line(&others[0])+"\n", others[1:]
 	}
-	if told.Tells() {
-		text += "\n" + told.Timeline()
+	if timeline.Tells() {
+		text += "\n" + timeline.Timeline()
 	}
 	if length == Screen {
 		others = slices.DeleteFunc(slices.Clone(others), func(l story.Line) bool { return l.Mended == "" })
 	}
-	if len(told.Lines) == 0 && told.NoSuspect != "" {
-		text += "\nno suspect line was found: " + told.NoSuspect + "\n"
+	if len(timeline.Lines) == 0 && timeline.NoSuspect != "" {
+		text += "\nno suspect line was found: " + timeline.NoSuspect + "\n"
 	}
 	for i := range others {
 		if i == 0 {

@@ -93,7 +93,7 @@ func (s *Serial) Overlapped(a, b string) bool {
 // Races returns what is known of the routes of existing tests, without any findings.
 func (s *Serial) Races() results.Races {
 	c := s.Comparison
-	r := results.Races{Advice: s.pairs.advice(false), Warnings: s.doubts}
+	r := results.Races{Advice: s.pairs.advice(false), Warnings: s.warnings}
 	for _, store := range c.Unread {
 		r.Warnings = append(slices.Clip(r.Warnings), "not read, and seen only through its effects: "+store)
 	}

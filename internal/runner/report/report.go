@@ -60,10 +60,10 @@ func Plan(o *pool.Outcome, odds []plan.Odds, length Length) string {
 			operations = append(operations, fmt.Sprintf("%s: %s at %v", op.Node, op.Text(), op.At))
 		}
 	}
-	mostFaults, mostOperations := maxReported, maxReported
+	maxFaults, maxOperations := maxReported, maxReported
 	if length == Screen && len(faults)+len(operations) > screenPlan+1 {
-		if mostFaults, mostOperations = 0, 0; len(faults) <= screenPlan { // a part of a long list says nothing
-			mostFaults = screenPlan
+		if maxFaults, maxOperations = 0, 0; len(faults) <= screenPlan { // a part of a long list says nothing
+			maxFaults = screenPlan
 		}
 	}
 	var text string
@@ -76,8 +76,8 @@ func Plan(o *pool.Outcome, odds []plan.Odds, length Length) string {
 			left = append(left, source.Count(len(lines)-most, what))
 		}
 	}
-	list(faults, mostFaults, "fault")
-	list(operations, mostOperations, "operation")
+	list(faults, maxFaults, "fault")
+	list(operations, maxOperations, "operation")
 	if left != nil {
 		text += "    (not shown here, but in the failure file: " + source.List(left) + ")\n"
 	}

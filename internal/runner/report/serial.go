@@ -16,7 +16,7 @@ import (
 // Serial is what the worlds of workload.Serial came to together.
 type Serial struct {
 	Comparison *results.Comparison // nil if there were none
-	doubts     []string
+	warnings   []string
 	late       int           // worlds
 	slowest    time.Duration // until the data was right
 	slowestIn  string
@@ -29,9 +29,9 @@ func (s *Serial) add(o *pool.Outcome) {
 	}
 	s.Comparison = o.Serial.Comparison
 	s.pairs.add(o)
-	for _, doubt := range slices.Concat(s.Comparison.Doubts, o.Serial.Doubts) {
-		if !slices.Contains(s.doubts, doubt) {
-			s.doubts = append(s.doubts, doubt)
+	for _, warning := range slices.Concat(s.Comparison.Warnings, o.Serial.Warnings) {
+		if !slices.Contains(s.warnings, warning) {
+			s.warnings = append(s.warnings, warning)
 		}
 	}
 	if o.Serial.Late {
@@ -83,7 +83,7 @@ func (s *Serial) Lines(verbose bool) (lines []string) {
 	} else if took > 0 && verbose {
 		lines = append(lines, fmt.Sprintf("the data was right within %v after the faults ended", took))
 	}
-	return safely(append(lines, s.doubts...))
+	return safely(append(lines, s.warnings...))
 }
 
 // safely makes some lines fit for a terminal, in place.

@@ -11,8 +11,8 @@ import (
 	"github.com/terrella-go/terrella/internal/search/pool"
 )
 
-// mostSymptoms is how many failing runs a trial keeps. The messages of one bug may all differ.
-const mostSymptoms = 8
+// maxSymptoms is how many failing runs a trial keeps. The messages of one bug may all differ.
+const maxSymptoms = 8
 
 // count adds a run to a tally, and reports whether it has passed all checks.
 func (t *Trial) count(n *tally, o *pool.Outcome) (passed bool) {
@@ -28,7 +28,7 @@ func (t *Trial) count(n *tally, o *pool.Outcome) (passed bool) {
 	covers := func(earlier *pool.Outcome) bool {
 		return samebug.CoversSymptom(samebug.Of(earlier.Failure), samebug.Of(o.Failure))
 	}
-	if len(t.failing) < mostSymptoms && !slices.ContainsFunc(t.failing, covers) {
+	if len(t.failing) < maxSymptoms && !slices.ContainsFunc(t.failing, covers) {
 		if t.worlds.Excuses(o) {
 			return false
 		}

@@ -44,7 +44,7 @@ func (t *Trial) Verify(runs int, own Own) *worker.Verified {
 	if t.Shown().Failure == nil && len(t.unused()) > 0 {
 		return nil
 	}
-	work := t.work + patience*mostWork
+	work := t.work + patience*maxWork
 	switch {
 	case !t.canSweep():
 	case own.Sweeps: // that tries the other faults
@@ -137,8 +137,8 @@ func (t *Trial) verify(runs int) {
 		}
 		return t.Shown().Failure == nil && t.wants(n, patience)
 	})
-	t.settle(certainty, mostWork)
-	t.settle(doubt, patience*mostWork)
+	t.settle(certainty, maxWork)
+	t.settle(doubt, patience*maxWork)
 }
 
 // costly reports whether the usual number of runs would take minutes. A variation of workload.Serial costs
@@ -147,7 +147,7 @@ func (t *Trial) costly() bool {
 	if t.Base.Serial != nil {
 		return true
 	}
-	return time.Duration(t.worlds.Test.Cost(t.Base))*fewRuns*time.Duration(len(t.tallies)) > 2*mostWork
+	return time.Duration(t.worlds.Test.Cost(t.Base))*fewRuns*time.Duration(len(t.tallies)) > 2*maxWork
 }
 
 // verifyCostly begins with the very runs that the test would make, so it never passes a file that the test fails. Then
@@ -161,9 +161,9 @@ func (t *Trial) verifyCostly() {
 	t.inTurn(func(n *tally) bool { return n.Runs == 0 && (open() || t.work < trialWork/3) })
 	aimed := slices.ContainsFunc(t.tallies, func(n *tally) bool { return n.ID == plan.Events })
 	t.inTurn(func(n *tally) bool {
-		return open() && t.work < 3*mostWork/4 && n.Runs < fewRuns && (n.ID == plan.Events || !aimed && !n.Wide)
+		return open() && t.work < 3*maxWork/4 && n.Runs < fewRuns && (n.ID == plan.Events || !aimed && !n.Wide)
 	})
-	t.settle(doubt, 2*mostWork)
+	t.settle(doubt, 2*maxWork)
 }
 
 // patience is how many times the work of a replay a verification may take.

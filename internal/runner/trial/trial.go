@@ -105,10 +105,10 @@ const (
 	certainty = 0.001
 
 	// trialWork limits the runs that a replay wants, and wideWork those of each wide variation.
-	// Until it is certain, a replay goes on up to mostWork. See pool.Test.Cost.
+	// Until it is certain, a replay goes on up to maxWork. See pool.Test.Cost.
 	trialWork = 30 * time.Second
 	wideWork  = 4 * time.Second
-	mostWork  = 60 * time.Second
+	maxWork   = 60 * time.Second
 	// limitWork is what a world counts for that has reached a limit of real time or memory.
 	limitWork = 10 * time.Second
 )
@@ -147,7 +147,7 @@ func (t *Trial) plan() {
 	for _, n := range t.tallies {
 		switch {
 		case n.then.Fails > 0:
-			n.want = int(min(margin*float64(n.then.Of)/float64(n.then.Fails), mostRuns))
+			n.want = int(min(margin*float64(n.then.Of)/float64(n.then.Fails), maxRuns))
 		case t.measurable():
 		case t.Base.Case.Scenario.HasTest():
 			n.want, n.Least = pairRuns, 0
@@ -160,8 +160,8 @@ func (t *Trial) plan() {
 	}
 }
 
-// mostRuns is more runs than anybody waits for.
-const mostRuns = 1 << 30
+// maxRuns is more runs than anybody waits for.
+const maxRuns = 1 << 30
 
 // measurable reports whether runs can tell that the failure is gone: some variation has shown it.
 func (t *Trial) measurable() bool {
@@ -195,7 +195,7 @@ func (t *Trial) Search() *Trial {
 	}
 	t.search()
 	if !t.runsStack() {
-		t.sweepUntilGone(t.work + mostWork)
+		t.sweepUntilGone(t.work + maxWork)
 	}
 	t.findLongerTimers()
 	t.checkSleeps(wideWork)
@@ -207,7 +207,7 @@ func (t *Trial) Search() *Trial {
 func (t *Trial) search() {
 	t.inTurn(func(n *tally) bool { return t.same == nil && t.wants(n, 1) })
 	if !t.file.sameSchedule(t.Base) {
-		t.settle(certainty, mostWork)
+		t.settle(certainty, maxWork)
 	}
 }
 
@@ -301,7 +301,7 @@ func (t *Trial) progress() worker.Progress {
 		at.Failed += n.Same + n.Other
 	}
 	if t.asked == 0 && t.costly() {
-		at.Of = max(at.Runs, min(at.Of, int(float64(at.Runs)*float64(mostWork)/float64(t.work))))
+		at.Of = max(at.Runs, min(at.Of, int(float64(at.Runs)*float64(maxWork)/float64(t.work))))
 	}
 	at.Done = float64(at.Runs) / float64(at.Of)
 	return at
@@ -364,9 +364,9 @@ func (t *Trial) chanceOf(passed func(*tally) int) float64 {
 
 // enough returns how many runs of each variation leave no doubt, 0 if no number does.
 func (t *Trial) enough() int {
-	return sort.Search(mostRuns, func(runs int) bool {
+	return sort.Search(maxRuns, func(runs int) bool {
 		return t.chanceOf(func(n *tally) int { return int(float64(runs) * n.useful()) }) <= doubt
-	}) % mostRuns
+	}) % maxRuns
 }
 
 // useful returns the part of the runs that are evidence.

@@ -71,7 +71,7 @@ func (r *requestPlan) afterBaselineOfPair(own *results.Scenario, o *pool.Outcome
 // beforeLastWrite leaves out the stalls at a request's first call and after its last write. Each of those gives a serial
 // order.
 func beforeLastWrite(all []faults.RequestFault) (list []faults.RequestFault) {
-	all = slices.DeleteFunc(slices.Clone(all), func(f faults.RequestFault) bool { return f.Effect != faults.StandsStill })
+	all = slices.DeleteFunc(slices.Clone(all), func(f faults.RequestFault) bool { return f.Effect != faults.Stalled })
 	isFirst, last := true, -1
 	for i, f := range all {
 		if f.Writes && f.Kind != faults.Hold {

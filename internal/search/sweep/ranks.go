@@ -68,7 +68,7 @@ func rankOf(s *results.Scenario, f faults.RequestFault) int {
 
 func rankAlone(f faults.RequestFault) int {
 	switch {
-	case f.Effect == faults.StandsStill && !f.Writes:
+	case f.Effect == faults.Stalled && !f.Writes:
 		return never
 	case f.Volatile:
 		return unlikely
@@ -76,11 +76,11 @@ func rankAlone(f faults.RequestFault) int {
 		return slow
 	case f.IsOutage():
 		return elsewhere
-	case f.Effect == faults.Dies && (f.Later || f.When.Edge == faults.AtEnd):
+	case f.Effect == faults.ProcessKilled && (f.Later || f.When.Edge == faults.AtEnd):
 		return betweenWrites
 	case f.Effect == faults.Fails && f.Writes && f.Awaited:
 		return betweenWrites
-	case f.Effect == faults.LosesAnswer, f.Writes && f.Later:
+	case f.Effect == faults.ResponseLost, f.Writes && f.Later:
 		return atWrite
 	}
 	return elsewhere
@@ -88,7 +88,7 @@ func rankAlone(f faults.RequestFault) int {
 
 func rankOfRace(s *results.Scenario, f faults.RequestFault) int {
 	switch {
-	case f.Effect != faults.StandsStill:
+	case f.Effect != faults.Stalled:
 		return never
 	case f.Kind == faults.Hold && !f.Embedded: // the stalls at its calls cover most of these
 		return unlikely
@@ -105,7 +105,8 @@ func rankOfRace(s *results.Scenario, f faults.RequestFault) int {
 }
 
 // inTurns orders the worlds of a stage. Within a rank, each scenario gets one world before any gets its second. The worlds
-// of one request take turns with those of two, since there are far more pairs, which would otherwise use up a budget.
+// of one request take turns with the scenarios of two, since there are far more pairs, which would otherwise use up a
+// budget.
 func inTurns(all []*injection) []*injection {
 	type group struct {
 		scenario *results.Scenario

@@ -16,7 +16,7 @@ import (
 // requestPlan is what a planner knows of the scenarios of a test.
 type requestPlan struct {
 	seed uint64
-	list []results.Scenario // those with the most data in common come first
+	list []results.Scenario // the scenarios with the most data in common come first
 	// tried has the faults that some world gets, by the code that they meet.
 	tried map[string]bool
 	// known has the lines that write in some world without faults.
@@ -51,7 +51,7 @@ func (r *requestPlan) start() (list []*injection) {
 	for i := range r.list {
 		switch s := &r.list[i]; s.Purpose {
 		case results.AtOnce:
-			race := faults.RequestFault{SweptFault: faults.SweptFault{Effect: faults.StandsStill}, Awaited: true}
+			race := faults.RequestFault{SweptFault: faults.SweptFault{Effect: faults.Stalled}, Awaited: true}
 			list = append(list, r.injection(s, r.demote(max(rankOfRace(s, race), atWrite), s.Code)))
 		case results.Burst:
 			list = append(list, r.injection(s, r.demote(second, s.Code)))
@@ -161,7 +161,7 @@ func (r *requestPlan) injectionsInto(s *results.Scenario, possible []faults.Requ
 			in.fault.For = min(in.fault.For, overtakingTime(s, f))
 		}
 		list = append(list, in)
-		if s.Purpose == results.Job && f.Replicated && f.Effect == faults.StandsStill { // another replica overtakes it
+		if s.Purpose == results.Job && f.Replicated && f.Effect == faults.Stalled { // another replica overtakes it
 			race := r.injection(s, r.demote(elsewhere, s.Code+f.Key+" overtaken"))
 			race.aim(f, 1)
 			race.fault.For = min(race.fault.For, overtakingTime(s, f))

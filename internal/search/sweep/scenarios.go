@@ -73,7 +73,7 @@ func (s *Scenarios) Worlds(on pool.Pool) iter.Seq[*pool.Outcome] {
 	}
 }
 
-// IsComplete reports whether all worlds have run, even those that a budget would have left out.
+// IsComplete reports whether all worlds have run, even the worlds that a budget would have left out.
 func (s *Scenarios) IsComplete() bool { return s.isComplete }
 
 // Progress returns how far the sweep has come with a request or a job.

@@ -49,8 +49,8 @@ const (
 	// briefSteps is how many a brief sweep has. No other has fewer, since a later seed may reach more
 	// sites than the first.
 	briefSteps = 32
-	// mostSeeds is how many a sweep tries until the baseline of one passes.
-	mostSeeds = 4
+	// maxSeeds is how many a sweep tries until the baseline of one passes.
+	maxSeeds = 4
 	// keptBases is how many are remembered, apart from the first.
 	keptBases = 4
 )
@@ -100,7 +100,7 @@ func (s *Series) base(id sweepID, p pool.Pool) *base {
 		return b
 	}
 	b, key := new(base), s.Key.Name(fmt.Sprint(id.brief)).Num(id.number)
-	for try := range uint64(mostSeeds) {
+	for try := range uint64(maxSeeds) {
 		o := runBaseline(p, key.Num(try).Uint64(), nil)
 		if o == nil {
 			return nil

@@ -14,7 +14,7 @@ import (
 // The worlds of a pair are known only when its first world has run, so the time that is left needs an estimate.
 func TestPairsThatAreWaitingCountInTheEstimate(t *testing.T) {
 	const pairs = 10
-	stall := faults.RequestFault{SweptFault: faults.SweptFault{Effect: faults.StandsStill}, Awaited: true, Writes: true}
+	stall := faults.RequestFault{SweptFault: faults.SweptFault{Effect: faults.Stalled}, Awaited: true, Writes: true}
 	run := func(task pool.Task) *pool.Outcome {
 		o := &pool.Outcome{Case: task.Case}
 		o.Steps = 1000
@@ -42,7 +42,7 @@ func TestPairsThatAreWaitingCountInTheEstimate(t *testing.T) {
 
 // After a fix, a test may no longer list the scenario of its failure file.
 func TestScenarioThatTheTestDoesNotList(t *testing.T) {
-	stall := faults.RequestFault{SweptFault: faults.SweptFault{Effect: faults.StandsStill}, Awaited: true, Writes: true}
+	stall := faults.RequestFault{SweptFault: faults.SweptFault{Effect: faults.Stalled}, Awaited: true, Writes: true}
 	run := func(task pool.Task) *pool.Outcome {
 		o := &pool.Outcome{Case: task.Case}
 		o.Serial, o.Sweep = new(results.Serial), &faults.Sweep{OfRequest: []faults.RequestFault{stall, stall}}

@@ -28,7 +28,7 @@ func (l *learner) findCounters() map[string]bool {
 	counted := make(map[string]bool)
 	for c, own := range values {
 		for _, value := range own {
-			counted[value] = counted[value] || isCounter[c] && len(value) >= shortestID
+			counted[value] = counted[value] || isCounter[c] && len(value) >= minIDLen
 		}
 	}
 	return counted

@@ -29,7 +29,7 @@ type Difference struct {
 // Table returns the table that differs.
 func (d *Difference) Table() *state.Delta { return cmp.Or(d.Got, d.Want).Table }
 
-// Diff returns how the changes of a run differ from those that are wanted. Stored data comes first.
+// Diff returns how the changes of a run differ from the wanted changes. Stored data comes first.
 func (m *Model) Diff(got, want state.Changes) []Difference {
 	g, w := m.view(got, want), m.view(want, got)
 	all := append(diffRows(g, w), m.diffMasked(g, w)...)
@@ -61,30 +61,21 @@ func tablesOf(a, b view) []string {
 }
 
 // without subtracts one multiset from another, and sorts what is left.
-func without[T any](all, others []T, text func(T) string) (left []T) {
-	counts := make(map[string]int, len(others))
-	for _, other := range others {
-		counts[text(other)]++
-	}
-	for _, one := range all {
-		counts[text(one)]--
-		if counts[text(one)] < 0 {
-			left = append(left, one)
-		}
-	}
+func without[T any](all, others []T, text func(T) string) []T {
+	left := state.Subtract(all, others, text)
 	slices.SortStableFunc(left, func(a, b T) int { return cmp.Compare(text(a), text(b)) })
 	return left
 }
 
-// mostPaired is for how many extra rows of a table a counterpart is sought, since each takes a pass
+// maxPaired is for how many extra rows of a table a counterpart is sought, since each takes a pass
 // over the table.
-const mostPaired = 32
+const maxPaired = 32
 
 // pair makes a changed row of each extra row that resembles a missing one.
 func pair(extra, missing, wanted []*Row) (all []Difference) {
 	for n, got := range extra {
 		d, i := Difference{Got: got}, -1
-		if n < mostPaired {
+		if n < maxPaired {
 			i = counterpart(got, missing)
 			d.Repeats = i < 0 && slices.ContainsFunc(wanted, got.repeats)
 			d.Copy = d.Repeats && slices.ContainsFunc(wanted, got.Same)

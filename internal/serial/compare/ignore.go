@@ -114,7 +114,7 @@ func mentions(row state.Row, isName func(word string) bool) bool {
 func (m *Model) addNames(to map[string]bool, t *state.Table, row state.Row) {
 	for _, c := range row {
 		r := m.rules[column{t.ID(), c.Column}]
-		isKey := slices.Equal(t.Key, []string{c.Column}) && r != nil && r.idLength > 0 && len(c.Value) >= shortestID
+		isKey := slices.Equal(t.Key, []string{c.Column}) && r != nil && r.idLength > 0 && len(c.Value) >= minIDLen
 		if isKey || slices.Contains(m.Names, c.Value) {
 			to[c.Value] = true
 		}

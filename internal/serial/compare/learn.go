@@ -18,7 +18,7 @@ type Group struct {
 	IsPrepared bool
 	// IsFinal says that all work has had its time.
 	IsFinal bool
-	// HasWork says that the runs have changes all the same that must be checked, such as those of a scheduled job.
+	// HasWork says that the runs have changes all the same that must be checked, such as the writes of a scheduled job.
 	HasWork bool
 }
 
@@ -293,8 +293,8 @@ func (l *learner) pattern(groups [][]sample) *rule {
 		delete(r.constant, word)
 		switch {
 		case isTime(word, l.Start):
-		case mayBeID(word) || l.counted[word] || l.keys[word] && len(word) >= shortestID:
-			length := max(len(word)*3/4, shortestID) // another run may draw a shorter one
+		case mayBeID(word) || l.counted[word] || l.keys[word] && len(word) >= minIDLen:
+			length := max(len(word)*3/4, minIDLen) // another run may draw a shorter one
 			r.idLength = min(cmp.Or(r.idLength, length), length)
 		default:
 			return nil

@@ -107,7 +107,7 @@ func diffLinks(got, want view) (all []Difference) {
 	all = sharedIDs(got, want)
 	g, w := got.references(), want.references()
 	extra, missing := without(g, w, reference.text), without(w, g, reference.text)
-	for _, r := range extra[:min(len(extra), mostPaired)] {
+	for _, r := range extra[:min(len(extra), maxPaired)] {
 		link := &Link{Got: r.to.row}
 		if i := slices.IndexFunc(missing, func(o reference) bool { return o.from.text() == r.from.text() }); i >= 0 {
 			link.Want = missing[i].to.row
@@ -115,7 +115,7 @@ func diffLinks(got, want view) (all []Difference) {
 		}
 		all = append(all, Difference{Got: r.from.row, Want: r.from.row, Columns: []string{r.from.column.name}, Link: link})
 	}
-	for _, r := range missing[:min(len(missing), mostPaired)] {
+	for _, r := range missing[:min(len(missing), maxPaired)] {
 		rows := got[r.from.column.table].now(want[r.from.column.table])
 		if i := slices.IndexFunc(rows, r.from.row.Same); i >= 0 {
 			link := &Link{Want: r.to.row}

@@ -51,7 +51,7 @@ type column struct{ table, name string }
 const earlierRows = "\xffearlier"
 
 // A cell stands for the values of a column in the rows of one kind. Values that a run has written are apart
-// from those that it has found.
+// from the values that it has found.
 type cell struct {
 	column
 	kind    string // see Row.kind

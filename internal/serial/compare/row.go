@@ -25,7 +25,7 @@ type Row struct {
 	parsed  map[string][]stamp // the results of stamps so far
 	unknown bool               // the model has no rule for one of its cells
 	// kind is the same for rows that differ only in their digits and in the values of nondeterministic columns.
-	// So the stock of mugs and that of pots are of two kinds, but all orders of mugs are of one.
+	// So the stock of mugs and the stock of pots are of two kinds, but all orders of mugs are of one.
 	kind string
 }
 

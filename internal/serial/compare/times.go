@@ -239,7 +239,7 @@ func (m *Model) unmatched(got, want []*Row) (all []Difference) {
 		if !place(row, i) {
 			left = append(left, row)
 		}
-		if len(left) == mostPaired {
+		if len(left) == maxPaired {
 			break
 		}
 	}

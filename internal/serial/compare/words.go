@@ -74,9 +74,9 @@ func inChunk(c rune) bool {
 
 // chunkLength returns the length of the chunk that a text begins with. Base64 may go on for several lines.
 func chunkLength(text string) int {
-	const longestMoment, fullLine = 64, 64
+	const maxMomentLen, fullLine = 64, 64
 	if first := rune(text[0]); unicode.IsDigit(first) || unicode.IsUpper(first) {
-		if m := firstMoment(text[:min(len(text), longestMoment)]); m != "" {
+		if m := firstMoment(text[:min(len(text), maxMomentLen)]); m != "" {
 			return len(m)
 		}
 	}
@@ -124,15 +124,15 @@ func isZeroTime(word string) bool {
 		strings.HasPrefix(word, "1970-01-01")
 }
 
-// shortestID is the length below which two runs would often draw the same value.
-const shortestID = 5
+// minIDLen is the length below which two runs would often draw the same value.
+const minIDLen = 5
 
 // mayBeID reports whether a word that varies between runs can be a generated id, although no table
 // has it as a key. An amount or a plain word that varies is more likely the result of a race.
 func mayBeID(word string) bool {
 	const longNumber, longWord = 9, 12
 	switch {
-	case len(word) < shortestID:
+	case len(word) < minIDLen:
 		return false
 	case isNumber(word):
 		return len(word) >= longNumber && !strings.Contains(word, ".")

@@ -117,7 +117,10 @@ func diffRows(before, after []Row, key []string) (changes []Change) {
 	for len(before) > 0 && len(after) > 0 && slices.Equal(before[0], after[0]) {
 		before, after = before[1:], after[1:]
 	}
-	removed, added := subtract(before, after), subtract(after, before)
+	removed, added := Subtract(before, after, Row.Text), Subtract(after, before, Row.Text)
+	for i, row := range removed {
+		removed[i] = present(row)
+	}
 	find := finder(removed, key, len(added) == 1)
 	for _, row := range added {
 		c := Change{After: present(row)}
@@ -135,17 +138,18 @@ func diffRows(before, after []Row, key []string) (changes []Change) {
 	return changes
 }
 
-// subtract returns the rows that remain of a multiset when another is taken away.
-func subtract(rows, others []Row) (left []Row) {
+// Subtract returns what remains of the multiset all when others is taken away. Two items are equal if text returns the
+// same for both. Of equal items, the last ones remain.
+func Subtract[T any](all, others []T, text func(T) string) (left []T) {
 	counts := make(map[string]int, len(others))
-	for _, row := range others {
-		counts[row.Text()]++
+	for _, other := range others {
+		counts[text(other)]++
 	}
-	for _, row := range rows {
-		if text := row.Text(); counts[text] > 0 {
-			counts[text]--
+	for _, item := range all {
+		if key := text(item); counts[key] > 0 {
+			counts[key]--
 		} else {
-			left = append(left, present(row))
+			left = append(left, item)
 		}
 	}
 	return left

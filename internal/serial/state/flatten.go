@@ -14,8 +14,8 @@ import (
 // Body is the column of a text that is no JSON, and has no column of its own.
 const Body = "body"
 
-// longestValue is the size from which on a text is kept only as a hash.
-const longestValue = 256 << 10
+// maxValueLen is the size from which on a text is kept only as a hash.
+const maxValueLen = 256 << 10
 
 // With returns the row with a further value. A text that is a JSON object or list becomes a cell for
 // each of its values.
@@ -23,7 +23,7 @@ func (r Row) With(column, text string) Row {
 	if v, ok := decode(text); ok {
 		return r.flatten(column, v, nil)
 	}
-	if len(text) > longestValue || !utf8.ValidString(text) {
+	if len(text) > maxValueLen || !utf8.ValidString(text) {
 		text = fmt.Sprintf("sha256-%x", sha256.Sum256([]byte(text)))
 	}
 	if column == "" {

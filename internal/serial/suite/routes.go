@@ -10,12 +10,12 @@ import (
 
 // Shape returns a method and a path, with a star for each segment that looks like an id.
 func Shape(method, target string) string {
-	const shortestID = 8 // unlike v3 and oauth2
+	const minIDLen = 8 // unlike v3 and oauth2
 	path, _, _ := strings.Cut(target, "?")
 	segments := strings.Split(path, "/")
 	for i, s := range segments {
 		isNumber := s != "" && strings.TrimFunc(s, unicode.IsDigit) == ""
-		if isNumber || len(s) >= shortestID && strings.ContainsFunc(s, unicode.IsDigit) {
+		if isNumber || len(s) >= minIDLen && strings.ContainsFunc(s, unicode.IsDigit) {
 			segments[i] = "*"
 		}
 	}

@@ -1,9 +1,9 @@
 // Package suite chooses which requests of a package's existing tests are worth overlapping.
 //
-// Each test runs once to list its requests. If some of those run code that is new, it runs again, and the stores are
-// read around them. Each request that changes stored data then overlaps with itself, and with the other requests of its
-// test that touch the same rows. A pair of code paths gets one such pair of requests, and a few spare ones in case that
-// does not work serially. So more tests of the same routes add no worlds.
+// Each test runs once to list its requests. If some of these requests run code that is new, it runs again, and the
+// stores are read around them. Each request that changes stored data then overlaps with itself, and with the other
+// requests of its test that touch the same rows. A pair of code paths gets one such pair of requests, and a few spare
+// ones in case that does not work serially. So more tests of the same routes add no worlds.
 //
 // Like package serial, it runs no world, and returns the scripts that it lacks.
 package suite
@@ -253,7 +253,7 @@ func (s *Suite) step(p pair, r *serial.Request, start plan.Start) plan.Step {
 
 // Summary says what the scenarios compare, once the survey is done.
 func (s *Suite) Summary() *results.Comparison {
-	c := &results.Comparison{Doubts: s.warnings, Unread: s.unread, Tests: len(s.Tests)}
+	c := &results.Comparison{Warnings: s.warnings, Unread: s.unread, Tests: len(s.Tests)}
 	tables := make(map[string][]string)
 	for code, written := range s.writes {
 		tables[s.routes[code]] = distinct(slices.Concat(tables[s.routes[code]], written))
@@ -264,7 +264,7 @@ func (s *Suite) Summary() *results.Comparison {
 		c.Subjects = append(c.Subjects, results.Subject{Name: route, Writes: tables[route]})
 	}
 	if idle := s.withoutEffect(tables); idle != nil {
-		c.Doubts = append(slices.Clip(c.Doubts), "not checked, since they changed no data that Terrella can read: "+
+		c.Warnings = append(slices.Clip(c.Warnings), "not checked, since they changed no data that Terrella can read: "+
 			strings.Join(idle, ", "))
 	}
 	return c

@@ -141,7 +141,7 @@ func TestAcceptedRequestsThatChangeNothingAreNamed(t *testing.T) {
 		refused,
 	})
 	want := []string{"not checked, since they changed no data that Terrella can read: POST /sessions/*"}
-	if diff := cmp.Diff(want, s.Summary().Doubts); diff != "" {
+	if diff := cmp.Diff(want, s.Summary().Warnings); diff != "" {
 		t.Errorf("the warnings differ (-want +got):\n%s", diff)
 	}
 }

@@ -15,7 +15,7 @@ import (
 
 // A Catcher is the HTTP API of a program that keeps the mail of developers.
 type Catcher struct {
-	// Name is Mailpit, MailHog, or that of another catcher, whose API is refused.
+	// Name is Mailpit, MailHog, or the name of another catcher, whose API is refused.
 	Name string
 	Box  *Box
 	// Refuse is told of each request that is not simulated.

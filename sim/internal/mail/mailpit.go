@@ -101,7 +101,7 @@ func (s *stored) addresses(header string) []*mail.Address {
 	return append([]*mail.Address{}, list...)
 }
 
-// attachments returns the parts that are no text. Those with an id are shown inside the HTML.
+// attachments returns the parts that are no text. Parts with an id are shown inside the HTML.
 func (s *stored) attachments() (inline, attached []mailpitAttachment) {
 	inline, attached = []mailpitAttachment{}, []mailpitAttachment{}
 	for i, p := range s.parts {

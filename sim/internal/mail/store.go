@@ -13,8 +13,8 @@ import (
 
 // A Box keeps the messages of one or more servers. It is a control.Store.
 type Box struct {
-	// KeyHeaders are those by which the receiver drops a message that it has seen before. There are none by default,
-	// because SMTP promises no such thing.
+	// KeyHeaders are the headers by which the receiver drops a message that it has seen before. There are none by
+	// default, because SMTP promises no such thing.
 	KeyHeaders []string
 
 	// access is a scheduling point at each delivery, which the schedules of saved failures have.

@@ -141,8 +141,8 @@ func (s *system) Token() string {
 func (s *system) Wait(d time.Duration) { time.Sleep(d) }
 
 func (s *system) Linger(d time.Duration) {
-	const mostSteps = 1000 // as many as a patient scenario takes before it skips time
-	for limit := s.inside.Steps() + mostSteps; d > 0 && s.inside.Steps() < limit; d -= time.Second {
+	const maxSteps = 1000 // as many as a patient scenario takes before it skips time
+	for limit := s.inside.Steps() + maxSteps; d > 0 && s.inside.Steps() < limit; d -= time.Second {
 		time.Sleep(time.Second)
 	}
 }

@@ -89,7 +89,7 @@ func (f *file) declaration(line int) *ast.FuncDecl {
 	return nil
 }
 
-func (f *file) source(n ast.Node) string { return f.show(n.Pos(), n.End(), n, longestStatement) }
+func (f *file) source(n ast.Node) string { return f.show(n.Pos(), n.End(), n, maxStatementLen) }
 
 // hasResult reports whether the last result of a function has some type.
 func hasResult(function *ast.FuncType, name string) bool {

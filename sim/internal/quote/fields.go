@@ -47,7 +47,7 @@ func (f *file) assignments(list []ast.Stmt) (all []Assignment) {
 	for i, s := range list {
 		for _, field := range changedBy(s) {
 			if field != "" {
-				all = append(all, Assignment{field, f.show(s.Pos(), s.End(), s, longestStatement), f.line(s.Pos())})
+				all = append(all, Assignment{field, f.show(s.Pos(), s.End(), s, maxStatementLen), f.line(s.Pos())})
 			}
 		}
 		if mayLeave(list[i : i+1]) {

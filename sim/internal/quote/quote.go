@@ -137,7 +137,7 @@ func (f *file) addStarts(n ast.Node, list []ast.Stmt, stack []ast.Node, before m
 	}
 	condition := func(s *ast.IfStmt) func() string { return func() string { return f.condition(s, before[s]) } }
 	addCase := func(colon token.Pos) {
-		lead := func() string { return f.show(n.Pos(), colon, n, longestCondition) }
+		lead := func() string { return f.show(n.Pos(), colon, n, maxConditionLen) }
 		add(n, list, Branch{Tests: testedByCase(n, stack)}, lead)
 	}
 	switch n := n.(type) {

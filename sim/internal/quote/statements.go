@@ -143,7 +143,7 @@ func (s *Statement) Text() string {
 		return "select { " + strings.Join(cases, "; ") + " }"
 	}
 	end, _ := parts(s.node)
-	return s.file.show(s.node.Pos(), end, s.node, longestStatement)
+	return s.file.show(s.node.Pos(), end, s.node, maxStatementLen)
 }
 
 // blockWith returns which of its blocks has another statement, or -1.

@@ -8,14 +8,14 @@ import (
 )
 
 // These are the lengths from which code loses the arguments of its calls. A condition needs them most.
-const longestInit, longestStatement, longestCondition = 44, 72, 100
+const longestInit, maxStatementLen, maxConditionLen = 44, 72, 100
 
 // summary returns the first of some statements. If the whole is wanted, it adds the one that leaves them.
 func (f *file) summary(list []ast.Stmt, whole bool) string {
 	if len(list) == 0 {
 		return ""
 	}
-	text, last := f.show(list[0].Pos(), list[0].End(), list[0], longestStatement), list[len(list)-1]
+	text, last := f.show(list[0].Pos(), list[0].End(), list[0], maxStatementLen), list[len(list)-1]
 	switch {
 	case len(list) == 1 || !whole:
 		return text
@@ -54,7 +54,7 @@ func (f *file) condition(s *ast.IfStmt, before ast.Stmt) string {
 			}
 		}
 	}
-	text := f.show(s.Cond.Pos(), s.Cond.End(), s.Cond, longestCondition)
+	text := f.show(s.Cond.Pos(), s.Cond.End(), s.Cond, maxConditionLen)
 	if init != nil {
 		text = f.show(init.Pos(), init.End(), init, longestInit) + "; " + text
 	}

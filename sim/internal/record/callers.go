@@ -15,8 +15,8 @@ import (
 // stacks. The line that asked is on the stack of a goroutine that waits. To look at all stacks is expensive, so a
 // recorded run does it for a few requests only: for the first of each size between two nodes.
 
-// mostSamples is how often a run looks at the stacks.
-const mostSamples = 200
+// maxSamples is how often a run looks at the stacks.
+const maxSamples = 200
 
 // A sample has the stacks of a process at the time of a request.
 type sample struct {
@@ -29,7 +29,7 @@ type sample struct {
 // sample looks at the stacks if an event is a new kind of request. The name of a packet is "tcp a:49152->b:80#1/3".
 func (r *Recorder) sample(e *trace.Event) {
 	data := e.Kind == trace.Send && slices.Contains(e.Detail, trace.Text("packet", "data"))
-	if !data || len(r.samples) == mostSamples {
+	if !data || len(r.samples) == maxSamples {
 		return
 	}
 	client, server, _ := strings.Cut(e.Subject, "->")
@@ -74,7 +74,7 @@ func (r *Recorder) callers() (all []trace.Attachment) {
 	return all
 }
 
-// A path has the user's lines that have led to an event. If those are on another goroutine, it has their stack.
+// A path has the user's lines that have led to an event. If these lines are on another goroutine, it has their stack.
 type path struct {
 	event  uint64
 	lines  string

@@ -22,8 +22,8 @@ type failedCall struct {
 	eof bool
 }
 
-// mostErrors is how many failed calls a world notes. The ends of connections may take up half of that room.
-const mostErrors = 20_000
+// maxErrors is how many failed calls a world notes. The ends of connections may take up half of that room.
+const maxErrors = 20_000
 
 // FailedCalls returns the function by which a machine reports them, or nil.
 func (r *Recorder) FailedCalls() func(call, file string, err error) {
@@ -47,7 +47,7 @@ func (r *Recorder) noteFailedCall(call, file string, err error) {
 	c.stack, c.notesBefore = kernel.CurrentFrames(), r.code.journal.Len()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if n := len(r.code.errors); n < mostErrors/2 || n < mostErrors && !c.eof {
+	if n := len(r.code.errors); n < maxErrors/2 || n < maxErrors && !c.eof {
 		r.code.errors = append(r.code.errors, c)
 	}
 }

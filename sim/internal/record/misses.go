@@ -24,8 +24,8 @@ type miss struct {
 	asker place.Asker // only of files and variables
 }
 
-// mostMisses is how many of the latest misses of a node are kept.
-const mostMisses = 256
+// maxMisses is how many of the latest misses of a node are kept.
+const maxMisses = 256
 
 // WatchStart has the misses of a new node noted, if it runs a program of the user's.
 func (r *Recorder) WatchStart(n *node.Node) {
@@ -69,7 +69,7 @@ func (r *Recorder) noteMiss(s *start, m miss) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	s.forget(m.what, m.name)
-	s.misses = append(s.misses[max(0, len(s.misses)+1-mostMisses):], m)
+	s.misses = append(s.misses[max(0, len(s.misses)+1-maxMisses):], m)
 }
 
 func (s *start) forget(what machine.Missing, name string) {

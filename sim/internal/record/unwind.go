@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	// longestUnwinding is for how many notes an error is followed.
-	longestUnwinding = 100_000
+	// maxUnwinding is for how many notes an error is followed.
+	maxUnwinding = 100_000
 	// longestCleanup is how many statements a function may run before it returns an error.
 	longestCleanup = 25
 )
@@ -65,7 +65,7 @@ func (u *unwinder) afterBranch(t kernel.Taken) *trace.Stop {
 // follow reads the notes that come after an error has been returned to some depth of a stack.
 func (u *unwinder) follow(origin *stack, depth int, notes []kernel.Note) *trace.Stop {
 	c, panicked := callerAt(origin, depth), false
-	for _, n := range notes[:min(len(notes), longestUnwinding)] {
+	for _, n := range notes[:min(len(notes), maxUnwinding)] {
 		to := u.stackOf(n)
 		if to.panics || to.frames == nil && n.Kind != kernel.NoteExit {
 			panicked = panicked || to.panics // some libraries pass their errors on in this way
@@ -88,7 +88,7 @@ func (u *unwinder) follow(origin *stack, depth int, notes []kernel.Note) *trace.
 		}
 		panicked = false
 	}
-	if c == nil || len(notes) > longestUnwinding {
+	if c == nil || len(notes) > maxUnwinding {
 		return nil
 	}
 	if c.at.Returns() { // no note follows the last return statements of a goroutine

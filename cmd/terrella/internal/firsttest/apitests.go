@@ -40,8 +40,8 @@ func suggestRaces(to io.Writer) (command string) {
 	return command
 }
 
-// dirsWithAPITests returns the directories of a module whose tests import httptest but not Terrella. Those with the most
-// such files come first.
+// dirsWithAPITests returns the directories of a module whose tests import httptest but not Terrella. The directories
+// with the most such files come first.
 func dirsWithAPITests(root string) []string {
 	const deepest = 8
 	if root == "" {

@@ -39,7 +39,7 @@ func (s *stackTest) tryToday(to io.Writer, probe func(io.Writer) error) {
 		for _, row := range s.found.Table.Routes {
 			if slices.Contains(hung, row.Route) && row.Request.Status != 0 {
 				s.Start.Route = outside.Line(row.Route)
-				tellLines(to, "The test's worlds begin today, because "+s.Start.Route+" gets no response in 2000.")
+				printParagraphs(to, "The test's worlds begin today, because "+s.Start.Route+" gets no response in 2000.")
 				fmt.Fprint(to, said)
 				return
 			}

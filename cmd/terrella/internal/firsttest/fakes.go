@@ -183,7 +183,7 @@ func (s *stackTest) fakeFor(h worker.OutsideHost) (_ fake, why string) {
 	return fake{Func: "SMTP", Address: withPort}, why
 }
 
-// dropUnusedFakes takes out those that init has guessed, and that no program has been able to talk to.
+// dropUnusedFakes takes out the fakes that init has guessed, and that no program has been able to talk to.
 func (s *stackTest) dropUnusedFakes() {
 	s.fakes = slices.DeleteFunc(slices.Clone(s.fakes), func(f fake) bool {
 		if !f.Given && !f.Called {
@@ -238,14 +238,14 @@ func (s *stackTest) fakeLines(namesLogin bool) (lines []string) {
 // showFakes says what the fakes lack. command is the command line of init, without further flags.
 func (s *stackTest) showFakes(to io.Writer, command string) {
 	if s.unserved != nil {
-		tellLines(to, "Warning: these hosts have no fake, because no program has spoken HTTP or SMTP with them: "+
+		printParagraphs(to, "Warning: these hosts have no fake, because no program has spoken HTTP or SMTP with them: "+
 			source.List(s.unserved)+".")
 	}
 	for _, f := range s.fakes {
 		if f.emptyResponses == nil {
 			continue
 		}
-		tellLines(to, fmt.Sprintf(
+		printParagraphs(to, fmt.Sprintf(
 			"%s responds to %s with an empty JSON object. If your program needs more, give a sample:",
 			f.host(), source.Some(f.emptyResponses, 6)))
 		sample := fmt.Sprintf("services.Response(%q, 200, `{\"id\": \"$value\"}`)", f.emptyResponses[0])

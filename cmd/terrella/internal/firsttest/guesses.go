@@ -27,8 +27,8 @@ import (
 
 const (
 	largestSource = 4 << 20
-	// mostExamples keeps init quick in a repository that has the manual of a large API.
-	mostExamples = 200
+	// maxExamples keeps init quick in a repository that has the manual of a large API.
+	maxExamples = 200
 )
 
 var (
@@ -70,7 +70,7 @@ func (s *stackTest) guessRequests(to io.Writer) explore.Guesses {
 			examples = append(examples, more...)
 		}
 	})
-	all := slices.Concat(described, routes.FromSource(code), examples[:min(len(examples), mostExamples)])
+	all := slices.Concat(described, routes.FromSource(code), examples[:min(len(examples), maxExamples)])
 	slices.SortStableFunc(all, func(a, b routes.Route) int { return cmp.Compare(a.Source, b.Source) })
 	return explore.Guesses{
 		Routes: all, Usual: usual, Headers: routes.Headers(slices.AppendSeq(documents, maps.Values(code))...),

@@ -30,7 +30,7 @@ import (
 // InitCommand returns the verb init.
 func InitCommand() *cobra.Command {
 	var (
-		told                       given
+		input                      given
 		recordings, options, tries []string
 		result                     initialized
 	)
@@ -92,42 +92,42 @@ Exit codes:
   terrella init e2e --with 'services.Fake(w, "pay.example", services.Response("POST /charges", 201, ""))'
   terrella init ./register --file storms_test.go`,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			if told.dir, told.files, err = initArguments(args); err != nil {
+			if input.dir, input.files, err = initArguments(args); err != nil {
 				return err
 			}
-			told.tries = cmd.Flags().Changed("try")
+			input.tries = cmd.Flags().Changed("try")
 			for _, text := range tries {
 				more, err := readAnswers(text)
 				if err != nil {
 					return console.Usage("--try %.40q: %w", text, err)
 				}
-				told.answers = append(told.answers, more...)
+				input.answers = append(input.answers, more...)
 			}
-			if err := told.readOptions(options); err != nil {
+			if err := input.readOptions(options); err != nil {
 				return err
 			}
-			told.args = args
+			input.args = args
 			for _, file := range recordings {
 				abs, err := filepath.Abs(file)
 				if err != nil {
 					return console.Environment(err)
 				}
-				told.args, told.recordings = append(told.args, "--requests", file), append(told.recordings, abs)
+				input.args, input.recordings = append(input.args, "--requests", file), append(input.recordings, abs)
 			}
 			if cmd.Flags().Changed("file") {
-				told.args = append(told.args, "--file", told.name)
+				input.args = append(input.args, "--file", input.name)
 			}
-			told.asks = !told.onlyPlan && cmd.OutOrStdout() == os.Stdout && console.IsTerminal(os.Stdin) &&
+			input.asks = !input.onlyPlan && cmd.OutOrStdout() == os.Stdout && console.IsTerminal(os.Stdin) &&
 				console.IsTerminal(os.Stdout)
-			err = initialize(cmd.OutOrStdout(), told, &result)
-			if !told.tries && (result.Plan != nil || result.File != "") {
+			err = initialize(cmd.OutOrStdout(), input, &result)
+			if !input.tries && (result.Plan != nil || result.File != "") {
 				result.Races = suggestRaces(cmd.OutOrStdout())
 			}
 			return err
 		},
 	}
-	cmd.Flags().StringVar(&told.name, "file", usualName, "the `name` of the test file to write")
-	cmd.Flags().BoolVar(&told.onlyPlan, "plan", false, "only show the plan, and change nothing")
+	cmd.Flags().StringVar(&input.name, "file", usualName, "the `name` of the test file to write")
+	cmd.Flags().BoolVar(&input.onlyPlan, "plan", false, "only show the plan, and change nothing")
 	cmd.Flags().StringArrayVar(&recordings, "requests", nil,
 		"also take requests from a recording: a HAR `file`, an .http file, a Postman collection, or curl commands")
 	cmd.Flags().StringArrayVar(&options, "with", nil,
@@ -181,11 +181,11 @@ func initArguments(args []string) (dir string, files []string, err error) {
 }
 
 // initialize plans the test if it is that of a stack, and writes it.
-func initialize(to io.Writer, told given, result *initialized) error {
-	dir := told.dir
-	if filepath.Base(told.name) != told.name || !strings.HasSuffix(told.name, "_test.go") {
+func initialize(to io.Writer, input given, result *initialized) error {
+	dir := input.dir
+	if filepath.Base(input.name) != input.name || !strings.HasSuffix(input.name, "_test.go") {
 		return console.Usage("--file is %q; want the name of a test file, such as world_test.go, without a directory",
-			told.name)
+			input.name)
 	}
 	if info, err := os.Stat(dir); err == nil && !info.IsDir() || strings.Contains(dir, "...") {
 		return console.Usage("%s is not a directory: name that of one package, as a path", dir)
@@ -194,14 +194,14 @@ func initialize(to io.Writer, told given, result *initialized) error {
 	if err != nil {
 		return console.Environment(err)
 	}
-	stack := findStack(abs, told.files)
-	if err := told.checkFlags(stack); err != nil {
+	stack := findStack(abs, input.files)
+	if err := input.checkFlags(stack); err != nil {
 		return err
 	}
 	if stack != nil {
-		return stack.initialize(to, told, result)
+		return stack.initialize(to, input, result)
 	}
-	return writeFirstTest(to, dir, told.name, result)
+	return writeFirstTest(to, dir, input.name, result)
 }
 
 func errExists(file string) error {
@@ -244,7 +244,7 @@ func writeFirstTest(to io.Writer, dir, name string, result *initialized) error {
 	if _, err := buildFirstTest(dir); err != nil {
 		return err
 	}
-	tellNext(to, dir, result.Test, result)
+	printNext(to, dir, result.Test, result)
 	return nil
 }
 
@@ -257,8 +257,8 @@ func execute(t *template.Template, values any) []byte {
 	return text.Bytes()
 }
 
-// tellNext prints the commands that run a new test.
-func tellNext(to io.Writer, dir, test string, result *initialized) {
+// printNext prints the commands that run a new test.
+func printNext(to io.Writer, dir, test string, result *initialized) {
 	enter, pattern := "", tree.Pattern(dir)
 	here, _ := os.Getwd()
 	if abs, _ := filepath.Abs(dir); project.ModuleRoot(abs) == abs && abs != here && filepath.IsLocal(dir) {

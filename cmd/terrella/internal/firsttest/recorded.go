@@ -54,7 +54,7 @@ func (t *requestTable) showRecorded(to io.Writer) {
 		names[heading] = append(names[heading], fmt.Sprintf("%s (%s)", request, row.From))
 	}
 	for _, heading := range headings {
-		tellLines(to, heading+":")
+		printParagraphs(to, heading+":")
 		for _, name := range names[heading] {
 			fmt.Fprintln(to, "  "+outside.Line(name))
 		}

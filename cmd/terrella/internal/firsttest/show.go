@@ -17,8 +17,8 @@ import (
 	"github.com/terrella-go/terrella/internal/requests/explore"
 )
 
-// mostRows is how many routes of one outcome get a line each. The others are only named.
-const mostRows = 12
+// maxRows is how many routes of one outcome get a line each. The others are only named.
+const maxRows = 12
 
 func (t *requestTable) show(to io.Writer) {
 	fmt.Fprintln(to)
@@ -36,7 +36,7 @@ func (t *requestTable) show(to io.Writer) {
 		fmt.Fprintln(to)
 	}
 	for _, a := range t.Answers {
-		tellLines(to, fmt.Sprintf("Your answer `%s` %s", a.Answer, a.Result))
+		printParagraphs(to, fmt.Sprintf("Your answer `%s` %s", a.Answer, a.Result))
 	}
 }
 
@@ -76,7 +76,7 @@ func showRows(to io.Writer, heading string, rows []routeRow) {
 		return
 	}
 	fmt.Fprintln(to, heading)
-	shown, columns := min(len(rows), mostRows), tabwriter.NewWriter(to, 0, 0, 2, ' ', 0)
+	shown, columns := min(len(rows), maxRows), tabwriter.NewWriter(to, 0, 0, 2, ' ', 0)
 	for _, r := range rows[:shown] {
 		label := r.Route
 		if r.Name != "" {
@@ -153,7 +153,7 @@ func (t *requestTable) showHowToAnswer(to io.Writer, command string) {
 		text, answer = text+" You can also correct what init has sent:", refused[0].Request
 	}
 	fmt.Fprintln(to)
-	tellLines(to, text)
+	printParagraphs(to, text)
 	// Package shell would keep a request with headers on one line, where nobody could edit it.
 	fmt.Fprintf(to, "  %s '%s'\n", command, outside.Lines(strings.ReplaceAll(answer, "'", `'\''`)))
 }

@@ -23,33 +23,33 @@ import (
 	"github.com/terrella-go/terrella/internal/base/wholefile"
 )
 
-func (s *stackTest) initialize(to io.Writer, told given, result *initialized) error {
-	s.file = filepath.Join(s.setApart(told.dir), told.name)
-	m, err := s.take(told)
+func (s *stackTest) initialize(to io.Writer, input given, result *initialized) error {
+	s.file = filepath.Join(s.setApart(input.dir), input.name)
+	m, err := s.take(input)
 	if err != nil {
 		return err
 	}
 	if s.recorded, result.Warnings, err = readRecordings(s.recordings); err != nil {
 		return err
 	}
-	tellLines(to, result.Warnings...)
+	printParagraphs(to, result.Warnings...)
 	if err := s.plan(); err != nil {
 		return err
 	}
-	if told.tries {
+	if input.tries {
 		s.resume(m)
 	}
 	if s.ran == nil {
-		s.showPlan(to, told.asks)
+		s.showPlan(to, input.asks)
 	}
-	result.Plan, s.command = s.Reply(), s.again(told.args)
-	if err := s.addAnswers(told.answers); err != nil {
+	result.Plan, s.command = s.Reply(), s.again(input.args)
+	if err := s.addAnswers(input.answers); err != nil {
 		return console.Usage("--try: %w", err)
 	}
 	switch {
-	case told.onlyPlan && s.Blocked():
+	case input.onlyPlan && s.Blocked():
 		return &console.ExitError{Code: console.ExitFailed}
-	case told.onlyPlan:
+	case input.onlyPlan:
 		result.Next = []string{s.command}
 		fmt.Fprintf(to, "To write the test:\n  %s\n", s.command)
 		return nil
@@ -61,11 +61,11 @@ func (s *stackTest) initialize(to io.Writer, told given, result *initialized) er
 			return err
 		}
 	}
-	return s.findRequests(to, told, result)
+	return s.findRequests(to, input, result)
 }
 
 // take gives the test what the user has told init, now and before. It returns the memory of the test, which may be nil.
-func (s *stackTest) take(told given) (m *memory, err error) {
+func (s *stackTest) take(input given) (m *memory, err error) {
 	m, err = s.recall()
 	if err != nil {
 		return nil, err
@@ -73,28 +73,28 @@ func (s *stackTest) take(told given) (m *memory, err error) {
 	isOwn := isDraft(s.file) || m != nil && m.Text == string(textOf(s.file))
 	s.edited = exists(s.file) && !isOwn
 	switch {
-	case !s.edited || told.onlyPlan:
-	case !told.tries:
+	case !s.edited || input.onlyPlan:
+	case !input.tries:
 		return nil, errExists(s.file)
 	case m == nil:
 		return nil, console.Usage("this machine's cache lacks the answers with which %s was written, "+
 			"so it stays as it is; add the request to its list yourself, or name another file by --file", s.file)
 	}
 	// Until the test checks data, a run without --try stands by itself, so that a wrong option can be taken back.
-	if m != nil && (told.tries || !isDraft(s.file) && !told.onlyPlan) {
-		told.inherit(m)
+	if m != nil && (input.tries || !isDraft(s.file) && !input.onlyPlan) {
+		input.inherit(m)
 	}
 	if m != nil {
 		s.answers = m.Answers
 	}
-	if told.files != nil {
-		s.Stack = *planner.Find(s.Dir, told.files)
+	if input.files != nil {
+		s.Stack = *planner.Find(s.Dir, input.files)
 	}
-	s.recordings, s.Given, s.named = told.recordings, told.options, told.files != nil
+	s.recordings, s.Given, s.named = input.recordings, input.options, input.files != nil
 	if m != nil && !s.named { // the user's new options are meant for the plan that init has shown
 		s.named = s.Keep(m.Files)
 	}
-	s.fakes = told.fakes
+	s.fakes = input.fakes
 	s.Package, err = packageName(s.Dir)
 	return m, err
 }
@@ -159,21 +159,21 @@ func (s *stackTest) startPrograms(to io.Writer, result *initialized) (err error)
 	}
 	s.ran = tried.ran
 	if s.Empty() {
-		tellNext(to, dir, s.test, result)
+		printNext(to, dir, s.test, result)
 	}
 	fmt.Fprintln(to)
-	tellLines(to, s.summary()...)
+	printParagraphs(to, s.summary()...)
 	return nil
 }
 
 // findRequests tries the guesses and the answers, and gives the test those that work.
-func (s *stackTest) findRequests(to io.Writer, told given, result *initialized) error {
+func (s *stackTest) findRequests(to io.Writer, input given, result *initialized) error {
 	tc, err := build.Prepare(s.Dir)
 	if err != nil {
 		return err
 	}
 	guesses, lines := s.guessRequests(to), bufio.NewScanner(os.Stdin)
-	asks := told.asks && !told.tries
+	asks := input.asks && !input.tries
 	for {
 		if err := s.tryRequests(to, tc, guesses); errors.Is(err, errProbe) {
 			return &console.ExitError{Code: console.ExitFailed, Err: err}
@@ -201,21 +201,21 @@ func (s *stackTest) findRequests(to io.Writer, told given, result *initialized) 
 	result.File, result.Test, result.Warnings = s.file, s.test, append(result.Warnings, s.warnings()...)
 	if s.failsForLackOfTables() {
 		fmt.Fprintln(to)
-		tellLines(to, s.warnings()...)
+		printParagraphs(to, s.warnings()...)
 		return &console.ExitError{Code: console.ExitFailed}
 	}
 	if !asks && result.Requests.wantsAnswer() {
-		result.Requests.showHowToAnswer(to, s.baseCommand(told)+" --try")
+		result.Requests.showHowToAnswer(to, s.baseCommand(input)+" --try")
 	}
 	fmt.Fprintln(to)
-	s.showFakes(to, s.baseCommand(told)+" --try ''")
-	tellLines(to, s.warnings()...)
+	s.showFakes(to, s.baseCommand(input)+" --try ''")
+	printParagraphs(to, s.warnings()...)
 	if s.edited {
 		fmt.Fprintf(to, "You have edited %s, so it stays as it is. Take what you need from this:\n%s\n",
 			s.file, outside.Lines(result.Requests.Code))
 	} else {
-		tellLines(to, s.checks())
-		tellNext(to, filepath.Dir(s.file), s.test, result)
+		printParagraphs(to, s.checks())
+		printNext(to, filepath.Dir(s.file), s.test, result)
 	}
 	if !asks && slices.ContainsFunc(result.Requests.Answers, func(a triedAnswer) bool { return !a.Works }) {
 		return &console.ExitError{Code: console.ExitFailed}
@@ -224,16 +224,16 @@ func (s *stackTest) findRequests(to io.Writer, told given, result *initialized) 
 }
 
 // baseCommand returns the command that can take one more answer.
-func (s *stackTest) baseCommand(told given) string {
-	command := self.Command() + " init " + shell.Quote(told.dir)
-	if told.name != usualName {
-		command += " --file " + shell.Quote(told.name)
+func (s *stackTest) baseCommand(input given) string {
+	command := self.Command() + " init " + shell.Quote(input.dir)
+	if input.name != usualName {
+		command += " --file " + shell.Quote(input.name)
 	}
 	return command
 }
 
-// tellLines prints some paragraphs, which may quote what others have written.
-func tellLines(to io.Writer, paragraphs ...string) {
+// printParagraphs prints some paragraphs, which may quote what others have written.
+func printParagraphs(to io.Writer, paragraphs ...string) {
 	for _, text := range paragraphs {
 		fmt.Fprintln(to, source.Wrap(outside.Line(text), lineWidth))
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/terrella-go/terrella/internal/stackplan"
 )
 
-// mostPlans is how many choices of compose files get a plan.
-const mostPlans = 12
+// maxPlans is how many choices of compose files get a plan.
+const maxPlans = 12
 
 // Choose settles the stack. Unless the user has named the compose files, it takes those whose plan is the most
 // complete. Of equal ones it takes the first, since their order is that of their names and places.
@@ -22,7 +22,7 @@ func (s *Stack) Choose() error {
 	}
 	first, tried := *s, 1
 	try := func(files ...string) {
-		if s.gaps() == 0 || tried == mostPlans {
+		if s.gaps() == 0 || tried == maxPlans {
 			return
 		}
 		other := first

@@ -68,8 +68,8 @@ func (s *Stack) LacksCode() bool {
 	return slices.ContainsFunc(s.Questions, func(q Question) bool { return q.ofCode })
 }
 
-// mostAnswers is how many of one kind are offered.
-const mostAnswers = 5
+// maxAnswers is how many of one kind are offered.
+const maxAnswers = 5
 
 func (s *Stack) questions() (all []Question) {
 	for _, p := range s.Plan.Problems {
@@ -119,7 +119,7 @@ func (s *Stack) aboutProblem(p stackplan.Problem) Question {
 		if mains == nil && p.Pull == "" {
 			mains = servicesAmong(s.Mains, s.Top)
 		}
-		for _, dir := range mains[:min(len(mains), mostAnswers)] {
+		for _, dir := range mains[:min(len(mains), maxAnswers)] {
 			q.Answers = append(q.Answers, with("Package", p.Service, s.Program(dir)))
 		}
 	}

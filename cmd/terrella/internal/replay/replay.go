@@ -54,7 +54,6 @@ To look closer at the same run:
                    print an expression each time that a line is about to run, with the virtual
                    time, the node and the goroutine. This needs Delve, and no edit of the program
   --debug          open Delve at the failure, or at --at or --step
-  --suspects       look for a line at which a small edit fixes the failure
   --smaller        minimize the failure further, and write the result to a new file
 
 A plain replay always runs the world, and keeps the run in Terrella's cache. --follow, --events,
@@ -97,7 +96,7 @@ Exit codes:
 		"print an `expression` each time that a line runs, such as 'pool.go:393 len(p.ch)'; can be repeated")
 	f.BoolVar(&r.debug, "debug", false, "open Delve at the failure, or at --at or --step")
 	f.BoolVar(&r.suspects, "suspects", false,
-		"look for a line at which a small edit fixes the failure; this compiles the program a second time")
+		"Deprecated: look for a line at which a small edit fixes the failure; the timeline is right more often")
 	f.BoolVar(&r.smaller, "smaller", false, "minimize the failure further, and write the result to FILE-smaller.json")
 	f.DurationVar(&r.work, "work", 5*time.Minute,
 		"the `budget` of --smaller, written as a duration but counted in simulation steps; go test uses 30s")

@@ -42,8 +42,8 @@ type document struct {
 	omitsFiles bool
 }
 
-// mostValues bounds a sample, since a few schemas that refer to each other can describe millions.
-const mostValues = 200
+// maxValues bounds a sample, since a few schemas that refer to each other can describe millions.
+const maxValues = 200
 
 // FromOpenAPI returns the routes of an OpenAPI document, which is given as JSON. It calls load for the files that the
 // document refers to, and returns a warning for each reference that it can't follow.

@@ -94,7 +94,7 @@ func (d *document) routeOf(op *operation, body any) (Route, bool) {
 
 // sampleBody returns a value that the schema of an operation's body allows, or nil.
 func (d *document) sampleBody(op *operation) any {
-	d.budget = mostValues
+	d.budget = maxValues
 	d.omitsFiles = op.mediaType.is(multipartType)
 	return d.sample("", op.media["schema"], 0)
 }
@@ -127,7 +127,7 @@ func (d *document) sampleParameter(p object) string {
 	if schema == nil { // in version 2, a parameter is its own schema
 		schema = map[string]any(p)
 	}
-	d.budget = mostValues
+	d.budget = maxValues
 	value := d.sample(p.text("name"), schema, 0)
 	if examples := d.examplesIn(p); d.prefersExamples && len(examples) > 0 {
 		value = examples[0]

@@ -28,8 +28,8 @@ var (
 	multipartField = regexp.MustCompile(`; name="([^"]*)"\r\n\r\n([^\r]*)`)
 )
 
-// shortestSecret is the length from which the value of any unknown header may be one.
-const shortestSecret = 8
+// minSecretLen is the length from which the value of any unknown header may be one.
+const minSecretLen = 8
 
 // bySecrecy returns three forms of a recorded route: without anything that may be a secret, without those that are
 // known by their names, and as it is. An answer keeps each header that is not named like a credential.
@@ -82,7 +82,7 @@ func mayBeSecret(line string) bool {
 	case isFilledIn, isPublic(name):
 		return false
 	}
-	return len(value) >= shortestSecret || isCredential(name)
+	return len(value) >= minSecretLen || isCredential(name)
 }
 
 // looksGenerated reports whether a text has a long word with digits, such as a token or the number of a card.

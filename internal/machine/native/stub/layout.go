@@ -20,8 +20,8 @@ const (
 	sharedAt = Base + 2*pageSize
 
 	slotSize   = 32 << 10 // the shared memory has a header of this size, and a slot for each thread
-	mostSlots  = 4096
-	sharedSize = mostSlots * slotSize
+	maxSlots   = 4096
+	sharedSize = maxSlots * slotSize
 )
 
 // The descriptors of the stub.
@@ -96,7 +96,7 @@ type slot struct {
 type shared struct {
 	header
 	_     [slotSize - unsafe.Sizeof(header{})]byte
-	slots [mostSlots - 1]slot
+	slots [maxSlots - 1]slot
 }
 
 // remote returns the address that processes have for a part of the shared memory.

@@ -17,7 +17,7 @@ import (
 type Range struct{ Start, Size, Protection uintptr }
 
 // How many instructions a round may have. Stepping is slow, so the first look tries few, and each later one more.
-const firstSteps, mostSteps = 512, 16384
+const firstSteps, maxSteps = 512, 16384
 
 // A state is the general registers, the instruction pointer and the flags.
 type state [len(General{}) + 2]uint64

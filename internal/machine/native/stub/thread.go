@@ -101,14 +101,14 @@ func (t *Thread) Run(patience int, writable func() []Range) Stop {
 		switch f, sig := t.frame, syscall.Signal(t.frame.Info.Signal); {
 		case sig == poke && poked:
 			if f.hideInterruption(); late {
-				steps = mostSteps
+				steps = maxSteps
 			}
 			if t.parked = t.park(steps, writable); t.parked {
 				return Stop{Why: Waits}
 			} else if late && !t.Gone() {
 				return Stop{Why: Spins}
 			}
-			steps, nextLook = min(2*steps, mostSteps), 2*watch.ticks
+			steps, nextLook = min(2*steps, maxSteps), 2*watch.ticks
 		case f.Info.Code <= 0: // a poke that came late, or a signal from outside
 		case sig == syscall.SIGSEGV && t.watched != nil && t.watched.allow(uintptr(f.Info.Fields[0])):
 		case sig != syscall.SIGSYS || f.Info.Code != _SYS_SECCOMP:

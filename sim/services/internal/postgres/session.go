@@ -16,8 +16,8 @@ type session struct {
 	in     *bufio.Reader
 	broken bool // its connection has failed
 
-	account  account
-	mostRows int // that it keeps of a result
+	account account
+	maxRows int // that it keeps of a result
 }
 
 // A result is that of a statement which returns columns.
@@ -35,12 +35,12 @@ func (e *sqlError) Error() string { return e.message }
 var errProtocol = errors.New("the server's answer is malformed")
 
 // Limits of what a session keeps.
-const mostRows, mostMessage = 3, 64 << 20
+const maxRows, mostMessage = 3, 64 << 20
 
 // logIn begins a session that none of the team's settings ends. A standby can't run serializable transactions.
 // Settings has further names and values in turn.
 func logIn(conn io.ReadWriter, a account, settings ...string) (*session, error) {
-	s := &session{out: conn, in: bufio.NewReader(conn), account: a, mostRows: mostRows}
+	s := &session{out: conn, in: bufio.NewReader(conn), account: a, maxRows: maxRows}
 	const version = "\x00\x03\x00\x00"
 	parameters := []string{
 		"user", a.user, "database", a.database, "client_encoding", "UTF8", "statement_timeout", "0",
@@ -86,7 +86,7 @@ func (s *session) exchange(kind, body string) (all []result, err error) {
 			all = append(all, result{columns: columnsIn(body)})
 		case kind == 'D' && all != nil:
 			r := &all[len(all)-1]
-			if r.count++; r.count <= s.mostRows {
+			if r.count++; r.count <= s.maxRows {
 				r.rows = append(r.rows, valuesIn(body))
 			}
 		}

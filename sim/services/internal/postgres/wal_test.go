@@ -110,7 +110,7 @@ func FuzzSession(f *testing.F) {
 			account{user: "u", database: "d"})
 		all, _ := s.query("select 1")
 		for _, r := range all {
-			if len(r.rows) != min(r.count, mostRows) || r.String() == "" {
+			if len(r.rows) != min(r.count, maxRows) || r.String() == "" {
 				t.Errorf("the result is %+v", r)
 			}
 		}

@@ -7,8 +7,8 @@ import (
 	"slices"
 )
 
-// The usual places of an idempotency key are those that the IETF's draft on the header Idempotency-Key lists, and the
-// ones of Azure and AWS. The draft also has one use of X-Request-Id, which most services only log.
+// The usual places of an idempotency key are the places that the IETF's draft on the header Idempotency-Key lists, and
+// the ones of Azure and AWS. The draft also has one use of X-Request-Id, which most services only log.
 var (
 	usualKeyHeader = regexp.MustCompile(`(?i)idempoten(?:cy|ce)(?:[-_]?(?:key|token|id))?$|` +
 		`^(?:PayPal-Request-Id|X-Unique-Transaction-ID|Repeatability-Request-ID)$`)

@@ -23,7 +23,7 @@ import (
 // An API is a handler. It is also a control.Store and a control.OutsideAPI.
 type API struct {
 	Host string
-	// Samples respond to the requests that they match, and Handler to the others. Without a handler, those are
+	// Samples respond to the requests that they match, and Handler to the others. Without a handler, the others are
 	// accepted.
 	Samples []Sample
 	Handler http.Handler

@@ -69,7 +69,7 @@ func (a *API) respond(w http.ResponseWriter, c *Call, s *Sample) {
 	io.WriteString(w, body) // the client may have hung up
 }
 
-// fill returns the body of a sample for a call, and notes the fresh ids in it. Those are long enough to be
+// fill returns the body of a sample for a call, and notes the fresh ids in it. These ids are long enough to be
 // unmistakable, and differ from seed to seed as real ones would.
 func (a *API) fill(c *Call, s *Sample) (string, error) {
 	const lowest, spread = 200_000_000, 700_000_000

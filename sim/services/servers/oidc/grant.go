@@ -22,7 +22,7 @@ func (c claims) text(name string) string {
 	return text
 }
 
-// ofUser returns the claims, with the usual ones of a person where they lack those.
+// ofUser returns the claims, and adds the usual claims of a person that are missing.
 func (c claims) ofUser() claims {
 	email := cmp.Or(c.text("email"), cmp.Or(c.text("sub"), "ann")+"@example.com")
 	name, _, _ := strings.Cut(email, "@")

@@ -32,7 +32,7 @@ type Log struct {
 	Notes    []string
 	Skipped  []string // commands that may have made files
 	Failures []string // why a command of a build was not followed; the program may be missing
-	// LeftOut has all commands of a build that are not applied, also those that are taken to be harmless.
+	// LeftOut has all commands of a build that are not applied, also the commands that are taken to be harmless.
 	LeftOut []string
 
 	Debuggers []string // the addresses of those that a command starts, and that a world leaves out

@@ -1,4 +1,4 @@
-package cause
+package suspects
 
 import (
 	"slices"
@@ -28,7 +28,7 @@ const (
 // A comparison runs worlds like one that fails, and notes where the program comes to in them.
 type comparison struct {
 	pool.Workers
-	inquiry *Inquiry
+	inquiry *search
 	program *watched.Program
 	// confined says that the worlds' processes can do no harm on the real machine, so that mutants
 	// may run there.

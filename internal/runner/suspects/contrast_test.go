@@ -1,4 +1,4 @@
-package cause
+package suspects
 
 import (
 	"context"
@@ -13,6 +13,7 @@ import (
 	"github.com/terrella-go/terrella/internal/explain/story"
 	"github.com/terrella-go/terrella/internal/mutants"
 	"github.com/terrella-go/terrella/internal/results"
+	"github.com/terrella-go/terrella/internal/runner/cause"
 	"github.com/terrella-go/terrella/internal/runner/report"
 	"github.com/terrella-go/terrella/internal/runner/watched"
 	"github.com/terrella-go/terrella/internal/search/pool"
@@ -149,7 +150,8 @@ func TestHarm(t *testing.T) {
 // soon left alone.
 func TestDeadMutants(t *testing.T) {
 	var runs atomic.Int32
-	e := &comparison{inquiry: &Inquiry{Late: func() bool { return false }}, program: new(watched.Program)}
+	inquiry := &cause.Inquiry{Late: func() bool { return false }}
+	e := &comparison{inquiry: &search{inquiry}, program: new(watched.Program)}
 	e.Add(func(_ context.Context, t pool.Task) *pool.Outcome {
 		runs.Add(1)
 		return pool.Dead(t, "it has called os.Exit")

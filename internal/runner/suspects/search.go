@@ -1,4 +1,4 @@
-package cause
+package suspects
 
 import (
 	"context"
@@ -11,6 +11,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/runner/cause"
 	"github.com/terrella-go/terrella/internal/runner/watched"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -18,19 +19,23 @@ import (
 
 const tooLate = "the time for the report ran out"
 
-// Explain returns the places that are to blame. If there are none, it says why.
-func (q *Inquiry) Explain() (parts []plan.Part, why string) {
+// A search looks for the suspects of one failure.
+type search struct{ *cause.Inquiry }
+
+// Find returns the places that are to blame. If there are none, it says why.
+func Find(inquiry *cause.Inquiry) (parts []plan.Part, why string) {
+	q := &search{inquiry}
 	c := q.Smallest.Case
 	switch {
 	case !c.Given:
 		return nil, "the failure is not minimized"
 	case q.Test.Fresh:
 		return nil, "with Config.Fresh, to try small edits would start too many processes"
-	case len(c.Faults) > MaxFaults:
-		return nil, fmt.Sprintf("more than %d faults are left after minimizing", MaxFaults)
-	case q.Smallest.Size()*uint64((len(c.Faults)+1)*contrastRuns) > oddsSteps:
+	case len(c.Faults) > cause.MaxFaults:
+		return nil, fmt.Sprintf("more than %d faults are left after minimizing", cause.MaxFaults)
+	case q.Smallest.Size()*uint64((len(c.Faults)+1)*contrastRuns) > cause.MaxSteps:
 		return nil, "the world is too long to be run many times"
-	case !q.affordsOthers() && q.Test.Cost(q.Smallest)*contrastFewest > q.Budget.Nanoseconds(), !q.affords(contrastUsual):
+	case !q.affordsOthers() && q.Test.Cost(q.Smallest)*contrastFewest > q.Budget.Nanoseconds(), !q.Affords(contrastUsual):
 		// A few runs with and without a fault would only show what that fault does.
 		return nil, "the world takes too long to be run many times; a longer -sim.shrinktime allows more"
 	case q.Late():
@@ -78,10 +83,10 @@ func (q *Inquiry) Explain() (parts []plan.Part, why string) {
 }
 
 // affordsOthers reports whether worlds of other seeds are short enough to be compared.
-func (q *Inquiry) affordsOthers() bool { return q.First.Size()*contrastOthers <= oddsSteps }
+func (q *search) affordsOthers() bool { return q.First.Size()*contrastOthers <= cause.MaxSteps }
 
 // watch returns the watched program, or why there is none. The build ends when the time is nearly over.
-func (q *Inquiry) watch(dir string) (p *watched.Program, why string) {
+func (q *search) watch(dir string) (p *watched.Program, why string) {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	go func() {
@@ -106,7 +111,7 @@ func (q *Inquiry) watch(dir string) (p *watched.Program, why string) {
 const ranSteps = 4096
 
 // ran returns the import paths of the packages in which goroutines of the failing world wait, the latest first.
-func (q *Inquiry) ran() (paths []string) {
+func (q *search) ran() (paths []string) {
 	steps := &kernel.Record{Room: int(min(q.Smallest.Steps+1, 4*kernel.DefaultRecord))}
 	q.Do(pool.Task{Case: q.Smallest.Case, Options: worker.Options{Steps: steps, Brief: true}})
 	for i := steps.Len() - 1; i >= 0; i -= 1 + (steps.Len()-i)*8/ranSteps { // early steps are sampled

@@ -36,19 +36,19 @@ type Known struct {
 const (
 	maxHeadline, maxMessage = 300, 20_000 // characters
 
-	mostFaults     = 5
-	mostOperations = 3 // that contradict each other
+	maxFaults     = 5
+	maxOperations = 3 // that contradict each other
 )
 
-// A teller works out the story of one failure.
-type teller struct {
+// A builder works out the story of one failure.
+type builder struct {
 	*action.History
 	failed *trace.Event
 	twin   *action.History // nil if there is none
 	// fork is when the two runs part. Without a twin it is when the first fault begins.
 	fork time.Duration
 	// calm is when the first fault begins, or else the fork. What a program does until then is its usual work.
-	calm time.Duration
+	firstFault time.Duration
 	// last is when the harm is done: at the failure, or when the last of the operations returns that contradict each other.
 	// The runs are compared until end, which is the same unless the twin ends sooner.
 	last, end time.Duration
@@ -61,7 +61,7 @@ type teller struct {
 	involved map[string]bool
 }
 
-// Of tells the story of a run. It returns nil if the run did not fail.
+// Of builds the story of a run. It returns nil if the run did not fail.
 func Of(run *trace.Run, known Known) *Story {
 	failed := failureOf(run)
 	if failed == nil {
@@ -80,8 +80,8 @@ func Of(run *trace.Run, known Known) *Story {
 	s.clients = clientNodes(run)
 	s.Headline = short(headline(reworded(s.Message)), maxHeadline)
 	s.Message = short(s.NameClients(s.Message), maxMessage)
-	t := newTeller(run, failed, known.Passing)
-	t.tellEvents(s, known)
+	t := newBuilder(run, failed, known.Passing)
+	t.fillEvents(s, known)
 	s.Events = append(s.Events, t.failure())
 	s.Contradiction, s.Twin, s.Machines = t.describeContradiction(), t.describeTwin(s, known), t.machines(s.Events)
 	if s.Count = len(run.Events); s.Count > 0 {
@@ -91,7 +91,7 @@ func Of(run *trace.Run, known Known) *Story {
 	return s
 }
 
-func (t *teller) clock(at time.Duration) string { return clock(at, t.failed.At) }
+func (t *builder) clock(at time.Duration) string { return clock(at, t.failed.At) }
 
 // failureOf returns the event at which a run has failed, or nil. It makes one up if no check has failed, as in a deadlock.
 func failureOf(run *trace.Run) *trace.Event {
@@ -109,8 +109,8 @@ func failureOf(run *trace.Run) *trace.Event {
 	return failed
 }
 
-func newTeller(run *trace.Run, failed *trace.Event, passing *trace.Run) *teller {
-	t := &teller{History: action.Of(run), failed: failed, fork: failed.At, calm: failed.At, last: failed.At}
+func newBuilder(run *trace.Run, failed *trace.Event, passing *trace.Run) *builder {
+	t := &builder{History: action.Of(run), failed: failed, fork: failed.At, firstFault: failed.At, last: failed.At}
 	if all := t.suspects(); len(all) > 0 && !slices.ContainsFunc(all, func(a *action.Action) bool { return a.Until == 0 }) {
 		t.last = slices.MaxFunc(all, func(a, b *action.Action) int { return cmp.Compare(a.Until, b.Until) }).Until
 	}
@@ -119,11 +119,11 @@ func newTeller(run *trace.Run, failed *trace.Event, passing *trace.Run) *teller 
 	}
 	t.end = t.last
 	if faults := t.All(action.Fault); len(faults) > 0 {
-		t.fork, t.calm = faults[0].At, faults[0].At
+		t.fork, t.firstFault = faults[0].At, faults[0].At
 	}
 	if passing != nil {
 		t.twin, t.fork = action.Of(passing), min(forkOf(run, passing), failed.At)
-		t.calm, t.end = min(t.calm, t.fork), min(t.end, t.twin.End)
+		t.firstFault, t.end = min(t.firstFault, t.fork), min(t.end, t.twin.End)
 		if passing.Code != nil {
 			t.end = min(t.last, passing.Code.End)
 		}
@@ -166,21 +166,21 @@ func partingOf[T any](these, those []T, of func(T) (at time.Duration, what strin
 
 // faults returns all of them if they are few, as after minimizing. Otherwise it returns those around the fork, since
 // the first one that the twin lacks is needed. Without a twin it returns the last ones.
-func (t *teller) faults() (events []Event) {
+func (t *builder) faults() (events []Event) {
 	all := slices.DeleteFunc(t.All(action.Fault), func(a *action.Action) bool { return a.Event > t.failed.Number })
-	from := len(all) - mostFaults
+	from := len(all) - maxFaults
 	if needed := t.neededFault(); needed >= 0 {
-		from = min(from, needed-mostFaults/2)
+		from = min(from, needed-maxFaults/2)
 	}
 	from = max(from, 0)
-	for _, a := range all[from:min(len(all), from+mostFaults)] {
+	for _, a := range all[from:min(len(all), from+maxFaults)] {
 		events = append(events, t.eventOf(a))
 	}
 	return events
 }
 
 // neededFault returns the index of the first fault that the twin lacks, or -1.
-func (t *teller) neededFault() int {
+func (t *builder) neededFault() int {
 	if t.twin == nil {
 		return -1
 	}
@@ -191,7 +191,7 @@ func (t *teller) neededFault() int {
 }
 
 // describeTwin says what the counts of a story mean, or that it has had no run to compare with.
-func (t *teller) describeTwin(s *Story, known Known) string {
+func (t *builder) describeTwin(s *Story, known Known) string {
 	counted := slices.ContainsFunc(slices.Concat(s.Events, s.Code), func(e Event) bool { return e.Counts != nil })
 	passes := "A similar run passes"
 	switch faults := t.All(action.Fault); {
@@ -226,7 +226,7 @@ func (s *Story) hasFinding() bool {
 }
 
 // suspects returns the operations that a checker has found in contradiction: the last ones, if there are many.
-func (t *teller) suspects() []*action.Action {
+func (t *builder) suspects() []*action.Action {
 	var calls []uint64
 	for _, a := range t.Run.Attachments {
 		var finding struct{ Suspects []uint64 }
@@ -236,10 +236,10 @@ func (t *teller) suspects() []*action.Action {
 		}
 	}
 	all := slices.DeleteFunc(t.All(action.Operation), func(a *action.Action) bool { return !slices.Contains(calls, a.Event) })
-	return all[max(0, len(all)-mostOperations):]
+	return all[max(0, len(all)-maxOperations):]
 }
 
-func (t *teller) contradiction() (events []Event) {
+func (t *builder) contradiction() (events []Event) {
 	all := t.suspects()
 	for i, a := range all {
 		events = append(events, t.eventOf(a))
@@ -249,7 +249,7 @@ func (t *teller) contradiction() (events []Event) {
 }
 
 // describeContradiction returns a sentence for two operations that have succeeded one after the other, and else "".
-func (t *teller) describeContradiction() string {
+func (t *builder) describeContradiction() string {
 	all := t.suspects()
 	isUnsure := func(a *action.Action) bool { return a.Last == a.Event || a.Result != "" }
 	if len(all) != 2 || all[0].Last > all[1].Event || slices.ContainsFunc(all, isUnsure) {
@@ -268,7 +268,7 @@ func (t *teller) describeContradiction() string {
 
 // lastWriters returns the writes of what the failing check has read, and then that read. For a checker, it is the read
 // of its last operation.
-func (t *teller) lastWriters() []*action.Action {
+func (t *builder) lastWriters() []*action.Action {
 	node, before := cmp.Or(t.failed.Node, action.Tester), t.failed.Number
 	if all := t.suspects(); len(all) > 0 {
 		node, before = all[len(all)-1].From, all[len(all)-1].Last
@@ -276,14 +276,14 @@ func (t *teller) lastWriters() []*action.Action {
 	return writers.Last(t.History, t.twin, node, before)
 }
 
-func (t *teller) failure() Event {
+func (t *builder) failure() Event {
 	f := t.failed
 	message := wording.Of(f.Subject, f.Attr("message").Text)
 	text := short(headline(cmp.Or(message, reworded(f.Subject))), 2*maxWords)
 	return Event{Kind: Failure, At: f.At, Node: f.Node, Text: text, Place: f.Place, Wrong: true, First: f.Number, Last: f.Number}
 }
 
-// inOrder sorts events by time. It keeps the first of those that stand for the same action, and tells as one what several
+// inOrder sorts events by time. It keeps the first of those that stand for the same action, and shows as one what several
 // nodes do to their disks at one moment.
 func inOrder(all []Event) (events []Event) {
 	for _, e := range all {
@@ -307,14 +307,14 @@ func (e Event) same(other Event) bool {
 		(!slices.Contains([]Kind{Process, Branch, Wait}, e.Kind) || e.Text == other.Text)
 }
 
-// countBetween notes in each event how many actions since the one before are not told.
-func (t *teller) countBetween(events []Event) {
+// countBetween notes in each event how many actions since the one before are not shown.
+func (t *builder) countBetween(events []Event) {
 	next := 0
 	for _, a := range t.Actions {
 		for next < len(events)-1 && events[next].First < a.Event {
 			next++
 		}
-		if a.Event < events[next].First && isTold(a) {
+		if a.Event < events[next].First && hasOwnLine(a) {
 			events[next].Between++
 		}
 	}

@@ -1,4 +1,4 @@
-package main
+package planted
 
 import (
 	"context"
@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/ci/measure"
+	"github.com/terrella-go/terrella/internal/finding/corpus"
 )
 
 // A testPackage is a folder whose tests have planted bugs.
@@ -91,8 +92,8 @@ func (p *testPackage) read() error {
 	return nil
 }
 
-func (p *testPackage) measure(ctx context.Context, t *table, work string) error {
-	binary := filepath.Join(work, strings.ReplaceAll(filepath.ToSlash(p.dir), "/", "-")+".test")
+func (p *testPackage) measure(ctx context.Context, t *table, choice *corpus.Choice) error {
+	binary := filepath.Join(choice.Dir, strings.ReplaceAll(filepath.ToSlash(p.dir), "/", "-")+".test")
 	program, err := measure.Package{Dir: p.dir, Env: []string{measure.NoCgo}}.Build(binary)
 	if err != nil {
 		return err
@@ -107,10 +108,10 @@ func (p *testPackage) measure(ctx context.Context, t *table, work string) error 
 	}
 	for _, hello := range tests {
 		name := filepath.ToSlash(p.dir) + " " + hello.Test
-		if !strings.Contains(name, t.only) {
+		if !choice.Only.MatchString(name) {
 			continue
 		}
-		s := &search{program: program, test: hello, name: name, dir: filepath.Join(work, hash)}
+		s := &search{program: program, test: hello, name: name, dir: filepath.Join(choice.Dir, hash)}
 		if hello.Planted {
 			err = t.lookFor(ctx, s)
 		} else if t.repaired > 0 {

@@ -1,10 +1,9 @@
-// Command firstfailure measures how soon the search finds known bugs, and compares two checkouts
-// or two kinds of campaign. Run it on Linux, from the module's root:
+// Package firstfailure measures how soon the search finds known bugs, and compares two checkouts
+// or two kinds of campaign. It needs Linux.
 //
-//	go run ./internal/finding/firstfailure -against=DIR                 # compares with a checkout
-//	go run ./internal/finding/firstfailure -against=. -flags=--sweep=0  # compares with the default
-//	go run ./internal/finding/firstfailure -fixed -cpu=5s               # counts false alarms
-//	go run ./internal/finding/firstfailure -heldout                     # see corpus.HeldOut
+//	go run ./internal/finding firstfailure -against=DIR                 # compares with a checkout
+//	go run ./internal/finding firstfailure -against=. -flags=--sweep=0  # compares with the default
+//	go run ./internal/finding firstfailure -fixed -cpu=5s               # counts false alarms
 //
 // For each bug and base seed, it says whether a plain go test finds the bug, and how much CPU time
 // a campaign with one worker takes until it has saved a failure with the bug's symptom. That time
@@ -15,7 +14,7 @@
 // during a measurement. Results are stored under the hashes of the binaries, so the command resumes
 // where it was interrupted, and measures again whatever has changed. It prints no message of a
 // failure, since that would give a held-out bug away. Those are in the directory of the results.
-package main
+package firstfailure
 
 import (
 	"context"
@@ -26,12 +25,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/ci/measure"
 	"github.com/terrella-go/terrella/internal/finding/corpus"
 )
 
-type options struct {
-	corpus.Choice
+// A Score has the settings of a measurement.
+type Score struct {
 	checkout, against   string
 	flags, againstFlags string
 	tests, campaigns    int
@@ -39,9 +37,9 @@ type options struct {
 	fixed               bool
 }
 
-func main() {
-	var o options
-	o.DefineFlags()
+// DefineFlags defines the flags of the score.
+func (o *Score) DefineFlags(choice *corpus.Choice) {
+	choice.DefineFlags()
 	flag.StringVar(&o.checkout, "checkout", ".", "measure the Terrella in this `directory`")
 	flag.StringVar(&o.against, "against", "", "compare it with the Terrella in this `directory`")
 	flag.StringVar(&o.flags, "flags", "", "add these `flags` to the campaigns of -checkout")
@@ -50,14 +48,10 @@ func main() {
 	flag.IntVar(&o.campaigns, "campaigns", 5, "run campaigns from `N` base seeds")
 	flag.DurationVar(&o.limit, "cpu", time.Minute, "end a campaign after this CPU `time`")
 	flag.BoolVar(&o.fixed, "fixed", false, "run the fixed versions, in which each failure counts as a false alarm")
-	flag.Parse()
-	measure.Main("firstfailure", o.run)
 }
 
-func (o *options) check() error {
+func (o *Score) check() error {
 	switch {
-	case flag.NArg() > 0:
-		return fmt.Errorf("%q is no flag; put the flags of campaigns into -flags", flag.Arg(0))
 	case o.tests < 0 || o.tests > maxBases:
 		return fmt.Errorf("-tests is %d; want 0 to %d", o.tests, maxBases)
 	case o.campaigns < 0 || o.limit <= 0:
@@ -79,19 +73,9 @@ type side struct {
 	tests, campaigns []result
 }
 
-func (o *options) run(ctx context.Context) error {
+// Run prints a line for each bug and side, and then the score.
+func (o *Score) Run(ctx context.Context, choice *corpus.Choice) (err error) {
 	if err := o.check(); err != nil {
-		return err
-	}
-	bugs, err := o.Bugs()
-	if err != nil {
-		return err
-	}
-	if len(bugs) == 0 {
-		return errors.New("no bug matches -only; -all adds those that are set aside")
-	}
-	dir, err := o.Dir()
-	if err != nil {
 		return err
 	}
 	sides := []*side{{name: "A", root: o.checkout, flags: strings.Fields(o.flags)}}
@@ -99,30 +83,33 @@ func (o *options) run(ctx context.Context) error {
 		sides = append(sides, &side{name: "B", root: o.against, flags: strings.Fields(o.againstFlags)})
 	}
 	for _, s := range sides {
-		s.checkout, err = openCheckout(ctx, s.root, dir)
+		s.checkout, err = openCheckout(ctx, s.root, choice.Dir)
 		if err != nil {
 			return err
 		}
 		fmt.Printf("%s is %s with the flags %q; results are in %s\n", s.name, s.checkout.root, s.flags, s.checkout.dir)
 	}
 	fmt.Println("A ! marks a run that had a failure without the bug's symptom.")
-	for _, b := range bugs {
+	err = choice.Each(func(b *corpus.Bug) error {
 		if o.fixed && b.Fixed() == nil {
 			fmt.Printf("%-22s has no fixed version\n", b.Name)
-			continue
+			return nil
 		}
 		for _, s := range sides {
 			if err := o.measureBug(ctx, s, b); err != nil {
-				return fmt.Errorf("%s with %s: %w", b.Name, s.root, err)
+				return fmt.Errorf("with %s: %w", s.root, err)
 			}
 		}
+		return nil
+	})
+	if err == nil {
+		o.summarize(os.Stdout, sides)
 	}
-	o.summarize(os.Stdout, sides)
-	return nil
+	return err
 }
 
 // measureBug adds the results of a bug to a side, and prints them on one line as they come.
-func (o *options) measureBug(ctx context.Context, s *side, b *corpus.Bug) error {
+func (o *Score) measureBug(ctx context.Context, s *side, b *corpus.Bug) error {
 	fmt.Printf("%-22s %s", b.Name, s.name)
 	defer fmt.Println()
 	t, err := s.checkout.build(ctx, b, o.fixed)

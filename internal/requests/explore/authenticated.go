@@ -3,17 +3,19 @@ package explore
 import (
 	"net/http"
 	"slices"
+
+	"github.com/terrella-go/terrella/internal/requests"
 )
 
-// A Statement says what has come of one that the user has given.
+// A Statement is the result of running one of the user's SQL statements.
 type Statement struct {
-	// Tables are those that it has changed, and Error is that of its last try.
+	// Tables has the tables that the statement changed, and Error is the error of its last try.
 	Tables []string
 	Error  string
 }
 
-// exploreAsMember logs in, and sends all requests.
-func exploreAsMember(g Guesses, s System, way *session, idle background) *explorer {
+// exploreAuthenticated logs in, and sends all requests.
+func exploreAuthenticated(g Guesses, s System, way *session, idle background) *explorer {
 	if way.isShared() {
 		g.Routes = withoutPasswords(g.Routes)
 	}
@@ -46,7 +48,7 @@ func (e *explorer) logIn() {
 			return false
 		}
 		r.Changes = e.observer.changes(settleTime)
-		e.log = append(e.log, Step{Request: r})
+		e.addToLog(Step{Request: r})
 		return true
 	}
 	for i, r := range e.session.steps {
@@ -65,9 +67,11 @@ func (e *explorer) logIn() {
 	}
 	if header := e.session.header; header != "" {
 		e.use(header)
-		e.log = append(e.log, Step{Credential: header})
+		e.addToLog(Step{Credential: header})
 	}
-	e.opening, e.log, e.keepsSession = e.log, nil, true
+	e.opening, e.log = e.log, nil
+	e.graph = requests.NewGraph()
+	e.keepsSession = true
 	for i, step := range e.opening {
 		e.opening[i].order = 0                // that is for the log
 		if interrupted && step.Method != "" { // in a test, each call of Send has a value of its own
@@ -77,7 +81,7 @@ func (e *explorer) logIn() {
 }
 
 // stayLoggedIn logs in again if a request has ended the session, or if that has expired. It takes the old account if
-// it can, since the things that were made belong to that.
+// it can, since the resources that were made belong to that.
 func (e *explorer) stayLoggedIn() {
 	steps := slices.Clone(e.session.steps)
 	if steps == nil || e.isLoggedIn(e.session) {
@@ -94,8 +98,8 @@ func (e *explorer) stayLoggedIn() {
 	e.observer.changes(settleTime)
 }
 
-// runStatements runs those that have changed nothing so far, and reports whether any does now. So each finds its place
-// by itself: an UPDATE that makes a user an administrator comes after the registration.
+// runStatements runs the statements that have changed nothing so far, and reports whether any does now. So each finds
+// its place by itself: an UPDATE that makes a user an administrator comes after the registration.
 func (e *explorer) runStatements() (changed bool) {
 	for i := range e.statements {
 		s := &e.statements[i]
@@ -133,7 +137,7 @@ func (e *explorer) exec(sql string) (database string, first error) {
 
 // addToLog returns the place of a step in the log.
 func (e *explorer) addToLog(s Step) (order int) {
-	s.order = len(e.log) + 1
+	s.order = e.graph.Add(s.Name, s.needs()) + 1
 	e.log = append(e.log, s)
 	return s.order
 }

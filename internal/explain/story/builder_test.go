@@ -33,13 +33,13 @@ func TestWaitThatTheTwinHasTooIsNotTold(t *testing.T) {
 		g := trace.Goroutine{Number: 2, Node: "a", State: "chan receive", Since: time.Second, Frames: frames}
 		return &trace.Code{End: time.Minute, Left: []trace.Goroutine{g}}
 	}
-	for place, told := range map[string]bool{"work.go:1": false, "work.go:2": true} {
+	for place, shown := range map[string]bool{"work.go:1": false, "work.go:2": true} {
 		s := newScript()
 		s.fault("pause a", "a is paused")
 		s.at = time.Minute
 		run, known := s.fail("it is wrong"), newScript().twin()
 		run.Code, known.Passing.Code = waitingAt("work.go:1"), waitingAt(place)
-		if got := Of(run, known).Stuck; strings.Contains(got, "Nothing waits there") != told {
+		if got := Of(run, known).Stuck; strings.Contains(got, "Nothing waits there") != shown {
 			t.Errorf("the twin waits at %s, and the report says %q", place, got)
 		}
 	}
@@ -51,8 +51,8 @@ func TestConcurrentOperationsAreNotPutInOrder(t *testing.T) {
 	s.AddCaused(write, trace.Return, "a", "write")
 	end := s.AddCaused(read, trace.Return, "b", "read")
 	s.Attach(end, trace.AttachedFinding, fmt.Appendf(nil, `{"suspects":[%d,%d]}`, write, read))
-	if told := Of(s.fail("it is wrong"), Known{}); len(told.Events) != 3 || told.Contradiction != "" {
-		t.Errorf("want both operations, and no sentence on their order:\n%s", told.Timeline())
+	if shown := Of(s.fail("it is wrong"), Known{}); len(shown.Events) != 3 || shown.Contradiction != "" {
+		t.Errorf("want both operations, and no sentence on their order:\n%s", shown.Timeline())
 	}
 }
 

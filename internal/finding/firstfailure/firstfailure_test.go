@@ -1,4 +1,4 @@
-package main
+package firstfailure
 
 import (
 	"os"
@@ -38,7 +38,7 @@ func TestMeterLeavesOutBuilds(t *testing.T) {
 func TestMissesCountAsTheLimit(t *testing.T) {
 	found := func(seconds time.Duration) result { return result{Found: true, CPU: seconds * time.Second} }
 	miss := result{Other: true, CPU: time.Second}
-	o := options{campaigns: 1, limit: 16 * time.Second}
+	o := Score{campaigns: 1, limit: 16 * time.Second}
 	var out strings.Builder
 	o.summarize(&out, []*side{
 		{campaigns: []result{found(1), found(8), miss}},

@@ -1,4 +1,4 @@
-package main
+package scoreboard
 
 import (
 	"bytes"
@@ -50,7 +50,7 @@ func TestScore(t *testing.T) {
 		"found too late":               {worlds{pass, pass, pass, lost}, nil, false},
 		"the fixed release fails too":  {worlds{pass, pass, lost}, worlds{pass, pass, lost}, false},
 	} {
-		o, s := options{dir: t.TempDir(), cpu: 3 * time.Minute, worlds: 1}, &system{name: "store"}
+		o, s := &Score{dir: t.TempDir(), cpu: 3 * time.Minute, worlds: 1}, &system{name: "store"}
 		for version, all := range map[string]worlds{"v1": tt.buggy, "v2": tt.fixed} {
 			var lines bytes.Buffer
 			for _, w := range all {

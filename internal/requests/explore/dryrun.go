@@ -7,8 +7,8 @@ import (
 	"github.com/terrella-go/terrella/internal/serial/state"
 )
 
-// A rehearsal is what has come of a write in a world of its own.
-type rehearsal struct {
+// A dryRunResult is the result of a write in a world of its own.
+type dryRunResult struct {
 	write Request
 	reads []Request // whose results it has changed
 	// problem says why the write can't be in a test, and is "" for most.
@@ -16,23 +16,23 @@ type rehearsal struct {
 }
 
 // works reports whether workload.Serial would check something with the write.
-func (r rehearsal) works() bool {
+func (r dryRunResult) works() bool {
 	return r.problem == "" && (r.write.Changes.Tables != nil || r.reads != nil)
 }
 
-func (r rehearsal) betterThan(other rehearsal) bool {
+func (r dryRunResult) betterThan(other dryRunResult) bool {
 	return r.works() && (!other.works() || len(r.write.Changes.Tables) > len(other.write.Changes.Tables))
 }
 
-// rehearse sends a write after some steps of the log.
-func (c *chooser) rehearse(write Request, steps []Step) rehearsal {
+// dryRun sends a write after some steps of the log.
+func (c *chooser) dryRun(write Request, steps []Step) dryRunResult {
 	c.used++
-	result := rehearsal{problem: "a world has failed with it, even without faults"}
+	result := dryRunResult{problem: "a world has failed with it, even without faults"}
 	c.worlds(func(s System) {
 		client := newClient(s)
 		defer client.close()
 		if problem := c.prepare(client, write, steps); problem != "" {
-			result = rehearsal{problem: problem}
+			result = dryRunResult{problem: problem}
 		} else {
 			result = c.perform(client, write)
 		}
@@ -49,11 +49,11 @@ func (c *chooser) prepare(client *client, write Request, steps []Step) (problem 
 	if err := client.system.MoveSequences(); err != nil {
 		return err.Error()
 	}
-	makers := c.makersOf(write, steps)
-	for i, maker := range slices.Concat(makers, makers) {
-		client.send(&maker, fmt.Sprint("value-", 10+i))
-		if !maker.Accepted() && i < len(makers) {
-			return fmt.Sprintf("it needs %s, which gets %s in a new world", maker.route(), maker.refusal())
+	producers := c.producersOf(write, steps)
+	for i, producer := range slices.Concat(producers, producers) {
+		client.send(&producer, fmt.Sprint("value-", 10+i))
+		if !producer.Accepted() && i < len(producers) {
+			return fmt.Sprintf("it needs %s, which gets %s in a new world", producer.route(), producer.refusal())
 		}
 		client.system.Wait(settleTime)
 	}
@@ -66,7 +66,7 @@ func (c *chooser) prepare(client *client, write Request, steps []Step) (problem 
 }
 
 // perform sends a write, and sees what it changes.
-func (c *chooser) perform(client *client, write Request) rehearsal {
+func (c *chooser) perform(client *client, write Request) dryRunResult {
 	reads := c.reads()
 	if _, isPrepared := client.answers[write.Name]; isPrepared {
 		write.Name = ""
@@ -78,10 +78,10 @@ func (c *chooser) perform(client *client, write Request) rehearsal {
 	o.look()
 	client.send(&write, "value-1")
 	if !write.Accepted() {
-		return rehearsal{write: write, problem: "in a new world it gets " + write.refusal()}
+		return dryRunResult{write: write, problem: "in a new world it gets " + write.refusal()}
 	}
 	write.Changes = o.changes(longTime)
-	r := rehearsal{write: write}
+	r := dryRunResult{write: write}
 	_, setsCookie := write.answer.Field("Set-Cookie")
 	usesCookie := c.session.steps != nil && c.session.header == ""
 	if !client.isLoggedIn(c.session) || setsCookie && usesCookie && carriesPassword(write.Body) {
