@@ -144,7 +144,7 @@ var rules = []rule{
 	{"internal/explain/hang", "trace", "a world asks it too, when a property does not come true"},
 	{"internal/explain/story", "base/outside base/source trace explain/action explain/follow explain/hang " +
 		"explain/database explain/writers explain/datadiff explain/interleave " +
-		"explain/match explain/flow explain/detect explain/departure explain/wording",
+		"explain/match explain/flow explain/departure explain/wording",
 		"it tells what was recorded, whoever recorded it"},
 	{"internal/viewer", "base/outside trace explain/follow explain/story", "it shows what was recorded, whoever recorded it"},
 	{"internal/search", "base/prng faults plan samebug search/pool results worker", "it serves both tests and campaigns"},

@@ -37,20 +37,6 @@ func lostUpdate(s *subject) *Finding {
 	return nil
 }
 
-// A StaleWrite is a read and a write of one client, and the write of another client that was lost between them.
-type StaleWrite struct{ Read, Lost, Write *flow.Item }
-
-// FirstStaleWrite returns the first lost update of the row or key that a request reads, or nil. The request may belong
-// to another run.
-func FirstStaleWrite(run *flow.Run, request *flow.Item) *StaleWrite {
-	read, _ := cellOf(request)
-	all := collisions(run.Items, map[cell]bool{read: true})
-	if all == nil {
-		return nil
-	}
-	return &StaleWrite{all[0].second.read, all[0].first.write, all[0].second.write}
-}
-
 // collisions returns the lost updates of some cells.
 func collisions(all []*flow.Item, cells map[cell]bool) (found []collision) {
 	if len(cells) == 0 {

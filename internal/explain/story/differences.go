@@ -14,8 +14,8 @@ import (
 
 // The room for differences.
 const (
-	mostDifferences = 6
-	mostMissing     = 2
+	maxDifferences = 6
+	mostMissing    = 2
 )
 
 // onlyInTwin begins the text of an event that this run lacks.
@@ -218,7 +218,7 @@ func (t *builder) differences() []Event {
 	}
 	for _, list := range [][]Event{added, fromBothEnds(inOrder(missing), mostMissing), earlier} {
 		list = slices.DeleteFunc(inOrder(list), func(e Event) bool { return slices.ContainsFunc(events, e.same) })
-		events = append(events, fromBothEnds(list, mostDifferences-len(events))...)
+		events = append(events, fromBothEnds(list, maxDifferences-len(events))...)
 	}
 	return events
 }

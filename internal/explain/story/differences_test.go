@@ -194,25 +194,6 @@ func TestRequestForAnotherItemIsNoRepeat(t *testing.T) {
 	}
 }
 
-func TestRaceShowsTheRequestsThatChangedPlaces(t *testing.T) {
-	s, twin := newTalk("east", "west", "store"), newTalk("east", "west", "store")
-	s.http("east", "store", "GET /count", "", "200 OK: 5")
-	s.http("west", "store", "GET /count", "", "200 OK: 5")
-	s.http("east", "store", "PUT /count", "4", "200 OK")
-	s.http("west", "store", "PUT /count", "4", "200 OK")
-	twin.http("east", "store", "GET /count", "", "200 OK: 5")
-	twin.http("east", "store", "PUT /count", "4", "200 OK")
-	twin.http("west", "store", "GET /count", "", "200 OK: 4")
-	twin.http("west", "store", "PUT /count", "3", "200 OK")
-	text := strings.Join(strings.Fields(s.story(twin).Timeline()), " ")
-	const race = "1 vs 0 west → store GET /count → 200 OK 5 " +
-		"in the run that passes, it comes after the PUT /count at 3.004s, and gets: 200 OK 4 " +
-		"3.004s east → store PUT /count 4 → 200 OK"
-	if !strings.Contains(text, race) {
-		t.Errorf("got %s\nwant %s", text, race)
-	}
-}
-
 func TestAssignmentToATestedField(t *testing.T) {
 	branch := func(function, place string, at time.Duration, times int) trace.Branch {
 		return trace.Branch{

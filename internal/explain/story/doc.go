@@ -6,8 +6,8 @@
 //
 //   - What has the fault changed? The file differences.go counts the actions of both runs by who does what, where, and
 //     with which outcome. The files branches.go and errors.go add the code that only this run takes after the fork,
-//     where the two part. The file order.go finds requests that have changed places, overwritten.go a lost update,
-//     and skipped.go an item that is left out.
+//     where the two part. The file order.go finds a write that has overtaken another, and skipped.go an item
+//     that is left out.
 //   - Which goroutines race? Package interleave has the answer, and race.go decides whether to show it.
 //   - Which data is wrong, and who wrote it? Package datadiff compares what the runs have stored, which also tells
 //     data.go which nodes are bystanders. Package writers goes back from the check's last read, and fields.go from a

@@ -24,12 +24,10 @@ const (
 	ofInvariant
 	// ofQueuedJob is for a value that merely waits in line behind a stuck worker.
 	ofQueuedJob
-	// ofLostUpdate is for a lost update that needs no fault. Another schedule changes much else by chance.
-	ofLostUpdate
 	// ofDifferences is for all other failures, and shows what differs from the twin.
 	ofDifferences
 
-	anyLayout = ofValue | ofInvariant | ofQueuedJob | ofLostUpdate | ofDifferences
+	anyLayout = ofValue | ofInvariant | ofQueuedJob | ofDifferences
 )
 
 // A section adds one kind of evidence to a timeline.
@@ -43,15 +41,13 @@ type section struct {
 var eventSections = []section{
 	{"faults", anyLayout &^ ofValue, (*draft).faults},
 	{"triggering fault", ofValue, (*draft).triggeringFault},
-	{"lost update", ofLostUpdate | ofDifferences, func(d *draft) []Event { return d.lostUpdate }},
 	{"repeats of a value", ofValue, (*draft).repeatsOfValue},
-	{"swapped requests", ofValue | ofDifferences, (*draft).swappedRequests},
 	{"overtaken write", ofDifferences, (*draft).overtaken},
 	{"differences", ofQueuedJob | ofDifferences, (*draft).differences},
 	{"closed connection", ofDifferences, (*draft).quietEnd},
-	{"contradiction", ofLostUpdate | ofDifferences, (*draft).contradiction},
+	{"contradiction", ofDifferences, (*draft).contradiction},
 	{"data", anyLayout &^ ofInvariant, func(d *draft) []Event { return d.data }},
-	{"last writers", ofLostUpdate | ofDifferences, func(d *draft) []Event { return d.writers }},
+	{"last writers", ofDifferences, (*draft).lastWrites},
 	{"databases", anyLayout, func(d *draft) []Event { return d.evidence(d.account) }},
 	{"failovers", anyLayout, (*draft).handovers},
 }
@@ -79,11 +75,11 @@ type draft struct {
 	known  Known
 	layout layout
 
-	account                   *database.Account
-	workers                   []stuckWorker
-	data, writers, lostUpdate []Event
-	branches                  []*trace.Branch // that the timeline has room for
-	code                      []Event         // of the code sections so far
+	account  *database.Account
+	workers  []stuckWorker
+	data     []Event
+	branches []*trace.Branch // that the timeline has room for
+	code     []Event         // of the code sections so far
 }
 
 // fillEvents chooses what the timeline is about, and fills it in.
@@ -124,16 +120,6 @@ func (d *draft) chooseLayout() {
 		d.layout = ofDifferences
 	}
 	d.data = d.dataEvents(s, d.workers)
-	if d.layout != ofDifferences {
-		return
-	}
-	requests := d.lastWriters()
-	for _, a := range requests {
-		d.writers = append(d.writers, d.eventOf(a))
-	}
-	if d.lostUpdate = d.overwritten(requests); d.lostUpdate != nil && d.neededFault() < 0 {
-		d.layout = ofLostUpdate
-	}
 }
 
 func (d *draft) has(s section) bool { return s.in&d.layout != 0 && s.name != d.known.Without }
@@ -187,16 +173,12 @@ func (d *draft) repeatsOfValue() []Event {
 	return d.repeats()
 }
 
-// swappedRequests prefers the requests that have a part in the rest of the timeline. It returns nothing if the path of
-// a value explains the failure already.
-func (d *draft) swappedRequests() []Event {
-	switch trail := d.story.Followed; {
-	case trail == nil:
-		return d.reordered(slices.Concat(d.contradiction(), d.data, d.writers))
-	case trail.Finding == "":
-		return d.reordered(followed(trail))
+// lastWrites returns the writes of what the failing check has read, and then that read.
+func (d *draft) lastWrites() (events []Event) {
+	for _, a := range d.lastWriters() {
+		events = append(events, d.eventOf(a))
 	}
-	return nil
+	return events
 }
 
 func (d *draft) ignoredError() []Event { return d.ignoredCall(slices.Concat(d.story.Events, d.code)) }

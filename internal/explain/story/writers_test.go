@@ -20,15 +20,11 @@ func counting(steps string) *talk {
 	return s
 }
 
-func TestLostUpdateOfAKey(t *testing.T) {
-	const racing, inTurn = "ann bob bob ann test", "ann ann bob bob test"
-	for _, c := range []struct {
-		failing, twin string
-		want          bool
-	}{{racing, inTurn, true}, {racing, racing, false}, {inTurn, inTurn, false}} {
-		text := counting(c.failing).story(counting(c.twin)).Timeline()
-		if strings.Contains(text, "this replaces the write at 3.") != c.want {
-			t.Errorf("%+v has the timeline\n%s", c, text)
-		}
+func TestLastWritersShowALostUpdate(t *testing.T) {
+	text := counting("ann bob bob ann test").story(counting("ann ann bob bob test")).Timeline()
+	const want = "1.000s ann → store GET /count → 200 OK x 2.002s bob → store GET /count → 200 OK x " +
+		"3.004s bob → store PUT /count xx → 200 OK 4.006s ann → store PUT /count xx → 200 OK"
+	if !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
+		t.Errorf("the timeline lacks both reads before both writes:\n%s", text)
 	}
 }
