@@ -86,10 +86,6 @@ var measurements = []measurement{
 	}, run: benchmark("sim", "Scale", 4)},
 	{rows: []row{{"x-unaimed", "a storm that targets each write, compared with one that targets none", ratio}},
 		run: benchmark("sim", "Aiming/writes", 40)},
-	{rows: []row{{"x-storms", "a complete sweep of a stack, CPU time compared with 100 of its storms", ratio}},
-		run: sweep},
-	{rows: []row{{"x-sweep", "`workload.Serial`, CPU time compared with a sweep of each call", ratio}},
-		run: withoutACheck},
 	{rows: []row{{"x-without", "`workload.Serial` on a stack, CPU time compared with `-sim.snapshots=false`", ratio}},
 		run: snapshots},
 	{rows: []row{
