@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -34,12 +35,13 @@ func NewAnswer(header http.Header, body []byte) Answer {
 }
 
 // Field returns the text of a field, and reports whether there is one. The path "order.id" means the outermost field
-// called id within the outermost one called order, so envelopes such as "data" need not be named. A header of the
-// answer counts as a field too, and the path "" means the whole body.
+// called id within the outermost one called order, so envelopes such as "data" need not be named. In "orders.1.id", the
+// number picks the second item of a list. A header of the answer counts as a field too, and the path "" means the whole
+// body.
 func (a Answer) Field(path string) (string, bool) {
 	v := a.body
 	for key := range strings.FieldsFuncSeq(path, func(c rune) bool { return c == '.' }) {
-		v = outermost(v, key)
+		v = fieldOrItem(v, key)
 	}
 	switch v.(type) {
 	case string, json.Number, bool:
@@ -85,6 +87,18 @@ func (a Answer) awaitMail(path string) (string, bool) {
 		}
 	}
 	return "", false
+}
+
+// fieldOrItem returns the outermost field with the name key, or else the item of a list with that index, or nil.
+func fieldOrItem(v any, key string) any {
+	if field := outermost(v, key); field != nil {
+		return field
+	}
+	list, _ := v.([]any)
+	if index, err := strconv.Atoi(key); err == nil && index >= 0 && index < len(list) {
+		return list[index]
+	}
+	return nil
 }
 
 // outermost returns the value of the field with a name that is least deep in v, whatever its case, or nil.

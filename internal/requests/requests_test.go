@@ -69,3 +69,14 @@ func TestPlaceholders(t *testing.T) {
 		t.Errorf("got %s; want %s", got, want)
 	}
 }
+
+func TestFieldOfAnItem(t *testing.T) {
+	a := NewAnswer(nil, []byte(`{"data": [{"id": "a"}, {"id": "b"}]}`))
+	for path, want := range map[string]string{
+		"id": "a", "data.0.id": "a", "data.1.id": "b", "data.2.id": "", "data.-1.id": "",
+	} {
+		if got, _ := a.Field(path); got != want {
+			t.Errorf("%s is %q; want %q", path, got, want)
+		}
+	}
+}

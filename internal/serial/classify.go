@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/big"
 	"slices"
+	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/plan"
@@ -23,8 +24,13 @@ func (j *judge) findings(got state.Changes) []Finding {
 	for _, d := range all {
 		byKind[j.kindOf(d)] = append(byKind[j.kindOf(d)], d)
 	}
+	if f, ok := j.failingRead(all); ok {
+		return []Finding{f}
+	}
 	if j.history.Scenario.Stored && all[0].Table().Origin == state.Read && byKind[results.DuplicatedEffect] == nil {
-		return []Finding{j.finding(results.StaleRead, got, all, "the stored data is right")}
+		f := j.finding(results.StaleRead, got, all, "the stored data is right")
+		f.ofReads = true
+		return []Finding{f}
 	}
 	if f, ok := j.brokenPromise(got, all); ok {
 		return []Finding{f}
@@ -49,6 +55,27 @@ func (j *judge) findings(got state.Changes) []Finding {
 		findings = append(findings, f)
 	}
 	return findings
+}
+
+// failingRead returns a finding if the first difference is that a GET request has no result at all. That is an outage,
+// and says nothing of the data. But if only GET requests show the data, an error status may be due to wrong data.
+func (j *judge) failingRead(all []compare.Difference) (_ Finding, ok bool) {
+	table, sc := all[0].Table(), j.history.Scenario
+	if table.Origin != state.Read || all[0].Got == nil {
+		return Finding{}, false
+	}
+	f := Finding{Kind: results.NoRecovery, Signature: []string{table.Name}, ofReads: sc.Stored}
+	switch status, _ := all[0].Got.Raw.Value(StatusColumn); {
+	case status == "0":
+		f.Headline = table.Name + " still gets no response"
+	case sc.Stored && strings.HasPrefix(status, "5"):
+		f.Headline = table.Name + " still gets the status " + status
+	default:
+		return Finding{}, false
+	}
+	f.marks = describeAll(f.Kind, all).marks
+	f.Anomalies = []plan.Anomaly{j.Anomaly(f.Kind, sc, j.history.Interruptions > 0)}
+	return f, true
 }
 
 // appliedPart returns the writes that an unacknowledged request did complete, if they are in other tables than

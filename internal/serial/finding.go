@@ -32,6 +32,8 @@ type Finding struct {
 
 	marks       []mark
 	ofResponses bool
+	// ofReads says that the stored data is right, and only the result of a GET request is not.
+	ofReads bool
 }
 
 // A mark says where a difference is, and nothing of its values.

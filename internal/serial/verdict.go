@@ -61,7 +61,7 @@ func (s *Spec) judgeReadings(h History) Verdict {
 			v.Repaired = c.repaired
 		}
 	}
-	isStale := func(f Finding) bool { return f.Kind == results.StaleRead }
+	isStale := func(f Finding) bool { return f.ofReads }
 	switch {
 	case c.stale == nil || slices.ContainsFunc(v.Findings, isStale):
 	case v.DataIsRight():
@@ -106,7 +106,7 @@ func (s *Spec) follow(h History, readings []Reading) (c course) {
 		}
 		reads = len(r.Changes.Only(state.Read))
 		c.lasting.Findings = stillThere(c.lasting.Findings, v.Findings)
-		if i > 0 && c.stale == nil && !c.lasting.DataIsRight() && c.lasting.Findings[0].Kind == results.StaleRead {
+		if i > 0 && c.stale == nil && !c.lasting.DataIsRight() && c.lasting.Findings[0].ofReads {
 			stale := v.Findings[0]
 			stale.Seen = r.At
 			c.stale = &stale

@@ -126,6 +126,12 @@ func TestCacheThatIsNeverCleared(t *testing.T) {
 	s.test(t, `^stale read: stock of GET /stock is 100, but 98 in any serial order`)
 }
 
+// A new process may wait that long for a lock of the one that has died. No result of its GET request is stale.
+func TestOutageIsNoStaleRead(t *testing.T) {
+	s := shop{restartTakes: 30 * time.Minute, requests: []string{"POST /orders/$value", "GET /stock"}}
+	s.test(t, `^no recovery: GET /stock still gets no response$`)
+}
+
 func TestLockThatIsNeverReleased(t *testing.T) {
 	shop{ignore: []string{"audit"}, order: func(db *database, key string) error {
 		var locked bool

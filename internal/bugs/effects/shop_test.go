@@ -31,6 +31,7 @@ type data struct {
 	Counted   int64         `json:"counted,omitempty"` // when the stock was
 
 	cursor int // of a worker, among the orders
+	starts int // of the API
 }
 
 type order struct {
@@ -170,6 +171,8 @@ type shop struct {
 	replicas int // of that node
 	// cacheFor is how long GET /stock keeps its result.
 	cacheFor time.Duration
+	// restartTakes is how long each process of the API but the first waits before it serves.
+	restartTakes time.Duration
 
 	// bodies, if there are any, are the responses for a success and for an error. Both have the status 200.
 	bodies []string
@@ -187,6 +190,14 @@ type shop struct {
 var errRefused = errors.New("the order is refused")
 
 func (s shop) serve(db *database) error {
+	if s.restartTakes > 0 {
+		var starts int
+		db.retry(func(d *data) {
+			starts = d.starts
+			d.starts++
+		})
+		time.Sleep(time.Duration(min(starts, 1)) * s.restartTakes)
+	}
 	mux := http.NewServeMux()
 	locks := map[string]*sync.Mutex{"0": {}, "1": {}} // of products
 	mux.HandleFunc("POST /orders/{key}", func(w http.ResponseWriter, r *http.Request) {

@@ -145,3 +145,35 @@ func TestRecordedSlugIsReplacedIfItIsNotFound(t *testing.T) {
 	f := run(tickets(`{"slug": "ID"}`, ""), Guesses{Routes: routes})
 	equal(t, textsOf(f.Requests), "200 tickets = POST /tickets", "200 GET /tickets/${tickets.slug}?full")
 }
+
+func TestWriteTakesItsIDFromAList(t *testing.T) {
+	wallets := func(f *fake) http.Handler {
+		mux := http.NewServeMux()
+		mux.HandleFunc("POST /wallets", func(http.ResponseWriter, *http.Request) { f.add("wallets") })
+		mux.HandleFunc("GET /wallets", func(w http.ResponseWriter, _ *http.Request) {
+			json.NewEncoder(w).Encode(map[string]any{"ids": f.tables["wallets"]})
+		})
+		mux.HandleFunc("POST /deposits/{wallet}", func(w http.ResponseWriter, r *http.Request) {
+			if !slices.Contains(f.tables["wallets"], r.PathValue("wallet")) {
+				http.Error(w, "no such wallet", http.StatusConflict)
+				return
+			}
+			f.add("deposits")
+		})
+		return mux
+	}
+	list := get("/wallets")
+	list.Name = "list"
+	// To try the last answer must not take the name away from the list.
+	given := recorded(post("/wallets", ""), list, post("/deposits/${list.ids.0}", ""), post("/deposits/${list2.id}", ""))
+	for i := range given {
+		given[i].Source = Answer
+	}
+	f := run(wallets, Guesses{Routes: given})
+	if deposit := f.Table.Answers[2]; deposit.Outcome != Checked {
+		t.Errorf("the deposit is %s: %s", deposit.Outcome, deposit.Message)
+	}
+	if texts := textsOf(f.Requests); !slices.Contains(texts, "200 list = GET /wallets") {
+		t.Errorf("the list has lost its name: %q", texts)
+	}
+}

@@ -64,7 +64,7 @@ func kindOf(producer Request) string { return path.Base(shapeOf(producer.pattern
 func (e *explorer) makeSecondResources(text string) {
 	for _, name := range requests.Needs(text) {
 		i := slices.IndexFunc(e.producers, func(m Request) bool { return m.Name+"2" == name })
-		if _, exists := e.answers[name]; exists || i < 0 {
+		if _, exists := e.answers[name]; exists || i < 0 || e.producers[i].onlyReads() {
 			continue
 		}
 		again := e.producers[i]

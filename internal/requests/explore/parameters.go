@@ -224,7 +224,7 @@ func fieldsOf(answer requests.Answer, body string) (paths []string) {
 		f := queue[0]
 		switch value := f.value.(type) {
 		case []any:
-			if len(value) > 0 { // a reference finds only the first item
+			if len(value) > 0 { // without an index, a reference finds the first item
 				queue = append(queue, field{f.path, f.name, value[0]})
 			}
 		case map[string]any:

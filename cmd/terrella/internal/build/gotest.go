@@ -3,6 +3,7 @@ package build
 import (
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"os/signal"
@@ -34,6 +35,9 @@ func runGoTest(cmd *exec.Cmd, json bool) (*testResult, error) {
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, &r.output, os.Stderr
 	if console.IsTerminal(os.Stderr) {
 		cmd.Stderr = console.Screen // it takes the line of progress away
+	} else if info, err := os.Stderr.Stat(); err == nil && info.Mode().IsRegular() {
+		// Tests that pass can add their warnings to a pipe, but not to a file; see reexec.Notify.
+		cmd.Stderr = struct{ io.Writer }{os.Stderr}
 	}
 	cmd.WaitDelay = lingering
 	if r.signal, err = runForwarding(cmd); err != nil {

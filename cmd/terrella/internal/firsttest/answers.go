@@ -46,7 +46,8 @@ func (a answer) isComplete() bool {
 type answers []answer
 
 var (
-	named = regexp.MustCompile(`^([A-Za-z]\w*) = `)
+	named          = regexp.MustCompile(`^([A-Za-z]\w*) = `)
+	bracketedIndex = regexp.MustCompile(`\$\{[A-Za-z][\w.-]*\[\d+\][\w.-]*\}`)
 	// asInTest matches a request as package workload reads it.
 	asInTest = regexp.MustCompile(`^(as [A-Za-z]\w*: +)?[A-Z]+ (/|https?://|\$\{)`)
 	// asStatement matches the SQL that can prepare data.
@@ -59,6 +60,9 @@ func readAnswers(text string) (all answers, _ error) {
 	text = strings.TrimSpace(text)
 	if text == "" {
 		return nil, nil
+	}
+	if wrong := bracketedIndex.FindString(text); wrong != "" {
+		return nil, fmt.Errorf("%s is no reference; write an index after a dot, as in ${list.data.0.id}", wrong)
 	}
 	var name string
 	if m := named.FindStringSubmatch(text); m != nil {

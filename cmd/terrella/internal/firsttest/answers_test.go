@@ -15,6 +15,7 @@ func TestKindsOfAnswers(t *testing.T) {
 		"a = POST http://localhost/reset": "a POST [/reset]",
 		"PUT /a/7?b=${b.id}":              " PUT [/a/{id}?b=${b.id} /a/7?b=${b.id}]",
 		"POST /a {{sum}}":                 "the request can't be sent, because it needs a value for sum",
+		"GET /a/${list.data[0].id}":       "${list.data[0].id} is no reference",
 		"wget localhost":                  "want a curl command",
 	} {
 		got := "SQL"

@@ -32,7 +32,9 @@ const (
 )
 
 var (
-	mayBeOpenAPI    = regexp.MustCompile(`(?i)(openapi|swagger|api|spec).*\.(json|ya?ml)$`)
+	isJSONOrYAML    = regexp.MustCompile(`(?i)\.(json|ya?ml)$`)
+	namedLikeSpec   = regexp.MustCompile(`(?i)swagger|api|spec`)
+	hasPaths        = regexp.MustCompile(`(?m)(^|[{,])\s*["']?paths["']?\s*:`)
 	saysOpenAPI     = regexp.MustCompile(`(?m)(^|[{,]|^\x{feff})\s*["']?(openapi|swagger)["']?\s*:\s*["']?[23]`)
 	mayHaveExamples = regexp.MustCompile(`(?i)\.(mdx?|http|rest)$|(^|/)readme[^/]*$|(postman|collection).*\.json$`)
 )
@@ -52,7 +54,7 @@ func (s *stackTest) guessRequests(to io.Writer) explore.Guesses {
 		case strings.Contains("/"+name, "/."), strings.HasSuffix(name, "_test.go"):
 		case path.Ext(name) == ".go":
 			code[name], _ = outside.ReadFile(file, largestSource) // a larger one is generated
-		case mayBeOpenAPI.MatchString(name) && saysOpenAPI.Match(textOf(file)):
+		case isJSONOrYAML.MatchString(name) && isOpenAPI(name, textOf(file)):
 			text := textOf(file)
 			documents = append(documents, text)
 			more, warnings, err := readOpenAPI(file, text, repositoryOf(top))
@@ -77,7 +79,12 @@ func (s *stackTest) guessRequests(to io.Writer) explore.Guesses {
 	}
 }
 
-// textOf returns that of a file, or nil if it can't be read.
+// isOpenAPI goes by the text. The version alone is not enough in a file with any name, such as package.json.
+func isOpenAPI(name string, text []byte) bool {
+	return saysOpenAPI.Match(text) && (namedLikeSpec.MatchString(name) || hasPaths.Match(text))
+}
+
+// textOf returns the text of a file, or nil if it can't be read.
 func textOf(file string) []byte {
 	text, _ := outside.ReadFile(file, largestSource)
 	text, _ = outside.Text(text)

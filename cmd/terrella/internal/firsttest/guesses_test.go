@@ -33,3 +33,20 @@ func TestReferencesStayInTheRepository(t *testing.T) {
 		}
 	}
 }
+
+func TestOpenAPIIsKnownByItsText(t *testing.T) {
+	for _, c := range []struct {
+		name, text string
+		want       bool
+	}{
+		{"docs/server.yml", "openapi: \"3.0.0\"\npaths:\n", true},
+		{"v1.json", `{"swagger": "2.0", "paths": {}}`, true},
+		{"openapi.yaml", "openapi: 3.1.0\n", true},
+		{"package.json", `{"dependencies": {"swagger": "2.0"}}`, false},
+		{"api.yaml", "paths:\n", false},
+	} {
+		if got := isOpenAPI(c.name, []byte(c.text)); got != c.want {
+			t.Errorf("%s with %q: got %t", c.name, c.text, got)
+		}
+	}
+}

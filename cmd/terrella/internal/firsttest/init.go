@@ -67,8 +67,9 @@ to register and log in. The test gets the requests that change the most data. A 
 route writes, or with which message it was refused.
 
 If an important route is refused, give init a curl command that works, or SQL that prepares its data.
-Paste that at the prompt, or pass it by --try. Init remembers your answers, and replaces its test
-unless you have edited it. To start over, delete the test.
+Paste that at the prompt, or pass it by --try. In it, ${orders.id} stands for a field of the response
+that the table calls orders. Init remembers your answers, and replaces its test unless you have
+edited it. To start over, delete the test.
 
 If your module does not require ` + self.Module + ` yet, init adds it to go.mod, with
 this command as a tool, and runs go mod tidy. It creates the directory and the module if they don't
