@@ -41,7 +41,8 @@ func TestReplies(t *testing.T) {
 		"fuzz":      {"--runs 3 --out " + t.TempDir() + " ./store", 1, "findings"},
 		"init":      {"plain --file first_test.go", 0, "file"},
 		"mutate":    {"--runs 3 ./store", 1, "packages"},
-		"pull":      {"", 2, "error"}, // its script pulls from an archive
+		"pull":      {"", 2, "error"},        // its script pulls from an archive
+		"races":     {"./store", 3, "error"}, // its scripts have tests that send requests
 		"replay":    {failure, 1, "headline"},
 		"triage":    {"--rerun " + failure, 1, "findings"},
 		"verify":    {"--runs 3 " + failure, 1, "tallies"},
