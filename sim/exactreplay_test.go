@@ -7,6 +7,7 @@ import (
 	"hash/fnv"
 	"math/rand/v2"
 	"net"
+	"net/http"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -25,6 +26,7 @@ import (
 	"github.com/terrella-go/terrella/sim"
 	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/prop"
+	"github.com/terrella-go/terrella/sim/services"
 )
 
 // replayRounds multiplies the seeds of the tests in this file.
@@ -169,7 +171,9 @@ func TestPlansAreTheRunsThatWereDrawn(t *testing.T) {
 			runs = 24
 		}
 		check(k.Name, runs, func(w *sim.World, nodes []*sim.Node) {
-			if k.Layer == faults.Service {
+			if f := (faults.Fault{Kind: k.Name}); f.IsOfAPI() {
+				services.API(w, "http://pay.example", http.NotFoundHandler())
+			} else if k.Layer == faults.Service {
 				fake(w, "fake", k.Name, func(string) {})
 			} else if k.Layer == faults.Replication {
 				control.OfWorld(w).AddReplicated(pair{nodes[0], nodes[1]})

@@ -53,6 +53,16 @@ func Reproduces(a, b *Failure) bool {
 // ReproducedBy is [Reproduces] for the failure of a world, which may be nil.
 func (f *Failure) ReproducedBy(b *results.Failure) bool { return Reproduces(f, Of(b)) }
 
+// SharesDetail reports whether two failures have a line in common below the first line of their messages, or have no
+// such lines to compare. "The audit fails" is about another bug if it lists a letter than if it lists a payment.
+func SharesDetail(a, b *Failure) bool {
+	lines, others := Signature(a.Message), Signature(b.Message)
+	if a.Wrong != "" || haveAnomalies(a, b) || len(lines) < 2 || len(others) < 2 {
+		return true
+	}
+	return slices.ContainsFunc(lines[1:], func(line string) bool { return slices.Contains(others, line) })
+}
+
 // Recurs reports whether b, which may be nil, is a saved failure. An edit may rename a function, move
 // lines or reword a message, so one of them that stays is enough.
 func Recurs(saved, b *Failure) bool {

@@ -239,3 +239,17 @@ func FuzzSignature(f *testing.F) {
 		}
 	})
 }
+
+func TestSharesDetail(t *testing.T) {
+	const letter = "the audit fails:\nletter-2 is not done"
+	for other, want := range map[string]bool{
+		"the audit fails:\nletter-7 is not done":                        true,
+		"the audit fails:\npayment-4 is not done\nletter-2 is not done": true,
+		"the audit fails:\npayment-4 is not done":                       false,
+		"the audit fails:": true,
+	} {
+		if got := SharesDetail(&Failure{Message: letter}, &Failure{Message: other}); got != want {
+			t.Errorf("%q: got %t", other, got)
+		}
+	}
+}

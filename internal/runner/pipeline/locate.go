@@ -9,6 +9,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/samebug"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -139,7 +140,11 @@ func (v *investigation) causeOf(r Result, o *pool.Outcome) *plan.Cause {
 	}
 	q := v.inquiry(r)
 	q.Smallest = o
-	return q.Cause(v.want.ReproducedBy, r.Budget/causeShare)
+	// The window of one bug may end where the window of another begins, and both may fail the same check.
+	isSame := func(f *results.Failure) bool {
+		return v.want.ReproducedBy(f) && samebug.SharesDetail(samebug.Of(o.Failure), samebug.Of(f))
+	}
+	return q.Cause(isSame, r.Budget/causeShare)
 }
 
 // edgeSchedules is how many further schedules strongerCause tries.

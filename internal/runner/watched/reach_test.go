@@ -201,7 +201,7 @@ func TestDependency(t *testing.T) {
 	}
 	p := newProject(t)
 	said := p.fail(".")
-	p.wantNamed("TestLostSeat", "seats/seats.go:13", said)
+	p.wantNamed("TestLostSeat", "seats/seats.go:10", said)
 	if lines := p.suspects("TestOwnMistake", said); lines != "" {
 		t.Errorf("a mistake of the test has the suspects %q; want none:\n%s", lines, said)
 	}
@@ -215,7 +215,7 @@ func TestVendorAndWorkspace(t *testing.T) {
 		t.Run(layout[0], func(t *testing.T) {
 			p := newProject(t)
 			p.run("go", layout...)
-			p.wantNamed("TestLostSeat", "seats.go:13", p.fail("TestLostSeat"))
+			p.wantNamed("TestLostSeat", "seats.go:10", p.fail("TestLostSeat"))
 		})
 	}
 }
