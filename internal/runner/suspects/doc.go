@@ -19,6 +19,9 @@
 // but the mutant differs between two runs. With Config.Fresh there is no such search, since it would
 // start too many processes.
 //
+// Expect no suspect, or a wrong one, if a check is missing from the program, if a world takes so long that the budget
+// allows few runs, or if the test checks so little that an edit which breaks something else can pass for a fix.
+//
 // A mutant on a node can do no harm, because its machine is simulated. But the test's function uses
 // the real machine, so Landlock confines the process that runs mutants, and lets it write to only one
 // temporary directory. Where that is not possible, mutants apply only to code on nodes.
