@@ -268,12 +268,15 @@ func (t *builder) describeContradiction() string {
 
 // lastWriters returns the writes of what the failing check has read, and then that read. For a checker, it is the read
 // of its last operation.
-func (t *builder) lastWriters() []*action.Action {
+func (t *builder) lastWriters() (events []Event) {
 	node, before := cmp.Or(t.failed.Node, action.Tester), t.failed.Number
 	if all := t.suspects(); len(all) > 0 {
 		node, before = all[len(all)-1].From, all[len(all)-1].Last
 	}
-	return writers.Last(t.History, t.twin, node, before)
+	for _, a := range writers.Last(t.History, t.twin, node, before) {
+		events = append(events, t.eventOf(a))
+	}
+	return events
 }
 
 func (t *builder) failure() Event {

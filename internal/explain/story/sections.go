@@ -47,7 +47,7 @@ var eventSections = []section{
 	{"closed connection", ofDifferences, (*draft).quietEnd},
 	{"contradiction", ofDifferences, (*draft).contradiction},
 	{"data", anyLayout &^ ofInvariant, func(d *draft) []Event { return d.data }},
-	{"last writers", ofDifferences, (*draft).lastWrites},
+	{"last writers", ofDifferences, (*draft).lastWriters},
 	{"databases", anyLayout, func(d *draft) []Event { return d.evidence(d.account) }},
 	{"failovers", anyLayout, (*draft).handovers},
 }
@@ -171,14 +171,6 @@ func (d *draft) repeatsOfValue() []Event {
 		return nil
 	}
 	return d.repeats()
-}
-
-// lastWrites returns the writes of what the failing check has read, and then that read.
-func (d *draft) lastWrites() (events []Event) {
-	for _, a := range d.lastWriters() {
-		events = append(events, d.eventOf(a))
-	}
-	return events
 }
 
 func (d *draft) ignoredError() []Event { return d.ignoredCall(slices.Concat(d.story.Events, d.code)) }

@@ -1,5 +1,5 @@
-// Package corpus has tests that fail by known bugs, and knows the lines that are to blame for each. The scores of
-// command finding share it. It is read from the root of the repository.
+// Package corpus has tests that fail by known bugs, and knows the lines that are to blame for each. It reads
+// their sources by paths from the root of the repository, so that has to be the working directory.
 package corpus
 
 import (

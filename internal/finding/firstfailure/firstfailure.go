@@ -11,9 +11,9 @@
 // the failure, because those can't be told apart from outside.
 //
 // A checkout is used only through its command, its released flags and its JSON. Don't edit it
-// during a measurement. Results are stored under the hashes of the binaries, so the command resumes
-// where it was interrupted, and measures again whatever has changed. It prints no message of a
-// failure, since that would give a held-out bug away. Those are in the directory of the results.
+// during a measurement. Results are stored in -dir under the hashes of the binaries, so a later run
+// measures again only what has changed. It prints no message of a failure, since that would give a
+// held-out bug away. The messages are in that directory too.
 package firstfailure
 
 import (

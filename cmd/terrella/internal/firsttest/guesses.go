@@ -79,7 +79,8 @@ func (s *stackTest) guessRequests(to io.Writer) explore.Guesses {
 	}
 }
 
-// isOpenAPI goes by the text. The version alone is not enough in a file with any name, such as package.json.
+// isOpenAPI reports whether a file is an OpenAPI document. Unless its name suggests that, it needs paths beside its
+// version, since a package.json may have "swagger": "2.0" too.
 func isOpenAPI(name string, text []byte) bool {
 	return saysOpenAPI.Match(text) && (namedLikeSpec.MatchString(name) || hasPaths.Match(text))
 }
