@@ -145,7 +145,7 @@ func (o *outcome) told() *results.Failure {
 		Property: f.property, Message: f.message, Site: f.site, Node: f.where,
 		Ended: f.ended, Waits: f.waits, Stuck: f.stuck, Refusal: f.refusal, Wrong: string(f.problem.Wrong),
 		Step: f.step, At: f.at, Machine: o.upToMachine(), Signature: strings.Join(o.signature(), "\n"),
-		Anomalies: f.anomalies,
+		Anomalies: results.AnomaliesOf(f.anomalies),
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 	"github.com/terrella-go/terrella/internal/plan"
 )
 
-// A Failure is how a world failed.
+// A Failure is how a world failed. It has to stay comparable, since the answers of package fleet show it.
 type Failure struct {
 	Property string        `json:"property"`
 	Message  string        `json:"message"`
@@ -31,8 +31,8 @@ type Failure struct {
 	// Signature has the lines of a failure file's signature.
 	Signature string `json:"signature,omitempty"`
 	// Anomalies say what went wrong in a world of workload.Serial, as far as the test does not know that already. They
-	// are nil for the test's own checks, and in other tests.
-	Anomalies []plan.Anomaly `json:"anomalies,omitempty"`
+	// are empty for the test's own checks, and in other tests.
+	Anomalies Anomalies `json:"anomalies,omitzero"`
 }
 
 // SignatureLines returns the signature as a failure file has it, or nil if there is none.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -38,7 +37,7 @@ func TestLargerThanMaxPayload(t *testing.T) {
 			t.Fatalf("counted is %v, %v", counted, err)
 		}
 		failures, err := f.Failures(t.Context())
-		if err != nil || len(failures) != 1 || !reflect.DeepEqual(failures[0].Answer.Failure, answers[0].Failure) {
+		if err != nil || len(failures) != 1 || *failures[0].Answer.Failure != *answers[0].Failure {
 			t.Fatalf("%d failures, %v; want the one that was settled, whole", len(failures), err)
 		}
 

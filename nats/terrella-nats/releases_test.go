@@ -8,7 +8,6 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -114,7 +113,7 @@ func TestCampaignsOfReleases(t *testing.T) {
 			want := worker.Failure{Property: "one value", Message: "two leaders", Node: "b", Step: 69,
 				At: 2 * time.Second, Site: plan.Site{Func: "a.check", File: "a.go", Line: 7}}
 			a := failures[0].Answer
-			if !reflect.DeepEqual(*a.Failure, want) || a.Steps != 70 || a.Elapsed != 3*time.Second ||
+			if *a.Failure != want || a.Steps != 70 || a.Elapsed != 3*time.Second ||
 				a.Schedule != 0xaa || a.Events != 0xbb {
 				t.Errorf("%+v with %+v; want %+v", a, a.Failure, want)
 			}
