@@ -2,6 +2,7 @@ package sim_test
 
 import (
 	"bytes"
+	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -17,16 +18,11 @@ import (
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
-// binaries is a folder for what the tests build.
-var binaries string
+// binaries is a folder for what the tests build. The first build makes it, so a worker that is killed leaves none.
+var binaries = filepath.Join(os.TempDir(), "planted-"+rand.Text())
 
 func TestMain(m *testing.M) {
 	os.Unsetenv(worker.Journal) // else terrella test takes planted nondeterminism for that of these tests
-	var err error
-	if binaries, err = os.MkdirTemp("", "planted"); err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		os.Exit(1)
-	}
 	code := m.Run()
 	os.RemoveAll(binaries)
 	os.Exit(code)

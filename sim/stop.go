@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/source"
-	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner/options"
@@ -89,7 +88,7 @@ func (p *program) state(o *outcome, rec *kernel.Record, step uint64) string {
 
 	b.WriteString("\nfaults in force:\n")
 	for _, f := range w.injector.Active() {
-		fmt.Fprintf(&b, "    %s (on %s since %v)\n", f.Fault, faults.List(f.Victims()), f.Began)
+		fmt.Fprintf(&b, "    %s (on %s since %v)\n", f.Fault, source.List(f.Victims()), f.Began)
 	}
 	if len(w.injector.Active()) == 0 {
 		b.WriteString("    none\n")

@@ -1,19 +1,17 @@
 package campaign
 
 import (
-	"bytes"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"io"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/base/golist"
+	"github.com/terrella-go/terrella/internal/base/subprocess"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -47,26 +45,16 @@ func (p *Package) Program() worker.Program {
 // simPath is the package by whose importers tests with worlds are found.
 const simPath = "github.com/terrella-go/terrella/sim"
 
-// A listed is what go list says about a package.
-type listed struct {
-	ImportPath, Name          string
-	Dir                       string
-	ForTest                   string
-	DepOnly                   bool
-	Imports                   []string
-	TestGoFiles, XTestGoFiles []string
-	Error                     *struct{ Err string }
-}
-
 // Discover returns the packages with tests that match accepts and that may run worlds: those that
 // can reach code importing sim. The patterns are relative to the folder in which goCommand's
 // commands run.
 func Discover(
 	goCommand func(args ...string) *exec.Cmd, flags, patterns []string, match func(test string) bool,
 ) ([]*Package, error) {
-	return discover(goCommand, flags, patterns, match, func(l *listed, files []string, reaches map[string]string) ([]string, error) {
+	tests := func(_ *golist.Package, files []string, reaches map[string]string) ([]string, error) {
 		return testsOf(files, reaches)
-	})
+	}
+	return discover(goCommand, flags, patterns, match, tests)
 }
 
 // DiscoverExisting returns the packages with tests that match accepts and that know nothing of
@@ -74,34 +62,35 @@ func Discover(
 func DiscoverExisting(
 	goCommand func(args ...string) *exec.Cmd, flags, patterns []string, match func(test string) bool,
 ) ([]*Package, error) {
-	return discover(goCommand, flags, patterns, match, func(l *listed, files []string, reaches map[string]string) ([]string, error) {
+	tests := func(l *golist.Package, files []string, reaches map[string]string) ([]string, error) {
 		if _, ok := reaches[l.ImportPath+".test"]; ok {
 			return nil, nil
 		}
 		return allTestsOf(files)
-	})
+	}
+	return discover(goCommand, flags, patterns, match, tests)
 }
 
 func discover(
 	goCommand func(args ...string) *exec.Cmd, flags, patterns []string, match func(test string) bool,
-	testsOf func(l *listed, files []string, reaches map[string]string) ([]string, error),
+	testsOf func(l *golist.Package, files []string, reaches map[string]string) ([]string, error),
 ) ([]*Package, error) {
 	args := append([]string{"list", "-test", "-deps",
 		"-json=ImportPath,Name,Dir,ForTest,DepOnly,Imports,TestGoFiles,XTestGoFiles,Error"}, flags...)
-	cmd := goCommand(append(args, patterns...)...)
-	var stderr bytes.Buffer
-	cmd.Stderr = &stderr
-	out, err := cmd.Output()
+	out, err := subprocess.Output(goCommand(append(args, patterns...)...))
 	if err != nil {
-		return nil, fmt.Errorf("go list: %w\n%s", err, bytes.TrimSpace(stderr.Bytes()))
+		return nil, fmt.Errorf("go list: %w", err)
 	}
-	all, err := decodeList(out)
+	all, err := golist.Decode(out)
 	if err != nil {
 		return nil, err
 	}
 	reaches := reaching(all)
 	var packages []*Package
 	for _, l := range all {
+		if l.Error != nil {
+			return nil, fmt.Errorf("go list: %s", l.Error.Err)
+		}
 		if l.DepOnly || l.ForTest != "" || strings.HasSuffix(l.ImportPath, ".test") {
 			continue
 		}
@@ -121,25 +110,9 @@ func discover(
 	return packages, nil
 }
 
-func decodeList(out []byte) ([]*listed, error) {
-	var all []*listed
-	for d := json.NewDecoder(bytes.NewReader(out)); ; {
-		l := new(listed)
-		switch err := d.Decode(l); {
-		case errors.Is(err, io.EOF):
-			return all, nil
-		case err != nil:
-			return nil, fmt.Errorf("go list: %w", err)
-		case l.Error != nil:
-			return nil, fmt.Errorf("go list: %s", l.Error.Err)
-		}
-		all = append(all, l)
-	}
-}
-
 // reaching returns the names of the packages that are sim or import it, directly or not, by their
 // import paths. A package that is compiled anew for a test counts under its own path.
-func reaching(all []*listed) map[string]string {
+func reaching(all []*golist.Package) map[string]string {
 	importers, names := make(map[string][]string), make(map[string]string)
 	for _, l := range all {
 		names[l.ImportPath] = l.Name

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+
+	"github.com/terrella-go/terrella/internal/base/golist"
 )
 
 // Tests that can reach worlds are found however they do it, in any file of the package; those that
@@ -56,7 +58,7 @@ func TestMain(m *testing.M) { helper(nil) }
 }
 
 func TestReaching(t *testing.T) {
-	got := reaching([]*listed{
+	got := reaching([]*golist.Package{
 		{ImportPath: simPath, Name: "sim"},
 		{ImportPath: "example.com/a", Name: "a", Imports: []string{"fmt"}},
 		{ImportPath: "example.com/a [example.com/a.test]", Name: "a", Imports: []string{"fmt", simPath}},

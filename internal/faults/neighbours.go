@@ -3,6 +3,8 @@ package faults
 import (
 	"fmt"
 	"slices"
+
+	"github.com/terrella-go/terrella/internal/base/source"
 )
 
 // Nodes that share a disk are containers on one machine, and are called neighbours here. A fault of a process or of the
@@ -52,9 +54,9 @@ func (a *Active) alsoReaches() string {
 	case a.others == nil:
 		return ""
 	case CutsPower(a.Fault):
-		return "; that also takes down " + List(a.others) + ", on the same machine"
+		return "; that also takes down " + source.List(a.others) + ", on the same machine"
 	}
-	return "; that also affects " + List(a.others) + ", on the same machine"
+	return "; that also affects " + source.List(a.others) + ", on the same machine"
 }
 
 // swapsSharedDisk reports whether a fault would move a disk away from some of the nodes that have it.

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/terrella-go/terrella/internal/base/source"
 )
 
 // A Replicated server has a primary and standbys behind one name. Its methods begin faults, and return the functions
@@ -77,7 +79,7 @@ func (in *Injector) checkReplicated(f *Fault) error {
 	case names == nil:
 		return fmt.Errorf("%s has no standbys; give it the option services.Standbys", name)
 	default:
-		return fmt.Errorf("%s is not the name of a server with standbys; those are %s", name, List(names))
+		return fmt.Errorf("%s is not the name of a server with standbys; those are %s", name, source.List(names))
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/base/prng"
+	"github.com/terrella-go/terrella/internal/base/source"
 )
 
 // requests is the part of a service's requests that fail.
@@ -80,7 +81,7 @@ func (in *Injector) checkService(f *Fault) error {
 		case able == nil:
 			return fmt.Errorf("%s is for the fake of Kafka or of S3, and no node of this world can have it", f.Kind)
 		default:
-			return fmt.Errorf("%s can't have this fault; %s can", name, List(able))
+			return fmt.Errorf("%s can't have this fault; %s can", name, source.List(able))
 		}
 	}
 	return nil

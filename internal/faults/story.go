@@ -1,6 +1,10 @@
 package faults
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/terrella-go/terrella/internal/base/source"
+)
 
 // Begins says in a report what the fault did.
 func (a *Active) Begins() string {
@@ -36,27 +40,19 @@ func (a *Active) who() string {
 	case Groups:
 		parts := make([]string, len(groups))
 		for i, g := range groups {
-			parts[i] = List(g)
+			parts[i] = source.List(g)
 		}
 		return strings.Join(parts, " | ")
 	case Ways:
 		switch {
 		case len(groups) == 2:
-			return "the link from " + List(groups[0]) + " to " + List(groups[1])
+			return "the link from " + source.List(groups[0]) + " to " + source.List(groups[1])
 		case groups[0][0] == "*":
 			return "the whole network"
 		case len(groups[0]) == 1:
 			return "every link of " + groups[0][0]
 		}
-		return "each link between " + List(groups[0])
+		return "each link between " + source.List(groups[0])
 	}
-	return List(a.Victims())
-}
-
-// List joins names as English does.
-func List(names []string) string {
-	if n := len(names); n > 1 {
-		return strings.Join(names[:n-1], ", ") + " and " + names[n-1]
-	}
-	return strings.Join(names, "")
+	return source.List(a.Victims())
 }

@@ -1,4 +1,4 @@
-// Command finding measures how well Terrella finds and explains known bugs. Run it from the module's root:
+// Command finding measures how well Terrella finds and explains bugs. Run it from the module's root:
 //
 //	go run ./internal/finding SCORE [flags]
 //
@@ -19,6 +19,7 @@ import (
 	"github.com/terrella-go/terrella/internal/ci/measure"
 	"github.com/terrella-go/terrella/internal/finding/corpus"
 	"github.com/terrella-go/terrella/internal/finding/firstfailure"
+	"github.com/terrella-go/terrella/internal/finding/flakytable"
 	"github.com/terrella-go/terrella/internal/finding/minimize"
 	"github.com/terrella-go/terrella/internal/finding/planted"
 	"github.com/terrella-go/terrella/internal/finding/scoreboard"
@@ -36,6 +37,7 @@ var scores = map[string]score{
 	"planted":      new(planted.Score),
 	"firstfailure": new(firstfailure.Score),
 	"scoreboard":   new(scoreboard.Score),
+	"flakytable":   new(flakytable.Score),
 	"minimize":     new(minimize.Score),
 	"sight":        new(sight.Score),
 }

@@ -1,7 +1,6 @@
 package launcher
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -15,6 +14,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/base/subprocess"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
 )
 
@@ -84,12 +84,9 @@ func load() (*setup, error) {
 
 // ask runs a command of the engine, and returns its output. The error has what the engine said.
 func (s *setup) ask(args ...string) (string, error) {
-	var said bytes.Buffer
-	cmd := exec.Command(s.Engine, args...)
-	cmd.Stderr = &said
-	out, err := cmd.Output()
+	out, err := subprocess.Output(exec.Command(s.Engine, args...))
 	if err != nil {
-		return "", fmt.Errorf("%s %s: %w\n%s", filepath.Base(s.Engine), args[0], err, bytes.TrimSpace(said.Bytes()))
+		return "", fmt.Errorf("%s %s: %w", filepath.Base(s.Engine), args[0], err)
 	}
 	return strings.TrimSpace(string(out)), nil
 }

@@ -144,12 +144,7 @@ var reference = regexp.MustCompile(`\$\{([A-Za-z]\w*)((?:\.[\w-]+)*)\}`)
 
 // Fill returns a request in which references have become the fields that they name. One to an unknown name stays as it
 // is, since it may be the program's own text.
-func (all Answers) Fill(r Request) (Request, error) {
-	return all.FillWith(r, func(string) (string, bool) { return "", false })
-}
-
-// FillWith is [Answers.Fill] for a client that has cookies.
-func (all Answers) FillWith(r Request, cookie func(name string) (string, bool)) (_ Request, err error) {
+func (all Answers) Fill(r Request, cookie func(name string) (string, bool)) (_ Request, err error) {
 	fill := func(text string, escape func(string) string) string {
 		return referenceOrDollar.ReplaceAllStringFunc(text, func(whole string) string {
 			if whole == Dollar {

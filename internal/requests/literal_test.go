@@ -9,7 +9,7 @@ func FuzzLiteral(f *testing.F) {
 	answers := Answers{"order": NewAnswer(nil, []byte(`{"id": 7}`))}
 	f.Fuzz(func(t *testing.T, text string) {
 		written := Literal(text)
-		sent, err := answers.Fill(Request{Body: WithValue(written, "value-1")})
+		sent, err := answers.Fill(Request{Body: WithValue(written, "value-1")}, noCookie)
 		if err != nil || sent.Body != text {
 			t.Errorf("%q is sent as %q (%v)", text, sent.Body, err)
 		}

@@ -24,7 +24,7 @@ func TestValuesOfABrowser(t *testing.T) {
 		"GET /${p.mail.link}":                           "GET /help",
 		`POST /a {"${p.mail.token}": "${p.mail.code}"}`: `POST /a {"t+1": "204816"}`,
 	} {
-		if got, err := (Answers{"p": answer}).FillWith(Parse(text), cookie); err != nil || got.String() != want {
+		if got, err := (Answers{"p": answer}).Fill(Parse(text), cookie); err != nil || got.String() != want {
 			t.Errorf("%s becomes %s (%v); want %s", text, got, err, want)
 		}
 	}

@@ -41,11 +41,11 @@ func TestReferences(t *testing.T) {
 		"PUT / ${HOME}": "PUT / ${HOME}",
 		"PUT /\nT: " + FormType + "\n\n${order.buyer.id}": "PUT /\nT: " + FormType + "\n\na%2F%22b%22%20c",
 	} {
-		if got, err := answers.Fill(Parse(text)); err != nil || got.String() != want {
+		if got, err := answers.Fill(Parse(text), noCookie); err != nil || got.String() != want {
 			t.Errorf("%q becomes %q (%v); want %q", text, got, err, want)
 		}
 	}
-	if _, err := answers.Fill(Parse("GET /${order.total}")); err == nil {
+	if _, err := answers.Fill(Parse("GET /${order.total}"), noCookie); err == nil {
 		t.Error("a missing field is no error")
 	}
 }
@@ -56,7 +56,7 @@ func FuzzRequest(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string, body []byte) {
 		r := Parse(text)
-		filled, _ := Answers{"a": NewAnswer(nil, body)}.Fill(r)
+		filled, _ := Answers{"a": NewAnswer(nil, body)}.Fill(r, noCookie)
 		if Needs(text) == nil && !cmp.Equal(filled, r) {
 			t.Errorf("%+v has no reference, and becomes %+v", r, filled)
 		}
@@ -80,3 +80,5 @@ func TestFieldOfAnItem(t *testing.T) {
 		}
 	}
 }
+
+func noCookie(string) (string, bool) { return "", false }

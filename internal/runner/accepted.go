@@ -107,7 +107,7 @@ func (r *Runner) stillOccurs(name string) (yes bool, verdict string) {
 		return false, err.Error()
 	}
 	c, _ := file.Plan.Case() // was read already
-	t := trial.Retry(r.strictWorlds(file), &options.File{Name: name, File: file}, c, false)
+	t := trial.New(r.strictWorlds(file), &options.File{Name: name, File: file}, c, false).Search()
 	switch verdict := t.Judge(); {
 	case verdict.Fails():
 		return true, ""

@@ -28,7 +28,7 @@ func (r *Runner) ShrinkAgain(f *options.File) {
 	}
 	c, _ := f.Plan.Case() // was read already
 	r.host.warm(c)
-	t := trial.Retry(r.worlds(), f, c, false)
+	t := trial.New(r.worlds(), f, c, false).Search()
 	o := t.Shown()
 	switch {
 	case o.Divergence != "":

@@ -20,6 +20,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/trace"
 )
@@ -79,7 +80,7 @@ func Recurs(saved, b *Failure) bool {
 	case was.File != "" && was.File == b.Site.File && was.Line == b.Site.Line:
 		return true
 	}
-	return saved.Message != "" && shareWords(firstLine(saved.Message), firstLine(b.Message))
+	return saved.Message != "" && shareWords(source.FirstLine(saved.Message), source.FirstLine(b.Message))
 }
 
 // Covers reports whether a minimized failure shows nothing that a known one does not: it has the known
@@ -130,7 +131,7 @@ func nameMatches(name string, f *results.Failure) bool {
 	switch {
 	case name == StuckWork && f.Stuck:
 		return f.Wrong != string(trace.Doubled) // work that is stuck does nothing twice
-	case name == f.Property, strings.Contains(firstLine(f.Message), name):
+	case name == f.Property, strings.Contains(source.FirstLine(f.Message), name):
 		return true
 	}
 	return len(name) > len(f.Property) && strings.HasPrefix(f.Title(), name)

@@ -57,8 +57,3 @@ func coversWithoutSignature(known, b *Failure) bool {
 }
 
 func multiline(message string) bool { return strings.Contains(strings.TrimSpace(message), "\n") }
-
-func firstLine(message string) string {
-	line, _, _ := strings.Cut(strings.TrimSpace(message), "\n")
-	return line
-}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/terrella-go/terrella/internal/faults"
+	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/internal/stack"
@@ -81,7 +81,7 @@ func (c *choice) share(o *options, r *refusal) {
 			if u.Copied {
 				why = "; a bind mount is shared only if it starts empty"
 			}
-			c.note(u, "what it writes to %s is not seen by %s%s", u.Path, faults.List(slices.Compact(blind)), why)
+			c.note(u, "what it writes to %s is not seen by %s%s", u.Path, source.List(slices.Compact(blind)), why)
 		}
 		if isUsable(u) {
 			usable = append(usable, u)
@@ -150,7 +150,7 @@ func (c *choice) shareDisk(uses []*use, r *refusal) {
 		c.shares[s.Name] = &own
 	}
 	c.notes = append(c.notes,
-		faults.List(common.Nodes)+" share volumes, so they run on one machine and lose power together")
+		source.List(common.Nodes)+" share volumes, so they run on one machine and lose power together")
 }
 
 // volume returns the place of the outermost mount that holds the files of u, among those of its disk. Of equal ones

@@ -131,7 +131,7 @@ func (c *HTTP) send(ctx context.Context, r requests.Request, mayLackPage bool) e
 
 // fill replaces the references of a request.
 func (c *HTTP) fill(r requests.Request) (requests.Request, error) {
-	return c.known().FillWith(r, requests.Cookies(c.client, c.urlOf(r.Target)))
+	return c.known().Fill(r, requests.Cookies(c.client, c.urlOf(r.Target)))
 }
 
 func (c *HTTP) urlOf(target string) string {
@@ -203,7 +203,7 @@ func (c *HTTP) newRequest(ctx context.Context, r requests.Request, body any) (*h
 	for _, name := range slices.Sorted(maps.Keys(request.Header)) {
 		for i, value := range request.Header[name] {
 			if requests.Needs(value) != nil {
-				filled, err := c.known().FillWith(requests.Request{Header: []string{value}},
+				filled, err := c.known().Fill(requests.Request{Header: []string{value}},
 					requests.Cookies(c.client, request.URL.String()))
 				if request.Header[name][i] = filled.Header[0]; err != nil {
 					return nil, err

@@ -42,16 +42,6 @@ func CheckPackage(path string) error {
 	return nil
 }
 
-var id = regexp.MustCompile(`^[0-9a-f]{8}$`)
-
-// CheckID returns an error unless a text has the form of a bucket's id: eight hexadecimal digits.
-func CheckID(text string) error {
-	if !id.MatchString(text) {
-		return fmt.Errorf("%.100q is no id of a bucket: want eight hexadecimal digits", text)
-	}
-	return nil
-}
-
 // TestFolder returns the folder for files of a test, below one for those of all tests. Subtests may have
 // any name. Their folder is still one in that of their test, two tests have two folders, and the go command
 // can pack a module that has them: it refuses some names, as Windows does.

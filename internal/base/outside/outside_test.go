@@ -79,11 +79,6 @@ func TestNames(t *testing.T) {
 			t.Errorf("package %q: %v", path, err)
 		}
 	}
-	for id, ok := range map[string]bool{"0123abcd": true, "": false, "../../x": false, "0123ABCD": false, "0123abcd\n": false} {
-		if err := CheckID(id); (err == nil) != ok {
-			t.Errorf("id %q: %v", id, err)
-		}
-	}
 	for test, want := range map[string]string{
 		"TestX/sub": "TestX/sub", "TestÄ/ß#01": "TestÄ/ß#01", "TestX/a=1,b=[2]": "TestX/a=1,b=[2]",
 		"TestX/../../..": "TestX/%2E%2E/%2E%2E/%2E%2E", "TestX/.": "TestX/%2E", "TestX/a//b": "TestX/a/%/b", "TestX/v1.": "TestX/v1%2E",

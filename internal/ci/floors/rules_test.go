@@ -40,15 +40,18 @@ var rules = []rule{
 	{"internal/base/installed", "", "it only looks"},
 	{"internal/base/pinned", "", "it only has names"},
 	{"internal/base/protocol", "", "it only has tables"},
+	{"internal/base/golist", "", "it only decodes"},
+	{"internal/base/subprocess", "", "it runs what it is given"},
 	{"internal/base/users", "", "it only has rules"},
 	{"internal/base/inputs", "base/outside", "it lists files, whatever is in them"},
 
 	{"internal/toolchain/gotest", "", "it only reads command lines"},
 	{"internal/toolchain", "base/cache base/processes base/project base/shell base/wholefile",
 		"it works on a toolchain, not in a world"},
-	{"internal/reexec/link", "base/cache base/inputs base/outside base/project base/wholefile kernel/patched",
-		"it is given a go command, and builds no test"},
-	{"internal/launcher", "base/project base/shell base/wholefile toolchain", "it runs commands, and knows no test"},
+	{"internal/reexec/link", "base/cache base/golist base/inputs base/outside base/project base/subprocess " +
+		"base/wholefile kernel/patched", "it is given a go command, and builds no test"},
+	{"internal/launcher", "base/project base/shell base/subprocess base/wholefile toolchain",
+		"it runs commands, and knows no test"},
 	{"internal/reexec", "base/cache base/inputs base/processes base/project base/shell base/wholefile kernel/patched " +
 		"launcher reexec/link toolchain toolchain/gotest", "it runs before any world"},
 	{"internal/images", "base/cache base/outside base/shell base/wholefile", "it stores images, and runs none"},
@@ -150,7 +153,7 @@ var rules = []rule{
 	{"internal/search", "base/prng faults plan samebug search/pool results worker", "it serves both tests and campaigns"},
 	{"internal/search/sweep", "base/prng base/source faults plan search/pool results worker", "it is given a pool"},
 	{"internal/baseline", "base/outside base/wholefile plan samebug", "tests and commands both read it"},
-	{"internal/samebug", "faults plan trace results", "it compares failures, whoever has found them"},
+	{"internal/samebug", "base/source faults plan trace results", "it compares failures, whoever has found them"},
 	{"internal/cover", "base/outside base/source base/wholefile faults hooks/site results",
 		"it adds up outcomes, whoever has run their worlds"},
 	{"internal/snapshot", "base/processes kernel machine/memfile machine/memory machine/native/stub",
@@ -162,8 +165,8 @@ var rules = []rule{
 	{"internal/runner/options", "base/prng base/shell plan worker",
 		"it only reads how the test binary was started and built"},
 	{"internal/runner/catalogue", "base/project worker", "it only reads sources"},
-	{"internal/runner/watched", "base/cache base/outside base/source base/wholefile mutants reexec/link runner/options " +
-		"toolchain",
+	{"internal/runner/watched", "base/cache base/golist base/outside base/source base/wholefile mutants " +
+		"reexec/link runner/options toolchain",
 		"it builds a binary, and does not run it"},
 	{"internal/search/pool", "base/shell kernel plan trace results worker",
 		"it hands tasks on, and does not judge what comes of them"},
@@ -181,7 +184,7 @@ var rules = []rule{
 	{"internal/runner/pipeline", "base/outside base/source decode/traffic explain/... faults plan reexec runner/accept " +
 		"runner/cause runner/options runner/report runner/shrink runner/suspects runner/trial runner/variations " +
 		"samebug search/pool search/sweep trace results worker", "it is given a host that runs worlds, and prints nothing"},
-	{"internal/runner/changed", "", "it reads git and Go, and knows no world"},
+	{"internal/runner/changed", "base/subprocess", "it reads git and Go, and knows no world"},
 	{"internal/runner/overview", "base/github base/source plan results", "it shows what it is given"},
 	{"internal/runner", "base/... baseline cover kernel machine/withheld " +
 		"faults mutants plan reexec/... runner/... samebug search/... snapshot trace decode/... explain/... results worker",
@@ -240,8 +243,8 @@ var rules = []rule{
 		"faults plan samebug worker",
 		"it orders what was found, whoever ran it"},
 	{"internal/campaign/shard", "", "it only counts"},
-	{"internal/campaign", "base/cache base/outside base/prng base/secrets base/source campaign/findings " +
-		"campaign/guide campaign/shard cover faults plan samebug search/... results worker",
+	{"internal/campaign", "base/cache base/golist base/outside base/prng base/secrets base/source base/subprocess " +
+		"campaign/findings campaign/guide campaign/shard cover faults plan samebug search/... results worker",
 		"it runs processes, and no world"},
 	{"internal/campaign/guide", "base/prng faults plan worker", "it chooses worlds, and runs none"},
 	{"internal/campaign/remote", "campaign plan worker",
@@ -250,7 +253,8 @@ var rules = []rule{
 
 	{"cmd/terrella/internal/tree", "base/outside base/project base/source campaign/findings",
 		"it only reads directories"},
-	{"cmd/terrella/internal/self", "base/cache base/project", "it knows the command's source, and no verb"},
+	{"cmd/terrella/internal/self", "base/cache base/project base/subprocess",
+		"it knows the command's source, and no verb"},
 	{"cmd/terrella/internal/console", "base/... campaign/findings cover" + command("self"), "all verbs print by it"},
 	{"cmd/terrella/internal/deprecated", product + " checker" + command("console"),
 		"verbs call it, and it calls none"},
@@ -291,11 +295,12 @@ var rules = []rule{
 	{"internal/finding/scoreboard", "base/prng base/source ci/measure finding/corpus faults plan search/... results worker",
 		"it builds tests, and runs their worlds"},
 	{"internal/demo", "toolchain", "it has to compile quickly"},
-	{"internal/flakytable", "campaign/flaky", "it runs the command, and counts"},
+	{"internal/finding/flakytable", "base/source base/subprocess campaign/flaky ci/measure finding/corpus",
+		"it runs the command, and counts"},
 	{"internal/ci/conform", "", "there are only tests in it"},
 	{"internal/ci/conform/programs", "", "there are only tests in it"},
 	{"internal/ci/conform/s3", "base/installed", "it speaks to both servers as a client does"},
-	{"internal/ci", "base/cache base/installed base/project kernel/selfcheck toolchain",
+	{"internal/ci", "base/subprocess base/cache base/installed base/project kernel/selfcheck toolchain",
 		"it runs commands, and compares what they say"},
 	{"internal/ci/floors", "", "it only reads"},
 }

@@ -5,10 +5,11 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/terrella-go/terrella/internal/base/subprocess"
 )
 
 // tolerance is how many times its earlier value a cost may be. It leaves room for the noise of a shared machine.
@@ -97,9 +98,6 @@ func lastRelease() (string, error) {
 }
 
 func git(args ...string) (string, error) {
-	out, err := exec.Command("git", args...).CombinedOutput()
-	if err != nil {
-		return "", fmt.Errorf("git %s: %w\n%s", strings.Join(args, " "), err, out)
-	}
-	return strings.TrimSpace(string(out)), nil
+	out, err := subprocess.Git(".", args...)
+	return strings.TrimSpace(string(out)), err
 }

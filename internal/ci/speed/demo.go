@@ -16,11 +16,7 @@ func demo(tree string) (map[string]float64, error) {
 	}
 	defer os.RemoveAll(dir)
 	dir = filepath.Join(dir, "caches")
-	command := []string{"./internal/demo"}
-	if _, err := os.Stat(filepath.Join(tree, command[0])); err != nil { // as in the README of earlier releases
-		command = []string{"./cmd/terrella", "demo"}
-	}
-	first, err := runInClone(tree, dir, command...)
+	first, err := runInClone(tree, dir, "./internal/demo")
 	if err != nil {
 		return nil, err
 	}
@@ -33,7 +29,7 @@ func demo(tree string) (map[string]float64, error) {
 	if err != nil {
 		return nil, err
 	}
-	again, err := runInClone(tree, dir, command...)
+	again, err := runInClone(tree, dir, "./internal/demo")
 	return map[string]float64{
 		"empty-real": first.real.Seconds(), "empty-cpu": first.cpu.Seconds(),
 		"restored-real": again.real.Seconds(), "restored/empty": again.cpu.Seconds() / first.cpu.Seconds(),

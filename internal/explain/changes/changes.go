@@ -133,10 +133,8 @@ func (c *Change) RowName() string {
 	return fmt.Sprintf("the row of %s with %s", c.Table, key)
 }
 
-// Text says what a change does, as in "UPDATE state: new → paid".
-func (c *Change) Text() string { return c.TextAround(match.Pattern{}) }
-
-// TextAround is like Text, but shortens long data so that a value stays visible.
+// TextAround says what a change does, as in "UPDATE state: new → paid". It shortens long data so that a value
+// stays visible.
 func (c *Change) TextAround(value match.Pattern) string {
 	const width = 100
 	var parts []string

@@ -24,7 +24,6 @@ type Score struct {
 // DefineFlags defines the flags of the score.
 func (s *Score) DefineFlags(choice *corpus.Choice) {
 	choice.DefineFlags()
-	flag.BoolVar(&s.asFound, "found", false, "score the failures as they were found, without minimizing")
 	flag.BoolVar(&s.again, "record", false, "record the failures again, as is needed after a change to the recorder")
 	flag.BoolVar(&s.print, "print", false, "print the reports")
 	flag.BoolVar(&s.bySection, "sections", false, "leave out each section of the timeline in turn, and score the rest")

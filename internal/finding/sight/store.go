@@ -16,9 +16,8 @@ import (
 
 // A store keeps the result of each costly step: the seed that fails, the minimized failure, and the recording.
 type store struct {
-	dir     string
-	asFound bool // failures are not minimized
-	again   bool // recordings are made anew
+	dir   string
+	again bool // recordings are made anew
 }
 
 // recording returns that of a bug's failure, or nil if no world has failed.
@@ -28,20 +27,17 @@ func (s *store) recording(ctx context.Context, b *corpus.Bug) (*recording, error
 	if err != nil || f.After == 0 {
 		return nil, err
 	}
-	failure, kept := *worker.SeedCase(uint64(f.Seed)), file("recorded-as-found")
-	if !s.asFound {
-		kept = file("recorded")
-		failure, err = measure.Once(file("minimized"), func() (smallest plan.Plan, err error) {
-			file, err := b.Minimize(ctx, s.dir, f)
-			if err != nil {
-				return smallest, err
-			}
-			return file.Plan, nil
-		})
+	failure, err := measure.Once(file("minimized"), func() (smallest plan.Plan, err error) {
+		file, err := b.Minimize(ctx, s.dir, f)
 		if err != nil {
-			return nil, err
+			return smallest, err
 		}
+		return file.Plan, nil
+	})
+	if err != nil {
+		return nil, err
 	}
+	kept := file("recorded")
 	if s.again {
 		if err := os.RemoveAll(kept); err != nil {
 			return nil, err

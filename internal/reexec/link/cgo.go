@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/cache"
+	"github.com/terrella-go/terrella/internal/base/golist"
 )
 
 // Goroutines of a world can't call C. So a program that needs C is not linked into the test. It is built by itself, and
@@ -85,7 +86,7 @@ func (b Build) findReal(t *tree) (err error) {
 }
 
 // needsC reports whether a program of the tree can't be built without cgo. Main is its package with cgo.
-func (b Build) needsC(t *tree, program Program, main *pkg) bool {
+func (b Build) needsC(t *tree, program Program, main *golist.Package) bool {
 	lacksFallback := false
 	for path := range t.withC.closure(main.ImportPath) {
 		if p := t.withC[path]; !p.Standard && len(p.CgoFiles) > 0 && len(t.onlyWithoutC(path)) == 0 {
@@ -103,7 +104,7 @@ func (b Build) needsC(t *tree, program Program, main *pkg) bool {
 }
 
 // target returns the arguments by which the go command is told to build a program of the tree.
-func (t *tree) target(program Program, main *pkg) []string {
+func (t *tree) target(program Program, main *golist.Package) []string {
 	if t.files == "" {
 		return []string{"--", t.patterns[program]}
 	}
@@ -116,7 +117,7 @@ func (t *tree) target(program Program, main *pkg) []string {
 
 // buildWithC builds a program by itself, and returns its binary in the cache. That stays the same while it is used, even
 // if the source is edited.
-func (b Build) buildWithC(t *tree, program Program, main *pkg) (string, error) {
+func (b Build) buildWithC(t *tree, program Program, main *golist.Package) (string, error) {
 	entry, err := cache.Use("tests", "cgo-"+hashOf(t.root, t.patterns[program], t.tags, t.files))
 	if err != nil {
 		return "", err

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/cache"
+	"github.com/terrella-go/terrella/internal/base/golist"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
 )
 
@@ -43,7 +44,7 @@ func hashOf(parts ...any) string {
 }
 
 // place makes the packages of a tree importable by the tests.
-func (b Build) place(t *tree, home *pkg, vendored bool, o Overlay) error {
+func (b Build) place(t *tree, home *golist.Package, vendored bool, o Overlay) error {
 	t.prefix = copyMark + hashOf(t.id, t.tags)[:8]
 	if t.files != "" {
 		t.prefix = copyMark + hashOf(t.id, t.tags, t.files, slices.Collect(maps.Values(t.mains))[0].ImportPath)[:8]
@@ -85,7 +86,7 @@ func (b Build) place(t *tree, home *pkg, vendored bool, o Overlay) error {
 }
 
 // copies returns the packages that are copied, in order.
-func (t *tree) copies() (all []*pkg) {
+func (t *tree) copies() (all []*golist.Package) {
 	for _, path := range slices.Sorted(maps.Keys(t.packages)) {
 		if t.isCopied(path) {
 			all = append(all, t.packages[path])
@@ -94,7 +95,7 @@ func (t *tree) copies() (all []*pkg) {
 	return all
 }
 
-func (p *pkg) files() []string {
+func filesOf(p *golist.Package) []string {
 	return slices.Concat(p.GoFiles, p.SFiles, p.HFiles, p.SysoFiles, p.EmbedFiles)
 }
 
@@ -109,7 +110,7 @@ func (t *tree) writeModule(testsGo string) (string, error) {
 	var paths, states []string
 	for _, p := range t.copies() {
 		paths, states = append(paths, p.Dir), append(states, t.onlyWithoutC(p.ImportPath)...)
-		for _, name := range p.files() {
+		for _, name := range filesOf(p) {
 			if info, err := os.Stat(filepath.Join(p.Dir, name)); err == nil {
 				states = append(states, fmt.Sprint(name, info.Size(), info.ModTime().UnixNano()))
 			}
@@ -144,7 +145,7 @@ func (t *tree) writeModule(testsGo string) (string, error) {
 func (t *tree) eachCopy(put func(name string, data []byte) error) error {
 	for _, p := range t.copies() {
 		mayHaveStubs := t.onlyWithoutC(p.ImportPath)
-		for i, name := range p.files() {
+		for i, name := range filesOf(p) {
 			from := filepath.Join(p.Dir, name)
 			data, err := Overlay(nil).Read(from)
 			if err != nil {
@@ -178,7 +179,7 @@ var (
 
 // rewrite returns a Go file as the test's build needs it. Its lines keep their numbers. From is the module
 // of a file that is copied, and nil for one that stays in place.
-func (t *tree) rewrite(text []byte, name string, from *module) []byte {
+func (t *tree) rewrite(text []byte, name string, from *golist.Module) []byte {
 	fset := token.NewFileSet()
 	f, err := parser.ParseFile(fset, name, text, parser.ImportsOnly|parser.ParseComments)
 	if err != nil {

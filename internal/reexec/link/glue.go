@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/base/golist"
 	"github.com/terrella-go/terrella/internal/kernel/patched"
 )
 
@@ -43,7 +44,7 @@ var Done = patched.Func("runtime.simLinked", func() bool { return false })
 
 // A glue is what goes into the glue file.
 type glue struct {
-	home     *pkg
+	home     *golist.Package
 	test     listing
 	programs []Linked
 	imports  []string        // of each program

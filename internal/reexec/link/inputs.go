@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/base/inputs"
+	"github.com/terrella-go/terrella/internal/base/subprocess"
 )
 
 // Inputs returns the sources of the test binary with some programs, apart from the standard library.
@@ -26,7 +27,7 @@ func (b Build) Inputs(programs []Program) (inputs.Set, error) {
 		}
 		if t.repository != "" { // a branch may move
 			args := []string{"git", "show-ref", "--head"}
-			refs, err := git(t.repository, args[1:]...)
+			refs, err := subprocess.Git(t.repository, args[1:]...)
 			if err != nil {
 				return inputs.Set{}, err
 			}

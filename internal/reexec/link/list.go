@@ -1,49 +1,29 @@
 package link
 
 import (
-	"bytes"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/terrella-go/terrella/internal/base/golist"
+	"github.com/terrella-go/terrella/internal/base/subprocess"
 )
-
-// A pkg is a package as go list describes it.
-type pkg struct {
-	Dir, ImportPath, Name string
-	Standard, DepOnly     bool
-	Module                *module
-	Error                 *struct{ Err string }
-
-	GoFiles, CgoFiles, SFiles, HFiles, SysoFiles, EmbedFiles []string
-	TestGoFiles, XTestGoFiles, IgnoredGoFiles, Imports       []string
-}
-
-type module struct {
-	Path, Version, Dir, GoMod, GoVersion string
-	Main                                 bool
-	Replace                              *module
-}
 
 const fields = "Dir,ImportPath,Name,Standard,DepOnly,Module,Error," +
 	"GoFiles,CgoFiles,SFiles,HFiles,SysoFiles,EmbedFiles,TestGoFiles,XTestGoFiles,IgnoredGoFiles,Imports"
 
 // A listing has packages by their import paths.
-type listing map[string]*pkg
+type listing map[string]*golist.Package
 
 // run runs the go command, and returns its output.
 func (b Build) run(dir string, env []string, args ...string) ([]byte, error) {
 	cmd := b.Go(dir, args...)
 	cmd.Env = append(cmd.Environ(), env...)
-	var said bytes.Buffer
-	cmd.Stderr = &said
-	out, err := cmd.Output()
+	out, err := subprocess.Output(cmd)
 	if err != nil {
-		return nil, fmt.Errorf("go %s in %s: %w\n%s", args[0], dir, err, bytes.TrimSpace(said.Bytes()))
+		return nil, fmt.Errorf("go %s in %s: %w", args[0], dir, err)
 	}
 	return out, nil
 }
@@ -55,23 +35,19 @@ func (b Build) list(dir string, env, flags []string, patterns ...string) (listin
 	if err != nil {
 		return nil, err
 	}
+	packages, err := golist.Decode(out)
 	all := make(listing)
-	for d := json.NewDecoder(bytes.NewReader(out)); ; {
-		p := new(pkg)
-		if err := d.Decode(p); errors.Is(err, io.EOF) {
-			return all, nil
-		} else if err != nil {
-			return nil, err
-		}
+	for _, p := range packages {
 		p.ImportPath, _, _ = strings.Cut(p.ImportPath, " ") // without the test that it is built for
 		if all[p.ImportPath] == nil {
 			all[p.ImportPath] = p
 		}
 	}
+	return all, err
 }
 
 // in returns the package in a directory, nil if there is none.
-func (l listing) in(dir string) (found *pkg) {
+func (l listing) in(dir string) (found *golist.Package) {
 	want, _ := os.Stat(dir)
 	for _, p := range l {
 		if p.DepOnly || found != nil && found.ImportPath < p.ImportPath { // its tests have longer paths

@@ -9,14 +9,15 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/cache"
+	"github.com/terrella-go/terrella/internal/base/golist"
 	"github.com/terrella-go/terrella/internal/base/project"
+	"github.com/terrella-go/terrella/internal/base/subprocess"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
 )
 
@@ -101,10 +102,10 @@ func (b Build) inModule(dir, top, id string) (source, error) {
 }
 
 // ownSource is Terrella's main module. It is nil where the go.mod of the tests names that.
-var ownSource *module
+var ownSource *golist.Module
 
 // UseSource says where Terrella's main module is, for tests whose go.mod does not.
-func UseSource(dir, version string) { ownSource = &module{Dir: dir, Version: version} }
+func UseSource(dir, version string) { ownSource = &golist.Module{Dir: dir, Version: version} }
 
 // ofTerrella returns the source of a program in one of Terrella's nested modules.
 func (b Build) ofTerrella(path string) (source, error) {
@@ -114,7 +115,7 @@ func (b Build) ofTerrella(path string) (source, error) {
 		if err != nil {
 			return source{}, err
 		}
-		m = new(module)
+		m = new(golist.Module)
 		if err := json.Unmarshal(out, m); err != nil {
 			return source{}, err
 		}
@@ -181,7 +182,7 @@ func (b Build) revision(dir, version string) (source, error) {
 	for !exists(near) { // the program may be gone
 		near = filepath.Dir(near)
 	}
-	prefix, err := git(near, "rev-parse", "--show-prefix")
+	prefix, err := subprocess.Git(near, "rev-parse", "--show-prefix")
 	if err != nil {
 		return source{}, fmt.Errorf("a version of a directory needs a git repository: %w", err)
 	}
@@ -192,11 +193,11 @@ func (b Build) revision(dir, version string) (source, error) {
 		return source{}, err
 	}
 	top, err := cached("commit-"+commit, func(to string) error {
-		up, err := git(near, "rev-parse", "--show-toplevel")
+		up, err := subprocess.Git(near, "rev-parse", "--show-toplevel")
 		if err != nil {
 			return err
 		}
-		archive, err := git(strings.TrimSpace(string(up)), "archive", "--format=tar", commit)
+		archive, err := subprocess.Git(strings.TrimSpace(string(up)), "archive", "--format=tar", commit)
 		if err != nil {
 			return err
 		}
@@ -215,27 +216,18 @@ func (b Build) revision(dir, version string) (source, error) {
 
 // commitOf returns the commit that a revision names. The tags of a nested module begin with its directory.
 func commitOf(dir, version string) (string, error) {
-	prefix, _ := git(cmp.Or(project.ModuleRoot(dir), dir), "rev-parse", "--show-prefix")
+	prefix, _ := subprocess.Git(cmp.Or(project.ModuleRoot(dir), dir), "rev-parse", "--show-prefix")
 	for _, name := range []string{strings.TrimSpace(string(prefix)) + version, version} {
-		if out, err := git(dir, "rev-parse", "--verify", "--quiet", "--end-of-options", name+"^{commit}"); err == nil {
+		out, err := subprocess.Git(dir, "rev-parse", "--verify", "--quiet", "--end-of-options", name+"^{commit}")
+		if err == nil {
 			return strings.TrimSpace(string(out)), nil
 		}
 	}
-	if shallow, _ := git(dir, "rev-parse", "--is-shallow-repository"); bytes.HasPrefix(shallow, []byte("true")) {
+	shallow, _ := subprocess.Git(dir, "rev-parse", "--is-shallow-repository")
+	if bytes.HasPrefix(shallow, []byte("true")) {
 		return "", fmt.Errorf("this shallow clone has no revision %s; run git fetch --unshallow --tags", version)
 	}
 	return "", fmt.Errorf("git knows no revision %s", version)
-}
-
-func git(dir string, args ...string) ([]byte, error) {
-	cmd := exec.Command("git", args...)
-	var said bytes.Buffer
-	cmd.Dir, cmd.Stderr = dir, &said
-	out, err := cmd.Output()
-	if err != nil {
-		return nil, fmt.Errorf("git %s: %w: %s", args[0], err, bytes.TrimSpace(said.Bytes()))
-	}
-	return out, nil
 }
 
 // unpack writes the files of a tar archive to a directory, and nowhere else.

@@ -12,6 +12,7 @@ import (
 	"sync"
 
 	"github.com/terrella-go/terrella/internal/base/cache"
+	"github.com/terrella-go/terrella/internal/base/golist"
 )
 
 // A tree has the programs that come from one version of one module with the same build tags, and all that
@@ -20,11 +21,11 @@ type tree struct {
 	source
 	tags, files string
 	patterns    map[Program]string
-	mains       map[Program]*pkg
+	mains       map[Program]*golist.Package
 	packages    listing
 
-	withC listing          // the same with cgo; nil if no package has C
-	real  map[Program]*pkg // the programs that need C; they are not among the mains
+	withC listing                     // the same with cgo; nil if no package has C
+	real  map[Program]*golist.Package // the programs that need C; they are not among the mains
 
 	copied map[string]bool // modules
 	prefix string          // of the import paths of their copies
@@ -45,8 +46,8 @@ func (b Build) trees(programs []Program) ([]*tree, error) {
 		if i < 0 {
 			i = len(trees)
 			trees = append(trees, &tree{
-				source: s, tags: p.Tags, files: p.Files, patterns: map[Program]string{}, mains: map[Program]*pkg{},
-				real: map[Program]*pkg{},
+				source: s, tags: p.Tags, files: p.Files, patterns: map[Program]string{},
+				mains: map[Program]*golist.Package{}, real: map[Program]*golist.Package{},
 			})
 		}
 		trees[i].patterns[p] = s.pattern
@@ -116,7 +117,7 @@ func (b Build) fill(t *tree) (err error) {
 }
 
 // listFiles gives a tree the package that some files of another make up, and returns it.
-func (b Build) listFiles(t *tree, whole *pkg, env, flags []string) (p *pkg, err error) {
+func (b Build) listFiles(t *tree, whole *golist.Package, env, flags []string) (p *golist.Package, err error) {
 	var names []string
 	for name := range strings.SplitSeq(t.files, ",") {
 		names = append(names, filepath.Join(whole.Dir, name))
@@ -133,7 +134,7 @@ func (b Build) listFiles(t *tree, whole *pkg, env, flags []string) (p *pkg, err 
 }
 
 // check returns what keeps a package from being built as a program.
-func (t *tree) check(p *pkg) error {
+func (t *tree) check(p *golist.Package) error {
 	if p == nil {
 		return errors.New("it is no package")
 	}
@@ -154,7 +155,7 @@ func (t *tree) check(p *pkg) error {
 }
 
 // available returns those packages of some trees that the test could import, as its own build has them.
-func (b Build) available(trees []*tree, home *pkg, o Overlay) listing {
+func (b Build) available(trees []*tree, home *golist.Package, o Overlay) listing {
 	required, _ := o.Read(b.modFile(home)) // without it more is copied
 	var paths []string
 	for _, t := range trees {
@@ -176,12 +177,12 @@ func (b Build) available(trees []*tree, home *pkg, o Overlay) listing {
 }
 
 // modFile returns the go.mod of the tests.
-func (b Build) modFile(home *pkg) string {
+func (b Build) modFile(home *golist.Package) string {
 	return cmp.Or(home.Module.GoMod, filepath.Join(home.Module.Dir, "go.mod"))
 }
 
 // ofSimulator reports whether a module reports to worlds. A copy would report to nobody.
-func ofSimulator(m *module) bool {
+func ofSimulator(m *golist.Module) bool {
 	return m.Path == terrella || m.Path == "github.com/antithesishq/antithesis-sdk-go"
 }
 
@@ -189,12 +190,12 @@ func ofSimulator(m *module) bool {
 // those that would not fit the copies.
 func (t *tree) chooseCopies(own listing) {
 	t.copied = make(map[string]bool)
-	fixed := func(p *pkg) bool {
+	fixed := func(p *golist.Package) bool {
 		return p == nil || p.Module == nil || ofSimulator(p.Module) && own.has(p.ImportPath)
 	}
 	for changed := true; changed; {
 		changed = false
-		mark := func(p *pkg) {
+		mark := func(p *golist.Package) {
 			if !fixed(p) && !t.copied[p.Module.Path] {
 				t.copied[p.Module.Path], changed = true, true
 			}
@@ -219,7 +220,7 @@ func (t *tree) chooseCopies(own listing) {
 
 // serves reports whether the listing of the test's build has a package in the form that a program needs. The go
 // command lets no overlay change a main package of the module cache.
-func (l listing) serves(p *pkg) bool {
+func (l listing) serves(p *golist.Package) bool {
 	own := l[p.ImportPath]
 	return l.has(p.ImportPath) && own.Dir == p.Dir && slices.Equal(own.GoFiles, p.GoFiles) &&
 		len(own.CgoFiles) == 0 && (p.Name != "main" || own.Module.Main)

@@ -206,7 +206,7 @@ func (c *client) newRequest(r Request) (*http.Request, error) {
 	if r.User == "" {
 		r.Header = slices.Concat(c.header, r.Header)
 	}
-	filled, err := c.answers.FillWith(r.fixed().Request, requests.Cookies(c.browserOf(r.User), r.Server+r.Target))
+	filled, err := c.answers.Fill(r.fixed().Request, requests.Cookies(c.browserOf(r.User), r.Server+r.Target))
 	if err != nil {
 		return nil, err
 	}

@@ -6,17 +6,17 @@
 package changed
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"maps"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/terrella-go/terrella/internal/base/subprocess"
 )
 
 // Files are the changed files of a repository.
@@ -68,14 +68,8 @@ func Since(dir, revision string) (*Files, error) {
 }
 
 func git(dir string, args ...string) (string, error) {
-	cmd := exec.Command("git", args...)
-	var stderr bytes.Buffer
-	cmd.Dir, cmd.Stderr = dir, &stderr
-	out, err := cmd.Output()
-	if err != nil {
-		return "", fmt.Errorf("git %s: %w: %s", args[0], err, bytes.TrimSpace(stderr.Bytes()))
-	}
-	return string(out), nil
+	out, err := subprocess.Git(dir, args...)
+	return string(out), err
 }
 
 // isUnrelated reports whether a file is documentation, is in a hidden directory such as .github, or is one that

@@ -183,7 +183,7 @@ func fakeTest(t *testing.T, rate plan.Rate, work time.Duration, broken func(seed
 func TestFailureIsFoundAgainOnAnotherPlatform(t *testing.T) {
 	w, f, c := fakeTest(t, plan.Rate{In: plan.Seeds, Fails: 1, Of: 2}, 0, func(uint64) bool { return true })
 	f.Versions.Platform = "plan9/386"
-	trial := Retry(w, f, c, false)
+	trial := New(w, f, c, false).Search()
 	text := trial.Changed()
 	if !trial.Judge().Fails() || !strings.Contains(text, "found on plan9/386") ||
 		!strings.Contains(text, "a search has found the same failure: with new faults") ||
@@ -208,7 +208,7 @@ func TestVerifyFindsWhatTheTestFinds(t *testing.T) {
 		{"no seed fails", func(uint64) bool { return false }, `(?s)own worlds +0 of 4 fail.*the fix holds`},
 	} {
 		w, f, c := fakeTest(t, plan.Rate{In: plan.Schedules, Fails: 8, Of: 8}, trialWork/7, tt.broken)
-		if retried := Retry(w, f, c, false); strings.Contains(retried.Changed(), "a file of its own") != tt.broken(c.Seed) {
+		if retried := New(w, f, c, false).Search(); strings.Contains(retried.Changed(), "a file of its own") != tt.broken(c.Seed) {
 			t.Errorf("%s, but the test says of the file: %s", tt.name, retried.Changed())
 		}
 		trial := New(w, f, c, false)
@@ -225,7 +225,7 @@ func TestVerifyFindsWhatTheTestFinds(t *testing.T) {
 func TestRateOfOneFailureIsNotTrusted(t *testing.T) {
 	seeds := 0
 	w, f, c := fakeTest(t, plan.Rate{In: plan.Seeds, Fails: 1, Of: 1}, 0, func(uint64) bool { seeds++; return seeds == 200 })
-	if trial := Retry(w, f, c, false); !trial.Judge().Fails() {
+	if trial := New(w, f, c, false).Search(); !trial.Judge().Fails() {
 		t.Errorf("after %d seeds: %s", seeds, trial.Passing())
 	}
 }
@@ -300,7 +300,7 @@ func TestVariationWithoutItsRequestsIsNoNewBug(t *testing.T) {
 			}
 			return o
 		}
-		if other := Retry(w, f, c, false).OtherBug(); (other == nil) != needsRequests {
+		if other := New(w, f, c, false).Search().OtherBug(); (other == nil) != needsRequests {
 			t.Errorf("a world without requests fails too: %v; the other bug is %+v", needsRequests, other)
 		}
 	}

@@ -176,11 +176,6 @@ func (t *Trial) all() []*tally {
 	return slices.Concat(t.tallies, []*tally{t.swept}, t.own)
 }
 
-// Retry runs the plan of a file. If that passes, it looks for the failure in variations.
-func Retry(w Worlds, f *options.File, c plan.Case, twice bool) *Trial {
-	return New(w, f, c, twice).Search()
-}
-
 // Search looks for the failure in variations, if the plan has passed.
 func (t *Trial) Search() *Trial {
 	f := t.file

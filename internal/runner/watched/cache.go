@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/cache"
+	"github.com/terrella-go/terrella/internal/base/golist"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
 )
@@ -30,7 +31,7 @@ func Find(ctx context.Context, spare string, ran []string) (*Program, error) {
 	if err != nil {
 		return nil, err
 	}
-	own, others := b.choose(ran, func(p *listed) int { return p.size(b.linked) })
+	own, others := b.choose(ran, func(p *golist.Package) int { return sourceSize(p, b.linked) })
 	if len(own)+len(others) == 0 {
 		return nil, ErrNoProgram
 	}

@@ -1,14 +1,13 @@
 package watched
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/json"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/base/golist"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/reexec/link"
 	"github.com/terrella-go/terrella/internal/runner/options"
@@ -20,42 +19,20 @@ const (
 	maxGuessed = 256 << 10 // the same in those that it may run
 )
 
-// A listed package is one that the test is built from.
-type listed struct {
-	Dir, ImportPath string
-	Imports         []string
-	Module          *module
-
-	GoFiles, CgoFiles, CFiles, CXXFiles, HFiles, SFiles, SysoFiles, EmbedFiles []string
-}
-
-type module struct {
-	Path, Version, Dir, GoMod string
-	Main                      bool
-	Replace                   *module
-}
-
 const listFields = "-json=Dir,ImportPath,Imports,Module," +
 	"GoFiles,CgoFiles,CFiles,CXXFiles,HFiles,SFiles,SysoFiles,EmbedFiles"
 
 // sources are the packages that can be watched. Those that the test is nearest to come first.
 type sources struct {
-	own, others []*listed       // of the test's module, and of other modules or copies
-	tests       []string        // the names of the test's own files
-	imported    map[string]bool // by the test or its module
+	own, others []*golist.Package // of the test's module, and of other modules or copies
+	tests       []string          // the names of the test's own files
+	imported    map[string]bool   // by the test or its module
 }
 
 // readSources reads the output of go list.
 func readSources(list []byte) *sources {
-	var all []*listed
-	for d := json.NewDecoder(bytes.NewReader(list)); ; {
-		p := new(listed)
-		if d.Decode(p) != nil {
-			break
-		}
-		all = append(all, p)
-	}
-	slices.Reverse(all) // packages come after those that they import
+	all, _ := golist.Decode(list) // without them, nothing is watched
+	slices.Reverse(all)           // packages come after those that they import
 	s := &sources{imported: make(map[string]bool)}
 	known := make(map[string]bool)
 	used := usedByTest(all)
@@ -90,7 +67,7 @@ func readSources(list []byte) *sources {
 
 // usedByTest returns the import paths that lead from the test's module past Terrella. The other packages serve only
 // Terrella, such as the libraries of its fakes of Kafka and S3. Packages come before those that they import.
-func usedByTest(all []*listed) map[string]bool {
+func usedByTest(all []*golist.Package) map[string]bool {
 	used := make(map[string]bool)
 	for _, p := range all {
 		path, _, _ := strings.Cut(p.ImportPath, " ")
@@ -110,20 +87,20 @@ func usedByTest(all []*listed) map[string]bool {
 // choose returns the packages that are watched. Ran has the import paths of those that the failing world is known to
 // run, the latest first. A package that never waits is not among them. So small packages are added: those that the
 // test's module imports, and others of the modules that are watched.
-func (s *sources) choose(ran []string, size func(*listed) int) (own, others []*listed) {
-	place := func(p *listed) int {
+func (s *sources) choose(ran []string, size func(*golist.Package) int) (own, others []*golist.Package) {
+	place := func(p *golist.Package) int {
 		if i := slices.Index(ran, link.Original(p.ImportPath)); i >= 0 {
 			return i
 		}
 		return len(ran)
 	}
-	latest := func(a, b *listed) int { return cmp.Compare(place(a), place(b)) }
+	latest := func(a, b *golist.Package) int { return cmp.Compare(place(a), place(b)) }
 	own = s.own
 	if len(own) > maxWatched {
 		own = slices.SortedStableFunc(slices.Values(own), latest)[:maxWatched]
 	}
-	chosen, modules := make(map[*listed]bool), make(map[string]bool)
-	add := func(left int, wanted func(*listed) bool) int {
+	chosen, modules := make(map[*golist.Package]bool), make(map[string]bool)
+	add := func(left int, wanted func(*golist.Package) bool) int {
 		for _, p := range slices.SortedStableFunc(slices.Values(s.others), latest) {
 			if !chosen[p] && wanted(p) && size(p) <= left {
 				chosen[p], modules[p.Module.Path] = true, true
@@ -132,14 +109,14 @@ func (s *sources) choose(ran []string, size func(*listed) int) (own, others []*l
 		}
 		return left
 	}
-	add(maxRan, func(p *listed) bool { return place(p) < len(ran) })
-	left := add(maxGuessed, func(p *listed) bool { return s.imported[p.ImportPath] })
-	add(left, func(p *listed) bool { return modules[p.Module.Path] })
-	return own, slices.DeleteFunc(slices.Clone(s.others), func(p *listed) bool { return !chosen[p] })
+	add(maxRan, func(p *golist.Package) bool { return place(p) < len(ran) })
+	left := add(maxGuessed, func(p *golist.Package) bool { return s.imported[p.ImportPath] })
+	add(left, func(p *golist.Package) bool { return modules[p.Module.Path] })
+	return own, slices.DeleteFunc(slices.Clone(s.others), func(p *golist.Package) bool { return !chosen[p] })
 }
 
-// size returns the bytes of a package's Go files.
-func (p *listed) size(linked link.Overlay) (sum int) {
+// sourceSize returns the bytes of a package's Go files.
+func sourceSize(p *golist.Package, linked link.Overlay) (sum int) {
 	for _, name := range p.GoFiles {
 		name = filepath.Join(p.Dir, name)
 		if text, ok := linked[name]; ok {

@@ -10,13 +10,14 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/cache"
+	"github.com/terrella-go/terrella/internal/base/golist"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
 	"github.com/terrella-go/terrella/internal/reexec/link"
 )
 
-// cached reports whether a package comes from the module cache, where the go command takes no overlay. A module in a
+// isCached reports whether a package comes from the module cache, where the go command takes no overlay. A module in a
 // vendor directory has no folder of its own.
-func (p *listed) cached() bool {
+func isCached(p *golist.Package) bool {
 	m := p.Module
 	if m.Replace != nil {
 		m = m.Replace
@@ -26,11 +27,11 @@ func (p *listed) cached() bool {
 
 // leaveCache has the build take the modules of some packages from copies. It returns the folders that the packages
 // have then, by their import paths. The user's go.mod and go.work change only in the overlay.
-func (b *builder) leaveCache(packages []*listed, o link.Overlay, dir string) (map[string]string, error) {
+func (b *builder) leaveCache(packages []*golist.Package, o link.Overlay, dir string) (map[string]string, error) {
 	folders, copies := make(map[string]string), make(map[string]string)
 	var replaces []string
 	for _, p := range packages {
-		if folders[p.ImportPath] = p.Dir; !p.cached() {
+		if folders[p.ImportPath] = p.Dir; !isCached(p) {
 			continue
 		}
 		m := p.Module
@@ -68,7 +69,7 @@ func (b *builder) leaveCache(packages []*listed, o link.Overlay, dir string) (ma
 }
 
 // copyModule returns a folder of Terrella's cache with the files of a module that the build needs.
-func (b *builder) copyModule(m *module) (string, error) {
+func (b *builder) copyModule(m *golist.Module) (string, error) {
 	var names []string
 	for _, p := range b.others {
 		if p.Module.Path != m.Path {

@@ -23,6 +23,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/base/golist"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/mutants"
@@ -110,7 +111,7 @@ func (b *builder) output(args ...string) ([]byte, error) {
 }
 
 // build builds the test in a folder. If that fails with the packages of other modules, it does without them.
-func (b *builder) build(dir string, own, others []*listed) (*Program, error) {
+func (b *builder) build(dir string, own, others []*golist.Package) (*Program, error) {
 	p, err := b.buildWith(dir, own, others)
 	if err == nil || len(own) == 0 || len(others) == 0 || b.ctx.Err() != nil {
 		return p, err
@@ -122,7 +123,7 @@ func (b *builder) build(dir string, own, others []*listed) (*Program, error) {
 	return p, err
 }
 
-func (b *builder) buildWith(dir string, own, others []*listed) (*Program, error) {
+func (b *builder) buildWith(dir string, own, others []*golist.Package) (*Program, error) {
 	p := &Program{Binary: filepath.Join(dir, watchedBinary), Originals: make(map[string]string)}
 	base := maps.Clone(b.linked)
 	folders, err := b.leaveCache(others, base, dir)
@@ -172,7 +173,7 @@ type changer struct {
 	err     error             // the first
 }
 
-func (c *changer) addPackage(l *listed, folder string) {
+func (c *changer) addPackage(l *golist.Package, folder string) {
 	for _, file := range l.GoFiles {
 		c.add(filepath.Join(l.Dir, file), folder, true)
 	}

@@ -5,6 +5,8 @@ import (
 	"os/exec"
 	"slices"
 	"testing"
+
+	"github.com/terrella-go/terrella/internal/base/golist"
 )
 
 // What sim and checker import is no part of the program.
@@ -31,9 +33,9 @@ func TestChoose(t *testing.T) {
 	}
 	s := &sources{imported: map[string]bool{"small": true, "large": true}}
 	for _, path := range []string{"earlier", "ran", "ran/part", "small", "large", "far"} {
-		s.others = append(s.others, &listed{ImportPath: path, Module: &module{Path: path[:3]}})
+		s.others = append(s.others, &golist.Package{ImportPath: path, Module: &golist.Module{Path: path[:3]}})
 	}
-	_, others := s.choose([]string{"ran", "earlier"}, func(p *listed) int { return sizes[p.ImportPath] })
+	_, others := s.choose([]string{"ran", "earlier"}, func(p *golist.Package) int { return sizes[p.ImportPath] })
 	var got []string
 	for _, p := range others {
 		got = append(got, p.ImportPath)

@@ -46,11 +46,6 @@ const (
 // ID is the same for a table in all states of a system.
 func (t *Table) ID() string { return t.Server + "/" + t.Database + "/" + t.Name }
 
-// Only returns the tables of some origins.
-func (s State) Only(origins ...Origin) State {
-	return slices.DeleteFunc(slices.Clone(s), func(t *Table) bool { return !slices.Contains(origins, t.Origin) })
-}
-
 // Table returns the table that has the ID of a given one, and adds that one if there is none.
 func (s *State) Table(like Table) *Table {
 	for _, t := range slices.Backward(*s) {

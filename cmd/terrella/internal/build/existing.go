@@ -1,10 +1,7 @@
 package build
 
 import (
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path"
 	"path/filepath"
@@ -14,6 +11,8 @@ import (
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
+	"github.com/terrella-go/terrella/internal/base/golist"
+	"github.com/terrella-go/terrella/internal/base/subprocess"
 	patched "github.com/terrella-go/terrella/internal/toolchain"
 )
 
@@ -57,22 +56,16 @@ func (t *Toolchain) libraryFiles() (map[string][]byte, error) {
 	}
 	list := t.Go(root, "list", "-deps", "-json=ImportPath,Dir,Standard,EmbedFiles", existingPackage)
 	list.Env = append(list.Env, "GOWORK=off", "GOFLAGS=", "GOOS="+runtime.GOOS, "GOARCH="+runtime.GOARCH)
-	out, err := Output(list)
+	out, err := subprocess.Output(list)
 	if err != nil {
 		return nil, fmt.Errorf("cannot list the packages of Terrella in %s: %w", root, err)
 	}
+	packages, err := golist.Decode(out)
+	if err != nil {
+		return nil, err
+	}
 	files := make(map[string][]byte)
-	for d := json.NewDecoder(strings.NewReader(string(out))); ; {
-		var p struct {
-			ImportPath, Dir string
-			Standard        bool
-			EmbedFiles      []string
-		}
-		if err := d.Decode(&p); errors.Is(err, io.EOF) {
-			return files, nil
-		} else if err != nil {
-			return nil, err
-		}
+	for _, p := range packages {
 		if p.Standard {
 			continue
 		}
@@ -97,6 +90,7 @@ func (t *Toolchain) libraryFiles() (map[string][]byte, error) {
 			files[path.Join("vendor", p.ImportPath, name)] = flagName.ReplaceAll(text, []byte(`${1}"terrella.$2"`))
 		}
 	}
+	return files, nil
 }
 
 // flagName finds the flags that package rapid registers. The tests may use a rapid of their own,

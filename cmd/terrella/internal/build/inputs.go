@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 
 	"github.com/terrella-go/terrella/internal/base/inputs"
+	"github.com/terrella-go/terrella/internal/base/subprocess"
 	"github.com/terrella-go/terrella/internal/reexec/link"
 	patched "github.com/terrella-go/terrella/internal/toolchain"
 )
@@ -25,7 +26,7 @@ func SettingsIn(dir string) (Settings, error) {
 		"GOROOT", "GOVERSION", "GOFLAGS", "GOWORK", "GOENV", "GOCACHE", "GOMODCACHE", "CGO_ENABLED", "CC")
 	cmd.Dir = dir
 	s := Settings{Patch: patched.Version()}
-	out, err := Output(cmd)
+	out, err := subprocess.Output(cmd)
 	if err == nil {
 		err = json.Unmarshal(out, &s)
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/project"
+	"github.com/terrella-go/terrella/internal/base/subprocess"
 )
 
 // RequireTerrella has the module of a folder require what its first test imports. Terrella comes from
@@ -24,7 +25,7 @@ func RequireTerrella(to io.Writer, dir string) error {
 	run := func(args ...string) (string, error) {
 		cmd := exec.Command("go", args...)
 		cmd.Dir = dir
-		out, err := Output(cmd)
+		out, err := subprocess.Output(cmd)
 		return strings.TrimSpace(string(out)), err
 	}
 	if _, err := run("list", "-test", "-deps", "."); err == nil {

@@ -1,7 +1,6 @@
 package build
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"go/version"
@@ -16,6 +15,7 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/internal/base/project"
 	"github.com/terrella-go/terrella/internal/base/shell"
+	"github.com/terrella-go/terrella/internal/base/subprocess"
 	patched "github.com/terrella-go/terrella/internal/toolchain"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -110,7 +110,7 @@ func (t *Toolchain) leaveWorkspace() error {
 }
 
 func (t *Toolchain) readEnv() error {
-	out, err := Output(t.GoCommand("env", "-json", "GOFLAGS", "GOWORK"))
+	out, err := subprocess.Output(t.GoCommand("env", "-json", "GOFLAGS", "GOWORK"))
 	if err != nil {
 		return console.Environment(err)
 	}
@@ -165,24 +165,12 @@ func (t *Toolchain) Build(args ...string) ([]byte, error) {
 	return p.Run(cmd)
 }
 
-// Output runs a command and returns what it printed to its standard output; what it printed to
-// its standard error is in the error.
-func Output(cmd *exec.Cmd) ([]byte, error) {
-	var stderr bytes.Buffer
-	cmd.Stderr = &stderr
-	out, err := cmd.Output()
-	if err != nil {
-		return out, fmt.Errorf("%w\n%s", err, bytes.TrimSpace(stderr.Bytes()))
-	}
-	return out, nil
-}
-
 // members returns the folders of the modules of the workspace in use, if there is one.
 func (t *Toolchain) members() ([]string, error) {
 	if t.work == "" {
 		return nil, nil
 	}
-	out, err := Output(t.GoCommand("list", "-m", "-f", "{{.Dir}}"))
+	out, err := subprocess.Output(t.GoCommand("list", "-m", "-f", "{{.Dir}}"))
 	if err != nil {
 		return nil, console.Environment(fmt.Errorf("cannot read the workspace %s: %w", t.work, err))
 	}

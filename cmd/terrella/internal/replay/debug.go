@@ -15,6 +15,7 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/delve"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
 	"github.com/terrella-go/terrella/internal/base/shell"
+	"github.com/terrella-go/terrella/internal/base/subprocess"
 	"github.com/terrella-go/terrella/internal/campaign"
 	"github.com/terrella-go/terrella/internal/reexec/link"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -89,7 +90,7 @@ func (w *world) underDelve(dlv string, p *campaign.Package, step uint64, flags .
 		return strings.HasPrefix(v, "TERRELLA_") // flags of package sim
 	})
 	// Delve sets CGO_CFLAGS unless it is set. Whatever the test then builds would be compiled from scratch.
-	if flags, err := build.Output(exec.Command("go", "env", "CGO_CFLAGS")); err == nil {
+	if flags, err := subprocess.Output(exec.Command("go", "env", "CGO_CFLAGS")); err == nil {
 		cmd.Env = append(cmd.Env, "CGO_CFLAGS="+strings.TrimSpace(string(flags)))
 	}
 	return cmd, nil

@@ -3,7 +3,6 @@
 package self
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -15,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/cache"
+	"github.com/terrella-go/terrella/internal/base/subprocess"
 )
 
 // Module is the path of Terrella's main module.
@@ -99,15 +99,13 @@ func download(version string) (string, error) {
 	cmd := exec.Command("go", "mod", "download", "-json", Module+"@"+version)
 	cmd.Dir = os.TempDir()
 	cmd.Env = append(cmd.Environ(), "GOFLAGS=", "GOWORK=off")
-	var stderr bytes.Buffer
-	cmd.Stderr = &stderr
-	out, err := cmd.Output()
+	out, err := subprocess.Output(cmd)
 	var module struct{ Dir, Error string }
 	switch decoding := json.Unmarshal(out, &module); {
 	case module.Error != "":
 		return "", errors.New(module.Error)
 	case err != nil:
-		return "", fmt.Errorf("%w\n%s", err, bytes.TrimSpace(stderr.Bytes()))
+		return "", err
 	default:
 		return module.Dir, decoding
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
+	"github.com/terrella-go/terrella/internal/base/subprocess"
 	"github.com/terrella-go/terrella/internal/kernel/selfcheck"
 	patched "github.com/terrella-go/terrella/internal/toolchain"
 )
@@ -163,7 +164,7 @@ func (d *doctor) judge(reports []*selfcheck.Report) error {
 }
 
 func buildSelfCheck(tc *build.Toolchain, dir string) (string, error) {
-	if _, err := build.Output(tc.GoCommand("list", "-m", self.Module)); err != nil {
+	if _, err := subprocess.Output(tc.GoCommand("list", "-m", self.Module)); err != nil {
 		return "", fmt.Errorf("no module here requires %s, from which it is built: run doctor in one that does\n%w", self.Module, err)
 	}
 	binary := filepath.Join(dir, "selfcheck.exe")

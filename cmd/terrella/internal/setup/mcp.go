@@ -10,10 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
 	"github.com/terrella-go/terrella/internal/base/cache"
+	"github.com/terrella-go/terrella/internal/base/subprocess"
 	patched "github.com/terrella-go/terrella/internal/toolchain"
 )
 
@@ -82,7 +82,7 @@ func buildMCP() (string, error) {
 		download.Dir, download.Env = os.TempDir(), cmd.Env
 		_ = download.Run() // go install reports what is wrong
 	}
-	if _, err := build.Output(cmd); err != nil {
+	if _, err := subprocess.Output(cmd); err != nil {
 		return "", fmt.Errorf("cannot build the server: %w", err)
 	}
 	name := "terrella-mcp"

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
+	"github.com/terrella-go/terrella/internal/base/subprocess"
 	"github.com/terrella-go/terrella/internal/kernel/selfcheck"
 )
 
@@ -40,7 +40,7 @@ func runProcess(binary string, env []string) (*selfcheck.Report, error) {
 	defer cancel()
 	cmd := exec.CommandContext(ctx, binary)
 	cmd.Env = append(cmd.Environ(), env...)
-	out, err := build.Output(cmd)
+	out, err := subprocess.Output(cmd)
 	if ctx.Err() != nil {
 		return nil, fmt.Errorf("did not end within %v", patience)
 	}

@@ -23,6 +23,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/base/subprocess"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/worker"
 )
@@ -359,7 +360,7 @@ func (b *bisection) keepOutside(dir string) error {
 	}
 	cmd := exec.Command("go", "mod", "edit", "-json")
 	cmd.Dir = dir
-	out, err := build.Output(cmd)
+	out, err := subprocess.Output(cmd)
 	if err != nil {
 		return err
 	}
@@ -391,7 +392,7 @@ func (b *bisection) keepOutside(dir string) error {
 	}
 	cmd = exec.Command("go", args...)
 	cmd.Dir = dir
-	_, err = build.Output(cmd)
+	_, err = subprocess.Output(cmd)
 	return err
 }
 

@@ -1,12 +1,10 @@
-// Command flakytable runs the tests of well-known modules by terrella flaky, and prints a table of how
-// they fare. Run it from the module's root:
-//
-//	go run ./internal/flakytable                 # all of modules.txt
-//	go run ./internal/flakytable -only=yamux -v  # those whose line holds the text, with the tests that don't pass
-package main
+// Package flakytable runs the tests of the well-known modules in modules.txt by terrella flaky, and prints a table of
+// how they fare.
+package flakytable
 
 import (
-	"bytes"
+	"cmp"
+	"context"
 	_ "embed"
 	"encoding/json"
 	"errors"
@@ -17,7 +15,11 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/base/subprocess"
 	"github.com/terrella-go/terrella/internal/campaign/flaky"
+	"github.com/terrella-go/terrella/internal/ci/measure"
+	"github.com/terrella-go/terrella/internal/finding/corpus"
 )
 
 // modules has a line for each module: its path, its version, and packages.
@@ -25,23 +27,17 @@ import (
 //go:embed modules.txt
 var modules string
 
-func main() {
-	only := flag.String("only", "", "run the modules whose line holds this `text`")
-	verbose := flag.Bool("v", false, "print the tests that don't pass in all worlds")
-	flag.Parse()
-	if err := run(*only, *verbose); err != nil {
-		fmt.Fprintf(os.Stderr, "flakytable: %v\n", err)
-		os.Exit(1)
-	}
+// A Score counts the tests that keep their verdict in worlds.
+type Score struct{ verbose bool }
+
+// DefineFlags defines the flags of the score.
+func (s *Score) DefineFlags(*corpus.Choice) {
+	flag.BoolVar(&s.verbose, "v", false, "print the tests that don't pass in all worlds")
 }
 
-func run(only string, verbose bool) error {
-	dir, err := os.MkdirTemp("", "flakytable-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(dir)
-	command := filepath.Join(dir, "terrella")
+// Run prints a row for each module, and then the sum.
+func (s *Score) Run(ctx context.Context, choice *corpus.Choice) error {
+	command := filepath.Join(choice.Dir, "terrella")
 	if out, err := exec.Command("go", "build", "-o", command, "./cmd/terrella").CombinedOutput(); err != nil {
 		return fmt.Errorf("go build: %w\n%s", err, out)
 	}
@@ -49,12 +45,18 @@ func run(only string, verbose bool) error {
 	tests, kept := 0, 0
 	for line := range strings.Lines(modules) {
 		fields := strings.Fields(line)
-		if !strings.Contains(line, only) {
+		if !choice.Only.MatchString(line) {
 			continue
 		}
-		results, err := judge(command, filepath.Join(dir, "module"), fields[0], fields[1], fields[2:])
+		stored := filepath.Join(choice.Dir, fields[0]+"@"+fields[1]+".json")
+		results, err := measure.Once(stored, func() ([]*flaky.Result, error) {
+			return judge(command, filepath.Join(choice.Dir, "module"), fields[0], fields[1], fields[2:])
+		})
+		if ctx.Err() != nil { // an interrupted command has judged only some tests
+			return errors.Join(ctx.Err(), os.RemoveAll(stored))
+		}
 		if err != nil {
-			fmt.Printf("| %s %s | none: %s |\n", fields[0], fields[1], firstLine(err.Error()))
+			fmt.Printf("| %s %s | none: %s |\n", fields[0], fields[1], source.FirstLine(err.Error()))
 			continue
 		}
 		same := 0
@@ -64,9 +66,9 @@ func run(only string, verbose bool) error {
 			if r.Kept() {
 				same++
 			}
-			if verbose && r.Verdict != flaky.Steady && r.Verdict != flaky.Skipped {
+			if s.verbose && r.Verdict != flaky.Steady && r.Verdict != flaky.Skipped {
 				fmt.Fprintf(os.Stderr, "%s %s.%s %d/%d calm=%t: %s (%s:%d) %s\n", r.Verdict, r.Package, r.Test, r.Failed, r.Worlds, r.Calm,
-					firstLine(r.Message), r.Site.File, r.Site.Line, firstLine(r.Why))
+					source.FirstLine(r.Message), r.Site.File, r.Site.Line, source.FirstLine(r.Why))
 			}
 		}
 		tests, kept = tests+len(results), kept+same
@@ -108,17 +110,10 @@ func judge(command, dir, module, version string, packages []string) ([]*flaky.Re
 	cmd := exec.Command(command, append([]string{"flaky", "--json", "--out=", "--runs=40", "--limit=1s", "--patience=20s"}, packages...)...)
 	cmd.Dir = dir
 	cmd.Env = append(os.Environ(), "GOFLAGS=-mod=mod", "GOWORK=off")
-	var stderr bytes.Buffer
-	cmd.Stderr = &stderr
-	said, err := cmd.Output()
+	said, err := subprocess.Output(cmd)
 	var found struct{ Tests []*flaky.Result }
 	if json.Unmarshal(said, &found) != nil || len(found.Tests) == 0 {
-		return nil, fmt.Errorf("%w: %s", err, stderr.String())
+		return nil, cmp.Or(err, errors.New("it has no tests"))
 	}
 	return found.Tests, nil
-}
-
-func firstLine(text string) string {
-	text, _, _ = strings.Cut(strings.TrimSpace(text), "\n")
-	return text
 }
