@@ -148,6 +148,10 @@ func measure(chosen []measurement, name string) error {
 		if done, err = os.ReadFile(name); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
+		if first, _, _ := strings.Cut(string(done), "\n"); strings.Count(first, "|") > 3 {
+			return fmt.Errorf("%s has the rows of an earlier version of this table; delete it, or name another file",
+				name)
+		}
 		f, err := os.OpenFile(name, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o666)
 		if err != nil {
 			return err

@@ -47,7 +47,7 @@ type builder struct {
 	twin   *action.History // nil if there is none
 	// fork is when the two runs part. Without a twin it is when the first fault begins.
 	fork time.Duration
-	// calm is when the first fault begins, or else the fork. What a program does until then is its usual work.
+	// firstFault is when the first fault begins, or else the fork. What a program does until then is its usual work.
 	firstFault time.Duration
 	// last is when the harm is done: at the failure, or when the last of the operations returns that contradict each other.
 	// The runs are compared until end, which is the same unless the twin ends sooner.
