@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// The path of a value has only the requests that carry it. So other sections have to show which of many faults matters,
-// and the request without that value which it has made a node repeat.
+// The path of an order has only the requests that carry its id, and the payment doesn't. So other sections have to show
+// that the payment is repeated, and which fault has caused that.
 func TestSectionsBesideThePathOfAValue(t *testing.T) {
 	order := func(run *talk, id string) {
 		run.http("client", "shop", "POST /orders", id, "200 OK")
@@ -15,7 +15,7 @@ func TestSectionsBesideThePathOfAValue(t *testing.T) {
 	}
 	s, twin := payments(), payments()
 	for _, run := range []*talk{s, twin} {
-		for range 4 {
+		for range 4 { // the path itself shows all faults if there are at most three
 			run.fault("pause mailer", "the mailer is paused")
 		}
 		order(run, "order-7780")
