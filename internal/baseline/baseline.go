@@ -55,9 +55,11 @@ func Name(test string, call int) string {
 // maxSize limits a file, in bytes.
 const maxSize = 16 << 20
 
+func readText(name string) ([]byte, error) { return outside.ReadFile(name, maxSize) }
+
 // Read returns nil if there is no such file.
 func Read(name string) (*File, error) {
-	data, err := outside.ReadFile(name, maxSize)
+	data, err := readText(name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -71,8 +73,21 @@ func Read(name string) (*File, error) {
 	return f, nil
 }
 
-// Write replaces the file as a whole.
-func (f *File) Write(name string) error { return wholefile.Write(name, f.Encode()) }
+// Update changes the file as it is now, so that what people and other runs have written stays. It may call change
+// several times, each time with a newly read file. A file that can't be read is left as it is.
+func Update(name string, change func(*File)) error {
+	return wholefile.Update(name, readText, func(old []byte) ([]byte, error) {
+		f := new(File)
+		if old != nil {
+			var err error
+			if f, err = Parse(old); err != nil {
+				return nil, fmt.Errorf("%s: %w", name, err)
+			}
+		}
+		change(f)
+		return f.Encode(), nil
+	})
+}
 
 // Findings returns the findings of all entries. The file may be nil.
 func (f *File) Findings() (all []plan.Anomaly) {

@@ -99,10 +99,10 @@ func TestFindingGrowsAndKeepsItsComments(t *testing.T) {
 
 func TestOnlyWhatWasSoughtIsDropped(t *testing.T) {
 	f, text := sample(t)
-	if dropped := f.Drop(nil, func(plan.Anomaly) bool { return false }); dropped != nil || string(f.Encode()) != text {
+	if dropped := f.Drop(f.Clone(), nil, func(plan.Anomaly) bool { return false }); dropped != nil || string(f.Encode()) != text {
 		t.Errorf("dropped %v", dropped)
 	}
-	dropped := f.Drop([]plan.Anomaly{trip("cars")}, func(plan.Anomaly) bool { return true })
+	dropped := f.Drop(f.Clone(), []plan.Anomaly{trip("cars")}, func(plan.Anomaly) bool { return true })
 	if len(dropped) != 1 || dropped[0].Kind != "no serial order" {
 		t.Errorf("dropped %v; want the race", dropped)
 	}

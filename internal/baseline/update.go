@@ -56,14 +56,21 @@ func (f *File) Add(found []plan.Anomaly, keep bool) (added []plan.Anomaly) {
 
 // Drop takes out the differences that a sweep has looked for in vain, and the entries that then have none. It returns
 // those entries. Met has all anomalies of the sweep, and sought reports whether it would have met a finding.
-func (f *File) Drop(met []plan.Anomaly, sought func(plan.Anomaly) bool) (dropped []Entry) {
+//
+// Before is the file as it was when the sweep began, and may be nil. The findings and comments that others have written
+// since then stay, because they may be about code that the sweep has not seen.
+func (f *File) Drop(before *File, met []plan.Anomaly, sought func(plan.Anomaly) bool) (dropped []Entry) {
 	met = samebug.Findings(met)
+	ofOthers := samebug.Subtract(f.Findings(), slices.Concat(before.Findings(), met))
+	met = append(met, ofOthers...)
 	var left []Entry
 	for _, e := range f.Entries {
 		switch {
 		case e.Keep || !sought(e.Anomaly):
 		case !samebug.Shows(met, e.Anomaly):
 			dropped = append(dropped, e)
+			isOld := func(comment string) bool { return before.hasComment(e.Anomaly, comment) }
+			f.footing = slices.Concat(f.footing, slices.DeleteFunc(slices.Clone(e.Comments), isOld))
 			continue
 		default:
 			e.Anomaly = narrowed(e.Anomaly, met)
@@ -72,6 +79,13 @@ func (f *File) Drop(met []plan.Anomaly, sought func(plan.Anomaly) bool) (dropped
 	}
 	f.Entries = left
 	return dropped
+}
+
+// hasComment reports whether the entry of a finding has a comment. The file may be nil.
+func (f *File) hasComment(finding plan.Anomaly, comment string) bool {
+	return f != nil && slices.ContainsFunc(f.Entries, func(e Entry) bool {
+		return samebug.Shows([]plan.Anomaly{e.Anomaly}, finding) && slices.Contains(e.Comments, comment)
+	})
 }
 
 // narrowed returns what is left of a known finding, which some of the findings of a sweep have shown.
@@ -94,10 +108,11 @@ func narrowed(known plan.Anomaly, met []plan.Anomaly) plan.Anomaly {
 }
 
 // SetWorking replaces the list of the requests that work. The comments on one that goes move to the end of the file.
-func (f *File) SetWorking(names []string) {
+// A request that others have listed since the file was before stays.
+func (f *File) SetWorking(before *File, names []string) {
 	var list []Working
 	for _, w := range f.Working {
-		if slices.Contains(names, w.Name) {
+		if slices.Contains(names, w.Name) || !before.Works(w.Name) {
 			list = append(list, w)
 		} else {
 			f.footing = append(slices.Clip(f.footing), w.comments...)

@@ -19,6 +19,8 @@ type store struct {
 	note  func(string)
 	found func(*findings.Finding)
 
+	summary findings.SummaryFile
+
 	mu     sync.Mutex
 	all    []*findings.Finding       // with their own keys
 	more   map[*findings.Finding]int // failures like them that were only counted
@@ -33,6 +35,7 @@ func (k *store) open() {
 		k.work, k.err = os.MkdirTemp("", "terrella-fuzz-")
 		return
 	}
+	k.summary = findings.PlanSummary(k.out)
 	// Beside where the files will be, so that they get there by a change of names, as a whole.
 	err := os.MkdirAll(k.out, 0o777)
 	work, absErr := filepath.Abs(k.out) // workers are in their packages' folders
@@ -250,7 +253,7 @@ func (k *store) finish(s *findings.Summary) {
 	if k.out == "" {
 		return
 	}
-	if err := s.Write(filepath.Join(k.out, findings.SummaryName)); err != nil {
+	if err := k.summary.Write(s); err != nil {
 		k.fail(err)
 	}
 }

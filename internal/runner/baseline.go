@@ -116,17 +116,8 @@ func (s *testSearch) sweptAll() bool {
 // saveBaseline adds the findings so far to the baseline, and drops nothing. So an update may be interrupted at any
 // time.
 func (s *testSearch) saveBaseline() {
-	s.t.Helper()
-	f := s.baseline.Clone()
-	f.Add(s.known.ofSweep(), false)
-	s.writeBaseline(f)
-}
-
-func (s *testSearch) writeBaseline(f *baseline.File) {
-	s.t.Helper()
-	if err := f.Write(options.FromHome(s.baselineName())); err != nil {
-		s.t.Fatalf("sim: the baseline can't be written: %v", err)
-	}
+	// Somebody may be halfway through an edit. finishUpdate adds these findings too, and reports any error.
+	_ = baseline.Update(options.FromHome(s.baselineName()), func(f *baseline.File) { f.Add(s.known.ofSweep(), false) })
 }
 
 // finishUpdate writes the baseline after the last world, and says what has changed. It returns false if the sweep has
@@ -137,21 +128,35 @@ func (s *testSearch) finishUpdate() (complete bool) {
 	if !s.updatesBaseline() || c == nil {
 		return true
 	}
-	f, u := s.baseline.Clone(), report.Update{File: filepath.ToSlash(s.baselineName())}
-	u.Added = f.Add(s.known.ofSweep(), false)
-	u.Added = append(u.Added, f.Add(s.known.all(), true)...)
-	for _, e := range f.Drop(s.known.all(), s.hasSought) {
+	addAll := func(f *baseline.File) []plan.Anomaly {
+		added := f.Add(s.known.ofSweep(), false)
+		return append(added, f.Add(s.known.all(), true)...)
+	}
+	working, broken := s.workingRequests()
+	var written *baseline.File
+	var dropped []baseline.Entry
+	err := baseline.Update(options.FromHome(s.baselineName()), func(f *baseline.File) {
+		addAll(f)
+		dropped = f.Drop(s.baseline, s.known.all(), s.hasSought)
+		f.SetWorking(s.baseline, working)
+		written = f
+	})
+	if err != nil {
+		s.t.Fatalf("sim: the baseline can't be written: %s", outside.Line(err.Error()))
+	}
+	u := report.Update{
+		File: filepath.ToSlash(s.baselineName()), Findings: len(written.Entries), Broken: broken,
+		Added: addAll(s.baseline.Clone()), // the file has had most of them since their worlds ran
+	}
+	for _, e := range dropped {
 		u.Dropped = append(u.Dropped, e.Anomaly)
 	}
-	for _, a := range f.Findings() {
+	for _, a := range written.Findings() {
 		if !samebug.Shows(s.known.all(), a) {
 			u.Unmet = append(u.Unmet, a)
 		}
 	}
-	working, broken := s.workingRequests()
-	f.SetWorking(working)
-	s.writeBaseline(f)
-	s.baseline, u.Findings, u.Broken = f, len(f.Entries), broken
+	s.baseline = written
 	s.Warn(u.String())
 	return s.sweptAll()
 }

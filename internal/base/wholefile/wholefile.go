@@ -38,6 +38,11 @@ func WriteBy(name string, write func(io.Writer) error) error {
 			return errors.Join(write(f), f.Close())
 		}
 	}
+	return replace(name, write, nil)
+}
+
+// replace writes a regular file. See writeIn for check.
+func replace(name string, write func(io.Writer) error, check func() error) error {
 	name, err := follow(name)
 	if err != nil {
 		return err
@@ -51,7 +56,7 @@ func WriteBy(name string, write func(io.Writer) error) error {
 		return err
 	}
 	defer root.Close()
-	return WriteIn(root, filepath.Base(name), write)
+	return writeIn(root, filepath.Base(name), write, check)
 }
 
 // follow returns the name that links lead to. There need not be a file of that name.
@@ -73,6 +78,11 @@ func follow(name string) (string, error) {
 // WriteIn is WriteBy for a name in a folder that others may have filled: no link leads out of it, and
 // one in the file's place is replaced. Folders on the way are made.
 func WriteIn(root *os.Root, name string, write func(io.Writer) error) error {
+	return writeIn(root, name, write, nil)
+}
+
+// writeIn calls check, unless that is nil, just before the new file gets its name. An error leaves the old file.
+func writeIn(root *os.Root, name string, write func(io.Writer) error, check func() error) error {
 	dir := filepath.Dir(name)
 	if err := root.MkdirAll(dir, 0o777); err != nil {
 		return err
@@ -89,7 +99,11 @@ func WriteIn(root *os.Root, name string, write func(io.Writer) error) error {
 	if err == nil && before != nil && before.Mode().IsRegular() {
 		keep(f, before)
 	}
-	if err = errors.Join(err, f.Sync()); err == nil {
+	err = errors.Join(err, f.Sync())
+	if err == nil && check != nil {
+		err = check()
+	}
+	if err == nil {
 		err = give(name)
 	}
 	return errors.Join(err, f.Close(), give(""))

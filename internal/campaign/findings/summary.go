@@ -5,6 +5,9 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
@@ -62,14 +65,63 @@ type Counted struct {
 	Failures int         `json:"failures"`
 }
 
-// Write writes the summary atomically.
+// Write writes the summary atomically, in the place of any other.
 func (s *Summary) Write(name string) error {
-	s.Schema, s.Ran = summarySchema, SumRan(s.Ran)
-	data, err := json.MarshalIndent(s, "", "  ")
+	data, err := s.encode()
 	if err != nil {
 		return err
 	}
-	return wholefile.Write(name, append(data, '\n'))
+	return wholefile.Write(name, data)
+}
+
+func (s *Summary) encode() ([]byte, error) {
+	s.Schema, s.Ran = summarySchema, SumRan(s.Ran)
+	data, err := json.MarshalIndent(s, "", "  ")
+	return append(data, '\n'), err
+}
+
+// A SummaryFile is where a campaign that has begun will leave its summary.
+type SummaryFile struct {
+	name   string
+	before fs.FileInfo // nil if there was no file when the campaign began
+}
+
+// PlanSummary is called when a campaign begins to use a directory.
+func PlanSummary(dir string) SummaryFile {
+	f := SummaryFile{name: filepath.Join(dir, SummaryName)}
+	f.before, _ = os.Stat(f.name)
+	return f
+}
+
+// Write replaces the summary of an earlier campaign. If another campaign has written one meanwhile, the file gets the
+// sum of both, since it is the only record of the findings that have no failure file.
+func (f SummaryFile) Write(s *Summary) error {
+	read := func(name string) ([]byte, error) { return outside.ReadFile(name, maxRecord) }
+	return wholefile.Update(f.name, read, func(old []byte) ([]byte, error) {
+		other, err := decodeSummary(old)
+		if err != nil || old == nil || f.isUnchanged() {
+			return s.encode()
+		}
+		other.Ran = append(other.Ran, s.Ran...)
+		other.Findings = append(other.Findings, s.Findings...)
+		other.Counted = append(other.Counted, s.Counted...)
+		for _, u := range s.Untested {
+			if !slices.Contains(other.Untested, u) {
+				other.Untested = append(other.Untested, u)
+			}
+		}
+		if other.Covered == nil {
+			other.Covered = s.Covered
+		} else if s.Covered != nil {
+			other.Covered.Merge(s.Covered)
+		}
+		return other.encode()
+	})
+}
+
+func (f SummaryFile) isUnchanged() bool {
+	now, err := os.Stat(f.name)
+	return err == nil && f.before != nil && os.SameFile(f.before, now) && now.ModTime().Equal(f.before.ModTime())
 }
 
 // SumRan returns each test once, in order, with the sum of its worlds.

@@ -26,7 +26,7 @@ var handles = map[string]string{
 var doors = []struct{ why, functions string }{
 	{"it is the door for what others have written", "internal/base/outside"},
 	{"the directory is in the user's cache, and has a hash for its name",
-		"cmd/terrella/internal/firsttest.stackTest.remember"},
+		"cmd/terrella/internal/firsttest.stackTest.lockMemory"},
 	{"it confines a recording to the directory that the user has named",
 		"cmd/terrella/internal/firsttest.readRecordingIn"},
 	{"it is the door for what is written", "internal/base/wholefile"},

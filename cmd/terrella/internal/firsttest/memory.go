@@ -9,8 +9,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
+	"time"
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/internal/base/cache"
@@ -50,6 +52,22 @@ func (s *stackTest) memoryFile() (string, error) {
 	sum := sha256.Sum256([]byte(filepath.Join(s.Dir, filepath.Base(s.file))))
 	entry, err := cache.Use(cache.Answers, hex.EncodeToString(sum[:8]))
 	return filepath.Join(entry.Dir, "answers.json"), err
+}
+
+// lockMemory waits until no other init is at work on the test. Each would write back only its own answers.
+func (s *stackTest) lockMemory(to io.Writer) (unlock func(), err error) {
+	name, err := s.memoryFile()
+	if err == nil {
+		err = os.MkdirAll(filepath.Dir(name), 0o700)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if unlock, err := wholefile.Lock(name, 0); err == nil {
+		return unlock, nil
+	}
+	fmt.Fprintf(to, "Waiting for another init, which is at work on %s.\n", s.file)
+	return wholefile.Lock(name, time.Hour)
 }
 
 // recall returns the memory of the test, or nil if there is none. Whoever deletes the test begins anew.
@@ -115,9 +133,6 @@ func (s *stackTest) remember(text []byte) error {
 		PlanHash: s.planHash(), Remedies: s.Remedies, PanicIsCrash: s.PanicIsCrash, Ran: s.ran,
 	}
 	name, err := s.memoryFile()
-	if err == nil {
-		err = os.MkdirAll(filepath.Dir(name), 0o700)
-	}
 	if err != nil {
 		return err
 	}

@@ -136,3 +136,43 @@ func TestUnreadableAnswersStopInit(t *testing.T) {
 		})
 	}
 }
+
+func TestEditWhileTheProgramsStartStays(t *testing.T) {
+	s, _ := withMemory(t, "{}")
+	s.lastSeen = string(textOf(s.file))
+	for range 2 {
+		if err := s.save([]byte("package e2e\n")); err != nil || s.edited {
+			t.Fatalf("init takes its own text for an edit: %t, %v", s.edited, err)
+		}
+	}
+	edited := string(textOf(s.file)) + "\n// Ask Ann about the port.\n"
+	if err := wholefile.Write(s.file, []byte(edited)); err != nil {
+		t.Fatal(err)
+	}
+	if err := s.save([]byte("package e2e\n")); err != nil || string(textOf(s.file)) != edited {
+		t.Errorf("the error is %v, and the file has\n%s", err, textOf(s.file))
+	}
+}
+
+func TestSecondInitWaitsForTheFirst(t *testing.T) {
+	s, _ := withMemory(t, "{}")
+	unlock, err := s.lockMemory(io.Discard)
+	if err != nil {
+		t.Fatal(err)
+	}
+	said, to := io.Pipe()
+	go func() {
+		unlock, err := s.lockMemory(to)
+		if err == nil {
+			unlock()
+		}
+		to.CloseWithError(err)
+	}()
+	if _, err := said.Read(make([]byte, 1)); err != nil {
+		t.Fatalf("the second init has not waited: %v", err)
+	}
+	unlock()
+	if _, err := io.Copy(io.Discard, said); err != nil {
+		t.Error(err)
+	}
+}

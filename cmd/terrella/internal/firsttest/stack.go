@@ -32,6 +32,8 @@ type stackTest struct {
 	named   bool   // the user or an earlier run has chosen the compose files
 	command string // that would write it again
 
+	lastSeen string // the text of the file when init last read or wrote it
+
 	goLine, kept string // of a module of its own, and what that leaves alone; "" if it needs none
 
 	Package      string

@@ -25,6 +25,13 @@ import (
 
 func (s *stackTest) initialize(to io.Writer, input given, result *initialized) error {
 	s.file = filepath.Join(s.setApart(input.dir), input.name)
+	if !input.onlyPlan {
+		unlock, err := s.lockMemory(to)
+		if err != nil {
+			return console.Environment(err)
+		}
+		defer unlock()
+	}
 	m, err := s.take(input)
 	if err != nil {
 		return err
@@ -72,6 +79,7 @@ func (s *stackTest) take(input given) (m *memory, err error) {
 	}
 	isOwn := isDraft(s.file) || m != nil && m.Text == string(textOf(s.file))
 	s.edited = exists(s.file) && !isOwn
+	s.lastSeen = string(textOf(s.file))
 	switch {
 	case !s.edited || input.onlyPlan:
 	case !input.tries:
@@ -99,6 +107,13 @@ func (s *stackTest) take(input given) (m *memory, err error) {
 	return m, err
 }
 
+// noteEdits notices if the user has changed the test while init was at work, or waited for an answer.
+func (s *stackTest) noteEdits() {
+	if exists(s.file) && string(textOf(s.file)) != s.lastSeen {
+		s.edited = true
+	}
+}
+
 // write writes the test as it stands, and remembers what has led to it.
 func (s *stackTest) write() error {
 	source, names, err := withFreeNames(execute(stackTemplates, s), s.file)
@@ -109,13 +124,19 @@ func (s *stackTest) write() error {
 		source = asDraft(source)
 	}
 	s.test = names["TestStack"]
-	if !s.edited {
-		err = wholefile.Write(s.file, source)
-	}
-	if err = cmp.Or(err, s.remember(source)); err != nil {
+	if err := cmp.Or(s.save(source), s.remember(source)); err != nil {
 		return console.Environment(err)
 	}
 	return nil
+}
+
+// save writes a text of the test, unless the user has edited the file.
+func (s *stackTest) save(source []byte) error {
+	if s.noteEdits(); s.edited {
+		return nil
+	}
+	s.lastSeen = string(source)
+	return wholefile.Write(s.file, source)
 }
 
 // startPrograms writes a test without requests, and returns an error unless the programs start in it.
@@ -180,13 +201,7 @@ func (s *stackTest) findRequests(to io.Writer, input given, result *initialized)
 		} else if err != nil {
 			return console.Environment(err)
 		}
-		m, err := s.recall()
-		if err != nil {
-			return err
-		}
-		if m != nil && m.Text != string(textOf(s.file)) {
-			s.edited = true // while init was at work, or waited for an answer
-		}
+		s.noteEdits()
 		s.dropUnusedFakes()
 		result.Requests = s.table()
 		s.settleAnswers()
