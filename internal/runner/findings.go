@@ -1,6 +1,8 @@
 package runner
 
 import (
+	"cmp"
+	"reflect"
 	"slices"
 	"testing"
 	"time"
@@ -25,18 +27,23 @@ type sighting struct {
 	anomalies []plan.Anomaly
 	advice    results.Advice
 	swept     bool
-	// world is kept only if it has shown something new, since it holds much memory.
+	// world holds much memory, so it is nil if each of its anomalies has occurred before in the very same form.
 	world *search.World
 }
 
 // add notes the anomalies of a world, and reports whether any of them is new.
 func (list *sightings) add(w search.World, anomalies []plan.Anomaly, swept bool) (isNew bool) {
 	one := sighting{anomalies: anomalies, advice: w.Serial.Advice, swept: swept}
-	if isNew = samebug.Subtract(anomalies, list.all()) != nil; isNew {
-		one.world = &w
+	earlier := list.all()
+	// An anomaly that an earlier one covers may still be listed as a finding of its own, if both have several faults.
+	// So only an equal anomaly makes a world unnecessary.
+	for _, a := range anomalies {
+		if !slices.ContainsFunc(earlier, func(b plan.Anomaly) bool { return reflect.DeepEqual(a, b) }) {
+			one.world = &w
+		}
 	}
 	*list = append(*list, one)
-	return isNew
+	return samebug.Subtract(anomalies, earlier) != nil
 }
 
 func (list sightings) all() (all []plan.Anomaly) {
@@ -56,15 +63,17 @@ func (list sightings) of(finding plan.Anomaly) sightings {
 	return slices.DeleteFunc(slices.Clone(list), isOfOther)
 }
 
-// best returns the first world whose message is about a finding, or else the first that has it at all. It may be nil.
+// best returns the first world whose message is about a finding, or else the first that has it at all. It returns nil
+// only if no world has shown the finding, as with an entry of the baseline that has been fixed.
 func (list sightings) best(finding plan.Anomaly) (w *search.World) {
-	for _, one := range slices.Backward(list.of(finding)) {
+	for _, one := range list.of(finding) {
 		first := one.anomalies[0]
 		isTypical := first.Kind == finding.Kind && first.With == finding.With &&
 			samebug.Shows(one.anomalies[:1], finding)
-		if one.world != nil && (isTypical || w == nil) {
-			w = one.world
+		if one.world != nil && isTypical {
+			return one.world
 		}
+		w = cmp.Or(w, one.world)
 	}
 	return w
 }
