@@ -28,22 +28,29 @@ func Quote(word string) string {
 // quoteBytes quotes a word by printf, which all shells have.
 func quoteBytes(word string) string {
 	text := strings.TrimRight(word, "\n")
+	quoted := `"$(printf '` + Format(text) + `')"`
+	if ends := word[len(text):]; ends != "" {
+		quoted += "'" + ends + "'" // a shell cuts them off what a command prints
+	}
+	return quoted
+}
+
+// Format returns a format with which printf prints some bytes. It is one line, and can stand in single quotes.
+func Format(text string) string {
 	var b strings.Builder
 	for i, c := range []byte(text) {
 		switch {
 		case c == '%':
 			b.WriteString("%%")
+		case c == '\n':
+			b.WriteString(`\n`)
 		case c < ' ' || c >= 0x7f || strings.IndexByte(`'\#:`, c) >= 0 || c == '-' && i == 0: // a flag of printf
 			fmt.Fprintf(&b, `\%03o`, c)
 		default:
 			b.WriteByte(c)
 		}
 	}
-	quoted := `"$(printf '` + b.String() + `')"`
-	if ends := word[len(text):]; ends != "" {
-		quoted += "'" + ends + "'" // a shell cuts them off what a command prints
-	}
-	return quoted
+	return b.String()
 }
 
 // File is Quote for the name of a file, which must not look like a flag.

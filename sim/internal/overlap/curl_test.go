@@ -1,11 +1,19 @@
 package overlap
 
 import (
+	"bytes"
+	"cmp"
 	"io"
+	"maps"
+	"net/http"
 	"net/http/httptest"
+	"os"
+	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/secrets"
 	"github.com/terrella-go/terrella/internal/serial"
 )
@@ -20,13 +28,90 @@ func TestCurlMasksSecretsAndKeepsTextAsText(t *testing.T) {
 		Body: []byte(`{"name": "O'Hara", "password": "correct horse"}`),
 	})
 	const want = `curl -X POST "$URL"'/login?next=$(id)&token=***' -H 'Authorization: ***' ` +
-		`-H 'Content-Type: application/json' -H 'Cookie: ***' ` +
+		`-H 'Content-Type: application/json' -H 'Cookie: ***' -H Accept: -H User-Agent: ` +
 		`--data-raw '{"name": "O'\''Hara", "password": "***"}'`
 	if got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 	if again := secrets.NewSet(nil, nil).Mask(got); again != got {
 		t.Errorf("the masks of a report turn the command into %s", again)
+	}
+}
+
+func TestCurlSendsTheVeryRequest(t *testing.T) {
+	for _, program := range []string{"bash", "curl"} {
+		if _, err := exec.LookPath(program); err != nil {
+			t.Skip(err)
+		}
+	}
+	arrived := make(chan serial.Request, 10)
+	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		r.Header.Del("Content-Length")
+		r.Header.Del("Connection")
+		arrived <- serial.Request{Method: r.Method, Target: r.RequestURI, Host: r.Host, Header: r.Header, Body: body}
+		io.WriteString(w, "done")
+	}))
+	server.Config.DisableGeneralOptionsHandler = true
+	server.Start()
+	defer server.Close()
+	type header = map[string][]string
+	for name, r := range map[string]serial.Request{
+		"no body":                {},
+		"brackets":               {Target: "/a?sort[by]=name&ids={1,2}&range=[1-3]"},
+		"dot segments":           {Target: "/a/../b/./c//d/.."},
+		"signs of the shell":     {Target: "/a?x=$(id)&y='!`"},
+		"a number sign":          {Target: "/a?colour=#fff"},
+		"letters beyond ASCII":   {Target: "/a?name=Zoë"},
+		"a star":                 {Method: "OPTIONS", Target: "*"},
+		"HEAD":                   {Method: "HEAD"},
+		"HEAD with a body":       {Method: "HEAD", Body: []byte("a")},
+		"GET with a body":        {Method: "GET", Body: []byte("a")},
+		"a tenant's host":        {Host: "acme.shop.example:8443"},
+		"a final newline":        {Body: []byte("{\"share\": \"5%\"}\r\n\n")},
+		"inner newlines":         {Body: []byte("-a\n\\n'b'")},
+		"zero bytes":             {Body: []byte("\x00\x001\xff\x00")},
+		"bytes that are no text": {Body: []byte("\xff\x01")},
+		"an at sign":             {Body: []byte("@ann")},
+		"a longer body":          {Body: []byte(strings.Repeat("ab", 2000))},
+		"empty headers":          {Header: header{"X-Flag": {""}, "Accept": {""}, "User-Agent": {""}}},
+		"repeated headers":       {Header: header{"X-Tag": {"b", "", "a", "b"}, "Accept": {"text/csv", "text/html"}}},
+		"headers of the client":  {Header: header{"User-Agent": {"app/2"}, "Accept-Encoding": {"gzip"}}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r.Method = cmp.Or(r.Method, "POST")
+			r.Target = cmp.Or(r.Target, "/a")
+			r.Host = cmp.Or(r.Host, "example.com")
+			command := curl(&r)
+			if outside.Line(command) != command {
+				t.Errorf("a report would change the command %q", command)
+			}
+			cmd := exec.Command("bash", "-c", command)
+			cmd.Env = []string{"URL=" + server.URL, "PATH=" + os.Getenv("PATH"), "HOME=" + t.TempDir()}
+			if out, err := cmd.CombinedOutput(); err != nil || len(arrived) != 1 {
+				t.Fatalf("%s\nsends %d requests: %v\n%s", command, len(arrived), err, out)
+			}
+			got := <-arrived
+			sameHead := got.Method == r.Method && got.Target == r.Target && got.Host == r.Host
+			if !sameHead || !maps.EqualFunc(got.Header, r.Header, slices.Equal) || !bytes.Equal(got.Body, r.Body) {
+				t.Errorf("%s\nsends %+v\nwant  %+v", command, got, r)
+			}
+		})
+	}
+}
+
+func TestCurlShowsNoSecretInAnyFormOfBody(t *testing.T) {
+	const secret = "Kq7vXw2mZp9d"
+	for name, r := range map[string]serial.Request{
+		"with a final newline": {Body: []byte(`{"password": "` + secret + "\"}\n")},
+		"repeated without a name": {
+			Header: map[string][]string{"X-Api-Key": {secret}}, Body: []byte("\x00" + secret),
+		},
+		"compressed": {Header: map[string][]string{"content-encoding": {"gzip"}}, Body: []byte("\x1f\x8b" + secret)},
+	} {
+		if command := curl(&r); strings.Contains(command, secret) {
+			t.Errorf("%s: %s", name, command)
+		}
 	}
 }
 
