@@ -43,6 +43,7 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/replay"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/setup"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/triage"
+	"github.com/terrella-go/terrella/internal/base/orphans"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/launcher"
 	_ "github.com/terrella-go/terrella/sim/compose" // for the plans of init; see package stackplan
@@ -52,12 +53,19 @@ func main() {
 	os.Exit(run(os.Args[1:]))
 }
 
-func run(args []string) int {
+func run(args []string) (code int) {
 	root := newRoot()
 	root.SetArgs(args)
 	if e := elsewhere(root, args); e != nil {
 		return end(e)
 	}
+	release := orphans.Guard()
+	defer func() {
+		// After any other end, a child may have been killed and have left its own children.
+		if code == console.ExitClean || code == console.ExitFailed {
+			release()
+		}
+	}()
 	verb, err := root.ExecuteC()
 	var e *console.ExitError
 	if err != nil && !errors.As(err, &e) {

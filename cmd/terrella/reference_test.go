@@ -150,6 +150,7 @@ var internalVariables = map[string]bool{
 	"TERRELLA_FLAGS": true, "TERRELLA_JOURNAL": true, "TERRELLA_REBUILT": true, "TERRELLA_WORKER": true, "TERRELLA_WORLD": true,
 	"TERRELLA_INTEGRATION": true, "TERRELLA_TOLD": true, "TERRELLA_JOB": true, "TERRELLA_NOTICES": true,
 	"TERRELLA_GUESSES": true, "TERRELLA_ORDER": true, "TERRELLA_LINK": true, "TERRELLA_CALLER": true,
+	"TERRELLA_OWNER": true, "TERRELLA_GUARD": true,
 }
 
 // variablesRead returns the names of the variables that the code has in string literals.

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/cache"
+	"github.com/terrella-go/terrella/internal/base/orphans"
 	"github.com/terrella-go/terrella/internal/base/project"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
 	"github.com/terrella-go/terrella/internal/kernel/patched"
@@ -144,6 +145,7 @@ func hashOf(r io.Reader) string {
 // the binary that runs here. The go command's output depends on nothing but sources and flags.
 func (o *origin) verify(file string) error {
 	cmd := o.build(o.command, file)
+	defer orphans.Tie(cmd)()
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("this test binary was built without the patched runtime, "+
 			"and its package %s can't be built again in %s:\n%s\n%s",

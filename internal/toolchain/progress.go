@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/orphans"
 	"github.com/terrella-go/terrella/internal/base/processes"
 )
 
@@ -63,6 +64,7 @@ func (p *Progress) say(format string, args ...any) {
 func (p *Progress) Run(cmd *exec.Cmd) ([]byte, error) {
 	out := &downloads{progress: p}
 	cmd.Stdout, cmd.Stderr = out, out
+	defer orphans.Tie(cmd)()
 	if err := cmd.Start(); err != nil {
 		return nil, err
 	}

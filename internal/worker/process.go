@@ -11,11 +11,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/base/orphans"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/processes"
 	"github.com/terrella-go/terrella/internal/base/shell"
@@ -135,12 +137,15 @@ func (p *Program) Command(ctx context.Context, args ...string) *exec.Cmd {
 // lingering is how long output of processes that a worker leaves behind is waited for.
 const lingering = time.Second
 
+// passedOn are the variables of Terrella that set no flag of package sim, and that a worker needs.
+var passedOn = []string{"TERRELLA_CACHE_SIZE", "TERRELLA_PULL", orphans.Variable}
+
 func (p *Program) environment() []string {
 	env := p.Env
 	if env == nil {
 		for _, v := range os.Environ() {
 			name, _, _ := strings.Cut(v, "=")
-			if !strings.HasPrefix(name, "TERRELLA_") || name == "TERRELLA_CACHE_SIZE" || name == "TERRELLA_PULL" {
+			if !strings.HasPrefix(name, "TERRELLA_") || slices.Contains(passedOn, name) {
 				env = append(env, v)
 			}
 		}

@@ -19,6 +19,12 @@ func Parent(id int) (p Process, ok bool) { return parent(id) }
 // that can't be found out there are none.
 func Children(id int) []Process { return children(id) }
 
+// WithVariable returns the IDs of the user's processes that were started with a variable, given as "NAME=value".
+func WithVariable(variable string) []int { return withVariable(variable) }
+
+// Session returns the session of a process; ok is false if that can't be found out.
+func Session(id int) (_ int, ok bool) { return session(id) }
+
 // Programs returns the files that the processes of this machine run, as far as they can be seen.
 func Programs() []string { return programs() }
 

@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 )
 
 func file(id int, name string) string { return filepath.Join("/proc", strconv.Itoa(id), name) }
@@ -51,6 +53,21 @@ func children(id int) []Process {
 		}
 	}
 	return list
+}
+
+func withVariable(variable string) (ids []int) {
+	entries, _ := os.ReadDir("/proc")
+	for _, e := range entries {
+		if id, err := strconv.Atoi(e.Name()); err == nil && slices.Contains(environ(id), variable) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+func session(id int) (int, bool) {
+	session, _, errno := syscall.RawSyscall(syscall.SYS_GETSID, uintptr(id), 0, 0)
+	return int(session), errno == 0
 }
 
 func programs() []string {

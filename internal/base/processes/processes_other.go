@@ -9,6 +9,7 @@ import (
 
 func parent(int) (Process, bool)   { return Process{}, false }
 func children(int) []Process       { return nil }
+func withVariable(string) []int    { return nil }
 func programs() []string           { return nil }
 func dir(int) (string, error)      { return "", errors.ErrUnsupported }
 func environ(int) []string         { return nil }

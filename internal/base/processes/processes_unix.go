@@ -5,6 +5,7 @@ package processes
 import "os"
 
 func children(int) []Process       { return nil }
+func withVariable(v string) []int  { return psWithVariable(v) }
 func programs() []string           { return psPrograms() }
 func dir(id int) (string, error)   { return psDir(id) }
 func environ(int) []string         { return nil }

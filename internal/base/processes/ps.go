@@ -5,6 +5,7 @@ package processes
 import (
 	"errors"
 	"os/exec"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -35,6 +36,21 @@ func ps(column string, id int) (string, bool) {
 func psPrograms() []string {
 	out, _ := exec.Command("ps", "-A", "-ww", "-o", "args=").Output()
 	return strings.Split(strings.TrimSpace(string(out)), "\n")
+}
+
+// psWithVariable relies on the flag by which the ps of macOS adds the environment to a command line.
+func psWithVariable(variable string) (ids []int) {
+	out, _ := exec.Command("ps", "-x", "-E", "-ww", "-o", "pid=,command=").Output()
+	for line := range strings.Lines(string(out)) {
+		words := strings.Fields(line)
+		if !slices.Contains(words, variable) {
+			continue
+		}
+		if id, err := strconv.Atoi(words[0]); err == nil {
+			ids = append(ids, id)
+		}
+	}
+	return ids
 }
 
 func psDir(id int) (string, error) {

@@ -28,6 +28,7 @@ func command(names string) string {
 var rules = []rule{
 	{"internal/base/prng", "", "it is the ground"},
 	{"internal/base/processes", "", "it only looks"},
+	{"internal/base/orphans", "base/processes", "it ends processes, whatever they do"},
 	{"internal/base/cache", "base/processes", "it keeps files, whatever is in them"},
 	{"internal/base/wholefile", "", "it is the ground"},
 	{"internal/base/outside", "", "it is the ground"},
@@ -46,14 +47,14 @@ var rules = []rule{
 	{"internal/base/inputs", "base/outside", "it lists files, whatever is in them"},
 
 	{"internal/toolchain/gotest", "", "it only reads command lines"},
-	{"internal/toolchain", "base/cache base/processes base/project base/shell base/wholefile",
+	{"internal/toolchain", "base/cache base/orphans base/processes base/project base/shell base/wholefile",
 		"it works on a toolchain, not in a world"},
 	{"internal/reexec/link", "base/cache base/golist base/inputs base/outside base/project base/subprocess " +
-		"base/wholefile kernel/patched", "it is given a go command, and builds no test"},
+		"base/orphans base/wholefile kernel/patched", "it is given a go command, and builds no test"},
 	{"internal/launcher", "base/project base/shell base/subprocess base/wholefile toolchain",
 		"it runs commands, and knows no test"},
 	{"internal/reexec", "base/cache base/inputs base/processes base/project base/shell base/wholefile kernel/patched " +
-		"launcher reexec/link toolchain toolchain/gotest", "it runs before any world"},
+		"base/orphans launcher reexec/link toolchain toolchain/gotest", "it runs before any world"},
 	{"internal/images", "base/cache base/outside base/shell base/wholefile", "it stores images, and runs none"},
 	{"internal/images/imagetest", "images", "it assembles images for tests"},
 
@@ -116,7 +117,7 @@ var rules = []rule{
 	{"internal/stackplan", "", "it is what sim/compose and the command have in common"},
 	{"internal/mutants", "base/source kernel/patched", "it changes sources, and counts"},
 	{"internal/results", "base/source explain/wording faults plan", "it is plain data, from any process"},
-	{"internal/worker", "base/inputs base/outside base/processes base/shell faults kernel mutants plan results",
+	{"internal/worker", "base/inputs base/orphans base/outside base/processes base/shell faults kernel mutants plan results",
 		"it is what processes have in common"},
 	{"internal/serial/state", "", "it is only data, wherever that was read"},
 	{"internal/serial/compare", "serial/state", "it compares states, and knows no request"},
@@ -166,7 +167,7 @@ var rules = []rule{
 		"it only reads how the test binary was started and built"},
 	{"internal/runner/catalogue", "base/project worker", "it only reads sources"},
 	{"internal/runner/watched", "base/cache base/golist base/outside base/source base/wholefile mutants " +
-		"reexec/link runner/options toolchain",
+		"base/orphans reexec/link runner/options toolchain",
 		"it builds a binary, and does not run it"},
 	{"internal/search/pool", "base/shell kernel plan trace results worker",
 		"it hands tasks on, and does not judge what comes of them"},
@@ -273,7 +274,7 @@ var rules = []rule{
 	{"cmd/terrella/internal/demo", product + command("tree self console build demo"), "it has to compile quickly"},
 	{"cmd/terrella/internal/firsttest", product + " stackplan" +
 		command("planner recording routes setup tree self console build"), "no subcommand needs it"},
-	{"cmd", "base/outside launcher sim/compose" +
+	{"cmd", "base/orphans base/outside launcher sim/compose" +
 		command("console deprecated build replay fuzz triage setup demo firsttest"),
 		"it only puts the verbs together"},
 

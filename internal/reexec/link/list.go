@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/golist"
+	"github.com/terrella-go/terrella/internal/base/orphans"
 	"github.com/terrella-go/terrella/internal/base/subprocess"
 )
 
@@ -21,6 +22,9 @@ type listing map[string]*golist.Package
 func (b Build) run(dir string, env []string, args ...string) ([]byte, error) {
 	cmd := b.Go(dir, args...)
 	cmd.Env = append(cmd.Environ(), env...)
+	if args[0] == "build" { // the other commands end within moments
+		defer orphans.Tie(cmd)()
+	}
 	out, err := subprocess.Output(cmd)
 	if err != nil {
 		return nil, fmt.Errorf("go %s in %s: %w", args[0], dir, err)

@@ -24,6 +24,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/golist"
+	"github.com/terrella-go/terrella/internal/base/orphans"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/mutants"
@@ -100,6 +101,7 @@ func (b *builder) output(args ...string) ([]byte, error) {
 	cmd := b.tc.Go(options.Home, args...)
 	var out, said bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &said
+	defer orphans.Tie(cmd)()
 	if err := cmd.Start(); err != nil {
 		return nil, err
 	}

@@ -6,6 +6,7 @@ import (
 	"bufio"
 	"encoding/json"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -235,5 +236,44 @@ func TestSecondInterrupt(t *testing.T) {
 	state, err := cmd.Process.Wait()
 	if err != nil || state.ExitCode() != 130 {
 		t.Errorf("%v, %v; want exit code 130", state, err)
+	}
+}
+
+// The command, the go command and the test all have one pipe as their file 3, which closes when the last has ended.
+func TestKilledCommandTakesItsTestsWithIt(t *testing.T) {
+	dir := tree(t, map[string]string{
+		"go.mod": goMod("example.com/slow"),
+		"slow_test.go": `package slow
+
+import (
+	"os"
+	"testing"
+)
+
+func TestSlow(t *testing.T) {
+	os.NewFile(3, "output").WriteString("begun\n")
+	os.NewFile(4, "input").Read(make([]byte, 1))
+}
+`})
+	output, toTest, _ := os.Pipe()
+	fromTest, input, _ := os.Pipe()
+	defer input.Close() // which ends the test, if nothing else has
+	defer output.Close()
+	cmd := call{dir, nil, []string{"test"}}.cmd()
+	cmd.ExtraFiles = []*os.File{toTest, fromTest}
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	toTest.Close()
+	fromTest.Close()
+	lines := bufio.NewReader(output)
+	if _, err := lines.ReadString('\n'); err != nil {
+		t.Fatalf("the test has not begun: %v", err)
+	}
+	cmd.Process.Kill()
+	cmd.Wait()
+	output.SetReadDeadline(time.Now().Add(time.Minute))
+	if _, err := lines.ReadString('\n'); err != io.EOF {
+		t.Errorf("some process goes on running: %v", err)
 	}
 }

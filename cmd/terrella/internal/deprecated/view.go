@@ -12,6 +12,7 @@ import (
 	"runtime"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/base/orphans"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
 	"github.com/terrella-go/terrella/internal/viewer"
 )
@@ -80,6 +81,7 @@ func (v View) Announce(to io.Writer, address string) error {
 	default:
 		cmd = exec.Command("xdg-open", address)
 	}
+	cmd.Env = append(cmd.Environ(), orphans.Variable+"=") // the browser outlives the command
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("no browser could be opened: %w %s; open %s yourself", err, bytes.TrimSpace(out), address)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/delve"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
+	"github.com/terrella-go/terrella/internal/base/orphans"
 	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/base/subprocess"
 	"github.com/terrella-go/terrella/internal/campaign"
@@ -87,7 +88,7 @@ func (w *world) underDelve(dlv string, p *campaign.Package, step uint64, flags .
 	}
 	cmd := exec.Command(dlv, args...)
 	cmd.Dir, cmd.Env = p.Dir, slices.DeleteFunc(os.Environ(), func(v string) bool {
-		return strings.HasPrefix(v, "TERRELLA_") // flags of package sim
+		return strings.HasPrefix(v, "TERRELLA_") && !strings.HasPrefix(v, orphans.Variable+"=") // flags of package sim
 	})
 	// Delve sets CGO_CFLAGS unless it is set. Whatever the test then builds would be compiled from scratch.
 	if flags, err := subprocess.Output(exec.Command("go", "env", "CGO_CFLAGS")); err == nil {

@@ -17,6 +17,7 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/internal/base/cache"
 	"github.com/terrella-go/terrella/internal/base/inputs"
+	"github.com/terrella-go/terrella/internal/base/orphans"
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -112,9 +113,10 @@ func slotOf(w *world, o build.Options) *slot {
 	}
 	limit, _ := cache.Limit() // Use has checked it
 	s.limit = limit / recordingsShare
-	// A shell sets these by itself, and they differ from one command to the next.
+	// A shell or Terrella sets these by itself, and they differ from one command to the next.
 	env := slices.DeleteFunc(os.Environ(), func(v string) bool {
-		return strings.HasPrefix(v, "_=") || strings.HasPrefix(v, "OLDPWD=") || strings.HasPrefix(v, "SHLVL=")
+		name, _, _ := strings.Cut(v, "=")
+		return slices.Contains([]string{"_", "OLDPWD", "SHLVL", orphans.Variable}, name)
 	})
 	slices.Sort(env)
 	s.key = hashOf(name, s.root, cache.Sum(q.File), s.settings, env)
