@@ -136,6 +136,9 @@ func (rc *recipe[S, In, Out]) agree(t *testing.T) {
 				want = Ok
 				legal++
 			}
+			if err := frontiersAgree(rc.model, ops, want); err != nil {
+				t.Fatalf("history %d: %v\n%s", i, err, rc.dump(ops))
+			}
 			for _, use := range []Algorithm{"", BySearch, ByPorcupine} {
 				if use == ByPorcupine && i%16 != 1 {
 					continue

@@ -111,45 +111,19 @@ func (r Result) Algorithms() []Algorithm {
 	return all
 }
 
-// worldSteps bounds a search in a world: there are many worlds, and a failure is run hundreds of
-// times.
-const worldSteps = 1_000_000
-
-// Linearizable fails the test, with the reasons, unless the history is linearizable. In a world it
-// takes no more than a million steps for each key.
+// Linearizable fails the test, with the reasons, unless the history is linearizable. It is [Check]
+// with the default bounds, and then [Result.Require], which says what becomes of a history that is too
+// hard to decide.
 func Linearizable[S, In, Out any](t T, m Model[S, In, Out], h *History[In, Out]) Result {
 	t.Helper()
-	var c Config
-	if checkerclock.World != nil {
-		if _, _, in := checkerclock.World(); in {
-			c.Steps = worldSteps
-		}
-	}
 	ops := h.refs()
-	r := check(m, ops, c)
+	offerAnswers(m, ops)
+	r := check(m, ops, Config{})
 	if checkerclock.Record != nil {
-		checkerclock.Record.Judged(h, r.reasons, func(id int) string {
-			if id >= len(ops) { // the history has grown since this verdict
-				ops = h.refs()
-			}
-			return m.answer(ops[id])
-		})
+		checkerclock.Record.Judged(h, r.reasons)
 	}
 	r.Require(t)
 	return r
-}
-
-// answer returns the text of what an operation returned; empty if it has no answer.
-func (m Model[S, In, Out]) answer(o *Operation[In, Out]) string {
-	m, err := m.filled()
-	if err != nil || o.known() == nil {
-		return ""
-	}
-	question := strings.TrimSuffix(m.Describe(o.In, nil), "?")
-	if text, ok := strings.CutPrefix(m.Describe(o.In, &o.Out), question); ok {
-		return text
-	}
-	return ""
 }
 
 // reasons returns the operations that contradict each other, and others in an order that works.
@@ -160,7 +134,7 @@ func (r Result) reasons() (suspects, order []int) {
 
 // Check decides whether the operations are linearizable.
 func Check[S, In, Out any](m Model[S, In, Out], ops []Operation[In, Out], c Config) Result {
-	return check(m, refsTo(ops), c)
+	return CheckLevel(LinearizableLevel, m, ops, c)
 }
 
 func refsTo[In, Out any](ops []Operation[In, Out]) []*Operation[In, Out] {
@@ -182,11 +156,20 @@ func malformed(model string, level Level, operations int, err error) Result {
 }
 
 // Require fails the test, with the reasons, unless the verdict is [Ok].
+//
+// There is one exception. If t is a *sim.World and the bounds did not suffice for a verdict, the
+// world counts the history as undecided and goes on, since that says nothing against the system. A test
+// in which many worlds are undecided fails. A malformed history always fails.
 func (r Result) Require(t T) {
 	t.Helper()
-	if r.Verdict != Ok {
-		t.Errorf("%s", r)
+	if r.Verdict == Ok {
+		return
 	}
+	tooHard := r.Verdict == Unknown && r.Err == nil
+	if tooHard && checkerclock.Record != nil && checkerclock.Record.Undecided(t, r.String()) {
+		return
+	}
+	t.Errorf("%s", r)
 }
 
 // String returns one line for Ok, and the reasons of other verdicts.

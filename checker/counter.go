@@ -3,7 +3,6 @@ package checker
 import (
 	"cmp"
 	"encoding/binary"
-	"fmt"
 	"math"
 	"slices"
 )
@@ -82,6 +81,11 @@ func counter(p *part, amount, sum []int, isRead []bool) (order []int32, bad *cla
 	if bad := outOfBounds(p, amount, sum, reads); bad != nil {
 		return nil, bad, true
 	}
+	if t.rising {
+		if bad := fallsBack(p, amount, sum, isRead); bad != nil {
+			return nil, bad, true
+		}
+	}
 	t.halt(reads, sum)
 	all := t.stops
 	if found, complete := t.run(all, counterWork); found {
@@ -106,6 +110,18 @@ func counter(p *part, amount, sum []int, isRead []bool) (order []int32, bad *cla
 
 // outOfBounds finds a read that is certainly too low or too high.
 func outOfBounds(p *part, amount, sum []int, reads []int32) *clash {
+	read, bound := firstOutOfBounds(p, amount, sum, reads)
+	switch {
+	case read == none:
+		return nil
+	case sum[read] < bound:
+		return blame(read, ClassLostWrite, "what had been added before it comes to %d at least", bound)
+	}
+	return blame(read, ClassPhantom, "all that was added until it returned comes to %d at most", bound)
+}
+
+// firstOutOfBounds returns such a read and the bound that it breaks, or none.
+func firstOutOfBounds(p *part, amount, sum []int, reads []int32) (read int32, bound int) {
 	// By rank: what was certainly there, and what others that were open may have added and taken away.
 	returned := make([]int, len(p.events)+1)
 	more, less := slices.Clone(returned), slices.Clone(returned)
@@ -136,15 +152,13 @@ func outOfBounds(p *part, amount, sum []int, reads []int32) *clash {
 		lowest := returned[rank] + less[end] - lessReturned
 		highest := returned[rank] + more[end] - moreReturned
 		if sum[op] < lowest {
-			return &clash{class: ClassLostWrite, ops: []int32{op}, text: fmt.Sprintf(
-				"what had been added before it comes to %d at least", lowest)}
+			return op, lowest
 		}
 		if sum[op] > highest {
-			return &clash{class: ClassPhantom, ops: []int32{op}, text: fmt.Sprintf(
-				"all that was added until it returned comes to %d at most", highest)}
+			return op, highest
 		}
 	}
-	return nil
+	return none, 0
 }
 
 // halt makes the stops.

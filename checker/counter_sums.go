@@ -231,3 +231,39 @@ func (t *tally) leave(ahead []deadline, left []int32, sign int) bool {
 	}
 	return fits
 }
+
+// fallsBack finds a read that lacks what an earlier read has seen, if no amount is negative. That
+// includes additions of unknown outcome: once they are seen, they have happened.
+func fallsBack(p *part, amount, sum []int, isRead []bool) *clash {
+	called, returned := 0, 0 // of the additions of known outcome
+	highest := int32(none)   // the read of the highest sum that has returned
+	// The witness is the read that has seen the most beyond the additions of known outcome.
+	witness, surplus := int32(none), 0
+	for _, e := range p.events {
+		op, returns := e>>1, e&1 == 1
+		switch {
+		case p.ret[op] == never:
+		case !isRead[op] && returns:
+			returned += amount[op]
+		case !isRead[op]:
+			called += amount[op]
+		case returns:
+			if highest == none || sum[op] > sum[highest] {
+				highest = op
+			}
+			if sum[op]-called > surplus {
+				witness, surplus = op, sum[op]-called
+			}
+		case highest != none && sum[op] < sum[highest]:
+			bad := blame(op, ClassStale, "%d had been read before", sum[highest])
+			bad.ops = append(bad.ops, highest)
+			return bad
+		case witness != none && sum[op] < returned+surplus:
+			bad := blame(op, ClassLostWrite, "%d had been read before, and later additions make that %d at least",
+				sum[witness], returned+surplus)
+			bad.ops = append(bad.ops, witness)
+			return bad
+		}
+	}
+	return nil
+}

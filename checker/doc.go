@@ -32,15 +32,20 @@
 //
 // The general problem is NP-complete. Registers and queues whose values are all different, and
 // sets, are decided in O(n log n): a million operations take about half a second. So write unique
-// values where you can. Sets that only grow are quick too. Counters take a search from read to read,
+// values where you can. Logs and sets that only grow are quick too. Counters take a search from read to read,
 // which many clients hardly slow down if they add few different amounts.
 //
-// Stacks and priority queues with unique values need no search either, unless a take has an unknown
-// outcome. Nor do unique IDs.
+// Stacks and priority queues with unique values rarely need a search, and unique IDs never do. A put that a
+// client repeats after a timeout does little harm. A wrong total of a bank is found without a search.
 //
 // Everything else takes a search of the orders. Its work is bounded by a number of steps and bytes
 // ([Config]), never by time, so a verdict is the same on every machine. If the bounds do not
-// suffice, the verdict is [Unknown], and the test fails.
+// suffice, the verdict is [Unknown]; [Result.Require] says what that means for a test.
+//
+// Each operation of unknown outcome can double the number of orders. So if the search of such a history takes
+// long, two others join it. One tries only the likely orders, and the other looks for an answer that
+// no choice of these operations explains. They work with any model, and usually cope with
+// hundreds of timeouts.
 //
 // Every [Ok] rests on an order of operations that the model has replayed. Every [Illegal] comes
 // with an [Explanation]: a few operations that contradict each other, and the kind of violation,
@@ -87,7 +92,8 @@ package checker
 // The file job.go splits a history by key, and gives each part a small budget first, because one
 // illegal part settles the verdict. For each part, route.go picks the cheapest algorithm that
 // applies. Registers (zones.go), queues and other familiar objects have fast ones, and everything
-// else goes to the general search in search.go. The files levels*.go judge the weaker levels of
+// else goes to the general search in search.go. With operations of unknown outcome, it takes turns
+// (turns.go) with the two searches in frontier*.go. The files levels*.go judge the weaker levels of
 // consistency.
 //
 // For an illegal history, shrink.go removes operations in ways that would keep a legal history legal,

@@ -27,7 +27,7 @@ func ExampleBank() {
 		checker.BankResult{Balances: map[string]int64{"a": 7, "b": 0}})
 	summary(bank, &h)
 	// Output:
-	// impossible result on the bank: read() -> map[a:7 b:0]: no order of the operations gives this result
+	// impossible result on the bank: read() -> map[a:7 b:0]: its total is 7, but transfers keep the total at 10
 }
 
 // A new leader has lost the end of the log, and gives out its index again.
@@ -41,7 +41,7 @@ func ExampleLog() {
 	summary(checker.Log[string](), &h)
 	// Output:
 	// Ok: 2 operations on a log are linearizable
-	// impossible result on the log: append(y) -> 1: no order of the operations gives this result
+	// lost write on the log: append(y) -> 1: #0 was given the same index
 }
 
 // The service has lost its counter, and gives out a token again.

@@ -216,9 +216,7 @@ func (j *job[S, In, Out]) explain(r *Result) *Explanation {
 
 func (j *job[S, In, Out]) explainPart(p *part, pr *PartResult, e *Explanation) {
 	small := newShrinker(j, p).shrink(pr.bad).part()
-	s := newSearch(&j.m, small, j.ops)
-	s.keepBest = true
-	s.run(j.boundsOf(small, j.c), nil)
+	best := j.longestOrder(small)
 	for i, op := range small.ops {
 		j.suspect(e, j.ops[op], small.ret[i] == never)
 	}
@@ -233,14 +231,14 @@ func (j *job[S, In, Out]) explainPart(p *part, pr *PartResult, e *Explanation) {
 		culprit = p.ops[last]
 	}
 	if !slices.Contains(small.ops, culprit) {
-		culprit = small.ops[stuckAt(small, s.best)]
+		culprit = small.ops[stuckAt(small, best)]
 		bad = j.guess(p, culprit)
 	}
 	e.Class = bad.class
 	e.Summary = fmt.Sprintf("%s on %s: %s: %s", e.Class, e.where(), j.describe(j.ops[culprit]),
 		bad.text)
 	e.Edges = j.edges(small, j.clashIn(small))
-	j.candidates(small, s.best, e)
+	j.candidates(small, best, e)
 }
 
 func (j *job[S, In, Out]) suspect(e *Explanation, o *Operation[In, Out], optional bool) {

@@ -110,7 +110,7 @@ func (j *job[S, In, Out]) run() Result {
 		r.Parts[i].Verdict = Unknown
 		r.Parts[i].Key, r.Parts[i].Operations = j.keys[i], j.parts[i].len()
 	}
-	paused := make([]*search[S, In, Out], len(j.parts))
+	paused := make([]*team[S, In, Out], len(j.parts))
 	for steps := int64(firstRound); r.Verdict == Unknown; steps *= roundGrowth {
 		if len(j.parts) == 1 {
 			steps = j.c.Steps
@@ -167,7 +167,7 @@ func (j *job[S, In, Out]) changesStates(p *part) bool {
 // part. The results do not depend on how many parts are judged at the same time: parts beyond the
 // first illegal one of a later round stay as they were.
 func (j *job[S, In, Out]) round(
-	parts []PartResult, paused []*search[S, In, Out], c Config, later bool,
+	parts []PartResult, paused []*team[S, In, Out], c Config, later bool,
 ) Verdict {
 	results, searches := slices.Clone(parts), slices.Clone(paused)
 	illegal, stopped := atomic.Int64{}, atomic.Bool{}

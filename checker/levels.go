@@ -59,7 +59,9 @@ var weaker = []Level{SequentialLevel, CausalLevel, PerKeyLevel, SessionLevel, Mo
 func CheckLevel[S, In, Out any](
 	level Level, m Model[S, In, Out], ops []Operation[In, Out], c Config,
 ) Result {
-	return checkLevel(level, m, refsTo(ops), c)
+	refs := refsTo(ops)
+	offerAnswers(m, refs)
+	return checkLevel(level, m, refs, c)
 }
 
 func checkLevel[S, In, Out any](

@@ -50,7 +50,9 @@ type Model[S, In, Out any] struct {
 	DescribeState func(s S) string
 
 	shape *shape[In, Out]
-	stuck *clash // what it means that no order explains an answer; nil if that is not known
+	// distance guesses how many operations have to come before one with this answer can. It may be nil.
+	distance func(s S, in In, out *Out) int
+	stuck    *clash // what it means that no order explains an answer; nil if that is not known
 }
 
 // Sequential makes a model from a function that returns the state after an operation, and the
@@ -102,8 +104,8 @@ func (m Model[S, In, Out]) filled() (Model[S, In, Out], error) {
 	if m.DescribeState == nil {
 		m.DescribeState = func(s S) string { return fmt.Sprintf("%v", s) }
 	}
-	if m.shape != nil && m.shape.step != stepPointer(m.Step) {
-		// The caller has changed the Step of a ready model: its shape is not known any more.
+	if m.shape != nil && m.shape.code != m.code() {
+		// The caller has changed the Init or the Step of a ready model: its shape is not known any more.
 		m.shape = nil
 	}
 	return m, nil
@@ -113,10 +115,15 @@ func describeOperation[In, Out any](in In, out *Out) string {
 	if out == nil {
 		return fmt.Sprintf("%v -> ?", in)
 	}
-	return fmt.Sprintf("%v -> %v", in, *out)
+	return fmt.Sprintf("%v -> %s", in, visible(fmt.Sprint(*out)))
 }
 
-func stepPointer(step any) uintptr { return reflect.ValueOf(step).Pointer() }
+// modelCode has the addresses of the functions that say what a model allows.
+type modelCode struct{ init, step uintptr }
+
+func (m Model[S, In, Out]) code() modelCode {
+	return modelCode{reflect.ValueOf(m.Init).Pointer(), reflect.ValueOf(m.Step).Pointer()}
+}
 
 // A family is a kind of object for which an algorithm better than search is known.
 type family uint8
@@ -131,13 +138,14 @@ const (
 	famUnique   // one ID
 	famLock     // it has no algorithm, but explanations get shorter
 	famSum      // shape.decide judges it: each read depends on all that was added
+	famBank     // shape.decide finds wrong sums, and leaves the rest to the search
 )
 
 // A shape tells the fast algorithms what the operations of a ready model mean.
 type shape[In, Out any] struct {
 	family family
-	kinds  []Kind  // the operations that the model has
-	step   uintptr // the Step function that the shape describes
+	kinds  []Kind    // the operations that the model has
+	code   modelCode // the functions that the shape describes
 	// reader returns a function that translates operations. It numbers the values: equal values get
 	// equal numbers, and the initial value of a register is 0.
 	reader func() func(in *In, out *Out) act
@@ -146,7 +154,7 @@ type shape[In, Out any] struct {
 
 // only returns m as a ready model that has these kinds of operations, and no algorithm of its own.
 func (m Model[S, In, Out]) only(kinds ...Kind) Model[S, In, Out] {
-	m.shape = &shape[In, Out]{kinds: kinds, step: stepPointer(m.Step)}
+	m.shape = &shape[In, Out]{kinds: kinds, code: m.code()}
 	return m
 }
 

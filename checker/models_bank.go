@@ -3,6 +3,7 @@ package checker
 import (
 	"fmt"
 	"maps"
+	"math/bits"
 )
 
 // A BankOp is the input of [Bank]: a [Transfer] of Amount between two accounts, or a [Read] of all
@@ -35,7 +36,7 @@ type BankResult struct {
 // transfer that was aborted for another reason with [Failed].
 func Bank(initial map[string]int64) Model[map[string]int64, BankOp, BankResult] {
 	initial = maps.Clone(initial)
-	return Model[map[string]int64, BankOp, BankResult]{
+	m := Model[map[string]int64, BankOp, BankResult]{
 		Name:  "bank",
 		Init:  func() map[string]int64 { return initial },
 		Step:  stepBank,
@@ -65,7 +66,15 @@ func Bank(initial map[string]int64) Model[map[string]int64, BankOp, BankResult] 
 			}
 			return fmt.Sprintf("%v -> %v", in, out.OK)
 		},
-	}.only(Transfer, Read)
+		distance: transfersNeeded,
+	}
+	decide := func(p *part, ops []*Operation[BankOp, BankResult]) ([]int32, *clash, bool) {
+		bad := auditBank(initial, p, ops)
+		return nil, bad, bad != nil
+	}
+	m.shape = &shape[BankOp, BankResult]{
+		family: famBank, kinds: []Kind{Transfer, Read}, code: m.code(), decide: decide}
+	return m
 }
 
 func stepBank(s map[string]int64, in BankOp, out *BankResult) (map[string]int64, bool) {
@@ -86,4 +95,18 @@ func canTransfer(s map[string]int64, in BankOp) bool {
 	balance, from := s[in.From]
 	_, to := s[in.To]
 	return from && to && in.Amount >= 0 && balance >= in.Amount
+}
+
+// transfersNeeded guesses how many transfers lead from s to the balances that a read has found. One
+// transfer settles two accounts at best, and large differences are likely to take more than small ones.
+func transfersNeeded(s map[string]int64, in BankOp, out *BankResult) int {
+	if in.Kind != Read {
+		return 0
+	}
+	digits := 0
+	for account, balance := range s {
+		off := balance - out.Balances[account]
+		digits += bits.Len64(uint64(max(off, -off)))
+	}
+	return digits / 2
 }

@@ -40,7 +40,7 @@ func Set[V comparable]() Model[bool, Op[V], OpResult[V]] {
 	reader := func() func(*Op[V], *OpResult[V]) act { return elementAct[V] }
 	m.shape = &shape[Op[V], OpResult[V]]{
 		family: famElement, kinds: []Kind{Add, Remove, Contains},
-		step: stepPointer(m.Step), reader: reader}
+		code: m.code(), reader: reader}
 	return m
 }
 
@@ -139,7 +139,7 @@ func sequence[V comparable](
 	}
 	m.shape = &shape[Op[V], OpResult[V]]{
 		family: f, kinds: []Kind{Put, Take},
-		step: stepPointer(m.Step), reader: queueReader[V]}
+		code: m.code(), reader: queueReader[V]}
 	return m
 }
 

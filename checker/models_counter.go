@@ -28,7 +28,7 @@ func Counter() Model[int, Op[int], OpResult[int]] {
 		},
 	}
 	m.shape = &shape[Op[int], OpResult[int]]{
-		family: famSum, kinds: []Kind{Add, Read}, step: stepPointer(m.Step), decide: decideCounter}
+		family: famSum, kinds: []Kind{Add, Read}, code: m.code(), decide: decideCounter}
 	return m
 }
 

@@ -74,7 +74,7 @@ func FencedLock() Model[LockState, LockOp, LockResult] {
 		}
 	}
 	m.shape = &shape[LockOp, LockResult]{
-		family: famLock, kinds: []Kind{Acquire, Release}, step: stepPointer(m.Step), reader: reader}
+		family: famLock, kinds: []Kind{Acquire, Release}, code: m.code(), reader: reader}
 	return m
 }
 

@@ -47,7 +47,7 @@ func GrowingSet[V comparable]() Model[List[V], Op[V], []V] {
 		DescribeState: func(s List[V]) string { return describeList(distinct(s.seq.values())) },
 	}
 	m.shape = &shape[Op[V], []V]{
-		family: famSum, kinds: []Kind{Add, Read}, step: stepPointer(m.Step), decide: growing[V]}
+		family: famSum, kinds: []Kind{Add, Read}, code: m.code(), decide: growing[V]}
 	return m
 }
 
@@ -95,24 +95,32 @@ type grown[V comparable] struct {
 
 func (g *grown[V]) op(i int32) *Operation[Op[V], []V] { return g.ops[g.p.ops[i]] }
 
-// growing decides a growing set to which no element was added twice. The reads come in the order of
-// their sizes. Each addition comes between the last read that lacks its element and the first that
-// has it.
+// growing decides a growing set. The reads come in the order of their sizes. Each addition comes
+// between the last read that lacks its element and the first that has it. Of several additions of one
+// element, that holds for the first to be called, which has to take effect before any of them returns.
 func growing[V comparable](
 	p *part, ops []*Operation[Op[V], []V],
 ) (order []int32, bad *clash, fits bool) {
+	narrowed := *p
+	narrowed.ret = slices.Clone(p.ret)
+	p = &narrowed
 	g := &grown[V]{p: p, ops: ops, adds: map[V]int32{}}
 	g.first = slices.Repeat([]int32{none}, p.len())
 	g.last = slices.Clone(g.first)
-	var reads []int32
+	var reads, repeats []int32
 	for i := range int32(p.len()) {
 		in := g.op(i).In
 		if in.Kind == Read {
 			reads = append(reads, i)
 			continue
 		}
-		if _, twice := g.adds[in.Value]; twice {
-			return nil, nil, false
+		if first, twice := g.adds[in.Value]; twice {
+			p.ret[first] = min(p.ret[first], p.ret[i])
+			if p.ret[i] != never {
+				repeats = append(repeats, i)
+			}
+			p.ret[i] = never
+			continue
 		}
 		g.adds[in.Value] = i
 	}
@@ -145,7 +153,27 @@ func growing[V comparable](
 		slices.Sort(run) // by call
 		order = append(order, run...)
 	}
-	return order, nil, true
+	return g.withRepeats(order, repeats), nil, true
+}
+
+// withRepeats puts additions into an order that has the first addition of each of their elements.
+func (g *grown[V]) withRepeats(order, repeats []int32) []int32 {
+	if len(repeats) == 0 {
+		return order
+	}
+	var ops []timed
+	moments := make([]int32, g.p.len())
+	latest := int32(-1)
+	for _, op := range order {
+		latest = max(latest, g.p.call[op])
+		moments[op] = latest
+		ops = append(ops, timed{op, int64(latest)})
+	}
+	for _, op := range repeats {
+		first := g.adds[g.op(op).In.Value]
+		ops = append(ops, timed{op, int64(max(moments[first], g.p.call[op]))})
+	}
+	return sortTimed(ops)
 }
 
 // see returns the additions that r is the first read to see. The reads before it have no more

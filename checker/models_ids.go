@@ -30,7 +30,7 @@ func UniqueIDs[V comparable]() Model[bool, Op[V], OpResult[V]] {
 		stuck: &clash{class: ClassDuplicate, text: givenTwice},
 	}
 	m.shape = &shape[Op[V], OpResult[V]]{
-		family: famUnique, kinds: []Kind{NewID}, step: stepPointer(m.Step)}
+		family: famUnique, kinds: []Kind{NewID}, code: m.code()}
 	return m
 }
 

@@ -28,7 +28,7 @@ func Lock() Model[string, Op[string], OpResult[string]] {
 	}
 	m.shape = &shape[Op[string], OpResult[string]]{
 		family: famLock, kinds: []Kind{Acquire, Release},
-		step: stepPointer(m.Step), reader: lockReader}
+		code: m.code(), reader: lockReader}
 	return m
 }
 

@@ -12,9 +12,9 @@ type LogResult[V comparable] struct {
 }
 
 // Log returns the model of append-only logs: [Append] of Op.Value, and [Read] of the whole log.
-// Op.Key tells several logs apart. Checks are much faster if appends report their index.
+// Op.Key tells several logs apart.
 func Log[V comparable]() Model[List[V], Op[V], LogResult[V]] {
-	return Model[List[V], Op[V], LogResult[V]]{
+	m := Model[List[V], Op[V], LogResult[V]]{
 		Name: "log",
 		Init: func() List[V] { return List[V]{} },
 		Step: func(s List[V], in Op[V], out *LogResult[V]) (List[V], bool) {
@@ -49,5 +49,8 @@ func Log[V comparable]() Model[List[V], Op[V], LogResult[V]] {
 			return fmt.Sprintf("%v -> %d", in, out.Index)
 		},
 		DescribeState: func(s List[V]) string { return describeList(s.Values()) },
-	}.only(Append, Read)
+	}
+	m.shape = &shape[Op[V], LogResult[V]]{
+		family: famSum, kinds: []Kind{Append, Read}, code: m.code(), decide: decideLog[V]}
+	return m
 }

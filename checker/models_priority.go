@@ -53,7 +53,7 @@ func PriorityQueue[V comparable]() Model[Heap[V], Op[V], OpResult[V]] {
 		},
 	}
 	m.shape = &shape[Op[V], OpResult[V]]{family: famPriority, kinds: []Kind{Put, Take},
-		step: stepPointer(m.Step), reader: queueReader[V], decide: decidePriority[V]}
+		code: m.code(), reader: queueReader[V], decide: decidePriority[V]}
 	return m
 }
 
@@ -64,10 +64,45 @@ func decidePriority[V comparable](
 	for i, op := range p.ops {
 		acts[i] = read(&ops[op].In, ops[op].known())
 	}
-	priority := func(e *entry) int64 { return ops[p.ops[e.put]].In.Priority }
-	return withoutUncertainTakes(p, acts, func(p *part, acts []act) ([]int32, *clash, bool) {
-		return byPriority(p, acts, priority)
+	priorityOf := func(put int32) int64 { return ops[p.ops[put]].In.Priority }
+	priority := func(e *entry) int64 { return priorityOf(e.put) }
+	decide := func(p *part, acts []act) ([]int32, *clash, bool) {
+		order, bad, fits := byPriority(p, acts, priority)
+		return delayUncertainTakes(p, acts, order, priorityOf), bad, fits
+	}
+	hides := func(put, other int32) bool { return priorityOf(put) < priorityOf(other) }
+	return withRepeatedValues(p, acts, func(p *part, acts []act) ([]int32, *clash, bool) {
+		return byDeadlines(p, acts, decide, hides)
 	})
+}
+
+// delayUncertainTakes moves each take of unknown outcome to just before the first take that its
+// value is in the way of. The model does not let it choose among values of one priority, and by
+// then the others are gone.
+func delayUncertainTakes(p *part, acts []act, order []int32, priorityOf func(put int32) int64) []int32 {
+	priority := make([]int64, len(acts)) // by value
+	var waiting []int32
+	delayed := order[:0]
+	for _, op := range order {
+		a := acts[op]
+		switch {
+		case a.verb == vPut:
+			priority[a.a] = priorityOf(op)
+		case p.ret[op] == never:
+			waiting = append(waiting, op)
+			continue
+		default:
+			waiting = slices.DeleteFunc(waiting, func(take int32) bool {
+				inTheWay := a.verb == vTakeEmpty || priority[acts[take].a] < priority[a.a]
+				if inTheWay {
+					delayed = append(delayed, take)
+				}
+				return inTheWay
+			})
+		}
+		delayed = append(delayed, op)
+	}
+	return delayed
 }
 
 // byPriority decides a priority queue with unique values. See queue.go for the terms.

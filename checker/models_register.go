@@ -55,7 +55,7 @@ func Register[V comparable](initial V) Model[V, Op[V], OpResult[V]] {
 	}
 	m.shape = &shape[Op[V], OpResult[V]]{
 		family: famRegister, kinds: []Kind{Read, Write, CAS},
-		step: stepPointer(m.Step), reader: reader}
+		code: m.code(), reader: reader}
 	return m
 }
 
@@ -163,6 +163,6 @@ func KeyValue[V comparable]() Model[OpResult[V], Op[V], OpResult[V]] {
 	}
 	m.shape = &shape[Op[V], cell]{
 		family: famRegister, kinds: []Kind{Read, Write, CAS, Delete},
-		step: stepPointer(m.Step), reader: reader}
+		code: m.code(), reader: reader}
 	return m
 }

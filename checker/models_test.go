@@ -150,9 +150,26 @@ func TestIndex(t *testing.T) {
 		BySearch: func(in iop, _ *LogResult[int]) (uint64, bool) { return uint64(in.Value), true },
 	} {
 		m := Log[int]()
+		m.shape = nil // as for a model without an algorithm of its own
 		m.Index = index
 		if r := Check(m, ops, Config{}); r.Verdict != Ok || r.Parts[0].Algorithm != want {
 			t.Errorf("%s by %s, want Ok by %s", r, r.Parts[0].Algorithm, want)
 		}
+	}
+}
+
+// The algorithm of a ready model assumes its initial state, so it does not apply to another.
+func TestChangedInitOfReadyModels(t *testing.T) {
+	counter := Counter()
+	counter.Init = func() int { return 100 }
+	if r := Check(counter, []Operation[iop, ires]{{In: iop{Kind: Read}, Out: ires{Value: 100}}}, Config{}); r.Verdict != Ok {
+		t.Error(r)
+	}
+	balances := map[string]int64{"a": 5}
+	bank := Bank(nil)
+	bank.Init = func() map[string]int64 { return balances }
+	read := Operation[BankOp, BankResult]{In: BankOp{Kind: Read}, Out: BankResult{Balances: balances}}
+	if r := Check(bank, []Operation[BankOp, BankResult]{read}, Config{}); r.Verdict != Ok {
+		t.Error(r)
 	}
 }

@@ -188,9 +188,7 @@ func neverEmpty(p *part, c *collection, op int32) *clash {
 // add adds what happened to a value to the operations of a clash.
 func (c *clash) add(e *entry) {
 	c.ops = append(c.ops, e.put)
-	if e.take == none {
-		c.stayed = append(c.stayed, e.put)
-	} else {
+	if e.take != none {
 		c.ops = append(c.ops, e.take)
 	}
 }

@@ -6,54 +6,6 @@ import (
 	"slices"
 )
 
-// queueWork bounds the work on takes of unknown outcome, in operations that are looked at.
-const queueWork = 5_000_000
-
-// queue decides a queue with unique values. Takes of unknown outcome are left out at first. If that
-// leads to a clash, one of them must have taken a value that stayed, and that the clash is about.
-func queue(p *part, acts []act) (order []int32, bad *clash, fits bool) {
-	acts = slices.Clone(acts)
-	var uncertain []int32 // takes that may have happened
-	wanted := make([]int32, len(acts))
-	for i := range acts {
-		if a := &acts[i]; a.verb == vTakeAny || a.verb == vTake && p.ret[i] == never {
-			wanted[i] = none // any value
-			if a.verb == vTake {
-				wanted[i] = a.a
-			}
-			uncertain = append(uncertain, int32(i))
-			*a = act{}
-		}
-	}
-	tries := queueWork/(len(acts)+1) + 1
-	var try func() ([]int32, *clash, bool)
-	try = func() ([]int32, *clash, bool) {
-		if tries--; tries < 0 {
-			return nil, nil, false
-		}
-		order, bad, fits := fifo(p, acts)
-		if !fits || bad == nil {
-			return order, nil, fits
-		}
-		for _, put := range bad.stayed {
-			for _, take := range uncertain {
-				v := acts[put].a
-				if acts[take].verb != vNone || wanted[take] != none && wanted[take] != v {
-					continue
-				}
-				acts[take] = act{verb: vTake, a: v}
-				order, clash, fits := try()
-				acts[take] = act{}
-				if !fits || clash == nil {
-					return order, nil, fits
-				}
-			}
-		}
-		return nil, bad, true
-	}
-	return try()
-}
-
 // fifo decides a queue with unique values in which all operations happened.
 //
 // The takes that found it empty cut the history. Each needs a gap in which no value was certainly
@@ -154,7 +106,6 @@ func overtaken(x, y *entry) *clash {
 	bad.edges = []tie{{x.put, y.put, EdgeBefore}, {y.put, y.take, EdgeSameValue}}
 	if x.take == none {
 		bad.class, bad.text = ClassLostWrite, "what was put in first was passed over"
-		bad.stayed = []int32{x.put}
 		bad.edges = append(bad.edges, tie{y.take, x.put, EdgeObserves})
 		return bad
 	}

@@ -12,7 +12,7 @@ type Algorithm string
 const (
 	ByZones     Algorithm = "zones"              // registers with unique values, O(n log n)
 	ByDecrease  Algorithm = "decrease"           // collections with unique values, O(n log n)
-	BySums      Algorithm = "sums"               // counters, and sets that only grow
+	BySums      Algorithm = "sums"               // counters, logs, sets that only grow, and wrong sums of banks
 	ByDistinct  Algorithm = "distinct"           // unique IDs, O(n)
 	ByHint      Algorithm = "hint"               // the order of Model.Index was right
 	BySearch    Algorithm = "search"             // everything else
@@ -29,10 +29,10 @@ func (j *job[S, In, Out]) decide(p *part, c Config) PartResult {
 // resume is decide, but continues the search of the part if there is one. It returns the search as
 // far as it came if the budget does not suffice, or if over says that the result is not needed.
 func (j *job[S, In, Out]) resume(
-	p *part, s *search[S, In, Out], c Config, over func() bool,
-) (pr PartResult, paused *search[S, In, Out]) {
+	p *part, t *team[S, In, Out], c Config, over func() bool,
+) (pr PartResult, paused *team[S, In, Out]) {
 	pr.Open, pr.Uncertain = p.width()
-	if s == nil {
+	if t == nil {
 		if j.c.Use == "" && (j.fast(p, &pr) || j.hinted(p, &pr)) {
 			return pr, nil
 		}
@@ -40,19 +40,21 @@ func (j *job[S, In, Out]) resume(
 			j.searchByPorcupine(p, c, &pr)
 			return pr, nil
 		}
-		s = newSearch(&j.m, p, j.ops)
+		t = newTeam(&j.m, p, j.ops)
 		if j.c.Use == BySearch { // so that small histories exercise twins too
-			s.findTwins()
+			t.search.findTwins()
 		}
 	}
 	pr.Algorithm = BySearch
-	pr.Verdict = s.run(c, over)
-	pr.Steps, pr.Bytes, pr.Linearized = s.steps, s.failed.bytes, s.deepest
+	var order []int32
+	pr.Verdict, order = t.run(c, over)
+	pr.Steps, pr.Bytes = t.steps(), t.bytes()
+	pr.Linearized = max(t.search.deepest, len(t.guessedOrder()))
 	switch pr.Verdict {
 	case Ok:
-		j.mustAccept(p, s.order(), &pr)
+		j.mustAccept(p, order, &pr)
 	case Unknown:
-		return pr, s
+		return pr, t
 	}
 	return pr, nil
 }
@@ -128,7 +130,7 @@ func (j *job[S, In, Out]) fast(p *part, pr *PartResult) bool {
 	switch j.m.shape.family {
 	case famRegister:
 		pr.Algorithm = ByZones
-	case famSum:
+	case famSum, famBank:
 		pr.Algorithm = BySums
 	case famUnique:
 		pr.Algorithm = ByDistinct
@@ -157,9 +159,9 @@ func decideFamily(f family, p *part, acts []act) (order []int32, bad *clash, fit
 	case famElement:
 		return element(p, acts)
 	case famQueue:
-		return queue(p, acts)
+		return withRepeatedValues(p, acts, queue)
 	case famStack:
-		return withoutUncertainTakes(p, acts, lifo)
+		return withRepeatedValues(p, acts, stack)
 	case famUnique:
 		return givenOnce(p)
 	}

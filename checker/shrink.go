@@ -1,6 +1,9 @@
 package checker
 
-import "slices"
+import (
+	"math"
+	"slices"
+)
 
 // A shrinker makes an illegal part smaller. Each of its steps keeps legal histories legal, so if
 // what is left is illegal, the whole is too:
@@ -20,6 +23,7 @@ type shrinker[S, In, Out any] struct {
 	optional []bool // the operation need not have happened
 	pinned   []bool // kept to show the reader where the history begins
 	tries    int
+	steps    int64 // what later checks may take together, beyond fewSteps each
 }
 
 // shrinkTries bounds how often a shrinker checks a smaller history, and shrinkBounds each of these
@@ -28,18 +32,25 @@ const shrinkTries = 4000
 
 var shrinkBounds = Config{Steps: 2_000_000, Bytes: 128 << 20}
 
+// dropSteps bounds the steps of all attempts to drop units, of which there can be thousands. With fifty
+// timeouts on a bank, each of them took 300,000 steps.
+const dropSteps = 4_000_000
+
 // boundsOf returns c with fewer steps for counters and the like. Their parts stay large, and where
 // their own algorithm does not suffice, a search rarely does.
 func (j *job[S, In, Out]) boundsOf(p *part, c Config) Config {
 	if j.m.shape != nil && j.m.shape.family == famSum {
-		c.Steps = min(c.Steps, int64(p.len())+1000)
+		c.Steps = min(c.Steps, fewSteps(p))
 	}
 	return c
 }
 
+// fewSteps returns the steps of a search that hardly steps back.
+func fewSteps(p *part) int64 { return int64(p.len()) + 1000 }
+
 func newShrinker[S, In, Out any](j *job[S, In, Out], p *part) *shrinker[S, In, Out] {
 	n := p.len()
-	s := &shrinker[S, In, Out]{j: j, p: p}
+	s := &shrinker[S, In, Out]{j: j, p: p, steps: math.MaxInt64}
 	s.keep, s.optional, s.pinned = make([]bool, n), make([]bool, n), make([]bool, n)
 	for i := range s.keep {
 		s.keep[i], s.optional[i] = true, p.ret[i] == never
@@ -81,7 +92,11 @@ func (s *shrinker[S, In, Out]) attempt(change func()) bool {
 		return false
 	}
 	s.tries++
-	if s.j.decide(s.part(), s.j.boundsOf(s.p, shrinkBounds)).Verdict == Illegal {
+	bounds := s.j.boundsOf(s.p, shrinkBounds)
+	bounds.Steps = min(bounds.Steps, max(s.steps/2, fewSteps(s.p)))
+	result := s.j.decide(s.part(), bounds)
+	s.steps -= result.Steps
+	if result.Verdict == Illegal {
 		return true
 	}
 	s.keep, s.optional = keep, optional
@@ -96,6 +111,7 @@ func (s *shrinker[S, In, Out]) shrink(bad *clash) *shrinker[S, In, Out] {
 			s.cutBeginning()
 		}
 	}
+	s.steps = dropSteps
 	for again := true; again; {
 		again = s.dropUnits()
 	}
@@ -113,7 +129,14 @@ func (s *shrinker[S, In, Out]) family() family {
 // only keeps the operations of a clash and takes of unknown outcome. That is sound without
 // compare-and-sets, where each value is kept whole or without some of its reads.
 func (s *shrinker[S, In, Out]) only(bad *clash) bool {
-	if s.family() == famSum {
+	if bad.alone {
+		return s.attempt(func() {
+			for i := range s.keep {
+				s.keep[i] = slices.Contains(bad.ops, int32(i))
+			}
+		})
+	}
+	if s.family() == famSum || s.family() == famBank {
 		s.attempt(func() {
 			for i := range s.keep {
 				s.keep[i] = !s.isRead(int32(i)) || slices.Contains(bad.ops, int32(i))
@@ -264,7 +287,7 @@ func (s *shrinker[S, In, Out]) units() [][]int32 {
 		}
 	}
 	switch s.family() {
-	case famNone, famElement, famSum, famUnique:
+	case famNone, famElement, famSum, famBank, famUnique:
 		return units
 	case famLock:
 		return append(units, s.holds()...)

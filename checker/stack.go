@@ -5,23 +5,6 @@ import (
 	"slices"
 )
 
-// withoutUncertainTakes decides a collection without its takes of unknown outcome. If there are any,
-// only an order counts: one of them may have resolved a clash.
-func withoutUncertainTakes(
-	p *part, acts []act, decide func(*part, []act) ([]int32, *clash, bool),
-) (order []int32, bad *clash, fits bool) {
-	acts, uncertain := slices.Clone(acts), false
-	for i, a := range acts {
-		if a.verb != vPut && p.ret[i] == never {
-			acts[i], uncertain = act{}, true
-		}
-	}
-	if order, bad, fits = decide(p, acts); bad != nil && uncertain {
-		return nil, nil, false
-	}
-	return order, bad, fits
-}
-
 // lifo decides a stack with unique values. See queue.go for the terms.
 //
 // The times for which values are in a stack are nested or apart. So in a group of values whose cores

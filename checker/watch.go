@@ -12,6 +12,7 @@ import (
 // thousand operations. It bounds that work, so call [Linearizable] at the end.
 func Watch[S, In, Out any](t T, m Model[S, In, Out], h *History[In, Out]) {
 	t.Helper()
+	given := m
 	m, err := m.filled()
 	if err != nil {
 		t.Fatalf("%v", err)
@@ -30,6 +31,7 @@ func Watch[S, In, Out any](t T, m Model[S, In, Out], h *History[In, Out]) {
 		r := check(m, ops, Config{Steps: 300_000, Bytes: 16 << 20})
 		if r.Verdict == Illegal && stopped.CompareAndSwap(false, true) {
 			t.Helper()
+			offerAnswers(given, ops)
 			t.Fatalf("the history is illegal since the return of operation %d, %s\n%s",
 				last.ID, m.Describe(last.In, last.known()), r)
 		}

@@ -34,8 +34,8 @@ type clash struct {
 	ops   []int32 // the operations that contradict each other
 	text  string
 	edges []tie // the contradiction as a circle, if it is one
-	// stayed are puts of a queue whose values nobody took: a take of one would resolve the clash.
-	stayed []int32
+	// alone says that ops contradict the model whatever else happens, so an explanation needs no others.
+	alone bool
 }
 
 // A tie is an edge of a contradiction: from takes effect before to, or nothing may come between

@@ -56,6 +56,7 @@ func (o *outcome) report() *pool.Outcome {
 			Servers:      w.serversNoted(),
 			Answered:     w.progress.answered,
 			Judged:       w.progress.judged,
+			Undecided:    w.progress.undecided,
 			Clients:      w.clientsDid(),
 			Actions:      w.masked(w.progress.actions),
 			Requests:     w.progress.requests,

@@ -15,6 +15,7 @@ import (
 type progress struct {
 	called, answered, declined int // operations of histories: all, those with an answer, and those that failed for certain
 	judged                     int // verdicts on histories
+	undecided                  int // histories that were too hard to decide
 	kinds                      kinds
 	actions                    results.Actions
 	requests                   results.Requests

@@ -57,7 +57,7 @@ func (operations) Called(history any, id, client int, in any) uint64 {
 	w.increment(&w.progress.called)
 	n := w.log.Add(trace.Call, "", fmt.Sprintf("operation %d", id), trace.Number("client", int64(client)))
 	w.noteKind(n, in)
-	w.recorder.Called(n, history, id, in)
+	w.recorder.Called(n, history, id, client, in)
 	return n
 }
 
@@ -102,14 +102,35 @@ func (operations) Returned(call uint64, id int, outcome string, out any, err str
 	}
 }
 
+// Modelled implements [checkerclock.Recorder].
+func (operations) Modelled(answer func(id, client int, in any) (text string, ok bool)) {
+	if w := current(); w != nil {
+		w.recorder.Modelled(answer)
+	}
+}
+
 // Judged implements [checkerclock.Recorder].
-func (operations) Judged(history any, explain func() (suspects, order []int), answer func(id int) string) {
+func (operations) Judged(history any, explain func() (suspects, order []int)) {
 	w := current()
 	if w == nil {
 		return
 	}
 	w.increment(&w.progress.judged)
-	w.recorder.Judged(history, explain, answer)
+	w.recorder.Judged(history, explain)
+}
+
+// Undecided implements [checkerclock.Recorder].
+func (operations) Undecided(t any, why string) bool {
+	w, ok := t.(interface{ noteUndecided(why string) }) // a world, or a type that embeds one
+	if ok {
+		w.noteUndecided(why)
+	}
+	return ok
+}
+
+func (w *World) noteUndecided(why string) {
+	w.increment(&w.progress.undecided)
+	w.logAsTest(why)
 }
 
 // increment adds one to a counter of the world. Only one goroutine runs at a time, but the race

@@ -127,11 +127,10 @@ func TestLongSearch(t *testing.T) {
 		}
 		all.Wait()
 		h.Do(0, 0, func() (int, error) { return 1, nil })
-		checker.Linearizable(w, account, &h)
+		checker.Check(account, h.Operations(), checker.Config{Steps: 1_000_000}).Require(w)
 	}}
-	f := p.run(plan.Case{Seed: 5}, how{}).failure
-	if f == nil || !strings.HasPrefix(f.message, "Unknown: the budget ran out") {
-		t.Errorf("%+v", f)
+	if o := p.run(plan.Case{Seed: 5}, how{}); o.failure != nil || o.world.progress.undecided != 1 {
+		t.Errorf("%d undecided histories, and the failure %+v", o.world.progress.undecided, o.failure)
 	}
 }
 

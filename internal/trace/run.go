@@ -78,6 +78,7 @@ const (
 	AttachedDecoded = "decoded" // the same, as the program's own decoder shows it
 	AttachedInput   = "input"   // of an operation
 	AttachedOutput  = "output"  // of an operation
+	AttachedAnswer  = "answer"  // an output that looks empty, in words that are to be shown as they are
 	AttachedState   = "state"   // of the event's node, after the event
 	AttachedCallers = "callers" // of a request: a line for each goroutine that waits, with its place and its calls
 	AttachedPath    = "path"    // of a packet or a write: the user's lines that have led to it, the innermost first

@@ -11,7 +11,7 @@ import (
 
 // A Register reads and writes a few keys, and checks that they are linearizable. Its properties are the
 // classes of package checker: "stale read", "lost write", "phantom value", "read from the future",
-// "double compare-and-set" and "impossible result". If the checker gives up, the property is "undecided".
+// "double compare-and-set" and "impossible result". If the checker gives up, the world counts as undecided.
 //
 // A refused Swap is judged too. It is a "false refusal" if no write can have replaced the value that it asked for.
 type Register[C any] struct {
@@ -87,7 +87,7 @@ func (l Register[C]) begin(r *run[C]) ending {
 			f.add(string(checker.Explain(result).Class), nil, "%s", result)
 			return
 		case checker.Unknown:
-			f.add(undecided, nil, "%s", result)
+			result.Require(r.w) // the world counts it
 		}
 		if l.Swap != nil {
 			checkRefusals(f, h.Operations())

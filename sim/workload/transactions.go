@@ -18,7 +18,8 @@ import (
 //   - "lost write": no server has a number at the end whose transaction was acknowledged, or that a read has
 //     found at a level above txn.ReadUncommitted.
 //   - "replicas differ": one server has a number at the end, and another does not.
-//   - "undecided": the checker gave up.
+//
+// If the checker gives up, the world counts as undecided.
 type Transactions[C any] struct {
 	// Do runs one transaction, whose operations are of the kinds txn.Append and txn.Read. It sets the List of each
 	// read. A list that does not exist is empty. Mark the error of an abort with checker.Failed.
@@ -95,7 +96,7 @@ func (l Transactions[C]) begin(r *run[C]) ending {
 			e := checker.Explain(result)
 			f.add(string(e.Class), e.Suspects, "%s", result)
 		case checker.Unknown:
-			f.add(undecided, nil, "%s", result)
+			result.Require(r.w) // the world counts it, unless Do has changed what a transaction was to do
 		}
 		checkFinal(f, r.Servers, final, wanted)
 	}

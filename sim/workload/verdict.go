@@ -21,7 +21,6 @@ const (
 	replicasDiffer = "replicas differ"
 	noRecovery     = "no recovery"
 	neverSucceeded = "never succeeded"
-	undecided      = "undecided"
 )
 
 // A verdict collects the violations of a run.
@@ -123,7 +122,7 @@ func (v *verdict) close(w *sim.World) {
 // judged tells the recorded run which operations of a history contradict each other.
 func judged(history any, suspects []int) {
 	explain := func() (_, _ []int) { return suspects, nil }
-	checkerclock.Record.Judged(history, explain, func(int) string { return "" })
+	checkerclock.Record.Judged(history, explain)
 }
 
 // A call is the input of an operation.

@@ -31,6 +31,8 @@ type Action struct {
 	// Fields are its data. Shown is what the program's own decoder makes of a message.
 	Fields []trace.Field
 	Shown  string
+	// Answer is what an operation returned, in the words of its model, if that is empty in whole or in part.
+	Answer string
 	// Facts are the keys and values of a structured log line.
 	Facts []trace.Field
 	// Destination is where the error of a failed call goes.

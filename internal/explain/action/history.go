@@ -122,6 +122,7 @@ func (r *reader) read(e *trace.Event, with attached) {
 		if a := r.begun[e.Cause]; a != nil {
 			a.end(e)
 			a.Shown = string(with.get(trace.AttachedOutput))
+			a.Answer = string(with.get(trace.AttachedAnswer))
 			a.Result = cmp.Or(e.Attr("error").Text, e.Attr("outcome").Text)
 		}
 	case trace.LogLine:

@@ -45,7 +45,8 @@ func eventOf(a *action.Action, end time.Duration) Event {
 		e.Text, e.Wrong = strings.TrimSpace(a.Verb+" "+a.File)+" fails", true
 		e.Result += e.describeDestination(a.Destination)
 	case action.Operation:
-		e.Text, e.Result = short(tidy(a.Text, false), maxWords), cmp.Or(output(tidy(a.Shown, false)), a.Result, done)
+		e.Text = short(tidy(a.Text, false), maxWords)
+		e.Result = cmp.Or(a.Answer, output(tidy(a.Shown, false)), a.Result, done)
 		if e.Result = short(e.Result, maxWords); a.Last == a.Event {
 			e.Result = noAnswer
 		}

@@ -26,10 +26,15 @@ type Recorder interface {
 	Called(history any, id, client int, in any) uint64
 	// Returned is told what became of a call.
 	Returned(call uint64, id int, outcome string, out any, err string)
+	// Modelled is told of a model that judges some operations. It may call answer for the model's text
+	// of what an operation returned; ok is false for an operation that the model has not judged.
+	Modelled(answer func(id, client int, in any) (text string, ok bool))
 	// Judged is told of a verdict on a history. It may call explain, for the IDs of operations that
-	// contradict each other, and of operations in an order that works; and answer, for the text of
-	// what an operation returned.
-	Judged(history any, explain func() (suspects, order []int), answer func(id int) string)
+	// contradict each other, and of operations in an order that works.
+	Judged(history any, explain func() (suspects, order []int))
+	// Undecided is told that a history was too hard to decide for the test t, and why. It reports
+	// whether t is a world, which counts such histories instead of failing.
+	Undecided(t any, why string) bool
 }
 
 // Record is the simulator's Recorder, nil without a simulator. It is set in an init function and

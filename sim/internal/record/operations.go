@@ -13,6 +13,8 @@ import (
 type call struct {
 	history any
 	id      int
+	client  int
+	in      any
 	event   uint64
 }
 
@@ -21,8 +23,13 @@ type judgement struct {
 	history any
 	event   uint64
 	explain func() (suspects, order []int)
-	answer  func(id int) string
 }
+
+// A model returns its text of what an operation returned; ok is false if it has not judged the operation.
+type model func(id, client int, in any) (text string, ok bool)
+
+// maxModels is how many models are kept. Each holds on to a history, and an invariant may bring a new one at each step.
+const maxModels = 256
 
 // A value is to be attached to an event.
 type value struct {
@@ -33,12 +40,12 @@ type value struct {
 }
 
 // Called notes the input of an operation of a history, and the event of its call.
-func (r *Recorder) Called(event uint64, history any, id int, in any) {
+func (r *Recorder) Called(event uint64, history any, id, client int, in any) {
 	if r != nil {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		r.values = append(r.values, value{event, trace.AttachedInput, in, trace.None})
-		r.calls = append(r.calls, call{history, id, event})
+		r.calls = append(r.calls, call{history, id, client, in, event})
 	}
 }
 
@@ -51,12 +58,21 @@ func (r *Recorder) Returned(event, call uint64, out any) {
 	}
 }
 
-// Judged notes a verdict on a history.
-func (r *Recorder) Judged(history any, explain func() (suspects, order []int), answer func(id int) string) {
+// Modelled notes a model that has judged some operations.
+func (r *Recorder) Modelled(m model) {
 	if r != nil {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		r.verdicts = append(r.verdicts, judgement{history, r.log.Len() - 1, explain, answer})
+		r.models = append(r.models[max(0, len(r.models)+1-maxModels):], m)
+	}
+}
+
+// Judged notes a verdict on a history.
+func (r *Recorder) Judged(history any, explain func() (suspects, order []int)) {
+	if r != nil {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.verdicts = append(r.verdicts, judgement{history, r.log.Len() - 1, explain})
 	}
 }
 
@@ -64,8 +80,9 @@ func (r *Recorder) Judged(history any, explain func() (suspects, order []int), a
 func (r *Recorder) attachOperations(run *trace.Run) {
 	for _, v := range r.values {
 		text := show(v.value)
-		if v.call != trace.None && v.value != nil && reflect.ValueOf(v.value).IsZero() {
-			text = cmp.Or(r.answer(v.call), text)
+		if answer := r.answer(v); answer != "" {
+			text = answer
+			run.Attachments = append(run.Attachments, trace.Attachment{Event: v.event, Key: trace.AttachedAnswer, Data: []byte(text)})
 		}
 		run.Attachments = append(run.Attachments, trace.Attachment{Event: v.event, Key: v.key, Data: []byte(text)})
 	}
@@ -74,16 +91,41 @@ func (r *Recorder) attachOperations(run *trace.Run) {
 	}
 }
 
-// answer returns what the model of a history says that a call returned: of an empty value alone
-// nobody can tell whether a read found 0, or a write succeeded.
-func (r *Recorder) answer(event uint64) string {
-	i, found := slices.BinarySearchFunc(r.calls, event, func(c call, event uint64) int { return cmp.Compare(c.event, event) })
-	for _, v := range r.verdicts {
-		if found && v.history == r.calls[i].history {
-			return v.answer(r.calls[i].id)
+// answer returns what the model of a history says that a call returned, if the output is empty in whole or in part.
+// Of such a value alone nobody can tell whether a read found 0, or a write succeeded.
+func (r *Recorder) answer(v value) string {
+	if v.call == trace.None || !hasEmptyPart(reflect.ValueOf(v.value)) {
+		return ""
+	}
+	i, found := slices.BinarySearchFunc(r.calls, v.call, func(c call, event uint64) int { return cmp.Compare(c.event, event) })
+	if !found {
+		return ""
+	}
+	c := r.calls[i]
+	for _, m := range slices.Backward(r.models) {
+		if text, ok := m(c.id, c.client, c.in); ok {
+			return text
 		}
 	}
 	return ""
+}
+
+// hasEmptyPart reports whether v is empty, or is a struct with an empty field. A false flag beside a value is none.
+func hasEmptyPart(v reflect.Value) bool {
+	if !v.IsValid() || v.IsZero() {
+		return true
+	}
+	switch v.Kind() {
+	case reflect.Slice, reflect.Map:
+		return v.Len() == 0
+	case reflect.Struct:
+		for i := range v.NumField() {
+			if field := v.Field(i); field.Kind() != reflect.Bool && hasEmptyPart(field) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // finding returns what a verdict is about, by the numbers of events.

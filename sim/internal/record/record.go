@@ -33,6 +33,7 @@ type Recorder struct {
 	calls    []call
 	values   []value
 	verdicts []judgement
+	models   []model
 
 	plain []traffic.Plain   // what was said inside TLS
 	flows map[socket]string // of the connections that it was said on
