@@ -22,7 +22,7 @@ func (w *World) addSettings(settings ...string) {
 	})
 }
 
-// secrets returns the secret values among the variables and arguments of a world that has ended.
+// secrets returns the secret values among the variables, the arguments and the log of a world that has ended.
 func (w *World) secrets() *secrets.Set {
 	public := []string{w.Name(), source.TestPackage()}
 	for _, n := range w.nodes.All() {
@@ -33,7 +33,8 @@ func (w *World) secrets() *secrets.Set {
 	}
 	settings := slices.Concat(w.allSettings(), os.Environ())
 	slices.Sort(settings)
-	return secrets.NewSet(slices.Compact(settings), public)
+	known, log := secrets.NewSet(slices.Compact(settings), public), strings.Join(w.lines, "\n")
+	return known.With(secrets.Generated(log, known.Find(log)))
 }
 
 // allSettings returns the variables and the command lines of a world that has ended; see control.World.AddSettings.

@@ -16,7 +16,11 @@ func byName(text string) (found []Span) {
 		}
 		p := pair{before: text[max(0, at-512):at], name: text[at : at+n]}
 		at += n
-		if p.kind, p.after = kindOf(p.name), text[at:min(len(text), at+longest)]; p.kind == ordinary {
+		p.after = text[at:min(len(text), at+longest)]
+		if p.kind = kindByEnding(p.name); p.kind == ordinary && p.mayHaveValue() {
+			p.kind = kindByMention(p.name)
+		}
+		if p.kind == ordinary {
 			continue
 		}
 		if v := p.value(); p.kind.hides(p.after[v.Begin:v.End]) {
@@ -31,6 +35,12 @@ func byName(text string) (found []Span) {
 type pair struct {
 	before, name, after string
 	kind                kind
+}
+
+// mayHaveValue reports whether the name may be more than a word of a sentence. It only saves time.
+func (p pair) mayHaveValue() bool {
+	rest := strings.TrimLeft(p.after, " \t")
+	return p.name[0] == '-' || rest != "" && !inName(rest[0])
 }
 
 // otherForms match what follows a name if no colon or equals sign does. Their last group is the value.

@@ -9,9 +9,12 @@ import (
 type kind uint8
 
 const (
-	ordinary kind = iota
-	someKey       // as STRIPE_KEY: the value is a secret, or else a key of some store
-	likely        // as "token": the value is a secret, or else a small number or a word
+	ordinary        kind = iota
+	ifRandom             // as TOKEN_FILE: only a value that looks generated is a secret
+	weaklyMentioned      // as GITHUB_TOKEN_CI: the value is a secret, or else some setting or id
+	mentioned            // as DB_PASSWORD_PROD: the value is a secret, unless it is a word, a measure or a place
+	someKey              // as STRIPE_KEY: the value is a secret, or else a key of some store
+	likely               // as "token": the value is a secret, or else a small number or a word
 	certain
 	password // as certain, but people choose the value, so it may be ordinary words
 )
@@ -48,8 +51,16 @@ func ending(name string) (n int) {
 	return n
 }
 
-// kindOf returns the kind of a name in any spelling, such as clientSecret, X-Api-Key or DB_PASSWORD_2.
+// kindOf returns the kind of a name in any spelling, such as clientSecret, X-Api-Key or API_KEY_MAIL.
 func kindOf(name string) kind {
+	if k := kindByEnding(name); k != ordinary {
+		return k
+	}
+	return kindByMention(name)
+}
+
+// kindByEnding returns the kind that the last words of a name give it. Digits don't count, as in DB_PASSWORD_2.
+func kindByEnding(name string) kind {
 	for name != "" && !isLetter(name[len(name)-1]) {
 		name = name[:len(name)-1]
 	}
@@ -112,11 +123,25 @@ func (k kind) hides(value string) bool {
 	_, value = cutScheme(value)
 	opaque := len(value) >= 8 && !all(value, isDigit) && !(isWord(value) && len(value) < 16) && !isPath(value) &&
 		!strings.ContainsAny(value, " {") && !strings.Contains(value, "://")
-	if k == someKey {
-		return opaque && len(value) >= 12 && !strings.Contains(value, ":") &&
-			!all(value, func(c byte) bool { return !isDigit(c) && !isUpper(c) })
+	switch {
+	case !opaque:
+		return false
+	case k == likely:
+		return true
+	case k == someKey:
+		return isLikeKey(value)
+	case isMeasureOrPlace(value):
+		return false
+	case k == mentioned:
+		return true
 	}
-	return opaque
+	return isRandom(value) || k == weaklyMentioned && isLikeKey(value)
+}
+
+// isLikeKey tells the key of a service from a key in a store, such as jobs:pending.
+func isLikeKey(value string) bool {
+	isPlain := func(c byte) bool { return !isDigit(c) && !isUpper(c) }
+	return len(value) >= 12 && !strings.Contains(value, ":") && !all(value, isPlain)
 }
 
 // cutScheme cuts the value of an Authorization header after its first word and the space.

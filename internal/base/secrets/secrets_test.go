@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/terrella-go/terrella/internal/base/shell"
 )
 
 var none *Set
@@ -68,6 +70,7 @@ func TestWhereSecretsEnd(t *testing.T) {
 		"as «eyJhbGciOiJub25lIn0.eyJzdWIiOiJhIn0.c2ln» of ann", "with «ghp_" + strings.Repeat("a1", 18) + "».",
 		"id «AKIA" + strings.Repeat("A1", 8) + "»", "https://«" + strings.Repeat("0f", 16) + "»@errors.example/1",
 		"EHLO a\r\nAUTH PLAIN «AGFubgBi»\r\nQUIT\r\n", "EHLO a\r\nAUTH LOGIN\r\n«YW5u»\r\n«Yg==»\r\nMAIL FROM:<a>\r\n",
+		"USER ann\r\nPASS «a b»\r\nLIST\r\n", "a1 LOGIN ann «b»\r\na2 NOOP\r\n",
 		"EHLO a\r\nAUTH CRAM-MD5\r\n«YW5uIDFm»\r\nNOOP\r\n", "250-a\r\n250 AUTH PLAIN LOGIN\r\n",
 		"-----BEGIN EC PRIVATE KEY-----\n«MHcCAQEEIAAAAAAAAAAAAAAA»\n«AA==»\n-----END EC PRIVATE KEY-----\nready\n",
 		`"-----BEGIN PRIVATE KEY-----\n«MHcCAQEEIAAAAAAAAAAAAAAA»\n«AA==»\n-----END PRIVATE KEY-----\n"`,
@@ -165,7 +168,7 @@ func FuzzFind(f *testing.F) {
 			}
 			end = found.End
 		}
-		s.MaskLines(strings.Split(text, "\n"))
+		s.With(Generated(text, s.Find(text))).MaskLines(strings.Split(text, "\n"))
 	})
 }
 
@@ -178,5 +181,70 @@ func BenchmarkFind(b *testing.B) {
 	b.SetBytes(int64(text.Len()))
 	for b.Loop() {
 		none.Find(text.String())
+	}
+}
+
+func TestSecretWordAnywhereInAName(t *testing.T) {
+	for _, name := range []string{
+		"API_KEY_SMS", "SECRET_KEY_OLD", "PASSWORD_ADMIN", "DB_PASS_REPLICA", "GITHUB_TOKEN_CI", "STRIPE_KEY_LIVE",
+		"clientSecretGitHub", "JWTSecretValueNext", "x-api-key-v2", "db.password.staging", "DBPASSWORDPROD", "API_TOKENS",
+		"SIGNING_SECRET_2024_01", "PRIVATE_KEY_PEM", "CREDENTIALS_JSON", "BASIC_AUTH_ADMIN", "TOKEN_FILE",
+	} {
+		for _, value := range []string{"Wq3vTz81pLkd", "9f86d081884c7d659a2feaa0c55ad015", "/k3Jq8+Zw1Xb/T5m0Rr9uA=="} {
+			for _, form := range []string{"%s=%s n=1", `{"%s":"%s"}`, "  %s: %s\n", "serve --%s %s -v", "{%s:%s N:1}"} {
+				want := fmt.Sprintf(form, name, Masked)
+				if got := none.Mask(fmt.Sprintf(form, name, value)); got != want {
+					t.Errorf("got %q; want %q", got, want)
+				}
+			}
+			if got := NewSet([]string{name + "=" + value}, nil).Mask("with " + value); got != "with "+Masked {
+				t.Errorf("the value of %s is not known: %q", name, got)
+			}
+		}
+	}
+	if got := none.Mask("DB_PASSWORD_PROD=correct-horse-battery"); got != "DB_PASSWORD_PROD="+Masked {
+		t.Errorf("a password that a person has chosen shows: %q", got)
+	}
+}
+
+func TestSettingsAboutSecretsStay(t *testing.T) {
+	for _, setting := range []string{
+		"TOKEN_TTL=1h30m15s", "SECRET_ROTATION=720h0m0s", "PASSWORD_MAX_LENGTH=128", "PASSWORD_COST=0.0000125",
+		"SECRET_STORE=/Users/Ann/Keys", "PRIVATE_KEY_LOCATION=keys/server.pem", "SECRET_MOUNT=~/.config/Shop",
+		"API_KEY_FILE=/tmp/TestLogin1234567890/001/key", "PASSWORD_CHANGED=2026-03-01T10:00:00Z", "TOKEN_TYPE=Bearer",
+		"TOKEN_HEADER=X-Auth-Token", "PASSWORD_HASH_ALGORITHM=argon2id", "COOKIE_DOMAIN=shop.example.com",
+		"SECRET_SERVER=vault-1:8200", "SECRET_NAME=orders-db-login", "PASSWORD_RESET_TOPIC=password-resets",
+		"TOKEN_URL=https://login.example/oauth2/v1", "JWT_AUDIENCE=orders-api", "PASSWORD_RESET_ENABLED=true",
+		"token_id=6f1c2a9e-77d0-4c1b-9a55-0d3e8f1a2b3c", "nextPageTokens=Cg4SDGl0ZW0tMTg", "AUTH_USER=shop_admin",
+		"PASSWORD_SENDER=noreply@shop.example",
+	} {
+		if got := NewSet([]string{setting}, nil).Mask(setting); got != setting {
+			t.Errorf("%q has become %q", setting, got)
+		}
+	}
+}
+
+func TestValuesWithinOtherData(t *testing.T) {
+	const secret = "it's:Wq3vTz81pLkd"
+	s := NewSet([]string{"PASSWORD=" + secret, "TOKEN=" + secret + "-longer", "SECRET=it's:Wq3vAAAAAAAA"}, nil)
+	for _, user := range []string{"ann:", "anna:", "annie:"} {
+		encoded := base64.StdEncoding.EncodeToString([]byte(user + secret + ":more"))
+		if got := s.Mask(encoded); len(got) > len(encoded)-len(secret) {
+			t.Errorf("%s has become %s", encoded, got)
+		}
+	}
+	for _, text := range []string{shell.Quote(secret), shell.Quote("\n" + secret), secret + "-long, too", secret[:15]} {
+		if got := s.Mask(text); strings.Contains(got, "Wq3v") {
+			t.Errorf("%s has become %s", text, got)
+		}
+	}
+}
+
+func TestOnlyGeneratedSecretsAreLearnt(t *testing.T) {
+	const text = `{"token":"Wq3vTz81pLkd","password":"value-1"} Authorization: Basic YW5uOkhqNGtQbTI3c1g= ` +
+		"\nSet-Cookie: sid=9f86d081884c7d659a2f; Path=/\r\n"
+	s := none.With(Generated(text, none.Find(text)))
+	if got := s.Mask("Wq3vTz81pLkd value-1 Hj4kPm27sX 9f86d081884c7d659a2f"); got != "*** value-1 *** ***" {
+		t.Errorf("got %q", got)
 	}
 }

@@ -2,16 +2,23 @@ package secrets
 
 import (
 	"encoding/base64"
+	"encoding/hex"
 	"encoding/json"
 	"net/url"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/terrella-go/terrella/internal/base/shell"
 )
 
 // A Set knows the values of secret settings, and finds them wherever they appear. A nil *Set knows none,
 // and finds secrets by their names and shapes alone.
-type Set struct{ values []string }
+type Set struct {
+	values     []string       // sorted, in all their spellings
+	beginnings *[1 << 16]bool // by hashOfBeginning; nil if there are no values
+	public     []string
+}
 
 // NewSet returns the secrets of settings. A setting is "NAME=value", or a command line whose arguments are
 // separated by NUL. Public are names that a reader needs, such as those of nodes.
@@ -42,15 +49,55 @@ func NewSet(settings, public []string) *Set {
 			}
 		}
 	}
-	s := new(Set)
-	for _, value := range found {
-		if distinctive(value) && !slices.ContainsFunc(public, func(p string) bool { return strings.Contains(p, value) }) {
-			s.values = append(s.values, spellings(value)...)
+	return (&Set{public: public}).With(found)
+}
+
+// With returns a set that also knows some more values, as far as they are distinctive. The receiver may be nil.
+func (s *Set) With(values []string) *Set {
+	with := new(Set)
+	if s != nil {
+		with.values, with.public = slices.Clone(s.values), s.public
+	}
+	for _, value := range slices.Compact(slices.Sorted(slices.Values(values))) {
+		if distinctive(value) && !slices.ContainsFunc(with.public, func(p string) bool { return strings.Contains(p, value) }) {
+			with.values = append(with.values, spellings(value)...)
 		}
 	}
-	slices.Sort(s.values)
-	s.values = slices.Compact(s.values)
-	return s
+	slices.Sort(with.values)
+	with.values = slices.Compact(with.values)
+	if len(with.values) > 0 {
+		with.beginnings = new([1 << 16]bool)
+	}
+	for _, value := range with.values {
+		with.beginnings[hashOfBeginning(value)] = true
+	}
+	return with
+}
+
+// Generated returns the secrets in a text that look generated, given where they were found. A set that is given them
+// finds them without their names too, as when a token of a response becomes the parameter of a statement.
+func Generated(text string, found []Span) (values []string) {
+	for _, s := range found {
+		scheme, secret := cutScheme(text[s.Begin:s.End])
+		forms := []string{secret}
+		if plain, err := url.PathUnescape(secret); err == nil {
+			forms = append(forms, plain)
+		}
+		if login, err := base64.StdEncoding.DecodeString(secret); err == nil && strings.EqualFold(scheme, "basic ") {
+			_, password, _ := strings.Cut(string(login), ":")
+			forms = append(forms, password)
+		}
+		if _, cookie, ok := strings.Cut(strings.TrimRight(secret, "="), "="); ok { // of several, the first
+			cookie, _, _ = strings.Cut(cookie, ";")
+			forms = append(forms, cookie)
+		}
+		for _, value := range forms {
+			if isRandom(value) {
+				values = append(values, strings.Clone(value)) // the text may be large
+			}
+		}
+	}
+	return values
 }
 
 var (
@@ -84,36 +131,86 @@ func distinctive(value string) bool {
 	return len(value) >= 6
 }
 
-// spellings returns a value as it is, and as URLs, JSON, %q and Base64 write it.
+// spellings returns a value as it is, and as URLs, JSON, %q, shell commands, hexadecimal and Base64 write it.
 func spellings(value string) []string {
 	inJSON, _ := json.Marshal(value) // which can't fail for a string
 	quoted := strconv.Quote(value)
-	return []string{
+	all := []string{
 		value, url.QueryEscape(value), url.PathEscape(value), url.UserPassword("", value).String()[1:],
-		string(inJSON[1 : len(inJSON)-1]), quoted[1 : len(quoted)-1],
-		base64.RawStdEncoding.EncodeToString([]byte(value)), base64.RawURLEncoding.EncodeToString([]byte(value)),
+		string(inJSON[1 : len(inJSON)-1]), quoted[1 : len(quoted)-1], hex.EncodeToString([]byte(value)),
+		strings.ReplaceAll(value, "'", `'\''`), shell.Format(" " + value)[1:],
 	}
+	for _, encoding := range []*base64.Encoding{base64.RawStdEncoding, base64.RawURLEncoding} {
+		all = append(all, encoding.EncodeToString([]byte(value)))
+		// Within a longer text, as in "user:password", the letters at both ends also depend on the neighbours.
+		for before := range 3 {
+			letters := encoding.EncodeToString(append(make([]byte, before), value...))
+			if inner := letters[(before*8+5)/6 : (before+len(value))*8/6]; len(inner) >= minPart {
+				all = append(all, inner)
+			}
+		}
+	}
+	return all
 }
 
-// byValue returns where the known values are, and their beginnings where a text was shortened.
+const (
+	// minBeginning is how much of a value is recognised before the mark of a shortened text.
+	minBeginning = 4
+	// minPart is how many letters of Base64 are unlikely to appear by chance.
+	minPart = 8
+)
+
+func hashOfBeginning(text string) uint16 {
+	n := uint32(text[0]) | uint32(text[1])<<8 | uint32(text[2])<<16 | uint32(text[3])<<24
+	return uint16(n * 0x9e3779b1 >> 16)
+}
+
+// byValue returns where the known values are, and their beginnings where a text was shortened. It reads the text once,
+// however many values there are.
 func (s *Set) byValue(text string) (found []Span) {
-	if s == nil {
+	if s == nil || s.beginnings == nil {
 		return nil
 	}
-	const shortest = 4 // beginning
-	for _, value := range s.values {
-		each(text, value[:shortest], func(at int) int {
-			rest := text[at:]
-			n := 0
-			for n < min(len(value), len(rest)) && rest[n] == value[n] {
-				n++
-			}
-			if n == len(value) || strings.HasPrefix(rest[n:], "…") {
-				found = append(found, Span{at, at + n})
-				return n
-			}
-			return 0
-		})
+	for at := 0; at+minBeginning <= len(text); at++ {
+		if !s.beginnings[hashOfBeginning(text[at:])] {
+			continue
+		}
+		if n := s.valueAtStart(text[at:]); n > 0 {
+			found = append(found, Span{at, at + n})
+		}
 	}
 	return found
+}
+
+// valueAtStart returns the length of the longest value that a text begins with, or 0.
+func (s *Set) valueAtStart(text string) int {
+	i, _ := slices.BinarySearch(s.values, text)
+	n := 0 // the longest beginning that the text has in common with a value, which is one of its neighbours
+	for _, value := range s.values[max(0, i-1):min(len(s.values), i+1)] {
+		n = max(n, commonLen(value, text))
+	}
+	if n >= minBeginning && strings.HasPrefix(text[n:], "…") {
+		return n
+	}
+	if n == len(text) && isRandom(text) { // a trace keeps only the beginning of a write
+		return n
+	}
+	for n >= minBeginning {
+		i, isValue := slices.BinarySearch(s.values, text[:n])
+		if isValue {
+			return n
+		}
+		if i == 0 {
+			break
+		}
+		n = commonLen(s.values[i-1], text[:n])
+	}
+	return 0
+}
+
+func commonLen(a, b string) (n int) {
+	for n < min(len(a), len(b)) && a[n] == b[n] {
+		n++
+	}
+	return n
 }

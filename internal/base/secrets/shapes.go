@@ -28,7 +28,9 @@ var shapes = sync.OnceValue(func() []shape {
 		of("://", `://[^\x00- /:@"]*:([^\x00- /"]+)@|://([\w-]{20,})@`),
 		of("\r\nAUTH\r\n|\r\nauth\r\n", `\r\n\w+\r\n\$\d+\r\n([^\r]*)(?:\r\n\$\d+\r\n([^\r]*))?`), // Redis
 		of("\r\nAUTH ", `\r\nAUTH [\w-]+(?: `+answer+`)?\r\n(?:`+answer+`\r\n)?(?:`+answer+`\r\n)?`),
-		of("eyJ", `(eyJ[\w-]{8,}(?:\.[\w-]*){2,4})`), // a JSON Web Token
+		of("\r\nPASS ", `\r\nPASS ([^\r\n]+)\r\n`),                       // FTP and POP3
+		of(" LOGIN ", ` LOGIN (?:"[^"\r\n]*"|\S+) ("[^\r\n]*"|\S+)\r\n`), // IMAP
+		of("eyJ", `(eyJ[\w-]{8,}(?:\.[\w-]*){2,4})`),                     // a JSON Web Token
 		of("Bearer |bearer ", `\w+ ((?:[a-zA-Z]*[0-9_-]|\w{20})[\w.~+/-]*=*)`),
 		of("IDENTIFIED |identified ", `(?i)identified (?:with \w+ )?by `+argument),
 		of("mysql|mariadb", `[\w-]+`+command+`-p`+argument),

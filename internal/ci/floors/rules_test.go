@@ -34,7 +34,7 @@ var rules = []rule{
 	{"internal/base/outside", "", "it is the ground"},
 	{"internal/base/stored", "base/outside", "it knows no format, only the rules that all follow"},
 	{"internal/base/shell", "base/outside", "it is the ground"},
-	{"internal/base/secrets", "", "it only reads texts"},
+	{"internal/base/secrets", "base/shell", "it only reads texts"},
 	{"internal/base/github", "", "it only formats"},
 	{"internal/base/source", "", "it is the ground"},
 	{"internal/base/project", "base/outside", "it only looks"},

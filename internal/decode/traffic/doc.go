@@ -8,7 +8,7 @@
 // [Decode] recognises a protocol by the first bytes of the connection (recognise.go), and builds the
 // decoder only if it knows one. It masks the secrets that the decoder has found and those of the
 // world's settings, and reads structured log lines itself. A trace stores the decoded messages, so
-// its readers need no decoder.
+// its readers need no decoder. Where the decoder is missing or gives up, the bytes become stars.
 //
 // Each protocol is a package of the decoder. It uses a client's library where that exports the
 // format, as MongoDB's driver does for BSON. The parsers of MySQL and AMQP are Terrella's own,

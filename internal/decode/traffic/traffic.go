@@ -18,7 +18,8 @@ const Decoder = "github.com/terrella-go/terrella/internal/decode/wire"
 // Decode fills the messages of a run, unless it has some, and masks its secrets. Build
 // returns the binary of a program, as reexec.Tool does. It is called only if a connection has a known protocol.
 //
-// If the decoder fails, the run gets no messages. Its Undecoded says why, and so does its story.
+// If the decoder fails, the run gets no messages, and stars in the place of the bytes that the decoder would have read.
+// Its Undecoded says why, and so does its story.
 func Decode(run *trace.Run, build func(program string) (string, error)) {
 	if run.Messages != nil {
 		return
@@ -31,7 +32,11 @@ func Decode(run *trace.Run, build func(program string) (string, error)) {
 			known = append(known, c)
 		}
 	}
+	if run.Undecoded != "" && known == nil { // an earlier call has left the bytes out
+		return
+	}
 	err := ask(known, build)
+	run.Secrets = learnSecrets(run, conns)
 	var lines []trace.Message
 	if err == nil {
 		lines = logs(run) // first, since a masked line may be no JSON any more
@@ -39,7 +44,8 @@ func Decode(run *trace.Run, build func(program string) (string, error)) {
 	}
 	maskRun(run, conns)
 	if err != nil {
-		run.Undecoded = "traffic is shown as bytes, since " + err.Error()
+		run.Undecoded = "the bytes of known protocols are left out, since they may hold passwords and the " + err.Error() +
+			"; replay the failure where the decoder can be built"
 		return
 	}
 	run.Messages, run.Undecoded = collect(known, lines), ""
@@ -66,7 +72,7 @@ func ask(conns []*conn, build func(string) (string, error)) error {
 	binary, err := build(Decoder)
 	if err != nil {
 		_, reason := cutLast("\n"+strings.TrimSpace(err.Error()), "\n") // the go command ends with it
-		return fmt.Errorf("its decoder can't be built: %s", strings.TrimSpace(reason))
+		return fmt.Errorf("decoder can't be built: %s", strings.TrimSpace(reason))
 	}
 	var in bytes.Buffer
 	for _, c := range conns {
@@ -83,7 +89,10 @@ func ask(conns []*conn, build func(string) (string, error)) error {
 		err = answers.Decode(&conns[i].found)
 	}
 	if err != nil {
-		return fmt.Errorf("its decoder has failed: %w", err)
+		for _, c := range conns { // the messages of none are shown, so the bytes of all count as unread
+			c.found.Messages = nil
+		}
+		return fmt.Errorf("decoder has failed: %w", err)
 	}
 	return nil
 }

@@ -2,6 +2,7 @@ package traffic
 
 import (
 	"bytes"
+	"compress/gzip"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -148,13 +149,87 @@ func TestWithoutDecoder(t *testing.T) {
 	s := newScript()
 	there, _ := s.dial()
 	s.send(there, 0, post)
+	const own = "put k v\n" // no decoder would have read this
+	there, _ = s.dial()
+	s.send(there, 0, own)
 	run := s.Run(trace.Meta{})
 	Decode(run, func(string) (string, error) { return "", errors.New("go build fails\noffline") })
-	if !strings.HasSuffix(run.Undecoded, "built: offline") || run.Messages != nil {
+	if !strings.Contains(run.Undecoded, "built: offline") || run.Messages != nil {
 		t.Errorf("got %v and %+v", run.Undecoded, run.Messages)
 	}
-	if got := payloads(run); got != strings.Replace(post, "Basic hunter2", "*************", 1) {
+	if got := payloads(run); got != strings.Repeat("*", len(post))+own {
 		t.Errorf("the bytes are %q", got)
+	}
+	if Decode(run, func(string) (string, error) { return built() }); run.Undecoded == "" {
+		t.Error("a later decoder has taken away the reason for the stars")
+	}
+}
+
+func gzipped(text string) string {
+	var b bytes.Buffer
+	z, _ := gzip.NewWriterLevel(&b, gzip.NoCompression)
+	z.Write([]byte(text))
+	z.Close()
+	return b.String()
+}
+
+// No name stands beside these secrets, and the decoder does not get as far as them.
+func TestBytesThatCannotBeMaskedAreLeftOut(t *testing.T) {
+	const startup = "\x00\x00\x00\x12\x00\x03\x00\x00user\x00ann\x00\x00"
+	packed := func(encoding string) string {
+		return "POST / HTTP/1.1\r\nContent-Encoding: " + encoding + "\r\nContent-Length: 8\r\n\r\n\x01hunter2"
+	}
+	for name, c := range map[string]struct{ client, server, stays string }{
+		"a login that is cut off":  {client: startup + "p\x00\x00\x00\x20hunter2", stays: "ann"},
+		"after an unknown message": {client: startup + "?\x00\x00\x00\x04p\x00\x00\x00\x0chunter2\x00", stays: "ann"},
+		"after an upgrade": {
+			"GET /chat HTTP/1.1\r\nUpgrade: websocket\r\n\r\n\x81\x07hunter2",
+			"HTTP/1.1 101 Switching Protocols\r\n\r\n\x81\x07hunter2", "/chat",
+		},
+		"an unknown compression":             {client: packed("br"), stays: "POST"},
+		"a damaged compression":              {client: packed("gzip"), stays: "POST"},
+		"a compressed protocol of one's own": {gzipped("hunter2"), "fine", "fine"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newScript()
+			there, back := s.dial()
+			s.send(there, 0, c.client)
+			s.send(back, 0, c.server)
+			run := s.decode(t)
+			if all := payloads(run) + fmt.Sprint(run.Messages); strings.Contains(all, "hunter2") {
+				t.Errorf("the secret shows in %q", all)
+			}
+			if got := payloads(run); !strings.Contains(got, c.stays) {
+				t.Errorf("%q is missing from %q", c.stays, got)
+			}
+		})
+	}
+}
+
+func TestCompressedFilesAreLeftOut(t *testing.T) {
+	s := newScript()
+	write := func(file string, offset int, data string) {
+		s.Attach(s.Add(trace.Write, "a", file, trace.Number("offset", int64(offset))), trace.AttachedPayload, []byte(data))
+	}
+	backup := gzipped("hunter2")
+	write("backup.gz", 0, backup[:10])
+	write("log", 5, "order-18")
+	write("backup.gz", 10, backup[10:])
+	if got := payloads(s.decode(t)); strings.Trim(got, "*") != "order-18" {
+		t.Errorf("the writes are %q", got)
+	}
+}
+
+func TestSecretIsMaskedWhereItHasNoName(t *testing.T) {
+	const token = "Wq3vTz81pLkd"
+	s := newScript()
+	there, _ := s.dial()
+	s.send(there, 0, "GET / HTTP/1.1\r\nX-Api-Key: "+token+"\r\n\r\n")
+	there, _ = s.dial()
+	s.send(there, 0, "*2\r\n$3\r\nGET\r\n$12\r\n"+token+"\r\n")
+	s.Add(trace.LogLine, "b", "looking up "+token)
+	if got := stored(t, s.decode(t)).String(); strings.Contains(got, token) || !strings.Contains(got, "looking up") {
+		t.Errorf("the trace is %s", got)
 	}
 }
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/base/secrets"
+	"github.com/terrella-go/terrella/internal/decode/traffic"
 	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/trace"
 	"github.com/terrella-go/terrella/sim/internal/node"
@@ -25,7 +25,7 @@ func (r *Recorder) AddChanges(run *trace.Run, n *node.Node, logs []trace.ChangeL
 	for _, log := range logs {
 		log.Node = n.Name
 		timeCommits(log.Commits, events, shows)
-		maskLog(run.Secrets, &log)
+		traffic.MaskChanges(run.Secrets, &log)
 		run.Changes = append(run.Changes, log)
 	}
 }
@@ -82,23 +82,4 @@ func timeByWrites(commits []trace.Commit, events []*trace.Event) {
 			}
 		}
 	}
-}
-
-func maskLog(known *secrets.Set, log *trace.ChangeLog) {
-	log.Unread = known.Mask(log.Unread)
-	for _, commit := range log.Commits {
-		for i := range commit.Changes {
-			c := &commit.Changes[i]
-			c.Key, c.Fields, c.Old = known.Mask(c.Key), maskFields(known, c.Fields), maskFields(known, c.Old)
-		}
-	}
-}
-
-func maskFields(known *secrets.Set, fields []trace.Field) []trace.Field {
-	fields = slices.Clone(fields) // several changes may share them
-	for i, f := range fields {
-		text := secrets.Replace(f.Value, known.FindInField(f.Name, f.Value))
-		fields[i].Value = text[:min(len(text), trace.MostChangeText)]
-	}
-	return fields
 }

@@ -7,11 +7,14 @@ import (
 	"github.com/terrella-go/terrella/internal/trace"
 )
 
-// decodeLate reads the messages of a trace that was recorded without the decoder, as happens offline. If that works,
-// it tells the story again.
+// decodeLate reads the messages of a trace that was recorded without the decoder, and that still has its bytes. If that
+// works, it tells the story again.
 func decodeLate(run *trace.Run) {
 	if run.Undecoded == "" {
 		return
+	}
+	if _, err := reexec.Tool(traffic.Decoder); err != nil {
+		return // the trace stays as it was stored
 	}
 	before := story.Kept(run)
 	if traffic.Decode(run, reexec.Tool); run.Undecoded == "" && before != nil {

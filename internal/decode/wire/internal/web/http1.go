@@ -50,7 +50,7 @@ func DecodeHTTP1(c *talk.Conn) {
 		request := c.Say(client.take(), r.Method, r.Method+" "+r.RequestURI)
 		request.Add("path", r.RequestURI)
 		request.Add("host", r.Host)
-		fill(request, body, err, r.Header, r.Trailer)
+		fill(c, request, body, err, r.Header, r.Trailer)
 		for answers {
 			a, err := http.ReadResponse(server.Reader, r)
 			if answers = err == nil; !answers {
@@ -63,7 +63,7 @@ func DecodeHTTP1(c *talk.Conn) {
 			body, err := io.ReadAll(a.Body)
 			answer := c.Reply(request, server.take(), a.Status)
 			answer.Failed, answer.Routine = a.StatusCode >= 400, a.StatusCode < 200
-			fill(answer, body, err, a.Header, a.Trailer)
+			fill(c, answer, body, err, a.Header, a.Trailer)
 			if answers = err == nil; a.StatusCode >= 200 {
 				break
 			}
@@ -75,7 +75,7 @@ func DecodeHTTP1(c *talk.Conn) {
 }
 
 // fill adds headers and a body to a message. Err is that of reading the body.
-func fill(m *talk.Message, body []byte, err error, header, trailer http.Header) {
+func fill(c *talk.Conn, m *talk.Message, body []byte, err error, header, trailer http.Header) {
 	for _, h := range []http.Header{header, trailer} {
 		for _, name := range slices.Sorted(maps.Keys(h)) {
 			for _, v := range h[name] {
@@ -84,16 +84,38 @@ func fill(m *talk.Message, body []byte, err error, header, trailer http.Header) 
 		}
 	}
 	if len(body) > 0 {
-		m.Add("body", talk.Show(unpack(body, header.Get("Content-Encoding"))))
+		encoding := header.Get("Content-Encoding")
+		m.Add("body", talk.Show(unpack(body, encoding)))
+		if isCompressed(encoding) {
+			c.Hide(bodyOf(c, m.Span))
+		}
 	}
 	if err != nil {
 		m.Text += unfinished
 	}
 }
 
-// unpack returns a body without its compression, if that is known.
+// bodyOf returns the part of a message that follows its header.
+func bodyOf(c *talk.Conn, message talk.Span) talk.Span {
+	data := c.Client
+	if message.Server {
+		data = c.Server
+	}
+	if i := bytes.Index(data[message.Begin:message.End], []byte("\r\n\r\n")); i >= 0 {
+		message.Begin += i + len("\r\n\r\n")
+	}
+	return message
+}
+
+// isCompressed reports whether a body has an encoding. No mask reaches into its bytes, so they have to be hidden.
+// The "encoding" of S3's uploads only cuts them into chunks.
+func isCompressed(encoding string) bool {
+	return encoding != "" && !strings.EqualFold(encoding, "identity") && encoding != "aws-chunked"
+}
+
+// unpack returns a body without its compression. If that can't be undone, it returns a text that says so.
 func unpack(body []byte, encoding string) []byte {
-	if !strings.EqualFold(encoding, "gzip") {
+	if !isCompressed(encoding) {
 		return body
 	}
 	if z, err := gzip.NewReader(bytes.NewReader(body)); err == nil {
@@ -101,5 +123,5 @@ func unpack(body []byte, encoding string) []byte {
 			return plain
 		}
 	}
-	return body
+	return []byte(talk.Count(len(body), "byte") + ", compressed with " + talk.Line(encoding))
 }

@@ -85,6 +85,9 @@ func (d *direction) frame(frame http2.Frame, at talk.Span) {
 		if h == nil {
 			break
 		}
+		if isCompressed(h.encoding) {
+			d.Hide(talk.Span{Server: d.server, Begin: at.Begin + 9, End: at.End})
+		}
 		if len(h.body) == 0 {
 			h.begin = at.Begin
 		}
