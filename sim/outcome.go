@@ -200,7 +200,7 @@ func (o *outcome) trace(m trace.Meta) *trace.Run {
 	run := o.world.log.Run(m)
 	run.Secrets = cmp.Or(o.secrets, o.world.secrets())
 	if f := o.failure; f != nil {
-		run.Failure, run.Problem = f.message, f.stated(run.Secrets.Mask)
+		run.Failure, run.Problem = f.message, f.stated(run.Secrets)
 		if f.property != "" {
 			run.Failure = f.property + ": " + f.message
 		}

@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/terrella-go/terrella/internal/base/secrets"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/trace"
 )
@@ -89,24 +90,25 @@ func isNilPointer(err error) bool {
 }
 
 // stated returns what a failure says as data, for a recorded run.
-func (f *failure) stated(mask func(string) string) trace.Problem {
+func (f *failure) stated(known *secrets.Set) trace.Problem {
 	const most = 20
-	p := f.problem
+	p, mask := f.problem, known.Mask
 	p.Values = nil
 	for _, v := range f.problem.Values[:min(len(f.problem.Values), most)] {
 		p.Values = append(p.Values, mask(v))
 	}
 	p.Lead, p.Rows = mask(p.Lead), nil
 	for _, row := range f.problem.Rows {
-		row.Text, row.Got, row.Want = mask(row.Text), maskFields(row.Got, mask), maskFields(row.Want, mask)
+		row.Text, row.Got, row.Want = mask(row.Text), maskFields(row.Got, known), maskFields(row.Want, known)
 		p.Rows = append(p.Rows, row)
 	}
 	return p
 }
 
-func maskFields(fields []trace.Field, mask func(string) string) (masked []trace.Field) {
+func maskFields(fields []trace.Field, known *secrets.Set) (masked []trace.Field) {
 	for _, f := range fields {
-		masked = append(masked, trace.Field{Name: f.Name, Value: mask(f.Value)})
+		value := secrets.Replace(f.Value, known.FindInField(f.Name, f.Value))
+		masked = append(masked, trace.Field{Name: f.Name, Value: value})
 	}
 	return masked
 }

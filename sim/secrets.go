@@ -65,8 +65,19 @@ func (o *outcome) maskSecrets() {
 	}
 	o.secrets = o.world.secrets()
 	if f := o.failure; f != nil {
+		o.secrets = o.secrets.With(f.secretCells(o.secrets))
 		f.message, f.site.Assertion = o.secrets.Mask(f.message), o.secrets.Mask(f.site.Assertion)
 	}
+}
+
+// secretCells returns the generated secrets in the rows that a failure is about. Its message quotes them in sentences.
+func (f *failure) secretCells(known *secrets.Set) (values []string) {
+	for _, row := range f.problem.Rows {
+		for _, cell := range slices.Concat(row.Got, row.Want) {
+			values = append(values, secrets.Generated(cell.Value, known.FindInField(cell.Name, cell.Value))...)
+		}
+	}
+	return values
 }
 
 // maskedLog returns the lines that a failed world has logged.

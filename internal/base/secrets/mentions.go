@@ -108,7 +108,7 @@ func isMeasureOrPlace(value string) bool {
 }
 
 func isFileOrHost(value string) bool {
-	if strings.ContainsAny(value, "+=") { // as Base64 has them
+	if strings.ContainsAny(value, "!#$%&*+=?^|") { // as Base64 and passwords have them
 		return false
 	}
 	if rest, isRooted := strings.CutPrefix(strings.TrimLeft(value, ".~"), "/"); isRooted {

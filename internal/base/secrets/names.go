@@ -121,6 +121,9 @@ func (k kind) hides(value string) bool {
 		return true
 	}
 	_, value = cutScheme(value)
+	if k == mentioned { // a generated password may have a brace, but a structure or a template begins with one
+		value = value[:1] + strings.ReplaceAll(value[1:], "{", "!")
+	}
 	opaque := len(value) >= 8 && !all(value, isDigit) && !(isWord(value) && len(value) < 16) && !isPath(value) &&
 		!strings.ContainsAny(value, " {") && !strings.Contains(value, "://")
 	switch {

@@ -202,8 +202,10 @@ func TestSecretWordAnywhereInAName(t *testing.T) {
 			}
 		}
 	}
-	if got := none.Mask("DB_PASSWORD_PROD=correct-horse-battery"); got != "DB_PASSWORD_PROD="+Masked {
-		t.Errorf("a password that a person has chosen shows: %q", got)
+	for _, chosen := range []string{"correct-horse-battery", "s3cret!.horse", "Wq3v{Tz81pLkd"} {
+		if got := none.Mask("DB_PASSWORD_PROD=" + chosen); got != "DB_PASSWORD_PROD="+Masked {
+			t.Errorf("a password that a person has chosen shows: %q", got)
+		}
 	}
 }
 
