@@ -42,7 +42,6 @@ func (rc *recipe[S, In, Out]) history(r *prng.Stream) []Operation[In, Out] {
 		n, unknownOneIn = n+1, 2
 	}
 	clients := 1 + r.IntN(4)
-	type pending struct{ op, effect int }
 	ops := make([]Operation[In, Out], 0, n)
 	open := make([]int, clients)
 	effects := make([]bool, n)

@@ -109,6 +109,9 @@ func (g *guesser) nextEffort() effort {
 	}
 	e := effort{work: unit << (2 * g.level), slack: math.MaxInt32 / 2, variants: 1 << g.depth}
 	e.gates = min(int(g.slots+1)<<(2*g.depth), len(g.saved))
+	if e.gates == len(g.saved) { // the depth can't grow any more
+		e.variants = max(e.variants, 1<<(g.level/2))
+	}
 	e.steered = g.distance != nil && g.level > 1
 	e.breadth = e.work / int64(2*e.gates)
 	return e

@@ -31,6 +31,21 @@ func (p pile[V]) insert(item pileItem[V]) pile[V] {
 	return pile[V]{meld(p.root, node), p.n + 1, p.hash + item.hash()}
 }
 
+// first returns an item of the lowest priority below n. Equal piles return the same one, however
+// their nodes are arranged.
+func (n *pileNode[V]) first() pileItem[V] {
+	first := n.item
+	for _, child := range [2]*pileNode[V]{n.left, n.right} {
+		if child == nil || child.item.priority != n.item.priority {
+			continue
+		}
+		if item := child.first(); item.hash() < first.hash() {
+			first = item
+		}
+	}
+	return first
+}
+
 // takeMin returns p without the item of value v, if that is among those with the
 // lowest priority.
 func (p pile[V]) takeMin(v V) (pile[V], bool) {

@@ -27,9 +27,11 @@ func PriorityQueue[V comparable]() Model[Heap[V], Op[V], OpResult[V]] {
 			}
 			// A take of unknown outcome can wait until others have taken their values of the same
 			// priority. So it need not try each of them.
-			taken := s.pile.root.item.value
+			var taken V
 			if out != nil {
 				taken = out.Value
+			} else {
+				taken = s.pile.root.first().value
 			}
 			rest, ok := s.pile.takeMin(taken)
 			return Heap[V]{rest}, ok

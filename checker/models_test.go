@@ -173,3 +173,19 @@ func TestChangedInitOfReadyModels(t *testing.T) {
 		t.Error(r)
 	}
 }
+
+// Searches let one state stand for all that are equal to it, so equal states have to act alike.
+func TestEqualHeapsLoseTheSameValue(t *testing.T) {
+	m := PriorityQueue[int]()
+	afterUncertainTake := func(values ...int) Heap[int] {
+		s := m.Init()
+		for _, v := range values {
+			s, _ = m.Step(s, iop{Kind: Put, Value: v}, nil)
+		}
+		s, _ = m.Step(s, iop{Kind: Take}, nil)
+		return s
+	}
+	if a, b := afterUncertainTake(1, 2, 3), afterUncertainTake(3, 2, 1); !m.Equal(a, b) {
+		t.Errorf("%s and %s are left", m.DescribeState(a), m.DescribeState(b))
+	}
+}

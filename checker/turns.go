@@ -83,13 +83,17 @@ func (t *team[S, In, Out]) turn(bounds Config, over func() bool) (Verdict, []int
 			share /= 4 // it is stuck at a gate that the refuter has yet to come to
 		}
 		found, more := g.run(limit(g.work/stepWork, share)*stepWork, bounds.Bytes/2)
-		if found {
+		// The guesser lets one state stand for all that are equal to it. If Model.Equal overlooks a
+		// difference that matters, its order may not replay, and the general search has to decide.
+		if s := t.search; found && verify(s.m, s.p, s.ops, g.order()) == nil {
 			return Ok, g.order()
 		}
 		if !more {
 			t.retired += g.work / stepWork
-			t.guessed = g.order()
 			t.guesser = nil
+		}
+		if !more && !found {
+			t.guessed = g.order()
 		}
 	}
 	if r := t.refuter; r != nil {
