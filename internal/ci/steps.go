@@ -114,6 +114,9 @@ func steps(emulator string) ([]step, error) {
 			}
 			return goRun("./internal/ci/arm64")(w)
 		}},
+		step{name: "the container under Docker", run: func(w io.Writer) error {
+			return stockGo(w, scriptsDir, "test", noVet, "-timeout=60m", "-count=1", "-v", "-run=UnderDocker", ".", "-docker")
+		}},
 		step{name: "fuzz the readers of what others write", run: fuzzReaders})
 	for _, system := range systems {
 		all = append(all, step{name: "build " + system, run: func(w io.Writer) error { return buildFor(w, system) }})

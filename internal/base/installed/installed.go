@@ -108,7 +108,11 @@ func (absence) Unwrap() error   { return ErrMissing }
 
 // NoRealPrograms returns the error of a system whose worlds run only Go programs, given the reason for that.
 func NoRealPrograms(why error) error {
-	return absence(fmt.Sprintf("this system can't run real programs in a world: %v.\n%s", why, ToLinux()))
+	text := fmt.Sprintf("this system can't run real programs in a world: %v", why)
+	if runtime.GOOS == "linux" { // the reason says what to change, and an emulator is only one of them
+		return absence(text)
+	}
+	return absence(text + ".\n" + ToLinux())
 }
 
 // ToLinux says how to get from this system to one that runs all worlds.

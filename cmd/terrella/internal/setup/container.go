@@ -38,7 +38,7 @@ remove removes the containers, the images and the caches that were made.
 Exit codes:
   0  success
   2  the arguments are wrong
-  3  there is no engine, or it has failed
+  3  there is no engine, it has failed, or its containers can't run real programs
   run has the exit code of its command`,
 		Example: "  terrella container setup\n  terrella container setup --package mariadb-server\n" +
 			"  terrella container run go install github.com/go-delve/delve/cmd/dlv@latest",
@@ -51,6 +51,8 @@ Exit codes:
 				return runInContainer(launcher.Job{Args: args[1:], Fetch: true})
 			case len(args) >= 3 && args[0] == "receive" && launcher.Inside():
 				return receive(cmd.OutOrStdout(), args[1], args[2], args[3:])
+			case len(args) == 1 && args[0] == "probe" && launcher.Inside():
+				return probe()
 			case len(args) == 1 && args[0] == "prepare" && launcher.Inside():
 				if err := prepare(); err != nil {
 					return console.Environment(err)
@@ -59,6 +61,9 @@ Exit codes:
 			case len(args) == 1 && args[0] == "setup":
 				if result.Go, err = launcher.Setup(options, cmd.ErrOrStderr()); err != nil {
 					return console.Environment(err)
+				}
+				if err := checkRealPrograms(cmd.ErrOrStderr()); err != nil {
+					return err
 				}
 				text, err = buildInAdvance(cmd.ErrOrStderr())
 				if err != nil {

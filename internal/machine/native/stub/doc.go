@@ -13,5 +13,8 @@
 // The agent runs on a stack that the supervisor has mapped too. So registers are read and written without
 // a call, and nothing of the real machine gets on the program's stack.
 //
+// The supervisor reaches a program's memory by process_vm_readv and process_vm_writev, or by /proc/PID/mem where a
+// container refuses these calls.
+//
 // What differs between architectures is in the files that end in _amd64 and _arm64, which declare the same names.
 package stub

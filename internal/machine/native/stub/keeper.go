@@ -29,6 +29,8 @@ type Keeper struct {
 	slots    int // that were ever used
 	free     []*slot
 
+	memoryFile *memoryFile // nil unless process_vm_readv is refused
+
 	starter   int  // the id of the process that has started it; 0 until it has been in a snapshot
 	inherited bool // it belongs to the snapshot of which this process is a branch
 }
@@ -48,6 +50,8 @@ type process struct {
 
 	sharesSpace bool // it runs in the memory of another process, as after vfork
 	advised     bool // see Thread.AdvisesFork
+
+	mappings []mapping // nil until a memoryFile needs them, and again when they have changed
 }
 
 // Clock returns what the vDSO of all processes shows.
@@ -191,6 +195,7 @@ func (k *Keeper) Close() {
 	if k.listener != 0 {
 		syscall.Close(int(k.listener))
 	}
+	k.memoryFile.close()
 	if k.pidfd != 0 {
 		syscall.Close(k.pidfd)
 	}

@@ -61,6 +61,7 @@ func Freeze() (s Snapshot, err error) {
 
 func (f *frozenKeeper) freeze() error {
 	f.reapDead()
+	f.memoryFile.close() // in a branch it would lead to the original
 	if f.starter == 0 {
 		f.starter = syscall.Getpid()
 	}
@@ -120,7 +121,7 @@ func (s Snapshot) UseCopies() error {
 				t.slot, t.frame = c.slot, c.frame
 			}
 			f.children = append(f.children, o.process)
-			if err := o.threads[0].copy(_SYS_PROCESS_VM_READV, Base, make([]byte, 1)); err != nil {
+			if err := o.threads[0].copy(reading, Base, make([]byte, 1)); err != nil {
 				return fmt.Errorf("the memory of a copied process can't be read: %w", err)
 			}
 		}

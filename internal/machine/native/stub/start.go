@@ -39,6 +39,11 @@ func Start() (_ *Keeper, err error) {
 	if err := k.setUp(); err != nil {
 		return nil, fmt.Errorf("a helper process failed: %w", err)
 	}
+	if err := k.chooseWayToMemory(); err != nil {
+		return nil, err
+	}
+	k.shared.signals = 1 << (syscall.SIGCHLD - 1)
+	k.reap()
 	k.register()
 	return k, nil
 }
@@ -108,7 +113,7 @@ func (k *Keeper) boot(file int) error {
 	case why == syscall.EBUSY:
 		return errors.New("somebody else has the notifications of seccomp, as WSL 2 does with mirrored networking")
 	case why != 0:
-		return fmt.Errorf("it forbids a seccomp filter: %w", why)
+		return fmt.Errorf("it forbids a seccomp filter (%w); a container's profile has to allow the calls seccomp and prctl", why)
 	}
 	return errors.New("a helper process ended at once; emulators of other processors can't run it")
 }
@@ -136,11 +141,6 @@ func (k *Keeper) setUp() error {
 	t.Call(_SYS_CLOSE_RANGE, 0, 1<<32-1, 0)
 	t.Call(syscall.SYS_MUNMAP, 0, Base)
 	t.Call(syscall.SYS_MUNMAP, sharedAt+sharedSize, highest-sharedAt-sharedSize)
-	if err := t.copy(_SYS_PROCESS_VM_READV, Base, make([]byte, 1)); err != nil {
-		return fmt.Errorf("its memory can't be read (%w); the setting kernel.yama.ptrace_scope must be 0 or 1", err)
-	}
-	s.signals = 1 << (syscall.SIGCHLD - 1)
-	k.reap()
 	return nil
 }
 

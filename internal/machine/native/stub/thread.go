@@ -201,6 +201,7 @@ func (t *Thread) Call(trap uintptr, args ...uintptr) (uintptr, error) {
 	if t.enter() {
 		t.order(trap, args...)
 		t.settle()
+		t.forgetMappings(trap)
 	}
 	switch result := t.call.args[0]; {
 	case t.Gone():
@@ -304,29 +305,3 @@ func (t *Thread) Exit() {
 
 // Kill ends the thread's process.
 func (t *Thread) Kill() { t.process.kill() }
-
-// Read reads the memory of the thread's process.
-func (t *Thread) Read(at uint64, b []byte) error { return t.reach(_SYS_PROCESS_VM_READV, at, b) }
-
-// Write writes it.
-func (t *Thread) Write(at uint64, b []byte) error { return t.reach(_SYS_PROCESS_VM_WRITEV, at, b) }
-
-func (t *Thread) reach(trap uintptr, at uint64, b []byte) error {
-	if len(b) > 0 && (t.Gone() || t.copy(trap, at, b) != nil) {
-		return syscall.EFAULT
-	}
-	return nil
-}
-
-func (t *Thread) copy(trap uintptr, at uint64, b []byte) error {
-	here, there := syscall.Iovec{Base: &b[0], Len: uint64(len(b))}, [2]uint64{at, uint64(len(b))}
-	n, _, errno := syscall.RawSyscall6(trap, uintptr(t.tid),
-		uintptr(unsafe.Pointer(&here)), 1, uintptr(unsafe.Pointer(&there)), 1, 0)
-	switch {
-	case errno != 0:
-		return errno
-	case int(n) != len(b):
-		return syscall.EFAULT
-	}
-	return nil
-}
