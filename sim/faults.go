@@ -11,6 +11,7 @@ import (
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/sim/internal/container"
+	"github.com/terrella-go/terrella/sim/internal/control"
 	"github.com/terrella-go/terrella/sim/internal/node"
 )
 
@@ -215,6 +216,13 @@ func (w *World) inject(list []Fault) error {
 	}
 	if len(call.lines)+len(call.storms) > 0 {
 		w.nodes.SetHealed(false)
+	}
+	if w.injector.Calls() == 0 {
+		for _, c := range w.containers.All() {
+			if n := w.nodes.Named(c.Name); c.SettlesBeforeFaults && n.Running() {
+				control.OfNode(n.Handle.(*Node)).Settle()
+			}
+		}
 	}
 	return w.injector.Inject(call.lines, call.storms)
 }

@@ -111,12 +111,14 @@ func MariaDB(w *sim.World, name string, options ...Option) *Server {
 // Give [Server.Addr] to clients.
 //
 // The brokers are not Apache Kafka. They are built on kfake of franz-go, and speak the protocol of Kafka 3.9, with
-// consumer groups and transactions. They make the topics that clients ask for. A single broker loses nothing that it
-// has acknowledged. In a cluster that depends on acks and min.insync.replicas, as it does in Kafka.
+// consumer groups and transactions. They make the topics that clients ask for.
+//
+// A power failure can lose the recent records that only one broker has, since Kafka does not sync them. A single broker
+// stands for a replicated cluster, so it keeps what it has acknowledged with acks=all.
 //
 // [Setting] takes the common settings of a broker, such as min.insync.replicas and num.partitions. The page
 // https://github.com/terrella-go/terrella/blob/main/docs/servers/kafka.md lists them. With
-// Setting("fsync", "false") a power failure loses a broker's recent writes, as it does in a real broker.
+// Setting("fsync", "false") a power failure can lose any recent write, however many brokers have it.
 func Kafka(w *sim.World, name string, options ...Option) *Server {
 	return serverOf(kafka.Start(w, name, listOf(options)))
 }
@@ -133,8 +135,8 @@ func S3(w *sim.World, name string, options ...Option) *Server {
 
 // NATS adds a node that runs the real nats-server with JetStream, and returns when it responds.
 //
-// [Setting] gives the server a flag, such as "user" or "routes". JetStream syncs each write. With
-// Setting("sync_interval", "2m") it does what it does by default, and a power failure loses recent messages.
+// [Setting] gives the server a flag, such as "user" or "routes". JetStream syncs every two minutes, as it does by
+// default, so a power failure loses recent messages. With Setting("sync_interval", "always") it loses none.
 //
 // A stream that has met an error of the disk takes no messages until the server starts again.
 func NATS(w *sim.World, name string, options ...Option) *Server {

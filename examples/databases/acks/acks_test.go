@@ -24,14 +24,31 @@ func TestFranzKeeps(t *testing.T)   { keeps.Test(t, orders(Franz, All)) }
 func TestSaramaKeeps(t *testing.T)  { keeps.Test(t, orders(Sarama, All)) }
 func TestKafkaGoKeeps(t *testing.T) { keeps.Test(t, orders(KafkaGo, All)) }
 
-// If brokers don't sync, acks=all is not enough even though only one of them fails at a time.
-func TestUnsyncedBrokersLose(t *testing.T) {
-	loses.Test(t, func(w *sim.World) {
-		k := services.Kafka(w, "kafka", services.Brokers(3), services.Topic(topic, partitions),
-			services.Setting("fsync", "false"))
+// Brokers don't sync, so acks=all is not enough while one replica may be the only one in sync.
+func TestOneReplicaInSyncLoses(t *testing.T) { loses.Test(t, oneAtATime()) }
+
+func TestFlushedReplicaKeeps(t *testing.T) {
+	keeps.Test(t, oneAtATime(services.Setting("log.flush.interval.messages", "1")))
+}
+
+func oneAtATime(options ...services.Option) func(*sim.World) {
+	return func(w *sim.World) {
+		k := services.Kafka(w, "kafka", append(options, services.Brokers(3), services.Topic(topic, partitions))...)
 		w.Inject(sim.Storm{Kinds: []string{"few-replicas", "crash"}, Tolerate: sim.AtMost(1, k.Nodes())})
 		place(w, k, Franz, All)
-	})
+	}
+}
+
+// A single broker stands for a cluster, so it keeps only what a cluster promises to keep.
+func TestSingleBrokerLoses(t *testing.T) { loses.Test(t, alone(Leader)) }
+func TestSingleBrokerKeeps(t *testing.T) { keeps.Test(t, alone(All)) }
+
+func alone(acks Acks) func(*sim.World) {
+	return func(w *sim.World) {
+		k := services.Kafka(w, "kafka", services.Topic(topic, partitions))
+		w.Inject(sim.Storm{Kinds: []string{"crash"}})
+		place(w, k, Franz, acks)
+	}
 }
 
 // unsynced starts brokers that don't sync, and acknowledge a record only when two of them have it.

@@ -29,7 +29,8 @@ func TestClusterLosesWithoutFsync(t *testing.T) {
 	sim.Config{Planted: true, Expect: lostRecord}.Test(t, kafkaWorld(powerFailures, unsynced...))
 }
 
-// The leader is the only replica in sync when it takes a record, and then goes down for a minute.
+// The leader is the only replica in sync when it takes a record, and then goes down for a minute. Only its process
+// ends, since a power failure would lose that record.
 func TestUncleanElections(t *testing.T) {
 	for unclean, want := range map[string]string{"false": "map[orders/a:0@0]", "true": "map[]"} {
 		sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
@@ -38,7 +39,7 @@ func TestUncleanElections(t *testing.T) {
 			c := connect(k)
 			defer c.Close()
 			leader := fmt.Sprint("kafka-", partitionOf(w, c, 0).Leader)
-			w.Inject(sim.Plan{"few-replicas " + leader + " at 1s for 3s", "crash " + leader + " at 3s for 1m"})
+			w.Inject(sim.Plan{"few-replicas " + leader + " at 1s for 3s", "kill " + leader + " at 3s for 1m"})
 			time.Sleep(2 * time.Second)
 			must(w, c.ProduceSync(context.Background(), record("orders", "a")).FirstErr())
 			time.Sleep(30 * time.Second)

@@ -18,19 +18,39 @@ func TestNATSInStorms(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: builds nats-server")
 	}
-	sim.Config{Runs: runs()}.Test(t, natsWorld(storm))
+	sim.Config{Runs: runs()}.Test(t, natsWorld(storm, services.Setting("sync_interval", "always")))
 }
 
 func TestNATSLosesByItsOwnDefault(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: builds nats-server")
 	}
-	crash := func(w *sim.World, s *services.Server) {
-		w.Run(5 * time.Second)
-		s.Crash()
-		s.Restart()
+	crash := func(w *sim.World, _ *services.Server) {
+		w.Inject(sim.Plan{"crash nats at 5s for 1s"})
+		w.Run(6 * time.Second)
+		w.Heal()
 	}
-	sim.Config{Planted: true, Expect: lostByNATS}.Test(t, natsWorld(crash, services.Setting("sync_interval", "2m")))
+	sim.Config{Planted: true, Expect: "^what is acknowledged stays: "}.Test(t, natsWorld(crash))
+}
+
+// A program that can do without some messages is right to rely on the stream that was set up for it.
+func TestNATSKeepsItsStreams(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: builds nats-server")
+	}
+	sim.Config{Runs: runs()}.Test(t, func(w *sim.World) {
+		s, ctx := services.NATS(w, "nats"), context.Background()
+		must(w, withJetStream(s, func(js jetstream.JetStream) error {
+			_, err := js.CreateStream(ctx, jetstream.StreamConfig{Name: "events"})
+			return err
+		}))
+		w.Inject(sim.Plan{"crash nats at 5s for 1s"})
+		w.Run(10 * time.Second)
+		must(w, withJetStream(s, func(js jetstream.JetStream) error {
+			_, err := js.Publish(ctx, "events", nil)
+			return err
+		}))
+	})
 }
 
 func natsWorld(t trouble, options ...services.Option) func(*sim.World) {
@@ -89,7 +109,3 @@ func readStream(ctx context.Context, js jetstream.JetStream, found map[string]st
 	}
 	return nil
 }
-
-// lostByNATS is the failure that TestNATSLosesByItsOwnDefault expects. The stream itself is as little
-// synced as its messages, so most crashes lose all of it.
-const lostByNATS = `^what is acknowledged stays: |^the server answers again: .*stream not found`

@@ -126,7 +126,7 @@ var inMilliseconds = []struct {
 
 // runs has a service run a broker or a controller with these settings, and with more flags of the program.
 func (p properties) runs(r *goserver.Reader, flags ...server.Setting) {
-	r.Note("a fake runs, with the protocol of Kafka 3.9; it syncs each write to its disk")
+	r.Note("a fake runs, with the protocol of Kafka 3.9")
 	for _, long := range inMilliseconds {
 		if n, err := strconv.ParseInt(p[long.name], 10, 32); err == nil {
 			p[long.as] = cmp.Or(p[long.as], strconv.FormatInt(max(n*long.unit.Milliseconds(), -1), 10))

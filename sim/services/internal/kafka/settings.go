@@ -45,6 +45,7 @@ var settings = map[string]func(server.Setting) error{
 	"log.retention.ms":                limit,
 	"log.retention.bytes":             limit,
 	"log.retention.check.interval.ms": positive,
+	"log.flush.interval.messages":     positiveLong,
 	"log.roll.ms":                     limit,
 	"log.segment.bytes":               positive,
 	"log.cleanup.policy":              oneOf("delete", "compact", "compact,delete", "delete,compact"),

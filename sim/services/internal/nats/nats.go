@@ -25,6 +25,9 @@ const version = pinned.NATSVersion
 
 var program = control.Program{Path: pinned.NATS}
 
+// usualSyncInterval is the server's own default.
+const usualSyncInterval = "2m"
+
 // portsDir is where the server puts a file when it listens. Only the server knows the port that a
 // configuration gives it.
 const portsDir = "/run/nats"
@@ -38,7 +41,8 @@ func (k *kind) Takes() (string, []string)          { return "NATS", []string{"Se
 func (k *kind) Step(*server.Instance) control.Step { return k.StepOf(program, "nats-server") }
 
 func (k *kind) Prepare(s *server.Instance) (_ *hooks.Image, err error) {
-	s.Container.RestartAtHeal = true // a stream that has met an error of the disk takes no more messages
+	s.Container.RestartAtHeal = true       // a stream that has met an error of the disk takes no more messages
+	s.Container.SettlesBeforeFaults = true // the server never syncs the definition of a stream
 	o := &s.Options
 	if err := o.Refuse("c", "config", "p", "ports_file_dir"); err != nil {
 		return nil, err
@@ -46,7 +50,7 @@ func (k *kind) Prepare(s *server.Instance) (_ *hooks.Image, err error) {
 	if k.At = o.Value("port", "4222"); k.Files == nil { // no image has set the server up
 		// Without a limit the server takes the room that is free at its start, which may be none.
 		const format = "jetstream { max_file_store: 1TB, sync_interval: %q }\n"
-		config := fmt.Appendf(nil, format, o.Value("sync_interval", "always"))
+		config := fmt.Appendf(nil, format, o.Value("sync_interval", usualSyncInterval))
 		if k.Files, err = diskWith([]stack.File{{Path: "/etc/nats.conf", Mode: 0o644, Data: config}}); err != nil {
 			return nil, err
 		}

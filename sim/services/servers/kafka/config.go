@@ -19,6 +19,7 @@ import (
 type config struct {
 	dir, clusterID         string
 	fsync, autoCreate      bool
+	syncsAll               bool // even the records that only one broker has
 	partitions, replicas   int
 	minSession, maxSession int
 	maxTransaction         int
@@ -60,7 +61,12 @@ func parseFlags(args []string) (c config, err error) {
 	f := flag.NewFlagSet("kafka", flag.ContinueOnError)
 	f.StringVar(&c.dir, "log.dirs", "/var/lib/kafka/data", "the directory of the journal")
 	f.StringVar(&c.clusterID, "cluster.id", "kafka", "the name of the cluster")
-	f.BoolVar(&c.fsync, "fsync", true, "sync the journal before each answer")
+	c.fsync = true
+	f.BoolFunc("fsync", "sync all records, or nothing; by default, sync what replicas would keep", func(text string) (err error) {
+		c.fsync, err = strconv.ParseBool(text)
+		c.syncsAll = c.fsync
+		return err
+	})
 	f.BoolVar(&c.autoCreate, "auto.create.topics.enable", true, "make the topics that clients ask for")
 	f.IntVar(&c.partitions, "num.partitions", 1, "the partitions of a topic that names no number")
 	f.IntVar(&c.replicas, "default.replication.factor", 1, "the replicas of a topic that names no number")

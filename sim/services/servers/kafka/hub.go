@@ -57,6 +57,7 @@ func (h *hub) greet(conn net.Conn) {
 	h.mu.Lock()
 	if old := h.processes[g.member]; old < g.process {
 		if h.processes[g.member] = g.process; old > 0 {
+			h.cluster.LoseUnsynced(m, g.cached)
 			h.cluster.Restart(m, g.found)
 		} else {
 			h.cluster.AnnounceAll()

@@ -19,10 +19,13 @@ type greeting struct {
 	// a greeting that was delayed is never taken for that of a newer process.
 	process  uint64
 	found    uint64 // the entries of the journal when the process started
+	cached   uint64 // how many of them would be left without fsync
 	listener uint64 // its index plus 1, or 0 for the connection of reports
 }
 
-func (g *greeting) fields() []*uint64 { return []*uint64{&g.member, &g.process, &g.found, &g.listener} }
+func (g *greeting) fields() []*uint64 {
+	return []*uint64{&g.member, &g.process, &g.found, &g.cached, &g.listener}
+}
 
 // A report says that a relay has heard a member, which may be itself.
 type report struct {

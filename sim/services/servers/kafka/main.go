@@ -3,8 +3,8 @@
 // A server answers the requests. It has the partitions in package cluster, and coordinates groups and transactions
 // itself. It leaves the rest to package kfake, above all keeping and describing settings.
 //
-// A single broker is such a server with a journal. It adds each change, holds the answer back until the journal is
-// durable, and repeats the journal when it starts. The files of kfake are not used, since it syncs no directory, and
+// A single broker is such a server with a journal. It adds each change, holds the answer back until what it promises
+// is durable, and repeats the journal when it starts. The files of kfake are not used, since it syncs no directory, and
 // ignores failed syncs.
 //
 // A cluster has one server for all brokers, on a node that no fault reaches: the hub. The process of each broker is a

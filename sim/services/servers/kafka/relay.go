@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"log"
 	"net"
 	"os"
+	"path/filepath"
 	"sync"
 	"time"
 
@@ -20,10 +22,12 @@ import (
 // A relay is the process of one member of a cluster.
 //
 // Its journal is never repeated. The hub only learns how many entries have survived, and takes back what the member's
-// replicas got after the last of them.
+// replicas got after the last of them. A second journal has the numbers of these entries, and is never synced. So it
+// shows what a power failure would have taken from Kafka's page cache.
 type relay struct {
 	config
 	journal  *journal.Journal
+	unsynced *journal.Journal // nil if the setting fsync is given
 	greeting greeting
 	reports  net.Conn
 
@@ -74,8 +78,27 @@ func (r *relay) openJournal() (err error) {
 		return r.openJournal()
 	}
 	r.added, r.last.written = uint64(len(entries)), uint64(len(entries))
-	r.greeting = greeting{member: uint64(r.own), found: r.added}
+	r.greeting = greeting{member: uint64(r.own), found: r.added, cached: r.added}
+	if r.fsync && !r.syncsAll {
+		return r.openUnsynced()
+	}
 	return nil
+}
+
+// openUnsynced reads how far the unsynced journal has got, and begins it anew with the present number of entries.
+func (r *relay) openUnsynced() error {
+	dir, now := filepath.Join(r.dir, "unsynced"), [][]byte{encode(&r.added)}
+	old, err := journal.Read(dir)
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
+		return err
+	}
+	if len(old) > 0 {
+		if err := receive(bytes.NewReader(old[len(old)-1]), &r.greeting.cached); err != nil {
+			return err
+		}
+	}
+	r.unsynced, err = journal.Create(dir, false, now)
+	return err
 }
 
 // write adds an entry to the journal, and returns how many are durable then.
@@ -84,7 +107,15 @@ func (r *relay) write(entry []byte) uint64 {
 	r.journal.Add(entry)
 	r.added++
 	added := r.added
+	if r.unsynced != nil {
+		r.unsynced.Add(encode(&added))
+	}
 	r.mu.Unlock()
+	if r.unsynced != nil { // first, so that it lacks nothing if only the process is killed
+		if err := r.unsynced.Write(); err != nil {
+			log.Fatal(err)
+		}
+	}
 	if err := r.journal.Sync(); err != nil {
 		log.Fatal(err)
 	}

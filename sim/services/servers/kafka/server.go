@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net"
 	"os"
+	"slices"
 	"sync"
 	"time"
 
@@ -154,8 +155,8 @@ func (s *server) serve(conn net.Conn, c client, next func() ([]byte, error)) {
 
 // answer returns the response to a request, or nil if the client wants none. It takes the lock.
 //
-// It returns when all that the response shows is durable. Readers wait too, or they could see a record that a crash
-// takes back.
+// It returns when all that the response promises is durable. Readers wait too, since a cluster shows them only the
+// records that its followers have.
 func (s *server) answer(c client, frame []byte) ([]byte, error) {
 	h, request, err := decodeRequest(frame)
 	if err != nil {
@@ -172,8 +173,12 @@ func (s *server) answer(c client, frame []byte) ([]byte, error) {
 	}
 	s.catchUp()
 	response, err := s.handle(c, h, request)
+	flush := s.journal.Sync
+	if r, ok := request.(*kmsg.ProduceRequest); ok && !s.promisesToKeep(r) {
+		flush = s.journal.Write
+	}
 	if s.mu.Unlock(); s.journal != nil {
-		if err := s.journal.Sync(); err != nil {
+		if err := flush(); err != nil {
 			log.Fatal(err)
 		}
 	}
@@ -181,6 +186,18 @@ func (s *server) answer(c client, frame []byte) ([]byte, error) {
 		return nil, err
 	}
 	return encodeResponse(h, response), nil
+}
+
+// promisesToKeep reports whether a single broker has to sync the records of a request before it answers. Kafka does not
+// sync, but this broker stands for a cluster, whose followers have a record before it is acknowledged with acks=all.
+func (s *server) promisesToKeep(r *kmsg.ProduceRequest) bool {
+	if r.Acks == allAcks || s.syncsAll {
+		return true
+	}
+	return slices.ContainsFunc(r.Topics, func(t kmsg.ProduceRequestTopic) bool {
+		partitions := s.cluster.Metadata().Topics[t.Topic]
+		return len(partitions) > 0 && partitions[0].Settings.Flush
+	})
 }
 
 // handle returns the response to a request, or nil. It gives up the lock while it waits.

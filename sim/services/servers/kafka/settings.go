@@ -49,6 +49,12 @@ var topicSettings = []topicSetting{
 	{"retention.bytes", "log.retention.bytes", "-1", func(s *cluster.Settings, v string) bool {
 		return setNumber(&s.Bytes, v, -1)
 	}},
+	{"flush.messages", "log.flush.interval.messages", noLimit, func(s *cluster.Settings, v string) bool {
+		var every int64
+		ok := setNumber(&every, v, 1)
+		s.Flush = every == 1
+		return ok
+	}},
 	{"segment.ms", "log.roll.ms", "604800000", func(s *cluster.Settings, v string) bool {
 		return setNumber(&s.SegmentTime, v, 1)
 	}},
@@ -76,7 +82,7 @@ var otherSettings = map[string]string{
 	"compression.gzip.level": "", "compression.lz4.level": "", "compression.zstd.level": "",
 	"delete.retention.ms":   "",
 	"min.compaction.lag.ms": "0", "max.compaction.lag.ms": "", "min.cleanable.dirty.ratio": "",
-	"flush.messages": "", "flush.ms": "", "segment.jitter.ms": "0", "segment.index.bytes": "",
+	"flush.ms": "", "segment.jitter.ms": "0", "segment.index.bytes": "",
 	"message.format.version": "", "message.downconversion.enable": "", "message.timestamp.difference.max.ms": noLimit,
 	"message.timestamp.before.max.ms": noLimit, "message.timestamp.after.max.ms": noLimit,
 	"remote.storage.enable": "false", "local.retention.ms": "-2", "local.retention.bytes": "-2",

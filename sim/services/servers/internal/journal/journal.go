@@ -25,6 +25,7 @@ type Journal struct {
 	pending []byte // entries that are not written yet
 	sum     uint32 // of the last entry
 	added   int
+	written int
 	synced  int
 
 	writing sync.Mutex
@@ -37,29 +38,42 @@ type Journal struct {
 // The entries are copied to a new file. That drops a torn end. It also makes durable what the last process
 // has left in the page cache, even if that process saw its fsync fail.
 func Open(dir string, fsync bool, first [][]byte) (*Journal, [][]byte, error) {
-	dir, err := filepath.Abs(dir)
-	if err != nil {
+	entries, err := Read(dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		entries = first
+	} else if err != nil {
 		return nil, nil, err
 	}
-	name, entries := filepath.Join(dir, "journal"), first
-	switch old, err := os.ReadFile(name); {
-	case err == nil:
-		var rest int
-		if entries, rest = parse(old); rest > 0 {
-			log.Printf("the last %d bytes of %s are torn or damaged, and are dropped", rest, name)
-		}
-	case !errors.Is(err, fs.ErrNotExist):
-		return nil, nil, err
+	j, err := Create(dir, fsync, entries)
+	return j, entries, err
+}
+
+// Read returns the entries of a directory's journal.
+func Read(dir string) ([][]byte, error) {
+	name := filepath.Join(dir, "journal")
+	data, err := os.ReadFile(name)
+	entries, rest := parse(data)
+	if err == nil && rest > 0 {
+		log.Printf("the last %d bytes of %s are torn or damaged, and are dropped", rest, name)
+	}
+	return entries, err
+}
+
+// Create gives a directory a new journal with some entries, in the place of any other.
+func Create(dir string, fsync bool, entries [][]byte) (*Journal, error) {
+	dir, err := filepath.Abs(dir)
+	if err != nil {
+		return nil, err
 	}
 	j := &Journal{fsync: fsync}
 	for _, entry := range entries {
 		j.Add(entry)
 	}
-	if j.file, err = replace(name, j.pending); err != nil {
-		return nil, nil, err
+	if j.file, err = replace(filepath.Join(dir, "journal"), j.pending); err != nil {
+		return nil, err
 	}
-	j.pending, j.synced = nil, j.added
-	return j, entries, nil
+	j.pending, j.written, j.synced = nil, j.added, j.added
+	return j, nil
 }
 
 // replace gives a file new contents, all at once and durably. It returns the open file.
@@ -132,28 +146,37 @@ func (j *Journal) Add(entry []byte) {
 
 // Sync returns when all entries that were added before the call are durable. Callers share one fsync.
 // After an error the server knows more than its file does, so it has to end.
-func (j *Journal) Sync() error {
+func (j *Journal) Sync() error { return j.flush(&j.synced) }
+
+// Write is Sync without the fsync. The entries then outlive the process, but may not outlive a power failure.
+func (j *Journal) Write() error { return j.flush(&j.written) }
+
+// flush writes, and syncs if need be, until a counter of the journal has reached the entries that were added so far.
+func (j *Journal) flush(counter *int) error {
 	j.mu.Lock()
-	wanted, synced := j.added, j.synced
+	wanted, done := j.added, *counter
 	j.mu.Unlock()
-	if synced >= wanted {
+	if done >= wanted {
 		return nil
 	}
 	j.writing.Lock()
 	defer j.writing.Unlock()
-	if j.synced >= wanted || j.err != nil {
+	if *counter >= wanted || j.err != nil {
 		return j.err
 	}
 	j.mu.Lock()
 	data, added := j.pending, j.added
 	j.pending = nil
 	j.mu.Unlock()
-	if _, j.err = j.file.Write(data); j.err == nil && j.fsync {
+	if len(data) > 0 {
+		_, j.err = j.file.Write(data)
+	}
+	if j.err == nil && j.fsync && counter == &j.synced {
 		j.err = j.file.Sync()
 	}
 	if j.err == nil {
 		j.mu.Lock()
-		j.synced = added
+		j.written, *counter = added, added
 		j.mu.Unlock()
 	}
 	return j.err

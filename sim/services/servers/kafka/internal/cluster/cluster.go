@@ -53,6 +53,7 @@ type change struct {
 	written uint64
 	replica *Replica
 	before  records.Log
+	at      time.Time
 }
 
 // Metadata are what the controller has decided. Each change makes a new copy, and a broker that is cut off keeps its
@@ -136,6 +137,33 @@ func (c *Cluster) announce(m *Member) {
 func (c *Cluster) AnnounceAll() {
 	for _, m := range c.Members {
 		c.announce(m)
+	}
+}
+
+// writeBack is how long Linux leaves a write in its page cache (vm.dirty_expire_centisecs).
+const writeBack = 30 * time.Second
+
+// LoseUnsynced notes that only so many entries of a member's journal would have survived without fsync, as in Kafka. It
+// is called before Restart.
+//
+// The member loses the later records that no other replica has. Replicated records stay, as if no two brokers ever lost
+// their page caches at once. That is what Kafka's promises rest on, and no program can make up for it.
+func (c *Cluster) LoseUnsynced(m *Member, entries uint64) {
+	for _, unsynced := range slices.Backward(m.history) {
+		if unsynced.written <= entries || m.heard[m].Sub(unsynced.at) > writeBack {
+			break
+		}
+		r := unsynced.replica
+		if r.partition.Topic == "" || r.partition.Settings.Flush {
+			continue
+		}
+		kept := r.Log.Common(unsynced.before)
+		for _, other := range r.partition.Replicas {
+			if other != r {
+				kept = max(kept, r.Log.Common(other.Log))
+			}
+		}
+		r.Log = r.Log.Below(kept)
 	}
 }
 

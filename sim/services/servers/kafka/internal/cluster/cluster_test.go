@@ -171,3 +171,36 @@ func TestAMarkerReachesEachNewLeader(t *testing.T) {
 		}
 	})
 }
+
+func TestPowerFailureLosesWhatOnlyOneBrokerHas(t *testing.T) {
+	for name, c := range map[string]struct {
+		settings Settings
+		cached   uint64        // of the three entries
+		age      time.Duration // of the last record
+		want     int64
+	}{
+		"the page cache is lost":        {want: 1},
+		"a part of it was written":      {cached: 2, want: 2},
+		"only the process is killed":    {cached: 3, want: 3},
+		"the topic syncs each record":   {settings: Settings{Flush: true}, want: 3},
+		"the kernel has written it all": {age: time.Minute, want: 3},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inRig(t, c.settings, func(r *rig) {
+				r.a.Wrote(1)
+				r.write(r.a)
+				r.run(time.Second, r.Members...)
+				r.SetLag(r.a, OutOfSync)
+				for entry := uint64(2); entry <= 3; entry++ {
+					r.a.Wrote(entry)
+					r.write(r.a)
+				}
+				r.run(c.age, r.Members...)
+				r.LoseUnsynced(r.a, c.cached)
+				if got := r.p.ReplicaOn(r.a).Log.End(); got != c.want {
+					r.Errorf("%d records are left; want %d", got, c.want)
+				}
+			})
+		})
+	}
+}

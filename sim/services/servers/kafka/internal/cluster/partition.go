@@ -26,6 +26,7 @@ type Partition struct {
 type Settings struct {
 	MinISR, MaxMessage  int
 	Unclean, AppendTime bool
+	Flush               bool // each record is synced
 	records.Retention
 }
 

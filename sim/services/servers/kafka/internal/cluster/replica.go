@@ -52,7 +52,7 @@ func (r *Replica) Append(b *records.Batch) {
 
 func (r *Replica) setLog(l records.Log) {
 	if m := r.On; len(r.partition.cluster.Members) > 1 {
-		m.history = append(m.history, change{m.written, r, r.Log})
+		m.history = append(m.history, change{m.written, r, r.Log, time.Now()})
 	}
 	r.Log = l
 }
