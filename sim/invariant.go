@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/kernel"
@@ -101,8 +100,8 @@ func (w *World) checkInvariants(all []invariant) {
 			w.endAtFailure()
 		}
 		if kernel.WorldTime().Sub(began) >= time.Second {
-			worldControl{w}.Announce(fmt.Sprintf("sim: a call of the invariant %q took a second or more of virtual "+
-				"time, in which no invariant was checked; its function must not block", inv.name))
+			w.failUnchecked(inv, "a call of its function has blocked for a second or more of virtual time, in which no "+
+				"invariant was checked. Read the state without locks, sleeps or requests")
 		}
 	}
 	w.setDue(nil)

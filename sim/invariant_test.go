@@ -59,6 +59,7 @@ func TestInvariantWithoutAResultFails(t *testing.T) {
 	for want, check := range map[string]func() error{
 		"runtime.Goexit": func() error { runtime.Goexit(); return nil },
 		"blocks":         func() error { select {} },
+		"has blocked":    func() error { time.Sleep(time.Second); return nil },
 	} {
 		seeds, run := sim.Worlds(t, sim.Config{Runs: 1}, func(w *sim.World) {
 			w.Accept("known", "it is reported")
@@ -71,4 +72,11 @@ func TestInvariantWithoutAResultFails(t *testing.T) {
 			t.Errorf("the failure is %+v; want one with %q", o.Failure, want)
 		}
 	}
+}
+
+func TestInvariantMayWaitForAMoment(t *testing.T) {
+	sim.Test(t, func(w *sim.World) {
+		w.Invariant("the sum", func() error { time.Sleep(time.Millisecond); return nil })
+		w.Run(time.Second)
+	})
 }

@@ -30,15 +30,15 @@ func (o *options) choose(all []*service) (*choice, error) {
 			r.say("an option names %q, which is not among these: %s", name, names(all))
 		}
 	}
-	all = slices.DeleteFunc(slices.Clone(all), o.skips)
+	all = o.withoutSkipped(all, c.sides)
 	r.needed = func(s *service) bool {
-		return slices.ContainsFunc(all, func(user *service) bool {
+		return mayChangeData(s, all) || slices.ContainsFunc(all, func(user *service) bool {
 			return user.mayBeOwnCode() && (user.uses(s) || slices.Contains(user.MayMention, s.Name))
 		})
 	}
 	for _, s := range all {
 		switch _, replaced := o.replaced[s.Name]; {
-		case replaced:
+		case replaced, o.skips(s):
 		case s.Overrides == nil && s.own == nil && slices.ContainsFunc(o.images, s.isCalled):
 			r.say("%s: the option Images names it, but it is built from the repository, and the cache has no "+
 				"image with its programs; build one, and run `%s`", s.Name, pullBuilt)
@@ -47,28 +47,19 @@ func (o *options) choose(all []*service) (*choice, error) {
 			c.sides[s] = s.side
 		case s.onlyRunsTests():
 			c.sides[s] = testRunners
-		case isUnneeded(s, all):
-			c.sides[s] = unneeded
+		case isFrontEnd(s, all):
+			c.sides[s] = frontEnds
 		}
 	}
 	o.keepNeeded(all, c.sides)
-	var runs, leftOut []*service
+	var runs []*service
 	for _, s := range all {
 		start, replaced := o.replaced[s.Name]
 		switch side := c.sides[s]; {
 		case replaced && start == nil:
 			r.say("%s: the option Replace has no function", s.Name)
-		case replaced:
-		case side == telemetry:
-			c.notes = append(c.notes, s.Name+" is a sink, which accepts telemetry and drops it")
-		case side == mailCatchers:
-			c.notes = append(c.notes, s.Name+" is a small SMTP server; Stack.Mail returns what it gets")
+		case replaced, side == skipped, side == telemetry, side == mailCatchers:
 		case side != nil:
-			if side == testRunners {
-				c.notes = append(c.notes, s.Name+" is left out, since it only runs tests")
-			} else {
-				leftOut = append(leftOut, s)
-			}
 			named := func(other *service) bool { return c.sides[other] == nil && other.uses(s) }
 			if !slices.ContainsFunc(all, named) { // else its name has to resolve
 				continue
@@ -97,10 +88,6 @@ func (o *options) choose(all []*service) (*choice, error) {
 		}
 	}
 	c.share(o, r)
-	if leftOut != nil {
-		c.notes = append(c.notes, "these dashboards, front ends and tools are left out, since no Go service needs "+
-			"them: "+names(leftOut)+". To run one from its image, add compose.Images")
-	}
 	hasNodes := func(s *service) bool { return s.Replicas > 0 || o.replaced[s.Name] != nil }
 	if runs == nil {
 		r.say("no service is left to start")
@@ -137,9 +124,52 @@ func names(all []*service) string {
 	return strings.Join(list, ", ")
 }
 
-// isUnneeded reports whether a service that a world can't run is a front end or a tool, which the Go services can do
-// without. A server is not, even if nothing names it: its address may be in the code.
-func isUnneeded(s *service, all []*service) bool {
+// withoutSkipped takes out the services that the option Skip names. One whose name a proxy has in its settings
+// becomes a side service instead, because nginx does not start unless that name resolves.
+func (o *options) withoutSkipped(all []*service, sides map[*service]*sideKind) (left []*service) {
+	for _, s := range all {
+		isProxy := func(user *service) bool {
+			return !o.skips(user) && user.side == nil && slices.Contains(user.Mentions, s.Name)
+		}
+		switch {
+		case !o.skips(s):
+			left = append(left, s)
+		case isOnlyClient(s, all) && slices.ContainsFunc(all, isProxy):
+			left, sides[s] = append(left, s), skipped
+		}
+	}
+	return left
+}
+
+// isFrontEnd reports whether a world can do without a service that it can't run. A worker in another language is
+// no front end, since a test would pass without the work that it does.
+func isFrontEnd(s *service, all []*service) bool {
+	switch {
+	case !isOnlyClient(s, all):
+		return false
+	case mayChangeData(s, all):
+		return false // its port may be only for metrics
+	case len(s.Ports) > 0:
+		return true
+	}
+	// Nobody can call a service without a port, unless a proxy leads there. It may get its jobs from an API or a volume.
+	return slices.ContainsFunc(all, func(proxy *service) bool {
+		return len(proxy.Ports) > 0 && slices.Contains(proxy.Mentions, s.Name)
+	})
+}
+
+// mayChangeData reports whether a service is a worker in another language, or a tool, that reaches a server by itself.
+// A world without it would lack its writes, so terrella init must not leave it out unasked.
+func mayChangeData(s *service, all []*service) bool {
+	return isOnlyClient(s, all) && slices.ContainsFunc(all, func(other *service) bool {
+		isServer := other.side == nil && !other.mayBeOwnCode() && !isOnlyClient(other, all)
+		return isServer && s.uses(other)
+	})
+}
+
+// isOnlyClient reports whether a service that is neither Go nor a known server is a front end, a worker or a tool, which
+// no Go service calls. A server is not, even if nothing names it: its address may be in the code.
+func isOnlyClient(s *service, all []*service) bool {
 	if !s.unknown || s.mayBeOwnCode() || !slices.ContainsFunc(all, (*service).mayBeOwnCode) {
 		return false
 	}
@@ -162,11 +192,14 @@ func (s *service) uses(other *service) bool {
 // mayBeOwnCode reports whether the service is meant to run a Go program of the user, whether or not it can.
 func (s *service) mayBeOwnCode() bool { return s.ownCode || s.HasGo }
 
+// These keys of the option Ignore are no keys of a compose file.
+const outdatedKey, toolsKey = "outdated image", "missing tools"
+
 // A refusal has all that keeps a stack from starting.
 type refusal struct {
 	lines    []string
 	problems []stackplan.Problem
-	needed   func(*service) bool // by a program of the user
+	needed   func(*service) bool // by a program of the user, or for the data to be right
 }
 
 // say adds a problem that no option removes.
@@ -183,6 +216,12 @@ func (r *refusal) add(s *service, p stack.Problem) {
 	q.Option, q.Harms = stackplan.Call("Ignore", s.Name, p.Key), p.Key == "secrets"
 	advice := "add "
 	switch {
+	case p.Key == outdatedKey:
+		q.Harms, q.Built = true, true
+		advice = "build it again, and run `" + pullBuilt + "`;\n    if that makes no difference to the service, add "
+	case p.Key == toolsKey:
+		q.Harms = true
+		advice = "install what is missing;\n    if the script can do without it, add "
 	case p.Variable != "":
 		q.Option, q.Harms = stackplan.Call("Variable", p.Variable, "for-tests-only"), false
 	case p.Key == "":

@@ -156,7 +156,7 @@ func (s *Stack) startSideService(r *running) {
 	kind := s.choice.sides[r.service]
 	n := control.OfWorld(s.world).StartContainer(s.standIn(r, kind))
 	s.publish(r, n)
-	if ports := slices.Concat(kind.ports, r.Served); kind != unneeded && kind != testRunners && ports != nil {
+	if ports := slices.Concat(kind.ports, r.Served); !kind.hasOnlyName() && ports != nil {
 		last := hooks.Port{Number: slices.Max(ports)}
 		for !slices.Contains(hooks.OfHost(n.Net()).Ports().Open, last) && n.Running() {
 			time.Sleep(time.Millisecond)

@@ -36,7 +36,7 @@ func (s *Stack) omissions(known *secrets.Set) (all []stackplan.Omission) {
 			all = append(all, stackplan.Omission{Service: one.Name, Text: known.Mask(text)})
 		}
 		for _, other := range s.project.services {
-			if s.choice.sides[other] == unneeded && other.side == nil && slices.Contains(one.MayMention, other.Name) {
+			if s.choice.sides[other] == frontEnds && other.side == nil && slices.Contains(one.MayMention, other.Name) {
 				all = append(all, stackplan.Omission{
 					Service: other.Name, Options: []stackplan.Option{stackplan.Call("Images", other.Name)},
 					Text: fmt.Sprintf("%s is left out, although a file of settings that %s may read names it",

@@ -14,15 +14,16 @@ import (
 
 // This file runs a built service on the image that the team has made of it, if the cache has that.
 
-// An offer is such an image. Its digest is "" unless a failure file names one.
-type offer struct{ service, name, digest string }
+// An offer is such an image. Its digest is "" unless a failure file names one. The owner is the service itself, or the
+// service whose job it is.
+type offer struct{ service, owner, name, digest string }
 
 // possibleOffers returns the images on which some services may run. Those of a failure file come first.
 func (o *options) possibleOffers(all []*service) (possible []offer) {
 	for _, s := range all {
 		for _, name := range s.ImageNames {
 			if !slices.Contains(o.ignored[s.Name], "image") && !slices.Contains(o.ignored[s.JobOf], "image") {
-				possible = append(possible, offer{s.Name, name, o.digestOf(name)})
+				possible = append(possible, offer{s.Name, cmp.Or(s.JobOf, s.Name), name, o.digestOf(name)})
 			}
 		}
 	}
@@ -33,6 +34,22 @@ func (o *options) possibleOffers(all []*service) (possible []offer) {
 // withImages returns what the files come to with those of some images that the cache has. Plain is what they come to
 // without any.
 func (r reading) withImages(plain *project, possible []offer) *project {
+	p := r.withOffers(plain, possible)
+	// The image that a failure file names may be older than the fix of that failure. Then today's image has to run.
+	today := slices.Clone(possible)
+	for i, one := range today {
+		if slices.ContainsFunc(p.services, func(s *service) bool { return s.outdated && s.Name == one.owner }) {
+			today[i].digest = ""
+		}
+	}
+	if slices.Equal(today, possible) {
+		return p
+	}
+	return r.withOffers(plain, today)
+}
+
+// withOffers is withImages with exactly the digests that are given.
+func (r reading) withOffers(plain *project, possible []offer) *project {
 	for _, one := range possible {
 		switch {
 		case r.offerFor(one.service) != nil:
@@ -58,7 +75,7 @@ func (r reading) offerFor(service string) *offer {
 // prepareOnImage is prepare for a service that runs on the team's image.
 func prepareOnImage(from *stack.Service, digest string) *service {
 	s, on := newService(from), from.OnImage
-	s.ownCode, s.Problems, s.Notes = true, on.Problems, slices.Clone(on.Overrides.Notes)
+	s.ownCode, s.Problems, s.Notes = true, slices.Clone(on.Problems), slices.Clone(on.Overrides.Notes)
 	var programs []control.Step
 	var replaced []string
 	for _, p := range on.Programs {
@@ -92,9 +109,8 @@ func prepareOnImage(from *stack.Service, digest string) *service {
 	for _, file := range own.Outdated(on.Copied) {
 		changed = append(changed, strings.TrimPrefix(relative(file), "./"))
 	}
-	if changed != nil {
-		s.Notes = append(s.Notes, fmt.Sprintf("warning: the image lacks today's %s; build it again, and run `%s`",
-			source.Some(changed, 4), pullBuilt))
+	if s.outdated = changed != nil; s.outdated {
+		s.problem(outdatedKey, "the image %s lacks today's %s", on.Name, source.Some(changed, 4))
 	}
 	return s
 }

@@ -57,12 +57,12 @@ func (o *options) asksForImage(s *service) bool {
 	return slices.ContainsFunc(o.images, s.isCalled) || o.allImages && s.server != nil
 }
 
-// keepNeeded takes those services off the list of unneeded ones that a running image depends on or names.
+// keepNeeded takes those services off the list of front ends that a running image depends on or names.
 func (o *options) keepNeeded(all []*service, sides map[*service]*sideKind) {
 	for _, user := range all {
 		runsImage := sides[user] == nil && o.replaced[user.Name] == nil && (user.unknown || o.asksForImage(user))
 		for _, s := range all {
-			if runsImage && sides[s] == unneeded && !s.Built && user.uses(s) {
+			if runsImage && sides[s] == frontEnds && !s.Built && user.uses(s) {
 				delete(sides, s)
 				o.keepNeeded(all, sides)
 				return

@@ -151,17 +151,17 @@ func (s *service) prepareScript(tag string, canRun func() error) bool {
 		why = errors.New("this system can't run real programs in a world")
 	case missing != nil && readable:
 		why = fmt.Errorf("it uses %s, which this machine lacks", strings.Join(missing, " and "))
-	case missing != nil:
-		s.Notes = append(s.Notes, fmt.Sprintf("its start script uses %s, which this machine lacks", strings.Join(missing, " and ")))
 	}
 	if why != nil {
 		s.Notes = append(s.Notes, fmt.Sprintf("its start script is read and not run, since %v: it changes files only once, "+
 			"and passes signals on", why))
 		return false
 	}
-	for _, command := range needed {
-		if slices.ContainsFunc(missing, func(m string) bool { return path.Base(m) == path.Base(command) }) {
-			s.lacks(command)
+	for _, command := range missing {
+		if i := slices.IndexFunc(needed, func(n string) bool { return path.Base(n) == path.Base(command) }); i >= 0 {
+			s.lacks(needed[i])
+		} else { // the script may never get there, but a shell would also go on without it
+			s.problem(toolsKey, "its start script uses %s, which this machine lacks", command)
 		}
 	}
 	if last := len(s.Steps) - 1; last >= 0 {

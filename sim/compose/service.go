@@ -28,6 +28,7 @@ type service struct {
 	unknown   bool           // nothing is known of its image
 	lacking   bool           // it needs a program that this machine lacks
 	unpulled  bool           // it could run if its image were in the cache
+	outdated  bool           // the image that the team has built lacks some of today's files, or today's command
 	real      *image.Real    // nil unless its image runs as it is
 	own       *image.Own     // nil unless it runs on the image that the team has built
 	read      stack.Service  // as the reader has it

@@ -48,8 +48,11 @@ var (
 		marcopas/docker-mailslurper oryd/mailslurper reachfive/fake-smtp-server`),
 		ports: []int{25, 587, 1025, 2500}}
 
-	// unneeded are the front ends and tools that no Go service needs.
-	unneeded = &sideKind{what: "no Go service needs it"}
+	// frontEnds serve people, and reach the data only through other services.
+	frontEnds = &sideKind{what: "a front end that no Go service needs"}
+
+	// skipped are the services that the option Skip has left out, and whose names have to resolve.
+	skipped = &sideKind{what: "compose.Skip"}
 
 	// testRunners run the team's own tests against the other services.
 	testRunners = &sideKind{what: "it only runs tests"}
@@ -76,16 +79,19 @@ func (s *service) onlyRunsTests() bool {
 	return len(last) > 1 && commandName(last[0]) == "go" && last[1] == "test"
 }
 
+// hasOnlyName reports whether the node that stands in for such a service opens no port.
+func (k *sideKind) hasOnlyName() bool { return k == frontEnds || k == skipped || k == testRunners }
+
 // standIn returns the container that stands in for a side service.
 func (s *Stack) standIn(r *running, kind *sideKind) control.Container {
 	ports := slices.Compact(slices.Sorted(slices.Values(slices.Concat(kind.ports, r.Served))))
 	serve := func(ctx context.Context) error { return sink(ctx, ports) }
 	var storage control.Storage
-	switch kind {
-	case mailCatchers:
+	switch {
+	case kind == mailCatchers:
 		storage, serve = s.mail.catcher(s.world, r.Name, r.Service)
-	case unneeded, testRunners:
-		serve = func(ctx context.Context) error { return sink(ctx, nil) } // only its name is there
+	case kind.hasOnlyName():
+		serve = func(ctx context.Context) error { return sink(ctx, nil) }
 	}
 	c := r.container
 	return control.Container{

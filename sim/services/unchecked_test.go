@@ -1,8 +1,6 @@
 package services_test
 
 import (
-	"os"
-	"strings"
 	"testing"
 	"time"
 
@@ -206,17 +204,18 @@ func TestInvariantFollowsADatabaseThatIsCreatedAgain(t *testing.T) {
 	})
 }
 
-func TestInvariantTellsOfAnotherDatabaseWithItsTables(t *testing.T) {
-	long(t)
+func TestInvariantWithRowsInAnotherDatabaseFails(t *testing.T) {
+	breaks(t, "it was not checked in the database shop", func(w *sim.World) {
+		run(w, services.Postgres(w, "db", schema, noPairs), "create database blank", "create database shop template postgres")
+	})
+}
+
+func TestInvariantPassesOverDatabasesWithoutRows(t *testing.T) {
 	needPostgres(t)
-	if os.Getenv("TERRELLA_ROLE") != "" {
-		sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
-			run(w, services.Postgres(w, "db", schema, noPairs),
-				"create database shop template postgres", "create database blank")
-		})
-	} else if out := inProcess(t); !strings.Contains(out, "and not in shop") || strings.Contains(out, "blank") {
-		t.Errorf("want a note about shop alone, got\n%s", out)
-	}
+	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
+		run(w, services.Postgres(w, "db", schema, noPairs),
+			"truncate log", "create database blank", "create database shop template postgres")
+	})
 }
 
 func TestInvariantRaisesNoFalseAlarmInStorms(t *testing.T) {

@@ -114,16 +114,29 @@ func (s *service) hides(name string) bool {
 	})
 }
 
-// copied returns the files that the Dockerfile copies from the repository. It leaves out what only the
-// compiler reads, and what tests and tools write.
+// copied returns the files that the Dockerfile copies from the repository, as far as a service may read them.
 func (s *service) copied() []stack.File {
 	m, err := s.project.build(s.builder)
 	if err != nil {
 		return nil
 	}
 	return slices.DeleteFunc(m.Files.Files(), func(f stack.File) bool {
-		return f.Source == "" || !f.Mode.IsRegular() || s.hides(f.Path) || path.Ext(f.Path) == ".go" ||
-			slices.Contains([]string{"go.mod", "go.sum"}, path.Base(f.Path)) ||
-			strings.Contains(f.Path, "/.git/") || strings.Contains(f.Path, "/testdata/")
+		return f.Source == "" || !f.Mode.IsRegular() || s.hides(f.Path) || isForDevelopment(f.Path)
+	})
+}
+
+// These patterns match what "COPY . ." brings along: what only the compiler, Docker or people read, and what tests
+// and tools write. An edit of such a file must not make an image outdated.
+var (
+	developmentFiles = strings.Fields(`*.go go.mod go.sum go.work go.work.sum *Dockerfile* .dockerignore *compose*.y*ml
+		.git* .golangci.* .DS_Store README* CHANGELOG* CONTRIBUTING* LICENSE* *.log *.out *.test`)
+	developmentDirs = strings.Fields(`.git .github .idea .vscode testdata`)
+)
+
+func isForDevelopment(file string) bool {
+	isInDir := func(dir string) bool { return strings.Contains(file, "/"+dir+"/") }
+	return slices.ContainsFunc(developmentDirs, isInDir) || slices.ContainsFunc(developmentFiles, func(pattern string) bool {
+		matches, _ := path.Match(pattern, path.Base(file)) // the patterns are well-formed
+		return matches
 	})
 }

@@ -21,8 +21,11 @@ import (
 	"github.com/terrella-go/terrella/sim/compose"
 )
 
-// install builds the server from its file, as many Dockerfiles do, so that its binary names no package.
-func install(t *testing.T) {
+// install adds an image whose command and page are older than those of the repository.
+func install(t *testing.T) { installWith(t, "of the image", "app", "by the image") }
+
+// installWith builds the server from its file, as many Dockerfiles do, so that its binary names no package.
+func installWith(t *testing.T, page string, command ...string) {
 	if runtime.GOOS != "linux" {
 		t.Skip("images need Linux")
 	}
@@ -32,13 +35,13 @@ func install(t *testing.T) {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	config := images.Config{
-		User: "5", Env: []string{"COLOUR=blue"}, WorkingDir: "/srv", Cmd: []string{"app", "by the image"},
+		User: "5", Env: []string{"COLOUR=blue"}, WorkingDir: "/srv", Cmd: command,
 		Healthcheck: &images.Healthcheck{Test: []string{"CMD", "/srv/bin/app", "check"}},
 	}
 	imagetest.Install(t, "terrella.test/own", config, append(imagetest.Programs(t, "dash", "setpriv"),
 		imagetest.File{Name: "bin", Target: "usr/bin"}, imagetest.File{Name: "usr/bin/sh", Target: "dash"},
 		imagetest.File{Name: "srv/bin/app", From: binary}, imagetest.File{Name: "usr/bin/app", Target: "/srv/bin/app"},
-		imagetest.File{Name: "srv/page.txt", Text: "of the image"})...)
+		imagetest.File{Name: "srv/page.txt", Text: page})...)
 }
 
 func answers(w *sim.World, service, want string) {
@@ -60,7 +63,8 @@ func TestSourceRunsOnTheImage(t *testing.T) {
 	install(t)
 	sim.Config{Runs: 4}.Test(t, func(w *sim.World) {
 		stack := compose.Up(w, ".", compose.Images("direct"), compose.Restart(),
-			compose.Before("direct", "sh", "-c", "true"))
+			compose.Before("direct", "sh", "-c", "true"),
+			compose.Ignore("direct", "outdated image"), compose.Ignore("scripted", "outdated image"))
 		check := func() {
 			answers(w, "direct", `source ["by the image"] "of the image" blue uid 5`)
 			answers(w, "scripted", `source ["scripted"] "generated\n" green uid 7`)
@@ -85,17 +89,34 @@ func TestImageCanBeIgnored(t *testing.T) {
 	})
 }
 
-func TestNotesNameTheImageAndItsOldFiles(t *testing.T) {
-	install(t)
+func planOfHere(t *testing.T) *stackplan.Plan {
 	here, _ := filepath.Abs(".")
 	plan, err := stackplan.Make(stackplan.Request{Dir: here, Files: []string{here}})
 	if err != nil {
 		t.Fatal(err)
 	}
+	return plan
+}
+
+func TestOutdatedImageIsRefused(t *testing.T) {
+	install(t)
+	problems := planOfHere(t).Problems
+	i := slices.IndexFunc(problems, func(p stackplan.Problem) bool { return p.Service == "direct" })
+	if i < 0 || !problems[i].Harms || !strings.Contains(problems[i].Text, "command") ||
+		!strings.Contains(problems[i].Text, "page.txt") {
+		t.Errorf("the problems are %+v; want one with the command and the page", problems)
+	}
+}
+
+// The image lacks the Dockerfile, the compose file and the source, which "COPY . ." would bring along.
+func TestImageWithTodaysFilesRuns(t *testing.T) {
+	installWith(t, "of today", "/srv/bin/app", "by the Dockerfile")
+	plan := planOfHere(t)
+	if plan.Problems != nil {
+		t.Fatalf("the problems are %+v", plan.Problems)
+	}
 	notes := plan.Services[0].Notes
-	for _, want := range []string{
-		"runs on the image terrella.test/own (sha256:", "./server as /srv/bin/app", "-X", "today's command", "page.txt",
-	} {
+	for _, want := range []string{"runs on the image terrella.test/own (sha256:", "./server as /srv/bin/app", "-X"} {
 		if !slices.ContainsFunc(notes, func(note string) bool { return strings.Contains(note, want) }) {
 			t.Errorf("no note has %q: %q", want, notes)
 		}

@@ -154,7 +154,6 @@ func TestJobPreparesAVolume(t *testing.T) {
 }
 
 func TestSideServices(t *testing.T) {
-	// Each worker reads the file too, and the notes must still be printed only once.
 	says(t, sim.Config{Runs: 2, Parallel: 2, AllowLeaks: true}, func(w *sim.World) {
 		stack := upDocker(w, "sides")
 		if nodes := stack.Nodes(); len(nodes) != 1 {
@@ -178,6 +177,24 @@ func TestSideServices(t *testing.T) {
 		if got := stack.Mail(); !reflect.DeepEqual(got, want) {
 			w.Errorf("got %q; want %q", got, want)
 		}
-	}, "no Go service needs them: admin, web", "jaeger (a sink stands in for it)",
-		"tests is left out, since it only runs tests")
+	}, "jaeger (a sink stands in for it)", "tests (it only runs tests)", "web (a front end")
+}
+
+func TestWorkerInAnotherLanguageIsRefused(t *testing.T) {
+	fails(t, func(w *sim.World) { upDocker(w, "workers") }, `compose.Skip("mailer")`, `compose.Skip("poller")`)
+}
+
+func TestWorkerInAnotherLanguageCanBeSkipped(t *testing.T) {
+	oneWorld.Test(t, func(w *sim.World) { upDocker(w, "workers", compose.Skip("mailer", "poller", "queue")) })
+}
+
+func TestScriptWithAMissingToolIsRefused(t *testing.T) {
+	fails(t, func(w *sim.World) { upDocker(w, "tools") }, "no-such-tool", `compose.Ignore("migrates", "missing tools")`)
+}
+
+func TestScriptMayDoWithoutATool(t *testing.T) {
+	oneWorld.Test(t, func(w *sim.World) {
+		upDocker(w, "tools", compose.Ignore("migrates", "missing tools"))
+		answers(w, "http://migrates/file?/starts", ".")
+	})
 }

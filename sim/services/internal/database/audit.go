@@ -1,7 +1,6 @@
 package database
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -92,7 +91,5 @@ func (a *audit) Check(end control.Ending, found func(*control.Breach) bool) {
 	for _, s := range a.servers {
 		disks = append(disks, s.disk())
 	}
-	for _, note := range a.auditor.Check(disks, &a.first.Options, end, found) {
-		control.OfWorld(a.first.Node.World()).Announce(fmt.Sprintf("services: node %s: %s", a.first.Name, note))
-	}
+	a.auditor.Check(disks, &a.first.Options, end, found)
 }

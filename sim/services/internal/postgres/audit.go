@@ -51,11 +51,10 @@ type audit struct {
 	found   func(*control.Breach) (goOn bool)
 	checked map[commit]bool // logs have their first commits in common
 	failed  bool            // the test does not accept one of the breaches
-	notes   []string
 }
 
 func (p auditor) Check(disks []server.AuditedDisk, o *server.Options, end control.Ending,
-	found func(*control.Breach) bool) (notes []string) {
+	found func(*control.Breach) bool) {
 	a := &audit{postgres: p.postgres, found: found, checked: make(map[commit]bool)}
 	for _, inv := range o.Invariants {
 		a.checks = append(a.checks, &check{Invariant: inv})
@@ -63,7 +62,7 @@ func (p auditor) Check(disks []server.AuditedDisk, o *server.Options, end contro
 	first, err := p.Disk()
 	if err != nil {
 		a.giveUp(err.Error())
-		return nil
+		return
 	}
 	original := disk.New(disk.Options{Files: first})
 	begin := readControl(p.peek(original, controlFile)).checkpoint
@@ -86,7 +85,6 @@ func (p auditor) Check(disks []server.AuditedDisk, o *server.Options, end contro
 	if end == control.Completed || end == control.Excused && len(a.checked) > 1 {
 		a.reportUnused(end)
 	}
-	return a.notes
 }
 
 // reportUnused reports the invariants whose tables have never been there.

@@ -130,7 +130,7 @@ func (s *standby) run(ctx context.Context, d *disk.Disk, host *simnet.Host) erro
 		}
 		s.checked[commit] = true
 	}
-	s.noteOtherDatabases(ctx)
+	s.reportOtherDatabases(ctx)
 	return nil
 }
 
@@ -156,9 +156,13 @@ func (c timedConn) Write(request []byte) (int, error) {
 	return c.Conn.Write(request)
 }
 
-// noteOtherDatabases tells of those that have the tables of an invariant too, since the program may
-// work there.
-func (s *standby) noteOtherDatabases(ctx context.Context) {
+// usedTables finds the tables that the present transaction has locked, and that have ever had a row.
+const usedTables = `select 1 from pg_locks join pg_class c on c.oid = relation
+	where pid = pg_backend_pid() and relkind = 'r' and c.oid >= 16384 and pg_relation_size(c.oid) > 0`
+
+// reportOtherDatabases reports an invariant whose tables have rows in another database, where it is not checked. A
+// database that has only the schema, as one for other tests does, hides nothing.
+func (s *standby) reportOtherDatabases(ctx context.Context) {
 	if s.session == nil {
 		return
 	}
@@ -173,9 +177,12 @@ func (s *standby) noteOtherDatabases(ctx context.Context) {
 			continue
 		}
 		for _, c := range s.checks {
-			if _, err := other.query("explain " + c.statement()); err == nil {
-				s.notes = append(s.notes, fmt.Sprintf("the invariant %q is checked only in the database %s, "+
-					"and not in %s, which has its tables", c.Name, s.database, row[0]))
+			// The statements of one query are one transaction, so the locks of the first show its tables.
+			results, err := other.query("explain " + c.statement() + "; " + usedTables)
+			if err == nil && results[len(results)-1].count > 0 {
+				s.report(&control.Breach{Property: c.Name, Site: c.Site, Message: fmt.Sprintf(
+					"it was not checked in the database %s, where its tables have rows too. It is checked only in %s, "+
+						"which the server's URL names", row[0], s.database)})
 			}
 		}
 		other.end()

@@ -76,7 +76,7 @@ type Auditor interface {
 	// NewMirror returns the mirror of a disk to which nothing has been written yet.
 	NewMirror() Mirror
 	// Check is that of control.Audit, for all disks that the database has had.
-	Check(disks []AuditedDisk, o *Options, end control.Ending, found func(*control.Breach) bool) (notes []string)
+	Check(disks []AuditedDisk, o *Options, end control.Ending, found func(*control.Breach) bool)
 }
 
 // A Mirror keeps what a server writes to its log, where no fault can damage it.

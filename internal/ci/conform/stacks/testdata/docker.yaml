@@ -52,8 +52,18 @@ services:
   sends: { <<: *probe, profiles: [sides], depends_on: [jaeger, mail] }
   jaeger: { image: jaegertracing/all-in-one, profiles: [sides] }
   mail: { image: axllent/mailpit, profiles: [sides] }
-  web: { image: "node:22", profiles: [sides], command: npm start, environment: { API: "http://sends" } }
+  web: { image: "node:22", profiles: [sides], command: npm start, ports: [3000], environment: { API: "http://sends" } }
   tests: { image: golang, profiles: [sides], command: go test ./..., depends_on: [sends] }
-  admin: { image: example/admin, profiles: [sides], depends_on: [sends] }
+  admin: { image: example/admin, profiles: [sides], depends_on: [sends], ports: [8000] }
+
+  takes-jobs: { <<: *probe, profiles: [workers] }
+  queue: { image: redis, profiles: [workers] }
+  mailer: { image: "python:3", profiles: [workers], command: celery worker, depends_on: [queue], ports: [9100] }
+  poller: { image: "ruby:3", profiles: [workers], command: ruby poll.rb, environment: { API: "http://takes-jobs" } }
+
+  migrates:
+    <<: *probe
+    profiles: [tools]
+    command: [sh, -c, 'if [ "$$(cat /etc/hostname)" = other ]; then no-such-tool up; fi; exec probe']
 
 volumes: { data: {} }
