@@ -1,6 +1,7 @@
 package services_test
 
 import (
+	"net/http"
 	"testing"
 
 	"github.com/terrella-go/terrella/sim"
@@ -17,6 +18,13 @@ func TestBucketsAsTables(t *testing.T) {
 		send(w, "PUT", url+"/empty", "", "")
 		send(w, "PUT", url+"/invoices", "", "")
 		send(w, "PUT", url+"/invoices/2027/a%3F%20b", "", `{"total": 5}`)
-		wantTables(w, "bucket empty[key] []", "bucket invoices[key] [[{key 2027/a? b} {body.total 5}]]")
+		described, _ := http.NewRequest("PUT", url+"/invoices/described", nil)
+		described.Header = http.Header{"Content-Type": {"text/csv"}, "X-Amz-Meta-Owner": {"ann"}}
+		described.Close = true
+		if _, err := http.DefaultClient.Do(described); err != nil {
+			w.Fatal(err)
+		}
+		wantTables(w, "bucket empty[key] []", "bucket invoices[key] [[{key 2027/a? b} {body.total 5}] "+
+			"[{key described} {body } {content-type text/csv} {x-amz-meta-owner ann}]]")
 	})
 }

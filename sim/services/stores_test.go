@@ -77,6 +77,18 @@ func TestTablesOfPostgres(t *testing.T) {
 	})
 }
 
+func TestLargeObjectsAndInheritedTablesOfPostgres(t *testing.T) {
+	needPostgres(t)
+	sim.Config{Runs: 1}.Test(t, func(w *sim.World) {
+		db := services.Postgres(w, "db")
+		run(w, db, `create table cities (name text); create table capitals (state text) inherits (cities);
+			create table towns () inherits (cities);
+			insert into capitals values ('Bern', 'CH'); insert into towns values ('Thun'); select lo_from_bytea(0, 'scan')`)
+		wantTables(w, "capitals[] [[{name Bern} {state CH}]]", "cities[] [[{name Bern}] [{name Thun}]]",
+			"large objects[] [[{data scan}]]")
+	})
+}
+
 // A program may store the number of its transaction. The references have to show that this varies.
 func TestTransactionNumbersOfPostgresVary(t *testing.T) {
 	needPostgres(t)

@@ -63,6 +63,9 @@ type tableReader struct {
 
 // reader returns the reader for a table whose name is still as the server has quoted it.
 func (t *tracker) reader(table *state.Table) *tableReader {
+	if table.Name == largeObjects { // the server would have quoted the name of a user's table
+		return &tableReader{table: table, name: "(select lo_get(oid) as data from pg_largeobject_metadata)"}
+	}
 	r := &tableReader{table: table, name: table.Name, tracker: t}
 	table.Name = strings.ReplaceAll(table.Name, `"`, "")
 	if t != nil && t.started {

@@ -3,8 +3,11 @@ package s3
 import (
 	"encoding/xml"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
@@ -55,11 +58,11 @@ func (s *store) objects(bucket string) (rows []state.Row, _ error) {
 			return nil, err
 		}
 		for _, key := range page.Keys {
-			data, err := s.get(bucket+"/"+key, nil)
+			data, header, err := s.get(bucket+"/"+key, nil)
 			if err != nil {
 				return nil, err
 			}
-			rows = append(rows, state.Row{}.With("key", key).With("body", string(data)))
+			rows = append(rows, withMetadata(state.Row{}.With("key", key).With("body", string(data)), header))
 		}
 		if page.NextContinuationToken == "" {
 			return rows, nil
@@ -68,24 +71,42 @@ func (s *store) objects(bucket string) (rows []state.Row, _ error) {
 	}
 }
 
+// contentHeaders are the metadata that HTTP itself defines.
+var contentHeaders = []string{
+	"Cache-Control", "Content-Disposition", "Content-Encoding", "Content-Language", "Content-Type", "Expires",
+}
+
+// withMetadata adds a column for each header that the writer of an object has given it.
+func withMetadata(row state.Row, header http.Header) state.Row {
+	for _, name := range slices.Sorted(maps.Keys(header)) {
+		switch value := strings.Join(header[name], ","); {
+		case name == "Content-Type" && value == "binary/octet-stream": // the server has chosen that
+		case strings.HasPrefix(name, "X-Amz-Meta-"), slices.Contains(contentHeaders, name):
+			row = row.With(strings.ToLower(name), value)
+		}
+	}
+	return row
+}
+
 func (s *store) list(bucket string, query url.Values) (l listing, _ error) {
-	data, err := s.get(bucket, query)
+	data, _, err := s.get(bucket, query)
 	if err == nil {
 		err = xml.Unmarshal(data, &l)
 	}
 	return l, err
 }
 
-func (s *store) get(path string, query url.Values) ([]byte, error) {
+func (s *store) get(path string, query url.Values) ([]byte, http.Header, error) {
 	const largest = 5 << 30
 	u := url.URL{Scheme: "http", Host: "127.0.0.1:" + s.port, Path: "/" + path, RawQuery: query.Encode()}
 	response, err := s.client.Get(u.String())
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	defer response.Body.Close()
 	if response.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("GET /%s: %s", path, response.Status)
+		return nil, nil, fmt.Errorf("GET /%s: %s", path, response.Status)
 	}
-	return outside.ReadAll(response.Body, largest)
+	data, err := outside.ReadAll(response.Body, largest)
+	return data, response.Header, err
 }
