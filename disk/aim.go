@@ -1,6 +1,10 @@
 package disk
 
-import "github.com/terrella-go/terrella/internal/hooks/site"
+import (
+	"os"
+
+	"github.com/terrella-go/terrella/internal/hooks/site"
+)
 
 // callsOnNames are the operations on names that faults are aimed at.
 var callsOnNames = map[Op]string{
@@ -32,4 +36,13 @@ func (f *file) grows(size int, off int64, appends bool) bool {
 		off = f.off
 	}
 	return f.usable() == nil && (appends || off+int64(size) > f.st.node(f.number).size)
+}
+
+// creates reports whether opening a name with some flags would make a new file, or empty one. The caller holds the lock.
+func (d *Disk) creates(name string, flag int) bool {
+	if flag&(os.O_CREATE|os.O_TRUNC) == 0 || d.world.Aim == nil || d.st == nil {
+		return false
+	}
+	_, err := d.st.lookup(name)
+	return err != nil || flag&os.O_TRUNC != 0
 }

@@ -15,19 +15,30 @@ type loss struct {
 	size   int64 // bytes that the file became shorter
 }
 
-// powerLoss makes the state what it is after a loss of power. The key decides.
-func (s *state) powerLoss(key prng.Key) []loss {
-	k := s.drawKeep(key.Name("metadata"))
+// powerLoss makes the state what it is after a loss of power. The key decides, and gives moodOf a key for each thing.
+func (s *state) powerLoss(key prng.Key, moodOf func(prng.Key) mood) []loss {
+	k := s.drawKeep(key.Name("metadata"), moodOf)
 	lost := s.dropChanges(k)
 	for _, number := range sortedKeys(s.dirty) {
 		n := s.own(number)
 		p := s.plan(n, k)
-		if l := p.draw(key.Name(n.path).Num(number)); l.units > 0 || l.size != 0 {
+		if l := p.draw(key.Name(n.path).Num(number), moodOf); l.units > 0 || l.size != 0 {
 			lost = append(lost, l)
 		}
 	}
 	s.settle()
 	return lost
+}
+
+func (in diskInside) CrashLosingAll() any {
+	return in.d.crash(func(prng.Key) mood { return keepNothing })
+}
+
+func (in diskInside) HasUnsynced() bool {
+	d := in.d
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.st != nil && len(d.st.journal)+len(d.st.dirty) > 0
 }
 
 // dropChanges takes back the changes that are not kept and frees what no entry leads to any more.
@@ -84,8 +95,8 @@ func (s *state) settle() {
 	s.revealDamage()
 }
 
-func (s *state) drawKeep(key prng.Key) *keep {
-	mood := drawMood(key)
+func (s *state) drawKeep(key prng.Key, moodOf func(prng.Key) mood) *keep {
+	mood := moodOf(key)
 	if s.rules.journaled {
 		k := &keep{before: ^uint64(0)}
 		if i := mood.choose(key.Name("prefix"), len(s.journal)+1); i < len(s.journal) {
@@ -107,10 +118,10 @@ func (s *state) drawKeep(key prng.Key) *keep {
 }
 
 // draw makes the file one of the things that it may be.
-func (p *plan) draw(key prng.Key) loss {
+func (p *plan) draw(key prng.Key, moodOf func(prng.Key) mood) loss {
 	l := loss{path: p.n.path, view: p.n.view, size: p.n.size}
-	size := p.sizes[drawMood(key.Name("size")).choose(key.Name("length"), len(p.sizes))]
-	mood, data := drawMood(key.Name("contents")), key.Name("unit")
+	size := p.sizes[moodOf(key.Name("size")).choose(key.Name("length"), len(p.sizes))]
+	mood, data := moodOf(key.Name("contents")), key.Name("unit")
 	size.filled = make(map[int64]bool)
 	for _, page := range p.holes(size) {
 		size.filled[page] = mood.choose(key.Name("hole").Num(uint64(page)), 2) == 1

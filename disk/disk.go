@@ -121,7 +121,9 @@ func New(o Options) *Disk {
 // chosen by the seed. From then on, d and the files that are open on it fail with [ErrCrashed].
 //
 // The cost grows with what was not synced, not with the size of the disk.
-func (d *Disk) Crash() *Disk {
+func (d *Disk) Crash() *Disk { return d.crash(drawMood) }
+
+func (d *Disk) crash(moodOf func(prng.Key) mood) *Disk {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	c := d.successor()
@@ -129,7 +131,7 @@ func (d *Disk) Crash() *Disk {
 		return c
 	}
 	key := prng.Seed(c.opts.Seed).Name("crash").Num(c.crashes)
-	for _, l := range c.st.powerLoss(key) {
+	for _, l := range c.st.powerLoss(key, moodOf) {
 		c.recordLoss(l)
 	}
 	return c
@@ -366,6 +368,11 @@ func (d *Disk) recordLoss(l loss) {
 }
 
 func (d *Disk) onName(op Op, name string, f func(clean string) error) error {
+	return d.onNameWith(0, op, name, f)
+}
+
+// onNameWith is onName for an operation that has the flags of OpenFile.
+func (d *Disk) onNameWith(flag int, op Op, name string, f func(clean string) error) error {
 	clean, err := cleanName(name)
 	if err != nil {
 		return err
@@ -373,7 +380,7 @@ func (d *Disk) onName(op Op, name string, f func(clean string) error) error {
 	turn.Point()
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	defer d.leave(d.reach(site.Call{Kind: callsOnNames[op], File: clean}))
+	defer d.leave(d.reach(site.Call{Kind: callsOnNames[op], File: clean, Creates: d.creates(clean, flag)}))
 	o, err := d.begin(op, clean, 0)
 	if err == nil {
 		err = o.err

@@ -239,6 +239,9 @@ func (f *file) put(n *inode, b []byte, off int64, wanted int, o *outcome) {
 		f.st.misplace(n, off, b, o)
 	}
 	f.d.logData(f.path, off, b, wanted)
+	if len(b) == wanted {
+		f.d.noteRecovery(b)
+	}
 	if n.unsynced.bytes > f.st.limit {
 		f.st.sync(f.number, hooks.SyncData, everything)
 	}

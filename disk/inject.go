@@ -119,12 +119,32 @@ func (d *Disk) harms(err error) error {
 		}
 		harm := hooks.DiskHarm{Damaged: m.At}
 		if errno, ok := err.(syscall.Errno); ok {
-			harm = hooks.DiskHarm{Failed: m.At, Errnos: []syscall.Errno{errno}}
+			harm = hooks.DiskHarm{Failed: m.At, Errnos: []syscall.Errno{errno}, Stalled: m.Goroutine}
 		}
 		harm.Add(d.harmed[m.Group])
 		d.harmed[m.Group] = harm
 	}
 	return err
+}
+
+// noteRecovery is called after a write that has succeeded.
+func (d *Disk) noteRecovery(data []byte) {
+	if d.harmed == nil {
+		return
+	}
+	m, _ := kernel.Now()
+	harm := d.harmed[m.Group]
+	if harm.Failed.IsZero() {
+		return
+	}
+	harm.Resumed = true
+	harm.Reported = slices.ContainsFunc(harm.Errnos, func(errno syscall.Errno) bool {
+		return bytes.Contains(data, []byte(errno.Error()))
+	})
+	if harm.Stalled == m.Goroutine {
+		harm.Stalled = 0
+	}
+	d.harmed[m.Group] = harm
 }
 
 // full reports whether a fault denies room to an operation that needs it.

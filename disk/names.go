@@ -23,7 +23,7 @@ func (d *Disk) Open(name string) (fs.File, error) { return openStrict(d, name) }
 // new file are perm, without a mask.
 func (d *Disk) OpenFile(name string, flag int, perm fs.FileMode) (File, error) {
 	var f *file
-	err := d.onName(OpOpen, name, func(clean string) (err error) {
+	err := d.onNameWith(flag, OpOpen, name, func(clean string) (err error) {
 		if err := checkFlag(flag); err != nil {
 			return err
 		}

@@ -176,6 +176,7 @@ func (h *Host) lookup(ctx context.Context, name string) ([]netip.Addr, error) {
 	}
 	addrs := n.addressesOf(key, uint64(h.id)+h.questions[name], n.dns.Lag)
 	if addrs == nil {
+		h.noteAstray(key)
 		return nil, notFound(name)
 	}
 	h.noteReached(key)

@@ -34,10 +34,15 @@ func (p peerPort) wasOpen() bool {
 // notePeerPort is called when the host dials a port, which may be its own.
 func (h *Host) notePeerPort(p peerPort) {
 	const most = 32
-	if early := h.listening.early; len(early) < most && !p.wasOpen() && !slices.Contains(early, p) {
+	if p.wasOpen() {
+		h.heard.FoundServer = true
+	} else if early := h.listening.early; len(early) < most && !slices.Contains(early, p) {
 		h.listening.early = append(early, p)
 	}
 }
+
+// noteAstray is called when a name or an address leads to no host.
+func (h *Host) noteAstray(peer string) { h.heard.Astray = cmp.Or(h.heard.Astray, peer) }
 
 func (in hostInside) Unanswered() (addresses []string) {
 	h := in.h

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -82,7 +83,11 @@ type Network struct {
 
 func (in networkInside) PacketsSent() map[string]int64 { return in.n.packetsSent() }
 
-func (in hostInside) Heard() hooks.Heard { return in.h.heard }
+func (in hostInside) Heard() hooks.Heard {
+	heard := in.h.heard
+	heard.FoundServer = heard.FoundServer || slices.ContainsFunc(in.h.listening.early, peerPort.wasOpen)
+	return heard
+}
 
 func (in networkInside) Configure(to hooks.NetworkConfig) {
 	n := in.n

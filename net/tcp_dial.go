@@ -89,6 +89,7 @@ func (h *Host) startDial(network string, from, to netip.AddrPort, opts *options)
 	target, err := h.route(to.Addr())
 	if err != nil {
 		h.noteAttempt(to.String(), nil)
+		h.noteAstray(to.String())
 		return nil, err
 	}
 	h.notePeerPort(peerPort{target, int(to.Port())})

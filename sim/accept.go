@@ -244,7 +244,7 @@ func (s *acceptedSchedules) tell(t *testing.T, r *runner.Runner, all int, passed
 		return
 	}
 	if r.ReportAbsent(s.kinds, of); s.cut > 0 {
-		r.Warn(fmt.Sprintf("the search may be incomplete: an accepted failure ended %d of %s while other goroutines "+
-			"were still there; report it by Errorf, so that the world goes on", s.cut, of))
+		t.Fatalf("sim: %s: the search is incomplete: an accepted failure ended %d of %s while other goroutines "+
+			"were still there; report it by Errorf, so that the world goes on", t.Name(), s.cut, of)
 	}
 }

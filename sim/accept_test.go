@@ -150,7 +150,7 @@ func TestAcceptedFailuresAreCountedAndShown(t *testing.T) {
 	check(true, absent, "here")
 	check(false, absent, "here", "-sim.reach")
 	check(false, "none of 12 worlds failed", "planted")
-	check(true, "-sim.unaccept has no effect", "here", told[1], "-sim.unaccept=lost")
+	check(false, "-sim.unaccept has no effect", "here", told[1], "-sim.unaccept=lost")
 	check(false, "a write is lost", "fresh", told[1], "-sim.unaccept=is lost", dir)
 	check(true, `holds a failure that the test accepts: "is lost"`, "here", "-test.v", dir)
 	files, _ := filepath.Glob(filepath.Join(strings.TrimPrefix(dir, "-sim.dir="), "*", "*.json"))
@@ -200,7 +200,7 @@ func TestExhaustiveGoesOnAfterAcceptedFailures(t *testing.T) {
 	for role, want := range map[string][]string{
 		"one":   {"count is 1", "FAIL"},
 		"both":  {`schedules: "count is 1"`, `schedules: "count is 2"`, "no other failure occurs", "PASS"},
-		"early": {"the search may be incomplete"},
+		"early": {"the search is incomplete", "FAIL"},
 	} {
 		out, _ := inOther(t, role, "-test.v")
 		if wantAll(t, out, want...); role == "both" && strings.Contains(out, "incomplete") {

@@ -34,10 +34,8 @@ func (known choiceOfC) of(c plan.Case) []control.Program {
 // warnOfC tells which programs of a world have run as real ones.
 func (p *program) warnOfC(w *World) {
 	for _, path := range w.containers.Builds().RanWithC {
-		text := path + " needs C, so it runs as a real program. Races between its goroutines are not searched for, "
-		if p.config.FailOnRecover {
-			text += "FailOnRecover does not see its panics, "
-		}
-		p.warnOnce("C in "+path, text+"and reports don't quote its code; see docs/stacks.md")
+		text := path + " needs C, so it runs as a real program. Races between its goroutines are not searched for, " +
+			"the panics from which it recovers are not seen, and reports don't quote its code; see docs/stacks.md"
+		p.warnOnce("C in "+path, text)
 	}
 }

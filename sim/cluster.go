@@ -84,6 +84,11 @@ func (c cluster) Down(machine string, how faults.Outage) (up func()) {
 	return c.nodes.Named(machine).Down(how)
 }
 
+func (c cluster) HasUnsynced(machine string) bool {
+	d := c.nodes.Named(machine).UsedDisk()
+	return d != nil && hooks.OfDisk(d).HasUnsynced()
+}
+
 func (c cluster) Freeze(machine string) (thaw func()) { return c.nodes.Named(machine).Freeze() }
 
 func (c cluster) Sleep(machine string) (wake func()) { return c.nodes.Named(machine).Sleep() }

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"regexp"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/kernel"
+	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/runner"
 	"github.com/terrella-go/terrella/internal/search"
 	"github.com/terrella-go/terrella/internal/serial/suite"
@@ -63,9 +65,9 @@ type Config struct {
 	// PanicIsCrash has a panic on a node kill its process, as [Node.Kill] does, instead of failing the world.
 	// A restart policy then starts the process again; see [RestartPolicy].
 	PanicIsCrash bool
-	// FailOnRecover fails the world if a node logs a panic while it recovers from it, as net/http and most middleware
-	// do. That counts for all panics of HTTP handlers, and elsewhere for run-time errors such as a nil pointer. It
-	// does not see those of a program that needs C.
+	// FailOnRecover fails the world if an HTTP handler of a node calls panic, and net/http or some middleware logs that
+	// as it recovers. A recovered run-time error, such as a nil pointer, fails the world even without it. Neither is seen
+	// in a program that needs C.
 	FailOnRecover bool
 	// AllowLeaks lets the test's function return while goroutines that it started still run.
 	AllowLeaks bool
@@ -77,7 +79,8 @@ type Config struct {
 	// up to some microseconds, and now and then one is late by up to 100 ms, as on a busy machine. With
 	// ExactTime, links and disks take no time either, unless the test says so.
 	ExactTime bool
-	// Start is the time at which a world begins. The zero time means 2000-01-01, midnight UTC.
+	// Start is the time at which a world begins. The zero time means 2027-01-01, midnight UTC, or for a saved failure
+	// the start with which it was found.
 	Start time.Time
 	// Fresh runs each world in a new process of the test binary, so that none finds what another left in
 	// the variables of tests. Code after the call of Test runs in the first process only.
@@ -168,6 +171,11 @@ func (c Config) validate() (Config, error) {
 		c.Parallel = flags.Parallel
 	}
 	return c, nil
+}
+
+// startOf returns when the world of a case begins.
+func (c Config) startOf(given plan.Case) time.Time {
+	return cmp.Or(c.Start, given.Start, plan.DefaultStart)
 }
 
 // worlds returns how many worlds a test has, and where they run.

@@ -48,8 +48,8 @@ type Deployment struct {
 	// Restart is the restart policy. Faults restart a node under each policy.
 	Restart RestartPolicy
 	// Ports are the TCP or UDP ports that the program serves. A node is not ready before it has one of them open
-	// on an address that other nodes can reach. If another one stays closed, the test prints a warning, or fails
-	// if the program is evidently stuck in its start.
+	// on an address that other nodes can reach. If another one stays closed, the test fails only if the program
+	// is evidently stuck in its start.
 	Ports []int
 	// Await has Deploy wait for a program without Ports as it would for a service of a compose file: until the program
 	// listens on any port, or else until it has run for a second.

@@ -109,6 +109,7 @@ func TestStormsDrawModelsOfDisks(t *testing.T) {
 			if s.models > before {
 				s.worlds++
 			}
+			w.Run(time.Minute)
 		})
 		return s
 	}

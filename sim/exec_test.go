@@ -84,7 +84,7 @@ func wantFile(w *sim.World, n *sim.Node, name, want string) {
 func TestExecHasTheWorldsMachine(t *testing.T) {
 	passes(t, 1, func(w *sim.World) {
 		n := script(w, `exec >/out; uname -n; id -u; sleep 3600; date +%FT%H; echo b a | tr ' ' '\n' | sort`)
-		wantFile(w, n, "out", "a\n1000\n2000-01-01T01\na\nb\n")
+		wantFile(w, n, "out", "a\n1000\n2027-01-01T01\na\nb\n")
 	})
 }
 

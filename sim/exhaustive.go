@@ -115,12 +115,7 @@ func prepare(t *testing.T, c Config, fn func(*World)) (Config, *runner.Runner, *
 			reexec.KeepFromCache()
 		}
 	})
-	p := &program{t: t, config: c, fn: fn, sharing: newSharing()}
-	r := runner.New(t, p, c.worlds(fn), flags)
-	p.warn, p.tellSlow = r.Warn, r.TellSlow
-	p.baseline, p.updatesBaseline = r.Baseline()
-	p.references.branches, p.references.suite = r.References(), c.suite
-	p.references.begin()
+	p, r := newProgram(t, c, fn)
 	t.Cleanup(p.judgeReadsAfterWorlds)
 	return c, r, p
 }

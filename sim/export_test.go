@@ -5,6 +5,7 @@ import (
 	"math"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/faults"
@@ -81,13 +82,19 @@ func SmallerValues(t *testing.T, fn func(*World)) (during, later []uint64) {
 	return during, later
 }
 
+func programWithoutRunner(t *testing.T, c Config, fn func(*World)) *program {
+	r := newReferences(c.startOf(plan.Case{}), nil, nil)
+	return &program{t: t, config: c, fn: fn, references: r, byStart: map[time.Time]*references{r.start: r}}
+}
+
 // programOf returns a test's function and its seeds, after the run that fills caches.
 func programOf(t *testing.T, config Config, fn func(*World)) (*program, []uint64) {
 	c, err := config.validate()
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := &program{t: t, config: c, fn: fn, warn: func(text string) { t.Error(text) }}
+	p := programWithoutRunner(t, c, fn)
+	p.warn = func(text string) { t.Error(text) }
 	var seeds []uint64
 	for i := range c.Runs {
 		seeds = append(seeds, prng.Worlds(c.Seed, t.Name()).Num(uint64(i)).Uint64())

@@ -18,11 +18,17 @@ func TestCheapTestGetsMoreWorlds(t *testing.T) {
 	}
 }
 
+func TestSweepOfNothingFails(t *testing.T) {
+	out, code := replayPlanted(t, nil, "-test.v", "-test.run=^TestPass$", "-sim.sweep=only")
+	if wantAll(t, out, "TestPass: 0 seeds, ", "the sweep has tried nothing"); code != 1 {
+		t.Errorf("exit code %d; want 1", code)
+	}
+}
+
 func TestNumberOfWorldsIsKept(t *testing.T) {
 	for args, want := range map[string]string{
-		"-test.run=^TestPass$ -test.short":     "TestPass: 32 seeds, ",
-		"-test.run=^TestPass$ -sim.runs=40":    "TestPass: 40 seeds, ",
-		"-test.run=^TestPass$ -sim.sweep=only": "TestPass: 0 seeds, ",
+		"-test.run=^TestPass$ -test.short":  "TestPass: 32 seeds, ",
+		"-test.run=^TestPass$ -sim.runs=40": "TestPass: 40 seeds, ",
 	} {
 		out, code := replayPlanted(t, nil, strings.Fields("-test.v -test.short=false "+args)...)
 		if code != 0 || !strings.Contains(out, want) {

@@ -339,7 +339,7 @@ func TestVerdictsOnNothing(t *testing.T) {
 	if code != 1 {
 		t.Errorf("exit code %d; want 1", code)
 	}
-	wantAll(t, out, "32 histories were judged, and none has an operation that got an answer: nothing was checked")
+	wantAll(t, out, `never succeeded: the operation "read" failed all 32 times in 32 worlds`)
 	if out, code := replayPlanted(t, nil, "-test.run=^TestNoAnswers$", "-sim.seed=1"); code != 0 {
 		t.Errorf("a single world ends with %d:\n%s", code, out)
 	}

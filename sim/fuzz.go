@@ -9,7 +9,6 @@ import (
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/reexec"
-	"github.com/terrella-go/terrella/internal/runner"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -21,11 +20,15 @@ func Fuzz(f *testing.F, fn func(*World)) {
 	Config{}.Fuzz(f, fn)
 }
 
-// Fuzz is the function [Fuzz] with a configuration. Runs has no effect.
+// Fuzz is the function [Fuzz] with a configuration. The fuzzer chooses the worlds, so Runs, Sweep and Planted
+// must not be set.
 func (c Config) Fuzz(f *testing.F, fn func(*World)) {
 	f.Helper()
 	if fn == nil {
 		f.Fatal("sim: Fuzz was called with a nil function")
+	}
+	if c.Runs != 0 || c.Sweep || c.Planted {
+		f.Fatal("sim: Config.Runs, Config.Sweep and Config.Planted have no effect on Fuzz, so take them out")
 	}
 	c, err := c.validate()
 	if err != nil {
@@ -41,9 +44,8 @@ func (c Config) Fuzz(f *testing.F, fn func(*World)) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		t.Helper()
 		defer resetGenerators()()
-		p := &program{t: t, config: c, fn: fn}
-		r := runner.New(t, p, c.worlds(fn), flags)
-		p.baseline, _ = r.Baseline()
+		p, r := newProgram(t, c, fn)
+		p.updatesBaseline = false // only a sweep can do that
 		if r.Asked() {
 			if !served {
 				served = true

@@ -38,6 +38,19 @@ func TestWhichExitsADiskExcuses(t *testing.T) {
 		{"much later, printing the error", sim.Plan{"io-error a at 1s for 2s"}, time.Minute,
 			func(got error) error { log.Fatal(got); return nil }, true},
 		{"much later, for something else", sim.Plan{"disk-full a at 1s for 2s"}, time.Minute, fatal, false},
+		{"after it has written again", sim.Plan{"disk-full a at 1s for 2s"}, 5 * time.Second,
+			func(got error) error { os.WriteFile("state", []byte("y"), 0o644); return fatal(got) }, false},
+		{"after it has written again, printing the error", sim.Plan{"disk-full a at 1s for 2s"}, 5 * time.Second,
+			func(got error) error { os.WriteFile("state", []byte("y"), 0o644); log.Fatal(got); return nil }, true},
+		{"after it has written the error to a file", sim.Plan{"disk-full a at 1s for 2s"}, 5 * time.Second,
+			func(got error) error { os.WriteFile("log", []byte(got.Error()), 0o644); return fatal(got) }, true},
+		{"after another goroutine has written", sim.Plan{"disk-full a at 1s for 2s"}, 5 * time.Second,
+			func(got error) error {
+				var other sync.WaitGroup
+				other.Go(func() { os.WriteFile("metrics", []byte("y"), 0o644) })
+				other.Wait()
+				return fatal(got)
+			}, true},
 		{"during a fault that it has not met", sim.Plan{"fsync-error a at 1s for 60s"}, 0, fatal, false},
 		{"on a slow disk", sim.Plan{"slow-disk a 1ms at 1s for 60s"}, 0, own, false},
 		{"during a fault of another node", sim.Plan{"disk-full b at 1s for 60s"}, 0, own, false},
@@ -183,7 +196,7 @@ func (silent) Error() string   { return "the store is broken" }
 func (s silent) Unwrap() error { return s.cause }
 
 func TestPassingTestSaysWhatItHasExcused(t *testing.T) {
-	out, code := replayPlanted(t, nil, "-test.run=^TestGivesUpOnAFullDisk$")
+	out, code := replayPlanted(t, nil, "-test.v", "-test.run=^TestGivesUpOnAFullDisk$")
 	wantAll(t, out, "excused 3 exits after faults of disks: ", "excused_test.go:18 (3)")
 	if code != 0 {
 		t.Errorf("exit code %d, of\n%s", code, out)

@@ -161,3 +161,32 @@ func TestCrashInADoubtfulCircleIsWarnedOf(t *testing.T) {
 	}))
 	wantAll(t, strings.Join(warnings, "\n"), "had waited at sim/keptlocks_test.go:", "That is a deadlock, unless")
 }
+
+func TestFaultInADoubtfulCircleIsLeftOut(t *testing.T) {
+	crashing := func(wait func(*gate)) func(*sim.World) {
+		return func(w *sim.World) {
+			tickForever(w)
+			starts := 0
+			w.Node("a", func(context.Context, *sim.Node) error {
+				if starts++; starts == 1 {
+					wait(new(gate))
+				}
+				return nil
+			})
+			w.Inject(sim.Plan{"crash a at 5m for 1s"})
+			time.Sleep(6 * time.Minute)
+		}
+	}
+	_, text := failureOf(t, sim.Config{}, crashing(func(g *gate) { g.byHelper.Lock(); g.byHelper.Lock() }))
+	wantAll(t, text, "deadlock")
+
+	opensLate := crashing(func(g *gate) {
+		time.AfterFunc(10*time.Minute, func() { g.byTry.TryLock(); g.byTry.Unlock() })
+		g.byTry.Lock()
+		g.byTry.Lock()
+	})
+	passes(t, 1, opensLate)
+	if warnings := sim.Warnings(t, opensLate); warnings != nil {
+		t.Errorf("a wait that ends gets the warnings %q", warnings)
+	}
+}

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/kernel/patched"
 	"github.com/terrella-go/terrella/sim/internal/place"
@@ -36,7 +35,6 @@ func (w *World) refuseLeaks() {
 	// Where the programs run on nodes, a library's goroutine in the test belongs to a client that was not closed.
 	deployed := w.containers.All() != nil
 	if deployed && !slices.ContainsFunc(left, func(s kernel.Stack) bool { return place.RunsOwnCode(s.Frames...) }) {
-		w.unclosed = source.PackageOf(left[0].Frames[len(left[0].Frames)-1].Func)
 		return
 	}
 	who := fmt.Sprint(len(left), " goroutines that the test's function started are still there after it has returned")
@@ -44,12 +42,4 @@ func (w *World) refuseLeaks() {
 		who = "a goroutine that the test's function started is still there after it has returned"
 	}
 	w.fail("goroutine leak", who+"; wait for it to end, or set Config.AllowLeaks:\n"+w.nodes.FormatStacks(left), nil)
-}
-
-// warnOfUnclosed tells of the goroutines that refuseLeaks has let pass.
-func (p *program) warnOfUnclosed(w *World) {
-	if w.unclosed != "" {
-		p.warnOnce("unclosed", "the test's function has left a goroutine of "+w.unclosed+" behind, so it may not close a "+
-			"client or a pool. That is no failure, since the programs under test run on nodes")
-	}
 }

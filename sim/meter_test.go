@@ -35,7 +35,9 @@ func metered(t *testing.T, tell func(virtual time.Duration), fn func(*World)) *p
 	before := slowEvery
 	slowEvery = 0
 	t.Cleanup(func() { slowEvery = before })
-	return &program{t: t, config: c, fn: fn, tellSlow: func(_ uint64, virtual, _ time.Duration) { tell(virtual) }}
+	p := programWithoutRunner(t, c, fn)
+	p.tellSlow = func(_ uint64, virtual, _ time.Duration) { tell(virtual) }
+	return p
 }
 
 // Metered runs a world with -v or without. It calls sampled at each sample.

@@ -67,6 +67,7 @@ func (o *outcome) report() *pool.Outcome {
 			Failure:      o.told(),
 			Sites:        w.injector.Sites(),
 			Stormy:       w.injector.Stormy(),
+			HasVersions:  w.injector.HasVersions(),
 			Serial:       o.serialResult(),
 			Redrawn:      w.redraws,
 			Escaped:      len(o.shared) > 0 || o.result.Wrote || o.result.Served,

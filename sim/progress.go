@@ -2,6 +2,7 @@ package sim
 
 import (
 	"cmp"
+	"fmt"
 	"reflect"
 	"slices"
 	"sync"
@@ -35,9 +36,37 @@ func (w *World) clientsDid() results.Clients {
 			c.Dialled += heard.Dialled
 			c.Heard += heard.Answered
 			c.Datagrams += heard.Datagrams
+			c.FoundServer = c.FoundServer || heard.FoundServer
 		}
 	}
+	if !c.FoundServer {
+		c.Astray, c.Listening = w.misdirection()
+	}
 	return c
+}
+
+// misdirection returns an address that a client has dialled in vain, and one at which a server has listened. It returns
+// neither unless there are both.
+func (w *World) misdirection() (astray, listening string) {
+	for _, n := range w.nodes.All() {
+		if n.Host == nil {
+			continue
+		}
+		host := hooks.OfHost(n.Host)
+		if n.Client {
+			astray = cmp.Or(astray, cmp.Or(host.Unanswered()...), host.Heard().Astray)
+			continue
+		}
+		for _, port := range host.Ports().Ever {
+			if !port.UDP {
+				listening = cmp.Or(listening, fmt.Sprint(n.Name, ":", port.Number))
+			}
+		}
+	}
+	if astray == "" || listening == "" {
+		return "", ""
+	}
+	return astray, listening
 }
 
 // kinds counts the outcomes of the operations of histories, by the field Kind that those of package checker have.

@@ -8,7 +8,6 @@ import (
 	"net"
 	"os"
 	"strconv"
-	"strings"
 	"testing"
 	"time"
 
@@ -72,16 +71,20 @@ func readsAndWrites(w *sim.World, written int) {
 func TestPassingTestSaysWhatClientsGotDone(t *testing.T) {
 	cases := []struct {
 		role, want string
-		warns      bool
+		fails      bool
 		fn         func(*sim.World)
 	}{
 		{"history", "3 succeeded, 3 failed, 6 had an unknown outcome", false,
 			func(w *sim.World) { recorded(w, true) }},
-		{"errors", "no operation succeeded in 3 worlds", true, func(w *sim.World) { recorded(w, false) }},
-		{"typo", `kind "write" succeeded in 3 worlds and 150 tries`, true, func(w *sim.World) { readsAndWrites(w, 0) }},
+		{"errors", "no operation got an answer", true, func(w *sim.World) {
+			for range 2 {
+				recorded(w, false)
+			}
+		}},
+		{"typo", `"write" failed all 150 times in 3 worlds`, true, func(w *sim.World) { readsAndWrites(w, 0) }},
 		{"rare", "153 succeeded, 147 failed", false, func(w *sim.World) { readsAndWrites(w, 1) }},
 		{"greeted", "clients got data on 3 of 6 connections", false, func(w *sim.World) { dialTwice(w, false) }},
-		{"mute", "clients dialled 6 connections in 3 worlds", true, func(w *sim.World) { dialTwice(w, true) }},
+		{"mute", "clients got data on 0 of 6 connections", false, func(w *sim.World) { dialTwice(w, true) }},
 		{"hasty", "worlds ended before any client had begun", true, func(w *sim.World) {
 			w.Client(func(context.Context, *sim.Node) {})
 		}},
@@ -91,9 +94,9 @@ func TestPassingTestSaysWhatClientsGotDone(t *testing.T) {
 		case c.role:
 			sim.Config{Runs: 3}.Test(t, c.fn)
 		case "":
-			out, passed := inOther(t, c.role, "-test.v="+strconv.FormatBool(!c.warns))
-			if wantAll(t, out, c.want); !passed || strings.Contains(out, "may check nothing") != c.warns {
-				t.Errorf("%s: passed: %v; want a warning: %v\n%s", c.role, passed, c.warns, out)
+			out, passed := inOther(t, c.role, "-test.v="+strconv.FormatBool(!c.fails))
+			if wantAll(t, out, c.want); passed == c.fails {
+				t.Errorf("%s: passed: %v\n%s", c.role, passed, out)
 			}
 		}
 	}

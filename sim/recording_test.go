@@ -117,7 +117,7 @@ func TestLongSearch(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := &program{t: t, config: c, fn: func(w *World) {
+	p := programWithoutRunner(t, c, func(w *World) {
 		var h checker.History[int, int]
 		var all sync.WaitGroup
 		for client := range 30 { // no two deposit the same
@@ -128,7 +128,7 @@ func TestLongSearch(t *testing.T) {
 		all.Wait()
 		h.Do(0, 0, func() (int, error) { return 1, nil })
 		checker.Check(account, h.Operations(), checker.Config{Steps: 1_000_000}).Require(w)
-	}}
+	})
 	if o := p.run(plan.Case{Seed: 5}, how{}); o.failure != nil || o.world.progress.undecided != 1 {
 		t.Errorf("%d undecided histories, and the failure %+v", o.world.progress.undecided, o.failure)
 	}

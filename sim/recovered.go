@@ -12,29 +12,103 @@ import (
 	"github.com/terrella-go/terrella/sim/internal/place"
 )
 
-// Servers recover from the panics of their handlers, and log them. A panic lasts until the deferred call that recovers
-// has returned. So at that line of the log, the goroutine still has the panic's value and stack.
+// Servers recover from the panics of their handlers, so that the process goes on. The bug is there all the same.
 
-// refuseRecovery fails the world if the goroutine that logs is recovering from a mistake; see Config.FailOnRecover.
+const recoveredPanic = "recovered panic"
+
+// judgeRecovery is the kernel.Config.OnRecover of the world. It fails the world for a run-time error of a program, such as a
+// nil pointer.
+func (w *World) judgeRecovery(err error, resumes string) {
+	if _, isFault := err.(interface{ Addr() uintptr }); isFault { // the program has asked for it by debug.SetPanicOnFault
+		return
+	}
+	var n *node.Node
+	var stack kernel.Stack
+	isBug := false
+	kernel.Aside(func() {
+		if n = w.nodes.Current(); w.judgesRecoveriesOf(n) {
+			stack = kernel.PanicStack()
+			isBug = !isProvoked(unwound(stack.Frames, resumes), kernel.PanickedOnChannel())
+		}
+	})
+	if isBug {
+		w.failRecovery(n, []any{err}, stack)
+	}
+}
+
+// judgesRecoveriesOf reports whether a node, which may be nil, runs a program under test.
+func (w *World) judgesRecoveriesOf(n *node.Node) bool {
+	switch {
+	case n == nil, n.Client: // that is the test's own code
+		return false
+	case n.Server: // the user can't fix it
+		return false
+	case w.config.existing: // an ordinary test may provoke a panic, but not once the world has taken over its requests
+		return w.suite.first != ""
+	}
+	return true
+}
+
+// unwound returns the calls that a panic has ended, from the innermost one to the function that resumes.
+func unwound(frames []kernel.Frame, resumes string) []kernel.Frame {
+	if i := slices.IndexFunc(frames, func(f kernel.Frame) bool { return f.Func == resumes }); i >= 0 {
+		return frames[:i+1]
+	}
+	return frames
+}
+
+// isProvoked reports whether code has recovered from a run-time error that it had reckoned with, given the calls that the
+// panic has ended.
+func isProvoked(calls []kernel.Frame, onChannel bool) bool {
+	switch {
+	case slices.ContainsFunc(calls, servesHTTP):
+		return false
+	case !slices.ContainsFunc(calls, place.IsOwn): // a library has tried something out
+		return true
+	case onChannel && len(calls) == 1: // Go has no other way to ask whether a channel is closed
+		return true
+	}
+	// Package fmt and loggers print <nil> if the method of a nil pointer panics.
+	i := len(calls) - 1
+	for !place.IsOwn(calls[i]) {
+		i--
+	}
+	return i < len(calls)-1 && formatsValue(calls[i])
+}
+
+func servesHTTP(f kernel.Frame) bool { return strings.HasSuffix(f.Func, ".ServeHTTP") }
+
+func formatsValue(f kernel.Frame) bool {
+	method := f.Func[strings.LastIndexByte(f.Func, '.')+1:]
+	return slices.Contains([]string{"String", "GoString", "Error", "Format", "LogValue", "MarshalText"}, method)
+}
+
+// refuseRecovery fails the world if the goroutine that logs is recovering from a panic; see Config.FailOnRecover. A panic
+// lasts until the deferred call that recovers has returned, so the goroutine still has its value and its stack.
 func (w *World) refuseRecovery(n *node.Node) {
 	values := kernel.Panics()
 	if len(values) == 0 {
 		return
 	}
 	stack, text := kernel.PanicStack(), node.PanicText(values)
-	serves := slices.ContainsFunc(stack.Frames, func(f kernel.Frame) bool { return strings.HasSuffix(f.Func, ".ServeHTTP") })
+	serves := slices.ContainsFunc(stack.Frames, servesHTTP)
 	mistake := slices.ContainsFunc(values, node.IsMistake)
 	switch {
 	case text == "net/http: abort Handler": // that is how a handler drops its connection
 	case !serves && (!mistake || w.config.PanicIsCrash): // the panic may be a way to unwind, or may be about to end the process
 	case n.BlamesDisk(errors.New(text), values...):
 	default:
-		w.failWith(&failure{
-			property: "recovered panic", message: fmt.Sprintf("node %s: %s", n.Name, text),
-			stack: []byte(w.nodes.FormatStack(stack)), site: place.OfPanic(stack), ended: plan.ByPanic,
-		})
-		if w.failsTest() {
-			kernel.Stop()
-		}
+		w.failRecovery(n, values, stack)
+	}
+}
+
+func (w *World) failRecovery(n *node.Node, values []any, stack kernel.Stack) {
+	message := fmt.Sprintf("node %s: %s", n.Name, node.PanicText(values))
+	w.failWith(&failure{
+		property: recoveredPanic, message: message, refusal: w.passesOnRefusal(message, values),
+		stack: []byte(w.nodes.FormatStack(stack)), site: place.OfPanic(stack), ended: plan.ByPanic,
+	})
+	if w.failsTest() {
+		kernel.Stop()
 	}
 }

@@ -5,9 +5,12 @@ package sim_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log"
 	"net/http"
+	"strings"
 	"testing"
+	"text/template"
 	"time"
 
 	"github.com/terrella-go/terrella/sim"
@@ -19,19 +22,49 @@ func recovering(f func()) {
 	f()
 }
 
-func TestFailOnRecover(t *testing.T) {
-	var missing *struct{ n int }
-	mistake, givesUp := func() { missing.n++ }, func() { panic(errors.New("no database")) }
+func silently(f func()) {
+	defer func() { recover() }()
+	f()
+}
+
+type invoice struct{ total int }
+
+func (i *invoice) String() string { return fmt.Sprint(i.total) }
+
+func closeOnce(c chan int) {
+	defer func() { recover() }()
+	close(c)
+}
+
+func TestRecoveredPanics(t *testing.T) {
+	var missing *invoice
+	mistake, givesUp := func() { missing.total++ }, func() { panic(errors.New("no database")) }
+	closed := func() chan int {
+		c := make(chan int)
+		close(c)
+		return c
+	}
 	for name, c := range map[string]struct {
 		handler, worker func()
 		expect          string // "" if the world passes
+		needsOption     bool
 	}{
-		"package http recovers":   {handler: mistake, expect: "nil pointer"},
-		"middleware recovers":     {handler: func() { recovering(givesUp) }, expect: "no database"},
-		"a worker recovers":       {worker: func() { recovering(mistake) }, expect: "nil pointer"},
-		"a worker unwinds":        {worker: func() { recovering(givesUp) }},
-		"a handler aborts":        {handler: func() { recovering(func() { panic(http.ErrAbortHandler) }) }},
-		"a handler does no wrong": {handler: func() { recovering(func() {}) }},
+		"package http recovers":         {handler: mistake, expect: "nil pointer"},
+		"a handler recovers in silence": {handler: func() { silently(mistake) }, expect: "nil pointer"},
+		"a worker recovers":             {worker: func() { recovering(mistake) }, expect: "nil pointer"},
+		"a worker writes to no map":     {worker: func() { silently(func() { map[int]map[int]int{}[1][2]++ }) }, expect: "nil map"},
+		"a library recovers for it": {worker: func() {
+			page := template.New("").Funcs(template.FuncMap{"total": func() int { return missing.total }})
+			template.Must(page.Parse("{{total}}")).Execute(new(strings.Builder), nil)
+		}, expect: "nil pointer"},
+		"a handler sends on a closed channel": {handler: func() { closed() <- 1 }, expect: "closed channel"},
+		"middleware recovers from a panic":    {handler: func() { recovering(givesUp) }, expect: "no database", needsOption: true},
+
+		"a worker unwinds":               {worker: func() { recovering(givesUp) }},
+		"a handler aborts":               {handler: func() { recovering(func() { panic(http.ErrAbortHandler) }) }},
+		"a handler does no wrong":        {handler: func() { recovering(func() {}) }},
+		"a handler prints a nil pointer": {handler: func() { log.Print(missing) }},
+		"a handler closes twice":         {handler: func() { closeOnce(closed()) }},
 	} {
 		world := func(w *sim.World) {
 			w.Node("api", func(context.Context, *sim.Node) error {
@@ -47,12 +80,39 @@ func TestFailOnRecover(t *testing.T) {
 			}
 		}
 		t.Run(name, func(t *testing.T) {
-			sim.Config{Runs: 1}.Test(t, world)
-			config := sim.Config{Runs: 1, FailOnRecover: true}
-			if c.expect != "" {
-				config.Planted, config.Expect = true, "^recovered panic: node api: .*"+c.expect
+			for _, hasOption := range []bool{false, true} {
+				config := sim.Config{Runs: 1, FailOnRecover: hasOption}
+				if c.expect != "" && (hasOption || !c.needsOption) {
+					config.Planted, config.Expect = true, "^recovered panic: node api: .*"+c.expect
+				}
+				config.Test(t, world)
 			}
-			config.Test(t, world)
 		})
 	}
+}
+
+// A test may check that some call panics.
+func TestTheTestMayRecover(t *testing.T) {
+	var missing *invoice
+	passes(t, 1, func(w *sim.World) {
+		silently(func() { missing.total++ })
+		w.Client(func(context.Context, *sim.Node) { silently(func() { missing.total++ }) })
+		w.Run(time.Second)
+	})
+}
+
+func TestRecoveredPanicCanBeAccepted(t *testing.T) {
+	var missing *invoice
+	passes(t, 1, func(w *sim.World) {
+		w.Accept("recovered panic", "it is known")
+		goesOn := false
+		w.Node("a", func(context.Context, *sim.Node) error {
+			silently(func() { missing.total++ })
+			goesOn = true
+			return nil
+		})
+		if w.Run(time.Second); !goesOn {
+			w.Errorf("the node has not got past its panic")
+		}
+	})
 }

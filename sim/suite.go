@@ -191,16 +191,17 @@ func (c suiteControl) Go(n *Node, draw uint64, f func()) {
 	n.node.Process().Group.Go(prng.Seed(draw).Name("overlap"), f)
 }
 
-func (c suiteControl) Advise(unwritten []string) { c.w.serial.outcome.Unwritten = unwritten }
-
-// onlyAdvises reports whether the world does more to the requests of an existing test than to let them overlap, as when
-// a write fails. Whatever follows from that fails nothing. The world has ended.
-func (w *World) onlyAdvises() bool {
+// overtaxesTest reports whether a failure may only be due to an existing test, which has no restarts and was not written
+// for faults. The world has ended.
+func (w *World) overtaxesTest(f *failure) bool {
 	s := &w.serial
-	if s.script != nil || !s.named.HasTest() {
+	switch {
+	case f == nil, s.script != nil, !s.named.HasTest():
 		return false
+	case len(s.named.Requests()) == 1: // a write has failed, which a handler has to notice, and to survive
+		return f.anomalies == nil && f.property != recoveredPanic
 	}
-	return len(s.named.Requests()) == 1 || s.scenario != nil && w.interruptions() > 0
+	return s.scenario != nil && w.interruptions() > 0
 }
 
 // leaveOutUnfitPair leaves out the pair of an ended world if it does not even work serially, and reports whether it
@@ -258,7 +259,7 @@ func (o *outcome) referenceOfSuite() *serial.Reference {
 
 // prepareSuite is prepareSerial for a world that is no reference.
 func (p *program) prepareSuite(c plan.Case, s *serialWorld) {
-	r := &p.references
+	r := p.references
 	s.named = c.Scenario
 	if !s.named.HasTest() {
 		if r.comparison == nil {
@@ -279,7 +280,7 @@ func (p *program) prepareSuite(c plan.Case, s *serialWorld) {
 
 // survey runs each test, and chooses the scenarios.
 func (p *program) survey(c plan.Case) {
-	r := &p.references
+	r := p.references
 	r.suite.LookUp = r.lookUp
 	const signOfLife = 10 * time.Second
 	var told time.Time

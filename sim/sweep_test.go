@@ -166,7 +166,7 @@ func TestSweepSaysWhatItHasCovered(t *testing.T) {
 	for want, storm := range map[string]func(payer []*sim.Node) sim.Storm{
 		"the sweep ran 12 worlds\nfaults were injected at 2 of 2 call sites (1 for clocks, 1 to bank); " +
 			"call sites tested with an error: 1, a lost response: 1, " +
-			"a crash: 1, a stall: 1": func(payer []*sim.Node) sim.Storm {
+			"a kill: 1, a stall: 1": func(payer []*sim.Node) sim.Storm {
 			return sim.Storm{Nodes: payer}
 		},
 		"the sweep ran 1 world, and left out 1 site where the storm allows no fault\n" +

@@ -31,9 +31,8 @@ func (p *program) share() {
 // unsharedProperty is the property of a test that looks for what only another process has.
 const unsharedProperty = "unshared variable"
 
-// judgeVariables fails a world whose test counts on a helper or a gob type that is not shared, because it
-// would pass without checking anything. If the world has failed anyway, its log says this instead. For a
-// variable of any other package the user is only warned, since the test may want its own copy.
+// judgeVariables fails a world whose test counts on a variable or a gob type that is not shared, because it
+// would pass without checking anything. If the world has failed anyway, its log says this instead.
 func (p *program) judgeVariables(o *outcome) {
 	w := o.world
 	tell := func(text string, at kernel.Frame) {
@@ -53,10 +52,9 @@ func (p *program) judgeVariables(o *outcome) {
 		if u.Set {
 			text = setInVain(u, node)
 		}
-		if u.Helper || o.failure != nil {
+		wantsOwnCopy := u.Useful && !u.Helper
+		if !wantsOwnCopy || o.failure != nil {
 			tell(text, u.Where)
-		} else {
-			p.warnOnce(u.Name, text)
 		}
 	}
 	if asked := p.sharing.asked; o.failure != nil && len(asked) > 0 {
@@ -75,11 +73,7 @@ func (p *program) judgeVariables(o *outcome) {
 // judgeReadsAfterWorlds does the same at the end of the test, for code that follows the call of Test.
 func (p *program) judgeReadsAfterWorlds() {
 	for _, u := range kernel.ReadAfterWorlds() {
-		if text := readInVain(u, "it was changed only inside of worlds"); u.Helper {
-			p.t.Errorf("sim: %s: %s", p.t.Name(), text)
-		} else {
-			p.warnOnce(u.Name, text)
-		}
+		p.t.Errorf("sim: %s: %s", p.t.Name(), readInVain(u, "it was changed only inside of worlds"))
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/terrella-go/terrella/internal/base/source"
+	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/trace"
@@ -108,14 +109,40 @@ func (w *World) awaitCircle(steered bool) {
 	kernel.AwaitCircle()
 }
 
-// warnOfCutCircle tells of a wait for a lock that a crash has ended before it was clear whether that is a deadlock.
-func (p *program) warnOfCutCircle(o *outcome) {
-	if at := o.result.Cut; at.Func != "" && o.failure == nil {
+// followCutCircle decides whether a long wait for a lock was a deadlock, if a fault has ended the waiting process before
+// that was clear. It runs the world again with only the faults that came before each such one, and returns the first run
+// that fails. Otherwise it returns o. If the test itself has ended the process, no run can tell, and the user has to.
+func (p *program) followCutCircle(o *outcome, h how) *outcome {
+	if o.result.Cut.Func == "" || o.failure != nil {
+		return o
+	}
+	if h.maxSteps > 0 || h.steered != nil || h.halt != nil || h.script != nil { // the caller wants this very run
+		return o
+	}
+	h.Steps, h.Compare, h.branch = nil, nil, nil
+	var earlier []string
+	stillCut := true // by the test, since no run without a fault has got past the wait
+	for _, a := range o.world.injector.Begun() {
+		if a.Fault.Spec().Ending {
+			c := o.detail().Case.Clone()
+			c.Faults = slices.DeleteFunc(c.Faults, func(f faults.Fault) bool {
+				return !f.Spec().Setting && !slices.Contains(earlier, f.String())
+			})
+			longer := p.runToVerdict(c, h)
+			if longer.failure != nil {
+				return longer
+			}
+			stillCut = stillCut && longer.result.Cut.Func != ""
+		}
+		earlier = append(earlier, a.Fault.String())
+	}
+	if at := o.result.Cut; stillCut {
 		place := fmt.Sprintf("%s:%d", source.ShortFile(at.File), at.Line)
-		p.warnOnce(place, fmt.Sprintf("at seed 0x%x, a goroutine had waited at %s for more than a minute when its "+
-			"process ended. It held that lock itself, or one that the holder was waiting for. That is a deadlock, unless "+
+		p.warnOnce(place, fmt.Sprintf("at seed 0x%x, a goroutine had waited at %s for more than a minute when the test "+
+			"ended its process. It held that lock itself, or one that the holder was waiting for. That is a deadlock, unless "+
 			"another goroutine was going to unlock the mutex", o.input.Seed, place))
 	}
+	return o
 }
 
 // waitingSite returns a place in the program that waits for a lock of another goroutine, or nil. Of

@@ -81,7 +81,6 @@ type World struct {
 	lines        []string   // what was logged, for a report
 	redraws      []string   // values of the input that were drawn again
 	surroundings string     // see surround
-	unclosed     string     // the package of a goroutine that refuseLeaks has let pass
 	refused      string     // see control.World.Refuse
 	skipped      bool
 	leftOut      bool // see endEarly
@@ -227,10 +226,13 @@ func (w *World) Elapsed() time.Duration { return w.Now().Sub(w.nodes.Start) }
 func (w *World) Net() *simnet.Network { return w.nodes.Net }
 
 // SetDisks chooses the file system, drive, size and latency of disks that nodes ask for from now
-// on. Storms draw no other models then. Seed and Now of the options have no effect.
+// on. Storms draw no other models then. The world decides Seed and Now, so the options must not have those.
 func (w *World) SetDisks(o disk.Options) {
 	if err := o.Validate(); err != nil {
 		w.misused("SetDisks: %v", err)
+	}
+	if o.Seed != 0 || o.Now != nil {
+		w.misused("SetDisks: Options.Seed and Options.Now have no effect in a world, so take them out")
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()

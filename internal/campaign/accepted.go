@@ -70,20 +70,6 @@ func (c *Campaign) Excused() []Excused {
 	return out
 }
 
-// Fruitless returns the targets whose clients have tried, and got no answer in any world.
-func (c *Campaign) Fruitless() []Target {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	var out []Target
-	for _, t := range c.targets {
-		if t.work.Fruitless() {
-			out = append(out, t.Target)
-		}
-	}
-	slices.SortFunc(out, func(a, b Target) int { return cmp.Compare(a.String(), b.String()) })
-	return out
-}
-
 // countAccepted counts the accepted failures of a world. The lock is held.
 func (c *Campaign) countAccepted(t *target, o *results.Outcome) {
 	t.accepted.Add(o)

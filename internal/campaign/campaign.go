@@ -32,6 +32,9 @@ type Config struct {
 	Args []string
 	// First ends each test at its first failure, which is reported as it was found.
 	First bool
+	// Objects makes a finding of each test whose worlds have passed without checking anything. If Alone is set too,
+	// because no other machine shares the queue, it also makes one of each Sometimes that was never true.
+	Objects, Alone bool
 	// Workers is how many worlds run at a time. 0 means 1.
 	Workers int
 	// For is how long new worlds are started. 0 means until the queue is empty.
@@ -89,7 +92,7 @@ type Campaign struct {
 	schedule      scheduler
 	targets       map[Target]*target
 	sums          Status
-	checks        map[checkID]bool // and whether they held
+	checks        results.Checks
 	families      map[familyKey]*family
 	familyOrder   []*family
 	looked        int // failures that were investigated
@@ -129,14 +132,12 @@ type target struct {
 	swept   uint64 // worlds of these
 
 	branchDiffered atomic.Bool // in any worker, so that none takes snapshots any more
+	unconfirmed    []*world    // the worlds that have passed only from a snapshot, with no more than their cases and numbers
 
 	accepted results.AcceptedCounts
 	excused  results.Excused
-	work     results.Work
-	services results.ServiceCounts
+	evidence results.Evidence
 }
-
-type checkID struct{ kind, name string }
 
 // A Status says how far a campaign has come.
 type Status struct {
@@ -171,7 +172,6 @@ func New(config Config) (*Campaign, error) {
 		stay:     slice,
 		store:    store{out: config.Out, note: config.Note, found: config.Found},
 		targets:  make(map[Target]*target),
-		checks:   make(map[checkID]bool),
 		weakened: make(map[string]uint64),
 		families: make(map[familyKey]*family),
 		covered:  cover.Set{Root: config.Root},
@@ -213,7 +213,8 @@ func (c *Campaign) Run(ctx context.Context) error {
 	}
 	wg.Wait()
 	c.countOthers()
-	c.store.finish(&findings.Summary{Ran: c.Ran(), Untested: c.Untested(), Covered: c.Covered()})
+	c.object()
+	c.store.finish(&findings.Summary{Ran: c.Ran(), Untested: c.Untested(), Covered: c.Covered(), Held: c.held()})
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.err
@@ -335,6 +336,9 @@ func (c *Campaign) Untested() []findings.Untested {
 	for _, j := range c.schedule.jobs {
 		u := findings.Untested{Package: j.root.pkg.Path, Test: j.root.test, Why: j.why, InOrder: j.inOrder}
 		switch {
+		case j.target != nil && j.target.hasDoubts():
+			u.Test, u.InOrder = j.target.Test, false
+			u.Why = "its snapshots were unreliable, and no time was left to repeat their worlds; set TERRELLA_SNAPSHOTS=false"
 		case j.target != nil && j.target.counted > 0 && j.target.skipped == j.target.counted:
 			u.Test, u.Why, u.InOrder = j.target.Test, "each world was skipped", true
 		case j.target == nil && j.came, j.target != nil && (j.over || j.target.counted > 0):
@@ -420,13 +424,9 @@ func (c *Campaign) add(t *target, w *world) {
 	c.sums.Virtual += o.Elapsed
 	c.countAccepted(t, o)
 	t.excused.Add(o.Excused...)
-	t.work.Add(o)
-	t.services.Add(o)
+	t.evidence.Add(o)
 	c.covered.Add(o)
-	for _, ch := range o.Checks {
-		id := checkID{ch.Kind, ch.Name}
-		c.checks[id] = c.checks[id] || ch.Held > 0
-	}
+	c.checks.Add(o.Checks)
 	for name, n := range o.Weakened {
 		c.weakened[name] += n
 	}

@@ -160,7 +160,7 @@ func TestDiscovery(t *testing.T) {
 	}
 	want := []string{"TestPasses", "TestBusy", "TestSevens", "TestEverywhere", "TestCrashes", "TestSubtests", "TestOutlives", "TestDies", "TestHungry", "TestGreedy", "TestHangs",
 		"TestOfT", "TestNoWorld", "TestFailsBefore", "TestWaitsBefore", "TestPlantedAndFound", "TestPlantedAndRefused", "TestPlantedAndMissed",
-		"TestPlantedAndExpected", "TestPlantedAndPanics", "TestFresh"}
+		"TestPlantedAndExpected", "TestPlantedAndPanics", "TestFresh", "TestSometimes", "TestCalmStorm"}
 	if !slices.Equal(p.Tests, want) {
 		t.Errorf("tests %q; want %q", p.Tests, want)
 	}

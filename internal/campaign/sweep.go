@@ -2,7 +2,6 @@ package campaign
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/worker"
@@ -19,9 +18,8 @@ func (c *Campaign) sweep(ctx context.Context, t *target, p *worker.Process, seed
 		task.Brief, task.Cover = true, c.config.Cover
 		task.SharesBeginning = task.SharesBeginning && !t.branchDiffered.Load()
 		o := runIn(ctx, w, task)
-		if o != nil && o.BranchDiffered && !t.branchDiffered.Swap(true) {
-			c.config.Note(fmt.Sprintf("%s: the campaign does not repeat the worlds that have passed from snapshots so far. "+
-				"To be sure of them, start it again with TERRELLA_SNAPSHOTS=false.", t))
+		if o != nil && o.BranchDiffered {
+			t.branchDiffered.Store(true)
 		}
 		return o
 	}
@@ -38,5 +36,35 @@ func (c *Campaign) sweep(ctx context.Context, t *target, p *worker.Process, seed
 			}
 		}
 	}
-	return all, w.Release(p)
+	return append(all, c.recheck(t, all, run)...), w.Release(p)
 }
+
+// recheck notes which of some new worlds have passed only from a snapshot. Once a snapshot has turned out wrong, it runs
+// all such worlds again from the start, and returns the ones that fail. Run returns nil when the time is over.
+func (c *Campaign) recheck(t *target, latest []*world, run func(pool.Task) *pool.Outcome) (failing []*world) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, w := range latest {
+		if w.Failure == nil && (w.FromSnapshot || w.BranchDiffered) { // the references of the latter may be wrong
+			t.unconfirmed = append(t.unconfirmed, &world{Outcome: &pool.Outcome{Case: w.Case}, number: w.number, step: w.step})
+		}
+	}
+	for t.hasDoubts() {
+		doubtful := t.unconfirmed[0]
+		t.unconfirmed = t.unconfirmed[1:]
+		c.mu.Unlock()
+		o := run(pool.Task{Case: doubtful.Case})
+		c.mu.Lock()
+		if o == nil {
+			t.unconfirmed = append(t.unconfirmed, doubtful)
+			break
+		}
+		if o.Failure != nil || o.Divergence != "" {
+			failing = append(failing, &world{Outcome: o, number: doubtful.number, step: doubtful.step})
+		}
+	}
+	return failing
+}
+
+// hasDoubts reports whether some worlds have passed only from snapshots that can't be believed. The lock is held.
+func (t *target) hasDoubts() bool { return t.branchDiffered.Load() && len(t.unconfirmed) > 0 }

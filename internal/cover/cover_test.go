@@ -35,7 +35,7 @@ func TestWorldsAddUpThroughJSON(t *testing.T) {
 		sum.Merge(read)
 	}
 	want := []string{
-		"faults were injected at 2 of 3 call sites (3 to db); call sites tested with an error: 1, a crash: 1",
+		"faults were injected at 2 of 3 call sites (3 to db); call sites tested with an error: 1, a kill: 1",
 		"no fault at: request C",
 		"1 of 3 error handlers never ran: store/pay.go:12",
 	}

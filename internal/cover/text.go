@@ -53,7 +53,7 @@ func (s *Set) Summary(flag string) (lines []string) {
 // met says how many sites have met which faults.
 func (l list) met() string {
 	purposes, struck := make(map[string]int), 0
-	var effects [4]int
+	var effects [len(effectNouns)]int
 	for _, at := range l.Sites {
 		if purposes[at.Purpose]++; at.Faults != nil {
 			struck++
@@ -78,9 +78,14 @@ func (l list) met() string {
 	return text
 }
 
-var effectNouns = [4]string{"an error", "a lost response", "a crash", "a stall"}
+var effectNouns = [...]string{"an error", "a lost response", "a kill", "a power failure", "a stall"}
 
-func (at Site) effects() [4]bool { return [4]bool{at.Failed, at.LostAnswer, at.CutOff, at.StoodStill} }
+// effects tells a kill from a power failure, since only the latter shows whether a program syncs its files.
+func (at Site) effects() [len(effectNouns)]bool {
+	lostPower := slices.Contains(at.Faults, "crash")
+	wasKilled := slices.Contains(at.Faults, "kill") || at.CutOff && !lostPower
+	return [...]bool{at.Failed, at.LostAnswer, wasKilled, lostPower, at.StoodStill}
+}
 
 // Met says what has happened to the calls of a site.
 func (at Site) Met() string {

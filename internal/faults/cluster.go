@@ -30,6 +30,8 @@ type Cluster interface {
 	Collect(machine string)
 	// SwapDisk gives a machine another disk, nil for a new one, and returns the one it had.
 	SwapDisk(machine string, d *disk.Disk) *disk.Disk
+	// HasUnsynced reports whether a power failure could take anything from a machine's disk.
+	HasUnsynced(machine string) bool
 	// FailDisk begins a fault on a machine's disk. It lasts until end is called.
 	FailDisk(machine string, f disk.Fault) (end func(), err error)
 	// CanErr reports whether a machine runs a service that carries out a kind of fault.
@@ -65,10 +67,11 @@ type Outage uint8
 
 // The outages.
 const (
-	PowerFailure Outage = iota
-	Killed              // as by SIGKILL
-	Stopped             // it was asked to stop
-	Moved               // a power failure; the machine returns with another address
+	PowerFailure      Outage = iota
+	Killed                   // as by SIGKILL
+	Stopped                  // it was asked to stop
+	Moved                    // a power failure; the machine returns with another address
+	WorstPowerFailure        // a power failure that nothing survives which was not synced
 )
 
 // Wait waits for a time. It returns false if over is closed before that.

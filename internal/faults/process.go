@@ -1,15 +1,16 @@
 package faults
 
 import (
+	"slices"
 	"time"
 )
 
 var processKinds = []Kind{
-	{Name: "crash", Victims: Nodes, Ending: true, Harm: Downs, Weaker: "kill",
+	{Name: "crash", Victims: Nodes, Ending: true, Harm: Downs, Weaker: "kill", Params: []string{losesAll.Key},
 		Example: "crash b at 3s for 1s",
-		Does:    "the power fails: memory is lost, and data that was not synced may be lost",
+		Does:    "the power fails: memory is lost, and data that was not synced may be lost. With `unsynced=lost`, all of it is",
 		Begins:  "the power fails on %s", Ends: "the power returns on %s",
-		Apply: down(PowerFailure)},
+		Apply: crash},
 	{Name: "kill", Victims: Nodes, Ending: true, Harm: Downs, Weaker: "stop",
 		Example: "kill b at 3s for 1s",
 		Does:    "the process gets SIGKILL: memory is lost, but files keep all that was written",
@@ -95,6 +96,16 @@ const (
 	suspend   = "suspend"
 	swapDisks = "swap-disks"
 )
+
+// losesAll is the parameter of a crash that leaves nothing to chance.
+var losesAll = Param{"unsynced", "lost"}
+
+func crash(c Cluster, a *Active) (func(), error) {
+	if slices.Contains(a.Fault.Params, losesAll) {
+		return down(WorstPowerFailure)(c, a)
+	}
+	return down(PowerFailure)(c, a)
+}
 
 func down(how Outage) effect {
 	return each(func(c Cluster, _ *Active, machine string) (func(), error) {

@@ -118,6 +118,7 @@ func (in *Injector) due(c *reached) (due []Fault, stall chan struct{}) {
 		}
 	}
 	in.survey.add(c, due)
+	in.survey.noteUnsynced(c, in.cluster)
 	for _, f := range due {
 		f.When = When{At: c.at + f.When.Plus}
 		s.struck = append(s.struck, f)

@@ -18,7 +18,7 @@ type survey struct {
 	latest   map[connection]*surveyedCall // the latest request on each connection
 	// unanswered has the delivered request on each connection that still waits for its response.
 	unanswered map[connection]*surveyedCall
-	writers    map[string]bool // the nodes that write files
+	writers    map[string]bool // the nodes that change their disks
 	calls      []*surveyedCall
 	aimed      map[string]*surveyedCall // at which faults have begun, by their lines
 	struck     []struck                 // the faults whose moments have come
@@ -138,13 +138,24 @@ func (s *survey) add(c *reached, due []Fault) {
 		at.peer = cmp.Or(at.peer, call.peer)
 		s.pair(call, c.Conn.ClientPort())
 	}
-	s.writers[c.Node] = s.writers[c.Node] || c.Kind == site.Write
+	if c.Kind == site.Write || c.Creates {
+		s.writers[c.Node] = true
+	}
 	s.byNode[own], at.calls = append(s.byNode[own], call), append(at.calls, call)
 	s.calls = append(s.calls, call)
 	s.sequence.add(call)
 	for _, f := range due {
 		s.aimed[f.String()] = call
 	}
+}
+
+// noteUnsynced counts the node of a message as a writer if its disk has a change that no call has shown, such as a new
+// directory or link. The survey may be nil.
+func (s *survey) noteUnsynced(c *reached, cluster Cluster) {
+	if s == nil || s.writers[c.Node] || !slices.Contains(messageCalls, c.Kind) {
+		return
+	}
+	s.writers[c.Node] = cluster.HasUnsynced(c.Node)
 }
 
 // site returns the site of a call. Replicas of a program share their sites.

@@ -50,11 +50,13 @@ type sweepStrike struct {
 	kinds  string // the first that the storm allows is used
 	edge   Edge
 	calls  string
-	disk   bool // it is only for nodes that write files, since it is otherwise like another row
+	disk   bool // it is only for nodes that change their disks, since it is otherwise like another row
 }
 
 // changingCalls are those by which a process changes anything outside of it.
 const changingCalls = "write sync rename remove request answer send"
+
+var messageCalls = []string{site.Request, site.Answer, site.Send}
 
 // sweepStrikes are in the order in which a site gets them. A request loses its answer at the call
 // that sends that answer.
@@ -171,6 +173,11 @@ func (in *Injector) sweptFault(c *surveyedCall, st *sweepStrike) (f SweptFault, 
 		return f, false
 	}
 	f.Fault = Fault{Kind: kinds[i], Inject: g.call, Groups: [][]string{{c.Node}}}
+	// Others may rely on what a message tells them, so by then all of it has to be synced. A sweep tries each call once,
+	// and can't leave it to chance whether that shows.
+	if f.Kind == "crash" && slices.Contains(messageCalls, c.Kind) {
+		f.Params = []Param{losesAll}
+	}
 	if f.Kind == outage {
 		f.Amount = ratio.Most
 	}

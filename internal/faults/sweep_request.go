@@ -47,11 +47,12 @@ type Write struct {
 // errors, and a stall before any of them may let another request in.
 var (
 	strikesAtWrites = []sweepStrike{
-		{ProcessKilled, "kill crash", AtStart, changingCalls, false},
+		{ProcessKilled, "kill crash", AtStart, "open " + changingCalls, false},
 		{ProcessKilled, "kill crash", AtEnd, "answer", false},
 		{ProcessKilled, "crash kill", AtEnd, "answer", true},
 		{ResponseLost, "reset-conns", AtStart, "request answer", false},
 		{ResponseLost, "forget-conns", AtStart, "request", false},
+		{Fails, "io-error", AtStart, "open", false},
 	}
 	strikesAtAll = []sweepStrike{
 		{Fails, "reset-conns", AtStart, "request", false},
@@ -208,7 +209,7 @@ func (in *Injector) writeDetector() func(*surveyedCall) bool {
 			return c.delivery == deliveredWrite
 		case c.Kind == site.Request && syncsCommits[c.peer]:
 			return c.synced || c.Commits()
-		case c.Kind == site.Write:
+		case c.Kind == site.Write, c.Creates:
 			return in.survey.syncs[c.Node] == 0
 		}
 		return slices.Contains(strings.Fields(changingCalls), c.Kind) && !c.OnlyReads()

@@ -79,6 +79,13 @@ func (in *Injector) Stormy() bool {
 	return slices.ContainsFunc(in.feeds, func(fd *feed) bool { return len(fd.storms) > 0 })
 }
 
+// HasVersions reports whether one of those storms names versions to upgrade to.
+func (in *Injector) HasVersions() bool {
+	return slices.ContainsFunc(in.feeds, func(fd *feed) bool {
+		return slices.ContainsFunc(fd.storms, func(s Storm) bool { return len(s.Versions) > 0 })
+	})
+}
+
 // site describes a target, as one path leads to it.
 func (t *target) site(path *site.Path) Site {
 	s := Site{Name: strings.TrimSpace(t.call + " " + t.subject), Callers: path.Callers, File: path.File, Line: path.Line}

@@ -121,6 +121,8 @@ func validateParam(p Param) error {
 		n, err := strconv.ParseUint(num, 10, 32)
 		d, err2 := strconv.ParseUint(den, 10, 32)
 		ok = err == nil && err2 == nil && n <= d && d > 0
+	case losesAll.Key:
+		ok = p == losesAll
 	case "fs":
 		ok = indexOf(fileSystems, p.Value) >= 0
 	case "drive":
@@ -142,7 +144,7 @@ var wantParam = map[string]string{
 	"fs":    "one of ext4-ordered, xfs, ext4-writeback, strict",
 	"drive": "protected-cache or volatile-cache",
 	"sync":  "sync=5ms", "io": "io=100us", "times": "times=3", "chance": "chance=1/10",
-	"period": "period=100ms", "run": "run=3",
+	"period": "period=100ms", "run": "run=3", "unsynced": "unsynced=lost",
 }
 
 // validateMoment returns what is wrong with when a fault begins.

@@ -13,6 +13,7 @@ func (f *Fault) Weaker() []Fault {
 	for w := k.Weaker; w != ""; w = byName[w].Weaker {
 		o := f.Clone()
 		o.Kind = w
+		o.Params = slices.DeleteFunc(o.Params, func(p Param) bool { return p == losesAll })
 		if o.Validate() == nil {
 			out = append(out, o)
 		}
@@ -21,6 +22,7 @@ func (f *Fault) Weaker() []Fault {
 	switch {
 	case k.Setting:
 		out = append(out, milder(f)...)
+	case slices.Contains(f.Params, losesAll): // without it, the failure would depend on luck
 	case len(f.Params) > 0 && k.Amount.Unit != Version:
 		w := f.Clone()
 		w.Params = nil

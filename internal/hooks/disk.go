@@ -44,6 +44,10 @@ type Disk interface {
 	Peek(name string) []byte
 	// SyncAll makes everything on the disk durable, as syncfs(2) does.
 	SyncAll() error
+	// HasUnsynced reports whether a power failure could take anything from the disk.
+	HasUnsynced() bool
+	// CrashLosingAll is Crash of package disk for the worst case, in which nothing survives that was not synced.
+	CrashLosingAll() any
 	// HarmTo returns what the faults of the disk have done to a group of goroutines.
 	HarmTo(g kernel.Group) DiskHarm
 	// MoveFaults moves the active faults of the disk to another.
@@ -147,6 +151,12 @@ type DiskHarm struct {
 	Errnos  []syscall.Errno // each that an operation has returned
 	Failed  time.Time       // when the last of these did
 	Damaged time.Time       // when an operation last returned damaged data
+
+	// Resumed says that a write has succeeded since the last error, and Reported that the last such write quotes an
+	// error, as a line of a log does.
+	Resumed, Reported bool
+	// Stalled is the goroutine that got the last error. It is 0 once a write of that goroutine has succeeded.
+	Stalled uint64
 }
 
 // Any reports whether there was any harm.
@@ -160,7 +170,8 @@ func (h *DiskHarm) Add(more DiskHarm) {
 		}
 	}
 	if more.Failed.After(h.Failed) {
-		h.Failed = more.Failed
+		h.Failed, h.Stalled = more.Failed, more.Stalled
+		h.Resumed, h.Reported = more.Resumed, more.Reported
 	}
 	if more.Damaged.After(h.Damaged) {
 		h.Damaged = more.Damaged

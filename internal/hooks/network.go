@@ -112,5 +112,9 @@ type NetworkConfig struct {
 // Heard counts what a host has asked for and got.
 type Heard struct {
 	Dialled, Answered int // TCP connections, and those of them that brought data
-	Datagrams         int
+	// FoundServer says that it has dialled a port at which somebody has ever listened. Astray is the first name or
+	// address at which it has found no host, or empty.
+	FoundServer bool
+	Astray      string
+	Datagrams   int
 }

@@ -15,22 +15,23 @@ import (
 // internal/toolchain/inserts/runtime.
 
 type config struct {
-	seed     uint64
-	start    int64
-	maxTime  int64
-	ahead    int64
-	maxSteps uint64
-	maxWait  uint64
-	maxStill uint64
-	strategy strategy
-	fifo     bool
-	record   bool
-	steps    []step
-	stacks   []uintptr
-	expect   []step
-	note     string
-	onPanic  func(any)
-	value    any
+	seed      uint64
+	start     int64
+	maxTime   int64
+	ahead     int64
+	maxSteps  uint64
+	maxWait   uint64
+	maxStill  uint64
+	strategy  strategy
+	fifo      bool
+	record    bool
+	steps     []step
+	stacks    []uintptr
+	expect    []step
+	note      string
+	onPanic   func(any)
+	onRecover func(error, string)
+	value     any
 
 	steer  *steer
 	exact  bool

@@ -22,6 +22,7 @@ type Unshared struct {
 	Group  Group  // the other process; 0 for the test's function, or a variable that was read after its worlds
 	Helper bool   // its package is named like a helper of tests
 	Set    bool   // the test has set it
+	Useful bool   // that setting may be meant for the test's own function, or for other tests
 }
 
 // unshared is declared again in package runtime.
@@ -31,6 +32,7 @@ type unshared struct {
 	group  uint32
 	helper bool
 	set    bool
+	useful bool
 }
 
 var (
@@ -67,5 +69,5 @@ func allUnshared(list []unshared) (all []Unshared) {
 }
 
 func (u unshared) told() Unshared {
-	return Unshared{u.name, testCaller(u.pc), Group(u.group), u.helper, u.set}
+	return Unshared{u.name, testCaller(u.pc), Group(u.group), u.helper, u.set, u.useful}
 }

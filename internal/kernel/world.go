@@ -39,8 +39,8 @@ func (o Outcome) String() string {
 	return fmt.Sprintf("Outcome(%d)", uint64(o))
 }
 
-// Epoch is when worlds begin, unless they are told otherwise: midnight UTC, 2000-01-01, as in
-// testing/synctest.
+// Epoch is when a world begins whose Config has no Start: midnight UTC, 2000-01-01, as in testing/synctest. The worlds
+// of tests always have a Start.
 var Epoch = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
 
 // A Config describes a world. Its zero value is the world of seed 0.
@@ -74,6 +74,9 @@ type Config struct {
 	// error, when nobody recovers. It must not return: it calls Stop, or kills the goroutine's
 	// group. Without it the process ends.
 	OnPanic func(any)
+	// OnRecover, if not nil, is called by a goroutine that has recovered from a runtime.Error, just before it goes on in
+	// the function that resumes names. [PanicStack] still works then.
+	OnRecover func(err error, resumes string)
 	// Work has the turns of goroutines take virtual time, a different amount in each world. Now and
 	// then a goroutine that could run is late. Otherwise time passes only while all goroutines
 	// wait. With a seed of [prng.Holding], goroutines are late in order to meet others.
@@ -134,18 +137,19 @@ func Run(c Config, f func()) Result {
 	c.Strategy = c.Strategy.of(c.Seed)
 	start, ahead := begins(c.Start)
 	rc := &config{
-		seed:     c.Seed,
-		start:    start,
-		ahead:    ahead,
-		maxTime:  math.MaxInt64,
-		maxSteps: c.MaxSteps,
-		maxWait:  c.MaxWait,
-		maxStill: c.MaxStill,
-		strategy: c.Strategy.tune(c.Seed),
-		fifo:     c.Strategy == FIFO,
-		note:     c.Note,
-		onPanic:  c.OnPanic,
-		value:    c.Value,
+		seed:      c.Seed,
+		start:     start,
+		ahead:     ahead,
+		maxTime:   math.MaxInt64,
+		maxSteps:  c.MaxSteps,
+		maxWait:   c.MaxWait,
+		maxStill:  c.MaxStill,
+		strategy:  c.Strategy.tune(c.Seed),
+		fifo:      c.Strategy == FIFO,
+		note:      c.Note,
+		onPanic:   c.OnPanic,
+		onRecover: c.OnRecover,
+		value:     c.Value,
 
 		exact: !c.Work,
 

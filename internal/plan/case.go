@@ -15,6 +15,8 @@ import (
 type Case struct {
 	// Seed decides everything that is not given.
 	Seed uint64
+	// Start is when the world begins, unless its test says so. The zero time means DefaultStart.
+	Start time.Time `json:",omitzero"`
 	// Luck, if it is not 0, re-draws what a plan does not hold: the schedule, what becomes of
 	// packets, what crashes keep.
 	Luck uint64

@@ -106,9 +106,11 @@ const (
 
 // A Plan is a case as a file has it.
 type Plan struct {
-	Seed     Number `json:"seed"`
-	Luck     Number `json:"luck,omitempty"`
-	Schedule string `json:"schedule,omitempty"` // "fifo" or nothing
+	Seed Number `json:"seed"`
+	// Start is when the world begins, unless its test says so. Without it, that is 1 January 2000.
+	Start    time.Time `json:"start,omitzero"`
+	Luck     Number    `json:"luck,omitempty"`
+	Schedule string    `json:"schedule,omitempty"` // "fifo" or nothing
 	// Script are the numbers of the goroutines that run, step by step: a schedule that
 	// sim.Exhaustive has found.
 	Script []uint32 `json:"script,omitempty"`
@@ -246,6 +248,7 @@ func (d *Duration) UnmarshalText(text []byte) error {
 // PlanOf returns a case as a file has it.
 func PlanOf(c Case) Plan {
 	p := Plan{Seed: Number(c.Seed), Luck: Number(c.Luck), Script: c.Script, Images: c.Images, Scenario: c.Scenario.stored()}
+	p.Start = storedStart(c.Start)
 	p.Redraw, p.RedrawFrom, p.Preemptions = Number(c.Redraw), c.RedrawFrom, c.Preemptions()
 	if c.FIFO {
 		p.Schedule = "fifo"
@@ -277,6 +280,7 @@ const (
 // Case returns what a file's plan says.
 func (p *Plan) Case() (Case, error) {
 	c := Case{Seed: uint64(p.Seed), Luck: uint64(p.Luck), Script: p.Script, Images: p.Images}
+	c.Start = startOfCase(p.Start)
 	scenario, err := p.Scenario.scenario()
 	if err != nil {
 		return c, err

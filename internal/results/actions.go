@@ -43,9 +43,9 @@ func (all Actions) Succeeded(name string) bool {
 	return slices.ContainsFunc(all, func(a Action) bool { return a.Name == name && a.Error == "" })
 }
 
-// NeverSucceeded returns the actions that were tried at least so often without a success. Each has all its
-// tries, and its most common error.
-func (all Actions) NeverSucceeded(least int) (never Actions) {
+// NeverSucceeded returns the actions that were tried without a success. Each has all its tries, and its most common
+// error.
+func (all Actions) NeverSucceeded() (never Actions) {
 	sorted := slices.Clone(all)
 	slices.SortStableFunc(sorted, func(a, b Action) int { return cmp.Or(cmp.Compare(a.Name, b.Name), b.Times-a.Times) })
 	for _, a := range sorted {
@@ -55,5 +55,5 @@ func (all Actions) NeverSucceeded(least int) (never Actions) {
 			never = append(never, a)
 		}
 	}
-	return slices.DeleteFunc(never, func(a Action) bool { return a.Times < least })
+	return never
 }

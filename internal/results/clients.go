@@ -11,6 +11,11 @@ type Clients struct {
 	Heard   int `json:"heard,omitempty"`
 	// Datagrams counts the datagrams that client nodes have received.
 	Datagrams int `json:"datagrams,omitempty"`
+	// FoundServer says that a client has dialled a port at which somebody has ever listened. Otherwise Astray is an
+	// address that one has dialled, and Listening is the address of a server. Both are empty unless the world has both.
+	FoundServer bool   `json:"foundServer,omitempty"`
+	Astray      string `json:"astray,omitempty"`
+	Listening   string `json:"listening,omitempty"`
 	// NoneBegan says that the world had clients, and ended before any had begun to run.
 	NoneBegan bool `json:"noneBegan,omitempty"`
 }
@@ -34,6 +39,10 @@ func (w *Work) Add(o *Outcome) {
 	w.Dialled += c.Dialled
 	w.Heard += c.Heard
 	w.Datagrams += c.Datagrams
+	w.FoundServer = w.FoundServer || c.FoundServer
+	if w.Astray == "" {
+		w.Astray, w.Listening = c.Astray, c.Listening
+	}
 	if c.NoneBegan {
 		w.Unbegun++
 	}
@@ -44,11 +53,3 @@ func (w *Work) Add(o *Outcome) {
 
 // Operations returns how many operations the histories have.
 func (w *Work) Operations() int { return w.Answered + w.Failed + w.Unknown }
-
-// Fruitless reports whether clients have tried, and nothing shows that they ever got an answer.
-func (w *Work) Fruitless() bool {
-	if w.Operations() > 0 {
-		return w.Answered == 0
-	}
-	return w.Dialled > 0 && w.Heard+w.Datagrams == 0
-}

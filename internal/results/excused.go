@@ -30,11 +30,6 @@ func (all *Excused) Add(more ...Exit) {
 	}
 }
 
-// OfProgram reports whether the user's own programs are among them.
-func (all Excused) OfProgram() bool {
-	return slices.ContainsFunc(all, func(e Exit) bool { return !e.Server })
-}
-
 // String says how many there were and where, the most frequent first.
 func (all Excused) String() string {
 	total, places := 0, []string(nil)

@@ -85,6 +85,8 @@ type Outcome struct {
 	Serial *Serial `json:"serial,omitempty"`
 	// Stormy says that the test has a storm, so that a sweep has faults to try.
 	Stormy bool `json:"stormy,omitempty"`
+	// HasVersions says that a storm names versions to upgrade to.
+	HasVersions bool `json:"hasVersions,omitempty"`
 	// Handlers answer Options.Cover.
 	Handlers []Handlers `json:"handlers,omitempty"`
 	// Skipped is why the world ended by Skip; it is empty if it did not.
@@ -95,6 +97,8 @@ type Outcome struct {
 	// Escaped says that the world has reached beyond itself: it has shared the variables of a helper package,
 	// changed a real file, or waited for something outside. So it matters in which process it runs.
 	Escaped bool `json:"escaped,omitempty"`
+	// FromSnapshot says that the world has run only in a copy of its process.
+	FromSnapshot bool `json:"fromSnapshot,omitempty"`
 	// BranchDiffered says that the world took another course from a snapshot. This outcome is from the start.
 	BranchDiffered bool `json:"branchDiffered,omitempty"`
 	// Servers says which ones an existing test has asked for.

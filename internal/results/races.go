@@ -13,8 +13,6 @@ type Races struct {
 	Findings []RaceFinding `json:"findings,omitempty"`
 	// Lost has a sentence for each route that was checked when the baseline was written, and no longer is.
 	Lost []string `json:"lost,omitempty"`
-	// Advice has a sentence for each place where a request reports success although one of its writes has failed.
-	Advice []string `json:"advice,omitempty"`
 	// Warnings name the tests that did not pass in worlds, the stores that can't be read, and the requests that
 	// changed no readable data.
 	Warnings []string `json:"warnings,omitempty"`

@@ -21,8 +21,13 @@ type Status struct {
 	Times   int    `json:"times"`
 }
 
-// success is the code of an accepted request.
-const success = 200
+// These are statuses of HTTP. Importing net/http would link it into every test, and add steps to its worlds.
+const (
+	success          = 200 // stands for that of any accepted request
+	unauthorized     = 401
+	notFound         = 404
+	methodNotAllowed = 405
+)
 
 // Note counts one HTTP request.
 func (r *Requests) Note(request string, code int) {
@@ -59,6 +64,16 @@ func (r *Requests) code(request string) int {
 	return best.Code
 }
 
+// neverAccepted returns the most common status of each request that has got responses, and was refused by all of them.
+func (r *Requests) neverAccepted() (refused []Status) {
+	for _, s := range r.Statuses {
+		if s.Code != success && s.Code != 0 && r.code(s.Request) == s.Code {
+			refused = append(refused, s)
+		}
+	}
+	return refused
+}
+
 // Lines returns the lines for the summary of a passing test.
 func (r *Requests) Lines() (lines []string) {
 	if r.Accepted+len(r.Statuses) == 0 {
@@ -66,10 +81,8 @@ func (r *Requests) Lines() (lines []string) {
 	}
 	lines = append(lines, fmt.Sprintf("requests accepted: %d; results checked: %d", r.Accepted, r.Checked))
 	var refused []string
-	for _, s := range r.Statuses {
-		if s.Code != success && s.Code != 0 && r.code(s.Request) == s.Code {
-			refused = append(refused, fmt.Sprintf("%s (%d)", s.Request, s.Code))
-		}
+	for _, s := range r.neverAccepted() {
+		refused = append(refused, fmt.Sprintf("%s (%d)", s.Request, s.Code))
 	}
 	if slices.Sort(refused); refused != nil {
 		lines = append(lines, "never accepted: "+strings.Join(refused, ", "))

@@ -64,8 +64,6 @@ type Serial struct {
 	Advice Advice `json:"advice,omitzero"`
 	// LeftOut is a sentence on why the world's requests, which come from an existing test, could not overlap.
 	LeftOut string `json:"leftOut,omitempty"`
-	// Unwritten has the tables in which such a request has lost a write, although it has reported success.
-	Unwritten []string `json:"unwritten,omitempty"`
 }
 
 // Advice is what a report says of a finding, beyond its message.

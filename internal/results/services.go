@@ -12,14 +12,13 @@ type Service struct {
 	LeftOut string `json:"left_out,omitempty"`
 	// Exited says that its service has ended with exit code 0.
 	Exited bool `json:"exited,omitempty"`
-	// Stuck says that it was in a crash loop at the end of the test, or still waited in its start script.
+	// Stuck says that it was in a crash loop at the end of the test, still waited in its start script, or was
+	// started again and again without doing anything.
 	Stuck bool `json:"stuck,omitempty"`
 	// Closed has the ports that it was given, and has never opened to other nodes.
 	Closed []int `json:"closed,omitempty"`
 	// Addrs are the hosts and ports at which the test reaches it at the end.
 	Addrs []string `json:"addrs,omitempty"`
-	// Of names the service or the deployment that gave it these ports.
-	Of string `json:"of,omitempty"`
 }
 
 // Servers says what an existing test has asked for in a world, and how what it has got differs from that.

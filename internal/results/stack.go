@@ -27,7 +27,6 @@ type ServiceCount struct {
 	// Addrs are its addresses in the first world that has run it.
 	Addrs []string `json:"addrs,omitempty"`
 
-	of       string
 	composed bool
 }
 
@@ -48,7 +47,7 @@ func (all *ServiceCounts) Add(o *Outcome) {
 
 func (s *ServiceCount) add(one Service) {
 	if s.Worlds++; s.Worlds == 1 {
-		s.LeftOut, s.Closed, s.of, s.composed = "", slices.Clone(one.Closed), one.Of, one.Composed
+		s.LeftOut, s.Closed, s.composed = "", slices.Clone(one.Closed), one.Composed
 		s.Addrs = one.Addrs
 	}
 	s.Closed = slices.DeleteFunc(s.Closed, func(port int) bool { return !slices.Contains(one.Closed, port) })
@@ -137,51 +136,16 @@ func byDescription(descriptions map[string]string) string {
 	return out.String()
 }
 
-// Idle returns a warning if a compose file did not come to serve anything in any world. Otherwise it returns "".
-func (all ServiceCounts) Idle() string {
-	var composed, exited, stuck []string
-	for _, s := range all {
-		if !s.composed {
-			continue
-		}
-		composed = append(composed, s.Name)
-		if s.Exited == s.Worlds {
-			exited = append(exited, s.Name)
-		}
-		if s.Stuck == s.Worlds {
-			stuck = append(stuck, s.Name)
-		}
-	}
+// neverServes reports whether a service of a compose file was of no use at the end of each world that has run it.
+func (s *ServiceCount) neverServes() bool {
 	switch {
-	case len(stuck) > 0:
-		return "these services were not up at the end of any world, so the test may check nothing: " +
-			strings.Join(stuck, ", ")
-	case len(exited) > 0 && len(exited) == len(composed):
-		return "every service has exited with code 0, so the test may check nothing: " + strings.Join(exited, ", ")
+	case !s.composed:
+		return false
+	case s.Stuck == s.Worlds:
+		return true
 	}
-	return ""
-}
-
-// ClosedPorts returns a warning for each service with a port that it has opened in no world. A port that one of its
-// replicas has opened does not count, since only a leader may need it.
-func (all ServiceCounts) ClosedPorts() (warnings []string) {
-	told := make(map[string]bool)
-	for _, s := range all {
-		if len(s.Closed) == 0 || told[s.of] {
-			continue
-		}
-		told[s.of] = true
-		closed := slices.DeleteFunc(slices.Clone(s.Closed), func(port int) bool {
-			return slices.ContainsFunc(all, func(replica ServiceCount) bool {
-				return replica.of == s.of && !slices.Contains(replica.Closed, port)
-			})
-		})
-		if len(closed) > 0 {
-			warnings = append(warnings, fmt.Sprintf("%s never opened %s to other nodes, so it may not have finished "+
-				"starting; if that is intended, %s", s.of, namePorts(closed), WaivePorts(s.of, s.composed, closed)))
-		}
-	}
-	return warnings
+	// A job may exit with code 0. A server that does so before it has opened its ports has only printed its usage.
+	return s.Exited == s.Worlds && len(s.Closed) > 0
 }
 
 // WaivePorts tells the user how to say that some ports of a compose service or a deployment may stay closed.

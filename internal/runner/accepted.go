@@ -33,7 +33,7 @@ func (r *Runner) reportAccepted(s *report.Sum) {
 			file = n.Name
 		}
 		fmt.Fprintf(r.t.Output(), "sim: %s: accepted in %d of %s: %q (%s); to see it:\n    %s\n",
-			r.t.Name(), n.Worlds, source.Count(s.Worlds(), "world"), n.Name, outside.Line(n.Reason),
+			r.t.Name(), n.Worlds, source.Count(s.Worlds, "world"), n.Name, outside.Line(n.Reason),
 			r.commandWith(o, uint64(*n.Seed), file))
 	}
 }

@@ -184,5 +184,5 @@ func (s *testSearch) reportIncomplete() {
 		flags = " -sim.snapshots=false"
 	}
 	s.t.Errorf("sim: %s: the sweep was cut short after %s, so the baseline may lack findings. To complete it:\n    %s",
-		s.t.Name(), source.Count(s.sum.Worlds(), "world"), report.UpdateCommand(s.t.Name())+flags)
+		s.t.Name(), source.Count(s.sum.Worlds, "world"), report.UpdateCommand(s.t.Name())+flags)
 }

@@ -148,7 +148,7 @@ func (s *testSearch) reportBugs() {
 	isOther := func(b *bug) bool { return b.Anomalies == nil }
 	if s.options.KeepGoing && (s.found == nil || slices.ContainsFunc(all, isOther)) {
 		s.t.Errorf("sim: %s has %s in %s:\n%s", s.t.Name(),
-			source.Count(len(groups), "probable bug"), source.Count(s.sum.Worlds(), "world"), list.String())
+			source.Count(len(groups), "probable bug"), source.Count(s.sum.Worlds, "world"), list.String())
 	}
 	if s.found != nil {
 		s.t.Error(s.findingsSoFar())

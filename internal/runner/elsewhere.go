@@ -44,12 +44,12 @@ var hasTestMain = sync.OnceValue(func() bool {
 })
 
 // repeatElsewhere runs a world that has passed in a new process, and compares the two runs. If the world has
-// asked about the real process, a difference fails the test. Otherwise it comes from what the test
-// has made before its worlds, such as a random key. Their verdicts hold for that key, so the user is only
-// warned, unless -sim.verify is set.
+// asked about the real process, or fails in the new one, a difference fails the test. Otherwise it comes from what the
+// test has made before its worlds, such as a random key. Their verdicts hold for that key, so the user is only
+// told, unless -sim.verify is set.
 func (r *Runner) repeatElsewhere(here *pool.Outcome) {
 	r.t.Helper()
-	if here == nil || here.Served || r.host.Late() {
+	if here == nil || here.Served {
 		return
 	}
 	top, _, _ := strings.Cut(r.t.Name(), "/")
@@ -65,7 +65,9 @@ func (r *Runner) repeatElsewhere(here *pool.Outcome) {
 	seed := uint64(here.Seed)
 	text := fmt.Sprintf("seed %s gives another world in a new process, so a failure of this test may not replay\n%s",
 		options.FormatSeed(seed), r.differenceElsewhere(ctx, here.Case))
-	if !here.Asked && !r.options.Verify {
+	if there.Failure != nil && !there.Died {
+		text += "It passes in this process, but fails in the new one: " + report.Title(there.Failure) + "\n"
+	} else if !here.Asked && !r.options.Verify {
 		r.Warn(text + madeOutside)
 		return
 	}

@@ -2,6 +2,7 @@ package runner
 
 import (
 	"errors"
+	"flag"
 	"fmt"
 	"os"
 	"sync"
@@ -25,15 +26,16 @@ const (
 	// maxSlowdown is how much longer the worlds may take than their steps say. A slow machine stays far below
 	// that, but a world that hashes a password does not, and must not run thousands of times.
 	maxSlowdown = 15
-	// timeoutShare says that the extra worlds of all tests together get a quarter of the -timeout at most.
+	// timeoutShare says that the extra worlds of all tests together get a quarter of the -timeout at most. That
+	// is counted in steps too, so that a slow machine runs the same worlds.
 	timeoutShare = 4
 )
 
 // setRuns is the advice for a test that loses its extra worlds.
 const setRuns = "set Config.Runs to choose the number yourself"
 
-// extraTime is how long the extra worlds of this process have taken.
-var extraTime time.Duration
+// extraCost is how much of their budgets the tests of this process have used for extra worlds.
+var extraCost time.Duration
 
 // warnOfTimeout is done once in a process, since all later tests are affected too.
 var warnOfTimeout sync.Once
@@ -48,11 +50,13 @@ func (s *testSearch) extraSeeds(first *search.Seeds) search.Source {
 		extra.Overhead = results.StartCost
 	}
 	var clock *stopwatch
+	costBefore := extraCost
 	extra.Allowed = func(done float64) bool {
+		extraCost = costBefore + time.Duration(done*float64(budget))
 		if clock != nil {
 			return s.mayGoOn(clock, done)
 		}
-		if s.sum.Skipped == s.sum.Worlds() {
+		if s.sum.Skipped == s.sum.Worlds {
 			return false
 		}
 		if why := s.couldNotice(); why != nil {
@@ -68,15 +72,14 @@ func (s *testSearch) extraSeeds(first *search.Seeds) search.Source {
 
 // mayGoOn reports whether another extra world may run after a part of the budget, and says why if not.
 func (s *testSearch) mayGoOn(clock *stopwatch, done float64) bool {
-	extraTime += clock.lap()
 	why := s.couldNotice()
-	switch deadline := s.test.Deadline; {
+	switch timeout := testTimeout(); {
 	case why != nil:
 		s.Warn(fmt.Sprintf("the test ends after %d seeds, since it could notice more: %v; %s", s.seeds, why, setRuns))
 	case clock.exceeds(budget + time.Duration(done*maxSlowdown*float64(budget))):
 		s.Warn(fmt.Sprintf("the test ends after %d seeds, since its worlds compute much more than their steps say; %s",
 			s.seeds, setRuns))
-	case s.host.Late(), !deadline.IsZero() && extraTime > deadline.Sub(started)/timeoutShare:
+	case timeout > 0 && extraCost > timeout/timeoutShare:
 		warnOfTimeout.Do(func() {
 			s.Warn(fmt.Sprintf("the test ends after %d seeds, and the later tests after %d, because of -timeout",
 				s.seeds, search.FirstSeeds))
@@ -87,24 +90,20 @@ func (s *testSearch) mayGoOn(clock *stopwatch, done float64) bool {
 	return false
 }
 
+func testTimeout() time.Duration {
+	return flag.Lookup("test.timeout").Value.(flag.Getter).Get().(time.Duration)
+}
+
 // A stopwatch measures CPU time where the system tells it, so that a busy machine runs as many worlds as an idle
 // one. To ask for it takes longer than many a world, so it goes by real time as far as it can.
 type stopwatch struct {
-	began, latest time.Time
-	cpuBefore     time.Duration // 0 if it is not known
-	waited        time.Duration // real time that is known to have been no CPU time
+	began     time.Time
+	cpuBefore time.Duration // 0 if it is not known
+	waited    time.Duration // real time that is known to have been no CPU time
 }
 
 func newStopwatch() *stopwatch {
-	now := time.Now()
-	return &stopwatch{began: now, latest: now, cpuBefore: processes.CPU(os.Getpid())}
-}
-
-// lap returns the real time since its last call.
-func (w *stopwatch) lap() time.Duration {
-	before := w.latest
-	w.latest = time.Now()
-	return w.latest.Sub(before)
+	return &stopwatch{began: time.Now(), cpuBefore: processes.CPU(os.Getpid())}
 }
 
 func (w *stopwatch) exceeds(limit time.Duration) bool {

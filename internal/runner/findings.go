@@ -183,7 +183,7 @@ func (s *testSearch) bugOf(finding plan.Anomaly) *bug {
 // findingsSoFar returns the end of a report: all findings, and what can be done about them.
 func (s *testSearch) findingsSoFar() report.List {
 	list := report.List{
-		Test: s.t.Name(), Worlds: s.sum.Worlds(), Known: s.describeKnown(), ExplainsAll: s.options.KeepGoing,
+		Test: s.t.Name(), Worlds: s.sum.Worlds, Known: s.describeKnown(), ExplainsAll: s.options.KeepGoing,
 	}
 	list.IsPartial = s.scenarios == nil || !s.scenarios.IsComplete()
 	for _, f := range s.found.findings() {

@@ -85,7 +85,7 @@ func (s *server) ownWorlds(except *options.File, warm *pool.Outcome) trial.Own {
 	own.Branches = func(tasks []pool.Task) iter.Seq[*pool.Outcome] {
 		return s.eachShared(tasks, pool.Serial(s.host.Run).Each)
 	}
-	own.Vacuous = func() []string { return vacuous(&tests.sum) }
+	own.Vacuous = tests.objections
 	for _, f := range s.readSaved().files {
 		if f.Plan.Hash() != except.Plan.Hash() {
 			own.Saved = append(own.Saved, func() *pool.Outcome { return s.startSaved(pool.Serial(s.host.Run), f).Base })

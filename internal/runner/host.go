@@ -132,6 +132,14 @@ var started = time.Now()
 
 func (h *host) Late() bool { return h.Interrupted() || h.lateFor(time.Duration(h.longest.Load())) }
 
+// outOfTime reports whether the test would time out during its next worlds. A search that stops for that has no verdict,
+// so it leaves itself less time than the work on a failure does.
+func (h *host) outOfTime() bool {
+	at := h.test.Deadline
+	reserve := at.Sub(started)/50 + 2*time.Duration(h.longest.Load())
+	return h.Interrupted() || !at.IsZero() && time.Until(at) < reserve
+}
+
 // lateFor reports whether the test's time may be over before a report is made, if each world takes so long.
 func (h *host) lateFor(world time.Duration) bool {
 	at := h.test.Deadline

@@ -141,7 +141,7 @@ func (p *testPool) place(first *pool.Outcome) {
 	p.console.verbosef("the worlds run %s", where)
 }
 
-// failsOnlyElsewhere reports, with a warning, whether a world that has failed in another process passes in this one.
+// failsOnlyElsewhere reports whether a world that has failed in another process passes in this one.
 func (p *testPool) failsOnlyElsewhere(o *pool.Outcome) bool {
 	if f := o.Failure; f == nil || f.Machine || f.Property == pool.Lives {
 		return false
@@ -149,8 +149,8 @@ func (p *testPool) failsOnlyElsewhere(o *pool.Outcome) bool {
 	if p.host.Run(pool.Task{Case: o.Case}).Failure != nil {
 		return false
 	}
-	p.Warn(fmt.Sprintf("seed %s fails in a new process, but not in this one: %s",
-		options.FormatSeed(uint64(o.Seed)), report.Title(o.Failure)))
+	p.console.verbosef("seed %s fails in a new process, but not in this one: %s",
+		options.FormatSeed(uint64(o.Seed)), report.Title(o.Failure))
 	return true
 }
 

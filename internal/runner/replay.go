@@ -34,7 +34,7 @@ func (r *Runner) foreign(f *options.File) error {
 
 // worlds returns what a trial needs of this test.
 func (r *Runner) worlds() trial.Worlds {
-	w := trial.Worlds{Test: r.test, Do: r.host.Run, Excuses: r.excuses, Late: r.host.Late}
+	w := trial.Worlds{Test: r.test, Do: r.host.Run, Excuses: r.excuses, Late: r.host.outOfTime}
 	w.Again = func(seed uint64) string { return r.command(seed, "") }
 	if served != nil {
 		w.Varying = r.console.Progress

@@ -19,7 +19,7 @@ const scenarioBudget, shortPart = 90 * time.Second, 6
 
 // newScenarios returns a source that has no worlds until it gets its list.
 func (s *testSearch) newScenarios() *sweep.Scenarios {
-	source := &sweep.Scenarios{Seed: s.first.Seed, Faults: s.options.Sweep, Late: s.host.Late}
+	source := &sweep.Scenarios{Seed: s.first.Seed, Faults: s.options.Sweep, OutOfTime: s.host.outOfTime}
 	if s.options.Seed == nil {
 		source.Seed++ // so that the seed in a report tells the sweep from the first storm
 	}

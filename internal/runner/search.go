@@ -116,7 +116,7 @@ func (s *testSearch) run() {
 	switch last := s.last; {
 	case last.Divergence != "":
 		s.reportDivergence(last.Outcome)
-	case s.sum.Skipped == s.sum.Worlds():
+	case s.sum.Skipped == s.sum.Worlds:
 		s.t.Skipf("sim: %s: each world was skipped; the last one: %s", s.t.Name(), last.Skipped)
 	case s.seeksPlanted():
 		found := s.judgePlanted()
@@ -124,7 +124,7 @@ func (s *testSearch) run() {
 			return
 		}
 	}
-	s.console.attribute(worker.WorldsKey, strconv.Itoa(s.sum.Worlds()))
+	s.console.attribute(worker.WorldsKey, strconv.Itoa(s.sum.Worlds))
 	if unreported {
 		s.investigate(s.last)
 	} else if s.found != nil {
@@ -141,7 +141,8 @@ func (s *testSearch) run() {
 	s.summarize(time.Since(began))
 	s.repeatElsewhere(s.sample)
 	s.reportUnreached()
-	s.doubt(&s.sum)
+	s.reportGaps()
+	s.object()
 }
 
 // warmUp warms the process up with the first world, and returns that run or nil. A failure counts only once a second
@@ -214,7 +215,7 @@ func (s *testSearch) runOwn(warm *pool.Outcome) (unreported bool) {
 
 // count adds one of the test's own worlds to the sums.
 func (s *testSearch) count(w search.World) {
-	if w.Failure == nil && s.repeatsElsewhere(s.sum.Worlds()) {
+	if w.Failure == nil && s.repeatsElsewhere(s.sum.Worlds) {
 		s.sample = w.Outcome
 	}
 	s.sum.Add(w.Outcome)
@@ -236,7 +237,7 @@ func (s *testSearch) judgePlanted() (found bool) {
 	switch f := s.last.Failure; {
 	case f == nil:
 		s.t.Fatalf("sim: %s: none of %d worlds failed. The program has a bug that was put there on purpose "+
-			"(Config.Planted), and the worlds do not find it", s.t.Name(), s.sum.Worlds())
+			"(Config.Planted), and the worlds do not find it", s.t.Name(), s.sum.Worlds)
 	case f.Expected(s.config.Expect):
 		s.console.verbosef("the planted bug is found at seed %#x (%s): %s",
 			s.last.Case.Seed, s.last.Position(), report.Title(f))

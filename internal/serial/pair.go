@@ -113,26 +113,23 @@ func (s *Spec) problemOf(inputs []Input) string {
 	return ""
 }
 
-// Unwritten returns the tables in which the only request of a history has lost a write, although it was accepted. That
-// is no verdict, since a worker that the test lacks may make up for it.
-func (s *Spec) Unwritten(h History) ([]string, []Script) {
-	return ask(s, func(*profile) (tables []string) {
-		if h.Calls[0].Outcome != Accepted {
-			return nil
+// lacksWrite reports whether a reading lacks some write of a history's only request.
+func (s *Spec) lacksWrite(h History) bool {
+	j := s.newJudge(h, AfterHours, quick)
+	for _, d := range j.diff(h.Readings[0].Changes, j.allowed[0]) {
+		if j.isMissingWrite(d) || d.Unchanged {
+			return true
 		}
-		j := s.newJudge(h, AfterHours, quick)
-		for _, d := range j.diff(h.Readings[0].Changes, j.allowed[0]) {
-			if j.isMissingWrite(d) || d.Unchanged {
-				tables = append(tables, d.Table().Name)
-			}
-		}
-		return distinct(tables)
-	})
+	}
+	return false
 }
 
 // judgePair returns the verdict on the only reading of a pair. A request that has failed promises nothing.
 func (s *Spec) judgePair(h History) Verdict {
 	if slices.ContainsFunc(h.Calls, func(c Call) bool { return c.Outcome != Accepted }) {
+		return Verdict{}
+	}
+	if len(h.Calls) == 1 && !s.lacksWrite(h) { // it has got a failing write, and must only not claim that write
 		return Verdict{}
 	}
 	// RFC 9110 lets a client repeat these methods, and says that the response may then differ.

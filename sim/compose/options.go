@@ -107,7 +107,7 @@ func Images(services ...string) Option {
 
 // Ignore starts a service without some of its keys, such as "network_mode", that a world can't honour. With
 // "ports", the service need not listen on the ports that it publishes or exposes. With a key such as "port 9090",
-// that port may stay closed without a warning, and the others are still checked. With "image", a service that is built
+// that port may stay closed, and the others are still checked. With "image", a service that is built
 // from your repository does not run on its image, even if that has been pulled. With "outdated image", it runs on an
 // image that lacks today's files. With "missing tools", its start script may name commands that are not installed.
 func Ignore(service string, keys ...string) Option {

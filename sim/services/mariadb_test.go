@@ -81,7 +81,7 @@ func TestMariaDBHasItsSchemaAndSettings(t *testing.T) {
 		}
 		holds(w, answers(db, selectIDs, "-1"))
 		holds(w, answers(db, "select @@report_host", "it's; $x"))
-		holds(w, answers(db, "select current_date", "2000-01-01"))
+		holds(w, answers(db, "select current_date", "2027-01-01"))
 		db.Stop()
 		db.Restart()
 		w.Eventually(time.Minute, "it is back", answers(db, selectIDs, "-1"))

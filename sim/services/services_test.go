@@ -30,7 +30,7 @@ func TestPostgresHasItsSchemaAndSettings(t *testing.T) {
 		}
 		holds(w, answers(db, selectAll, "-1"))
 		holds(w, answers(db, "show cluster_name", "it's; $x"))
-		holds(w, answers(db, "select now()::date", "2000-01-01"))
+		holds(w, answers(db, "select now()::date", "2027-01-01"))
 	})
 }
 

@@ -29,8 +29,8 @@ const afterError = 50 * time.Millisecond
 
 // newClient adds a client that runs body.
 func (r *run[C]) newClient(server string, body func(context.Context, *client[C])) {
-	c := &client[C]{r: r, id: r.clients, server: server, timeout: r.Timeout}
-	r.clients++
+	c := &client[C]{r: r, id: len(r.serverOf), server: server, timeout: r.Timeout}
+	r.serverOf = append(r.serverOf, server)
 	r.w.Client(func(ctx context.Context, n *sim.Node) {
 		c := *c // a plan may restart the node
 		c.node = n

@@ -145,3 +145,29 @@ func TestWritesEverywhere(t *testing.T) {
 		})
 	}
 }
+
+// Without WritesEverywhere, only the history tells a follower from a server that has not recovered.
+func TestServerThatStopsTakingWrites(t *testing.T) {
+	world := func(refuses func(server string, at time.Duration) bool) func(*sim.World) {
+		return func(w *sim.World) {
+			s := newStore(w, "")
+			all := s.system()
+			all.Clients = 6
+			workload.Run(w, all, gated(writes(s)[0], func(_, _ string, c *conn) error {
+				return errorIf(refuses(c.server, w.Elapsed()), checker.Failed(errReadOnly))
+			}))
+		}
+	}
+	const turn = 3 * time.Second
+	t.Run("for good", func(t *testing.T) {
+		config := sim.Config{Planted: true, Expect: "^no recovery: .* a final write through b still fails, .*read-only$"}
+		config.Test(t, world(func(server string, at time.Duration) bool { return server == "b" && at > turn }))
+	})
+	for name, refuses := range map[string]func(string, time.Duration) bool{
+		"for a minute":          func(server string, at time.Duration) bool { return server == "b" && at > turn && at < time.Minute },
+		"as a follower":         func(server string, _ time.Duration) bool { return server != "a" },
+		"as the leader changes": func(server string, at time.Duration) bool { return server != servers[min(at/time.Second, 4)%3] },
+	} {
+		t.Run(name, func(t *testing.T) { sim.Config{Runs: 8}.Test(t, world(refuses)) })
+	}
+}

@@ -20,18 +20,29 @@ type kind struct {
 	name string
 	// successes returns how many have succeeded in this world, and when the last one did.
 	successes func() (n int, last time.Duration)
+	// attempts returns all of them, in the order of their calls. It may be nil unless they are writes.
+	attempts func() []attempt
 }
 
 // kindOf returns the kind of those operations of a history that match.
 func kindOf[In, Out any](name string, h *checker.History[In, Out], matches func(In, Out) bool) kind {
-	return kind{name, func() (n int, last time.Duration) {
+	successes := func() (n int, last time.Duration) {
 		for _, op := range h.Operations() {
 			if op.Outcome == checker.OutcomeOK && matches(op.In, op.Out) {
 				n, last = n+1, max(last, when(op.Return))
 			}
 		}
 		return n, last
-	}}
+	}
+	attempts := func() (all []attempt) {
+		for _, op := range h.Operations() {
+			if matches(op.In, op.Out) {
+				all = append(all, attempt{op.Client, keyOf(op.In), op.Outcome == checker.OutcomeOK})
+			}
+		}
+		return all
+	}
+	return kind{name, successes, attempts}
 }
 
 // kindOfCall is kindOf for the calls that have the name as their kind.
@@ -53,10 +64,19 @@ func (k kind) blame(err error) error {
 	return stepError{err, k}
 }
 
-// insist repeats a write until it succeeds, and reports whether it did so in time. One server is enough unless the
-// System says otherwise, because many systems take writes only at their leader.
+// insist repeats a write until it succeeds, and reports whether it did so in time. One server is enough for now unless
+// the System says otherwise; see insistWhereTheyWorked.
 func (r *run[C]) insist(k kind, f func(*client[C]) error) bool {
-	return r.insistOnce(k, f) && (!r.WritesEverywhere || r.insistEverywhere(k, r.Recovery, f))
+	if !r.insistOnce(k, f) {
+		return false
+	}
+	if r.WritesEverywhere {
+		return r.insistEverywhere(k, r.Recovery, f)
+	}
+	if !slices.ContainsFunc(r.finalWrites, func(known finalWrite[C]) bool { return known.kind.name == k.name }) {
+		r.finalWrites = append(r.finalWrites, finalWrite[C]{k, f})
+	}
+	return true
 }
 
 // insistOnce calls f through one server after the other until it succeeds, and reports whether it did so in time.

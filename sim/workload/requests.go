@@ -34,7 +34,8 @@ import (
 //
 // Now and then a client repeats its last request, which leads handlers into their code for conflicts. Responses during
 // a storm are not judged. After healing, each request has to get a status below 500 again through each server, or else
-// the property is "no recovery". To find handlers that panic, set [sim.Config.FailOnRecover].
+// the property is "no recovery". A handler with a run-time error fails the world. To find those that call panic too, set
+// [sim.Config.FailOnRecover].
 type Requests []string
 
 func (l Requests) begin(r *run[*HTTP]) ending {

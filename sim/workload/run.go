@@ -40,7 +40,8 @@ type System[C any] struct {
 	// operation again. 0 means two minutes.
 	Recovery time.Duration
 	// WritesEverywhere says that each server accepts writes, itself or by forwarding them to a leader. Each kind of
-	// write then has to succeed through each server after healing. Otherwise one server is enough.
+	// write then has to succeed through each server after healing. Otherwise that holds only in a world in which
+	// all servers have taken such writes at the same time.
 	WritesEverywhere bool
 }
 
@@ -102,7 +103,9 @@ func Run[C any](w *sim.World, s System[C], workloads ...Workload[C]) {
 	for _, e := range endings {
 		e.resume()
 	}
-	r.verdict.report(w)
+	if !r.verdict.report(w) && r.verdict.stuck.property == "" {
+		r.insistWhereTheyWorked()
+	}
 	r.verdict.close(w)
 }
 
@@ -114,11 +117,13 @@ type run[C any] struct {
 	load     load
 	verdict  verdict
 	readers  map[string]*reader[C] // by server
-	clients  int                   // so far
+	serverOf []string              // by the ids of the clients
 	writable int                   // index of the server that anywhere tries first
 	busy     atomic.Int64          // operations that are open
 	values   atomic.Int64          // so far
 	mu       sync.Mutex            // guards what clients share apart from histories
+
+	finalWrites []finalWrite[C] // one of each kind
 }
 
 // need fails the world unless a workload has its required fields.

@@ -309,7 +309,7 @@ func (w *watching[C]) probe(c *client[C]) (none struct{}, _ error) {
 
 // watches is the kind of the watches. One has succeeded if it has delivered a change, however it ends.
 func (w *watching[C]) watches() kind {
-	return kind{"watch", func() (n int, last time.Duration) {
+	return kind{name: "watch", successes: func() (n int, last time.Duration) {
 		w.r.mu.Lock()
 		defer w.r.mu.Unlock()
 		for _, s := range w.streams {

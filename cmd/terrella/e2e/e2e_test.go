@@ -110,6 +110,7 @@ func TestScripts(t *testing.T) {
 		Dir:                scripts,
 		RequireUniqueNames: true,
 		Setup:              setup,
+		Condition:          exists,
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"terrella": terrella,
 			"exits":    exits,
@@ -232,4 +233,14 @@ func example(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Check(err)
 	ts.Check(os.WriteFile(filepath.Join(to, "go.mod"), []byte(mod), 0o666))
 	ts.Check(os.WriteFile(filepath.Join(to, "go.sum"), []byte(sum), 0o666))
+}
+
+// exists decides the condition [exists:PATH].
+func exists(condition string) (bool, error) {
+	path, ok := strings.CutPrefix(condition, "exists:")
+	if !ok {
+		return false, fmt.Errorf("unknown condition %q", condition)
+	}
+	_, err := os.Stat(path)
+	return err == nil, nil
 }

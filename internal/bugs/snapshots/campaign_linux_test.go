@@ -50,8 +50,9 @@ func TestCampaignsAreTheSame(t *testing.T) {
 }
 
 func TestCampaignGivesUpWrongSnapshots(t *testing.T) {
-	status, notes := runCampaign(t, "-subject=imagined")
-	if status.Failures > 0 || strings.Count(notes, "TERRELLA_SNAPSHOTS=false") != 1 {
-		t.Errorf("want no failure and one note about snapshots, but got %d failures and these notes:\n%s", status.Failures, notes)
+	for subject, fails := range map[string]bool{"imagined": false, "hidden": true} {
+		if status, notes := runCampaign(t, "-subject="+subject); (status.Failures > 0) != fails {
+			t.Errorf("the %s bug gives %d failures, and these notes:\n%s", subject, status.Failures, notes)
+		}
 	}
 }

@@ -28,7 +28,7 @@ const (
 	Crash Kind = "crash"
 	// Nondeterminism means that two runs of one seed differ.
 	Nondeterminism Kind = "nondeterminism"
-	// Unreached is a check that no world has reached, or a Sometimes that was never true.
+	// Unreached is a test whose worlds have checked nothing, or a Sometimes that was never true.
 	Unreached Kind = "unreached"
 	// Unfinished is a world that was stopped by a limit of steps, time or memory.
 	Unfinished Kind = "unfinished"
@@ -192,7 +192,11 @@ func oneLine(text string) string {
 
 // Size returns the size of the failure in words.
 func (f *Finding) Size() string {
-	return fmt.Sprintf("%s, %s, %s", source.Count(f.Faults, "fault"), source.Count(f.Operations, "operation"), source.Count(f.Steps, "step"))
+	parts := []string{source.Count(f.Faults, "fault")}
+	if f.Operations > 0 { // otherwise the seed may draw them, and nobody has counted them
+		parts = append(parts, source.Count(f.Operations, "operation"))
+	}
+	return strings.Join(append(parts, source.Count(f.Steps, "step")), ", ")
 }
 
 // Replay returns the command that shows the failure again, for the folder that File is relative to.

@@ -240,6 +240,9 @@ func (f *Finding) remarks() (text string) {
 	if f.Cause != nil && f.Cause.HasWindow() && f.Cause.Placed() {
 		text = "    cause: " + outside.Line(f.Cause.String()) + "\n"
 	}
+	if f.Kind == Unreached && f.Message != "" {
+		text = "    " + outside.Line(f.Message) + "\n"
+	}
 	if f.StrictDisk {
 		text += "    it needs a disk that is stricter than ext4\n"
 	}

@@ -50,6 +50,8 @@ type Summary struct {
 	Findings []*Finding `json:"findings,omitempty"`
 	// Counted are further failures, of which only the number is known.
 	Counted []Counted `json:"counted,omitempty"`
+	// Held has the names of the checks that should hold sometimes, and have done so. Another campaign may report them.
+	Held []string `json:"held,omitempty"`
 	// Covered is what the worlds have covered. It may be nil.
 	Covered *cover.Set `json:"covered,omitempty"`
 	// Failed are the tests that failed according to go test -json, and packages that did so without any.

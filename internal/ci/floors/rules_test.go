@@ -265,7 +265,7 @@ var rules = []rule{
 	{"cmd/terrella/internal/fuzz", product + command("tree self console deprecated build"), "it runs campaigns"},
 	{"cmd/terrella/internal/triage", product + command("tree self console build replay"),
 		"it replays what others have found"},
-	{"cmd/terrella/internal/recording", "base/outside requests", "it knows the formats of other tools"},
+	{"cmd/terrella/internal/recording", "base/outside plan requests", "it knows the formats of other tools"},
 	{"cmd/terrella/internal/routes", "base/secrets requests" + command("recording"),
 		"it only reads the files that it is given"},
 	{"cmd/terrella/internal/planner", "base/... stackplan" + command("tree"), "it reads and asks, and builds nothing"},

@@ -42,6 +42,8 @@ type Call struct {
 	// File is the path of a file, and Grows says that a write ends beyond the file's end.
 	File  string
 	Grows bool
+	// Creates says that an open makes a new file, or empties one.
+	Creates bool
 	// Request is the beginning of the latest HTTP request on a connection, or empty.
 	Request string
 	// Conn is nil unless the call uses a TCP connection.

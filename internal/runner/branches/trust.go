@@ -75,6 +75,7 @@ func (p *Pool) settle(t pool.Task, a *attempt) *pool.Outcome {
 	}
 	p.unconfirmed = append(p.unconfirmed, t.Case)
 	os.Stdout.WriteString(a.Output)
+	branch.FromSnapshot = true
 	return branch
 }
 

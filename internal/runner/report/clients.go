@@ -25,21 +25,3 @@ func (s *Sum) clients(test string) string {
 	}
 	return ""
 }
-
-// Fruitless returns a warning if clients have tried and got nothing done, or if a stack has served nothing.
-// Otherwise it returns "".
-func (s *Sum) Fruitless() string {
-	w, worlds := &s.Work, source.Count(s.worlds, "world")
-	switch {
-	case 2*w.Unbegun > s.worlds:
-		return fmt.Sprintf("%d of %s ended before any client had begun, so the test may check nothing; "+
-			"call w.Run to give them time", w.Unbegun, worlds)
-	case !w.Fruitless():
-		return s.Services.Idle()
-	case w.Operations() > 0:
-		return fmt.Sprintf("no operation succeeded in %s (%d failed, %d had an unknown outcome), "+
-			"so the test may check nothing", worlds, w.Failed, w.Unknown)
-	}
-	return fmt.Sprintf("clients dialled %s in %s, and got no data on any, so the test may check nothing",
-		source.Count(w.Dialled, "connection"), worlds)
-}

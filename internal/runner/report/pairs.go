@@ -3,7 +3,6 @@ package report
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -17,8 +16,6 @@ type pairs struct {
 	// leftOut has an entry for any two routes that were tried, in both orders. It says why they were left out, or is
 	// empty if they have overlapped.
 	leftOut map[[2]string]string
-	// dropped has the call sites at which a write can fail unnoticed, by a sentence on its route and its tables.
-	dropped map[string][]string
 }
 
 func (p *pairs) add(o *pool.Outcome) {
@@ -27,7 +24,6 @@ func (p *pairs) add(o *pool.Outcome) {
 	}
 	requests := o.Case.Scenario.Requests()
 	if len(requests) == 1 {
-		p.addAdvice(requests[0].Request, o)
 		return
 	}
 	if p.leftOut == nil {
@@ -37,35 +33,6 @@ func (p *pairs) add(o *pool.Outcome) {
 	if _, known := p.leftOut[[2]string{a, b}]; !known || o.Serial.LeftOut == "" {
 		p.leftOut[[2]string{a, b}], p.leftOut[[2]string{b, a}] = o.Serial.LeftOut, o.Serial.LeftOut
 	}
-}
-
-func (p *pairs) addAdvice(route string, o *pool.Outcome) {
-	if o.Serial.Unwritten == nil || o.Sites == nil {
-		return
-	}
-	at := o.Sites[len(o.Sites)-1] // see sweep.injection.cover
-	sentence := route + " reports success although its write to " + source.List(o.Serial.Unwritten) + " failed"
-	if p.dropped == nil {
-		p.dropped = make(map[string][]string)
-	}
-	if !slices.Contains(p.dropped[sentence], at.Name) {
-		p.dropped[sentence] = append(p.dropped[sentence], at.Name)
-	}
-}
-
-// advice returns a sentence for each call site at which a write can fail unnoticed. If brief is set, the call sites of
-// one route and the same tables share a sentence.
-func (p *pairs) advice(brief bool) (all []string) {
-	for _, sentence := range slices.Sorted(maps.Keys(p.dropped)) {
-		sites := p.dropped[sentence]
-		if brief && len(sites) > 1 {
-			sites = []string{sites[0] + ", and " + source.Count(len(sites)-1, "other call site")}
-		}
-		for _, site := range sites {
-			all = append(all, sentence+": "+site)
-		}
-	}
-	return all
 }
 
 // count returns how many pairs of one route and of two have overlapped, and names the pairs of two that have not.
@@ -93,7 +60,7 @@ func (s *Serial) Overlapped(a, b string) bool {
 // Races returns what is known of the routes of existing tests, without any findings.
 func (s *Serial) Races() results.Races {
 	c := s.Comparison
-	r := results.Races{Advice: s.pairs.advice(false), Warnings: s.warnings}
+	r := results.Races{Warnings: s.warnings}
 	for _, store := range c.Unread {
 		r.Warnings = append(slices.Clip(r.Warnings), "not read, and seen only through its effects: "+store)
 	}
@@ -141,9 +108,5 @@ func (s *Serial) linesOfPairs() []string {
 		lines = append(lines, fmt.Sprintf("left out: %s whose requests don't both work from one state: %s",
 			source.Count(len(unfit), "pair"), strings.Join(unfit, ", ")))
 	}
-	lines = slices.Concat(lines, leftOut, r.Warnings)
-	for _, sentence := range s.pairs.advice(true) {
-		lines = append(lines, "advice: "+sentence)
-	}
-	return safely(lines)
+	return safely(slices.Concat(lines, leftOut, r.Warnings))
 }

@@ -18,27 +18,19 @@ import (
 
 // A Sum is what the worlds of a test came to together. The hashes of one world are its own.
 type Sum struct {
-	worlds           int
+	results.Evidence
 	steps            uint64
 	elapsed          time.Duration
 	schedule, events uint64 // hashes
 	recoveries       map[string][]time.Duration
 	holding          bool // see prng.Holding
-	Skipped          int
-	Halted           int // worlds that an accepted failure has ended
-	Judged           int // verdicts on histories
 	Serial           Serial
-	Work             results.Work
-	Requests         results.Requests
-	Actions, Kinds   results.Actions
 	Accepted         results.AcceptedCounts
 	Excused          results.Excused
-	Services         results.ServiceCounts
 	cpu              results.CPU
 	faults           map[string]int // by kind
 	Covered          cover.Set
 	strategies       map[string]int // worlds, by the name of their strategy
-	checks           map[checkID]results.Check
 }
 
 // fold extends a hash of a sequence by one more number.
@@ -47,38 +39,21 @@ func fold(h, x uint64) uint64 {
 	return h ^ h>>32
 }
 
-// Worlds returns how many worlds were counted.
-func (s *Sum) Worlds() int { return s.worlds }
-
 // Add counts a world.
 func (s *Sum) Add(o *pool.Outcome) {
 	s.steps += o.Steps
 	s.elapsed += o.Elapsed
-	if s.worlds++; s.worlds == 1 {
+	s.Evidence.Add(&o.Outcome)
+	if s.Worlds == 1 {
 		s.schedule, s.events = uint64(o.Schedule), uint64(o.Events)
 	} else {
 		s.schedule, s.events = fold(s.schedule, uint64(o.Schedule)), fold(s.events, uint64(o.Events))
 	}
-	if o.Skipped != "" {
-		s.Skipped++
-	}
-	if o.Halted {
-		s.Halted++
-	}
 	s.holding = s.holding || prng.IsHolding(o.Case.Seed)
-	s.Judged += o.Judged
 	s.Serial.add(o)
 	s.cpu.Add(o.CPU)
-	s.Work.Add(&o.Outcome)
 	s.Accepted.Add(&o.Outcome)
 	s.Excused.Add(o.Excused...)
-	s.Requests.Add(o.Requests)
-	for _, a := range o.Actions {
-		s.Actions.Add(a)
-	}
-	for _, a := range o.Kinds {
-		s.Kinds.Add(a)
-	}
 	if o.Strategy != "" {
 		if s.strategies == nil {
 			s.strategies = make(map[string]int)
@@ -98,8 +73,6 @@ func (s *Sum) Add(o *pool.Outcome) {
 		s.recoveries[rec.Name] = append(s.recoveries[rec.Name], rec.Took)
 	}
 	s.Covered.Add(&o.Outcome)
-	s.Services.Add(&o.Outcome)
-	s.countChecks(o.Checks)
 }
 
 // Text says what was run, and how long properties took to come true after storms.
@@ -110,6 +83,9 @@ func (s *Sum) Text(test string, seeds int, real time.Duration) string {
 	if s.Skipped > 0 {
 		fmt.Fprintf(&out, "sim: %s: %s skipped\n", test, source.Count(s.Skipped, "world"))
 	}
+	if s.Excused != nil {
+		fmt.Fprintf(&out, "sim: %s: %v\n", test, s.Excused)
+	}
 	for _, line := range s.Services.Lines() {
 		fmt.Fprintf(&out, "sim: %s: %s\n", test, line)
 	}
@@ -117,7 +93,7 @@ func (s *Sum) Text(test string, seeds int, real time.Duration) string {
 	for _, line := range s.Requests.Lines() {
 		fmt.Fprintf(&out, "sim: %s: %s\n", test, line)
 	}
-	if s.worlds > 1 && len(s.strategies) > 0 {
+	if s.Worlds > 1 && len(s.strategies) > 0 {
 		more := fmt.Sprintf("add -sim.runs=%d or run terrella fuzz", 10*seeds)
 		if s.holding || seeds == 0 { // that flag would not give more of such worlds
 			more = "run " + FuzzCommand(test)
@@ -137,7 +113,7 @@ func (s *Sum) Text(test string, seeds int, real time.Duration) string {
 		fmt.Fprintf(&out, "sim: %s: %s: true again %v after the storm (the median of %s), and %v at most\n",
 			test, name, took[len(took)/2], source.Count(len(took), "check"), took[len(took)-1])
 	}
-	out.WriteString(cpuText(test, s.cpu, s.worlds))
+	out.WriteString(cpuText(test, s.cpu, s.Worlds))
 	return out.String()
 }
 

@@ -102,7 +102,7 @@ func (s *holdSearch) endEverywhere() {
 }
 
 func (s *holdSearch) goesOn() bool {
-	return s.trial.hidden == nil && s.work < s.budget && !s.trial.worlds.Late()
+	return s.trial.hidden == nil && s.work < s.budget && !s.trial.isOutOfTime()
 }
 
 func (s *holdSearch) try(hold faults.LongHold) triedHold {

@@ -88,9 +88,11 @@ func (t *Trial) checkSleeps(budget time.Duration) {
 	all, _ := listSleeps(t.run, t.file.File, t.Base.Case)
 	added, cut := compareSleeps(t.file.Sleeps, all)
 	switch isRace := dependsOnSchedule(t.file.File, t.Base.Case); {
-	case isRace && added != nil:
+	case added != nil && isRace:
 		t.sleeps = added
-	case isRace, added != nil && t.file.Sleeps != nil: // for another bug, a new wait may well be the right fix
+	case added != nil && t.file.Sleeps != nil: // a race may be lost in all schedules, if one side is always too early
+		t.sleeps = added
+	case isRace:
 		t.findHiddenRace(longHolds(t.file.Sleeps, all, cut), budget)
 	}
 	t.assumed = unbridged(all)
@@ -161,7 +163,7 @@ func (t *Trial) doubtOfSleeps() string {
 			"The program waits " + describeSleeps(t.sleeps) + ".\n" +
 			"If your fix has added a wait, try it without. To have that checked, save the failure anew without your fix."
 	}
-	return "That says little, because the failure was a race, and the program now waits " + describeSleeps(t.sleeps) +
+	return "That says little, because the failure may have been a race, and the program now waits " + describeSleeps(t.sleeps) +
 		".\nThe scheduler does not delay a goroutine for so long, but a busy machine may. " +
 		"Try your fix with the waits as they were."
 }

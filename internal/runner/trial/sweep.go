@@ -51,7 +51,7 @@ func (t *Trial) sweptFaults() []faults.Fault {
 // findLongerTimers looks for timers that no stall outlasts, and that the program did not have when a hanging call
 // made it fail. An edit may only have made a timeout longer than the test.
 func (t *Trial) findLongerTimers() {
-	if !t.canSweep() || t.worlds.Late() {
+	if !t.canSweep() || t.isOutOfTime() {
 		return
 	}
 	found, _ := t.file.FirstPlan().Case() // without faults, no timer matters
@@ -99,6 +99,7 @@ func (t *Trial) sweep(only sweep.Filter, work time.Duration) (complete bool) {
 	}
 	inSchedule := func(tasks []pool.Task) iter.Seq[*pool.Outcome] {
 		for i := range tasks {
+			tasks[i].Start = t.Base.Case.Start
 			tasks[i].Luck = luck
 			tasks[i].Check = true
 			tasks[i].SharesBeginning = tasks[i].SharesBeginning && t.branches != nil
@@ -120,7 +121,7 @@ func (t *Trial) sweep(only sweep.Filter, work time.Duration) (complete bool) {
 		t.tell(worker.Progress{
 			Stage: "sweeping the new code", Runs: runs, Of: s.Planned(), Done: float64(runs) / float64(s.Planned()),
 		})
-		if t.work >= work || t.worlds.Late() || t.costly() && t.failed() {
+		if t.work >= work || t.isOutOfTime() || t.costly() && t.failed() {
 			return false
 		}
 	}

@@ -55,7 +55,7 @@ type Trial struct {
 	swept     *tally   // of the sweeps for a failure that a sweep has found; its passed counts whole sweeps
 	own       []*tally // of what go test runs, once a verification has come to that
 	work      time.Duration
-	late      bool            // the tests' time ran out during the trial
+	late      bool            // the test's time has ended a search; see isOutOfTime
 	points    map[string]bool // fault points that any run has come to
 
 	same  *pool.Outcome // the first variation that fails as the file says
@@ -194,8 +194,13 @@ func (t *Trial) Search() *Trial {
 	}
 	t.findLongerTimers()
 	t.checkSleeps(wideWork)
-	t.late = t.worlds.Late()
 	return t
+}
+
+// isOutOfTime is asked by a search that would otherwise go on. Once it has said yes, the trial has no verdict.
+func (t *Trial) isOutOfTime() bool {
+	t.late = t.late || t.worlds.Late()
+	return t.late
 }
 
 // search looks for the failure in variations, within the budget of a test.
@@ -227,7 +232,7 @@ func (t *Trial) inTurn(more func(*tally) bool) {
 	for ran := true; ran; {
 		ran = false
 		for _, n := range t.tallies {
-			if more(n) && !t.worlds.Late() {
+			if more(n) && !t.isOutOfTime() {
 				t.vary(n)
 				ran = true
 			}
@@ -237,7 +242,7 @@ func (t *Trial) inTurn(more func(*tally) bool) {
 
 // settle goes on with the variation that tells most, until the chance is down to the goal or the work is done.
 func (t *Trial) settle(goal float64, work time.Duration) {
-	for t.Shown().Failure == nil && t.chance() > goal && t.work < work && !t.worlds.Late() {
+	for t.Shown().Failure == nil && t.chance() > goal && t.work < work && !t.isOutOfTime() {
 		var best *tally
 		most := 0.0
 		for _, n := range t.tallies {

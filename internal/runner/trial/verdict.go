@@ -52,7 +52,7 @@ func (t *Trial) Judge() worker.Verdict {
 func (t *Trial) gone() bool {
 	f := t.file
 	switch {
-	case t.blind():
+	case t.blind(), t.late:
 		return false
 	case f.sameSchedule(t.Base), f.Found.Schedule == 0:
 		return true
@@ -67,11 +67,11 @@ func (t *Trial) tooRare() bool {
 	return !t.measurable() && t.file.Rate(plan.Schedules).Of+t.file.Rate(plan.Near).Of > 0
 }
 
-// Unfinished reports whether the rarity of a failure calls for more runs than were made. The test must not pass then,
-// unless it runs a stack and has made all the runs that its budget allows: those are seldom enough, so no failure of a
+// Unfinished reports whether the test's timeout has ended the trial, or the rarity of a failure calls for more runs than
+// were made. The test must not pass then, unless it runs a stack and has made all the runs that its budget allows: those are seldom enough, so no failure of a
 // stack could stay as a regression test. The same holds for a sweep.
 func (t *Trial) Unfinished() bool {
-	return t.needsRuns() && (t.late || !t.runsStack() && t.swept == nil)
+	return t.late || t.needsRuns() && !t.runsStack() && t.swept == nil
 }
 
 // needsRuns reports whether more runs could show that the failure is gone. Files without a rarity are older than this
@@ -173,7 +173,7 @@ func (t *Trial) Passing() string {
 	if t.needsRuns() {
 		text += "\nTo find out, run this in the test's directory:\n    terrella verify " + shell.File(f.Name)
 	}
-	if t.Unfinished() && t.late {
+	if t.late {
 		text += "\nThe test's -timeout has cut the search short, so give it a longer one."
 	} else if t.Unfinished() {
 		text += "\nDelete the file when that says that the fix holds."

@@ -24,8 +24,8 @@ type Scenarios struct {
 	// Budget is counted as results.Outcome.Cost does it. With 0 there is no limit, and even the worlds run
 	// that are otherwise left to a campaign.
 	Budget time.Duration
-	// Late reports whether the test is about to time out.
-	Late func() bool
+	// OutOfTime reports whether the test would time out during its next worlds.
+	OutOfTime func() bool
 	// First, unless it is nil, chooses the requests and jobs whose worlds run before all others. It is called once,
 	// with the functions that each of them runs; see faults.Sweep.Functions.
 	First func(functions map[string][]string) []string
@@ -66,7 +66,10 @@ func (s *Scenarios) Worlds(on pool.Pool) iter.Seq[*pool.Outcome] {
 			s.count(o)
 			s.planned = s.ran + left
 			s.isComplete = left == 0 && len(s.planner.queue) == 0
-			if !yield(o) || s.spent() {
+			if !yield(o) || s.Budget > 0 && s.used >= s.Budget {
+				return
+			}
+			if s.timedOut = left > 0 && s.OutOfTime(); s.timedOut {
 				return
 			}
 		}
@@ -96,7 +99,6 @@ func (s *Scenarios) count(o *pool.Outcome) {
 	s.ran++
 	s.begun[fmt.Sprint(o.Case.Scenario)] = true
 	s.used += o.Cost()
-	s.timedOut = s.Late()
 	if len(o.Case.Faults) > 0 && missedItsCall(o) {
 		s.missed++
 	}
@@ -110,7 +112,8 @@ func (s *Scenarios) Untested() []string {
 	return slices.Compact(slices.Sorted(maps.Values(s.planner.requests.untested)))
 }
 
-func (s *Scenarios) spent() bool { return s.timedOut || s.Budget > 0 && s.used >= s.Budget }
+// TimedOut reports whether the clock has kept worlds from running that the budget allows.
+func (s *Scenarios) TimedOut() bool { return s.timedOut }
 
 // Summary says how many worlds ran, and what only a campaign would try.
 func (s *Scenarios) Summary() string {
@@ -119,7 +122,7 @@ func (s *Scenarios) Summary() string {
 		text += fmt.Sprintf(", and in %d the call for the fault did not come again", s.missed)
 	}
 	var left []string
-	if more := "at least " + source.Count(s.planned-s.ran, "world"); s.timedOut && s.ran < s.planned {
+	if more := "at least " + source.Count(s.planned-s.ran, "world"); s.timedOut {
 		left = append(left, more+" beyond its -timeout")
 	} else if s.ran < s.planned {
 		left = append(left, more+" beyond its budget")

@@ -6,9 +6,12 @@ import (
 	"github.com/terrella-go/terrella/internal/base/source"
 )
 
+// IsEmpty reports whether the sweep has found no call at which it could inject a fault.
+func (s *Sweep) IsEmpty() bool { return len(s.planner.sites) == 0 }
+
 // Summary says how large a sweep was, and what it has left out.
 func (s *Sweep) Summary() string {
-	if len(s.planner.sites) == 0 {
+	if s.IsEmpty() {
 		return "the sweep has tried nothing, because no node used its disk, network or clock during a storm"
 	}
 	later, spared := 0, 0

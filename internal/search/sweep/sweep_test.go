@@ -21,7 +21,7 @@ func TestPairsThatAreWaitingCountInTheEstimate(t *testing.T) {
 		o.Serial, o.Sweep = new(results.Serial), &faults.Sweep{OfRequest: slices.Repeat([]faults.RequestFault{stall}, 5)}
 		return o
 	}
-	s := Scenarios{Late: func() bool { return false }}
+	s := Scenarios{OutOfTime: func() bool { return false }}
 	for pair := 1; pair <= pairs; pair++ {
 		name := fmt.Sprint("Test", pair)
 		steps := []plan.Step{
@@ -57,6 +57,31 @@ func TestScenarioThatTheTestDoesNotList(t *testing.T) {
 		worlds := slices.Collect(s.Worlds(pool.Serial(run)))
 		if len(worlds) < 2 {
 			t.Errorf("%s gets %d worlds; want some after the one without a fault", name, len(worlds))
+		}
+	}
+}
+
+func TestSweepTellsWhenTheClockHasEndedIt(t *testing.T) {
+	const all = 5
+	for _, timeFor := range []int{1, all - 1, all} {
+		ran := 0
+		s := Scenarios{OutOfTime: func() bool { return ran >= timeFor }}
+		for i := range all {
+			request := fmt.Sprint("PUT /", i)
+			s.List = append(s.List, results.Scenario{
+				Scenario: plan.Scenario{Steps: []plan.Step{{Request: request}}}, Opening: request, Code: request,
+			})
+		}
+		run := func(task pool.Task) *pool.Outcome {
+			o := &pool.Outcome{Case: task.Case}
+			o.Serial, o.Sweep = new(results.Serial), new(faults.Sweep)
+			return o
+		}
+		for range s.Worlds(pool.Serial(run)) {
+			ran++
+		}
+		if ran != timeFor || s.TimedOut() != (timeFor < all) {
+			t.Errorf("with time for %d of %d worlds, %d have run, and TimedOut is %v", timeFor, all, ran, s.TimedOut())
 		}
 	}
 }

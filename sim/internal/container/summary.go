@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/sim/internal/control"
@@ -112,10 +113,11 @@ func (c *Container) describe(s *results.Service) {
 	}
 	is := c.Condition()
 	h, _ := c.suspect()
-	// A worker that prints its usage and exits is no failure, since one that runs like cron does the same.
-	s.Stuck = is.Loops != nil || is.Waits || h.instant >= earlyEndsKept || c.waitsInVain()
-	s.Of, s.Closed = c.Listen.Service, c.neverOpened(c.Listen.Promised)
-	s.Addrs = c.addrs(cmp.Or(s.Of, c.Name))
+	// A worker that runs like cron also exits at once each time. But one that only prints its usage dials nobody.
+	onlyExits := h.instant >= earlyEndsKept && hooks.OfHost(c.node.Host).Heard().Dialled == 0
+	s.Stuck = is.Loops != nil || is.Waits || onlyExits || c.waitsInVain()
+	s.Closed = c.neverOpened(c.Listen.Promised)
+	s.Addrs = c.addrs(cmp.Or(c.Listen.Service, c.Name))
 }
 
 // addrs returns where the test reaches the node's open TCP ports, given a name of the node.

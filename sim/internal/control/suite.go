@@ -27,8 +27,6 @@ type Suite[N any] interface {
 	Other() *serial.Request
 	// Go starts a goroutine in the process of a node.
 	Go(n N, draw uint64, f func())
-	// Advise says in which tables an accepted request has lost a write.
-	Advise(unwritten []string)
 	// LeaveOut ends a world whose requests can't overlap.
 	LeaveOut(why string)
 }

@@ -23,7 +23,7 @@ import (
 )
 
 // To exit is often the right answer to a failing disk, so such an exit fails no world. But a bug in the handling
-// of that error often ends in a panic soon afterwards. So a panic is excused only if it is about the error.
+// of that error often ends in a panic or a failed audit soon afterwards. So an end is excused only if it is about the error.
 
 const (
 	// superviseAfter is how long a process is down that gave up because of its disk.
@@ -116,9 +116,7 @@ func (n *Node) BlamesDisk(err error, panics ...any) bool {
 		return false
 	}
 	if len(panics) == 0 || n.Server { // the panics of a server that Terrella supplies are not the user's to fix
-		said, at := n.Process().System.Said()
-		return h.within(giveUpWithin, h.Failed) || h.within(giveUpWithin, h.Damaged) || h.isIn(err) ||
-			h.isIn(said) && h.within(giveUpWithin, at)
+		return h.explainsExit(err)
 	}
 	for i, later := range panics[1:] { // a deferred call may pass a panic on, or may have a bug of its own
 		if !h.isIn(later) && !strings.Contains(fmt.Sprint(later), fmt.Sprint(panics[i])) {
@@ -126,6 +124,30 @@ func (n *Node) BlamesDisk(err error, panics ...any) bool {
 		}
 	}
 	return h.isIn(panics[0]) || h.isLoggedWith(panics[0]) || h.within(checkWithin, h.Damaged)
+}
+
+// explainsExit is BlamesDisk for a process that has not panicked.
+func (h diskHarm) explainsExit(err error) bool {
+	said, at := h.node.Process().System.Said()
+	now, _ := kernel.Now()
+	switch {
+	case h.isIn(err):
+		return true
+	case h.isIn(said) && h.within(giveUpWithin, at): // its last line names the error
+		return true
+	case h.within(giveUpWithin, h.Damaged): // damaged data comes with no error that it could name
+		return true
+	case !h.within(giveUpWithin, h.Failed):
+		return false
+	case h.node.Server: // the user can't change how it gives up
+		return true
+	case h.Reported: // its log is a file
+		return true
+	case h.Stalled == now.Goroutine: // only other goroutines have written since
+		return true
+	}
+	// A program that has gone on writing has got over the error, or has dropped it. So this exit has another reason.
+	return !h.Resumed
 }
 
 // isLoggedWith reports whether the value of a panic is the message of a line that has one of the errors too.
@@ -146,7 +168,7 @@ func (h diskHarm) isLoggedWith(value any) bool {
 		return false
 	}
 	if message = strings.TrimSpace(message); message == "" { // a logger may have none, but any line would match
-		return !isOwnFrame(place.PanicFrame(h.node.exitStack()))
+		return !place.IsOwn(place.PanicFrame(h.node.exitStack()))
 	}
 	inJSON, _ := json.Marshal(message) // any string has such a form
 	return hasField(line, message) || strings.Contains(line, strconv.Quote(message)) || strings.Contains(line, string(inJSON))
@@ -200,15 +222,20 @@ func (n *Node) gaveUp(err error, panics ...any) bool {
 	return true
 }
 
-// explainNoExcuse tells the reader of a report why a panic fails the world although the disk has just failed.
+// explainNoExcuse tells the reader of a report why the end of a process fails the world although its disk has just failed.
 func (n *Node) explainNoExcuse(panics []any) {
-	if len(panics) == 0 || slices.ContainsFunc(panics, IsMistake) {
+	if slices.ContainsFunc(panics, IsMistake) {
 		return
+	}
+	note := "sim: the disk has just failed, but this panic does not name that error. " +
+		"If the program means to give up, let it panic with the error."
+	if len(panics) == 0 {
+		note = "sim: the disk has just failed, but the program has written again since, and its last words do not name " +
+			"that error. If it means to give up, let it print the error as it exits."
 	}
 	kernel.Unmarked(0, func() {
 		if h := n.diskHarm(); h.within(giveUpWithin, h.Failed) {
-			n.cluster.World.Note("sim: the disk has just failed, but this panic does not name that error. " +
-				"If the program means to give up, let it panic with the error.")
+			n.cluster.World.Note(note)
 		}
 	})
 }
@@ -217,8 +244,8 @@ func (n *Node) explainNoExcuse(panics []any) {
 func (n *Node) noteExcused() {
 	exit := results.Exit{Where: "node " + n.Name, Server: n.Server, Times: 1}
 	stack := n.exitStack()
-	isWanted := isOwnFrame // its line says more than that of a logger
-	if !slices.ContainsFunc(stack.Frames, isOwnFrame) {
+	isWanted := place.IsOwn // its line says more than that of a logger
+	if !slices.ContainsFunc(stack.Frames, place.IsOwn) {
 		isWanted = func(f kernel.Frame) bool { return !source.Standard(f.Func, source.TestPackage()) }
 	}
 	stack.Frames = slices.DeleteFunc(slices.Clone(stack.Frames), func(f kernel.Frame) bool {
@@ -228,10 +255,4 @@ func (n *Node) noteExcused() {
 		exit.Where = fmt.Sprintf("%s:%d", site.File, site.Line)
 	}
 	n.locked(func() { n.cluster.excused.Add(exit) })
-}
-
-// isOwnFrame reports whether a frame runs code of the test's module. A library's closure that is inlined bears the
-// name of its caller, so the file counts too: those of other modules have a version in their paths.
-func isOwnFrame(f kernel.Frame) bool {
-	return place.RunsOwnCode(f) && !strings.Contains(f.File, "@v")
 }

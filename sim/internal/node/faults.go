@@ -74,7 +74,7 @@ func (n *Node) FailDisk(f disk.Fault) (end func(), err error) {
 // Down takes the node down. A power failure also takes the nodes that share its disk.
 func (n *Node) Down(how faults.Outage) (up func()) {
 	victims := []*Node{n}
-	if how == faults.PowerFailure || how == faults.Moved {
+	if how != faults.Killed && how != faults.Stopped { // the power fails
 		victims = n.onMachine()
 	}
 	var releases []func()
@@ -88,6 +88,8 @@ func (n *Node) Down(how faults.Outage) (up func()) {
 		n.Stop()
 	case faults.PowerFailure, faults.Moved:
 		n.Crash()
+	case faults.WorstPowerFailure:
+		n.crash(func(d *disk.Disk) *disk.Disk { return hooks.OfDisk(d).CrashLosingAll().(*disk.Disk) })
 	}
 	return func() {
 		for _, release := range releases {

@@ -128,12 +128,14 @@ func (n *Node) LabelGoroutine() {
 }
 
 // Crash is a power failure, also of a machine whose process is already down.
-func (n *Node) Crash() {
+func (n *Node) Crash() { n.crash((*disk.Disk).Crash) }
+
+func (n *Node) crash(survive func(*disk.Disk) *disk.Disk) {
 	if n.shared != nil {
-		n.shared.cutPower(n)
+		n.shared.cutPower(n, survive)
 		return
 	}
-	n.losePower((*disk.Disk).Crash)()
+	n.losePower(survive)()
 }
 
 // losePower is goDown for a power failure.

@@ -104,7 +104,7 @@ func (n *Node) afterWholeCalls(aim site.Aim) site.Aim {
 }
 
 // cutPower takes all nodes down at one moment, because the power has failed on one of them.
-func (s *sharedDisk) cutPower(struck *Node) {
+func (s *sharedDisk) cutPower(struck *Node, survive func(*disk.Disk) *disk.Disk) {
 	var alone turn.Lock // while it is held, no process can see that another has ended
 	alone.Lock()
 	defer alone.Unlock()
@@ -118,7 +118,7 @@ func (s *sharedDisk) cutPower(struck *Node) {
 		}
 	}
 	if d := s.swap(struck, nil); d != nil {
-		s.swap(struck, d.Crash())
+		s.swap(struck, survive(d))
 	}
 	finishOwn()
 }

@@ -102,6 +102,10 @@ func RunsOwnCode(frames ...kernel.Frame) bool {
 	})
 }
 
+// IsOwn reports whether a frame runs code of the test's module. A library's closure that is inlined bears the
+// name of its caller, so the file counts too: those of other modules have a version in their paths.
+func IsOwn(f kernel.Frame) bool { return RunsOwnCode(f) && !strings.Contains(f.File, "@v") }
+
 // OfSimulator reports whether a goroutine is the simulator's own, with no call of the program in it.
 func OfSimulator(s kernel.Stack) bool {
 	return len(s.Frames) > 0 && !slices.ContainsFunc(s.Frames, func(f kernel.Frame) bool { return !source.Machinery(f.Func) })

@@ -52,7 +52,7 @@ func RunPair(w *sim.World, suite control.Suite[*sim.Node], step uint64, t Test) 
 	default:
 		c := &check{run: r, history: serial.History{Scenario: scenario, Began: r.stored.Began()}}
 		c.takeSteps(delay)
-		c.judgePair(suite)
+		c.judgePair()
 	}
 }
 
@@ -75,8 +75,8 @@ func (r *run) followPair(script *serial.Script) *serial.Reference {
 	return &f.reference
 }
 
-// judgePair fails the world if a request never ends, or if both succeed and no serial order gives their result.
-func (c *check) judgePair(suite control.Suite[*sim.Node]) {
+// judgePair fails the world if a request never ends, or if all succeed and no serial order gives their result.
+func (c *check) judgePair() {
 	c.healed = time.Now()
 	calls := c.history.Calls
 	hangs := func(call serial.Call) bool { return call.Status == 0 && call.Done.Sub(call.Sent) >= c.Duration }
@@ -95,7 +95,7 @@ func (c *check) judgePair(suite control.Suite[*sim.Node]) {
 	}
 	c.history.Readings = []serial.Reading{c.latest}
 	if len(calls) == 1 {
-		suite.Advise(ask(c.run, func(s *serial.Spec) ([]string, []serial.Script) { return s.Unwritten(c.history) }))
+		c.inside.Report(c.verdict(), "")
 		return
 	}
 	c.inside.Report(c.verdict(), c.Clients.(PairClients).Commands())

@@ -1,7 +1,7 @@
 package firsttest
 
-// Worlds begin in the year 2000, and some generators of ids wait until their own epoch has come. This file gives such
-// programs today's date.
+// Worlds begin on a fixed date, and some generators of ids wait until their own epoch has come. This file gives today's
+// date to a program whose epoch is later.
 
 import (
 	"fmt"
@@ -39,7 +39,7 @@ func (s *stackTest) tryToday(to io.Writer, probe func(io.Writer) error) {
 		for _, row := range s.found.Table.Routes {
 			if slices.Contains(hung, row.Route) && row.Request.Status != 0 {
 				s.Start.Route = outside.Line(row.Route)
-				printParagraphs(to, "The test's worlds begin today, because "+s.Start.Route+" gets no response in 2000.")
+				printParagraphs(to, "The test's worlds begin today, because "+s.Start.Route+" gets no response on an earlier date.")
 				fmt.Fprint(to, said)
 				return
 			}

@@ -236,6 +236,9 @@ func writeFirstTest(to io.Writer, dir, name string, result *initialized) error {
 	}
 	result.File, result.Test = file, names[test]
 	fmt.Fprintf(to, "%s is written.\n", file)
+	if pkg == "main" {
+		fmt.Fprintln(to, "Its clients send GET and PUT to /value. It fails until you change that to what your program offers.")
+	}
 	if !tree.HasCode(dir) {
 		fmt.Fprintln(to, "It is only an example, since init has found no compose file and no programs under cmd.")
 	}

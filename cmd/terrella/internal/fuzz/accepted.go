@@ -10,8 +10,7 @@ import (
 	"github.com/terrella-go/terrella/internal/campaign"
 )
 
-// reportAccepted says which accepted failures and excused exits the worlds had, and in which tests clients got
-// nothing done.
+// reportAccepted says which accepted failures and excused exits the worlds had.
 func (f *fuzz) reportAccepted(c *campaign.Campaign) {
 	f.result.Accepted = c.Accepted()
 	for _, a := range f.result.Accepted {
@@ -38,7 +37,6 @@ func (f *fuzz) reportAccepted(c *campaign.Campaign) {
 		fmt.Fprintf(f.out, "\n%s %s.\n", e.Target, outside.Line(e.Exits.String()))
 	}
 	for _, t := range c.Fruitless() {
-		fmt.Fprintf(f.out, "\nThe clients of %s got nothing done in any world, so it may check nothing.\n", t)
 		f.result.Fruitless = append(f.result.Fruitless, t.String())
 	}
 }

@@ -78,7 +78,7 @@ Exit codes:
   0  no test is flaky, late, dependent, broken or failing
   1  at least one test is
   2  the flags are wrong
-  3  a package can't be built, the servers of a test can't start, or no test ran`,
+  3  a package can't be built, the servers of a test can't start, or no test could be judged`,
 		Example: `  terrella flaky ./...
   terrella flaky ./store --run '^TestCache' --runs 2000
   terrella flaky --race ./store
@@ -194,7 +194,7 @@ func (f *flakyVerb) main(patterns []string) error {
 	case verdicts[flaky.Skipped] == len(f.result.Tests):
 		return console.Environment(errors.New("each test was skipped, so nothing was tested; --verbose says why"))
 	case verdicts[flaky.Steady] == 0:
-		fmt.Fprintln(f.err, "terrella: worlds could judge none of these tests, so each may still be flaky")
+		return console.Environment(errors.New("worlds could judge none of these tests, so each may still be flaky"))
 	}
 	return nil
 }

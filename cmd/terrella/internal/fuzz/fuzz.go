@@ -66,7 +66,7 @@ type fuzzed struct {
 	Accepted     []campaign.Accepted `json:"accepted,omitempty"`
 	Known        []campaign.Known    `json:"known,omitempty"`
 	Excused      []campaign.Excused  `json:"excused,omitempty"`
-	Fruitless    []string            `json:"fruitless,omitempty"` // tests whose clients got nothing done
+	Fruitless    []string            `json:"fruitless,omitempty"` // tests whose worlds have checked nothing
 	Stacks       []campaign.Stack    `json:"stacks,omitempty"`
 	Covered      *cover.Set          `json:"covered,omitempty"`
 }
@@ -101,7 +101,7 @@ Press Ctrl-C to end the campaign and get the report, or twice to exit at once. T
 
 Exit codes:
   0  nothing failed
-  1  a property failed
+  1  a property failed, a test checked nothing, a Sometimes was never true, or a planted bug was missed
   2  the flags are wrong
   3  a package can't be built, nothing was tested, or failure files can't be saved
   4  a test is not deterministic`,
@@ -271,6 +271,7 @@ func (f *fuzz) config(seeded bool) (*campaign.Config, error) {
 		Workers: f.workers, For: f.duration, Orderly: f.duration == 0, Seed: seed, Mixed: f.runs == 0,
 		Queue:  &campaign.Local{Limit: f.runs, Shard: f.share, Sharers: uint64(f.workers)},
 		Memory: uint64(memory), Patience: f.patience, Work: f.shrink, Out: f.folder, Guide: f.guide,
+		Objects: true, Alone: f.nats == "",
 		Sweep: f.mix(), Cover: f.cover != cover.Off, Root: console.SourceRoot(),
 	}, nil
 }
@@ -329,7 +330,7 @@ func (f *fuzz) report(c *campaign.Campaign, config *campaign.Config, trouble err
 		return console.Environment(fmt.Errorf("failure files are missing: %w", c.StoreErr()))
 	case report.Found.Worst() == findings.Nondeterminism:
 		return &console.ExitError{Code: console.ExitNondeterministic}
-	case report.Found.Len() > 0:
+	case report.Found.Len() > 0, r.Missed != nil:
 		return &console.ExitError{Code: console.ExitFailed}
 	case s.Seeds == 0 && f.nats != "":
 		return console.Environment(fmt.Errorf("others have run what there was of campaign %s: see `%s report`, or begin another with --campaign NAME", f.campaign, natsProgram))
@@ -338,7 +339,7 @@ func (f *fuzz) report(c *campaign.Campaign, config *campaign.Config, trouble err
 	case s.Seeds == s.Skipped && !idle:
 		return console.Environment(errors.New("each world was skipped; go test -v says why"))
 	case untested > 0:
-		return console.Environment(errors.New("not all tests had worlds, so that nothing failed does not speak for them"))
+		return console.Environment(errors.New("not all tests have a verdict, so that nothing failed does not speak for them"))
 	}
 	return nil
 }
@@ -357,7 +358,7 @@ func printUntested(to io.Writer, tests []findings.Untested) (missing int) {
 		}
 		missing++
 		why, _, _ := strings.Cut(u.Why, "\n")
-		fmt.Fprintf(to, "\n%s %s had no world: %s.\n", u.Package, u.Test, outside.Line(why))
+		fmt.Fprintf(to, "\n%s %s has no verdict: %s.\n", u.Package, u.Test, outside.Line(why))
 	}
 	if len(without) > 0 {
 		fmt.Fprint(to, "\nThese tests were skipped, or have no worlds:\n")

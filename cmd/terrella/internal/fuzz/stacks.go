@@ -11,7 +11,7 @@ func (f *fuzz) reportStacks(c *campaign.Campaign) {
 	f.result.Stacks = c.Stacks()
 	for _, s := range f.result.Stacks {
 		fmt.Fprintf(f.out, "\nThe stack of %s:\n", s.Target)
-		for _, line := range append(s.Services.Lines(), s.Warnings...) {
+		for _, line := range s.Services.Lines() {
 			fmt.Fprintf(f.out, "    %s\n", line)
 		}
 	}

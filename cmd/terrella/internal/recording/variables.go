@@ -2,8 +2,11 @@ package recording
 
 import (
 	"regexp"
+	"strconv"
 	"strings"
+	"time"
 
+	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/requests"
 )
 
@@ -33,7 +36,8 @@ var dynamic = variables{
 	"$randomInt": "$number", "$random.integer": "$number", "$random.integer()": "$number",
 	"$random.email": "$value@example.com", "$randomEmail": "$value@example.com", "$randomUserName": "user$number",
 	// A world begins at this time.
-	"$timestamp": "946684800", "$isoTimestamp": "2000-01-01T00:00:00Z", "$datetime iso8601": "2000-01-01T00:00:00Z",
+	"$timestamp":    strconv.FormatInt(plan.DefaultStart.Unix(), 10),
+	"$isoTimestamp": plan.DefaultStart.Format(time.RFC3339), "$datetime iso8601": plan.DefaultStart.Format(time.RFC3339),
 }
 
 // randomInRange matches such a variable with limits. No placeholder stays within those, so it gets the lower one.

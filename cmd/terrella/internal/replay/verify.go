@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -38,10 +39,11 @@ for terrella replay, as FILE-still.json, FILE-still-2.json and so on.
 Several files are checked one after the other.
 
 Exit codes:
-  0  no run fails; with --json, "conclusive" tells you whether there were enough runs
+  0  the fix holds
   1  a run fails, in the same way or in another
   2  the arguments are wrong
-  3  the tests can't be built, the file no longer fits the program, or the test skips its world`,
+  3  no run fails, but that does not confirm the fix; or the tests can't be built, or the file no
+     longer fits the program`,
 		Example: `  terrella verify testdata/sim/TestRegister/failure-c318ecdbe88f0812.json
   terrella verify failure.json --runs 1000`,
 		Args: cobra.MinimumNArgs(1),
@@ -80,21 +82,29 @@ type verification struct {
 	}
 }
 
-// runAll verifies one file after the other. It goes on after one that still fails, but not after other trouble.
-func (v *verification) runAll(files []string) (failed error) {
+// runAll verifies one file after the other. It goes on after one that has no confirmed fix, but not after other
+// trouble. A failing run counts for more than a doubt.
+func (v *verification) runAll(files []string) error {
+	var failed, unconfirmed error
 	for i, file := range files {
 		if len(files) > 1 {
 			fmt.Fprintf(v.out, "%s%s:\n", strings.Repeat("\n", min(i, 1)), outside.Line(file))
 		}
 		var exit *console.ExitError
-		if err := v.run(file); errors.As(err, &exit) && exit.Code == console.ExitFailed {
+		switch err := v.run(file); {
+		case errors.As(err, &exit) && exit.Code == console.ExitFailed:
 			failed = err
-		} else if err != nil {
+		case errors.Is(err, errUnconfirmed):
+			unconfirmed = err
+		case err != nil:
 			return err
 		}
 	}
-	return failed
+	return cmp.Or(failed, unconfirmed)
 }
+
+// errUnconfirmed has no message, since the report says why the fix is not confirmed.
+var errUnconfirmed error = &console.ExitError{Code: console.ExitEnvironment}
 
 func (v *verification) run(file string) error {
 	if v.runs < 0 {
@@ -157,6 +167,9 @@ func (v *verification) run(file string) error {
 	if a.Skipped != "" {
 		r.Holds = false
 		return console.Environment(errors.New("the world of the failure was skipped, so nobody knows whether the fix holds"))
+	}
+	if !r.Conclusive {
+		return errUnconfirmed
 	}
 	return nil
 }

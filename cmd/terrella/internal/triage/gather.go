@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
@@ -28,6 +29,7 @@ type gathering struct {
 	silent  []findings.Untested // tests without a world
 	failed  []findings.Untested // in the output of go test
 	errs    []error             // files that can't be read
+	held    []string            // see findings.Summary
 	notices []string
 	covered cover.Set
 }
@@ -97,6 +99,9 @@ func gather(names, summaries []string) (*gathering, error) {
 		g.add(name, s)
 	}
 	g.ran = findings.SumRan(g.ran)
+	g.found = slices.DeleteFunc(g.found, func(f *findings.Finding) bool { // it is enough if one job has seen that state
+		return f.Kind == findings.Unreached && slices.Contains(g.held, f.Property)
+	})
 	return g, nil
 }
 
@@ -146,6 +151,7 @@ func (g *gathering) add(name string, s *findings.Summary) {
 	g.ran = append(g.ran, s.Ran...)
 	g.found = append(g.found, s.Findings...)
 	g.counted = append(g.counted, s.Counted...)
+	g.held = append(g.held, s.Held...)
 	g.silent, g.failed = append(g.silent, s.Untested...), append(g.failed, s.Failed...)
 }
 

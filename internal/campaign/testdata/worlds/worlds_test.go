@@ -233,3 +233,17 @@ func TestFresh(t *testing.T) {
 
 // TestWithoutSim uses no world, and is no test of a campaign.
 func TestWithoutSim(t *testing.T) {}
+
+func TestSometimes(t *testing.T) {
+	sim.Test(t, func(w *sim.World) {
+		prop.Sometimes(w.Seed()%2 == 0, "the seed is even")
+		prop.Sometimes(w.Elapsed() < 0, "time runs backwards")
+	})
+}
+
+func TestCalmStorm(t *testing.T) {
+	sim.Test(t, func(w *sim.World) {
+		w.Node("a", func(context.Context, *sim.Node) error { return nil })
+		w.Inject(sim.Storm{Kinds: []string{"kill"}})
+	})
+}

@@ -105,7 +105,7 @@ func (w *simWorld) noteCircle(gp *g) bool {
 }
 
 // noteKill is called before a group is killed, which would erase a deadlock among its goroutines. So a circle that
-// nobody can open ends the world now. Of another one the user is warned, if it has lasted.
+// nobody can open ends the world now. Another one is noted if it has lasted, so that the world can run again.
 func (w *simWorld) noteKill(group uint32, now int64) {
 	switch c := &w.circle; {
 	case !w.stillCircled() || c.by.ptr().sim.group != group:

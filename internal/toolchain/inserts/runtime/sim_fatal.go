@@ -5,6 +5,7 @@ package runtime
 import (
 	"internal/runtime/atomic"
 	"internal/runtime/math"
+	"internal/runtime/sys"
 )
 
 // What ends a real process must end no more than a simulated one: a panic, a fatal error, a fault of the
@@ -22,6 +23,28 @@ func simPanicked(arg any) {
 	gp.sim.abandon()
 	runningPanicDefers.Add(-1)
 	w.onPanic(arg)
+}
+
+// simRecovered tells the world of a run-time error from which the current goroutine recovers. The deferred call has
+// returned, and the stack is still that of the panic.
+func simRecovered(p *_panic) {
+	gp := getg()
+	w := simWorldOf(gp)
+	err, ok := p.arg.(Error)
+	if !ok || w == nil || w.onRecover == nil {
+		return
+	}
+	sp, pc := sys.GetCallerSP(), sys.GetCallerPC()
+	var resumes string
+	systemstack(func() {
+		var u unwinder
+		for u.initAt(pc, sp, 0, gp, unwindSilentErrors); u.valid() && resumes == ""; u.next() {
+			if u.frame.sp == uintptr(p.sp) {
+				resumes = funcname(u.frame.fn)
+			}
+		}
+	})
+	w.onRecover(err, funcNameForPrint(resumes))
 }
 
 // simPanics returns the values of the panics that are under way in the current goroutine, the first

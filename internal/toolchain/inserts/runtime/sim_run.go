@@ -16,22 +16,23 @@ var simOn uint32
 
 // A simConfig describes a world to simNew. Keep in sync with internal/kernel.
 type simConfig struct {
-	seed     uint64
-	start    int64  // nanoseconds since 1970, and above 0: the runtime's timers know no other times
-	maxTime  int64  // likewise
-	ahead    int64  // seconds that the time of day is ahead of that
-	maxSteps uint64 // 0: no limit
-	maxWait  uint64 // 0: no limit
-	maxStill uint64 // 0: no limit
-	strategy simStrategy
-	fifo     bool
-	record   bool
-	steps    []simStep // room for the record
-	stacks   []uintptr
-	expect   []simStep
-	note     string
-	onPanic  func(any)
-	value    any
+	seed      uint64
+	start     int64  // nanoseconds since 1970, and above 0: the runtime's timers know no other times
+	maxTime   int64  // likewise
+	ahead     int64  // seconds that the time of day is ahead of that
+	maxSteps  uint64 // 0: no limit
+	maxWait   uint64 // 0: no limit
+	maxStill  uint64 // 0: no limit
+	strategy  simStrategy
+	fifo      bool
+	record    bool
+	steps     []simStep // room for the record
+	stacks    []uintptr
+	expect    []simStep
+	note      string
+	onPanic   func(any)
+	onRecover func(error, string)
+	value     any
 
 	steer  *simSteer
 	exact  bool   // see simWork
@@ -109,7 +110,7 @@ func simNew(c *simConfig) unsafe.Pointer {
 	w.maxTime = c.maxTime
 	w.ahead = c.ahead
 	w.maxObject = uintptr(c.maxObject)
-	w.onPanic = c.onPanic
+	w.onPanic, w.onRecover = c.onPanic, c.onRecover
 	w.value = c.value
 	w.note = c.note
 	w.branches = c.branches
@@ -202,6 +203,7 @@ func simEnd(p unsafe.Pointer) {
 	w.observer, w.journal, w.preemptions = simObserver{}, nil, nil
 	// A channel or timer that outlives the world points to b, so b must not lead to anything large.
 	w.value, w.onPanic, w.begun, w.gobTypes = nil, nil, nil, nil
+	w.onRecover = nil
 	for i := range w.groups {
 		w.groups[i] = simGroup{dead: true}
 	}

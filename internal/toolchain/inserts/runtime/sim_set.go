@@ -19,6 +19,7 @@ type simSetInWorld struct {
 	times    uint64 // that others have used the variable since
 	setTimes uint64
 	repeated bool    // a node sets the variable, too
+	used     bool    // the test's function has used it since
 	missedAt uintptr // the setting that a process has lacked
 	missedBy uint32  // that process
 }
@@ -29,14 +30,22 @@ func (s *simSetOutside) note(pc uintptr) {
 	}
 }
 
+// simMainGoroutine runs init functions and TestMain.
+const simMainGoroutine = 1
+
+// hasOtherUse reports whether a setting that a process has lacked may have been meant for somebody else: for the test's
+// function, or for the package's other tests.
+func (set *simSetInWorld) hasOtherUse(v *simWatched) bool {
+	return set.used || set.at == 0 && v.setting.by == simMainGoroutine
+}
+
 // findSettings is called by a test before each of its worlds. Its own settings count, and so do those of its
 // parent, of TestMain and of init functions.
 func (s *simImagesType) findSettings() {
-	const main = 1
 	gp := getg()
 	for i := range s.watches {
 		set := &s.watches[i].setting
-		set.counts = set.at != 0 && (set.by == gp.goid || set.by == gp.parentGoid || set.by == main)
+		set.counts = set.at != 0 && (set.by == gp.goid || set.by == gp.parentGoid || set.by == simMainGoroutine)
 	}
 }
 
@@ -54,8 +63,10 @@ func (w *simWorld) followSetting(v *simWatched, how uint8) {
 		if set.at == 0 && simWorthALook(&set.setTimes) {
 			set.at = simTestFrame(v)
 		}
-		set.times = 0
-	case at == 0 || set.missedAt != 0 || gp.simDelta == wanted || !simWorthALook(&set.times):
+		set.times, set.used = 0, false
+	case at != 0 && gp.simDelta == wanted:
+		set.used = true
+	case at == 0 || set.missedAt != 0 || !simWorthALook(&set.times):
 	case v.print(gp.simDelta) != v.print(wanted):
 		set.missedAt, set.missedBy = at, gp.sim.group
 	}

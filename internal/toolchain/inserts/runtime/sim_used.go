@@ -69,6 +69,7 @@ type simUnshared struct {
 	group  uint32  // that has changed it; 0 if the test has read it after its worlds
 	helper bool    // its package is named like a helper
 	set    bool    // the test has set it, and group has used another value
+	useful bool    // see simSetInWorld.hasOtherUse
 }
 
 // findWatches collects the records, which follow the list of what tests assign to.
@@ -257,6 +258,7 @@ func (w *simWorld) judgeUses() (unshared []simUnshared) {
 			vain.pc, vain.group = u.clientAt, u.byServer
 		case set.missedAt != 0 && !set.repeated:
 			vain.pc, vain.group, vain.set = set.missedAt, set.missedBy, true
+			vain.useful = set.hasOtherUse(v)
 		}
 		switch {
 		case v.pkg.helper == simMaybeHelper && (vain.pc != 0 || u.byTest && u.onNode && u.byNode == 0 && !u.handed):
