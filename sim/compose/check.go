@@ -162,6 +162,9 @@ func isFrontEnd(s *service, all []*service) bool {
 // A world without it would lack its writes, so terrella init must not leave it out unasked.
 func mayChangeData(s *service, all []*service) bool {
 	return isOnlyClient(s, all) && slices.ContainsFunc(all, func(other *service) bool {
+		if other.JobOf != "" { // the options Setup and Before have added that dependency
+			return false
+		}
 		isServer := other.side == nil && !other.mayBeOwnCode() && !isOnlyClient(other, all)
 		return isServer && s.uses(other)
 	})
