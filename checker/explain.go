@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
 )
 
 // An Explanation says why a history is illegal. It names a few operations that contradict each
@@ -215,6 +217,7 @@ func (j *job[S, In, Out]) explain(r *Result) *Explanation {
 }
 
 func (j *job[S, In, Out]) explainPart(p *part, pr *PartResult, e *Explanation) {
+	checkerclock.Quoted(j.ops)
 	small := newShrinker(j, p).shrink(pr.bad).part()
 	best := j.longestOrder(small)
 	for i, op := range small.ops {

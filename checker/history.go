@@ -126,6 +126,13 @@ func (h *History[In, Out]) Operations() []Operation[In, Out] {
 	return ops
 }
 
+func init() {
+	checkerclock.Operations = func(history any) any { return history.(interface{ untyped() any }).untyped() }
+}
+
+// untyped returns the operations for a caller that does not know their type.
+func (h *History[In, Out]) untyped() any { return h.refs() }
+
 // refs returns the operations without copying those that are complete.
 func (h *History[In, Out]) refs() []*Operation[In, Out] {
 	refs := make([]*Operation[In, Out], 0, h.ids.Load())

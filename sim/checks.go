@@ -52,6 +52,7 @@ func check(kind hook.Kind, name string, holds bool, details []any) {
 	}
 	if len(details) > 0 {
 		message += ":" + detailText(details)
+		w.noteDetails(details)
 	}
 	w.fail(name, message, nil)
 	w.endAtFailure()

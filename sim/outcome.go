@@ -199,7 +199,9 @@ func (o *outcome) detail() *results.Detail {
 // trace returns the events that a world has kept.
 func (o *outcome) trace(m trace.Meta) *trace.Run {
 	run := o.world.log.Run(m)
-	run.Secrets = cmp.Or(o.secrets, o.world.secrets())
+	if run.Secrets = o.secrets; run.Secrets == nil {
+		run.Secrets = o.world.allSecrets()
+	}
 	if f := o.failure; f != nil {
 		run.Failure, run.Problem = f.message, f.stated(run.Secrets)
 		if f.property != "" {

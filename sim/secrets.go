@@ -63,7 +63,7 @@ func (o *outcome) maskSecrets() {
 	if o.failure == nil && !o.world.skipped {
 		return
 	}
-	o.secrets = o.world.secrets()
+	o.secrets = o.world.allSecrets()
 	if f := o.failure; f != nil {
 		o.secrets = o.secrets.With(f.secretCells(o.secrets))
 		f.message, f.site.Assertion = o.secrets.Mask(f.message), o.secrets.Mask(f.site.Assertion)

@@ -38,6 +38,39 @@ func TestSecretsStayOutOfWhatTravels(t *testing.T) {
 	}
 }
 
+func TestSecretsOfValuesAreMaskedWithoutTheirNames(t *testing.T) {
+	for name, visible := range map[string][]string{
+		"TestSecretFieldsInHistory":    {"{ann-0001 *** ***} -> {*** 7}"},
+		"TestSecretFieldsInOperations": {"{ann-0001 *** ***} -> {*** 6}"},
+		"TestSecretUnderKey":           {"write(colour, dark-blue) write(db_password, ***)", "read(db_password) -> ***"},
+		"TestSecretDetails":            {"config={ann-0001 *** ***} token=7", "&{bob-0002 *** }", "connecting with ***"},
+		"TestSecretArguments":          {"{ann-0001 *** ***} was refused"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := t.TempDir()
+			recorded := filepath.Join(dir, "run.trace")
+			report, _ := replayPlanted(t, nil, "-test.run=^"+name+"$", "-sim.seed=1", "-sim.dir="+dir,
+				"-sim.shrinktime=0", "-sim.trace="+recorded)
+			wantAll(t, report, visible...)
+			kept, _ := filepath.Glob(filepath.Join(dir, name, "*-1.json"))
+			if len(kept) != 1 {
+				t.Fatalf("got the failure files %q; want one\n%s", kept, report)
+			}
+			file, err := os.ReadFile(kept[0])
+			if err != nil {
+				t.Fatal(err)
+			}
+			for what, text := range map[string]string{
+				"report": report, "failure file": string(file), "trace": unpackedTrace(t, recorded),
+			} {
+				if i := strings.Index(text, "covert"); i >= 0 {
+					t.Errorf("the %s has a secret: %q", what, text[max(0, i-60):min(len(text), i+30)])
+				}
+			}
+		})
+	}
+}
+
 // unpackedTrace returns all that a trace holds, and what a reader can get out of gzip in its packets.
 func unpackedTrace(t *testing.T, name string) string {
 	t.Helper()

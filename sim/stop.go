@@ -121,7 +121,7 @@ func (p *program) state(o *outcome, rec *kernel.Record, step uint64) string {
 	if len(last) == 0 {
 		b.WriteString("    none\n")
 	}
-	return w.secrets().Mask(strings.TrimSuffix(b.String(), "\n"))
+	return w.allSecrets().Mask(strings.TrimSuffix(b.String(), "\n"))
 }
 
 // byNode orders goroutines: the world's own, then those of the nodes, as these were added.

@@ -79,6 +79,7 @@ type World struct {
 
 	t            *testing.T // see T; nil until it is asked for
 	lines        []string   // what was logged, for a report
+	printed      [][]any    // see notePrinted
 	redraws      []string   // values of the input that were drawn again
 	surroundings string     // see surround
 	refused      string     // see control.World.Refuse
@@ -313,11 +314,15 @@ func (w *World) Eventually(within time.Duration, name string, f func() error) {
 
 // Log records a line, which is printed if the world fails.
 func (w *World) Log(args ...any) {
+	w.notePrinted(args...)
 	w.logAsTest(strings.TrimSuffix(fmt.Sprintln(args...), "\n"))
 }
 
 // Logf is Log with a format.
-func (w *World) Logf(format string, args ...any) { w.logAsTest(fmt.Sprintf(format, args...)) }
+func (w *World) Logf(format string, args ...any) {
+	w.notePrinted(args...)
+	w.logAsTest(fmt.Sprintf(format, args...))
+}
 
 // maxLines bounds what a report shows; older lines are dropped.
 const maxLines = 1000

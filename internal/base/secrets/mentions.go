@@ -15,6 +15,9 @@ var (
 		email encoding endpoint env error field file filename format header host issuer kind label length method mode
 		name namespace param path policy prefix provider queue reason ref region scheme scope scopes source status
 		subject suffix table template topic type uri url username var version`)
+	// wordings end the names of variables about a secret whose values have several words, and are no passphrase.
+	wordings = strings.Fields(`args banner body cmd command cron description flags help hint message msg notice options
+		opts placeholder prompt question requirements rule rules schedule text title warning`)
 	// identifiers end the names of values that reports follow from one message to the next, however random they look.
 	identifiers = strings.Fields(`id ids uuid`)
 	// gluedWords count even without a sign or a capital around them, as in DBPASSWORDPROD and API_TOKENS.
@@ -36,12 +39,14 @@ func kindByMention(name string) kind {
 	switch {
 	case slices.Contains(identifiers, last):
 		return ordinary
-	case strongest == ordinary && hasGluedWord(name):
+	case strongest <= abbreviated && hasGluedWord(name):
 		return ifRandom
-	case strongest == ordinary:
-		return ordinary
+	case strongest <= abbreviated:
+		return strongest
 	case slices.Contains(attributes, last):
 		return ifRandom
+	case strongest >= certain && name == strings.ToUpper(name) && !slices.Contains(wordings, last):
+		return inVariable
 	case strongest >= certain:
 		return mentioned
 	}

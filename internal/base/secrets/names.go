@@ -10,9 +10,11 @@ type kind uint8
 
 const (
 	ordinary        kind = iota
+	abbreviated          // as GH_PAT: only a generated value without signs is a secret, since SK is a sort key too
 	ifRandom             // as TOKEN_FILE: only a value that looks generated is a secret
 	weaklyMentioned      // as GITHUB_TOKEN_CI: the value is a secret, or else some setting or id
-	mentioned            // as DB_PASSWORD_PROD: the value is a secret, unless it is a word, a measure or a place
+	mentioned            // as dbPasswordProd: the value is a secret, unless it is words, a measure or a place
+	inVariable           // as DB_PASSWORD_PROD: the same, but several words are a passphrase
 	someKey              // as STRIPE_KEY: the value is a secret, or else a key of some store
 	likely               // as "token": the value is a secret, or else a small number or a word
 	certain
@@ -38,7 +40,7 @@ var (
 
 // endings has the last three letters of all these names. Looking there first makes a search several times faster.
 var endings = func() (has [1 << 15]bool) {
-	for _, name := range slices.Concat(passwordNames, certainNames, likelyNames, []string{"pwd", "sig"}) {
+	for _, name := range slices.Concat(passwordNames, certainNames, likelyNames, []string{"pwd", "sig", "pat", "_sk"}) {
 		has[ending(name)] = true
 	}
 	return has
@@ -92,6 +94,8 @@ func kindByEnding(name string) kind {
 		return likely
 	case strings.HasSuffix(name, "_KEY") && !endsIn(end[:max(0, len(end)-len("key"))], ordinaryUses):
 		return someKey
+	case strings.HasSuffix(name, "_PAT"), strings.HasSuffix(name, "_SK"):
+		return abbreviated
 	}
 	return ordinary
 }
@@ -121,6 +125,9 @@ func (k kind) hides(value string) bool {
 		return true
 	}
 	_, value = cutScheme(value)
+	if k == inVariable {
+		k, value = mentioned, strings.ReplaceAll(value, " ", "_")
+	}
 	if k == mentioned { // a generated password may have a brace, but a structure or a template begins with one
 		value = value[:1] + strings.ReplaceAll(value[1:], "{", "!")
 	}
@@ -135,6 +142,8 @@ func (k kind) hides(value string) bool {
 		return isLikeKey(value)
 	case isMeasureOrPlace(value):
 		return false
+	case k == abbreviated:
+		return isRandom(value) && all(value, inName)
 	case k == mentioned:
 		return true
 	}

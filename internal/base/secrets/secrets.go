@@ -1,7 +1,8 @@
 // Package secrets finds passwords, keys and tokens, so that reports and traces can be passed on without them.
 //
 // It knows a secret by its name, as in password=hunter2, by its shape, as a private key in PEM, or by its
-// value, if a [Set] was given the setting that it comes from, or has seen it under such a name.
+// value, if a [Set] was given the setting that it comes from, or has seen it under such a name, in a text or
+// in a Go value.
 package secrets
 
 import (

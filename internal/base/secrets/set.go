@@ -33,11 +33,7 @@ func NewSet(settings, public []string) *Set {
 		switch {
 		case !all(name, inName) || strings.Contains(value, "\x00"):
 		case kindOf(name).hides(value):
-			_, credentials := cutScheme(value)
-			found = append(found, strings.TrimSpace(credentials))
-			if strings.Contains(strings.TrimSpace(value), "\n") {
-				found = append(found, opaqueLines(value)...)
-			}
+			found = append(found, kindOf(name).secretsOf(value)...)
 		case slices.Contains(publicWords, strings.ToLower(lastWord(name))):
 			public = append(public, value)
 		}
@@ -50,6 +46,19 @@ func NewSet(settings, public []string) *Set {
 		}
 	}
 	return (&Set{public: public}).With(found)
+}
+
+// secretsOf returns the texts by which a whole value shows, if it is a secret under a name of this kind.
+func (k kind) secretsOf(value string) []string {
+	if !k.hides(value) {
+		return nil
+	}
+	_, credentials := cutScheme(value)
+	found := []string{strings.TrimSpace(credentials)}
+	if strings.Contains(strings.TrimSpace(value), "\n") {
+		found = append(found, opaqueLines(value)...)
+	}
+	return found
 }
 
 // With returns a set that also knows some more values, as far as they are distinctive. The receiver may be nil.
@@ -192,6 +201,9 @@ func (s *Set) valueAtStart(text string) int {
 	if n >= minBeginning && strings.HasPrefix(text[n:], "…") {
 		return n
 	}
+	if rest, isCut := strings.CutPrefix(text[n:], gap); isCut && n >= minPart {
+		return n + len(gap) + s.endAtStart(text[:n], rest)
+	}
 	if n == len(text) && isRandom(text) { // a trace keeps only the beginning of a write
 		return n
 	}
@@ -206,6 +218,23 @@ func (s *Set) valueAtStart(text string) int {
 		n = commonLen(s.values[i-1], text[:n])
 	}
 	return 0
+}
+
+// gap stands for the middle of a long value in the explanations of the checker.
+const gap = " … "
+
+// endAtStart returns how many bytes at the start of a text are the end of a value with a given beginning.
+func (s *Set) endAtStart(beginning, text string) (n int) {
+	const most = 256
+	i, _ := slices.BinarySearch(s.values, beginning)
+	for ; i < len(s.values) && strings.HasPrefix(s.values[i], beginning); i++ {
+		for end := min(len(text), most); end > n; end-- {
+			if strings.HasSuffix(s.values[i], text[:end]) {
+				n = end
+			}
+		}
+	}
+	return n
 }
 
 func commonLen(a, b string) (n int) {

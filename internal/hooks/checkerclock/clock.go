@@ -41,6 +41,14 @@ type Recorder interface {
 // never changed.
 var Record Recorder
 
+// Operations returns the operations of a history, in which the simulator looks for secrets. Package checker sets it
+// in an init function.
+var Operations func(history any) any
+
+// Quoted is told the operations that an explanation is about to quote, which need not be those of a history. The
+// simulator replaces it in an init function. It must not be a scheduling point.
+var Quoted = func(operations any) {}
+
 // Explained is told the text of an illegal result, and the class of its anomaly, by which the simulator
 // compares failures. The simulator replaces it in an init function. It must not be a scheduling point.
 var Explained = func(text, class string) {}
