@@ -121,6 +121,9 @@ func Linearizable[S, In, Out any](t T, m Model[S, In, Out], h *History[In, Out])
 	r := check(m, ops, Config{})
 	if checkerclock.Record != nil {
 		checkerclock.Record.Judged(h, r.reasons)
+		if r.Verdict == Ok {
+			checkerclock.Record.Wrote(func() checkerclock.Writes { return countWrites(m, ops) })
+		}
 	}
 	r.Require(t)
 	return r

@@ -137,7 +137,7 @@ func (d *Disk) noteRecovery(data []byte) {
 	if harm.Failed.IsZero() {
 		return
 	}
-	harm.Resumed = true
+	harm.Wrote = m.At
 	harm.Reported = slices.ContainsFunc(harm.Errnos, func(errno syscall.Errno) bool {
 		return bytes.Contains(data, []byte(errno.Error()))
 	})

@@ -24,11 +24,15 @@ type listening struct {
 type peerPort struct {
 	host   *Host
 	number int
+	// fromAfar says that another host has dialled it by its address, and so can't reach a listener on its loopback.
+	fromAfar bool
 }
 
 // wasOpen reports whether a program has ever listened at the port.
 func (p peerPort) wasOpen() bool {
-	return slices.ContainsFunc(p.host.listening.ever, func(o hooks.Port) bool { return o.Number == p.number && !o.UDP })
+	return slices.ContainsFunc(p.host.listening.ever, func(o hooks.Port) bool {
+		return o.Number == p.number && !o.UDP && !(o.Loopback && p.fromAfar)
+	})
 }
 
 // notePeerPort is called when the host dials a port, which may be its own.
@@ -110,7 +114,7 @@ func (h *Host) listeningPorts() hooks.Ports {
 			}
 		}
 	}
-	opened := func(port int) bool { return peerPort{h, port}.wasOpen() }
+	opened := func(port int) bool { return peerPort{host: h, number: port}.wasOpen() }
 	ports.Missed = slices.DeleteFunc(slices.Clone(h.listening.local), opened)
 	for _, port := range h.listening.sent {
 		if h.opened[uint16(port)] == 0 && !slices.Contains(ports.Missed, port) {

@@ -81,6 +81,7 @@ func (h *Host) startDial(network string, from, to netip.AddrPort, opts *options)
 	if to.Port() == 0 {
 		return nil, sysError("connect", syscall.ECONNREFUSED)
 	}
+	dialled := to
 	if to = h.forwarded(to); h.isDockerHost(to.Addr()) {
 		h.noteAttempt(to.String(), nil)
 		return nil, sysError("connect", syscall.ECONNREFUSED)
@@ -92,7 +93,7 @@ func (h *Host) startDial(network string, from, to netip.AddrPort, opts *options)
 		h.noteAstray(to.String())
 		return nil, err
 	}
-	h.notePeerPort(peerPort{target, int(to.Port())})
+	h.notePeerPort(peerPort{target, int(to.Port()), to == dialled && target != h && target != h.net.shared})
 	if target != h {
 		target.listening.asked = withPort(target.listening.asked, to)
 	}

@@ -42,6 +42,15 @@ func TestWhichExitsADiskExcuses(t *testing.T) {
 			func(got error) error { os.WriteFile("state", []byte("y"), 0o644); return fatal(got) }, false},
 		{"after it has written again, printing the error", sim.Plan{"disk-full a at 1s for 2s"}, 5 * time.Second,
 			func(got error) error { os.WriteFile("state", []byte("y"), 0o644); log.Fatal(got); return nil }, true},
+		{"after it has written again, printing the error and a hint", sim.Plan{"disk-full a at 1s for 2s"}, 5 * time.Second,
+			func(got error) error { os.WriteFile("state", []byte("y"), 0o644); log.Print(got); return fatal(got) }, true},
+		{"after it has printed the error, and then written again", sim.Plan{"disk-full a at 1s for 2s"}, 0,
+			func(got error) error {
+				log.Print(got)
+				time.Sleep(5 * time.Second)
+				os.WriteFile("state", []byte("y"), 0o644)
+				return own(got)
+			}, false},
 		{"after it has written the error to a file", sim.Plan{"disk-full a at 1s for 2s"}, 5 * time.Second,
 			func(got error) error { os.WriteFile("log", []byte(got.Error()), 0o644); return fatal(got) }, true},
 		{"after another goroutine has written", sim.Plan{"disk-full a at 1s for 2s"}, 5 * time.Second,

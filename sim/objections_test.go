@@ -24,6 +24,7 @@ func servesOrders(w *sim.World) {
 	w.Node("api", func(context.Context, *sim.Node) error {
 		mux := http.NewServeMux()
 		mux.HandleFunc("POST /orders", func(http.ResponseWriter, *http.Request) {})
+		mux.HandleFunc("GET /health", func(http.ResponseWriter, *http.Request) {})
 		mux.HandleFunc("POST /refunds", func(rw http.ResponseWriter, _ *http.Request) { rw.WriteHeader(http.StatusConflict) })
 		return http.ListenAndServe(":80", mux)
 	})
@@ -68,6 +69,21 @@ func writesInSomeWorlds(every uint64) func(*sim.World) {
 	}
 }
 
+// addsInSomeWorlds is the same with operations that have no kind: each adds its number, and returns the sum.
+func addsInSomeWorlds(every uint64) func(*sim.World) {
+	return func(w *sim.World) {
+		var h checker.History[int, int]
+		h.Do(0, 0, func() (int, error) { return 0, nil })
+		h.Do(0, 5, func() (int, error) {
+			if every == 0 || w.Seed()%every != 0 {
+				return 0, errors.New("no leader")
+			}
+			return 5, nil
+		})
+		checker.Linearizable(w, checker.Sequential("sum", 0, func(sum, n int) (int, int) { return sum + n, sum + n }), &h)
+	}
+}
+
 func stormFor(d time.Duration) func(*sim.World) {
 	return func(w *sim.World) {
 		w.Node("a", idle)
@@ -97,18 +113,25 @@ func TestWorldsThatCheckNothing(t *testing.T) {
 		world  func(*sim.World)
 		reason string // "" if the test passes
 	}{
-		"a wrong port":   {asksFor("http://api:8080/", true), "no connection: .*api:8080, but there is a server at api:80"},
-		"a wrong name":   {asksFor("http://shop/", true), "no connection: .*shop, but there is a server at api:80"},
+		"a wrong port": {asksFor("http://api:8080/", true), "no connection: .*api:8080, but there is a server at api:80"},
+		"a wrong name": {asksFor("http://shop/", true), "no connection: .*shop, but there is a server at api:80"},
+		"a server on its loopback": {func(w *sim.World) {
+			w.Node("api", func(context.Context, *sim.Node) error { return http.ListenAndServe("localhost:80", nil) })
+			asksFor("http://api/", false)(w)
+		}, "no connection: .*api:80, but there is a server at localhost:80 on api"},
 		"the right port": {asksFor("http://api/", true), ""},
 		"no server":      {asksFor("http://api/", false), ""},
 
 		"no route":                  {sendsRequests("GET /order"), "never accepted: GET /order .* 404"},
 		"one write without a route": {sendsRequests("POST /orders", "POST /order"), "never accepted: POST /order .* 404"},
+		"the only write is refused": {sendsRequests("GET /health", "POST /refunds"), "never accepted: POST /refunds .* 409"},
 		"a read that finds nothing": {sendsRequests("POST /orders", "GET /orders/$value"), ""},
 		"a write that is refused":   {sendsRequests("POST /orders", "POST /refunds"), ""},
 
-		"no write succeeds":   {writesInSomeWorlds(0), `never succeeded: the operation "write" .*: no leader`},
-		"some writes succeed": {writesInSomeWorlds(2), ""},
+		"no write succeeds":                       {writesInSomeWorlds(0), `never succeeded: the operation "write" .*: no leader`},
+		"no write of a model of its own succeeds": {addsInSomeWorlds(0), `never succeeded: .*"write of any kind" .*: no leader`},
+		"some writes of that model succeed":       {addsInSomeWorlds(2), ""},
+		"some writes succeed":                     {writesInSomeWorlds(2), ""},
 
 		"a storm without time": {stormFor(0), "no fault: "},
 		"a storm":              {stormFor(time.Minute), ""},

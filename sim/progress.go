@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
 	"github.com/terrella-go/terrella/internal/results"
 )
 
@@ -58,8 +59,12 @@ func (w *World) misdirection() (astray, listening string) {
 			continue
 		}
 		for _, port := range host.Ports().Ever {
-			if !port.UDP {
-				listening = cmp.Or(listening, fmt.Sprint(n.Name, ":", port.Number))
+			switch {
+			case port.UDP, listening != "":
+			case port.Loopback:
+				listening = fmt.Sprintf("localhost:%d on %s", port.Number, n.Name)
+			default:
+				listening = fmt.Sprint(n.Name, ":", port.Number)
 			}
 		}
 	}
@@ -107,6 +112,27 @@ func (w *World) noteOutcome(call uint64, outcome, err string) {
 		}
 		k.outcomes.Add(a)
 		k.open = slices.Delete(k.open, i, i+1)
+	}
+}
+
+// anyWrite stands for the kind of an operation that has none.
+const anyWrite = "write of any kind"
+
+// noteWrites counts what the model of a history says about its writes, unless the operations have kinds.
+func (w *World) noteWrites(count func() checkerclock.Writes) {
+	w.mu.Lock()
+	hasKinds := slices.ContainsFunc(w.progress.kinds.outcomes, func(a results.Action) bool { return a.Name != anyWrite })
+	w.mu.Unlock()
+	if hasKinds {
+		return
+	}
+	writes := count()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if k := &w.progress.kinds; writes.Succeeded {
+		k.outcomes.Add(results.Action{Name: anyWrite, Times: 1})
+	} else if writes.Failed > 0 {
+		k.outcomes.Add(results.Action{Name: anyWrite, Times: writes.Failed, Error: writes.Error})
 	}
 }
 

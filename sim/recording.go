@@ -119,6 +119,13 @@ func (operations) Judged(history any, explain func() (suspects, order []int)) {
 	w.recorder.Judged(history, explain)
 }
 
+// Wrote implements [checkerclock.Recorder].
+func (operations) Wrote(count func() checkerclock.Writes) {
+	if w := current(); w != nil {
+		w.noteWrites(count)
+	}
+}
+
 // Undecided implements [checkerclock.Recorder].
 func (operations) Undecided(t any, why string) bool {
 	w, ok := t.(interface{ noteUndecided(why string) }) // a world, or a type that embeds one

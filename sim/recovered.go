@@ -26,27 +26,24 @@ func (w *World) judgeRecovery(err error, resumes string) {
 	var stack kernel.Stack
 	isBug := false
 	kernel.Aside(func() {
-		if n = w.nodes.Current(); w.judgesRecoveriesOf(n) {
-			stack = kernel.PanicStack()
-			isBug = !isProvoked(unwound(stack.Frames, resumes), kernel.PanickedOnChannel())
-		}
+		n, stack = w.nodes.Current(), kernel.PanicStack()
+		isBug = w.judgesRecovery(n, stack) && !isProvoked(unwound(stack.Frames, resumes), kernel.CauseOfPanic())
 	})
 	if isBug {
 		w.failRecovery(n, []any{err}, stack)
 	}
 }
 
-// judgesRecoveriesOf reports whether a node, which may be nil, runs a program under test.
-func (w *World) judgesRecoveriesOf(n *node.Node) bool {
+// judgesRecovery reports whether a goroutine of a node, which may be nil, runs a program under test.
+func (w *World) judgesRecovery(n *node.Node, stack kernel.Stack) bool {
+	isTest := n == nil || n.Client
 	switch {
-	case n == nil, n.Client: // that is the test's own code
-		return false
-	case n.Server: // the user can't fix it
-		return false
 	case w.config.existing: // an ordinary test may provoke a panic, but not once the world has taken over its requests
-		return w.suite.first != ""
+		return !isTest && !n.Server && w.suite.first != ""
+	case isTest: // it may provoke one too, but it may also serve the program's handlers, as with package httptest
+		return slices.ContainsFunc(stack.Frames, func(f kernel.Frame) bool { return f.Func == "net/http.(*conn).serve" })
 	}
-	return true
+	return !n.Server // the user can't fix those
 }
 
 // unwound returns the calls that a panic has ended, from the innermost one to the function that resumes.
@@ -59,14 +56,16 @@ func unwound(frames []kernel.Frame, resumes string) []kernel.Frame {
 
 // isProvoked reports whether code has recovered from a run-time error that it had reckoned with, given the calls that the
 // panic has ended.
-func isProvoked(calls []kernel.Frame, onChannel bool) bool {
+func isProvoked(calls []kernel.Frame, cause kernel.PanicCause) bool {
 	switch {
 	case slices.ContainsFunc(calls, servesHTTP):
 		return false
 	case !slices.ContainsFunc(calls, place.IsOwn): // a library has tried something out
 		return true
-	case onChannel && len(calls) == 1: // Go has no other way to ask whether a channel is closed
-		return true
+	case cause == kernel.OnChannel: // Go has no other way to ask whether a channel is closed
+		return len(calls) == 1
+	case cause != kernel.OnNilPointer:
+		return false
 	}
 	// Package fmt and loggers print <nil> if the method of a nil pointer panics.
 	i := len(calls) - 1
@@ -103,7 +102,10 @@ func (w *World) refuseRecovery(n *node.Node) {
 }
 
 func (w *World) failRecovery(n *node.Node, values []any, stack kernel.Stack) {
-	message := fmt.Sprintf("node %s: %s", n.Name, node.PanicText(values))
+	message := node.PanicText(values)
+	if n != nil {
+		message = fmt.Sprintf("node %s: %s", n.Name, message)
+	}
 	w.failWith(&failure{
 		property: recoveredPanic, message: message, refusal: w.passesOnRefusal(message, values),
 		stack: []byte(w.nodes.FormatStack(stack)), site: place.OfPanic(stack), ended: plan.ByPanic,

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 	"text/template"
@@ -30,6 +31,10 @@ func silently(f func()) {
 type invoice struct{ total int }
 
 func (i *invoice) String() string { return fmt.Sprint(i.total) }
+
+type label []string
+
+func (l label) String() string { return l[0] }
 
 func closeOnce(c chan int) {
 	defer func() { recover() }()
@@ -57,6 +62,7 @@ func TestRecoveredPanics(t *testing.T) {
 			page := template.New("").Funcs(template.FuncMap{"total": func() int { return missing.total }})
 			template.Must(page.Parse("{{total}}")).Execute(new(strings.Builder), nil)
 		}, expect: "nil pointer"},
+		"a handler prints an empty label":     {handler: func() { log.Print(label{}) }, expect: "out of range"},
 		"a handler sends on a closed channel": {handler: func() { closed() <- 1 }, expect: "closed channel"},
 		"middleware recovers from a panic":    {handler: func() { recovering(givesUp) }, expect: "no database", needsOption: true},
 
@@ -98,6 +104,15 @@ func TestTheTestMayRecover(t *testing.T) {
 		silently(func() { missing.total++ })
 		w.Client(func(context.Context, *sim.Node) { silently(func() { missing.total++ }) })
 		w.Run(time.Second)
+	})
+}
+
+func TestServerOfTheTestMayNotRecover(t *testing.T) {
+	var missing *invoice
+	sim.Config{Runs: 1, Planted: true, Expect: "^recovered panic: .*nil pointer"}.Test(t, func(*sim.World) {
+		server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { missing.total++ }))
+		defer server.Close()
+		server.Client().Get(server.URL)
 	})
 }
 

@@ -152,9 +152,10 @@ type DiskHarm struct {
 	Failed  time.Time       // when the last of these did
 	Damaged time.Time       // when an operation last returned damaged data
 
-	// Resumed says that a write has succeeded since the last error, and Reported that the last such write quotes an
-	// error, as a line of a log does.
-	Resumed, Reported bool
+	// Wrote is when a write last succeeded, or zero if none has since the last error. Reported says that this write
+	// quotes an error, as a line of a log does.
+	Wrote    time.Time
+	Reported bool
 	// Stalled is the goroutine that got the last error. It is 0 once a write of that goroutine has succeeded.
 	Stalled uint64
 }
@@ -171,7 +172,7 @@ func (h *DiskHarm) Add(more DiskHarm) {
 	}
 	if more.Failed.After(h.Failed) {
 		h.Failed, h.Stalled = more.Failed, more.Stalled
-		h.Resumed, h.Reported = more.Resumed, more.Reported
+		h.Wrote, h.Reported = more.Wrote, more.Reported
 	}
 	if more.Damaged.After(h.Damaged) {
 		h.Damaged = more.Damaged

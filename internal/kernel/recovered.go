@@ -2,16 +2,30 @@ package kernel
 
 import "runtime"
 
-// PanickedOnChannel reports whether the latest panic of the current goroutine has come from sending on a channel, or
-// from closing one. It is called while the panic lasts.
-func PanickedOnChannel() bool {
+// A PanicCause says which operation has raised a run-time error.
+type PanicCause int
+
+const (
+	OtherCause PanicCause = iota
+	OnChannel             // a send on a channel, or its close
+	OnNilPointer
+)
+
+// CauseOfPanic returns that of the current goroutine's latest panic. It is called while the panic lasts.
+func CauseOfPanic() PanicCause {
 	pcs := make([]uintptr, 32)
 	frames := runtime.CallersFrames(pcs[:runtime.Callers(1, pcs)])
 	for f, more := frames.Next(); more; f, more = frames.Next() {
-		if f.Function == "runtime.gopanic" {
-			f, _ = frames.Next()
-			return f.Function == "runtime.chansend" || f.Function == "runtime.closechan" || f.Function == "runtime.selectgo"
+		if f.Function != "runtime.gopanic" {
+			continue
 		}
+		switch f, _ = frames.Next(); f.Function {
+		case "runtime.chansend", "runtime.closechan", "runtime.selectgo":
+			return OnChannel
+		case "runtime.panicmem", "runtime.panicwrap":
+			return OnNilPointer
+		}
+		break
 	}
-	return false
+	return OtherCause
 }

@@ -2,7 +2,6 @@ package results
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/source"
 )
@@ -40,8 +39,9 @@ const (
 	manyTries = 100
 	// manyWorlds is in how many worlds something has to happen before their storms are no explanation for that.
 	manyWorlds = 10
-	// undecidedShare says that one in so many worlds may have a history on which the checker gives up.
-	undecidedShare = 10
+	// undecidedShare says that one in so many worlds may have a history on which the checker gives up. It is small,
+	// because a wrong history is harder to decide than a right one.
+	undecidedShare = 20
 )
 
 // Objections returns why the worlds have checked nothing, or much less than their test claims. A cause comes before its
@@ -71,7 +71,7 @@ func (e *Evidence) ObjectToUndecided() []Objection {
 }
 
 func (e *Evidence) objectToHalts() []Objection {
-	if e.Halted == 0 || e.Halted+e.Skipped < e.Worlds {
+	if e.Halted < manyWorlds || e.Halted+e.Skipped < e.Worlds {
 		return nil
 	}
 	return objection(AllHalted, "an accepted failure ended all %s, so nothing after it was checked; "+
@@ -89,7 +89,7 @@ func (e *Evidence) objectToStack() []Objection {
 		return nil
 	}
 	return objection(StackNotUp, "%s had exited, or had not finished starting, at the end of each world; "+
-		"-sim.trace shows the output, and compose.Without leaves a service out", source.List(down))
+		"-sim.trace shows the output, and compose.Skip leaves a service out", source.List(down))
 }
 
 func (e *Evidence) objectToClients() []Objection {
@@ -109,12 +109,7 @@ func (e *Evidence) objectToClients() []Objection {
 
 func (e *Evidence) objectToRequests() (objections []Objection) {
 	for _, s := range e.Requests.neverAccepted() {
-		// Any other status comes from the handler, and the test may have listed a request that is to be refused.
-		isMissing := s.Code == notFound || s.Code == methodNotAllowed
-		missesHandler := isMissing || s.Code == unauthorized
-		// A read of a new name finds nothing, and has still reached its handler.
-		reads := strings.HasPrefix(s.Request, "GET ") || strings.HasPrefix(s.Request, "HEAD ")
-		if e.isNoChance(s.Times) && (e.Requests.Accepted == 0 || missesHandler && !reads) {
+		if e.isNoChance(s.Times) && !e.Requests.mayBeMeant(s) {
 			objections = append(objections, objection(NeverAccepted, "%s was refused in all %s, mostly with the status %d, "+
 				"so nothing was checked of it; correct the request, or take it off the list", s.Request, e.worlds(), s.Code)...)
 		}

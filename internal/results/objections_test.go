@@ -17,7 +17,7 @@ func reasonOf(worlds int, edit func(world int, o *Outcome)) Reason {
 }
 
 func TestFewUndecidedWorldsPass(t *testing.T) {
-	for undecided, want := range map[int]Reason{0: "", 3: "", 4: TooManyUndecided, 32: TooManyUndecided} {
+	for undecided, want := range map[int]Reason{0: "", 1: "", 2: TooManyUndecided, 32: TooManyUndecided} {
 		got := reasonOf(32, func(world int, o *Outcome) {
 			if world < undecided {
 				o.Undecided = 1

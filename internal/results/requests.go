@@ -74,6 +74,23 @@ func (r *Requests) neverAccepted() (refused []Status) {
 	return refused
 }
 
+// mayBeMeant reports whether a test may have listed a request in order to see it refused with some status.
+func (r *Requests) mayBeMeant(refused Status) bool {
+	switch {
+	case r.Accepted == 0, refused.Code == unauthorized:
+		return false
+	case refused.reads(): // a read of a new name finds nothing, and has still reached its handler
+		return true
+	case refused.Code == notFound, refused.Code == methodNotAllowed:
+		return false
+	}
+	return slices.ContainsFunc(r.Statuses, func(s Status) bool { return s.Code == success && !s.reads() })
+}
+
+func (s Status) reads() bool {
+	return strings.HasPrefix(s.Request, "GET ") || strings.HasPrefix(s.Request, "HEAD ")
+}
+
 // Lines returns the lines for the summary of a passing test.
 func (r *Requests) Lines() (lines []string) {
 	if r.Accepted+len(r.Statuses) == 0 {

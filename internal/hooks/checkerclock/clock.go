@@ -32,9 +32,19 @@ type Recorder interface {
 	// Judged is told of a verdict on a history. It may call explain, for the IDs of operations that
 	// contradict each other, and of operations in an order that works.
 	Judged(history any, explain func() (suspects, order []int))
+	// Wrote is told of a legal history. It may call count, to learn whether the history has tested any write.
+	Wrote(count func() Writes)
 	// Undecided is told that a history was too hard to decide for the test t, and why. It reports
 	// whether t is a world, which counts such histories instead of failing.
 	Undecided(t any, why string) bool
+}
+
+// Writes says what became of the operations that would change the initial state of a model.
+type Writes struct {
+	Succeeded bool
+	// Otherwise Failed of them have had no answer, the last one because of Error.
+	Failed int
+	Error  string
 }
 
 // Record is the simulator's Recorder, nil without a simulator. It is set in an init function and

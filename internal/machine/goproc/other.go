@@ -35,6 +35,9 @@ func (p *Process) Signal(os.Signal) bool { return false }
 // Said returns what the process printed last, and the world's time then.
 func (p *Process) Said() (string, time.Time) { return "", time.Time{} }
 
+// SaidLast returns the world's time at which the process last printed some words.
+func (p *Process) SaidLast(func(lines string) bool) time.Time { return time.Time{} }
+
 // SaidBeforePanic is Said for what the calling goroutine printed last before it began to panic.
 func (p *Process) SaidBeforePanic() (string, time.Time) { return "", time.Time{} }
 

@@ -34,6 +34,12 @@ func (p *Process) Said() (string, time.Time) {
 	return p.lastSaid(func(utterance) bool { return true })
 }
 
+// SaidLast returns the world's time at which the process last printed some words, or zero if it does not remember any.
+func (p *Process) SaidLast(matches func(lines string) bool) time.Time {
+	_, at := p.lastSaid(func(u utterance) bool { return matches(string(u.lines)) })
+	return at
+}
+
 // SaidBeforePanic is Said for what the calling goroutine printed last before it began to panic.
 func (p *Process) SaidBeforePanic() (string, time.Time) {
 	m, _ := kernel.Now()

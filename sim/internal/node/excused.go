@@ -128,12 +128,14 @@ func (n *Node) BlamesDisk(err error, panics ...any) bool {
 
 // explainsExit is BlamesDisk for a process that has not panicked.
 func (h diskHarm) explainsExit(err error) bool {
-	said, at := h.node.Process().System.Said()
+	named := h.node.Process().System.SaidLast(func(lines string) bool { return h.isIn(lines) })
 	now, _ := kernel.Now()
 	switch {
 	case h.isIn(err):
 		return true
-	case h.isIn(said) && h.within(giveUpWithin, at): // its last line names the error
+	case h.within(checkWithin, named): // it names the error as it exits
+		return true
+	case h.within(giveUpWithin, named) && !h.Wrote.After(named): // it has only cleaned up since
 		return true
 	case h.within(giveUpWithin, h.Damaged): // damaged data comes with no error that it could name
 		return true
@@ -147,7 +149,7 @@ func (h diskHarm) explainsExit(err error) bool {
 		return true
 	}
 	// A program that has gone on writing has got over the error, or has dropped it. So this exit has another reason.
-	return !h.Resumed
+	return h.Wrote.IsZero()
 }
 
 // isLoggedWith reports whether the value of a panic is the message of a line that has one of the errors too.
