@@ -40,7 +40,7 @@ func (e *Evidence) Add(o *Outcome) {
 	if o.Undecided > 0 {
 		e.Undecided++
 	}
-	if o.Stormy {
+	if o.Stormy && o.Serial == nil { // Serial also checks races and repeats, which need no fault
 		e.Stormy++
 	}
 	if len(o.Faults) > 0 {

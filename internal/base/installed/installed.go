@@ -109,7 +109,8 @@ func (absence) Unwrap() error   { return ErrMissing }
 // NoRealPrograms returns the error of a system whose worlds run only Go programs, given the reason for that.
 func NoRealPrograms(why error) error {
 	text := fmt.Sprintf("this system can't run real programs in a world: %v", why)
-	if runtime.GOOS == "linux" { // the reason says what to change, and an emulator is only one of them
+	lacksSeccomp := errors.Is(why, errors.ErrUnsupported)
+	if runtime.GOOS == "linux" && !lacksSeccomp { // any other reason says what to change
 		return absence(text)
 	}
 	return absence(text + ".\n" + ToLinux())

@@ -22,11 +22,11 @@ var formsOfRequests = map[string][]string{
 	`POST /login {"email": "{{E}}", "password": "{{P}}"}`: {
 		`[/login] [] {"email":"$value@example.com","password":"Sample-password-1"} []`,
 	},
-	"PUT /a/17\nAuthorization: Bearer a\nX-Tenant: a\nX-Pass-Along: opensesame\nUser-Agent: b": {
+	"PUT /a/17\nAuthorization: Bearer a\nX-Tenant: a\nX-Send-Along: opensesame\nUser-Agent: b": {
 		"[/a/{id} /a/17] [X-Tenant: a]  []",
-		"[/a/{id} /a/17] [X-Tenant: a X-Pass-Along: opensesame]  [its header X-Pass-Along]",
-		"[/a/{id} /a/17] [Authorization: Bearer a X-Tenant: a X-Pass-Along: opensesame]  " +
-			"[its header Authorization its header X-Pass-Along]",
+		"[/a/{id} /a/17] [X-Tenant: a X-Send-Along: opensesame]  [its header X-Send-Along]",
+		"[/a/{id} /a/17] [Authorization: Bearer a X-Tenant: a X-Send-Along: opensesame]  " +
+			"[its header Authorization its header X-Send-Along]",
 	},
 	"POST /a/{{a}}/:b/?q={}\nCookie: s={{S}}\nIdempotency-Key: 1\n\n" + `{"item_id": {{item}}}`: {
 		`[/a/{id}/{b}/?q=%7B%7D] [Idempotency-Key: $value.uuid] {"item_id":1} []`,

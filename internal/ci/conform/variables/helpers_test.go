@@ -147,8 +147,8 @@ func TestRemedyLeavesExhaustiveComplete(t *testing.T) {
 	}
 }
 
-func TestReadOfAVariableOfTheProgramIsWarnedOf(t *testing.T) {
-	told(t, false, []string{self + ".requests at", self + ".Starts at", "!.Verbose", "!.Limit"}, func(t *testing.T) {
+func TestReadOfAVariableOfTheProgramFails(t *testing.T) {
+	told(t, true, []string{self + ".requests at", self + ".Starts at", "!.Verbose", "!.Limit"}, func(t *testing.T) {
 		few.Test(t, func(w *sim.World) {
 			limit := Limit // before any node has begun
 			time.Sleep(time.Second)
@@ -160,8 +160,8 @@ func TestReadOfAVariableOfTheProgramIsWarnedOf(t *testing.T) {
 	})
 }
 
-func TestCheckInAPackageOfAnotherNameIsWarnedOf(t *testing.T) {
-	told(t, false, []string{"fakes.lost at", "fakes.doubled at"}, func(t *testing.T) {
+func TestCheckInAPackageOfAnotherNameFails(t *testing.T) {
+	told(t, true, []string{"fakes.lost at", "fakes.doubled at"}, func(t *testing.T) {
 		few.Test(t, func(w *sim.World) {
 			do(w, "a", fakes.Misbehave)
 			fakes.NoneLost(w.T())

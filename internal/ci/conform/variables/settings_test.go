@@ -11,10 +11,10 @@ import (
 
 func handle() { Handle(make(chan string, 1)) }
 
-func TestSettingsThatReachNoNodeAreWarnedOf(t *testing.T) {
+func TestSettingsThatReachNoNodeFail(t *testing.T) {
 	says := []string{"sets the variable " + self + ".hook at variables/settings_test.go:", "but node a uses it",
 		".Handlers at", ".Options at", ".failing at"}
-	told(t, false, says, func(t *testing.T) {
+	told(t, true, says, func(t *testing.T) {
 		few.Test(t, func(w *sim.World) {
 			SetHook(func() {})
 			StartFailing()
@@ -25,14 +25,14 @@ func TestSettingsThatReachNoNodeAreWarnedOf(t *testing.T) {
 	})
 }
 
-func TestSettingBeforeTheWorldsIsWarnedOf(t *testing.T) {
-	told(t, false, []string{".hook at", "but the test's function uses it"}, func(t *testing.T) {
+func TestSettingBeforeTheWorldsFails(t *testing.T) {
+	told(t, true, []string{".hook at", "but the test's function uses it"}, func(t *testing.T) {
 		SetHook(func() {})
 		few.Test(t, func(w *sim.World) { handle() })
 	})
 }
 
-func TestSettingsThatDoNoHarmAreNotWarnedOf(t *testing.T) {
+func TestSettingsThatDoNoHarmPass(t *testing.T) {
 	told(t, false, []string{"!sets the variable"}, func(t *testing.T) {
 		t.Run("another test's", func(*testing.T) { StartFailing() })
 		t.Run("worlds", func(t *testing.T) {
@@ -68,8 +68,8 @@ func TestFaultInAHelperThatReachesNoNode(t *testing.T) {
 	})
 }
 
-func TestReadByAClientIsWarnedOf(t *testing.T) {
-	told(t, false, []string{"reads the variable " + self + ".outcomes at", "such as a", "!.requests"}, func(t *testing.T) {
+func TestReadByAClientFails(t *testing.T) {
+	told(t, true, []string{"reads the variable " + self + ".outcomes at", "such as a", "!.requests"}, func(t *testing.T) {
 		few.Test(t, func(w *sim.World) {
 			do(w, "a", func() { Lose(); Serve() })
 			w.Client(func(context.Context, *sim.Node) {

@@ -112,6 +112,8 @@ func (k *Keeper) boot(file int) error {
 		return errors.New("its seccomp lacks notifications that wait; they need Linux 5.19, and no emulator or gVisor")
 	case why == syscall.EBUSY:
 		return errors.New("somebody else has the notifications of seccomp, as WSL 2 does with mirrored networking")
+	case why == syscall.ENOSYS:
+		return fmt.Errorf("it has no seccomp filters: %w", why)
 	case why != 0:
 		return fmt.Errorf("it forbids a seccomp filter (%w); a container's profile has to allow the calls seccomp and prctl", why)
 	}
