@@ -245,12 +245,14 @@ func (d *Disk) begin(op Op, name string, size int) (outcome, error) {
 		o = d.strike(op, name, ^uint16(1<<Full)) // only the operation knows whether it needs room
 	}
 	if delay := d.latency(op, name, size); delay > 0 || len(o.stalls) > 0 {
+		began, _ := kernel.Now()
 		d.mu.Unlock()
 		for _, f := range o.stalls {
 			f.stall()
 		}
 		kernel.Sleep(delay)
 		d.mu.Lock()
+		d.noteLatency(began.At)
 		if err := d.usable(); err != nil {
 			return outcome{}, err
 		}

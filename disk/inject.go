@@ -119,12 +119,25 @@ func (d *Disk) harms(err error) error {
 		}
 		harm := hooks.DiskHarm{Damaged: m.At}
 		if errno, ok := err.(syscall.Errno); ok {
-			harm = hooks.DiskHarm{Failed: m.At, Errnos: []syscall.Errno{errno}, Stalled: m.Goroutine}
+			harm = hooks.DiskHarm{Failed: m.At, Errnos: []syscall.Errno{errno}}
+			harm.Victim = m.Goroutine
 		}
 		harm.Add(d.harmed[m.Group])
 		d.harmed[m.Group] = harm
 	}
 	return err
+}
+
+// noteLatency is called after an operation has waited.
+func (d *Disk) noteLatency(began time.Time) {
+	if d.harmed == nil {
+		return
+	}
+	m, _ := kernel.Now()
+	if harm := d.harmed[m.Group]; !harm.Failed.IsZero() && harm.Victim == m.Goroutine {
+		harm.Busy += m.At.Sub(began)
+		d.harmed[m.Group] = harm
+	}
 }
 
 // noteRecovery is called after a write that has succeeded.
@@ -141,9 +154,7 @@ func (d *Disk) noteRecovery(data []byte) {
 	harm.Reported = slices.ContainsFunc(harm.Errnos, func(errno syscall.Errno) bool {
 		return bytes.Contains(data, []byte(errno.Error()))
 	})
-	if harm.Stalled == m.Goroutine {
-		harm.Stalled = 0
-	}
+	harm.VictimWrote = harm.VictimWrote || harm.Victim == m.Goroutine
 	d.harmed[m.Group] = harm
 }
 

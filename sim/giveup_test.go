@@ -40,6 +40,8 @@ func TestWhichExitsADiskExcuses(t *testing.T) {
 		{"much later, for something else", sim.Plan{"disk-full a at 1s for 2s"}, time.Minute, fatal, false},
 		{"after it has written again", sim.Plan{"disk-full a at 1s for 2s"}, 5 * time.Second,
 			func(got error) error { os.WriteFile("state", []byte("y"), 0o644); return fatal(got) }, false},
+		{"after a rollback on a slow disk", sim.Plan{"disk-full a at 1s for 2600ms", "slow-disk a 500ms at 1s for 60s"}, 0,
+			func(got error) error { os.WriteFile("state", []byte("y"), 0o644); return own(got) }, true},
 		{"after it has written again, printing the error", sim.Plan{"disk-full a at 1s for 2s"}, 5 * time.Second,
 			func(got error) error { os.WriteFile("state", []byte("y"), 0o644); log.Fatal(got); return nil }, true},
 		{"after it has written again, printing the error and a hint", sim.Plan{"disk-full a at 1s for 2s"}, 5 * time.Second,

@@ -139,7 +139,7 @@ func (w *World) noteWrites(count func() checkerclock.Writes) {
 // masked returns counts without the secrets in the errors of what has never succeeded. The other errors are of no
 // use, and are left out. The world is over.
 func (w *World) masked(all results.Actions) (masked results.Actions) {
-	secrets := sync.OnceValue(w.secrets)
+	secrets := sync.OnceValue(w.allSecrets)
 	for _, a := range all {
 		if a.Error == "" {
 			masked = append(masked, a)

@@ -152,12 +152,19 @@ type DiskHarm struct {
 	Failed  time.Time       // when the last of these did
 	Damaged time.Time       // when an operation last returned damaged data
 
-	// Wrote is when a write last succeeded, or zero if none has since the last error. Reported says that this write
-	// quotes an error, as a line of a log does.
+	// Aftermath belongs to the last error.
+	Aftermath
+}
+
+// An Aftermath says what a process has done since an error of its disk.
+type Aftermath struct {
+	// Wrote is when a write last succeeded, or zero. Reported says that this write quotes an error, as a line of a log does.
 	Wrote    time.Time
 	Reported bool
-	// Stalled is the goroutine that got the last error. It is 0 once a write of that goroutine has succeeded.
-	Stalled uint64
+	// Victim is the goroutine that got the error, and Busy is how long it has waited for the disk since.
+	Victim      uint64
+	VictimWrote bool
+	Busy        time.Duration
 }
 
 // Any reports whether there was any harm.
@@ -171,8 +178,7 @@ func (h *DiskHarm) Add(more DiskHarm) {
 		}
 	}
 	if more.Failed.After(h.Failed) {
-		h.Failed, h.Stalled = more.Failed, more.Stalled
-		h.Wrote, h.Reported = more.Wrote, more.Reported
+		h.Failed, h.Aftermath = more.Failed, more.Aftermath
 	}
 	if more.Damaged.After(h.Damaged) {
 		h.Damaged = more.Damaged

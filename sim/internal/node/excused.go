@@ -145,7 +145,9 @@ func (h diskHarm) explainsExit(err error) bool {
 		return true
 	case h.Reported: // its log is a file
 		return true
-	case h.Stalled == now.Goroutine: // only other goroutines have written since
+	case h.Victim == now.Goroutine && !h.VictimWrote: // only other goroutines have written since
+		return true
+	case h.within(h.Busy+kernel.LongestHold, h.Failed): // it has only rolled back or closed its files, as SQLite does
 		return true
 	}
 	// A program that has gone on writing has got over the error, or has dropped it. So this exit has another reason.

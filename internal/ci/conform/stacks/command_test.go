@@ -129,10 +129,10 @@ func TestCampaignAndReplayRunPrograms(t *testing.T) {
 `)
 		args := []string{"fuzz", "./e2e", "--run=TestGreen", "--runs=3", "--workers=1", "--out=green"}
 		contains(t, r.must(terrella, args...), "The stack of example.com/shop/e2e TestGreen:\n",
-			"ran: shop (../cmd/shop, never opened port 443)\n", "left out: mail (compose.Skip)\n", `"port 443"`)
+			"ran: shop (../cmd/shop, never opened port 443)\n", "left out: mail (compose.Skip)\n")
 		contains(t, strings.Join(strings.Fields(r.must(terrella, append(args, "--json")...)), ""),
 			`"test":"TestGreen","call":1,"services":[{"name":"mail","left_out":"compose.Skip","worlds":0},`+
-				`{"name":"shop","runs":["../cmd/shop"],"worlds":3,"closed":[443],"addrs":["shop:80"]}],"warnings":["shop`)
+				`{"name":"shop","runs":["../cmd/shop"],"worlds":3,"closed":[443],"addrs":["shop:80"]}]`)
 	})
 }
 

@@ -1,7 +1,6 @@
 package stacks
 
 import (
-	"os"
 	"strings"
 	"testing"
 	"time"
@@ -55,23 +54,8 @@ func TestServiceThatIsStuckHalfwayFails(t *testing.T) {
 	})
 }
 
-// warns runs the present test in another process without -v. It must pass, and print a warning once, or with "" none.
-func warns(t *testing.T, config sim.Config, fn func(*sim.World), warning string) {
-	t.Helper()
-	if os.Getenv("STACKS_CHILD") != "" {
-		config.Test(t, fn)
-		return
-	}
-	out, err := runAgain(t)
-	if n := strings.Count(out, "never opened"); err != nil || n != min(len(warning), 1) {
-		t.Fatalf("the test ends with %v, and has %d warnings:\n%s", err, n, out)
-	}
-	contains(t, out, warning)
-}
-
 func TestHarmlessClosedPortsPass(t *testing.T) {
-	const warning = `api never opened port 9090 to other nodes, so it may not have finished starting; ` +
-		`if that is intended, add compose.Ignore("api", "port 9090")`
+	const summary = "api (./cmd/probe, never opened port 9090)"
 	const worker = "-first=:80 -awaits=db:5432 " // it serves, and its main loop has lost its peer
 	twoWorlds, closed := sim.Config{Runs: 2, AllowLeaks: true}, []string{"http://api:9090"}
 	for name, c := range map[string]struct {
@@ -87,16 +71,16 @@ func TestHarmlessClosedPortsPass(t *testing.T) {
 		"a client falls back":             {worker + "-listen=:9090", []string{"http://api:9090", "http://api/host"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			warns(t, twoWorlds, func(w *sim.World) {
+			says(t, twoWorlds, func(w *sim.World) {
 				upHalfway(w, c.args)
 				for _, url := range c.asks {
 					get(url)
 				}
-			}, warning)
+			}, summary)
 		})
 	}
 	t.Run("handlers keep failing", func(t *testing.T) {
-		warns(t, oneWorld, func(w *sim.World) {
+		says(t, oneWorld, func(w *sim.World) {
 			upHalfway(w, "")
 			go func() {
 				for range time.Tick(30 * time.Second) {
@@ -105,31 +89,31 @@ func TestHarmlessClosedPortsPass(t *testing.T) {
 			}()
 			get("http://api:9090")
 			w.Run(time.Minute)
-		}, warning)
+		}, summary)
 	})
 	t.Run("a debugger", func(t *testing.T) {
-		warns(t, twoWorlds, func(w *sim.World) {
+		says(t, twoWorlds, func(w *sim.World) {
 			upHalfway(w, worker+"-listen=:2345", compose.Variable("OTHER", "2345"))
-		}, "")
+		})
 	})
 	t.Run("no time to find out", func(t *testing.T) {
-		warns(t, sim.Config{Runs: 1, MaxTime: time.Minute}, func(w *sim.World) {
+		says(t, sim.Config{Runs: 1, MaxTime: time.Minute}, func(w *sim.World) {
 			upHalfway(w, metricsFirst+"-awaits=db:5432")
 			get("http://api/host")
-		}, `"port 80"`)
+		}, "never opened port 80")
 	})
 	t.Run("ignored", func(t *testing.T) {
-		warns(t, twoWorlds, func(w *sim.World) {
+		says(t, twoWorlds, func(w *sim.World) {
 			upHalfway(w, metricsFirst+"-awaits=db:5432", compose.Ignore("api", "port 80"))
-		}, "")
+		})
 	})
 	t.Run("its peer is slow", func(t *testing.T) {
-		warns(t, twoWorlds, func(w *sim.World) {
+		says(t, twoWorlds, func(w *sim.World) {
 			upHalfway(w, metricsFirst+"-awaits=ledger:80", compose.Profiles("ledger"), compose.Variable("WAIT", "3m"))
 			get("http://api/host")
 			w.Inject(sim.Storm{})
 			w.Run(5 * time.Second)
-		}, "")
+		})
 	})
 }
 
@@ -142,15 +126,15 @@ func TestIgnoredPortLeavesTheOthersChecked(t *testing.T) {
 // Docker does not mind if a file names one port while the service and its clients agree on another.
 func TestOutdatedPortsPass(t *testing.T) {
 	t.Run("published", func(t *testing.T) {
-		warns(t, oneWorld, func(w *sim.World) {
+		says(t, oneWorld, func(w *sim.World) {
 			stack := upWith(w, "elsewhere")
 			answers(w, "http://elsewhere:81/host", "elsewhere")
 			w.Eventually(time.Second, "all are healthy", stack.Healthy)
-		}, "elsewhere never opened port 80")
+		}, "elsewhere (./cmd/probe, never opened port 80)")
 	})
 	t.Run("in the Dockerfile", func(t *testing.T) {
-		warns(t, oneWorld, func(w *sim.World) {
+		says(t, oneWorld, func(w *sim.World) {
 			w.Eventually(time.Second, "all are healthy", upWith(w, "moved").Healthy)
-		}, "moved never opened port 80")
+		}, "never opened port 80")
 	})
 }

@@ -60,8 +60,7 @@ func TestServicesThatNeedNotListenPass(t *testing.T) {
 		": ran: debugged, hangs, late (./cmd/probe); "+
 			"metrics-1, metrics-2 (./cmd/probe, never opened port 9090); "+
 			"migrate (./cmd/probe, exited with code 0); names, worker (./cmd/probe)\n",
-		": left out: charts (a dashboard); checked (profile checked); ", "exits (compose.Skip)",
-		`compose.Ignore("metrics", "port 9090")`)
+		": left out: charts (a dashboard); checked (profile checked); ", "exits (compose.Skip)")
 }
 
 func TestSlowServiceGetsTimeAfterTheTest(t *testing.T) {
@@ -105,12 +104,12 @@ func TestServiceHasToListenAgain(t *testing.T) {
 
 func TestCrashLoopIsNeverHealthy(t *testing.T) {
 	t.Run("when asked", func(t *testing.T) {
-		says(t, oneWorld, func(w *sim.World) {
+		failsWith(t, oneWorld, func(w *sim.World) {
 			stack := upWith(w, "loops")
 			w.Run(20 * time.Second)
 			answers(w, "http://loops/host", "loops")
 			unhealthy(w, stack, "keeps ending, the last time after 8s", "worn out")
-		}, "not up at the end of any world, so the test may check nothing: loops")
+		}, "the stack is not up: loops")
 	})
 	t.Run("after a storm", func(t *testing.T) {
 		failsWith(t, oneWorld, func(w *sim.World) {
@@ -131,13 +130,13 @@ func TestOtherStacksThatDoNothing(t *testing.T) {
 		failsWith(t, oneWorld, func(w *sim.World) { upWith(w, "none") }, "these have no replicas: none")
 	})
 	t.Run("exits at once, again and again", func(t *testing.T) {
-		says(t, oneWorld, func(w *sim.World) { upWith(w, "usage"); w.Run(time.Minute) }, "not up at the end of any world")
+		failsWith(t, oneWorld, func(w *sim.World) { upWith(w, "usage"); w.Run(time.Minute) }, "the stack is not up: usage")
 	})
 	t.Run("a worker without its queue", func(t *testing.T) {
-		says(t, oneWorld, func(w *sim.World) { upWith(w, "starves"); w.Run(time.Minute) }, "may check nothing: starves")
+		failsWith(t, oneWorld, func(w *sim.World) { upWith(w, "starves"); w.Run(time.Minute) }, "the stack is not up: starves")
 	})
 	t.Run("only a job", func(t *testing.T) {
-		says(t, oneWorld, func(w *sim.World) { upWith(w, "job") }, "every service has exited with code 0")
+		says(t, oneWorld, func(w *sim.World) { upWith(w, "job") }, "exited with code 0")
 	})
 }
 
