@@ -316,10 +316,10 @@ func TestChecksThatAreNeverReachedAreFindings(t *testing.T) {
 	if code != 1 {
 		t.Errorf("exit code %d; want 1", code)
 	}
-	wantAll(t, out, "3 checks were never reached, or were never true, in 32 worlds:",
+	wantAll(t, out, "4 checks were never reached, or were never true, in 32 worlds:",
 		`Sometimes "n is seven" (sim/testdata/planted/storm_test.go:`, "was reached 32 times and never true",
 		`Reachable "the impossible" (sim/testdata/planted/storm_test.go:`, "was never reached",
-		`Always "n is not zero"`) // which another test has
+		`Always "n is not zero"`, `Always "logins work"`) // which other tests have
 	for _, not := range []string{"n is one", "the beginning", "n is small", "the worst"} {
 		if strings.Contains(out, not) {
 			t.Errorf("%q is named in\n%s", not, out)

@@ -51,7 +51,7 @@ func TestFaultsReadAsTheyAreWritten(t *testing.T) {
 var anyFault = rapid.Custom(func(t *rapid.T) Fault {
 	k := rapid.SampledFrom(kinds).Draw(t, "kind")
 	params := map[string]string{"times": "3", "chance": "1/3", "path": "a b", "period": "3ms", "run": "2.5",
-		"fs": "xfs", "drive": "protected-cache", "sync": "5ms", "io": "200us"}
+		"fs": "xfs", "drive": "protected-cache", "sync": "5ms", "io": "200us", "unsynced": "lost"}
 	name := rapid.OneOf(rapid.StringMatching(`[a-z][a-z0-9]{0,4}`), rapid.SampledFrom([]string{"at", "for", "1", "+2", "@leader", "*", "a b", `q"q`, "x=y", "|", "->",
 		"AT", "For", "1s", "a,b", "a,", "a->b", "a|b", "a\u00a0b", "a\r", "\ufeffa", "'a'", "\xff", "path=x"}))
 	names := func(least, most int) []string {
