@@ -48,10 +48,13 @@ func (h *Host) notePeerPort(p peerPort) {
 // noteAstray is called when a name or an address leads to no host.
 func (h *Host) noteAstray(peer string) { h.heard.Astray = cmp.Or(h.heard.Astray, peer) }
 
-func (in hostInside) Unanswered() (addresses []string) {
-	h := in.h
-	h.net.lock()
-	defer h.net.unlock()
+func (in hostInside) Unanswered() []string {
+	in.h.net.lock()
+	defer in.h.net.unlock()
+	return in.h.unanswered()
+}
+
+func (h *Host) unanswered() (addresses []string) {
 	for _, p := range h.listening.early {
 		name := p.host.name
 		if p.host == h {

@@ -53,12 +53,12 @@ func (w *World) misdirection() (astray, listening string) {
 		if n.Host == nil {
 			continue
 		}
-		host := hooks.OfHost(n.Host)
+		heard := hooks.OfHost(n.Host).Heard()
 		if n.Client {
-			astray = cmp.Or(astray, cmp.Or(host.Unanswered()...), host.Heard().Astray)
+			astray = cmp.Or(astray, heard.Astray)
 			continue
 		}
-		for _, port := range host.Ports().Ever {
+		for _, port := range heard.Listened {
 			switch {
 			case port.UDP, listening != "":
 			case port.Loopback:

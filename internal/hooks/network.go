@@ -113,8 +113,9 @@ type NetworkConfig struct {
 type Heard struct {
 	Dialled, Answered int // TCP connections, and those of them that brought data
 	// FoundServer says that it has dialled a port at which somebody has ever listened. Astray is the first name or
-	// address at which it has found no host, or empty.
+	// address at which it has found no server, or empty. Listened has the ports that it has ever opened itself.
 	FoundServer bool
 	Astray      string
+	Listened    []Port
 	Datagrams   int
 }
