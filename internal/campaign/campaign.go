@@ -32,9 +32,9 @@ type Config struct {
 	Args []string
 	// First ends each test at its first failure, which is reported as it was found.
 	First bool
-	// Objects makes a finding of each test whose worlds have passed without checking anything. If Alone is set too,
-	// because no other machine shares the queue, it also makes one of each Sometimes that was never true.
-	Objects, Alone bool
+	// Objects makes a finding of each test whose worlds have passed without checking anything, and of each Sometimes
+	// that was never true.
+	Objects bool
 	// Workers is how many worlds run at a time. 0 means 1.
 	Workers int
 	// For is how long new worlds are started. 0 means until the queue is empty.

@@ -10,18 +10,14 @@ import (
 )
 
 func TestFindingsThatNoWorldShows(t *testing.T) {
-	for isAlone, want := range map[bool][]string{
-		true:  {"TestCalmStorm: no fault", "TestSometimes: time runs backwards"},
-		false: {"TestCalmStorm: no fault"}, // another machine may see the Sometimes come true
-	} {
-		objects := func(c *Config, _ *run) { c.Objects, c.Alone = true, isAlone }
-		var got []string
-		for _, b := range start(t, 32, objects, "TestPasses", "TestSometimes", "TestCalmStorm").Found().Buckets() {
-			got = append(got, b.Smallest[0].Test+": "+b.Smallest[0].Property)
-		}
-		if slices.Sort(got); !slices.Equal(got, want) {
-			t.Errorf("found %q; want %q", got, want)
-		}
+	objects := func(c *Config, _ *run) { c.Objects = true }
+	var got []string
+	for _, b := range start(t, 32, objects, "TestPasses", "TestSometimes", "TestCalmStorm").Found().Buckets() {
+		got = append(got, b.Smallest[0].Test+": "+b.Smallest[0].Property)
+	}
+	want := []string{"TestCalmStorm: no fault", "TestSometimes: time runs backwards"}
+	if slices.Sort(got); !slices.Equal(got, want) {
+		t.Errorf("found %q; want %q", got, want)
 	}
 }
 

@@ -59,6 +59,13 @@ type Ordered interface {
 	Settled(t Target) uint64
 }
 
+// A Shared queue hands out worlds to several machines.
+type Shared interface {
+	// Exchange stores the observations of a machine that has run its last world, and returns the observations of all
+	// machines. It returns none unless they cover every world that the queue has counted.
+	Exchange(ctx context.Context, own []Observation) ([]Observation, error)
+}
+
 // A Local is a queue in memory. It hands out the worlds of its shard.
 type Local struct {
 	// Limit is how many worlds of each target all shards have together. 0 means no limit.

@@ -7,6 +7,7 @@
 //     is silent for longer than the lease the chunk goes to another;
 //   - the bucket <name>-results has a record for each chunk that was done, which can be created once. Who creates
 //     it has the worlds counted; who comes later, because it was slow and its lease was lost, has not. So each world counts once;
+//   - the same bucket has what each machine that has ended saw of each Sometimes; see [Fleet.Exchange];
 //   - the bucket <name>-findings has an entry for each world that failed, which is there before the record of its chunk is;
 //   - the object store <name>-files has the failure files that workers share, and the failures that
 //     are too large for one message. Campaigns of release aeab153 have their files in <name>-corpus.

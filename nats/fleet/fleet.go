@@ -79,6 +79,7 @@ type Fleet struct {
 
 	mu        sync.Mutex
 	leases    atomic.Uint64
+	recorded  atomic.Uint64 // how many records of chunks this connection has created
 	held      map[uint64]*lease
 	consumers map[string]jetstream.Consumer
 	taken     sync.Map // names of the corpus that this connection has given or taken

@@ -297,6 +297,9 @@ func (f *Fleet) Settle(ctx context.Context, c *campaign.Chunk, answers []worker.
 	if err != nil {
 		return false, err
 	}
+	if found.Owner == mine.Owner {
+		f.recorded.Add(1)
+	}
 	if err := f.follow(ctx, c, found); err != nil {
 		return false, err
 	}

@@ -25,7 +25,7 @@ import (
 )
 
 // Version is the version of the protocol. Both sides must have the same.
-const Version = 2
+const Version = 3
 
 // callTimeout is how long a call may take: longer than the other process itself tries to reach a
 // server that is being restarted.
@@ -47,6 +47,7 @@ type Hello struct {
 // A Backend is what the other process serves.
 type Backend interface {
 	campaign.Queue
+	campaign.Shared
 	// Share stores a file for all who work on the campaign. Its name has slashes. The same file may be
 	// given again.
 	Share(ctx context.Context, name string, data []byte) error
@@ -71,6 +72,7 @@ type (
 		Name string
 		Data []byte
 	}
+	Exchanged struct{ All []campaign.Observation }
 )
 
 // Serve is the other process's part. It says hello and serves calls until the input ends. Without a
@@ -129,6 +131,11 @@ func (s *service) Settle(q *Settle, counted *bool) (err error) {
 }
 
 func (s *service) Share(q *Share, _ *bool) error { return s.b.Share(s.ctx, q.Name, q.Data) }
+
+func (s *service) Exchange(own []campaign.Observation, r *Exchanged) (err error) {
+	r.All, err = s.b.Exchange(s.ctx, own)
+	return err
+}
 
 // maxRestarts is how often the other process is started again in a campaign.
 const maxRestarts = 20
@@ -229,6 +236,13 @@ func (q *Queue) Settle(ctx context.Context, c *campaign.Chunk, answers []worker.
 	}
 	err = q.call(context.WithoutCancel(ctx), "Settle", &Settle{*c, bare, died}, &counted)
 	return counted, err
+}
+
+// Exchange implements [campaign.Shared].
+func (q *Queue) Exchange(ctx context.Context, own []campaign.Observation) ([]campaign.Observation, error) {
+	var r Exchanged
+	err := q.call(ctx, "Exchange", own, &r)
+	return r.All, err
 }
 
 // Share implements [Backend].

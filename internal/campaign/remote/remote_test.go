@@ -42,7 +42,8 @@ func TestMain(m *testing.M) {
 // A backend is a queue in memory and a folder.
 type backend struct {
 	campaign.Local
-	dir string
+	campaign.Shared // is not called
+	dir             string
 }
 
 func (b *backend) Share(_ context.Context, name string, data []byte) error {
@@ -132,8 +133,8 @@ func TestTrouble(t *testing.T) {
 	for as, want := range map[string]string{
 		"silent":                            "ended without a word",
 		"what is this?":                     "ended without a word",
-		`{"version":2,"error":"no server"}`: "no server",
-		`{"version":99}`:                    "it speaks version 99, this program version 2",
+		`{"version":3,"error":"no server"}`: "no server",
+		`{"version":99}`:                    "it speaks version 99, this program version 3",
 	} {
 		if _, _, err := Start(other(as)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", as, err, want)

@@ -271,7 +271,7 @@ func (f *fuzz) config(seeded bool) (*campaign.Config, error) {
 		Workers: f.workers, For: f.duration, Orderly: f.duration == 0, Seed: seed, Mixed: f.runs == 0,
 		Queue:  &campaign.Local{Limit: f.runs, Shard: f.share, Sharers: uint64(f.workers)},
 		Memory: uint64(memory), Patience: f.patience, Work: f.shrink, Out: f.folder, Guide: f.guide,
-		Objects: true, Alone: f.nats == "",
+		Objects: true,
 		Sweep: f.mix(), Cover: f.cover != cover.Off, Root: console.SourceRoot(),
 	}, nil
 }
