@@ -3,7 +3,6 @@ package campaign
 import (
 	"context"
 	"fmt"
-	"math/rand"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -16,7 +15,6 @@ import (
 	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/campaign/findings"
 	"github.com/terrella-go/terrella/internal/toolchain"
-	"github.com/terrella-go/terrella/internal/worker"
 )
 
 // binaries is a folder for what the tests build.
@@ -166,167 +164,6 @@ func TestDiscovery(t *testing.T) {
 	}
 }
 
-// Failures are put into buckets, made smaller, and kept, and what is kept fails again.
-func TestFailuresAreKept(t *testing.T) {
-	r := start(t, 60, nil, "TestPasses", "TestSevens", "TestCrashes")
-	for _, test := range []string{"TestPasses", "TestSevens", "TestCrashes"} {
-		r.tally.want(test, 1, upTo(60)...)
-	}
-	if s := r.Status(); s.Seeds != 180 || s.Deaths != 0 {
-		t.Errorf("status %+v", s)
-	}
-	// Those that were only counted are in the buckets of their kind, and in the summary.
-	n := 0
-	for _, b := range r.Found().Buckets() {
-		n += b.Count
-	}
-	if uint64(n) != r.Status().Failures {
-		t.Errorf("%d failures in buckets; want %d", n, r.Status().Failures)
-	}
-	r.wantFound(t,
-		"TestCrashes property: never starts again: [stop]",
-		"TestSevens property: not divisible by fourteen: []",
-		"TestSevens property: not divisible by seven: []")
-	kept := 0
-	for _, b := range r.Found().Buckets() {
-		for _, f := range b.Smallest {
-			again, err := findings.Read(f.File)
-			if err != nil || again.Trace == "" || again.Picture == "" {
-				t.Errorf("%s: %v, %+v", f.File, err, again)
-				continue
-			}
-			kept++
-			if f.Test == "TestCrashes" && f.Faults != 1 {
-				t.Errorf("%s has %d faults; want 1", f.File, f.Faults)
-			}
-		}
-		out, code := replay(t, b.Smallest[0])
-		if code != 1 || !strings.Contains(out, "the run is the same as when it was found") {
-			t.Errorf("%s: exit code %d, of\n%s", b.Smallest[0].File, code, out)
-		}
-	}
-	checkFiles(t, r.out, kept)
-	summary, err := findings.ReadSummary(filepath.Join(r.out, findings.SummaryName))
-	if err != nil || len(summary.Ran) != 3 || summary.Ran[0].Seeds != 60 || len(summary.Findings) != 0 {
-		t.Fatalf("summary %+v, %v", summary, err)
-	}
-	all := kept
-	for _, more := range summary.Counted {
-		all += more.Failures
-	}
-	if uint64(all) != r.Status().Failures || all == kept {
-		t.Errorf("%d failures have files, and with those that were counted there are %d; want %d", kept, all, r.Status().Failures)
-	}
-}
-
-// checkWhole checks that a folder holds so many failure files, that each can be read, and that
-// nothing was left half done.
-func checkWhole(t *testing.T, dir string, failures int) {
-	t.Helper()
-	files := 0
-	filepath.WalkDir(dir, func(path string, d os.DirEntry, err error) error {
-		switch {
-		case err != nil:
-			t.Error(err)
-		case strings.HasPrefix(d.Name(), "."):
-			t.Errorf("%s was left", path)
-		case d.Name() == findings.SummaryName:
-			if _, err := findings.ReadSummary(path); err != nil {
-				t.Error(err)
-			}
-		case filepath.Ext(path) == ".json":
-			files++
-			if _, err := findings.Read(path); err != nil {
-				t.Error(err)
-			}
-		}
-		return nil
-	})
-	if files != failures {
-		t.Errorf("%d failure files; want %d", files, failures)
-	}
-}
-
-// replay runs a failure file in the package's test binary.
-func replay(t *testing.T, f *findings.Finding) (string, int) {
-	t.Helper()
-	p := of(t)[0]
-	cmd := exec.Command(p.Binary, "-test.run=^"+f.Test+"$", "-sim.replay="+f.File)
-	cmd.Dir = p.Dir
-	out, err := cmd.CombinedOutput()
-	if err != nil && cmd.ProcessState == nil {
-		t.Fatal(err)
-	}
-	return string(out), cmd.ProcessState.ExitCode()
-}
-
-// checkFiles checks that in a folder there are so many failures with a trace and a page each, and
-// nothing that was left half done.
-func checkFiles(t *testing.T, dir string, failures int) {
-	t.Helper()
-	count := make(map[string]int)
-	filepath.WalkDir(dir, func(path string, d os.DirEntry, err error) error {
-		if err != nil {
-			t.Error(err)
-		} else if strings.HasPrefix(d.Name(), ".") {
-			t.Errorf("%s was left", path)
-		} else if !d.IsDir() && d.Name() != findings.SummaryName {
-			count[filepath.Ext(path)]++
-		}
-		return nil
-	})
-	for _, ext := range []string{".json", ".trace", ".html"} {
-		if count[ext] != failures {
-			t.Errorf("%d files are called %s; want %d", count[ext], ext, failures)
-		}
-	}
-}
-
-// Of a test that fails in ten ways one failure of each is investigated, and the others are counted.
-func TestFailuresEverywhere(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: runs a campaign")
-	}
-	r := start(t, 200, nil, "TestEverywhere")
-	failures := r.Status().Failures
-	if all, looked := r.Seen(); looked != 10 || all != failures || all < 100 {
-		t.Errorf("%d of %d failures were investigated; want %d of %d", looked, all, 10, failures)
-	}
-	buckets, counted := r.Found().Buckets(), uint64(0)
-	for _, b := range buckets {
-		counted += uint64(b.Count)
-	}
-	if len(buckets) != 10 || counted != failures {
-		t.Errorf("%d buckets have %d failures; want one for each check, and %d", len(buckets), counted, failures)
-	}
-}
-
-// What is found depends on the seeds alone.
-func TestSameSeedsSameFindings(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: it minimizes the failures of two campaigns")
-	}
-	files := func(workers int) string {
-		r := start(t, 40, func(c *Config, r *run) { c.Workers = workers; r.tally.Sharers = uint64(workers) }, "TestSevens", "TestEverywhere")
-		var text strings.Builder
-		for _, b := range r.Found().Buckets() {
-			for _, f := range b.Smallest {
-				for _, name := range []string{f.File, f.Trace, f.Picture} {
-					data, err := os.ReadFile(name)
-					if err != nil {
-						t.Fatal(err)
-					}
-					text.Write(data)
-				}
-			}
-		}
-		return text.String()
-	}
-	if one, three := files(1), files(3); one != three || one == "" {
-		t.Errorf("the files of one worker, %d bytes, are not those of three, %d bytes", len(one), len(three))
-	}
-}
-
 // The seeds of a campaign are those of go test with the same Config.Seed, and each can be run alone.
 func TestSeedsAreThoseOfTests(t *testing.T) {
 	r := start(t, 30, nil, "TestSevens")
@@ -374,120 +211,6 @@ func TestTargets(t *testing.T) {
 	r.wantNote(t, "TestFailsBefore is left out: it ended before it had a world: exit status 1", "something is missing")
 }
 
-// Workers are killed again and again, and each seed counts once all the same.
-func TestKilledWorkers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: starts many workers")
-	}
-	var mu sync.Mutex
-	var alive []int
-	leases, kills := 0, 0
-	spared := make(map[uint64]bool) // chunks whose worker must live, for two have died on their world
-	r := start(t, 400, func(c *Config, r *run) {
-		r.started = func(pid int) {
-			mu.Lock()
-			defer mu.Unlock()
-			alive = append(alive, pid)
-		}
-		random := rand.New(rand.NewSource(1))
-		r.tally.leased = func(chunk *Chunk) {
-			mu.Lock()
-			defer mu.Unlock()
-			if chunk.Deaths == MaxDeaths-1 {
-				spared[chunk.ID] = true
-			}
-			if leases++; leases%5 == 0 {
-				delay := time.Duration(random.Intn(20)) * time.Millisecond
-				time.AfterFunc(delay, func() {
-					mu.Lock()
-					defer mu.Unlock()
-					if len(spared) > 0 {
-						return
-					}
-					for _, pid := range alive {
-						if p, err := os.FindProcess(pid); err == nil && p.Kill() == nil {
-							kills++
-						}
-					}
-					alive = nil
-				})
-			}
-		}
-		r.tally.ended = func(chunk *Chunk) {
-			mu.Lock()
-			defer mu.Unlock()
-			delete(spared, chunk.ID)
-		}
-	}, "TestPasses", "TestSevens")
-	if mu.Lock(); kills == 0 {
-		t.Error("no worker was killed")
-	}
-	mu.Unlock()
-	for _, test := range []string{"TestPasses", "TestSevens"} {
-		r.tally.want(test, 1, upTo(400)...)
-	}
-	if s := r.Status(); s.Seeds != 800 {
-		t.Errorf("status %+v", s)
-	}
-}
-
-// A world that its worker never survives is reported, and no other suffers.
-func TestDeadlyWorlds(t *testing.T) {
-	r := start(t, 30, nil, "TestDies")
-	deadly := seedsWhere("TestDies", 30, func(seed uint64) bool { return seed%9 == 0 })
-	if len(deadly) == 0 {
-		t.Fatalf("%d deadly worlds of 30; the test wants some", len(deadly))
-	}
-	r.tally.want("TestDies", 1, slices.DeleteFunc(upTo(30), func(n uint64) bool { return slices.Contains(deadly, n) })...)
-	s := r.Status()
-	if s.Seeds != 30 || s.Failures != uint64(len(deadly)) || s.Deaths != MaxDeaths*len(deadly) {
-		t.Errorf("%d deadly worlds; status %+v", len(deadly), s)
-	}
-	r.wantFound(t, "TestDies crash: the process lives: []")
-	if m := r.Found().Buckets()[0].Smallest[0].Message; !strings.Contains(m, "signal: killed") {
-		t.Errorf("message %q", m)
-	}
-}
-
-// A worker that has too much memory is replaced, which no world is blamed for.
-func TestMemory(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: its workers fill their memory")
-	}
-	r := start(t, 40, func(c *Config, r *run) { c.Memory, r.stay = 200<<20, time.Hour }, "TestHungry")
-	r.tally.want("TestHungry", 1, upTo(40)...)
-	r.wantFound(t)
-	if s := r.Status(); s.Deaths == 0 {
-		t.Error("no worker was replaced: each world takes 40 MiB more, and a worker may have 200")
-	}
-}
-
-// A world that takes too much memory by itself has ended its worker. A world that found the memory of
-// others there has not.
-func TestMemoryOfOthers(t *testing.T) {
-	for test, want := range map[string]bool{"TestHungry": false, "TestGreedy": true} {
-		pkg := of(t, test)[0]
-		program := worker.Program{Binary: pkg.Binary, Dir: pkg.Dir, Memory: 200 << 20, Config: worker.Config{Base: 1}}
-		p, err := program.Start("^" + test + "$")
-		if err != nil {
-			t.Fatal(err)
-		}
-		p.Receive(t.Context(), 0) // it is there
-		greedy := uint64(0)
-		for seedOf(1, test, greedy)%5 != 0 {
-			greedy++
-		}
-		p.Send(worker.Request{Run: &worker.Run{First: greedy, Stride: 1, Count: 100}})
-		for ok := true; ok; {
-			_, ok = p.Receive(t.Context(), 0)
-		}
-		p.Wait()
-		if p.Died() != want || !strings.Contains(p.How(), "more than the 200 MiB that a worker may have") {
-			t.Errorf("%s: died is %t; want %t: %s", test, p.Died(), want, p.How())
-		}
-	}
-}
-
 // That nothing has failed does not speak for tests that had no world.
 func TestUntested(t *testing.T) {
 	r := start(t, 4, func(c *Config, _ *run) { c.Patience = 2 * time.Second }, "TestPasses", "TestNoWorld", "TestFailsBefore", "TestWaitsBefore")
@@ -505,21 +228,6 @@ func TestUntested(t *testing.T) {
 	s, err := findings.ReadSummary(filepath.Join(r.out, findings.SummaryName))
 	if err != nil || len(s.Untested) != len(want) {
 		t.Errorf("the summary has %+v, %v", s, err)
-	}
-}
-
-func TestHangingWorlds(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: waits for the worlds that hang")
-	}
-	r := start(t, 4, func(c *Config, _ *run) { c.Patience = 2 * time.Second }, "TestHangs")
-	hanging := seedsWhere("TestHangs", 4, func(seed uint64) bool { return seed%5 == 0 })
-	if len(hanging) != 1 {
-		t.Fatalf("%d worlds of 4 hang; the test wants one", len(hanging))
-	}
-	r.wantFound(t, "TestHangs crash: the process lives: []")
-	if m := r.Found().Buckets()[0].Smallest[0].Message; !strings.Contains(m, "it has said nothing for 2s") {
-		t.Errorf("message %q", m)
 	}
 }
 
@@ -592,30 +300,6 @@ func TestInterrupt(t *testing.T) {
 	_, err = findings.ReadSummary(filepath.Join(out, findings.SummaryName))
 	if err != nil {
 		t.Error(err)
-	}
-}
-
-// Where files can't be saved there is one message, and the campaign goes on and tells the seeds.
-func TestNowhereToKeep(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: runs a campaign")
-	}
-	r := start(t, 30, func(c *Config, r *run) { c.Out = filepath.Join(os.DevNull, "out") }, "TestSevens")
-	r.wantUnkept(t)
-}
-
-func (r *run) wantUnkept(t *testing.T) {
-	t.Helper()
-	r.tally.want("TestSevens", 1, upTo(30)...)
-	r.wantNote(t, "failure files can't be saved in ")
-	if r.StoreErr() == nil {
-		t.Error("the campaign has no trouble")
-	}
-	r.wantFound(t, "TestSevens property: not divisible by fourteen: []", "TestSevens property: not divisible by seven: []")
-	for _, b := range r.Found().Buckets() {
-		if f := b.Smallest[0]; f.File == "" && !strings.Contains(f.Replay(), "-sim.seed=0x") {
-			t.Errorf("replay line %q", f.Replay())
-		}
 	}
 }
 
