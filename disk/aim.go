@@ -38,7 +38,8 @@ func (f *file) grows(size int, off int64, appends bool) bool {
 	return f.usable() == nil && (appends || off+int64(size) > f.st.node(f.number).size)
 }
 
-// creates reports whether opening a name with some flags would make a new file, or empty one. The caller holds the lock.
+// creates reports whether opening a name with some flags would make a new file, or empty one. The caller holds the
+// lock.
 func (d *Disk) creates(name string, flag int) bool {
 	if flag&(os.O_CREATE|os.O_TRUNC) == 0 || d.world.Aim == nil || d.st == nil {
 		return false

@@ -31,7 +31,17 @@ func (s *state) powerLoss(key prng.Key, moodOf func(prng.Key) mood) []loss {
 }
 
 func (in diskInside) CrashLosingAll() any {
+	in.d.keepSyncedFiles()
 	return in.d.crash(func(prng.Key) mood { return keepNothing })
+}
+
+// keepSyncedFiles makes the creation of each synced file durable, as all common file systems of Linux do.
+func (d *Disk) keepSyncedFiles() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if s := d.st; s != nil && !s.rules.journaled {
+		s.commitSome(func(c *change) bool { return c.creates && s.node(c.node).synced })
+	}
 }
 
 func (in diskInside) HasUnsynced() bool {

@@ -2,6 +2,7 @@ package disk
 
 import (
 	"bytes"
+	"cmp"
 	"maps"
 	"path"
 	"slices"
@@ -150,7 +151,7 @@ func (d *Disk) noteRecovery(data []byte) {
 	if harm.Failed.IsZero() {
 		return
 	}
-	harm.Wrote = m.At
+	harm.Resumed, harm.Wrote = cmp.Or(harm.Resumed, m.At), m.At
 	harm.Reported = slices.ContainsFunc(harm.Errnos, func(errno syscall.Errno) bool {
 		return bytes.Contains(data, []byte(errno.Error()))
 	})

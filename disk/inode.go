@@ -50,6 +50,7 @@ type inode struct {
 	failures uint64   // syncs that have failed with contents to write
 	failure  error    // of the latest of them
 	emptied  bool     // it was truncated to nothing, and not closed since
+	synced   bool     // at least once
 
 	// Of a directory:
 	entries map[string]uint64

@@ -104,6 +104,7 @@ func (d *Disk) syncAll() error {
 // sync makes blocks of an inode durable, and of its metadata what the personality promises.
 func (s *state) sync(number uint64, how hooks.Sync, blocks extent) {
 	n := s.own(number)
+	n.synced = !n.isDir()
 	switch all := how == hooks.SyncFile || n.isDir(); {
 	case s.rules.journaled && all:
 		s.commitBefore(n)

@@ -5,17 +5,20 @@ import (
 	"net/netip"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/kernel"
 )
 
 // listening is what a host remembers of the ports at which its programs have waited for others.
 type listening struct {
 	ever  []hooks.Port
 	opens int
-	local []int // the first ports of its own loopback that it has dialled
-	sent  []int // the same for ports at which its datagrams have found nobody
-	asked []int // the first ports that other hosts have dialled
+	shut  time.Time // see hooks.Ports.Shut
+	local []int     // the first ports of its own loopback that it has dialled
+	sent  []int     // the same for ports at which its datagrams have found nobody
+	asked []int     // the first ports that other hosts have dialled
 
 	early []peerPort // the first ports that it has dialled before they were ever open
 }
@@ -45,26 +48,25 @@ func (h *Host) notePeerPort(p peerPort) {
 	}
 }
 
-// noteAstray is called when a name or an address leads to no host.
-func (h *Host) noteAstray(peer string) { h.heard.Astray = cmp.Or(h.heard.Astray, peer) }
-
-func (in hostInside) Unanswered() []string {
-	in.h.net.lock()
-	defer in.h.net.unlock()
-	return in.h.unanswered()
-}
-
-func (h *Host) unanswered() (addresses []string) {
+func (in hostInside) Unanswered() (addresses []string) {
+	h := in.h
+	h.net.lock()
+	defer h.net.unlock()
 	for _, p := range h.listening.early {
-		name := p.host.name
-		if p.host == h {
-			name = "localhost"
-		}
 		if !p.wasOpen() {
-			addresses = append(addresses, name+":"+strconv.Itoa(p.number))
+			addresses = append(addresses, h.addressOf(p))
 		}
 	}
 	return addresses
+}
+
+// addressOf returns a port as this host would write it.
+func (h *Host) addressOf(p peerPort) string {
+	name := p.host.name
+	if p.host == h {
+		name = "localhost"
+	}
+	return name + ":" + strconv.Itoa(p.number)
 }
 
 func (in hostInside) Ports() hooks.Ports { return in.h.listeningPorts() }
@@ -81,7 +83,11 @@ func (h *Host) noteListening(b *binding, port uint16) {
 		h.noteOpened(p)
 	}
 	h.listening.opens++
+	h.listening.shut = time.Time{}
 }
+
+// noteShut is called when a program closes a TCP listener.
+func (h *Host) noteShut() { h.listening.shut = cmp.Or(h.listening.shut, kernel.WorldTime()) }
 
 // noteLocalDial is called when the host dials an address that no published port leads away from.
 func (h *Host) noteLocalDial(to netip.AddrPort) {
@@ -109,7 +115,7 @@ func withPort(ports []int, of netip.AddrPort) []int {
 func (h *Host) listeningPorts() hooks.Ports {
 	h.net.lock()
 	defer h.net.unlock()
-	ports := hooks.Ports{Ever: slices.Clone(h.listening.ever), Opens: h.listening.opens}
+	ports := hooks.Ports{Ever: slices.Clone(h.listening.ever), Opens: h.listening.opens, Shut: h.listening.shut}
 	for key, bindings := range h.ports {
 		for _, b := range bindings {
 			if p := b.asPort(key.port); slices.Contains(ports.Ever, p) && (b.tcp == nil || !b.tcp.idle) {

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -82,17 +81,6 @@ type Network struct {
 }
 
 func (in networkInside) PacketsSent() map[string]int64 { return in.n.packetsSent() }
-
-// Heard takes no lock, since it is called after the world has ended, and to release the lock may set a timer.
-func (in hostInside) Heard() hooks.Heard {
-	heard := in.h.heard
-	heard.Listened = in.h.listening.ever
-	if unanswered := in.h.unanswered(); unanswered != nil {
-		heard.Astray = unanswered[0]
-	}
-	heard.FoundServer = heard.FoundServer || slices.ContainsFunc(in.h.listening.early, peerPort.wasOpen)
-	return heard
-}
 
 func (in networkInside) Configure(to hooks.NetworkConfig) {
 	n := in.n

@@ -79,6 +79,7 @@ func (c *tcpConn) put(b []byte) int {
 	}
 	keep, hangUp := c.screened(b[:k])
 	if keep > 0 {
+		c.noteAnswer(b[:keep])
 		c.snd.add(b[:keep])
 		c.net.noteSent(c.out.link, b[:keep])
 		c.written += uint64(keep)

@@ -165,6 +165,7 @@ func (c *tcpConn) refuse() {
 func (l *tcpListener) Close() error { return l.close(l.shut) }
 
 func (l *tcpListener) shut() {
+	l.host.noteShut()
 	l.host.unbind(false, &l.claim, l.port)
 	l.turnAway(l.end())
 }

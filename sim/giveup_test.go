@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log"
 	"log/slog"
+	"net"
 	"os"
 	"sync"
 	"testing"
@@ -50,6 +51,13 @@ func TestWhichExitsADiskExcuses(t *testing.T) {
 			func(got error) error {
 				log.Print(got)
 				time.Sleep(5 * time.Second)
+				os.WriteFile("state", []byte("y"), 0o644)
+				return own(got)
+			}, false},
+		{"soon after it has printed the error, and then written again", sim.Plan{"disk-full a at 1s for 1200ms"}, 0,
+			func(got error) error {
+				log.Print(got)
+				time.Sleep(500 * time.Millisecond)
 				os.WriteFile("state", []byte("y"), 0o644)
 				return own(got)
 			}, false},
@@ -212,4 +220,34 @@ func TestPassingTestSaysWhatItHasExcused(t *testing.T) {
 	if code != 0 {
 		t.Errorf("exit code %d, of\n%s", code, out)
 	}
+}
+
+// Both servers log the error, write again, and exit without a word. Only one of them has gone on serving.
+func TestGracefulShutdownAfterAnErrorOfTheDisk(t *testing.T) {
+	world := func(shutsDown bool) func(*sim.World) {
+		return func(w *sim.World) {
+			ended := false
+			w.Node("a", func(ctx context.Context, n *sim.Node) error {
+				l, err := net.Listen("tcp", ":80")
+				if err != nil || ended {
+					return idle(ctx, n)
+				}
+				defer l.Close()
+				time.Sleep(2 * time.Second)
+				log.Print(os.WriteFile("state", []byte("x"), 0o644))
+				if shutsDown {
+					l.Close()
+				}
+				time.Sleep(3 * time.Second)
+				os.WriteFile("state", []byte("y"), 0o644)
+				time.Sleep(time.Millisecond)
+				ended = true
+				return errors.New("stopped")
+			})
+			w.Inject(sim.Plan{"disk-full a at 1s for 2s"})
+			time.Sleep(time.Minute)
+		}
+	}
+	t.Run("shuts down", func(t *testing.T) { sim.Config{Runs: 1}.Test(t, world(true)) })
+	t.Run("goes on", func(t *testing.T) { sim.Config{Runs: 1, Planted: true, Expect: "stopped"}.Test(t, world(false)) })
 }

@@ -45,6 +45,38 @@ func asksFor(url string, hasServer bool) func(*sim.World) {
 	}
 }
 
+// postsInStorm has a client that puts up with any error. Start starts the server.
+func postsInStorm(url string, start func(*sim.World)) func(*sim.World) {
+	return func(w *sim.World) {
+		start(w)
+		w.Client(func(context.Context, *sim.Node) { keepPosting(url) })
+		w.Inject(sim.Storm{})
+		w.Run(10 * time.Second)
+	}
+}
+
+func testPostsInStorm(url string) func(*sim.World) {
+	return func(w *sim.World) {
+		servesOrders(w)
+		w.Inject(sim.Storm{})
+		keepPosting(url)
+		w.Heal()
+		time.Sleep(time.Minute) // a dial outlives the request that has begun it
+	}
+}
+
+func keepPosting(url string) {
+	client := http.Client{Timeout: time.Second}
+	for range 10 {
+		time.Sleep(time.Second)
+		if r, err := client.Post(url, "", nil); err == nil {
+			r.Body.Close()
+		}
+	}
+}
+
+func neverListens(w *sim.World) { w.Node("api", idle) }
+
 func sendsRequests(requests ...string) func(*sim.World) {
 	return func(w *sim.World) {
 		servesOrders(w)
@@ -121,6 +153,19 @@ func TestWorldsThatCheckNothing(t *testing.T) {
 		}, "no connection: .*api:80, but there is a server at localhost:80 on api"},
 		"the right port": {asksFor("http://api/", true), ""},
 		"no server":      {asksFor("http://api/", false), ""},
+
+		"a node that is meant to be down": {func(w *sim.World) {
+			neverListens(w)
+			asksFor("http://api/", false)(w)
+		}, ""},
+		"a node that never listens":  {postsInStorm("http://api/orders", neverListens), "no connection: .*api:80, but no node"},
+		"a client with a wrong path": {postsInStorm("http://api/order", servesOrders), "never accepted: .* 404"},
+		"a client that speaks TLS":   {postsInStorm("https://api:80/orders", servesOrders), "never accepted: .* 400"},
+		"a client that is served":    {postsInStorm("http://api/orders", servesOrders), ""},
+		"a client that is refused":   {postsInStorm("http://api/refunds", servesOrders), ""},
+		"the test has a wrong port":  {testPostsInStorm("http://api:81/orders"), "no connection: .*api:81"},
+		"the test has a wrong path":  {testPostsInStorm("http://api/order"), "never accepted: .* 404"},
+		"the test is served":         {testPostsInStorm("http://api/orders"), ""},
 
 		"no route":                  {sendsRequests("GET /order"), "never accepted: GET /order .* 404"},
 		"one write without a route": {sendsRequests("POST /orders", "POST /order"), "never accepted: POST /order .* 404"},

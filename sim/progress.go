@@ -2,13 +2,11 @@ package sim
 
 import (
 	"cmp"
-	"fmt"
 	"reflect"
 	"slices"
 	"sync"
 	"time"
 
-	"github.com/terrella-go/terrella/internal/hooks"
 	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
 	"github.com/terrella-go/terrella/internal/results"
 )
@@ -24,54 +22,6 @@ type progress struct {
 	services                   []results.Service
 	healedAt                   time.Time // when the last faults ended; zero before
 	recoveries                 []results.Recovery
-}
-
-// clientsDid returns what the clients of a world have got done. The world is over.
-func (w *World) clientsDid() results.Clients {
-	p := &w.progress
-	c := results.Clients{Failed: p.declined, Unknown: max(p.called-p.answered-p.declined, 0)}
-	c.NoneBegan = w.clients.count > 0 && !w.clients.began.Load()
-	for _, n := range w.nodes.All() {
-		if n.Client && n.Host != nil {
-			heard := hooks.OfHost(n.Host).Heard()
-			c.Dialled += heard.Dialled
-			c.Heard += heard.Answered
-			c.Datagrams += heard.Datagrams
-			c.FoundServer = c.FoundServer || heard.FoundServer
-		}
-	}
-	if !c.FoundServer {
-		c.Astray, c.Listening = w.misdirection()
-	}
-	return c
-}
-
-// misdirection returns an address that a client has dialled in vain, and one at which a server has listened. It returns
-// neither unless there are both.
-func (w *World) misdirection() (astray, listening string) {
-	for _, n := range w.nodes.All() {
-		if n.Host == nil {
-			continue
-		}
-		heard := hooks.OfHost(n.Host).Heard()
-		if n.Client {
-			astray = cmp.Or(astray, heard.Astray)
-			continue
-		}
-		for _, port := range heard.Listened {
-			switch {
-			case port.UDP, listening != "":
-			case port.Loopback:
-				listening = fmt.Sprintf("localhost:%d on %s", port.Number, n.Name)
-			default:
-				listening = fmt.Sprint(n.Name, ":", port.Number)
-			}
-		}
-	}
-	if astray == "" || listening == "" {
-		return "", ""
-	}
-	return astray, listening
 }
 
 // kinds counts the outcomes of the operations of histories, by the field Kind that those of package checker have.
@@ -120,8 +70,9 @@ const anyWrite = "write of any kind"
 
 // noteWrites counts what the model of a history says about its writes, unless the operations have kinds.
 func (w *World) noteWrites(count func() checkerclock.Writes) {
+	isKind := func(a results.Action) bool { return a.Name != anyWrite }
 	w.mu.Lock()
-	hasKinds := slices.ContainsFunc(w.progress.kinds.outcomes, func(a results.Action) bool { return a.Name != anyWrite })
+	hasKinds := slices.ContainsFunc(w.progress.kinds.outcomes, isKind)
 	w.mu.Unlock()
 	if hasKinds {
 		return

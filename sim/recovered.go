@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/sim/internal/node"
@@ -16,10 +17,15 @@ import (
 
 const recoveredPanic = "recovered panic"
 
-// judgeRecovery is the kernel.Config.OnRecover of the world. It fails the world for a run-time error of a program, such as a
+// judgeRecovery is the kernel.Config.OnRecover of the world. It fails the world for a mistake of a program, such as a
 // nil pointer.
-func (w *World) judgeRecovery(err error, resumes string) {
-	if _, isFault := err.(interface{ Addr() uintptr }); isFault { // the program has asked for it by debug.SetPanicOnFault
+func (w *World) judgeRecovery(value any, resumes string, printed bool) {
+	_, isText := value.(string)
+	_, isFault := value.(interface{ Addr() uintptr })
+	switch {
+	case isFault: // the program has asked for it by debug.SetPanicOnFault
+		return
+	case !isText && !node.IsMistake(value):
 		return
 	}
 	var n *node.Node
@@ -27,10 +33,16 @@ func (w *World) judgeRecovery(err error, resumes string) {
 	isBug := false
 	kernel.Aside(func() {
 		n, stack = w.nodes.Current(), kernel.PanicStack()
-		isBug = w.judgesRecovery(n, stack) && !isProvoked(unwound(stack.Frames, resumes), kernel.CauseOfPanic())
+		switch calls := unwound(stack.Frames, resumes); {
+		case !w.judgesRecovery(n, stack):
+		case isText:
+			isBug = isWrongCall(calls)
+		default:
+			isBug = !isProvoked(calls, kernel.CauseOfPanic(), printed)
+		}
 	})
 	if isBug {
-		w.failRecovery(n, []any{err}, stack)
+		w.failRecovery(n, []any{value}, stack)
 	}
 }
 
@@ -41,7 +53,7 @@ func (w *World) judgesRecovery(n *node.Node, stack kernel.Stack) bool {
 	case w.config.existing: // an ordinary test may provoke a panic, but not once the world has taken over its requests
 		return !isTest && !n.Server && w.suite.first != ""
 	case isTest: // it may provoke one too, but it may also serve the program's handlers, as with package httptest
-		return slices.ContainsFunc(stack.Frames, func(f kernel.Frame) bool { return f.Func == "net/http.(*conn).serve" })
+		return slices.ContainsFunc(stack.Frames, servesConnection)
 	}
 	return !n.Server // the user can't fix those
 }
@@ -54,9 +66,9 @@ func unwound(frames []kernel.Frame, resumes string) []kernel.Frame {
 	return frames
 }
 
-// isProvoked reports whether code has recovered from a run-time error that it had reckoned with, given the calls that the
-// panic has ended.
-func isProvoked(calls []kernel.Frame, cause kernel.PanicCause) bool {
+// isProvoked reports whether code has recovered from a run-time error that it had reckoned with, given the calls
+// that the panic has ended.
+func isProvoked(calls []kernel.Frame, cause kernel.PanicCause, printed bool) bool {
 	switch {
 	case slices.ContainsFunc(calls, servesHTTP):
 		return false
@@ -64,6 +76,10 @@ func isProvoked(calls []kernel.Frame, cause kernel.PanicCause) bool {
 		return true
 	case cause == kernel.OnChannel: // Go has no other way to ask whether a channel is closed
 		return len(calls) == 1
+	case cause == kernel.OnComparison: // that is the usual way to ask whether a value is comparable
+		return len(calls) == 1
+	case printed:
+		return false
 	case cause != kernel.OnNilPointer:
 		return false
 	}
@@ -75,6 +91,23 @@ func isProvoked(calls []kernel.Frame, cause kernel.PanicCause) bool {
 	return i < len(calls)-1 && formatsValue(calls[i])
 }
 
+// isWrongCall reports whether the standard library has ended a handler for a wrong call, such as WriteHeader(0).
+func isWrongCall(calls []kernel.Frame) bool {
+	if !slices.ContainsFunc(calls, servesHTTP) {
+		return false
+	}
+	switch origin := calls[0]; {
+	case strings.HasPrefix(origin.Func, "log."): // the program has asked for the panic
+		return false
+	case servesHTTP(origin), strings.HasPrefix(origin.Func, "sync.Once"): // these pass on the panics of others
+		return false
+	default:
+		return source.Standard(origin.Func, source.TestPackage())
+	}
+}
+
+func servesConnection(f kernel.Frame) bool { return f.Func == "net/http.(*conn).serve" }
+
 func servesHTTP(f kernel.Frame) bool { return strings.HasSuffix(f.Func, ".ServeHTTP") }
 
 func formatsValue(f kernel.Frame) bool {
@@ -82,8 +115,9 @@ func formatsValue(f kernel.Frame) bool {
 	return slices.Contains([]string{"String", "GoString", "Error", "Format", "LogValue", "MarshalText"}, method)
 }
 
-// refuseRecovery fails the world if the goroutine that logs is recovering from a panic; see Config.FailOnRecover. A panic
-// lasts until the deferred call that recovers has returned, so the goroutine still has its value and its stack.
+// refuseRecovery fails the world if the goroutine that logs is recovering from a panic; see Config.FailOnRecover.
+// A panic lasts until the deferred call that recovers has returned, so the goroutine still has its value and its
+// stack.
 func (w *World) refuseRecovery(n *node.Node) {
 	values := kernel.Panics()
 	if len(values) == 0 {

@@ -9,7 +9,10 @@ import (
 	"log"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"regexp"
 	"strings"
+	"sync"
 	"testing"
 	"text/template"
 	"time"
@@ -35,6 +38,15 @@ func (i *invoice) String() string { return fmt.Sprint(i.total) }
 type label []string
 
 func (l label) String() string { return l[0] }
+
+type order struct{ invoice *invoice }
+
+func (o *order) String() string { return fmt.Sprint(o.invoice.total) }
+
+func equal(a, b any) bool {
+	defer func() { recover() }()
+	return a == b
+}
 
 func closeOnce(c chan int) {
 	defer func() { recover() }()
@@ -64,12 +76,17 @@ func TestRecoveredPanics(t *testing.T) {
 		}, expect: "nil pointer"},
 		"a handler prints an empty label":     {handler: func() { log.Print(label{}) }, expect: "out of range"},
 		"a handler sends on a closed channel": {handler: func() { closed() <- 1 }, expect: "closed channel"},
+		"a handler prints a nil field":        {handler: func() { log.Print(&order{}) }, expect: "nil pointer"},
+		"a handler misuses a WaitGroup":       {handler: func() { new(sync.WaitGroup).Done() }, expect: "negative WaitGroup"},
+		"a handler logs and panics":           {handler: func() { log.Panic("no database") }, expect: "no database", needsOption: true},
 		"middleware recovers from a panic":    {handler: func() { recovering(givesUp) }, expect: "no database", needsOption: true},
 
 		"a worker unwinds":               {worker: func() { recovering(givesUp) }},
 		"a handler aborts":               {handler: func() { recovering(func() { panic(http.ErrAbortHandler) }) }},
 		"a handler does no wrong":        {handler: func() { recovering(func() {}) }},
 		"a handler prints a nil pointer": {handler: func() { log.Print(missing) }},
+		"a handler compares slices":      {handler: func() { equal(label{}, label{}) }},
+		"a worker tries a pattern":       {worker: func() { silently(func() { regexp.MustCompile(os.Args[0] + "(") }) }},
 		"a handler closes twice":         {handler: func() { closeOnce(closed()) }},
 	} {
 		world := func(w *sim.World) {

@@ -8,8 +8,9 @@ import (
 var processKinds = []Kind{
 	{Name: "crash", Victims: Nodes, Ending: true, Harm: Downs, Weaker: "kill", Params: []string{losesAll.Key},
 		Example: "crash b at 3s for 1s",
-		Does:    "the power fails: memory is lost, and data that was not synced may be lost. With `unsynced=lost`, all of it is",
-		Begins:  "the power fails on %s", Ends: "the power returns on %s",
+		Does: "the power fails: memory is lost, and data that was not synced may be lost. " +
+			"With `unsynced=lost`, all of it is, except the name of a new file that was synced",
+		Begins: "the power fails on %s", Ends: "the power returns on %s",
 		Apply: crash},
 	{Name: "kill", Victims: Nodes, Ending: true, Harm: Downs, Weaker: "stop",
 		Example: "kill b at 3s for 1s",

@@ -47,6 +47,7 @@ type Disk interface {
 	// HasUnsynced reports whether a power failure could take anything from the disk.
 	HasUnsynced() bool
 	// CrashLosingAll is Crash of package disk for the worst case, in which nothing survives that was not synced.
+	// A new file that was synced keeps its name, even on a strict disk.
 	CrashLosingAll() any
 	// HarmTo returns what the faults of the disk have done to a group of goroutines.
 	HarmTo(g kernel.Group) DiskHarm
@@ -158,8 +159,9 @@ type DiskHarm struct {
 
 // An Aftermath says what a process has done since an error of its disk.
 type Aftermath struct {
-	// Wrote is when a write last succeeded, or zero. Reported says that this write quotes an error, as a line of a log does.
-	Wrote    time.Time
+	// Resumed and Wrote are when the first and the last write succeeded, or zero.
+	Resumed, Wrote time.Time
+	// Reported says that the last write quotes an error, as a line of a log does.
 	Reported bool
 	// Victim is the goroutine that got the error, and Busy is how long it has waited for the disk since.
 	Victim      uint64

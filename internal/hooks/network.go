@@ -112,10 +112,17 @@ type NetworkConfig struct {
 // Heard counts what a host has asked for and got.
 type Heard struct {
 	Dialled, Answered int // TCP connections, and those of them that brought data
-	// FoundServer says that it has dialled a port at which somebody has ever listened. Astray is the first name or
-	// address at which it has found no server, or empty. Listened has the ports that it has ever opened itself.
+	// FoundServer says that it has dialled a port at which somebody has ever listened.
 	FoundServer bool
-	Astray      string
-	Listened    []Port
-	Datagrams   int
+	// Astray is the first name or address at which it has found no server, or empty.
+	Astray string
+	// AstrayAtPeer says that this address is a port of another host.
+	AstrayAtPeer bool
+	// Served says that a server has sent it anything but the responses that Missed counts.
+	Served bool
+	// Missed counts the HTTP responses by which no handler has done its work, and Status is that of the last one.
+	Missed, Status int
+	// Listened has the ports that it has ever opened itself.
+	Listened  []Port
+	Datagrams int
 }

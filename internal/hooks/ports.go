@@ -13,6 +13,8 @@ type Port struct {
 type Ports struct {
 	Open, Ever []Port
 	Opens      int // how often the host has opened one
+	// Shut is the world's time at which it has begun to close its listeners, or zero if it has opened one since.
+	Shut time.Time
 	// Missed are ports of its own loopback that the host has dialled or sent datagrams to, and has never opened.
 	Missed []int
 	// Lacking are TCP ports that other hosts have dialled, and that this one has never opened.

@@ -30,7 +30,7 @@ type config struct {
 	expect    []step
 	note      string
 	onPanic   func(any)
-	onRecover func(error, string)
+	onRecover func(any, string, bool)
 	value     any
 
 	steer  *steer

@@ -6,8 +6,9 @@ import "runtime"
 type PanicCause int
 
 const (
-	OtherCause PanicCause = iota
-	OnChannel             // a send on a channel, or its close
+	OtherCause   PanicCause = iota
+	OnChannel               // a send on a channel, or its close
+	OnComparison            // of interface values, or their use as keys
 	OnNilPointer
 )
 
@@ -22,6 +23,8 @@ func CauseOfPanic() PanicCause {
 		switch f, _ = frames.Next(); f.Function {
 		case "runtime.chansend", "runtime.closechan", "runtime.selectgo":
 			return OnChannel
+		case "runtime.efaceeq", "runtime.ifaceeq", "runtime.nilinterhash", "runtime.interhash":
+			return OnComparison
 		case "runtime.panicmem", "runtime.panicwrap":
 			return OnNilPointer
 		}

@@ -74,9 +74,10 @@ type Config struct {
 	// error, when nobody recovers. It must not return: it calls Stop, or kills the goroutine's
 	// group. Without it the process ends.
 	OnPanic func(any)
-	// OnRecover, if not nil, is called by a goroutine that has recovered from a runtime.Error, just before it goes on in
-	// the function that resumes names. [PanicStack] still works then.
-	OnRecover func(err error, resumes string)
+	// OnRecover, if not nil, is called by a goroutine that has recovered from a panic, just before it goes on in
+	// the function that resumes names. [PanicStack] still works then. Printed says that package fmt has printed the
+	// panic in the place of a value.
+	OnRecover func(value any, resumes string, printed bool)
 	// Work has the turns of goroutines take virtual time, a different amount in each world. Now and
 	// then a goroutine that could run is late. Otherwise time passes only while all goroutines
 	// wait. With a seed of [prng.Holding], goroutines are late in order to meet others.

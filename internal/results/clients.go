@@ -1,5 +1,7 @@
 package results
 
+import "cmp"
+
 // Clients says what clients have got done, besides Outcome.Answered.
 type Clients struct {
 	// Failed and Unknown count the operations of histories that had no effect, and that may have had one.
@@ -11,11 +13,18 @@ type Clients struct {
 	Heard   int `json:"heard,omitempty"`
 	// Datagrams counts the datagrams that client nodes have received.
 	Datagrams int `json:"datagrams,omitempty"`
-	// FoundServer says that a client has dialled a port at which somebody has ever listened. Otherwise Astray is an
-	// address that one has dialled, and Listening is the address of a server. Both are empty unless the world has both.
-	FoundServer bool   `json:"foundServer,omitempty"`
-	Astray      string `json:"astray,omitempty"`
-	Listening   string `json:"listening,omitempty"`
+	// FoundServer says that a client has dialled a port at which somebody has ever listened.
+	FoundServer bool `json:"foundServer,omitempty"`
+	// Astray is an address that a client has dialled in vain, and AstrayAtNode says that it is a port of a node.
+	// Listening is the address of a server, if the world has both.
+	Astray       string `json:"astray,omitempty"`
+	AstrayAtNode bool   `json:"astrayAtNode,omitempty"`
+	Listening    string `json:"listening,omitempty"`
+	// Missed counts the HTTP responses by which no handler has done its work, such as 404, and Status is one of theirs.
+	// Served says that a client has got any other answer.
+	Missed int  `json:"missed,omitempty"`
+	Status int  `json:"status,omitempty"`
+	Served bool `json:"served,omitempty"`
 	// NoneBegan says that the world had clients, and ended before any had begun to run.
 	NoneBegan bool `json:"noneBegan,omitempty"`
 }
@@ -41,8 +50,12 @@ func (w *Work) Add(o *Outcome) {
 	w.Datagrams += c.Datagrams
 	w.FoundServer = w.FoundServer || c.FoundServer
 	if w.Astray == "" {
-		w.Astray, w.Listening = c.Astray, c.Listening
+		w.Astray, w.AstrayAtNode = c.Astray, c.AstrayAtNode
 	}
+	w.Listening = cmp.Or(w.Listening, c.Listening)
+	w.Missed += c.Missed
+	w.Status = cmp.Or(w.Status, c.Status)
+	w.Served = w.Served || c.Served
 	if c.NoneBegan {
 		w.Unbegun++
 	}

@@ -49,7 +49,7 @@ const (
 func (e *Evidence) Objections() []Objection {
 	for _, rule := range []func() []Objection{
 		e.ObjectToUndecided, e.objectToHalts, e.objectToStack, e.objectToClients, e.objectToRequests,
-		e.objectToOperations, e.objectToStorm, e.objectToVersions,
+		e.objectToOperations, e.objectToResponses, e.objectToStorm, e.objectToVersions,
 	} {
 		if objections := rule(); objections != nil {
 			return objections
@@ -75,7 +75,8 @@ func (e *Evidence) objectToHalts() []Objection {
 		return nil
 	}
 	return objection(AllHalted, "an accepted failure ended all %s, so nothing after it was checked; "+
-		"report it by Errorf, so that the worlds go on, or expect it by Config.Planted", source.Count(e.Halted, "world"))
+		"report it by Errorf, so that the worlds go on, or expect it by Config.Planted",
+		source.Count(e.Halted, "world"))
 }
 
 func (e *Evidence) objectToStack() []Objection {
@@ -97,12 +98,15 @@ func (e *Evidence) objectToClients() []Objection {
 	case 2*w.Unbegun > e.Worlds:
 		return objection(ClientsNeverBegan, "%d of %s ended before any client had begun; call w.Run to give them time",
 			w.Unbegun, e.worlds())
-	case w.Astray == "": // the clients have dialled nothing, or the test has no server
+	case w.Astray == "":
 	case w.FoundServer:
 	case w.Datagrams > 0: // they have a server that needs no connection
-	default:
+	case w.Listening != "":
 		return objection(NeverConnected, "in %s, the clients dialled only addresses at which nobody ever listened, "+
 			"such as %s, but there is a server at %s", e.worlds(), w.Astray, w.Listening)
+	case w.AstrayAtNode && e.Stormy > 0: // without a storm, a test may be about a server that is down
+		return objection(NeverConnected, "in %s, the clients dialled %s, but no node ever listened at any port",
+			e.worlds(), w.Astray)
 	}
 	return nil
 }
@@ -110,8 +114,9 @@ func (e *Evidence) objectToClients() []Objection {
 func (e *Evidence) objectToRequests() (objections []Objection) {
 	for _, s := range e.Requests.neverAccepted() {
 		if e.isNoChance(s.Times) && !e.Requests.mayBeMeant(s) {
-			objections = append(objections, objection(NeverAccepted, "%s was refused in all %s, mostly with the status %d, "+
-				"so nothing was checked of it; correct the request, or take it off the list", s.Request, e.worlds(), s.Code)...)
+			objections = append(objections, objection(NeverAccepted, "%s was refused in all %s, mostly with the "+
+				"status %d, so nothing was checked of it; correct the request, or take it off the list",
+				s.Request, e.worlds(), s.Code)...)
 		}
 	}
 	return objections
@@ -138,6 +143,18 @@ func (e *Evidence) objectToOperations() (objections []Objection) {
 	return objections
 }
 
+// objectToResponses is for clients that the test has written itself.
+func (e *Evidence) objectToResponses() []Objection {
+	switch w := &e.Work; {
+	case w.Served:
+	case e.Stormy == 0: // such clients need not put up with errors, so they may expect this one
+	case e.isNoChance(w.Missed):
+		return objection(NeverAccepted, "in %s, the clients got only HTTP responses such as %d, "+
+			"so nothing was checked; correct their requests", e.worlds(), w.Status)
+	}
+	return nil
+}
+
 func (e *Evidence) objectToStorm() []Objection {
 	if e.Stormy < manyWorlds || e.Faulted > 0 {
 		return nil
@@ -150,8 +167,8 @@ func (e *Evidence) objectToVersions() []Objection {
 	if e.Versioned < manyWorlds || e.Upgrades > 0 {
 		return nil
 	}
-	return objection(NoUpgrades, "Storm.Versions has had no effect in %s; a sweep upgrades nothing, and only some storms do, "+
-		"so set Config.Runs to a larger number of storms", e.worlds())
+	return objection(NoUpgrades, "Storm.Versions has had no effect in %s; a sweep upgrades nothing, "+
+		"and only some storms do, so set Config.Runs to a larger number of storms", e.worlds())
 }
 
 // isNoChance reports whether faults can't explain that all of so many tries have failed.

@@ -68,17 +68,20 @@ type finalWrite[C any] struct {
 	send func(*client[C]) error
 }
 
-// insistWhereTheyWorked repeats each kind of final write through each server, if all servers have taken that kind at the
-// same time.
+// insistWhereTheyWorked repeats each kind of final write through each server, if all servers have taken that kind
+// at the same time.
 func (r *run[C]) insistWhereTheyWorked() {
-	if len(r.Servers) == 1 {
-		return
-	}
 	for _, write := range r.finalWrites {
-		var workedEverywhere bool
-		kernel.Aside(func() { workedEverywhere = tookTurns(write.kind.attempts(), r.Servers, r.serverOf) })
-		if workedEverywhere && !r.insistEverywhere(write.kind, r.Recovery, write.send) {
+		if r.workedEverywhere(write.kind) && !r.insistEverywhere(write.kind, r.Recovery, write.send) {
 			return
 		}
 	}
+}
+
+// workedEverywhere reports whether there are several servers, and all have taken a kind of write at the same time.
+func (r *run[C]) workedEverywhere(k kind) (worked bool) {
+	if len(r.Servers) > 1 {
+		kernel.Aside(func() { worked = tookTurns(k.attempts(), r.Servers, r.serverOf) })
+	}
+	return worked
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"testing"
 	"time"
@@ -169,5 +170,37 @@ func TestServerThatStopsTakingWrites(t *testing.T) {
 		"as the leader changes": func(server string, at time.Duration) bool { return server != servers[min(at/time.Second, 4)%3] },
 	} {
 		t.Run(name, func(t *testing.T) { sim.Config{Runs: 8}.Test(t, world(refuses)) })
+	}
+}
+
+func TestServerThatStopsAcceptingARequest(t *testing.T) {
+	world := func(refuses func(server string, at time.Duration) bool) func(*sim.World) {
+		return func(w *sim.World) {
+			for _, name := range servers {
+				w.Node(name, func(context.Context, *sim.Node) error {
+					return http.ListenAndServe(":80", http.HandlerFunc(func(rw http.ResponseWriter, _ *http.Request) {
+						if refuses(name, w.Elapsed()) {
+							rw.WriteHeader(http.StatusForbidden)
+						}
+					}))
+				})
+			}
+			all := workload.System[*workload.HTTP]{Servers: servers, Connect: workload.ConnectHTTP}
+			all.Clients, all.Every, all.Duration = 6, 200*time.Millisecond, 4*time.Second
+			workload.Run(w, all, workload.Requests{"POST /orders"})
+		}
+	}
+	const turn = 3 * time.Second
+	t.Run("for good", func(t *testing.T) {
+		config := sim.Config{Planted: true, Expect: "^no recovery: .* through b still fails, .*403"}
+		config.Test(t, world(func(server string, at time.Duration) bool { return server == "b" && at > turn }))
+	})
+	for name, refuses := range map[string]func(string, time.Duration) bool{
+		"as a follower": func(server string, _ time.Duration) bool { return server != "a" },
+		"as the others do later": func(server string, at time.Duration) bool {
+			return server == "b" && at > turn || at > 20*time.Second
+		},
+	} {
+		t.Run(name, func(t *testing.T) { sim.Config{Runs: 4}.Test(t, world(refuses)) })
 	}
 }

@@ -34,8 +34,9 @@ import (
 //
 // Now and then a client repeats its last request, which leads handlers into their code for conflicts. Responses during
 // a storm are not judged. After healing, each request has to get a status below 500 again through each server, or else
-// the property is "no recovery". A handler with a run-time error fails the world. To find those that call panic too, set
-// [sim.Config.FailOnRecover].
+// the property is "no recovery". That is also the property if one server goes on refusing a request that another
+// accepts, although all had accepted it before. A handler with a run-time error fails the world. To find those
+// that call panic too, set [sim.Config.FailOnRecover].
 type Requests []string
 
 func (l Requests) begin(r *run[*HTTP]) ending {
@@ -103,18 +104,47 @@ func (l Requests) begin(r *run[*HTTP]) ending {
 	})
 	return ending{inspect: func() {}, resume: func() {
 		for _, line := range l {
-			answered := r.insistEverywhere(kindOfCall(nameOfRequest(line), &h), r.Recovery, func(c *client[*HTTP]) error {
-				err := send(c, line, valueFor(line))
-				if status := statusOf(err); status > 0 && status < http.StatusInternalServerError {
-					return nil
-				}
-				return err
-			})
-			if !answered {
+			final := func(c *client[*HTTP]) error { return send(c, line, valueFor(line)) }
+			if !insistOnAnswers(r, kindOfCall(nameOfRequest(line), &h), final) {
 				return
 			}
 		}
 	}}
+}
+
+// insistOnAnswers sends a request through each server until it has a status below 500, and reports whether that
+// happened in time. If all servers have accepted it at the same time before, none may go on refusing what another
+// accepts.
+func insistOnAnswers(r *run[*HTTP], k kind, send func(*client[*HTTP]) error) bool {
+	var accepting string
+	refused := false
+	answered := r.insistEverywhere(k, r.Recovery, func(c *client[*HTTP]) error {
+		err := send(c)
+		if err == nil {
+			accepting = c.server
+		}
+		refused = refused || err != nil
+		return unlessRefusal(err)
+	})
+	serversDiffer := refused && accepting != ""
+	if !answered || !serversDiffer || !r.workedEverywhere(k) {
+		return answered
+	}
+	return r.insistEverywhere(k, r.Recovery, func(c *client[*HTTP]) error {
+		err := send(c)
+		if err != nil && r.through(accepting, send) != nil { // the stock may have run out
+			return unlessRefusal(err)
+		}
+		return err
+	})
+}
+
+// unlessRefusal returns nil for a response with a status below 500, and otherwise the error.
+func unlessRefusal(err error) error {
+	if status := statusOf(err); status > 0 && status < http.StatusInternalServerError {
+		return nil
+	}
+	return err
 }
 
 // nameOfRequest returns the method and the target of a request.

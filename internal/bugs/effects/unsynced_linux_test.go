@@ -14,8 +14,8 @@ import (
 	"github.com/terrella-go/terrella/sim/workload"
 )
 
-// These programs keep each ticket as an entry of a directory. Whatever the seed, a sweep has to notice if they confirm it
-// before it is synced.
+// These programs keep each ticket as an entry of a directory. Whatever the seed, a sweep has to notice if they
+// confirm it before it is synced.
 
 func syncPath(path string) error {
 	f, err := os.Open(path)
@@ -66,4 +66,18 @@ func TestEntryThatIsNotSynced(t *testing.T) {
 			}))
 		})
 	}
+}
+
+// Linux keeps the name of a new file that was synced, and bbolt relies on that. It makes no such promise for a rename.
+func TestFileThatIsSyncedWithoutItsDirectory(t *testing.T) {
+	create := func(name string) error { return errors.Join(os.WriteFile(name, nil, 0o644), syncPath(name)) }
+	t.Run("created", func(t *testing.T) { sim.Test(t, ticketOffice(create)) })
+	t.Run("renamed", func(t *testing.T) {
+		sim.Config{Planted: true, Expect: "^lost effect"}.Test(t, ticketOffice(func(name string) error {
+			if err := create("new-" + name); err != nil {
+				return err
+			}
+			return os.Rename("new-"+name, name)
+		}))
+	})
 }

@@ -107,6 +107,7 @@ func (f SummaryFile) Write(s *Summary) error {
 		other.Ran = append(other.Ran, s.Ran...)
 		other.Findings = append(other.Findings, s.Findings...)
 		other.Counted = append(other.Counted, s.Counted...)
+		other.Held = append(other.Held, s.Held...)
 		for _, u := range s.Untested {
 			if !slices.Contains(other.Untested, u) {
 				other.Untested = append(other.Untested, u)

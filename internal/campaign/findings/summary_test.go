@@ -2,6 +2,8 @@ package findings
 
 import (
 	"path/filepath"
+	"slices"
+	"strconv"
 	"testing"
 )
 
@@ -10,12 +12,16 @@ func TestCampaignsAtOnceAddUpAndALaterOneReplacesThem(t *testing.T) {
 	finish := func(f SummaryFile, seeds, want int) {
 		t.Helper()
 		own := &Summary{Ran: []Ran{{Package: "p", Test: "TestA", Seeds: seeds}}, Counted: []Counted{{Key: "k", Failures: seeds}}}
+		own.Held = []string{strconv.Itoa(seeds)}
 		if err := f.Write(own); err != nil {
 			t.Fatal(err)
 		}
 		s, err := ReadSummary(filepath.Join(dir, SummaryName))
 		if err != nil {
 			t.Fatal(err)
+		}
+		if !slices.Contains(s.Held, own.Held[0]) {
+			t.Errorf("the checks that have held are %q; want %q among them", s.Held, own.Held[0])
 		}
 		failures := 0
 		for _, c := range s.Counted {

@@ -23,7 +23,8 @@ import (
 )
 
 // To exit is often the right answer to a failing disk, so such an exit fails no world. But a bug in the handling
-// of that error often ends in a panic or a failed audit soon afterwards. So an end is excused only if it is about the error.
+// of that error often ends in a panic or a failed audit soon afterwards. So an end is excused only if it is about
+// the error.
 
 const (
 	// superviseAfter is how long a process is down that gave up because of its disk.
@@ -133,9 +134,13 @@ func (h diskHarm) explainsExit(err error) bool {
 	switch {
 	case h.isIn(err):
 		return true
-	case h.within(checkWithin, named): // it names the error as it exits
+	case h.within(h.Busy+kernel.LongestHold, named): // it names the error as it exits
+		return true
+	case h.within(checkWithin, named) && !h.VictimWrote: // only other goroutines have finished their work
 		return true
 	case h.within(giveUpWithin, named) && !h.Wrote.After(named): // it has only cleaned up since
+		return true
+	case h.within(giveUpWithin, named) && h.hasShutDown():
 		return true
 	case h.within(giveUpWithin, h.Damaged): // damaged data comes with no error that it could name
 		return true
@@ -152,6 +157,12 @@ func (h diskHarm) explainsExit(err error) bool {
 	}
 	// A program that has gone on writing has got over the error, or has dropped it. So this exit has another reason.
 	return h.Wrote.IsZero()
+}
+
+// hasShutDown reports whether the process had stopped listening before it wrote again, as a graceful shutdown does.
+func (h diskHarm) hasShutDown() bool {
+	shut := hooks.OfHost(h.node.Host).Ports().Shut
+	return h.within(giveUpWithin, shut) && !h.Resumed.Before(shut)
 }
 
 // isLoggedWith reports whether the value of a panic is the message of a line that has one of the errors too.
@@ -226,7 +237,8 @@ func (n *Node) gaveUp(err error, panics ...any) bool {
 	return true
 }
 
-// explainNoExcuse tells the reader of a report why the end of a process fails the world although its disk has just failed.
+// explainNoExcuse tells the reader of a report why the end of a process fails the world although its disk has just
+// failed.
 func (n *Node) explainNoExcuse(panics []any) {
 	if slices.ContainsFunc(panics, IsMistake) {
 		return
@@ -234,8 +246,8 @@ func (n *Node) explainNoExcuse(panics []any) {
 	note := "sim: the disk has just failed, but this panic does not name that error. " +
 		"If the program means to give up, let it panic with the error."
 	if len(panics) == 0 {
-		note = "sim: the disk has just failed, but the program has written again since, and its last words do not name " +
-			"that error. If it means to give up, let it print the error as it exits."
+		note = "sim: the disk has just failed, but the program has written again since, and its last words " +
+			"do not name that error. If it means to give up, let it print the error as it exits."
 	}
 	kernel.Unmarked(0, func() {
 		if h := n.diskHarm(); h.within(giveUpWithin, h.Failed) {

@@ -6,6 +6,7 @@ import (
 	"internal/runtime/atomic"
 	"internal/runtime/math"
 	"internal/runtime/sys"
+	_ "unsafe" // for linkname
 )
 
 // What ends a real process must end no more than a simulated one: a panic, a fatal error, a fault of the
@@ -25,15 +26,16 @@ func simPanicked(arg any) {
 	w.onPanic(arg)
 }
 
-// simRecovered tells the world of a run-time error from which the current goroutine recovers. The deferred call has
+// simRecovered tells the world of a panic from which the current goroutine recovers. The deferred call has
 // returned, and the stack is still that of the panic.
 func simRecovered(p *_panic) {
 	gp := getg()
 	w := simWorldOf(gp)
-	err, ok := p.arg.(Error)
-	if !ok || w == nil || w.onRecover == nil {
+	if w == nil || w.onRecover == nil {
 		return
 	}
+	printed := gp.sim.printsPanic
+	gp.sim.printsPanic = false
 	sp, pc := sys.GetCallerSP(), sys.GetCallerPC()
 	var resumes string
 	systemstack(func() {
@@ -44,8 +46,13 @@ func simRecovered(p *_panic) {
 			}
 		}
 	})
-	w.onRecover(err, funcNameForPrint(resumes))
+	w.onRecover(p.arg, funcNameForPrint(resumes), printed)
 }
+
+// simPrintsPanic is called when package fmt has recovered from the panic of a method whose receiver is no nil pointer.
+//
+//go:linkname simPrintsPanic
+func simPrintsPanic() { getg().sim.printsPanic = true }
 
 // simPanics returns the values of the panics that are under way in the current goroutine, the first
 // one first. A deferred call may panic, too, or panic again with what it has recovered.

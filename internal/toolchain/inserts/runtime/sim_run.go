@@ -31,7 +31,7 @@ type simConfig struct {
 	expect    []simStep
 	note      string
 	onPanic   func(any)
-	onRecover func(error, string)
+	onRecover func(any, string, bool)
 	value     any
 
 	steer  *simSteer

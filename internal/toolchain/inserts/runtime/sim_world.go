@@ -22,18 +22,18 @@ type simWorld struct {
 	seed       uint64 // root key of goroutines' decisions
 	fifo       bool   // no scheduling points, and timers of one instant fire in the order in which they were set
 	strategy   simStrategy
-	maxSteps   uint64                          // end the world after so many steps
-	maxWait    uint64                          // end the world when its function has waited for so many steps, but not for time
-	checkAt    uint64                          // step at which that is looked at
-	mainEpoch  uint32                          // of main, when that was last looked at
-	maxStill   uint64                          // end the world after so many steps without progress or a timer; see livelocked
-	maxTime    int64                           // end the world when time would pass this point
-	onPanic    func(any)                       // called for a panic that nobody recovers from; does not return
-	onRecover  func(err error, resumes string) // see simRecovered
-	value      any                             // what the world was given to keep
-	host       *g                              // goroutine that called simRun and waits for the end
-	main       *g                              // goroutine that runs the world's function
-	redraw     uint64                          // luck from step redrawFrom on
+	maxSteps   uint64                  // end the world after so many steps
+	maxWait    uint64                  // end the world when its function has waited for so many steps, but not for time
+	checkAt    uint64                  // step at which that is looked at
+	mainEpoch  uint32                  // of main, when that was last looked at
+	maxStill   uint64                  // end the world after so many steps without progress or a timer; see livelocked
+	maxTime    int64                   // end the world when time would pass this point
+	onPanic    func(any)               // called for a panic that nobody recovers from; does not return
+	onRecover  func(any, string, bool) // see simRecovered
+	value      any                     // what the world was given to keep
+	host       *g                      // goroutine that called simRun and waits for the end
+	main       *g                      // goroutine that runs the world's function
+	redraw     uint64                  // luck from step redrawFrom on
 	redrawFrom uint64
 	luck       uint64 // enters all decisions of goroutines
 
@@ -182,6 +182,7 @@ type simG struct {
 	wants         uintptr
 	counter       uintptr  // of the wait group that it is about to wait for
 	hosted        bool     // a simulated machine answers its system calls
+	printsPanic   bool     // see simPrintsPanic
 	caller        uintptr  // its process while that answers a call; see simRaceEnterCall
 	key           uint64   // identity: from the seed, its creator's key and its number there
 	rand          uint64   // state of its random numbers
