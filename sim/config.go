@@ -66,8 +66,8 @@ type Config struct {
 	// A restart policy then starts the process again; see [RestartPolicy].
 	PanicIsCrash bool
 	// FailOnRecover fails the world if an HTTP handler of a node calls panic, and net/http or some middleware logs that
-	// as it recovers. A recovered run-time error, such as a nil pointer, fails the world even without it. Neither is seen
-	// in a program that needs C.
+	// as it recovers. A recovered run-time error, such as a nil pointer, fails the world even without it. Neither
+	// is seen in a program that needs C.
 	FailOnRecover bool
 	// AllowLeaks lets the test's function return while goroutines that it started still run.
 	AllowLeaks bool

@@ -191,8 +191,8 @@ func (c suiteControl) Go(n *Node, draw uint64, f func()) {
 	n.node.Process().Group.Go(prng.Seed(draw).Name("overlap"), f)
 }
 
-// overtaxesTest reports whether a failure may only be due to an existing test, which has no restarts and was not written
-// for faults. The world has ended.
+// overtaxesTest reports whether a failure may only be due to an existing test, which has no restarts and was not
+// written for faults. The world has ended.
 func (w *World) overtaxesTest(f *failure) bool {
 	s := &w.serial
 	switch {

@@ -109,9 +109,10 @@ func (w *World) awaitCircle(steered bool) {
 	kernel.AwaitCircle()
 }
 
-// followCutCircle decides whether a long wait for a lock was a deadlock, if a fault has ended the waiting process before
-// that was clear. It runs the world again with only the faults that came before each such one, and returns the first run
-// that fails. Otherwise it returns o. If the test itself has ended the process, no run can tell, and the user has to.
+// followCutCircle decides whether a long wait for a lock was a deadlock, if a fault has ended the waiting process
+// before that was clear. It runs the world again with only the faults that came before each such one, and returns
+// the first run that fails. Otherwise it returns o. If the test itself has ended the process, no run can tell, and
+// the user has to.
 func (p *program) followCutCircle(o *outcome, h how) *outcome {
 	if o.result.Cut.Func == "" || o.failure != nil {
 		return o

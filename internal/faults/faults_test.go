@@ -114,8 +114,8 @@ var anyFault = rapid.Custom(func(t *rapid.T) Fault {
 })
 
 func TestAllFaultsReadAsTheyAreWritten(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		f := anyFault.Draw(t, "fault")
+	for seed := range 2000 {
+		f := anyFault.Example(seed)
 		if err := f.Validate(); err != nil {
 			t.Fatalf("%+v: %v", f, err)
 		}
@@ -126,7 +126,7 @@ func TestAllFaultsReadAsTheyAreWritten(t *testing.T) {
 		if !reflect.DeepEqual(back, f) {
 			t.Fatalf("%q is read as\n%+v and not\n%+v", f, back, f)
 		}
-	})
+	}
 }
 
 func TestFaultsThatAreNone(t *testing.T) {

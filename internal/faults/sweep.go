@@ -173,8 +173,8 @@ func (in *Injector) sweptFault(c *surveyedCall, st *sweepStrike) (f SweptFault, 
 		return f, false
 	}
 	f.Fault = Fault{Kind: kinds[i], Inject: g.call, Groups: [][]string{{c.Node}}}
-	// Others may rely on what a message tells them, so by then all of it has to be synced. A sweep tries each call once,
-	// and can't leave it to chance whether that shows.
+	// Others may rely on what a message tells them, so by then all of it has to be synced. A sweep tries each call
+	// once, and can't leave it to chance whether that shows.
 	if f.Kind == "crash" && slices.Contains(messageCalls, c.Kind) {
 		f.Params = []Param{losesAll}
 	}

@@ -3,7 +3,8 @@ package plan
 import "time"
 
 // DefaultStart is when worlds begin, unless their case or their test names another time. It is recent, because
-// programs reject a clock that is behind their own epoch, and fixed, because a seed has to give the same world tomorrow.
+// programs reject a clock that is behind their own epoch, and fixed, because a seed has to give the same world
+// tomorrow.
 var DefaultStart = time.Date(2027, time.January, 1, 0, 0, 0, 0, time.UTC)
 
 // impliedStart is the start of a stored plan that names none.

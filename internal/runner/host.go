@@ -132,8 +132,8 @@ var started = time.Now()
 
 func (h *host) Late() bool { return h.Interrupted() || h.lateFor(time.Duration(h.longest.Load())) }
 
-// outOfTime reports whether the test would time out during its next worlds. A search that stops for that has no verdict,
-// so it leaves itself less time than the work on a failure does.
+// outOfTime reports whether the test would time out during its next worlds. A search that stops for that has no
+// verdict, so it leaves itself less time than the work on a failure does.
 func (h *host) outOfTime() bool {
 	at := h.test.Deadline
 	reserve := at.Sub(started)/50 + 2*time.Duration(h.longest.Load())

@@ -49,7 +49,8 @@ func (s *testSearch) idleFlags() (reasons []string) {
 	}
 	isLifted := func(n results.AcceptedCount) bool { return n.Name == s.options.Unaccept }
 	if name := s.options.Unaccept; name != "" && !slices.ContainsFunc(s.sum.Accepted, isLifted) {
-		reasons = append(reasons, fmt.Sprintf("-sim.unaccept has no effect: the test accepts no failure by the name %q", name))
+		reasons = append(reasons,
+			fmt.Sprintf("-sim.unaccept has no effect: the test accepts no failure by the name %q", name))
 	}
 	if s.sum.Serial.Comparison != nil {
 		return reasons

@@ -80,7 +80,8 @@ func (s *testSearch) reportGaps() {
 		return
 	}
 	if sum.Halted > 0 {
-		s.Warn(fmt.Sprintf("%d of %s ended at an accepted failure, so their later checks did not run", sum.Halted, worlds))
+		s.Warn(fmt.Sprintf("%d of %s ended at an accepted failure, so their later checks did not run",
+			sum.Halted, worlds))
 	}
 	if sum.Undecided > 0 {
 		s.Warn(fmt.Sprintf("the checker could not decide the histories of %d of %s", sum.Undecided, worlds))

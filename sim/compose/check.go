@@ -152,7 +152,8 @@ func isFrontEnd(s *service, all []*service) bool {
 	case len(s.Ports) > 0:
 		return true
 	}
-	// Nobody can call a service without a port, unless a proxy leads there. It may get its jobs from an API or a volume.
+	// Nobody can call a service without a port, unless a proxy leads there. It may get its jobs from an API or a
+	// volume.
 	return slices.ContainsFunc(all, func(proxy *service) bool {
 		return len(proxy.Ports) > 0 && slices.Contains(proxy.Mentions, s.Name)
 	})
@@ -170,8 +171,8 @@ func mayChangeData(s *service, all []*service) bool {
 	})
 }
 
-// isOnlyClient reports whether a service that is neither Go nor a known server is a front end, a worker or a tool, which
-// no Go service calls. A server is not, even if nothing names it: its address may be in the code.
+// isOnlyClient reports whether a service that is neither Go nor a known server is a front end, a worker or a tool,
+// which no Go service calls. A server is not, even if nothing names it: its address may be in the code.
 func isOnlyClient(s *service, all []*service) bool {
 	if !s.unknown || s.mayBeOwnCode() || !slices.ContainsFunc(all, (*service).mayBeOwnCode) {
 		return false

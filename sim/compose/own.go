@@ -109,7 +109,8 @@ func prepareOnImage(from *stack.Service, digest string) *service {
 	for _, file := range own.Outdated(on.Copied) {
 		changed = append(changed, strings.TrimPrefix(relative(file), "./"))
 	}
-	if s.outdated = changed != nil; s.outdated {
+	if changed != nil {
+		s.outdated = true
 		s.problem(outdatedKey, "the image %s lacks today's %s", on.Name, source.Some(changed, 4))
 	}
 	return s

@@ -96,8 +96,8 @@ func startEngine(t *testing.T) *engine {
 	return e
 }
 
-// baseScript makes an image with the Go release of the tests. Containers have no network, so it already has the packages
-// that the setup installs, and no sources of others.
+// baseScript makes an image with the Go release of the tests. Containers have no network, so it already has the
+// packages that the setup installs, and no sources of others.
 const baseScript = `
 DEBOOTSTRAP_DIR=$PWD/packages/usr/share/debootstrap unshare --mount --pid --fork --mount-proc \
 	packages/usr/sbin/debootstrap --variant=minbase --include=git,postgresql,redis-server,sqlite3 bookworm base

@@ -92,8 +92,10 @@ func guard(order string) {
 	// A process may start another while it is killed, and one that is in the middle of exec shows no environment.
 	const emptyRounds, maxRounds, pause = 3, 200, 50 * time.Millisecond
 	for round, empty := 0, 0; round < maxRounds && empty < emptyRounds; round++ {
-		if empty++; killMarked(session, mark) {
+		if killMarked(session, mark) {
 			empty = 0
+		} else {
+			empty++
 		}
 		time.Sleep(pause)
 	}

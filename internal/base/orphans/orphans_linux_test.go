@@ -118,7 +118,7 @@ func TestProcessesStayAfterRelease(t *testing.T) {
 
 func TestDaemonsAndProcessesOfOthersStay(t *testing.T) {
 	if _, err := exec.LookPath("setsid"); err != nil {
-		t.Skip(err)
+		t.Skip("a daemon is started with setsid, which is not installed")
 	}
 	withDaemon := start(t, "guard", "setsid sh -c 'echo; exec cat' <&3")
 	other := start(t, "guard", "echo; exec cat <&3")

@@ -44,8 +44,8 @@ func Decode(run *trace.Run, build func(program string) (string, error)) {
 	}
 	maskRun(run, conns)
 	if err != nil {
-		run.Undecoded = "the bytes of known protocols are left out, since they may hold passwords and the " + err.Error() +
-			"; replay the failure where the decoder can be built"
+		run.Undecoded = "the bytes of known protocols are left out, since they may hold passwords and the " +
+			err.Error() + "; replay the failure where the decoder can be built"
 		return
 	}
 	run.Messages, run.Undecoded = collect(known, lines), ""

@@ -163,7 +163,8 @@ func (t *Trial) doubtOfSleeps() string {
 			"The program waits " + describeSleeps(t.sleeps) + ".\n" +
 			"If your fix has added a wait, try it without. To have that checked, save the failure anew without your fix."
 	}
-	return "That says little, because the failure may have been a race, and the program now waits " + describeSleeps(t.sleeps) +
+	return "That says little, because the failure may have been a race, and the program now waits " +
+		describeSleeps(t.sleeps) +
 		".\nThe scheduler does not delay a goroutine for so long, but a busy machine may. " +
 		"Try your fix with the waits as they were."
 }

@@ -67,9 +67,10 @@ func (t *Trial) tooRare() bool {
 	return !t.measurable() && t.file.Rate(plan.Schedules).Of+t.file.Rate(plan.Near).Of > 0
 }
 
-// Unfinished reports whether the test's timeout has ended the trial, or the rarity of a failure calls for more runs than
-// were made. The test must not pass then, unless it runs a stack and has made all the runs that its budget allows: those are seldom enough, so no failure of a
-// stack could stay as a regression test. The same holds for a sweep.
+// Unfinished reports whether the test's timeout has ended the trial, or the rarity of a failure calls for more
+// runs than were made. The test must not pass then, unless it runs a stack and has made all the runs that its
+// budget allows: those are seldom enough, so no failure of a stack could stay as a regression test. The same holds
+// for a sweep.
 func (t *Trial) Unfinished() bool {
 	return t.late || t.needsRuns() && !t.runsStack() && t.swept == nil
 }

@@ -135,8 +135,9 @@ var (
 
 func isForDevelopment(file string) bool {
 	isInDir := func(dir string) bool { return strings.Contains(file, "/"+dir+"/") }
-	return slices.ContainsFunc(developmentDirs, isInDir) || slices.ContainsFunc(developmentFiles, func(pattern string) bool {
+	isCalled := func(pattern string) bool {
 		matches, _ := path.Match(pattern, path.Base(file)) // the patterns are well-formed
 		return matches
-	})
+	}
+	return slices.ContainsFunc(developmentDirs, isInDir) || slices.ContainsFunc(developmentFiles, isCalled)
 }

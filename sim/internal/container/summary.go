@@ -113,7 +113,8 @@ func (c *Container) describe(s *results.Service) {
 	}
 	is := c.Condition()
 	h, _ := c.suspect()
-	// A worker that runs like cron also exits at once each time. But one that prints its usage, or lacks its queue, finds no server.
+	// A worker that runs like cron also exits at once each time. But one that prints its usage, or lacks its
+	// queue, finds no server.
 	onlyExits := h.instant >= earlyEndsKept && !hooks.OfHost(c.node.Host).Heard().FoundServer
 	s.Stuck = is.Loops != nil || is.Waits || onlyExits || c.waitsInVain()
 	s.Closed = c.neverOpened(c.Listen.Promised)

@@ -76,8 +76,8 @@ type Container struct {
 	// RestartAtHeal is for a server that an error of its disk can leave stuck. World.Heal restarts it after such
 	// faults, as an operator would.
 	RestartAtHeal bool
-	// SettlesBeforeFaults is for a server that leaves it to the kernel to write back what the test has set up in it. The
-	// first call of World.Inject makes its disk durable, as if that had been done long ago.
+	// SettlesBeforeFaults is for a server that leaves it to the kernel to write back what the test has set up in
+	// it. The first call of World.Inject makes its disk durable, as if that had been done long ago.
 	SettlesBeforeFaults bool
 
 	// Console is how a user looks inside the node.

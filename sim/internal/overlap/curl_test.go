@@ -41,7 +41,7 @@ func TestCurlMasksSecretsAndKeepsTextAsText(t *testing.T) {
 func TestCurlSendsTheVeryRequest(t *testing.T) {
 	for _, program := range []string{"bash", "curl"} {
 		if _, err := exec.LookPath(program); err != nil {
-			t.Skip(err)
+			t.Skipf("the commands are run by %s, which is not installed", program)
 		}
 	}
 	arrived := make(chan serial.Request, 10)

@@ -82,7 +82,8 @@ func (r *Recorder) attachOperations(run *trace.Run) {
 		text := show(v.value)
 		if answer := r.answer(v); answer != "" {
 			text = answer
-			run.Attachments = append(run.Attachments, trace.Attachment{Event: v.event, Key: trace.AttachedAnswer, Data: []byte(text)})
+			run.Attachments = append(run.Attachments,
+				trace.Attachment{Event: v.event, Key: trace.AttachedAnswer, Data: []byte(text)})
 		}
 		run.Attachments = append(run.Attachments, trace.Attachment{Event: v.event, Key: v.key, Data: []byte(text)})
 	}
@@ -97,7 +98,8 @@ func (r *Recorder) answer(v value) string {
 	if v.call == trace.None || !hasEmptyPart(reflect.ValueOf(v.value)) {
 		return ""
 	}
-	i, found := slices.BinarySearchFunc(r.calls, v.call, func(c call, event uint64) int { return cmp.Compare(c.event, event) })
+	byEvent := func(c call, event uint64) int { return cmp.Compare(c.event, event) }
+	i, found := slices.BinarySearchFunc(r.calls, v.call, byEvent)
 	if !found {
 		return ""
 	}

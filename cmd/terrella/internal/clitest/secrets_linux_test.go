@@ -25,8 +25,8 @@ var (
 	inBase64      = regexp.MustCompile(`[A-Za-z0-9+/]{16,}`)
 )
 
-// leaksIn returns the planted secrets in some data, with what precedes them. It also looks into Base64 and gzip, however
-// they are nested.
+// leaksIn returns the planted secrets in some data, with what precedes them. It also looks into Base64 and gzip,
+// however they are nested.
 func leaksIn(data []byte, depth int) (leaks []string) {
 	if bytes.Contains(data, []byte(planted[:8])) || bytes.Contains(data, []byte(hex.EncodeToString([]byte(planted)))) {
 		leaks = plantedSecret.FindAllString(string(data), -1)

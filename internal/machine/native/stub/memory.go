@@ -84,8 +84,8 @@ func (k *Keeper) tryMemory() error {
 	return k.self.copy(writing, at, b)
 }
 
-// isDirectCopyFiltered reports whether the calls of copyDirectly are refused as such. No security module keeps a process
-// from its own memory, so only a filter can answer anything but that the address 0 is bad.
+// isDirectCopyFiltered reports whether the calls of copyDirectly are refused as such. No security module keeps a
+// process from its own memory, so only a filter can answer anything but that the address 0 is bad.
 func isDirectCopyFiltered() bool {
 	for _, a := range []access{reading, writing} {
 		if !errors.Is(copyDirectly(syscall.Getpid(), a, 0, make([]byte, 1)), syscall.EFAULT) {

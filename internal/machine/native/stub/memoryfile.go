@@ -103,7 +103,8 @@ func (f *memoryFile) readMaps(tid int) error {
 func openOfThread(tid int, name string, mode uintptr) (uintptr, error) {
 	const anyDirectory = 0 // the path is absolute
 	path := []byte("/proc/" + strconv.Itoa(tid) + "/" + name + "\x00")
-	fd, _, errno := syscall.RawSyscall(syscall.SYS_OPENAT, anyDirectory, uintptr(unsafe.Pointer(&path[0])), mode|syscall.O_CLOEXEC)
+	mode |= syscall.O_CLOEXEC
+	fd, _, errno := syscall.RawSyscall(syscall.SYS_OPENAT, anyDirectory, uintptr(unsafe.Pointer(&path[0])), mode)
 	if errno != 0 {
 		return 0, errno
 	}

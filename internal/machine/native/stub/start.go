@@ -115,7 +115,8 @@ func (k *Keeper) boot(file int) error {
 	case why == syscall.ENOSYS:
 		return fmt.Errorf("it has no seccomp filters: %w", why)
 	case why != 0:
-		return fmt.Errorf("it forbids a seccomp filter (%w); a container's profile has to allow the calls seccomp and prctl", why)
+		return fmt.Errorf("it forbids a seccomp filter (%w); "+
+			"a container's profile has to allow the calls seccomp and prctl", why)
 	}
 	return errors.New("a helper process ended at once; emulators of other processors can't run it")
 }

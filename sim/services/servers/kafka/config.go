@@ -62,7 +62,8 @@ func parseFlags(args []string) (c config, err error) {
 	f.StringVar(&c.dir, "log.dirs", "/var/lib/kafka/data", "the directory of the journal")
 	f.StringVar(&c.clusterID, "cluster.id", "kafka", "the name of the cluster")
 	c.fsync = true
-	f.BoolFunc("fsync", "sync all records, or nothing; by default, sync what replicas would keep", func(text string) (err error) {
+	const fsyncUsage = "sync all records, or nothing; by default, sync what replicas would keep"
+	f.BoolFunc("fsync", fsyncUsage, func(text string) (err error) {
 		c.fsync, err = strconv.ParseBool(text)
 		c.syncsAll = c.fsync
 		return err

@@ -146,13 +146,17 @@ func (j *Journal) Add(entry []byte) {
 
 // Sync returns when all entries that were added before the call are durable. Callers share one fsync.
 // After an error the server knows more than its file does, so it has to end.
-func (j *Journal) Sync() error { return j.flush(&j.synced) }
+func (j *Journal) Sync() error { return j.flush(true) }
 
 // Write is Sync without the fsync. The entries then outlive the process, but may not outlive a power failure.
-func (j *Journal) Write() error { return j.flush(&j.written) }
+func (j *Journal) Write() error { return j.flush(false) }
 
-// flush writes, and syncs if need be, until a counter of the journal has reached the entries that were added so far.
-func (j *Journal) flush(counter *int) error {
+// flush writes the entries that were added so far, unless another caller has done so.
+func (j *Journal) flush(sync bool) error {
+	counter := &j.written
+	if sync {
+		counter = &j.synced
+	}
 	j.mu.Lock()
 	wanted, done := j.added, *counter
 	j.mu.Unlock()
@@ -171,7 +175,7 @@ func (j *Journal) flush(counter *int) error {
 	if len(data) > 0 {
 		_, j.err = j.file.Write(data)
 	}
-	if j.err == nil && j.fsync && counter == &j.synced {
+	if j.err == nil && j.fsync && sync {
 		j.err = j.file.Sync()
 	}
 	if j.err == nil {
