@@ -272,7 +272,7 @@ func (f *fuzz) config(seeded bool) (*campaign.Config, error) {
 		Queue:  &campaign.Local{Limit: f.runs, Shard: f.share, Sharers: uint64(f.workers)},
 		Memory: uint64(memory), Patience: f.patience, Work: f.shrink, Out: f.folder, Guide: f.guide,
 		Objects: true,
-		Sweep: f.mix(), Cover: f.cover != cover.Off, Root: console.SourceRoot(),
+		Sweep:   f.mix(), Cover: f.cover != cover.Off, Root: console.SourceRoot(),
 	}, nil
 }
 
@@ -339,7 +339,7 @@ func (f *fuzz) report(c *campaign.Campaign, config *campaign.Config, trouble err
 	case s.Seeds == s.Skipped && !idle:
 		return console.Environment(errors.New("each world was skipped; go test -v says why"))
 	case untested > 0:
-		return console.Environment(errors.New("not all tests have a verdict, so that nothing failed does not speak for them"))
+		return console.Environment(errors.New("no test has failed, but some tests have no verdict"))
 	}
 	return nil
 }
