@@ -3,6 +3,7 @@ package checker
 import (
 	"errors"
 	"fmt"
+	"math"
 	"testing"
 
 	"github.com/terrella-go/terrella/internal/base/prng"
@@ -21,8 +22,15 @@ func frontiersAgree[S, In, Out any](m Model[S, In, Out], ops []Operation[In, Out
 	for _, p := range j.parts {
 		team := newTeam(&j.m, p, j.ops)
 		team.join()
-		if illegal, _ := team.refuter.run(work, bytes); illegal && want == Ok {
-			return errors.New("the refuter refutes a legal history")
+		if illegal, _ := team.refuter.run(work, bytes); illegal {
+			if want == Ok {
+				return errors.New("the refuter refutes a legal history")
+			}
+			prefix := newShrinker(j, p)
+			prefix.endAt(p.ret[team.refuter.gates[team.refuter.passed].op] + 1)
+			if newSearch(&j.m, prefix.part(), j.ops).run(j.c, nil) != Illegal {
+				return errors.New("the refuter blames a return up to which the history is legal")
+			}
 		}
 		found, _ := team.guesser.run(work, bytes)
 		if allFound = allFound && found; !found {
@@ -100,6 +108,35 @@ func TestAgreeInStorms(t *testing.T) {
 	agreeInStorms(t, Bank(map[string]int64{"a": 15, "b": 10, "c": 0, "d": -3}), long, bankInput)
 }
 
+// These models have integers in their states, by which the ceiling of the refuter goes.
+func TestAgreeUnderCeilings(t *testing.T) {
+	const length = 12
+	agreeInStorms(t, ownBank(3, false), length, moves(3, 3))
+	agreeInStorms(t, ownBank(4, true), length, moves(4, 100))
+	agreeInStorms(t, bankOfMaps, length, moves(3, 3))
+	agreeInStorms(t, warehouse, length, orders(60))
+	agreeInStorms(t, arithmetic("overflows", math.MaxInt32-2, func(s, in int) int { return s + in }),
+		length, between(-2, 3))
+	agreeInStorms(t, arithmetic("gains that grow", 1, func(s, in int) int { return s*(3-2*in) + in }),
+		length, between(0, 3))
+	agreeInStorms(t, arithmetic("rare leaps", 0, func(s, in int) int {
+		if mix(uint64(s*8+in))%4 == 0 {
+			return s + 5*in - 12
+		}
+		return s + in%3 - 1
+	}), length, between(0, 4))
+}
+
+// arithmetic returns a model of one integer. The input 0 reads it, and other inputs change it.
+func arithmetic(name string, initial int, change func(s, in int) int) Model[int, int, int] {
+	return Sequential(name, initial, func(s, in int) (int, int) {
+		if in == 0 {
+			return s, s
+		}
+		return change(s, in), 0
+	})
+}
+
 // logWithoutIndices is a log that reports only every third index.
 func logWithoutIndices() Model[List[int], iop, LogResult[int]] {
 	m := Log[int]()
@@ -124,6 +161,8 @@ func TestRefuterCountsWhatIsSpent(t *testing.T) {
 		"one addition twice":         {[]int{1, 10}, []int{10, 20}, true},
 		"more than all of them":      {[]int{1, 2, 3}, []int{3, 10}, true},
 		"less than an earlier read":  {[]int{1, 2, 3}, []int{3, 2}, true},
+		"a sum out of reach":         {[]int{1, 2, 3, 4}, []int{12}, true},
+		"a rise that is used up":     {[]int{1, 2, 3, -1, -2, -3}, []int{3, 0, 3, 0, 1}, true},
 		"either way to the same sum": {[]int{1, 2, 3}, []int{3, 4}, false},
 	} {
 		var ops []Operation[int, int]

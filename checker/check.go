@@ -96,7 +96,9 @@ type PartResult struct {
 	Linearized int   // how many operations the search could put in order
 	Order      []int // for Ok, the IDs in the order found, which the model has accepted
 
-	bad *clash
+	bad         *clash
+	refutedAt   int32  // for Illegal, the rank of a return with which the part is illegal already, or 0
+	unexplained string // for Unknown, the operation at which the search is stuck, if it can tell
 }
 
 // Algorithms returns the algorithms that judged the parts, sorted and each once.
@@ -221,8 +223,12 @@ func (p *PartResult) undecided() string {
 	advice = append(advice,
 		"write values that are all different, but add few different amounts to counters",
 		"set Model.Key and Model.Reads", "raise the bounds of checker.Config")
+	stuck := ""
+	if p.unexplained != "" {
+		stuck = fmt.Sprintf("    no order found so far explains %s\n", p.unexplained)
+	}
 	return fmt.Sprintf("  %s: %d of %d operations put in order after %d steps and %d MiB; "+
-		"up to %d were open at once, %d have an unknown outcome\n    what would help: %s\n",
+		"up to %d were open at once, %d have an unknown outcome\n%s    what would help: %s\n",
 		name, p.Linearized, p.Operations, p.Steps, p.Bytes>>20, p.Open, p.Uncertain,
-		strings.Join(advice, "; "))
+		stuck, strings.Join(advice, "; "))
 }

@@ -44,8 +44,9 @@
 //
 // Each operation of unknown outcome can double the number of orders. So if the search of such a history takes
 // long, two others join it. One tries only the likely orders, and the other looks for an answer that
-// no choice of these operations explains. They work with any model, and usually cope with
-// hundreds of timeouts.
+// no choice of these operations explains. They work with any model. The first usually copes with
+// hundreds of timeouts. The second has to try each state that the timeouts can lead to, and manages about
+// 100,000 states. If both fail, the result names the first operation that no order found so far explains.
 //
 // Every [Ok] rests on an order of operations that the model has replayed. Every [Illegal] comes
 // with an [Explanation]: a few operations that contradict each other, and the kind of violation,

@@ -218,7 +218,7 @@ func (j *job[S, In, Out]) explain(r *Result) *Explanation {
 
 func (j *job[S, In, Out]) explainPart(p *part, pr *PartResult, e *Explanation) {
 	checkerclock.Quoted(j.ops)
-	small := newShrinker(j, p).shrink(pr.bad).part()
+	small := newShrinker(j, p).shrink(pr).part()
 	best := j.longestOrder(small)
 	for i, op := range small.ops {
 		j.suspect(e, j.ops[op], small.ret[i] == never)

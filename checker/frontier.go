@@ -225,11 +225,17 @@ type stateTable struct {
 	compute func(state, op int32) int32
 	// distance is Model.distance, or nil.
 	distance func(state, op int32) int32
-	recent   []knownStep // by state and column; a new step replaces an old one
-	misses   int         // steps that were computed since recent has grown
-	work     int64
-	bytes    int64 // of the states
-	pause    int64 // the work at which the simulator is next told that the search is alive
+	// read returns the integers of a state, for a ceiling.
+	read func(state int32) reading
+	// computed, if it is set, is told of each step that the model has accepted.
+	computed func(state, next, column int32)
+
+	recent    []knownStep // by state and column; a new step replaces an old one
+	maxRecent int         // recent does not grow beyond this length
+	misses    int         // steps that were computed since recent has grown
+	work      int64
+	bytes     int64 // of the states
+	pause     int64 // the work at which the simulator is next told that the search is alive
 }
 
 type knownStep struct{ state, op, next int32 }
@@ -237,8 +243,8 @@ type knownStep struct{ state, op, next int32 }
 // stepWork is the work of a call of Model.Step, where a step that is looked up counts 1.
 const stepWork = 32
 
-// maxRecent bounds the number of steps that a stateTable remembers.
-const maxRecent = 1 << 18
+// knownStepBytes is the memory of a step that a stateTable remembers.
+const knownStepBytes = int64(unsafe.Sizeof(knownStep{}))
 
 // stateOverhead is the memory of a state beyond its own size: its entry in the index, and a guess at
 // what it points to. The map of a small bank takes about 250 bytes.
@@ -247,7 +253,7 @@ const stateOverhead = 256
 func newStateTable[S, In, Out any](
 	m *Model[S, In, Out], p *part, ops []*Operation[In, Out], c *course,
 ) *stateTable {
-	t := &stateTable{course: c}
+	t := &stateTable{course: c, maxRecent: 1 << 18}
 	t.forget(1 << 8)
 	var states []S
 	var sameHash []int32         // by state: the one before it with the same hash
@@ -279,6 +285,8 @@ func newStateTable[S, In, Out any](
 		}
 		return number(next)
 	}
+	gauges := newGauges()
+	t.read = func(state int32) reading { return gauges.read(reflect.ValueOf(&states[state]).Elem()) }
 	if m.distance != nil {
 		t.distance = func(state, op int32) int32 {
 			t.work += stepWork / 2
@@ -306,7 +314,10 @@ func (t *stateTable) step(state, op, column int32) int32 {
 	t.work += stepWork
 	next := t.compute(state, op)
 	*k = knownStep{state, op, next}
-	if t.misses++; t.misses > len(t.recent) && len(t.recent) < maxRecent {
+	if next != none && t.computed != nil {
+		t.computed(state, next, column)
+	}
+	if t.misses++; t.misses > len(t.recent) && 4*len(t.recent) <= t.maxRecent {
 		t.forget(4 * len(t.recent))
 	}
 	return next

@@ -6,6 +6,8 @@ import (
 	"reflect"
 	"slices"
 	"sync/atomic"
+
+	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
 )
 
 // A job is a check under way.
@@ -126,6 +128,9 @@ func (j *job[S, In, Out]) run() Result {
 	}
 	if r.Verdict == Illegal && len(j.ops) <= levelsUpTo {
 		r.weaker = j.stillMeets
+	}
+	if r.Verdict == Unknown {
+		checkerclock.Quoted(j.ops) // the text of the result names an operation
 	}
 	r.explain = func() *Explanation { return j.explain(&r) }
 	return r

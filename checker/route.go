@@ -53,7 +53,11 @@ func (j *job[S, In, Out]) resume(
 	switch pr.Verdict {
 	case Ok:
 		j.mustAccept(p, order, &pr)
+	case Illegal:
+		pr.refutedAt = t.refutedAt
 	case Unknown:
+		stuck := j.ops[p.ops[t.unexplained()]]
+		pr.unexplained = fmt.Sprintf("#%d %s", stuck.ID, j.describe(stuck))
 		return pr, t
 	}
 	return pr, nil

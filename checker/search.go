@@ -48,6 +48,7 @@ type search[S, In, Out any] struct {
 	failed    memo[S]
 	steps     int64
 	deepest   int
+	furthest  int32 // the highest pos so far
 	keepBest  bool
 	best      []int32 // the longest order found, if keepBest
 }
@@ -269,6 +270,7 @@ func (s *search[S, In, Out]) try(op int32, phase int) bool {
 	s.state, s.stateHash, s.hashed = state, hash, search
 	s.frames = append(s.frames, f)
 	s.deepest = max(s.deepest, len(s.frames))
+	s.furthest = max(s.furthest, s.pos)
 	return true
 }
 

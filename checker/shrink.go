@@ -103,10 +103,10 @@ func (s *shrinker[S, In, Out]) attempt(change func()) bool {
 	return false
 }
 
-// shrink makes the part as small as it can. If a clash is known, it is tried first.
-func (s *shrinker[S, In, Out]) shrink(bad *clash) *shrinker[S, In, Out] {
-	if bad == nil || !s.only(bad) {
-		s.cutEnd()
+// shrink makes the part as small as it can. It begins with what the verdict on the part rests on.
+func (s *shrinker[S, In, Out]) shrink(pr *PartResult) *shrinker[S, In, Out] {
+	if pr.bad == nil || !s.only(pr.bad) {
+		s.cutEnd(pr.refutedAt)
 		if s.family() == famRegister {
 			s.cutBeginning()
 		}
@@ -159,9 +159,13 @@ func (s *shrinker[S, In, Out]) only(bad *clash) bool {
 	})
 }
 
-// cutEnd finds the shortest illegal prefix.
-func (s *shrinker[S, In, Out]) cutEnd() {
+// cutEnd finds the shortest illegal prefix. Unless refutedAt is 0, the prefix up to that rank is illegal.
+func (s *shrinker[S, In, Out]) cutEnd(refutedAt int32) {
 	legal, illegal := 0, len(s.p.events) // events that are left, as far as is known
+	if refutedAt > 0 {
+		s.endAt(refutedAt + 1) // showing that again may take more than shrinkBounds
+		illegal = int(refutedAt + 1)
+	}
 	for illegal-legal > 1 && s.tries < shrinkTries {
 		mid := (legal + illegal) / 2
 		if s.attempt(func() { s.endAt(int32(mid)) }) {

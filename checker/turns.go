@@ -13,6 +13,8 @@ type team[S, In, Out any] struct {
 	share   int64   // the steps that each search may have taken at the end of this turn
 	retired int64   // the steps of the searches that have given up
 	guessed []int32 // the longest order of the guesser, when it has given up
+
+	refutedAt int32 // the rank of the return that the refuter has shown to be impossible, or 0
 }
 
 func newTeam[S, In, Out any](m *Model[S, In, Out], p *part, ops []*Operation[In, Out]) *team[S, In, Out] {
@@ -70,7 +72,7 @@ func (t *team[S, In, Out]) turn(bounds Config, over func() bool) (Verdict, []int
 	if t.joined {
 		share /= 4 // it rarely succeeds once it has lost its way among the uncertain operations
 	}
-	own := Config{Steps: limit(t.search.steps, share), Bytes: bounds.Bytes / 4}
+	own := Config{Steps: limit(t.search.steps, share), Bytes: bounds.Bytes / 8}
 	if verdict, order := t.runSearch(own, over); verdict != Unknown || t.steps() >= bounds.Steps {
 		return verdict, order
 	}
@@ -97,8 +99,9 @@ func (t *team[S, In, Out]) turn(bounds Config, over func() bool) (Verdict, []int
 		}
 	}
 	if r := t.refuter; r != nil {
-		illegal, more := r.run(limit(r.work/stepWork, t.share)*stepWork, bounds.Bytes/4)
+		illegal, more := r.run(limit(r.work/stepWork, t.share)*stepWork, bounds.Bytes/8*3)
 		if illegal {
+			t.refutedAt = t.search.p.ret[r.gates[r.passed].op]
 			return Illegal, nil
 		}
 		if !more {
@@ -145,6 +148,16 @@ func (t *team[S, In, Out]) guessedOrder() []int32 {
 		return t.guesser.order()
 	}
 	return t.guessed
+}
+
+// unexplained returns the first operation to return that no order found so far gets past.
+func (t *team[S, In, Out]) unexplained() int32 {
+	p := t.search.p
+	guessed := stuckAt(p, t.guessedOrder())
+	if p.ret[guessed] > t.search.furthest {
+		return guessed
+	}
+	return p.events[t.search.furthest] >> 1
 }
 
 // longestOrder returns an order that comes as far in an illegal part as a short search does.
