@@ -1,8 +1,10 @@
 package checker
 
 import (
-	"container/heap"
+	"cmp"
 	"slices"
+
+	"github.com/terrella-go/terrella/checker/internal/minheap"
 )
 
 // This file judges logs. The longest read says which value is in each of the first places, and an
@@ -24,8 +26,8 @@ type logBuilder[V comparable] struct {
 	done  []bool
 	rank  int32 // the first return whose operation is not in order; all calls before it are in ready
 	// ready has the appends without an index that can come next, by value while values lasts.
-	ready map[V]*byReturn
-	spare *byReturn // replaces ready after the last of values
+	ready map[V]*minheap.Heap
+	spare *minheap.Heap // replaces ready after the last of values
 }
 
 func (b *logBuilder[V]) op(i int32) *Operation[Op[V], LogResult[V]] { return b.ops[b.p.ops[i]] }
@@ -41,9 +43,9 @@ func (b *logBuilder[V]) index(i int32) int {
 func decideLog[V comparable](p *part, ops []*Operation[Op[V], LogResult[V]]) ([]int32, *clash, bool) {
 	b := &logBuilder[V]{
 		p: p, ops: ops, done: make([]bool, p.len()),
-		readsOf: map[int][]int32{}, indexed: map[int]int32{}, ready: map[V]*byReturn{},
+		readsOf: map[int][]int32{}, indexed: map[int]int32{}, ready: map[V]*minheap.Heap{},
 	}
-	if bad := b.sortOut(); bad != nil {
+	if bad := b.notePlaces(); bad != nil {
 		return nil, bad, true
 	}
 	for length := 0; ; length++ {
@@ -65,8 +67,8 @@ func decideLog[V comparable](p *part, ops []*Operation[Op[V], LogResult[V]]) ([]
 	}
 }
 
-// sortOut notes what reads and indices say of the places, unless they contradict each other.
-func (b *logBuilder[V]) sortOut() *clash {
+// notePlaces notes what reads and indices say of the places, unless they contradict each other.
+func (b *logBuilder[V]) notePlaces() *clash {
 	for i := range int32(b.p.len()) {
 		o := b.op(i)
 		if o.In.Kind == Append {
@@ -105,18 +107,18 @@ func (b *logBuilder[V]) advance() {
 			return
 		}
 		if e&1 == 0 && b.op(op).In.Kind == Append && b.index(op) == 0 {
-			heap.Push(b.candidates(b.op(op).In.Value), op)
+			b.candidates(b.op(op).In.Value).Push(op)
 		}
 	}
 }
 
 // candidates returns the appends that are ready for a place which needs the given value.
-func (b *logBuilder[V]) candidates(value V) *byReturn {
+func (b *logBuilder[V]) candidates(value V) *minheap.Heap {
 	if b.spare != nil {
 		return b.spare
 	}
 	if b.ready[value] == nil {
-		b.ready[value] = &byReturn{p: b.p}
+		b.ready[value] = minheap.New(b.byReturn)
 	}
 	return b.ready[value]
 }
@@ -128,11 +130,11 @@ func (b *logBuilder[V]) choose(index int) (int32, *clash) {
 	if isRead {
 		value = b.values[index-1]
 	} else if b.spare == nil { // any value will do from here on
-		b.spare = &byReturn{p: b.p}
+		var all []int32
 		for _, ready := range b.ready {
-			b.spare.ops = append(b.spare.ops, ready.ops...)
+			all = append(all, ready.All()...)
 		}
-		heap.Init(b.spare)
+		b.spare = minheap.New(b.byReturn, all...)
 	}
 	if op, ok := b.indexed[index]; ok {
 		if isRead && b.op(op).In.Value != value {
@@ -142,7 +144,7 @@ func (b *logBuilder[V]) choose(index int) (int32, *clash) {
 		return op, nil
 	}
 	if ready := b.candidates(value); ready.Len() > 0 {
-		return heap.Pop(ready).(int32), nil
+		return ready.Pop(), nil
 	}
 	if isRead {
 		return none, blame(b.firstToRead(index), ClassImpossible, "no append can have put %s at index %d",
@@ -179,24 +181,7 @@ func (b *logBuilder[V]) place(op int32) *clash {
 	return bad
 }
 
-// byReturn is a heap of operations. Of those that never return, the first to be called is on top.
-type byReturn struct {
-	p   *part
-	ops []int32
-}
-
-func (h *byReturn) Len() int { return len(h.ops) }
-func (h *byReturn) Less(i, j int) bool {
-	a, b := h.ops[i], h.ops[j]
-	if h.p.ret[a] == h.p.ret[b] {
-		return a < b
-	}
-	return h.p.ret[a] < h.p.ret[b]
-}
-func (h *byReturn) Swap(i, j int) { h.ops[i], h.ops[j] = h.ops[j], h.ops[i] }
-func (h *byReturn) Push(x any)    { h.ops = append(h.ops, x.(int32)) }
-func (h *byReturn) Pop() any {
-	last := h.ops[len(h.ops)-1]
-	h.ops = h.ops[:len(h.ops)-1]
-	return last
+// byReturn orders operations by their returns. Operations that never return come in the order of their calls.
+func (b *logBuilder[V]) byReturn(x, y int32) int {
+	return cmp.Or(cmp.Compare(b.p.ret[x], b.p.ret[y]), cmp.Compare(x, y))
 }

@@ -2,8 +2,9 @@ package checker
 
 import (
 	"cmp"
-	"container/heap"
 	"slices"
+
+	"github.com/terrella-go/terrella/checker/internal/minheap"
 )
 
 // fifo decides a queue with unique values in which all operations happened.
@@ -66,7 +67,11 @@ func drain(entries []entry, order []int32) ([]int32, *clash) {
 	sortBy(byPutRet, func(e *entry) int32 { return e.putRet })
 	sortBy(byTakeRet, func(e *entry) int32 { return e.takeRet })
 	gone := make([]bool, len(entries))
-	open := &byTakeCall{entries: entries} // those whose put may come next
+	// open has the entries whose put may come next, by the call of their take.
+	open := minheap.New(func(i, j int32) int {
+		a, b := &entries[i], &entries[j]
+		return cmp.Or(cmp.Compare(a.takeCall, b.takeCall), cmp.Compare(a.putCall, b.putCall))
+	})
 	ops := make([]timed, 0, 2*len(entries))
 	var putAt, takeAt int32
 	for range entries {
@@ -78,14 +83,13 @@ func drain(entries []entry, order []int32) ([]int32, *clash) {
 		}
 		first, second := byPutRet[0], byTakeRet[0]
 		for len(byCall) > 0 && entries[byCall[0]].putCall < entries[first].putRet {
-			heap.Push(open, byCall[0])
+			open.Push(byCall[0])
 			byCall = byCall[1:]
 		}
-		next := open.of[0]
+		next := open.Pop()
 		if entries[next].takeCall > entries[second].takeRet {
 			return nil, overtaken(&entries[first], &entries[second])
 		}
-		heap.Pop(open)
 		gone[next] = true
 		e := &entries[next]
 		putAt = max(putAt, e.putCall)
@@ -112,23 +116,4 @@ func overtaken(x, y *entry) *clash {
 	bad.ops = append(bad.ops, x.take)
 	bad.edges = append(bad.edges, tie{y.take, x.take, EdgeBefore}, tie{x.take, x.put, EdgeSameValue})
 	return bad
-}
-
-// byTakeCall is a heap of entries by the call of their take.
-type byTakeCall struct {
-	entries []entry
-	of      []int32
-}
-
-func (h *byTakeCall) Len() int { return len(h.of) }
-func (h *byTakeCall) Less(i, j int) bool {
-	a, b := &h.entries[h.of[i]], &h.entries[h.of[j]]
-	return cmp.Or(cmp.Compare(a.takeCall, b.takeCall), cmp.Compare(a.putCall, b.putCall)) < 0
-}
-func (h *byTakeCall) Swap(i, j int) { h.of[i], h.of[j] = h.of[j], h.of[i] }
-func (h *byTakeCall) Push(x any)    { h.of = append(h.of, x.(int32)) }
-func (h *byTakeCall) Pop() any {
-	last := h.of[len(h.of)-1]
-	h.of = h.of[:len(h.of)-1]
-	return last
 }

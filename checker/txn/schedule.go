@@ -2,8 +2,9 @@ package txn
 
 import (
 	"cmp"
-	"container/heap"
 	"slices"
+
+	"github.com/terrella-go/terrella/checker/internal/minheap"
 )
 
 // A schedule is an order of transactions in which each sees what it saw. It is found by repair: the
@@ -273,53 +274,38 @@ func (s *schedule) merge(before, after []int32) {
 // returns false if there is a cycle.
 func (s *schedule) sort() bool {
 	missing := make([]int, len(s.in))
-	ready := &readyNodes{s: s}
+	ready := minheap.New(s.byTime)
 	for n := range s.in {
 		if missing[n] = len(s.in[n]); missing[n] == 0 {
-			ready.nodes = append(ready.nodes, int32(n))
+			ready.Push(int32(n))
 		}
 	}
-	heap.Init(ready)
-	for len(ready.nodes) > 0 {
-		n := heap.Pop(ready).(int32)
+	for ready.Len() > 0 {
+		n := ready.Pop()
 		s.place[n] = int32(len(s.order))
 		s.order = append(s.order, n)
 		for _, next := range s.out[n] {
 			if missing[next]--; missing[next] == 0 {
-				heap.Push(ready, next)
+				ready.Push(next)
 			}
 		}
 	}
 	return len(s.order) == len(s.in)
 }
 
-// readyNodes is a heap of nodes, by the end of their transactions.
-type readyNodes struct {
-	s     *schedule
-	nodes []int32
+// byTime orders nodes by the moments at which they should take effect.
+func (s *schedule) byTime(a, b int32) int {
+	return cmp.Or(cmp.Compare(s.time(a), s.time(b)), cmp.Compare(a, b))
 }
 
 // time returns when a node should take effect, as far as its transaction tells.
-func (r *readyNodes) time(n int32) uint64 {
-	t := r.s.txn(n)
+func (s *schedule) time(n int32) uint64 {
+	t := s.txn(n)
 	if t < 0 {
 		return 0
 	}
-	if record := &r.s.f.history[t]; record.Outcome != Committed {
+	if record := &s.f.history[t]; record.Outcome != Committed {
 		return record.Begin
 	}
-	return r.s.f.history[t].End
-}
-
-func (r *readyNodes) Len() int { return len(r.nodes) }
-func (r *readyNodes) Less(i, j int) bool {
-	a, b := r.nodes[i], r.nodes[j]
-	return cmp.Or(cmp.Compare(r.time(a), r.time(b)), cmp.Compare(a, b)) < 0
-}
-func (r *readyNodes) Swap(i, j int) { r.nodes[i], r.nodes[j] = r.nodes[j], r.nodes[i] }
-func (r *readyNodes) Push(n any)    { r.nodes = append(r.nodes, n.(int32)) }
-func (r *readyNodes) Pop() any {
-	n := r.nodes[len(r.nodes)-1]
-	r.nodes = r.nodes[:len(r.nodes)-1]
-	return n
+	return s.f.history[t].End
 }

@@ -73,7 +73,8 @@ var rules = []rule{
 	{"disk", "base/prng base/users hooks hooks/site kernel kernel/turn trace", "clock, net and disk stand side by side"},
 	{"checker/jepsen", "base/outside", "it reads files, whoever judges them"},
 	{"checker/internal/txndetail", "", "it is what checker and txn have in common"},
-	{"checker/txn", "checker/internal/txndetail", "it judges transactions, whoever recorded them"},
+	{"checker/internal/minheap", "", "it is a container that checker and txn both use"},
+	{"checker/txn", "checker/internal/minheap checker/internal/txndetail", "it judges transactions, whoever recorded them"},
 	{"checker", "base/outside base/stored hooks/checkerclock checker/...",
 		"it judges histories from production too: no simulator"},
 
