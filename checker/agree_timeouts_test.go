@@ -59,8 +59,10 @@ func agreeInStorms[S, In, Out any](t *testing.T, m Model[S, In, Out], length int
 		}
 		for i := range n {
 			r := prng.Seed(uint64(i)).Name(m.Name).Stream()
-			w := weather{ops: length + 7, clients: 1 + r.IntN(3), timeouts: 2 + r.IntN(length/2-1), burst: 1 + r.IntN(3)}
-			w.effective, w.late = 1+r.Uint64N(4), r.Chance(1, 3)
+			w := weather{ops: length + 7, clients: 1 + r.IntN(3), timeouts: 2 + r.IntN(length/2-1)}
+			w.burst = 1 + r.IntN(3)
+			w.effective = 1 + r.Uint64N(4)
+			w.late = r.Chance(1, 3)
 			w.retries = r.Chance(1, 3)
 			ops := stormy(m, input, w, r)[:length]
 			a, b := &ops[r.IntN(len(ops))], &ops[r.IntN(len(ops))]

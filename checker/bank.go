@@ -9,17 +9,19 @@ import (
 // An audit looks for a read of a bank that no transfers explain, whichever of them took effect. It
 // can't say that a history is legal, which takes a search.
 type audit struct {
-	initial  map[string]int64
-	accounts []string // sorted
-	p        *part
-	ops      []*Operation[BankOp, BankResult]
-	reads    []int32
+	initial     map[string]int64
+	accounts    []string // sorted
+	p           *part
+	ops         []*Operation[BankOp, BankResult]
+	reads       []int32
+	mayOverflow bool // the initial balances are so large that a balance may wrap around
 }
 
 func (a *audit) op(i int32) *Operation[BankOp, BankResult] { return a.ops[a.p.ops[i]] }
 
 func auditBank(initial map[string]int64, p *part, ops []*Operation[BankOp, BankResult]) *clash {
 	a := &audit{initial: initial, accounts: slices.Sorted(maps.Keys(initial)), p: p, ops: ops}
+	a.mayOverflow = exceedsMaxAudited(initial)
 	for i := range int32(p.len()) {
 		if a.op(i).In.Kind != Read {
 			continue
@@ -57,8 +59,8 @@ func (a *audit) impossible(read int32) *clash {
 	if total != want {
 		return blame(read, ClassImpossible, "its total is %d, but transfers keep the total at %d", total, want)
 	}
-	if !a.small() {
-		return nil // a balance may have wrapped around
+	if a.mayOverflow {
+		return nil
 	}
 	for _, account := range a.accounts {
 		if balances[account] < min(0, a.initial[account]) {
@@ -71,23 +73,23 @@ func (a *audit) impossible(read int32) *clash {
 // maxAudited bounds the amounts that an audit adds up, so that no sum overflows.
 const maxAudited = math.MaxInt / 8
 
-// small reports whether all the money in the bank is within maxAudited.
-func (a *audit) small() bool {
+// exceedsMaxAudited reports whether the balances, taken without their signs, add up to more than maxAudited.
+func exceedsMaxAudited(balances map[string]int64) bool {
 	money := int64(0)
-	for _, balance := range a.initial {
+	for _, balance := range balances {
 		if balance < -maxAudited || balance > maxAudited {
-			return false
+			return true
 		}
 		if money += max(balance, -balance); money > maxAudited {
-			return false
+			return true
 		}
 	}
-	return true
+	return false
 }
 
 // outOfReach takes an account for a counter, and finds a read of it that is certainly too low or too high.
 func (a *audit) outOfReach(account string) *clash {
-	if !a.small() {
+	if a.mayOverflow {
 		return nil
 	}
 	amount, sum := make([]int, a.p.len()), make([]int, a.p.len())

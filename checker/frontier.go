@@ -177,8 +177,8 @@ type bitset []uint64
 // firstClear returns the first bit at or after from that is not set.
 func (b bitset) firstClear(from int32) int32 {
 	for int(from>>6) < len(b) {
-		if clear := ^b[from>>6] >> (from & 63); clear != 0 {
-			return from + int32(bits.TrailingZeros64(clear))
+		if unset := ^b[from>>6] >> (from & 63); unset != 0 {
+			return from + int32(bits.TrailingZeros64(unset))
 		}
 		from = (from | 63) + 1
 	}

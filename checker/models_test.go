@@ -162,7 +162,8 @@ func TestIndex(t *testing.T) {
 func TestChangedInitOfReadyModels(t *testing.T) {
 	counter := Counter()
 	counter.Init = func() int { return 100 }
-	if r := Check(counter, []Operation[iop, ires]{{In: iop{Kind: Read}, Out: ires{Value: 100}}}, Config{}); r.Verdict != Ok {
+	firstRead := []Operation[iop, ires]{{In: iop{Kind: Read}, Out: ires{Value: 100}}}
+	if r := Check(counter, firstRead, Config{}); r.Verdict != Ok {
 		t.Error(r)
 	}
 	balances := map[string]int64{"a": 5}

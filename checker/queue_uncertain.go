@@ -75,6 +75,17 @@ func (l *leftovers) withPut(take int32) []int32 {
 	return []int32{take, int32(slices.Index(l.acts, act{verb: vPut, a: l.acts[take].a}))}
 }
 
+// decideWithoutChoice settles the cases in which it does not matter what the uncertain takes have removed:
+// the part is legal if they removed nothing, or illegal even without the values that stayed.
+func (l *leftovers) decideWithoutChoice(decide decider) (order []int32, bad *clash, fits, settled bool) {
+	order, bad, fits = decide(l.p, l.acts)
+	if bad == nil || len(l.takes) == 0 {
+		return order, bad, fits, true
+	}
+	_, bad, _ = decide(l.p, l.without())
+	return nil, bad, true, bad != nil
+}
+
 // tooFewTakes is the clash of a take that came when a value was still in its way.
 func tooFewTakes(ops []int32) *clash {
 	return &clash{class: ClassLostWrite, ops: ops,
@@ -85,12 +96,8 @@ func tooFewTakes(ops []int32) *clash {
 // value to be gone whose put returned earlier. So the order of those returns is the best one.
 func queue(p *part, acts []act) (order []int32, bad *clash, fits bool) {
 	l := findLeftovers(p, acts)
-	order, bad, fits = fifo(p, l.acts)
-	if bad == nil || len(l.takes) == 0 {
+	if order, bad, fits, settled := l.decideWithoutChoice(fifo); settled {
 		return order, bad, fits
-	}
-	if _, bad, _ := fifo(p, l.without()); bad != nil {
-		return nil, bad, true
 	}
 	order, bad, fits = fifo(p, l.taking(l.puts))
 	if bad != nil {
@@ -115,12 +122,8 @@ func byDeadlines(
 	p *part, acts []act, decide decider, hides func(put, other int32) bool,
 ) (order []int32, bad *clash, fits bool) {
 	l := findLeftovers(p, acts)
-	order, bad, fits = decide(p, l.acts)
-	if bad == nil || len(l.takes) == 0 {
+	if order, bad, fits, settled := l.decideWithoutChoice(decide); settled {
 		return order, bad, fits
-	}
-	if _, bad, _ := decide(p, l.without()); bad != nil {
-		return nil, bad, true
 	}
 	blocked, ok := l.firstBlocked(hides)
 	if !ok {

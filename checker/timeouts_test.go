@@ -297,7 +297,9 @@ func TestTakesThatTimeOutExcuseOneValueEach(t *testing.T) {
 	for values, want := range map[int]Verdict{timeouts: Ok, timeouts + 1: Illegal} {
 		ops, noSearch := history(values), Config{Steps: 1}
 		for _, r := range []Result{
-			Check(Queue[int](), ops, noSearch), Check(Stack[int](), ops, noSearch), Check(PriorityQueue[int](), ops, noSearch),
+			Check(Queue[int](), ops, noSearch),
+			Check(Stack[int](), ops, noSearch),
+			Check(PriorityQueue[int](), ops, noSearch),
 		} {
 			if r.Verdict != want {
 				t.Errorf("%s with %d values: %s, want %s", r.Model, values, r.Verdict, want)

@@ -6,8 +6,8 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
 )
 
-// countWrites finds out whether a legal history ever leaves the initial state of its model. If all writes fail, the reads
-// are right and prove nothing.
+// countWrites finds out whether a legal history ever leaves the initial state of its model. If all writes
+// fail, the reads are right and prove nothing.
 func countWrites[S, In, Out any](m Model[S, In, Out], ops []*Operation[In, Out]) (writes checkerclock.Writes) {
 	m, _ = m.filled() // the check has accepted it
 	initial := m.Init()

@@ -84,7 +84,7 @@ func hasGluedWord(name string) bool {
 
 // isRandom reports whether a value looks generated. No word, and no id such as order-18, does.
 func isRandom(value string) bool {
-	has := func(class func(byte) bool) bool { return !all(value, func(c byte) bool { return !class(c) }) }
+	has := func(class func(byte) bool) bool { return slices.ContainsFunc([]byte(value), class) }
 	switch {
 	case strings.ContainsAny(value, " \n"):
 		return false

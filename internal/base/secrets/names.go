@@ -131,10 +131,8 @@ func (k kind) hides(value string) bool {
 	if k == mentioned { // a generated password may have a brace, but a structure or a template begins with one
 		value = value[:1] + strings.ReplaceAll(value[1:], "{", "!")
 	}
-	opaque := len(value) >= 8 && !all(value, isDigit) && !(isWord(value) && len(value) < 16) && !isPath(value) &&
-		!strings.ContainsAny(value, " {") && !strings.Contains(value, "://")
 	switch {
-	case !opaque:
+	case !isOpaque(value):
 		return false
 	case k == likely:
 		return true
@@ -146,8 +144,27 @@ func (k kind) hides(value string) bool {
 		return isRandom(value) && all(value, inName)
 	case k == mentioned:
 		return true
+	case k == weaklyMentioned:
+		return isRandom(value) || isLikeKey(value)
 	}
-	return isRandom(value) || k == weaklyMentioned && isLikeKey(value)
+	return isRandom(value)
+}
+
+// isOpaque reports whether a value is long enough for a secret, and has no form that a reader would recognise.
+func isOpaque(value string) bool {
+	switch {
+	case len(value) < 8:
+		return false
+	case all(value, isDigit):
+		return false
+	case isWord(value) && len(value) < 16:
+		return false
+	case strings.ContainsAny(value, " {"): // a sentence, a structure or a template
+		return false
+	case strings.Contains(value, "://"):
+		return false
+	}
+	return !isPath(value)
 }
 
 // isLikeKey tells the key of a service from a key in a store, such as jobs:pending.

@@ -187,8 +187,8 @@ func BenchmarkFind(b *testing.B) {
 func TestSecretWordAnywhereInAName(t *testing.T) {
 	for _, name := range []string{
 		"API_KEY_SMS", "SECRET_KEY_OLD", "PASSWORD_ADMIN", "DB_PASS_REPLICA", "GITHUB_TOKEN_CI", "STRIPE_KEY_LIVE",
-		"clientSecretGitHub", "JWTSecretValueNext", "x-api-key-v2", "db.password.staging", "DBPASSWORDPROD", "API_TOKENS",
-		"SIGNING_SECRET_2024_01", "PRIVATE_KEY_PEM", "CREDENTIALS_JSON", "BASIC_AUTH_ADMIN", "TOKEN_FILE",
+		"clientSecretGitHub", "JWTSecretValueNext", "x-api-key-v2", "db.password.staging", "DBPASSWORDPROD",
+		"API_TOKENS", "SIGNING_SECRET_2024_01", "PRIVATE_KEY_PEM", "CREDENTIALS_JSON", "BASIC_AUTH_ADMIN", "TOKEN_FILE",
 	} {
 		for _, value := range []string{"Wq3vTz81pLkd", "9f86d081884c7d659a2feaa0c55ad015", "/k3Jq8+Zw1Xb/T5m0Rr9uA=="} {
 			for _, form := range []string{"%s=%s n=1", `{"%s":"%s"}`, "  %s: %s\n", "serve --%s %s -v", "{%s:%s N:1}"} {

@@ -68,7 +68,7 @@ func (s *Set) With(values []string) *Set {
 		with.values, with.public = slices.Clone(s.values), s.public
 	}
 	for _, value := range slices.Compact(slices.Sorted(slices.Values(values))) {
-		if distinctive(value) && !slices.ContainsFunc(with.public, func(p string) bool { return strings.Contains(p, value) }) {
+		if distinctive(value) && !with.isPublic(value) {
 			with.values = append(with.values, spellings(value)...)
 		}
 	}
@@ -81,6 +81,11 @@ func (s *Set) With(values []string) *Set {
 		with.beginnings[hashOfBeginning(value)] = true
 	}
 	return with
+}
+
+// isPublic reports whether masking a value would hide a part of a name that a reader needs.
+func (s *Set) isPublic(value string) bool {
+	return slices.ContainsFunc(s.public, func(name string) bool { return strings.Contains(name, value) })
 }
 
 // Generated returns the secrets in a text that look generated, given where they were found. A set that is given them
@@ -144,22 +149,22 @@ func distinctive(value string) bool {
 func spellings(value string) []string {
 	inJSON, _ := json.Marshal(value) // which can't fail for a string
 	quoted := strconv.Quote(value)
-	all := []string{
+	forms := []string{
 		value, url.QueryEscape(value), url.PathEscape(value), url.UserPassword("", value).String()[1:],
 		string(inJSON[1 : len(inJSON)-1]), quoted[1 : len(quoted)-1], hex.EncodeToString([]byte(value)),
 		strings.ReplaceAll(value, "'", `'\''`), shell.Format(" " + value)[1:],
 	}
 	for _, encoding := range []*base64.Encoding{base64.RawStdEncoding, base64.RawURLEncoding} {
-		all = append(all, encoding.EncodeToString([]byte(value)))
+		forms = append(forms, encoding.EncodeToString([]byte(value)))
 		// Within a longer text, as in "user:password", the letters at both ends also depend on the neighbours.
 		for before := range 3 {
 			letters := encoding.EncodeToString(append(make([]byte, before), value...))
 			if inner := letters[(before*8+5)/6 : (before+len(value))*8/6]; len(inner) >= minPart {
-				all = append(all, inner)
+				forms = append(forms, inner)
 			}
 		}
 	}
-	return all
+	return forms
 }
 
 const (
@@ -225,10 +230,10 @@ const gap = " … "
 
 // endAtStart returns how many bytes at the start of a text are the end of a value with a given beginning.
 func (s *Set) endAtStart(beginning, text string) (n int) {
-	const most = 256
+	const maxEndLen = 256
 	i, _ := slices.BinarySearch(s.values, beginning)
 	for ; i < len(s.values) && strings.HasPrefix(s.values[i], beginning); i++ {
-		for end := min(len(text), most); end > n; end-- {
+		for end := min(len(text), maxEndLen); end > n; end-- {
 			if strings.HasSuffix(s.values[i], text[:end]) {
 				n = end
 			}

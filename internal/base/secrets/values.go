@@ -34,8 +34,8 @@ var (
 	valueFields = strings.Fields("value values val old new data string out")
 )
 
-// deepest bounds the recursion in a long list.
-const deepest = 64
+// maxDepth bounds the recursion in a long list.
+const maxDepth = 64
 
 // A walk collects the secrets of values.
 type walk struct {
@@ -60,7 +60,7 @@ type field struct {
 
 // value looks through a value whose name is of some kind.
 func (w *walk) value(v reflect.Value, k kind, depth int) {
-	if depth++; depth > deepest {
+	if depth++; depth > maxDepth {
 		return
 	}
 	switch v.Kind() {
@@ -120,8 +120,8 @@ func (w *walk) isNew(v reflect.Value, length int, k kind) bool {
 	return !seen
 }
 
-// kindOfKey returns the kind of the key that a struct has. That of an operation is in its input, and names its
-// output too.
+// kindOfKey returns the kind of the key that a struct has. The key of an operation is in its input, and names
+// its output too.
 func (w *walk) kindOfKey(v reflect.Value) (k kind) {
 	for i, f := range w.fieldsOf(v.Type()) {
 		if f.isKey {
@@ -154,8 +154,10 @@ func (w *walk) fieldsOf(t reflect.Type) []field {
 		name := strings.ToLower(f.Name)
 		inJSON, _, _ := strings.Cut(f.Tag.Get("json"), ",")
 		fields = append(fields, field{
-			kind:  max(kindOf(f.Name), kindOf(inJSON)),
-			isKey: slices.Contains(keyFields, name), isValue: slices.Contains(valueFields, name), isInput: name == "in",
+			kind:    max(kindOf(f.Name), kindOf(inJSON)),
+			isKey:   slices.Contains(keyFields, name),
+			isValue: slices.Contains(valueFields, name),
+			isInput: name == "in",
 		})
 	}
 	w.fields[t] = fields
