@@ -105,6 +105,18 @@ func (j *job[S, In, Out]) result(level Level) Result {
 	return Result{Verdict: Unknown, Model: j.m.Name, Level: level, Operations: len(j.ops)}
 }
 
+// reportSteps tells a world how much work a verdict was.
+func reportSteps(parts []PartResult) {
+	if checkerclock.Record == nil {
+		return
+	}
+	var steps int64
+	for i := range parts {
+		steps += parts[i].Steps
+	}
+	checkerclock.Record.Searched(steps)
+}
+
 func (j *job[S, In, Out]) run() Result {
 	r := j.result(LinearizableLevel)
 	r.Parts = make([]PartResult, len(j.parts))
@@ -132,6 +144,7 @@ func (j *job[S, In, Out]) run() Result {
 	if r.Verdict == Unknown {
 		checkerclock.Quoted(j.ops) // the text of the result names an operation
 	}
+	reportSteps(r.Parts)
 	r.explain = func() *Explanation { return j.explain(&r) }
 	return r
 }

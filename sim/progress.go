@@ -13,9 +13,10 @@ import (
 
 // progress is what the summary of a passing test says of a world.
 type progress struct {
-	called, answered, declined int // operations of histories: all, those with an answer, and those that failed for certain
-	judged                     int // verdicts on histories
-	undecided                  int // histories that were too hard to decide
+	called, answered, declined int    // operations of histories: all, those with an answer, and those that failed for certain
+	judged                     int    // verdicts on histories
+	undecided                  string // what the checker has said of the first history that was too hard to decide
+	checkerSteps               int64
 	kinds                      kinds
 	actions                    results.Actions
 	requests                   results.Requests
@@ -85,6 +86,14 @@ func (w *World) noteWrites(count func() checkerclock.Writes) {
 	} else if writes.Failed > 0 {
 		k.outcomes.Add(results.Action{Name: anyWrite, Times: writes.Failed, Error: writes.Error})
 	}
+}
+
+// undecided returns what the checker has said of a history that it could not decide, or "". The world is over.
+func (w *World) undecided() string {
+	if w.progress.undecided == "" {
+		return ""
+	}
+	return w.allSecrets().Mask(w.progress.undecided)
 }
 
 // masked returns counts without the secrets in the errors of what has never succeeded. The other errors are of no

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"net"
 	"slices"
@@ -119,6 +120,15 @@ func (operations) Judged(history any, explain func() (suspects, order []int)) {
 	w.recorder.Judged(history, explain)
 }
 
+// Searched implements [checkerclock.Recorder].
+func (operations) Searched(steps int64) {
+	if w := current(); w != nil {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		w.progress.checkerSteps += steps
+	}
+}
+
 // Wrote implements [checkerclock.Recorder].
 func (operations) Wrote(count func() checkerclock.Writes) {
 	if w := current(); w != nil {
@@ -136,7 +146,9 @@ func (operations) Undecided(t any, why string) bool {
 }
 
 func (w *World) noteUndecided(why string) {
-	w.increment(&w.progress.undecided)
+	w.mu.Lock()
+	w.progress.undecided = cmp.Or(w.progress.undecided, why)
+	w.mu.Unlock()
 	w.logAsTest(why)
 }
 

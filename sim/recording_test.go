@@ -129,8 +129,8 @@ func TestLongSearch(t *testing.T) {
 		h.Do(0, 0, func() (int, error) { return 1, nil })
 		checker.Check(account, h.Operations(), checker.Config{Steps: 1_000_000}).Require(w)
 	})
-	if o := p.run(plan.Case{Seed: 5}, how{}); o.failure != nil || o.world.progress.undecided != 1 {
-		t.Errorf("%d undecided histories, and the failure %+v", o.world.progress.undecided, o.failure)
+	if o := p.run(plan.Case{Seed: 5}, how{}); o.failure != nil || o.world.progress.undecided == "" {
+		t.Errorf("the undecided history is %q, and the failure %+v", o.world.progress.undecided, o.failure)
 	}
 }
 

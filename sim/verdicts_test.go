@@ -25,11 +25,11 @@ func TestWhichVerdictsFailAWorld(t *testing.T) {
 		answers   []int
 		bounds    checker.Config
 		failed    bool
-		undecided int
+		undecided bool
 	}{
 		{name: "legal", model: sum, answers: []int{1, 2, 3}},
 		{name: "illegal", model: sum, answers: []int{1, 2, 2}, failed: true},
-		{name: "too hard", model: sum, answers: []int{1, 2, 3}, bounds: tooFew, undecided: 1},
+		{name: "too hard", model: sum, answers: []int{1, 2, 3}, bounds: tooFew, undecided: true},
 		{name: "a model without functions", answers: []int{1}, failed: true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -44,13 +44,16 @@ func TestWhichVerdictsFailAWorld(t *testing.T) {
 				result.Require(w)
 			})
 			o := p.run(plan.Case{Seed: 5}, how{})
-			if undecided := o.report().Undecided; undecided != c.undecided {
-				t.Errorf("%d histories are undecided, want %d", undecided, c.undecided)
+			if undecided := o.report().Undecided; (undecided != "") != c.undecided {
+				t.Errorf("the undecided history is %q; want one: %t", undecided, c.undecided)
+			}
+			if steps := o.report().CheckerSteps; c.name == "legal" && steps == 0 {
+				t.Error("the checker's steps were not counted")
 			}
 			if (o.failure != nil) != c.failed {
 				t.Errorf("the failure is %+v", o.failure)
 			}
-			if want := c.failed || c.undecided > 0; other.failed != want {
+			if want := c.failed || c.undecided; other.failed != want {
 				t.Errorf("a test that is no world has failed: %t", other.failed)
 			}
 		})

@@ -16,12 +16,18 @@ func (o *Outcome) realWork() time.Duration {
 	return time.Duration(o.RealCalls)*realCallCost + time.Duration(o.RealStarts)*StartCost
 }
 
+// checkerWork returns what hard histories have cost. The cost of a world's own steps covers an ordinary history.
+func (o *Outcome) checkerWork() time.Duration {
+	const ordinary, checkerStepCost = 1_000_000, 100 * time.Nanosecond
+	return time.Duration(max(o.CheckerSteps-ordinary, 0)) * checkerStepCost
+}
+
 // Size returns the steps of a run, for limits on how often it is repeated. Real programs count with a
 // quarter of their cost, or no failure with a database would be explained.
-func (o *Outcome) Size() uint64 { return o.Steps + uint64(o.realWork()/stepCost/4) }
+func (o *Outcome) Size() uint64 { return o.Steps + uint64((o.realWork()/4+o.checkerWork())/stepCost) }
 
 // Cost returns how much work a run was. It is counted and not measured, so that a search ends at the
 // same place on every machine.
 func (o *Outcome) Cost() time.Duration {
-	return worldCost + time.Duration(o.Steps)*stepCost + o.realWork()
+	return worldCost + time.Duration(o.Steps)*stepCost + o.realWork() + o.checkerWork()
 }

@@ -2,6 +2,7 @@ package results
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 )
 
@@ -13,6 +14,7 @@ type Evidence struct {
 	// Halted counts the worlds that an accepted failure has ended, and Undecided the worlds with a history on which the
 	// checker has given up.
 	Halted, Undecided int
+	firstUndecided    string
 	// Judged counts the verdicts on histories.
 	Judged int
 	// Stormy counts the worlds whose test has begun a storm, and Faulted the worlds in which a fault has begun.
@@ -37,8 +39,9 @@ func (e *Evidence) Add(o *Outcome) {
 	if o.Halted {
 		e.Halted++
 	}
-	if o.Undecided > 0 {
+	if o.Undecided != "" {
 		e.Undecided++
+		e.firstUndecided = cmp.Or(e.firstUndecided, fmt.Sprintf("at seed %#x: %s", uint64(o.Seed), o.Undecided))
 	}
 	if o.Stormy && o.Serial == nil { // Serial also checks races and repeats, which need no fault
 		e.Stormy++

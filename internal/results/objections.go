@@ -3,6 +3,7 @@ package results
 import (
 	"fmt"
 
+	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/source"
 )
 
@@ -65,9 +66,13 @@ func (e *Evidence) ObjectToUndecided() []Objection {
 	if e.Undecided*undecidedShare <= e.Worlds {
 		return nil
 	}
-	return objection(TooManyUndecided, "the checker could not decide the histories of %d of %s; "+
-		"use fewer clients, a shorter run or more keys, or mark the errors that have had no effect by checker.Failed",
-		e.Undecided, e.worlds())
+	return objection(TooManyUndecided, "%s", e.DescribeUndecided())
+}
+
+// DescribeUndecided says how many worlds were undecided, and what the checker has said of the first.
+func (e *Evidence) DescribeUndecided() string {
+	return fmt.Sprintf("the checker could not decide the histories of %d of %s, first %s",
+		e.Undecided, e.worlds(), outside.Lines(e.firstUndecided))
 }
 
 func (e *Evidence) objectToHalts() []Objection {

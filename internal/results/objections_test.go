@@ -1,6 +1,9 @@
 package results
 
-import "testing"
+import (
+	"testing"
+	"time"
+)
 
 // reasonOf returns the first objection to some worlds, each of which edit fills in.
 func reasonOf(worlds int, edit func(world int, o *Outcome)) Reason {
@@ -20,7 +23,7 @@ func TestFewUndecidedWorldsPass(t *testing.T) {
 	for undecided, want := range map[int]Reason{0: "", 1: "", 2: TooManyUndecided, 32: TooManyUndecided} {
 		got := reasonOf(32, func(world int, o *Outcome) {
 			if world < undecided {
-				o.Undecided = 1
+				o.Undecided = "Unknown"
 			}
 		})
 		if got != want {
@@ -73,5 +76,15 @@ func TestServiceThatNeverServes(t *testing.T) {
 		if got != c.want {
 			t.Errorf("%s: the reason is %q; want %q", name, got, c.want)
 		}
+	}
+}
+
+func TestHardHistoriesCountAsWork(t *testing.T) {
+	unchecked, ordinary, hard := Outcome{}, Outcome{CheckerSteps: 10_000}, Outcome{CheckerSteps: 50_000_000}
+	if ordinary.Cost() != unchecked.Cost() {
+		t.Errorf("an ordinary history costs %v; want %v", ordinary.Cost(), unchecked.Cost())
+	}
+	if hard.Cost() < time.Second || hard.Size() < 1_000_000 {
+		t.Errorf("a hard history costs only %v, and has the size %d", hard.Cost(), hard.Size())
 	}
 }

@@ -47,8 +47,10 @@ type Outcome struct {
 	Answered int `json:"answered,omitempty"`
 	// Judged is how often histories were judged.
 	Judged int `json:"judged,omitempty"`
-	// Undecided is how many of these verdicts were left open, because the checker ran out of steps.
-	Undecided int `json:"undecided,omitempty"`
+	// Undecided is the text of the first verdict that was left open, because the checker ran out of steps.
+	Undecided string `json:"undecided,omitempty"`
+	// CheckerSteps is how many steps all verdicts have taken.
+	CheckerSteps int64 `json:"checkerSteps,omitempty"`
 	// Clients says what else clients have got done.
 	Clients Clients `json:"clients,omitzero"`
 	// Requests say what came of the requests and jobs of workloads.

@@ -84,6 +84,6 @@ func (s *testSearch) reportGaps() {
 			sum.Halted, worlds))
 	}
 	if sum.Undecided > 0 {
-		s.Warn(fmt.Sprintf("the checker could not decide the histories of %d of %s", sum.Undecided, worlds))
+		s.Warn(sum.DescribeUndecided())
 	}
 }

@@ -117,7 +117,7 @@ var rules = []rule{
 		"it speaks HTTP, in a world or outside of one"},
 	{"internal/stackplan", "", "it is what sim/compose and the command have in common"},
 	{"internal/mutants", "base/source kernel/patched", "it changes sources, and counts"},
-	{"internal/results", "base/source explain/wording faults plan", "it is plain data, from any process"},
+	{"internal/results", "base/outside base/source explain/wording faults plan", "it is plain data, from any process"},
 	{"internal/worker", "base/inputs base/orphans base/outside base/processes base/shell faults kernel mutants plan results",
 		"it is what processes have in common"},
 	{"internal/serial/state", "", "it is only data, wherever that was read"},

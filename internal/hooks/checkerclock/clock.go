@@ -32,6 +32,8 @@ type Recorder interface {
 	// Judged is told of a verdict on a history. It may call explain, for the IDs of operations that
 	// contradict each other, and of operations in an order that works.
 	Judged(history any, explain func() (suspects, order []int))
+	// Searched is told how many steps a verdict has taken.
+	Searched(steps int64)
 	// Wrote is told of a legal history. It may call count, to learn whether the history has tested any write.
 	Wrote(count func() Writes)
 	// Undecided is told that a history was too hard to decide for the test t, and why. It reports
