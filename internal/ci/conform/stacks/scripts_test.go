@@ -57,7 +57,7 @@ func TestFaultsStrikeTheProgramsOfAScript(t *testing.T) {
 		}
 		n.Resume()
 		n.Clock().Jump(400 * 24 * time.Hour)
-		answers(w, "http://pair:8080/now", "2001")
+		answers(w, "http://pair:8080/now", "2028")
 		w.Inject(sim.Storm{Kinds: []string{"kill", "stop", "pause", "crash"}})
 		w.Run(10 * time.Second)
 		w.Heal()
