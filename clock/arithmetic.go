@@ -3,7 +3,6 @@ package clock
 import (
 	"math"
 	"math/bits"
-	"slices"
 	"sort"
 	"time"
 
@@ -15,11 +14,11 @@ type timeline struct {
 	epoch  time.Time // what wall time counts from, in UTC
 	pieces pieces
 	strobe strobe
-	leaps  []leap
+	leaps  []time.Time // the wall times at which a leap second is inserted
 }
 
-// pieces are in the order of time. Before the first, the clock shows true time. Only the end of a
-// slew lies in the future. Methods that return pieces may overwrite the given ones, as append does.
+// pieces are in the order of time, and the last one is in force. Before the first, the clock shows true time.
+// Methods that return pieces may overwrite the given ones, as append does.
 type pieces []piece
 
 // A piece is a time in which the clock runs evenly. True time is counted from when the clock was
@@ -30,18 +29,11 @@ type piece struct {
 	apart   time.Duration // wall minus monotonic time at begin, without strobes and leaps
 	asleep  time.Duration // how long monotonic time has stood still at begin
 	drift   int64         // parts per million
-	slew    int64         // parts per million, on top
 	stopped bool
 }
 
 // A strobe moves wall time in every other period.
 type strobe struct{ begin, jump, period time.Duration }
-
-// A leap moves wall time when that reaches a moment.
-type leap struct {
-	at    time.Time
-	delta time.Duration
-}
 
 // million is the rate of a clock that is right.
 const million = 1_000_000
@@ -51,7 +43,7 @@ func (p piece) rate() int64 {
 	if p.stopped {
 		return 0
 	}
-	return million + p.drift + p.slew
+	return million + p.drift
 }
 
 // from returns the piece as it goes on from a true time.
@@ -81,7 +73,7 @@ func (ps pieces) at(at time.Duration) piece {
 	return piece{}
 }
 
-// change lets the clock go on from a true time as f has changed it. Later pieces are dropped.
+// change lets the clock go on from a true time as f has changed it.
 func (ps pieces) change(at time.Duration, f func(*piece)) pieces {
 	p, n := ps.at(at).from(at), ps.begun(at)
 	f(&p)
@@ -93,29 +85,11 @@ func (ps pieces) change(at time.Duration, f func(*piece)) pieces {
 
 // jump moves wall time from a true time on.
 func (ps pieces) jump(at, d time.Duration) pieces {
-	later := slices.Clone(ps[ps.begun(at):])
-	ps = ps.change(at, func(p *piece) { p.apart += d })
-	for _, p := range later {
-		p.apart += d
-		ps = append(ps, p)
-	}
-	return ps
+	return ps.change(at, func(p *piece) { p.apart += d })
 }
 
 // when returns the first true time, not before now, at which the clock has counted mono. It reports
 // false if the clock stands still before that.
-func (ps pieces) when(now, mono time.Duration) (time.Duration, bool) {
-	at, ok := ps.at(now).when(now, mono)
-	for _, p := range ps[ps.begun(now):] {
-		if ok && at < p.begin {
-			break
-		}
-		at, ok = p.when(p.begin, mono)
-	}
-	return at, ok
-}
-
-// when is the same for a piece that does not end.
 func (p piece) when(now, mono time.Duration) (time.Duration, bool) {
 	if p.from(now).mono >= mono {
 		return now, true
@@ -134,8 +108,8 @@ func (l *timeline) read(at time.Duration) (wall time.Time, mono time.Duration) {
 		wall = wall.Add(f.jump)
 	}
 	for _, leap := range l.leaps {
-		if !wall.Before(leap.at) {
-			wall = wall.Add(leap.delta)
+		if !wall.Before(leap) {
+			wall = wall.Add(-time.Second)
 		}
 	}
 	return wall, p.mono
@@ -144,18 +118,16 @@ func (l *timeline) read(at time.Duration) (wall time.Time, mono time.Duration) {
 // table returns the clock, from its last change on, in the form that package time reads.
 func (s *Skewed) table() *kernel.Clock {
 	start, f := kernel.Nano(s.start), s.strobe
-	c := &kernel.Clock{Start: start}
-	for _, p := range s.pieces[max(s.pieces.begun(s.changed), 1)-1:] {
-		entry := kernel.ClockPiece{
-			From: start + int64(p.begin), Node: start + int64(p.mono), Rate: p.rate(), Apart: int64(p.apart),
-		}
-		if p.stopped {
-			entry.Grows = million + p.drift
-		}
-		c.Pieces = append(c.Pieces, entry)
+	p := s.pieces[len(s.pieces)-1]
+	entry := kernel.ClockPiece{
+		From: start + int64(p.begin), Node: start + int64(p.mono), Rate: p.rate(), Apart: int64(p.apart),
 	}
-	for _, l := range s.leaps {
-		c.Leaps = append(c.Leaps, kernel.ClockLeap{At: kernel.Nano(l.at), Delta: int64(l.delta)})
+	if p.stopped {
+		entry.Grows = million + p.drift
+	}
+	c := &kernel.Clock{Start: start, Pieces: []kernel.ClockPiece{entry}}
+	for _, leap := range s.leaps {
+		c.Leaps = append(c.Leaps, kernel.ClockLeap{At: kernel.Nano(leap), Delta: -int64(time.Second)})
 	}
 	if f.period > 0 {
 		c.Strobe.From, c.Strobe.Jump, c.Strobe.Period = start+int64(f.begin), int64(f.jump), int64(f.period)

@@ -27,17 +27,13 @@ func checkDrift(ppm int64) {
 }
 
 func (s *Skewed) setDrift(ppm int64) {
-	s.changed = s.elapsed()
-	s.pieces = s.pieces.change(s.changed, func(p *piece) { p.drift, p.slew = ppm, 0 })
+	s.pieces = s.pieces.change(s.elapsed(), func(p *piece) { p.drift = ppm })
 }
 
 // Jump moves wall time by d, back if d is negative, until end is called. Then it moves back by as
 // much.
 func (s *Skewed) Jump(d time.Duration) (end func()) {
-	jump := func(d time.Duration) {
-		s.changed = s.elapsed()
-		s.pieces = s.pieces.jump(s.changed, d)
-	}
+	jump := func(d time.Duration) { s.pieces = s.pieces.jump(s.elapsed(), d) }
 	s.change(func() { jump(d) })
 	return s.once(func() { jump(-d) })
 }
@@ -45,7 +41,9 @@ func (s *Skewed) Jump(d time.Duration) (end func()) {
 // Strobe makes wall time jump by d and back again, each after a period, until end is called. The
 // latest of several strobes counts. With a period of 0 the clock is steady. A negative period panics.
 func (s *Skewed) Strobe(d, period time.Duration) (end func()) {
-	checkPeriod(period)
+	if period < 0 {
+		panic("clock: the period of a strobe must not be negative")
+	}
 	set := func() {
 		s.strobe = latest(s.strobes)
 		s.strobe.begin = s.elapsed()
@@ -53,12 +51,6 @@ func (s *Skewed) Strobe(d, period time.Duration) (end func()) {
 	f := &strobe{jump: d, period: period}
 	s.change(func() { s.strobes = append(s.strobes, f); set() })
 	return s.once(func() { s.strobes = without(s.strobes, f); set() })
-}
-
-func checkPeriod(period time.Duration) {
-	if period < 0 {
-		panic("clock: the period of a strobe must not be negative")
-	}
 }
 
 // Stop makes monotonic time stand still, and timers with it, until end is called. Wall time goes
@@ -72,14 +64,13 @@ func (s *Skewed) addStops(n int) {
 	before := s.stops > 0
 	s.stops += n
 	if stopped := s.stops > 0; stopped != before {
-		s.changed = s.elapsed()
-		s.pieces = s.pieces.change(s.changed, func(p *piece) { p.stopped, p.slew = stopped, 0 })
+		s.pieces = s.pieces.change(s.elapsed(), func(p *piece) { p.stopped = stopped })
 	}
 }
 
 // LeapSecond inserts a leap second: once wall time reaches at, it shows the second before again.
 func (s *Skewed) LeapSecond(at time.Time) {
-	s.change(func() { s.leaps = append(s.leaps, leap{at.Round(0), -time.Second}) })
+	s.change(func() { s.leaps = append(s.leaps, at.Round(0)) })
 }
 
 // tolerated is the error of wall time that correct leaves: ntpd steps a clock only beyond it.
@@ -89,13 +80,13 @@ const tolerated = 128 * time.Millisecond
 func (s *Skewed) correct() {
 	s.change(func() {
 		s.leaps = nil
-		s.changed = s.elapsed()
-		p := s.pieces.at(s.changed).from(s.changed)
+		now := s.elapsed()
+		p := s.pieces.at(now).from(now)
 		gained := p.mono + p.asleep - p.begin - s.corrected
 		if gained.Abs() <= tolerated {
 			gained = 0
 		}
-		s.pieces = s.pieces.jump(s.changed, -gained)
+		s.pieces = s.pieces.jump(now, -gained)
 		s.corrected += gained
 	})
 }

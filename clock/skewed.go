@@ -23,12 +23,11 @@ type Skewed struct {
 
 	mu turn.Lock
 	timeline
-	changed time.Duration  // the true time at which the pieces were last changed
-	group   kernel.Group   // whose package time shows this clock; 0 for none
-	guests  []kernel.Group // further ones, until the next is governed
-	alarms  []*alarm       // in the order in which they were set
-	zones   map[time.Duration]*time.Location
-	apart   map[*time.Location]time.Duration // how far wall time was ahead of monotonic time
+	group  kernel.Group   // whose package time shows this clock; 0 for none
+	guests []kernel.Group // further ones, until the next is governed
+	alarms []*alarm       // in the order in which they were set
+	zones  map[time.Duration]*time.Location
+	apart  map[*time.Location]time.Duration // how far wall time was ahead of monotonic time
 
 	corrected time.Duration // what correct has taken back of drifts
 
@@ -36,8 +35,7 @@ type Skewed struct {
 	strobes []*strobe // in force
 	stops   int       // in force
 
-	ownDrift  int64 // while no drift is in force
-	suspended bool  // one of the stops is that of Suspend
+	ownDrift int64 // while no drift is in force
 }
 
 var _ Clock = (*Skewed)(nil)
@@ -204,16 +202,10 @@ func (s *Skewed) After(d time.Duration) <-chan time.Time {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	_, now := s.read(s.elapsed())
-	a := &alarm{c: make(chan time.Time, 1)}
-	s.set(a, now, d)
-	return a.c
-}
-
-// set makes an alarm due d after a monotonic time.
-func (s *Skewed) set(a *alarm, now, d time.Duration) {
-	a.due = now + min(max(d, 0), math.MaxInt64-now)
+	a := &alarm{due: now + min(max(d, 0), math.MaxInt64-now), c: make(chan time.Time, 1)}
 	s.alarms = append(s.alarms, a)
 	s.arm(a)
+	return a.c
 }
 
 // An alarm is a timer that follows the clock.
@@ -221,14 +213,12 @@ type alarm struct {
 	due   time.Duration // monotonic
 	c     chan time.Time
 	timer *time.Timer // in true time; nil while the clock has always stood still
-	// ring, unless it is nil, is called in place of sending to c, with the lock held.
-	ring func(mono time.Duration)
 }
 
 // arm sets an alarm's timer to when the alarm is due, by what is known now.
 func (s *Skewed) arm(a *alarm) {
 	now := s.elapsed()
-	at, ok := s.pieces.when(now, a.due)
+	at, ok := s.pieces.at(now).when(now, a.due)
 	switch {
 	case !ok && a.timer != nil:
 		a.timer.Stop()
@@ -254,9 +244,5 @@ func (s *Skewed) fire(a *alarm) {
 		return
 	}
 	s.alarms = slices.Delete(s.alarms, i, i+1)
-	if a.ring != nil {
-		a.ring(mono)
-		return
-	}
 	a.c <- s.now()
 }

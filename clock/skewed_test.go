@@ -83,6 +83,10 @@ func TestFaultsAgainstTheirDefinitions(t *testing.T) {
 			{begin, begin, begin}, {begin + second - 1, begin + second - 1, begin + second - 1},
 			{begin + second, begin + 8*second, begin + second}, {begin + 2*second, begin + 2*second, begin + 2*second},
 			{end + second, end + second, end + second}}},
+		"a strobe with no period": {func(c *clock.Skewed, _ time.Time) func() {
+			c.Strobe(7*second, second)
+			return c.Strobe(0, 0)
+		}, []reading{{begin + second, begin + second, begin + second}}},
 		"stop": {func(c *clock.Skewed, _ time.Time) func() { return c.Stop() }, []reading{
 			{2 * hour, 2 * hour, begin}, {end, end, begin}, {4 * hour, 4 * hour, 2 * hour}}},
 		"stop of a clock that drifts": {func(c *clock.Skewed, _ time.Time) func() { c.Drift(1000); return c.Stop() }, []reading{
@@ -105,10 +109,14 @@ func TestFaultsAgainstTheirDefinitions(t *testing.T) {
 			for _, w := range c.want {
 				time.Sleep(w.at - time.Since(start))
 				synctest.Wait()
-				wall, mono, _ := s.ReadAt(w.at)
+				wall, mono := s.ReadAt(w.at)
 				if wall := wall.Sub(start); wall != w.wall || mono != w.mono {
 					t.Errorf("at %v: wall %v, monotonic %v; want %v, %v", w.at, wall, mono, w.wall, w.mono)
 				}
+			}
+			for _, w := range c.want {
+				_, mono := s.ReadAt(w.at)
+				want(t, "monotonic time in the past, at "+w.at.String(), mono, w.mono)
 			}
 		})
 	}
@@ -141,6 +149,15 @@ func TestTimersFollowChanges(t *testing.T) {
 		s := clock.NewSkewed(0)
 		time.AfterFunc(4*second, func() { s.Drift(1_000_000) })
 		want(t, "sleep", took(func() { s.Sleep(10 * second) }), 7*second)
+	})
+	bubble(t, "a clock returns to the drift that it was made with", func(t *testing.T) {
+		s := clock.NewSkewed(0, 1_000_000)
+		sleep := func() { s.Sleep(2 * second) }
+		want(t, "its own drift", took(sleep), second)
+		end := s.Drift(-500_000)
+		want(t, "another drift", took(sleep), 4*second)
+		end()
+		want(t, "its own drift again", took(sleep), second)
 	})
 	bubble(t, "a timer set while the clock stands still", func(t *testing.T) {
 		s := clock.NewSkewed(0)

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/clock"
+	"github.com/terrella-go/terrella/internal/hooks"
+	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/sim"
 )
 
@@ -32,26 +34,21 @@ func anyChange(r *rand.Rand, c *clock.Skewed, ends []func()) []func() {
 	return ends
 }
 
-// readClockAt returns what a clock shows at a true time, counted from when it was made.
-func readClockAt(c *clock.Skewed, at time.Duration) (wall time.Time, mono time.Duration) {
-	//lint:ignore SA1019 Only the timeline knows the clock's past.
-	reading := c.Timeline().At(at)
-	return reading.Wall, reading.Mono
-}
-
 // Package time shows a node's goroutines its clock, to the nanosecond, whatever befalls the clock.
 // Each sleep ends at the first moment at which the clock has counted enough.
 func TestPackageTimeFollowsTheNodesClock(t *testing.T) {
 	sim.Config{Runs: 100, ExactTime: true}.Test(t, func(w *sim.World) {
 		naps := 0
 		poke := make(chan bool)
+		waits, due := make(chan time.Duration), make(chan time.Duration)
 		n := w.Node("n", func(_ context.Context, n *sim.Node) error {
 			c, r := n.Clock(), w.Rand("n")
 			first := time.Now()
 			check := func() (at, mono time.Duration) {
 				at = w.Elapsed()
 				now := time.Now()
-				wall, mono := readClockAt(c, at)
+				wall := hooks.OfClock(c).WallTime(kernel.WorldTime())
+				mono, _ = hooks.OfClock(c).Read()
 				if !now.Equal(wall) {
 					w.Fatalf("at %v package time shows %v; want %v", at, now, wall)
 				}
@@ -71,6 +68,7 @@ func TestPackageTimeFollowsTheNodesClock(t *testing.T) {
 			for {
 				at, mono := check()
 				d := time.Duration(r.Int64N(int64(20 * time.Second)))
+				waits <- d
 				switch r.IntN(4) {
 				case 0:
 					time.Sleep(d)
@@ -87,13 +85,21 @@ func TestPackageTimeFollowsTheNodesClock(t *testing.T) {
 				}
 				naps++
 				woke := w.Elapsed()
-				if _, now := readClockAt(c, woke); now < mono+d {
+				if now, _ := hooks.OfClock(c).Read(); now < mono+d {
 					w.Fatalf("a wait of %v from %v ended at %v, when the clock had counted only %v", d, at, woke, now-mono)
 				}
-				if _, before := readClockAt(c, woke-1); woke > at && before >= mono+d {
-					w.Fatalf("a wait of %v from %v ended only at %v", d, at, woke)
+				if want := <-due; woke != want {
+					w.Fatalf("a wait of %v from %v ended at %v; want %v", d, at, woke, want)
 				}
 			}
+		})
+		// Another node repeats each wait. There package clock works out the end, instead of the runtime.
+		w.Node("witness", func(context.Context, *sim.Node) error {
+			for d := range waits {
+				n.Clock().Sleep(d)
+				due <- w.Elapsed()
+			}
+			return nil
 		})
 		r := w.Rand("changes")
 		var ends []func()
