@@ -68,32 +68,21 @@ func (n *Network) Change(where []Direction, change func(*Link)) (end func(), err
 	return n.begin(where, &linkFault{change: change})
 }
 
-// alter changes the faults of links, and returns these. If a host is unknown it changes none.
-func (n *Network) alter(where []Direction, change func(*link)) (links []*link, err error) {
+// begin begins a fault. If a host is unknown, it changes no link.
+func (n *Network) begin(where []Direction, f *linkFault) (end func(), err error) {
 	n.lock()
 	defer n.unlock()
-	links = make([]*link, len(where))
+	links := make([]*link, len(where))
 	for i, d := range where {
 		if links[i], err = n.linkNamed(d.From, d.To); err != nil {
 			return nil, err
 		}
 	}
 	for _, l := range links {
-		change(l)
-		n.applyFaults(l, false)
-	}
-	return links, nil
-}
-
-// begin begins a fault.
-func (n *Network) begin(where []Direction, f *linkFault) (end func(), err error) {
-	links, err := n.alter(where, func(l *link) {
 		if !slices.Contains(l.faults, f) {
 			l.faults = append(l.faults, f)
 		}
-	})
-	if err != nil {
-		return nil, err
+		n.applyFaults(l, false)
 	}
 	return func() {
 		n.lock()

@@ -22,6 +22,8 @@ type Host struct {
 	group    int  // in the partition in force
 	heard    hooks.Heard
 
+	packetsSent int64 // to other hosts
+
 	container
 	gateway   gateway
 	listening listening

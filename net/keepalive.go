@@ -28,7 +28,7 @@ func (k *keepAlive) heard(c *tcpConn) {
 
 // keepsAlive reports whether the connection probes a silent peer.
 func (c *tcpConn) keepsAlive() bool {
-	return c.state == open && c.opts.on(hooks.KeepAlive) && c.opts[hooks.KeepAliveIdle] > 0
+	return c.state == open && c.opts.on(hooks.KeepAlive)
 }
 
 // watch starts probing if the connection is broken.

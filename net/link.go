@@ -157,7 +157,6 @@ type link struct {
 	busy     time.Duration // until when its bandwidth is taken
 	latest   time.Duration // no packet under way arrives after this
 	burst    bool          // losing a run of packets
-	stats    *LinkStats    // nil until a packet is sent
 }
 
 // linkBetween returns the link from one host to another, making it on first use.

@@ -59,9 +59,12 @@ func TestSettingsReadBack(t *testing.T) {
 		client, server := w.pair()
 		w.write(client, "x")
 		w.wantRead(server, "x")
-		s := w.net.links[[2]int{0, 1}].stats
-		if s.Sent.Packets != 3 || s.Delivered.Packets != 3 { // syn, ack, data
+		s := w.net.Stats()
+		if s.Sent.Packets != 4 || s.Delivered.Packets != 4 { // syn, syn-ack, ack, data
 			t.Errorf("counted %+v", s)
+		}
+		if sent := w.net.packetsSent(); sent["a"] != 3 || sent["b"] != 1 {
+			t.Errorf("the hosts have sent %v", sent)
 		}
 		if !w.host("a").up {
 			t.Error("the host is down")

@@ -24,17 +24,6 @@ type Config struct {
 	Link Link
 	// DNS is how the name service behaves.
 	DNS DNS
-
-	// TCP holds the constants of the hosts' TCP.
-	//
-	// Deprecated: Hosts use the defaults of Linux. Sockets have methods to change some.
-	TCP TCP
-	// Redraw is nil or a func() uint64, which is called for each packet and each DNS query. What it
-	// returns, unless it is 0, changes all random decisions about that. The field has the type any so
-	// that Configs can be compared.
-	//
-	// Deprecated: Use another Seed.
-	Redraw any
 }
 
 // A Network is a set of hosts and the links between them. Its methods, and those of its hosts and
@@ -45,7 +34,6 @@ type Network struct {
 	log    *trace.Log    // nil records nothing
 	redraw func() uint64 // see hooks.NetworkConfig; may be nil
 	keep   func()        // see hooks.NetworkConfig.KeepCuts; may be nil
-	tcp    tcpSettings
 	start  time.Time
 	clock  time.Duration // what now returns; -1 if the clock has not been read
 	closed bool
@@ -65,6 +53,7 @@ type Network struct {
 	partition *partition     // nil if none is in force
 	spared    map[*Host]bool // see HealAmong
 
+	stats      LinkStats // without InFlight, which follows from the other counts
 	agenda     agenda
 	ready      []*packet  // arrive at once, when the caller is done
 	untimed    []*tcpConn // have sent since the network was locked
@@ -87,9 +76,7 @@ func (in networkInside) Configure(to hooks.NetworkConfig) {
 	n.lock()
 	defer n.unlock()
 	n.log, n.keep, n.aim, n.sent = to.Log, to.KeepCuts, to.Aim, to.Sent
-	if to.Redraw != nil {
-		n.redraw = to.Redraw
-	}
+	n.redraw = to.Redraw
 }
 
 func (in hostInside) ReusePorts() { in.h.reuses = true }
@@ -103,17 +90,7 @@ func New(c Config) (*Network, error) {
 	if err := c.DNS.validate(); err != nil {
 		return nil, fmt.Errorf("simnet: Config.DNS: %w", err)
 	}
-	tcp, err := c.TCP.withDefaults()
-	if err != nil {
-		return nil, fmt.Errorf("simnet: Config.TCP: %w", err)
-	}
-	redraw, ok := c.Redraw.(func() uint64)
-	if !ok && c.Redraw != nil {
-		return nil, fmt.Errorf("simnet: Config.Redraw is a %T; want a func() uint64", c.Redraw)
-	}
 	n := &Network{
-		tcp:    tcp,
-		redraw: redraw,
 		dns:    c.DNS,
 		key:    prng.Key(c.Seed),
 		start:  kernel.WorldTime(),

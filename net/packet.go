@@ -142,21 +142,20 @@ func (n *Network) recordSend(p *packet) {
 }
 
 func (n *Network) recordDelivery(p *packet) {
-	l := p.flow.link
-	l.counts().Delivered.add(p.size)
+	n.stats.Delivered.add(p.size)
 	if n.log == nil || !p.recorded() {
 		return
 	}
 	n.log.Append(trace.Event{
-		Kind: trace.Deliver, Node: l.to.name, Subject: p.subject(), Cause: p.sent, Detail: packetDetails[p.kind],
+		Kind: trace.Deliver, Node: p.flow.link.to.name, Subject: p.subject(), Cause: p.sent,
+		Detail: packetDetails[p.kind],
 	})
 }
 
 // lose drops a packet. It records where and why, and the event of the fault to blame, if there is
 // one.
 func (n *Network) lose(p *packet, where *Host, why Reason, fault uint64) {
-	l := p.flow.link
-	l.counts().Lost[why].add(p.size)
+	n.stats.Lost[why].add(p.size)
 	if n.log != nil {
 		cause := fault
 		if cause == trace.None {

@@ -64,7 +64,10 @@ func (n *Network) send(p *packet) {
 	f.count++
 	p.number = f.count
 	p.key = n.redrawn(p.key)
-	l.counts().Sent.add(p.size)
+	n.stats.Sent.add(p.size)
+	if l.from != l.to {
+		l.from.packetsSent++
+	}
 	n.recordSend(p)
 	if why, fault := n.obstacle(p); why != passes {
 		n.lose(p, l.from, why, fault)
@@ -225,7 +228,7 @@ func (n *Network) duplicate(p *packet, arrives time.Duration) {
 	q := n.newPacket(p.flow, p.kind)
 	*q = *p
 	q.payload, q.extra, q.overtaken = bytes.Clone(p.payload), true, true
-	q.flow.link.counts().Duplicated.add(q.size)
+	n.stats.Duplicated.add(q.size)
 	if n.log != nil && p.recorded() {
 		n.log.AddCaused(p.sent, trace.Duplicate, p.flow.link.from.name, p.subject(), packetDetails[p.kind]...)
 	}

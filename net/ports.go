@@ -94,7 +94,7 @@ type resting struct {
 // rest puts a connection in TIME-WAIT.
 func (h *Host) rest(id connID, as holder) {
 	h.endRests()
-	until := h.net.now() + h.net.tcp.TimeWait
+	until := h.net.now() + waitAfterFIN
 	h.timeWait[id] = until
 	h.resting = append(h.resting, resting{id, as, until})
 	h.hold(id.local.Port(), as, 1)

@@ -69,48 +69,29 @@ func (s *LinkStats) LostTotal() Count {
 func (n *Network) Stats() LinkStats {
 	n.lock()
 	defer n.unlock()
-	var s LinkStats
-	for _, l := range n.links { // sums do not depend on the order
-		if l.stats == nil {
-			continue
-		}
-		s.Sent.plus(l.stats.Sent)
-		s.Duplicated.plus(l.stats.Duplicated)
-		s.Delivered.plus(l.stats.Delivered)
-		for r := range s.Lost {
-			s.Lost[r].plus(l.stats.Lost[r])
-		}
-		s.InFlight.plus(l.inFlight())
-	}
+	s := n.stats
+	s.InFlight = s.inFlight()
 	return s
+}
+
+// inFlight follows from the other counts. A test compares it with the packets under way.
+func (s *LinkStats) inFlight() Count {
+	c := s.Sent
+	c.plus(s.Duplicated)
+	lost := s.LostTotal()
+	c.Packets -= s.Delivered.Packets + lost.Packets
+	c.Bytes -= s.Delivered.Bytes + lost.Bytes
+	return c
 }
 
 func (n *Network) packetsSent() map[string]int64 {
 	n.lock()
 	defer n.unlock()
 	sent := make(map[string]int64)
-	for _, l := range n.links { // sums do not depend on the order
-		if l.from != l.to && l.stats != nil {
-			sent[l.from.name] += int64(l.stats.Sent.Packets)
+	for _, h := range n.hosts {
+		if h.packetsSent > 0 {
+			sent[h.name] = h.packetsSent
 		}
 	}
 	return sent
-}
-
-// counts returns the statistics of a link, to be changed. Most links of a large network never carry a packet.
-func (l *link) counts() *LinkStats {
-	if l.stats == nil {
-		l.stats = new(LinkStats)
-	}
-	return l.stats
-}
-
-// inFlight follows from the other counts. A test compares it with the packets under way.
-func (l *link) inFlight() Count {
-	c := l.counts().Sent
-	c.plus(l.stats.Duplicated)
-	lost := l.stats.LostTotal()
-	c.Packets -= l.stats.Delivered.Packets + lost.Packets
-	c.Bytes -= l.stats.Delivered.Bytes + lost.Bytes
-	return c
 }

@@ -238,30 +238,23 @@ func (h *Host) chat(to string) {
 	}
 }
 
-// checkCounts holds the counts of all links against the packets that are under way.
+// checkCounts holds the counts against the packets that are under way.
 func (w *world) checkCounts() {
 	w.Helper()
 	n := w.net
 	n.lock()
 	defer n.unlock()
-	there := make(map[*link]Count)
-	count := func(p *packet) {
-		c := there[p.flow.link]
-		c.add(p.size)
-		there[p.flow.link] = c
-	}
+	var there Count
 	for _, t := range n.agenda.packets {
-		count(t.run.(*packet))
+		there.add(t.run.(*packet).size)
 	}
 	for _, l := range n.links {
 		for _, p := range l.held {
-			count(p)
+			there.add(p.size)
 		}
 	}
-	for _, l := range n.links {
-		if got := l.inFlight(); got != there[l] {
-			w.Errorf("%s->%s: by the counts %+v is under way, in truth %+v", l.from.name, l.to.name, got, there[l])
-		}
+	if counted := n.stats.inFlight(); counted != there {
+		w.Errorf("by the counts %+v is under way, in truth %+v", counted, there)
 	}
 	free := make(map[*packet]bool)
 	for _, p := range n.free {

@@ -119,12 +119,12 @@ func newConn(h *Host, local, remote netip.AddrPort, opts *options) *tcpConn {
 		},
 		host: h, local: local, remote: remote,
 		opts: opts,
-		rto:  n.tcp.RTOInitial, ssthresh: maxCwnd,
+		rto:  rtoInitial, ssthresh: maxCwnd,
 	}
 }
 
-func (c *tcpConn) sendCap() int { return c.opts.size(hooks.WriteBuffer, c.net.tcp.SendBuffer) }
-func (c *tcpConn) recvCap() int { return c.opts.size(hooks.ReadBuffer, c.net.tcp.ReceiveBuffer) }
+func (c *tcpConn) sendCap() int { return c.opts.size(hooks.WriteBuffer, bufferSize) }
+func (c *tcpConn) recvCap() int { return c.opts.size(hooks.ReadBuffer, bufferSize) }
 
 // nameFlows names the flows of a new connection, and returns the one back. Names and keys follow
 // from the hosts, the dialled port and the number of such connections before.

@@ -1,10 +1,6 @@
 package simnet
 
-import (
-	"time"
-
-	"github.com/terrella-go/terrella/internal/hooks"
-)
+import "time"
 
 // The constants of TCP are those of Linux (Documentation/networking/ip-sysctl.rst), and the
 // keep-alive of package net.
@@ -32,20 +28,3 @@ const (
 	keepAliveEvery  = 15 * time.Second
 	keepAliveProbes = 9
 )
-
-// tcpSettings are the constants above as one network has them. A KeepAlive below 0 means never.
-type tcpSettings struct {
-	SynRetries, SynAckRetries               int
-	GiveUpAfter, RTOMin, RTOMax, RTOInitial time.Duration
-	SendBuffer, ReceiveBuffer, Backlog      int
-	TimeWait, KeepAlive                     time.Duration
-	KeepAliveProbes                         int
-}
-
-// options returns the options of a new TCP socket of a Host.
-func (t *tcpSettings) options() *options {
-	o := goOptions.clone()
-	o[hooks.SynRetries], o[hooks.KeepAliveProbes] = int64(t.SynRetries), int64(t.KeepAliveProbes)
-	o[hooks.KeepAliveIdle], o[hooks.KeepAliveInterval] = int64(t.KeepAlive), int64(t.KeepAlive)
-	return o
-}

@@ -169,7 +169,7 @@ func (c *tcpConn) SetKeepAlive(keepalive bool) error {
 // SetKeepAlivePeriod sets the time before the first probe and between probes.
 func (c *tcpConn) SetKeepAlivePeriod(d time.Duration) error {
 	if d <= 0 {
-		d = c.net.tcp.KeepAlive
+		d = keepAliveEvery
 	}
 	return c.configure(func(o *options) { o[hooks.KeepAliveIdle], o[hooks.KeepAliveInterval] = int64(d), int64(d) })
 }

@@ -21,7 +21,7 @@ func (h *Host) dialTCP(ctx context.Context, network string, to netip.AddrPort) (
 	n := h.net
 	n.lock()
 	defer n.unlock()
-	opts := h.net.tcp.options()
+	opts := goOptions.clone()
 	opts.turn(hooks.OnlyIPv6, network == "tcp6") // as package net does
 	c, err := h.startDial(network, netip.AddrPort{}, to, opts)
 	if errors.Is(err, syscall.EHOSTUNREACH) {

@@ -25,7 +25,7 @@ func (h *Host) listenTCP(network string, at netip.AddrPort) (net.Listener, error
 	n := h.net
 	n.lock()
 	defer n.unlock()
-	opts := h.net.tcp.options()
+	opts := goOptions.clone()
 	opts.turn(hooks.ReuseAddr, true)
 	l := h.newListener(network, at.Addr(), opts)
 	if err := l.bind(at); err != nil {
@@ -43,7 +43,7 @@ func (l *tcpListener) listen() {
 }
 
 func (h *Host) newListener(network string, at netip.Addr, opts *options) *tcpListener {
-	l := &tcpListener{host: h, backlog: h.net.tcp.Backlog, idle: true}
+	l := &tcpListener{host: h, backlog: mostBacklog, idle: true}
 	l.net, l.network = h.net, network
 	l.claim = binding{reach: reachOf(network, at), opts: opts, six: at.Is6(), tcp: l}
 	return l

@@ -39,10 +39,10 @@ func (c *tcpConn) watchWindow() {
 
 // next returns when the next probe is due. The gaps double, up to a limit.
 func (t *persistTimer) next(now time.Duration) time.Duration {
-	gap, most := t.conn.timeout(), t.conn.net.tcp.RTOMax
+	gap := t.conn.timeout()
 	at := t.since + gap
-	for at <= now && gap < most {
-		gap = min(2*gap, most)
+	for at <= now && gap < rtoMax {
+		gap = min(2*gap, rtoMax)
 		at += gap
 	}
 	if at <= now {

@@ -145,7 +145,7 @@ func (c *tcpConn) gotSegment(p *packet) {
 
 // confirmed opens the accepting end when it gets the first segment after the SYN.
 func (c *tcpConn) confirmed(p *packet) bool {
-	waits := p.kind == segmentAck && c.retries < c.net.tcp.SynAckRetries
+	waits := p.kind == segmentAck && c.retries < synAckRetries
 	if waits && c.net.now()-c.firstSent < c.opts.span(hooks.DeferAccept) {
 		return false // the answer is sent again, and so is this segment
 	}

@@ -209,9 +209,9 @@ func (c *tcpConn) measured(rtt time.Duration) {
 
 func (c *tcpConn) timeout() time.Duration {
 	if c.srtt == 0 {
-		return c.net.tcp.RTOInitial
+		return rtoInitial
 	}
-	return min(c.srtt+max(4*c.rttvar, c.net.tcp.RTOMin), c.net.tcp.RTOMax)
+	return min(c.srtt+max(4*c.rttvar, rtoMin), rtoMax)
 }
 
 // needTimer requests the retransmission timer. It starts only when packets have settled, as on
@@ -272,14 +272,14 @@ func (c *tcpConn) overdue(now time.Duration) {
 	case c.state == synSent && c.retries > int(c.opts[hooks.SynRetries]):
 		c.abort(syscall.ETIMEDOUT)
 		return
-	case c.state == synRcvd && c.retries > c.net.tcp.SynAckRetries:
+	case c.state == synRcvd && c.retries > synAckRetries:
 		c.abort(0)
 		return
-	case c.state == open && now-c.firstSent >= c.net.tcp.GiveUpAfter:
+	case c.state == open && now-c.firstSent >= giveUpAfter:
 		c.abort(syscall.ETIMEDOUT)
 		return
 	}
-	c.rto = min(2*c.rto, c.net.tcp.RTOMax)
+	c.rto = min(2*c.rto, rtoMax)
 	switch {
 	case c.state == synSent:
 		c.sendSyn()

@@ -94,7 +94,7 @@ func (h *Host) openUnix(path string, packets bool) (*unixListener, syscall.Errno
 	case h.unix[unixKey(path, packets)] != nil || h.unixgram[path] != nil && !abstract(path):
 		return nil, syscall.EADDRINUSE
 	}
-	l := &unixListener{host: h, path: path, packets: packets, backlog: h.net.tcp.Backlog}
+	l := &unixListener{host: h, path: path, packets: packets, backlog: mostBacklog}
 	l.net, l.network, l.addr = h.net, "unix", &net.UnixAddr{Name: path, Net: "unix"}
 	h.unix[unixKey(path, packets)] = l
 	return l, 0
