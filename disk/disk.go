@@ -102,7 +102,7 @@ func (imageMaker) Of(files fs.FS) (*hooks.Image, error) {
 
 // New returns an empty disk.
 func New(o Options) *Disk {
-	d := &Disk{device: new(device), opts: o, err: o.Validate(), world: hooks.DiskConfig{Node: o.Node}}
+	d := &Disk{device: new(device), opts: o, err: o.Validate()}
 	if d.err == nil {
 		d.st = newState(&o)
 	}
@@ -110,9 +110,6 @@ func New(o Options) *Disk {
 		d.st.hold(image.State.(*state))
 	} else if d.err == nil && o.Files != nil {
 		d.equip(func() { kernel.OnRealMachine(func() { d.err = d.fill(o.Files) }) })
-	}
-	for _, f := range o.Faults {
-		d.add(f) // if it makes no sense, no operation comes to it
 	}
 	return d
 }

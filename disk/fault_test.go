@@ -454,3 +454,25 @@ func TestWhoIsToldOfAFailedSync(t *testing.T) {
 		}
 	}
 }
+
+// After its only strike, such a fault holds the disk in its state until it ends, also over a crash.
+func TestDisksStayReadOnlyOrGone(t *testing.T) {
+	for effect, failure := range map[disk.Effect]error{disk.ReadOnly: syscall.EROFS, disk.Vanish: syscall.EIO} {
+		d := disk.New(disk.Options{})
+		write := func(when string, want error) {
+			if err := disk.WriteFile(d, "a", []byte("x"), 0o644); !errors.Is(err, want) {
+				t.Errorf("%v, %s: %v; want %v", effect, when, err, want)
+			}
+		}
+		end, err := d.Inject(disk.Fault{Name: "once", Effect: effect, Times: 1})
+		if err != nil {
+			t.Fatal(err)
+		}
+		write("at the strike", failure)
+		write("after the strike", failure)
+		d = d.Crash()
+		write("after a crash", failure)
+		end()
+		write("after the end", nil)
+	}
+}

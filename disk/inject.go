@@ -21,8 +21,7 @@ type activeFault struct {
 	struck int               // operations it has struck
 	counts map[string]uint64 // operations for which a strike was drawn, by file
 
-	holds     bool // it has made the disk read-only or gone, and that lasts
-	withdrawn bool // it strikes no more
+	holds bool // it has made the disk read-only or gone, and that lasts
 
 	mu    kernel.Lock // guards what follows
 	disk  *Disk       // that has it, or had it before crashes
@@ -41,10 +40,6 @@ func (d *Disk) Inject(f Fault) (end func(), err error) {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.add(f).end, nil
-}
-
-func (d *Disk) add(f Fault) *activeFault {
 	active := &activeFault{Fault: f, key: prng.Seed(d.opts.Seed), disk: d}
 	if f.Name != "" {
 		active.key = active.key.Name("named fault").Name(f.Name)
@@ -53,7 +48,7 @@ func (d *Disk) add(f Fault) *activeFault {
 		d.injected++
 	}
 	d.faults = append(d.faults, active)
-	return active
+	return active.end, nil
 }
 
 func (f *activeFault) end() {
@@ -175,7 +170,7 @@ func (d *Disk) full(op Op, name string) bool {
 
 // certain reports whether the fault will strike the next operation that its effect can happen to.
 func (f *activeFault) certain() bool {
-	return !f.withdrawn && f.Ops == 0 && f.Path == "" && f.seen >= f.Skip && f.Chance.Num == f.Chance.Den &&
+	return f.Ops == 0 && f.Path == "" && f.seen >= f.Skip && f.Chance.Num == f.Chance.Den &&
 		(f.Times == 0 || f.struck < f.Times)
 }
 
@@ -293,7 +288,7 @@ func (f *activeFault) strikes(op Op, name string) (prng.Key, bool) {
 	if ops == 0 {
 		ops = f.Effect.ops()
 	}
-	if f.withdrawn || ops&op == 0 || f.Times > 0 && f.struck >= f.Times {
+	if ops&op == 0 || f.Times > 0 && f.struck >= f.Times {
 		return 0, false
 	}
 	if f.Path != "" {

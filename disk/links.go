@@ -143,7 +143,7 @@ func (d *Disk) equip(f func()) {
 		d.mu.Unlock()
 		return
 	}
-	d.opts.Latency, d.opts.Weakness, d.world, d.faults = Latency{}, nil, hooks.DiskConfig{}, nil
+	d.opts.Latency, d.world, d.faults = Latency{}, hooks.DiskConfig{}, nil
 	ancient := st.ancient
 	st.ancient = true
 	before, unsynced := st.last, maps.Clone(st.dirty)

@@ -32,19 +32,6 @@ type Options struct {
 	// Now returns the modification times of files. If it is nil, they count operations: a
 	// microsecond each, from the first second of the year 2000.
 	Now func() time.Time
-
-	// Faults are in force from the beginning.
-	//
-	// Deprecated: Use [Disk.Inject].
-	Faults []Fault
-	// Weakness is the promises that the disk breaks; nil means none.
-	//
-	// Deprecated: Use the flag -sim.mutate.
-	Weakness *Weakness
-	// Node names the disk's machine in events.
-	//
-	// Deprecated: Only a world records events, and it sets the name itself.
-	Node string
 }
 
 // Latency is how long the operations of a disk take. An operation sleeps before it takes effect: in
@@ -129,11 +116,6 @@ func (o *Options) Validate() error {
 		return invalid("Capacity", o.Capacity)
 	case o.DirtyLimit < 0:
 		return invalid("DirtyLimit", o.DirtyLimit)
-	}
-	for i := range o.Faults {
-		if err := o.Faults[i].validate(); err != nil {
-			return err
-		}
 	}
 	return o.Latency.validate()
 }
