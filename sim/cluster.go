@@ -43,14 +43,14 @@ func (c cluster) WhenIdle(f func()) { c.whenIdle(f) }
 
 func (c cluster) PacketsSent() map[string]int64 { return hooks.OfNetwork(c.nodes.Net).PacketsSent() }
 
-func (c cluster) Role(name string) (holders func() []string, zone bool) {
+func (c cluster) Role(name string) (holders func() []string) {
 	c.mu.Lock()
 	r, ok := c.roles[name]
 	c.mu.Unlock()
 	if !ok {
-		return nil, false
+		return nil
 	}
-	return func() []string { return c.holders(r) }, r.zone
+	return func() []string { return c.holders(r) }
 }
 
 func (c cluster) Version(name string) (upgrade func(machine string)) {

@@ -92,21 +92,13 @@ type Config struct {
 	// the message alone, up to the end of its first line. Any other failure fails the test. It needs Planted,
 	// and "" means that any failure will do.
 	Expect string
-	// Restore is a []string that names package-level variables without pointers, such as
-	// "example.com/counter.next". Each world finds them as the first did. The field has the type any so
-	// that Configs can be compared. It works where binaries are ELF files.
-	//
-	// Deprecated: Each world has its own variables, except for those in _test.go files. Set these at the
-	// beginning of each world, or use Fresh.
-	Restore any
 
-	saved     *[]savedVariable // see Restore
-	maxWait   uint64           // MaxSteps while the test's function waits for anything but time
-	runsSet   bool             // Runs is not the default
-	openEnded bool             // more worlds than Runs may run
-	existing  bool             // see Existing
-	suite     *suite.Suite     // nil unless the requests of such tests overlap
-	servers   bool             // such a test has some; they share caches with the real process, unlike the test
+	maxWait   uint64       // MaxSteps while the test's function waits for anything but time
+	runsSet   bool         // Runs is not the default
+	openEnded bool         // more worlds than Runs may run
+	existing  bool         // see Existing
+	suite     *suite.Suite // nil unless the requests of such tests overlap
+	servers   bool         // such a test has some; they share caches with the real process, unlike the test
 }
 
 // Defaults of a Config.
@@ -143,11 +135,6 @@ func (c Config) validate() (Config, error) {
 	if _, err := regexp.Compile(c.Expect); err != nil {
 		return c, fmt.Errorf("Config.Expect is %#q; want a regular expression: %w", c.Expect, err)
 	}
-	saved, err := saveVariables(c.Restore)
-	if err != nil {
-		return c, fmt.Errorf("Config.Restore: %w", err)
-	}
-	c.saved = &saved
 	if flags.Runs > 0 && !(c.Planted && flags.Runs < c.Runs) {
 		c.Runs = flags.Runs
 	}

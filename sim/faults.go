@@ -1,10 +1,8 @@
 package sim
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -43,7 +41,6 @@ func (p Plan) inject(_ *World, call *injection) error {
 type Role struct {
 	name  string
 	holds func(*Node) bool
-	zone  bool // a fault strikes all nodes that hold it
 }
 
 // Where returns the role of the nodes for which holds returns true. Plans write it @name. All
@@ -115,16 +112,6 @@ type Storm struct {
 	MaxDrift int64
 	// Duration is how long the storm injects faults. 0 means until [World.Heal].
 	Duration time.Duration
-
-	// Zones are roles made by [Zone], at which some of the faults of nodes are aimed. Budgets count all
-	// nodes of a zone.
-	//
-	// Deprecated: A storm strikes several nodes at once now and then, and a [Plan] can name them.
-	Zones []Role
-	// Lasts is another name for Duration.
-	//
-	// Deprecated: Use Duration.
-	Lasts time.Duration
 }
 
 // plain returns the storm as package faults knows it, and makes its roles known.
@@ -134,22 +121,15 @@ func (s *Storm) plain(w *World) faults.Storm {
 		victims = nodeNames(w.usualVictims())
 	}
 	servers := slices.DeleteFunc(w.nodes.All(), func(n *node.Node) bool { return !n.Server })
-	members := make(map[string][]string)
-	names := func(roles []Role) (names []string) {
-		for _, r := range roles {
-			w.addRole(r)
-			names = append(names, r.name)
-			if r.zone {
-				members["@"+r.name] = w.holders(r)
-			}
-		}
-		return names
+	var aim []string
+	for _, r := range s.Aim {
+		w.addRole(r)
+		aim = append(aim, r.name)
 	}
 	return faults.Storm{
 		Nodes: victims, Servers: nodeNames(servers), Tolerate: s.Tolerate.limit, Damage: s.Damage.limit,
-		Aim: names(s.Aim), Zones: names(s.Zones), Members: members,
-		Versions: s.Versions, Kinds: s.Kinds, Without: s.Without,
-		Every: s.Every, Length: s.Length, MaxDrift: s.MaxDrift, Duration: cmp.Or(s.Duration, s.Lasts),
+		Aim: aim, Versions: s.Versions, Kinds: s.Kinds, Without: s.Without,
+		Every: s.Every, Length: s.Length, MaxDrift: s.MaxDrift, Duration: s.Duration,
 	}
 }
 
@@ -172,9 +152,6 @@ func (w *World) holders(r Role) (names []string) {
 }
 
 func (s Storm) inject(w *World, call *injection) error {
-	if s.Duration != 0 && s.Lasts != 0 && s.Duration != s.Lasts {
-		return fmt.Errorf("a storm has the Duration %v, and Lasts %v; set Duration only", s.Duration, s.Lasts)
-	}
 	call.storms = append(call.storms, s.plain(w))
 	return nil
 }

@@ -1,6 +1,8 @@
 package sim_test
 
 import (
+	"context"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -27,4 +29,15 @@ func TestNamesInAnotherCaseAreRefused(t *testing.T) {
 			t.Errorf("%s: %s", line, got)
 		}
 	}
+}
+
+func idleNodes(w *sim.World, names string) (nodes []*sim.Node) {
+	for name := range strings.FieldsSeq(names) {
+		nodes = append(nodes, w.Node(name, func(ctx context.Context, _ *sim.Node) error { <-ctx.Done(); return nil }))
+	}
+	return nodes
+}
+
+func countDown(nodes []*sim.Node) int {
+	return len(slices.DeleteFunc(slices.Clone(nodes), (*sim.Node).Running))
 }

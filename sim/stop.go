@@ -34,10 +34,8 @@ func (p *program) Show(c plan.Case, step uint64) (string, error) {
 // maxRoom limits what is kept to say who runs next: about 200 MB.
 const maxRoom = 1 << 20
 
-// Debug implements [runner.Program]: it runs a world that stops in breakpoint once. A run before that
-// ends at the step, for debuggers that stop in frozen.
+// Debug implements [runner.Program]: it runs a world that stops in breakpoint once.
 func (p *program) Debug(c plan.Case, step uint64) *pool.Outcome {
-	p.run(c, how{maxSteps: step, ended: func() { frozen(step) }})
 	stoppedAt = 0
 	o := p.run(c, how{breakAt: step, ended: func() {
 		if stoppedAt == 0 {
@@ -48,7 +46,8 @@ func (p *program) Debug(c plan.Case, step uint64) *pool.Outcome {
 	return o
 }
 
-// worldBegins and worldEnds tell a debugger when that run begins, as the runtime counts time, and which run it was.
+// worldBegins and worldEnds tell a debugger when the run of Debug begins, as the runtime counts time, and which run it
+// was.
 //
 //go:noinline
 func worldBegins(start int64) { runtime.KeepAlive(start) }
@@ -76,7 +75,6 @@ func (w *World) breakFrom(e *trace.Event) {
 	if f := place.Responsible(); f != nil {
 		w.breakAt = 0
 		breakpoint(e.Step, source.ShortFile(f.File), f.Line)
-		alive(e.Step)
 	}
 }
 

@@ -477,3 +477,35 @@ func TestFaultsThatCannotBe(t *testing.T) {
 		}
 	}
 }
+
+func TestEachStormHasItsOwnBudget(t *testing.T) {
+	const duration = 8 * time.Second
+	both := false
+	sim.Config{Runs: 10}.Test(t, func(w *sim.World) {
+		left, right := idleNodes(w, "a b c"), idleNodes(w, "d e f")
+		w.Invariant("within both budgets", func() error {
+			both = both || countDown(left) == 1 && countDown(right) == 1
+			if countDown(left) > 1 || countDown(right) > 1 {
+				return errors.New("two nodes of one set are down")
+			}
+			return nil
+		})
+		storm := func(nodes []*sim.Node) sim.Storm {
+			return sim.Storm{
+				Nodes: nodes, Tolerate: sim.Minority(nodes),
+				Kinds: []string{"kill"}, Every: 200 * time.Millisecond, Duration: duration,
+			}
+		}
+		w.Inject(storm(left), storm(right))
+		w.Run(30 * time.Second)
+		list, _ := faults.ParseAll(sim.Planned(w))
+		for _, f := range list {
+			if f.When.At >= duration {
+				w.Errorf("%v comes after the storms", f)
+			}
+		}
+	})
+	if !both {
+		t.Error("nodes of both sets were never down together")
+	}
+}

@@ -9,15 +9,6 @@ import (
 type Limit struct {
 	Machines []string
 	Most     int
-	next     *Limit // has to allow it too
-}
-
-// And returns the limit that allows what both allow. Either may be nil.
-func (l *Limit) And(other *Limit) *Limit {
-	if l == nil {
-		return other
-	}
-	return &Limit{l.Machines, l.Most, l.next.And(other)}
 }
 
 // allows reports whether machines may be harmed together. A nil Limit allows all.
@@ -31,7 +22,7 @@ func (l *Limit) allows(names map[string]bool) bool {
 			n++ // a role may be anybody's
 		}
 	}
-	return n <= l.Most && l.next.allows(names)
+	return n <= l.Most
 }
 
 // A budget keeps a storm within its limits.
@@ -39,7 +30,6 @@ type budget struct {
 	tolerate *Limit // of machines that are down, or cut off
 	damage   *Limit // of disks, over the whole storm; nil allows none
 	all      []string
-	zones    map[string][]string            // their machines, by @name
 	spare    func(*Fault) bool              // see Injector.spare; may be nil
 	others   func(*Kind, []string) []string // see Injector.alsoReached; may be nil
 	spent    []expense
@@ -50,7 +40,7 @@ type budget struct {
 func (g *generator) newBudget() *budget {
 	s := &g.storm
 	return &budget{
-		tolerate: s.Tolerate, damage: s.Damage, all: s.Nodes, zones: s.Members,
+		tolerate: s.Tolerate, damage: s.Damage, all: s.Nodes,
 		spare: g.in.spare, others: g.in.alsoReached,
 	}
 }
@@ -134,8 +124,6 @@ func (b *budget) harmed(f *Fault) []string {
 		for _, name := range g {
 			if name == "*" {
 				groups[i] = append(groups[i], b.all...)
-			} else if members := b.zones[name]; len(members) > 0 {
-				groups[i] = append(groups[i], members...)
 			} else {
 				groups[i] = append(groups[i], name)
 			}

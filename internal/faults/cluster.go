@@ -51,8 +51,8 @@ type Cluster interface {
 	// name.
 	Version(name string) (upgrade func(machine string))
 	// Role returns a function that names the machines that have a role, nil if there is none of
-	// that name. Faults strike one of them, or all if the role is a zone.
-	Role(name string) (holders func() []string, zone bool)
+	// that name. Faults strike one of them.
+	Role(name string) (holders func() []string)
 	// WhenIdle calls f when all goroutines of the world wait, and returns afterwards.
 	WhenIdle(f func())
 	// Go starts a goroutine of the simulator's own: its work takes no time, so one fault more moves

@@ -69,11 +69,11 @@ func (g *generator) pick(r *prng.Stream) *Kind {
 	panic("faults: weights do not add up")
 }
 
-// victims draws whom a fault of nodes strikes: mostly one, now and then several, a zone, or
-// whoever has a role.
+// victims draws whom a fault of nodes strikes: mostly one, now and then several, or whoever has a role.
 func (g *generator) victims(k *Kind, r *prng.Stream) []string {
-	aimed, zoned, several := r.Chance(1, 2), r.Chance(1, 4), r.Chance(1, 8)
-	role, zone := r.Float64(), r.Float64()
+	// Two draws are discarded. Without them, each seed that a user has noted would give other faults.
+	aimed, _, several := r.Chance(1, 2), r.Chance(1, 4), r.Chance(1, 8)
+	role, _ := r.Float64(), r.Float64()
 	switch {
 	case k.Layer == Service:
 		return g.service(k, r)
@@ -81,8 +81,6 @@ func (g *generator) victims(k *Kind, r *prng.Stream) []string {
 		return g.some(r, len(g.names))
 	case aimed && len(g.storm.Aim) > 0:
 		return []string{"@" + g.storm.Aim[int(role*float64(len(g.storm.Aim)))]}
-	case zoned && len(g.storm.Zones) > 0:
-		return []string{"@" + g.storm.Zones[int(zone*float64(len(g.storm.Zones)))]}
 	case g.stack != nil && g.stack.calm:
 		return []string{g.stack.own[r.IntN(len(g.stack.own))]}
 	case several:

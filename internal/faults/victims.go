@@ -70,13 +70,13 @@ func (in *Injector) resolve(name string, key prng.Key) ([]string, bool) {
 		}
 		return []string{name}, true
 	}
-	holders, zone := in.cluster.Role(name[1:])
+	holders := in.cluster.Role(name[1:])
 	if holders == nil {
 		in.cluster.Fail(fmt.Errorf("a fault is aimed at %s, but no such role was injected", name))
 	}
 	names := holders()
-	if len(names) == 0 || zone {
-		return names, len(names) > 0
+	if len(names) == 0 {
+		return nil, false
 	}
 	return []string{names[key.Name("role").Uint64()%uint64(len(names))]}, true
 }
