@@ -82,7 +82,6 @@ type Fleet struct {
 	recorded  atomic.Uint64 // how many records of chunks this connection has created
 	held      map[uint64]*lease
 	consumers map[string]jetstream.Consumer
-	taken     sync.Map // names of the corpus that this connection has given or taken
 }
 
 // connectPatience is for how long the first connection is tried at most.

@@ -1,5 +1,3 @@
-//lint:file-ignore SA1019 the corpus of release aeab153 is read by deprecated methods
-
 package main
 
 import (
@@ -152,8 +150,8 @@ func TestCampaignsOfReleases(t *testing.T) {
 	}
 }
 
-// What a guided campaign of aeab153 has stored can be read, and given to another campaign.
-func TestCorpusOfRelease(t *testing.T) {
+// The failures that a guided campaign of aeab153 has stored can be read whole.
+func TestGuidedFailuresOfRelease(t *testing.T) {
 	url, _, _ := restore(t, "aeab153")
 	f := open(t, fleet.Config{URL: url, Name: "night", Join: true})
 	failures, err := f.Failures(t.Context())
@@ -162,22 +160,6 @@ func TestCorpusOfRelease(t *testing.T) {
 	}
 	if a := failures[0].Answer; !slices.Equal(a.New, []uint64{4, 6}) || a.Plan == nil || len(*a.Plan.Faults) != 1 {
 		t.Errorf("%+v lacks what was new, or its plan", a)
-	}
-	worlds, err := f.Take(t.Context())
-	if err != nil || len(worlds) != 1 || worlds[0].Plan.Seed != 0x101 || !slices.Equal(worlds[0].New, []uint64{4, 6}) {
-		t.Fatalf("%+v, %v", worlds, err)
-	}
-	giver, taker := open(t, fleet.Config{URL: url, Name: "day"}), open(t, fleet.Config{URL: url, Name: "day"})
-	if err := giver.Give(t.Context(), worlds[0]); err != nil {
-		t.Fatal(err)
-	}
-	for i, test := range []struct {
-		f    *fleet.Fleet
-		want int
-	}{{f, 0}, {giver, 0}, {taker, 1}, {taker, 0}} {
-		if got, err := test.f.Take(t.Context()); err != nil || len(got) != test.want {
-			t.Errorf("%d: %+v, %v; want %d worlds", i, got, err, test.want)
-		}
 	}
 }
 
