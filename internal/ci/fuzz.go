@@ -12,7 +12,7 @@ import (
 
 // readers are the modules and folders whose fuzz tests read what others may have written.
 var readers = []struct{ module, folder string }{
-	{".", "internal"}, {".", "checker"}, {"nats", "fleet"},
+	{".", "internal"}, {".", "checker"}, {"nats", "internal/fleet"},
 	{".", "sim/services/internal"}, {"sim/compose/reader", "."}, {"sim/services/servers", "."},
 	{"internal/decode/wire", "."}, {"internal/images/pull", "."}, {".", "cmd/terrella/internal/recording"},
 }

@@ -25,7 +25,7 @@ import (
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/campaign/remote"
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/nats/fleet"
+	"github.com/terrella-go/terrella/nats/internal/fleet"
 )
 
 func main() {

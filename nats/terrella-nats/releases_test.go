@@ -17,7 +17,7 @@ import (
 	"github.com/terrella-go/terrella/internal/campaign"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/worker"
-	"github.com/terrella-go/terrella/nats/fleet"
+	"github.com/terrella-go/terrella/nats/internal/fleet"
 )
 
 // restore starts a server with the campaign "night" as a release has left it, half done. The first

@@ -63,7 +63,7 @@ var doors = []struct{ why, functions string }{
 		"cmd/terrella/internal/firsttest.stackTest.probe internal/runner/pipeline.Discard internal/runner.New " +
 		"sim.references.share sim.references.forget internal/worker.Server.input internal/worker.Leave internal/worker.ReadJournal " +
 		"internal/worker.confine internal/runner/options.Options.Note"},
-	{"names follow from what was found, below the folder that the user names", "internal/campaign.store internal/campaign/flaky.Worker.keep internal/campaign/findings.Set.Collect nats/fleet.Fleet.Fetch nats/fleet.StartServer"},
+	{"names follow from what was found, below the folder that the user names", "internal/campaign.store internal/campaign/flaky.Worker.keep internal/campaign/findings.Set.Collect nats/internal/fleet.Fleet.Fetch nats/internal/fleet.StartServer"},
 	{"the user names the directory, or this process has made it", "cmd/terrella/internal/deprecated.writeManuals cmd/terrella/internal/replay.replay.recordEach"},
 	{"it removes the temporary directory that it has made", "cmd/terrella/internal/fuzz.racesVerb.main"},
 	{"it limits what it reads, and gives all of that back to the handler", "sim/internal/overlap.peekBody"},

@@ -54,7 +54,7 @@ func TestRemovalsAreFound(t *testing.T) {
 	plant("cmd/terrella/main.go", `"`+mainModule+`/cmd/terrella/internal/demo"`, "")
 	plant("cmd/terrella/internal/firsttest/init.go", `"file", `, `"name", `)
 	plant("internal/runner/options/options.go", `"sim.hashes"`, `"sim.sums"`)
-	plant("nats/fleet/access.go", `"NATS_NKEY"`, `"NATS_SEED"`)
+	plant("nats/internal/fleet/access.go", `"NATS_NKEY"`, `"NATS_SEED"`)
 	plant("nats/terrella-nats/main.go", `"lease"`, `"term"`)
 	plant("mcp/terrella-mcp/server.go", `"explain"`, `"why"`)
 	plant("mcp/terrella-mcp/main.go", `"command"`, `"program"`)

@@ -70,7 +70,7 @@ func startServer(t *testing.T, o *server.Options) string {
 // The configuration that the documentation recommends lets in those who have a certificate and a
 // password, and nobody else.
 func TestRecommendedServer(t *testing.T) {
-	doc, err := os.ReadFile("../../docs/fleet.md")
+	doc, err := os.ReadFile("../../../docs/fleet.md")
 	if err != nil {
 		t.Fatal(err)
 	}

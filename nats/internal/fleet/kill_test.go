@@ -23,7 +23,7 @@ import (
 
 // chaos is for how long TestKills kills. A longer run:
 //
-//	go test ./fleet -run TestKills -chaos 60s -v
+//	go test ./internal/fleet -run TestKills -chaos 60s -v
 var chaos = flag.Duration("chaos", 5*time.Second, "kill workers and the server for so long in TestKills")
 
 // role is the variable that makes the test binary a server or a worker.
