@@ -16,6 +16,7 @@ import (
 	"github.com/terrella-go/terrella/internal/campaign"
 	"github.com/terrella-go/terrella/internal/campaign/remote"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -73,7 +74,7 @@ func TestCampaign(t *testing.T) {
 		for i := range c.Count {
 			a := worker.Answer{Number: c.First + i*c.Stride}
 			if a.Number == 77 {
-				a.Failure = &worker.Failure{Property: "one value"}
+				a.Failure = &results.Failure{Property: "one value"}
 			}
 			if seen[a.Number] {
 				t.Errorf("world %d was handed out twice", a.Number)

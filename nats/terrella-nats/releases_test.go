@@ -16,6 +16,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/campaign"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/worker"
 	"github.com/terrella-go/terrella/nats/internal/fleet"
 )
@@ -108,7 +109,7 @@ func TestCampaignsOfReleases(t *testing.T) {
 			if err != nil || len(failures) != 2 {
 				t.Fatalf("%+v, %v", failures, err)
 			}
-			want := worker.Failure{Property: "one value", Message: "two leaders", Node: "b", Step: 69,
+			want := results.Failure{Property: "one value", Message: "two leaders", Node: "b", Step: 69,
 				At: 2 * time.Second, Site: plan.Site{Func: "a.check", File: "a.go", Line: 7}}
 			a := failures[0].Answer
 			if *a.Failure != want || a.Steps != 70 || a.Elapsed != 3*time.Second ||

@@ -17,6 +17,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/terrella-go/terrella/internal/campaign"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -177,7 +178,7 @@ func TestClusterLosesServer(t *testing.T) {
 			for i := range answers {
 				a := &answers[i]
 				if a.Number%5 == 0 {
-					a.Failure = &worker.Failure{Property: "planted"}
+					a.Failure = &results.Failure{Property: "planted"}
 				}
 				if a.Number == 0 || a.Number == runs-5 { // one before the kill, and one after it
 					a.Failure.Message = large

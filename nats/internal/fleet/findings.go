@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/campaign"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -58,7 +59,7 @@ func shortened(a *worker.Answer) worker.Answer {
 		}
 		return text
 	}
-	short := worker.Answer{Number: a.Number, Outcome: worker.Outcome{
+	short := worker.Answer{Number: a.Number, Outcome: results.Outcome{
 		Seed: a.Seed, Steps: a.Steps, Elapsed: a.Elapsed, Schedule: a.Schedule, Events: a.Events,
 		Divergence: cut(a.Divergence),
 	}}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/campaign"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -120,9 +121,9 @@ func runWorlds(c *campaign.Chunk) (answers []worker.Answer, died bool) {
 		case rand.IntN(100) == 0:
 			return answers, false
 		}
-		a := worker.Answer{Number: world, Outcome: worker.Outcome{Seed: plan.Number(world)}}
+		a := worker.Answer{Number: world, Outcome: results.Outcome{Seed: plan.Number(world)}}
 		if fails(world) {
-			a.Failure = &worker.Failure{Property: "planted"}
+			a.Failure = &results.Failure{Property: "planted"}
 		}
 		answers = append(answers, a)
 	}

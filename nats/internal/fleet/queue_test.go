@@ -12,6 +12,7 @@ import (
 
 	"github.com/terrella-go/terrella/internal/campaign"
 	"github.com/terrella-go/terrella/internal/plan"
+	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
@@ -40,7 +41,7 @@ func answersOf(c *campaign.Chunk, n uint64) []worker.Answer {
 	answers := make([]worker.Answer, n)
 	for i := range answers {
 		number := c.First + uint64(i)*c.Stride
-		answers[i] = worker.Answer{Number: number, Outcome: worker.Outcome{Seed: plan.Number(number)}}
+		answers[i] = worker.Answer{Number: number, Outcome: results.Outcome{Seed: plan.Number(number)}}
 	}
 	return answers
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/terrella-go/terrella/internal/plan"
-	"github.com/terrella-go/terrella/internal/worker"
+	"github.com/terrella-go/terrella/internal/results"
 )
 
 // Failures and files arrive whole, whatever the server's max_payload is.
@@ -32,7 +32,7 @@ func TestLargerThanMaxPayload(t *testing.T) {
 		text := strings.Repeat("\x00", int(maxPayload)/3) // JSON takes six bytes for each
 		c := leased(t, f)
 		answers := answersOf(c, 1)
-		answers[0].Failure = &worker.Failure{Property: "one value", Message: text}
+		answers[0].Failure = &results.Failure{Property: "one value", Message: text}
 		if counted, err := f.Settle(t.Context(), c, answers, false); err != nil || !counted {
 			t.Fatalf("counted is %v, %v", counted, err)
 		}
