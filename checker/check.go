@@ -35,19 +35,11 @@ type Config struct {
 	// Use replaces the fastest algorithm that applies by [BySearch] or [ByPorcupine], for
 	// comparison. Any other algorithm means BySearch.
 	Use Algorithm `json:",omitzero"`
-
-	// Budget gives the bounds that Steps and Bytes leave at 0.
-	//
-	// Deprecated: Use Steps and Bytes.
-	Budget Budget `json:",omitzero"`
 }
 
-func (c Config) filled() Config { return c.or(50_000_000, 512<<20) }
-
-// or returns c with the given bounds for those that it does not set.
-func (c Config) or(steps, bytes int64) Config {
-	c.Steps = cmp.Or(c.Steps, c.Budget.Steps, steps)
-	c.Bytes = cmp.Or(c.Bytes, c.Budget.Bytes, bytes)
+func (c Config) filled() Config {
+	c.Steps = cmp.Or(c.Steps, 50_000_000)
+	c.Bytes = cmp.Or(c.Bytes, 512<<20)
 	return c
 }
 
@@ -60,23 +52,6 @@ type Result struct {
 	Level      Level        `json:"-"` // what was checked
 	Operations int          `json:"-"` // in the history
 	Parts      []PartResult `json:"-"` // in the order of their first operations
-
-	// Transactions is the number of transactions.
-	//
-	// Deprecated: Use Operations.
-	Transactions int `json:"-"`
-
-	// Anomalies are those found in transactions, gravest first, also if only a level above Level
-	// forbids them.
-	//
-	// Deprecated: Use [txn.Check].
-	Anomalies []Anomaly `json:"-"`
-
-	// Meets is the strongest level of isolation that none of the Anomalies breaks. It is empty if
-	// there is none, or the verdict is Unknown. A check of a level above Level may still fail.
-	//
-	// Deprecated: Use [txn.Check].
-	Meets Level `json:"-"`
 
 	summary string // replaces the line for Ok
 	explain func() *Explanation

@@ -42,13 +42,6 @@ func (o *Operation[In, Out]) known() *Out {
 //
 // Recording takes no lock, so a crashed node cannot leave one behind. Its operation stays pending.
 type History[In, Out any] struct {
-	// Clock, if it is set before the first operation, gives the order and the time of each stamp.
-	// It has to be a func() (order uint64, at time.Duration). A field of that type would keep
-	// History from being comparable.
-	//
-	// Deprecated: Give [Check] operations with stamps of your own.
-	Clock any `json:"-"`
-
 	head  atomic.Pointer[record[In, Out]]
 	ids   atomic.Int64
 	order atomic.Uint64
@@ -104,9 +97,6 @@ func (h *History[In, Out]) push(r *record[In, Out]) {
 }
 
 func (h *History[In, Out]) stamp() Stamp {
-	if s, ok := h.clockStamp(); ok {
-		return s
-	}
 	s := Stamp{Order: h.order.Add(1)}
 	if world := checkerclock.World; world != nil {
 		if step, at, ok := world(); ok {

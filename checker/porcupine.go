@@ -13,10 +13,6 @@ import (
 // Operations are numbered by their places in the history. If the model has a Partition, they are
 // numbered by their places in what it returned, one partition after the other.
 func CheckOperations(m porcupine.Model, history []porcupine.Operation) Result {
-	return checkOperations(m, history, Config{})
-}
-
-func checkOperations(m porcupine.Model, history []porcupine.Operation, c Config) Result {
 	var keys []int // by operation: its partition
 	if m.Partition != nil {
 		partitions := m.Partition(slices.Clone(history))
@@ -42,7 +38,7 @@ func checkOperations(m porcupine.Model, history []porcupine.Operation, c Config)
 	ctx, stop := context.WithCancel(context.Background())
 	defer stop()
 	model := fromPorcupine(m, &ctx)
-	j, err := newJob(model, ops, c)
+	j, err := newJob(model, ops, Config{})
 	if err != nil {
 		return malformed(porcupineName, LinearizableLevel, len(ops), err)
 	}

@@ -6,7 +6,6 @@ import (
 	"math"
 	"strings"
 
-	"github.com/terrella-go/terrella/checker/internal/txndetail"
 	"github.com/terrella-go/terrella/checker/txn"
 	"github.com/terrella-go/terrella/internal/hooks/checkerclock"
 )
@@ -29,8 +28,7 @@ const (
 // failed is an aborted transaction. One of unknown outcome counts if somebody saw what it wrote.
 func CheckTransactions(ops []Operation[Txn, Txn], level Level) Result {
 	defer checkerclock.Checking("the checker of transactions")()
-	r := Result{Verdict: Unknown, Model: "transactional store", Level: level, Operations: len(ops),
-		Transactions: len(ops)}
+	r := Result{Verdict: Unknown, Model: "transactional store", Level: level, Operations: len(ops)}
 	if r.Err = validate(refsTo(ops)); r.Err != nil {
 		return r
 	}
@@ -52,13 +50,13 @@ func CheckTransactions(ops []Operation[Txn, Txn], level Level) Result {
 		}
 		history[i] = t
 	}
-	result, anomalies, err := txndetail.Check(history, string(level))
-	found := result.(txn.Result)
+	found, err := txn.Check(history, level)
 	switch {
 	case err != nil:
 		r.Err = fmt.Errorf("checker: %w", err)
-		if bad := (*txndetail.Error)(nil); errors.As(err, &bad) {
-			r.Err = foreignError{r.Err, &HistoryError{Op: bad.Txn, Problem: bad.Text}}
+		var bad interface{ TxnID() int }
+		if errors.As(err, &bad) {
+			r.Err = foreignError{r.Err, &HistoryError{Op: bad.TxnID(), Problem: err.Error()}}
 		}
 	case found.Undecided:
 		r.summary = fmt.Sprintf("Unknown: the search for an order of %d transactions at the level %s "+
@@ -75,8 +73,15 @@ func CheckTransactions(ops []Operation[Txn, Txn], level Level) Result {
 		r.Verdict = Ok
 		r.summary = fmt.Sprintf("Ok: %d transactions meet the level %s", len(ops), level)
 	}
-	r.setAnomalies(anomalies)
 	return r
+}
+
+// txnClass returns the class of an explanation for a class of package txn.
+func txnClass(class string) Class {
+	if class == "fractured read" {
+		return "fractured read (G-single)" // the signatures of stored failures have this name
+	}
+	return Class(class)
 }
 
 // unlike says how the output of a transaction differs from its input, other than by what was read.

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-
-	"github.com/terrella-go/terrella/checker/internal/txndetail"
 )
 
 // The anomalies, as Adya ("Weak consistency", 1999) and Elle (Kingsbury and Alvaro, VLDB 2020) name
@@ -184,12 +182,8 @@ func (f *facts) cycle(class string, breaks Level, cycle []arc) Anomaly {
 	var lines []string
 	for _, c := range cycle {
 		a.Txns = append(a.Txns, f.id(c.from))
-		e := txndetail.Edge{From: f.id(c.from), To: f.id(c.to), Kind: arcNames[c.kind], Text: f.because(c)}
-		if c.key >= 0 {
-			e.Key, e.OfRegister = f.keys[c.key].name, !f.keys[c.key].list
-		}
-		a.edges = append(a.edges, e)
-		lines = append(lines, fmt.Sprintf("  T%d came before T%d (%s): %s", e.From, e.To, e.Kind, e.Text))
+		lines = append(lines, fmt.Sprintf("  T%d came before T%d (%s): %s",
+			f.id(c.from), f.id(c.to), arcNames[c.kind], f.because(c)))
 	}
 	for _, c := range cycle {
 		lines = append(lines, f.txnText(c.from))

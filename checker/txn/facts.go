@@ -3,8 +3,6 @@ package txn
 import (
 	"fmt"
 	"slices"
-
-	"github.com/terrella-go/terrella/checker/internal/txndetail"
 )
 
 const none = -1
@@ -178,8 +176,19 @@ func (f *facts) findWriters() error {
 
 func malformed(id int, format string, args ...any) error {
 	text := fmt.Sprintf("transaction %d", id) + fmt.Sprintf(format, args...)
-	return &txndetail.Error{Txn: id, Text: text}
+	return &malformedError{id: id, text: text}
 }
+
+// A malformedError says what is wrong with a transaction of a history.
+type malformedError struct {
+	id   int
+	text string
+}
+
+func (e *malformedError) Error() string { return e.text }
+
+// TxnID returns the ID of the transaction. Package checker puts it into its HistoryError.
+func (e *malformedError) TxnID() int { return e.id }
 
 // findCounting finds the transactions that took effect, and what they wrote.
 func (f *facts) findCounting() {

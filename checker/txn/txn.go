@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-
-	"github.com/terrella-go/terrella/checker/internal/txndetail"
 )
 
 // A Txn is a transaction: its operations, in their order.
@@ -103,8 +101,7 @@ type Anomaly struct {
 	Txns  []int  // IDs of the transactions
 	Text  string // what happened
 
-	breaks Level            // the weakest level that forbids it
-	edges  []txndetail.Edge // of a cycle
+	breaks Level // the weakest level that forbids it
 }
 
 // String returns the anomalies, or nothing.
@@ -122,30 +119,12 @@ func (r Result) String() string {
 // Check decides whether a history meets a level. It returns an error if the history is malformed,
 // for instance if a value was written twice.
 func Check(history []Record, level Level) (Result, error) {
-	r, _, err := check(history, level)
-	return r, err
-}
-
-func init() {
-	txndetail.Check = func(history any, level string) (any, []txndetail.Anomaly, error) {
-		r, anomalies, err := check(history.([]Record), Level(level))
-		var all []txndetail.Anomaly
-		for _, a := range anomalies {
-			all = append(all, txndetail.Anomaly{
-				Class: a.Class, Breaks: string(a.breaks), Txns: a.Txns, Edges: a.edges, Text: a.Text})
-		}
-		return r, all, err
-	}
-}
-
-// check is Check. It also returns all anomalies that it came across, gravest first.
-func check(history []Record, level Level) (Result, []Anomaly, error) {
 	if !slices.Contains(levels, level) {
-		return Result{}, nil, fmt.Errorf("%q is not a level of isolation", level)
+		return Result{}, fmt.Errorf("%q is not a level of isolation", level)
 	}
 	f, err := newFacts(history)
 	if err != nil {
-		return Result{}, nil, err
+		return Result{}, err
 	}
 	r := Result{Anomalies: append(f.anomalies, f.cycles()...)}
 	broken, undecided := r.broken(level), false
@@ -153,7 +132,7 @@ func check(history []Record, level Level) (Result, []Anomaly, error) {
 		broken, undecided = f.breaks(level)
 	}
 	if !broken {
-		return Result{Undecided: undecided}, gravestFirst(r.Anomalies), nil
+		return Result{Undecided: undecided}, nil
 	}
 	// Which level does it break first? The anomalies found may not be the gravest.
 	for _, r.Breaks = range levels {
@@ -167,18 +146,11 @@ func check(history []Record, level Level) (Result, []Anomaly, error) {
 	if !r.broken(r.Breaks) {
 		r.Anomalies = append(r.Anomalies, f.core(r.Breaks))
 	}
-	all := gravestFirst(r.Anomalies)
-	r.Anomalies = slices.DeleteFunc(slices.Clone(all), func(a Anomaly) bool {
-		return !within(a.breaks, level)
-	})
-	return r, all, nil
-}
-
-func gravestFirst(anomalies []Anomaly) []Anomaly {
-	slices.SortStableFunc(anomalies, func(a, b Anomaly) int {
+	r.Anomalies = slices.DeleteFunc(r.Anomalies, func(a Anomaly) bool { return !within(a.breaks, level) })
+	slices.SortStableFunc(r.Anomalies, func(a, b Anomaly) int { // the gravest first
 		return cmp.Compare(slices.Index(levels, a.breaks), slices.Index(levels, b.breaks))
 	})
-	return anomalies
+	return r, nil
 }
 
 // within reports whether level a is not above level b.

@@ -72,9 +72,8 @@ var rules = []rule{
 	{"net", "base/prng hooks hooks/site kernel kernel/turn trace", "clock, net and disk stand side by side"},
 	{"disk", "base/prng base/users hooks hooks/site kernel kernel/turn trace", "clock, net and disk stand side by side"},
 	{"checker/jepsen", "base/outside", "it reads files, whoever judges them"},
-	{"checker/internal/txndetail", "", "it is what checker and txn have in common"},
 	{"checker/internal/minheap", "", "it is a container that checker and txn both use"},
-	{"checker/txn", "checker/internal/minheap checker/internal/txndetail", "it judges transactions, whoever recorded them"},
+	{"checker/txn", "checker/internal/minheap", "it judges transactions, whoever recorded them"},
 	{"checker", "base/outside base/stored hooks/checkerclock checker/...",
 		"it judges histories from production too: no simulator"},
 
@@ -312,6 +311,5 @@ var outside = map[string][]string{
 	"golang.org/x/exp/rand":             {"internal/base/prng"}, // pinned, in one place
 	"github.com/spf13/cobra":            {"cmd"},                // commands
 	"github.com/anishathalye/porcupine": {"checker"},            // its models
-	"github.com/google/go-cmp/cmp":      {"checker"},            // the options of SameState
 	"pgregory.net/rapid":                {"sim", "disk"},        // generators
 }
