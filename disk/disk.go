@@ -38,7 +38,6 @@ type Disk struct {
 	st      *state // nil after a crash
 	ops     uint64 // counts operations
 	crashes uint64
-	spared  spared
 	harmed  map[kernel.Group]hooks.DiskHarm // what faults have done to each group
 	next    *Disk                           // what a crash has left of it
 }
@@ -65,16 +64,6 @@ func (in diskInside) Move(node string, now func() time.Time) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.world.Node, d.opts.Now = node, now
-}
-
-func (in diskInside) Sends() {
-	d := in.d
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.endSpared()
-	if d.st != nil {
-		d.st.syncSome(&d.spared)
-	}
 }
 
 func (in diskInside) BeginEquip() func() { return in.d.beginEquip() }
@@ -233,7 +222,6 @@ func (d *Disk) DropCaches() {
 // called with the lock held, which it releases while it sleeps.
 func (d *Disk) begin(op Op, name string, size int) (outcome, error) {
 	d.ops++
-	d.endSpared()
 	if err := d.usable(); err != nil {
 		return outcome{}, err
 	}
@@ -264,12 +252,6 @@ func (d *Disk) begin(op Op, name string, size int) (outcome, error) {
 	}
 	if d.world.Changes != nil && op&(OpRead|OpStat|OpReadDir) == 0 {
 		d.world.Changes()
-	}
-	if d.world.Spare != nil && op&(OpRead|OpStat|OpReadDir) == 0 {
-		if op == OpRename { // it makes data known, as a message does
-			d.st.syncSome(&d.spared)
-		}
-		d.beginSpared()
 	}
 	return o, nil
 }

@@ -252,8 +252,6 @@ func (f *file) Store(b []byte, off int64) {
 	if b = b[:max(0, min(int64(len(b)), n.size-off))]; len(b) == 0 {
 		return
 	}
-	f.d.endSpared()
-	f.d.beginSpared()
 	if f.room(n, off, len(b)) < len(b) {
 		n.failures, n.failure = n.failures+1, syscall.ENOSPC
 	}

@@ -21,8 +21,6 @@ type invariant struct {
 type idle struct {
 	invariants []invariant
 	questions  []*question
-	digests    []func() uint64 // see State
-	reached    map[uint64]bool // their results
 
 	watching, ending bool
 	lastCheck        chan struct{} // closed when the invariants were checked for the last time
@@ -61,13 +59,10 @@ func (w *World) watchIdle() {
 		for {
 			kernel.WaitIdle()
 			w.mu.Lock() // once: this happens as often as time moves
-			invariants, digests, questions, ending := w.idle.invariants, w.idle.digests, w.idle.questions, w.idle.ending
+			invariants, questions, ending := w.idle.invariants, w.idle.questions, w.idle.ending
 			w.idle.questions = nil
 			w.mu.Unlock()
 			w.checkInvariants(invariants)
-			for i, digest := range digests {
-				w.sampleState(i, digest)
-			}
 			w.recorder.NoteStates()
 			w.answer(questions)
 			if ending {

@@ -57,10 +57,10 @@ func (a *acceptance) wants(f *failure) bool {
 	switch {
 	case a.wanted == nil:
 		return false
-	case a.wanted.Anomalies.IsZero():
+	case len(a.wanted.Anomalies) == 0:
 		return results.Broader(a.wanted.Property) == results.Broader(f.property)
 	}
-	return samebug.ShowsAny(f.anomalies, a.wanted.Anomalies.List())
+	return samebug.ShowsAny(f.anomalies, a.wanted.Anomalies)
 }
 
 // mayBeFinding reports whether a failure has come after a scenario began, and still lacks its anomaly.

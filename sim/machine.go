@@ -7,7 +7,6 @@ import (
 	"github.com/terrella-go/terrella/internal/hooks/site"
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/machine"
-	"github.com/terrella-go/terrella/internal/mutants"
 	simnet "github.com/terrella-go/terrella/net"
 	"github.com/terrella-go/terrella/sim/internal/container"
 	"github.com/terrella-go/terrella/sim/internal/node"
@@ -73,7 +72,7 @@ func (w nodeWorld) DiskOptions() (o disk.Options, chosen bool) {
 
 func (w nodeWorld) DiskHooks() hooks.DiskConfig {
 	return hooks.DiskConfig{
-		Log: w.log, Weak: w.weakDisk(), Spare: mutants.Spare(), Aim: w.aim, Changes: w.halt.marker(w.World),
+		Log: w.log, Weak: w.weakDisk(), Aim: w.aim, Changes: w.halt.marker(w.World),
 		Writes: w.noteWrite,
 	}
 }

@@ -60,8 +60,6 @@ var otherOptions = map[string]string{
 	"Unaccept":        "it injects the faults that accepted files would withhold",
 	"Exact":           "it changes how long work takes",
 	"MaxSteps":        "it ends the world early",
-	"Points":          "it belongs to an instrumented build, which is another program",
-	"Mutant":          "it changes the program",
 	"References":      "it only names the directory of a cache",
 	"Reference":       "it makes the world a reference; internal/bugs/snapshots compares the hashes",
 	"SharesBeginning": "it says where the world may run; internal/bugs/snapshots compares the hashes",

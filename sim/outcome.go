@@ -78,7 +78,6 @@ func (o *outcome) report() *pool.Outcome {
 		Asked:  o.result.Asked,
 		Shared: o.shared,
 		Wrote:  o.result.Wrote,
-		States: w.idle.reached,
 		Detail: sync.OnceValue(o.detail),
 		Trace:  o.trace,
 		Stack:  w.nodes.FormatStack,
@@ -148,7 +147,7 @@ func (o *outcome) told() *results.Failure {
 		Property: f.property, Message: f.message, Site: f.site, Node: f.where,
 		Ended: f.ended, Waits: f.waits, Stuck: f.stuck, Refusal: f.refusal, Wrong: string(f.problem.Wrong),
 		Step: f.step, At: f.at, Machine: o.upToMachine(), Signature: strings.Join(o.signature(), "\n"),
-		Anomalies: results.AnomaliesOf(f.anomalies),
+		Anomalies: f.anomalies,
 	}
 }
 

@@ -37,7 +37,6 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/demo"
-	"github.com/terrella-go/terrella/cmd/terrella/internal/deprecated"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/firsttest"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/fuzz"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/replay"
@@ -168,8 +167,6 @@ func newRoot() *cobra.Command {
 		setup.CleanCommand(),
 		setup.VersionCommand(),
 	)
-	root.AddCommand(replay.DeprecatedCommands()...)
-	root.AddCommand(deprecated.ManCommand())
 	return root
 }
 

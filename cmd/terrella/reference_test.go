@@ -96,7 +96,7 @@ func fieldsOf(t reflect.Type, deep bool) (names []string) {
 			inner = inner.Elem()
 		}
 		switch {
-		case inner == reflect.TypeFor[console.Reply](), name == "-", name == "" && !f.Anonymous, f.Tag.Get("deprecated") != "":
+		case inner == reflect.TypeFor[console.Reply](), name == "-", name == "" && !f.Anonymous:
 		case f.Anonymous:
 			names = append(names, fieldsOf(inner, deep)...)
 		case deep && f.Type.Kind() == reflect.Slice && inner.Kind() == reflect.Struct && inner != reflect.TypeFor[trace.Event]():
@@ -114,7 +114,7 @@ func testFlagTable(t *testing.T) string {
 	b.WriteString("| flag of `go test` | variable | what it does |\n| --- | --- | --- |\n")
 	flag.VisitAll(func(f *flag.Flag) {
 		short, ok := strings.CutPrefix(f.Name, "sim.")
-		if !ok || strings.HasPrefix(f.Usage, "Deprecated:") {
+		if !ok {
 			return
 		}
 		value, usage := flag.UnquoteUsage(f)

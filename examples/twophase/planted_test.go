@@ -13,7 +13,6 @@ func TestFix(t *testing.T) { planted.Compare(t, "TestTwoPhase", "TWOPHASE_BUG=1"
 func TestPlanted(t *testing.T) {
 	planted.Check(t, planted.Bug{
 		Test: "TestTwoPhase", Env: "TWOPHASE_BUG=1", Faults: 3, Operations: 6, Nodes: []string{"coordinator"},
-		Culprit: "clear(b.prepared)", // the promise is forgotten at a restart
 	})
 }
 

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/terrella-go/terrella/internal/campaign/findings"
-	"github.com/terrella-go/terrella/internal/campaign/guide"
 	"github.com/terrella-go/terrella/internal/cover"
 	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/search/sweep"
@@ -43,8 +42,6 @@ type Config struct {
 	// on the seeds alone. It is for queues that end, and needs an Ordered one to begin before they
 	// do.
 	Orderly bool
-	// Guide adds variations of worlds that reached new code or new states. It is not for Orderly.
-	Guide bool
 	// Sweep says which steps of its sweeps a test takes after each seed that has a storm.
 	Sweep sweep.Mix
 	// Cover has the worlds note which errors they handle. Root is the directory to which the names of
@@ -127,7 +124,6 @@ type target struct {
 	counted uint64            // worlds
 	failed  uint64            // of these
 	skipped uint64            // of these
-	guide   *guide.Guide      // nil without Config.Guide
 	sweeps  sweep.Series
 	swept   uint64 // worlds of these
 
@@ -146,7 +142,6 @@ type Status struct {
 	Skipped  uint64        // of these
 	Swept    uint64        // further worlds, which were those of sweeps
 	Accepted uint64        // of all: they had a failure that their test accepts
-	Varied   uint64        // of the seeds; see Config.Guide
 	Steps    uint64        // of all
 	Virtual  time.Duration // of all
 	Failures uint64        // of all

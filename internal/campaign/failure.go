@@ -123,7 +123,7 @@ func (c *Campaign) runPipeline(ctx context.Context, g *group, w *world) (_ *find
 	}
 	defer removeAll(dir)
 	q := &worker.Keep{
-		Case: plan.PlanOf(w.Case), Dir: dir, Work: c.config.Work, NoSuspects: true,
+		Case: plan.PlanOf(w.Case), Dir: dir, Work: c.config.Work,
 		Swept: w.step > 0, Known: g.known.Windows(w.Failure),
 	}
 	if !q.Swept {

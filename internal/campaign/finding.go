@@ -25,8 +25,8 @@ func findingOf(t *target, w *world, message string) *findings.Finding {
 	if x := w.Failure; x != nil {
 		out.Kind, out.Property, out.Message, out.Site = findings.KindOf(x.Ended), x.Property, x.Message, x.Site
 		out.Signature, out.Wrong, out.Stuck, out.Own = x.SignatureLines(), x.Wrong, x.Stuck, samebug.Of(x).Own
-		if !x.Anomalies.IsZero() {
-			out.Anomalies, out.Call = x.Anomalies.List(), t.Call
+		if len(x.Anomalies) > 0 {
+			out.Anomalies, out.Call = x.Anomalies, t.Call
 		}
 		out.Steps, out.At = x.Step, plan.Duration(x.At)
 		if x.Waits != nil && x.Site.Func == "" {

@@ -17,7 +17,7 @@ func TestDescribe(t *testing.T) {
 		{replay, worker.Progress{}, "running the world"},
 		{replay, worker.Progress{Stage: "recording the events"}, "recording the events"},
 		{keep, worker.Progress{}, "repeating the failure"},
-		{keep, worker.Progress{Stage: "looking for a suspect line", Runs: 4}, "looking for a suspect line: 4 runs"},
+		{keep, worker.Progress{Stage: "writing the report", Runs: 4}, "writing the report: 4 runs"},
 		{keep, worker.Progress{Runs: 9, Faults: 1, Operations: 12, Done: 0.25},
 			"minimizing: 1 fault and 12 operations are left after 9 runs; 25 % of the budget is used"},
 		{verify, worker.Progress{Runs: 3, Of: 40, Failed: 1}, "trying variations: 3 of 40 runs, 1 failed"},

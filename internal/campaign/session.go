@@ -8,7 +8,6 @@ import (
 
 	"github.com/terrella-go/terrella/internal/base/prng"
 	"github.com/terrella-go/terrella/internal/campaign/findings"
-	"github.com/terrella-go/terrella/internal/campaign/guide"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/search"
@@ -223,9 +222,6 @@ func (c *Campaign) meet(j *job, h *worker.Hello) (t *target, first bool) {
 		t.known = h.Known
 		t.job = &job{root: j.root, target: t}
 		t.sweeps.Key = prng.Worlds(c.config.Seed, h.Test).Name("sweep")
-		if c.config.Guide {
-			t.guide = guide.New(c.config.Seed, id.String())
-		}
 		c.targets[id] = t
 		c.schedule.add(t.job)
 	}
@@ -238,11 +234,6 @@ func (c *Campaign) meet(j *job, h *worker.Hello) (t *target, first bool) {
 // serve runs chunks of a target for a while. It reports whether the worker can go on.
 func (c *Campaign) serve(ctx context.Context, t *target, p *worker.Process, stay time.Duration) (alive bool) {
 	for began := time.Now(); time.Since(began) < stay; {
-		if ran, alive := c.runVariations(ctx, t, p); !alive {
-			return false
-		} else if ran {
-			continue
-		}
 		chunk, err := c.config.Queue.Lease(ctx, t.Target, c.sizeOf(t))
 		switch {
 		case errors.Is(err, ErrDrained):
@@ -304,7 +295,7 @@ func (c *Campaign) learn(t *target, took time.Duration, worlds uint64) {
 func (c *Campaign) runChunk(ctx context.Context, t *target, p *worker.Process, chunk *Chunk) (alive bool) {
 	began := time.Now()
 	run := &worker.Run{First: chunk.First, Stride: chunk.Stride, Count: chunk.Count, Mixed: c.config.Mixed}
-	run.Guided, run.Cover = t.guide != nil, c.config.Cover
+	run.Cover = c.config.Cover
 	p.Send(worker.Request{Run: run})
 	var answers []worker.Answer
 	alive = true
@@ -314,10 +305,6 @@ func (c *Campaign) runChunk(ctx context.Context, t *target, p *worker.Process, c
 		if !ok {
 			alive = false
 			break
-		}
-		if t.guide != nil {
-			t.guide.Seeded(a)
-			a.Reached = nil // the queue has no use for it
 		}
 		answers, spent = append(answers, *a), a.Spent || c.config.First && a.Failure != nil
 	}

@@ -14,8 +14,6 @@ import (
 
 // A Disk is the inside of a *disk.Disk.
 type Disk interface {
-	// Sends tells a disk that has DiskConfig.Spare that its machine is about to send data.
-	Sends()
 	// Configure connects the new disk to its world.
 	Configure(to DiskConfig)
 	// Image returns an image with the files that a program would see on the disk, which nobody uses any more.
@@ -89,10 +87,6 @@ type DiskConfig struct {
 	Log  *trace.Log // of events; nil records nothing
 	Node string     // the machine that it belongs to, in events
 	Weak Weakness
-	// Spare, unless it is nil, says whether what the current goroutine is about to change will be durable
-	// when the machine next sends data or renames a file, and whether all others' changes will. It must
-	// not use the disk.
-	Spare func() (own, others bool)
 	// Aim, unless it is nil, is told of the calls that faults can be aimed at. It must not use the disk.
 	Aim site.Aim
 	// Changes, unless it is nil, is called just before an operation changes something. It must not use the disk.

@@ -45,8 +45,6 @@ type Machine struct {
 	// Exit ends the current process, for which it is called. It does not return. Reason is empty for a
 	// call of os.Exit, and else the name of a signal.
 	Exit func(code int, reason string)
-	// Sends, if it is not nil, is called before a process sends data.
-	Sends func()
 	// Aim, if it is not nil, is told of the calls on sockets that faults can be aimed at.
 	Aim site.Aim
 	// Failed, if it is not nil, is told of the calls of Go programs that meet trouble on a socket or a disk. The file may be "".

@@ -65,11 +65,9 @@ type File struct {
 	Cause *Cause `json:"cause,omitempty"`
 	// StrictDisk says that the failure needs a disk that is stricter than ext4.
 	StrictDisk bool `json:"strict_disk,omitempty"`
-	// Parts are the places in the program at which a small change makes the failure go away, the best first.
-	// Earlier releases also name places that few passing worlds come to.
-	Parts []Part `json:"parts,omitempty"`
-	// NoSuspect says why there are no Parts.
-	NoSuspect string `json:"no_suspect,omitempty"`
+	// Parts and NoSuspect are the suspect lines that earlier releases have looked for. They are only kept.
+	Parts     json.RawMessage `json:"parts,omitempty"`
+	NoSuspect string          `json:"no_suspect,omitempty"`
 	// Turn tells what the failing world does first that a similar one does not which passes.
 	Turn string `json:"turn,omitempty"`
 	// Odds say how often it occurs in other schedules: as the plan is, and without each of its faults.
@@ -149,19 +147,6 @@ type Site struct {
 	// Inside is the function of that helper or library, unless it marked itself by the Helper of a testing.T.
 	// Earlier releases have it as Func.
 	Inside string `json:"inside,omitempty"`
-}
-
-// A Part is a block of the program's code, with how many worlds came to it: of those that fail and
-// of those that pass.
-type Part struct {
-	Where string `json:"where"` // file and line
-	Code  string `json:"code"`
-	Fail  [2]int `json:"fail"` // how many came to it, and of how many
-	Pass  [2]int `json:"pass"`
-	// Mended is a change of that place which makes the failure go away, and does no harm elsewhere.
-	Mended string `json:"mended,omitempty"`
-	// Stuck says that the numbers count the runs in which a goroutine never gets past the line.
-	Stuck bool `json:"stuck,omitempty"`
 }
 
 // Odds say how often a failure occurs in other schedules.

@@ -32,7 +32,7 @@ type Failure struct {
 	Signature string `json:"signature,omitempty"`
 	// Anomalies say what went wrong in a world of workload.Serial, as far as the test does not know that already. They
 	// are empty for the test's own checks, and in other tests.
-	Anomalies Anomalies `json:"anomalies,omitzero"`
+	Anomalies []plan.Anomaly `json:"anomalies,omitempty"`
 }
 
 // SignatureLines returns the signature as a failure file has it, or nil if there is none.

@@ -35,12 +35,6 @@ type Outcome struct {
 	// Weakened counts, by the names of -sim.mutate, how often the world broke a promise of the
 	// platform, and how often it reached a marked point.
 	Weakened map[string]uint64 `json:"weakened,omitempty"`
-	// Seen says how often the program came to each point that Options.Points asks for.
-	Seen []byte `json:"seen,omitempty"`
-	// Most is how often it came to the point that it was at most often.
-	Most uint32 `json:"most,omitempty"`
-	// Writers are the lines of the program that write to disks, if Options.Points is not 0.
-	Writers []string `json:"writers,omitempty"`
 	// Obeyed is how many processes have ended when they were told to.
 	Obeyed int `json:"obeyed,omitempty"`
 	// Answered is how many operations of histories returned an answer.

@@ -124,6 +124,6 @@ func (r *Runner) excuses(o *pool.Outcome) bool {
 		return false
 	}
 	q := r.request(o)
-	q.Dir, q.Suspects = "", false
+	q.Dir = ""
 	return r.runPipeline(q).Location.AcceptedBy != ""
 }

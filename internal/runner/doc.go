@@ -18,7 +18,6 @@
 //   - shrink: the search for a smaller failure
 //   - variations: cases that are like that of a failure
 //   - cause: the odds of a failure, the call sites of its fault, and its twin
-//   - suspects: the deprecated search for suspect lines
 //   - watched: the instrumented binary for that search
 //   - trial: whether a kept failure still occurs
 //   - catalogue: the checks in the source

@@ -124,7 +124,7 @@ func (s *testSearch) noteKnown(w search.World) {
 
 // collects reports whether the search goes on after the failure of a world, because that is a finding.
 func (s *testSearch) collects(w search.World) bool {
-	if w.Failure.Anomalies.IsZero() || w.SpoilsProcess() || s.t.Failed() {
+	if len(w.Failure.Anomalies) == 0 || w.SpoilsProcess() || s.t.Failed() {
 		return false
 	}
 	return w.Serial.Advice.Minor || !s.seeksPlanted()
@@ -133,7 +133,7 @@ func (s *testSearch) collects(w search.World) bool {
 // collect notes a finding, and tells the user at once of the first one, and of the first that is not minor.
 func (s *testSearch) collect(w search.World) {
 	isFirst, isSevere := s.found == nil, !w.Serial.Advice.Minor
-	if s.found.add(w, w.Failure.Anomalies.List(), false) && s.isOfSuite() {
+	if s.found.add(w, w.Failure.Anomalies, false) && s.isOfSuite() {
 		s.investigateAtOnce()
 	} else if (isFirst || isSevere && !s.hasSevere) && !s.seeksPlanted() {
 		s.console.Found(w.Outcome)

@@ -115,7 +115,7 @@ func (s *testSearch) explainFinding(e overview.Entry, index int) (explained pipe
 		return explained
 	}
 	defer s.console.endStages()
-	s.host.program.Want(&results.Failure{Anomalies: results.AnomaliesOf([]plan.Anomaly{e.Anomaly})})
+	s.host.program.Want(&results.Failure{Anomalies: []plan.Anomaly{e.Anomaly}})
 	defer s.host.program.Want(nil)
 	if o := s.host.Run(pool.Task{Case: w.Case}); o.Failure != nil {
 		explained = s.pipeline.Explain(o)

@@ -113,8 +113,6 @@ func (r *Runner) Test() {
 		(&server{Runner: r}).serve()
 	case o.Stop > 0 || o.Debug > 0:
 		r.look()
-	case o.Replay != nil && o.Again:
-		r.ShrinkAgain(o.Replay)
 	case o.Replay != nil:
 		r.replay(o.Replay)
 	default:
@@ -166,7 +164,7 @@ func (r *Runner) commandWith(o options.Options, seed uint64, file string) string
 func (r *Runner) request(o *pool.Outcome) pipeline.Request {
 	return pipeline.Request{
 		First: o, Budget: r.options.Shrink, Workers: r.config.Parallel,
-		Dir: r.options.Folder(), Suspects: r.options.Suspects,
+		Dir: r.options.Folder(),
 	}
 }
 

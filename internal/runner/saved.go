@@ -43,8 +43,8 @@ func (s *testSearch) runSaved() {
 	saved := s.readSaved()
 	saved.passed = func(o *pool.Outcome) { s.noteKnown(search.World{Outcome: o, Source: saved}) }
 	for w := range (search.Sources{saved}).Worlds(pool.Serial(s.host.Run)) {
-		if !w.Failure.Anomalies.IsZero() {
-			s.found.add(w, w.Failure.Anomalies.List(), false)
+		if len(w.Failure.Anomalies) > 0 {
+			s.found.add(w, w.Failure.Anomalies, false)
 		}
 		if saved.file != nil {
 			s.addSaved(saved.file, saved.trial)

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/terrella-go/terrella/internal/base/prng"
-	"github.com/terrella-go/terrella/internal/mutants"
 	"github.com/terrella-go/terrella/internal/plan"
 	"github.com/terrella-go/terrella/internal/results"
 	"github.com/terrella-go/terrella/internal/runner/catalogue"
@@ -24,8 +23,7 @@ import (
 // A server does what the client of a worker asks for, at one call of sim.Config.Test.
 type server struct {
 	*Runner
-	isWarm  bool
-	novelty *novelty // nil unless a guided campaign asks
+	isWarm bool
 }
 
 // serve answers requests until it is told to leave.
@@ -127,21 +125,8 @@ func (s *server) runWorld(q *worker.Run, t pool.Task) *worker.Answer {
 		s.host.warm(t.Case)
 		s.isWarm = true
 	}
-	if q.Points > 0 {
-		mutants.Select(*cmp.Or(q.Mutant, new(mutants.Mutant)))
-	}
-	var o *pool.Outcome
-	a := new(worker.Answer)
-	if q.Guided {
-		o, a.Reached, a.Excluded = s.doGuided(t)
-	} else {
-		o = s.host.Run(t)
-	}
-	if q.Points > 0 {
-		o.Seen, o.Most, o.Writers = mutants.Seen(q.Points), mutants.Most(), mutants.Writers()
-		mutants.Ignore()
-	}
-	a.Outcome = o.Outcome
+	o := s.host.Run(t)
+	a := &worker.Answer{Outcome: o.Outcome}
 	if o.Failure != nil && q.Case != nil && !q.Brief {
 		a.Detail = o.Detail()
 	}
@@ -198,9 +183,7 @@ func (s *server) serveReplay(q *worker.Replay) (*worker.Answer, error) {
 	name := s.t.Name()
 	var told pipeline.Explanation
 	if o.Failure != nil && o.Divergence == "" && !q.Brief {
-		request := s.request(o)
-		request.Suspects = q.Suspects
-		told = s.pipeline.ExplainSaved(request, f, t).Explanation
+		told = s.pipeline.ExplainSaved(s.request(o), f, t).Explanation
 	}
 	switch {
 	case o.Divergence != "":
@@ -250,13 +233,14 @@ func (s *server) serveKeep(q *worker.Keep) *worker.Kept {
 	}
 	result := s.runPipeline(pipeline.Request{
 		First: o, Rarity: search.FoundAfter(q.Worlds), Avoid: q.Known,
-		Budget: q.Work, Workers: max(q.Workers, 1), Dir: q.Dir, Brief: q.Brief, Suspects: !q.NoSuspects,
+		Budget: q.Work, Workers: max(q.Workers, 1), Dir: q.Dir, Brief: q.Brief,
 	})
 	k := &worker.Kept{Repeats: result.Confirmation.Repeats, Accepted: result.Location.AcceptedBy}
 	if !k.Repeats || k.Accepted != "" {
 		return k
 	}
-	k.Report, k.Minimizing, k.Explaining = s.minimized(result), result.Minimizing, result.Explaining
+	k.Report = fmt.Sprintf("sim: %s is shrunk\n\n%s", s.t.Name(), result.Text())
+	k.Minimizing, k.Explaining = result.Minimizing, result.Explaining
 	if err := result.Saved.Err; err != nil {
 		k.Trouble = err.Error()
 		return k
@@ -275,9 +259,4 @@ func (s *server) serveKeep(q *worker.Keep) *worker.Kept {
 		k.Trouble = err.Error()
 	}
 	return k
-}
-
-// minimized returns the report of a failure that somebody has asked to minimize.
-func (r *Runner) minimized(result *pipeline.Result) string {
-	return fmt.Sprintf("sim: %s is shrunk\n\n%s", r.t.Name(), result.Text())
 }

@@ -50,7 +50,7 @@ func Of(f *results.Failure) *Failure {
 	own := f.Ended == plan.ByPanic || f.Node != "" && f.Property == "" && at.Func == ""
 	return &Failure{
 		Check: Check{f.Property, at.Declared(), at.Assertion, at.Inside, f.Wrong, f.Stuck, own},
-		Site:  f.Site, Message: f.Message, Signature: f.SignatureLines(), Anomalies: f.Anomalies.List(),
+		Site:  f.Site, Message: f.Message, Signature: f.SignatureLines(), Anomalies: f.Anomalies,
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 
 	"github.com/terrella-go/terrella/internal/faults"
 	"github.com/terrella-go/terrella/internal/kernel"
-	"github.com/terrella-go/terrella/internal/mutants"
 )
 
 // Options say how a world is run, in this process or in a worker. With the zero value a world is
@@ -22,20 +21,20 @@ type Options struct {
 	// see trace.Journal.
 	Focus uint64 `json:"focus,omitempty"`
 	// ListTurns asks for up to so many Outcome.Turns, of a case with preemptions.
-	ListTurns int `json:"turns,omitempty"`
+	ListTurns int `json:"listTurns,omitempty"`
 	// ListSleeps asks for Outcome.Sleeps.
-	ListSleeps bool `json:"sleeps,omitempty"`
+	ListSleeps bool `json:"listSleeps,omitempty"`
 	// LongHold, if it is not nil, delays a goroutine, and asks for Outcome.Held.
 	LongHold *faults.LongHold `json:"longHold,omitempty"`
 	// EnforceLimits fails a world with faults that the storms of the test could not have drawn.
-	EnforceLimits bool `json:"within,omitempty"`
+	EnforceLimits bool `json:"enforceLimits,omitempty"`
 	// Check looks whether the program could have drawn the values and the faults that it is given.
 	Check bool `json:"check,omitempty"`
 	// RecordTriggers notes which events the faults meet, for Outcome.Met. Together with Record it
 	// also notes the calls, for Detail.Calls.
-	RecordTriggers bool `json:"meet,omitempty"`
+	RecordTriggers bool `json:"recordTriggers,omitempty"`
 	// ListCallSites, if it is not nil, asks for Outcome.Sweep.
-	ListCallSites *Survey `json:"survey,omitempty"`
+	ListCallSites *Survey `json:"listCallSites,omitempty"`
 	// Window, if it is not empty, is the line of a fault that is to do nothing. It asks for
 	// Outcome.Window.
 	Window string `json:"window,omitempty"`
@@ -49,10 +48,6 @@ type Options struct {
 	Exact bool `json:"exact,omitempty"`
 	// MaxSteps, if it is not 0, lowers the test's own limit.
 	MaxSteps uint64 `json:"maxSteps,omitempty"`
-	// Points is how many points package mutants has added to the program, and asks for Outcome.Seen.
-	// Mutant, if it is not nil, has that program behave as one of its mutants.
-	Points int             `json:"points,omitempty"`
-	Mutant *mutants.Mutant `json:"mutant,omitempty"`
 
 	// SharesBeginning says that the search has more cases with this seed, which differ only in their faults,
 	// operations or scenarios. So the world may continue from a snapshot.

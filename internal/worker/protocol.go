@@ -58,8 +58,6 @@ type Run struct {
 	Case *plan.Case `json:"case,omitempty"`
 	// Options apply to all of the worlds.
 	Options
-	// Guided asks for Answer.Reached and Answer.Excluded.
-	Guided bool `json:"guided,omitempty"`
 }
 
 // Replay asks for one world to be run again. The answer holds a Verdict, a Report and an Outcome.
@@ -77,8 +75,6 @@ type Replay struct {
 	Verify bool `json:"verify,omitempty"`
 	// Brief leaves the timeline out of the report. It takes several more runs.
 	Brief bool `json:"brief,omitempty"`
-	// Suspects has the report look for suspect lines, as -sim.suspects does.
-	Suspects bool `json:"suspects,omitempty"`
 	// Exec, if it is not nil, runs a command on a node instead. The answers hold Executed.
 	Exec *Exec `json:"exec,omitempty"`
 	// Programs asks only which programs the world needs in its test binary.
@@ -101,10 +97,8 @@ type Keep struct {
 	Work time.Duration `json:"work"`
 	// Want, if it is not nil, fails its worlds even if the test accepts it.
 	Want *results.Failure `json:"want,omitempty"`
-	// Brief asks for the failure file alone, without the odds of its faults and the line to blame.
+	// Brief asks for the failure file alone, without the odds of its faults and its timeline.
 	Brief bool `json:"brief,omitempty"`
-	// NoSuspects leaves out only the search for that line, which compiles the program again.
-	NoSuspects bool `json:"no_suspects,omitempty"`
 	// Worlds is how many seeds were run to find the failure. 0 means that it is not known.
 	Worlds int `json:"worlds,omitempty"`
 	// Known has the causes of other bugs with its symptom, of which minimizing has to keep clear.
@@ -130,11 +124,6 @@ type Answer struct {
 	Number uint64          `json:"number"` // of the world, as the request has it
 	Detail *results.Detail `json:"detail,omitempty"`
 	Trace  []byte          `json:"trace,omitempty"` // the events, as a compact trace
-
-	// Reached and Excluded answer Run.Guided. Excluded says that the test does not allow the given
-	// faults, so the outcome means nothing.
-	Reached  *Reached `json:"reached,omitempty"`
-	Excluded bool     `json:"excluded,omitempty"`
 
 	// Verdict and Report answer Replay. The report is for people: nothing depends on its words.
 	Verdict Verdict `json:"verdict,omitempty"`
@@ -227,8 +216,7 @@ type Kept struct {
 	Report string `json:"report,omitempty"`
 	// Trouble is why a file is missing.
 	Trouble string `json:"trouble,omitempty"`
-	// Minimizing and Explaining are how long it took to minimize the failure, and to look for the
-	// line that is to blame.
+	// Minimizing and Explaining are how long it took to minimize the failure, and to explain it.
 	Minimizing time.Duration `json:"minimizing,omitempty"`
 	Explaining time.Duration `json:"explaining,omitempty"`
 }

@@ -164,9 +164,8 @@ func TestFromBugToFix(t *testing.T) {
 	file := map[string]any{"file": ran.Failed[0].File}
 
 	var why explained
-	use(t, s, false, "explain", map[string]any{"file": ran.Failed[0].File, "suspects": true}, &why)
-	if why.Verdict != "same" || why.Headline != "two deposits, and the balance is 1" ||
-		len(why.Lines) == 0 || !strings.HasPrefix(why.Lines[0], "account.go:") {
+	use(t, s, false, "explain", file, &why)
+	if why.Verdict != "same" || why.Headline != "two deposits, and the balance is 1" {
 		t.Errorf("explained: %+v", why)
 	}
 	var list listed
@@ -312,7 +311,7 @@ func TestFlagsAreNoNames(t *testing.T) {
 	none := &terrella{command: "none"}
 	_, test := runTests(t.Context(), none, testInput{Packages: []string{"./...", flag}})
 	_, search := fuzz(t.Context(), none, fuzzInput{Packages: []string{flag}})
-	_, file := explain(t.Context(), none, explainInput{failure: failure{File: flag}})
+	_, file := explain(t.Context(), none, failure{File: flag})
 	_, seed := events(t.Context(), none, eventsInput{failure: failure{Seed: "7", Package: flag, Test: "TestA"}})
 	_, fix := verify(t.Context(), none, verifyInput{File: flag})
 	_, path := follow(t.Context(), none, followInput{failure: failure{File: flag}, Value: "a"})

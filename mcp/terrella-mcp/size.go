@@ -76,9 +76,9 @@ func (r fuzzed) cut(bytes, entries int) fuzzed {
 }
 
 func (r explained) cut(bytes, entries int) explained {
-	r.Omitted = max(len(r.Lines)-entries, 0) + max(len(r.Events)-entries, 0) + max(len(r.Code)-entries, 0)
+	r.Omitted = max(len(r.Events)-entries, 0) + max(len(r.Code)-entries, 0)
 	r.Headline, r.Message, r.Odds = clip(r.Headline, bytes), clip(r.Message, bytes), clip(r.Odds, bytes)
-	r.Lines, r.Events = clipAll(first(r.Lines, entries), bytes), clipAll(last(r.Events, entries), bytes)
+	r.Events = clipAll(last(r.Events, entries), bytes)
 	r.Code = clipAll(first(r.Code, entries), bytes)
 	return r
 }

@@ -145,12 +145,11 @@ type explained struct {
 	Verdict  string   `json:"verdict" jsonschema:"passes: the failure no longer occurs. same: it does, in the recorded run. changed: it does, in another run, since the program or the platform has changed. different: the test fails in another way. diverges: the test is not deterministic. unclear: it did not occur, but that may be chance. misfit: the file no longer fits the program"`
 	Headline string   `json:"headline,omitempty" jsonschema:"what is wrong"`
 	Message  string   `json:"message,omitempty" jsonschema:"the whole message, if it is longer"`
-	Lines    []string `json:"lines,omitempty" jsonschema:"suspect lines of the program, the most likely first"`
 	Twin     string   `json:"twin,omitempty" jsonschema:"the run with which this one is compared"`
 	Events   []string `json:"events,omitempty" jsonschema:"timeline of the events that led to the failure"`
 	Code     []string `json:"code,omitempty" jsonschema:"what the program did around these events: unusual branches, work that a crash cut off, and waits that never ended"`
 	Odds     string   `json:"odds,omitempty" jsonschema:"how often the failure occurs in other schedules"`
-	Omitted  int      `json:"omitted,omitempty" jsonschema:"how many lines and events are left out"`
+	Omitted  int      `json:"omitted,omitempty" jsonschema:"how many events are left out"`
 }
 
 // A toldEvent is a line of the timeline.
@@ -183,28 +182,15 @@ func (e toldEvent) String() string {
 	return line
 }
 
-type explainInput struct {
-	failure
-	Suspects bool `json:"suspects,omitempty" jsonschema:"deprecated: look for a line at which a small edit fixes the failure; this is slow, and rarely finds one"`
-}
-
-func explain(ctx context.Context, t *terrella, in explainInput) (out explained, err error) {
+func explain(ctx context.Context, t *terrella, in failure) (out explained, err error) {
 	args, err := in.arguments()
 	if err != nil {
 		return out, err
 	}
-	if in.Suspects {
-		args = append([]string{"--suspects"}, args...)
-	}
 	var r struct {
 		Verdict, Headline, Message, Twin string
-		Lines                            []struct {
-			Where, Code, Mended string
-			Fail, Pass          [2]int
-			Stuck               bool
-		}
-		Events, Code []toldEvent
-		Odds         []struct {
+		Events, Code                     []toldEvent
+		Odds                             []struct {
 			Without   string
 			Fails, Of int
 		}
@@ -215,16 +201,6 @@ func explain(ctx context.Context, t *terrella, in explainInput) (out explained, 
 	out.Verdict, out.Headline, out.Twin = r.Verdict, r.Headline, r.Twin
 	if r.Message != r.Headline {
 		out.Message = r.Message
-	}
-	for _, l := range r.Lines {
-		why := fmt.Sprintf("in %d of %d runs that fail, and %d of %d that pass", l.Fail[0], l.Fail[1], l.Pass[0], l.Pass[1])
-		if l.Stuck {
-			why = "never ends " + why
-		}
-		if l.Mended != "" {
-			why = "the test would pass " + l.Mended
-		}
-		out.Lines = append(out.Lines, fmt.Sprintf("%s: %s    %s", l.Where, strings.Join(strings.Fields(l.Code), " "), why))
 	}
 	for _, e := range r.Events {
 		out.Events = append(out.Events, e.String())

@@ -24,8 +24,6 @@ type Bug struct {
 	Test, Env string
 	// Faults and Operations are how many the shrunk failure may have. Zero means fewer than were drawn.
 	Faults, Operations int
-	// Culprit is a text in the code that the report has to name first, if any.
-	Culprit string
 	// Timeline is a pattern that a line of the report has to match, if any.
 	Timeline string
 	// Nodes are the servers: one that the failure does not name gets a goroutine more; see [edit.Variable].
@@ -43,7 +41,6 @@ type found struct {
 	Property string
 	Message  string
 	Story    string
-	Parts    []struct{ Code string }
 	Plan     struct {
 		Faults     []string
 		Operations []json.RawMessage
@@ -71,11 +68,10 @@ func setting(name string, usual int) int {
 func Check(t *testing.T, b Bug) {
 	t.Helper()
 	if testing.Short() {
-		t.Skip("long: minimizes a failure, builds mutants and tries variations")
+		t.Skip("long: minimizes a failure, and tries variations")
 	}
 	dir := t.TempDir()
-	out, err := b.run(true, "-sim.dir="+dir, fmt.Sprint("-sim.runs=", seeds),
-		fmt.Sprint("-sim.suspects=", b.Culprit != ""))
+	out, err := b.run(true, "-sim.dir="+dir, fmt.Sprint("-sim.runs=", seeds))
 	if err == nil {
 		t.Fatalf("not found in %d seeds:\n%s", seeds, out)
 	}
@@ -84,9 +80,6 @@ func Check(t *testing.T, b Bug) {
 		t.Fatalf("%d failure files were kept; want 1. The output:\n%s", len(files), out)
 	}
 	f := read(t, files[0])
-	if b.Culprit != "" && (len(f.Parts) == 0 || !strings.Contains(f.Parts[0].Code, b.Culprit)) {
-		t.Errorf("the report does not name %q first, where the mistake is:\n%s", b.Culprit, out)
-	}
 	if !regexp.MustCompile(b.Timeline).Match(out) {
 		t.Errorf("no line of the report matches %q:\n%s", b.Timeline, out)
 	}

@@ -56,10 +56,8 @@ type Result struct {
 	Site    plan.Site `json:"site,omitzero"`
 	// Why is the reason why a test is skipped or unfit.
 	Why string `json:"why,omitempty"`
-	// Turn tells what a failing world does first that a similar one does not which passes, and Parts
-	// where worlds that fail part from those that pass.
-	Turn  string      `json:"turn,omitempty"`
-	Parts []plan.Part `json:"parts,omitempty"`
+	// Turn tells what a failing world does first that a similar one does not which passes.
+	Turn string `json:"turn,omitempty"`
 	// File, Trace and Page are what was kept of the smallest failure.
 	File  string `json:"file,omitempty"`
 	Trace string `json:"trace,omitempty"`
@@ -262,6 +260,6 @@ func (w *Worker) keep(ctx context.Context, test string, failing worker.Keep, r *
 	k := answer.Kept
 	r.File, r.Trace, r.Page = filepath.Join(dir, k.File), filepath.Join(dir, k.Trace), filepath.Join(dir, k.Page)
 	if f, err := plan.ReadFile(r.File); err == nil {
-		r.Turn, r.Parts, r.Message, r.Site = f.Turn, f.Parts, f.Message, f.Site
+		r.Turn, r.Message, r.Site = f.Turn, f.Message, f.Site
 	}
 }

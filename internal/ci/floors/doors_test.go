@@ -58,13 +58,12 @@ var doors = []struct{ why, functions string }{
 		"internal/runner/catalogue.cataloguer.folder internal/runner.Runner.renamed " +
 		"internal/runner/changed.parsePackage"},
 	{"the file or folder is one that this process has made", "cmd/terrella/internal/triage.bisection.close cmd/terrella/internal/replay.replay.openDebugger cmd/terrella/internal/replay.replay.minimize cmd/terrella/internal/replay.replay.run cmd/terrella/internal/replay.verification.run cmd/terrella/internal/setup.doctor.examine " +
-		"cmd/terrella/internal/fuzz.fuzz.main cmd/terrella/internal/fuzz.flakyVerb.main cmd/terrella/internal/fuzz.fuzz.join cmd/terrella/internal/build.runGoTest cmd/terrella/internal/fuzz.mutation.run cmd/terrella/internal/triage.rerun.close cmd/terrella/internal/fuzz.newToken internal/runner/suspects.Find internal/runner/watched.Find internal/campaign.Package.Build internal/campaign.removeAll " +
+		"cmd/terrella/internal/fuzz.fuzz.main cmd/terrella/internal/fuzz.flakyVerb.main cmd/terrella/internal/fuzz.fuzz.join cmd/terrella/internal/build.runGoTest cmd/terrella/internal/fuzz.mutation.run cmd/terrella/internal/triage.rerun.close cmd/terrella/internal/fuzz.newToken internal/campaign.Package.Build internal/campaign.removeAll " +
 		"cmd/terrella/internal/replay.slot.forget cmd/terrella/internal/firsttest.tryOneWorld " +
 		"cmd/terrella/internal/firsttest.stackTest.probe internal/runner/pipeline.Discard internal/runner.New " +
 		"sim.references.share sim.references.forget internal/worker.Server.input internal/worker.Leave internal/worker.ReadJournal " +
 		"internal/worker.confine internal/runner/options.Options.Note"},
 	{"names follow from what was found, below the folder that the user names", "internal/campaign.store internal/campaign/flaky.Worker.keep internal/campaign/findings.Set.Collect nats/internal/fleet.Fleet.Fetch nats/internal/fleet.StartServer"},
-	{"the user names the directory, or this process has made it", "cmd/terrella/internal/deprecated.writeManuals cmd/terrella/internal/replay.replay.recordEach"},
 	{"it removes the temporary directory that it has made", "cmd/terrella/internal/fuzz.racesVerb.main"},
 	{"it limits what it reads, and gives all of that back to the handler", "sim/internal/overlap.peekBody"},
 	{"it is the folder that the process was in", "internal/runner.surroundings.restore sim.Config.testExisting"},

@@ -14,8 +14,7 @@ import (
 )
 
 // Examples are where users learn an API. So each exported name and method is used in one: in the
-// folder examples, or in an Example function, which the documentation shows. Deprecated names are not
-// to be learnt.
+// folder examples, or in an Example function, which the documentation shows.
 func TestExamplesShowTheWholeAPI(t *testing.T) {
 	parse := func(path string) *ast.File {
 		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)
@@ -26,7 +25,7 @@ func TestExamplesShowTheWholeAPI(t *testing.T) {
 	}
 	packages := make(map[string][]*ast.File) // by folder
 	eachFile(t, func(_ *testing.T, path, folder string) {
-		if !isInternal(folder) && !within(folder, "cmd") && !strings.HasPrefix(filepath.Base(path), "deprecated") {
+		if !isInternal(folder) && !within(folder, "cmd") {
 			packages[folder] = append(packages[folder], parse(path))
 		}
 	})

@@ -13,7 +13,7 @@ type rule struct {
 
 // product stands for all packages below internal that are no tools for development.
 const product = "base/... toolchain/... launcher reexec/... kernel/... trace decode/... explain/... hooks/... " +
-	"machine/... requests faults plan mutants results worker cover samebug search/... serial/... viewer runner/... campaign/... " +
+	"machine/... requests faults plan results worker cover samebug search/... serial/... viewer runner/... campaign/... " +
 	"snapshot baseline"
 
 // readsFlow is what all packages may import that work on the linked messages of a run.
@@ -115,9 +115,8 @@ var rules = []rule{
 	{"internal/requests", "base/outside base/protocol base/source serial/state",
 		"it speaks HTTP, in a world or outside of one"},
 	{"internal/stackplan", "", "it is what sim/compose and the command have in common"},
-	{"internal/mutants", "base/source kernel/patched", "it changes sources, and counts"},
 	{"internal/results", "base/outside base/source explain/wording faults plan", "it is plain data, from any process"},
-	{"internal/worker", "base/inputs base/orphans base/outside base/processes base/shell faults kernel mutants plan results",
+	{"internal/worker", "base/inputs base/orphans base/outside base/processes base/shell faults kernel plan results",
 		"it is what processes have in common"},
 	{"internal/serial/state", "", "it is only data, wherever that was read"},
 	{"internal/serial/compare", "serial/state", "it compares states, and knows no request"},
@@ -166,9 +165,6 @@ var rules = []rule{
 	{"internal/runner/options", "base/prng base/shell plan worker",
 		"it only reads how the test binary was started and built"},
 	{"internal/runner/catalogue", "base/project worker", "it only reads sources"},
-	{"internal/runner/watched", "base/cache base/golist base/outside base/source base/wholefile mutants " +
-		"base/orphans reexec/link runner/options toolchain",
-		"it builds a binary, and does not run it"},
 	{"internal/search/pool", "base/shell kernel plan trace results worker",
 		"it hands tasks on, and does not judge what comes of them"},
 	{"internal/runner/variations", "base/prng faults hooks/site plan search/pool", "it makes cases, and runs none"},
@@ -177,18 +173,16 @@ var rules = []rule{
 		"it is given values, and runs no world"},
 	{"internal/runner/cause", "base/prng base/source faults plan search/pool runner/variations samebug trace results worker",
 		"it is given a pool, and writes no report"},
-	{"internal/runner/suspects", "base/prng base/source kernel mutants plan search/pool runner/cause runner/variations " +
-		"runner/watched samebug results worker", "it is deprecated, so only the pipeline imports it"},
 	{"internal/runner/trial", "base/shell base/source faults kernel plan runner/options search/pool runner/report " +
 		"runner/variations explain/story samebug search/sweep trace results worker", "it is given a function that runs worlds"},
 	{"internal/runner/accept", "base/shell plan runner/options samebug search/pool", "it reads files, and runs no world"},
 	{"internal/runner/pipeline", "base/outside base/source decode/traffic explain/... faults plan reexec runner/accept " +
-		"runner/cause runner/options runner/report runner/shrink runner/suspects runner/trial runner/variations " +
+		"runner/cause runner/options runner/report runner/shrink runner/trial runner/variations " +
 		"samebug search/pool search/sweep trace results worker", "it is given a host that runs worlds, and prints nothing"},
 	{"internal/runner/changed", "base/subprocess", "it reads git and Go, and knows no world"},
 	{"internal/runner/overview", "base/github base/source plan results", "it shows what it is given"},
 	{"internal/runner", "base/... baseline cover kernel machine/withheld " +
-		"faults mutants plan reexec/... runner/... samebug search/... snapshot trace decode/... explain/... results worker",
+		"faults plan reexec/... runner/... samebug search/... snapshot trace decode/... explain/... results worker",
 		"it is given a function that runs a world, and knows nothing of what is in one"},
 
 	{"sim/prop", "sim/internal/hook", "production code imports it"},
@@ -228,7 +222,7 @@ var rules = []rule{
 		"package sim implements it for its subpackages, so it knows none of them"},
 	{"sim/internal/place", "base/outside base/source kernel plan runner/options trace", "it only reads stacks and sources"},
 	{"sim/internal/node", "base/prng base/source clock disk faults hooks hooks/site kernel kernel/turn machine " +
-		"machine/goproc mutants net plan sim/internal/control sim/internal/place trace results",
+		"machine/goproc net plan sim/internal/control sim/internal/place trace results",
 		"nodes know no container, and no recorder"},
 	{"sim/internal/container", "base/installed base/source base/users disk hooks kernel kernel/turn machine " +
 		"machine/goproc machine/provision reexec/link sim/internal/control sim/internal/node trace results",
@@ -245,9 +239,8 @@ var rules = []rule{
 		"it orders what was found, whoever ran it"},
 	{"internal/campaign/shard", "", "it only counts"},
 	{"internal/campaign", "base/cache base/golist base/outside base/prng base/secrets base/source base/subprocess " +
-		"campaign/findings campaign/guide campaign/shard cover faults plan samebug search/... results worker",
+		"campaign/findings campaign/shard cover faults plan samebug search/... results worker",
 		"it runs processes, and no world"},
-	{"internal/campaign/guide", "base/prng faults plan worker", "it chooses worlds, and runs none"},
 	{"internal/campaign/remote", "campaign plan worker",
 		"it is what campaigns and programs that keep queues have in common"},
 	{"internal/campaign/flaky", "campaign plan worker", "it runs processes, and no world"},
@@ -257,12 +250,10 @@ var rules = []rule{
 	{"cmd/terrella/internal/self", "base/cache base/project base/subprocess",
 		"it knows the command's source, and no verb"},
 	{"cmd/terrella/internal/console", "base/... campaign/findings cover" + command("self"), "all verbs print by it"},
-	{"cmd/terrella/internal/deprecated", product + " checker" + command("console"),
-		"verbs call it, and it calls none"},
 	{"cmd/terrella/internal/build", product + command("tree self console"), "it builds tests for all verbs"},
 	{"cmd/terrella/internal/delve", "", "it talks to a debugger, and knows nothing of worlds"},
-	{"cmd/terrella/internal/replay", product + command("tree self console delve deprecated build"), "it runs one world"},
-	{"cmd/terrella/internal/fuzz", product + command("tree self console deprecated build"), "it runs campaigns"},
+	{"cmd/terrella/internal/replay", product + command("tree self console delve build"), "it runs one world"},
+	{"cmd/terrella/internal/fuzz", product + command("tree self console build"), "it runs campaigns"},
 	{"cmd/terrella/internal/triage", product + command("tree self console build replay"),
 		"it replays what others have found"},
 	{"cmd/terrella/internal/recording", "base/outside plan requests", "it knows the formats of other tools"},
@@ -270,12 +261,12 @@ var rules = []rule{
 		"it only reads the files that it is given"},
 	{"cmd/terrella/internal/planner", "base/... stackplan" + command("tree"), "it reads and asks, and builds nothing"},
 	{"cmd/terrella/internal/setup", product + " images stackplan" +
-		command("planner tree self console deprecated build"), "only init needs it"},
+		command("planner tree self console build"), "only init needs it"},
 	{"cmd/terrella/internal/demo", product + command("tree self console build demo"), "it has to compile quickly"},
 	{"cmd/terrella/internal/firsttest", product + " stackplan" +
 		command("planner recording routes setup tree self console build"), "no subcommand needs it"},
 	{"cmd", "base/orphans base/outside launcher sim/compose" +
-		command("console deprecated build replay fuzz triage setup demo firsttest"),
+		command("console build replay fuzz triage setup demo firsttest"),
 		"it only puts the verbs together"},
 
 	{"internal/bugs", "", "its programs know nothing of worlds"},

@@ -16,8 +16,7 @@ import (
 
 // Known is what is known of a failure beyond its run.
 type Known struct {
-	Lines []Line
-	Odds  []Odds
+	Odds []Odds
 	// Passing is the twin of the run, which is almost the same and passes. It may be nil.
 	Passing *trace.Run
 	// Unpreempted is the same run without its last preemption, if that passes. It is the twin if there are no faults.
@@ -26,8 +25,6 @@ type Known struct {
 	// twin was stopped, or 0 if its test has run to its end.
 	Rescheduled bool
 	StoppedAt   time.Duration
-	// NoSuspect says why there are no Lines.
-	NoSuspect string
 	// Without names one of the [Sections] that the story leaves out, so that its worth can be measured.
 	Without string
 }
@@ -68,7 +65,7 @@ func Of(run *trace.Run, known Known) *Story {
 		return nil
 	}
 	s := &Story{Test: run.Test, Seed: run.Seed, Again: run.Again, Message: run.Failure}
-	s.Lines, s.NoSuspect, s.Odds, s.Undecoded = known.Lines, known.NoSuspect, known.Odds, run.Undecoded
+	s.Odds, s.Undecoded = known.Odds, run.Undecoded
 	if s.Message == "" {
 		if s.Message = failed.Attr("message").Text; failed.Subject != s.Message {
 			s.Message = strings.TrimSuffix(failed.Subject+": "+s.Message, ": ")

@@ -22,11 +22,6 @@ type Story struct {
 	Lead      string   `json:"lead,omitempty"`
 	Departure []string `json:"departure,omitempty"`
 	Place     string   `json:"place,omitempty"`
-	// Lines are those of the program at which a small change makes the test pass, the best first. In the
-	// failures of earlier releases they may also be lines that few passing runs come to.
-	Lines []Line `json:"lines,omitempty"`
-	// NoSuspect says why there are no Lines, if any were looked for.
-	NoSuspect string `json:"no_suspect,omitempty"`
 	// Contradiction says in a sentence what a checker has found, if two operations are enough for that.
 	Contradiction string `json:"contradiction,omitempty"`
 	// Databases has sentences on what failovers, standbys, poolers and other transactions have to do with the failure.
@@ -67,18 +62,6 @@ type Story struct {
 	Again string `json:"again,omitempty"`
 
 	clients map[int64]string // see clientNodes
-}
-
-// A Line is one of the program, with how many runs came to it: of those that fail and of those that pass.
-type Line struct {
-	Where string `json:"where"` // file and line
-	Code  string `json:"code"`
-	Fail  [2]int `json:"fail"` // how many came to it, and of how many
-	Pass  [2]int `json:"pass"`
-	// Mended is a change of that line with which the test passes.
-	Mended string `json:"mended,omitempty"`
-	// Stuck says that the numbers count the runs in which a goroutine never gets past the line.
-	Stuck bool `json:"stuck,omitempty"`
 }
 
 // Odds say how often a failure occurs in other schedules.

@@ -161,9 +161,9 @@ func TestLostInACrash(t *testing.T) {
 
 // Goroutines without machines leave no events. What is known of their deadlock is shown all the same.
 func TestNoEvents(t *testing.T) {
-	lines := []Line{{Where: "queue.go:29", Code: "q.changed.Signal()"}}
-	s := Of(&trace.Run{Meta: trace.Meta{Failure: "deadlock: all goroutines wait"}}, Known{Lines: lines})
-	if s == nil || s.Headline != "deadlock: all goroutines wait" || len(s.Lines) != 1 {
+	odds := []Odds{{Fails: 1, Of: 2}}
+	s := Of(&trace.Run{Meta: trace.Meta{Failure: "deadlock: all goroutines wait"}}, Known{Odds: odds})
+	if s == nil || s.Headline != "deadlock: all goroutines wait" || len(s.Odds) != 1 {
 		t.Errorf("the story is %+v", s)
 	}
 	if s := Of(&trace.Run{}, Known{}); s != nil {
@@ -176,13 +176,13 @@ func TestKept(t *testing.T) {
 	l := newScript()
 	l.Add(trace.LogLine, "a", "a line")
 	run := l.fail("no")
-	lines := []Line{{Where: "a.go:1", Code: "x", Fail: [2]int{1, 2}}}
-	Of(run, Known{Lines: lines}).Keep(run)
-	if got := Kept(run); !slices.Equal(got.Lines, lines) || len(got.Events) != 2 {
+	odds := []Odds{{Fails: 1, Of: 2}}
+	Of(run, Known{Odds: odds}).Keep(run)
+	if got := Kept(run); !slices.Equal(got.Odds, odds) || len(got.Events) != 2 {
 		t.Errorf("got %+v", got)
 	}
 	run.Told = json.RawMessage(`"damaged"`)
-	if got := Kept(run); got == nil || len(got.Lines) > 0 {
+	if got := Kept(run); got == nil || len(got.Odds) > 0 {
 		t.Errorf("of a damaged story comes %+v", got)
 	}
 }

@@ -11,9 +11,6 @@ import (
 
 // Sends is called before a process sends data. The caller runs end afterwards, unless it is nil.
 func (s *Socket) Sends(data []byte) (end func()) {
-	if f := s.stack.Machine.Sends; f != nil {
-		f()
-	}
 	return s.site().Sends(data)
 }
 

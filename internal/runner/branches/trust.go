@@ -82,8 +82,8 @@ func (p *Pool) settle(t pool.Task, a *attempt) *pool.Outcome {
 // repeatsFinding reports whether a world with an existing test has the very finding of an earlier one. It then adds
 // nothing to the verdict, and counts as a branch that has passed. Such a test may take long to come to its request.
 func (p *Pool) repeatsFinding(t pool.Task, f *results.Failure) bool {
-	finding := f.Anomalies.String()
-	if !t.Scenario.HasTest() || f.Anomalies.IsZero() {
+	finding := fmt.Sprint(f.Anomalies)
+	if !t.Scenario.HasTest() || len(f.Anomalies) == 0 {
 		return false
 	}
 	if slices.Contains(p.findings, finding) {

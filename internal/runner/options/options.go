@@ -50,9 +50,7 @@ type Options struct {
 	Since string
 	// Cover is the file for what the worlds have covered, or "-" for the test's output.
 	Cover string
-	// Suspects asks for the search for a suspect line.
-	Suspects bool
-	Reach    bool // checks that are never reached fail the test
+	Reach bool // checks that are never reached fail the test
 	// Unaccept names a kind of failure that fails the test although the test accepts it.
 	Unaccept string
 	// Stop and Debug are steps at which one world is looked at. 0 means none.
@@ -61,8 +59,6 @@ type Options struct {
 	Mutate string
 	// Mutated says that -sim.mutate is set, if only to count marked points.
 	Mutated bool
-	// Again has the failure of Replay minimized further.
-	Again bool
 }
 
 // A BaselineMode is a value of -sim.baseline.
@@ -132,7 +128,6 @@ func (o *Options) Register() error {
 	flag.Uint64Var(&o.Debug, "sim.debug", 0,
 		"run one world, and call sim.breakpoint at the first event from this `step` on, so that a debugger stops in "+
 			"that event's goroutine")
-	o.registerDeprecated()
 	if err := readEnvironment(os.LookupEnv); err != nil {
 		return err
 	}
@@ -215,8 +210,6 @@ var flagNames = []string{
 	"baseline", "overview", "since",
 }
 
-var allFlagNames = slices.Concat(flagNames, deprecatedFlagNames)
-
 // flagsVariable holds flags, one a line, from `terrella test`: it can't know which of the tests that
 // it runs would take them as arguments.
 const flagsVariable = "TERRELLA_FLAGS"
@@ -229,7 +222,7 @@ func (o *Options) Note() {
 	for _, name := range []string{flagsVariable, shell.DirVariable, "TERRELLA_VARIABLES", "TERRELLA_SHARED"} {
 		os.Getenv(name)
 	}
-	for _, name := range allFlagNames {
+	for _, name := range flagNames {
 		os.Getenv(variable(name))
 	}
 	writesFiles := o.Trace != "" || o.Cover != "" || o.Hashes != "" || o.Overview != "" || o.Baseline == UpdateBaseline
@@ -279,7 +272,7 @@ func checkArgs(args []string) error {
 			continue
 		}
 		name, value, given := strings.Cut(name, "=")
-		if !slices.Contains(allFlagNames, name) {
+		if !slices.Contains(flagNames, name) {
 			return fmt.Errorf("unknown flag -sim.%s; there are -sim.%s", name, strings.Join(flagNames, ", -sim."))
 		}
 		if given {
@@ -292,7 +285,7 @@ func checkArgs(args []string) error {
 }
 
 func readEnvironment(lookup func(string) (string, bool)) error {
-	for _, name := range allFlagNames {
+	for _, name := range flagNames {
 		from := variable(name)
 		value, ok := lookup(from)
 		if !ok || value == "" {

@@ -8,7 +8,6 @@ import (
 	"github.com/terrella-go/terrella/internal/runner/cause"
 	"github.com/terrella-go/terrella/internal/runner/options"
 	"github.com/terrella-go/terrella/internal/runner/report"
-	"github.com/terrella-go/terrella/internal/runner/suspects"
 	"github.com/terrella-go/terrella/internal/runner/trial"
 	"github.com/terrella-go/terrella/internal/search/pool"
 	"github.com/terrella-go/terrella/internal/trace"
@@ -20,25 +19,17 @@ type Explanation struct {
 	Run   *trace.Run   // nil if the world is too long to be recorded
 	Story *story.Story // nil then, and also if the world does not fail when it is recorded
 
-	twin      *plan.Twin  // nil if no similar run passes
-	suspects  []plan.Part // the lines at which a small edit fixes the failure
-	noSuspect string      // why there are none
-	timedOut  bool        // the test had no time left to record the world
+	twin     *plan.Twin // nil if no similar run passes
+	timedOut bool       // the test had no time left to record the world
 }
 
-func (v *investigation) explain(r Result, wantsSuspects bool) Explanation {
-	if wantsSuspects {
-		v.Observer.Stage("looking for a suspect line")
-		r.Explanation.suspects, r.Explanation.noSuspect = suspects.Find(v.inquiry(r))
-	}
+func (v *investigation) explain(r Result) Explanation {
 	v.Observer.Stage("writing the report")
 	if run := r.lastReplay().recorded; run != nil {
 		v.Remember(r.First.Case, run)
 	}
 	file := v.File(&r)
-	e := v.compare(r.Smallest(), r.Saved.Name, report.Known(file), cause.TwinSearch{Always: file.InAllSchedules()})
-	e.suspects, e.noSuspect = r.Explanation.suspects, r.Explanation.noSuspect
-	return e
+	return v.compare(r.Smallest(), r.Saved.Name, report.Known(file), cause.TwinSearch{Always: file.InAllSchedules()})
 }
 
 // Explain runs the last stage alone, for a failure that has no file.
@@ -52,11 +43,6 @@ func (p *Pipeline) ExplainSaved(q Request, f *options.File, t *trial.Trial) *Res
 	known, twins := t.Known(), cause.TwinSearch{Replay: true}
 	if q.First == t.Base {
 		twins.Saved, twins.Always = f.Twin, f.InAllSchedules()
-	}
-	if q.Suspects && !q.First.Failure.Machine {
-		p.Observer.Step("looking for a suspect line")
-		parts, why := suspects.Find(p.begin(q).inquiry(r))
-		known.Lines, known.NoSuspect = report.Lines(parts), why
 	}
 	r.Explanation = p.compare(q.First, f.Name, known, twins)
 	return &r

@@ -66,7 +66,7 @@ func (p *Pipeline) File(r *Result) *plan.File {
 	file.Rarity = append(file.Rarity, m.rates...)
 	file.Odds, file.Turn = m.weight.Odds, m.turn
 	file.LongTimers, file.Sleeps = m.timers, m.sleeps
-	file.Twin, file.Parts, file.NoSuspect = e.twin, e.suspects, e.noSuspect
+	file.Twin = e.twin
 	if o != r.First {
 		file.Shrunk, file.Original = r.shrunk(), r.original(file)
 	}

@@ -87,8 +87,8 @@ type Request struct {
 	Workers int
 	// Dir is the directory for failure files. With "" nothing is saved.
 	Dir string
-	// Brief asks for a minimized file alone, and Suspects also for the search for a suspect line.
-	Brief, Suspects bool
+	// Brief asks for a minimized file alone.
+	Brief bool
 }
 
 // A Result has what the stages have found out. Those that have not run leave their parts zero.
@@ -166,7 +166,7 @@ func (p *Pipeline) investigate(q Request) Result {
 	}
 	r.Minimizing = time.Since(began)
 	if !q.Brief {
-		r.Explanation = v.explain(r, minimizes && q.Suspects)
+		r.Explanation = v.explain(r)
 		r.Saved = p.save(r)
 		r.Explaining = time.Since(began) - r.Minimizing
 	}

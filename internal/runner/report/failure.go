@@ -49,7 +49,9 @@ func Failure(o *pool.Outcome, timeline *story.Story, length Length) string {
 	switch {
 	case timeline != nil:
 		rest = timeline.NameClients(rest)
-		text += explanation(timeline, length)
+		if timeline.Tells() {
+			text += "\n" + timeline.Timeline()
+		}
 	case d.Before != "":
 		text += "\n" + source.Wrap(d.Before, lineWidth) + "\n"
 	}
@@ -73,30 +75,6 @@ func Failure(o *pool.Outcome, timeline *story.Story, length Length) string {
 	}
 	end += logged(log, len(d.Log), room()-3)
 	return outside.Lines(text + missing + end)
-}
-
-// explanation returns the suspect, if a mutant has proved one, and the timeline.
-func explanation(timeline *story.Story, length Length) (text string) {
-	others := timeline.Lines
-	if len(others) > 0 && others[0].Mended != "" {
-		text, others = Line(&others[0])+"\n", others[1:]
-	}
-	if timeline.Tells() {
-		text += "\n" + timeline.Timeline()
-	}
-	if length == Screen {
-		others = slices.DeleteFunc(slices.Clone(others), func(l story.Line) bool { return l.Mended == "" })
-	}
-	if len(timeline.Lines) == 0 && timeline.NoSuspect != "" {
-		text += "\nno suspect line was found: " + timeline.NoSuspect + "\n"
-	}
-	for i := range others {
-		if i == 0 {
-			text += "\nother lines to look at:\n"
-		}
-		text += "    " + Line(&others[i]) + "\n"
-	}
-	return text
 }
 
 // where says at which step a world failed, and in which line.

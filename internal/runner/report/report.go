@@ -5,7 +5,6 @@ package report
 import (
 	"fmt"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/terrella-go/terrella/internal/base/outside"
 	"github.com/terrella-go/terrella/internal/base/source"
@@ -16,27 +15,8 @@ import (
 	"github.com/terrella-go/terrella/internal/worker"
 )
 
-// Line returns a line of the program, and why it is named: the change that mends it, or how well
-// it tells runs that fail from those that pass.
-func Line(p *story.Line) string {
-	code := strings.Join(strings.Fields(p.Code), " ")
-	if utf8.RuneCountInString(code) > maxCode { // the line that leads there is left out
-		code = strings.TrimSpace(p.Code[strings.LastIndexByte(p.Code, '\n')+1:])
-	}
-	if p.Mended != "" {
-		return fmt.Sprintf("%s: %s    the test would pass %s", p.Where, code, p.Mended)
-	}
-	in := "in"
-	if p.Stuck {
-		in = "never ends in"
-	}
-	return fmt.Sprintf("%s: %s    %s %d of %d failing runs, and %d of %d passing runs",
-		p.Where, code, in, p.Fail[0], p.Fail[1], p.Pass[0], p.Pass[1])
-}
-
 const (
 	lineWidth   = 110 // of a story
-	maxCode     = 60  // of a line of the program, with the one that leads there
 	maxReported = 40  // lines that were logged, faults, operations
 )
 
@@ -167,19 +147,10 @@ func Title(f *results.Failure) string { return outside.Line(f.Reworded().Title()
 
 // Known returns what a failure file adds to the story of its run.
 func Known(f *plan.File) (k story.Known) {
-	k.Lines, k.NoSuspect = Lines(f.Parts), f.NoSuspect
 	for _, o := range f.Odds {
 		k.Odds = append(k.Odds, story.Odds(o))
 	}
 	return k
-}
-
-// Lines returns suspect lines as a story has them.
-func Lines(parts []plan.Part) (lines []story.Line) {
-	for _, p := range parts {
-		lines = append(lines, story.Line(p))
-	}
-	return lines
 }
 
 // Still says that a stage of the work on a failure goes on, and how far minimizing has come.

@@ -104,9 +104,7 @@ func Dead(t Task, why string) *Outcome {
 const endedEarly = "its process ended before the world did"
 
 func (test Test) request(t Task) worker.Request {
-	if t.Points == 0 { // a mutant is another program
-		t.References = test.References
-	}
+	t.References = test.References
 	return worker.Request{Run: &worker.Run{Case: &t.Case, Options: t.Options}}
 }
 

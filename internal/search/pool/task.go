@@ -47,8 +47,6 @@ type Outcome struct {
 	Said string
 	// Died says that the process has ended before the world did.
 	Died bool
-	// States identifies the results of the functions of sim.World.State, in this process only.
-	States map[uint64]bool
 }
 
 // Escape says how a world of this process has reached beyond itself. It returns "" unless the world has escaped.

@@ -196,7 +196,7 @@ func secondFaults(first *injection, o *pool.Outcome, known map[string]bool) (lis
 // a sweep has the same worlds whether or not the test knows the finding.
 func cameToEnd(o *pool.Outcome) bool {
 	f := o.Failure
-	return o.Passed() || f != nil && !f.Anomalies.IsZero() && f.Wrong != ""
+	return o.Passed() || f != nil && len(f.Anomalies) > 0 && f.Wrong != ""
 }
 
 // overtakingTime returns how long a second request may take to get past the call of a fault.

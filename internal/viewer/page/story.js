@@ -10,8 +10,7 @@ import { labels } from "./layout.js";
 /**
  * @typedef {{kind: string, at: number, until?: number, node?: string, also?: string[], peer?: string, peers?: string[], text: string, label?: string, result?: string, place?: string, caller?: string, wrong?: boolean, file?: string, nodes?: string[], first: number, last: number, between?: number, counts?: [number, number], transaction?: string, goroutine?: string, note?: string}} StoryEvent
  * @typedef {{name: string, client?: boolean, up?: [number, number][], writes?: {file: string, at: number, bytes: number, state: string, event: number}[]}} Machine
- * @typedef {{where: string, code: string, fail: [number, number], pass: [number, number], mended?: string, stuck?: boolean}} Line
- * @typedef {{test?: string, seed?: string, again?: string, headline: string, lead?: string, departure?: string[], events: StoryEvent[], code?: StoryEvent[], serial?: StoryEvent[], rows?: import("./rows.js").RowDifference[], interleaving?: import("./interleaving.js").Interleaving, data?: string[], stuck?: string, databases?: string[], twin?: string, contradiction?: string, machines?: Machine[], lines?: Line[], odds?: {without?: string, fails: number, of: number}[], steps?: number, marks?: number[][], span?: number, count?: number, followed?: object}} Story
+ * @typedef {{test?: string, seed?: string, again?: string, headline: string, lead?: string, departure?: string[], events: StoryEvent[], code?: StoryEvent[], serial?: StoryEvent[], rows?: import("./rows.js").RowDifference[], interleaving?: import("./interleaving.js").Interleaving, data?: string[], stuck?: string, databases?: string[], twin?: string, contradiction?: string, machines?: Machine[], odds?: {without?: string, fails: number, of: number}[], steps?: number, marks?: number[][], span?: number, count?: number, followed?: object}} Story
  */
 
 /** The story in the page, or null. @returns {Story|null} */
@@ -64,15 +63,10 @@ function shown(ns, digits) {
 /** The width of a character, about, in pixels of a font's size. */
 const wide = 0.56;
 
-/** What is wrong, and the line to blame. @param {Story} s @param {(text: string) => void} copy */
+/** What is wrong. @param {Story} s @param {(text: string) => void} copy */
 export function storyHead(s, copy) {
-  const line = s.lines?.[0];
   const head = el("div", { class: "headline" }, el("h1", {}, s.lead ?? s.headline));
   if (s.lead) head.append(el("p", { class: "difference" }, s.headline));
-  if (line) {
-    head.append(el("p", { class: "culprit" }, el("b", {}, line.where), el("code", {}, middle(line.code.replace(/\s+/g, " "), 90)),
-      el("span", {}, line.mended ? `the test would pass ${line.mended}` : `${line.stuck ? "never ends " : ""}in ${line.fail[0]} of ${line.fail[1]} runs that fail, and ${line.pass[0]} of ${line.pass[1]} that pass`)));
-  }
   for (const sentence of [...(s.departure ?? []), s.contradiction, s.stuck, ...(s.data ?? []), ...(s.databases ?? []), s.twin]) if (sentence) head.append(el("p", { class: "culprit" }, sentence));
   const events = s.count && formatCount(s.count) + (s.count === 1 ? " event" : " events");
   const facts = [s.test, s.seed && "seed " + s.seed, events, s.span && shown(s.span, 3)].filter(Boolean).join(" · ");

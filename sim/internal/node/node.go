@@ -13,7 +13,6 @@ import (
 	"github.com/terrella-go/terrella/internal/kernel"
 	"github.com/terrella-go/terrella/internal/machine"
 	"github.com/terrella-go/terrella/internal/machine/goproc"
-	"github.com/terrella-go/terrella/internal/mutants"
 	simnet "github.com/terrella-go/terrella/net"
 	"github.com/terrella-go/terrella/sim/internal/control"
 )
@@ -110,9 +109,6 @@ func (c *Cluster) Add(n *Node) {
 			Variables: goproc.Variables(os.Environ()),
 			Exit:      n.Exit,
 			Refused:   n.NoteRefusal,
-		}
-		if mutants.Spare() != nil {
-			n.Machine.Sends = func() { hooks.OfDisk(n.Disk()).Sends() }
 		}
 		c.World.ConnectMachine(n, n.Machine)
 		if n.Sharing != nil {

@@ -61,3 +61,14 @@ func TestEnvAsTool(t *testing.T) {
 		t.Errorf("PATH was %q, is %q", path, again)
 	}
 }
+
+func TestEnvAddsItsBuildTag(t *testing.T) {
+	a := call{env: []string{"GOFLAGS=-v -tags=mine"}, args: []string{"env", "--json"}}.run(t)
+	var reply struct{ Env map[string]string }
+	if err := json.Unmarshal([]byte(a.stdout), &reply); err != nil {
+		t.Fatal(err)
+	}
+	if got, want := reply.Env["GOFLAGS"], "-v -tags=mine,terrella"; got != want {
+		t.Errorf("GOFLAGS is %q; want %q", got, want)
+	}
+}

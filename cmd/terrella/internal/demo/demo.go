@@ -130,7 +130,7 @@ func (d *demo) run() error {
 	d.say("World %d fails: seed 0x%x.", c.Status().Seeds, uint64(seed))
 
 	d.say("\nWhich of its faults and operations matter?")
-	keep := worker.Keep{Case: plan.Plan{Seed: seed}, Dir: temp, Work: 10 * time.Second, NoSuspects: true}
+	keep := worker.Keep{Case: plan.Plan{Seed: seed}, Dir: temp, Work: 10 * time.Second}
 	k, err := build.Minimize(ctx, p, demoBroken, keep)
 	if err != nil {
 		return err

@@ -306,10 +306,6 @@ func (f *flakyVerb) print(r *flaky.Result) error {
 	if r.Turn != "" {
 		fmt.Fprintf(&b, "    first difference from a world that passes: %s\n", r.Turn)
 	}
-	for _, p := range r.Parts {
-		fmt.Fprintf(&b, "    %s: in %d of %d worlds that fail, and %d of %d that pass: %s\n",
-			p.Where, p.Fail[0], p.Fail[1], p.Pass[0], p.Pass[1], strings.Join(strings.Fields(p.Code), " "))
-	}
 	if r.Integration != nil {
 		f.explainServers(&b, r)
 	} else if r.Why != "" {

@@ -40,7 +40,7 @@ type fuzz struct {
 	workers                    int
 	runs, sweep                uint64
 	sweepGiven                 bool
-	verbose, guide             bool
+	verbose                    bool
 
 	share  shard.Shard
 	out    io.Writer
@@ -113,9 +113,6 @@ Exit codes:
 			if !cmd.Flags().Changed("shrinktime") && f.duration > 0 {
 				f.shrink = min(f.shrink, f.duration/8)
 			}
-			if err := f.prepareGuide(cmd.ErrOrStderr()); err != nil {
-				return err
-			}
 			f.sweepGiven = cmd.Flags().Changed("sweep")
 			return f.main(args, cmd.Flags().Changed("seed"))
 		},
@@ -146,7 +143,6 @@ Exit codes:
 		"replace a worker if one world takes longer than this `duration` of real time")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "at the end, show how each test's time was spent")
 	f.build.Register(cmd)
-	f.withGuide(cmd)
 	console.WithJSON(cmd, &f.result)
 	return cmd
 }
@@ -270,7 +266,7 @@ func (f *fuzz) config(seeded bool) (*campaign.Config, error) {
 	return &campaign.Config{
 		Workers: f.workers, For: f.duration, Orderly: f.duration == 0, Seed: seed, Mixed: f.runs == 0,
 		Queue:  &campaign.Local{Limit: f.runs, Shard: f.share, Sharers: uint64(f.workers)},
-		Memory: uint64(memory), Patience: f.patience, Work: f.shrink, Out: f.folder, Guide: f.guide,
+		Memory: uint64(memory), Patience: f.patience, Work: f.shrink, Out: f.folder,
 		Objects: true,
 		Sweep:   f.mix(), Cover: f.cover != cover.Off, Root: console.SourceRoot(),
 	}, nil
@@ -279,9 +275,6 @@ func (f *fuzz) config(seeded bool) (*campaign.Config, error) {
 func (f *fuzz) report(c *campaign.Campaign, config *campaign.Config, trouble error) error {
 	s := c.Status()
 	fmt.Fprintf(f.out, "terrella: %v: %s\n", s.Elapsed.Round(time.Second), summaryOf(s))
-	if f.guide {
-		fmt.Fprintf(f.out, "terrella: %d of these worlds were variations, not new seeds\n", s.Varied)
-	}
 	if again := f.again(config.Seed); again != "" {
 		fmt.Fprintf(f.out, "terrella: the same worlds again: add %s\n", again)
 	}

@@ -18,7 +18,7 @@ func decodeLate(run *trace.Run) {
 	}
 	before := story.Kept(run)
 	if traffic.Decode(run, reexec.Tool); run.Undecoded == "" && before != nil {
-		after := story.Of(run, story.Known{Lines: before.Lines, Odds: before.Odds, NoSuspect: before.NoSuspect})
+		after := story.Of(run, story.Known{Odds: before.Odds})
 		after.Code, after.Stuck, after.Twin = before.Code, before.Stuck, before.Twin
 		after.Keep(run)
 	}

@@ -14,13 +14,13 @@ func TestTraceWithoutMessagesIsDecoded(t *testing.T) {
 		t.Fatal(err)
 	}
 	run.Messages, run.Undecoded = nil, "its decoder can't be built"
-	story.Of(run, story.Known{Lines: []story.Line{{Where: "main.go:1"}}}).Keep(run)
+	story.Of(run, story.Known{Odds: []story.Odds{{Fails: 1, Of: 2}}}).Keep(run)
 	const step = "shop → billing POST /invoices"
 	if text := story.Kept(run).Timeline(); strings.Contains(text, step) {
 		t.Fatalf("the story needs no messages:\n%s", text)
 	}
 	decodeLate(run)
-	if s := story.Kept(run); !strings.Contains(s.Timeline(), step) || s.Undecoded != "" || len(s.Lines) != 1 {
-		t.Errorf("the story has %d lines, and says:\n%s", len(s.Lines), s.Timeline())
+	if s := story.Kept(run); !strings.Contains(s.Timeline(), step) || s.Undecoded != "" || len(s.Odds) != 1 {
+		t.Errorf("the story has the odds %v, and says:\n%s", s.Odds, s.Timeline())
 	}
 }

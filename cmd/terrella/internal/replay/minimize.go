@@ -44,7 +44,7 @@ func (r *replay) minimize(ctx context.Context, w *world, p *campaign.Package, q 
 		return err
 	}
 	defer os.RemoveAll(scratch)
-	keep := worker.Keep{Case: *cmp.Or(a.Fails, &w.file.Plan), Dir: scratch, Work: r.work, NoSuspects: !r.suspects}
+	keep := worker.Keep{Case: *cmp.Or(a.Fails, &w.file.Plan), Dir: scratch, Work: r.work}
 	keep.Worlds, keep.Swept = w.file.Rate(plan.Seeds).Of, w.file.FoundBySweep()
 	keep.Want = results.FailureIn(w.file)
 	k, err := build.Minimize(ctx, p, w.test, keep)
@@ -63,7 +63,7 @@ func (r *replay) minimize(ctx context.Context, w *world, p *campaign.Package, q 
 		return nil
 	}
 	continueFrom(small, w.file)
-	name := cmp.Or(r.smallerFile, plan.FreeName(w.name, "smaller"))
+	name := plan.FreeName(w.name, "smaller")
 	if err := small.WriteFile(name); err != nil {
 		return console.Environment(err)
 	}

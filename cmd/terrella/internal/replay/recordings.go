@@ -57,7 +57,7 @@ type slot struct {
 // wants to look at the run, and nothing has changed.
 func (r *replay) runWorld(ctx context.Context, w *world, dir string) (*worker.Answer, *trace.Run, error) {
 	s := slotOf(w, r.build)
-	if s != nil && r.show.onlyLooks() && r.trace == "" && !r.suspects {
+	if s != nil && r.show.onlyLooks() && r.trace == "" {
 		if a, run, err := s.load(); err == nil {
 			r.result.Cached = true
 			console.Screen.Note("nothing has changed since the last replay, so its run comes from the cache")
@@ -78,7 +78,7 @@ func (r *replay) runWorld(ctx context.Context, w *world, dir string) (*worker.An
 	if err != nil {
 		return nil, nil, console.Environment(err)
 	}
-	q.Trace, q.Suspects = filepath.Join(dir, traceFile), r.suspects
+	q.Trace = filepath.Join(dir, traceFile)
 	a, err := build.Ask(ctx, p, w.test, worker.Request{Replay: q}, flags...)
 	if err != nil {
 		return nil, nil, err

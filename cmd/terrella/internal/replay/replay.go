@@ -14,6 +14,7 @@ import (
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/self"
 	"github.com/terrella-go/terrella/internal/base/outside"
+	"github.com/terrella-go/terrella/internal/base/shell"
 	"github.com/terrella-go/terrella/internal/base/source"
 	"github.com/terrella-go/terrella/internal/base/wholefile"
 	"github.com/terrella-go/terrella/internal/campaign"
@@ -95,14 +96,11 @@ Exit codes:
 	f.StringArrayVar(&r.print, "print", nil,
 		"print an `expression` each time that a line runs, such as 'pool.go:393 len(p.ch)'; can be repeated")
 	f.BoolVar(&r.debug, "debug", false, "open Delve at the failure, or at --at or --step")
-	f.BoolVar(&r.suspects, "suspects", false,
-		"Deprecated: look for a line at which a small edit fixes the failure; the timeline is right more often")
 	f.BoolVar(&r.smaller, "smaller", false, "minimize the failure further, and write the result to FILE-smaller.json")
 	f.DurationVar(&r.work, "work", 5*time.Minute,
 		"the `budget` of --smaller, written as a duration but counted in simulation steps; go test uses 30s")
 	r.build.Register(cmd)
 	console.WithJSON(cmd, &r.result)
-	r.withOutput(cmd)
 	for _, other := range []string{"trace", "events", "page", "serve", "against", "follow"} {
 		for _, alone := range []string{"at", "step", "exec", "debug", "smaller", "print"} {
 			cmd.MarkFlagsMutuallyExclusive(alone, other)
@@ -110,9 +108,6 @@ Exit codes:
 	}
 	for _, other := range []string{"at", "step", "exec", "debug", "smaller", "only"} {
 		cmd.MarkFlagsMutuallyExclusive("print", other)
-	}
-	for _, other := range []string{"at", "step", "exec", "debug", "print"} {
-		cmd.MarkFlagsMutuallyExclusive("suspects", other)
 	}
 	cmd.MarkFlagsMutuallyExclusive("page", "serve")
 	cmd.MarkFlagsMutuallyExclusive("smaller", "step")
@@ -136,12 +131,9 @@ type replay struct {
 	executes bool
 	print    []string
 	debug    bool
-	suspects bool
 	smaller  bool
 	work     time.Duration
 	build    build.Options
-	// smallerFile is where the smaller failure goes. Empty means a new file beside the given one.
-	smallerFile string
 
 	out    io.Writer
 	result told
@@ -170,6 +162,9 @@ type told struct {
 func (r *replay) run(args []string) error {
 	if r.stepped && r.step == 0 {
 		return console.Usage("--step is 0; steps are counted from 1")
+	}
+	if filepath.Ext(r.trace) == ".html" {
+		return console.Usage("--trace writes events, and no HTML; use --page %s", shell.File(r.trace))
 	}
 	var command *worker.Exec
 	var err error
@@ -309,7 +304,7 @@ func recorded(name string) (*trace.Run, error) {
 }
 
 func (r *replay) showTrace(ctx context.Context, run *trace.Run, args []string, dir string) error {
-	if r.stepped || r.at > 0 || r.executes || r.debug || r.smaller || r.suspects || r.print != nil {
+	if r.stepped || r.at > 0 || r.executes || r.debug || r.smaller || r.print != nil {
 		return console.Usage("%s is a trace, which can't be run again: give the failure file or the seed", args[0])
 	}
 	decodeLate(run)
@@ -331,11 +326,8 @@ func (r *replay) showRun(ctx context.Context, run *trace.Run, args []string, dir
 	runs := []viewer.Named{{Name: filepath.Base(args[0]), Run: run}}
 	if r.trace != "" {
 		write := run.WriteLines
-		switch {
-		case filepath.Ext(r.trace) == ".trace":
+		if filepath.Ext(r.trace) == ".trace" {
 			write = run.WritePacked
-		case r.traceIsPage():
-			write = func(to io.Writer) error { return viewer.Write(to, runs...) }
 		}
 		if err := wholefile.WriteBy(r.trace, write); err != nil {
 			return console.Environment(err)

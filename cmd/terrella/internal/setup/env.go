@@ -14,8 +14,8 @@ import (
 
 	"github.com/terrella-go/terrella/cmd/terrella/internal/build"
 	"github.com/terrella-go/terrella/cmd/terrella/internal/console"
-	"github.com/terrella-go/terrella/cmd/terrella/internal/deprecated"
 	"github.com/terrella-go/terrella/internal/base/shell"
+	"github.com/terrella-go/terrella/internal/toolchain/gotest"
 )
 
 // EnvCommand returns the verb env.
@@ -25,8 +25,6 @@ func EnvCommand() *cobra.Command {
 		Env    map[string]string `json:"env,omitempty"`
 		Go     string            `json:"go,omitempty"`
 		GOROOT string            `json:"goroot,omitempty"`
-		// BuildFlags is what GOFLAGS adds, for tools that take flags.
-		BuildFlags []string `json:"buildFlags,omitempty" deprecated:"true"`
 	}
 	cmd := &cobra.Command{
 		Use:   "env",
@@ -53,7 +51,6 @@ the field "env".`,
 				return err
 			}
 			result.Env, result.Go, result.GOROOT = toolVariables(tc), tc.From.Release, tc.Root
-			_, result.BuildFlags = deprecated.GoFlags(tc.Flags)
 			return printShell(tc, cmd.OutOrStdout())
 		},
 	}
@@ -62,10 +59,29 @@ the field "env".`,
 }
 
 func toolVariables(t *build.Toolchain) map[string]string {
-	flags, _ := deprecated.GoFlags(t.Flags)
+	flags := withTag(t.Flags)
 	return map[string]string{
 		"GOTOOLCHAIN": t.Name, "PATH": searchPath(t, os.Getenv("PATH")), "GOFLAGS": build.GoFlags(flags).String(),
 	}
+}
+
+// tag is the build tag that env sets, for users' files.
+const tag = "terrella"
+
+// withTag returns the elements of GOFLAGS, with the build tag added to their own tags.
+func withTag(flags []string) (all []string) {
+	var tags []string
+	for _, flag := range flags {
+		if value, ok := strings.CutPrefix(gotest.FlagName(flag), "tags="); ok { // the last one counts
+			tags = strings.FieldsFunc(value, func(c rune) bool { return strings.ContainsRune(", '\"\t", c) })
+		} else {
+			all = append(all, flag)
+		}
+	}
+	if !slices.Contains(tags, tag) {
+		tags = append(tags, tag)
+	}
+	return append(all, "-tags="+strings.Join(tags, ","))
 }
 
 // searchPath returns a value of PATH with the toolchain's folder in front. Folders that env has put

@@ -140,7 +140,7 @@ func (r *rerun) one(ctx context.Context, f *findings.Finding, file, known string
 	} else {
 		done.Verdict = a.Verdict
 		if f.Anomalies == nil && a.Failure != nil {
-			f.Anomalies = a.Failure.Anomalies.List()
+			f.Anomalies = a.Failure.Anomalies
 		}
 		text = replay.VerdictText(a.Verdict)
 	}
