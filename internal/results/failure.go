@@ -9,7 +9,7 @@ import (
 	"github.com/terrella-go/terrella/internal/plan"
 )
 
-// A Failure is how a world failed. It has to stay comparable, since the answers of package fleet show it.
+// A Failure is how a world failed.
 type Failure struct {
 	Property string        `json:"property"`
 	Message  string        `json:"message"`

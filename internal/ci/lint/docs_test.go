@@ -111,8 +111,6 @@ func TestIndexes(t *testing.T) {
 		"docs/servers":  "docs/servers.md",
 		"docs/evidence": "docs/evidence/README.md",
 	}
-	// The help of released commands names this page, so it stays to point to its successor.
-	delete(pages, "docs/pulling.md")
 	for name := range pages {
 		index, ok := indexes[path.Dir(name)]
 		target := "(" + strings.TrimPrefix(name, path.Dir(index)+"/") + ")"

@@ -25,9 +25,6 @@ type api map[string]*types.Package
 func loadAPI(tree string, overlay map[string][]byte) (api, error) {
 	all := make(api)
 	for _, dir := range published {
-		if _, err := os.Stat(filepath.Join(tree, dir, "go.mod")); err != nil {
-			continue // an early release
-		}
 		config := &packages.Config{Dir: filepath.Join(tree, dir), Mode: packages.NeedName | packages.NeedFiles}
 		listed, err := packages.Load(config, "./...")
 		if err != nil {

@@ -1,11 +1,11 @@
-// Command release prepares a release of all modules. Its tests guard what earlier releases promise.
+// Command release prepares a release of all modules. Its tests guard what the latest release promises.
 // Run it in a clone without uncommitted changes:
 //
 //	go run -C internal/ci/release . v1.2.3                 test, describe, commit and tag a release
 //	go run -C internal/ci/release . -tested HASH v1.2.3    the same for a commit whose long tests have passed in CI
 //	go run -C internal/ci/release . -archives DIR v1.2.3   write the archives of a release, for GOPROXY=file://DIR
 //	go run -C internal/ci/release . -require               have nested modules require the last commit
-//	go run -C internal/ci/release . -describe DIR NAME     describe the tree in DIR as the release NAME
+//	go run -C internal/ci/release . -describe DIR NAME     describe the tree in DIR as the latest release, NAME
 //
 // It pushes nothing.
 package main
@@ -29,7 +29,7 @@ var published = []string{
 	"sim/services/servers",
 }
 
-// releasedDir holds a directory for each release, with what that release promises.
+// releasedDir holds one directory, which is named after the latest release and says what that promises.
 const releasedDir = "internal/ci/release/released"
 
 func main() {
@@ -49,7 +49,10 @@ func main() {
 	case *archives != "":
 		err = r.writeArchives(*archives, flag.Arg(0))
 	case *tree != "":
-		err = describe(*tree, r.path(releasedDir, flag.Arg(0)))
+		var s *surface
+		if s, err = readTree(*tree); err == nil {
+			err = r.describe(s, flag.Arg(0))
+		}
 	default:
 		err = r.release(os.Stdout, flag.Arg(0), func() error { return r.runTests(*tested) })
 	}

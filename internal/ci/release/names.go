@@ -25,8 +25,6 @@ func loadNames(tree string, overlay map[string][]byte) ([]string, error) {
 	for _, dir := range []string{"cmd", "internal", "mcp", "nats", "sim"} {
 		err := filepath.WalkDir(filepath.Join(tree, dir), func(name string, d fs.DirEntry, err error) error {
 			switch {
-			case errors.Is(err, fs.ErrNotExist):
-				return nil // an early release
 			case err != nil:
 				return err
 			case d.Name() == "testdata" || d.Name() == "ci":

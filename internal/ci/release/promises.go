@@ -13,15 +13,13 @@ import (
 // A surface is what programs and scripts can use of a tree.
 type surface struct {
 	api   api
-	names []string
-	// public lacks the private variables. Names keeps them, because an earlier release may have promised one.
-	public []string
+	names []string // of subcommands, flags, public variables and tools
 }
 
 // Beside its API, the directory of a release has these files. Each has one item on a line.
 const (
 	namesFile = "names.txt"
-	// waivedFile lists the breaks that can't be avoided, each by its first words. Comments give the reasons.
+	// waivedFile lists the breaks from which users gain, each by its first words. The changelog has their steps.
 	waivedFile = "waived.txt"
 )
 
@@ -36,60 +34,54 @@ func readTreeWith(tree string, overlay map[string][]byte) (s *surface, err error
 	if s.api, err = loadAPI(tree, overlay); err != nil {
 		return nil, err
 	}
-	s.names, err = loadNames(tree, overlay)
+	names, err := loadNames(tree, overlay)
 	if err != nil {
 		return nil, err
 	}
-	s.public, err = withoutPrivate(tree, s.names)
+	s.names, err = withoutPrivate(tree, names)
 	return s, err
 }
 
-func describe(tree, to string) error {
-	s, err := readTree(tree)
-	if err != nil {
+// describe makes a surface that of the latest release, in the place of the one before.
+func (r repository) describe(s *surface, release string) error {
+	to := r.path(releasedDir, release)
+	if err := errors.Join(os.RemoveAll(r.path(releasedDir)), os.MkdirAll(to, 0o777)); err != nil {
 		return err
 	}
-	return s.write(to)
+	names := strings.Join(s.names, "\n") + "\n"
+	return errors.Join(s.api.write(to), os.WriteFile(filepath.Join(to, namesFile), []byte(names), 0o666))
 }
 
-func (s *surface) write(to string) error {
-	return errors.Join(os.MkdirAll(to, 0o777), s.api.write(to),
-		os.WriteFile(filepath.Join(to, namesFile), []byte(strings.Join(s.public, "\n")+"\n"), 0o666))
-}
-
-// breaks returns what the releases in a directory promise and the surface does not keep.
-func (s *surface) breaks(released string) ([]string, error) {
-	releases, err := os.ReadDir(released)
-	if err != nil {
+// breaks returns what the latest release promises and a surface does not keep.
+func (r repository) breaks(s *surface) (all []string, _ error) {
+	releases, err := os.ReadDir(r.path(releasedDir))
+	if len(releases) != 1 {
+		return nil, errors.Join(err, fmt.Errorf("%s has to describe one release", releasedDir))
+	}
+	dir := r.path(releasedDir, releases[0].Name())
+	old, err := readAPI(dir)
+	names, namesErr := readLines(filepath.Join(dir, namesFile))
+	waived, waivedErr := readLines(filepath.Join(dir, waivedFile))
+	if errors.Is(waivedErr, fs.ErrNotExist) {
+		waivedErr = nil
+	}
+	if err := errors.Join(err, namesErr, waivedErr); err != nil {
 		return nil, err
 	}
-	var all []string
-	for _, release := range releases {
-		dir := filepath.Join(released, release.Name())
-		old, err := readAPI(dir)
-		names, namesErr := readLines(filepath.Join(dir, namesFile))
-		waived, waivedErr := readLines(filepath.Join(dir, waivedFile))
-		if errors.Is(waivedErr, fs.ErrNotExist) {
-			waivedErr = nil
+	found := s.api.breaks(old)
+	for _, name := range names {
+		if !slices.Contains(s.names, name) {
+			found = append(found, name+": removed")
 		}
-		if err := errors.Join(err, namesErr, waivedErr); err != nil {
-			return nil, err
+	}
+	for _, line := range found {
+		if !slices.ContainsFunc(waived, func(waiver string) bool { return strings.HasPrefix(line, waiver) }) {
+			all = append(all, line)
 		}
-		found := s.api.breaks(old)
-		for _, name := range names {
-			if !slices.Contains(s.names, name) {
-				found = append(found, name+": removed")
-			}
-		}
-		for _, line := range found {
-			if !slices.ContainsFunc(waived, func(waiver string) bool { return strings.HasPrefix(line, waiver) }) {
-				all = append(all, fmt.Sprintf("%s: %s", release.Name(), line))
-			}
-		}
-		for _, waiver := range waived {
-			if !slices.ContainsFunc(found, func(line string) bool { return strings.HasPrefix(line, waiver) }) {
-				all = append(all, fmt.Sprintf("%s: %s has a line that waives nothing: %s", release.Name(), waivedFile, waiver))
-			}
+	}
+	for _, waiver := range waived {
+		if !slices.ContainsFunc(found, func(line string) bool { return strings.HasPrefix(line, waiver) }) {
+			all = append(all, fmt.Sprintf("%s has a line that waives nothing: %s", waivedFile, waiver))
 		}
 	}
 	slices.Sort(all)

@@ -21,13 +21,14 @@ func must[T any](value T, err error) func(*testing.T) T {
 
 func here(t *testing.T) repository { return repository(must(filepath.Abs("../../.."))(t)) }
 
-func TestReleasesKeepWorking(t *testing.T) {
+func TestLatestReleaseKeepsWorking(t *testing.T) {
 	r := here(t)
-	for _, line := range must(must(readTree(string(r)))(t).breaks(r.path(releasedDir)))(t) {
+	for _, line := range must(r.breaks(must(readTree(string(r)))(t)))(t) {
 		t.Error(line)
 	}
 	if t.Failed() {
-		t.Log("Programs and scripts of these releases would break. Keep the old name, and mark it as deprecated.")
+		t.Log("Programs and scripts that follow the manual would break. If users gain from that, give the upgrade " +
+			"step in the changelog, and list the break in " + waivedFile + ".")
 	}
 }
 
@@ -70,24 +71,16 @@ func TestRemovalsAreFound(t *testing.T) {
 	plant("sim/services/options.go", "func Platform(", "func Provider(")
 	plant("cmd/terrella/internal/setup/pull.go", `"modules"`, `"libraries"`)
 	plant("sim/workload/bank.go", "Accounts", "Ledgers") // a field of a generic type
-	found := must(must(readTreeWith(string(r), overlay))(t).breaks(r.path(releasedDir)))(t)
-	for release, names := range map[string][]string{
-		"903b581": {
-			"antithesis/lifecycle: SendEvent", "terrella demo", "terrella init --file", "go test -sim.hashes",
-			"$TERRELLA_HASHES", "$NATS_NKEY", "terrella-nats --lease", "terrella mcp: tool explain",
-		},
-		"69b53bd": {
-			"sim/compose: EnvFile", "sim/services: ReplicaOf", "sim/workload: Bank.Accounts",
-			"terrella demo", "go test -sim.hashes", "$TERRELLA_CACHE_SIZE", "terrella-mcp -command",
-		},
-		"74a451b2": {"terrella pull --archive", "sim/compose: EnvFile"},
-		"29d296cd": {"go test -sim.keepgoing", "sim: (*World).AcceptFile"},
-		"da6ecf89": {"terrella pull --modules", "sim/services: Platform"},
+	found := must(r.breaks(must(readTreeWith(string(r), overlay))(t)))(t)
+	for _, want := range []string{
+		"antithesis/lifecycle: SendEvent", "sim: (*World).AcceptFile", "sim/compose: EnvFile",
+		"sim/services: ReplicaOf", "sim/services: Platform", "sim/workload: Bank.Accounts",
+		"terrella demo", "terrella init --file", "terrella pull --archive", "terrella pull --modules",
+		"go test -sim.hashes", "go test -sim.keepgoing", "$TERRELLA_HASHES", "$TERRELLA_CACHE_SIZE", "$NATS_NKEY",
+		"terrella-nats --lease", "terrella mcp: tool explain", "terrella-mcp -command",
 	} {
-		for _, want := range names {
-			if !slices.Contains(found, release+": "+want+": removed") {
-				t.Errorf("nobody missed %s of %s; these were found:\n%s", want, release, strings.Join(found, "\n"))
-			}
+		if !slices.Contains(found, want+": removed") {
+			t.Errorf("nobody missed %s; these were found:\n%s", want, strings.Join(found, "\n"))
 		}
 	}
 }

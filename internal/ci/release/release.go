@@ -11,7 +11,7 @@ import (
 	"golang.org/x/mod/semver"
 )
 
-// release checks the promises of earlier releases and calls test. Only then does it describe this release, and commit
+// release checks the promises of the latest release and calls test. Only then does it describe this release, and commit
 // and tag it, because module proxies keep a tag for ever. The commit changes nested modules only. So the main module
 // has the same hash before and after it.
 func (r repository) release(to io.Writer, version string, test func() error) error {
@@ -25,16 +25,13 @@ func (r repository) release(to io.Writer, version string, test func() error) err
 	if err != nil {
 		return err
 	}
-	if broken, err := now.breaks(r.path(releasedDir)); err != nil || broken != nil {
-		return errors.Join(err, fmt.Errorf("this tree breaks earlier releases:\n%s", strings.Join(broken, "\n")))
-	}
-	if missed, err := r.unguarded(now.api); err != nil || missed != nil {
-		return errors.Join(err, fmt.Errorf("the guard does not cover this tree:\n%s", strings.Join(missed, "\n")))
+	if broken, err := r.breaks(now); err != nil || broken != nil {
+		return errors.Join(err, fmt.Errorf("this tree breaks the latest release:\n%s", strings.Join(broken, "\n")))
 	}
 	if err := r.testHead(test); err != nil {
 		return fmt.Errorf("nothing is tagged: %w", err)
 	}
-	if err := errors.Join(now.write(r.path(releasedDir, version)), r.clearUnreleased(), r.require(version)); err != nil {
+	if err := errors.Join(r.describe(now, version), r.require(version)); err != nil {
 		return err
 	}
 	steps := [][]string{{"add", "--all"}, {"commit", "--message=Release " + version}}

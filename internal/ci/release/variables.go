@@ -1,8 +1,6 @@
 package main
 
 import (
-	"errors"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,7 +12,7 @@ import (
 // names it, so nobody has to remember to exclude a new private one.
 func withoutPrivate(tree string, names []string) ([]string, error) {
 	reference, err := os.ReadFile(filepath.Join(tree, "docs", "reference.md"))
-	if err != nil && !errors.Is(err, fs.ErrNotExist) { // an early release has none
+	if err != nil {
 		return nil, err
 	}
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {

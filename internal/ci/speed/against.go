@@ -84,17 +84,13 @@ func checkOut(commit string) (dir, name string, err error) {
 	return dir, commit, err
 }
 
-// lastRelease returns the newest of the commits that have a description. A release that has no tag yet does not count.
+// lastRelease returns the name of the release that the guard describes.
 func lastRelease() (string, error) {
 	described, err := os.ReadDir("internal/ci/release/released")
 	if err != nil {
 		return "", err
 	}
-	args := []string{"rev-list", "--max-count=1", "--abbrev-commit", "--topo-order", "--ignore-missing"}
-	for _, release := range described {
-		args = append(args, release.Name())
-	}
-	return git(args...)
+	return described[0].Name(), nil // git keeps no empty directory
 }
 
 func git(args ...string) (string, error) {
